@@ -68,6 +68,8 @@ type dashboard struct {
 	prompt        *input    // the filter being edited, or nil
 	steps         stepQueue // keys that single-step the controller, and have had no result yet
 	keyRhythm     keyRhythm
+	warning       shownWarning
+	leavesCopy    bool        // the screen still shows a copy, but commands already reach its original
 	pausedForStep bool        // the last pause is for a change that the operator has confirmed
 	stepSize      model.Grain // how far ← and → step
 	demo          *demoRun    // the guided demo in progress, or nil
@@ -181,6 +183,7 @@ func (d *dashboard) resetForNewCluster() {
 	d.shown = narration.ShownSteps{}
 	d.chartOfCopy = panes.HealthChart{}
 	d.steps = stepQueue{}
+	d.leavesCopy = false
 	if !d.demoIsStarting() { // a demo that is starting has asked for this reset, and must survive it
 		d.demo = nil
 	}

@@ -16,22 +16,19 @@ import (
 //   - In the lab, kstate's simulated cluster, a command acts at once. If it can destroy data, a warning comes first.
 //   - Any other change gets a short question if it was submitted with enter, because only y confirms a change.
 
-// sendCommand sends c without asking, and prepares the screen for its result. It does nothing if c is nil.
+// sendCommand sends c, and prepares the screen for its result. It does nothing if c is nil. It asks first only as
+// guardRun says.
 func (d *dashboard) sendCommand(c model.Command) {
-	// The frame may be behind, so this does not depend on the step that it shows.
-	if _, continues := c.(model.Continue); continues && d.frame.Present().Stepped != nil && d.keyRhythm.isHurried() {
-		d.keyRhythm.ignore()
-		return
-	}
-	if facts.LetsRun(c) && facts.MustDrop(d.frame) {
-		d.dropOutdated()
-		return
+	if facts.LetsRun(c) {
+		c = d.guardRun(c)
 	}
 	switch c := c.(type) {
 	case nil:
 		return
 	case model.Pause:
 		d.pausedForStep = false
+	case model.Rehearse:
+		d.leavesCopy = !c.On && d.frame.Original != nil
 	case model.DeleteTopic:
 		if !needsPlan(d, c) { // the deletion starts now, so show its progress
 			d.following.AwaitDeletion(d.frame, c.Topic)
@@ -43,10 +40,30 @@ func (d *dashboard) sendCommand(c model.Command) {
 	d.onCommand(c)
 }
 
+// guardRun takes every command that lets the controller run, from whichever key or menu. It returns the command to
+// send, or nil if something else has been done in its place.
+func (d *dashboard) guardRun(c model.Command) model.Command {
+	switch {
+	case !d.inControlMode():
+		return c
+	case d.leavesCopy:
+		d.notify(model.Warn, "key ignored: the copy has ended")
+	case facts.MustDrop(d.frame):
+		d.dropOutdated()
+	case c != model.Continue{}: // a step, or the answer to the question
+		return c
+	case d.frame.Stepped != nil:
+		d.askToContinue()
+	default: // the frame may be behind, so the controller checks it
+		return model.Continue{Seen: d.frame}
+	}
+	return nil
+}
+
 // showDeletion opens the Step view for a deletion that has begun. Home and Inspect show its progress themselves.
 func (d *dashboard) showDeletion() {
-	if !d.showsInspect() && (d.view != &d.home || d.frame.Run == model.Paused) {
-		d.show(&d.graphs)
+	if d.view != &d.home || d.frame.Run == model.Paused {
+		d.openStepView()
 	}
 }
 
@@ -116,9 +133,12 @@ func (d *dashboard) updateTopDialog() {
 
 // togglePause pauses the controller, or lets a paused one continue.
 func (d *dashboard) togglePause() {
-	if d.frame.Run == model.Paused {
+	switch f := d.frame; {
+	case f.Run == model.Paused:
 		d.sendCommand(model.Continue{})
-	} else {
+	case f.Past != nil && f.Mode == model.ControlMode: // if the playback has ended meanwhile, Pause would hold the controller
+		d.sendCommand(model.LookAt{Record: f.Past.Record})
+	default:
 		d.sendCommand(model.Pause{})
 	}
 }

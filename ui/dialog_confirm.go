@@ -20,8 +20,11 @@ type sight struct {
 const keyRepeat = 150 * time.Millisecond
 
 // agrees takes a y. It does not count if it was typed ahead, or if it repeats one that was.
-func (s *sight) agrees() bool {
-	if s.drawn && time.Since(s.early) > keyRepeat {
+func (s *sight) agrees() bool { return s.agreesAfter(time.Time{}) }
+
+// agreesAfter is agrees for a y that also counts as typed ahead until a given time.
+func (s *sight) agreesAfter(earliest time.Time) bool {
+	if s.drawn && !time.Now().Before(earliest) && time.Since(s.early) > keyRepeat {
 		return true
 	}
 	s.early = time.Now()

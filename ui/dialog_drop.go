@@ -38,11 +38,7 @@ func (c *dropConsent) follow(d *dashboard) {
 		isPossible = cannotAbandon(d) == ""
 	}
 	if f.Position != drop.Position || !isPossible {
-		d.applyOutcome(c.cancel())
-		d.keyRhythm.expectLateKeys(time.Now())
-		if f.ContinuedAt == 0 { // otherwise the controller says what has become of the step
-			d.notify(model.Warn, "too late: the held step has changed")
-		}
+		d.closeOvertaken(c.cancel())
 		return
 	}
 	if !c.previewed {
@@ -51,6 +47,15 @@ func (c *dropConsent) follow(d *dashboard) {
 	}
 	if p := planOfDrop(f, drop); p != nil && p != c.plan {
 		c.show(f, p)
+	}
+}
+
+// closeOvertaken closes a question about a held step that has changed, and ignores the keys that were meant for it.
+func (d *dashboard) closeOvertaken(closing outcome) {
+	d.applyOutcome(closing)
+	d.keyRhythm.expectLateKeys(time.Now())
+	if d.frame.ContinuedAt == 0 { // otherwise the controller says what has become of the step
+		d.notify(model.Warn, "too late: the held step has changed")
 	}
 }
 

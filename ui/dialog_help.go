@@ -44,7 +44,7 @@ var (
 	}}
 	stepHelp = helpGroup{"Step", []helpEntry{
 		{"space", "pause or continue; c continues"},
-		{"→ l", "step forward; in Step also s n"},
+		{"→ l", "step forward; in Step also s"},
 		{"← h", "step back; Inspect has s and b"},
 		{"Q", "abandon what is being stepped"},
 		{"u", "change the size of a step"},

@@ -419,7 +419,7 @@ func (c *consent) agree(d *dashboard, how answer) outcome {
 		d.notify(model.Info, "checking the plan again")
 	}
 	if deletes && isPaused {
-		o.then = show(&d.graphs)
+		o.then = (*dashboard).openStepView
 	}
 	return o
 }

@@ -67,7 +67,7 @@ func (d *dashboard) stepNote(c model.Command, plan *model.Plan) string {
 			result = "it is dropped."
 		}
 	case model.DeleteTopic:
-		result = "it is abandoned: only stepping or space deletes the logs. But if kstate is killed or loses its role, the next controller deletes them."
+		result = "it is abandoned: only a step, or space and y, deletes the logs. But if kstate is killed or loses its role, the next controller deletes them."
 	case model.CreateTopic, model.AddPartitions:
 		result = "it is carried out."
 	}
@@ -106,9 +106,7 @@ func (d *dashboard) stepThrough(c model.Command) {
 	default:
 		d.following.Follow(d.frame, "", true) // all topics, as the operator's own choice
 	}
-	if !d.showsInspect() {
-		d.show(&d.graphs)
-	}
+	d.openStepView()
 	d.graphs.selected = panes.GraphItem{}
 	d.steps = newFastForwardQueue()
 	if d.inAct(brokerIsBack) {

@@ -43,6 +43,9 @@ func (s *stepDetail) follow(d *dashboard) {
 	if loss := narrator.Loss(); loss != "" && step.Source.When == narration.DoIt {
 		s.lines = append(s.lines, line{{alarm, narration.NoReturn}, {bad, " " + loss + "."}})
 	}
+	if narrator.RisksTransactions() {
+		s.lines = append(s.lines, line{{bad, narration.TransactionRisk}})
+	}
 	if step.Total > 0 && (!narrator.StepsWholePhases() || !step.Records[0].IsEffect()) {
 		s.section("It begins with", dump.StepLines(step.Records[0].Step, nil, &d.payloads))
 	}

@@ -85,7 +85,7 @@ func TestOnARealClusterAKeyDropsAnOutdatedStep(t *testing.T) {
 		}
 		return list
 	}
-	for _, key := range []string{"right", "space", "c", "s", "n", ":next event"} {
+	for _, key := range []string{"right", "space", "c", "s", ":next event"} {
 		f := outdatedFrame(model.NoDataLoss)
 		want := []model.Command{model.DropStep{Position: f.Position}}
 		s := newScreen(f, 80, 24).typed("4")

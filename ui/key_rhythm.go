@@ -9,12 +9,11 @@ import (
 const deliberateGap = 700 * time.Millisecond
 
 // keyRhythm tells a stepping key that is pressed on purpose from one that is held down or tapped in a hurry. It also
-// counts those in a dialog, where s and n are answers. The zero value has seen no key.
+// counts those in a dialog, where s is an answer. The zero value has seen no key.
 type keyRhythm struct {
 	lastStep  time.Time
 	hurried   bool
 	ignored   bool
-	held      bool      // every key since expectRelease has been hurried
 	lateUntil time.Time // keys before then were meant for a dialog that has closed by itself
 	played    bool      // no key has come since a playback reached the present
 }
@@ -24,16 +23,11 @@ func (r *keyRhythm) pressed(key string, now time.Time) {
 	r.hurried = false
 	r.ignored = false
 	continues := key == "space" || key == "c"
-	if continues || slices.Contains(forwardKeys, key) || slices.Contains(debuggerKeys, key) {
+	if continues || slices.Contains(forwardKeys, key) || key == debuggerKey {
 		r.hurried = now.Sub(r.lastStep) < deliberateGap
 		r.lastStep = now
 	}
-	r.held = r.held && r.hurried
 }
-
-// expectRelease makes isStillHeld true until a key is pressed on purpose.
-func (r *keyRhythm) expectRelease()    { r.held = true }
-func (r *keyRhythm) isStillHeld() bool { return r.held }
 
 // isHurried reports whether the last key was a stepping key that closely followed another.
 func (r *keyRhythm) isHurried() bool { return r.hurried }

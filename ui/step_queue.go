@@ -82,7 +82,8 @@ func (q *stepQueue) next(f *model.Frame) (decision stepDecision, size model.Grai
 		return keepWaiting, 0
 	}
 	q.inFlight = 0
-	q.fastForwarding = q.fastForwarding && !narration.NextRecord(f).IsEffect() && !facts.MustDrop(f)
+	needsKey := narration.NextRecord(f).IsEffect() || f.Erases || facts.MustDrop(f)
+	q.fastForwarding = q.fastForwarding && !needsKey
 	hasWork := f.At != nil
 	switch {
 	case q.fastForwarding && hasWork:

@@ -24,6 +24,7 @@ func noWayBackFrame() *model.Frame {
 	f.Mode = model.ControlMode
 	f.ContinuesAt = f.Now + 120_000
 	f.Erases = true
+	f.ErasesLogs = true
 	f.Stepped = &model.HeldRequest{What: "the deletion of orders", Own: true, Withdrawal: model.Withdrawal{Deletions: []string{"orders"}}}
 	f.Request = f.Stepped
 	return f
@@ -40,10 +41,10 @@ func everyKey() []string {
 	return keys
 }
 
-// advancingKeys are the words of the help's rows for stepping forward and continuing.
+// advancingKeys are the words of the help's rows for stepping forward.
 func advancingKeys() (words []string) {
 	for _, entry := range stepHelp.keys {
-		if strings.Contains(entry.does, "continue") || strings.Contains(entry.does, "step forward") {
+		if strings.Contains(entry.does, "step forward") {
 			words = append(words, strings.Fields(entry.keys+" "+entry.does)...)
 		}
 	}
@@ -57,10 +58,12 @@ func TestNoWayBackIsPassedOnlyByTheKeysInTheHelp(t *testing.T) {
 		for _, key := range everyKey() {
 			s := newScreen(f, 80, 24).typed(place...)
 			inStep := s.showsSteps()
+			s.draw()
+			s.warning.since = time.Time{} // it has been read
 			s.press(keyPress(key))
 			advances := slices.ContainsFunc(s.commands, facts.LetsRun)
 			isListed := slices.Contains(advancingKeys(), shownKey(key))
-			if (advances && !isListed) || (inStep && isListed && !advances) {
+			if advances != (inStep && isListed) {
 				t.Errorf("%s after %v sends %#v", key, place, s.commands)
 			}
 			if text := s.text(); !strings.Contains(text, "abandons your deletion in 120 s") {
@@ -81,8 +84,8 @@ func TestTheFooterSaysThatSpaceFinishesASteppedDeletion(t *testing.T) {
 func TestNoWayBackIgnoresAKeyThatIsHeldDown(t *testing.T) {
 	f := noWayBackFrame()
 	synctest.Test(t, func(t *testing.T) {
-		s := newScreen(f, 80, 24).typed("4", "q", "n") // the answer to a dialog begins to repeat
-		for _, key := range []string{"n", "n", "right", "space", "space", "c"} {
+		s := newScreen(f, 80, 24).typed("4", "q", "s", "esc") // the answer to a dialog begins to repeat
+		for _, key := range []string{"s", "s", "right", "l"} {
 			time.Sleep(deliberateGap - time.Millisecond)
 			s.typed(key)
 		}
@@ -91,7 +94,7 @@ func TestNoWayBackIgnoresAKeyThatIsHeldDown(t *testing.T) {
 			t.Errorf("it sends %#v", s.commands)
 		}
 		time.Sleep(deliberateGap)
-		if !slices.ContainsFunc(s.typed("n").commands, facts.LetsRun) {
+		if !slices.ContainsFunc(s.typed("s").commands, facts.LetsRun) {
 			t.Error("a deliberate key does not count")
 		}
 	})
@@ -163,10 +166,10 @@ func TestSpaceThatComesTooLateForAPlaybackDeletesNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newScreen(&playing, 80, 24).typed("6")
 		s.setFrame(present)
-		for _, continues := range []bool{false, true} {
+		for _, asks := range []bool{false, true} {
 			time.Sleep(10 * time.Second)
 			s.typed("space")
-			if slices.ContainsFunc(s.commands, facts.LetsRun) != continues {
+			if slices.ContainsFunc(s.commands, facts.LetsRun) || (s.dialogs.len() > 0) != asks {
 				t.Fatalf("it sends %#v:\n%s", s.commands, s.text())
 			}
 		}

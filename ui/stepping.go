@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/narration"
 )
 
@@ -31,11 +32,11 @@ func sizeName(g model.Grain) string {
 	return g.String()
 }
 
-// forwardKeys take the next step. debuggerKeys do so in the Step view, as in gdb; elsewhere they belong to the lists.
-var (
-	forwardKeys  = []string{"right", "l"}
-	debuggerKeys = []string{"s", "n"}
-)
+// forwardKeys take the next step.
+var forwardKeys = []string{"right", "l"}
+
+// debuggerKey does so in the Step view, as in gdb; in a list, it sorts.
+const debuggerKey = "s"
 
 // stepKeys returns the bindings of ← and →, for the views that have no other use for these keys. A disabled
 // key is refused with a reason. An idle one works, but is not worth a place in the footer.
@@ -131,9 +132,11 @@ func (d *dashboard) stepForward(g model.Grain) {
 		q.removeBackStep()
 		d.travel(g, false)
 	case d.needsStepView(g):
-		d.leadToStepView()
-	case f.Erases && d.keyRhythm.isHurried(), d.keyRhythm.isStillHeld():
+		d.notify(model.Warn, d.wayToStepView())
+	case f.Erases && d.keyRhythm.isHurried():
 		d.keyRhythm.ignore()
+	case f.Erases && !facts.MustDrop(f) && !d.hasWarned():
+		d.notify(model.Warn, "read the warning first, then press s")
 	case f.At == nil && !d.expectsStep(): // the key is queued in case a step comes after all
 		d.notifyIdle()
 		q.enqueue(f, g)

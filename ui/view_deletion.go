@@ -50,7 +50,7 @@ func (s queueSource) After(k string) (string, bool)  { return s.topics.After(k) 
 func (s queueSource) Before(k string) (string, bool) { return s.topics.Before(k) }
 
 func (l *deletionList) keys() []binding {
-	return append(stepKeys(debuggerKeys...),
+	return append(stepKeys(debuggerKey),
 		binding{Binding: bind("step it", "enter"), does: "follow the selected deletion in the Step view", footer: viewing, disabled: noRow, run: (*dashboard).followTopic})
 }
 

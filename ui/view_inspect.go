@@ -4,7 +4,6 @@ import (
 	"kstate/internal/statetree"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
-	"kstate/ui/internal/facts"
 	"kstate/ui/internal/inspect"
 )
 
@@ -19,7 +18,7 @@ const stepBackKey = "b"
 
 func (v *inspectView) keys() []binding {
 	return []binding{
-		{Binding: bind("step", "s"), does: "take the next step; in control mode, go to Step for one that cannot be undone",
+		{Binding: bind("step", "s"), does: "take the next step; in control mode, only Step takes one that cannot be undone",
 			steps: true, group: runGroup, footer: stepping, disabled: cannotStepForward, run: func(d *dashboard) { d.stepForward(d.stepSize) }},
 		{Binding: bind("step back", stepBackKey), does: "step back through the history; the cluster is not affected",
 			steps: true, group: runGroup, footer: stepping, run: func(d *dashboard) { d.stepBack(d.stepSize) }},
@@ -114,25 +113,4 @@ func (d *dashboard) drawTreeKeys(a area, x int) int {
 		}
 	}
 	return x
-}
-
-// needsStepView reports whether a step of size g may not be taken in Inspect, because it may erase something on real
-// brokers. Only phases and calls show that without a forecast.
-func (d *dashboard) needsStepView(g model.Grain) bool {
-	f := d.frame
-	if !d.showsInspect() || f.Mode != model.ControlMode || f.At == nil || facts.MustDrop(f) {
-		return false
-	}
-	narrator := d.narrator()
-	next := narrator.NextStep()
-	isForecast := g == d.stepSize && f.Forecast != nil && next.Unknown == ""
-	isKnown := isForecast || g == model.EffectGrain || g == model.IOGrain
-	return !isKnown || f.Erases || next.ErasesOffsets || narrator.Loss() != ""
-}
-
-// leadToStepView opens the Step view in place of a step. The same key steps there, so it must be released first.
-func (d *dashboard) leadToStepView() {
-	d.show(&d.graphs)
-	d.keyRhythm.expectRelease()
-	d.notify(model.Warn, "not taken: it may erase data")
 }

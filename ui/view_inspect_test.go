@@ -156,13 +156,14 @@ func TestInspectErasesNothingInControlMode(t *testing.T) {
 				} else {
 					s.typed(keys...)
 				}
-				continues := keys[0] == "space" || keys[0] == "c"
+				continues := f.Stepped == nil && (keys[0] == "space" || keys[0] == "c")
 				if slices.ContainsFunc(s.commands, facts.LetsRun) != continues {
 					t.Errorf("%s: %v sends %#v", name, keys, s.commands)
 				}
 			}
 			s := newScreen(f, 80, 24).typed("6", "s")
-			holds(t, name, s.text(), "[4 Step]", "not taken")
+			holds(t, name, s.text(), "[6 Inspect]", "take it in Step")
+			s.typed("4").draw()
 			time.Sleep(deliberateGap)
 			if s.typed("s").given() != model.Command(model.StepBy{Grain: model.EffectGrain, Position: f.Position}) {
 				t.Errorf("%s: in Step, s sends %#v", name, s.given())
@@ -180,7 +181,7 @@ func TestInspectTakesAHarmlessStepInControlMode(t *testing.T) {
 	if s := newScreen(f, 80, 24).typed("6", "s"); !s.showsInspect() || !facts.LetsRun(s.given()) {
 		t.Errorf("s sends %#v:\n%s", s.given(), s.text())
 	}
-	if s := newScreen(f, 80, 24).typed("6", "u", "s"); s.showsInspect() || facts.LetsRun(s.given()) {
+	if s := newScreen(f, 80, 24).typed("6", "u", "s"); !s.showsInspect() || facts.LetsRun(s.given()) {
 		t.Errorf("a step by transitions without its forecast sends %#v:\n%s", s.given(), s.text())
 	}
 }

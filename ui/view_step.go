@@ -25,7 +25,7 @@ type graphs struct {
 }
 
 func (g *graphs) keys() []binding {
-	return append(stepKeys(debuggerKeys...),
+	return append(stepKeys(debuggerKey),
 		binding{Binding: bind("details", "enter"), does: "open the whole step, or list the members of the selected state or edge", footer: viewing,
 			label: graphsEnterLabel, disabled: noStep, run: graphsEnter},
 		binding{Binding: bind("states", "down", "j"), does: "select the next state or edge, which says what it means", shownAs: "↑↓", footer: changing, run: move(canvas.MoveDown)})

@@ -122,6 +122,8 @@ func (d *dashboard) drawNarration(a area) {
 			loss = loss[:strings.IndexAny(loss+":", ":;")]
 		}
 		row(2, strong, "Effect", line{{alarm, narration.NoReturn}, {bad, " " + loss + "."}})
+	case narrator.RisksTransactions():
+		row(2, strong, "Effect", transactionWarning(a.W-margin))
 	case d.view == &d.graphs && d.graphs.hasSelection():
 		if ending != nil && next.Text == "" { // that says more than "idle"
 			a.Sub(0, 1, a.W, 1).Clear()
@@ -134,4 +136,13 @@ func (d *dashboard) drawNarration(a area) {
 		row(2, strong, "Now", append(ending, span{plain, "."}))
 	}
 	offerKeys(a.Sub(0, 2, a.W, 1))
+}
+
+// transactionWarning says what comes of the step that makes real brokers forget a topic, in w columns if it can.
+func transactionWarning(w int) line {
+	l := line{{plain, "Clients can no longer read or write. "}, {bad, narration.TransactionRisk}}
+	if canvas.Width(l.Text()) > w {
+		return line{{plain, "Clients lose access; "}, {bad, "open transactions can get the wrong outcome."}}
+	}
+	return l
 }

@@ -14,6 +14,15 @@ import (
 // NoReturn marks the step after which records are gone.
 const NoReturn = " NO WAY BACK "
 
+// TransactionRisk is what a rescue cannot undo once the brokers have forgotten a topic, besides its offsets.
+const TransactionRisk = "Transactions can get the wrong outcome, even if you abandon later."
+
+// RisksTransactions reports whether the next step makes real brokers forget a topic.
+func (n *Narrator) RisksTransactions() bool {
+	f := n.Frame
+	return f.Erases && !f.ErasesLogs && !facts.MustDrop(f)
+}
+
 // Loss says which records the next step, at the chosen size, gives up; empty if none. Its first clause
 // stands alone.
 func (n *Narrator) Loss() string {
@@ -51,6 +60,9 @@ func beginsUncleanElection(s model.Step) bool {
 // that is being deleted.
 func (n *Narrator) destroysData() bool {
 	f := n.Frame
+	if f.ErasesLogs && n.StepSize != model.IOGrain {
+		return true
+	}
 	v := f.Cluster()
 	switch at := f.At.(type) {
 	case nil, *model.End:
@@ -105,6 +117,9 @@ func eventDeletes(f *model.Frame) bool {
 // erasesOffsets reports whether the held step is a part of the phase that tells the brokers to forget a topic.
 // Kafka: KafkaApis.handleUpdateMetadataRequest, GroupCoordinator.onPartitionsDeleted.
 func erasesOffsets(f *model.Frame) bool {
+	if f.Erases {
+		return !f.ErasesLogs
+	}
 	if t, moves := graph.TransitionOf(NextRecord(f).Step); moves && t.To.Partition == model.NonExistentPartition {
 		return true
 	}

@@ -75,17 +75,19 @@ func TestRealInspectAgreesWithZkCli(t *testing.T) {
 	x.Follow([][]string{{"Enter", "s step"}, {"s", "[6 Inspect]", "clients notice nothing yet"}})
 	for _, step := range [][]string{
 		{"s", "[6 Inspect]", "* changed", "committed offsets"},
-		{"s", "[4 Step]", "not taken", "committed offsets"},
+		{"s", "[6 Inspect]", "take it in Step (4)"},
+		{"4", "[4 Step]", "committed offsets"},
 		{"s", "Take 2 replicas"},
 		{"6", "[6 Inspect]"},
 		{"s", "[6 Inspect]", `+  "leader": -1`, "NO WAY BACK"},
-		{"s", "[4 Step]", "not taken", "NO WAY BACK"},
+		{"s", "[6 Inspect]", "take it in Step (4)", "NO WAY BACK"},
 	} {
 		time.Sleep(time.Second) // a hurried key would be ignored
 		x.Follow([][]string{step})
 	}
 	x.agreesWithZkCli(both, doomed, "/admin/delete_topics")
-	time.Sleep(time.Second) // the search has ended with an s, after which space would count as hurried
-	x.Follow([][]string{{"Space", "doomed is deleted", "RUNNING"}})
+	x.Follow([][]string{{"Space", "y deletes doomed"}})
+	time.Sleep(time.Second) // a hurried y would be ignored
+	x.Follow([][]string{{"y", "doomed is deleted", "RUNNING"}})
 	x.agreesWithZkCli(both, "/brokers/topics", "/admin/delete_topics")
 }

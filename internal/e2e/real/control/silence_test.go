@@ -51,8 +51,15 @@ func TestRealControlKeepsASteppedDeletion(t *testing.T) {
 			x.quit()
 		}},
 		{"reads-dialog", func() {
-			x.Follow([][]string{{"Q", "every record stays", "abandons your deletion in"}})
+			x.Follow([][]string{{"Q", "the logs stay", "abandons your deletion in"}})
 			x.Await(timeToRead+clitest.Timeout, "the timer", clitest.Holding("is abandoned", "RUNNING"))
+			x.quit()
+		}},
+		{"answers-late", func() {
+			x.Follow([][]string{{"Space", "y deletes answers-late", "abandons your deletion in"}})
+			x.Await(timeToRead+clitest.Timeout, "the timer", clitest.Holding("is abandoned", "RUNNING"))
+			x.Keys("y", "Escape")
+			x.Idle("RUNNING")
 			x.quit()
 		}},
 		{"loses-terminal", func() { x.Tmux("kill-server") }},
@@ -111,7 +118,7 @@ func TestRealControlReportsAFailedAbandonment(t *testing.T) {
 	link := realkafka.StartSessionLink(t, c.ZKAddr)
 	x.beginSteppedDeletion("doomed", "--zookeeper", link.Addr+c.Chroot)
 	stepUntilTheDataGoes(x.Pane)
-	x.Follow([][]string{{"Q", "every record stays"}})
+	x.Follow([][]string{{"Q", "the logs stay"}})
 
 	if err := link.Cut(); err != nil {
 		t.Fatal(err)

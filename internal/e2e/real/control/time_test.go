@@ -57,8 +57,10 @@ func TestRealDeletionIsSteppedOnTheScreen(t *testing.T) {
 	p.Await(time.Minute, "the topic", clitest.Holding("3 partitions", "ZooKeeper shows nothing wrong"))
 	c.Put("/admin/delete_topics/orders", "")
 	p.Await(time.Minute, "the breakpoint", clitest.Holding("PAUSED", "stopped at breakpoint 1"))
+	p.Follow([][]string{{"4", "0 of 9", "Remove 3 partitions"}})
+	time.Sleep(time.Second) // to read the warning
 	p.Follow([][]string{
-		{"4", "0 of 9", "Remove 3 partitions"}, {"Right", "PAUSED", "Take 9 replicas on brokers 1, 2 and 3 offline"}, {"Left", "PAST", "Remove 3 partitions"},
+		{"Right", "PAUSED", "Take 9 replicas on brokers 1, 2 and 3 offline"}, {"Left", "PAST", "Remove 3 partitions"},
 		{"L", "COPY", "paused before the same step; F", "the real controller is held"}, {"Space", "COPY", "0 topics"}, {"L", "PAST"}, {".", "PAUSED"},
 		{"-", "PAUSED 20/s"}, {"Space", "RUNNING 20/s", "orders is deleted"}, {"u"}, {"Left", "PAST", "Remove the replica of orders-"},
 	})

@@ -1,0 +1,113 @@
+package ui
+
+import (
+	"reflect"
+	"slices"
+	"time"
+
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
+
+	"kstate/model"
+	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
+	"kstate/ui/internal/narration"
+)
+
+// continueQuestion comes before whatever continues the controller while a deletion is stepped.
+type continueQuestion struct {
+	seen  *model.Frame // the frame that the lines describe
+	lines []line
+	since time.Time // when they were set
+	sight sight
+}
+
+func (d *dashboard) askToContinue() {
+	if d.frame.Run != model.Paused {
+		d.notify(model.Warn, "the last step has not finished")
+		return
+	}
+	d.applyOutcome(outcome{open: &continueQuestion{seen: d.frame}})
+}
+
+func (q *continueQuestion) follow(d *dashboard) {
+	f := d.frame
+	isSameStop := f.Run == model.Paused && f.Position == q.seen.Position && !facts.MustDrop(f)
+	if !isSameStop || !slices.Equal(f.SteppedTopics(), q.seen.SteppedTopics()) {
+		d.closeOvertaken(outcome{close: 1})
+		return
+	}
+	// A change of the pace or of the breakpoints makes it another question, which has yet to be read.
+	if lines := continueLines(f); !reflect.DeepEqual(lines, q.lines) {
+		*q = continueQuestion{seen: f, lines: lines, since: time.Now()}
+	}
+}
+
+// continueLines say what continuing erases, where the controller stops next, and how to keep the topics.
+func continueLines(f *model.Frame) []line {
+	const topicsNamed = 3
+	topics := model.FirstOf(f.SteppedTopics(), topicsNamed, ", ")
+	noWayBack := span{alarm, narration.NoReturn}
+	var loss line
+	var stop string
+	switch {
+	case !f.StopsToErase():
+		loss = line{noWayBack, {bad, " y deletes " + topics + ": all records and committed offsets are lost."}}
+		stop = "The controller does not stop again. If the deletion has to wait, it finishes later without a key."
+	case f.ErasesLogs:
+		loss = line{noWayBack, {bad, " y deletes the logs of " + topics + ": all records are lost."}}
+		stop = "The deletion then finishes without a key, unless a breakpoint stops it."
+	case f.Erases:
+		loss = line{{bad, "y erases the consumers' committed offsets for " + topics + ". " + narration.TransactionRisk}}
+		stop = "The controller stops again before it deletes the logs, or at a breakpoint."
+	default:
+		loss = line{{strong, "y continues the deletion of " + topics + ", and erases nothing yet."}}
+		stop = "The controller stops again before it erases offsets or logs, or at a breakpoint."
+	}
+	lines := []line{loss, {{plain, stop}}}
+	if holdsAnotherRequest(f) {
+		lines = append(lines, line{{warn, "It also carries out " + f.Request.What + "."}})
+	}
+	return append(lines, line{{keyName, "Q"}, {plain, " abandons the deletion, and keeps the topic."}})
+}
+
+func (q *continueQuestion) title() string { return "Confirm" }
+
+func (q *continueQuestion) size(d *dashboard) (w, h int) {
+	return planRowWidth, len(q.broken(min(planRowWidth, d.w-frameWidth)))
+}
+
+func (q *continueQuestion) broken(w int) (rows []line) {
+	for _, l := range q.lines {
+		rows = append(rows, canvas.Wrap(l, w, 0)...)
+	}
+	return rows
+}
+
+func (q *continueQuestion) draw(a area, _ *dashboard) {
+	q.sight.drawn = true
+	a.PutLines(q.broken(a.W))
+}
+
+func (q *continueQuestion) press(d *dashboard, k tea.KeyPressMsg) outcome {
+	switch k.String() {
+	case "y": // in a view, it copies
+		if q.sight.agreesAfter(q.since.Add(deliberateGap)) {
+			return outcome{close: 1, command: model.Continue{Seen: q.seen}}
+		}
+		d.notify(model.Warn, "y came too soon; read the question, and press it again")
+	case "Q":
+		return outcome{close: 1, then: (*dashboard).abandon}
+	case "esc", "n", "q":
+		return outcome{close: 1}
+	}
+	return outcome{}
+}
+
+func (q *continueQuestion) keys(*dashboard) []key.Help {
+	yes := "continue"
+	if !q.seen.StopsToErase() || q.seen.ErasesLogs {
+		yes = "delete topic"
+	}
+	return []key.Help{{Key: "y", Desc: yes}, {Key: "Q", Desc: "abandon"}, cancelKey}
+}

@@ -1,0 +1,70 @@
+package ui
+
+import (
+	"time"
+
+	"kstate/model"
+	"kstate/ui/internal/facts"
+)
+
+// This file keeps a step that erases data on real brokers for the Step view, with its warning on the screen. In other
+// views, the same keys open a row or sort a list.
+
+// needsStepView reports whether a step of size g may not be taken in this view, because it may erase something. Only
+// phases and calls show that without a forecast.
+func (d *dashboard) needsStepView(g model.Grain) bool {
+	f := d.frame
+	if d.showsWholeStepView() || f.Mode != model.ControlMode || f.At == nil || facts.MustDrop(f) {
+		return false
+	}
+	narrator := d.narrator()
+	next := narrator.NextStep()
+	isForecast := g == d.stepSize && f.Forecast != nil && next.Unknown == ""
+	isKnown := isForecast || g == model.EffectGrain || g == model.IOGrain
+	return !isKnown || f.Erases || next.ErasesOffsets || narrator.Loss() != ""
+}
+
+// showsWholeStepView is false for a zoomed pane, which has no room for the warning.
+func (d *dashboard) showsWholeStepView() bool { return d.showsSteps() && !d.zoomed }
+
+// wayToStepView fits beside the countdown, in 80 columns.
+func (d *dashboard) wayToStepView() string {
+	if d.showsSteps() {
+		return "may erase data: z ends the zoom"
+	}
+	return "may erase data: take it in Step (4)"
+}
+
+// openStepView shows work that has begun. Before an erasing step it leaves the view as it is, because the next key may
+// still be meant for that.
+func (d *dashboard) openStepView() {
+	if !d.showsInspect() && !d.frame.Erases {
+		d.show(&d.graphs)
+	}
+}
+
+// shownWarning is the warning of an erasing step, as last drawn. The zero value is none.
+type shownWarning struct {
+	position uint64
+	since    time.Time
+}
+
+// noteWarning is called for each drawing of the screen.
+func (d *dashboard) noteWarning() {
+	f := d.frame
+	isCovered := d.dialogs.len() > 0 || d.tooSmall()
+	if detail, ok := d.dialogs.top().(*stepDetail); ok { // its first rows have the warning
+		isCovered = detail.scroll.Y > 0 || d.tooSmall()
+	}
+	switch {
+	case !f.Erases || f.Run != model.Paused || !d.showsWholeStepView() || isCovered:
+		d.warning = shownWarning{}
+	case d.warning.position != f.Position:
+		d.warning = shownWarning{position: f.Position, since: time.Now()}
+	}
+}
+
+// hasWarned reports whether the warning of the held step has had the time to reach the terminal.
+func (d *dashboard) hasWarned() bool {
+	return d.warning.position == d.frame.Position && time.Since(d.warning.since) >= minRedrawInterval
+}
