@@ -1,0 +1,143 @@
+package ui
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"kstate/engine"
+	"kstate/internal/cluster/state"
+	"kstate/internal/debug/analysis"
+	"kstate/internal/debug/debugger"
+	"kstate/internal/debug/timeline"
+	"kstate/internal/zk/server"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// losses are what brokers erase of a topic.
+type losses struct{ offsets, logs bool }
+
+// controlRig is a dashboard in control mode, with its timeline and its session, on a cluster in memory. It runs in a
+// synctest bubble. The dashboard gets a frame only when the test says so.
+type controlRig struct {
+	*screen
+	t       *testing.T
+	session *debugger.Session
+
+	mu      sync.Mutex
+	cluster *stage
+	newest  model.Frame
+	erased  losses
+}
+
+// newControlRig returns a paused controller, whose cluster has the topic orders.
+func newControlRig(t *testing.T, w, h int) *controlRig {
+	r := &controlRig{screen: newScreen(nil, w, h), t: t, cluster: ordersStage([]int32{1, 2, 3})}
+	r.cluster.engine.Close()
+	r.cluster.write(server.Delete(model.ControllerPath, server.AnyVersion))
+	settings := engine.DefaultConfig(1)
+	brokerSettings := state.DefaultConfig().With(withMinISR(1))
+	breakpoints := &debugger.Breakpoints{}
+	r.session = debugger.NewSession(debugger.Options{
+		Engine: engine.New(settings), Env: r, Mode: model.ControlMode, Paused: true, Breakpoints: breakpoints,
+		DeadMan: 20 * time.Second, ReadingTime: 2 * time.Minute,
+		HistoryBytes: 1 << 24, Znodes: func() model.Znodes { return new(r.znodes()) },
+	})
+	commands := make(chan model.Command, 1024)
+	r.onCommand = func(c model.Command) { commands <- c }
+	go r.session.Run(t.Context())
+	go timeline.Run(t.Context(), timeline.Options{
+		Frames: r.session.Frames(), Do: r.session.Do, Commands: commands, Breakpoints: breakpoints,
+		Show: func(f model.Frame) { r.locked(func() { r.newest = f }) },
+		Snapshot: func() analysis.Snapshot {
+			return analysis.Snapshot{Snapshot: state.Snapshot{Znodes: r.znodes(), Config: brokerSettings}, Controller: settings}
+		},
+	})
+	r.pass(time.Second)
+	r.catchUp()
+	return r
+}
+
+// locked runs f, and then gives the session the inputs that it has caused.
+func (r *controlRig) locked(f func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	f()
+	for in, ok := r.cluster.Next(); ok; in, ok = r.cluster.Next() {
+		r.session.Input(in.Of)
+	}
+}
+
+func (r *controlRig) znodes() znodes.Tree {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.cluster.Store.Znodes()
+}
+
+func (r *controlRig) lost() (erased losses) {
+	r.locked(func() { erased = r.erased })
+	return erased
+}
+
+// requestDeletion does what follows the operator's consent to a plan.
+func (r *controlRig) requestDeletion() {
+	if err := r.session.AnnounceWrite(r.t.Context(), []string{model.DeleteTopicPath("orders")}, time.Now()); err != nil {
+		r.t.Fatal(err)
+	}
+	r.locked(func() { r.cluster.deleteTopic("orders") })
+	r.pass(time.Second)
+}
+
+func (r *controlRig) pass(d time.Duration) {
+	time.Sleep(d)
+	synctest.Wait()
+}
+
+// catchUp gives the dashboard the newest frame.
+func (r *controlRig) catchUp() {
+	var f model.Frame
+	r.locked(func() { f = r.newest })
+	r.setFrame(&f)
+	synctest.Wait()
+}
+
+// truth is the controller's state, whatever the screen shows.
+func (r *controlRig) truth() model.Frame {
+	f, err := r.session.Frame(context.Background())
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	return f
+}
+
+// Perform and the methods after it are debugger.Environment.
+func (r *controlRig) Perform(s model.Step) (result model.Result) {
+	r.locked(func() {
+		if send, ok := s.(*model.Send); ok {
+			r.erased.note(send)
+		}
+		result = r.cluster.Perform(s)
+	})
+	return result
+}
+
+func (r *controlRig) EventEnded(model.Event, *model.View, bool)  {}
+func (r *controlRig) ExpireSession() error                       { return nil }
+func (r *controlRig) Connection() model.Connection               { return model.Connection{Connected: true} }
+func (r *controlRig) Channels() []model.Channel                  { return nil }
+func (r *controlRig) Brokers(v *model.View) []model.BrokerStatus { return v.BrokerStatuses() }
+
+func (l *losses) note(send *model.Send) {
+	switch request := send.Request.(type) {
+	case *model.UpdateMetadataRequest:
+		for _, e := range request.Entries {
+			l.offsets = l.offsets || e.Leadership.Leader == model.LeaderDuringDelete
+		}
+	case *model.StopReplicaRequest:
+		l.logs = l.logs || slices.ContainsFunc(request.Entries, func(e model.StopReplicaEntry) bool { return e.Delete })
+	}
+}

@@ -1,0 +1,138 @@
+package ui
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"kstate/model"
+	"kstate/ui/internal/facts"
+)
+
+// unhurried presses keys, and reads the screen for a second before each. It returns the last screen.
+func (r *controlRig) unhurried(keys ...string) string {
+	for _, key := range keys {
+		r.catchUp()
+		r.draw()
+		r.pass(time.Second)
+		r.typed(key)
+		r.pass(time.Second)
+	}
+	r.catchUp()
+	return r.text()
+}
+
+func (r *controlRig) wantLost(want losses) {
+	r.t.Helper()
+	r.pass(time.Second)
+	if got := r.lost(); got != want {
+		r.t.Fatalf("the brokers have erased %+v, want %+v:\n%s", got, want, r.text())
+	}
+}
+
+func withSteppedDeletion(t *testing.T, test func(*testing.T, *controlRig)) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newControlRig(t, 80, 24)
+		r.requestDeletion()
+		test(t, r)
+	})
+}
+
+func TestContinueAsksInEveryView(t *testing.T) {
+	for _, keys := range []string{"1 space", "2 c", "4 space", "4 enter space", "5 :continue", "6 space", "1 f down y"} {
+		withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
+			holds(t, keys, r.unhurried(strings.Fields(keys)...),
+				"─ Confirm ─", "y deletes orders", "does not stop again", "Q abandons", "abandons your deletion in")
+			r.wantLost(losses{})
+			r.unhurried("y")
+			r.wantLost(losses{offsets: true, logs: true})
+		})
+	}
+}
+
+func TestContinueAsksForEachPhaseOfAWatchedRun(t *testing.T) {
+	for _, keys := range []string{"6 - space", "6 U 'nowhere enter"} {
+		withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
+			holds(t, keys, r.unhurried(strings.Fields(keys)...), "erases nothing yet")
+			holds(t, keys, r.unhurried("y", "space"), "y erases the consumers' committed offsets", "wrong outcome", "[6 Inspect]")
+			r.wantLost(losses{})
+			holds(t, keys, r.unhurried("y", "space"), "y deletes the logs of orders")
+			r.wantLost(losses{offsets: true})
+			r.unhurried("y")
+			r.wantLost(losses{offsets: true, logs: true})
+		})
+	}
+}
+
+func TestContinueIgnoresAnEarlyYes(t *testing.T) {
+	withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
+		r.catchUp()
+		r.typed("space").draw()
+		r.pass(deliberateGap - time.Millisecond)
+		for range 30 { // held down
+			r.typed("y")
+			r.pass(keyRepeat / 2)
+		}
+		holds(t, "too soon", r.text(), "y came too soon")
+
+		r.typed("esc", "space")
+		r.pass(time.Second)
+		r.press(keyPress("y")) // the question has not been drawn
+		r.wantLost(losses{})
+	})
+}
+
+func TestContinueIgnoresAYesAfterTheTimer(t *testing.T) {
+	withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
+		r.unhurried("space")
+		r.pass(2 * time.Minute)
+		holds(t, "late", r.unhurried("y"), "is abandoned", "the question has closed")
+		r.wantLost(losses{})
+	})
+}
+
+func TestContinueLeadsToAbandoning(t *testing.T) {
+	withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
+		holds(t, "Q", r.unhurried("space", "Q", "y"), "is abandoned")
+		holds(t, "space is one key again", r.unhurried("space"), "RUNNING")
+		r.wantLost(losses{})
+	})
+}
+
+func TestErasingStepIsTakenOnlyInStep(t *testing.T) {
+	withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
+		holds(t, "Inspect", r.unhurried("6", "s", "s", "s"), "[6 Inspect]", "take it in Step (4)", "transactions can get the wrong outcome")
+		holds(t, "Home", r.unhurried("1", "right"), "[1 Home]", "take it in Step (4)")
+		r.stepThrough(nil)
+		holds(t, "another stepped request", r.unhurried(), "[1 Home]")
+		holds(t, "zoomed", r.unhurried("4", "z", "right"), "z ends the zoom")
+		holds(t, "the palette", r.unhurried("z", "n", ":next phase"), "read the warning first")
+		r.wantLost(losses{})
+		r.unhurried("s")
+		r.wantLost(losses{offsets: true})
+	})
+}
+
+func TestSpaceInThePastNeverReachesTheController(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newControlRig(t, 80, 24)
+		holds(t, "paused", r.unhurried("left"), "PAST")
+		r.typed(".", "space")
+		holds(t, "paused", r.unhurried("."), "PAUSED")
+
+		holds(t, "running", r.unhurried("space", "left"), "PAST")
+		r.frame.Run = model.Running // a playback that has ended meanwhile
+		r.typed(".", "space")
+		holds(t, "running", r.unhurried("."), "RUNNING")
+	})
+}
+
+func TestKeysForACopyDoNotReachItsOriginal(t *testing.T) {
+	f := paused()
+	f.Original = noWayBackFrame()
+	if s := newScreen(f, 80, 24).typed("4", "L", "right", "space"); slices.ContainsFunc(s.commands, facts.LetsRun) {
+		t.Errorf("it sends %#v", s.commands)
+	}
+}
