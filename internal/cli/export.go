@@ -16,7 +16,7 @@ func exportCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "export",
 		Short: "Save the cluster's ZooKeeper tree to a file, for --tree",
-		Long: `The file holds every znode under the chroot except delegation tokens. Secrets (passwords, SCRAM credentials, JAAS, keys) are left out, and so are broker configs that Kafka does not know. From --properties and --override, kstate saves only the configs that affect the result.
+		Long: `The file holds every znode under the chroot except delegation tokens. Secrets (passwords, SCRAM credentials, JAAS, keys) are left out, and so are broker configs that Kafka does not know. Another application's znode loses its data if its path or its data looks like a secret. That is a guess: read the file before you share it. From --properties and --override, kstate saves only the configs that affect the result.
 
 A znode on which permission is denied is recorded as unreadable. Answers that depend on it are unknown for every reader of the file.`,
 		Example: `  kstate export --zookeeper zk1:2181/kafka --out tree.json`,
