@@ -47,7 +47,7 @@ func (e *Episode) join(next *Episode) bool {
 	switch after := next.At - e.At; {
 	case e.Event == nil && e.Seen > 0 && next.Event != nil && next.Seen == 0 && after <= inferredMillis:
 		e.Event, e.Assumed = next.Event, next.Assumed
-	case e.routine() != notRoutine && e.routine() == next.routine() && after <= routineMillis:
+	case e.routine() != notRoutine && e.routine() == next.routine() && after <= next.foldMillis():
 		e.Folded += next.Folded + 1
 	case e.isAnsweredBy(next) && after <= routineMillis:
 		trouble = trouble || e.Trouble
@@ -82,6 +82,16 @@ func (e *Episode) join(next *Episode) bool {
 		}
 	}
 	return true
+}
+
+// foldMillis returns how much older an episode may be that this routine one is folded into. It then has that episode's
+// time, and the time of an ISR shrink is how an operator finds its cause.
+func (e *Episode) foldMillis() int64 {
+	shrinks := slices.ContainsFunc(e.ISRChanges, func(c ISRChange) bool { return c.Left })
+	if shrinks && e.routine() == isrChange {
+		return burstMillis
+	}
+	return routineMillis
 }
 
 // isAnsweredBy reports whether a broker confirms in next that it has deleted replicas, as this episode has asked. A

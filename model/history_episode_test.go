@@ -227,3 +227,21 @@ func TestARemarkComesBeforeTheElectionThatWasHeld(t *testing.T) {
 		t.Errorf("episodes %+v", all)
 	}
 }
+
+func TestAnISRShrinkKeepsItsOwnTime(t *testing.T) {
+	expansion := []ISRChange{{Broker: 2, Count: 1}}
+	shrink := []ISRChange{{Broker: 2, Left: true, Count: 1}}
+	var list []Episode
+	for _, e := range []Episode{
+		{At: 0, ISRChanges: expansion},
+		{At: 40_000, ISRChanges: shrink},
+		{At: 40_100, ISRChanges: shrink},
+		{At: 50_000, ISRChanges: expansion},
+	} {
+		e.Event = &AlterPartitionReceived{}
+		list = joinLast(append(list, e))
+	}
+	if len(list) != 2 || list[1].At != 40_000 || list[1].Folded != 2 {
+		t.Errorf("episodes %+v", list)
+	}
+}
