@@ -27,6 +27,9 @@ type awaitedCall struct {
 	changedPaths []string         // paths that have changed since the last look
 	since        int64            // when the last result came
 	seen         bool             // the controller made one of the writes
+
+	optional            bool // the cluster's release may not make the writes
+	removesDeadReplicas bool // see the tracker's method of this name
 }
 
 // answerAwaited matches the awaited writes with the changes that have arrived. It ends the call when all are
@@ -40,6 +43,10 @@ func (tr *tracker) answerAwaited() bool {
 	changedPaths := w.changedPaths
 	w.changedPaths = nil
 	for _, path := range changedPaths {
+		if w.removesDeadReplicas && w.left[path] != nil && tr.electionIsNext(path) {
+			w.optional = true // this controller is older than 2.3, even if others in the cluster were newer
+			continue
+		}
 		for list := w.left[path]; len(list) > 0; list = w.left[path] {
 			before := tr.tree.Znode(path)
 			r, ok := tr.match(&w.call.Ops[list[0]])
@@ -57,6 +64,9 @@ func (tr *tracker) answerAwaited() bool {
 				delete(w.left, path)
 			}
 		}
+	}
+	if len(w.left) > 0 && w.optional && tr.maySkip(w) {
+		tr.skip(w)
 	}
 	if len(w.left) > 0 {
 		if !tr.clock.reached(tr.deadline(w)) {
@@ -145,7 +155,6 @@ func (tr *tracker) abandon(w *awaitedCall) {
 		}
 	}
 	tr.run.event.abandoned = true
-	tr.run.event.records = nil
 }
 
 // describeWrite describes a write for the log.

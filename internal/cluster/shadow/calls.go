@@ -9,7 +9,7 @@ import (
 // engine's calls from tr.tree, a private copy of the znodes, and fires the engine's watches when that copy changes.
 
 // codeNotWritten is the error with which the engine's write fails if the real controller has not made it. The engine does
-// not retry after this error.
+// not retry after this error. It is not ZooKeeper's answer, so it must never be shown.
 const codeNotWritten = model.CodeNoAuth
 
 // performCall answers a call of the engine. Reads are answered at once. Writes wait in tr.run.await until the real
@@ -35,7 +35,8 @@ func (tr *tracker) performCall(c *model.Call) {
 		tr.settle(model.Result{Ops: results})
 		return
 	}
-	w := &awaitedCall{call: c, results: results, since: tr.clock.now, left: map[string][]int{}}
+	w := &awaitedCall{call: c, results: results, since: tr.clock.now, left: map[string][]int{},
+		optional: tr.isOptional(c), removesDeadReplicas: tr.removesDeadReplicas(c)}
 	for i := range c.Ops {
 		path := c.Ops[i].Path
 		w.left[path] = append(w.left[path], i)

@@ -9,7 +9,9 @@
 // on the data on which the real controller decided.
 //
 //   - The real controller does not write what was proposed within 5 s: the write is
-//     refused, the event is not reported, and the engine starts again from the tree.
+//     refused, the event is not reported, and the engine starts again from the tree. The
+//     transitions of partitions that the state znodes prove are reported all the same.
+//   - It leaves out a write that its release may not make: the event goes on without it.
 //   - It writes something else: that is accepted. The partition counts as diverged only if
 //     Kafka's controller would never write that; otherwise the engine starts again.
 //   - It writes what nobody proposed: then it got a request or an answer that cannot be seen. The

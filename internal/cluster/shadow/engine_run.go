@@ -17,6 +17,7 @@ import (
 type engineRun struct {
 	engine  *engine.Engine
 	watches znodes.Watches // that the engine has set on the tree
+	release model.Release  // what the znodes showed of the cluster's release when the engine started
 
 	// electing is true until the engine has won its election. Until then it is shown the znodes as they were before
 	// the real controller won: no /controller, and the previous epoch.
@@ -38,10 +39,12 @@ func (tr *tracker) startEngine(quiet bool) {
 	cfg := engine.DefaultConfig(id)
 	cfg.AutoRebalance = false // the real timer cannot be seen, so its elections are inferred from their writes
 	cfg.DeleteTopicEnable = !tr.assumptions.deletionDisabled
-	cfg.IBP = tr.protocol()
+	inferred := state.InferTree(&tr.tree)
+	cfg.IBP, _ = inferred.Protocol() // only a configured protocol can be invalid
 	cfg.InterBrokerListener = tr.listener()
 	cfg.BrokerConfig = engine.WithDynamicSettings(nil, id, tr.znodeData)
 	tr.startEngineWith(cfg, epoch, quiet)
+	tr.run.release = inferred.Release()
 }
 
 // startEngineWith starts an engine with the given settings, as the controller of the given epoch.
@@ -51,6 +54,9 @@ func (tr *tracker) startEngineWith(cfg engine.Config, epoch int32, quiet bool) {
 		tr.run.engine.OmitStateRequests()
 	}
 	tr.shortenTakeover(quiet)
+	if epoch != tr.epoch || !tr.hadEngine { // no later write can prove them any more
+		clear(tr.missed.dropped)
+	}
 	tr.epoch = epoch
 	tr.hadEngine = true
 	tr.obstacle = obstacle{}
@@ -86,6 +92,7 @@ func (tr *tracker) stopEngine() {
 	if tr.run.engine == nil {
 		return
 	}
+	tr.dropEvent()
 	tr.run.engine.Close()
 	tr.run = engineRun{}
 	tr.restarts.planAt(tr.clock.now + restartDelayMillis)
@@ -99,6 +106,10 @@ func (tr *tracker) restartEngine() {
 // stopFailedEngine ends an engine that could not take over or has resigned, and tells the operator. Another engine is tried
 // later.
 func (tr *tracker) stopFailedEngine() {
+	if tr.run.event.abandoned { // it has failed on codeNotWritten, and the next engine will not await that write
+		tr.stopEngine()
+		return
+	}
 	tr.obstacle = obstacle{reason: "the engine resigned"}
 	err := tr.run.engine.TakeoverError()
 	if err != nil {
@@ -110,12 +121,6 @@ func (tr *tracker) stopFailedEngine() {
 	tr.stopEngine()
 	tr.restarts.planAfterFailure(tr.clock.now)
 	tr.out.notifyCannotFollow(tr.clock.now, tr.obstacle.reason)
-}
-
-// protocol guesses the controller's inter.broker.protocol.version from the formats of the znodes.
-func (tr *tracker) protocol() model.InterBrokerProtocol {
-	protocol, _ := state.InferTree(&tr.tree).Protocol() // only a configured protocol can be invalid
-	return protocol
 }
 
 // listener returns the name of a listener that most brokers have. The engine needs one, but never connects to it.

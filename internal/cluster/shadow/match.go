@@ -106,7 +106,9 @@ func (tr *tracker) matchDelete(op *model.Op) (model.OpResult, bool) {
 // applyUnreadWrite puts the engine's data into the tree, in place of a real write that was overwritten before
 // kstate read it.
 func (tr *tracker) applyUnreadWrite(path string, data []byte, st model.Stat) {
-	tr.apply(Update{Znode: model.Znode{Path: path, Data: data, Stat: st}})
+	z := model.Znode{Path: path, Data: data, Stat: st}
+	tr.noteLeaderChange(&z)
+	tr.apply(Update{Znode: z})
 	tr.guessed[path] = true
 }
 

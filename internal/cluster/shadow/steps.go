@@ -22,10 +22,12 @@ import (
 // controller confirms them, or the event ends without being contradicted.
 type currentEvent struct {
 	assumed    bool            // its cause was assumed, not seen in ZooKeeper
+	takeover   bool            // the engine becomes the controller in it
 	standIn    bool            // the tracker made it up, to repeat an election whose cause it has missed
 	abandoned  bool            // the real controller did not make one of its writes, so nothing more of it is reported
 	noteworthy bool            // it has a step to report besides its beginning and end
 	confirmed  map[string]bool // paths that the real controller wrote as the engine proposed
+	skipped    map[string]bool // paths whose optional writes were answered with codeNotWritten
 	records    []model.Record  // steps that are not reported yet
 }
 
@@ -33,7 +35,8 @@ type currentEvent struct {
 func (tr *tracker) perform(at model.Step) {
 	switch s := at.(type) {
 	case *model.Begin:
-		tr.run.event = currentEvent{assumed: hasUnseenInput(s.Event.Event), confirmed: map[string]bool{}}
+		tr.run.event = currentEvent{assumed: hasUnseenInput(s.Event.Event), takeover: tr.run.electing,
+			confirmed: map[string]bool{}, skipped: map[string]bool{}}
 		_, tr.run.event.standIn = s.Event.Event.(*model.OperatorElection)
 	case *model.Call:
 		tr.performCall(s)
@@ -97,7 +100,11 @@ func (tr *tracker) recordStep(at model.Step) {
 		shownInZooKeeper := s.Set == model.ToBeDeleted // as the children of /admin/delete_topics
 		requestAssumed := s.On && tr.assumptions.deletionBeganEarly(s.Topic)
 		r.Inferred = !shownInZooKeeper || requestAssumed
-	case *model.Begin, *model.End, *model.Elect, *model.RefusePartition, *model.RefuseReplica, *model.Link:
+	case *model.RefuseReplica:
+		if tr.run.event.skipped[model.TopicPartitionStatePath(s.TopicPartition)] { // the real controller has not tried
+			return
+		}
+	case *model.Begin, *model.End, *model.Elect, *model.RefusePartition, *model.Link:
 	case *model.Call:
 		if !s.Writes() {
 			return
@@ -162,7 +169,15 @@ func (tr *tracker) isInferred(tp model.TopicPartition) bool {
 
 // reportEventSoFar reports the steps of the current event that were held back.
 func (tr *tracker) reportEventSoFar() {
-	tr.out.addRecords(tr.deletions.withMissedSteps(tr.run.event.records, tr.clock.now)...)
+	for _, r := range tr.deletions.withMissedSteps(tr.run.event.records, tr.clock.now) {
+		if move, ok := r.Step.(*model.MovePartition); ok {
+			tr.reportDroppedBefore(move)
+			if move.To == model.OnlinePartition {
+				delete(tr.missed.proven, move.TopicPartition)
+			}
+		}
+		tr.out.addRecords(r)
+	}
 	tr.run.event.records = nil
 }
 
@@ -170,7 +185,7 @@ func (tr *tracker) reportEventSoFar() {
 // matches it: the event is dropped, and a restart of the engine from the znodes is scheduled.
 func (tr *tracker) endEvent() {
 	if tr.run.event.abandoned {
-		tr.run.event = currentEvent{}
+		tr.dropEvent()
 		tr.restarts.plan(tr.clock.now)
 		return
 	}

@@ -50,6 +50,7 @@ type tracker struct {
 	// What is known or assumed of the real controller. It outlives the engines.
 	deletions    deletionLedger      // which steps of each deletion have been reported
 	assumptions  deletionAssumptions // what ZooKeeper does not show of them
+	missed       missedMoves         // transitions that no engine has reported
 	lastDirEvent dirEvent            // the last report of a failed log directory
 	unresponsive bool                // the controller seems to hang, so its writes are awaited for longer
 
@@ -74,6 +75,10 @@ func newTracker() *tracker {
 		trackerOptions: trackerOptions{maxListedReplicas: maxListedReplicas},
 		tree:           znodes.New(),
 		guessed:        map[string]bool{},
+		missed: missedMoves{
+			proven:  map[model.TopicPartition]*model.MovePartition{},
+			dropped: map[model.TopicPartition]*model.MovePartition{},
+		},
 	}
 }
 
@@ -99,6 +104,7 @@ func (tr *tracker) feed(list []Update, now int64) {
 			tr.obstacle = obstacle{}
 			tr.restarts.bringForward(tr.clock.now + restartDelayMillis) // cut a long backoff short: its cause may be gone
 			tr.applyAllPending()
+			tr.reportMissedMoves()
 		case !tr.synced:
 			tr.apply(*c)
 		default:
@@ -134,6 +140,7 @@ func (tr *tracker) applyAllPending() {
 // applyPending moves one change from the queue into the tree.
 func (tr *tracker) applyPending(p *pendingChange) {
 	tr.deletions.noteChange(tr.deletionEvidence(), p)
+	tr.noteLeaderChange(&p.Znode)
 	tr.changes.take(p)
 	if p.ref.Kind == model.DeleteTopicZnode && p.Znode.Missing { // the next topic of that name is another one
 		tr.assumptions.forget(p.ref.Topic)
@@ -173,6 +180,7 @@ func (tr *tracker) step() bool {
 // stepBetweenEvents does the most urgent piece of work while the engine is idle. New changes come last, so that the
 // engine has dealt with all earlier ones.
 func (tr *tracker) stepBetweenEvents() bool {
+	tr.reportMissedMoves()
 	tr.deletions.finishDue(tr.deletionEvidence())
 	switch {
 	case !tr.run.engine.IsActive():
@@ -203,6 +211,7 @@ func (tr *tracker) stepBetweenEvents() bool {
 
 // stepWithoutEngine starts an engine if there is a controller to follow, and otherwise applies the next change.
 func (tr *tracker) stepWithoutEngine() bool {
+	tr.reportMissedMoves()
 	tr.deletions.finishDue(tr.deletionEvidence())
 	if tr.canStartEngine() {
 		_, epoch, _ := tr.controller()

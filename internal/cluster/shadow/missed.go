@@ -1,0 +1,78 @@
+package shadow
+
+import (
+	"maps"
+	"slices"
+
+	"kstate/model"
+)
+
+// missedMoves has the transitions of partitions that the engine (the tracker's copy of the controller) has not
+// reported. Whatever becomes of the engine's event, a new leader in a state znode proves an election.
+type missedMoves struct {
+	// proven has a partition's last change of leader in the tree, until it is reported.
+	proven map[model.TopicPartition]*model.MovePartition
+	// dropped has the moves to NewPartition and OfflinePartition of events that were given up. They write nothing, so
+	// only the partition's next transition proves them.
+	dropped map[model.TopicPartition]*model.MovePartition
+}
+
+// noteLeaderChange remembers the transition that a change of a znode proves. Call it before the change is applied.
+func (tr *tracker) noteLeaderChange(z *model.Znode) {
+	ref := model.ParsePath(z.Path)
+	if ref.Kind != model.PartitionStateZnode || z.Missing || tr.deleting(ref.Topic) {
+		return
+	}
+	now, present, err := model.DecodePartitionState(z.Path, z.Data)
+	if err != nil || !present || now.ControllerEpoch != tr.epoch {
+		return
+	}
+	was, hadState, err := model.DecodePartitionState(z.Path, tr.znodeData(z.Path))
+	move := &model.MovePartition{TopicPartition: ref.TopicPartition(), From: model.OfflinePartition, To: model.OnlinePartition,
+		Reason: "its state znode has a new leader", Leadership: &now}
+	switch {
+	case now.Leader == model.NoLeader:
+		move.To = model.OfflinePartition
+	case tr.tree.Find(z.Path) == nil:
+		move.From = model.NewPartition
+	case err != nil || !hadState || now.Leader == was.Leader || now.LeaderEpoch <= was.LeaderEpoch:
+		return
+	case tr.tree.Find(model.BrokerIDPath(was.Leader)) != nil:
+		if tr.guessed[z.Path] || tr.obstacle.reason == reordering { // a ReorderLog sums up the elections of a reorder
+			return
+		}
+		move.From = model.OnlinePartition
+	}
+	tr.missed.proven[move.TopicPartition] = move
+}
+
+// dropEvent gives up the steps of the current event that are not reported yet.
+func (tr *tracker) dropEvent() {
+	for _, r := range tr.run.event.records {
+		move, ok := r.Step.(*model.MovePartition)
+		if ok && move.To != model.OnlinePartition && move.To != move.From && !tr.deleting(move.Topic) {
+			tr.missed.dropped[move.TopicPartition] = move
+		}
+	}
+	tr.run.event = currentEvent{}
+}
+
+// reportDroppedBefore reports the dropped transition that has led to a move, if there is one.
+func (tr *tracker) reportDroppedBefore(move *model.MovePartition) {
+	if before := tr.missed.dropped[move.TopicPartition]; before != nil && before.To == move.From {
+		tr.out.addRecords(model.Record{At: tr.clock.now, Step: before, Inferred: true})
+	}
+	delete(tr.missed.dropped, move.TopicPartition)
+}
+
+// reportMissedMoves reports the proven transitions. It must not be called during an event, which may yet report them.
+func (tr *tracker) reportMissedMoves() {
+	for _, tp := range slices.SortedFunc(maps.Keys(tr.missed.proven), model.TopicPartition.Compare) {
+		move := tr.missed.proven[tp]
+		tr.reportDroppedBefore(move)
+		if move.To == model.OnlinePartition { // a new controller finds a partition offline without any transition
+			tr.out.addRecords(model.Record{At: tr.clock.now, Step: move, Inferred: true})
+		}
+	}
+	clear(tr.missed.proven)
+}
