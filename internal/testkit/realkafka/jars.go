@@ -29,6 +29,10 @@ var Unrecorded = []string{"2.7.2", "2.2.2", "1.1.1", Oldest}
 // can have an outdated leader epoch.
 var Routine = []string{"3.9.2", "2.7.2", "2.3.1", "2.1.1", "1.1.1", Oldest}
 
+// Failovers are the releases whose controllers are observed through failovers. 2.2 is the last whose new controller
+// only elects, 2.6 the last without /feature, and 2.7 the last without topic ids.
+var Failovers = []string{"3.9.2", "2.7.2", "2.6.3", "2.2.2", "1.1.1"}
+
 const (
 	// requireEnv can be 1. Then a test fails without Java or Maven, instead of being
 	// skipped.
@@ -70,7 +74,7 @@ func Require(t testing.TB, version string) *Jars {
 }
 
 func open(version string) (*Jars, error) {
-	if known := slices.Concat(Versions, Unrecorded, Routine); !slices.Contains(known, version) {
+	if known := slices.Concat(Versions, Unrecorded, Routine, Failovers); !slices.Contains(known, version) {
 		return nil, fmt.Errorf("version %s is not one of %s", version, strings.Join(known, ", "))
 	}
 	if !processGroups {
