@@ -15,6 +15,9 @@ import (
 // The times are left out: Java and Go name some zones differently.
 var heldStat = regexp.MustCompile(`(?m)^(cZxid|mZxid|dataVersion|ephemeralOwner|dataLength|numChildren) = \S+$`)
 
+// foundRows is the title of a finished search. Before it, the details can be those of the same znode in the tree.
+var foundRows = regexp.MustCompile(`[1-9]\d* rows? with /`)
+
 // agreesWithZkCli holds the data and the stat of some znodes in Inspect against those that zkCli prints.
 func (x *pausing) agreesWithZkCli(panes []*clitest.Pane, paths ...string) {
 	x.t.Helper()
@@ -36,7 +39,7 @@ func (x *pausing) agreesWithZkCli(panes []*clitest.Pane, paths ...string) {
 						return false
 					}
 				}
-				return strings.Contains(compact(details), compact(data)+"cZxid")
+				return foundRows.MatchString(screen) && strings.Contains(compact(details), compact(data)+"cZxid")
 			})
 			p.Follow([][]string{{"Enter", "▾"}})
 		}

@@ -91,10 +91,12 @@ func (x *pausing) restartDuringElection(topic string, flags []string) {
 	x.Await(clitest.Timeout, "the news", clitest.Holding("broker 1 has restarted"))
 }
 
-// continueAndQuit passes the breakpoint, which the broker's return hits again.
+// continueAndQuit passes the breakpoint, which the broker's return hits again. It finishes a stepped deletion.
 func (x *pausing) continueAndQuit() {
 	x.Await(clitest.Timeout, "a running controller", func(text string) bool {
-		if strings.Contains(text, "PAUSED") {
+		if strings.Contains(text, "y delete topic") {
+			x.Keys("y")
+		} else if strings.Contains(text, "PAUSED") {
 			x.Keys("Space")
 		}
 		time.Sleep(time.Second)
