@@ -88,6 +88,8 @@ var zooKeeperProblems = []*problemKind{
 // refusedClient finds the address in a line such as "Failed authentication with k1/10.0.0.1 (reason)".
 var refusedClient = regexp.MustCompile(`Failed authentication with [^/\s]*/?(?P<client>[\w.:%\[\]-]+) `)
 
+const refusedLogin = "[SocketServer *Failed authentication with "
+
 // listenerProblems are incoming connections that a broker has refused. Kafka: Selector.pollSelectionKeys.
 var listenerProblems = []*problemKind{
 	{
@@ -99,7 +101,23 @@ var listenerProblems = []*problemKind{
 		severity: model.SeverityWarning, course: passes, every: timedOut, patience: timedOut,
 	},
 	{
-		logged:   []string{"[SocketServer *Failed authentication with "},
+		logged:   []string{refusedLogin + "*credentials with SASL mechanism GSSAPI", refusedLogin + "*GSS initiate failed", refusedLogin + "*(*Kerberos"},
+		details:  refusedClient,
+		title:    "{clients} failed to log in to {broker} with Kerberos",
+		cause:    "this node's principal or keytab does not fit the host name by which it is addressed, a keytab is outdated, or the clocks differ",
+		next:     "compare this node's principal and keytab (klist -kt) with the host name and sasl.kerberos.service.name that the program at that address uses",
+		severity: model.SeverityWarning, course: passes, every: timedOut, patience: timedOut, quoted: true,
+	},
+	{
+		logged:   []string{refusedLogin + "*credentials with SASL mechanism OAUTHBEARER", refusedLogin + "*invalid_token", refusedLogin + "*insufficient_scope"},
+		details:  refusedClient,
+		title:    "{clients} failed to log in to {broker} with an OAuth token",
+		cause:    "the token has expired, or this node does not accept its issuer, audience, scope or signature",
+		next:     "compare the sasl.oauthbearer.* settings and the clocks of this node and of the program at that address",
+		severity: model.SeverityWarning, course: passes, every: timedOut, patience: timedOut, quoted: true,
+	},
+	{
+		logged:   []string{refusedLogin},
 		details:  refusedClient,
 		title:    "{clients} failed to log in to {broker}",
 		cause:    "that client or broker has a wrong user name, password or SASL mechanism, or does not use SASL",

@@ -138,3 +138,17 @@ func TestRequestsThatFailForMinutes(t *testing.T) {
 		says(t, "once", summaryOf(logOf(hasStarted, line)+once(200, idleLine)), "nothing to act on")
 	}
 }
+
+func TestRefusedLoginIsExplainedByItsMechanism(t *testing.T) {
+	const invalid = "Authentication failed during authentication due to invalid credentials with SASL mechanism "
+	for reason, want := range map[string][]string{
+		invalid + "GSSAPI":                  {"with Kerberos", "keytab", "!password"},
+		invalid + "OAUTHBEARER":             {"OAuth token", "!password"},
+		`{"status":"invalid_token"}`:        {"OAuth token", "!password"},
+		invalid + "SCRAM-SHA-256":           {"password", "!keytab"},
+		"Unsupported SASL mechanism GSSAPI": {"sasl.mechanism", "!keytab"},
+	} {
+		line := "INFO [SocketServer brokerId=3] Failed authentication with /10.0.0.7 (" + reason + ")"
+		says(t, reason, summaryOf(during(1, 70, line)), want...)
+	}
+}
