@@ -10,9 +10,6 @@ import (
 	"kstate/model"
 )
 
-// errListenerNotFound is for a partition whose leader lacks the listener that was asked.
-const errListenerNotFound model.KafkaError = 72
-
 // firstWithReliableEpochs is the version of Metadata in Kafka 2.4. Before, a reassignment raises the leader epoch
 // without updating the brokers' metadata (KAFKA-9212). Kafka: MetadataResponse.hasReliableLeaderEpochs.
 const firstWithReliableEpochs = 9
@@ -114,12 +111,10 @@ func (r *round) compareTopic(b *broker, t *model.Topic, told []kmsg.MetadataResp
 	}
 }
 
-// hidesLeader reports whether a broker may name no leader only because that lacks the listener. Before Kafka 2.0,
-// there is no error code for that. Kafka: MetadataCache.getPartitionMetadata.
+// hidesLeader reports whether a broker may name no leader only because that lacks the listener. The registrations
+// decide: before Kafka 2.0 there is no error code for that, and until 2.6 every partition without a leader has it.
+// Kafka: MetadataCache.getPartitionMetadata.
 func hidesLeader(m *kmsg.MetadataResponseTopicPartition, leader *model.Broker, listener string) bool {
-	if model.KafkaError(m.ErrorCode) == errListenerNotFound {
-		return true
-	}
 	isAsked := func(e model.Endpoint) bool { return e.Listener == listener }
 	return m.Leader == model.NoLeader && leader != nil && listener != "" && !slices.ContainsFunc(leader.Endpoints, isAsked)
 }

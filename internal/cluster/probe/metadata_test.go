@@ -27,6 +27,7 @@ func roundWithState(leader int32) (*round, model.TopicPartition) {
 func TestMetadataIsTrustedByVersion(t *testing.T) {
 	type told = kmsg.MetadataResponseTopicPartition
 	leaderless := told{Leader: model.NoLeader, LeaderEpoch: state.Unknown}
+	listenerNotFound := told{Leader: model.NoLeader, LeaderEpoch: state.Unknown, ErrorCode: 72}
 	for name, c := range map[string]struct {
 		version  int16
 		leader   int32 // in the znode
@@ -39,6 +40,9 @@ func TestMetadataIsTrustedByVersion(t *testing.T) {
 		"a missed update on 2.4":    {version: 9, told: told{LeaderEpoch: 4, ISR: []int32{0}}, differs: true},
 		"a raised znode on 2.2":     {version: 7, told: told{LeaderEpoch: 4, ISR: []int32{0}}, behind: true, differs: true},
 		"a restored znode on 2.2":   {version: 7, told: told{LeaderEpoch: 6, ISR: []int32{0}}, differs: true},
+		"an edited znode on 2.2":    {version: 7, listener: "CLIENT", told: listenerNotFound, differs: true},
+		"offline on 2.2":            {version: 7, leader: model.NoLeader, listener: "CLIENT", told: listenerNotFound},
+		"a missing listener on 2.2": {version: 7, listener: "NEW", told: listenerNotFound},
 		"offline on 1.1":            {version: 5, leader: model.NoLeader, told: leaderless},
 		"a missed election on 1.1":  {version: 5, listener: "CLIENT", told: leaderless, differs: true},
 		"a missing listener on 1.1": {version: 5, listener: "NEW", told: leaderless},
