@@ -23,9 +23,10 @@ type ElectionPreview struct {
 	Groups  []PreviewGroup   // by effect, then the largest first
 	Leaders []LeaderCount    // by broker
 	Changes map[Strategy]int // how many leaders each strategy would change; in a large scope, not all are counted
-	// Uneven tells that no strategy was asked for and none helps, but another order of the replicas would.
+	// Uneven tells that another order of the replicas is the better way: no strategy was asked for and none helps,
+	// or this preferred election makes the leaders clearly less even.
 	Uneven bool
-	// Drained are the brokers that look drained, if it is Uneven. Another order would undo that.
+	// Drained are the brokers that look drained, if it is Uneven and no leader changes. Another order would undo that.
 	Drained []int32
 }
 

@@ -254,7 +254,7 @@ func (e *election) take(f *model.Frame) {
 		e.turn(methodOf(model.PreferredStrategy, 0))
 		e.message = span{plain, "If you have drained broker " + model.JoinIDs(p.Drained) + ", run kstate elect restore. If not, choose balance."}
 		return
-	case p.Uneven:
+	case p.Uneven && p.Tally.Changes() == 0:
 		e.turn(methodOf(0, model.BalanceLeaders))
 		e.message = span{plain, "No election helps, but the preferred replicas are uneven."}
 		return

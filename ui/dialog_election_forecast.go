@@ -93,6 +93,9 @@ func (c *forecast) add(g forecastGroup, topicOf func(row int) string) {
 	c.groups = append(c.groups, g)
 }
 
+// lessEven begins the warning of a preview, and also that of a plan.
+const lessEven = "the leaders become less even"
+
 func forecastOf(f *model.Frame, p *model.ElectionPreview) *forecast {
 	c := &forecast{of: p, leaders: p.Leaders, outcome: line{{strong, p.Tally.String() + " "}}}
 	for _, g := range p.Groups {
@@ -113,6 +116,9 @@ func forecastOf(f *model.Frame, p *model.ElectionPreview) *forecast {
 	changes, again := p.Tally.Changes(), p.Tally[model.ElectsAgain]
 	if changes == 0 {
 		return c
+	}
+	if p.Uneven {
+		c.warnings = append(c.warnings, words.Capitalized(lessEven)+". To even them out, choose balance instead")
 	}
 	c.verb = "elect " + model.Plural(changes, "leader")
 	if again > 0 {

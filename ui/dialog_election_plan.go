@@ -82,7 +82,9 @@ func (e *election) verdict(d *dashboard) (risk line, warnings []string) {
 		risk = append(risk, span{bad, p.RiskText()})
 	}
 	own := slices.DeleteFunc(slices.Clone(p.Warnings), func(text string) bool {
-		return c.better != nil && strings.HasPrefix(text, model.WarnBetterReplica) // the preview says that, with a key
+		repeatsBetter := c.better != nil && strings.HasPrefix(text, model.WarnBetterReplica)
+		repeatsUneven := c.of != nil && c.of.Uneven && strings.HasPrefix(text, lessEven)
+		return repeatsBetter || repeatsUneven // the preview says how to act on these in the dialog
 	})
 	for _, text := range slices.Concat(own, c.warnings) {
 		if strings.HasPrefix(text, unknownLogs) && knowsLosses(p.Leaders) { // a plan always asks the brokers

@@ -120,3 +120,22 @@ func TestYRepeatsWhyThereIsNoPlan(t *testing.T) {
 	})
 	holds(t, "y", s.typed("y").text(), "Nothing was done: the brokers do not answer.")
 }
+
+func TestElectionWarnsOnceOfLessEvenLeaders(t *testing.T) {
+	f := electionFrame()
+	f.Mode = model.AdminMode
+	preview := *newScreen(f, 80, 24).typed("V").previewed().frame.Preview
+	preview.Uneven = true
+	s := newScreen(f, 80, 24).typed("V")
+	previewed := *s.frame
+	previewed.Preview = &preview
+	s.setFrame(&previewed)
+	f = with(s.frame, &model.Plan{Number: 1, Confirm: "all", Risk: model.NoDataLoss, Warnings: []string{lessEven + ": 0 to 12 per broker"}}, nil)
+	f.Planned = electPreferred
+	s.setFrame(f)
+	text := s.text()
+	holds(t, "the dialog", text, "[1 preferred]", "Tested on a copy", "choose balance")
+	if strings.Count(text, "less even") != 1 {
+		t.Errorf("the warning is repeated:\n%s", text)
+	}
+}

@@ -71,8 +71,12 @@ func writePreview(inv *invocation, strategy model.Strategy, elections []whatif.E
 	return t.Flush()
 }
 
-// suggestReordering names the first topic whose leaders a preferred election leaves on one broker.
+// suggestReordering warns if a preferred election skews the leaders, and names the first topic whose leaders it leaves
+// on one broker.
 func (t *previewText) suggestReordering(now *state.Cluster) {
+	if warning := leaders.LessEven(now.View(), t.summary.Leaders); warning != "" {
+		t.Line(term.Warn.Of("Warning: "+warning+". To even them out instead: "), term.Command.Of("kstate elect balance"))
+	}
 	for i := range t.elections {
 		tp := t.elections[i].Partition
 		if tp.Partition != 0 || now.LacksOf(tp.Topic, state.Assignments) != nil {

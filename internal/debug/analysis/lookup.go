@@ -72,6 +72,8 @@ func (w *Worker) updatePreview(j *job, s *Snapshot) {
 		p.Uneven = j.election.Strategy == 0 && p.Tally.Changes()+p.Tally[model.CannotChange] == 0 && leaders.SkewOf(j.frame.View).Reordering
 		if p.Uneven {
 			p.Drained = leaders.LookDrained(j.frame.View)
+		} else if p.Strategy == model.PreferredStrategy {
+			p.Uneven = leaders.LessEven(j.frame.View, p.Leaders) != ""
 		}
 	}
 	p.Logs = logEnds(s, p.Results)

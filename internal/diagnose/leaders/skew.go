@@ -1,6 +1,7 @@
 package leaders
 
 import (
+	"fmt"
 	"maps"
 	"math"
 	"slices"
@@ -50,6 +51,46 @@ func SkewOf(v *model.View) (s Skew) {
 	}
 	s.Placement = !spreadOut(best)
 	return s
+}
+
+// LessEven is the warning for an election that spreads the leaders clearly less evenly than they are. It returns ""
+// for any other election, and for one that brings partitions online, which matters more.
+func LessEven(v *model.View, counts []model.LeaderCount) string {
+	var before, after []int
+	var broughtOnline, addedSquares int // a balance minimizes the sum of the squares
+	for _, c := range counts {
+		if v.IsLive(c.Broker) && c.Before+c.Gains > 0 {
+			before = append(before, c.Before)
+			after = append(after, c.After())
+			broughtOnline += c.Gains - c.Loses
+			addedSquares += c.After()*c.After() - c.Before*c.Before
+		}
+	}
+	if broughtOnline > 0 || addedSquares <= 0 {
+		return ""
+	}
+	if !uneven(slices.Max(after), slices.Max(before)) && !uneven(slices.Min(after), slices.Min(before)) {
+		return ""
+	}
+	return fmt.Sprintf("the leaders become less even: %d to %d per broker, instead of %d to %d",
+		slices.Min(after), slices.Max(after), slices.Min(before), slices.Max(before))
+}
+
+// PreferredIsLessEven reports whether LessEven warns of a preferred election of all partitions.
+func PreferredIsLessEven(v *model.View) bool {
+	gains := map[int32]int{}
+	loses := map[int32]int{}
+	eachPreferred(v, func(part *model.Partition) {
+		if first := part.Assignment.Replicas[0]; part.IsOnline() && slices.Contains(part.ISR(), first) && !IsMoving(part) {
+			gains[first]++
+			loses[part.Leader()]++
+		}
+	})
+	var counts []model.LeaderCount
+	for _, id := range v.Live() {
+		counts = append(counts, model.LeaderCount{Broker: id, Before: v.Leads(id), Gains: gains[id], Loses: loses[id]})
+	}
+	return LessEven(v, counts) != ""
 }
 
 // eachPreferred visits the partitions whose preferred replica is up.

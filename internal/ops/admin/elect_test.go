@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -26,6 +27,35 @@ func TestElectionsLeaveOutPartitionsWithoutAState(t *testing.T) {
 		}
 		if meant, _ := planner(f, Settings{}).Elect(model.PreferredStrategy, "u", nil, ""); !strings.Contains(meant.Refused(), "u-0") {
 			t.Errorf("%s: an election for u alone is not refused: %q", name, meant.Nothing)
+		}
+	}
+}
+
+func TestElectionPlanWarnsOfLessEvenLeaders(t *testing.T) {
+	var znodes, lists []string
+	for n := range int32(12) {
+		lists = append(lists, fmt.Sprintf(`"%d":[1,2,3]`, n))
+		znodes = append(znodes, model.TopicPartitionStatePath(model.TP("t", n)),
+			fmt.Sprintf(`{"controller_epoch":7,"leader":%d,"version":1,"leader_epoch":3,"isr":[1,2,3]}`, n%3+1))
+	}
+	znodes = append(znodes, model.TopicPath("t"), `{"version":1,"partitions":{`+strings.Join(lists, ",")+`}}`)
+	for name, c := range map[string]struct {
+		topic      string
+		partitions []int32
+		warns      bool
+	}{
+		"all":                            {warns: true},
+		"a topic":                        {topic: "t", warns: true},
+		"the other leaders are not read": {topic: "t", partitions: []int32{1, 2, 4, 5, 7, 8}},
+	} {
+		plan, err := planner(world(znodes...), Settings{}).Elect(model.PreferredStrategy, c.topic, c.partitions, "")
+		if err != nil {
+			t.Fatal(err)
+		}
+		// The election dialog knows the warning by these words.
+		warns := slices.ContainsFunc(plan.Warnings, func(text string) bool { return strings.HasPrefix(text, "the leaders become less even") })
+		if warns != c.warns {
+			t.Errorf("%s: %q", name, plan.Warnings)
 		}
 	}
 }

@@ -179,10 +179,8 @@ func (d *draft) toElect(v *model.View, s model.Strategy, scope electionScope) (p
 	}
 	needed, plan.Skips = d.withoutUnfitLeaders(needed)
 	var failing []model.TopicPartition
-	var tally model.ElectionTally
 	for i := range needed {
 		r := &needed[i]
-		tally[r.Effect()]++
 		if r.Error != model.ErrNone {
 			failing = append(failing, r.TopicPartition)
 		}
@@ -195,7 +193,16 @@ func (d *draft) toElect(v *model.View, s model.Strategy, scope electionScope) (p
 		r := &needed[i]
 		d.expect("%s: %s", r.TopicPartition, d.outcome(r))
 	}
-	d.plan.Outcome = tally.String()
+	var summary model.ElectionPreview
+	summary.Summarize(v, needed)
+	d.plan.Outcome = summary.Tally.String()
+	wholeTopics := !scope.named() || len(all) == v.PartitionCount() // otherwise v lacks the leaders of the other partitions
+	if warning := leaders.LessEven(v, summary.Leaders); warning != "" && s == model.PreferredStrategy && wholeTopics {
+		if scope.topic != "" || scope.named() {
+			warning += ", not counting other topics"
+		}
+		d.warn("%s. To even them out instead: kstate elect balance", warning)
+	}
 	if len(failing) > 0 {
 		d.warn("the leader of %s cannot be elected now: %s", model.Plural(len(failing), "partition"), rules.Examples(failing))
 		d.plan.electsNobody = len(failing) == len(needed)
