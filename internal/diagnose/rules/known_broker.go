@@ -168,26 +168,44 @@ func (c *knownCluster) downBrokers() []int32 {
 	return slices.DeleteFunc(c.Unregistered(), func(id int32) bool { return id < 0 || c.view.IsLiveOrShuttingDown(id) })
 }
 
+// noticeDelay is how many milliseconds after a broker's death the states may be rewritten: its session has to
+// expire, or a new controller to start.
+const noticeDelay = 30_000
+
 // downBefore lists the brokers that are down, and may have been when another one registered: only these can
 // have come back under its id. The controller rewrites a broker's partitions when it goes down, so
-// the oldest of their states tells when that was at the earliest.
+// the oldest of their states tells when that was at the earliest. A state whose whole ISR was down at a takeover
+// tells nothing: each new controller rewrites it, or before Kafka 2.3 none does.
 func (c *knownCluster) downBefore(newcomer int32) []int32 {
 	down := slices.DeleteFunc(c.downBrokers(), c.isZombie)
 	if len(down) == 0 || c.facts.Created == nil {
 		return down
 	}
-	registered, earlier := c.facts.Created(model.BrokerIDPath(newcomer)), map[int32]bool{}
+	registered := c.facts.Created(model.BrokerIDPath(newcomer))
 	if registered <= 0 {
 		return down
 	}
+	elected := c.facts.Created(model.ControllerPath)
+	// The death may have been noticed only after the registration: by a new controller, because no other broker
+	// was left, or because a broker with a generated id need not wait for its old session to expire.
+	mayBeLate := elected >= registered || len(down) == len(c.view.Assigned()) || newcomer > lastStaticID
+	earlier := map[int32]bool{}
+	later := map[int32]bool{}
 	for tp, p := range neededPartitions(c.view) {
 		for _, id := range p.Assignment.Replicas {
-			if slices.Contains(down, id) && !earlier[id] && !listedAsUp(p, id) {
-				earlier[id] = c.facts.Written(model.TopicPartitionStatePath(tp)) <= registered
+			if !slices.Contains(down, id) || earlier[id] {
+				continue
 			}
+			path := model.TopicPartitionStatePath(tp)
+			written := c.facts.Written(path)
+			doubtful := mayBeLate && c.facts.Created(path) < registered
+			noticedLate := doubtful && written <= registered+noticeDelay
+			tellsNothing := doubtful && !c.inSyncIsUp(tp) && written <= max(registered, elected)+noticeDelay
+			earlier[id] = !listedAsUp(p, id) && (written <= registered || noticedLate)
+			later[id] = later[id] || !tellsNothing
 		}
 	}
-	return slices.DeleteFunc(down, func(id int32) bool { return !earlier[id] })
+	return slices.DeleteFunc(down, func(id int32) bool { return later[id] && !earlier[id] })
 }
 
 // listedAsUp tells that the controller has yet to rewrite a partition for a broker that has gone.
