@@ -77,10 +77,10 @@ func (pl *planner) electUnclean(list []model.TopicPartition, last bool) Plan {
 	const widens = "the election also takes partitions that go offline before you run it: check its plan"
 	groups := groupByTopic(list)
 	plan := pl.givingUp(list)
+	plan = then(plan, pl.compareLogs(plan.loses)).noting(pl.passedOverInMove(list))
 	if pl.mayPredate24() {
-		return then(plan, pl.allowUncleanOnce(topicsOf(list)))
+		return then(plan, pl.putBestFirst(topicsOf(list)), pl.allowUncleanOnce(topicsOf(list)))
 	}
-	plan = then(plan, pl.compareLogs(plan.loses))
 	if len(groups) > maxCommands && last {
 		return then(plan, pl.requestUnclean(list, []string{"--all"})).noting(widens)
 	}
@@ -144,30 +144,86 @@ func (pl *planner) unaskedLogs(tp model.TopicPartition) string {
 	return "it is not known which of " + brokers(live) + " has the most records"
 }
 
-// electFurthest makes an unclean election choose the longest log, or the newest if they have diverged.
-// Kafka takes the first replica that is up, whatever it has. order has that replica first, and is nil if no better one is known.
-// Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
-func (pl *planner) electFurthest(tp model.TopicPartition) (plan Plan, order []int32) {
-	assigned := pl.view.Assignment(tp)
-	if !pl.answers().Asked() || assigned.IsBeingReassigned() || pl.mayPredate24() {
-		return plan, nil
+// bestOrder is the order of replicas in which an unclean election chooses the longest log, or the newest if they have
+// diverged. Kafka takes the first replica that is up, whatever it has. order is nil if no better one is known, and
+// merit is what its first replica has. Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
+func (pl *planner) bestOrder(tp model.TopicPartition) (order []int32, merit string) {
+	if !pl.answers().Asked() || pl.view.PartitionState(tp) != model.OfflinePartition {
+		return nil, ""
 	}
 	v := pl.elected(tp, model.OfflineUncleanStrategy)
 	if v == nil || !v.Unclean {
-		return plan, nil
+		return nil, ""
 	}
 	furthest, known := pl.znodes.Furthest(tp, v.Leader)
-	best, because := furthest.Best(), "it has the most records"
-	if furthest.Diverged != nil {
-		because = fmt.Sprintf("it has the newest records: the longer log of broker %d has diverged", furthest.Broker)
-	}
+	best := furthest.Best()
 	if !known || best == v.Leader || pl.objection(tp, best) != "" {
+		return nil, ""
+	}
+	merit = "the most records"
+	if furthest.Diverged != nil {
+		merit = fmt.Sprintf("the newest records: the longer log of broker %d has diverged", furthest.Broker)
+	}
+	return append([]int32{best}, model.Without(pl.view.Assignment(tp).Replicas, []int32{best})...), merit
+}
+
+// putBestFirst prepares allowUncleanOnce, which elects all offline partitions of its topics. Before Kafka 2.4, a
+// reassignment cannot reorder those, so it edits the znodes. The controller must have read them before the setting
+// changes, because from Kafka 2.1 on it then elects at once.
+func (pl *planner) putBestFirst(topics []string) Plan {
+	var edits []Plan
+	for _, topic := range topics {
+		orders := map[int32][]int32{}
+		example := ""
+		for n := range pl.view.Topic(topic).Partitions() {
+			if order, merit := pl.bestOrder(model.TP(topic, n)); order != nil && !pl.isMoving(model.TP(topic, n)) {
+				orders[n] = order
+				example = cmp.Or(example, fmt.Sprintf("in partition %d, broker %d has %s", n, order[0], merit))
+			}
+		}
+		if len(orders) == 0 {
+			continue
+		}
+		words := fmt.Sprintf("reorder the replicas of %s of %s, or Kafka elects a shorter log (%s)", model.Plural(len(orders), "partition"), topic, example)
+		edits = append(edits, pl.rewrite(words, topic, func(n int32, a *model.ReplicaAssignment) {
+			if orders[n] != nil {
+				a.Replicas = orders[n]
+			}
+		}))
+	}
+	if edits == nil {
+		return Plan{}
+	}
+	return then(series(edits, "reorder the replicas of %d topics, or Kafka elects shorter logs", len(edits)), moveController().adding(", so that it reads the new order"))
+}
+
+// passedOverInMove is the caveat for partitions whose best replica cannot be put first, because a reassignment
+// decides their order. It returns "" if there are none.
+func (pl *planner) passedOverInMove(list []model.TopicPartition) string {
+	list = slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool {
+		if !pl.isMoving(tp) {
+			return true
+		}
+		order, _ := pl.bestOrder(tp)
+		return order == nil
+	})
+	if len(list) == 0 {
+		return ""
+	}
+	return "this elects a shorter log of " + NamePartitions(list) + ", because a reassignment decides the order of the replicas: " +
+		"to keep more records, have the brokers with the shorter logs down during the election (see kstate elect preview --strategy unclean --ask-brokers)"
+}
+
+// electFurthest elects the first replica of bestOrder by requests. order is nil if that is needless or not possible.
+func (pl *planner) electFurthest(tp model.TopicPartition) (plan Plan, order []int32) {
+	order, merit := pl.bestOrder(tp)
+	if order == nil || pl.view.Assignment(tp).IsBeingReassigned() || pl.mayPredate24() {
 		return plan, nil
 	}
-	order = append([]int32{best}, model.Without(assigned.Replicas, []int32{best})...)
+	best := order[0]
 	plan = pl.givingUp([]model.TopicPartition{tp})
 	plan.actions = []action{{kind: InOrder(ReorderReplicas, ElectUnclean), verb: model.ActionRun,
-		words:   fmt.Sprintf("make broker %d the leader of %s by an unclean election, because %s", best, tp, because),
+		words:   fmt.Sprintf("make broker %d the leader of %s by an unclean election, because it has %s", best, tp, merit),
 		command: kstate("elect run", option("--leader", fmt.Sprint(best)), partitionOptions(tp), pl.bootstrapOption()),
 		screen:  []model.Command{model.MoveLeaders{Goal: model.NamedLeader, Scope: model.Scope{Subject: model.PartitionAsSubject(tp)}, Leader: best, Unclean: true}},
 		changes: []model.Change{reassignRequest(tp, order), uncleanRequest(tp)}}}

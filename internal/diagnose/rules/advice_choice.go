@@ -131,7 +131,7 @@ func (p *paragraph) worthFixing() []*model.Finding {
 			return true
 		}
 		first := &f.Advice[0]
-		helps := f.Fix != nil || first.Kind == ElectPreferred || first.Kind == StartBroker // of a paste, where nothing is tried
+		helps := f.Fix != nil || first.Kind == ElectPreferred || first.Kind == BalanceLeaders || first.Kind == StartBroker // of a paste, where nothing is tried
 		return f.Severity == model.SeverityInfo && (p.severity != model.SeverityInfo || !helps || first.Retreat || first.Worst() > model.Harmless)
 	})
 }

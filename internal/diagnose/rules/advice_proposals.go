@@ -137,6 +137,9 @@ func anotherController(adv *adviser, same []*model.Finding) []Proposal {
 		if f.Partition != "" && adv.doubtfulWriters(partitionOf(f)) != nil && adv.inSyncIsUp(partitionOf(f)) {
 			return nil // a copy's controller may write it; letElect opens it first
 		}
+		if f.Is(StaleDeleteMarker) {
+			plan = plan.noting(adv.logsMayRemain(f.Topic))
+		}
 		if f.Is(OfflinePartition) {
 			plan.caveat = cmp.Or(plan.caveat, adv.hiddenLogDir(adv.view.Partition(partitionOf(f))))
 		}

@@ -68,7 +68,8 @@ func (c *Checker) ExplainWith(s model.Subject, witness *Checker, ofFrame []model
 	if s.Kind != model.LeadershipSubject { // its table names them
 		e.addCauses()
 	}
-	if s.Kind == model.TopicSubject && len(e.Causes) == 0 {
+	nothingUrgent := len(e.Causes) == 0 || (len(e.Problems) > 0 && e.Problems[0].Severity == model.SeverityInfo)
+	if s.Kind == model.TopicSubject && nothingUrgent {
 		if x := e.topicSkewCause(s.Topic); x != nil {
 			e.Causes = append(e.Causes, *x)
 		}

@@ -77,7 +77,7 @@ func (e *explainer) leadership() opening {
 		}
 		e.Balance = append(e.Balance, row)
 	}
-	if electable && (auto.paused || auto.perhapsPaused) {
+	if electable && !e.electionSkews() && (auto.paused || auto.perhapsPaused) {
 		e.Causes = append(e.Causes, e.pausedBalancer(auto))
 	}
 	if len(unassigned) > 0 {
@@ -161,6 +161,8 @@ func (e *explainer) balanceOf(id int32, b *balance, leads, limit int) model.Brok
 	return row
 }
 
+const butElectionSkews = "; however, a preferred election, manual or automatic, would make the leaders less even"
+
 // imbalance is the cause for a broker over the limit.
 func (e *explainer) imbalance(row *model.BrokerBalance, b *balance, auto balancer) model.Cause {
 	x := model.Cause{What: LeaderImbalance, Holds: true, Evidence: e.someStates(b.elsewhere),
@@ -173,7 +175,9 @@ func (e *explainer) imbalance(row *model.BrokerBalance, b *balance, auto balance
 			unopposed++
 		}
 	}
-	if promise := auto.promise(); unopposed > 0 && promise != "" {
+	if e.electionSkews() {
+		x.Subject += butElectionSkews
+	} else if promise := auto.promise(); unopposed > 0 && promise != "" {
 		x.Resumes = e.hints(wait("wait: " + promise))
 	}
 	for _, why := range slices.Sorted(maps.Keys(waiting)) {

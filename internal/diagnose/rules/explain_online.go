@@ -135,6 +135,8 @@ func (e *explainer) explainNotPreferred(tp model.TopicPartition, p *model.Partit
 		}
 	} else {
 		switch auto := e.balancer(); {
+		case e.electionSkews():
+			x.Subject += butElectionSkews
 		case auto.paused || auto.perhapsPaused:
 			x.Subject += "; " + e.pausedBalancer(auto).Subject
 		case auto.on:

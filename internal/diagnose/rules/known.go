@@ -44,12 +44,14 @@ type knownCluster struct {
 	failing           func() (model.TopicPartition, error) // see failingElection
 	backlogs          func() map[throttledSide][]int64
 	electing          func() map[model.TopicPartition]bool
+	movesRequested    func() map[model.TopicPartition]bool
 	runningThrottles  func() []int64
 	orphanedSettings  func() []string
 	localAddresses    func() map[int32]localAddress
 	protocol          func() model.InterBrokerProtocol
 	rackCount         func() int
 	skew              func() leaders.Skew
+	electionSkews     func() bool // a preferred election would make the leaders clearly less even
 	topicsWithoutISRs func() map[string]bool
 	desertedLeaders   func() map[int32]bool
 	usualReplicas     func() map[string]int
@@ -88,8 +90,10 @@ func (c *knownCluster) prepare() {
 	c.controllerTrouble, c.failing = sync.OnceValue(c.classifyController), sync.OnceValues(c.failingElection)
 	c.localAddresses, c.rackCount = sync.OnceValue(c.findLocalAddresses), sync.OnceValue(c.countRacks)
 	c.skew = sync.OnceValue(func() leaders.Skew { return leaders.SkewOf(c.view) })
+	c.electionSkews = sync.OnceValue(func() bool { return leaders.PreferredIsLessEven(c.view) })
 	c.blockages, c.lastCopies = sync.OnceValue(c.findBlockages), sync.OnceValue(c.findLastCopies)
 	c.electing = sync.OnceValue(c.findElecting)
+	c.movesRequested = sync.OnceValue(c.findMovesRequested)
 	c.runningThrottles = sync.OnceValue(c.findRunningThrottles)
 	c.rolledBack = sync.OnceValue(c.findRolledBack)
 	c.protocol = sync.OnceValue(c.parseProtocol)

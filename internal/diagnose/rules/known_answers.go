@@ -268,3 +268,16 @@ func (c *knownCluster) absence(ids ...int32) string {
 	}
 	return "down"
 }
+
+// logsMayRemain is the caveat for clearing away what is left of a topic in ZooKeeper. No controller deletes the logs
+// of a topic whose assignment is gone. It returns "" if all brokers have said that they have none.
+func (c *knownCluster) logsMayRemain(topic string) string {
+	mayHaveLogs := func(id int32) bool {
+		return !c.answers().Knows(id, state.AboutLogs) || len(c.answers().Brokers[id].Logs[topic]) > 0
+	}
+	if !slices.ContainsFunc(slices.Concat(c.view.Live(), c.downBrokers()), mayHaveLogs) {
+		return ""
+	}
+	return "if the topic's znodes were removed by hand, its logs remain on the brokers: " +
+		"find them with kstate audit --ask-brokers, and remove them before the name is used again, or the old records return"
+}

@@ -72,6 +72,17 @@ func (c *knownCluster) mayEndThrottled(tp model.TopicPartition, lagging []int32)
 	return known && (age < c.znodes.Timing().StuckAfter || progress == nil)
 }
 
+// throttledTooHard reports whether a throttle lets these followers catch up, but too late to advise waiting. A large
+// move may be meant to take hours, though hardly at a rate that no link or disk would notice.
+func (c *knownCluster) throttledTooHard(tp model.TopicPartition, p *model.Partition, followers ...int32) bool {
+	const hour, lowRate = 3600, 1_000_000 // seconds; bytes a second
+	progress := c.Progress(tp, followers)
+	if progress == nil || progress.SecondsLeft == nil || *progress.SecondsLeft <= hour {
+		return false
+	}
+	return slices.ContainsFunc(c.limits(tp, p.Leader(), followers...), func(l limit) bool { return l.rate < lowRate || *progress.SecondsLeft > 24*hour })
+}
+
 // onlyTargetOf lists the moves to a broker that is down, if nothing else shows that it has ever run.
 func (c *knownCluster) onlyTargetOf(id int32) (moves []model.TopicPartition) {
 	if c.view.Hosts(id) > c.view.ReassigningCount() {
@@ -123,4 +134,19 @@ func (c *knownCluster) requestedMoves() (list []model.PartitionReassignment, the
 	}
 	list, err = model.DecodeReassignPartitions(z.Path, z.Data)
 	return list, true, err
+}
+
+// findMovesRequested has the partitions of requestedMoves.
+func (c *knownCluster) findMovesRequested() map[model.TopicPartition]bool {
+	list, _, _ := c.requestedMoves()
+	requested := make(map[model.TopicPartition]bool, len(list))
+	for _, move := range list {
+		requested[move.TopicPartition] = true
+	}
+	return requested
+}
+
+// isMoving also counts a reassignment that the next controller would begin.
+func (c *knownCluster) isMoving(tp model.TopicPartition) bool {
+	return c.view.Assignment(tp).IsBeingReassigned() || c.movesRequested()[tp]
 }

@@ -37,9 +37,16 @@ func (adv *adviser) evenOut(*model.Finding) []Plan {
 		return nil
 	}
 	if drained := leaders.LookDrained(adv.view); drained != nil {
-		return []Plan{restoreOrder(drained), adv.balanceLeaders().when("if you have not drained " + brokers(drained))}
+		return []Plan{restoreOrder(drained), adv.balanceUnlessDrained()}
 	}
 	return []Plan{adv.balanceLeaders()}
+}
+
+func (adv *adviser) balanceUnlessDrained() Plan {
+	if drained := leaders.LookDrained(adv.view); drained != nil {
+		return adv.balanceLeaders().when("if you have not drained " + brokers(drained))
+	}
+	return adv.balanceLeaders()
 }
 
 // restoreOrder can't be tried: only its file has the order.

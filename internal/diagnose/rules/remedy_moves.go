@@ -34,6 +34,9 @@ func (adv *adviser) letCopy(tp model.TopicPartition, p *model.Partition, lagging
 		waiting = waiting.withoutTrial()
 	}
 	if limits := adv.limits(tp, p.Leader(), lagging...); len(limits) > 0 {
+		if adv.throttledTooHard(tp, p, lagging...) {
+			return []Plan{adv.removeLimits(limits, lagging...).noting("on a busy cluster, raise the limit instead: copying at full speed slows clients down"), waiting}
+		}
 		if adv.mayEndThrottled(tp, lagging) {
 			return []Plan{waiting, adv.removeLimits(limits, lagging...)}
 		}

@@ -148,7 +148,7 @@ func (adv *adviser) letCatchUp(tp model.TopicPartition, p *model.Partition) []Pl
 	var cures []Plan
 	for _, id := range lagging {
 		why, cure := adv.hindrance(tp, p, id)
-		if why == nil || adv.comesCloser(tp, id) {
+		if why == nil || (adv.comesCloser(tp, id) && !adv.throttledTooHard(tp, p, id)) {
 			waiting = append(waiting, id)
 		}
 		cures = append(cures, cure...)
@@ -262,15 +262,20 @@ func (adv *adviser) filledUp(replicas []int32, n int) []int32 {
 	return all[:min(n, len(all))]
 }
 
+// electAllPreferred proposes a balance instead if the election would skew the leaders: that also leaves each
+// partition with its preferred leader.
 func electAllPreferred(adv *adviser, _ []*model.Finding) []Proposal {
 	if adv.anyFlaps() {
 		return nil
+	}
+	if adv.electionSkews() {
+		return []Proposal{{Plan: adv.balanceUnlessDrained()}}
 	}
 	return []Proposal{{Plan: adv.electAllPreferred()}}
 }
 
 func (adv *adviser) restorePreferred(tp model.TopicPartition, _ *model.Partition) []Plan {
-	if !adv.view.IsLive(adv.view.Assignment(tp).Replicas[0]) || adv.notElectable(tp) != "" {
+	if !adv.view.IsLive(adv.view.Assignment(tp).Replicas[0]) || adv.notElectable(tp) != "" || adv.electionSkews() {
 		return nil
 	}
 	return []Plan{adv.electPreferred(tp)}

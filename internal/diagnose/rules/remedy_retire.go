@@ -114,10 +114,11 @@ func retireBrokers(adv *adviser, _ []*model.Finding) []Proposal {
 		return nil
 	}
 	plan := then(ruleOutStart(gone), r.priceOfEmptied(), adv.editOut(gone, topicsOf(r.edited)...))
-	if r.unclean != nil {
-		plan = then(plan, adv.electBest(r.unclean, len(r.unclean) == adv.view.OfflinePartitionCount))
+	rest := then(adv.electBest(r.unclean, len(r.unclean) == adv.view.OfflinePartitionCount), adv.replaceBrokers(r))
+	if slices.ContainsFunc(topicsOf(r.edited), func(topic string) bool { return rest.edits(model.TopicPath(topic)) }) {
+		rest = auditAgain() // a second value for the same znode would undo the first
 	}
-	plan = then(plan, adv.replaceBrokers(r), adv.priceOfShort(r.short))
+	plan = then(plan, rest, adv.priceOfShort(r.short))
 	if len(gone) > 1 {
 		plan = plan.noting("if one of them will come back, bring it back first, and ask again")
 	}

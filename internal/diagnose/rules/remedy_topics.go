@@ -31,6 +31,9 @@ func (adv *adviser) adviseByState(f *model.Finding) []Plan {
 	p := adv.view.Partition(tp)
 	switch {
 	case f.Is(LeaderNotPreferred) && adv.pasted() && slices.Contains(p.ISR(), p.Assignment.Replicas[0]):
+		if adv.electionSkews() {
+			return []Plan{adv.balanceLeaders().withoutTrial()}
+		}
 		return []Plan{adv.electAllPreferred().withoutTrial()}
 	case f.Is(LeaderNotPreferred):
 		return nil

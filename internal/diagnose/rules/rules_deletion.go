@@ -110,7 +110,10 @@ var deletionRules = []Rule{
 		Cluster: func(r *finder) {
 			for _, t := range r.topics() {
 				if t.Deleting && !t.Exists {
-					r.add(ofZnode(model.DeleteTopicPath(t.Name)), "%s is gone, but the request to delete it was left behind", t.Name)
+					f := r.add(ofZnode(model.DeleteTopicPath(t.Name)), "%s is gone, but the request to delete it was left behind", t.Name)
+					if r.logsMayRemain(t.Name) != "" { // its remedy may be printed under another finding, without that caveat
+						detailed(f, "; the brokers may still have its logs")
+					}
 				}
 			}
 		},

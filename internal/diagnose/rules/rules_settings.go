@@ -103,7 +103,7 @@ var settingRules = []Rule{
 			if slices.Contains(adv.missingTopics(), f.Topic) { // without its configuration, it would get the default retention
 				return look("keep the configuration of %s, because the brokers still serve that topic", f.Topic)
 			}
-			return adv.remove(f.Path).when("if the topic is not just being created")
+			return adv.remove(f.Path).when("if the topic is not just being created").noting(adv.logsMayRemain(f.Topic))
 		}),
 		Task: func(c *knownCluster, f *model.Finding) (state.TaskID, string) {
 			if c.view.IsQueued(f.Topic) {

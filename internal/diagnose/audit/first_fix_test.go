@@ -1,0 +1,147 @@
+package audit
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
+	"kstate/model"
+)
+
+// ledBy gives t a partition for each digit, with that preferred replica and that leader.
+func ledBy(preferred, leaders string) func(*cluster) {
+	return func(c *cluster) {
+		var lists []string
+		for n, first := range preferred {
+			lists = append(lists, fmt.Sprintf(`"%d":[%s]`, n, map[rune]string{'1': "1,2,3", '2': "2,3,1", '3': "3,1,2"}[first]))
+			c.put(model.TopicPartitionStatePath(model.TP("t", int32(n))),
+				fmt.Sprintf(`{"controller_epoch":1,"leader":%c,"version":1,"leader_epoch":0,"isr":[1,2,3]}`, leaders[n]))
+		}
+		c.assign("t", 1, strings.Join(lists, ","))
+	}
+}
+
+func TestPreferredElectionIsNotAdvisedIfItSkews(t *testing.T) {
+	const even = "123123123123"
+	balance := []string{"kstate elect balance"}
+	election := []string{"--strategy preferred", "wait for automatic", "wait: automatic"}
+	for _, why := range []string{"", "topic t", "partition t-1", "leadership"} {
+		checkSpoken(t, []spokenCase{
+			{name: "first in all", change: ledBy("111111111111", even), why: why, says: balance, never: election},
+			{name: "first in most", change: ledBy("111111111123", even), why: why, says: balance, never: election},
+			{name: "first in none", change: ledBy("111122121122", even), why: why, says: balance, never: election},
+			{name: "after a restart", change: ledBy(even, "133133133133"), why: why, says: election[:1], never: balance},
+			{name: "a little less even", change: ledBy("113123123123", even), why: why, says: election[:1], never: balance},
+		})
+	}
+}
+
+func TestUncleanElectionKeepsTheLongestLogBefore24(t *testing.T) {
+	unasked := func(c *cluster) {
+		c.running(model.IBP_2_2_IV1, model.IBP_2_2_IV1)
+		c.Znodes.Remove("/brokers/ids/3")
+		c.lead("t", -1, 1, "3")
+		c.lead("u", -1, 1, "3")
+	}
+	// Neither broker could be stopped instead: each has the longest log of one partition.
+	asked := func(c *cluster) {
+		unasked(c)
+		c.ask(2).Logs["t"][0].End = 40
+		c.ask(1).Logs["u"][0].End = 40
+		delete(c.Brokers.Brokers, 3)
+	}
+	checkSpoken(t, []spokenCase{
+		{name: "asked", change: asked, says: []string{`"0":[2,1,3]`, `"0":[1,2,3]`, "so that it reads the new order"}, never: []string{"at least"}},
+		{name: "why", change: asked, why: "partition t-0", says: []string{"broker 2 has the most records"}, never: []string{"at least"}},
+		{name: "not asked", change: unasked, says: []string{"ask again with --ask-brokers"}, never: []string{"reorder"}},
+		{name: "in a move", says: []string{"this elects a shorter log of t-0"}, change: func(c *cluster) {
+			asked(c)
+			c.put("/admin/reassign_partitions", `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1,2]}]}`)
+		}},
+		{name: "a retirement edits the topic, too", why: "broker 3", says: []string{"run kstate audit again"}, change: func(c *cluster) {
+			asked(c)
+			c.assign("t", 1, `"0":[1,2,3],"1":[3]`)
+			c.put(model.TopicPartitionStatePath(model.TP("t", 1)), `{"controller_epoch":1,"leader":-1,"version":1,"leader_epoch":0,"isr":[3]}`)
+		}},
+	})
+}
+
+func TestNewIDIsSuspectedUnlessTheStatesDateTheDeathLater(t *testing.T) {
+	const day = 24 * time.Hour
+	for name, x := range map[string]struct {
+		newcomer, leader   int32
+		isr                string
+		elected, rewritten time.Duration // after the newcomer has registered
+		suspected          bool
+	}{
+		"down before":                       {4, 1, "1,2", -day, -time.Minute, true},
+		"rewritten by the first controller": {4, -1, "3", time.Second, 2 * time.Second, true},
+		"rewritten by a later controller":   {4, -1, "3", day, day, true},
+		"never rewritten, before 2.3":       {4, 3, "3", time.Second, -day, true},
+		"all brokers have restarted":        {4, 1, "1,2", time.Second, 2 * time.Second, true},
+		"back before the session expired":   {1002, 1, "1,2", -day, 15 * time.Second, true},
+		"added just before the death":       {4, 1, "1,2", -day, 15 * time.Second, false},
+		"added long before the death":       {1002, -1, "3", -day, day, false},
+		"the controller died much later":    {1002, 1, "1,2", day, day, false},
+	} {
+		c := healthy()
+		c.Znodes.Remove("/brokers/ids/3")
+		c.putEphemeral(model.BrokerIDPath(x.newcomer), registration(x.newcomer))
+		c.lead("t", x.leader, 1, x.isr)
+		c.lead("u", x.leader, 1, x.isr)
+		snap := c.aged(2 * day)
+		date := func(path string, created, modified time.Duration) {
+			z := snap.Znodes.Znode(path)
+			z.Stat.Ctime = written + created.Milliseconds()
+			z.Stat.Mtime = written + modified.Milliseconds()
+			snap.Apply(z)
+		}
+		date(model.ControllerPath, x.elected, x.elected)
+		date(model.TopicPartitionStatePath(model.TP("t", 0)), -2*day, x.rewritten)
+		date(model.TopicPartitionStatePath(model.TP("u", 0)), -2*day, x.rewritten)
+		if f := rules.First(auditOf(t, snap).Check(), rules.BrokerWithoutReplicas); (f != nil) != x.suspected {
+			t.Errorf("%s: the finding is %v", name, f)
+		}
+	}
+}
+
+func TestThrottleIsLiftedFirstIfWaitingTakesTooLong(t *testing.T) {
+	for _, x := range []struct {
+		rate, minutes int64
+		lifted        bool
+	}{{10, 30, false}, {10, 300, true}, {50e6, 300, false}, {50e6, 3000, true}} {
+		for _, kind := range []rules.Kind{rules.ReassignmentInProgress, rules.UnderReplicated} {
+			c := healthy()
+			if kind == rules.ReassignmentInProgress {
+				c.addThirdReplica()
+			}
+			c.lead("t", 1, 1, "1,2")
+			c.set("topics/t", "follower.replication.throttled.replicas", "*")
+			c.set("brokers/3", "follower.replication.throttled.rate", fmt.Sprint(x.rate))
+			c.ask(1).Logs["t"][0].Bytes = x.rate * x.minutes * 60
+			c.ask(3).Logs["t"][0] = state.Log{Bytes: 400, End: 4}
+			a := auditOf(t, c.Snapshot)
+			list := a.Check()
+			a.AddRemedies(list)
+			if first := rules.First(list, kind).Advice[0]; (first.Kind == rules.RemoveThrottle) != x.lifted {
+				t.Errorf("%s, %+v: %s", kind, x, first.Do)
+			}
+		}
+	}
+}
+
+func TestLeftoversOfATopicWarnOfItsLogs(t *testing.T) {
+	request := func(c *cluster) { c.put("/admin/delete_topics/gone", "") }
+	warning := []string{"its logs remain"}
+	checkSpoken(t, []spokenCase{
+		{name: "a request", change: request, says: warning},
+		{name: "a configuration", change: func(c *cluster) { c.set("topics/gone", "retention.ms", "1") }, says: warning},
+		{name: "no broker has a log", never: []string{"its logs"}, change: func(c *cluster) {
+			request(c)
+			c.ask(1)
+		}},
+	})
+}
