@@ -41,7 +41,7 @@ func printDemos(ctx context.Context, o Options) error {
 	t.playElection()
 	t.playOutage()
 	t.print("", "")
-	t.print("", "For the dashboard, run kstate in a terminal, without a pipe or a redirection.")
+	t.print("", "For the dashboard, run kstate in a terminal (not TERM=dumb), without a pipe.")
 	t.print("", "For your own cluster, read-only: "+ownCluster)
 	return t.err
 }
