@@ -68,7 +68,7 @@ type dashboard struct {
 	prompt        *input    // the filter being edited, or nil
 	steps         stepQueue // keys that single-step the controller, and have had no result yet
 	keyRhythm     keyRhythm
-	warning       shownWarning
+	drawnStop     drawnStop
 	leavesCopy    bool        // the screen still shows a copy, but commands already reach its original
 	pausedForStep bool        // the last pause is for a change that the operator has confirmed
 	stepSize      model.Grain // how far ← and → step

@@ -88,6 +88,8 @@ func TestContinueIgnoresAYesAfterTheTimer(t *testing.T) {
 	withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
 		r.unhurried("space")
 		r.pass(2 * time.Minute)
+		r.catchUp()
+		r.pass(10 * time.Second)
 		holds(t, "late", r.unhurried("y"), "is abandoned", "the question has closed")
 		r.wantLost(losses{})
 	})
@@ -112,6 +114,22 @@ func TestErasingStepIsTakenOnlyInStep(t *testing.T) {
 		r.wantLost(losses{})
 		r.unhurried("s")
 		r.wantLost(losses{offsets: true})
+	})
+}
+
+func TestErasingStepIgnoresAKeyForTheViewBefore(t *testing.T) {
+	withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
+		r.unhurried("4", "right", "right")
+		for _, way := range [][2]string{{"6", "esc"}, {"2", "4"}, {"left", "."}, {"?", "esc"}} {
+			r.unhurried(way[0])
+			r.typed(way[1])
+			r.pass(keyRepeat)
+			r.catchUp()
+			r.draw()
+			r.pass(deliberateGap / 2)
+			holds(t, way[0], r.typed("right").text(), "read the warning first")
+			r.wantLost(losses{})
+		}
 	})
 }
 

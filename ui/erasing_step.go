@@ -43,28 +43,39 @@ func (d *dashboard) openStepView() {
 	}
 }
 
-// shownWarning is the warning of an erasing step, as last drawn. The zero value is none.
-type shownWarning struct {
-	position uint64
-	since    time.Time
+// drawnStop is the held step of a real cluster, as the Step view has last drawn it. It is zero while the screen shows
+// anything else.
+type drawnStop struct {
+	viewSince time.Time
+	position  uint64 // of the last pause
+	since     time.Time
 }
 
-// noteWarning is called for each drawing of the screen.
-func (d *dashboard) noteWarning() {
+// noteDrawnStop is called for each drawing of the screen.
+func (d *dashboard) noteDrawnStop() {
 	f := d.frame
-	isCovered := d.dialogs.len() > 0 || d.tooSmall()
+	isCovered := d.dialogs.len() > 0
 	if detail, ok := d.dialogs.top().(*stepDetail); ok { // its first rows have the warning
-		isCovered = detail.scroll.Y > 0 || d.tooSmall()
+		isCovered = detail.scroll.Y > 0
 	}
-	switch {
-	case !f.Erases || f.Run != model.Paused || !d.showsWholeStepView() || isCovered:
-		d.warning = shownWarning{}
-	case d.warning.position != f.Position:
-		d.warning = shownWarning{position: f.Position, since: time.Now()}
+	isLive := f.Mode == model.ControlMode && f.Past == nil
+	if !isLive || !d.showsWholeStepView() || isCovered || d.tooSmall() {
+		d.drawnStop = drawnStop{}
+		return
+	}
+	if d.drawnStop.viewSince.IsZero() {
+		d.drawnStop.viewSince = time.Now()
+	}
+	if f.Run == model.Paused && d.drawnStop.position != f.Position {
+		d.drawnStop.position = f.Position
+		d.drawnStop.since = time.Now()
 	}
 }
 
-// hasWarned reports whether the warning of the held step has had the time to reach the terminal.
+// hasWarned reports whether the warning of the held step has reached the terminal, and the key cannot have been meant
+// for the view before, such as Inspect, the past or a copy.
 func (d *dashboard) hasWarned() bool {
-	return d.warning.position == d.frame.Position && time.Since(d.warning.since) >= minRedrawInterval
+	shown := d.drawnStop
+	isVisible := shown.position == d.frame.Position && time.Since(shown.since) >= minRedrawInterval
+	return isVisible && time.Since(shown.viewSince) >= deliberateGap
 }

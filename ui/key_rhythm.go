@@ -44,7 +44,8 @@ func (r *keyRhythm) expectLateKeys(now time.Time) { r.lateUntil = now.Add(lateGa
 
 // takeLate reports whether a key belongs to the answer to that dialog. The keys that leave or quit never do.
 func (r *keyRhythm) takeLate(key string, now time.Time) bool {
-	isLate := now.Before(r.lateUntil) && !slices.Contains([]string{"esc", "q", "ctrl+c"}, key)
+	isLateYes := key == "y" && !r.lateUntil.IsZero() // at any time, if no other key has come first
+	isLate := (now.Before(r.lateUntil) || isLateYes) && !slices.Contains([]string{"esc", "q", "ctrl+c"}, key)
 	r.lateUntil = time.Time{}
 	if isLate && key != "enter" {
 		r.expectLateKeys(now)

@@ -33,7 +33,7 @@ func (d *dashboard) isLow() bool { return d.h <= usualHeight+4 }
 func (d *dashboard) render() {
 	d.canvas.Reset(max(d.w, 0), max(d.h, 0))
 	d.front = area{}
-	d.noteWarning()
+	d.noteDrawnStop()
 	a := d.canvas.All()
 	if d.tooSmall() {
 		d.drawTooSmall(a)

@@ -59,7 +59,7 @@ func TestNoWayBackIsPassedOnlyByTheKeysInTheHelp(t *testing.T) {
 			s := newScreen(f, 80, 24).typed(place...)
 			inStep := s.showsSteps()
 			s.draw()
-			s.warning.since = time.Time{} // it has been read
+			s.drawnStop = drawnStop{position: s.drawnStop.position} // it has been read
 			s.press(keyPress(key))
 			advances := slices.ContainsFunc(s.commands, facts.LetsRun)
 			isListed := slices.Contains(advancingKeys(), shownKey(key))

@@ -58,7 +58,7 @@ func TestRealControlKeepsASteppedDeletion(t *testing.T) {
 		{"answers-late", func() {
 			x.Follow([][]string{{"Space", "y deletes answers-late", "abandons your deletion in"}})
 			x.Await(timeToRead+clitest.Timeout, "the timer", clitest.Holding("is abandoned", "RUNNING"))
-			x.Keys("y", "Escape")
+			x.Follow([][]string{{"y", "the question has closed"}, {"Escape"}})
 			x.Idle("RUNNING")
 			x.quit()
 		}},
