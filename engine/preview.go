@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"fmt"
 	"slices"
 
 	"kstate/model"
@@ -79,4 +80,94 @@ func PreviewScope(v *model.View, ibp model.InterBrokerProtocol, c model.PreviewE
 		}
 	}
 	return preferred
+}
+
+// Preview tells for each partition what an election by this strategy would result in,
+// according to the controller's memory. It changes nothing. unclean must return the
+// setting unclean.leader.election.enable of a topic.
+func Preview(v *model.View, ibp model.InterBrokerProtocol, s model.Strategy, tps []model.TopicPartition, unclean func(topic string) (bool, error)) []model.PreviewResult {
+	type answer struct {
+		allowed bool
+		err     error
+	}
+	asked := map[string]answer{}
+	once := func(topic string) (bool, error) {
+		a, ok := asked[topic]
+		if !ok {
+			a.allowed, a.err = unclean(topic)
+			asked[topic] = a
+		}
+		return a.allowed, a.err
+	}
+	out := make([]model.PreviewResult, 0, len(tps))
+	for _, tp := range tps {
+		out = append(out, preview(v, ibp, s, tp, once))
+	}
+	return out
+}
+
+func preview(v *model.View, ibp model.InterBrokerProtocol, s model.Strategy, tp model.TopicPartition, unclean func(string) (bool, error)) model.PreviewResult {
+	r := model.PreviewResult{TopicPartition: tp, OldLeader: model.NoLeader}
+	r.Verdict.Strategy, r.Verdict.Leader = s, model.NoLeader
+	refuse := func(e model.KafkaError, why string) model.PreviewResult {
+		r.Error, r.Why = e, why
+		return r
+	}
+	p := v.Partition(tp)
+	if p != nil {
+		r.OldLeader = p.Leader()
+	}
+	c := candidacy{tp: tp, recovery: ibp.LeaderRecovery()}
+	if p != nil && p.Assignment != nil {
+		c.assignment = *p.Assignment
+	}
+	if p != nil && p.Leadership != nil {
+		c.record = &p.Leadership.LeaderAndIsr
+	}
+	code, why := electable(v, s, tp)
+	switch {
+	case code != model.ErrNone:
+	case p.Unreadable != "":
+		code, why = model.ErrUnknownServerError, "its state znode cannot be read"
+	case c.record != nil && p.Leadership.ControllerEpoch > v.Epoch:
+		code, why = notElected(s), fmt.Sprintf("its state is from controller epoch %d, and a controller of epoch %d may not change it", p.Leadership.ControllerEpoch, v.Epoch)
+	}
+	if code != model.ErrNone {
+		r.Verdict.Candidates = elect(v, s, c).Candidates // only to show them
+		return refuse(code, why)
+	}
+	if c.record == nil {
+		return previewNew(v, r, p.Assignment)
+	}
+	switch s {
+	case model.OfflineUncleanStrategy:
+		c.unclean = !anyOnline(v, tp, c.record.ISR)
+	case model.OfflineStrategy:
+		if !anyOnline(v, tp, c.record.ISR) {
+			allowed, err := unclean(tp.Topic)
+			if err != nil {
+				return refuse(model.ErrUnknownServerError, fmt.Sprintf("the topic's config cannot be read: %v", err))
+			}
+			c.unclean = allowed
+		}
+	}
+	r.Verdict = elect(v, s, c)
+	if r.Verdict.New == nil {
+		r.Error, r.Why = notElected(s), r.Verdict.Why
+	}
+	return r
+}
+
+// previewNew is the preview for a partition without a leadership record. It gets its
+// first one from the online replicas.
+func previewNew(v *model.View, r model.PreviewResult, a *model.ReplicaAssignment) model.PreviewResult {
+	online := keep(a.Replicas, func(b int32) bool { return v.IsReplicaOnline(b, r.TopicPartition, false) })
+	r.Verdict = judge(v, r.Verdict.Strategy, candidacy{tp: r.TopicPartition, record: &model.LeaderAndIsr{ISR: online}}, a.Replicas, false)
+	if len(online) == 0 {
+		r.Error, r.Why = model.ErrEligibleLeadersNotAvailable, "no assigned replica is online"
+		return r
+	}
+	r.Verdict.Leader, r.Verdict.Recipients = online[0], online
+	r.Verdict.New = &model.LeaderAndIsr{Leader: online[0], ISR: online}
+	return r
 }

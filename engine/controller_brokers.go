@@ -5,66 +5,9 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"unicode/utf16"
 
 	"kstate/model"
 )
-
-// getBrokers reads all registered brokers. The epoch of a broker is the czxid of its
-// znode. If the name of one znode is not a number, or its content can't be read, there is
-// an error and no broker.
-// Kafka: KafkaZkClient.getAllBrokerAndEpochsInCluster.
-func (e *Engine) getBrokers() ([]model.Broker, error) {
-	names, err := e.children(model.BrokerIDsPath, true)
-	if err != nil {
-		return nil, err
-	}
-	return e.readBrokers(names, e.getOp)
-}
-
-// readBrokers reads the znodes with these names. The brokers are sorted by id.
-func (e *Engine) readBrokers(names []string, read func(path string) model.Op) ([]model.Broker, error) {
-	list := make([]int32, 0, len(names))
-	for _, n := range names {
-		id, ok := model.ParseID(n)
-		if !ok {
-			return nil, &model.DecodeError{Path: model.BrokerIDsPath + "/" + n, Field: "name", Value: n, Category: model.NotANumber, Reason: "it is not a broker id"}
-		}
-		list = append(list, id)
-	}
-	slices.Sort(list)
-	ops := make([]model.Op, len(list))
-	for i, id := range list {
-		ops[i] = read(model.BrokerIDPath(id))
-	}
-	results, err := e.call("get_broker", ops)
-	if err != nil {
-		return nil, err
-	}
-	var out []model.Broker
-	for i, id := range list {
-		switch results[i].Code {
-		case model.CodeOK:
-			if own, err := e.isOutsider(id, results[i].Stat); own || err != nil {
-				if err != nil {
-					return nil, err
-				}
-				continue
-			}
-			reg, err := model.DecodeBroker(model.BrokerIDPath(id), results[i].Data)
-			if err != nil {
-				return nil, err
-			}
-			b := reg.Broker
-			b.ID, b.Epoch = id, results[i].Stat.Czxid
-			out = append(out, b)
-		case model.CodeNoNode: // the broker is gone by now
-		default:
-			return nil, &keeperError{results[i].Code, "get " + model.BrokerIDPath(id)}
-		}
-	}
-	return out, nil
-}
 
 // compatible leaves out brokers that don't support a finalized feature.
 // Kafka: KafkaController.partitionOnFeatureCompatibility.
@@ -180,22 +123,6 @@ func (e *Engine) dismiss(ids []int32) error {
 	return e.onBrokerFailure(ids)
 }
 
-// replicasOn lists the replicas that are assigned to these brokers.
-// Kafka: ControllerContext.replicasOnBrokers.
-func (e *Engine) replicasOn(brokers []int32) []model.Replica {
-	var out []model.Replica
-	for t := range e.ctx.Entries() {
-		for n, p := range t.Partitions() {
-			for _, b := range brokers {
-				if slices.Contains(p.Assignment.Replicas, b) {
-					out = append(out, model.Replica{TopicPartition: model.TP(t.Name, n), Broker: b})
-				}
-			}
-		}
-	}
-	return out
-}
-
 // onBrokerStartup tells new brokers about the cluster, and continues what was waiting for
 // them.
 // Kafka: KafkaController.onBrokerStartup.
@@ -230,24 +157,6 @@ func (e *Engine) onBrokerStartup(brokers []int32) error {
 		}
 	}
 	return e.listenBrokers(brokers)
-}
-
-// partitionsWithLeaders lists the partitions whose leadership is known. It leaves out
-// topics that are queued for deletion.
-// Kafka: ControllerContext.partitionsWithLeaders.
-func (e *Engine) partitionsWithLeaders() []model.TopicPartition {
-	var out []model.TopicPartition
-	for t := range e.ctx.Entries() {
-		if e.ctx.IsQueued(t.Name) {
-			continue
-		}
-		for n, p := range t.Entries() {
-			if p.Leadership != nil {
-				out = append(out, model.TP(t.Name, n))
-			}
-		}
-	}
-	return out
 }
 
 func (e *Engine) listenBrokers(ids []int32) error {
@@ -312,23 +221,6 @@ func (e *Engine) onReplicasBecomeOffline(rs []model.Replica, reason string) erro
 		return e.sendUpdateMetadata(e.ctx.LiveOrShuttingDown(), nil)
 	}
 	return nil
-}
-
-// partitionsWithOfflineLeader leaves out topics that are queued for deletion.
-// Kafka: ControllerContext.partitionsWithOfflineLeader.
-func (e *Engine) partitionsWithOfflineLeader() []model.TopicPartition {
-	var out []model.TopicPartition
-	for t := range e.ctx.Entries() {
-		if e.ctx.IsQueued(t.Name) {
-			continue
-		}
-		for n, p := range t.Entries() {
-			if tp := model.TP(t.Name, n); p.Leadership != nil && !e.ctx.IsReplicaOnline(p.Leadership.Leader, tp, false) {
-				out = append(out, tp)
-			}
-		}
-	}
-	return out
 }
 
 // processBrokerModification runs when a broker has rewritten its znode.
@@ -416,19 +308,6 @@ func (e *Engine) doControlledShutdown(id int32, epoch int64) ([]model.TopicParti
 	return e.partitionsLedBy(id), nil
 }
 
-// partitionsLedBy leaves out partitions with only one replica, and topics that are queued
-// for deletion.
-// Kafka: ControllerContext.partitionLeadersOnBroker.
-func (e *Engine) partitionsLedBy(id int32) []model.TopicPartition {
-	var out []model.TopicPartition
-	for _, tp := range e.partitionsWithLeaders() {
-		if p := e.ctx.Partition(tp); p.Leadership.Leader == id && p.Assignment != nil && len(p.Assignment.Replicas) > 1 {
-			out = append(out, tp)
-		}
-	}
-	return out
-}
-
 // processLogDirEventNotification runs when brokers report failed log directories. It
 // sends them a LeaderAndIsr request to find out which replicas are affected. The
 // notifications are deleted even if this fails.
@@ -445,45 +324,6 @@ func (e *Engine) processLogDirEventNotification() error {
 	return err
 }
 
-// notifications lists the children of a notification znode and sets its watch.
-func (e *Engine) notifications(parent string) ([]string, error) {
-	r, err := e.call("children", []model.Op{{Kind: model.OpChildren, Path: parent, Watch: e.childHandlers.Has(parent)}})
-	if err != nil {
-		return nil, err
-	}
-	if r[0].Code != model.CodeOK && r[0].Code != model.CodeNoNode {
-		return nil, &keeperError{r[0].Code, "children " + parent}
-	}
-	return e.notificationNames(parent, r[0].Children)
-}
-
-// notificationNames are the znodes that Kafka reads as notifications. It cuts off the
-// prefix and adds it again, wherever the prefix is in the name. If a name is too short
-// for that, the event fails, and so does every failover.
-// Kafka: IsrChangeNotificationSequenceZNode.sequenceNumber,
-// LogDirEventNotificationSequenceZNode.sequenceNumber.
-func (e *Engine) notificationNames(parent string, children []string) ([]string, error) {
-	prefix := model.ChildName(model.IsrChangePath(""))
-	if parent == model.LogDirEventNotificationPath {
-		prefix = model.ChildName(model.LogDirEventPath(""))
-	}
-	out := make([]string, len(children))
-	for i, name := range children {
-		from := strings.LastIndex(name, prefix) + len(prefix)
-		units := utf16.Encode([]rune(name)) // as Java counts
-		if strings.Contains(name, prefix) {
-			units = utf16.Encode([]rune(name[from:]))
-			from = 0
-		}
-		if from > len(units) {
-			e.logf(controllerLogger, model.Warn, "%s/%s is not a notification, and Kafka fails on its short name: no controller can start until that znode is deleted", parent, name)
-			return nil, &outOfBounds{parent + "/" + name}
-		}
-		out[i] = prefix + string(utf16.Decode(units[from:]))
-	}
-	return out, nil
-}
-
 func (e *Engine) probeLogDirs(names []string) error {
 	brokers, err := e.readLogDirEvents(names)
 	if err != nil {
@@ -493,21 +333,6 @@ func (e *Engine) probeLogDirs(names []string) error {
 	brokers = slices.Compact(brokers)
 	e.logf(controllerLogger, model.Info, "handling log directory failure for brokers [%s]", model.JoinIDs(brokers))
 	return e.changeReplicas(e.replicasOn(brokers), model.OnlineReplica, "a log directory of its broker failed: probe")
-}
-
-// readLogDirEvents lists the brokers in the notifications. A broker can be listed more
-// than once.
-// Kafka: KafkaZkClient.getBrokerIdsFromLogDirEvents.
-func (e *Engine) readLogDirEvents(names []string) ([]int32, error) {
-	var brokers []int32
-	err := e.readNotifications(model.LogDirEventNotificationPath, names, func(path string, data []byte) error {
-		id, present, err := model.DecodeLogDirEvent(path, data)
-		if present {
-			brokers = append(brokers, id)
-		}
-		return err
-	})
-	return brokers, err
 }
 
 // processLeaderAndIsrResponse learns which log directories work. For a partition, only

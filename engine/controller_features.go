@@ -71,18 +71,6 @@ func unsupported(supported map[string]model.VersionRange, finalized map[string]i
 	return ""
 }
 
-// writePlain does one write, without a fence. All codes except OK are errors.
-func (e *Engine) writePlain(purpose string, op model.Op) error {
-	r, err := e.call(purpose, []model.Op{op})
-	if err != nil {
-		return err
-	}
-	if r[0].Code != model.CodeOK {
-		return &keeperError{r[0].Code, op.String()}
-	}
-	return nil
-}
-
 // processUpdateFeatures writes all valid updates together.
 // Kafka: KafkaController.processFeatureUpdates.
 func (e *Engine) processUpdateFeatures(ev *model.UpdateFeaturesEvent) error {

@@ -315,22 +315,6 @@ func (e *Engine) maybeCompleteReassignment(tp model.TopicPartition) error {
 	return e.onPartitionReassignment(tp, a)
 }
 
-// getReassignZnode reads /admin/reassign_partitions. If Kafka would ignore the content
-// with a warning, the list is empty.
-// Kafka: KafkaZkClient.getPartitionReassignment.
-func (e *Engine) getReassignZnode() ([]model.PartitionReassignment, error) {
-	data, _, present, err := e.get("get_reassign_partitions", model.ReassignPartitionsPath)
-	if err != nil || !present {
-		return nil, err
-	}
-	list, err := model.DecodeReassignPartitions(model.ReassignPartitionsPath, data)
-	if bad, ok := err.(*model.DecodeError); ok && bad.Ignored {
-		e.logf(controllerLogger, model.Warn, "ignoring partition reassignment due to invalid json: %v", err)
-		return nil, nil
-	}
-	return list, err
-}
-
 // removeFromReassignZnode removes entries from /admin/reassign_partitions. When none is
 // left, it deletes the znode and queues the event that watches for the next one.
 // Kafka: KafkaController.maybeRemoveFromZkReassignment.
@@ -357,25 +341,6 @@ func (e *Engine) removeFromReassignZnode(remove func(model.PartitionReassignment
 		return nil
 	}
 	return e.writeReassignZnode(kept)
-}
-
-// writeReassignZnode sets or creates it. Kafka:
-// KafkaZkClient.setOrCreatePartitionReassignment.
-func (e *Engine) writeReassignZnode(list []model.PartitionReassignment) error {
-	data := model.EncodeReassignPartitions(list)
-	r, err := e.fenced("set_reassign_partitions", []model.Op{{Kind: model.OpSet, Path: model.ReassignPartitionsPath, Version: model.AnyVersion, Data: data}})
-	if err != nil {
-		return err
-	}
-	if r[0].Code == model.CodeNoNode {
-		if r, err = e.fenced("create_reassign_partitions", []model.Op{{Kind: model.OpCreate, Path: model.ReassignPartitionsPath, Data: data}}); err != nil {
-			return err
-		}
-	}
-	if r[0].Code != model.CodeOK {
-		return &keeperError{r[0].Code, "set " + model.ReassignPartitionsPath}
-	}
-	return nil
 }
 
 // target is a partition and its new assignment.

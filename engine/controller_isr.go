@@ -46,43 +46,6 @@ func (e *Engine) followIsrChanges(names []string) error {
 	return nil
 }
 
-// readIsrChanges lists the partitions in the notifications. A partition can be listed
-// more than once.
-// Kafka: KafkaZkClient.getPartitionsFromIsrChangeNotifications.
-func (e *Engine) readIsrChanges(names []string) ([]model.TopicPartition, error) {
-	var tps []model.TopicPartition
-	err := e.readNotifications(model.IsrChangeNotificationPath, names, func(path string, data []byte) error {
-		list, err := model.DecodeIsrChange(path, data)
-		tps = append(tps, list...)
-		return err
-	})
-	return tps, err
-}
-
-// readNotifications reads the notifications that still exist.
-func (e *Engine) readNotifications(parent string, names []string, read func(path string, data []byte) error) error {
-	ops := make([]model.Op, len(names))
-	for i, n := range names {
-		ops[i] = e.getOp(parent + "/" + n)
-	}
-	results, err := e.call("get_notification", ops)
-	if err != nil {
-		return err
-	}
-	for i := range results {
-		switch results[i].Code {
-		case model.CodeOK:
-			if err := read(ops[i].Path, results[i].Data); err != nil {
-				return err
-			}
-		case model.CodeNoNode:
-		default:
-			return &keeperError{results[i].Code, "get " + ops[i].Path}
-		}
-	}
-	return nil
-}
-
 // completeReassigned completes the reassignments of these partitions, if they are ready
 // for it.
 func (e *Engine) completeReassigned(tps []model.TopicPartition) error {

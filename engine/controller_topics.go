@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"slices"
 
 	"kstate/model"
@@ -246,4 +247,65 @@ func (e *Engine) restoreAssignment(topic string, a model.TopicAssignment) error 
 		return &keeperError{r.Code, "set " + model.TopicPath(topic)}
 	}
 	return nil
+}
+
+// processTopicDeletion runs when markers for deletion were created or removed.
+// Kafka: KafkaController.processTopicDeletion.
+func (e *Engine) processTopicDeletion() error {
+	markers, err := e.children(model.DeleteTopicsPath, true)
+	if err != nil {
+		return err
+	}
+	e.logf(controllerLogger, model.Debug, "the watch on %s brought the topics %v", model.DeleteTopicsPath, markers)
+	var known, unknown []string
+	for _, t := range markers {
+		if e.ctx.KnowsTopic(t) {
+			known = append(known, t)
+		} else {
+			unknown = append(unknown, t)
+		}
+	}
+	if len(unknown) > 0 {
+		e.logf(controllerLogger, model.Warn, "ignoring request to delete non-existing topics %v", unknown)
+		if err := e.deleteMarkers(unknown); err != nil {
+			return err
+		}
+	}
+	if !e.cfg.DeleteTopicEnable {
+		e.logf(controllerLogger, model.Info, "removing topics %v since delete topic is disabled", known)
+		return e.deleteMarkers(known)
+	}
+	if len(known) == 0 {
+		return nil
+	}
+	e.logf(controllerLogger, model.Info, "starting topic deletion for topics %v", known)
+	for _, t := range known {
+		if e.ctx.Topic(t).Reassigning > 0 {
+			e.markIneligible([]string{t}, "topic reassignment in progress", model.ReassignmentInProgress)
+		}
+	}
+	return e.enqueueDeletion(known)
+}
+
+// processTopicDeletionStopReplicaResponse: a broker has answered a request to delete
+// replicas.
+// Kafka: KafkaController.processTopicDeletionStopReplicaResponseReceived.
+func (e *Engine) processTopicDeletionStopReplicaResponse(ev *model.TopicDeletionStopReplicaResponseReceived) error {
+	var failed, done []model.Replica
+	for _, p := range ev.Partitions {
+		r := model.Replica{TopicPartition: p.TopicPartition, Broker: ev.Broker}
+		if ev.Error != model.ErrNone || p.Error != model.ErrNone {
+			failed = append(failed, r)
+			e.ctx.SetDeletionError(r, cmp.Or(ev.Error, p.Error))
+		} else {
+			done = append(done, r)
+		}
+	}
+	if err := e.failReplicaDeletion(failed, "its broker answered the deletion with an error"); err != nil {
+		return err
+	}
+	if len(done) == 0 {
+		return nil
+	}
+	return e.completeReplicaDeletion(done)
 }

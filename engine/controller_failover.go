@@ -111,24 +111,6 @@ func (e *Engine) scheduleRebalance(afterMillis int64) {
 	e.rebalancing = true
 }
 
-// dropNotifications deletes all children of a notification znode without reading them.
-// Kafka: KafkaZkClient.deleteLogDirEventNotifications, deleteIsrChangeNotifications.
-func (e *Engine) dropNotifications(parent string) error {
-	names, err := e.notifications(parent)
-	if err != nil {
-		return err
-	}
-	return e.deleteNotifications(parent, names)
-}
-
-func (e *Engine) deleteNotifications(parent string, names []string) error {
-	paths := make([]string, len(names))
-	for i, n := range names {
-		paths[i] = parent + "/" + n
-	}
-	return e.deleteFenced("delete_notifications", paths, false)
-}
-
 // initializeContext reads the cluster into memory.
 // Kafka: KafkaController.initializeControllerContext.
 func (e *Engine) initializeContext() error {
@@ -219,13 +201,30 @@ func (e *Engine) fetchTopicDeletions() ([]string, map[string]model.IneligibleRea
 	return markers, ineligible, nil
 }
 
-func (e *Engine) anyReplicaOffline(t *model.Topic) bool {
-	for n, p := range t.Partitions() {
-		for _, b := range p.Assignment.Replicas {
-			if !e.ctx.IsReplicaOnline(b, model.TP(t.Name, n), false) {
-				return true
+// cacheStates reads the records of partitions into memory. If a partition has none,
+// nothing changes for it.
+// Kafka: KafkaController.updateLeaderAndIsrCache.
+func (e *Engine) cacheStates(tps []model.TopicPartition) error {
+	results, err := e.getStatesRaw(tps)
+	if err != nil {
+		return err
+	}
+	records := make([]*model.LeaderIsrAndControllerEpoch, len(tps))
+	for i, tp := range tps { // if one can't be read, none is cached
+		l, present, err := e.decodeState(tp, &results[i])
+		if err != nil {
+			return err
+		}
+		if present {
+			records[i] = e.headStart.shared(tp, l)
+		}
+	}
+	for i, tp := range tps {
+		if records[i] != nil {
+			if err := e.putLeadership(tp, records[i]); err != nil {
+				return err
 			}
 		}
 	}
-	return false
+	return nil
 }

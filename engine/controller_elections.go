@@ -94,16 +94,6 @@ func (e *Engine) electionScope(ev *model.ReplicaLeaderElection) (tps []model.Top
 	return append([]model.TopicPartition{}, sortTPs(tps)...), model.PreferredElection, false, err
 }
 
-// getPreferredElection reads the znode. A missing one means an empty list.
-// Kafka: KafkaZkClient.getPreferredReplicaElection.
-func (e *Engine) getPreferredElection() ([]model.TopicPartition, error) {
-	data, _, present, err := e.get("get_preferred_election", model.PreferredReplicaElectionPath)
-	if err != nil || !present {
-		return nil, err
-	}
-	return model.DecodePreferredReplicaElection(model.PreferredReplicaElectionPath, data)
-}
-
 // electionNeeded tells whether the partition still lacks the kind of leader that was
 // asked for.
 func (e *Engine) electionNeeded(tp model.TopicPartition, p *model.Partition, kind model.ElectionType) (bool, error) {
