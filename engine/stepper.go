@@ -6,17 +6,29 @@ import (
 	"kstate/model"
 )
 
+// stepper runs events and admin requests as coroutines that pause before each step; see turn.go.
+// The other parts embed it, to take steps and to log.
+type stepper struct {
+	gen     uint64                     // one more with each fork; see package cow
+	now     int64                      // time of the latest input or result
+	at      model.Step                 // the next step of the current event
+	turn    *turn                      // the coroutine of the current event
+	running *turn                      // the coroutine that runs now
+	asides  []*aside                   // admin requests in progress
+	origins map[callSite]*model.Origin // nil unless they are traced
+}
+
 const (
 	controllerLogger  = "controller"
 	stateChangeLogger = "state.change.logger"
 )
 
-func (e *Engine) logf(logger string, level model.Level, format string, args ...any) {
+func (st *stepper) logf(logger string, level model.Level, format string, args ...any) {
 	l := &model.Log{Logger: logger, Level: level, Text: fmt.Sprintf(format, args...)}
 	for _, arg := range args {
 		if err, ok := arg.(error); ok {
 			l.Err = err
 		}
 	}
-	e.step(l)
+	st.step(l)
 }
