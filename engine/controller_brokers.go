@@ -134,10 +134,10 @@ func (e *Engine) onBrokerStartup(brokers []int32) error {
 	if err := e.sendUpdateMetadata(model.Without(e.ctx.LiveOrShuttingDown(), brokers), nil); err != nil {
 		return err
 	}
-	if err := e.sendUpdateMetadata(brokers, e.partitionsWithLeaders()); err != nil {
+	if err := e.sendUpdateMetadata(brokers, e.ctx.partitionsWithLeaders()); err != nil {
 		return err
 	}
-	rs := e.replicasOn(brokers)
+	rs := e.ctx.replicasOn(brokers)
 	if err := e.changeReplicas(rs, model.OnlineReplica, "its broker started"); err != nil {
 		return err
 	}
@@ -180,7 +180,7 @@ func (e *Engine) onBrokerFailure(dead []int32) error {
 	for _, id := range dead {
 		e.ctx.SetShuttingDown(id, false)
 	}
-	if err := e.onReplicasBecomeOffline(e.replicasOn(dead), "its broker is gone"); err != nil {
+	if err := e.onReplicasBecomeOffline(e.ctx.replicasOn(dead), "its broker is gone"); err != nil {
 		return err
 	}
 	for _, id := range dead {
@@ -202,7 +202,7 @@ func (e *Engine) onReplicasBecomeOffline(rs []model.Replica, reason string) erro
 			others = append(others, r)
 		}
 	}
-	if _, err := e.changePartitions(e.partitionsWithOfflineLeader(), model.OfflinePartition, 0, "its leader is offline"); err != nil {
+	if _, err := e.changePartitions(e.ctx.partitionsWithOfflineLeader(), model.OfflinePartition, 0, "its leader is offline"); err != nil {
 		return err
 	}
 	results, err := e.triggerOnlinePartitionStateChange("replicas went offline")
@@ -277,7 +277,7 @@ func (e *Engine) doControlledShutdown(id int32, epoch int64) ([]model.TopicParti
 	e.logf(controllerLogger, model.Info, "shutting down broker %d", id)
 	e.ctx.SetShuttingDown(id, true)
 	var led, followed []model.TopicPartition
-	for _, r := range e.replicasOn([]int32{id}) {
+	for _, r := range e.ctx.replicasOn([]int32{id}) {
 		p := e.ctx.Partition(r.TopicPartition)
 		switch {
 		case len(p.Assignment.Replicas) < 2 || p.Leadership == nil || e.isQueuedForDeletion(r.Topic):
@@ -305,7 +305,7 @@ func (e *Engine) doControlledShutdown(id int32, epoch int64) ([]model.TopicParti
 	if err := e.changeReplicas(rs, model.OfflineReplica, "its broker shuts down"); err != nil {
 		return nil, err
 	}
-	return e.partitionsLedBy(id), nil
+	return e.ctx.partitionsLedBy(id), nil
 }
 
 // processLogDirEventNotification runs when brokers report failed log directories. It
@@ -332,7 +332,7 @@ func (e *Engine) probeLogDirs(names []string) error {
 	slices.Sort(brokers)
 	brokers = slices.Compact(brokers)
 	e.logf(controllerLogger, model.Info, "handling log directory failure for brokers [%s]", model.JoinIDs(brokers))
-	return e.changeReplicas(e.replicasOn(brokers), model.OnlineReplica, "a log directory of its broker failed: probe")
+	return e.changeReplicas(e.ctx.replicasOn(brokers), model.OnlineReplica, "a log directory of its broker failed: probe")
 }
 
 // processLeaderAndIsrResponse learns which log directories work. For a partition, only

@@ -288,7 +288,7 @@ func (e *Engine) rebalance() error {
 				continue
 			}
 			elsewhere = append(elsewhere, tp)
-			if elect(e.ctx, model.PreferredStrategy, candidacy{tp: tp, record: &p.Leadership.LeaderAndIsr, assignment: *p.Assignment}).New != nil {
+			if elect(e.ctx.Cluster, model.PreferredStrategy, candidacy{tp: tp, record: &p.Leadership.LeaderAndIsr, assignment: *p.Assignment}).New != nil {
 				candidates = append(candidates, tp)
 			}
 		}

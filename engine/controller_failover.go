@@ -191,7 +191,7 @@ func (e *Engine) fetchTopicDeletions() ([]string, map[string]model.IneligibleRea
 		t := e.ctx.Topic(name)
 		switch {
 		case t == nil || !t.Known:
-		case e.anyReplicaOffline(t):
+		case e.ctx.anyReplicaOffline(t):
 			ineligible[name] = model.OfflineReplicas
 		case t.Reassigning > 0:
 			ineligible[name] = model.ReassignmentInProgress
@@ -221,7 +221,7 @@ func (e *Engine) cacheStates(tps []model.TopicPartition) error {
 	}
 	for i, tp := range tps {
 		if records[i] != nil {
-			if err := e.putLeadership(tp, records[i]); err != nil {
+			if err := e.ctx.putLeadership(tp, records[i]); err != nil {
 				return err
 			}
 		}

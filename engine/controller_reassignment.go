@@ -93,7 +93,7 @@ func (e *Engine) finishReassignment(tp model.TopicPartition, from model.ReplicaA
 	}
 	done := model.ReplicaAssignment{Replicas: from.Target()}
 	e.held.keep(tp, from)
-	if err := e.updateAssignment(tp, done); err != nil { // B2
+	if err := e.ctx.updateAssignment(tp, done); err != nil { // B2
 		return err
 	}
 	if err := e.moveLeaderOfReassigned(tp, &done); err != nil { // B3
@@ -131,7 +131,7 @@ func (e *Engine) updateCurrentReassignment(tp model.TopicPartition, to model.Rep
 		if err := e.writeAssignment(tp, current, to); err != nil { // U1
 			return err
 		}
-		if err := e.updateAssignment(tp, to); err != nil { // U2
+		if err := e.ctx.updateAssignment(tp, to); err != nil { // U2
 			return err
 		}
 		if unneeded := model.Diff(current.Replicas, to.Replicas); len(unneeded) > 0 { // U3
@@ -270,7 +270,7 @@ func (e *Engine) updateLeaderEpoch(tp model.TopicPartition) (*model.LeaderIsrAnd
 			return nil, r.err
 		}
 		out := &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: r.record, ControllerEpoch: e.ctx.Epoch}
-		return out, e.putLeadership(tp, out)
+		return out, e.ctx.putLeadership(tp, out)
 	}
 }
 

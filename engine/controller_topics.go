@@ -119,7 +119,7 @@ func (e *Engine) processTopicChange() error {
 	for _, a := range assignments {
 		for _, p := range a.Partitions {
 			tp := model.TP(a.topic, p.Partition)
-			if err := e.updateAssignment(tp, p.ReplicaAssignment); err != nil {
+			if err := e.ctx.updateAssignment(tp, p.ReplicaAssignment); err != nil {
 				return err
 			}
 			tps = append(tps, tp)
@@ -215,7 +215,7 @@ func (e *Engine) processPartitionModifications(topic string) error {
 	e.dropGhost(topic)
 	for _, tp := range tps {
 		p, _ := a.Assignment(tp.Partition)
-		if err := e.updateAssignment(tp, p); err != nil {
+		if err := e.ctx.updateAssignment(tp, p); err != nil {
 			return err
 		}
 	}

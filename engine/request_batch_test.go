@@ -14,7 +14,7 @@ func (b *bench) sendBatch(fill func(*batch)) {
 }
 
 func (b *bench) addLeadership(tp model.TopicPartition, brokers ...int32) {
-	b.e.own.addLeaderAndIsr(brokers, tp, b.e.ctx.Leadership(tp), b.e.assignmentPtr(tp), false)
+	b.e.own.addLeaderAndIsr(brokers, tp, b.e.ctx.Leadership(tp), b.e.ctx.assignmentPtr(tp), false)
 }
 
 func TestBatchSendsTheTopicIDWithALeadership(t *testing.T) {
