@@ -24,7 +24,7 @@ func (e *Engine) compatible(brokers []model.Broker) []model.Broker {
 // processBrokerChange compares the registered brokers with the known ones.
 // Kafka: KafkaController.processBrokerChange.
 func (e *Engine) processBrokerChange() error {
-	current, err := e.getBrokers()
+	current, err := e.zk.getBrokers()
 	if err != nil {
 		return err
 	}
@@ -162,8 +162,8 @@ func (e *Engine) onBrokerStartup(brokers []int32) error {
 func (e *Engine) listenBrokers(ids []int32) error {
 	for _, id := range ids {
 		path := model.BrokerIDPath(id)
-		e.listenNode(path)
-		if _, err := e.exists(path); err != nil {
+		e.zk.listenNode(path)
+		if _, err := e.zk.exists(path); err != nil {
 			return err
 		}
 	}
@@ -184,7 +184,7 @@ func (e *Engine) onBrokerFailure(dead []int32) error {
 		return err
 	}
 	for _, id := range dead {
-		e.ignoreNode(model.BrokerIDPath(id))
+		e.zk.ignoreNode(model.BrokerIDPath(id))
 	}
 	return nil
 }
@@ -227,7 +227,7 @@ func (e *Engine) onReplicasBecomeOffline(rs []model.Replica, reason string) erro
 // Kafka: KafkaController.processBrokerModification.
 func (e *Engine) processBrokerModification(id int32) error {
 	path := model.BrokerIDPath(id)
-	data, _, present, err := e.get("get_broker", path)
+	data, _, present, err := e.zk.get("get_broker", path)
 	if err != nil || !present {
 		return err
 	}
@@ -313,19 +313,19 @@ func (e *Engine) doControlledShutdown(id int32, epoch int64) ([]model.TopicParti
 // notifications are deleted even if this fails.
 // Kafka: KafkaController.processLogDirEventNotification.
 func (e *Engine) processLogDirEventNotification() error {
-	names, err := e.notifications(model.LogDirEventNotificationPath)
+	names, err := e.zk.notifications(model.LogDirEventNotificationPath)
 	if err != nil {
 		return err
 	}
 	err = e.probeLogDirs(names)
-	if dropErr := e.deleteNotifications(model.LogDirEventNotificationPath, names); dropErr != nil {
+	if dropErr := e.zk.deleteNotifications(model.LogDirEventNotificationPath, names); dropErr != nil {
 		return dropErr
 	}
 	return err
 }
 
 func (e *Engine) probeLogDirs(names []string) error {
-	brokers, err := e.readLogDirEvents(names)
+	brokers, err := e.zk.readLogDirEvents(names)
 	if err != nil {
 		return err
 	}

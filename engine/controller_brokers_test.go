@@ -92,7 +92,7 @@ func TestLogDirNotificationPassesOnZooKeepersErrors(t *testing.T) {
 
 // Kafka: LogDirEventNotificationSequenceZNode.sequenceNumber.
 func TestNotificationNameIsCutBehindItsPrefix(t *testing.T) {
-	got, err := smallCluster(t).e.notificationNames(model.LogDirEventNotificationPath, []string{"älog_dir_event_12"})
+	got, err := smallCluster(t).e.zk.notificationNames(model.LogDirEventNotificationPath, []string{"älog_dir_event_12"})
 	wantEqual(t, "error", err, nil)
 	wantEqual(t, "names", got, []string{"log_dir_event_12"})
 }

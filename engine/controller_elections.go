@@ -86,11 +86,11 @@ func (e *Engine) electionScope(ev *model.ReplicaLeaderElection) (tps []model.Top
 		}
 		return sortTPs(tps), ev.Request.Type, all, nil
 	}
-	present, err := e.exists(model.PreferredReplicaElectionPath)
+	present, err := e.zk.exists(model.PreferredReplicaElectionPath)
 	if err != nil || !present {
 		return nil, 0, false, err
 	}
-	tps, err = e.getPreferredElection()
+	tps, err = e.zk.getPreferredElection()
 	return append([]model.TopicPartition{}, sortTPs(tps)...), model.PreferredElection, false, err
 }
 
@@ -216,7 +216,7 @@ func (e *Engine) endElection(tps []model.TopicPartition, trigger model.ElectionT
 	if trigger != model.ZkTriggered {
 		return nil
 	}
-	if err := e.deleteFenced("delete_preferred_election", []string{model.PreferredReplicaElectionPath}, false); err != nil {
+	if err := e.zk.deleteFenced("delete_preferred_election", []string{model.PreferredReplicaElectionPath}, false); err != nil {
 		return err
 	}
 	e.put(&model.ReplicaLeaderElection{Trigger: model.ZkTriggered}, "the controller deleted "+model.PreferredReplicaElectionPath)
@@ -228,7 +228,7 @@ func (e *Engine) endElection(tps []model.TopicPartition, trigger model.ElectionT
 // partition has no leadership, there is an error, and the failover fails, as in Kafka.
 // Kafka: KafkaController.fetchPendingPreferredReplicaElections.
 func (e *Engine) fetchPendingPreferredElections() ([]model.TopicPartition, error) {
-	listed, err := e.getPreferredElection()
+	listed, err := e.zk.getPreferredElection()
 	if err != nil {
 		return nil, err
 	}

@@ -17,17 +17,17 @@ func (e *Engine) failover() error {
 	}
 	e.logf(controllerLogger, model.Info, "registering handlers")
 	for _, path := range []string{model.BrokerIDsPath, model.TopicsPath, model.DeleteTopicsPath, model.LogDirEventNotificationPath, model.IsrChangeNotificationPath} {
-		e.listenChild(path)
+		e.zk.listenChild(path)
 	}
 	for _, path := range []string{model.PreferredReplicaElectionPath, model.ReassignPartitionsPath} {
-		e.listenNode(path)
-		if _, err := e.exists(path); err != nil {
+		e.zk.listenNode(path)
+		if _, err := e.zk.exists(path); err != nil {
 			return err
 		}
 	}
 	e.logf(controllerLogger, model.Info, "deleting log dir event notifications and isr change notifications")
 	for _, path := range []string{model.LogDirEventNotificationPath, model.IsrChangeNotificationPath} {
-		if err := e.dropNotifications(path); err != nil {
+		if err := e.zk.dropNotifications(path); err != nil {
 			return err
 		}
 	}
@@ -114,7 +114,7 @@ func (e *Engine) scheduleRebalance(afterMillis int64) {
 // initializeContext reads the cluster into memory.
 // Kafka: KafkaController.initializeControllerContext.
 func (e *Engine) initializeContext() error {
-	brokers, err := e.getBrokers()
+	brokers, err := e.zk.getBrokers()
 	if err != nil {
 		return err
 	}
@@ -128,7 +128,7 @@ func (e *Engine) initializeContext() error {
 	for _, b := range live {
 		e.ctx.PutBroker(b)
 	}
-	topics, err := e.children(model.TopicsPath, true)
+	topics, err := e.zk.children(model.TopicsPath, true)
 	if err != nil {
 		return err
 	}
@@ -182,7 +182,7 @@ func (e *Engine) initializeContext() error {
 // can't be deleted now.
 // Kafka: KafkaController.fetchTopicDeletionsInProgress.
 func (e *Engine) fetchTopicDeletions() ([]string, map[string]model.IneligibleReason, error) {
-	markers, err := e.children(model.DeleteTopicsPath, true)
+	markers, err := e.zk.children(model.DeleteTopicsPath, true)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -205,13 +205,13 @@ func (e *Engine) fetchTopicDeletions() ([]string, map[string]model.IneligibleRea
 // nothing changes for it.
 // Kafka: KafkaController.updateLeaderAndIsrCache.
 func (e *Engine) cacheStates(tps []model.TopicPartition) error {
-	results, err := e.getStatesRaw(tps)
+	results, err := e.zk.getStatesRaw(tps)
 	if err != nil {
 		return err
 	}
 	records := make([]*model.LeaderIsrAndControllerEpoch, len(tps))
 	for i, tp := range tps { // if one can't be read, none is cached
-		l, present, err := e.decodeState(tp, &results[i])
+		l, present, err := e.zk.decodeState(tp, &results[i])
 		if err != nil {
 			return err
 		}

@@ -17,7 +17,7 @@ func (e *Engine) setUpFeatureVersioning() error {
 		return nil // processProtocolSettled does it later
 	}
 	want := model.FinalizedFeatures{Version: e.cfg.IBP.FeatureZnodeVersion(), Status: model.FeaturesDisabled, Features: map[string]int16{}}
-	data, _, present, err := e.get("get_feature", model.FeaturePath)
+	data, _, present, err := e.zk.get("get_feature", model.FeaturePath)
 	if err != nil {
 		return err
 	}
@@ -41,7 +41,7 @@ func (e *Engine) setUpFeatureVersioning() error {
 		op.Kind, op.Version = model.OpSet, model.AnyVersion
 	}
 	op.Data = model.EncodeFeatures(want)
-	if err := e.writePlain("write_feature", op); err != nil {
+	if err := e.zk.writePlain("write_feature", op); err != nil {
 		return err
 	}
 	e.finalize(want.Features)
@@ -99,7 +99,7 @@ func (e *Engine) processUpdateFeatures(ev *model.UpdateFeaturesEvent) error {
 		answer.Features = append(answer.Features, r)
 	}
 	if len(valid) > 0 && !maps.Equal(levels, e.finalized) {
-		err := e.writePlain("write_feature", model.Op{Kind: model.OpSet, Path: model.FeaturePath, Version: model.AnyVersion,
+		err := e.zk.writePlain("write_feature", model.Op{Kind: model.OpSet, Path: model.FeaturePath, Version: model.AnyVersion,
 			Data: model.EncodeFeatures(model.FinalizedFeatures{Version: e.cfg.IBP.FeatureZnodeVersion(), Status: model.FeaturesEnabled, Features: levels})})
 		if err == nil {
 			e.finalize(levels)
@@ -183,7 +183,7 @@ func (e *Engine) processAllocateProducerIDs(ev *model.AllocateProducerIDsEvent) 
 // faster, it tries again.
 func (e *Engine) nextProducerIDBlock(broker int32) (model.ProducerIDBlock, error) {
 	for {
-		data, stat, present, err := e.get("get_producer_id_block", model.ProducerIDBlockPath)
+		data, stat, present, err := e.zk.get("get_producer_id_block", model.ProducerIDBlockPath)
 		if err != nil {
 			return model.ProducerIDBlock{}, err
 		}
@@ -198,7 +198,7 @@ func (e *Engine) nextProducerIDBlock(broker int32) (model.ProducerIDBlock, error
 			}
 			next.First = last.Last() + 1
 		}
-		r, err := e.call("set_producer_id_block", []model.Op{{Kind: model.OpSet, Path: model.ProducerIDBlockPath, Version: stat.Version, Data: model.EncodeProducerIDBlock(next)}})
+		r, err := e.zk.call("set_producer_id_block", []model.Op{{Kind: model.OpSet, Path: model.ProducerIDBlockPath, Version: stat.Version, Data: model.EncodeProducerIDBlock(next)}})
 		if err != nil {
 			return next, err
 		}

@@ -12,19 +12,19 @@ import (
 // fails.
 // Kafka: KafkaController.processIsrChangeNotification.
 func (e *Engine) processIsrChangeNotification() error {
-	names, err := e.notifications(model.IsrChangeNotificationPath)
+	names, err := e.zk.notifications(model.IsrChangeNotificationPath)
 	if err != nil {
 		return err
 	}
 	err = e.followIsrChanges(names)
-	if dropErr := e.deleteNotifications(model.IsrChangeNotificationPath, names); dropErr != nil {
+	if dropErr := e.zk.deleteNotifications(model.IsrChangeNotificationPath, names); dropErr != nil {
 		return dropErr
 	}
 	return err
 }
 
 func (e *Engine) followIsrChanges(names []string) error {
-	tps, err := e.readIsrChanges(names)
+	tps, err := e.zk.readIsrChanges(names)
 	if err != nil || len(tps) == 0 {
 		return err
 	}
@@ -137,7 +137,7 @@ func (e *Engine) tryAlterPartition(ev *model.AlterPartitionReceived) ([]*proposa
 			intent.AddISRChange(e.ctx.Partition(p.tp).ISR(), p.record.ISR, e.ctx.Assignment(p.tp).Adding)
 		}
 	}
-	finished, _, err := e.updateLeaderAndIsr(writes, intent)
+	finished, _, err := e.zk.updateLeaderAndIsr(writes, intent)
 	if err != nil {
 		return nil, err
 	}

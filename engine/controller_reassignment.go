@@ -141,7 +141,7 @@ func (e *Engine) updateCurrentReassignment(tp model.TopicPartition, to model.Rep
 		}
 	}
 	if !e.cfg.IBP.AlterPartition() {
-		e.listenNode(model.TopicPartitionStatePath(tp))
+		e.zk.listenNode(model.TopicPartitionStatePath(tp))
 	}
 	e.ctx.SetReassigning(tp, true)
 	return nil
@@ -173,7 +173,7 @@ func (e *Engine) writeTopicWith(topic string, changed assignments, intent *model
 			ps = append(ps, model.PartitionAssignment{Partition: n, ReplicaAssignment: *p.Assignment})
 		}
 	}
-	r, err := e.setTopicAssignment(topic, ps, intent)
+	r, err := e.zk.setTopicAssignment(topic, ps, intent)
 	switch {
 	case err != nil:
 		return err
@@ -193,7 +193,7 @@ func (e *Engine) reassignmentComplete(tp model.TopicPartition, a model.ReplicaAs
 	if !a.IsBeingReassigned() {
 		return true, nil
 	}
-	states, err := e.getStates([]model.TopicPartition{tp})
+	states, err := e.zk.getStates([]model.TopicPartition{tp})
 	if err != nil {
 		return false, err
 	}
@@ -247,7 +247,7 @@ func (e *Engine) bumpLeaderEpoch(tp model.TopicPartition, a *model.ReplicaAssign
 // Kafka: KafkaController.updateLeaderEpoch.
 func (e *Engine) updateLeaderEpoch(tp model.TopicPartition) (*model.LeaderIsrAndControllerEpoch, error) {
 	for {
-		states, err := e.getStates([]model.TopicPartition{tp})
+		states, err := e.zk.getStates([]model.TopicPartition{tp})
 		if err != nil {
 			return nil, err
 		}
@@ -258,7 +258,7 @@ func (e *Engine) updateLeaderEpoch(tp model.TopicPartition) (*model.LeaderIsrAnd
 		case l.ControllerEpoch > e.ctx.Epoch:
 			return nil, failedf("leader and isr path written by another controller: the current controller with epoch %d went through a soft failure and another controller was elected with epoch %d", e.ctx.Epoch, l.ControllerEpoch)
 		}
-		finished, retry, err := e.updateLeaderAndIsr([]stateWrite{{tp, l.NewEpoch()}}, &model.Intent{First: tp, RaisesEpoch: true})
+		finished, retry, err := e.zk.updateLeaderAndIsr([]stateWrite{{tp, l.NewEpoch()}}, &model.Intent{First: tp, RaisesEpoch: true})
 		if err != nil {
 			return nil, err
 		}
@@ -281,7 +281,7 @@ func (e *Engine) endReassignment(tp model.TopicPartition, done model.ReplicaAssi
 	if !e.ctx.IsBeingReassigned(tp) {
 		return illegalf("cannot remove a reassigning partition that is not being reassigned: %s", tp)
 	}
-	e.ignoreNode(model.TopicPartitionStatePath(tp))
+	e.zk.ignoreNode(model.TopicPartitionStatePath(tp))
 	if err := e.removeRequestFor(tp, done.Replicas); err != nil {
 		return err
 	}
@@ -319,11 +319,11 @@ func (e *Engine) maybeCompleteReassignment(tp model.TopicPartition) error {
 // left, it deletes the znode and queues the event that watches for the next one.
 // Kafka: KafkaController.maybeRemoveFromZkReassignment.
 func (e *Engine) removeFromReassignZnode(remove func(model.PartitionReassignment) bool) error {
-	present, err := e.exists(model.ReassignPartitionsPath)
+	present, err := e.zk.exists(model.ReassignPartitionsPath)
 	if err != nil || !present {
 		return err
 	}
-	list, err := e.getReassignZnode()
+	list, err := e.zk.getReassignZnode()
 	if err != nil {
 		return err
 	}
@@ -334,13 +334,13 @@ func (e *Engine) removeFromReassignZnode(remove func(model.PartitionReassignment
 		}
 	}
 	if len(kept) == 0 {
-		if err := e.deleteRecursive(model.ReassignPartitionsPath); err != nil {
+		if err := e.zk.deleteRecursive(model.ReassignPartitionsPath); err != nil {
 			return err
 		}
 		e.put(&model.ZkPartitionReassignment{}, "the controller deleted "+model.ReassignPartitionsPath)
 		return nil
 	}
-	return e.writeReassignZnode(kept)
+	return e.zk.writeReassignZnode(kept)
 }
 
 // target is a partition and its new assignment.
@@ -400,11 +400,11 @@ func (e *Engine) triggerEach(targets []target, out map[model.TopicPartition]mode
 // It returns the partitions for which that succeeded.
 // Kafka: KafkaController.processZkPartitionReassignment.
 func (e *Engine) processZkPartitionReassignment() ([]model.TopicPartition, error) {
-	present, err := e.exists(model.ReassignPartitionsPath)
+	present, err := e.zk.exists(model.ReassignPartitionsPath)
 	if err != nil || !present {
 		return nil, err
 	}
-	list, err := e.getReassignZnode()
+	list, err := e.zk.getReassignZnode()
 	if err != nil {
 		return nil, err
 	}

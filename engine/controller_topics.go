@@ -23,10 +23,10 @@ func (e *Engine) readNewTopics(topics []string) ([]newTopic, error) {
 	ops := make([]model.Op, len(topics))
 	for i, t := range topics {
 		path := model.TopicPath(t)
-		e.listenNode(path)
-		ops[i] = e.getOp(path)
+		e.zk.listenNode(path)
+		ops[i] = e.zk.getOp(path)
 	}
-	results, err := e.call("get_topic", ops)
+	results, err := e.zk.call("get_topic", ops)
 	if err != nil {
 		return nil, err
 	}
@@ -66,7 +66,7 @@ func (e *Engine) assignTopicIDs(ts []newTopic) error {
 			ops = append(ops, model.Op{Kind: model.OpSet, Path: model.TopicPath(ts[i].topic), Version: model.AnyVersion,
 				Data: model.EncodeTopic(model.TopicAssignment{Version: 3, ID: ts[i].ID, Partitions: ts[i].Partitions})})
 		}
-		if _, err := e.fenced("set_topic_ids", ops); err != nil {
+		if _, err := e.zk.fenced("set_topic_ids", ops); err != nil {
 			return err
 		}
 	}
@@ -86,7 +86,7 @@ func (e *Engine) assignTopicIDs(ts []newTopic) error {
 // and replicas stay in memory, as in Kafka.
 // Kafka: KafkaController.processTopicChange.
 func (e *Engine) processTopicChange() error {
-	topics, err := e.children(model.TopicsPath, true)
+	topics, err := e.zk.children(model.TopicsPath, true)
 	if err != nil {
 		return err
 	}
@@ -174,7 +174,7 @@ func (e *Engine) onNewPartitionCreation(tps []model.TopicPartition) error {
 // Kafka: KafkaController.processPartitionModifications.
 func (e *Engine) processPartitionModifications(topic string) error {
 	path := model.TopicPath(topic)
-	r, err := e.call("get_topic", []model.Op{e.getOp(path)})
+	r, err := e.zk.call("get_topic", []model.Op{e.zk.getOp(path)})
 	if err != nil {
 		return err
 	}
@@ -228,7 +228,7 @@ func (e *Engine) processPartitionModifications(topic string) error {
 // (restorePartitionReplicaAssignment).
 func (e *Engine) restoreAssignment(topic string, a model.TopicAssignment) error {
 	e.logf(controllerLogger, model.Info, "restoring the partition replica assignment for topic %s", topic)
-	names, err := e.children(model.TopicPartitionsPath(topic), false)
+	names, err := e.zk.children(model.TopicPartitionsPath(topic), false)
 	if err != nil {
 		return err
 	}
@@ -239,7 +239,7 @@ func (e *Engine) restoreAssignment(topic string, a model.TopicAssignment) error 
 			ps = append(ps, model.PartitionAssignment{Partition: p.Partition, ReplicaAssignment: e.ctx.Assignment(model.TP(topic, p.Partition))})
 		}
 	}
-	r, err := e.setTopicAssignment(topic, ps, nil)
+	r, err := e.zk.setTopicAssignment(topic, ps, nil)
 	if err != nil {
 		return err
 	}
@@ -252,7 +252,7 @@ func (e *Engine) restoreAssignment(topic string, a model.TopicAssignment) error 
 // processTopicDeletion runs when markers for deletion were created or removed.
 // Kafka: KafkaController.processTopicDeletion.
 func (e *Engine) processTopicDeletion() error {
-	markers, err := e.children(model.DeleteTopicsPath, true)
+	markers, err := e.zk.children(model.DeleteTopicsPath, true)
 	if err != nil {
 		return err
 	}
@@ -267,13 +267,13 @@ func (e *Engine) processTopicDeletion() error {
 	}
 	if len(unknown) > 0 {
 		e.logf(controllerLogger, model.Warn, "ignoring request to delete non-existing topics %v", unknown)
-		if err := e.deleteMarkers(unknown); err != nil {
+		if err := e.zk.deleteMarkers(unknown); err != nil {
 			return err
 		}
 	}
 	if !e.cfg.DeleteTopicEnable {
 		e.logf(controllerLogger, model.Info, "removing topics %v since delete topic is disabled", known)
-		return e.deleteMarkers(known)
+		return e.zk.deleteMarkers(known)
 	}
 	if len(known) == 0 {
 		return nil
