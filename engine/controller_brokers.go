@@ -254,7 +254,7 @@ func (e *Engine) processControlledShutdown(ev *model.ControlledShutdownEvent) er
 	if err != nil {
 		e.logf(controllerLogger, model.Error, "controlled shutdown of broker %d: %v", ev.Request.BrokerID, err)
 	}
-	e.reply(ev.RequestID, &model.ControlledShutdownResponse{Error: kafkaErrorOf(err), Remaining: remaining})
+	e.clients.reply(ev.RequestID, &model.ControlledShutdownResponse{Error: kafkaErrorOf(err), Remaining: remaining})
 	return nil
 }
 

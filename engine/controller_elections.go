@@ -15,7 +15,7 @@ import (
 func (e *Engine) processReplicaLeaderElection(ev *model.ReplicaLeaderElection) error {
 	if !e.IsActive() {
 		if ev.Request != nil {
-			e.reply(ev.RequestID, notController(ev.Request))
+			e.clients.reply(ev.RequestID, notController(ev.Request))
 		}
 		return nil
 	}
@@ -65,7 +65,7 @@ func (e *Engine) processReplicaLeaderElection(ev *model.ReplicaLeaderElection) e
 			answer.Results = append(answer.Results, r)
 		}
 	}
-	e.reply(ev.RequestID, answer)
+	e.clients.reply(ev.RequestID, answer)
 	return nil
 }
 

@@ -40,11 +40,11 @@ func (e *Engine) process(ev model.Event) error {
 	case *model.RegisterBrokerAndReelect:
 		return e.processRegisterBrokerAndReelect()
 	case *model.Expire:
-		e.answerPreempted()
+		e.clients.answerPreempted()
 		e.restoration = restoration{}
 		return e.processExpire()
 	case *model.ShutdownEventThread:
-		e.answerPreempted()
+		e.clients.answerPreempted()
 		err := errors.Join(e.restoreBeforeResigning(), e.repairAssignments())
 		e.resign()
 		return err

@@ -75,7 +75,7 @@ func unsupported(supported map[string]model.VersionRange, finalized map[string]i
 // Kafka: KafkaController.processFeatureUpdates.
 func (e *Engine) processUpdateFeatures(ev *model.UpdateFeaturesEvent) error {
 	if !e.IsActive() {
-		e.reply(ev.RequestID, &model.UpdateFeaturesResponse{Error: model.ErrNotController})
+		e.clients.reply(ev.RequestID, &model.UpdateFeaturesResponse{Error: model.ErrNotController})
 		return nil
 	}
 	levels := maps.Clone(e.finalized)
@@ -112,7 +112,7 @@ func (e *Engine) processUpdateFeatures(ev *model.UpdateFeaturesEvent) error {
 			}
 		}
 	}
-	e.reply(ev.RequestID, answer)
+	e.clients.reply(ev.RequestID, answer)
 	return nil
 }
 
@@ -157,7 +157,7 @@ func (e *Engine) validateFeatureUpdate(u model.FeatureUpdate) string {
 // ZkProducerIdManager.getNewProducerIdBlock.
 func (e *Engine) processAllocateProducerIDs(ev *model.AllocateProducerIDsEvent) error {
 	refuse := func(code model.KafkaError) error {
-		e.reply(ev.RequestID, &model.AllocateProducerIDsResponse{Error: code})
+		e.clients.reply(ev.RequestID, &model.AllocateProducerIDsResponse{Error: code})
 		return nil
 	}
 	if !e.IsActive() {
@@ -175,7 +175,7 @@ func (e *Engine) processAllocateProducerIDs(ev *model.AllocateProducerIDsEvent) 
 		e.logf(controllerLogger, model.Error, "producer ids for broker %d: %v", ev.Request.BrokerID, err)
 		return refuse(kafkaErrorOf(err))
 	}
-	e.reply(ev.RequestID, &model.AllocateProducerIDsResponse{Start: block.First, Len: block.Size})
+	e.clients.reply(ev.RequestID, &model.AllocateProducerIDsResponse{Start: block.First, Len: block.Size})
 	return nil
 }
 

@@ -92,13 +92,13 @@ type proposal struct {
 // Kafka: KafkaController.processAlterPartition.
 func (e *Engine) processAlterPartition(ev *model.AlterPartitionReceived) error {
 	if code := e.mayAlterPartition(ev.Request); code != model.ErrNone {
-		e.reply(ev.RequestID, &model.AlterPartitionResponse{Error: code})
+		e.clients.reply(ev.RequestID, &model.AlterPartitionResponse{Error: code})
 		return nil
 	}
 	ps, err := e.tryAlterPartition(ev)
 	if err != nil {
 		e.logf(controllerLogger, model.Error, "error when processing AlterPartition for partitions of broker %d: %v", ev.Request.BrokerID, err)
-		e.reply(ev.RequestID, &model.AlterPartitionResponse{Error: model.ErrUnknownServerError})
+		e.clients.reply(ev.RequestID, &model.AlterPartitionResponse{Error: model.ErrUnknownServerError})
 		return nil
 	}
 	var done []model.TopicPartition
@@ -170,7 +170,7 @@ func (e *Engine) tryAlterPartition(ev *model.AlterPartitionReceived) ([]*proposa
 	for _, p := range ps {
 		answer.Partitions = append(answer.Partitions, p.result)
 	}
-	e.reply(ev.RequestID, answer)
+	e.clients.reply(ev.RequestID, answer)
 	return ps, nil
 }
 

@@ -442,7 +442,7 @@ func (e *Engine) processZkPartitionReassignment() ([]model.TopicPartition, error
 // processApiPartitionReassignment. Kafka: KafkaController.processApiPartitionReassignment.
 func (e *Engine) processApiPartitionReassignment(ev *model.ApiPartitionReassignment) error {
 	if !e.IsActive() {
-		e.reply(ev.RequestID, &model.AlterPartitionReassignmentsResponse{Error: model.ErrNotController})
+		e.clients.reply(ev.RequestID, &model.AlterPartitionReassignmentsResponse{Error: model.ErrNotController})
 		return nil
 	}
 	asked := lastOfEach(ev.Request.Partitions, func(r *model.ReassignmentTarget) model.TopicPartition { return r.TopicPartition })
@@ -475,7 +475,7 @@ func (e *Engine) processApiPartitionReassignment(ev *model.ApiPartitionReassignm
 	for _, r := range asked {
 		answer.Partitions = append(answer.Partitions, model.PartitionError{TopicPartition: r.TopicPartition, Error: results[r.TopicPartition]})
 	}
-	e.reply(ev.RequestID, answer)
+	e.clients.reply(ev.RequestID, answer)
 	return nil
 }
 
@@ -499,10 +499,10 @@ func (e *Engine) validTarget(r model.ReassignmentTarget) bool {
 // KafkaController.processListPartitionReassignments.
 func (e *Engine) processListPartitionReassignments(ev *model.ListPartitionReassignmentsEvent) {
 	if !e.IsActive() {
-		e.reply(ev.RequestID, &model.ListPartitionReassignmentsResponse{Error: model.ErrNotController})
+		e.clients.reply(ev.RequestID, &model.ListPartitionReassignmentsResponse{Error: model.ErrNotController})
 		return
 	}
-	e.reply(ev.RequestID, ListReassignments(&e.ctx.View, ev.Request))
+	e.clients.reply(ev.RequestID, ListReassignments(&e.ctx.View, ev.Request))
 }
 
 // ListReassignments returns the answer of an active controller that has this memory between two events.
