@@ -219,7 +219,7 @@ func (e *Engine) endElection(tps []model.TopicPartition, trigger model.ElectionT
 	if err := e.zk.deleteFenced("delete_preferred_election", []string{model.PreferredReplicaElectionPath}, false); err != nil {
 		return err
 	}
-	e.put(&model.ReplicaLeaderElection{Trigger: model.ZkTriggered}, "the controller deleted "+model.PreferredReplicaElectionPath)
+	e.events.put(&model.ReplicaLeaderElection{Trigger: model.ZkTriggered}, "the controller deleted "+model.PreferredReplicaElectionPath)
 	return nil
 }
 

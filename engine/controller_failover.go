@@ -87,7 +87,7 @@ func (e *Engine) resumePending() error {
 
 func (e *Engine) resumePreferredElection() error {
 	if e.queuesElection {
-		e.put(&model.ReplicaLeaderElection{Trigger: model.ZkTriggered}, "a new term has begun")
+		e.events.put(&model.ReplicaLeaderElection{Trigger: model.ZkTriggered}, "a new term has begun")
 		return nil
 	}
 	pending, err := e.fetchPendingPreferredElections()

@@ -337,7 +337,7 @@ func (e *Engine) removeFromReassignZnode(remove func(model.PartitionReassignment
 		if err := e.zk.deleteRecursive(model.ReassignPartitionsPath); err != nil {
 			return err
 		}
-		e.put(&model.ZkPartitionReassignment{}, "the controller deleted "+model.ReassignPartitionsPath)
+		e.events.put(&model.ZkPartitionReassignment{}, "the controller deleted "+model.ReassignPartitionsPath)
 		return nil
 	}
 	return e.zk.writeReassignZnode(kept)
