@@ -88,20 +88,20 @@ func brokerEpochs(bs []model.Broker) string {
 // relink opens and closes the channels: for new, then for bounced, then for dead brokers.
 func (e *Engine) relink(fresh, bounced []model.Broker, dead []int32) error {
 	for _, b := range fresh {
-		if err := e.linkUp(b); err != nil {
+		if err := e.channels.linkUp(b); err != nil {
 			return err
 		}
 	}
 	for _, b := range bounced {
-		e.linkDown(b.ID)
+		e.channels.linkDown(b.ID)
 	}
 	for _, b := range bounced {
-		if err := e.linkUp(b); err != nil {
+		if err := e.channels.linkUp(b); err != nil {
 			return err
 		}
 	}
 	for _, id := range dead {
-		e.linkDown(id)
+		e.channels.linkDown(id)
 	}
 	return nil
 }

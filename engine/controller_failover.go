@@ -169,7 +169,7 @@ func (e *Engine) initializeContext() error {
 		return err
 	}
 	for _, b := range e.ctx.Brokers() {
-		if err := e.linkUp(b); err != nil {
+		if err := e.channels.linkUp(b); err != nil {
 			return err
 		}
 	}
