@@ -8,7 +8,7 @@ import (
 
 // Kafka: AbstractControllerBrokerRequestBatch.
 
-func (b *bench) sendBatch(fill func(*batch)) {
+func (b *bench) sendBatch(fill func(*requestBatch)) {
 	b.t.Helper()
 	b.succeed(func() error { return b.e.withOwnBatch(func() { fill(b.e.own) }) })
 }
@@ -21,7 +21,7 @@ func TestBatchSendsTheTopicIDWithALeadership(t *testing.T) {
 	b := smallCluster(t)
 	b.led(t0, []int32{1}, 1)
 	b.e.ctx.PutTopicID("t", model.Uuid{7})
-	b.sendBatch(func(*batch) { b.addLeadership(t0, 1) })
+	b.sendBatch(func(*requestBatch) { b.addLeadership(t0, 1) })
 	wantEqual(t, "topic id", requestsOf[*model.LeaderAndIsrRequest](b)[0].Entries[0].TopicID, model.Uuid{7})
 }
 
@@ -37,7 +37,7 @@ func TestBatchCollectsNothingForNoLeader(t *testing.T) {
 func TestBatchSendsTheLatestAssignment(t *testing.T) {
 	b := smallCluster(t)
 	b.e.ctx.PutLeadership(t0, (&record{Leader: 1, ISR: []int32{1}}).state())
-	b.sendBatch(func(own *batch) {
+	b.sendBatch(func(own *requestBatch) {
 		b.addLeadership(t0, 1) // not assigned yet
 		wantEqual(t, "without an assignment", own.leaderAndIsr[1].list[0].Assignment, &model.ReplicaAssignment{})
 		b.assign(t0, model.ReplicaAssignment{Replicas: []int32{1, 4}})
@@ -57,7 +57,7 @@ func TestBatchSeparatesDeletionsForOldBrokers(t *testing.T) {
 			t.Fatal(err)
 		}
 		b.e.cfg.IBP = ibp
-		b.sendBatch(func(own *batch) {
+		b.sendBatch(func(own *requestBatch) {
 			own.addStopReplica(1, t0, false)
 			own.addStopReplica(1, t1, true)
 		})
@@ -78,7 +78,7 @@ func TestBatchListsTheControllerOnce(t *testing.T) {
 	for self, want := range map[int32][]int32{0: {0, 1, 2, 3}, 2: {1, 2, 3}} {
 		b := smallCluster(t)
 		b.e.cfg.Self = &model.Broker{ID: self}
-		b.sendBatch(func(own *batch) { own.addMetadataForAll() })
+		b.sendBatch(func(own *requestBatch) { own.addMetadataForAll() })
 		wantEqual(t, "live brokers", model.BrokerIDs(requestsOf[*model.UpdateMetadataRequest](b)[0].LiveBrokers), want)
 	}
 }
