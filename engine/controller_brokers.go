@@ -138,10 +138,10 @@ func (e *Engine) onBrokerStartup(brokers []int32) error {
 		return err
 	}
 	rs := e.ctx.replicasOn(brokers)
-	if err := e.changeReplicas(rs, model.OnlineReplica, "its broker started"); err != nil {
+	if err := e.replicas.changeReplicas(rs, model.OnlineReplica, "its broker started"); err != nil {
 		return err
 	}
-	if _, err := e.triggerOnlinePartitionStateChange("a broker started"); err != nil {
+	if _, err := e.partitions.triggerOnlinePartitionStateChange("a broker started"); err != nil {
 		return err
 	}
 	err := e.resumeReassignments(func(_ model.TopicPartition, a model.ReplicaAssignment) bool {
@@ -202,14 +202,14 @@ func (e *Engine) onReplicasBecomeOffline(rs []model.Replica, reason string) erro
 			others = append(others, r)
 		}
 	}
-	if _, err := e.changePartitions(e.ctx.partitionsWithOfflineLeader(), model.OfflinePartition, 0, "its leader is offline"); err != nil {
+	if _, err := e.partitions.changePartitions(e.ctx.partitionsWithOfflineLeader(), model.OfflinePartition, 0, "its leader is offline"); err != nil {
 		return err
 	}
-	results, err := e.triggerOnlinePartitionStateChange("replicas went offline")
+	results, err := e.partitions.triggerOnlinePartitionStateChange("replicas went offline")
 	if err != nil {
 		return err
 	}
-	if err := e.changeReplicas(others, model.OfflineReplica, reason); err != nil {
+	if err := e.replicas.changeReplicas(others, model.OfflineReplica, reason); err != nil {
 		return err
 	}
 	if len(doomed) > 0 {
@@ -287,7 +287,7 @@ func (e *Engine) doControlledShutdown(id int32, epoch int64) ([]model.TopicParti
 			followed = append(followed, r.TopicPartition)
 		}
 	}
-	if _, err := e.changePartitions(led, model.OnlinePartition, model.ControlledShutdownStrategy, "its leader shuts down"); err != nil {
+	if _, err := e.partitions.changePartitions(led, model.OnlinePartition, model.ControlledShutdownStrategy, "its leader shuts down"); err != nil {
 		return nil, err
 	}
 	err := e.withOwnBatch(func() {
@@ -302,7 +302,7 @@ func (e *Engine) doControlledShutdown(id int32, epoch int64) ([]model.TopicParti
 	for i, tp := range followed {
 		rs[i] = model.Replica{TopicPartition: tp, Broker: id}
 	}
-	if err := e.changeReplicas(rs, model.OfflineReplica, "its broker shuts down"); err != nil {
+	if err := e.replicas.changeReplicas(rs, model.OfflineReplica, "its broker shuts down"); err != nil {
 		return nil, err
 	}
 	return e.ctx.partitionsLedBy(id), nil
@@ -332,7 +332,7 @@ func (e *Engine) probeLogDirs(names []string) error {
 	slices.Sort(brokers)
 	brokers = slices.Compact(brokers)
 	e.logf(controllerLogger, model.Info, "handling log directory failure for brokers [%s]", model.JoinIDs(brokers))
-	return e.changeReplicas(e.ctx.replicasOn(brokers), model.OnlineReplica, "a log directory of its broker failed: probe")
+	return e.replicas.changeReplicas(e.ctx.replicasOn(brokers), model.OnlineReplica, "a log directory of its broker failed: probe")
 }
 
 // processLeaderAndIsrResponse learns which log directories work. For a partition, only

@@ -122,9 +122,9 @@ func (e *Engine) processOperatorTransition(ev *model.OperatorTransition) error {
 	}
 	const reason = "the operator asked"
 	if ev.Broker != model.NoBroker {
-		return e.changeReplicas([]model.Replica{ev.Replica()}, ev.ToReplica, reason)
+		return e.replicas.changeReplicas([]model.Replica{ev.Replica()}, ev.ToReplica, reason)
 	}
-	_, err := e.changePartitions([]model.TopicPartition{ev.TopicPartition}, ev.ToPartition, model.OfflineStrategy, reason)
+	_, err := e.partitions.changePartitions([]model.TopicPartition{ev.TopicPartition}, ev.ToPartition, model.OfflineStrategy, reason)
 	return err
 }
 
@@ -139,7 +139,7 @@ func (e *Engine) processOperatorElection(ev *model.OperatorElection) error {
 		}
 		tps = append(tps, tp)
 	}
-	_, err := e.changePartitions(tps, model.OnlinePartition, ev.Strategy, "the operator asked")
+	_, err := e.partitions.changePartitions(tps, model.OnlinePartition, ev.Strategy, "the operator asked")
 	return err
 }
 
@@ -182,7 +182,7 @@ func (e *Engine) tryElection(tps []model.TopicPartition, kind model.ElectionType
 	case kind == model.UncleanElection:
 		strategy = model.OfflineStrategy
 	}
-	results, err := e.changePartitions(tps, model.OnlinePartition, strategy, fmt.Sprintf("%s election, %s", kind, trigger))
+	results, err := e.partitions.changePartitions(tps, model.OnlinePartition, strategy, fmt.Sprintf("%s election, %s", kind, trigger))
 	if err != nil {
 		return nil, err
 	}

@@ -104,11 +104,11 @@ func (e *Engine) processActive(ev model.Event) error {
 		return e.processAutoPreferredReplicaLeaderElection()
 	case *model.UncleanLeaderElectionEnable:
 		e.logf(controllerLogger, model.Info, "unclean leader election has been enabled by default")
-		_, err := e.triggerOnlinePartitionStateChange("unclean election enabled by default")
+		_, err := e.partitions.triggerOnlinePartitionStateChange("unclean election enabled by default")
 		return err
 	case *model.TopicUncleanLeaderElectionEnable:
 		e.logf(controllerLogger, model.Info, "unclean leader election has been enabled for topic %s", ev.Topic)
-		return e.triggerOnlineForTopic(ev.Topic)
+		return e.partitions.triggerOnlineForTopic(ev.Topic)
 	case *model.LeaderAndIsrResponseReceived:
 		return e.processLeaderAndIsrResponse(ev)
 	case *model.UpdateMetadataResponseReceived:

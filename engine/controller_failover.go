@@ -50,10 +50,10 @@ func (e *Engine) failover() error {
 	if err := e.sendUpdateMetadata(e.ctx.LiveOrShuttingDown(), nil); err != nil {
 		return err
 	}
-	if err := e.startReplicas(); err != nil {
+	if err := e.replicas.startReplicas(e.headStart.resumes()); err != nil {
 		return err
 	}
-	if err := e.startPartitions(); err != nil {
+	if err := e.partitions.startPartitions(); err != nil {
 		return err
 	}
 	e.logf(controllerLogger, model.Info, "ready to serve as the new controller with epoch %d", e.ctx.Epoch)

@@ -79,7 +79,7 @@ func (e *Engine) onPartitionReassignment(tp model.TopicPartition, to model.Repli
 		return err
 	}
 	for _, b := range to.Adding { // A2
-		if err := e.changeReplicas([]model.Replica{{TopicPartition: tp, Broker: b}}, model.NewReplica, "added by a reassignment"); err != nil {
+		if err := e.replicas.changeReplicas([]model.Replica{{TopicPartition: tp, Broker: b}}, model.NewReplica, "added by a reassignment"); err != nil {
 			return err
 		}
 	}
@@ -88,7 +88,7 @@ func (e *Engine) onPartitionReassignment(tp model.TopicPartition, to model.Repli
 
 // finishReassignment is phase B: all new replicas are in the ISR.
 func (e *Engine) finishReassignment(tp model.TopicPartition, from model.ReplicaAssignment) error {
-	if err := e.changeReplicas(on(tp, from.Adding), model.OnlineReplica, "reassignment: in the ISR"); err != nil { // B1
+	if err := e.replicas.changeReplicas(on(tp, from.Adding), model.OnlineReplica, "reassignment: in the ISR"); err != nil { // B1
 		return err
 	}
 	done := model.ReplicaAssignment{Replicas: from.Target()}
@@ -210,7 +210,7 @@ func (e *Engine) moveLeaderOfReassigned(tp model.TopicPartition, a *model.Replic
 	case l == nil:
 		return neverLedf(tp, "the leadership of %s", tp)
 	case !slices.Contains(a.Replicas, l.Leader), !e.ctx.IsReplicaOnline(l.Leader, tp, false):
-		_, err := e.changePartitions([]model.TopicPartition{tp}, model.OnlinePartition, model.ReassignStrategy, "reassignment: its leader leaves or is offline")
+		_, err := e.partitions.changePartitions([]model.TopicPartition{tp}, model.OnlinePartition, model.ReassignStrategy, "reassignment: its leader leaves or is offline")
 		return err
 	}
 	return e.bumpLeaderEpoch(tp, a)
@@ -221,7 +221,7 @@ func (e *Engine) moveLeaderOfReassigned(tp model.TopicPartition, a *model.Replic
 // Kafka: KafkaController.stopRemovedReplicasOfReassignedPartition.
 func (e *Engine) stopRemovedReplicas(tp model.TopicPartition, removed []int32) error {
 	for _, s := range []model.ReplicaState{model.OfflineReplica, model.ReplicaDeletionStarted, model.ReplicaDeletionSuccessful, model.NonExistentReplica} {
-		if err := e.changeReplicas(on(tp, removed), s, "removed by a reassignment"); err != nil {
+		if err := e.replicas.changeReplicas(on(tp, removed), s, "removed by a reassignment"); err != nil {
 			return err
 		}
 	}

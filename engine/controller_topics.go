@@ -151,7 +151,7 @@ func (e *Engine) onNewPartitionCreation(tps []model.TopicPartition) error {
 	sortTPs(tps)
 	e.logf(controllerLogger, model.Info, "new partition creation callback for %d partitions", len(tps))
 	const reason = "new partition"
-	if _, err := e.changePartitions(tps, model.NewPartition, 0, reason); err != nil {
+	if _, err := e.partitions.changePartitions(tps, model.NewPartition, 0, reason); err != nil {
 		return err
 	}
 	var rs []model.Replica
@@ -160,13 +160,13 @@ func (e *Engine) onNewPartitionCreation(tps []model.TopicPartition) error {
 			rs = append(rs, model.Replica{TopicPartition: tp, Broker: b})
 		}
 	}
-	if err := e.changeReplicas(rs, model.NewReplica, reason); err != nil {
+	if err := e.replicas.changeReplicas(rs, model.NewReplica, reason); err != nil {
 		return err
 	}
-	if _, err := e.changePartitions(tps, model.OnlinePartition, model.OfflineStrategy, reason); err != nil {
+	if _, err := e.partitions.changePartitions(tps, model.OnlinePartition, model.OfflineStrategy, reason); err != nil {
 		return err
 	}
-	return e.changeReplicas(rs, model.OnlineReplica, reason)
+	return e.replicas.changeReplicas(rs, model.OnlineReplica, reason)
 }
 
 // processPartitionModifications runs when a topic znode was rewritten. Partitions without

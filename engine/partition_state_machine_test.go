@@ -34,7 +34,7 @@ func TestPartitionBatchAnnouncesHowItSplits(t *testing.T) {
 		}
 		name := fmt.Sprintf("to %s by %s", c.to, c.strategy)
 		wantEqual(t, name, totals, c.totals)
-		wantEqual(t, name+": unclean elections", b.e.unclean, c.unclean)
+		wantEqual(t, name+": unclean elections", b.e.partitions.unclean, c.unclean)
 	}
 }
 
@@ -92,7 +92,7 @@ func TestPartitionStartupCountsWhatItDoesNotList(t *testing.T) {
 	for n := range int32(model.MembersKept + 2) {
 		b.led(model.TP("t", n), []int32{1}, 1)
 	}
-	b.succeed(b.e.startPartitions)
+	b.succeed(b.e.partitions.startPartitions)
 	b.wantLogged("partitions: 0 ", 1)
 	b.wantLogged(fmt.Sprintf(", %d OnlinePartition", model.MembersKept+2), 1)
 	b.wantLogged("OnlinePartition, and 2 more", 1)

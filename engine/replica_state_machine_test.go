@@ -84,6 +84,6 @@ func TestReplicaStaysOnlineIfANewerControllerWritesFirst(t *testing.T) {
 func TestReplicasStayOnlineWithoutAStepWhenResuming(t *testing.T) {
 	b := imbalancedCluster(t)
 	b.e.Resume(func(string) bool { return false })
-	b.succeed(b.e.startReplicas)
+	b.succeed(func() error { return b.e.replicas.startReplicas(b.e.headStart.resumes()) })
 	wantEqual(t, "moved", b.movedReplicas(), nil)
 }
