@@ -150,9 +150,9 @@ func (e *Engine) onBrokerStartup(brokers []int32) error {
 	if err != nil {
 		return err
 	}
-	if waiting := keepQueued(e, rs); len(waiting) > 0 {
+	if waiting := e.deletion.keepQueued(rs); len(waiting) > 0 {
 		e.logf(controllerLogger, model.Info, "some replicas %v for topics scheduled for deletion are on the newly restarted brokers: signaling restart of topic deletion", waiting)
-		if err := e.resumeDeletionForTopics(topicsOf(waiting), "a broker with its replicas started"); err != nil {
+		if err := e.deletion.resumeDeletionForTopics(topicsOf(waiting), "a broker with its replicas started"); err != nil {
 			return err
 		}
 	}
@@ -196,7 +196,7 @@ func (e *Engine) onBrokerFailure(dead []int32) error {
 func (e *Engine) onReplicasBecomeOffline(rs []model.Replica, reason string) error {
 	var doomed, others []model.Replica
 	for _, r := range rs {
-		if e.isQueuedForDeletion(r.Topic) {
+		if e.deletion.isQueuedForDeletion(r.Topic) {
 			doomed = append(doomed, r)
 		} else {
 			others = append(others, r)
@@ -213,7 +213,7 @@ func (e *Engine) onReplicasBecomeOffline(rs []model.Replica, reason string) erro
 		return err
 	}
 	if len(doomed) > 0 {
-		if err := e.failReplicaDeletion(doomed, reason); err != nil {
+		if err := e.deletion.failReplicaDeletion(doomed, reason); err != nil {
 			return err
 		}
 	}
@@ -280,7 +280,7 @@ func (e *Engine) doControlledShutdown(id int32, epoch int64) ([]model.TopicParti
 	for _, r := range e.ctx.replicasOn([]int32{id}) {
 		p := e.ctx.Partition(r.TopicPartition)
 		switch {
-		case len(p.Assignment.Replicas) < 2 || p.Leadership == nil || e.isQueuedForDeletion(r.Topic):
+		case len(p.Assignment.Replicas) < 2 || p.Leadership == nil || e.deletion.isQueuedForDeletion(r.Topic):
 		case p.Leadership.Leader == id:
 			led = append(led, r.TopicPartition)
 		default:

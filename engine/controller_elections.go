@@ -34,7 +34,7 @@ func (e *Engine) processReplicaLeaderElection(ev *model.ReplicaLeaderElection) e
 		case p == nil || p.Assignment == nil:
 			refuse(tp, model.ErrUnknownTopicOrPartition, "the partition does not exist")
 			continue
-		case e.isQueuedForDeletion(tp.Topic):
+		case e.deletion.isQueuedForDeletion(tp.Topic):
 			refuse(tp, model.ErrInvalidTopicException, "the topic is being deleted")
 			continue
 		}
@@ -243,7 +243,7 @@ func (e *Engine) fetchPendingPreferredElections() ([]model.TopicPartition, error
 			e.logf(controllerLogger, model.Warn, "%s names %s, which never had a leader: no controller can start until that znode is deleted", model.PreferredReplicaElectionPath, tp)
 			return nil, neverLedf(tp, "the leadership of %s", tp)
 		}
-		if l.Leader != a.Replicas[0] && !e.isQueuedForDeletion(tp.Topic) {
+		if l.Leader != a.Replicas[0] && !e.deletion.isQueuedForDeletion(tp.Topic) {
 			pending = append(pending, tp)
 		}
 	}
@@ -269,7 +269,7 @@ func (e *Engine) processAutoPreferredReplicaLeaderElection() error {
 func (e *Engine) rebalance() error {
 	preferring := map[int32][]model.TopicPartition{}
 	for t := range e.ctx.Entries() {
-		if e.isQueuedForDeletion(t.Name) {
+		if e.deletion.isQueuedForDeletion(t.Name) {
 			continue
 		}
 		for n, p := range t.Partitions() {

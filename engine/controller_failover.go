@@ -43,7 +43,7 @@ func (e *Engine) failover() error {
 	if err != nil {
 		return err
 	}
-	if err := e.initDeletion(markers, ineligible); err != nil {
+	if err := e.deletion.initDeletion(markers, ineligible); err != nil {
 		return err
 	}
 	e.logf(controllerLogger, model.Info, "sending update metadata request")
@@ -67,7 +67,7 @@ func (e *Engine) resumePending() error {
 		return err
 	}
 	if e.cfg.DeleteTopicEnable {
-		if err := e.resumeDeletions(); err != nil {
+		if err := e.deletion.resumeDeletions(); err != nil {
 			return err
 		}
 	}

@@ -64,7 +64,7 @@ func reassigning(v *model.View) []model.TopicPartition {
 // comments are Kafka's names of the steps.
 // Kafka: KafkaController.onPartitionReassignment.
 func (e *Engine) onPartitionReassignment(tp model.TopicPartition, to model.ReplicaAssignment) error {
-	e.markIneligible([]string{tp.Topic}, "topic reassignment in progress", model.ReassignmentInProgress)
+	e.deletion.markIneligible([]string{tp.Topic}, "topic reassignment in progress", model.ReassignmentInProgress)
 	if err := e.updateCurrentReassignment(tp, to); err != nil { // U
 		return err
 	}
@@ -111,7 +111,7 @@ func (e *Engine) finishReassignment(tp model.TopicPartition, from model.ReplicaA
 	if err := e.sendUpdateMetadata(e.ctx.LiveOrShuttingDown(), []model.TopicPartition{tp}); err != nil { // B8
 		return err
 	}
-	return e.resumeDeletionForTopics([]string{tp.Topic}, "its reassignment is complete")
+	return e.deletion.resumeDeletionForTopics([]string{tp.Topic}, "its reassignment is complete")
 }
 
 func on(tp model.TopicPartition, brokers []int32) []model.Replica {
@@ -376,7 +376,7 @@ func (e *Engine) triggerReassignments(targets []target) (map[model.TopicPartitio
 func (e *Engine) triggerEach(targets []target, out map[model.TopicPartition]model.KafkaError) error {
 	for _, t := range targets {
 		switch {
-		case e.isQueuedForDeletion(t.tp.Topic):
+		case e.deletion.isQueuedForDeletion(t.tp.Topic):
 			e.logf(controllerLogger, model.Info, "skipping reassignment of %s since the topic is currently being deleted", t.tp)
 			out[t.tp] = model.ErrUnknownTopicOrPartition
 		case len(e.ctx.Assignment(t.tp).Replicas) == 0:
@@ -411,7 +411,7 @@ func (e *Engine) processZkPartitionReassignment() ([]model.TopicPartition, error
 	slices.SortFunc(list, func(a, b model.PartitionReassignment) int { return a.Compare(b.TopicPartition) })
 	var targets []target
 	for _, r := range list {
-		if r.Unusable != nil && !e.isQueuedForDeletion(r.Topic) && len(e.ctx.Assignment(r.TopicPartition).Replicas) > 0 {
+		if r.Unusable != nil && !e.deletion.isQueuedForDeletion(r.Topic) && len(e.ctx.Assignment(r.TopicPartition).Replicas) > 0 {
 			return nil, r.Unusable
 		}
 		t, _ := e.buildReassignment(r.TopicPartition, r.Replicas, false)

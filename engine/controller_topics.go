@@ -194,7 +194,7 @@ func (e *Engine) processPartitionModifications(topic string) error {
 			tps = append(tps, tp)
 		}
 	}
-	if e.isQueuedForDeletion(topic) {
+	if e.deletion.isQueuedForDeletion(topic) {
 		if len(tps) == 0 {
 			e.logf(controllerLogger, model.Info, "ignoring partition change during topic deletion as no new partitions are added to topic %s", topic)
 			return nil
@@ -281,10 +281,10 @@ func (e *Engine) processTopicDeletion() error {
 	e.logf(controllerLogger, model.Info, "starting topic deletion for topics %v", known)
 	for _, t := range known {
 		if e.ctx.Topic(t).Reassigning > 0 {
-			e.markIneligible([]string{t}, "topic reassignment in progress", model.ReassignmentInProgress)
+			e.deletion.markIneligible([]string{t}, "topic reassignment in progress", model.ReassignmentInProgress)
 		}
 	}
-	return e.enqueueDeletion(known)
+	return e.deletion.enqueueDeletion(known)
 }
 
 // processTopicDeletionStopReplicaResponse: a broker has answered a request to delete
@@ -301,11 +301,11 @@ func (e *Engine) processTopicDeletionStopReplicaResponse(ev *model.TopicDeletion
 			done = append(done, r)
 		}
 	}
-	if err := e.failReplicaDeletion(failed, "its broker answered the deletion with an error"); err != nil {
+	if err := e.deletion.failReplicaDeletion(failed, "its broker answered the deletion with an error"); err != nil {
 		return err
 	}
 	if len(done) == 0 {
 		return nil
 	}
-	return e.completeReplicaDeletion(done)
+	return e.deletion.completeReplicaDeletion(done)
 }

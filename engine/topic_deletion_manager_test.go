@@ -38,7 +38,7 @@ func TestDeletionIsNotResumedForAnotherTopic(t *testing.T) {
 	failure := &model.TopicDeletionStopReplicaResponseReceived{Broker: 1,
 		Partitions: []model.PartitionError{{TopicPartition: u0, Error: model.ErrKafkaStorageError}}}
 	for name, cause := range map[string]func() error{
-		"a change":          func() error { return b.e.resumeDeletionForTopics([]string{"u"}, "a test") },
+		"a change":          func() error { return b.e.deletion.resumeDeletionForTopics([]string{"u"}, "a test") },
 		"a failed deletion": func() error { return b.e.processTopicDeletionStopReplicaResponse(failure) },
 		"an unknown marker": b.e.processTopicDeletion,
 	} {
@@ -51,8 +51,8 @@ func TestDeletionIsNeitherHaltedNorResumedWhileDisabled(t *testing.T) {
 	b := queuedDeletion(t)
 	b.e.cfg.DeleteTopicEnable = false
 	b.succeed(func() error {
-		b.e.markIneligible([]string{"t"}, "a test", model.OfflineReplicas)
-		return b.e.resumeDeletionForTopics([]string{"t"}, "a test")
+		b.e.deletion.markIneligible([]string{"t"}, "a test", model.OfflineReplicas)
+		return b.e.deletion.resumeDeletionForTopics([]string{"t"}, "a test")
 	})
 	wantEqual(t, "marks", stepsOf[*model.Mark](b), nil)
 }
@@ -75,14 +75,14 @@ func TestDeletionIsRetriedAfterAnErrorOfTheWholeRequest(t *testing.T) {
 	}
 	wantEqual(t, "halted by", b.e.ctx.IneligibleReason("t"), model.ReplicaDeletionFailed)
 
-	b.succeed(func() error { return b.e.resumeDeletionForTopics([]string{"t"}, "a test") })
+	b.succeed(func() error { return b.e.deletion.resumeDeletionForTopics([]string{"t"}, "a test") })
 	wantEqual(t, "state", b.e.ctx.ReplicaState(replicaOn(1, t0)), model.ReplicaDeletionStarted)
 	wantEqual(t, "partitions that are removed twice", stepsOf[*model.RefusePartition](b), nil)
 }
 
 func TestDeletionLogsOnlyTheWorkThatItHas(t *testing.T) {
 	b := smallCluster(t)
-	b.succeed(b.e.resumeDeletions)
+	b.succeed(b.e.deletion.resumeDeletions)
 	b.wantLogged("deletion", 0)
 
 	b = queuedDeletion(t)
