@@ -12,14 +12,14 @@ import (
 // of the partitions has never had a leader, the whole event fails and the client gets no
 // answer, as in Kafka.
 // Kafka: KafkaController.processReplicaLeaderElection.
-func (e *Engine) processReplicaLeaderElection(ev *model.ReplicaLeaderElection) error {
-	if !e.IsActive() {
+func (kc *controller) processReplicaLeaderElection(ev *model.ReplicaLeaderElection) error {
+	if !kc.isActive() {
 		if ev.Request != nil {
-			e.clients.reply(ev.RequestID, notController(ev.Request))
+			kc.clients.reply(ev.RequestID, notController(ev.Request))
 		}
 		return nil
 	}
-	tps, kind, all, err := e.electionScope(ev)
+	tps, kind, all, err := kc.electionScope(ev)
 	if err != nil || tps == nil {
 		return err
 	}
@@ -29,16 +29,16 @@ func (e *Engine) processReplicaLeaderElection(ev *model.ReplicaLeaderElection) e
 		results[tp] = model.ElectionResult{TopicPartition: tp, Error: code, Leader: model.NoLeader, Why: why}
 	}
 	for _, tp := range tps {
-		p := e.ctx.Partition(tp)
+		p := kc.ctx.Partition(tp)
 		switch {
 		case p == nil || p.Assignment == nil:
 			refuse(tp, model.ErrUnknownTopicOrPartition, "the partition does not exist")
 			continue
-		case e.deletion.isQueuedForDeletion(tp.Topic):
+		case kc.deletion.isQueuedForDeletion(tp.Topic):
 			refuse(tp, model.ErrInvalidTopicException, "the topic is being deleted")
 			continue
 		}
-		needed, err := e.electionNeeded(tp, p, kind)
+		needed, err := kc.electionNeeded(tp, p, kind)
 		if err != nil {
 			return err
 		}
@@ -48,7 +48,7 @@ func (e *Engine) processReplicaLeaderElection(ev *model.ReplicaLeaderElection) e
 			refuse(tp, model.ErrElectionNotNeeded, "leader election not needed for topic partition")
 		}
 	}
-	elected, err := e.runElection(electable, kind, ev.Trigger)
+	elected, err := kc.runElection(electable, kind, ev.Trigger)
 	if err != nil {
 		return err
 	}
@@ -65,18 +65,18 @@ func (e *Engine) processReplicaLeaderElection(ev *model.ReplicaLeaderElection) e
 			answer.Results = append(answer.Results, r)
 		}
 	}
-	e.clients.reply(ev.RequestID, answer)
+	kc.clients.reply(ev.RequestID, answer)
 	return nil
 }
 
 // electionScope finds out which partitions an event is about. tps is nil if there is
 // nothing to do. all means that the client asked for all partitions.
-func (e *Engine) electionScope(ev *model.ReplicaLeaderElection) (tps []model.TopicPartition, kind model.ElectionType, all bool, err error) {
+func (kc *controller) electionScope(ev *model.ReplicaLeaderElection) (tps []model.TopicPartition, kind model.ElectionType, all bool, err error) {
 	if ev.Request != nil {
 		tps = append([]model.TopicPartition{}, ev.Request.Partitions...)
 		if ev.Request.Partitions == nil {
 			all = true
-			for t := range e.ctx.Topics() {
+			for t := range kc.ctx.Topics() {
 				for n, p := range t.Partitions() {
 					if p.Leadership != nil { // Kafka takes them from the metadata cache, which has only these
 						tps = append(tps, model.TP(t.Name, n))
@@ -86,22 +86,22 @@ func (e *Engine) electionScope(ev *model.ReplicaLeaderElection) (tps []model.Top
 		}
 		return sortTPs(tps), ev.Request.Type, all, nil
 	}
-	present, err := e.zk.exists(model.PreferredReplicaElectionPath)
+	present, err := kc.zk.exists(model.PreferredReplicaElectionPath)
 	if err != nil || !present {
 		return nil, 0, false, err
 	}
-	tps, err = e.zk.getPreferredElection()
+	tps, err = kc.zk.getPreferredElection()
 	return append([]model.TopicPartition{}, sortTPs(tps)...), model.PreferredElection, false, err
 }
 
 // electionNeeded tells whether the partition still lacks the kind of leader that was
 // asked for.
-func (e *Engine) electionNeeded(tp model.TopicPartition, p *model.Partition, kind model.ElectionType) (bool, error) {
+func (kc *controller) electionNeeded(tp model.TopicPartition, p *model.Partition, kind model.ElectionType) (bool, error) {
 	if p.Leadership == nil {
 		return false, neverLedf(tp, "the leadership of %s", tp)
 	}
 	if kind == model.UncleanElection {
-		return uncleanNeeded(&e.ctx.View, p), nil
+		return uncleanNeeded(&kc.ctx.View, p), nil
 	}
 	if len(p.Assignment.Replicas) == 0 {
 		return false, &missingValue{"the preferred replica of " + tp.String()}
@@ -112,34 +112,34 @@ func (e *Engine) electionNeeded(tp model.TopicPartition, p *model.Partition, kin
 // processOperatorTransition lets a state machine refuse an illegal transition, so that
 // the operator sees what happens. If the transition has become legal in the meantime, it
 // is not done: only Kafka's own rules change a state.
-func (e *Engine) processOperatorTransition(ev *model.OperatorTransition) error {
-	if !e.IsActive() {
+func (kc *controller) processOperatorTransition(ev *model.OperatorTransition) error {
+	if !kc.isActive() {
 		return nil
 	}
-	if !ev.Illegal(&e.ctx.View) {
-		e.logf(controllerLogger, model.Info, "not forced: %s is legal now, or its partition or replica does not exist", ev.Transition)
+	if !ev.Illegal(&kc.ctx.View) {
+		kc.logf(controllerLogger, model.Info, "not forced: %s is legal now, or its partition or replica does not exist", ev.Transition)
 		return nil
 	}
 	const reason = "the operator asked"
 	if ev.Broker != model.NoBroker {
-		return e.replicas.changeReplicas([]model.Replica{ev.Replica()}, ev.ToReplica, reason)
+		return kc.replicas.changeReplicas([]model.Replica{ev.Replica()}, ev.ToReplica, reason)
 	}
-	_, err := e.partitions.changePartitions([]model.TopicPartition{ev.TopicPartition}, ev.ToPartition, model.OfflineStrategy, reason)
+	_, err := kc.partitions.changePartitions([]model.TopicPartition{ev.TopicPartition}, ev.ToPartition, model.OfflineStrategy, reason)
 	return err
 }
 
 // processOperatorElection elects leaders with the strategy that the operator has chosen.
 // If it skips a partition, it logs the same reason that Preview gives.
-func (e *Engine) processOperatorElection(ev *model.OperatorElection) error {
+func (kc *controller) processOperatorElection(ev *model.OperatorElection) error {
 	tps := make([]model.TopicPartition, 0, len(ev.Partitions))
 	for _, tp := range ev.Partitions {
-		if code, why := electable(&e.ctx.View, ev.Strategy, tp); code != model.ErrNone {
-			e.logf(controllerLogger, model.Info, "no %s election for partition %s: %s: %s", ev.Strategy, tp, code, why)
+		if code, why := electable(&kc.ctx.View, ev.Strategy, tp); code != model.ErrNone {
+			kc.logf(controllerLogger, model.Info, "no %s election for partition %s: %s: %s", ev.Strategy, tp, code, why)
 			continue
 		}
 		tps = append(tps, tp)
 	}
-	_, err := e.partitions.changePartitions(tps, model.OnlinePartition, ev.Strategy, "the operator asked")
+	_, err := kc.partitions.changePartitions(tps, model.OnlinePartition, ev.Strategy, "the operator asked")
 	return err
 }
 
@@ -163,18 +163,18 @@ func electionResult(tp model.TopicPartition, o outcome, kind model.ElectionType)
 // runElection elects leaders. If the znode asked for the election, the znode is deleted,
 // even if the election has failed.
 // Kafka: KafkaController.onReplicaElection.
-func (e *Engine) runElection(tps []model.TopicPartition, kind model.ElectionType, trigger model.ElectionTrigger) (outcomes, error) {
-	e.logf(controllerLogger, model.Info, "starting replica leader election (%s) for %d partitions triggered by %s", kind, len(tps), trigger)
-	results, err := e.tryElection(tps, kind, trigger)
+func (kc *controller) runElection(tps []model.TopicPartition, kind model.ElectionType, trigger model.ElectionTrigger) (outcomes, error) {
+	kc.logf(controllerLogger, model.Info, "starting replica leader election (%s) for %d partitions triggered by %s", kind, len(tps), trigger)
+	results, err := kc.tryElection(tps, kind, trigger)
 	if trigger != model.AdminClientTriggered {
-		if endErr := e.endElection(tps, trigger); endErr != nil {
+		if endErr := kc.endElection(tps, trigger); endErr != nil {
 			return nil, endErr
 		}
 	}
 	return results, err
 }
 
-func (e *Engine) tryElection(tps []model.TopicPartition, kind model.ElectionType, trigger model.ElectionTrigger) (outcomes, error) {
+func (kc *controller) tryElection(tps []model.TopicPartition, kind model.ElectionType, trigger model.ElectionTrigger) (outcomes, error) {
 	strategy := model.PreferredStrategy
 	switch {
 	case kind == model.UncleanElection && trigger == model.AdminClientTriggered:
@@ -182,7 +182,7 @@ func (e *Engine) tryElection(tps []model.TopicPartition, kind model.ElectionType
 	case kind == model.UncleanElection:
 		strategy = model.OfflineStrategy
 	}
-	results, err := e.partitions.changePartitions(tps, model.OnlinePartition, strategy, fmt.Sprintf("%s election, %s", kind, trigger))
+	results, err := kc.partitions.changePartitions(tps, model.OnlinePartition, strategy, fmt.Sprintf("%s election, %s", kind, trigger))
 	if err != nil {
 		return nil, err
 	}
@@ -191,7 +191,7 @@ func (e *Engine) tryElection(tps []model.TopicPartition, kind model.ElectionType
 	}
 	for _, tp := range tps {
 		if r := results[tp]; r.err != nil {
-			e.logf(controllerLogger, model.Error, "error completing replica leader election (%s) for partition %s: %v", kind, tp, r.err)
+			kc.logf(controllerLogger, model.Error, "error completing replica leader election (%s) for partition %s: %v", kind, tp, r.err)
 		}
 	}
 	return results, nil
@@ -201,25 +201,25 @@ func (e *Engine) tryElection(tps []model.TopicPartition, kind model.ElectionType
 // for the election, it deletes the znode and queues the event that watches for the next
 // one.
 // Kafka: KafkaController.removePartitionsFromPreferredReplicaElection.
-func (e *Engine) endElection(tps []model.TopicPartition, trigger model.ElectionTrigger) error {
+func (kc *controller) endElection(tps []model.TopicPartition, trigger model.ElectionTrigger) error {
 	for _, tp := range tps {
-		p := e.ctx.Partition(tp)
+		p := kc.ctx.Partition(tp)
 		if p == nil || p.Leadership == nil || p.Assignment == nil || len(p.Assignment.Replicas) == 0 {
 			return neverLedf(tp, "the leadership of %s", tp)
 		}
 		if p.Leadership.Leader == p.Assignment.Replicas[0] {
-			e.logf(controllerLogger, model.Info, "partition %s completed preferred replica leader election: new leader is %d", tp, p.Leadership.Leader)
+			kc.logf(controllerLogger, model.Info, "partition %s completed preferred replica leader election: new leader is %d", tp, p.Leadership.Leader)
 		} else {
-			e.logf(controllerLogger, model.Warn, "partition %s failed to complete preferred replica leader election to %d: leader is still %d", tp, p.Assignment.Replicas[0], p.Leadership.Leader)
+			kc.logf(controllerLogger, model.Warn, "partition %s failed to complete preferred replica leader election to %d: leader is still %d", tp, p.Assignment.Replicas[0], p.Leadership.Leader)
 		}
 	}
 	if trigger != model.ZkTriggered {
 		return nil
 	}
-	if err := e.zk.deleteFenced("delete_preferred_election", []string{model.PreferredReplicaElectionPath}, false); err != nil {
+	if err := kc.zk.deleteFenced("delete_preferred_election", []string{model.PreferredReplicaElectionPath}, false); err != nil {
 		return err
 	}
-	e.events.put(&model.ReplicaLeaderElection{Trigger: model.ZkTriggered}, "the controller deleted "+model.PreferredReplicaElectionPath)
+	kc.events.put(&model.ReplicaLeaderElection{Trigger: model.ZkTriggered}, "the controller deleted "+model.PreferredReplicaElectionPath)
 	return nil
 }
 
@@ -227,38 +227,38 @@ func (e *Engine) endElection(tps []model.TopicPartition, trigger model.ElectionT
 // znode. It leaves out partitions that are done, unknown, or queued for deletion. If a
 // partition has no leadership, there is an error, and the failover fails, as in Kafka.
 // Kafka: KafkaController.fetchPendingPreferredReplicaElections.
-func (e *Engine) fetchPendingPreferredElections() ([]model.TopicPartition, error) {
-	listed, err := e.zk.getPreferredElection()
+func (kc *controller) fetchPendingPreferredElections() ([]model.TopicPartition, error) {
+	listed, err := kc.zk.getPreferredElection()
 	if err != nil {
 		return nil, err
 	}
 	var pending []model.TopicPartition
 	for _, tp := range sortTPs(listed) {
-		a := e.ctx.Assignment(tp)
+		a := kc.ctx.Assignment(tp)
 		if len(a.Replicas) == 0 {
 			continue
 		}
-		l := e.ctx.Leadership(tp)
+		l := kc.ctx.Leadership(tp)
 		if l == nil {
-			e.logf(controllerLogger, model.Warn, "%s names %s, which never had a leader: no controller can start until that znode is deleted", model.PreferredReplicaElectionPath, tp)
+			kc.logf(controllerLogger, model.Warn, "%s names %s, which never had a leader: no controller can start until that znode is deleted", model.PreferredReplicaElectionPath, tp)
 			return nil, neverLedf(tp, "the leadership of %s", tp)
 		}
-		if l.Leader != a.Replicas[0] && !e.deletion.isQueuedForDeletion(tp.Topic) {
+		if l.Leader != a.Replicas[0] && !kc.deletion.isQueuedForDeletion(tp.Topic) {
 			pending = append(pending, tp)
 		}
 	}
-	e.logf(controllerLogger, model.Info, "resuming preferred replica election for %d partitions", len(pending))
+	kc.logf(controllerLogger, model.Info, "resuming preferred replica election for %d partitions", len(pending))
 	return pending, nil
 }
 
 // processAutoPreferredReplicaLeaderElection runs the regular check of preferred leaders.
 // It sets the timer for the next check even if this one fails.
 // Kafka: KafkaController.processAutoPreferredReplicaLeaderElection.
-func (e *Engine) processAutoPreferredReplicaLeaderElection() error {
-	e.logf(controllerLogger, model.Info, "processing automatic preferred replica leader election")
-	err := e.rebalance()
-	if e.scheduling { // false if the controller has resigned during the check
-		e.scheduleRebalance(e.cfg.ImbalanceCheckInterval)
+func (kc *controller) processAutoPreferredReplicaLeaderElection() error {
+	kc.logf(controllerLogger, model.Info, "processing automatic preferred replica leader election")
+	err := kc.rebalance()
+	if kc.scheduling { // false if the controller has resigned during the check
+		kc.scheduleRebalance(kc.cfg.ImbalanceCheckInterval)
 	}
 	return err
 }
@@ -266,10 +266,10 @@ func (e *Engine) processAutoPreferredReplicaLeaderElection() error {
 // rebalance looks at the partitions that prefer a broker as their leader. If too many of
 // them have another leader, it elects the preferred ones.
 // Kafka: KafkaController.checkAndTriggerAutoLeaderRebalance.
-func (e *Engine) rebalance() error {
+func (kc *controller) rebalance() error {
 	preferring := map[int32][]model.TopicPartition{}
-	for t := range e.ctx.Entries() {
-		if e.deletion.isQueuedForDeletion(t.Name) {
+	for t := range kc.ctx.Entries() {
+		if kc.deletion.isQueuedForDeletion(t.Name) {
 			continue
 		}
 		for n, p := range t.Partitions() {
@@ -283,19 +283,19 @@ func (e *Engine) rebalance() error {
 	for _, broker := range ids(preferring) {
 		var elsewhere, candidates []model.TopicPartition
 		for _, tp := range preferring[broker] {
-			p := e.ctx.Partition(tp)
+			p := kc.ctx.Partition(tp)
 			if p.Leadership == nil || p.Leadership.Leader == broker {
 				continue
 			}
 			elsewhere = append(elsewhere, tp)
-			if elect(e.ctx.Cluster, model.PreferredStrategy, candidacy{tp: tp, record: &p.Leadership.LeaderAndIsr, assignment: *p.Assignment}).New != nil {
+			if elect(kc.ctx, model.PreferredStrategy, candidacy{tp: tp, record: &p.Leadership.LeaderAndIsr, assignment: *p.Assignment}).New != nil {
 				candidates = append(candidates, tp)
 			}
 		}
 		total := len(preferring[broker])
-		e.logf(controllerLogger, model.Debug, "leader imbalance ratio for broker %d is %d/%d", broker, len(elsewhere), total)
-		if float64(len(elsewhere))/float64(total) > float64(e.cfg.ImbalancePercentage)/100 {
-			if _, err := e.runElection(candidates, model.PreferredElection, model.AutoTriggered); err != nil {
+		kc.logf(controllerLogger, model.Debug, "leader imbalance ratio for broker %d is %d/%d", broker, len(elsewhere), total)
+		if float64(len(elsewhere))/float64(total) > float64(kc.cfg.ImbalancePercentage)/100 {
+			if _, err := kc.runElection(candidates, model.PreferredElection, model.AutoTriggered); err != nil {
 				return err
 			}
 		}

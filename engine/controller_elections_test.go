@@ -24,7 +24,7 @@ func (b *bench) electByClient(tps ...model.TopicPartition) (electionCodes, error
 	request := &model.ElectLeaders{Type: model.PreferredElection, Partitions: tps}
 	b.e.clients.asks[1] = request
 	err := b.run(func() error {
-		return b.e.processReplicaLeaderElection(&model.ReplicaLeaderElection{Trigger: model.AdminClientTriggered, RequestID: 1, Request: request})
+		return b.e.controller.processReplicaLeaderElection(&model.ReplicaLeaderElection{Trigger: model.AdminClientTriggered, RequestID: 1, Request: request})
 	})
 	codes := electionCodes{}
 	for _, reply := range stepsOf[*model.Reply](b) {
@@ -68,7 +68,7 @@ func TestElectionFailsAsAWholeOnAPartitionWithoutReplicas(t *testing.T) {
 
 func (b *bench) electByZnode(kind model.ElectionType, tps ...model.TopicPartition) error {
 	return b.run(func() error {
-		_, err := b.e.runElection(tps, kind, model.ZkTriggered)
+		_, err := b.e.controller.runElection(tps, kind, model.ZkTriggered)
 		return err
 	})
 }
@@ -102,7 +102,7 @@ func TestBalancerElectsOnlyWhereItCanSucceed(t *testing.T) {
 	b.led(model.TP("doomed", 0), []int32{1, 2}, 2, 1)
 	b.e.ctx.QueueTopicDeletion("doomed")
 	b.create(model.PreferredReplicaElectionPath, nil)
-	b.succeed(b.e.rebalance)
+	b.succeed(b.e.controller.rebalance)
 	if elections := stepsOf[*model.Elect](b); len(elections) != 1 || elections[0].TopicPartition != t0 {
 		t.Errorf("the elections are %v, want only that of t-0", elections)
 	}
@@ -122,11 +122,11 @@ func TestOperatorTransitionIsRefusedAndNeverMade(t *testing.T) {
 	} {
 		b := imbalancedCluster(t)
 		if c.standby {
-			b.e.active = 1
+			b.e.controller.active = 1
 		}
 		c.transition.TopicPartition = t0
 		b.succeed(func() error {
-			return b.e.processOperatorTransition(&model.OperatorTransition{Transition: c.transition})
+			return b.e.controller.processOperatorTransition(&model.OperatorTransition{Transition: c.transition})
 		})
 		wantEqual(t, name+": refused partitions", len(stepsOf[*model.RefusePartition](b)), c.partitions)
 		wantEqual(t, name+": refused replicas", len(stepsOf[*model.RefuseReplica](b)), c.replicas)

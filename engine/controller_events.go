@@ -8,20 +8,20 @@ import (
 
 // handle processes one event. It returns the error that Kafka would log for the event.
 // Kafka: KafkaController.process.
-func (e *Engine) handle(ev model.Event) error {
-	err := e.process(ev)
+func (kc *controller) handle(ev model.Event) error {
+	err := kc.process(ev)
 	switch {
 	case err == nil:
 		return nil
 	case moved(err):
-		e.logf(controllerLogger, model.Info, "controller moved to another broker when processing %s", ev)
-		if resignErr := e.maybeResign(); resignErr != nil {
+		kc.logf(controllerLogger, model.Info, "controller moved to another broker when processing %s", ev)
+		if resignErr := kc.maybeResign(); resignErr != nil {
 			return resignErr
 		}
 	default:
-		e.logf(controllerLogger, model.Error, "error processing event %s: %v", ev, err)
-		if _, taken := errors.AsType[*idTaken](err); taken && e.disqualified == nil {
-			if barErr := e.bar(err); barErr != nil {
+		kc.logf(controllerLogger, model.Error, "error processing event %s: %v", ev, err)
+		if _, taken := errors.AsType[*idTaken](err); taken && kc.disqualified == nil {
+			if barErr := kc.bar(err); barErr != nil {
 				return barErr
 			}
 		}
@@ -29,101 +29,101 @@ func (e *Engine) handle(ev model.Event) error {
 	return err
 }
 
-func (e *Engine) process(ev model.Event) error {
+func (kc *controller) process(ev model.Event) error {
 	switch ev := ev.(type) {
 	case *model.Startup:
-		return e.processStartup()
+		return kc.processStartup()
 	case *model.ControllerChange:
-		return e.maybeResign()
+		return kc.maybeResign()
 	case *model.Reelect:
-		return e.processReelect()
+		return kc.processReelect()
 	case *model.RegisterBrokerAndReelect:
-		return e.processRegisterBrokerAndReelect()
+		return kc.processRegisterBrokerAndReelect()
 	case *model.Expire:
-		e.clients.answerPreempted()
-		e.restoration = restoration{}
-		return e.processExpire()
+		kc.clients.answerPreempted()
+		kc.restoration = restoration{}
+		return kc.processExpire()
 	case *model.ShutdownEventThread:
-		e.clients.answerPreempted()
-		err := errors.Join(e.restoreBeforeResigning(), e.repairAssignments())
-		e.resign()
+		kc.clients.answerPreempted()
+		err := errors.Join(kc.restoreBeforeResigning(), kc.repairAssignments())
+		kc.resign()
 		return err
 	case *model.ReplicaLeaderElection:
-		return e.processReplicaLeaderElection(ev)
+		return kc.processReplicaLeaderElection(ev)
 	case *model.ControlledShutdownEvent:
-		return e.processControlledShutdown(ev)
+		return kc.processControlledShutdown(ev)
 	case *model.AlterPartitionReceived:
-		return e.processAlterPartition(ev)
+		return kc.processAlterPartition(ev)
 	case *model.ApiPartitionReassignment:
-		return e.processApiPartitionReassignment(ev)
+		return kc.processApiPartitionReassignment(ev)
 	case *model.ListPartitionReassignmentsEvent:
-		e.processListPartitionReassignments(ev)
+		kc.processListPartitionReassignments(ev)
 		return nil
 	case *model.UpdateFeaturesEvent:
-		return e.processUpdateFeatures(ev)
+		return kc.processUpdateFeatures(ev)
 	case *model.ProtocolSettled:
-		return e.processProtocolSettled(ev.IBP)
+		return kc.processProtocolSettled(ev.IBP)
 	case *model.SettingsChange:
-		return e.processSettingsChange(ev.Settings)
+		return kc.processSettingsChange(ev.Settings)
 	case *model.OperatorTakeover:
-		return e.processOperatorTakeover()
+		return kc.processOperatorTakeover()
 	case *model.NewTerm:
-		return e.processNewTerm(ev)
+		return kc.processNewTerm(ev)
 	case *model.AllocateProducerIDsEvent:
-		return e.processAllocateProducerIDs(ev)
+		return kc.processAllocateProducerIDs(ev)
 	}
-	if !e.IsActive() {
+	if !kc.isActive() {
 		return nil // all other events are only for the active controller
 	}
-	return e.processActive(ev)
+	return kc.processActive(ev)
 }
 
-func (e *Engine) processActive(ev model.Event) error {
+func (kc *controller) processActive(ev model.Event) error {
 	switch ev := ev.(type) {
 	case *model.BrokerChange:
-		return e.processBrokerChange()
+		return kc.processBrokerChange()
 	case *model.BrokerModifications:
-		return e.processBrokerModification(ev.Broker)
+		return kc.processBrokerModification(ev.Broker)
 	case *model.TopicChange:
-		return e.processTopicChange()
+		return kc.processTopicChange()
 	case *model.PartitionModifications:
-		return e.processPartitionModifications(ev.Topic)
+		return kc.processPartitionModifications(ev.Topic)
 	case *model.TopicDeletion:
-		return e.processTopicDeletion()
+		return kc.processTopicDeletion()
 	case *model.TopicDeletionStopReplicaResponseReceived:
-		return e.processTopicDeletionStopReplicaResponse(ev)
+		return kc.processTopicDeletionStopReplicaResponse(ev)
 	case *model.ZkPartitionReassignment:
-		_, err := e.processZkPartitionReassignment()
+		_, err := kc.processZkPartitionReassignment()
 		return err
 	case *model.PartitionReassignmentIsrChange:
-		if !e.ctx.IsBeingReassigned(ev.TopicPartition) {
+		if !kc.ctx.IsBeingReassigned(ev.TopicPartition) {
 			return nil
 		}
-		return e.maybeCompleteReassignment(ev.TopicPartition)
+		return kc.maybeCompleteReassignment(ev.TopicPartition)
 	case *model.AutoPreferredReplicaLeaderElection:
-		return e.processAutoPreferredReplicaLeaderElection()
+		return kc.processAutoPreferredReplicaLeaderElection()
 	case *model.UncleanLeaderElectionEnable:
-		e.logf(controllerLogger, model.Info, "unclean leader election has been enabled by default")
-		_, err := e.partitions.triggerOnlinePartitionStateChange("unclean election enabled by default")
+		kc.logf(controllerLogger, model.Info, "unclean leader election has been enabled by default")
+		_, err := kc.partitions.triggerOnlinePartitionStateChange("unclean election enabled by default")
 		return err
 	case *model.TopicUncleanLeaderElectionEnable:
-		e.logf(controllerLogger, model.Info, "unclean leader election has been enabled for topic %s", ev.Topic)
-		return e.partitions.triggerOnlineForTopic(ev.Topic)
+		kc.logf(controllerLogger, model.Info, "unclean leader election has been enabled for topic %s", ev.Topic)
+		return kc.partitions.triggerOnlineForTopic(ev.Topic)
 	case *model.LeaderAndIsrResponseReceived:
-		return e.processLeaderAndIsrResponse(ev)
+		return kc.processLeaderAndIsrResponse(ev)
 	case *model.UpdateMetadataResponseReceived:
 		if ev.Response.Error != model.ErrNone {
-			e.logf(stateChangeLogger, model.Error, "received error %s in UpdateMetadata response from broker %d", ev.Response.Error, ev.Broker)
+			kc.logf(stateChangeLogger, model.Error, "received error %s in UpdateMetadata response from broker %d", ev.Response.Error, ev.Broker)
 		}
 		return nil
 	case *model.LogDirEventNotification:
-		return e.processLogDirEventNotification()
+		return kc.processLogDirEventNotification()
 	case *model.IsrChangeNotification:
-		return e.processIsrChangeNotification()
+		return kc.processIsrChangeNotification()
 	case *model.OperatorTransition:
-		return e.processOperatorTransition(ev)
+		return kc.processOperatorTransition(ev)
 	case *model.OperatorElection:
-		return e.processOperatorElection(ev)
+		return kc.processOperatorElection(ev)
 	}
 	return illegalf("no handler for event %s", ev)
 }

@@ -12,16 +12,16 @@ import (
 // setUpFeatureVersioning makes /feature match the inter-broker protocol. Kafka waits here
 // until its own cache is up to date, but there is no such cache here.
 // Kafka: KafkaController.maybeSetupFeatureVersioning.
-func (e *Engine) setUpFeatureVersioning() error {
-	if e.cfg.IBP == model.NoIBP {
+func (kc *controller) setUpFeatureVersioning() error {
+	if kc.cfg.IBP == model.NoIBP {
 		return nil // processProtocolSettled does it later
 	}
-	want := model.FinalizedFeatures{Version: e.cfg.IBP.FeatureZnodeVersion(), Status: model.FeaturesDisabled, Features: map[string]int16{}}
-	data, _, present, err := e.zk.get("get_feature", model.FeaturePath)
+	want := model.FinalizedFeatures{Version: kc.cfg.IBP.FeatureZnodeVersion(), Status: model.FeaturesDisabled, Features: map[string]int16{}}
+	data, _, present, err := kc.zk.get("get_feature", model.FeaturePath)
 	if err != nil {
 		return err
 	}
-	enable := e.cfg.IBP.FeatureVersioning()
+	enable := kc.cfg.IBP.FeatureVersioning()
 	if enable {
 		want.Status = model.FeaturesEnabled
 	}
@@ -35,28 +35,28 @@ func (e *Engine) setUpFeatureVersioning() error {
 			want.Features = have.Features
 		}
 		if have.Version == want.Version && have.Status == want.Status && maps.Equal(have.Features, want.Features) {
-			e.finalize(want.Features)
+			kc.finalize(want.Features)
 			return nil
 		}
 		op.Kind, op.Version = model.OpSet, model.AnyVersion
 	}
 	op.Data = model.EncodeFeatures(want)
-	if err := e.zk.writePlain("write_feature", op); err != nil {
+	if err := kc.zk.writePlain("write_feature", op); err != nil {
 		return err
 	}
-	e.finalize(want.Features)
+	kc.finalize(want.Features)
 	return nil
 }
 
 // finalize remembers the finalized features, which every broker must support. If the
 // controller itself does not support all of them, they are ignored, as in Kafka.
 // Kafka: ZkMetadataCache.updateFeaturesOrThrow.
-func (e *Engine) finalize(levels map[string]int16) {
-	if name := unsupported(e.cfg.Features, levels); name != "" {
-		e.logf(controllerLogger, model.Warn, "finalized features are left aside: the controller itself does not support %s at level %d", name, levels[name])
+func (kc *controller) finalize(levels map[string]int16) {
+	if name := unsupported(kc.cfg.Features, levels); name != "" {
+		kc.logf(controllerLogger, model.Warn, "finalized features are left aside: the controller itself does not support %s at level %d", name, levels[name])
 		return
 	}
-	e.finalized = levels
+	kc.finalized = levels
 }
 
 // unsupported is the first finalized feature that is not in the supported ranges, or
@@ -73,12 +73,12 @@ func unsupported(supported map[string]model.VersionRange, finalized map[string]i
 
 // processUpdateFeatures writes all valid updates together.
 // Kafka: KafkaController.processFeatureUpdates.
-func (e *Engine) processUpdateFeatures(ev *model.UpdateFeaturesEvent) error {
-	if !e.IsActive() {
-		e.clients.reply(ev.RequestID, &model.UpdateFeaturesResponse{Error: model.ErrNotController})
+func (kc *controller) processUpdateFeatures(ev *model.UpdateFeaturesEvent) error {
+	if !kc.isActive() {
+		kc.clients.reply(ev.RequestID, &model.UpdateFeaturesResponse{Error: model.ErrNotController})
 		return nil
 	}
-	levels := maps.Clone(e.finalized)
+	levels := maps.Clone(kc.finalized)
 	if levels == nil {
 		levels = map[string]int16{}
 	}
@@ -86,7 +86,7 @@ func (e *Engine) processUpdateFeatures(ev *model.UpdateFeaturesEvent) error {
 	valid := map[string]bool{}
 	for _, u := range ev.Request.Updates {
 		r := model.FeatureResult{Feature: u.Feature}
-		if why := e.validateFeatureUpdate(u); why != "" {
+		if why := kc.validateFeatureUpdate(u); why != "" {
 			r.Error, r.Message = model.ErrInvalidRequest, why
 		} else {
 			valid[u.Feature] = true
@@ -98,13 +98,13 @@ func (e *Engine) processUpdateFeatures(ev *model.UpdateFeaturesEvent) error {
 		}
 		answer.Features = append(answer.Features, r)
 	}
-	if len(valid) > 0 && !maps.Equal(levels, e.finalized) {
-		err := e.zk.writePlain("write_feature", model.Op{Kind: model.OpSet, Path: model.FeaturePath, Version: model.AnyVersion,
-			Data: model.EncodeFeatures(model.FinalizedFeatures{Version: e.cfg.IBP.FeatureZnodeVersion(), Status: model.FeaturesEnabled, Features: levels})})
+	if len(valid) > 0 && !maps.Equal(levels, kc.finalized) {
+		err := kc.zk.writePlain("write_feature", model.Op{Kind: model.OpSet, Path: model.FeaturePath, Version: model.AnyVersion,
+			Data: model.EncodeFeatures(model.FinalizedFeatures{Version: kc.cfg.IBP.FeatureZnodeVersion(), Status: model.FeaturesEnabled, Features: levels})})
 		if err == nil {
-			e.finalize(levels)
+			kc.finalize(levels)
 		} else {
-			e.logf(controllerLogger, model.Error, "processing of feature updates failed: %v", err)
+			kc.logf(controllerLogger, model.Error, "processing of feature updates failed: %v", err)
 			for i := range answer.Features {
 				if valid[answer.Features[i].Feature] {
 					answer.Features[i].Error, answer.Features[i].Message = model.ErrFeatureUpdateFailed, err.Error()
@@ -112,16 +112,16 @@ func (e *Engine) processUpdateFeatures(ev *model.UpdateFeaturesEvent) error {
 			}
 		}
 	}
-	e.clients.reply(ev.RequestID, answer)
+	kc.clients.reply(ev.RequestID, answer)
 	return nil
 }
 
 // validateFeatureUpdate says what is wrong with an update; empty if nothing is.
 // Kafka: KafkaController.validateFeatureUpdate.
-func (e *Engine) validateFeatureUpdate(u model.FeatureUpdate) string {
-	old, finalized := e.finalized[u.Feature]
+func (kc *controller) validateFeatureUpdate(u model.FeatureUpdate) string {
+	old, finalized := kc.finalized[u.Feature]
 	remove := u.MaxLevel < 1 && u.Type != model.Upgrade
-	supported, known := e.cfg.Features[u.Feature]
+	supported, known := kc.cfg.Features[u.Feature]
 	switch {
 	case u.Feature == "":
 		return "feature name can not be empty"
@@ -144,7 +144,7 @@ func (e *Engine) validateFeatureUpdate(u model.FeatureUpdate) string {
 	case u.MaxLevel < supported.Min || u.MaxLevel > supported.Max:
 		return fmt.Sprintf("level %d of feature %s is outside the supported range %d to %d", u.MaxLevel, u.Feature, supported.Min, supported.Max)
 	}
-	for _, b := range e.ctx.Brokers() {
+	for _, b := range kc.ctx.Brokers() {
 		if r, ok := b.Features[u.Feature]; !ok || u.MaxLevel < r.Min || u.MaxLevel > r.Max {
 			return fmt.Sprintf("broker %d does not support level %d of feature %s", b.ID, u.MaxLevel, u.Feature)
 		}
@@ -155,35 +155,35 @@ func (e *Engine) validateFeatureUpdate(u model.FeatureUpdate) string {
 // processAllocateProducerIDs allocates the next block of producer ids.
 // Kafka: KafkaController.processAllocateProducerIds,
 // ZkProducerIdManager.getNewProducerIdBlock.
-func (e *Engine) processAllocateProducerIDs(ev *model.AllocateProducerIDsEvent) error {
+func (kc *controller) processAllocateProducerIDs(ev *model.AllocateProducerIDsEvent) error {
 	refuse := func(code model.KafkaError) error {
-		e.clients.reply(ev.RequestID, &model.AllocateProducerIDsResponse{Error: code})
+		kc.clients.reply(ev.RequestID, &model.AllocateProducerIDsResponse{Error: code})
 		return nil
 	}
-	if !e.IsActive() {
+	if !kc.isActive() {
 		return refuse(model.ErrNotController)
 	}
-	b := e.ctx.Broker(ev.Request.BrokerID)
+	b := kc.ctx.Broker(ev.Request.BrokerID)
 	switch {
 	case b == nil:
 		return refuse(model.ErrBrokerIDNotRegistered)
 	case b.Epoch != ev.Request.BrokerEpoch:
 		return refuse(model.ErrStaleBrokerEpoch)
 	}
-	block, err := e.nextProducerIDBlock(ev.Request.BrokerID)
+	block, err := kc.nextProducerIDBlock(ev.Request.BrokerID)
 	if err != nil {
-		e.logf(controllerLogger, model.Error, "producer ids for broker %d: %v", ev.Request.BrokerID, err)
+		kc.logf(controllerLogger, model.Error, "producer ids for broker %d: %v", ev.Request.BrokerID, err)
 		return refuse(kafkaErrorOf(err))
 	}
-	e.clients.reply(ev.RequestID, &model.AllocateProducerIDsResponse{Start: block.First, Len: block.Size})
+	kc.clients.reply(ev.RequestID, &model.AllocateProducerIDsResponse{Start: block.First, Len: block.Size})
 	return nil
 }
 
 // nextProducerIDBlock reserves the next block of producer ids. If somebody else is
 // faster, it tries again.
-func (e *Engine) nextProducerIDBlock(broker int32) (model.ProducerIDBlock, error) {
+func (kc *controller) nextProducerIDBlock(broker int32) (model.ProducerIDBlock, error) {
 	for {
-		data, stat, present, err := e.zk.get("get_producer_id_block", model.ProducerIDBlockPath)
+		data, stat, present, err := kc.zk.get("get_producer_id_block", model.ProducerIDBlockPath)
 		if err != nil {
 			return model.ProducerIDBlock{}, err
 		}
@@ -198,7 +198,7 @@ func (e *Engine) nextProducerIDBlock(broker int32) (model.ProducerIDBlock, error
 			}
 			next.First = last.Last() + 1
 		}
-		r, err := e.zk.call("set_producer_id_block", []model.Op{{Kind: model.OpSet, Path: model.ProducerIDBlockPath, Version: stat.Version, Data: model.EncodeProducerIDBlock(next)}})
+		r, err := kc.zk.call("set_producer_id_block", []model.Op{{Kind: model.OpSet, Path: model.ProducerIDBlockPath, Version: stat.Version, Data: model.EncodeProducerIDBlock(next)}})
 		if err != nil {
 			return next, err
 		}

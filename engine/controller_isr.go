@@ -11,35 +11,35 @@ import (
 // do that with an old inter-broker protocol. The notifications are deleted even if this
 // fails.
 // Kafka: KafkaController.processIsrChangeNotification.
-func (e *Engine) processIsrChangeNotification() error {
-	names, err := e.zk.notifications(model.IsrChangeNotificationPath)
+func (kc *controller) processIsrChangeNotification() error {
+	names, err := kc.zk.notifications(model.IsrChangeNotificationPath)
 	if err != nil {
 		return err
 	}
-	err = e.followIsrChanges(names)
-	if dropErr := e.zk.deleteNotifications(model.IsrChangeNotificationPath, names); dropErr != nil {
+	err = kc.followIsrChanges(names)
+	if dropErr := kc.zk.deleteNotifications(model.IsrChangeNotificationPath, names); dropErr != nil {
 		return dropErr
 	}
 	return err
 }
 
-func (e *Engine) followIsrChanges(names []string) error {
-	tps, err := e.zk.readIsrChanges(names)
+func (kc *controller) followIsrChanges(names []string) error {
+	tps, err := kc.zk.readIsrChanges(names)
 	if err != nil || len(tps) == 0 {
 		return err
 	}
 	slices.SortFunc(tps, model.TopicPartition.Compare)
-	moving := slices.DeleteFunc(slices.Clone(tps), func(tp model.TopicPartition) bool { return !e.ctx.IsBeingReassigned(tp) })
+	moving := slices.DeleteFunc(slices.Clone(tps), func(tp model.TopicPartition) bool { return !kc.ctx.IsBeingReassigned(tp) })
 	tps = slices.Compact(tps)
-	if err := e.cacheStates(tps); err != nil {
+	if err := kc.cacheStates(tps); err != nil {
 		return err
 	}
-	e.logf(controllerLogger, model.Debug, "sending MetadataRequest to brokers for %d partitions", len(tps))
-	if err := e.sendUpdateMetadata(e.ctx.LiveOrShuttingDown(), tps); err != nil {
+	kc.logf(controllerLogger, model.Debug, "sending MetadataRequest to brokers for %d partitions", len(tps))
+	if err := kc.sendUpdateMetadata(kc.ctx.LiveOrShuttingDown(), tps); err != nil {
 		return err
 	}
 	for _, tp := range moving { // twice, if two notifications name the partition
-		if err := e.maybeCompleteReassignment(tp); err != nil {
+		if err := kc.maybeCompleteReassignment(tp); err != nil {
 			return err
 		}
 	}
@@ -48,13 +48,13 @@ func (e *Engine) followIsrChanges(names []string) error {
 
 // completeReassigned completes the reassignments of these partitions, if they are ready
 // for it.
-func (e *Engine) completeReassigned(tps []model.TopicPartition) error {
-	return e.inOneRun(func() error {
+func (kc *controller) completeReassigned(tps []model.TopicPartition) error {
+	return kc.inOneRun(func() error {
 		for _, tp := range tps {
-			if !e.ctx.IsBeingReassigned(tp) {
+			if !kc.ctx.IsBeingReassigned(tp) {
 				continue
 			}
-			if err := e.maybeCompleteReassignment(tp); err != nil {
+			if err := kc.maybeCompleteReassignment(tp); err != nil {
 				return err
 			}
 		}
@@ -90,15 +90,15 @@ type proposal struct {
 // processAlterPartition answers any failure with an unknown server error, even if the
 // controller has moved. It completes reassignments after the answer.
 // Kafka: KafkaController.processAlterPartition.
-func (e *Engine) processAlterPartition(ev *model.AlterPartitionReceived) error {
-	if code := e.mayAlterPartition(ev.Request); code != model.ErrNone {
-		e.clients.reply(ev.RequestID, &model.AlterPartitionResponse{Error: code})
+func (kc *controller) processAlterPartition(ev *model.AlterPartitionReceived) error {
+	if code := kc.mayAlterPartition(ev.Request); code != model.ErrNone {
+		kc.clients.reply(ev.RequestID, &model.AlterPartitionResponse{Error: code})
 		return nil
 	}
-	ps, err := e.tryAlterPartition(ev)
+	ps, err := kc.tryAlterPartition(ev)
 	if err != nil {
-		e.logf(controllerLogger, model.Error, "error when processing AlterPartition for partitions of broker %d: %v", ev.Request.BrokerID, err)
-		e.clients.reply(ev.RequestID, &model.AlterPartitionResponse{Error: model.ErrUnknownServerError})
+		kc.logf(controllerLogger, model.Error, "error when processing AlterPartition for partitions of broker %d: %v", ev.Request.BrokerID, err)
+		kc.clients.reply(ev.RequestID, &model.AlterPartitionResponse{Error: model.ErrUnknownServerError})
 		return nil
 	}
 	var done []model.TopicPartition
@@ -107,15 +107,15 @@ func (e *Engine) processAlterPartition(ev *model.AlterPartitionReceived) error {
 			done = append(done, p.tp)
 		}
 	}
-	return e.completeReassigned(sortTPs(done))
+	return kc.completeReassigned(sortTPs(done))
 }
 
-func (e *Engine) mayAlterPartition(a *model.AlterPartition) model.KafkaError {
-	if !e.IsActive() {
+func (kc *controller) mayAlterPartition(a *model.AlterPartition) model.KafkaError {
+	if !kc.isActive() {
 		return model.ErrNotController
 	}
-	if b := e.ctx.Broker(a.BrokerID); b == nil || b.Epoch != a.BrokerEpoch {
-		e.logf(controllerLogger, model.Info, "ignoring AlterPartition due to stale broker epoch %d of broker %d", a.BrokerEpoch, a.BrokerID)
+	if b := kc.ctx.Broker(a.BrokerID); b == nil || b.Epoch != a.BrokerEpoch {
+		kc.logf(controllerLogger, model.Info, "ignoring AlterPartition due to stale broker epoch %d of broker %d", a.BrokerEpoch, a.BrokerID)
 		return model.ErrStaleBrokerEpoch
 	}
 	return model.ErrNone
@@ -123,8 +123,8 @@ func (e *Engine) mayAlterPartition(a *model.AlterPartition) model.KafkaError {
 
 // tryAlterPartition checks the proposed ISRs, writes the valid ones, and answers.
 // Kafka: KafkaController.tryProcessAlterPartition.
-func (e *Engine) tryAlterPartition(ev *model.AlterPartitionReceived) ([]*proposal, error) {
-	ps, err := e.judgeProposals(ev.Request)
+func (kc *controller) tryAlterPartition(ev *model.AlterPartitionReceived) ([]*proposal, error) {
+	ps, err := kc.judgeProposals(ev.Request)
 	if err != nil {
 		return nil, err
 	}
@@ -134,10 +134,10 @@ func (e *Engine) tryAlterPartition(ev *model.AlterPartitionReceived) ([]*proposa
 		if p.write {
 			writes = append(writes, stateWrite{p.tp, p.record})
 			intent.First = writes[0].tp
-			intent.AddISRChange(e.ctx.Partition(p.tp).ISR(), p.record.ISR, e.ctx.Assignment(p.tp).Adding)
+			intent.AddISRChange(kc.ctx.Partition(p.tp).ISR(), p.record.ISR, kc.ctx.Assignment(p.tp).Adding)
 		}
 	}
-	finished, _, err := e.zk.updateLeaderAndIsr(writes, intent)
+	finished, _, err := kc.zk.updateLeaderAndIsr(writes, intent)
 	if err != nil {
 		return nil, err
 	}
@@ -156,32 +156,32 @@ func (e *Engine) tryAlterPartition(ev *model.AlterPartitionReceived) ([]*proposa
 		case r.err != nil:
 			p.result.Error = kafkaErrorOf(r.err)
 		default:
-			p.result.Leadership = &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: r.record, ControllerEpoch: e.ctx.Epoch}
+			p.result.Leadership = &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: r.record, ControllerEpoch: kc.ctx.Epoch}
 			done = append(done, p.tp)
 		}
 	}
-	if err := e.cacheStates(sortTPs(done)); err != nil {
+	if err := kc.cacheStates(sortTPs(done)); err != nil {
 		return nil, err
 	}
-	if err := e.sendUpdateMetadata(e.ctx.LiveOrShuttingDown(), sortTPs(touched)); err != nil {
+	if err := kc.sendUpdateMetadata(kc.ctx.LiveOrShuttingDown(), sortTPs(touched)); err != nil {
 		return nil, err
 	}
 	answer := &model.AlterPartitionResponse{}
 	for _, p := range ps {
 		answer.Partitions = append(answer.Partitions, p.result)
 	}
-	e.clients.reply(ev.RequestID, answer)
+	kc.clients.reply(ev.RequestID, answer)
 	return ps, nil
 }
 
 // judgeProposals finds out for each partition whether its proposal is written, or which
 // error it gets. An invalid recovery state is an error of the whole request.
-func (e *Engine) judgeProposals(a *model.AlterPartition) ([]*proposal, error) {
+func (kc *controller) judgeProposals(a *model.AlterPartition) ([]*proposal, error) {
 	ps := make([]*proposal, 0, len(a.Partitions))
 	for _, x := range lastOfEach(a.Partitions, func(x *model.AlterPartitionEntry) any { return [2]any{x.TopicPartition, x.TopicID} }) {
 		p := &proposal{tp: x.TopicPartition}
 		if a.Version >= 2 {
-			p.tp.Topic = e.ctx.TopicName(x.TopicID)
+			p.tp.Topic = kc.ctx.TopicName(x.TopicID)
 		}
 		p.record = model.LeaderAndIsr{Leader: a.BrokerID, LeaderEpoch: x.LeaderEpoch, ISR: x.ISR, Recovery: x.Recovery, PartitionEpoch: x.PartitionEpoch}
 		p.result = model.AlterPartitionResult{TopicPartition: p.tp, TopicID: x.TopicID}
@@ -190,15 +190,15 @@ func (e *Engine) judgeProposals(a *model.AlterPartition) ([]*proposal, error) {
 		} else if x.Recovery != model.Recovered && x.Recovery != model.Recovering {
 			return nil, &illegalArgument{fmt.Sprintf("value %d is not a valid leader recovery state", x.Recovery)}
 		} else {
-			e.judgeProposal(p, a.Version)
+			kc.judgeProposal(p, a.Version)
 		}
 		ps = append(ps, p)
 	}
 	return ps, nil
 }
 
-func (e *Engine) judgeProposal(p *proposal, version int16) {
-	current := e.ctx.Leadership(p.tp)
+func (kc *controller) judgeProposal(p *proposal, version int16) {
+	current := kc.ctx.Leadership(p.tp)
 	want := p.record
 	switch {
 	case current == nil:
@@ -215,7 +215,7 @@ func (e *Engine) judgeProposal(p *proposal, version int16) {
 		p.result.Error = model.ErrInvalidRequest
 	case current.Recovery == model.Recovered && want.Recovery == model.Recovering:
 		p.result.Error = model.ErrInvalidRequest
-	case slices.ContainsFunc(want.ISR, func(b int32) bool { return !e.ctx.IsLive(b) }):
+	case slices.ContainsFunc(want.ISR, func(b int32) bool { return !kc.ctx.IsLive(b) }):
 		p.result.Error = model.ErrIneligibleReplica
 		if version < 2 {
 			p.result.Error = model.ErrOperationNotAttempted

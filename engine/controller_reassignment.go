@@ -12,15 +12,15 @@ import (
 // initializeReassignments continues the reassignments that a new controller finds: first
 // those in /admin/reassign_partitions, then all others that are in a topic znode.
 // Kafka: KafkaController.initializePartitionReassignments.
-func (e *Engine) initializeReassignments() error {
-	resumed, err := e.processZkPartitionReassignment()
+func (kc *controller) initializeReassignments() error {
+	resumed, err := kc.processZkPartitionReassignment()
 	if err != nil {
 		return err
 	}
 	done := setOf(resumed)
-	err = e.resumeReassignments(func(tp model.TopicPartition, _ model.ReplicaAssignment) bool { return !done[tp] })
+	err = kc.resumeReassignments(func(tp model.TopicPartition, _ model.ReplicaAssignment) bool { return !done[tp] })
 	if missing := new(stateMissing); errors.As(err, &missing) {
-		e.logf(controllerLogger, model.Warn, "the reassignment of %s in %s cannot be taken up, since %s does not exist: no controller can start, this one and the next ones, until a replica of it starts, or that topic znode is written without adding_replicas and removing_replicas; --fix half-deleted-topics passes over it",
+		kc.logf(controllerLogger, model.Warn, "the reassignment of %s in %s cannot be taken up, since %s does not exist: no controller can start, this one and the next ones, until a replica of it starts, or that topic znode is written without adding_replicas and removing_replicas; --fix half-deleted-topics passes over it",
 			missing.tp, model.TopicPath(missing.tp.Topic), model.TopicPartitionStatePath(missing.tp))
 	}
 	return err
@@ -28,11 +28,11 @@ func (e *Engine) initializeReassignments() error {
 
 // resumeReassignments continues the reassignments in progress for which resume is true.
 // Kafka: KafkaController.maybeResumeReassignments.
-func (e *Engine) resumeReassignments(resume func(model.TopicPartition, model.ReplicaAssignment) bool) error {
-	return e.inOneRun(func() error {
-		for _, tp := range reassigning(&e.ctx.View) {
-			if a := e.ctx.Assignment(tp); resume(tp, a) {
-				if err := e.onPartitionReassignment(tp, a); err != nil && !e.passOver(err) {
+func (kc *controller) resumeReassignments(resume func(model.TopicPartition, model.ReplicaAssignment) bool) error {
+	return kc.inOneRun(func() error {
+		for _, tp := range reassigning(&kc.ctx.View) {
+			if a := kc.ctx.Assignment(tp); resume(tp, a) {
+				if err := kc.onPartitionReassignment(tp, a); err != nil && !kc.passOver(err) {
 					return err
 				}
 			}
@@ -63,23 +63,23 @@ func reassigning(v *model.View) []model.TopicPartition {
 // onPartitionReassignment takes a reassignment one phase further. The letters in the
 // comments are Kafka's names of the steps.
 // Kafka: KafkaController.onPartitionReassignment.
-func (e *Engine) onPartitionReassignment(tp model.TopicPartition, to model.ReplicaAssignment) error {
-	e.deletion.markIneligible([]string{tp.Topic}, "topic reassignment in progress", model.ReassignmentInProgress)
-	if err := e.updateCurrentReassignment(tp, to); err != nil { // U
+func (kc *controller) onPartitionReassignment(tp model.TopicPartition, to model.ReplicaAssignment) error {
+	kc.deletion.markIneligible([]string{tp.Topic}, "topic reassignment in progress", model.ReassignmentInProgress)
+	if err := kc.updateCurrentReassignment(tp, to); err != nil { // U
 		return err
 	}
-	complete, err := e.reassignmentComplete(tp, to)
+	complete, err := kc.reassignmentComplete(tp, to)
 	if err != nil {
 		return err
 	}
 	if complete {
-		return e.finishReassignment(tp, to)
+		return kc.finishReassignment(tp, to)
 	}
-	if err := e.bumpLeaderEpoch(tp, &to); err != nil { // A1
+	if err := kc.bumpLeaderEpoch(tp, &to); err != nil { // A1
 		return err
 	}
 	for _, b := range to.Adding { // A2
-		if err := e.replicas.changeReplicas([]model.Replica{{TopicPartition: tp, Broker: b}}, model.NewReplica, "added by a reassignment"); err != nil {
+		if err := kc.replicas.changeReplicas([]model.Replica{{TopicPartition: tp, Broker: b}}, model.NewReplica, "added by a reassignment"); err != nil {
 			return err
 		}
 	}
@@ -87,31 +87,31 @@ func (e *Engine) onPartitionReassignment(tp model.TopicPartition, to model.Repli
 }
 
 // finishReassignment is phase B: all new replicas are in the ISR.
-func (e *Engine) finishReassignment(tp model.TopicPartition, from model.ReplicaAssignment) error {
-	if err := e.replicas.changeReplicas(on(tp, from.Adding), model.OnlineReplica, "reassignment: in the ISR"); err != nil { // B1
+func (kc *controller) finishReassignment(tp model.TopicPartition, from model.ReplicaAssignment) error {
+	if err := kc.replicas.changeReplicas(on(tp, from.Adding), model.OnlineReplica, "reassignment: in the ISR"); err != nil { // B1
 		return err
 	}
 	done := model.ReplicaAssignment{Replicas: from.Target()}
-	e.held.keep(tp, from)
-	if err := e.ctx.updateAssignment(tp, done); err != nil { // B2
+	kc.held.keep(tp, from)
+	if err := kc.ctx.updateAssignment(tp, done); err != nil { // B2
 		return err
 	}
-	if err := e.moveLeaderOfReassigned(tp, &done); err != nil { // B3
+	if err := kc.moveLeaderOfReassigned(tp, &done); err != nil { // B3
 		return err
 	}
-	if err := e.stopRemovedReplicas(tp, from.Removing); err != nil { // B4, B5
+	if err := kc.stopRemovedReplicas(tp, from.Removing); err != nil { // B4, B5
 		return err
 	}
-	if err := e.writeAssignment(tp, from, done); err != nil { // B6
+	if err := kc.writeAssignment(tp, from, done); err != nil { // B6
 		return err
 	}
-	if err := e.endReassignment(tp, done); err != nil { // B7
+	if err := kc.endReassignment(tp, done); err != nil { // B7
 		return err
 	}
-	if err := e.sendUpdateMetadata(e.ctx.LiveOrShuttingDown(), []model.TopicPartition{tp}); err != nil { // B8
+	if err := kc.sendUpdateMetadata(kc.ctx.LiveOrShuttingDown(), []model.TopicPartition{tp}); err != nil { // B8
 		return err
 	}
-	return e.deletion.resumeDeletionForTopics([]string{tp.Topic}, "its reassignment is complete")
+	return kc.deletion.resumeDeletionForTopics([]string{tp.Topic}, "its reassignment is complete")
 }
 
 func on(tp model.TopicPartition, brokers []int32) []model.Replica {
@@ -125,25 +125,25 @@ func on(tp model.TopicPartition, brokers []int32) []model.Replica {
 // updateCurrentReassignment saves the new target. If there was an earlier target, it
 // stops the replicas that are no longer needed.
 // Kafka: KafkaController.updateCurrentReassignment.
-func (e *Engine) updateCurrentReassignment(tp model.TopicPartition, to model.ReplicaAssignment) error {
-	if current := e.ctx.Assignment(tp); !current.Equal(to) {
-		e.logf(controllerLogger, model.Info, "updating assignment of partition %s from %s to %s", tp, assignmentText(current), assignmentText(to))
-		if err := e.writeAssignment(tp, current, to); err != nil { // U1
+func (kc *controller) updateCurrentReassignment(tp model.TopicPartition, to model.ReplicaAssignment) error {
+	if current := kc.ctx.Assignment(tp); !current.Equal(to) {
+		kc.logf(controllerLogger, model.Info, "updating assignment of partition %s from %s to %s", tp, assignmentText(current), assignmentText(to))
+		if err := kc.writeAssignment(tp, current, to); err != nil { // U1
 			return err
 		}
-		if err := e.ctx.updateAssignment(tp, to); err != nil { // U2
+		if err := kc.ctx.updateAssignment(tp, to); err != nil { // U2
 			return err
 		}
 		if unneeded := model.Diff(current.Replicas, to.Replicas); len(unneeded) > 0 { // U3
-			if err := e.stopRemovedReplicas(tp, unneeded); err != nil {
+			if err := kc.stopRemovedReplicas(tp, unneeded); err != nil {
 				return err
 			}
 		}
 	}
-	if !e.cfg.IBP.AlterPartition() {
-		e.zk.listenNode(model.TopicPartitionStatePath(tp))
+	if !kc.cfg.IBP.AlterPartition() {
+		kc.zk.listenNode(model.TopicPartitionStatePath(tp))
 	}
-	e.ctx.SetReassigning(tp, true)
+	kc.ctx.SetReassigning(tp, true)
 	return nil
 }
 
@@ -153,32 +153,32 @@ func assignmentText(a model.ReplicaAssignment) string {
 
 // writeAssignment changes one partition in the topic znode.
 // Kafka: KafkaController.updateReplicaAssignmentForPartition.
-func (e *Engine) writeAssignment(tp model.TopicPartition, was, is model.ReplicaAssignment) error {
+func (kc *controller) writeAssignment(tp model.TopicPartition, was, is model.ReplicaAssignment) error {
 	changed := assignments{tp.Partition: is}
-	if e.held.holds(model.TopicPath(tp.Topic)) {
-		e.held.topics[tp.Topic] = changed
+	if kc.held.holds(model.TopicPath(tp.Topic)) {
+		kc.held.topics[tp.Topic] = changed
 		return nil
 	}
-	return e.writeTopicWith(tp.Topic, changed, &model.Intent{First: tp, Was: &was, Is: &is})
+	return kc.writeTopicWith(tp.Topic, changed, &model.Intent{First: tp, Was: &was, Is: &is})
 }
 
 // writeTopicWith takes the other partitions from memory.
-func (e *Engine) writeTopicWith(topic string, changed assignments, intent *model.Intent) error {
+func (kc *controller) writeTopicWith(topic string, changed assignments, intent *model.Intent) error {
 	var ps []model.PartitionAssignment
 	for _, n := range slices.Sorted(maps.Keys(changed)) {
 		ps = append(ps, model.PartitionAssignment{Partition: n, ReplicaAssignment: changed[n]})
 	}
-	for n, p := range e.ctx.Topic(topic).Partitions() {
+	for n, p := range kc.ctx.Topic(topic).Partitions() {
 		if _, isChanged := changed[n]; !isChanged {
 			ps = append(ps, model.PartitionAssignment{Partition: n, ReplicaAssignment: *p.Assignment})
 		}
 	}
-	r, err := e.zk.setTopicAssignment(topic, ps, intent)
+	r, err := kc.zk.setTopicAssignment(topic, ps, intent)
 	switch {
 	case err != nil:
 		return err
 	case r.Code == model.CodeOK:
-		e.held.succeeded(model.TopicPath(topic))
+		kc.held.succeeded(model.TopicPath(topic))
 		return nil
 	case r.Code == model.CodeNoNode:
 		return illegalf("topic %s doesn't exist", topic)
@@ -189,11 +189,11 @@ func (e *Engine) writeTopicWith(topic string, changed assignments, intent *model
 // reassignmentComplete tells whether all target replicas are in the ISR of the state
 // znode.
 // Kafka: KafkaController.isReassignmentComplete.
-func (e *Engine) reassignmentComplete(tp model.TopicPartition, a model.ReplicaAssignment) (bool, error) {
+func (kc *controller) reassignmentComplete(tp model.TopicPartition, a model.ReplicaAssignment) (bool, error) {
 	if !a.IsBeingReassigned() {
 		return true, nil
 	}
-	states, err := e.zk.getStates([]model.TopicPartition{tp})
+	states, err := kc.zk.getStates([]model.TopicPartition{tp})
 	if err != nil {
 		return false, err
 	}
@@ -204,24 +204,24 @@ func (e *Engine) reassignmentComplete(tp model.TopicPartition, a model.ReplicaAs
 // moveLeaderOfReassigned makes sure that a target replica is the leader, and that the
 // brokers hear of the new assignment.
 // Kafka: KafkaController.moveReassignedPartitionLeaderIfRequired.
-func (e *Engine) moveLeaderOfReassigned(tp model.TopicPartition, a *model.ReplicaAssignment) error {
-	l := e.ctx.Leadership(tp)
+func (kc *controller) moveLeaderOfReassigned(tp model.TopicPartition, a *model.ReplicaAssignment) error {
+	l := kc.ctx.Leadership(tp)
 	switch {
 	case l == nil:
 		return neverLedf(tp, "the leadership of %s", tp)
-	case !slices.Contains(a.Replicas, l.Leader), !e.ctx.IsReplicaOnline(l.Leader, tp, false):
-		_, err := e.partitions.changePartitions([]model.TopicPartition{tp}, model.OnlinePartition, model.ReassignStrategy, "reassignment: its leader leaves or is offline")
+	case !slices.Contains(a.Replicas, l.Leader), !kc.ctx.IsReplicaOnline(l.Leader, tp, false):
+		_, err := kc.partitions.changePartitions([]model.TopicPartition{tp}, model.OnlinePartition, model.ReassignStrategy, "reassignment: its leader leaves or is offline")
 		return err
 	}
-	return e.bumpLeaderEpoch(tp, a)
+	return kc.bumpLeaderEpoch(tp, a)
 }
 
 // stopRemovedReplicas takes replicas through all states of a deletion, without waiting
 // for the brokers' answers.
 // Kafka: KafkaController.stopRemovedReplicasOfReassignedPartition.
-func (e *Engine) stopRemovedReplicas(tp model.TopicPartition, removed []int32) error {
+func (kc *controller) stopRemovedReplicas(tp model.TopicPartition, removed []int32) error {
 	for _, s := range []model.ReplicaState{model.OfflineReplica, model.ReplicaDeletionStarted, model.ReplicaDeletionSuccessful, model.NonExistentReplica} {
-		if err := e.replicas.changeReplicas(on(tp, removed), s, "removed by a reassignment"); err != nil {
+		if err := kc.replicas.changeReplicas(on(tp, removed), s, "removed by a reassignment"); err != nil {
 			return err
 		}
 	}
@@ -231,23 +231,23 @@ func (e *Engine) stopRemovedReplicas(tp model.TopicPartition, removed []int32) e
 // bumpLeaderEpoch sends an assignment to its brokers, although the leader stays the same.
 // They would ignore that without a new leader epoch, so it raises the epoch first.
 // Kafka: KafkaController.updateLeaderEpochAndSendRequest.
-func (e *Engine) bumpLeaderEpoch(tp model.TopicPartition, a *model.ReplicaAssignment) error {
-	l, err := e.updateLeaderEpoch(tp)
+func (kc *controller) bumpLeaderEpoch(tp model.TopicPartition, a *model.ReplicaAssignment) error {
+	l, err := kc.updateLeaderEpoch(tp)
 	if err != nil {
 		return err
 	}
-	return e.withOwnBatch(func() {
-		e.own.addLeaderAndIsr(a.Origin(), tp, l, a, false)
-		e.own.addLeaderAndIsr(a.Adding, tp, l, a, true)
+	return kc.withOwnBatch(func() {
+		kc.batch.addLeaderAndIsr(a.Origin(), tp, l, a, false)
+		kc.batch.addLeaderAndIsr(a.Adding, tp, l, a, true)
 	})
 }
 
 // updateLeaderEpoch raises the leader epoch in the state znode. If the znode changes in
 // the meantime, it tries again.
 // Kafka: KafkaController.updateLeaderEpoch.
-func (e *Engine) updateLeaderEpoch(tp model.TopicPartition) (*model.LeaderIsrAndControllerEpoch, error) {
+func (kc *controller) updateLeaderEpoch(tp model.TopicPartition) (*model.LeaderIsrAndControllerEpoch, error) {
 	for {
-		states, err := e.zk.getStates([]model.TopicPartition{tp})
+		states, err := kc.zk.getStates([]model.TopicPartition{tp})
 		if err != nil {
 			return nil, err
 		}
@@ -255,10 +255,10 @@ func (e *Engine) updateLeaderEpoch(tp model.TopicPartition) (*model.LeaderIsrAnd
 		switch {
 		case l == nil:
 			return nil, &stateMissing{tp}
-		case l.ControllerEpoch > e.ctx.Epoch:
-			return nil, failedf("leader and isr path written by another controller: the current controller with epoch %d went through a soft failure and another controller was elected with epoch %d", e.ctx.Epoch, l.ControllerEpoch)
+		case l.ControllerEpoch > kc.ctx.Epoch:
+			return nil, failedf("leader and isr path written by another controller: the current controller with epoch %d went through a soft failure and another controller was elected with epoch %d", kc.ctx.Epoch, l.ControllerEpoch)
 		}
-		finished, retry, err := e.zk.updateLeaderAndIsr([]stateWrite{{tp, l.NewEpoch()}}, &model.Intent{First: tp, RaisesEpoch: true})
+		finished, retry, err := kc.zk.updateLeaderAndIsr([]stateWrite{{tp, l.NewEpoch()}}, &model.Intent{First: tp, RaisesEpoch: true})
 		if err != nil {
 			return nil, err
 		}
@@ -269,36 +269,36 @@ func (e *Engine) updateLeaderEpoch(tp model.TopicPartition) (*model.LeaderIsrAnd
 		if r.err != nil {
 			return nil, r.err
 		}
-		out := &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: r.record, ControllerEpoch: e.ctx.Epoch}
-		return out, e.ctx.putLeadership(tp, out)
+		out := &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: r.record, ControllerEpoch: kc.ctx.Epoch}
+		return out, kc.ctx.putLeadership(tp, out)
 	}
 }
 
 // endReassignment removes a reassignment from memory, and from /admin/reassign_partitions
 // if the target there is the same.
 // Kafka: KafkaController.removePartitionFromReassigningPartitions.
-func (e *Engine) endReassignment(tp model.TopicPartition, done model.ReplicaAssignment) error {
-	if !e.ctx.IsBeingReassigned(tp) {
+func (kc *controller) endReassignment(tp model.TopicPartition, done model.ReplicaAssignment) error {
+	if !kc.ctx.IsBeingReassigned(tp) {
 		return illegalf("cannot remove a reassigning partition that is not being reassigned: %s", tp)
 	}
-	e.zk.ignoreNode(model.TopicPartitionStatePath(tp))
-	if err := e.removeRequestFor(tp, done.Replicas); err != nil {
+	kc.zk.ignoreNode(model.TopicPartitionStatePath(tp))
+	if err := kc.removeRequestFor(tp, done.Replicas); err != nil {
 		return err
 	}
-	e.ctx.SetReassigning(tp, false)
+	kc.ctx.SetReassigning(tp, false)
 	return nil
 }
 
-func (e *Engine) removeRequestFor(tp model.TopicPartition, target []int32) error {
-	if e.held.holds(model.ReassignPartitionsPath) {
-		e.held.ended[tp] = target
+func (kc *controller) removeRequestFor(tp model.TopicPartition, target []int32) error {
+	if kc.held.holds(model.ReassignPartitionsPath) {
+		kc.held.ended[tp] = target
 		return nil
 	}
-	err := e.removeFromReassignZnode(func(r model.PartitionReassignment) bool {
+	err := kc.removeFromReassignZnode(func(r model.PartitionReassignment) bool {
 		return r.TopicPartition == tp && slices.Equal(r.Replicas, target)
 	})
 	if err == nil {
-		e.held.succeeded(model.ReassignPartitionsPath)
+		kc.held.succeeded(model.ReassignPartitionsPath)
 	}
 	return err
 }
@@ -306,24 +306,24 @@ func (e *Engine) removeRequestFor(tp model.TopicPartition, target []int32) error
 // maybeCompleteReassignment completes a reassignment if all target replicas are in the
 // ISR.
 // Kafka: KafkaController.maybeCompleteReassignment.
-func (e *Engine) maybeCompleteReassignment(tp model.TopicPartition) error {
-	a := e.ctx.Assignment(tp)
-	complete, err := e.reassignmentComplete(tp, a)
+func (kc *controller) maybeCompleteReassignment(tp model.TopicPartition) error {
+	a := kc.ctx.Assignment(tp)
+	complete, err := kc.reassignmentComplete(tp, a)
 	if err != nil || !complete {
 		return err
 	}
-	return e.onPartitionReassignment(tp, a)
+	return kc.onPartitionReassignment(tp, a)
 }
 
 // removeFromReassignZnode removes entries from /admin/reassign_partitions. When none is
 // left, it deletes the znode and queues the event that watches for the next one.
 // Kafka: KafkaController.maybeRemoveFromZkReassignment.
-func (e *Engine) removeFromReassignZnode(remove func(model.PartitionReassignment) bool) error {
-	present, err := e.zk.exists(model.ReassignPartitionsPath)
+func (kc *controller) removeFromReassignZnode(remove func(model.PartitionReassignment) bool) error {
+	present, err := kc.zk.exists(model.ReassignPartitionsPath)
 	if err != nil || !present {
 		return err
 	}
-	list, err := e.zk.getReassignZnode()
+	list, err := kc.zk.getReassignZnode()
 	if err != nil {
 		return err
 	}
@@ -334,13 +334,13 @@ func (e *Engine) removeFromReassignZnode(remove func(model.PartitionReassignment
 		}
 	}
 	if len(kept) == 0 {
-		if err := e.zk.deleteRecursive(model.ReassignPartitionsPath); err != nil {
+		if err := kc.zk.deleteRecursive(model.ReassignPartitionsPath); err != nil {
 			return err
 		}
-		e.events.put(&model.ZkPartitionReassignment{}, "the controller deleted "+model.ReassignPartitionsPath)
+		kc.events.put(&model.ZkPartitionReassignment{}, "the controller deleted "+model.ReassignPartitionsPath)
 		return nil
 	}
-	return e.zk.writeReassignZnode(kept)
+	return kc.zk.writeReassignZnode(kept)
 }
 
 // target is a partition and its new assignment.
@@ -353,8 +353,8 @@ type target struct {
 // another reassignment is in progress. It returns false if there is no reassignment to
 // cancel.
 // Kafka: KafkaController.maybeBuildReassignment.
-func (e *Engine) buildReassignment(tp model.TopicPartition, replicas []int32, cancel bool) (target, bool) {
-	a := e.ctx.Assignment(tp)
+func (kc *controller) buildReassignment(tp model.TopicPartition, replicas []int32, cancel bool) (target, bool) {
+	a := kc.ctx.Assignment(tp)
 	if cancel {
 		if !a.IsBeingReassigned() {
 			return target{}, false
@@ -367,28 +367,28 @@ func (e *Engine) buildReassignment(tp model.TopicPartition, replicas []int32, ca
 // triggerReassignments starts the reassignments. The only possible errors are
 // ErrControllerMoved and that of a held write.
 // Kafka: KafkaController.maybeTriggerPartitionReassignment.
-func (e *Engine) triggerReassignments(targets []target) (map[model.TopicPartition]model.KafkaError, error) {
+func (kc *controller) triggerReassignments(targets []target) (map[model.TopicPartition]model.KafkaError, error) {
 	out := map[model.TopicPartition]model.KafkaError{}
-	err := e.inOneRun(func() error { return e.triggerEach(targets, out) })
+	err := kc.inOneRun(func() error { return kc.triggerEach(targets, out) })
 	return out, err
 }
 
-func (e *Engine) triggerEach(targets []target, out map[model.TopicPartition]model.KafkaError) error {
+func (kc *controller) triggerEach(targets []target, out map[model.TopicPartition]model.KafkaError) error {
 	for _, t := range targets {
 		switch {
-		case e.deletion.isQueuedForDeletion(t.tp.Topic):
-			e.logf(controllerLogger, model.Info, "skipping reassignment of %s since the topic is currently being deleted", t.tp)
+		case kc.deletion.isQueuedForDeletion(t.tp.Topic):
+			kc.logf(controllerLogger, model.Info, "skipping reassignment of %s since the topic is currently being deleted", t.tp)
 			out[t.tp] = model.ErrUnknownTopicOrPartition
-		case len(e.ctx.Assignment(t.tp).Replicas) == 0:
+		case len(kc.ctx.Assignment(t.tp).Replicas) == 0:
 			out[t.tp] = model.ErrUnknownTopicOrPartition
 		default:
-			e.logf(controllerLogger, model.Info, "handling reassignment of partition %s from %s to %s", t.tp, assignmentText(e.ctx.Assignment(t.tp)), assignmentText(t.to))
-			err := e.onPartitionReassignment(t.tp, t.to)
+			kc.logf(controllerLogger, model.Info, "handling reassignment of partition %s from %s to %s", t.tp, assignmentText(kc.ctx.Assignment(t.tp)), assignmentText(t.to))
+			err := kc.onPartitionReassignment(t.tp, t.to)
 			if moved(err) {
 				return err
 			}
 			if err != nil {
-				e.logf(controllerLogger, model.Error, "error completing reassignment of partition %s: %v", t.tp, err)
+				kc.logf(controllerLogger, model.Error, "error completing reassignment of partition %s: %v", t.tp, err)
 			}
 			out[t.tp] = kafkaErrorOf(err)
 		}
@@ -399,25 +399,25 @@ func (e *Engine) triggerEach(targets []target, out map[model.TopicPartition]mode
 // processZkPartitionReassignment starts the reassignments in /admin/reassign_partitions.
 // It returns the partitions for which that succeeded.
 // Kafka: KafkaController.processZkPartitionReassignment.
-func (e *Engine) processZkPartitionReassignment() ([]model.TopicPartition, error) {
-	present, err := e.zk.exists(model.ReassignPartitionsPath)
+func (kc *controller) processZkPartitionReassignment() ([]model.TopicPartition, error) {
+	present, err := kc.zk.exists(model.ReassignPartitionsPath)
 	if err != nil || !present {
 		return nil, err
 	}
-	list, err := e.zk.getReassignZnode()
+	list, err := kc.zk.getReassignZnode()
 	if err != nil {
 		return nil, err
 	}
 	slices.SortFunc(list, func(a, b model.PartitionReassignment) int { return a.Compare(b.TopicPartition) })
 	var targets []target
 	for _, r := range list {
-		if r.Unusable != nil && !e.deletion.isQueuedForDeletion(r.Topic) && len(e.ctx.Assignment(r.TopicPartition).Replicas) > 0 {
+		if r.Unusable != nil && !kc.deletion.isQueuedForDeletion(r.Topic) && len(kc.ctx.Assignment(r.TopicPartition).Replicas) > 0 {
 			return nil, r.Unusable
 		}
-		t, _ := e.buildReassignment(r.TopicPartition, r.Replicas, false)
+		t, _ := kc.buildReassignment(r.TopicPartition, r.Replicas, false)
 		targets = append(targets, t)
 	}
-	results, err := e.triggerReassignments(targets)
+	results, err := kc.triggerReassignments(targets)
 	if err != nil {
 		return nil, err
 	}
@@ -428,11 +428,11 @@ func (e *Engine) processZkPartitionReassignment() ([]model.TopicPartition, error
 			accepted = append(accepted, t.tp)
 		} else {
 			failed[t.tp] = true
-			e.logf(controllerLogger, model.Warn, "failed reassignment of %s through ZooKeeper: %s", t.tp, results[t.tp])
+			kc.logf(controllerLogger, model.Warn, "failed reassignment of %s through ZooKeeper: %s", t.tp, results[t.tp])
 		}
 	}
 	if len(failed) > 0 {
-		if err := e.removeFromReassignZnode(func(r model.PartitionReassignment) bool { return failed[r.TopicPartition] }); err != nil {
+		if err := kc.removeFromReassignZnode(func(r model.PartitionReassignment) bool { return failed[r.TopicPartition] }); err != nil {
 			return nil, err
 		}
 	}
@@ -440,9 +440,9 @@ func (e *Engine) processZkPartitionReassignment() ([]model.TopicPartition, error
 }
 
 // processApiPartitionReassignment. Kafka: KafkaController.processApiPartitionReassignment.
-func (e *Engine) processApiPartitionReassignment(ev *model.ApiPartitionReassignment) error {
-	if !e.IsActive() {
-		e.clients.reply(ev.RequestID, &model.AlterPartitionReassignmentsResponse{Error: model.ErrNotController})
+func (kc *controller) processApiPartitionReassignment(ev *model.ApiPartitionReassignment) error {
+	if !kc.isActive() {
+		kc.clients.reply(ev.RequestID, &model.AlterPartitionReassignmentsResponse{Error: model.ErrNotController})
 		return nil
 	}
 	asked := lastOfEach(ev.Request.Partitions, func(r *model.ReassignmentTarget) model.TopicPartition { return r.TopicPartition })
@@ -451,22 +451,22 @@ func (e *Engine) processApiPartitionReassignment(ev *model.ApiPartitionReassignm
 	var targets []target
 	valid := map[model.TopicPartition]bool{}
 	for _, r := range asked {
-		if !r.Cancel && !e.validTarget(r) {
+		if !r.Cancel && !kc.validTarget(r) {
 			results[r.TopicPartition] = model.ErrInvalidReplicaAssignment
 			continue
 		}
-		if t, ok := e.buildReassignment(r.TopicPartition, r.Target, r.Cancel); ok {
+		if t, ok := kc.buildReassignment(r.TopicPartition, r.Target, r.Cancel); ok {
 			targets = append(targets, t)
 			valid[t.tp] = true
 		} else {
 			results[r.TopicPartition] = model.ErrNoReassignmentInProgress
 		}
 	}
-	err := e.removeFromReassignZnode(func(r model.PartitionReassignment) bool { return valid[r.TopicPartition] })
+	err := kc.removeFromReassignZnode(func(r model.PartitionReassignment) bool { return valid[r.TopicPartition] })
 	if err != nil {
 		return err
 	}
-	triggered, err := e.triggerReassignments(targets)
+	triggered, err := kc.triggerReassignments(targets)
 	if err != nil {
 		return err
 	}
@@ -475,20 +475,20 @@ func (e *Engine) processApiPartitionReassignment(ev *model.ApiPartitionReassignm
 	for _, r := range asked {
 		answer.Partitions = append(answer.Partitions, model.PartitionError{TopicPartition: r.TopicPartition, Error: results[r.TopicPartition]})
 	}
-	e.clients.reply(ev.RequestID, answer)
+	kc.clients.reply(ev.RequestID, answer)
 	return nil
 }
 
 // validTarget tells whether the target is allowed: it is not empty, has no duplicates and
 // no negative ids, and all added replicas are on live brokers.
 // Kafka: KafkaController.validateReplicas.
-func (e *Engine) validTarget(r model.ReassignmentTarget) bool {
+func (kc *controller) validTarget(r model.ReassignmentTarget) bool {
 	sorted := slices.Sorted(slices.Values(r.Target))
 	if len(sorted) == 0 || len(slices.Compact(sorted)) != len(r.Target) || sorted[0] < 0 {
 		return false
 	}
-	for _, b := range e.ctx.Assignment(r.TopicPartition).ReassignTo(r.Target).Adding {
-		if !e.ctx.IsLive(b) {
+	for _, b := range kc.ctx.Assignment(r.TopicPartition).ReassignTo(r.Target).Adding {
+		if !kc.ctx.IsLive(b) {
 			return false
 		}
 	}
@@ -497,12 +497,12 @@ func (e *Engine) validTarget(r model.ReassignmentTarget) bool {
 
 // processListPartitionReassignments. Kafka:
 // KafkaController.processListPartitionReassignments.
-func (e *Engine) processListPartitionReassignments(ev *model.ListPartitionReassignmentsEvent) {
-	if !e.IsActive() {
-		e.clients.reply(ev.RequestID, &model.ListPartitionReassignmentsResponse{Error: model.ErrNotController})
+func (kc *controller) processListPartitionReassignments(ev *model.ListPartitionReassignmentsEvent) {
+	if !kc.isActive() {
+		kc.clients.reply(ev.RequestID, &model.ListPartitionReassignmentsResponse{Error: model.ErrNotController})
 		return
 	}
-	e.clients.reply(ev.RequestID, ListReassignments(&e.ctx.View, ev.Request))
+	kc.clients.reply(ev.RequestID, ListReassignments(&kc.ctx.View, ev.Request))
 }
 
 // ListReassignments returns the answer of an active controller that has this memory between two events.

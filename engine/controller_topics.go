@@ -19,14 +19,14 @@ type newTopic struct {
 // JSON, counts as a topic without partitions.
 // Kafka: KafkaController.registerPartitionModificationsHandlers,
 // KafkaZkClient.getReplicaAssignmentAndTopicIdForTopics.
-func (e *Engine) readNewTopics(topics []string) ([]newTopic, error) {
+func (kc *controller) readNewTopics(topics []string) ([]newTopic, error) {
 	ops := make([]model.Op, len(topics))
 	for i, t := range topics {
 		path := model.TopicPath(t)
-		e.zk.listenNode(path)
-		ops[i] = e.zk.getOp(path)
+		kc.zk.listenNode(path)
+		ops[i] = kc.zk.getOp(path)
 	}
-	results, err := e.zk.call("get_topic", ops)
+	results, err := kc.zk.call("get_topic", ops)
 	if err != nil {
 		return nil, err
 	}
@@ -35,9 +35,9 @@ func (e *Engine) readNewTopics(topics []string) ([]newTopic, error) {
 		out[i].topic = t
 		switch results[i].Code {
 		case model.CodeOK:
-			a, err := e.headStart.decodeTopic(t, results[i].Data)
+			a, err := kc.headStart.decodeTopic(t, results[i].Data)
 			if err != nil {
-				if out[i].unread = e.passOverTopic(err); out[i].unread {
+				if out[i].unread = kc.passOverTopic(err); out[i].unread {
 					continue
 				}
 				return nil, err
@@ -48,25 +48,25 @@ func (e *Engine) readNewTopics(topics []string) ([]newTopic, error) {
 			return nil, &keeperError{results[i].Code, "get " + model.TopicPath(t)}
 		}
 	}
-	return out, e.leaveOutSelf(out, e.ctx.Brokers())
+	return out, kc.leaveOutSelf(out, kc.ctx.Brokers())
 }
 
 // assignTopicIDs gives an id to each topic that has none, if the inter-broker protocol
 // has topic ids. It writes the znode from what was read before. Only a failed fence is an
 // error; if a write fails for another reason, that is ignored.
 // Kafka: KafkaController.processTopicIds, KafkaZkClient.setTopicIds.
-func (e *Engine) assignTopicIDs(ts []newTopic) error {
-	if e.cfg.IBP.TopicIDs() {
+func (kc *controller) assignTopicIDs(ts []newTopic) error {
+	if kc.cfg.IBP.TopicIDs() {
 		var ops []model.Op
 		for i := range ts {
 			if !ts[i].ID.IsZero() || ts[i].unread {
 				continue
 			}
-			ts[i].ID = e.step(&model.Draw{For: ts[i].topic}).ID
+			ts[i].ID = kc.step(&model.Draw{For: ts[i].topic}).ID
 			ops = append(ops, model.Op{Kind: model.OpSet, Path: model.TopicPath(ts[i].topic), Version: model.AnyVersion,
 				Data: model.EncodeTopic(model.TopicAssignment{Version: 3, ID: ts[i].ID, Partitions: ts[i].Partitions})})
 		}
-		if _, err := e.zk.fenced("set_topic_ids", ops); err != nil {
+		if _, err := kc.zk.fenced("set_topic_ids", ops); err != nil {
 			return err
 		}
 	}
@@ -74,7 +74,7 @@ func (e *Engine) assignTopicIDs(ts []newTopic) error {
 		if ts[i].ID.IsZero() {
 			continue
 		}
-		if err := e.ctx.SetTopicID(ts[i].topic, ts[i].ID); err != nil {
+		if err := kc.ctx.SetTopicID(ts[i].topic, ts[i].ID); err != nil {
 			return illegalf("%v", err)
 		}
 	}
@@ -85,96 +85,96 @@ func (e *Engine) assignTopicIDs(ts []newTopic) error {
 // deleted the znode of a topic, the topic is forgotten, but the states of its partitions
 // and replicas stay in memory, as in Kafka.
 // Kafka: KafkaController.processTopicChange.
-func (e *Engine) processTopicChange() error {
-	topics, err := e.zk.children(model.TopicsPath, true)
+func (kc *controller) processTopicChange() error {
+	topics, err := kc.zk.children(model.TopicsPath, true)
 	if err != nil {
 		return err
 	}
 	var added, gone []string
 	for _, t := range topics {
-		if !e.ctx.KnowsTopic(t) {
+		if !kc.ctx.KnowsTopic(t) {
 			added = append(added, t)
 		}
 	}
-	for t := range e.ctx.Topics() {
+	for t := range kc.ctx.Topics() {
 		if _, ok := slices.BinarySearch(topics, t.Name); !ok {
 			gone = append(gone, t.Name)
 		}
 	}
 	for _, t := range added {
-		e.dropGhost(t)
-		e.ctx.AddTopic(t)
+		kc.dropGhost(t)
+		kc.ctx.AddTopic(t)
 	}
-	assignments, err := e.readNewTopics(added)
+	assignments, err := kc.readNewTopics(added)
 	if err != nil {
 		return err
 	}
 	for _, t := range gone {
-		e.forgetDeletedOutside(t)
+		kc.forgetDeletedOutside(t)
 	}
-	if err := e.assignTopicIDs(assignments); err != nil {
+	if err := kc.assignTopicIDs(assignments); err != nil {
 		return err
 	}
 	var tps []model.TopicPartition
 	for _, a := range assignments {
 		for _, p := range a.Partitions {
 			tp := model.TP(a.topic, p.Partition)
-			if err := e.ctx.updateAssignment(tp, p.ReplicaAssignment); err != nil {
+			if err := kc.ctx.updateAssignment(tp, p.ReplicaAssignment); err != nil {
 				return err
 			}
 			tps = append(tps, tp)
 		}
 	}
-	e.logf(controllerLogger, model.Info, "new topics: %v, deleted topics: %v, new partitions: %d", added, gone, len(tps))
-	return e.onNewPartitionCreation(tps)
+	kc.logf(controllerLogger, model.Info, "new topics: %v, deleted topics: %v, new partitions: %d", added, gone, len(tps))
+	return kc.onNewPartitionCreation(tps)
 }
 
 // forgetDeletedOutside removes a topic from memory, and logs what stays behind.
-func (e *Engine) forgetDeletedOutside(topic string) {
-	if e.ctx.IsQueued(topic) {
-		e.step(&model.Mark{Topic: topic, Set: model.ToBeDeleted, Reason: "its znode was deleted from outside"})
+func (kc *controller) forgetDeletedOutside(topic string) {
+	if kc.ctx.IsQueued(topic) {
+		kc.step(&model.Mark{Topic: topic, Set: model.ToBeDeleted, Reason: "its znode was deleted from outside"})
 	}
-	if states := livingStates(e.ctx.Topic(topic)); states > 0 {
+	if states := livingStates(kc.ctx.Topic(topic)); states > 0 {
 		hence := "if a topic with this name is created again, it has no leader until the controller moves to another broker (--fix ghost-states avoids that)"
-		if e.cfg.Fix.GhostStates {
+		if kc.cfg.Fix.GhostStates {
 			hence = "they are dropped when a topic of that name is created (--fix ghost-states)"
 		}
-		e.logf(controllerLogger, model.Warn, "%s was deleted from outside, not by a marker in %s: the states of %d partitions stay in memory: %s", model.TopicPath(topic), model.DeleteTopicsPath, states, hence)
+		kc.logf(controllerLogger, model.Warn, "%s was deleted from outside, not by a marker in %s: the states of %d partitions stay in memory: %s", model.TopicPath(topic), model.DeleteTopicsPath, states, hence)
 	}
-	e.ctx.RemoveTopic(topic)
+	kc.ctx.RemoveTopic(topic)
 }
 
 // onNewPartitionCreation moves new partitions and their replicas from NonExistent through
 // New to Online.
 // Kafka: KafkaController.onNewPartitionCreation.
-func (e *Engine) onNewPartitionCreation(tps []model.TopicPartition) error {
+func (kc *controller) onNewPartitionCreation(tps []model.TopicPartition) error {
 	sortTPs(tps)
-	e.logf(controllerLogger, model.Info, "new partition creation callback for %d partitions", len(tps))
+	kc.logf(controllerLogger, model.Info, "new partition creation callback for %d partitions", len(tps))
 	const reason = "new partition"
-	if _, err := e.partitions.changePartitions(tps, model.NewPartition, 0, reason); err != nil {
+	if _, err := kc.partitions.changePartitions(tps, model.NewPartition, 0, reason); err != nil {
 		return err
 	}
 	var rs []model.Replica
 	for _, tp := range tps {
-		for _, b := range e.ctx.Assignment(tp).Replicas {
+		for _, b := range kc.ctx.Assignment(tp).Replicas {
 			rs = append(rs, model.Replica{TopicPartition: tp, Broker: b})
 		}
 	}
-	if err := e.replicas.changeReplicas(rs, model.NewReplica, reason); err != nil {
+	if err := kc.replicas.changeReplicas(rs, model.NewReplica, reason); err != nil {
 		return err
 	}
-	if _, err := e.partitions.changePartitions(tps, model.OnlinePartition, model.OfflineStrategy, reason); err != nil {
+	if _, err := kc.partitions.changePartitions(tps, model.OnlinePartition, model.OfflineStrategy, reason); err != nil {
 		return err
 	}
-	return e.replicas.changeReplicas(rs, model.OnlineReplica, reason)
+	return kc.replicas.changeReplicas(rs, model.OnlineReplica, reason)
 }
 
 // processPartitionModifications runs when a topic znode was rewritten. Partitions without
 // an assignment in memory are new. All other changes are ignored.
 // Kafka: KafkaController.processPartitionModifications.
-func (e *Engine) processPartitionModifications(topic string) error {
+func (kc *controller) processPartitionModifications(topic string) error {
 	path := model.TopicPath(topic)
-	r, err := e.zk.call("get_topic", []model.Op{e.zk.getOp(path)})
+	r, err := kc.zk.call("get_topic", []model.Op{kc.zk.getOp(path)})
 	if err != nil {
 		return err
 	}
@@ -190,45 +190,45 @@ func (e *Engine) processPartitionModifications(topic string) error {
 	}
 	var tps []model.TopicPartition
 	for _, p := range a.Partitions {
-		if tp := model.TP(topic, p.Partition); len(e.ctx.Assignment(tp).Replicas) == 0 {
+		if tp := model.TP(topic, p.Partition); len(kc.ctx.Assignment(tp).Replicas) == 0 {
 			tps = append(tps, tp)
 		}
 	}
-	if e.deletion.isQueuedForDeletion(topic) {
+	if kc.deletion.isQueuedForDeletion(topic) {
 		if len(tps) == 0 {
-			e.logf(controllerLogger, model.Info, "ignoring partition change during topic deletion as no new partitions are added to topic %s", topic)
+			kc.logf(controllerLogger, model.Info, "ignoring partition change during topic deletion as no new partitions are added to topic %s", topic)
 			return nil
 		}
-		e.logf(controllerLogger, model.Warn, "skipping adding partitions %v for topic %s since it is currently being deleted", tps, topic)
-		return e.restoreAssignment(topic, a)
+		kc.logf(controllerLogger, model.Warn, "skipping adding partitions %v for topic %s since it is currently being deleted", tps, topic)
+		return kc.restoreAssignment(topic, a)
 	}
 	if len(tps) == 0 {
 		return nil
 	}
 	grown := []newTopic{{topic: topic, TopicAssignment: a, version: r[0].Stat.Version}}
-	if err := e.leaveOutSelf(grown, e.ctx.Brokers()); err != nil {
+	if err := kc.leaveOutSelf(grown, kc.ctx.Brokers()); err != nil {
 		return err
 	}
 	a = grown[0].TopicAssignment
 	tps = slices.DeleteFunc(tps, func(tp model.TopicPartition) bool { _, ok := a.Assignment(tp.Partition); return !ok })
-	e.logf(controllerLogger, model.Info, "new partitions to be added %v", tps)
-	e.dropGhost(topic)
+	kc.logf(controllerLogger, model.Info, "new partitions to be added %v", tps)
+	kc.dropGhost(topic)
 	for _, tp := range tps {
 		p, _ := a.Assignment(tp.Partition)
-		if err := e.ctx.updateAssignment(tp, p); err != nil {
+		if err := kc.ctx.updateAssignment(tp, p); err != nil {
 			return err
 		}
 	}
-	return e.onNewPartitionCreation(tps)
+	return kc.onNewPartitionCreation(tps)
 }
 
 // restoreAssignment undoes an attempt to add partitions to a topic that is being deleted.
 // Only partitions that have a znode stay, with the assignment from memory.
 // Kafka: KafkaController.processPartitionModifications
 // (restorePartitionReplicaAssignment).
-func (e *Engine) restoreAssignment(topic string, a model.TopicAssignment) error {
-	e.logf(controllerLogger, model.Info, "restoring the partition replica assignment for topic %s", topic)
-	names, err := e.zk.children(model.TopicPartitionsPath(topic), false)
+func (kc *controller) restoreAssignment(topic string, a model.TopicAssignment) error {
+	kc.logf(controllerLogger, model.Info, "restoring the partition replica assignment for topic %s", topic)
+	names, err := kc.zk.children(model.TopicPartitionsPath(topic), false)
 	if err != nil {
 		return err
 	}
@@ -236,10 +236,10 @@ func (e *Engine) restoreAssignment(topic string, a model.TopicAssignment) error 
 	present := setOf(names)
 	for _, p := range a.Partitions {
 		if present[model.ChildName(model.TopicPartitionPath(model.TP(topic, p.Partition)))] {
-			ps = append(ps, model.PartitionAssignment{Partition: p.Partition, ReplicaAssignment: e.ctx.Assignment(model.TP(topic, p.Partition))})
+			ps = append(ps, model.PartitionAssignment{Partition: p.Partition, ReplicaAssignment: kc.ctx.Assignment(model.TP(topic, p.Partition))})
 		}
 	}
-	r, err := e.zk.setTopicAssignment(topic, ps, nil)
+	r, err := kc.zk.setTopicAssignment(topic, ps, nil)
 	if err != nil {
 		return err
 	}
@@ -251,61 +251,61 @@ func (e *Engine) restoreAssignment(topic string, a model.TopicAssignment) error 
 
 // processTopicDeletion runs when markers for deletion were created or removed.
 // Kafka: KafkaController.processTopicDeletion.
-func (e *Engine) processTopicDeletion() error {
-	markers, err := e.zk.children(model.DeleteTopicsPath, true)
+func (kc *controller) processTopicDeletion() error {
+	markers, err := kc.zk.children(model.DeleteTopicsPath, true)
 	if err != nil {
 		return err
 	}
-	e.logf(controllerLogger, model.Debug, "the watch on %s brought the topics %v", model.DeleteTopicsPath, markers)
+	kc.logf(controllerLogger, model.Debug, "the watch on %s brought the topics %v", model.DeleteTopicsPath, markers)
 	var known, unknown []string
 	for _, t := range markers {
-		if e.ctx.KnowsTopic(t) {
+		if kc.ctx.KnowsTopic(t) {
 			known = append(known, t)
 		} else {
 			unknown = append(unknown, t)
 		}
 	}
 	if len(unknown) > 0 {
-		e.logf(controllerLogger, model.Warn, "ignoring request to delete non-existing topics %v", unknown)
-		if err := e.zk.deleteMarkers(unknown); err != nil {
+		kc.logf(controllerLogger, model.Warn, "ignoring request to delete non-existing topics %v", unknown)
+		if err := kc.zk.deleteMarkers(unknown); err != nil {
 			return err
 		}
 	}
-	if !e.cfg.DeleteTopicEnable {
-		e.logf(controllerLogger, model.Info, "removing topics %v since delete topic is disabled", known)
-		return e.zk.deleteMarkers(known)
+	if !kc.cfg.DeleteTopicEnable {
+		kc.logf(controllerLogger, model.Info, "removing topics %v since delete topic is disabled", known)
+		return kc.zk.deleteMarkers(known)
 	}
 	if len(known) == 0 {
 		return nil
 	}
-	e.logf(controllerLogger, model.Info, "starting topic deletion for topics %v", known)
+	kc.logf(controllerLogger, model.Info, "starting topic deletion for topics %v", known)
 	for _, t := range known {
-		if e.ctx.Topic(t).Reassigning > 0 {
-			e.deletion.markIneligible([]string{t}, "topic reassignment in progress", model.ReassignmentInProgress)
+		if kc.ctx.Topic(t).Reassigning > 0 {
+			kc.deletion.markIneligible([]string{t}, "topic reassignment in progress", model.ReassignmentInProgress)
 		}
 	}
-	return e.deletion.enqueueDeletion(known)
+	return kc.deletion.enqueueDeletion(known)
 }
 
 // processTopicDeletionStopReplicaResponse: a broker has answered a request to delete
 // replicas.
 // Kafka: KafkaController.processTopicDeletionStopReplicaResponseReceived.
-func (e *Engine) processTopicDeletionStopReplicaResponse(ev *model.TopicDeletionStopReplicaResponseReceived) error {
+func (kc *controller) processTopicDeletionStopReplicaResponse(ev *model.TopicDeletionStopReplicaResponseReceived) error {
 	var failed, done []model.Replica
 	for _, p := range ev.Partitions {
 		r := model.Replica{TopicPartition: p.TopicPartition, Broker: ev.Broker}
 		if ev.Error != model.ErrNone || p.Error != model.ErrNone {
 			failed = append(failed, r)
-			e.ctx.SetDeletionError(r, cmp.Or(ev.Error, p.Error))
+			kc.ctx.SetDeletionError(r, cmp.Or(ev.Error, p.Error))
 		} else {
 			done = append(done, r)
 		}
 	}
-	if err := e.deletion.failReplicaDeletion(failed, "its broker answered the deletion with an error"); err != nil {
+	if err := kc.deletion.failReplicaDeletion(failed, "its broker answered the deletion with an error"); err != nil {
 		return err
 	}
 	if len(done) == 0 {
 		return nil
 	}
-	return e.deletion.completeReplicaDeletion(done)
+	return kc.deletion.completeReplicaDeletion(done)
 }

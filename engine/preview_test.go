@@ -79,7 +79,7 @@ func TestPreviewSaysWhatTheOperatorsElectionDoes(t *testing.T) {
 			}
 
 			b.succeed(func() error {
-				return b.e.processOperatorElection(&model.OperatorElection{Strategy: c.strategy, Partitions: tps})
+				return b.e.controller.processOperatorElection(&model.OperatorElection{Strategy: c.strategy, Partitions: tps})
 			})
 			var written *model.LeaderAndIsr
 			for _, move := range stepsOf[*model.MovePartition](b) {

@@ -10,11 +10,11 @@ import (
 
 func (b *bench) sendBatch(fill func(*requestBatch)) {
 	b.t.Helper()
-	b.succeed(func() error { return b.e.withOwnBatch(func() { fill(b.e.own) }) })
+	b.succeed(func() error { return b.e.controller.withOwnBatch(func() { fill(b.e.controller.batch) }) })
 }
 
 func (b *bench) addLeadership(tp model.TopicPartition, brokers ...int32) {
-	b.e.own.addLeaderAndIsr(brokers, tp, b.e.ctx.Leadership(tp), b.e.ctx.assignmentPtr(tp), false)
+	b.e.controller.batch.addLeaderAndIsr(brokers, tp, b.e.ctx.Leadership(tp), b.e.ctx.assignmentPtr(tp), false)
 }
 
 func TestBatchSendsTheTopicIDWithALeadership(t *testing.T) {
@@ -29,9 +29,9 @@ func TestBatchCollectsNothingForNoLeader(t *testing.T) {
 	b := smallCluster(t)
 	b.led(t0, []int32{1}, 1)
 	b.addLeadership(t0, model.NoLeader)
-	b.e.own.addStopReplica(model.NoLeader, t0, false)
-	b.e.own.addMetadata([]int32{model.NoLeader}, nil)
-	wantEqual(t, "collected", b.e.own.subjects(), "LeaderAndIsr to [], StopReplica to [], UpdateMetadata to [1 2 3]")
+	b.e.controller.batch.addStopReplica(model.NoLeader, t0, false)
+	b.e.controller.batch.addMetadata([]int32{model.NoLeader}, nil)
+	wantEqual(t, "collected", b.e.controller.batch.subjects(), "LeaderAndIsr to [], StopReplica to [], UpdateMetadata to [1 2 3]")
 }
 
 func TestBatchSendsTheLatestAssignment(t *testing.T) {
@@ -88,11 +88,11 @@ func TestBatchShowsItsFirstEntriesAndCountsAll(t *testing.T) {
 	for _, tp := range []model.TopicPartition{t0, t1} {
 		b.led(tp, []int32{1, 2}, 1)
 		b.addLeadership(tp, 1)
-		b.e.own.addStopReplica(2, tp, false)
+		b.e.controller.batch.addStopReplica(2, tp, false)
 	}
 	const total = 6 // each partition is in three kinds of requests
 	for limit := range total + 2 {
-		shown := b.e.own.show(limit)
+		shown := b.e.controller.batch.show(limit)
 		wantEqual(t, "entries", len(shown.Entries), min(limit, total))
 		wantEqual(t, "total", shown.Total, total)
 	}

@@ -39,8 +39,8 @@ func TestDeletionIsNotResumedForAnotherTopic(t *testing.T) {
 		Partitions: []model.PartitionError{{TopicPartition: u0, Error: model.ErrKafkaStorageError}}}
 	for name, cause := range map[string]func() error{
 		"a change":          func() error { return b.e.deletion.resumeDeletionForTopics([]string{"u"}, "a test") },
-		"a failed deletion": func() error { return b.e.processTopicDeletionStopReplicaResponse(failure) },
-		"an unknown marker": b.e.processTopicDeletion,
+		"a failed deletion": func() error { return b.e.controller.processTopicDeletionStopReplicaResponse(failure) },
+		"an unknown marker": b.e.controller.processTopicDeletion,
 	} {
 		b.succeed(cause)
 		wantEqual(t, name, stepsOf[*model.Send](b), nil)
@@ -60,18 +60,18 @@ func TestDeletionIsNeitherHaltedNorResumedWhileDisabled(t *testing.T) {
 func TestDeletionOfAQueuedTopicIsHaltedByAReassignment(t *testing.T) {
 	b := queuedDeletion(t)
 	b.e.ctx.SetReassigning(t0, true)
-	b.succeed(b.e.processTopicDeletion)
+	b.succeed(b.e.controller.processTopicDeletion)
 	wantEqual(t, "halted by", b.e.ctx.IneligibleReason("t"), model.ReassignmentInProgress)
 	wantEqual(t, "requests", stepsOf[*model.Send](b), nil)
 }
 
 func TestDeletionIsRetriedAfterAnErrorOfTheWholeRequest(t *testing.T) {
 	b := queuedDeletion(t)
-	b.succeed(b.e.processTopicDeletion)
+	b.succeed(b.e.controller.processTopicDeletion)
 	for _, broker := range []int32{1, 2} {
 		refusal := &model.TopicDeletionStopReplicaResponseReceived{Broker: broker, Error: model.ErrStaleBrokerEpoch,
 			Partitions: []model.PartitionError{{TopicPartition: t0}}}
-		b.succeed(func() error { return b.e.processTopicDeletionStopReplicaResponse(refusal) })
+		b.succeed(func() error { return b.e.controller.processTopicDeletionStopReplicaResponse(refusal) })
 	}
 	wantEqual(t, "halted by", b.e.ctx.IneligibleReason("t"), model.ReplicaDeletionFailed)
 
@@ -89,7 +89,7 @@ func TestDeletionLogsOnlyTheWorkThatItHas(t *testing.T) {
 	b.led(u0, []int32{1}, 1)
 	b.putReplicas(u0, model.ReplicaDeletionIneligible)
 	b.create(model.DeleteTopicPath("u"), nil)
-	b.succeed(b.e.processTopicDeletion)
+	b.succeed(b.e.controller.processTopicDeletion)
 	b.wantLogged("handling deletion for topics [t u]", 1)
 	b.wantLogged("retrying deletion of topics [u]", 1)
 	b.wantLogged("non-existing", 0)
