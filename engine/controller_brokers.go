@@ -24,7 +24,7 @@ func (kc *controller) compatible(brokers []model.Broker) []model.Broker {
 // processBrokerChange compares the registered brokers with the known ones.
 // Kafka: KafkaController.processBrokerChange.
 func (kc *controller) processBrokerChange() error {
-	current, err := kc.zk.getBrokers()
+	current, err := kc.zk.getAllBrokerAndEpochsInCluster()
 	if err != nil {
 		return err
 	}
@@ -88,20 +88,20 @@ func brokerEpochs(bs []model.Broker) string {
 // relink opens and closes the channels: for new, then for bounced, then for dead brokers.
 func (kc *controller) relink(fresh, bounced []model.Broker, dead []int32) error {
 	for _, b := range fresh {
-		if err := kc.channels.linkUp(b); err != nil {
+		if err := kc.channels.addBroker(b); err != nil {
 			return err
 		}
 	}
 	for _, b := range bounced {
-		kc.channels.linkDown(b.ID)
+		kc.channels.removeBroker(b.ID)
 	}
 	for _, b := range bounced {
-		if err := kc.channels.linkUp(b); err != nil {
+		if err := kc.channels.addBroker(b); err != nil {
 			return err
 		}
 	}
 	for _, id := range dead {
-		kc.channels.linkDown(id)
+		kc.channels.removeBroker(id)
 	}
 	return nil
 }
@@ -137,7 +137,7 @@ func (kc *controller) onBrokerStartup(brokers []int32) error {
 	if err := kc.sendUpdateMetadata(brokers, kc.ctx.partitionsWithLeaders()); err != nil {
 		return err
 	}
-	rs := kc.ctx.replicasOn(brokers)
+	rs := kc.ctx.replicasOnBrokers(brokers)
 	if err := kc.replicas.changeReplicas(rs, model.OnlineReplica, "its broker started"); err != nil {
 		return err
 	}
@@ -162,8 +162,8 @@ func (kc *controller) onBrokerStartup(brokers []int32) error {
 func (kc *controller) listenBrokers(ids []int32) error {
 	for _, id := range ids {
 		path := model.BrokerIDPath(id)
-		kc.zk.listenNode(path)
-		if _, err := kc.zk.exists(path); err != nil {
+		kc.zk.registerZNodeChangeHandler(path)
+		if _, err := kc.zk.pathExists(path); err != nil {
 			return err
 		}
 	}
@@ -180,11 +180,11 @@ func (kc *controller) onBrokerFailure(dead []int32) error {
 	for _, id := range dead {
 		kc.ctx.SetShuttingDown(id, false)
 	}
-	if err := kc.onReplicasBecomeOffline(kc.ctx.replicasOn(dead), "its broker is gone"); err != nil {
+	if err := kc.onReplicasBecomeOffline(kc.ctx.replicasOnBrokers(dead), "its broker is gone"); err != nil {
 		return err
 	}
 	for _, id := range dead {
-		kc.zk.ignoreNode(model.BrokerIDPath(id))
+		kc.zk.unregisterZNodeChangeHandler(model.BrokerIDPath(id))
 	}
 	return nil
 }
@@ -277,7 +277,7 @@ func (kc *controller) doControlledShutdown(id int32, epoch int64) ([]model.Topic
 	kc.logf(controllerLogger, model.Info, "shutting down broker %d", id)
 	kc.ctx.SetShuttingDown(id, true)
 	var led, followed []model.TopicPartition
-	for _, r := range kc.ctx.replicasOn([]int32{id}) {
+	for _, r := range kc.ctx.replicasOnBrokers([]int32{id}) {
 		p := kc.ctx.Partition(r.TopicPartition)
 		switch {
 		case len(p.Assignment.Replicas) < 2 || p.Leadership == nil || kc.deletion.isQueuedForDeletion(r.Topic):
@@ -292,7 +292,7 @@ func (kc *controller) doControlledShutdown(id int32, epoch int64) ([]model.Topic
 	}
 	err := kc.withOwnBatch(func() {
 		for _, tp := range followed {
-			kc.batch.addStopReplica(id, tp, false)
+			kc.batch.addStopReplicaRequestForBrokers(id, tp, false)
 		}
 	})
 	if err != nil {
@@ -305,7 +305,7 @@ func (kc *controller) doControlledShutdown(id int32, epoch int64) ([]model.Topic
 	if err := kc.replicas.changeReplicas(rs, model.OfflineReplica, "its broker shuts down"); err != nil {
 		return nil, err
 	}
-	return kc.ctx.partitionsLedBy(id), nil
+	return kc.ctx.partitionLeadersOnBroker(id), nil
 }
 
 // processLogDirEventNotification runs when brokers report failed log directories. It
@@ -325,14 +325,14 @@ func (kc *controller) processLogDirEventNotification() error {
 }
 
 func (kc *controller) probeLogDirs(names []string) error {
-	brokers, err := kc.zk.readLogDirEvents(names)
+	brokers, err := kc.zk.getBrokerIdsFromLogDirEvents(names)
 	if err != nil {
 		return err
 	}
 	slices.Sort(brokers)
 	brokers = slices.Compact(brokers)
 	kc.logf(controllerLogger, model.Info, "handling log directory failure for brokers [%s]", model.JoinIDs(brokers))
-	return kc.replicas.changeReplicas(kc.ctx.replicasOn(brokers), model.OnlineReplica, "a log directory of its broker failed: probe")
+	return kc.replicas.changeReplicas(kc.ctx.replicasOnBrokers(brokers), model.OnlineReplica, "a log directory of its broker failed: probe")
 }
 
 // processLeaderAndIsrResponse learns which log directories work. For a partition, only

@@ -86,11 +86,11 @@ func (kc *controller) electionScope(ev *model.ReplicaLeaderElection) (tps []mode
 		}
 		return sortTPs(tps), ev.Request.Type, all, nil
 	}
-	present, err := kc.zk.exists(model.PreferredReplicaElectionPath)
+	present, err := kc.zk.pathExists(model.PreferredReplicaElectionPath)
 	if err != nil || !present {
 		return nil, 0, false, err
 	}
-	tps, err = kc.zk.getPreferredElection()
+	tps, err = kc.zk.getPreferredReplicaElection()
 	return append([]model.TopicPartition{}, sortTPs(tps)...), model.PreferredElection, false, err
 }
 
@@ -228,7 +228,7 @@ func (kc *controller) endElection(tps []model.TopicPartition, trigger model.Elec
 // partition has no leadership, there is an error, and the failover fails, as in Kafka.
 // Kafka: KafkaController.fetchPendingPreferredReplicaElections.
 func (kc *controller) fetchPendingPreferredElections() ([]model.TopicPartition, error) {
-	listed, err := kc.zk.getPreferredElection()
+	listed, err := kc.zk.getPreferredReplicaElection()
 	if err != nil {
 		return nil, err
 	}

@@ -17,11 +17,11 @@ func (kc *controller) failover() error {
 	}
 	kc.logf(controllerLogger, model.Info, "registering handlers")
 	for _, path := range []string{model.BrokerIDsPath, model.TopicsPath, model.DeleteTopicsPath, model.LogDirEventNotificationPath, model.IsrChangeNotificationPath} {
-		kc.zk.listenChild(path)
+		kc.zk.registerZNodeChildChangeHandler(path)
 	}
 	for _, path := range []string{model.PreferredReplicaElectionPath, model.ReassignPartitionsPath} {
-		kc.zk.listenNode(path)
-		if _, err := kc.zk.exists(path); err != nil {
+		kc.zk.registerZNodeChangeHandler(path)
+		if _, err := kc.zk.pathExists(path); err != nil {
 			return err
 		}
 	}
@@ -114,7 +114,7 @@ func (kc *controller) scheduleRebalance(afterMillis int64) {
 // initializeContext reads the cluster into memory.
 // Kafka: KafkaController.initializeControllerContext.
 func (kc *controller) initializeContext() error {
-	brokers, err := kc.zk.getBrokers()
+	brokers, err := kc.zk.getAllBrokerAndEpochsInCluster()
 	if err != nil {
 		return err
 	}
@@ -128,7 +128,7 @@ func (kc *controller) initializeContext() error {
 	for _, b := range live {
 		kc.ctx.PutBroker(b)
 	}
-	topics, err := kc.zk.children(model.TopicsPath, true)
+	topics, err := kc.zk.getChildren(model.TopicsPath, true)
 	if err != nil {
 		return err
 	}
@@ -169,7 +169,7 @@ func (kc *controller) initializeContext() error {
 		return err
 	}
 	for _, b := range kc.ctx.Brokers() {
-		if err := kc.channels.linkUp(b); err != nil {
+		if err := kc.channels.addBroker(b); err != nil {
 			return err
 		}
 	}
@@ -182,7 +182,7 @@ func (kc *controller) initializeContext() error {
 // can't be deleted now.
 // Kafka: KafkaController.fetchTopicDeletionsInProgress.
 func (kc *controller) fetchTopicDeletions() ([]string, map[string]model.IneligibleReason, error) {
-	markers, err := kc.zk.children(model.DeleteTopicsPath, true)
+	markers, err := kc.zk.getChildren(model.DeleteTopicsPath, true)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -205,7 +205,7 @@ func (kc *controller) fetchTopicDeletions() ([]string, map[string]model.Ineligib
 // nothing changes for it.
 // Kafka: KafkaController.updateLeaderAndIsrCache.
 func (kc *controller) cacheStates(tps []model.TopicPartition) error {
-	results, err := kc.zk.getStatesRaw(tps)
+	results, err := kc.zk.getTopicPartitionStatesRaw(tps)
 	if err != nil {
 		return err
 	}
@@ -221,7 +221,7 @@ func (kc *controller) cacheStates(tps []model.TopicPartition) error {
 	}
 	for i, tp := range tps {
 		if records[i] != nil {
-			if err := kc.ctx.putLeadership(tp, records[i]); err != nil {
+			if err := kc.ctx.putPartitionLeadershipInfo(tp, records[i]); err != nil {
 				return err
 			}
 		}

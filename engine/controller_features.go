@@ -198,7 +198,7 @@ func (kc *controller) nextProducerIDBlock(broker int32) (model.ProducerIDBlock, 
 			}
 			next.First = last.Last() + 1
 		}
-		r, err := kc.zk.call("set_producer_id_block", []model.Op{{Kind: model.OpSet, Path: model.ProducerIDBlockPath, Version: stat.Version, Data: model.EncodeProducerIDBlock(next)}})
+		r, err := kc.zk.retryRequestsUntilConnected("set_producer_id_block", []model.Op{{Kind: model.OpSet, Path: model.ProducerIDBlockPath, Version: stat.Version, Data: model.EncodeProducerIDBlock(next)}})
 		if err != nil {
 			return next, err
 		}

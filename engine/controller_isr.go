@@ -24,7 +24,7 @@ func (kc *controller) processIsrChangeNotification() error {
 }
 
 func (kc *controller) followIsrChanges(names []string) error {
-	tps, err := kc.zk.readIsrChanges(names)
+	tps, err := kc.zk.getPartitionsFromIsrChangeNotifications(names)
 	if err != nil || len(tps) == 0 {
 		return err
 	}

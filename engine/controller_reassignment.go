@@ -93,7 +93,7 @@ func (kc *controller) finishReassignment(tp model.TopicPartition, from model.Rep
 	}
 	done := model.ReplicaAssignment{Replicas: from.Target()}
 	kc.held.keep(tp, from)
-	if err := kc.ctx.updateAssignment(tp, done); err != nil { // B2
+	if err := kc.ctx.updatePartitionFullReplicaAssignment(tp, done); err != nil { // B2
 		return err
 	}
 	if err := kc.moveLeaderOfReassigned(tp, &done); err != nil { // B3
@@ -131,7 +131,7 @@ func (kc *controller) updateCurrentReassignment(tp model.TopicPartition, to mode
 		if err := kc.writeAssignment(tp, current, to); err != nil { // U1
 			return err
 		}
-		if err := kc.ctx.updateAssignment(tp, to); err != nil { // U2
+		if err := kc.ctx.updatePartitionFullReplicaAssignment(tp, to); err != nil { // U2
 			return err
 		}
 		if unneeded := model.Diff(current.Replicas, to.Replicas); len(unneeded) > 0 { // U3
@@ -141,7 +141,7 @@ func (kc *controller) updateCurrentReassignment(tp model.TopicPartition, to mode
 		}
 	}
 	if !kc.cfg.IBP.AlterPartition() {
-		kc.zk.listenNode(model.TopicPartitionStatePath(tp))
+		kc.zk.registerZNodeChangeHandler(model.TopicPartitionStatePath(tp))
 	}
 	kc.ctx.SetReassigning(tp, true)
 	return nil
@@ -173,7 +173,7 @@ func (kc *controller) writeTopicWith(topic string, changed assignments, intent *
 			ps = append(ps, model.PartitionAssignment{Partition: n, ReplicaAssignment: *p.Assignment})
 		}
 	}
-	r, err := kc.zk.setTopicAssignment(topic, ps, intent)
+	r, err := kc.zk.setTopicAssignmentRaw(topic, ps, intent)
 	switch {
 	case err != nil:
 		return err
@@ -193,7 +193,7 @@ func (kc *controller) reassignmentComplete(tp model.TopicPartition, a model.Repl
 	if !a.IsBeingReassigned() {
 		return true, nil
 	}
-	states, err := kc.zk.getStates([]model.TopicPartition{tp})
+	states, err := kc.zk.getTopicPartitionStates([]model.TopicPartition{tp})
 	if err != nil {
 		return false, err
 	}
@@ -237,8 +237,8 @@ func (kc *controller) bumpLeaderEpoch(tp model.TopicPartition, a *model.ReplicaA
 		return err
 	}
 	return kc.withOwnBatch(func() {
-		kc.batch.addLeaderAndIsr(a.Origin(), tp, l, a, false)
-		kc.batch.addLeaderAndIsr(a.Adding, tp, l, a, true)
+		kc.batch.addLeaderAndIsrRequestForBrokers(a.Origin(), tp, l, a, false)
+		kc.batch.addLeaderAndIsrRequestForBrokers(a.Adding, tp, l, a, true)
 	})
 }
 
@@ -247,7 +247,7 @@ func (kc *controller) bumpLeaderEpoch(tp model.TopicPartition, a *model.ReplicaA
 // Kafka: KafkaController.updateLeaderEpoch.
 func (kc *controller) updateLeaderEpoch(tp model.TopicPartition) (*model.LeaderIsrAndControllerEpoch, error) {
 	for {
-		states, err := kc.zk.getStates([]model.TopicPartition{tp})
+		states, err := kc.zk.getTopicPartitionStates([]model.TopicPartition{tp})
 		if err != nil {
 			return nil, err
 		}
@@ -270,7 +270,7 @@ func (kc *controller) updateLeaderEpoch(tp model.TopicPartition) (*model.LeaderI
 			return nil, r.err
 		}
 		out := &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: r.record, ControllerEpoch: kc.ctx.Epoch}
-		return out, kc.ctx.putLeadership(tp, out)
+		return out, kc.ctx.putPartitionLeadershipInfo(tp, out)
 	}
 }
 
@@ -281,7 +281,7 @@ func (kc *controller) endReassignment(tp model.TopicPartition, done model.Replic
 	if !kc.ctx.IsBeingReassigned(tp) {
 		return illegalf("cannot remove a reassigning partition that is not being reassigned: %s", tp)
 	}
-	kc.zk.ignoreNode(model.TopicPartitionStatePath(tp))
+	kc.zk.unregisterZNodeChangeHandler(model.TopicPartitionStatePath(tp))
 	if err := kc.removeRequestFor(tp, done.Replicas); err != nil {
 		return err
 	}
@@ -319,11 +319,11 @@ func (kc *controller) maybeCompleteReassignment(tp model.TopicPartition) error {
 // left, it deletes the znode and queues the event that watches for the next one.
 // Kafka: KafkaController.maybeRemoveFromZkReassignment.
 func (kc *controller) removeFromReassignZnode(remove func(model.PartitionReassignment) bool) error {
-	present, err := kc.zk.exists(model.ReassignPartitionsPath)
+	present, err := kc.zk.pathExists(model.ReassignPartitionsPath)
 	if err != nil || !present {
 		return err
 	}
-	list, err := kc.zk.getReassignZnode()
+	list, err := kc.zk.getPartitionReassignment()
 	if err != nil {
 		return err
 	}
@@ -340,7 +340,7 @@ func (kc *controller) removeFromReassignZnode(remove func(model.PartitionReassig
 		kc.events.put(&model.ZkPartitionReassignment{}, "the controller deleted "+model.ReassignPartitionsPath)
 		return nil
 	}
-	return kc.zk.writeReassignZnode(kept)
+	return kc.zk.setOrCreatePartitionReassignment(kept)
 }
 
 // target is a partition and its new assignment.
@@ -400,11 +400,11 @@ func (kc *controller) triggerEach(targets []target, out map[model.TopicPartition
 // It returns the partitions for which that succeeded.
 // Kafka: KafkaController.processZkPartitionReassignment.
 func (kc *controller) processZkPartitionReassignment() ([]model.TopicPartition, error) {
-	present, err := kc.zk.exists(model.ReassignPartitionsPath)
+	present, err := kc.zk.pathExists(model.ReassignPartitionsPath)
 	if err != nil || !present {
 		return nil, err
 	}
-	list, err := kc.zk.getReassignZnode()
+	list, err := kc.zk.getPartitionReassignment()
 	if err != nil {
 		return nil, err
 	}

@@ -23,10 +23,10 @@ func (kc *controller) readNewTopics(topics []string) ([]newTopic, error) {
 	ops := make([]model.Op, len(topics))
 	for i, t := range topics {
 		path := model.TopicPath(t)
-		kc.zk.listenNode(path)
+		kc.zk.registerZNodeChangeHandler(path)
 		ops[i] = kc.zk.getOp(path)
 	}
-	results, err := kc.zk.call("get_topic", ops)
+	results, err := kc.zk.retryRequestsUntilConnected("get_topic", ops)
 	if err != nil {
 		return nil, err
 	}
@@ -86,7 +86,7 @@ func (kc *controller) assignTopicIDs(ts []newTopic) error {
 // and replicas stay in memory, as in Kafka.
 // Kafka: KafkaController.processTopicChange.
 func (kc *controller) processTopicChange() error {
-	topics, err := kc.zk.children(model.TopicsPath, true)
+	topics, err := kc.zk.getChildren(model.TopicsPath, true)
 	if err != nil {
 		return err
 	}
@@ -119,7 +119,7 @@ func (kc *controller) processTopicChange() error {
 	for _, a := range assignments {
 		for _, p := range a.Partitions {
 			tp := model.TP(a.topic, p.Partition)
-			if err := kc.ctx.updateAssignment(tp, p.ReplicaAssignment); err != nil {
+			if err := kc.ctx.updatePartitionFullReplicaAssignment(tp, p.ReplicaAssignment); err != nil {
 				return err
 			}
 			tps = append(tps, tp)
@@ -174,7 +174,7 @@ func (kc *controller) onNewPartitionCreation(tps []model.TopicPartition) error {
 // Kafka: KafkaController.processPartitionModifications.
 func (kc *controller) processPartitionModifications(topic string) error {
 	path := model.TopicPath(topic)
-	r, err := kc.zk.call("get_topic", []model.Op{kc.zk.getOp(path)})
+	r, err := kc.zk.retryRequestsUntilConnected("get_topic", []model.Op{kc.zk.getOp(path)})
 	if err != nil {
 		return err
 	}
@@ -215,7 +215,7 @@ func (kc *controller) processPartitionModifications(topic string) error {
 	kc.dropGhost(topic)
 	for _, tp := range tps {
 		p, _ := a.Assignment(tp.Partition)
-		if err := kc.ctx.updateAssignment(tp, p); err != nil {
+		if err := kc.ctx.updatePartitionFullReplicaAssignment(tp, p); err != nil {
 			return err
 		}
 	}
@@ -228,7 +228,7 @@ func (kc *controller) processPartitionModifications(topic string) error {
 // (restorePartitionReplicaAssignment).
 func (kc *controller) restoreAssignment(topic string, a model.TopicAssignment) error {
 	kc.logf(controllerLogger, model.Info, "restoring the partition replica assignment for topic %s", topic)
-	names, err := kc.zk.children(model.TopicPartitionsPath(topic), false)
+	names, err := kc.zk.getChildren(model.TopicPartitionsPath(topic), false)
 	if err != nil {
 		return err
 	}
@@ -239,7 +239,7 @@ func (kc *controller) restoreAssignment(topic string, a model.TopicAssignment) e
 			ps = append(ps, model.PartitionAssignment{Partition: p.Partition, ReplicaAssignment: kc.ctx.Assignment(model.TP(topic, p.Partition))})
 		}
 	}
-	r, err := kc.zk.setTopicAssignment(topic, ps, nil)
+	r, err := kc.zk.setTopicAssignmentRaw(topic, ps, nil)
 	if err != nil {
 		return err
 	}
@@ -252,7 +252,7 @@ func (kc *controller) restoreAssignment(topic string, a model.TopicAssignment) e
 // processTopicDeletion runs when markers for deletion were created or removed.
 // Kafka: KafkaController.processTopicDeletion.
 func (kc *controller) processTopicDeletion() error {
-	markers, err := kc.zk.children(model.DeleteTopicsPath, true)
+	markers, err := kc.zk.getChildren(model.DeleteTopicsPath, true)
 	if err != nil {
 		return err
 	}
@@ -267,13 +267,13 @@ func (kc *controller) processTopicDeletion() error {
 	}
 	if len(unknown) > 0 {
 		kc.logf(controllerLogger, model.Warn, "ignoring request to delete non-existing topics %v", unknown)
-		if err := kc.zk.deleteMarkers(unknown); err != nil {
+		if err := kc.zk.deleteTopicDeletions(unknown); err != nil {
 			return err
 		}
 	}
 	if !kc.cfg.DeleteTopicEnable {
 		kc.logf(controllerLogger, model.Info, "removing topics %v since delete topic is disabled", known)
-		return kc.zk.deleteMarkers(known)
+		return kc.zk.deleteTopicDeletions(known)
 	}
 	if len(known) == 0 {
 		return nil

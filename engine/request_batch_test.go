@@ -14,7 +14,7 @@ func (b *bench) sendBatch(fill func(*requestBatch)) {
 }
 
 func (b *bench) addLeadership(tp model.TopicPartition, brokers ...int32) {
-	b.e.controller.batch.addLeaderAndIsr(brokers, tp, b.e.ctx.Leadership(tp), b.e.ctx.assignmentPtr(tp), false)
+	b.e.controller.batch.addLeaderAndIsrRequestForBrokers(brokers, tp, b.e.ctx.Leadership(tp), b.e.ctx.partitionFullReplicaAssignment(tp), false)
 }
 
 func TestBatchSendsTheTopicIDWithALeadership(t *testing.T) {
@@ -29,8 +29,8 @@ func TestBatchCollectsNothingForNoLeader(t *testing.T) {
 	b := smallCluster(t)
 	b.led(t0, []int32{1}, 1)
 	b.addLeadership(t0, model.NoLeader)
-	b.e.controller.batch.addStopReplica(model.NoLeader, t0, false)
-	b.e.controller.batch.addMetadata([]int32{model.NoLeader}, nil)
+	b.e.controller.batch.addStopReplicaRequestForBrokers(model.NoLeader, t0, false)
+	b.e.controller.batch.addUpdateMetadataRequestForBrokers([]int32{model.NoLeader}, nil)
 	wantEqual(t, "collected", b.e.controller.batch.subjects(), "LeaderAndIsr to [], StopReplica to [], UpdateMetadata to [1 2 3]")
 }
 
@@ -58,8 +58,8 @@ func TestBatchSeparatesDeletionsForOldBrokers(t *testing.T) {
 		}
 		b.e.cfg.IBP = ibp
 		b.sendBatch(func(own *requestBatch) {
-			own.addStopReplica(1, t0, false)
-			own.addStopReplica(1, t1, true)
+			own.addStopReplicaRequestForBrokers(1, t0, false)
+			own.addStopReplicaRequestForBrokers(1, t1, true)
 		})
 		var got [][]bool
 		for _, r := range requestsOf[*model.StopReplicaRequest](b) {
@@ -88,7 +88,7 @@ func TestBatchShowsItsFirstEntriesAndCountsAll(t *testing.T) {
 	for _, tp := range []model.TopicPartition{t0, t1} {
 		b.led(tp, []int32{1, 2}, 1)
 		b.addLeadership(tp, 1)
-		b.e.controller.batch.addStopReplica(2, tp, false)
+		b.e.controller.batch.addStopReplicaRequestForBrokers(2, tp, false)
 	}
 	const total = 6 // each partition is in three kinds of requests
 	for limit := range total + 2 {

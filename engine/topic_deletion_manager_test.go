@@ -24,7 +24,7 @@ func TestDeletionFailsOnALeaderWithoutReplicas(t *testing.T) {
 	b.led(t0, nil, 1)
 	b.unled(u0)
 	for topic, fails := range map[string]bool{"t": true, "u": false} {
-		err := b.run(func() error { return b.e.ctx.queueDeletions([]string{topic}, "a test") })
+		err := b.run(func() error { return b.e.ctx.queueTopicDeletion([]string{topic}, "a test") })
 		wantEqual(t, topic+" fails", err != nil, fails)
 		wantEqual(t, topic+" is queued", b.e.ctx.IsQueued(topic), true)
 	}
