@@ -138,7 +138,7 @@ func (kc *controller) onBrokerStartup(brokers []int32) error {
 		return err
 	}
 	rs := kc.ctx.replicasOnBrokers(brokers)
-	if err := kc.replicas.changeReplicas(rs, model.OnlineReplica, "its broker started"); err != nil {
+	if err := kc.replicas.handleStateChanges(rs, model.OnlineReplica, "its broker started"); err != nil {
 		return err
 	}
 	if _, err := kc.partitions.triggerOnlinePartitionStateChange("a broker started"); err != nil {
@@ -196,20 +196,20 @@ func (kc *controller) onBrokerFailure(dead []int32) error {
 func (kc *controller) onReplicasBecomeOffline(rs []model.Replica, reason string) error {
 	var doomed, others []model.Replica
 	for _, r := range rs {
-		if kc.deletion.isQueuedForDeletion(r.Topic) {
+		if kc.deletion.isTopicQueuedUpForDeletion(r.Topic) {
 			doomed = append(doomed, r)
 		} else {
 			others = append(others, r)
 		}
 	}
-	if _, err := kc.partitions.changePartitions(kc.ctx.partitionsWithOfflineLeader(), model.OfflinePartition, 0, "its leader is offline"); err != nil {
+	if _, err := kc.partitions.handleStateChanges(kc.ctx.partitionsWithOfflineLeader(), model.OfflinePartition, 0, "its leader is offline"); err != nil {
 		return err
 	}
 	results, err := kc.partitions.triggerOnlinePartitionStateChange("replicas went offline")
 	if err != nil {
 		return err
 	}
-	if err := kc.replicas.changeReplicas(others, model.OfflineReplica, reason); err != nil {
+	if err := kc.replicas.handleStateChanges(others, model.OfflineReplica, reason); err != nil {
 		return err
 	}
 	if len(doomed) > 0 {
@@ -280,14 +280,14 @@ func (kc *controller) doControlledShutdown(id int32, epoch int64) ([]model.Topic
 	for _, r := range kc.ctx.replicasOnBrokers([]int32{id}) {
 		p := kc.ctx.Partition(r.TopicPartition)
 		switch {
-		case len(p.Assignment.Replicas) < 2 || p.Leadership == nil || kc.deletion.isQueuedForDeletion(r.Topic):
+		case len(p.Assignment.Replicas) < 2 || p.Leadership == nil || kc.deletion.isTopicQueuedUpForDeletion(r.Topic):
 		case p.Leadership.Leader == id:
 			led = append(led, r.TopicPartition)
 		default:
 			followed = append(followed, r.TopicPartition)
 		}
 	}
-	if _, err := kc.partitions.changePartitions(led, model.OnlinePartition, model.ControlledShutdownStrategy, "its leader shuts down"); err != nil {
+	if _, err := kc.partitions.handleStateChanges(led, model.OnlinePartition, model.ControlledShutdownStrategy, "its leader shuts down"); err != nil {
 		return nil, err
 	}
 	err := kc.withOwnBatch(func() {
@@ -302,7 +302,7 @@ func (kc *controller) doControlledShutdown(id int32, epoch int64) ([]model.Topic
 	for i, tp := range followed {
 		rs[i] = model.Replica{TopicPartition: tp, Broker: id}
 	}
-	if err := kc.replicas.changeReplicas(rs, model.OfflineReplica, "its broker shuts down"); err != nil {
+	if err := kc.replicas.handleStateChanges(rs, model.OfflineReplica, "its broker shuts down"); err != nil {
 		return nil, err
 	}
 	return kc.ctx.partitionLeadersOnBroker(id), nil
@@ -332,7 +332,7 @@ func (kc *controller) probeLogDirs(names []string) error {
 	slices.Sort(brokers)
 	brokers = slices.Compact(brokers)
 	kc.logf(controllerLogger, model.Info, "handling log directory failure for brokers [%s]", model.JoinIDs(brokers))
-	return kc.replicas.changeReplicas(kc.ctx.replicasOnBrokers(brokers), model.OnlineReplica, "a log directory of its broker failed: probe")
+	return kc.replicas.handleStateChanges(kc.ctx.replicasOnBrokers(brokers), model.OnlineReplica, "a log directory of its broker failed: probe")
 }
 
 // processLeaderAndIsrResponse learns which log directories work. For a partition, only

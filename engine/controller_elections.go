@@ -34,7 +34,7 @@ func (kc *controller) processReplicaLeaderElection(ev *model.ReplicaLeaderElecti
 		case p == nil || p.Assignment == nil:
 			refuse(tp, model.ErrUnknownTopicOrPartition, "the partition does not exist")
 			continue
-		case kc.deletion.isQueuedForDeletion(tp.Topic):
+		case kc.deletion.isTopicQueuedUpForDeletion(tp.Topic):
 			refuse(tp, model.ErrInvalidTopicException, "the topic is being deleted")
 			continue
 		}
@@ -122,9 +122,9 @@ func (kc *controller) processOperatorTransition(ev *model.OperatorTransition) er
 	}
 	const reason = "the operator asked"
 	if ev.Broker != model.NoBroker {
-		return kc.replicas.changeReplicas([]model.Replica{ev.Replica()}, ev.ToReplica, reason)
+		return kc.replicas.handleStateChanges([]model.Replica{ev.Replica()}, ev.ToReplica, reason)
 	}
-	_, err := kc.partitions.changePartitions([]model.TopicPartition{ev.TopicPartition}, ev.ToPartition, model.OfflineStrategy, reason)
+	_, err := kc.partitions.handleStateChanges([]model.TopicPartition{ev.TopicPartition}, ev.ToPartition, model.OfflineStrategy, reason)
 	return err
 }
 
@@ -139,7 +139,7 @@ func (kc *controller) processOperatorElection(ev *model.OperatorElection) error 
 		}
 		tps = append(tps, tp)
 	}
-	_, err := kc.partitions.changePartitions(tps, model.OnlinePartition, ev.Strategy, "the operator asked")
+	_, err := kc.partitions.handleStateChanges(tps, model.OnlinePartition, ev.Strategy, "the operator asked")
 	return err
 }
 
@@ -182,7 +182,7 @@ func (kc *controller) tryElection(tps []model.TopicPartition, kind model.Electio
 	case kind == model.UncleanElection:
 		strategy = model.OfflineStrategy
 	}
-	results, err := kc.partitions.changePartitions(tps, model.OnlinePartition, strategy, fmt.Sprintf("%s election, %s", kind, trigger))
+	results, err := kc.partitions.handleStateChanges(tps, model.OnlinePartition, strategy, fmt.Sprintf("%s election, %s", kind, trigger))
 	if err != nil {
 		return nil, err
 	}
@@ -243,7 +243,7 @@ func (kc *controller) fetchPendingPreferredElections() ([]model.TopicPartition, 
 			kc.logf(controllerLogger, model.Warn, "%s names %s, which never had a leader: no controller can start until that znode is deleted", model.PreferredReplicaElectionPath, tp)
 			return nil, neverLedf(tp, "the leadership of %s", tp)
 		}
-		if l.Leader != a.Replicas[0] && !kc.deletion.isQueuedForDeletion(tp.Topic) {
+		if l.Leader != a.Replicas[0] && !kc.deletion.isTopicQueuedUpForDeletion(tp.Topic) {
 			pending = append(pending, tp)
 		}
 	}
@@ -269,7 +269,7 @@ func (kc *controller) processAutoPreferredReplicaLeaderElection() error {
 func (kc *controller) rebalance() error {
 	preferring := map[int32][]model.TopicPartition{}
 	for t := range kc.ctx.Entries() {
-		if kc.deletion.isQueuedForDeletion(t.Name) {
+		if kc.deletion.isTopicQueuedUpForDeletion(t.Name) {
 			continue
 		}
 		for n, p := range t.Partitions() {

@@ -43,17 +43,17 @@ func (kc *controller) failover() error {
 	if err != nil {
 		return err
 	}
-	if err := kc.deletion.initDeletion(markers, ineligible); err != nil {
+	if err := kc.deletion.init(markers, ineligible); err != nil {
 		return err
 	}
 	kc.logf(controllerLogger, model.Info, "sending update metadata request")
 	if err := kc.sendUpdateMetadata(kc.ctx.LiveOrShuttingDown(), nil); err != nil {
 		return err
 	}
-	if err := kc.replicas.startReplicas(kc.headStart.resumes()); err != nil {
+	if err := kc.replicas.startup(kc.headStart.resumes()); err != nil {
 		return err
 	}
-	if err := kc.partitions.startPartitions(); err != nil {
+	if err := kc.partitions.startup(); err != nil {
 		return err
 	}
 	kc.logf(controllerLogger, model.Info, "ready to serve as the new controller with epoch %d", kc.ctx.Epoch)

@@ -64,7 +64,7 @@ func reassigning(v *model.View) []model.TopicPartition {
 // comments are Kafka's names of the steps.
 // Kafka: KafkaController.onPartitionReassignment.
 func (kc *controller) onPartitionReassignment(tp model.TopicPartition, to model.ReplicaAssignment) error {
-	kc.deletion.markIneligible([]string{tp.Topic}, "topic reassignment in progress", model.ReassignmentInProgress)
+	kc.deletion.markTopicIneligibleForDeletion([]string{tp.Topic}, "topic reassignment in progress", model.ReassignmentInProgress)
 	if err := kc.updateCurrentReassignment(tp, to); err != nil { // U
 		return err
 	}
@@ -79,7 +79,7 @@ func (kc *controller) onPartitionReassignment(tp model.TopicPartition, to model.
 		return err
 	}
 	for _, b := range to.Adding { // A2
-		if err := kc.replicas.changeReplicas([]model.Replica{{TopicPartition: tp, Broker: b}}, model.NewReplica, "added by a reassignment"); err != nil {
+		if err := kc.replicas.handleStateChanges([]model.Replica{{TopicPartition: tp, Broker: b}}, model.NewReplica, "added by a reassignment"); err != nil {
 			return err
 		}
 	}
@@ -88,7 +88,7 @@ func (kc *controller) onPartitionReassignment(tp model.TopicPartition, to model.
 
 // finishReassignment is phase B: all new replicas are in the ISR.
 func (kc *controller) finishReassignment(tp model.TopicPartition, from model.ReplicaAssignment) error {
-	if err := kc.replicas.changeReplicas(on(tp, from.Adding), model.OnlineReplica, "reassignment: in the ISR"); err != nil { // B1
+	if err := kc.replicas.handleStateChanges(on(tp, from.Adding), model.OnlineReplica, "reassignment: in the ISR"); err != nil { // B1
 		return err
 	}
 	done := model.ReplicaAssignment{Replicas: from.Target()}
@@ -210,7 +210,7 @@ func (kc *controller) moveLeaderOfReassigned(tp model.TopicPartition, a *model.R
 	case l == nil:
 		return neverLedf(tp, "the leadership of %s", tp)
 	case !slices.Contains(a.Replicas, l.Leader), !kc.ctx.IsReplicaOnline(l.Leader, tp, false):
-		_, err := kc.partitions.changePartitions([]model.TopicPartition{tp}, model.OnlinePartition, model.ReassignStrategy, "reassignment: its leader leaves or is offline")
+		_, err := kc.partitions.handleStateChanges([]model.TopicPartition{tp}, model.OnlinePartition, model.ReassignStrategy, "reassignment: its leader leaves or is offline")
 		return err
 	}
 	return kc.bumpLeaderEpoch(tp, a)
@@ -221,7 +221,7 @@ func (kc *controller) moveLeaderOfReassigned(tp model.TopicPartition, a *model.R
 // Kafka: KafkaController.stopRemovedReplicasOfReassignedPartition.
 func (kc *controller) stopRemovedReplicas(tp model.TopicPartition, removed []int32) error {
 	for _, s := range []model.ReplicaState{model.OfflineReplica, model.ReplicaDeletionStarted, model.ReplicaDeletionSuccessful, model.NonExistentReplica} {
-		if err := kc.replicas.changeReplicas(on(tp, removed), s, "removed by a reassignment"); err != nil {
+		if err := kc.replicas.handleStateChanges(on(tp, removed), s, "removed by a reassignment"); err != nil {
 			return err
 		}
 	}
@@ -376,7 +376,7 @@ func (kc *controller) triggerReassignments(targets []target) (map[model.TopicPar
 func (kc *controller) triggerEach(targets []target, out map[model.TopicPartition]model.KafkaError) error {
 	for _, t := range targets {
 		switch {
-		case kc.deletion.isQueuedForDeletion(t.tp.Topic):
+		case kc.deletion.isTopicQueuedUpForDeletion(t.tp.Topic):
 			kc.logf(controllerLogger, model.Info, "skipping reassignment of %s since the topic is currently being deleted", t.tp)
 			out[t.tp] = model.ErrUnknownTopicOrPartition
 		case len(kc.ctx.Assignment(t.tp).Replicas) == 0:
@@ -411,7 +411,7 @@ func (kc *controller) processZkPartitionReassignment() ([]model.TopicPartition, 
 	slices.SortFunc(list, func(a, b model.PartitionReassignment) int { return a.Compare(b.TopicPartition) })
 	var targets []target
 	for _, r := range list {
-		if r.Unusable != nil && !kc.deletion.isQueuedForDeletion(r.Topic) && len(kc.ctx.Assignment(r.TopicPartition).Replicas) > 0 {
+		if r.Unusable != nil && !kc.deletion.isTopicQueuedUpForDeletion(r.Topic) && len(kc.ctx.Assignment(r.TopicPartition).Replicas) > 0 {
 			return nil, r.Unusable
 		}
 		t, _ := kc.buildReassignment(r.TopicPartition, r.Replicas, false)

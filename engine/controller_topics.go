@@ -151,7 +151,7 @@ func (kc *controller) onNewPartitionCreation(tps []model.TopicPartition) error {
 	sortTPs(tps)
 	kc.logf(controllerLogger, model.Info, "new partition creation callback for %d partitions", len(tps))
 	const reason = "new partition"
-	if _, err := kc.partitions.changePartitions(tps, model.NewPartition, 0, reason); err != nil {
+	if _, err := kc.partitions.handleStateChanges(tps, model.NewPartition, 0, reason); err != nil {
 		return err
 	}
 	var rs []model.Replica
@@ -160,13 +160,13 @@ func (kc *controller) onNewPartitionCreation(tps []model.TopicPartition) error {
 			rs = append(rs, model.Replica{TopicPartition: tp, Broker: b})
 		}
 	}
-	if err := kc.replicas.changeReplicas(rs, model.NewReplica, reason); err != nil {
+	if err := kc.replicas.handleStateChanges(rs, model.NewReplica, reason); err != nil {
 		return err
 	}
-	if _, err := kc.partitions.changePartitions(tps, model.OnlinePartition, model.OfflineStrategy, reason); err != nil {
+	if _, err := kc.partitions.handleStateChanges(tps, model.OnlinePartition, model.OfflineStrategy, reason); err != nil {
 		return err
 	}
-	return kc.replicas.changeReplicas(rs, model.OnlineReplica, reason)
+	return kc.replicas.handleStateChanges(rs, model.OnlineReplica, reason)
 }
 
 // processPartitionModifications runs when a topic znode was rewritten. Partitions without
@@ -194,7 +194,7 @@ func (kc *controller) processPartitionModifications(topic string) error {
 			tps = append(tps, tp)
 		}
 	}
-	if kc.deletion.isQueuedForDeletion(topic) {
+	if kc.deletion.isTopicQueuedUpForDeletion(topic) {
 		if len(tps) == 0 {
 			kc.logf(controllerLogger, model.Info, "ignoring partition change during topic deletion as no new partitions are added to topic %s", topic)
 			return nil
@@ -281,10 +281,10 @@ func (kc *controller) processTopicDeletion() error {
 	kc.logf(controllerLogger, model.Info, "starting topic deletion for topics %v", known)
 	for _, t := range known {
 		if kc.ctx.Topic(t).Reassigning > 0 {
-			kc.deletion.markIneligible([]string{t}, "topic reassignment in progress", model.ReassignmentInProgress)
+			kc.deletion.markTopicIneligibleForDeletion([]string{t}, "topic reassignment in progress", model.ReassignmentInProgress)
 		}
 	}
-	return kc.deletion.enqueueDeletion(known)
+	return kc.deletion.enqueueTopicsForDeletion(known)
 }
 
 // processTopicDeletionStopReplicaResponse: a broker has answered a request to delete

@@ -290,7 +290,7 @@ func checkPartitionPair(t *testing.T, from, to string, valid bool) {
 	}
 	b.e.ctx.PutPartitionState(tp, state)
 	err = b.run(func() error {
-		_, err := b.e.partitions.changePartitions([]model.TopicPartition{tp}, target, model.OfflineStrategy, "the test")
+		_, err := b.e.partitions.handleStateChanges([]model.TopicPartition{tp}, target, model.OfflineStrategy, "the test")
 		return err
 	})
 	checkPair(t, b, "partition", from, to, valid, ShortState(b.e.ctx.PartitionState(tp)), err)
@@ -309,7 +309,7 @@ func checkReplicaPair(t *testing.T, from, to string, valid bool) {
 		t.Fatal(err)
 	}
 	b.e.ctx.PutReplicaState(r, state)
-	err = b.run(func() error { return b.e.replicas.changeReplicas([]model.Replica{r}, target, "the test") })
+	err = b.run(func() error { return b.e.replicas.handleStateChanges([]model.Replica{r}, target, "the test") })
 	now := ShortState(b.e.ctx.ReplicaState(r))
 	if now == "" && to == "NonExistent" {
 		now = to // the state is no longer in memory

@@ -92,7 +92,7 @@ func TestPartitionStartupCountsWhatItDoesNotList(t *testing.T) {
 	for n := range int32(model.MembersKept + 2) {
 		b.led(model.TP("t", n), []int32{1}, 1)
 	}
-	b.succeed(b.e.partitions.startPartitions)
+	b.succeed(b.e.partitions.startup)
 	b.wantLogged("partitions: 0 ", 1)
 	b.wantLogged(fmt.Sprintf(", %d OnlinePartition", model.MembersKept+2), 1)
 	b.wantLogged("OnlinePartition, and 2 more", 1)

@@ -51,7 +51,7 @@ func TestDeletionIsNeitherHaltedNorResumedWhileDisabled(t *testing.T) {
 	b := queuedDeletion(t)
 	b.e.cfg.DeleteTopicEnable = false
 	b.succeed(func() error {
-		b.e.deletion.markIneligible([]string{"t"}, "a test", model.OfflineReplicas)
+		b.e.deletion.markTopicIneligibleForDeletion([]string{"t"}, "a test", model.OfflineReplicas)
 		return b.e.deletion.resumeDeletionForTopics([]string{"t"}, "a test")
 	})
 	wantEqual(t, "marks", stepsOf[*model.Mark](b), nil)
