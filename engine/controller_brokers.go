@@ -9,11 +9,11 @@ import (
 	"kstate/model"
 )
 
-// compatible leaves out brokers that don't support a finalized feature.
+// partitionOnFeatureCompatibility leaves out brokers that don't support a finalized feature.
 // Kafka: KafkaController.partitionOnFeatureCompatibility.
-func (kc *controller) compatible(brokers []model.Broker) []model.Broker {
+func (kc *controller) partitionOnFeatureCompatibility(brokers []model.Broker) []model.Broker {
 	return slices.DeleteFunc(slices.Clone(brokers), func(b model.Broker) bool {
-		bad := unsupported(b.Features, kc.finalized)
+		bad := incompatibleFeatures(b.Features, kc.finalized)
 		if bad != "" {
 			kc.logf(controllerLogger, model.Warn, "ignoring registration of new broker %d due to incompatibility with finalized feature %s", b.ID, bad)
 		}
@@ -107,7 +107,7 @@ func (kc *controller) relink(fresh, bounced []model.Broker, dead []int32) error 
 }
 
 func (kc *controller) welcome(bs []model.Broker) error {
-	for _, b := range kc.compatible(bs) {
+	for _, b := range kc.partitionOnFeatureCompatibility(bs) {
 		kc.ctx.PutBroker(b)
 	}
 	if err := kc.onBrokerStartup(model.BrokerIDs(bs)); err != nil {
@@ -131,10 +131,10 @@ func (kc *controller) onBrokerStartup(brokers []int32) error {
 	for _, id := range brokers {
 		kc.ctx.ClearOfflineDirs(id)
 	}
-	if err := kc.sendUpdateMetadata(model.Without(kc.ctx.LiveOrShuttingDown(), brokers), nil); err != nil {
+	if err := kc.sendUpdateMetadataRequest(model.Without(kc.ctx.LiveOrShuttingDown(), brokers), nil); err != nil {
 		return err
 	}
-	if err := kc.sendUpdateMetadata(brokers, kc.ctx.partitionsWithLeaders()); err != nil {
+	if err := kc.sendUpdateMetadataRequest(brokers, kc.ctx.partitionsWithLeaders()); err != nil {
 		return err
 	}
 	rs := kc.ctx.replicasOnBrokers(brokers)
@@ -144,7 +144,7 @@ func (kc *controller) onBrokerStartup(brokers []int32) error {
 	if _, err := kc.partitions.triggerOnlinePartitionStateChange("a broker started"); err != nil {
 		return err
 	}
-	err := kc.resumeReassignments(func(_ model.TopicPartition, a model.ReplicaAssignment) bool {
+	err := kc.maybeResumeReassignments(func(_ model.TopicPartition, a model.ReplicaAssignment) bool {
 		return slices.ContainsFunc(a.Target(), func(b int32) bool { return slices.Contains(brokers, b) })
 	})
 	if err != nil {
@@ -156,10 +156,10 @@ func (kc *controller) onBrokerStartup(brokers []int32) error {
 			return err
 		}
 	}
-	return kc.listenBrokers(brokers)
+	return kc.registerBrokerModificationsHandler(brokers)
 }
 
-func (kc *controller) listenBrokers(ids []int32) error {
+func (kc *controller) registerBrokerModificationsHandler(ids []int32) error {
 	for _, id := range ids {
 		path := model.BrokerIDPath(id)
 		kc.zk.registerZNodeChangeHandler(path)
@@ -218,7 +218,7 @@ func (kc *controller) onReplicasBecomeOffline(rs []model.Replica, reason string)
 		}
 	}
 	if len(others) == 0 && !results.anyElected() {
-		return kc.sendUpdateMetadata(kc.ctx.LiveOrShuttingDown(), nil)
+		return kc.sendUpdateMetadataRequest(kc.ctx.LiveOrShuttingDown(), nil)
 	}
 	return nil
 }
@@ -243,7 +243,7 @@ func (kc *controller) processBrokerModification(id int32) error {
 	b := reg.Broker
 	b.ID, b.Epoch = id, known.Epoch
 	kc.ctx.PutBroker(b)
-	return kc.sendUpdateMetadata(kc.ctx.LiveOrShuttingDown(), nil)
+	return kc.sendUpdateMetadataRequest(kc.ctx.LiveOrShuttingDown(), nil)
 }
 
 // processControlledShutdown answers the broker even if it fails, also when the controller
@@ -317,14 +317,14 @@ func (kc *controller) processLogDirEventNotification() error {
 	if err != nil {
 		return err
 	}
-	err = kc.probeLogDirs(names)
+	err = kc.onBrokerLogDirFailure(names)
 	if dropErr := kc.zk.deleteNotifications(model.LogDirEventNotificationPath, names); dropErr != nil {
 		return dropErr
 	}
 	return err
 }
 
-func (kc *controller) probeLogDirs(names []string) error {
+func (kc *controller) onBrokerLogDirFailure(names []string) error {
 	brokers, err := kc.zk.getBrokerIdsFromLogDirEvents(names)
 	if err != nil {
 		return err
@@ -335,10 +335,10 @@ func (kc *controller) probeLogDirs(names []string) error {
 	return kc.replicas.handleStateChanges(kc.ctx.replicasOnBrokers(brokers), model.OnlineReplica, "a log directory of its broker failed: probe")
 }
 
-// processLeaderAndIsrResponse learns which log directories work. For a partition, only
+// processLeaderAndIsrResponseReceived learns which log directories work. For a partition, only
 // the errors KAFKA_STORAGE_ERROR and NONE tell; the others are ignored.
 // Kafka: KafkaController.processLeaderAndIsrResponseReceived.
-func (kc *controller) processLeaderAndIsrResponse(ev *model.LeaderAndIsrResponseReceived) error {
+func (kc *controller) processLeaderAndIsrResponseReceived(ev *model.LeaderAndIsrResponseReceived) error {
 	if ev.Response.Error != model.ErrNone {
 		kc.logf(stateChangeLogger, model.Error, "received error %s in LeaderAndIsr response from broker %d", ev.Response.Error, ev.Broker)
 		return nil

@@ -104,7 +104,7 @@ func TestStorageErrorTakesAReplicaOfflineOnce(t *testing.T) {
 	response := model.ControlResponse{Partitions: []model.PartitionError{{TopicPartition: t0, Error: model.ErrKafkaStorageError}}}
 	for _, moves := range []int{1, 0} {
 		b.succeed(func() error {
-			return b.e.controller.processLeaderAndIsrResponse(&model.LeaderAndIsrResponseReceived{Broker: 2, Response: response})
+			return b.e.controller.processLeaderAndIsrResponseReceived(&model.LeaderAndIsrResponseReceived{Broker: 2, Response: response})
 		})
 		wantEqual(t, "transitions", len(stepsOf[*model.MoveReplica](b)), moves)
 	}

@@ -48,7 +48,7 @@ func (kc *controller) processReplicaLeaderElection(ev *model.ReplicaLeaderElecti
 			refuse(tp, model.ErrElectionNotNeeded, "leader election not needed for topic partition")
 		}
 	}
-	elected, err := kc.runElection(electable, kind, ev.Trigger)
+	elected, err := kc.onReplicaElection(electable, kind, ev.Trigger)
 	if err != nil {
 		return err
 	}
@@ -160,14 +160,14 @@ func electionResult(tp model.TopicPartition, o outcome, kind model.ElectionType)
 	return r
 }
 
-// runElection elects leaders. If the znode asked for the election, the znode is deleted,
+// onReplicaElection elects leaders. If the znode asked for the election, the znode is deleted,
 // even if the election has failed.
 // Kafka: KafkaController.onReplicaElection.
-func (kc *controller) runElection(tps []model.TopicPartition, kind model.ElectionType, trigger model.ElectionTrigger) (outcomes, error) {
+func (kc *controller) onReplicaElection(tps []model.TopicPartition, kind model.ElectionType, trigger model.ElectionTrigger) (outcomes, error) {
 	kc.logf(controllerLogger, model.Info, "starting replica leader election (%s) for %d partitions triggered by %s", kind, len(tps), trigger)
 	results, err := kc.tryElection(tps, kind, trigger)
 	if trigger != model.AdminClientTriggered {
-		if endErr := kc.endElection(tps, trigger); endErr != nil {
+		if endErr := kc.removePartitionsFromPreferredReplicaElection(tps, trigger); endErr != nil {
 			return nil, endErr
 		}
 	}
@@ -197,11 +197,11 @@ func (kc *controller) tryElection(tps []model.TopicPartition, kind model.Electio
 	return results, nil
 }
 
-// endElection logs which partitions have their preferred leader now. If the znode asked
+// removePartitionsFromPreferredReplicaElection logs which partitions have their preferred leader now. If the znode asked
 // for the election, it deletes the znode and queues the event that watches for the next
 // one.
 // Kafka: KafkaController.removePartitionsFromPreferredReplicaElection.
-func (kc *controller) endElection(tps []model.TopicPartition, trigger model.ElectionTrigger) error {
+func (kc *controller) removePartitionsFromPreferredReplicaElection(tps []model.TopicPartition, trigger model.ElectionTrigger) error {
 	for _, tp := range tps {
 		p := kc.ctx.Partition(tp)
 		if p == nil || p.Leadership == nil || p.Assignment == nil || len(p.Assignment.Replicas) == 0 {
@@ -223,11 +223,11 @@ func (kc *controller) endElection(tps []model.TopicPartition, trigger model.Elec
 	return nil
 }
 
-// fetchPendingPreferredElections reads the elections that a new controller finds in the
+// fetchPendingPreferredReplicaElections reads the elections that a new controller finds in the
 // znode. It leaves out partitions that are done, unknown, or queued for deletion. If a
 // partition has no leadership, there is an error, and the failover fails, as in Kafka.
 // Kafka: KafkaController.fetchPendingPreferredReplicaElections.
-func (kc *controller) fetchPendingPreferredElections() ([]model.TopicPartition, error) {
+func (kc *controller) fetchPendingPreferredReplicaElections() ([]model.TopicPartition, error) {
 	listed, err := kc.zk.getPreferredReplicaElection()
 	if err != nil {
 		return nil, err
@@ -256,17 +256,17 @@ func (kc *controller) fetchPendingPreferredElections() ([]model.TopicPartition, 
 // Kafka: KafkaController.processAutoPreferredReplicaLeaderElection.
 func (kc *controller) processAutoPreferredReplicaLeaderElection() error {
 	kc.logf(controllerLogger, model.Info, "processing automatic preferred replica leader election")
-	err := kc.rebalance()
+	err := kc.checkAndTriggerAutoLeaderRebalance()
 	if kc.scheduling { // false if the controller has resigned during the check
-		kc.scheduleRebalance(kc.cfg.ImbalanceCheckInterval)
+		kc.scheduleAutoLeaderRebalanceTask(kc.cfg.ImbalanceCheckInterval)
 	}
 	return err
 }
 
-// rebalance looks at the partitions that prefer a broker as their leader. If too many of
+// checkAndTriggerAutoLeaderRebalance looks at the partitions that prefer a broker as their leader. If too many of
 // them have another leader, it elects the preferred ones.
 // Kafka: KafkaController.checkAndTriggerAutoLeaderRebalance.
-func (kc *controller) rebalance() error {
+func (kc *controller) checkAndTriggerAutoLeaderRebalance() error {
 	preferring := map[int32][]model.TopicPartition{}
 	for t := range kc.ctx.Entries() {
 		if kc.deletion.isTopicQueuedUpForDeletion(t.Name) {
@@ -295,7 +295,7 @@ func (kc *controller) rebalance() error {
 		total := len(preferring[broker])
 		kc.logf(controllerLogger, model.Debug, "leader imbalance ratio for broker %d is %d/%d", broker, len(elsewhere), total)
 		if float64(len(elsewhere))/float64(total) > float64(kc.cfg.ImbalancePercentage)/100 {
-			if _, err := kc.runElection(candidates, model.PreferredElection, model.AutoTriggered); err != nil {
+			if _, err := kc.onReplicaElection(candidates, model.PreferredElection, model.AutoTriggered); err != nil {
 				return err
 			}
 		}

@@ -68,7 +68,7 @@ func TestElectionFailsAsAWholeOnAPartitionWithoutReplicas(t *testing.T) {
 
 func (b *bench) electByZnode(kind model.ElectionType, tps ...model.TopicPartition) error {
 	return b.run(func() error {
-		_, err := b.e.controller.runElection(tps, kind, model.ZkTriggered)
+		_, err := b.e.controller.onReplicaElection(tps, kind, model.ZkTriggered)
 		return err
 	})
 }
@@ -102,7 +102,7 @@ func TestBalancerElectsOnlyWhereItCanSucceed(t *testing.T) {
 	b.led(model.TP("doomed", 0), []int32{1, 2}, 2, 1)
 	b.e.ctx.QueueTopicDeletion("doomed")
 	b.create(model.PreferredReplicaElectionPath, nil)
-	b.succeed(b.e.controller.rebalance)
+	b.succeed(b.e.controller.checkAndTriggerAutoLeaderRebalance)
 	if elections := stepsOf[*model.Elect](b); len(elections) != 1 || elections[0].TopicPartition != t0 {
 		t.Errorf("the elections are %v, want only that of t-0", elections)
 	}

@@ -6,10 +6,10 @@ import (
 	"kstate/model"
 )
 
-// handle processes one event. It returns the error that Kafka would log for the event.
+// process processes one event. It returns the error that Kafka would log for the event.
 // Kafka: KafkaController.process.
-func (kc *controller) handle(ev model.Event) error {
-	err := kc.process(ev)
+func (kc *controller) process(ev model.Event) error {
+	err := kc.dispatch(ev)
 	switch {
 	case err == nil:
 		return nil
@@ -29,7 +29,7 @@ func (kc *controller) handle(ev model.Event) error {
 	return err
 }
 
-func (kc *controller) process(ev model.Event) error {
+func (kc *controller) dispatch(ev model.Event) error {
 	switch ev := ev.(type) {
 	case *model.Startup:
 		return kc.processStartup()
@@ -46,7 +46,7 @@ func (kc *controller) process(ev model.Event) error {
 	case *model.ShutdownEventThread:
 		kc.clients.answerPreempted()
 		err := errors.Join(kc.restoreBeforeResigning(), kc.repairAssignments())
-		kc.resign()
+		kc.onControllerResignation()
 		return err
 	case *model.ReplicaLeaderElection:
 		return kc.processReplicaLeaderElection(ev)
@@ -60,7 +60,7 @@ func (kc *controller) process(ev model.Event) error {
 		kc.processListPartitionReassignments(ev)
 		return nil
 	case *model.UpdateFeaturesEvent:
-		return kc.processUpdateFeatures(ev)
+		return kc.processFeatureUpdates(ev)
 	case *model.ProtocolSettled:
 		return kc.processProtocolSettled(ev.IBP)
 	case *model.SettingsChange:
@@ -70,7 +70,7 @@ func (kc *controller) process(ev model.Event) error {
 	case *model.NewTerm:
 		return kc.processNewTerm(ev)
 	case *model.AllocateProducerIDsEvent:
-		return kc.processAllocateProducerIDs(ev)
+		return kc.processAllocateProducerIds(ev)
 	}
 	if !kc.isActive() {
 		return nil // all other events are only for the active controller
@@ -91,7 +91,7 @@ func (kc *controller) processActive(ev model.Event) error {
 	case *model.TopicDeletion:
 		return kc.processTopicDeletion()
 	case *model.TopicDeletionStopReplicaResponseReceived:
-		return kc.processTopicDeletionStopReplicaResponse(ev)
+		return kc.processTopicDeletionStopReplicaResponseReceived(ev)
 	case *model.ZkPartitionReassignment:
 		_, err := kc.processZkPartitionReassignment()
 		return err
@@ -110,7 +110,7 @@ func (kc *controller) processActive(ev model.Event) error {
 		kc.logf(controllerLogger, model.Info, "unclean leader election has been enabled for topic %s", ev.Topic)
 		return kc.partitions.triggerOnlineForTopic(ev.Topic)
 	case *model.LeaderAndIsrResponseReceived:
-		return kc.processLeaderAndIsrResponse(ev)
+		return kc.processLeaderAndIsrResponseReceived(ev)
 	case *model.UpdateMetadataResponseReceived:
 		if ev.Response.Error != model.ErrNone {
 			kc.logf(stateChangeLogger, model.Error, "received error %s in UpdateMetadata response from broker %d", ev.Response.Error, ev.Broker)

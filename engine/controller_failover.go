@@ -7,12 +7,12 @@ import (
 	"kstate/model"
 )
 
-// failover turns this process into a working controller. If a step fails, the rest is
+// onControllerFailover turns this process into a working controller. If a step fails, the rest is
 // skipped and the process resigns.
 // Kafka: KafkaController.onControllerFailover.
-func (kc *controller) failover() error {
+func (kc *controller) onControllerFailover() error {
 	defer func() { kc.headStart = headStart{} }() // or it would keep an old cluster in memory
-	if err := kc.setUpFeatureVersioning(); err != nil {
+	if err := kc.maybeSetupFeatureVersioning(); err != nil {
 		return err
 	}
 	kc.logf(controllerLogger, model.Info, "registering handlers")
@@ -32,14 +32,14 @@ func (kc *controller) failover() error {
 		}
 	}
 	kc.logf(controllerLogger, model.Info, "initializing controller context")
-	if err := kc.initializeContext(); err != nil {
+	if err := kc.initializeControllerContext(); err != nil {
 		return err
 	}
 	if err := kc.registerOutsider(); err != nil {
 		return err
 	}
 	kc.logf(controllerLogger, model.Info, "fetching topic deletions in progress")
-	markers, ineligible, err := kc.fetchTopicDeletions()
+	markers, ineligible, err := kc.fetchTopicDeletionsInProgress()
 	if err != nil {
 		return err
 	}
@@ -47,7 +47,7 @@ func (kc *controller) failover() error {
 		return err
 	}
 	kc.logf(controllerLogger, model.Info, "sending update metadata request")
-	if err := kc.sendUpdateMetadata(kc.ctx.LiveOrShuttingDown(), nil); err != nil {
+	if err := kc.sendUpdateMetadataRequest(kc.ctx.LiveOrShuttingDown(), nil); err != nil {
 		return err
 	}
 	if err := kc.replicas.startup(kc.headStart.resumes()); err != nil {
@@ -63,7 +63,7 @@ func (kc *controller) failover() error {
 // resumePending continues what the previous controller has left: reassignments,
 // deletions, and elections of preferred leaders. Then it starts the timers.
 func (kc *controller) resumePending() error {
-	if err := kc.initializeReassignments(); err != nil {
+	if err := kc.initializePartitionReassignments(); err != nil {
 		return err
 	}
 	if kc.cfg.DeleteTopicEnable {
@@ -80,7 +80,7 @@ func (kc *controller) resumePending() error {
 	}
 	kc.scheduling = true
 	if kc.cfg.AutoRebalance {
-		kc.scheduleRebalance(firstRebalanceMillis)
+		kc.scheduleAutoLeaderRebalanceTask(firstRebalanceMillis)
 	}
 	return nil
 }
@@ -90,11 +90,11 @@ func (kc *controller) resumePreferredElection() error {
 		kc.events.put(&model.ReplicaLeaderElection{Trigger: model.ZkTriggered}, "a new term has begun")
 		return nil
 	}
-	pending, err := kc.fetchPendingPreferredElections()
+	pending, err := kc.fetchPendingPreferredReplicaElections()
 	if err != nil {
 		return err
 	}
-	_, err = kc.runElection(pending, model.PreferredElection, model.ZkTriggered)
+	_, err = kc.onReplicaElection(pending, model.PreferredElection, model.ZkTriggered)
 	return err
 }
 
@@ -106,14 +106,14 @@ func (kc *controller) cancelRebalance() {
 	kc.rebalancing = false
 }
 
-func (kc *controller) scheduleRebalance(afterMillis int64) {
+func (kc *controller) scheduleAutoLeaderRebalanceTask(afterMillis int64) {
 	kc.step(&model.Alarm{Name: rebalanceAlarm, AfterMillis: afterMillis})
 	kc.rebalancing = true
 }
 
-// initializeContext reads the cluster into memory.
+// initializeControllerContext reads the cluster into memory.
 // Kafka: KafkaController.initializeControllerContext.
-func (kc *controller) initializeContext() error {
+func (kc *controller) initializeControllerContext() error {
 	brokers, err := kc.zk.getAllBrokerAndEpochsInCluster()
 	if err != nil {
 		return err
@@ -121,7 +121,7 @@ func (kc *controller) initializeContext() error {
 	if !kc.settleProtocol(brokers) {
 		brokers = nil
 	}
-	live := kc.compatible(brokers)
+	live := kc.partitionOnFeatureCompatibility(brokers)
 	for _, id := range model.Without(kc.ctx.LiveOrShuttingDown(), model.BrokerIDs(live)) {
 		kc.ctx.RemoveBroker(id) // still in memory because it did not resign: see triggerControllerMove
 	}
@@ -135,11 +135,11 @@ func (kc *controller) initializeContext() error {
 	for _, t := range topics {
 		kc.ctx.AddTopic(t)
 	}
-	assignments, err := kc.readNewTopics(topics)
+	assignments, err := kc.registerPartitionModificationsHandlers(topics)
 	if err != nil {
 		return err
 	}
-	if err := kc.assignTopicIDs(assignments); err != nil {
+	if err := kc.processTopicIds(assignments); err != nil {
 		return err
 	}
 	total := 0
@@ -159,13 +159,13 @@ func (kc *controller) initializeContext() error {
 	}
 	kc.ctx.ClearLeadership()
 	kc.ctx.ClearShuttingDown()
-	if err := kc.listenBrokers(kc.ctx.LiveOrShuttingDown()); err != nil {
+	if err := kc.registerBrokerModificationsHandler(kc.ctx.LiveOrShuttingDown()); err != nil {
 		return err
 	}
 	if tps, err = kc.cacheKnownStates(tps); err != nil {
 		return err
 	}
-	if err := kc.cacheStates(tps); err != nil {
+	if err := kc.updateLeaderAndIsrCache(tps); err != nil {
 		return err
 	}
 	for _, b := range kc.ctx.Brokers() {
@@ -178,10 +178,10 @@ func (kc *controller) initializeContext() error {
 	return nil
 }
 
-// fetchTopicDeletions reads which topics are marked for deletion, and finds those that
+// fetchTopicDeletionsInProgress reads which topics are marked for deletion, and finds those that
 // can't be deleted now.
 // Kafka: KafkaController.fetchTopicDeletionsInProgress.
-func (kc *controller) fetchTopicDeletions() ([]string, map[string]model.IneligibleReason, error) {
+func (kc *controller) fetchTopicDeletionsInProgress() ([]string, map[string]model.IneligibleReason, error) {
 	markers, err := kc.zk.getChildren(model.DeleteTopicsPath, true)
 	if err != nil {
 		return nil, nil, err
@@ -201,10 +201,10 @@ func (kc *controller) fetchTopicDeletions() ([]string, map[string]model.Ineligib
 	return markers, ineligible, nil
 }
 
-// cacheStates reads the records of partitions into memory. If a partition has none,
+// updateLeaderAndIsrCache reads the records of partitions into memory. If a partition has none,
 // nothing changes for it.
 // Kafka: KafkaController.updateLeaderAndIsrCache.
-func (kc *controller) cacheStates(tps []model.TopicPartition) error {
+func (kc *controller) updateLeaderAndIsrCache(tps []model.TopicPartition) error {
 	results, err := kc.zk.getTopicPartitionStatesRaw(tps)
 	if err != nil {
 		return err

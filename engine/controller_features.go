@@ -9,10 +9,10 @@ import (
 	"kstate/model"
 )
 
-// setUpFeatureVersioning makes /feature match the inter-broker protocol. Kafka waits here
+// maybeSetupFeatureVersioning makes /feature match the inter-broker protocol. Kafka waits here
 // until its own cache is up to date, but there is no such cache here.
 // Kafka: KafkaController.maybeSetupFeatureVersioning.
-func (kc *controller) setUpFeatureVersioning() error {
+func (kc *controller) maybeSetupFeatureVersioning() error {
 	if kc.cfg.IBP == model.NoIBP {
 		return nil // processProtocolSettled does it later
 	}
@@ -35,7 +35,7 @@ func (kc *controller) setUpFeatureVersioning() error {
 			want.Features = have.Features
 		}
 		if have.Version == want.Version && have.Status == want.Status && maps.Equal(have.Features, want.Features) {
-			kc.finalize(want.Features)
+			kc.updateFeaturesOrThrow(want.Features)
 			return nil
 		}
 		op.Kind, op.Version = model.OpSet, model.AnyVersion
@@ -44,25 +44,25 @@ func (kc *controller) setUpFeatureVersioning() error {
 	if err := kc.zk.writePlain("write_feature", op); err != nil {
 		return err
 	}
-	kc.finalize(want.Features)
+	kc.updateFeaturesOrThrow(want.Features)
 	return nil
 }
 
-// finalize remembers the finalized features, which every broker must support. If the
+// updateFeaturesOrThrow remembers the finalized features, which every broker must support. If the
 // controller itself does not support all of them, they are ignored, as in Kafka.
 // Kafka: ZkMetadataCache.updateFeaturesOrThrow.
-func (kc *controller) finalize(levels map[string]int16) {
-	if name := unsupported(kc.cfg.Features, levels); name != "" {
+func (kc *controller) updateFeaturesOrThrow(levels map[string]int16) {
+	if name := incompatibleFeatures(kc.cfg.Features, levels); name != "" {
 		kc.logf(controllerLogger, model.Warn, "finalized features are left aside: the controller itself does not support %s at level %d", name, levels[name])
 		return
 	}
 	kc.finalized = levels
 }
 
-// unsupported is the first finalized feature that is not in the supported ranges, or
+// incompatibleFeatures is the first finalized feature that is not in the supported ranges, or
 // empty.
 // Kafka: BrokerFeatures.incompatibleFeatures.
-func unsupported(supported map[string]model.VersionRange, finalized map[string]int16) string {
+func incompatibleFeatures(supported map[string]model.VersionRange, finalized map[string]int16) string {
 	for _, name := range slices.Sorted(maps.Keys(finalized)) {
 		if r, ok := supported[name]; !ok || finalized[name] < r.Min || finalized[name] > r.Max {
 			return name
@@ -71,9 +71,9 @@ func unsupported(supported map[string]model.VersionRange, finalized map[string]i
 	return ""
 }
 
-// processUpdateFeatures writes all valid updates together.
+// processFeatureUpdates writes all valid updates together.
 // Kafka: KafkaController.processFeatureUpdates.
-func (kc *controller) processUpdateFeatures(ev *model.UpdateFeaturesEvent) error {
+func (kc *controller) processFeatureUpdates(ev *model.UpdateFeaturesEvent) error {
 	if !kc.isActive() {
 		kc.clients.reply(ev.RequestID, &model.UpdateFeaturesResponse{Error: model.ErrNotController})
 		return nil
@@ -102,7 +102,7 @@ func (kc *controller) processUpdateFeatures(ev *model.UpdateFeaturesEvent) error
 		err := kc.zk.writePlain("write_feature", model.Op{Kind: model.OpSet, Path: model.FeaturePath, Version: model.AnyVersion,
 			Data: model.EncodeFeatures(model.FinalizedFeatures{Version: kc.cfg.IBP.FeatureZnodeVersion(), Status: model.FeaturesEnabled, Features: levels})})
 		if err == nil {
-			kc.finalize(levels)
+			kc.updateFeaturesOrThrow(levels)
 		} else {
 			kc.logf(controllerLogger, model.Error, "processing of feature updates failed: %v", err)
 			for i := range answer.Features {
@@ -152,10 +152,10 @@ func (kc *controller) validateFeatureUpdate(u model.FeatureUpdate) string {
 	return ""
 }
 
-// processAllocateProducerIDs allocates the next block of producer ids.
+// processAllocateProducerIds allocates the next block of producer ids.
 // Kafka: KafkaController.processAllocateProducerIds,
 // ZkProducerIdManager.getNewProducerIdBlock.
-func (kc *controller) processAllocateProducerIDs(ev *model.AllocateProducerIDsEvent) error {
+func (kc *controller) processAllocateProducerIds(ev *model.AllocateProducerIDsEvent) error {
 	refuse := func(code model.KafkaError) error {
 		kc.clients.reply(ev.RequestID, &model.AllocateProducerIDsResponse{Error: code})
 		return nil

@@ -31,11 +31,11 @@ func (kc *controller) followIsrChanges(names []string) error {
 	slices.SortFunc(tps, model.TopicPartition.Compare)
 	moving := slices.DeleteFunc(slices.Clone(tps), func(tp model.TopicPartition) bool { return !kc.ctx.IsBeingReassigned(tp) })
 	tps = slices.Compact(tps)
-	if err := kc.cacheStates(tps); err != nil {
+	if err := kc.updateLeaderAndIsrCache(tps); err != nil {
 		return err
 	}
 	kc.logf(controllerLogger, model.Debug, "sending MetadataRequest to brokers for %d partitions", len(tps))
-	if err := kc.sendUpdateMetadata(kc.ctx.LiveOrShuttingDown(), tps); err != nil {
+	if err := kc.sendUpdateMetadataRequest(kc.ctx.LiveOrShuttingDown(), tps); err != nil {
 		return err
 	}
 	for _, tp := range moving { // twice, if two notifications name the partition
@@ -95,7 +95,7 @@ func (kc *controller) processAlterPartition(ev *model.AlterPartitionReceived) er
 		kc.clients.reply(ev.RequestID, &model.AlterPartitionResponse{Error: code})
 		return nil
 	}
-	ps, err := kc.tryAlterPartition(ev)
+	ps, err := kc.tryProcessAlterPartition(ev)
 	if err != nil {
 		kc.logf(controllerLogger, model.Error, "error when processing AlterPartition for partitions of broker %d: %v", ev.Request.BrokerID, err)
 		kc.clients.reply(ev.RequestID, &model.AlterPartitionResponse{Error: model.ErrUnknownServerError})
@@ -121,9 +121,9 @@ func (kc *controller) mayAlterPartition(a *model.AlterPartition) model.KafkaErro
 	return model.ErrNone
 }
 
-// tryAlterPartition checks the proposed ISRs, writes the valid ones, and answers.
+// tryProcessAlterPartition checks the proposed ISRs, writes the valid ones, and answers.
 // Kafka: KafkaController.tryProcessAlterPartition.
-func (kc *controller) tryAlterPartition(ev *model.AlterPartitionReceived) ([]*proposal, error) {
+func (kc *controller) tryProcessAlterPartition(ev *model.AlterPartitionReceived) ([]*proposal, error) {
 	ps, err := kc.judgeProposals(ev.Request)
 	if err != nil {
 		return nil, err
@@ -160,10 +160,10 @@ func (kc *controller) tryAlterPartition(ev *model.AlterPartitionReceived) ([]*pr
 			done = append(done, p.tp)
 		}
 	}
-	if err := kc.cacheStates(sortTPs(done)); err != nil {
+	if err := kc.updateLeaderAndIsrCache(sortTPs(done)); err != nil {
 		return nil, err
 	}
-	if err := kc.sendUpdateMetadata(kc.ctx.LiveOrShuttingDown(), sortTPs(touched)); err != nil {
+	if err := kc.sendUpdateMetadataRequest(kc.ctx.LiveOrShuttingDown(), sortTPs(touched)); err != nil {
 		return nil, err
 	}
 	answer := &model.AlterPartitionResponse{}

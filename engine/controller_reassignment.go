@@ -9,16 +9,16 @@ import (
 	"kstate/model"
 )
 
-// initializeReassignments continues the reassignments that a new controller finds: first
+// initializePartitionReassignments continues the reassignments that a new controller finds: first
 // those in /admin/reassign_partitions, then all others that are in a topic znode.
 // Kafka: KafkaController.initializePartitionReassignments.
-func (kc *controller) initializeReassignments() error {
+func (kc *controller) initializePartitionReassignments() error {
 	resumed, err := kc.processZkPartitionReassignment()
 	if err != nil {
 		return err
 	}
 	done := setOf(resumed)
-	err = kc.resumeReassignments(func(tp model.TopicPartition, _ model.ReplicaAssignment) bool { return !done[tp] })
+	err = kc.maybeResumeReassignments(func(tp model.TopicPartition, _ model.ReplicaAssignment) bool { return !done[tp] })
 	if missing := new(stateMissing); errors.As(err, &missing) {
 		kc.logf(controllerLogger, model.Warn, "the reassignment of %s in %s cannot be taken up, since %s does not exist: no controller can start, this one and the next ones, until a replica of it starts, or that topic znode is written without adding_replicas and removing_replicas; --fix half-deleted-topics passes over it",
 			missing.tp, model.TopicPath(missing.tp.Topic), model.TopicPartitionStatePath(missing.tp))
@@ -26,9 +26,9 @@ func (kc *controller) initializeReassignments() error {
 	return err
 }
 
-// resumeReassignments continues the reassignments in progress for which resume is true.
+// maybeResumeReassignments continues the reassignments in progress for which resume is true.
 // Kafka: KafkaController.maybeResumeReassignments.
-func (kc *controller) resumeReassignments(resume func(model.TopicPartition, model.ReplicaAssignment) bool) error {
+func (kc *controller) maybeResumeReassignments(resume func(model.TopicPartition, model.ReplicaAssignment) bool) error {
 	return kc.inOneRun(func() error {
 		for _, tp := range reassigning(&kc.ctx.View) {
 			if a := kc.ctx.Assignment(tp); resume(tp, a) {
@@ -68,14 +68,14 @@ func (kc *controller) onPartitionReassignment(tp model.TopicPartition, to model.
 	if err := kc.updateCurrentReassignment(tp, to); err != nil { // U
 		return err
 	}
-	complete, err := kc.reassignmentComplete(tp, to)
+	complete, err := kc.isReassignmentComplete(tp, to)
 	if err != nil {
 		return err
 	}
 	if complete {
 		return kc.finishReassignment(tp, to)
 	}
-	if err := kc.bumpLeaderEpoch(tp, &to); err != nil { // A1
+	if err := kc.updateLeaderEpochAndSendRequest(tp, &to); err != nil { // A1
 		return err
 	}
 	for _, b := range to.Adding { // A2
@@ -96,19 +96,19 @@ func (kc *controller) finishReassignment(tp model.TopicPartition, from model.Rep
 	if err := kc.ctx.updatePartitionFullReplicaAssignment(tp, done); err != nil { // B2
 		return err
 	}
-	if err := kc.moveLeaderOfReassigned(tp, &done); err != nil { // B3
+	if err := kc.moveReassignedPartitionLeaderIfRequired(tp, &done); err != nil { // B3
 		return err
 	}
-	if err := kc.stopRemovedReplicas(tp, from.Removing); err != nil { // B4, B5
+	if err := kc.stopRemovedReplicasOfReassignedPartition(tp, from.Removing); err != nil { // B4, B5
 		return err
 	}
-	if err := kc.writeAssignment(tp, from, done); err != nil { // B6
+	if err := kc.updateReplicaAssignmentForPartition(tp, from, done); err != nil { // B6
 		return err
 	}
-	if err := kc.endReassignment(tp, done); err != nil { // B7
+	if err := kc.removePartitionFromReassigningPartitions(tp, done); err != nil { // B7
 		return err
 	}
-	if err := kc.sendUpdateMetadata(kc.ctx.LiveOrShuttingDown(), []model.TopicPartition{tp}); err != nil { // B8
+	if err := kc.sendUpdateMetadataRequest(kc.ctx.LiveOrShuttingDown(), []model.TopicPartition{tp}); err != nil { // B8
 		return err
 	}
 	return kc.deletion.resumeDeletionForTopics([]string{tp.Topic}, "its reassignment is complete")
@@ -128,14 +128,14 @@ func on(tp model.TopicPartition, brokers []int32) []model.Replica {
 func (kc *controller) updateCurrentReassignment(tp model.TopicPartition, to model.ReplicaAssignment) error {
 	if current := kc.ctx.Assignment(tp); !current.Equal(to) {
 		kc.logf(controllerLogger, model.Info, "updating assignment of partition %s from %s to %s", tp, assignmentText(current), assignmentText(to))
-		if err := kc.writeAssignment(tp, current, to); err != nil { // U1
+		if err := kc.updateReplicaAssignmentForPartition(tp, current, to); err != nil { // U1
 			return err
 		}
 		if err := kc.ctx.updatePartitionFullReplicaAssignment(tp, to); err != nil { // U2
 			return err
 		}
 		if unneeded := model.Diff(current.Replicas, to.Replicas); len(unneeded) > 0 { // U3
-			if err := kc.stopRemovedReplicas(tp, unneeded); err != nil {
+			if err := kc.stopRemovedReplicasOfReassignedPartition(tp, unneeded); err != nil {
 				return err
 			}
 		}
@@ -151,9 +151,9 @@ func assignmentText(a model.ReplicaAssignment) string {
 	return fmt.Sprintf("[%s] (adding [%s], removing [%s])", model.JoinIDs(a.Replicas), model.JoinIDs(a.Adding), model.JoinIDs(a.Removing))
 }
 
-// writeAssignment changes one partition in the topic znode.
+// updateReplicaAssignmentForPartition changes one partition in the topic znode.
 // Kafka: KafkaController.updateReplicaAssignmentForPartition.
-func (kc *controller) writeAssignment(tp model.TopicPartition, was, is model.ReplicaAssignment) error {
+func (kc *controller) updateReplicaAssignmentForPartition(tp model.TopicPartition, was, is model.ReplicaAssignment) error {
 	changed := assignments{tp.Partition: is}
 	if kc.held.holds(model.TopicPath(tp.Topic)) {
 		kc.held.topics[tp.Topic] = changed
@@ -186,10 +186,10 @@ func (kc *controller) writeTopicWith(topic string, changed assignments, intent *
 	return &keeperError{r.Code, "set " + model.TopicPath(topic)}
 }
 
-// reassignmentComplete tells whether all target replicas are in the ISR of the state
+// isReassignmentComplete tells whether all target replicas are in the ISR of the state
 // znode.
 // Kafka: KafkaController.isReassignmentComplete.
-func (kc *controller) reassignmentComplete(tp model.TopicPartition, a model.ReplicaAssignment) (bool, error) {
+func (kc *controller) isReassignmentComplete(tp model.TopicPartition, a model.ReplicaAssignment) (bool, error) {
 	if !a.IsBeingReassigned() {
 		return true, nil
 	}
@@ -201,10 +201,10 @@ func (kc *controller) reassignmentComplete(tp model.TopicPartition, a model.Repl
 	return l != nil && len(model.Without(a.Target(), l.ISR)) == 0, nil
 }
 
-// moveLeaderOfReassigned makes sure that a target replica is the leader, and that the
+// moveReassignedPartitionLeaderIfRequired makes sure that a target replica is the leader, and that the
 // brokers hear of the new assignment.
 // Kafka: KafkaController.moveReassignedPartitionLeaderIfRequired.
-func (kc *controller) moveLeaderOfReassigned(tp model.TopicPartition, a *model.ReplicaAssignment) error {
+func (kc *controller) moveReassignedPartitionLeaderIfRequired(tp model.TopicPartition, a *model.ReplicaAssignment) error {
 	l := kc.ctx.Leadership(tp)
 	switch {
 	case l == nil:
@@ -213,13 +213,13 @@ func (kc *controller) moveLeaderOfReassigned(tp model.TopicPartition, a *model.R
 		_, err := kc.partitions.handleStateChanges([]model.TopicPartition{tp}, model.OnlinePartition, model.ReassignStrategy, "reassignment: its leader leaves or is offline")
 		return err
 	}
-	return kc.bumpLeaderEpoch(tp, a)
+	return kc.updateLeaderEpochAndSendRequest(tp, a)
 }
 
-// stopRemovedReplicas takes replicas through all states of a deletion, without waiting
+// stopRemovedReplicasOfReassignedPartition takes replicas through all states of a deletion, without waiting
 // for the brokers' answers.
 // Kafka: KafkaController.stopRemovedReplicasOfReassignedPartition.
-func (kc *controller) stopRemovedReplicas(tp model.TopicPartition, removed []int32) error {
+func (kc *controller) stopRemovedReplicasOfReassignedPartition(tp model.TopicPartition, removed []int32) error {
 	for _, s := range []model.ReplicaState{model.OfflineReplica, model.ReplicaDeletionStarted, model.ReplicaDeletionSuccessful, model.NonExistentReplica} {
 		if err := kc.replicas.handleStateChanges(on(tp, removed), s, "removed by a reassignment"); err != nil {
 			return err
@@ -228,10 +228,10 @@ func (kc *controller) stopRemovedReplicas(tp model.TopicPartition, removed []int
 	return nil
 }
 
-// bumpLeaderEpoch sends an assignment to its brokers, although the leader stays the same.
+// updateLeaderEpochAndSendRequest sends an assignment to its brokers, although the leader stays the same.
 // They would ignore that without a new leader epoch, so it raises the epoch first.
 // Kafka: KafkaController.updateLeaderEpochAndSendRequest.
-func (kc *controller) bumpLeaderEpoch(tp model.TopicPartition, a *model.ReplicaAssignment) error {
+func (kc *controller) updateLeaderEpochAndSendRequest(tp model.TopicPartition, a *model.ReplicaAssignment) error {
 	l, err := kc.updateLeaderEpoch(tp)
 	if err != nil {
 		return err
@@ -274,10 +274,10 @@ func (kc *controller) updateLeaderEpoch(tp model.TopicPartition) (*model.LeaderI
 	}
 }
 
-// endReassignment removes a reassignment from memory, and from /admin/reassign_partitions
+// removePartitionFromReassigningPartitions removes a reassignment from memory, and from /admin/reassign_partitions
 // if the target there is the same.
 // Kafka: KafkaController.removePartitionFromReassigningPartitions.
-func (kc *controller) endReassignment(tp model.TopicPartition, done model.ReplicaAssignment) error {
+func (kc *controller) removePartitionFromReassigningPartitions(tp model.TopicPartition, done model.ReplicaAssignment) error {
 	if !kc.ctx.IsBeingReassigned(tp) {
 		return illegalf("cannot remove a reassigning partition that is not being reassigned: %s", tp)
 	}
@@ -294,7 +294,7 @@ func (kc *controller) removeRequestFor(tp model.TopicPartition, target []int32) 
 		kc.held.ended[tp] = target
 		return nil
 	}
-	err := kc.removeFromReassignZnode(func(r model.PartitionReassignment) bool {
+	err := kc.maybeRemoveFromZkReassignment(func(r model.PartitionReassignment) bool {
 		return r.TopicPartition == tp && slices.Equal(r.Replicas, target)
 	})
 	if err == nil {
@@ -308,17 +308,17 @@ func (kc *controller) removeRequestFor(tp model.TopicPartition, target []int32) 
 // Kafka: KafkaController.maybeCompleteReassignment.
 func (kc *controller) maybeCompleteReassignment(tp model.TopicPartition) error {
 	a := kc.ctx.Assignment(tp)
-	complete, err := kc.reassignmentComplete(tp, a)
+	complete, err := kc.isReassignmentComplete(tp, a)
 	if err != nil || !complete {
 		return err
 	}
 	return kc.onPartitionReassignment(tp, a)
 }
 
-// removeFromReassignZnode removes entries from /admin/reassign_partitions. When none is
+// maybeRemoveFromZkReassignment removes entries from /admin/reassign_partitions. When none is
 // left, it deletes the znode and queues the event that watches for the next one.
 // Kafka: KafkaController.maybeRemoveFromZkReassignment.
-func (kc *controller) removeFromReassignZnode(remove func(model.PartitionReassignment) bool) error {
+func (kc *controller) maybeRemoveFromZkReassignment(remove func(model.PartitionReassignment) bool) error {
 	present, err := kc.zk.pathExists(model.ReassignPartitionsPath)
 	if err != nil || !present {
 		return err
@@ -349,11 +349,11 @@ type target struct {
 	to model.ReplicaAssignment
 }
 
-// buildReassignment makes the target for a request. The original replicas count, even if
+// maybeBuildReassignment makes the target for a request. The original replicas count, even if
 // another reassignment is in progress. It returns false if there is no reassignment to
 // cancel.
 // Kafka: KafkaController.maybeBuildReassignment.
-func (kc *controller) buildReassignment(tp model.TopicPartition, replicas []int32, cancel bool) (target, bool) {
+func (kc *controller) maybeBuildReassignment(tp model.TopicPartition, replicas []int32, cancel bool) (target, bool) {
 	a := kc.ctx.Assignment(tp)
 	if cancel {
 		if !a.IsBeingReassigned() {
@@ -364,10 +364,10 @@ func (kc *controller) buildReassignment(tp model.TopicPartition, replicas []int3
 	return target{tp, a.ReassignTo(replicas)}, true
 }
 
-// triggerReassignments starts the reassignments. The only possible errors are
+// maybeTriggerPartitionReassignment starts the reassignments. The only possible errors are
 // ErrControllerMoved and that of a held write.
 // Kafka: KafkaController.maybeTriggerPartitionReassignment.
-func (kc *controller) triggerReassignments(targets []target) (map[model.TopicPartition]model.KafkaError, error) {
+func (kc *controller) maybeTriggerPartitionReassignment(targets []target) (map[model.TopicPartition]model.KafkaError, error) {
 	out := map[model.TopicPartition]model.KafkaError{}
 	err := kc.inOneRun(func() error { return kc.triggerEach(targets, out) })
 	return out, err
@@ -414,10 +414,10 @@ func (kc *controller) processZkPartitionReassignment() ([]model.TopicPartition, 
 		if r.Unusable != nil && !kc.deletion.isTopicQueuedUpForDeletion(r.Topic) && len(kc.ctx.Assignment(r.TopicPartition).Replicas) > 0 {
 			return nil, r.Unusable
 		}
-		t, _ := kc.buildReassignment(r.TopicPartition, r.Replicas, false)
+		t, _ := kc.maybeBuildReassignment(r.TopicPartition, r.Replicas, false)
 		targets = append(targets, t)
 	}
-	results, err := kc.triggerReassignments(targets)
+	results, err := kc.maybeTriggerPartitionReassignment(targets)
 	if err != nil {
 		return nil, err
 	}
@@ -432,7 +432,7 @@ func (kc *controller) processZkPartitionReassignment() ([]model.TopicPartition, 
 		}
 	}
 	if len(failed) > 0 {
-		if err := kc.removeFromReassignZnode(func(r model.PartitionReassignment) bool { return failed[r.TopicPartition] }); err != nil {
+		if err := kc.maybeRemoveFromZkReassignment(func(r model.PartitionReassignment) bool { return failed[r.TopicPartition] }); err != nil {
 			return nil, err
 		}
 	}
@@ -451,22 +451,22 @@ func (kc *controller) processApiPartitionReassignment(ev *model.ApiPartitionReas
 	var targets []target
 	valid := map[model.TopicPartition]bool{}
 	for _, r := range asked {
-		if !r.Cancel && !kc.validTarget(r) {
+		if !r.Cancel && !kc.validateReplicas(r) {
 			results[r.TopicPartition] = model.ErrInvalidReplicaAssignment
 			continue
 		}
-		if t, ok := kc.buildReassignment(r.TopicPartition, r.Target, r.Cancel); ok {
+		if t, ok := kc.maybeBuildReassignment(r.TopicPartition, r.Target, r.Cancel); ok {
 			targets = append(targets, t)
 			valid[t.tp] = true
 		} else {
 			results[r.TopicPartition] = model.ErrNoReassignmentInProgress
 		}
 	}
-	err := kc.removeFromReassignZnode(func(r model.PartitionReassignment) bool { return valid[r.TopicPartition] })
+	err := kc.maybeRemoveFromZkReassignment(func(r model.PartitionReassignment) bool { return valid[r.TopicPartition] })
 	if err != nil {
 		return err
 	}
-	triggered, err := kc.triggerReassignments(targets)
+	triggered, err := kc.maybeTriggerPartitionReassignment(targets)
 	if err != nil {
 		return err
 	}
@@ -479,10 +479,10 @@ func (kc *controller) processApiPartitionReassignment(ev *model.ApiPartitionReas
 	return nil
 }
 
-// validTarget tells whether the target is allowed: it is not empty, has no duplicates and
+// validateReplicas tells whether the target is allowed: it is not empty, has no duplicates and
 // no negative ids, and all added replicas are on live brokers.
 // Kafka: KafkaController.validateReplicas.
-func (kc *controller) validTarget(r model.ReassignmentTarget) bool {
+func (kc *controller) validateReplicas(r model.ReassignmentTarget) bool {
 	sorted := slices.Sorted(slices.Values(r.Target))
 	if len(sorted) == 0 || len(slices.Compact(sorted)) != len(r.Target) || sorted[0] < 0 {
 		return false

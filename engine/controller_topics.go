@@ -15,11 +15,11 @@ type newTopic struct {
 	unread  bool  // the znode can't be read, so it is not rewritten
 }
 
-// readNewTopics reads topic znodes and watches them. A missing znode, or one with invalid
+// registerPartitionModificationsHandlers reads topic znodes and watches them. A missing znode, or one with invalid
 // JSON, counts as a topic without partitions.
 // Kafka: KafkaController.registerPartitionModificationsHandlers,
 // KafkaZkClient.getReplicaAssignmentAndTopicIdForTopics.
-func (kc *controller) readNewTopics(topics []string) ([]newTopic, error) {
+func (kc *controller) registerPartitionModificationsHandlers(topics []string) ([]newTopic, error) {
 	ops := make([]model.Op, len(topics))
 	for i, t := range topics {
 		path := model.TopicPath(t)
@@ -51,11 +51,11 @@ func (kc *controller) readNewTopics(topics []string) ([]newTopic, error) {
 	return out, kc.leaveOutSelf(out, kc.ctx.Brokers())
 }
 
-// assignTopicIDs gives an id to each topic that has none, if the inter-broker protocol
+// processTopicIds gives an id to each topic that has none, if the inter-broker protocol
 // has topic ids. It writes the znode from what was read before. Only a failed fence is an
 // error; if a write fails for another reason, that is ignored.
 // Kafka: KafkaController.processTopicIds, KafkaZkClient.setTopicIds.
-func (kc *controller) assignTopicIDs(ts []newTopic) error {
+func (kc *controller) processTopicIds(ts []newTopic) error {
 	if kc.cfg.IBP.TopicIDs() {
 		var ops []model.Op
 		for i := range ts {
@@ -105,14 +105,14 @@ func (kc *controller) processTopicChange() error {
 		kc.dropGhost(t)
 		kc.ctx.AddTopic(t)
 	}
-	assignments, err := kc.readNewTopics(added)
+	assignments, err := kc.registerPartitionModificationsHandlers(added)
 	if err != nil {
 		return err
 	}
 	for _, t := range gone {
 		kc.forgetDeletedOutside(t)
 	}
-	if err := kc.assignTopicIDs(assignments); err != nil {
+	if err := kc.processTopicIds(assignments); err != nil {
 		return err
 	}
 	var tps []model.TopicPartition
@@ -200,7 +200,7 @@ func (kc *controller) processPartitionModifications(topic string) error {
 			return nil
 		}
 		kc.logf(controllerLogger, model.Warn, "skipping adding partitions %v for topic %s since it is currently being deleted", tps, topic)
-		return kc.restoreAssignment(topic, a)
+		return kc.restorePartitionReplicaAssignment(topic, a)
 	}
 	if len(tps) == 0 {
 		return nil
@@ -222,11 +222,11 @@ func (kc *controller) processPartitionModifications(topic string) error {
 	return kc.onNewPartitionCreation(tps)
 }
 
-// restoreAssignment undoes an attempt to add partitions to a topic that is being deleted.
+// restorePartitionReplicaAssignment undoes an attempt to add partitions to a topic that is being deleted.
 // Only partitions that have a znode stay, with the assignment from memory.
 // Kafka: KafkaController.processPartitionModifications
 // (restorePartitionReplicaAssignment).
-func (kc *controller) restoreAssignment(topic string, a model.TopicAssignment) error {
+func (kc *controller) restorePartitionReplicaAssignment(topic string, a model.TopicAssignment) error {
 	kc.logf(controllerLogger, model.Info, "restoring the partition replica assignment for topic %s", topic)
 	names, err := kc.zk.getChildren(model.TopicPartitionsPath(topic), false)
 	if err != nil {
@@ -287,10 +287,10 @@ func (kc *controller) processTopicDeletion() error {
 	return kc.deletion.enqueueTopicsForDeletion(known)
 }
 
-// processTopicDeletionStopReplicaResponse: a broker has answered a request to delete
+// processTopicDeletionStopReplicaResponseReceived: a broker has answered a request to delete
 // replicas.
 // Kafka: KafkaController.processTopicDeletionStopReplicaResponseReceived.
-func (kc *controller) processTopicDeletionStopReplicaResponse(ev *model.TopicDeletionStopReplicaResponseReceived) error {
+func (kc *controller) processTopicDeletionStopReplicaResponseReceived(ev *model.TopicDeletionStopReplicaResponseReceived) error {
 	var failed, done []model.Replica
 	for _, p := range ev.Partitions {
 		r := model.Replica{TopicPartition: p.TopicPartition, Broker: ev.Broker}

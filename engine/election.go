@@ -30,20 +30,20 @@ type electorate interface {
 func elect(v electorate, s model.Strategy, c candidacy) model.Verdict {
 	switch s {
 	case model.ReassignStrategy:
-		return electReassign(v, c)
+		return leaderForReassign(v, c)
 	case model.PreferredStrategy:
-		return electPreferred(v, c)
+		return leaderForPreferredReplica(v, c)
 	case model.ControlledShutdownStrategy:
-		return electControlledShutdown(v, c)
+		return leaderForControlledShutdown(v, c)
 	}
-	return electOffline(v, s, c)
+	return leaderForOffline(v, s, c)
 }
 
-// electOffline chooses the first assigned replica that is online and in the ISR. If there
+// leaderForOffline chooses the first assigned replica that is online and in the ISR. If there
 // is none and unclean election is allowed, it chooses the first online one.
 // Kafka: Election.leaderForOffline,
 // PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
-func electOffline(v electorate, s model.Strategy, c candidacy) model.Verdict {
+func leaderForOffline(v electorate, s model.Strategy, c candidacy) model.Verdict {
 	out := judge(v, s, c, c.assignment.Replicas, false)
 	for _, x := range out.Candidates {
 		if x.Online {
@@ -75,18 +75,18 @@ func electOffline(v electorate, s model.Strategy, c candidacy) model.Verdict {
 	return out
 }
 
-// electReassign chooses the first new replica that is online and in the ISR.
+// leaderForReassign chooses the first new replica that is online and in the ISR.
 // Kafka: Election.leaderForReassign.
-func electReassign(v electorate, c candidacy) model.Verdict {
+func leaderForReassign(v electorate, c candidacy) model.Verdict {
 	target := c.assignment.Target()
 	out := judge(v, model.ReassignStrategy, c, target, false)
 	out.Recipients = target
 	return keepISR(out, c, "no target replica is online and in the ISR")
 }
 
-// electPreferred chooses the first assigned replica if it is online and in the ISR.
+// leaderForPreferredReplica chooses the first assigned replica if it is online and in the ISR.
 // Kafka: Election.leaderForPreferredReplica.
-func electPreferred(v electorate, c candidacy) model.Verdict {
+func leaderForPreferredReplica(v electorate, c candidacy) model.Verdict {
 	out := judge(v, model.PreferredStrategy, c, c.assignment.Replicas[:min(1, len(c.assignment.Replicas))], false)
 	out.Recipients = c.assignment.Replicas
 	why := "it has no replicas"
@@ -106,10 +106,10 @@ func keepISR(out model.Verdict, c candidacy, why string) model.Verdict {
 	return out
 }
 
-// electControlledShutdown picks the first assigned replica that is registered, in the
+// leaderForControlledShutdown picks the first assigned replica that is registered, in the
 // ISR, and not shutting down itself. All brokers that are shutting down leave the ISR.
 // Kafka: Election.leaderForControlledShutdown.
-func electControlledShutdown(v electorate, c candidacy) model.Verdict {
+func leaderForControlledShutdown(v electorate, c candidacy) model.Verdict {
 	out := judge(v, model.ControlledShutdownStrategy, c, c.assignment.Replicas, true)
 	for _, x := range out.Candidates {
 		if x.Online {

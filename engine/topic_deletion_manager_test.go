@@ -39,7 +39,7 @@ func TestDeletionIsNotResumedForAnotherTopic(t *testing.T) {
 		Partitions: []model.PartitionError{{TopicPartition: u0, Error: model.ErrKafkaStorageError}}}
 	for name, cause := range map[string]func() error{
 		"a change":          func() error { return b.e.deletion.resumeDeletionForTopics([]string{"u"}, "a test") },
-		"a failed deletion": func() error { return b.e.controller.processTopicDeletionStopReplicaResponse(failure) },
+		"a failed deletion": func() error { return b.e.controller.processTopicDeletionStopReplicaResponseReceived(failure) },
 		"an unknown marker": b.e.controller.processTopicDeletion,
 	} {
 		b.succeed(cause)
@@ -71,7 +71,7 @@ func TestDeletionIsRetriedAfterAnErrorOfTheWholeRequest(t *testing.T) {
 	for _, broker := range []int32{1, 2} {
 		refusal := &model.TopicDeletionStopReplicaResponseReceived{Broker: broker, Error: model.ErrStaleBrokerEpoch,
 			Partitions: []model.PartitionError{{TopicPartition: t0}}}
-		b.succeed(func() error { return b.e.controller.processTopicDeletionStopReplicaResponse(refusal) })
+		b.succeed(func() error { return b.e.controller.processTopicDeletionStopReplicaResponseReceived(refusal) })
 	}
 	wantEqual(t, "halted by", b.e.ctx.IneligibleReason("t"), model.ReplicaDeletionFailed)
 
