@@ -6,6 +6,9 @@ import (
 	"kstate/model"
 )
 
+// This file decides the four elections. Each has an algorithm that picks the leader, and a leaderFor function that
+// adds the new ISR and the brokers to tell. They are plain functions, because previews use them without an engine.
+
 // candidacy has everything that the election of one partition depends on.
 type candidacy struct {
 	tp         model.TopicPartition
@@ -41,8 +44,7 @@ func elect(v electorate, s model.Strategy, c candidacy) model.Verdict {
 
 // leaderForOffline chooses the first assigned replica that is online and in the ISR. If there
 // is none and unclean election is allowed, it chooses the first online one.
-// Kafka: Election.leaderForOffline,
-// PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
+// Kafka: Election.leaderForOffline.
 func leaderForOffline(v electorate, s model.Strategy, c candidacy) model.Verdict {
 	out := judge(v, s, c, c.assignment.Replicas, false)
 	for _, x := range out.Candidates {
@@ -54,11 +56,7 @@ func leaderForOffline(v electorate, s model.Strategy, c candidacy) model.Verdict
 		out.Why = "the leadership record is not available"
 		return out
 	}
-	out.Leader = first(out.Candidates, (*model.Candidate).Electable)
-	if out.Leader == model.NoLeader && c.unclean {
-		out.Leader = first(out.Candidates, func(x *model.Candidate) bool { return x.Online })
-		out.Unclean = out.Leader != model.NoLeader
-	}
+	out.Leader, out.Unclean = offlinePartitionLeaderElection(out.Candidates, c.unclean)
 	switch {
 	case out.Leader == model.NoLeader && len(out.Recipients) == 0:
 		out.Why = "no assigned replica is online"
@@ -80,6 +78,7 @@ func leaderForOffline(v electorate, s model.Strategy, c candidacy) model.Verdict
 func leaderForReassign(v electorate, c candidacy) model.Verdict {
 	target := c.assignment.Target()
 	out := judge(v, model.ReassignStrategy, c, target, false)
+	out.Leader = reassignPartitionLeaderElection(out.Candidates)
 	out.Recipients = target
 	return keepISR(out, c, "no target replica is online and in the ISR")
 }
@@ -88,6 +87,7 @@ func leaderForReassign(v electorate, c candidacy) model.Verdict {
 // Kafka: Election.leaderForPreferredReplica.
 func leaderForPreferredReplica(v electorate, c candidacy) model.Verdict {
 	out := judge(v, model.PreferredStrategy, c, c.assignment.Replicas[:min(1, len(c.assignment.Replicas))], false)
+	out.Leader = preferredReplicaPartitionLeaderElection(out.Candidates)
 	out.Recipients = c.assignment.Replicas
 	why := "it has no replicas"
 	if len(out.Candidates) > 0 {
@@ -96,8 +96,8 @@ func leaderForPreferredReplica(v electorate, c candidacy) model.Verdict {
 	return keepISR(out, c, why)
 }
 
+// keepISR completes the verdict of an election that changes only the leader. why explains a failure.
 func keepISR(out model.Verdict, c candidacy, why string) model.Verdict {
-	out.Leader = first(out.Candidates, (*model.Candidate).Electable)
 	if out.Leader == model.NoLeader || c.record == nil {
 		out.Leader, out.Why = model.NoLeader, why
 		return out
@@ -116,7 +116,7 @@ func leaderForControlledShutdown(v electorate, c candidacy) model.Verdict {
 			out.Recipients = append(out.Recipients, x.Broker)
 		}
 	}
-	out.Leader = first(out.Candidates, (*model.Candidate).Electable)
+	out.Leader = controlledShutdownPartitionLeaderElection(out.Candidates)
 	if out.Leader == model.NoLeader || c.record == nil {
 		out.Leader, out.Why = model.NoLeader, "no registered replica in the ISR stays up"
 		return out
@@ -124,6 +124,42 @@ func leaderForControlledShutdown(v electorate, c candidacy) model.Verdict {
 	out.New = new(c.record.NewLeaderAndIsr(out.Leader, model.Without(c.record.ISR, v.ShuttingDown())))
 	return out
 }
+
+// offlinePartitionLeaderElection returns the first replica that is online and in the ISR. Failing that, an unclean
+// election takes the first online one, which may lack acknowledged records.
+// Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
+func offlinePartitionLeaderElection(assigned []model.Candidate, uncleanAllowed bool) (leader int32, unclean bool) {
+	leader = first(assigned, isOnlineAndInSync)
+	if leader != model.NoLeader || !uncleanAllowed {
+		return leader, false
+	}
+	leader = first(assigned, func(c *model.Candidate) bool { return c.Online })
+	return leader, leader != model.NoLeader
+}
+
+// reassignPartitionLeaderElection returns the first replica of the target assignment that is online and in the ISR.
+// Kafka: PartitionLeaderElectionAlgorithms.reassignPartitionLeaderElection.
+func reassignPartitionLeaderElection(target []model.Candidate) int32 {
+	return first(target, isOnlineAndInSync)
+}
+
+// preferredReplicaPartitionLeaderElection returns the first replica if it is online and in the ISR. It tries no other.
+// Kafka: PartitionLeaderElectionAlgorithms.preferredReplicaPartitionLeaderElection.
+func preferredReplicaPartitionLeaderElection(assigned []model.Candidate) int32 {
+	if len(assigned) == 0 || !isOnlineAndInSync(&assigned[0]) {
+		return model.NoLeader
+	}
+	return assigned[0].Broker
+}
+
+// controlledShutdownPartitionLeaderElection returns the first replica that is online, in the ISR and not shutting
+// down. Only in this election does a broker that is shutting down still count as online.
+// Kafka: PartitionLeaderElectionAlgorithms.controlledShutdownPartitionLeaderElection.
+func controlledShutdownPartitionLeaderElection(assigned []model.Candidate) int32 {
+	return first(assigned, func(c *model.Candidate) bool { return isOnlineAndInSync(c) && !c.ShuttingDown })
+}
+
+func isOnlineAndInSync(c *model.Candidate) bool { return c.Online && c.InISR }
 
 // judge notes for each candidate, in order, which conditions it meets.
 func judge(v electorate, s model.Strategy, c candidacy, candidates []int32, includeShuttingDown bool) model.Verdict {
@@ -142,6 +178,7 @@ func judge(v electorate, s model.Strategy, c candidacy, candidates []int32, incl
 	return out
 }
 
+// first returns the first broker that meets a condition, or model.NoLeader.
 func first(cs []model.Candidate, ok func(*model.Candidate) bool) int32 {
 	for i := range cs {
 		if ok(&cs[i]) {
