@@ -66,10 +66,8 @@ func (kc *controller) resumePending() error {
 	if err := kc.initializePartitionReassignments(); err != nil {
 		return err
 	}
-	if kc.cfg.DeleteTopicEnable {
-		if err := kc.deletion.resumeDeletions(); err != nil {
-			return err
-		}
+	if err := kc.deletion.tryTopicDeletion(); err != nil {
+		return err
 	}
 	if err := kc.resumePreferredElection(); err != nil {
 		return err

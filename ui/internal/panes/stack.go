@@ -94,7 +94,7 @@ func ShownMethods(s *narration.ShownStep) []string {
 	}
 	methods := withoutEventLoop(*s.Origin)
 	slices.Reverse(methods)
-	if chooser := ElectionMethods[s.Strategy]; chooser != "" {
+	if chooser := ElectionMethods[s.Strategy]; chooser != "" && !slices.Contains(methods, chooser) {
 		methods = append(methods, chooser)
 	}
 	return slices.Compact(methods)
