@@ -292,7 +292,7 @@ func (kc *controller) doControlledShutdown(id int32, epoch int64) ([]model.Topic
 	}
 	err := kc.withOwnBatch(func() {
 		for _, tp := range followed {
-			kc.batch.addStopReplicaRequestForBrokers(id, tp, false)
+			kc.batch.addStopReplicaRequestForBrokers(id, tp, keepLog)
 		}
 	})
 	if err != nil {

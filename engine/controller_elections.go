@@ -280,7 +280,7 @@ func (kc *controller) checkAndTriggerAutoLeaderRebalance() error {
 			preferring[head] = append(preferring[head], model.TP(t.Name, n))
 		}
 	}
-	for _, broker := range ids(preferring) {
+	for _, broker := range brokerIDs(preferring) {
 		var elsewhere, candidates []model.TopicPartition
 		for _, tp := range preferring[broker] {
 			p := kc.ctx.Partition(tp)

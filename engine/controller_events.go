@@ -13,7 +13,7 @@ func (kc *controller) process(ev model.Event) error {
 	switch {
 	case err == nil:
 		return nil
-	case moved(err):
+	case isControllerMoved(err):
 		kc.logf(controllerLogger, model.Info, "controller moved to another broker when processing %s", ev)
 		if resignErr := kc.maybeResign(); resignErr != nil {
 			return resignErr

@@ -209,7 +209,7 @@ func (kc *controller) moveReassignedPartitionLeaderIfRequired(tp model.TopicPart
 	switch {
 	case l == nil:
 		return neverLedf(tp, "the leadership of %s", tp)
-	case !slices.Contains(a.Replicas, l.Leader), !kc.ctx.IsReplicaOnline(l.Leader, tp, false):
+	case !slices.Contains(a.Replicas, l.Leader), !kc.ctx.IsReplicaOnline(l.Leader, tp, excludeShuttingDown):
 		_, err := kc.partitions.handleStateChanges([]model.TopicPartition{tp}, model.OnlinePartition, model.ReassignStrategy, "reassignment: its leader leaves or is offline")
 		return err
 	}
@@ -237,8 +237,8 @@ func (kc *controller) updateLeaderEpochAndSendRequest(tp model.TopicPartition, a
 		return err
 	}
 	return kc.withOwnBatch(func() {
-		kc.batch.addLeaderAndIsrRequestForBrokers(a.Origin(), tp, l, a, false)
-		kc.batch.addLeaderAndIsrRequestForBrokers(a.Adding, tp, l, a, true)
+		kc.batch.addLeaderAndIsrRequestForBrokers(a.Origin(), tp, l, a, asExistingReplica)
+		kc.batch.addLeaderAndIsrRequestForBrokers(a.Adding, tp, l, a, asNewReplica)
 	})
 }
 
@@ -384,7 +384,7 @@ func (kc *controller) triggerEach(targets []target, out map[model.TopicPartition
 		default:
 			kc.logf(controllerLogger, model.Info, "handling reassignment of partition %s from %s to %s", t.tp, assignmentText(kc.ctx.Assignment(t.tp)), assignmentText(t.to))
 			err := kc.onPartitionReassignment(t.tp, t.to)
-			if moved(err) {
+			if isControllerMoved(err) {
 				return err
 			}
 			if err != nil {

@@ -63,7 +63,7 @@ func leaderForOffline(v electorate, s model.Strategy, c candidacy) model.Verdict
 	case out.Leader == model.NoLeader:
 		out.Why = "no online replica is in the ISR and unclean election is not allowed"
 	case slices.Contains(c.record.ISR, out.Leader):
-		isr := keep(c.record.ISR, func(b int32) bool { return v.IsReplicaOnline(b, c.tp, false) })
+		isr := keep(c.record.ISR, func(b int32) bool { return v.IsReplicaOnline(b, c.tp, excludeShuttingDown) })
 		out.New = new(c.record.NewLeaderAndIsr(out.Leader, isr))
 	case c.recovery:
 		out.New = new(c.record.NewRecoveringLeaderAndIsr(out.Leader, []int32{out.Leader}))
@@ -243,5 +243,5 @@ func notElected(s model.Strategy) model.KafkaError {
 }
 
 func anyOnline(v electorate, tp model.TopicPartition, ids []int32) bool {
-	return slices.ContainsFunc(ids, func(b int32) bool { return v.IsReplicaOnline(b, tp, false) })
+	return slices.ContainsFunc(ids, func(b int32) bool { return v.IsReplicaOnline(b, tp, excludeShuttingDown) })
 }

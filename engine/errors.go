@@ -115,4 +115,4 @@ type kafkaFailure struct {
 
 func (e *kafkaFailure) Error() string { return e.code.String() + ": " + e.why }
 
-func moved(err error) bool { return errors.Is(err, ErrControllerMoved) }
+func isControllerMoved(err error) bool { return errors.Is(err, ErrControllerMoved) }

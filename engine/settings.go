@@ -4,6 +4,11 @@ package engine
 // All parts point to the same settings, so that each sees a change at once.
 type settings struct {
 	Config
-	terse     bool // see OmitStateRequests
-	coalesces bool // see CoalesceWrites
+	omitsStateRequests bool // see OmitStateRequests
+	coalesces          bool // see CoalesceWrites
 }
+
+// OmitStateRequests is for an engine that only follows another controller, and reaches no broker: it
+// proposes no LeaderAndIsr and no UpdateMetadata. They are many of its steps, and much of the memory of a
+// takeover. So it does not fail either if a leader lacks the inter-broker listener.
+func (e *Engine) OmitStateRequests() { e.cfg.omitsStateRequests = true }
