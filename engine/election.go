@@ -6,20 +6,31 @@ import (
 	"kstate/model"
 )
 
-// This file decides the four elections. Each has an algorithm that picks the leader, and a leaderFor function that
-// adds the new ISR and the brokers to tell. They are plain functions, because previews use them without an engine.
+// This file decides the four elections:
+//
+//	election             runs when                          elects                             the ISR
+//	offline              a partition has no leader          the first replica in sync          loses its offline members
+//	  if unclean         and its whole ISR is offline       the first online replica           is only the new leader
+//	reassign             a move ends without its leader     the first target replica in sync   stays
+//	preferred            a client or the balancer asks      the first replica, if in sync      stays
+//	controlled shutdown  the leader is about to stop        the first in sync that stays up    loses all that are stopping
+//
+// "First" is by the order of the assignment, never that of the ISR, and only online replicas count.
+//
+// Each has an algorithm that picks the leader, and a leaderFor function that adds the new ISR and the brokers to tell.
+// They are pure functions, because previews use them without an engine. partitionStateMachine writes their verdicts.
 
-// candidacy has everything that the election of one partition depends on.
+// candidacy has all that an election needs to know of its partition.
 type candidacy struct {
 	tp         model.TopicPartition
-	record     *model.LeaderAndIsr // from the state znode; nil: nobody can be elected
+	record     *model.LeaderAndIsr // from the state znode; if it is nil, no replica is in sync, and nobody is elected
 	assignment model.ReplicaAssignment
-	unclean    bool   // unclean election is allowed
-	setting    string // see model.Elect
-	recovery   bool   // the inter-broker protocol has the recovery state
+	unclean    bool   // an unclean election is allowed
+	setting    string // what allows or forbids that, for the screen
+	recovery   bool   // the brokers can be told that a leader was elected uncleanly (KIP-704)
 }
 
-// electorate tells which brokers can be elected. *model.View implements it.
+// electorate has all that an election needs to know of the brokers. *model.View implements it.
 type electorate interface {
 	IsReplicaOnline(broker int32, tp model.TopicPartition, includeShuttingDown bool) bool
 	IsLiveOrShuttingDown(broker int32) bool
@@ -28,101 +39,48 @@ type electorate interface {
 	ShowsWhoIsDown() bool
 }
 
-// elect decides an election. It changes nothing.
+// elect decides the election of one partition. The verdict has either a new state, or the reason why there is none.
 // Kafka: kafka.controller.Election.
-func elect(v electorate, s model.Strategy, c candidacy) model.Verdict {
-	switch s {
+func elect(brokers electorate, strategy model.Strategy, c candidacy) model.Verdict {
+	switch strategy {
 	case model.ReassignStrategy:
-		return leaderForReassign(v, c)
+		return leaderForReassign(brokers, c)
 	case model.PreferredStrategy:
-		return leaderForPreferredReplica(v, c)
+		return leaderForPreferredReplica(brokers, c)
 	case model.ControlledShutdownStrategy:
-		return leaderForControlledShutdown(v, c)
+		return leaderForControlledShutdown(brokers, c)
 	}
-	return leaderForOffline(v, s, c)
+	return leaderForOffline(brokers, strategy, c)
 }
 
-// leaderForOffline chooses the first assigned replica that is online and in the ISR. If there
-// is none and unclean election is allowed, it chooses the first online one.
+// isOfflineElection is true for two strategies. They differ only in who allows an unclean election: the topic's
+// config for OfflineStrategy, and the request itself for OfflineUncleanStrategy.
+func isOfflineElection(strategy model.Strategy) bool {
+	return strategy == model.OfflineStrategy || strategy == model.OfflineUncleanStrategy
+}
+
+// leaderForOffline replaces a leader that is gone. It is the only election that can lose records.
 // Kafka: Election.leaderForOffline.
-func leaderForOffline(v electorate, s model.Strategy, c candidacy) model.Verdict {
-	out := judge(v, s, c, c.assignment.Replicas, false)
-	for _, x := range out.Candidates {
-		if x.Online {
-			out.Recipients = append(out.Recipients, x.Broker)
-		}
-	}
+func leaderForOffline(brokers electorate, strategy model.Strategy, c candidacy) model.Verdict {
+	verdict := newVerdict(brokers, strategy, c, c.assignment.Replicas, excludeShuttingDown)
+	onlineReplicas := onlineCandidates(verdict.Candidates)
+	verdict.Recipients = onlineReplicas
 	if c.record == nil {
-		out.Why = "the leadership record is not available"
-		return out
+		verdict.Why = "the leadership record is not available"
+		return verdict
 	}
-	out.Leader, out.Unclean = offlinePartitionLeaderElection(out.Candidates, c.unclean)
-	switch {
-	case out.Leader == model.NoLeader && len(out.Recipients) == 0:
-		out.Why = "no assigned replica is online"
-	case out.Leader == model.NoLeader:
-		out.Why = "no online replica is in the ISR and unclean election is not allowed"
-	case slices.Contains(c.record.ISR, out.Leader):
-		isr := keep(c.record.ISR, func(b int32) bool { return v.IsReplicaOnline(b, c.tp, excludeShuttingDown) })
-		out.New = new(c.record.NewLeaderAndIsr(out.Leader, isr))
-	case c.recovery:
-		out.New = new(c.record.NewRecoveringLeaderAndIsr(out.Leader, []int32{out.Leader}))
+	verdict.Leader, verdict.Unclean = offlinePartitionLeaderElection(verdict.Candidates, c.unclean)
+	switch leader := verdict.Leader; {
+	case len(onlineReplicas) == 0:
+		verdict.Why = "no assigned replica is online"
+	case leader == model.NoLeader:
+		verdict.Why = "no online replica is in the ISR and unclean election is not allowed"
+	case verdict.Unclean:
+		verdict.New = new(stateAfterUncleanElection(c, leader))
 	default:
-		out.New = new(c.record.NewLeaderAndIsr(out.Leader, []int32{out.Leader}))
+		verdict.New = new(c.record.NewLeaderAndIsr(leader, onlineAmong(brokers, c.tp, c.record.ISR)))
 	}
-	return out
-}
-
-// leaderForReassign chooses the first new replica that is online and in the ISR.
-// Kafka: Election.leaderForReassign.
-func leaderForReassign(v electorate, c candidacy) model.Verdict {
-	target := c.assignment.Target()
-	out := judge(v, model.ReassignStrategy, c, target, false)
-	out.Leader = reassignPartitionLeaderElection(out.Candidates)
-	out.Recipients = target
-	return keepISR(out, c, "no target replica is online and in the ISR")
-}
-
-// leaderForPreferredReplica chooses the first assigned replica if it is online and in the ISR.
-// Kafka: Election.leaderForPreferredReplica.
-func leaderForPreferredReplica(v electorate, c candidacy) model.Verdict {
-	out := judge(v, model.PreferredStrategy, c, c.assignment.Replicas[:min(1, len(c.assignment.Replicas))], false)
-	out.Leader = preferredReplicaPartitionLeaderElection(out.Candidates)
-	out.Recipients = c.assignment.Replicas
-	why := "it has no replicas"
-	if len(out.Candidates) > 0 {
-		why = out.Candidates[0].Obstacle()
-	}
-	return keepISR(out, c, why)
-}
-
-// keepISR completes the verdict of an election that changes only the leader. why explains a failure.
-func keepISR(out model.Verdict, c candidacy, why string) model.Verdict {
-	if out.Leader == model.NoLeader || c.record == nil {
-		out.Leader, out.Why = model.NoLeader, why
-		return out
-	}
-	out.New = new(c.record.NewLeader(out.Leader))
-	return out
-}
-
-// leaderForControlledShutdown picks the first assigned replica that is registered, in the
-// ISR, and not shutting down itself. All brokers that are shutting down leave the ISR.
-// Kafka: Election.leaderForControlledShutdown.
-func leaderForControlledShutdown(v electorate, c candidacy) model.Verdict {
-	out := judge(v, model.ControlledShutdownStrategy, c, c.assignment.Replicas, true)
-	for _, x := range out.Candidates {
-		if x.Online {
-			out.Recipients = append(out.Recipients, x.Broker)
-		}
-	}
-	out.Leader = controlledShutdownPartitionLeaderElection(out.Candidates)
-	if out.Leader == model.NoLeader || c.record == nil {
-		out.Leader, out.Why = model.NoLeader, "no registered replica in the ISR stays up"
-		return out
-	}
-	out.New = new(c.record.NewLeaderAndIsr(out.Leader, model.Without(c.record.ISR, v.ShuttingDown())))
-	return out
+	return verdict
 }
 
 // offlinePartitionLeaderElection returns the first replica that is online and in the ISR. Failing that, an unclean
@@ -137,10 +95,54 @@ func offlinePartitionLeaderElection(assigned []model.Candidate, uncleanAllowed b
 	return leader, leader != model.NoLeader
 }
 
+// stateAfterUncleanElection has only the new leader in its ISR: every other replica must first adopt that log.
+func stateAfterUncleanElection(c candidacy, leader int32) model.LeaderAndIsr {
+	isr := []int32{leader}
+	if c.recovery {
+		return c.record.NewRecoveringLeaderAndIsr(leader, isr)
+	}
+	return c.record.NewLeaderAndIsr(leader, isr)
+}
+
+// leaderForReassign hands the leadership to one of the replicas that a reassignment keeps or adds. The others leave the
+// ISR afterwards, when they are stopped.
+// Kafka: Election.leaderForReassign.
+func leaderForReassign(brokers electorate, c candidacy) model.Verdict {
+	targetReplicas := c.assignment.Target()
+	verdict := newVerdict(brokers, model.ReassignStrategy, c, targetReplicas, excludeShuttingDown)
+	verdict.Recipients = targetReplicas
+	verdict.Leader = reassignPartitionLeaderElection(verdict.Candidates)
+	if verdict.Leader == model.NoLeader {
+		verdict.Why = "no target replica is online and in the ISR"
+		return verdict
+	}
+	verdict.New = new(c.record.NewLeader(verdict.Leader))
+	return verdict
+}
+
 // reassignPartitionLeaderElection returns the first replica of the target assignment that is online and in the ISR.
 // Kafka: PartitionLeaderElectionAlgorithms.reassignPartitionLeaderElection.
 func reassignPartitionLeaderElection(target []model.Candidate) int32 {
 	return first(target, isOnlineAndInSync)
+}
+
+// leaderForPreferredReplica hands the leadership back to the first assigned replica, as after that broker's restart.
+// Kafka: Election.leaderForPreferredReplica.
+func leaderForPreferredReplica(brokers electorate, c candidacy) model.Verdict {
+	assigned := c.assignment.Replicas
+	onlyPreferred := assigned[:min(1, len(assigned))]
+	verdict := newVerdict(brokers, model.PreferredStrategy, c, onlyPreferred, excludeShuttingDown)
+	verdict.Recipients = assigned
+	verdict.Leader = preferredReplicaPartitionLeaderElection(verdict.Candidates)
+	switch {
+	case len(assigned) == 0:
+		verdict.Why = "it has no replicas"
+	case verdict.Leader == model.NoLeader:
+		verdict.Why = verdict.Candidates[0].Obstacle()
+	default:
+		verdict.New = new(c.record.NewLeader(verdict.Leader))
+	}
+	return verdict
 }
 
 // preferredReplicaPartitionLeaderElection returns the first replica if it is online and in the ISR. It tries no other.
@@ -152,6 +154,22 @@ func preferredReplicaPartitionLeaderElection(assigned []model.Candidate) int32 {
 	return assigned[0].Broker
 }
 
+// leaderForControlledShutdown replaces a leader before it stops, so that the partition never goes offline. Brokers that
+// are shutting down are among the recipients: the old leader must hear that it no longer leads.
+// Kafka: Election.leaderForControlledShutdown.
+func leaderForControlledShutdown(brokers electorate, c candidacy) model.Verdict {
+	verdict := newVerdict(brokers, model.ControlledShutdownStrategy, c, c.assignment.Replicas, includeShuttingDown)
+	verdict.Recipients = onlineCandidates(verdict.Candidates)
+	verdict.Leader = controlledShutdownPartitionLeaderElection(verdict.Candidates)
+	if verdict.Leader == model.NoLeader {
+		verdict.Why = "no registered replica in the ISR stays up"
+		return verdict
+	}
+	isr := model.Without(c.record.ISR, brokers.ShuttingDown())
+	verdict.New = new(c.record.NewLeaderAndIsr(verdict.Leader, isr))
+	return verdict
+}
+
 // controlledShutdownPartitionLeaderElection returns the first replica that is online, in the ISR and not shutting
 // down. Only in this election does a broker that is shutting down still count as online.
 // Kafka: PartitionLeaderElectionAlgorithms.controlledShutdownPartitionLeaderElection.
@@ -159,33 +177,52 @@ func controlledShutdownPartitionLeaderElection(assigned []model.Candidate) int32
 	return first(assigned, func(c *model.Candidate) bool { return isOnlineAndInSync(c) && !c.ShuttingDown })
 }
 
-func isOnlineAndInSync(c *model.Candidate) bool { return c.Online && c.InISR }
-
-// judge notes for each candidate, in order, which conditions it meets.
-func judge(v electorate, s model.Strategy, c candidacy, candidates []int32, includeShuttingDown bool) model.Verdict {
-	out := model.Verdict{Strategy: s, Leader: model.NoLeader, Candidates: make([]model.Candidate, 0, len(candidates))}
-	for _, b := range candidates {
-		out.Candidates = append(out.Candidates, model.Candidate{
-			Broker:       b,
-			Registered:   v.IsLiveOrShuttingDown(b),
-			Unknown:      !v.ShowsWhoIsDown() && !v.IsLiveOrShuttingDown(b),
-			ShuttingDown: slices.Contains(v.ShuttingDown(), b),
-			OfflineDir:   v.OnOfflineDir(b, c.tp),
-			Online:       v.IsReplicaOnline(b, c.tp, includeShuttingDown),
-			InISR:        c.record != nil && slices.Contains(c.record.ISR, b),
-		})
+// newVerdict returns a verdict without a leader. It lists the conditions that each replica meets, both for the
+// algorithm and for the screen, which explains the choice.
+func newVerdict(brokers electorate, strategy model.Strategy, c candidacy, replicas []int32, shuttingDownIsOnline bool) model.Verdict {
+	candidates := make([]model.Candidate, len(replicas))
+	for i, broker := range replicas {
+		isRegistered := brokers.IsLiveOrShuttingDown(broker)
+		candidates[i] = model.Candidate{
+			Broker:       broker,
+			Registered:   isRegistered,
+			Unknown:      !isRegistered && !brokers.ShowsWhoIsDown(), // in a preview from pasted output
+			ShuttingDown: slices.Contains(brokers.ShuttingDown(), broker),
+			OfflineDir:   brokers.OnOfflineDir(broker, c.tp),
+			Online:       brokers.IsReplicaOnline(broker, c.tp, shuttingDownIsOnline),
+			InISR:        c.record != nil && slices.Contains(c.record.ISR, broker),
+		}
 	}
-	return out
+	return model.Verdict{Strategy: strategy, Leader: model.NoLeader, Candidates: candidates}
 }
 
-// first returns the first broker that meets a condition, or model.NoLeader.
-func first(cs []model.Candidate, ok func(*model.Candidate) bool) int32 {
-	for i := range cs {
-		if ok(&cs[i]) {
-			return cs[i].Broker
+func isOnlineAndInSync(c *model.Candidate) bool { return c.Online && c.InISR }
+
+// first returns the first broker that qualifies, or model.NoLeader.
+func first(candidates []model.Candidate, qualifies func(*model.Candidate) bool) int32 {
+	for i := range candidates {
+		if qualifies(&candidates[i]) {
+			return candidates[i].Broker
 		}
 	}
 	return model.NoLeader
+}
+
+func onlineCandidates(candidates []model.Candidate) (online []int32) {
+	for _, candidate := range candidates {
+		if candidate.Online {
+			online = append(online, candidate.Broker)
+		}
+	}
+	return online
+}
+
+func onlineAmong(brokers electorate, tp model.TopicPartition, replicas []int32) []int32 {
+	return keep(replicas, func(broker int32) bool { return brokers.IsReplicaOnline(broker, tp, excludeShuttingDown) })
+}
+
+func anyOnline(brokers electorate, tp model.TopicPartition, replicas []int32) bool {
+	return slices.ContainsFunc(replicas, func(broker int32) bool { return brokers.IsReplicaOnline(broker, tp, excludeShuttingDown) })
 }
 
 // keep returns a new list with the entries that meet a condition.
@@ -197,51 +234,4 @@ func keep[T any](list []T, ok func(T) bool) []T {
 		}
 	}
 	return out
-}
-
-// electable tells why an election by the operator skips a partition, or returns ErrNone
-// if it does not. The strategies themselves don't check whether an election is needed.
-// Kafka's callers do that before, and so does this function.
-func electable(v *model.View, s model.Strategy, tp model.TopicPartition) (code model.KafkaError, why string) {
-	p := v.Partition(tp)
-	switch {
-	case p == nil || p.Assignment == nil:
-		return model.ErrUnknownTopicOrPartition, "there is no such partition"
-	case v.IsQueued(tp.Topic):
-		return model.ErrInvalidTopicException, "the topic is queued for deletion"
-	case !model.PartitionGraph.Allows(p.State, model.OnlinePartition):
-		return model.ErrUnknownTopicOrPartition, "no election leads from its state " + p.State.String()
-	case p.Leadership == nil && (s != model.OfflineStrategy || p.State != model.NewPartition):
-		return model.ErrUnknownServerError, "its state znode is missing or cannot be read"
-	case s == model.PreferredStrategy && !preferredNeeded(p):
-		return model.ErrElectionNotNeeded, "the preferred replica leads already"
-	case s == model.OfflineUncleanStrategy && !uncleanNeeded(v, p):
-		return model.ErrElectionNotNeeded, "its leader is up"
-	}
-	return model.ErrNone, ""
-}
-
-// preferredNeeded tells whether the leader is not the first assigned replica. The
-// partition must have a leadership record.
-func preferredNeeded(p *model.Partition) bool {
-	return len(p.Assignment.Replicas) == 0 || p.Leadership.Leader != p.Assignment.Replicas[0]
-}
-
-// uncleanNeeded tells whether there is no leader, or its broker is not live. A failed log
-// directory does not count. The partition must have a leadership record.
-func uncleanNeeded(v *model.View, p *model.Partition) bool {
-	leader := p.Leadership.Leader
-	return leader == model.NoLeader || !v.IsLive(leader)
-}
-
-// notElected is the error that a client gets when a strategy finds no leader.
-func notElected(s model.Strategy) model.KafkaError {
-	if s == model.PreferredStrategy {
-		return model.ErrPreferredLeaderNotAvailable
-	}
-	return model.ErrEligibleLeadersNotAvailable
-}
-
-func anyOnline(v electorate, tp model.TopicPartition, ids []int32) bool {
-	return slices.ContainsFunc(ids, func(b int32) bool { return v.IsReplicaOnline(b, tp, excludeShuttingDown) })
 }

@@ -161,8 +161,8 @@ func preview(v *model.View, ibp model.InterBrokerProtocol, s model.Strategy, tp 
 // previewNew is the preview for a partition without a leadership record. It gets its
 // first one from the online replicas.
 func previewNew(v *model.View, r model.PreviewResult, a *model.ReplicaAssignment) model.PreviewResult {
-	online := keep(a.Replicas, func(b int32) bool { return v.IsReplicaOnline(b, r.TopicPartition, excludeShuttingDown) })
-	r.Verdict = judge(v, r.Verdict.Strategy, candidacy{tp: r.TopicPartition, record: &model.LeaderAndIsr{ISR: online}}, a.Replicas, false)
+	online := onlineAmong(v, r.TopicPartition, a.Replicas)
+	r.Verdict = newVerdict(v, r.Verdict.Strategy, candidacy{tp: r.TopicPartition, record: &model.LeaderAndIsr{ISR: online}}, a.Replicas, excludeShuttingDown)
 	if len(online) == 0 {
 		r.Error, r.Why = model.ErrEligibleLeadersNotAvailable, "no assigned replica is online"
 		return r
