@@ -202,7 +202,7 @@ func (kc *controller) onReplicasBecomeOffline(rs []model.Replica, reason string)
 			others = append(others, r)
 		}
 	}
-	if _, err := kc.partitions.handleStateChanges(kc.ctx.partitionsWithOfflineLeader(), model.OfflinePartition, 0, "its leader is offline"); err != nil {
+	if _, err := kc.partitions.handleStateChanges(kc.ctx.partitionsWithOfflineLeader(), model.OfflinePartition, noElection, "its leader is offline"); err != nil {
 		return err
 	}
 	results, err := kc.partitions.triggerOnlinePartitionStateChange("replicas went offline")

@@ -151,7 +151,7 @@ func (kc *controller) onNewPartitionCreation(tps []model.TopicPartition) error {
 	sortTPs(tps)
 	kc.logf(controllerLogger, model.Info, "new partition creation callback for %d partitions", len(tps))
 	const reason = "new partition"
-	if _, err := kc.partitions.handleStateChanges(tps, model.NewPartition, 0, reason); err != nil {
+	if _, err := kc.partitions.handleStateChanges(tps, model.NewPartition, noElection, reason); err != nil {
 		return err
 	}
 	var rs []model.Replica
