@@ -150,7 +150,7 @@ func (kc *controller) onBrokerStartup(brokers []int32) error {
 	if err != nil {
 		return err
 	}
-	if waiting := kc.deletion.keepQueued(rs); len(waiting) > 0 {
+	if waiting := kc.deletion.ofQueuedTopics(rs); len(waiting) > 0 {
 		kc.logf(controllerLogger, model.Info, "some replicas %v for topics scheduled for deletion are on the newly restarted brokers: signaling restart of topic deletion", waiting)
 		if err := kc.deletion.resumeDeletionForTopics(topicsOf(waiting), "a broker with its replicas started"); err != nil {
 			return err

@@ -180,7 +180,7 @@ func (kc *controller) initializeControllerContext() error {
 // can't be deleted now.
 // Kafka: KafkaController.fetchTopicDeletionsInProgress.
 func (kc *controller) fetchTopicDeletionsInProgress() ([]string, map[string]model.IneligibleReason, error) {
-	markers, err := kc.zk.getChildren(model.DeleteTopicsPath, true)
+	markers, err := kc.zk.getTopicDeletions()
 	if err != nil {
 		return nil, nil, err
 	}

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"slices"
 
 	"kstate/model"
@@ -247,65 +246,4 @@ func (kc *controller) restorePartitionReplicaAssignment(topic string, a model.To
 		return &keeperError{r.Code, "set " + model.TopicPath(topic)}
 	}
 	return nil
-}
-
-// processTopicDeletion runs when markers for deletion were created or removed.
-// Kafka: KafkaController.processTopicDeletion.
-func (kc *controller) processTopicDeletion() error {
-	markers, err := kc.zk.getChildren(model.DeleteTopicsPath, true)
-	if err != nil {
-		return err
-	}
-	kc.logf(controllerLogger, model.Debug, "the watch on %s brought the topics %v", model.DeleteTopicsPath, markers)
-	var known, unknown []string
-	for _, t := range markers {
-		if kc.ctx.KnowsTopic(t) {
-			known = append(known, t)
-		} else {
-			unknown = append(unknown, t)
-		}
-	}
-	if len(unknown) > 0 {
-		kc.logf(controllerLogger, model.Warn, "ignoring request to delete non-existing topics %v", unknown)
-		if err := kc.zk.deleteTopicDeletions(unknown); err != nil {
-			return err
-		}
-	}
-	if !kc.cfg.DeleteTopicEnable {
-		kc.logf(controllerLogger, model.Info, "removing topics %v since delete topic is disabled", known)
-		return kc.zk.deleteTopicDeletions(known)
-	}
-	if len(known) == 0 {
-		return nil
-	}
-	kc.logf(controllerLogger, model.Info, "starting topic deletion for topics %v", known)
-	for _, t := range known {
-		if kc.ctx.Topic(t).Reassigning > 0 {
-			kc.deletion.markTopicIneligibleForDeletion([]string{t}, "topic reassignment in progress", model.ReassignmentInProgress)
-		}
-	}
-	return kc.deletion.enqueueTopicsForDeletion(known)
-}
-
-// processTopicDeletionStopReplicaResponseReceived: a broker has answered a request to delete
-// replicas.
-// Kafka: KafkaController.processTopicDeletionStopReplicaResponseReceived.
-func (kc *controller) processTopicDeletionStopReplicaResponseReceived(ev *model.TopicDeletionStopReplicaResponseReceived) error {
-	var failed, done []model.Replica
-	for _, p := range ev.Partitions {
-		r := model.Replica{TopicPartition: p.TopicPartition, Broker: ev.Broker}
-		if ev.Error != model.ErrNone || p.Error != model.ErrNone {
-			failed = append(failed, r)
-			kc.ctx.SetDeletionError(r, cmp.Or(ev.Error, p.Error))
-		} else {
-			done = append(done, r)
-		}
-	}
-	if err := kc.deletion.failReplicaDeletion(failed, "its broker answered the deletion with an error"); err != nil {
-		return err
-	}
-	if len(done) == 0 {
-		return nil
-	}
-	return kc.deletion.completeReplicaDeletion(done)
 }

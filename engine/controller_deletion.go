@@ -1,0 +1,69 @@
+package engine
+
+import (
+	"cmp"
+
+	"kstate/model"
+)
+
+// This file has the two events of a topic's deletion. topicDeletionManager does the work.
+
+// processTopicDeletion queues the topics that have a marker. It runs whenever the markers change, so also after a
+// deletion has ended.
+// Kafka: KafkaController.processTopicDeletion.
+func (kc *controller) processTopicDeletion() error {
+	markedTopics, err := kc.zk.getTopicDeletions()
+	if err != nil {
+		return err
+	}
+	kc.logf(controllerLogger, model.Debug, "the watch on %s brought the topics %v", model.DeleteTopicsPath, markedTopics)
+
+	unknownTopics := keep(markedTopics, func(topic string) bool { return !kc.ctx.KnowsTopic(topic) })
+	topics := keep(markedTopics, kc.ctx.KnowsTopic)
+	if len(unknownTopics) > 0 {
+		kc.logf(controllerLogger, model.Warn, "ignoring request to delete non-existing topics %v", unknownTopics)
+		if err := kc.zk.deleteTopicDeletions(unknownTopics); err != nil {
+			return err
+		}
+	}
+	if !kc.cfg.DeleteTopicEnable {
+		kc.logf(controllerLogger, model.Info, "removing topics %v since delete topic is disabled", topics)
+		return kc.zk.deleteTopicDeletions(topics)
+	}
+	if len(topics) == 0 {
+		return nil
+	}
+
+	kc.logf(controllerLogger, model.Info, "starting topic deletion for topics %v", topics)
+	// As in Kafka, this halts only topics that are queued already. A new deletion starts in spite of a reassignment.
+	reassigningTopics := keep(topics, func(topic string) bool { return kc.ctx.Topic(topic).Reassigning > 0 })
+	kc.deletion.markTopicIneligibleForDeletion(reassigningTopics, "topic reassignment in progress", model.ReassignmentInProgress)
+	return kc.deletion.enqueueTopicsForDeletion(topics)
+}
+
+// sendMetadataUpdate sends the metadata of partitions to all brokers. It implements deletionClient.
+func (kc *controller) sendMetadataUpdate(partitions []model.TopicPartition) error {
+	return kc.sendUpdateMetadataRequest(kc.ctx.LiveOrShuttingDown(), partitions)
+}
+
+// processTopicDeletionStopReplicaResponseReceived takes a broker's response to the request to delete its replicas.
+// Kafka: KafkaController.processTopicDeletionStopReplicaResponseReceived.
+func (kc *controller) processTopicDeletionStopReplicaResponseReceived(response *model.TopicDeletionStopReplicaResponseReceived) error {
+	var failedReplicas, deletedReplicas []model.Replica
+	for _, partition := range response.Partitions {
+		replica := model.Replica{TopicPartition: partition.TopicPartition, Broker: response.Broker}
+		if code := cmp.Or(response.Error, partition.Error); code != model.ErrNone {
+			failedReplicas = append(failedReplicas, replica)
+			kc.ctx.SetDeletionError(replica, code)
+		} else {
+			deletedReplicas = append(deletedReplicas, replica)
+		}
+	}
+	if err := kc.deletion.failReplicaDeletion(failedReplicas, "its broker answered the deletion with an error"); err != nil {
+		return err
+	}
+	if len(deletedReplicas) == 0 {
+		return nil
+	}
+	return kc.deletion.completeReplicaDeletion(deletedReplicas)
+}
