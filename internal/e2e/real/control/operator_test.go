@@ -84,7 +84,7 @@ func nameForDeletion(p *clitest.Pane, topic string) {
 
 // stepUntilTheDataGoes steps a deletion from its first effect up to the marked step.
 func stepUntilTheDataGoes(p *clitest.Pane) {
-	for _, next := range []string{"can no longer read or write", "Take 3 replicas", "NO WAY BACK"} {
+	for _, next := range []string{"can get the wrong outcome", "Take 3 replicas", "NO WAY BACK"} {
 		p.StepDeliberately()
 		p.Await(clitest.Timeout, next, clitest.Holding(next))
 	}
