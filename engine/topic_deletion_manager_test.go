@@ -80,6 +80,18 @@ func TestDeletionIsRetriedAfterAnErrorOfTheWholeRequest(t *testing.T) {
 	wantEqual(t, "partitions that are removed twice", stepsOf[*model.RefusePartition](b), nil)
 }
 
+func TestDeletionRetriesOnlyTheReplicasThatFailed(t *testing.T) {
+	b := queuedDeletion(t)
+	b.succeed(b.e.controller.processTopicDeletion)
+	deleted := replicaOn(1, t0)
+	failed := replicaOn(2, t0)
+	b.succeed(func() error { return b.e.deletion.completeReplicaDeletion([]model.Replica{deleted}) })
+	b.succeed(func() error { return b.e.deletion.failReplicaDeletion([]model.Replica{failed}, "a test") })
+	wantEqual(t, "the failed replica", b.e.ctx.ReplicaState(failed), model.OfflineReplica)
+	wantEqual(t, "the deleted replica", b.e.ctx.ReplicaState(deleted), model.ReplicaDeletionSuccessful)
+	wantEqual(t, "illegal transitions", stepsOf[*model.RefuseReplica](b), nil)
+}
+
 func TestDeletionLogsOnlyTheWorkThatItHas(t *testing.T) {
 	b := smallCluster(t)
 	b.succeed(b.e.deletion.resumeDeletions)
