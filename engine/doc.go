@@ -12,10 +12,23 @@
 //
 // It may import kstate/model, kstate/internal/cow, kstate/internal/permute and the standard library's pure packages.
 //
-// When you read the code, remember one rule: a line that calls step can wait there for an
-// hour. So can a line that calls a method which does (call, fenced, move..., mark, logf,
-// send). No other line can. Where Kafka throws an exception, there is an error value here.
-// Don't use defer around a step: an abandoned event ends with the private panic of turn.go.
+// # Reading the code
+//
+// The types and their methods have the names of Kafka's, and each type begins a file of its name:
+//   - controller handles one event after the other, from the queue of eventManager. Start at controller_events.go.
+//   - topicDeletionManager leads a deletion from its marker to its end.
+//   - partitionStateMachine and replicaStateMachine make the transitions. election.go has the four elections.
+//   - requestBatch collects the requests to brokers, and channelManager sends them.
+//   - controllerContext is the controller's memory, and zkClient its access to ZooKeeper.
+//   - adminManager creates and deletes topics for clients, beside the events. Their requests wait in clients and
+//     delayedAnswers.
+//   - stepper turns all that these do into steps, and [Engine] hands those to its caller.
+//
+// A line that calls step can wait there for an hour. So can one that calls ZooKeeper, makes a transition, marks a
+// topic, logs or sends, because those are steps. No other line can. Where Kafka throws an exception, there is an error
+// value here. Don't use defer around a step: an abandoned event ends with the private panic of turn.go.
+//
+// # Running it
 //
 // Duties of the caller (package internal/debug/debugger):
 //   - Use an Engine from one goroutine at a time.
