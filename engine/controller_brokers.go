@@ -159,6 +159,8 @@ func (kc *controller) onBrokerStartup(brokers []int32) error {
 	return kc.registerBrokerModificationsHandler(brokers)
 }
 
+// registerBrokerModificationsHandler watches the registrations of brokers, whose endpoints can change.
+// Kafka: KafkaController.registerBrokerModificationsHandler.
 func (kc *controller) registerBrokerModificationsHandler(ids []int32) error {
 	for _, id := range ids {
 		path := model.BrokerIDPath(id)
@@ -324,6 +326,8 @@ func (kc *controller) processLogDirEventNotification() error {
 	return err
 }
 
+// onBrokerLogDirFailure sends LeaderAndIsr to the brokers in the notifications. Their responses name the failed replicas.
+// Kafka: KafkaController.onBrokerLogDirFailure.
 func (kc *controller) onBrokerLogDirFailure(names []string) error {
 	brokers, err := kc.zk.getBrokerIdsFromLogDirEvents(names)
 	if err != nil {

@@ -42,6 +42,7 @@ func (kc *controller) processTopicDeletion() error {
 }
 
 // sendMetadataUpdate sends the metadata of partitions to all brokers. It implements deletionClient.
+// Kafka: DeletionClient.sendMetadataUpdate.
 func (kc *controller) sendMetadataUpdate(partitions []model.TopicPartition) error {
 	return kc.sendUpdateMetadataRequest(kc.ctx.LiveOrShuttingDown(), partitions)
 }

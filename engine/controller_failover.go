@@ -104,6 +104,8 @@ func (kc *controller) cancelRebalance() {
 	kc.rebalancing = false
 }
 
+// scheduleAutoLeaderRebalanceTask sets the timer for the next check of the preferred leaders.
+// Kafka: KafkaController.scheduleAutoLeaderRebalanceTask.
 func (kc *controller) scheduleAutoLeaderRebalanceTask(afterMillis int64) {
 	kc.step(&model.Alarm{Name: rebalanceAlarm, AfterMillis: afterMillis})
 	kc.rebalancing = true
