@@ -27,6 +27,9 @@ type Field[R any] struct {
 	Refusal error    // why no query may compare its text; nil if one may
 	Values  []string // all that its Text can be; nil if it can be anything
 	One     bool     // the name stands for any one of the Brokers: broker=3 is not about three of them
+
+	// refuse words the error for a value that is not among the Values, given those of a similar spelling. It may be nil.
+	refuse func(value, similar string) error
 }
 
 // Fields are those of one kind of row. The first one is a text, in which plain words are looked for.
@@ -90,19 +93,29 @@ func (f *Field[R]) checkValue(op, value string) error {
 	case op[0] == '<' || op[0] == '>':
 		return fmt.Errorf("%s has no order; write %s=%s", f.Name, f.Name, f.Values[0])
 	}
-	with := func(part string) []string {
-		return slices.DeleteFunc(slices.Clone(f.Values), func(v string) bool { return !strings.Contains(strings.ToLower(v), strings.ToLower(part)) })
-	}
-	if slices.ContainsFunc(with(value), func(v string) bool { return op == ":" || strings.EqualFold(v, value) }) {
+	if slices.ContainsFunc(f.valuesWith(value), func(v string) bool { return op == ":" || strings.EqualFold(v, value) }) {
 		return nil
 	}
+	if f.refuse != nil {
+		return f.refuse(value, f.nearest(value))
+	}
+	return fmt.Errorf("there is no %s %s; try %s", f.Name, value, f.nearest(value))
+}
+
+// valuesWith returns the Values that contain a text, in any case.
+func (f *Field[R]) valuesWith(part string) []string {
+	return slices.DeleteFunc(slices.Clone(f.Values), func(v string) bool { return !strings.Contains(strings.ToLower(v), strings.ToLower(part)) })
+}
+
+// nearest names the Values that may have been meant.
+func (f *Field[R]) nearest(value string) string {
 	n := 0 // the longest beginning that some values have
-	for n < len(value) && len(with(value[:n+1])) > 0 {
+	for n < len(value) && len(f.valuesWith(value[:n+1])) > 0 {
 		n++
 	}
 	nearest := spell.Near(value, f.Values)
 	if nearest == nil {
-		nearest = with(value[:n])
+		nearest = f.valuesWith(value[:n])
 	}
-	return fmt.Errorf("there is no %s %s; try %s", f.Name, value, model.FirstOf(nearest, 2, ", "))
+	return model.FirstOf(nearest, 2, ", ")
 }

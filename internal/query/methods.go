@@ -16,6 +16,7 @@ func RecordsWith(methods []string) Fields[Record] {
 	fields := slices.Clone(Records)
 	method := fields.Find("method")
 	method.Values = spellings(methods)
+	method.refuse = refuseMethod
 	if methods == nil {
 		method.Refusal = ErrNoStacks
 	}
@@ -55,6 +56,9 @@ func (r Record) enteredMethods() []string {
 
 // spellings returns each call with and without its class, and with and without its argument.
 func spellings(calls []string) (names []string) {
+	if slices.Contains(calls, eligibilityCaller) {
+		calls = append(slices.Clip(calls), eligibilityTest)
+	}
 	for _, call := range calls {
 		withoutArgument, _, _ := strings.Cut(call, "(")
 		method := strings.Index(call, ".") + 1

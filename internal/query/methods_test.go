@@ -53,3 +53,15 @@ func TestMethodMatchesWhereItIsEntered(t *testing.T) {
 		}
 	}
 }
+
+func TestEligibilityStopsAtItsCaller(t *testing.T) {
+	const condition = "method=isTopicEligibleForDeletion"
+	origin := model.Origin{"TopicDeletionManager.resumeDeletions"}
+	matches, err := RecordsWith(origin).Compile(condition)
+	if err != nil || !matches(Record{Record: &model.Record{Step: &model.Log{}, Origin: &origin}}) {
+		t.Errorf("it does not stop: %v", err)
+	}
+	if AliasNote(condition) == "" || AliasNote("method=resumeDeletions") != "" {
+		t.Error("only the alias must have a note")
+	}
+}

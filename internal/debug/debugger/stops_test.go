@@ -89,7 +89,7 @@ func TestABreakpointThatCouldNeverStopIsRefused(t *testing.T) {
 		"state=Offline": "try OfflinePartition, OfflineReplica", "from:onlime": "try OnlinePartition", "event=BrokerChanged": "try BrokerChange",
 		"request!=StopReplicas": "try StopReplica", "finding=offline-partitions": "try offline-partition",
 		"method=onPratitionDeletion": "try onPartitionDeletion", "method=KafkaController.onPartitionDeletion": "try onPartitionDeletion",
-		"method=isActive": "there is no method", "method=leaderForOffline": "<nil>", "method=handleStateChanges(NewReplica)": "<nil>",
+		"method=KafkaController.isActive": "cannot stop at", "method=leaderForOffline": "<nil>", "method=handleStateChanges(NewReplica)": "<nil>",
 		"state:offline": "<nil>", "event=brokerchange": "<nil>", "request~^Stop": "<nil>", "topic=later": "<nil>",
 	} {
 		if err := new(debugger.Breakpoints).Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: when}}); !strings.Contains(fmt.Sprint(err), advice) {

@@ -57,7 +57,7 @@ func Run(ctx context.Context, opt Options) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	t.presentWorker, t.pastWorker = analysis.Start(ctx, opt.snapshot), analysis.Start(ctx, opt.snapshot)
-	t.warnOfMethodsAsText()
+	t.explainInitialBreakpoints()
 	var commands <-chan model.Command // they wait for the first frame
 	var answers <-chan struct{}       // so do those of the brokers
 	for {
@@ -101,11 +101,13 @@ func Run(ctx context.Context, opt Options) {
 
 func (t *timeline) say(l model.Level, text string) { t.notices.Add(time.Now().UnixMilli(), l, text) }
 
-// warnOfMethodsAsText is for the breakpoints of flags and files, in which a bare name is a text.
-func (t *timeline) warnOfMethodsAsText() {
+// explainInitialBreakpoints is for the breakpoints of flags and files, in which a bare name is a text.
+func (t *timeline) explainInitialBreakpoints() {
 	for _, b := range t.Breakpoints.List() {
 		if method := query.MethodNamed(b.When, t.Breakpoints.Methods()); method != "" && !b.Off {
 			t.say(model.Warn, "a text breakpoint: did you mean method="+method+"?")
+		} else if note := query.AliasNote(b.When); note != "" {
+			t.say(model.Info, note)
 		}
 	}
 }
@@ -244,6 +246,8 @@ func (t *timeline) command(c model.Command) (pass bool) {
 	case model.SetBreakpoint:
 		if err := t.Breakpoints.Set(c); err != nil {
 			t.say(model.Error, err.Error())
+		} else if note := query.AliasNote(c.When); note != "" && !c.Remove {
+			t.say(model.Info, note)
 		}
 	case model.Continue:
 		if t.past == nil { // the screen may not have shown the present yet
