@@ -54,20 +54,20 @@ func (kc *controller) processBrokerChange() error {
 		return err
 	}
 	if len(fresh) > 0 {
-		if err := kc.welcome(fresh); err != nil {
+		if err := kc.handleNewBrokers(fresh); err != nil {
 			return err
 		}
 	}
 	if len(bounced) > 0 {
-		if err := kc.dismiss(model.BrokerIDs(bounced)); err != nil {
+		if err := kc.handleDeadBrokers(model.BrokerIDs(bounced)); err != nil {
 			return err
 		}
-		if err := kc.welcome(bounced); err != nil {
+		if err := kc.handleNewBrokers(bounced); err != nil {
 			return err
 		}
 	}
 	if len(dead) > 0 {
-		if err := kc.dismiss(dead); err != nil {
+		if err := kc.handleDeadBrokers(dead); err != nil {
 			return err
 		}
 	}
@@ -106,7 +106,7 @@ func (kc *controller) relink(fresh, bounced []model.Broker, dead []int32) error 
 	return nil
 }
 
-func (kc *controller) welcome(bs []model.Broker) error {
+func (kc *controller) handleNewBrokers(bs []model.Broker) error {
 	for _, b := range kc.partitionOnFeatureCompatibility(bs) {
 		kc.ctx.PutBroker(b)
 	}
@@ -116,7 +116,7 @@ func (kc *controller) welcome(bs []model.Broker) error {
 	return kc.registerOutsider()
 }
 
-func (kc *controller) dismiss(ids []int32) error {
+func (kc *controller) handleDeadBrokers(ids []int32) error {
 	for _, id := range ids {
 		kc.ctx.RemoveBroker(id)
 	}
@@ -196,10 +196,10 @@ func (kc *controller) onBrokerFailure(dead []int32) error {
 // dead leader from the ISR. The replicas follow after that.
 // Kafka: KafkaController.onReplicasBecomeOffline.
 func (kc *controller) onReplicasBecomeOffline(rs []model.Replica, reason string) error {
-	var doomed, others []model.Replica
+	var replicasForDeletion, others []model.Replica
 	for _, r := range rs {
 		if kc.deletion.isTopicQueuedUpForDeletion(r.Topic) {
-			doomed = append(doomed, r)
+			replicasForDeletion = append(replicasForDeletion, r)
 		} else {
 			others = append(others, r)
 		}
@@ -214,8 +214,8 @@ func (kc *controller) onReplicasBecomeOffline(rs []model.Replica, reason string)
 	if err := kc.replicas.handleStateChanges(others, model.OfflineReplica, reason); err != nil {
 		return err
 	}
-	if len(doomed) > 0 {
-		if err := kc.deletion.failReplicaDeletion(doomed, reason); err != nil {
+	if len(replicasForDeletion) > 0 {
+		if err := kc.deletion.failReplicaDeletion(replicasForDeletion, reason); err != nil {
 			return err
 		}
 	}
@@ -243,7 +243,8 @@ func (kc *controller) processBrokerModification(id int32) error {
 	}
 	kc.logf(controllerLogger, model.Info, "updated broker metadata: broker %d", id)
 	b := reg.Broker
-	b.ID, b.Epoch = id, known.Epoch
+	b.ID = id
+	b.Epoch = known.Epoch
 	kc.ctx.PutBroker(b)
 	return kc.sendUpdateMetadataRequest(kc.ctx.LiveOrShuttingDown(), nil)
 }

@@ -216,7 +216,7 @@ func (kc *controller) removePartitionsFromPreferredReplicaElection(tps []model.T
 	if trigger != model.ZkTriggered {
 		return nil
 	}
-	if err := kc.zk.deleteFenced("delete_preferred_election", []string{model.PreferredReplicaElectionPath}, false); err != nil {
+	if err := kc.zk.deleteFenced("delete_preferred_election", []string{model.PreferredReplicaElectionPath}, ignoreFailures); err != nil {
 		return err
 	}
 	kc.events.put(&model.ReplicaLeaderElection{Trigger: model.ZkTriggered}, "the controller deleted "+model.PreferredReplicaElectionPath)

@@ -128,11 +128,11 @@ func (kc *controller) tryProcessAlterPartition(ev *model.AlterPartitionReceived)
 	if err != nil {
 		return nil, err
 	}
-	var writes []stateWrite
+	var writes []partitionRecord
 	intent := &model.Intent{}
 	for _, p := range ps {
 		if p.write {
-			writes = append(writes, stateWrite{p.tp, p.record})
+			writes = append(writes, partitionRecord{p.tp, p.record})
 			intent.First = writes[0].tp
 			intent.AddISRChange(kc.ctx.Partition(p.tp).ISR(), p.record.ISR, kc.ctx.Assignment(p.tp).Adding)
 		}

@@ -258,7 +258,7 @@ func (kc *controller) updateLeaderEpoch(tp model.TopicPartition) (*model.LeaderI
 		case l.ControllerEpoch > kc.ctx.Epoch:
 			return nil, failedf("leader and isr path written by another controller: the current controller with epoch %d went through a soft failure and another controller was elected with epoch %d", kc.ctx.Epoch, l.ControllerEpoch)
 		}
-		finished, retry, err := kc.zk.updateLeaderAndIsr([]stateWrite{{tp, l.NewEpoch()}}, &model.Intent{First: tp, RaisesEpoch: true})
+		finished, retry, err := kc.zk.updateLeaderAndIsr([]partitionRecord{{tp, l.NewEpoch()}}, &model.Intent{First: tp, RaisesEpoch: true})
 		if err != nil {
 			return nil, err
 		}

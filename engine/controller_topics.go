@@ -36,7 +36,8 @@ func (kc *controller) registerPartitionModificationsHandlers(topics []string) ([
 		case model.CodeOK:
 			a, err := kc.headStart.decodeTopic(t, results[i].Data)
 			if err != nil {
-				if out[i].unread = kc.passOverTopic(err); out[i].unread {
+				out[i].unread = kc.passOverTopic(err)
+				if out[i].unread {
 					continue
 				}
 				return nil, err

@@ -14,8 +14,9 @@
 //
 // # Reading the code
 //
-// The types and their methods have the names of Kafka's, and each type begins a file of its name:
-//   - controller handles one event after the other, from the queue of eventManager. Start at controller_events.go.
+// What mirrors Kafka has Kafka's name, and a comment that says so. Each type begins a file of its name:
+//   - controller handles one event after the other, from the queue of eventManager. inputs.go turns watches and
+//     responses into events, and controller_events.go has the method for each.
 //   - topicDeletionManager leads a deletion from its marker to its end.
 //   - partitionStateMachine and replicaStateMachine make the transitions. election.go has the four elections.
 //   - requestBatch collects the requests to brokers, and channelManager sends them.
@@ -24,9 +25,10 @@
 //     delayedAnswers.
 //   - stepper turns all that these do into steps, and [Engine] hands those to its caller.
 //
-// A line that calls step can wait there for an hour. So can one that calls ZooKeeper, makes a transition, marks a
-// topic, logs or sends, because those are steps. No other line can. Where Kafka throws an exception, there is an error
-// value here. Don't use defer around a step: an abandoned event ends with the private panic of turn.go.
+// A line that calls step can wait there for an hour. So can one that uses ZooKeeper, a batch, a channel or a timer,
+// makes a transition, marks a topic, answers a client or logs, because those are steps. No other line can. Where Kafka
+// throws an exception, there is an error value here. Don't use defer around a step: an abandoned event ends with the
+// private panic of turn.go.
 //
 // # Running it
 //

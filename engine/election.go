@@ -11,7 +11,7 @@ import (
 //	election             runs when                          elects                             the ISR
 //	offline              a partition has no leader          the first replica in sync          loses its offline members
 //	  if unclean         and its whole ISR is offline       the first online replica           is only the new leader
-//	reassign             a move ends without its leader     the first target replica in sync   stays
+//	reassign             a move removes or lacks a leader   the first target replica in sync   stays
 //	preferred            a client or the balancer asks      the first replica, if in sync      stays
 //	controlled shutdown  the leader is about to stop        the first in sync that stays up    loses all that are stopping
 //

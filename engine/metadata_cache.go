@@ -62,7 +62,9 @@ func (m *metadataCache) own(gen uint64, topic string) *cachedTopic {
 	}
 	own := &cachedTopic{gen: gen}
 	if ok {
-		own.leaders, own.sparse, own.entries = slices.Clone(t.leaders), maps.Clone(t.sparse), t.entries
+		own.leaders = slices.Clone(t.leaders)
+		own.sparse = maps.Clone(t.sparse)
+		own.entries = t.entries
 	}
 	m.topics.Put(gen, topic, own)
 	return own
@@ -76,7 +78,7 @@ func (m *metadataCache) topic(name string) *cachedTopic {
 // at points to the leader of a partition. If there is no place for it, grow makes one;
 // without grow the result is nil.
 func (t *cachedTopic) at(partition int32, grow bool) *int32 {
-	if t == nil || !grow && int(partition) >= len(t.leaders) {
+	if t == nil || (!grow && int(partition) >= len(t.leaders)) {
 		return nil
 	}
 	for len(t.leaders) <= int(partition) {

@@ -108,9 +108,11 @@ func Preview(v *model.View, ibp model.InterBrokerProtocol, s model.Strategy, tps
 
 func preview(v *model.View, ibp model.InterBrokerProtocol, s model.Strategy, tp model.TopicPartition, unclean func(string) (bool, error)) model.PreviewResult {
 	r := model.PreviewResult{TopicPartition: tp, OldLeader: model.NoLeader}
-	r.Verdict.Strategy, r.Verdict.Leader = s, model.NoLeader
+	r.Verdict.Strategy = s
+	r.Verdict.Leader = model.NoLeader
 	refuse := func(e model.KafkaError, why string) model.PreviewResult {
-		r.Error, r.Why = e, why
+		r.Error = e
+		r.Why = why
 		return r
 	}
 	p := v.Partition(tp)
@@ -128,9 +130,11 @@ func preview(v *model.View, ibp model.InterBrokerProtocol, s model.Strategy, tp 
 	switch {
 	case code != model.ErrNone:
 	case p.Unreadable != "":
-		code, why = model.ErrUnknownServerError, "its state znode cannot be read"
+		code = model.ErrUnknownServerError
+		why = "its state znode cannot be read"
 	case c.record != nil && p.Leadership.ControllerEpoch > v.Epoch:
-		code, why = notElected(s), fmt.Sprintf("its state is from controller epoch %d, and a controller of epoch %d may not change it", p.Leadership.ControllerEpoch, v.Epoch)
+		code = notElected(s)
+		why = fmt.Sprintf("its state is from controller epoch %d, and a controller of epoch %d may not change it", p.Leadership.ControllerEpoch, v.Epoch)
 	}
 	if code != model.ErrNone {
 		r.Verdict.Candidates = elect(v, s, c).Candidates // only to show them
@@ -153,7 +157,8 @@ func preview(v *model.View, ibp model.InterBrokerProtocol, s model.Strategy, tp 
 	}
 	r.Verdict = elect(v, s, c)
 	if r.Verdict.New == nil {
-		r.Error, r.Why = notElected(s), r.Verdict.Why
+		r.Error = notElected(s)
+		r.Why = r.Verdict.Why
 	}
 	return r
 }
@@ -164,10 +169,12 @@ func previewNew(v *model.View, r model.PreviewResult, a *model.ReplicaAssignment
 	online := onlineAmong(v, r.TopicPartition, a.Replicas)
 	r.Verdict = newVerdict(v, r.Verdict.Strategy, candidacy{tp: r.TopicPartition, record: &model.LeaderAndIsr{ISR: online}}, a.Replicas, excludeShuttingDown)
 	if len(online) == 0 {
-		r.Error, r.Why = model.ErrEligibleLeadersNotAvailable, "no assigned replica is online"
+		r.Error = model.ErrEligibleLeadersNotAvailable
+		r.Why = "no assigned replica is online"
 		return r
 	}
-	r.Verdict.Leader, r.Verdict.Recipients = online[0], online
+	r.Verdict.Leader = online[0]
+	r.Verdict.Recipients = online
 	r.Verdict.New = &model.LeaderAndIsr{Leader: online[0], ISR: online}
 	return r
 }
