@@ -61,7 +61,10 @@ func TestEligibilityStopsAtItsCaller(t *testing.T) {
 	if err != nil || !matches(Record{Record: &model.Record{Step: &model.Log{}, Origin: &origin}}) {
 		t.Errorf("it does not stop: %v", err)
 	}
-	if AliasNote(condition) == "" || AliasNote("method=resumeDeletions") != "" {
+	if StopNote(condition) == "" || StopNote("method=resumeDeletions") != "" {
 		t.Error("only the alias must have a note")
+	}
+	if StopNote("method=addLeaderAndIsrRequestForBrokers") == "" {
+		t.Error("a method that seldom takes a step has no note")
 	}
 }

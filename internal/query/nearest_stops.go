@@ -35,12 +35,15 @@ const (
 	eligibilityCaller = "TopicDeletionManager.resumeDeletions"
 )
 
-// AliasNote says where a breakpoint stops if that is not the method that it names. Otherwise it returns "".
-func AliasNote(condition string) string {
-	_, method, _ := strings.Cut(eligibilityTest, ".")
-	condition = strings.ToLower(condition)
-	if !strings.Contains(condition, "method") || !strings.Contains(condition, strings.ToLower(method)) {
-		return ""
+// StopNote says where a breakpoint stops if that is not at each call of the method that it names. Otherwise it returns "".
+func StopNote(condition string) string {
+	has := func(word string) bool { return strings.Contains(strings.ToLower(condition), strings.ToLower(word)) }
+	switch {
+	case !has("method"):
+	case has("isTopicEligibleForDeletion"):
+		return "isTopicEligibleForDeletion stops at its caller, resumeDeletions"
+	case has("addLeaderAndIsrRequestForBrokers"), has("addUpdateMetadataRequestForBrokers"):
+		return "that method stops only if it logs; try sendRequestsToBrokers"
 	}
-	return method + " stops at its caller, resumeDeletions"
+	return ""
 }

@@ -106,7 +106,7 @@ func (t *timeline) explainInitialBreakpoints() {
 	for _, b := range t.Breakpoints.List() {
 		if method := query.MethodNamed(b.When, t.Breakpoints.Methods()); method != "" && !b.Off {
 			t.say(model.Warn, "a text breakpoint: did you mean method="+method+"?")
-		} else if note := query.AliasNote(b.When); note != "" {
+		} else if note := query.StopNote(b.When); note != "" {
 			t.say(model.Info, note)
 		}
 	}
@@ -246,7 +246,7 @@ func (t *timeline) command(c model.Command) (pass bool) {
 	case model.SetBreakpoint:
 		if err := t.Breakpoints.Set(c); err != nil {
 			t.say(model.Error, err.Error())
-		} else if note := query.AliasNote(c.When); note != "" && !c.Remove {
+		} else if note := query.StopNote(c.When); note != "" && !c.Remove {
 			t.say(model.Info, note)
 		}
 	case model.Continue:
