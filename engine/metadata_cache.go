@@ -48,7 +48,7 @@ func (m *metadataCache) merge(gen uint64, list []model.UpdateMetadataEntry) {
 		case !removed:
 			t.put(x.Partition, x.Leadership.Leader)
 		case t.remove(x.Partition):
-			m.topics.Remove(gen, x.Topic)
+			cow.Remove(&m.topics, gen, x.Topic)
 			t = nil
 		}
 	}
@@ -56,7 +56,7 @@ func (m *metadataCache) merge(gen uint64, list []model.UpdateMetadataEntry) {
 
 // own returns a topic that may be changed. If there is none, it adds one.
 func (m *metadataCache) own(gen uint64, topic string) *cachedTopic {
-	t, ok := m.topics.Get(topic)
+	t, ok := cow.Get(&m.topics, topic)
 	if ok && t.gen == gen {
 		return t
 	}
@@ -66,12 +66,12 @@ func (m *metadataCache) own(gen uint64, topic string) *cachedTopic {
 		own.sparse = maps.Clone(t.sparse)
 		own.entries = t.entries
 	}
-	m.topics.Put(gen, topic, own)
+	cow.Put(&m.topics, gen, topic, own)
 	return own
 }
 
 func (m *metadataCache) topic(name string) *cachedTopic {
-	t, _ := m.topics.Get(name)
+	t, _ := cow.Get(&m.topics, name)
 	return t
 }
 
@@ -124,7 +124,7 @@ func (t *cachedTopic) remove(partition int32) bool {
 	return t.entries == 0
 }
 
-func (m *metadataCache) has(topic string) bool { return m.topics.Has(topic) }
+func (m *metadataCache) has(topic string) bool { return cow.Has(&m.topics, topic) }
 
 // partitions is how many of the topic's partitions are known.
 func (m *metadataCache) partitions(topic string) int {
