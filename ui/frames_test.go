@@ -14,6 +14,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/sample"
 )
 
 // Most tests of this package make a frame, draw it and compare the text with a file (golden),
@@ -21,140 +22,20 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files and docs/keys.md")
 
-// testNow is the clock of all frames: 2026-11-29 18:38:14 UTC.
-const testNow = 1_795_977_494_000
+// Nearly every test names one of the samples, so they have short names here.
 
-// labCluster has brokers 1 to 3, and the topics orders (3 partitions with 3 replicas), clicks
-// (2 with 2) and unclean (1 with 2). All are online.
-func labCluster() *model.Cluster {
-	c := model.NewCluster()
-	for id := int32(1); id <= 3; id++ {
-		c.PutBroker(model.Broker{ID: id, Epoch: 20 + int64(id), Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9090 + id}}})
-	}
-	addTopic(c, "clicks", []int32{1, 2}, []int32{2, 3})
-	addTopic(c, "orders", []int32{1, 2, 3}, []int32{2, 3, 1}, []int32{3, 1, 2})
-	addTopic(c, "unclean", []int32{1, 2})
-	return c
-}
+const testNow = sample.Now
 
-// addTopic adds a topic whose partitions and replicas are all online.
-func addTopic(c *model.Cluster, name string, assignment ...[]int32) {
-	c.AddTopic(name)
-	for n, ids := range assignment {
-		tp := model.TP(name, int32(n))
-		c.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: ids})
-		c.PutLeadership(tp, leadership(ids[0], 0, ids...))
-		c.PutPartitionState(tp, model.OnlinePartition)
-		for _, id := range ids {
-			c.PutReplicaState(model.Replica{TopicPartition: tp, Broker: id}, model.OnlineReplica)
-		}
-	}
-}
-
-func leadership(leader, epoch int32, isr ...int32) *model.LeaderIsrAndControllerEpoch {
-	return &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: leader, LeaderEpoch: epoch, ISR: isr}, ControllerEpoch: 1}
-}
-
-// labFrame is a lab where nothing happens.
-func labFrame() *model.Frame {
-	return &model.Frame{
-		Mode: model.LabMode, Source: "127.0.0.1:42811", Now: testNow, Run: model.Running,
-		Connection: model.Connection{Connected: true, Since: testNow - 60_000},
-		Controller: model.ControllerStatus{Status: "active", ID: 1000, Epoch: 1, Self: true},
-		View:       labCluster().Freeze(),
-		Brokers:    labBrokers(),
-		Position:   412,
-		Channels:   []model.Channel{{Broker: 1, Connected: true, Sent: 12}, {Broker: 2, Connected: true, Sent: 11}, {Broker: 3, Connected: true, Sent: 13}},
-	}
-}
-
-func labBrokers() []model.BrokerStatus {
-	var out []model.BrokerStatus
-	for id := int32(1); id <= 3; id++ {
-		out = append(out, model.BrokerStatus{ID: id, Epoch: 20 + int64(id), State: "live", Leads: 2, Replicas: 4, Endpoints: []string{fmt.Sprintf("PLAINTEXT://127.0.0.1:909%d", id)}})
-	}
-	return out
-}
-
-// deletionFrame is paused while orders is being deleted.
-func deletionFrame() *model.Frame {
-	c := labCluster()
-	for _, topic := range []string{"orders", "unclean"} {
-		c.QueueTopicDeletion(topic)
-	}
-	c.BeginTopicDeletion("orders")
-	c.MarkIneligible("unclean", model.OfflineReplicas)
-	for n := range int32(3) {
-		for id := int32(1); id <= 3; id++ {
-			c.PutReplicaState(model.Replica{TopicPartition: model.TP("orders", n), Broker: id}, model.ReplicaDeletionStarted)
-		}
-		c.PutPartitionState(model.TP("orders", n), model.OfflinePartition)
-	}
-	r := model.Replica{TopicPartition: model.TP("orders", 0), Broker: 2}
-	for _, id := range []int32{1, 3} {
-		c.PutReplicaState(model.Replica{TopicPartition: r.TopicPartition, Broker: id}, model.ReplicaDeletionSuccessful)
-	}
-	f := labFrame()
-	f.View = c.Freeze()
-	f.Run, f.Position = model.Paused, 977
-	f.At = &model.MoveReplica{Replica: r, From: model.ReplicaDeletionStarted, To: model.ReplicaDeletionSuccessful, Reason: "broker 2 has deleted it"}
-	f.Event = &model.QueuedEvent{Seq: 31, Event: &model.TopicDeletionStopReplicaResponseReceived{Broker: 2, Partitions: []model.PartitionError{{TopicPartition: r.TopicPartition}}}, EnqueuedAt: testNow - 1300, Cause: "broker 2 answered StopReplica"}
-	f.Queue = []model.QueuedEvent{{Seq: 32, Event: &model.BrokerChange{}, EnqueuedAt: testNow - 900, Cause: "watch fired: NodeChildrenChanged /brokers/ids"}, {Seq: 33, Event: &model.TopicDeletion{}, EnqueuedAt: testNow - 20}}
-	f.QueueLen = 5
-	f.History = sampleHistory(40).Snapshot()
-	f.Open = &model.OpenRequests{Machine: model.ReplicaStateMachine, Total: 9, Entries: []model.BatchEntry{
-		{Broker: 1, Kind: model.StopReplicaKind, Text: "orders-0 epoch=-2 delete"}, {Broker: -1, Kind: model.UpdateMetadataKind, Text: "orders-0 leader=-2"}}}
-	f.Channels[1] = model.Channel{Broker: 2, Connected: true, Depth: 2, Head: "StopReplica orders-0 epoch=-2 delete (+2)", HeadSince: testNow - 3400, Sent: 14}
-	f.Channels[2] = model.Channel{Broker: 3, Sent: 2}
-	return f
-}
-
-// sampleHistory has inputs, steps of several kinds, and a call that failed.
-func sampleHistory(n int) *model.History {
-	h := model.NewHistory(1 << 20)
-	for i := range n {
-		r := model.Record{Position: uint64(i + 1), At: testNow - int64(n-i)*37, EventSeq: uint64(i/6 + 1)}
-		tp := model.TP("orders", int32(i%3))
-		switch i % 6 {
-		case 0:
-			r.Input = &model.WatchFired{Path: model.DeleteTopicsPath, Kind: model.NodeChildrenChanged}
-		case 1:
-			r.Step = &model.Begin{Event: model.QueuedEvent{Seq: uint64(i), Event: &model.TopicDeletion{}}}
-		case 2:
-			r.Step = &model.MoveReplica{Replica: model.Replica{TopicPartition: tp, Broker: 1}, From: model.OnlineReplica, To: model.OfflineReplica, Reason: "its topic is being deleted"}
-		case 3:
-			r.Step = &model.Call{Ops: []model.Op{{Kind: model.OpSet, Path: model.TopicPartitionStatePath(tp), Version: 3}}, Fenced: true}
-			r.Result = &model.Result{Ops: []model.OpResult{{Code: model.CodeBadVersion}}}
-		case 4:
-			r.Step = &model.RefuseReplica{Replica: model.Replica{TopicPartition: tp, Broker: 9}, From: model.NewReplica, To: model.ReplicaDeletionStarted, Invalid: true, Reason: "not a legal transition"}
-		case 5:
-			r.Step, r.Inferred = &model.End{Event: model.QueuedEvent{Seq: uint64(i), Event: &model.TopicDeletion{}}}, true
-		}
-		h.Append(r)
-	}
-	return h
-}
-
-// offlineFrame has lost broker 2, and two partitions have no leader.
-func offlineFrame() *model.Frame {
-	c := labCluster()
-	c.RemoveBroker(2)
-	for _, tp := range []model.TopicPartition{model.TP("clicks", 1), model.TP("orders", 1)} {
-		c.PutPartitionState(tp, model.OfflinePartition)
-		c.PutLeadership(tp, leadership(model.NoLeader, 1, 2))
-	}
-	for _, tp := range []model.TopicPartition{model.TP("clicks", 0), model.TP("clicks", 1), model.TP("orders", 0), model.TP("orders", 1), model.TP("orders", 2), model.TP("unclean", 0)} {
-		c.PutReplicaState(model.Replica{TopicPartition: tp, Broker: 2}, model.OfflineReplica)
-	}
-	c.SetOfflineDir(model.Replica{TopicPartition: model.TP("orders", 2), Broker: 3}, true)
-	c.SetReassigning(model.TP("orders", 0), true)
-	f := labFrame()
-	f.View = c.Freeze()
-	f.Brokers[1].State, f.Brokers[1].Epoch, f.Brokers[1].Leads = "down", 0, 0
-	f.Run = model.Waiting
-	f.At = &model.Call{Ops: []model.Op{{Kind: model.OpGet, Path: model.TopicPartitionStatePath(model.TP("orders", 1))}}}
-	return f
-}
+var (
+	labCluster    = sample.Cluster
+	addTopic      = sample.AddTopic
+	leadership    = sample.Leadership
+	labFrame      = sample.LabFrame
+	labBrokers    = sample.Brokers
+	deletionFrame = sample.DeletionFrame
+	sampleHistory = sample.History
+	offlineFrame  = sample.OfflineFrame
+)
 
 // manyFrame has 2,000 topics of 100 partitions with one replica each.
 func manyFrame() *model.Frame {

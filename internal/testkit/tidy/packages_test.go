@@ -35,6 +35,7 @@ var packages = map[string]rule{
 	}},
 	"ui/internal/canvas":    {own: []string{"internal/term"}, modules: []string{"charm.land/lipgloss/v2", "github.com/charmbracelet/x/ansi"}},
 	"ui/internal/graph":     {own: []string{"model"}},
+	"ui/internal/sample":    {own: []string{"model"}}, // only for tests
 	"ui/internal/story":     {own: []string{"model", "ui/internal/graph"}},
 	"ui/internal/words":     {own: []string{"model", "ui/internal/canvas"}},
 	"ui/internal/facts":     {own: []string{"internal/query", "model", "ui/internal/canvas", "ui/internal/story", "ui/internal/words"}},
