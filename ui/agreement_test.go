@@ -132,7 +132,7 @@ func checkPanels(t *testing.T, s *screen, audited *audit.Audit) {
 		same(name, h, byTopic[name])
 		level := slices.Index([]bool{h[0] > 0, h[1] > 0, true}, true)
 		same(name+" comes after a better topic", level < worst, false)
-		same(name+" is red", topicRows.row(s.frame, name).Style() == bad, level < 2)
+		same(name+" is red", panes.TopicStyle(topicRows.row(s.frame, name)) == bad, level < 2)
 		worst = level
 	}
 	same("Partitions", strings.Count(s.typed("2").text(), " no acks=all "), total[1])

@@ -4,7 +4,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
-	"kstate/ui/internal/facts"
+	"kstate/ui/internal/story"
 )
 
 // This file sends commands, and puts a confirmation before those that change a cluster. A command is a request to
@@ -19,7 +19,7 @@ import (
 // sendCommand sends c, and prepares the screen for its result. It does nothing if c is nil. It asks first only as
 // guardRun says.
 func (d *dashboard) sendCommand(c model.Command) {
-	if facts.LetsRun(c) {
+	if story.LetsRun(c) {
 		c = d.guardRun(c)
 	}
 	switch c := c.(type) {
@@ -48,7 +48,7 @@ func (d *dashboard) guardRun(c model.Command) model.Command {
 		return c
 	case d.leavesCopy:
 		d.notify(model.Warn, "key ignored: the copy has ended")
-	case facts.MustDrop(d.frame):
+	case story.MustDrop(d.frame):
 		d.dropOutdated()
 	case c != model.Continue{}: // a step, or the answer to the question
 		return c

@@ -10,8 +10,8 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
-	"kstate/ui/internal/facts"
 	"kstate/ui/internal/narration"
+	"kstate/ui/internal/story"
 )
 
 // continueQuestion comes before whatever continues the controller while a deletion is stepped.
@@ -32,7 +32,7 @@ func (d *dashboard) askToContinue() {
 
 func (q *continueQuestion) follow(d *dashboard) {
 	f := d.frame
-	isSameStop := f.Run == model.Paused && f.Position == q.seen.Position && !facts.MustDrop(f)
+	isSameStop := f.Run == model.Paused && f.Position == q.seen.Position && !story.MustDrop(f)
 	if !isSameStop || !slices.Equal(f.SteppedTopics(), q.seen.SteppedTopics()) {
 		d.closeOvertaken(outcome{close: 1})
 		return

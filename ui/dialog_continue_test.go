@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"kstate/model"
-	"kstate/ui/internal/facts"
+	"kstate/ui/internal/story"
 )
 
 // unhurried presses keys, and reads the screen for a second before each. It returns the last screen.
@@ -150,7 +150,7 @@ func TestSpaceInThePastNeverReachesTheController(t *testing.T) {
 func TestKeysForACopyDoNotReachItsOriginal(t *testing.T) {
 	f := paused()
 	f.Original = noWayBackFrame()
-	if s := newScreen(f, 80, 24).typed("4", "L", "right", "space"); slices.ContainsFunc(s.commands, facts.LetsRun) {
+	if s := newScreen(f, 80, 24).typed("4", "L", "right", "space"); slices.ContainsFunc(s.commands, story.LetsRun) {
 		t.Errorf("it sends %#v", s.commands)
 	}
 }

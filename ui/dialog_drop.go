@@ -8,7 +8,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
-	"kstate/ui/internal/facts"
+	"kstate/ui/internal/story"
 )
 
 // dropConsent is the confirmation for a model.DropStep. Its plan is a preview: the controller carries out the command
@@ -33,7 +33,7 @@ func (c *dropConsent) drop() model.DropStep { return c.command.(model.DropStep) 
 
 func (c *dropConsent) follow(d *dashboard) {
 	f, drop := d.frame, c.drop()
-	isPossible := facts.MustDrop(f) || (f.Stepped != nil && f.Run == model.Paused)
+	isPossible := story.MustDrop(f) || (f.Stepped != nil && f.Run == model.Paused)
 	if drop.Abandon {
 		isPossible = cannotAbandon(d) == ""
 	}

@@ -252,7 +252,7 @@ func askedCandidates(f *model.Frame, tp model.TopicPartition, v *model.Verdict, 
 		}
 	}
 	if logs.Loss != "" {
-		lines = slices.Insert(lines, 0, line{{bad, logs.Loss}, {faint, facts.AskedAgo(f)}})
+		lines = slices.Insert(lines, 0, line{{bad, logs.Loss}, {faint, words.AskedAgo(f)}})
 	}
 	return lines
 }

@@ -99,7 +99,7 @@ func (c *forecast) rescues(f *model.Frame) (list []*model.Concern) {
 // rescueLines come before all else.
 func (c *forecast) rescueLines(f *model.Frame, w int) (lines []line) {
 	for _, x := range c.rescues(f) {
-		lines = append(lines, canvas.WrapText(good, "To lose nothing, "+facts.FixTitle(&x.Fix[0].Remedy)+".", w, 0)...)
+		lines = append(lines, canvas.WrapText(good, "To lose nothing, "+words.FixTitle(&x.Fix[0].Remedy)+".", w, 0)...)
 	}
 	return lines
 }

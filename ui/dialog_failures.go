@@ -29,7 +29,7 @@ func addBroker(m *menu, b *model.BrokerStatus) {
 	behave := func(format, note string, how model.Behavior) {
 		add(format, note, model.SetBehavior{Broker: id, Behavior: how})
 	}
-	m.head(fmt.Sprintf("broker %d: %s", id, facts.BrokerState(b)))
+	m.head(fmt.Sprintf("broker %d: %s", id, words.BrokerState(b)))
 	if b.Behavior != "" {
 		add("bring broker %d back to normal", "reachable and answering again", model.HealBroker{Broker: id})
 	}

@@ -10,6 +10,7 @@ import (
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/panes"
+	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
 
@@ -92,10 +93,10 @@ func (d *dashboard) explainFix(c *model.Concern, x *model.Fix) {
 	d.why.unfolded = mayFold(&x.Remedy)
 	if d.frame.Past != nil {
 		d.notify(model.Info, inPast(d))
-	} else if facts.BeginsByAbandoning(&x.Remedy) {
+	} else if words.BeginsByAbandoning(&x.Remedy) {
 		d.notify(model.Info, "press Q to abandon; do the rest outside kstate")
 	} else {
-		d.notify(model.Info, "do this outside kstate: "+facts.FixTitle(&x.Remedy))
+		d.notify(model.Info, "do this outside kstate: "+words.FixTitle(&x.Remedy))
 	}
 }
 
@@ -105,8 +106,8 @@ func newFix(d *dashboard, c *model.Concern) dialog {
 	m := &menu{name: "Fix", yes: "apply", about: canvas.WrapText(strong, c.Text, min(menuWidth, d.w-frameWidth), 0)}
 	for i := range c.Fix {
 		x := &c.Fix[i]
-		cost := facts.FixCost(x, c)
-		item := menuItem{text: facts.FixTitle(&x.Remedy), note: cost.Text, noteStyle: cost.Style}
+		cost := panes.FixCost(x, c)
+		item := menuItem{text: words.FixTitle(&x.Remedy), note: cost.Text, noteStyle: cost.Style}
 		repeats := i > 0 && isLike(&x.Remedy, &c.Fix[i-1].Remedy)
 		if x.Worst() == model.HarmsWrites { // the next line names the side effect
 			item.note = ""
@@ -164,9 +165,9 @@ func cannotAct(d *dashboard, act []model.Command) string {
 	switch {
 	case f.Past != nil:
 		return "The history is read-only: to try it in a lab, press esc and L."
-	case len(act) > 0 && f.Mode == model.LabMode, facts.EndsPause(act):
+	case len(act) > 0 && f.Mode == model.LabMode, story.EndsPause(act):
 		return ""
-	case len(act) > 1 && facts.EndsPause(act[:1]):
+	case len(act) > 1 && story.EndsPause(act[:1]):
 		return "Press esc and Q to abandon it; then do the rest."
 	case len(act) != 1 || !model.IsPlanned(act[0]) || f.Mode == model.ControlMode && act[0] == model.Command(model.MoveController{}):
 		return "kstate can't do this for you."

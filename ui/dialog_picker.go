@@ -9,6 +9,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
+	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
 )
 
@@ -132,7 +133,7 @@ func hasWords(text, typed string) bool {
 func offerTopics(f *model.Frame, typed string) iter.Seq[choice] {
 	of := func(name string) choice {
 		t := topicRows.row(f, name)
-		return choice{name, span{cmp.Or(t.Style(), faint), cmp.Or(t.Notes(), model.Plural(t.PartitionCount(), "partition"))}}
+		return choice{name, span{cmp.Or(panes.TopicStyle(t), faint), cmp.Or(t.Notes(), model.Plural(t.PartitionCount(), "partition"))}}
 	}
 	return func(yield func(choice) bool) {
 		if f.Cluster().KnowsTopic(typed) && !yield(of(typed)) {
@@ -181,7 +182,7 @@ func offerBrokers(fits func(*model.BrokerStatus) bool) offer {
 				if !fits(b.BrokerStatus) || !strings.HasPrefix(itoa(b.ID), typed) && (isID || !hasWords(b.Rack+" "+hosts, typed)) {
 					continue
 				}
-				note := span{cmp.Or(b.Style(), faint), b.StateText() + ", leads " + itoa(b.Leads) + "  " + place}
+				note := span{cmp.Or(panes.BrokerStyle(b), faint), b.StateText() + ", leads " + itoa(b.Leads) + "  " + place}
 				if f.Unaware() && b.State == model.BrokerRunning { // only the controller knows more
 					note = span{faint, "running  " + place}
 				}

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"kstate/model"
-	"kstate/ui/internal/facts"
+	"kstate/ui/internal/story"
 )
 
 // This file keeps a step that erases data on real brokers for the Step view, with its warning on the screen. In other
@@ -14,7 +14,7 @@ import (
 // phases and calls show that without a forecast.
 func (d *dashboard) needsStepView(g model.Grain) bool {
 	f := d.frame
-	if d.showsWholeStepView() || f.Mode != model.ControlMode || f.At == nil || facts.MustDrop(f) {
+	if d.showsWholeStepView() || f.Mode != model.ControlMode || f.At == nil || story.MustDrop(f) {
 		return false
 	}
 	narrator := d.narrator()

@@ -6,7 +6,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
-	"kstate/ui/internal/facts"
+	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
 
@@ -82,7 +82,7 @@ func (d *dashboard) heldStepLines(w int) []line {
 	case f.Outdated != nil:
 		o := f.Outdated
 		rows = canvas.Wrap(line{{alarm, " OUTDATED "}, {bad, " " + o.Change + ": the step would now " + o.Cost + "."}}, w, keyGap)
-		if facts.MustDrop(f) {
+		if story.MustDrop(f) {
 			rows = append(rows, canvas.Wrap(newTermLine(f), w, keyGap)...)
 		}
 	case f.Dropped != nil && f.Dropped != d.seenDrop:

@@ -9,7 +9,7 @@ import (
 
 	"kstate/internal/lab/script"
 	"kstate/model"
-	"kstate/ui/internal/facts"
+	"kstate/ui/internal/story"
 )
 
 // uncleanChoice pauses the lab before the unclean election of broker 1, while broker 3 has the most records.
@@ -79,7 +79,7 @@ func outdatedFrame(risk model.Risk) *model.Frame {
 func TestOnARealClusterAKeyDropsAnOutdatedStep(t *testing.T) {
 	changes := func(s *screen) (list []model.Command) {
 		for _, c := range s.commands {
-			if _, drops := c.(model.DropStep); drops || facts.LetsRun(c) {
+			if _, drops := c.(model.DropStep); drops || story.LetsRun(c) {
 				list = append(list, c)
 			}
 		}

@@ -7,7 +7,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
-	"kstate/ui/internal/facts"
+	"kstate/ui/internal/story"
 )
 
 // keyTable lists the keys that work in every view, in the order of docs/keys.md.
@@ -60,7 +60,7 @@ func holdLabel(d *dashboard) string {
 	if d.frame.Run == model.Paused && d.frame.Past != nil {
 		return "play"
 	}
-	if facts.MustDrop(d.frame) {
+	if story.MustDrop(d.frame) {
 		return "drop"
 	}
 	if d.frame.Run == model.Paused && d.frame.Stepped != nil {

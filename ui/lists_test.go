@@ -8,6 +8,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
+	"kstate/ui/internal/panes"
 )
 
 // shown returns the partitions in a window of h rows.
@@ -52,7 +53,7 @@ func TestPartitionsAreWorstFirst(t *testing.T) {
 	for _, tp := range rows {
 		p := facts.PartitionRowOf(f, tp)
 		kind := facts.Serves(p)
-		if facts.PartitionStyle(p) == warn {
+		if panes.PartitionStyle(p) == warn {
 			kind = "under-replicated"
 		}
 		kinds = append(kinds, kind)

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"kstate/model"
-	"kstate/ui/internal/facts"
 	"kstate/ui/internal/narration"
+	"kstate/ui/internal/story"
 )
 
 // stepQueue tracks the step keys whose results are not on the screen yet.
@@ -82,7 +82,7 @@ func (q *stepQueue) next(f *model.Frame) (decision stepDecision, size model.Grai
 		return keepWaiting, 0
 	}
 	q.inFlight = 0
-	needsKey := narration.NextRecord(f).IsEffect() || f.Erases || facts.MustDrop(f)
+	needsKey := narration.NextRecord(f).IsEffect() || f.Erases || story.MustDrop(f)
 	q.fastForwarding = q.fastForwarding && !needsKey
 	hasWork := f.At != nil
 	switch {

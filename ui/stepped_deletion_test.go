@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"kstate/model"
-	"kstate/ui/internal/facts"
+	"kstate/ui/internal/story"
 )
 
 // noWayBackFrame is control mode before it deletes the logs of a stepped deletion.
@@ -61,7 +61,7 @@ func TestNoWayBackIsPassedOnlyByTheKeysInTheHelp(t *testing.T) {
 			s.draw()
 			s.drawnStop = drawnStop{position: s.drawnStop.position} // it has been read
 			s.press(keyPress(key))
-			advances := slices.ContainsFunc(s.commands, facts.LetsRun)
+			advances := slices.ContainsFunc(s.commands, story.LetsRun)
 			isListed := slices.Contains(advancingKeys(), shownKey(key))
 			if advances != (inStep && isListed) {
 				t.Errorf("%s after %v sends %#v", key, place, s.commands)
@@ -90,11 +90,11 @@ func TestNoWayBackIgnoresAKeyThatIsHeldDown(t *testing.T) {
 			s.typed(key)
 		}
 		holds(t, "held down", s.text(), "key ignored")
-		if slices.ContainsFunc(s.commands, facts.LetsRun) {
+		if slices.ContainsFunc(s.commands, story.LetsRun) {
 			t.Errorf("it sends %#v", s.commands)
 		}
 		time.Sleep(deliberateGap)
-		if !slices.ContainsFunc(s.typed("s").commands, facts.LetsRun) {
+		if !slices.ContainsFunc(s.typed("s").commands, story.LetsRun) {
 			t.Error("a deliberate key does not count")
 		}
 	})
@@ -169,7 +169,7 @@ func TestSpaceThatComesTooLateForAPlaybackDeletesNothing(t *testing.T) {
 		for _, asks := range []bool{false, true} {
 			time.Sleep(10 * time.Second)
 			s.typed("space")
-			if slices.ContainsFunc(s.commands, facts.LetsRun) || (s.dialogs.len() > 0) != asks {
+			if slices.ContainsFunc(s.commands, story.LetsRun) || (s.dialogs.len() > 0) != asks {
 				t.Fatalf("it sends %#v:\n%s", s.commands, s.text())
 			}
 		}

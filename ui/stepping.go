@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"kstate/model"
-	"kstate/ui/internal/facts"
 	"kstate/ui/internal/narration"
+	"kstate/ui/internal/story"
 )
 
 // This file has the keys that step kstate's own Kafka controller, as a debugger steps a program. A step forward in
@@ -135,7 +135,7 @@ func (d *dashboard) stepForward(g model.Grain) {
 		d.notify(model.Warn, d.wayToStepView())
 	case f.Erases && d.keyRhythm.isHurried():
 		d.keyRhythm.ignore()
-	case f.Erases && !facts.MustDrop(f) && !d.hasWarned():
+	case f.Erases && !story.MustDrop(f) && !d.hasWarned():
 		d.notify(model.Warn, "read the warning first, then press s")
 	case f.At == nil && !d.expectsStep(): // the key is queued in case a step comes after all
 		d.notifyIdle()

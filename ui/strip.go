@@ -9,6 +9,7 @@ import (
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/panes"
+	"kstate/ui/internal/words"
 )
 
 // healthCount is one number of the health strip.
@@ -44,7 +45,7 @@ func (d *dashboard) healthCounts() []healthCount {
 	calm := a.Offline+services.Refusing()+a.UnderReplicated+a.BrokersDown+a.DeletionsWaiting == 0
 	return slices.DeleteFunc([]healthCount{
 		{n: a.Offline, st: bad, text: "offline", short: "offline", counts: with(model.ServiceOffline), reassures: calm},
-		{n: services.Refusing(), st: bad, text: facts.RefusingText(services), short: "no acks=all", counts: with(model.ServiceNoAcksAll, model.ServiceRefused)},
+		{n: services.Refusing(), st: bad, text: words.RefusingText(services), short: "no acks=all", counts: with(model.ServiceNoAcksAll, model.ServiceRefused)},
 		{n: a.UnderReplicated, st: warn, text: "under-replicated", short: "under-repl.", counts: query.Partitions.Find("under-replicated").Flag, reassures: calm},
 		{n: a.BrokersDown, st: warn, text: brokers, short: "down", view: &d.brokers},
 		{n: a.DeletionsWaiting, st: warn, text: deletions, short: "to delete", view: &d.deletion},

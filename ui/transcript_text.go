@@ -6,11 +6,11 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
-	"kstate/ui/internal/facts"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/narration"
 	"kstate/ui/internal/panes"
 	"kstate/ui/internal/story"
+	"kstate/ui/internal/words"
 )
 
 const (
@@ -106,7 +106,7 @@ func (t *transcript) printConcern(c *model.Concern) {
 		t.fact("Effect", effect.Headline)
 	}
 	best := &c.Fix[0]
-	t.fact("Fix", facts.FixTitle(&best.Remedy)+" ("+facts.FixCost(best, c).Text+")")
+	t.fact("Fix", words.FixTitle(&best.Remedy)+" ("+panes.FixCost(best, c).Text+")")
 }
 
 func (d *dashboard) healthText() string {

@@ -8,6 +8,7 @@ import (
 	"kstate/internal/query"
 	"kstate/model"
 	"kstate/ui/internal/facts"
+	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
 )
 
@@ -20,9 +21,9 @@ var brokerRows = &rowKind[int32, *facts.BrokerRow]{
 	noun: "broker",
 	fields: query.Fields[*facts.BrokerRow]{
 		{Name: "text", About: "its id, state and endpoints", Text: func(b *facts.BrokerRow) string {
-			return itoa(b.ID) + " " + facts.BrokerState(b.BrokerStatus) + " " + facts.Endpoints(b)
+			return itoa(b.ID) + " " + words.BrokerState(b.BrokerStatus) + " " + facts.Endpoints(b)
 		}},
-		{Name: "down", About: "it is not running", Flag: func(b *facts.BrokerRow) bool { return facts.BrokerStyle(b.State) == bad }},
+		{Name: "down", About: "it is not running", Flag: func(b *facts.BrokerRow) bool { return panes.BrokerStateStyle(b.State) == bad }},
 		{Name: "broker", About: "its id", Number: func(b *facts.BrokerRow) int { return int(b.ID) }},
 		{Name: "state", About: "up, drained, shutting down or down; in the lab also killed", Text: (*facts.BrokerRow).StateText},
 		{Name: "rack", About: "its rack; - if it has none, or that is not known", Text: func(b *facts.BrokerRow) string { return cmp.Or(b.Rack, words.NotKnown) }},
@@ -41,7 +42,7 @@ var brokerRows = &rowKind[int32, *facts.BrokerRow]{
 	rank: func(k *rowKind[int32, *facts.BrokerRow], f *model.Frame, by *model.Services) {
 		failed := map[int32]bool{}
 		for i := range f.Brokers {
-			failed[f.Brokers[i].ID] = by != nil && facts.NewBrokerRow(f, &f.Brokers[i]).Style() == bad
+			failed[f.Brokers[i].ID] = by != nil && panes.BrokerStyle(facts.NewBrokerRow(f, &f.Brokers[i])) == bad
 		}
 		k.source = brokersAfter(failed)
 	},
@@ -80,10 +81,10 @@ func (l *brokerList) chosen(f *model.Frame) model.Subject {
 }
 
 func (l *brokerList) draw(a area, f *model.Frame, focused bool) {
-	l.drawGrid(a, f, focused, "Brokers"+facts.AskedAgo(f), len(f.Brokers), func(b *facts.BrokerRow, cells []string) style {
+	l.drawGrid(a, f, focused, "Brokers"+words.AskedAgo(f), len(f.Brokers), func(b *facts.BrokerRow, cells []string) style {
 		if _, address, named := strings.Cut(cells[len(cells)-1], "://"); named && a.W < roomy { // the host matters more than the listener
 			cells[len(cells)-1] = address
 		}
-		return b.Style()
+		return panes.BrokerStyle(b)
 	})
 }

@@ -72,9 +72,9 @@ func (d *dashboard) howToStep() string {
 	case cannotAct(d, fix.Act) == "":
 		return "To step the rest: f, then s."
 	case d.pace.Held:
-		return "To step the rest, " + facts.FixTitle(&fix.Remedy) + " now."
+		return "To step the rest, " + words.FixTitle(&fix.Remedy) + " now."
 	}
-	return "To step the rest, pause with space; then " + facts.FixTitle(&fix.Remedy) + "."
+	return "To step the rest, pause with space; then " + words.FixTitle(&fix.Remedy) + "."
 }
 
 func (l *deletionList) chosen(f *model.Frame) model.Subject {

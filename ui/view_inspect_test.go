@@ -13,7 +13,7 @@ import (
 	"kstate/internal/statetree"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
-	"kstate/ui/internal/facts"
+	"kstate/ui/internal/story"
 )
 
 // inspection does the work of the analysis worker.
@@ -157,7 +157,7 @@ func TestInspectErasesNothingInControlMode(t *testing.T) {
 					s.typed(keys...)
 				}
 				continues := f.Stepped == nil && (keys[0] == "space" || keys[0] == "c")
-				if slices.ContainsFunc(s.commands, facts.LetsRun) != continues {
+				if slices.ContainsFunc(s.commands, story.LetsRun) != continues {
 					t.Errorf("%s: %v sends %#v", name, keys, s.commands)
 				}
 			}
@@ -178,10 +178,10 @@ func TestInspectTakesAHarmlessStepInControlMode(t *testing.T) {
 	st.kill(1).takeUntil(isWrite)
 	f := st.frame()
 	f.Mode = model.ControlMode
-	if s := newScreen(f, 80, 24).typed("6", "s"); !s.showsInspect() || !facts.LetsRun(s.given()) {
+	if s := newScreen(f, 80, 24).typed("6", "s"); !s.showsInspect() || !story.LetsRun(s.given()) {
 		t.Errorf("s sends %#v:\n%s", s.given(), s.text())
 	}
-	if s := newScreen(f, 80, 24).typed("6", "u", "s"); !s.showsInspect() || facts.LetsRun(s.given()) {
+	if s := newScreen(f, 80, 24).typed("6", "u", "s"); !s.showsInspect() || story.LetsRun(s.given()) {
 		t.Errorf("a step by transitions without its forecast sends %#v:\n%s", s.given(), s.text())
 	}
 }

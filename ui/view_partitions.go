@@ -8,6 +8,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
+	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
 )
 
@@ -43,7 +44,7 @@ var partitionRows = &rowKind[model.TopicPartition, query.Partition]{
 		}
 	},
 	row: facts.PartitionRowOf,
-	bad: func(p query.Partition) bool { return facts.PartitionStyle(p) != plain },
+	bad: func(p query.Partition) bool { return panes.PartitionStyle(p) != plain },
 }
 
 func (l *partitionList) keys() []binding {
@@ -100,6 +101,6 @@ func (l *partitionList) draw(a area, f *model.Frame, focused bool) {
 		if l.replicaOf(p) >= 0 {
 			cells[replicasColumn] = "replica " + itoa(l.replica.Broker)
 		}
-		return facts.PartitionStyle(p)
+		return panes.PartitionStyle(p)
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"kstate/internal/query"
 	"kstate/model"
 	"kstate/ui/internal/facts"
+	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
 )
 
@@ -41,7 +42,7 @@ var topicRows = &rowKind[string, facts.TopicRow]{
 		k.source = func(f *model.Frame) rowSource[string] { return facts.TopicSource{V: f.Cluster(), By: by} }
 	},
 	row: facts.TopicRowOf,
-	bad: func(t facts.TopicRow) bool { return t.Style() != plain },
+	bad: func(t facts.TopicRow) bool { return panes.TopicStyle(t) != plain },
 }
 
 func (l *topicList) keys() []binding {
@@ -69,5 +70,5 @@ func showPartitions(d *dashboard) {
 }
 
 func (l *topicList) draw(a area, f *model.Frame, focused bool) {
-	l.drawGrid(a, f, focused, "Topics", f.Cluster().TopicCount, func(t facts.TopicRow, _ []string) style { return t.Style() })
+	l.drawGrid(a, f, focused, "Topics", f.Cluster().TopicCount, func(t facts.TopicRow, _ []string) style { return panes.TopicStyle(t) })
 }

@@ -71,7 +71,7 @@ func (v *whyView) whyLines(f *model.Frame, w int) []line {
 			continue
 		}
 		out = append(out, canvas.WrapText(st, panes.WithAskKey(f, l.Text, "press a"), w, min(l.Indent, w/2))...)
-		if seen := facts.LastSeen(f, words.BrokerIn(e.Subject)); seen != "" && l.Kind == model.AnswerLine {
+		if seen := words.LastSeen(facts.DepartureOf(f, words.BrokerIn(e.Subject))); seen != "" && l.Kind == model.AnswerLine {
 			out = append(out, canvas.WrapText(plain, words.Sentence("broker "+itoa(e.Subject.Broker)+" "+seen), w, 0)...)
 		}
 	}

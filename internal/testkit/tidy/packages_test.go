@@ -38,7 +38,7 @@ var packages = map[string]rule{
 	"ui/internal/sample":    {own: []string{"model"}}, // only for tests
 	"ui/internal/story":     {own: []string{"model", "ui/internal/graph"}},
 	"ui/internal/words":     {own: []string{"model", "ui/internal/canvas"}},
-	"ui/internal/facts":     {own: []string{"internal/query", "model", "ui/internal/canvas", "ui/internal/story", "ui/internal/words"}},
+	"ui/internal/facts":     {own: []string{"internal/query", "model", "ui/internal/story", "ui/internal/words"}},
 	"ui/internal/dump":      {own: []string{"model", "ui/internal/canvas", "ui/internal/graph", "ui/internal/words"}, modules: []string{"github.com/alecthomas/chroma/v2"}},
 	"ui/internal/narration": {own: []string{"model", "ui/internal/canvas", "ui/internal/dump", "ui/internal/facts", "ui/internal/graph", "ui/internal/story", "ui/internal/words"}},
 	"ui/internal/panes":     {own: []string{"internal/query", "internal/term", "model", "ui/internal/canvas", "ui/internal/dump", "ui/internal/facts", "ui/internal/graph", "ui/internal/narration", "ui/internal/story", "ui/internal/words"}},

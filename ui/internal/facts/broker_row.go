@@ -47,15 +47,6 @@ func DepartureOf(f *model.Frame, id int32) (gone model.Departure, seen bool) {
 	return gone, seen
 }
 
-// LastSeen can follow the name of a broker. It is empty unless kstate saw it go down.
-func LastSeen(f *model.Frame, id int32) string {
-	gone, seen := DepartureOf(f, id)
-	if !seen {
-		return ""
-	}
-	return "was at " + words.EndpointText(gone.Broker.Endpoints) + " until " + gone.At.Format(time.TimeOnly)
-}
-
 // rackOf is the rack with which a broker is registered; empty if it has none, or is down.
 func rackOf(f *model.Frame, id int32) string {
 	if b := f.Cluster().Broker(id); b != nil {
@@ -91,29 +82,16 @@ func Disks(b *BrokerRow) string {
 	return cmp.Or(strings.Join(parts, " "), words.NotKnown)
 }
 
-// AskedAgo says how old the brokers' answers are; empty if there are none, or they are fresh.
-func AskedAgo(f *model.Frame) string {
-	const fresh = 10_000 // ms
-	if f.Asking == nil || f.Asking.At == 0 || f.Now-f.Asking.At < fresh {
-		return ""
-	}
-	return " (asked " + words.AgeText(f.Now-f.Asking.At) + " ago)"
-}
-
-func BrokerState(b *model.BrokerStatus) string {
-	return strings.TrimSuffix(b.State.Text()+", "+b.Behavior, ", ")
-}
-
-func (b *BrokerRow) drained() bool { return !b.drain.Since.IsZero() }
+func (b *BrokerRow) Drained() bool { return !b.drain.Since.IsZero() }
 
 // StateText has the time since which it is so, if kstate knows that.
 func (b *BrokerRow) StateText() string {
-	switch text := BrokerState(b.BrokerStatus); {
+	switch text := words.BrokerState(b.BrokerStatus); {
 	case !b.gone.At.IsZero():
 		return text + " since " + b.gone.At.Format(time.TimeOnly)
 	case b.Said.Stopped && b.State == model.BrokerLive && b.Behavior == "":
 		return "probably dead"
-	case b.drained() && b.State == model.BrokerLive:
+	case b.Drained() && b.State == model.BrokerLive:
 		return text + ", drained"
 	default:
 		return text
@@ -132,16 +110,6 @@ func Endpoints(b *BrokerRow) string {
 		return words.EndpointText(b.gone.Broker.Endpoints)
 	}
 	return strings.Join(b.Endpoints, " ")
-}
-
-func (b *BrokerRow) Style() style {
-	if b.ReportsTrouble() {
-		return bad
-	}
-	if b.drained() {
-		return warn
-	}
-	return BrokerStyle(b.State)
 }
 
 // WorstBrokers are n of some brokers, those in trouble first.
@@ -167,20 +135,8 @@ func BrokerOf(f *model.Frame, id int32) *model.BrokerStatus {
 	return nil
 }
 
-func BrokerStyle(state model.BrokerState) style {
-	switch state {
-	case model.BrokerLive:
-		return plain
-	case model.BrokerUnknown:
-		return faint
-	case model.BrokerShuttingDown, model.BrokerRunning:
-		return warn
-	}
-	return bad
-}
-
 func (b *BrokerRow) IsBad() bool {
-	return b.State != model.BrokerLive || b.Behavior != "" || b.ReportsTrouble() || b.drained()
+	return b.State != model.BrokerLive || b.Behavior != "" || b.ReportsTrouble() || b.Drained()
 }
 
 // IsUp tells that the process of a broker runs.

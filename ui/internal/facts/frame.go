@@ -6,9 +6,6 @@ import (
 	"kstate/model"
 )
 
-// MustDrop reports whether the next step cannot be taken. The lab takes an outdated step, as Kafka would.
-func MustDrop(f *model.Frame) bool { return f.Outdated != nil && f.Mode == model.ControlMode }
-
 // IsStale tells that the findings may be old, because they come over a connection that is lost.
 func IsStale(f *model.Frame) bool { return f.Mode != model.LabMode && !f.Connection.Connected }
 

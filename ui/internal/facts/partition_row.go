@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"fmt"
 	"strings"
 
 	"kstate/internal/query"
@@ -31,18 +32,7 @@ func LeaderEpoch(p query.Partition) string {
 	if p.Leadership == nil {
 		return "-"
 	}
-	return itoa(p.Leadership.LeaderEpoch)
-}
-
-func PartitionStyle(p query.Partition) style {
-	switch {
-	case p.Deleting:
-	case p.IsOffline() || p.Found.Service(p.Name) >= model.ServiceNoAcksAll:
-		return bad
-	case p.IsUnderReplicated():
-		return warn
-	}
-	return plain
+	return fmt.Sprint(p.Leadership.LeaderEpoch)
 }
 
 func PartitionNotes(p query.Partition) string {
@@ -52,7 +42,7 @@ func PartitionNotes(p query.Partition) string {
 	}
 	for _, r := range p.Replicas {
 		if r.OfflineDir {
-			notes = append(notes, "dir failed on "+itoa(r.Broker))
+			notes = append(notes, "dir failed on "+fmt.Sprint(r.Broker))
 		}
 	}
 	if p.Unreadable != "" {

@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"strconv"
 	"strings"
 
 	"kstate/model"
@@ -19,8 +20,8 @@ func TopicRowOf(f *model.Frame, name string) TopicRow {
 	return TopicRow{f.View.Topic(name), f.View, f.Attention, ServicesOf(f).Topic(name)}
 }
 
-// unreadable counts the partitions whose state znodes cannot be read.
-func (t TopicRow) unreadable() (n int) {
+// UnreadableStates counts the partitions whose state znodes cannot be read.
+func (t TopicRow) UnreadableStates() (n int) {
 	if _, anywhere := t.View.UnreadableCounts(); anywhere == 0 {
 		return 0
 	}
@@ -33,6 +34,9 @@ func (t TopicRow) unreadable() (n int) {
 }
 
 func (t TopicRow) Deleting() bool { return t.View.IsQueued(t.Name) }
+
+// Blockers is what the deletion of the topic waits for, or nil.
+func (t TopicRow) Blockers() *model.Blockers { return story.FoundAbout(t.found, t.Name).Waits }
 
 func (t TopicRow) Offline() bool { return t.service.Counts[model.ServiceOffline] > 0 }
 
@@ -69,7 +73,7 @@ func (t TopicRow) LeastFactor() int {
 func (t TopicRow) FactorText() string {
 	least, greatest := t.replicationFactor()
 	if least < greatest {
-		return itoa(least) + "-" + itoa(greatest)
+		return strconv.Itoa(least) + "-" + strconv.Itoa(greatest)
 	}
 	return words.NumberIf(least > 0, int32(least))
 }
@@ -89,21 +93,9 @@ func (t TopicRow) MinISR() (n int) {
 
 func (t TopicRow) MinISRText() string {
 	if n := t.MinISR(); n > 0 {
-		return itoa(n)
+		return strconv.Itoa(n)
 	}
 	return "unknown"
-}
-
-func (t TopicRow) Style() style {
-	switch {
-	case t.Unreadable != "" || t.unreadable() > 0 || t.Offline() || t.Refusing():
-		return bad
-	case t.PartitionCounts[model.OfflinePartition] > 0 && !t.Deleting(): // as in the graphs; a replay of logs has no verdict
-		return bad
-	case t.UnderReplicated() || t.View.TopicsIneligibleForDeletion.Has(t.Name) || story.FoundAbout(t.found, t.Name).Waits != nil:
-		return warn
-	}
-	return plain
 }
 
 // Notes says what happens to a topic, the most urgent first.
@@ -115,13 +107,13 @@ func (t TopicRow) Notes() string {
 		}
 	}
 	add(t.Unreadable != "", "unreadable: "+t.Unreadable)
-	unreadable := t.unreadable()
+	unreadable := t.UnreadableStates()
 	add(unreadable > 0, model.Plural(unreadable, "partition")+" unreadable")
 	notes = append(notes, serviceNotes(t.service)...)
-	waits := words.BlockersText(story.FoundAbout(t.found, t.Name).Waits)
+	waits := words.BlockersText(t.Blockers())
 	add(t.Deleting() && waits != "", "deletion waits for "+waits)
 	add(t.Deleting() && waits == "", "being deleted")
-	add(t.Reassigning > 0, "reassigning "+itoa(t.Reassigning))
+	add(t.Reassigning > 0, "reassigning "+strconv.Itoa(t.Reassigning))
 	return strings.Join(notes, ", ")
 }
 

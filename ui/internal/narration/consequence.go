@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"kstate/model"
-	"kstate/ui/internal/facts"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -13,7 +12,7 @@ import (
 // Consequence says what the next step writes and sends; empty if its sentence says all.
 func (n *Narrator) Consequence() string {
 	f := n.Frame
-	if facts.MustDrop(f) {
+	if story.MustDrop(f) {
 		return "Nothing of the step is written or sent, and kstate pauses again"
 	}
 	step := n.NextStep()

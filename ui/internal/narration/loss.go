@@ -6,6 +6,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/graph"
+	"kstate/ui/internal/story"
 )
 
 // This file has the warnings of a loss. They must not wait for the forecast, which may be late or fail, so they also
@@ -20,13 +21,13 @@ const TransactionRisk = "Transactions can get the wrong outcome, even if you aba
 // RisksTransactions reports whether the next step makes real brokers forget a topic.
 func (n *Narrator) RisksTransactions() bool {
 	f := n.Frame
-	return f.Erases && !f.ErasesLogs && !facts.MustDrop(f)
+	return f.Erases && !f.ErasesLogs && !story.MustDrop(f)
 }
 
 // Loss says which records the next step, at the chosen size, gives up; empty if none. Its first clause
 // stands alone.
 func (n *Narrator) Loss() string {
-	if facts.MustDrop(n.Frame) {
+	if story.MustDrop(n.Frame) {
 		return ""
 	}
 	step := n.NextStep()

@@ -4,7 +4,6 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/dump"
-	"kstate/ui/internal/facts"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -193,7 +192,7 @@ func (n *Narrator) NextPhaseOf(followed *story.Story) story.Phase {
 
 // NextSentence says what → would do, in w columns if it can. It is empty if there is no next step.
 func (n *Narrator) NextSentence(when Tense, w int) span {
-	if facts.MustDrop(n.Frame) {
+	if story.MustDrop(n.Frame) {
 		return span{warn, "Drop the outdated step, and begin a new controller epoch"}
 	}
 	p := n.NextPhase()

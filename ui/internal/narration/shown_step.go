@@ -2,7 +2,6 @@ package narration
 
 import (
 	"kstate/model"
-	"kstate/ui/internal/facts"
 	"kstate/ui/internal/story"
 )
 
@@ -76,7 +75,7 @@ func (n *Narrator) NextStep() *ShownStep {
 		return s
 	case f.Past != nil:
 		source.first = f.Moment()
-	case facts.MustDrop(f):
+	case story.MustDrop(f):
 		*s = ShownStep{Source: StepSource{When: DoIt, first: model.Now}, Unknown: "the step is dropped, and a new epoch begins"}
 		s.Origin = f.Origin
 		return s

@@ -36,7 +36,7 @@ func DrawBrokerBars(a area, f *model.Frame) {
 	}
 	for i, b := range facts.WorstBrokers(f, f.Brokers, n) {
 		row, broker := a.Sub(i/a.H*w, i%a.H, w, 1), facts.NewBrokerRow(f, &b)
-		st := broker.Style()
+		st := BrokerStyle(broker)
 		x := row.Put(1, 0, st, "broker "+canvas.Pad(itoa(b.ID), ids+1))
 		if st != plain || b.Behavior != "" {
 			row.Put(x, 0, st, brokerTrouble(broker))

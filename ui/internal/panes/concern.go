@@ -103,7 +103,7 @@ func (b *ConcernBlock) note(text string) []line {
 
 // lastSeen says where the broker was that the concern is about; empty if there is none.
 func (b *ConcernBlock) lastSeen() string {
-	if seen := facts.LastSeen(b.Frame, words.BrokerIn(b.About)); seen != "" && len(b.Others) <= 1 {
+	if seen := words.LastSeen(facts.DepartureOf(b.Frame, words.BrokerIn(b.About))); seen != "" && len(b.Others) <= 1 {
 		return "it " + seen
 	}
 	return ""
@@ -119,7 +119,7 @@ func (b *ConcernBlock) fix() []line {
 			label = span{faint, "fix: "}
 		}
 		best := &b.Fix[0]
-		l = append(l, label, span{strong, facts.FixTitle(&best.Remedy) + "  "}, facts.FixCost(best, b.Concern))
+		l = append(l, label, span{strong, words.FixTitle(&best.Remedy) + "  "}, FixCost(best, b.Concern))
 	case !b.Focused:
 		return nil
 	case b.Frame.Attention.Trying:

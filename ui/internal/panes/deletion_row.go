@@ -151,11 +151,11 @@ func fixLine(f *model.Frame, topic string) line {
 	if x == nil {
 		return nil
 	}
-	cost := facts.FixCost(x, &model.Concern{})
+	cost := FixCost(x, &model.Concern{})
 	if cost.Style == good {
 		cost = span{faint, "the deletion then finishes"}
 	}
-	return line{{faint, "fix: "}, {strong, facts.FixTitle(&x.Remedy) + "  "}, cost}
+	return line{{faint, "fix: "}, {strong, words.FixTitle(&x.Remedy) + "  "}, cost}
 }
 
 // DeletionLines are the details of a deletion, the most useful first.

@@ -6,7 +6,6 @@ import (
 	"kstate/internal/query"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
-	"kstate/ui/internal/facts"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -140,7 +139,7 @@ func (g *ReplicaGrid) DrawHeader(a area) {
 	}
 	for i := range g.Brokers {
 		b, x := &g.Brokers[i], g.Names+g.Cell*i
-		switch st := facts.BrokerStyle(b.State); {
+		switch st := BrokerStateStyle(b.State); {
 		case !g.hasWords:
 			a.PutRight(x+g.Cell, 0, st, itoa(b.ID))
 		case st == bad:
@@ -156,7 +155,7 @@ func (g *ReplicaGrid) DrawRow(a area, y int, f *model.Frame, p GridRow) {
 	if !g.numbered {
 		name = words.ShortPartition(f.Cluster(), p.Name, g.Names-1)
 	}
-	a.Put(1, y, facts.PartitionStyle(p.Partition), name)
+	a.Put(1, y, PartitionStyle(p.Partition), name)
 	for i := range g.Brokers {
 		s, x := p.sign(f, g.Brokers[i].ID), g.Names+g.Cell*i
 		switch {

@@ -166,9 +166,9 @@ func drawTroubledTopics(a area, f *model.Frame) {
 		room := a.W - 1
 		if rows == 1 {
 			room -= max(noteWidth, a.W/3)
-			row.Put(room+2, 0, t.Style(), worst)
+			row.Put(room+2, 0, TopicStyle(t), worst)
 		} else {
-			row.Put(3, 1, t.Style(), worst)
+			row.Put(3, 1, TopicStyle(t), worst)
 		}
 		row.Put(1, 0, plain, words.ShortName(f.View, name, room))
 		row.Place(words.TopicSubject(name))

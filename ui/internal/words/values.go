@@ -143,6 +143,18 @@ func Sentence(phrase string) string {
 // NotKnown replaces a count before anything was read. Zero would be a guess.
 const NotKnown = "-"
 
+// RefusingText follows the number of the partitions that have a leader and take no writes.
+func RefusingText(c model.ServiceCounts) string {
+	verb := "refuse"
+	if c.Refusing() == 1 {
+		verb = "refuses"
+	}
+	if c[model.ServiceNoAcksAll] == 0 {
+		return verb + " all writes"
+	}
+	return verb + " acks=all"
+}
+
 func BlockersText(b *model.Blockers) string {
 	switch {
 	case b == nil:

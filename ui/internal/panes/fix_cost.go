@@ -1,0 +1,35 @@
+package panes
+
+import (
+	"fmt"
+
+	"kstate/model"
+	"kstate/ui/internal/story"
+)
+
+// FixCost says what a remedy loses, and how far it helps.
+func FixCost(x *model.Fix, c *model.Concern) span {
+	switch {
+	case len(x.Loses) > 0:
+		text := "loses records of " + x.Loses[0]
+		if more := len(x.Loses) + x.More - 1; more > 0 {
+			text += fmt.Sprintf(" and %d more", more)
+		}
+		return span{bad, text}
+	case x.Harm >= model.LosesRecords:
+		return span{bad, "loses records"}
+	case x.Harm != model.Harmless:
+		return span{warn, "has a side effect"}
+	case story.EndsPause(x.Act): // there is nothing to test
+		return span{}
+	case !x.Tried:
+		return span{warn, "not tested"}
+	case !x.Tested:
+		return span{warn, "worked in a simulation; may not on real brokers"}
+	case len(x.Helps) < c.Count-c.LeftOut:
+		return span{good, fmt.Sprintf("tested on a copy: fixes %d of %d, no data loss", len(x.Helps), c.Count-c.LeftOut)}
+	case len(x.Helps) < c.Count:
+		return span{good, fmt.Sprintf("tested on a copy for %d of them: no data loss", len(x.Helps))}
+	}
+	return span{good, "tested on a copy: no data loss"}
+}
