@@ -1,13 +1,9 @@
 package ui
 
 import (
-	"flag"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
-	"testing"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -19,8 +15,6 @@ import (
 
 // Most tests of this package make a frame, draw it and compare the text with a file (golden),
 // or press keys and look at the commands. Only run_test.go runs the whole program.
-
-var update = flag.Bool("update", false, "rewrite the golden files and docs/keys.md")
 
 // Nearly every test names one of the samples, so they have short names here.
 
@@ -232,53 +226,4 @@ func cellsOf(c *canvas.Canvas) (cells []canvas.Cell) {
 		}
 	}
 	return cells
-}
-
-// golden compares a text with a file in testdata.
-func golden(t *testing.T, name, got string) {
-	t.Helper()
-	goldenFile(t, filepath.Join("testdata", name+".txt"), got)
-}
-
-func goldenFile(t *testing.T, path, got string) {
-	t.Helper()
-	if *update {
-		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	want, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatalf("%v (run with -update to write it)", err)
-	}
-	if got != string(want) {
-		t.Errorf("%s differs. If the change is right, run go test ./ui -update and read the diff.\n%s", path, differingLines(got, string(want)))
-	}
-}
-
-// differingLines shows the first lines that are not the same in both texts.
-func differingLines(got, want string) string {
-	const shown = 5
-	gots, wants := strings.Split(got, "\n"), strings.Split(want, "\n")
-	var b strings.Builder
-	differ := 0
-	for i := range max(len(gots), len(wants)) {
-		line := func(lines []string) string {
-			if i < len(lines) {
-				return lines[i]
-			}
-			return "(no such line)"
-		}
-		if line(gots) == line(wants) {
-			continue
-		}
-		if differ++; differ <= shown {
-			fmt.Fprintf(&b, "line %d\n  got  %s\n  want %s\n", i+1, line(gots), line(wants))
-		}
-	}
-	return fmt.Sprintf("%s%d lines differ", b.String(), differ)
 }

@@ -13,6 +13,7 @@ import (
 func TestMain(m *testing.M) {
 	time.Local = time.UTC // findings have local times
 	startRegexpClock()
+	limitUpdate()
 	os.Exit(testmain.Run(m, 8))
 }
 
