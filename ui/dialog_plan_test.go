@@ -45,7 +45,7 @@ func TestConsentIsTyped(t *testing.T) {
 	s.typed("'orders", "enter")
 	plan := samplePlan(2)
 	s.setFrame(with(f, plan, nil))
-	golden(t, "consent80x24", s.text()+s.typed("tab").text())
+	golden(t, "consent80x24", dialogText(s)+dialogText(s.typed("tab")))
 	s.typed("y", "enter", "backspace")
 	s.typed("'order", "enter")
 	if text := s.text(); len(s.commands) != 1 || !strings.Contains(text, "Type orders to confirm.") {

@@ -67,22 +67,6 @@ func TestRecordDetail(t *testing.T) {
 	golden(t, "records_100x40", b.String())
 }
 
-// dialogText returns the rows that a dialog covers.
-func dialogText(s *screen) string {
-	var b strings.Builder
-	inside := false
-	for row := range strings.Lines(s.text()) {
-		inside = inside || strings.Contains(row, "╭─ ")
-		if inside {
-			b.WriteString(row)
-		}
-		if strings.Contains(row, "╰─ ") {
-			break
-		}
-	}
-	return b.String()
-}
-
 // Enter in the graphs shows the next step in full, and why the controller is paused.
 func TestStepDetail(t *testing.T) {
 	s := newScreen(paused(), 80, 24).typed("4", "enter")

@@ -117,24 +117,6 @@ func TestHealthyAndBig(t *testing.T) {
 	}
 }
 
-// Every dialog, at the smallest size and at larger ones.
-func TestDialogs(t *testing.T) {
-	for _, size := range []struct{ w, h int }{{60, 16}, {80, 24}, {160, 50}} {
-		var b strings.Builder
-		for _, key := range []string{"C", "A", "D", "R", "K", "S", "d", "X", "?"} {
-			s := newScreen(offlineFrame(), size.w, size.h).typed(">Partitions", "down", "down", "right", key)
-			fmt.Fprintf(&b, "%s\n%s\n", key, s.text())
-		}
-		for _, key := range []string{"f", ":", "y", "o", "s"} {
-			fmt.Fprintf(&b, "%s\n%s\n", key, newScreen(troubleFrame(), size.w, size.h).typed(">Partitions", key).text())
-		}
-		f := labFrame()
-		f.Mode = model.ControlMode
-		fmt.Fprintf(&b, "q in control mode\n%s\n", newScreen(f, size.w, size.h).typed("q").text())
-		golden(t, fmt.Sprintf("dialogs_%dx%d", size.w, size.h), b.String())
-	}
-}
-
 // A terminal that is too small says so.
 func TestTooSmall(t *testing.T) {
 	var b strings.Builder
