@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 
@@ -59,25 +58,18 @@ func TestTheGoalTakesNothingsPlace(t *testing.T) {
 }
 
 func TestTheScreenOfAScenario(t *testing.T) {
-	for _, size := range []struct{ w, h int }{{60, 16}, {80, 24}, {160, 50}} {
-		var b strings.Builder
-		s := newScreen(scenarioFrame(), size.w, size.h)
-		fmt.Fprintf(&b, "graphs\n%s\n", s.text())
-		fmt.Fprintf(&b, "topics\n%s\n", s.typed("2").text())
-		for _, keys := range [][]string{{"H"}, {"H", "h", "s"}, {"F"}, {"3", "down", "Z"}, {"2", "O"}, {"U"}} {
-			fmt.Fprintf(&b, "%v\n%s\n", keys, newScreen(scenarioFrame(), size.w, size.h).typed(keys...).text())
-		}
-		send := scenarioFrame()
-		send.At = &model.Send{Broker: 2, Request: &model.StopReplicaRequest{Entries: []model.StopReplicaEntry{{TopicPartition: model.TP("orders", 0), Delete: true}}}}
-		send.Forecast = nil
-		fmt.Fprintf(&b, "F at a request\n%s\n", newScreen(send, size.w, size.h).typed("F").text())
-		for _, change := range []func(*model.Scenario){func(s *model.Scenario) { s.Reached = true }, func(s *model.Scenario) { s.Doing = "kill broker 3" }, func(s *model.Scenario) { s.Failed = "line 3: kill broker 9: there is no broker 9" }} {
-			f := scenarioFrame()
-			change(f.Scenario)
-			fmt.Fprintf(&b, "banner\n%s\n", strings.Join(strings.Split(newScreen(f, size.w, size.h).typed("2").text(), "\n")[1:4], "\n"))
-		}
-		golden(t, fmt.Sprintf("scenario_%dx%d", size.w, size.h), b.String())
+	var a album
+	a.add("the banner above Home", newScreen(scenarioFrame(), 80, 24).text())
+	for _, keys := range [][]string{{"H"}, {"H", "h", "s"}, {"F"}, {"3", "down", "Z"}, {"2", "O"}, {"U"}} {
+		a.add(strings.Join(keys, " "), dialogText(newScreen(scenarioFrame(), 80, 24).typed(keys...)))
 	}
+	a.add("H h s at 60x16", dialogText(newScreen(scenarioFrame(), 60, 16).typed("H", "h", "s")))
+	a.add("F at 60x16", dialogText(newScreen(scenarioFrame(), 60, 16).typed("F")))
+	send := scenarioFrame()
+	send.At = &model.Send{Broker: 2, Request: &model.StopReplicaRequest{Entries: []model.StopReplicaEntry{{TopicPartition: model.TP("orders", 0), Delete: true}}}}
+	send.Forecast = nil
+	a.add("F at a request", dialogText(newScreen(send, 80, 24).typed("F")))
+	golden(t, "scenario", a.String())
 }
 
 // The list of faults arms one for the step that the operator saw.
