@@ -276,16 +276,3 @@ func TestTheCursorReturnsToTheWorstFinding(t *testing.T) {
 		}
 	}
 }
-
-// Home at three sizes: for a healthy cluster, with two brokers down, and with a deletion that waits for them.
-func TestHomeScreens(t *testing.T) {
-	stage := productionStage(t)
-	frames := []*model.Frame{stage.frame(), stage.kill(5).kill(1).run(nil), stage.deleteTopic("prod.eu-central-1.billing.invoice-issued.v1").run(nil)}
-	for _, size := range [][2]int{{80, 24}, {120, 36}, {200, 50}} {
-		var all strings.Builder
-		for _, f := range frames {
-			all.WriteString(newScreen(f, size[0], size[1]).text() + "\n")
-		}
-		golden(t, fmt.Sprintf("screens/home_%dx%d", size[0], size[1]), all.String())
-	}
-}

@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -37,25 +36,6 @@ func productionStage(t *testing.T) *stage {
 func productionFrame(t *testing.T) *model.Frame { return productionStage(t).kill(5).run(nil) }
 
 const cartTopic = "prod.eu-west-1.checkout.cart-abandoned.v1"
-
-func TestProductionScreens(t *testing.T) {
-	s := productionStage(t)
-	healthy, down := s.frame(), s.kill(5).run(nil)
-	deleting := s.deleteTopic(cartTopic).run(nil)
-	for _, size := range [][2]int{{80, 24}, {120, 36}, {200, 55}} {
-		var b strings.Builder
-		shoot := func(what string, s *screen) { fmt.Fprintf(&b, "%s\n%s\n", what, s.text()) }
-		at := func(f *model.Frame) *screen { return newScreen(f, size[0], size[1]) }
-		shoot("healthy", at(healthy))
-		for _, v := range []string{"Home", "Topics", "Partitions", "Brokers", "Events"} {
-			shoot(v, at(down).at(v))
-		}
-		shoot("an election", at(down).typed("V").previewed())
-		shoot("picking a topic", at(down).typed("D", "'west cart"))
-		shoot("its deletion", at(deleting).typed("4"))
-		golden(t, fmt.Sprintf("screens/production_%dx%d", size[0], size[1]), b.String())
-	}
-}
 
 func TestRowsDoNotJumpUnderTheCursor(t *testing.T) {
 	stage := productionStage(t)

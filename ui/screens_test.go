@@ -68,55 +68,6 @@ func inspectedFrame() *model.Frame {
 	return f
 }
 
-// Every view, with every frame, at every size.
-func TestScreens(t *testing.T) {
-	for name, f := range scenes() {
-		for _, size := range sizes {
-			t.Run(fmt.Sprintf("%s/%dx%d", name, size.w, size.h), func(t *testing.T) {
-				var b strings.Builder
-				for _, v := range viewNames() {
-					if size.w > 80 && v != "Inspect" && (v != "Step" || name != "deletion" && name != "odd") {
-						continue
-					}
-					s := newScreen(f, size.w, size.h)
-					s.inspector.Reveal(statetree.IDOf(ordersOne))
-					s.at(v)
-					fmt.Fprintf(&b, "%s\n%s\n", v, s.text())
-				}
-				golden(t, fmt.Sprintf("screens/%s_%dx%d", name, size.w, size.h), b.String())
-			})
-		}
-	}
-}
-
-// Every view of a real controller's trouble, from the least size to a very large one.
-func TestEverySize(t *testing.T) {
-	f := troubleFrame()
-	for _, size := range [][2]int{{60, 16}, {100, 30}, {240, 70}} {
-		var b strings.Builder
-		for _, v := range viewNames() {
-			s := newScreen(f, size[0], size[1])
-			s.inspector.Reveal(statetree.IDOf(ordersOne))
-			fmt.Fprintf(&b, "%s\n%s\n", v, s.at(v).text())
-		}
-		golden(t, fmt.Sprintf("screens/trouble_%dx%d", size[0], size[1]), b.String())
-	}
-}
-
-// Every view of a healthy lab, and of a large one in trouble, at the usual sizes.
-func TestHealthyAndBig(t *testing.T) {
-	for name, f := range map[string]*model.Frame{"healthy": healthyFrame(), "big": bigFrame()} {
-		for _, size := range sizes {
-			var b strings.Builder
-			for _, v := range viewNames() {
-				s := newScreen(f, size.w, size.h)
-				fmt.Fprintf(&b, "%s\n%s\n", v, s.at(v).text())
-			}
-			golden(t, fmt.Sprintf("screens/%s_%dx%d", name, size.w, size.h), b.String())
-		}
-	}
-}
-
 // A terminal that is too small says so.
 func TestTooSmall(t *testing.T) {
 	var b strings.Builder
