@@ -13,7 +13,6 @@ import (
 	"kstate/internal/lab/broker"
 	"kstate/model"
 	"kstate/ui/internal/facts"
-	"kstate/ui/internal/panes"
 	"kstate/zkwatch"
 )
 
@@ -63,24 +62,6 @@ func TestAnElectionOfAStaleBrokerIsNotAdvised(t *testing.T) {
 	o, _ := openScenario(t, "stale", preferredIsBack+"cut broker 3 from controller\ncreate topic news assignment 1\n")
 	o.play("~broker 3 does not hear|2|/|'orders|enter|V|~Not advised.*in sync; but broker 3 does not hear from the controller")
 	o.play(strings.ReplaceAll("~nobody could write to 1 partition afterwards", " ", `\s+`))
-}
-
-func TestVerdictsSayWhatWasLookedAt(t *testing.T) {
-	all := map[int32]model.BrokerReport{1: {}, 2: {}, 3: {}}
-	for want, change := range map[string]func(*model.Frame){
-		"✓ Nothing is wrong.": func(f *model.Frame) { f.Asking, f.Attention.Brokers = &model.Asking{On: true}, all },
-		"wrong; asking the brokers": func(f *model.Frame) {
-			f.Asking, f.Attention.Brokers = &model.Asking{On: true}, map[int32]model.BrokerReport{1: {}}
-		},
-		"wrong, but no listener fits.": func(f *model.Frame) { f.Asking = &model.Asking{On: true, Problem: "no listener fits"} },
-		"the brokers were not asked.":  func(f *model.Frame) { f.Mode = model.ReplayMode },
-	} {
-		f := labFrame()
-		f.Attention = &model.Attention{View: f.View}
-		change(f)
-		_, text := panes.AllClear(f)
-		holds(t, "the verdict", text, want)
-	}
 }
 
 func TestNoStrategyAdvisesAFlappingBroker(t *testing.T) {

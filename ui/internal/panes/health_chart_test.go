@@ -19,3 +19,24 @@ func TestHealthChartSkipsNewPartitionsOnlyAtTheStartOfALab(t *testing.T) {
 		}
 	}
 }
+
+func TestHealthChartScalesEachSeriesAndLeavesGaps(t *testing.T) {
+	const disconnected = -1
+	var chart HealthChart
+	f := &model.Frame{Mode: model.ObserveMode, Now: 1000 * IntervalMillis, Attention: &model.Attention{}}
+	f.Attention.UnderReplicated = 3
+	for _, offline := range []int{0, 0, 100, 75, disconnected, disconnected, 25, 0} {
+		f.Now += IntervalMillis
+		f.Attention.Offline = offline
+		f.Connection.Connected = offline != disconnected
+		chart.Note(f)
+	}
+	checkPicture(t, "after an outage", pictureOf(38, ChartHeight, func(a area) { chart.Draw(a, f) }), `
+─ Health ─ partitions, last 6 min ────
+ 0 offline                    max 100
+                               █▄
+ ····························▁▁██  ▄▁
+ 3 under-replicated             max 3
+                             ████  ██
+ ····························████  ██`)
+}

@@ -1,0 +1,28 @@
+package panes
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"kstate/model"
+)
+
+func TestEnsemble(t *testing.T) {
+	e := &model.Ensemble{Servers: []model.EnsembleServer{
+		{Address: "zk1:2181", State: model.ServerServing, Role: "leader", Latency: time.Millisecond / 2, MaxLatency: time.Second},
+		{Address: "zk2:2181", State: model.ServerServing},
+		{Address: "zk3:2181", State: model.ServerNotServing},
+	}}
+	got := pictureOf(60, 10, func(a area) {
+		rest := DrawEnsemble(a, e)
+		rest.Put(0, rest.H-1, plain, "(the last row of the rest)")
+	})
+	checkPicture(t, "three servers", strings.TrimLeft(got, "\n"), `
+(the last row of the rest)
+─ ZooKeeper ─ 2 of 3 known to be serving ───────────────────
+ SERVER    ROLE                     LATENCY AVG / MAX
+ zk1:2181  leader                   0.5 / 1000 ms
+ zk2:2181  is serving               -
+ zk3:2181  is not serving requests  -`)
+}
