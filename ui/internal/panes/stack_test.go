@@ -15,3 +15,39 @@ func TestBreakpointsKnowTheMethodOfEachStrategy(t *testing.T) {
 		}
 	}
 }
+
+func TestStackKeepsTheDecidingMethod(t *testing.T) {
+	draw := func(a area) { DrawStack(a, stoppingStep()) }
+	checkPicture(t, "with room", pictureOf(40, 10, draw), `
+─ Call stack ─ next step ───────────────
+ KafkaController
+   processTopicDeletion
+ TopicDeletionManager
+ ► onTopicDeletion
+ ZkReplicaStateMachine
+   handleStateChanges
+ ControllerBrokerRequestBatch
+   sendRequestsToBrokers`)
+	checkPicture(t, "five rows", pictureOf(40, 5, draw), `
+─ Call stack ─ next step ───────────────
+ TopicDeletionManager (+2 calls)
+ ► onTopicDeletion
+ ZkReplicaStateMachine
+   handleStateChanges`)
+	checkPicture(t, "three rows", pictureOf(40, 3, draw), `
+─ Call stack ─ next step ───────────────
+ TopicDeletionManager (+3 calls)
+ ► onTopicDeletion`)
+}
+
+func TestDecidingMethod(t *testing.T) {
+	for want, stack := range map[string]model.Origin{
+		"Election.leaderForOffline":       {"Election.leaderForOffline", "KafkaController.onBrokerFailure"},
+		"KafkaController.onBrokerFailure": {"KafkaController.sendUpdateMetadataRequest", "KafkaController.onBrokerFailure"},
+		"ZkPartitionStateMachine.elect":   {"KafkaZkClient.updateLeaderAndIsr", "ZkPartitionStateMachine.elect", "KafkaController.process"},
+	} {
+		if got := DecidingMethod(stack); got != want {
+			t.Errorf("of %v: got %s, want %s", stack, got, want)
+		}
+	}
+}
