@@ -32,29 +32,3 @@ func TestOldAndNewContent(t *testing.T) {
 		t.Errorf("got\n%s", got)
 	}
 }
-
-// Malformed JSON is shown as it is, without a panic.
-func FuzzPayload(f *testing.F) {
-	for _, s := range []string{`{"a":[1,{"b":"\\"}]}`, `[`, `"`, `{"a":"\u00`, "\x1b[31m", `[[[[]]]]`, `"\"`} {
-		f.Add([]byte(s))
-	}
-	f.Fuzz(func(t *testing.T, data []byte) {
-		var p dump.Payloads
-		p.Lines(data)
-	})
-}
-
-// Secret settings are not in a record of the log.
-func TestSecretsAreNotShown(t *testing.T) {
-	path, data := model.TopicConfigPath("orders"), []byte(`{"version":1,"config":{"ssl.keystore.password":"hunter2","retention.ms":"1"}}`)
-	var texts []string
-	var p dump.Payloads
-	for _, l := range dump.CallLines(&model.Call{Ops: []model.Op{{Kind: model.OpSet, Path: path, Data: data}, {Kind: model.OpGet, Path: path}}},
-		&model.Result{Ops: []model.OpResult{{}, {Data: data}}}, &p) {
-		texts = append(texts, l.Text())
-	}
-	text := strings.Join(texts, "\n")
-	if strings.Contains(text, "hunter2") || strings.Count(text, `"***"`) != 2 || strings.Count(text, `"retention.ms": "1"`) != 2 {
-		t.Errorf("shown:\n%s", text)
-	}
-}

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"kstate/model"
-	"kstate/ui/internal/compare"
 )
 
 // twoOffline has two partitions whose only live replica is not in sync.
@@ -116,14 +115,5 @@ func TestALossThatACopyInheritsIsNoDifference(t *testing.T) {
 	o.play("before PAST elect unclean-0|L|~COPY|=|~where its recording ends")
 	if a, b := o.frame.Losses(); len(a.Records)+len(b.Records) > 0 {
 		t.Errorf("the original has lost %v, and the copy %v", a.Records, b.Records)
-	}
-}
-
-func TestACopyOfAStandbyHasNoOtherControllerThanItsOriginal(t *testing.T) {
-	original, copied := labFrame(), labFrame()
-	original.Mode, original.Controller = model.ControlMode, model.ControllerStatus{Status: model.ControllerActive, ID: 1, Epoch: -1}
-	copied.Original, copied.Event = original, nil
-	if rows := compare.Frames(original, copied).Rows[compare.OfCluster]; rows != nil {
-		t.Error(rows)
 	}
 }

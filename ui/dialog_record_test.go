@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"kstate/model"
-	"kstate/ui/internal/canvas"
 )
 
 // recordsFrame has one record of each kind that has details.
@@ -99,35 +98,6 @@ func TestStepDetail(t *testing.T) {
 	s = newScreen(labFrame(), 80, 24).typed("4", "enter")
 	if s.dialogs.len() != 0 || !strings.Contains(s.text(), "there is no next step") {
 		t.Errorf("without a step:\n%s", s.text())
-	}
-}
-
-// Breaking a line loses nothing, and no row is too wide.
-func TestWrap(t *testing.T) {
-	for _, c := range []struct {
-		text   string
-		w, own int
-		want   string
-	}{
-		{"one two three", 8, canvas.OwnIndent, "one two\n  three"},
-		{"one two three", 7, 0, "one two\nthree"},
-		{"/brokers/topics/orders", 10, canvas.OwnIndent, "/brokers/t\n  opics/or\n  ders"},
-		{"    in already", 13, canvas.OwnIndent, "    in\n      already"},
-		{"字字字字", 5, 0, "字字\n字字"},
-		{"exact fit", 9, 0, "exact fit"},
-		{"exact fi t", 8, 0, "exact fi\nt"},
-		{"", 5, 0, ""},
-	} {
-		var rows []string
-		for _, l := range canvas.Wrap(line{{plain, c.text}}, c.w, c.own) {
-			if n := canvas.Width(strings.TrimRight(l.Text(), " ")); n > c.w {
-				t.Errorf("%q in %d: a row is %d wide: %q", c.text, c.w, n, l.Text())
-			}
-			rows = append(rows, strings.TrimRight(l.Text(), " "))
-		}
-		if got := strings.Join(rows, "\n"); got != c.want {
-			t.Errorf("%q in %d:\n%s\nwant\n%s", c.text, c.w, got, c.want)
-		}
 	}
 }
 

@@ -41,3 +41,14 @@ func TestLargePayload(t *testing.T) {
 		t.Errorf("%d lines", n)
 	}
 }
+
+// Malformed JSON is shown as it is, without a panic.
+func FuzzPayload(f *testing.F) {
+	for _, s := range []string{`{"a":[1,{"b":"\\"}]}`, `[`, `"`, `{"a":"\u00`, "\x1b[31m", `[[[[]]]]`, `"\"`} {
+		f.Add([]byte(s))
+	}
+	f.Fuzz(func(t *testing.T, data []byte) {
+		var p Payloads
+		p.Lines(data)
+	})
+}
