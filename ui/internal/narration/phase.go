@@ -44,6 +44,7 @@ var (
 	queuedWords      = phaseWords{"Queued WHO for deletion", "Queue WHO for deletion"}
 	deletedWords     = phaseWords{"Removed the znodes of WHO", "Remove the znodes of WHO"}
 	firstLeaderWords = phaseWords{"Elected a first leader for WHO", "Elect a first leader for WHO"}
+	forgetOneWords   = phaseWords{"Removed WHOON from memory", "Remove WHOON from memory"}
 	retryWords       = phaseWords{"Moved WHOON to Offline, for a retry", "Move WHOON to Offline, for a retry"}
 )
 
@@ -59,6 +60,8 @@ func wordsOf(p *story.Phase) phaseWords {
 		return retryWords
 	case t.From.Partition == model.NewPartition && t.To.Partition == model.OnlinePartition:
 		return firstLeaderWords
+	case t.To.Replica == model.NonExistentReplica && p.Count == 1: // otherwise the replicas of one partition would read alike
+		return forgetOneWords
 	default:
 		return wordsByState[t.To]
 	}
@@ -114,14 +117,8 @@ func phaseSentence(p *story.Phase, when Tense) string {
 		brokers = words.BrokersText(p.Brokers)
 		on = " on " + brokers
 	}
-	says := wordsOf(p)[when]
-	if p.Count == 1 { // otherwise the replicas of one partition would read alike
-		says = strings.Replace(says, "WHO from", "WHOON from", 1)
-	}
-	if strings.HasPrefix(says, "BROKERS") {
-		brokers = words.Capitalized(brokers)
-	}
-	text := strings.NewReplacer("WHO", membersText(p), "ON", on, "BROKERS", brokers).Replace(says)
+	text := strings.NewReplacer("WHO", membersText(p), "ON", on, "BROKERS", brokers).Replace(wordsOf(p)[when])
+	text = words.Capitalized(text) // none begins with the name of a topic
 	if t := p.Member; t.Refused && t.Reason != "" {
 		text += ": " + cmp.Or(t.NoLeader, t.Reason) // the rest of an election's reason repeats the step
 	}
@@ -218,12 +215,20 @@ func PhaseBrief(p *story.Phase, when Tense, topic string, w int) string {
 	if !p.Moves() || t.Refused || p.Election != nil {
 		return words.WithoutTopic(line{told(p, when)}, topic, w).Text()
 	}
-	text := model.Plural(p.Count, t.To.Noun()) + " → " + t.To.Short()
-	text = words.Marked(text, p.Inferred)
-	for _, short := range []string{text, strings.Replace(text, "Deletion", "", 1)} {
-		if on := ", " + words.BrokersText(p.Brokers); p.Brokers != nil && canvas.Width(short+on) <= w {
-			return short + on
+	members := words.Marked(model.Plural(p.Count, t.To.Noun()), p.Inferred) + " → "
+	state := t.To.Short()
+	for _, name := range []string{state, cmp.Or(briefStates[t.To.Replica], state)} {
+		text := members + name + ", " + words.BrokersText(p.Brokers)
+		if p.Brokers != nil && canvas.Width(text) <= w {
+			return text
 		}
 	}
-	return text
+	return members + state
+}
+
+// briefStates leave room for the brokers in a narrow list.
+var briefStates = map[model.ReplicaState]string{
+	model.ReplicaDeletionStarted:    "Started",
+	model.ReplicaDeletionSuccessful: "Successful",
+	model.ReplicaDeletionIneligible: "Ineligible",
 }

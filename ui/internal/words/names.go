@@ -37,7 +37,7 @@ func ShortName(v *model.View, name string, w int) string {
 	return name[:best] + canvas.Ellipsis + name[len(name)-kept+best:]
 }
 
-// ShortPartition is shortName with the number of a partition.
+// ShortPartition is ShortName with the number of a partition.
 func ShortPartition(v *model.View, tp model.TopicPartition, w int) string {
 	number := "-" + itoa(tp.Partition)
 	return ShortName(v, tp.Topic, max(1, w-len(number))) + number
@@ -112,6 +112,9 @@ func FitNames(v *model.View, l canvas.Line, w int) canvas.Line {
 	return l
 }
 
+// mention is a long name, alone or after its kind, as in SubjectName.
+var mention = regexp.MustCompile("(" + model.TopicSubject.String() + " )?" + longName.String())
+
 // WithoutTopic fits a line into w columns by not repeating the long name that the title has.
 func WithoutTopic(l canvas.Line, topic string, w int) canvas.Line {
 	if canvas.Width(l.Text()) <= w || canvas.Width(topic) <= LeastName {
@@ -119,16 +122,16 @@ func WithoutTopic(l canvas.Line, topic string, w int) canvas.Line {
 	}
 	l = slices.Clone(l)
 	for i := range l {
-		l[i].Text = longName.ReplaceAllStringFunc(l[i].Text, func(name string) string {
-			if tp, err := model.ParseTopicPartition(name); err == nil && tp.Topic == topic {
-				return "partition " + itoa(tp.Partition)
-			}
+		l[i].Text = mention.ReplaceAllStringFunc(l[i].Text, func(text string) string {
+			name := longName.FindString(text)
 			if name == topic {
 				return "the topic"
 			}
-			return name
+			if tp, err := model.ParseTopicPartition(name); err == nil && tp.Topic == topic {
+				return strings.TrimSuffix(text, name) + "partition " + itoa(tp.Partition)
+			}
+			return text
 		})
-		l[i].Text = strings.ReplaceAll(l[i].Text, "topic the topic", "the topic")
 	}
 	return l
 }
