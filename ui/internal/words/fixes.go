@@ -10,13 +10,19 @@ import (
 // FixTitle cuts a long remedy after its first step. The dialog has them all.
 func FixTitle(r *model.Remedy) string {
 	const long = 120
-	const then = ", then "
-	steps, shown := strings.Split(r.Do, then), 1
-	if BeginsByAbandoning(r) { // all remedies begin with that
-		shown++
+	if len(r.Do) <= long {
+		return r.Do
 	}
-	if len(steps) > shown && len(r.Do) > long {
-		return fmt.Sprintf("%s, … (%d steps)", strings.Join(steps[:shown], then), len(r.Order))
+	rest := r.Do
+	for _, step := range r.Order {
+		_, after, isNamed := strings.Cut(rest, step.Do) // a step that only prepares another is not
+		if !isNamed {
+			continue
+		}
+		rest = after
+		if rest != "" && !step.Abandons { // if one remedy begins with that, all do
+			return fmt.Sprintf("%s, … (%d steps)", strings.TrimSuffix(r.Do, rest), len(r.Order))
+		}
 	}
 	return r.Do
 }
