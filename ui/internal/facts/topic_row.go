@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 
@@ -99,7 +100,12 @@ func (t TopicRow) MinISRText() string {
 }
 
 // Notes says what happens to a topic, the most urgent first.
-func (t TopicRow) Notes() string {
+func (t TopicRow) Notes() string { return strings.Join(t.notes(), ", ") }
+
+// WorstNote is the first of the Notes, or empty.
+func (t TopicRow) WorstNote() string { return cmp.Or(t.notes()...) }
+
+func (t TopicRow) notes() []string {
 	var notes []string
 	add := func(on bool, note string) {
 		if on {
@@ -114,7 +120,7 @@ func (t TopicRow) Notes() string {
 	add(t.Deleting() && waits != "", "deletion waits for "+waits)
 	add(t.Deleting() && waits == "", "being deleted")
 	add(t.Reassigning > 0, "reassigning "+strconv.Itoa(t.Reassigning))
-	return strings.Join(notes, ", ")
+	return notes
 }
 
 func ReplicaCount(t *model.Topic) int {

@@ -3,7 +3,6 @@ package panes
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
@@ -162,7 +161,7 @@ func drawTroubledTopics(a area, f *model.Frame) {
 			continue
 		}
 		t, row := facts.TopicRowOf(f, name), a.Take(rows)
-		worst, _, _ := strings.Cut(t.Notes(), ", ")
+		worst := t.WorstNote()
 		room := a.W - 1
 		if rows == 1 {
 			room -= max(noteWidth, a.W/3)
