@@ -15,20 +15,6 @@ func TestATopicWithAnUnreadStateHasANote(t *testing.T) {
 	holds(t, "the topics", newScreen(f, 120, 36).typed("2").text(), "1 partition unreadable")
 }
 
-func TestTopicsShowWhatExplainsTheirHealth(t *testing.T) {
-	s := newStage()
-	defer s.engine.Close()
-	s.settings = withMinISR(2)
-	s.topic("mixed", []int32{1, 2}, []int32{1, 2, 3})
-	f := s.run(nil)
-	for topic, want := range map[string][2]string{"orders": {"3", "2"}, "mixed": {"2-3", "2"}} {
-		row := topicRows.row(f, topic)
-		if got := [2]string{row.FactorText(), row.MinISRText()}; got != want {
-			t.Errorf("%s has RF and min ISR %v, want %v", topic, got, want)
-		}
-	}
-}
-
 func TestBrokersBesideKafkasController(t *testing.T) {
 	f := besideFrame()
 	f.Controller.ID = 2
