@@ -8,12 +8,30 @@ import (
 )
 
 func TestConsequenceOfARefusedWrite(t *testing.T) {
-	write := &model.Call{Ops: []model.Op{{Kind: model.OpSet, Path: model.TopicPartitionStatePath(model.TP("clicks", 0))}}}
 	for code, want := range map[model.Code]string{model.CodeOK: "That is written", model.CodeBadVersion: "ZooKeeper refuses"} {
 		n := pausedBefore(model.EffectGrain, nil, []model.Step{write, &model.Log{}})
 		n.Frame.Forecast.Records[0].Result = &model.Result{Ops: []model.OpResult{{Code: code}}}
 		if text := n.Consequence(); !strings.HasPrefix(text, want) {
 			t.Errorf("after %s: %s", code, text)
 		}
+	}
+}
+
+func TestConsequence(t *testing.T) {
+	deleteZnode := call(model.OpDelete, model.TopicPath("orders"))
+	dequeue := &model.Mark{Topic: "orders", Set: model.ToBeDeleted}
+	for _, c := range []struct {
+		taken, ahead steps
+		want         string
+	}{
+		{nil, steps{write}, "Not known: it is being worked out"},
+		{nil, steps{goOffline, logLine}, "Only in the controller's memory; nothing is written or sent"},
+		{nil, steps{stop("clicks", false), logLine}, "Sends StopReplica delete=false; nothing is written"},
+		{nil, steps{write, stopReplica, stop("clicks", false)}, "Broker 1 leaves 1 ISR in ZooKeeper; the brokers stop replicas"},
+		{nil, steps{removePartition, tell}, "The brokers are told, and clients can no longer read or write"},
+		{nil, steps{deleteZnode, dequeue}, "The deletion is complete"},
+		{steps{clean}, steps{write, goOnline, tell}, "That is written to ZooKeeper; broker 1 is told"},
+	} {
+		expect(t, pausedBefore(model.EffectGrain, c.taken, c.ahead).Consequence(), c.want)
 	}
 }

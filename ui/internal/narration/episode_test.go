@@ -1,6 +1,8 @@
 package narration
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"kstate/model"
@@ -46,5 +48,59 @@ func TestEventsNameTheControllersBroker(t *testing.T) {
 	}
 	if title := EpisodeTitle(h.Snapshot().Episodes.At(0)); title != "broker 2 went down; controller elected" {
 		t.Error(title)
+	}
+}
+
+// episodeWith is the episode that the history makes of an event and its steps.
+func episodeWith(event model.Event, taken steps) *model.Episode {
+	h := model.NewHistory(0)
+	queued := model.QueuedEvent{Seq: 1, Event: event}
+	for _, step := range slices.Concat(steps{&model.Begin{Event: queued}}, taken, steps{&model.End{Event: queued}}) {
+		h.Append(model.Record{EventSeq: 1, Step: step})
+	}
+	return h.Snapshot().Episodes.At(0)
+}
+
+func TestEpisodeTitlesAndOutcomes(t *testing.T) {
+	var (
+		down   = &model.Link{Broker: model.Broker{ID: 3}}
+		queue  = &model.Mark{Topic: "orders", Set: model.ToBeDeleted, On: true}
+		block  = &model.Mark{Topic: "orders", Set: model.IneligibleForDeletion, On: true}
+		create = movePartition(clicks0, model.NonExistentPartition, model.NewPartition)
+		lead   = movePartition(clicks0, model.NewPartition, model.OnlinePartition)
+	)
+	for _, c := range []struct {
+		event           model.Event
+		taken           steps
+		title, outcomes string
+	}{
+		{&model.BrokerChange{}, steps{down, goOffline, clean, goOnline}, "broker 3 went down", "broker 1 now leads clicks-0"},
+		{&model.BrokerChange{}, steps{down, goOffline, unclean, goOnline}, "broker 3 went down", "1 UNCLEAN election; broker 1 now leads clicks-0"},
+		{&model.BrokerChange{}, steps{down, goOffline, unclean}, "broker 3 went down", "1 partition offline"}, // the choice was not written
+		{&model.BrokerChange{}, steps{down, stopReplica}, "broker 3 went down", "1 replica went offline"},
+		{&model.TopicChange{}, steps{create, lead}, "new topic clicks", "1 new partition online"},
+		{&model.TopicDeletion{}, steps{queue, block}, "deletion of orders requested", "blocked"},
+		{&model.TopicDeletion{}, steps{queue, startDeletion}, "deletion of orders requested", "1 replica on broker 1 to be deleted"},
+		{&model.OperatorTakeover{From: 2}, steps{&model.Link{Up: true}}, "kstate took over from broker 2", ""},
+	} {
+		e := episodeWith(c.event, c.taken)
+		expect(t, EpisodeTitle(e), c.title)
+		var outcomes []string
+		for _, o := range OutcomesOf(e) {
+			outcomes = append(outcomes, o.Text)
+		}
+		expect(t, strings.Join(outcomes, "; "), c.outcomes)
+	}
+}
+
+func TestEpisodeTitleSaysWhatIsUnusual(t *testing.T) {
+	for want, e := range map[string]*model.Episode{
+		"~ the list of topics changed":                             {Event: &model.TopicChange{}, Assumed: true},
+		"the list of topics changed (dropped)":                     {Event: &model.TopicChange{}, Dropped: true},
+		"the list of topics changed, then the controller resigned": {Event: &model.TopicChange{}, Resigned: true},
+		"controller resigned":                                      {Event: &model.Reelect{}, Resigned: true},
+		"leader 1 → 2 (by broker 3), and 2 more changes":           {Input: &model.Written{What: "leader 1 -> 2", Who: "broker 3"}, Seen: 3},
+	} {
+		expect(t, EpisodeTitle(e), want)
 	}
 }
