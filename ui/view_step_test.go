@@ -112,7 +112,7 @@ func TestADeletionThatWaitsIsToldStepByStep(t *testing.T) {
 	o.play("right|~Next ═  Remove 3 partitions")
 	o.play(`u|~Last ━  Took orders-2 offline.\n Next ═  Remove orders-0.*\[transition\]|right|~Removed orders-0.\n Next ═  Remove orders-1.`)
 	o.play(`u|u|u|~Removed orders-0.\n Next ═  Remove 2 partitions.*step size: phase`)
-	o.play(".|~PAUSED|space|~RUNNING|f|y|~9 of 9 +deleted +2 retries.*orders is deleted")
+	o.play(".|~PAUSED|space|~RUNNING|~f starts it|f|y|~9 of 9 +deleted +2 retries.*orders is deleted")
 }
 
 // On a live cluster the same view goes through what the controller did, although the znodes show none of it.
