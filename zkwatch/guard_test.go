@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
-	"io"
 	"net"
 	"strings"
 	"sync"
@@ -93,18 +92,7 @@ func (h *hostile) dial(context.Context, string, string) (net.Conn, error) {
 
 func (h *hostile) serve(c net.Conn, first bool) {
 	defer c.Close()
-	readFrame := func() []byte {
-		var head [4]byte
-		if _, err := io.ReadFull(c, head[:]); err != nil {
-			return nil
-		}
-		body := make([]byte, binary.BigEndian.Uint32(head[:]))
-		if _, err := io.ReadFull(c, body); err != nil {
-			return nil
-		}
-		return body
-	}
-	if readFrame() == nil {
+	if nextFrame(c) == nil {
 		return
 	}
 	hello := greeting(2000, hostileSession, 16)
@@ -115,11 +103,11 @@ func (h *hostile) serve(c net.Conn, first bool) {
 		return
 	}
 	for {
-		body := readFrame()
-		if body == nil {
+		frame := nextFrame(c)
+		if frame == nil {
 			return
 		}
-		d := decoder{b: body}
+		d := decoder{b: frame[4:]}
 		xid, op := d.int32(), d.int32()
 		out := soundReply(xid, op)
 		if first && h.reply != nil {

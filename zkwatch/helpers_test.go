@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"kstate/internal/zk/server"
@@ -16,6 +17,16 @@ import (
 // limit is how long a test waits for something that must happen. It can be long, because
 // only a failing test waits to the end.
 const limit = time.Minute
+
+// runSimulated is t.Run with a simulated clock: a timeout takes no time, and a slow machine causes none.
+func runSimulated(t *testing.T, name string, test func(*testing.T)) {
+	t.Run(name, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
+			t.Cleanup(func() { time.Sleep(time.Minute) }) // until go-zookeeper has ended
+			test(t)
+		})
+	})
+}
 
 // lab is an embedded ZooKeeper server with a hook for each request.
 type lab struct {
@@ -32,6 +43,7 @@ type lab struct {
 func newLab(t testing.TB) *lab {
 	l := &lab{t: t}
 	l.store = server.NewStore(server.Options{
+		FirstZxid: 1, // the default comes from the date, which is too early on a simulated clock
 		Intercept: func(r server.Request) server.Verdict {
 			l.mu.Lock()
 			defer l.mu.Unlock()

@@ -66,15 +66,18 @@ func (d *door) dial(ctx context.Context, network, address string) (net.Conn, err
 	}()
 	go func() {
 		defer back.Close()
-		back.Write(nextFrame(far)) // the handshake
-		d.guard(far, back, address)
+		if handshake := nextFrame(far); handshake != nil {
+			back.Write(handshake)
+			d.guard(far, back, address)
+		}
 	}()
 	return near, nil
 }
 
+// nextFrame is nil at the end, and for the "srvr" that a slow Dial sends: as a length, that would be 1.9 GB.
 func nextFrame(c net.Conn) []byte {
 	frame := make([]byte, 4)
-	if _, err := io.ReadFull(c, frame); err != nil {
+	if _, err := io.ReadFull(c, frame); err != nil || string(frame) == "srvr" {
 		return nil
 	}
 	frame = append(frame, make([]byte, binary.BigEndian.Uint32(frame))...)
@@ -132,7 +135,6 @@ func TestEveryConnectionLogsIn(t *testing.T) {
 }
 
 func TestALoginThatFails(t *testing.T) {
-	t.Parallel()
 	const wrong = "cannot authenticate to ZooKeeper lab:2181 as ann (her file): the server "
 	noTicket := &knock{}
 	noTicket.noTicket.Store(true)
@@ -153,22 +155,25 @@ func TestALoginThatFails(t *testing.T) {
 		"none, required":      {&door{required: true}, nil, false, false, "requires SASL authentication"},
 		"no SASL":             {nil, &knock{}, false, true, "it has no SASL"},
 	} {
-		l := newLab(t)
-		var warned error
-		opt := Options{Servers: "lab", Dialer: l.dial, SASL: x.login, SASLOptional: x.optional, SessionTimeout: limit, OnAnonymous: func(why error) { warned = why }}
-		if x.door != nil {
-			x.door.lab, opt.Dialer = l, x.door.dial
-		}
-		c, said := Dial(t.Context(), opt)
-		if c != nil {
-			if said = warned; c.Identity() != "" {
-				t.Errorf("%s: logged in as %s", name, c.Identity())
+		runSimulated(t, name, func(t *testing.T) {
+			l := newLab(t)
+			var warned error
+			opt := Options{Servers: "lab", Dialer: l.dial, SASL: x.login, SASLOptional: x.optional, SessionTimeout: limit, OnAnonymous: func(why error) { warned = why }}
+			if x.door != nil {
+				x.door.lab, opt.Dialer = l, x.door.dial
 			}
-			c.Close()
-		}
-		if (c != nil) != x.connected || said == nil || !strings.Contains(said.Error(), x.says) || strings.Contains(said.Error(), "gave up") {
-			t.Errorf("%s: connected %v, and said: %v", name, c != nil, said)
-		}
+			c, said := Dial(t.Context(), opt)
+			if c != nil {
+				said = warned
+				if c.Identity() != "" {
+					t.Errorf("logged in as %s", c.Identity())
+				}
+				c.Close()
+			}
+			if (c != nil) != x.connected || said == nil || !strings.Contains(said.Error(), x.says) || strings.Contains(said.Error(), "gave up") {
+				t.Errorf("connected %v, and said: %v", c != nil, said)
+			}
+		})
 	}
 }
 

@@ -23,9 +23,8 @@ func (l *lab) becomes(v server.Verdict) {
 }
 
 func TestNoSessionWithAUselessServer(t *testing.T) {
-	t.Parallel()
 	for _, u := range useless {
-		t.Run(u.name, func(t *testing.T) {
+		runSimulated(t, u.name, func(t *testing.T) {
 			l := newLab(t)
 			l.becomes(u.verdict)
 			within(t, "Dial", func() {
@@ -35,14 +34,16 @@ func TestNoSessionWithAUselessServer(t *testing.T) {
 					t.Error("there is a session")
 				}
 			})
+			if len(l.asked()) == 0 {
+				t.Error("Dial failed before its first request")
+			}
 		})
 	}
 }
 
 func TestCallsEndWithAUselessServer(t *testing.T) {
-	t.Parallel()
 	for _, u := range useless {
-		t.Run(u.name, func(t *testing.T) {
+		runSimulated(t, u.name, func(t *testing.T) {
 			l := newLab(t)
 			l.seed("/brokers/ids", "/brokers/topics/t=x")
 			c := l.connect(Options{SessionTimeout: time.Second})

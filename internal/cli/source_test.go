@@ -32,10 +32,11 @@ func TestAFailedReadInATreeFileIsNotALackOfPermission(t *testing.T) {
 	}
 }
 
-// frameFrom reads a frame with its length. It is nil if that fails.
+// frameFrom reads a frame with its length. It is nil if that fails, and for the "srvr" that a slow dial sends: as a
+// length, that would be 1.9 GB.
 func frameFrom(c net.Conn) []byte {
 	head := make([]byte, 4)
-	if _, err := io.ReadFull(c, head); err != nil {
+	if _, err := io.ReadFull(c, head); err != nil || string(head) == "srvr" {
 		return nil
 	}
 	body := make([]byte, binary.BigEndian.Uint32(head))
