@@ -46,3 +46,15 @@ func TestCloseWhileCallsAreWritten(t *testing.T) {
 		}
 	}
 }
+
+func TestSyncIsNotRetriedAfterClose(t *testing.T) {
+	runSimulated(t, "closed", func(t *testing.T) {
+		c := newLab(t).connect(Options{})
+		c.Close()
+		began := time.Now()
+		err := c.Sync(t.Context())
+		if took := time.Since(began); err == nil || took != 0 {
+			t.Errorf("after %v: %v", took, err)
+		}
+	})
+}

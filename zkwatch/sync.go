@@ -21,6 +21,8 @@ func (c *Conn) Sync(ctx context.Context) error {
 			return nil
 		case ctx.Err() != nil:
 			return ctx.Err()
+		case c.State().Phase == Closed:
+			return fmt.Errorf("ZooKeeper %s: the connection is closed", c.address)
 		case limited.Err() != nil:
 			return fmt.Errorf("ZooKeeper %s: %w", c.address, c.silence(c.opt.SessionTimeout))
 		case try == maxReadTries:
