@@ -1,11 +1,14 @@
 package hosted
 
 import (
+	"context"
 	"encoding/binary"
+	"net"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"kstate/internal/testkit/wait"
@@ -148,14 +151,26 @@ func TestCloseRemovesOnlyItsOwn(t *testing.T) {
 }
 
 func TestCloseWithoutTheServerNamesTheCommand(t *testing.T) {
-	t.Parallel()
-	s, addr := outside(t)
-	c := created(t, addr)
-	s.Close()
-	wait.For(t, "the loss of the server", func() bool { return c.Unreachable() != nil })
-	if err := c.Close(); err == nil || !strings.HasSuffix(err.Error(), "zkCli.sh -server "+addr+" deleteall "+c.Address().Chroot) {
-		t.Error(err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		defer time.Sleep(time.Minute) // until go-zookeeper has ended
+		const addr = "127.0.0.1:2181" // only a name: the simulated clock needs a connection in memory
+		s := server.NewServer(server.NewStore(server.Options{FirstZxid: 1}), server.ServerOptions{})
+		address := zkwatch.Address{Servers: []string{addr}, Chroot: model.LabChrootPrefix + "test"}
+		dial := func(context.Context, string, string) (net.Conn, error) { return s.Dial("lab") }
+		conn, err := zkwatch.Dial(t.Context(), zkwatch.Options{Servers: address.String(), Gate: zkwatch.Lab(), Dialer: dial})
+		if err != nil {
+			t.Fatal(err)
+		}
+		c := &Chroot{address: address, conn: conn}
+		if err := c.Create(); err != nil {
+			t.Fatal(err)
+		}
+		s.Close()
+		wait.For(t, "the loss of the server", func() bool { return c.Unreachable() != nil })
+		if err := c.Close(); err == nil || !strings.HasSuffix(err.Error(), "zkCli.sh -server "+addr+" deleteall "+c.Address().Chroot) {
+			t.Error(err)
+		}
+	})
 }
 
 func TestAWriteOutlastsAReconnection(t *testing.T) {

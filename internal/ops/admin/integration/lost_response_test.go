@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -44,7 +45,7 @@ var interruptedChanges = []model.Command{
 }
 
 func TestLostResponsesGetATrueOutcome(t *testing.T) {
-	t.Setenv("XDG_STATE_HOME", t.TempDir())
+	t.Parallel()
 	var running sync.WaitGroup
 	slots := make(chan struct{}, 3*len(interruptedChanges)) // a round mostly waits
 	for seed := range rounds.Of(3, 12) * len(interruptedChanges) {
@@ -99,10 +100,12 @@ func connectThroughLink(t *testing.T, d *labtest.Lab, then outage) (*admin.Admin
 	return a, link
 }
 
+var labsStarted atomic.Int32
+
 // startUnbalancedLab starts the lab of interruptedChanges. It has a cluster id of its own, because parallel tests
 // save their earlier orders in one state directory.
 func startUnbalancedLab(t *testing.T) *labtest.Lab {
-	d := labtest.Start(t, lab.Options{Brokers: 3, SessionTimeout: labtest.Timeout, ClusterID: t.Name(),
+	d := labtest.Start(t, lab.Options{Brokers: 3, SessionTimeout: labtest.Timeout, ClusterID: fmt.Sprint("lab-", labsStarted.Add(1)),
 		Topics: []model.CreateTopic{{Topic: "t", Assignment: [][]int32{{1, 2}, {1, 2}}}}})
 	d.Online(2, 4)
 	d.Cut(1)
@@ -127,6 +130,7 @@ func runOptions(t *testing.T, timeout time.Duration, wrote func()) admin.RunOpti
 }
 
 func TestALinkThatDiesAfterTheWriteLeavesTheOutcomeUnknown(t *testing.T) {
+	t.Parallel()
 	for _, change := range []model.Command{model.DeleteTopic{Topic: "t"}, model.RunElection{Strategy: model.PreferredStrategy}} {
 		t.Run(fmt.Sprintf("%T", change), func(t *testing.T) {
 			t.Parallel()
