@@ -108,7 +108,7 @@ func howToLogIn(grants []zkwatch.Grant, loggedIn bool) string {
 }
 
 // whyRefused explains a write that ZooKeeper has refused for lack of permission.
-func whyRefused(conn *zkwatch.Conn, op model.Op) string {
+func (p *Plan) whyRefused(conn *zkwatch.Conn, op model.Op) string {
 	who := "kstate is not authenticated"
 	identity := conn.Identity()
 	if identity != "" {
@@ -122,15 +122,15 @@ func whyRefused(conn *zkwatch.Conn, op model.Op) string {
 	if len(grants) > 0 {
 		who = fmt.Sprintf("%s has the ACL %s, and %s", guard, aclText(grants), who)
 	}
-	return fmt.Sprintf("permission denied; nothing was written. %s. %s", who, howToLogIn(grants, identity != ""))
+	return fmt.Sprintf("permission denied; %s. %s. %s", p.notWritten(), who, howToLogIn(grants, identity != ""))
 }
 
 // whyInvalid explains a write of which ZooKeeper has refused the access control list.
-func whyInvalid(conn *zkwatch.Conn) string {
+func (p *Plan) whyInvalid(conn *zkwatch.Conn) string {
 	if identity := conn.Identity(); identity != "" {
-		return "nothing was written: ZooKeeper does not accept the ACL of the new znode from " + identity + ". Authenticate as the brokers do: give their files with --properties and --jaas"
+		return p.notWritten() + ": ZooKeeper does not accept the ACL of the new znode from " + identity + ". Authenticate as the brokers do: give their files with --properties and --jaas"
 	}
-	return "nothing was written: " + setACLWithoutLogin
+	return p.notWritten() + ": " + setACLWithoutLogin
 }
 
 // plans tells whether the plan creates a znode.

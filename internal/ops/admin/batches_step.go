@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"kstate/internal/cluster/source"
@@ -160,6 +159,7 @@ func (r *batchRun) send(d *draft, ask func() (string, error)) error {
 	if err := d.failure(); err != nil {
 		return err
 	}
+	d.plan.laterStep = r.wrote
 	step := &Operation{a: r.a, plan: d.plan}
 	if r.via != "" {
 		step.ask = func(context.Context) (string, error) { return ask() }
@@ -167,9 +167,6 @@ func (r *batchRun) send(d *draft, ask func() (string, error)) error {
 		d.holdEpoch()
 	}
 	if _, err := step.send(r.work); err != nil {
-		if failure, ok := errors.AsType[*WriteError](err); ok && r.wrote {
-			failure.Why = strings.Replace(failure.Why, "nothing was written", "this step was not written, only those before it", 1)
-		}
 		return err
 	}
 	if !r.wrote {

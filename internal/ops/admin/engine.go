@@ -62,7 +62,7 @@ func (c *Operation) execute(ctx context.Context) error {
 	if err == nil {
 		err = Execute(ctx, a.Conn, c.plan, a.Audit, a.linkTimeout)
 	} else {
-		err = fmt.Errorf("nothing was written: %w", err)
+		err = fmt.Errorf("%s: %w", c.plan.notWritten(), err)
 	}
 	if !mayHaveWritten(err) {
 		a.Engine.RetractWrite(created)

@@ -42,7 +42,7 @@ func Execute(ctx context.Context, conn *zkwatch.Conn, p *Plan, log *Audit, timeo
 	}
 	session := conn.State().SessionID
 	if err := log.Intent(&p.Plan, session); err != nil {
-		return fmt.Errorf("nothing was written, because it could not be recorded first: %w", err)
+		return fmt.Errorf("%s, because it could not be recorded first: %w", p.notWritten(), err)
 	}
 	err := write(ctx, conn, p, timeout)
 	outcome := "written"
@@ -69,10 +69,10 @@ func write(ctx context.Context, conn *zkwatch.Conn, p *Plan, timeout time.Durati
 	sent := &sentWrite{conn: conn, plan: p, at: time.Now(), session: conn.State(), zxid: conn.Zxid()}
 	r, err := conn.DoCopyingACLs(context.Background(), &model.Call{Purpose: p.What, Ops: ops, Atomic: len(ops) > 1}, p.ACLs)
 	if refused, ok := errors.AsType[*zkwatch.PathError](err); ok && refused.Code == model.CodeNoAuth {
-		return &WriteError{Op: writes[0], Code: refused.Code, Why: whyRefused(conn, writes[0])}
+		return &WriteError{Op: writes[0], Code: refused.Code, Why: p.whyRefused(conn, writes[0])}
 	}
 	if err != nil {
-		return fmt.Errorf("nothing was written: %w", err)
+		return fmt.Errorf("%s: %w", p.notWritten(), err)
 	}
 	if len(r.Ops) != len(ops) {
 		return &WriteError{ops[0], r.Code, true, "ZooKeeper gave no result: check the cluster before you try again"}
@@ -85,22 +85,30 @@ func write(ctx context.Context, conn *zkwatch.Conn, p *Plan, timeout time.Durati
 			return nil
 		}
 	}
-	e := &WriteError{Op: ops[at], Code: r.Ops[at].Code, Why: whyNot(ops[at].Kind, r.Ops[at].Code)}
+	e := &WriteError{Op: ops[at], Code: r.Ops[at].Code, Why: p.whyNot(ops[at].Kind, r.Ops[at].Code)}
 	switch e.Code {
 	case model.CodeConnectionLoss, model.CodeSessionExpired:
 		e.Op = writes[0] // the first operation may be a check, which has not failed
 		return sent.verify(ctx, timeout, e)
 	case model.CodeNoAuth:
-		e.Why = whyRefused(conn, e.Op)
+		e.Why = p.whyRefused(conn, e.Op)
 	case model.CodeInvalidACL:
-		e.Why = whyInvalid(conn)
+		e.Why = p.whyInvalid(conn)
 	}
 	return e
 }
 
+// notWritten tells the operator what is in the cluster after the plan has certainly failed.
+func (p *Plan) notWritten() string {
+	if p.laterStep {
+		return "this step was not written, only those before it"
+	}
+	return "nothing was written"
+}
+
 // whyNot explains a code to the operator.
-func whyNot(kind model.OpKind, code model.Code) string {
-	const nothing = "; nothing was written"
+func (p *Plan) whyNot(kind model.OpKind, code model.Code) string {
+	nothing := "; " + p.notWritten()
 	switch code {
 	case model.CodeNodeExists:
 		return "somebody else has created it in the meantime" + nothing

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -284,6 +285,38 @@ func TestWithoutARecordNothingIsWritten(t *testing.T) {
 	}
 	if _, err := OpenAudit(filepath.Join(s.log, "below-a-file")); err == nil {
 		t.Error("a log below a file was opened")
+	}
+}
+
+func TestFailureOfALaterStepDoesNotDenyTheEarlierOnes(t *testing.T) {
+	answer := func(code model.Code) func(*stage, *Administrator) {
+		return func(s *stage, _ *Administrator) {
+			s.onWrite.Store(new(func() server.Verdict { return server.Verdict{Code: code} }))
+		}
+	}
+	for name, breakStep := range map[string]func(*stage, *Administrator){
+		"a conflict":     answer(model.CodeBadVersion),
+		"no permission":  answer(model.CodeNoAuth),
+		"an invalid ACL": answer(model.CodeInvalidACL),
+		"a lost request": func(s *stage, _ *Administrator) { s.cut.Store(int32(server.CutBefore)) },
+		"no audit log":   func(s *stage, _ *Administrator) { s.audit.Close() },
+		"a dropped pause": func(_ *stage, a *Administrator) {
+			a.Engine = &attentiveEngine{refusal: errors.New("the pause has ended")}
+		},
+	} {
+		for _, wrote := range []bool{false, true} {
+			s := newStage(t, world())
+			a := &Administrator{Conn: s.conn, Audit: s.audit}
+			step := &draft{p: s.planner, plan: s.plan(deletes("t"))}
+			breakStep(s, a)
+			run := &batchRun{batches: &batches{}, a: a, work: t.Context(), wrote: wrote}
+			text := fmt.Sprint(run.send(step, nil))
+			deniesAll := strings.Contains(text, "nothing was written")
+			deniesStep := strings.Contains(text, "this step was not written, only those before it")
+			if deniesAll == wrote || deniesStep != wrote {
+				t.Errorf("%s, after other steps %t: %s", name, wrote, text)
+			}
+		}
 	}
 }
 

@@ -82,6 +82,8 @@ type Plan struct {
 	batches *batches          // nil unless it elects or reorders
 	file    *order.File       // nil if no order is saved
 	order   *model.SavedOrder // for the file
+
+	laterStep bool // earlier steps of the same change have been written
 }
 
 // Follower returns a new follower of the change; nil if there is nothing to follow.

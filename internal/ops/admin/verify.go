@@ -52,7 +52,7 @@ func (s *sentWrite) verify(ctx context.Context, timeout time.Duration, e *WriteE
 			return nil
 		case v == notApplied:
 			e.Unknown = false
-			e.Why = lost + "but the cluster shows that nothing was written"
+			e.Why = lost + "but the cluster shows that " + s.plan.notWritten()
 		case ok:
 			e.Why = lost + "and the cluster does not show whether the change was written"
 		}
