@@ -3,7 +3,6 @@ package rules
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -44,11 +43,7 @@ func (e *explainer) broker(id int32) opening {
 	case b != nil:
 		e.State = string(model.BrokerLive)
 	}
-	registration := e.registration(id, b)
-	if b != nil {
-		registration.Says = strings.Replace(registration.Says, "registered", "registered"+e.registeredSince(id), 1)
-	}
-	e.Facts = append(e.Facts, registration)
+	e.Facts = append(e.Facts, e.datedRegistration(id, b, e.registeredSince(id)))
 	if st := e.status(); st.ID == id {
 		e.Facts = append(e.Facts, e.controllerEvidence())
 	}

@@ -86,13 +86,18 @@ func (c *knownCluster) holdsDeletion(topic string, id int32) bool {
 }
 
 func (c *knownCluster) registration(id int32, b *model.Broker) model.Evidence {
+	return c.datedRegistration(id, b, "")
+}
+
+// datedRegistration is registration with the words of registeredSince.
+func (c *knownCluster) datedRegistration(id int32, b *model.Broker, since string) model.Evidence {
 	says := "registered"
 	if b != nil {
 		var endpoints []string
 		for i := range b.Endpoints {
 			endpoints = append(endpoints, b.Endpoints[i].String())
 		}
-		says = fmt.Sprintf("registered, broker epoch %d", b.Epoch)
+		says = fmt.Sprintf("registered%s, broker epoch %d", since, b.Epoch)
 		if endpoints != nil {
 			says += ", endpoints " + model.Printable(strings.Join(endpoints, ", "))
 		}
