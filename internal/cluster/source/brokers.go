@@ -3,9 +3,11 @@ package source
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/state"
+	"kstate/model"
 	"kstate/zkwatch"
 )
 
@@ -15,7 +17,8 @@ func (l Live) askBrokers(ctx context.Context, conn *zkwatch.Conn, snap *state.Sn
 	if l.Brokers == nil {
 		return snap, nil
 	}
-	answers, err := l.Brokers.Ask(ctx, snap, state.Decode(ctx, snap), conn.Do)
+	cluster := state.Decode(ctx, snap)
+	answers, err := l.Brokers.Ask(ctx, snap, cluster, conn.Do)
 	switch {
 	case errors.Is(err, probe.ErrNoBootstrap):
 		l.OnUnasked("the brokers could not be asked: " + err.Error())
@@ -28,5 +31,39 @@ func (l Live) askBrokers(ctx context.Context, conn *zkwatch.Conn, snap *state.Sn
 	if why := answers.Unasked(); why != "" {
 		l.OnUnasked(why)
 	}
+	dropNewerLogs(answers, cluster, conn.Do)
 	return snap.WithAnswers(answers), nil
+}
+
+// dropNewerLogs removes the logs of partitions that got their first state while the brokers were asked. The snapshot
+// lacks that state, and a log without one would prove that the state was lost.
+func dropNewerLogs(answers state.BrokerAnswers, cluster *state.Cluster, read probe.Read) {
+	states, _ := model.ReadZnodes(read, "look again", pendingStatePaths(cluster)...) // each has its own error
+	for _, z := range states {
+		if z.Missing || z.Err != "" {
+			continue
+		}
+		tp := model.ParsePath(z.Path).TopicPartition()
+		for _, b := range answers.Brokers {
+			if _, found := b.FindLog(tp); found {
+				b.Logs[tp.Topic] = slices.DeleteFunc(b.Logs[tp.Topic], func(log state.Log) bool { return log.Partition == tp.Partition })
+			}
+		}
+	}
+}
+
+// pendingStatePaths lists the state znodes that the controller is about to create.
+func pendingStatePaths(cluster *state.Cluster) (paths []string) {
+	for _, task := range cluster.Backlog().Tasks(state.InProgress) {
+		topic := cluster.View().Topic(task.Topic)
+		if task.Kind != state.CreateTopic || topic == nil {
+			continue
+		}
+		for n := range topic.Partitions() {
+			if tp := model.TP(task.Topic, n); cluster.IsNew(tp) {
+				paths = append(paths, model.TopicPartitionStatePath(tp))
+			}
+		}
+	}
+	return paths
 }
