@@ -299,11 +299,13 @@ type Inspection struct {
 	Record      int    // the one that follows Now
 	Since       int64  // the time of Before, in ms since 1970
 	NoZnodes    string // why Now has none
-	// Changed lists the children in or below which the two moments differ, for the rows that take long to compare.
+	// Changed lists the children in or below which the two moments differ.
 	Changed map[string][]string
 	Find    string   // as in the command
 	Found   []string // the first rows that match it
 	Matches int      // how many there are in all
+	// Index has the rows by state, and the counts of the changes. Like Moment.Checkpoint, it is opaque outside kstate.
+	Index any
 }
 
 // Term is what a controller knows besides the cluster.
