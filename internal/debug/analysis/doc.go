@@ -5,8 +5,8 @@
 // have their answers.
 //
 // Not obvious:
-//   - A Worker has two goroutines. Findings and explanations take seconds on a large cluster, and
-//     the inspector must not wait for them. Remedies are tried on further goroutines, each with a fork of
+//   - A Worker has three goroutines. Findings, explanations and inspections take seconds on a large cluster, and
+//     previews and forecasts must not wait. Remedies are tried on further goroutines, each with a fork of
 //     the cluster, so that newer findings do not wait either.
 //   - The present is one moment that changes: an answer stays until a newer one replaces it. With
 //     another moment or subject, it is gone as soon as Submit returns.

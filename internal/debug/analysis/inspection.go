@@ -2,6 +2,7 @@ package analysis
 
 import (
 	"cmp"
+	"errors"
 	"reflect"
 
 	"kstate/internal/statetree"
@@ -10,12 +11,19 @@ import (
 )
 
 // updateInspection keeps the last inspection if nothing has changed: the screen reads each new one.
-func (w *Worker) updateInspection(j *job, s *Snapshot) {
+func (w *Worker) updateInspection(j *job) {
+	if j.Inspect == (model.Inspect{}) {
+		return
+	}
+	s := w.snapshot(j.frame)
+	if errors.Is(s.Err, ErrLoading) {
+		return
+	}
 	last := j.answers.Inspection
 	if j.inspectedInFlight {
 		last = nil
 	}
-	in := Inspect(j.frame, s, j.Inspect, last)
+	in := Inspect(j.frame, &s, j.Inspect, last)
 	if in == last {
 		return
 	}

@@ -14,12 +14,11 @@ import (
 // lookUp gives the answers that need no rules: they only read znodes.
 func (w *Worker) lookUp(j *job) {
 	f := j.frame
-	inspects := j.Inspect != model.Inspect{}
 	previews := j.election != nil && j.answers.Preview == nil
 	hasPreview := j.answers.Preview != nil && f.Asking != nil
 	plansLeaders := j.leaders != nil && j.answers.Leaders == nil
 	drop, drops := j.wantedDrop()
-	if !inspects && !holdsStep(f) && !previews && !hasPreview && !plansLeaders && !drops {
+	if !holdsStep(f) && !previews && !hasPreview && !plansLeaders && !drops {
 		return
 	}
 	s := w.snapshot(f)
@@ -42,9 +41,6 @@ func (w *Worker) lookUp(j *job) {
 	}
 	if holdsStep(f) {
 		w.updateForecast(j, &s)
-	}
-	if inspects { // last, because no decision waits for it
-		w.updateInspection(j, &s)
 	}
 }
 

@@ -2,6 +2,7 @@ package analysis
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -69,12 +70,19 @@ type Worker struct {
 	snapshot func(*model.Frame) Snapshot
 	spawn    func(trial func()) // starts a goroutine
 	changed  signal
-	lanes    [2]*lane
+	lanes    [laneCount]*lane
 
 	mu     sync.Mutex
 	job    job
 	trials int // that run beside the lanes
 }
+
+const (
+	lookupLane = iota
+	diagnosisLane
+	inspectionLane
+	laneCount
+)
 
 // lane is one goroutine of a Worker.
 type lane struct {
@@ -112,7 +120,7 @@ func start(ctx context.Context, snapshot func(*model.Frame) Snapshot, spawn func
 	w := &Worker{snapshot: snapshot, spawn: spawn, changed: newSignal()}
 	d := &diagnosis{worker: w, ofFindings: trial{worker: w}, ofExplanation: trial{worker: w}}
 	d.monitor.Patience = state.PatienceOf(ctx)
-	for i, work := range []func(*job){w.lookUp, d.update} {
+	for i, work := range []func(*job){lookupLane: w.lookUp, diagnosisLane: d.update, inspectionLane: w.updateInspection} {
 		w.lanes[i] = &lane{due: newSignal(), urgent: newSignal(), done: true}
 		go w.run(ctx, w.lanes[i], work)
 	}
@@ -137,13 +145,13 @@ func (w *Worker) Submit(f *model.Frame, s Subjects) {
 	}
 	hasStepped := j.frame != nil && f.Run == model.Paused && f.Position != j.frame.Position
 	if s.Inspect != j.Inspect || (s.Inspect.Tree && hasStepped) {
-		w.lanes[0].urgent.raise()
+		w.lanes[inspectionLane].urgent.raise()
 	}
 	if s.Explain != j.Explain {
 		j.answers.Explanation = nil
 	}
 	if holdsStep(f) && f.Position != j.forecastBasis.step.Position {
-		w.lanes[0].urgent.raise() // the operator waits for the forecast, but not for new findings
+		w.lanes[lookupLane].urgent.raise() // the operator waits for the forecast, but not for new findings
 	} else if f.Position != j.forecastBasis.step.Position {
 		j.answers.Forecast = nil // it may be large
 	}
@@ -182,7 +190,8 @@ func (w *Worker) Changed() <-chan struct{} { return w.changed }
 func (w *Worker) Answers() (a Answers, complete bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.job.answers, w.lanes[0].done && w.lanes[1].done && w.trials == 0
+	isBusy := slices.ContainsFunc(w.lanes[:], func(l *lane) bool { return !l.done })
+	return w.job.answers, !isBusy && w.trials == 0
 }
 
 func sameMoment(a, b *model.Frame) bool {
