@@ -62,7 +62,7 @@ func (t *Tree) isEqual(id ID) bool {
 // Modifications returns the values of a Modified row that have changed, the most telling first.
 func (t *Tree) Modifications(id ID) []Value {
 	values := withFormer(t.now.values(id), t.before.values(id))
-	return slices.DeleteFunc(values, func(v Value) bool { return v.Former == "" })
+	return slices.DeleteFunc(values, func(v Value) bool { return !v.Former.Applies() })
 }
 
 // HasChangesBelow reports whether any descendant of a row has changed.

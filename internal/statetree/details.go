@@ -63,93 +63,104 @@ func (m *moment) facts(s model.Subject) (v values) {
 	switch p := m.partition(s); {
 	case len(v) == 0:
 	case s.Kind == model.BrokerSubject:
-		v.add(State, m.brokerState(s.Broker))
-		v.add("leads", itoa(m.view.Leads(s.Broker)))
-		v.add("replicas", itoa(m.view.Hosts(s.Broker)))
+		v.add(attrState, m.brokerState(s.Broker))
+		v.add(attrLeads, numberOf(m.view.Leads(s.Broker)))
+		v.add(attrReplicas, numberOf(m.view.Hosts(s.Broker)))
 		return v
 	case s.Kind == model.TopicSubject:
 		v = append(v, m.topicCounts(m.view.Topic(s.Topic))...)
 	case s.Kind == model.PartitionSubject:
 		for _, r := range p.Replicas {
-			v.add("on broker "+itoa(r.Broker), m.stateText(s.Topic, r.State))
-			v.addIf(r.OfflineDir, "  log directory on "+itoa(r.Broker), "failed")
+			v.addOf(attrReplicaOn, itoa(r.Broker), m.state(s.Topic, r.State.String()))
+			if r.OfflineDir {
+				v = append(v, Named("  log directory on "+itoa(r.Broker), "failed"))
+			}
 		}
 	default:
 		if m.knowsLeadership(p) {
 			v = append(v, roleValues(p.Leadership, s.Broker)...)
 		}
 		v.addAssignment(p.Assignment)
-		v.add("broker", m.brokerState(s.Broker))
+		v.addOf(attrNamed, "broker", m.brokerState(s.Broker))
 	}
 	return append(v, m.deletionValues(s.Topic)...)
 }
 
 func (m *moment) counts() (v values) {
-	v.addIf(!m.unaware, "partitions", itoa(m.view.PartitionCount()))
+	v.addIf(!m.unaware, attrPartitions, numberOf(m.view.PartitionCount()))
 	if !m.unaware && !m.inferred {
-		v.add("offlinePartitionCount", itoa(m.view.OfflinePartitionCount))
-		v.add("preferredReplicaImbalanceCount", itoa(m.view.PreferredReplicaImbalanceCount))
+		v = append(v, Named("offlinePartitionCount", itoa(m.view.OfflinePartitionCount)))
+		v = append(v, Named("preferredReplicaImbalanceCount", itoa(m.view.PreferredReplicaImbalanceCount)))
 	}
 	return v
 }
 
 func (m *moment) topicCounts(t *model.Topic) (v values) {
 	count := func(state fmt.Stringer, n int) {
-		v.addIf(n > 0 && !m.hidesStates(t.Name), countName(state), itoa(n))
+		if !m.hidesStates(t.Name) {
+			v.addCount(state, n)
+		}
 	}
 	for _, state := range model.PartitionStates {
 		count(state, t.PartitionCounts[state])
 	}
-	replicas := 0
-	for _, n := range t.ReplicaCounts {
-		replicas += n
+	if m.isOfLogs() {
+		v.add(attrReplicas, unknown)
+	} else {
+		v.add(attrReplicas, numberOf(replicaCount(t)))
 	}
-	v.addIf(!m.isOfLogs(), "replicas", itoa(replicas))
 	for _, state := range model.ReplicaStates {
 		count(state, t.ReplicaCounts[state])
 	}
-	v.addIf(!m.isOfLogs() || t.Reassigning > 0, "reassigning", itoa(t.Reassigning))
+	v.addIf(!m.isOfLogs() || t.Reassigning > 0, attrReassigning, numberOf(t.Reassigning))
 	return v
 }
 
-func countName(state fmt.Stringer) string { return " " + state.String() }
+func (v *values) addCount(state fmt.Stringer, n int) {
+	if n > 0 {
+		v.addOf(attrStateCount, state.String(), numberOf(n))
+	}
+}
 
 func roleValues(l *model.LeaderIsrAndControllerEpoch, broker int32) (v values) {
-	v.add("in the ISR", model.YesNo(l != nil && slices.Contains(l.ISR, broker)))
-	v.add("leads", model.YesNo(l != nil && l.Leader == broker))
+	v.add(attrInISR, yesOrNo(l != nil && slices.Contains(l.ISR, broker)))
+	v.add(attrLeads, yesOrNo(l != nil && l.Leader == broker))
 	return v
 }
 
-const toBeDeleted = "to be deleted"
-
 func (m *moment) deletionValues(topic string) (v values) {
-	mayMissRequest := m.isOfLogs() || (m.inferred && m.isUnreadable(model.DeleteTopicsPath))
-	if mayMissRequest && !m.view.IsQueued(topic) {
-		v.add(toBeDeleted, unknown)
+	seesRequests := m.ofZnodes && !m.isUnreadable(model.DeleteTopicsPath)
+	if m.inferred && !seesRequests && !m.view.IsQueued(topic) {
+		v.add(attrToBeDeleted, unknown)
 		return v
 	}
-	v.add(toBeDeleted, model.YesNo(m.view.IsQueued(topic)))
-	started := model.YesNo(m.view.TopicsWithDeletionStarted.Has(topic))
+	v.add(attrToBeDeleted, yesOrNo(m.view.IsQueued(topic)))
+	started := yesOrNo(m.view.TopicsWithDeletionStarted.Has(topic))
 	if m.inferred && m.view.IsQueued(topic) && !m.view.TopicsWithDeletionStarted.Has(topic) {
 		started = unknown
 	}
-	v.add("deletion started", started)
+	v.addOf(attrNamed, "deletion started", started)
 	if m.view.TopicsIneligibleForDeletion.Has(topic) {
-		v.add("ineligible", "yes: "+m.view.IneligibleReason(topic).Text())
-	} else {
-		v.add("ineligible", "no")
+		return append(v, Named("ineligible", "yes: "+m.view.IneligibleReason(topic).Text()))
 	}
-	return v
+	return append(v, Named("ineligible", "no"))
 }
 
-func (m *moment) brokerState(id int32) string {
+func (m *moment) brokerState(id int32) Datum {
 	switch {
 	case m.view.IsLive(id):
-		return "live"
+		return textOf("live")
 	case m.view.IsLiveOrShuttingDown(id):
-		return "shutting down"
+		return textOf("shutting down")
 	case m.isOfLogs(), !m.view.ShowsWhoIsDown():
 		return unknown
 	}
-	return "down"
+	return textOf("down")
+}
+
+func replicaCount(t *model.Topic) (all int) {
+	for _, n := range t.ReplicaCounts {
+		all += n
+	}
+	return all
 }

@@ -80,7 +80,7 @@ func (f *field) membersText(members Children) string {
 	const mostNamed = 5
 	switch n := members.Len(); {
 	case n == 0:
-		return none
+		return absent.text
 	case n > mostNamed, f.name == allTopics, f.kind == model.PartitionSubject:
 		return model.Plural(n, f.kind.String())
 	}

@@ -7,17 +7,29 @@ import (
 	"kstate/model"
 )
 
-// storedValues reads a subject's values from the znodes, as a new controller would. What is in a znode that cannot be
-// read or decoded is left out.
+// storedValues reads a subject's values from the znodes, as a new controller would.
 type storedValues struct {
 	values
 	znodes Znodes
 	errors []string
+	// otherwise has the attributes of the znodes that were read. Those that values lacks are absent, or unknown if
+	// their znode cannot be read or decoded.
+	otherwise map[attribute]Datum
+}
+
+// storedIn lists what each kind of znode holds.
+var storedIn = map[model.ZnodeKind][]attribute{
+	model.ControllerZnode:      {attrControllerID},
+	model.ControllerEpochZnode: {attrEpoch, attrEpochZkVersion},
+	model.BrokerZnode:          {attrRegistered, attrBrokerEpoch, attrEndpoints, attrRack},
+	model.TopicZnode:           {attrTopicID, attrPartitions, attrReplicas, attrAssignment, attrAdding, attrRemoving},
+	model.PartitionStateZnode: {attrLeader, attrISR, attrLeaderEpoch, attrPartitionEpoch, attrControllerEpoch,
+		attrRecovery, attrInISR, attrLeads},
 }
 
 // compare adds to the details of a subject what ZooKeeper has.
 func (m *moment) compare(s model.Subject, d *Details) {
-	stored := storedValues{znodes: m.znodes}
+	stored := storedValues{znodes: m.znodes, otherwise: map[attribute]Datum{attrToBeDeleted: unknown}}
 	switch s.Kind {
 	case model.ControllerSubject:
 		stored.addController()
@@ -26,14 +38,14 @@ func (m *moment) compare(s model.Subject, d *Details) {
 	case model.TopicSubject:
 		stored.addTopic(s.Topic, m.view, d)
 	default:
-		stored.addPartition(s, m.view.Assignment(model.TP(s.Topic, s.Partition)))
+		stored.addPartition(s)
 	}
 	if s.Topic != "" && !m.isUnreadable(model.DeleteTopicsPath) {
-		stored.add(toBeDeleted, model.YesNo(stored.exists(model.DeleteTopicPath(s.Topic))))
+		stored.add(attrToBeDeleted, yesOrNo(stored.exists(model.DeleteTopicPath(s.Topic))))
 	}
 	d.Values = values(d.Values).including(stored.values)
-	for i := range d.Values {
-		d.Values[i].Stored = stored.text(d.Values[i].Name)
+	for i, v := range d.Values {
+		d.Values[i].Stored = stored.get(v.Key, stored.otherwise[v.attribute])
 	}
 	d.Errors = stored.errors
 }
@@ -43,26 +55,31 @@ func (v *storedValues) exists(path string) bool { return !v.znodes.Znode(path).M
 // read calls decode if a znode exists, and reports whether its contents, or its absence, are known.
 func (v *storedValues) read(path string, decode func(model.Znode) error) bool {
 	z := v.znodes.Znode(path)
-	if z.Err != "" || z.Missing {
-		return z.Err == ""
+	rest := absent
+	if z.Err != "" {
+		rest = unknown
+	} else if !z.Missing {
+		if err := decode(z); err != nil {
+			v.errors = append(v.errors, err.Error())
+			rest = unknown
+		}
 	}
-	err := decode(z)
-	if err != nil {
-		v.errors = append(v.errors, err.Error())
+	for _, a := range storedIn[model.ParsePath(path).Kind] {
+		v.otherwise[a] = rest
 	}
-	return err == nil
+	return rest.IsKnown()
 }
 
 func (v *storedValues) addController() {
 	v.read(model.ControllerPath, func(z model.Znode) error {
 		id, present, err := model.DecodeController(z.Path, z.Data)
-		v.addIf(present && err == nil, "activeControllerId", itoa(id))
+		v.addIf(present && err == nil, attrControllerID, brokerOrAbsent(id))
 		return err
 	})
 	v.read(model.ControllerEpochPath, func(z model.Znode) error {
 		epoch, err := model.DecodeControllerEpoch(z.Path, z.Data)
-		v.addIf(err == nil, "epoch", itoa(epoch))
-		v.add("epochZkVersion", itoa(z.Stat.Version))
+		v.addIf(err == nil, attrEpoch, numberOf(epoch))
+		v.add(attrEpochZkVersion, numberOf(z.Stat.Version))
 		return err
 	})
 }
@@ -97,10 +114,13 @@ func (v *storedValues) addTopic(name string, view *model.View, d *Details) {
 	}
 	v.values = topicValues(t.ID, len(t.Partitions))
 	hosted := map[int32]int{}
+	replicas := 0
 	differing := 0
+	var assignments values
 	for _, p := range t.Partitions {
 		for _, broker := range p.Replicas {
 			hosted[broker]++
+			replicas++
 		}
 		remembered := view.Assignment(model.TP(name, p.Partition))
 		if remembered.Equal(p.ReplicaAssignment) {
@@ -108,21 +128,23 @@ func (v *storedValues) addTopic(name string, view *model.View, d *Details) {
 		}
 		differing++
 		if differing <= mostListed {
-			label := "partition " + itoa(p.Partition)
-			d.Values = append(d.Values, Value{Name: label, Text: assignmentText(remembered)})
-			v.add(label, assignmentText(p.ReplicaAssignment))
+			key := Key{attrAssignmentOf, itoa(p.Partition)}
+			d.Values = append(d.Values, Value{Key: key, Now: textOf(assignmentText(remembered))})
+			assignments = append(assignments, Value{Key: key, Now: textOf(assignmentText(p.ReplicaAssignment))})
 		}
 	}
 	if differing > mostListed {
 		d.Notes = append(d.Notes, fmt.Sprintf("%d assignments differ from ZooKeeper's. The first %d are listed.", differing, mostListed))
 	}
+	v.add(attrReplicas, numberOf(replicas))
 	counts := map[model.ReplicaState]int{}
 	for broker, n := range hosted {
 		counts[v.replicaState(broker)] += n
 	}
 	for _, state := range model.ReplicaStates {
-		v.addIf(counts[state] > 0, countName(state), itoa(counts[state]))
+		v.addCount(state, counts[state])
 	}
+	v.values = append(v.values, assignments...)
 }
 
 func assignmentText(a model.ReplicaAssignment) string {
@@ -133,7 +155,7 @@ func assignmentText(a model.ReplicaAssignment) string {
 }
 
 // addPartition also takes a replica.
-func (v *storedValues) addPartition(s model.Subject, remembered model.ReplicaAssignment) {
+func (v *storedValues) addPartition(s model.Subject) {
 	var leadership *model.LeaderIsrAndControllerEpoch
 	known := v.read(model.TopicPartitionStatePath(model.TP(s.Topic, s.Partition)), func(z model.Znode) error {
 		l, present, err := model.DecodePartitionState(z.Path, z.Data)
@@ -148,7 +170,7 @@ func (v *storedValues) addPartition(s model.Subject, remembered model.ReplicaAss
 	case s.Kind == model.ReplicaSubject:
 		v.values = roleValues(leadership, s.Broker)
 	default:
-		v.addIf(leadership != nil, State, v.partitionState(leadership).String())
+		v.addIf(leadership != nil, attrState, textOf(v.partitionState(leadership).String()))
 		v.addLeadership(leadership)
 	}
 	t, known := v.topic(s.Topic)
@@ -157,12 +179,8 @@ func (v *storedValues) addPartition(s model.Subject, remembered model.ReplicaAss
 	}
 	assignment, _ := t.Assignment(s.Partition)
 	v.addAssignment(&assignment)
-	if remembered.IsBeingReassigned() && !assignment.IsBeingReassigned() {
-		v.add("adding", none)
-		v.add("removing", none)
-	}
 	if s.Kind == model.ReplicaSubject && slices.Contains(assignment.Replicas, s.Broker) {
-		v.add(State, v.replicaState(s.Broker).String())
+		v.add(attrState, textOf(v.replicaState(s.Broker).String()))
 	}
 }
 

@@ -82,7 +82,7 @@ func (t *Tree) nextChild(parent ID, from string, d Direction) ID {
 func (t *Tree) Summary(id ID) string {
 	switch {
 	case !t.IsKnown(id):
-		return unknown
+		return unknown.text
 	case id.IsZnode():
 		return t.now.znodeSummary(id)
 	}

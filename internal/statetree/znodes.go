@@ -38,27 +38,32 @@ func isSameZnode(a, b model.Znode) bool {
 	return !wasReplaced && a.Stat.Version == b.Stat.Version && a.Err == b.Err && bytes.Equal(a.Data, b.Data)
 }
 
-// shortData is the most bytes that a row quotes. The details have all.
-const shortData = 512
+// The most bytes that a row compares field by field, and that it quotes. The details have all.
+const (
+	shortData  = 512
+	quotedData = 20
+)
 
 // znodeValues has each field of a short JSON object.
 func znodeValues(z model.Znode) (v values) {
 	var object map[string]json.RawMessage
 	if len(z.Data) <= shortData && json.Unmarshal(z.Data, &object) == nil {
 		for _, name := range slices.Sorted(maps.Keys(object)) {
-			v.add(name, string(object[name]))
+			v = append(v, Named(name, string(object[name])))
 		}
 	} else {
-		v.add("data", dataText(z.Data))
+		v = append(v, Named("data", dataText(z.Data)))
 	}
-	v.addIf(z.Err != "", "unreadable", z.Err)
-	v.add("dataVersion", itoa(z.Stat.Version))
-	v.addIf(z.Stat.Czxid != 0, "cZxid", fmt.Sprintf("%#x", z.Stat.Czxid))
+	v.addIf(z.Err != "", attrUnreadable, textOf(z.Err))
+	v.addOf(attrStat, "dataVersion", numberOf(z.Stat.Version))
+	if z.Stat.Czxid != 0 {
+		v.addOf(attrStat, "cZxid", textOf(fmt.Sprintf("%#x", z.Stat.Czxid)))
+	}
 	return v
 }
 
 func dataText(data []byte) string {
-	if len(data) > shortData || !utf8.Valid(data) {
+	if len(data) > quotedData || !utf8.Valid(data) {
 		return model.Plural(len(data), "byte")
 	}
 	return string(data)

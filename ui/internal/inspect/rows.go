@@ -57,10 +57,10 @@ func (in *Inspector) value(id statetree.ID, change statetree.Change) (l line) {
 		if i > 0 {
 			l[len(l)-1].Text += ", "
 		}
-		if v.Name != "" && v.Name != statetree.State {
-			l = append(l, span{plain, v.Name + " "})
+		if v.Label() != "" && !v.IsState() {
+			l = append(l, span{plain, v.Label() + " "})
 		}
-		l = append(l, span{changed, v.Text}, span{faint, " (was " + v.Former + ")"})
+		l = append(l, span{changed, v.Now.String()}, span{faint, " (was " + v.Former.String() + ")"})
 	}
 	return l
 }

@@ -20,7 +20,7 @@ func brokerValues(f *model.Frame, s model.Subject) (values []statetree.Value) {
 	if s.Kind != model.BrokerSubject {
 		return nil
 	}
-	add := func(name, text string) { values = append(values, statetree.Value{Name: name, Text: text}) }
+	add := func(name, text string) { values = append(values, statetree.Named(name, text)) }
 	if f.IsRegistered(s.Broker) && !f.Cluster().IsLiveOrShuttingDown(s.Broker) {
 		add("not live yet", "it has registered since the pause")
 	}
@@ -52,7 +52,7 @@ func termLines(f *model.Frame, w int) []line {
 	if f.Term == nil {
 		return nil
 	}
-	lines := valueLines([]statetree.Value{{Name: "unclean elections", Text: strconv.Itoa(f.Term.UncleanElections)}}, w)
+	lines := valueLines([]statetree.Value{statetree.Named("unclean elections", strconv.Itoa(f.Term.UncleanElections))}, w)
 	lines = append(lines, section("Configuration", w))
 	for _, setting := range f.Term.Settings {
 		lines = append(lines, canvas.WrapText(plain, setting, w, 2)...)

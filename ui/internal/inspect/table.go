@@ -17,13 +17,13 @@ const (
 func valueLines(values []statetree.Value, w int) (lines []line) {
 	valueColumn := leastValueColumn
 	for _, v := range values {
-		if needed := len(v.Name + " *"); needed <= w/2 {
+		if needed := len(v.Label() + " *"); needed <= w/2 {
 			valueColumn = max(valueColumn, needed)
 		}
 	}
 	storedColumn := min(valueColumn+widestValue+len(" "), w-len("ZooKeeper"))
 	header := strings.Repeat(" ", valueColumn) + "memory"
-	if slices.ContainsFunc(values, func(v statetree.Value) bool { return v.Stored != "" }) && len(header) < storedColumn {
+	if slices.ContainsFunc(values, func(v statetree.Value) bool { return v.Stored.String() != "" }) && len(header) < storedColumn {
 		lines = []line{{{faint, canvas.Pad(header, storedColumn) + "ZooKeeper"}}}
 	}
 	for _, v := range values {
@@ -36,8 +36,8 @@ func valueLines(values []statetree.Value, w int) (lines []line) {
 
 // valueRows puts a former or differing value below if it does not fit beside. An equal one is then left out.
 func valueRows(v statetree.Value, valueColumn, storedColumn, w int) []line {
-	name := span{faint, canvas.Pad(v.Name, valueColumn-len("*"))}
-	first := line{name, {plain, " " + v.Text}}
+	name := span{faint, canvas.Pad(v.Label(), valueColumn-len("*"))}
+	first := line{name, {plain, " " + v.Now.String()}}
 	var rest []line
 	beside := func(column int, s span) bool {
 		gap := column - canvas.Width(first.Text())
@@ -51,24 +51,24 @@ func valueRows(v statetree.Value, valueColumn, storedColumn, w int) []line {
 		column := max(2, min(valueColumn, w-canvas.Width(s.Text)))
 		rest = append(rest, line{{plain, strings.Repeat(" ", column)}, s})
 	}
-	if v.Former != "" {
-		first = line{name, {changed, "*" + v.Text}}
-		former := span{faint, "(was " + v.Former + ")"}
+	if v.Former.String() != "" {
+		first = line{name, {changed, "*" + v.Now.String()}}
+		former := span{faint, "(was " + v.Former.String() + ")"}
 		if !beside(canvas.Width(first.Text())+1, former) {
 			below(former)
 		}
 	}
 	switch {
-	case v.Stored == "":
-	case v.Stored == v.Text:
+	case v.Stored.String() == "":
+	case !v.Differs():
 		column := max(storedColumn, canvas.Width(first.Text())+canvas.Gap)
-		if !beside(column, span{faint, v.Stored}) {
+		if !beside(column, span{faint, v.Stored.String()}) {
 			beside(column, span{faint, "same"})
 		}
-	case v.Name == statetree.State: // no znode has one
-		below(span{warn, "≠ znodes imply " + v.Stored})
-	case !beside(storedColumn-len("  "), span{warn, "≠ " + v.Stored}):
-		below(span{warn, "≠ znodes: " + v.Stored})
+	case v.IsState(): // no znode has one
+		below(span{warn, "≠ znodes imply " + v.Stored.String()})
+	case !beside(storedColumn-len("  "), span{warn, "≠ " + v.Stored.String()}):
+		below(span{warn, "≠ znodes: " + v.Stored.String()})
 	}
 	return append([]line{first}, rest...)
 }
