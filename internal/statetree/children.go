@@ -39,6 +39,13 @@ type Children interface {
 	Next(key string, d Direction) string
 }
 
+func keysOf(c Children) (keys []string) {
+	for key := c.Next("", Down); key != ""; key = c.Next(key, Down) {
+		keys = append(keys, key)
+	}
+	return keys
+}
+
 // few are children that are quick to list.
 type few struct {
 	parent ID
@@ -49,7 +56,7 @@ type few struct {
 var NoChildren Children = few{}
 
 func brokerKeys(ids []int32) Children {
-	c := few{parent: Controller + "/" + liveBrokers}
+	c := few{parent: liveBrokers}
 	for _, id := range ids {
 		c.keys = append(c.keys, itoa(id))
 	}
@@ -60,6 +67,9 @@ func (c few) Len() int            { return len(c.keys) }
 func (c few) Has(key string) bool { return slices.Contains(c.keys, key) }
 
 func (c few) Next(key string, d Direction) string {
+	if i := slices.Index(c.keys, key); i >= 0 && d == Down && i+1 < len(c.keys) { // the usual case
+		return c.keys[i+1]
+	}
 	for k := range towards(c.keys, d) {
 		if key == "" || c.parent.isBeyond(k, key, d) {
 			return k
@@ -118,13 +128,16 @@ func (c partitions) Has(key string) bool {
 
 func isAssigned(p *model.Partition) bool { return p != nil && p.Assignment != nil }
 
-func (c partitions) Next(key string, d Direction) string {
-	next := c.topic.PartitionAfter
-	from := int32(-1)
+// partitionsTowards returns the function that finds the next partition, and the number with which it finds the first.
+func partitionsTowards(t *model.Topic, d Direction) (next func(int32) (int32, *model.Partition), start int32) {
 	if d == Up {
-		next = c.topic.PartitionBefore
-		from = math.MaxInt32
+		return t.PartitionBefore, math.MaxInt32
 	}
+	return t.PartitionAfter, -1
+}
+
+func (c partitions) Next(key string, d Direction) string {
+	next, from := partitionsTowards(c.topic, d)
 	if key != "" {
 		from = number(key)
 	}

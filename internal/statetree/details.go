@@ -17,13 +17,11 @@ type Details struct {
 // Details takes a row of the memory, which need not exist.
 func (t *Tree) Details(id ID) (d Details) {
 	s := id.Subject()
-	switch f := id.field(); {
-	case id == Controller:
+	switch id.kind() {
+	case controllerRow:
 		s.Kind = model.ControllerSubject
-	case s.Kind == model.NoSubject && t.now.whyUnknown(f) != "":
-		return Details{Notes: []string{f.about, "Unknown: " + t.now.whyUnknown(f) + "."}}
-	case s.Kind == model.NoSubject:
-		return Details{Notes: []string{f.about}}
+	case fieldRow, groupRow, entryRow:
+		return Details{Notes: t.now.notes(id)}
 	}
 	all := t.now.facts(s)
 	if t.before != nil && t.before.has(IDOf(s)) {
@@ -49,6 +47,25 @@ func (t *Tree) Details(id ID) (d Details) {
 		t.now.compare(s, &d)
 	}
 	return d
+}
+
+// notes describe a row that has no subject.
+func (m *moment) notes(id ID) (notes []string) {
+	f := id.field()
+	if id.kind() == entryRow && m.has(id) {
+		name, value := m.entry(id)
+		return []string{name + "  " + value}
+	}
+	if id == f.id {
+		notes = append(notes, f.about)
+	}
+	if why := m.whyUnknown(f); why != "" {
+		return append(notes, "Unknown: "+why+".")
+	}
+	if l, ok := m.members(f).(listing); ok && l.omitted > 0 {
+		notes = append(notes, fmt.Sprintf("The first %d of %s are listed.", l.carried, l.total))
+	}
+	return notes
 }
 
 // facts returns the values of a subject, and what other rows say about it.
@@ -92,6 +109,9 @@ func (m *moment) counts() (v values) {
 		v = append(v, Named("offlinePartitionCount", itoa(m.view.OfflinePartitionCount)))
 		v = append(v, Named("preferredReplicaImbalanceCount", itoa(m.view.PreferredReplicaImbalanceCount)))
 	}
+	if m.term != nil {
+		v = append(v, Named("unclean elections", itoa(m.term.UncleanElections)))
+	}
 	return v
 }
 
@@ -129,7 +149,7 @@ func roleValues(l *model.LeaderIsrAndControllerEpoch, broker int32) (v values) {
 }
 
 func (m *moment) deletionValues(topic string) (v values) {
-	seesRequests := m.ofZnodes && !m.isUnreadable(model.DeleteTopicsPath)
+	seesRequests := m.ofZnodes && m.Znodes != nil && !m.isUnreadable(model.DeleteTopicsPath)
 	if m.inferred && !seesRequests && !m.view.IsQueued(topic) {
 		v.add(attrToBeDeleted, unknown)
 		return v
@@ -156,11 +176,4 @@ func (m *moment) brokerState(id int32) Datum {
 		return unknown
 	}
 	return textOf("down")
-}
-
-func replicaCount(t *model.Topic) (all int) {
-	for _, n := range t.ReplicaCounts {
-		all += n
-	}
-	return all
 }

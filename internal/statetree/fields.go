@@ -7,86 +7,134 @@ import (
 	"kstate/model"
 )
 
-// field is one of the sets that a controller keeps. Kafka: ControllerContext.
+// field is a variable of the controller. Kafka: ControllerContext, KafkaController.
 type field struct {
-	name, about string
-	kind        model.SubjectKind // of its members
-	members     func(*model.View) Children
-	source      string // the znode from which an observer infers it; empty if there is none
+	id     ID
+	about  string
+	kind   model.SubjectKind // of its members
+	source string            // the znode from which an observer infers it; empty if there is none
+
+	// A field has one of these three.
+	members func(*model.View) Children // a set
+	groupOf groupFunc                  // a map of all partitions or replicas, which is shown by value
+	list    func(*moment) listing      // a queue, or other entries that have no subject
+
+	value func(*model.View, model.Subject) string // of a member of the set; nil if they have none
 }
 
 const (
-	liveBrokers = "liveBrokers"
-	ineligible  = "topicsIneligibleForDeletion"
-	offlineDirs = "replicasOnOfflineDirs"
-	allTopics   = "allTopics"
+	liveBrokers     = Controller + "/liveBrokers"
+	partitionStates = Controller + "/partitionStates"
+	replicaStates   = Controller + "/replicaStates"
+	toBeDeleted     = Controller + "/topicsToBeDeleted"
+	ineligible      = Controller + "/topicsIneligibleForDeletion"
+	leadershipInfo  = Controller + "/partitionLeadershipInfo"
+	allTopics       = Controller + "/allTopics"
+	eventQueue      = Controller + "/event queue"
+	requestBatch    = Controller + "/request batch"
+	requestQueues   = Controller + "/request queues"
+	config          = Controller + "/config"
+	watches         = Controller + "/watches"
 )
 
-var fields = []field{{
-	name: liveBrokers, kind: model.BrokerSubject, source: model.BrokerIDsPath,
+var fields = []*field{{
+	id: liveBrokers, kind: model.BrokerSubject, source: model.BrokerIDsPath,
 	about:   "The registered brokers, including those that are shutting down.",
 	members: func(v *model.View) Children { return brokerKeys(v.LiveOrShuttingDown()) },
 }, {
-	name: "shuttingDownBrokerIds", kind: model.BrokerSubject,
+	id: partitionStates, kind: model.PartitionSubject, source: model.TopicsPath,
+	about:   "The partitions, by state.",
+	groupOf: byPartitionState,
+}, {
+	id: replicaStates, kind: model.ReplicaSubject, source: model.TopicsPath,
+	about:   "The replicas, by state.",
+	groupOf: byReplicaState,
+}, {
+	id: toBeDeleted, kind: model.TopicSubject, source: model.DeleteTopicsPath,
+	about:   "The deletion queue, with the replicas that each topic waits for.",
+	members: func(v *model.View) Children { return topicSet{&v.TopicsToBeDeleted} },
+}, {
+	id: Controller + "/topicsWithDeletionStarted", kind: model.TopicSubject,
+	about:   "The queued topics whose deletion has begun.",
+	members: func(v *model.View) Children { return topicSet{&v.TopicsWithDeletionStarted} },
+}, {
+	id: ineligible, kind: model.TopicSubject, source: model.DeleteTopicsPath,
+	about:   "The queued topics whose deletion must wait for a broker or a reassignment.",
+	members: func(v *model.View) Children { return topicSet{&v.TopicsIneligibleForDeletion} },
+	value:   func(v *model.View, s model.Subject) string { return v.IneligibleReason(s.Topic).Text() },
+}, {
+	id: leadershipInfo, kind: model.PartitionSubject, source: model.TopicsPath,
+	about:   "The partitions, by leader.",
+	groupOf: byLeader,
+}, {
+	id: Controller + "/partitionsBeingReassigned", kind: model.PartitionSubject, source: model.TopicsPath,
+	about:   "The partitions whose replicas are being moved.",
+	members: listReassigned,
+}, {
+	id: Controller + "/shuttingDownBrokerIds", kind: model.BrokerSubject,
 	about:   "The brokers that have asked for a controlled shutdown.",
 	members: func(v *model.View) Children { return brokerKeys(v.ShuttingDown()) },
 }, {
-	name: offlineDirs, kind: model.BrokerSubject,
+	id: Controller + "/replicasOnOfflineDirs", kind: model.BrokerSubject,
 	about: "The brokers that have reported replicas in a failed log directory.",
 	members: func(v *model.View) Children {
 		return brokerKeys(slices.DeleteFunc(slices.Clone(v.LiveOrShuttingDown()), func(id int32) bool { return v.OnOfflineDirs(id) == 0 }))
 	},
+	value: func(v *model.View, s model.Subject) string { return model.Plural(v.OnOfflineDirs(s.Broker), "replica") },
 }, {
-	name: "topicsToBeDeleted", kind: model.TopicSubject, source: model.DeleteTopicsPath,
-	about:   "The deletion queue.",
-	members: func(v *model.View) Children { return topicSet{&v.TopicsToBeDeleted} },
-}, {
-	name: "topicsWithDeletionStarted", kind: model.TopicSubject,
-	about:   "The queued topics whose deletion has begun.",
-	members: func(v *model.View) Children { return topicSet{&v.TopicsWithDeletionStarted} },
-}, {
-	name: ineligible, kind: model.TopicSubject, source: model.DeleteTopicsPath,
-	about:   "The queued topics whose deletion must wait for a broker or a reassignment.",
-	members: func(v *model.View) Children { return topicSet{&v.TopicsIneligibleForDeletion} },
-}, {
-	name: "partitionsBeingReassigned", kind: model.PartitionSubject, source: model.TopicsPath,
-	about:   "The partitions whose replicas are being moved.",
-	members: listReassigned,
-}, {
-	name: allTopics, kind: model.TopicSubject, source: model.TopicsPath,
-	about:   "Each topic with its partitionAssignments, partitionLeadershipInfo, partitionStates and replicaStates.",
+	id: allTopics, kind: model.TopicSubject, source: model.TopicsPath,
+	about:   "Each topic with its partitions and replicas.",
 	members: func(v *model.View) Children { return knownTopics{v} },
+}, {
+	id:    eventQueue,
+	about: "The events that wait behind the running one. Kafka: eventManager.queue.",
+	list:  listEvents,
+}, {
+	id:    requestBatch,
+	about: "What the controller has collected for the brokers, and not sent yet. Kafka: controllerBrokerRequestBatch.",
+	list:  listBatch,
+}, {
+	id:    requestQueues,
+	about: "The requests that each broker has not answered yet. Kafka: messageQueue of brokerStateInfo.",
+	list:  listChannels,
+}, {
+	id:    config,
+	about: "The settings that influence what the controller does.",
+	list:  listSettings,
+}, {
+	id:    watches,
+	about: "The znodes that the controller watches, and the events that they cause. Kafka: the handlers of zkClient.",
+	list:  listWatches,
 }}
 
-func fieldIndex(name string) int {
-	for i := range fields {
-		if fields[i].name == name {
-			return i
-		}
-	}
-	return -1
-}
-
-func fieldKeys() Children {
+var fieldKeys = func() Children {
 	c := few{parent: Controller}
-	for i := range fields {
-		c.keys = append(c.keys, fields[i].name)
+	for _, f := range fields {
+		c.keys = append(c.keys, f.id.key())
 	}
 	return c
+}()
+
+func fieldIndex(name string) int {
+	return slices.IndexFunc(fields, func(f *field) bool { return string(f.id[len(Controller+"/"):]) == name })
 }
 
-// membersText names a few members, or counts many.
-func (f *field) membersText(members Children) string {
-	const mostNamed = 5
-	switch n := members.Len(); {
-	case n == 0:
-		return absent.text
-	case n > mostNamed, f.name == allTopics, f.kind == model.PartitionSubject:
-		return model.Plural(n, f.kind.String())
+// content names a field's members if that is short, and otherwise counts them.
+func (m *moment) content(f *field) Datum {
+	const longestList = 16
+	members := m.members(f)
+	count := textOf(model.Plural(members.Len(), f.kind.String()))
+	switch {
+	case m.whyUnknown(f) != "":
+		return unknown
+	case f.list != nil:
+		return f.list(m).total
+	case members.Len() > longestList, members.Len() > 0 && f.id == allTopics:
+		return count
 	}
-	var keys []string
-	for key := members.Next("", Down); key != ""; key = members.Next(key, Down) {
-		keys = append(keys, key)
+	names := strings.Join(keysOf(members), ",")
+	if len(names) > longestList {
+		return count
 	}
-	return strings.Join(keys, ",")
+	return textOf(names)
 }

@@ -32,7 +32,7 @@ func (t *Tree) Find(text string) (rows []string, matches int) {
 			switch name := id.Name(); {
 			case !strings.Contains(strings.ToLower(name), last):
 			case text != last && !endsInName(id, text):
-			case name == exactName && !id.isMember():
+			case name == exactName && !id.IsMember():
 				exact = append(exact, string(id))
 			default:
 				partial = append(partial, string(id))

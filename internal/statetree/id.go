@@ -21,7 +21,7 @@ const (
 
 // IDOf returns the row of a topic, partition, replica or broker, and otherwise that of the controller.
 func IDOf(s model.Subject) ID {
-	topic := Controller.child(allTopics).child(s.Topic)
+	topic := allTopics.child(s.Topic)
 	switch s.Kind {
 	case model.TopicSubject:
 		return topic
@@ -30,7 +30,7 @@ func IDOf(s model.Subject) ID {
 	case model.ReplicaSubject:
 		return topic.child(itoa(s.Partition)).child(itoa(s.Broker))
 	case model.BrokerSubject:
-		return Controller.child(liveBrokers).child(itoa(s.Broker))
+		return liveBrokers.child(itoa(s.Broker))
 	}
 	return Controller
 }
@@ -86,28 +86,91 @@ func (id ID) split() (f *field, below string) {
 		return nil, ""
 	}
 	name, below, _ := strings.Cut(rest, "/")
-	return &fields[fieldIndex(name)], below
+	return fields[fieldIndex(name)], below
 }
 
-// isMember reports whether a row only says that its subject is in a set. The subject's values are in another row.
-func (id ID) isMember() bool {
-	f, below := id.split()
-	return below != "" && f.name != allTopics && f.name != liveBrokers
+// rowKind says what a row stands for.
+type rowKind uint8
+
+const (
+	znodeRow      rowKind = iota
+	controllerRow         // also Root
+	fieldRow
+	subjectRow // a broker of liveBrokers, or anything below allTopics. Each subject has one
+	memberRow  // says that its subject is in a set
+	groupRow   // has the partitions or replicas with one value
+	aliasRow   // repeats a subjectRow below a group or a queued topic
+	entryRow   // of a listing
+)
+
+func (id ID) kind() rowKind {
+	switch f, below := id.split(); {
+	case id.IsZnode():
+		return znodeRow
+	case f == nil:
+		return controllerRow
+	case below == "":
+		return fieldRow
+	case f.id == allTopics, f.id == liveBrokers:
+		return subjectRow
+	case strings.Contains(below, "/"):
+		return aliasRow
+	case f.groupOf != nil:
+		return groupRow
+	case f.list != nil:
+		return entryRow
+	}
+	return memberRow
+}
+
+// IsGroup reports whether a row has the partitions or replicas with one value. One that does not exist is empty.
+func (id ID) IsGroup() bool { return id.kind() == groupRow }
+
+// IsMember reports whether a row only says that its subject is in a set.
+func (id ID) IsMember() bool { return id.kind() == memberRow }
+
+// isGrouped reports whether a row is in a field that only regroups those below allTopics.
+func (id ID) isGrouped() bool {
+	f := id.field()
+	return f != nil && f.groupOf != nil
+}
+
+// hasOwnChildren is false if a row's children are aliases or entries. Those are never compared as its children.
+func (id ID) hasOwnChildren() bool {
+	switch id.kind() {
+	case fieldRow:
+		return id.field().list == nil
+	case memberRow, groupRow:
+		return false
+	}
+	return true
+}
+
+// Original returns the row that an alias repeats, and any other row itself.
+func (id ID) Original() ID {
+	if id.kind() == aliasRow {
+		return IDOf(id.Subject())
+	}
+	return id
 }
 
 // Subject returns the topic, partition, replica or broker of a row of the memory. A znode has none.
 func (id ID) Subject() model.Subject {
 	f, rest := id.split()
-	if rest == "" {
+	if rest == "" || f.list != nil {
 		return model.Subject{}
 	}
-	member, rest, hasPartition := strings.Cut(rest, "/")
-	partition, broker, hasBroker := strings.Cut(rest, "/")
-	s, _ := model.ParseSubject(f.kind, member)
-	if hasPartition {
-		s.Kind = model.PartitionSubject
-		s.Partition = number(partition)
+	member, rest, isDeeper := strings.Cut(rest, "/")
+	switch {
+	case f.groupOf != nil:
+		return subjectNamed(f.kind, rest)
+	case !isDeeper:
+		return subjectNamed(f.kind, member)
+	case f.id != allTopics:
+		return subjectNamed(model.ReplicaSubject, rest)
 	}
+	partition, broker, hasBroker := strings.Cut(rest, "/")
+	s := model.PartitionAsSubject(model.TP(member, number(partition)))
 	if hasBroker {
 		s.Kind = model.ReplicaSubject
 		s.Broker = number(broker)
@@ -115,30 +178,45 @@ func (id ID) Subject() model.Subject {
 	return s
 }
 
-// Name is what a row is called below its parent.
+// Name is what a row is called below its parent, whose name it does not repeat. That of an entry needs Tree.Name.
 func (id ID) Name() string {
 	switch s := id.Subject(); {
 	case id == ZooKeeper:
 		return "ZooKeeper"
-	case s.Kind == model.PartitionSubject:
-		return s.Name()
-	case s.Kind == model.ReplicaSubject:
-		return "on broker " + id.key()
+	case id.Parent() == leadershipInfo:
+		return leaderName(id.key())
 	case s.Kind == model.BrokerSubject:
 		return "broker " + id.key()
+	case s.Kind != model.ReplicaSubject:
+		return id.key()
+	case id.isGrouped():
+		return id.FullName()
+	case id.kind() == aliasRow:
+		return itoa(s.Partition) + " on broker " + itoa(s.Broker)
 	}
-	return id.key()
+	return "broker " + id.key()
+}
+
+// leaderName takes the key of a group of partitionLeadershipInfo.
+func leaderName(key string) string {
+	if key == absent.text {
+		return "no leader"
+	}
+	return "leader " + key
 }
 
 // FullName is what a row is called outside the tree.
 func (id ID) FullName() string {
-	switch {
+	s := id.Subject()
+	switch kind := id.kind(); {
 	case id.IsZnode() && id != ZooKeeper:
 		return string(id)
-	case id.isMember():
+	case kind == memberRow:
 		return id.Name() + " in " + id.Parent().Name()
-	case id.Subject().Kind == model.ReplicaSubject:
-		return id.Parent().Name() + " " + id.Name()
+	case s.Kind == model.PartitionSubject:
+		return s.Name()
+	case s.Kind == model.ReplicaSubject:
+		return model.TP(s.Topic, s.Partition).String() + " on broker " + itoa(s.Broker)
 	}
 	return id.Name()
 }
@@ -151,19 +229,24 @@ func (id ID) compareKeys(a, b string) int {
 	case id == Controller:
 		return fieldIndex(a) - fieldIndex(b)
 	case f == nil:
-	case f.kind == model.BrokerSubject || id.Depth() > 1:
+		return strings.Compare(a, b)
+	case f.list != nil, id == liveBrokers:
 		return cmp.Compare(number(a), number(b))
-	case f.kind == model.PartitionSubject:
-		return partitionNamed(a).Compare(partitionNamed(b))
+	case f.groupOf != nil && id == f.id:
+		return cmp.Compare(groupRank(a), groupRank(b))
 	}
-	return strings.Compare(a, b)
+	return compareSubjects(id.child(a).Subject(), id.child(b).Subject())
+}
+
+func compareSubjects(a, b model.Subject) int {
+	return cmp.Or(strings.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition), cmp.Compare(a.Broker, b.Broker))
 }
 
 var tops = []string{string(Controller), string(ZooKeeper)}
 
 func itoa[N int | int32 | int64](n N) string { return strconv.FormatInt(int64(n), 10) }
 
-// number and partitionNamed take keys that this package has made, so they cannot fail.
+// number, partitionNamed and subjectNamed take keys that this package has made, so they cannot fail.
 func number(key string) int32 {
 	n, _ := strconv.Atoi(key)
 	return int32(n)
@@ -172,4 +255,11 @@ func number(key string) int32 {
 func partitionNamed(key string) model.TopicPartition {
 	tp, _ := model.ParseTopicPartition(key)
 	return tp
+}
+
+func subjectNamed(kind model.SubjectKind, key string) (s model.Subject) {
+	if key != "" {
+		s, _ = model.ParseSubject(kind, key)
+	}
+	return s
 }

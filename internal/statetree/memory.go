@@ -9,37 +9,36 @@ import (
 
 // values returns those of the row itself. It is Modified if one of them changes.
 func (m *moment) values(id ID) (v values) {
-	s := id.Subject()
-	switch f := id.field(); {
-	case id.IsZnode():
+	switch f := id.field(); id.kind() {
+	case znodeRow:
 		return znodeValues(m.znodes.Znode(string(id)))
-	case id == Controller:
+	case controllerRow:
 		return m.controllerValues()
-	case s.Kind == model.NoSubject && m.whyUnknown(f) != "":
-		v.add(attrContent, unknown)
-	case s.Kind == model.NoSubject:
-		v.add(attrContent, textOf(f.membersText(m.members(f))))
-	case f.name == ineligible:
-		v.add(attrContent, textOf(m.view.IneligibleReason(s.Topic).Text()))
-	case f.name == offlineDirs:
-		v.add(attrContent, textOf(model.Plural(m.view.OnOfflineDirs(s.Broker), "replica")))
-	case !id.isMember():
-		return m.subjectValues(s)
+	case fieldRow:
+		v.add(attrContent, m.content(f))
+	case groupRow:
+		v.add(attrContent, m.groupSize(id))
+	case memberRow:
+		if f.value != nil {
+			v.add(attrContent, textOf(f.value(m.view, id.Subject())))
+		}
+	case subjectRow, aliasRow:
+		return m.subjectValues(id.Subject())
 	}
 	return v
 }
 
 func (m *moment) controllerValues() (v values) {
-	if m.inferred && m.controller.Status != model.ControllerActive && m.controller.ID <= 0 {
+	if m.inferred && m.Controller.Status != model.ControllerActive && m.Controller.ID <= 0 {
 		v.add(attrControllerID, unknown)
 	} else {
-		v.add(attrControllerID, brokerOrAbsent(m.controller.ID))
+		v.add(attrControllerID, brokerOrAbsent(m.Controller.ID))
 	}
 	if m.unaware {
 		return v
 	}
 	if m.inferred {
-		v.addIf(m.controller.Epoch > 0, attrEpoch, numberOf(m.controller.Epoch))
+		v.addIf(m.Controller.Epoch > 0, attrEpoch, numberOf(m.Controller.Epoch))
 		return v
 	}
 	v.add(attrEpoch, numberOf(m.view.Epoch))
@@ -151,14 +150,14 @@ func (v values) text(a attribute) string { return v.get(Key{attribute: a}, Datum
 
 func (m *moment) summary(id ID) string {
 	s := id.Subject()
-	if s.Kind == model.TopicSubject && !id.isMember() {
+	if s.Kind == model.TopicSubject && !id.IsMember() {
 		t := m.topic(s.Topic)
 		return cmp.Or(t.Unreadable, model.Plural(t.PartitionCount(), "partition"))
 	}
 	switch v := m.values(id); {
 	case id == Controller:
 		return "epoch " + cmp.Or(v.text(attrEpoch), unknown.text)
-	case s.Kind == model.NoSubject, id.isMember():
+	case s.Kind == model.NoSubject, id.IsMember():
 		return v.text(attrContent)
 	case s.Kind == model.BrokerSubject:
 		return v.text(attrEndpoints)

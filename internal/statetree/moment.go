@@ -14,15 +14,17 @@ type Znodes interface {
 
 // moment is the tree at one time.
 type moment struct {
-	view       *model.View
-	controller model.ControllerStatus
-	znodes     Znodes // nil if they are not known
-	inferred   bool   // the controller is not kstate's own
-	ofZnodes   bool   // the view follows from the znodes alone
-	unaware    bool   // kstate is not the controller, and so remembers nothing
+	*model.Moment
+	view     *model.View // is never nil
+	term     *model.Term // nil unless it is the present of kstate's own controller
+	znodes   Znodes      // nil if they are not known, or not masked
+	inferred bool        // the controller is not kstate's own
+	ofZnodes bool        // the view follows from the znodes alone
+	unaware  bool        // kstate is not the controller, and so remembers nothing
 
 	lastTopic *model.Topic        // most rows are about the same topic as the one before
 	sets      map[*field]Children // that have been asked for
+	grouping  grouping
 }
 
 // FollowsZnodes reports whether the view of a frame was made from znodes, and not from a controller's memory or logs.
@@ -30,17 +32,25 @@ func FollowsZnodes(f *model.Frame) bool {
 	return f.Mode.Beside() && (f.Past == nil || !f.Past.NoZnodes)
 }
 
+// MomentOf returns what the tree needs of a frame.
+func MomentOf(f *model.Frame) *model.Moment {
+	return &model.Moment{View: f.View, Znodes: f.Znodes, Controller: f.Controller,
+		Queue: f.Queue, QueueLen: f.QueueLen, Open: f.Open, Channels: f.Channels}
+}
+
 func newMoment(f *model.Frame, m *model.Moment) *moment {
 	then := model.Frame{Mode: f.Mode, View: m.View, Controller: m.Controller}
 	znodes, _ := m.Znodes.(Znodes)
 	return &moment{
-		view:       then.Cluster(),
-		controller: m.Controller,
-		znodes:     znodes,
-		inferred:   f.Mode.Beside(),
-		ofZnodes:   FollowsZnodes(f),
-		unaware:    then.Unaware(),
-		sets:       map[*field]Children{},
+		view:     then.Cluster(),
+		Moment:   m,
+		term:     f.Term,
+		grouping: grouping{},
+		znodes:   znodes,
+		inferred: f.Mode.Beside(),
+		ofZnodes: FollowsZnodes(f),
+		unaware:  then.Unaware(),
+		sets:     map[*field]Children{},
 	}
 }
 
@@ -52,14 +62,20 @@ func (m *moment) children(id ID) Children {
 		return few{Root, tops}
 	case id.IsZnode() && m.znodes != nil:
 		return m.znodes.Children(string(id))
-	case id.IsZnode(), m.unaware, id.isMember():
+	case id.IsZnode(), m.unaware:
 		return NoChildren
 	case id == Controller:
-		return fieldKeys()
+		return fieldKeys
 	}
-	switch s := id.Subject(); {
-	case s.Kind == model.NoSubject:
+	s := id.Subject()
+	switch kind := id.kind(); {
+	case kind == fieldRow:
 		return m.members(id.field())
+	case kind == groupRow:
+		return m.groupMembers(id.field(), id.key())
+	case kind == memberRow && s.Kind == model.TopicSubject:
+		return m.awaitedReplicas(s.Topic)
+	case kind != subjectRow:
 	case s.Kind == model.TopicSubject && m.knowsTopic(s.Topic):
 		return partitions{m.topic(s.Topic)}
 	case s.Kind == model.PartitionSubject && m.knowsTopic(s.Topic) && isAssigned(m.partition(s)):
@@ -69,7 +85,15 @@ func (m *moment) children(id ID) Children {
 }
 
 func (m *moment) members(f *field) Children {
-	if m.sets[f] == nil {
+	switch {
+	case m.sets[f] != nil:
+	case f.groupOf != nil:
+		m.sets[f] = m.groupKeys(f)
+	case f.list != nil && m.inferred:
+		m.sets[f] = NoChildren
+	case f.list != nil:
+		m.sets[f] = f.list(m)
+	default:
 		m.sets[f] = f.members(m.view)
 	}
 	return m.sets[f]
@@ -102,15 +126,18 @@ func (m *moment) hidesStates(topic string) bool { return m.ofZnodes && m.view.Is
 // isOfLogs reports whether the view has only what a controller has happened to mention.
 func (m *moment) isOfLogs() bool { return m.inferred && !m.ofZnodes }
 
+// isUnreadable shows no data, so it also takes the unmasked znodes of a frame.
 func (m *moment) isUnreadable(path string) bool {
-	return m.znodes != nil && m.znodes.Znode(path).Err != ""
+	return m.Znodes != nil && m.Znodes.Znode(path).Err != ""
 }
 
 // whyUnknown is empty unless a field lacks members only because kstate cannot see them.
 func (m *moment) whyUnknown(f *field) string {
 	switch {
+	case !m.inferred && f.list != nil && f.list(m).total == unknown:
+		return "it was not recorded for this moment"
 	case !m.inferred || m.members(f).Len() > 0:
-	case m.isOfLogs():
+	case m.isOfLogs() && f.list == nil:
 		return "the records name no member"
 	case f.source == "":
 		return "only the cluster's own controller has this"
@@ -128,7 +155,7 @@ func (m *moment) shares(other *moment, id ID) bool {
 	}
 	s := id.Subject()
 	switch {
-	case s.Topic == "", id.isMember(), m.hidesStates(s.Topic) != other.hidesStates(s.Topic):
+	case s.Topic == "", id.IsMember(), m.hidesStates(s.Topic) != other.hidesStates(s.Topic):
 		return false
 	case s.Kind == model.TopicSubject:
 		return m.topic(s.Topic) == other.topic(s.Topic)

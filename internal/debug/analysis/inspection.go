@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"reflect"
+	"slices"
 
 	"kstate/internal/statetree"
 	"kstate/internal/zk/znodes"
@@ -69,7 +70,8 @@ func isSameInspection(a, b *model.Inspection) bool {
 		return true
 	}
 	isSameMemory := a.Record == b.Record && a.Now.Controller == b.Now.Controller
-	return isSameMemory && a.Since == b.Since && a.NoZnodes == b.NoZnodes && rootOf(a.Now) == rootOf(b.Now)
+	hasSameQueues := a.Now.QueueLen == b.Now.QueueLen && slices.Equal(a.Now.Channels, b.Now.Channels)
+	return isSameMemory && hasSameQueues && a.Since == b.Since && a.NoZnodes == b.NoZnodes && rootOf(a.Now) == rootOf(b.Now)
 }
 
 // rootOf returns the root of a moment's znodes, which any change replaces; nil if they are not known.
@@ -84,13 +86,13 @@ func rootOf(m *model.Moment) *znodes.Node {
 func addMoments(in *model.Inspection, f *model.Frame, s *Snapshot, g model.Grain) {
 	h := f.History
 	in.Record = f.Moment()
-	now := model.Moment{View: f.View, Controller: f.Controller, Znodes: f.Znodes}
+	now := statetree.MomentOf(f)
 	if now.Znodes == nil && s.Err == nil { // those of the frame are better: a snapshot of the present is a little newer
 		now.Znodes = &s.Znodes
 	} else if now.Znodes == nil {
 		in.NoZnodes = s.Err.Error()
 	}
-	in.Now = masked(f, &now, in.Record, f.Now)
+	in.Now = masked(f, now, in.Record, f.Now)
 
 	start := lastStepStart(f, g)
 	if start < h.First {
@@ -109,7 +111,9 @@ func addMoments(in *model.Inspection, f *model.Frame, s *Snapshot, g model.Grain
 
 // masked returns what the screen may see of the moment before record n, which has the time at.
 func masked(f *model.Frame, m *model.Moment, n int, at int64) *model.Moment {
-	shown := &model.Moment{View: m.View, Controller: m.Controller}
+	shown := new(*m)
+	shown.Znodes = nil
+	shown.Checkpoint = nil // it has znodes, too
 	if tree, known := znodes.Of(m); known {
 		if IsMirrored(f) {
 			CatchUp(&tree, f.History, n, at, f.Connection.Session)

@@ -45,7 +45,6 @@ func (in *Inspector) details(id statetree.ID, w int) []line {
 	lines := slices.Concat(memory, valueLines(brokerValues(in.frame, s), w))
 	if id == statetree.Controller {
 		s.Kind = model.ControllerSubject
-		lines = append(lines, termLines(in.frame, w)...)
 	}
 	if x := cmp.Or(in.inspection, in.frame.Inspection); x != nil && x.Subject == s {
 		lines = append(lines, diskLines(x.Dirs, w)...)

@@ -47,30 +47,6 @@ func brokerValues(f *model.Frame, s model.Subject) (values []statetree.Value) {
 	return values
 }
 
-// termLines shows the settings and watches of kstate's own controller. They are known only in the present.
-func termLines(f *model.Frame, w int) []line {
-	if f.Term == nil {
-		return nil
-	}
-	lines := valueLines([]statetree.Value{statetree.Named("unclean elections", strconv.Itoa(f.Term.UncleanElections))}, w)
-	lines = append(lines, section("Configuration", w))
-	for _, setting := range f.Term.Settings {
-		lines = append(lines, canvas.WrapText(plain, setting, w, 2)...)
-	}
-	lines = append(lines, section("Watches, and their events", w))
-	for _, g := range f.Term.Watches {
-		path := g.Path
-		if g.Child {
-			path = "children of " + path
-		}
-		if g.Count > 1 {
-			path += fmt.Sprintf(" x %d", g.Count)
-		}
-		lines = append(lines, canvas.Wrap(line{{plain, path + "  "}, {faint, g.Events}}, w, 2)...)
-	}
-	return lines
-}
-
 // diskLines shows the log directories of a broker of the lab: its partitions, and those that are being deleted.
 func diskLines(dirs []model.LogDir, w int) []line {
 	if dirs == nil {
