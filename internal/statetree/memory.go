@@ -145,25 +145,3 @@ func brokerValues(b *model.Broker) (v values) {
 	v.addIf(endpoints != nil, attrRack, textOf(b.Rack)) // logs name a broker without its registration
 	return v
 }
-
-func (v values) text(a attribute) string { return v.get(Key{attribute: a}, Datum{}).text }
-
-func (m *moment) summary(id ID) string {
-	s := id.Subject()
-	if s.Kind == model.TopicSubject && !id.IsMember() {
-		t := m.topic(s.Topic)
-		return cmp.Or(t.Unreadable, model.Plural(t.PartitionCount(), "partition"))
-	}
-	switch v := m.values(id); {
-	case id == Controller:
-		return "epoch " + cmp.Or(v.text(attrEpoch), unknown.text)
-	case s.Kind == model.NoSubject, id.IsMember():
-		return v.text(attrContent)
-	case s.Kind == model.BrokerSubject:
-		return v.text(attrEndpoints)
-	case v.text(attrISR) != "":
-		return "leader " + v.text(attrLeader) + ", ISR " + v.text(attrISR) + ", " + v.text(attrState)
-	default:
-		return cmp.Or(v.text(attrUnreadable), v.text(attrState))
-	}
-}

@@ -1,6 +1,7 @@
 package statetree
 
 import (
+	"cmp"
 	"iter"
 
 	"kstate/model"
@@ -78,13 +79,16 @@ func (t *Tree) nextChild(parent ID, from string, d Direction) ID {
 	return parent.child(nearest)
 }
 
-// Summary is the value of a row that exists, in a few words.
-func (t *Tree) Summary(id ID) string {
-	switch {
-	case !t.IsKnown(id):
-		return unknown.text
-	case id.IsZnode():
-		return t.now.znodeSummary(id)
+// Name is ID.Name, and FullName is ID.FullName. They also know the names of entries.
+func (t *Tree) Name(id ID) string     { return cmp.Or(t.entryName(id), id.Name()) }
+func (t *Tree) FullName(id ID) string { return cmp.Or(t.entryName(id), id.FullName()) }
+
+func (t *Tree) entryName(id ID) (name string) {
+	if id.kind() == entryRow && t.Has(id) {
+		name, _ = t.now.entry(id)
 	}
-	return t.now.summary(id)
+	return name
 }
+
+// Len counts the children that a row has now.
+func (t *Tree) Len(id ID) int { return t.now.children(id).Len() }

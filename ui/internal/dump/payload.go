@@ -215,3 +215,6 @@ func Verbatim(data []byte) []line {
 	}
 	return plainLines(hex.EncodeToString(data))
 }
+
+// Former goes before the new value of whatever has changed. The arrow keeps its spaces, which ASCII needs for it.
+func Former(value string) span { return span{faint, value + " → "} }

@@ -97,6 +97,9 @@ func (in *Inspector) moveRight() {
 		in.Reveal(in.cursor)
 	case in.CanOpen():
 		in.open[in.cursor] = true
+		if worst := in.tree.First(in.cursor, statetree.Down); worst.IsTroubledGroup() {
+			in.open[worst] = true
+		}
 		in.y = min(in.y, in.height*2/3) // so that the first children are visible
 	case in.row(in.cursor).hasChildren:
 		in.moveBy(1, statetree.Down)

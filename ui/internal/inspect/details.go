@@ -96,7 +96,7 @@ func (in *Inspector) memoryLines(id statetree.ID, w int) (lines []line) {
 	if id.Parent() == statetree.Controller {
 		lines = append(lines, in.listLines(in.tree.Children(id), w, "open the row for all", func(member statetree.ID) line {
 			r := in.row(member)
-			return append(line{marks[r.change], {plain, " " + r.name + "  "}}, r.value...)
+			return append(line{marks[r.change], {plain, " " + r.name + "  "}}, r.value(unwrapped)...)
 		})...)
 	}
 	return lines
@@ -105,7 +105,7 @@ func (in *Inspector) memoryLines(id statetree.ID, w int) (lines []line) {
 // changeLines lists the first changes below a row.
 func (in *Inspector) changeLines(id statetree.ID, w int) []line {
 	return in.cached(sheetKey{id: id, width: w, ofChanges: true}, func() []line {
-		return in.listLines(in.tree.Changes(id), w, "n goes to each", in.flatRow)
+		return in.listLines(in.tree.Changes(id), w, "n goes to each", func(id statetree.ID) line { return in.flatRow(id, id.FullName()) })
 	})
 }
 

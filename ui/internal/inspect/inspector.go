@@ -18,8 +18,8 @@ type Inspector struct {
 	frame      *model.Frame
 	inspection *model.Inspection // the last one that has come; nil before the first
 	tree       *statetree.Tree
-	rows       map[statetree.ID]row // of that tree, as far as they were drawn
-	sheets     map[sheetKey][]line  // likewise
+	rows       map[statetree.ID]*row // of that tree, as far as they were drawn
+	sheets     map[sheetKey][]line   // likewise
 	payloads   payloads
 
 	open      map[statetree.ID]bool
@@ -60,7 +60,7 @@ func (in *Inspector) SetFrame(f *model.Frame) {
 	if isNew {
 		in.tree = statetree.New(f, in.inspection)
 		in.tree.Pinned = in.cursor
-		in.rows = map[statetree.ID]row{}
+		in.rows = map[statetree.ID]*row{}
 		in.sheets = map[sheetKey][]line{}
 	}
 	if in.searching && len(in.matches()) > 0 {
@@ -83,7 +83,8 @@ func (in *Inspector) IsSelected() bool {
 
 // CursorExists is false if the selected row has vanished, either from the tree or from the frame, which may be newer.
 func (in *Inspector) CursorExists() bool {
-	return in.tree.Has(in.cursor) && (in.cursor.IsZnode() || statetree.New(in.frame, nil).Has(in.cursor))
+	hasSubject := in.cursor.Subject().Kind != model.NoSubject
+	return in.tree.Has(in.cursor) && (!hasSubject || statetree.New(in.frame, nil).Has(in.cursor.Original()))
 }
 
 // Query returns the text that is searched for.
@@ -128,12 +129,12 @@ func (in *Inspector) Copyables() (all []Copyable) {
 	case id.IsZnode():
 		add("path", []line{{{plain, string(id)}}})
 	case id.Subject().Kind == model.NoSubject:
-		add("name", []line{{{plain, id.Name()}}})
+		add("name", []line{{{plain, in.tree.Name(id)}}})
 	}
 	if id.IsZnode() && in.tree.IsKnown(id) {
 		add("data", dump.Verbatim(in.tree.Znode(id).Data))
 	}
-	add("row", []line{in.flatRow(id)})
+	add("row", []line{in.flatRow(id, in.tree.FullName(id))})
 	add("details", in.details(id, unwrapped))
 	return all
 }

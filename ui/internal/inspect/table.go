@@ -8,67 +8,87 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-const (
-	leastValueColumn = len("controller epoch *")
-	widestValue      = len("NonExistentPartition ")
-)
+// table has the columns for what the controller has, and what ZooKeeper has.
+type table struct {
+	memory int
+	stored int // is the width if there is no such column
+	width  int
+}
 
-// valueLines is a table of what the controller has, and what ZooKeeper has.
 func valueLines(values []statetree.Value, w int) (lines []line) {
-	valueColumn := leastValueColumn
+	const (
+		leastForBoth   = 50 // a narrower table shows only those of ZooKeeper's values that differ
+		widestColumn   = 40
+		leastForValues = 10
+	)
+	t := table{memory: len("controller epoch *"), stored: w, width: w}
 	for _, v := range values {
-		if needed := len(v.Label() + " *"); needed <= w/2 {
-			valueColumn = max(valueColumn, needed)
-		}
+		t.memory = max(t.memory, min(len(v.Label()+" *"), w-leastForValues))
 	}
-	storedColumn := min(valueColumn+widestValue+len(" "), w-len("ZooKeeper"))
-	header := strings.Repeat(" ", valueColumn) + "memory"
-	if slices.ContainsFunc(values, func(v statetree.Value) bool { return v.Stored.String() != "" }) && len(header) < storedColumn {
-		lines = []line{{{faint, canvas.Pad(header, storedColumn) + "ZooKeeper"}}}
+	switch {
+	case !slices.ContainsFunc(values, func(v statetree.Value) bool { return v.Stored.Applies() }):
+	case w < leastForBoth:
+		lines = canvas.WrapText(faint, "in memory; = also in ZooKeeper", w, 0)
+	default:
+		t.stored = t.memory + min(widestColumn, (w-t.memory)/5*3+canvas.Gap, w-t.memory-len("ZooKeeper"))
+		lines = []line{{{faint, canvas.Pad(blanks(t.memory)+"memory", t.stored) + "ZooKeeper"}}}
 	}
 	for _, v := range values {
-		for _, l := range valueRows(v, valueColumn, storedColumn, w) {
-			lines = append(lines, canvas.Wrap(l, w, 2)...)
-		}
+		lines = append(lines, t.withStored(t.memoryLines(v), v)...)
 	}
 	return lines
 }
 
-// valueRows puts a former or differing value below if it does not fit beside. An equal one is then left out.
-func valueRows(v statetree.Value, valueColumn, storedColumn, w int) []line {
-	name := span{faint, canvas.Pad(v.Label(), valueColumn-len("*"))}
-	first := line{name, {plain, " " + v.Now.String()}}
-	var rest []line
-	beside := func(column int, s span) bool {
-		gap := column - canvas.Width(first.Text())
-		fits := gap > 0 && column+canvas.Width(s.Text) <= w
-		if fits {
-			first = append(first, span{plain, strings.Repeat(" ", gap)}, s)
-		}
-		return fits
+func blanks(n int) string { return strings.Repeat(" ", max(0, n)) }
+
+// memoryLines wraps a value within its column. Only a word that is wider than that leaves it.
+func (t table) memoryLines(v statetree.Value) []line {
+	label := canvas.ShortMiddle(v.Label(), t.memory-len(" *"))
+	l := line{{faint, canvas.Pad(label, t.memory-len("*"))}}
+	p := v.Phrase()
+	p.Label = ""
+	if v.Former.Applies() {
+		l = append(l, marks[statetree.Modified])
+	} else {
+		l = append(l, marks[statetree.Unchanged])
+		p.Text = v.Now.String() // there is room for the whole name of a state
 	}
-	below := func(s span) {
-		column := max(2, min(valueColumn, w-canvas.Width(s.Text)))
-		rest = append(rest, line{{plain, strings.Repeat(" ", column)}, s})
+	value := phraseLine(p, plain)
+	longestWord := 0
+	for word := range strings.FieldsSeq(value.Text()) {
+		longestWord = max(longestWord, canvas.Width(word))
 	}
-	if v.Former.String() != "" {
-		first = line{name, {changed, "*" + v.Now.String()}}
-		former := span{faint, "(was " + v.Former.String() + ")"}
-		if !beside(canvas.Width(first.Text())+1, former) {
-			below(former)
-		}
+	end := t.width
+	if t.stored < t.width {
+		end = min(t.width, max(t.stored-canvas.Width(" ≠ "), t.memory+longestWord))
 	}
+	return canvas.Wrap(append(l, value...), end, max(canvas.Gap, min(t.memory, end-longestWord)))
+}
+
+// withStored puts ZooKeeper's value beside that of the memory, or below it if it differs and does not fit.
+func (t table) withStored(lines []line, v statetree.Value) []line {
+	stored := span{faint, v.Stored.String()}
+	if v.IsState() {
+		stored.Text = "~" + statetree.ShortState(stored.Text)
+	}
+	mark := span{plain, "  "}
+	if v.Differs() {
+		mark = span{warn, "≠ "}
+		stored.Style = warn
+	}
+	gap := t.stored - canvas.Width(lines[0].Text()+mark.Text)
 	switch {
-	case v.Stored.String() == "":
-	case !v.Differs():
-		column := max(storedColumn, canvas.Width(first.Text())+canvas.Gap)
-		if !beside(column, span{faint, v.Stored.String()}) {
-			beside(column, span{faint, "same"})
+	case !v.Stored.Applies():
+	case gap >= 0 && t.stored+canvas.Width(stored.Text) <= t.width:
+		lines[0] = append(lines[0], span{plain, blanks(gap)}, mark, stored)
+	case v.Stored == v.Now && v.Now.IsKnown() && !v.IsState():
+		if gap := min(t.stored, t.width-1) - canvas.Width(lines[0].Text()); gap > 0 {
+			lines[0] = append(lines[0], span{faint, blanks(gap) + "="})
 		}
-	case v.IsState(): // no znode has one
-		below(span{warn, "≠ znodes imply " + v.Stored.String()})
-	case !beside(storedColumn-len("  "), span{warn, "≠ " + v.Stored.String()}):
-		below(span{warn, "≠ znodes: " + v.Stored.String()})
+	case v.Differs():
+		text := "≠ ZooKeeper: " + stored.Text
+		indent := max(canvas.Gap, min(t.memory, t.width-canvas.Width(text)))
+		lines = append(lines, canvas.WrapText(warn, blanks(indent)+text, t.width, indent)...)
 	}
-	return append([]line{first}, rest...)
+	return lines
 }

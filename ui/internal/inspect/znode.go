@@ -93,8 +93,7 @@ func (in *Inspector) statLines(z *statetree.Znode, w int) (lines []line) {
 		}
 		l := line{{faint, name + " = "}, {plain, text(&z.Stat)}}
 		if former := text(&z.Former.Stat); z.Change == statetree.Modified && z.Former.Stat.Czxid != 0 && former != l[1].Text {
-			l[1].Style = changed
-			l = append(l, span{faint, " (was " + former + ")"})
+			l = line{l[0], dump.Former(former), {changed, l[1].Text}}
 		}
 		lines = append(lines, canvas.Wrap(l, w, 2)...)
 	}

@@ -146,7 +146,7 @@ func fieldChanges(before, after []byte) (changes []line) {
 		}
 		change := line{{jsonName, name + " "}}
 		if len(before) > 0 {
-			change = append(change, span{faint, words.OrNone(was[name]) + " → "})
+			change = append(change, dump.Former(words.OrNone(was[name])))
 		}
 		if is[name] == "" {
 			change = append(change, span{plain, "none"})
