@@ -3,6 +3,7 @@ package ui
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"kstate/internal/statetree"
@@ -70,18 +71,26 @@ func BenchmarkInspect100000(b *testing.B) {
 		f.Attention = found
 		f.Inspection = inspection(f, st.Store.Znodes(), request)
 		f.Inspection.Before = before
-		f.Inspection.Changed = statetree.Compare(f, f.Inspection)
+		statetree.Index(f, f.Inspection)
 		frames = append(frames, f, new(*f), new(*f))
 		return false
 	})
 	last := frames[len(frames)-1]
-	for _, v := range []string{"Topics", "Inspect"} {
+	for _, v := range []string{"Topics", "Inspect", "Inspect/states"} {
 		b.Run(v, func(b *testing.B) {
-			s := newScreen(last, 160, 50).at(v)
+			view, _, byState := strings.Cut(v, "/")
+			s := newScreen(last, 160, 50).at(view)
 			for i := range topics {
 				s.inspector.Reveal(statetree.IDOf(model.PartitionAsSubject(model.TP(name(topics-1-i), 0))))
 			}
 			s.inspector.Reveal(statetree.IDOf(model.PartitionAsSubject(model.TP(name(100), 0))))
+			if byState { // the window has the end of one map and the start of the other
+				s.inspector.Reveal("Controller/replicaStates/OnlineReplica/topic-00000-0@2")
+				s.inspector.Reveal("Controller/replicaStates/OfflineReplica/topic-00000-0@1")
+				s.inspector.Reveal("Controller/partitionStates/OfflinePartition/topic-00000-0")
+				s.inspector.Reveal("Controller/partitionStates/OnlinePartition/topic-00000-1")
+				s.inspector.Reveal("Controller/replicaStates")
+			}
 			for _, f := range frames {
 				f.History = last.History // reading the history costs every view the same, and would hide their difference
 			}
@@ -94,7 +103,7 @@ func BenchmarkInspect100000(b *testing.B) {
 	}
 	b.Run("worker", func(b *testing.B) {
 		for b.Loop() {
-			statetree.Compare(last, last.Inspection)
+			statetree.Index(last, last.Inspection)
 		}
 	})
 	b.Run("find", func(b *testing.B) {

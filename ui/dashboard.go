@@ -133,7 +133,12 @@ func newDashboard(onCommand func(model.Command), zone *time.Location, onSearchDo
 	return d
 }
 
-func (d *dashboard) resize(w, h int) { d.w, d.h, d.dirty = w, h, true }
+func (d *dashboard) resize(w, h int) {
+	d.w = w
+	d.h = h
+	d.dirty = true
+	d.syncInspector() // Step may have gained or lost the room for the changes
+}
 
 // setFrame makes f the current frame, and updates everything that depends on frames.
 func (d *dashboard) setFrame(f *model.Frame) {

@@ -85,6 +85,13 @@ func (d *dashboard) drawStepColumns(a area, remarks []line) {
 	d.drawGraphsColumn(a.TakeLeft(graphsColumn).Stack(), h)
 
 	a = a.Stack()
+	if d.stepShowsChanges() {
+		changes := a.Take(h / 5)
+		h -= changes.H
+		d.inspector.SetFrame(d.frame)
+		d.inspector.DrawChanges(changes, " in 6")
+		onClick(changes, (*dashboard).inspectController)
+	}
 	if noStep(d) == "" {
 		onClick(a, open(newStepDetail))
 	}
@@ -94,6 +101,12 @@ func (d *dashboard) drawStepColumns(a area, remarks []line) {
 	panes.DrawStack(a.Take(stack), step)
 	panes.DrawWrites(a.Take((h-stack)*2/3), step)
 	panes.DrawSends(a, d.frame, step)
+}
+
+// stepShowsChanges reports whether the Step view is open, and large enough for the pane of changes from Inspect.
+func (d *dashboard) stepShowsChanges() bool {
+	const leastHeight = 44
+	return d.showsSteps() && !d.zoomed && d.w >= sideBySide && d.h >= leastHeight
 }
 
 // drawGraphsColumn has h rows if there are no remarks.

@@ -10,7 +10,8 @@ import (
 // inspectView connects the Inspect tab (package inspect) to the dashboard's keys and commands.
 type inspectView struct {
 	*inspect.Inspector
-	requested model.Inspect // zero while the tab is closed
+	requested model.Inspect // zero while none of its panes is shown
+	zoomed    bool
 }
 
 // stepBackKey replaces ← here, where the arrows move in the tree.
@@ -22,16 +23,16 @@ func (v *inspectView) keys() []binding {
 			steps: true, group: runGroup, footer: stepping, disabled: cannotStepForward, run: func(d *dashboard) { d.stepForward(d.stepSize) }},
 		{Binding: bind("step back", stepBackKey), does: "step back through the history; the cluster is not affected",
 			steps: true, group: runGroup, footer: stepping, run: func(d *dashboard) { d.stepBack(d.stepSize) }},
+		{Binding: bind("next change", "n"), does: "go to the next row that the last step has changed", footer: stepping,
+			disabled: nothingChanged, run: func(*dashboard) { v.NextChange() }},
+		{Binding: bind("find", "/"), does: "find a variable, topic, partition, broker or path", footer: viewing, run: (*dashboard).openPrompt},
 		{Binding: bind("open", "right", "l"), does: "open the row, or go to its first child", run: move(canvas.MoveRight)},
 		{Binding: bind("close", "left", "h"), does: "close the row, or go to its parent", run: move(canvas.MoveLeft)},
 		{Binding: bind("details", "enter"), does: "open the row; then move between the tree and the details, to scroll them",
 			footer: viewing, label: inspectEnterLabel, run: func(*dashboard) { v.Enter() }},
-		{Binding: bind("why", "w"), does: "explain the selected topic, partition, replica or broker; on any other row, the controller",
+		{Binding: bind("why", "w"), does: "explain the selected topic, partition, replica or broker; on other rows, the topic that is being deleted, or the controller",
 			footer: changing, run: (*dashboard).explain},
 		{Binding: bind("copy", "y"), does: "copy the row's name, path, data or details", footer: changing, run: open(newCopy)},
-		{Binding: bind("find", "/"), does: "find a topic, partition, broker or path", footer: viewing, run: (*dashboard).openPrompt},
-		{Binding: bind("next change", "n"), does: "go to the next row that the last step has changed", footer: viewing,
-			disabled: nothingChanged, run: func(*dashboard) { v.NextChange() }},
 	}
 }
 
@@ -52,7 +53,7 @@ func nothingChanged(d *dashboard) string {
 	return ""
 }
 
-func (v *inspectView) draw(a area, _ *model.Frame, _ bool) { v.Draw(a, hasRoomForFrames(a)) }
+func (v *inspectView) draw(a area, _ *model.Frame, _ bool) { v.Draw(a, hasRoomForFrames(a), v.zoomed) }
 
 func (v *inspectView) move(_ *model.Frame, m canvas.Movement) { v.Move(m) }
 
@@ -78,14 +79,17 @@ func (d *dashboard) inspectSubject(s model.Subject) {
 	d.show(&d.inspector)
 }
 
-// syncInspector follows each frame and input. While the tab is closed, nothing is worked out or kept for it.
+// syncInspector follows each frame and input. While no pane of Inspect is shown, nothing is worked out or kept for it.
 func (d *dashboard) syncInspector() {
 	v := &d.inspector
 	var wanted model.Inspect
-	if d.showsInspect() {
+	switch {
+	case d.showsInspect():
 		v.SetFrame(d.frame)
 		wanted = v.Request(d.stepSize)
-	} else {
+	case d.stepShowsChanges():
+		wanted = model.Inspect{Tree: true, Grain: d.stepSize}
+	default:
 		v.Release()
 	}
 	if wanted != v.requested && d.hasFrame() {
@@ -99,6 +103,7 @@ func (d *dashboard) drawInspect(a area) {
 	d.drawNarration(a.TakeLast(narrationHeight))
 	remarks := d.heldStepLines(a.W)
 	a.TakeLast(len(remarks)).PutLines(remarks)
+	d.inspector.zoomed = d.zoomed
 	d.drawView(a, &d.inspector)
 }
 

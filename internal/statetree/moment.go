@@ -8,8 +8,8 @@ type Znodes interface {
 	Children(path string) Children
 	// IsMasked reports whether a znode's data was replaced, in whole or in part.
 	IsMasked(path string) bool
-	// Shares reports whether two trees have one subtree at a path. If not, they may still be equal there.
-	Shares(other Znodes, path string) bool
+	// Touched lists at least the paths at which an earlier tree differs, in any order.
+	Touched(before Znodes) []string
 }
 
 // moment is the tree at one time.
@@ -145,20 +145,4 @@ func (m *moment) whyUnknown(f *field) string {
 		return f.source + " cannot be read"
 	}
 	return ""
-}
-
-// shares reports whether it is certain, without a comparison, that two moments are equal in and below a row. Frozen
-// views and trees share what has not changed.
-func (m *moment) shares(other *moment, id ID) bool {
-	if id.IsZnode() {
-		return m.znodes.Shares(other.znodes, string(id))
-	}
-	s := id.Subject()
-	switch {
-	case s.Topic == "", id.IsMember(), m.hidesStates(s.Topic) != other.hidesStates(s.Topic):
-		return false
-	case s.Kind == model.TopicSubject:
-		return m.topic(s.Topic) == other.topic(s.Topic)
-	}
-	return m.partition(s) == other.partition(s) && m.knowsTopic(s.Topic) == other.knowsTopic(s.Topic)
 }

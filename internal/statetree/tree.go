@@ -3,6 +3,7 @@ package statetree
 import (
 	"cmp"
 	"iter"
+	"maps"
 
 	"kstate/model"
 )
@@ -16,20 +17,47 @@ type Tree struct {
 	before  *moment             // nil if it is not known
 	changed map[string][]string // see model.Inspection.Changed
 	changes map[ID]Change       // that have been asked for
-	indexes bool                // adds to changed
+	index   *index
 }
 
-// New returns the tree of an inspection that has a moment. Without an inspection, it has only the frame's memory.
+// New returns the tree of a frame. An inspection adds the znodes and the changes; it must have a moment, or be nil.
 func New(f *model.Frame, in *model.Inspection) *Tree {
 	if in == nil {
-		return &Tree{now: newMoment(f, &model.Moment{View: f.View, Controller: f.Controller})}
+		in = &model.Inspection{Now: MomentOf(f)}
+		if n := f.Moment(); FollowsZnodes(f) && n >= f.History.First && n < f.History.End() { // a past frame has no znodes
+			recorded, _ := f.History.Moment(n)
+			in.Now.Znodes = cmp.Or(recorded, in.Now).Znodes
+		}
 	}
-	t := &Tree{now: newMoment(f, in.Now), changed: in.Changed, changes: map[ID]Change{}}
+	if in.Before != nil && in.Index == nil { // a caller of ui.Run cannot make the index
+		in = new(*in)
+		Index(f, in)
+	}
+	t := &Tree{now: newMoment(f, in.Now), changed: in.Changed, changes: map[ID]Change{}, index: &index{}}
+	if x, ok := in.Index.(*index); ok {
+		t.index = x
+	}
+	maps.Copy(t.now.grouping, t.index.now)
 	if in.Before != nil {
 		t.before = newMoment(f, in.Before)
+		maps.Copy(t.before.grouping, t.index.before)
 	}
 	return t
 }
+
+// Name is ID.Name, and FullName is ID.FullName. They also know the names of entries.
+func (t *Tree) Name(id ID) string     { return cmp.Or(t.entryName(id), id.Name()) }
+func (t *Tree) FullName(id ID) string { return cmp.Or(t.entryName(id), id.FullName()) }
+
+func (t *Tree) entryName(id ID) (name string) {
+	if id.kind() == entryRow && t.Has(id) {
+		name, _ = t.now.entry(id)
+	}
+	return name
+}
+
+// Len counts the children that a row has now.
+func (t *Tree) Len(id ID) int { return t.now.children(id).Len() }
 
 // Has reports whether a row exists now.
 func (t *Tree) Has(id ID) bool { return t.now.has(id) }
@@ -65,7 +93,7 @@ func (t *Tree) nextChild(parent ID, from string, d Direction) ID {
 			nearest = key
 		}
 	}
-	if t.IsCompared(parent) {
+	if t.IsCompared(parent) && parent.hasOwnChildren() {
 		consider(t.before.children(parent))
 	}
 	for id := t.Pinned; len(id) > len(parent); id = id.Parent() {
@@ -78,17 +106,3 @@ func (t *Tree) nextChild(parent ID, from string, d Direction) ID {
 	}
 	return parent.child(nearest)
 }
-
-// Name is ID.Name, and FullName is ID.FullName. They also know the names of entries.
-func (t *Tree) Name(id ID) string     { return cmp.Or(t.entryName(id), id.Name()) }
-func (t *Tree) FullName(id ID) string { return cmp.Or(t.entryName(id), id.FullName()) }
-
-func (t *Tree) entryName(id ID) (name string) {
-	if id.kind() == entryRow && t.Has(id) {
-		name, _ = t.now.entry(id)
-	}
-	return name
-}
-
-// Len counts the children that a row has now.
-func (t *Tree) Len(id ID) int { return t.now.children(id).Len() }

@@ -53,7 +53,7 @@ func Inspect(f *model.Frame, s *Snapshot, c model.Inspect, last *model.Inspectio
 		return last
 	}
 	if c.Tree {
-		in.Changed = statetree.Compare(f, in)
+		statetree.Index(f, in)
 	}
 	if c.Tree && c.Find != "" {
 		in.Find = c.Find

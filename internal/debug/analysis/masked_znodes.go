@@ -52,9 +52,14 @@ func (m *maskedZnodes) IsMasked(path string) bool {
 	return n != nil && !bytes.Equal(n.Data, m.Znode(path).Data)
 }
 
-func (m *maskedZnodes) Shares(other statetree.Znodes, path string) bool {
-	o, ok := other.(*maskedZnodes)
-	return ok && m.tree.Find(path) == o.tree.Find(path)
+func (m *maskedZnodes) Touched(before statetree.Znodes) (paths []string) {
+	znodes.Diff(&before.(*maskedZnodes).tree, &m.tree, func(z model.Znode) {
+		paths = append(paths, z.Path)
+		if chroot, _, isToken := strings.Cut(z.Path, model.DelegationTokenPath+"/"); isToken { // it shows only in the count
+			paths = append(paths, chroot+model.DelegationTokenPath)
+		}
+	})
+	return paths
 }
 
 func (m *maskedZnodes) Children(path string) statetree.Children {

@@ -2,7 +2,7 @@ package inspect
 
 import (
 	"cmp"
-	"iter"
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -17,9 +17,8 @@ const unwrapped = math.MaxInt32
 
 // sheetKey names lines that follow from the tree alone, and so are made only once for each.
 type sheetKey struct {
-	id        statetree.ID
-	width     int
-	ofChanges bool
+	id    statetree.ID
+	width int
 }
 
 func (in *Inspector) cached(key sheetKey, build func() []line) []line {
@@ -75,6 +74,7 @@ func (in *Inspector) memoryLines(id statetree.ID, w int) (lines []line) {
 	switch {
 	case !in.tree.IsKnown(id):
 		say(warn, "kstate is not the controller now, so it has no memory of the cluster.")
+	case id.IsGroup():
 	case in.row(id).change == statetree.Removed:
 		say(warn, "The last step has removed it from "+id.Parent().Name()+".")
 	case !in.tree.Has(id):
@@ -93,30 +93,35 @@ func (in *Inspector) memoryLines(id statetree.ID, w int) (lines []line) {
 		say(faint, "A copy reaches its own broker, whichever endpoints it remembers.")
 	}
 	lines = append(lines, valueLines(d.Values, w)...)
-	if id.Parent() == statetree.Controller {
-		lines = append(lines, in.listLines(in.tree.Children(id), w, "open the row for all", func(member statetree.ID) line {
-			r := in.row(member)
-			return append(line{marks[r.change], {plain, " " + r.name + "  "}}, r.value(unwrapped)...)
-		})...)
+	if id.Subject().Kind == model.NoSubject && id != statetree.Controller {
+		const mostListed = 20
+		lines = append(lines, in.childLines(id, w, mostListed)...)
 	}
 	return lines
 }
 
-// changeLines lists the first changes below a row.
-func (in *Inspector) changeLines(id statetree.ID, w int) []line {
-	return in.cached(sheetKey{id: id, width: w, ofChanges: true}, func() []line {
-		return in.listLines(in.tree.Changes(id), w, "n goes to each", func(id statetree.ID) line { return in.flatRow(id, id.FullName()) })
-	})
-}
-
-// listLines shows the first rows, and says how to see the rest.
-func (in *Inspector) listLines(rows iter.Seq[statetree.ID], w int, rest string, show func(statetree.ID) line) (lines []line) {
-	const mostLines = 40
-	for id := range rows {
-		if len(lines) >= mostLines {
-			return append(lines, line{{faint, "and more: " + rest}})
+// childLines lists the first children of a row with their whole names, and leads on to what is offline or awaited.
+func (in *Inspector) childLines(parent statetree.ID, w, most int) (lines []line) {
+	const mostNested = 6
+	listed := 0
+	for id := range in.tree.Children(parent) {
+		if len(lines) >= most {
+			break
 		}
-		lines = append(lines, canvas.Wrap(show(id), w, 4)...)
+		if in.tree.Has(id) {
+			listed++
+		}
+		name := in.row(id).name
+		if id != id.Original() {
+			name = id.FullName()
+		}
+		lines = append(lines, canvas.Wrap(in.flatRow(id, name), w, canvas.Gap)...)
+		if id.IsTroubledGroup() || id.IsMember() {
+			lines = append(lines, canvas.Indented("  ", in.childLines(id, w-canvas.Gap, mostNested))...)
+		}
+	}
+	if rest := in.tree.Len(parent) - listed; rest > 0 {
+		lines = append(lines, line{{faint, fmt.Sprintf("  and %d more in the tree", rest)}})
 	}
 	return lines
 }

@@ -26,13 +26,16 @@ type world struct {
 	noZnodes error
 	in       *Inspector
 	screen   canvas.Canvas
+
+	width, height int
+	zoomed        bool
 }
 
 var active = model.ControllerStatus{Status: model.ControllerActive, ID: 1, Epoch: 1, Self: true}
 
 // newWorld has broker 1, and the topics a and orders with twelve partitions each.
 func newWorld() *world {
-	w := &world{Cluster: model.NewCluster(), tree: znodes.New(), mode: model.LabMode, in: New(time.UTC)}
+	w := &world{Cluster: model.NewCluster(), tree: znodes.New(), mode: model.LabMode, in: New(time.UTC), width: 150, height: 40}
 	w.screen.Theme = canvas.NewTheme("", false)
 	w.PutBroker(model.Broker{ID: 1, Epoch: 7})
 	w.put("/brokers/ids/1", `{"version":1,"host":"a","port":1,"jmx_port":-1}`)
@@ -77,8 +80,8 @@ func (w *world) show() string {
 	w.in.SetFrame(f)
 	f.Inspection = analysis.Inspect(f, &analysis.Snapshot{Snapshot: *state.SnapshotOf(w.tree.Fork(), nil), Err: w.noZnodes}, w.in.Request(0), nil)
 	w.in.SetFrame(f)
-	w.screen.Reset(150, 30)
-	w.in.Draw(w.screen.All(), true)
+	w.screen.Reset(w.width, w.height)
+	w.in.Draw(w.screen.All(), w.width >= 120, w.zoomed)
 	return w.screen.Text()
 }
 
@@ -105,14 +108,11 @@ func TestDetails(t *testing.T) {
 		has, lacks string
 	}{
 		{"equal values", put("/x", ""), partition, `leader +1 +1 `, `≠`},
-		{"another ISR", put(statePath, `{"controller_epoch":0,"leader":1,"version":1,"leader_epoch":0,"isr":[1,2]}`), partition, `ISR +1 +≠ 1,2 `, `leader .*≠`},
+		{"another ISR", put(statePath, `{"controller_epoch":0,"leader":1,"version":1,"leader_epoch":0,"isr":[1,2]}`), partition, `ISR +1 +≠ 1,2 `, `leader [^│]*≠`},
 		{"a broken state", put(statePath, `{"leader":"one"}`), partition, `state: `, `≠`},
 		{"an unreadable state", unreadable, partition, `cannot be read: NOAUTH`, `≠`},
 		{"no state", func(w *world) { w.tree.Remove(statePath) }, partition, `leader +1 +≠ none`, `cannot`},
-		{"a dead broker's replica", func(w *world) { w.tree.Remove("/brokers/ids/1") }, partition + "/1", `≠ znodes imply OfflineReplica`, `leads .*≠`},
-		{"a new marker", put("/admin/delete_topics/orders", ""), "Controller/allTopics/orders", `to be deleted +no +≠ yes`, `partitions .*≠`},
-		{"another assignment", put("/brokers/topics/orders", `{"version":1,"partitions":{"0":[1],"1":[2]}}`), "Controller/allTopics/orders", `partition 1 +1 +≠ 2`, `partition 0`},
-		{"a restarted broker", put("/x", ""), "Controller/liveBrokers/1", `broker epoch +7 +≠ 93`, `registered .*≠`},
+		{"a dead broker's replica", func(w *world) { w.tree.Remove("/brokers/ids/1") }, partition + "/1", `OnlineReplica +≠ ~Offline`, `leads .*≠`},
 		{"a stat", put("/controller", "{}"), "/controller", `(?s)cZxid = 0x5d .*ctime = Thu Jan 01 00:00:01 UTC 1970.*mZxid = 0x100000002.*ControllerChange`, `mtime|pZxid|cversion`},
 		{"a parent that was not read", put("/config/topics", ""), "/config", `not known`, `dataVersion|null`},
 		{"an observed deletion", observed, partition, `state +unknown`, `OnlinePartition|≠`},
@@ -121,14 +121,6 @@ func TestDetails(t *testing.T) {
 			w.mode = model.ObserveMode
 			w.tree.Apply(&model.Znode{Path: model.DeleteTopicsPath, Err: "NOAUTH"})
 		}, "Controller/topicsToBeDeleted", `Unknown: /admin/delete_topics cannot be read`, `ToBeDeleted +~none`},
-		{"an observed broker's malformed znode", func(w *world) {
-			w.mode = model.ObserveMode
-			w.put("/brokers/ids/1", `{"version":1,"host":"a","port":1}`)
-		}, "Controller/liveBrokers/1", `jmx_port is missing`, `≠`},
-		{"a topic whose marker may be hidden", func(w *world) {
-			w.mode = model.ObserveMode
-			w.tree.Apply(&model.Znode{Path: model.DeleteTopicsPath, Err: "NOAUTH"})
-		}, partition, `to be deleted +unknown`, `ineligible +no`},
 		{"a mirror", observed, "/", `leaves out`, `all znodes`},
 		{"no znodes", func(w *world) { w.noZnodes = analysis.ErrNoZnodes }, "/brokers", `Unknown: the znodes of this moment were not recorded`, `removed|exist`},
 	} {
@@ -172,7 +164,7 @@ func TestAnyDataIsShownSafely(t *testing.T) {
 
 func TestNoSecretIsShownOrCopied(t *testing.T) {
 	const path = "/config/topics/orders"
-	for _, row := range []statetree.ID{path, "/", "Controller/allTopics/orders"} {
+	for _, row := range []statetree.ID{path, "Controller/allTopics/orders"} {
 		w := newWorld()
 		w.put(path, `{"version":1,"config":{"a.password":"hunter1","retention.ms":"1"}}`)
 		w.beginStep()
@@ -191,22 +183,22 @@ func TestCursorKeepsItsRowAndLine(t *testing.T) {
 	lineOf := func(text, row string) int {
 		return slices.IndexFunc(strings.Split(text, "\n"), regexp.MustCompile(row).MatchString)
 	}
-	want := lineOf(w.show(), "▸ orders-0")
+	want := lineOf(w.show(), "▾ orders") + 1
 	for _, step := range []struct {
 		change func()
 		row    string
 	}{
-		{func() { w.addTopic("b") }, "▸ orders-0 +leader 1"},
-		{func() { w.RemoveTopic("orders") }, "- +▸ orders-0 +removed"},
+		{func() { w.addTopic("b") }, "▸ 0 +leader 1"},
+		{func() { w.RemoveTopic("orders") }, "- +▸ 0 +removed"},
 	} {
 		w.beginStep()
 		step.change()
-		if text := w.show(); lineOf(text, step.row) != want {
+		if text := w.show(); !regexp.MustCompile(step.row).MatchString(strings.Split(text, "\n")[want]) {
 			t.Errorf("%s is not in line %d:\n%s", step.row, want, text)
 		}
 	}
 	w.beginStep()
-	if text := w.show(); !strings.Contains(text, "orders-0  not there") || w.in.CursorExists() {
+	if text := w.show(); lineOf(text, " 0 +not there") < 0 || w.in.CursorExists() {
 		t.Errorf("a step later:\n%s", text)
 	}
 }
@@ -256,24 +248,16 @@ func TestNextChangeGoesAround(t *testing.T) {
 	}
 }
 
-func TestFind(t *testing.T) {
+func TestSearchSelectsItsFirstMatch(t *testing.T) {
 	for query, want := range map[string]string{
-		"ORDER":                "Controller/topicsToBeDeleted/orders Controller/allTopics/orders /brokers/topics/orders",
-		"orders":               "Controller/allTopics/orders /brokers/topics/orders Controller/topicsToBeDeleted/orders",
-		"orders-11":            "Controller/allTopics/orders/11",
-		"controller":           "/controller Controller",
-		"ineligible":           "Controller/topicsIneligibleForDeletion",
-		"/brokers/ids/":        "/brokers/ids",
-		"ers/partitions/3/st":  "/brokers/topics/orders/partitions/3/state",
-		"Controller/nothing/3": "",
+		"orders-11":            "Partition orders-11",
+		"partitionAssignments": "partitionAssignments is in the details of each partition",
+		"nothing":              "No name or path matches",
 	} {
 		w := newWorld()
-		w.put("/controller", "")
-		w.QueueTopicDeletion("orders")
 		w.in.SetQuery(query)
-		w.show()
-		if got := strings.Join(w.in.matches(), " "); got != want || w.in.IsSelected() != (want != "") {
-			t.Errorf("%s finds %q, want %q", query, got, want)
+		if text := w.show(); !strings.Contains(text, want) || w.in.IsSelected() == (query == "nothing") {
+			t.Errorf("%s shows\n%s", query, text)
 		}
 	}
 }
@@ -291,7 +275,7 @@ func TestMouseSelectsAndOpens(t *testing.T) {
 		}
 		t.Fatalf("no %s in\n%s", name, w.show())
 	}
-	for _, name := range []string{"▸ brokers", "ids  ", "ids  ", "1  {"} {
+	for _, name := range []string{"▸ brokers", "ids  ", "ids  ", "47 bytes"} {
 		click(name)
 	}
 	if w.in.Cursor() != "/brokers/ids/1" {

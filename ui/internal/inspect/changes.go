@@ -1,0 +1,71 @@
+package inspect
+
+import (
+	"fmt"
+
+	"kstate/internal/statetree"
+	"kstate/model"
+	"kstate/ui/internal/canvas"
+)
+
+// changedBy says what the marks mean. While nobody steps the controller, they are about a whole event.
+func (in *Inspector) changedBy() string {
+	if statetree.FollowsZnodes(in.frame) || (in.frame.Run == model.Running && in.frame.Pace == 0) {
+		return "by the last event"
+	}
+	return "by the last step"
+}
+
+func (in *Inspector) isUpdating() bool {
+	x := in.inspection
+	return x == nil || (in.frame.Run == model.Paused && x.Record != in.frame.Moment())
+}
+
+// DrawChanges shows a line for each kind of change, and counts the kinds that do not fit. A hint follows that count.
+func (in *Inspector) DrawChanges(a area, hint string) {
+	lines, omitted := in.tallyLines(a.W-canvas.Margin, a.H-1)
+	info := ""
+	if in.isUpdating() {
+		info = "updating …"
+	} else if omitted > 0 {
+		info = fmt.Sprintf("%d more%s", omitted, hint)
+	}
+	a = a.Pane("Changed "+in.changedBy(), false, info)
+	switch {
+	case lines != nil, in.inspection == nil:
+		a.PutLines(lines)
+	case in.inspection.Before == nil:
+		a.PutText(faint, "There is no earlier moment to compare.")
+	case !in.tree.IsCompared(statetree.ZooKeeper):
+		a.PutText(faint, "Nothing in memory. The znodes are not known.")
+	default:
+		a.PutText(faint, "Nothing.")
+	}
+}
+
+func (in *Inspector) tallyLines(w, h int) (lines []line, omitted int) {
+	tallies := in.tree.Tallies()
+	column := 0
+	for _, x := range tallies[:max(0, min(h, len(tallies)))] {
+		column = max(column, canvas.Width(x.Rows())+canvas.Gap)
+	}
+	for i, x := range tallies {
+		l := line{{strong, canvas.Pad(x.Rows(), column)}}
+		if inferred(in.frame, x.First) != "" {
+			l = append(l, span{faint, "~"})
+		}
+		if x.First.IsZnode() { // the path is a name
+			x.Text = canvas.ShortMiddle(x.Text, max(w/2, w-column-len(x.Label)-1))
+		}
+		if x.OfState && column+canvas.Width(phraseLine(x.Phrase, plain).Text()) >= w {
+			x.Former = statetree.ShortState(x.Former)
+			x.Text = statetree.ShortState(x.Text)
+		}
+		wrapped := canvas.Wrap(append(l, phraseLine(x.Phrase, plain)...), w, canvas.Gap)
+		if i > 0 && len(lines)+len(wrapped) > h {
+			return lines, len(tallies) - i
+		}
+		lines = append(lines, wrapped...)
+	}
+	return lines, 0
+}
