@@ -11,38 +11,49 @@ const mostFound = 1000
 
 // Find returns the first rows whose names contain a text, in any case, and counts all of them. Those with exactly
 // that name come first. A text with slashes is a part of a path, and finds the znodes in whose names it ends. A
-// partition is found by its whole name.
+// partition is found by the end of its topic's name and its number. Kafka's other variables lead to the nearest row.
 func (t *Tree) Find(text string) (rows []string, matches int) {
 	text = strings.TrimRight(strings.TrimSpace(text), "/")
 	if text == "" {
 		return []string{string(ZooKeeper)}, 1
 	}
 	var exact, partial []string
-	if s, err := model.ParseSubject(model.PartitionSubject, text); err == nil && t.Has(IDOf(s)) {
-		exact = append(exact, string(IDOf(s)))
+	add := func(id ID, isExact bool) {
+		if isExact {
+			exact = append(exact, string(id))
+		} else {
+			partial = append(partial, string(id))
+		}
 	}
-	exactName := ID(text).key()
-	text = strings.ToLower(text)
-	last := ID(text).key()
+	lower := strings.ToLower(text)
+	if tp, err := model.ParseTopicPartition(lower); err == nil {
+		for topic := range t.now.view.Topics() {
+			id := IDOf(model.PartitionAsSubject(model.TP(topic.Name, tp.Partition)))
+			if strings.HasSuffix(strings.ToLower(topic.Name), tp.Topic) && t.Has(id) {
+				add(id, len(topic.Name) == len(tp.Topic))
+			}
+		}
+	}
+	last := ID(lower).key()
 	var visit func(parent ID)
 	visit = func(parent ID) {
-		children := t.now.children(parent)
-		for key := children.Next("", Down); key != ""; key = children.Next(key, Down) {
+		for _, key := range keysOf(t.now.children(parent)) {
 			id := parent.child(key)
-			switch name := id.Name(); {
-			case !strings.Contains(strings.ToLower(name), last):
-			case text != last && !endsInName(id, text):
-			case name == exactName && !id.IsMember():
-				exact = append(exact, string(id))
-			default:
-				partial = append(partial, string(id))
+			name := t.Name(id)
+			if containsFold(name, last) && (lower == last || endsInName(id, lower)) {
+				add(id, name == ID(text).key() && id.kind() != memberRow)
 			}
-			if id.Subject().Kind == model.NoSubject {
+			if id.IsZnode() || id.Depth() <= 1 {
 				visit(id)
 			}
 		}
 	}
 	visit(Root)
+	for _, v := range variablesWith(text) {
+		if !slices.Contains(exact, string(v.row)) && !slices.Contains(partial, string(v.row)) {
+			add(v.row, strings.EqualFold(v.name, text))
+		}
+	}
 	rows = append(exact, partial...)
 	return slices.Clone(rows[:min(len(rows), mostFound)]), len(rows)
 }

@@ -2,6 +2,7 @@ package inspect
 
 import (
 	"fmt"
+	"slices"
 
 	"kstate/internal/statetree"
 	"kstate/model"
@@ -83,6 +84,9 @@ func (in *Inspector) drawDetails(a area) {
 	id := in.cursor
 	a = detailsPane(a, in.frame, in.tree, id, in.reading)
 	lines := in.details(id, a.W)
+	if why := statetree.WhyFound(id, in.query); why != "" {
+		lines = slices.Concat(canvas.WrapText(strong, why, a.W, 0), lines)
+	}
 	in.scroll.Draw(a, lines)
 }
 

@@ -1,0 +1,62 @@
+package statetree
+
+import (
+	_ "embed"
+	"strings"
+
+	"kstate/model"
+)
+
+//go:embed variables.txt
+var variablesFile string
+
+// variable is a name of Kafka's that leads to a row of another name, or to a group that may be empty.
+type variable struct {
+	name, note string
+	row        ID
+}
+
+// variablesWith returns those whose names contain a text, in any case.
+func variablesWith(text string) (found []variable) {
+	add := func(name, note string, row ID) {
+		if containsFold(name, text) {
+			found = append(found, variable{name, note, row})
+		}
+	}
+	for _, s := range model.PartitionStates {
+		add(s.String(), "is a value of partitionStates", partitionStates.child(s.String()))
+	}
+	for _, s := range model.ReplicaStates {
+		add(s.String(), "is a value of replicaStates", replicaStates.child(s.String()))
+	}
+	_, table, _ := strings.Cut(variablesFile, "\n")
+	for line := range strings.Lines(table) {
+		columns := strings.Split(line, "|")
+		row := Controller
+		if name := strings.TrimSpace(columns[0]); name != "" {
+			row = row.child(name)
+		}
+		for name := range strings.FieldsSeq(columns[2]) {
+			add(name, strings.TrimSpace(columns[1]), row)
+		}
+	}
+	return found
+}
+
+// WhyFound says how a row relates to the variable that a search was for. It is empty if the row's own name matches.
+func WhyFound(id ID, text string) (why string) {
+	text = strings.TrimSpace(text)
+	if containsFold(id.Name(), text) {
+		return ""
+	}
+	for _, v := range variablesWith(text) {
+		if v.row == id && (why == "" || strings.EqualFold(v.name, text)) {
+			why = v.name + " " + v.note + "."
+		}
+	}
+	return why
+}
+
+func containsFold(name, part string) bool {
+	return strings.Contains(strings.ToLower(name), strings.ToLower(part))
+}
