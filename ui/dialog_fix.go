@@ -30,7 +30,11 @@ func (d *dashboard) fixable() *model.Concern {
 		}
 		return facts.OwnFixes(f.Attention, c, c.About)
 	}
-	return facts.FixesFor(f.Attention, s)
+	c := facts.FixesFor(f.Attention, s)
+	if c == nil && d.showsInspect() { // its sentences offer the fix for what they follow
+		return facts.FixesFor(f.Attention, d.graphs.chosen(f))
+	}
+	return c
 }
 
 // advised has the remedies of an explanation that were tried.

@@ -111,9 +111,12 @@ func adviceStyle(l *model.ExplanationLine) style {
 	return good
 }
 
-// explain explains the selected row. Without one, it explains the controller.
+// explain explains the selected row. Without one, it explains what the sentences follow, or the controller.
 func (d *dashboard) explain() {
 	s := d.chosen()
+	if s.Kind == model.NoSubject && d.showsInspect() && d.inspector.Cursor() != statetree.Controller {
+		s = d.graphs.chosen(d.frame)
+	}
 	if s.Kind == model.NoSubject {
 		s.Kind = model.ControllerSubject
 	}
