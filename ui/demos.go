@@ -115,7 +115,7 @@ func (d *dashboard) advanceDemo() {
 	case run.asks && d.dialogs.len() == 0: // it was cancelled
 		d.demo = nil
 		d.show(&d.home)
-	case run.over && !d.showsSteps():
+	case run.over && !d.narratesSteps():
 		d.demo = nil
 	case run.asks, run.over:
 	case d.isDeleted(run.deleting), run.act >= brokerIsBack && d.electionIsTold():
@@ -211,8 +211,12 @@ func (d *dashboard) demoHint() line {
 		return line{title, {faint, "starting a new lab …"}}
 	case d.demoWaitsForS():
 		return press("s", "to step through it")
-	case stepped && !d.showsSteps():
+	case stepped && d.showsInspect() && d.pace.Held:
+		return press("s", "for the next step, or 4 for the graphs")
+	case run.demo != productionDemo && !d.showsSteps():
 		return press("4", "to return to the steps")
+	case run.demo == deletionDemo && startsDeletingReplicas(f.At): // the step before is the one that changes most
+		return press("→", "for the next step, or 6 to inspect this one")
 	case run.demo == deletionDemo && d.showsSteps():
 		return press("→", "for the next step, until the topic is gone")
 	case run.act > 0 && f.Past != nil:
@@ -237,6 +241,11 @@ func (d *dashboard) demoHint() line {
 		return line{title, {strong, "the cluster recovers …"}}
 	}
 	return press("w", "for the cause, f for the fix, 2 for the worst topics")
+}
+
+func startsDeletingReplicas(s model.Step) bool {
+	move, moves := s.(*model.MoveReplica)
+	return moves && move.To == model.ReplicaDeletionStarted
 }
 
 // askDemoDeletion opens the dialog of D for the topic with the most replicas, so that the demo teaches the way to step
