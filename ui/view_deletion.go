@@ -131,9 +131,12 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 	}
 	const title = "Deletion queue"
 	info := l.titleInfo(f, len(rows), hidden)
-	if x, ok := l.following.Deletion(now, followed); ok && a.W >= narrowPane && len(panes.DeletionLines(now, &x)) > details {
-		isAlone := len(rows)+hidden == 1 && l.query == ""
-		info = panes.WithSets(info, &x, isAlone, a.W-canvas.Width("─ "+title+" ─  ─"))
+	switch x, ok := l.following.Deletion(now, followed); {
+	case a.W < narrowPane, l.query != "", hidden > 0:
+	case len(rows) > 1:
+		info = panes.WithIneligible(info, f, rows)
+	case ok && len(panes.DeletionLines(now, &x)) > details:
+		info = panes.WithSets(info, &x, a.W-canvas.Width("─ "+title+" ─  ─"))
 	}
 	a = a.Title(title, focused, info)
 

@@ -185,16 +185,32 @@ func DeletionLines(f *model.Frame, x *story.Deletion) []line {
 	return lines
 }
 
-// WithSets adds Kafka's sets that have a topic to the count in the queue's title, within w columns. They replace the
-// count if the topic isAlone. The last set says most, so the first ones give way.
-func WithSets(count string, x *story.Deletion, isAlone bool, w int) string {
-	subject := count + "; ► "
-	if isAlone {
-		subject = ""
+// WithIneligible adds to the count in the queue's title how many of its topics are ineligible.
+func WithIneligible(count string, f *model.Frame, all []story.Deletion) string {
+	ineligible := 0
+	for i := range all {
+		if slices.Contains(all[i].Sets, model.IneligibleForDeletion) {
+			ineligible++
+		}
 	}
+	howMany := itoa(ineligible)
+	switch {
+	case ineligible == 0:
+		return count
+	case ineligible == len(all) && len(all) == 2:
+		howMany = "both"
+	case ineligible == len(all):
+		howMany = "all"
+	}
+	return count + ", " + words.Marked(howMany+" ineligible", f.Mode.Beside())
+}
+
+// WithSets replaces the count in the title of a queue with Kafka's sets that have its only topic, within w columns.
+// The last set says most, so the first ones give way.
+func WithSets(count string, x *story.Deletion, w int) string {
 	lead := "in "
 	for i := range x.Sets {
-		text := subject + words.Marked(lead+model.FirstOf(x.Sets[i:], len(x.Sets), ", "), x.Inferred)
+		text := words.Marked(lead+model.FirstOf(x.Sets[i:], len(x.Sets), ", "), x.Inferred)
 		if canvas.Width(text) <= w {
 			return text
 		}

@@ -68,11 +68,23 @@ func TestDeletionStages(t *testing.T) {
 
 func TestDeletionSetsGiveWayFromTheFirst(t *testing.T) {
 	for w, want := range map[int]string{
-		70: "2 topics; ► in topicsToBeDeleted, topicsIneligibleForDeletion",
-		50: "2 topics; ► …, topicsIneligibleForDeletion",
-		30: "2 topics",
+		70: "in topicsToBeDeleted, topicsIneligibleForDeletion",
+		40: "…, topicsIneligibleForDeletion",
+		20: "1 topic",
 	} {
-		checkPicture(t, itoa(w)+" columns", WithSets("2 topics", blockedDeletion(), false, w), want)
+		checkPicture(t, itoa(w)+" columns", WithSets("1 topic", blockedDeletion(), w), want)
 	}
 	checkPicture(t, "one row", pictureOfLines(SetLines(blockedDeletion(), 1)), " … in topicsIneligibleForDeletion")
+}
+
+func TestQueueTitleCountsIneligibleTopics(t *testing.T) {
+	blocked := *blockedDeletion()
+	for want, all := range map[string][]story.Deletion{
+		"topics":                  {{}, {}},
+		"topics, 1 ineligible":    {blocked, {}},
+		"topics, both ineligible": {blocked, blocked},
+		"topics, all ineligible":  {blocked, blocked, blocked},
+	} {
+		checkPicture(t, want, WithIneligible("topics", sample.LabFrame(), all), want)
+	}
 }
