@@ -47,7 +47,7 @@ func TestADeletionByPhasesAndBack(t *testing.T) {
 func TestTheLogMovesTheWholeScreen(t *testing.T) {
 	t.Parallel()
 	o, l := openScenario(t, "log", deadBroker)
-	o.play("~1 broker down|v|/|'killed|enter|g|~ago.*0 offline.* PAST |>Partitions|G|enter|~│ leader +3 +3")
+	o.play("~1 broker down|v|/|'killed|enter|g|~ago.*0 offline.* PAST |>Partitions|G|enter|~│ leader +3 +=")
 	o.onCommand(model.DeleteTopic{Topic: "orders"}) // as from a dialog that was open already
 	o.play("~nothing was done, because you are viewing the history")
 	l.Session().Do(model.StartBroker{Broker: 3})

@@ -43,7 +43,24 @@ func TestInspectMarksWhatAStepHasChanged(t *testing.T) {
 // rowValues has the contents of each row, in any notation.
 type rowValues map[statetree.ID]string
 
-func valuesOf(v *model.View, tree *znodes.Tree) rowValues {
+var (
+	groupedFields = []string{"partitionStates", "replicaStates", "partitionLeadershipInfo"}
+	// The brokers answer at any time, and a moment of the past may lack the other three.
+	unpicturedFields = []string{"request queues", "request batch", "config", "watches"}
+)
+
+// members reads those of a group or a grouped field, each with its group.
+func (rows rowValues) members(id statetree.ID) map[string]string {
+	groups := map[string]string{}
+	for line := range strings.Lines(strings.TrimSpace(rows[id])) {
+		columns := strings.Fields(line)
+		groups[columns[0]] = columns[1]
+	}
+	return groups
+}
+
+func valuesOf(m *model.Moment, tree *znodes.Tree) rowValues {
+	v := m.View
 	rows := rowValues{"Controller": fmt.Sprint(v.Epoch, v.EpochZkVersion), "Controller/replicasOnOfflineDirs": ""}
 	add := func(path string, values ...any) { rows[statetree.ID("Controller/"+path)] = fmt.Sprintln(values...) }
 	for name, ids := range map[string][]int32{"liveBrokers": v.LiveOrShuttingDown(), "shuttingDownBrokerIds": v.ShuttingDown()} {
@@ -67,12 +84,25 @@ func valuesOf(v *model.View, tree *znodes.Tree) rowValues {
 	}
 	add("partitionsBeingReassigned", v.ReassigningCount())
 	add("allTopics", v.TopicCount)
+	add("event queue", m.QueueLen)
+	for _, name := range groupedFields {
+		add(name)
+	}
+	addToGroup := func(field string, group any, member, value string) {
+		for _, path := range []string{field, fmt.Sprint(field, "/", group)} {
+			rows[statetree.ID("Controller/"+path)] += fmt.Sprintln(member, group, value)
+		}
+	}
 	for t := range v.Topics() {
 		add("allTopics/"+t.Name, t.ID, t.PartitionCount())
 		for n, p := range t.Partitions() {
 			path := "allTopics/" + t.Name + "/" + itoa(n)
 			add(path, p.State, p.Reassigning, fmt.Sprint(p.Assignment.Replicas, p.Assignment.Adding, p.Assignment.Removing), leadershipOf(p))
+			name := model.TP(t.Name, n).String()
+			addToGroup("partitionStates", words.OrNone(p.State.String()), name, "")
+			addToGroup("partitionLeadershipInfo", model.LeaderName(p.Leader()), name, leadershipOf(p))
 			for _, r := range p.Replicas {
+				addToGroup("replicaStates", words.OrNone(r.State.String()), name+"@"+itoa(r.Broker), "")
 				add(path+"/"+itoa(r.Broker), r)
 			}
 		}
@@ -104,7 +134,7 @@ func leadershipOf(p *model.Partition) string {
 func (s *randomStepper) valuesBefore(record int) rowValues {
 	m, _ := s.frame.History.Moment(record)
 	tree, _ := znodes.Of(m)
-	return valuesOf(m.View, &tree)
+	return valuesOf(m, &tree)
 }
 
 func (s *randomStepper) isInspected() bool {
@@ -117,7 +147,7 @@ func (s *randomStepper) awaitServersZnodes() rowValues {
 	var tree znodes.Tree
 	s.until("the server's znodes", func() bool {
 		tree = s.lab.Cluster().Store().Znodes()
-		equal := s.isInspected()
+		equal := s.isInspected() && s.frame.Inspection.Now.QueueLen == s.frame.QueueLen
 		tree.Walk("/", func(path string, n *znodes.Node) bool {
 			want := n.Znode(path)
 			want.Stat.NumChildren = int32(n.Len())
@@ -126,7 +156,7 @@ func (s *randomStepper) awaitServersZnodes() rowValues {
 		})
 		return equal
 	})
-	return valuesOf(s.frame.View, &tree)
+	return valuesOf(&model.Moment{View: s.frame.View, QueueLen: s.frame.QueueLen}, &tree)
 }
 
 func (s *randomStepper) inspectSteps() {
@@ -183,12 +213,23 @@ func (s *randomStepper) checkMarks(before, now rowValues) {
 		}
 	}
 	tree := statetree.New(s.frame, s.frame.Inspection)
+	s.checkTallies(tree, want, before, now)
 	var visit func(parent statetree.ID) (changed bool)
 	visit = func(parent statetree.ID) (changed bool) {
 		for id := range tree.Children(parent) {
+			if parent == statetree.Controller && slices.Contains(unpicturedFields, id.Name()) {
+				changed = changed || tree.Change(id) != statetree.Unchanged
+				continue
+			}
 			change, expected := want[id]
 			delete(want, id)
-			below := visit(id)
+			below := false
+			if id.IsGroup() {
+				change = min(change, statetree.Modified)
+				s.checkMembers(tree, id, now)
+			} else if !id.IsMember() && id.Name() != "event queue" {
+				below = visit(id)
+			}
 			if !expected || tree.Change(id) != change || tree.HasChangesBelow(id) != below {
 				s.t.Fatalf("%s went from %q to %q, and has the mark %d, below it %t:\n%s", id, before[id], now[id], tree.Change(id), tree.HasChangesBelow(id), s.text())
 			}
@@ -199,6 +240,65 @@ func (s *randomStepper) checkMarks(before, now rowValues) {
 	visit(statetree.Root)
 	if len(want) > 0 {
 		s.t.Fatalf("the tree lacks %v", want)
+	}
+}
+
+func (s *randomStepper) checkMembers(tree *statetree.Tree, group statetree.ID, now rowValues) {
+	s.t.Helper()
+	var listed []string
+	for id := range tree.Children(group) {
+		listed = append(listed, id.Subject().Name())
+	}
+	slices.Sort(listed)
+	if want := slices.Sorted(maps.Keys(now.members(group))); !slices.Equal(listed, want) || tree.Len(group) != len(want) {
+		s.t.Fatalf("%s counts %d, and lists %v; want %v", group, tree.Len(group), listed, want)
+	}
+}
+
+// checkTallies holds the counts of transitions, leaders, znodes and new or removed rows, and finds them on the screen.
+func (s *randomStepper) checkTallies(tree *statetree.Tree, changes map[statetree.ID]statetree.Change, before, now rowValues) {
+	s.t.Helper()
+	want := map[string]int{}
+	for _, field := range groupedFields {
+		id := statetree.ID("Controller/" + field)
+		former := before.members(id)
+		for member, group := range now.members(id) {
+			switch from := former[member]; {
+			case from == "", from == group:
+			case field == "partitionLeadershipInfo":
+				want["leader"]++
+			default:
+				want[from+" → "+group]++
+			}
+		}
+	}
+	for id, change := range changes {
+		switch {
+		case id.IsZnode() && change != statetree.Unchanged:
+			want["znodes"]++
+		case id.IsGroup():
+		case change == statetree.Added:
+			want["added to"]++
+		case change == statetree.Removed:
+			want["removed from"]++
+		}
+	}
+	got := map[string]int{}
+	for i, x := range tree.Tallies() {
+		switch {
+		case x.First.IsZnode():
+			got["znodes"] += x.Count
+		case x.OfState:
+			got[x.Former+" → "+x.Text] += x.Count
+		case slices.Contains([]string{"leader", "added to", "removed from"}, x.Label):
+			got[x.Label] += x.Count
+		}
+		if i < 3 {
+			holds(s.t, "the changes", s.text(), "│ "+x.Rows()+"  ", x.Text)
+		}
+	}
+	if !maps.Equal(got, want) {
+		s.t.Fatalf("the changes are counted as %v, want %v:\n%s", got, want, s.text())
 	}
 }
 
@@ -213,7 +313,7 @@ func (s *randomStepper) checkCursor(want statetree.ID, now rowValues) {
 		}
 	}
 	_, exists := now[want]
-	saysGone := strings.Contains(row, "removed") || strings.Contains(row, "not there")
+	saysGone := strings.Contains(row, "  removed") || strings.Contains(row, "not there") || (want.IsGroup() && strings.HasSuffix(strings.TrimRight(row, " ↓"), " 0"))
 	if s.inspector.Cursor() != want || !strings.Contains(row, want.Name()) || saysGone == exists {
 		s.t.Fatalf("the cursor has left %s for %q:\n%s", want, row, s.text())
 	}

@@ -191,8 +191,35 @@ func TestInspectOfABlockedDeletion(t *testing.T) {
 	text, _ := script.Text("deletion-dead-broker")
 	o, _ := openScenario(t, "blocked", text)
 	o.resize(120, 50)
-	o.play("6|~topicsIneligibleForDeletion +orders|~delete.topic.enable=true.*children of /admin/delete_topics +TopicDeletion")
+	o.play("6|~topicsIneligibleForDeletion +orders|~f starts it|f|~[Ss]tart broker 3|esc")
+	o.play("down|down|down|down|~orders-0 on broker 3 +[^│]*Offline|w|~Fix: start broker 3|esc")
+	o.play("/|'isDeleteTopicEnabled|enter|~delete.topic.enable +true|esc")
+	o.play("/|'zkClient|enter|~children of /admin/delete_topics +TopicDeletion|esc")
 	o.play("/|'broker 1|enter|~Log directories.*/lab/broker-1/0|esc")
-	o.play("/|'orders|enter|~─ Topic orders.*ineligible +.yes: |w|~Fix: start broker 3|w|~─ Topic orders|esc")
+	o.play("/|'orders|enter|~─ Topic orders.*ineligible [^│]*yes: |w|~Fix: start broker 3|w|~─ Topic orders|esc")
 	o.play("3|~─ Broker 3|enter|~It is not in liveBrokers")
+}
+
+func TestStepShowsTheChangesWhereItHasRoom(t *testing.T) {
+	s := inspectedDeletion(200, 50).typed("4")
+	holds(t, "a large Step", s.text(), "Changed by the last step", "9 replicas  ", "OnlineReplica → OfflineReplica")
+	s.resize(120, 30)
+	if s.given() != model.Command(model.Inspect{}) || strings.Contains(s.text(), "Changed by") {
+		t.Errorf("a small Step asks for %#v, and shows\n%s", s.given(), s.text())
+	}
+}
+
+func TestInspectKeepsNextChangeInTheFooter(t *testing.T) {
+	for w := 80; w <= 200; w += 20 {
+		holds(t, "the footer", inspectedDeletion(w, 30).text(), "n next change")
+	}
+}
+
+func TestFirstDemoLeadsThroughInspect(t *testing.T) {
+	t.Parallel()
+	o := plainLab(t)
+	o.play("~enter start|enter|~Demo 1 of 3: press s|s|~until the topic is gone.*Next ═  Take 3 partitions offline")
+	o.play("right|~Last ━  Took 3 partitions|right|~until the topic is gone.*Next ═  Take 9 replicas")
+	o.play("right|~or 6 to inspect|6|~press s for the next step.*9 replicas +OnlineReplica → OfflineReplica")
+	o.play("space|~press 4.*orders is deleted|4|~press enter for the next demo")
 }
