@@ -46,15 +46,17 @@ func (x *pausing) agreesWithZkCli(panes []*clitest.Pane, paths ...string) {
 	}
 }
 
-// presentDetails returns the right pane of a framed Inspect, without the lines that a step has removed.
+// presentDetails returns the right pane of a framed Inspect, without what a step has replaced.
 func presentDetails(screen string) (details string) {
 	for row := range strings.Lines(screen) {
 		if _, right, found := strings.Cut(row, "││ "); found && !strings.HasPrefix(right, "-") {
 			details += strings.Trim(right, "+│\n") + "\n"
 		}
 	}
-	return details
+	return formerValue.ReplaceAllString(details, "= ")
 }
+
+var formerValue = regexp.MustCompile(`= .* → `)
 
 // There are three ZooKeeper servers and three brokers, which ask for a login, and a producer writes throughout.
 func TestRealInspectAgreesWithZkCli(t *testing.T) {
