@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"slices"
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
@@ -17,12 +18,18 @@ func newCopy(d *dashboard) dialog {
 			m.items = append(m.items, menuItem{text: what, note: canvas.CutRight(first, d.w), do: outcome{close: 1, then: copyText(text)}})
 		}
 	}
+	d.render()
+	var commands []string
 	if e := d.why.explanation(f); e != nil && d.view == &d.why {
 		var lines []string
 		for _, l := range d.why.withFlags(e, f).Lines(0) {
 			lines = append(lines, canvas.Clean(l.Text))
 		}
 		add("explanation", strings.Join(lines, "\n"))
+		commands = d.why.pane.Commands()
+	}
+	for _, command := range commands {
+		add("command", command)
 	}
 	add("name", canvas.Clean(d.chosen().Name()))
 	if d.showsInspect() {
@@ -41,13 +48,14 @@ func newCopy(d *dashboard) dialog {
 	}
 	if c := d.fixable(); c != nil {
 		for i := range c.Fix {
-			add("command", canvas.Clean(d.commandLine(&c.Fix[i].Remedy)))
+			if command := canvas.Clean(d.commandLine(&c.Fix[i].Remedy)); !slices.Contains(commands, command) {
+				add("command", command)
+			}
 		}
 	}
 	if f.At != nil {
 		add("next step", canvas.Clean(f.At.String()))
 	}
-	d.render()
 	add("screen", d.canvas.Text())
 	return m
 }

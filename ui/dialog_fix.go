@@ -40,7 +40,7 @@ func (d *dashboard) fixable() *model.Concern {
 // advised has the remedies of an explanation that were tried.
 func advised(e *model.Explanation) *model.Concern {
 	c := &model.Concern{Text: e.Answer, About: e.Subject}
-	for i := range min(len(e.Causes), causesShown) {
+	for i := range min(len(e.Causes), panes.CausesShown) {
 		for _, r := range e.Causes[i].Fix {
 			if !slices.ContainsFunc(c.Fix, func(x model.Fix) bool { return x.ID() == r.ID() }) {
 				c.Fix = append(c.Fix, model.Fix{Remedy: r, Tried: true})
@@ -94,7 +94,7 @@ func (d *dashboard) fix() {
 // explainFix is for a remedy that the operator has to carry out. The explanation has its steps and its other cases.
 func (d *dashboard) explainFix(c *model.Concern, x *model.Fix) {
 	d.explainSubject(c.About)
-	d.why.unfolded = mayFold(&x.Remedy)
+	d.why.pane.Toggle(x.ID())
 	if d.frame.Past != nil {
 		d.notify(model.Info, inPast(d))
 	} else if words.BeginsByAbandoning(&x.Remedy) {

@@ -117,8 +117,8 @@ func (d *dashboard) drawBody(a area) {
 		d.drawTimeline(a.TakeLast(1))
 	}
 	switch {
-	case d.view == &d.why: // without a frame, so that the mouse can select its commands
-		d.drawView(a, d.view)
+	case d.view == &d.why:
+		d.drawView(a.Stack(), d.view)
 	case d.zoomed && d.view == &d.graphs:
 		d.drawZoomedGraphs(a)
 	case d.zoomed:

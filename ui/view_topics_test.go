@@ -26,5 +26,5 @@ func TestATopicIsHealthyOnlyIfNothingIsWrong(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "why", "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n")
 	o.play("2|w|~orders is healthy|K|'3|y|~because broker 3 is down")
-	o.play(`2|enter|w|~log dir.*\n +3 +no +no +unknown `)
+	o.play(`2|enter|w|~Evidence|end|~log dir.*\n│ +3 +no +no +unknown `)
 }

@@ -4,45 +4,47 @@ import (
 	"kstate/internal/statetree"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
-	"kstate/ui/internal/facts"
 	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
 )
 
-// causesShown is the most causes of an explanation on the screen.
-const causesShown = 200
-
 // whyView explains what is wrong with a subject. It opens over any tab.
 type whyView struct {
-	scroll   canvas.Scroll
-	subject  model.Subject
-	unfolded bool // shows the steps of long remedies
-	flags    *words.ClusterFlags
+	pane    panes.Why
+	subject model.Subject
+	flags   *words.ClusterFlags
 }
 
 func (v *whyView) keys() []binding {
 	return []binding{
 		{Binding: bind("inspect", "w"), does: "go from the explanation to its subject in Inspect, or back",
 			footer: viewing, label: turnOverLabel, run: (*dashboard).turnOver},
-		{Binding: bind("steps", "enter"), does: "show or fold the steps of a long remedy that loses data",
-			footer: viewing, label: foldLabel, disabled: nothingFolds, run: (*dashboard).toggleFolds},
+		{Binding: bind("steps", "enter"), does: "open or close the selected remedy",
+			footer: viewing, label: foldLabel, disabled: nothingFolds, run: (*dashboard).toggleFold},
 		scrollLeft, scrollRight,
 	}
 }
 
-func (v *whyView) move(_ *model.Frame, m canvas.Movement) { v.scroll.Move(m) }
+func (v *whyView) move(_ *model.Frame, m canvas.Movement) { v.pane.Move(m) }
 
 func (v *whyView) chosen(*model.Frame) model.Subject { return v.subject }
 
 func (v *whyView) draw(a area, f *model.Frame, focused bool) {
 	info := words.FitNames(f.Cluster(), line{{plain, words.SubjectName(v.subject)}}, a.W-canvas.Width("─ Why ─  ─")).Text()
-	if e := v.explanation(f); e != nil && e.Memory {
+	e := v.explanation(f)
+	if e != nil && e.Memory {
 		info += ", from the controller's memory"
 	} else if e != nil {
 		info += ", from the znodes"
 	}
 	a = a.Title("Why", focused, info)
-	v.scroll.Draw(a, v.whyLines(f, a.W))
+	if e == nil {
+		a.Put(canvas.Margin, 0, faint, "looking for the cause …")
+		return
+	}
+	v.pane.Draw(a, f, v.withFlags(e, f), func(row area, remedy model.RemedyKey) {
+		onClick(row, func(*dashboard) { v.pane.Toggle(remedy) })
+	})
 }
 
 // explanation is the one of the subject, nil until it is ready.
@@ -53,63 +55,21 @@ func (v *whyView) explanation(f *model.Frame) *model.Explanation {
 	return f.Explanation
 }
 
-// whyLines shows the explanation.
-func (v *whyView) whyLines(f *model.Frame, w int) []line {
-	e := v.explanation(f)
-	if e == nil {
-		return []line{{{faint, "looking for the cause …"}}}
+func nothingFolds(d *dashboard) string {
+	if d.why.pane.HasFolds() {
+		return ""
 	}
-	var out []line
-	lines := v.withFlags(e, f).Lines(causesShown)
-	if !v.unfolded {
-		lines = withRetreatsFolded(lines)
-	}
-	for _, l := range lines {
-		st := whyStyle(&l, e)
-		if l.Kind == model.TableLine || l.Kind == model.HeadingLine {
-			out = append(out, line{{st, l.Text}})
-			continue
-		}
-		out = append(out, canvas.WrapText(st, panes.WithAskKey(f, l.Text, "press a"), w, min(l.Indent, w/2))...)
-		if seen := words.LastSeen(facts.DepartureOf(f, words.BrokerIn(e.Subject))); seen != "" && l.Kind == model.AnswerLine {
-			out = append(out, canvas.WrapText(plain, words.Sentence("broker "+itoa(e.Subject.Broker)+" "+seen), w, 0)...)
-		}
-	}
-	return out
+	return "there is no remedy to open"
 }
 
-func whyStyle(l *model.ExplanationLine, e *model.Explanation) style {
-	switch l.Kind {
-	case model.AnswerLine:
-		switch {
-		case e.Found:
-			return bad
-		case e.Undecided:
-			return warn
-		}
-		return strong
-	case model.HoldsLine:
-		return bad
-	case model.RemarkLine:
-		return warn
-	case model.ResumesLine:
-		return adviceStyle(l)
-	case model.HeadingLine, model.NotKnownLine:
-		return faint
+func foldLabel(d *dashboard) string {
+	if d.why.pane.IsOpen() {
+		return "close"
 	}
-	return plain
+	return "open"
 }
 
-// adviceStyle is green only for a remedy that gives nothing up.
-func adviceStyle(l *model.ExplanationLine) style {
-	switch r := l.Parts.Case; {
-	case l.Parts.Remedy[0].Kind == model.RemedyPrice:
-		return bad
-	case r != nil && (r.Retreat || r.Worst() >= model.LosesRecords):
-		return plain
-	}
-	return good
-}
+func (d *dashboard) toggleFold() { d.why.pane.Toggle(d.why.pane.Selected()) }
 
 // explain explains the selected row. Without one, it explains what the sentences follow, or the controller.
 func (d *dashboard) explain() {

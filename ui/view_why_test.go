@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	tea "charm.land/bubbletea/v2"
+
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
 	"kstate/ui/internal/words"
@@ -174,5 +176,20 @@ func TestWhyStaysInside(t *testing.T) {
 			}
 			checkOutside(t, fmt.Sprintf("%s at %dx%d", e.Kind, w, h), s.draw(), w, h)
 		}
+	}
+}
+
+func TestWhyOpensARemedyAndCopiesItsCommand(t *testing.T) {
+	command := "edit " + strings.Repeat("x", 200)
+	f := deletionFrame()
+	f.Explanation = blocked()
+	f.Explanation.Causes[0].Resumes[1].Command = command
+	s := newScreen(f, 80, 24)
+	s.explainSubject(f.Explanation.Subject)
+	holds(t, "closed", s.text(), "▸ Try: if broker 3 is gone", "enter open")
+	holds(t, "open", s.typed("enter").text(), "y copies the whole command", "enter close")
+	s.typed("y", "down")
+	if got := s.press(keyPress("enter"))(); got != tea.SetClipboard(command)() {
+		t.Errorf("it copies %v", got)
 	}
 }
