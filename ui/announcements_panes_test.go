@@ -14,6 +14,7 @@ import (
 	"kstate/internal/lab/broker"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/ui/internal/graph"
 )
 
 // This file is the part of TestAStepDoesOnlyWhatWasAnnounced that looks at the engine's panes.
@@ -91,21 +92,28 @@ var (
 	sendRow  = regexp.MustCompile(`(?m)^ (LeaderAndIsr|UpdateMetadata|StopReplica delete=\w+) to ([\d,]+)`)
 )
 
+// stepLayout is all that the places of the panes may depend on.
+type stepLayout struct {
+	width  int
+	graphs graph.Need
+}
+
 // readPanes checks the places of the panes, and reads them from a screen that has room for everything.
 func (s *randomStepper) readPanes() announcedPanes {
 	defer s.resize(s.w, s.h)
 	if s.panes == nil {
-		s.panes = map[int]string{}
+		s.panes = map[stepLayout]string{}
 	}
 	for w, h := range map[int]int{120: 36, 200: 50} {
 		s.resize(w, h)
+		layout := stepLayout{w, graphsFor(s.request())}
 		places := panePlaces(gridOf(s.text()))
 		switch {
 		case s.frame.Outdated != nil: // that remark covers the lowest rows
-		case s.panes[w] == "":
-			s.panes[w] = places
-		case s.panes[w] != places:
-			s.t.Fatalf("the panes were at %s, and are at %s:\n%s", s.panes[w], places, s.text())
+		case s.panes[layout] == "":
+			s.panes[layout] = places
+		case s.panes[layout] != places:
+			s.t.Fatalf("the panes were at %s, and are at %s:\n%s", s.panes[layout], places, s.text())
 		}
 	}
 

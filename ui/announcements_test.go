@@ -66,9 +66,9 @@ type randomStepper struct {
 	lab    *app.Lab
 	random *rand.Rand
 	wire   *receivedRequests
-	panes  map[int]string       // where they were at the first step, by the width of the screen
-	first  int                  // the first record of the operation
-	places map[string][]picture // the first ones of the operation, by story
+	panes  map[stepLayout]string // where they were at the first step, by the width of the screen
+	first  int                   // the first record of the operation
+	places map[string][]picture  // the first ones of the operation, by story
 }
 
 func pick[T any](r *rand.Rand, list []T) T { return list[r.IntN(len(list))] }

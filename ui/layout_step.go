@@ -62,7 +62,7 @@ func (d *dashboard) drawStepView(a area, remarks []line) {
 	d.drawNarration(sentences)
 }
 
-// drawStepColumns gives each pane a place that follows from the size of the area alone.
+// drawStepColumns gives each pane a place that follows from the size of the area, and the graphs that are needed.
 func (d *dashboard) drawStepColumns(a area, remarks []line) {
 	const listsBelowFrom = 40
 	h := a.H - 1 // without the lower border
@@ -109,7 +109,7 @@ func (d *dashboard) stepShowsChanges() bool {
 	return d.showsSteps() && !d.zoomed && d.w >= sideBySide && d.h >= leastHeight
 }
 
-// drawGraphsColumn has h rows if there are no remarks.
+// drawGraphsColumn has h rows if there are no remarks. Its panes hold still for all steps of a request.
 func (d *dashboard) drawGraphsColumn(a area, h int) {
 	head := leastHead
 	if h >= leastHead+deletionDetails+graph.Boxed().Height()+panes.LeastGrid+panes.LeastElection {
@@ -118,18 +118,30 @@ func (d *dashboard) drawGraphsColumn(a area, h int) {
 	if d.view == &d.deletion {
 		head = max(head, d.queueHeight(h))
 	}
-	pair, graphs := fittingGraphs(graph.AllStates, a.W, h-head-panes.LeastGrid)
+	need := graphsFor(d.request())
+	room := h - head - panes.LeastGrid
+	mayElect := need != graph.AllStates
+	if mayElect {
+		room = min(room, max(need.Smallest().Height(), h-head-2*panes.LeastElection))
+	}
+	pair, graphs := fittingGraphs(need, a.W, room)
 	if pair != nil && h-head-graphs > panes.LeastElection { // for a title
 		graphs++
 	}
 	d.drawStepHead(a.Take(head))
 	d.drawGraphsPane(a.Take(graphs), pair, "")
 	rest := h - head - graphs
-	if rest < 2*panes.LeastElection {
+	grid := rest / 2
+	least := 2 * panes.LeastElection
+	if mayElect {
+		grid = rest / 3
+		least = 3 * panes.LeastElection
+	}
+	if rest < least {
 		d.drawElectionOrGrid(a)
 		return
 	}
-	d.drawStepGrid(a.Take(rest / 2))
+	d.drawStepGrid(a.Take(grid))
 	if e := d.election(); e != nil {
 		d.drawElection(a, e, d.request())
 	} else {
@@ -165,6 +177,8 @@ func (d *dashboard) drawSmallStepView(a area, remarks []line) {
 	}
 	d.drawGraphs(middle, pair)
 	switch e := d.election(); {
+	case e != nil && e.Count() > 1 && d.isElecting(e):
+		d.drawElection(a, e, d.request())
 	case e != nil && a.H >= panes.LeastElection+panes.LeastGrid-1:
 		d.drawElection(a.TakeLast(max(panes.LeastElection, a.H/2)), e, d.request())
 		d.drawStepGrid(a)
@@ -204,12 +218,16 @@ func (d *dashboard) queueHeight(room int) int {
 	return min(h, room-panes.CountsHeight)
 }
 
-// drawElectionOrGrid shows an election until the request has turned to other work.
-func (d *dashboard) drawElectionOrGrid(a area) {
-	e := d.election()
+// isElecting reports whether the request has not yet turned from an election to other work.
+func (d *dashboard) isElecting(e *story.Election) bool {
 	r := d.request()
-	if e != nil && (r == nil || r.Kind == story.Elects || e.Stage(d.frame) < story.Told) {
-		d.drawElection(a, e, r)
+	return r == nil || r.Kind == story.Elects || e.Stage(d.frame) < story.Told
+}
+
+// drawElectionOrGrid is for an area that is too low for both.
+func (d *dashboard) drawElectionOrGrid(a area) {
+	if e := d.election(); e != nil && d.isElecting(e) {
+		d.drawElection(a, e, d.request())
 	} else {
 		d.drawStepGrid(a)
 	}

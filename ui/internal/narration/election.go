@@ -59,7 +59,7 @@ func electionSentence(e *story.Election, when Tense) string {
 	case written == 0 && e.Conflicts == elected:
 		return "Could not write " + leadersText(e) + ": the state has changed since it was read"
 	case written == 0:
-		return "Could not write " + leadersText(e) + ": ZooKeeper answered " + e.Failure(e.Selected).String()
+		return "Could not write " + leadersText(e) + ": ZooKeeper answered " + e.FirstFailure().String()
 	case e.Count() == 1 && !e.Partial:
 		text = verb + " broker " + itoa(e.Selected.Verdict.Leader) + " for " + ElectorateText(e, 1)
 	case written == 1:

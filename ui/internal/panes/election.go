@@ -16,7 +16,7 @@ import (
 // LeastElection is a title, the choice for a partition, and three replicas.
 const LeastElection = 5
 
-// DrawElection shows why each replica of the selected partition wins or is passed over. Its title has its stages, unless
+// DrawElection shows why each replica of each partition wins or is passed over. Its title has its stages, unless
 // the request, which may be nil, shows stages.
 func DrawElection(a area, f *model.Frame, e *story.Election, r *story.Request) {
 	title := words.Marked("Election of "+narration.ElectorateText(e, e.Count()), e.Inferred)
@@ -41,17 +41,45 @@ func DrawElection(a area, f *model.Frame, e *story.Election, r *story.Request) {
 	a.Sub(canvas.Width(title)+frameWidth, 0, a.W, 1).PutLine(0, stages)
 }
 
-// electionLines are at most h, unless that is too few for the choice and its winner.
-func electionLines(f *model.Frame, e *story.Election, w, h int) (lines []line) {
-	c := e.Selected
-	replicas := standings(f, c)
-	if e.Count() > max(1, e.Tally[model.ChangesLeader]) && h > len(replicas)+1 { // otherwise the row Next has the counts
-		lines = append(lines, outcomeCounts(f, e))
+// electionLines explain the selected partition, then the worst of the others, and count the rest. They are at most h,
+// unless that is too few for one choice and its winner.
+func electionLines(f *model.Frame, e *story.Election, w, h int) []line {
+	const briefRows = 2
+	lines := explainedChoice(f, e, e.Selected, w, h)
+	rest := e.Tally
+	rest[e.Selected.Effect]--
+	left := e.Count() - 1
+	for _, c := range e.Worst {
+		if c.Elect == e.Selected.Elect {
+			continue
+		}
+		room := h - len(lines)
+		if left > 1 { // for their count
+			room--
+		}
+		block := explainedChoice(f, e, c, w, h)
+		crowdsOutOthers := len(lines)+len(block)+(left-1)*briefRows > h
+		if crowdsOutOthers && len(block) > briefRows {
+			block = append(block[:1], briefStandings(standings(f, c), w, e.Inferred)...)
+		}
+		if len(block) > room {
+			break
+		}
+		lines = append(lines, block...)
+		rest[c.Effect]--
+		left--
 	}
-	lines = append(lines, choiceLine(f, e, c, w))
-	lines = append(lines, standingLines(replicas, h-len(lines), e.Inferred)...)
+	if left > 0 && len(lines) < h { // otherwise the title and the row Next have the counts
+		lines = append(lines, append(line{{faint, "   and " + itoa(left) + " more: "}}, outcomeCounts(f, e, rest)...))
+	}
+	return lines
+}
+
+// explainedChoice has a line for each replica, as far as h lines allow.
+func explainedChoice(f *model.Frame, e *story.Election, c story.Choice, w, h int) []line {
+	lines := append([]line{choiceLine(f, e, c, w)}, standingLines(standings(f, c), h-1, e.Inferred)...)
 	if c.Setting != "" && e.Strategy == model.OfflineStrategy && settingMatters(&c.Verdict) && len(lines) < h {
-		lines = append(lines, line{{faint, "   " + c.Setting}})
+		lines = append(lines, line{{faint, "     " + c.Setting}})
 	}
 	return lines
 }
@@ -111,10 +139,9 @@ func settingMatters(v *model.Verdict) bool {
 var outcomeStyles = [...]style{model.ChangesUncleanly: bad, model.ChangesLeader: good, model.CannotChange: bad, model.ElectsAgain: plain}
 
 // outcomeCounts counts the partitions by outcome.
-func outcomeCounts(f *model.Frame, e *story.Election) line {
-	l := line{{plain, "   "}}
+func outcomeCounts(f *model.Frame, e *story.Election, tally model.ElectionTally) (l line) {
 	for _, effect := range ListedOutcomes {
-		if n := e.Tally[effect]; n > 0 {
+		if n := tally[effect]; n > 0 {
 			st := outcomeStyles[effect]
 			if f.Outdated != nil {
 				st = bad
@@ -149,10 +176,14 @@ func OutcomeText(e *story.Election, effect model.ElectionEffect, n int) string {
 // choiceLine says what the election does to one partition.
 func choiceLine(f *model.Frame, e *story.Election, c story.Choice, w int) line {
 	change := span{plain, narration.ChangeText(c)}
+	sign := span{plain, "   "}
+	if c.IsHarmful() {
+		sign = span{bad, " ✗ "}
+	}
 	if code := e.Failure(c); code != model.CodeOK && e.Stage(f) >= story.Written {
 		change = span{bad, "not written: ZooKeeper answered " + code.String()}
 	}
-	return words.FitNames(f.Cluster(), line{{plain, "   "}, {strong, c.TopicPartition.String()}, {plain, ": "}, change}, w)
+	return words.FitNames(f.Cluster(), line{sign, {strong, c.TopicPartition.String()}, {plain, ": "}, change}, w)
 }
 
 // ListedOutcomes has the outcomes that need the operator first.

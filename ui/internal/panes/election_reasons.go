@@ -1,6 +1,7 @@
 package panes
 
 import (
+	"fmt"
 	"slices"
 
 	"kstate/model"
@@ -14,6 +15,7 @@ type standing struct {
 	broker int32
 	wins   bool
 	why    span
+	brief  string // why, in a word or two
 }
 
 var winnerWords = [...]string{
@@ -34,12 +36,14 @@ func standings(f *model.Frame, c story.Choice) (list []standing) {
 	}
 	for i := range v.Candidates {
 		x := &v.Candidates[i]
-		s := standing{broker: x.Broker, why: passedOver(x, v)}
+		s := standing{broker: x.Broker}
+		s.why, s.brief = passedOver(x, v)
 		if x.Broker == v.Leader {
 			s = winner(v)
 		}
 		if news := newsOf(f, x); news != "" {
 			s.why = span{bad, news}
+			s.brief = news
 		}
 		list = append(list, s)
 	}
@@ -51,11 +55,11 @@ func standings(f *model.Frame, c story.Choice) (list []standing) {
 		if id == model.NoLeader || slices.ContainsFunc(list, func(x standing) bool { return x.broker == id }) {
 			continue
 		}
-		why := notConsidered(v.Strategy)
+		why, brief := notConsidered(v.Strategy)
 		if c.Was != nil && c.Was.Leader == id {
 			why = "the leader so far, but " + why
 		}
-		list = append(list, standing{broker: id, why: span{plain, why}})
+		list = append(list, standing{broker: id, why: span{plain, why}, brief: brief})
 	}
 	return list
 }
@@ -75,40 +79,40 @@ func newsOf(f *model.Frame, c *model.Candidate) string {
 
 func winner(v *model.Verdict) standing {
 	if v.Unclean {
-		return standing{v.Leader, true, span{bad, "the first that is up, but NOT in sync: it can lack records"}}
+		return standing{v.Leader, true, span{bad, "the first that is up, but NOT in sync: it can lack records"}, "NOT in sync"}
 	}
-	return standing{v.Leader, true, span{good, winnerWords[v.Strategy]}}
+	return standing{v.Leader, true, span{good, winnerWords[v.Strategy]}, "wins"}
 }
 
-func notConsidered(s model.Strategy) string {
+func notConsidered(s model.Strategy) (why, brief string) {
 	if s == model.ReassignStrategy {
-		return "not a target of the reassignment"
+		return "not a target of the reassignment", "not a target"
 	}
-	return "not the preferred replica"
+	return "not the preferred replica", "not preferred"
 }
 
-func passedOver(c *model.Candidate, v *model.Verdict) span {
+func passedOver(c *model.Candidate, v *model.Verdict) (why span, brief string) {
 	missed := ""
 	if c.InISR && (v.Unclean || v.Leader == model.NoLeader) {
 		missed = ", although it is in the ISR"
 	}
 	switch {
 	case c.Unknown:
-		return span{warn, "not known to be up"}
+		return span{warn, "not known to be up"}, "unknown"
 	case !c.Registered:
-		return span{bad, "down" + missed}
+		return span{bad, "down" + missed}, "down"
 	case c.OfflineDir:
-		return span{bad, "its log directory has failed" + missed}
+		return span{bad, "its log directory has failed" + missed}, "log dir failed"
 	case c.ShuttingDown:
-		return span{warn, "shutting down"}
+		return span{warn, "shutting down"}, "shutting down"
 	case c.InISR:
-		return span{plain, "in sync, but later in the order"}
+		return span{plain, "in sync, but later in the order"}, "in sync"
 	case v.Unclean:
-		return span{plain, "not in sync either, and later in the order"}
+		return span{plain, "not in sync either, and later in the order"}, "not in sync"
 	case v.Leader == model.NoLeader && v.Strategy == model.OfflineStrategy:
-		return span{warn, "up, but not in sync, and an unclean election is not allowed"}
+		return span{warn, "up, but not in sync, and an unclean election is not allowed"}, "not in sync"
 	}
-	return span{warn, "up, but not in sync"}
+	return span{warn, "up, but not in sync"}, "not in sync"
 }
 
 // unrecordedStandings is for a recording that has only the outcome. The order of the replicas explains a part of it.
@@ -121,21 +125,43 @@ func unrecordedStandings(f *model.Frame, c story.Choice) (list []standing) {
 	}
 	for i, id := range replicas {
 		why := "passed over; the source does not show why"
+		brief := "passed over"
 		switch {
 		case i == won:
 			list = append(list, winner(v))
 			continue
 		case v.Strategy == model.PreferredStrategy && i > 0:
-			why = notConsidered(v.Strategy)
+			why, brief = notConsidered(v.Strategy)
 		case v.Strategy == 0:
 		case f.Cluster().ShowsWhoIsDown() && !f.Cluster().IsLiveOrShuttingDown(id):
 			why = words.Marked("down", true)
 		case won >= 0 && i > won && v.Strategy != model.ReassignStrategy:
 			why = words.Marked("later in the order", true)
 		}
-		list = append(list, standing{broker: id, why: span{plain, why}})
+		list = append(list, standing{broker: id, why: span{plain, why}, brief: brief})
 	}
 	return list
+}
+
+// briefStandings has the replicas side by side, three in a row of the usual width.
+func briefStandings(list []standing, w int, inferred bool) (lines []line) {
+	const column = 23
+	row := line{{plain, "   "}}
+	for i, x := range list {
+		name := "broker " + itoa(x.broker) + "  "
+		why := fmt.Sprintf("%-*s", column-len(name), words.Marked(x.brief, inferred))
+		cell := line{{plain, "  "}, {plain, name}, {x.why.Style, why}}
+		if x.wins {
+			cell[0] = span{heading, "► "}
+			cell[1].Style = strong
+		}
+		if i > 0 && canvas.Width(row.Text()+cell.Text()) > w {
+			lines = append(lines, row)
+			row = line{row[0]}
+		}
+		row = append(row, cell...)
+	}
+	return append(lines, row)
 }
 
 // standingLines has a line for each of at most n replicas. The winner is never left out.

@@ -2,6 +2,7 @@ package story
 
 import (
 	"slices"
+	"sort"
 
 	"kstate/model"
 )
@@ -13,6 +14,7 @@ type Election struct {
 	Tally    model.ElectionTally
 	// Choices are the first ones of each effect, in the controller's order.
 	Choices   [model.NotNeeded][]Choice
+	Worst     []Choice // the choices that matter most, in that order
 	Selected  Choice
 	Gains     map[int32]int // how many partitions each broker leads more afterwards, or fewer
 	Unwritten int           // leaders whose write has failed
@@ -44,6 +46,9 @@ type Choice struct {
 // choicesKept is how many partitions of each effect can be listed.
 const choicesKept = 1000
 
+// worstKept is more partitions than a pane shows.
+const worstKept = 50
+
 func effectOfChoice(x *model.Elect) model.ElectionEffect {
 	switch v := &x.Verdict; {
 	case v.Leader == model.NoLeader:
@@ -61,7 +66,11 @@ func (e *Election) add(x *model.Elect) {
 	if e.Tally[c.Effect]++; e.Tally[c.Effect] <= choicesKept {
 		e.Choices[c.Effect] = append(e.Choices[c.Effect], c)
 	}
-	if e.Selected.Elect == nil || c.mattersMoreThan(e.Selected) {
+	at := sort.Search(len(e.Worst), func(i int) bool { return c.mattersMoreThan(e.Worst[i]) })
+	if at < worstKept {
+		e.Worst = slices.Insert(e.Worst[:min(len(e.Worst), worstKept-1)], at, c)
+	}
+	if at == 0 {
 		e.Selected = c
 	}
 	if c.Effect == model.CannotChange {
@@ -79,7 +88,17 @@ func (e *Election) add(x *model.Elect) {
 	}
 }
 
+// IsHarmful reports whether the partition can lose records, or stays offline.
+func (c Choice) IsHarmful() bool {
+	forOffline := c.Verdict.Strategy == model.OfflineStrategy || c.Verdict.Strategy == model.OfflineUncleanStrategy
+	isOffline := forOffline || (c.Was != nil && c.Was.Leader == model.NoLeader)
+	return c.Effect == model.ChangesUncleanly || (c.Effect == model.CannotChange && isOffline)
+}
+
 func (c Choice) mattersMoreThan(other Choice) bool {
+	if c.IsHarmful() != other.IsHarmful() {
+		return c.IsHarmful()
+	}
 	if c.Effect != other.Effect {
 		return c.Effect < other.Effect
 	}
@@ -87,7 +106,9 @@ func (c Choice) mattersMoreThan(other Choice) bool {
 }
 
 // Count is how many partitions it is about.
-func (e *Election) Count() int { return e.writes + e.Tally[model.CannotChange] }
+func (e *Election) Count() int {
+	return e.Tally[model.ChangesUncleanly] + e.Tally[model.ChangesLeader] + e.Tally[model.ElectsAgain] + e.Tally[model.CannotChange]
+}
 
 // Elected is how many of them have a candidate.
 func (e *Election) Elected() int { return e.writes }
@@ -99,6 +120,9 @@ func (e *Election) Failure(c Choice) model.Code {
 	}
 	return e.failure(c.op)
 }
+
+// FirstFailure is the Failure of the first choice that has a leader to write.
+func (e *Election) FirstFailure() model.Code { return e.failure(0) }
 
 func (e *Election) failure(op int) model.Code {
 	switch r := e.result; {
