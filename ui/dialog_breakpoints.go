@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"iter"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -25,7 +27,7 @@ type breakpoints struct {
 }
 
 func newBreakpoints(d *dashboard) dialog {
-	b := &breakpoints{menu: menu{name: "Breakpoints"}, offers: d.conditions()}
+	b := &breakpoints{menu: menu{name: "Breakpoints", looks: true}, offers: d.conditions()}
 	isHeld := d.frame.Run == model.Paused && d.frame.Past == nil
 	if d.showsSteps() || isHeld {
 		b.methods = panes.ShownMethods(d.narrator().Step())
@@ -105,7 +107,7 @@ func (b *breakpoints) follow(d *dashboard) {
 	for _, when := range b.offers {
 		offer(when)
 	}
-	add(model.Breakpoint{}, menuItem{text: "stop at any text or condition …", yes: "type it", do: outcome{close: 1, open: breakpointForm(model.Breakpoint{})}})
+	add(model.Breakpoint{}, menuItem{text: "stop at any text or condition …", yes: "add", do: outcome{close: 1, open: breakpointForm(model.Breakpoint{})}})
 	for _, call := range b.methods {
 		offer("method=" + call)
 	}
@@ -159,11 +161,32 @@ func newUntil(*dashboard) dialog {
 // methodName matches "someMethod" and "Class.method". A word in lower case, such as "elect", is more likely meant as text.
 var methodName = regexp.MustCompile(`^([A-Z]\w+\.[a-z]|[a-z]+[A-Z])\w*(\(\w+\))?$`)
 
+// offerMethods finds Kafka's methods by a part of their name, and after those by their class.
+func offerMethods(f *model.Frame, typed string) iter.Seq[choice] {
+	typed = strings.TrimPrefix(strings.TrimPrefix(typed, "method="), "method:")
+	classes := map[string][]string{}
+	for _, call := range f.Methods {
+		class, name, _ := strings.Cut(call, ".")
+		classes[name] = append(classes[name], class)
+	}
+	var byName, byClass []choice
+	for _, name := range slices.Sorted(maps.Keys(classes)) {
+		c := choice{"method=" + name, span{faint, strings.Join(classes[name], ", ")}}
+		if hasWords(c.value, typed) {
+			byName = append(byName, c)
+		} else if slices.ContainsFunc(classes[name], func(class string) bool { return hasWords(class+"."+name, typed) }) {
+			byClass = append(byClass, c)
+		}
+	}
+	return slices.Values(append(byName, byClass...))
+}
+
 func breakpointForm(x model.Breakpoint) *form {
+	condition := formField{label: "condition", input: newInput(x.When), hint: "or a part of a method", long: true,
+		picker: &picker{offer: offerMethods, separator: " ", suggests: "Kafka's methods"}}
 	return &form{name: "Breakpoint", yes: "set",
-		about: []string{"Stop at a step that contains some text, or that fits a condition:", "state:offline topic=orders     from:online broker=3", "znode:/admin write             request=StopReplica", "event=BrokerChange             finding:offline",
-			"method=leaderForOffline"},
-		fields: []formField{{label: "condition", input: newInput(x.When), hint: "as in a filter"}, newField("from hit", itoa(max(x.Count, 1)), ""), newField("log only", model.YesNo(x.LogOnly), "yes: it never stops")},
+		about:  []string{"Stop at a step that contains some text, or that fits a condition:", "state:offline topic=orders     from:online broker=3", "znode:/admin write             request=StopReplica", "event=BrokerChange             finding:offline"},
+		fields: []formField{condition, newField("from hit", itoa(max(x.Count, 1)), ""), newField("log only", model.YesNo(x.LogOnly), "yes: it never stops")},
 		build: func(d *dashboard, v []string) (model.Command, error) {
 			when := v[0]
 			method := cmp.Or(query.MethodNamed(when, d.frame.Methods), methodName.FindString(when))

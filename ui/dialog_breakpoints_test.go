@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"strings"
 	"testing"
 
 	"kstate/engine"
@@ -59,4 +60,48 @@ func TestBreakpointFlagWithABareMethodGetsAHint(t *testing.T) {
 	defer l.Close()
 	o := newOperator(t, l.Screen(t.Context()))
 	o.play("~did you mean method=onPartitionDeletion")
+}
+
+func TestBreakpointFormListsMethods(t *testing.T) {
+	f := labFrame()
+	f.Methods = engine.Methods()
+	holds(t, "the menu", newScreen(f, 80, 24).typed("*", "G").text(), "enter add")
+	for typed, want := range map[string]string{
+		"onpartitiondel":                  "method=onPartitionDeletion",
+		"topic=orders method=leaderForOf": "topic=orders method=leaderForOffline",
+		"Election.leaderForRe":            "method=leaderForReassign",
+	} {
+		s := newScreen(f, 80, 24).typed("U", "'"+typed)
+		holds(t, typed, s.text(), "Kafka's methods", strings.TrimPrefix(want, "topic=orders "))
+		if got, _ := s.typed("down", "enter").given().(model.SetBreakpoint); got.When != want {
+			t.Errorf("%s sets %q, want %s", typed, got.When, want)
+		}
+	}
+}
+
+func TestBreakpointFormShowsAWholeRefusal(t *testing.T) {
+	f := labFrame()
+	f.Methods = engine.Methods()
+	for _, name := range []string{"KafkaController.unregisterPartitionReassignmentIsrChangeHandlers", "KafkaController.processTopicDeletionStopReplicaResponseRecieved"} {
+		holds(t, name, newScreen(f, 80, 24).typed("U", "'"+name, "enter").text(), " quotes ")
+		holds(t, name, newScreen(f, minWidth, minHeight).typed("U", "'"+name, "enter").text(), " quotes ")
+	}
+}
+
+func TestBreakpointHitIsSaidOnceAndLeadsToTheStack(t *testing.T) {
+	f := labFrame()
+	f.Methods = engine.Methods()
+	f.Breakpoints = []model.Breakpoint{{ID: 1, When: "method=elect"}}
+	f.Run = model.Paused
+	f.StopReason = f.Breakpoints[0].String()
+	for _, w := range []int{80, 200} {
+		s := newScreen(f, w, 24).typed("1")
+		s.notify(model.Info, "stopped at "+f.StopReason)
+		if text := s.text(); strings.Count(text, f.StopReason) != 1 || !strings.Contains(text, "4 call stack") {
+			t.Errorf("on Home:\n%s", text)
+		}
+		if text := s.typed("4").text(); strings.Contains(text, "4 call stack") {
+			t.Errorf("in Step:\n%s", text)
+		}
+	}
 }

@@ -88,6 +88,10 @@ func (f *form) aboutLines(w int) (lines []line) {
 
 func (f *form) draw(a area, d *dashboard) {
 	about := f.aboutLines(a.W)
+	refusal := canvas.WrapText(bad, f.err, a.W, 0)
+	if f.err != "" && len(about)+len(f.fields)+len(refusal) > a.H {
+		about = nil
+	}
 	a.PutLines(about)
 	y := len(about)
 	for i := range f.fields {
@@ -113,11 +117,7 @@ func (f *form) draw(a area, d *dashboard) {
 	if f.err == "" && f.below != nil {
 		a.Below(y + 1).PutLines(f.below(d, f.values()))
 	}
-	for i, l := range canvas.WrapText(bad, f.err, a.W, 0) {
-		if i < errorRows {
-			a.PutLine(y+i, l)
-		}
-	}
+	a.Below(y).PutLines(refusal)
 }
 
 // picker is that of the field with the cursor, or nil.

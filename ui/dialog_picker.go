@@ -24,8 +24,9 @@ type offer func(f *model.Frame, typed string) iter.Seq[choice]
 
 // picker is the list below a field. Typing narrows it down.
 type picker struct {
-	offer   offer
-	several bool // the field is a list, whose last item is picked
+	offer     offer
+	separator string // of a field that is a list, whose last item is picked
+	suggests  string // names the choices if any other text is valid too; then only the operator selects one
 
 	typed   string   // for which the choices are
 	choices []choice // nil until they are needed
@@ -45,15 +46,15 @@ func (x formField) picking(o offer) formField {
 
 // pickingBrokers is picking for a list of ids.
 func (x formField) pickingBrokers() formField {
-	x.picker = &picker{offer: offerBrokers(anyBroker), several: true}
+	x.picker = &picker{offer: offerBrokers(anyBroker), separator: ","}
 	return x
 }
 
 // split divides the text of a field into what stays, and what a choice replaces.
 func (p *picker) split(in *input) (kept, last string) {
 	text, at := in.value(), 0
-	if p.several {
-		at = strings.LastIndex(text, ",") + 1
+	if p.separator != "" {
+		at = strings.LastIndex(text, p.separator) + 1
 	}
 	return text[:at], strings.TrimSpace(text[at:])
 }
@@ -76,7 +77,7 @@ func (p *picker) narrow(f *model.Frame, in *input) {
 	}
 	p.at = slices.IndexFunc(p.choices, func(c choice) bool { return c.value == typed })
 	_, isID := model.ParseID(strings.TrimPrefix(typed, "broker ")) // 1 is not short for 10
-	if p.at < 0 && typed != "" && len(p.choices) > 0 && !isID {
+	if p.at < 0 && typed != "" && len(p.choices) > 0 && !isID && p.suggests == "" {
 		p.at = 0
 	}
 }
@@ -103,11 +104,14 @@ func (p *picker) draw(a area, v *model.View) {
 	case mostChoices:
 		info = "the first " + info + "; type more"
 	}
-	a = a.Title("Type to filter", false, info)
+	a = a.Title(cmp.Or(p.suggests, "Type to filter"), false, info)
 	top := max(0, p.at-a.H+1)
 	shown, names := p.choices[top:min(len(p.choices), top+a.H)], 0
 	for _, c := range shown {
 		names = max(names, canvas.Width(c.value))
+	}
+	if p.suggests != "" { // one long method must not cut the class of all others
+		names = min(names, a.W*2/3)
 	}
 	for y, c := range shown {
 		name := words.FitNames(v, line{{plain, c.value}}, a.W-1).Text()

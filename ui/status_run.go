@@ -2,6 +2,7 @@ package ui
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"kstate/model"
@@ -27,6 +28,11 @@ func (d *dashboard) drawRunStatus(a area) {
 	if f.Copying != "" {
 		put(span{keyName, "esc"}, span{plain, "cancels"}, span{warn, " copying into the lab, " + f.Copying + "  "})
 	}
+	if hint := d.stackHint(); hint != nil && a.W-x > besideNotice {
+		w := canvas.Width(hint.Text())
+		a.Sub(a.W-w, 0, w, 1).PutLine(0, hint)
+		a.W -= w
+	}
 	told := d.notices.current().text != "" && d.dialogs.len() == 0
 	if told {
 		d.drawNotice(a.Sub(x, 0, a.W-x, 1))
@@ -42,9 +48,20 @@ func (d *dashboard) drawRunStatus(a area) {
 		put(span{warn, progressText(f.Progress)})
 	}
 	x = d.drawActivity(a, x)
-	if w := canvas.Width(f.StopReason); f.Run == model.Paused && x+reasonGap+w <= a.W {
+	reasonIsTold := told && strings.Contains(d.notices.current().text, f.StopReason)
+	if w := canvas.Width(f.StopReason); f.Run == model.Paused && !reasonIsTold && x+reasonGap+w <= a.W {
 		a.Put(a.W-w, 0, warn, f.StopReason)
 	}
+}
+
+// stackHint leads from a breakpoint's hit to the Step view. It takes no room from the warning of a loss.
+func (d *dashboard) stackHint() line {
+	f := d.frame
+	isHit := slices.ContainsFunc(f.Breakpoints, func(b model.Breakpoint) bool { return b.String() == f.StopReason })
+	if !isHit || f.Methods == nil || d.narratesSteps() || d.dialogs.len() > 0 || d.narrator().Loss() != "" {
+		return nil
+	}
+	return line{{keyName, "  4"}, {plain, " call stack"}}
 }
 
 // runBadge says whether time passes on the screen, and how quickly.
