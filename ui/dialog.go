@@ -47,6 +47,9 @@ type outcome struct {
 	steps     bool // the operator steps through the command's work
 }
 
+// leastBackdrop is the narrowest margin of a dialog in which the views stay. A narrower one would show stray letters.
+const leastBackdrop = 16
+
 // drawDialog draws a dialog over the screen. The status row, which says what cluster this is, stays.
 func drawDialog(screen area, d *dashboard, g dialog) {
 	d.canvas.ForgetTargets() // no click reaches what is behind it
@@ -73,6 +76,9 @@ func drawDialog(screen area, d *dashboard, g dialog) {
 		x, y := (a.W-w)/2, (a.H-h)/2
 		top.Dim()
 		a.Dim()
+		if x < leastBackdrop {
+			a.Sub(0, y, a.W, h).Clear()
+		}
 		a.Sub(x-1, y, w+2, h).Clear() // words that touch the border are hard to read
 		d.front = a.Sub(x, y, w, h).Frame(g.title(), keysLegend(d.dialogKeys(g)))
 		a.Put(x+max(2, w-2-countdownWidth), y, countdown.Style, countdown.Text)

@@ -32,16 +32,16 @@ func (s *sight) agreesAfter(earliest time.Time) bool {
 }
 
 // newHarm says what a command of the lab destroys, before it is given.
-func newHarm(c model.Command, deed, harm string) dialog {
-	return &question{name: "Are you sure?", yes: deed, lines: append(describeChange(c), harm),
+func newHarm(c model.Command, deed string, harm ...string) dialog {
+	return &question{name: "Are you sure?", yes: deed, lines: append(describeChange(c), harm...),
 		do: outcome{close: 1, command: c, confirmed: true}}
 }
 
 // dataLossWarning returns the question that must precede a command which can destroy data in the lab, from whichever
 // key or menu. It returns nil for other commands.
 func dataLossWarning(f *model.Frame, c model.Command) dialog {
-	if _, ok := c.(model.DeleteTopic); ok {
-		return newHarm(c, "delete", deletionMeans)
+	if deletion, ok := c.(model.DeleteTopic); ok {
+		return newHarm(c, "delete", deletionWarnings(f.Cluster(), deletion.Topic)...)
 	}
 	s, ok := c.(model.ChangeSetting)
 	if !ok || s.Name != model.UncleanSetting {

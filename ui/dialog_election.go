@@ -321,7 +321,9 @@ func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 		if method := int(s[0] - '1'); method != e.method { // the preview on the screen stays good for a y
 			e.turn(method)
 		}
-		return e.begin(d)
+		if e.lacksTarget() { // Kafka's own strategies open no form, which would take the next digit
+			return outcome{open: e.targetForm()}
+		}
 	case s == "tab" && e.scoped() && len(e.scopes) > 1:
 		e.choose(e.nextScope())
 	case s == "/" && e.scoped():

@@ -12,8 +12,8 @@ func TestStrategyLeadsToItsElection(t *testing.T) {
 	t.Parallel()
 	for class, keys := range map[string]string{
 		"OfflinePartition":            "2|~No partition is offline|enter|~Kill a broker|'1|s",
-		"ReassignPartition":           "4|~Reassign a partition|'orders-0|tab|'2,3|enter|~s step|s",
-		"ControlledShutdownPartition": "5|~Shut a broker down|'1|s",
+		"ReassignPartition":           "4|enter|~Reassign a partition|'orders-0|tab|'2,3|enter|~s step|s",
+		"ControlledShutdownPartition": "5|enter|~Shut a broker down|'1|s",
 	} {
 		t.Run(class, func(t *testing.T) {
 			t.Parallel()
@@ -59,7 +59,7 @@ func TestStrategyThatAModeCannotCause(t *testing.T) {
 
 func TestStrategyDialogClosesWithItsCommand(t *testing.T) {
 	s := newScreen(frameWith(labCluster()), 80, 24).typed("V").previewed()
-	holds(t, "after esc", s.typed("5", "esc").text(), "[5 controlled shutdown]")
+	holds(t, "after esc", s.typed("5", "enter", "esc").text(), "[5 controlled shutdown]")
 	s.typed("enter", "'1", "y")
 	if s.dialogs.len() > 0 || s.given() != model.Command(model.ShutDownBroker{Broker: 1}) {
 		t.Errorf("it has sent %v:\n%s", s.given(), s.text())
@@ -75,4 +75,14 @@ func TestOfflineStrategyLeavesOnlinePartitionsAlone(t *testing.T) {
 	s.catchUp().rest()
 	screen := newScreen(s.kill(3).run(nil), 80, 24).typed("V").previewed().typed("2").previewed()
 	holds(t, "the tab", screen.text(), "for 1 offline partition", "No leader would change.", "audit-0")
+}
+
+func TestElectionDigitsBrowseKafkasStrategies(t *testing.T) {
+	s := newScreen(labFrame(), 80, 24).typed("V")
+	for i := range methodOf(0, model.DrainLeaders) {
+		s.typed(itoa(i + 1))
+		if e, ok := s.dialogs.top().(*election); !ok || e.method != i {
+			t.Fatalf("after %d:\n%s", i+1, s.text())
+		}
+	}
 }

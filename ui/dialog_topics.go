@@ -211,6 +211,19 @@ func buildAddPartitions(d *dashboard, v []string) (model.Command, error) {
 
 const deletionMeans = "This deletes its data on all brokers, then its znodes."
 
+// deletionWarnings say what a deletion does, and which brokers it will wait for.
+func deletionWarnings(v *model.View, topic string) []string {
+	var down []int32
+	for _, p := range v.Topic(topic).Partitions() {
+		down = append(down, model.Without(p.Assignment.Replicas, v.LiveOrShuttingDown())...)
+	}
+	if len(down) == 0 {
+		return []string{deletionMeans}
+	}
+	slices.Sort(down)
+	return []string{deletionMeans, "The deletion will wait for " + words.BrokersText(slices.Compact(down)) + " to come back up."}
+}
+
 // deleteTopic asks which topic. On a real cluster, its name is then typed below the plan.
 func deleteTopic(d *dashboard) {
 	topic := d.row().Topic

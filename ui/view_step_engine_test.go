@@ -9,6 +9,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/lab/script"
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 	"kstate/zkwatch"
 )
 
@@ -104,4 +105,15 @@ func TestStandbyHomeShowsWhatTheFindingsKnow(t *testing.T) {
 	f.Brokers = nil
 	f.History = model.HistoryView{}
 	holds(t, "Home", newScreen(f, 120, 36).text(), "STANDBY", "Deletion queue ─ 1 topic", "? of 4", "broker 2  1 ▇")
+}
+
+func TestStepDetailsHaveBlankMargins(t *testing.T) {
+	s := newScreen(deletionFrame(), 120, 30).typed("4", "enter")
+	text := s.text()
+	holds(t, "the dialog", text, "Next step")
+	for _, row := range strings.Split(text, "\n")[s.front.Y:][:s.front.H] {
+		if !strings.HasPrefix(row, "   │") || canvas.Width(row) != 117 {
+			t.Errorf("a margin has text: %q", row)
+		}
+	}
 }
