@@ -138,7 +138,7 @@ func (s *randomStepper) checkEffectRow(screen string, panes announcedPanes) {
 	if strings.Contains(effect, "NO WAY BACK") {
 		return
 	}
-	writes := saysWrite.MatchString(effect) || strings.Contains(effect, "The deletion is complete")
+	writes := saysWrite.MatchString(effect) || strings.Contains(effect, "This completes the deletion")
 	refuses := strings.Contains(effect, "ZooKeeper refuses")
 	if refuses != strings.Contains(panes.text, "refused") {
 		s.t.Fatalf("only one of Effect and Writes has a refusal:\n%s", screen)

@@ -134,7 +134,7 @@ var (
 	electedBroker = regexp.MustCompile(`^Elect broker (\d+) for (\S+) \(.*: leader epoch (\d+) → (\d+), ISR ([\d,]+)\.`)
 	electedMany   = regexp.MustCompile(`^Elect (?:leaders|a leader) for (\d+) partition`)
 	toldBrokers   = regexp.MustCompile(`brokers? ([\d, and]+) (?:is|are) told`)
-	saysWrite     = regexp.MustCompile(`^Remove the znodes|That is written to ZooKeeper|ZooKeeper refuses a write|(Writes|Deletes) \d+ |(changes?|ISRs?) in ZooKeeper|NO WAY BACK +Records`)
+	saysWrite     = regexp.MustCompile(`^Remove the znodes|This writes to ZooKeeper|ZooKeeper refuses a write|(Writes|Deletes) \d+ |(changes?|ISRs?) in ZooKeeper|NO WAY BACK +Records`)
 	namesZnode    = regexp.MustCompile(`^(Write|Create|Delete) (/|the state|the assignment)`)
 	saysRequests  = regexp.MustCompile(`^(Tell|Ask) |told|brokers (stop|delete)|Sends `)
 )

@@ -33,7 +33,7 @@ func (n *Narrator) Consequence() string {
 	case step.Sends != nil && step.Moves.Count == 0 && isComplete:
 		return "Sends " + step.requestKinds() + "; nothing is written"
 	case step.Sends != nil && step.ErasesOffsets:
-		return "The brokers are told, and clients can no longer read or write"
+		return "Once the brokers are told, clients can no longer read or write"
 	case step.Sends != nil:
 		return words.Capitalized(step.sentText())
 	case p.Election != nil && p.Election.Elected() == 0:
@@ -56,13 +56,13 @@ func (s *ShownStep) writtenText(p *story.Phase) string {
 	case refused >= 0:
 		return "ZooKeeper refuses a write (" + s.Writes[refused].Failure.String() + ")"
 	case p.Kind.Deleted:
-		return "The deletion is complete"
+		return "This completes the deletion"
 	case !p.Writes && s.Phases == 1 && p.Moves():
 		return "Writes " + s.WriteCount() + " for the next transitions"
 	case !p.Writes:
 		return words.Capitalized(s.WriteVerb()) + s.WriteCount()
 	case p.Member.To.Replica != model.OfflineReplica || s.Unlisted > 0:
-		return "That is written to ZooKeeper"
+		return "This writes to ZooKeeper"
 	case s.changesLeader():
 		return "Leader and ISR change in ZooKeeper"
 	case len(s.Moves.Brokers) == 1:

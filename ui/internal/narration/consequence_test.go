@@ -8,7 +8,7 @@ import (
 )
 
 func TestConsequenceOfARefusedWrite(t *testing.T) {
-	for code, want := range map[model.Code]string{model.CodeOK: "That is written", model.CodeBadVersion: "ZooKeeper refuses"} {
+	for code, want := range map[model.Code]string{model.CodeOK: "This writes", model.CodeBadVersion: "ZooKeeper refuses"} {
 		n := pausedBefore(model.EffectGrain, nil, []model.Step{write, &model.Log{}})
 		n.Frame.Forecast.Records[0].Result = &model.Result{Ops: []model.OpResult{{Code: code}}}
 		if text := n.Consequence(); !strings.HasPrefix(text, want) {
@@ -28,9 +28,9 @@ func TestConsequence(t *testing.T) {
 		{nil, steps{goOffline, logLine}, "Only in the controller's memory; nothing is written or sent"},
 		{nil, steps{stop("clicks", false), logLine}, "Sends StopReplica delete=false; nothing is written"},
 		{nil, steps{write, stopReplica, stop("clicks", false)}, "Broker 1 leaves 1 ISR in ZooKeeper; the brokers stop replicas"},
-		{nil, steps{removePartition, tell}, "The brokers are told, and clients can no longer read or write"},
-		{nil, steps{deleteZnode, dequeue}, "The deletion is complete"},
-		{steps{clean}, steps{write, goOnline, tell}, "That is written to ZooKeeper; broker 1 is told"},
+		{nil, steps{removePartition, tell}, "Once the brokers are told, clients can no longer read or write"},
+		{nil, steps{deleteZnode, dequeue}, "This completes the deletion"},
+		{steps{clean}, steps{write, goOnline, tell}, "This writes to ZooKeeper; broker 1 is told"},
 	} {
 		expect(t, pausedBefore(model.EffectGrain, c.taken, c.ahead).Consequence(), c.want)
 	}

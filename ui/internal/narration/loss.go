@@ -32,13 +32,13 @@ func (n *Narrator) Loss() string {
 	}
 	step := n.NextStep()
 	if step.DeletesTopic || n.destroysData() {
-		return "All records are lost: the brokers delete the logs"
+		return "All records will be lost: the brokers delete the logs"
 	}
 	if p := n.NextPhase(); p.Election != nil && !p.Rest && p.Election.Tally[model.ChangesUncleanly] > 0 {
 		return electionLoss(n.Frame, p.Election, step.toldText())
 	}
 	if step.ElectsUncleanly || (n.StepSize == model.EventGrain && beginsUncleanElection(n.Frame.At)) {
-		return "Records that the new leaders lack are lost"
+		return "Records that the new leaders lack will be lost"
 	}
 	return ""
 }

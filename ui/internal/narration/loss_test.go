@@ -7,8 +7,8 @@ import (
 )
 
 const (
-	logsLost  = "All records are lost: the brokers delete the logs"
-	tailsLost = "Records that the new leaders lack are lost"
+	logsLost  = "All records will be lost: the brokers delete the logs"
+	tailsLost = "Records that the new leaders lack will be lost"
 )
 
 func askOperatorElection(s model.Strategy) model.Step {
