@@ -62,7 +62,11 @@ func (w *wrapper) addWord(st Style, word string) {
 }
 
 func (w *wrapper) add(st Style, text string) {
-	w.row = append(w.row, Span{st, text})
+	if last := len(w.row) - 1; text == "→ " && last >= 0 && w.row[last].Style == st {
+		w.row[last].Text += text // withASCIIArrows needs the spaces on both sides
+	} else {
+		w.row = append(w.row, Span{st, text})
+	}
 	w.used += Width(text)
 }
 
