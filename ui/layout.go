@@ -101,7 +101,8 @@ func (d *dashboard) drawFrame(a area) {
 
 // hintCoversAddress reports whether a demo's hint saves a row. On their own ZooKeeper, users look at the znodes meanwhile.
 func (d *dashboard) hintCoversAddress() bool {
-	return d.isLow() || (d.h < hintRowFrom && !strings.Contains(d.frame.Address, model.LabChrootPrefix))
+	_, coversHintRow := d.dialogs.top().(*election)
+	return d.isLow() || coversHintRow || (d.h < hintRowFrom && !strings.Contains(d.frame.Address, model.LabChrootPrefix))
 }
 
 // remarks are the rows that come and go: about the held step, and what the counts of the health strip rest on.
