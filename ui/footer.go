@@ -73,7 +73,7 @@ func (d *dashboard) ranked() *[rankEnd][]key.Help {
 	for i := range d.keys {
 		switch b, r := &d.keys[i], d.keys[i].rank(d); {
 		case r == unseen:
-		case b.shownAs != "": // the arrows lead their group
+		case b.shownAs != "": // such keys lead their group
 			keys[r] = slices.Insert(keys[r], 0, b.shown(d))
 		default:
 			keys[r] = append(keys[r], b.shown(d))

@@ -19,7 +19,7 @@ type binding struct {
 	does        string // what it does, for the palette and docs/keys.md
 	group       string
 	footer      rank
-	shownAs     string // in the footer, if it stands for several keys
+	shownAs     string // in the footer, if it stands for several keys or must come first
 	steps       bool   // forwards or back
 	early       bool   // it works before the first frame
 	near        view   // the view whose rows it changes; there it comes earlier in the footer

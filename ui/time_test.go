@@ -52,7 +52,7 @@ func TestTheLogMovesTheWholeScreen(t *testing.T) {
 	o.play("~nothing was done, because you are viewing the history")
 	l.Session().Do(model.StartBroker{Broker: 3})
 	o.until("that the controller goes on", func() bool { return o.frame.Past.Present.View.IsLive(3) })
-	o.play(".|~RUNNING.*|~│ leader +.1 [^≠\n]* 1\n")
+	o.play(".|~RUNNING.*|~│ leader +.1 [^≠\n]* =\n")
 	if o.frame.View.IsQueued("orders") {
 		t.Error("a command from the past has reached the cluster")
 	}

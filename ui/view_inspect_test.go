@@ -40,7 +40,10 @@ func inspectedDeletion(w, h int) *screen {
 		move, moves := at.(*model.MoveReplica)
 		return moves && move.To == model.ReplicaDeletionStarted
 	})
-	s.inspected(st.frame(), st.Store.Znodes()).draw()
+	f := st.frame()
+	f.Queue, f.QueueLen = st.engine.Queue(h)
+	f.Open = st.engine.OpenRequests(h)
+	s.inspected(f, st.Store.Znodes()).draw()
 	return s.typed("right", "home", "n")
 }
 

@@ -62,6 +62,9 @@ func (m *moment) notes(id ID) (notes []string) {
 	if why := m.whyUnknown(f); why != "" {
 		return append(notes, "Unknown: "+why+".")
 	}
+	if id == eventQueue && m.Event != nil {
+		notes = append(notes, "Running: "+m.Event.Event.String())
+	}
 	if l, ok := m.members(f).(listing); ok && l.omitted > 0 {
 		notes = append(notes, fmt.Sprintf("The first %d of %s are listed.", l.carried, l.total))
 	}

@@ -116,6 +116,7 @@ func TestDetailsSayWhatIsMissing(t *testing.T) {
 		{nil, watches, "it was not recorded for this moment."},
 		{nil, eventQueue, "eventManager.queue."},
 		{[]change{busy}, eventQueue, "The first 2 of 5 are listed."},
+		{[]change{func(w *world) { w.frame.Event = &model.QueuedEvent{Event: &model.Startup{}} }}, eventQueue, "Running: Startup"},
 		{[]change{busy}, config + "/0", "delete.topic.enable  true"},
 		{[]change{observed}, eventQueue, "only the cluster's own controller has this."},
 		{[]change{observed, queued}, orders, "Step (4) infers them."},

@@ -178,11 +178,13 @@ func (id ID) Subject() model.Subject {
 	return s
 }
 
-// Name is what a row is called below its parent, whose name it does not repeat. That of an entry needs Tree.Name.
+// Name is what a row is called below its parent, whose name it does not repeat. For an entry, Tree.Name says more.
 func (id ID) Name() string {
 	switch s := id.Subject(); {
 	case id == ZooKeeper:
 		return "ZooKeeper"
+	case id.kind() == entryRow:
+		return "entry " + itoa(number(id.key())+1)
 	case id.Parent() == leadershipInfo:
 		return leaderName(id.key())
 	case s.Kind == model.BrokerSubject:

@@ -35,7 +35,7 @@ func FollowsZnodes(f *model.Frame) bool {
 // MomentOf returns what the tree needs of a frame.
 func MomentOf(f *model.Frame) *model.Moment {
 	return &model.Moment{View: f.View, Znodes: f.Znodes, Controller: f.Controller,
-		Queue: f.Queue, QueueLen: f.QueueLen, Open: f.Open, Channels: f.Channels}
+		Event: f.Event, Queue: f.Queue, QueueLen: f.QueueLen, Open: f.Open, Channels: f.Channels}
 }
 
 func newMoment(f *model.Frame, m *model.Moment) *moment {

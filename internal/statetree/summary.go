@@ -194,7 +194,7 @@ func (m *moment) fieldSummary(f *field) (phrases []Phrase) {
 		phrases = append(phrases, Phrase{Text: itoa(m.groups(f)[key].count) + " " + name, Severity: groupSeverity(f.id.child(key))})
 	}
 	if phrases == nil {
-		return phraseOf(Normal, model.Plural(len(m.groups(f)), "leader"))
+		return phraseOf(Normal, "0 leaderless")
 	}
 	return phrases
 }

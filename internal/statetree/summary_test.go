@@ -19,7 +19,7 @@ func TestSummary(t *testing.T) {
 		{nil, liveBrokers, "1,2"},
 		{nil, liveBrokers + "/1", "leads 2 of 4"},
 		{nil, toBeDeleted, "none"},
-		{nil, leadershipInfo, "2 leaders"},
+		{nil, leadershipInfo, "0 leaderless"},
 		{nil, allTopics, "2 topics"},
 		{nil, orders, "2 partitions"},
 		{nil, orders + "/1", "leader 2, ISR 2,1"},
@@ -119,6 +119,7 @@ func TestFullName(t *testing.T) {
 		"/brokers/ids":          "/brokers/ids",
 		liveBrokers + "/1":      "broker 1",
 		toBeDeleted + "/orders": "orders in topicsToBeDeleted",
+		eventQueue + "/0":       "entry 1",
 		orders + "/0":           "orders-0",
 		orders + "/0/1":         "orders-0 on broker 1",
 	} {

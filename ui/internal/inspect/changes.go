@@ -35,7 +35,7 @@ func (in *Inspector) DrawChanges(a area, hint string) {
 	case lines != nil, in.inspection == nil:
 		a.PutLines(lines)
 	case in.inspection.Before == nil:
-		a.PutText(faint, "There is no earlier moment to compare.")
+		a.PutText(faint, "Not compared: the controller has just started, or the moment before was not kept.")
 	case !in.tree.IsCompared(statetree.ZooKeeper):
 		a.PutText(faint, "Nothing in memory. The znodes are not known.")
 	default:

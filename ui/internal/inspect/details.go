@@ -75,7 +75,7 @@ func (in *Inspector) memoryLines(id statetree.ID, w int) (lines []line) {
 	case !in.tree.IsKnown(id):
 		say(warn, "kstate is not the controller now, so it has no memory of the cluster.")
 	case id.IsGroup():
-	case in.row(id).change == statetree.Removed:
+	case in.row(id).change == statetree.Removed && id == id.Original(): // an alias may have left its group earlier
 		say(warn, "The last step has removed it from "+id.Parent().Name()+".")
 	case !in.tree.Has(id):
 		say(warn, "It is not in "+id.Parent().Name()+".")

@@ -94,6 +94,9 @@ func detailsPane(a area, f *model.Frame, t *statetree.Tree, id statetree.ID, foc
 	name := t.FullName(id)
 	if s := id.Subject(); s.Kind != model.NoSubject {
 		name = words.Capitalized(words.SubjectName(s))
+		if canvas.Width(name) > a.W-canvas.FrameWidth {
+			name = shortName(f.Cluster(), id, s.Name(), a.W-canvas.FrameWidth)
+		}
 	}
 	return a.Pane(canvas.ShortMiddle(name, a.W-canvas.FrameWidth), focused, inferred(f, id))
 }

@@ -90,3 +90,11 @@ func TestFormerValuesStayInTheirColumn(t *testing.T) {
 		}
 	}
 }
+
+func TestAliasIsNotSaidToLeaveAGroupThatItHadLeft(t *testing.T) {
+	w := afterOutage()
+	w.beginStep()
+	w.RemoveTopic("orders")
+	w.in.Reveal("Controller/replicaStates/OnlineReplica/orders-0@1")
+	w.mustShow(t, `It is not in OnlineReplica`)
+}

@@ -28,7 +28,7 @@ func valueLines(values []statetree.Value, w int) (lines []line) {
 	switch {
 	case !slices.ContainsFunc(values, func(v statetree.Value) bool { return v.Stored.Applies() }):
 	case w < leastForBoth:
-		lines = canvas.WrapText(faint, "in memory; = also in ZooKeeper", w, 0)
+		lines = canvas.WrapText(faint, "memory; = in ZooKeeper too", w, 0)
 	default:
 		t.stored = t.memory + min(widestColumn, (w-t.memory)/5*3+canvas.Gap, w-t.memory-len("ZooKeeper"))
 		lines = []line{{{faint, canvas.Pad(blanks(t.memory)+"memory", t.stored) + "ZooKeeper"}}}
@@ -51,7 +51,9 @@ func (t table) memoryLines(v statetree.Value) []line {
 		l = append(l, marks[statetree.Modified])
 	} else {
 		l = append(l, marks[statetree.Unchanged])
-		p.Text = v.Now.String() // there is room for the whole name of a state
+		if t.memory+len(v.Now.String()) <= t.width { // there is room for the whole name of a state
+			p.Text = v.Now.String()
+		}
 	}
 	value := phraseLine(p, plain)
 	longestWord := 0
