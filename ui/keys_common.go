@@ -119,7 +119,7 @@ func lookKeys(d *dashboard) []binding {
 		{Binding: bind("why", "w"), does: "explain what is wrong: with the selected row, with evidence and fixes; if none is selected, with the controller", footer: viewing,
 			idle: (*dashboard).welcoming, run: (*dashboard).explain},
 		{Binding: bind("fix", "f"), does: "fix it: choose among the remedies for the selected finding or row", footer: viewing, disabled: noFix, run: (*dashboard).fix},
-		{Binding: bind("controller", "8"), does: "inspect the controller: its epoch, configuration and watches", run: (*dashboard).inspectController},
+		{Binding: bind("controller", "8"), does: "inspect the controller: its epoch and its counts", run: (*dashboard).inspectController},
 		countKey, followTopicKey,
 		{Binding: bind("ask brokers", "a"), does: "ask the brokers, or stop that: whether they answer and lead, and what is on their disks; it only reads", near: &d.brokers,
 			disabled: cannotAsk, run: func(d *dashboard) { d.sendCommand(model.AskBrokers{On: !d.frame.Asking.On}) }},

@@ -82,16 +82,17 @@ func (d *dashboard) drawStepColumns(a area, remarks []line) {
 		d.drawSteps(lists.TakeLeft(graphsColumn).Stack())
 		panes.DrawEventQueue(lists.Stack(), d.frame)
 	}
-	d.drawGraphsColumn(a.TakeLeft(graphsColumn).Stack(), h)
+	left := a.TakeLeft(graphsColumn).Stack()
+	if d.stepShowsChanges() {
+		above := h - h/6
+		d.drawGraphsColumn(left.Take(above), above)
+		d.inspector.SetFrame(d.frame)
+		d.inspector.DrawChanges(left, " in Inspect (6)")
+	} else {
+		d.drawGraphsColumn(left, h)
+	}
 
 	a = a.Stack()
-	if d.stepShowsChanges() {
-		changes := a.Take(h / 5)
-		h -= changes.H
-		d.inspector.SetFrame(d.frame)
-		d.inspector.DrawChanges(changes, " in 6")
-		onClick(changes, (*dashboard).inspectController)
-	}
 	if noStep(d) == "" {
 		onClick(a, open(newStepDetail))
 	}
@@ -105,8 +106,8 @@ func (d *dashboard) drawStepColumns(a area, remarks []line) {
 
 // stepShowsChanges reports whether the Step view is open, and large enough for the pane of changes from Inspect.
 func (d *dashboard) stepShowsChanges() bool {
-	const leastHeight = 44
-	return d.showsSteps() && !d.zoomed && d.w >= sideBySide && d.h >= leastHeight
+	const leastHeight = 48
+	return d.showsSteps() && !d.zoomed && d.w >= threeColumns && d.h >= leastHeight
 }
 
 // drawGraphsColumn has h rows if there are no remarks. Its panes hold still for all steps of a request.

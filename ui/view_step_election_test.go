@@ -132,7 +132,7 @@ func TestALargeElectionIsCountedByOutcome(t *testing.T) {
 	holds(t, "the counts", screen.text(), "Election of 98 partitions",
 		"Elect leaders for 96 partitions; no eligible leader for 2 more.", "broker 5  down")
 	golden(t, "election_production", screen.text()+"\n"+newScreen(f, 120, 36).typed("4").text())
-	holds(t, "the bars", newScreen(f, 200, 50).typed("4").text(), "broker 5   98 →   0   -98", "and 93 more: 93 get a new leader", "► next leader")
+	holds(t, "the bars", newScreen(f, 200, 58).typed("4").text(), "broker 5   98 →   0   -98", "and 93 more: 93 get a new leader", "► next leader")
 	holds(t, "the list", screen.typed("enter", "enter").text(), "2 have no in-sync replica up", "96 get a new leader", "leader 5 → 6")
 	holds(t, "another partition", screen.typed("enter").text(), "no eligible leader, so nothing is written", "broker 5  down, although it is in the ISR")
 	holds(t, "one that was only counted", screen.typed("enter", "enter", "end", "enter").text(), "__transaction_state-44: leader", "the first replica that is up and in sync")

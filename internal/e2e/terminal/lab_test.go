@@ -204,7 +204,7 @@ func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 			p.Await(clitest.Timeout, "the partitions", clitest.Holding("orders-0"))
 			p.Keys("Enter")
 			p.Await(clitest.Timeout, "the difference", func(text string) bool {
-				return strings.Contains(text, "NonExistentPartition") && strings.Contains(text, "≠")
+				return strings.Contains(text, "NonExistent") && strings.Contains(text, "≠") && strings.Contains(text, "~Offline")
 			})
 			p.Keys("1")
 			p.Asked("S", "Start a broker", clitest.ClearLine, "3", "y")
@@ -248,8 +248,8 @@ func TestThePlainLabHasNoBalancer(t *testing.T) {
 	t.Parallel()
 	p, _ := openLab(t, 120, 36)
 	p.Await(clitest.Timeout, "the first screen", clitest.Holding("► Step through a deletion"))
-	p.Keys("8")
-	p.Await(clitest.Timeout, "the controller's settings", clitest.Holding("auto.leader.rebalance.enable=false"))
+	p.Keys("8", "/", "auto.leader", "Enter")
+	p.Await(clitest.Timeout, "the controller's settings", clitest.Holding("auto.leader.rebalance.enable  false"))
 }
 
 // Runs an unclean election by key. The preview must say what it costs, and the result must
