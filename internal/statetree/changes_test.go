@@ -8,6 +8,8 @@ import (
 	"kstate/model"
 )
 
+var changeNames = [...]string{Unchanged: "unchanged", Modified: "modified", Added: "added", Removed: "removed"}
+
 func TestChange(t *testing.T) {
 	restat := func(stat model.Stat) change {
 		return func(w *world) { w.znodes["/controller_epoch"] = model.Znode{Data: []byte("1"), Stat: stat} }
@@ -39,11 +41,13 @@ func TestChange(t *testing.T) {
 		{"its entry", []change{step, busy}, eventQueue + "/0", Unchanged},
 		{"a batch that was not kept", []change{step, loseBatch}, requestBatch, Unchanged},
 	} {
-		tree := newWorld().after(c.changes...).tree()
-		if got := tree.Change(c.row); got != c.want {
-			t.Errorf("%s: %s has the change %d, want %d", c.name, c.row, got, c.want)
-		}
-		checkRows(t, tree, Root)
+		t.Run(c.name, func(t *testing.T) {
+			tree := newWorld().after(c.changes...).tree()
+			if got := tree.Change(c.row); got != c.want {
+				t.Errorf("%s is %s, want %s", c.row, changeNames[got], changeNames[c.want])
+			}
+			checkRows(t, tree, Root)
+		})
 	}
 }
 

@@ -30,6 +30,8 @@ func TestHealthChartScalesEachSeriesAndLeavesGaps(t *testing.T) {
 		f.Attention.Offline = offline
 		f.Connection.Connected = offline != disconnected
 		chart.Note(f)
+		f.Attention.Offline = 0 // an interval keeps its worst count
+		chart.Note(f)
 	}
 	checkPicture(t, "after an outage", pictureOf(38, ChartHeight, func(a area) { chart.Draw(a, f) }), `
 ─ Health ─ partitions, last 6 min ────
