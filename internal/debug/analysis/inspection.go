@@ -21,9 +21,6 @@ func (w *Worker) updateInspection(j *job) {
 		return
 	}
 	last := j.answers.Inspection
-	if j.inspectedInFlight {
-		last = nil
-	}
 	in := Inspect(j.frame, &s, j.Inspect, last)
 	if in == last {
 		return
@@ -31,7 +28,6 @@ func (w *Worker) updateInspection(j *job) {
 	w.publish(j, func(newest *job) {
 		if newest.Inspect == j.Inspect {
 			newest.answers.Inspection = in
-			newest.inspectedInFlight = j.frame.Run == model.Waiting
 		}
 	})
 }
@@ -93,6 +89,9 @@ func addMoments(in *model.Inspection, f *model.Frame, s *Snapshot, g model.Grain
 		in.NoZnodes = s.Err.Error()
 	}
 	in.Now = masked(f, now, in.Record, f.Now)
+	if f.Run == model.Waiting { // the step has its record already, but its result has yet to change the memory
+		in.Record--
+	}
 
 	start := lastStepStart(f, g)
 	if start < h.First {

@@ -110,3 +110,14 @@ func TestInspectionMasksWhatAnExportDrops(t *testing.T) {
 		}
 	}
 }
+
+func TestInspectionOfAStepInFlightIsNotTakenForItsResult(t *testing.T) {
+	f := afterStep(model.LabMode, model.Record{Step: &model.Call{}}, znodes.New(), znodes.New())
+	f.Run = model.Waiting
+	inFlight := inspectTree(f, "")
+	f.Run = model.Paused
+	result := analysis.Inspect(f, &analysis.Snapshot{Snapshot: *state.NewSnapshot("")}, model.Inspect{Tree: true}, inFlight)
+	if inFlight.Record == f.Moment() || result.Record != f.Moment() {
+		t.Errorf("at %d, they are for the records %d and %d", f.Moment(), inFlight.Record, result.Record)
+	}
+}

@@ -60,9 +60,6 @@ type job struct {
 	forecastBasis forecastBasis // of answers.Forecast
 	dropBasis     dropBasis     // of answers.Drop
 	previewedWith int64         // the time of the brokers' answers in answers.Preview
-
-	// inspectedInFlight is set if a step awaited its result in answers.Inspection. That changes the memory, but adds no record.
-	inspectedInFlight bool
 }
 
 // Worker answers for one series of frames. Its methods never wait for its work.
