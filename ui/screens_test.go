@@ -57,8 +57,8 @@ func inspectedFrame() *model.Frame {
 	for i := range list {
 		tree.Apply(&list[i])
 	}
-	f.Inspection = inspection(f, tree, model.Inspect{Tree: true})
 	f.Run = model.Paused
+	f.Inspection = inspection(f, tree, model.Inspect{Tree: true})
 	call := &model.Call{Fenced: true, Epoch: 1, Ops: []model.Op{
 		{Kind: model.OpSet, Path: state.Path, Data: []byte(`{"controller_epoch":1,"leader":3,"version":1,"leader_epoch":1,"isr":[3,1]}`)},
 		{Kind: model.OpDelete, Path: "/admin/delete_topics/orders", Version: model.AnyVersion}}}
