@@ -111,7 +111,7 @@ func (m *moment) groupMembers(f *field, key string) Children {
 // groupSize does not call a group empty while some values are unknown.
 func (m *moment) groupSize(id ID) Datum {
 	n := m.children(id).Len()
-	if n == 0 && (m.isOfLogs() || m.has(id.Parent().child(unknown.text)) || m.whyUnknown(id.field()) != "") {
+	if n == 0 && (m.mayLackPartitions() || m.has(id.Parent().child(unknown.text)) || m.whyUnknown(id.field()) != "") {
 		return unknown
 	}
 	return numberOf(n)

@@ -126,6 +126,12 @@ func (m *moment) hidesStates(topic string) bool { return m.ofZnodes && m.view.Is
 // isOfLogs reports whether the view has only what a controller has happened to mention.
 func (m *moment) isOfLogs() bool { return m.inferred && !m.ofZnodes }
 
+// mayLackPartitions reports whether the cluster may have partitions that are not in the view.
+func (m *moment) mayLackPartitions() bool {
+	unreadableTopics, _ := m.view.UnreadableCounts()
+	return m.isOfLogs() || unreadableTopics > 0
+}
+
 // isUnreadable shows no data, so it also takes the unmasked znodes of a frame.
 func (m *moment) isUnreadable(path string) bool {
 	return m.Znodes != nil && m.Znodes.Znode(path).Err != ""

@@ -193,6 +193,9 @@ func (m *moment) fieldSummary(f *field) (phrases []Phrase) {
 		}
 		phrases = append(phrases, Phrase{Text: itoa(m.groups(f)[key].count) + " " + name, Severity: groupSeverity(f.id.child(key))})
 	}
+	if phrases == nil && m.mayLackPartitions() {
+		return phraseOf(Normal, "in part")
+	}
 	if phrases == nil {
 		return phraseOf(Normal, "0 leaderless")
 	}

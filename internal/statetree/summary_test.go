@@ -9,6 +9,8 @@ import (
 
 func TestSummary(t *testing.T) {
 	longName := func(w *world) { w.QueueTopicDeletion("prod.eu-west-1.orders") }
+	hiddenTopic := func(w *world) { w.SetTopicUnreadable("orders", "NOAUTH") }
+	loggedLeader := func(w *world) { w.PutLeadership(orders0, &model.LeaderIsrAndControllerEpoch{}) }
 	newBroker := func(w *world) { w.PutBroker(model.Broker{ID: 3}) }
 	for _, c := range []struct {
 		changes []change
@@ -63,6 +65,9 @@ func TestSummary(t *testing.T) {
 		{[]change{observed, forbid(model.DeleteTopicsPath)}, toBeDeleted, "unknown"},
 		{[]change{observed, queued}, partitionStates, "2 unknown, 2 Online"},
 		{[]change{observed, queued}, replicaStates + "/ReplicaDeletionStarted", "unknown"},
+		{[]change{observed, hiddenTopic}, partitionStates + "/OfflinePartition", "unknown"},
+		{[]change{observed, hiddenTopic}, leadershipInfo, "in part"},
+		{[]change{ofLogs, loggedLeader}, leadershipInfo, "in part"},
 		{[]change{ofLogs}, liveBrokers, "unknown"},
 		{[]change{ofLogs}, leadershipInfo, "1 unknown"},
 		{[]change{ofLogs}, ZooKeeper, "unknown!"},
