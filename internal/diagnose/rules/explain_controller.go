@@ -85,7 +85,7 @@ func (e *explainer) pendingFacts() {
 		}
 	}
 	if len(moving) > 0 {
-		e.Facts = append(e.Facts, e.at(model.TopicPath(moving[0].Topic), fmt.Sprintf("%s running: %s", model.Plural(len(moving), "reassignment"), model.FirstOf(moving, numbersShown, ", ")), ""))
+		e.Facts = append(e.Facts, e.atTopic(moving[0].Topic, fmt.Sprintf("%s running: %s", model.Plural(len(moving), "reassignment"), model.FirstOf(moving, numbersShown, ", ")), ""))
 	}
 	if n := e.children(model.DeleteTopicsPath); n > 0 {
 		e.Facts = append(e.Facts, e.at(model.DeleteTopicsPath, model.Plural(n, "topic")+" to be deleted", ""))

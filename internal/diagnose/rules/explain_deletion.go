@@ -93,6 +93,20 @@ func (e *explainer) stalled(name string) []model.Cause {
 	return out
 }
 
+// interrupted finds a started deletion for which the controller has no event, and awaits no response. Kafka
+// only logs an error that ends an event, such as a refused write, and schedules no retry.
+func (e *explainer) interrupted(name string) []model.Cause {
+	if !e.knows(state.ControllerMemory) || e.queued > 0 || !e.view.TopicsWithDeletionStarted.Has(name) {
+		return nil
+	}
+	if t := e.view.Topic(name); t != nil && t.ReplicaCounts[model.ReplicaDeletionStarted] > 0 {
+		return nil
+	}
+	return []model.Cause{{What: DeletionInterrupted, Subject: "the controller has stopped working on it, probably after an error; see its log", Holds: true,
+		Evidence: []model.Evidence{remembers("the deletion has started, but no event is queued, and no replica awaits a response")},
+		Resumes:  e.hints(moveController())}}
+}
+
 // unansweredDeletions has a cause for each silent broker that was told to delete
 // replicas of the topic: the controller waits for its answer forever.
 func (e *explainer) unansweredDeletions(name string) []model.Cause {

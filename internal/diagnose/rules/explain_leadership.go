@@ -82,7 +82,7 @@ func (e *explainer) leadership() opening {
 	}
 	if len(unassigned) > 0 {
 		e.Causes = append(e.Causes, model.Cause{What: string(AssignmentEmpty), Subject: "automatic balancing does nothing, because it fails at partitions without replicas: " + model.FirstOf(unassigned, numbersShown, ", "), Holds: true,
-			Evidence: []model.Evidence{e.at(model.TopicPath(unassigned[0].Topic), fmt.Sprintf("partition %d has no replicas", unassigned[0].Partition), "")},
+			Evidence: []model.Evidence{e.atTopic(unassigned[0].Topic, fmt.Sprintf("partition %d has no replicas", unassigned[0].Partition), "")},
 			Resumes:  seePartition(unassigned[0])})
 	}
 	e.Causes = append(e.Causes, e.controllerCauses()...)
@@ -216,7 +216,7 @@ func (e *explainer) skewCause() *model.Cause {
 			x.Resumes = e.hints(balanceTopic(t.Name))
 		}
 		says := fmt.Sprintf("broker %d is first for %d of %s", most.Broker, e.firstIn(t, most.Broker), model.Plural(t.PartitionCount(), "partition"))
-		if x.Evidence = append(x.Evidence, e.at(model.TopicPath(t.Name), says, "")); len(x.Evidence) == FewLines {
+		if x.Evidence = append(x.Evidence, e.atTopic(t.Name, says, "")); len(x.Evidence) == FewLines {
 			break
 		}
 	}

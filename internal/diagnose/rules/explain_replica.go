@@ -20,8 +20,7 @@ func (e *explainer) replica(r model.Replica) opening {
 	status, _ := p.Replica(r.Broker)
 	e.State = status.State.String()
 	if !slices.Contains(p.Assignment.Replicas, r.Broker) {
-		e.Causes = append(e.Causes, model.Cause{What: NotAssigned, Subject: fmt.Sprintf("broker %d has no replica of %s", r.Broker, tp), Holds: true,
-			Evidence: []model.Evidence{e.assignmentEvidence(tp, p)}, Resumes: advise("reassign the partition to brokers that include this one")})
+		e.Causes = append(e.Causes, e.notAssigned(r, p))
 		return unwell("%s", sentence(e.Causes[0].Subject))
 	}
 	if why := e.whyUnseen(tp, p); why != "" {
@@ -42,6 +41,17 @@ func (e *explainer) replica(r model.Replica) opening {
 		e.Causes = append(e.Causes, e.topicDeleting(tp.Topic))
 	}
 	return e.replicaOpening(r, p)
+}
+
+func (e *explainer) notAssigned(r model.Replica, p *model.Partition) model.Cause {
+	x := model.Cause{What: NotAssigned, Subject: fmt.Sprintf("broker %d has no replica of %s", r.Broker, r.TopicPartition), Holds: true,
+		Evidence: []model.Evidence{e.assignmentEvidence(r.TopicPartition, p)},
+		Resumes:  advise("reassign the partition to brokers that include this one")}
+	if e.view.IsQueued(r.Topic) { // Kafka refuses to reassign it
+		x.Subject += ", and " + topicIsMarked
+		x.Resumes = seeTopic(r.Topic)
+	}
+	return x
 }
 
 // unseenReplica answers without the state of the partition: only an outage still shows.

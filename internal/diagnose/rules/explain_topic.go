@@ -64,7 +64,7 @@ func (e *explainer) topicFact(name string) {
 	if t := e.view.Topic(name); t != nil {
 		n = t.PartitionCount()
 	}
-	e.addBackground(e.at(model.TopicPath(name), model.Plural(n, "partition"), "there is no such topic"))
+	e.addBackground(e.atTopic(name, model.Plural(n, "partition"), "there is no such topic"))
 }
 
 // brokenTopic answers for a topic whose znode cannot be decoded, and for its partitions.
@@ -140,7 +140,7 @@ func (e *explainer) deletion(name string) opening {
 	e.Causes = append(e.Causes, e.blockersIn(name)...)
 	e.Causes = append(e.Causes, e.controllerCauses()...)
 	if !e.held() {
-		e.Causes = append(e.slowDeleters(name), e.Causes...)
+		e.Causes = slices.Concat(e.interrupted(name), e.slowDeleters(name), e.Causes)
 	}
 	return e.deletionOpening(name)
 }
@@ -242,7 +242,7 @@ func (e *explainer) absentReplicas(name string) []model.Cause {
 			list := partitions[what][id]
 			x := e.explainOutage(what, id)
 			x.What, x.Subject = string(model.OfflineReplicas), x.Subject+" and still has "+model.Plural(len(list), "replica")
-			x.Evidence = append(x.Evidence, e.at(model.TopicPath(name), fmt.Sprintf("broker %d has a replica of %s %s", id, partitionsWord(list), model.FirstOf(list, numbersShown, ",")), ""))
+			x.Evidence = append(x.Evidence, e.atTopic(name, fmt.Sprintf("broker %d has a replica of %s %s", id, partitionsWord(list), model.FirstOf(list, numbersShown, ",")), ""))
 			x.Evidence = append(x.Evidence, e.replicaStates(name, id, list)...)
 			if what == BrokerNotRegistered && !model.IsInternalTopic(name) { // its deletion is nobody's goal
 				x.Resumes = keep
@@ -279,7 +279,7 @@ func (e *explainer) moves(name string) []model.Cause {
 		x := model.Cause{What: string(model.ReassignmentInProgress), Subject: tp.String() + " is being reassigned",
 			Holds:     !e.knows(state.ControllerMemory) || e.view.IneligibleReason(name) == model.ReassignmentInProgress,
 			BlockedBy: []string{"reassignment:" + tp.String()},
-			Evidence:  []model.Evidence{e.at(model.TopicPath(name), fmt.Sprintf("partition %d: adding %s, removing %s", n, model.IDsOrNone(a.Adding), model.IDsOrNone(a.Removing)), "")}}
+			Evidence:  []model.Evidence{e.atTopic(name, fmt.Sprintf("partition %d: adding %s, removing %s", n, model.IDsOrNone(a.Adding), model.IDsOrNone(a.Removing)), "")}}
 		if !x.Holds {
 			x.BlockedBy = nil
 			x.Evidence = append(x.Evidence, remembers("the deletion does not wait for the reassignment"))

@@ -17,6 +17,7 @@ import (
 // Words for causes that the lists of tree files have no word for.
 const (
 	ReplicaDeletionUnanswered = "replica-deletion-unanswered" // the broker never confirmed it
+	DeletionInterrupted       = "deletion-interrupted"        // an error ended the event that was deleting the topic
 	TopicMarkedIneligible     = "leftover-ineligible-mark"    // the reason is gone, the mark is not
 	BrokerNotRegistered       = "broker-not-registered"
 	BrokerShuttingDown        = "broker-shutting-down"
@@ -59,6 +60,7 @@ type knownCluster struct {
 	rolledBack        func() []state.Belief
 	lastCopies        func() map[model.TopicPartition][]int32
 	subjects          map[Kind]map[string]bool // of findings; see Reached
+	diverged          map[string]bool          // by topic; see atTopic
 	lastSettings      struct {
 		topic  string
 		data   []byte
@@ -98,6 +100,7 @@ func (c *knownCluster) prepare() {
 	c.rolledBack = sync.OnceValue(c.findRolledBack)
 	c.protocol = sync.OnceValue(c.parseProtocol)
 	c.subjects = map[Kind]map[string]bool{}
+	c.diverged = map[string]bool{}
 	c.backlogs, c.orphanedSettings = sync.OnceValue(c.measureBacklogs), sync.OnceValue(c.findOrphanedSettings)
 	c.topicsWithoutISRs = sync.OnceValue(c.findTopicsWithoutISRs)
 	c.desertedLeaders = sync.OnceValue(c.findDesertedLeaders)

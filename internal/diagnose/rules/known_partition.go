@@ -75,7 +75,7 @@ func (c *knownCluster) assignmentEvidence(tp model.TopicPartition, p *model.Part
 	if a.IsBeingReassigned() {
 		says += fmt.Sprintf(", adding %s, removing %s", model.IDsOrNone(a.Adding), model.IDsOrNone(a.Removing))
 	}
-	return c.at(model.TopicPath(tp.Topic), says, "there is no such topic, but the controller remembers it")
+	return c.atTopic(tp.Topic, says, "there is no such topic, but the controller remembers it")
 }
 
 // epochEvidence is the controller epoch in its znode. The one in memory differs if

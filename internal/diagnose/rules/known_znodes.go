@@ -30,6 +30,39 @@ func (c *knownCluster) at(path, says, missing string) model.Evidence {
 	return e
 }
 
+// atTopic is at for a statement about a topic's assignments. Those in a controller's memory can differ from
+// the znode: after an edit by hand, or at the end of a deletion.
+func (c *knownCluster) atTopic(topic, says, missing string) model.Evidence {
+	diverged, compared := c.diverged[topic]
+	if !compared {
+		diverged = c.knows(state.ControllerMemory) && c.assignmentsDiverge(topic)
+		c.diverged[topic] = diverged
+	}
+	if diverged {
+		says = "differs from the controller's memory; in memory: " + says
+	}
+	return c.at(model.TopicPath(topic), says, missing)
+}
+
+func (c *knownCluster) assignmentsDiverge(topic string) bool {
+	z, ok := c.data(model.TopicPath(topic))
+	if !ok {
+		return false
+	}
+	stored, _, err := model.DecodeTopic(z.Path, z.Data)
+	if err != nil {
+		return true
+	}
+	remembered := 0
+	for n, p := range c.view.Topic(topic).Partitions() {
+		if a, ok := stored.Assignment(n); !ok || !a.Equal(*p.Assignment) {
+			return true
+		}
+		remembered++
+	}
+	return remembered != len(stored.Partitions)
+}
+
 // remembers is evidence from the controller's memory.
 func remembers(format string, args ...any) model.Evidence {
 	return model.Evidence{Says: fmt.Sprintf(format, args...)}

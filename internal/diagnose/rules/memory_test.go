@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -23,6 +24,8 @@ type bench struct {
 	silent   map[int32]bool             // brokers that answer no deletion
 	refusing map[int32]bool             // brokers that refuse a deletion as a whole
 	owed     []model.Input
+	refuseAt int // ZooKeeper refuses the write with this number, from 1
+	writes   int
 }
 
 func newBench(t *testing.T, brokers ...int32) *bench {
@@ -31,7 +34,7 @@ func newBench(t *testing.T, brokers ...int32) *bench {
 	for _, p := range model.PersistentPaths() {
 		b.put(p, nil)
 	}
-	b.world = world.New(world.Options{Store: b.store, Respond: b.respond})
+	b.world = world.New(world.Options{Store: b.store, Respond: b.respond, May: b.may})
 	for _, id := range brokers {
 		b.start(id)
 	}
@@ -83,6 +86,11 @@ func (b *bench) respond(broker int32, r model.ControlRequest) (model.ControlResp
 		}
 	}
 	return out, true
+}
+
+func (b *bench) may(*model.Op) bool {
+	b.writes++
+	return b.writes != b.refuseAt
 }
 
 // pay has the brokers answer what they owe.
@@ -353,6 +361,77 @@ func TestDeletionWithoutAStateZnode(t *testing.T) {
 	e := b.why(model.TopicSubject, "t")
 	if !e.Found || !slices.Contains(whats(e), "no-state-znode") {
 		t.Errorf("%s, found %t: %v\n%+v", e.State, e.Found, whats(e), e.Facts)
+	}
+}
+
+func TestDeletionWithEachOfItsWritesRefused(t *testing.T) {
+	interrupted := 0
+	for write := 1; ; write++ {
+		b := newBench(t, 1, 2)
+		b.create("t", 1, 2)
+		b.writes, b.refuseAt = 0, write
+		b.delete("t")
+		if b.writes < write {
+			break
+		}
+		if b.peek(model.DeleteTopicPath("t")).Missing {
+			continue
+		}
+		e := b.why(model.TopicSubject, "t")
+		if !e.Found {
+			t.Errorf("write %d: the deletion has stopped, but: %s", write, e.Answer)
+		}
+		if slices.Contains(whats(e), DeletionInterrupted) {
+			interrupted++
+		}
+		b.takeOver(b.engine.Config())
+		if !b.peek(model.DeleteTopicPath("t")).Missing {
+			t.Errorf("write %d: a new controller does not finish the deletion", write)
+		}
+	}
+	if interrupted == 0 {
+		t.Error("no refused write has interrupted the deletion")
+	}
+}
+
+func TestNoStepOfADeletionCountsAsInterrupted(t *testing.T) {
+	b := newBench(t, 1, 2)
+	b.create("t", 1, 2)
+	b.put(model.DeleteTopicPath("t"), nil)
+	for !b.peek(model.TopicPath("t")).Missing {
+		m := b.memory()
+		if b.engine.At() != nil {
+			m.Queued = 1
+		}
+		if e := explain(t, OfMemory(m), model.TopicSubject, "t"); slices.Contains(whats(e), DeletionInterrupted) {
+			t.Fatalf("before %v: %s", b.engine.At(), e.Answer)
+		}
+		if e := explain(t, OfMemory(m), model.ReplicaSubject, "t-0@1"); strings.Contains(fmt.Sprint(e.Causes), "reassign") {
+			t.Fatalf("before %v, the advice is to reassign: %+v", b.engine.At(), e.Causes)
+		}
+		if step, _ := b.world.TakeStep(b.engine); step == nil {
+			t.Fatal("the deletion has stopped")
+		}
+	}
+}
+
+// The controller ignores an edit of a partition's replicas.
+func TestAnAssignmentInMemoryIsNotQuotedAsTheZnodes(t *testing.T) {
+	b := newBench(t, 1, 2, 3)
+	b.create("t", 1, 2)
+	expect := func(want string) {
+		t.Helper()
+		facts := b.why(model.PartitionSubject, "t-0").Facts
+		i := slices.IndexFunc(facts, func(ev model.Evidence) bool { return ev.Path == model.TopicPath("t") })
+		if i < 0 || facts[i].Says != want {
+			t.Errorf("the topic's znode should say %q: %+v", want, facts)
+		}
+	}
+	expect("partition 0 has the replicas 1,2")
+	for _, edit := range []string{`{"partitions":{"0":[1,3]}}`, `{"partitions":{}}`, `{"partitions":`} {
+		b.store.Apply(0, server.Set(model.TopicPath("t"), []byte(edit), -1))
+		b.run()
+		expect("differs from the controller's memory; in memory: partition 0 has the replicas 1,2")
 	}
 }
 
