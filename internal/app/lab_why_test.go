@@ -48,6 +48,42 @@ func TestADeletionThatWaitsIsExplained(t *testing.T) {
 	})
 }
 
+// Broker 2 is cut off, so the deletion is still running when broker 3 dies.
+func TestABrokerThatHasDeletedItsReplicasBlocksNothing(t *testing.T) {
+	t.Parallel()
+	d := labtest.StartWithScreen(t, lab.Options{Brokers: 3})
+	d.Up()
+	d.Do(model.CutBroker{Broker: 2, From: model.ControllerSide})
+	d.Do(model.DeleteTopic{Topic: "orders"})
+	d.Await("broker 3 has deleted its replicas", func(f *model.Frame) bool {
+		r, _ := f.View.Partition(model.TP("orders", 0)).Replica(3)
+		return r.State == model.ReplicaDeletionSuccessful
+	})
+	d.Do(model.KillBroker{Broker: 3})
+	d.Do(model.ExpireSession{Broker: 3})
+	d.Await("the deletion waits for broker 2 alone", func(f *model.Frame) bool {
+		if f.Attention == nil || f.Attention.BrokersDown == 0 || !f.View.TopicsIneligibleForDeletion.Has("orders") {
+			return false
+		}
+		waits := f.Attention.Deletions["orders"].Waits
+		return waits != nil && slices.Equal(waits.Brokers, []int32{2})
+	})
+	for subject, wrong := range map[model.Subject][]string{
+		{Kind: model.TopicSubject, Topic: "orders"}: {string(model.OfflineReplicas), string(model.ReplicaDeletionFailed)},
+		{Kind: model.BrokerSubject, Broker: 3}:      {rules.WaitsForBroker},
+	} {
+		d.Press(model.Explain{Subject: subject})
+		f := d.Await("the explanation", func(f *model.Frame) bool { return f.Explanation != nil && f.Explanation.Subject == subject })
+		for _, cause := range f.Explanation.Causes {
+			if slices.Contains(wrong, cause.What) {
+				t.Errorf("%v: %s", subject, cause.Subject)
+			}
+		}
+	}
+	d.Do(model.HealBroker{Broker: 2})
+	d.Await("the topic is gone without broker 3", func(f *model.Frame) bool { return !f.View.KnowsTopic("orders") })
+}
+
 // Whatever the screen finds, w on its subject lists it.
 func TestWhyListsWhatTheScreenFinds(t *testing.T) {
 	t.Parallel()

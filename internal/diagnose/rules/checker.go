@@ -49,6 +49,12 @@ func (c *Checker) WithHold(h Hold) *Checker {
 	return c
 }
 
+// WithUnblocked is With for Facts.Unblocked alone.
+func (c *Checker) WithUnblocked(topics map[string]bool) *Checker {
+	c.facts.Unblocked = topics
+	return c
+}
+
 // GuardedBy lets another checker of the same cluster guard the advice of this one.
 func (c *Checker) GuardedBy(guard *Checker, to Target) *Checker {
 	c.guard, c.to = guard.adviser, to

@@ -47,7 +47,7 @@ func (e *explainer) failedReplica(tp model.TopicPartition, r model.ReplicaStatus
 // leftoverMark: the topic is marked as ineligible for deletion, and no cause found so
 // far is the reason.
 func (e *explainer) leftoverMark(name string, found []model.Cause) []model.Cause {
-	if !e.view.TopicsIneligibleForDeletion.Has(name) {
+	if !e.view.TopicsIneligibleForDeletion.Has(name) || e.awaitsOnlyResponses(e.view, name) {
 		return nil
 	}
 	reason := e.view.IneligibleReason(name)

@@ -227,6 +227,9 @@ func (e *explainer) absentReplicas(name string) []model.Cause {
 	if e.view.KRaft {
 		return nil // nobody knows
 	}
+	if e.facts.Unblocked[name] {
+		return nil
+	}
 	partitions := map[string]map[int32][]int32{BrokerNotRegistered: {}, OfflineLogDir: {}, BrokerShuttingDown: {}}
 	for n, p := range e.view.Topic(name).Partitions() {
 		for i, id := range p.Assignment.Replicas {

@@ -76,6 +76,9 @@ func (c *knownCluster) holdsDeletion(topic string, id int32) bool {
 	if c.deletionTask(topic).Status == state.Blocked && slices.Contains(c.znodes.DeletionWaitsFor(topic), id) {
 		return true
 	}
+	if c.facts.Unblocked[topic] && !c.view.IsLive(id) {
+		return false
+	}
 	for n, p := range c.view.Topic(topic).Partitions() {
 		r, _ := p.Replica(id)
 		if slices.Contains(p.Assignment.Replicas, id) && (!c.view.IsReplicaOnline(id, model.TP(topic, n), false) || r.DeletionError != model.ErrNone) {

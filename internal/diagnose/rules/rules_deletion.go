@@ -176,7 +176,7 @@ func eachDeletion(check func(r *finder, topic string, blockers []state.Blocker))
 	return func(r *finder) {
 		for _, t := range r.topics() {
 			if t.Deleting && t.Exists {
-				check(r, t.Name, r.znodes.Blockers(t.Name))
+				check(r, t.Name, r.deletionBlockers(t.Name))
 			}
 		}
 	}
@@ -253,11 +253,11 @@ func checkHeldDeletions(r *finder, f *model.Frame) {
 	}
 	for name := range f.View.TopicsToBeDeleted.All() {
 		switch x, silent, failed := (model.Finding{Topic: name}), f.SilentDeleter(name), failedDir(f.View.Topic(name)); {
-		case len(r.znodes.Blockers(name)) > 0:
+		case len(r.deletionBlockers(name)) > 0:
 		case silent != nil:
 			x.Waits = &model.Blockers{Brokers: []int32{silent.Broker}}
 			r.add(x, "the deletion of %s waits for broker %d", name, silent.Broker).Because = rootOf(BrokerSilent, silent.Broker)
-		case !f.View.TopicsIneligibleForDeletion.Has(name):
+		case !f.View.TopicsIneligibleForDeletion.Has(name), r.awaitsOnlyResponses(f.View, name):
 		case failed != model.NoBroker:
 			x.Waits = &model.Blockers{Other: logDirOf(failed)}
 			r.add(x, "the deletion of %s waits for %s", name, logDirOf(failed)).Because = logDirRoot(failed)

@@ -1,0 +1,60 @@
+package rules
+
+import (
+	"testing"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// Broker 2 dies before each step of a deletion in turn. The engine then shows whether the deletion needed it.
+func TestUnblockedDeletionsAreThoseThatFinish(t *testing.T) {
+	outcomes := map[bool]int{}
+	for _, answer := range []model.KafkaError{model.ErrNone, model.ErrUnknownServerError} {
+		for steps := 1; ; steps++ {
+			b := newBench(t, 1, 2, 3)
+			b.create("t", 1, 2, 3)
+			b.answers[2] = answer
+			b.put(model.DeleteTopicPath("t"), nil)
+			var last model.Step
+			for range steps {
+				last, _ = b.world.TakeStep(b.engine)
+			}
+			if last == nil || b.peek(model.TopicPath("t")).Missing {
+				break
+			}
+			b.store.Expire(b.sessions[2])
+			unblocked := UnblockedDeletions(b.znodesOfDeletion(), b.frame())["t"]
+			b.run()
+			if finished := b.peek(model.DeleteTopicPath("t")).Missing; finished != unblocked {
+				t.Errorf("answer %v, death after %v: unblocked %t, but finished %t", answer, last, unblocked, finished)
+			}
+			outcomes[unblocked]++
+		}
+	}
+	if len(outcomes) != 2 {
+		t.Errorf("only one outcome: %v", outcomes)
+	}
+}
+
+func (b *bench) znodesOfDeletion() *state.Cluster {
+	s := state.NewCluster(state.DefaultConfig())
+	for id := range b.sessions {
+		s.Apply(b.peek(model.BrokerIDPath(id)))
+	}
+	s.Apply(b.peek(model.TopicPath("t")))
+	s.Apply(b.peek(model.DeleteTopicPath("t")))
+	return s
+}
+
+// frame shows the controller after all that is on its way has reached its queue.
+func (b *bench) frame() *model.Frame {
+	for in, ok := b.world.Next(); ok; in, ok = b.world.Next() {
+		b.engine.Accept(in)
+	}
+	m := b.memory()
+	f := &model.Frame{View: m.View, Controller: m.Controller}
+	f.Event = b.engine.Current()
+	f.Queue, f.QueueLen = b.engine.Queue(100)
+	return f
+}
