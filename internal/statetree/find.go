@@ -13,7 +13,7 @@ const mostFound = 1000
 // that name come first. A text with slashes is a part of a path, and finds the znodes in whose names it ends. A
 // partition is found by the end of its topic's name and its number. Kafka's other variables lead to the nearest row.
 func (t *Tree) Find(text string) (rows []string, matches int) {
-	text = strings.TrimRight(strings.TrimSpace(text), "/")
+	text = strings.TrimRight(unqualified(text), "/")
 	if text == "" {
 		return []string{string(ZooKeeper)}, 1
 	}

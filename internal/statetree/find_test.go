@@ -45,3 +45,16 @@ func TestFindKnowsEveryVariable(t *testing.T) {
 		}
 	}
 }
+
+func TestFindTakesAQualifiedName(t *testing.T) {
+	tree := newWorld().tree()
+	for query, want := range map[string]ID{
+		"controllerContext.":                Controller,
+		"controllerContext.replicaStates":   replicaStates,
+		"ControllerContext.partitionStates": partitionStates,
+	} {
+		if rows, _ := tree.Find(query); slices.Index(rows, string(want)) != 0 {
+			t.Errorf("%s finds %v, want %s first", query, rows, want)
+		}
+	}
+}

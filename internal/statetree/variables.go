@@ -1,6 +1,7 @@
 package statetree
 
 import (
+	"cmp"
 	_ "embed"
 	"strings"
 
@@ -45,7 +46,7 @@ func variablesWith(text string) (found []variable) {
 
 // WhyFound says how a row relates to the variable that a search was for. It is empty if the row's own name matches.
 func WhyFound(id ID, text string) (why string) {
-	text = strings.TrimSpace(text)
+	text = unqualified(text)
 	if containsFold(id.Name(), text) {
 		return ""
 	}
@@ -55,6 +56,16 @@ func WhyFound(id ID, text string) (why string) {
 		}
 	}
 	return why
+}
+
+// unqualified trims a search, which may be pasted from Kafka's source.
+func unqualified(text string) string {
+	text = strings.TrimSpace(text)
+	owner, name, _ := strings.Cut(text, ".")
+	if strings.EqualFold(owner, "controllerContext") {
+		return cmp.Or(name, owner)
+	}
+	return text
 }
 
 func containsFold(name, part string) bool {
