@@ -36,6 +36,9 @@ func DrawWrites(a area, s *narration.ShownStep) {
 		}
 		return
 	}
+	if slices.ContainsFunc(s.Writes, func(w story.Write) bool { return w.Failure != model.CodeOK }) {
+		title = s.Source.When.Of("Tried to write", title)
+	}
 	info := s.WriteCount()
 	if slices.ContainsFunc(s.Writes, func(w story.Write) bool { return w.Inferred }) {
 		info = s.Source.When.Of(words.Marked(info, true), info+", expected")

@@ -64,3 +64,13 @@ func TestWriteLines(t *testing.T) {
 		checkPicture(t, c.what, pictureOfLines(rows), c.want)
 	}
 }
+
+func TestARefusedWriteIsNotCalledWritten(t *testing.T) {
+	s := &narration.ShownStep{Source: narration.StepSource{When: narration.DidIt}}
+	s.Writes = []story.Write{setting("/a", `{"x":1}`, `{"x":2}`)}
+	s.Writes[0].Failure = model.CodeBadVersion
+	checkPicture(t, "refused", pictureOf(36, 3, func(a area) { DrawWrites(a, s) }), `
+─ Tried to write ─ 1 znode ─────────
+ set /a
+   refused: BADVERSION`)
+}
