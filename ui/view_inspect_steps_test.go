@@ -313,7 +313,11 @@ func (s *randomStepper) checkCursor(want statetree.ID, now rowValues) {
 		}
 	}
 	_, exists := now[want]
-	saysGone := strings.Contains(row, "  removed") || strings.Contains(row, "not there") || (want.IsGroup() && strings.HasSuffix(strings.TrimRight(row, " ↓"), " 0"))
+	absent := "not there"
+	if want.Parent().IsGroup() {
+		absent = "not in this group"
+	}
+	saysGone := strings.Contains(row, "  removed") || strings.Contains(row, absent) || (want.IsGroup() && strings.HasSuffix(strings.TrimRight(row, " ↓"), " 0"))
 	if s.inspector.Cursor() != want || !strings.Contains(row, want.Name()) || saysGone == exists {
 		s.t.Fatalf("the cursor has left %s for %q:\n%s", want, row, s.text())
 	}

@@ -51,6 +51,8 @@ func (in *Inspector) phrases(id statetree.ID, change statetree.Change) (phrases 
 	case !in.tree.IsKnown(id), id.IsGroup():
 	case change == statetree.Removed:
 		return []line{{{canvas.Removed, "removed"}}}
+	case !in.tree.Has(id) && id.Parent().IsGroup():
+		return []line{{{warn, "not in this group"}}}
 	case !in.tree.Has(id):
 		return []line{{{warn, "not there"}}}
 	case id == statetree.ZooKeeper && isPartial(in.frame):
