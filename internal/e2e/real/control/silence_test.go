@@ -58,7 +58,11 @@ func TestRealControlKeepsASteppedDeletion(t *testing.T) {
 		{"answers-late", func() {
 			x.Follow([][]string{{"Space", "y deletes answers-late", "abandons your deletion in"}})
 			x.Await(timeToRead+clitest.Timeout, "the timer", clitest.Holding("is abandoned", "RUNNING"))
-			x.Follow([][]string{{"y", "the question has closed"}, {"Escape"}})
+			x.Await(clitest.Timeout, "that y is ignored", func(text string) bool {
+				x.Keys("y") // again each time: a message about the abandoned deletion can replace the answer
+				return strings.Contains(text, "the question has closed")
+			})
+			x.Keys("Escape")
 			x.Idle("RUNNING")
 			x.quit()
 		}},
