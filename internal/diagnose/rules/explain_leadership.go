@@ -216,7 +216,8 @@ func (e *explainer) skewCause() *model.Cause {
 			x.Resumes = e.hints(balanceTopic(t.Name))
 		}
 		says := fmt.Sprintf("broker %d is first for %d of %s", most.Broker, e.firstIn(t, most.Broker), model.Plural(t.PartitionCount(), "partition"))
-		if x.Evidence = append(x.Evidence, e.atTopic(t.Name, says, "")); len(x.Evidence) == FewLines {
+		x.Evidence = append(x.Evidence, e.atTopic(t.Name, says, ""))
+		if len(x.Evidence) == FewLines {
 			break
 		}
 	}
