@@ -101,6 +101,7 @@ func (x *realIncident) monitor(ctx context.Context) {
 		for c := range m.Look(snap, &model.Frame{Now: time.Now().UnixMilli(), View: state.ClusterOf(snap).View()}).All {
 			if slices.Contains(neverInRoutine, rules.Kind(c.Kind)) || c.Severity == model.SeverityError {
 				t.Errorf("%s %s: %s", time.Now().Format(time.TimeOnly), c.Kind, c.Text)
+				logEvidence(t, snap)
 			} else if !seen[c.Kind] {
 				t.Logf("%s %s %s: %s", time.Now().Format(time.TimeOnly), c.Severity, c.Kind, c.Text)
 			}
@@ -111,6 +112,25 @@ func (x *realIncident) monitor(ctx context.Context) {
 		}
 		return nil
 	})
+}
+
+// logEvidence keeps what a false alarm was derived from. The brokers' logs have moved on when the test ends.
+func logEvidence(t *testing.T, snap *state.Snapshot) {
+	view := state.ClusterOf(snap).View()
+	paths := []string{model.ControllerPath, model.BrokerIDsPath}
+	for id, answer := range snap.Brokers.Brokers {
+		t.Logf("broker %d, asked at %d: %s, logs %+v", id, snap.Brokers.At, answer.Contact, answer.Logs)
+		paths = append(paths, model.BrokerIDPath(id))
+	}
+	for topic := range view.Topics() {
+		for n := range topic.Partitions() {
+			paths = append(paths, model.TopicPartitionStatePath(model.TP(topic.Name, n)))
+		}
+	}
+	for _, path := range paths {
+		z := snap.Znodes.Znode(path)
+		t.Logf("%s %s %+v", path, z.Data, z.Stat)
+	}
 }
 
 // repeat fails the test unless most rounds succeed. Single ones may meet a leader that moves, or a topic that goes.
