@@ -36,7 +36,7 @@ func DrawWrites(a area, s *narration.ShownStep) {
 		}
 		return
 	}
-	if slices.ContainsFunc(s.Writes, func(w story.Write) bool { return w.Failure != model.CodeOK }) {
+	if !slices.ContainsFunc(s.Writes, func(w story.Write) bool { return w.Failure == model.CodeOK }) {
 		title = s.Source.When.Of("Tried to write", title)
 	}
 	info := s.WriteCount()
