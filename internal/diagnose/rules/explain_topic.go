@@ -227,9 +227,6 @@ func (e *explainer) absentReplicas(name string) []model.Cause {
 	if e.view.KRaft {
 		return nil // nobody knows
 	}
-	if e.facts.Unblocked[name] {
-		return nil
-	}
 	partitions := map[string]map[int32][]int32{BrokerNotRegistered: {}, OfflineLogDir: {}, BrokerShuttingDown: {}}
 	for n, p := range e.view.Topic(name).Partitions() {
 		for i, id := range p.Assignment.Replicas {
@@ -237,6 +234,9 @@ func (e *explainer) absentReplicas(name string) []model.Cause {
 				partitions[what][id] = append(partitions[what][id], n)
 			}
 		}
+	}
+	if e.facts.Unblocked[name] {
+		clear(partitions[BrokerNotRegistered])
 	}
 	var out []model.Cause
 	keep := e.hints(e.cancelDeletion(name).adding(", to keep what is left of it").asRetreat())

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"slices"
 	"testing"
 
 	"kstate/internal/cluster/state"
@@ -57,4 +58,19 @@ func (b *bench) frame() *model.Frame {
 	f.Event = b.engine.Current()
 	f.Queue, f.QueueLen = b.engine.Queue(100)
 	return f
+}
+
+func TestAnUnblockedDeletionStillWaitsForAFailedLogDirectory(t *testing.T) {
+	b := newBench(t, 1, 2, 3)
+	b.create("t", 1, 2, 3)
+	b.silent[2] = true
+	b.delete("t")
+	b.kill(3)
+	failed := []model.PartitionError{{TopicPartition: model.TP("t", 0), Error: model.ErrKafkaStorageError}}
+	b.world.Push(&model.Responded{Broker: 2, Request: &model.LeaderAndIsrRequest{}, Response: model.ControlResponse{Partitions: failed}})
+	b.run()
+	c := b.cluster().WithUnblocked(UnblockedDeletions(b.znodesOfDeletion(), b.frame()))
+	if e := explain(t, c, model.TopicSubject, "t"); !slices.Equal(e.BlockedBy, []string{logDirRoot(2)}) {
+		t.Errorf("blocked by %v: %s", e.BlockedBy, e.Answer)
+	}
 }
