@@ -22,9 +22,15 @@ var habits = []string{
 }
 
 var (
-	offsetsWarning = regexp.MustCompile(`erases (the consumers' )?(committed )?offsets(\.|;| for| *│)|committed offsets are lost`)
+	offsetsWarning = wrappable(`erases (the consumers' )?(committed )?offsets(\.|;| for|[[:blank:]]*│)|committed offsets are lost`)
 	stepKeyNames   = []string{"right", "l", "s"}
 )
+
+// wrappable compiles a pattern in which each space may also be a line break inside a dialog.
+func wrappable(pattern string) *regexp.Regexp {
+	const spaceOrBreak = `(?: | *│\n│ +)`
+	return regexp.MustCompile(strings.ReplaceAll(pattern, " ", spaceOrBreak))
+}
 
 // consentOf returns the losses to which a key agrees, going only by the text on the terminal.
 func consentOf(key, terminal string) losses {
