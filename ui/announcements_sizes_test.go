@@ -176,9 +176,12 @@ func (s *randomStepper) readWarnings() lossWarnings {
 	}
 }
 
+// saysRestUnknown has the short form too, which follows a long sentence.
+var saysRestUnknown = regexp.MustCompile(`not known|; rest unknown`)
+
 func (s *randomStepper) checkSaysUnknown(screen string) {
 	rows := announcedRows.FindStringSubmatch(screen)
-	if !strings.Contains(rows[1], "not known") || strings.Contains(rows[2], "nothing is") {
+	if !saysRestUnknown.MatchString(rows[1]) || strings.Contains(rows[2], "nothing is") {
 		s.t.Fatalf("the sentences claim to know the whole step without a forecast:\n%s", screen)
 	}
 }
