@@ -202,13 +202,17 @@ func (n *Narrator) NextSentence(when Tense, w int) span {
 	} else if n.beginsReorder() {
 		next.Text = "Handle the event: reorder requested"
 	}
+	step := n.NextStep()
+	caveat := "" // comes last, so an ending has to leave room for it
+	if step.Unknown != "" && n.Frame.Past == nil {
+		caveat = "; rest unknown"
+	}
 	ending := func(long, short string) {
-		if canvas.Width(next.Text+long) < w {
+		if canvas.Width(next.Text+long+caveat) < w {
 			short = long
 		}
 		next.Text += short
 	}
-	step := n.NextStep()
 	further := ""
 	if when == DoIt {
 		further = n.furtherPhases(step, &p)
@@ -235,9 +239,11 @@ func (n *Narrator) NextSentence(when Tense, w int) span {
 	case p.Moves() && !p.Member.Refused && n.Request != nil:
 		ending(whyWords[n.Request.Kind][p.Member.To], "")
 	}
-	if step.Unknown != "" && n.Frame.Past == nil {
-		ending("; the rest of the step is not known", "; rest unknown")
+	const longCaveat = "; the rest of the step is not known"
+	if caveat != "" && canvas.Width(next.Text+longCaveat) < w {
+		caveat = longCaveat
 	}
+	next.Text += caveat
 	return next
 }
 

@@ -105,6 +105,17 @@ func TestNextSentenceSaysHowFarTheStepGoes(t *testing.T) {
 	}
 }
 
+func TestNextSentenceFitsWheneverItsShortestFormDoes(t *testing.T) {
+	const shortest = "Remove orders-0: erases committed offsets; rest unknown"
+	n := pausedBefore(model.EffectGrain, nil, steps{removePartition})
+	expect(t, n.NextSentence(DoIt, 0).Text, shortest)
+	for w := len(shortest + "."); w <= 120; w++ {
+		if text := n.NextSentence(DoIt, w).Text + "."; len(text) > w {
+			t.Errorf("%q does not fit %d columns", text, w)
+		}
+	}
+}
+
 func TestOutdatedStepIsAnnouncedAsADrop(t *testing.T) {
 	n := pausedBefore(model.EffectGrain, nil, steps{write, tell})
 	n.Frame.Mode = model.ControlMode
