@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 	"kstate/ui/internal/graph"
@@ -218,7 +219,8 @@ func (x *stepEffects) loss() (how string) {
 	for _, send := range x.sent {
 		if stop, ok := send.Request.(*model.StopReplicaRequest); ok {
 			for _, e := range stop.Entries {
-				if e.Delete && !x.before.Znode(model.DeleteTopicPath(e.Topic)).Missing {
+				isMarked := !x.before.Znode(model.DeleteTopicPath(e.Topic)).Missing
+				if e.Delete && isMarked && !x.movesAway(e.TopicPartition, send.Broker) {
 					return "a log of " + e.Topic + " is deleted"
 				}
 			}
@@ -233,4 +235,10 @@ func (x *stepEffects) loss() (how string) {
 		}
 	})
 	return how
+}
+
+// movesAway reports whether a reassignment removes a replica. The new replicas have its records by then.
+func (x *stepEffects) movesAway(tp model.TopicPartition, broker int32) bool {
+	view := state.ClusterOf(state.SnapshotOf(*x.before, nil)).View()
+	return slices.Contains(view.Assignment(tp).Removing, broker)
 }
