@@ -64,9 +64,23 @@ func takenEdges(h model.HistoryView, from int, topic string) (taken map[graph.Ed
 	return taken, effects
 }
 
+// phaseStart is where the phase begins that a step from a record has ended. It is before that record if a pause has
+// interrupted the phase.
+func phaseStart(h model.HistoryView, from int) int {
+	n := from
+	for n < h.End() && !h.Record(n).IsEffect() {
+		n++
+	}
+	for n > h.First && n < h.End() && !h.Record(n).BeginsPhase {
+		n--
+	}
+	return min(n, from)
+}
+
 // checkEdges holds the edges that were lit before a key, and those that are after it, against the records of its step.
 func (s *randomStepper) checkEdges(before, after []picture, from int, topic string, raced bool) {
 	taken, effects := takenEdges(s.frame.History, from, topic)
+	ofPhase, _ := takenEdges(s.frame.History, phaseStart(s.frame.History, from), topic)
 	for i := range steppedSizes {
 		if !raced {
 			s.checkAnnouncedEdges(before[i], taken)
@@ -76,8 +90,8 @@ func (s *randomStepper) checkEdges(before, after []picture, from int, topic stri
 			continue
 		}
 		for e, st := range after[i].edges {
-			if want := taken[e] && !namesNone; (st == lastEdge) != want && st != nextEdge {
-				s.t.Fatalf("%s is lit: %t, and was taken: %t\n%s", graph.EdgeText(e), st == lastEdge, taken[e], after[i].text)
+			if want := ofPhase[e] && !namesNone; (st == lastEdge) != want && st != nextEdge {
+				s.t.Fatalf("%s is lit: %t, and was taken: %t\n%s", graph.EdgeText(e), st == lastEdge, ofPhase[e], after[i].text)
 			}
 		}
 	}
