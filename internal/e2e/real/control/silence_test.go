@@ -62,7 +62,7 @@ func TestRealControlKeepsASteppedDeletion(t *testing.T) {
 				x.Keys("y") // again each time: a message about the abandoned deletion can replace the answer
 				return strings.Contains(text, "the question has closed")
 			})
-			x.Keys("Escape")
+			x.Keys(clitest.EscapeKey)
 			x.Idle("RUNNING")
 			x.quit()
 		}},
