@@ -64,8 +64,7 @@ func takenEdges(h model.HistoryView, from int, topic string) (taken map[graph.Ed
 	return taken, effects
 }
 
-// phaseStart is where the phase begins that a step from a record has ended. It is before that record if a pause has
-// interrupted the phase.
+// phaseStart returns from, or the first record of its phase if a pause has interrupted that phase.
 func phaseStart(h model.HistoryView, from int) int {
 	n := from
 	for n < h.End() && !h.Record(n).IsEffect() {
