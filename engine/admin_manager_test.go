@@ -163,6 +163,34 @@ func TestDeleteTopicsAnswersWhenTheMetadataIsGone(t *testing.T) {
 	}
 }
 
+func TestFailoverForgetsTopicsThatAnotherControllerDeleted(t *testing.T) {
+	c := newCluster(t, 1)
+	waits := model.Mutation{TimeoutMillis: 1000}
+	c.ask(1, &model.CreateTopics{Mutation: waits, Topics: []model.NewTopic{newTopic("gone", 1, 1), newTopic("smaller", 2, 1)}})
+	c.world.Expire()
+	c.run()
+	var paths []string
+	c.store.Walk(model.TopicsPath, func(path string, _ []byte, _ server.Stat) bool {
+		paths = append(paths, path)
+		return true
+	})
+	for _, path := range slices.Backward(paths[1:]) {
+		c.store.Apply(0, server.Delete(path, server.AnyVersion))
+	}
+	c.put(model.TopicPath("smaller"), []byte(`{"version":1,"partitions":{"0":[1]}}`))
+	c.world.Renew()
+	c.run()
+
+	c.ask(2, &model.CreateTopics{Mutation: waits, Topics: []model.NewTopic{newTopic("gone", 1, 1)}})
+	if code := c.answer(2).(*model.CreateTopicsResponse).Topics[0].Error; code != model.ErrNone {
+		t.Errorf("creating the deleted topic fails with %s", code)
+	}
+	c.ask(3, &model.DeleteTopics{Version: 5, Mutation: waits, Topics: []model.TopicOrID{{Topic: "smaller"}}})
+	if r, ok := c.answer(3).(*model.DeleteTopicsResponse); !ok || r.Topics[0].Error != model.ErrNone {
+		t.Errorf("deleting the topic that came back gets %+v", r)
+	}
+}
+
 func TestCreatePartitions(t *testing.T) {
 	c := newCluster(t, 1, 2, 3)
 	c.ask(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{newTopic("a", 1, 2)}})

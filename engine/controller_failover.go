@@ -157,6 +157,7 @@ func (kc *controller) initializeControllerContext() error {
 			}
 		}
 	}
+	kc.answers.metadata.forgetDeleted(kc.gen, &kc.ctx.View)
 	kc.ctx.ClearLeadership()
 	kc.ctx.ClearShuttingDown()
 	if err := kc.registerBrokerModificationsHandler(kc.ctx.LiveOrShuttingDown()); err != nil {

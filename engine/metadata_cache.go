@@ -54,6 +54,16 @@ func (m *metadataCache) merge(gen uint64, list []model.UpdateMetadataEntry) {
 	}
 }
 
+// forgetDeleted removes the topics that have lost partitions under another controller: they were deleted, and perhaps
+// created again. A broker would have heard of that, but this cache has only its own controller's requests.
+func (m *metadataCache) forgetDeleted(gen uint64, memory *model.View) {
+	for _, name := range cow.Keys(&m.topics) {
+		if !memory.KnowsTopic(name) || memory.Topic(name).PartitionCount() < m.partitions(name) {
+			cow.Remove(&m.topics, gen, name)
+		}
+	}
+}
+
 // own returns a topic that may be changed. If there is none, it adds one.
 func (m *metadataCache) own(gen uint64, topic string) *cachedTopic {
 	t, ok := cow.Get(&m.topics, topic)

@@ -141,6 +141,7 @@ func (s *Sim) check() (again bool) {
 		s.checkReassignments(v, add)
 		s.checkBrokers(v, add)
 		s.checkMemory(active, v, add)
+		s.checkFreeNames(active, add)
 	}
 	left := map[string]bool{}
 	for _, p := range found {
@@ -359,8 +360,8 @@ func (s *Sim) checkMemory(c *controller, v *model.View, add func(topic, format s
 	}
 }
 
-// failover starts a new controller on a copy of the tree. Its brokers never answer.
-func (s *Sim) failover(c *controller) (*model.View, error) {
+// copyTree returns a ZooKeeper with the same znodes, but without a controller.
+func (s *Sim) copyTree() (*server.Store, error) {
 	store := server.NewStore(server.Options{FirstZxid: 1, Now: s.clock, Random: &words{1}})
 	var tree []server.Znode
 	s.store.Walk("/", func(path string, data []byte, stat server.Stat) bool {
@@ -371,6 +372,15 @@ func (s *Sim) failover(c *controller) (*model.View, error) {
 	})
 	if err := store.Load(tree); err != nil {
 		return nil, fmt.Errorf("copying the tree: %w", err)
+	}
+	return store, nil
+}
+
+// failover starts a new controller on a copy of the tree. Its brokers never answer.
+func (s *Sim) failover(c *controller) (*model.View, error) {
+	store, err := s.copyTree()
+	if err != nil {
+		return nil, err
 	}
 	world := world.New(world.Options{Store: store})
 	cfg := c.config()
