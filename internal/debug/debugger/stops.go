@@ -33,7 +33,7 @@ func (s *Session) runnableStep() model.Step {
 	if !s.stepper.is(paused) && s.hold.NeedsKey(s.stepper.is(stepping)) {
 		s.pause("this cannot be undone")
 	}
-	if s.stepper.is(paused) {
+	if s.stepper.is(paused) && !s.hold.MustNotHold() {
 		s.next.Stop = true // the history marks where the controller has paused
 		return nil
 	}

@@ -126,3 +126,9 @@ func TestMethodBreakpointsNeedStacks(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestBreakpointInATakeoverWaitsForTheBrokersChannels(t *testing.T) {
+	scripts{
+		"before the brokers are read": {breakAt(`"registering handlers"`), expire, wantHeld, wantAt("currently active brokers")},
+	}.run(t, model.ControlMode)
+}

@@ -12,6 +12,7 @@ import (
 
 // deletion is what has been done to a topic that is queued for deletion.
 type deletion struct {
+	inherited  bool   // an earlier controller may have begun it
 	forgotten  bool   // a broker has been told to forget it
 	stopped    bool   // a broker has been told to stop its replicas
 	logsGone   bool   // a broker has, or may have, been told to delete its logs
@@ -27,8 +28,9 @@ func (h *Hold) trackDeletion(mark *model.Mark) {
 	event := h.engine.Current()
 	d := h.deletions[mark.Topic]
 	if d == nil {
-		_, isNew := event.Event.(*model.TopicDeletion) // otherwise an earlier controller may have begun it
-		d = &deletion{logsGone: !isNew && mayHaveBegun(h.engine.View().Topic(mark.Topic))}
+		_, byWatch := event.Event.(*model.TopicDeletion)
+		isNew := (byWatch && mark.Set == model.ToBeDeleted) || h.stepped[mark.Topic]
+		d = &deletion{inherited: !isNew, logsGone: !isNew && mayHaveBegun(h.engine.View().Topic(mark.Topic))}
 		h.deletions[mark.Topic] = d
 	}
 	isHalted := mark.Set == model.IneligibleForDeletion && mark.On
@@ -93,8 +95,6 @@ func (h *Hold) trackStoppedReplica(x model.StopReplicaEntry) {
 	d.stopped = true
 	if x.Delete {
 		h.work.erasure.sent(replicaLogs, x.Topic)
-	}
-	if x.Delete && !d.logsGone {
 		d.logsGone = true
 		delete(h.stepped, x.Topic)
 		delete(h.work.premises, model.DeleteTopicPath(x.Topic))
@@ -169,16 +169,24 @@ func (h *Hold) deletionOf(topic string) *deletion { return cmp.Or(h.deletions[to
 // Kafka: GroupCoordinator.onPartitionsDeleted, TransactionMarkerChannelManager.addTxnMarkersToBrokerQueue,
 // RemoteLogManager.stopPartitions.
 func (h *Hold) describeRescue(r *description) {
-	forgotten := slices.DeleteFunc(slices.Clone(r.Withdrawal.Deletions), func(topic string) bool { return !h.deletionOf(topic).forgotten })
+	isInherited := func(topic string) bool { return h.deletionOf(topic).inherited }
+	isUntold := func(topic string) bool { return !h.deletionOf(topic).forgotten }
+	isIntact := func(topic string) bool { return isUntold(topic) && !isInherited(topic) }
+	forgotten := slices.DeleteFunc(slices.Clone(r.Withdrawal.Deletions), isIntact)
 	if len(forgotten) == 0 {
 		return
 	}
 	r.Done = "No log has been deleted, but clients can no longer read or write."
-	if h.Gone() == nil {
+	fate := " have been deleted."
+	if slices.ContainsFunc(forgotten, isUntold) {
+		r.Done = "No log has been deleted, but an earlier controller may have told the brokers."
+		fate = " may have been deleted."
+	}
+	if h.Gone() == nil && !slices.ContainsFunc(forgotten, isInherited) { // an earlier controller may have shrunk the ISRs
 		r.Returns += " Clients get access again, with the former leaders and ISRs."
 	}
-	r.Lost = "The consumers' committed offsets for " + nameFew(forgotten, "topic") +
-		" have been deleted. Each group starts at its auto.offset.reset, unless it commits again first." +
+	r.Lost = "The consumers' committed offsets for " + nameFew(forgotten, "topic") + fate +
+		" Each group starts at its auto.offset.reset, unless it commits again first." +
 		" A transaction that ends meanwhile takes the outcome of its producer's next one:" +
 		" read_committed consumers can miss committed records, and get aborted ones." +
 		" Without a next one, it hangs (finding hanging-transaction)."

@@ -131,3 +131,62 @@ func TestDeletionInAFailoverComesAfterItsElections(t *testing.T) {
 	r.holdAt("move partition u-0")
 	wantEqual(t, "states to restore", r.request().Withdrawal.Leaders, nil)
 }
+
+// blockedDeletion returns a cluster in which brokers 1 and 2 have deleted their logs of t, and broker 3 is down.
+func blockedDeletion(t *testing.T) *rig {
+	r := newRig(t)
+	r.create("u", 1)
+	r.kill(3)
+	r.run()
+	r.mark("t")
+	r.run()
+	return r
+}
+
+func TestDeletionAfterACancelledOneStartsAfresh(t *testing.T) {
+	r := blockedDeletion(t)
+	r.remove(model.DeleteTopicPath("t"))
+	r.remove(model.ControllerPath)
+	r.run()
+	r.markStepped("t")
+	r.holdAt("move partition")
+	wantEqual(t, "stepped", r.HasStepped(), true)
+	wantPhrase(t, "lost", r.request().Lost, "")
+	r.holdAt("begin TopicDeletionStopReplica")
+	wantEqual(t, "stepped after the logs have gone", r.HasStepped(), false)
+	wantPhrase(t, "too late", r.request().TooLate, "told to delete the logs")
+}
+
+func TestDeletionWhoseLogsAreGoneCannotBeSteppedAgain(t *testing.T) {
+	r := blockedDeletion(t)
+	r.remove(model.DeleteTopicPath("t"))
+	r.run()
+	r.markStepped("t")
+	wantEqual(t, "stepped", r.HasStepped(), false)
+}
+
+func TestDeletionThatAFailoverHasNotQueuedIsNotOffered(t *testing.T) {
+	r := blockedDeletion(t)
+	r.remove(model.ControllerPath)
+	r.holdAt("mark")
+	r.mark("u")
+	r.wantNoRequest()
+}
+
+func TestDeletionOfAnEarlierTermMayHaveErasedTheOffsets(t *testing.T) {
+	r := newRig(t)
+	r.remove(model.ControllerPath)
+	r.mark("t")
+	r.holdAt("move replica")
+	wantPhrase(t, "lost", r.request().Lost, "offsets for t may have been deleted")
+	wantEqual(t, "returns", r.request().Returns, "The request is removed, and the logs stay.")
+}
+
+func TestDeletionThatIsSteppedDuringAFailoverIsNotInherited(t *testing.T) {
+	r := newRig(t)
+	r.remove(model.ControllerPath)
+	r.holdAt("call children /brokers/topics")
+	r.markStepped("t")
+	r.holdAt("move replica")
+	wantPhrase(t, "lost", r.request().Lost, "")
+}

@@ -77,3 +77,10 @@ func (h *Hold) DeadBroker() int32 {
 	}
 	return model.NoBroker
 }
+
+// MustNotHold reports whether a failover on a real cluster has yet to connect to the brokers. If one restarted during a
+// pause before that, nobody would notice, and it would stay in the ISRs even without the end of its log.
+func (h *Hold) MustNotHold() bool {
+	_, links := h.engine.At().(*model.Link)
+	return h.opt.Protects && h.isFailingOver() && (links || !h.work.linked)
+}

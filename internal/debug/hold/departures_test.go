@@ -148,3 +148,14 @@ func TestDepartureIsNotHandledByADroppedEvent(t *testing.T) {
 	r.runTo("begin NewTerm")
 	r.wantGone(1)
 }
+
+func TestFailoverIsNotHeldBeforeItWatchesTheBrokers(t *testing.T) {
+	r := newRig(t)
+	r.remove(model.ControllerPath)
+	for _, next := range []string{"call children /brokers/ids", "link"} {
+		r.holdAt(next)
+		wantEqual(t, next, r.MustNotHold(), true)
+	}
+	r.holdAt("call children /admin/delete_topics")
+	wantEqual(t, "with all channels open", r.MustNotHold(), false)
+}

@@ -118,6 +118,7 @@ func (h *Hold) Input(in model.Input) {
 // Take gives the engine the result of an event's step. It returns what to tell the operator if that step ends the term
 // of a drop, and otherwise nil.
 func (h *Hold) Take(step model.Step, result model.Result) *Outcome {
+	defer h.forgetLostTerm()
 	h.revision++
 	wasActive := h.work.begun != nil && h.work.begun.Epoch > 0
 	h.trackWork(step, result)
@@ -170,7 +171,12 @@ func (h *Hold) eventEnded(event model.Event) {
 		h.last = nil
 		h.operatorAsked = h.operatorAsked && h.engine.At() != nil
 	}
-	if !h.engine.IsActive() { // other controllers go on with the deletions
+}
+
+// forgetLostTerm discards what another controller may carry on. It runs after every step, because one event can both
+// resign and win the next election. A drop hands the role straight to kstate's next term, so nothing is discarded then.
+func (h *Hold) forgetLostTerm() {
+	if !h.engine.IsActive() && !h.IsDropping() {
 		clear(h.deletions)
 		clear(h.stepped)
 		clear(h.ownZnodes)

@@ -3,6 +3,7 @@ package hold
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -72,11 +73,8 @@ func (h *Hold) finishDrop(end *model.End, wasActive bool) *Outcome {
 		return nil
 	}
 	h.dropped = nil
-	for _, topic := range d.Input.Withdraw.Deletions {
-		if !h.engine.View().IsQueued(topic) {
-			delete(h.deletions, topic)
-		}
-	}
+	memory := h.engine.View()
+	maps.DeleteFunc(h.deletions, func(topic string, _ *deletion) bool { return !memory.IsQueued(topic) })
 	if !hadRole {
 		return d.outcome(errRoleLost)
 	}

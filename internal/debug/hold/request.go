@@ -83,6 +83,9 @@ func (h *Hold) requestOf(q model.QueuedEvent) *request {
 	case *model.ReplicaLeaderElection:
 		r = h.electionOf(event)
 	case *model.TopicDeletion:
+		if h.isFailingOver() {
+			return nil // until this failover has queued them, an earlier controller's deletions look like new ones
+		}
 		memory := h.engine.View()
 		isIgnored := func(topic string) bool { return memory.IsQueued(topic) || !memory.KnowsTopic(topic) }
 		unread := slices.DeleteFunc(h.Children(model.DeleteTopicsPath).Names(), isIgnored)

@@ -22,7 +22,8 @@ func (h *Hold) OperatorWrites(paths []string, isPaused bool) {
 		case model.DeleteTopicZnode, model.PreferredReplicaElectionZnode, model.ReassignPartitionsZnode:
 			h.ownZnodes[path] = true
 		}
-		if ref.Kind == model.DeleteTopicZnode && isPaused {
+		isTooLate := h.deletionOf(ref.Topic).logsGone // somebody has removed the marker of a deletion that is still queued
+		if ref.Kind == model.DeleteTopicZnode && isPaused && !isTooLate {
 			h.stepped[ref.Topic] = true
 		}
 	}

@@ -15,6 +15,7 @@ import (
 type work struct {
 	begun    *model.View                                  // the controller's memory when the event began; nil between events
 	read     stateRead                                    // its last read of partitions' states
+	linked   bool                                         // it has opened a channel to a broker
 	wrote    bool                                         // it has written to ZooKeeper
 	choices  []*model.Elect                               // of an election that has not been written yet
 	elected  bool                                         // an election has been written
@@ -56,6 +57,11 @@ func (r *stateRead) replacedBy(write *model.Op) *model.LeaderAndIsr {
 	return &l.LeaderAndIsr
 }
 
+// isFailingOver reports whether the current event has changed the controller epoch.
+func (h *Hold) isFailingOver() bool {
+	return h.work.begun != nil && h.work.begun.Epoch != h.engine.Epoch()
+}
+
 // trackWork looks at a step of an event that has been performed, before the engine gets its result.
 func (h *Hold) trackWork(step model.Step, result model.Result) {
 	w := &h.work
@@ -77,6 +83,7 @@ func (h *Hold) trackWork(step model.Step, result model.Result) {
 			h.trackRead(step, result)
 		}
 	case *model.Link:
+		w.linked = w.linked || step.Up
 		w.read = stateRead{} // a failover has read all states, and writes none of them from that
 	case *model.CloseBatch:
 		w.choices = nil // none had a candidate
