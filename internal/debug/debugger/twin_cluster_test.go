@@ -44,7 +44,7 @@ func newLogCluster(random *rand.Rand) *logCluster {
 	c := &logCluster{
 		outside:          &outside{store: server.NewStore(server.Options{FirstZxid: 1})},
 		protocol:         pick(random, model.IBP_2_4_IV1, model.IBP_3_9_IV0),
-		consents:         consents{stepped: map[string]int64{}, erased: map[string]int64{}},
+		consents:         consents{stepped: map[string]int64{}, erased: map[string]int64{}, damage: map[string]erasures{}},
 		acked:            map[model.TopicPartition][]int{},
 		calls:            map[uint64]*clientCall{},
 		uncleanChoices:   map[model.TopicPartition]model.Strategy{},
@@ -122,8 +122,15 @@ func (c *logCluster) observe(step model.Step) {
 	case *model.Reply:
 		c.receive(step)
 	case *model.Send:
-		if stop, ok := step.Request.(*model.StopReplicaRequest); ok {
-			c.judgeErasure(stop)
+		switch request := step.Request.(type) {
+		case *model.StopReplicaRequest:
+			c.judgeErasure(request)
+		case *model.UpdateMetadataRequest:
+			c.noteErasedOffsets(request)
+		}
+	case *model.Call:
+		if step.Ops[0].Path == model.DeleteTopicsPath {
+			c.noteMarkersRead()
 		}
 	case *model.Elect:
 		if step.Verdict.Unclean {
@@ -162,6 +169,7 @@ func (c *logCluster) createTopic(topic string, assignments ...[]int32) {
 	}
 	c.partitions = slices.DeleteFunc(c.partitions, func(tp model.TopicPartition) bool { return tp.Topic == topic })
 	maps.DeleteFunc(c.acked, func(tp model.TopicPartition, _ []int) bool { return tp.Topic == topic })
+	delete(c.damage, topic)
 	a := model.TopicAssignment{Version: 3}
 	copy(a.ID[1:], topic)
 	c.put(model.TopicConfigPath(topic), model.EncodeConfig(nil))

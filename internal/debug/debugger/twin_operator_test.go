@@ -1,8 +1,8 @@
 package debugger_test
 
 import (
+	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"kstate/internal/debug/hold"
@@ -19,14 +19,20 @@ type consents struct {
 	keyIsDown   bool             // a key under NO WAY BACK is being carried out
 	abandonsAny bool             // the operator has abandoned a held request, whoever had made it
 	erased      map[string]int64 // the czxid of each topic of which a broker was told to delete a log
+
+	damage        map[string]erasures // of each topic's pending deletion, by any controller
+	markersReadIn int32               // the version of /controller_epoch when a controller last listed the markers
 }
+
+// erasures is what the brokers have been told to erase.
+type erasures struct{ offsets, logs bool }
 
 func (c *logCluster) czxid(path string) int64 { return c.znode(path).Stat.Czxid }
 
 // stepDeletion does what the dashboard does after s.
 func (w *twin) stepDeletion(topic string) {
 	var isPossible bool
-	w.apply(func() { isPossible = w.exists(topic) && !w.isMarked(topic) && w.erased[topic] == 0 })
+	w.apply(func() { isPossible = w.exists(topic) && !w.isMarked(topic) })
 	if !isPossible || !paused(w.look()) {
 		return
 	}
@@ -36,7 +42,9 @@ func (w *twin) stepDeletion(topic string) {
 	}
 	w.do(happening{"the operator steps the deletion of " + topic, func(c *logCluster) {
 		c.put(marker, nil)
-		c.stepped[topic] = c.czxid(marker)
+		if !c.damage[topic].logs {
+			c.stepped[topic] = c.czxid(marker)
+		}
 		c.requested = append(c.requested, topic)
 	}})
 }
@@ -78,30 +86,58 @@ func (c *logCluster) judgeErasure(r *model.StopReplicaRequest) {
 			c.mistakef("the logs of %s are deleted without a key", e.Topic)
 		}
 		delete(c.stepped, e.Topic)
+		c.damage[e.Topic] = erasures{offsets: true, logs: true}
 		c.erased[e.Topic] = c.czxid(model.TopicPath(e.Topic))
 	}
 }
 
-// judgeClaim checks a text that is about the deletion of some topics.
-func (c *logCluster) judgeClaim(text string, topics []string) {
-	for _, topic := range topics {
-		isNewRequest := c.isMarked(topic) && c.exists(topic) && c.erased[topic] != c.czxid(model.TopicPath(topic))
-		if isNewRequest {
-			delete(c.erased, topic)
-		}
-		if c.erased[topic] != 0 && strings.Contains(strings.ToLower(text), "every record") {
-			c.mistakef("logs of %s are gone, but kstate says: %s", topic, text)
+func (c *logCluster) noteErasedOffsets(r *model.UpdateMetadataRequest) {
+	for _, e := range r.Entries {
+		if e.Leadership.Leader == model.LeaderDuringDelete {
+			c.damage[e.Topic] = erasures{offsets: true, logs: c.damage[e.Topic].logs}
 		}
 	}
 }
 
-// judgeDrop looks for a request that is withdrawn although the operator has neither made nor abandoned it.
+// noteMarkersRead ends the deletions whose markers a new controller does not find.
+func (c *logCluster) noteMarkersRead() {
+	if term := c.znode(model.ControllerEpochPath).Stat.Version; term != c.markersReadIn {
+		c.markersReadIn = term
+		maps.DeleteFunc(c.damage, func(topic string, _ erasures) bool { return !c.isMarked(topic) })
+	}
+}
+
+// judgeClaim checks what kstate promises for abandoning a request, which may be nil.
+func (w *twin) judgeClaim(described *model.HeldRequest) {
+	if described == nil {
+		return
+	}
+	r := *described
+	if w.falsify != nil {
+		w.falsify(&r)
+	}
+	for _, topic := range r.Withdrawal.Deletions {
+		switch gone := w.damage[topic]; {
+		case gone.logs:
+			w.mistakef("kstate promises the logs of %s, which are gone: %s", topic, r.Returns)
+		case gone.offsets && r.Lost == "":
+			w.mistakef("kstate promises the offsets of %s, which are gone: %s", topic, r.Done)
+		}
+	}
+}
+
+// judgeDrop looks for a request that is withdrawn although the operator has neither made nor abandoned it, or too late.
 func (c *logCluster) judgeDrop(d *hold.Drop) {
 	w := d.Input.Withdraw
 	isOthers := func(topic string) bool { return c.isMarked(topic) && !slices.Contains(c.requested, topic) }
 	withdrawsOthers := slices.ContainsFunc(w.Deletions, isOthers) || w.Reassignments != nil || w.PreferredElection
 	if withdrawsOthers && !c.abandonsAny {
 		c.mistakef("the request of a client is withdrawn: %+v", w)
+	}
+	for _, topic := range w.Deletions {
+		if c.damage[topic].logs {
+			c.mistakef("the deletion of %s is withdrawn after its logs have gone", topic)
+		}
 	}
 }
 
@@ -121,9 +157,8 @@ func (c *logCluster) judgeRefusal(request model.Request) {
 }
 
 func (c *logCluster) judgeOutcome(o *hold.Outcome) {
-	c.judgeClaim(o.Text, o.Drop.Input.Withdraw.Deletions)
 	for _, topic := range o.Drop.Input.Withdraw.Deletions {
-		if strings.Contains(o.Text, "is abandoned") && (c.isMarked(topic) || c.erased[topic] != 0) {
+		if o.Abandoned && (c.isMarked(topic) || c.damage[topic].logs) {
 			c.mistakef("%s is still being deleted, but kstate says: %s", topic, o.Text)
 		}
 	}

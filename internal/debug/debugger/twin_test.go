@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/hold"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
@@ -18,22 +19,27 @@ import (
 // no worse off than its twin, whose controller has died at that step and was replaced at once. And what the operator
 // has refused is not done. Only a key deletes the logs of a stepped deletion, and what kstate says of them is true.
 func TestAPauseIsNoWorseThanACrash(t *testing.T) {
-	for seed := range uint64(rounds.Tiered(20, 200, 1500)) {
+	for seed := range len(operations) * rounds.Tiered(1, 10, 75) {
 		for _, ending := range endings {
-			var paused, crashed *twin
-			synctest.Test(t, func(t *testing.T) {
-				paused = newTwin(t, seed)
-				paused.holdAndEnd(ending)
-			})
-			synctest.Test(t, func(t *testing.T) {
-				crashed = newTwin(t, seed)
-				crashed.crash(paused.happened)
-			})
-			if faults := paused.faults(crashed); faults != nil {
-				t.Errorf("seed %d, ended by %s:\n%s\n%s", seed, ending.name, strings.Join(paused.story, "\n"), strings.Join(faults, "\n"))
+			if story, faults := compareTwins(t, uint64(seed), operations[seed%len(operations)], ending, nil); faults != "" {
+				t.Errorf("seed %d, ended by %s:\n%s\n%s", seed, ending.name, story, faults)
 			}
 		}
 	}
+}
+
+// compareTwins returns what has happened and what is wrong, a line for each. The plant may be nil.
+func compareTwins(t *testing.T, seed uint64, op operation, by ending, p plant) (story, faults string) {
+	var paused, crashed *twin
+	synctest.Test(t, func(t *testing.T) {
+		paused = newTwin(t, seed, op, p)
+		paused.holdAndEnd(by)
+	})
+	synctest.Test(t, func(t *testing.T) {
+		crashed = newTwin(t, seed, op, p)
+		crashed.crash(paused.happened)
+	})
+	return strings.Join(paused.story, "\n"), strings.Join(paused.faults(crashed), "\n")
 }
 
 // twin is one of two clusters with the same history, whose controllers are paused at the same step.
@@ -49,6 +55,9 @@ type twin struct {
 	operation operation
 	request   *clientCall // nil unless a client has made it
 	happened  []happening // during the pause
+
+	breakpoints debugger.Breakpoints
+	falsify     func(*model.HeldRequest) // nil unless a fault is planted in the descriptions
 
 	hasOtherRequests bool                   // than the one that is refused
 	steppedOn        bool                   // the operator has taken steps that the twin has not
@@ -88,13 +97,13 @@ func (w *twin) drawSubjects() subjects {
 }
 
 // newTwin lets brokers come and go, begins an operation, and pauses at one of its steps. All follows from the seed.
-func newTwin(t *testing.T, seed uint64) *twin {
-	w := &twin{t: t, random: rand.New(rand.NewPCG(seed, 1))}
+func newTwin(t *testing.T, seed uint64, op operation, p plant) *twin {
+	w := &twin{t: t, operation: op, random: rand.New(rand.NewPCG(seed, 1))}
 	w.logCluster = newLogCluster(w.random)
 	w.subject = pick(w.random, w.partitions...)
 	w.replicas = w.assignment(w.subject).Replicas
 	w.deadMan = pick(w.random, pauseLimit, 70*time.Second)
-	w.open()
+	w.open(p)
 	for range w.random.IntN(9) {
 		w.do(production)
 		w.toggleAnyBroker()
@@ -103,7 +112,6 @@ func newTwin(t *testing.T, seed uint64) *twin {
 		}
 	}
 	w.do(production)
-	w.operation = pick(w.random, operations...)
 	if w.operation.prepare != nil {
 		w.operation.prepare(w)
 	}
@@ -134,12 +142,14 @@ func (w *twin) forgetPast() {
 	}
 }
 
-func (w *twin) open() {
+func (w *twin) open(p plant) {
 	options := w.options()
 	options.Engine = w.newEngine(1000)
+	options.Engine.TraceOrigins() // for breakpoints on methods
 	options.Env = w.logCluster
 	options.Mode = model.ControlMode
 	options.DeadMan = w.deadMan
+	options.Breakpoints = &w.breakpoints
 	w.deathEndsPause = w.deadMan == pauseLimit
 	if w.deathEndsPause {
 		options.ResumeOnBrokerDeath = true
@@ -154,14 +164,19 @@ func (w *twin) open() {
 		if r.Step == nil {
 			return
 		}
-		if held := w.session.HeldRequest(); held != nil {
-			w.apply(func() { w.judgeClaim(held.Returns, held.Withdrawal.Deletions) })
-		}
+		held, stepped := w.session.HeldRequests()
+		w.apply(func() {
+			w.judgeClaim(held)
+			w.judgeClaim(stepped)
+		})
 	})
 	options.Znodes = func() model.Znodes {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		return new(w.store.Znodes())
+	}
+	if p != nil {
+		p(w, &options)
 	}
 	w.front = open(w.t, w.outside, options)
 	synctest.Wait()

@@ -1,0 +1,107 @@
+package debugger_test
+
+import (
+	"kstate/internal/cluster/state"
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// This file has the operations of the twin test whose deletion began before the pause, often in an earlier term.
+
+// blockDeletion deletes the subject's topic while one of its brokers is down. The other brokers delete their logs.
+func (w *twin) blockDeletion() {
+	w.startAll()
+	w.catchUp()
+	w.do(actions["kill"](subjects{random: w.random, broker: pick(w.random, w.replicas...)}))
+	w.do(writes(model.DeleteTopicPath(w.subject.Topic), nil))
+}
+
+// cancelBlockedDeletion does what "kstate topics delete --cancel" does. kstate then wins the election again.
+func (w *twin) cancelBlockedDeletion() {
+	w.blockDeletion()
+	w.do(happening{"the deletion is cancelled", func(c *logCluster) { c.cancelDeletion(w.subject.Topic) }})
+	w.startAll()
+	w.catchUp()
+}
+
+func (c *logCluster) cancelDeletion(topic string) {
+	var live []int32
+	for id := range int32(twinBrokers) {
+		if c.isUp(id) {
+			live = append(live, id)
+		}
+	}
+	for _, p := range c.topic(topic).Partitions {
+		tp := model.TP(topic, p.Partition)
+		l := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: *c.state(tp), ControllerEpoch: 1}
+		l.ISR, _ = state.KeptISR(&l.LeaderAndIsr, p.Replicas, live)
+		if len(l.ISR) > 0 {
+			c.write(model.TopicPartitionStatePath(tp), model.EncodePartitionState(l))
+		}
+	}
+	c.store.Apply(0, server.Delete(model.DeleteTopicPath(topic), server.AnyVersion))
+	c.store.Apply(0, server.Delete(model.ControllerPath, server.AnyVersion))
+	delete(c.erased, topic)
+}
+
+// unmarkBlockedDeletion removes only the request's znode, so the controller keeps the topic queued.
+func (w *twin) unmarkBlockedDeletion() {
+	w.blockDeletion()
+	w.do(deletes(model.DeleteTopicPath(w.subject.Topic)))
+}
+
+// stepPastNoWayBack stops when the first broker has been told to delete a log.
+func (w *twin) stepPastNoWayBack() {
+	w.stepDeletion(w.subject.Topic)
+	var isErased bool
+	for !isErased && w.press(model.IOGrain) {
+		w.apply(func() { isErased = w.damage[w.subject.Topic].logs })
+	}
+}
+
+// inheritDeletion ends a term at any phase of a deletion.
+func (w *twin) inheritDeletion() {
+	w.startAll()
+	w.catchUp()
+	w.command(model.Pause{})
+	w.do(writes(model.DeleteTopicPath(w.subject.Topic), nil))
+	for range w.random.IntN(7) {
+		w.press(model.EffectGrain)
+	}
+	w.pauseInFailover()
+}
+
+func (w *twin) inheritBlockedDeletion() {
+	w.blockDeletion()
+	w.pauseInFailover()
+}
+
+// pauseInFailover lets kstate's session expire, and stops its next term at a breakpoint.
+func (w *twin) pauseInFailover() {
+	method := pick(w.random, "TopicDeletionManager.init", "TopicDeletionManager.init", "ZkReplicaStateMachine.handleStateChanges", "initializeControllerContext")
+	stop := model.SetBreakpoint{Breakpoint: model.Breakpoint{When: "method=" + method}}
+	if err := w.breakpoints.Set(stop); err != nil {
+		w.t.Fatal(err)
+	}
+	w.do(happening{"the session expires, and kstate's next term stops in " + method, func(c *logCluster) { c.world.Expire() }})
+	if !held(w.look()) {
+		w.t.Fatalf("the failover has not stopped in %s", method)
+	}
+	stop.Remove = true
+	if err := w.breakpoints.Set(stop); err != nil {
+		w.t.Fatal(err)
+	}
+}
+
+// deleteAnotherTopic comes from a client or from the operator.
+func (w *twin) deleteAnotherTopic() {
+	topic := "a"
+	if w.subject.Topic == topic {
+		topic = "b"
+	}
+	if w.random.IntN(3) == 0 {
+		w.stepDeletion(topic)
+	} else {
+		w.do(writes(model.DeleteTopicPath(topic), nil))
+	}
+}
