@@ -90,7 +90,7 @@ func (s *randomStepper) checkEdges(before, after []picture, from int, topic stri
 		}
 		for e, st := range after[i].edges {
 			if want := ofPhase[e] && !namesNone; (st == lastEdge) != want && st != nextEdge {
-				s.t.Fatalf("%s is lit: %t, and was taken: %t\n%s", graph.EdgeText(e), st == lastEdge, ofPhase[e], after[i].text)
+				s.faultf("%s is lit: %t, and was taken: %t\n%s", graph.EdgeText(e), st == lastEdge, ofPhase[e], after[i].text)
 			}
 		}
 	}
@@ -99,7 +99,7 @@ func (s *randomStepper) checkEdges(before, after []picture, from int, topic stri
 func (s *randomStepper) checkAnnouncedEdges(before picture, taken map[graph.Edge]bool) {
 	for e, st := range before.edges {
 		if (st == nextEdge) != taken[e] {
-			s.t.Fatalf("%s was announced: %t, and taken: %t\n%s", graph.EdgeText(e), st == nextEdge, taken[e], before.text)
+			s.faultf("%s was announced: %t, and taken: %t\n%s", graph.EdgeText(e), st == nextEdge, taken[e], before.text)
 		}
 	}
 }
@@ -116,7 +116,7 @@ func (s *randomStepper) checkPlaces(pictures []picture) {
 	}
 	for i, first := range s.places[key] {
 		if pictures[i].boxes != first.boxes {
-			s.t.Fatalf("the boxes have moved:\n%s\n%s", first.text, pictures[i].text)
+			s.faultf("the boxes have moved:\n%s\n%s", first.text, pictures[i].text)
 		}
 	}
 }

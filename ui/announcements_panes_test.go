@@ -113,7 +113,7 @@ func (s *randomStepper) readPanes() announcedPanes {
 		case s.panes[layout] == "":
 			s.panes[layout] = places
 		case s.panes[layout] != places:
-			s.t.Fatalf("the panes were at %s, and are at %s:\n%s", s.panes[layout], places, s.text())
+			s.faultf("the panes were at %s, and are at %s:\n%s", s.panes[layout], places, s.text())
 		}
 	}
 
@@ -161,15 +161,15 @@ func (s *randomStepper) checkPanes(said announcedPanes, did *stepEffects) {
 		documents, announced := said.znodes[z.Path]
 		delete(left, z.Path)
 		if !announced && model.ParsePath(z.Path).Topic != "" { // the brokers write other znodes
-			s.t.Fatalf("%s has changed:\n%s", z.Path, said.text)
+			s.faultf("%s has changed:\n%s", z.Path, said.text)
 		}
 		was := did.before.Znode(z.Path).Data
 		if announced && !z.Missing && (documents["-"] != string(was) || documents["+"] != string(z.Data)) {
-			s.t.Fatalf("%s has changed from %s to %s:\n%s", z.Path, was, z.Data, said.text)
+			s.faultf("%s has changed from %s to %s:\n%s", z.Path, was, z.Data, said.text)
 		}
 	})
 	if len(left) > 0 {
-		s.t.Fatalf("%v have not changed:\n%s", slices.Collect(maps.Keys(left)), said.text)
+		s.faultf("%v have not changed:\n%s", slices.Collect(maps.Keys(left)), said.text)
 	}
 
 	unsent := maps.Clone(said.requests)
@@ -177,7 +177,8 @@ func (s *randomStepper) checkPanes(said announcedPanes, did *stepEffects) {
 		d := deliveryOf(send)
 		before, announced := said.requests[d]
 		if !announced {
-			s.t.Fatalf("%v was sent:\n%s", d, said.text)
+			s.faultf("%v was sent:\n%s", d, said.text)
+			continue
 		}
 		delete(unsent, d)
 		s.until(fmt.Sprint("the arrival of ", d), func() bool {
@@ -187,6 +188,6 @@ func (s *randomStepper) checkPanes(said announcedPanes, did *stepEffects) {
 		})
 	}
 	if len(unsent) > 0 {
-		s.t.Fatalf("%v were not sent:\n%s", unsent, said.text)
+		s.faultf("%v were not sent:\n%s", unsent, said.text)
 	}
 }

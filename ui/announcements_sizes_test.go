@@ -99,11 +99,11 @@ func (s *randomStepper) stepByAnySize() {
 		}
 		s.checkWarnings(warnings, &did)
 		if s.stepSize != model.EventGrain && elects && !saysElection.MatchString(warnings.screen) {
-			s.t.Fatalf("Next does not name the election:\n%s", warnings.screen)
+			s.faultf("Next does not name the election:\n%s", warnings.screen)
 		}
 		s.checkEffectRow(warnings.screen, panes)
 		if !maps.EqualFunc(sent, panes.requests, func(bool, int) bool { return true }) {
-			s.t.Fatalf("%v were sent:\n%s", sent, warnings.screen)
+			s.faultf("%v were sent:\n%s", sent, warnings.screen)
 		}
 		for _, p := range pictures {
 			s.checkAnnouncedEdges(p, taken)
@@ -142,10 +142,10 @@ func (s *randomStepper) checkEffectRow(screen string, panes announcedPanes) {
 	writes := saysWrite.MatchString(effect) || strings.Contains(effect, "This completes the deletion")
 	refuses := strings.Contains(effect, "ZooKeeper refuses")
 	if refuses != strings.Contains(panes.text, "refused") {
-		s.t.Fatalf("only one of Effect and Writes has a refusal:\n%s", screen)
+		s.faultf("only one of Effect and Writes has a refusal:\n%s", screen)
 	}
 	if writes != writeRow.MatchString(panes.text) || saysRequests.MatchString(effect) != (len(panes.requests) > 0) {
-		s.t.Fatalf("the row Effect and the panes differ:\n%s", screen)
+		s.faultf("the row Effect and the panes differ:\n%s", screen)
 	}
 }
 
@@ -180,10 +180,12 @@ func (s *randomStepper) readWarnings() lossWarnings {
 // saysRestUnknown has the short form too, which follows a long sentence.
 var saysRestUnknown = regexp.MustCompile(`not known|; rest unknown`)
 
+var saysNoEffect = regexp.MustCompile(`nothing is`)
+
 func (s *randomStepper) checkSaysUnknown(screen string) {
 	rows := announcedRows.FindStringSubmatch(screen)
-	if !saysRestUnknown.MatchString(rows[1]) || strings.Contains(rows[2], "nothing is") {
-		s.t.Fatalf("the sentences claim to know the whole step without a forecast:\n%s", screen)
+	if !saysRestUnknown.MatchString(rows[1]) || saysNoEffect.MatchString(rows[2]) {
+		s.faultf("the sentences claim to know the whole step without a forecast:\n%s", screen)
 	}
 }
 
@@ -206,11 +208,11 @@ func showsItsLoss(f *model.Frame, size model.Grain) bool {
 func (s *randomStepper) checkWarnings(said lossWarnings, did *stepEffects) {
 	switch lost := did.loss(); {
 	case lost != "" && !said.withForecast:
-		s.t.Fatalf("without NO WAY BACK, %s:\n%s", lost, said.screen)
+		s.faultf("without NO WAY BACK, %s:\n%s", lost, said.screen)
 	case lost != "" && said.isPlain && !said.withoutForecast:
-		s.t.Fatalf("only the forecast shows that %s:\n%s", lost, said.screen)
+		s.faultf("only the forecast shows that %s:\n%s", lost, said.screen)
 	case said.withoutForecast && !said.withForecast:
-		s.t.Fatalf("the forecast has taken a warning away:\n%s", said.screen)
+		s.faultf("the forecast has taken a warning away:\n%s", said.screen)
 	}
 }
 

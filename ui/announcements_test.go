@@ -69,6 +69,19 @@ type randomStepper struct {
 	panes  map[stepLayout]string // where they were at the first step, by the width of the screen
 	first  int                   // the first record of the operation
 	places map[string][]picture  // the first ones of the operation, by story
+
+	// These are nil unless the oracles themselves are tested.
+	onStep  func(takenStep)
+	onFault func(text string)
+}
+
+// faultf reports what an oracle has found.
+func (s *randomStepper) faultf(format string, args ...any) {
+	s.t.Helper()
+	if s.onFault == nil {
+		s.t.Fatalf(format, args...)
+	}
+	s.onFault(fmt.Sprintf(format, args...))
 }
 
 func pick[T any](r *rand.Rand, list []T) T { return list[r.IntN(len(list))] }
@@ -136,6 +149,7 @@ var (
 	toldBrokers   = regexp.MustCompile(`brokers? ([\d, and]+) (?:is|are) told`)
 	saysWrite     = regexp.MustCompile(`^Remove the znodes|This writes to ZooKeeper|ZooKeeper refuses a write|(Writes|Deletes) \d+ |(changes?|ISRs?) in ZooKeeper|NO WAY BACK +Records`)
 	namesZnode    = regexp.MustCompile(`^(Write|Create|Delete) (/|the state|the assignment)`)
+	saysOnlyISR   = regexp.MustCompile(`The ISR changes|leaves \d+ ISRs?`)
 	saysRequests  = regexp.MustCompile(`^(Tell|Ask) |told|brokers (stop|delete)|Sends `)
 )
 
@@ -150,9 +164,6 @@ func (s *randomStepper) step() {
 		s.t.Fatalf("no row Next:\n%s", screen)
 	}
 	said := strings.TrimSpace(m[1]) + " " + strings.TrimSpace(m[2])
-	if namesZnode.MatchString(said) {
-		s.t.Fatalf("the step says which znode it writes, and not why:\n%s", screen)
-	}
 	pictures, topic := s.pictures(), s.following.Topic()
 	s.checkPlaces(pictures)
 	raced := s.race(said)
@@ -166,17 +177,39 @@ func (s *randomStepper) step() {
 			x.sent = append(x.sent, send)
 		}
 	}
-	if why := x.unannounced(); why != "" {
-		s.t.Fatalf("%s\n%s", why, screen)
+	taken := takenStep{stepEffects: x, panes: panes, warnings: warnings, pictures: pictures, picturesAfter: s.pictures(), from: from, topic: topic}
+	s.checkStep(taken)
+	if s.onStep != nil {
+		s.onStep(taken)
 	}
-	s.checkWarnings(warnings, &x)
-	if !raced {
-		s.checkPanes(panes, &x)
-	}
-	s.checkEdges(pictures, s.pictures(), from, topic, raced)
 	if raced && electedBroker.MatchString(said) {
 		holds(s.t, "after a conflict", s.text(), "Could not write", "in a retry")
 	}
+}
+
+// takenStep is what the screen has announced, and what the key has then done.
+type takenStep struct {
+	stepEffects
+	panes         announcedPanes
+	warnings      lossWarnings
+	pictures      []picture
+	picturesAfter []picture
+	from          int // its first record
+	topic         string
+}
+
+func (s *randomStepper) checkStep(x takenStep) {
+	if namesZnode.MatchString(x.said) {
+		s.faultf("the step says which znode it writes, and not why:\n%s", x.warnings.screen)
+	}
+	if why := x.unannounced(); why != "" {
+		s.faultf("unannounced: %s\n%s", why, x.warnings.screen)
+	}
+	s.checkWarnings(x.warnings, &x.stepEffects)
+	if !x.raced {
+		s.checkPanes(x.panes, &x.stepEffects)
+	}
+	s.checkEdges(x.pictures, x.picturesAfter, x.from, x.topic, x.raced)
 }
 
 // znodesBeforeReports returns the znodes after the step that began at a record, without the ISR reports that it has
@@ -199,7 +232,7 @@ func (s *randomStepper) znodesBeforeReports(from int) znodes.Tree {
 // race now and then rewrites a state znode that the next step is about to write, so that the controller has to retry.
 func (s *randomStepper) race(said string) bool {
 	call, ok := s.frame.At.(*model.Call)
-	if !ok || call.Purpose != "update_state" || strings.Contains(said, "retry") || s.random.IntN(4) > 0 {
+	if !ok || call.Purpose != "update_state" || strings.Contains(said, "retry") || s.onStep != nil || s.random.IntN(4) > 0 {
 		return false
 	}
 	path := pick(s.random, call.Ops).Path
@@ -253,7 +286,7 @@ func (x *stepEffects) unannouncedLeaders(changed []model.TopicPartition) string 
 		if is.Leader != model.NoLeader && (!existed || is.Leader != was.Leader) && !strings.HasPrefix(x.said, "Elect ") {
 			return tp.String() + " has a new leader"
 		}
-		if is.Leader != was.Leader && strings.Contains(x.said, "The ISR changes") {
+		if is.Leader != was.Leader && saysOnlyISR.MatchString(x.said) {
 			return tp.String() + " has lost its leader"
 		}
 		lost = lost || existed && is.Leader != model.NoLeader && !slices.Contains(was.ISR, is.Leader)

@@ -1,0 +1,105 @@
+package ui
+
+import (
+	"maps"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/internal/lab"
+	"kstate/model"
+)
+
+// The oracles of TestAStepDoesOnlyWhatWasAnnounced read sentences, because those are what it tests. Here they get real
+// steps with one thing falsified. So rewording a sentence cannot switch off an oracle unnoticed.
+
+// falsifications are keyed by a pattern of the fault that they must cause, at one step or another.
+var falsifications = map[string]func(*takenStep){
+	`^unannounced: \S+ has changed`: func(x *takenStep) { x.said = "" },
+	`is gone`:                       func(x *takenStep) { x.said = "Deletes 1 znode" },
+	`has a new leader`:              func(x *takenStep) { x.said = "Then " + x.said },
+	`has lost its leader`:           func(x *takenStep) { x.said += " The ISR changes" },
+	`an election was unclean`:       func(x *takenStep) { x.said = strings.Replace(x.said, "NO WAY BACK", "Writes 1 ", 1) },
+	`no election was unclean`:       func(x *takenStep) { x.said += " NO WAY BACK" },
+	`the states of .* have changed`: func(x *takenStep) { x.after = x.before },
+	`it has written`:                func(x *takenStep) { x.after = x.before },
+	`^unannounced: .*StopReplica`:   func(x *takenStep) { x.said = "Then " + x.said },
+	`requests went to`:              func(x *takenStep) { x.sent = nil },
+	`without NO WAY BACK, a log`:    func(x *takenStep) { x.warnings.withForecast = false },
+	`without NO WAY BACK, .* ISR`:   func(x *takenStep) { x.warnings.withForecast = false },
+	`has taken a warning away`:      func(x *takenStep) { x.warnings.withoutForecast = true },
+	`only the forecast shows`:       func(x *takenStep) { x.warnings.withoutForecast = false },
+	`^\S+ has changed:`:             func(x *takenStep) { x.panes.znodes = nil },
+	`has changed from`:              func(x *takenStep) { x.before, x.after = x.after, x.before },
+	`have not changed`:              func(x *takenStep) { x.after = x.before },
+	`was sent`:                      func(x *takenStep) { x.panes.requests = nil },
+	`were not sent`:                 func(x *takenStep) { x.sent = nil },
+	`was announced: false`:          func(x *takenStep) { x.pictures = x.picturesAfter },
+	`is lit: true`:                  func(x *takenStep) { x.picturesAfter = x.pictures },
+}
+
+const plantedLab = `brokers 4
+topic orders assignment 1,2,3;2,3,4
+topic clicks assignment 3,2,4;3,2,4
+topic visits assignment 1,2 config unclean.leader.election.enable=true
+start:
+ wait idle
+`
+
+func TestEachOracleOfAnnouncementsCanFail(t *testing.T) {
+	t.Parallel()
+	wire := &receivedRequests{}
+	o, l := openScenarioIn(t, lab.Options{OnBrokerEvent: wire.note}, "planted", plantedLab)
+	o.resize(200, 40)
+	o.play("4|space|~PAUSED")
+	s := &randomStepper{operator: o, lab: l, random: rand.New(rand.NewPCG(1, 57)), wire: wire}
+
+	missed := map[string]func(takenStep){
+		`Effect and the panes differ`: func(x takenStep) { s.checkEffectRow(x.warnings.screen, announcedPanes{}) },
+		`claim to know the whole`:     func(x takenStep) { s.checkSaysUnknown(x.warnings.screen) },
+	}
+	for fault, falsify := range falsifications {
+		missed[fault] = func(x takenStep) {
+			falsify(&x)
+			s.checkStep(x)
+		}
+	}
+	unseen := []*regexp.Regexp{saysOnlyISR, saysNoEffect, namesZnode} // phrases that an oracle forbids at some steps
+	see := func(text string) {
+		unseen = slices.DeleteFunc(unseen, func(phrase *regexp.Regexp) bool { return phrase.MatchString(text) })
+	}
+	s.onStep = func(x takenStep) {
+		see(x.said)
+		for fault, check := range missed {
+			s.onFault = func(text string) {
+				headline, _, _ := strings.Cut(text, "\n")
+				if regexp.MustCompile(fault).MatchString(headline) {
+					delete(missed, fault)
+				}
+			}
+			check(x)
+		}
+		s.onFault = nil
+	}
+	for _, c := range []model.Command{
+		model.DeleteTopic{Topic: "orders"},
+		model.KillBroker{Broker: 4}, // a follower
+		model.KillBroker{Broker: 3}, // the leader of two partitions
+		model.KillBroker{Broker: 1}, // of one
+		model.KillBroker{Broker: 2},
+		model.StartBroker{Broker: 1}, // it is elected uncleanly for visits-0
+	} {
+		s.places = map[string][]picture{}
+		s.cause(c)
+		for s.hasNextStep() {
+			s.chooseSize(model.IOGrain) // only at this size does Next name a znode
+			see(announcedRows.FindStringSubmatch(s.text())[1])
+			s.step()
+		}
+	}
+	if len(missed) > 0 || len(unseen) > 0 {
+		t.Errorf("faults that no oracle has found: %q\nphrases that never appear: %q", slices.Sorted(maps.Keys(missed)), unseen)
+	}
+}
