@@ -2,6 +2,7 @@ package model
 
 import (
 	_ "embed"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -60,9 +61,17 @@ func isSecretSetting(entity, name, value string) bool {
 var foreignSecretWords = []string{"pass", "pwd", "secret", "token", "credential", "jaas",
 	"privatekey", "private key", "private_key", "private-key", "private.key"}
 
+var (
+	// keyInName finds api_key, aes-key-value and accessKeyId, but not keyspace or monkey.
+	keyInName = regexp.MustCompile(`(?i:(^|[^a-z]|api)keys?([^a-z]|$))|Keys?([^a-z]|$)`)
+	// loginInURL allows for the slashes that JSON may escape.
+	loginInURL = regexp.MustCompile(`:\\?/\\?/[^\s"/@:]*(:[^\s"@]*)?@`)
+)
+
 func mentionsSecret(text string) bool {
-	text = strings.ToLower(text)
-	return slices.ContainsFunc(foreignSecretWords, func(w string) bool { return strings.Contains(text, w) })
+	lower := strings.ToLower(text)
+	hasWord := slices.ContainsFunc(foreignSecretWords, func(w string) bool { return strings.Contains(lower, w) })
+	return hasWord || keyInName.MatchString(text) || loginInURL.MatchString(text)
 }
 
 // SecretSettings reads the settings in a znode of /config, and lists those whose values may

@@ -16,7 +16,9 @@ func exportCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "export",
 		Short: "Save the cluster's ZooKeeper tree to a file, for --tree",
-		Long: `The file holds every znode under the chroot except delegation tokens. Secrets (passwords, SCRAM credentials, JAAS, keys) are left out, and so are broker configs that Kafka does not know. Another application's znode loses its data if its path or its data looks like a secret. That is a guess: read the file before you share it. From --properties and --override, kstate saves only the configs that affect the result.
+		Long: `The file holds every znode under the chroot except delegation tokens. Secrets (passwords, SCRAM credentials, JAAS, keys) are left out, and so are broker configs that Kafka does not know. From --properties and --override, kstate saves only the configs that affect the result.
+
+Other applications' znodes are saved too. With --zookeeper-data, that includes everything outside the cluster's chroot, unless you name the chroot with --chroot. Their data is left out if it looks like a secret, but that is only a guess. To share a cluster, use kstate bundle.
 
 A znode on which permission is denied is recorded as unreadable. Answers that depend on it are unknown for every reader of the file.`,
 		Example: `  kstate export --zookeeper zk1:2181/kafka --out tree.json`,
@@ -37,14 +39,27 @@ A znode on which permission is denied is recorded as unreadable. Answers that de
 			snap, secrets := snap.WithoutSecrets()
 			f := snap.File()
 			err = writeOut(inv, name, func(w io.Writer) error { return state.Write(saving.Writer(inv.ctx, w), f) })
-			if err != nil || name == "-" {
+			if err != nil {
 				return err
 			}
-			fmt.Fprintf(inv.console.err, "kstate: %s written to %s%s\n", model.Plural(len(f.Znodes), "znode"), name, withoutSecrets(secrets))
+			if name != "-" {
+				fmt.Fprintf(inv.console.err, "kstate: %s written to %s%s\n", model.Plural(len(f.Znodes), "znode"), name, withoutSecrets(secrets))
+			}
+			warnOfForeignZnodes(inv, snap.ForeignPaths())
 			return nil
 		}),
 	}, sourceFlags(),
 		file("out", "FILE", "file to write (-: standard output); an existing file is replaced at the end"))
+}
+
+func warnOfForeignZnodes(inv *invocation, paths []string) {
+	const pathsNamed = 30
+	if len(paths) == 0 {
+		return
+	}
+	fmt.Fprintf(inv.console.err, "kstate: the export includes other applications' znodes, which may contain secrets: %s\n",
+		model.Printable(model.FirstOf(paths, pathsNamed, ", ")))
+	fmt.Fprintln(inv.console.err, "kstate: to share this cluster, use kstate bundle instead")
 }
 
 // withoutSecrets is the part of a message that says how many znodes had secrets.

@@ -266,6 +266,15 @@ func TestTopicsByName(t *testing.T) {
 		Check(t, exitOK, "Partition: 2\tLeader: 2\tReplicas: 2,1\tIsr: 2,1\tState: OfflinePartition (its leader is down, a leader can be elected now)\n", "")
 }
 
+func TestExportNamesOtherApplications(t *testing.T) {
+	const tree = `{"format":1,"chroot":"","znodes":[{"path":"/brokers/ids"},{"path":"/dubbo/providers","data":"x"}]}`
+	for _, out := range []string{"-", filepath.Join(t.TempDir(), "tree.json")} {
+		o := clitest.KstateWith(t, tree, "export", "--tree", "-", "--out", out)
+		o.Check(t, exitOK, "", "may contain secrets: /dubbo\n")
+		o.Check(t, exitOK, "", "kstate bundle")
+	}
+}
+
 func TestExportIsReadBack(t *testing.T) {
 	out := filepath.Join(t.TempDir(), "tree.json")
 	file := clitest.Reports + "62-state-znode-unparsable.json"

@@ -80,6 +80,13 @@ func TestDropSecretsOfOtherApplications(t *testing.T) {
 		{"/kafka-manager/clusters/prod", `{"name":"prod"}`, `{"name":"prod"}`},
 		{"/app/DB_PWD/current", "hunter2", ""},
 		{"/app/tls", "-----BEGIN PRIVATE KEY-----hunter2", ""},
+		{"/app/db", "postgres://shop:hun/ter2@db1/shop", ""},
+		{"/app/cache", `{"url":"redis:\/\/:hunter2@cache1"}`, ""},
+		{"/app/site", `{"url":"http://web1:80/a","mail":"ops@example.org"}`, `{"url":"http://web1:80/a","mail":"ops@example.org"}`},
+		{"/app/mail", "API_KEY=hunter2", ""},
+		{"/app/store", `{"accessKeyId":"hunter2"}`, ""},
+		{"/app/aes-key-value", "hunter2", ""},
+		{"/app/monkey", "Keyspace=KEYCLOAK", "Keyspace=KEYCLOAK"},
 		{"/app/private", "10.0.0.0/8", "10.0.0.0/8"},
 		{"/config/cluster-links/a", `{"version":1,"config":{"sasl.jaas.config":"hunter2","num.replica.fetchers":"2"}}`,
 			`{"version":1,"config":{"num.replica.fetchers":"2"}}`},
@@ -99,5 +106,17 @@ func TestDropSecretsOfOtherApplications(t *testing.T) {
 		if z := clean.Znodes.Znode(c.path); z.Missing || string(z.Data) != c.want {
 			t.Errorf("%s has %q, want %q; missing: %v", c.path, z.Data, c.want, z.Missing)
 		}
+	}
+}
+
+func TestForeignPaths(t *testing.T) {
+	f := &File{Chroot: "/prod/kafka"}
+	for _, path := range []string{"/prod/kafka/brokers/ids/1", "/prod/kafka/topic_deletion_flag", "/prod/kafka/kafka-manager/a/b",
+		"/prod/hbase/master", "/test/kafka/brokers/ids/1", "/dubbo/providers/a", "/zookeeper/quota"} {
+		f.Znodes = append(f.Znodes, Znode{Path: path})
+	}
+	want := []string{"/dubbo", "/prod/hbase", "/prod/kafka/kafka-manager"}
+	if got := f.Snapshot().ForeignPaths(); !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }

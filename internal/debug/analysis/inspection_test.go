@@ -94,7 +94,7 @@ func TestInspectionMasksWhatAnExportDrops(t *testing.T) {
 	for _, chroot := range []string{"", "/kafka", "/secret/kafka"} {
 		data[chroot+"/brokers/topics/tokens"] = `{"partitions":{"0":[1]}}`
 		data[chroot+"/brokers/topics/tokens/partitions/0/state"] = `{"leader":1}`
-		data[chroot+"/owner"] = "team"
+		data[chroot+model.TopicDeletionFlagPath] = "false"
 		data[chroot+"/kafka-manager/prod"] = `{"jmxPass":"hunter2"}`
 		data[chroot+"/app/pwd"] = "hunter2"
 		data[chroot+"/config/cluster-links/a"] = `{"version":1,"config":{"sasl.jaas.config":"hunter2"}}`
@@ -107,6 +107,16 @@ func TestInspectionMasksWhatAnExportDrops(t *testing.T) {
 			if strings.Contains(got, "hunter2") || (!isSecret && got != original) {
 				t.Errorf("%s has %q", path, got)
 			}
+		}
+	}
+}
+
+func TestInspectionHidesAllDataOfOtherApplications(t *testing.T) {
+	data := map[string]string{"/kafka": "hunter2", "/kafka/app": "hunter2", "/solr/live/1": "hunter2", "/kafka/brokers/ids/1": "{}"}
+	shown := inspectTree(afterStep(model.LabMode, model.Record{Step: &model.Log{}}, treeOf(data), treeOf(data)), "").Now.Znodes
+	for path := range data {
+		if z := shown.Znode(path); z.Missing || strings.Contains(string(z.Data), "hunter2") {
+			t.Errorf("%s has %q; missing: %t", path, z.Data, z.Missing)
 		}
 	}
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // maskedZnodes is the only way from the inspector to the znodes, so no secret is shown, compared, found or copied.
-// It hides what state.Snapshot.WithoutSecrets drops, but only when a znode is read.
+// It hides what state.Snapshot.WithoutSecrets drops, and all data of other applications, but only when a znode is read.
 type maskedZnodes struct{ tree znodes.Tree }
 
 var _ statetree.Znodes = (*maskedZnodes)(nil)
@@ -39,6 +39,10 @@ func (m *maskedZnodes) Znode(path string) model.Znode {
 	}
 	z := n.Znode(path)
 	z.Stat.NumChildren = int32(n.Len())
+	if state.IsForeign(inCluster) && len(z.Data) > 0 {
+		z.Data = []byte("*** (not Kafka's)")
+		return z
+	}
 	z.Data = model.MaskedData(inCluster, z.Data)
 	if inCluster == model.DelegationTokenPath {
 		tokens := cmp.Or(n.Child("tokens"), &znodes.Node{})

@@ -145,7 +145,7 @@ func TestAnyDataIsShownSafely(t *testing.T) {
 		{strings.Repeat("\xff", megabyte), "000ffff0"},
 		{strings.Repeat("[", 9000) + strings.Repeat("]", 9000), "]]]]"},
 	} {
-		const path = "/odd\x1b[31m"
+		const path = "/consumers/odd\x1b[31m"
 		w := newWorld()
 		w.put(path, "\x1b[0m")
 		w.beginStep()
