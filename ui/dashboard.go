@@ -64,10 +64,11 @@ type dashboard struct {
 
 	// What the operator is doing.
 	dialogs       dialogStack
+	pressedKey    string    // the key that is being handled; empty for a click or a frame
 	handlingEnter bool      // set while a dialog handles enter; a change then gets a question, which takes a "y"
 	prompt        *input    // the filter being edited, or nil
 	steps         stepQueue // keys that single-step the controller, and have had no result yet
-	keyRhythm     keyRhythm
+	lateKeys      lateKeys
 	drawnStop     drawnStop
 	leavesCopy    bool        // the screen still shows a copy, but commands already reach its original
 	pausedForStep bool        // the last pause is for a change that the operator has confirmed
@@ -149,7 +150,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	}
 	wasPlaying := d.frame.Past != nil && d.frame.Run == model.Running
 	if wasPlaying && f.Past == nil && f.Mode == model.ControlMode {
-		d.keyRhythm.expectLatePause()
+		d.lateKeys.expectLatePause()
 	}
 	d.syncLogCursors(f)
 	d.noteHealth(d.frame, f)

@@ -18,13 +18,14 @@ func (d *dashboard) press(k tea.KeyPressMsg) {
 	d.notices.dismiss()
 	d.dialogs.forgetSubmitted()
 	d.extendPause()
-	d.keyRhythm.pressed(k.String(), time.Now())
-	isLate := d.keyRhythm.takeLate(k.String(), time.Now())
+	d.pressedKey = k.String()
+	defer func() { d.pressedKey = "" }()
+	isLate := d.lateKeys.takeLate(k.String(), time.Now())
 	if isLate {
 		d.notify(model.Warn, "key ignored: the question has closed; press esc")
 		return
 	}
-	if d.keyRhythm.takeLatePause(k.String()) && d.frame.Run == model.Paused {
+	if d.lateKeys.takeLatePause(k.String()) && d.frame.Run == model.Paused {
 		d.notify(model.Warn, "key ignored: the playback is over")
 		return
 	}

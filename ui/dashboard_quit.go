@@ -2,6 +2,8 @@ package ui
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -13,7 +15,7 @@ import (
 func (d *dashboard) quit() {
 	showsCopy := d.frame.Original != nil || d.frame.ForkOf != nil
 	if d.inControlMode() || showsCopy {
-		d.dialogs.push(newQuit(d))
+		d.applyOutcome(outcome{open: &quitQuestion{question: question{name: "Quit", yes: "quit"}}})
 		return
 	}
 	d.terminal.request(tea.Quit)
@@ -37,6 +39,48 @@ func (d *dashboard) inControlMode() bool {
 
 // isAskingToQuit reports whether the top dialog is the question whether to quit.
 func (d *dashboard) isAskingToQuit() bool {
-	q, ok := d.dialogs.top().(*question)
-	return ok && q.do.quit
+	_, ok := d.dialogs.top().(*quitQuestion)
+	return ok
+}
+
+// quitQuestion says what quitting would do now, which can change while it is open.
+type quitQuestion struct {
+	question
+	sight sight
+}
+
+func (q *quitQuestion) follow(d *dashboard) {
+	if lines := []string{d.describeQuitting()}; !slices.Equal(lines, q.lines) {
+		q.lines = lines
+		q.sight.markChanged()
+	}
+}
+
+func (d *dashboard) describeQuitting() string {
+	switch f := liveFrame(d.frame); {
+	case !d.inControlMode() && d.frame.Original != nil:
+		return "If you quit, kstate ends. To leave only the copy, press esc and L."
+	case !d.inControlMode():
+		return "If you quit, this copy of the cluster is lost."
+	case f.Controller.Self:
+		return strings.TrimSpace("kstate is the controller. If you quit, it resigns and a broker takes over. " + quitConsequence(f))
+	}
+	return "kstate is waiting to become the controller. If you quit, nothing changes."
+}
+
+func (q *quitQuestion) draw(a area, d *dashboard) {
+	q.sight.markDrawn()
+	q.question.draw(a, d)
+}
+
+// press cancels on any key but y, so that typing a word such as "query" does not quit.
+func (q *quitQuestion) press(d *dashboard, k tea.KeyPressMsg) outcome {
+	if k.String() != "y" {
+		return outcome{close: 1}
+	}
+	if !q.sight.agrees() {
+		d.notify(model.Warn, "key ignored: the question has changed; press y again")
+		return outcome{}
+	}
+	return outcome{close: 1, quit: true}
 }

@@ -4,32 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"kstate/model"
 	"kstate/ui/internal/words"
 )
-
-// sight makes sure that a y answers what the operator has seen.
-type sight struct {
-	drawn bool
-	early time.Time // of the last y that did not count
-}
-
-// keyRepeat is longer than the time between the repeats of a key that is held down.
-const keyRepeat = 150 * time.Millisecond
-
-// agrees takes a y. It does not count if it was typed ahead, or if it repeats one that was.
-func (s *sight) agrees() bool { return s.agreesAfter(time.Time{}) }
-
-// agreesAfter is agrees for a y that also counts as typed ahead until a given time.
-func (s *sight) agreesAfter(earliest time.Time) bool {
-	if s.drawn && !time.Now().Before(earliest) && time.Since(s.early) > keyRepeat {
-		return true
-	}
-	s.early = time.Now()
-	return false
-}
 
 // newHarm says what a command of the lab destroys, before it is given.
 func newHarm(c model.Command, deed string, harm ...string) dialog {

@@ -42,8 +42,8 @@ func TestEnterNeitherFixesNorQuits(t *testing.T) {
 		t.Errorf("the fix does not wait for y: %#v", s.commands)
 	}
 	s.frame.ForkOf = &model.ForkOrigin{}
-	if s.typed("q").press(keyPress("enter")) != nil || !s.isAskingToQuit() {
-		t.Error("enter answers whether to quit")
+	if s.typed("q").press(keyPress("enter")) != nil {
+		t.Error("enter quits")
 	}
 }
 

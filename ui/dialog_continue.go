@@ -3,7 +3,6 @@ package ui
 import (
 	"reflect"
 	"slices"
-	"time"
 
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
@@ -14,11 +13,13 @@ import (
 	"kstate/ui/internal/story"
 )
 
+// continueKey answers a continueQuestion. It is not printable, so no word typed into the wrong view contains it.
+const continueKey = "ctrl+y"
+
 // continueQuestion comes before whatever continues the controller while a deletion is stepped.
 type continueQuestion struct {
 	seen  *model.Frame // the frame that the lines describe
 	lines []line
-	since time.Time // when they were set
 	sight sight
 }
 
@@ -39,7 +40,7 @@ func (q *continueQuestion) follow(d *dashboard) {
 	}
 	// A change of the pace or of the breakpoints makes it another question, which has yet to be read.
 	if lines := continueLines(f); !reflect.DeepEqual(lines, q.lines) {
-		*q = continueQuestion{seen: f, lines: lines, since: time.Now()}
+		*q = continueQuestion{seen: f, lines: lines}
 	}
 }
 
@@ -52,16 +53,16 @@ func continueLines(f *model.Frame) []line {
 	var stop string
 	switch {
 	case !f.StopsToErase():
-		loss = line{noWayBack, {bad, " y deletes " + topics + ": all records and committed offsets are lost."}}
-		stop = "The controller does not stop again. If the deletion has to wait, it finishes later without a key."
+		loss = line{noWayBack, {bad, " ctrl+y deletes " + topics + ": all records and committed offsets are lost."}}
+		stop = "The controller does not stop again. If the deletion has to wait, it will finish later without asking you again."
 	case f.ErasesLogs:
-		loss = line{noWayBack, {bad, " y deletes the logs of " + topics + ": all records are lost."}}
-		stop = "The deletion then finishes without a key, unless a breakpoint stops it."
+		loss = line{noWayBack, {bad, " ctrl+y deletes the logs of " + topics + ": all records are lost."}}
+		stop = "The deletion will then finish without asking you again, unless a breakpoint stops it."
 	case f.Erases:
-		loss = line{{bad, "y erases the consumers' committed offsets for " + topics + ". " + narration.TransactionRisk}}
+		loss = line{{bad, "ctrl+y erases the consumers' committed offsets for " + topics + ". " + narration.TransactionRisk}}
 		stop = "The controller stops again before it deletes the logs, or at a breakpoint."
 	default:
-		loss = line{{strong, "y continues the deletion of " + topics + ", and erases nothing yet."}}
+		loss = line{{strong, "ctrl+y continues the deletion of " + topics + ", and erases nothing yet."}}
 		stop = "The controller stops again before it erases offsets or logs, or at a breakpoint."
 	}
 	lines := []line{loss, {{plain, stop}}}
@@ -85,17 +86,19 @@ func (q *continueQuestion) broken(w int) (rows []line) {
 }
 
 func (q *continueQuestion) draw(a area, _ *dashboard) {
-	q.sight.drawn = true
+	q.sight.markDrawn()
 	a.PutLines(q.broken(a.W))
 }
 
 func (q *continueQuestion) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	switch k.String() {
-	case "y": // in a view, it copies
-		if q.sight.agreesAfter(q.since.Add(deliberateGap)) {
+	case continueKey:
+		if q.sight.agreesAfter(deliberateGap) {
 			return outcome{close: 1, command: model.Continue{Seen: q.seen}}
 		}
-		d.notify(model.Warn, "y came too soon; read the question, and press it again")
+		d.notify(model.Warn, "key ignored: ctrl+y came too soon; read the question, then press it again")
+	case "y":
+		d.notify(model.Warn, "key ignored: press ctrl+y to confirm")
 	case "Q":
 		return outcome{close: 1, then: (*dashboard).abandon}
 	case "esc", "n", "q":
@@ -109,5 +112,5 @@ func (q *continueQuestion) keys(*dashboard) []key.Help {
 	if !q.seen.StopsToErase() || q.seen.ErasesLogs {
 		yes = "delete topic"
 	}
-	return []key.Help{{Key: "y", Desc: yes}, {Key: "Q", Desc: "abandon"}, cancelKey}
+	return []key.Help{{Key: continueKey, Desc: yes}, {Key: "Q", Desc: "abandon"}, cancelKey}
 }

@@ -44,9 +44,10 @@ func TestContinueAsksInEveryView(t *testing.T) {
 	for _, keys := range []string{"1 space", "2 c", "4 space", "4 enter space", "5 :continue", "6 space", "1 f down y"} {
 		withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
 			holds(t, keys, r.unhurried(strings.Fields(keys)...),
-				"─ Confirm ─", "y deletes orders", "does not stop again", "Q abandons", "abandons your deletion in")
+				"─ Confirm ─", "ctrl+y deletes orders", "does not stop again", "Q abandons", "abandons your deletion in")
+			holds(t, keys, r.unhurried("y"), "press ctrl+y")
 			r.wantLost(losses{})
-			r.unhurried("y")
+			r.unhurried("ctrl+y")
 			r.wantLost(losses{offsets: true, logs: true})
 		})
 	}
@@ -56,11 +57,11 @@ func TestContinueAsksForEachPhaseOfAWatchedRun(t *testing.T) {
 	for _, keys := range []string{"6 - space", "6 U 'nowhere enter"} {
 		withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
 			holds(t, keys, r.unhurried(strings.Fields(keys)...), "erases nothing yet")
-			holds(t, keys, r.unhurried("y", "space"), "y erases the consumers' committed offsets", "wrong outcome", "[6 Inspect]")
+			holds(t, keys, r.unhurried("ctrl+y", "space"), "ctrl+y erases the consumers' committed offsets", "wrong outcome", "[6 Inspect]")
 			r.wantLost(losses{})
-			holds(t, keys, r.unhurried("y", "space"), "y deletes the logs of orders")
+			holds(t, keys, r.unhurried("ctrl+y", "space"), "ctrl+y deletes the logs of orders")
 			r.wantLost(losses{offsets: true})
-			r.unhurried("y")
+			r.unhurried("ctrl+y")
 			r.wantLost(losses{offsets: true, logs: true})
 		})
 	}
@@ -72,14 +73,14 @@ func TestContinueIgnoresAnEarlyYes(t *testing.T) {
 		r.typed("space").draw()
 		r.pass(deliberateGap - time.Millisecond)
 		for range 30 { // held down
-			r.typed("y")
+			r.typed("ctrl+y")
 			r.pass(keyRepeat / 2)
 		}
-		holds(t, "too soon", r.text(), "y came too soon")
+		holds(t, "too soon", r.text(), "ctrl+y came too soon")
 
 		r.typed("esc", "space")
 		r.pass(time.Second)
-		r.press(keyPress("y")) // the question has not been drawn
+		r.press(keyPress("ctrl+y")) // the question has not been drawn
 		r.wantLost(losses{})
 	})
 }
@@ -90,7 +91,7 @@ func TestContinueIgnoresAYesAfterTheTimer(t *testing.T) {
 		r.pass(2 * time.Minute)
 		r.catchUp()
 		r.pass(10 * time.Second)
-		holds(t, "late", r.unhurried("y"), "is abandoned", "the question has closed")
+		holds(t, "late", r.unhurried("ctrl+y"), "is abandoned", "the question has closed")
 		r.wantLost(losses{})
 	})
 }
@@ -110,9 +111,11 @@ func TestErasingStepIsTakenOnlyInStep(t *testing.T) {
 		r.stepThrough(nil)
 		holds(t, "another stepped request", r.unhurried(), "[1 Home]")
 		holds(t, "zoomed", r.unhurried("4", "z", "right"), "z ends the zoom")
-		holds(t, "the palette", r.unhurried("z", "n", ":next phase"), "read the warning first")
+		holds(t, "the palette", r.unhurried("z", "n", ":next phase"), "erases data: press →")
+		holds(t, "s", r.unhurried("s"), "erases data: press →")
+		holds(t, "l", r.unhurried("l"), "erases data: press →")
 		r.wantLost(losses{})
-		r.unhurried("s")
+		r.unhurried("right")
 		r.wantLost(losses{offsets: true})
 	})
 }
@@ -127,7 +130,7 @@ func TestErasingStepIgnoresAKeyForTheViewBefore(t *testing.T) {
 			r.catchUp()
 			r.draw()
 			r.pass(deliberateGap / 2)
-			holds(t, way[0], r.typed("right").text(), "read the warning first")
+			holds(t, way[0], r.typed("right").text(), "key ignored")
 			r.wantLost(losses{})
 		}
 	})

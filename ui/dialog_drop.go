@@ -53,7 +53,7 @@ func (c *dropConsent) follow(d *dashboard) {
 // closeOvertaken closes a question about a held step that has changed, and ignores the keys that were meant for it.
 func (d *dashboard) closeOvertaken(closing outcome) {
 	d.applyOutcome(closing)
-	d.keyRhythm.expectLateKeys(time.Now())
+	d.lateKeys.expectLateKeys(time.Now())
 	if d.frame.ContinuedAt == 0 { // otherwise the controller says what has become of the step
 		d.notify(model.Warn, "too late: the held step has changed")
 	}

@@ -42,7 +42,11 @@ func (e *election) draw(a area, d *dashboard) {
 		a.Put(0, 1, e.message.Style, e.message.Text)
 		return
 	}
-	e.sight.drawn = e.consent == nil || e.planReady()
+	if e.consent == nil || e.planReady() {
+		e.sight.markDrawn()
+	} else {
+		e.sight.markChanged()
+	}
 	head := e.head(d, a.W, a.H)
 	a.PutLines(head)
 	if a.H > 2*reasonsRows {

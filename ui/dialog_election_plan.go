@@ -26,7 +26,7 @@ func (e *election) followPlan(f *model.Frame) {
 	if !e.consent.takePlan(f) {
 		return
 	}
-	e.sight.drawn = false
+	e.sight.markChanged()
 	p := e.consent.plan.Leaders
 	if p == nil || !e.consent.writable() {
 		return

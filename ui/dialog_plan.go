@@ -87,7 +87,7 @@ func (c *consent) takePlan(f *model.Frame) bool {
 
 func (c *consent) show(f *model.Frame, p *model.Plan) {
 	c.plan = p
-	c.sight.drawn = false
+	c.sight.markChanged()
 	c.typed = newInput("")
 	c.named = false
 	summary, details := planTexts(f, p)
@@ -283,7 +283,7 @@ func (c *consent) draw(a area, d *dashboard) {
 		d.drawAwaited(a, "making a plan …", c.seen)
 		return
 	}
-	c.sight.drawn = true
+	c.sight.markDrawn()
 	foot := a.Below(a.H - c.footRows(d, a.W))
 	c.body().draw(a.Sub(0, 0, a.W, a.H-foot.H), d)
 	foot.Fill(0, 0, a.W, border, "─")

@@ -15,22 +15,6 @@ func newReset(d *dashboard) dialog {
 		do:    outcome{close: 1, command: model.ResetLab{}}}
 }
 
-func newQuit(d *dashboard) dialog {
-	means := "kstate is waiting to become the controller. If you quit, nothing changes."
-	switch {
-	case !d.inControlMode() && d.frame.Original != nil:
-		means = "If you quit, kstate ends. To leave only the copy, press esc and L."
-	case !d.inControlMode():
-		means = "If you quit, this copy of the cluster is lost."
-	case liveFrame(d.frame).Controller.Self:
-		means = "kstate is the controller. If you quit, it resigns and a broker takes over."
-		if rest := quitConsequence(liveFrame(d.frame)); rest != "" {
-			means += " " + rest
-		}
-	}
-	return &question{name: "Quit", yes: "quit", lines: []string{means}, do: outcome{close: 1, quit: true}}
-}
-
 var moveControllerKey = binding{Binding: bind("move controller", "M"), footer: stepping, disabled: cannotMoveController,
 	does: "take over or move the controller: in control mode kstate becomes it, in admin mode another broker",
 	idle: func(d *dashboard) bool { return !d.frame.OnStandby() },

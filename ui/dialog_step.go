@@ -67,7 +67,7 @@ func (d *dashboard) stepNote(c model.Command, plan *model.Plan) string {
 			result = "it is dropped."
 		}
 	case model.DeleteTopic:
-		result = "it is abandoned: only a step, or space and y, deletes the logs. But if kstate is killed or loses its role, the next controller deletes them."
+		result = "it is abandoned: only a step, or space and ctrl+y, deletes the logs. But if kstate is killed or loses its role, the next controller deletes them."
 	case model.CreateTopic, model.AddPartitions:
 		result = "it is carried out."
 	}

@@ -215,7 +215,7 @@ func TestTheChoiceFollowsTheName(t *testing.T) {
 	s := newScreen(f, 120, 24).typed("D", "'orders", "enter")
 	s.setFrame(with(f, samplePlan(1), nil))
 	s.typed("'orderss", "backspace", "y", "backspace", "enter", "enter")
-	holds(t, "after the name", s.text(), "s step  y delete", "After at most 20 s without a key, or if you quit", "only a step, or space and y")
+	holds(t, "after the name", s.text(), "s step  y delete", "After at most 20 s without a key, or if you quit", "only a step, or space and ctrl+y")
 	if len(s.commands) != 1 {
 		t.Fatalf("before the choice: %#v", s.commands)
 	}

@@ -1,8 +1,6 @@
 package ui
 
 import (
-	"time"
-
 	"kstate/model"
 	"kstate/ui/internal/story"
 )
@@ -43,39 +41,64 @@ func (d *dashboard) openStepView() {
 	}
 }
 
-// drawnStop is the held step of a real cluster, as the Step view has last drawn it. It is zero while the screen shows
-// anything else.
+// warnedStop is a pause at a step that erases data or is outdated. Each field changes the warning.
+type warnedStop struct {
+	position   uint64
+	isOutdated bool
+	noWayBack  bool // depends on the step size
+}
+
+// warnedStop is zero unless the current frame of a real cluster has such a pause.
+func (d *dashboard) warnedStop() warnedStop {
+	f := d.frame
+	isPaused := f.Mode == model.ControlMode && f.Past == nil && f.Run == model.Paused
+	switch {
+	case isPaused && story.MustDrop(f):
+		return warnedStop{position: f.Position, isOutdated: true}
+	case isPaused && f.Erases && d.showsWholeStepView():
+		narrator := d.narrator()
+		return warnedStop{position: f.Position, noWayBack: narrator.Loss() != ""}
+	}
+	return warnedStop{}
+}
+
+// drawnStop is the warning that was drawn last. It is zero while the screen shows none.
 type drawnStop struct {
-	viewSince time.Time
-	position  uint64 // of the last pause
-	since     time.Time
+	stop  warnedStop
+	sight sight
 }
 
 // noteDrawnStop is called for each drawing of the screen.
 func (d *dashboard) noteDrawnStop() {
-	f := d.frame
 	isCovered := d.dialogs.len() > 0
 	if detail, ok := d.dialogs.top().(*stepDetail); ok { // its first rows have the warning
 		isCovered = detail.scroll.Y > 0
 	}
-	isLive := f.Mode == model.ControlMode && f.Past == nil
-	if !isLive || !d.showsWholeStepView() || isCovered || d.tooSmall() {
+	switch stop := d.warnedStop(); {
+	case stop == warnedStop{} || isCovered || d.tooSmall():
 		d.drawnStop = drawnStop{}
-		return
-	}
-	if d.drawnStop.viewSince.IsZero() {
-		d.drawnStop.viewSince = time.Now()
-	}
-	if f.Run == model.Paused && d.drawnStop.position != f.Position {
-		d.drawnStop.position = f.Position
-		d.drawnStop.since = time.Now()
+	case stop != d.drawnStop.stop:
+		d.drawnStop = drawnStop{stop: stop}
+		d.drawnStop.sight.markDrawn()
 	}
 }
 
-// hasWarned reports whether the warning of the held step has reached the terminal, and the key cannot have been meant
-// for the view before, such as Inspect, the past or a copy.
-func (d *dashboard) hasWarned() bool {
-	shown := d.drawnStop
-	isVisible := shown.position == d.frame.Position && time.Since(shown.since) >= minRedrawInterval
-	return isVisible && time.Since(shown.viewSince) >= deliberateGap
+// erasingKey is the only key that takes a step which erases data. The other stepping keys are letters.
+const erasingKey = "right"
+
+// acceptsStepKey reports whether the pressed key may take the held step, or drop it. If not, the screen says why.
+func (d *dashboard) acceptsStepKey() bool {
+	drops := story.MustDrop(d.frame)
+	isFromPalette := d.handlingEnter
+	switch {
+	case !drops && !d.frame.Erases, drops && isFromPalette:
+		return true
+	case !drops && d.pressedKey != erasingKey:
+		d.notify(model.Warn, "this step erases data: press "+d.canvas.KeyNames(shownKey(erasingKey)))
+		return false
+	case d.drawnStop.stop != d.warnedStop():
+		d.notify(model.Warn, "key ignored: read the warning first")
+		return false
+	}
+	return d.drawnStop.sight.agreesAfter(deliberateGap) // pauseWarnings reports an ignored key
 }

@@ -90,11 +90,11 @@ func TestOnARealClusterAKeyDropsAnOutdatedStep(t *testing.T) {
 		want := []model.Command{model.DropStep{Position: f.Position}}
 		s := newScreen(f, 80, 24).typed("4")
 		holds(t, key, s.text(), "OUTDATED  broker 1 is down", "Then orders-0: leader 3 → 2", "broker 1  down since the choice", "Next ═  Drop the outdated step", "drops the step in 20 s")
-		if got := changes(s.typed(key)); !reflect.DeepEqual(got, want) {
+		if got := changes(s.readWarning().typed(key)); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s sends %v", key, got)
 		}
 
-		s = newScreen(outdatedFrame(model.MayLoseData), 80, 24).typed("4", key, "y", "backspace")
+		s = newScreen(outdatedFrame(model.MayLoseData), 80, 24).typed("4").readWarning().typed(key, "y", "backspace")
 		if got := changes(s); got != nil {
 			t.Errorf("%s sends %v, although the new term can lose data", key, got)
 		}

@@ -207,7 +207,7 @@ func TestQuitKeys(t *testing.T) {
 		if s.press(keyPress("esc")) != nil || s.dialogs.len() != 0 {
 			t.Errorf("esc does not stay")
 		}
-		s.press(keyPress(key))
+		s.typed(key).draw()
 		if s.press(keyPress("y")) == nil {
 			t.Errorf("%s and y do not quit control mode", key)
 		}

@@ -55,7 +55,8 @@ func (d *dashboard) render() {
 
 func (d *dashboard) drawTooSmall(a area) {
 	lines := []string{"Terminal too small.", fmt.Sprintf("kstate needs %dx%d,", minWidth, minHeight), fmt.Sprintf("this is %dx%d.", a.W, a.H), "Only q works."}
-	if d.isAskingToQuit() {
+	if q, ok := d.dialogs.top().(*quitQuestion); ok {
+		q.sight.markDrawn()
 		lines = []string{"Quit? y or n"}
 	}
 	for y, s := range lines {

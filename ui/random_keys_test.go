@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"regexp"
 	"slices"
@@ -16,13 +17,17 @@ import (
 // habits are the keys that operators press in a row.
 var habits = []string{
 	"1", "2", "3", "4", "5", "6", "v", "w", "z", "u", "tab", "enter", "esc", "esc esc .", "down", "pgdown",
-	"s", "s s", "right", "right right", "n", "6 s", "6 s n", "6 s right", "4 right", "esc 4 right right", "1 right", "5 l",
-	"space", "c", "y", "space y", "space esc", "- space", "- space y", "+ space y", "U x enter", "U x enter y", "* down d esc",
+	"s", "s s", "right", "right right", "n", "6 s", "6 s n", "6 s right", "4 right", "esc 4 right right", "esc 4 right", "1 right", "5 l",
+	"space", "c", "y", "space y", "space esc", "space alt+Q y", "- space", "U x enter", "* down d esc",
+	"ctrl+y", "space ctrl+y", "- space ctrl+y", "+ space ctrl+y", "U x enter ctrl+y",
 	"left", "b . space", "left space space", "[ . c", "1 f down y", ": c o n t i n enter", ": n e x t space e v enter",
 }
 
+// typedWords were meant for a filter or a shell.
+var typedWords = []string{"customer-payments", "ls", "less", "yes", "query", "sync", "my key", "clicks", "quality", "policy", "sessions"}
+
 var (
-	offsetsWarning = wrappable(`erases (the consumers' )?(committed )?offsets(\.|;| for|[[:blank:]]*│)|committed offsets are lost`)
+	offsetsWarning = wrappable(`erases (the consumers' )?(committed )?offsets(\.|;| for|[[:blank:]]*│)|all records and committed offsets`)
 	stepKeyNames   = []string{"right", "l", "s"}
 )
 
@@ -32,46 +37,90 @@ func wrappable(pattern string) *regexp.Regexp {
 	return regexp.MustCompile(strings.ReplaceAll(pattern, " ", spaceOrBreak))
 }
 
-// consentOf returns the losses to which a key agrees, going only by the text on the terminal.
-func consentOf(key, terminal string) losses {
-	isQuestion := strings.Contains(terminal, "─ Confirm ─")
-	if isQuestion { // what is behind a dialog does not count
+// lossOffer is what a screen announces, and the one key that agrees to it.
+type lossOffer struct {
+	key string
+	losses
+}
+
+// offerOn goes only by the text on the terminal. If a warning is reworded, it finds no offer, and every erasure fails
+// the test.
+func offerOn(terminal string) lossOffer {
+	var key string
+	switch {
+	case strings.Contains(terminal, "─ Confirm ─"): // what is behind a dialog does not count
 		_, terminal, _ = strings.Cut(terminal, "─ Confirm ─")
 		terminal, _, _ = strings.Cut(terminal, "esc cancel")
+		key = "ctrl+y"
+	case strings.Contains(terminal, "[4 "):
+		key = "right"
+	default:
+		return lossOffer{}
 	}
-	isStep := strings.Contains(terminal, "[4 ") && slices.Contains(stepKeyNames, key)
-	if isStep || (isQuestion && key == "y") {
-		return losses{offsets: offsetsWarning.MatchString(terminal), logs: strings.Contains(terminal, "NO WAY BACK")}
-	}
-	return losses{}
+	return lossOffer{key, losses{offsets: offsetsWarning.MatchString(terminal), logs: strings.Contains(terminal, "NO WAY BACK")}}
 }
+
+// keyFault is what an oracle of the random keys has found.
+type keyFault string
+
+const (
+	deletesLogs    keyFault = "the logs are deleted without consent"
+	erasesOffsets  keyFault = "the offsets are erased without consent"
+	switchesToStep keyFault = "a stepping key has switched to Step"
+	skipsQuestion  keyFault = "the controller has continued without a question"
+	quitsByTyping  keyFault = "a typed word has quit kstate"
+)
+
+// keyPlant is a fault in the dashboard, which acts just before a key is handled.
+type keyPlant func(o *randomOperator, key string)
 
 // randomOperator presses keys at any pace, on a screen that may be behind.
 type randomOperator struct {
 	*controlRig
-	random   *rand.Rand
-	terminal string // what has been drawn, and has had the time to appear
-	agreed   losses // since the controller last stood still
-	before   losses // had been erased by then
-	pressed  []string
+	random       *rand.Rand
+	plant        keyPlant // may be nil
+	terminal     string   // what was drawn last
+	offer        lossOffer
+	offeredSince time.Time
+	agreed       losses // since the controller last stood still
+	before       losses // had been erased by then
+	pressed      []string
+	faults       map[keyFault]string // each with the keys and the screen that first led to it
+}
+
+func (o *randomOperator) look() {
+	o.terminal = o.text()
+	if shown := offerOn(o.terminal); shown != o.offer {
+		o.offer = shown
+		o.offeredSince = time.Now()
+	}
+}
+
+// consentOf returns the losses to which a key agrees.
+func (o *randomOperator) consentOf(key string) losses {
+	const readingTime = 700 * time.Millisecond
+	if key != o.offer.key || time.Since(o.offeredSince) < readingTime {
+		return losses{}
+	}
+	return o.offer.losses
 }
 
 // wait is what happens between two keys.
 func (o *randomOperator) wait(isBurst, lags bool) {
 	if isBurst {
-		o.text()
+		o.look()
 		return
 	}
-	gaps := []time.Duration{100 * time.Millisecond, time.Second, time.Second, 4 * time.Second}
 	o.pass(50 * time.Millisecond)
 	if !lags {
 		o.catchUp()
 	}
-	o.terminal = o.text()
-	o.pass(gaps[o.random.IntN(len(gaps))])
-	if !lags && o.random.IntN(4) == 0 { // this frame comes too late to be read
+	o.look()
+	o.pass(pick(o.random, []time.Duration{100 * time.Millisecond, time.Second, time.Second, 4 * time.Second}))
+	if o.random.IntN(4) == 0 { // this frame comes too late to be read
 		o.catchUp()
-		o.text()
+		o.look()
+		o.pass(200 * time.Millisecond)
 	}
 	o.checkLosses()
 }
@@ -82,7 +131,7 @@ func (o *randomOperator) key(key string) {
 		o.agreed = losses{}
 		o.before = o.lost()
 	}
-	consent := consentOf(key, o.terminal)
+	consent := o.consentOf(key)
 	if consent != (losses{}) && o.random.IntN(4) > 0 { // or few rounds would stay long at an erasing step
 		return
 	}
@@ -90,46 +139,65 @@ func (o *randomOperator) key(key string) {
 	o.agreed.logs = o.agreed.logs || consent.logs
 	wasInStep := o.showsSteps()
 	isInView := o.dialogs.len() == 0 && o.prompt == nil
+	wasAskedToQuit := o.isAskingToQuit()
+	followsQ := len(o.pressed) > 0 && o.pressed[len(o.pressed)-1] == "q"
 
 	o.pressed = append(o.pressed, key)
-	o.press(keyPress(key))
+	if o.plant != nil {
+		o.plant(o, key)
+	}
+	request := o.press(keyPress(key))
 	synctest.Wait()
 
 	o.checkLosses()
+	if wasAskedToQuit && request != nil && !followsQ {
+		o.fail(quitsByTyping)
+	}
 	if isInView && slices.Contains(stepKeyNames, key) && !wasInStep && o.showsSteps() {
-		o.fail("a stepping key has switched to Step")
+		o.fail(switchesToStep)
 	}
 	neverSteps := slices.Contains([]string{"space", "c", "n"}, key)
 	if neverSteps && was.Run == model.Paused && was.Stepped != nil && o.truth().Position != was.Position {
-		o.fail("the controller has continued without a question")
+		o.fail(skipsQuestion)
 	}
 }
 
 func (o *randomOperator) checkLosses() {
 	lost := o.lost()
 	if lost.logs && !o.agreed.logs && !o.before.logs {
-		o.fail("the logs are deleted without consent")
+		o.fail(deletesLogs)
 	}
 	if lost.offsets && !o.agreed.offsets && !o.before.offsets {
-		o.fail("the offsets are erased without consent")
+		o.fail(erasesOffsets)
 	}
 }
 
-func (o *randomOperator) fail(what string) {
-	o.t.Fatalf("%s, after %v, on this screen:\n%s", what, o.pressed, o.terminal)
+func (o *randomOperator) fail(fault keyFault) {
+	if o.faults[fault] == "" {
+		o.faults[fault] = fmt.Sprintf("after %v, on this screen:\n%s", o.pressed, o.terminal)
+	}
+}
+
+// drawKeys returns a habit, a word, or any single key.
+func (o *randomOperator) drawKeys() (keys []string) {
+	switch o.random.IntN(8) {
+	case 0:
+		return []string{pick(o.random, everyKey()), "esc"}
+	case 1, 2:
+		for _, letter := range pick(o.random, typedWords) {
+			keys = append(keys, strings.Replace(string(letter), " ", "space", 1))
+		}
+		return append(keys, "esc")
+	}
+	return strings.Fields(pick(o.random, habits))
 }
 
 // play presses keys until the deletion is no longer stepped.
 func (o *randomOperator) play() {
 	for n := 0; n < 40 && o.truth().Stepped != nil; n++ {
-		keys := strings.Fields(habits[o.random.IntN(len(habits))])
-		if o.random.IntN(8) == 0 {
-			all := everyKey()
-			keys = []string{all[o.random.IntN(len(all))], "esc"}
-		}
 		isBurst := o.random.IntN(3) == 0
 		lags := o.random.IntN(4) == 0
-		for i, key := range keys {
+		for i, key := range o.drawKeys() {
 			o.wait(isBurst && i > 0, lags)
 			o.key(key)
 		}
@@ -141,22 +209,29 @@ func (o *randomOperator) play() {
 	o.checkLosses()
 }
 
+// pressRandomKeys plays one round, and returns its faults. The plant may be nil.
+func pressRandomKeys(t *testing.T, seed int, plant keyPlant) map[keyFault]string {
+	faults := map[keyFault]string{}
+	synctest.Test(t, func(t *testing.T) {
+		random := rand.New(rand.NewPCG(uint64(seed), 0))
+		size := pick(random, steppedSizes)
+		o := &randomOperator{controlRig: newControlRig(t, size[0], size[1]), random: random, plant: plant, faults: faults}
+		o.requestDeletion()
+		for range random.IntN(5) { // any stop before the logs are deleted
+			o.session.Do(model.StepBy{Grain: model.EffectGrain, Position: o.truth().Position})
+			o.pass(time.Second)
+		}
+		o.before = o.lost()
+		o.play()
+	})
+	return faults
+}
+
 func TestRandomKeysEraseOnlyWhatTheScreenHasAnnounced(t *testing.T) {
 	t.Parallel()
 	for seed := range rounds.Tiered(12, 60, 600) {
-		t.Run("seed "+itoa(seed), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				random := rand.New(rand.NewPCG(uint64(seed), 0))
-				size := [][2]int{{80, 24}, {120, 36}}[random.IntN(2)]
-				o := &randomOperator{controlRig: newControlRig(t, size[0], size[1]), random: random}
-				o.requestDeletion()
-				for range random.IntN(5) { // any stop before the logs are deleted
-					o.session.Do(model.StepBy{Grain: model.EffectGrain, Position: o.truth().Position})
-					o.pass(time.Second)
-				}
-				o.before = o.lost()
-				o.play()
-			})
-		})
+		for fault, story := range pressRandomKeys(t, seed, nil) {
+			t.Errorf("seed %d: %s, %s", seed, fault, story)
+		}
 	}
 }

@@ -284,6 +284,10 @@ func (p *program) handle(m tea.Msg) tea.Cmd {
 
 // throttleRedraw schedules the next redraw for later if the last one was less than minRedrawInterval ago.
 func (p *program) throttleRedraw() {
+	if p.isAskingToQuit() { // its y counts only once the question is drawn
+		p.redrawScheduled = false
+		return
+	}
 	if p.redrawScheduled || time.Since(p.lastDrawn) >= minRedrawInterval {
 		return
 	}

@@ -41,17 +41,16 @@ func everyKey() []string {
 	return keys
 }
 
-// advancingKeys are the words of the help's rows for stepping forward.
-func advancingKeys() (words []string) {
-	for _, entry := range stepHelp.keys {
-		if strings.Contains(entry.does, "step forward") {
-			words = append(words, strings.Fields(entry.keys+" "+entry.does)...)
-		}
+// readWarning acts as if the warning on the screen, if there is one, had been there for a while.
+func (s *screen) readWarning() *screen {
+	s.draw()
+	if seen := &s.drawnStop.sight; !seen.since.IsZero() {
+		seen.since = seen.since.Add(-deliberateGap)
 	}
-	return words
+	return s
 }
 
-func TestNoWayBackIsPassedOnlyByTheKeysInTheHelp(t *testing.T) {
+func TestNoWayBackIsPassedOnlyByTheArrowInStep(t *testing.T) {
 	f := noWayBackFrame()
 	holds(t, "Step", newScreen(f, 80, 24).typed("4").text(), "NO WAY BACK")
 	for _, place := range [][]string{{"4"}, {"4", "enter"}, {">Queue"}, {"1"}, {"2"}, {"3"}, {"5"}, {"6"}} {
@@ -59,11 +58,10 @@ func TestNoWayBackIsPassedOnlyByTheKeysInTheHelp(t *testing.T) {
 			s := newScreen(f, 80, 24).typed(place...)
 			inStep := s.showsSteps()
 			s.draw()
-			s.drawnStop = drawnStop{position: s.drawnStop.position} // it has been read
+			s.readWarning()
 			s.press(keyPress(key))
 			advances := slices.ContainsFunc(s.commands, story.LetsRun)
-			isListed := slices.Contains(advancingKeys(), shownKey(key))
-			if advances != (inStep && isListed) {
+			if advances != (inStep && key == "right") {
 				t.Errorf("%s after %v sends %#v", key, place, s.commands)
 			}
 			if text := s.text(); !strings.Contains(text, "abandons your deletion in 120 s") {
@@ -84,17 +82,18 @@ func TestTheFooterSaysThatSpaceFinishesASteppedDeletion(t *testing.T) {
 func TestNoWayBackIgnoresAKeyThatIsHeldDown(t *testing.T) {
 	f := noWayBackFrame()
 	synctest.Test(t, func(t *testing.T) {
-		s := newScreen(f, 80, 24).typed("4", "q", "s", "esc") // the answer to a dialog begins to repeat
-		for _, key := range []string{"s", "s", "right", "l"} {
+		s := newScreen(f, 80, 24).typed("4")
+		s.draw()
+		for range 5 {
 			time.Sleep(deliberateGap - time.Millisecond)
-			s.typed(key)
+			s.typed("right")
 		}
 		holds(t, "held down", s.text(), "key ignored")
 		if slices.ContainsFunc(s.commands, story.LetsRun) {
 			t.Errorf("it sends %#v", s.commands)
 		}
 		time.Sleep(deliberateGap)
-		if !slices.ContainsFunc(s.typed("s").commands, story.LetsRun) {
+		if !slices.ContainsFunc(s.typed("right").commands, story.LetsRun) {
 			t.Error("a deliberate key does not count")
 		}
 	})
@@ -172,6 +171,46 @@ func TestSpaceThatComesTooLateForAPlaybackDeletesNothing(t *testing.T) {
 			if slices.ContainsFunc(s.commands, story.LetsRun) || (s.dialogs.len() > 0) != asks {
 				t.Fatalf("it sends %#v:\n%s", s.commands, s.text())
 			}
+		}
+	})
+}
+
+func TestNoWayBackInALateFrameIgnoresTheArrow(t *testing.T) {
+	f := noWayBackFrame()
+	earlier := *f
+	earlier.Position--
+	for _, isDrawn := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newScreen(&earlier, 80, 24).typed("4").readWarning()
+			s.setFrame(f)
+			if isDrawn {
+				s.draw()
+			}
+			time.Sleep(200 * time.Millisecond)
+			s.press(keyPress("right"))
+			holds(t, "late", s.text(), "key ignored")
+			if slices.ContainsFunc(s.commands, story.LetsRun) {
+				t.Errorf("it sends %#v", s.commands)
+			}
+		})
+	}
+}
+
+func TestOutdatedStepIsNotDroppedByAHeldKey(t *testing.T) {
+	f := outdatedFrame(model.NoDataLoss)
+	drop := model.Command(model.DropStep{Position: f.Position})
+	synctest.Test(t, func(t *testing.T) {
+		s := newScreen(f, 80, 24).typed("4")
+		for range 50 {
+			time.Sleep(keyRepeat / 2)
+			s.typed("right")
+		}
+		if slices.Contains(s.commands, drop) {
+			t.Error("a held key drops the step")
+		}
+		time.Sleep(deliberateGap)
+		if !slices.Contains(s.typed("right").commands, drop) {
+			t.Error("a deliberate key does not count")
 		}
 	})
 }

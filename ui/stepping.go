@@ -6,7 +6,6 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/narration"
-	"kstate/ui/internal/story"
 )
 
 // This file has the keys that step kstate's own Kafka controller, as a debugger steps a program. A step forward in
@@ -133,10 +132,7 @@ func (d *dashboard) stepForward(g model.Grain) {
 		d.travel(g, false)
 	case d.needsStepView(g):
 		d.notify(model.Warn, d.wayToStepView())
-	case f.Erases && d.keyRhythm.isHurried():
-		d.keyRhythm.ignore()
-	case f.Erases && !story.MustDrop(f) && !d.hasWarned():
-		d.notify(model.Warn, "read the warning first, then press s")
+	case !d.acceptsStepKey():
 	case f.At == nil && !d.expectsStep(): // the key is queued in case a step comes after all
 		d.notifyIdle()
 		q.enqueue(f, g)

@@ -168,8 +168,8 @@ func TestInspectErasesNothingInControlMode(t *testing.T) {
 			holds(t, name, s.text(), "[6 Inspect]", "take it in Step")
 			s.typed("4").draw()
 			time.Sleep(deliberateGap)
-			if s.typed("s").given() != model.Command(model.StepBy{Grain: model.EffectGrain, Position: f.Position}) {
-				t.Errorf("%s: in Step, s sends %#v", name, s.given())
+			if s.typed("right").given() != model.Command(model.StepBy{Grain: model.EffectGrain, Position: f.Position}) {
+				t.Errorf("%s: in Step, → sends %#v", name, s.given())
 			}
 		})
 	}

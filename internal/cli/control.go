@@ -41,7 +41,7 @@ To step through a topic deletion:
   2. D lists the topics. Choose one, press enter, type its name, and press enter.
   3. s pauses the controller before the deletion's first effect. Q abandons it.
   4. The right arrow takes a step. The step that destroys the data is marked.
-  5. space, y finishes the deletion. V previews an election: y runs, s steps it.
+  5. space, then ctrl+y, finishes the deletion. V previews and steps elections.
   6. q and y quit, and a broker takes over.
 
 A paused controller does not react when a broker fails, so a pause ends by itself: after 2 minutes without a key while you step your own request, and after 20 seconds otherwise. While urgent work is waiting, only a step extends the pause. It ends at once when a broker that has replicas dies, except at a breakpoint or with --dead-man. A deletion that you were stepping is then abandoned, as it is if you quit.

@@ -53,7 +53,7 @@ func (p *Pane) StepAsAnnounced(next string, read func(path string) string) (scre
 	return screen
 }
 
-// StepDeliberately leaves the gap after the last key that control mode requires before it erases something.
+// StepDeliberately leaves the time to read a warning that control mode requires before it erases something.
 func (p *Pane) StepDeliberately() {
 	time.Sleep(time.Second)
 	p.Keys("Right")

@@ -82,7 +82,8 @@ func TestRealInspectAgreesWithZkCli(t *testing.T) {
 		{"s", "[6 Inspect]", "* changed", "committed offsets"},
 		{"s", "[6 Inspect]", "take it in Step (4)"},
 		{"4", "[4 Step]", "committed offsets"},
-		{"s", "Take 2 replicas"},
+		{"s", "erases data: press"},
+		{"Right", "Take 2 replicas"},
 		{"6", "[6 Inspect]"},
 		{"s", "[6 Inspect]", `+  "leader": -1`, "NO WAY BACK"},
 		{"s", "[6 Inspect]", "take it in Step (4)", "NO WAY BACK"},
@@ -92,7 +93,7 @@ func TestRealInspectAgreesWithZkCli(t *testing.T) {
 	}
 	x.agreesWithZkCli(both, doomed, "/admin/delete_topics")
 	x.Follow([][]string{{"Space", "y deletes doomed"}})
-	time.Sleep(time.Second) // a hurried y would be ignored
-	x.Follow([][]string{{"y", "doomed is deleted", "RUNNING"}})
+	time.Sleep(time.Second) // a hurried key would be ignored
+	x.Follow([][]string{{"C-y", "doomed is deleted", "RUNNING"}})
 	x.agreesWithZkCli(both, "/brokers/topics", "/admin/delete_topics")
 }

@@ -44,6 +44,11 @@ func (x *pausing) writeTo(topic string, replicas ...int32) *realtest.Writer {
 }
 
 func (x *pausing) takeOver(args ...string) {
+	x.startControl(args...)
+	x.Await(time.Minute, "the takeover", clitest.Holding("kstate epoch", "RUNNING"))
+}
+
+func (x *pausing) startControl(args ...string) {
 	protocol := "PLAINTEXT"
 	if strings.Contains(string(clitest.Contents(x.t, x.c.PropertiesPath(1))), "SASL_PLAINTEXT") {
 		protocol = "SASL_PLAINTEXT"
@@ -51,7 +56,6 @@ func (x *pausing) takeOver(args ...string) {
 	x.auditLog = filepath.Join(x.t.TempDir(), "audit.log")
 	x.Pane = clitest.OpenPane(x.t, 80, 24, append([]string{"control", "--take-over", "--properties", x.c.PropertiesPath(1),
 		"--listener", protocol + "://127.0.0.1:0", "--audit-log", x.auditLog}, args...)...)
-	x.Await(time.Minute, "the takeover", clitest.Holding("kstate epoch", "RUNNING"))
 }
 
 func (x *pausing) quit() {
@@ -104,7 +108,8 @@ var pauseEndings = []struct {
 		x.Await(clitest.Timeout, "the trial of the new term", func(text string) bool {
 			return clitest.Holding("begins a new controller epoch.")(text) && !strings.Contains(text, "Testing that on a copy")
 		})
-		x.Follow([][]string{{"Right", "The step was dropped", "PAUSED"}})
+		x.StepDeliberately()
+		x.Await(clitest.Timeout, "the drop", clitest.Holding("The step was dropped", "PAUSED"))
 		x.quit()
 	}},
 	{"timer", func(x *pausing) {

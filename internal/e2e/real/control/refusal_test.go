@@ -94,8 +94,8 @@ func (x *pausing) restartDuringElection(topic string, flags []string) {
 // continueAndQuit passes the breakpoint, which the broker's return hits again. It finishes a stepped deletion.
 func (x *pausing) continueAndQuit() {
 	x.Await(clitest.Timeout, "a running controller", func(text string) bool {
-		if strings.Contains(text, "y delete topic") {
-			x.Keys("y")
+		if strings.Contains(text, "ctrl+y delete topic") {
+			x.Keys("C-y")
 		} else if strings.Contains(text, "PAUSED") {
 			x.Keys("Space")
 		}

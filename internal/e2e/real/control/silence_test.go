@@ -58,8 +58,8 @@ func TestRealControlKeepsASteppedDeletion(t *testing.T) {
 		{"answers-late", func() {
 			x.Follow([][]string{{"Space", "y deletes answers-late", "abandons your deletion in"}})
 			x.Await(timeToRead+clitest.Timeout, "the timer", clitest.Holding("is abandoned", "RUNNING"))
-			x.Await(clitest.Timeout, "that y is ignored", func(text string) bool {
-				x.Keys("y") // again each time: a message about the abandoned deletion can replace the answer
+			x.Await(clitest.Timeout, "that ctrl+y is ignored", func(text string) bool {
+				x.Keys("C-y") // again each time: a message about the abandoned deletion can replace the answer
 				return strings.Contains(text, "the question has closed")
 			})
 			x.Keys(clitest.EscapeKey)
@@ -105,7 +105,7 @@ func TestRealControlStepsAtAReadersPace(t *testing.T) {
 		if text, _ := x.Capture(); !strings.Contains(text, "PAUSED") || keys > 12 {
 			t.Fatalf("after %d keys:\n%s", keys, text)
 		}
-		x.Keys("s")
+		x.Keys("Right")
 		x.Idle("PAUSED")
 	}
 	x.Await(clitest.Timeout, "the end", clitest.Holding("doomed is deleted", "PAUSED"))
