@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"kstate/internal/clock"
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/analysis"
@@ -56,6 +57,7 @@ func pollerOf(inv *invocation) (*analysis.Poller, error) {
 // newProber says how to ask the brokers, whether or not the flags say to do so.
 func newProber(inv *invocation) (*probe.Prober, error) {
 	p := &probe.Prober{Listener: inv.text("listener-name"), Everything: inv.has("ask-everything")}
+	p.Clock = clock.New() // a stall of kstate's own must not count against a broker
 	var err error
 	if inv.has("bootstrap-server") {
 		if p.Bootstrap, err = bootstrapServers(inv); err != nil {

@@ -2,7 +2,8 @@
 // while it works or its process is stopped. So what happens in a lab, and in which order, depends neither
 // on the size of the cluster nor on how busy the machine is.
 //
-// A nil *Clock is the wall clock. Code that also serves real clusters needs no second path.
+// Queries to real brokers use one too, so that a stall of this process is not taken for a silent broker.
+// A nil *Clock is the wall clock.
 //
 // Duties of the caller:
 //   - Measure every timeout and delay of a lab with its one Clock.

@@ -159,7 +159,7 @@ func (r *round) listenerOfBootstrap(ctx context.Context) (string, error) {
 func (p *Prober) askBootstrap(ctx context.Context, address string) (*kmsg.MetadataResponse, error) {
 	ctx, cancel := p.Clock.WithTimeout(ctx, p.contactTimeout())
 	defer cancel()
-	node, err := client.NewNode(address, p.Channel, p.contactTimeout())
+	node, err := client.NewNodeOn(p.Clock, address, p.Channel, p.contactTimeout())
 	if err != nil {
 		return nil, err
 	}

@@ -38,7 +38,7 @@ type Prober struct {
 	StandIns bool
 
 	Pause          time.Duration // between the two looks; 0 for the default
-	Clock          *clock.Clock  // of a lab, for these and the other timeouts; nil for the wall's
+	Clock          *clock.Clock  // for these and the other timeouts; nil for the wall's
 	ContactTimeout time.Duration // after which a broker counts as silent; 0 for the default
 	RequestTimeout time.Duration // for each later request; 0 for the default
 }

@@ -36,7 +36,7 @@ func NewNode(address string, how security.Channel, dialTimeout time.Duration) (*
 	return NewNodeOn(nil, address, how, dialTimeout)
 }
 
-// NewNodeOn is NewNode for a broker of a lab: the timeouts of its connections run on that clock.
+// NewNodeOn is NewNode with the timeouts of its connections on a given clock.
 func NewNodeOn(own *clock.Clock, address string, how security.Channel, dialTimeout time.Duration) (*Node, error) {
 	n := &Node{}
 	how.OnConnect = func() { n.connected.Store(true) }
