@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -66,34 +67,49 @@ func TestLostResponsesGetATrueOutcome(t *testing.T) {
 	running.Wait()
 }
 
-// connectThroughLink connects to a lab through a server of its own, to which the outage happens at the first cut.
+// hookedListener calls a function before it hands a connection to its server.
+type hookedListener struct {
+	net.Listener
+	onAccept func()
+}
+
+func (l hookedListener) Accept() (net.Conn, error) {
+	conn, err := l.Listener.Accept()
+	if err == nil {
+		l.onAccept()
+	}
+	return conn, err
+}
+
+// connectThroughLink connects to a lab through a server of its own. The outage begins before that server sees the first
+// attempt to reconnect, so the client cannot get ahead of it.
 func connectThroughLink(t *testing.T, d *labtest.Lab, then outage) (*admin.Administrator, *server.Server) {
 	store := d.Cluster().Store()
 	link := server.NewServer(store, server.ServerOptions{})
-	addr, err := link.Listen("127.0.0.1:0")
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { link.Close() })
-	var once sync.Once
-	onState := func(s zkwatch.State) {
-		if s.Phase != zkwatch.Disconnected {
+	var session atomic.Int64 // set once the client has connected
+	go link.Serve(hookedListener{listener, func() {
+		id := session.Swap(0)
+		if id == 0 {
 			return
 		}
-		once.Do(func() {
-			link.PartitionSession(s.SessionID)
-			if then == sessionExpires {
-				store.Expire(s.SessionID)
-			}
-			if then != linkStaysDown {
-				time.AfterFunc(300*time.Millisecond, func() { link.HealSession(s.SessionID) })
-			}
-		})
-	}
+		link.PartitionSession(id)
+		if then == sessionExpires {
+			store.Expire(id)
+		}
+		if then != linkStaysDown {
+			time.AfterFunc(300*time.Millisecond, func() { link.HealSession(id) })
+		}
+	}})
 	a := &admin.Administrator{Ctx: t.Context()}
-	if err := a.Connect(zkwatch.Options{Servers: addr.String(), SessionTimeout: 4 * time.Second, OnState: onState}, admin.Settings{}, false); err != nil {
+	if err := a.Connect(zkwatch.Options{Servers: listener.Addr().String(), SessionTimeout: 4 * time.Second}, admin.Settings{}, false); err != nil {
 		t.Fatal(err)
 	}
+	session.Store(a.Conn.State().SessionID)
 	t.TempDir() // the first call registers the removal, which on Windows must follow the closing of the audit log
 	t.Cleanup(a.Close)
 	a.Planner.Pace = leaders.Pace{BatchSize: 1}
