@@ -66,7 +66,9 @@ func (pl *planner) cancelDeletion(topics ...string) (plan Plan) {
 				a.changes = append(a.changes, writing(znodeSet, model.TopicPartitionStatePath(tp), model.EncodePartitionState(l)))
 			}
 		}
-		a.changes = append(a.changes, model.Change{Do: znodeDeleted, Path: model.DeleteTopicPath(topic)})
+		if pl.halfDeleted()[topic] != state.Yes {
+			a.changes = append(a.changes, model.Change{Do: znodeDeleted, Path: model.DeleteTopicPath(topic)})
+		}
 		a.screen = append(a.screen, model.CancelDeletion{Topic: topic})
 	}
 	if pl.status().Status != model.ControllerAbsent {

@@ -59,6 +59,7 @@ type knownCluster struct {
 	blockages         func() blockages
 	rolledBack        func() []state.Belief
 	lastCopies        func() map[model.TopicPartition][]int32
+	halfDeleted       func() map[string]state.Verdict
 	subjects          map[Kind]map[string]bool // of findings; see Reached
 	diverged          map[string]bool          // by topic; see atTopic
 	lastSettings      struct {
@@ -99,6 +100,7 @@ func (c *knownCluster) prepare() {
 	c.movesRequested = sync.OnceValue(c.findMovesRequested)
 	c.runningThrottles = sync.OnceValue(c.findRunningThrottles)
 	c.rolledBack = sync.OnceValue(c.findRolledBack)
+	c.halfDeleted = sync.OnceValue(c.findHalfDeleted)
 	c.protocol = sync.OnceValue(c.parseProtocol)
 	c.subjects = map[Kind]map[string]bool{}
 	c.diverged = map[string]bool{}

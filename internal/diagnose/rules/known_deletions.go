@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"maps"
 	"slices"
 	"sync"
 
@@ -79,4 +80,24 @@ func (c *knownCluster) awaitsOnlyResponses(memory *model.View, topic string) boo
 		return false
 	}
 	return t.ReplicaCounts[model.ReplicaDeletionIneligible] == 0 && t.ReplicaCounts[model.OfflineReplica] == 0
+}
+
+// findHalfDeleted is state.Cluster.HalfDeleted without the mere suspects for which a missing election has a known cause.
+func (c *knownCluster) findHalfDeleted() map[string]state.Verdict {
+	if c.pasted() || c.view.OfflinePartitionCount == 0 {
+		return nil
+	}
+	found := c.znodes.HalfDeleted()
+	maps.DeleteFunc(found, func(topic string, verdict state.Verdict) bool {
+		return verdict != state.Yes && c.cannotElect(model.TP(topic, 0))
+	})
+	return found
+}
+
+func (c *knownCluster) cannotElect(tp model.TopicPartition) bool {
+	_, failure := c.failing()
+	p := c.view.Partition(tp)
+	isDenied := c.znodes.Writers(model.TopicPartitionStatePath(tp)) != nil || c.doubtfulWriters(tp) != nil
+	isWorking := c.status().Status == model.ControllerActive && !c.facts.Hold.Paused
+	return failure != nil || isDenied || !isWorking || (p != nil && c.fromLaterEpoch(p))
 }

@@ -234,6 +234,13 @@ func (c *knownCluster) electable(x *model.Cause, tp model.TopicPartition) {
 	if v := c.elected(tp, model.OfflineStrategy); v != nil {
 		x.Subject = fmt.Sprintf("broker %d could lead it, but the controller has not elected it", v.Leader)
 	}
+	switch verdict, listed := c.halfDeleted()[tp.Topic]; {
+	case verdict == state.Yes:
+		x.Subject = "the live brokers no longer have its log, probably because the topic was being deleted and the request was removed by hand"
+		return
+	case listed:
+		x.Subject += ". Its log may be gone, if the topic was being deleted and the request was removed by hand"
+	}
 	path := model.TopicPartitionStatePath(tp)
 	if writers := c.znodes.Writers(path); writers != nil {
 		x.Subject = fmt.Sprintf("the controller has no permission to write its state: only %s has", strings.Join(writers, ", "))

@@ -91,7 +91,7 @@ func (adv *adviser) WithPrerequisites(p Plan) Plan {
 // WithFirstAid puts before a plan what only the brokers' answers or a held step call for, and no copy would miss.
 // A look at the logs stays the first step: it changes nothing, and names the cause.
 func (adv *adviser) WithFirstAid(p Plan) Plan {
-	diagnosis, cure := p.splitAfterLogs()
+	diagnosis, cure := adv.withCostOfHalfDeletions(p).splitAfterLogs()
 	return then(diagnosis, adv.abandonFirst(p), adv.saveLastCopies(p), adv.stopZombies(p), adv.recallForeigners(p), cure)
 }
 

@@ -16,10 +16,12 @@ import (
 type standstill uint8
 
 const (
-	noStandstill standstill = iota
-	passedOver              // the controller does other work, and not this
-	causeUnclear            // a deletion has begun, and waits for a broker or for the controller
-	heldByBroker            // a deletion waits for brokers that still have its logs
+	noStandstill       standstill = iota
+	passedOver                    // the controller does other work, and not this
+	causeUnclear                  // a deletion has begun, and waits for a broker or for the controller
+	markerRemoved                 // a deletion has lost its marker, and left partitions offline
+	markerMayBeRemoved            // only the brokers' logs can show that
+	heldByBroker                  // a deletion waits for brokers that still have its logs
 )
 
 func standstillOfTask(task state.Task) standstill {
@@ -34,8 +36,17 @@ func standstillOfTask(task state.Task) standstill {
 	return passedOver
 }
 
-// standstillOf is noStandstill for what clients meet now, and for mere infos: their own remedies apply.
+// standstillOf is noStandstill for mere infos, and for what clients meet now unless a deletion has caused it: their
+// own remedies apply.
 func (adv *adviser) standstillOf(f *model.Finding) standstill {
+	if len(adv.halfDeleted()) > 0 && f.Is(OfflinePartition) {
+		switch verdict, listed := adv.halfDeleted()[partitionOf(f).Topic]; {
+		case verdict == state.Yes:
+			return markerRemoved
+		case listed:
+			return markerMayBeRemoved
+		}
+	}
 	if f.Severity != model.SeverityWarning {
 		return noStandstill
 	}
@@ -45,7 +56,7 @@ func (adv *adviser) standstillOf(f *model.Finding) standstill {
 
 // GroupForRemedies is GroupByKind, with the work that stands still set apart.
 func (adv *adviser) GroupForRemedies(list []*model.Finding) (out [][]*model.Finding) {
-	if adv.tasks(state.Blocked, state.Overdue) == nil {
+	if adv.tasks(state.Blocked, state.Overdue) == nil && len(adv.halfDeleted()) == 0 {
 		return GroupByKind(list)
 	}
 	var parts [heldByBroker + 1][]*model.Finding
@@ -66,6 +77,10 @@ func (adv *adviser) adviseOnStandstill(same []*model.Finding) (out []Proposal) {
 		return each(func(adv *adviser, f *model.Finding) []Plan {
 			return adv.reachDeleter(adv.deletionTask(f.Topic).Undeleted[0])
 		})(adv, same)
+	case markerRemoved:
+		return []Proposal{{Plan: adv.cancelHalfDeletions(), Proven: true}}
+	case markerMayBeRemoved:
+		return adv.lookForLogs(same)
 	case causeUnclear:
 		for _, plan := range adv.findDeleter() {
 			out = append(out, Proposal{Plan: plan})

@@ -42,6 +42,9 @@ var servingRules = []Rule{
 		Cluster: func(r *finder) {
 			for _, told := range r.znodes.Disputes() {
 				tp := told.TopicPartition()
+				if _, listed := r.halfDeleted()[tp.Topic]; listed && told.Missing { // a deletion makes them forget it
+					continue
+				}
 				f := ofPartition(tp)
 				f.Reported = &model.Reported{ZooKeeperLeader: new(r.view.Partition(tp).Leader()), BrokersLeader: &told.Leader}
 				x := detailed(r.add(f, "the brokers don't follow the znodes of %s", tp), ": %s", difference(r.view.Partition(tp), &told))

@@ -113,7 +113,7 @@ func pastOf(s *state.Cluster, tp model.TopicPartition) (out partition) {
 	out.diverged = s.Divergences(tp)
 	out.replicas = make([]replica, 0, len(p.Assignment.Replicas))
 	isr, erased := p.ISR(), false
-	if p.Leadership != nil && s.View().IsQueued(tp.Topic) {
+	if p.Leadership != nil && (s.View().IsQueued(tp.Topic) || s.IsEmptied(tp) == state.Yes) {
 		isr, erased = state.KeptISR(&p.Leadership.LeaderAndIsr, p.Assignment.Replicas, s.View().Live())
 	}
 	for _, id := range append(slices.Clip(p.Assignment.Replicas), model.Without(isr, p.Assignment.Replicas)...) {

@@ -1,0 +1,66 @@
+package state
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// A topic is half deleted if somebody has removed its marker after the brokers were told to delete its logs. The
+// controller keeps it queued, and finishes the deletion when the last broker responds. A new controller knows nothing
+// of that. It elects an emptied replica, and the remaining copies are truncated to match.
+
+// HalfDeleted has the topics that are half deleted (Yes), or whose znodes look like it (Undecided).
+func (s *Cluster) HalfDeleted() map[string]Verdict {
+	found := map[string]Verdict{}
+	for t := range s.View().Topics() {
+		if verdict := s.isHalfDeleted(t); verdict != No {
+			found[t.Name] = verdict
+		}
+	}
+	return found
+}
+
+func (s *Cluster) isHalfDeleted(t *model.Topic) Verdict {
+	verdict := No
+	for n, p := range t.Partitions() {
+		if p.Leader() != model.NoLeader {
+			return No
+		}
+		if emptied := s.IsEmptied(model.TP(t.Name, n)); emptied != No && verdict != Undecided {
+			verdict = emptied
+		}
+	}
+	return verdict
+}
+
+// IsEmptied reports whether a deletion without a marker has removed the log of the replica that would be elected.
+func (s *Cluster) IsEmptied(tp model.TopicPartition) Verdict {
+	v := s.View()
+	t := v.Topic(tp.Topic)
+	p := v.Partition(tp)
+	if v.KRaft || v.IsQueued(tp.Topic) || t.PartitionCounts[model.OfflinePartition] < t.PartitionCount() {
+		return No
+	}
+	if p.Leader() != model.NoLeader || len(p.ISR()) != 1 || !v.IsReplicaOnline(p.ISR()[0], tp, false) {
+		return No
+	}
+	last := p.ISR()[0]
+	hasLog := func(id int32) bool {
+		_, found := s.answers.Log(id, tp)
+		return found && s.Answer(id) != nil
+	}
+	mayHaveLog := func(id int32) bool { // of the live brokers
+		listsAllLogs := s.Answer(id) != nil && s.answers.Knows(id, AboutLogs) && !s.Answer(id).HasFailedDir()
+		return v.IsLiveOrShuttingDown(id) && (hasLog(id) || !listsAllLogs)
+	}
+	switch {
+	case hasLog(last):
+		return No
+	case !mayHaveLog(last) && !slices.ContainsFunc(p.Assignment.Replicas, mayHaveLog):
+		return Yes
+	case len(p.Assignment.Replicas) == 1: // there is no other copy that an election could truncate
+		return No
+	}
+	return Undecided
+}
