@@ -54,7 +54,7 @@ func topicsDeleteCommand() *cobra.Command {
 
 A client that still uses a deleted topic creates it again if auto.create.topics.enable is on. With --ask-brokers, the plan shows that setting, and which consumer groups read the topic.
 
---cancel keeps a topic whose deletion is stuck. kstate shows first what is left of it. The consumers' committed offsets for it are usually gone, and transactions that ended meanwhile can get the wrong outcome. Another broker becomes the controller, because the current one remembers the deletion.` + changeDetail,
+--cancel keeps a topic whose deletion is stuck. kstate shows first what is left of it. The consumers' committed offsets for it are usually gone, and transactions that ended meanwhile can get the wrong outcome. Another broker becomes the controller, because the current one remembers the deletion. If the request was removed from ZooKeeper by hand, add --ask-brokers.` + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate topics delete orders --zookeeper zk1:2181/kafka`,
 		RunE:        running(withTopic(deleteTopics)),

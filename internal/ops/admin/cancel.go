@@ -2,11 +2,13 @@ package admin
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/shell"
 	"kstate/model"
 )
 
@@ -23,6 +25,7 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 	}
 	d := p.start("cancel the deletion of "+strings.Join(topics, ", "), subject)
 	d.plan.Risk = model.MayLoseData
+	d.plan.cancelled = topics
 	var kept keptPartitions
 	for _, topic := range topics {
 		_, a, ok := d.existing(topic)
@@ -30,17 +33,17 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 			return d.done()
 		}
 		marker := d.get(model.DeleteTopicPath(topic))
-		if marker.Missing {
-			d.check("the topic is to be deleted", false, "nobody asked to delete %s: %s does not exist", topic, marker.Path)
+		if !d.checkDeleting(topic, marker) {
 			return d.done()
 		}
-		d.check("the topic is to be deleted", true, "%s exists", marker.Path)
 		if marker.Stat.NumChildren > 0 {
 			d.check("the request can be removed", false, "%s has znodes below it: delete them first", marker.Path)
 		}
 		d.warnOf(lossOfService, "once the controller has read the request, the brokers delete the consumers' committed offsets for %s; cancelling does not restore them", topic)
 		d.keep(topic, &a, &kept)
-		d.delete(marker)
+		if !marker.Missing {
+			d.delete(marker)
+		}
 	}
 	// Kafka: TransactionMarkerChannelManager.addTxnMarkersToBrokerQueue skips a partition that the broker has forgotten.
 	d.warnOf(lossOfService, "a transaction that has ended during the deletion takes the outcome of its producer's next one, or hangs: "+
@@ -55,6 +58,43 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 		p.follower = func() Follower { return &keeping{Follower: move(), topics: topics, czxids: p.effects.topics} }
 	}
 	return d.done()
+}
+
+// checkDeleting accepts a topic without a marker only if the brokers show that its logs are gone. Otherwise a new ISR
+// could replace replicas that have all records.
+func (d *draft) checkDeleting(topic string, marker model.Znode) bool {
+	const name = "the topic is to be deleted"
+	switch {
+	case !marker.Missing:
+		d.check(name, true, "%s exists", marker.Path)
+		return true
+	case d.p.asked == nil:
+		d.check(name, false, "nobody asked to delete %s: %s does not exist. If it was removed by hand, add --ask-brokers", topic, marker.Path)
+	case d.p.asked.HalfDeleted()[topic] != state.Yes:
+		d.check(name, false, "nobody asked to delete %s: %s does not exist, and the brokers do not show that a deletion has removed the logs", topic, marker.Path)
+	default:
+		d.check(name, true, "%s does not exist, but the live brokers have deleted their logs", marker.Path)
+		return true
+	}
+	return false
+}
+
+// damageToHalfDeleted describes what a new controller does to the half-deleted topics that the plan does not repair.
+func damageToHalfDeleted(p *Plan, s *state.Cluster) (damage []string) {
+	found := s.HalfDeleted()
+	for _, topic := range slices.Sorted(maps.Keys(found)) {
+		switch {
+		case slices.Contains(p.cancelled, topic):
+		case found[topic] == state.Yes:
+			damage = append(damage, "the live brokers have deleted their logs of "+topic+
+				". To keep what is left, run this first: kstate topics delete --cancel --ask-brokers --topic "+shell.Word(topic))
+		case p.paused != nil && !p.paused.View.IsQueued(topic): // kstate's own controller would remember the deletion
+		case !slices.Contains(p.withdrawal.Deletions, topic):
+			damage = append(damage, "if a request to delete "+topic+" was removed by hand, the new controller elects empty replicas, "+
+				"and the remaining records are LOST. Check the logs first: kstate audit --ask-brokers")
+		}
+	}
+	return damage
 }
 
 // keeping follows the change of the controller, and then checks that the topics have survived the old one.

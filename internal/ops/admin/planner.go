@@ -69,6 +69,7 @@ type Plan struct {
 	takeover   bool                          // by kstate's own controller
 	newTerm    bool                          // of a controller that stays, after a dropped step
 	controller int32                         // its id
+	cancelled  []string                      // the topics whose deletion it cancels
 	withdrawal model.Withdrawal              // what it takes back first, after a dropped step
 	paused     *model.Frame                  // has that step; nil in any other plan
 	copies     []model.PartitionReassignment // the replicas that its moves add

@@ -319,7 +319,7 @@ func checkFailover(ctx context.Context, p *Plan, s situation) error {
 	if err != nil {
 		return err
 	}
-	var damage []string
+	damage := damageToHalfDeleted(p, s.cluster)
 	for _, x := range rules.OfCluster(s.cluster).With(rules.Facts{StartupBlockers: stops}).Findings() {
 		switch kind := rules.KindOf(&x); {
 		case kind == rules.ControllerCannotStart:

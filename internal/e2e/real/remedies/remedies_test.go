@@ -53,6 +53,7 @@ var proofs = []struct {
 	{"removed-state", []model.RemedyKind{moveThenRestart}, proveRemovedState},
 	{"earlier-topic", []model.RemedyKind{moveThenRecreate, removeThenMove}, proveEarlierTopic},
 	{"offsets-marked", []model.RemedyKind{rules.CancelDeletion, cancelThenStart}, proveOffsetsMarked},
+	{"marker-removed", []model.RemedyKind{cancelThenStart}, proveMarkerRemoved},
 	{"restored", nil, proveRestored},
 }
 
@@ -298,6 +299,21 @@ func proveOffsetsMarked(p *realtest.Prover) {
 		return err == nil && at.At == 3
 	})
 	p.Holds(w, r)
+}
+
+// proveMarkerRemoved removes the marker of a deletion that waits for broker 3, which has the last copy.
+func proveMarkerRemoved(p *realtest.Prover) {
+	w := p.Topic("unmarked", map[string]string{"min.insync.replicas": "3"}, 1, 2, 3) // so broker 3 misses no record
+	p.Stop(3)
+	p.Cluster.Put(model.DeleteTopicPath(w.Topic), "")
+	wait.For(p.T, "the start of the deletion", func() bool {
+		leader, isr, _ := p.Partition0(w.Topic)
+		return leader == model.NoLeader && len(isr) == 1
+	})
+	p.RemoveTree(model.DeleteTopicPath(w.Topic))
+	p.Why("topic "+w.Topic).Check(p.T, clitest.ExitFound, "kstate audit --ask-brokers", "")
+	p.Flags = []string{"--ask-brokers"}
+	p.Holds(w, p.Follow(cancelThenStart, rules.OfflinePartition, "topic "+w.Topic))
 }
 
 // proveRestored takes the znodes of a topic back to before a reassignment, with the version of its state.
