@@ -46,16 +46,12 @@ func (s *Cluster) IsEmptied(tp model.TopicPartition) Verdict {
 		return No
 	}
 	last := p.ISR()[0]
-	hasLog := func(id int32) bool {
-		_, found := s.answers.Log(id, tp)
-		return found && s.Answer(id) != nil
-	}
 	mayHaveLog := func(id int32) bool { // of the live brokers
 		listsAllLogs := s.Answer(id) != nil && s.answers.Knows(id, AboutLogs) && !s.Answer(id).HasFailedDir()
-		return v.IsLiveOrShuttingDown(id) && (hasLog(id) || !listsAllLogs)
+		return v.IsLiveOrShuttingDown(id) && (s.showsKeptLog(id, tp) || !listsAllLogs)
 	}
 	switch {
-	case hasLog(last):
+	case s.showsKeptLog(last, tp):
 		return No
 	case !mayHaveLog(last) && !slices.ContainsFunc(p.Assignment.Replicas, mayHaveLog):
 		return Yes
@@ -63,4 +59,16 @@ func (s *Cluster) IsEmptied(tp model.TopicPartition) Verdict {
 		return No
 	}
 	return Undecided
+}
+
+// showsKeptLog reports whether a broker has a log that no deletion has touched. After a failover during a deletion, it
+// creates an empty one in place of the deleted one, but its metadata still lacks the partition.
+// Kafka: ReplicaStateMachine.startup, ReplicaManager.makeFollowers.
+func (s *Cluster) showsKeptLog(id int32, tp model.TopicPartition) bool {
+	log, found := s.answers.Log(id, tp)
+	if !found || s.Answer(id) == nil {
+		return false
+	}
+	knowsPartition := s.answers.Knows(id, AboutLeaders) && !s.IsDisputed(tp) && len(s.Answer(id).Stale) == 0
+	return log.Bytes != 0 || knowsPartition
 }

@@ -30,21 +30,30 @@ func putStateOfT(s *Snapshot, partition, leader int32, isr ...int32) {
 	s.Apply(model.Znode{Path: model.TopicPartitionStatePath(model.TP("t", partition)), Data: model.EncodePartitionState(l)})
 }
 
+func withEmptyLogs(s *Snapshot) {
+	for _, b := range s.Brokers.Brokers {
+		b.Logs["t"] = []Log{{}}
+	}
+	s.Brokers.ControllerEpoch = ClusterOf(s).View().Epoch
+	s.Brokers.Disputes = []Belief{{Observed: Observed{Topic: "t"}, Missing: true}}
+}
+
 func TestHalfDeleted(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(*Snapshot)
 		want   Verdict
 	}{
-		"the logs are gone":           {func(*Snapshot) {}, Yes},
-		"the brokers were not asked":  {func(s *Snapshot) { s.Brokers = BrokerAnswers{} }, Undecided},
-		"a broker is silent":          {func(s *Snapshot) { s.Brokers.Brokers[1].Contact = Silent }, Undecided},
-		"a directory has failed":      {func(s *Snapshot) { s.Brokers.Brokers[1].Dirs = []LogDir{{Failed: true}} }, Undecided},
-		"another replica has its log": {func(s *Snapshot) { s.Brokers.Brokers[1].Logs["t"] = []Log{{}} }, Undecided},
-		"the ISR has its log":         {func(s *Snapshot) { s.Brokers.Brokers[2].Logs["t"] = []Log{{}} }, No},
-		"the ISR is down":             {func(s *Snapshot) { putStateOfT(s, 0, model.NoLeader, 3) }, No},
-		"the ISR has not shrunk":      {func(s *Snapshot) { putStateOfT(s, 0, model.NoLeader, 1, 2) }, No},
-		"a partition kept its leader": {func(s *Snapshot) { putStateOfT(s, 1, 3, 3) }, No},
-		"the marker exists":           {func(s *Snapshot) { s.Apply(model.Znode{Path: model.DeleteTopicPath("t")}) }, No},
+		"the logs are gone":            {func(*Snapshot) {}, Yes},
+		"a failover has made new logs": {withEmptyLogs, Yes},
+		"the brokers were not asked":   {func(s *Snapshot) { s.Brokers = BrokerAnswers{} }, Undecided},
+		"a broker is silent":           {func(s *Snapshot) { s.Brokers.Brokers[1].Contact = Silent }, Undecided},
+		"a directory has failed":       {func(s *Snapshot) { s.Brokers.Brokers[1].Dirs = []LogDir{{Failed: true}} }, Undecided},
+		"another replica has its log":  {func(s *Snapshot) { s.Brokers.Brokers[1].Logs["t"] = []Log{{}} }, Undecided},
+		"the ISR has its log":          {func(s *Snapshot) { s.Brokers.Brokers[2].Logs["t"] = []Log{{}} }, No},
+		"the ISR is down":              {func(s *Snapshot) { putStateOfT(s, 0, model.NoLeader, 3) }, No},
+		"the ISR has not shrunk":       {func(s *Snapshot) { putStateOfT(s, 0, model.NoLeader, 1, 2) }, No},
+		"a partition kept its leader":  {func(s *Snapshot) { putStateOfT(s, 1, 3, 3) }, No},
+		"the marker exists":            {func(s *Snapshot) { s.Apply(model.Znode{Path: model.DeleteTopicPath("t")}) }, No},
 	} {
 		s := halfDeleted()
 		c.change(s)

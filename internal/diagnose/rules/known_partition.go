@@ -236,7 +236,7 @@ func (c *knownCluster) electable(x *model.Cause, tp model.TopicPartition) {
 	}
 	switch verdict, listed := c.halfDeleted()[tp.Topic]; {
 	case verdict == state.Yes:
-		x.Subject = "the live brokers no longer have its log, probably because the topic was being deleted and the request was removed by hand"
+		x.Subject = "the live brokers no longer have its records, probably because the topic was being deleted and the request was removed by hand"
 		return
 	case listed:
 		x.Subject += ". Its log may be gone, if the topic was being deleted and the request was removed by hand"

@@ -53,7 +53,8 @@ var proofs = []struct {
 	{"removed-state", []model.RemedyKind{moveThenRestart}, proveRemovedState},
 	{"earlier-topic", []model.RemedyKind{moveThenRecreate, removeThenMove}, proveEarlierTopic},
 	{"offsets-marked", []model.RemedyKind{rules.CancelDeletion, cancelThenStart}, proveOffsetsMarked},
-	{"marker-removed", []model.RemedyKind{cancelThenStart}, proveMarkerRemoved},
+	{"marker-removed", []model.RemedyKind{cancelThenStart}, func(p *realtest.Prover) { proveMarkerRemoved(p, false) }},
+	{"marker-removed-after-a-failover", []model.RemedyKind{cancelThenStart}, func(p *realtest.Prover) { proveMarkerRemoved(p, true) }},
 	{"restored", nil, proveRestored},
 }
 
@@ -302,14 +303,23 @@ func proveOffsetsMarked(p *realtest.Prover) {
 }
 
 // proveMarkerRemoved removes the marker of a deletion that waits for broker 3, which has the last copy.
-func proveMarkerRemoved(p *realtest.Prover) {
+func proveMarkerRemoved(p *realtest.Prover, afterFailover bool) {
 	w := p.Topic("unmarked", map[string]string{"min.insync.replicas": "3"}, 1, 2, 3) // so broker 3 misses no record
 	p.Stop(3)
 	p.Cluster.Put(model.DeleteTopicPath(w.Topic), "")
-	wait.For(p.T, "the start of the deletion", func() bool {
-		leader, isr, _ := p.Partition0(w.Topic)
-		return leader == model.NoLeader && len(isr) == 1
-	})
+	awaitLogs := func(want int) {
+		wait.For(p.T, fmt.Sprint(want, " logs on the live brokers"), func() bool {
+			dirs, err := p.Admin.DescribeAllLogDirs(clitest.Soon(p.T), nil)
+			logs := 0
+			dirs.Each(func(dir kadm.DescribedLogDir) { logs += len(dir.Topics[w.Topic]) })
+			return err == nil && logs == want
+		})
+	}
+	awaitLogs(0)
+	if afterFailover { // which makes them create empty ones
+		p.RemoveTree(model.ControllerPath)
+		awaitLogs(2)
+	}
 	p.RemoveTree(model.DeleteTopicPath(w.Topic))
 	p.Why("topic "+w.Topic).Check(p.T, clitest.ExitFound, "kstate audit --ask-brokers", "")
 	p.Flags = []string{"--ask-brokers"}
