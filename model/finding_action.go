@@ -74,6 +74,10 @@ var bootstrapFlag = regexp.MustCompile(` --bootstrap-server \S+`)
 // CommandLine is the command for a shell. flags name the cluster to kstate, and may know a better way
 // to the brokers than their registrations do. kstate replay reads files, and gets none of them.
 func (a Action) CommandLine(flags string) string {
+	const askFlag = " --ask-brokers"
+	if strings.Contains(flags+" ", askFlag+" ") {
+		a.Command = strings.TrimSuffix(a.Command, askFlag)
+	}
 	switch {
 	case !strings.HasPrefix(a.Command, "kstate "), strings.HasPrefix(a.Command, "kstate replay "):
 		return a.Command

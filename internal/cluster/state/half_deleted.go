@@ -34,7 +34,7 @@ func (s *Cluster) isHalfDeleted(t *model.Topic) Verdict {
 	return verdict
 }
 
-// IsEmptied reports whether a deletion without a marker has removed the log of the replica that would be elected.
+// IsEmptied reports whether a deletion without a marker has removed a partition's logs from the live brokers.
 func (s *Cluster) IsEmptied(tp model.TopicPartition) Verdict {
 	v := s.View()
 	t := v.Topic(tp.Topic)
@@ -42,7 +42,7 @@ func (s *Cluster) IsEmptied(tp model.TopicPartition) Verdict {
 	if v.KRaft || v.IsQueued(tp.Topic) || t.PartitionCounts[model.OfflinePartition] < t.PartitionCount() {
 		return No
 	}
-	if p.Leader() != model.NoLeader || len(p.ISR()) != 1 || !v.IsReplicaOnline(p.ISR()[0], tp, false) {
+	if p.Leader() != model.NoLeader || len(p.ISR()) != 1 {
 		return No
 	}
 	last := p.ISR()[0]
@@ -50,12 +50,19 @@ func (s *Cluster) IsEmptied(tp model.TopicPartition) Verdict {
 		listsAllLogs := s.Answer(id) != nil && s.answers.Knows(id, AboutLogs) && !s.Answer(id).HasFailedDir()
 		return v.IsLiveOrShuttingDown(id) && (s.showsKeptLog(id, tp) || !listsAllLogs)
 	}
+	replicas := p.Assignment.Replicas
+	logsAreGone := slices.ContainsFunc(replicas, v.IsLive) && !slices.ContainsFunc(replicas, mayHaveLog)
+	isLastUp := v.IsReplicaOnline(last, tp, false)
 	switch {
 	case s.showsKeptLog(last, tp):
 		return No
-	case !mayHaveLog(last) && !slices.ContainsFunc(p.Assignment.Replicas, mayHaveLog):
+	case !isLastUp && !(logsAreGone && s.IsDisputed(tp)): // the znodes are those of an ordinary outage
+		return No
+	case !isLastUp && len(model.Without(replicas, v.Live())) > 1: // it may have deleted its log before it went down
+		return Undecided
+	case logsAreGone:
 		return Yes
-	case len(p.Assignment.Replicas) == 1: // there is no other copy that an election could truncate
+	case len(replicas) == 1: // there is no other copy that an election could truncate
 		return No
 	}
 	return Undecided

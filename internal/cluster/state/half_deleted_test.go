@@ -51,9 +51,17 @@ func TestHalfDeleted(t *testing.T) {
 		"another replica has its log":  {func(s *Snapshot) { s.Brokers.Brokers[1].Logs["t"] = []Log{{}} }, Undecided},
 		"the ISR has its log":          {func(s *Snapshot) { s.Brokers.Brokers[2].Logs["t"] = []Log{{}} }, No},
 		"the ISR is down":              {func(s *Snapshot) { putStateOfT(s, 0, model.NoLeader, 3) }, No},
-		"the ISR has not shrunk":       {func(s *Snapshot) { putStateOfT(s, 0, model.NoLeader, 1, 2) }, No},
-		"a partition kept its leader":  {func(s *Snapshot) { putStateOfT(s, 1, 3, 3) }, No},
-		"the marker exists":            {func(s *Snapshot) { s.Apply(model.Znode{Path: model.DeleteTopicPath("t")}) }, No},
+		"the ISR is down, and the brokers have forgotten t": {func(s *Snapshot) {
+			putStateOfT(s, 0, model.NoLeader, 3)
+			withEmptyLogs(s)
+		}, Yes},
+		"the ISR has gone down since": {func(s *Snapshot) {
+			s.Znodes.Remove(model.BrokerIDPath(2))
+			withEmptyLogs(s)
+		}, Undecided},
+		"the ISR has not shrunk":      {func(s *Snapshot) { putStateOfT(s, 0, model.NoLeader, 1, 2) }, No},
+		"a partition kept its leader": {func(s *Snapshot) { putStateOfT(s, 1, 3, 3) }, No},
+		"the marker exists":           {func(s *Snapshot) { s.Apply(model.Znode{Path: model.DeleteTopicPath("t")}) }, No},
 	} {
 		s := halfDeleted()
 		c.change(s)

@@ -101,3 +101,13 @@ func (c *knownCluster) cannotElect(tp model.TopicPartition) bool {
 	isWorking := c.status().Status == model.ControllerActive && !c.facts.Hold.Paused
 	return failure != nil || isDenied || !isWorking || (p != nil && c.fromLaterEpoch(p))
 }
+
+// blameHalfDeletion corrects the cause of an offline partition if its topic is, or may be, half deleted.
+func (c *knownCluster) blameHalfDeletion(x *model.Cause, tp model.TopicPartition) {
+	switch verdict, listed := c.halfDeleted()[tp.Topic]; {
+	case verdict == state.Yes:
+		x.Subject = "the live brokers no longer have its records, probably because the topic was being deleted and the request was removed by hand"
+	case listed:
+		x.Subject += ". Its log may be gone, if the topic was being deleted and the request was removed by hand"
+	}
+}

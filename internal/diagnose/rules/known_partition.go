@@ -38,7 +38,9 @@ func (c *knownCluster) whyNotOnline(tp model.TopicPartition, p *model.Partition,
 	case state.NoStateZnode:
 		return c.whyNotCreated(tp)
 	case state.NoLiveIsrMember:
-		return c.lostISR(p.Leadership.ISR)
+		if len(c.halfDeleted()) == 0 {
+			return c.lostISR(p.Leadership.ISR)
+		}
 	}
 	return c.notOnline(tp, p, word).Subject
 }
@@ -132,6 +134,7 @@ func (c *knownCluster) notOnline(tp model.TopicPartition, p *model.Partition, wo
 		x.Subject = "no replica is in sync"
 	case state.NoLiveIsrMember:
 		x.Subject = c.lostISR(p.Leadership.ISR)
+		c.blameHalfDeletion(&x, tp)
 		x.Evidence = append(x.Evidence, c.offlineReplicas(tp, p.Leadership.ISR)...)
 		x.BlockedBy, _ = c.outages(tp, c.returning(p))
 	case state.LiveIsrNotAssigned:
@@ -142,6 +145,7 @@ func (c *knownCluster) notOnline(tp model.TopicPartition, p *model.Partition, wo
 		c.newerEpoch(&x, p)
 	case state.ElectableNow:
 		c.electable(&x, tp)
+		c.blameHalfDeletion(&x, tp)
 	case state.UncleanElectionDisabled:
 		c.uncleanOff(&x, tp)
 	case state.TopicDeleting:
@@ -233,13 +237,6 @@ func (c *knownCluster) electable(x *model.Cause, tp model.TopicPartition) {
 	x.Evidence = append(x.Evidence, c.controllerEvidence())
 	if v := c.elected(tp, model.OfflineStrategy); v != nil {
 		x.Subject = fmt.Sprintf("broker %d could lead it, but the controller has not elected it", v.Leader)
-	}
-	switch verdict, listed := c.halfDeleted()[tp.Topic]; {
-	case verdict == state.Yes:
-		x.Subject = "the live brokers no longer have its records, probably because the topic was being deleted and the request was removed by hand"
-		return
-	case listed:
-		x.Subject += ". Its log may be gone, if the topic was being deleted and the request was removed by hand"
 	}
 	path := model.TopicPartitionStatePath(tp)
 	if writers := c.znodes.Writers(path); writers != nil {

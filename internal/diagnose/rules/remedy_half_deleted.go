@@ -21,6 +21,7 @@ func (adv *adviser) cancelHalfDeletions() Plan {
 		}
 	}
 	cancel := adv.cancelDeletion(topics...).adding(", to keep what is left")
+	cancel.actions[0].command.args = append(cancel.actions[0].command.args, "--ask-brokers") // it is refused without
 	return then(cancel, adv.startInOrder(adv.entangled(down), adv.leaderlessPartitions()))
 }
 

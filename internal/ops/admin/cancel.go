@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/shell"
 	"kstate/model"
 )
 
@@ -87,7 +86,7 @@ func damageToHalfDeleted(p *Plan, s *state.Cluster) (damage []string) {
 		case slices.Contains(p.cancelled, topic):
 		case found[topic] == state.Yes:
 			damage = append(damage, "the live brokers have deleted their logs of "+topic+
-				". To keep what is left, run this first: kstate topics delete --cancel --ask-brokers --topic "+shell.Word(topic))
+				". To keep what is left, use the fix from: kstate audit --ask-brokers")
 		case p.paused != nil && !p.paused.View.IsQueued(topic): // kstate's own controller would remember the deletion
 		case !slices.Contains(p.withdrawal.Deletions, topic):
 			damage = append(damage, "if a request to delete "+topic+" was removed by hand, the new controller elects empty replicas, "+
