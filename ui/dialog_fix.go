@@ -163,12 +163,19 @@ func remedyStyle(l *model.ExplanationLine) style {
 	return plain
 }
 
+func cancelsDeletion(c model.Command) bool {
+	_, cancels := c.(model.CancelDeletion)
+	return cancels
+}
+
 // cannotAct says why this mode can't give the commands of a remedy; empty if it can.
 func cannotAct(d *dashboard, act []model.Command) string {
 	f := d.frame
 	switch {
 	case f.Past != nil:
 		return "The history is read-only: to try it in a lab, press esc and L."
+	case f.Mode == model.LabMode && slices.ContainsFunc(act, cancelsDeletion):
+		return "The lab can't cancel a deletion; run the command in another terminal."
 	case len(act) > 0 && f.Mode == model.LabMode, story.EndsPause(act):
 		return ""
 	case len(act) > 1 && story.EndsPause(act[:1]):

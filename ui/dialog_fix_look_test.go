@@ -18,3 +18,8 @@ func TestALookAtALogIsNotChainedWithAChange(t *testing.T) {
 		t.Errorf("after a look: %q", line)
 	}
 }
+
+func TestFixInTheLabDoesNotOfferToCancelADeletion(t *testing.T) {
+	act := []model.Command{model.CancelDeletion{Topic: "orders"}, model.StartBroker{Broker: 3}}
+	holds(t, "the lab", cannotAct(&dashboard{frame: labFrame()}, act), "another terminal")
+}
