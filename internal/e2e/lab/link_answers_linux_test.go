@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"kstate/internal/app"
+	"kstate/internal/clock"
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/source"
 	"kstate/internal/debug/analysis"
@@ -107,7 +108,8 @@ func askDashboard(t *testing.T, zooKeeper string) (c claims) {
 		return claims{text: err.Error()}
 	}
 	defer conn.Close()
-	poller := analysis.NewPoller(&probe.Prober{Channel: security.Channel{Protocol: security.Plaintext}}, time.Second, true)
+	prober := &probe.Prober{Channel: security.Channel{Protocol: security.Plaintext}, Clock: clock.New()} // as the command line makes it
+	poller := analysis.NewPoller(prober, time.Second, true)
 	app.Observe(ctx, app.ObserveOptions{Conn: conn, Poller: poller}, func(s app.Screen) error {
 		for {
 			select {
