@@ -87,6 +87,7 @@ func (w *twin) walkAway() {
 func (w *twin) refuse(r *model.HeldRequest) {
 	w.story = append(w.story, "refused: "+r.What)
 	w.refused = r
+	isRejected := rejectsMove(w.look().At)
 	w.apply(func() {
 		isOnlyRequest := !slices.ContainsFunc(w.happened, func(h happening) bool {
 			return strings.HasPrefix(h.text, "a client") || strings.HasPrefix(h.text, "/admin")
@@ -94,10 +95,22 @@ func (w *twin) refuse(r *model.HeldRequest) {
 		if !isOnlyRequest || w.hasOtherRequests {
 			w.refused = nil
 		}
-		w.mustBeTold = w.request != nil && w.request.response == nil && strings.Contains(r.What, kindOf(w.request.request))
+		isWaiting := w.request != nil && w.request.response == nil && !isRejected
+		w.mustBeTold = isWaiting && strings.Contains(r.What, kindOf(w.request.request))
 	})
 }
 
+// rejectsMove reports whether a step answers that a reassignment is invalid. Its client still gets that answer.
+func rejectsMove(step model.Step) bool {
+	reply, replies := step.(*model.Reply)
+	if !replies {
+		return false
+	}
+	r, moves := reply.Response.(*model.AlterPartitionReassignmentsResponse)
+	return moves && len(r.Partitions) == 1 && r.Partitions[0].Error == model.ErrInvalidReplicaAssignment
+}
+
+// kindOf is a word of model.HeldRequest.What, which has no typed kind. TestEachOracleOfTheTwinsCanFail needs each one.
 func kindOf(r model.Request) string {
 	switch r := r.(type) {
 	case *model.ElectLeaders:

@@ -87,6 +87,7 @@ func (w *twin) pauseInFailover() {
 	if !held(w.look()) {
 		w.t.Fatalf("the failover has not stopped in %s", method)
 	}
+	w.apply(func() { w.deathEndsPause = false }) // as with --dead-man, a breakpoint accepts the risk of a second failure
 	stop.Remove = true
 	if err := w.breakpoints.Set(stop); err != nil {
 		w.t.Fatal(err)

@@ -152,7 +152,7 @@ func TestDepartureIsNotHandledByADroppedEvent(t *testing.T) {
 func TestFailoverIsNotHeldBeforeItWatchesTheBrokers(t *testing.T) {
 	r := newRig(t)
 	r.remove(model.ControllerPath)
-	for _, next := range []string{"call children /brokers/ids", "link"} {
+	for _, next := range []string{"call children /brokers/ids", "link up broker 1", "link up broker 4"} {
 		r.holdAt(next)
 		wantEqual(t, next, r.MustNotHold(), true)
 	}
