@@ -68,10 +68,10 @@ func samePartition(p, q *Partition) bool {
 }
 
 func (v *View) knownTopic(name string) *Topic {
-	if !v.KnowsTopic(name) {
-		return nil
+	if t := v.Topic(name); t != nil && t.Known {
+		return t
 	}
-	return v.Topic(name)
+	return nil
 }
 
 func (v *View) knownTopicNames() (names []string) {

@@ -479,7 +479,7 @@ type Frame struct {
 	Migration *Migration     // as an observer has seen it, for Attention; nil if there is none
 	Journal   *JournalStatus // nil if nothing is recorded
 
-	View    *View // the controller's memory, or in observe mode what the znodes show
+	View    *View // the controller's memory; in observe mode what the znodes show, with the inferred deletions
 	Brokers []BrokerStatus
 	// Attention is made beside the frames, and may be a moment older; nil until it is ready.
 	Attention *Attention

@@ -2,6 +2,7 @@ package model
 
 import (
 	"cmp"
+	"slices"
 	"sort"
 )
 
@@ -27,6 +28,8 @@ type Record struct {
 	// Changed has the first znodes of a change that was seen from outside, before and after; nil if they
 	// were not kept.
 	Changed *StepZnodes
+	// Untraced is a topic whose deletion an observer can no longer follow. Journals do not store it.
+	Untraced string
 }
 
 // changesKept is how many znodes of one record are kept with their content.
@@ -69,6 +72,9 @@ type History struct {
 	folded  episodes
 	phase   phaseTracker
 
+	accounts      *deletionAccounts // nil unless the controller is observed from outside
+	chunkAccounts []frozenAccounts
+
 	most, bytes int64                // the limit, and the sum of weights
 	added       int64                // see Added
 	weights     []int64              // of the chunks, estimated
@@ -90,12 +96,13 @@ func (h *History) Append(r Record) {
 	if k := len(h.chunks); k == 0 || len(h.chunks[k-1]) == historyChunk {
 		h.chunks = append(h.chunks, make([]Record, 0, historyChunk))
 		h.weights = append(h.weights, 0)
+		h.chunkAccounts = append(h.chunkAccounts, h.accounts.freeze())
 	}
 	k := len(h.chunks) - 1
 	h.chunks[k] = append(h.chunks[k], r)
 	h.folded.note(&r, h.dropped+h.n)
 	h.n++
-	h.charge(k, h.weight(&r)+h.share(r.Before))
+	h.charge(k, h.weight(&r)+h.share(r.Before)+h.foldDeletions(&r))
 }
 
 // Added is about how many bytes have been added, including those that were dropped.
@@ -109,6 +116,7 @@ func (h *History) charge(chunk int, bytes int64) {
 		h.bytes, h.dropped, h.n = h.bytes-h.weights[0], h.dropped+historyChunk, h.n-historyChunk
 		h.chunks[0] = nil
 		h.chunks, h.weights = h.chunks[1:], h.weights[1:]
+		h.chunkAccounts = slices.Clone(h.chunkAccounts[1:]) // snapshots share the list
 		h.folded.dropBefore(h.dropped)
 	}
 }
@@ -133,13 +141,15 @@ func (h *History) SetResult(call Step, res Result) {
 
 // Snapshot is the history as it is now.
 func (h *History) Snapshot() HistoryView {
-	return HistoryView{chunks: append([][]Record(nil), h.chunks...), First: h.dropped, N: h.n, Episodes: h.folded.snapshot(), phase: h.phase}
+	return HistoryView{chunks: append([][]Record(nil), h.chunks...), First: h.dropped, N: h.n, Episodes: h.folded.snapshot(), phase: h.phase,
+		accounts: h.chunkAccounts}
 }
 
 // HistoryView is a history that does not change. First is how many records were dropped
 // before, and N how many there are.
 type HistoryView struct {
 	chunks   [][]Record
+	accounts []frozenAccounts // for each chunk
 	phase    phaseTracker
 	First    int
 	N        int

@@ -1,0 +1,323 @@
+package model
+
+import (
+	"slices"
+
+	"kstate/internal/cow"
+)
+
+// ZooKeeper shows neither the states of a deletion nor two of its three sets. For a controller that kstate only
+// observes, the history folds the inferred steps into an account of each deletion. An account holds states, not steps,
+// so it does not grow with retries, and it outlives the records that it was made from.
+
+// accountsGeneration keeps the generations of the accounts apart from those of any cluster whose view gets their topics.
+const accountsGeneration = 1 << 62
+
+// deletionAccounts is the result of that fold at one record.
+type deletionAccounts struct {
+	*Cluster       // has only the topics with an account
+	znodes   *View // from which their leaders and assignments were last copied
+	opening  bool  // the running event has opened an account
+}
+
+func newDeletionAccounts() *deletionAccounts {
+	return &deletionAccounts{Cluster: &Cluster{gen: accountsGeneration}, znodes: noView}
+}
+
+// frozenAccounts are the accounts before the first record of a chunk. The zero value has none.
+type frozenAccounts struct {
+	view, znodes *View
+	opening      bool
+}
+
+func (a *deletionAccounts) freeze() frozenAccounts {
+	if a == nil || a.TopicsToBeDeleted.Len()+a.TopicsIneligibleForDeletion.Len() == 0 {
+		return frozenAccounts{}
+	}
+	return frozenAccounts{a.Freeze(), a.znodes, a.opening}
+}
+
+func (f frozenAccounts) thaw() *deletionAccounts {
+	if f.view == nil {
+		return newDeletionAccounts()
+	}
+	return &deletionAccounts{f.view.Thaw(), f.znodes, f.opening}
+}
+
+// foldDeletions returns about how many bytes the record has added to the accounts.
+func (h *History) foldDeletions(r *Record) int64 {
+	if h.accounts == nil && (r.ChangesZnodes() || r.Inferred) { // kstate's own controller has neither
+		h.accounts = newDeletionAccounts()
+	}
+	if h.accounts == nil {
+		return 0
+	}
+	h.accounts.note(r)
+	copied := h.accounts.copied
+	h.accounts.copied = 0
+	return copied
+}
+
+// WithDeletions adds to the present view of an observed cluster what its znodes do not show: the states and sets of
+// the deletions whose steps are known. View.InferredDeletions names them.
+func (h *History) WithDeletions(znodes *View) *View {
+	if h.accounts == nil {
+		return znodes
+	}
+	return h.accounts.addTo(znodes, atPresent)
+}
+
+// WithDeletions is History.WithDeletions for the view before the kept record n.
+func (v HistoryView) WithDeletions(znodes *View, n int) *View {
+	a := v.accounts[(n-v.First)/historyChunk].thaw()
+	for i := n - n%historyChunk; i < n; i++ {
+		a.note(v.Record(i))
+	}
+	if mark, ok := v.Record(n).Step.(*Mark); ok && mark.Set == ToBeDeleted && mark.On {
+		a.note(v.Record(n))
+	}
+	if a.opening {
+		a.undoRestOfEvent(v, n)
+	}
+	return a.addTo(znodes, inThePast)
+}
+
+// undoRestOfEvent corrects the first states of new accounts. They come from znodes that already show the event's
+// writes, or no longer have the topic.
+func (a *deletionAccounts) undoRestOfEvent(v HistoryView, n int) {
+	end := n
+	for end < v.End() && !isEventBoundary(v.Record(end).Step) {
+		end++
+	}
+	for i := end - 1; i >= n; i-- {
+		switch s := v.Record(i).Step.(type) {
+		case *MovePartition:
+			a.movePartition(s.TopicPartition, s.From)
+		case *MoveReplica:
+			a.moveReplica(s.Replica, s.From)
+		}
+	}
+}
+
+func isEventBoundary(s Step) bool {
+	switch s.(type) {
+	case *Begin, *End:
+		return true
+	}
+	return false
+}
+
+func (a *deletionAccounts) note(r *Record) {
+	if r.Untraced != "" {
+		a.close(r.Untraced)
+	}
+	if isEventBoundary(r.Step) {
+		a.opening = false
+	}
+	switch s := r.Step.(type) {
+	case nil:
+		a.noteZnodes(r)
+	case *Begin:
+		if s.Event.Event.State() == StateControllerChange { // the last steps of a term can follow the next election
+			a.Reset()
+		}
+	case *Mark:
+		a.mark(s, r.Before)
+	case *MovePartition:
+		a.movePartition(s.TopicPartition, s.To)
+	case *MoveReplica:
+		a.moveReplica(s.Replica, s.To)
+	case *RefuseReplica:
+		if a.opening { // the znodes do not show every first state, such as NewReplica
+			a.moveReplica(s.Replica, s.From)
+		}
+	}
+}
+
+// noteZnodes ends accounts. The removal of a request ends none, because the controller keeps the topic queued.
+func (a *deletionAccounts) noteZnodes(r *Record) {
+	changed := func(path string, created bool) {
+		switch ref := ParsePath(path); {
+		case ref.Kind == ControllerZnode, ref.Kind == ControllerEpochZnode:
+			a.Reset()
+		case ref.Kind == TopicZnode && created:
+			a.close(ref.Topic)
+		}
+	}
+	switch seen, ok := r.Input.(*ZnodeSeen); {
+	case ok && seen.Missed: // so were the controller's steps
+		a.Reset()
+	case ok:
+		changed(seen.Path, !seen.Gone && seen.Version == 0)
+	case r.Changed != nil:
+		for _, c := range r.Changed.Changes {
+			changed(c.Op.Path, c.Op.Kind == OpCreate)
+		}
+	}
+}
+
+func (a *deletionAccounts) mark(s *Mark, before *Moment) {
+	isQueued := s.Set == ToBeDeleted && s.On
+	isResumed := s.Set == IneligibleForDeletion && !s.On // that takes every replica through its states again
+	if isQueued || (isResumed && !a.IsQueued(s.Topic)) {
+		a.open(s.Topic, before)
+	}
+	switch {
+	case isQueued, !a.IsQueued(s.Topic):
+	case s.Set == ToBeDeleted:
+		a.close(s.Topic)
+	case s.Set == DeletionStarted:
+		a.start(s.Topic)
+	case s.On:
+		a.MarkIneligible(s.Topic, s.Why)
+	default:
+		a.ClearIneligible(s.Topic)
+	}
+}
+
+// open begins an account with the states that follow from the znodes. before may be nil.
+func (a *deletionAccounts) open(topic string, before *Moment) {
+	znodes := a.znodes
+	if before != nil {
+		znodes = before.View
+	}
+	a.close(topic)
+	a.AddTopic(topic)
+	a.QueueTopicDeletion(topic)
+	a.opening = true
+	if t := znodes.Topic(topic); t != nil {
+		a.PutTopicID(topic, t.ID)
+	}
+	for n, p := range znodes.Topic(topic).Partitions() {
+		tp := TP(topic, n)
+		a.copyPartition(tp, p)
+		a.PutPartitionState(tp, p.State)
+		for _, r := range p.Replicas {
+			a.PutReplicaState(Replica{tp, r.Broker}, r.State)
+		}
+	}
+}
+
+// start also takes back the responses that were assumed so far: an observer repeats this mark when it doubts them.
+func (a *deletionAccounts) start(topic string) {
+	a.BeginTopicDeletion(topic)
+	for n, p := range a.Topic(topic).Partitions() {
+		for _, r := range p.Replicas {
+			if r.State == ReplicaDeletionSuccessful {
+				a.PutReplicaState(Replica{TP(topic, n), r.Broker}, ReplicaDeletionStarted)
+			}
+		}
+	}
+}
+
+// close leaves the topic in topicsIneligibleForDeletion, as Kafka does.
+func (a *deletionAccounts) close(topic string) {
+	cow.Remove(&a.TopicsToBeDeleted.s, a.gen, topic)
+	cow.Remove(&a.TopicsWithDeletionStarted.s, a.gen, topic)
+	cow.Remove(&a.topics, a.gen, topic)
+	a.last = nil
+}
+
+func (a *deletionAccounts) movePartition(tp TopicPartition, to PartitionState) {
+	if !a.IsQueued(tp.Topic) {
+		return
+	}
+	if a.Partition(tp) == nil { // a quick deletion removes the znodes before its steps are known
+		a.UpdateAssignment(tp, ReplicaAssignment{})
+	}
+	a.PutPartitionState(tp, to)
+}
+
+func (a *deletionAccounts) moveReplica(r Replica, to ReplicaState) {
+	if !a.IsQueued(r.Topic) {
+		return
+	}
+	if to == NonExistentReplica {
+		a.RemoveReplicaState(r)
+		return
+	}
+	assignment := a.Assignment(r.TopicPartition)
+	if a.ReplicaState(r) == NoReplicaState && !slices.Contains(assignment.Replicas, r.Broker) {
+		assignment.Replicas = append(slices.Clip(assignment.Replicas), r.Broker)
+		a.UpdateAssignment(r.TopicPartition, assignment)
+	}
+	a.PutReplicaState(r, to)
+}
+
+// copyPartition copies everything but the states.
+func (a *deletionAccounts) copyPartition(tp TopicPartition, from *Partition) {
+	a.UpdateAssignment(tp, *from.Assignment)
+	a.SetReassigning(tp, from.Reassigning)
+	_, p := a.edit(tp)
+	p.Leadership = from.Leadership
+	p.Unreadable = from.Unreadable
+	p.unseen = from.unseen
+	p.observers = from.observers
+}
+
+// catchUp copies the partitions of a topic whose znodes have changed. Views share the pages that have not.
+func (a *deletionAccounts) catchUp(old, now *Topic) {
+	a.PutTopicID(now.Name, now.ID)
+	for i, pg := range now.pages {
+		if old != nil && i < len(old.pages) && old.pages[i] == pg {
+			continue
+		}
+		for slot, p := range pg.slots {
+			tp := TP(now.Name, pg.key*pageSize+int32(slot))
+			if p != nil && p.Assignment != nil && p != old.Partition(tp.Partition) && a.Partition(tp) != nil {
+				a.copyPartition(tp, p)
+			}
+		}
+	}
+}
+
+const (
+	atPresent = true
+	inThePast = false
+)
+
+// addTo returns a view of znodes in which the accounts replace their topics.
+func (a *deletionAccounts) addTo(znodes *View, isPresent bool) *View {
+	defer func() { a.znodes = znodes }()
+	if a.TopicsToBeDeleted.Len() == 0 {
+		return znodes
+	}
+	accounts := a.Freeze()
+	c := znodes.Thaw()
+	c.InferredDeletions = accounts.TopicsToBeDeleted
+	c.TopicsWithDeletionStarted = accounts.TopicsWithDeletionStarted
+	for t := range accounts.Topics() {
+		stored := znodes.knownTopic(t.Name)
+		if stored == nil && isPresent && !znodes.IsQueued(t.Name) { // the znodes are the first to show that it is over
+			cow.Remove(&c.InferredDeletions.s, c.gen, t.Name)
+			cow.Remove(&c.TopicsWithDeletionStarted.s, c.gen, t.Name)
+			continue
+		}
+		if old := a.znodes.Topic(t.Name); stored != nil && stored != old {
+			a.catchUp(old, stored)
+			t = a.Topic(t.Name)
+		}
+		c.putAccount(accounts, t, stored)
+	}
+	a.Freeze() // the result shares what catchUp has changed
+	return c.Freeze()
+}
+
+// putAccount replaces the topic old, which may be nil.
+func (c *Cluster) putAccount(accounts *View, t, old *Topic) {
+	if old != nil {
+		c.addCounts(old, -1)
+	} else {
+		c.TopicCount++
+	}
+	c.addCounts(t, +1)
+	cow.Put(&c.topics, c.gen, t.Name, t)
+	c.QueueTopicDeletion(t.Name)
+	switch why := accounts.IneligibleReason(t.Name); why {
+	case c.IneligibleReason(t.Name):
+	case "":
+		c.ClearIneligible(t.Name)
+	default:
+		c.MarkIneligible(t.Name, why)
+	}
+}
