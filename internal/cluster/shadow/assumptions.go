@@ -49,6 +49,7 @@ func (a *deletionAssumptions) forget(topic string) {
 func (a *deletionAssumptions) noteEngineStart(tree *znodes.Tree, changes *changeQueue, joinsRunning bool) {
 	if !joinsRunning {
 		a.early = nil
+		a.doubted = nil
 		return
 	}
 	// A request that is queued, and not yet in the tree, stays early: the new engine has yet to come to it.
@@ -86,6 +87,9 @@ func (tr *tracker) noteDeletionRequestGone(v *model.View, topic string) {
 	if !v.IsQueued(topic) || tr.tree.Find(model.TopicPath(topic)) == nil || tr.assumptions.deletionDisabled {
 		return
 	}
+	if d := tr.deletions.topics[topic]; d != nil && tr.clock.now-d.since > awaitMillis {
+		return // a controller that refuses a request does so at once
+	}
 	for n, p := range v.Topic(topic).Partitions() {
 		if p.Leadership != nil && p.Leadership.Leader == model.NoLeader && tr.restarts.uptime(tr.clock.now) > trustMillis {
 			return // the deletion has begun
@@ -102,6 +106,8 @@ func (tr *tracker) noteDeletionRequestGone(v *model.View, topic string) {
 // assumeDeletionDisabled tells the operator, and restarts the engine with delete.topic.enable=false.
 func (tr *tracker) assumeDeletionDisabled() {
 	tr.assumptions.deletionDisabled = true
+	tr.loseDeletions(func(string) bool { return true })
+	tr.deletions.forgetQueue()
 	tr.out.notify(tr.clock.now, model.Info, "a request to delete a topic was removed, and the topic is still there: kstate assumes that the controller's delete.topic.enable is false")
 	tr.restartEngine()
 }

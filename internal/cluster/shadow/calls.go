@@ -81,6 +81,9 @@ func (tr *tracker) read(op *model.Op, z *znodes.Node) model.OpResult {
 	switch op.Kind {
 	case model.OpChildren:
 		r.Children = z.Names()
+		if op.Path == model.DeleteTopicsPath && tr.run.quiet {
+			r.Children = tr.deletions.withQueued(r.Children)
+		}
 		if op.Path == model.IsrChangeNotificationPath && tr.run.rereader.hasPhantom() {
 			r.Children = append(r.Children, phantomName)
 		}

@@ -34,7 +34,9 @@ const lateRequestMillis = 300_000
 type deletion struct {
 	czxid      int64          // of the topic's znode
 	assignment []byte         // its last content
+	queued     bool           // the reported steps have left the topic in topicsToBeDeleted
 	requested  bool           // false if no request was seen: then somebody may have removed the znodes by hand
+	since      int64          // when it was first tracked
 	goneAt     int64          // 0 while the topic exists
 	brokers    map[int32]bool // those that were registered at some time during the deletion
 
@@ -68,6 +70,24 @@ func (l *deletionLedger) resync(tree *znodes.Tree) {
 	}
 }
 
+// forgetQueue is called when another controller takes over.
+func (l *deletionLedger) forgetQueue() {
+	for _, d := range l.topics {
+		d.queued = false
+	}
+}
+
+// withQueued adds to the requests in ZooKeeper those that were removed by hand, which a running controller keeps.
+func (l *deletionLedger) withQueued(requests []string) []string {
+	for topic, d := range l.topics {
+		if d.queued {
+			requests = append(requests, topic)
+		}
+	}
+	slices.Sort(requests)
+	return slices.Compact(requests)
+}
+
 // track returns the deletion of a topic, and begins to track it if necessary. It returns nil if the topic neither
 // exists nor is tracked.
 func (l *deletionLedger) track(e deletionEvidence, topic string) *deletion {
@@ -77,7 +97,7 @@ func (l *deletionLedger) track(e deletionEvidence, topic string) *deletion {
 		return d
 	}
 	l.finish(e, topic) // of an earlier topic with this name
-	d = &deletion{czxid: z.Czxid, assignment: z.Data, requested: e.tree.Find(model.DeleteTopicPath(topic)) != nil, brokers: map[int32]bool{},
+	d = &deletion{czxid: z.Czxid, since: e.now, assignment: z.Data, requested: e.tree.Find(model.DeleteTopicPath(topic)) != nil, brokers: map[int32]bool{},
 		partitions: map[model.TopicPartition]model.PartitionState{}, replicas: map[model.Replica]model.ReplicaState{}}
 	if l.topics == nil {
 		l.topics = map[string]*deletion{}
@@ -149,7 +169,7 @@ func (l *deletionLedger) noteChange(e deletionEvidence, p *pendingChange) {
 			d = l.track(e, topic)
 		}
 		if d != nil {
-			withdrawn := p.Znode.Missing && !d.isGone(e.tree, topic) && !e.changes.removesPartOf(topic)
+			withdrawn := p.Znode.Missing && !d.queued && !d.isGone(e.tree, topic) && !e.changes.removesPartOf(topic)
 			d.requested = !withdrawn
 		}
 	case p.removesPartOf(topic):
@@ -197,12 +217,17 @@ func (l *deletionLedger) finish(e deletionEvidence, topic string) {
 		started := deletionHasStarted(d.replicas[r])
 		explained = explained && (started || d.brokers[r.Broker]) // the controller waits for a broker that is down
 	}
-	if !explained {
+	var missed []model.Record
+	if explained {
+		missed = l.fillIn(reached, e.now)
+		delete(l.topics, topic)
+	} else {
 		maps.DeleteFunc(l.topics, func(_ string, d *deletion) bool { return d.goneAt != 0 && e.now-d.goneAt > lateRequestMillis })
-		return
 	}
-	missed := l.fillIn(reached, e.now)
-	delete(l.topics, topic)
+	if d.queued {
+		d.queued = false
+		missed = append(missed, model.Record{At: e.now, Inferred: true, Step: &model.Mark{Topic: topic, Set: model.ToBeDeleted, Reason: "its znode is gone"}})
+	}
 	if len(missed) > 0 {
 		e.reportMissed(missed)
 	}
@@ -233,6 +258,10 @@ func (l *deletionLedger) withMissedSteps(records []model.Record, now int64) []mo
 // noteStep remembers the state into which a step moves a partition or replica of a tracked topic.
 func (l *deletionLedger) noteStep(step model.Step) (repeated bool) {
 	switch move := step.(type) {
+	case *model.Mark:
+		if d := l.topics[move.Topic]; d != nil {
+			d.queued = move.On || move.Set != model.ToBeDeleted
+		}
 	case *model.MovePartition:
 		if d := l.topics[move.Topic]; d != nil && d.goneAt == 0 {
 			d.partitions[move.TopicPartition] = move.To
@@ -277,4 +306,14 @@ func (l *deletionLedger) fillIn(reached map[model.Replica]model.ReplicaState, no
 		}
 	}
 	return missed
+}
+
+// loseDeletions reports that the controller has taken steps in these deletions which will never be known.
+func (tr *tracker) loseDeletions(isAffected func(topic string) bool) {
+	for _, topic := range slices.Sorted(maps.Keys(tr.deletions.topics)) {
+		if tr.deletions.topics[topic].queued && isAffected(topic) && !tr.changes.deletes(topic) { // the end is filled in
+			tr.out.addRecords(model.Record{At: tr.clock.now, Inferred: true, Untraced: topic,
+				Step: &model.Log{Logger: "shadow", Level: model.Info, Text: "kstate has lost track of the deletion of " + topic}})
+		}
+	}
 }

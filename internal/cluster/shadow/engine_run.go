@@ -57,6 +57,9 @@ func (tr *tracker) startEngineWith(cfg engine.Config, epoch int32, quiet bool) {
 	if epoch != tr.epoch || !tr.hadEngine { // no later write can prove them any more
 		clear(tr.missed.dropped)
 	}
+	if epoch != tr.epoch {
+		tr.deletions.forgetQueue()
+	}
 	tr.epoch = epoch
 	tr.hadEngine = true
 	tr.obstacle = obstacle{}

@@ -48,12 +48,22 @@ func (tr *tracker) noteLeaderChange(z *model.Znode) {
 
 // dropEvent gives up the steps of the current event that are not reported yet.
 func (tr *tracker) dropEvent() {
+	touched := map[string]bool{}
 	for _, r := range tr.run.event.records {
+		switch s := r.Step.(type) {
+		case *model.Mark:
+			touched[s.Topic] = true
+		case *model.MoveReplica:
+			touched[s.Topic] = true
+		case *model.Call:
+			touched[model.ParsePath(s.Ops[0].Path).Topic] = true
+		}
 		move, ok := r.Step.(*model.MovePartition)
 		if ok && move.To != model.OnlinePartition && move.To != move.From && !tr.deleting(move.Topic) {
 			tr.missed.dropped[move.TopicPartition] = move
 		}
 	}
+	tr.loseDeletions(func(topic string) bool { return tr.run.event.takeover || touched[topic] })
 	tr.run.event = currentEvent{}
 }
 

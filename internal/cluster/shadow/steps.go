@@ -153,9 +153,10 @@ func removesReplica(s model.ReplicaState) bool {
 	return false
 }
 
-// deleting reports whether the tree has a request to delete the topic.
+// deleting reports whether the tree has a request to delete the topic, or the controller still remembers one.
 func (tr *tracker) deleting(topic string) bool {
-	return tr.tree.Find(model.DeleteTopicPath(topic)) != nil
+	d := tr.deletions.topics[topic]
+	return tr.tree.Find(model.DeleteTopicPath(topic)) != nil || (d != nil && d.queued && !d.isGone(&tr.tree, topic))
 }
 
 // isInferred reports whether a transition of the partition rests on an assumption. It never does if the real

@@ -142,10 +142,11 @@ func (tr *tracker) applyPending(p *pendingChange) {
 	tr.deletions.noteChange(tr.deletionEvidence(), p)
 	tr.noteLeaderChange(&p.Znode)
 	tr.changes.take(p)
-	if p.ref.Kind == model.DeleteTopicZnode && p.Znode.Missing { // the next topic of that name is another one
+	tr.apply(p.Update)
+	isRemoval := p.Znode.Missing && (p.ref.Kind == model.DeleteTopicZnode || p.ref.Kind == model.TopicZnode)
+	if isRemoval && !tr.deleting(p.ref.Topic) { // the next topic of that name is another one
 		tr.assumptions.forget(p.ref.Topic)
 	}
-	tr.apply(p.Update)
 }
 
 // advance does all the work that is due at the given time. It returns when it must be called again if no update
@@ -233,6 +234,9 @@ func (tr *tracker) stepWithoutEngine() bool {
 	}
 	if p.Znode.Path == tr.obstacle.path {
 		tr.restarts.bringForward(tr.clock.now) // the znode may have been repaired
+	}
+	if p.ref.Kind == model.BrokerZnode { // that halts or resumes deletions
+		tr.loseDeletions(func(string) bool { return true })
 	}
 	tr.applyPending(p)
 	return true
