@@ -3,7 +3,6 @@ package audit
 import (
 	"cmp"
 	"context"
-	"maps"
 	"reflect"
 	"slices"
 
@@ -40,7 +39,7 @@ type Monitor struct {
 	brokers   brokerMemory
 	stopped   []int32
 	hold      rules.Hold
-	unblocked map[string]bool
+	blockers  rules.Blockers
 	order     *model.SavedOrder // of the last frame
 	drained   map[int32]model.Drain
 	failed    error // of a copy
@@ -75,15 +74,14 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 		}
 		m.hold, changed = hold, true
 	}
-	if unblocked := rules.UnblockedDeletions(m.cluster, f); !maps.Equal(unblocked, m.unblocked) {
-		m.unblocked = unblocked
-		changed = true
-	}
+	blockers := rules.BlockersOf(m.cluster, f, m.blockers)
+	changed = changed || !blockers.Equal(m.blockers)
+	m.blockers = blockers
 	outdated := changed || m.audit == nil
 	if outdated {
 		m.prepareAudit(f)
 	}
-	ofFrame := rules.OfCluster(m.cluster).With(rules.Facts{Drained: m.drained, Unblocked: m.unblocked}).WithLosses(m.losses).
+	ofFrame := rules.OfCluster(m.cluster).With(rules.Facts{Drained: m.drained, Blockers: m.blockers}).WithLosses(m.losses).
 		GuardedBy(m.audit.checker, m.audit.Target).OfFrame(f)
 	was := m.migration
 	if f.Mode.Beside() && f.Past == nil || m.Migration == nil { // an observer knows more than the znodes
@@ -128,7 +126,7 @@ func (m *Monitor) prepareAudit(f *model.Frame) {
 	blockers, m.failed = whatif.StartupBlockers(context.Background(), m.snap, m.cluster)
 	m.stopped = m.brokers.stopped(m.cluster, f)
 	m.audit = newAudit(m.snap, m.cluster, blockers, m.stopped...)
-	m.audit.checker.WithLosses(m.losses).WithHold(m.hold).WithUnblocked(m.unblocked)
+	m.audit.checker.WithLosses(m.losses).WithHold(m.hold).WithBlockers(m.blockers)
 	if !f.Mode.Replays() {
 		m.audit.Target.ZooKeeper = cmp.Or(f.Address, f.Source)
 	}
@@ -141,7 +139,7 @@ func (m *Monitor) Explain(subject model.Subject, try bool) (*model.Explanation, 
 
 // ExplainBy is Explain with the state that another checker has, such as a controller's memory.
 func (m *Monitor) ExplainBy(c *rules.Checker, subject model.Subject, try bool) (*model.Explanation, error) {
-	e, err := c.WithUnblocked(m.unblocked).ExplainWith(subject, m.audit.checker, m.ofFrame, m.audit.Target)
+	e, err := c.WithBlockers(m.blockers).ExplainWith(subject, m.audit.checker, m.ofFrame, m.audit.Target)
 	if err == nil && try {
 		m.audit.addRemediesTo(e, m.ofFrame)
 	}
@@ -151,6 +149,7 @@ func (m *Monitor) ExplainBy(c *rules.Checker, subject model.Subject, try bool) (
 // Jump says that the next look is at another time, so that nothing is carried over from the last one.
 func (m *Monitor) Jump() {
 	m.last = nil
+	m.blockers = nil
 	m.brokers = brokerMemory{}
 	if m.cluster != nil {
 		m.cluster.Interrupt()

@@ -49,9 +49,9 @@ func (c *Checker) WithHold(h Hold) *Checker {
 	return c
 }
 
-// WithUnblocked is With for Facts.Unblocked alone.
-func (c *Checker) WithUnblocked(topics map[string]bool) *Checker {
-	c.facts.Unblocked = topics
+// WithBlockers is With for Facts.Blockers alone.
+func (c *Checker) WithBlockers(b Blockers) *Checker {
+	c.facts.Blockers = b
 	return c
 }
 

@@ -183,16 +183,6 @@ func (e *explainer) addBrokerFacts(id int32) {
 	}
 }
 
-// unreachableReplicas has a cause for each of the unreachableHosts.
-func (e *explainer) unreachableReplicas(topic string) (out []model.Cause) {
-	for _, a := range e.unreachableHosts(topic) {
-		x := e.addressCause(a)
-		x.Subject += ", so the controller cannot tell it to delete its replicas; another controller could not reach it either"
-		out = append(out, x)
-	}
-	return out
-}
-
 // ofItsAnswer makes a Rule.Explain of a function that needs the answer of the finding's broker.
 func ofItsAnswer(explain func(e *explainer, id int32, b *state.BrokerAnswer, x *model.Cause)) func(*explainer, *model.Finding, *model.Cause) {
 	return func(e *explainer, f *model.Finding, x *model.Cause) {

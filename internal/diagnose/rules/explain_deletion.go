@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,25 +11,13 @@ import (
 	"kstate/model"
 )
 
-// What only a controller's memory shows of a deletion.
+// What blocks a deletion, and what else a controller's memory shows of it.
 
 // tryAgain makes the controller try a failed deletion again: it has no timer for that.
-func (e *explainer) tryAgain(brokers []int32) []model.Advice {
+func (e *explainer) tryAgain(topic string) []model.Advice {
+	brokers := e.hosts(topic)
 	restart := startByHand(brokers, "restart a broker that has one of its replicas: %s", model.IDsOrNone(brokers))
-	return e.hints(restart, byHand("complete a reassignment of one of its partitions"), moveController())
-}
-
-// failedReplicas has a cause for each replica that its broker failed to delete.
-func (e *explainer) failedReplicas(name string) []model.Cause {
-	var out []model.Cause
-	for n, p := range e.view.Topic(name).Partitions() {
-		for _, r := range p.Replicas {
-			if r.DeletionError != model.ErrNone && slices.Contains(p.Assignment.Replicas, r.Broker) {
-				out = append(out, e.failedReplica(model.TP(name, n), r))
-			}
-		}
-	}
-	return out
+	return e.hints(restart, byHand("complete a reassignment of one of its partitions"), e.restartDeletion(topic))
 }
 
 func (e *explainer) failedReplica(tp model.TopicPartition, r model.ReplicaStatus) model.Cause {
@@ -36,7 +25,7 @@ func (e *explainer) failedReplica(tp model.TopicPartition, r model.ReplicaStatus
 	x := model.Cause{What: string(model.ReplicaDeletionFailed), Subject: fmt.Sprintf("broker %d failed to delete replica %s: %s", r.Broker, rep, r.DeletionError),
 		Holds: true, BlockedBy: []string{because(r.Broker)},
 		Evidence: []model.Evidence{remembers("replica %s is %s; broker %d answered %s", rep, r.State, r.Broker, r.DeletionError), e.brokerEvidence(r.Broker)},
-		Resumes:  e.tryAgain(e.hosts(tp.Topic))}
+		Resumes:  e.tryAgain(tp.Topic)}
 	if r.DeletionError == model.ErrKafkaStorageError {
 		x.BlockedBy = []string{fmt.Sprintf("log-dir:%d", r.Broker)}
 		x.Resumes = e.hints(e.repairLogDir(r.Broker))
@@ -44,91 +33,80 @@ func (e *explainer) failedReplica(tp model.TopicPartition, r model.ReplicaStatus
 	return x
 }
 
-// leftoverMark: the topic is marked as ineligible for deletion, and no cause found so
-// far is the reason.
-func (e *explainer) leftoverMark(name string, found []model.Cause) []model.Cause {
-	if !e.view.TopicsIneligibleForDeletion.Has(name) || e.awaitsOnlyResponses(e.view, name) {
-		return nil
+// deletionCause puts a blocker into words, with its evidence.
+func (e *explainer) deletionCause(name string, b blocker) model.Cause {
+	id := b.broker
+	switch b.kind {
+	case disabledDeletion:
+		return e.disabled(name)
+	case downHost:
+		return e.absentReplicas(name, BrokerNotRegistered, id)
+	case failedHostDir:
+		return e.absentReplicas(name, OfflineLogDir, id)
+	case stoppingHost:
+		return e.absentReplicas(name, BrokerShuttingDown, id)
+	case unreachableHost:
+		x := e.addressCause(e.localAddresses()[id])
+		x.Subject += ", so the controller cannot tell it to delete its replicas; another controller could not reach it either"
+		return x
+	case movingPartition:
+		return e.moveCause(b.partition)
+	case slowHost:
+		return model.Cause{What: ReplicaDeletionUnanswered, Holds: true, BlockedBy: []string{because(id)},
+			Subject:  fmt.Sprintf("broker %d has not deleted its logs", id),
+			Evidence: []model.Evidence{says(id, "it still lists logs of %s", name)}}
+	case failedReplica:
+		r, _ := e.rememberedTopic(name).Partition(b.partition.Partition).Replica(id)
+		return e.failedReplica(b.partition, r)
+	case silentHost:
+		return e.unansweredDeletion(name, id)
 	}
-	reason := e.view.IneligibleReason(name)
-	if slices.ContainsFunc(found, func(x model.Cause) bool { return x.Holds && x.What == string(reason) }) {
-		return nil
-	}
-	x := model.Cause{What: string(reason), Subject: "the controller does not retry, although the cause is gone", Holds: true, Resumes: e.tryAgain(e.hosts(name)),
-		Evidence: []model.Evidence{remembers("%s is in topicsIneligibleForDeletion: %s", name, reason)}}
-	if reason == "" {
-		x.What = TopicMarkedIneligible
-	}
-	if reason == model.ReplicaDeletionFailed {
-		for i := range found {
-			if y := &found[i]; y.What == string(model.OfflineReplicas) {
-				x.Subject = "replicas went offline while they were being deleted"
-				x.BlockedBy = append(x.BlockedBy, y.BlockedBy...)
-			}
-		}
-	}
-	return []model.Cause{x}
+	return e.stallCause(name, b)
 }
 
-// stalled finds deletions that stopped without a mark: a broker refused the whole
-// request, or a state znode is gone.
-func (e *explainer) stalled(name string) []model.Cause {
-	out := e.unansweredDeletions(name)
-	for n, p := range e.view.Topic(name).Partitions() {
-		tp := model.TP(name, n)
-		for _, r := range p.Replicas {
-			if r.State == model.ReplicaDeletionStarted && e.answeredAll(r.Broker) {
-				rep := model.Replica{TopicPartition: tp, Broker: r.Broker}
-				out = append(out, model.Cause{What: ReplicaDeletionUnanswered, Subject: fmt.Sprintf("broker %d answered, but did not confirm that it deleted replica %s", r.Broker, rep), Holds: true,
-					Evidence: []model.Evidence{remembers("replica %s is %s, though no request or event is waiting; broker %d probably refused the request because of a stale epoch", rep, r.State, r.Broker)},
-					Resumes:  e.hints(e.restart(r.Broker), moveController())})
-			}
-		}
-		if e.refusedOffline(name, p) && !e.lookup(model.TopicPartitionStatePath(tp)).Exists && e.lookup(model.TopicPartitionStatePath(tp)).Err == "" {
-			out = append(out, model.Cause{What: state.NoStateZnode, Subject: "the controller needs the state znode of " + tp.String() + ", which is gone", Holds: true,
-				Evidence: []model.Evidence{e.at(model.TopicPartitionStatePath(tp), "", "the controller remembers a leader, but the znode is gone"), remembers("replicas of %s: %s", tp, replicaStatesText(p))},
-				Resumes:  e.hints(moveController())})
-		}
-	}
-	return out
+// rememberedTopic is the topic from which its blockers were worked out.
+func (e *explainer) rememberedTopic(name string) *model.Topic {
+	return cmp.Or(e.facts.Blockers[name].topic, e.view.Topic(name))
 }
 
-// interrupted finds a started deletion for which the controller has no event, and awaits no response. Kafka
-// only logs an error that ends an event, such as a refused write, and schedules no retry.
-func (e *explainer) interrupted(name string) []model.Cause {
-	if !e.knows(state.ControllerMemory) || e.queued > 0 || !e.view.TopicsWithDeletionStarted.Has(name) {
-		return nil
+func (e *explainer) stallCause(name string, b blocker) model.Cause {
+	x := model.Cause{Subject: b.stallText(), Holds: true, Resumes: e.hints(e.restartDeletion(name))}
+	switch tp := b.partition; b.kind {
+	case unconfirmedReplica:
+		x.What = ReplicaDeletionUnanswered
+		x.Evidence = []model.Evidence{remembers("replica %s is ReplicaDeletionStarted, though no request or event is waiting; broker %d probably refused the request because of a stale epoch",
+			model.Replica{TopicPartition: tp, Broker: b.broker}, b.broker)}
+		x.Resumes = e.hints(e.restart(b.broker), e.restartDeletion(name))
+	case missingState:
+		x.What = state.NoStateZnode
+		x.Evidence = []model.Evidence{e.at(model.TopicPartitionStatePath(tp), "", "the controller remembers a leader, but the znode is gone"),
+			remembers("replicas of %s: %s", tp, replicaStatesText(e.rememberedTopic(name).Partition(tp.Partition)))}
+	case leftoverMark:
+		x.What = cmp.Or(string(b.reason), TopicMarkedIneligible)
+		x.Evidence = []model.Evidence{remembers("%s is in topicsIneligibleForDeletion: %s", name, b.reason)}
+		x.Resumes = e.tryAgain(name)
+	default:
+		x.What = DeletionInterrupted
+		x.Evidence = []model.Evidence{remembers("the deletion has started, but no event is queued, and no replica awaits a response")}
 	}
-	if t := e.view.Topic(name); t != nil && t.ReplicaCounts[model.ReplicaDeletionStarted] > 0 {
-		return nil
-	}
-	return []model.Cause{{What: DeletionInterrupted, Subject: "the controller has stopped working on it, probably after an error; see its log", Holds: true,
-		Evidence: []model.Evidence{remembers("the deletion has started, but no event is queued, and no replica awaits a response")},
-		Resumes:  e.hints(moveController())}}
+	return x
 }
 
-// unansweredDeletions has a cause for each silent broker that was told to delete
-// replicas of the topic: the controller waits for its answer forever.
-func (e *explainer) unansweredDeletions(name string) []model.Cause {
-	started := map[int32]int{}
-	for _, p := range e.view.Topic(name).Partitions() {
-		for _, r := range p.Replicas {
-			if r.State == model.ReplicaDeletionStarted {
-				started[r.Broker]++
-			}
+// unansweredDeletion is for a silent broker that was told to delete replicas: the controller waits for it forever.
+func (e *explainer) unansweredDeletion(name string, id int32) model.Cause {
+	started := 0
+	for _, p := range e.rememberedTopic(name).Partitions() {
+		if r, _ := p.Replica(id); r.State == model.ReplicaDeletionStarted {
+			started++
 		}
 	}
-	var out []model.Cause
-	for i := range e.channels {
-		ch := &e.channels[i]
-		if n := started[ch.Broker]; n > 0 && ch.Silent(e.now) > 0 {
-			x := e.silence(ch)
-			x.Subject += "; it has to delete " + model.Plural(n, "replica")
-			x.Evidence = append(x.Evidence, remembers("%s on broker %d in ReplicaDeletionStarted", model.Plural(n, "replica"), ch.Broker))
-			out = append(out, x)
-		}
+	x := model.Cause{What: BrokerNotAnswering, Subject: fmt.Sprintf("broker %d is not responding", id), Holds: true, BlockedBy: []string{because(id)}}
+	if i := slices.IndexFunc(e.channels, func(ch model.Channel) bool { return ch.Broker == id }); i >= 0 {
+		x = e.silence(&e.channels[i])
 	}
-	return out
+	x.Subject += "; it has to delete " + model.Plural(started, "replica")
+	x.Evidence = append(x.Evidence, remembers("%s on broker %d in ReplicaDeletionStarted", model.Plural(started, "replica"), id))
+	return x
 }
 
 // silence is the cause that a broker does not answer.
@@ -145,37 +123,6 @@ func unanswered(ch *model.Channel) model.Evidence {
 		link = "not connected"
 	}
 	return remembers("broker %d has not answered %s (%s), first %s", ch.Broker, model.Plural(ch.Depth, "request"), link, ch.Head)
-}
-
-// answeredAll: no request to the broker is waiting, and no answer is being handled.
-func (e *explainer) answeredAll(id int32) bool {
-	if e.queued > 0 {
-		return false
-	}
-	for i := range e.channels {
-		if ch := &e.channels[i]; ch.Broker == id {
-			return ch.Connected && ch.Depth == 0
-		}
-	}
-	return false
-}
-
-// refusedOffline: the deletion has started, but the controller could not take the
-// replicas offline, and so deletes none.
-func (e *explainer) refusedOffline(name string, p *model.Partition) bool {
-	if !e.view.TopicsWithDeletionStarted.Has(name) || e.view.TopicsIneligibleForDeletion.Has(name) || p.Leadership == nil || e.queued > 0 {
-		return false
-	}
-	stayed := false
-	for _, r := range p.Replicas {
-		switch r.State {
-		case model.ReplicaDeletionStarted:
-			return false
-		case model.OnlineReplica:
-			stayed = true
-		}
-	}
-	return stayed
 }
 
 func replicaStatesText(p *model.Partition) string {

@@ -3,7 +3,6 @@ package rules
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 
 	"kstate/internal/cluster/state"
@@ -25,7 +24,7 @@ func (e *explainer) topic(name string) opening {
 	marker := e.lookup(model.DeleteTopicPath(name))
 	exists := e.lookup(model.TopicPath(name))
 	known := exists.Exists || e.view.KnowsTopic(name)
-	queued := e.knows(state.ControllerMemory) && e.view.IsQueued(name)
+	queued := (e.knows(state.ControllerMemory) && e.view.IsQueued(name)) || e.facts.Blockers[name].isQueued
 	if !known && !marker.Exists && !queued {
 		if why := cmp.Or(exists.Err, marker.Err); why != "" {
 			e.State = notKnown
@@ -38,6 +37,9 @@ func (e *explainer) topic(name string) opening {
 	}
 	request := e.markerEvidence(name)
 	request.Background = request.Missing && !queued
+	if request.Missing && queued {
+		request.Says = stillQueued
+	}
 	e.Facts = append(e.Facts, request)
 	switch {
 	case !marker.Exists && !queued && marker.Err != "":
@@ -113,24 +115,24 @@ func (e *explainer) deletion(name string) opening {
 	if why := e.unreadableTopic(name); why != "" {
 		e.Causes = append(e.Causes, e.unparsable(name, why))
 	}
-	if !e.deleteEnabled() {
-		e.Causes = append(e.Causes, e.disabled(name))
-	} else {
-		e.Causes = append(e.Causes, e.absentReplicas(name)...)
-		e.Causes = append(e.Causes, e.unreachableReplicas(name)...)
-		e.Causes = append(e.Causes, e.moves(name)...)
+	blockers := e.deletionBlockers(name)
+	for _, b := range blockers {
+		e.Causes = append(e.Causes, e.deletionCause(name, b))
+	}
+	if e.deleteEnabled() {
+		e.Causes = append(e.Causes, e.ignoredMoves(name, blockers)...)
 		if e.knows(state.ControllerMemory) {
-			e.Causes = append(e.Causes, e.failedReplicas(name)...)
-			e.Causes = append(e.Causes, e.leftoverMark(name, e.Causes)...)
-			e.Causes = append(e.Causes, e.stalled(name)...)
 			e.memoryFacts(name)
 		} else {
 			e.Causes = append(e.Causes, e.halfDeleted(name)...)
 			e.Causes = append(e.Causes, e.dirNotices(name)...)
-			e.NotKnown = append(e.NotKnown,
-				"how far the deletion is, and whether a broker failed to delete a replica: only the controller knows")
+			unknown := "how far the deletion is, and whether a broker failed to delete a replica: only the controller knows"
+			if e.facts.Blockers[name].isQueued {
+				unknown = "whether the brokers really deleted their replicas: kstate cannot see their responses"
+			}
+			e.NotKnown = append(e.NotKnown, unknown)
 			e.unlessAsked("which replicas are still on a disk, and whether one is on a failed log directory")
-			if t := e.view.Topic(name); t != nil && t.Reassigning > 0 {
+			if t := e.view.Topic(name); t != nil && t.Reassigning > 0 && !e.facts.Blockers[name].isQueued {
 				e.NotKnown = append(e.NotKnown, "whether the controller waits for the reassignment: it does only if it became the controller after the deletion was requested")
 			}
 		}
@@ -140,20 +142,16 @@ func (e *explainer) deletion(name string) opening {
 	e.Causes = append(e.Causes, e.blockersIn(name)...)
 	e.Causes = append(e.Causes, e.controllerCauses()...)
 	if !e.held() {
-		e.Causes = slices.Concat(e.interrupted(name), e.slowDeleters(name), e.Causes)
+		e.Causes = slices.Concat(e.slowDeleters(name), e.Causes)
 	}
 	return e.deletionOpening(name)
 }
 
-// slowDeleters has a cause for each broker that is up, and for which the deletion waits or may wait by its answers.
+// slowDeleters has a cause for each broker that is up, and for which the deletion may wait by its answers.
 func (e *explainer) slowDeleters(name string) (causes []model.Cause) {
 	for _, id := range e.znodes.DeletionWaitsFor(name) {
 		x, outOfAction := e.outOfActionCause(id)
 		switch {
-		case e.deletionTask(name).Status == state.Blocked:
-			x = model.Cause{What: ReplicaDeletionUnanswered, Holds: true, BlockedBy: []string{because(id)},
-				Subject:  fmt.Sprintf("broker %d has not deleted its logs", id),
-				Evidence: []model.Evidence{says(id, "it still lists logs of %s", name)}}
 		case e.answer(id).HasFailedDir():
 			x = model.Cause{What: OfflineLogDir, BlockedBy: []string{logDirRoot(id)}, Evidence: []model.Evidence{e.logDirEvidence(id)},
 				Subject: fmt.Sprintf("a log directory of broker %d has failed, which blocks the deletion if it holds a replica", id)}
@@ -168,7 +166,8 @@ func (e *explainer) slowDeleters(name string) (causes []model.Cause) {
 
 func (e *explainer) deletionOpening(name string) opening {
 	for _, reason := range []model.IneligibleReason{model.DeleteTopicDisabled, model.OfflineReplicas, model.ReassignmentInProgress, model.ReplicaDeletionFailed} {
-		if slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.Holds && x.What == string(reason) }) {
+		isMarked := e.knows(state.ControllerMemory) && e.view.IneligibleReason(name) == reason
+		if slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.Holds && (isMarked || x.What == string(reason)) }) {
 			e.IneligibleReasons = append(e.IneligibleReasons, reason)
 		}
 	}
@@ -222,38 +221,25 @@ func (e *explainer) disabled(name string) model.Cause {
 	return x
 }
 
-// absentReplicas has a cause for each broker that cannot delete its replicas now.
-func (e *explainer) absentReplicas(name string) []model.Cause {
-	if e.view.KRaft {
-		return nil // nobody knows
-	}
-	partitions := map[string]map[int32][]int32{BrokerNotRegistered: {}, OfflineLogDir: {}, BrokerShuttingDown: {}}
-	for n, p := range e.view.Topic(name).Partitions() {
-		for i, id := range p.Assignment.Replicas {
-			if what := e.outage(id, model.TP(name, n)); what != "" && !slices.Contains(p.Assignment.Replicas[:i], id) {
-				partitions[what][id] = append(partitions[what][id], n)
-			}
+// absentReplicas is the cause for a broker that cannot delete its replicas because of an outage.
+func (e *explainer) absentReplicas(name, outage string, id int32) model.Cause {
+	var list []int32
+	for n, p := range e.rememberedTopic(name).Partitions() {
+		r, _ := p.Replica(id)
+		isAffected := outage != OfflineLogDir || r.OfflineDir || e.guard.view.OnOfflineDir(id, model.TP(name, n))
+		if isAffected && slices.Contains(p.Assignment.Replicas, id) {
+			list = append(list, n)
 		}
 	}
-	if e.facts.Unblocked[name] {
-		clear(partitions[BrokerNotRegistered])
+	x := e.explainOutage(outage, id)
+	x.What = string(model.OfflineReplicas)
+	x.Subject += " and still has " + model.Plural(len(list), "replica")
+	x.Evidence = append(x.Evidence, e.atTopic(name, fmt.Sprintf("broker %d has a replica of %s %s", id, partitionsWord(list), model.FirstOf(list, numbersShown, ",")), ""))
+	x.Evidence = append(x.Evidence, e.replicaStates(name, id, list)...)
+	if outage == BrokerNotRegistered && !model.IsInternalTopic(name) { // its deletion is nobody's goal
+		x.Resumes = e.hints(e.cancelDeletion(name).adding(", to keep what is left of it").asRetreat())
 	}
-	var out []model.Cause
-	keep := e.hints(e.cancelDeletion(name).adding(", to keep what is left of it").asRetreat())
-	for _, what := range []string{BrokerNotRegistered, OfflineLogDir, BrokerShuttingDown} {
-		for _, id := range slices.Sorted(maps.Keys(partitions[what])) {
-			list := partitions[what][id]
-			x := e.explainOutage(what, id)
-			x.What, x.Subject = string(model.OfflineReplicas), x.Subject+" and still has "+model.Plural(len(list), "replica")
-			x.Evidence = append(x.Evidence, e.atTopic(name, fmt.Sprintf("broker %d has a replica of %s %s", id, partitionsWord(list), model.FirstOf(list, numbersShown, ",")), ""))
-			x.Evidence = append(x.Evidence, e.replicaStates(name, id, list)...)
-			if what == BrokerNotRegistered && !model.IsInternalTopic(name) { // its deletion is nobody's goal
-				x.Resumes = keep
-			}
-			out = append(out, x)
-		}
-	}
-	return out
+	return x
 }
 
 // replicaStates is what the controller remembers of replicas on a broker.
@@ -269,25 +255,26 @@ func (e *explainer) replicaStates(name string, id int32, list []int32) []model.E
 	return out
 }
 
-// moves has a cause for each partition that is being reassigned. Only a controller
-// that took over after the deletion was requested waits for them.
-func (e *explainer) moves(name string) []model.Cause {
-	var out []model.Cause
+func (e *explainer) moveCause(tp model.TopicPartition) model.Cause {
+	a := e.view.Assignment(tp)
+	return model.Cause{What: string(model.ReassignmentInProgress), Subject: tp.String() + " is being reassigned", Holds: true,
+		BlockedBy: []string{"reassignment:" + tp.String()},
+		Evidence:  []model.Evidence{e.atTopic(tp.Topic, fmt.Sprintf("partition %d: adding %s, removing %s", tp.Partition, model.IDsOrNone(a.Adding), model.IDsOrNone(a.Removing)), "")}}
+}
+
+// ignoredMoves has a cause for each reassignment that the present controller does not wait for.
+func (e *explainer) ignoredMoves(name string, blockers []blocker) (out []model.Cause) {
+	if slices.ContainsFunc(blockers, func(b blocker) bool { return b.kind == movingPartition }) {
+		return nil
+	}
 	for n, p := range e.view.Topic(name).Partitions() {
-		if !p.Reassigning {
-			continue
-		}
-		tp := model.TP(name, n)
-		a := p.Assignment
-		x := model.Cause{What: string(model.ReassignmentInProgress), Subject: tp.String() + " is being reassigned",
-			Holds:     !e.knows(state.ControllerMemory) || e.view.IneligibleReason(name) == model.ReassignmentInProgress,
-			BlockedBy: []string{"reassignment:" + tp.String()},
-			Evidence:  []model.Evidence{e.atTopic(name, fmt.Sprintf("partition %d: adding %s, removing %s", n, model.IDsOrNone(a.Adding), model.IDsOrNone(a.Removing)), "")}}
-		if !x.Holds {
+		if p.Reassigning {
+			x := e.moveCause(model.TP(name, n))
+			x.Holds = false
 			x.BlockedBy = nil
 			x.Evidence = append(x.Evidence, remembers("the deletion does not wait for the reassignment"))
+			out = append(out, x)
 		}
-		out = append(out, x)
 	}
 	return out
 }

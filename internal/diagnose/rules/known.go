@@ -81,10 +81,10 @@ type Facts struct {
 	ObjectionToStop func(id int32) string
 
 	// Only the dashboard knows these.
-	Stopped   []int32 // brokers that are still registered, and were seen to stop
-	Drained   map[int32]model.Drain
-	Hold      Hold
-	Unblocked map[string]bool // see UnblockedDeletions
+	Stopped  []int32 // brokers that are still registered, and were seen to stop
+	Drained  map[int32]model.Drain
+	Hold     Hold
+	Blockers Blockers
 }
 
 func (c *knownCluster) prepare() {

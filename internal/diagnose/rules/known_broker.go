@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"strings"
 
-	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -71,21 +70,9 @@ func (w *work) add(tp model.TopicPartition, p *model.Partition, id int32, queued
 	}
 }
 
-// holdsDeletion tells whether the deletion of a queued topic waits for a broker.
+// holdsDeletion reports whether the deletion of a queued topic waits for a broker.
 func (c *knownCluster) holdsDeletion(topic string, id int32) bool {
-	if c.deletionTask(topic).Status == state.Blocked && slices.Contains(c.znodes.DeletionWaitsFor(topic), id) {
-		return true
-	}
-	if c.facts.Unblocked[topic] && !c.view.IsLive(id) {
-		return false
-	}
-	for n, p := range c.view.Topic(topic).Partitions() {
-		r, _ := p.Replica(id)
-		if slices.Contains(p.Assignment.Replicas, id) && (!c.view.IsReplicaOnline(id, model.TP(topic, n), false) || r.DeletionError != model.ErrNone) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(c.deletionBlockers(topic), func(b blocker) bool { return b.isOfBroker() && b.broker == id })
 }
 
 func (c *knownCluster) registration(id int32, b *model.Broker) model.Evidence {

@@ -3,45 +3,10 @@ package rules
 import (
 	"maps"
 	"slices"
-	"sync"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
 )
-
-// UnblockedDeletions has the topics whose deletion only seems blocked in the znodes: each broker that is down has
-// already told kstate's own controller that its replicas are deleted. If one has not, all of them count as
-// blockers, because the remedies move the controller, and the next one waits for all.
-func UnblockedDeletions(s *state.Cluster, f *model.Frame) map[string]bool {
-	if !f.Controller.Self {
-		return nil
-	}
-	unblocked := map[string]bool{}
-	confirmed := sync.OnceValue(func() map[model.Replica]bool { return confirmedInQueue(f) })
-	for name := range f.View.TopicsWithDeletionStarted.All() {
-		holds := func(b state.Blocker) bool {
-			return b.Kind != state.DownBroker || hasUndeletedReplica(f.View.Topic(name), b.Broker, confirmed())
-		}
-		if blockers := s.Blockers(name); len(blockers) > 0 && !slices.ContainsFunc(blockers, holds) {
-			unblocked[name] = true
-		}
-	}
-	return unblocked
-}
-
-func hasUndeletedReplica(t *model.Topic, broker int32, confirmed map[model.Replica]bool) bool {
-	for n, p := range t.Partitions() {
-		r, _ := p.Replica(broker)
-		if !slices.Contains(p.Assignment.Replicas, broker) || r.State == model.ReplicaDeletionSuccessful {
-			continue
-		}
-		replica := model.Replica{TopicPartition: model.TP(t.Name, n), Broker: broker}
-		if r.State != model.ReplicaDeletionStarted || !confirmed[replica] {
-			return true
-		}
-	}
-	return false
-}
 
 // confirmedInQueue has the replicas that responses in the event queue report as deleted.
 func confirmedInQueue(f *model.Frame) map[model.Replica]bool {
@@ -62,24 +27,6 @@ func confirmedInQueue(f *model.Frame) map[model.Replica]bool {
 		}
 	}
 	return confirmed
-}
-
-// deletionBlockers are those of the znodes, unless kstate's own controller knows better.
-func (c *knownCluster) deletionBlockers(topic string) []state.Blocker {
-	if c.facts.Unblocked[topic] {
-		return nil
-	}
-	return c.znodes.Blockers(topic)
-}
-
-// awaitsOnlyResponses reports whether a deletion will finish although the death of a broker has made it ineligible.
-// Kafka: TopicDeletionManager.resumeDeletions, which completes a deletion without looking at that mark.
-func (c *knownCluster) awaitsOnlyResponses(memory *model.View, topic string) bool {
-	t := memory.Topic(topic)
-	if t == nil || !c.facts.Unblocked[topic] {
-		return false
-	}
-	return t.ReplicaCounts[model.ReplicaDeletionIneligible] == 0 && t.ReplicaCounts[model.OfflineReplica] == 0
 }
 
 // findHalfDeleted is state.Cluster.HalfDeleted without the mere suspects for which a missing election has a known cause.
@@ -110,4 +57,16 @@ func (c *knownCluster) blameHalfDeletion(x *model.Cause, tp model.TopicPartition
 	case listed:
 		x.Subject += ". Its log may be gone, if the topic was being deleted and the request was removed by hand"
 	}
+}
+
+// awaitsOnlyFinishedHosts is for a copy on which the dead brokers that block a deletion were started. Its controller is
+// new, so it also waits for those that had responded before they died. The real one does not.
+func (c *knownCluster) awaitsOnlyFinishedHosts(f *model.Finding) bool {
+	isCause := func(id int32) bool { return f.Because == because(id) }
+	if f.Waits == nil || f.Waits.Other != "" || !slices.ContainsFunc(f.Waits.Brokers, isCause) || model.IsInternalTopic(f.Topic) {
+		return false
+	}
+	left := c.blockersInZnodes(f.Topic)
+	isDown := func(id int32) bool { return !c.view.IsLive(id) }
+	return len(left) > 0 && left[0].kind == downHost && !slices.ContainsFunc(f.Waits.Brokers, isDown)
 }

@@ -25,7 +25,7 @@ func TestUnblockedDeletionsAreThoseThatFinish(t *testing.T) {
 				break
 			}
 			b.store.Expire(b.sessions[2])
-			unblocked := UnblockedDeletions(b.znodesOfDeletion(), b.frame())["t"]
+			unblocked := len(BlockersOf(b.znodesOfDeletion(), b.frame(), nil)["t"].list) == 0
 			b.run()
 			if finished := b.peek(model.DeleteTopicPath("t")).Missing; finished != unblocked {
 				t.Errorf("answer %v, death after %v: unblocked %t, but finished %t", answer, last, unblocked, finished)
@@ -69,7 +69,7 @@ func TestAnUnblockedDeletionStillWaitsForAFailedLogDirectory(t *testing.T) {
 	failed := []model.PartitionError{{TopicPartition: model.TP("t", 0), Error: model.ErrKafkaStorageError}}
 	b.world.Push(&model.Responded{Broker: 2, Request: &model.LeaderAndIsrRequest{}, Response: model.ControlResponse{Partitions: failed}})
 	b.run()
-	c := b.cluster().WithUnblocked(UnblockedDeletions(b.znodesOfDeletion(), b.frame()))
+	c := b.cluster().WithBlockers(BlockersOf(b.znodesOfDeletion(), b.frame(), nil))
 	if e := explain(t, c, model.TopicSubject, "t"); !slices.Equal(e.BlockedBy, []string{logDirRoot(2)}) {
 		t.Errorf("blocked by %v: %s", e.BlockedBy, e.Answer)
 	}

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -159,6 +160,9 @@ func (adv *adviser) unblockDeletion(f *model.Finding) (plans []Plan) {
 		}
 		plans = append(plans, adv.editOut(down, name).when(fmt.Sprintf("if %s %s gone for good", brokers(down), is(len(down)))))
 	}
+	if !slices.ContainsFunc(adv.deletionBlockers(name), func(b blocker) bool { return b.kind == movingPartition }) {
+		return plans
+	}
 	var copiers []int32
 	for n, p := range t.Partitions() {
 		if m := adv.moveOf(model.TP(name, n), p); p.Reassigning && m.stage == copying {
@@ -168,13 +172,23 @@ func (adv *adviser) unblockDeletion(f *model.Finding) (plans []Plan) {
 	if copiers != nil {
 		plans = append(plans, waitFor(copiers...))
 	}
-	switch {
-	case t.Reassigning == 0:
-		return plans
-	case adv.predates24():
+	if adv.predates24() {
 		return append(plans, adv.abandonMoves())
 	}
 	return append(plans, then(adv.withoutAnyMove(name), moveController()))
+}
+
+// restartDeletion has a new controller take up a deletion that has stalled. That one knows only the znodes.
+func (adv *adviser) restartDeletion(topic string) Plan {
+	znodes := cmp.Or(adv.guard, adv)
+	plan := moveController()
+	if !adv.lookup(model.DeleteTopicPath(topic)).Exists { // it would bring the topic back without its logs
+		plan = then(byHand("request the deletion of %s again", topic), plan)
+	}
+	if next := znodes.blockersInZnodes(topic); next != nil {
+		plan = plan.noting("the new controller then waits for " + znodes.blockersText(next))
+	}
+	return plan
 }
 
 func (adv *adviser) enableDeletion(*model.Finding) Plan {

@@ -2,7 +2,6 @@ package rules
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -23,29 +22,22 @@ var deletionRules = []Rule{
 	{
 		Kind: DeletionBlocked, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.Assignments | state.Deletions,
 		Means: "a topic is to be deleted, and something blocks it", Many: "deletions are blocked",
-		Cluster: eachDeletion(func(r *finder, name string, blockers []state.Blocker) {
-			switch f := (model.Finding{Topic: name, Waits: r.waits(blockers)}); {
-			case len(blockers) == 0:
-				if cut := r.unreachableHosts(name); len(cut) > 0 {
-					f.Waits = &model.Blockers{Brokers: []int32{cut[0].broker}}
-					r.add(f, "the deletion of %s waits for broker %d", name, cut[0].broker).Because = rootOf(AddressNotRoutable, cut[0].broker)
-				} else if task := r.deletionTask(name); task.Status == state.Blocked {
-					f.Waits = &model.Blockers{Brokers: task.Undeleted}
-					r.addLogsOnDisk(r.add(f, "the deletion of %s waits for %s", name, brokers(task.Undeleted)))
-				}
-			case blockers[0].Kind == state.DisabledDeletion:
-				r.add(f, "%s will not be deleted: %s is false", name, blockers[0])
-			default:
-				if blockers[0].Kind == state.DownBroker {
-					f.Because = because(blockers[0].Broker)
-					if r.view.IsLive(blockers[0].Broker) {
-						f.Because = logDirRoot(blockers[0].Broker)
-					}
-				}
-				r.addLogsOnDisk(r.add(f, "the deletion of %s waits for %s", name, r.blockersText(blockers)))
+		Cluster: eachDeletion(func(r *finder, name string, blockers []blocker) {
+			if len(blockers) == 0 || blockers[0].remembered {
+				return
+			}
+			f := r.addBlockedDeletion(name, blockers)
+			if kind := blockers[0].kind; kind != disabledDeletion && kind != unreachableHost {
+				r.addLogsOnDisk(f)
 			}
 		}),
 		Frame: checkHeldDeletions,
+		FrameRemedies: func(adv *adviser, _ *model.Frame, f *model.Finding) []Plan {
+			if first := adv.deletionBlockers(f.Topic)[0]; first.isStall() || first.kind == failedReplica {
+				return []Plan{adv.restartDeletion(f.Topic)}
+			}
+			return nil
+		},
 		Logged: func(r *finder, _ *model.Frame) {
 			for t := range r.view.Topics() {
 				if r.view.TopicsIneligibleForDeletion.Has(t.Name) {
@@ -55,7 +47,8 @@ var deletionRules = []Rule{
 		},
 		Since: sinceRequested, Behind: anyHolding,
 		Goal: func(after *knownCluster, f *model.Finding) bool { // a copy ignores the flag, and its brokers answer at any address
-			return deletionSettled(after, f) && !after.flaggedOff() && !strings.HasPrefix(f.Because, string(AddressNotRoutable))
+			isSettled := deletionSettled(after, f) || after.awaitsOnlyFinishedHosts(f)
+			return isSettled && !after.flaggedOff() && !strings.HasPrefix(f.Because, string(AddressNotRoutable))
 		},
 		Remedies: []Proposer{startBrokers, anotherController, each((*adviser).unblockDeletion)},
 		Task: func(_ *knownCluster, f *model.Finding) (state.TaskID, string) {
@@ -66,8 +59,8 @@ var deletionRules = []Rule{
 		Kind: DeletionNotBlocked, Severity: model.SeverityInfo, Needs: state.Znodes | state.LiveBrokers | state.Assignments | state.Deletions,
 		Means: "a topic is being deleted (a warning if that is overdue, and the evidence does not show why)",
 		Many:  "topics are being deleted", ManyIfWorse: "deletions are overdue",
-		Cluster: eachDeletion(func(r *finder, name string, blockers []state.Blocker) {
-			if len(blockers) == 0 && len(r.unreachableHosts(name)) == 0 && r.deletionTask(name).Status != state.Blocked {
+		Cluster: eachDeletion(func(r *finder, name string, blockers []blocker) {
+			if len(blockers) == 0 || blockers[0].remembered { // Join drops the latter, after Deletions has taken its age
 				r.addLogsOnDisk(r.addRunningDeletion(name))
 			}
 		}),
@@ -96,9 +89,10 @@ var deletionRules = []Rule{
 	{
 		Kind: DeletionDisabled, Severity: model.SeverityWarning, Needs: state.ZooKeeperMode | state.TopicNames | state.Deletions,
 		Means: "a topic is to be deleted, but `delete.topic.enable` is false: it will be kept", Many: "topics will be kept, although they are to be deleted: deletion is disabled",
-		Cluster: eachDeletion(func(r *finder, name string, blockers []state.Blocker) {
-			if len(blockers) > 0 && blockers[0].Kind == state.DisabledDeletion {
-				r.add(model.Finding{Topic: name}, "the request to delete %s will be dropped: %s is false", name, blockers[0])
+		Cluster: eachDeletion(func(r *finder, name string, blockers []blocker) {
+			if len(blockers) > 0 && blockers[0].kind == disabledDeletion {
+				_, setting := r.znodes.DeletionSwitch()
+				r.add(model.Finding{Topic: name}, "the request to delete %s will be dropped: %s is false", name, setting)
 			}
 		}),
 		Since: sinceRequested, Behind: causeWords(string(model.DeleteTopicDisabled)),
@@ -172,7 +166,7 @@ func (r *finder) addRunningDeletion(name string) *model.Finding {
 }
 
 // eachDeletion makes a Rule.Cluster of a check of each topic that exists and is to be deleted.
-func eachDeletion(check func(r *finder, topic string, blockers []state.Blocker)) func(*finder) {
+func eachDeletion(check func(r *finder, topic string, blockers []blocker)) func(*finder) {
 	return func(r *finder) {
 		for _, t := range r.topics() {
 			if t.Deleting && t.Exists {
@@ -181,40 +175,6 @@ func eachDeletion(check func(r *finder, topic string, blockers []state.Blocker))
 		}
 	}
 }
-
-// waits sums up the blockers of a deletion.
-func (r *finder) waits(blockers []state.Blocker) *model.Blockers {
-	down, others := r.splitBlockers(blockers)
-	return &model.Blockers{Brokers: down, Other: model.FirstOf(others, 1, "")}
-}
-
-// blockersText can follow "waits for".
-func (r *finder) blockersText(blockers []state.Blocker) string {
-	down, words := r.splitBlockers(blockers)
-	if down != nil {
-		words = slices.Insert(words, 0, state.NameFirstBrokers(down, numbersShown))
-	}
-	return model.FirstOf(words, numbersShown, ", ")
-}
-
-// splitBlockers sets the brokers that are down apart from the rest, which it words.
-func (r *finder) splitBlockers(blockers []state.Blocker) (down []int32, others []string) {
-	for _, b := range blockers {
-		switch {
-		case b.Kind == state.DisabledDeletion:
-			others = append(others, b.Switch+", which is false")
-		case b.Kind != state.DownBroker:
-			others = append(others, b.String())
-		case r.view.IsLive(b.Broker):
-			others = append(others, logDirOf(b.Broker))
-		default:
-			down = append(down, b.Broker)
-		}
-	}
-	return down, others
-}
-
-func logDirOf(id int32) string { return fmt.Sprintf("a log directory of broker %d", id) }
 
 var heldByWords = map[model.IneligibleReason]string{
 	model.OfflineReplicas:        "an offline replica",
@@ -246,40 +206,20 @@ func sinceRequested(_ *knownCluster, f *model.Finding) []string {
 	return []string{model.DeleteTopicPath(f.Topic)}
 }
 
-// checkHeldDeletions finds deletions that wait for a reason that only kstate's own controller knows.
-func checkHeldDeletions(r *finder, f *model.Frame) {
-	if !f.Controller.Self {
-		return
-	}
-	for name := range f.View.TopicsToBeDeleted.All() {
-		switch x, silent, failed := (model.Finding{Topic: name}), f.SilentDeleter(name), failedDir(f.View.Topic(name)); {
-		case len(r.deletionBlockers(name)) > 0:
-		case silent != nil:
-			x.Waits = &model.Blockers{Brokers: []int32{silent.Broker}}
-			r.add(x, "the deletion of %s waits for broker %d", name, silent.Broker).Because = rootOf(BrokerSilent, silent.Broker)
-		case !f.View.TopicsIneligibleForDeletion.Has(name), r.awaitsOnlyResponses(f.View, name):
-		case failed != model.NoBroker:
-			x.Waits = &model.Blockers{Other: logDirOf(failed)}
-			r.add(x, "the deletion of %s waits for %s", name, logDirOf(failed)).Because = logDirRoot(failed)
-		default:
-			x.Waits = heldBy(f.View, name)
-			detailed(r.add(x, "the deletion of %s is stuck", name), ": %s", f.View.IneligibleReason(name).Text())
+// checkHeldDeletions finds the blocked deletions that the znodes do not show.
+func checkHeldDeletions(r *finder, _ *model.Frame) {
+	for _, name := range sorted(r.facts.Blockers) {
+		switch blockers := r.deletionBlockers(name); {
+		case len(blockers) == 0:
+		case r.view.KnowsTopic(name) && !r.view.IsQueued(name):
+			r.addBlockedDeletion(name, blockers).Text += "; " + stillQueued
+		case blockers[0].remembered:
+			r.addBlockedDeletion(name, blockers)
 		}
 	}
 }
 
-// failedDir is the first broker with a replica of the topic in a failed log directory, or NoBroker.
-func failedDir(t *model.Topic) int32 {
-	if t == nil {
-		return model.NoBroker
-	}
-	for _, p := range t.Partitions() {
-		if i := slices.IndexFunc(p.Replicas, func(r model.ReplicaStatus) bool { return r.OfflineDir }); i >= 0 {
-			return p.Replicas[i].Broker
-		}
-	}
-	return model.NoBroker
-}
+const stillQueued = "its request was removed, but the controller still has it queued"
 
 // awaitsDeletion is a Rule.Task.
 func awaitsDeletion(_ *knownCluster, f *model.Finding) (state.TaskID, string) {

@@ -36,13 +36,13 @@ var internalRules = []Rule{
 	{
 		Kind: InternalTopicDeleting, Severity: model.SeverityError, Needs: state.ZooKeeperMode | state.Deletions,
 		Means: "`__consumer_offsets` or `__transaction_state` is marked for deletion",
-		Cluster: eachDeletion(func(r *finder, name string, blockers []state.Blocker) {
+		Cluster: eachDeletion(func(r *finder, name string, blockers []blocker) {
 			if !model.IsInternalTopic(name) || !r.deleteEnabled() {
 				return
 			}
 			f := detailed(r.add(model.Finding{Topic: name}, "%s is marked for deletion", name), ": if it is deleted, %s", IfDeleted(name))
-			if len(blockers) > 0 && blockers[0].Kind == state.DownBroker {
-				f.Because = because(blockers[0].Broker)
+			if len(blockers) > 0 && blockers[0].kind == downHost {
+				f.Because = blockers[0].root()
 			}
 		}),
 		Since: sinceRequested,

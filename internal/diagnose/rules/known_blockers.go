@@ -1,0 +1,233 @@
+package rules
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// This file alone decides what blocks a deletion. Findings and explanations put its list into words.
+
+type blockerKind uint8
+
+// The kinds of blockers, in the order in which they are listed.
+const (
+	disabledDeletion   blockerKind = iota
+	downHost                       // a broker with a replica is not registered
+	failedHostDir                  // holds a replica
+	stoppingHost                   // is in controlled shutdown
+	unreachableHost                // the controller cannot connect to its address
+	movingPartition                // is being reassigned
+	slowHost                       // still lists logs of the topic
+	failedReplica                  // its broker responded with an error
+	silentHost                     // has not responded to StopReplica
+	unconfirmedReplica             // its broker's response left it out
+	missingState                   // without its state znode, a partition's replicas cannot go offline
+	leftoverMark                   // the topic is still ineligible, although the cause is gone
+	failedEvent                    // an error, such as a rejected write, ended the controller's work on it
+)
+
+// blocker is one thing that a deletion is waiting for.
+type blocker struct {
+	kind       blockerKind
+	broker     int32
+	partition  model.TopicPartition
+	reason     model.IneligibleReason // of leftoverMark
+	remembered bool                   // only the controller's memory shows it, so a copy of the znodes lacks it
+}
+
+// isStall reports whether only an idle controller proves the blocker.
+func (b blocker) isStall() bool { return b.kind >= unconfirmedReplica }
+
+func (b blocker) isOfBroker() bool {
+	return b.kind >= downHost && b.kind <= unconfirmedReplica && b.kind != movingPartition
+}
+
+func (b blocker) compare(other blocker) int {
+	return cmp.Or(cmp.Compare(b.kind, other.kind), cmp.Compare(b.broker, other.broker), b.partition.Compare(other.partition))
+}
+
+// deletionBlockers lists what the present controller is waiting for: by its memory, else by its inferred steps, else by
+// the znodes. A new controller would wait for state.Cluster.Blockers.
+func (c *knownCluster) deletionBlockers(topic string) (list []blocker) {
+	switch known, ok := c.facts.Blockers[topic]; {
+	case !c.deleteEnabled():
+		return []blocker{{kind: disabledDeletion}}
+	case ok:
+		list = slices.Clone(known.list)
+	case c.knows(state.ControllerMemory):
+		memory := deletionMemory{View: c.view, channels: c.channels, now: c.now, isIdle: c.queued == 0, isQuiet: true}
+		list = c.blockersInMemory(&memory, topic)
+	default:
+		list = c.blockersInZnodes(topic)
+	}
+	for _, a := range c.unreachableHosts(topic) {
+		list = append(list, blocker{kind: unreachableHost, broker: a.broker})
+	}
+	if task := c.deletionTask(topic); len(list) == 0 && task.Status == state.Blocked {
+		for _, id := range task.Undeleted {
+			list = append(list, blocker{kind: slowHost, broker: id})
+		}
+	}
+	slices.SortFunc(list, blocker.compare)
+	return list
+}
+
+func (c *knownCluster) blockersInZnodes(topic string) (list []blocker) {
+	for _, b := range c.znodes.Blockers(topic) {
+		switch {
+		case b.Kind == state.DisabledDeletion:
+		case b.Kind == state.MovingPartition:
+			list = append(list, blocker{kind: movingPartition, partition: b.Partition})
+		case c.view.IsLive(b.Broker):
+			list = append(list, blocker{kind: failedHostDir, broker: b.Broker})
+		default:
+			list = append(list, blocker{kind: downHost, broker: b.Broker})
+		}
+	}
+	return list
+}
+
+// Blockers has what blocks each deletion of which a frame knows more than the znodes.
+type Blockers map[string]topicBlockers
+
+type topicBlockers struct {
+	list     []blocker
+	isQueued bool         // in the controller's memory, with or without a request in ZooKeeper
+	topic    *model.Topic // that the list was made from
+}
+
+// Equal reports whether two lead to the same findings.
+func (all Blockers) Equal(other Blockers) bool {
+	return maps.EqualFunc(all, other, func(a, b topicBlockers) bool { return a.isQueued == b.isQueued && slices.Equal(a.list, b.list) })
+}
+
+// responseMillis is how long a response may be on its way from a broker's channel to the event queue.
+const responseMillis = 1000
+
+// BlockersOf works them out for a frame, whose znodes are s. last is the result for the previous frame, or nil.
+func BlockersOf(s *state.Cluster, f *model.Frame, last Blockers) Blockers {
+	v := f.Cluster()
+	quietFor := f.Now
+	if n := f.Moment(); n > f.History.First && n <= f.History.End() {
+		quietFor -= f.History.Record(n - 1).At
+	}
+	memory := deletionMemory{View: v, channels: f.Channels, now: f.Now, isQuiet: quietFor >= responseMillis}
+	topics := v.InferredDeletions.Slice()
+	if f.Controller.Self {
+		memory.isIdle = !hasWork(f)
+		memory.confirmed = confirmedInQueue(f)
+		topics = slices.Concat(v.TopicsToBeDeleted.Slice(), unreadRequests(s, f))
+	} else {
+		memory.isIdle = quietFor >= model.SilentAfter && f.Past == nil // the inferred steps lag behind the znodes
+	}
+
+	c := OfCluster(s)
+	all := Blockers{}
+	for _, name := range topics {
+		x := topicBlockers{list: c.blockersInMemory(&memory, name), isQueued: v.IsQueued(name), topic: v.Topic(name)}
+		was := last[name]
+		isUntouched := was.topic == x.topic && slices.ContainsFunc(was.list, blocker.isStall)
+		switch {
+		case len(x.list) > 0:
+		case isUntouched && !(memory.isIdle && memory.isQuiet): // other work does not end a stall
+			x.list = slices.DeleteFunc(slices.Clone(was.list), func(b blocker) bool { return !b.isStall() })
+		case !f.Controller.Self: // a dead broker's response was only assumed, which is too little for an all-clear
+			x.list = slices.DeleteFunc(c.blockersInZnodes(name), func(b blocker) bool { return b.kind == movingPartition })
+		}
+		all[name] = x
+	}
+	return all
+}
+
+// unreadRequests lists the deletions that a running controller has yet to queue. A failover judges them by the znodes.
+func unreadRequests(s *state.Cluster, f *model.Frame) []string {
+	if f.Event != nil && f.Event.Event.State() == model.StateControllerChange {
+		return nil
+	}
+	return slices.DeleteFunc(s.View().TopicsToBeDeleted.Slice(), func(topic string) bool {
+		return f.View.IsQueued(topic) || !f.View.KnowsTopic(topic)
+	})
+}
+
+// deletionMemory is what a controller knows about its deletions.
+type deletionMemory struct {
+	*model.View
+	channels  []model.Channel
+	confirmed map[model.Replica]bool // by responses in its event queue
+	now       int64
+	isIdle    bool // it has no event
+	isQuiet   bool // nothing has happened for responseMillis
+}
+
+// blockersInMemory applies the conditions under which a controller completes or restarts a deletion.
+// Kafka: TopicDeletionManager.resumeDeletions.
+func (c *knownCluster) blockersInMemory(m *deletionMemory, topic string) []blocker {
+	found := map[blocker]bool{}
+	t := m.Topic(topic)
+	needsRestart := false // otherwise responses complete it, even if it is ineligible
+	for n, p := range t.Partitions() {
+		for _, id := range p.Assignment.Replicas {
+			r, _ := p.Replica(id)
+			needsRestart = needsRestart || (r.State != model.ReplicaDeletionStarted && r.State != model.ReplicaDeletionSuccessful)
+			for _, b := range c.blockersOfReplica(m, model.TP(topic, n), r) {
+				found[b] = true
+			}
+		}
+	}
+	isHalted := m.IsQueued(topic) && m.TopicsIneligibleForDeletion.Has(topic) && needsRestart
+	if isHalted && m.IneligibleReason(topic) == model.ReassignmentInProgress {
+		for n, p := range t.Partitions() {
+			if p.Reassigning && c.view.IsBeingReassigned(model.TP(topic, n)) { // Kafka keeps the mark of an earlier topic
+				found[blocker{kind: movingPartition, partition: model.TP(topic, n)}] = true
+			}
+		}
+	}
+	switch {
+	case len(found) > 0, !m.isIdle, t == nil:
+	case isHalted:
+		found[blocker{kind: leftoverMark, reason: m.IneligibleReason(topic), remembered: true}] = true
+	case m.TopicsWithDeletionStarted.Has(topic) && t.ReplicaCounts[model.ReplicaDeletionStarted] == 0: // Kafka schedules no retry
+		found[blocker{kind: failedEvent, remembered: true}] = true
+	}
+	return slices.SortedFunc(maps.Keys(found), blocker.compare)
+}
+
+func (c *knownCluster) blockersOfReplica(m *deletionMemory, tp model.TopicPartition, r model.ReplicaStatus) (list []blocker) {
+	id := r.Broker
+	isAsked := r.State == model.ReplicaDeletionStarted
+	if r.State == model.ReplicaDeletionSuccessful || (isAsked && m.confirmed[model.Replica{TopicPartition: tp, Broker: id}]) {
+		return nil
+	}
+	if r.DeletionError != model.ErrNone {
+		list = append(list, blocker{kind: failedReplica, broker: id, partition: tp, remembered: true})
+	}
+	var channel model.Channel
+	if i := slices.IndexFunc(m.channels, func(ch model.Channel) bool { return ch.Broker == id }); i >= 0 {
+		channel = m.channels[i]
+	}
+	staysOnline := r.State == model.OnlineReplica && m.isIdle && m.TopicsWithDeletionStarted.Has(tp.Topic)
+	switch {
+	case !c.view.IsLiveOrShuttingDown(id) && c.view.ShowsWhoIsDown():
+		return append(list, blocker{kind: downHost, broker: id})
+	case r.OfflineDir, c.view.OnOfflineDir(id, tp):
+		return append(list, blocker{kind: failedHostDir, broker: id, remembered: !c.view.OnOfflineDir(id, tp)})
+	case !isAsked && slices.Contains(m.ShuttingDown(), id):
+		return append(list, blocker{kind: stoppingHost, broker: id, remembered: true})
+	case isAsked && channel.Silent(m.now) > 0:
+		return append(list, blocker{kind: silentHost, broker: id, remembered: true})
+	case isAsked && m.isIdle && m.isQuiet && channel.Connected && channel.Depth == 0:
+		return append(list, blocker{kind: unconfirmedReplica, broker: id, partition: tp, remembered: true})
+	case staysOnline && c.lacksState(tp):
+		return append(list, blocker{kind: missingState, partition: tp, remembered: true})
+	}
+	return list
+}
+
+func (c *knownCluster) lacksState(tp model.TopicPartition) bool {
+	z := c.lookup(model.TopicPartitionStatePath(tp))
+	return !z.Exists && z.Err == ""
+}
