@@ -83,7 +83,8 @@ func TestAllPanelsAgree(t *testing.T) {
 			}
 			own := s.frame()
 			observed := *own
-			observed.Mode, observed.View = model.ObserveMode, own.Attention.View
+			observed.Mode = model.ObserveMode
+			observed.View = inferredFrom(own.History, own.Attention.View)
 			checkPanels(t, newScreen(own, 140, 60), audited)
 			checkPanels(t, newScreen(&observed, 140, 60), audited)
 		})

@@ -112,3 +112,43 @@ func BenchmarkInspect100000(b *testing.B) {
 		}
 	})
 }
+
+// BenchmarkObservedDeletion100000 makes and draws an observer's frames while 10,000 of 100,000 partitions are being
+// deleted. In each frame, a znode has changed, and a replica has taken a step.
+func BenchmarkObservedDeletion100000(b *testing.B) {
+	for _, size := range []int{10, 1000, 10_000} {
+		znodes, h := labCluster(), model.NewHistory(1<<30)
+		infer := func(s model.Step) { h.Append(model.Record{Step: s, Inferred: true}) }
+		for i := range 100_000 / size {
+			name := fmt.Sprintf("topic-%05d", i)
+			addTopic(znodes, name, slices.Repeat([][]int32{{1, 2, 3}}, size)...)
+			if i >= 10_000/size {
+				continue
+			}
+			znodes.QueueTopicDeletion(name)
+			h.Append(model.Record{Step: &model.Mark{Topic: name, Set: model.ToBeDeleted, On: true}, Inferred: true, Before: &model.Moment{View: znodes.Freeze()}})
+			for n := range int32(size) {
+				infer(&model.MovePartition{TopicPartition: model.TP(name, n), From: model.OfflinePartition, To: model.NonExistentPartition})
+			}
+			infer(&model.Mark{Topic: name, Set: model.DeletionStarted, On: true})
+		}
+		for _, view := range []string{"Home", "Step"} {
+			b.Run(fmt.Sprintf("%s, topics of %d", view, size), func(b *testing.B) {
+				s := newScreen(nil, 160, 50).at(view)
+				base := labFrame()
+				base.Mode = model.ObserveMode
+				b.ReportAllocs()
+				for i := 0; b.Loop(); i++ {
+					tp := model.TP(fmt.Sprintf("topic-%05d", 10_000/size-1), int32(i%size))
+					znodes.PutLeadership(tp, new(*znodes.Leadership(tp)))
+					infer(&model.MoveReplica{Replica: model.Replica{TopicPartition: tp, Broker: 1}, From: model.OnlineReplica, To: model.OfflineReplica})
+					f := *base
+					f.View = h.WithDeletions(znodes.Freeze())
+					f.History = h.Snapshot()
+					s.setFrame(&f)
+					s.draw()
+				}
+			})
+		}
+	}
+}

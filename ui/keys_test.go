@@ -143,7 +143,7 @@ func TestKeysChangeTheScreen(t *testing.T) {
 	}{
 		{"graphs", []string{"2"}, "4", "DeletionSuccessful"},
 		{"topics", nil, "2", "─ Topics ─"}, {"partitions", nil, ">Partitions", "─ Partitions ─"}, {"brokers", nil, "3", "─ Brokers ─"},
-		{"deletion", nil, ">Queue", "a replica is offline"}, {"requests", nil, ">Requests", "request batch of ReplicaStateMachine"},
+		{"deletion", nil, ">Queue", "? of 2"}, {"requests", nil, ">Requests", "request batch of ReplicaStateMachine"},
 		{"log", nil, "5", "1 replica on broker 1 went offline"}, {"records", nil, "v", "─ Entries ─"}, {"inspector", nil, "8", "─ Controller ─"}, {"inspect", nil, "6", "─ State ─"},
 		{"next view", nil, "tab", "─ Topics ─"}, {"previous view", []string{"3"}, "shift+tab", "─ Topics ─"}, {"around the end", []string{"shift+tab"}, "tab", "Needs attention"},
 		{"help", nil, "?", "filter the list"},

@@ -188,7 +188,7 @@ func (d *dashboard) drawTopics(a area) {
 	d.drawView(a, &d.topics)
 	if t, ok := d.topics.current(d.frame); ok && grid.H > 0 && t.View == d.frame.View {
 		d.drawDetailsBelow(&grid, max(panes.LeastGrid, t.PartitionCount()+listChrome))
-		panes.DrawTopicGrid(grid, d.frame, t.Topic, false)
+		panes.DrawTopicGrid(grid, d.frame, t.Topic)
 	}
 }
 

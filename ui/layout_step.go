@@ -239,13 +239,13 @@ func (d *dashboard) drawStepGrid(a area) {
 	f := d.frame
 	r := d.request()
 	topic := d.following.Topic()
-	t, inferred := d.following.States(f, topic)
+	t := f.Cluster().Topic(topic)
 	switch {
 	case a.H < listChrome:
 	case f.Unaware():
 		a.Title(panes.GridTitle, false, "not known")
-	case t != nil && facts.ReplicaCount(t) > 0:
-		panes.DrawTopicGrid(a, f, t, inferred)
+	case f.Cluster().KnowsTopic(topic) && facts.ReplicaCount(t) > 0:
+		panes.DrawTopicGrid(a, f, t)
 	case topic != "":
 		a = a.Title(panes.GridTitle, false, "")
 		text := "The topic has no replicas."

@@ -15,9 +15,7 @@ func besideFrame() *model.Frame {
 	f := deletionFrame()
 	f.Mode, f.ReadOnly, f.Run, f.At, f.Event, f.Queue, f.QueueLen = model.ObserveMode, true, model.Running, nil, nil, nil, 0
 	f.Connection.Connected = true
-	topic, _ := f.View.TopicsToBeDeleted.Last()
-	f.Following = &model.Following{On: true, Deletions: map[string]model.DeletionProgress{
-		topic: {State: "waiting", Why: "broker 2 is down", Replicas: &[8]int{model.ReplicaDeletionSuccessful: 6, model.OfflineReplica: 3}}}}
+	f.Following = &model.Following{On: true}
 	return f
 }
 
@@ -36,15 +34,19 @@ func TestAFollowedController(t *testing.T) {
 	for _, size := range sizes {
 		f := besideFrame()
 		topic, _ := f.View.TopicsToBeDeleted.Last()
-		holds(t, "a deletion from before", newScreen(f, size.w, size.h).typed("4", "4").text(), "? of 2", "broker 2 is down", "has not seen its steps", "~ is inferred")
+		f.Attention = &model.Attention{Deletions: map[string]model.Deletion{topic: {Waits: &model.Blockers{Brokers: []int32{2}}}}}
+		holds(t, "a deletion from before", newScreen(f, size.w, size.h).typed("4", "4").text(), "? of 2", "waits for broker 2", "has not seen its steps", "~ is inferred")
 		seen := *f
-		seen.History = after(&model.Mark{Topic: topic, Set: model.ToBeDeleted, On: true}).History
-		holds(t, "one that was seen to begin", newScreen(&seen, size.w, size.h).typed("4").text(), "~ 6 of 9")
+		first := model.Replica{TopicPartition: model.TP(topic, 0), Broker: f.View.Assignment(model.TP(topic, 0)).Replicas[0]}
+		seen.History = after(&model.Mark{Topic: topic, Set: model.ToBeDeleted, On: true},
+			&model.MoveReplica{Replica: first, From: model.ReplicaDeletionStarted, To: model.ReplicaDeletionSuccessful}).History
+		seen.View = inferredFrom(seen.History, f.View)
+		holds(t, "one that was seen to begin", newScreen(&seen, size.w, size.h).typed("4").text(), "~ 1 of 2")
 		f.Following.Diverged = 2
 		holds(t, "two diverged", newScreen(f, size.w, size.h).text(), "2 unexpected things; N says what")
-		f.Following = &model.Following{Why: "nobody holds the role", Deletions: map[string]model.DeletionProgress{topic: {State: "queued", Why: "no such topic"}}}
+		f.Following = &model.Following{Why: "nobody holds the role"}
 		holds(t, "not followed", newScreen(f, size.w, size.h).text(), "not following the controller: nobody")
-		holds(t, "not followed", newScreen(f, size.w, size.h).typed(">Queue").text(), "no such topic", "? of 2")
+		holds(t, "not followed", newScreen(f, size.w, size.h).typed(">Queue").text(), "? of 2")
 		f.Alert = "NOT ANSWERING for 12 s: controller 1 has not begun to delete orders"
 		text := newScreen(f, size.w, size.h).text()
 		holds(t, "an alert", text, "NOT ANSWERING for 12 s: controller 1")
@@ -114,4 +116,13 @@ func TestADeletionEndsWithoutItsSteps(t *testing.T) {
 	s.following.AwaitDeletion(s.frame, "clicks")
 	s.setFrame(znodesOnly(stage.deleteTopic("clicks").run(nil)))
 	holds(t, "its end", s.text(), "clicks is deleted")
+}
+
+// inferredFrom is the view of an observer that has these znodes, and has inferred these steps.
+func inferredFrom(steps model.HistoryView, znodes *model.View) *model.View {
+	h := model.NewHistory(0)
+	for i := range steps.N {
+		h.Append(model.Record{Step: steps.At(i).Step, Inferred: true, Before: &model.Moment{View: znodes}})
+	}
+	return h.WithDeletions(znodes)
 }

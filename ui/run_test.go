@@ -141,7 +141,7 @@ func TestRunDrawsAndGivesCommands(t *testing.T) {
 	}
 	r.press("\x1b[200~K1\r\x1b[201~") // a paste
 	r.press("\x1b[<0;20;1M")          // a click on the second tab
-	r.drawn("LEADERLESS")
+	r.drawn("MIN ISR")
 	r.press("Dy")
 	if c := r.command(); c != (model.DeleteTopic{Topic: "clicks"}) {
 		t.Errorf("D gives %#v", c)

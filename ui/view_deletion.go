@@ -25,7 +25,7 @@ type deletionRow struct {
 }
 
 func (r deletionRow) stuck() bool {
-	return story.FoundAbout(r.frame.Attention, r.topic).Waits != nil || r.frame.View.TopicsIneligibleForDeletion.Has(r.topic)
+	return story.FoundAbout(r.frame.Attention, r.topic).Waits != nil
 }
 
 var deletionRows = &rowKind[string, deletionRow]{
@@ -97,15 +97,14 @@ func (l *deletionList) height(f *model.Frame, topics, details int) int {
 
 // count is how many rows it has for topics.
 func (l *deletionList) count(f *model.Frame) int {
-	departed, _ := l.following.Departed(f)
-	return f.Cluster().TopicsToBeDeleted.Len() + len(departed)
+	return f.Cluster().TopicsToBeDeleted.Len() + len(l.following.Unqueued(f))
 }
 
 func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 	now := f
 	s, f := l.shown(f)
 	n, followed := f.Cluster().TopicsToBeDeleted.Len(), l.following.Topic()
-	rows, hidden := l.following.Departed(now)
+	rows := l.following.Unqueued(now)
 	if s.Has(followed) && !focused {
 		l.choose(followed)
 	}
@@ -126,8 +125,9 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 		}
 	}
 	rows = rows[:min(len(rows), max(0, room))]
+	hidden := 0
 	if l.query == "" {
-		hidden += listed + n - len(rows)
+		hidden = listed + n - len(rows)
 	}
 	const title = "Deletion queue"
 	info := l.titleInfo(f, len(rows), hidden)
@@ -166,8 +166,15 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 	if len(rows) == 0 && l.query != "" {
 		l.drawEmpty(a.Indented(), "")
 	} else if len(rows)+hidden == 0 && f.View != nil {
-		a.Put(1, 0, faint, "No topic is being deleted.")
+		a.Put(1, 0, faint, emptyQueueText(f))
 	}
+}
+
+func emptyQueueText(f *model.Frame) string {
+	if a := f.Attention; a != nil && len(a.Deletions) > 0 && (f.At != nil || f.Unaware()) {
+		return model.Plural(len(a.Deletions), "request") + " not read yet."
+	}
+	return "No topic is being deleted."
 }
 
 // titleInfo counts the queue. shown is how many deletions have a row, and hidden how many have none.

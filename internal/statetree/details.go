@@ -31,7 +31,7 @@ func (t *Tree) Details(id ID) (d Details) {
 		d.Notes = append(d.Notes, "The topic is gone, but the controller still remembers states of it, as Kafka's does.")
 	}
 	if t.now.hidesStates(s.Topic) {
-		d.Notes = append(d.Notes, "ZooKeeper does not show the states of a deletion. Step (4) infers them.")
+		d.Notes = append(d.Notes, "ZooKeeper does not show the states of a deletion, and kstate has not seen its steps.")
 	}
 	if t.now.isOfLogs() {
 		d.Notes = append(d.Notes, "This is only what the records have mentioned so far.")
@@ -159,7 +159,7 @@ func (m *moment) deletionValues(topic string) (v values) {
 	}
 	v.add(attrToBeDeleted, yesOrNo(m.view.IsQueued(topic)))
 	started := yesOrNo(m.view.TopicsWithDeletionStarted.Has(topic))
-	if m.inferred && m.view.IsQueued(topic) && !m.view.TopicsWithDeletionStarted.Has(topic) {
+	if m.inferred && m.view.IsQueued(topic) && !m.view.TopicsWithDeletionStarted.Has(topic) && !m.view.InferredDeletions.Has(topic) {
 		started = unknown
 	}
 	v.addOf(attrNamed, "deletion started", started)

@@ -63,8 +63,8 @@ func TestDetailsCompareMemoryAndZooKeeper(t *testing.T) {
 		{[]change{otherAssignment}, orders, "partition 0", ""},
 		{[]change{reassigned}, orders, "partition 0", "1,2, adding 2, removing none ≠ 1,2"},
 		{[]change{put("/admin/delete_topics/orders", "")}, orders, "to be deleted", "no ≠ yes"},
-		{[]change{remove("/brokers/ids/1")}, partition, "state", "OnlinePartition ≠ OfflinePartition"},
-		{[]change{remove("/brokers/ids/1")}, partition + "/1", "state", "OnlineReplica ≠ OfflineReplica"},
+		{[]change{remove("/brokers/ids/1")}, partition, "state", "OnlinePartition = OfflinePartition"},
+		{[]change{remove("/brokers/ids/1")}, partition + "/1", "state", "OnlineReplica = OfflineReplica"},
 
 		// What is absent differs.
 		{[]change{remove("/controller")}, Controller, "activeControllerId", "1 ≠ none"},
@@ -119,7 +119,7 @@ func TestDetailsSayWhatIsMissing(t *testing.T) {
 		{[]change{func(w *world) { w.frame.Event = &model.QueuedEvent{Event: &model.Startup{}} }}, eventQueue, "Running: Startup"},
 		{[]change{busy}, config + "/0", "delete.topic.enable  true"},
 		{[]change{observed}, eventQueue, "only the cluster's own controller has this."},
-		{[]change{observed, queued}, orders, "Step (4) infers them."},
+		{[]change{observed, queued}, orders, "kstate has not seen its steps."},
 		{[]change{observed, put("/brokers/ids/1", `{"version":1,"host":"a","port":1}`)}, liveBrokers + "/1", "jmx_port is missing (missing_field)"},
 		{[]change{ofLogs}, liveBrokers, "the records name no member."},
 		{[]change{ofLogs}, orders, "mentioned so far."},

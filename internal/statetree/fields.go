@@ -27,6 +27,7 @@ const (
 	partitionStates = Controller + "/partitionStates"
 	replicaStates   = Controller + "/replicaStates"
 	toBeDeleted     = Controller + "/topicsToBeDeleted"
+	deletionStarted = Controller + "/topicsWithDeletionStarted"
 	ineligible      = Controller + "/topicsIneligibleForDeletion"
 	leadershipInfo  = Controller + "/partitionLeadershipInfo"
 	allTopics       = Controller + "/allTopics"
@@ -54,7 +55,7 @@ var fields = []*field{{
 	about:   "The deletion queue, with the replicas that each topic waits for.",
 	members: func(v *model.View) Children { return topicSet{&v.TopicsToBeDeleted} },
 }, {
-	id: Controller + "/topicsWithDeletionStarted", kind: model.TopicSubject,
+	id: deletionStarted, kind: model.TopicSubject,
 	about:   "The queued topics whose deletion has begun.",
 	members: func(v *model.View) Children { return topicSet{&v.TopicsWithDeletionStarted} },
 }, {

@@ -121,7 +121,9 @@ func (m *moment) knowsTopic(name string) bool {
 
 // hidesStates reports whether the states of a topic's partitions and replicas are unknown. Those of a deletion
 // leave no trace in ZooKeeper.
-func (m *moment) hidesStates(topic string) bool { return m.ofZnodes && m.view.IsQueued(topic) }
+func (m *moment) hidesStates(topic string) bool {
+	return m.ofZnodes && m.view.IsQueued(topic) && !m.view.InferredDeletions.Has(topic)
+}
 
 // isOfLogs reports whether the view has only what a controller has happened to mention.
 func (m *moment) isOfLogs() bool { return m.inferred && !m.ofZnodes }
@@ -145,6 +147,7 @@ func (m *moment) whyUnknown(f *field) string {
 	case !m.inferred || m.members(f).Len() > 0:
 	case m.isOfLogs() && f.list == nil:
 		return "the records name no member"
+	case f.id == deletionStarted && m.view.InferredDeletions.Len() == m.view.TopicsToBeDeleted.Len() && m.view.InferredDeletions.Len() > 0:
 	case f.source == "":
 		return "only the cluster's own controller has this"
 	case m.isUnreadable(f.source):

@@ -173,8 +173,10 @@ type Value struct {
 // Named returns a value that is only shown, and never looked up.
 func Named(label, text string) Value { return Value{Key: Key{attrNamed, label}, Now: textOf(text)} }
 
-// Differs reports whether memory and ZooKeeper are known to disagree.
-func (v Value) Differs() bool { return v.Now.IsKnown() && v.Stored.IsKnown() && v.Now != v.Stored }
+// Differs reports whether memory and ZooKeeper are known to disagree. ZooKeeper stores no states.
+func (v Value) Differs() bool {
+	return !v.IsState() && v.Now.IsKnown() && v.Stored.IsKnown() && v.Now != v.Stored
+}
 
 type values []Value
 

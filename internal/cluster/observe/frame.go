@@ -72,5 +72,5 @@ func (o *Observer) view() *model.View {
 	if !o.conn.isLoaded() {
 		return &model.View{}
 	}
-	return o.cluster.Freeze()
+	return o.recorder.history.WithDeletions(o.cluster.Freeze())
 }

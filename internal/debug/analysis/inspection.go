@@ -105,6 +105,9 @@ func addMoments(in *model.Inspection, f *model.Frame, s *Snapshot, g model.Grain
 	if !tookOver || f.Run == model.Paused {
 		in.Since = h.Record(start).At
 		in.Before = masked(f, before, start, in.Since)
+		if f.Mode.Beside() {
+			in.Before.View = h.WithDeletions(before.View, start)
+		}
 	}
 }
 
@@ -125,7 +128,8 @@ func masked(f *model.Frame, m *model.Moment, n int, at int64) *model.Moment {
 // lastStepStart returns the record at which the last step began, or -1. That is where the controller was last paused, or
 // where a step back would lead, whichever is later. If nobody steps the controller, a whole event counts as one step.
 func lastStepStart(f *model.Frame, g model.Grain) int {
-	if statetree.FollowsZnodes(f) { // inferred steps change nothing there
+	stepsDeletion := f.Past != nil && f.Cluster().InferredDeletions.Len() > 0
+	if statetree.FollowsZnodes(f) && !stepsDeletion { // other inferred steps change nothing there
 		return lastEpisodeStart(f, func(e *model.Episode) bool { return e.Seen > 0 })
 	}
 	isStepped := f.Run == model.Paused || f.Pace > 0

@@ -63,6 +63,8 @@ func (m *memory) take(p *Player, e Entry) bool {
 		m.begin(x.Event.Event)
 	case *model.End:
 		m.event, m.ended = nil, e.EventSeq
+	case *model.ZnodeSeen:
+		m.seesZnode(x)
 	case *model.Mark:
 		m.mark(x)
 	case *model.Link:
@@ -193,6 +195,29 @@ func (m *memory) begin(e model.Event) {
 		}
 		if b := m.Broker(r.BrokerID); b != nil && (r.BrokerEpoch == -1 || r.BrokerEpoch >= b.Epoch) {
 			m.SetShuttingDown(b.ID, true)
+		}
+	}
+}
+
+// seesZnode is for an observer's journal, which lacks the steps with which a controller forgets its deletions.
+func (m *memory) seesZnode(z *model.ZnodeSeen) {
+	ref := model.ParsePath(z.Path)
+	if ref.Kind == model.TopicZnode && z.Gone && z.Missed {
+		m.DropTopic(ref.Topic)
+	}
+	if ref.Kind != model.ControllerEpochZnode {
+		return
+	}
+	old := m.Freeze()
+	for topic := range old.TopicsToBeDeleted.All() {
+		m.DropTopic(topic)
+		for n, p := range old.Topic(topic).Partitions() {
+			tp := model.TP(topic, n)
+			m.meet(tp, p.Assignment.Replicas...)
+			m.PutLeadership(tp, p.Leadership)
+			if p.Leadership != nil && p.Leader() == model.NoLeader { // Kafka: PartitionStateMachine.initializePartitionState
+				m.PutPartitionState(tp, model.OfflinePartition)
+			}
 		}
 	}
 }

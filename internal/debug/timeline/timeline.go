@@ -350,10 +350,14 @@ func FrameAt(present *model.Frame, h model.HistoryView, n int) *model.Frame {
 	if settings == nil {
 		settings = present.Settings
 	}
+	view := m.View
+	if present.Mode.Beside() {
+		view = h.WithDeletions(view, n)
+	}
 	return &model.Frame{Mode: present.Mode, ReadOnly: present.ReadOnly, Source: present.Source, Context: present.Context, ForkOf: present.ForkOf, Address: present.Address,
 		Settings: settings, Resets: present.Resets, Doubts: present.Doubts, Summary: present.Summary,
 		Now: r.At, Run: model.Paused, Position: notAStep + uint64(n), Connection: model.Connection{Connected: true}, Past: &model.Past{Record: n, Differs: differs, NoZnodes: m.Znodes == nil},
-		View: m.View, Controller: m.Controller, Brokers: m.Brokers, Event: m.Event, Queue: m.Queue, QueueLen: m.QueueLen, Open: m.Open, Channels: m.Channels,
+		View: view, Controller: m.Controller, Brokers: m.Brokers, Event: m.Event, Queue: m.Queue, QueueLen: m.QueueLen, Open: m.Open, Channels: m.Channels,
 		At: r.Step, Origin: r.Origin, Edges: h.Edges(n), History: h}
 }
 

@@ -15,6 +15,7 @@ import (
 	"kstate/internal/cluster/observe"
 	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/zk/znodes"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -132,6 +133,9 @@ func PictureOf(f *model.Frame) *Picture {
 	v := f.View
 	if v == nil {
 		return p
+	}
+	if tree, ok := f.Znodes.(*znodes.Tree); ok && v.InferredDeletions.Len() > 0 { // a tree does not show their states
+		v = state.ClusterOf(state.SnapshotOf(*tree, nil)).View()
 	}
 	p.Partitions.Online, p.Partitions.Offline, p.Partitions.New = v.PartitionCounts[model.OnlinePartition], v.PartitionCounts[model.OfflinePartition], v.PartitionCounts[model.NewPartition]
 	p.Replicas.Online, p.Replicas.Offline = v.ReplicaCounts[model.OnlineReplica], v.ReplicaCounts[model.OfflineReplica]

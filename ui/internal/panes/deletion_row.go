@@ -61,7 +61,10 @@ func FitDeletions(f *model.Frame, rows []story.Deletion, w int) (c DeletionColum
 
 func countText(x *story.Deletion) string {
 	deleted, all := x.Progress()
-	if !x.Census.Known || x.Stage == story.Inherited {
+	if x.Uncounted && all == 0 { // a failover has yet to give the replicas their states
+		return "?"
+	}
+	if x.Uncounted || !x.Census.Known {
 		return fmt.Sprintf("? of %d", all)
 	}
 	return words.Marked(fmt.Sprintf("%d of %d", deleted, all), x.Inferred)
@@ -69,7 +72,7 @@ func countText(x *story.Deletion) string {
 
 func waitsText(x *story.Deletion) string {
 	if x.Waits == nil {
-		return x.Remark
+		return ""
 	}
 	return "waits for " + words.BlockersText(x.Waits)
 }

@@ -53,7 +53,7 @@ type GridRow struct {
 }
 
 func GridRowOf(f *model.Frame, p query.Partition) GridRow {
-	return GridRow{Partition: p, unknown: p.Deleting && f.Mode.Beside()}
+	return GridRow{Partition: p, unknown: p.Deleting && f.Mode.Beside() && !f.View.InferredDeletions.Has(p.Name.Topic)}
 }
 
 func (p GridRow) sign(f *model.Frame, id int32) ReplicaSign {

@@ -57,13 +57,11 @@ func drawGridPane(a area, f *model.Frame, rows []GridRow, total int, brokers []m
 	a.PutLine(n, rest)
 }
 
-// DrawTopicGrid shows the replicas of a topic, the partitions in trouble first. inferred tells that its
-// states are not just those that the znodes show.
-func DrawTopicGrid(a area, f *model.Frame, t *model.Topic, inferred bool) {
-	v := f.Cluster()
+// DrawTopicGrid shows the replicas of a topic, the partitions in trouble first.
+func DrawTopicGrid(a area, f *model.Frame, t *model.Topic) {
+	isQueued := f.Cluster().IsQueued(t.Name)
 	row := func(n int32) GridRow {
-		p := facts.PartitionRow(f, model.TP(t.Name, n), t.Partition(n), inferred || v.IsQueued(t.Name))
-		return GridRow{Partition: p, unknown: p.Deleting && f.Mode.Beside() && !inferred}
+		return GridRowOf(f, facts.PartitionRow(f, model.TP(t.Name, n), t.Partition(n), isQueued))
 	}
 	var blocked, others []model.TopicPartition
 	hosts, searched := map[int32]bool{}, 0
@@ -72,9 +70,10 @@ func DrawTopicGrid(a area, f *model.Frame, t *model.Topic, inferred bool) {
 		for _, r := range p.Replicas { // one leaves the assignment a step before it is forgotten
 			hosts[r.Broker] = true
 		}
+		shown := row(n)
 		for _, id := range p.Assignment.Replicas {
 			hosts[id] = true
-			if row(n).sign(f, id).st == bad {
+			if shown.sign(f, id).st == bad {
 				list = &blocked
 			}
 		}

@@ -36,7 +36,7 @@ func TestTopicGrid(t *testing.T) {
  orders-0      ● leader         ○ in sync        ○ in sync
  orders-1      ○ in sync        ● leader         ○ in sync`},
 	} {
-		got := pictureOf(c.w, c.h, func(a area) { DrawTopicGrid(a, c.frame, c.frame.View.Topic("orders"), false) })
+		got := pictureOf(c.w, c.h, func(a area) { DrawTopicGrid(a, c.frame, c.frame.View.Topic("orders")) })
 		checkPicture(t, c.what, got, c.want)
 	}
 }
@@ -61,7 +61,7 @@ func TestTopicGridNeverLeavesOutADeadBroker(t *testing.T) {
 	f := sample.LabFrame()
 	f.View = c.Freeze()
 	f.Brokers[2].State = model.BrokerDown
-	got := pictureOf(18, 5, func(a area) { DrawTopicGrid(a, f, f.View.Topic("orders"), false) })
+	got := pictureOf(18, 5, func(a area) { DrawTopicGrid(a, f, f.View.Topic("orders")) })
 	if !strings.Contains(got, " 1  3") || !strings.Contains(got, "2 of 3 brokers") {
 		t.Errorf("want brokers 1 and 3:\n%s", got)
 	}

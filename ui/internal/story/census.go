@@ -44,12 +44,3 @@ func (c *Census) Undo(edges ...EdgeCount) {
 		c.Add(e.To, -e.N)
 	}
 }
-
-func (c *Census) add(other *Census) {
-	for state, n := range other.partitions {
-		c.partitions[state] += n
-	}
-	for state, n := range other.replicas {
-		c.replicas[state] += n
-	}
-}

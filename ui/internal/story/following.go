@@ -3,6 +3,7 @@ package story
 import (
 	"slices"
 
+	"kstate/internal/statetree"
 	"kstate/model"
 )
 
@@ -18,14 +19,6 @@ type Following struct {
 	chosen  bool // by the operator, so a new deletion does not take its place
 	existed bool // the followed topic, in a frame of the present
 	queued  int  // deletionLog.queued at the last frame
-
-	inferred map[string]inference // by topic
-}
-
-// inference is a result of inferredTopic, and what it was made from.
-type inference struct {
-	moment, changed int
-	from, topic     *model.Topic
 }
 
 func (w *Following) Topic() string { return w.own.Topic }
@@ -76,7 +69,7 @@ func (w *Following) AwaitDeletion(f *model.Frame, topic string) {
 
 func (w *Following) tell(topic string, from int) {
 	w.existed = w.existed && topic == w.Topic()
-	w.own, w.inferred = Story{Topic: topic, From: from}, nil
+	w.own = Story{Topic: topic, From: from}
 }
 
 // Restart forgets what was read, because another history begins. The topic stays if the new cluster has it.
@@ -96,6 +89,9 @@ func (w *Following) Update(f *model.Frame) {
 	w.elections.update(f.History, &w.requests)
 	w.Cluster.update(f.History, &w.elections)
 	w.deletions.update(f.History)
+	if x := w.deletions.underWay(w.Topic()); x != nil && isCancelled(f, w.Topic()) {
+		w.deletions.abandon(w.Topic())
+	}
 	w.Follow(f, w.Topic(), w.chosen)
 	began, v := w.deletions.queued != w.queued, f.Cluster()
 	w.queued = w.deletions.queued
@@ -132,8 +128,8 @@ func (w *Following) isOver(f *model.Frame) bool {
 // broker's return does not count, as the deletion may go on with it.
 func (w *Following) givesWay(f *model.Frame, topic string) bool {
 	v := f.Cluster()
-	blocked := v.TopicsIneligibleForDeletion.Has(topic) || v.IsQueued(topic) && FoundAbout(f.Attention, topic).Waits != nil
-	if f.Past != nil || !blocked {
+	isHalted := v.TopicsIneligibleForDeletion.Has(topic) || FoundAbout(f.Attention, topic).Waits != nil
+	if f.Past != nil || !v.IsQueued(topic) || !isHalted {
 		return false
 	}
 	r, x := w.Request(f), w.deletions.topics[topic]
@@ -171,76 +167,12 @@ func (w *Following) FollowsDeletion(f *model.Frame) bool {
 	return w.Topic() != "" && (w.own.From > 0 || f.Cluster().IsQueued(w.Topic()))
 }
 
-// States is a topic with the states that the controller has at the moment of a frame; nil if it is gone.
-func (w *Following) States(f *model.Frame, topic string) (t *model.Topic, inferred bool) {
-	if f.Cluster().KnowsTopic(topic) {
-		t = f.View.Topic(topic)
+// Unqueued lists the followed deletion if the controller's queue does not have it yet, or no longer has it.
+func (w *Following) Unqueued(f *model.Frame) []Deletion {
+	if x, ok := w.Deletion(f, w.Topic()); ok && !f.Cluster().IsQueued(x.Topic) {
+		return []Deletion{x}
 	}
-	if isGoneNow(f, topic) {
-		return nil, false
-	}
-	of := &w.own
-	if topic != w.Topic() {
-		of = &w.Cluster
-	}
-	if !f.Mode.Beside() || topic != w.Topic() && !w.infersToo(f, topic) {
-		return t, false
-	}
-	n := min(f.Moment(), of.changed+1) // later records are about other topics
-	c, known := w.inferred[topic]
-	if !known || c.moment != n || c.changed != of.changed || c.from != t {
-		c = inference{n, of.changed, t, inferredTopic(f, of, topic, w.deletions.topics[topic])}
-		if w.inferred == nil || len(w.inferred) > 2*mostDeparted {
-			w.inferred = map[string]inference{}
-		}
-		w.inferred[topic] = c
-	}
-	if c.topic != nil {
-		return c.topic, true
-	}
-	return t, false
-}
-
-// wasUnderWay tells that a frame of the past is among the steps of a deletion by another controller. Those are worked
-// out after its writes, so the znodes of that frame may no longer have the topic.
-func (w *Following) wasUnderWay(f *model.Frame, topic string) bool {
-	x, n := w.deletions.topics[topic], f.Moment()
-	return f.Past != nil && f.Mode.Beside() && x != nil && x.queued < n && n <= x.deleted
-}
-
-// infersToo tells that the states of a topic are inferred, although it is not followed.
-func (w *Following) infersToo(f *model.Frame, topic string) bool {
-	return w.wasUnderWay(f, topic) && (len(w.deletions.topics) <= mostDeparted || !f.Cluster().KnowsTopic(topic))
-}
-
-// mostDeparted limits the work of a frame: the states of each of these deletions have to be inferred.
-const mostDeparted = 8
-
-// Departed are the deletions that belong in the queue although the frame does not have them there: the followed one,
-// and those that the znodes are ahead of. more counts those of the latter that are left out.
-func (w *Following) Departed(f *model.Frame) (list []Deletion, more int) {
-	var topics []string
-	if f.Past != nil && f.Mode.Beside() {
-		for topic := range w.deletions.topics {
-			if topic != w.Topic() && w.wasUnderWay(f, topic) && !f.Cluster().KnowsTopic(topic) {
-				topics = append(topics, topic)
-			}
-		}
-	}
-	slices.Sort(topics)
-	more = max(0, len(topics)-mostDeparted)
-	for _, topic := range slices.Concat([]string{w.Topic()}, topics[:len(topics)-more]) {
-		if x, ok := w.Deletion(f, topic); ok && !f.Cluster().IsQueued(topic) {
-			list = append(list, x)
-		}
-	}
-	return list, more
-}
-
-// Deletion is that of a topic, see deletionLog.deletionOf.
-func (w *Following) Deletion(f *model.Frame, topic string) (Deletion, bool) {
-	t, inferred := w.States(f, topic)
-	return w.deletions.deletionOf(f, topic, t, inferred)
+	return nil
 }
 
 // Census counts the members of each state, in a topic or with "" in the cluster.
@@ -253,12 +185,14 @@ func (w *Following) Census(f *model.Frame, topic string) Census {
 		return Census{}
 	}
 	if topic == "" {
-		return w.clusterCensus(f)
+		c := Census{partitions: f.View.PartitionCounts, replicas: f.View.ReplicaCounts, Known: true}
+		w.undoInferred(f, &w.Cluster, &c)
+		return c
 	}
-	if x, ok := w.Deletion(f, topic); ok && x.Census.Known {
+	if x, ok := w.Deletion(f, topic); ok && (x.Census.Known || statetree.FollowsZnodes(f)) { // logs have states of their own
 		return x.Census
 	}
-	if t, _ := w.States(f, topic); t != nil {
+	if t := f.View.Topic(topic); f.View.KnowsTopic(topic) {
 		c := Census{partitions: t.PartitionCounts, replicas: t.ReplicaCounts, Known: true}
 		if topic == w.Topic() {
 			w.undoInferred(f, &w.own, &c)
@@ -268,36 +202,8 @@ func (w *Following) Census(f *model.Frame, topic string) Census {
 	return Census{Known: true}
 }
 
-// clusterCensus counts each topic as its own Census does. The znodes don't show the states of a deletion.
-func (w *Following) clusterCensus(f *model.Frame) Census {
-	c := Census{partitions: f.View.PartitionCounts, replicas: f.View.ReplicaCounts, Known: true}
-	if !f.Mode.Beside() {
-		return c
-	}
-	w.undoInferred(f, &w.Cluster, &c)
-	for topic := range w.deletions.topics {
-		if !f.View.IsQueued(topic) || !f.View.KnowsTopic(topic) {
-			continue
-		}
-		own, t := w.Census(f, topic), f.View.Topic(topic)
-		for state, n := range own.partitions {
-			c.partitions[state] += n - t.PartitionCounts[state]
-		}
-		for state, n := range own.replicas {
-			c.replicas[state] += n - t.ReplicaCounts[state]
-		}
-	}
-	departed, _ := w.Departed(f)
-	for _, x := range departed {
-		if x.Stage != Deleted && !f.View.KnowsTopic(x.Topic) {
-			c.add(&x.Census)
-		}
-	}
-	return c
-}
-
 // undoInferred takes back what the znodes of a past moment are ahead of its steps. The steps of another controller are
-// inferred after its writes were seen. The states of a deletion are worked out by States.
+// inferred after its writes were seen. The view has a deletion's states of that moment already.
 func (w *Following) undoInferred(f *model.Frame, s *Story, c *Census) {
 	if f.Past == nil || !f.Mode.Beside() || s.seen == 0 || f.History.Record(f.Past.Record).Step == nil {
 		return
@@ -309,7 +215,10 @@ func (w *Following) undoInferred(f *model.Frame, s *Story, c *Census) {
 		if i == first {
 			p = &next
 		}
-		if x := w.deletions.topics[p.Member.Subject.Topic]; x == nil || p.First < x.first || p.First > x.deleted {
+		topic := p.Member.Subject.Topic
+		x := w.deletions.topics[topic]
+		isOfDeletion := x != nil && x.first <= p.First && p.First <= x.deleted
+		if !isOfDeletion && !f.View.InferredDeletions.Has(topic) {
 			c.Undo(p.Edges...)
 		}
 	}
