@@ -1,0 +1,326 @@
+package ui
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/statetree"
+	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/rounds"
+	"kstate/internal/zk/server"
+	"kstate/model"
+	"kstate/ui/internal/graph"
+	"kstate/ui/internal/story"
+	"kstate/ui/internal/words"
+)
+
+// Whatever interrupts a deletion, all views of a lab and of its observer tell the same story about it.
+func TestEveryViewAgreesOnADeletion(t *testing.T) {
+	for seed := range rounds.Tiered(12, 30, 200) {
+		t.Run(itoa(seed), func(t *testing.T) {
+			t.Parallel()
+			synctest.Test(t, func(t *testing.T) {
+				p := newDeletionPlay(t, seed)
+				for len(p.log) < 12 && p.faults == nil {
+					p.playOne()
+				}
+				if p.faults != nil {
+					t.Errorf("after %s:\n%s\n%s", strings.Join(p.log, "; "), strings.Join(p.faults, "\n"), labtest.Tail(p.observer.frame, 40))
+				}
+			})
+		})
+	}
+}
+
+// restTime is longer than an observer waits for a write, doubts a response, and starts again.
+const restTime = 40 * time.Second
+
+type deletionPlay struct {
+	*deletionRig
+	random *rand.Rand
+	log    []string
+	faults []string
+
+	// What an observer cannot have seen in this controller's term; see docs/fidelity.md.
+	missedResponses bool // a broker was silent during a deletion
+	missedWrite     bool // one was rejected, so its event was given up
+}
+
+func newDeletionPlay(t *testing.T, seed int) *deletionPlay {
+	return &deletionPlay{deletionRig: newDeletionRig(t), random: rand.New(rand.NewPCG(uint64(seed), 114))}
+}
+
+func (p *deletionPlay) fail(format string, args ...any) {
+	p.faults = append(p.faults, fmt.Sprintf(format, args...))
+}
+
+func (p *deletionPlay) playOne() {
+	topic := []string{"orders", "orders", "clicks"}[p.random.IntN(3)]
+	broker := 1 + p.random.Int32N(rigController-1)
+	var what string
+	switch n := p.random.IntN(16); {
+	case n == 0 && p.exists(model.DeleteTopicPath(topic)):
+		what = "cancel " + topic
+		p.failOver(server.Delete(model.DeleteTopicPath(topic), server.AnyVersion))
+	case n == 1:
+		what = "move the controller"
+		p.failOver()
+	case n < 10:
+		p.locked(func() { what = p.changeTopic(topic) })
+	default:
+		p.locked(func() { what = p.changeBroker(broker) })
+	}
+	if what == "" {
+		return
+	}
+	p.log = append(p.log, what)
+	p.pass(restTime)
+	p.check()
+}
+
+func (p *deletionPlay) changeTopic(topic string) (what string) {
+	marker := model.DeleteTopicPath(topic)
+	switch n := p.random.IntN(8); {
+	case p.exists(marker) && n == 0:
+		p.cluster.write(server.Delete(marker, server.AnyVersion))
+		return "remove the request for " + topic
+	case p.exists(marker):
+	case !p.exists(model.TopicPath(topic)):
+		p.cluster.topic(topic, rigTopics[topic]...)
+		return "create " + topic
+	case n < 2 && !p.exists(model.ReassignPartitionsPath):
+		p.reassign(topic)
+		return "reassign " + topic
+	case n == 2:
+		kind := []model.OpKind{model.OpSet, model.OpDelete}[p.random.IntN(2)]
+		p.reject(kind, topic)
+		p.cluster.deleteTopic(topic)
+		return fmt.Sprintf("delete %s, and reject a %s", topic, kind)
+	default:
+		p.cluster.deleteTopic(topic)
+		return "delete " + topic
+	}
+	return ""
+}
+
+// reassign starts a move whose new replica never catches up.
+func (p *deletionPlay) reassign(topic string) {
+	move := model.PartitionReassignment{TopicPartition: model.TP(topic, 0), Replicas: []int32{1, 2, 4}}
+	p.cluster.write(server.Create(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{move}), 0))
+}
+
+func (p *deletionPlay) reject(kind model.OpKind, topic string) {
+	p.rejected = func(op *model.Op) bool {
+		matches := op.Kind == kind && model.ParsePath(op.Path).Topic == topic
+		p.missedWrite = p.missedWrite || matches
+		return matches
+	}
+}
+
+func (p *deletionPlay) changeBroker(id int32) (what string) {
+	waiting := p.silent[id]
+	delete(p.silent, id)
+	switch {
+	case !p.exists(model.BrokerIDPath(id)):
+		p.cluster.start(id)
+		return "start " + itoa(id)
+	case p.random.IntN(4) > 0:
+		p.cluster.kill(id)
+		return "kill " + itoa(id)
+	case waiting == nil:
+		p.silent[id] = &backlog{}
+		return "silence " + itoa(id)
+	}
+	for _, request := range waiting.requests {
+		response, _ := world.Obey(id, request)
+		p.cluster.Push(&model.Responded{Broker: id, Request: request, Response: response})
+	}
+	return "wake " + itoa(id)
+}
+
+// failOver moves the controller in one transaction with other writes. Half of the failovers are stepped.
+func (p *deletionPlay) failOver(ops ...server.Op) {
+	oldEpoch := p.lab.frame.Controller.Epoch
+	isStepped := p.random.IntN(2) == 0
+	if isStepped {
+		p.session.Do(model.Pause{})
+		p.pass(time.Second)
+	}
+	p.locked(func() {
+		p.missedResponses = false
+		p.missedWrite = false
+		p.cluster.Store.Multi(p.cluster.brokers, append(ops, server.Delete(model.ControllerPath, server.AnyVersion)))
+	})
+	// The steps follow each other quickly, because an observer gives up on a controller that stands still.
+	for p.pass(40 * time.Millisecond); isStepped && p.lab.frame.At != nil; p.pass(40 * time.Millisecond) {
+		for topic := range rigTopics {
+			p.checkStop(topic, oldEpoch)
+		}
+		p.session.Do(model.StepBy{Grain: model.EffectGrain, Position: p.lab.frame.Position})
+	}
+	if isStepped {
+		p.session.Do(model.Continue{})
+	}
+}
+
+// checkStop checks that the queue ticks off only what the new controller has done.
+func (p *deletionPlay) checkStop(topic string, oldEpoch int32) {
+	f := p.lab.frame
+	x, ok := p.lab.following.Deletion(f, topic)
+	if !ok || !f.View.IsQueued(topic) {
+		return
+	}
+	t := f.View.Topic(topic)
+	partitionsAreGone := t.PartitionCounts[model.NonExistentPartition] == t.PartitionCount()
+	undeleted := t.ReplicaCounts
+	undeleted[model.ReplicaDeletionSuccessful] = 0
+	if (x.Stage == story.DeletesReplicas || x.Stage == story.RemovesZnodes) && !partitionsAreGone {
+		p.fail("before %v, the partitions of %s are ticked off", f.At, topic)
+	}
+	if deleted, _ := x.Progress(); deleted == 0 && !x.Uncounted && f.Controller.Epoch > oldEpoch {
+		p.fail("before %v, no replica of %s is said to be deleted", f.At, topic)
+	}
+	if x.Stage == story.RemovesZnodes && undeleted != [8]int{} {
+		p.fail("before %v, the replicas of %s are ticked off", f.At, topic)
+	}
+}
+
+func (p *deletionPlay) check() {
+	for _, topic := range slices.Sorted(maps.Keys(rigTopics)) {
+		t := p.lab.frame.View.Topic(topic)
+		p.missedResponses = p.missedResponses || (t != nil && t.ReplicaCounts[model.ReplicaDeletionStarted] > 0)
+	}
+	for _, topic := range slices.Sorted(maps.Keys(rigTopics)) {
+		p.explain(words.TopicSubject(topic))
+		own := p.accountOf(p.lab, topic)
+		p.compare(topic, own, p.accountOf(p.observer, topic))
+		if p.lab.frame.View.IsQueued(topic) && own.waits == "" {
+			p.fail("%s stands still, but the lab names no blocker", topic)
+		}
+	}
+	p.explain(model.Subject{})
+}
+
+func (p *deletionPlay) explain(s model.Subject) {
+	p.lab.onCommand(model.Explain{Subject: s})
+	p.observer.onCommand(model.Explain{Subject: s})
+	p.pass(100 * time.Millisecond)
+}
+
+// shownDeletion is what one dashboard says about a topic. It is zero unless the topic is being deleted.
+type shownDeletion struct {
+	isQueued, isKnown, isStarted, isIneligible bool
+	partitions, replicas, waits                string
+}
+
+func (p *deletionPlay) compare(topic string, own, seen shownDeletion) {
+	switch isPartlyUnseen := p.missedWrite || p.missedResponses; {
+	case isPartlyUnseen && !seen.isKnown && (seen.isQueued == own.isQueued || !p.exists(model.DeleteTopicPath(topic))):
+		return
+	case isPartlyUnseen: // a last write that fails looks like a missing response
+		seen.replicas = own.replicas
+		seen.waits = own.waits
+		seen.isIneligible = own.isIneligible
+	case hasOnlineReplicaOnDeadBroker(p.lab.frame.View, topic):
+		seen.replicas = own.replicas
+	}
+	if own != seen {
+		p.fail("the lab and the observer differ on %s:\n  %+v\n  %+v", topic, own, seen)
+	}
+}
+
+func hasOnlineReplicaOnDeadBroker(v *model.View, topic string) bool {
+	for _, p := range v.Topic(topic).Partitions() {
+		if slices.ContainsFunc(p.Replicas, func(r model.ReplicaStatus) bool { return r.State == model.OnlineReplica && !v.IsLive(r.Broker) }) {
+			return true
+		}
+	}
+	return false
+}
+
+// accountOf also checks that the queue, the graphs, Inspect, Home and Why of one dashboard agree.
+func (p *deletionPlay) accountOf(d *feed, topic string) shownDeletion {
+	f := d.frame
+	x, ok := d.following.Deletion(f, topic)
+	isQueued := ok && x.Stage != story.Deleted
+	inspected := map[string]string{}
+	for _, v := range statetree.New(f, nil).Details(statetree.IDOf(words.TopicSubject(topic))).Values {
+		inspected[v.Label()] += v.Now.String() + " "
+	}
+	if !f.View.KnowsTopic(topic) {
+		return shownDeletion{}
+	}
+	if why := f.Explanation; (why.State != "not-deleting") != isQueued {
+		p.fail("%s: %s is in the queue: %t, but Why says %s", f.Mode, topic, isQueued, why.Answer)
+	}
+	if !isQueued {
+		return shownDeletion{}
+	}
+
+	shown := shownDeletion{isQueued: true, isKnown: x.Census.Known, waits: words.BlockersText(x.Waits),
+		isStarted: slices.Contains(x.Sets, model.DeletionStarted), isIneligible: slices.Contains(x.Sets, model.IneligibleForDeletion)}
+	graphs := d.following.Census(f, topic)
+	drawn := map[string]string{}
+	count := func(state graph.State, name fmt.Stringer) string {
+		n, _ := graphs.Count(state)
+		label := "  " + statetree.ShortState(name.String())
+		drawn[label] += ""
+		if n == 0 || !graphs.Known {
+			return ""
+		}
+		drawn[label] += itoa(n) + " "
+		return fmt.Sprintf("%d %s,", n, name)
+	}
+	for _, state := range model.PartitionStates {
+		shown.partitions += count(graph.OfPartitions(state), state)
+	}
+	for _, state := range model.ReplicaStates {
+		if state != model.NonExistentReplica { // the graph counts those that the controller has forgotten
+			shown.replicas += count(graph.OfReplicas(state), state)
+		}
+	}
+	for label, n := range drawn {
+		if inspected[label] != n {
+			p.fail("%s: the graphs have %q of %s in%s, and Inspect %q", f.Mode, n, topic, label, inspected[label])
+		}
+	}
+	if (inspected["deletion started"] == "yes ") != slices.Contains(x.Sets, model.DeletionStarted) {
+		p.fail("%s: the queue has %s in %v, but Inspect has %v", f.Mode, topic, x.Sets, inspected)
+	}
+	p.checkBlockers(f, &x)
+	return shown
+}
+
+func (p *deletionPlay) checkBlockers(f *model.Frame, x *story.Deletion) {
+	isOnHome := false
+	for c := range f.Attention.All {
+		isOnHome = isOnHome || (c.Kind == "deletion-blocked" && slices.Contains(c.Topics, x.Topic))
+	}
+	why := f.Explanation
+	if isBlocked := x.Waits != nil; isOnHome != isBlocked || (why.State == "waiting") != isBlocked || (isBlocked && f.Attention.DeletionsWaiting == 0) {
+		p.fail("%s: the queue says that %s waits for %v; blocked on Home: %t; Why: %s, %s", f.Mode, x.Topic, x.Waits, isOnHome, why.State, why.Answer)
+		return
+	}
+	if x.Waits == nil {
+		return
+	}
+	var brokers []int32
+	movesBlock := false
+	for _, code := range why.BlockedBy {
+		movesBlock = movesBlock || strings.HasPrefix(code, "reassignment:")
+		if id, ok := model.ParseID(strings.TrimPrefix(code, "broker:")); ok {
+			brokers = append(brokers, id)
+		}
+	}
+	slices.Sort(brokers)
+	if !slices.Equal(brokers, x.Waits.Brokers) || movesBlock != strings.Contains(x.Waits.Other, "reassignment") {
+		p.fail("%s: the queue says that %s waits for %v, and Why for %v", f.Mode, x.Topic, x.Waits, why.BlockedBy)
+	}
+}

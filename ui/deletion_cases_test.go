@@ -1,0 +1,125 @@
+package ui
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"kstate/internal/debug/replay"
+	"kstate/internal/debug/timeline"
+	"kstate/internal/zk/server"
+	"kstate/model"
+	"kstate/ui/internal/facts"
+	"kstate/ui/internal/words"
+)
+
+// do makes some changes, and lets both dashboards come to rest after each.
+func (p *deletionPlay) do(changes ...func(*deletionPlay)) {
+	for _, change := range changes {
+		p.locked(func() { change(p) })
+		p.pass(restTime)
+	}
+}
+
+func deleteOrders(p *deletionPlay) { p.cluster.deleteTopic("orders") }
+
+func killing(id int32) func(*deletionPlay) { return func(p *deletionPlay) { p.cluster.kill(id) } }
+
+func removing(path string) func(*deletionPlay) {
+	return func(p *deletionPlay) { p.cluster.write(server.Delete(path, server.AnyVersion)) }
+}
+
+func TestBlockersOfStagedDeletions(t *testing.T) {
+	type changes = []func(*deletionPlay)
+	move := func(p *deletionPlay) { p.reassign("orders") }
+	silence := func(p *deletionPlay) { p.silent[2] = &backlog{} }
+	reject := func(p *deletionPlay) { p.reject(model.OpDelete, "orders") }
+	for name, c := range map[string]struct {
+		changes    changes
+		waits, fix string
+	}{
+		"a move and a silent broker":  {changes{move, silence, deleteOrders}, "broker 2", "restart broker 2"},
+		"a move and a dead broker":    {changes{move, killing(3), deleteOrders}, "broker 3", "start broker 3"},
+		"a broker that has responded": {changes{killing(3), deleteOrders, killing(1)}, "broker 3", "start broker 3"},
+		"a new controller waits for both": {changes{killing(3), deleteOrders, killing(1), removing(model.ControllerPath)},
+			"brokers 1 and 3", "start broker"},
+		"a rejected write": {changes{reject, deleteOrders}, "a retry after an error", "move the controller"},
+		"a missing state znode": {changes{removing(model.TopicPartitionStatePath(model.TP("orders", 0))), deleteOrders},
+			"a missing state znode", "move the controller"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				p := newDeletionPlay(t, 0)
+				p.do(c.changes...)
+				p.check()
+				x, _ := p.lab.following.Deletion(p.lab.frame, "orders")
+				fix := facts.BestFix(p.lab.frame, "orders")
+				if p.faults != nil || words.BlockersText(x.Waits) != c.waits || fix == nil || !strings.HasPrefix(words.FixTitle(&fix.Remedy), c.fix) {
+					t.Errorf("%v\n%s", p.faults, p.lab.typed("4").text())
+				}
+			})
+		})
+	}
+}
+
+func TestPastAndJournalShowWhatTheObserverShowed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newDeletionPlay(t, 0)
+		p.do(killing(3))
+		failOver := removing(model.ControllerPath)
+		var shown []*model.Frame
+		for _, change := range []func(*deletionPlay){deleteOrders, failOver, removing(model.DeleteTopicPath("orders")), failOver, deleteOrders} {
+			p.do(change)
+			shown = append(shown, p.observer.frame)
+		}
+		p.do(killing(4))
+		source, err := replay.Journal(p.journal)
+		if err != nil {
+			t.Fatal(err)
+		}
+		loaded, err := source.Load(replay.Span{}, 1<<24, func(*replay.Entry) bool { return false })
+		if err != nil {
+			t.Fatal(err)
+		}
+		states := func(v *model.View) [4]any {
+			orders := v.Topic("orders")
+			return [4]any{orders.PartitionCounts, orders.ReplicaCounts, v.IsQueued("orders"), v.TopicsWithDeletionStarted.Has("orders")}
+		}
+		for i, f := range shown {
+			for _, end := range []*model.Frame{p.observer.frame, &loaded.Frame} {
+				past := timeline.FrameAt(end, end.History, end.History.After(f.Now-1000))
+				if states(past.View) != states(f.View) {
+					t.Errorf("%s, after change %d: %v, want %v", end.Mode, i, states(past.View), states(f.View))
+				}
+			}
+		}
+		holds(t, "after the failover", newScreen(shown[1], 120, 36).typed("4").text(), "? of 6", "Logs may be gone already")
+	})
+}
+
+func TestEachOracleOfDeletionsCanFail(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newDeletionPlay(t, 0)
+		p.do(killing(3), deleteOrders)
+		p.explain(words.TopicSubject("orders"))
+		sound := p.observer.frame
+		for want, plant := range map[string]func(f *model.Frame){
+			"differ on orders":       func(f *model.Frame) { f.View = f.Attention.View },
+			"but Why says":           func(f *model.Frame) { f.Explanation.State = "not-deleting" },
+			"blocked on Home: false": func(f *model.Frame) { f.Attention.Concerns = nil },
+			"and Why for":            func(f *model.Frame) { f.Explanation.BlockedBy = []string{"broker:3", "reassignment:orders-0"} },
+		} {
+			f := *sound
+			f.Explanation = new(*f.Explanation)
+			f.Attention = new(*f.Attention)
+			plant(&f)
+			p.observer.setFrame(&f)
+			p.faults = nil
+			p.compare("orders", p.accountOf(p.lab, "orders"), p.accountOf(p.observer, "orders"))
+			if !slices.ContainsFunc(p.faults, func(fault string) bool { return strings.Contains(fault, want) }) {
+				t.Errorf("no %q in %v", want, p.faults)
+			}
+		}
+	})
+}
