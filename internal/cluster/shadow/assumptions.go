@@ -83,11 +83,11 @@ func (tr *tracker) inferDeletionSetting(p *pendingChange) {
 // noteDeletionRequestGone handles a request to delete a topic that has disappeared while the topic is still there.
 // If a partition has lost its leader, the deletion has begun, and somebody else has removed the request. Otherwise
 // the controller is taken to have dropped it. v is the engine's view of the cluster.
-func (tr *tracker) noteDeletionRequestGone(v *model.View, topic string) {
+func (tr *tracker) noteDeletionRequestGone(v *model.View, topic string, seenAt int64) {
 	if !v.IsQueued(topic) || tr.tree.Find(model.TopicPath(topic)) == nil || tr.assumptions.deletionDisabled {
 		return
 	}
-	if d := tr.deletions.topics[topic]; d != nil && tr.clock.now-d.since > awaitMillis {
+	if d := tr.deletions.topics[topic]; d != nil && seenAt-d.since > awaitMillis {
 		return // a controller that refuses a request does so at once
 	}
 	for n, p := range v.Topic(topic).Partitions() {

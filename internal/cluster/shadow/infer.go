@@ -167,7 +167,7 @@ func (tr *tracker) applyUnexplained(p *pendingChange) {
 	v := tr.run.engine.View()
 	switch {
 	case p.Znode.Missing && p.ref.Kind == model.DeleteTopicZnode:
-		tr.noteDeletionRequestGone(v, p.ref.Topic)
+		tr.noteDeletionRequestGone(v, p.ref.Topic, p.at)
 	case p.Znode.Missing, p.ref.Kind != model.PartitionStateZnode, v.IsQueued(p.ref.Topic):
 		// Only the state of a partition is judged, and not while its topic is queued for deletion.
 	default:
