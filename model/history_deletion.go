@@ -138,7 +138,7 @@ func (a *deletionAccounts) note(r *Record) {
 func (a *deletionAccounts) noteZnodes(r *Record) {
 	changed := func(path string, created bool) {
 		switch ref := ParsePath(path); {
-		case ref.Kind == ControllerZnode, ref.Kind == ControllerEpochZnode:
+		case ref.Kind == ControllerEpochZnode:
 			a.Reset()
 		case ref.Kind == TopicZnode && created:
 			a.close(ref.Topic)

@@ -266,7 +266,7 @@ func (m *memory) whyIneligible(s *model.Mark) model.IneligibleReason {
 		return model.ReassignmentInProgress
 	case s.Reason == "offline replicas":
 		return model.OfflineReplicas
-	case !m.starting:
+	case m.event == nil || m.event.Event.State() != model.StateControllerChange:
 		return model.ReplicaDeletionFailed
 	}
 	for _, p := range m.Topic(s.Topic).Partitions() {
