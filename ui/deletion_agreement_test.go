@@ -311,6 +311,7 @@ func (p *deletionPlay) checkBlockers(f *model.Frame, x *story.Deletion) {
 	if x.Waits == nil {
 		return
 	}
+	p.checkFixes(f, x)
 	var brokers []int32
 	movesBlock := false
 	for _, code := range why.BlockedBy {
@@ -322,5 +323,21 @@ func (p *deletionPlay) checkBlockers(f *model.Frame, x *story.Deletion) {
 	slices.Sort(brokers)
 	if !slices.Equal(brokers, x.Waits.Brokers) || movesBlock != strings.Contains(x.Waits.Other, "reassignment") {
 		p.fail("%s: the queue says that %s waits for %v, and Why for %v", f.Mode, x.Topic, x.Waits, why.BlockedBy)
+	}
+}
+
+// checkFixes checks that no start which finishes a withdrawn deletion is offered as harmless.
+func (p *deletionPlay) checkFixes(f *model.Frame, x *story.Deletion) {
+	if p.exists(model.DeleteTopicPath(x.Topic)) {
+		return
+	}
+	for c := range f.Attention.All {
+		for _, fix := range c.Fix {
+			for _, id := range x.Waits.Brokers {
+				if len(fix.Act) == 1 && fix.Act[0] == (model.StartBroker{Broker: id}) && fix.Harm < model.LosesRecords {
+					p.fail("%s: starting broker %d deletes %s without a warning", f.Mode, id, x.Topic)
+				}
+			}
+		}
 	}
 }

@@ -44,7 +44,7 @@ func TestBlockersOfStagedDeletions(t *testing.T) {
 		"a broker that has responded": {changes{killing(3), deleteOrders, killing(1)}, "broker 3", "start broker 3"},
 		"a new controller waits for both": {changes{killing(3), deleteOrders, killing(1), removing(model.ControllerPath)},
 			"brokers 1 and 3", "start broker"},
-		"a rejected write": {changes{reject, deleteOrders}, "a retry after an error", "move the controller"},
+		"a rejected write": {changes{reject, deleteOrders}, "a new controller, after an error", "move the controller"},
 		"a missing state znode": {changes{removing(model.TopicPartitionStatePath(model.TP("orders", 0))), deleteOrders},
 			"a missing state znode", "move the controller"},
 	} {
@@ -120,6 +120,31 @@ func TestEachOracleOfDeletionsCanFail(t *testing.T) {
 			if !slices.ContainsFunc(p.faults, func(fault string) bool { return strings.Contains(fault, want) }) {
 				t.Errorf("no %q in %v", want, p.faults)
 			}
+		}
+	})
+}
+
+func TestObserverNeverBlamesAMoveThatTheControllerIgnored(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newDeletionPlay(t, 0)
+		silence := func(p *deletionPlay) { p.silent[2] = &backlog{} }
+		p.do(func(p *deletionPlay) { p.reassign("orders") }, silence, deleteOrders, killing(2), func(p *deletionPlay) { p.cluster.start(2) })
+		p.check()
+		if x, _ := p.observer.following.Deletion(p.observer.frame, "orders"); p.faults != nil || !strings.Contains(words.BlockersText(x.Waits), "a broker's response") {
+			t.Errorf("%v\n%s", p.faults, p.observer.text())
+		}
+	})
+}
+
+// The removal of a state znode just before the request looks like the end of a quick deletion.
+func TestObserverCountsTheReplicasThatANewControllerDeletesAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newDeletionPlay(t, 0)
+		p.locked(func() { removing(model.TopicPartitionStatePath(model.TP("clicks", 0)))(p) })
+		p.do(func(p *deletionPlay) { p.cluster.deleteTopic("clicks") }, removing(model.ControllerPath))
+		x, _ := p.observer.following.Deletion(p.observer.frame, "clicks")
+		if deleted, all := x.Progress(); deleted != 2 || all != 2 {
+			t.Errorf("%d of %d replicas are deleted", deleted, all)
 		}
 	})
 }

@@ -58,11 +58,16 @@ func (e *explainer) deletionCause(name string, b blocker) model.Cause {
 	case failedReplica:
 		r, _ := e.rememberedTopic(name).Partition(b.partition.Partition).Replica(id)
 		return e.failedReplica(b.partition, r)
+	case unseenResponse:
+		return model.Cause{What: ReplicaDeletionUnanswered, Holds: true, Subject: "a broker has probably not responded to the controller",
+			Evidence: []model.Evidence{e.markerEvidence(name)}, Resumes: e.hints(findUndeleted(name))}
 	case silentHost:
 		return e.unansweredDeletion(name, id)
 	}
 	return e.stallCause(name, b)
 }
+
+func findUndeleted(topic string) Plan { return look("check which broker still has logs of %s", topic) }
 
 // rememberedTopic is the topic from which its blockers were worked out.
 func (e *explainer) rememberedTopic(name string) *model.Topic {

@@ -128,11 +128,11 @@ func (e *explainer) deletion(name string) opening {
 			e.Causes = append(e.Causes, e.dirNotices(name)...)
 			unknown := "how far the deletion is, and whether a broker failed to delete a replica: only the controller knows"
 			if e.facts.Blockers[name].isQueued {
-				unknown = "whether the brokers really deleted their replicas: kstate cannot see their responses"
+				unknown = "whether the brokers really deleted their replicas: the controller's memory is only inferred"
 			}
 			e.NotKnown = append(e.NotKnown, unknown)
 			e.unlessAsked("which replicas are still on a disk, and whether one is on a failed log directory")
-			if t := e.view.Topic(name); t != nil && t.Reassigning > 0 && !e.facts.Blockers[name].isQueued {
+			if t := e.view.Topic(name); t != nil && t.Reassigning > 0 && !e.facts.Blockers[name].isQueued && e.facts.Blockers[name].begunIn == 0 {
 				e.NotKnown = append(e.NotKnown, "whether the controller waits for the reassignment: it does only if it became the controller after the deletion was requested")
 			}
 		}
@@ -182,6 +182,8 @@ func (e *explainer) deletionOpening(name string) opening {
 		return unwell("Deletion of %s may be stuck: %s", name, e.Causes[0].Subject)
 	case e.State == deletionRunning:
 		return well("Deletion of %s is running: some brokers have not answered yet", name).then(besides)
+	case e.view.TopicsWithDeletionStarted.Has(name):
+		return well("Deletion of %s has begun, and nothing blocks it", name).then(besides)
 	case e.knows(state.ControllerMemory):
 		return well("Deletion of %s is queued, and nothing blocks it", name).then(besides)
 	}
@@ -250,7 +252,9 @@ func (e *explainer) replicaStates(name string, id int32, list []int32) []model.E
 	var out []model.Evidence
 	for _, n := range list[:min(len(list), numbersShown)] {
 		r := model.Replica{TopicPartition: model.TP(name, n), Broker: id}
-		out = append(out, remembers("replica %s is %s", r, e.view.ReplicaState(r)))
+		if s := e.view.ReplicaState(r); s != model.NoReplicaState { // a failover has yet to give it one
+			out = append(out, remembers("replica %s is %s", r, s))
+		}
 	}
 	return out
 }

@@ -79,12 +79,14 @@ func (c *knownCluster) splitBlockers(blockers []blocker) (ids []int32, others []
 			if !named[b.broker] {
 				others = append(others, heldByWords[model.ReplicaDeletionFailed])
 			}
+		case unseenResponse:
+			others = append(others, "a broker's response, probably")
 		case missingState:
 			others = append(others, "a missing state znode")
 		case leftoverMark:
-			others = append(others, "a retry")
+			others = append(others, "a new controller")
 		case failedEvent:
-			others = append(others, "a retry after an error")
+			others = append(others, "a new controller, after an error")
 		}
 	}
 	slices.Sort(ids)

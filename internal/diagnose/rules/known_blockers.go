@@ -24,6 +24,7 @@ const (
 	slowHost                       // still lists logs of the topic
 	failedReplica                  // its broker responded with an error
 	silentHost                     // has not responded to StopReplica
+	unseenResponse                 // an observer cannot tell whose is missing
 	unconfirmedReplica             // its broker's response left it out
 	missingState                   // without its state znode, a partition's replicas cannot go offline
 	leftoverMark                   // the topic is still ineligible, although the cause is gone
@@ -43,7 +44,7 @@ type blocker struct {
 func (b blocker) isStall() bool { return b.kind >= unconfirmedReplica }
 
 func (b blocker) isOfBroker() bool {
-	return b.kind >= downHost && b.kind <= unconfirmedReplica && b.kind != movingPartition
+	return b.kind >= downHost && b.kind <= unconfirmedReplica && b.kind != movingPartition && b.kind != unseenResponse
 }
 
 func (b blocker) compare(other blocker) int {
@@ -98,6 +99,7 @@ type topicBlockers struct {
 	list     []blocker
 	isQueued bool         // in the controller's memory, with or without a request in ZooKeeper
 	topic    *model.Topic // that the list was made from
+	begunIn  int32        // the epoch of the controller that was seen to begin the deletion, or 0
 }
 
 // Equal reports whether two lead to the same findings.
@@ -111,10 +113,7 @@ const responseMillis = 1000
 // BlockersOf works them out for a frame, whose znodes are s. last is the result for the previous frame, or nil.
 func BlockersOf(s *state.Cluster, f *model.Frame, last Blockers) Blockers {
 	v := f.Cluster()
-	quietFor := f.Now
-	if n := f.Moment(); n > f.History.First && n <= f.History.End() {
-		quietFor -= f.History.Record(n - 1).At
-	}
+	quietFor := quietTime(f)
 	memory := deletionMemory{View: v, channels: f.Channels, now: f.Now, isQuiet: quietFor >= responseMillis}
 	topics := v.InferredDeletions.Slice()
 	if f.Controller.Self {
@@ -136,11 +135,47 @@ func BlockersOf(s *state.Cluster, f *model.Frame, last Blockers) Blockers {
 		case isUntouched && !(memory.isIdle && memory.isQuiet): // other work does not end a stall
 			x.list = slices.DeleteFunc(slices.Clone(was.list), func(b blocker) bool { return !b.isStall() })
 		case !f.Controller.Self: // a dead broker's response was only assumed, which is too little for an all-clear
-			x.list = slices.DeleteFunc(c.blockersInZnodes(name), func(b blocker) bool { return b.kind == movingPartition })
+			x.list = c.blockersOnceBegun(name, f.Now)
+		}
+		if v.TopicsWithDeletionStarted.Has(name) {
+			x.begunIn = f.Controller.Epoch
 		}
 		all[name] = x
 	}
+	for name, was := range last { // an observer may lose track of a deletion, but still knows that it has begun
+		_, isKnown := all[name]
+		if !isKnown && was.begunIn == f.Controller.Epoch && v.IsQueued(name) && v.KnowsTopic(name) {
+			all[name] = topicBlockers{list: c.blockersOnceBegun(name, f.Now), begunIn: was.begunIn}
+		}
+	}
 	return all
+}
+
+// quietTime is for how many ms nothing has happened. It is 0 at the past moment at which a response arrived.
+func quietTime(f *model.Frame) int64 {
+	h := f.History
+	n := f.Moment()
+	if n <= h.First || n > h.End() {
+		return f.Now
+	}
+	if n < h.End() {
+		if _, arrives := h.Record(n).Input.(*model.Responded); arrives {
+			return 0
+		}
+	}
+	return f.Now - h.Record(n-1).At
+}
+
+// blockersOnceBegun are those of the znodes, for a controller that did not wait for the topic's reassignments.
+func (c *knownCluster) blockersOnceBegun(topic string, now int64) []blocker {
+	all := c.blockersInZnodes(topic)
+	list := slices.DeleteFunc(all, func(b blocker) bool { return b.kind == movingPartition })
+	request, _ := c.data(model.DeleteTopicPath(topic))
+	isOld := now-request.Stat.Ctime > state.DefaultPatience.StuckAfter.Milliseconds()
+	if len(list) == 0 && len(all) > 0 && isOld { // the backlog takes it for blocked, and so never calls it overdue
+		return []blocker{{kind: unseenResponse, remembered: true}}
+	}
+	return list
 }
 
 // unreadRequests lists the deletions that a running controller has yet to queue. A failover judges them by the znodes.
@@ -169,10 +204,12 @@ func (c *knownCluster) blockersInMemory(m *deletionMemory, topic string) []block
 	found := map[blocker]bool{}
 	t := m.Topic(topic)
 	needsRestart := false // otherwise responses complete it, even if it is ineligible
+	hostIsBack := false   // and the controller has yet to hear of it
 	for n, p := range t.Partitions() {
 		for _, id := range p.Assignment.Replicas {
 			r, _ := p.Replica(id)
 			needsRestart = needsRestart || (r.State != model.ReplicaDeletionStarted && r.State != model.ReplicaDeletionSuccessful)
+			hostIsBack = hostIsBack || (c.view.IsLive(id) && !m.IsLiveOrShuttingDown(id))
 			for _, b := range c.blockersOfReplica(m, model.TP(topic, n), r) {
 				found[b] = true
 			}
@@ -187,7 +224,7 @@ func (c *knownCluster) blockersInMemory(m *deletionMemory, topic string) []block
 		}
 	}
 	switch {
-	case len(found) > 0, !m.isIdle, t == nil:
+	case len(found) > 0, !m.isIdle, hostIsBack, t == nil:
 	case isHalted:
 		found[blocker{kind: leftoverMark, reason: m.IneligibleReason(topic), remembered: true}] = true
 	case m.TopicsWithDeletionStarted.Has(topic) && t.ReplicaCounts[model.ReplicaDeletionStarted] == 0: // Kafka schedules no retry

@@ -38,7 +38,23 @@ func (c *knownCluster) findHalfDeleted() map[string]state.Verdict {
 	maps.DeleteFunc(found, func(topic string, verdict state.Verdict) bool {
 		return verdict != state.Yes && c.cannotElect(model.TP(topic, 0))
 	})
+	for _, topic := range c.queuedWithoutRequest() { // the brokers' answers may be missing, or older than the removal
+		if t := c.view.Topic(topic); found[topic] != state.Yes && t.PartitionCounts[model.OfflinePartition] == t.PartitionCount() {
+			found[topic] = state.Undecided
+		}
+	}
 	return found
+}
+
+// queuedWithoutRequest lists the topics that the controller will delete although their requests were removed.
+func (c *knownCluster) queuedWithoutRequest() (topics []string) {
+	for topic, x := range c.facts.Blockers {
+		if x.isQueued && c.view.KnowsTopic(topic) && !c.view.IsQueued(topic) {
+			topics = append(topics, topic)
+		}
+	}
+	slices.Sort(topics)
+	return topics
 }
 
 func (c *knownCluster) cannotElect(tp model.TopicPartition) bool {

@@ -74,3 +74,34 @@ func TestAnUnblockedDeletionStillWaitsForAFailedLogDirectory(t *testing.T) {
 		t.Errorf("blocked by %v: %s", e.BlockedBy, e.Answer)
 	}
 }
+
+func TestStartingTheBrokerOfAWithdrawnDeletionCostsItsRecords(t *testing.T) {
+	b := newBench(t, 1, 2, 3)
+	b.create("t", 1, 2, 3)
+	b.kill(3)
+	b.delete("t")
+	s := b.znodesOfDeletion()
+	s.Apply(model.Znode{Path: model.DeleteTopicPath("t"), Missing: true})
+	state := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: model.NoLeader, ISR: []int32{3}}}
+	s.Apply(model.Znode{Path: model.TopicPartitionStatePath(model.TP("t", 0)), Data: model.EncodePartitionState(state)}) // as in any outage
+	c := OfCluster(s).WithBlockers(BlockersOf(s, b.frame(), nil))
+	for _, p := range []Plan{c.bringBack([]int32{3}), moveController()} {
+		if c.withCostOfHalfDeletions(p).harm < model.LosesRecords {
+			t.Errorf("%s is harmless", p.Words())
+		}
+	}
+}
+
+func TestDeletionIsNotStuckWhileItsBrokerRegisters(t *testing.T) {
+	b := newBench(t, 1, 2, 3)
+	b.create("t", 1, 2, 3)
+	registration := b.peek(model.BrokerIDPath(3))
+	b.kill(3)
+	b.delete("t")
+	s := b.znodesOfDeletion()
+	blocked := BlockersOf(s, b.frame(), nil)
+	s.Apply(registration)
+	if list := BlockersOf(s, b.frame(), blocked)["t"].list; len(blocked["t"].list) != 1 || len(list) > 0 {
+		t.Errorf("blocked by %v, and then by %v", blocked["t"].list, list)
+	}
+}

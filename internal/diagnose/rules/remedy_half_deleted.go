@@ -2,6 +2,7 @@ package rules
 
 import (
 	"fmt"
+	"slices"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -46,17 +47,22 @@ func (adv *adviser) lookForLogs(same []*model.Finding) []Proposal {
 func (adv *adviser) withCostOfHalfDeletions(p Plan) Plan {
 	var emptied, finished []string
 	condition := ""
-	replacesController := len(adv.halfDeleted()) > 0 && adv.replacesController(p)
-	for _, topic := range sorted(adv.halfDeleted()) {
-		isCertain := adv.halfDeleted()[topic] == state.Yes
+	queued := adv.queuedWithoutRequest()
+	topics := slices.Concat(sorted(adv.halfDeleted()), queued)
+	slices.Sort(topics)
+	replacesController := len(topics) > 0 && adv.replacesController(p)
+	for _, topic := range slices.Compact(topics) {
+		verdict, hasBegun := adv.halfDeleted()[topic]
+		isCertain := verdict == state.Yes
 		switch {
 		case isCertain && p.Has(CancelDeletion):
+		case replacesController && !hasBegun:
 		case replacesController:
 			emptied = append(emptied, topic)
 		case overlap(p.Brokers(model.ActionStart, model.ActionStartEmpty), adv.downHosts(topic)):
 			finished = append(finished, topic)
 		}
-		if !isCertain {
+		if !isCertain && !slices.Contains(queued, topic) {
 			condition = "if a deletion request was removed by hand, "
 		}
 	}

@@ -33,7 +33,10 @@ var deletionRules = []Rule{
 		}),
 		Frame: checkHeldDeletions,
 		FrameRemedies: func(adv *adviser, _ *model.Frame, f *model.Finding) []Plan {
-			if first := adv.deletionBlockers(f.Topic)[0]; first.isStall() || first.kind == failedReplica {
+			switch first := adv.deletionBlockers(f.Topic)[0]; {
+			case first.kind == unseenResponse:
+				return []Plan{findUndeleted(f.Topic)}
+			case first.isStall(), first.kind == failedReplica:
 				return []Plan{adv.restartDeletion(f.Topic)}
 			}
 			return nil
