@@ -35,7 +35,7 @@ func TestAFollowedController(t *testing.T) {
 		f := besideFrame()
 		topic, _ := f.View.TopicsToBeDeleted.Last()
 		f.Attention = &model.Attention{Deletions: map[string]model.Deletion{topic: {Waits: &model.Blockers{Brokers: []int32{2}}}}}
-		holds(t, "a deletion from before", newScreen(f, size.w, size.h).typed("4", "4").text(), "? of 2", "waits for broker 2", "has not seen its steps", "~ is inferred")
+		holds(t, "a deletion from before", newScreen(f, size.w, size.h).typed("4", "4").text(), "? of 2", "waits for broker 2", "has missed some steps", "~ is inferred")
 		seen := *f
 		first := model.Replica{TopicPartition: model.TP(topic, 0), Broker: f.View.Assignment(model.TP(topic, 0)).Replicas[0]}
 		seen.History = after(&model.Mark{Topic: topic, Set: model.ToBeDeleted, On: true},

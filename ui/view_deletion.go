@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"slices"
 	"strings"
 
 	"kstate/internal/query"
@@ -66,6 +67,10 @@ func (d *dashboard) howToStep() string {
 	fix := facts.BestFix(f, topic)
 	switch {
 	case f.Past != nil || fix == nil || story.FoundAbout(f.Attention, topic).Waits == nil:
+		return ""
+	case f.Attention.View != nil && !f.Attention.View.IsQueued(topic): // without its request, the fix is to cancel it
+		return ""
+	case len(fix.Act) > 0 && !slices.ContainsFunc(fix.Act, startsWork):
 		return ""
 	case f.Mode.Beside() || f.OnStandby():
 		return "To step the rest on a copy: L, then f and s."

@@ -34,7 +34,7 @@ var topicRows = &rowKind[string, facts.TopicRow]{
 			return ids
 		}},
 	},
-	columns: []gridColumn[facts.TopicRow]{{"TOPIC", "topic", nil}, {"PARTITIONS", "partitions", nil}, {"OFFLINE", "leaderless", nil},
+	columns: []gridColumn[facts.TopicRow]{{"TOPIC", "topic", nil}, {"PARTITIONS", "partitions", nil}, {"OFFLINE STATE", "leaderless", nil},
 		{"RF", "rf", facts.TopicRow.FactorText}, {"MIN ISR", "min-isr", facts.TopicRow.MinISRText}, {"NOTES", "notes", nil}},
 	spare: []string{"leaderless", "partitions"},
 	short: words.ShortName,

@@ -6,7 +6,7 @@ import (
 	"kstate/model"
 )
 
-// The column OFFLINE does not count such a partition, so its topic would look well.
+// The column OFFLINE STATE does not count such a partition, so its topic would look well.
 func TestATopicWithAnUnreadStateHasANote(t *testing.T) {
 	c := labCluster()
 	c.SetUnseen(model.TP("orders", 0), "NOAUTH")

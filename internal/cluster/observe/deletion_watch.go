@@ -129,7 +129,8 @@ func (o *Observer) reportDeletion(st DeletionStatus, now int64) {
 	if st.Inferred {
 		mark = "~ "
 	}
-	if !o.admin.deleting[st.Topic] {
+	isLeftToFindings := o.opt.Judged != nil && st.BlockedBy != nil // those of a dashboard know more than the znodes
+	if !o.admin.deleting[st.Topic] && !isLeftToFindings {
 		o.out.notify(level, mark+st.Text())
 	}
 	o.out.emit(Event{Type: DeletionEvent, At: now, What: st.Text(), Topic: st.Topic, State: string(st.State), Reason: st.Why, BlockedBy: st.BlockedBy, Evidence: evidence(st.Inferred)})

@@ -174,7 +174,7 @@ func DeletionLines(f *model.Frame, x *story.Deletion) []line {
 	}
 	lines := []line{joinStages(stages...)}
 	if x.Stage == story.StageUnknown {
-		lines[0] = line{margin, {faint, "ZooKeeper does not show how far it is, and kstate has not seen its steps"}}
+		lines[0] = line{margin, {faint, "ZooKeeper does not show how far it is, and kstate has missed some steps"}}
 	}
 	if x.Stage == story.Inherited {
 		lines[0] = line{margin, {warn, "Logs may be gone already: a new controller does not know, and starts over."}}

@@ -60,7 +60,7 @@ func TestDeletionStages(t *testing.T) {
 		story.DeletesReplicas: "   ✓ queued ─ ✓ partitions gone ─ ● deleting replicas ─ ○ znodes removed",
 		story.Deleted:         "   ✓ queued ─ ✓ partitions gone ─ ✓ replicas deleted ─ ✓ znodes removed",
 		story.Inherited:       "   Logs may be gone already: a new controller does not know, and starts over.",
-		story.StageUnknown:    "   ZooKeeper does not show how far it is, and kstate has not seen its steps",
+		story.StageUnknown:    "   ZooKeeper does not show how far it is, and kstate has missed some steps",
 	} {
 		checkPicture(t, stageWords[stage][0], pictureOfLines(DeletionLines(sample.LabFrame(), &story.Deletion{Stage: stage})), want)
 	}

@@ -178,10 +178,11 @@ func (w *Following) Deletion(f *model.Frame, topic string) (x Deletion, ok bool)
 	records := w.deletions.topics[topic]
 	found := FoundAbout(f.Attention, topic)
 	x = Deletion{Topic: topic, Retries: -1, Since: found.Since, Waits: found.Waits, Sets: setsOf(v, topic)}
-	switch t, known := v.Topic(topic), v.KnowsTopic(topic); {
+	t := v.Topic(topic)
+	switch known := v.KnowsTopic(topic); {
 	case known && v.IsQueued(topic):
-		x.Inferred = v.InferredDeletions.Has(topic)
-		x.Census = Census{t.PartitionCounts, t.ReplicaCounts, !f.Mode.Beside() || x.Inferred, true}
+		x.Inferred = f.Mode.Beside()
+		x.Census = Census{t.PartitionCounts, t.ReplicaCounts, !x.Inferred || v.InferredDeletions.Has(topic), true}
 		x.addRecords(records, f.Moment())
 		x.setStage(f, records)
 	case known && found != model.Deletion{}:

@@ -3,7 +3,6 @@ package story
 import (
 	"slices"
 
-	"kstate/internal/statetree"
 	"kstate/model"
 )
 
@@ -189,7 +188,8 @@ func (w *Following) Census(f *model.Frame, topic string) Census {
 		w.undoInferred(f, &w.Cluster, &c)
 		return c
 	}
-	if x, ok := w.Deletion(f, topic); ok && (x.Census.Known || statetree.FollowsZnodes(f)) { // logs have states of their own
+	isOfLogs := f.Past != nil && f.Past.NoZnodes // which have states of their own
+	if x, ok := w.Deletion(f, topic); ok && (x.Census.Known || !isOfLogs) {
 		return x.Census
 	}
 	if t := f.View.Topic(topic); f.View.KnowsTopic(topic) {

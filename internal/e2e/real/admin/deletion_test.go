@@ -29,11 +29,12 @@ func followInterruptedDeletion(t *testing.T, version string) {
 	c.TermBroker(3)
 	c.WaitBrokers(1, 2)
 	logs := realkafka.FollowLogs(c.LogPath(1), c.LogPath(2))
-	pane := clitest.OpenPane(t, 160, 50, "admin", "--zookeeper", c.Connect())
+	pane := clitest.OpenPane(t, 120, 36, "admin", "--zookeeper", c.Connect())
 	pane.Await(clitest.Timeout, "the controller", clitest.Holding("follows the controller"))
 	pane.Keys("4")
 
 	logged := map[string]string{} // the last state of each partition and replica
+	t.Cleanup(func() { t.Log("the controller has logged", logged) })
 	read := func() {
 		transitions, err := logs.Next()
 		if err != nil {
