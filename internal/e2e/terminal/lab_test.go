@@ -203,8 +203,8 @@ func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 			p.Keys("Home", "Down", "Right") // the partitions of orders
 			p.Await(clitest.Timeout, "the partitions", clitest.Holding("orders-0"))
 			p.Keys("Enter")
-			p.Await(clitest.Timeout, "the difference", func(text string) bool {
-				return strings.Contains(text, "NonExistent") && strings.Contains(text, "≠") && strings.Contains(text, "~Offline")
+			p.Await(clitest.Timeout, "a state that no znode contradicts", func(text string) bool {
+				return clitest.Holding("[6 Inspect]", "Partition orders-0", "NonExistent", "ZooKeeper")(text) && !strings.Contains(text, "≠")
 			})
 			p.Keys("1")
 			p.Asked("S", "Start a broker", clitest.ClearLine, "3", "y")
