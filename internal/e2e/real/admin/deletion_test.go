@@ -7,6 +7,9 @@ import (
 	"maps"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
@@ -15,6 +18,7 @@ import (
 )
 
 // A deletion is blocked, inherited, cancelled and requested again. Each time, admin shows what the controller has logged.
+// There are three ZooKeeper servers and three brokers, which ask for a login.
 func TestRealAdminFollowsAnInterruptedDeletion(t *testing.T) {
 	for _, version := range []string{"3.9.2", "2.6.3"} {
 		t.Run(version, func(t *testing.T) { followInterruptedDeletion(t, version) })
@@ -22,10 +26,17 @@ func TestRealAdminFollowsAnInterruptedDeletion(t *testing.T) {
 }
 
 func followInterruptedDeletion(t *testing.T, version string) {
-	zooKeeper := realkafka.StartZooKeeper(t, realkafka.Require(t, realkafka.Versions[0]))
-	c := realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{ZooKeeper: zooKeeper.Addr})
+	ensemble := realkafka.StartSecured(t, realkafka.Require(t, realkafka.Versions[0]), realkafka.Security{Servers: 3})
+	c := realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{Login: true, ZooKeeper: strings.TrimSuffix(ensemble.Connect, "/kafka")})
 	c.CreateTopic("orders", [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
 	realtest.WholeISRs(t, c, "orders")
+	producer := c.Client()
+	go func() {
+		for t.Context().Err() == nil {
+			producer.ProduceSync(t.Context(), &kgo.Record{Topic: "orders"}) // it fails once the deletion has begun
+			time.Sleep(50 * time.Millisecond)
+		}
+	}()
 	c.TermBroker(3)
 	c.WaitBrokers(1, 2)
 	logs := realkafka.FollowLogs(c.LogPath(1), c.LogPath(2))
