@@ -74,9 +74,6 @@ func (l *deletionLedger) resync(tree *znodes.Tree) {
 func (l *deletionLedger) forgetQueue() {
 	for _, d := range l.topics {
 		d.queued = false
-		if d.goneAt == 0 { // the new controller deletes the forgotten replicas once more
-			maps.DeleteFunc(d.replicas, func(_ model.Replica, s model.ReplicaState) bool { return s == model.NonExistentReplica })
-		}
 	}
 }
 

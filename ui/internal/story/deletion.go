@@ -10,17 +10,18 @@ import (
 
 // deletionRecords are the records of one topic's deletion that its memory does not show.
 type deletionRecords struct {
-	first           int    // it has none before
-	requested       int    // the beginning of the event that has the first one
-	queued, deleted int    // model.Now if there is no such record
-	blocked         int    // where it first became ineligible; 0 if it has not
-	queuedAt        int64  // ms since 1970
-	retries         []int  // when it was retried, once for each event
-	retriedIn       uint64 // the event of the last
-	partitions      int    // that were removed
-	forgotten       []int  // when each replica was
-	olderRetries    int    // whose records the history has dropped
-	inherited       int    // where a new controller first queued it; model.Now if none has
+	first            int    // it has none before
+	requested        int    // the beginning of the event that has the first one
+	queued, deleted  int    // model.Now if there is no such record
+	blocked          int    // where it first became ineligible; 0 if it has not
+	queuedAt         int64  // ms since 1970
+	retries          []int  // when it was retried, once for each event
+	retriedIn        uint64 // the event of the last
+	partitions       int    // that were removed
+	forgotten        []int  // when each replica was
+	forgottenEarlier int    // how many were before the deletion last started
+	olderRetries     int    // whose records the history has dropped
+	inherited        int    // where a new controller first queued it; model.Now if none has
 }
 
 // deletionLog finds them for each topic.
@@ -106,6 +107,7 @@ func (l *deletionLog) noteMark(s *model.Mark, r *model.Record, n int) {
 	}
 	switch {
 	case s.Set == model.DeletionStarted:
+		x.forgottenEarlier = max(x.forgottenEarlier, len(x.forgotten))
 		x.forgotten = nil // by an earlier controller, or after a reassignment
 	case s.Set == model.ToBeDeleted && !s.On:
 		x.deleted = n
@@ -228,6 +230,9 @@ func (x *Deletion) addRecords(records *deletionRecords, n int) {
 	x.Retries = records.olderRetries + countBefore(records.retries, n)
 	if x.Stage == Deleted || slices.Contains(x.Sets, model.DeletionStarted) {
 		x.Census.replicas[model.NonExistentReplica] += countBefore(records.forgotten, n)
+	}
+	if x.Stage == Deleted && records.forgotten == nil { // an observer reports that step only once
+		x.Census.replicas[model.NonExistentReplica] = records.forgottenEarlier
 	}
 	if x.Since == 0 && x.Stage != Deleted && records.queued < n {
 		x.Since = records.queuedAt
