@@ -29,9 +29,17 @@ func (d electing) preview(s model.Strategy, scope model.Scope) *model.ElectionPr
 	d.Press(model.PreviewElection{Strategy: s, Scope: scope})
 	f = d.Await("the preview is there", func(f *model.Frame) bool {
 		p := f.Preview
-		return p != nil && p != before && p.Strategy == s && p.Scope == scope
+		return p != nil && !isSamePreview(p, before) && p.Strategy == s && p.Scope == scope
 	})
 	return f.Preview
+}
+
+// isSamePreview also recognizes the copy that each new answer of the brokers makes. before may be nil.
+func isSamePreview(p, before *model.ElectionPreview) bool {
+	if before == nil || len(p.Results) == 0 || len(before.Results) == 0 {
+		return p == before
+	}
+	return &p.Results[0] == &before.Results[0]
 }
 
 // elected is the effect of an election on a partition.
