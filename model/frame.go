@@ -172,6 +172,8 @@ func (c *Channel) Silent(now int64) int64 {
 
 // SilentDeleter is the connection to a broker that should delete a replica of the topic and
 // does not answer; nil if there is none. The controller waits for it as long as it is up.
+//
+// Deprecated: Attention.Deletions has all that blocks a deletion.
 func (f *Frame) SilentDeleter(topic string) *Channel {
 	t := f.View.Topic(topic)
 	if t == nil || t.ReplicaCounts[ReplicaDeletionStarted] == 0 {

@@ -56,7 +56,9 @@ func (tr *tracker) dropEvent() {
 		case *model.MoveReplica:
 			touched[s.Topic] = true
 		case *model.Call:
-			touched[model.ParsePath(s.Ops[0].Path).Topic] = true
+			for i := range s.Ops {
+				touched[model.ParsePath(s.Ops[i].Path).Topic] = true
+			}
 		}
 		move, ok := r.Step.(*model.MovePartition)
 		if ok && move.To != model.OnlinePartition && move.To != move.From && !tr.deleting(move.Topic) {

@@ -105,3 +105,15 @@ func TestDeletionIsNotStuckWhileItsBrokerRegisters(t *testing.T) {
 		t.Errorf("blocked by %v, and then by %v", blocked["t"].list, list)
 	}
 }
+
+func TestRequestOfUnknownAgeIsNotOverdue(t *testing.T) {
+	const anHour = 3_600_000
+	for created, want := range map[int64]int{0: 0, 1: 1} {
+		s := newBench(t, 1, 2).znodesOfDeletion()
+		s.Apply(model.Znode{Path: model.TopicPath("t"), Data: []byte(`{"version":2,"partitions":{"0":[2,1]},"adding_replicas":{"0":[2]},"removing_replicas":{"0":[1]}}`)})
+		s.Apply(model.Znode{Path: model.DeleteTopicPath("t"), Stat: model.Stat{Ctime: created}})
+		if list := OfCluster(s).blockersOnceBegun("t", anHour); len(list) != want {
+			t.Errorf("created at %d: %v", created, list)
+		}
+	}
+}
