@@ -3,11 +3,14 @@ package ui
 import (
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"regexp"
 	"slices"
 	"strings"
+	"testing"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/lab"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 	"kstate/ui/internal/graph"
@@ -15,6 +18,27 @@ import (
 )
 
 // This file is the part of TestAStepDoesOnlyWhatWasAnnounced that tries all step sizes, and the warnings of a loss.
+
+// The random operations reach this case only with some timings. The new replica joins the ISR and is elected in one event.
+func TestAReassignmentThatEndsInOneStepIsNoLoss(t *testing.T) {
+	t.Parallel()
+	wire := &receivedRequests{}
+	o, l := openScenarioIn(t, lab.Options{OnBrokerEvent: wire.note}, "moved", "brokers 3\ntopic orders assignment 1,2\nstart:\n wait idle\n")
+	o.resize(200, 40)
+	o.play("4|space|~PAUSED")
+	s := &randomStepper{operator: o, lab: l, random: rand.New(rand.NewPCG(1, 57)), wire: wire}
+	tp := model.TP("orders", 0)
+	target := []int32{3, 2}
+
+	s.cause(model.Reassign{TopicPartition: tp, Target: target})
+	for !slices.Equal(s.frame.Cluster().Assignment(tp).Replicas, target) {
+		s.until("the next event", func() bool { return s.frame.At != nil })
+		s.stepBy(model.EventGrain)
+	}
+	if got, _ := stateIn(new(l.Cluster().Store().Znodes()), tp); got.Leader != 3 {
+		t.Errorf("broker %d leads, want the new replica on broker 3", got.Leader)
+	}
+}
 
 // riskyCommands lead to a loss of records that blind operations seldom reach: by turns a deletion that a broker's
 // return resumes, and an unclean election.
@@ -67,9 +91,11 @@ func (s *randomStepper) chooseSize(size model.Grain) {
 var saysElection = regexp.MustCompile(`Next ═  (Elect |.*then elect leaders)`)
 
 // stepByAnySize takes all steps that there are, each with a random size.
-func (s *randomStepper) stepByAnySize() {
+func (s *randomStepper) stepByAnySize() { s.stepBy(stepSizes...) }
+
+func (s *randomStepper) stepBy(sizes ...model.Grain) {
 	for s.hasNextStep() {
-		s.chooseSize(pick(s.random, stepSizes))
+		s.chooseSize(pick(s.random, sizes))
 		panes := s.readPanes()
 		warnings := s.readWarnings()
 		pictures := s.pictures()
@@ -80,11 +106,12 @@ func (s *randomStepper) stepByAnySize() {
 		s.until("the next pause", func() bool { return s.frame.Run == model.Paused && s.frame.Position > held.Position })
 
 		did := stepEffects{before: &before, after: new(s.lab.Cluster().Store().Znodes())}
+		did.records = s.foreseeableRecords(held)
 		taken := map[graph.Edge]bool{}
 		sent := map[delivery]bool{}
 		chose := false
 		elects := false
-		for _, r := range s.foreseeableRecords(held) {
+		for _, r := range did.records {
 			if decision, ok := r.Step.(*model.Elect); ok && decision.Verdict.Leader != model.NoLeader {
 				chose = true
 			}
@@ -230,13 +257,40 @@ func (x *stepEffects) loss() (how string) {
 	}
 	znodes.Diff(x.before, x.after, func(z model.Znode) {
 		tp := model.ParsePath(z.Path).TopicPartition()
-		was, existed := stateIn(x.before, tp)
-		is, exists := stateIn(x.after, tp)
-		if existed && exists && is.Leader != model.NoLeader && !slices.Contains(was.ISR, is.Leader) {
-			how = tp.String() + " gets a leader from outside its ISR"
+		states := x.statesOf(tp)
+		for i := 1; i < len(states); i++ {
+			if leader := states[i].Leader; leader != model.NoLeader && !slices.Contains(states[i-1].ISR, leader) {
+				how = tp.String() + " gets a leader from outside its ISR"
+			}
 		}
 	})
 	return how
+}
+
+// statesOf lists the states that a partition went through, in order. The first and the last are not enough to judge an
+// election, because one event can add a replica to the ISR and then elect it.
+func (x *stepEffects) statesOf(tp model.TopicPartition) (states []model.LeaderAndIsr) {
+	if first, ok := stateIn(x.before, tp); ok {
+		states = append(states, first)
+	}
+	for _, r := range x.records {
+		if !isWrite(r.Step) || r.Result == nil {
+			continue
+		}
+		for i, result := range r.Result.Ops {
+			op := r.Step.(*model.Call).Ops[i]
+			if op.Path != model.TopicPartitionStatePath(tp) || result.Code != model.CodeOK {
+				continue
+			}
+			if written, ok, err := model.DecodePartitionState(op.Path, op.Data); ok && err == nil {
+				states = append(states, written.LeaderAndIsr)
+			}
+		}
+	}
+	if last, ok := stateIn(x.after, tp); ok {
+		states = append(states, last)
+	}
+	return states
 }
 
 // movesAway reports whether a reassignment removes a replica. The new replicas have its records by then.

@@ -247,6 +247,7 @@ type stepEffects struct {
 	raced         bool
 	before, after *znodes.Tree
 	sent          []*model.Send
+	records       []*model.Record // only if the step may write a znode twice
 }
 
 func stateIn(t *znodes.Tree, tp model.TopicPartition) (model.LeaderAndIsr, bool) {
