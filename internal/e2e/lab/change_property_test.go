@@ -208,6 +208,19 @@ func (p *planProperty) check(c writingCommand) {
 	}
 	want := standingAfter(t, before, c, live)
 	p.awaitExport(line+" has led to\n"+want, func(f *state.Snapshot) bool { return standingOf(f) == want })
+	if c.line == "controller move" {
+		p.awaitFailover()
+	}
+}
+
+// awaitFailover waits until the controller serves clients again. ZooKeeper has its new epoch before that.
+func (p *planProperty) awaitFailover() {
+	p.T.Helper()
+	wait.For(p.T, "the end of the failover", func() bool {
+		path := filepath.Join(p.T.TempDir(), "tree.json")
+		o := clitest.Kstate(p.T, "export", "--zookeeper", p.Addr, "--out", path, "--bootstrap-server", p.controller)
+		return o.Code == clitest.ExitOK
+	})
 }
 
 func reportOf(t *testing.T, o clitest.Output) (r clitest.ChangeOutput) {

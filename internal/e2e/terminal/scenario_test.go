@@ -47,6 +47,8 @@ func TestSettingsAndDisksInATerminal(t *testing.T) {
 	p.Await(clitest.Timeout, "the restart", clitest.Holding("the controller was restarted, because Kafka"))
 	p.Await(clitest.Timeout, "the controller again", clitest.Holding("kstate epoch 2"))
 	p.Keys("2")
+	// A new controller has its epoch before it has read the topics, and D needs a selected row.
+	p.Await(clitest.Timeout, "the selected topic", clitest.Holding("Topic clicks"))
 	p.Asked("D", "delete topic clicks", "y")
 	p.Keys("v")
 	p.Await(clitest.Timeout, "that the marker is dropped", clitest.Holding("removing topics [clicks] since delete topic is disab"))
