@@ -52,6 +52,7 @@ func (s *Story) update(h model.HistoryView, elections *electionLog) {
 		}
 		if r.Passed {
 			s.reported = false
+			s.begun = false // if a pause interrupts the report, its rest must not join the phase before
 		}
 		if r.Passed || s.noteAbandonment(r, n) {
 			continue
