@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -81,11 +82,31 @@ func (s *randomStepper) cause(c model.Command) {
 	})
 }
 
-// chooseSize also waits for the forecast.
+// chooseSize also waits for a forecast that knows the brokers which are registered now.
 func (s *randomStepper) chooseSize(size model.Grain) {
 	s.adoptStepSize(size)
-	s.until("the forecast", func() bool { return s.frame.Forecast != nil && s.frame.Forecast.Step.Grain == size })
+	s.until("the forecast", func() bool {
+		f := s.frame.Forecast
+		return f != nil && f.Step.Grain == size && !s.brokersChangedSince(f)
+	})
 	s.dirty = true
+}
+
+// brokersChangedSince reports whether a broker has registered or left since a forecast was made.
+func (s *randomStepper) brokersChangedSince(f *model.Forecast) (changed bool) {
+	if f.Records[0].Before == nil { // it was made without znodes
+		return true
+	}
+	then, _ := znodes.Of(f.Records[0].Before)
+	znodes.Diff(&then, new(s.lab.Cluster().Store().Znodes()), func(z model.Znode) {
+		changed = changed || path.Dir(z.Path) == model.BrokerIDsPath
+	})
+	return changed
+}
+
+func listsBrokers(r *model.Record) bool {
+	call, ok := r.Step.(*model.Call)
+	return ok && slices.ContainsFunc(call.Ops, func(op model.Op) bool { return op.Path == model.BrokerIDsPath })
 }
 
 var saysElection = regexp.MustCompile(`Next ═  (Elect |.*then elect leaders)`)
@@ -107,6 +128,10 @@ func (s *randomStepper) stepBy(sizes ...model.Grain) {
 
 		did := stepEffects{before: &before, after: new(s.lab.Cluster().Store().Znodes())}
 		did.records = s.foreseeableRecords(held)
+		if slices.ContainsFunc(did.records, listsBrokers) && s.brokersChangedSince(held.Forecast) {
+			// Brokers start and stop in the background. No screen can announce one that does so just as the key is pressed.
+			continue
+		}
 		taken := map[graph.Edge]bool{}
 		sent := map[delivery]bool{}
 		chose := false
@@ -295,6 +320,8 @@ func (x *stepEffects) statesOf(tp model.TopicPartition) (states []model.LeaderAn
 
 // movesAway reports whether a reassignment removes a replica. The new replicas have its records by then.
 func (x *stepEffects) movesAway(tp model.TopicPartition, broker int32) bool {
-	view := state.ClusterOf(state.SnapshotOf(*x.before, nil)).View()
-	return slices.Contains(view.Assignment(tp).Removing, broker)
+	was := state.ClusterOf(state.SnapshotOf(*x.before, nil)).View().Assignment(tp)
+	is := state.ClusterOf(state.SnapshotOf(*x.after, nil)).View().Assignment(tp)
+	hasLeft := len(is.Replicas) > 0 && !slices.Contains(is.Replicas, broker) // one event can be a whole reassignment
+	return slices.Contains(was.Removing, broker) || hasLeft
 }
