@@ -18,6 +18,7 @@ type deletionAccounts struct {
 	*Cluster       // has only the topics with an account
 	znodes   *View // from which their leaders and assignments were last copied
 	opening  bool  // the running event has opened an account
+	joining  bool  // that deletion had begun earlier
 }
 
 func newDeletionAccounts() *deletionAccounts {
@@ -26,22 +27,22 @@ func newDeletionAccounts() *deletionAccounts {
 
 // frozenAccounts are the accounts before the first record of a chunk. The zero value has none.
 type frozenAccounts struct {
-	view, znodes *View
-	opening      bool
+	view, znodes     *View
+	opening, joining bool
 }
 
 func (a *deletionAccounts) freeze() frozenAccounts {
 	if a == nil || a.TopicsToBeDeleted.Len()+a.TopicsIneligibleForDeletion.Len() == 0 {
 		return frozenAccounts{}
 	}
-	return frozenAccounts{a.Freeze(), a.znodes, a.opening}
+	return frozenAccounts{a.Freeze(), a.znodes, a.opening, a.joining}
 }
 
 func (f frozenAccounts) thaw() *deletionAccounts {
 	if f.view == nil {
 		return newDeletionAccounts()
 	}
-	return &deletionAccounts{f.view.Thaw(), f.znodes, f.opening}
+	return &deletionAccounts{f.view.Thaw(), f.znodes, f.opening, f.joining}
 }
 
 // foldDeletions returns about how many bytes the record has added to the accounts.
@@ -161,6 +162,7 @@ func (a *deletionAccounts) mark(s *Mark, before *Moment) {
 	isResumed := s.Set == IneligibleForDeletion && !s.On // that takes every replica through its states again
 	if isQueued || (isResumed && !a.IsQueued(s.Topic)) {
 		a.open(s.Topic, before)
+		a.joining = !isQueued
 	}
 	switch {
 	case isQueued, !a.IsQueued(s.Topic):
@@ -170,6 +172,9 @@ func (a *deletionAccounts) mark(s *Mark, before *Moment) {
 		a.start(s.Topic)
 	case s.On:
 		a.MarkIneligible(s.Topic, s.Why)
+		if a.opening && a.joining { // a broker that is still down may have responded earlier
+			a.doubt(s.Topic)
+		}
 	default:
 		a.ClearIneligible(s.Topic)
 	}
@@ -200,6 +205,9 @@ func (a *deletionAccounts) open(topic string, before *Moment) {
 
 // start also takes back the responses that were assumed so far: an observer repeats this mark when it doubts them.
 func (a *deletionAccounts) start(topic string) {
+	if a.TopicsWithDeletionStarted.Has(topic) {
+		a.doubt(topic)
+	}
 	a.BeginTopicDeletion(topic)
 	for n, p := range a.Topic(topic).Partitions() {
 		for _, r := range p.Replicas {
@@ -210,10 +218,15 @@ func (a *deletionAccounts) start(topic string) {
 	}
 }
 
+func (a *deletionAccounts) doubt(topic string) {
+	cow.Put(&a.DoubtedDeletions.s, a.gen, topic, struct{}{})
+}
+
 // close leaves the topic in topicsIneligibleForDeletion, as Kafka does.
 func (a *deletionAccounts) close(topic string) {
 	cow.Remove(&a.TopicsToBeDeleted.s, a.gen, topic)
 	cow.Remove(&a.TopicsWithDeletionStarted.s, a.gen, topic)
+	cow.Remove(&a.DoubtedDeletions.s, a.gen, topic)
 	cow.Remove(&a.topics, a.gen, topic)
 	a.last = nil
 }
@@ -282,42 +295,59 @@ func (a *deletionAccounts) addTo(znodes *View, isPresent bool) *View {
 	if a.TopicsToBeDeleted.Len() == 0 {
 		return znodes
 	}
+	for name, stored := range cow.Changed(&a.znodes.topics, &znodes.topics) {
+		if stored.Known && a.IsQueued(name) {
+			a.catchUp(a.znodes.Topic(name), stored)
+		}
+	}
 	accounts := a.Freeze()
 	c := znodes.Thaw()
 	c.InferredDeletions = accounts.TopicsToBeDeleted
 	c.TopicsWithDeletionStarted = accounts.TopicsWithDeletionStarted
-	for t := range accounts.Topics() {
-		stored := znodes.knownTopic(t.Name)
-		if stored == nil && isPresent && !znodes.IsQueued(t.Name) { // the znodes are the first to show that it is over
-			cow.Remove(&c.InferredDeletions.s, c.gen, t.Name)
-			cow.Remove(&c.TopicsWithDeletionStarted.s, c.gen, t.Name)
-			continue
+	c.DoubtedDeletions = accounts.DoubtedDeletions
+	isOver := map[string]bool{} // the znodes are the first to show that
+	for name := range cow.Changed(&znodes.TopicsToBeDeleted.s, &accounts.TopicsToBeDeleted.s) {
+		if isPresent && !znodes.KnowsTopic(name) {
+			isOver[name] = true
+			cow.Remove(&c.InferredDeletions.s, c.gen, name)
+			cow.Remove(&c.TopicsWithDeletionStarted.s, c.gen, name)
+			cow.Remove(&c.DoubtedDeletions.s, c.gen, name)
+		} else {
+			c.QueueTopicDeletion(name)
 		}
-		if old := a.znodes.Topic(t.Name); stored != nil && stored != old {
-			a.catchUp(old, stored)
-			t = a.Topic(t.Name)
-		}
-		c.putAccount(accounts, t, stored)
 	}
-	a.Freeze() // the result shares what catchUp has changed
+	for t := range accounts.Topics() {
+		if !isOver[t.Name] {
+			c.replaceTopic(t)
+		}
+	}
+	c.copyIneligible(znodes, accounts)
 	return c.Freeze()
 }
 
-// putAccount replaces the topic old, which may be nil.
-func (c *Cluster) putAccount(accounts *View, t, old *Topic) {
-	if old != nil {
+func (c *Cluster) replaceTopic(t *Topic) {
+	old, ok := cow.Swap(&c.topics, c.gen, t.Name, t)
+	if !ok {
+		cow.Put(&c.topics, c.gen, t.Name, t)
+	}
+	if ok && old.Known {
 		c.addCounts(old, -1)
 	} else {
 		c.TopicCount++
 	}
 	c.addCounts(t, +1)
-	cow.Put(&c.topics, c.gen, t.Name, t)
-	c.QueueTopicDeletion(t.Name)
-	switch why := accounts.IneligibleReason(t.Name); why {
-	case c.IneligibleReason(t.Name):
-	case "":
-		c.ClearIneligible(t.Name)
-	default:
-		c.MarkIneligible(t.Name, why)
+}
+
+// copyIneligible prefers the accounts wherever the znodes disagree with them.
+func (c *Cluster) copyIneligible(znodes, accounts *View) {
+	for name := range cow.Changed(&accounts.ineligibleReasons, &znodes.ineligibleReasons) {
+		if c.InferredDeletions.Has(name) {
+			c.ClearIneligible(name)
+		}
+	}
+	for name, why := range cow.Changed(&znodes.ineligibleReasons, &accounts.ineligibleReasons) {
+		if c.InferredDeletions.Has(name) {
+			c.MarkIneligible(name, why)
+		}
 	}
 }

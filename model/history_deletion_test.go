@@ -109,3 +109,26 @@ func TestAccountCopiesOnlyTheZnodesThatChanged(t *testing.T) {
 		t.Errorf("%v allocations for 100 partitions, and %v for 10,000", small, large)
 	}
 }
+
+func TestAccountDoubtsResponsesThatItCannotKnow(t *testing.T) {
+	resumed := Record{Step: &Mark{Topic: "t", Set: IneligibleForDeletion}}
+	halted := Record{Step: &Mark{Topic: "t", Set: IneligibleForDeletion, On: true, Why: OfflineReplicas}}
+	lost := Record{Step: &Log{}, Untraced: "t"}
+	for name, c := range map[string]struct {
+		records []Record
+		doubted bool
+	}{
+		"overdue":                  {[]Record{{Step: &Mark{Topic: "t", Set: DeletionStarted, On: true}}}, true},
+		"retried":                  {[]Record{resumed, halted}, false},
+		"joined":                   {[]Record{lost, resumed}, false},
+		"joined, and halted again": {[]Record{lost, resumed, halted}, true},
+	} {
+		h, znodes := observedDeletion(3)
+		for _, r := range c.records {
+			h.Append(r)
+		}
+		if v := h.WithDeletions(znodes.Freeze()); !v.InferredDeletions.Has("t") || v.DoubtedDeletions.Has("t") != c.doubted {
+			t.Errorf("%s: inferred %v, doubted %v", name, v.InferredDeletions.Slice(), v.DoubtedDeletions.Slice())
+		}
+	}
+}
