@@ -43,6 +43,9 @@ func (tr *tracker) startEngine(quiet bool) {
 	cfg.IBP, _ = inferred.Protocol() // only a configured protocol can be invalid
 	cfg.InterBrokerListener = tr.listener()
 	cfg.BrokerConfig = engine.WithDynamicSettings(nil, id, tr.znodeData)
+	if quiet {
+		tr.loseDeletions(tr.cannotResume)
+	}
 	tr.startEngineWith(cfg, epoch, quiet)
 	tr.run.release = inferred.Release()
 }

@@ -127,3 +127,28 @@ func completesDeletion(v *model.View, topic string, broker int32) bool {
 	}
 	return true
 }
+
+// cannotResume reports whether a restarted engine would leave a deletion with wrong replica states. It sends no
+// StopReplica while a broker is down, so it gets no outstanding response. And a replica that is still in sync was never
+// taken offline, whatever the last engine has reported.
+func (tr *tracker) cannotResume(topic string) bool {
+	awaitsResponse, lacksBroker := false, false
+	for r, state := range tr.deletions.topics[topic].replicas {
+		if deletionHasStarted(state) && tr.isInSync(r) {
+			return true
+		}
+		awaitsResponse = awaitsResponse || state == model.ReplicaDeletionStarted
+		lacksBroker = lacksBroker || tr.tree.Find(model.BrokerIDPath(r.Broker)) == nil
+	}
+	return awaitsResponse && lacksBroker
+}
+
+// isInSync does not count the last member of an ISR unless it leads, because Kafka never removes that one.
+func (tr *tracker) isInSync(r model.Replica) bool {
+	z := tr.tree.Znode(model.TopicPartitionStatePath(r.TopicPartition))
+	state, exists, _ := model.DecodePartitionState(z.Path, z.Data)
+	if !exists || tr.changes.oldestOf(z.Path) != nil {
+		return false
+	}
+	return state.Leader == r.Broker || (len(state.ISR) > 1 && slices.Contains(state.ISR, r.Broker))
+}
