@@ -49,12 +49,13 @@ type deletionPlay struct {
 	faults []string
 
 	// What an observer cannot have seen in this controller's term; see docs/fidelity.md.
-	missedResponses bool // a broker was silent during a deletion
-	missedWrite     bool // one was rejected, so its event was given up
+	unanswered     map[model.Replica]bool // their brokers did not respond to StopReplica
+	missedResponse bool                   // there has been such a replica
+	missedWrite    bool                   // one was rejected, so its event was given up
 }
 
 func newDeletionPlay(t *testing.T, seed int) *deletionPlay {
-	return &deletionPlay{deletionRig: newDeletionRig(t), random: rand.New(rand.NewPCG(uint64(seed), 114))}
+	return &deletionPlay{deletionRig: newDeletionRig(t), random: rand.New(rand.NewPCG(uint64(seed), 114)), unanswered: map[model.Replica]bool{}}
 }
 
 func (p *deletionPlay) fail(format string, args ...any) {
@@ -154,7 +155,8 @@ func (p *deletionPlay) failOver(ops ...server.Op) {
 		p.pass(time.Second)
 	}
 	p.locked(func() {
-		p.missedResponses = false
+		clear(p.unanswered)
+		p.missedResponse = false
 		p.missedWrite = false
 		p.cluster.Store.Multi(p.cluster.brokers, append(ops, server.Delete(model.ControllerPath, server.AnyVersion)))
 	})
@@ -193,9 +195,14 @@ func (p *deletionPlay) checkStop(topic string, oldEpoch int32) {
 }
 
 func (p *deletionPlay) check() {
-	for _, topic := range slices.Sorted(maps.Keys(rigTopics)) {
-		t := p.lab.frame.View.Topic(topic)
-		p.missedResponses = p.missedResponses || (t != nil && t.ReplicaCounts[model.ReplicaDeletionStarted] > 0)
+	maps.DeleteFunc(p.unanswered, func(r model.Replica, _ bool) bool { return !p.lab.frame.View.IsQueued(r.Topic) })
+	for topic := range rigTopics {
+		for _, r := range assignedReplicas(p.lab.frame.View, topic) {
+			if p.lab.frame.View.ReplicaState(r) == model.ReplicaDeletionStarted {
+				p.unanswered[r] = true
+				p.missedResponse = true
+			}
+		}
 	}
 	for _, topic := range slices.Sorted(maps.Keys(rigTopics)) {
 		p.explain(words.TopicSubject(topic))
@@ -216,33 +223,55 @@ func (p *deletionPlay) explain(s model.Subject) {
 
 // shownDeletion is what one dashboard says about a topic. It is zero unless the topic is being deleted.
 type shownDeletion struct {
-	isQueued, isKnown, isStarted, isIneligible bool
-	partitions, replicas, waits                string
+	isQueued, isKnown, isDoubted, isStarted, isIneligible bool
+	partitions, waits                                     string
 }
 
 func (p *deletionPlay) compare(topic string, own, seen shownDeletion) {
-	switch isPartlyUnseen := p.missedWrite || p.missedResponses; {
-	case isPartlyUnseen && !seen.isKnown && (seen.isQueued == own.isQueued || !p.exists(model.DeleteTopicPath(topic))):
+	mayBeUnknown := p.missedWrite || p.missedResponse
+	isUnanswered := slices.ContainsFunc(assignedReplicas(p.lab.frame.View, topic), func(r model.Replica) bool { return p.unanswered[r] })
+	switch {
+	case mayBeUnknown && !seen.isKnown && (seen.isQueued == own.isQueued || !p.exists(model.DeleteTopicPath(topic))):
 		return
-	case isPartlyUnseen: // a last write that fails looks like a missing response
-		seen.replicas = own.replicas
-		seen.waits = own.waits
-		seen.isIneligible = own.isIneligible
-	case hasOnlineReplicaOnDeadBroker(p.lab.frame.View, topic):
-		seen.replicas = own.replicas
+	case mayBeUnknown && seen.isDoubted: // a last write that fails looks like a missing response
+		own.isDoubted = true
+		own.isIneligible = false
+		own.waits = seen.waits
+	case own.isQueued && seen.isKnown:
+		p.compareReplicas(topic)
+	}
+	if isUnanswered { // an observer cannot name the silent broker
+		own.waits = seen.waits
 	}
 	if own != seen {
 		p.fail("the lab and the observer differ on %s:\n  %+v\n  %+v", topic, own, seen)
 	}
 }
 
-func hasOnlineReplicaOnDeadBroker(v *model.View, topic string) bool {
-	for _, p := range v.Topic(topic).Partitions() {
-		if slices.ContainsFunc(p.Replicas, func(r model.ReplicaStatus) bool { return r.State == model.OnlineReplica && !v.IsLive(r.Broker) }) {
-			return true
+func (p *deletionPlay) compareReplicas(topic string) {
+	own := p.lab.frame.View
+	awaitsRetry := func(s model.ReplicaState) bool {
+		return s == model.OfflineReplica || s == model.ReplicaDeletionIneligible
+	}
+	for _, r := range assignedReplicas(own, topic) {
+		switch is, shown := own.ReplicaState(r), p.observer.frame.View.ReplicaState(r); {
+		case is == shown:
+		case p.unanswered[r] && shown == model.ReplicaDeletionSuccessful: // the response is assumed
+		case p.missedResponse && awaitsRetry(is) && awaitsRetry(shown): // and so is the retry that it causes
+		case is == model.OnlineReplica && !own.IsLive(r.Broker): // assigned to a stopped broker
+		default:
+			p.fail("%v is %v, but the observer shows %v", r, is, shown)
 		}
 	}
-	return false
+}
+
+func assignedReplicas(v *model.View, topic string) (list []model.Replica) {
+	for n, p := range v.Topic(topic).Partitions() {
+		for _, id := range p.Assignment.Replicas {
+			list = append(list, model.Replica{TopicPartition: model.TP(topic, n), Broker: id})
+		}
+	}
+	return list
 }
 
 // accountOf also checks that the queue, the graphs, Inspect, Home and Why of one dashboard agree.
@@ -267,12 +296,13 @@ func (p *deletionPlay) accountOf(d *feed, topic string) shownDeletion {
 	shown := shownDeletion{isQueued: true, isKnown: x.Census.Known, waits: words.BlockersText(x.Waits),
 		isStarted: slices.Contains(x.Sets, model.DeletionStarted), isIneligible: slices.Contains(x.Sets, model.IneligibleForDeletion)}
 	graphs := d.following.Census(f, topic)
+	shown.isDoubted = graphs.Known && !graphs.Knows(graph.OfReplicas(model.ReplicaDeletionSuccessful))
 	drawn := map[string]string{}
 	count := func(state graph.State, name fmt.Stringer) string {
 		n, _ := graphs.Count(state)
 		label := "  " + statetree.ShortState(name.String())
 		drawn[label] += ""
-		if n == 0 || !graphs.Known {
+		if n == 0 || !graphs.Knows(state) {
 			return ""
 		}
 		drawn[label] += itoa(n) + " "
@@ -283,7 +313,7 @@ func (p *deletionPlay) accountOf(d *feed, topic string) shownDeletion {
 	}
 	for _, state := range model.ReplicaStates {
 		if state != model.NonExistentReplica { // the graph counts those that the controller has forgotten
-			shown.replicas += count(graph.OfReplicas(state), state)
+			count(graph.OfReplicas(state), state)
 		}
 	}
 	for label, n := range drawn {

@@ -33,6 +33,9 @@ func (t *Tree) Details(id ID) (d Details) {
 	if t.now.hidesStates(s.Topic) {
 		d.Notes = append(d.Notes, "ZooKeeper does not show the states of a deletion, and kstate has not seen its steps.")
 	}
+	if t.now.view.DoubtedDeletions.Has(s.Topic) {
+		d.Notes = append(d.Notes, "ZooKeeper does not show which brokers have deleted their replicas.")
+	}
 	if t.now.isOfLogs() {
 		d.Notes = append(d.Notes, "This is only what the records have mentioned so far.")
 	}
@@ -120,7 +123,7 @@ func (m *moment) counts() (v values) {
 
 func (m *moment) topicCounts(t *model.Topic) (v values) {
 	count := func(state fmt.Stringer, n int) {
-		if !m.hidesStates(t.Name) {
+		if !m.hidesState(t.Name, state.String()) {
 			v.addCount(state, n)
 		}
 	}
@@ -163,6 +166,10 @@ func (m *moment) deletionValues(topic string) (v values) {
 		started = unknown
 	}
 	v.addOf(attrNamed, "deletion started", started)
+	if m.view.DoubtedDeletions.Has(topic) {
+		v.addOf(attrNamed, "ineligible", unknown)
+		return v
+	}
 	if m.view.TopicsIneligibleForDeletion.Has(topic) {
 		return append(v, Named("ineligible", "yes: "+m.view.IneligibleReason(topic).Text()))
 	}

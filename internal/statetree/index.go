@@ -84,7 +84,8 @@ func (x *indexer) sharesTopic(name string) bool {
 }
 
 func (x *indexer) showsStatesAlike(topic string) bool {
-	return x.now.hidesStates(topic) == x.before.hidesStates(topic)
+	sameDoubt := x.now.view.DoubtedDeletions.Has(topic) == x.before.view.DoubtedDeletions.Has(topic)
+	return sameDoubt && x.now.hidesStates(topic) == x.before.hidesStates(topic)
 }
 
 // visitPartition does the work of visitMemory without looking up each row, which takes seconds in a large cluster.

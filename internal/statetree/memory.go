@@ -91,7 +91,7 @@ func (m *moment) knowsLeadership(p *model.Partition) bool {
 
 // state takes the name of the state that the view has for a partition or replica of a topic.
 func (m *moment) state(topic, name string) Datum {
-	if m.hidesStates(topic) || (m.inferred && name == "") {
+	if m.hidesState(topic, name) || (m.inferred && name == "") {
 		return unknown
 	}
 	return textOf(name)

@@ -125,6 +125,11 @@ func (m *moment) hidesStates(topic string) bool {
 	return m.ofZnodes && m.view.IsQueued(topic) && !m.view.InferredDeletions.Has(topic)
 }
 
+// hidesState is hidesStates for one state. Only that of the partitions does not depend on the brokers' responses.
+func (m *moment) hidesState(topic, state string) bool {
+	return m.hidesStates(topic) || (m.view.DoubtedDeletions.Has(topic) && state != model.NonExistentPartition.String())
+}
+
 // isOfLogs reports whether the view has only what a controller has happened to mention.
 func (m *moment) isOfLogs() bool { return m.inferred && !m.ofZnodes }
 

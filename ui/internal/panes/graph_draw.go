@@ -217,8 +217,12 @@ func (s *Scene) drawCounts(a area, m model.Machine, offer func(GraphItem, []area
 		a.Put(x, 0, faint, "not known")
 	}
 	for _, state := range graph.States(m) {
-		if n, _ := s.Count(state); n > 0 {
-			end := a.Put(x, 0, lookOf(&s.Census, state).st, itoa(n)+" "+state.Short())
+		if n, _ := s.Count(state); n > 0 && s.Known {
+			count := itoa(n)
+			if !s.Knows(state) {
+				count = words.NotKnown
+			}
+			end := a.Put(x, 0, lookOf(&s.Census, state).st, count+" "+state.Short())
 			offer(GraphItem{From: state}, []area{a.Sub(x, 0, end-x, 1)})
 			x = end + keyGap
 		}

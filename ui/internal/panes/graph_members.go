@@ -47,7 +47,7 @@ func membersOf(c *story.Census, s graph.State, w, widest int) span {
 	look, text := lookOf(c, s), itoa(n)+" "
 	room := w - len(text)
 	switch {
-	case !c.Known:
+	case !c.Knows(s):
 		return span{faint, words.NotKnown}
 	case n == 0:
 		return span{faint, ""}

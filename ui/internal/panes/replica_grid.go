@@ -53,7 +53,9 @@ type GridRow struct {
 }
 
 func GridRowOf(f *model.Frame, p query.Partition) GridRow {
-	return GridRow{Partition: p, unknown: p.Deleting && f.Mode.Beside() && !f.View.InferredDeletions.Has(p.Name.Topic)}
+	v := f.Cluster()
+	isTraced := v.InferredDeletions.Has(p.Name.Topic) && !v.DoubtedDeletions.Has(p.Name.Topic)
+	return GridRow{Partition: p, unknown: p.Deleting && f.Mode.Beside() && !isTraced}
 }
 
 func (p GridRow) sign(f *model.Frame, id int32) ReplicaSign {

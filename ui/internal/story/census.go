@@ -11,6 +11,18 @@ type Census struct {
 	replicas   [8]int
 	Known      bool
 	Deleting   bool // it is of a topic that is being deleted, so to be offline is no trouble
+	doubted    bool // it includes one of View.DoubtedDeletions
+}
+
+// Knows reports whether the count of a state is known.
+func (c *Census) Knows(s graph.State) bool {
+	switch s.Replica {
+	case model.NoReplicaState:
+		return c.Known
+	case model.ReplicaDeletionStarted, model.ReplicaDeletionSuccessful:
+		return c.Known && !c.doubted
+	}
+	return c.Known && !(c.doubted && c.Deleting) // in a whole cluster, these are mostly of other topics
 }
 
 // counts are those of a state's machine, with the place of that state.

@@ -184,12 +184,14 @@ func (w *Following) Deletion(f *model.Frame, topic string) (x Deletion, ok bool)
 	switch known := v.KnowsTopic(topic); {
 	case known && v.IsQueued(topic):
 		x.Inferred = f.Mode.Beside()
-		x.Census = Census{t.PartitionCounts, t.ReplicaCounts, !x.Inferred || v.InferredDeletions.Has(topic), true}
+		x.Census = Census{partitions: t.PartitionCounts, replicas: t.ReplicaCounts, Deleting: true}
+		x.Census.Known = !x.Inferred || v.InferredDeletions.Has(topic)
+		x.Census.doubted = v.DoubtedDeletions.Has(topic)
 		x.addRecords(records, f.Moment())
 		x.setStage(f, records)
 	case known && found != model.Deletion{}:
 		x.Stage = Requested
-		x.Census = Census{t.PartitionCounts, t.ReplicaCounts, true, false}
+		x.Census = Census{partitions: t.PartitionCounts, replicas: t.ReplicaCounts, Known: true}
 		x.Uncounted = f.Event != nil && f.Event.Event.State() == model.StateControllerChange
 	case !known && records != nil && (records.deleted < f.Moment() || isGoneNow(f, topic)):
 		x = Deletion{Topic: topic, Stage: Deleted, Census: Census{Known: true, Deleting: true}, Inferred: f.Mode.Beside()}
@@ -203,7 +205,7 @@ func (w *Following) Deletion(f *model.Frame, topic string) (x Deletion, ok bool)
 
 func setsOf(v *model.View, topic string) (sets []model.DeletionSet) {
 	for set, has := range []bool{model.ToBeDeleted: v.IsQueued(topic), model.DeletionStarted: v.TopicsWithDeletionStarted.Has(topic),
-		model.IneligibleForDeletion: v.TopicsIneligibleForDeletion.Has(topic)} {
+		model.IneligibleForDeletion: v.TopicsIneligibleForDeletion.Has(topic) && !v.DoubtedDeletions.Has(topic)} {
 		if has {
 			sets = append(sets, model.DeletionSet(set))
 		}
@@ -263,7 +265,7 @@ func (x *Deletion) setStage(f *model.Frame, records *deletionRecords) {
 		x.Stage = RemovesPartitions
 	}
 	mayHaveResponded := x.Inferred && f.Past == nil && x.Census.replicas[model.ReplicaDeletionStarted] > 0
-	x.Uncounted = deleted == 0 && (isInherited || mayHaveResponded)
+	x.Uncounted = deleted == 0 && (isInherited || mayHaveResponded || x.Census.doubted)
 }
 
 // FoundAbout is what the findings say about the deletion of a topic; zero if they are not ready.

@@ -185,6 +185,7 @@ func (w *Following) Census(f *model.Frame, topic string) Census {
 	}
 	if topic == "" {
 		c := Census{partitions: f.View.PartitionCounts, replicas: f.View.ReplicaCounts, Known: true}
+		c.doubted = f.View.DoubtedDeletions.Len() > 0
 		w.undoInferred(f, &w.Cluster, &c)
 		return c
 	}
