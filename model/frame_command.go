@@ -95,6 +95,9 @@ type (
 	PreviewElection struct {
 		Strategy Strategy
 		Scope    Scope
+		// Stops previews all elections that follow if the Scope's broker fails, or with ControlledShutdownStrategy
+		// shuts down.
+		Stops bool
 	}
 	// Inspect chooses what the inspector shows.
 	Inspect struct {

@@ -20,7 +20,7 @@ type ElectionPreview struct {
 	Logs map[TopicPartition]LogEnds
 
 	Tally   ElectionTally
-	Groups  []PreviewGroup   // by effect, then the largest first
+	Groups  []PreviewGroup   // by harm and effect, then the largest first
 	Leaders []LeaderCount    // by broker
 	Changes map[Strategy]int // how many leaders each strategy would change; in a large scope, not all are counted
 	// Uneven tells that another order of the replicas is the better way: no strategy was asked for and none helps,
@@ -28,7 +28,27 @@ type ElectionPreview struct {
 	Uneven bool
 	// Drained are the brokers that look drained, if it is Uneven and no leader changes. Another order would undo that.
 	Drained []int32
+	// Stop is nil unless this answers PreviewElection.Stops. Leaders is then nil if there are no results to count.
+	Stop *StopVerdict
 }
+
+// StopVerdict says whether a broker is safe to stop.
+type StopVerdict struct {
+	Safe      string   // why it is; empty unless that is known
+	Objection string   // why it is not, unless the results' harms already show that
+	Unknown   []string // what could make the result worse
+}
+
+// StopHarm is the worst that stopping a broker does to a partition, or 0.
+type StopHarm uint8
+
+// The harms, from the least to the worst.
+const (
+	StopRejectsWrites StopHarm = iota + 1 // with acks=all
+	StopTakesOffline
+	StopIsHeldUp // a controlled shutdown cannot move its leader, so it then goes offline
+	StopLosesRecords
+)
 
 // PreviewResult is the result for one partition. If Error is ErrNone, Verdict.New would
 // be written.
@@ -37,6 +57,7 @@ type PreviewResult struct {
 	OldLeader int32
 	Verdict   Verdict
 	Error     KafkaError
+	Harm      StopHarm
 	Why       string
 }
 
@@ -106,7 +127,8 @@ func LossText(lossy []TopicPartition, n int) string {
 // PreviewGroup are the partitions on which an election has the same effect, for the same reason.
 type PreviewGroup struct {
 	Effect ElectionEffect
-	Why    string // only for CannotChange
+	Harm   StopHarm // if set, the effects within the group may differ
+	Why    string   // only for CannotChange
 	Count  int
 	Shown  []int // indexes into ElectionPreview.Results; may be fewer than Count
 }
@@ -128,6 +150,7 @@ func (p *ElectionPreview) Summarize(v *View, results []PreviewResult) {
 	type reason struct {
 		effect ElectionEffect
 		why    string
+		harm   StopHarm
 	}
 	groups := map[reason]int{}
 	gains, loses := map[int32]int{}, map[int32]int{}
@@ -141,17 +164,22 @@ func (p *ElectionPreview) Summarize(v *View, results []PreviewResult) {
 			gains[r.Verdict.Leader]++
 			loses[r.OldLeader]++
 		}
+		p.Tally[key.effect]++
+		if r.Harm != 0 {
+			key = reason{effect: ChangesLeader, harm: r.Harm}
+		}
 		if _, known := groups[key]; !known {
-			groups[key], p.Groups = len(p.Groups), append(p.Groups, PreviewGroup{Effect: key.effect, Why: key.why})
+			groups[key], p.Groups = len(p.Groups), append(p.Groups, PreviewGroup{Effect: key.effect, Harm: key.harm, Why: key.why})
 		}
 		g := &p.Groups[groups[key]]
 		if g.Count++; g.Count <= previewShown {
 			g.Shown, p.Results = append(g.Shown, len(p.Results)), append(p.Results, *r)
 		}
-		p.Tally[key.effect]++
 	}
 	p.Total = len(results)
-	slices.SortStableFunc(p.Groups, func(a, b PreviewGroup) int { return cmp.Or(cmp.Compare(a.Effect, b.Effect), b.Count-a.Count) })
+	slices.SortStableFunc(p.Groups, func(a, b PreviewGroup) int {
+		return cmp.Or(cmp.Compare(b.Harm, a.Harm), cmp.Compare(a.Effect, b.Effect), b.Count-a.Count)
+	})
 	for _, b := range v.BrokerStatuses() {
 		p.Leaders = append(p.Leaders, LeaderCount{Broker: b.ID, Before: b.Leads, Gains: gains[b.ID], Loses: loses[b.ID]})
 	}

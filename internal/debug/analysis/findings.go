@@ -49,7 +49,7 @@ type diagnosis struct {
 	explained explained
 	untried   time.Time // since when the findings wait for their remedies; zero if they don't
 
-	ofFindings, ofExplanation trial
+	ofFindings, ofExplanation, ofStop trial
 }
 
 // busyTimeout is how long remedies wait for a controller that is at work. Trying them takes long, and
@@ -76,6 +76,7 @@ func (d *diagnosis) update(j *job) {
 	if found != nil || !d.untried.IsZero() {
 		d.publishFindings(j, &s, found)
 	}
+	d.updateStopPreview(j, &s)
 	if d.explained.due(j) && !d.worker.abandoned(j) {
 		d.updateExplanation(j, &s)
 	}

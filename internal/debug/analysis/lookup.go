@@ -14,8 +14,8 @@ import (
 // lookUp gives the answers that need no rules: they only read znodes.
 func (w *Worker) lookUp(j *job) {
 	f := j.frame
-	previews := j.election != nil && j.answers.Preview == nil
-	hasPreview := j.answers.Preview != nil && f.Asking != nil
+	previews := j.election != nil && !j.previewsStop() && j.answers.Preview == nil
+	hasPreview := j.answers.Preview != nil && !j.previewsStop() && f.Asking != nil
 	plansLeaders := j.leaders != nil && j.answers.Leaders == nil
 	drop, drops := j.wantedDrop()
 	if !holdsStep(f) && !previews && !hasPreview && !plansLeaders && !drops {

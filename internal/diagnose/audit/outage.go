@@ -41,6 +41,11 @@ type Outage struct {
 // IfDown tells what happens if these brokers stop. It stops them on a copy, one after the other, where the
 // present controller goes on. The error is an UnknownError if nobody can tell.
 func (a *Result) IfDown(ctx context.Context, brokers ...int32) (*Outage, error) {
+	return a.judgeOutage(ctx, brokers, func(up []int32) (*whatif.Difference, error) { return stopOnCopy(ctx, a.Snapshot, a.Cluster, up) })
+}
+
+// judgeOutage calls stop with those of the brokers that are up, if the answer needs a copy.
+func (a *Result) judgeOutage(ctx context.Context, brokers []int32, stop func(up []int32) (*whatif.Difference, error)) (*Outage, error) {
 	o := &Outage{Broker: brokers[0], Brokers: brokers, Offline: []string{}, Refusing: []string{}, Lost: []string{}}
 	if a.Cluster.Pasted() {
 		return a.ifDownInPaste(o)
@@ -62,7 +67,7 @@ func (a *Result) IfDown(ctx context.Context, brokers ...int32) (*Outage, error) 
 	if o.Reason = a.nobodyActs(up); o.Reason != "" {
 		return o, nil
 	}
-	d, err := stopOnCopy(ctx, a.Snapshot, a.Cluster, up)
+	d, err := stop(up)
 	if err != nil {
 		return nil, err
 	}
@@ -116,8 +121,23 @@ func (a *Result) dropChanging(d *whatif.Difference, brokers []int32) state.Chang
 	return changing
 }
 
-// stopOnCopy leaves out the topics that could not be read: what happens to the others is certain all the same.
 func stopOnCopy(ctx context.Context, snap *state.Snapshot, whole *state.Cluster, brokers []int32) (*whatif.Difference, error) {
+	now, err := copyForStop(ctx, snap, whole, brokers)
+	if err != nil {
+		return nil, err
+	}
+	defer now.Close()
+	after := now.Fork()
+	defer after.Close()
+	defer after.CountSteps(ctx, "stopping "+state.NameBrokers(brokers)+" on a copy").End()
+	if err := after.Change(stopSteps(whole, brokers)...); err != nil {
+		return nil, err
+	}
+	return whatif.Compare(now, after), nil
+}
+
+// copyForStop leaves out the topics that could not be read: what happens to the others is certain all the same.
+func copyForStop(ctx context.Context, snap *state.Snapshot, whole *state.Cluster, brokers []int32) (*whatif.Copy, error) {
 	if known := whole.Coverage(); known.Lacks(state.States) != nil {
 		snap = snap.OnlyTopics(func(topic string) bool { return known.LacksOf(topic, state.States) == nil })
 	}
@@ -125,21 +145,17 @@ func stopOnCopy(ctx context.Context, snap *state.Snapshot, whole *state.Cluster,
 	if err != nil {
 		return nil, source.Unknown(fmt.Errorf("the controller cannot be copied, so kstate does not know what it would do: %w", err))
 	}
-	defer now.Close()
-	after := now.Fork()
-	defer after.Close()
-	defer after.CountSteps(ctx, "stopping "+state.NameBrokers(brokers)+" on a copy").End()
-	var steps []model.Change
+	return now, nil
+}
+
+func stopSteps(whole *state.Cluster, brokers []int32) (steps []model.Change) {
 	for _, id := range brokers {
 		steps = append(steps, model.Change{Do: "broker_down", Broker: id})
 	}
 	if slices.Contains(brokers, whole.Controller().ID) {
 		steps = append(steps, model.Change{Do: "delete", Path: model.ControllerPath}) // another one takes over
 	}
-	if err := after.Change(steps...); err != nil {
-		return nil, err
-	}
-	return whatif.Compare(now, after), nil
+	return steps
 }
 
 // lossIfAssumedWrong is an error if stopping the brokers loses records for another value of an unknown setting. As

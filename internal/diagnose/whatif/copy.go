@@ -31,6 +31,7 @@ type Copy struct {
 	drawn   map[model.Uuid]bool
 
 	steps         *progress.Task // may be nil
+	trace         *stopTrace     // may be nil
 	keepsRequests bool           // for the report of TakeOver and Do; they are larger than the controller's memory
 
 	brokers    *brokers   // nil if a new controller takes over, and no broker answers
@@ -159,6 +160,8 @@ func (c *Copy) run() error {
 			if !c.keepsRequests {
 				c.world.Sent = nil
 			}
+		case *model.Elect:
+			c.trace.note(s)
 		case *model.Draw:
 			c.drawn[r.ID] = true
 		case *model.Call:

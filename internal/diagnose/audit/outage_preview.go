@@ -1,0 +1,91 @@
+package audit
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
+	"kstate/internal/diagnose/whatif"
+	"kstate/model"
+)
+
+// PreviewStop is Result.PreviewStop for the last look.
+func (m *Monitor) PreviewStop(c model.PreviewElection) *model.ElectionPreview {
+	result := &Result{m.audit, m.audit.checker.FindingsExcept(nil, rules.ByBroker, nil)}
+	return result.PreviewStop(context.Background(), c)
+}
+
+// PreviewStop lets the broker of a scope fail or shut down on a copy, and judges the result as IfDown does.
+func (a *Result) PreviewStop(ctx context.Context, c model.PreviewElection) *model.ElectionPreview {
+	p := &model.ElectionPreview{Strategy: c.Strategy, Scope: c.Scope, Stop: &model.StopVerdict{}}
+	brokers := []int32{c.Scope.Subject.Broker}
+	d, failed := a.previewOnCopy(ctx, p, brokers)
+	o, unknown := a.judgeOutage(ctx, brokers, func([]int32) (*whatif.Difference, error) { return d, failed })
+	if unknown == nil && !o.Safe {
+		showsHarm := len(p.Groups) > 0 && p.Groups[0].Harm != 0
+		isAboutHarm := len(o.Offline)+len(o.Refusing)+len(o.Lost) > 0
+		if !showsHarm || !isAboutHarm || len(d.Guessed) > 0 {
+			p.Stop.Objection = o.Reason
+		}
+	}
+	switch err := cmp.Or(unknown, failed); {
+	case err != nil:
+		p.Stop.Unknown = []string{err.Error()}
+	case o.Safe:
+		p.Stop.Safe = o.Reason
+	default:
+		p.Stop.Unknown = a.unknownHarm(ctx, brokers, d)
+	}
+	return p
+}
+
+// previewOnCopy fills in the results of a preview.
+func (a *Result) previewOnCopy(ctx context.Context, p *model.ElectionPreview, brokers []int32) (*whatif.Difference, error) {
+	if up, err := a.upOf(brokers); len(up) == 0 {
+		return nil, cmp.Or(err, errors.New(state.NameBrokers(brokers)+" is not registered"))
+	}
+	now, err := copyForStop(ctx, a.Snapshot, a.Cluster, brokers)
+	if err != nil {
+		return nil, err
+	}
+	defer now.Close()
+	after := now.Fork()
+	defer after.Close()
+	after.TraceStop()
+	if p.Strategy == model.ControlledShutdownStrategy {
+		if err := after.ShutDown(brokers[0]); err != nil {
+			return nil, err
+		}
+	}
+	if err := after.Change(stopSteps(a.Cluster, brokers)...); err != nil {
+		return nil, err
+	}
+	d := whatif.Compare(now, after)
+	if d.NoController == nil {
+		p.Summarize(a.Cluster.View(), after.StopResults(now, d))
+	}
+	return d, nil
+}
+
+// unknownHarm says how unknown settings could make a harmful stop worse. IfDown has its answer without that.
+func (a *Result) unknownHarm(ctx context.Context, brokers []int32, d *whatif.Difference) (texts []string) {
+	if len(d.Offline)+a.Cluster.Health().Offline > 0 {
+		for _, alt := range state.Alternatives(a.Snapshot, a.Cluster) {
+			if other, err := stopOnCopy(ctx, alt.Snapshot, alt.Cluster, brokers); err != nil {
+				texts = append(texts, err.Error())
+			} else if len(other.Lost) > len(d.Lost) {
+				texts = append(texts, fmt.Sprintf("%s would lose records unless %s", model.Plural(len(other.Lost), "partition"), alt.Assumption))
+			}
+		}
+	}
+	if n := len(d.Unsure); n > 0 {
+		texts = append(texts, "min.insync.replicas is unknown, so "+model.Plural(n, "partition")+" with a smaller ISR might reject acks=all writes")
+	}
+	if lack := a.Cluster.Lacks(state.States); lack != nil {
+		texts = append(texts, "some topics are left out: "+lack.Why())
+	}
+	return texts
+}
