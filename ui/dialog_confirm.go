@@ -46,7 +46,7 @@ func (d *dashboard) needsYes(o outcome) bool {
 }
 
 // newChangeQuestion lies over the dialog that the change comes from, so that esc leads back to what was typed.
-func newChangeQuestion(o outcome) dialog {
+func newChangeQuestion(o outcome) *question {
 	o.close++
 	o.confirmed = true
 	return &question{name: "Confirm", yes: "apply", lines: describeChange(o.command), do: o}

@@ -1,12 +1,10 @@
 package ui
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
-	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
@@ -56,6 +54,10 @@ type election struct {
 	wideScope, rowScope int
 	targets
 
+	whatIf  bool        // the tab previews a broker's failure or shutdown
+	brokers list[int32] // of a what-if
+	stopped int32       // the broker that the what-if is about
+
 	forecast *forecast // nil until the first answer about this method and scope
 	sight    sight
 	stale    bool     // the preview has to be asked for
@@ -77,10 +79,11 @@ type request struct {
 	notice  uint64
 }
 
-// basis is when a preview was asked for: the length of the history, and the time.
+// basis is when a preview was asked for: the length of the history, the findings, and the time.
 type basis struct {
-	records int
-	at      int64
+	records  int
+	findings *model.Attention
+	at       int64
 }
 
 // newElection begins on the method that helps, for the selected row or for all partitions. While leaders are being
@@ -95,9 +98,10 @@ func newElection(d *dashboard) dialog {
 
 // electionOf begins on a method and a scope.
 func electionOf(d *dashboard, method int, scope model.Scope) *election {
-	e := &election{method: method, advises: method == undecided, scopes: scopesOf(d.row()), targets: targetsOf(d.row())}
+	e := &election{method: method, advises: method == undecided, scopes: scopesOf(d.row()), targets: targetsOf(d.row()), stopped: model.NoBroker}
 	e.wideScope = len(e.scopes) - 1
 	e.choose(scope)
+	e.brokers.choose(words.BrokerIn(d.row()))
 	return e
 }
 
@@ -186,6 +190,7 @@ const previewedPerMilli = 20
 // follow takes the answer from a frame, and asks again when the cluster has changed.
 func (e *election) follow(d *dashboard) {
 	f := d.frame
+	e.followBrokers(f)
 	switch p := f.Preview; {
 	case e.cause(d) != nil:
 		e.forget()
@@ -210,6 +215,9 @@ func (e *election) follow(d *dashboard) {
 		return
 	}
 	changed := e.asked == nil && f.Past == nil && f.Run != model.Paused && f.History.End() != e.basis.records
+	if e.whatIf { // its verdict follows the findings
+		changed = e.asked == nil && f.Past == nil && f.Attention != e.basis.findings
+	}
 	if e.stale || changed && f.Now >= e.basis.at+int64(f.Cluster().PartitionCount()/previewedPerMilli) {
 		e.ask(d)
 	}
@@ -217,21 +225,27 @@ func (e *election) follow(d *dashboard) {
 
 func (e *election) ask(d *dashboard) {
 	f := d.frame
-	e.stale, e.asked, e.basis = false, &request{f.Preview, f.LeaderPreview, d.notices.lastSeq()}, basis{f.History.End(), f.Now}
+	e.stale, e.asked, e.basis = false, &request{f.Preview, f.LeaderPreview, d.notices.lastSeq()}, basis{f.History.End(), f.Attention, f.Now}
 	if c, _ := e.move(); c.Goal != 0 {
 		d.sendCommand(model.PreviewLeaders(c))
 	} else {
-		d.sendCommand(model.PreviewElection{Strategy: e.chosen().strategy, Scope: e.previewScope()})
+		d.sendCommand(model.PreviewElection{Strategy: e.chosen().strategy, Scope: e.previewScope(), Stops: e.whatIf})
 	}
 }
 
 func (e *election) previewScope() model.Scope {
+	if e.whatIf {
+		return model.Scope{Subject: words.BrokerSubject(e.stopped)}
+	}
 	scope := e.scopes[e.rowScope]
 	scope.OnlyOffline = e.chosen().strategy == model.OfflineStrategy
 	return scope
 }
 
 func (e *election) wants(p *model.ElectionPreview) bool {
+	if (p.Stop != nil) != e.whatIf {
+		return false
+	}
 	if e.method == undecided {
 		return p.Scope == e.scopes[e.rowScope] || p.Scope == model.Scope{}
 	}
@@ -268,7 +282,7 @@ func (e *election) take(f *model.Frame) {
 }
 
 func (e *election) show(c *forecast) {
-	if e.forecast == nil {
+	if e.forecast == nil && !e.whatIf {
 		e.explains = c.harm != ""
 	}
 	e.asked, e.forecast = nil, c
@@ -276,6 +290,7 @@ func (e *election) show(c *forecast) {
 
 func (e *election) turn(method int) {
 	e.method = method
+	e.whatIf = false
 	e.forget()
 }
 
@@ -284,14 +299,14 @@ func (e *election) begin(d *dashboard) outcome {
 	switch c := e.cause(d); {
 	case e.lacksTarget():
 		return outcome{open: e.targetForm()}
-	case c != nil && c.dialog != nil && e.chosen().strategy != model.OfflineStrategy: // its tab says first why a broker has to die
+	case c != nil && c.dialog != nil:
 		return outcome{open: c.dialog(d)}
 	}
 	return outcome{}
 }
 
 // scoped tells that the method has a scope to choose.
-func (e *election) scoped() bool { return e.chosen().goal != model.RestoreLeaders }
+func (e *election) scoped() bool { return e.chosen().goal != model.RestoreLeaders && !e.whatIf }
 
 // targeted tells that the method is about brokers that the operator names.
 func (e *election) targeted() bool {
@@ -302,6 +317,11 @@ func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	e.message = span{}
 	e.advises = false
 	cause := e.cause(d)
+	if e.whatIf && cause == nil {
+		if o, handled := e.pressInWhatIf(d, k); handled {
+			return o
+		}
+	}
 	switch s := d.demoKey(k); {
 	case s == "esc", s == "q":
 		return e.cancel()
@@ -343,8 +363,8 @@ func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 		return o
 	case s == "f" && e.startable(d) != model.NoBroker:
 		return outcome{open: newChangeQuestion(outcome{command: model.StartBroker{Broker: e.startable(d)}})}
-	case s == "enter" && len(e.forecast.groups) > 1:
-		e.list((e.group + 1) % len(e.forecast.groups))
+	case s == "enter":
+		e.nextGroup()
 	case movementOf(k) != 0 && e.group < len(e.forecast.groups):
 		e.rows.move(e.forecast.groups[e.group].rows, movementOf(k))
 	}
@@ -362,6 +382,12 @@ func (e *election) nextScope() model.Scope { return e.scopes[(*e.scope()+1)%len(
 
 // list shows the partitions of another group.
 func (e *election) list(group int) { e.group, e.rows = group, list[int]{} }
+
+func (e *election) nextGroup() {
+	if e.forecast != nil && len(e.forecast.groups) > 1 {
+		e.list((e.group + 1) % len(e.forecast.groups))
+	}
+}
 
 // startable is the first broker of a lab that is in the way because it is down, or NoBroker.
 func (e *election) startable(d *dashboard) int32 {
@@ -417,6 +443,8 @@ func (e *election) scopeForm() dialog {
 func (e *election) title() string {
 	scope := e.scopes[*e.scope()]
 	switch c := e.forecast; {
+	case e.whatIf && e.stopped != model.NoBroker:
+		return e.whatIfTitle()
 	case c == nil:
 	case c.of == nil:
 		return strings.TrimSuffix(words.Sentence(c.what), ".")
@@ -429,48 +457,3 @@ func (e *election) title() string {
 }
 
 func (e *election) size(*dashboard) (w, h int) { return wholeScreen, wholeScreen }
-
-// keys are in the order of their use, because a narrow screen drops the last ones.
-func (e *election) keys(d *dashboard) (keys []key.Help) {
-	if c := e.cause(d); c != nil {
-		if c.dialog != nil {
-			keys = append(keys, key.Help{Key: "enter", Desc: c.does})
-		}
-		return append(keys, key.Help{Key: "← →", Desc: "strategy"}, key.Help{Key: "L", Desc: "try on a copy"}, cancelKey)
-	}
-	if c := e.forecast; c != nil && c.rescues(d.frame) != nil {
-		keys = append(keys, key.Help{Key: "f", Desc: "fix without data loss"})
-	}
-	if c := e.forecast; c != nil && c.better != nil {
-		keys = append(keys, key.Help{Key: "b", Desc: "best replica"})
-	}
-	if c := e.forecast; c != nil && c.run != nil && cannotWrite(d) == "" && (e.consent == nil || e.consent.asking()) {
-		keys = append(keys, key.Help{Key: "y", Desc: c.verb})
-		if canStepThrough(d) {
-			keys = append(keys, stepThroughKey)
-		}
-	}
-	if e.planReady() {
-		keys = append(keys, key.Help{Key: "p", Desc: "plan"})
-	}
-	if e.targeted() {
-		keys = append(keys, key.Help{Key: "b", Desc: "broker"})
-	}
-	if !d.demoWaitsForS() { // there, → steps
-		keys = append(keys, key.Help{Key: "← →", Desc: "strategy"})
-	}
-	if e.scoped() && len(e.scopes) > 1 {
-		keys = append(keys, key.Help{Key: "tab", Desc: cmp.Or(e.nextScope().Subject.Kind.String(), "all")})
-	}
-	if e.scoped() {
-		keys = append(keys, key.Help{Key: "/", Desc: "narrow down"})
-	}
-	if d.w < electionWide {
-		keys = append(keys, key.Help{Key: "w", Desc: map[bool]string{false: "why", true: "brokers"}[e.explains]})
-	}
-	keys = append(keys, key.Help{Key: "↑ ↓", Desc: "row"})
-	if e.forecast != nil && len(e.forecast.groups) > 1 {
-		keys = append(keys, key.Help{Key: "enter", Desc: "next group"})
-	}
-	return append(keys, key.Help{Key: "L", Desc: "try on a copy"}, cancelKey)
-}

@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -20,6 +19,10 @@ const (
 func (e *election) draw(a area, d *dashboard) {
 	whole := a
 	a = e.drawMethods(a.Sub(1, 0, a.W-1, a.H))
+	if e.whatIf && e.cause(d) == nil {
+		whole = e.drawBrokers(whole.Below(a.Y-whole.Y), d.frame)
+		a = whole.Sub(1, 0, whole.W-1, whole.H)
+	}
 	body := func(y int) area { return whole.Below(a.Y - whole.Y + y) } // its rules begin at the edge
 	c := e.forecast
 	switch {
@@ -97,6 +100,7 @@ func (e *election) remark(d *dashboard) span {
 		return span{heading, "Demo 2 of 3: broker " + itoa(d.demo.broker) + " has restarted. Press s to step through the election"}
 	case e.message.Text == "" && d.inAct(brokerIsBack):
 		return span{heading, "Demo 2 of 3: press 1 for the preferred election, and then s"}
+	case e.message.Text == "" && e.whatIf:
 	case e.message.Text == "" && e.forecast.run == nil:
 		return span{faint, e.howToNeed(d)}
 	case e.message.Text != "":
@@ -142,6 +146,9 @@ func (e *election) drawMethods(a area) area {
 // drawForecast shares the area among the partitions, the brokers, and the reasons.
 func (e *election) drawForecast(a area, d *dashboard) {
 	c := e.forecast
+	if c.leaders == nil && e.whatIf { // it has no result
+		return
+	}
 	if c.leaders == nil {
 		c.leaders = panes.LeadersNow(d.frame)
 	}
@@ -180,13 +187,17 @@ var effectNames = [...]string{model.ChangesUncleanly: "Will change uncleanly", m
 // drawGroups has a title for each effect and a line for each reason, and lists the partitions of one group.
 func (e *election) drawGroups(a area, d *dashboard) {
 	groups := e.forecast.groups
-	var tally model.ElectionTally
+	nextKey := "enter"
+	if e.whatIf {
+		nextKey = "tab"
+	}
+	tally := map[string]int{}
 	titles, reasons := 0, 0
 	for _, g := range groups {
-		if tally[g.effect] == 0 {
+		if tally[g.heading()] == 0 {
 			titles++
 		}
-		tally[g.effect] += g.count
+		tally[g.heading()] += g.count
 		if g.reason != "" {
 			reasons++
 		}
@@ -198,10 +209,10 @@ func (e *election) drawGroups(a area, d *dashboard) {
 	for i, g := range groups {
 		hint := ""
 		if i == next && i != e.group {
-			hint = "enter lists them"
+			hint = nextKey + " lists them"
 		}
 		open := func(*dashboard) { e.list(i) }
-		if i == 0 || g.effect != groups[i-1].effect {
+		if i == 0 || g.heading() != groups[i-1].heading() {
 			info := hint
 			if g.reason != "" {
 				info = ""
@@ -210,7 +221,7 @@ func (e *election) drawGroups(a area, d *dashboard) {
 				}
 			}
 			onClick(a.Sub(0, 0, a.W, 1), open)
-			a = a.Title(cmp.Or(g.title, effectNames[g.effect])+": "+itoa(tally[g.effect]), g.effect == groups[e.group].effect, info)
+			a = a.Title(g.heading()+": "+itoa(tally[g.heading()]), g.heading() == groups[e.group].heading(), info)
 		}
 		if g.reason != "" && i >= from && i < from+shown {
 			x := a.Put(1, 0, warn, g.reason) + keyGap
@@ -262,7 +273,10 @@ func (e *election) drawRows(a area, f *model.Frame, g *forecastGroup) {
 		if details == 0 {
 			r.detail = ""
 		}
-		a.PutLine(y, line{{plain, "   " + canvas.Pad(r.name(f.Cluster(), names), names+2)}, {strong, leader}, {faint, canvas.Pad("  "+r.detail, details+4)}, {bad, r.warning}})
+		if r.warning != "" {
+			r.warning = "  " + r.warning
+		}
+		a.PutLine(y, line{{plain, "   " + canvas.Pad(r.name(f.Cluster(), names), names+2)}, {strong, leader}, {faint, canvas.Pad("  "+r.detail, details+keyGap)}, {bad, r.warning}})
 		if places[y] == e.rows.cursor {
 			a.Put(1, y, plain, "►")
 			a.Select(y)
@@ -271,6 +285,8 @@ func (e *election) drawRows(a area, f *model.Frame, g *forecastGroup) {
 	}
 	end := e.rows.top + len(rows)
 	switch more := g.rows.to - end; {
+	case more == 0 && g.unlisted > 0 && e.whatIf:
+		a.Put(3, len(rows), faint, itoa(g.unlisted)+" more are not listed")
 	case more == 0 && g.unlisted > 0:
 		a.Put(3, len(rows), faint, itoa(g.unlisted)+" more are not listed; / narrows down")
 	case more > 0:

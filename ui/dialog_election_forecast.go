@@ -46,6 +46,8 @@ type forecastGroup struct {
 	row      func(f *model.Frame, i int) forecastRow
 }
 
+func (g *forecastGroup) heading() string { return cmp.Or(g.title, effectNames[g.effect]) }
+
 // forecastRow is one partition.
 type forecastRow struct {
 	model.TopicPartition
@@ -97,6 +99,9 @@ func (c *forecast) add(g forecastGroup, topicOf func(row int) string) {
 const lessEven = "the leaders become less even"
 
 func forecastOf(f *model.Frame, p *model.ElectionPreview) *forecast {
+	if p.Stop != nil {
+		return forecastOfStop(f, p)
+	}
 	c := &forecast{of: p, leaders: p.Leaders, outcome: line{{strong, p.Tally.String() + " "}}}
 	for _, g := range p.Groups {
 		group := forecastGroup{effect: g.Effect, waitsFor: model.NoBroker, count: g.Count, rows: numbers{0, len(g.Shown)},

@@ -142,8 +142,8 @@ func (d *dashboard) drawBody(a area) {
 	}
 }
 
-// hasRoomForFrames reports whether an area as wide as the screen gets frames, as Home and Step do at that width.
-func hasRoomForFrames(a area) bool { return a.W >= sideBySide && a.H > listChrome }
+// hasRoomForFrames reports whether an area that ends at the right edge gets frames, as Home and Step do at that width.
+func hasRoomForFrames(a area) bool { return a.X+a.W >= sideBySide && a.H > listChrome }
 
 // framed returns the room for panes that lie above each other. Each takes its rows, and begins with its title.
 func framed(a area) area {

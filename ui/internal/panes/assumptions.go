@@ -61,6 +61,7 @@ func WithAskKey(f *model.Frame, text, press string) string {
 	}
 	return strings.NewReplacer("("+flag+")", "("+press+" to ask them)",
 		"give "+flag+")", press+" to ask the brokers)",
+		"Give "+flag+", --properties, or", words.Capitalized(press)+", or give --properties or",
 		"Give "+flag+" or", words.Capitalized(press)+", or give").Replace(text)
 }
 

@@ -1,0 +1,176 @@
+package ui
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
+
+	"kstate/model"
+	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
+	"kstate/ui/internal/panes"
+	"kstate/ui/internal/words"
+)
+
+// A broker's failure or shutdown causes the elections of two strategies, so their tabs preview that. A tab remains such
+// a what-if until it is left: otherwise a partition that goes offline would turn y into a real election.
+
+func runningBrokers(f *model.Frame) few[int32] {
+	s := few[int32]{order: cmp.Compare[int32]}
+	for i := range f.Brokers {
+		if b := &f.Brokers[i]; facts.IsUp(b) {
+			s.rows = append(s.rows, b.ID)
+		}
+	}
+	slices.Sort(s.rows)
+	return s
+}
+
+// followBrokers begins the what-if, and drops a preview that is not the selected broker's.
+func (e *election) followBrokers(f *model.Frame) {
+	strategy := e.chosen().strategy
+	nothingIsOffline := strategy == model.OfflineStrategy && f.Cluster().OfflinePartitionCount == 0
+	if !e.whatIf && (nothingIsOffline || strategy == model.ControlledShutdownStrategy) {
+		e.whatIf = true
+		e.forget()
+	}
+	if e.whatIf && e.brokers.settle(runningBrokers(f)) && e.brokers.cursor != e.stopped {
+		e.stopped = e.brokers.cursor
+		e.forget()
+	}
+}
+
+// stop returns the lab's command for the what-if, and what it does.
+func (e *election) stop() (c model.Command, does string) {
+	if e.chosen().strategy == model.ControlledShutdownStrategy {
+		return model.ShutDownBroker{Broker: e.stopped}, "shut down"
+	}
+	return model.KillBroker{Broker: e.stopped}, "kill"
+}
+
+func (e *election) whatIfTitle() string {
+	if e.chosen().strategy == model.ControlledShutdownStrategy {
+		return "Simulation: what if broker " + itoa(e.stopped) + " shuts down?"
+	}
+	return "Simulation: what if broker " + itoa(e.stopped) + " fails?"
+}
+
+// pressInWhatIf handles the keys that mean something else in a what-if.
+func (e *election) pressInWhatIf(d *dashboard, k tea.KeyPressMsg) (o outcome, handled bool) {
+	switch k.String() {
+	case "up", "down":
+		e.brokers.move(runningBrokers(d.frame), movementOf(k))
+	case "tab":
+		e.nextGroup()
+	case "enter", "y", stepThroughKey.Key:
+		if labOnly(d) != "" {
+			e.message = span{warn, "Nothing was done: this is only a simulation. Press L to try it on a copy."}
+			break
+		}
+		c, _ := e.stop()
+		q := newChangeQuestion(outcome{command: c})
+		if e.forecast != nil {
+			q.lines = append(q.lines, "", slices.Concat(e.forecast.outcome, e.forecast.risk).Text())
+		}
+		return outcome{open: q}, true
+	default:
+		return outcome{}, false
+	}
+	return outcome{}, true
+}
+
+func (e *election) whatIfKeys(d *dashboard) []key.Help {
+	keys := []key.Help{{Key: "↑ ↓", Desc: "broker"}, tryOnCopyKey}
+	if _, does := e.stop(); labOnly(d) == "" {
+		keys[1] = key.Help{Key: "enter", Desc: does}
+	}
+	if e.forecast != nil && len(e.forecast.groups) > 1 {
+		keys = append(keys, key.Help{Key: "tab", Desc: "next group"})
+	}
+	keys = append(keys, e.whyKeys(d)...)
+	return append(keys, key.Help{Key: "j k", Desc: "row"}, strategyKeys, cancelKey)
+}
+
+// drawBrokers returns the area beside the list. No row begins with a digit, because digits switch tabs.
+func (e *election) drawBrokers(a area, f *model.Frame) area {
+	running := runningBrokers(f)
+	last, _ := running.Last()
+	list := a.TakeLeft(canvas.Width("► broker "+itoa(last))+frameWidth).Stack().Title("Brokers", true, "")
+	window := e.brokers // drawing must not move the cursor away from the preview
+	for y, id := range window.rows(running, list.H) {
+		list.Put(3, y, plain, "broker "+itoa(id))
+		if id == e.stopped {
+			list.Put(1, y, plain, "►")
+			list.Select(y)
+		}
+		onClick(list.Sub(0, y, list.W, 1), func(d *dashboard) {
+			e.brokers.choose(id)
+			e.follow(d)
+		})
+	}
+	e.brokers.top = window.top
+	return a
+}
+
+var harmTexts = [...]string{
+	0:                       "get a new leader",
+	model.StopRejectsWrites: "reject acks=all writes",
+	model.StopTakesOffline:  "go offline",
+	model.StopIsHeldUp:      "hold up the shutdown, then go offline",
+	model.StopLosesRecords:  "lose records",
+}
+
+// forecastOfStop has no command to run.
+func forecastOfStop(f *model.Frame, p *model.ElectionPreview) *forecast {
+	c := &forecast{of: p, leaders: p.Leaders}
+	var harms []string
+	for _, g := range p.Groups {
+		c.groups = append(c.groups, forecastGroup{title: "Would " + harmTexts[g.Harm], waitsFor: model.NoBroker,
+			count: g.Count, rows: numbers{0, len(g.Shown)}, unlisted: g.Count - len(g.Shown),
+			row: func(f *model.Frame, i int) forecastRow { return stopRow(f, &p.Results[g.Shown[i]]) }})
+		if g.Harm != 0 {
+			harms = append(harms, model.Plural(g.Count, "partition")+" would "+harmTexts[g.Harm])
+		}
+	}
+	if p.Stop.Objection != "" {
+		harms = slices.Insert(harms, 0, p.Stop.Objection)
+	}
+	for _, text := range p.Stop.Unknown {
+		c.warnings = append(c.warnings, panes.WithAskKey(f, text, panes.CloseAndAsk))
+	}
+	switch {
+	case harms != nil:
+		c.outcome = line{{bad, "Not safe: " + strings.Join(harms, "; ") + ". "}}
+	case c.warnings != nil:
+		c.outcome = line{{warn, words.Sentence(c.warnings[0]) + " "}}
+		c.warnings = c.warnings[1:]
+	default:
+		c.outcome = line{{good, words.Sentence(p.Stop.Safe) + " "}}
+	}
+	if p.Leaders != nil {
+		moved := 0
+		for _, b := range p.Leaders {
+			moved += b.Gains
+		}
+		c.risk = line{{strong, model.Plural(moved, "leader") + " would change."}}
+	}
+	return c
+}
+
+func stopRow(f *model.Frame, r *model.PreviewResult) forecastRow {
+	v := &r.Verdict
+	row := forecastRow{TopicPartition: r.TopicPartition, from: r.OldLeader, to: v.Leader, detail: "ISR " + model.JoinIDs(v.New.ISR)}
+	row.why = askedCandidates(f, r.TopicPartition, v, model.LogEnds{})
+	switch {
+	case r.Harm == model.StopRejectsWrites:
+		row.why = append(row.why, line{{bad, "With " + row.detail + ", it would " + harmTexts[r.Harm] + "."}})
+	case r.Harm == model.StopLosesRecords:
+		row.why = append(row.why, line{{bad, "The new leader may be missing records."}})
+	case v.Why != "":
+		row.why = append(row.why, line{{bad, words.Sentence(v.Why)}})
+	}
+	return row
+}
