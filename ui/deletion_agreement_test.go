@@ -238,9 +238,10 @@ func (p *deletionPlay) compare(topic string, own, seen shownDeletion) {
 		own.isIneligible = false
 		own.waits = seen.waits
 	case own.isQueued && seen.isKnown:
-		p.compareReplicas(topic)
+		p.compareReplicas(topic, isUnanswered)
 	}
-	if isUnanswered { // an observer cannot name the silent broker
+	if isUnanswered { // an observer cannot name the silent broker, and assumes a retry that waits for its response
+		own.isIneligible = seen.isIneligible
 		own.waits = seen.waits
 	}
 	if own != seen {
@@ -248,7 +249,7 @@ func (p *deletionPlay) compare(topic string, own, seen shownDeletion) {
 	}
 }
 
-func (p *deletionPlay) compareReplicas(topic string) {
+func (p *deletionPlay) compareReplicas(topic string, isUnanswered bool) {
 	own := p.lab.frame.View
 	awaitsRetry := func(s model.ReplicaState) bool {
 		return s == model.OfflineReplica || s == model.ReplicaDeletionIneligible
@@ -258,7 +259,8 @@ func (p *deletionPlay) compareReplicas(topic string) {
 		case is == shown:
 		case p.unanswered[r] && shown == model.ReplicaDeletionSuccessful: // the response is assumed
 		case p.missedResponse && awaitsRetry(is) && awaitsRetry(shown): // and so is the retry that it causes
-		case is == model.OnlineReplica && !own.IsLive(r.Broker): // assigned to a stopped broker
+		case isUnanswered && is == model.OnlineReplica && shown == model.ReplicaDeletionSuccessful: // also of a broker that is back
+		case (is == model.OnlineReplica || is == model.NewReplica) && !own.IsLive(r.Broker): // assigned to a stopped broker
 		default:
 			p.fail("%v is %v, but the observer shows %v", r, is, shown)
 		}
