@@ -11,9 +11,9 @@ import (
 func TestStrategyLeadsToItsElection(t *testing.T) {
 	t.Parallel()
 	for class, keys := range map[string]string{
-		"OfflinePartition":            "2|~No partition is offline|enter|~Kill a broker|'1|s",
+		"OfflinePartition":            "2|~what if broker 1 fails|enter|~kill broker 1|s",
 		"ReassignPartition":           "4|enter|~Reassign a partition|'orders-0|tab|'2,3|enter|~s step|s",
-		"ControlledShutdownPartition": "5|enter|~Shut a broker down|'1|s",
+		"ControlledShutdownPartition": "5|enter|~shut down broker 1|s",
 	} {
 		t.Run(class, func(t *testing.T) {
 			t.Parallel()
@@ -47,20 +47,18 @@ func TestStrategyThatAModeCannotCause(t *testing.T) {
 	f := frameWith(labCluster())
 	f.Mode = model.ObserveMode
 	f.ReadOnly = true
-	for tab, key := range map[string]string{"2": "K", "4": "R", "5": "d"} {
-		s := newScreen(f, 80, 24).typed("V").previewed().typed(tab)
-		sent := len(s.commands)
-		holds(t, "tab "+tab, s.typed("enter", "y").text(), "To see it: L for a copy, then "+key+".", "7 drain   8 restore   9 named leader")
-		if len(s.commands) > sent {
-			t.Errorf("tab %s has sent %v", tab, s.commands[sent:])
-		}
+	s := newScreen(f, 80, 24).typed("V").previewed().typed("4")
+	sent := len(s.commands)
+	holds(t, "the tab", s.typed("enter", "y").text(), "To see it: L for a copy, then R.", "7 drain   8 restore   9 named leader")
+	if len(s.commands) > sent {
+		t.Errorf("it has sent %v", s.commands[sent:])
 	}
 }
 
 func TestStrategyDialogClosesWithItsCommand(t *testing.T) {
 	s := newScreen(frameWith(labCluster()), 80, 24).typed("V").previewed()
 	holds(t, "after esc", s.typed("5", "enter", "esc").text(), "[5 controlled shutdown]")
-	s.typed("enter", "'1", "y")
+	s.typed("enter", "y")
 	if s.dialogs.len() > 0 || s.given() != model.Command(model.ShutDownBroker{Broker: 1}) {
 		t.Errorf("it has sent %v:\n%s", s.given(), s.text())
 	}

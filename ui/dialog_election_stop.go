@@ -98,7 +98,14 @@ func (e *election) whatIfKeys(d *dashboard) []key.Help {
 func (e *election) drawBrokers(a area, f *model.Frame) area {
 	running := runningBrokers(f)
 	last, _ := running.Last()
-	list := a.TakeLeft(canvas.Width("► broker "+itoa(last))+frameWidth).Stack().Title("Brokers", true, "")
+	w := canvas.Width(" ► broker " + itoa(last) + " ")
+	var list area
+	if hasRoomForFrames(a) {
+		list = a.TakeLeft(w + 2).Stack()
+	} else {
+		list, a = a.Split(w)
+	}
+	list = list.Title("Brokers", true, "")
 	window := e.brokers // drawing must not move the cursor away from the preview
 	for y, id := range window.rows(running, list.H) {
 		list.Put(3, y, plain, "broker "+itoa(id))

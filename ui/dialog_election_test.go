@@ -101,7 +101,7 @@ func TestTheElectionBeginsOnWhatHelps(t *testing.T) {
 	holds(t, "unclean", newScreen(onlyUncleanHelps(), 80, 24).typed("V").previewed().text(), "[3 unclean]", "orders-0 loses records.")
 	healthy := newScreen(frameWith(labCluster()), 80, 24).typed("V").previewed()
 	holds(t, "healthy", healthy.typed("y").text(), "No leader would change. 6 unchanged.", "There is nothing to do.")
-	holds(t, "offline, when healthy", healthy.typed("2").text(), "No partition is offline.")
+	holds(t, "offline, when healthy", healthy.typed("2").text(), "what if broker 1 fails?")
 }
 
 // The selected row is the scope, unless only other partitions need an election.

@@ -3,13 +3,16 @@
 package cli
 
 import (
+	"bytes"
 	"encoding/binary"
 	"io"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/audit"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/cost"
 	"kstate/internal/zk/server"
@@ -96,5 +99,31 @@ func BenchmarkCopies(b *testing.B) {
 	for _, c := range onCopies {
 		measure(c.name, file, c.line, c.says)
 	}
+	measureStopPreviews(b, file)
 	measure("audit-small-topics", settledTree(b, scaleTopics*scalePartitions/2, 2), "audit", "start broker 2")
+}
+
+// measureStopPreviews measures the dashboard's what-if for broker 1, which is the controller, and so costs the most.
+func measureStopPreviews(b *testing.B, file string) {
+	data, err := os.ReadFile(file)
+	if err != nil {
+		b.Fatal(err)
+	}
+	snap, err := state.ReadSnapshot(bytes.NewReader(data))
+	if err != nil {
+		b.Fatal(err)
+	}
+	var monitor audit.Monitor
+	monitor.Look(snap, &model.Frame{Mode: model.ObserveMode})
+	scope := model.Scope{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 1}}
+	for _, s := range []model.Strategy{model.OfflineStrategy, model.ControlledShutdownStrategy} {
+		b.Run("what-if-"+s.String(), func(b *testing.B) {
+			b.ReportAllocs()
+			for b.Loop() {
+				if p := monitor.Fork().PreviewStop(model.PreviewElection{Strategy: s, Scope: scope, Stops: true}); p.Total == 0 {
+					b.Fatalf("no results: %+v", p.Stop)
+				}
+			}
+		})
+	}
 }
