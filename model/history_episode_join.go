@@ -45,6 +45,8 @@ func (e *Episode) join(next *Episode) bool {
 	}
 	trouble := next.Trouble
 	switch after := next.At - e.At; {
+	case e.Leaders() != 0:
+		return false
 	case e.Event == nil && e.Seen > 0 && next.Event != nil && next.Seen == 0 && after <= inferredMillis:
 		e.Event, e.Assumed = next.Event, next.Assumed
 	case e.routine() != notRoutine && e.routine() == next.routine() && after <= next.foldMillis():
@@ -68,8 +70,13 @@ func (e *Episode) join(next *Episode) bool {
 	for _, change := range next.ISRChanges {
 		e.addISRChange(change)
 	}
+	e.addEffects(next.Effects)
+	return true
+}
+
+func (e *Episode) addEffects(effects []Effect) {
 	e.Effects = slices.Clone(e.Effects) // a snapshot may have them
-	for _, more := range next.Effects {
+	for _, more := range effects {
 		x := e.effect(more.Step, more.kind)
 		x.Count += more.Count
 		x.Inferred = x.Inferred || more.Inferred
@@ -81,7 +88,6 @@ func (e *Episode) join(next *Episode) bool {
 			x.addBroker(id)
 		}
 	}
-	return true
 }
 
 // foldMillis returns how much older an episode may be that this routine one is folded into. It then has that episode's

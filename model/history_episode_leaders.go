@@ -25,13 +25,15 @@ func (e *Episode) joinLeaders(next *Episode) bool {
 	case e.Leaders() == Begins && next.Leaders() == Ends:
 		e.Input, e.ended = next.Input, next.At
 	case next.Leaders() == Begins && e.Event == nil && e.movesLeaders() && next.At-e.At <= burstMillis: // its request
-		e.Input, e.Seen = next.Input, 0
+		e.Input = next.Input
 	case e.Leaders() == Begins && next.movesLeaders():
 	case e.Leaders() == Ends && next.movesLeaders() && next.At-e.ended <= burstMillis: // an observer is a little behind
 	default:
 		return false
 	}
 	e.Last = max(e.Last, next.Last)
+	e.Seen += next.Seen
+	e.addEffects(next.Effects)
 	return true
 }
 
@@ -41,7 +43,7 @@ func (e *Episode) movesLeaders() bool {
 		return false
 	}
 	if e.Event == nil {
-		return e.Seen > 0
+		return e.Seen > 0 && e.Leaders() == 0
 	}
 	switch e.controllerState() {
 	case StateAlterPartitionReassignment, StateManualLeaderBalance, StateIsrChange:

@@ -245,3 +245,21 @@ func TestAnISRShrinkKeepsItsOwnTime(t *testing.T) {
 		t.Errorf("episodes %+v", list)
 	}
 }
+
+func TestAChangeOfLeadersKeepsItsEffects(t *testing.T) {
+	h := &recorder{History: NewHistory(1 << 20)}
+	for range 2 {
+		h.add(Record{Input: &Remarked{Text: "electing", Leaders: Begins}})
+		h.add(Record{Input: &ZnodeSeen{Path: TopicPartitionStatePath(TP("t", 0))}})
+		h.add(Record{Input: &Remarked{Text: "1 leader moved", Leaders: Ends}})
+		h.event(&ReplicaLeaderElection{}, &MovePartition{From: OnlinePartition, To: OnlinePartition})
+	}
+	h.event(&BrokerChange{}, &MovePartition{From: OnlinePartition, To: OfflinePartition})
+	all := h.Snapshot().Episodes
+	if all.Len() != 3 {
+		t.Fatalf("%d episodes: %+v", all.Len(), all)
+	}
+	if e := all.At(1); e.Event != nil || e.Seen != 1 || len(e.Effects) != 1 || e.Effects[0].Count != 1 {
+		t.Errorf("the second election is %+v", e)
+	}
+}

@@ -16,7 +16,7 @@ func EpisodeTitle(e *model.Episode) string {
 	switch {
 	case e.Event != nil:
 		text = EventTitle(e)
-	case e.ISRChanges != nil && e.Seen > 1:
+	case e.ISRChanges != nil && e.Seen > 1 && e.Leaders() == 0:
 		text = isrChanges(e)
 	case e.Input != nil:
 		text = inputText(e)
@@ -50,7 +50,7 @@ func inputText(e *model.Episode) string {
 	if remark, ok := e.Input.(*model.Remarked); ok && remark.Routine && e.Folded > 0 {
 		return "a producer wrote records " + itoa(e.Folded+1) + " times"
 	}
-	if e.Seen > 1 {
+	if e.Seen > 1 && e.Leaders() == 0 {
 		text += ", and " + model.Plural(e.Seen-1, "more change")
 	}
 	return text

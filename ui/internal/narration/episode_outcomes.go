@@ -11,6 +11,9 @@ import (
 // OutcomesOf says what an episode has changed: for partitions, then for topics, then for replicas. How the
 // controller got there is in its records.
 func OutcomesOf(e *model.Episode) []span {
+	if e.Leaders() != 0 { // its remark sums it up
+		return nil
+	}
 	o := &outcomes{Episode: e}
 	o.addLeaders()
 	o.addTopics()
