@@ -32,7 +32,32 @@ func newBreakpoints(d *dashboard) dialog {
 	if d.showsSteps() || isHeld {
 		b.methods = panes.ShownMethods(d.narrator().Step())
 	}
+	if len(d.frame.Breakpoints) == 0 {
+		return b.form("")
+	}
 	return b
+}
+
+// form is for a new breakpoint. While nothing is typed, it lists those that fit the selection first.
+func (b *breakpoints) form(typed string) *form {
+	f := breakpointForm(model.Breakpoint{})
+	f.paste(typed)
+	list := f.fields[0].picker
+	list.suggests = "Suggestions"
+	list.offer = func(frame *model.Frame, typed string) iter.Seq[choice] {
+		if typed != "" {
+			return offerMethods(frame, typed)
+		}
+		var first []choice
+		for _, when := range b.offers {
+			first = append(first, choice{when, span{faint, "selected"}})
+		}
+		for _, call := range b.methods {
+			first = append(first, choice{"method=" + call, span{faint, "on the call stack"}})
+		}
+		return slices.Values(slices.AppendSeq(first, offerMethods(frame, "")))
+	}
+	return f
 }
 
 // armed counts the breakpoints that are on.
@@ -135,6 +160,8 @@ func (b *breakpoints) press(d *dashboard, k tea.KeyPressMsg) outcome {
 		return outcome{close: 1, open: breakpointForm(x)}
 	case x.ID != 0 && (s == "d" || s == "delete"):
 		return outcome{command: model.SetBreakpoint{Breakpoint: x, Remove: true}}
+	case k.Text != "" && s != "q" && movementOf(k) == 0: // the operator has begun to type a condition
+		return outcome{close: 1, open: b.form(k.Text)}
 	}
 	return b.menu.press(d, k)
 }
@@ -181,6 +208,15 @@ func offerMethods(f *model.Frame, typed string) iter.Seq[choice] {
 	return slices.Values(append(byName, byClass...))
 }
 
+// completeMethod returns the condition for a name, which may be a part of only one method's.
+func completeMethod(f *model.Frame, name string) string {
+	matches := slices.Collect(offerMethods(f, name))
+	if len(matches) == 1 && query.MethodNamed(name, f.Methods) == "" {
+		return matches[0].value
+	}
+	return "method=" + name
+}
+
 func breakpointForm(x model.Breakpoint) *form {
 	condition := formField{label: "condition", input: newInput(x.When), hint: "or a part of a method", long: true,
 		picker: &picker{offer: offerMethods, separator: " ", suggests: "Kafka's methods"}}
@@ -191,7 +227,7 @@ func breakpointForm(x model.Breakpoint) *form {
 			when := v[0]
 			method := cmp.Or(query.MethodNamed(when, d.frame.Methods), methodName.FindString(when))
 			if when != x.When && method != "" { // a saved text stays a text
-				when = "method=" + method
+				when = completeMethod(d.frame, method)
 			}
 			_, invalid := query.RecordsWith(d.frame.Methods).Compile(when)
 			if invalid != nil && when != v[0] {

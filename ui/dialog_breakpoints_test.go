@@ -65,7 +65,6 @@ func TestBreakpointFlagWithABareMethodGetsAHint(t *testing.T) {
 func TestBreakpointFormListsMethods(t *testing.T) {
 	f := labFrame()
 	f.Methods = engine.Methods()
-	holds(t, "the menu", newScreen(f, 80, 24).typed("*", "G").text(), "enter add")
 	for typed, want := range map[string]string{
 		"onpartitiondel":                  "method=onPartitionDeletion",
 		"topic=orders method=leaderForOf": "topic=orders method=leaderForOffline",
@@ -104,4 +103,25 @@ func TestBreakpointHitIsSaidOnceAndLeadsToTheStack(t *testing.T) {
 			t.Errorf("in Step:\n%s", text)
 		}
 	}
+}
+
+func TestBreakpointDialogKeepsWhatIsTyped(t *testing.T) {
+	for _, existing := range [][]model.Breakpoint{nil, {{ID: 1, When: "elect"}}} {
+		f := labFrame()
+		f.Methods = engine.Methods()
+		f.Breakpoints = existing
+		got, _ := newScreen(f, 80, 24).typed("*", "'onPartitionDel", "enter").given().(model.SetBreakpoint)
+		if got.When != "method=onPartitionDeletion" {
+			t.Errorf("with %d breakpoints, it sets %q", len(existing), got.When)
+		}
+	}
+}
+
+func TestCallStackMarksTheMethodOfTheBreakpoint(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "stops", "brokers 3\ntopic orders assignment 3,1,2\nstart:\n wait idle\n")
+	o.resize(120, 36)
+	o.play(`4|*|'electLeaderForPartitions|enter|~\*1`)
+	o.onCommand(model.Sequence{Commands: []model.Command{model.KillBroker{Broker: 3}, model.ExpireSession{Broker: 3}}})
+	o.play(`~► electLeaderForPartitions.*PAUSED|3|~down.*Broker 3 ─ controller's memory.*registered`)
 }

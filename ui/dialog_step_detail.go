@@ -50,7 +50,7 @@ func (s *stepDetail) follow(d *dashboard) {
 		s.section("It begins with", dump.StepLines(step.Records[0].Step, nil, &d.payloads))
 	}
 	if step.Origin != nil {
-		s.section(panes.StackTitle, panes.StackLines(*step.Origin, step.Strategy, detailWidth))
+		s.section(panes.StackTitle, panes.StackLines(*step.Origin, step, detailWidth))
 	}
 	s.section("Requests", slices.Concat(requestLines(step), panes.SenderLines(step, detailWidth), panes.NoteLines(step.SendsNote(f), detailWidth)))
 	s.section("Znodes, before and after", znodeChangeLines(step, &d.payloads))

@@ -61,7 +61,7 @@ func TestTheLogMovesTheWholeScreen(t *testing.T) {
 func TestBreakpointsFromWhereOneLooks(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "stops", deadBroker)
-	o.play(`4|down|down|*|~stop at from=NonExistentPartition state=NewPartition|enter|~\*1|C|'late|tab|'4|~leaders on each broker: 2; replicas: 2.*layout: 0→|enter|y|` + nextIs("PAUSED", "late-0") + "|N|~stopped at breakpoint 1|esc")
+	o.play(`4|down|down|*|~from=NonExistentPartition state=NewPartition|down|enter|~\*1|C|'late|tab|'4|~leaders on each broker: 2; replicas: 2.*layout: 0→|enter|y|` + nextIs("PAUSED", "late-0") + "|N|~stopped at breakpoint 1|esc")
 	o.play(`esc|*|G|~1 on .*1 hit|enter|~1 off|g|e|'finding:deletion-blocked topic=orders|enter|~\*1|space|~RUNNING|D|'orders|enter|y|~PAUSED|N|~stopped at breakpoint 2|esc|*|G|d`)
 	o.until("one breakpoint", func() bool { return len(o.frame.Breakpoints) == 1 })
 }
@@ -89,7 +89,7 @@ func TestAnObserversScreenStopsAtABreakpoint(t *testing.T) {
 	defer conn.Close()
 	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Time: app.TimeOptions{HistoryBytes: 1 << 20}}, func(s app.Screen) error {
 		o := newOperator(t, s)
-		o.play(`~1 broker down|3|*|enter|~\*1`)
+		o.play(`~1 broker down|3|*|down|enter|~\*1`)
 		live.Session().Do(model.StartBroker{Broker: 3})
 		o.play(nextIs("PAST", "/brokers/ids/3") + "|~1 broker down|:next call|~3 +up")
 		return nil
@@ -115,7 +115,7 @@ func TestAReplayOfZooKeepersData(t *testing.T) {
 	o.resize(160, 50)
 	golden(t, "replay", text+"\n"+o.text())
 	o.play("v|/|'partition=unclean-0 none write|enter|g|" + nextIs("PAST", "broker 1: unclean-0: leader 2 -> none") + "|@|'-1s|enter|~14:25:19.133.*1 broker down")
-	o.play(`1|*|G|enter|'finding=deletion-blocked|enter|~\*1|[|~1 deletion blocked.*stopped at breakpoint 1`)
+	o.play(`1|*|'finding=deletion-blocked|enter|~\*1|[|~1 deletion blocked.*stopped at breakpoint 1`)
 	o.click(9, 47)
 	o.play("~14:24:13")
 }

@@ -2,6 +2,7 @@ package query
 
 import (
 	"errors"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -75,6 +76,21 @@ func MethodNamed(text string, methods []string) string {
 	for _, name := range spellings(methods) {
 		if (text == name || text == strings.ToLower(name)) && name != strings.ToLower(name) {
 			return name
+		}
+	}
+	return ""
+}
+
+var methodTerm = regexp.MustCompile(`(?i)\bmethod[=:]"?[\w.]+`)
+
+// CallNamedIn returns the innermost call of a stack that a condition names as a method, or "".
+func CallNamedIn(condition string, stack model.Origin) string {
+	for _, term := range methodTerm.FindAllString(condition, -1) {
+		matches, err := Records.Compile(strings.ReplaceAll(term, `"`, ""))
+		for _, call := range stack {
+			if err == nil && matches(Record{Record: &model.Record{Origin: &model.Origin{call}}}) {
+				return call
+			}
 		}
 	}
 	return ""

@@ -30,7 +30,7 @@ func (n *Narrator) Consequence() string {
 		return step.writtenText(&p) + "; " + step.sentText()
 	case step.Writes != nil:
 		return step.writtenText(&p)
-	case step.Sends != nil && step.Moves.Count == 0 && isComplete:
+	case step.Sends != nil && step.Moves.Count == 0 && isComplete && !step.ReportsWrite:
 		return "Sends " + step.requestKinds() + "; nothing is written"
 	case step.Sends != nil && step.ErasesOffsets:
 		return "Once the brokers are told, clients can no longer read or write"
@@ -42,6 +42,8 @@ func (n *Narrator) Consequence() string {
 		return "That is already written to ZooKeeper"
 	case isComplete && p.Member.From.Partition == model.OnlinePartition && f.Cluster().IsQueued(p.Topic):
 		return "Only in the controller's memory: clients notice nothing yet"
+	case isComplete && step.Moves.Count > 0 && step.ReportsWrite:
+		return "Only in the controller's memory, apart from the ISR reports"
 	case isComplete && step.Moves.Count > 0:
 		return "Only in the controller's memory; nothing is written or sent"
 	}
@@ -50,8 +52,7 @@ func (n *Narrator) Consequence() string {
 
 // writtenText says what the step writes. p is its only phase, or zero.
 func (s *ShownStep) writtenText(p *story.Phase) string {
-	// Kafka deletes some znodes without looking whether they exist.
-	refused := slices.IndexFunc(s.Writes, func(w story.Write) bool { return w.Failure != model.CodeOK && w.Failure != model.CodeNoNode })
+	refused := slices.IndexFunc(s.Writes, story.Write.IsRejected)
 	switch {
 	case refused >= 0:
 		return "ZooKeeper refuses a write (" + s.Writes[refused].Failure.String() + ")"
@@ -63,12 +64,10 @@ func (s *ShownStep) writtenText(p *story.Phase) string {
 		return words.Capitalized(s.WriteVerb()) + s.WriteCount()
 	case p.Member.To.Replica != model.OfflineReplica || s.Unlisted > 0:
 		return "This writes to ZooKeeper"
-	case s.changesLeader():
-		return "Leader and ISR change in ZooKeeper"
-	case len(s.Moves.Brokers) == 1:
-		return words.Capitalized(words.BrokersText(s.Moves.Brokers)) + " leaves " + model.Plural(len(s.Writes), "ISR") + " in ZooKeeper"
+	case s.offlineWrites == "":
+		s.offlineWrites = s.offlineWritesText()
 	}
-	return "The ISR changes in ZooKeeper"
+	return s.offlineWrites
 }
 
 // WriteVerb goes before WriteCount.
@@ -79,16 +78,33 @@ func (s *ShownStep) WriteVerb() string {
 	return s.Source.When.Of("deleted ", "deletes ")
 }
 
-// changesLeader reports whether one of the listed writes is known to change a partition's leader.
-func (s *ShownStep) changesLeader() bool {
-	if s.leaderChanges == nil {
-		s.leaderChanges = new(slices.ContainsFunc(s.Writes, func(w story.Write) bool {
-			was, known, _ := model.DecodePartitionState(w.Op.Path, w.Before.Data)
-			is, _, _ := model.DecodePartitionState(w.Op.Path, w.Op.Data)
-			return known && was.Leader != is.Leader
-		}))
+// offlineWritesText says what the writes for offline replicas change. Kafka never removes an ISR's last member.
+func (s *ShownStep) offlineWritesText() string {
+	leaders, shrunk := 0, 0
+	for _, w := range s.Writes {
+		was, known, _ := model.DecodePartitionState(w.Op.Path, w.Before.Data)
+		is, _, _ := model.DecodePartitionState(w.Op.Path, w.Op.Data)
+		switch {
+		case !known:
+			return "This writes to ZooKeeper"
+		case was.Leader != is.Leader:
+			leaders++
+		}
+		if len(is.ISR) < len(was.ISR) {
+			shrunk++
+		}
 	}
-	return *s.leaderChanges
+	switch {
+	case leaders > 0 && shrunk > 0:
+		return "Leader and ISR change in ZooKeeper"
+	case leaders > 0:
+		return "The leader changes in ZooKeeper"
+	case shrunk == 0:
+		return "Only the leader epoch changes in ZooKeeper"
+	case len(s.Moves.Brokers) == 1:
+		return words.Capitalized(words.BrokersText(s.Moves.Brokers)) + " leaves " + model.Plural(shrunk, "ISR") + " in ZooKeeper"
+	}
+	return "The ISR changes in ZooKeeper"
 }
 
 // sentText says the gravest of what the step's requests ask for.
@@ -155,14 +171,23 @@ func (s *ShownStep) SendsNote(f *model.Frame) string {
 
 // WriteCount counts the znodes, or the writes if there are too many to tell their znodes apart.
 func (s *ShownStep) WriteCount() string {
-	if s.Unlisted == 0 {
-		return model.Plural(len(s.Writes), "znode")
+	n, noun := len(s.Writes), "znode"
+	if s.Unlisted > 0 {
+		n, noun = s.Unlisted, "change"
+		for i := range s.Writes {
+			n += s.Writes[i].Times
+		}
 	}
-	n := s.Unlisted
-	for i := range s.Writes {
-		n += s.Writes[i].Times
+	rejected := s.UnlistedRejected
+	for _, w := range s.Writes {
+		if w.IsRejected() {
+			rejected++
+		}
 	}
-	return model.Plural(n, "change")
+	if rejected > 0 {
+		return itoa(n-rejected) + " of " + model.Plural(n, noun)
+	}
+	return model.Plural(n, noun)
 }
 
 // DeletedZnodes is a sentence, after a space, with the znodes that the step deletes, except those below a topic; or "".

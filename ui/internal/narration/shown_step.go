@@ -13,9 +13,10 @@ type ShownStep struct {
 	Source        StepSource
 	end           int            // the record of the history up to which it has been read
 	Strategy      model.Strategy // 0 unless it is an election
+	StopReason    string         // the breakpoint that has stopped before it, if any
 	Unknown       string         // why it may do more; empty if all is known
 
-	leaderChanges *bool // the result of changesLeader; nil before its first call
+	offlineWrites string // the result of offlineWritesText; empty before its first call
 
 	WriteRows []line // of the pane Writes; nil after a change
 	WriteSize [2]int // for which they were made
@@ -37,7 +38,9 @@ type ShownSteps struct{ last, next ShownStep }
 func (n *Narrator) Step() *ShownStep {
 	f := n.Frame
 	if !f.Mode.Beside() && !f.Mode.Replays() && n.looksAhead() {
-		return n.NextStep().withStrategyOf(n.NextPhase().Election)
+		next := n.NextStep()
+		next.StopReason = f.StopReason
+		return next.withStrategyOf(n.NextPhase().Election)
 	}
 	phase := n.LastPhase(n.Following.Story())
 	first, end := n.lastRecords(&phase)
@@ -142,7 +145,7 @@ func (s *ShownStep) readHistory(h model.HistoryView, end int) {
 				return // the write may still fail
 			}
 			s.WriteRows = nil
-			s.leaderChanges = nil
+			s.offlineWrites = ""
 		}
 		s.take(r, 0)
 	}

@@ -144,12 +144,14 @@ func EngineLine(f *model.Frame, s *narration.ShownStep, w int) line {
 	if s.Origin == nil || len(*s.Origin) == 0 {
 		return nil
 	}
-	class, method, _ := strings.Cut(DecidingMethod(*s.Origin), ".")
+	class, method, _ := strings.Cut(MarkedMethod(s), ".")
 	build := func(name string, withReceivers bool) line {
 		l := line{{jsonName, words.Marked(name, s.Inferred)}, {plain, ": "}}
 		switch {
 		case s.Writes != nil:
 			l = append(l, span{plain, s.WriteVerb() + s.WriteCount() + "; "})
+		case s.ReportsWrite:
+			l = append(l, span{faint, "ISR reports; "})
 		case s.Unknown == "":
 			l = append(l, span{faint, "no write; "})
 		}

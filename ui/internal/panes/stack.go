@@ -1,10 +1,12 @@
 package panes
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
 
+	"kstate/internal/query"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/narration"
@@ -54,11 +56,15 @@ func DrawStack(a area, s *narration.ShownStep) {
 	}
 	a = a.Title(StackTitle, false, words.Marked(s.Source.When.Of("last step", "next step"), s.Inferred))
 	methods := withoutEventLoop(*s.Origin)
-	lines := StackLines(methods, s.Strategy, a.W)
+	marked := MarkedMethod(s)
+	if !slices.Contains(methods, marked) {
+		methods = slices.Clone(*s.Origin)
+	}
+	lines := StackLines(methods, s, a.W)
 	for omitted := 1; len(lines) > a.H && len(methods) > 1; omitted++ {
-		drop := leastImportant(methods)
+		drop := leastImportant(methods, marked)
 		methods = slices.Delete(methods, drop, drop+1)
-		lines = StackLines(methods, s.Strategy, a.W)
+		lines = StackLines(methods, s, a.W)
 		lines[0] = append(lines[0], span{faint, " (+" + model.Plural(omitted, "call") + ")"})
 	}
 	a.PutLines(lines)
@@ -73,15 +79,17 @@ func withoutEventLoop(methods model.Origin) model.Origin {
 }
 
 // leastImportant returns the index of the call to omit first: one within handleStateChanges, or else the outermost.
-// It is never the deciding one.
-func leastImportant(methods model.Origin) int {
-	deciding := slices.Index(methods, DecidingMethod(methods))
+// It is never the marked one.
+func leastImportant(methods model.Origin, marked string) int {
+	kept := slices.Index(methods, marked)
 	stateChange := slices.IndexFunc(methods, func(name string) bool { return strings.Contains(name, ".handleStateChanges") })
+	for i := stateChange - 1; i >= 0; i-- {
+		if i != kept {
+			return i
+		}
+	}
 	outermost := len(methods) - 1
-	switch {
-	case stateChange > 0 && stateChange-1 != deciding:
-		return stateChange - 1
-	case outermost == deciding:
+	if outermost == kept {
 		return outermost - 1
 	}
 	return outermost
@@ -100,8 +108,10 @@ func ShownMethods(s *narration.ShownStep) []string {
 	return slices.Compact(methods)
 }
 
-// StackLines groups the methods by their classes, and highlights the deciding one.
-func StackLines(methods model.Origin, strategy model.Strategy, w int) (lines []line) {
+// StackLines groups the methods by their classes, and highlights the marked one.
+func StackLines(methods model.Origin, s *narration.ShownStep, w int) (lines []line) {
+	strategy := s.Strategy
+	marked := MarkedMethod(s)
 	lastClass := ""
 	for _, name := range slices.Backward(methods) {
 		class, method, _ := strings.Cut(name, ".")
@@ -109,7 +119,7 @@ func StackLines(methods model.Origin, strategy model.Strategy, w int) (lines []l
 			lines = append(lines, wrapName(span{plain, " "}, span{jsonName, class}, w)...)
 		}
 		lastClass = class
-		lines = append(lines, listedName(method, name == DecidingMethod(methods), w)...)
+		lines = append(lines, listedName(method, name == marked, w)...)
 	}
 	if chooser := ElectionMethods[strategy]; chooser != "" && !slices.Contains(methods, chooser) {
 		lines = append(lines, wrapName(span{faint, " after "}, span{jsonWord, strings.TrimPrefix(chooser, "Election.")}, w)...)
@@ -142,6 +152,11 @@ func wrapName(prefix, name span, w int) []line {
 		l = append(l, span{name.Style, part})
 	}
 	return canvas.Wrap(l, w, indent)
+}
+
+// MarkedMethod returns the method of the breakpoint that was hit, or else the deciding one.
+func MarkedMethod(s *narration.ShownStep) string {
+	return cmp.Or(query.CallNamedIn(s.StopReason, *s.Origin), DecidingMethod(*s.Origin))
 }
 
 // DecidingMethod returns the innermost method that says why a step is taken. Those below it only carry it out.

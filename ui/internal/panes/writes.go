@@ -31,12 +31,14 @@ func DrawWrites(a area, s *narration.ShownStep) {
 		a = a.Title(title, false, "")
 		if s.Unknown != "" {
 			a.Put(1, 0, faint, "not known")
+		} else if s.ReportsWrite {
+			a.Put(1, 0, faint, "only for "+model.Plural(s.Reports, "ISR report"))
 		} else if s.Total > 0 {
 			a.Put(1, 0, faint, "nothing")
 		}
 		return
 	}
-	if !slices.ContainsFunc(s.Writes, func(w story.Write) bool { return w.Failure == model.CodeOK }) {
+	if !slices.ContainsFunc(s.Writes, func(w story.Write) bool { return w.Failure != model.CodeNoNode || w.IsRejected() }) {
 		title = s.Source.When.Of("Tried to write", title)
 	}
 	info := s.WriteCount()

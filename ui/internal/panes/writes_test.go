@@ -70,7 +70,16 @@ func TestARefusedWriteIsNotCalledWritten(t *testing.T) {
 	s.Writes = []story.Write{setting("/a", `{"x":1}`, `{"x":2}`)}
 	s.Writes[0].Failure = model.CodeBadVersion
 	checkPicture(t, "refused", pictureOf(36, 3, func(a area) { DrawWrites(a, s) }), `
-─ Tried to write ─ 1 znode ─────────
+─ Wrote ─ 0 of 1 znode ─────────────
  set /a
    refused: BADVERSION`)
+}
+
+func TestWritesOfISRReportsAreNotCalledNothing(t *testing.T) {
+	s := &narration.ShownStep{Source: narration.StepSource{When: narration.DoIt}}
+	s.Add(&model.Record{Step: &model.Log{}})
+	s.Add(&model.Record{Step: &model.Call{Ops: []model.Op{{Kind: model.OpSet}}}, Passed: true, EventSeq: 2})
+	checkPicture(t, "reports", pictureOf(24, 2, func(a area) { DrawWrites(a, s) }), `
+─ Writes ───────────────
+ only for 1 ISR report`)
 }

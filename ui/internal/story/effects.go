@@ -18,6 +18,9 @@ type Effects struct {
 	Total    int             // records
 	Reports  int             // ISR reports that the step passes; their effects are left out
 
+	UnlistedRejected int
+	ReportsWrite     bool // one of those reports is written to ZooKeeper
+
 	lastReport uint64 // the event of the last one
 }
 
@@ -27,6 +30,13 @@ type Write struct {
 	Times    int
 	Inferred bool
 	Failure  model.Code
+}
+
+func (w Write) IsRejected() bool { return isRejection(w.Op.Kind, w.Failure) }
+
+// isRejection allows for Kafka deleting some znodes without checking that they exist.
+func isRejection(op model.OpKind, code model.Code) bool {
+	return code != model.CodeOK && (op != model.OpDelete || code != model.CodeNoNode)
 }
 
 // Sends are the requests of one kind.
@@ -52,6 +62,9 @@ func (x *Effects) Add(r *model.Record) {
 	if r.Passed && r.EventSeq != x.lastReport {
 		x.lastReport = r.EventSeq
 		x.Reports++
+	}
+	if call, ok := r.Step.(*model.Call); ok && r.Passed && call.Writes() {
+		x.ReportsWrite = true
 	}
 	if r.Step == nil || r.Aside != 0 || r.Passed {
 		return
@@ -92,6 +105,9 @@ func (x *Effects) addWrites(r *model.Record, call *model.Call) {
 			x.Writes = append(x.Writes, Write{ZnodeChange: ChangeOf(r, op)})
 		default:
 			x.Unlisted++
+			if isRejection(op.Kind, failureOf(r.Result, i)) {
+				x.UnlistedRejected++
+			}
 			continue
 		}
 		w := &x.Writes[at]
