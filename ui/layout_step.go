@@ -123,7 +123,7 @@ func (d *dashboard) drawGraphsColumn(a area, h int) {
 	room := h - head - panes.LeastGrid
 	mayElect := need != graph.AllStates
 	if mayElect {
-		room = min(room, max(need.Smallest().Height(), h-head-2*panes.LeastElection))
+		room = min(room, max(need.Smallest().Height(), h-head-panes.LeastElection-panes.LeastGrid))
 	}
 	pair, graphs := fittingGraphs(need, a.W, room)
 	if pair != nil && h-head-graphs > panes.LeastElection { // for a title

@@ -137,6 +137,12 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 	const title = "Deletion queue"
 	info := l.titleInfo(f, len(rows), hidden)
 	switch x, ok := l.following.Deletion(now, followed); {
+	case hidden > 0 && !focused && a.W < narrowPane:
+		info = "+" + itoa(hidden) + ": press 4 4"
+	case hidden > 0 && !focused && l.detailed:
+		info += "; press 4 for all"
+	case hidden > 0 && !focused:
+		info += "; press 4 twice for all"
 	case a.W < narrowPane, l.query != "", hidden > 0:
 	case len(rows) > 1:
 		info = panes.WithIneligible(info, f, rows)

@@ -205,9 +205,9 @@ func TestInspectOfABlockedDeletion(t *testing.T) {
 
 func TestStepShowsTheChangesWhereItHasRoom(t *testing.T) {
 	s := inspectedDeletion(200, 50).typed("4")
-	holds(t, "a large Step", s.text(), "Changed by the last step", "9 replicas  ", "OnlineReplica → OfflineReplica")
+	holds(t, "a large Step", s.text(), "Changed since the last stop", "9 replicas  ", "OnlineReplica → OfflineReplica")
 	s.resize(120, 30)
-	if s.given() != model.Command(model.Inspect{}) || strings.Contains(s.text(), "Changed by") {
+	if s.given() != model.Command(model.Inspect{}) || strings.Contains(s.text(), "Changed since") {
 		t.Errorf("a small Step asks for %#v, and shows\n%s", s.given(), s.text())
 	}
 }

@@ -97,7 +97,7 @@ const (
 // pairsByNeed have the largest first.
 var pairsByNeed = [...][]func() *Pair{
 	AllStates:      {Boxed, Flat},
-	NoDeletion:     {Boxed, Flat, halves},
+	NoDeletion:     {Boxed, pairOf(boxedPartitions, halfReplicas), halves},
 	PartitionsOnly: {pairOf(boxedPartitions, nothing), pairOf(halfPartitions, nothing)},
 }
 

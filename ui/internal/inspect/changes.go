@@ -8,12 +8,12 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// changedBy says what the marks mean. While nobody steps the controller, they are about a whole event.
-func (in *Inspector) changedBy() string {
+// changedSince says what the marks mean. While nobody steps the controller, they are about a whole event.
+func (in *Inspector) changedSince() string {
 	if statetree.FollowsZnodes(in.frame) || (in.frame.Run == model.Running && in.frame.Pace == 0) {
-		return "by the last event"
+		return "with the last event"
 	}
-	return "by the last step"
+	return "since the last stop"
 }
 
 func (in *Inspector) isUpdating() bool {
@@ -30,7 +30,7 @@ func (in *Inspector) DrawChanges(a area, hint string) {
 	} else if omitted > 0 {
 		info = fmt.Sprintf("%d more%s", omitted, hint)
 	}
-	a = a.Pane("Changed "+in.changedBy(), false, info)
+	a = a.Pane("Changed "+in.changedSince(), false, info)
 	switch {
 	case lines != nil, in.inspection == nil:
 		a.PutLines(lines)

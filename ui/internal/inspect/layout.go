@@ -70,7 +70,7 @@ func (in *Inspector) status() string {
 	case in.query != "":
 		return model.Plural(x.Matches, "row") + " with " + in.query
 	case in.HasChanges() && !in.isUpdating():
-		return "* changed " + in.changedBy()
+		return "* changed " + in.changedSince()
 	}
 	return ""
 }
@@ -82,7 +82,7 @@ func (in *Inspector) drawDetails(a area) {
 		return
 	}
 	id := in.cursor
-	a = detailsPane(a, in.frame, in.tree, id, in.reading)
+	a = a.Pane(detailsTitle(in.frame, in.tree, id, a.W), in.reading, inferred(in.frame, id))
 	lines := in.details(id, a.W)
 	if why := statetree.WhyFound(id, in.query); why != "" {
 		lines = slices.Concat(canvas.WrapText(strong, why, a.W, 0), lines)
@@ -90,15 +90,16 @@ func (in *Inspector) drawDetails(a area) {
 	in.scroll.Draw(a, lines)
 }
 
-func detailsPane(a area, f *model.Frame, t *statetree.Tree, id statetree.ID, focused bool) area {
+func detailsTitle(f *model.Frame, t *statetree.Tree, id statetree.ID, w int) string {
+	w -= canvas.FrameWidth
 	name := t.FullName(id)
 	if s := id.Subject(); s.Kind != model.NoSubject {
 		name = words.Capitalized(words.SubjectName(s))
-		if canvas.Width(name) > a.W-canvas.FrameWidth {
-			name = shortName(f.Cluster(), id, s.Name(), a.W-canvas.FrameWidth)
+		if canvas.Width(name) > w {
+			name = shortName(f.Cluster(), id, s.Name(), w)
 		}
 	}
-	return a.Pane(canvas.ShortMiddle(name, a.W-canvas.FrameWidth), focused, inferred(f, id))
+	return canvas.ShortMiddle(name, w)
 }
 
 func inferred(f *model.Frame, id statetree.ID) string {
@@ -113,7 +114,11 @@ func DrawSubject(a area, f *model.Frame, s model.Subject) {
 	const leastColumn = 38
 	id := statetree.IDOf(s)
 	tree := statetree.New(f, nil)
-	a = detailsPane(a, f, tree, id, false)
+	info := inferred(f, id)
+	if f.Run == model.Paused && !f.Mode.Beside() { // the list above may already know better
+		info = "controller's memory"
+	}
+	a = a.Pane(detailsTitle(f, tree, id, a.W), false, info)
 	if a.H == 0 {
 		return
 	}

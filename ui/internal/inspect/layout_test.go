@@ -71,9 +71,9 @@ func TestNamesAreCutBeforeValues(t *testing.T) {
 func TestChangesThatDoNotFitAreCounted(t *testing.T) {
 	w := afterOutage()
 	w.height = 12
-	w.mustShow(t, `Changed by the last step ─ 3 more; z zooms`)
+	w.mustShow(t, `Changed since the last stop ─ 3 more; z zooms`)
 	w.zoomed = true
-	w.mustShow(t, `Changed by the last step ──`, `orders +added to topicsToBeDeleted`)
+	w.mustShow(t, `Changed since the last stop ──`, `orders +added to topicsToBeDeleted`)
 }
 
 func TestFormerValuesStayInTheirColumn(t *testing.T) {
