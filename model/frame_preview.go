@@ -169,7 +169,8 @@ func (p *ElectionPreview) Summarize(v *View, results []PreviewResult) {
 			key = reason{effect: ChangesLeader, harm: r.Harm}
 		}
 		if _, known := groups[key]; !known {
-			groups[key], p.Groups = len(p.Groups), append(p.Groups, PreviewGroup{Effect: key.effect, Harm: key.harm, Why: key.why})
+			groups[key] = len(p.Groups)
+			p.Groups = append(p.Groups, PreviewGroup{Effect: key.effect, Harm: key.harm, Why: key.why})
 		}
 		g := &p.Groups[groups[key]]
 		if g.Count++; g.Count <= previewShown {

@@ -148,3 +148,15 @@ func TestObserverCountsTheReplicasThatANewControllerDeletesAgain(t *testing.T) {
 		}
 	})
 }
+
+func TestACutQueueNamesItsKey(t *testing.T) {
+	c := labCluster()
+	for _, topic := range []string{"a", "b", "c"} {
+		addTopic(c, topic, []int32{1})
+		c.QueueTopicDeletion(topic)
+	}
+	s := newScreen(frameWith(c), 120, 36)
+	holds(t, "Home", s.text(), "+1: press 4 4")
+	holds(t, "Step", s.typed("4").text(), "2 of 3 topics; press 4 for all")
+	holds(t, "the queue", s.typed("4").text(), "─ 3 topics")
+}

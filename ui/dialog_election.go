@@ -225,7 +225,9 @@ func (e *election) follow(d *dashboard) {
 
 func (e *election) ask(d *dashboard) {
 	f := d.frame
-	e.stale, e.asked, e.basis = false, &request{f.Preview, f.LeaderPreview, d.notices.lastSeq()}, basis{f.History.End(), f.Attention, f.Now}
+	e.stale = false
+	e.asked = &request{f.Preview, f.LeaderPreview, d.notices.lastSeq()}
+	e.basis = basis{f.History.End(), f.Attention, f.Now}
 	if c, _ := e.move(); c.Goal != 0 {
 		d.sendCommand(model.PreviewLeaders(c))
 	} else {

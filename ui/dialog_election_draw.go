@@ -270,13 +270,14 @@ func (e *election) drawRows(a area, f *model.Frame, g *forecastGroup) {
 		default:
 			leader = fmt.Sprintf("%4s stays ", model.LeaderName(r.from))
 		}
-		if details == 0 {
-			r.detail = ""
+		detail := ""
+		if details > 0 {
+			detail = "  " + canvas.Pad(r.detail, details)
 		}
 		if r.warning != "" {
 			r.warning = "  " + r.warning
 		}
-		a.PutLine(y, line{{plain, "   " + canvas.Pad(r.name(f.Cluster(), names), names+2)}, {strong, leader}, {faint, canvas.Pad("  "+r.detail, details+keyGap)}, {bad, r.warning}})
+		a.PutLine(y, line{{plain, "   " + canvas.Pad(r.name(f.Cluster(), names), names+2)}, {strong, leader}, {faint, detail}, {bad, r.warning}})
 		if places[y] == e.rows.cursor {
 			a.Put(1, y, plain, "►")
 			a.Select(y)

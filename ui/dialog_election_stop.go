@@ -123,7 +123,7 @@ func (e *election) drawBrokers(a area, f *model.Frame) area {
 }
 
 var harmTexts = [...]string{
-	0:                       "get a new leader",
+	0:                       "only change leader",
 	model.StopRejectsWrites: "reject acks=all writes",
 	model.StopTakesOffline:  "go offline",
 	model.StopIsHeldUp:      "hold up the shutdown, then go offline",

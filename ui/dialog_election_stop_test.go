@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
-	"slices"
 	"strings"
 	"testing"
 
@@ -35,8 +34,10 @@ func (o *operator) previewAndStop(tab string, broker int32) {
 	o.play("1|V|" + tab)
 	e := o.dialogs.top().(*election)
 	o.typed("up", "up", "up")
-	for range slices.Index(runningBrokers(o.frame).rows, broker) {
-		o.typed("down")
+	for range 3 {
+		if e.stopped != broker {
+			o.typed("down")
+		}
 	}
 	o.play(fmt.Sprintf("~what if broker %d .*would\\s.*change", broker))
 	preview := e.forecast.of

@@ -132,7 +132,7 @@ func completesDeletion(v *model.View, topic string, broker int32) bool {
 // StopReplica while a broker is down, so it gets no outstanding response. And a replica that is still in sync was never
 // taken offline, whatever the last engine has reported.
 func (tr *tracker) cannotResume(topic string) bool {
-	awaitsResponse, lacksBroker := false, false
+	var awaitsResponse, lacksBroker bool
 	for r, state := range tr.deletions.topics[topic].replicas {
 		if deletionHasStarted(state) && tr.isInSync(r) {
 			return true

@@ -80,7 +80,7 @@ func (s *ShownStep) WriteVerb() string {
 
 // offlineWritesText says what the writes for offline replicas change. Kafka never removes an ISR's last member.
 func (s *ShownStep) offlineWritesText() string {
-	leaders, shrunk := 0, 0
+	var leaders, shrunk int
 	for _, w := range s.Writes {
 		was, known, _ := model.DecodePartitionState(w.Op.Path, w.Before.Data)
 		is, _, _ := model.DecodePartitionState(w.Op.Path, w.Op.Data)
@@ -171,9 +171,11 @@ func (s *ShownStep) SendsNote(f *model.Frame) string {
 
 // WriteCount counts the znodes, or the writes if there are too many to tell their znodes apart.
 func (s *ShownStep) WriteCount() string {
-	n, noun := len(s.Writes), "znode"
+	n := len(s.Writes)
+	noun := "znode"
 	if s.Unlisted > 0 {
-		n, noun = s.Unlisted, "change"
+		n = s.Unlisted
+		noun = "change"
 		for i := range s.Writes {
 			n += s.Writes[i].Times
 		}
