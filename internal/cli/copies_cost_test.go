@@ -114,13 +114,14 @@ func measureStopPreviews(b *testing.B, file string) {
 		b.Fatal(err)
 	}
 	var monitor audit.Monitor
-	monitor.Look(snap, &model.Frame{Mode: model.ObserveMode})
+	frame := &model.Frame{Mode: model.ObserveMode}
+	monitor.Look(snap, frame)
 	scope := model.Scope{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 1}}
 	for _, s := range []model.Strategy{model.OfflineStrategy, model.ControlledShutdownStrategy} {
 		b.Run("what-if-"+s.String(), func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
-				if p := monitor.Fork().PreviewStop(model.PreviewElection{Strategy: s, Scope: scope, Stops: true}); p.Total == 0 {
+				if p := monitor.Fork().PreviewStop(model.PreviewElection{Strategy: s, Scope: scope, Stops: true}, frame); p.Total == 0 {
 					b.Fatalf("no results: %+v", p.Stop)
 				}
 			}

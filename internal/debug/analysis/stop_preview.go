@@ -28,5 +28,5 @@ func (d *diagnosis) updateStopPreview(j *job, s *Snapshot) {
 		return
 	}
 	fork := d.monitor.Fork()
-	d.ofStop.start(j.frame, func() { publish(fork.PreviewStop(*c)) }, func() {})
+	d.ofStop.start(j.frame, func() { publish(fork.PreviewStop(*c, j.frame)) }, func() {})
 }

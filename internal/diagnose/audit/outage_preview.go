@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
@@ -12,10 +13,40 @@ import (
 	"kstate/model"
 )
 
-// PreviewStop is Result.PreviewStop for the last look.
-func (m *Monitor) PreviewStop(c model.PreviewElection) *model.ElectionPreview {
+// PreviewStop is Result.PreviewStop for the last look, whose frame was f.
+func (m *Monitor) PreviewStop(c model.PreviewElection, f *model.Frame) *model.ElectionPreview {
 	result := &Result{m.audit, m.audit.checker.FindingsExcept(nil, rules.ByBroker, nil)}
-	return result.PreviewStop(context.Background(), c)
+	p := result.PreviewStop(context.Background(), c)
+	if why := m.unsettled(f, c.Scope.Subject.Broker); why != "" {
+		p.Stop.Safe = ""
+		p.Stop.Unknown = slices.Insert(p.Stop.Unknown, 0, "the real result may be worse: "+why)
+	}
+	return p
+}
+
+// unsettled says why a copy of the znodes may not behave like the cluster if a broker stops, or returns "".
+func (m *Monitor) unsettled(f *model.Frame, broker int32) string {
+	isHeld := f.Run == model.Paused || f.Pace > 0
+	stopping := model.Without(slices.Concat(f.Cluster().ShuttingDown(), m.stopped), []int32{broker})
+	switch {
+	case !f.Connection.Connected && !f.Mode.Replays():
+		return "kstate is not connected to ZooKeeper"
+	case isHeld && !f.Mode.Beside() && (f.At != nil || f.QueueLen > 0):
+		return "the controller has unfinished work, which this preview leaves out"
+	case len(stopping) > 0:
+		return fmt.Sprintf("broker %d is stopping too", stopping[0])
+	}
+	for _, b := range m.cluster.View().BrokerStatuses() {
+		if b.State == model.BrokerDead && b.Leads > 0 {
+			return fmt.Sprintf("broker %d is down but has not been replaced as leader", b.ID)
+		}
+	}
+	for i := range m.ofFrame {
+		if x := &m.ofFrame[i]; x.Severity == model.SeverityError {
+			return x.Text
+		}
+	}
+	return ""
 }
 
 // PreviewStop lets the broker of a scope fail or shut down on a copy, and judges the result as IfDown does.

@@ -70,3 +70,33 @@ func TestStopPreviewListsTheWorstFirst(t *testing.T) {
 		}
 	}
 }
+
+func TestStopPreviewGivesNoAllClearInAnUnsettledCluster(t *testing.T) {
+	for want, change := range map[string]func(*cluster, *model.Frame){
+		"":              func(*cluster, *model.Frame) {},
+		"not connected": func(_ *cluster, f *model.Frame) { f.Connection.Connected = false },
+		"unfinished work": func(_ *cluster, f *model.Frame) {
+			f.Run = model.Paused
+			f.QueueLen = 1
+		},
+		"broker 3 is stopping too": func(_ *cluster, f *model.Frame) {
+			memory := model.NewCluster()
+			memory.SetShuttingDown(3, true)
+			f.View = memory.Freeze()
+		},
+		"broker 4 is down": func(c *cluster, _ *model.Frame) { placedOn("4,1,3", 4, "4,1,3")(c) },
+	} {
+		c := healthy()
+		c.needing("1")
+		f := ownFrame(1, 1)
+		f.Connection.Connected = true
+		change(c, f)
+		var m Monitor
+		m.Look(c.Snapshot, f)
+		scope := model.Scope{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 2}}
+		verdict := m.PreviewStop(model.PreviewElection{Strategy: failure, Scope: scope, Stops: true}, f).Stop
+		if (verdict.Safe != "") != (want == "") || !strings.Contains(strings.Join(verdict.Unknown, "; "), want) {
+			t.Errorf("got %+v, want %q", verdict, want)
+		}
+	}
+}
