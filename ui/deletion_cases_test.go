@@ -156,7 +156,7 @@ func TestACutQueueNamesItsKey(t *testing.T) {
 		c.QueueTopicDeletion(topic)
 	}
 	s := newScreen(frameWith(c), 120, 36)
-	holds(t, "Home", s.text(), "+1: press 4 4")
+	holds(t, "Home", s.text(), "1 more: 4 twice")
 	holds(t, "Step", s.typed("4").text(), "2 of 3 topics; press 4 for all")
 	holds(t, "the queue", s.typed("4").text(), "─ 3 topics")
 }

@@ -79,11 +79,16 @@ type request struct {
 	notice  uint64
 }
 
-// basis is when a preview was asked for: the length of the history, the findings, and the time.
+// basis is the moment at which a preview was asked for.
 type basis struct {
-	records  int
-	findings *model.Attention
-	at       int64
+	records   int // the length of the history
+	findings  *model.Attention
+	connected bool
+	at        int64
+}
+
+func basisOf(f *model.Frame) basis {
+	return basis{f.History.End(), f.Attention, f.Connection.Connected, f.Now}
 }
 
 // newElection begins on the method that helps, for the selected row or for all partitions. While leaders are being
@@ -215,8 +220,10 @@ func (e *election) follow(d *dashboard) {
 		return
 	}
 	changed := e.asked == nil && f.Past == nil && f.Run != model.Paused && f.History.End() != e.basis.records
-	if e.whatIf { // its verdict follows the findings
-		changed = e.asked == nil && f.Past == nil && f.Attention != e.basis.findings
+	if e.whatIf { // its verdict also follows the findings, and the events that wait during a pause
+		now := basisOf(f)
+		now.at = e.basis.at
+		changed = e.asked == nil && f.Past == nil && now != e.basis
 	}
 	if e.stale || changed && f.Now >= e.basis.at+int64(f.Cluster().PartitionCount()/previewedPerMilli) {
 		e.ask(d)
@@ -227,7 +234,7 @@ func (e *election) ask(d *dashboard) {
 	f := d.frame
 	e.stale = false
 	e.asked = &request{f.Preview, f.LeaderPreview, d.notices.lastSeq()}
-	e.basis = basis{f.History.End(), f.Attention, f.Now}
+	e.basis = basisOf(f)
 	if c, _ := e.move(); c.Goal != 0 {
 		d.sendCommand(model.PreviewLeaders(c))
 	} else {

@@ -244,7 +244,11 @@ func (e *election) drawGroups(a area, d *dashboard) {
 
 // drawRows lists partitions. The last line counts those that follow.
 func (e *election) drawRows(a area, f *model.Frame, g *forecastGroup) {
-	places := e.rows.rows(g.rows, max(1, a.H-1))
+	h := max(1, a.H-1)
+	if g.rows.to == a.H && g.unlisted == 0 {
+		h = a.H
+	}
+	places := e.rows.rows(g.rows, h)
 	var rows []forecastRow
 	names, details := 0, 0
 	for _, i := range places {
@@ -290,6 +294,8 @@ func (e *election) drawRows(a area, f *model.Frame, g *forecastGroup) {
 		a.Put(3, len(rows), faint, itoa(g.unlisted)+" more are not listed")
 	case more == 0 && g.unlisted > 0:
 		a.Put(3, len(rows), faint, itoa(g.unlisted)+" more are not listed; / narrows down")
+	case more > 0 && e.whatIf:
+		a.Put(3, len(rows), faint, itoa(more)+" more; j scrolls")
 	case more > 0:
 		a.Put(3, len(rows), faint, "↓ "+itoa(more)+" more")
 	}

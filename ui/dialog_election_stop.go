@@ -38,6 +38,9 @@ func (e *election) followBrokers(f *model.Frame) {
 		e.forget()
 	}
 	if e.whatIf && e.brokers.settle(runningBrokers(f)) && e.brokers.cursor != e.stopped {
+		if e.stopped != model.NoBroker && !runningBrokers(f).Has(e.stopped) {
+			e.message = span{warn, "Broker " + itoa(e.stopped) + " has stopped, so this is now about broker " + itoa(e.brokers.cursor) + "."}
+		}
 		e.stopped = e.brokers.cursor
 		e.forget()
 	}
@@ -71,15 +74,26 @@ func (e *election) pressInWhatIf(d *dashboard, k tea.KeyPressMsg) (o outcome, ha
 			break
 		}
 		c, _ := e.stop()
-		q := newChangeQuestion(outcome{command: c})
-		if e.forecast != nil {
-			q.lines = append(q.lines, "", slices.Concat(e.forecast.outcome, e.forecast.risk).Text())
-		}
-		return outcome{open: q}, true
+		return outcome{open: stopQuestion{newChangeQuestion(outcome{command: c}), e}}, true
 	default:
 		return outcome{}, false
 	}
 	return outcome{}, true
+}
+
+// stopQuestion confirms a stop in the lab, and keeps its preview up to date meanwhile.
+type stopQuestion struct {
+	*question
+	preview *election
+}
+
+func (q stopQuestion) follow(d *dashboard) {
+	e := q.preview
+	e.follow(d)
+	q.lines = describeChange(q.do.command)
+	if c, _ := e.stop(); c == q.do.command && e.forecast != nil {
+		q.lines = append(q.lines, "", slices.Concat(e.forecast.outcome, e.forecast.risk).Text())
+	}
 }
 
 func (e *election) whatIfKeys(d *dashboard) []key.Help {
@@ -162,7 +176,7 @@ func forecastOfStop(f *model.Frame, p *model.ElectionPreview) *forecast {
 		for _, b := range p.Leaders {
 			moved += b.Gains
 		}
-		c.risk = line{{strong, model.Plural(moved, "leader") + " would change."}}
+		c.risk = line{{strong, model.Plural(moved, "leader") + " would move."}}
 	}
 	return c
 }

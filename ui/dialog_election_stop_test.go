@@ -39,7 +39,7 @@ func (o *operator) previewAndStop(tab string, broker int32) {
 			o.typed("down")
 		}
 	}
-	o.play(fmt.Sprintf("~what if broker %d .*would\\s.*change", broker))
+	o.play(fmt.Sprintf("~what if broker %d .*would\\s.*move", broker))
 	preview := e.forecast.of
 	want := leadersIn(o.frame.View)
 	for _, r := range preview.Results {
@@ -93,6 +93,11 @@ func TestWhatIfNeverShowsAnotherBrokersResult(t *testing.T) {
 	}
 	holds(t, "an objection", s.judged(s.given(), model.StopVerdict{Objection: "nobody would notice"}).text(), "Not safe: nobody would notice")
 	holds(t, "a doubt", s.judged(s.given(), model.StopVerdict{Unknown: []string{"cannot tell"}}).text(), "Cannot tell.")
+	asked := s.given()
+	s.typed("enter").judged(asked, model.StopVerdict{Objection: "a new topic"})
+	if text := s.text(); strings.Contains(text, "Cannot tell") || strings.Count(text, "a new topic") != 2 {
+		t.Errorf("the confirmation has an old verdict:\n%s", text)
+	}
 }
 
 func TestNoKeyOfAWhatIfChangesARealCluster(t *testing.T) {

@@ -138,7 +138,7 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 	info := l.titleInfo(f, len(rows), hidden)
 	switch x, ok := l.following.Deletion(now, followed); {
 	case hidden > 0 && !focused && a.W < narrowPane:
-		info = "+" + itoa(hidden) + ": press 4 4"
+		info = itoa(hidden) + " more: 4 twice"
 	case hidden > 0 && !focused && l.detailed:
 		info += "; press 4 for all"
 	case hidden > 0 && !focused:

@@ -22,6 +22,10 @@ func EpisodeTitle(e *model.Episode) string {
 		text = inputText(e)
 	case e.Resigned:
 		return controllerChange(e)
+	case len(e.Effects) == 1:
+		if mark, ok := e.Effects[0].Step.(*model.Mark); ok && mark.Set == model.DeletionStarted { // an observer's doubt
+			text = "deletion of " + mark.Topic + " is overdue"
+		}
 	}
 	if e.Dropped {
 		text += " (dropped)"

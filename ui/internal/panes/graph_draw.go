@@ -220,7 +220,7 @@ func (s *Scene) drawCounts(a area, m model.Machine, offer func(GraphItem, []area
 		if n, _ := s.Count(state); n > 0 && s.Known {
 			count := itoa(n)
 			if !s.Knows(state) {
-				count = words.NotKnown
+				count = "?"
 			}
 			end := a.Put(x, 0, lookOf(&s.Census, state).st, count+" "+state.Short())
 			offer(GraphItem{From: state}, []area{a.Sub(x, 0, end-x, 1)})

@@ -47,8 +47,10 @@ func membersOf(c *story.Census, s graph.State, w, widest int) span {
 	look, text := lookOf(c, s), itoa(n)+" "
 	room := w - len(text)
 	switch {
-	case !c.Knows(s):
+	case !c.Known:
 		return span{faint, words.NotKnown}
+	case !c.Knows(s): // beside known counts, a dash would read as none
+		return span{warn, "?"}
 	case n == 0:
 		return span{faint, ""}
 	case len(itoa(n)) > w:
