@@ -41,6 +41,8 @@ func (st *Status) Next() string {
 		return "kstate migrate back, if you have stopped the controllers to roll back. Otherwise see that they run"
 	case len(st.NotTold) > 0:
 		return "wait, and stop no broker: the controller may need a minute to reach " + naming(st.NotTold)
+	case len(problems) == 0 && len(st.Controllers.misconfigured()) > 0:
+		return st.repairLogins()
 	case len(problems) == 0 && !st.Known() && st.mayLackQuorum():
 		silent := st.Controllers.where(Controller.silent)
 		return "see that " + silent.String() + silent.inflect(" runs", " run") + ". If not, the quorum is lost: stop no broker until it is back"
@@ -125,6 +127,15 @@ func (st *Status) completeQuorum() string {
 		return ""
 	}
 	return "see that " + silent.String() + silent.inflect(" runs", " run") + " before you restart anything else: the quorum needs a majority"
+}
+
+// repairLogins is what to do about controllers that reject a login which others accept.
+func (st *Status) repairLogins() string {
+	repair := "check the keytab, JAAS file and certificates of " + st.Controllers.misconfigured().String()
+	if rest := st.completeQuorum(); rest != "" {
+		return repair + ", and " + rest
+	}
+	return repair + " before you restart anything else: the quorum needs a majority"
 }
 
 // mayLackQuorum tells that no majority of the controllers answers, although this host reaches some of them.

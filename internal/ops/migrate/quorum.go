@@ -59,6 +59,15 @@ func (cs Controllers) where(test func(Controller) bool) Controllers {
 
 func (cs Controllers) has(test func(Controller) bool) bool { return slices.ContainsFunc(cs, test) }
 
+// misconfigured lists the followers that reject a login which another controller accepts. They probably reject the
+// other controllers too, so the quorum cannot count on them.
+func (cs Controllers) misconfigured() Controllers {
+	if !cs.has(func(c Controller) bool { return c.Contact == Answered }) {
+		return nil
+	}
+	return cs.where(func(c Controller) bool { return c.refuses() && !c.Active })
+}
+
 // String is "controller 3000" or "controllers 3000, 3001".
 func (cs Controllers) String() string {
 	var names []string
@@ -123,7 +132,8 @@ func (q *Quorum) runs() bool { return q.Leader != nil || q.Controllers.has(Contr
 
 // majorityRuns tells whether enough controllers are known to run for a quorum.
 func (q *Quorum) majorityRuns() bool {
-	return 2*len(q.Controllers.where(Controller.runs)) > len(q.Controllers)
+	voting := len(q.Controllers.where(Controller.runs)) - len(q.Controllers.misconfigured())
+	return 2*voting > len(q.Controllers)
 }
 
 // active returns the active controller, if it is known.

@@ -198,6 +198,12 @@ func TestEveryQuorumOfThree(t *testing.T) {
 			must(strings.HasPrefix(text, "The KRaft controllers have lost their quorum"), "the lost quorum comes first")
 			must(Summary(seen, "").Next == st.Next() && st.Next() != "", "Home has the same next step")
 		}
+		if w.count(refusing) > 0 && w.count(active, follower) > 0 {
+			must(!st.Known() && !strings.Contains(text, mendLogin), "a controller that alone rejects the login may be unable to vote")
+			must(len(st.Problems()) > 0 || strings.HasPrefix(st.Next(), "check the keytab"), "it is repaired before any restart")
+		} else if w.dualWrite() {
+			must(!strings.Contains(text, "keytab"), "no controller stands out")
+		}
 		if w.count(refusing, activeRefusing) > 0 {
 			must(strings.Contains(text, "--command-config"), "a refusal is named with its flag")
 		}

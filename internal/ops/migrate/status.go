@@ -111,6 +111,7 @@ func newJudge(seen Observation) *judge {
 	j.st.Phases = j.phases()
 	j.modes()
 	j.explainDoubt()
+	j.doubtVoters()
 	j.epochs()
 	j.dangers()
 	if j.is(Waiting) && !j.st.Controllers.has(Controller.foreign) {

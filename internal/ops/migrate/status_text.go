@@ -102,7 +102,7 @@ func (st *Status) printControllers(p *term.Printer) {
 		p.Item(style.Of("Controller "+c.name()+": "), style.Of(c.describe()))
 	}
 	if refusing := st.Controllers.where(Controller.refuses); len(refusing) > 0 {
-		p.Item(term.Warn.Of("Login refused: "), term.Plain.Of(refusing[0].Problem+". "+mendLogin))
+		p.Item(term.Warn.Of("Login refused: "), term.Plain.Of(refusing[0].Problem+". "+st.loginAdvice()))
 	}
 }
 

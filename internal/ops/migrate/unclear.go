@@ -111,6 +111,21 @@ func (j *judge) explainDoubt() {
 	j.notKnown("what the KRaft controllers are doing: %s", strings.Join(why, "; "))
 }
 
+// doubtVoters notes the controllers that run, but may be unable to take part in an election.
+func (j *judge) doubtVoters() {
+	if odd := j.st.Controllers.misconfigured(); len(odd) > 0 {
+		j.notKnown("whether the quorum would survive a failover: %s %s a login that another controller accepts", odd, odd.inflect("rejects", "reject"))
+	}
+}
+
+// loginAdvice blames kstate's login only if no controller stands out by rejecting it.
+func (st *Status) loginAdvice() string {
+	if odd := st.Controllers.misconfigured(); len(odd) > 0 {
+		return "Another controller accepts the login in --command-config, so check the security settings of " + odd.String()
+	}
+	return mendLogin
+}
+
 // whyNoControllers says why no broker has given the addresses of the controllers.
 func (j *judge) whyNoControllers() string {
 	for _, id := range slices.Sorted(maps.Keys(j.Nodes)) {

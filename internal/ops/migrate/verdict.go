@@ -140,7 +140,7 @@ func (j *judge) backIsUnknown() Verdict {
 	case j.st.leaderless:
 		advice = "That shows once a controller is active again"
 	case j.st.Controllers.has(Controller.refuses):
-		advice = mendLogin
+		advice = j.st.loginAdvice()
 	case j.Quorum.runs():
 		advice = "Ask again once a majority of the controllers answers"
 	case len(j.brokers(KRaftMode)) > 0:
