@@ -234,6 +234,15 @@ var controllerProblems = []*problemKind{
 			"controllers in its controller.quorum.voters: stop these, move their metadata.log.dir aside, format them again, and start them",
 		severity: model.SeverityError,
 	},
+	{ // Kafka: KafkaController.onNewPartitionCreation
+		logged: []string{"from ReplicaDeletionSuccessful to NewReplica failed", "from ReplicaDeletionStarted to NewReplica failed",
+			"from OnlinePartition to NewPartition*NonExistentPartition states", "from OfflinePartition to NewPartition*NonExistentPartition states"},
+		title: "the controller could not set up {partitions}",
+		cause: "it probably remembers an earlier topic with the same name, or its unfinished deletion, because the znodes were removed by hand",
+		next: "run kstate audit --ask-brokers first, then move the controller. Brokers that still have the earlier topic may ignore " +
+			"the new controller and reject writes until they restart",
+		severity: model.SeverityError, until: controllerElected,
+	},
 	{ // each time that it resumes a reassignment. Kafka: KafkaController.startNewReplicasForReassignedPartition
 		logged: []string{"to NewReplica failed*should be in the NonExistentReplica states"},
 		course: routine,

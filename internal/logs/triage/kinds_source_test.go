@@ -152,3 +152,14 @@ func TestRefusedLoginIsExplainedByItsMechanism(t *testing.T) {
 		says(t, reason, summaryOf(during(1, 70, line)), want...)
 	}
 }
+
+func TestAControllerThatRemembersAnEarlierTopic(t *testing.T) {
+	const prefix = "ERROR [Controller id=3 epoch=1] Controller 3 epoch 1 "
+	advice := []string{"an earlier topic", "--ask-brokers first, then move the controller"}
+	checkSourceCases(t, map[string]sourceCase{
+		"its deletion": {prefix + "initiated state change of replica 2 for partition a-1 from ReplicaDeletionSuccessful to NewReplica failed\n" +
+			"java.lang.IllegalStateException: Replica [Topic=a,Partition=1,Replica=2] should be in the NonExistentReplica states before moving to NewReplica state.", advice},
+		"its partitions": {prefix + "failed to change state for partition a-1 from OnlinePartition to NewPartition\n" +
+			"java.lang.IllegalStateException: Partition a-1 should be in one of NonExistentPartition states before moving to NewPartition state.", advice},
+	})
+}
