@@ -150,6 +150,9 @@ func runOnHost(inv *invocation, opt app.LabOptions) (err error) {
 	return inv.interruptedOr(serveLab(inv, opt))
 }
 
+// ifDataIsLost comes before an offer of the lab, because a server that has lost its data looks like a new one.
+const ifDataIsLost = "If a cluster was here, ZooKeeper has lost its data: restore that before any broker restarts."
+
 // labInstead is what follows the error for a server without any Kafka cluster, or "" for another error.
 func labInstead(err error) string {
 	none, ok := errors.AsType[*zkwatch.NoKafkaError](err)
@@ -158,7 +161,7 @@ func labInstead(err error) string {
 	}
 	servers := strings.Join(none.Address.Servers, ",")
 	if len(none.Labs) == 0 {
-		return "\nTo run a simulated cluster on this server:\n  kstate lab --zookeeper " + shell.Word(servers)
+		return "\n" + ifDataIsLost + "\nTo run a simulated cluster on this server:\n  kstate lab --zookeeper " + shell.Word(servers)
 	}
 	text := "\nThe server has the znodes of a simulated cluster. To look at that, give its chroot:"
 	for _, chroot := range none.Labs {
@@ -171,7 +174,7 @@ func labInstead(err error) string {
 func suggestLab(inv *invocation, v *model.View) {
 	servers, _, _ := strings.Cut(inv.text("zookeeper"), "/")
 	if servers != "" && v.ShowsWhoIsDown() && v.TopicCount+len(v.Brokers()) == 0 && !inv.has("json") {
-		inv.say("there is no broker and no topic. For simulated ones on this server:\n  kstate lab --zookeeper " + shell.Word(servers))
+		inv.say("there is no broker and no topic. " + ifDataIsLost + "\nFor simulated brokers on this server:\n  kstate lab --zookeeper " + shell.Word(servers))
 	}
 }
 

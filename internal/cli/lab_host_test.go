@@ -1,0 +1,16 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+
+	"kstate/zkwatch"
+)
+
+func TestTheLabIsOfferedAfterAWarningOfLostData(t *testing.T) {
+	text := labInstead(&zkwatch.NoKafkaError{})
+	before, _, offered := strings.Cut(text, "kstate lab")
+	if !offered || !strings.Contains(before, "lost its data") {
+		t.Error(text)
+	}
+}
