@@ -47,7 +47,7 @@ func startMirror(ctx context.Context, opt zkwatch.Options, paths []string, setti
 			case zkwatch.Lost:
 				stale = fmt.Errorf("kstate is missing changes: %v", c.Err)
 			default:
-				t.Apply(new(c.Znode()))
+				t.ApplyWatched(new(c.Znode()), stale == nil)
 				m.decoded.Apply(c.Znode())
 			}
 		}

@@ -95,7 +95,9 @@ func (r *round) followedSinceRestart(tp model.TopicPartition, leftLast func() bo
 		return false
 	}
 	if b := r.byID[out[0]]; b != nil {
-		return b.Contact == state.Unreachable // it is stopping or starting; one that answers shows its log
+		log, found := b.FindLog(tp)
+		isEmpty := found && log.Bytes == 0               // its answer will no longer count once it has stopped
+		return isEmpty || b.Contact == state.Unreachable // it is stopping or starting
 	}
 	return leftLast()
 }
@@ -114,11 +116,20 @@ func (r *round) oneBrokerLeftLast(s *suspects, brokerList func() model.Stat) boo
 	if len(missing) != 1 {
 		return false
 	}
-	list := brokerList()
-	if int(list.NumChildren) != len(r.brokers) {
+	registrations := r.snap.Znodes.Find(model.BrokerIDsPath) // kstate's own controller has one too
+	if registrations == nil {
 		return false
 	}
-	return !slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.Epoch >= list.Pzxid })
+	changed := registrations.Pzxid // a lower bound, which still holds if a broker has registered since
+	if list := brokerList(); int(list.NumChildren) == registrations.Len() {
+		changed = max(changed, list.Pzxid)
+	}
+	for _, n := range registrations.Children() {
+		if n.Czxid >= changed {
+			return false
+		}
+	}
+	return true
 }
 
 // splitByAge tells the logs that were empty when the broker registered from those that were not.

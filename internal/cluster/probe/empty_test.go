@@ -15,6 +15,9 @@ func TestARollingRestartIsToldFromALoss(t *testing.T) {
 		brokers  model.Stat
 		contact  state.Contact // of broker 1; empty if it is down
 		replicas []int32
+		kstate   int64       // the transaction that registered kstate's own controller
+		pzxid    int64       // of /brokers/ids in the snapshot
+		logs     []state.Log // of broker 1
 		want     bool
 	}{
 		"it stopped after the leader's restart":   {changed: 30_000, brokers: model.Stat{Pzxid: 60, NumChildren: 1}, want: true},
@@ -22,6 +25,11 @@ func TestARollingRestartIsToldFromALoss(t *testing.T) {
 		"it had left the ISR before that restart": {changed: 10_200, brokers: model.Stat{Pzxid: 60, NumChildren: 1}},
 		"a broker has registered meanwhile":       {changed: 30_000, brokers: model.Stat{Pzxid: 60, NumChildren: 2}},
 		"another replica is down too":             {changed: 30_000, brokers: model.Stat{Pzxid: 60, NumChildren: 1}, replicas: []int32{2}},
+		"kstate is the controller":                {changed: 30_000, brokers: model.Stat{Pzxid: 60, NumChildren: 2}, kstate: 40, want: true},
+		"kstate registered last":                  {changed: 30_000, brokers: model.Stat{Pzxid: 60, NumChildren: 2}, kstate: 60},
+		"it stopped last, and has just returned":  {changed: 30_000, brokers: model.Stat{Pzxid: 70, NumChildren: 2}, pzxid: 60, want: true},
+		"it has no records":                       {changed: 30_000, contact: state.Answered, logs: []state.Log{{}}, want: true},
+		"it has records":                          {changed: 30_000, contact: state.Answered, logs: []state.Log{{Bytes: 100}}},
 		"it is stopping":                          {changed: 30_000, contact: state.Unreachable, want: true},
 		"it hangs":                                {changed: 30_000, contact: state.Silent},
 	} {
@@ -33,10 +41,14 @@ func TestARollingRestartIsToldFromALoss(t *testing.T) {
 		snap.Znodes.Edit(model.BrokerIDPath(0)).Mtime = 10_000
 		r.snap = snap
 		r.view = state.ClusterOf(snap).View()
-		r.brokers[0].Epoch = 50
+		snap.Znodes.Edit(model.BrokerIDPath(0)).Czxid = 50
+		snap.Znodes.Edit(model.BrokerIDsPath).Pzxid = c.pzxid
+		if c.kstate != 0 {
+			snap.Znodes.Make(model.BrokerIDPath(1000)).Czxid = c.kstate
+		}
 		r.byID = map[int32]*broker{0: r.brokers[0]}
 		if c.contact != "" {
-			r.byID[1] = &broker{BrokerAnswer: state.BrokerAnswer{Contact: c.contact}}
+			r.byID[1] = &broker{BrokerAnswer: state.BrokerAnswer{Contact: c.contact, Logs: map[string][]state.Log{tp.Topic: c.logs}}}
 		}
 		leftLast := func() bool {
 			return r.oneBrokerLeftLast(&suspects{underReplicated: []model.TopicPartition{tp}}, func() model.Stat { return c.brokers })

@@ -116,6 +116,9 @@ func (r *reader) visit(read zkwatch.Znode) {
 		z.Err = "NoAuth" // tree files spell it this way
 	}
 	r.snap.Apply(z)
+	if z.Path == model.BrokerIDsPath && !z.Missing { // the prober needs to know whether the last broker came or went
+		r.snap.Znodes.Edit(z.Path).Pzxid = z.Stat.Pzxid
+	}
 	r.reads++
 	if z.Stat.CVersion > z.Stat.NumChildren { // it counts creations and deletions
 		r.snap.Pruned[model.ParsePath(z.Path).Topic] = true

@@ -31,3 +31,11 @@ func TestWhatAVisitMarksToBeReadAgain(t *testing.T) {
 		}
 	}
 }
+
+func TestAVisitKeepsWhenTheBrokersLastChanged(t *testing.T) {
+	r := &reader{extent: ControllerZnodes, snap: state.NewSnapshot(""), dirty: newDirtySet()}
+	r.visit(zkwatch.Znode{Path: model.BrokerIDsPath, Stat: model.Stat{Pzxid: 60}})
+	if got := r.snap.Znodes.Find(model.BrokerIDsPath).Pzxid; got != 60 {
+		t.Errorf("Pzxid is %d", got)
+	}
+}

@@ -30,6 +30,7 @@ func (s SnapshotSource) Do(c *model.Call) model.Result {
 		default:
 			r.Ops[i] = model.OpResult{Data: n.Data, Stat: n.Znode(c.Ops[i].Path).Stat, Children: n.Names()}
 			r.Ops[i].Stat.NumChildren = int32(n.Len())
+			r.Ops[i].Stat.Pzxid = n.Pzxid
 		}
 	}
 	return r

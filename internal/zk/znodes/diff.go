@@ -60,6 +60,26 @@ func (t *Tree) Apply(z *model.Znode) {
 	n.show(z)
 }
 
+// ApplyWatched is Apply for a change that a mirror reports. It also keeps a lower bound for the Pzxid of /brokers/ids,
+// which shows whether the last broker came or went, because a mirror does not read a parent again. inOrder is false
+// while the mirror is catching up, when a deletion may be older than the changes reported before it.
+func (t *Tree) ApplyWatched(z *model.Znode, inOrder bool) {
+	t.Apply(z)
+	isList := z.Path == model.BrokerIDsPath
+	if !isList && model.ParentPath(z.Path) != model.BrokerIDsPath {
+		return
+	}
+	switch list := t.Edit(model.BrokerIDsPath); {
+	case list == nil:
+	case isList:
+		list.Pzxid = z.Stat.Pzxid
+	case !z.Missing:
+		list.Pzxid = max(list.Pzxid, z.Stat.Czxid)
+	case inOrder:
+		list.Pzxid++
+	}
+}
+
 // NodeOf is the reverse of Node.Znode; nil for a znode that is missing.
 func NodeOf(z *model.Znode) *Node {
 	if z.Missing {
