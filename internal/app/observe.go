@@ -98,6 +98,7 @@ func observedScreen(ctx context.Context, o *observe.Observer, given *config.Brok
 		}
 		snap := state.SnapshotOf(t, given)
 		snap.Config.DualWrite = dualWrite
+		snap.Witnessed = o.Witnessed()
 		return snap, nil
 	}
 	opt.decode = o.Decode

@@ -47,7 +47,7 @@ func (o *Observer) whyClusterIsNotShown() string {
 		return "no permission to read " + strings.Join(blind, ", ") + ", so the dashboard cannot show the whole cluster"
 	}
 	if _, there := o.cluster.Znode(model.BrokerIDsPath); !there {
-		return model.BrokerIDsPath + " does not exist: there is no Kafka cluster here, or the chroot is wrong"
+		return model.BrokerIDsPath + " does not exist: there is no Kafka cluster here, the chroot is wrong, or ZooKeeper has lost its data"
 	}
 	if o.migration.offsetIsStill(time.Now()) {
 		return o.cluster.Outdated()

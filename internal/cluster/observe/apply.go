@@ -33,6 +33,7 @@ func (o *Observer) apply(changes []zkwatch.Change) {
 		default:
 			o.out.sawZxid(max(c.Zxid, c.Stat.Mzxid))
 			switch {
+			case o.migration.holdsBack(c, o.conn.isCurrent() && o.cluster.View().KRaft):
 			case !o.conn.isLoaded():
 				o.loadZnode(c, now)
 			case o.conn.isLost(): // the shadow gets the whole tree when that is over
@@ -79,7 +80,7 @@ func (o *Observer) loadZnode(c *zkwatch.Change, now int64) {
 		o.applyMigrationZnode(&z, time.UnixMilli(now))
 	}
 	o.cluster.Apply(z)
-	o.tree.Apply(&z)
+	o.tree.ApplyWatched(&z, o.conn.isCurrent())
 }
 
 // applyZnode records, stores and reports a change after the first read.
@@ -103,11 +104,15 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 	o.recordChange(c, now)
 	o.emitUncleanElection(&z, now)
 	o.flaps.NoteZnode(o.cluster, &z, now) // counts how often brokers register, and replicas leave the ISR
+	if o.conn.isCurrent() {
+		o.witness.NoteZnode(o.cluster, &z, now)
+		o.cluster.SetWitnessed(o.witness.Witnessed)
+	}
 	topicCreated := ref.Kind == model.TopicZnode && !z.Missing && z.Stat.Czxid != o.cluster.TopicCzxid(ref.Topic)
 	oldError, hadError := o.cluster.ZnodeError(c.Path)
 
 	o.cluster.Apply(z)
-	o.tree.Apply(&z)
+	o.tree.ApplyWatched(&z, o.conn.isCurrent())
 	o.recorder.noteClusterChanged()
 
 	// These need it as it is now.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/zkwatch"
 )
 
 // dualWriteTimeout is how long the offset in /migration may stand still. The longest pause that was measured between
@@ -18,6 +19,9 @@ type migrationWatch struct {
 	znode    *model.MigrationState // the content of /migration; nil if it is missing or invalid
 	lastRise time.Time             // when the offset last rose, or when timing began; zero without a KRaft controller
 	reported *model.Migration      // the phase that the dashboard shows
+
+	vacancy     *zkwatch.Change // the deletion of /controller that holdsBack is keeping, or nil
+	vacantSince time.Time
 }
 
 // offsetIsStill reports whether the offset has stood still for so long that dual-write has ended.
@@ -70,8 +74,27 @@ func (w *migrationWatch) reportChange(out *reporter, m *model.Migration, now int
 	out.emit(Event{Type: MigrationEvent, At: now, What: text, Migration: m})
 }
 
-// checkDualWrite notices the end of dual-write.
+// holdsBack reports whether a change must wait. A new KRaft controller replaces /controller in one transaction, but
+// the deletion is reported first. In between, all brokers in KRaft mode would count as dead.
+// Kafka: KafkaZkClient.tryRegisterKRaftControllerAsActiveController.
+func (w *migrationWatch) holdsBack(c *zkwatch.Change, kraft bool) bool {
+	if c.Path != model.ControllerPath {
+		return false
+	}
+	if kraft && c.Deleted && w.vacancy == nil {
+		w.vacancy = new(*c)
+		w.vacantSince = time.Now()
+		return true
+	}
+	w.vacancy = nil
+	return false
+}
+
+// checkDualWrite notices the end of dual-write, and that nobody has replaced a deleted /controller.
 func (o *Observer) checkDualWrite(now time.Time) {
+	if w := &o.migration; w.vacancy != nil && now.Sub(w.vacantSince) > dualWriteTimeout {
+		o.apply([]zkwatch.Change{*w.vacancy})
+	}
 	kraft := o.conn.isLoaded() && o.cluster.View().KRaft
 	o.migration.tick(now, kraft, o.conn.isLost())
 	if !kraft || o.migration.offsetIsStill(now) {

@@ -2,6 +2,7 @@ package observe
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -54,6 +55,8 @@ func (o *Observer) describeMissed(changes []zkwatch.Change) string {
 			brokers = append(brokers, fmt.Sprintf("broker %d came up", ref.Broker))
 		case ref.Kind == model.BrokerZnode && isNew:
 			brokers = append(brokers, fmt.Sprintf("broker %d registered again", ref.Broker))
+		case ref.Kind == model.ControllerEpochZnode && (c.Deleted || (isNew && !was.Missing)):
+			brokers = slices.Insert(brokers, 0, c.Path+" was removed (ZooKeeper may have lost its data)")
 		case ref.Kind == model.ControllerEpochZnode:
 			brokers = append(brokers, "a controller was elected")
 		case ref.Kind == model.TopicZnode && c.Deleted:

@@ -28,6 +28,7 @@ func Decode(ctx context.Context, snap *Snapshot) *Cluster {
 	for _, was := range snap.Ended {
 		s.NoteEnded(was)
 	}
+	s.witnessed = snap.Witnessed
 	s.changing = snap.Changing
 	s.pruned = snap.Pruned
 	s.timing = snap.Timing

@@ -1,0 +1,97 @@
+package state
+
+import (
+	"slices"
+	"time"
+
+	"kstate/model"
+)
+
+// Witnessed is what leaves no trace in the znodes, so that only somebody who sees every change knows it. Its lists
+// are shared between goroutines, and their entries never change.
+type Witnessed struct {
+	RemovedTopics []int64 // the Czxids of topic znodes that were removed without a deletion request
+	FailedDirs    []int64 // the epochs of brokers that have reported a failed log directory
+}
+
+// Witness collects Witnessed. The zero value has seen nothing.
+type Witness struct {
+	Witnessed
+	unreadUntil int64 // until when changes may follow from a notification that was deleted before it could be read
+}
+
+// dirFailureHandling is how long a controller may take from deleting a notification to taking the replicas offline.
+const dirFailureHandling = 5 * time.Second
+
+// NoteZnode takes a change before the cluster does. It needs all changes, in their order. now is in ms since 1970.
+func (w *Witness) NoteZnode(s *Cluster, z *model.Znode, now int64) {
+	switch ref := model.ParsePath(z.Path); {
+	case ref.Kind == model.TopicZnode && z.Missing:
+		if te := s.entry(ref.Topic); te != nil && te.exists && !te.marked {
+			w.RemovedTopics = appendRecent(w.RemovedTopics, te.czxid)
+		}
+	case ref.Kind == model.LogDirEventZnode && z.Missing:
+		was, _ := s.Znode(z.Path)
+		id, present, err := model.DecodeLogDirEvent(z.Path, was.Data)
+		if err != nil || !present {
+			w.unreadUntil = now + dirFailureHandling.Milliseconds()
+		} else if s.registered[id].Epoch <= was.Stat.Czxid {
+			w.noteFailedDir(s, id)
+		}
+	case ref.Kind == model.PartitionStateZnode && now < w.unreadUntil:
+		for _, id := range s.takenOffline(ref.TopicPartition(), z) {
+			w.noteFailedDir(s, id)
+		}
+	}
+}
+
+func (w *Witness) noteFailedDir(s *Cluster, id int32) {
+	if b, up := s.registered[id]; up && !slices.Contains(w.FailedDirs, b.Epoch) {
+		w.FailedDirs = appendRecent(w.FailedDirs, b.Epoch)
+	}
+}
+
+// appendRecent keeps the last maxEnded entries.
+func appendRecent(list []int64, zxid int64) []int64 {
+	list = append(list, zxid)
+	return list[max(0, len(list)-maxEnded):]
+}
+
+// takenOffline lists the replicas that the controller takes offline with a new state, unless a deletion or a
+// reassignment explains that. A leader that shrinks the ISR keeps its epoch.
+func (s *Cluster) takenOffline(tp model.TopicPartition, z *model.Znode) []int32 {
+	was := s.cluster.Leadership(tp)
+	now, present, err := model.DecodePartitionState(z.Path, z.Data)
+	switch {
+	case was == nil, err != nil, !present, now.LeaderEpoch <= was.LeaderEpoch:
+		return nil
+	case s.cluster.IsQueued(tp.Topic), s.cluster.Partition(tp).Reassigning:
+		return nil
+	case now.Leader == model.NoLeader:
+		return was.ISR
+	}
+	return model.Without(was.ISR, now.ISR)
+}
+
+// SetWitnessed replaces what was witnessed, and reports whether that has changed.
+func (s *Cluster) SetWitnessed(w Witnessed) (changed bool) {
+	changed = !slices.Equal(w.RemovedTopics, s.witnessed.RemovedTopics) || !slices.Equal(w.FailedDirs, s.witnessed.FailedDirs)
+	s.witnessed = w
+	s.ticker.changed = s.ticker.changed || changed
+	return changed
+}
+
+// ReportedFailedDir reports whether a broker was seen to report a failed log directory since it last registered.
+func (s *Cluster) ReportedFailedDir(id int32) bool {
+	if len(s.witnessed.FailedDirs) == 0 {
+		return false
+	}
+	b, up := s.registered[id]
+	return up && slices.Contains(s.witnessed.FailedDirs, b.Epoch)
+}
+
+// ReplacesRemovedTopic reports whether the previous topic with this name was seen to be removed by hand.
+func (s *Cluster) ReplacesRemovedTopic(name string) bool {
+	c, found := s.Comeback(name)
+	return found && slices.Contains(s.witnessed.RemovedTopics, c.Old.Czxid)
+}
