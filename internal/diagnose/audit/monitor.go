@@ -38,6 +38,7 @@ type Monitor struct {
 	minISR    *model.MinISR
 	brokers   brokerMemory
 	stopped   []int32
+	busy      []int32 // see rules.Checker.BusyBrokers
 	hold      rules.Hold
 	blockers  rules.Blockers
 	order     *model.SavedOrder // of the last frame
@@ -77,6 +78,9 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	blockers := rules.BlockersOf(m.cluster, f, m.blockers)
 	changed = changed || !blockers.Equal(m.blockers)
 	m.blockers = blockers
+	if !changed && len(m.busy) > 0 {
+		changed = !slices.Equal(m.busy, m.audit.checker.BusyBrokers())
+	}
 	outdated := changed || m.audit == nil
 	if outdated {
 		m.prepareAudit(f)
@@ -127,6 +131,7 @@ func (m *Monitor) prepareAudit(f *model.Frame) {
 	m.stopped = m.brokers.stopped(m.cluster, f)
 	m.audit = newAudit(m.snap, m.cluster, blockers, m.stopped...)
 	m.audit.checker.WithLosses(m.losses).WithHold(m.hold).WithBlockers(m.blockers)
+	m.busy = m.audit.checker.BusyBrokers()
 	if !f.Mode.Replays() {
 		m.audit.Target.ZooKeeper = cmp.Or(f.Address, f.Source)
 	}
@@ -215,7 +220,8 @@ func (m *Monitor) update(snap *state.Snapshot, now int64) (changed bool) {
 			clear(m.sound)
 		}
 	})
-	if snap.Brokers.At != m.snap.Brokers.At {
+	witnessedMore := m.cluster.SetWitnessed(snap.Witnessed)
+	if witnessedMore || snap.Brokers.At != m.snap.Brokers.At {
 		clear(m.sound)
 		changed = true
 	}

@@ -104,7 +104,7 @@ func TestWhatWhySaysFirst(t *testing.T) {
 }
 
 func TestTheLineAboutARetirementNamesItsLoss(t *testing.T) {
-	const loss = "reassign the replicas; DATA LOSS: all records of t-0 are lost (see kstate why broker 9)"
+	const loss = "edit the replica lists in ZooKeeper; DATA LOSS: all records of t-0 are lost (see kstate why broker 9)"
 	c := healthy()
 	placedOn("9", -1, "9")(c)
 	_, text := why(t, c.Snapshot, model.TopicSubject, "t")
@@ -122,6 +122,18 @@ func TestTheLineAboutARetirementNamesItsLoss(t *testing.T) {
 	placedOn("1,9", 1, "1")(c)
 	_, text = why(t, c.Snapshot, model.TopicSubject, "t")
 	says(t, text, "reassign the replicas (see kstate why broker 9)")
+}
+
+func TestTheLineAboutARetirementDoesNotReassignADeletedTopic(t *testing.T) {
+	c := healthy()
+	placedOn("1,9", 1, "1")(c)
+	c.put(model.DeleteTopicPath("t"), "")
+	r := judged(t, c.Snapshot)
+	var brief strings.Builder
+	if err := rules.WriteFindings(&brief, r.Cluster, r.Findings, 10, rules.Target{}); err != nil {
+		t.Fatal(err)
+	}
+	says(t, brief.String(), "gone for good, edit the replica lists")
 }
 
 func TestAYoungTopicMayHaveComeBack(t *testing.T) {

@@ -38,6 +38,10 @@ func readLogs(words string, files ...logFile) Plan {
 	return planOf(action{verb: model.ActionLook, words: words, command: kstate("replay", patterns), readsLogs: true})
 }
 
+func askBrokers(words string) Plan {
+	return planOf(action{verb: model.ActionLook, words: words, command: kstate("audit --ask-brokers")})
+}
+
 // findCause names the possible causes of a symptom, and the logs of a broker that tell which one it is.
 func findCause(id int32, causes string, files ...logFile) Plan {
 	where := strings.Join(fileNames(files), " and ")

@@ -55,7 +55,11 @@ func (e *explainer) broker(id int32) opening {
 		if see.Exists && e.znodes.ShuttingDown(id) != state.Yes {
 			e.NotKnown = append(e.NotKnown, "whether it is shutting down: ZooKeeper does not show that")
 		}
-		e.unlessAsked("whether it answers, and whether a log directory has failed")
+		if e.hasUnlocatedDirFailure(id) {
+			e.unlessAsked("whether it answers, and which log directory has failed")
+		} else {
+			e.unlessAsked("whether it answers, and whether a log directory has failed")
+		}
 		if !see.Exists && !e.isZombie(id) {
 			e.NotKnown = append(e.NotKnown, "whether it still runs, cut off from ZooKeeper: that shows only if --bootstrap-server lists its address")
 		}

@@ -74,7 +74,13 @@ func (b bundle) concern() model.Concern {
 	}
 	if b.rule == workInProgress {
 		c.Key = b.rule.Label
-		c.Fix = alternatives(slices.DeleteFunc(slices.Clone(b.same), awaitsController))
+		moves := slices.DeleteFunc(slices.Clone(b.same), awaitsController)
+		c.Fix = alternatives(moves)
+		if len(c.Fix) > 0 { // the explanation must have the fix that the line names
+			c.About = c.Fix[0].Helps[0]
+		} else if len(moves) > 0 {
+			c.About = moves[0].About()
+		}
 	}
 	c.Headline = b.headline()
 	if len(b.same) > 1 {

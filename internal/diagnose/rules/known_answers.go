@@ -106,7 +106,33 @@ func (c *knownCluster) oldLogCause(id int32, tp model.TopicPartition, log state.
 	if c.hasTopicID(tp.Topic) {
 		x.Subject = "its log is of an earlier topic with this name, or the topic id in ZooKeeper has changed"
 	}
+	x.Subject += ", or the controller has not told the broker about this replica"
 	return x
+}
+
+// hasUnlocatedDirFailure reports whether a broker has reported a failed log directory, and nothing shows which
+// replicas were in it.
+func (c *knownCluster) hasUnlocatedDirFailure(id int32) bool {
+	return c.znodes.ReportedFailedDir(id) && !c.answers().Knows(id, state.AboutLogs)
+}
+
+// mayBeOnFailedDir reports whether such a failure would explain why a replica is out of sync or is not leading.
+func (c *knownCluster) mayBeOnFailedDir(id int32, tp model.TopicPartition) bool {
+	if !c.hasUnlocatedDirFailure(id) {
+		return false
+	}
+	p := c.view.Partition(tp)
+	return p.Leader() == model.NoLeader || !slices.Contains(p.ISR(), id)
+}
+
+// inSyncWithDirFailure lists the members of an ISR that may have been taken offline by such a failure.
+func (c *knownCluster) inSyncWithDirFailure(tp model.TopicPartition) (ids []int32) {
+	for _, id := range c.view.Partition(tp).ISR() {
+		if c.mayBeOnFailedDir(id, tp) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
 }
 
 // logDirEvidence shows that a broker has a failed log directory.
@@ -177,6 +203,7 @@ const (
 	requestNotApplied refusalReason = iota
 	electionNotHeard
 	outdatedISR
+	stillStarting
 	oldLog
 	failedLogDir
 	higherLeaderEpoch
@@ -192,6 +219,9 @@ func (c *knownCluster) whyRefused(id int32, refusal *state.Refusal) (reason refu
 		reason, x.Subject = electionNotHeard, "it has not heard of its election"
 	case c.znodes.IsDisputed(tp) && !c.isCredible(c.disputeOf(tp)):
 		reason, x.Subject = outdatedISR, "the controller has an outdated ISR"
+	case c.awaitsRole(id, tp):
+		reason = stillStarting
+		x.Subject = "it has only just registered, and may still be starting"
 	case found && log.Unserved:
 		old := c.oldLogCause(id, tp, log)
 		reason, x.Subject = oldLog, old.Subject

@@ -146,7 +146,7 @@ func (c *knownCluster) firstOffline(tp model.TopicPartition, ids []int32) string
 	if root := c.firstDown(ids); root != "" {
 		return root
 	}
-	if i := slices.IndexFunc(ids, func(id int32) bool { return c.view.OnOfflineDir(id, tp) }); i >= 0 {
+	if i := slices.IndexFunc(ids, func(id int32) bool { return c.view.OnOfflineDir(id, tp) || c.mayBeOnFailedDir(id, tp) }); i >= 0 {
 		return logDirRoot(ids[i])
 	}
 	return c.firstOutOfAction(ids...)
@@ -203,6 +203,40 @@ func (c *knownCluster) downBefore(newcomer int32) []int32 {
 	return slices.DeleteFunc(down, func(id int32) bool { return later[id] && !earlier[id] })
 }
 
+// formerIDs lists the dead brokers that a broker without replicas may be. hasLogs reports whether it has logs of
+// existing partitions; the list then has only the brokers whose replicas are exactly those.
+func (c *knownCluster) formerIDs(newcomer int32) (ids []int32, hasLogs bool) {
+	ids = c.downBefore(newcomer)
+	b := c.answer(newcomer)
+	if b == nil {
+		return ids, false
+	}
+	logs := 0
+	for _, tp := range listPartitions(b.Strays) {
+		if replicas := c.view.Assignment(tp).Replicas; len(replicas) > 0 {
+			logs++
+			ids = slices.DeleteFunc(ids, func(id int32) bool { return !slices.Contains(replicas, id) })
+		}
+	}
+	if logs == 0 {
+		return ids, false
+	}
+	return slices.DeleteFunc(ids, func(id int32) bool { return c.view.Hosts(id) != logs }), true
+}
+
+// newIDs has, for each dead broker, the brokers without replicas that have exactly its logs.
+func (c *knownCluster) newIDs() map[int32][]int32 {
+	found := map[int32][]int32{}
+	for _, id := range c.idleBrokers() {
+		if former, hasLogs := c.formerIDs(id); hasLogs {
+			for _, old := range former {
+				found[old] = append(found[old], id)
+			}
+		}
+	}
+	return found
+}
+
 // listedAsUp tells that the controller has yet to rewrite a partition for a broker that has gone.
 func listedAsUp(p *model.Partition, id int32) bool {
 	return p.Leader() != model.NoLeader && slices.Contains(p.ISR(), id)
@@ -236,7 +270,7 @@ func (c *knownCluster) measureReplication() *replicationSeen {
 			}
 		}
 		for _, id := range p.SyncReplicas() {
-			if !slices.Contains(p.Leadership.ISR, id) && !outOfAction[id] && !outOfAction[p.Leader()] && !c.view.OnOfflineDir(id, tp) {
+			if !slices.Contains(p.Leadership.ISR, id) && !outOfAction[id] && !outOfAction[p.Leader()] && !c.view.OnOfflineDir(id, tp) && !c.hasUnlocatedDirFailure(id) {
 				seen.behind[id]++
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"net"
 	"slices"
 	"strconv"
+	"time"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
@@ -67,6 +68,31 @@ func (c *knownCluster) isStale(id int32) bool {
 		return c.controllerTrouble() == "" && !c.znodes.Timing().Supervised
 	}
 	return c.znodes.IsStale(id)
+}
+
+// busyFor is how long a healthy broker may take to work through the controller's requests.
+const busyFor = 30 * time.Second
+
+// mayBeBusy reports whether a broker's metadata is stale, but everything that it has missed is only seconds old.
+func (c *knownCluster) mayBeBusy(id int32) bool {
+	if c.facts.Written == nil || !c.isStale(id) {
+		return false
+	}
+	isOld := func(path string) bool {
+		age, known := c.znodes.Age(max(c.facts.Written(path), c.znodes.RegisteredAt(id)))
+		return !known || age >= busyFor
+	}
+	if _, other := c.znodes.OtherController(id); other && isOld(model.ControllerPath) {
+		return false
+	}
+	return !slices.ContainsFunc(c.znodes.StaleOn(id), func(b state.Belief) bool {
+		return isOld(model.TopicPartitionStatePath(b.TopicPartition()))
+	})
+}
+
+// BusyBrokers lists the brokers whose stale metadata may only mean that they are busy. Time alone changes the list.
+func (c *knownCluster) BusyBrokers() []int32 {
+	return slices.DeleteFunc(c.answers().IDs(), func(id int32) bool { return !c.mayBeBusy(id) })
 }
 
 // answers is what the brokers have said. A controller's memory has nothing of it.
@@ -187,6 +213,16 @@ func (c *knownCluster) flapRoot(tp model.TopicPartition, id int32) string {
 func (c *knownCluster) justStarted(id int32, tp model.TopicPartition) bool {
 	return c.facts.Written != nil && c.facts.Written(model.TopicPartitionStatePath(tp)) < c.znodes.RegisteredAt(id) &&
 		c.znodes.IsNewlyRegistered(id)
+}
+
+// awaitsRole reports whether a recent start explains why a broker is not serving a log. A broker loads its logs
+// before it registers, but serves them only after it has handled the controller's first LeaderAndIsr request.
+func (c *knownCluster) awaitsRole(id int32, tp model.TopicPartition) bool {
+	log, _ := c.answers().Log(id, tp)
+	if !log.Unserved || c.facts.Created == nil || !c.znodes.IsNewlyRegistered(id) {
+		return false
+	}
+	return c.facts.Created(model.TopicPartitionStatePath(tp)) < c.znodes.RegisteredAt(id)
 }
 
 // isStarting tells that a broker has just started, and is not in sync with any other yet.

@@ -31,7 +31,10 @@ func (c *knownCluster) evidentHindrance(tp model.TopicPartition, p *model.Partit
 	if kind := c.outOfAction(id); kind != "" {
 		return kind
 	}
-	if log, _ := c.answers().Log(id, tp); log.Unserved && c.answer(id) != nil {
+	if c.mayBeOnFailedDir(id, tp) {
+		return LogDirOffline
+	}
+	if log, _ := c.answers().Log(id, tp); log.Unserved && c.answer(id) != nil && !c.awaitsRole(id, tp) {
 		return StrayReplica
 	}
 	if len(c.limits(tp, p.Leader(), id)) > 0 {
@@ -236,6 +239,8 @@ func (c *knownCluster) classifyStandstill(seen state.Standstill) *blockage {
 		return nil
 	}
 	switch {
+	case c.awaitsRole(follower, tp):
+		return nil
 	case c.HasThrottle(tp.Topic) && c.znodes.Lacks(state.BrokerSettings) != nil, c.znodes.LacksOf(tp.Topic, state.TopicSettings) != nil:
 		return nil // it may be throttled
 	case seen.Kind == state.FetchesOthers:

@@ -185,6 +185,8 @@ func (c *knownCluster) whyNotCreated(tp model.TopicPartition) string {
 		return missing + ", and nothing will create it while the topic is marked for deletion"
 	case c.znodes.IsAdded(tp):
 		return "it was added to its topic, and the controller has not created its state znode yet"
+	case c.leftover(tp) == state.LostState && c.znodes.ReplacesRemovedTopic(tp.Topic):
+		return "its topic was removed by hand and created again, and the controller probably still remembers the old one"
 	case c.leftover(tp) == state.LostState && c.mayBeNew(tp):
 		return missing + ", nor does any other of its topic: the controller may never have written them, or they were removed by hand"
 	case c.leftover(tp) == state.LostState:

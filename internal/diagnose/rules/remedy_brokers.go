@@ -39,6 +39,11 @@ func (adv *adviser) updateStale(f *model.Finding) (plans []Plan) {
 		plans = append(plans, then(adv.findCauseAtController(id, "a controller epoch that is too low, or else "+connectionFaults), adv.raiseEpoch()).withoutTrial())
 	}
 	repair := repairNetwork(fmt.Sprintf("remove that cause, so that the controller (broker %d) reaches broker %d, which then catches up by itself", controller, id), controller, id)
+	if adv.mayBeBusy(id) {
+		pause := wait(fmt.Sprintf("wait half a minute, because broker %d may only be busy", id))
+		find := adv.findCauseAtController(id, connectionFaults).adding(" if it is still behind")
+		return append(plans, then(pause, find, repair).noting("until then, run no election towards it"))
+	}
 	return append(plans,
 		then(adv.findCauseAtController(id, connectionFaults), repair).noting("until then, run no election towards it"),
 		stop(id).adding(" if that takes long, so that other replicas lead").asRetreat())
@@ -107,7 +112,11 @@ func (adv *adviser) awaitStart(f *model.Finding) []Plan {
 	if !adv.isStarting(*f.Broker) {
 		return nil
 	}
-	return []Plan{wait(fmt.Sprintf("wait a minute: broker %d has only just registered, and may still be starting", *f.Broker))}
+	return []Plan{waitForStart(*f.Broker)}
+}
+
+func waitForStart(id int32) Plan {
+	return wait(fmt.Sprintf("wait a minute: broker %d has only just registered, and may still be starting", id))
 }
 
 func (adv *adviser) matchProtocols(old int32) []Plan {

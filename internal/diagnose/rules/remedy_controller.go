@@ -92,15 +92,18 @@ func (adv *adviser) startController([]*model.Finding) []Proposal {
 // own, and exits before any election. Kafka: KafkaServer.startup.
 func (adv *adviser) startFirstBroker() Plan {
 	plan := startByHand(nil, "start a broker")
-	z, _ := adv.znodes.Znode(model.ClusterIDPath)
-	id, err := model.DecodeClusterID(z.Path, z.Data)
-	if err != nil || !adv.isEmpty() || adv.lookup(model.ControllerEpochPath).Exists {
+	if !adv.isEmpty() || adv.lookup(model.ControllerEpochPath).Exists {
 		return plan
 	}
-	restore := then(look("compare cluster.id in their meta.properties with %s: they exit if it differs", id),
-		byHand("correct zookeeper.connect, or restore ZooKeeper's data")).
-		noting("a broker has been here, but none became the controller, so this ZooKeeper may have lost its data or be the wrong one").
-		noting("do not delete meta.properties: the brokers would start without their topics")
+	restore := byHand("correct zookeeper.connect, or restore ZooKeeper's data")
+	z, _ := adv.znodes.Znode(model.ClusterIDPath)
+	if id, err := model.DecodeClusterID(z.Path, z.Data); err == nil {
+		restore = then(look("compare cluster.id in their meta.properties with %s: they exit if it differs", id), restore).
+			noting("a broker has been here, but none became the controller, so this ZooKeeper may have lost its data or be the wrong one")
+	} else {
+		restore = restore.adding(" before any broker restarts").noting("this ZooKeeper may have lost its data or be the wrong one")
+	}
+	restore = restore.noting("do not delete meta.properties: the brokers would start without their topics")
 	return firstCase(restore.when("if the brokers have data"), plan.when("if the cluster is new"))
 }
 

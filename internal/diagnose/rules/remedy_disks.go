@@ -13,6 +13,9 @@ import (
 // in sync where it was the last one. It then leads with an empty log, and the other replicas cut theirs to nothing.
 func (adv *adviser) repairLogDir(id int32) Plan {
 	find := findCause(id, "a failed or full disk, its permissions, or too many open files", serverLog)
+	if adv.hasUnlocatedDirFailure(id) && !adv.answers().Asked() {
+		find = then(askBrokers("ask the brokers which directory has failed"), find)
+	}
 	repair := func(how string) Plan {
 		return then(find, repairDir(id, how), adv.restart(id)).noting("if the broker has only run out of space or open files, the directory is intact: give it more")
 	}
@@ -64,6 +67,21 @@ func (adv *adviser) hiddenLogDir(p *model.Partition) string {
 		return ""
 	}
 	return "that does not help if a log directory has failed, which only the brokers show (--ask-brokers)"
+}
+
+// settleStray offers to remove a stray log, unless it may be the only copy, or its broker only has the wrong id.
+func (adv *adviser) settleStray(f *model.Finding) []Plan {
+	id := *f.Broker
+	p := adv.view.Partition(partitionOf(f))
+	switch {
+	case p == nil:
+	case adv.view.Hosts(id) == 0 && overlap(adv.downBefore(id), adv.view.Assignment(partitionOf(f)).Replicas):
+		return adv.restoreID(id)
+	case !p.IsOnline():
+		return []Plan{byHand("keep this log until its partition has a leader again, because it may be the only copy")}
+	}
+	remove := startByHand([]int32{id}, "stop broker %d, remove %s, and start it again", id, path.Join(f.Dir, f.Partition))
+	return []Plan{remove.when("if nobody needs its records")}
 }
 
 // logPath is the folder of a log on its broker.

@@ -36,7 +36,7 @@ func (adv *adviser) downHosts(topic string) []int32 {
 
 // lookForLogs comes before a move of the controller, which is the fix only if the logs are still there.
 func (adv *adviser) lookForLogs(same []*model.Finding) []Proposal {
-	first := planOf(action{verb: model.ActionLook, words: "ask the brokers whether they still have the logs", command: kstate("audit --ask-brokers")})
+	first := askBrokers("ask the brokers whether they still have the logs")
 	if adv.answers().Asked() {
 		first = look("check on the brokers' disks whether the in-sync replicas still have their logs")
 	}

@@ -34,6 +34,8 @@ func (adv *adviser) describeHindrance(tp model.TopicPartition, p *model.Partitio
 	case kind == ProtocolUnsupported:
 		old, _ := adv.tooOldToCopy(p, id)
 		return &model.Cause{What: string(kind), Subject: adv.protocolText(old)}, adv.matchProtocols(old)
+	case kind == LogDirOffline:
+		return &model.Cause{What: string(kind), Subject: fmt.Sprintf("broker %d has reported a failed log directory", id)}, []Plan{adv.repairLogDir(id)}
 	case kind == StrayReplica:
 		log, _ := adv.answers().Log(id, tp)
 		return new(adv.oldLogCause(id, tp, log)), adv.removeOldLog(id, tp, log)

@@ -29,6 +29,10 @@ func (adv *adviser) repairLeftover(tp model.TopicPartition) []Plan {
 	if !adv.mayBeNew(tp) {
 		return plans
 	}
+	if _, isRecreated := adv.znodes.Comeback(tp.Topic); isRecreated && !adv.answers().Asked() {
+		ask := askBrokers("ask the brokers whether they still have the earlier topic " + tp.Topic)
+		return []Plan{ask.noting("if they do, waiting will not help, and moving the controller without restarting them can stop all writes to it")}
+	}
 	check := look("see whether the brokers have logs of %s (--ask-brokers). If not, controller.log says why its states were not written", tp.Topic)
 	if adv.leftover(tp) == state.EarlierTopic { // its condition begins with a look at those logs anyway
 		plans[0] = plans[0].noting("if there are no such logs, controller.log says why the states were not written")

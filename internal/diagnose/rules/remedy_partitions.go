@@ -163,6 +163,11 @@ func (adv *adviser) letCatchUp(tp model.TopicPartition, p *model.Partition) []Pl
 // awaitFollowers begins with a second look if the brokers show a lag that no start, reassignment or throttle explains.
 // One look cannot tell a follower that is too slow from one that catches up.
 func (adv *adviser) awaitFollowers(tp model.TopicPartition, ids ...int32) Plan {
+	_, isRecreated := adv.znodes.Comeback(tp.Topic)
+	if isRecreated && !adv.answers().Asked() {
+		ask := askBrokers(fmt.Sprintf("ask the brokers whether they are serving %s, which was deleted and created again", tp.Topic))
+		return then(ask, waitFor(ids...).adding(" if they are")).withoutTrial()
+	}
 	unexplained := slices.DeleteFunc(slices.Clone(ids), func(id int32) bool {
 		progress := adv.Progress(tp, []int32{id})
 		return progress == nil || !progress.Untimed || progress.RecordsBehind == nil || adv.justStarted(id, tp)

@@ -21,6 +21,7 @@ const (
 	causeUnclear                  // a deletion has begun, and waits for a broker or for the controller
 	markerRemoved                 // a deletion has lost its marker, and left partitions offline
 	markerMayBeRemoved            // only the brokers' logs can show that
+	onFailedDir                   // a partition is offline, and its broker has reported a failure that no copy has
 	heldByBroker                  // a deletion waits for brokers that still have its logs
 )
 
@@ -36,13 +37,15 @@ func standstillOfTask(task state.Task) standstill {
 	return passedOver
 }
 
-// standstillOf is noStandstill for mere infos, and for what clients meet now unless a deletion has caused it: their
-// own remedies apply.
+// standstillOf is noStandstill for mere infos, and for what clients meet now unless a deletion or a failed log
+// directory has caused it: their own remedies apply.
 func (adv *adviser) standstillOf(f *model.Finding) standstill {
-	if len(adv.halfDeleted()) > 0 && f.Is(OfflinePartition) {
+	if f.Is(OfflinePartition) {
 		switch verdict, listed := adv.halfDeleted()[partitionOf(f).Topic]; {
 		case verdict == state.Yes:
 			return markerRemoved
+		case adv.inSyncWithDirFailure(partitionOf(f)) != nil:
+			return onFailedDir
 		case listed:
 			return markerMayBeRemoved
 		}
@@ -56,7 +59,8 @@ func (adv *adviser) standstillOf(f *model.Finding) standstill {
 
 // GroupForRemedies is GroupByKind, with the work that stands still set apart.
 func (adv *adviser) GroupForRemedies(list []*model.Finding) (out [][]*model.Finding) {
-	if adv.tasks(state.Blocked, state.Overdue) == nil && len(adv.halfDeleted()) == 0 {
+	anyDirFailed := slices.ContainsFunc(adv.view.Live(), adv.hasUnlocatedDirFailure)
+	if adv.tasks(state.Blocked, state.Overdue) == nil && len(adv.halfDeleted()) == 0 && !anyDirFailed {
 		return GroupByKind(list)
 	}
 	var parts [heldByBroker + 1][]*model.Finding
@@ -76,6 +80,10 @@ func (adv *adviser) adviseOnStandstill(same []*model.Finding) (out []Proposal) {
 	case heldByBroker:
 		return each(func(adv *adviser, f *model.Finding) []Plan {
 			return adv.reachDeleter(adv.deletionTask(f.Topic).Undeleted[0])
+		})(adv, same)
+	case onFailedDir:
+		return each(func(adv *adviser, f *model.Finding) []Plan {
+			return []Plan{adv.repairLogDir(adv.inSyncWithDirFailure(partitionOf(f))[0])}
 		})(adv, same)
 	case markerRemoved:
 		return []Proposal{{Plan: adv.cancelHalfDeletions(), Proven: true}}
@@ -102,7 +110,7 @@ func (adv *adviser) reachDeleter(id int32) []Plan {
 
 // findDeleter begins with the look that tells a broker's fault from the controller's.
 func (adv *adviser) findDeleter() []Plan {
-	first := planOf(action{verb: model.ActionLook, words: "ask the brokers which of them still has logs to delete", command: kstate("audit --ask-brokers")})
+	first := askBrokers("ask the brokers which of them still has logs to delete")
 	if adv.answers().Asked() {
 		first = adv.findCauseAtController(adv.anyAnswering(), "requests to a broker fail, or the controller has stopped")
 	}

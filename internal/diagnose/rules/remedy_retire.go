@@ -232,7 +232,11 @@ func briefRetirement(r *model.Remedy, broker int32) string {
 		worst, _, _ := strings.Cut(r.Price, "; ")
 		loss = "; DATA LOSS: " + worst
 	}
-	return fmt.Sprintf("%s, reassign the replicas%s (see kstate why broker %d)", r.If, loss, broker)
+	how := "edit the replica lists in ZooKeeper" // no reassignment moves a partition that is being deleted, or has no replica left
+	if slices.ContainsFunc(r.Order, func(a model.Action) bool { return strings.HasPrefix(a.Command, "kstate reassign") }) {
+		how = "reassign the replicas"
+	}
+	return fmt.Sprintf("%s, %s%s (see kstate why broker %d)", r.If, how, loss, broker)
 }
 
 // MentionRetirement shortens it to one line behind all other advice, unless the explanation is about a broker.
@@ -257,25 +261,4 @@ func (adv *adviser) MentionRetirement(e *model.Explanation) {
 			mentioned = true
 		}
 	}
-}
-
-// takeOverID gives a new broker the id of one that is down. It exits at its start unless both files agree.
-// Kafka: KafkaServer.getOrGenerateBrokerId.
-func (adv *adviser) takeOverID(newcomer, old int32) Plan {
-	files := "server.properties, and in meta.properties in each of its log.dirs"
-	if old > lastStaticID {
-		files = "meta.properties in each of its log.dirs, and no broker.id in server.properties"
-	}
-	plan := then(stop(newcomer), byHand("set broker.id=%d in %s", old, files), adv.replaceDisks([]int32{old}, []int32{old}))
-	return plan.when(fmt.Sprintf("if broker %d replaces broker %d, whose data is gone", newcomer, old))
-}
-
-// replacedBroker is a Proposer for a broker that is down, while one with a generated id has come since.
-func replacedBroker(adv *adviser, same []*model.Finding) (out []Proposal) {
-	for _, id := range adv.idleBrokers() {
-		if down := adv.downBefore(id); id > lastStaticID && len(down) == 1 && len(same) == 1 && *same[0].Broker == down[0] {
-			out = append(out, Proposal{Plan: adv.takeOverID(id, down[0])})
-		}
-	}
-	return out
 }

@@ -70,6 +70,8 @@ func (adv *adviser) endRefusal(f *model.Finding) []Plan {
 		return adv.updateStale(&model.Finding{Broker: &id})
 	case outdatedISR:
 		return []Plan{moveController().withoutTrial()}
+	case stillStarting:
+		return []Plan{waitForStart(id)}
 	case oldLog:
 		log, _ := adv.answers().Log(id, tp)
 		return adv.removeOldLog(id, tp, log)

@@ -45,14 +45,30 @@ func (adv *adviser) removeOldLog(id int32, tp model.TopicPartition, log state.Lo
 		theLogIs = "those logs are"
 	}
 	move := startByHand([]int32{id}, "stop broker %d, move %s out of its log directory, and start it again", id, folders)
+	var plan Plan
+	if adv.hasTopicID(tp.Topic) {
+		plan = then(findCause(id, "an old log, or a changed topic id", stateChangeLog), adv.compareTopicIDs(tp),
+			move.adding(", if %s of an earlier topic", theLogIs))
+		plan = adv.orRestoreTopicID(plan, tp.Topic)
+		plan.Else.Else = new(forgetEarlierTopic().when("if all topic ids are the same"))
+	} else {
+		plan = then(findCause(id, "an old log, or an error when it was loaded", stateChangeLog), move)
+		plan.Else = new(forgetEarlierTopic().when("if the controller's state-change.log has the replica in ReplicaDeletionSuccessful"))
+	}
+	if model.IsInternalTopic(tp.Topic) {
+		return []Plan{plan}
+	}
 	recreate := byHand("delete the topic %s, which removes the old log too, and create it again", tp.Topic).
 		when(fmt.Sprintf("if %s was created again, and the new topic has no records yet", tp.Topic)).asRetreat()
-	if !adv.hasTopicID(tp.Topic) {
-		return []Plan{then(findCause(id, "an old log, or an error when it was loaded", stateChangeLog), move), recreate}
-	}
-	plan := then(findCause(id, "an old log, or a changed topic id", stateChangeLog), adv.compareTopicIDs(tp),
-		move.adding(", if %s of an earlier topic", theLogIs))
-	return []Plan{adv.orRestoreTopicID(plan, tp.Topic), recreate}
+	return []Plan{plan, recreate}
+}
+
+// forgetEarlierTopic is for a controller that remembers an unfinished deletion of an earlier topic with the same name.
+// It never tells a broker about a replica that it considers deleted. No copy has that memory.
+// Kafka: ZkReplicaStateMachine.doHandleStateChanges.
+func forgetEarlierTopic() Plan {
+	return moveController().adding(", because this one may consider the replica deleted").withoutTrial().
+		noting("if a topic was removed by hand, its brokers may ignore the new controller and reject writes until they restart, so run kstate audit --ask-brokers afterwards")
 }
 
 // unservedLogs lists the replicas of a topic whose logs a broker has, and does not serve.

@@ -30,6 +30,7 @@ var brokerRules = []Rule{
 		Kind: BrokerDown, Severity: model.SeverityWarning, Needs: state.LiveBrokers,
 		Means: "a broker that has replicas is not registered",
 		Cluster: func(r *finder) {
+			newIDs := r.newIDs()
 			for _, id := range slices.DeleteFunc(r.downBrokers(), r.isZombie) {
 				if where := r.runsElsewhere(id); where != "" {
 					r.add(ofBroker(id), "%s", where)
@@ -38,6 +39,8 @@ var brokerRules = []Rule{
 				f := r.add(ofBroker(id), "broker %d is down", id)
 				if moves := r.onlyTargetOf(id); moves != nil {
 					detailed(f, ", or has never run: it is only the target of the reassignment of %s", NamePartitions(moves))
+				} else if others := newIDs[id]; others != nil {
+					detailed(f, ", or needs its old id back: the logs of its partitions are on %s (see kstate why broker %d)", brokers(others), others[0])
 				} else {
 					detailed(f, "; it has %s", model.Plural(r.view.Hosts(id), "replica"))
 				}
@@ -212,12 +215,7 @@ var brokerRules = []Rule{
 				}
 			}
 		},
-		Remedies: []Proposer{each(func(adv *adviser, f *model.Finding) []Plan {
-			if down := adv.downBefore(*f.Broker); len(down) == 1 {
-				return []Plan{adv.takeOverID(*f.Broker, down[0])}
-			}
-			return nil
-		})},
+		Remedies: []Proposer{each(func(adv *adviser, f *model.Finding) []Plan { return adv.restoreID(*f.Broker) })},
 	},
 	{
 		Kind: BrokerIdle, Severity: model.SeverityInfo, Needs: state.LiveBrokers | state.TopicNames | state.Assignments,

@@ -118,6 +118,8 @@ func checkStale(r *finder, id int32, _ *state.BrokerAnswer) {
 	detailed(f, ": %s", strings.Join(signs, "; "))
 	if r.outruns(controller, id) {
 		f.Text += ", because " + r.protocolText(id)
+	} else if r.mayBeBusy(id) {
+		f.Text += "; it is only seconds behind, and may just be busy"
 	}
 	if root := r.staleRoot(id); root != id {
 		f.Because = rootOf(BrokerMetadataStale, root)

@@ -2,7 +2,6 @@ package rules
 
 import (
 	"fmt"
-	"path"
 	"slices"
 
 	"kstate/internal/cluster/state"
@@ -25,7 +24,7 @@ const (
 var diskRules = []Rule{
 	{
 		Kind: LogDirOffline, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
-		Means: "a broker is up, and one of its log directories has failed. Known if the brokers were asked, from an unread notification in ZooKeeper, or by kstate's own controller",
+		Means: "a broker is up, and one of its log directories has failed. Known if the brokers were asked, from a notification in ZooKeeper that is unread or that the dashboard has seen, or by kstate's own controller",
 		Cluster: func(r *finder) {
 			for _, id := range r.view.Live() {
 				checkLogDirs(r, id)
@@ -94,9 +93,7 @@ var diskRules = []Rule{
 			log, _ := e.answers().Log(id, tp)
 			x.Evidence = append(x.Evidence, says(id, "it has a log of %s: %s", tp, e.describeLog(id, log)))
 		},
-		Remedies: only(func(_ *adviser, f *model.Finding) Plan {
-			return startByHand([]int32{*f.Broker}, "stop broker %d, remove %s, and start it again", *f.Broker, path.Join(f.Dir, f.Partition)).when("if nobody needs its records")
-		}),
+		Remedies: []Proposer{each((*adviser).settleStray)},
 	},
 }
 
@@ -127,7 +124,8 @@ func checkLogDirs(r *finder, id int32) {
 	case failed != nil:
 	case offline != nil && r.znodes.ShuttingDown(id) == state.No:
 		report("", "a log directory")
-	case !r.answers().Knows(id, state.AboutLogs) && slices.ContainsFunc(r.dirFailures(), func(n dirFailure) bool { return n.broker == id }):
+	case r.hasUnlocatedDirFailure(id),
+		!r.answers().Knows(id, state.AboutLogs) && slices.ContainsFunc(r.dirFailures(), func(n dirFailure) bool { return n.broker == id }):
 		detailed(r.add(ofBroker(id), "a log directory of broker %d has failed", id), "; ZooKeeper does not show which replicas it has")
 	}
 }

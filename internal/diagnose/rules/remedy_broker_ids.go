@@ -1,0 +1,62 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// This file has the advice for brokers that may have come back with new ids.
+
+// setBrokerID changes the id of a stopped broker. It exits at its start unless both files agree.
+// Kafka: KafkaServer.getOrGenerateBrokerId.
+func setBrokerID(id int32) Plan {
+	files := "server.properties, and in meta.properties in each of its log.dirs"
+	if id > lastStaticID {
+		files = "meta.properties in each of its log.dirs, and no broker.id in server.properties"
+	}
+	return byHand("set broker.id=%d in %s", id, files)
+}
+
+// takeOverID gives a new, empty broker the id of one that is down.
+func (adv *adviser) takeOverID(newcomer, old int32) Plan {
+	plan := then(stop(newcomer), setBrokerID(old), adv.replaceDisks([]int32{old}, []int32{old}))
+	return plan.when(fmt.Sprintf("if broker %d replaces broker %d, whose data is gone", newcomer, old))
+}
+
+// restoreID has the plans for a broker without replicas that has registered while others were down.
+func (adv *adviser) restoreID(newcomer int32) []Plan {
+	ids, hasLogs := adv.formerIDs(newcomer)
+	switch {
+	case len(ids) == 1 && hasLogs:
+		plan := then(stop(newcomer), setBrokerID(ids[0]), start(ids[0]))
+		return []Plan{plan.when(fmt.Sprintf("if broker %d used to be broker %d, as its logs suggest", newcomer, ids[0]))}
+	case len(ids) == 1:
+		return []Plan{adv.takeOverID(newcomer, ids[0])}
+	case !hasLogs && adv.answers().Knows(newcomer, state.AboutLogs): // with an old id, it could lead with empty logs
+		return nil
+	}
+	find := look("find the old id of each new broker in its older server.log files")
+	restore := startByHand(adv.downBefore(newcomer), "stop each one, put its old id into server.properties (unless Kafka generated it) and every meta.properties, and start it again")
+	return []Plan{then(find, restore).when("if the brokers came back with new ids")}
+}
+
+// replacedBroker is a Proposer for a broker that is down, while one with its logs or a generated id has come since.
+func replacedBroker(adv *adviser, same []*model.Finding) (out []Proposal) {
+	for _, id := range adv.idleBrokers() {
+		former, hasLogs := adv.formerIDs(id)
+		if !hasLogs && id <= lastStaticID {
+			continue
+		}
+		for _, plan := range adv.restoreID(id) {
+			for _, f := range same {
+				if slices.Contains(former, *f.Broker) {
+					out = append(out, Proposal{Plan: plan, For: f})
+				}
+			}
+		}
+	}
+	return out
+}
