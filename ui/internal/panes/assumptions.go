@@ -48,7 +48,8 @@ func NoKafkaLines(f *model.Frame, w int) []line {
 		return nil
 	}
 	servers, _, _ := strings.Cut(f.Source, "/")
-	lines := canvas.WrapText(plain, " There is no broker and no topic. For simulated ones on this server, run:", w, 1)
+	lines := canvas.WrapText(warn, " If a cluster was here, restore ZooKeeper's data before any broker restarts.", w, 1)
+	lines = append(lines, canvas.WrapText(plain, " There is no broker and no topic. For simulated ones on this server, run:", w, 1)...)
 	return append(lines, canvas.WrapText(heading, " kstate lab --zookeeper "+servers, w, 1)...)
 }
 

@@ -31,6 +31,7 @@ func TestAssumptionLines(t *testing.T) {
 func TestNoKafkaLinesOfferALabOnlyOnAnEmptyServer(t *testing.T) {
 	f := &model.Frame{Mode: model.ObserveMode, Source: "zk:2181/kafka", Attention: &model.Attention{View: model.NewCluster().Freeze()}}
 	checkPicture(t, "empty", pictureOfLines(NoKafkaLines(f, 80)), `
+ If a cluster was here, restore ZooKeeper's data before any broker restarts.
  There is no broker and no topic. For simulated ones on this server, run:
  kstate lab --zookeeper zk:2181`)
 	f.Attention.View = sample.Cluster().Freeze()
