@@ -245,7 +245,8 @@ func cutFault(text string, f *model.Frame) string {
 			return "the worst finding or its fix is hidden"
 		}
 	}
-	if queued := f.View.TopicsToBeDeleted.Len(); rows(` [\d?]+ of \d+(  |│|\n)`) < number(`Deletion queue ─ (\d+) of`, queued) {
+	queued := f.View.TopicsToBeDeleted.Len() - number(`Deletion queue ─ (\d+) more`, 0)
+	if rows(` [\d?]+ of \d+(  |│|\n)`) < number(`Deletion queue ─ (\d+) of`, queued) {
 		return "the deletion queue lacks a row"
 	}
 	if shown := rows(` broker \d+ +(\d+( |\n)|down|not )`); strings.Contains(text, panes.LeadersTitle) && shown < number(panes.LeadersTitle+` ─ (\d+) of`, len(f.Brokers)) {

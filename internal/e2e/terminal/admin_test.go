@@ -59,7 +59,7 @@ func TestChangesByKeys(t *testing.T) {
 	p.LeaveDialogs()
 
 	p.Asked("V", "Elect leaders", "2")
-	p.Await(clitest.Timeout, "why not", clitest.Holding("No partition is offline", "L for a copy"))
+	p.Await(clitest.Timeout, "the what-if", clitest.Holding("what if broker 1 fails?", "now → after", "L try on a copy"))
 	p.LeaveDialogs()
 	p.Asked("V", "No leader would change.", "y")
 	p.Await(clitest.Timeout, "that there is nothing to do", clitest.Holding("There is nothing to do."))
