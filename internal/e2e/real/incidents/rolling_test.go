@@ -4,6 +4,7 @@ package incidents_test
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -31,8 +32,13 @@ import (
 func TestRealRoutineRollingRestart(t *testing.T) {
 	c := realkafka.StartCluster(t, realkafka.Require(t, realkafka.Versions[0]), realkafka.Options{})
 	spread := [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}
-	c.CreateTopic("wide", slices.Repeat(spread, 100), nil)
-	c.CreateTopic(model.GroupMetadataTopic, slices.Repeat(spread, 17), nil)
+	topics := []string{model.GroupMetadataTopic}
+	for i := range 11 {
+		topics = append(topics, fmt.Sprint("topic", i))
+	}
+	for _, topic := range topics { // one request for all partitions would time out on a busy machine
+		c.CreateTopic(topic, slices.Repeat(spread, 10), nil)
+	}
 	changer := clitest.NewChanger(t, c.Connect())
 
 	j := &restartJudge{t: t, zooKeeper: zkwatch.Options{Servers: c.Connect(), Gate: zkwatch.ReadOnly()}}
@@ -50,8 +56,9 @@ func TestRealRoutineRollingRestart(t *testing.T) {
 		j.awaitRounds()
 		c.StartBroker(id)
 		c.WaitBrokers(c.IDs()...)
-		realtest.WholeISRs(t, c, "wide")
-		realtest.WholeISRs(t, c, model.GroupMetadataTopic)
+		for _, topic := range topics {
+			realtest.WholeISRs(t, c, topic)
+		}
 		j.awaitRounds()
 		changer.JSON(clitest.ExitOK, "elect run --strategy preferred --all")
 	}
