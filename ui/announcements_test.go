@@ -149,7 +149,7 @@ var (
 	toldBrokers   = regexp.MustCompile(`brokers? ([\d, and]+) (?:is|are) told`)
 	saysWrite     = regexp.MustCompile(`^Remove the znodes|This writes to ZooKeeper|ZooKeeper refuses a write|(Writes|Deletes) \d+ |(changes?|ISRs?) in ZooKeeper|NO WAY BACK +Records`)
 	namesZnode    = regexp.MustCompile(`^(Write|Create|Delete) (/|the state|the assignment)`)
-	saysOnlyISR   = regexp.MustCompile(`The ISR changes|leaves \d+ ISRs?`)
+	saysOnlyISR   = regexp.MustCompile(`The ISR changes|Only the leader epoch|leaves \d+ ISRs?`)
 	saysRequests  = regexp.MustCompile(`^(Tell|Ask) |told|brokers (stop|delete)|Sends `)
 )
 

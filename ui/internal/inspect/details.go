@@ -76,7 +76,7 @@ func (in *Inspector) memoryLines(id statetree.ID, w int) (lines []line) {
 		say(warn, "kstate is not the controller now, so it has no memory of the cluster.")
 	case id.IsGroup():
 	case in.row(id).change == statetree.Removed && id == id.Original(): // an alias may have left its group earlier
-		say(warn, "The last step has removed it from "+id.Parent().Name()+".")
+		say(warn, "It has just been removed from "+id.Parent().Name()+".")
 	case !in.tree.Has(id):
 		say(warn, "It is not in "+id.Parent().Name()+".")
 	case id == statetree.Controller && in.frame.Mode.Beside():

@@ -156,6 +156,9 @@ func wrapName(prefix, name span, w int) []line {
 
 // MarkedMethod returns the method of the breakpoint that was hit, or else the deciding one.
 func MarkedMethod(s *narration.ShownStep) string {
+	if len(*s.Origin) == 0 {
+		return ""
+	}
 	return cmp.Or(query.CallNamedIn(s.StopReason, *s.Origin), DecidingMethod(*s.Origin))
 }
 

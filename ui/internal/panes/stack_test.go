@@ -6,6 +6,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/ui/internal/narration"
 )
 
 func TestBreakpointsKnowTheMethodOfEachStrategy(t *testing.T) {
@@ -49,5 +50,13 @@ func TestDecidingMethod(t *testing.T) {
 		if got := DecidingMethod(stack); got != want {
 			t.Errorf("of %v: got %s, want %s", stack, got, want)
 		}
+	}
+}
+
+func TestAnEmptyStackHasNoRows(t *testing.T) {
+	s := &narration.ShownStep{}
+	s.Origin = &model.Origin{}
+	if lines := StackLines(*s.Origin, s, 40); lines != nil {
+		t.Errorf("got %v", lines)
 	}
 }
