@@ -1,8 +1,9 @@
-// Package clock has the time of a lab. It passes as on the wall while the lab waits, and hardly at all
-// while it works or its process is stopped. So what happens in a lab, and in which order, depends neither
-// on the size of the cluster nor on how busy the machine is.
+// Package clock provides the lab's clock. It follows the wall clock while the lab is waiting, and almost
+// stops while the lab is working or the process is suspended. A large cluster or a busy machine therefore
+// doesn't cause timeouts that would change a run's result. The clock doesn't control goroutine scheduling,
+// so the order of events can still vary between runs.
 //
-// Queries to real brokers use one too, so that a stall of this process is not taken for a silent broker.
+// Queries to real brokers use a Clock too, so that a stall of this process is not taken for a silent broker.
 // A nil *Clock is the wall clock.
 //
 // Duties of the caller:
