@@ -35,6 +35,11 @@
 // Duties of the caller (package internal/debug/debugger):
 //   - Use an Engine from one goroutine at a time.
 //   - Settle only the step that At returns. The time in the Result must never go back.
+//   - Check [Engine.Asides] after each input and step, and pass the result of each listed step
+//     to [Engine.SettleAside]. Requests to create topics, delete topics and add partitions run
+//     outside the event queue, so At never returns their steps.
+//   - Answer a [model.Draw] with a new random UUID in Result.ID. The engine uses it for a topic
+//     id or to place replicas.
 //   - Give the Result of a Call one result for each op, in order, or none and a Code.
 //     Never give it CONNECTIONLOSS: the environment must repeat the request instead.
 //   - After the input SessionExpired, wait for the end of the Expire event. Then open the

@@ -232,7 +232,7 @@ type Alarm struct {
 // they support. It replaces the Probe before, or without brokers only ends that one.
 type Probe struct{ Brokers []Broker }
 
-// Draw asks for 16 random bytes for a topic id.
+// Draw asks for 16 random bytes, which are used as a topic id or to place replicas.
 type Draw struct{ For string }
 
 func (*Begin) Grain() Grain           { return EventGrain }
