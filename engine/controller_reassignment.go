@@ -60,12 +60,18 @@ func reassigning(v *model.View) []model.TopicPartition {
 	return out
 }
 
-// onPartitionReassignment takes a reassignment one phase further. The letters in the
-// comments are Kafka's names of the steps.
+// onPartitionReassignment starts or advances a reassignment, which has three phases:
+//
+//  1. Record the target. Until the reassignment ends, the partition has both its old and its new replicas.
+//  2. Tell the brokers, so that the new replicas start copying from the leader.
+//  3. Once every target replica is in the ISR, switch to the target and delete the other replicas.
+//
+// It doesn't wait for the copying. The ISR change that completes the target causes another call, which runs phase 3.
+//
 // Kafka: KafkaController.onPartitionReassignment.
 func (kc *controller) onPartitionReassignment(tp model.TopicPartition, to model.ReplicaAssignment) error {
 	kc.deletion.markTopicIneligibleForDeletion([]string{tp.Topic}, "topic reassignment in progress", model.ReassignmentInProgress)
-	if err := kc.updateCurrentReassignment(tp, to); err != nil { // U
+	if err := kc.updateCurrentReassignment(tp, to); err != nil {
 		return err
 	}
 	complete, err := kc.isReassignmentComplete(tp, to)
@@ -75,10 +81,11 @@ func (kc *controller) onPartitionReassignment(tp model.TopicPartition, to model.
 	if complete {
 		return kc.finishReassignment(tp, to)
 	}
-	if err := kc.updateLeaderEpochAndSendRequest(tp, &to); err != nil { // A1
+	// Some target replicas are not in sync yet. Announce the assignment and start the new replicas.
+	if err := kc.updateLeaderEpochAndSendRequest(tp, &to); err != nil {
 		return err
 	}
-	for _, b := range to.Adding { // A2
+	for _, b := range to.Adding {
 		if err := kc.replicas.handleStateChanges([]model.Replica{{TopicPartition: tp, Broker: b}}, model.NewReplica, "added by a reassignment"); err != nil {
 			return err
 		}
@@ -86,29 +93,33 @@ func (kc *controller) onPartitionReassignment(tp model.TopicPartition, to model.
 	return nil
 }
 
-// finishReassignment is phase B: all new replicas are in the ISR.
+// finishReassignment switches a partition to its target replicas once they have caught up.
 func (kc *controller) finishReassignment(tp model.TopicPartition, from model.ReplicaAssignment) error {
-	if err := kc.replicas.handleStateChanges(on(tp, from.Adding), model.OnlineReplica, "reassignment: in the ISR"); err != nil { // B1
+	if err := kc.replicas.handleStateChanges(on(tp, from.Adding), model.OnlineReplica, "reassignment: in the ISR"); err != nil {
 		return err
 	}
 	done := model.ReplicaAssignment{Replicas: from.Target()}
 	kc.held.keep(tp, from)
-	if err := kc.ctx.updatePartitionFullReplicaAssignment(tp, done); err != nil { // B2
+	// Change only the in-memory assignment for now, so that an election picks one of the target replicas.
+	if err := kc.ctx.updatePartitionFullReplicaAssignment(tp, done); err != nil {
 		return err
 	}
-	if err := kc.moveReassignedPartitionLeaderIfRequired(tp, &done); err != nil { // B3
+	if err := kc.moveReassignedPartitionLeaderIfRequired(tp, &done); err != nil {
 		return err
 	}
-	if err := kc.stopRemovedReplicasOfReassignedPartition(tp, from.Removing); err != nil { // B4, B5
+	// Take the removed replicas out of the ISR and tell their brokers to delete them.
+	if err := kc.stopRemovedReplicasOfReassignedPartition(tp, from.Removing); err != nil {
 		return err
 	}
-	if err := kc.updateReplicaAssignmentForPartition(tp, from, done); err != nil { // B6
+	// Until this write, the topic znode lists the removed replicas, so a new controller could still delete them.
+	if err := kc.updateReplicaAssignmentForPartition(tp, from, done); err != nil {
 		return err
 	}
-	if err := kc.removePartitionFromReassigningPartitions(tp, done); err != nil { // B7
+	if err := kc.removePartitionFromReassigningPartitions(tp, done); err != nil {
 		return err
 	}
-	if err := kc.sendUpdateMetadataRequest(kc.ctx.LiveOrShuttingDown(), []model.TopicPartition{tp}); err != nil { // B8
+	// Notify every broker, so that clients see the new replicas and leader.
+	if err := kc.sendUpdateMetadataRequest(kc.ctx.LiveOrShuttingDown(), []model.TopicPartition{tp}); err != nil {
 		return err
 	}
 	return kc.deletion.resumeDeletionForTopics([]string{tp.Topic}, "its reassignment is complete")
@@ -128,13 +139,13 @@ func on(tp model.TopicPartition, brokers []int32) []model.Replica {
 func (kc *controller) updateCurrentReassignment(tp model.TopicPartition, to model.ReplicaAssignment) error {
 	if current := kc.ctx.Assignment(tp); !current.Equal(to) {
 		kc.logf(controllerLogger, model.Info, "updating assignment of partition %s from %s to %s", tp, assignmentText(current), assignmentText(to))
-		if err := kc.updateReplicaAssignmentForPartition(tp, current, to); err != nil { // U1
+		if err := kc.updateReplicaAssignmentForPartition(tp, current, to); err != nil {
 			return err
 		}
-		if err := kc.ctx.updatePartitionFullReplicaAssignment(tp, to); err != nil { // U2
+		if err := kc.ctx.updatePartitionFullReplicaAssignment(tp, to); err != nil {
 			return err
 		}
-		if unneeded := model.Diff(current.Replicas, to.Replicas); len(unneeded) > 0 { // U3
+		if unneeded := model.Diff(current.Replicas, to.Replicas); len(unneeded) > 0 {
 			if err := kc.stopRemovedReplicasOfReassignedPartition(tp, unneeded); err != nil {
 				return err
 			}
