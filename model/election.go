@@ -7,13 +7,24 @@ import (
 )
 
 // Strategy is a way to elect a leader.
+// Kafka: PartitionLeaderElectionStrategy.
 type Strategy uint8
 
 const (
-	OfflineStrategy        Strategy = iota + 1
-	OfflineUncleanStrategy          // offline, unclean allowed whatever the topic says
+	// OfflineStrategy elects a leader for a partition that has lost its leader.
+	// Kafka: OfflinePartitionLeaderElectionStrategy, with allowUnclean false.
+	OfflineStrategy Strategy = iota + 1
+	// OfflineUncleanStrategy is like OfflineStrategy, but allows an unclean election regardless of the topic's config.
+	// Kafka: OfflinePartitionLeaderElectionStrategy, with allowUnclean true.
+	OfflineUncleanStrategy
+	// ReassignStrategy elects one of a reassignment's target replicas.
+	// Kafka: ReassignPartitionLeaderElectionStrategy.
 	ReassignStrategy
+	// PreferredStrategy elects the first assigned replica if it is live and in sync.
+	// Kafka: PreferredReplicaPartitionLeaderElectionStrategy.
 	PreferredStrategy
+	// ControlledShutdownStrategy moves leadership off brokers that are shutting down.
+	// Kafka: ControlledShutdownPartitionLeaderElectionStrategy.
 	ControlledShutdownStrategy
 )
 
