@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs kstate in the ways that README.md names, and plays a deletion with each, outside the
-# checkout. .ci/run calls it as the stage "install". It needs dpkg, and root or sudo.
+# checkout. .ci/run calls it as the stage "install". It needs dpkg, zip, and root or sudo.
 #
 # The clone has what is committed. The machine is left as it was.
 set -euo pipefail
@@ -35,6 +35,18 @@ try() { # BINARY
 	said=$(cd / && HOME=$work XDG_STATE_HOME='' XDG_CONFIG_HOME='' "$1" run deletion-dead-broker --solution 2>&1) || fail "$said"
 	holds "$said" ReplicaDeletionSuccessful
 	echo "  it has played a deletion"
+}
+
+# has_notice reports whether an archive or package includes NOTICE. The rpm and zip formats store
+# file names uncompressed, so grep is enough for those.
+has_notice() { # FILE
+	case $1 in
+	*.tar.gz) tar -xzOf "$1" "$(basename "$1" .tar.gz)/NOTICE" | cmp -s - NOTICE ;;
+	*.deb) dpkg-deb --fsys-tarfile "$1" | tar -xOf - ./usr/share/doc/kstate/NOTICE | cmp -s - NOTICE ;;
+	*.rpm) grep -qzx NOTICE "$1" ;;
+	*.zip) grep -qF "$(basename "$1" .zip)/NOTICE" "$1" ;;
+	*) return 1 ;;
+	esac
 }
 
 # readme prints the commands in the block below a marker of README.md.
@@ -75,7 +87,10 @@ holds "$(go version -m "$work"/kstate_*/kstate)" CGO_ENABLED=0
 try "$work"/kstate_*/kstate
 
 echo "--- the other systems"
-for system in darwin windows; do
-	GOOS=$system CGO_ENABLED=0 go build -trimpath -buildvcs=false -o /dev/null ./cmd/kstate
-	echo "kstate builds for $system"
+DIST=$work/other bash packaging/dist.sh "darwin/$arch" "windows/$arch"
+
+echo "--- NOTICE"
+for file in dist/*.{tar.gz,deb,rpm} "$work"/other/*.{tar.gz,zip}; do
+	has_notice "$file" || fail "NOTICE is missing from $file"
+	echo "${file##*/} includes NOTICE"
 done

@@ -51,7 +51,7 @@ common_files() { # DIRECTORY
 	"$work/kstate" completion powershell >"$1/completions/kstate.ps1"
 	mkdir "$1/monitoring"
 	cp packaging/monitoring/kstate-* "$1/monitoring"
-	cp -R ./*.md LICENSE docs "$1"
+	cp -R ./*.md LICENSE NOTICE docs "$1"
 }
 
 # The licences of what is linked in ask to be passed on with the binary.

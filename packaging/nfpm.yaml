@@ -28,5 +28,6 @@ contents:
   - { src: docs, dst: /usr/share/doc/kstate/docs, type: tree }
   - { src: "*.md", dst: /usr/share/doc/kstate/ }
   - { src: THIRD_PARTY_LICENSES, dst: /usr/share/doc/kstate/THIRD_PARTY_LICENSES }
+  - { src: NOTICE, dst: /usr/share/doc/kstate/NOTICE }
   - { src: LICENSE, dst: /usr/share/doc/kstate/LICENSE }
   - { src: LICENSE, dst: /usr/share/doc/kstate/copyright, packager: deb }
