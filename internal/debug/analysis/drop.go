@@ -50,10 +50,10 @@ func planDrop(f *model.Frame, s *Snapshot, c model.DropStep) *model.Plan {
 	if s.Err != nil {
 		what := "drop the step"
 		if f.Stepped != nil {
-			what += ", and abandon " + f.Stepped.What
+			what += " and abandon " + f.Stepped.What
 		}
 		return &model.Plan{What: what, Source: f.Source, Confirm: "drop",
-			Warnings: []string{"it is not known what kstate would do in the new controller epoch: " + s.Err.Error()}}
+			Warnings: []string{"kstate can't tell what it would do in the new controller epoch: " + s.Err.Error()}}
 	}
 	snap := s.With(config.OfEngine(s.Controller)) // an earlier abandonment may have turned the balancer off
 	return admin.PlanDrop(context.Background(), f, c, snap, s.Decode.clusterOf(snap))

@@ -92,13 +92,13 @@ func (a *Auditor) explain(f *model.Frame, s *Snapshot, subject model.Subject, tr
 	var err error
 	switch {
 	case errors.Is(s.Err, ErrNoZnodes):
-		return model.NoExplanation(subject, "Not known: "+s.Err.Error()+". The log (v) has what the controller wrote about it.")
+		return model.NoExplanation(subject, "Unknown: "+s.Err.Error()+". The log (v) shows what the controller wrote about it.")
 	case !f.Mode.Beside() && s.Err != nil:
 		e, err = rules.OfMemory(memory(f, s)).Explain(subject)
 	case !f.Mode.Beside() && f.Registered == nil: // otherwise that memory is wrong about which brokers are up
 		e, err = a.monitor.ExplainBy(rules.OfMemory(memory(f, s)), subject, try)
 	case s.Err != nil:
-		return model.NoExplanation(subject, "Not known: "+s.Err.Error()+".")
+		return model.NoExplanation(subject, "Unknown: "+s.Err.Error()+".")
 	default:
 		e, err = a.monitor.Explain(subject, try)
 	}

@@ -181,11 +181,11 @@ func (p *Poller) take(round context.Context, a state.BrokerAnswers, err error) {
 	}
 	switch p.status.At, p.status.Problem = a.At, a.Unasked(); {
 	case errors.Is(err, errKRaft):
-		p.status.Problem = "the brokers are not asked about partitions: " + err.Error()
+		p.status.Problem = "the brokers are not queried about partitions: " + err.Error()
 	case err != nil:
-		p.status.Problem = "the brokers could not be asked: " + err.Error()
+		p.status.Problem = "the brokers could not be queried: " + err.Error()
 	case !a.Asked():
-		p.status.Problem = "the brokers could not be asked: none is registered in ZooKeeper"
+		p.status.Problem = "the brokers could not be queried: none is registered in ZooKeeper"
 	}
 	same := a
 	if same.At = p.answers.At; !reflect.DeepEqual(same, p.answers) {

@@ -98,7 +98,7 @@ func (s *Session) handleReply(r *model.Reply) {
 		return
 	}
 	if a.Error != model.ErrNone {
-		s.notice(model.Error, "the reassignment was refused: "+a.Error.String())
+		s.notice(model.Error, "the reassignment was rejected: "+a.Error.String())
 	}
 	for _, p := range a.Partitions {
 		what := "reassignment of " + p.TopicPartition.String()
@@ -106,9 +106,9 @@ func (s *Session) handleReply(r *model.Reply) {
 		case model.ErrNone:
 			s.notice(model.Info, what+" was accepted")
 		case model.ErrInvalidReplicaAssignment: // Kafka's answer gives no reason
-			s.notice(model.Error, what+" was refused: "+p.Error.String()+": the brokers that get a replica must be up")
+			s.notice(model.Error, what+" was rejected: "+p.Error.String()+": brokers receiving a replica must be up")
 		default:
-			s.notice(model.Error, what+" was refused: "+p.Error.String())
+			s.notice(model.Error, what+" was rejected: "+p.Error.String())
 		}
 	}
 }

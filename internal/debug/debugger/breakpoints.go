@@ -119,7 +119,7 @@ func (t *Breakpoints) save() error {
 	}
 	data, _ := json.MarshalIndent(append([]model.Breakpoint{}, t.List()...), "", "  ") // can't fail
 	if err := cmp.Or(os.MkdirAll(filepath.Dir(t.file), 0o700), userfile.WriteFile(t.file, append(data, '\n'))); err != nil {
-		return fmt.Errorf("the breakpoints are changed, but not saved: %s: %w", t.file, err)
+		return fmt.Errorf("the breakpoints were changed but not saved: %s: %w", t.file, err)
 	}
 	return nil
 }

@@ -51,7 +51,7 @@ func (s *Session) handleCommand(ctx context.Context, cmd pendingCommand) {
 // Changes to a real cluster are refused here: they must go through a plan, which the operator reviews first.
 func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async bool) {
 	if s.opt.Mode.Plans() && model.IsPlanned(cmd.command) {
-		s.notice(model.Warn, "nothing was done: a change of a real cluster needs a plan")
+		s.notice(model.Warn, "nothing was done: changing a real cluster requires a plan")
 		return false
 	}
 	if s.opt.Refuses != nil {
@@ -63,7 +63,7 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async b
 	switch c := cmd.command.(type) {
 	case model.Pause:
 		if s.stepper.is(seeking) {
-			s.notice(model.Info, "no longer running until a step with: "+s.stepper.soughtText())
+			s.notice(model.Info, "no longer running until a step contains: "+s.stepper.soughtText())
 		}
 		if !s.stepper.is(paused) {
 			s.pause(cmp.Or(c.Why, "paused on request"))
@@ -121,7 +121,7 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async b
 // continueFrom ends a pause. seen is the frame on the operator's screen, or nil.
 func (s *Session) continueFrom(seen *model.Frame) {
 	if seen != nil && !s.hasShownStepped(seen) {
-		s.notice(model.Warn, "not continued: the screen was behind")
+		s.notice(model.Warn, "can't continue: the screen was out of date")
 		return
 	}
 	if seen != nil && s.stepper.isManual() { // the marker of a deletion that was confirmed with s may be on its way
@@ -142,12 +142,12 @@ func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
 	step := s.opt.Engine.At()
 	switch {
 	case s.inFlight.hasEventStep():
-		s.notice(model.Warn, "not stepped: the last step still waits for ZooKeeper")
+		s.notice(model.Warn, "can't step: the last step is still waiting for ZooKeeper")
 	case step == nil:
 		s.stepper.stepBy(c.Grain, nil, 0)
 		s.notice(model.Info, "nothing to step: the controller is idle")
 	case c.Position != s.position():
-		s.notice(model.Warn, fmt.Sprintf("not stepped: the controller has moved on to step %d, you saw step %d", s.position(), c.Position))
+		s.notice(model.Warn, fmt.Sprintf("can't step: the controller has moved on to step %d (you saw step %d)", s.position(), c.Position))
 	default:
 		s.releaseByKey()
 		s.stepper.stepBy(c.Grain, step, s.position())
@@ -161,12 +161,12 @@ func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
 func (s *Session) forceMove(c model.ForceMove) {
 	switch v := s.opt.Engine.View(); {
 	case s.opt.Mode != model.LabMode:
-		s.notice(model.Warn, "this is possible only in the lab")
+		s.notice(model.Warn, "this works only in the lab")
 	case !c.Illegal(v):
 		s.notice(model.Warn, c.Transition.String()+" is legal, or its partition or replica does not exist; you can try only illegal transitions")
 	default:
 		s.acceptNow(&model.OperatorMoves{Transition: c.Transition})
-		s.notice(model.Info, c.Transition.String()+" is queued; the controller will refuse it, because it is illegal")
+		s.notice(model.Info, c.Transition.String()+" is queued; the controller will reject it as illegal")
 	}
 }
 
@@ -182,7 +182,7 @@ func (s *Session) runElection(c model.RunElection, scripted bool) {
 		return
 	}
 	s.elect(c.Strategy, tps, scripted)
-	s.notice(model.Info, fmt.Sprintf("%s election of %s is queued", c.Strategy, model.Plural(len(tps), "partition")))
+	s.notice(model.Info, fmt.Sprintf("%s election queued for %s", c.Strategy, model.Plural(len(tps), "partition")))
 }
 
 // changeSetting changes a setting at once, or restarts the controller if Kafka reads the
@@ -205,7 +205,7 @@ func (s *Session) changeSetting(ctx context.Context, cmd pendingCommand, c model
 func (s *Session) forwardToLab(ctx context.Context, cmd pendingCommand) (async bool) {
 	lab := labOf(s.opt.Env)
 	if lab == nil {
-		s.notice(model.Warn, "this is possible only in the lab")
+		s.notice(model.Warn, "this works only in the lab")
 		return false
 	}
 	generation := s.generation
@@ -234,12 +234,12 @@ func (s *Session) forwardToLab(ctx context.Context, cmd pendingCommand) (async b
 // already paused does not count.
 func (s *Session) runUntil(c model.RunUntil) {
 	if c.Step == "" {
-		s.notice(model.Warn, "give the text of the step to run until")
+		s.notice(model.Warn, "enter the step text to stop at")
 		return
 	}
 	s.releaseByKey()
 	s.stepper.seek(c.Step)
-	s.notice(model.Info, "running until a step with: "+string(c.Step))
+	s.notice(model.Info, "running until a step contains: "+string(c.Step))
 }
 
 // refusalSince returns the first warning or error among the notices after number seq, or nil.

@@ -65,7 +65,7 @@ func TestOnlyAStepExtendsAnUrgentPause(t *testing.T) {
 	t.Parallel()
 	for want, input := range map[string]model.Input{
 		"a broker has stopped or started": &model.WatchFired{Kind: model.NodeChildrenChanged, Path: model.BrokerIDsPath},
-		"an ISR change waits":             &model.WatchFired{Kind: model.NodeChildrenChanged, Path: model.IsrChangeNotificationPath},
+		"an ISR change is waiting":        &model.WatchFired{Kind: model.NodeChildrenChanged, Path: model.IsrChangeNotificationPath},
 		"broker 1 is shutting down":       &model.Asked{ID: 1, Request: &model.ControlledShutdown{BrokerID: 1}},
 	} {
 		_, f, clock := controlled(t, 20*time.Second)
@@ -111,7 +111,7 @@ func TestTheControllerOfRealBrokersTakesNoChangeWithoutAPlan(t *testing.T) {
 	_, f, _ := controlled(t, 0)
 	for _, c := range []model.Command{model.CreateTopic{Topic: "t"}, model.DeleteTopic{Topic: "t"}, model.Reassign{}, model.MoveLeaders{},
 		model.Sequence{Commands: []model.Command{model.RunElection{Strategy: model.PreferredStrategy}}}} {
-		if _, err := f.Execute(t.Context(), c); err == nil || !strings.Contains(err.Error(), "needs a plan") {
+		if _, err := f.Execute(t.Context(), c); err == nil || !strings.Contains(err.Error(), "requires a plan") {
 			t.Errorf("%T: %v", c, err)
 		}
 	}

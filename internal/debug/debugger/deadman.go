@@ -47,7 +47,7 @@ func (s *Session) delaysClient() bool { return s.grantsReadingTime() && s.hold.D
 func (s *Session) whyNeeded() string {
 	why := s.urgentReason()
 	if why == "" && s.delaysClient() {
-		return "a client waits " + model.Printable(s.hold.DelayedRequest())
+		return "a client is waiting " + model.Printable(s.hold.DelayedRequest())
 	}
 	return why
 }
@@ -66,11 +66,11 @@ func (s *Session) enforcePauseLimit() time.Duration {
 	if left := time.Duration(s.pauseDeadline()-now) * time.Millisecond; left > 0 {
 		return left
 	}
-	text := fmt.Sprintf("paused for %s without a command: the controller continues, because the cluster needs it", s.opt.DeadMan)
+	text := fmt.Sprintf("paused for %s without a command; resuming because the cluster needs its controller", s.opt.DeadMan)
 	if hasTime {
-		text = fmt.Sprintf("paused for %s without a key: the controller continues", s.opt.ReadingTime)
+		text = fmt.Sprintf("paused for %s without a keypress; resuming the controller", s.opt.ReadingTime)
 	} else if why := s.whyNeeded(); why != "" {
-		text = fmt.Sprintf("paused for %s without a step: the controller continues, because %s", s.opt.DeadMan, why)
+		text = fmt.Sprintf("paused for %s without a step; resuming because %s", s.opt.DeadMan, why)
 	}
 	if s.opt.Breakpoints.disarm() || s.pace > 0 { // they would hold it again at once
 		text += "; breakpoints and slow motion are off"
@@ -92,9 +92,9 @@ func (s *Session) resumeIfBrokerDied() {
 	cause := fmt.Sprintf("broker %d died", dead)
 	text := cause
 	if led := s.opt.Engine.View().Leads(dead); led > 0 {
-		text += " while it led " + model.Plural(led, "partition")
+		text += " while leading " + model.Plural(led, "partition")
 	}
-	text += ": the controller continues"
+	text += "; resuming the controller"
 	if s.pace > 0 {
 		text += "; slow motion is off"
 	}

@@ -87,8 +87,8 @@ func TestThePauseWhenABrokerDies(t *testing.T) {
 				t.Errorf("%s at pace %d, continued at %d because %q", x.Run, x.Pace, x.ContinuedAt, x.ContinuedBecause)
 			}
 			told := map[int32]model.Pattern{
-				leader:   "broker 0 died while it led 1 partition: the controller continues",
-				follower: "broker 1 died: the controller continues",
+				leader:   "broker 0 died while leading 1 partition; resuming the controller",
+				follower: "broker 1 died; resuming the controller",
 			}[c.dies]
 			if !slices.ContainsFunc(x.Notices, func(n model.Notice) bool { return told.In(n.Text) }) {
 				t.Errorf("the notices are %v", x.Notices)

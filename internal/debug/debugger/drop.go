@@ -75,7 +75,7 @@ func (s *Session) serveNewcomers() {
 		return
 	}
 	for _, id := range s.opt.ServeNewcomers(s.hold.Registrations()) {
-		text := fmt.Sprintf("broker %d has registered during the pause: sending it the other brokers' metadata", id)
+		text := fmt.Sprintf("broker %d registered during the pause; sending it the same metadata as the other brokers", id)
 		s.acceptNow(&model.Remarked{Text: text})
 	}
 }
@@ -87,9 +87,9 @@ func (s *Session) dropStep(c model.DropStep) {
 	case !s.holds() || !s.stepper.isManual():
 		refusal = errors.New("the controller is not paused")
 	case s.inFlight.hasEventStep():
-		refusal = errors.New("the last step still waits for ZooKeeper")
+		refusal = errors.New("the last step is still waiting for ZooKeeper")
 	case c.Position != 0 && c.Position != s.position():
-		refusal = fmt.Errorf("the controller has moved on to step %d, you saw step %d", s.position(), c.Position)
+		refusal = fmt.Errorf("the controller has moved on to step %d (you saw step %d)", s.position(), c.Position)
 	default:
 		refusal = s.hold.Ask(c)
 	}
@@ -139,7 +139,7 @@ func (s *Session) shownDrop() *model.Notice {
 	if s.opt.Env.Connection().Connected {
 		return s.dropNotice
 	}
-	if o := s.hold.Unfinished(errors.New("the connection is lost")); o != nil && o.Drop.IsAbandonment() {
+	if o := s.hold.Unfinished(errors.New("the connection was lost")); o != nil && o.Drop.IsAbandonment() {
 		return &model.Notice{At: s.opt.Clock(), Level: o.Level, Text: o.Text}
 	}
 	return s.dropNotice

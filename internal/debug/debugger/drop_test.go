@@ -71,7 +71,7 @@ var (
 	// beforePreferred pauses before the write that makes broker 2 the leader, in place of broker 0.
 	beforePreferred = inOrder(request(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: t0, Target: []int32{2, 0, 1}}}}),
 		pause, request(&model.ElectLeaders{Type: model.PreferredElection}), stepTo(stateWrite))
-	inSyncReturns = inOrder(beforeUnclean, startBroker(0), noticed, wantOutdated("broker 0 is back", "lose records of t0-0"))
+	inSyncReturns = inOrder(beforeUnclean, startBroker(0), noticed, wantOutdated("broker 0 is back", "lose records from t0-0"))
 	chosenDies    = inOrder(beforePreferred, killBroker(2), noticed, wantOutdated("broker 2 is down", "leave t0-0 without a working leader"))
 	markDeleted   = write(server.Create(model.DeleteTopicPath("t0"), nil, 0))
 )
@@ -80,7 +80,7 @@ func TestHowAPauseEndsOnARealCluster(t *testing.T) {
 	scripts{
 		"a key takes a current step":           {beforeUnclean, wantCurrent, command(model.Continue{}), noticed, wantLeader(1), wantEpoch(1)},
 		"the timer takes a current step":       {beforePreferred, timeout, wantLeader(2), wantEpoch(1)},
-		"the timer drops an unclean election":  {beforeUnclean, timeout, wantLeader(model.NoLeader), wantEpoch(2), wantNotice("The request for the unclean election of t0-0 is gone")},
+		"the timer drops an unclean election":  {beforeUnclean, timeout, wantLeader(model.NoLeader), wantEpoch(2), wantNotice("The request for the unclean election of t0-0 was discarded")},
 		"quitting drops a current step":        {beforePreferred, resign, noticed, wantLeader(0)},
 		"losing the role drops a current step": {beforePreferred, loseRole, noticed, wantLeader(0)},
 		"so it does in slow motion":            {beforePreferred, slowMotion, resign, noticed, wantLeader(0)},
@@ -128,7 +128,7 @@ func isKept(r *rig) {
 func TestAbandoning(t *testing.T) {
 	scripts{
 		"an election":        {beforePreferred, abandon, noticed, wantNotice("the preferred election of t0-0 is abandoned"), timeout, wantLeader(0)},
-		"a written election": {beforePreferred, stepBy(model.IOGrain), abandon, wantNotice("it is too late"), wantEpoch(1)},
+		"a written election": {beforePreferred, stepBy(model.IOGrain), abandon, wantNotice("too late to abandon"), wantEpoch(1)},
 		"nothing":            {pause, addTopic, abandon, wantNotice("is not working on an election"), wantEpoch(1)},
 		"without a pause":    {abandon, wantNotice("the controller is not paused")},
 		"a reassignment, in a later event": {startBroker(7), pause,
@@ -156,7 +156,7 @@ func TestAReassignmentStaysIfOnlyNewReplicasAreInSync(t *testing.T) {
 		return request(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: t0, Target: ids}}})
 	}
 	onlyNew := []byte(`{"controller_epoch":1,"leader":7,"version":1,"leader_epoch":9,"isr":[7]}`)
-	scripts{"it is too late": {startBroker(7), startBroker(8), moveTo(7, 8),
+	scripts{"too late to abandon": {startBroker(7), startBroker(8), moveTo(7, 8),
 		write(server.Set(model.TopicPartitionStatePath(t0), onlyNew, server.AnyVersion)),
 		write(server.Create(model.IsrChangePath(""), model.EncodeIsrChange([]model.TopicPartition{t0}), server.Sequential)),
 		pause, moveTo(7), stepTo("move replica"), abandon, wantNotice("none of the original replicas is in sync"), wantEpoch(1),

@@ -62,7 +62,7 @@ func electionResult(e *model.OperatorElection, before, after *model.View) string
 	}
 	switch len(moved) {
 	case 0:
-		return fmt.Sprintf("the %s election has changed no leader", e.Strategy)
+		return fmt.Sprintf("the %s election changed no leaders", e.Strategy)
 	case 1:
 		return fmt.Sprintf("1 leader changed: broker %d now leads %s", after.Partition(moved[0]).Leader(), moved[0])
 	}

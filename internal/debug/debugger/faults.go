@@ -195,9 +195,9 @@ func (s *Session) armFault(c model.InjectFault) {
 	case (k == model.LostBefore || k == model.LostAfter) && !inLab:
 		refusal = "only the lab's ZooKeeper can lose a request"
 	case k == model.DoFirst && !inLab:
-		refusal = "this is possible only in the lab"
+		refusal = "this works only in the lab"
 	case c.Position != 0 && c.Position != s.position():
-		refusal = fmt.Sprintf("the controller has moved on to step %d, you saw step %d", s.position(), c.Position)
+		refusal = fmt.Sprintf("the controller has moved on to step %d (you saw step %d)", s.position(), c.Position)
 	}
 	if err := c.Fault.Check(); err != nil && refusal == "" {
 		refusal = err.Error()
@@ -216,7 +216,7 @@ func (s *Session) clearFault(c model.ClearFault) {
 		return
 	}
 	if c.ID != 0 {
-		s.notice(model.Info, fmt.Sprintf("fault %d is cleared", c.ID))
+		s.notice(model.Info, fmt.Sprintf("fault %d cleared", c.ID))
 	}
 }
 

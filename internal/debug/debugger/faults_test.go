@@ -278,7 +278,7 @@ func TestFaultsThatAreRefused(t *testing.T) {
 	for want, c := range map[string]model.InjectFault{
 		"moved on":                   late,
 		"only the lab's ZooKeeper":   atOp(model.AnyWrite, "*", 1, model.FaultEffect{Kind: model.LostAfter}),
-		"possible only in the lab":   atOp(model.AnyWrite, "*", 1, model.FaultEffect{Kind: model.DoFirst, Do: model.KillBroker{}}),
+		"works only in the lab":      atOp(model.AnyWrite, "*", 1, model.FaultEffect{Kind: model.DoFirst, Do: model.KillBroker{}}),
 		"matches are counted from 1": atOp(model.AnyWrite, "*", 0, model.FaultEffect{Kind: model.FenceFails}),
 	} {
 		if err := carry(t, f, c); err == nil || !strings.Contains(err.Error(), want) {
@@ -324,7 +324,7 @@ func TestRunUntil(t *testing.T) {
 		t.Fatal(err)
 	}
 	f.await("the end of the search is told", func(x *model.Frame) bool {
-		return x.Run == model.Paused && strings.Contains(x.Notices[len(x.Notices)-1].Text, "no longer running until a step with: never")
+		return x.Run == model.Paused && strings.Contains(x.Notices[len(x.Notices)-1].Text, "no longer running until a step contains: never")
 	})
 }
 

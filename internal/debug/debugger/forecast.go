@@ -36,7 +36,7 @@ func Forecast(f *model.Frame, grain model.Grain, tree *znodes.Tree) *model.Forec
 
 func fillForecast(out *model.Forecast, f *model.Frame, tree *znodes.Tree) error {
 	if tree == nil {
-		return errors.New("the znodes are not current")
+		return errors.New("the znodes are out of date")
 	}
 	fork, err := ForkAt(f.History, f.History.End())
 	if errors.Is(err, ErrNoCheckpoint) {
@@ -47,7 +47,7 @@ func fillForecast(out *model.Forecast, f *model.Frame, tree *znodes.Tree) error 
 	e := fork.Engine
 	defer e.Close()
 	if fork.Record != f.History.End() {
-		return errors.New("a request waits for ZooKeeper")
+		return errors.New("a request is waiting for ZooKeeper")
 	}
 	store, session := server.NewStoreOf(*tree, server.Options{})
 	outside := world.New(world.Options{Store: store})

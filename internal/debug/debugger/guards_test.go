@@ -16,7 +16,7 @@ func TestCommandsThatAreRefused(t *testing.T) {
 		return command(model.ForceMove{Transition: model.Transition{TopicPartition: t0, Broker: model.NoBroker, ToPartition: to}})
 	}
 	scripts{
-		"a step during a call":                {block, addTopic, stepBy(model.IOGrain), wantRefusal("still waits for ZooKeeper")},
+		"a step during a call":                {block, addTopic, stepBy(model.IOGrain), wantRefusal("still waiting for ZooKeeper")},
 		"a command during the shutdown":       {block, addTopic, resign, pause, wantRefusal("shutting down")},
 		"a forced transition on real brokers": {force(model.NewPartition), wantRefusal("only in the lab")},
 		"killing a real broker":               {command(model.KillBroker{}), wantRefusal("only in the lab")},
@@ -114,7 +114,7 @@ func TestWhatStopsALeaderMove(t *testing.T) {
 	delayedMove := inOrder(pause, addTopic, moveTo(1)) // the move waits behind an event
 	proceed := command(model.Continue{})
 	scripts{
-		"another move":         {delayedMove, moveTo(2), wantRefusal("under way"), proceed, wantMoved(1)},
+		"another move":         {delayedMove, moveTo(2), wantRefusal("already being moved"), proceed, wantMoved(1)},
 		"standby":              {loseRole, moveTo(1), wantRefusal("not the controller")},
 		"a refused plan":       {moveTo(7), wantRefusal("cannot")},
 		"an empty plan":        {moveTo(0), wantNotice("nothing to do")},

@@ -67,7 +67,7 @@ func (s *Session) startLeaders(plan *model.LeaderPlan, scripted bool) {
 	m, v := &s.leaders, s.opt.Engine.View()
 	switch {
 	case m.run != nil:
-		s.notice(model.Warn, "another change of leaders is under way: wait for it, or stop it")
+		s.notice(model.Warn, "leaders are already being moved; wait for that to finish or stop it")
 		return
 	case !s.opt.Engine.IsActive():
 		s.notice(model.Warn, "kstate is not the controller at the moment")
@@ -107,11 +107,11 @@ func (s *Session) saveOrder(run *leaderRun, v *model.View) {
 // stopBatches ends the current move after the batch under way.
 func (s *Session) stopBatches() {
 	if s.leaders.run == nil {
-		s.notice(model.Warn, "no change of leaders is under way")
+		s.notice(model.Warn, "no leaders are being moved")
 		return
 	}
 	s.leaders.run.stop = true
-	s.notice(model.Info, "stopping after the batch under way")
+	s.notice(model.Info, "stopping after the current batch")
 }
 
 // advanceLeaderMove continues the current move for as long as the engine is idle. It returns the time until
@@ -155,7 +155,7 @@ func (s *Session) unreachableTarget(batch []model.LeaderChange) string {
 	targets := leaders.Targets(batch)
 	for _, c := range s.opt.Env.Channels() {
 		if slices.Contains(targets, c.Broker) && (c.Depth > 0 && !c.Connected || c.Silent(s.opt.Clock()) > 0) {
-			return fmt.Sprintf("broker %d does not answer", c.Broker)
+			return fmt.Sprintf("broker %d is not responding", c.Broker)
 		}
 	}
 	return ""
@@ -203,7 +203,7 @@ func gainedMeanwhile(plan *model.LeaderPlan, v *model.View) string {
 	for _, b := range plan.Brokers {
 		more := v.Leads(b.Broker) - b.After
 		if more > 0 && plan.Command.Scope == (model.Scope{}) && slices.Contains(plan.Command.Brokers, b.Broker) {
-			return fmt.Sprintf("broker %d has been given %s meanwhile", b.Broker, model.Plural(more, "other leader"))
+			return fmt.Sprintf("broker %d has gained %s in the meantime", b.Broker, model.Plural(more, "other leader"))
 		}
 	}
 	return ""

@@ -114,7 +114,7 @@ func (s *Session) restartController(ctx context.Context, cmd pendingCommand) (as
 		}
 		text := "the controller was restarted"
 		if c, ok := cmd.command.(model.ChangeSetting); ok {
-			text = "the controller was restarted, because Kafka reads this config only at startup: " + model.CommandText(c)
+			text = "the controller was restarted because Kafka reads this config only at startup: " + model.CommandText(c)
 		}
 		s.attachEngine()
 		s.acceptNow(&model.Remarked{Text: text})
@@ -168,7 +168,7 @@ func (s *Session) reportUnfinishedDrop() {
 	reported := make(chan struct{})
 	s.inLoop(func() {
 		defer close(reported)
-		if o := s.hold.Unfinished(errors.New("ZooKeeper has not answered in time")); o != nil {
+		if o := s.hold.Unfinished(errors.New("ZooKeeper did not respond in time")); o != nil {
 			s.finishDrop(o)
 		}
 	})

@@ -55,7 +55,7 @@ func TestWhatEndsAPause(t *testing.T) {
 		"a leader's death ends an unfinished step": {pause, stepBy(model.EventGrain), killLeader, wantRunning},
 		"a leader's death without a pause ends none": {
 			killLeader, want("no resumption", func(x *model.Frame) bool { return x.ContinuedAt == 0 })},
-		"a new topic is urgent":       {pause, addTopic, wantUrgent("a new topic waits for its first leader")},
+		"a new topic is urgent":       {pause, addTopic, wantUrgent("a new topic is waiting for its first leader")},
 		"a lost connection is urgent": {pause, disconnect, wantUrgent("ZooKeeper is unreachable")},
 		"slow motion can be urgent":   {slowMotion, disconnect, wantUrgent("ZooKeeper is unreachable")},
 	}.run(t, model.ControlMode)

@@ -327,7 +327,7 @@ func TestAStepThatTheOperatorDidNotSeeIsRefused(t *testing.T) {
 	f.Do(model.StepBy{Grain: model.IOGrain, Position: x.Position})
 	f.Do(model.StepBy{Grain: model.IOGrain, Position: x.Position}) // the key pressed twice
 	n := f.notice(0)
-	if n.Level != model.Warn || !strings.Contains(n.Text, "not stepped") {
+	if n.Level != model.Warn || !strings.Contains(n.Text, "can't step") {
 		t.Errorf("%s %s", n.Level, n.Text)
 	}
 	y := f.await("it holds again", func(y *model.Frame) bool { return held(y) && y.Position > x.Position })

@@ -20,7 +20,7 @@ func (s *Session) checkChannels() (all []model.Channel, alert string) {
 			continue
 		}
 		silent[c.Broker] = true
-		text := fmt.Sprintf("broker %d has not answered for %d s: %s", c.Broker, ms/1000, c.Head)
+		text := fmt.Sprintf("broker %d has not responded for %d s: %s", c.Broker, ms/1000, c.Head)
 		if alert == "" {
 			alert = text
 		}
@@ -31,7 +31,7 @@ func (s *Session) checkChannels() (all []model.Channel, alert string) {
 	}
 	for i := range all {
 		if id := all[i].Broker; s.reported.wasSilent(id) && !silent[id] {
-			s.notice(model.Info, fmt.Sprintf("broker %d answers again", id))
+			s.notice(model.Info, fmt.Sprintf("broker %d is responding again", id))
 		}
 	}
 	s.reported.updateSilent(silent)
@@ -45,7 +45,7 @@ func describeSilence(c *model.Channel) string {
 		text = "; it is not connected"
 	}
 	if behind := c.Depth - 1; behind > 0 {
-		text += "; waiting behind it: " + model.Plural(behind, "request")
+		text += "; queued behind it: " + model.Plural(behind, "request")
 	}
-	return text + "; the controller waits until the broker answers or is down"
+	return text + "; the controller will wait until the broker responds or goes down"
 }

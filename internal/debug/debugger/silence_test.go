@@ -37,8 +37,8 @@ func TestASilentBrokerIsSaid(t *testing.T) {
 		t.Fatalf("too early: %q, %q", f.Alert, texts())
 	}
 	now++
-	const silence = "broker 2 has not answered for 10 s: StopReplica t-0 epoch=3"
-	const said = silence + "; waiting behind it: 2 requests; the controller waits until the broker answers or is down"
+	const silence = "broker 2 has not responded for 10 s: StopReplica t-0 epoch=3"
+	const said = silence + "; queued behind it: 2 requests; the controller will wait until the broker responds or goes down"
 	if f := s.frame(); f.Alert != silence || texts() != said {
 		t.Fatalf("silent: %q, %q", f.Alert, texts())
 	}
@@ -47,13 +47,13 @@ func TestASilentBrokerIsSaid(t *testing.T) {
 		t.Errorf("still silent: %q, %q", f.Alert, texts())
 	}
 	env.list[1].HeadSince = now // answered; the next is the head
-	if f := s.frame(); f.Alert != "" || texts() != said+"\nbroker 2 answers again" {
+	if f := s.frame(); f.Alert != "" || texts() != said+"\nbroker 2 is responding again" {
 		t.Errorf("it answers: %q, %q", f.Alert, texts())
 	}
 	now += model.SilentAfter
 	s.frame()
 	env.list = env.list[:1] // its registration ended
-	if f := s.frame(); f.Alert != "" || strings.Count(texts(), silence) != 2 || strings.Count(texts(), "answers again") != 1 {
+	if f := s.frame(); f.Alert != "" || strings.Count(texts(), silence) != 2 || strings.Count(texts(), "is responding again") != 1 {
 		t.Errorf("it is gone: %q, %q", f.Alert, texts())
 	}
 }

@@ -12,7 +12,7 @@ import (
 // This file tells the session's hold.Hold which requests in ZooKeeper are the operator's, and which deletions are stepped.
 
 var (
-	errPauseEnded = errors.New("the pause has ended since the plan was made")
+	errPauseEnded = errors.New("the pause ended after the plan was made")
 	errTakingOver = errors.New("the controller cannot be paused during a failover")
 )
 
@@ -70,6 +70,6 @@ func (s *Session) carryOutStepped() {
 		return
 	}
 	if deletions := s.hold.CarryOutStepped(); deletions != nil {
-		s.notice(model.Info, deletions.What+" continues; if it has to wait, it finishes later without a key")
+		s.notice(model.Info, deletions.What+" will finish without asking you again, even if it has to wait")
 	}
 }

@@ -71,7 +71,7 @@ func TestSteppedDeletionEndings(t *testing.T) {
 		"nor is one without a pause":         {deleteOwn, noticed, isDeleted("t0")},
 		"nor one that a client wrote first":  {stepDeletion, retract, timeout, isDeleted("t0")},
 
-		"the pause ends before the write": {pause, killBroker(2), noticed, announce(t0Marker, time.Minute), wantRefusal("the pause has ended")},
+		"the pause ends before the write": {pause, killBroker(2), noticed, announce(t0Marker, time.Minute), wantRefusal("the pause ended")},
 		"a failover would delete it":      {atNoWayBack, block, abandon, announce(t0Marker, 0), wantRefusal("during a failover")},
 	}.run(t, model.ControlMode)
 	scripts{"the timer of --dead-man": {atNoWayBack, timeout, isKept}}.run(t, model.ControlMode, withDeadMan)
@@ -93,16 +93,16 @@ func TestContinueErasesNoMoreThanItsFrameHasShown(t *testing.T) {
 	var seen model.Frame
 	see := func(r *rig) { seen = look(r.t, r.front) }
 	confirm := command(model.Continue{Seen: &seen})
-	isRefused := inOrder(wantRefusal("the screen was behind"), wantHeld)
+	isRefused := inOrder(wantRefusal("the screen was out of date"), wantHeld)
 	stepSecond := inOrder(announce(model.DeleteTopicPath("late"), 0), deleteLate)
 	scripts{
 		"a current frame":      {atNoWayBack, see, confirm, noticed, isDeleted("t0")},
 		"before the deletion":  {pause, see, deleteOwn, confirm, isRefused},
 		"before a second one":  {addTopic, stepDeletion, see, stepSecond, confirm, isRefused},
 		"before a step":        {stepDeletion, see, toNoWayBack, confirm, isRefused},
-		"before the rescue":    {atNoWayBack, see, walkAway, confirm, wantRefusal("the screen was behind")},
+		"before the rescue":    {atNoWayBack, see, walkAway, confirm, wantRefusal("the screen was out of date")},
 		"still in slow motion": {stepDeletion, slowMotion, see, command(model.SetPace{}), confirm, noticed, offsetsAreNext},
-		"before the marker":    {pause, see, confirm, announce(t0Marker, time.Second), wantRefusal("the pause has ended")},
+		"before the marker":    {pause, see, confirm, announce(t0Marker, time.Second), wantRefusal("the pause ended")},
 		"nothing is stepped":   {pause, see, markDeleted, stepBy(model.EventGrain), confirm, noticed, isDeleted("t0")},
 	}.run(t, model.ControlMode)
 }

@@ -22,10 +22,10 @@ func (s *Session) urgentReason() string {
 			first = urgency(q.Event)
 		}
 		if first == "" && s.hold.ChangesLiveISR(q.Event) {
-			first = "an ISR change waits"
+			first = "an ISR change is waiting"
 		}
 		if first == "" && s.createsTopic(q) {
-			first = "a new topic waits for its first leader"
+			first = "a new topic is waiting for its first leader"
 		}
 	}
 	if !s.opt.Env.Connection().Connected { // a broker could fail unnoticed
@@ -58,9 +58,9 @@ func urgency(e model.Event) string {
 	case *model.LogDirEventNotification:
 		return "a log directory has failed"
 	case *model.AllocateProducerIDsEvent:
-		return "new producers wait for ids"
+		return "new producers are waiting for ids"
 	case *model.Startup, *model.Reelect, *model.RegisterBrokerAndReelect, *model.ControllerChange, *model.OperatorTakeover, *model.ProtocolSettled:
-		return "a controller failover waits"
+		return "a controller failover is waiting"
 	}
 	return ""
 }

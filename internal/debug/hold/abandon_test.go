@@ -67,7 +67,7 @@ func TestTheOperatorLearnsThatAClientWasToldYes(t *testing.T) {
 	}
 	r.holdAt("end ApiPartitionReassignment")
 	r.abandon()
-	r.wantTold("the reassignment of t-0 is abandoned", "t-0 returns to the replicas 1,2,3", toldYes)
+	r.wantTold("the reassignment of t-0 is abandoned", "t-0 reverts to replicas 1,2,3", toldYes)
 
 	r = newRig(t)
 	r.deleteByClient()
@@ -91,7 +91,7 @@ func TestTheTimerRefusesAMoveThatNeedsTheOperator(t *testing.T) {
 	r.move(1, 4)
 	r.holdAt("begin ApiPartitionReassignment")
 	r.end(hold.Unattended)
-	r.wantMoveRefused(1, "needs the operator")
+	r.wantMoveRefused(1, "needs your confirmation")
 }
 
 func TestAnAbandonedMoveDoesNotElectItsEmptyReplica(t *testing.T) {
@@ -136,6 +136,6 @@ func TestARescueNamesWhatItCannotPutBack(t *testing.T) {
 			t.Errorf("with remote.storage.enable=%s: %s", tiered, lost)
 		}
 		r.abandon()
-		r.wantTold("the logs stay", "Not put back: the consumers' committed offsets", "the outcome of transactions", "hanging-transaction")
+		r.wantTold("the logs stay", "Not restored: the consumers' committed offsets", "the outcome of transactions", "hanging-transaction")
 	}
 }

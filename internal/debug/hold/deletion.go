@@ -140,10 +140,10 @@ func (h *Hold) describeKept(kept []string) *description {
 	memory := h.engine.View()
 	r := newDescription(h.deletionRequestOf(kept))
 	r.What = "the deletion of " + nameFew(kept, "topic")
-	r.Done = "No log has been deleted, and the brokers have not been told."
-	r.Returns = "The request is removed, and the logs stay."
+	r.Done = "No log has been deleted, and the brokers have not been notified."
+	r.Returns = "The request is removed, and the logs stay intact."
 	if len(kept) > namesShown {
-		r.Returns = "The requests are removed, and the logs stay: " + model.FirstOf(kept, topicsListed, ", ") + "."
+		r.Returns = "The requests are removed, and the logs stay intact: " + model.FirstOf(kept, topicsListed, ", ") + "."
 	}
 	r.Withdrawal.Deletions = kept
 	for _, topic := range kept {
@@ -179,24 +179,23 @@ func (h *Hold) describeRescue(r *description) {
 	r.Done = "No log has been deleted, but clients can no longer read or write."
 	fate := " have been deleted."
 	if slices.ContainsFunc(forgotten, isUntold) {
-		r.Done = "No log has been deleted, but an earlier controller may have told the brokers."
+		r.Done = "No log has been deleted, but an earlier controller may have notified the brokers."
 		fate = " may have been deleted."
 	}
 	if h.Gone() == nil && !slices.ContainsFunc(forgotten, isInherited) { // an earlier controller may have shrunk the ISRs
-		r.Returns += " Clients get access again, with the former leaders and ISRs."
+		r.Returns += " Clients regain access, with the previous leaders and ISRs."
 	}
 	r.Lost = "The consumers' committed offsets for " + nameFew(forgotten, "topic") + fate +
-		" Each group starts at its auto.offset.reset, unless it commits again first." +
-		" A transaction that ends meanwhile takes the outcome of its producer's next one:" +
-		" read_committed consumers can miss committed records, and get aborted ones." +
-		" Without a next one, it hangs (finding hanging-transaction)."
+		" Each group will fall back to its auto.offset.reset unless it commits again first. A transaction that ends in " +
+		"the meantime takes the outcome of its producer's next transaction, so read_committed consumers may miss " +
+		"committed records or see aborted ones. If none follows, it hangs (finding hanging-transaction)."
 	r.unrestored = []string{"the consumers' committed offsets",
-		"the outcome of transactions that ended meanwhile, which can be reversed, or hang (finding hanging-transaction)"}
+		"the outcome of transactions that ended in the meantime, which may be reversed or hang (finding hanging-transaction)"}
 
 	tiered := slices.DeleteFunc(forgotten, func(topic string) bool { return !h.deletionOf(topic).stopped || !h.isTiered(topic) })
 	if len(tiered) > 0 {
-		r.Lost += " The uploads of " + nameFew(tiered, "topic") + " to tiered storage stay stopped until the leaders change."
-		r.unrestored = append(r.unrestored, "the uploads to tiered storage, until the leaders change")
+		r.Lost += " Uploads from " + nameFew(tiered, "topic") + " to tiered storage won't resume until the leaders change."
+		r.unrestored = append(r.unrestored, "uploads to tiered storage (until the leaders change)")
 	}
 }
 

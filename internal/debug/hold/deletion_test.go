@@ -15,7 +15,7 @@ func TestDeletionCanBeAbandonedUntilALogIsDeleted(t *testing.T) {
 		r.holdAt(next)
 		held := r.request()
 		wantEqual(t, next, held.Withdrawal.Deletions, []string{"t"})
-		wantPhrase(t, next, held.Returns, "The request is removed")
+		wantPhrase(t, next, held.Returns, "The request will be removed")
 		wantEqual(t, next+": own", held.Own, false)
 	}
 	for _, next := range []string{"send to broker 2 StopReplica", "begin TopicDeletionStopReplica"} {
@@ -34,7 +34,7 @@ func TestDeletionOfManyTopicsNamesThem(t *testing.T) {
 	wantPhrase(t, "returns", r.request().Returns, "t, u, v")
 	r.kill(1)
 	r.notice()
-	wantPhrase(t, "cost", r.Outdated().Cost, "some logs of 3 topics")
+	wantPhrase(t, "cost", r.Outdated().Cost, "some of the logs for 3 topics")
 }
 
 func TestDeletionOfAnOfflineTopicCanBeAbandoned(t *testing.T) {
@@ -61,9 +61,9 @@ func TestDeletionOfAnEarlierTermIsJudgedByItsStates(t *testing.T) {
 
 func TestRescuePromisesTheFormerLeadersOnlyIfNoBrokerHasGone(t *testing.T) {
 	r := steppedUpTo(t, beforeLogsGo)
-	wantPhrase(t, "returns", r.request().Returns, "former leaders")
+	wantPhrase(t, "returns", r.request().Returns, "previous leaders")
 	r.restart(1)
-	wantEqual(t, "promised after a restart", strings.Contains(r.request().Returns, "former leaders"), false)
+	wantEqual(t, "promised after a restart", strings.Contains(r.request().Returns, "previous leaders"), false)
 	r.abandon()
 	r.wantState(2, 2, 3)
 }
@@ -179,7 +179,7 @@ func TestDeletionOfAnEarlierTermMayHaveErasedTheOffsets(t *testing.T) {
 	r.mark("t")
 	r.holdAt("move replica")
 	wantPhrase(t, "lost", r.request().Lost, "offsets for t may have been deleted")
-	wantEqual(t, "returns", r.request().Returns, "The request is removed, and the logs stay.")
+	wantEqual(t, "returns", r.request().Returns, "The request is removed, and the logs stay intact.")
 }
 
 func TestDeletionThatIsSteppedDuringAFailoverIsNotInherited(t *testing.T) {

@@ -62,7 +62,7 @@ func TestADropTakesARestartedLeaderOutOfTheISR(t *testing.T) {
 	r.restart(1)
 	r.abandon()
 	r.wantState(2, 2, 3)
-	r.wantTold("broker 1 went down, and left each ISR that had another member")
+	r.wantTold("broker 1 went down and left every ISR that had another member")
 }
 
 func TestQuittingTakesARestartedLeaderOutOfTheISR(t *testing.T) {
@@ -84,7 +84,7 @@ func TestALostRoleNamesTheBrokersThatHaveGone(t *testing.T) {
 	r.put(model.ControllerPath, model.EncodeController(1, 2, 1, -1))
 	r.end(hold.ByLosingRole)
 	r.wantState(1, 1, 2, 3)
-	r.wantTold("cannot see a restart of broker 1", "records can be lost in t-0")
+	r.wantTold("can't detect a restart of broker 1", "records can be lost in t-0")
 }
 
 func TestTheDeathOfAFollowerEndsTheHold(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 // This file finds the request that a paused controller is working on. election.go, deletion.go and moves.go describe
 // each kind, and what it takes to abandon it.
 
-const nothingDone = "Nothing of it has been written or sent."
+const nothingDone = "Nothing has been written or sent yet."
 
 const toldYes = "A client has already been told that its request succeeded."
 
@@ -127,7 +127,7 @@ func (h *Hold) describeEvent(q model.QueuedEvent) *description {
 	case isCurrent && h.work.choices != nil:
 		return h.describeChoices(r)
 	case isCurrent && h.work.elected:
-		return tooLate(electionFor(r), "the election", "its new leaders are written to ZooKeeper")
+		return tooLate(electionFor(r), "the election", "the new leaders are already in ZooKeeper")
 	case r.is(deletionRequest):
 		return h.describeDeletions(r.topics)
 	case !h.isUndecidedElection(r):

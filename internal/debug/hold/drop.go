@@ -132,7 +132,7 @@ func (h *Hold) Ask(c model.DropStep) error {
 	case c.Abandon && r == nil:
 		return errors.New("the controller is not working on an election, a deletion or a reassignment")
 	case c.Abandon && r.TooLate != "":
-		return errors.New("it is too late for " + r.What + ": " + r.TooLate)
+		return errors.New("too late to abandon " + r.What + ": " + r.TooLate)
 	}
 	h.due = &Drop{exit: ByKey, command: c}
 	return nil
@@ -231,16 +231,16 @@ func (h *Hold) reasonFor(d *Drop) string {
 	case d.IsAbandonment() && d.IsByKey():
 		return "you asked to abandon " + d.Input.Abandons
 	case d.IsAbandonment() && d.exit == Unattended:
-		return "the pause has ended by itself"
+		return "the pause ended automatically"
 	case d.exit == ByResigning:
-		return "kstate resigns"
+		return "kstate is resigning"
 	case d.exit == ByLosingRole:
-		return "kstate has lost the role of controller"
+		return "kstate has lost the controller role"
 	}
 	if outdated := h.Outdated(); outdated != nil {
 		return Explain(outdated)
 	}
-	return "an election that can lose records needs the operator"
+	return "an election that can lose records needs your confirmation"
 }
 
 // Explain says why a step is outdated, as a clause.

@@ -152,7 +152,7 @@ func TestDropByKeyNeedsAReason(t *testing.T) {
 
 func TestDropOfASteppedDeletionByEachExit(t *testing.T) {
 	for exit, why := range map[hold.Exit]string{
-		hold.ByKey: "you asked", hold.Unattended: "ended by itself", hold.ByResigning: "resigns", hold.ByLosingRole: "lost the role",
+		hold.ByKey: "you asked", hold.Unattended: "ended automatically", hold.ByResigning: "is resigning", hold.ByLosingRole: "lost the controller role",
 	} {
 		r := steppedUpTo(t, stateWrite)
 		r.Release(exit)

@@ -81,10 +81,10 @@ func (h *Hold) describeChoices(asked *request) *description {
 	switch {
 	case requested, r.Repeats != "":
 	case e.strategy == model.ControlledShutdownStrategy:
-		r.Repeats = "The broker that is shutting down repeats its request in a few seconds."
+		r.Repeats = "The broker that is shutting down will retry its request in a few seconds."
 	case e.strategy == model.OfflineStrategy:
-		r.Repeats = "Any controller elects leaders for partitions that have none, so kstate does that at once in the new controller epoch."
-		r.Returns = "In the new controller epoch, kstate chooses the leaders again."
+		r.Repeats = "Like any controller, kstate will elect leaders for leaderless partitions as soon as the new epoch starts."
+		r.Returns = "kstate will choose the leaders again in the new controller epoch."
 	}
 	return r
 }
@@ -94,21 +94,21 @@ func (h *Hold) describeElection(e *request, unclean []model.TopicPartition) *des
 	r := newDescription(e)
 	r.partitions = e.partitions
 	r.Done = nothingDone
-	r.Returns = "This election changes no leader."
+	r.Returns = "This election won't change any leaders."
 	r.InMemory = !e.byZnode
 	r.Withdrawal.PreferredElection = e.byZnode
 	strategy := e.strategy
 	if unclean != nil {
 		strategy = model.OfflineUncleanStrategy
 		r.LosesRecords = true
-		r.Returns = "A partition without a leader stays offline until a replica that is in sync returns."
+		r.Returns = "A leaderless partition will stay offline until an in-sync replica returns."
 	}
 	r.What = fmt.Sprintf("the %s election of %s", strategy, nameFew(e.partitions, "partition"))
 
 	h.offerToForbidUnclean(r, unclean)
 	if strategy == model.PreferredStrategy && h.engine.Config().AutoRebalance {
-		r.Repeats = "The balancer can repeat this election 5 seconds into the new controller epoch."
-		r.Prevention = "turn the balancer off for as long as kstate is the controller"
+		r.Repeats = "The balancer may repeat this election 5 seconds into the new controller epoch."
+		r.Prevention = "turn the balancer off while kstate is the controller"
 		r.Withdrawal.StopBalancer = true
 	}
 	return r
@@ -122,7 +122,7 @@ func (h *Hold) offerToForbidUnclean(r *description, partitions []model.TopicPart
 		}
 	}
 	if topics := r.Withdrawal.ForbidUnclean; topics != nil {
-		r.Repeats = "In the new controller epoch, kstate would elect uncleanly at once, because " + model.UncleanSetting + " is on."
+		r.Repeats = "kstate would run an unclean election as soon as the new controller epoch starts, because " + model.UncleanSetting + " is on."
 		r.Prevention = "set " + model.UncleanSetting + "=false for " + nameFew(topics, "topic")
 	}
 }

@@ -29,10 +29,10 @@ func TestElectionIsDescribedUntilItIsWritten(t *testing.T) {
 		"offline, by the operator": {cause: offlineByOperator, strategy: model.OfflineStrategy, inMemory: true, own: true},
 		"by znode":                 {cause: askPreferredByZnode, strategy: model.PreferredStrategy, withdrawal: model.Withdrawal{PreferredElection: true}},
 		"unclean":                  {cause: askUnclean, strategy: model.OfflineUncleanStrategy, inMemory: true},
-		"for a shutdown":           {cause: shutDown, strategy: model.ControlledShutdownStrategy, isReaction: true, repeats: "repeats its request"},
-		"for a death":              {cause: killLeader, strategy: model.OfflineStrategy, isReaction: true, repeats: "Any controller elects"},
+		"for a shutdown":           {cause: shutDown, strategy: model.ControlledShutdownStrategy, isReaction: true, repeats: "will retry its request"},
+		"for a death":              {cause: killLeader, strategy: model.OfflineStrategy, isReaction: true, repeats: "Like any controller, kstate will elect"},
 		"unclean, for a death": {cause: killLastInSync, strategy: model.OfflineUncleanStrategy, isReaction: true,
-			repeats: "would elect uncleanly", withdrawal: model.Withdrawal{ForbidUnclean: []string{"t"}}},
+			repeats: "would run an unclean election", withdrawal: model.Withdrawal{ForbidUnclean: []string{"t"}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newRig(t)
@@ -56,7 +56,7 @@ func TestElectionIsDescribedUntilItIsWritten(t *testing.T) {
 			r.holdAt(stateWrite)
 			check()
 			r.holdAt("send")
-			wantPhrase(t, "too late", r.request().TooLate, "leaders are written")
+			wantPhrase(t, "too late", r.request().TooLate, "leaders are already in")
 			r.holdAt("end")
 			r.runTo("begin ReplicaLeaderElection") // follows the removal of the znode
 			r.wantNoRequest()

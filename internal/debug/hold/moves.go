@@ -161,10 +161,10 @@ func wordMoves(r *description, written bool) {
 		return
 	}
 	r.Done = "The new assignment is in ZooKeeper. No replica has been deleted."
-	r.Returns = "Each partition returns to its original replicas, and the added ones are deleted."
+	r.Returns = "Each partition reverts to its original replicas, and any added replicas are deleted."
 	if len(r.partitions) == 1 {
 		back := r.Withdrawal.Reassignments[0]
-		r.Returns = fmt.Sprintf("%s returns to the replicas %s, with %d as the preferred leader. Any added one is deleted.",
+		r.Returns = fmt.Sprintf("%s reverts to replicas %s, with %d as the preferred leader. Any added replicas are deleted.",
 			back.TopicPartition, model.JoinIDs(back.Target), back.Target[0])
 	}
 }

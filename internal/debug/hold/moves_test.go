@@ -9,7 +9,7 @@ import (
 )
 
 func TestMoveIsDescribedAtEachStage(t *testing.T) {
-	const unwritten, written = "Nothing of it", "new assignment is in ZooKeeper"
+	const unwritten, written = "Nothing has been written", "new assignment is in ZooKeeper"
 	replaceRunning := func(r *rig) {
 		r.move(2, 1, 2, 3, 4)
 		r.run()
@@ -67,7 +67,7 @@ func TestMoveOfSeveralPartitionsIsAbandonedAsFarAsPossible(t *testing.T) {
 	r.holdAt("reply")
 	held := r.request()
 	wantPhrase(t, "done", held.Done, "too late for u-0 and v-0")
-	wantPhrase(t, "returns", held.Returns, "Each partition returns")
+	wantPhrase(t, "returns", held.Returns, "Each partition reverts")
 	wantEqual(t, "withdrawn", held.Withdrawal.Reassignments, []model.ReassignmentTarget{moveTo(t0, 1, 2, 3), moveTo(t1, 1, 2)})
 }
 

@@ -24,7 +24,7 @@ type Outcome struct {
 	Text  string // for the operator
 }
 
-var errRoleLost = errors.New("kstate has lost the role of controller")
+var errRoleLost = errors.New("kstate has lost the controller role")
 
 // String says what is dropped and why, and whether a request is gone with it.
 func (d *Drop) String() string {
@@ -41,7 +41,7 @@ func (d *Drop) describeLostRequest() string {
 	if hasNextTerm && slices.Contains(d.Input.Spare, r.of.id) {
 		return ""
 	}
-	return "The request for " + r.What + " is gone"
+	return "The request for " + r.What + " was discarded"
 }
 
 // Unfinished returns what is known of a drop that still waits for ZooKeeper, or nil if there is none.
@@ -102,7 +102,7 @@ func (d *Drop) outcome(failure error) *Outcome {
 	case d.IsAbandonment():
 		o.Level, o.Text = d.describeAbandonment()
 	case withdrawn.Deletions != nil:
-		o.Text = sentences(d.String(), "Every record of "+nameFew(withdrawn.Deletions, "topic")+" stays",
+		o.Text = sentences(d.String(), "All records in "+nameFew(withdrawn.Deletions, "topic")+" were kept",
 			d.request.describeLeftovers(), describeRemoval(withdrawn.Gone))
 	default:
 		o.Text = sentences(d.String(), describeRemoval(withdrawn.Gone))
@@ -115,7 +115,7 @@ func (d *Drop) describeAbandonment() (model.Level, string) {
 	parts := []string{d.Input.Abandons + " is abandoned" + describePrevention(d.Input.Withdraw)}
 	if !d.IsByKey() {
 		level = model.Warn
-		parts[0] += ", because " + d.Input.Why
+		parts[0] += " because " + d.Input.Why
 	}
 	for _, r := range d.abandoned {
 		parts = append(parts, r.Returns, r.describeLeftovers())
@@ -131,10 +131,10 @@ func (d *Drop) describeAbandonment() (model.Level, string) {
 func (d *Drop) describeFailure(o *Outcome) string {
 	parts := []string{fmt.Sprintf("ZooKeeper has not confirmed the withdrawal of %s: %v", d.Input.Abandons, o.Err)}
 	if o.Abandoned {
-		parts[0] = fmt.Sprintf("%s is abandoned, but then: %v", d.Input.Abandons, o.Err)
+		parts[0] = fmt.Sprintf("%s is abandoned, but an error followed: %v", d.Input.Abandons, o.Err)
 	}
 	if len(d.marked) > 0 {
-		parts = append(parts, "Any controller completes a request that is left, so "+model.FirstOf(d.marked, topicsListed, ", ")+" may be deleted")
+		parts = append(parts, "Any controller will carry out a leftover request, so "+model.FirstOf(d.marked, topicsListed, ", ")+" may be deleted")
 	}
 	var shrunken []model.TopicPartition
 	for _, l := range d.Input.Withdraw.Leaders {
@@ -143,7 +143,8 @@ func (d *Drop) describeFailure(o *Outcome) string {
 		}
 	}
 	if shrunken != nil {
-		parts = append(parts, "The ISRs of "+model.FirstOf(topicsOf(shrunken), topicsListed, ", ")+" may stay shrunken until the followers catch up")
+		parts = append(parts, "The ISRs for "+model.FirstOf(topicsOf(shrunken), topicsListed, ", ")+" may be missing replicas until the "+
+			"followers catch up")
 	}
 	for _, r := range d.abandoned {
 		if o.Abandoned {
@@ -160,7 +161,7 @@ func (r *description) describeLeftovers() string {
 	}
 	var parts []string
 	if r.unrestored != nil {
-		parts = append(parts, "Not put back: "+strings.Join(r.unrestored, "; "))
+		parts = append(parts, "Not restored: "+strings.Join(r.unrestored, "; "))
 	}
 	if r.accepted {
 		parts = append(parts, toldYes)
@@ -184,7 +185,7 @@ func describeRemoval(gone []int32) string {
 	if gone == nil {
 		return ""
 	}
-	return "Meanwhile " + state.NameBrokers(gone) + " went down, and left each ISR that had another member"
+	return "Meanwhile, " + state.NameBrokers(gone) + " went down and left every ISR that had another member"
 }
 
 // partitionsListed is how many partitions the warning about brokers that have gone names.
@@ -210,8 +211,8 @@ func (h *Hold) describeUnprotected() string {
 		return ""
 	}
 	slices.SortStableFunc(exposed, func(a, b model.TopicPartition) int { return model.InternalLast(a.Topic, b.Topic) })
-	return fmt.Sprintf("The next controller cannot see a restart of %s, which went down meanwhile. If that has cut off the end of a log, records can be lost in %s. "+
-		"To find out, run kstate replay on the followers' server.log*",
+	return fmt.Sprintf("The next controller can't detect a restart of %s, which went down in the meantime. If that truncated a log, "+
+		"records can be lost in %s. To check, run kstate replay on the followers' server.log*",
 		state.NameBrokers(gone), model.FirstOf(exposed, partitionsListed, ", "))
 }
 

@@ -15,18 +15,18 @@ import (
 const (
 	saysDropped      = "the step was dropped"
 	saysAbandoned    = "is abandoned"
-	saysByItself     = "abandoned, because"
+	saysByItself     = "abandoned because"
 	saysYouAsked     = "you asked"
-	saysRequestLost  = "is gone"
-	saysRecordsStay  = "Every record of"
-	saysNotPutBack   = "Not put back"
+	saysRequestLost  = "was discarded"
+	saysRecordsStay  = "All records in"
+	saysNotPutBack   = "Not restored"
 	saysToldYes      = "has already been told"
 	saysUncleanOff   = "is now false"
-	saysLeftISR      = "left each ISR"
-	saysUnprotected  = "cannot see a restart"
+	saysLeftISR      = "left every ISR"
+	saysUnprotected  = "can't detect a restart"
 	saysUnconfirmed  = "has not confirmed"
 	saysMayBeDeleted = "may be deleted"
-	saysShrunken     = "may stay shrunken"
+	saysShrunken     = "may be missing replicas"
 )
 
 var claims = []string{saysDropped, saysAbandoned, saysByItself, saysYouAsked, saysRequestLost, saysRecordsStay, saysNotPutBack,

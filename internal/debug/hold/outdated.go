@@ -35,17 +35,17 @@ const (
 
 // costWords follow "the step would now".
 var costWords = [...]string{
-	deletesAnyway:      "delete %s all the same",
-	losesRecords:       "lose records of %s",
-	trustsStaleReplica: "leave %s to a replica that may lack records",
-	removesPartitions:  "remove the new partitions of %s",
+	deletesAnyway:      "delete %s anyway",
+	losesRecords:       "lose records from %s",
+	trustsStaleReplica: "leave %s relying on a replica that may be missing records",
+	removesPartitions:  "remove the new partitions from %s",
 	takesOffline:       "leave %s without a working leader",
 	removesOldReplicas: "remove the old replicas of %s before all new ones are in sync",
-	deletesInPart:      "delete only some logs of %s, and then wait",
-	misplacesLeader:    "give %s another leader than the controller would choose",
-	misstatesISR:       "write an ISR for %s that is no longer true",
+	deletesInPart:      "delete only some of the logs for %s, then stall",
+	misplacesLeader:    "give %s a different leader than the controller would choose",
+	misstatesISR:       "write a stale ISR for %s",
 	addsDeadReplica:    "move %s to a broker that is down",
-	proceedsAnyway:     "carry out %s all the same",
+	proceedsAnyway:     "carry out %s anyway",
 }
 
 // review collects the decisions that no longer hold.
@@ -110,7 +110,7 @@ func (r *review) findEarlyDeparture(was, next *model.LeaderAndIsr) string {
 	if len(next.ISR) == 0 || slices.ContainsFunc(survivors, isKept) {
 		return ""
 	}
-	return fmt.Sprintf("broker %d has outlasted broker %d", survivors[0], next.ISR[0])
+	return fmt.Sprintf("broker %d stayed up longer than broker %d", survivors[0], next.ISR[0])
 }
 
 // isCompletingMove reports whether the controller has found the new replicas of a partition in sync, and has yet to
@@ -190,11 +190,11 @@ func (r *review) checkPremise(path string, choices []*model.Elect) {
 	case model.ConfigEntityZnode:
 		for _, choice := range choices {
 			if choice.Verdict.Unclean && model.TopicConfigPath(choice.Topic) == path {
-				r.flag(losesRecords, choice.TopicPartition.String(), "unclean election has been switched off")
+				r.flag(losesRecords, choice.TopicPartition.String(), "unclean election has been disabled")
 			}
 		}
 	case model.TopicZnode:
-		r.flag(removesPartitions, model.ChildName(path), "the topic has grown")
+		r.flag(removesPartitions, model.ChildName(path), "partitions were added to the topic")
 	case model.PreferredReplicaElectionZnode:
 		r.flag(proceedsAnyway, "the election", takenBack)
 	case model.ReassignPartitionsZnode:
@@ -204,7 +204,7 @@ func (r *review) checkPremise(path string, choices []*model.Elect) {
 	}
 }
 
-const takenBack = "the request was taken back"
+const takenBack = "the request was withdrawn"
 
 // verdict names the changes and the worst cost. It is nil if every decision still holds.
 func (r *review) verdict() *model.Outdated {

@@ -27,7 +27,7 @@ func TestAFailoverIsOutdatedWhenItsNewLeaderRestarts(t *testing.T) {
 	r.holdAt(stateWrite)
 	r.start(1)
 	r.restart(2)
-	r.wantOutdated("broker 2 has restarted, and taking the step would give t-0 another leader than the controller would choose")
+	r.wantOutdated("broker 2 has restarted, and taking the step would give t-0 a different leader than the controller would choose")
 	r.end(hold.Unattended)
 	r.wantState(3, 3)
 }
@@ -53,7 +53,7 @@ func TestAnAdmissionIsOutdatedWhenItsFollowerRestarts(t *testing.T) {
 	r.admit(1, 2)
 	r.holdAt(stateWrite)
 	r.restart(2)
-	r.wantOutdated("broker 2 has restarted, and taking the step would write an ISR for t-0 that is no longer true")
+	r.wantOutdated("broker 2 has restarted, and taking the step would write a stale ISR for t-0")
 }
 
 func TestTheEndOfAMoveIsOutdatedWhenANewReplicaDies(t *testing.T) {
@@ -91,7 +91,7 @@ func beforeUncleanFailover(t *testing.T) *rig {
 func TestAnUncleanElectionIsOutdatedOnceItIsForbidden(t *testing.T) {
 	r := beforeUncleanFailover(t)
 	r.configure(model.UncleanSetting, "false")
-	r.wantOutdated("unclean election has been switched off, and taking the step would lose records of t-0")
+	r.wantOutdated("unclean election has been disabled, and taking the step would lose records from t-0")
 	r.end(hold.Unattended)
 	r.wantState(model.NoLeader, 1)
 }
@@ -99,7 +99,7 @@ func TestAnUncleanElectionIsOutdatedOnceItIsForbidden(t *testing.T) {
 func TestAnUncleanElectionIsOutdatedOnceItIsNotNeeded(t *testing.T) {
 	r := beforeUncleanFailover(t)
 	r.start(1)
-	r.wantOutdated("broker 1 is back, and taking the step would lose records of t-0")
+	r.wantOutdated("broker 1 is back, and taking the step would lose records from t-0")
 }
 
 func TestNoStepIsTakenWhileZooKeeperDoesNotTell(t *testing.T) {
@@ -122,10 +122,10 @@ func TestADeletionIsOutdatedOnceItsMarkerIsRemoved(t *testing.T) {
 	r.put(model.DeleteTopicPath("t"), nil)
 	r.holdAt(beforeLogsGo)
 	r.remove(model.DeleteTopicPath("t"))
-	r.wantOutdated("the request was taken back, and taking the step would delete t all the same")
+	r.wantOutdated("the request was withdrawn, and taking the step would delete t anyway")
 	r.end(hold.Unattended)
 	r.wantState(1, 1, 2, 3)
-	r.wantTold("Every record of t stays", "Not put back")
+	r.wantTold("All records in t were kept", "Not restored")
 	if r.Request() != nil {
 		t.Errorf("there is still %s", r.Request().What)
 	}
@@ -149,7 +149,7 @@ func TestARequestInAZnodeIsOutdatedUntilItIsWritten(t *testing.T) {
 		r.holdAt(step)
 		r.remove(model.ReassignPartitionsPath)
 		if outdated {
-			r.wantOutdated("the request was taken back, and taking the step would carry out the reassignment all the same")
+			r.wantOutdated("the request was withdrawn, and taking the step would carry out the reassignment anyway")
 		} else {
 			r.wantCurrent()
 		}
@@ -162,7 +162,7 @@ func TestAReassignmentDoesNotOverwriteNewPartitions(t *testing.T) {
 	r.holdAt("begin ApiPartitionReassignment")
 	r.assign([]int32{1, 2, 3}, []int32{2})
 	r.end(hold.Unattended)
-	if n := r.engine.View().Topic("t").PartitionCount(); n != 2 || r.outcome.Drop.Input.Why != "the topic has grown, and taking the step would remove the new partitions of t" {
+	if n := r.engine.View().Topic("t").PartitionCount(); n != 2 || r.outcome.Drop.Input.Why != "partitions were added to the topic, and taking the step would remove the new partitions from t" {
 		t.Errorf("the topic has %d partitions after %+v", n, r.outcome)
 	}
 }
@@ -230,7 +230,7 @@ func TestStepIsOutdatedOnlyByAChangeThatMakesItHarmful(t *testing.T) {
 		"move, queued behind the death":         {moveAfterDeath, "begin", dies(3), ""},
 		"move's end, a new replica restarts":    {completeMove, newReplicaUp, restarts(4), "remove the old replicas"},
 		"move's end, nothing is removed":        {addReplica, newReplicaUp, restarts(4), ""},
-		"deletion, a replica dies":              {askDeletion, stateWrite, dies(3), "delete only some logs"},
+		"deletion, a replica dies":              {askDeletion, stateWrite, dies(3), "delete only some of the logs"},
 		"deletion, another broker dies":         {askDeletion, stateWrite, dies(4), ""},
 		"deletion, a replica restarts":          {askDeletion, stateWrite, restarts(2), ""},
 		"deleted logs, a replica dies":          {askDeletion, "end", dies(3), ""},
@@ -259,7 +259,7 @@ func TestForbiddingUncleanElectionOutdatesOnlyThoseOfItsTopic(t *testing.T) {
 	killLastInSync(r)
 	r.holdAt("call set")
 	r.configure(model.UncleanSetting, "false")
-	r.wantOutdated("unclean election has been switched off, and taking the step would lose records of t-0")
+	r.wantOutdated("unclean election has been disabled, and taking the step would lose records from t-0")
 }
 
 func TestOutdatedStepCountsTopicsOrPartitions(t *testing.T) {
@@ -281,7 +281,7 @@ func TestOutdatedStepCountsTopicsOrPartitions(t *testing.T) {
 	for _, topic := range []string{"t", "u", "v"} {
 		r.remove(model.DeleteTopicPath(topic))
 	}
-	r.wantOutdated("the request was taken back, and taking the step would delete 3 topics all the same")
+	r.wantOutdated("the request was withdrawn, and taking the step would delete 3 topics anyway")
 }
 
 func TestDeletionIsOutdatedByADeathInAnyPartition(t *testing.T) {
@@ -292,7 +292,7 @@ func TestDeletionIsOutdatedByADeathInAnyPartition(t *testing.T) {
 	r.holdAt(beforeLogsGo)
 	r.kill(4)
 	r.Release(hold.ByKey)
-	r.wantOutdated("broker 4 is down, and taking the step would delete only some logs of t, and then wait")
+	r.wantOutdated("broker 4 is down, and taking the step would delete only some of the logs for t, then stall")
 }
 
 // Before protocol 2.7, a leader admits a follower without the controller.
@@ -316,5 +316,5 @@ func TestStepIsOutdatedByAChangeThatOnlyALookFinds(t *testing.T) {
 	r.notice()
 	wantEqual(t, "the change", r.Outdated().Change, "broker 2 is down")
 	r.start(2)
-	r.wantOutdated("broker 2 has restarted, and taking the step would give t-0 another leader than the controller would choose")
+	r.wantOutdated("broker 2 has restarted, and taking the step would give t-0 a different leader than the controller would choose")
 }

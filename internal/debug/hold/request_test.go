@@ -11,7 +11,7 @@ import (
 func (r *rig) wantUnwritten(what string) {
 	r.t.Helper()
 	r.notice()
-	if held := r.Request(); held == nil || held.What != what || !strings.HasPrefix(held.Done, "Nothing of it has been written") {
+	if held := r.Request(); held == nil || held.What != what || !strings.HasPrefix(held.Done, "Nothing has been written") {
 		r.t.Errorf("the request is %+v, want %s before any write", held, what)
 	}
 }

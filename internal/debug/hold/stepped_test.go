@@ -22,7 +22,7 @@ func TestSteppedDeletionIsAbandonedWithoutAKey(t *testing.T) {
 			r := steppedUpTo(t, next)
 			r.end(exit)
 			r.wantState(1, 1, 2, 3)
-			r.wantTold("the deletion of t is abandoned, because", "the logs stay")
+			r.wantTold("the deletion of t is abandoned because", "the logs stay")
 		}
 	}
 }
@@ -72,7 +72,7 @@ func TestOutcomeSaysOnlyWhatZooKeeperHasConfirmed(t *testing.T) {
 		abandoned        bool
 	}{
 		{"call delete /admin/delete_topics/t", "so t may be deleted", false},
-		{stateWrite, "The ISRs of t may stay shrunken", true},
+		{stateWrite, "The ISRs for t may be missing replicas", true},
 	} {
 		r := steppedUpTo(t, beforeLogsGo)
 		r.Release(hold.Unattended)

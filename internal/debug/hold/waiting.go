@@ -43,7 +43,7 @@ func (r *request) purpose() string {
 	case deletionRequest:
 		return "to delete " + nameFew(r.topics, "topic")
 	case electionRequest:
-		return "to elect leaders of " + nameFew(r.partitions, "partition")
+		return "to elect leaders for " + nameFew(r.partitions, "partition")
 	}
 	return "to reassign " + nameFew(r.partitions, "partition")
 }

@@ -53,7 +53,7 @@ func CollectBundle(ctx context.Context, opt BundleOptions) (*Bundle, error) {
 			return b, nil
 		}
 		if opt.Otherwise == nil {
-			return nil, fmt.Errorf("%s has no znodes: give --zookeeper, --context or --tree as well", end.Source)
+			return nil, fmt.Errorf("%s has no znodes: pass --zookeeper, --context or --tree as well", end.Source)
 		}
 		if opt.Cluster, err = opt.Otherwise(); err != nil {
 			return nil, err

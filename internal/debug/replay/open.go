@@ -96,8 +96,8 @@ func (c *contents) source(from userfile.Source) (*Source, error) {
 	case len(pasts) == 0 && c.unread != nil:
 		return nil, c.unread
 	case len(pasts) == 0:
-		return nil, fmt.Errorf("%s is not a kstate journal or bundle, or its beginning is lost; nor has it a line of Kafka's logs, with a time and a level. "+
-			"For ZooKeeper's files give --zookeeper-data", from.Name)
+		return nil, fmt.Errorf("%s is not a kstate journal or bundle, or its beginning is lost; nor has it a line of Kafka's logs, with "+
+			"a time and a level. For ZooKeeper's files pass --zookeeper-data", from.Name)
 	case c.bundles[pasts[0]] != nil:
 		return bundleOf(from.Name, c.bundles[pasts[0]]), nil
 	default:

@@ -19,7 +19,7 @@ func openTransactions(ctx context.Context, opt PastOptions) (*Recording, error) 
 		return nil, err
 	}
 	if !slices.Contains(p.Roots, p.Chroot) && (opt.At == "" || len(p.Roots) > 0) {
-		return nil, fmt.Errorf("%s has no cluster under %s%s: give --chroot", p, max(p.Chroot, "/"), p.Elsewhere())
+		return nil, fmt.Errorf("%s has no cluster under %s%s: pass --chroot", p, max(p.Chroot, "/"), p.Elsewhere())
 	}
 	span, err := source.SpanOf(p.Dir, opt.From, opt.To)
 	if err != nil {

@@ -105,7 +105,7 @@ func (t *timeline) say(l model.Level, text string) { t.notices.Add(time.Now().Un
 func (t *timeline) explainInitialBreakpoints() {
 	for _, b := range t.Breakpoints.List() {
 		if method := query.MethodNamed(b.When, t.Breakpoints.Methods()); method != "" && !b.Off {
-			t.say(model.Warn, "a text breakpoint: did you mean method="+method+"?")
+			t.say(model.Warn, "this breakpoint matches text; did you mean method="+method+"?")
 		} else if note := query.StopNote(b.When); note != "" {
 			t.say(model.Info, note)
 		}
@@ -157,12 +157,12 @@ func (t *timeline) takeAnswers() {
 func (t *timeline) askBrokers(on bool) {
 	switch {
 	case t.Brokers == nil:
-		t.say(model.Warn, "the brokers can't be asked here")
+		t.say(model.Warn, "brokers can't be queried here")
 		return
 	case on:
-		t.say(model.Info, "asking the brokers from now on (read-only)")
+		t.say(model.Info, "now querying brokers (read-only)")
 	default:
-		t.say(model.Info, "no longer asking the brokers")
+		t.say(model.Info, "stopped querying brokers")
 	}
 	t.Brokers.Switch(on)
 }
@@ -291,7 +291,7 @@ func (t *timeline) commandInPast(c model.Command) {
 		t.pace = t.pace.Changed(c)
 		t.say(model.Info, "replay speed: "+t.pace.String())
 	default:
-		t.say(model.Warn, "nothing was done, because you are viewing the history; L continues from here on a copy")
+		t.say(model.Warn, "nothing was done because you are viewing the history; press L to continue from here on a copy")
 	}
 }
 
@@ -332,7 +332,7 @@ func (t *timeline) goTo(n int, why string) {
 	}
 	f := FrameAt(&t.present, h, n)
 	if f == nil {
-		t.say(model.Warn, "no history is kept; --history-size enables it")
+		t.say(model.Warn, "history is disabled; enable it with --history-size")
 		return
 	}
 	t.past, f.StopReason = f, why

@@ -68,9 +68,9 @@ func (t *timeline) travel(c model.Travel) {
 	case !c.Back:
 		t.arrive()
 	case c.Earliest > t.history.First:
-		t.say(model.Info, "the deletion of "+c.Topic+" begins here; after esc, you can go further back")
+		t.say(model.Info, "the deletion of "+c.Topic+" begins here; press esc to go further back")
 	case t.history.First > 0:
-		t.say(model.Info, "there is no earlier "+c.Grain.String()+" in memory; --history-size keeps more")
+		t.say(model.Info, "there is no earlier "+c.Grain.String()+" in memory; raise --history-size to keep more")
 	default:
 		t.say(model.Info, "there is no earlier "+c.Grain.String())
 	}
@@ -79,9 +79,9 @@ func (t *timeline) travel(c model.Travel) {
 // arrive ends a way forwards.
 func (t *timeline) arrive() {
 	if t.goTo(model.Now, ""); t.past == nil {
-		t.say(model.Info, "this is the present")
+		t.say(model.Info, "already at the present")
 	} else {
-		t.say(model.Info, "end of the replay; [ goes back")
+		t.say(model.Info, "end of the replay; press [ to go back")
 	}
 }
 

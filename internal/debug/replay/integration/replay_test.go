@@ -233,7 +233,7 @@ func TestJournals(t *testing.T) {
 		t.Error(got)
 	}
 	masked, text := bundled(t, replay.BundleOptions{Past: &replay.PastOptions{File: userfile.Path(path)}, Versions: replay.Versions{Masked: []string{"hosts", "topics"}}})
-	if name := regexp.MustCompile(`.{20}(orders|clicks|127\.0)`).FindString(text); name != "" || len(transitions(t, masked)) != len(want) || !strings.Contains(text, "waits for broker 3") {
+	if name := regexp.MustCompile(`.{20}(orders|clicks|127\.0)`).FindString(text); name != "" || len(transitions(t, masked)) != len(want) || !strings.Contains(text, "waiting for broker 3") {
 		t.Errorf("the masked bundle has %q, and %d of %d transitions", name, len(transitions(t, masked)), len(want))
 	}
 
