@@ -32,7 +32,7 @@ const (
 
 // String is what the server does, to follow its name.
 func (s ServerState) String() string {
-	return [...]string{"does not tell its state", "cannot be reached", "refuses connections", "is not serving requests", "serves only reads", "is serving"}[s]
+	return [...]string{"does not report its state", "cannot be reached", "is refusing connections", "is not serving requests", "is read-only", "is serving"}[s]
 }
 
 // Out tells that the server is certainly of no use to brokers.

@@ -41,7 +41,7 @@ func (p *CopyProgress) String() string {
 	case p.Untimed, p.SecondsLeft == nil && p.BytesCopied >= p.BytesTotal:
 		return text
 	case p.SecondsLeft == nil:
-		return text + ", and not catching up at the moment"
+		return text + " and not currently catching up"
 	case *p.SecondsLeft < 2*minute:
 		return fmt.Sprintf("%s, about %d s left", text, *p.SecondsLeft)
 	case *p.SecondsLeft < 2*hour:

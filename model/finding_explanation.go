@@ -177,7 +177,7 @@ func (e *Explanation) Lines(max int) []ExplanationLine {
 	facts := distinctEvidence(causes[:l.shown(len(causes))], e.relevantFacts())
 	l.section("Evidence", EvidenceLine, facts[:l.shown(len(facts))])
 	l.more(len(facts))
-	l.section("Not known", NotKnownLine, e.NotKnown)
+	l.section("Unknown", NotKnownLine, e.NotKnown)
 	return l.out
 }
 
@@ -335,9 +335,9 @@ func (l *explanationLines) advice(list []Advice) {
 func (e *Evidence) String() string {
 	switch {
 	case e.Broker != nil:
-		return "asked broker " + strconv.Itoa(int(*e.Broker)) + ": " + e.Says
+		return "queried broker " + strconv.Itoa(int(*e.Broker)) + ": " + e.Says
 	case e.Pasted:
-		return "the paste: " + e.Says
+		return "pasted input: " + e.Says
 	case e.Path == "":
 		return "memory: " + e.Says
 	case e.Missing:

@@ -152,7 +152,7 @@ func (r *Remedy) priceText() string {
 	if r.Price != "" || len(r.Loses) == 0 {
 		return r.Price
 	}
-	text := "records are lost: " + strings.Join(r.Loses, ", ")
+	text := "records will be lost from " + strings.Join(r.Loses, ", ")
 	if r.More > 0 {
 		text += fmt.Sprintf(" and %d more", r.More)
 	}

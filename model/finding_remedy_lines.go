@@ -61,7 +61,7 @@ func (w *RemedyWriter) oneCase(label string, r *Remedy) []ExplanationLine {
 	case r.If != "":
 		head = r.If + ":"
 	case !loses:
-		head = "in this order:"
+		head = "these steps, in order"
 	}
 	lines := w.body(r, worded)
 	if head != "" {
@@ -103,7 +103,7 @@ func (w *RemedyWriter) body(r *Remedy, worded bool) (lines []ExplanationLine) {
 // commands has none of a series rather than some, which could be taken for all.
 func (w *RemedyWriter) commands(indent string, a Action) (lines []ExplanationLine) {
 	if a.isSeries() && !w.Whole {
-		return []ExplanationLine{remedyLine(indent, RemedyWords, "(kstate audit and kstate why print the commands with --limit 0)")}
+		return []ExplanationLine{remedyLine(indent, RemedyWords, "(to see the commands, pass --limit 0 to kstate audit or kstate why)")}
 	}
 	for _, step := range a.Steps() {
 		if step.Command != "" {

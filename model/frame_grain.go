@@ -78,5 +78,5 @@ func (p Pace) String() string {
 	if p == 0 {
 		return "full speed"
 	}
-	return Plural(int(p), "transition") + " a second"
+	return Plural(int(p), "transition") + " per second"
 }

@@ -107,7 +107,7 @@ func (c *LeaderChange) String() string {
 		text += fmt.Sprintf(", replicas %s -> %s", JoinIDs(c.From), JoinIDs(c.To))
 	}
 	if c.Unclean {
-		text += ", UNCLEAN: " + cmp.Or(c.Loss, "records that it lacks are lost")
+		text += ", UNCLEAN: " + cmp.Or(c.Loss, "any records it is missing will be lost")
 	}
 	return text
 }
@@ -130,7 +130,7 @@ type LeaderSkip struct {
 // String names the first few.
 func (s *LeaderSkip) String() string {
 	const named = 10
-	verb := "left out"
+	verb := "skipped"
 	if s.Unmet {
 		verb = "can't get a new leader"
 	}

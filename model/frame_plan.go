@@ -50,7 +50,8 @@ const (
 
 // String is the sentence in a plan.
 func (r Risk) String() string {
-	return [...]string{"Not tested on a copy.", "Tested on a copy: no data loss.", "This can lose data.", "This can lose data if an assumption is wrong."}[r]
+	return [...]string{"Not tested on a copy.", "Tested on a copy: no data loss.", "This can cause data loss.", "This can cause data loss if " +
+		"an assumption is wrong."}[r]
 }
 
 // RiskText is the sentence about the plan's Risk, with what is Assumed.
@@ -58,11 +59,11 @@ func (p *Plan) RiskText() string {
 	assumed := strings.Join(p.Assumed, ", and that ")
 	switch {
 	case p.Erases:
-		return "This loses data."
+		return "This will cause data loss."
 	case p.DeletedAnyway != nil:
-		return "A pending request deletes " + strings.Join(p.DeletedAnyway, ", ") + ", whether you " + p.Confirm + " or continue."
+		return "A pending request will delete " + strings.Join(p.DeletedAnyway, ", ") + " whether you " + p.Confirm + " or continue."
 	case p.Rescues && p.Risk == NoDataLoss:
-		return "This is a rescue: it saves the logs, but cannot put everything back."
+		return "This rescue saves the logs but can't restore everything."
 	case assumed == "":
 		return p.Risk.String()
 	case p.Risk == NoDataLossAssumed:

@@ -143,7 +143,7 @@ func (p *Plan) Details(limit int) []PlanText {
 		}
 	}
 	if p.Follow != "" {
-		out.add(PlanFact, "then kstate follows: %s", p.Follow)
+		out.add(PlanFact, "kstate will then track: %s", p.Follow)
 	}
 	return out
 }
@@ -170,7 +170,7 @@ func payloadText(path string, data []byte, limit int) string {
 		for !utf8.RuneStart((*text)[end]) {
 			end--
 		}
-		return fmt.Sprintf("%s … and %d bytes more", (*text)[:end], len(*text)-end)
+		return fmt.Sprintf("%s … and %d more bytes", (*text)[:end], len(*text)-end)
 	}
 	return *text
 }

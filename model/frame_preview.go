@@ -96,7 +96,7 @@ func (t ElectionTally) Changes() int { return t[ChangesUncleanly] + t[ChangesLea
 
 // String is the outcome: "30 leaders will change. 59 blocked, 617 unchanged."
 func (t ElectionTally) String() string {
-	parts := []string{"No leader would change."}
+	parts := []string{"No leaders would change."}
 	if n := t.Changes(); n > 0 {
 		parts[0] = Plural(n, "leader") + " will change."
 	}
@@ -119,9 +119,9 @@ func LossText(lossy []TopicPartition, n int) string {
 	case 0:
 		return "No data loss."
 	case 1:
-		return lossy[0].String() + " loses records."
+		return lossy[0].String() + " will lose records."
 	}
-	return fmt.Sprintf("%s and %d more lose records.", lossy[0], n-1)
+	return fmt.Sprintf("%s and %d more will lose records.", lossy[0], n-1)
 }
 
 // PreviewGroup are the partitions on which an election has the same effect, for the same reason.

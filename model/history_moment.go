@@ -88,7 +88,7 @@ func (v HistoryView) Moment(n int) (m *Moment, differs string) {
 	case from == n:
 		return m, ""
 	case r.ChangesZnodes():
-		return m, "this view lacks the last " + Plural(n-from, "change")
+		return m, "this view is missing the last " + Plural(n-from, "change")
 	case r.Digest == 0: // the steps of another controller, which do not change the znodes' view
 		return m, ""
 	}
@@ -106,7 +106,7 @@ func (v HistoryView) Moment(n int) (m *Moment, differs string) {
 		b.Leads, b.Replicas = c.Leads(b.ID), c.Hosts(b.ID)
 	}
 	if c.Digest() != r.Digest {
-		differs = "this view was rebuilt, and differs from what the controller had"
+		differs = "this view was rebuilt and differs from the controller's actual state"
 	}
 	return m, differs
 }

@@ -132,9 +132,9 @@ func Balance(lists [][]int32, brokers []Broker) []string {
 		}
 		return strings.Join(slices.Compact([]string{strconv.Itoa(sorted[0]), strconv.Itoa(sorted[len(sorted)-1])}), " to ")
 	}
-	out := []string{"leaders on each broker: " + between(leads) + "; replicas: " + between(hosts)}
+	out := []string{"leaders per broker: " + between(leads) + "; replicas: " + between(hosts)}
 	if n := len(inverse(racks)); n > 1 {
-		out = append(out, fmt.Sprintf("racks of each partition: %s of %d", between(spread), n))
+		out = append(out, fmt.Sprintf("racks per partition: %s of %d", between(spread), n))
 	}
 	return out
 }

@@ -336,10 +336,10 @@ func endpoints(b model.Broker) string {
 func controlJournal(cluster string, id int32) (string, error) {
 	dir, err := config.StateDir()
 	if err != nil {
-		return "", errors.New("control mode requires a journal, but XDG_STATE_HOME and HOME are not set: give --journal FILE")
+		return "", errors.New("control mode requires a journal, but XDG_STATE_HOME and HOME are not set; pass --journal FILE")
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return "", fmt.Errorf("control mode requires a journal: %w; %s, or give --journal FILE", err, config.StateDirHint)
+		return "", fmt.Errorf("control mode requires a journal: %w; %s, or pass --journal FILE", err, config.StateDirHint)
 	}
 	name := strings.Map(func(r rune) rune {
 		if r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '.' || r == '-' {

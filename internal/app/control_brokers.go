@@ -27,8 +27,8 @@ const (
 
 var (
 	errNoBroker        = errors.New("no broker is registered yet")
-	errNoAnswer        = errors.New("no answer in time")
-	errNoClusterAction = errors.New("kstate's principal lacks the permission ClusterAction on the cluster")
+	errNoAnswer        = errors.New("no response in time")
+	errNoClusterAction = errors.New("kstate's principal lacks the ClusterAction permission on the cluster")
 )
 
 // brokerContact is what came of connecting to a broker as the controller will.

@@ -54,12 +54,12 @@ func dropName(d *hold.Drop) string {
 	if d.IsAbandonment() {
 		return "abandon " + d.Input.Abandons
 	}
-	return "drop the held step"
+	return "drop the pending step"
 }
 
 // withdrawalLines lists all that a drop does, for the audit log.
 func withdrawalLines(w model.Withdrawal) []string {
-	lines := []string{"end the controller epoch without the held step"}
+	lines := []string{"end the controller epoch without the pending step"}
 	for _, topic := range w.Deletions {
 		lines = append(lines, "delete "+model.DeleteTopicPath(topic))
 	}

@@ -61,7 +61,7 @@ func (s *brokerSurvey) unfit() error {
 	if len(s.contacts) == 0 || slices.ContainsFunc(s.contacts, accepts) {
 		return nil
 	}
-	return fmt.Errorf("no broker accepts kstate (%s). It must reach their inter-broker listener, with the login from a broker's --properties",
+	return fmt.Errorf("no broker accepts kstate (%s). It needs to reach their inter-broker listener using the login from a broker's --properties",
 		s.refusals())
 }
 
@@ -79,7 +79,7 @@ func (s *brokerSurvey) patience() time.Duration {
 // warnings name what would not work with self as the controller.
 func (s *brokerSurvey) warnings(self model.Broker) (warnings []string) {
 	if refusals := s.refusals(); refusals != "" && s.unfit() == nil {
-		warnings = append(warnings, fmt.Sprintf("some brokers do not accept kstate, and will learn of no new leader from it (%s)", refusals))
+		warnings = append(warnings, fmt.Sprintf("some brokers do not accept kstate and won't receive its leader updates (%s)", refusals))
 	}
 	brokers := s.brokers()
 	if missing := wire.Missing(brokers, self); len(missing) > 0 {
@@ -91,8 +91,8 @@ func (s *brokerSurvey) warnings(self model.Broker) (warnings []string) {
 			return ok && !rules.IsLocalHost(e.Host)
 		})
 		if remote >= 0 && rules.IsLocalHost(own.Host) {
-			warnings = append(warnings, fmt.Sprintf("%s is a loopback or link-local address, unlike that of broker %d: "+
-				"brokers and clients on other machines cannot reach the controller. Give --listener a host that they can reach",
+			warnings = append(warnings, fmt.Sprintf("%s is a loopback or link-local address, unlike broker %d's, so brokers "+
+				"and clients on other machines cannot reach the controller. Set --listener to a host that they can reach",
 				own, brokers[remote].ID))
 		}
 	}
@@ -100,7 +100,7 @@ func (s *brokerSurvey) warnings(self model.Broker) (warnings []string) {
 }
 
 func missingListeners(names []string) string {
-	return fmt.Sprintf("clients on these listeners cannot find the controller: %s; give kstate a --listener for each", strings.Join(names, ", "))
+	return fmt.Sprintf("clients on these listeners cannot find the controller: %s; pass a --listener for each", strings.Join(names, ", "))
 }
 
 // authorizerDoubt warns of an authorizer that the reported settings neither show nor rule out; empty if they do.

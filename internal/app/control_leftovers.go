@@ -59,14 +59,14 @@ func (c *Control) findLeftovers() (report []string) {
 			fmt.Sprintf("to move the replicas off id %d:\n  kstate reassign --replace-broker %[1]d --allow-fewer-replicas%s", c.id, c.opt.ClusterFlags))
 	}
 	if stillListed {
-		report = append(report, fmt.Sprintf("some brokers still list id %d, and may place new replicas on it. Check later:\n  kstate audit%s",
+		report = append(report, fmt.Sprintf("some brokers still list id %d and may place new replicas on it. Check later:\n  kstate audit%s",
 			c.id, c.opt.ClusterFlags))
 	}
 	return report
 }
 
 func (c *Control) unknownLeftovers(why error) []string {
-	return []string{fmt.Sprintf("it is not known whether replicas are left on kstate's id %d (%v). See:\n  kstate audit%s",
+	return []string{fmt.Sprintf("kstate can't tell whether replicas are left on kstate's id %d (%v). See:\n  kstate audit%s",
 		c.id, why, c.opt.ClusterFlags)}
 }
 

@@ -70,7 +70,7 @@ func (e ownEngine) Terms() (notes, warnings []string, refusal error) {
 	notes = known.Origins()
 	z, _ := (&znodeReader{e.admin.Conn}).get(model.BrokerConfigPath(e.id), model.BrokerDefaultConfigPath()) // prepare has read them
 	if value, path := model.FindSetting(model.UncleanSetting, "", e.id, func(path string) []byte { return z[path].Data }); path != "" {
-		notes = append(notes, "the dynamic setting in "+path+" wins: "+model.UncleanSetting+"="+value)
+		notes = append(notes, "the dynamic setting in "+path+" takes precedence: "+model.UncleanSetting+"="+value)
 	}
 	if open := e.outside.Unprotected(); len(open) > 0 {
 		notes = append(notes, "anyone who can reach "+strings.Join(open, ", ")+" can create, change and delete topics: "+

@@ -92,7 +92,8 @@ func (zr *znodeReader) refuseOtherIdentity(ctx context.Context) error {
 	if own == nil || slices.ContainsFunc(own, func(id string) bool { return slices.Contains(brokers, id) }) {
 		return nil
 	}
-	return fmt.Errorf("the brokers could not change the znodes that kstate would create: ZooKeeper knows them as %s, and kstate as %s. Authenticate as they do: give their files with --properties and --jaas",
+	return fmt.Errorf("the brokers could not change the znodes that kstate would create: ZooKeeper knows them as %s, and kstate as %s. "+
+		"Authenticate as they do, by passing their files with --properties and --jaas",
 		strings.Join(brokers, ", "), strings.Join(own, ", "))
 }
 
@@ -153,9 +154,9 @@ func (zr *znodeReader) children(path string) ([]string, error) {
 	case len(r.Ops) == 1 && (r.Ops[0].Code == model.CodeOK || r.Ops[0].Code == model.CodeNoNode):
 		return r.Ops[0].Children, nil
 	case len(r.Ops) == 1:
-		return nil, source.Unknown(fmt.Errorf("%s: children of %s: ZooKeeper answered %s", zr.conn.Address(), path, r.Ops[0].Code))
+		return nil, source.Unknown(fmt.Errorf("%s: children of %s: ZooKeeper returned %s", zr.conn.Address(), path, r.Ops[0].Code))
 	}
-	return nil, source.Unknown(fmt.Errorf("%s: children of %s: ZooKeeper answered %s", zr.conn.Address(), path, r.Code))
+	return nil, source.Unknown(fmt.Errorf("%s: children of %s: ZooKeeper returned %s", zr.conn.Address(), path, r.Code))
 }
 
 // topics reads the znodes of all topics, in the order of their names.
@@ -317,7 +318,7 @@ func wrongListeners(id int32, b model.Broker, interBrokerListener string) error 
 		settings += fmt.Sprintf(", or else --override listener.security.protocol.map=%s --override inter.broker.listener.name=NAME",
 			strings.Join(protocols, ","))
 	}
-	return fmt.Errorf("broker %d has no listener %s (inter.broker.listener.name), only %s. Give %s, and %s",
+	return fmt.Errorf("broker %d has no listener %s (inter.broker.listener.name), only %s. Pass %s, and %s",
 		id, interBrokerListener, endpoints(b), strings.Join(flags, " "), settings)
 }
 
@@ -333,7 +334,7 @@ func (c *Control) makeChroot(ctx context.Context, conn *zkwatch.Conn) error {
 		return nil
 	}
 	if len(r.Ops) != 1 || r.Ops[0].Code != model.CodeNoNode {
-		return source.Unknown(fmt.Errorf("exists %s: ZooKeeper answered %s", address.Chroot, r.Ops[0].Code))
+		return source.Unknown(fmt.Errorf("exists %s: ZooKeeper returned %s", address.Chroot, r.Ops[0].Code))
 	}
 	opt := c.opt.ZooKeeper
 	opt.Servers, opt.Gate = strings.Join(address.Servers, ","), zkwatch.Admin()
@@ -362,7 +363,7 @@ func createOnce(ctx context.Context, conn *zkwatch.Conn, path string) error {
 		}
 		r := conn.Do(&model.Call{Purpose: "create_chroot", Ops: []model.Op{op}})
 		if len(r.Ops) != 1 {
-			return source.Unknown(fmt.Errorf("create %s: ZooKeeper answered %s", path, r.Code))
+			return source.Unknown(fmt.Errorf("create %s: ZooKeeper returned %s", path, r.Code))
 		}
 		switch code := r.Ops[0].Code; code {
 		case model.CodeOK, model.CodeNodeExists:
@@ -373,7 +374,7 @@ func createOnce(ctx context.Context, conn *zkwatch.Conn, path string) error {
 			}
 			fallthrough
 		default:
-			return source.Unknown(fmt.Errorf("create %s: ZooKeeper answered %s", path, code))
+			return source.Unknown(fmt.Errorf("create %s: ZooKeeper returned %s", path, code))
 		}
 	}
 }
@@ -396,11 +397,11 @@ func makePersistentPaths(conn *zkwatch.Conn) error {
 	for _, ops := range levels {
 		r := conn.Do(&model.Call{Purpose: "create_persistent_paths", Ops: ops})
 		if len(r.Ops) != len(ops) {
-			return source.Unknown(fmt.Errorf("creating the paths of a cluster: ZooKeeper answered %s", r.Code))
+			return source.Unknown(fmt.Errorf("creating the paths of a cluster: ZooKeeper returned %s", r.Code))
 		}
 		for i := range r.Ops {
 			if code := r.Ops[i].Code; code != model.CodeOK && code != model.CodeNodeExists {
-				failed = append(failed, fmt.Errorf("create %s: ZooKeeper answered %s", ops[i].Path, code))
+				failed = append(failed, fmt.Errorf("create %s: ZooKeeper returned %s", ops[i].Path, code))
 			}
 		}
 	}

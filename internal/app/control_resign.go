@@ -49,7 +49,7 @@ func (c *Control) stepDown() (report []string) {
 		return false
 	})
 	if isWriting {
-		report = append(report, "your last change was still being written. If it arrives, the next controller carries it out")
+		report = append(report, "your last change was still being written. If it arrives, the next controller will carry it out")
 	}
 	if err := resign(c.timeout(resignTimeout), c.Session().Resign, c.leave); err != nil {
 		report = append(report, err.Error())
@@ -108,15 +108,15 @@ func (c *Control) leave() error {
 		{Kind: model.OpCheck, Path: model.ControllerEpochPath, Version: r.Ops[0].Stat.Version},
 		{Kind: model.OpDelete, Path: model.ControllerPath, Version: r.Ops[1].Stat.Version}}})
 	if len(r.Ops) != 2 {
-		return fmt.Errorf("delete %s: ZooKeeper answered %s", model.ControllerPath, r.Code)
+		return fmt.Errorf("delete %s: ZooKeeper returned %s", model.ControllerPath, r.Code)
 	}
 	if code := r.Ops[1].Code; code != model.CodeOK {
-		return fmt.Errorf("delete %s: ZooKeeper answered %s", model.ControllerPath, code)
+		return fmt.Errorf("delete %s: ZooKeeper returned %s", model.ControllerPath, code)
 	}
 	return nil
 }
 
-const unknownSuccessor = "ZooKeeper does not answer, so it is not known which broker takes over"
+const unknownSuccessor = "ZooKeeper is not responding, so kstate can't tell which broker will take over"
 
 // awaitSuccessor says which broker has taken over from kstate.
 func (c *Control) awaitSuccessor() string {

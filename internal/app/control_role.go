@@ -47,7 +47,7 @@ func (c *Control) announce() error {
 		if err == nil || !vacant {
 			return err
 		}
-		c.opt.Say(fmt.Sprintf("WARNING: %v. kstate tries anyway, because the cluster has no controller", err))
+		c.opt.Say(fmt.Sprintf("WARNING: %v. kstate will try anyway, because the cluster has no controller", err))
 	}
 	for _, line := range notes {
 		c.opt.Say(line)

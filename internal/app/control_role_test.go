@@ -36,7 +36,7 @@ func TestAFailedTakeoverGoesOnOnlyWithoutAController(t *testing.T) {
 			}
 		}
 		err = c.Run(t.Context(), func(context.Context, Screen) error { return nil })
-		warns := strings.Contains(b.said.String(), "kstate tries anyway")
+		warns := strings.Contains(b.said.String(), "kstate will try anyway")
 		ends := strings.Contains(fmt.Sprint(err), "could not be recorded first")
 		if warns != row.warns || ends != row.ends || err != nil && !ends {
 			t.Errorf("%s: %v; it said:\n%s", name, err, &b.said)

@@ -66,7 +66,7 @@ func (s *clusterSettings) ask(ctx context.Context, zr *znodeReader) *knownSettin
 		if err != nil {
 			why = err.Error()
 		}
-		k.warnings = append(k.warnings, fmt.Sprintf("some settings are unknown (%s). Until a broker reports them, kstate assumes %s. Give them with --properties or --override",
+		k.warnings = append(k.warnings, fmt.Sprintf("some settings are unknown (%s). Until a broker reports them, kstate assumes %s. Pass them with --properties or --override",
 			why, strings.Join(assumed, ", ")))
 	}
 	return k

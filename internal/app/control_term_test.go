@@ -233,7 +233,7 @@ func TestStartingOnStandbyPlansNoTakeover(t *testing.T) {
 
 func TestWithoutZooKeeperTheEndOfATermClaimsNothing(t *testing.T) {
 	t.Parallel()
-	const unknown = "it is not known whether replicas are left"
+	const unknown = "kstate can't tell whether replicas are left"
 	b := newBareCluster(t)
 	err := b.control(func(_ context.Context, c *Control) {
 		b.awaitTerm(c)

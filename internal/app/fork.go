@@ -64,19 +64,19 @@ func (o *forkPoint) startFork(ctx context.Context, opt TimeOptions) fork {
 }
 
 func (o *forkPoint) greeting() (model.Level, string) {
-	text := "this is a copy, paused before the same step; F answers it differently"
+	text := "this is a copy, paused before the same step; press F to inject a fault"
 	switch {
 	case o.noFork != nil:
 		text = "this copy has a new controller: " + o.noFork.Error()
 	case o.fork == nil:
 		text = "this is a copy with simulated brokers and a new controller; = compares"
 	case !o.paused():
-		text = "this is a copy with simulated brokers; = compares"
+		text = "this is a copy with simulated brokers; press = to compare"
 	case o.fork.Record < o.record:
-		text = "this is a copy, paused before the step that was under way"
+		text = "this is a copy, paused before the step that was in progress"
 	}
 	if names := o.withoutSettings(); names != nil { // they decide whether records are lost
-		return model.Warn, "the journal lacks the settings of " + model.FirstOf(names, 3, ", ") + ", so defaults are used; " + text
+		return model.Warn, "the journal has no settings for " + model.FirstOf(names, 3, ", ") + ", so defaults are used; " + text
 	}
 	return model.Info, text
 }
@@ -157,7 +157,7 @@ func (l *Lab) awaitTakeover(ctx context.Context) bool {
 	s := l.Session()
 	ctx, cancel := l.clock.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	task := progress.Begin(ctx, "a new controller takes over", progress.Steps)
+	task := progress.Begin(ctx, "starting a new controller", progress.Steps)
 	defer task.End()
 	var telling *progress.Task
 	defer func() { telling.End() }()
@@ -173,7 +173,7 @@ func (l *Lab) awaitTakeover(ctx context.Context) bool {
 				return true
 			}
 			if telling == nil {
-				telling = progress.Begin(ctx, "the controller tells the brokers", progress.Brokers)
+				telling = progress.Begin(ctx, "notifying the brokers", progress.Brokers)
 			}
 			telling.Set(told, len(f.Channels))
 		}

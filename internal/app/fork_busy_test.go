@@ -84,7 +84,7 @@ func TestACopyShowsItsProgressAndCanBeCancelled(t *testing.T) {
 	do(model.Rehearse{On: true})
 	await("listing: 1 of 2 znodes", "")
 	do(model.Rehearse{})
-	if f := await("", "the copying was cancelled"); f.Mode != model.ObserveMode {
+	if f := await("", "the copy was cancelled"); f.Mode != model.ObserveMode {
 		t.Errorf("the screen shows %v", f.Mode)
 	}
 	<-ended

@@ -126,12 +126,12 @@ func TestADeletionBehindAFailedLogDirectoryNamesIt(t *testing.T) {
 	d.Await("the controller knows", func(f *model.Frame) bool { return f.View.OnOfflineDirs(2) > 0 })
 	d.Do(model.DeleteTopic{Topic: "orders"})
 	d.Press(model.Explain{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 2}})
-	f := d.Await("the deletion waits for it", func(f *model.Frame) bool {
+	f := d.Await("the deletion is waiting for it", func(f *model.Frame) bool {
 		if f.Attention == nil || f.Explanation == nil {
 			return false
 		}
 		waits := f.Attention.Deletions["orders"].Waits
-		return waits != nil && waits.Other == "a log directory of broker 2" && len(f.Explanation.Causes) > 0 && len(f.Explanation.Causes[0].Resumes) > 0 &&
+		return waits != nil && waits.Other == "a log directory on broker 2" && len(f.Explanation.Causes) > 0 && len(f.Explanation.Causes[0].Resumes) > 0 &&
 			slices.ContainsFunc(f.Explanation.Causes, func(x model.Cause) bool { return x.What == rules.WaitsForBroker })
 	})
 	if first := f.Explanation.Causes[0].Resumes[0].Do; !strings.Contains(first, "repair") {

@@ -30,7 +30,7 @@ func ReplayScreen(ctx context.Context, opt replay.PastOptions, t TimeOptions) (S
 	}
 	if t.start.Record = l.Start; r.At != nil && !r.At.IsZxid {
 		if at := r.At.Time.UnixMilli(); at < h.At(0).At || at > h.At(h.N-1).At {
-			l.Frame.Notices.Add(at, model.Warn, "there are no records around "+r.At.String()+"; this is the nearest moment")
+			l.Frame.Notices.Add(at, model.Warn, "there are no records around "+r.At.String()+"; showing the nearest moment")
 		} else {
 			t.start.Time = at
 		}
@@ -41,7 +41,7 @@ func ReplayScreen(ctx context.Context, opt replay.PastOptions, t TimeOptions) (S
 		l.Frame.Notices.Add(0, model.Info, l.Remark)
 	}
 	if l.Frame.Notices == nil {
-		l.Frame.Notices.Add(0, model.Info, "[ and ] go from event to event, the log lists them, and @ goes to a time")
+		l.Frame.Notices.Add(0, model.Info, "[ and ] jump between events, the log lists them, and @ jumps to a time")
 	}
 	end := timeline.FrameAt(&l.Frame, h, l.Last)
 	last := cmp.Or(timeline.Znodes(end), new(znodes.New()))

@@ -198,7 +198,7 @@ func (r *forkSwitch) command(ctx context.Context, c model.Command) {
 	case r.making != nil && switches && !want.On:
 		r.making.cancel()
 		r.making = nil
-		r.say(model.Info, "the copying was cancelled")
+		r.say(model.Info, "the copy was cancelled")
 	case r.making != nil: // the operator may think that this is the lab already
 		r.say(model.Warn, "nothing was done: the cluster is still being copied")
 	case resets && inLab: // the lab's own reset would bring a new controller, and repair the brokers

@@ -129,9 +129,9 @@ func (a Adopted) bySource() (sources []string, settings map[string][]string) {
 }
 
 // NoAuthorizer ends a warning that the brokers have an authorizer and kstate has none.
-const NoAuthorizer = "kstate was not given its settings and checks no ACLs: every client that can connect may create, change and delete topics and SCRAM users. " +
-	"It forwards reads under the brokers' login, but no change of configs, ACLs or quotas. " +
-	"Give a broker's server.properties with --properties, or rules with --authorization"
+const NoAuthorizer = "kstate was not given its settings and checks no ACLs: every client that can connect may create, change and delete " +
+	"topics and SCRAM users. It forwards reads under the brokers' login, but not changes to configs, ACLs or quotas. Pass a broker's " +
+	"server.properties with --properties, or rules with --authorization"
 
 // Unenforced warns of the rules that the cluster's own controller enforces and kstate does not. ownRules tells
 // that the operator has given rules with --authorization.
@@ -142,8 +142,8 @@ func (c *Controller) Unenforced(r Reported, ownRules bool) (warnings []string) {
 	case class != "" && c.Authorizer == "":
 		warnings = append(warnings, fmt.Sprintf("the brokers have an authorizer (%s). %s", class, NoAuthorizer))
 	case c.Authorizer != "" && !hasSuperUsers && !c.Given.Complete():
-		warnings = append(warnings, "you gave authorizer.class.name without super.users, which brokers do not report: kstate denies super users "+
-			"whatever no ACL allows them. Give a broker's server.properties with --properties")
+		warnings = append(warnings, "you set authorizer.class.name without super.users, which brokers do not report, so kstate "+
+			"will deny super users anything that no ACL allows. Pass a broker's server.properties with --properties")
 	}
 	for _, name := range []string{CreateTopicPolicy, alterConfigPolicy} {
 		given, _ := c.Given.Lookup(name)

@@ -35,20 +35,22 @@ func (d *draft) aclFor(path string) string {
 		return aclText(grants)
 	case setACL:
 		if d.p.Settings.Identity {
-			d.warnOnce("only kstate's own identity may change the new znodes: the brokers must authenticate to ZooKeeper with the same identity")
+			d.warnOnce("only kstate's identity will be able to change the new znodes, so the brokers must authenticate to ZooKeeper with " +
+				"the same identity")
 		} else {
-			d.warnOnce("ZooKeeper will refuse this: %s", setACLWithoutLogin)
+			d.warnOnce("ZooKeeper will reject this: %s", setACLWithoutLogin)
 		}
 		return "auth::cdrwa, world:anyone:r" // see zkwatch.Options.SetACL
 	case d.p.Settings.Identity && !d.p.Settings.Broker.Complete():
-		d.warnOnce("everybody may change the znodes that kstate creates: if the brokers have zookeeper.set.acl, give --override zookeeper.set.acl=true")
+		d.warnOnce("anyone will be able to change the znodes that kstate creates; if the brokers use zookeeper.set.acl, pass --override " +
+			"zookeeper.set.acl=true")
 	}
 	return "world:anyone:cdrwa"
 }
 
 // setACLWithoutLogin is why ZooKeeper answers INVALIDACL: the ACL "auth" stands for nobody then.
-const setACLWithoutLogin = "zookeeper.set.acl in the given settings reserves new znodes for whoever creates them, and kstate is not authenticated. " +
-	"Check that these are the settings of this cluster, and authenticate as its brokers do, with --jaas"
+const setACLWithoutLogin = "zookeeper.set.acl in your settings restricts new znodes to their creator, but kstate is not authenticated. " +
+	"Check that these settings belong to this cluster, and use --jaas to authenticate as its brokers do"
 
 // warnOfRights warns if a list does not let kstate create children, as far as that is known.
 func (d *draft) warnOfRights(grants []zkwatch.Grant) {
@@ -85,9 +87,9 @@ func LacksLogin(ctx context.Context, conn *zkwatch.Conn, path string) bool {
 
 // logins say how to get an identity of each scheme.
 var logins = []struct{ scheme, advice string }{
-	{"sasl", "give --jaas a file whose section Client is that of the brokers"},
-	{"x509", "give the brokers' certificate with --properties or --zk-tls-config-file"},
-	{"digest", "give that user with --zookeeper-digest"},
+	{"sasl", "pass --jaas a file with the same Client section as the brokers'"},
+	{"x509", "pass the brokers' certificate with --properties or --zk-tls-config-file"},
+	{"digest", "pass that user with --zookeeper-digest"},
 }
 
 // howToLogIn advises the logins that a list names. Of one that can't be read, any may be right.
@@ -99,7 +101,7 @@ func howToLogIn(grants []zkwatch.Grant, loggedIn bool) string {
 		}
 	}
 	if ways == nil {
-		return "Authenticate as the brokers do: give their files with --properties and --jaas"
+		return "Authenticate as the brokers do, by passing their files with --properties and --jaas"
 	}
 	if loggedIn {
 		return "That identity lacks the permission. Instead, " + strings.Join(ways, ", or ")
@@ -128,7 +130,8 @@ func (p *Plan) whyRefused(conn *zkwatch.Conn, op model.Op) string {
 // whyInvalid explains a write of which ZooKeeper has refused the access control list.
 func (p *Plan) whyInvalid(conn *zkwatch.Conn) string {
 	if identity := conn.Identity(); identity != "" {
-		return p.notWritten() + ": ZooKeeper does not accept the ACL of the new znode from " + identity + ". Authenticate as the brokers do: give their files with --properties and --jaas"
+		return p.notWritten() + ": ZooKeeper does not accept the ACL of the new znode from " + identity + ". Authenticate as the brokers " +
+			"do, by passing their files with --properties and --jaas"
 	}
 	return p.notWritten() + ": " + setACLWithoutLogin
 }

@@ -99,7 +99,7 @@ func (a *Administrator) Plan(c model.Command) (observe.Operation, error) {
 		return nil, err
 	}
 	if b := a.running.Load(); ch.plan.batches != nil && b != nil && !b.isOver() {
-		ch.plan.Check("no other change of leaders is under way", false, "another change of leaders is under way: wait for it, or stop it")
+		ch.plan.Check("no other leader change is in progress", false, "leaders are already being moved; wait for that to finish or stop it")
 	}
 	if UnderWay(ch.Plan()) { // the dashboard follows only what it has written, and must not call this nothing to do
 		ch.plan.Check("the change was not requested before", false, ch.plan.Nothing)
@@ -177,7 +177,7 @@ func (a *Administrator) planElection(c model.RunElection) (*Operation, error) {
 	case !slices.Contains(leaders.Elections, c.Strategy):
 		return a.electInEngine(c.Strategy, scope)
 	case scope.broker != model.NoBroker && !preferred:
-		return nil, errors.New("an unclean election is for a partition, a topic or all partitions, not for a broker")
+		return nil, errors.New("an unclean election applies to a partition, a topic or all partitions, not to a broker")
 	case scope.broker != model.NoBroker:
 		return a.Prepare(func(p *Planner) (*Plan, error) { return p.ElectOnBroker(scope.broker) })
 	case preferred: // every release takes the znode

@@ -21,7 +21,7 @@ import (
 const askedTimeout = time.Minute
 
 // errNobodyAsked is the refusal of an unclean election on the dashboard.
-var errNobodyAsked = errors.New("an unclean election needs a connection to the brokers: close this and press a, to ask them")
+var errNobodyAsked = errors.New("an unclean election needs a connection to the brokers; close this and press a to query them")
 
 // lacksRoute tells that kstate was given no way to send a request to the controller.
 func (a *Administrator) lacksRoute() bool { return a.Brokers == nil && a.Engine == nil }
@@ -39,7 +39,7 @@ func (a *Administrator) throughAsked(plan func(p *Planner, via string) (*Plan, e
 	return a.requestedOf(c, func(p *Planner) (*Plan, error) {
 		made, err := plan(p, c.Via)
 		if err == nil {
-			made.Notes = append(made.Notes, "the request goes through the brokers that kstate is asking: "+c.Via)
+			made.Notes = append(made.Notes, "the request will go through the brokers that kstate is querying: "+c.Via)
 		}
 		return made, err
 	})
@@ -64,7 +64,7 @@ func (a *Administrator) connectAsked() (*client.Client, error) {
 		}
 	}
 	if addresses == nil {
-		return nil, fmt.Errorf("an unclean election needs a connection to the brokers, but %s", cmp.Or(a.Planner.unasked, "none has answered"))
+		return nil, fmt.Errorf("an unclean election needs a connection to the brokers, but %s", cmp.Or(a.Planner.unasked, "none has responded"))
 	}
 	c, err := client.New(addresses, a.Probe.Channel)
 	if err != nil {

@@ -35,7 +35,7 @@ const (
 func OpenAudit(path string) (*Audit, error) {
 	advice := "choose another file with --audit-log"
 	if path == "" {
-		advice = config.StateDirHint + ", or give --audit-log FILE"
+		advice = config.StateDirHint + ", or pass --audit-log FILE"
 		dir, err := config.StateDir()
 		if err != nil {
 			return nil, fmt.Errorf("there is no home directory for the audit log: %w; %s", err, advice)

@@ -36,7 +36,7 @@ func (d *draft) inBatches(c leaders.Cluster, changes []model.LeaderChange, via s
 	b := &batches{list: leaders.Batches(changes, d.p.Pace.BatchSize), via: via, pause: d.p.Pace.Pause, release: c.Release, tried: d.toTry(changes), goal: g}
 	reorders, elects := leaders.Reorders(changes), leaders.Elects(changes)
 	if len(b.tried) < len(changes) {
-		d.note("the test on a copy has %d of the partitions, among them all that are unusual", len(b.tried))
+		d.note("the test on a copy covered %d of the partitions, including all the unusual ones", len(b.tried))
 	}
 	d.checkBatchRequests(changes, via)
 	if via == "" && reorders {
@@ -55,12 +55,12 @@ func (d *draft) inBatches(c leaders.Cluster, changes []model.LeaderChange, via s
 	d.warnOfBetterLogs(changes)
 	d.firstBatch(c, b)
 	d.plan.batches, d.plan.Topics = b, topicsOf(partitionsOf(b.tried))
-	d.plan.Follow = "the order of the replicas and the leaders, until the controller has finished"
+	d.plan.Follow = "replica order and leaders, until the controller has finished"
 	if reorders && elects {
-		d.note("the elections follow once the controller has changed the order")
+		d.note("the elections will run once the controller has changed the order")
 	}
 	if len(b.list) > 1 {
-		d.note("this is the first of %d batches of up to %s, with a pause of %v. Before each, kstate skips partitions that have changed, and stops if the cluster's health has degraded",
+		d.note("this is the first of %d batches of up to %s, %v apart. Before each one, kstate skips partitions that have changed and stops if the cluster's health has degraded",
 			len(b.list), model.Plural(len(b.list[0]), "partition"), d.p.Pace.Pause)
 		d.warnOfUnaskedTargets(c.View, changes)
 	}
@@ -70,7 +70,7 @@ func (d *draft) inBatches(c leaders.Cluster, changes []model.LeaderChange, via s
 func (d *draft) checkBatchRequests(changes []model.LeaderChange, via string) {
 	switch i := slices.IndexFunc(changes, func(c model.LeaderChange) bool { return c.Election == model.OfflineUncleanStrategy }); {
 	case i >= 0:
-		d.checkRequest(via, "for an unclean election", fmt.Sprintf("set %s=true for the topic, and move the controller. For the commands, see: kstate why %s",
+		d.checkRequest(via, "for an unclean election", fmt.Sprintf("set %s=true for the topic and move the controller. For the commands, see: kstate why %s",
 			model.UncleanSetting, model.PartitionAsSubject(changes[i].TopicPartition).Arguments()))
 	case leaders.Reorders(changes):
 		d.checkRequest(via, "to reorder replicas", throughZooKeeper)
@@ -113,7 +113,8 @@ func (d *draft) noneRequested(path, kind string) bool {
 	if z.Missing {
 		return d.check("no other "+kind+" is waiting", true, "%s does not exist", path)
 	}
-	return d.check("no other "+kind+" is waiting", false, "the controller has not finished the last %s yet (%s exists). Wait until it has, or see what it waits for: kstate why controller", kind, path)
+	return d.check("no other "+kind+" is waiting", false, "the controller has not finished the last %s yet (%s exists). Wait until it "+
+		"has, or see what is blocking it: kstate why controller", kind, path)
 }
 
 // requestReorder makes the write fail if one of the topics has changed since the survey: with a list that is out

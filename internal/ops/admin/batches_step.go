@@ -86,7 +86,7 @@ func (r *batchRun) checkTargets(fetching bool) error {
 	case r.wrote:
 		return errors.New(why)
 	default:
-		return errors.New("nothing was written, because " + why)
+		return errors.New("nothing was written because " + why)
 	}
 }
 
@@ -121,7 +121,7 @@ func (r *batchRun) askReorder(list []model.PartitionReassignment) (string, error
 			continue
 		}
 		r.end.Denied = append(r.end.Denied, result)
-		r.rollout.Drop(result.TopicPartition, "the controller has refused the order: "+result.Error.String())
+		r.rollout.Drop(result.TopicPartition, "the controller rejected the new order: "+result.Error.String())
 	}
 	return fmt.Sprintf("%d of %d accepted", accepted, len(results)), err
 }
@@ -237,7 +237,7 @@ func (r *batchRun) outcomeOf(v *model.View, c *model.LeaderChange) ElectionOutco
 	case dropped != "":
 		o.Error, o.Why = changedSincePlan, dropped
 	case missed == "" && said.Error == model.ErrRequestTimedOut:
-		o.Why = "the state znode says so; the controller did not answer in time"
+		o.Why = "according to the state znode; the controller did not respond in time"
 	case missed == "":
 	case said.Error != model.ErrNone:
 		o.Error, o.Why = said.Error.String(), missed

@@ -26,7 +26,7 @@ func TestTheZnodesDecideHowAnElectionHasEnded(t *testing.T) {
 		{t0, model.ErrNone, "leader 2 isr [1 2] PREFERRED_LEADER_NOT_AVAILABLE broker 1 is down"},
 		{t0, model.ErrRequestTimedOut, "leader 2 isr [1 2] REQUEST_TIMED_OUT broker 1 is down"},
 		{t1, model.ErrNone, "leader 2 isr [2 3]  "},
-		{t1, model.ErrRequestTimedOut, "leader 2 isr [2 3]  the state znode says so; the controller did not answer in time"},
+		{t1, model.ErrRequestTimedOut, "leader 2 isr [2 3]  according to the state znode; the controller did not respond in time"},
 		{model.TP("x", 0), model.ErrNone, "leader -1 isr [] UNKNOWN_TOPIC_OR_PARTITION deleted"},
 	} {
 		r := &batchRun{rollout: leaders.NewRollout("", nil), results: map[model.TopicPartition]model.ElectionResult{c.tp: {Error: c.said}}}
@@ -89,11 +89,11 @@ func TestAStepOfABatchFails(t *testing.T) {
 		want   string
 	}{
 		"the controller does nothing": {elects("t"), func(*stage) {}, 1, "the controller has not finished"},
-		"the controller has changed":  {elects("t"), touch(model.ControllerEpochPath), 1, "somebody else has changed it"},
-		"the topic keeps changing":    {moves(to("t", 0, 2, 1)), touch(model.TopicPath("t")), reorderTries, "somebody else has changed it"},
+		"the controller has changed":  {elects("t"), touch(model.ControllerEpochPath), 1, "someone else changed it"},
+		"the topic keeps changing":    {moves(to("t", 0, 2, 1)), touch(model.TopicPath("t")), reorderTries, "someone else changed it"},
 		"another request comes first": {moves(to("t", 0, 2, 1)), func(s *stage) {
 			s.store.Apply(0, server.Create(model.ReassignPartitionsPath, nil, 0))
-		}, 1, "somebody else has created it"},
+		}, 1, "someone else created it"},
 	} {
 		r := newConfirmedRun(t, world(), c.plan)
 		r.options.Timeout = time.Millisecond
@@ -131,7 +131,7 @@ func TestARefusedPlanAnnouncesNoElections(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		announced := strings.Contains(fmt.Sprint(p.Notes), "the elections follow")
+		announced := strings.Contains(fmt.Sprint(p.Notes), "the elections will run")
 		if (p.Refused() != "") != refused || announced == refused {
 			t.Errorf("refusal: %q; notes: %q", p.Refused(), p.Notes)
 		}
@@ -151,7 +151,7 @@ func TestADrainNoticesATopicThatWasCreatedAgain(t *testing.T) {
 	later := world()
 	topic := slices.IndexFunc(later.Znodes, func(z state.Znode) bool { return z.Path == model.TopicPath("t") })
 	later.Znodes[topic].Czxid++
-	if have := whatChanged(drain(world()), drain(later)); have != "topic t was deleted and created again" {
+	if have := whatChanged(drain(world()), drain(later)); have != "topic t was deleted and recreated" {
 		t.Errorf("the change is %q", have)
 	}
 }

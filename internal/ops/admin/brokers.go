@@ -43,7 +43,7 @@ func (a *Administrator) askBrokers() error {
 		read = read.With(p.Settings.Broker)
 		answers, err := a.Probe.Ask(a.Ctx, read, state.Decode(a.Ctx, read), a.Conn.Do)
 		if err != nil {
-			p.unasked = "the brokers could not be asked: " + err.Error()
+			p.unasked = "the brokers could not be queried: " + err.Error()
 			return a.Ctx.Err()
 		}
 		snap = read.WithAnswers(answers)
@@ -92,7 +92,7 @@ func (d *draft) objection(tp model.TopicPartition, broker int32) string {
 	return d.p.asked.ReplicaMayLead(tp, broker).Objection()
 }
 
-const leadersAreFit = "the new leaders can lead"
+const leadersAreFit = "the new leaders are able to lead"
 
 // checkPreferred refuses a new list of replicas whose first one must not lead. That one is elected when the old leader
 // leaves, or by the automatic balancer. advice says how to choose another.
@@ -117,7 +117,7 @@ func (d *draft) warnOfBrokers() {
 // noteWhoLeads says how much is known of new leaders.
 func (d *draft) noteWhoLeads() {
 	if d.p.asked != nil {
-		d.note("a broker that is cut off from the controller is detected only after a change, so kstate checks the new leaders afterwards")
+		d.note("a broker that is cut off from the controller can only be detected after a change, so kstate will check the new leaders afterwards")
 	} else if d.p.unasked == "" {
 		d.note("ZooKeeper does not show whether the new leaders can lead; %s", state.NotAsked)
 	}
@@ -127,7 +127,8 @@ func (d *draft) noteWhoLeads() {
 func (d *draft) warnOfUnaskedTargets(v *model.View, changes []model.LeaderChange) {
 	ids := slices.DeleteFunc(leaders.Targets(changes), func(id int32) bool { return !v.IsLive(id) || d.p.answers().HasAnswered(id) })
 	if len(ids) > 0 {
-		d.warn("kstate can't ask %s between the batches (--ask-brokers). A broker that dies or hangs meanwhile is still elected until ZooKeeper shows it as down or out of sync", state.NameBrokers(ids))
+		d.warn("kstate can't query %s between batches (--ask-brokers). A broker that dies or hangs in the meantime can still be elected "+
+			"until ZooKeeper shows it as down or out of sync", state.NameBrokers(ids))
 	}
 }
 
@@ -199,7 +200,8 @@ func (d *draft) warnOfOldLogs(topic string) {
 	answers := d.p.answers()
 	ids := slices.DeleteFunc(answers.IDs(), func(id int32) bool { return len(answers.Brokers[id].Strays[topic]) == 0 })
 	for _, id := range ids {
-		d.warnOf(lossOfService, "broker %d still has logs of an earlier topic %s: it would refuse the new partitions, or serve the old records. See: kstate why broker %[1]d --ask-brokers", id, topic)
+		d.warnOf(lossOfService, "broker %d still has logs from an earlier topic %s, so it would reject the new partitions or serve the "+
+			"old records. See: kstate why broker %[1]d --ask-brokers", id, topic)
 	}
 }
 
@@ -240,9 +242,9 @@ func badLeadersText(outcomes []ElectionOutcome) string {
 			byError[o.Error] = append(byError[o.Error], o.TopicPartition)
 		}
 	}
-	format, list := "nobody can write to %s, because the new leader does not lead", byError[notServing]
+	format, list := "clients can't write to %s because the new leader has not taken over", byError[notServing]
 	if list == nil {
-		format, list = "%s may be unavailable, because the new leader does not answer", byError[notAnswering]
+		format, list = "%s may be unavailable because the new leader is not responding", byError[notAnswering]
 	}
 	if list == nil {
 		return ""

@@ -45,8 +45,8 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 		}
 	}
 	// Kafka: TransactionMarkerChannelManager.addTxnMarkersToBrokerQueue skips a partition that the broker has forgotten.
-	d.warnOf(lossOfService, "a transaction that has ended during the deletion takes the outcome of its producer's next one, or hangs: "+
-		"read_committed consumers can miss committed records, and get aborted ones")
+	d.warnOf(lossOfService, "a transaction that ended during the deletion will hang or take the outcome of its producer's next "+
+		"transaction, so read_committed consumers may miss committed records or see aborted ones")
 	d.plan.Outcome = kept.String()
 	d.moveController()
 	d.checkSize(splitTheChange)
@@ -62,15 +62,15 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 // checkDeleting accepts a topic without a marker only if the brokers show that its logs are gone. Otherwise a new ISR
 // could replace replicas that have all records.
 func (d *draft) checkDeleting(topic string, marker model.Znode) bool {
-	const name = "the topic is to be deleted"
+	const name = "the topic is marked for deletion"
 	switch {
 	case !marker.Missing:
 		d.check(name, true, "%s exists", marker.Path)
 		return true
 	case d.p.asked == nil:
-		d.check(name, false, "nobody asked to delete %s: %s does not exist. If it was removed by hand, add --ask-brokers", topic, marker.Path)
+		d.check(name, false, "there is no request to delete %s: %s does not exist. If it was removed by hand, add --ask-brokers", topic, marker.Path)
 	case d.p.asked.HalfDeleted()[topic] != state.Yes:
-		d.check(name, false, "nobody asked to delete %s: %s does not exist, and the brokers do not show that a deletion has removed the logs", topic, marker.Path)
+		d.check(name, false, "there is no request to delete %s: %s does not exist, and the brokers show no sign of deleted logs", topic, marker.Path)
 	default:
 		d.check(name, true, "%s does not exist, but the live brokers have deleted their logs", marker.Path)
 		return true
@@ -85,12 +85,12 @@ func damageToHalfDeleted(p *Plan, s *state.Cluster) (damage []string) {
 		switch {
 		case slices.Contains(p.cancelled, topic):
 		case found[topic] == state.Yes:
-			damage = append(damage, "the live brokers have deleted their logs of "+topic+
+			damage = append(damage, "the live brokers have deleted their logs for "+topic+
 				". To keep what is left, use the fix from: kstate audit --ask-brokers")
 		case p.paused != nil && !p.paused.View.IsQueued(topic): // kstate's own controller would remember the deletion
 		case !slices.Contains(p.withdrawal.Deletions, topic):
-			damage = append(damage, "if a request to delete "+topic+" was removed by hand, the new controller elects empty replicas, "+
-				"and the remaining records are LOST. Check the logs first: kstate audit --ask-brokers")
+			damage = append(damage, "if a request to delete "+topic+" was removed by hand, the new controller will elect empty "+
+				"replicas and the remaining records will be LOST. Check the logs first: kstate audit --ask-brokers")
 		}
 	}
 	return damage
@@ -116,7 +116,7 @@ func (f *keeping) Look(s *state.Cluster, now time.Time) Progress {
 type keptPartitions struct{ untouched, offline, empty int }
 
 func (k keptPartitions) String() string {
-	return fmt.Sprintf("This keeps %s: %d as before, %d offline until a broker returns, %d empty. The controller moves.",
+	return fmt.Sprintf("This will keep %s: %d unchanged, %d offline until a broker returns, %d empty. The controller will be moved.",
 		model.Plural(k.untouched+k.offline+k.empty, "partition"), k.untouched, k.offline, k.empty)
 }
 
@@ -159,9 +159,10 @@ func (d *draft) keep(topic string, a *model.TopicAssignment, kept *keptPartition
 		d.plan.effects.partitions[tp] = effect{deleted: true}
 	}
 	if untouched > 0 {
-		d.expect("%s: %s as before, because the deletion had not begun there", topic, model.Plural(untouched, "partition"))
+		d.expect("%s: %s unchanged, because the deletion had not reached them", topic, model.Plural(untouched, "partition"))
 	}
 	if len(lost) > 0 {
-		d.warnOf(lossOfRecords, "these partitions come back empty, because all brokers that had their records may have been told to delete them: %s", model.FirstOf(lost, listed, ", "))
+		d.warnOf(lossOfRecords, "these partitions will come back empty, because every broker that had their records may have been told "+
+			"to delete them: %s", model.FirstOf(lost, listed, ", "))
 	}
 }

@@ -24,9 +24,9 @@ func TestHalfDeletedTopicDecidesMoveAndCancellation(t *testing.T) {
 		riskOfMove model.Risk
 		repairs    bool
 	}{
-		"the brokers were not asked": {tree.Snapshot(), model.MayLoseData, false},
-		"they have the logs":         {withLogs(state.Log{Partition: 0}, state.Log{Partition: 1}), model.NoDataLoss, false},
-		"the logs are gone":          {withLogs(), model.MayLoseData, true},
+		"brokers were not queried": {tree.Snapshot(), model.MayLoseData, false},
+		"they have the logs":       {withLogs(state.Log{Partition: 0}, state.Log{Partition: 1}), model.NoDataLoss, false},
+		"the logs are gone":        {withLogs(), model.MayLoseData, true},
 	} {
 		snap := withUnclean(c.snap, "false")
 		if move, err := prepared(t, snap, (*Planner).MoveController); err != nil || move.Risk != c.riskOfMove {

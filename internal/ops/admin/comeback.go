@@ -11,7 +11,7 @@ import (
 
 // warnOfComeback is for the plan of a deletion: a client that still asks for the topic may create it again.
 func (d *draft) warnOfComeback(topic string) {
-	const danger = "a producer or consumer that still uses the topic creates it again"
+	const danger = "any producer or consumer still using the topic will recreate it"
 	given, known := d.p.Settings.Broker.Lookup(config.AutoCreateTopics)
 	answers := d.p.answers()
 	creating := slices.DeleteFunc(answers.IDs(), func(id int32) bool { return !model.IsOn(answers.Brokers[id].Settings[config.AutoCreateTopics]) })
@@ -21,25 +21,25 @@ func (d *draft) warnOfComeback(topic string) {
 	case len(creating) > 0 && !d.p.Settings.Broker.Overrides(config.AutoCreateTopics): // each broker decides by its own setting
 		d.warn("%s is true on some brokers (%s): %s. Stop them first", config.AutoCreateTopics, model.JoinIDs(creating), danger)
 	case known:
-		d.note("%s is false (from %s), so producers and consumers do not create the topic again", config.AutoCreateTopics, given.Source)
+		d.note("%s is false (from %s), so producers and consumers won't recreate the topic", config.AutoCreateTopics, given.Source)
 	case answers.Asked():
-		d.warnOfUnknown(sideEffect, config.AutoCreateTopics, "the brokers have not said whether %s is on. If it is, as by default, %s. Give --properties to find out", config.AutoCreateTopics, danger)
+		d.warnOfUnknown(sideEffect, config.AutoCreateTopics, "the brokers did not report whether %s is on. If it is (the default), %s. Pass --properties to find out", config.AutoCreateTopics, danger)
 	default:
-		d.warnOfUnknown(sideEffect, config.AutoCreateTopics, "ZooKeeper does not show %s. If it is on, as by default, %s. Give --ask-brokers or --properties to find out", config.AutoCreateTopics, danger)
+		d.warnOfUnknown(sideEffect, config.AutoCreateTopics, "ZooKeeper does not show %s. If it is on (the default), %s. Pass --ask-brokers or --properties to find out", config.AutoCreateTopics, danger)
 	}
 	d.warnOfReaders(topic)
 }
 
 // warnOfReaders says that no group reads a topic only if every broker has said so.
 func (d *draft) warnOfReaders(topic string) {
-	const notKnown = "it is not known which consumer groups read the topic: "
+	const notKnown = "kstate can't tell which consumer groups read the topic: "
 	switch {
 	case d.p.readers != nil:
 	case d.p.asked != nil:
-		d.note(notKnown + "a saved cluster does not have them")
+		d.note(notKnown + "a saved cluster does not include them")
 		return
 	case d.p.unasked != "":
-		d.note(notKnown + "the brokers could not be asked")
+		d.note(notKnown + "the brokers could not be queried")
 		return
 	default:
 		d.note(notKnown + state.NotAsked)
@@ -48,10 +48,10 @@ func (d *draft) warnOfReaders(topic string) {
 	r := d.p.readers(topic)
 	names := func(groups []string) string { return model.Printable(model.FirstOf(groups, namesShown, ", ")) }
 	if len(r.Subscribed) > 0 {
-		d.warnOf(lossOfService, "consumer groups still read the topic: %s", names(r.Subscribed))
+		d.warnOf(lossOfService, "consumer groups are still reading the topic: %s", names(r.Subscribed))
 	}
 	if len(r.Committed) > 0 {
-		d.warnOf(lossOfService, "consumer groups have offsets for the topic, without a member that subscribes to it: %s. They have stopped, or choose their partitions themselves", names(r.Committed))
+		d.warnOf(lossOfService, "consumer groups have offsets for the topic but no subscribed members: %s. They have either stopped or assign partitions manually", names(r.Committed))
 	}
 	switch found := len(r.Subscribed)+len(r.Committed) > 0; {
 	case len(r.Gaps) > 0 && found:
@@ -59,6 +59,6 @@ func (d *draft) warnOfReaders(topic string) {
 	case len(r.Gaps) > 0:
 		d.warn(notKnown+"%s", strings.Join(r.Gaps, "; "))
 	case !found:
-		d.note("no consumer group reads the topic; the brokers do not show producers, or consumers without a group")
+		d.note("no consumer group is reading the topic; brokers don't report producers or consumers outside a group")
 	}
 }

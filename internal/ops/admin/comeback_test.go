@@ -25,7 +25,7 @@ func TestADeletionSaysWhetherClientsCreateTopics(t *testing.T) {
 		"is true (from --properties x)":           given(config.MinISR, "2"), // by default
 		"is false (from --properties x)":          given(config.AutoCreateTopics, "false"),
 	} {
-		if text := deletionText(t, planner(world(), settings)); !strings.Contains(text, want) || !strings.Contains(text, "not known which consumer groups") {
+		if text := deletionText(t, planner(world(), settings)); !strings.Contains(text, want) || !strings.Contains(text, "kstate can't tell which consumer groups") {
 			t.Errorf("lacks %q:\n%s", want, text)
 		}
 	}
@@ -43,11 +43,11 @@ func TestADeletionSaysWhetherClientsCreateTopics(t *testing.T) {
 }
 
 func TestADeletionSaysWhoStillReads(t *testing.T) {
-	const none = "no consumer group reads"
+	const none = "no consumer group is reading"
 	for want, readers := range map[string]probe.Readers{
 		none:                                   {},
-		"still read the topic: a, b":           {Subscribed: []string{"a", "b"}},
-		"that subscribes to it: old":           {Committed: []string{"old"}},
+		"still reading the topic: a, b":        {Subscribed: []string{"a", "b"}},
+		"but no subscribed members: old":       {Committed: []string{"old"}},
 		"there may be more groups: no right":   {Subscribed: []string{"a"}, Gaps: []string{"no right"}},
 		"groups read the topic: it is too old": {Gaps: []string{"it is too old"}},
 	} {

@@ -16,7 +16,7 @@ func (p *Planner) MoveController() (*Plan, error) {
 	}
 	d.moveController()
 	d.plan.failover = true
-	d.plan.Outcome = fmt.Sprintf("One of %s takes over.", model.Plural(len(d.brokers()), "broker"))
+	d.plan.Outcome = fmt.Sprintf("One of %s will take over.", model.Plural(len(d.brokers()), "broker"))
 	return d.done()
 }
 
@@ -28,7 +28,7 @@ func (d *draft) moveController() {
 	}
 	d.check("there is a controller to move", true, "%s at version %d, %s", z.Path, z.Stat.Version, z.Data)
 	if z.Stat.EphemeralOwner == 0 {
-		d.check("it belongs to a session", false, "%s is a persistent znode, which somebody made by hand or a migration left behind. No broker can become the controller until you delete it", z.Path)
+		d.check("it is tied to a session", false, "%s is a persistent znode, created by hand or left behind by a migration. No broker can become the controller until you delete it", z.Path)
 	}
 	if epoch.Missing {
 		d.check("the epoch is known", false, "the controller's epoch is unknown, because %s does not exist", epoch.Path)
@@ -43,9 +43,11 @@ func (d *draft) moveController() {
 	}
 	d.hold(epoch)
 	d.delete(z)
-	d.expect("another broker (or the same) becomes the controller: it reads everything from ZooKeeper, and sends LeaderAndIsr and UpdateMetadata to all brokers")
-	d.warnOf(sideEffect, "until the new controller has started, no leader is elected and no topic is created or deleted; on a large cluster that takes many seconds")
-	d.plan.Follow = "who becomes the controller"
+	d.expect("a broker (possibly the same one) will become the controller, reload everything from ZooKeeper, and send LeaderAndIsr and " +
+		"UpdateMetadata to all brokers")
+	d.warnOf(sideEffect, "no leaders can be elected and no topics created or deleted until the new controller has started, which takes "+
+		"many seconds on a large cluster")
+	d.plan.Follow = "which broker becomes the controller"
 	from := int32(-1)
 	if n, err := model.DecodeControllerEpoch(epoch.Path, epoch.Data); err == nil {
 		from = n

@@ -56,10 +56,10 @@ func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state
 		p.Risk = model.MayLoseData
 	}
 	if f.Gone != nil {
-		p.Outcome = fmt.Sprintf("First kstate takes %s out of the ISRs, as after any failure. %s", state.NameBrokers(f.Gone), p.Outcome)
+		p.Outcome = fmt.Sprintf("First kstate will take %s out of the ISRs, as after any failure. %s", state.NameBrokers(f.Gone), p.Outcome)
 	}
 	if b := f.Batches; c.Abandon && f.Request.Withdrawal.Deletions == nil && isMoreThanOneElection(b) {
-		p.Notes = append(p.Notes, "this also ends: "+b.What+". Its earlier batches stay, and so does any new order of replicas; kstate elect restore undoes a balance or a drain")
+		p.Notes = append(p.Notes, "this will also stop: "+b.What+". Completed batches and any new replica order will remain; to undo a balance or drain, run kstate elect restore")
 	}
 	balances, _ := snap.Config.Settings.Switch(config.AutoRebalance)
 	stoppable := c.Abandon && f.Request.Withdrawal.StopBalancer // the request says that, with what prevents it
@@ -70,7 +70,7 @@ func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state
 		describeAbandonment(p, r, c.Prevent)
 	}
 	if r := f.Request; requests != nil && r != nil && !slices.Contains(requests, r) {
-		p.Notes = append(p.Notes, "this does not withdraw "+r.What)
+		p.Notes = append(p.Notes, "this will not withdraw "+r.What)
 	}
 	p.rankWarnings()
 	return &p.Plan
@@ -157,7 +157,7 @@ type Abandonment struct {
 }
 
 func (*Abandonment) Error() string {
-	return "stopped, but it is not known whether the request was withdrawn"
+	return "stopped, but kstate can't tell whether the request was withdrawn"
 }
 
 // Settle says whether ZooKeeper has confirmed the withdrawal. Only the first call counts.
@@ -187,7 +187,7 @@ func (x *Abandonment) progress() *Progress {
 	if !x.confirmed {
 		return nil
 	}
-	return &Progress{State: "abandoned", Result: Refused, Text: "the request is withdrawn"}
+	return &Progress{State: "abandoned", Result: Refused, Text: "the request was withdrawn"}
 }
 
 // Abandon is called before requests are withdrawn. The dashboard's changes that have made them wait for the result,

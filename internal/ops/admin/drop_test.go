@@ -78,9 +78,9 @@ func TestDropAsksForYOnlyIfContinuingDeletesTheSame(t *testing.T) {
 		c.frame.Controller = model.ControllerStatus{ID: 1000, Self: true}
 		c.frame.Request = &model.HeldRequest{What: "the election"}
 		p := PlanDrop(t.Context(), &c.frame, model.DropStep{Abandon: true}, snap, decoded(t.Context(), snap).cluster)
-		want := "This can lose data."
+		want := "This can cause data loss."
 		if c.asks == "y" {
-			want = "A pending request deletes u, whether you abandon or continue."
+			want = "A pending request will delete u whether you abandon or continue."
 		}
 		if p.Asks() != c.asks || p.RiskText() != want || p.Risk != model.MayLoseData {
 			t.Errorf("%s: it asks for %q, and says %q: %+v", name, p.Asks(), p.RiskText(), p)

@@ -48,7 +48,7 @@ func (e effect) String() string {
 		text += ", losing records"
 	}
 	if e.refusing {
-		text += ", refusing acks=all"
+		text += ", rejecting acks=all"
 	}
 	return text
 }
@@ -98,7 +98,7 @@ func whatChanged(was, now *Plan) string {
 func changedTopic(was, now *effects) string {
 	for _, topic := range slices.Sorted(maps.Keys(was.topics)) {
 		if czxid, planned := now.topics[topic]; planned && czxid != was.topics[topic] {
-			return "topic " + topic + " was deleted and created again"
+			return "topic " + topic + " was deleted and recreated"
 		}
 	}
 	return ""
@@ -118,7 +118,7 @@ func changedPartitions(was, now *effects) string {
 	}
 	slices.SortFunc(changed, model.TopicPartition.Compare)
 	first := changed[0]
-	text := fmt.Sprintf("for %s you confirmed %s, and now it would be %s", first, was.partitions[first], now.partitions[first])
+	text := fmt.Sprintf("for %s you confirmed %s, but now it would be %s", first, was.partitions[first], now.partitions[first])
 	if len(changed) > 1 {
 		text += "; the plan also differs for " + model.FirstOf(changed[1:], listed, ", ")
 	}
@@ -139,7 +139,7 @@ func (e *effects) deletionOf(topic string) string {
 	case slices.Contains(e.gone, topic):
 		return "finish"
 	case slices.Contains(e.erased, topic):
-		return "delete records, and then get stuck"
+		return "delete records and then get stuck"
 	}
 	return "make no progress"
 }
@@ -184,5 +184,5 @@ func changedRisk(was, now *Plan) string {
 	if was.RiskText() == now.RiskText() {
 		return ""
 	}
-	return fmt.Sprintf("you confirmed %q, and now it is %q", was.RiskText(), now.RiskText())
+	return fmt.Sprintf("you confirmed %q, but now it is %q", was.RiskText(), now.RiskText())
 }

@@ -46,11 +46,11 @@ func TestWhatChanged(t *testing.T) {
 		{func(p *Plan) { p.ClusterID = "" }, "this is now cluster without an id"},
 		{func(p *Plan) { p.Checks = []model.PlanCheck{{Saw: "there is no topic t"}} }, "there is no topic t"},
 		{func(p *Plan) { p.Nothing = "it is done already" }, "it is done already"},
-		{func(p *Plan) { p.effects.topics["t"]++ }, "topic t was deleted and created again"},
-		{func(p *Plan) { p.effects.topics["t"]-- }, "topic t was deleted and created again"},
+		{func(p *Plan) { p.effects.topics["t"]++ }, "topic t was deleted and recreated"},
+		{func(p *Plan) { p.effects.topics["t"]-- }, "topic t was deleted and recreated"},
 		{becomes(effect{leader: new(int32(2))}), "now it would be replicas 1 -> 2 with leader 2"},
 		{becomes(effect{loses: true}), "losing records"},
-		{becomes(effect{refusing: true}), "refusing acks=all"},
+		{becomes(effect{refusing: true}), "rejecting acks=all"},
 		{becomes(effect{deleted: true}), "the loss of all records"},
 		{func(p *Plan) { clear(p.effects.partitions) }, "now it would be no change"},
 		{func(p *Plan) { p.effects.partitions = map[model.TopicPartition]effect{second: {deleted: true}} }, "also differs for t-1"},
@@ -88,7 +88,7 @@ func TestTheEffectsOfATrial(t *testing.T) {
 		want  string
 	}{
 		"a smaller ISR":    {shrunk, whatif.Difference{}, ""},
-		"too small an ISR": {shrunk, whatif.Difference{Refusing: t0}, "refusing acks=all"},
+		"too small an ISR": {shrunk, whatif.Difference{Refusing: t0}, "rejecting acks=all"},
 		"another leader":   {world(stateOfT0, ledBy(1, "1,2")), whatif.Difference{}, "with leader 1"},
 		"other replicas":   {world("/brokers/topics/u", `{"version":2,"partitions":{"0":[3,1]}}`), whatif.Difference{}, "replicas 3 -> 3,1"},
 		"lost records":     {world(), whatif.Difference{Lost: t0}, "t-0 could now lose records"},

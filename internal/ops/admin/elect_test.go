@@ -53,7 +53,7 @@ func TestElectionPlanWarnsOfLessEvenLeaders(t *testing.T) {
 			t.Fatal(err)
 		}
 		// The election dialog knows the warning by these words.
-		warns := slices.ContainsFunc(plan.Warnings, func(text string) bool { return strings.HasPrefix(text, "the leaders become less even") })
+		warns := slices.ContainsFunc(plan.Warnings, func(text string) bool { return strings.HasPrefix(text, "leadership will be less balanced") })
 		if warns != c.warns {
 			t.Errorf("%s: %q", name, plan.Warnings)
 		}

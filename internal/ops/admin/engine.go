@@ -41,7 +41,7 @@ func (a *Administrator) checkEngine(p *Plan) error {
 	}
 	urgent, err := a.Engine.Urgent(a.Ctx)
 	if urgent != "" {
-		p.Check("the controller has nothing urgent to do", false, urgent+", and the paused controller has not handled that yet: let it continue first")
+		p.Check("the controller has nothing urgent to do", false, urgent+", and the paused controller has not handled that yet; let it continue first")
 	}
 	return err
 }
@@ -109,7 +109,7 @@ func (a *Administrator) reassign(ctx context.Context, targets []model.Reassignme
 	}
 	answer := response.(*model.AlterPartitionReassignmentsResponse)
 	if answer.Error != model.ErrNone {
-		return nil, fmt.Errorf("the controller has refused the reassignment: %s", answer.Error)
+		return nil, fmt.Errorf("the controller rejected the reassignment: %s", answer.Error)
 	}
 	for _, p := range answer.Partitions {
 		results = append(results, client.ReassignResult{TopicPartition: p.TopicPartition, Error: p.Error})

@@ -19,13 +19,13 @@ func (a *Administrator) electInEngine(s model.Strategy, scope electionScope) (*O
 	}
 	op.ask = func(ctx context.Context) (string, error) {
 		_, err := a.Engine.Ask(ctx, op.plan.Ask)
-		return "the controller has held the election", err
+		return "the controller ran the election", err
 	}
 	return op, nil
 }
 
 func (p *Planner) electInEngine(s model.Strategy, scope electionScope) (*Plan, error) {
-	d := p.start(fmt.Sprintf("elect leaders by the strategy %s", s), scope.topic)
+	d := p.start(fmt.Sprintf("elect leaders using the %s strategy", s), scope.topic)
 	c := d.surveyElection(scope)
 	if d.refused() {
 		return d.done()
@@ -35,12 +35,12 @@ func (p *Planner) electInEngine(s model.Strategy, scope electionScope) (*Plan, e
 		return scope.onlyOffline && c.View.PartitionState(x.TopicPartition) != model.OfflinePartition
 	})
 	if len(changes) == 0 {
-		d.plan.Nothing = "no partition can have this election"
+		d.plan.Nothing = "no partitions are eligible for this election"
 		return d.done()
 	}
 	list := partitionsOf(changes)
 	d.plan.Topics = topicsOf(list)
-	d.ask(fmt.Sprintf("%s election of %s", s, model.Plural(len(list), "partition")), viaEngine, whatif.Names(list), &model.OperatorElects{Strategy: s, Partitions: list})
+	d.ask(fmt.Sprintf("%s election for %s", s, model.Plural(len(list), "partition")), viaEngine, whatif.Names(list), &model.OperatorElects{Strategy: s, Partitions: list})
 	d.plan.Follow = "the leaders"
 	d.plan.follower = func() Follower { return &heldElection{changes: changes} }
 	return d.done()

@@ -33,7 +33,7 @@ func TestEngineKnowsWhoseMarkerItIs(t *testing.T) {
 		exists, isOwn bool
 	}{
 		"the operator writes it": {exists: true, isOwn: true},
-		"the engine forbids it":  {refusal: errors.New("the pause has ended")},
+		"the engine forbids it":  {refusal: errors.New("the pause ended")},
 		"a client is faster":     {before: []server.Op{server.Create(marker, nil, 0)}, exists: true},
 		"a drop is faster":       {before: []server.Op{server.Set(model.ControllerEpochPath, []byte("99"), server.AnyVersion)}},
 	} {

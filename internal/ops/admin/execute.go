@@ -75,7 +75,7 @@ func write(ctx context.Context, conn *zkwatch.Conn, p *Plan, timeout time.Durati
 		return fmt.Errorf("%s: %w", p.notWritten(), err)
 	}
 	if len(r.Ops) != len(ops) {
-		return &WriteError{ops[0], r.Code, true, "ZooKeeper gave no result: check the cluster before you try again"}
+		return &WriteError{ops[0], r.Code, true, "ZooKeeper returned no result; check the cluster before you try again"}
 	}
 	at := slices.IndexFunc(r.Ops, func(o model.OpResult) bool {
 		return o.Code != model.CodeOK && o.Code != model.CodeRuntimeInconsistency
@@ -101,7 +101,7 @@ func write(ctx context.Context, conn *zkwatch.Conn, p *Plan, timeout time.Durati
 // notWritten tells the operator what is in the cluster after the plan has certainly failed.
 func (p *Plan) notWritten() string {
 	if p.laterStep {
-		return "this step was not written, only those before it"
+		return "this step was not written, but the earlier ones were"
 	}
 	return "nothing was written"
 }
@@ -111,18 +111,18 @@ func (p *Plan) whyNot(kind model.OpKind, code model.Code) string {
 	nothing := "; " + p.notWritten()
 	switch code {
 	case model.CodeNodeExists:
-		return "somebody else has created it in the meantime" + nothing
+		return "someone else created it in the meantime" + nothing
 	case model.CodeBadVersion:
-		return "somebody else has changed it in the meantime" + nothing + "; try again and check the new plan"
+		return "someone else changed it in the meantime" + nothing + "; try again and check the new plan"
 	case model.CodeNoNode:
 		if kind == model.OpCreate {
 			return "its parent is gone" + nothing
 		}
-		return "somebody else has deleted it in the meantime" + nothing
+		return "someone else deleted it in the meantime" + nothing
 	case model.CodeReadOnlyMode:
 		return "kstate's write gate refused it" + nothing
 	case model.CodeQuotaExceeded:
-		return "a ZooKeeper quota is reached" + nothing
+		return "a ZooKeeper quota was reached" + nothing
 	case model.CodeMarshallingError:
 		return "it is too large for one transaction" + nothing
 	}

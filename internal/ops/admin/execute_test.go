@@ -143,7 +143,7 @@ func TestAPlanIsWrittenAndRecorded(t *testing.T) {
 	if w := r[0].Writes; len(w) != 2 || w[0].Op != "set" || *w[0].Version != 4 || *w[0].Old != string(p.Writes[0].Before.Data) || *w[0].New != string(p.Writes[0].Op.Data) {
 		t.Errorf("recorded: %+v", w)
 	}
-	if err := Execute(t.Context(), s.conn, p, s.audit, 0); err == nil || !strings.Contains(err.Error(), "BADVERSION: somebody else has changed it in the meantime; nothing was written") {
+	if err := Execute(t.Context(), s.conn, p, s.audit, 0); err == nil || !strings.Contains(err.Error(), "BADVERSION: someone else changed it in the meantime; nothing was written") {
 		t.Errorf("written twice: %v", err)
 	}
 }
@@ -157,7 +157,7 @@ func TestRaces(t *testing.T) {
 		want    string
 		nothing string // what must not be there
 	}{
-		"a topic appears":       {create, server.Create("/brokers/topics/new", []byte("{}"), 0), "create /brokers/topics/new: NODEEXISTS: somebody else has created it", "/config/topics/new"},
+		"a topic appears":       {create, server.Create("/brokers/topics/new", []byte("{}"), 0), "create /brokers/topics/new: NODEEXISTS: someone else created it", "/config/topics/new"},
 		"its config appears":    {create, server.Create("/config/topics/new", []byte("{}"), 0), "create /config/topics/new: NODEEXISTS", "/brokers/topics/new"},
 		"a topic changes":       {deletes("t"), server.Set("/brokers/topics/t", []byte("{}"), -1), "check /brokers/topics/t v4: BADVERSION", "/admin/delete_topics/t"},
 		"somebody deletes, too": {deletes("t"), server.Create("/admin/delete_topics/t", nil, 0), "create /admin/delete_topics/t: NODEEXISTS", ""},
@@ -301,7 +301,7 @@ func TestFailureOfALaterStepDoesNotDenyTheEarlierOnes(t *testing.T) {
 		"a lost request": func(s *stage, _ *Administrator) { s.cut.Store(int32(server.CutBefore)) },
 		"no audit log":   func(s *stage, _ *Administrator) { s.audit.Close() },
 		"a dropped pause": func(_ *stage, a *Administrator) {
-			a.Engine = &attentiveEngine{refusal: errors.New("the pause has ended")}
+			a.Engine = &attentiveEngine{refusal: errors.New("the pause ended")}
 		},
 	} {
 		for _, wrote := range []bool{false, true} {
@@ -312,7 +312,7 @@ func TestFailureOfALaterStepDoesNotDenyTheEarlierOnes(t *testing.T) {
 			run := &batchRun{batches: &batches{}, a: a, work: t.Context(), wrote: wrote}
 			text := fmt.Sprint(run.send(step, nil))
 			deniesAll := strings.Contains(text, "nothing was written")
-			deniesStep := strings.Contains(text, "this step was not written, only those before it")
+			deniesStep := strings.Contains(text, "this step was not written, but the earlier ones were")
 			if deniesAll == wrote || deniesStep != wrote {
 				t.Errorf("%s, after other steps %t: %s", name, wrote, text)
 			}
@@ -351,7 +351,7 @@ func TestAWitnessSeesTheEnd(t *testing.T) {
 	var states []string
 	last, err := w.Follow(p.Follower(), soon(t), func(o Progress) {
 		states = append(states, o.State)
-		if o.Text == "requested; the controller has not begun yet" { // what a controller does
+		if o.Text == "requested; the controller has not started yet" { // what a controller does
 			for _, path := range []string{"/brokers/topics/t/partitions/0/state", "/brokers/topics/t/partitions/0", "/brokers/topics/t/partitions/1/state", "/brokers/topics/t/partitions/1",
 				"/brokers/topics/t/partitions", "/brokers/topics/t", "/config/topics/t", "/admin/delete_topics/t"} {
 				s.apply(server.Delete(path, -1))

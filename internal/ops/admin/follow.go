@@ -102,7 +102,7 @@ func (w *leaderWait) Look(s *state.Cluster, now time.Time) Progress {
 	}
 	switch {
 	case czxid != w.czxid, czxid == 0 && now.Sub(w.since) >= unborn:
-		return Progress{State: "withdrawn", Result: Refused, Text: "topic " + w.topic + " is gone: somebody has deleted it"}
+		return Progress{State: "withdrawn", Result: Refused, Text: "topic " + w.topic + " is gone: someone deleted it"}
 	case czxid == 0:
 		return Progress{State: "queued", Text: "written, but not visible yet"}
 	}
@@ -152,7 +152,7 @@ func (f *deletion) Look(s *state.Cluster, now time.Time) Progress {
 	st, _ := f.d.Look(s, now.UnixMilli())
 	o := Progress{State: string(st.State), Text: st.Why, Blocked: len(st.BlockedBy) > 0}
 	if st.State == observe.DeletionQueued && st.Why == "" {
-		o.Text = "requested; the controller has not begun yet"
+		o.Text = "requested; the controller has not started yet"
 	}
 	switch {
 	case st.State == observe.DeletionDone:
@@ -191,7 +191,7 @@ func (f *reassignment) Look(s *state.Cluster, now time.Time) Progress {
 			done++
 			begun = begun || !slices.Equal(f.expected[e.TopicPartition].from, e.Replicas)
 		case len(a.Replicas) == 0:
-			stays = e.TopicPartition.String() + " is gone: somebody has deleted its topic"
+			stays = e.TopicPartition.String() + " is gone: someone deleted its topic"
 		case stays == "":
 			stays = fmt.Sprintf("%s is on %s", e.TopicPartition, model.IDsOrNone(a.Replicas))
 		}
@@ -265,7 +265,7 @@ func (f *controllerMove) Look(s *state.Cluster, _ time.Time) Progress {
 	z, there := s.Znode(model.ControllerPath)
 	switch {
 	case c.Epoch <= f.epoch, there && z.Stat.Czxid == f.czxid: // either may be seen first
-		return Progress{State: "running", Text: fmt.Sprintf("broker %d has to resign; nobody has taken over yet", f.from)}
+		return Progress{State: "running", Text: fmt.Sprintf("waiting for broker %d to resign; no broker has taken over yet", f.from)}
 	case c.ID < 0:
 		return Progress{State: "running", Text: "there is no controller"}
 	case c.ID == f.from:

@@ -22,7 +22,8 @@ func (d *draft) rewrite(before model.Znode, data []byte) {
 	if len(old) > 0 {
 		kept, _ := json.Marshal(old) // it was JSON before
 		data = slices.Concat(bytes.TrimSuffix(data, []byte("}")), []byte(","), kept[1:])
-		d.warn("%s has fields that kstate does not write, and leaves as they are: %s. If they belong to another distribution of Kafka, prefer its own tool",
+		d.warn("%s has fields that kstate doesn't write and will leave unchanged: %s. If they belong to another Kafka distribution, "+
+			"prefer that distribution's own tool",
 			before.Path, strings.Join(slices.Sorted(maps.Keys(old)), ", "))
 	}
 	d.set(before, data)

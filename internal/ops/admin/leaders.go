@@ -17,16 +17,16 @@ import (
 // without it, a znode asks for a preferred election. Kafka: PreferredReplicaLeaderElectionCommand,
 // LeaderElectionCommand.
 func (p *Planner) Elect(s model.Strategy, topic string, partitions []int32, via string) (*Plan, error) {
-	what := "elect preferred leaders of all partitions"
+	what := "elect preferred leaders for all partitions"
 	switch {
 	case s == model.OfflineUncleanStrategy && topic == "":
 		what = "elect unclean leaders for all partitions without a leader"
 	case s == model.OfflineUncleanStrategy:
 		what = "elect unclean leaders for topic " + topic
 	case len(partitions) == 1:
-		what = "elect the preferred leader of " + model.TP(topic, partitions[0]).String()
+		what = "elect the preferred leader for " + model.TP(topic, partitions[0]).String()
 	case topic != "":
-		what = "elect preferred leaders of topic " + topic
+		what = "elect preferred leaders for topic " + topic
 	}
 	return p.start(what, topic).elect(s, electionScope{topic: topic, partitions: partitions, broker: model.NoBroker}, via)
 }
@@ -43,7 +43,7 @@ func (p *Planner) ElectListed(s model.Strategy, list []model.TopicPartition, via
 // ElectOnBroker plans an election of preferred leaders for all partitions that have a
 // replica on this broker.
 func (p *Planner) ElectOnBroker(id int32) (*Plan, error) {
-	d := p.start(fmt.Sprintf("elect preferred leaders of all partitions on broker %d", id), "")
+	d := p.start(fmt.Sprintf("elect preferred leaders for all partitions on broker %d", id), "")
 	return d.elect(model.PreferredStrategy, electionScope{broker: id}, "")
 }
 
@@ -122,7 +122,7 @@ func (d *draft) elect(s model.Strategy, scope electionScope, via string) (*Plan,
 			return now, left
 		})
 	case s == model.PreferredStrategy:
-		d.plan.Nothing = fmt.Sprintf("%s is led by its preferred replica already (%d)", d.every(), total)
+		d.plan.Nothing = fmt.Sprintf("%s is already led by its preferred replica (%d)", d.every(), total)
 	default:
 		d.plan.Nothing = fmt.Sprintf("an unclean election is not needed: %s has a live leader (%d)", d.every(), total)
 	}
@@ -152,9 +152,9 @@ func wayWithoutLoss(v *model.View, plan *model.LeaderPlan) string {
 	case 0:
 		return ""
 	case 1:
-		return fmt.Sprintf("To lose nothing, start broker %d instead, if it still has its data.", ids[0])
+		return fmt.Sprintf("To avoid data loss, start broker %d instead, if it still has its data.", ids[0])
 	}
-	return fmt.Sprintf("To lose nothing, start the brokers %s instead, if they still have their data.", model.JoinIDs(ids))
+	return fmt.Sprintf("To avoid data loss, start brokers %s instead, if they still have their data.", model.JoinIDs(ids))
 }
 
 // toElect lists the partitions that need the election, and notes for each what will
@@ -164,7 +164,7 @@ func (d *draft) toElect(v *model.View, s model.Strategy, scope electionScope) (p
 	var all []model.TopicPartition
 	for t := range v.Topics() {
 		if v.IsQueued(t.Name) {
-			d.note("%s is left out, because it is being deleted", t.Name)
+			d.note("skipping %s because it is being deleted", t.Name)
 			continue
 		}
 		for n, p := range t.Partitions() {
@@ -201,10 +201,10 @@ func (d *draft) toElect(v *model.View, s model.Strategy, scope electionScope) (p
 		if scope.topic != "" || scope.named() {
 			warning += ", not counting other topics"
 		}
-		d.warn("%s. To even them out instead: kstate elect balance", warning)
+		d.warn("%s. To even it out instead, run kstate elect balance", warning)
 	}
 	if len(failing) > 0 {
-		d.warn("the leader of %s cannot be elected now: %s", model.Plural(len(failing), "partition"), rules.Examples(failing))
+		d.warn("no leader can be elected right now for %s: %s", model.Plural(len(failing), "partition"), rules.Examples(failing))
 		d.plan.electsNobody = len(failing) == len(needed)
 	}
 	if len(stateless) > 0 {
@@ -231,20 +231,20 @@ func (d *draft) withoutMoves(v *model.View, needed []model.PreviewResult) []mode
 
 // leaveOut says why partitions get no election. If the operator meant just these, the plan is refused.
 func (d *draft) leaveOut(stateless []model.TopicPartition, meant bool) {
-	why := fmt.Sprintf("Kafka cannot hold an election for a partition that never had a leader, or whose state or replicas are missing: %s. See: kstate why %s",
+	why := fmt.Sprintf("Kafka cannot run an election for a partition that never had a leader, or whose state or replicas are missing: %s. See: kstate why %s",
 		model.FirstOf(stateless, listed, ", "), model.PartitionAsSubject(stateless[0]).Arguments())
 	if meant {
 		d.check("the partitions have a state", false, "%s", why)
 		return
 	}
-	d.note("%s left out. %s", model.Plural(len(stateless), "partition"), why)
+	d.note("%s skipped. %s", model.Plural(len(stateless), "partition"), why)
 	d.leftOut += len(stateless)
 }
 
 // every names the partitions that were looked at, for a plan that has nothing to do.
 func (d *draft) every() string {
 	if d.leftOut > 0 {
-		return "every partition that can have an election"
+		return "every eligible partition"
 	}
 	return "every partition"
 }
@@ -256,11 +256,11 @@ func (d *draft) outcome(r *model.PreviewResult) string {
 	case r.Error != model.ErrNone:
 		return from + " stays: " + r.Why
 	case r.Verdict.Unclean:
-		return fmt.Sprintf("%s -> %d, UNCLEAN: %s", from, to, cmp.Or(d.knownLoss(r), "records that it lacks are lost"))
+		return fmt.Sprintf("%s -> %d, UNCLEAN: %s", from, to, cmp.Or(d.knownLoss(r), "any records it is missing will be lost"))
 	case r.Verdict.Strategy == model.OfflineUncleanStrategy && d.p.asked == nil:
-		return fmt.Sprintf("%s -> %d, which is in sync: no records are lost, unless its log directory has failed", from, to)
+		return fmt.Sprintf("%s -> %d, which is in sync: no records will be lost unless its log directory has failed", from, to)
 	case r.Verdict.Strategy == model.OfflineUncleanStrategy:
-		return fmt.Sprintf("%s -> %d, which is in sync: no records are lost", from, to)
+		return fmt.Sprintf("%s -> %d, which is in sync: no records will be lost", from, to)
 	}
 	return fmt.Sprintf("%s -> %d", from, to)
 }

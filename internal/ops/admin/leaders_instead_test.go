@@ -9,8 +9,8 @@ import (
 func TestAnUncleanElectionNamesTheWayWithoutLoss(t *testing.T) {
 	for want, isrs := range map[string][][]int32{
 		"": nil,
-		"To lose nothing, start broker 2 instead, if it still has its data.":             {{2}, {3, 2}},
-		"To lose nothing, start the brokers 2,3 instead, if they still have their data.": {{3}, {2}},
+		"To avoid data loss, start broker 2 instead, if it still has its data.":         {{2}, {3, 2}},
+		"To avoid data loss, start brokers 2,3 instead, if they still have their data.": {{3}, {2}},
 	} {
 		c, plan := model.NewCluster(), &model.LeaderPlan{}
 		c.AddTopic("orders")

@@ -31,7 +31,7 @@ func (p *Planner) MoveLeaders(command model.MoveLeaders, via, saveTo string) (*P
 	}
 	d.describeLeaders(plan)
 	if o := command.Order; command.Goal == model.RestoreLeaders && o.File != "" {
-		d.note("the earlier order is that of %s", o.File)
+		d.note("the previous order comes from %s", o.File)
 	}
 	if leaders.Saves(command) {
 		d.saveOrder(c.View, plan, saveTo)
@@ -61,7 +61,7 @@ func (p *Planner) MoveLeaders(command model.MoveLeaders, via, saveTo string) (*P
 func (p *Planner) Restore(f *order.File, via string) (*Plan, error) {
 	d := p.begin("restore the order of the replicas", "")
 	if id := d.plan.ClusterID; id != f.ClusterID {
-		d.check("the order was saved on this cluster", false, "%s was saved on cluster %s, and this is cluster %s", f.Path, cmp.Or(f.ClusterID, "without an id"), cmp.Or(id, "without an id"))
+		d.check("the order was saved on this cluster", false, "%s was saved on cluster %s, but this is cluster %s", f.Path, cmp.Or(f.ClusterID, "without an id"), cmp.Or(id, "without an id"))
 		return d.done()
 	}
 	return p.MoveLeaders(model.MoveLeaders{Goal: model.RestoreLeaders, Order: f.Order}, via, "")
@@ -108,7 +108,7 @@ func (d *draft) saveOrder(v *model.View, plan *model.LeaderPlan, path string) {
 	if len(plan.Changes) == 0 {
 		if f := order.Last(path, d.plan.ClusterID, plan.What); f != nil && (path != "" || leaders.InEffect(v, f.Order)) {
 			d.plan.OrderFile = f.Path
-			d.note("an earlier run has saved the order in %s", f.Path)
+			d.note("an earlier run saved the order in %s", f.Path)
 			return
 		}
 		if path == "" {
@@ -118,14 +118,14 @@ func (d *draft) saveOrder(v *model.View, plan *model.LeaderPlan, path string) {
 	f, err := order.For(path, d.plan.ClusterID, plan.What, v)
 	switch {
 	case err != nil:
-		d.check("the earlier order can be saved", false, "%v", err)
+		d.check("the previous order can be saved", false, "%v", err)
 		return
 	case f.Order != nil:
-		d.note("this resumes the run of %s, and keeps the original order in %s", f.SavedAt, f.Path)
+		d.note("this resumes the run from %s and keeps the original order in %s", f.SavedAt, f.Path)
 	case len(plan.Changes) == 0:
 		d.note("%s will say that there is nothing to restore", f.Path)
 	default:
-		d.note("kstate first saves the current replica order in %s", f.Path)
+		d.note("kstate will first save the current replica order to %s", f.Path)
 	}
 	d.plan.OrderFile, d.plan.file, d.plan.order = f.Path, f, leaders.Remember(v, plan, f.Order)
 }
@@ -136,7 +136,7 @@ func (p *Plan) saveFile() error {
 		return nil
 	}
 	if err := p.file.Save(*p.order); err != nil {
-		return fmt.Errorf("nothing was written, because the earlier order could not be saved: %w", err)
+		return fmt.Errorf("nothing was written because the previous order could not be saved: %w", err)
 	}
 	return nil
 }

@@ -46,7 +46,7 @@ func (p *Planner) TakeBack(m Migration, clean bool) (*Plan, error) {
 	raise := left || highest > now
 	saw := "none was found"
 	if m.Unasked {
-		saw += ", but kstate has no address of a controller to ask"
+		saw += ", but kstate has no controller address to query"
 	}
 	d.check("no KRaft controller and no broker in KRaft mode is in the way", m.Against == "", "%s", cmp.Or(m.Against, saw))
 	if clean {
@@ -76,18 +76,20 @@ func (p *Planner) TakeBack(m Migration, clean bool) (*Plan, error) {
 		d.warnOf(lossOfRecords, "%s", text)
 	}
 	if !clean {
-		d.warnOf(lossOfRecords, "what the KRaft controllers had not yet written to ZooKeeper is lost, such as the latest topics and ISR changes")
+		d.warnOf(lossOfRecords, "anything the KRaft controllers had not yet written to ZooKeeper will be lost, such as the latest topics "+
+			"and ISR changes")
 	}
-	d.plan.Outcome = "This deletes 1 znode, " + model.MigrationPath + "."
+	d.plan.Outcome = "This will delete 1 znode, " + model.MigrationPath + "."
 	if raise {
-		d.plan.Outcome = fmt.Sprintf("This raises the controller's epoch from %d to %d, and one of %s becomes the controller.", now, highest+1, model.Plural(len(d.brokers()), "broker"))
+		d.plan.Outcome = fmt.Sprintf("This will raise the controller epoch from %d to %d, "+
+			"and one of %s will become the controller.", now, highest+1, model.Plural(len(d.brokers()), "broker"))
 		d.raiseEpoch(controller, epoch, highest+1)
 	}
 	if !migration.Missing {
 		d.delete(migration)
 	}
 	if !clean {
-		d.note("afterwards, restart each broker without zookeeper.metadata.migration.enable and without the settings of the KRaft controllers")
+		d.note("afterwards, restart each broker without zookeeper.metadata.migration.enable or the KRaft controller settings")
 		d.note("wait a minute before the first restart: a broker that has not heard from the new controller yet takes five minutes to stop")
 	}
 	return d.done()
@@ -102,7 +104,8 @@ func lostText(topics []string) string {
 		return "each has its id"
 	}
 	const shown = 12
-	return "these topics have lost their id: " + model.FirstOf(topics, shown, ", ") + ". The next controller would invent one, and the brokers would refuse to serve the topic. Write the old id back first, as topic_id in the znode below " + model.TopicsPath + ": kafka-topics.sh --describe shows it"
+	return "these topics have lost their id: " + model.FirstOf(topics, shown, ", ") + ". The next controller would generate one, and the " +
+		"brokers would refuse to serve the topic. Write the old id back first, as topic_id in the znode below " + model.TopicsPath + ": kafka-topics.sh --describe shows it"
 }
 
 func ownerText(z model.Znode, reg model.ControllerRegistration, err error) string {
@@ -110,9 +113,9 @@ func ownerText(z model.Znode, reg model.ControllerRegistration, err error) strin
 	case z.Missing:
 		return "there is no controller at the moment"
 	case err != nil:
-		return fmt.Sprintf("%s names no broker: leave out --clean", z.Path)
+		return fmt.Sprintf("%s names no broker; omit --clean", z.Path)
 	case reg.IsKRaft():
-		return fmt.Sprintf("%s belongs to KRaft controller %d: leave out --clean", z.Path, reg.Broker)
+		return fmt.Sprintf("%s belongs to KRaft controller %d; omit --clean", z.Path, reg.Broker)
 	}
 	return fmt.Sprintf("it is broker %d", reg.Broker)
 }
@@ -162,7 +165,7 @@ func (f *takenBack) Look(s *state.Cluster, _ time.Time) Progress {
 	who := fmt.Sprintf("broker %d is the controller, epoch %d", c.ID, c.Epoch)
 	all := v.PartitionCount()
 	if led := v.PartitionCounts[model.OnlinePartition]; led < all {
-		return Progress{State: "running", Blocked: true, Text: fmt.Sprintf("%s; %d of %s have a leader that is up", who, led, model.Plural(all, "partition"))}
+		return Progress{State: "running", Blocked: true, Text: fmt.Sprintf("%s; %d of %s have a live leader", who, led, model.Plural(all, "partition"))}
 	}
 	return Progress{State: "done", Result: Done, Text: who + "; every partition has a leader"}
 }

@@ -34,8 +34,8 @@ func TestTakingAMigrationBack(t *testing.T) {
 		"nothing is left":          {world(), Migration{Highest: 7}, false, "there is nothing to roll back"},
 		"a quorum is alive":        {both, Migration{Against: "a KRaft controller is running"}, false, "a KRaft controller is running"},
 		"clean":                    {world("/migration", copied), Migration{Highest: 41}, true, "delete /migration v4 v4 \n"},
-		"clean, KRaft still there": {both, Migration{Highest: 41}, true, "/controller belongs to KRaft controller 3000: leave out --clean"},
-		"clean, broken":            {world("/controller", "x", "/migration", copied), Migration{}, true, "/controller names no broker: leave out --clean"},
+		"clean, KRaft still there": {both, Migration{Highest: 41}, true, "/controller belongs to KRaft controller 3000; omit --clean"},
+		"clean, broken":            {world("/controller", "x", "/migration", copied), Migration{}, true, "/controller names no broker; omit --clean"},
 		"a topic has lost its id":  {both, Migration{Lost: []string{"t"}}, false, lostText([]string{"t"})},
 		"the same, clean":          {world("/migration", copied), Migration{Lost: []string{"t"}, Hidden: "/brokers/topics/t"}, true, "delete /migration v4 v4 \n"},
 		"the last epoch but one":   {both, Migration{Highest: 2147483645}, false, "set /controller_epoch v4 v4 2147483646\ndelete /controller v4 v4 \ndelete /migration v4 v4 \n"},
@@ -77,7 +77,7 @@ func TestFollowingTheWayBack(t *testing.T) {
 	for _, c := range []struct{ path, data, want string }{
 		{"/controller", absent, "running: no broker is the controller yet"},
 		{"/controller", `{"version":2,"brokerid":1,"timestamp":"1","kraftControllerEpoch":-1}`, "running: no broker is the controller yet"},
-		{"/controller_epoch", "43", "running: broker 1 is the controller, epoch 43; 2 of 3 partitions have a leader that is up"},
+		{"/controller_epoch", "43", "running: broker 1 is the controller, epoch 43; 2 of 3 partitions have a live leader"},
 		{model.TopicPartitionStatePath(model.TP("u", 0)), `{"controller_epoch":43,"leader":1,"version":1,"leader_epoch":1,"isr":[1]}`, "done: broker 1 is the controller, epoch 43; every partition has a leader"},
 	} {
 		change(s, c.path, c.data, 10)

@@ -48,7 +48,7 @@ type RunOptions struct {
 }
 
 // notFollowed is the last word on a change with a Timeout of 0.
-const notFollowed = "not followed (--timeout 0), so the outcome is not known"
+const notFollowed = "not followed (--timeout 0), so the outcome is unknown"
 
 // stillFresh is the age up to which a plan that needs no confirmation is as current as a second one would be.
 const stillFresh = 250 * time.Millisecond
@@ -79,7 +79,7 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 		}
 		return end, err
 	case opt.Ask != nil && c.plan.electsNobody: // a script that has confirmed already gets the controller's answers
-		const why = "no leader can be elected now: nothing was written"
+		const why = "no leader can be elected now, so nothing was written"
 		return &Progress{State: "refused", Result: Partly, Text: why}, errors.New(why)
 	}
 	if c.a.Audit == nil {
@@ -93,7 +93,7 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 			return nil, err
 		}
 		if !p.Accepts(strings.TrimSpace(typed)) {
-			return nil, fmt.Errorf("you did not type %s: nothing was written", p.Asks())
+			return nil, fmt.Errorf("you did not type %s, so nothing was written", p.Asks())
 		}
 	}
 	if opt.Ask != nil || time.Since(c.planned) > stillFresh {
@@ -175,7 +175,7 @@ func (c *Operation) follow(opt *RunOptions, begun string) (*Progress, error) {
 }
 
 // errCutOff replaces the last progress of a change, which is out of date.
-var errCutOff = errors.New("the connection to ZooKeeper is lost, so the outcome is not known")
+var errCutOff = errors.New("the ZooKeeper connection was lost, so the outcome is unknown")
 
 func (a *Administrator) isCutOff() bool { return a.Conn.State().Phase != zkwatch.Connected }
 
@@ -227,7 +227,7 @@ func (c *Operation) send(ctx context.Context) (string, error) {
 	intent := c.plan.Plan
 	intent.Request = c.plan.recorded
 	if err := c.a.Audit.Intent(&intent, session); err != nil {
-		return "", fmt.Errorf("nothing was sent, because it could not be recorded first: %w", err)
+		return "", fmt.Errorf("nothing was sent because it could not be recorded first: %w", err)
 	}
 	text, err := c.ask(c.a.Ctx)
 	outcome := text
@@ -249,7 +249,7 @@ func (c *Operation) Look(s *state.Cluster, now time.Time) (state string, l model
 		return c.running.look(now)
 	}
 	if c.follower == nil {
-		return "done", model.PlanLine{At: now.UnixMilli(), Text: "the controller has answered"}, true
+		return "done", model.PlanLine{At: now.UnixMilli(), Text: "the controller has responded"}, true
 	}
 	o := c.abandonment.Load().progress()
 	if o == nil {

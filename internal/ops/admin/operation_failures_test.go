@@ -202,7 +202,7 @@ func TestTheEarlierOrderIsSavedOnlyForARealRunAndFirst(t *testing.T) {
 	}
 	r.options.Timeout = time.Millisecond
 	_, err := r.operation.newRun(t.Context(), r.options).run()
-	wantError(t, err, "nothing was written, because the earlier order could not be saved", false)
+	wantError(t, err, "nothing was written because the previous order could not be saved", false)
 }
 
 func TestTheConnectionOfADryRunCannotWrite(t *testing.T) {

@@ -65,7 +65,8 @@ func (a *Administrator) reassigning(plan PlanFunc) (*Operation, error) {
 		}
 		first := &refused[0]
 		end := &Progress{State: "partly", Result: Partly, Denied: refused,
-			Text: fmt.Sprintf("%d of %d refused, the first one %s: %s %s", len(refused), len(targets), first.TopicPartition, first.Error, first.Message)}
+			Text: fmt.Sprintf("%d of %d rejected, "+
+				"starting with %s: %s %s", len(refused), len(targets), first.TopicPartition, first.Error, first.Message)}
 		if len(refused) == len(targets) {
 			end.State, end.Result = "refused", Refused
 		}

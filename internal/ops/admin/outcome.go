@@ -31,7 +31,7 @@ func (t *replicaTally) add(ids []int32) {
 // text is as in: 3 replicas on brokers 1 and 2.
 func (t *replicaTally) text(preposition string) string {
 	if t.count == 0 {
-		return "no replica"
+		return "no replicas"
 	}
 	return fmt.Sprintf("%s %s %s", model.Plural(t.count, "replica"), preposition, state.NameFirstBrokers(slices.Sorted(maps.Keys(t.brokers)), brokersNamed))
 }
@@ -75,5 +75,5 @@ func (t *moveTally) add(now model.ReplicaAssignment, to []int32) {
 
 func (t *moveTally) String() string {
 	copied := t.copied.text("to") + t.copied.largestShare()
-	return fmt.Sprintf("In %s, this copies %s, and removes %s.", model.Plural(t.partitions, "partition"), copied, t.removed.text("from"))
+	return fmt.Sprintf("For %s, this will copy %s and remove %s.", model.Plural(t.partitions, "partition"), copied, t.removed.text("from"))
 }

@@ -173,19 +173,20 @@ func TestWhatIsRefused(t *testing.T) {
 		plan     planning
 		want     string
 	}{
-		"an illegal name":           {world(), Settings{}, creates(model.CreateTopic{Topic: "a b", Partitions: 1, ReplicationFactor: 1}), "topic name \"a b\""},
-		"a topic that exists":       {world(), Settings{}, creates(model.CreateTopic{Topic: "t", Partitions: 1, ReplicationFactor: 1}), "topic t already exists"},
-		"a name that collides":      {world("/brokers/topics/a.b", `{"version":1,"partitions":{"0":[1]}}`), Settings{}, creates(model.CreateTopic{Topic: "a_b", Partitions: 1, ReplicationFactor: 1}), "topic a.b already exists, and its metrics"},
+		"an illegal name":     {world(), Settings{}, creates(model.CreateTopic{Topic: "a b", Partitions: 1, ReplicationFactor: 1}), "topic name \"a b\""},
+		"a topic that exists": {world(), Settings{}, creates(model.CreateTopic{Topic: "t", Partitions: 1, ReplicationFactor: 1}), "topic t already exists"},
+		"a name that collides": {world("/brokers/topics/a.b", `{"version":1,"partitions":{"0":[1]}}`), Settings{}, creates(model.CreateTopic{Topic: "a_b", Partitions: 1, ReplicationFactor: 1}), "topic " +
+			"a.b already exists and would have the same metric names"},
 		"a name not yet free":       {world("/admin/delete_topics/t", ""), Settings{}, creates(model.CreateTopic{Topic: "t", Partitions: 1, ReplicationFactor: 1}), "topic t is being deleted"},
 		"a topic being deleted":     {world("/admin/delete_topics/new", ""), Settings{}, creates(valid), "topic new is being deleted"},
-		"too few brokers":           {world(), Settings{}, creates(model.CreateTopic{Topic: "new", Partitions: 1, ReplicationFactor: 4}), "larger than the number of available brokers (brokers that are up: 1,2,3)"},
+		"too few brokers":           {world(), Settings{}, creates(model.CreateTopic{Topic: "new", Partitions: 1, ReplicationFactor: 4}), "larger than the number of available brokers (live brokers: 1,2,3)"},
 		"no partitions":             {world(), Settings{}, creates(model.CreateTopic{Topic: "new", ReplicationFactor: 1}), "partitions must be larger than 0"},
 		"too many partitions":       {world(), Settings{}, creates(model.CreateTopic{Topic: "new", Partitions: 1 << 30, ReplicationFactor: 1}), "partitions do not fit into one znode"},
 		"growth by too many":        {world(), Settings{}, grows(model.AddPartitions{Topic: "t", Total: 1 << 30}), "partitions do not fit into one znode"},
 		"an unknown setting":        {world(), Settings{}, creates(model.CreateTopic{Topic: "new", Partitions: 1, ReplicationFactor: 1, Config: map[string]string{"retention": "5"}}), "unknown topic config name: retention"},
 		"a setting of wrong type":   {world(), Settings{}, creates(model.CreateTopic{Topic: "new", Partitions: 1, ReplicationFactor: 1, Config: map[string]string{"retention.ms": "x"}}), "retention.ms"},
 		"a broker twice":            {world(), Settings{}, creates(model.CreateTopic{Topic: "new", Assignment: [][]int32{{1, 1}}}), "the same broker twice"},
-		"unequal lists":             {world(), Settings{}, creates(model.CreateTopic{Topic: "new", Assignment: [][]int32{{1, 2}, {1}}}), "give all the same number"},
+		"unequal lists":             {world(), Settings{}, creates(model.CreateTopic{Topic: "new", Assignment: [][]int32{{1, 2}, {1}}}), "all need the same number"},
 		"a broker that is dead":     {world("/brokers/ids/3", absent), Settings{}, creates(model.CreateTopic{Topic: "new", Assignment: [][]int32{{3}}}), "broker 3 is down or does not exist; choose from 1,2"},
 		"a KRaft cluster":           {world("/controller", `{"version":2,"brokerid":3000,"timestamp":"1","kraftControllerEpoch":4}`), Settings{}, creates(valid), "KRaft controller 3000 (epoch 4)"},
 		"growth of no topic":        {world(), Settings{}, grows(model.AddPartitions{Topic: "tt", Total: 3}), "there is no topic tt"},
@@ -194,8 +195,8 @@ func TestWhatIsRefused(t *testing.T) {
 		"growth to as many":         {world(), Settings{}, grows(model.AddPartitions{Topic: "t", Total: 2}), "already has 2 partitions"},
 		"growth while moving":       {world("/brokers/topics/t", moving), Settings{}, grows(model.AddPartitions{Topic: "t", Total: 3}), "partition 0 is being reassigned (replicas 1,2,3, adding 3"},
 		"growth while deleted":      {world("/admin/delete_topics/t", ""), Settings{}, grows(model.AddPartitions{Topic: "t", Total: 3}), "topic t is being deleted"},
-		"growth by another factor":  {world(), Settings{}, grows(model.AddPartitions{Topic: "t", Total: 3, Assignment: [][]int32{{1}}}), "give all the same number"},
-		"growth by too few lists":   {world(), Settings{}, grows(model.AddPartitions{Topic: "t", Total: 4, Assignment: [][]int32{{1, 2}}}), "the replicas of 1 partition, and 2 will be new"},
+		"growth by another factor":  {world(), Settings{}, grows(model.AddPartitions{Topic: "t", Total: 3, Assignment: [][]int32{{1}}}), "all need the same number"},
+		"growth by too few lists":   {world(), Settings{}, grows(model.AddPartitions{Topic: "t", Total: 4, Assignment: [][]int32{{1, 2}}}), "specified replicas for 1 partition, but are adding 2"},
 		"growth of the offsets":     {world("/brokers/topics/__consumer_offsets", `{"version":1,"partitions":{"0":[1]}}`), Settings{}, grows(model.AddPartitions{Topic: "__consumer_offsets", Total: 3}), "cannot get more partitions"},
 		"deletion of no topic":      {world(), Settings{}, deletes("T"), "did you mean t?"},
 		"deletion twice":            {world("/admin/delete_topics/t", ""), Settings{}, deletes("t"), "topic t is being deleted"},
@@ -211,7 +212,7 @@ func TestWhatIsRefused(t *testing.T) {
 		"a move to a dead broker":   {world(), Settings{}, moves(to("t", 0, 2, 9)), "broker 9 is down or does not exist; choose from 1,2,3"},
 		"a move to nowhere":         {world(), Settings{}, moves(to("t", 0)), "no new replicas"},
 		"a move to one twice":       {world(), Settings{}, moves(to("t", 0, 2, 2)), "the same broker twice"},
-		"a move twice":              {world(), Settings{}, moves(to("t", 0, 2, 3), to("t", 0, 3, 2)), "in the list twice"},
+		"a move twice":              {world(), Settings{}, moves(to("t", 0, 2, 3), to("t", 0, 3, 2)), "listed twice"},
 		"a move while moving":       {world("/brokers/topics/t", moving), Settings{}, moves(to("t", 0, 2, 3)), "already being reassigned"},
 		"a move of nothing":         {world(), Settings{}, moves(), "the list of partitions is empty"},
 		"no controller to move":     {world("/controller", absent), Settings{}, (*Planner).MoveController, "there is no controller"},
@@ -255,11 +256,11 @@ func TestWhatIsSaidWithAPlan(t *testing.T) {
 		"deletion":  {dead, deletes("t"), []string{"ZooKeeper does not show delete.topic.enable"}},
 		"ignored":   {world("/config/brokers/<default>", `{"version":1,"config":{"delete.topic.enable":"false"}}`), deletes("t"), []string{"ZooKeeper does not show delete.topic.enable"}},
 		"election":  {world(), elects("t"), []string{"t-0: leader 2 -> 1"}},
-		"dead":      {dead, elects("t"), []string{"t-0: leader 2 stays: broker 1 is down", "1 partition left out"}},
+		"dead":      {dead, elects("t"), []string{"t-0: leader 2 stays: broker 1 is down", "1 partition skipped"}},
 		"out of it": {world("/brokers/topics/t/partitions/0/state", `{"controller_epoch":7,"leader":2,"version":1,"leader_epoch":3,"isr":[2]}`), elects("t"), []string{"broker 1 is not in sync"}},
 		"creation":  {world("/controller", absent), creates(model.CreateTopic{Topic: "n.w", Assignment: [][]int32{{3}}}), []string{"n.w-0: replicas 3", "topic id: yes, like the other topics", "do not distinguish", "no controller at the moment"}},
 		"moves":     {world(), moves(to("t", 0, 2, 3)), []string{"t-0: 1,2 -> 2,3, adding 3, removing 1"}},
-		"order":     {world(), moves(to("t", 0, 2, 1)), []string{"only in another order"}},
+		"order":     {world(), moves(to("t", 0, 2, 1)), []string{"reorder only"}},
 		"migrating": {world("/migration", "{}"), deletes("t"), []string{"/migration exists"}},
 	} {
 		p, err := c.plan(planner(c.tree, Settings{}))
@@ -281,11 +282,11 @@ func TestACLsOfNewZnodes(t *testing.T) {
 			t.Errorf("zookeeper.set.acl=%v: %+v, %v", set, p, err)
 		}
 		p, err = planner(world(), Settings{Broker: given(config.SetACL, fmt.Sprint(set)).Broker, Identity: true}).DeleteTopic("t")
-		if err != nil || strings.Contains(strings.Join(p.Warnings, "\n"), "everybody may change") {
+		if err != nil || strings.Contains(strings.Join(p.Warnings, "\n"), "anyone will be able to change") {
 			t.Errorf("zookeeper.set.acl=%v with an identity: %q, %v", set, p.Warnings, err)
 		}
 	}
-	if p, err := planner(world(), Settings{Identity: true}).DeleteTopic("t"); err != nil || !strings.Contains(strings.Join(p.Warnings, "\n"), "everybody may change") {
+	if p, err := planner(world(), Settings{Identity: true}).DeleteTopic("t"); err != nil || !strings.Contains(strings.Join(p.Warnings, "\n"), "anyone will be able to change") {
 		t.Errorf("an identity, and no server.properties: %q, %v", p.Warnings, err)
 	}
 }

@@ -172,7 +172,7 @@ func (d *draft) checkController() {
 	}
 	if z.Missing {
 		d.check(what, true, "it has no controller at the moment")
-		d.warn("there is no controller at the moment: nothing happens until one is elected")
+		d.warn("there is no controller at the moment, so nothing will happen until one is elected")
 	} else if reg, err := model.DecodeControllerRegistration(z.Path, z.Data); err != nil {
 		d.check(what, false, "%v", err)
 	} else if reg.IsKRaft() {
@@ -314,7 +314,8 @@ func (d *draft) checkSize(advice string) {
 		size += len(d.plan.Writes[i].Op.Data) + len(d.plan.Writes[i].Op.Path) + 128
 	}
 	if size > maxRequest {
-		d.check("ZooKeeper accepts it in one transaction", false, "the change has %d bytes, but ZooKeeper accepts only 1048575 at once (jute.maxbuffer): %s", size, advice)
+		d.check("the change fits in one "+
+			"ZooKeeper transaction", false, "the change is %d bytes, but ZooKeeper accepts only 1048575 at once (jute.maxbuffer): %s", size, advice)
 	}
 }
 
@@ -383,7 +384,8 @@ func (d *draft) notDeleted(topic string) bool {
 	if z.Missing {
 		return d.check(what, true, "%s does not exist", z.Path)
 	}
-	return d.check(what, false, "topic %s is being deleted. Wait until it is gone, or see what it waits for: kstate why %s", topic, model.Subject{Kind: model.TopicSubject, Topic: topic}.Arguments())
+	return d.check(what, false, "topic %s is being deleted. Wait until it is gone, or see what is blocking it: "+
+		"kstate why %s", topic, model.Subject{Kind: model.TopicSubject, Topic: topic}.Arguments())
 }
 
 func (p *Planner) draw() (id model.Uuid) {
@@ -416,11 +418,12 @@ func withRack(brokers []model.Broker) (n int) {
 func (d *draft) spread(brokers []model.Broker, n, factor, first, start, shift int) [][]int32 {
 	lists, err := engine.PlaceReplicas(brokers, n, factor, first, start, shift)
 	if racks := withRack(brokers); err != nil && 0 < racks && racks < len(brokers) {
-		d.check("the replicas can be placed", false, "only %d of %d brokers have a rack, and then Kafka cannot choose: choose the brokers yourself with --replica-assignment", racks, len(brokers))
+		d.check("the replicas can be placed", false, "only %d of %d brokers have a rack, so Kafka cannot place the replicas; choose the "+
+			"brokers yourself with --replica-assignment", racks, len(brokers))
 		return nil
 	}
 	if err != nil {
-		d.check("the replicas can be placed", false, "%v (brokers that are up: %s)", err, model.IDsOrNone(model.BrokerIDs(brokers)))
+		d.check("the replicas can be placed", false, "%v (live brokers: %s)", err, model.IDsOrNone(model.BrokerIDs(brokers)))
 		return nil
 	}
 	d.check("the replicas can be placed", true, "on brokers %s", model.JoinIDs(model.BrokerIDs(brokers)))

@@ -16,7 +16,7 @@ import (
 
 const namesShown = 12
 
-const goesOn = "a controller works afterwards"
+const goesOn = "a controller will work afterwards"
 
 // The stages of making a plan, by their ends.
 const (
@@ -30,7 +30,7 @@ const (
 
 // CountStages shows how far each plan is from now on, until the task is ended.
 func (a *Administrator) CountStages() *progress.Task {
-	a.stages = progress.Begin(a.Ctx, "planning, and trying the plan on a copy", progress.Stages)
+	a.stages = progress.Begin(a.Ctx, "planning and testing on a copy", progress.Stages)
 	a.reached(0)
 	return a.stages
 }
@@ -162,7 +162,8 @@ func (p *Plan) rate(d *whatif.Difference, unproven []model.TopicPartition) {
 	if len(d.Lost)+len(d.Guessed)+len(deleted) > 0 {
 		p.Risk = model.MayLoseData
 	} else if unproven != nil {
-		p.warnOf(lossOfService, "a copy can't show what this does, because the brokers don't follow the znodes of %s. See: kstate audit --ask-brokers", model.FirstOf(unproven, namesShown, ", "))
+		p.warnOf(lossOfService, "a copy can't show what this does, because the brokers disagree with the znodes for %s. See: kstate "+
+			"audit --ask-brokers", model.FirstOf(unproven, namesShown, ", "))
 	} else if p.Risk == model.Untested {
 		p.Risk = model.NoDataLoss
 	}
@@ -205,7 +206,7 @@ func (c *takeoverCheck) try(ctx context.Context, s situation) error {
 	for _, stop := range stops {
 		at := cmp.Or(stop.Path, stop.Err)
 		if !slices.ContainsFunc(old, func(t state.ZnodeError) bool { return t.Path == stop.Path }) {
-			c.plan.Check(goesOn, false, "afterwards no broker could become the controller: each would fail at "+at)
+			c.plan.Check(goesOn, false, "afterwards, no broker could become the controller: startup would fail on "+at)
 			return nil
 		}
 		c.blocker = at
@@ -215,11 +216,12 @@ func (c *takeoverCheck) try(ctx context.Context, s situation) error {
 
 func (c *takeoverCheck) report() {
 	if c.blocker == "" {
-		c.plan.Check(goesOn, true, "tested on a copy of the topics concerned, also with a new controller")
+		c.plan.Check(goesOn, true, "tested on a copy of the affected topics, including a failover")
 		return
 	}
-	c.plan.Check("the current controller works afterwards", true, "tested on a copy")
-	c.plan.Warnings = append(c.plan.Warnings, "with or without this change, no other broker can become the controller: each fails at "+c.blocker+". See: kstate why controller")
+	c.plan.Check("the current controller will work afterwards", true, "tested on a copy")
+	c.plan.Warnings = append(c.plan.Warnings, "with or without this change, no other broker can become the controller: "+
+		"startup fails on "+c.blocker+". See: kstate why controller")
 }
 
 func (p *Plan) movesController() bool {
@@ -247,26 +249,27 @@ func refuseHarm(p *Plan, d *whatif.Difference) {
 	}
 	_, asksToMove := p.Ask.(*model.AlterPartitionReassignments)
 	if (asksToMove || wrote(p, model.OpCreate, model.ReassignPartitionsPath)) && len(d.Offline) > 0 {
-		p.Check("each partition keeps a leader", false, "the only replica in sync would be removed from "+model.FirstOf(d.Offline, namesShown, ", "))
+		p.Check("each partition keeps a leader", false, "the only in-sync replica would be removed from "+model.FirstOf(d.Offline, namesShown, ", "))
 	}
 }
 
 // describe adds to a plan what has become of the cluster.
 func describe(p *Plan, d *whatif.Difference, before, after situation) {
 	if len(d.Lost) > 0 {
-		p.warnOf(lossOfRecords, "leaders are elected that are not in sync, and records are LOST: %s", model.FirstOf(d.Lost, namesShown, ", "))
+		p.warnOf(lossOfRecords, "out-of-sync replicas will be elected, and records will be LOST: %s", model.FirstOf(d.Lost, namesShown, ", "))
 	}
 	if len(d.Guessed) > 0 {
-		p.warnOf(lossOfRecords, "records are LOST if the new leader was not in sync, which ZooKeeper no longer shows: %s", model.FirstOf(d.Guessed, namesShown, ", "))
+		p.warnOf(lossOfRecords, "records will be LOST if the new leader was not in sync, "+
+			"which ZooKeeper no longer shows: %s", model.FirstOf(d.Guessed, namesShown, ", "))
 	}
 	for _, topic := range d.Erased {
 		if !slices.Contains(d.Gone, topic) {
 			p.Expect = append(p.Expect, whoDeletes(before.cluster, topic))
 		}
 		if effect := rules.IfDeleted(topic); effect != "" {
-			p.warnOf(lossOfRecords, "the deletion of %s goes on: %s", topic, effect)
+			p.warnOf(lossOfRecords, "the deletion of %s will continue: %s", topic, effect)
 		} else if p.failover && !slices.Contains(d.Gone, topic) {
-			p.warnOf(lossOfRecords, "the deletion of %s goes on, and deletes records", topic)
+			p.warnOf(lossOfRecords, "the deletion of %s will continue and delete records", topic)
 		}
 	}
 	var refused []model.TopicPartition
@@ -274,24 +277,26 @@ func describe(p *Plan, d *whatif.Difference, before, after situation) {
 		refused = append(refused, r.TopicPartition)
 	}
 	if refused != nil {
-		p.warnOf(lossOfService, "afterwards ZooKeeper looks healthy, but brokers don't follow the controller for %s. See: kstate audit", model.FirstOf(slices.Compact(refused), namesShown, ", "))
+		p.warnOf(lossOfService, "afterwards ZooKeeper will look healthy, but brokers will ignore the controller for %s. See: "+
+			"kstate audit", model.FirstOf(slices.Compact(refused), namesShown, ", "))
 	}
 	if len(d.Online) > 0 {
 		p.Expect = append(p.Expect, model.ExpectOnline+model.FirstOf(d.Online, namesShown, ", "))
 		if !before.snap.Brokers.Asked() {
-			p.Notes = append(p.Notes, "a partition stays offline if its log directory has failed, which only the brokers show (--ask-brokers)")
+			p.Notes = append(p.Notes, "a partition will stay offline if its log directory has failed, which only the brokers can report "+
+				"(--ask-brokers)")
 		}
 	}
 	for _, topic := range d.Gone {
 		switch marker := model.DeleteTopicPath(topic); {
 		case wrote(p, model.OpCreate, marker):
-			p.Expect = append(p.Expect, "nothing blocks the deletion")
+			p.Expect = append(p.Expect, "nothing is blocking the deletion")
 		case wrote(p, model.OpDelete, marker):
-			p.warnOf(lossOfRecords, "nothing in ZooKeeper blocks the deletion of %s: it may finish before you cancel it", topic)
+			p.warnOf(lossOfRecords, "nothing in ZooKeeper is blocking the deletion of %s, so it may finish before you cancel it", topic)
 		case p.continuingDeletes(topic):
-			p.warnOf(lossOfRecords, "the deletion of %s waits only for the pause: it goes on, and deletes all records", topic)
+			p.warnOf(lossOfRecords, "only the pause is holding back the deletion of %s; it will continue and delete all records", topic)
 		default:
-			p.warnOf(lossOfRecords, "a blocked deletion resumes: %s is deleted", topic)
+			p.warnOf(lossOfRecords, "a blocked deletion will resume: %s will be deleted", topic)
 		}
 	}
 	said := map[string]bool{}
@@ -336,7 +341,7 @@ func checkFailover(ctx context.Context, p *Plan, s situation) error {
 		p.warnOf(lossOfRecords, "%s", text)
 	}
 	if more := len(damage) - namesShown; more > 0 {
-		p.warnOf(lossOfRecords, "and %d more like these: kstate audit lists them", more)
+		p.warnOf(lossOfRecords, "and %d more like these (see kstate audit)", more)
 	}
 	return nil
 }

@@ -31,12 +31,12 @@ func warnOfCopying(p *Plan, s *state.Cluster) {
 	rest := "the data"
 	if throttled != nil {
 		rest = "the other data"
-		p.warn("a throttle that is already set limits the copying of %s: %s. kafka-configs can change it", model.FirstOf(throttled, listed, ", "), limit)
+		p.warn("an existing throttle will limit replication for %s: %s. Use kafka-configs to change it", model.FirstOf(throttled, listed, ", "), limit)
 	}
 	if lack != nil {
-		p.warnOf(sideEffect, "it is not known whether a throttle limits the copying of %s: %s", rest, lack.Why())
+		p.warnOf(sideEffect, "kstate can't tell whether a throttle will limit how fast %s is copied: %s", rest, lack.Why())
 	} else if len(throttled) < len(p.copies) {
-		p.warnOf(sideEffect, "%s is copied at full speed%s", rest, howToThrottle(p))
+		p.warnOf(sideEffect, "%s will be copied at full speed%s", rest, howToThrottle(p))
 	}
 }
 
@@ -61,7 +61,7 @@ func warnOfLaggingReplicas(p *Plan, after *model.View) (heldUp map[string]bool) 
 	}
 	if partitions != nil {
 		slices.Sort(brokers)
-		p.warn("the reassignment of %s waits for the replicas that are out of sync on %s", model.FirstOf(partitions, listed, ", "), state.NameBrokers(slices.Compact(brokers)))
+		p.warn("the reassignment of %s will wait for the out-of-sync replicas on %s", model.FirstOf(partitions, listed, ", "), state.NameBrokers(slices.Compact(brokers)))
 	}
 	return heldUp
 }
@@ -71,7 +71,7 @@ func howToThrottle(p *Plan) string {
 	case p.byTool:
 		return " unless you throttle it"
 	case p.repair != nil:
-		return "; --out FILE saves the plan instead, and prints commands with a throttle"
+		return "; pass --out FILE to save the plan and print throttled commands instead"
 	}
 	return "; kafka-reassign-partitions --throttle can limit it"
 }
@@ -118,9 +118,10 @@ func whoDeletes(s *state.Cluster, topic string) string {
 		}
 	}
 	if len(now) == 0 {
-		return fmt.Sprintf("the logs of %s are deleted as soon as the controller reaches %s", topic, state.NameBrokers(slices.Sorted(maps.Keys(later))))
+		return fmt.Sprintf("the logs for %s will be deleted as soon as "+
+			"the controller reaches %s", topic, state.NameBrokers(slices.Sorted(maps.Keys(later))))
 	}
-	text := fmt.Sprintf("the logs of %s are deleted now on %s", topic, state.NameBrokers(slices.Sorted(maps.Keys(now))))
+	text := fmt.Sprintf("the logs for %s will be deleted immediately on %s", topic, state.NameBrokers(slices.Sorted(maps.Keys(now))))
 	switch ids := slices.Sorted(maps.Keys(later)); {
 	case len(ids) == 1:
 		text += fmt.Sprintf(", and on broker %d when it is back", ids[0])

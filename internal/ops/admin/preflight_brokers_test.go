@@ -63,7 +63,7 @@ func TestAPlanKnowsWhatAuditKnows(t *testing.T) {
 	}{
 		"election, stalled":  {stalled, elects("t"), "Not possible", "no data loss"},
 		"drain, stalled":     {stalled, drains(2, ""), "t-1: leader 2 -> 3", "t-0: leader"},
-		"cancel, stalled":    {stalledInMove, cancel, "This can lose data", "no data loss"},
+		"cancel, stalled":    {stalledInMove, cancel, "This can cause data loss", "no data loss"},
 		"drain, rejecting":   {rejecting, drains(2, ""), "t-0: leader 2 -> 1", "t-1: leader"},
 		"move, rejecting":    {rejecting, moves(to("t", 0, 3)), "broker 3 must not become the leader", "no data loss"},
 		"topic, rejecting":   {rejecting, creates(model.CreateTopic{Topic: "new", Assignment: [][]int32{{3, 1}}}), "broker 3 must not become the leader", "no data loss"},
@@ -72,12 +72,12 @@ func TestAPlanKnowsWhatAuditKnows(t *testing.T) {
 		"controller, edited": {edited, (*Planner).MoveController, "Not tested", "no data loss"},
 		"reorder, odd ISR":   {strangerInISR, moves(to("t", 0, 2, 1)), "broker 3 is in the ISR without being a replica", "no data loss"},
 		"request, Kafka 2.3": {old, drains(2, "a broker"), "Kafka before 2.4 has no request", "no data loss"},
-		"no throttle":        {world().Snapshot(), moves(to("t", 0, 2, 3)), "full speed", "already set"},
+		"no throttle":        {world().Snapshot(), moves(to("t", 0, 2, 3)), "full speed", "an existing throttle"},
 		"nothing to copy":    {world().Snapshot(), moves(to("t", 0, 2)), "no data loss", "full speed"},
 		"throttle":           {world("/config/topics/t", listed, "/config/brokers/3", rate).Snapshot(), moves(to("t", 0, 2, 3)), "at most 1024 bytes", "full speed"},
-		"hidden throttle":    {world("/config/topics/t", listed, "/config/brokers", "NOAUTH").Snapshot(), moves(to("t", 0, 2, 3)), "not known whether a throttle", "full speed"},
+		"hidden throttle":    {world("/config/topics/t", listed, "/config/brokers", "NOAUTH").Snapshot(), moves(to("t", 0, 2, 3)), "kstate can't tell whether a throttle", "full speed"},
 		"stuck deletion": {answering(world("/brokers/ids/3", absent), func(*state.BrokerAnswers) {}), deletes("t"),
-			"deleted now on brokers 1 and 2, and on broker 3 when it is back", "still on"},
+			"deleted immediately on brokers 1 and 2, and on broker 3 when it is back", "still on"},
 	} {
 		p, err := prepared(t, c.snap, c.plan)
 		if err != nil {

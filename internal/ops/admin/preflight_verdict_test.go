@@ -28,12 +28,12 @@ func TestTheVerdictOfAPreflight(t *testing.T) {
 		want string // in the summary, or in the error
 	}{
 		"no controller can start":      {world("/brokers/ids/one", "x"), failover, "Not possible"},
-		"the next one damages a topic": {world("/brokers/topics/u", `{"version":1,"partitions":{"0":[3]}}`), failover, "This can lose data"},
+		"the next one damages a topic": {world("/brokers/topics/u", `{"version":1,"partitions":{"0":[3]}}`), failover, "This can cause data loss"},
 		"a state is hidden":            {world(stateOfT0, "NOAUTH"), failover, "cannot test the plan"},
 		"a move is waiting": {world(model.ReassignPartitionsPath, `{"version":1,"partitions":[]}`), drains(2, ""),
 			"has not finished the last reassignment"},
 		"a move removes the last leader": {deadFollower, unchecked(model.Op{Kind: model.OpCreate, Path: model.ReassignPartitionsPath,
-			Data: model.EncodeReassignPartitions([]model.PartitionReassignment{to("t", 0, 1)})}), "the only replica in sync would be removed"},
+			Data: model.EncodeReassignPartitions([]model.PartitionReassignment{to("t", 0, 1)})}), "the only in-sync replica would be removed"},
 	} {
 		p, err := prepared(t, c.tree.Snapshot(), c.plan)
 		have := fmt.Sprint(err)
@@ -65,9 +65,9 @@ func TestAPreflightEndsAtItsFirstRefusal(t *testing.T) {
 	}{
 		"a takeover before the write": {world("/brokers/ids/one", "x"), unchecked(model.Op{Kind: model.OpDelete, Path: model.ControllerPath, Version: -1}),
 			"no other broker can become the controller"},
-		"a takeover after the write":  {laterEpoch, writesMove(2, 3), "each would fail at /admin/reassign_partitions"},
-		"the change":                  {deadFollower, writesMove(1), "the only replica in sync would be removed"},
-		"a takeover after the change": {laterEpoch, requestsMove, "each would fail at /brokers/topics/t"},
+		"a takeover after the write":  {laterEpoch, writesMove(2, 3), "startup would fail on /admin/reassign_partitions"},
+		"the change":                  {deadFollower, writesMove(1), "the only in-sync replica would be removed"},
+		"a takeover after the change": {laterEpoch, requestsMove, "startup would fail on /brokers/topics/t"},
 	} {
 		p, err := prepared(t, c.tree.Snapshot(), c.plan)
 		if err != nil {
@@ -109,12 +109,12 @@ func TestEveryLossOfATrialIsRatedAndNamed(t *testing.T) {
 		risk    model.Risk
 		warning string
 	}{
-		{whatif.Difference{Lost: []model.TopicPartition{t0}}, model.MayLoseData, "records are LOST: t-0"},
+		{whatif.Difference{Lost: []model.TopicPartition{t0}}, model.MayLoseData, "records will be LOST: t-0"},
 		{whatif.Difference{Guessed: []model.TopicPartition{t0}}, model.MayLoseData, "LOST if the new leader was not in sync"},
-		{whatif.Difference{Erased: []string{model.GroupMetadataTopic}}, model.MayLoseData, "the deletion of __consumer_offsets goes on"},
-		{whatif.Difference{Gone: []string{"t"}}, model.MayLoseData, "a blocked deletion resumes"},
+		{whatif.Difference{Erased: []string{model.GroupMetadataTopic}}, model.MayLoseData, "the deletion of __consumer_offsets will continue"},
+		{whatif.Difference{Gone: []string{"t"}}, model.MayLoseData, "a blocked deletion will resume"},
 		{whatif.Difference{Gone: []string{"u"}}, model.MayLoseData, "it may finish before you cancel it"},
-		{whatif.Difference{Defiant: []whatif.Defiance{{Replica: model.Replica{TopicPartition: t0}}}}, model.NoDataLoss, "don't follow the controller for t-0"},
+		{whatif.Difference{Defiant: []whatif.Defiance{{Replica: model.Replica{TopicPartition: t0}}}}, model.NoDataLoss, "will ignore the controller for t-0"},
 	} {
 		p := &Plan{}
 		p.Writes = []model.PlannedWrite{{Op: model.Op{Kind: model.OpDelete, Path: model.DeleteTopicPath("u")}}}

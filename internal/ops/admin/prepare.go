@@ -53,7 +53,7 @@ func (c *Operation) makePlan() (*Plan, error) {
 		err = a.preflight(p)
 	}
 	if e, ok := errors.AsType[*whatif.WriteError](err); ok && e.Conflict() { // the copy is read after the plan was made
-		p.Check("the cluster has not changed since the plan", false, e.Path+" has changed while the plan was made: try again")
+		p.Check("the cluster has not changed since the plan", false, e.Path+" changed during planning; try again")
 		return p, nil
 	}
 	if _, ok := errors.AsType[*ReadError](err); ok {
@@ -81,10 +81,10 @@ func catchUp(ctx context.Context, conn *zkwatch.Conn) error {
 func (c *Operation) recheck() error {
 	now, err := c.makePlan()
 	if err = cmp.Or(c.a.Ctx.Err(), err); err != nil {
-		return fmt.Errorf("nothing was written, because the plan could not be checked again: %w", err)
+		return fmt.Errorf("nothing was written because the plan could not be checked again: %w", err)
 	}
 	if changed := whatChanged(c.plan, now); changed != "" {
-		return fmt.Errorf("nothing was written, because the cluster has changed since the plan: %s. Try again to see the new plan", changed)
+		return fmt.Errorf("nothing was written because the cluster has changed since the plan: %s. Try again to see the new plan", changed)
 	}
 	now.Number = c.plan.Number
 	now.OrderFile, now.file = c.plan.OrderFile, c.plan.file // the default name has the time in it

@@ -39,7 +39,7 @@ func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 	}
 	release, smaller := d.release(), splitTheChange+", for example with --topic"
 	if !release.Lacks(model.IBP_2_4_IV0) {
-		smaller = "give --bootstrap-server, so that kstate asks the controller instead, or " + smaller
+		smaller = "pass --bootstrap-server so that kstate asks the controller instead, or " + smaller
 	}
 	d.checkSize(smaller)
 	d.plan.Outcome = d.moved.String()
@@ -77,7 +77,7 @@ func (d *draft) onlyReorders(list []model.PartitionReassignment, via string) boo
 	}
 	slices.SortFunc(changes, func(a, b model.LeaderChange) int { return a.Compare(b.TopicPartition) })
 	d.plan.Leaders = &model.LeaderPlan{What: d.plan.What, Changes: changes}
-	d.plan.Outcome = model.Plural(len(changes), "reordered partition") + ". No data is copied."
+	d.plan.Outcome = model.Plural(len(changes), "reordered partition") + ". No data will be copied."
 	d.inBatches(c, changes, via, func(d *draft) (*model.View, *model.LeaderPlan) { return d.surveyOf(tps).View, &model.LeaderPlan{} })
 	return true
 }
@@ -125,11 +125,12 @@ func (d *draft) judgeReassignment(list []model.PartitionReassignment, names []st
 		case !there:
 			d.check("the partitions exist", false, "there is no partition %s", e.TopicPartition)
 		case len(e.Replicas) == 0:
-			d.check("the new replicas are valid", false, "no new replicas are given for %s", e.TopicPartition)
+			d.check("the new replicas are valid", false, "no new replicas were specified for %s", e.TopicPartition)
 		case model.Repeats(e.Replicas):
-			d.check("the new replicas are valid", false, "the new replicas of %s contain the same broker twice: %s", e.TopicPartition, model.JoinIDs(e.Replicas))
+			d.check("the new replicas are valid", false, "the new replicas for %s contain the "+
+				"same broker twice: %s", e.TopicPartition, model.JoinIDs(e.Replicas))
 		case now.IsBeingReassigned():
-			d.check("the partitions are not being reassigned", false, "%s is already being reassigned (replicas %s, adding %s, removing %s). Wait until that is done, or give --bootstrap-server to replace it", e.TopicPartition, model.JoinIDs(now.Replicas), model.IDsOrNone(now.Adding), model.IDsOrNone(now.Removing))
+			d.check("the partitions are not being reassigned", false, "%s is already being reassigned (replicas %s, adding %s, removing %s). Wait until that is done, or pass --bootstrap-server to replace it", e.TopicPartition, model.JoinIDs(now.Replicas), model.IDsOrNone(now.Adding), model.IDsOrNone(now.Removing))
 		default:
 			if slices.Equal(now.Replicas, e.Replicas) && requested[e.TopicPartition] == nil {
 				same++
@@ -152,7 +153,7 @@ func (d *draft) judgeReassignment(list []model.PartitionReassignment, names []st
 // listedOnce checks that a partition was not seen before, and notes it.
 func (d *draft) listedOnce(tp model.TopicPartition, seen map[model.TopicPartition]bool) bool {
 	if seen[tp] {
-		return d.check("each partition is in the list once", false, "%s is in the list twice", tp)
+		return d.check("each partition is listed once", false, "%s is listed twice", tp)
 	}
 	seen[tp] = true
 	return true
@@ -219,7 +220,8 @@ func (d *draft) warnOfLoad(moves []model.PartitionReassignment) {
 	}
 	running, unread := d.runningMoves()
 	if others := slices.DeleteFunc(running, func(tp model.TopicPartition) bool { return own[tp] }); len(others) > 0 {
-		d.warnOf(sideEffect, "other partitions are being reassigned, and this reassignment adds to the load: %s", model.FirstOf(others, listed, ", "))
+		d.warnOf(sideEffect, "other partitions are being reassigned, "+
+			"and this reassignment will add to the load: %s", model.FirstOf(others, listed, ", "))
 	}
 	if len(unread) > 0 {
 		d.note("kstate cannot tell whether these topics are being reassigned, because it cannot read them: %s", model.FirstOf(unread, listed, ", "))
@@ -265,7 +267,7 @@ func changeOf(from, to []int32) string {
 		text += ", removing " + model.JoinIDs(removed)
 	}
 	if text == "" && !slices.Equal(from, to) {
-		text = ", only in another order"
+		text = ", reorder only"
 	}
 	return text
 }

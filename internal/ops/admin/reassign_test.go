@@ -17,9 +17,9 @@ func TestMovesAreJudgedAlikeBothWays(t *testing.T) {
 		refused bool
 		says    string
 	}{
-		{"a partition twice", absent, [][]int32{{2, 3}, {3, 1}}, true, "t-0 is in the list twice"},
+		{"a partition twice", absent, [][]int32{{2, 3}, {3, 1}}, true, "t-0 is listed twice"},
 		{"fewer replicas", absent, [][]int32{{3}}, false, "t-0 has 2 replicas and will have 1"},
-		{"another move runs", moving, [][]int32{{2, 3}}, false, "adds to the load: u-0"},
+		{"another move runs", moving, [][]int32{{2, 3}}, false, "will add to the load: u-0"},
 		{"another topic is closed", "NOAUTH", [][]int32{{2, 3}}, false, "cannot read them: u"},
 	} {
 		var list []model.PartitionReassignment
@@ -57,7 +57,7 @@ func TestOnlyTheOrderMayChangeWhileABrokerIsDown(t *testing.T) {
 
 func TestAnElectionThatFailsIsWarnedOf(t *testing.T) {
 	plan, err := planner(world("/brokers/ids/1", absent), Settings{}).Elect(model.PreferredStrategy, "t", nil, "")
-	if err != nil || !strings.Contains(strings.Join(plan.Warnings, "\n"), "cannot be elected now: t-0") {
+	if err != nil || !strings.Contains(strings.Join(plan.Warnings, "\n"), "no leader can be elected right now for 1 partition: t-0") {
 		t.Errorf("%+v, %v", plan, err)
 	}
 }

@@ -97,9 +97,9 @@ func (p *Plan) warnOfRefilling(v *model.View, goal placement.Goal) {
 	}
 	advice := ""
 	if goal.Replace != nil {
-		advice = ". To avoid that, give --replace-broker " + model.JoinIDs(slices.Concat(goal.Replace, refilled))
+		advice = ". To avoid that, pass --replace-broker " + model.JoinIDs(slices.Concat(goal.Replace, refilled))
 	}
-	p.warn("running reassignments take every replica off %s, and this puts new ones there%s", state.NameBrokers(refilled), advice)
+	p.warn("running reassignments are moving every replica off %s, but this will put new ones there%s", state.NameBrokers(refilled), advice)
 }
 
 // noSuchBrokers describes ids that are mistyped, or whose brokers have been replaced and stopped already.
@@ -147,7 +147,7 @@ func (d *draft) planRepair(repair *Repair, left []string, via string) (plan *Pla
 	plan.repair = repair
 	plan.Expect = slices.Insert(plan.Expect, 0, copySummary(plan.copies))
 	if len(repair.Running) > 0 && plan.follower != nil {
-		plan.Outcome += fmt.Sprintf(" It also waits for %s.", model.Plural(len(repair.Running), "running reassignment"))
+		plan.Outcome += fmt.Sprintf(" It will also wait for %s.", model.Plural(len(repair.Running), "running reassignment"))
 		plan.Notes = append(plan.Notes, stillMoving(repair.Running))
 		plan.followMoves(plan.Follow, slices.Concat(repair.Moves, repair.Running))
 	}
@@ -163,10 +163,10 @@ func (d *draft) planRepair(repair *Repair, left []string, via string) (plan *Pla
 // leaveUndone says why a repair leaves out some partitions.
 func (p *Plan) leaveUndone(reasons []string) {
 	for _, reason := range reasons {
-		p.warn("left out: %s", reason)
+		p.warn("skipped: %s", reason)
 	}
 	if reasons != nil {
-		p.shortfall = "left out: " + strings.Join(reasons, "; ")
+		p.shortfall = "skipped: " + strings.Join(reasons, "; ")
 	}
 }
 
@@ -178,13 +178,13 @@ func copySummary(copies []model.PartitionReassignment) string {
 		}
 	}
 	if len(added) == 0 {
-		return "no data is copied"
+		return "no data will be copied"
 	}
 	var shares []string
 	for _, id := range slices.Sorted(maps.Keys(added)) {
 		shares = append(shares, fmt.Sprintf("%d to broker %d", added[id], id))
 	}
-	return fmt.Sprintf("this copies the data of %s: %s", model.Plural(len(copies), "partition"), strings.Join(shares, ", "))
+	return fmt.Sprintf("this will copy data for %s: %s", model.Plural(len(copies), "partition"), strings.Join(shares, ", "))
 }
 
 func (r *Repair) reasonsLeftOut(goal placement.Goal) (reasons []string) {
@@ -222,7 +222,7 @@ func (r *Repair) explain(obstacle placement.Obstacle, first model.TopicPartition
 		return "Kafka does not reassign a topic that is being deleted. " + see
 	case placement.NoLeader:
 		if !r.hasReplicaUp(first) {
-			return "no replica is up to copy from, so no election helps. " + see
+			return "there is no live replica to copy from, so an election won't help. " + see
 		}
 		return "there is no leader to copy from, so an election must come first. " + see
 	case placement.ReplicaDown:
@@ -232,7 +232,7 @@ func (r *Repair) explain(obstacle placement.Obstacle, first model.TopicPartition
 	if goal.Replace == nil || goal.AllowFewer {
 		return fmt.Sprintf("too few brokers can take a replica (up: %s). Add a broker", remaining)
 	}
-	return fmt.Sprintf("too few brokers remain (%s). Add a broker, or give --allow-fewer-replicas", remaining)
+	return fmt.Sprintf("too few brokers remain (%s). Add a broker, or pass --allow-fewer-replicas", remaining)
 }
 
 // WithoutDeadBrokers only removes the replicas on brokers that are down from the partitions of the repair. That

@@ -29,10 +29,10 @@ func (d *draft) ask(what, via string, lines []string, r model.Request) {
 }
 
 // throughZooKeeper is the other way for a change that a znode can request, too.
-const throughZooKeeper = "give --ask-brokers instead of --bootstrap-server, so that kstate writes to ZooKeeper"
+const throughZooKeeper = "pass --ask-brokers instead of --bootstrap-server, so that kstate writes to ZooKeeper"
 
 // abandonMoves is the other way for a cancellation.
-const abandonMoves = "wait for it, or abandon all moves: delete " + model.ReassignPartitionsPath + ", then move the controller. The partitions then keep both their old and their new replicas"
+const abandonMoves = "wait for it, or abandon all moves: delete " + model.ReassignPartitionsPath + ", then move the controller. The partitions will then keep both their old and new replicas"
 
 // checkRequest refuses a request that the controller lacks, and names the other way. Both of kstate's requests came
 // with Kafka 2.4: AlterPartitionReassignments, and ElectLeaders with a type.
@@ -42,10 +42,10 @@ func (d *draft) checkRequest(via, purpose, otherWay string) bool {
 	}
 	release := d.controllerRelease()
 	if release.Lacks(model.IBP_2_4_IV0) {
-		return d.check("the controller takes the request", false, "Kafka before 2.4 has no request %s, and the controller runs %s: %s", purpose, release, otherWay)
+		return d.check("the controller supports the request", false, "Kafka before 2.4 has no request %s, and the controller runs %s: %s", purpose, release, otherWay)
 	}
 	if !release.Has(model.IBP_2_4_IV0) {
-		d.warn("the request %s needs Kafka 2.4, and the controller's release is not known (%s). If it is older, %s", purpose, release, otherWay)
+		d.warn("the request %s needs Kafka 2.4, and the controller's release is unknown (%s). If it is older, %s", purpose, release, otherWay)
 	}
 	return true
 }
@@ -141,7 +141,7 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 		return d.done()
 	}
 	if d.replaced != nil {
-		d.warn("this replaces the running reassignment of %s", model.FirstOf(d.replaced, listed, ", "))
+		d.warn("this will replace the running reassignment of %s", model.FirstOf(d.replaced, listed, ", "))
 	}
 	if cancels < len(list) {
 		d.warnOfLoad(moves)
@@ -208,13 +208,13 @@ func (d *draft) movesTheOldWay(tp model.TopicPartition, a *model.TopicAssignment
 func (p *Plan) SameCluster(id, via string) {
 	saw := fmt.Sprintf("%s belongs to cluster %s", via, id)
 	if id != p.ClusterID {
-		saw += fmt.Sprintf(", but ZooKeeper to %s: check the addresses", p.ClusterID)
+		saw += fmt.Sprintf(", but ZooKeeper belongs to %s; check the addresses", p.ClusterID)
 	}
 	p.Check("the brokers belong to this cluster", id == p.ClusterID, saw)
 }
 
 // NoCancelFromOutside is why a reassignment can't be cancelled by writing znodes.
-const NoCancelFromOutside = "only the controller can cancel a running reassignment: give --bootstrap-server"
+const NoCancelFromOutside = "only the controller can cancel a running reassignment; pass --bootstrap-server"
 
 // NoWayFromOutside is why a strategy cannot be requested on a live cluster, and what to do
 // instead; empty if it can.
@@ -226,12 +226,13 @@ func NoWayFromOutside(s model.Strategy, wire bool) string {
 		if wire {
 			return ""
 		}
-		return "you cannot ask for an unclean election through ZooKeeper: give --bootstrap-server"
+		return "an unclean election can't be requested through ZooKeeper; pass --bootstrap-server"
 	case model.OfflineStrategy:
-		return "you cannot ask for an offline election: the controller runs it by itself when a leader is lost, and when a broker in the ISR starts. " +
-			"kstate why partition tells you what to do. If you accept that records are lost, give --strategy unclean and --bootstrap-server"
+		return "an offline election can't be requested. The controller runs one automatically when a leader fails or a broker in the ISR " +
+			"starts. For advice, run kstate why partition. If you accept data loss, pass --strategy unclean and --bootstrap-server"
 	case model.ReassignStrategy:
-		return "this election is a part of each reassignment: run kstate reassign. When the old leader leaves, the first of the new replicas becomes the leader"
+		return "this election runs as part of a reassignment, so use kstate reassign. When the old leader is removed, the first new replica becomes the leader"
 	}
-	return "this election is a part of each controlled shutdown: stop the broker (SIGTERM, kafka-server-stop), and the controller elects other leaders"
+	return "this election runs as part of a controlled shutdown. Stop the broker (SIGTERM, kafka-server-stop), and the controller will " +
+		"elect new leaders"
 }

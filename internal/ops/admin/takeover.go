@@ -52,7 +52,7 @@ func (d *draft) takeOver(e Engine) (holder int32) {
 	p.Request = []string{fmt.Sprintf("kstate, with id %d, in one transaction:", e.ID()), how, "raise " + model.ControllerEpochPath}
 	p.recorded = p.Request
 	d.warnOfBrokers()
-	p.Follow = "who is the controller"
+	p.Follow = "who becomes the controller"
 	p.follower = func() Follower { return &takingOver{from: holder, self: e.ID()} }
 	return holder
 }
@@ -108,7 +108,7 @@ func describeFailover(p *Plan, before *model.View) {
 				d.expect("%s", reassignmentLine(tp, e.from, e.to))
 			case partition.Assignment.IsBeingReassigned():
 				moves++
-				d.expect("%s: the reassignment to %s continues", tp, model.JoinIDs(partition.Assignment.Target()))
+				d.expect("%s: the reassignment to %s will continue", tp, model.JoinIDs(partition.Assignment.Target()))
 			}
 		}
 	}
@@ -116,9 +116,9 @@ func describeFailover(p *Plan, before *model.View) {
 	if p.newTerm {
 		subject = "In the new controller epoch, kstate"
 	}
-	text := subject + " changes no leader, and resumes no deletion or reassignment."
+	text := subject + " won't change any leaders or resume any deletions or reassignments."
 	if elected+deletions+moves > 0 {
-		text = fmt.Sprintf("%s changes %s, and resumes %s and %s.", subject,
+		text = fmt.Sprintf("%s will change %s and resume %s and %s.", subject,
 			model.Plural(elected, "leader"), model.Plural(deletions, "deletion"), model.Plural(moves, "reassignment"))
 	}
 	p.Outcome = strings.TrimSpace(p.Outcome + " " + text)
@@ -130,7 +130,7 @@ func warnOfBalancer(p *Plan, s situation) {
 		return
 	}
 	if n := imbalanced(s.cluster); n > 0 {
-		p.Warnings = append(p.Warnings, fmt.Sprintf("%s. To prevent that, give --override %s=false", balancerWarning(n), config.AutoRebalance))
+		p.Warnings = append(p.Warnings, fmt.Sprintf("%s. To prevent that, pass --override %s=false", balancerWarning(n), config.AutoRebalance))
 	}
 }
 
@@ -142,7 +142,7 @@ func imbalanced(c *state.Cluster) int {
 }
 
 func balancerWarning(leaders int) string {
-	return "5 seconds later the balancer moves up to " + model.Plural(leaders, "leader") + " to the preferred replicas"
+	return "5 seconds later, the balancer will move up to " + model.Plural(leaders, "leader") + " to the preferred replicas"
 }
 
 // takingOver follows a takeover.

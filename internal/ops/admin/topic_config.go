@@ -27,16 +27,17 @@ func (d *draft) checkConfig(config map[string]string) {
 			return
 		}
 		if p.StopsBrokers == engine.Perhaps {
-			d.check(what, false, "%s, and older brokers would not start again. Yours run Kafka %s: show that they are new enough with --properties or --override inter.broker.protocol.version=...", p.Text, release)
+			d.check(what, false, "%s, and older brokers would fail to restart. Yours run Kafka %s; confirm that they are new enough with "+
+				"--properties or --override inter.broker.protocol.version=...", p.Text, release)
 			return
 		}
 	}
 	saw := strings.Join(slices.Sorted(maps.Keys(config)), ", ")
 	if len(problems) > 0 {
-		saw += ", as far as kstate knows the brokers"
+		saw += ", based on what kstate knows about the brokers"
 	}
 	d.check(what, true, "%s", saw)
-	advice := "check them, or give --properties"
+	advice := "check them, or pass --properties"
 	if d.p.Settings.Broker.Complete() {
 		advice = "check which release it is"
 	}
@@ -81,9 +82,9 @@ func meant(name string) string {
 func harmOf(p engine.TopicConfigProblem) string {
 	switch p.StopsBrokers {
 	case engine.Certainly:
-		return ". No broker would start again"
+		return ". No broker would be able to restart"
 	case engine.Perhaps:
-		return ". Brokers may fail to start again"
+		return ". Brokers may fail to restart"
 	}
 	return ""
 }

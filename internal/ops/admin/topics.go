@@ -40,23 +40,24 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 		d.expect("%s", figure)
 	}
 	if len(assignment) > 0 && len(assignment[0]) == 1 && len(brokers) > 1 {
-		d.warnOf(lossOfService, "the replication factor is 1: a partition is offline while its broker is down, and is lost with that broker's disk")
+		d.warnOf(lossOfService, "the replication factor is 1, so a partition will be offline while its broker is down and lost if that "+
+			"broker's disk fails")
 	}
 	d.warnOfOldLogs(c.Topic)
 	d.parents(cfg.Path)
 	if cfg.Missing {
 		d.create(cfg.Path, model.EncodeConfig(c.Config))
 	} else {
-		d.note("%s is left over from an earlier topic with this name, and will be overwritten", cfg.Path)
+		d.note("%s is left over from an earlier topic with this name and will be overwritten", cfg.Path)
 		d.set(cfg, model.EncodeConfig(c.Config))
 	}
 	d.parents(model.TopicPath(c.Topic))
 	d.create(model.TopicPath(c.Topic), encode(a))
 	d.checkSize(splitTheChange)
 	if policy, _ := p.Settings.Broker.Lookup(config.CreateTopicPolicy); policy.Text != "" {
-		d.warn("the brokers have the policy %s for new topics, and kstate cannot run it. To enforce it, use kafka-topics --bootstrap-server", policy.Text)
+		d.warn("the brokers apply the policy %s to new topics, but kstate cannot run it. To enforce it, use kafka-topics --bootstrap-server", policy.Text)
 	}
-	d.plan.Outcome = "This creates " + withReplicas(a.Partitions) + "."
+	d.plan.Outcome = "This will create " + withReplicas(a.Partitions) + "."
 	d.plan.Follow = "each partition, until it has a leader"
 	d.plan.Watch = []string{model.TopicPath(c.Topic)}
 	d.plan.follower = func() Follower { return &leaderWait{topic: c.Topic, to: int32(len(a.Partitions))} }
@@ -92,22 +93,22 @@ func (d *draft) checkNewName(topic string) {
 	d.check("the name is valid", true, "%s", topic)
 	if z := d.get(model.TopicPath(topic)); !z.Missing {
 		if d.get(model.DeleteTopicPath(topic)).Missing {
-			d.check("the name is free", false, "topic %s already exists", topic)
+			d.check("the name is available", false, "topic %s already exists", topic)
 		} else {
 			d.notDeleted(topic)
 		}
 		return
 	}
-	d.check("the name is free", true, "%s does not exist", model.TopicPath(topic))
+	d.check("the name is available", true, "%s does not exist", model.TopicPath(topic))
 	d.notDeleted(topic)
 	for _, other := range d.children(model.TopicsPath) {
 		if model.TopicNamesCollide(other, topic) {
-			d.check("its metrics get names of their own", false, "topic %s already exists, and its metrics would have the same names, because they do not distinguish '.' from '_'. Choose another name", other)
+			d.check("its metric names are unique", false, "topic %s already exists and would have the same metric names, which do not distinguish '.' from '_'. Choose another name", other)
 			return
 		}
 	}
 	if model.TopicNameMayCollide(topic) {
-		d.warnOf(sideEffect, "metrics do not distinguish '.' from '_' in the names of topics: use only one of them in all your topics")
+		d.warnOf(sideEffect, "metric names do not distinguish '.' from '_', so use only one of them in your topic names")
 	}
 }
 
@@ -132,7 +133,7 @@ func (d *draft) checkAssignment(lists [][]int32, first int, like []int32) {
 			d.check(what, false, "partition %d has the same broker twice: %s", first+i, model.JoinIDs(l))
 			return
 		case len(l) != len(like):
-			d.check(what, false, "partition %d has %s, but the others have %d: give all the same number", first+i, model.Plural(len(l), "replica"), len(like))
+			d.check(what, false, "partition %d has %s, but the others have %d; all need the same number", first+i, model.Plural(len(l), "replica"), len(like))
 			return
 		case slices.Min(l) < 0:
 			d.check(what, false, "partition %d has a negative broker id: %s", first+i, model.JoinIDs(l))
@@ -182,10 +183,10 @@ func (d *draft) format(a *model.TopicAssignment) func(model.TopicAssignment) []b
 	case protocol != model.NoIBP:
 		given, _ := d.p.Settings.Broker.Lookup(config.Protocol)
 		withID, version = protocol.TopicIDs(), topicVersion(model.Release{}.Since(protocol))
-		d.note("topic id: %s, by inter-broker protocol %s of %s", model.YesNo(withID), protocol, given.Source)
+		d.note("topic id: %s, based on inter-broker protocol %s from %s", model.YesNo(withID), protocol, given.Source)
 	case found.seen > 0:
 		withID, version = found.withID > 0, found.version
-		d.note("topic id: %s, like the other topics; the newest format of a topic znode here is version %d", model.YesNo(withID), version)
+		d.note("topic id: %s, like the other topics; the newest topic znode format here is version %d", model.YesNo(withID), version)
 	default:
 		z := d.get(model.FeaturePath)
 		f, err := model.DecodeFeatures(z.Path, z.Data)
@@ -256,8 +257,8 @@ func (d *draft) formatOfTopics() (f topicFormats) {
 
 // hashedByPartitions says what Kafka's own topics keep in a partition that follows from their number.
 var hashedByPartitions = map[string]string{
-	model.GroupMetadataTopic:    "the offsets of its consumer groups",
-	model.TransactionStateTopic: "the state of its transactions",
+	model.GroupMetadataTopic:    "its consumer group offsets",
+	model.TransactionStateTopic: "its transaction state",
 }
 
 // AddPartitions plans more partitions for a topic.
@@ -273,22 +274,22 @@ func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 	d.notReassigned(c.Topic, &a)
 	have := len(a.Partitions)
 	if hashed, internal := hashedByPartitions[c.Topic]; internal {
-		d.check("its number of partitions may change", false, "%s cannot get more partitions: Kafka would no longer find %s", c.Topic, hashed)
+		d.check("its partition count can be changed", false, "%s cannot get more partitions: Kafka would no longer find %s", c.Topic, hashed)
 	}
 	first, hasFirst := a.Assignment(0)
 	switch {
 	case c.Total < have:
-		d.check("the topic grows", false, "topic %s has %s, and Kafka cannot remove any", c.Topic, model.Plural(have, "partition"))
+		d.check("the partition count increases", false, "topic %s has %s, and Kafka cannot remove any", c.Topic, model.Plural(have, "partition"))
 	case c.Total == have:
-		d.check("the topic grows", false, "topic %s already has %s", c.Topic, model.Plural(have, "partition"))
+		d.check("the partition count increases", false, "topic %s already has %s", c.Topic, model.Plural(have, "partition"))
 	case !hasFirst || len(first.Replicas) == 0:
-		d.check("the topic grows", false, "new partitions get as many replicas as partition 0, but that is missing in %s", before.Path)
+		d.check("the partition count increases", false, "new partitions get as many replicas as partition 0, but that is missing in %s", before.Path)
 	default:
-		d.check("the topic grows", true, "from %d to %d partitions", have, c.Total)
+		d.check("the partition count increases", true, "from %d to %d partitions", have, c.Total)
 	}
 	for i := range a.Partitions {
 		if n := a.Partitions[i].Partition; int(n) >= have { // a gap: new partitions would get the numbers of old ones
-			d.check("its partitions are numbered without a gap", false, "topic %s has %s, and one of them has the number %d: a new partition would get the same number", c.Topic, model.Plural(have, "partition"), n)
+			d.check("its partitions are numbered consecutively", false, "topic %s has %s, and one of them has the number %d: a new partition would get the same number", c.Topic, model.Plural(have, "partition"), n)
 			break
 		}
 	}
@@ -302,7 +303,8 @@ func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 		start := max(0, slices.IndexFunc(model.BrokerIDs(brokers), func(id int32) bool { return id >= first.Replicas[0] }))
 		lists = d.spread(brokers, c.Total-have, len(first.Replicas), have, start, start)
 	} else {
-		if d.check("each new partition has its replicas", len(lists) == c.Total-have, "you gave the replicas of %s, and %d will be new", model.Plural(len(lists), "partition"), c.Total-have) {
+		if d.check("each new partition has its replicas", len(lists) == c.Total-have, "you specified replicas for %s, "+
+			"but are adding %d", model.Plural(len(lists), "partition"), c.Total-have) {
 			d.checkAssignment(lists, have, first.Replicas)
 		}
 		d.checkLive(lists, brokers)
@@ -317,8 +319,8 @@ func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 	}
 	d.rewrite(before, encoderOf(a.Version)(grown))
 	d.checkSize(splitTheChange)
-	d.warnOf(lossOfService, "records with keys will go to other partitions than before; the topic cannot shrink again")
-	d.plan.Outcome = fmt.Sprintf("This adds %s, to the %d that the topic has.", withReplicas(grown.Partitions[have:]), have)
+	d.warnOf(lossOfService, "keyed records will map to different partitions than before, and partitions can't be removed later")
+	d.plan.Outcome = fmt.Sprintf("This will add %s to the existing %d.", withReplicas(grown.Partitions[have:]), have)
 	d.plan.Follow = "each new partition, until it has a leader"
 	d.plan.Watch = []string{model.TopicPath(c.Topic)}
 	d.plan.follower = func() Follower {
@@ -351,7 +353,7 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 		return d.done()
 	}
 	if model.IsInternalTopic(topic) {
-		d.check("the topic is not internal", false, "%s is one of Kafka's internal topics, and kstate does not delete them: without it, %s", topic, rules.IfDeleted(topic))
+		d.check("the topic is not internal", false, "%s is one of Kafka's internal topics, which kstate won't delete. Without it, %s", topic, rules.IfDeleted(topic))
 	}
 	d.notDeleted(topic)
 	d.checkDeletion()
@@ -364,14 +366,14 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 	d.hold(z)
 	d.parents(model.DeleteTopicPath(topic))
 	d.create(model.DeleteTopicPath(topic), nil)
-	undo := "you cannot undo this once the controller has begun"
+	undo := "this can't be undone once the controller has started"
 	if p.canAbandon {
-		undo = "while you step, Q can abandon this until the brokers are told to delete the logs"
+		undo = "while stepping, you can abandon with Q until the brokers are told to delete the logs"
 	}
-	d.warnOf(lossOfRecords, "all records of the topic are lost; %s", undo)
+	d.warnOf(lossOfRecords, "all records in the topic will be lost; %s", undo)
 	d.warnOfComeback(topic)
-	d.plan.Outcome = "This deletes " + withReplicas(a.Partitions) + "."
-	d.plan.Follow = "the deletion, until the topic is gone or the deletion is refused"
+	d.plan.Outcome = "This will delete " + withReplicas(a.Partitions) + "."
+	d.plan.Follow = "the deletion, until the topic is gone or the request is rejected"
 	d.plan.Watch = []string{model.TopicPath(topic), model.ReassignPartitionsPath}
 	d.plan.follower = func() Follower { return &deletion{topic: topic, czxid: z.Stat.Czxid} }
 	return d.done()
@@ -381,11 +383,12 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 // which ZooKeeper does not show, and ignore it in ZooKeeper. Only LinkedIn's have a znode for it.
 // Kafka: DynamicConfig.Broker.nonDynamicProps.
 func (d *draft) checkDeletion() {
-	const what = "topics may be deleted"
+	const what = "topic deletion is enabled"
 	if on, set := state.DeletionFlag(d.get(model.TopicDeletionFlagPath).Data); set {
 		saw := "%s is true"
 		if !on {
-			saw = "%s is false, so LinkedIn's Kafka would drop the request and keep the topic, whatever server.properties says. Write true into it first; if the brokers run another Kafka, delete it"
+			saw = "%s is false, so LinkedIn's Kafka would drop the request and keep the topic regardless of server.properties. Set it to " +
+				"true first; if the brokers run another distribution, delete it"
 		}
 		d.check(what, on, saw, model.TopicDeletionFlagPath)
 		return
@@ -396,8 +399,9 @@ func (d *draft) checkDeletion() {
 		return
 	}
 	if d.p.Settings.Broker.Complete() && d.release().Has(model.IBP_1_0_IV0) {
-		d.check(what, true, "%s is not set, and true by default since Kafka 1.0", config.DeleteTopicEnable)
+		d.check(what, true, "%s is not set and has defaulted to true since Kafka 1.0", config.DeleteTopicEnable)
 		return
 	}
-	d.warnOfUnknown(hindrance, config.DeleteTopicEnable, "ZooKeeper does not show %s. If it is false, the controller ignores the request and keeps the topic. Give it with --properties or --override, and kstate checks it", config.DeleteTopicEnable)
+	d.warnOfUnknown(hindrance, config.DeleteTopicEnable, "ZooKeeper does not show %s. If it is false, the controller will ignore the "+
+		"request and keep the topic. Pass it with --properties or --override so that kstate can check", config.DeleteTopicEnable)
 }

@@ -85,7 +85,8 @@ func (d *draft) checkNoneQueued(topic string) bool {
 // refuseQueued refuses a plan because of reassignments that are requested, and that the controller has not begun.
 func (d *draft) refuseQueued(queued []model.TopicPartition) bool {
 	return d.check("no other reassignment is waiting", false,
-		"a reassignment of %s is requested, and the controller has not begun it yet. Wait until it has, or see what it waits for: kstate why controller",
+		"a reassignment of %s has been requested, but the controller has not started it yet. Wait until it has, or see what is blocking "+
+			"it: kstate why controller",
 		model.FirstOf(queued, listed, ", "))
 }
 

@@ -84,7 +84,7 @@ func TestAGoalIsNotReachedWhileAQueuedMoveMayUndoIt(t *testing.T) {
 		"a drain":        leaders(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}}),
 	} {
 		p, err := plan(planner(queued(to("u", 0, 1, 3)), Settings{}))
-		if err != nil || p.Nothing != "" || !strings.Contains(p.Refused(), "u-0 is requested, and the controller has not begun it") {
+		if err != nil || p.Nothing != "" || !strings.Contains(p.Refused(), "u-0 has been requested, but the controller has not started it") {
 			t.Errorf("%s: %+v, %v", name, p, err)
 		}
 		for _, harmless := range []model.PartitionReassignment{to("u", 0, 3), to("t", 0, 1, 3), to("gone", 0, 1)} {
@@ -94,7 +94,7 @@ func TestAGoalIsNotReachedWhileAQueuedMoveMayUndoIt(t *testing.T) {
 		}
 	}
 	p, err := planner(queued(to("u", 0, 1, 3)), Settings{}).AskReassignment(Targets([]model.PartitionReassignment{to("u", 0)}, true), "a broker")
-	if err != nil || !strings.Contains(p.Refused(), "has not begun it") {
+	if err != nil || !strings.Contains(p.Refused(), "has not started it") {
 		t.Errorf("a cancellation: %+v, %v", p, err)
 	}
 }

@@ -39,9 +39,9 @@ func (s *sentWrite) verify(ctx context.Context, timeout time.Duration, e *WriteE
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(timeout, math.MaxInt64))
 	defer cancel()
 	defer progress.Begin(ctx, "the response was lost; reconnecting to see what was written", progress.Nothing).End()
-	const lost = "the connection broke before the response came, "
+	const lost = "the connection broke before the response arrived, "
 	e.Unknown = true
-	e.Why = lost + "and kstate could not read the cluster again: it is not known whether the change was written"
+	e.Why = lost + "and kstate could not reread the cluster, so it can't tell whether the change was written"
 	found := make(chan verdict, 1)
 	go s.awaitVerdict(ctx, found) // a read cannot be cancelled
 	select {

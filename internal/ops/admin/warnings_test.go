@@ -21,7 +21,7 @@ func TestTheWorstWarningComesFirst(t *testing.T) {
 		plan PlanFunc
 		want []string // in this order
 	}{
-		"a deletion": {PlanFunc(deletes("t")), []string{"all records of the topic are lost", "a migration", "delete.topic.enable", "auto.create.topics.enable"}},
+		"a deletion": {PlanFunc(deletes("t")), []string{"all records in the topic will be lost", "a migration", "delete.topic.enable", "auto.create.topics.enable"}},
 		"a move":     {PlanFunc(moves(to("t", 0, 3))), []string{"has 2 replicas and will have 1", "a migration", "full speed"}},
 	} {
 		op, err := onSaved(t, world("/migration", "{}").Snapshot()).Prepare(c.plan)
@@ -57,9 +57,9 @@ func TestWhatAReassignmentWarnsOf(t *testing.T) {
 		first string
 	}{
 		{emptying3, repairs(placement.Goal{Topic: "t", Replace: []int32{2}}),
-			"running reassignments take every replica off broker 3, and this puts new ones there. To avoid that, give --replace-broker 2,3"},
-		{emptying3, asks(to("u", 0, 2)), "this replaces the running reassignment of u-0 (to 1)"},
-		{lagging1, moves(to("t", 0, 1, 2, 3)), "the reassignment of t-0 waits for the replicas that are out of sync on broker 1"},
+			"running reassignments are moving every replica off broker 3, but this will put new ones there. To avoid that, pass --replace-broker 2,3"},
+		{emptying3, asks(to("u", 0, 2)), "this will replace the running reassignment of u-0 (to 1)"},
+		{lagging1, moves(to("t", 0, 1, 2, 3)), "the reassignment of t-0 will wait for the out-of-sync replicas on broker 1"},
 		{threeReplicas, moves(to("t", 0, 2), to("t", 1, 2)), "t-1 has 3 replicas and will have 1"},
 	} {
 		op, err := onSaved(t, c.tree.Snapshot()).Prepare(PlanFunc(c.plan))

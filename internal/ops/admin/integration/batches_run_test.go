@@ -149,10 +149,10 @@ func TestARunFailsIfANewLeaderDoesNotFetchOrLead(t *testing.T) {
 		want    string
 		leaders [2]int32 // afterwards
 	}{
-		"stalled in the first batch": {faultyLeader{stalled: first}, "nothing was written, because it does not fetch", [2]int32{1, 1}},
+		"stalled in the first batch": {faultyLeader{stalled: first}, "nothing was written because it does not fetch", [2]int32{1, 1}},
 		"stalled in the last batch":  {faultyLeader{stalled: last}, "it does not fetch", [2]int32{2, 1}},
-		"refused in the first batch": {faultyLeader{refused: first}, "nobody can write to t-0", [2]int32{2, 1}},
-		"refused in the last batch":  {faultyLeader{refused: last}, "nobody can write to t-1", [2]int32{2, 2}},
+		"refused in the first batch": {faultyLeader{refused: first}, "clients can't write to t-0", [2]int32{2, 1}},
+		"refused in the last batch":  {faultyLeader{refused: last}, "clients can't write to t-1", [2]int32{2, 2}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Setenv("XDG_STATE_HOME", t.TempDir())

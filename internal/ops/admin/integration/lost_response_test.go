@@ -177,7 +177,7 @@ func TestANewSessionIsNoEvidenceThatAStepIsUnfinished(t *testing.T) {
 	op := planOperation(t, a, model.RunElection{Strategy: model.PreferredStrategy})
 	_, err := op.Run(runOptions(t, 100*time.Millisecond, func() {}))
 	_, unknown := errors.AsType[*source.UnknownError](err)
-	if !unknown || !strings.Contains(err.Error(), "the outcome is not known") {
+	if !unknown || !strings.Contains(err.Error(), "the outcome is unknown") {
 		t.Errorf("unknown: %t, error: %v", unknown, err)
 	}
 }

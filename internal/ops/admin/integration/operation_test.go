@@ -78,7 +78,7 @@ func TestAChangeNeedsConsent(t *testing.T) {
 	before := d.store.Zxid()
 	d.run("nosuch", "nosuch", nil, "cannot delete topic nosuch: there is no topic nosuch", "show")
 	d.run("payments", "payments", func(o *admin.RunOptions) { o.DryRun = true }, "no error", "show")
-	d.run("payments", "y\n", nil, "you did not type payments: nothing was written", "show", "ask")
+	d.run("payments", "y\n", nil, "you did not type payments, so nothing was written", "show", "ask")
 	if d.store.Zxid() != before || d.records() != 0 {
 		t.Fatalf("it was written without consent; %d records", d.records())
 	}

@@ -28,7 +28,7 @@ func TestAPlanIsRefusedIfItsZnodeAppearsMeanwhile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if why := change.Plan().Refused(); !strings.HasSuffix(why, "/topics/new has changed while the plan was made: try again") {
+	if why := change.Plan().Refused(); !strings.HasSuffix(why, "/topics/new changed during planning; try again") {
 		t.Errorf("refused because %q", why)
 	}
 }
