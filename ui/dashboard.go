@@ -161,7 +161,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	d.syncInspector()
 	d.notices.receive(f)
 	if switched && openDialog != nil {
-		d.notify(model.Warn, `"`+openDialog.title()+`" was closed, because the dashboard has switched between copy and original`)
+		d.notify(model.Warn, `"`+openDialog.title()+`" was closed because the dashboard switched between the copy and the original`)
 	}
 	d.dialogs.reopenRefused(f.Notices) // a form whose command has failed comes back, with the error
 	d.runQueuedStep()

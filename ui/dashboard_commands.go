@@ -47,7 +47,7 @@ func (d *dashboard) guardRun(c model.Command) model.Command {
 	case !d.inControlMode():
 		return c
 	case d.leavesCopy:
-		d.notify(model.Warn, "key ignored: the copy has ended")
+		d.notify(model.Warn, "key ignored: the copy was closed")
 	case story.MustDrop(d.frame):
 		d.dropOutdated()
 	case c != model.Continue{}: // a step, or the answer to the question
@@ -71,7 +71,7 @@ func (d *dashboard) showDeletion() {
 // opens a dialog, runs the follow-up action, and quits; each part is optional.
 func (d *dashboard) applyOutcome(o outcome) {
 	if o.stillValid != nil && !o.stillValid(d) {
-		d.notify(model.Warn, "nothing was done, because the cluster has changed; look again")
+		d.notify(model.Warn, "nothing was done because the cluster has changed; check it again")
 		o = outcome{close: o.close}
 	}
 	if d.handlingEnter && d.needsYes(o) {

@@ -36,7 +36,7 @@ func (d *dashboard) setFilter(text string) { d.view.(filterable).setFilter(text)
 // goToNextProblem moves the cursor to the next row that has a problem. The current view must be a list.
 func (d *dashboard) goToNextProblem() {
 	if !d.view.(searchable).nextBad(d.frame) {
-		d.notify(model.Info, "no row in this list has a problem")
+		d.notify(model.Info, "no problems in this list")
 	} else {
 		d.lookAtCursor(d.view) // in a log, show the cluster as it was at that row
 	}

@@ -22,11 +22,11 @@ func (d *dashboard) press(k tea.KeyPressMsg) {
 	defer func() { d.pressedKey = "" }()
 	isLate := d.lateKeys.takeLate(k.String(), time.Now())
 	if isLate {
-		d.notify(model.Warn, "key ignored: the question has closed; press esc")
+		d.notify(model.Warn, "key ignored: the prompt has closed; press esc")
 		return
 	}
 	if d.lateKeys.takeLatePause(k.String()) && d.frame.Run == model.Paused {
-		d.notify(model.Warn, "key ignored: the playback is over")
+		d.notify(model.Warn, "key ignored: playback has ended")
 		return
 	}
 	d.pauseReminder.keyPressed(liveFrame(d.frame))
@@ -93,6 +93,6 @@ func (d *dashboard) paste(text string) {
 		d.prompt.insert(text)
 		d.setFilter(d.prompt.value())
 	default:
-		d.notify(model.Info, "the pasted text was ignored; press / or : first")
+		d.notify(model.Info, "paste ignored; press / or : first")
 	}
 }

@@ -59,13 +59,13 @@ func (q *quitQuestion) follow(d *dashboard) {
 func (d *dashboard) describeQuitting() string {
 	switch f := liveFrame(d.frame); {
 	case !d.inControlMode() && d.frame.Original != nil:
-		return "If you quit, kstate ends. To leave only the copy, press esc and L."
+		return "This will exit kstate. To close just the copy, press esc, then L."
 	case !d.inControlMode():
-		return "If you quit, this copy of the cluster is lost."
+		return "If you quit, this copy of the cluster will be lost."
 	case f.Controller.Self:
-		return strings.TrimSpace("kstate is the controller. If you quit, it resigns and a broker takes over. " + quitConsequence(f))
+		return strings.TrimSpace("kstate is the controller. If you quit, it will resign and a broker will take over. " + quitConsequence(f))
 	}
-	return "kstate is waiting to become the controller. If you quit, nothing changes."
+	return "kstate is waiting to become the controller. Quitting won't affect the cluster."
 }
 
 func (q *quitQuestion) draw(a area, d *dashboard) {
@@ -79,7 +79,7 @@ func (q *quitQuestion) press(d *dashboard, k tea.KeyPressMsg) outcome {
 		return outcome{close: 1}
 	}
 	if !q.sight.agrees() {
-		d.notify(model.Warn, "key ignored: the question has changed; press y again")
+		d.notify(model.Warn, "key ignored: the prompt has changed; press y again")
 		return outcome{}
 	}
 	return outcome{close: 1, quit: true}

@@ -22,7 +22,7 @@ func TestQuitIsCancelledByAnyOtherKey(t *testing.T) {
 }
 
 func TestQuitFollowsTheCluster(t *testing.T) {
-	const promise = "First it abandons"
+	const promise = "First it will abandon"
 	f := noWayBackFrame()
 	disconnected := *f
 	disconnected.Connection.Connected = false

@@ -12,9 +12,9 @@ func TestQuittingACopyAsksFirst(t *testing.T) {
 		original      model.Mode
 		key, question string
 	}{
-		{model.ObserveMode, "q", "To leave only the copy"},
-		{model.ControlMode, "q", "it resigns"},
-		{model.ControlMode, "ctrl+c", "it resigns"},
+		{model.ObserveMode, "q", "To close just the copy"},
+		{model.ControlMode, "q", "it will resign"},
+		{model.ControlMode, "ctrl+c", "it will resign"},
 	} {
 		s := newScreen(frameIn(c.original, asCopy), 80, 24)
 		if s.press(keyPress(c.key)) != nil {

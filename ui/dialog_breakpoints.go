@@ -149,7 +149,7 @@ func (b *breakpoints) follow(d *dashboard) {
 		}
 		switched := x
 		switched.Off = !x.Off
-		add(x, menuItem{text: fmt.Sprintf("%d %s %s", x.ID, state, x.When), note: note, yes: "on or off", do: outcome{command: model.SetBreakpoint{Breakpoint: switched}}})
+		add(x, menuItem{text: fmt.Sprintf("%d %s %s", x.ID, state, x.When), note: note, yes: "toggle", do: outcome{command: model.SetBreakpoint{Breakpoint: switched}}})
 	}
 	b.at = min(b.at, len(b.items)-1)
 }
@@ -218,11 +218,11 @@ func completeMethod(f *model.Frame, name string) string {
 }
 
 func breakpointForm(x model.Breakpoint) *form {
-	condition := formField{label: "condition", input: newInput(x.When), hint: "or a part of a method", long: true,
+	condition := formField{label: "condition", input: newInput(x.When), hint: "or a method name", long: true,
 		picker: &picker{offer: offerMethods, separator: " ", suggests: "Kafka's methods"}}
 	return &form{name: "Breakpoint", yes: "set",
-		about:  []string{"Stop at a step that contains some text, or that fits a condition:", "state:offline topic=orders     from:online broker=3", "znode:/admin write             request=StopReplica", "event=BrokerChange             finding:offline"},
-		fields: []formField{condition, newField("from hit", itoa(max(x.Count, 1)), ""), newField("log only", model.YesNo(x.LogOnly), "yes: it never stops")},
+		about:  []string{"Stop at any step that contains some text or matches a condition:", "state:offline topic=orders     from:online broker=3", "znode:/admin write             request=StopReplica", "event=BrokerChange             finding:offline"},
+		fields: []formField{condition, newField("from hit", itoa(max(x.Count, 1)), ""), newField("log only", model.YesNo(x.LogOnly), "yes: don't pause")},
 		build: func(d *dashboard, v []string) (model.Command, error) {
 			when := v[0]
 			method := cmp.Or(query.MethodNamed(when, d.frame.Methods), methodName.FindString(when))

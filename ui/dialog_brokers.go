@@ -19,7 +19,7 @@ func brokerForm(d *dashboard, f form, none string, fits func(*model.BrokerStatus
 		if !fits(b) {
 			continue
 		}
-		hint = "its id, rack or host"
+		hint = "id, rack or host"
 		if b.ID == chosen {
 			preset = itoa(b.ID)
 		}
@@ -46,20 +46,20 @@ func brokerForm(d *dashboard, f form, none string, fits func(*model.BrokerStatus
 
 func newKill(d *dashboard) dialog {
 	return brokerForm(d, form{name: "Kill a broker", yes: "kill",
-		about: []string{"Like kill -9. Its znode disappears when its session expires."}},
+		about: []string{"Like kill -9. The broker's znode remains until its session expires."}},
 		"no broker is running", facts.IsUp, func(id int32) model.Command { return model.KillBroker{Broker: id} })
 }
 
 func newShutDown(d *dashboard) dialog {
-	return brokerForm(d, form{name: "Shut a broker down", yes: "shut down",
-		about: []string{"The broker hands over its leaders, then stops."}},
+	return brokerForm(d, form{name: "Shut down a broker", yes: "shut down",
+		about: []string{"The broker will hand off leadership, then stop."}},
 		"no broker is running", facts.IsUp, func(id int32) model.Command { return model.ShutDownBroker{Broker: id} })
 }
 
 func newStart(d *dashboard) dialog {
 	f := brokerForm(d, form{name: "Start a broker", yes: "start",
-		about: []string{"The broker starts with the data that it had.", `Enter "new" to add a broker.`}},
-		"none is down", func(b *model.BrokerStatus) bool { return !facts.IsUp(b) }, func(id int32) model.Command { return model.StartBroker{Broker: id} })
+		about: []string{"The broker will start with its existing data.", `Enter "new" to add a broker.`}},
+		"no broker is down", func(b *model.BrokerStatus) bool { return !facts.IsUp(b) }, func(id int32) model.Command { return model.StartBroker{Broker: id} })
 	byID := f.build
 	f.fields[0].hint += ", or new"
 	if f.fields[0].input.value() == "" {
@@ -91,6 +91,6 @@ func restartBroker(d *dashboard) {
 		d.applyOutcome(outcome{command: restart(s.Broker), then: announce})
 		return
 	}
-	d.applyOutcome(outcome{open: brokerForm(d, form{name: "Restart a broker", yes: "restart", about: []string{"The broker hands over its leaders, stops, and starts again."}},
-		"the lab has no broker", anyBroker, restart)})
+	d.applyOutcome(outcome{open: brokerForm(d, form{name: "Restart a broker", yes: "restart", about: []string{"The broker will hand off leadership, then restart."}},
+		"the lab has no brokers", anyBroker, restart)})
 }

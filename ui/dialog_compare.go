@@ -9,10 +9,10 @@ import (
 	"kstate/ui/internal/compare"
 )
 
-var compareKey = binding{Binding: bind("compare", "="), does: "compare copy and original: how they differ now", footer: stepping, run: open(newComparison),
+var compareKey = binding{Binding: bind("compare", "="), does: "compare the copy with the original cluster", footer: stepping, run: open(newComparison),
 	disabled: func(d *dashboard) string {
 		if d.frame.Original == nil {
-			return "this is not a copy; L makes one"
+			return "this is not a copy; press L to make one"
 		}
 		return ""
 	}}

@@ -33,9 +33,9 @@ func dataLossWarning(f *model.Frame, c model.Command) dialog {
 	if s.Topic != "" {
 		scope = "topic " + s.Topic
 	}
-	harm := "This allows unclean elections for " + scope + ". They lose records when all in-sync replicas of a partition are down."
+	harm := "This allows unclean elections for " + scope + ". Records will be lost if all of a partition's in-sync replicas are down."
 	if lossy := offlineIn(f.Cluster(), words.TopicSubject(s.Topic)).lossy; lossy != nil {
-		harm += " That is the case for " + model.FirstOf(lossy, 3, ", ") + "."
+		harm += " This already applies to " + model.FirstOf(lossy, 3, ", ") + "."
 	}
 	return newHarm(c, "change the config", harm)
 }
@@ -71,7 +71,7 @@ func describeChange(c model.Command) (lines []string) {
 		return []string{fmt.Sprintf("create topic %s: %s, replication factor %d", c.Topic, model.Plural(c.Partitions, "partition"), c.ReplicationFactor)}
 	case model.DropStep:
 		if c.Abandon {
-			return []string{"abandon the request that is being stepped"}
+			return []string{"abandon the request being stepped"}
 		}
 		return []string{"drop the outdated step"}
 	case model.ClearFault:

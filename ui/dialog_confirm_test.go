@@ -49,7 +49,7 @@ func TestEnterNeitherFixesNorQuits(t *testing.T) {
 
 func TestDecliningKeepsWhatWasTyped(t *testing.T) {
 	s := newScreen(labFrame(), 80, 24).typed("C", "'yearly", "enter")
-	holds(t, "the question", s.text(), "create topic yearly: 1 partition, replication factor 1")
+	holds(t, "the prompt", s.text(), "create topic yearly: 1 partition, replication factor 1")
 	holds(t, "after esc", s.typed("esc").text(), "Create a topic", "yearly")
 	if len(s.commands) > 0 {
 		t.Errorf("commands %v", s.commands)

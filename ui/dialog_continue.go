@@ -53,23 +53,23 @@ func continueLines(f *model.Frame) []line {
 	var stop string
 	switch {
 	case !f.StopsToErase():
-		loss = line{noWayBack, {bad, " ctrl+y deletes " + topics + ": all records and committed offsets are lost."}}
-		stop = "The controller does not stop again. If the deletion has to wait, it will finish later without asking you again."
+		loss = line{noWayBack, {bad, " ctrl+y will delete " + topics + ": all records and committed offsets will be lost."}}
+		stop = "The controller won't pause again. If the deletion is blocked, it will finish later without asking you again."
 	case f.ErasesLogs:
-		loss = line{noWayBack, {bad, " ctrl+y deletes the logs of " + topics + ": all records are lost."}}
+		loss = line{noWayBack, {bad, " ctrl+y will delete the logs for " + topics + ": all records will be lost."}}
 		stop = "The deletion will then finish without asking you again, unless a breakpoint stops it."
 	case f.Erases:
-		loss = line{{bad, "ctrl+y erases the consumers' committed offsets for " + topics + ". " + narration.TransactionRisk}}
-		stop = "The controller stops again before it deletes the logs, or at a breakpoint."
+		loss = line{{bad, "ctrl+y will erase the consumers' committed offsets for " + topics + ". " + narration.TransactionRisk}}
+		stop = "The controller will pause again before deleting the logs, or at a breakpoint."
 	default:
-		loss = line{{strong, "ctrl+y continues the deletion of " + topics + ", and erases nothing yet."}}
-		stop = "The controller stops again before it erases offsets or logs, or at a breakpoint."
+		loss = line{{strong, "ctrl+y will continue the deletion of " + topics + " but won't erase anything yet."}}
+		stop = "The controller will pause again before erasing offsets or logs, or at a breakpoint."
 	}
 	lines := []line{loss, {{plain, stop}}}
 	if holdsAnotherRequest(f) {
-		lines = append(lines, line{{warn, "It also carries out " + f.Request.What + "."}})
+		lines = append(lines, line{{warn, "It will also carry out " + f.Request.What + "."}})
 	}
-	return append(lines, line{{keyName, "Q"}, {plain, " abandons the deletion, and keeps the topic."}})
+	return append(lines, line{{keyName, "Q"}, {plain, " abandons the deletion and keeps the topic."}})
 }
 
 func (q *continueQuestion) title() string { return "Confirm" }
@@ -96,7 +96,7 @@ func (q *continueQuestion) press(d *dashboard, k tea.KeyPressMsg) outcome {
 		if q.sight.agreesAfter(deliberateGap) {
 			return outcome{close: 1, command: model.Continue{Seen: q.seen}}
 		}
-		d.notify(model.Warn, "key ignored: ctrl+y came too soon; read the question, then press it again")
+		d.notify(model.Warn, "key ignored: too soon; read the prompt, then press ctrl+y again")
 	case "y":
 		d.notify(model.Warn, "key ignored: press ctrl+y to confirm")
 	case "Q":

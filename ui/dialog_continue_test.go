@@ -44,7 +44,7 @@ func TestContinueAsksInEveryView(t *testing.T) {
 	for _, keys := range []string{"1 space", "2 c", "4 space", "4 enter space", "5 :continue", "6 space", "1 f down y"} {
 		withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
 			holds(t, keys, r.unhurried(strings.Fields(keys)...),
-				"─ Confirm ─", "ctrl+y deletes orders", "does not stop again", "Q abandons", "abandons your deletion in")
+				"─ Confirm ─", "ctrl+y will delete orders", "won't pause again", "Q abandons", "abandoning your deletion in")
 			holds(t, keys, r.unhurried("y"), "press ctrl+y")
 			r.wantLost(losses{})
 			r.unhurried("ctrl+y")
@@ -56,10 +56,10 @@ func TestContinueAsksInEveryView(t *testing.T) {
 func TestContinueAsksForEachPhaseOfAWatchedRun(t *testing.T) {
 	for _, keys := range []string{"6 - space", "6 U 'nowhere enter"} {
 		withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
-			holds(t, keys, r.unhurried(strings.Fields(keys)...), "erases nothing yet")
-			holds(t, keys, r.unhurried("ctrl+y", "space"), "ctrl+y erases the consumers' committed offsets", "wrong outcome", "[6 Inspect]")
+			holds(t, keys, r.unhurried(strings.Fields(keys)...), "but won't erase anything yet")
+			holds(t, keys, r.unhurried("ctrl+y", "space"), "ctrl+y will erase the consumers' committed offsets", "wrong outcome", "[6 Inspect]")
 			r.wantLost(losses{})
-			holds(t, keys, r.unhurried("ctrl+y", "space"), "ctrl+y deletes the logs of orders")
+			holds(t, keys, r.unhurried("ctrl+y", "space"), "ctrl+y will delete the logs for orders")
 			r.wantLost(losses{offsets: true})
 			r.unhurried("ctrl+y")
 			r.wantLost(losses{offsets: true, logs: true})
@@ -76,7 +76,7 @@ func TestContinueIgnoresAnEarlyYes(t *testing.T) {
 			r.typed("ctrl+y")
 			r.pass(keyRepeat / 2)
 		}
-		holds(t, "too soon", r.text(), "ctrl+y came too soon")
+		holds(t, "too soon", r.text(), "key ignored: too soon")
 
 		r.typed("esc", "space")
 		r.pass(time.Second)
@@ -91,7 +91,7 @@ func TestContinueIgnoresAYesAfterTheTimer(t *testing.T) {
 		r.pass(2 * time.Minute)
 		r.catchUp()
 		r.pass(10 * time.Second)
-		holds(t, "late", r.unhurried("ctrl+y"), "is abandoned", "the question has closed")
+		holds(t, "late", r.unhurried("ctrl+y"), "is abandoned", "the prompt has closed")
 		r.wantLost(losses{})
 	})
 }
@@ -106,11 +106,11 @@ func TestContinueLeadsToAbandoning(t *testing.T) {
 
 func TestErasingStepIsTakenOnlyInStep(t *testing.T) {
 	withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
-		holds(t, "Inspect", r.unhurried("6", "s", "s", "s"), "[6 Inspect]", "take it in Step (4)", "transactions can get the wrong outcome")
-		holds(t, "Home", r.unhurried("1", "right"), "[1 Home]", "take it in Step (4)")
+		holds(t, "Inspect", r.unhurried("6", "s", "s", "s"), "[6 Inspect]", "go to Step (4)", "transactions may get the wrong outcome")
+		holds(t, "Home", r.unhurried("1", "right"), "[1 Home]", "go to Step (4)")
 		r.stepThrough(nil)
 		holds(t, "another stepped request", r.unhurried(), "[1 Home]")
-		holds(t, "zoomed", r.unhurried("4", "z", "right"), "z ends the zoom")
+		holds(t, "zoomed", r.unhurried("4", "z", "right"), "zoom out (z) first")
 		holds(t, "the palette", r.unhurried("z", "n", ":next phase"), "erases data: press →")
 		holds(t, "s", r.unhurried("s"), "erases data: press →")
 		holds(t, "l", r.unhurried("l"), "erases data: press →")

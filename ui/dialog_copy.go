@@ -63,7 +63,7 @@ func newCopy(d *dashboard) dialog {
 // copyText uses OSC 52, which also works over ssh. The terminal does not say whether it has worked.
 func copyText(text string) action {
 	return func(d *dashboard) {
-		d.notify(model.Info, "sent to your terminal's clipboard; if it has none, press m and select the text")
+		d.notify(model.Info, "sent to the clipboard; if that didn't work, press m and select the text")
 		d.terminal.request(tea.SetClipboard(text))
 	}
 }

@@ -55,7 +55,7 @@ func (d *dashboard) closeOvertaken(closing outcome) {
 	d.applyOutcome(closing)
 	d.lateKeys.expectLateKeys(time.Now())
 	if d.frame.ContinuedAt == 0 { // otherwise the controller says what has become of the step
-		d.notify(model.Warn, "too late: the held step has changed")
+		d.notify(model.Warn, "too late: the pending step has changed")
 	}
 }
 
@@ -90,7 +90,7 @@ func (c *dropConsent) keys(d *dashboard) []key.Help {
 	case !c.prevention:
 		keys = slices.Delete(keys, tab, tab+1)
 	case c.drop().Prevent:
-		keys[tab].Desc = "do not prevent it"
+		keys[tab].Desc = "allow it"
 	default:
 		keys[tab].Desc = "prevent it"
 	}

@@ -23,15 +23,15 @@ type method struct {
 }
 
 var methods = []method{
-	{"preferred", "preferred leader election", "Kafka uses it to balance the leaders: it elects the first replica, if in sync.", model.PreferredStrategy, 0},
-	{"offline", "offline leader election", "Kafka uses it when a leader fails: the first replica that is up and in sync.", model.OfflineStrategy, 0},
-	{"unclean", "unclean leader election", "Kafka uses it, if allowed, when no in-sync replica is up: records can be lost.", model.OfflineUncleanStrategy, 0},
-	{"reassign", "reassign leader election", "Kafka uses it when a move removes the leader: the first target that is in sync.", model.ReassignStrategy, 0},
-	{"controlled shutdown", "controlled shutdown leader election", "Kafka uses it when a leader shuts down: the first in-sync replica that stays.", model.ControlledShutdownStrategy, 0},
-	{"balance", "balance leaders", "Spread the leaders evenly over the brokers, with the fewest changes.", 0, model.BalanceLeaders},
-	{"drain", "drain brokers or a rack", "Take all leaders off some brokers or a rack, and keep them off.", 0, model.DrainLeaders},
-	{"restore", "restore leaders", "Put the leaders back where they were before the last balance or drain.", 0, model.RestoreLeaders},
-	{"named leader", "named leader election", "Make the broker that you name the leader, and the first replica.", 0, model.NamedLeader},
+	{"preferred", "preferred leader election", "Rebalances leadership by electing the first replica if it is in sync.", model.PreferredStrategy, 0},
+	{"offline", "offline leader election", "Elects the first live, in-sync replica when a leader fails.", model.OfflineStrategy, 0},
+	{"unclean", "unclean leader election", "Last resort, if enabled, when no in-sync replica is up. Records can be lost.", model.OfflineUncleanStrategy, 0},
+	{"reassign", "reassign leader election", "Elects the first in-sync target replica when a move removes the leader.", model.ReassignStrategy, 0},
+	{"controlled shutdown", "controlled shutdown leader election", "Elects the first remaining in-sync replica when a leader shuts down.", model.ControlledShutdownStrategy, 0},
+	{"balance", "balance leaders", "Spreads leaders evenly across brokers with as few changes as possible.", 0, model.BalanceLeaders},
+	{"drain", "drain brokers or a rack", "Moves all leaders off the chosen brokers or rack and keeps them off.", 0, model.DrainLeaders},
+	{"restore", "restore leaders", "Moves leaders back to where they were before the last balance or drain.", 0, model.RestoreLeaders},
+	{"named leader", "named leader election", "Makes the broker you choose both the leader and the preferred replica.", 0, model.NamedLeader},
 }
 
 // methodOf is the place in methods of a strategy, or of a goal.
@@ -96,7 +96,7 @@ func basisOf(f *model.Frame) basis {
 func newElection(d *dashboard) dialog {
 	if p := d.frame.Batches; isMovingLeaders(d.frame) {
 		return &question{name: words.Capitalized(p.What), yes: "stop after this batch", do: outcome{close: 1, command: model.StopBatches{}},
-			lines: []string{"This change of leaders is under way. If you stop it, the leaders that have moved stay where they are."}}
+			lines: []string{"Leaders are still being moved. If you stop now, completed moves won't be undone."}}
 	}
 	return electionOf(d, undecided, scopesOf(d.row())[0])
 }
@@ -271,19 +271,19 @@ func (e *election) take(f *model.Frame) {
 	case e.method != undecided:
 	case len(drained) > 0:
 		e.turn(methodOf(0, model.RestoreLeaders))
-		e.message = span{plain, "kstate has drained " + words.BrokersText(drained) + "; this undoes that."}
+		e.message = span{plain, "kstate has drained " + words.BrokersText(drained) + "; this will undo the drain."}
 		return
 	case p.Drained != nil:
 		e.turn(methodOf(model.PreferredStrategy, 0))
-		e.message = span{plain, "If you have drained broker " + model.JoinIDs(p.Drained) + ", run kstate elect restore. If not, choose balance."}
+		e.message = span{plain, "If you drained broker " + model.JoinIDs(p.Drained) + ", run kstate elect restore. Otherwise, choose balance."}
 		return
 	case p.Uneven && p.Tally.Changes() == 0:
 		e.turn(methodOf(0, model.BalanceLeaders))
-		e.message = span{plain, "No election helps, but the preferred replicas are uneven."}
+		e.message = span{plain, "An election won't help, but the preferred replicas are unevenly spread."}
 		return
 	}
 	if asked := e.previewScope(); p.Scope != asked {
-		e.message = span{warn, "No election is needed for " + scopeName(asked) + ", so this is for all partitions."}
+		e.message = span{warn, "No election is needed for " + scopeName(asked) + "; showing all partitions instead."}
 		e.rowScope = slices.Index(e.scopes, model.Scope{})
 	}
 	e.method = methodOf(p.Strategy, 0)
@@ -415,7 +415,7 @@ func (e *election) run(d *dashboard, how answer) outcome {
 	case refusal != "":
 		e.message = span{warn, "Nothing was done: " + refusal + "."}
 	case !e.sight.agrees() || c == nil:
-		e.message = span{warn, "Nothing was done: the key came before the preview was complete. Press it again."}
+		e.message = span{warn, "Nothing was done: the preview wasn't ready. Press the key again."}
 	case cannotWrite(d) != "":
 		e.message = span{warn, "Nothing was done: " + cannotWrite(d) + "."}
 	case e.consent != nil:
@@ -458,11 +458,11 @@ func (e *election) title() string {
 	case c.of == nil:
 		return strings.TrimSuffix(words.Sentence(c.what), ".")
 	case c.of.Scope.OnlyOffline:
-		return "Elect leaders, for " + model.Plural(c.of.Total, "offline partition")
+		return "Elect leaders for " + model.Plural(c.of.Total, "offline partition")
 	case c.of.Total > 1 && scope == model.Scope{}:
-		return fmt.Sprintf("Elect leaders, for all %d partitions", c.of.Total)
+		return fmt.Sprintf("Elect leaders for all %d partitions", c.of.Total)
 	}
-	return "Elect leaders, for " + scopeName(scope)
+	return "Elect leaders for " + scopeName(scope)
 }
 
 func (e *election) size(*dashboard) (w, h int) { return wholeScreen, wholeScreen }

@@ -18,11 +18,11 @@ func (e *election) cause(d *dashboard) *electionCause {
 	case e.whatIf && len(runningBrokers(d.frame).rows) == 0:
 		return &electionCause{text: "No broker is known to be running."}
 	case strategy == model.ReassignStrategy && cannotWrite(d) == "":
-		return &electionCause{"Press enter to move a partition, and leave its leader out of the target.", newReassign, "choose a target"}
+		return &electionCause{"Press enter to reassign a partition to brokers other than its leader.", newReassign, "choose a target"}
 	case strategy == model.ReassignStrategy:
-		return &electionCause{text: "This mode cannot move a partition. To see it: L for a copy, then R."}
+		return &electionCause{text: "This mode can't move partitions. To try it on a copy, press L, then R."}
 	case strategy == model.OfflineStrategy && !e.whatIf && d.frame.Mode.Beside():
-		return &electionCause{text: "Only the controller can run it. To see it: L for a copy, then S."}
+		return &electionCause{text: "Only the controller can run this. To try it on a copy, press L, then S."}
 	}
 	return nil
 }
@@ -44,9 +44,9 @@ func (e *election) howToNeed(d *dashboard) string {
 	}
 	switch v := d.frame.Cluster(); {
 	case e.chosen().strategy == model.OfflineUncleanStrategy && v.OfflinePartitionCount == 0:
-		return "No partition is offline. To see it, run kstate lab offline-unclean-election."
+		return "No partitions are offline. Try kstate lab offline-unclean-election."
 	case e.chosen().strategy == model.PreferredStrategy && v.PreferredReplicaImbalanceCount == 0:
-		return "To see it: " + where + ", then r to restart a broker."
+		return "To try it, press " + where + ", then r to restart a broker."
 	}
 	return ""
 }

@@ -49,7 +49,7 @@ func TestStrategyThatAModeCannotCause(t *testing.T) {
 	f.ReadOnly = true
 	s := newScreen(f, 80, 24).typed("V").previewed().typed("4")
 	sent := len(s.commands)
-	holds(t, "the tab", s.typed("enter", "y").text(), "To see it: L for a copy, then R.", "7 drain   8 restore   9 named leader")
+	holds(t, "the tab", s.typed("enter", "y").text(), "To try it on a copy, press L, then R.", "7 drain   8 restore   9 named leader")
 	if len(s.commands) > sent {
 		t.Errorf("it has sent %v", s.commands[sent:])
 	}
@@ -72,7 +72,7 @@ func TestOfflineStrategyLeavesOnlinePartitionsAlone(t *testing.T) {
 	s.start(2).rest()
 	s.catchUp().rest()
 	screen := newScreen(s.kill(3).run(nil), 80, 24).typed("V").previewed().typed("2").previewed()
-	holds(t, "the tab", screen.text(), "for 1 offline partition", "No leader would change.", "audit-0")
+	holds(t, "the tab", screen.text(), "for 1 offline partition", "No leaders would change.", "audit-0")
 }
 
 func TestElectionDigitsBrowseKafkasStrategies(t *testing.T) {

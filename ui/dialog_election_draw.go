@@ -37,7 +37,7 @@ func (e *election) draw(a area, d *dashboard) {
 	case e.asked == nil && c == nil && !e.lacksTarget(): // the cause has gone while its dialog is open
 		return
 	case e.lacksTarget():
-		a.PutLine(0, line{{plain, "Press "}, {keyName, "b"}, {plain, " to name the broker."}})
+		a.PutLine(0, line{{plain, "Press "}, {keyName, "b"}, {plain, " to choose the broker."}})
 		panes.DrawLeaders(framed(body(2)), d.frame, panes.NowAndAfter, panes.LeadersNow(d.frame))
 		return
 	case c == nil:
@@ -99,18 +99,18 @@ func (e *election) remark(d *dashboard) span {
 	case e.message.Text == "" && d.inAct(brokerIsBack) && e.chosen().strategy == model.PreferredStrategy:
 		return span{heading, "Demo 2 of 3: broker " + itoa(d.demo.broker) + " has restarted. Press s to step through the election"}
 	case e.message.Text == "" && d.inAct(brokerIsBack):
-		return span{heading, "Demo 2 of 3: press 1 for the preferred election, and then s"}
+		return span{heading, "Demo 2 of 3: press 1 for the preferred election, then s"}
 	case e.message.Text == "" && e.whatIf:
 	case e.message.Text == "" && e.forecast.run == nil:
 		return span{faint, e.howToNeed(d)}
 	case e.message.Text != "":
 		return e.message
 	case d.frame.Mode == model.ObserveMode:
-		return span{warn, "Only a preview: observe mode is read-only. To do it, run kstate admin."}
+		return span{warn, "Preview only: observe mode is read-only. To apply it, run kstate admin."}
 	case cannotWrite(d) != "":
-		return span{warn, "Only a preview: " + cannotWrite(d) + "."}
+		return span{warn, "Preview only: " + cannotWrite(d) + "."}
 	case d.frame.Asking != nil && !d.frame.Asking.On && d.frame.Mode != model.ControlMode: // whose plans always ask
-		return span{faint, "The brokers were not asked. To ask them, close this and press a."}
+		return span{faint, "Brokers were not queried. To query them, close this and press a."}
 	}
 	return span{}
 }
@@ -182,7 +182,7 @@ func (e *election) drawForecast(a area, d *dashboard) {
 }
 
 var effectNames = [...]string{model.ChangesUncleanly: "Will change uncleanly", model.ChangesLeader: "Will change", model.CannotChange: "Cannot change",
-	model.ElectsAgain: "Same leader, new leader epoch", model.NotNeeded: "Already right"}
+	model.ElectsAgain: "Same leader, new leader epoch", model.NotNeeded: "Unchanged"}
 
 // drawGroups has a title for each effect and a line for each reason, and lists the partitions of one group.
 func (e *election) drawGroups(a area, d *dashboard) {
@@ -217,7 +217,7 @@ func (e *election) drawGroups(a area, d *dashboard) {
 			if g.reason != "" {
 				info = ""
 				if shown < reasons {
-					info = fmt.Sprintf("%d of %d reasons; enter goes through them", shown, reasons)
+					info = fmt.Sprintf("%d of %d reasons; enter for more", shown, reasons)
 				}
 			}
 			onClick(a.Sub(0, 0, a.W, 1), open)
@@ -226,7 +226,7 @@ func (e *election) drawGroups(a area, d *dashboard) {
 		if g.reason != "" && i >= from && i < from+shown {
 			x := a.Put(1, 0, warn, g.reason) + keyGap
 			if g.waitsFor != model.NoBroker && g.waitsFor == e.startable(d) {
-				x = a.Put(a.Put(x, 0, keyName, "f"), 0, plain, " starts it") + keyGap
+				x = a.Put(a.Put(x, 0, keyName, "f"), 0, plain, " to start it") + keyGap
 			}
 			if x+canvas.Width(hint) <= a.W {
 				a.Put(x, 0, faint, hint)
@@ -291,11 +291,11 @@ func (e *election) drawRows(a area, f *model.Frame, g *forecastGroup) {
 	end := e.rows.top + len(rows)
 	switch more := g.rows.to - end; {
 	case more == 0 && g.unlisted > 0 && e.whatIf:
-		a.Put(3, len(rows), faint, itoa(g.unlisted)+" more are not listed")
+		a.Put(3, len(rows), faint, itoa(g.unlisted)+" more not shown")
 	case more == 0 && g.unlisted > 0:
-		a.Put(3, len(rows), faint, itoa(g.unlisted)+" more are not listed; / narrows down")
+		a.Put(3, len(rows), faint, itoa(g.unlisted)+" more not shown; / to filter")
 	case more > 0 && e.whatIf:
-		a.Put(3, len(rows), faint, itoa(more)+" more; j scrolls")
+		a.Put(3, len(rows), faint, itoa(more)+" more; j to scroll")
 	case more > 0:
 		a.Put(3, len(rows), faint, "↓ "+itoa(more)+" more")
 	}

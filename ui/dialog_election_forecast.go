@@ -96,7 +96,7 @@ func (c *forecast) add(g forecastGroup, topicOf func(row int) string) {
 }
 
 // lessEven begins the warning of a preview, and also that of a plan.
-const lessEven = "the leaders become less even"
+const lessEven = "leadership will be less balanced"
 
 func forecastOf(f *model.Frame, p *model.ElectionPreview) *forecast {
 	if p.Stop != nil {
@@ -123,11 +123,11 @@ func forecastOf(f *model.Frame, p *model.ElectionPreview) *forecast {
 		return c
 	}
 	if p.Uneven {
-		c.warnings = append(c.warnings, words.Capitalized(lessEven)+". To even them out, choose balance instead")
+		c.warnings = append(c.warnings, words.Capitalized(lessEven)+". To even it out, choose balance instead")
 	}
 	c.verb = "elect " + model.Plural(changes, "leader")
 	if again > 0 {
-		c.outcome = append(c.outcome, span{plain, "A new leader epoch is written for " + itoa(again) + " of them. "})
+		c.outcome = append(c.outcome, span{plain, "The leader epoch will be bumped for " + itoa(again) + " of them. "})
 	}
 	run := model.RunElection{Strategy: p.Strategy, Scope: p.Scope}
 	c.compareLogs(f, p)
@@ -172,7 +172,7 @@ func (c *forecast) judge(f *model.Frame) {
 	}
 	for _, b := range c.leaders {
 		if why := facts.ReportOf(f, b.Broker).Unfit; why != "" && b.Gains > 0 {
-			add("Not advised: nobody could write to " + model.Plural(b.Gains, "partition") + " afterwards, because " + why + ".")
+			add("Not advised: writes to " + model.Plural(b.Gains, "partition") + " would fail because " + why + ".")
 		}
 	}
 	if c.harm == "" {
@@ -240,7 +240,7 @@ func objectionToReplica(f *model.Frame, tp model.TopicPartition, broker int32) s
 func settingOf(f *model.Frame, p *model.ElectionPreview, r *model.PreviewResult) string {
 	setting := p.Settings[r.Topic]
 	if f.Mode.Beside() && p.ByDefault[r.Topic] { // ZooKeeper does not show that file
-		setting = model.UncleanSetting + "=false, unless server.properties has it"
+		setting = model.UncleanSetting + "=false, unless set in server.properties"
 	}
 	return cmp.Or(dump.NoUncleanNeeded(&r.Verdict), setting)
 }
@@ -253,7 +253,7 @@ func askedCandidates(f *model.Frame, tp model.TopicPartition, v *model.Verdict, 
 			lines[i] = append(lines[i], span{plain, "; its log ends at " + itoa(end)})
 		}
 		if why := objectionTo(f, tp, c.Broker); why != "" {
-			lines[i] = append(lines[i], span{bad, "; but " + why})
+			lines[i] = append(lines[i], span{bad, ", but " + why})
 		}
 	}
 	if logs.Loss != "" {

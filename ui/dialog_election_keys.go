@@ -47,7 +47,7 @@ func (e *election) keys(d *dashboard) (keys []key.Help) {
 		keys = append(keys, key.Help{Key: "tab", Desc: cmp.Or(e.nextScope().Subject.Kind.String(), "all")})
 	}
 	if e.scoped() {
-		keys = append(keys, key.Help{Key: "/", Desc: "narrow down"})
+		keys = append(keys, key.Help{Key: "/", Desc: "filter"})
 	}
 	keys = append(keys, e.whyKeys(d)...)
 	keys = append(keys, key.Help{Key: "↑ ↓", Desc: "row"})

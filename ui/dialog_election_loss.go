@@ -26,7 +26,7 @@ func (c *forecast) noteLoss(v *model.View, tp model.TopicPartition) {
 	}
 }
 
-const unknownLogs = "It is not known which replica has the most records of "
+const unknownLogs = "kstate can't tell which replica has the most records for "
 
 // compareLogs warns where Kafka's unclean election passes over a better log, or may do so.
 func (c *forecast) compareLogs(f *model.Frame, p *model.ElectionPreview) {
@@ -69,10 +69,10 @@ func hasUnknownRival(v *model.Verdict, logs model.LogEnds) bool {
 func (e *election) electBetter() {
 	r, p := e.forecast.better, e.forecast.of
 	logs := p.Logs[r.TopicPartition]
-	text := fmt.Sprintf("Kafka's own unclean election (press %d) takes broker %d, with %s.",
+	text := fmt.Sprintf("Kafka's own unclean election (press %d) would pick broker %d, with %s.",
 		methodOf(model.OfflineUncleanStrategy, 0)+1, r.Verdict.Leader, logs.Loss)
 	if others := p.Tally.Changes() - 1; others > 0 {
-		text += " Afterwards, V goes on with " + model.Plural(others, "more offline partition") + "."
+		text += " Afterwards, press V for " + model.Plural(others, "more offline partition") + "."
 	}
 	e.method = methodOf(0, model.NamedLeader)
 	e.leader = logs.Best
@@ -99,7 +99,7 @@ func (c *forecast) rescues(f *model.Frame) (list []*model.Concern) {
 // rescueLines come before all else.
 func (c *forecast) rescueLines(f *model.Frame, w int) (lines []line) {
 	for _, x := range c.rescues(f) {
-		lines = append(lines, canvas.WrapText(good, "To lose nothing, "+words.FixTitle(&x.Fix[0].Remedy)+".", w, 0)...)
+		lines = append(lines, canvas.WrapText(good, "To avoid data loss, "+words.FixTitle(&x.Fix[0].Remedy)+".", w, 0)...)
 	}
 	return lines
 }

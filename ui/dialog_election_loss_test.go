@@ -11,7 +11,7 @@ func TestTheElectionOpensOnTheReplicaThatLosesLeast(t *testing.T) {
 	t.Parallel()
 	text, _ := script.Text("unclean-choice")
 	o, _ := openScenario(t, "unclean-choice", text)
-	o.play(`V|~Make broker 2 the leader.*To lose nothing, start broker 3.*will change.*\(press 3\) takes broker 1`)
+	o.play(`V|~Make broker 2 the leader.*To avoid data loss, start broker 3.*will change.*\(press 3\) would pick broker 1`)
 	o.play(`3|~Another replica would lose less.*goes to broker 1.*b best replica|b|~goes to broker 2`)
 }
 
@@ -19,14 +19,14 @@ func TestTheElectionSaysFirstWhatLosesNothing(t *testing.T) {
 	t.Parallel()
 	text, _ := script.Text("offline-restart")
 	o, _ := openScenario(t, "offline-restart", text)
-	o.play("V|~To lose nothing, start broker 1 if it still has its data.*loses records.*f fix without data loss|f|y|~Goal reached")
+	o.play("V|~To avoid data loss, start broker 1 if it still has its data.*will lose records.*f fix without data loss|f|y|~Goal reached")
 }
 
 func TestTheElectionSaysThatLogsAreUnknown(t *testing.T) {
 	c := onlyUncleanHelps().View.Thaw()
 	c.UpdateAssignment(model.TP("orders", 0), model.ReplicaAssignment{Replicas: []int32{9, 1, 2}})
 	text := newScreen(frameWith(c), 80, 24).typed("V").previewed().text()
-	holds(t, "two replicas that were not asked", text, "It is not known which replica has the most records of orders-0")
+	holds(t, "two replicas that were not asked", text, "kstate can't tell which replica has the most records for orders-0")
 }
 
 func TestALossOfOnePartitionIsConfirmedByItsName(t *testing.T) {

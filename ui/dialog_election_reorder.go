@@ -74,7 +74,7 @@ func (e *election) takePlan(f *model.Frame) {
 // targetForm asks whom to drain, or whom to elect.
 func (e *election) targetForm() dialog {
 	if e.chosen().goal == model.NamedLeader {
-		return &form{name: "Elect a named leader", yes: "preview", ofBroker: true, fields: []formField{newField("broker", "", "it must have a replica").picking(offerBrokers(facts.IsUp))},
+		return &form{name: "Elect a named leader", yes: "preview", ofBroker: true, fields: []formField{newField("broker", "", "must host a replica").picking(offerBrokers(facts.IsUp))},
 			build: func(d *dashboard, v []string) (model.Command, error) {
 				id, ok := model.ParseID(v[0])
 				if !ok {
@@ -88,7 +88,7 @@ func (e *election) targetForm() dialog {
 				return nil, nil
 			}}
 	}
-	return &form{name: "Drain", yes: "preview", about: []string{"Name the brokers, or a rack."},
+	return &form{name: "Drain", yes: "preview", about: []string{"Name the brokers or a rack."},
 		fields: []formField{newField("brokers", model.JoinIDs(e.drained), "like 1,2").pickingBrokers(), newField("rack", e.rack, "")},
 		build: func(d *dashboard, v []string) (_ model.Command, err error) {
 			var ids []int32
@@ -135,12 +135,12 @@ func forecastOfPlan(f *model.Frame, p *model.LeaderPlan) *forecast {
 			}}, func(i int) string { return s.Partitions[i].Topic })
 	}
 	if len(p.Changes) == 0 {
-		c.outcome = line{{strong, "No leader would change: " + p.Outcome + "."}}
+		c.outcome = line{{strong, "No leaders would change: " + p.Outcome + "."}}
 		return c
 	}
 	c.outcome, c.verb = line{{strong, tally.String() + " "}}, "move "+model.Plural(tally.Changes(), "leader")
 	if reordered > 0 {
-		c.outcome = append(c.outcome, span{plain, "It reorders the replicas of " + model.Plural(reordered, "partition") + " and copies nothing. "})
+		c.outcome = append(c.outcome, span{plain, "Replicas will be reordered for " + model.Plural(reordered, "partition") + "; no data is copied. "})
 	}
 	if tally.Changes() == 0 {
 		c.verb = "reorder"
@@ -191,13 +191,13 @@ func changeRow(x *model.LeaderChange) forecastRow {
 	if x.Reorders() {
 		row.detail += " → " + model.JoinIDs(x.To)
 		add(plain, words.Sentence(row.detail))
-		add(plain, fmt.Sprintf("Broker %d becomes the first replica, so that the automatic balancer prefers it.", x.To[0]))
+		add(plain, fmt.Sprintf("Broker %d will become the first replica, so the automatic balancer will prefer it.", x.To[0]))
 	}
 	switch {
 	case x.Unclean:
-		add(bad, fmt.Sprintf("Broker %d is not in sync: %s.", x.Leader, cmp.Or(x.Loss, "the records that it lacks are lost")))
+		add(bad, fmt.Sprintf("Broker %d is not in sync: %s.", x.Leader, cmp.Or(x.Loss, "any records it is missing will be lost")))
 	case x.Election != 0 && x.Moves():
-		add(plain, fmt.Sprintf("Broker %d is in sync, so a preferred election makes it the leader.", x.Leader))
+		add(plain, fmt.Sprintf("Broker %d is in sync, so a preferred election will make it the leader.", x.Leader))
 	}
 	return row
 }

@@ -63,7 +63,7 @@ func TestANamedLeaderIsUncleanOnlyIfShown(t *testing.T) {
 		t.Errorf("in sync: %+v", c)
 	}
 	s = newScreen(onlyUncleanHelps(), 80, 24).typed("V", "9", "'1", "enter").planned()
-	holds(t, "not in sync", s.text(), "orders-0 loses records.")
+	holds(t, "not in sync", s.text(), "orders-0 will lose records.")
 	if c := s.typed("y").given().(model.MoveLeaders); !c.Unclean {
 		t.Errorf("after y: %+v", c)
 	}
@@ -87,5 +87,5 @@ func TestAnOrderOfAnotherChangeIsNotProposedAfterADrain(t *testing.T) {
 	f.Preview = &model.ElectionPreview{Uneven: true, Drained: []int32{2}}
 	f.SavedOrder = &model.SavedOrder{Partitions: []model.SavedPartition{{Replicas: []int32{1, 2}}}}
 	s.setFrame(&f)
-	holds(t, "drained", s.previewed().text(), "[1 preferred]", "If you have drained broker 2, run kstate elect restore.")
+	holds(t, "drained", s.previewed().text(), "[1 preferred]", "If you drained broker 2, run kstate elect restore.")
 }

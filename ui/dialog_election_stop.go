@@ -39,7 +39,7 @@ func (e *election) followBrokers(f *model.Frame) {
 	}
 	if e.whatIf && e.brokers.settle(runningBrokers(f)) && e.brokers.cursor != e.stopped {
 		if e.stopped != model.NoBroker && !runningBrokers(f).Has(e.stopped) {
-			e.message = span{warn, "Broker " + itoa(e.stopped) + " has stopped, so this is now about broker " + itoa(e.brokers.cursor) + "."}
+			e.message = span{warn, "Broker " + itoa(e.stopped) + " has stopped; now showing broker " + itoa(e.brokers.cursor) + "."}
 		}
 		e.stopped = e.brokers.cursor
 		e.forget()

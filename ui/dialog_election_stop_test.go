@@ -91,7 +91,7 @@ func TestWhatIfNeverShowsAnotherBrokersResult(t *testing.T) {
 			t.Errorf("it shows broker 1's result:\n%s", text)
 		}
 	}
-	holds(t, "an objection", s.judged(s.given(), model.StopVerdict{Objection: "nobody would notice"}).text(), "Not safe: nobody would notice")
+	holds(t, "an objection", s.judged(s.given(), model.StopVerdict{Objection: "the controller wouldn't notice"}).text(), "Not safe: the controller wouldn't notice")
 	holds(t, "a doubt", s.judged(s.given(), model.StopVerdict{Unknown: []string{"cannot tell"}}).text(), "Cannot tell.")
 	asked := s.given()
 	s.typed("enter").judged(asked, model.StopVerdict{Objection: "a new topic"})

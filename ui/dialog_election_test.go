@@ -98,9 +98,9 @@ func TestTheElectionBeginsOnWhatHelps(t *testing.T) {
 	if s.typed("y"); s.given() != model.Command(model.RunElection{Strategy: model.PreferredStrategy}) {
 		t.Errorf("V y gives %#v", s.given())
 	}
-	holds(t, "unclean", newScreen(onlyUncleanHelps(), 80, 24).typed("V").previewed().text(), "[3 unclean]", "orders-0 loses records.")
+	holds(t, "unclean", newScreen(onlyUncleanHelps(), 80, 24).typed("V").previewed().text(), "[3 unclean]", "orders-0 will lose records.")
 	healthy := newScreen(frameWith(labCluster()), 80, 24).typed("V").previewed()
-	holds(t, "healthy", healthy.typed("y").text(), "No leader would change. 6 unchanged.", "There is nothing to do.")
+	holds(t, "healthy", healthy.typed("y").text(), "No leaders would change. 6 unchanged.", "There is nothing to do.")
 	holds(t, "offline, when healthy", healthy.typed("2").text(), "what if broker 1 fails?")
 }
 
@@ -163,8 +163,8 @@ func TestALossIsOnlyThatWhichWasShown(t *testing.T) {
 	c.PutLeadership(model.TP("wide", 2999), leadership(model.NoLeader, 1, 9))
 	c.PutPartitionState(model.TP("wide", 2999), model.OfflinePartition)
 	s := newScreen(frameWith(c), 80, 24).typed("V", "3").previewed()
-	holds(t, "the rest", s.typed("enter", "end").text(), "2999 more are not listed")
-	holds(t, "the loss", s.text(), "wide-2999 loses records.")
+	holds(t, "the rest", s.typed("enter", "end").text(), "2999 more not shown")
+	holds(t, "the loss", s.text(), "wide-2999 will lose records.")
 	only := model.Scope{Subject: model.PartitionAsSubject(model.TP("wide", 2999))}
 	if s.typed("y").given() != model.Command(model.RunElection{Strategy: model.OfflineUncleanStrategy, Scope: only}) {
 		t.Errorf("y gives %#v", s.given())
@@ -189,7 +189,7 @@ func TestPreviewInReadOnlyMode(t *testing.T) {
 	f := electionFrame()
 	f.Mode, f.ReadOnly = model.ObserveMode, true
 	s := newScreen(f, 80, 24).typed("V").previewed()
-	if text := s.text(); !strings.Contains(text, "Only a preview: observe mode is read-only.") || strings.Contains(text, "y elect") {
+	if text := s.text(); !strings.Contains(text, "Preview only: observe mode is read-only.") || strings.Contains(text, " y elect") {
 		t.Errorf("the election is offered:\n%s", text)
 	}
 	if s.typed("y"); len(s.commands) != 1 {
@@ -202,7 +202,7 @@ func TestTheUncleanSettingIsGuarded(t *testing.T) {
 	on := model.ChangeSetting{Topic: "orders", Name: model.UncleanSetting, Value: "TRUE"}
 	s := newScreen(onlyUncleanHelps(), 80, 24)
 	s.applyOutcome(outcome{command: on})
-	holds(t, "the question", s.text(), "the case for orders-0.", "y change the config")
+	holds(t, "the prompt", s.text(), "This already applies to", "orders-0.", "y change the config")
 	if s.typed("enter"); len(s.commands) > 0 || s.typed("y").given() != model.Command(on) {
 		t.Errorf("commands %#v", s.commands)
 	}
@@ -232,8 +232,8 @@ func BenchmarkElectionDialog(b *testing.B) {
 }
 
 func TestTheElectionSaysWhatNoElectionHelps(t *testing.T) {
-	holds(t, "all replicas down", newScreen(electionFrame(), 160, 50).typed("V").previewed().text(), "partitions stay offline", "no election helps. Start brokers 4, 5 and 12.")
-	if text := newScreen(onlyUncleanHelps(), 160, 50).typed("V").previewed().text(); strings.Contains(text, "no election helps") {
+	holds(t, "all replicas down", newScreen(electionFrame(), 160, 50).typed("V").previewed().text(), "partitions will stay offline", "no live replica to elect. Start brokers 4, 5 and 12.")
+	if text := newScreen(onlyUncleanHelps(), 160, 50).typed("V").previewed().text(); strings.Contains(text, "an election won't help") {
 		t.Errorf("an unclean one does:\n%s", text)
 	}
 }

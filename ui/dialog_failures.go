@@ -10,7 +10,7 @@ import (
 
 // brokerFailures lists what can happen to each broker of the lab, and how to repair it. The selected one comes first.
 func brokerFailures(d *dashboard) *menu {
-	m := &menu{yes: "apply", empty: "the lab has no broker"}
+	m := &menu{yes: "apply", empty: "the lab has no brokers"}
 	chosen := words.BrokerIn(d.chosen())
 	if b := facts.BrokerOf(d.frame, chosen); b != nil {
 		addBroker(m, b)
@@ -31,38 +31,38 @@ func addBroker(m *menu, b *model.BrokerStatus) {
 	}
 	m.head(fmt.Sprintf("broker %d: %s", id, words.BrokerState(b)))
 	if b.Behavior != "" {
-		add("bring broker %d back to normal", "reachable and answering again", model.HealBroker{Broker: id})
+		add("bring broker %d back to normal", "reachable and responding again", model.HealBroker{Broker: id})
 	}
 	if facts.IsUp(b) {
-		add("shut down broker %d", "it hands over its leaders first", model.ShutDownBroker{Broker: id})
-		add("restart broker %d", "it shuts down and starts again", model.RestartBroker{Broker: id})
-		add("kill broker %d", "as kill -9 does", model.KillBroker{Broker: id})
-		add("fail a log dir of broker %d", "the first one that still works", model.FailLogDir{Broker: id})
+		add("shut down broker %d", "hands off leadership first", model.ShutDownBroker{Broker: id})
+		add("restart broker %d", "shuts down, then starts again", model.RestartBroker{Broker: id})
+		add("kill broker %d", "like kill -9", model.KillBroker{Broker: id})
+		add("fail a log dir on broker %d", "its first working directory", model.FailLogDir{Broker: id})
 		add("cut broker %d off from ZooKeeper", "its session will expire", model.CutBroker{Broker: id, From: model.ZooKeeperSide})
-		add("cut broker %d off from controller", "it gets no requests", model.CutBroker{Broker: id, From: model.ControllerSide})
-		behave("make broker %d silent", "it never answers the controller", model.Silent)
-		behave("make broker %d refuse connections", "it stays registered", model.Refusing)
-		behave("make broker %d lag", "it stops replicating", model.Lagging)
-		behave("freeze broker %d", "it is registered, but answers nobody", model.Frozen)
-		behave("give broker %d a wrong address", "clients cannot reach it", model.Misadvertised)
+		add("cut broker %d off from controller", "receives no requests", model.CutBroker{Broker: id, From: model.ControllerSide})
+		behave("make broker %d silent", "never responds to the controller", model.Silent)
+		behave("make broker %d refuse connections", "stays registered", model.Refusing)
+		behave("make broker %d lag", "stops replicating", model.Lagging)
+		behave("freeze broker %d", "registered but unresponsive", model.Frozen)
+		behave("give broker %d the wrong address", "clients cannot reach it", model.Misadvertised)
 		behave("make broker %d deny clients", "as if they had no ACLs", model.Denying)
-		add("fill the disk of broker %d", fmt.Sprintf("to %d%%, with other files", nearlyFull), model.FillDisk{Broker: id, Percent: nearlyFull})
-		add("expire the session of broker %d", "it registers again", model.ExpireSession{Broker: id})
+		add("fill broker %d's disk", fmt.Sprintf("to %d%%, with other files", nearlyFull), model.FillDisk{Broker: id, Percent: nearlyFull})
+		add("expire broker %d's session", "it will register again", model.ExpireSession{Broker: id})
 	} else {
-		add("start broker %d", "with the data that it had", model.StartBroker{Broker: id})
+		add("start broker %d", "with its existing data", model.StartBroker{Broker: id})
 	}
-	add("repair the log dirs of broker %d", "they work again after a restart", model.RepairLogDirs{Broker: id})
+	add("repair broker %d's log dirs", "takes effect after a restart", model.RepairLogDirs{Broker: id})
 }
 
 func controllerFailures(d *dashboard) *menu {
 	m := &menu{yes: "apply"}
 	forced(m, d)
 	m.head("the controller")
-	m.add("expire the controller's session", "it loses /controller and tries again", model.ExpireSession{Broker: -1})
+	m.add("expire the controller's session", "loses /controller, then retries", model.ExpireSession{Broker: -1})
 	m.add("move controller", "deletes /controller", model.MoveController{})
-	m.add("restart controller", "it forgets everything", model.RestartController{})
-	m.add("let a rival take over", "this controller does not notice", model.RivalTakesOver{})
-	m.add("stop the rival", "its session ends", model.RivalLeaves{})
+	m.add("restart controller", "clears its memory", model.RestartController{})
+	m.add("let a rival take over", "this controller won't notice", model.RivalTakesOver{})
+	m.add("stop the rival", "ends its session", model.RivalLeaves{})
 	return m
 }
 
@@ -120,7 +120,7 @@ func forced(m *menu, d *dashboard) {
 	t := model.Transition{TopicPartition: model.TP(sub.Topic, sub.Partition), Broker: model.NoBroker}
 	offer := func() {
 		if t.Illegal(v) {
-			m.add(model.CommandText(model.ForceMove{Transition: t}), "illegal: will be refused", model.ForceMove{Transition: t})
+			m.add(model.CommandText(model.ForceMove{Transition: t}), "illegal: will be rejected", model.ForceMove{Transition: t})
 		}
 	}
 	if sub.Kind == model.ReplicaSubject {

@@ -10,11 +10,11 @@ import (
 // armed.
 func faultMenu(d *dashboard) *menu {
 	f := d.frame
-	m := &menu{yes: "apply", empty: "no fault is possible"}
+	m := &menu{yes: "apply", empty: "no faults available"}
 	if f.Run == model.Paused && f.At != nil {
 		m.about = []line{{{faint, "next step: "}, {plain, f.At.String()}}}
 	} else {
-		m.about = []line{{{faint, "A fault hits the next step that it fits."}}}
+		m.about = []line{{{faint, "A fault applies to the next matching step."}}}
 	}
 	a := armer{menu: m, lab: f.Mode == model.LabMode}
 	if f.Run == model.Paused {
@@ -67,14 +67,14 @@ func (a *armer) call(c *model.Call) {
 		a.menu.head(op.String())
 		m := model.FaultMatch{At: model.AtOp, Op: model.OpMatch(op.Kind.String()), Path: model.Pattern(op.Path)}
 		for _, code := range codesOf(op.Kind) {
-			a.fault(m, model.FaultEffect{Kind: model.AnswerCode, Code: code}, "fails with "+code.String(), "the operation is not done")
+			a.fault(m, model.FaultEffect{Kind: model.AnswerCode, Code: code}, "fails with "+code.String(), "the operation is not applied")
 		}
 		if c.Fenced && op.Kind.Writes() {
 			a.fault(m, model.FaultEffect{Kind: model.FenceFails}, "fails the epoch check", "as if another controller took over")
 		}
 		if a.lab {
-			a.fault(m, model.FaultEffect{Kind: model.LostBefore}, "is lost on its way", "kstate tries again")
-			a.fault(m, model.FaultEffect{Kind: model.LostAfter}, "loses its response", "the operation itself is done")
+			a.fault(m, model.FaultEffect{Kind: model.LostBefore}, "is lost in transit", "kstate will retry")
+			a.fault(m, model.FaultEffect{Kind: model.LostAfter}, "loses its response", "the operation is still applied")
 		}
 		a.fault(m, model.FaultEffect{Kind: model.ExpiresSession}, "finds the session expired", "the controller has to reconnect")
 	}
@@ -97,13 +97,13 @@ func codesOf(k model.OpKind) []model.Code {
 func (a *armer) send(s *model.Send) {
 	kind := s.Request.Kind()
 	m := model.FaultMatch{At: model.AtAnswer, Broker: s.Broker, Request: kind}
-	a.menu.head(fmt.Sprintf("the response of broker %d to %s", s.Broker, kind))
+	a.menu.head(fmt.Sprintf("broker %d's response to %s", s.Broker, kind))
 	a.fault(m, model.FaultEffect{Kind: model.HoldAnswer}, "is held back", "until you release it here")
 	a.fault(m, model.FaultEffect{Kind: model.DropAnswer}, "is dropped", "the connection breaks; the request is sent again")
 	a.fault(m, model.FaultEffect{Kind: model.DelayAnswer, Millis: 5000}, "is delayed by 5 s", "later requests wait")
 	for _, e := range []model.KafkaError{model.ErrKafkaStorageError, model.ErrStaleControllerEpoch, model.ErrFencedLeaderEpoch, model.ErrUnknownServerError} {
 		if kind != model.UpdateMetadataKind || e != model.ErrKafkaStorageError {
-			a.fault(m, model.FaultEffect{Kind: model.ErrorAnswer, Error: e}, "has the error "+e.String(), "for every partition")
+			a.fault(m, model.FaultEffect{Kind: model.ErrorAnswer, Error: e}, "returns "+e.String(), "for every partition")
 		}
 	}
 	if !a.lab {
@@ -120,14 +120,14 @@ func (a *armer) send(s *model.Send) {
 func (a *armer) next() {
 	a.menu.head("the next write to ZooKeeper")
 	m := model.FaultMatch{At: model.AtOp, Op: model.AnyWrite, Path: "*"}
-	a.fault(m, model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeBadVersion}, "fails with BADVERSION", "the operation is not done")
+	a.fault(m, model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeBadVersion}, "fails with BADVERSION", "the operation is not applied")
 	a.fault(m, model.FaultEffect{Kind: model.FenceFails}, "fails the epoch check", "as if another controller took over")
-	a.fault(m, model.FaultEffect{Kind: model.LeavesDirty}, "leaves the batch open", "later transitions are refused (KAFKA-12315)")
+	a.fault(m, model.FaultEffect{Kind: model.LeavesDirty}, "leaves the batch open", "later transitions are rejected (KAFKA-12315)")
 	if a.lab {
-		a.fault(m, model.FaultEffect{Kind: model.LostAfter}, "loses its response", "the operation itself is done")
+		a.fault(m, model.FaultEffect{Kind: model.LostAfter}, "loses its response", "the operation is still applied")
 	}
 	a.fault(m, model.FaultEffect{Kind: model.ExpiresSession}, "finds the session expired", "the controller has to reconnect")
-	a.menu.head("the next response of any broker")
+	a.menu.head("the next response from any broker")
 	x := model.FaultMatch{At: model.AtAnswer, Broker: model.AnyBroker}
 	a.fault(x, model.FaultEffect{Kind: model.HoldAnswer}, "is held back", "until you release it here")
 	a.fault(x, model.FaultEffect{Kind: model.DropAnswer}, "is dropped", "the connection breaks; the request is sent again")
@@ -143,7 +143,7 @@ func (a *armer) armed(f *model.Frame) {
 	for _, h := range f.Held {
 		if !told[h.Broker] {
 			told[h.Broker] = true
-			a.menu.add(fmt.Sprintf("release those of broker %d", h.Broker), h.Request, model.ReleaseAnswers{Broker: h.Broker})
+			a.menu.add(fmt.Sprintf("release broker %d's responses", h.Broker), h.Request, model.ReleaseAnswers{Broker: h.Broker})
 		}
 	}
 	if len(f.Faults) > 0 {

@@ -60,7 +60,7 @@ func noFix(d *dashboard) string {
 	}
 	a, s := d.frame.Attention, d.row()
 	if a == nil || a.Unknown != "" {
-		return "the cluster's health is not known"
+		return "the cluster's health is unknown"
 	}
 	for c := range a.All {
 		switch {
@@ -68,7 +68,7 @@ func noFix(d *dashboard) string {
 		case a.Trying:
 			return "kstate is still testing fixes"
 		default:
-			return "kstate knows no fix for this; w details"
+			return "no known fix; press w for details"
 		}
 	}
 	if len(a.Concerns) > 0 {
@@ -125,7 +125,7 @@ func newFix(d *dashboard, c *model.Concern) dialog {
 			more(remedyStyle(&l), l.Text)
 		}
 		if other := x.Else; other != nil {
-			more(warn, "But not "+cmp.Or(other.If, "in every case")+": w has the other cases.")
+			more(warn, "This doesn't apply "+cmp.Or(other.If, "in every case")+"; press w for the alternatives.")
 		}
 		if why := cannotAct(d, x.Act); why != "" {
 			more(warn, why)
@@ -173,17 +173,17 @@ func cannotAct(d *dashboard, act []model.Command) string {
 	f := d.frame
 	switch {
 	case f.Past != nil:
-		return "The history is read-only: to try it in a lab, press esc and L."
+		return "The history is read-only. To try this in a lab, press esc, then L."
 	case f.Mode == model.LabMode && slices.ContainsFunc(act, cancelsDeletion):
 		return "The lab can't cancel a deletion; run the command in another terminal."
 	case len(act) > 0 && f.Mode == model.LabMode, story.EndsPause(act):
 		return ""
 	case len(act) > 1 && story.EndsPause(act[:1]):
-		return "Press esc and Q to abandon it; then do the rest."
+		return "Press esc, then Q to abandon it before you do the rest."
 	case len(act) != 1 || !model.IsPlanned(act[0]) || f.Mode == model.ControlMode && act[0] == model.Command(model.MoveController{}):
 		return "kstate can't do this for you."
 	case cannotWrite(d) != "":
-		return "Not from here: " + cannotWrite(d) + "."
+		return "Not available here: " + cannotWrite(d) + "."
 	}
 	return ""
 }

@@ -229,7 +229,7 @@ func (f *form) keys(d *dashboard) []key.Help {
 func knownTopic(d *dashboard, topic string) error {
 	switch {
 	case topic == "":
-		return errors.New("enter the name of a topic")
+		return errors.New("enter a topic name")
 	case !d.frame.Cluster().KnowsTopic(topic):
 		return fmt.Errorf("there is no topic %s", canvas.Clean(topic))
 	}

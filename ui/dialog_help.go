@@ -28,11 +28,11 @@ type helpEntry struct{ keys, does string }
 
 var (
 	lookHelp = helpGroup{"Look", []helpEntry{
-		{"1-6", "go to a view, or its pages"},
+		{"1-6", "switch view or page"},
 		{"enter", "open the selected row"},
 		{"w", "explain what is wrong"},
 		{"f", "fix it"},
-		{"!", "list partitions in trouble"},
+		{"!", "list problem partitions"},
 		{"/", "filter the list"},
 		{"esc", "go back"},
 	}}
@@ -43,11 +43,11 @@ var (
 		{"q", "quit"},
 	}}
 	stepHelp = helpGroup{"Step", []helpEntry{
-		{"space", "pause or continue; c continues"},
-		{"→ l", "step forward; in Step also s"},
-		{"← h", "step back; Inspect has s and b"},
-		{"Q", "abandon what is being stepped"},
-		{"u", "change the size of a step"},
+		{"space", "pause or continue (c: continue)"},
+		{"→ l", "step forward (or s in Step)"},
+		{"← h", "step back (Inspect: s and b)"},
+		{"Q", "abandon the stepped request"},
+		{"u", "change step size"},
 		{"*", "set a breakpoint"},
 	}}
 	changeHelp = helpGroup{"Change", []helpEntry{
@@ -125,23 +125,23 @@ func keyLines(d *dashboard) []line {
 			lines = append(lines, right)
 		}
 	}
-	return append(lines, line{{plain, "The palette ("}, {keyName, ":"}, {plain, ") has all other commands, with their keys."}})
+	return append(lines, line{{plain, "The command palette ("}, {keyName, ":"}, {plain, ") lists all other commands and their keys."}})
 }
 
 func symbolLines() (lines []line) {
 	explain := func(st style, sign, means string) {
 		lines = append(lines, line{{st, canvas.Pad(sign, dump.FactWidth)}, {plain, means}})
 	}
-	explain(plain, "✗ ! ·", "an error, a warning, worth knowing")
-	explain(plain, ">5m00s", "for at least that long; it began before kstate looked")
-	explain(lastEdge, "━━►", "the last step, with how many took it")
+	explain(plain, "✗ ! ·", "error, warning, note")
+	explain(plain, ">5m00s", "at least this long (it began before kstate was watching)")
+	explain(lastEdge, "━━►", "the last step, with its transition count")
 	explain(nextEdge, "══►", "the next step")
-	explain(plain, "● ○ ◌ ✗ ·", "a replica leads, is in sync, is not, is down; there is none")
-	explain(plain, "► ◇ ◆", "the next leader, the former one, a former one that is down")
-	explain(plain, "▾ …", "a replica that is to be deleted; text that is cut short")
-	explain(plain, "┌ │ └", "in the log entries: an event begins, takes a step, ends")
-	explain(plain, "» · ~", "an input, a step outside of events, something inferred")
-	explain(plain, "* + - ≠", "in Inspect: changed, added, removed; ZooKeeper differs")
+	explain(plain, "● ○ ◌ ✗ ·", "leader, in sync, out of sync, down, no replica")
+	explain(plain, "► ◇ ◆", "next leader, former leader, former leader (down)")
+	explain(plain, "▾ …", "replica pending deletion; truncated text")
+	explain(plain, "┌ │ └", "in log entries: an event's start, steps and end")
+	explain(plain, "» · ~", "an input, a step outside any event, an inferred value")
+	explain(plain, "* + - ≠", "in Inspect: changed, added, removed, differs from ZooKeeper")
 	return lines
 }
 

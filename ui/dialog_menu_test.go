@@ -21,7 +21,7 @@ func TestTheHelpIsShortAndFits(t *testing.T) {
 		}
 	}
 	text := s.typed("?").text()
-	if holds(t, "the help", text, "The palette (:) has all other commands"); n != 22 || strings.Contains(text, "more lines") {
+	if holds(t, "the help", text, "The command palette (:) lists all other commands"); n != 22 || strings.Contains(text, "more lines") {
 		t.Errorf("%d keys:\n%s", n, text)
 	}
 	holds(t, "the filters", s.typed("esc", "2", "?", "right").text(), "[Filters]", "field:value")
@@ -39,7 +39,7 @@ func TestThePaletteFindsCommands(t *testing.T) {
 		t.Errorf("a strategy gives %#v", got)
 	}
 	s := newScreen(besideFrame(), 80, 24).typed(":", "'delete")
-	if holds(t, "a command of another mode", s.text(), "not now: observe"); s.typed("enter").given() != nil || s.dialogs.len() > 0 {
+	if holds(t, "a command of another mode", s.text(), "unavailable: observe"); s.typed("enter").given() != nil || s.dialogs.len() > 0 {
 		t.Errorf("it runs:\n%s", s.text())
 	}
 }
@@ -49,7 +49,7 @@ func TestAMenuSaysWhatItHides(t *testing.T) {
 	if text := s.text(); !strings.Contains(text, "↓ 30 more") || strings.Contains(text, "↑ 0") {
 		t.Errorf("at its beginning:\n%s", text)
 	}
-	holds(t, "at its end", s.typed("end").text(), "repair the log dirs of broker 3", "↑ 30 more")
+	holds(t, "at its end", s.typed("end").text(), "repair broker 3's log dirs", "↑ 30 more")
 }
 
 func TestAFixIsShownOnceAndWhole(t *testing.T) {
@@ -64,7 +64,7 @@ func TestAFixIsShownOnceAndWhole(t *testing.T) {
 
 func TestNothingToFix(t *testing.T) {
 	f := labFrame()
-	holds(t, "before the findings", newScreen(f, 80, 24).typed("f").text(), "health is not known")
+	holds(t, "before the findings", newScreen(f, 80, 24).typed("f").text(), "health is unknown")
 	f.Attention = &model.Attention{View: f.View}
 	holds(t, "healthy", newScreen(f, 80, 24).typed("f").text(), "nothing to fix")
 }

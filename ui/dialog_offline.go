@@ -48,19 +48,20 @@ func (h hopeless) warning(v *model.View) string {
 	case 0:
 		return ""
 	case 1:
-		return "1 partition stays offline: none of its replicas is up, so no election helps. " + cure
+		return "1 partition will stay offline: it has no live replica to elect. " + cure
 	}
-	return itoa(h.stranded) + " partitions stay offline: none of their replicas is up, so no election helps. " + cure
+	return itoa(h.stranded) + " partitions will stay offline: they have no live replica to elect. " + cure
 }
 
 // uncleanWarning points to the election that would give the others a leader. It is empty if there are none.
 func (h hopeless) uncleanWarning() string {
-	how := " offline: no in-sync replica is up. Only an unclean election (press " + itoa(methodOf(model.OfflineUncleanStrategy, 0)+1) + ") helps at once, and loses records"
+	how := " offline: no in-sync replica is up. Only an unclean election (press " + itoa(methodOf(model.OfflineUncleanStrategy, 0)+1) + ") " +
+		"would help right away, and it would lose records"
 	switch len(h.lossy) {
 	case 0:
 		return ""
 	case 1:
-		return h.lossy[0].String() + " stays" + how
+		return h.lossy[0].String() + " will stay" + how
 	}
-	return itoa(len(h.lossy)) + " partitions stay" + how
+	return itoa(len(h.lossy)) + " partitions will stay" + how
 }

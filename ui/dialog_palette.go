@@ -31,14 +31,14 @@ const (
 )
 
 func newPalette(d *dashboard) dialog {
-	p := &palette{menu: menu{name: "Commands", yes: "run", empty: "nothing matches", terse: true}, typed: newInput(""), view: d.frame.Cluster()}
+	p := &palette{menu: menu{name: "Commands", yes: "run", empty: "no matches", terse: true}, typed: newInput(""), view: d.frame.Cluster()}
 	add := func(text, note, barred string, run action) {
 		item := menuItem{text: text, note: note, do: outcome{close: 1, then: run}}
 		if barred == "" {
 			p.all = append(p.all, item)
 			return
 		}
-		item.note, item.noteStyle = note+" (not now: "+barred+")", warn
+		item.note, item.noteStyle = note+" (unavailable: "+barred+")", warn
 		p.barred = append(p.barred, item)
 	}
 	listed := map[*binding]bool{}

@@ -100,9 +100,9 @@ func (p *picker) draw(a area, v *model.View) {
 	info := itoa(len(p.choices))
 	switch len(p.choices) {
 	case 0:
-		info = "nothing matches"
+		info = "no matches"
 	case mostChoices:
-		info = "the first " + info + "; type more"
+		info = "the first " + info + "; keep typing"
 	}
 	a = a.Title(cmp.Or(p.suggests, "Type to filter"), false, info)
 	top := max(0, p.at-a.H+1)

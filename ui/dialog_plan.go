@@ -127,7 +127,7 @@ func planTexts(f *model.Frame, p *model.Plan) (summary, details []model.PlanText
 		}
 	}
 	if unknown != nil {
-		short.Notes = append(slices.Clip(p.Notes), "not known: "+strings.Join(unknown, ", ")+" (tab says more)")
+		short.Notes = append(slices.Clip(p.Notes), "unknown: "+strings.Join(unknown, ", ")+" (tab for details)")
 	}
 	if lines := words.ExpectedByTopic(p); lines != nil {
 		short.Expect = lines
@@ -260,9 +260,9 @@ func (c *consent) question(d *dashboard, w int) (lines []line) {
 	case c.needsName():
 		return append(lines, canvas.Wrap(line{{plain, "To confirm, type "}, {strong, c.name()}}, w, 0)...)
 	case c.named:
-		yes := " to " + c.verb() + " at once."
+		yes := " to " + c.verb() + " now."
 		if d.frame.Run == model.Paused {
-			yes = " to queue it: the controller stays paused."
+			yes = " to queue it; the controller stays paused."
 		}
 		choice := line{{strong, "Press "}, {keyName, "s"}, {strong, " to step through it, or "}, {keyName, "y"}, {strong, yes}}
 		return append(lines, choice)
@@ -280,7 +280,7 @@ func (c *consent) size(d *dashboard) (w, h int) {
 
 func (c *consent) draw(a area, d *dashboard) {
 	if c.plan == nil {
-		d.drawAwaited(a, "making a plan …", c.seen)
+		d.drawAwaited(a, "planning …", c.seen)
 		return
 	}
 	c.sight.markDrawn()
@@ -377,7 +377,7 @@ func (c *consent) choiceFollows(d *dashboard) bool {
 // answered takes y or s, unless the key was typed ahead.
 func (c *consent) answered(d *dashboard, key string, how answer) outcome {
 	if !c.sight.agrees() {
-		c.err = "Nothing was written: " + key + " came before the plan."
+		c.err = "Nothing was written: " + key + " was pressed before the plan was ready."
 		return outcome{}
 	}
 	return c.agree(d, how)
@@ -416,7 +416,7 @@ func (c *consent) agree(d *dashboard, how answer) outcome {
 	d.pausedForStep = d.pausedForStep || isPaused
 	if o.steps || isPaused || c.plan.Leaders != nil { // the status row says how it goes on
 		o.close = 1
-		d.notify(model.Info, "checking the plan again")
+		d.notify(model.Info, "rechecking the plan")
 	}
 	if deletes && isPaused {
 		o.then = (*dashboard).openStepView

@@ -39,7 +39,7 @@ func TestConsentIsTyped(t *testing.T) {
 	if want := (model.DeleteTopic{Topic: "orders"}); len(s.commands) != 1 || s.commands[0] != want {
 		t.Fatalf("commands %#v, want %#v", s.commands, want)
 	}
-	if text := s.text(); !strings.Contains(text, "making a plan") || strings.Contains(text, "To confirm") {
+	if text := s.text(); !strings.Contains(text, "planning …") || strings.Contains(text, "To confirm") {
 		t.Fatalf("an old plan is taken for the answer:\n%s", text)
 	}
 	s.typed("'orders", "enter")
@@ -112,7 +112,7 @@ func TestYIsNotTypedAhead(t *testing.T) {
 	c.sight.early = time.Time{}
 	s.setFrame(with(f, plan, nil))
 	s.press(keyPress("y"))
-	holds(t, "too early", s.text(), "y came before the plan", "y apply")
+	holds(t, "too early", s.text(), "y was pressed before the plan", "y apply")
 	s.paste("y")
 	if s.typed("enter"); len(s.commands) != 1 {
 		t.Fatalf("commands %#v", s.commands)

@@ -21,7 +21,7 @@ func changeLines(changes []model.ZnodeChange, p *dump.Payloads) (out []line) {
 		about, content := "was version "+itoa(was.Stat.Version), []line(nil)
 		switch {
 		case was.Err != "":
-			about = "its old content is not known: " + was.Err
+			about = "previous content unknown: " + was.Err
 		case was.Missing:
 			about = "did not exist"
 		case op.Kind == model.OpDelete:

@@ -6,17 +6,17 @@ import (
 )
 
 func newReset(d *dashboard) dialog {
-	means := "The lab restarts from its initial state."
+	means := "The lab will restart from its initial state."
 	if d.frame.Original != nil {
-		means = "The copy is made again, of the same moment."
+		means = "The copy will be reset to the moment it was taken."
 	}
 	return &question{name: "Reset the lab", yes: "reset",
-		lines: []string{means, "You lose everything in it, and the log."},
+		lines: []string{means, "All changes and the log will be lost."},
 		do:    outcome{close: 1, command: model.ResetLab{}}}
 }
 
 var moveControllerKey = binding{Binding: bind("move controller", "M"), footer: stepping, disabled: cannotMoveController,
-	does: "take over or move the controller: in control mode kstate becomes it, in admin mode another broker",
+	does: "take over as controller (control mode) or move the controller to another broker (admin mode)",
 	idle: func(d *dashboard) bool { return !d.frame.OnStandby() },
 	label: func(d *dashboard) string {
 		if d.frame.OnStandby() {
@@ -32,7 +32,7 @@ var moveControllerKey = binding{Binding: bind("move controller", "M"), footer: s
 		}
 	}}
 
-var forkKey = binding{Binding: bind("lab copy", "L"), does: "try it on a copy / go back: the moment on the screen is copied into a lab, where you can break it and step it; the same key throws the copy away", footer: stepping,
+var forkKey = binding{Binding: bind("lab copy", "L"), does: "try it on a copy: copy the state on screen into a lab to break and step through; press again to discard the copy", footer: stepping,
 	label: func(d *dashboard) string {
 		return map[bool]string{false: "lab copy", true: "leave the copy"}[d.frame.Original != nil]
 	},
@@ -42,7 +42,7 @@ var forkKey = binding{Binding: bind("lab copy", "L"), does: "try it on a copy / 
 		case f.Progress != nil:
 			return "kstate is still reading the cluster"
 		case facts.IsStale(f):
-			return "the connection is lost, so a copy would be out of date"
+			return "the connection is down, so a copy would be out of date"
 		case f.Original == nil && f.Past != nil && f.Past.NoZnodes && f.Mode.Beside(): // our own controller is about to read them
 			return "there are no znodes to copy at this moment"
 		}

@@ -50,7 +50,7 @@ func (e *exercise) follow(d *dashboard) {
 		}
 	}
 	if !s.Reached && s.Goal != "" {
-		put(span{faint, "If the goal is out of reach, close this and press "}, span{keyName, "X"}, span{faint, " to start again."})
+		put(span{faint, "If you can no longer reach the goal, close this and press "}, span{keyName, "X"}, span{faint, " to start again."})
 	}
 	put()
 	if s.Reached || e.solution || s.Goal == "" { // before that, it would give the solution away
@@ -101,7 +101,7 @@ func newExercisePicker(d *dashboard) dialog {
 
 func pickerOf(d *dashboard) *menu {
 	f := d.frame
-	m := &menu{name: "Demos and scenarios", yes: "start", about: []line{{{faint, "Each replaces everything in the lab."}}}}
+	m := &menu{name: "Demos and scenarios", yes: "start", about: []line{{{faint, "Starting one replaces everything in the lab."}}}}
 	m.head("Demos")
 	for x := range moreExercises {
 		m.items = append(m.items, demoItem(f, x))
@@ -132,7 +132,7 @@ func noScenarios(d *dashboard) string {
 		return why
 	}
 	if d.frame.Original != nil {
-		return "a copy has no scenarios; L leaves it"
+		return "scenarios are unavailable in a copy; press L to leave it"
 	}
-	return "this lab has data of its own; for scenarios, start kstate lab"
+	return "this lab has its own data; for scenarios, run kstate lab"
 }

@@ -21,7 +21,7 @@ func settingsMenu(d *dashboard) *menu {
 			m.add(name+": "+v, "for this topic", model.ChangeSetting{Topic: topic, Name: name, Value: v})
 		}
 		m.add(name+": default", "for this topic", model.ChangeSetting{Topic: topic, Name: name, Unset: true})
-		ask("another config of this topic", "", settingForm(topic, "", ""))
+		ask("another config for this topic", "", settingForm(topic, "", ""))
 	}
 	m.head("all brokers and the controller")
 	for _, s := range d.frame.Settings {
@@ -46,7 +46,7 @@ func settingForm(topic, name, value string) *form {
 		fields: []formField{newField("config", name, ""), newField("value", value, "empty: default"), newField("topic", topic, "empty: all brokers").picking(offerTopics)},
 		build: func(d *dashboard, v []string) (model.Command, error) {
 			if v[0] == "" {
-				return nil, fmt.Errorf("enter the name of a config")
+				return nil, fmt.Errorf("enter a config name")
 			}
 			if v[2] != "" {
 				if err := knownTopic(d, v[2]); err != nil {

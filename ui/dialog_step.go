@@ -52,32 +52,33 @@ func (d *dashboard) stepNote(c model.Command, plan *model.Plan) string {
 	case !startsWork(c) || plan == nil:
 		return ""
 	case !canStepThrough(d):
-		return stepElsewhere("esc and L")
+		return stepElsewhere("esc, then L")
 	}
 	var endings []string
 	if limit := d.frame.PauseLimit; limit > 0 {
-		endings = append(endings, "after at most "+itoa(limit/1000)+" s without a key")
+		endings = append(endings, "after at most "+itoa(limit/1000)+" s without a keypress")
 	}
-	result := "it is carried out, unless you abandon it with Q."
+	result := "the change will go ahead unless you abandon it with Q."
 	isStored := len(plan.Writes) > 0 // in ZooKeeper, where the next controller finds it
 	switch c.(type) {
 	case model.RunElection, model.MoveLeaders:
 		isStored = false
 		if plan.Risk == model.MayLoseData {
-			result = "it is dropped."
+			result = "the election will be dropped."
 		}
 	case model.DeleteTopic:
-		result = "it is abandoned: only a step, or space and ctrl+y, deletes the logs. But if kstate is killed or loses its role, the next controller deletes them."
+		result = "the deletion is abandoned. Logs are deleted only if you keep stepping, or press space and ctrl+y. But if kstate is " +
+			"killed or loses the controller role, the next controller will delete them."
 	case model.CreateTopic, model.AddPartitions:
-		result = "it is carried out."
+		result = "the change will go ahead."
 	}
 	if isStored {
 		endings = append(endings, "if you quit")
 	}
 	if endings == nil {
-		return "s pauses before its first effect."
+		return "s pauses before anything changes."
 	}
-	return "s pauses before its first effect. " + words.Capitalized(strings.Join(endings, ", or ")) + ", " + result
+	return "s pauses before anything changes. " + words.Capitalized(strings.Join(endings, ", or ")) + ", " + result
 }
 
 // stepElsewhere is for the modes in which kstate is not the controller. keys lead to a copy of the cluster.

@@ -47,7 +47,7 @@ func (s *stepDetail) follow(d *dashboard) {
 		s.lines = append(s.lines, line{{bad, narration.TransactionRisk}})
 	}
 	if step.Total > 0 && (!narrator.StepsWholePhases() || !step.Records[0].IsEffect()) {
-		s.section("It begins with", dump.StepLines(step.Records[0].Step, nil, &d.payloads))
+		s.section("Starts with", dump.StepLines(step.Records[0].Step, nil, &d.payloads))
 	}
 	if step.Origin != nil {
 		s.section(panes.StackTitle, panes.StackLines(*step.Origin, step, detailWidth))
@@ -66,7 +66,7 @@ func (s *stepDetail) section(title string, lines []line) {
 func heldText(f *model.Frame) string {
 	switch {
 	case f.Run == model.Waiting:
-		return "Waiting for its result"
+		return "Waiting for the result"
 	case f.StopReason != "":
 		return "Not taken yet: " + f.StopReason
 	}
@@ -117,7 +117,7 @@ func orderLines(step *narration.ShownStep) (lines []line) {
 		lines = append(lines, line{{dump.StepStyle(r.Step), " " + r.Step.String()}})
 	}
 	if step.Total > len(step.Records) {
-		lines = append(lines, line{{faint, " and more; the log (v) has all once they are taken"}})
+		lines = append(lines, line{{faint, " and more, which will appear in the log (v) once taken"}})
 	}
 	return lines
 }

@@ -28,7 +28,7 @@ var notStepped = map[string]string{
 
 // formAnswers fill in each form. A new form fails the test until it has an entry.
 var formAnswers = map[string][]string{
-	"Kill a broker": {"'1"}, "Shut a broker down": {"'1"}, "Restart a broker": {"'1"}, "Start a broker": {"'3"},
+	"Kill a broker": {"'1"}, "Shut down a broker": {"'1"}, "Restart a broker": {"'1"}, "Start a broker": {"'3"},
 	"Create a topic": {"'fresh"}, "Delete a topic": {"'orders"}, "Add partitions": {"'orders", "tab", "'9"},
 	"Reassign a partition": {"'orders-0", "tab", "'2,1"}, "Change a config": {"'retention.ms", "tab", "'5"},
 	"Write a znode": {"'/note"}, "Delete a znode": {"'/note"},
@@ -154,7 +154,7 @@ func (c *questionCrawler) check(keys []string) {
 	}
 	if c.frame.Mode == model.ControlMode {
 		text := strings.Join(strings.Fields(strings.ReplaceAll(s.text(), "│", "")), " ")
-		holds(c.t, fmt.Sprint(keys), text, "After at most 20 s without a key")
+		holds(c.t, fmt.Sprint(keys), text, "After at most 20 s without a keypress")
 	}
 }
 
@@ -215,7 +215,7 @@ func TestTheChoiceFollowsTheName(t *testing.T) {
 	s := newScreen(f, 120, 24).typed("D", "'orders", "enter")
 	s.setFrame(with(f, samplePlan(1), nil))
 	s.typed("'orderss", "backspace", "y", "backspace", "enter", "enter")
-	holds(t, "after the name", s.text(), "s step  y delete", "After at most 20 s without a key, or if you quit", "only a step, or space and ctrl+y")
+	holds(t, "after the name", s.text(), "s step  y delete", "After at most 20 s without a keypress, or if you quit", "only if you keep stepping, or press space and ctrl+y")
 	if len(s.commands) != 1 {
 		t.Fatalf("before the choice: %#v", s.commands)
 	}
@@ -235,7 +235,7 @@ func TestSIsNotTypedAhead(t *testing.T) {
 	if len(s.commands) != 1 {
 		t.Errorf("commands %#v", s.commands)
 	}
-	holds(t, "too early", s.text(), "s came before the plan")
+	holds(t, "too early", s.text(), "s was pressed before the plan")
 }
 
 // Each kind of work stops before its first effect, without the operator having paused.
@@ -263,7 +263,7 @@ func TestSStopsBeforeTheFirstEffect(t *testing.T) {
 func TestYRunsAfterASteppedChange(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "two", "brokers 3\ntopic orders 1x1\ntopic other 1x1\nstart:\n wait idle\n")
-	o.play("idle|D|'orders|enter|s|" + strings.Repeat("right|", 12) + "~orders is deleted.*PAUSED")
+	o.play("idle|D|'orders|enter|s|" + strings.Repeat("right|", 12) + "~orders was deleted.*PAUSED")
 	o.until("that no step is left", func() bool { return o.frame.At == nil && len(o.steps.queued) == 0 })
-	o.play("D|'other|enter|y|~other is deleted.*RUNNING")
+	o.play("D|'other|enter|y|~other was deleted.*RUNNING")
 }

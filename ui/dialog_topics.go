@@ -15,7 +15,7 @@ import (
 func brokerIDs(text string) ([]int32, error) {
 	ids, err := model.ParseIDs(text, ",")
 	if err != nil {
-		return nil, fmt.Errorf("%w; write a list like 1,2,3", err)
+		return nil, fmt.Errorf("%w; enter a list such as 1,2,3", err)
 	}
 	for i, id := range ids {
 		if slices.Contains(ids[:i], id) {
@@ -33,7 +33,7 @@ func knownBrokers(d *dashboard, ids []int32) error {
 	}
 	for _, id := range ids {
 		if !slices.Contains(all, id) {
-			return fmt.Errorf("there is no broker %d, only %s", id, model.IDsOrNone(all))
+			return fmt.Errorf("there is no broker %d (brokers: %s)", id, model.IDsOrNone(all))
 		}
 	}
 	return nil
@@ -189,7 +189,7 @@ func newAddPartitions(d *dashboard) dialog {
 		total = itoa(t.PartitionCount() + 1)
 	}
 	f := &form{name: "Add partitions", yes: enterDoes(d, toQuestion),
-		fields: []formField{newField("topic", topic, "").picking(offerTopics), newField("total partitions", total, "more than now")},
+		fields: []formField{newField("topic", topic, "").picking(offerTopics), newField("total partitions", total, "must increase")},
 		build:  buildAddPartitions}
 	if topic != "" {
 		f.at = 1
@@ -209,7 +209,7 @@ func buildAddPartitions(d *dashboard, v []string) (model.Command, error) {
 	return model.AddPartitions{Topic: v[0], Total: n}, nil
 }
 
-const deletionMeans = "This deletes its data on all brokers, then its znodes."
+const deletionMeans = "This will delete its data from all brokers, then its znodes."
 
 // deletionWarnings say what a deletion does, and which brokers it will wait for.
 func deletionWarnings(v *model.View, topic string) []string {
@@ -234,7 +234,7 @@ func deleteTopic(d *dashboard) {
 		d.applyOutcome(outcome{command: model.DeleteTopic{Topic: topic}})
 	default:
 		d.applyOutcome(outcome{open: &form{name: "Delete a topic", yes: enterDoes(d, toQuestion), about: []string{deletionMeans},
-			fields: []formField{newField("topic", topic, "a part of its name").picking(offerTopics)},
+			fields: []formField{newField("topic", topic, "any part of the name").picking(offerTopics)},
 			build: func(d *dashboard, v []string) (model.Command, error) {
 				if v[0] == canvas.Clean(topic) {
 					v[0] = topic
@@ -254,9 +254,9 @@ func newReassign(d *dashboard) dialog {
 		a := d.frame.Cluster().Assignment(tp)
 		name, target = tp.String(), model.JoinIDs(a.Target())
 		f.at = 1
-		f.about = append(f.about, "The replicas are now on "+words.AssignmentText(a)+".")
+		f.about = append(f.about, "The replicas are currently on "+words.AssignmentText(a)+".")
 	}
-	f.fields = []formField{newField("partition", name, "like orders-0").picking(offerPartitions), newField("brokers", target, "like 1,2,3, or empty").pickingBrokers()}
+	f.fields = []formField{newField("partition", name, "e.g. orders-0").picking(offerPartitions), newField("brokers", target, "e.g. 1,2,3, or empty").pickingBrokers()}
 	return f
 }
 

@@ -14,7 +14,7 @@ import (
 // paused, or when it has become outdated.
 
 var abandonKey = binding{Binding: bind("abandon", "Q"), footer: always, disabled: cannotAbandon,
-	does: "abandon the election, deletion or reassignment that is being stepped; kstate stays the controller",
+	does: "abandon the election, deletion or reassignment being stepped; kstate remains the controller",
 	run:  (*dashboard).abandon}
 
 // abandon leaves somebody else's request alone if the operator has a stepped deletion, which every drop withdraws.
@@ -39,11 +39,11 @@ func cannotAbandon(d *dashboard) string {
 		return "the controller is not paused"
 	case f.Stepped != nil:
 	case f.Request == nil && d.election() != nil && d.election().Elected() > d.election().Unwritten:
-		return "it is too late for the election: its new leaders are written to ZooKeeper"
+		return "too late to abandon the election: the new leaders are already in ZooKeeper"
 	case f.Request == nil:
 		return "no election, deletion or reassignment is being stepped"
 	case f.Request.TooLate != "":
-		return "it is too late for " + f.Request.What + ": " + f.Request.TooLate
+		return "too late to abandon " + f.Request.What + ": " + f.Request.TooLate
 	}
 	return ""
 }
@@ -91,12 +91,12 @@ func (d *dashboard) heldStepLines(w int) []line {
 	case d.isPausedAfterRequest():
 		text := " Your request has ended."
 		if f.Outcome.State == "done" {
-			text = " Your request is done."
+			text = " Your request is complete."
 		}
-		rows = canvas.Wrap(line{{strong, text}, {keyName, " space"}, {warn, " gives the cluster its controller back."}}, w, keyGap)
+		rows = canvas.Wrap(line{{strong, text}, {keyName, " space"}, {warn, " resumes the cluster's controller."}}, w, keyGap)
 	}
 	if len(rows) > heldStepRows {
-		rows = append(rows[:heldStepRows-1], line{{faint, "  " + canvas.Ellipsis + " a larger terminal shows the rest"}})
+		rows = append(rows[:heldStepRows-1], line{{faint, "  " + canvas.Ellipsis + " enlarge the terminal to see the rest"}})
 	}
 	return rows
 }
@@ -115,8 +115,8 @@ func unreachableWarning(stepped *model.HeldRequest) string {
 	for _, topic := range stepped.Withdrawal.Deletions {
 		markers = append(markers, model.DeleteTopicPath(topic))
 	}
-	return "Without ZooKeeper, kstate cannot abandon " + stepped.What + ", and the next controller completes it. " +
-		"To keep the records, delete " + strings.Join(markers, ", ") + " from another machine before kstate's session expires."
+	return "Without ZooKeeper, kstate cannot abandon " + stepped.What + ", and the next controller will complete it. To " +
+		"keep the records, delete " + strings.Join(markers, ", ") + " from another machine before kstate's session expires."
 }
 
 // dropReadingMillis is how long keys leave the outcome of a drop on the screen if the operator has not asked for it. They
@@ -137,15 +137,15 @@ const effectsNamed = 2
 
 // newTermLine names the effects of the term that follows the drop of an outdated step.
 func newTermLine(f *model.Frame) line {
-	l := line{{keyName, " space"}, {plain, " drops it, and begins a new controller epoch. "}}
+	l := line{{keyName, " space"}, {plain, " drops it and starts a new controller epoch. "}}
 	p := planOfDrop(f, model.DropStep{Position: f.Position})
 	switch {
 	case f.Stepped != nil:
-		return append(l, span{plain, "That abandons " + f.Stepped.What + ". kstate asks first."})
+		return append(l, span{plain, "This will abandon " + f.Stepped.What + ". kstate will ask first."})
 	case p == nil:
 		return append(l, span{faint, "Testing that on a copy …"})
 	case p.Risk != model.NoDataLoss:
-		return append(l, span{bad, p.RiskText()}, span{plain, " kstate asks first."})
+		return append(l, span{bad, p.RiskText()}, span{plain, " kstate will ask first."})
 	}
 	effects := p.Outcome
 	sumsUp := func(text string) bool { return strings.HasPrefix(text, model.ExpectOnline) } // the lines after it
@@ -167,30 +167,30 @@ func countdownText(f *model.Frame) string {
 	seconds := itoa(max(0, f.ContinuesAt-f.Now+999)/1000) + " s"
 	switch r := f.Request; {
 	case f.Stepped != nil && !f.Connection.Connected:
-		return "tries to abandon your deletion in " + seconds
+		return "will try to abandon your deletion in " + seconds
 	case f.Stepped != nil && r != nil && r != f.Stepped: // the screen shows another request, perhaps a deletion too
-		return "in " + seconds + ", abandons only " + f.Stepped.What
+		return "in " + seconds + ", abandoning only " + f.Stepped.What
 	case f.Stepped != nil:
-		return "abandons your deletion in " + seconds
+		return "abandoning your deletion in " + seconds
 	case f.DropsStep:
-		return "drops the step in " + seconds
+		return "dropping the step in " + seconds
 	case r != nil && r.LosesRecords:
-		return "continues in " + seconds + ", and can lose records"
+		return "resuming in " + seconds + "; records can be lost"
 	case r != nil && len(r.Withdrawal.Deletions) > 0:
 		topics := canvas.Clean(model.FirstOf(r.Withdrawal.Deletions, 1, ", "))
-		return "continues in " + seconds + ", and deletes " + canvas.ShortMiddle(topics, countdownNameWidth)
+		return "resuming in " + seconds + "; will delete " + canvas.ShortMiddle(topics, countdownNameWidth)
 	}
-	return "continues in " + seconds
+	return "resuming in " + seconds
 }
 
 // quitConsequence says what becomes of the controller's work if kstate resigns; empty if it has none.
 func quitConsequence(f *model.Frame) string {
-	dropped := "Nothing of the held step is written or sent."
+	dropped := "The pending step will be discarded, with nothing written or sent."
 	if f.Gone != nil {
-		dropped += " kstate takes " + words.BrokersText(f.Gone) + " out of the ISRs, as after any failure."
+		dropped += " kstate will take " + words.BrokersText(f.Gone) + " out of the ISRs, as after any failure."
 	}
 	if own := f.Stepped; own != nil {
-		dropped = strings.TrimSpace("First it abandons "+own.What+". "+own.Returns+" "+own.Lost) + " " + dropped
+		dropped = strings.TrimSpace("First it will abandon "+own.What+". "+own.Returns+" "+own.Lost) + " " + dropped
 	}
 	switch r := f.Request; {
 	case f.Stepped != nil && !f.Connection.Connected:
@@ -200,11 +200,11 @@ func quitConsequence(f *model.Frame) string {
 	case f.At == nil && f.Stepped == nil:
 		return ""
 	case f.Run != model.Paused && f.Pace == 0:
-		return "Quitting cancels nothing: the next controller does what ZooKeeper asks for, such as a deletion."
+		return "Quitting cancels nothing. The next controller will carry out any request left in ZooKeeper, such as a deletion."
 	case r == nil || r.TooLate != "":
-		return dropped + " The next controller does what ZooKeeper asks for, such as a deletion."
+		return dropped + " The next controller will carry out any request left in ZooKeeper, such as a deletion."
 	case r.InMemory && r.Repeats == "":
-		return dropped + " The request for " + r.What + " is gone."
+		return dropped + " The request for " + r.What + " will be discarded."
 	}
-	return dropped + " But the next controller can go on with " + f.Request.What + ". To abandon it, press esc and Q."
+	return dropped + " But the next controller may continue " + f.Request.What + ". To abandon it, press esc, then Q."
 }

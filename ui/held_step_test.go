@@ -45,7 +45,7 @@ var calledDown = regexp.MustCompile(`3 +(is |\()?down|orders-0 .*✗ down`)
 func TestNoPanelCallsAReturnedBrokerDown(t *testing.T) {
 	t.Parallel()
 	o := uncleanChoice(t)
-	o.play("S|y|~broker 3  in the ISR, and back.*OUTDATED  broker 3 is back: the step would now lose records of orders-0")
+	o.play("S|y|~broker 3  in the ISR; came back.*OUTDATED  broker 3 is back: the step would now lose records from orders-0")
 	o.play("w|~Cause: the controller is paused at an outdated step")
 	if text := o.text(); strings.Contains(text, "move the controller") || strings.Contains(text, "restart broker") {
 		t.Errorf("the pause is taken for a stuck controller:\n%s", text)
@@ -61,7 +61,7 @@ func TestNoPanelCallsAReturnedBrokerDown(t *testing.T) {
 func TestQSaysWhyItCannotAbandon(t *testing.T) {
 	t.Parallel()
 	o := uncleanChoice(t)
-	o.play("right|~✓ written|Q|~too late for the election|space|~RUNNING|Q|~the controller is not paused")
+	o.play("right|~✓ written|Q|~too late to abandon the election|space|~RUNNING|Q|~the controller is not paused")
 }
 
 func outdatedFrame(risk model.Risk) *model.Frame {
@@ -89,7 +89,7 @@ func TestOnARealClusterAKeyDropsAnOutdatedStep(t *testing.T) {
 		f := outdatedFrame(model.NoDataLoss)
 		want := []model.Command{model.DropStep{Position: f.Position}}
 		s := newScreen(f, 80, 24).typed("4")
-		holds(t, key, s.text(), "OUTDATED  broker 1 is down", "Then orders-0: leader 3 → 2", "broker 1  down since the choice", "Next ═  Drop the outdated step", "drops the step in 20 s")
+		holds(t, key, s.text(), "OUTDATED  broker 1 is down", "Then orders-0: leader 3 → 2", "broker 1  went down after the leader", "Next ═  Drop the outdated step", "dropping the step in 20 s")
 		if got := changes(s.readWarning().typed(key)); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s sends %v", key, got)
 		}
@@ -121,7 +121,7 @@ func TestAnAbandonedDeletionLeavesNoFinding(t *testing.T) {
 	o, _ := openScenario(t, "kept", "topic orders 3x3\nstart:\n wait idle\n")
 	o.play("4|space|~PAUSED|D|'orders|enter|y|~Next ═  Handle|right|~Next ═  Take 3 partitions|right|~erases the consumers' committed offsets|right|~Next ═  Take 9|right|~NO WAY BACK")
 	o.until("the findings", func() bool { return o.frame.Attention.View.Partition(model.TP("orders", 0)).Leader() == model.NoLeader })
-	o.play("Q|~WARNING: The consumers' committed offsets.*y abandon|y|~is abandoned.*PAUSED|space|1|~Nothing is wrong")
+	o.play("Q|~WARNING: The consumers' committed offsets.*y abandon|y|~is abandoned.*PAUSED|space|1|~No problems found")
 }
 
 // A broker repeats its request to shut down while the controller is held. By then its replicas have left their ISRs.
