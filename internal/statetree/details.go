@@ -28,16 +28,16 @@ func (t *Tree) Details(id ID) (d Details) {
 		all = withFormer(all, t.before.facts(s))
 	}
 	if topic := t.now.view.Topic(s.Topic); topic != nil && !topic.Known && s.Kind != model.ReplicaSubject {
-		d.Notes = append(d.Notes, "The topic is gone, but the controller still remembers states of it, as Kafka's does.")
+		d.Notes = append(d.Notes, "The topic is gone, but its states remain in the controller's memory, as they do in Kafka.")
 	}
 	if t.now.hidesStates(s.Topic) {
-		d.Notes = append(d.Notes, "ZooKeeper does not show the states of a deletion, and kstate has not seen its steps.")
+		d.Notes = append(d.Notes, "ZooKeeper doesn't store deletion states, and kstate didn't see this deletion's steps.")
 	}
 	if t.now.view.DoubtedDeletions.Has(s.Topic) {
 		d.Notes = append(d.Notes, "ZooKeeper does not show which brokers have deleted their replicas.")
 	}
 	if t.now.isOfLogs() {
-		d.Notes = append(d.Notes, "This is only what the records have mentioned so far.")
+		d.Notes = append(d.Notes, "Showing only what the records have mentioned so far.")
 	}
 	d.Values = all
 	switch {
@@ -69,7 +69,7 @@ func (m *moment) notes(id ID) (notes []string) {
 		notes = append(notes, "Running: "+m.Event.Event.String())
 	}
 	if l, ok := m.members(f).(listing); ok && l.omitted > 0 {
-		notes = append(notes, fmt.Sprintf("The first %d of %s are listed.", l.carried, l.total))
+		notes = append(notes, fmt.Sprintf("Showing the first %d of %s.", l.carried, l.total))
 	}
 	return notes
 }

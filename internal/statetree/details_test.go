@@ -115,15 +115,15 @@ func TestDetailsSayWhatIsMissing(t *testing.T) {
 		{nil, orders, ""},
 		{nil, watches, "it was not recorded for this moment."},
 		{nil, eventQueue, "eventManager.queue."},
-		{[]change{busy}, eventQueue, "The first 2 of 5 are listed."},
+		{[]change{busy}, eventQueue, "Showing the first 2 of 5."},
 		{[]change{func(w *world) { w.frame.Event = &model.QueuedEvent{Event: &model.Startup{}} }}, eventQueue, "Running: Startup"},
 		{[]change{busy}, config + "/0", "delete.topic.enable  true"},
-		{[]change{observed}, eventQueue, "only the cluster's own controller has this."},
-		{[]change{observed, queued}, orders, "kstate has not seen its steps."},
+		{[]change{observed}, eventQueue, "only the real controller knows this."},
+		{[]change{observed, queued}, orders, "kstate didn't see this deletion's steps."},
 		{[]change{observed, put("/brokers/ids/1", `{"version":1,"host":"a","port":1}`)}, liveBrokers + "/1", "jmx_port is missing (missing_field)"},
-		{[]change{ofLogs}, liveBrokers, "the records name no member."},
+		{[]change{ofLogs}, liveBrokers, "the records mention no members."},
 		{[]change{ofLogs}, orders, "mentioned so far."},
-		{[]change{func(w *world) { w.RemoveTopic("orders") }}, orders, "remembers states of it, as Kafka's does."},
+		{[]change{func(w *world) { w.RemoveTopic("orders") }}, orders, "controller's memory, as they do in Kafka."},
 	} {
 		d := newWorld().after(c.changes...).tree().Details(c.row)
 		got := strings.Join(slices.Concat(d.Notes, d.Errors), " ")

@@ -40,44 +40,44 @@ const (
 
 var fields = []*field{{
 	id: liveBrokers, kind: model.BrokerSubject, source: model.BrokerIDsPath,
-	about:   "The registered brokers, including those that are shutting down.",
+	about:   "Registered brokers, including any that are shutting down.",
 	members: func(v *model.View) Children { return brokerKeys(v.LiveOrShuttingDown()) },
 }, {
 	id: partitionStates, kind: model.PartitionSubject, source: model.TopicsPath,
-	about:   "The partitions, by state.",
+	about:   "Partitions grouped by state.",
 	groupOf: byPartitionState,
 }, {
 	id: replicaStates, kind: model.ReplicaSubject, source: model.TopicsPath,
-	about:   "The replicas, by state.",
+	about:   "Replicas grouped by state.",
 	groupOf: byReplicaState,
 }, {
 	id: toBeDeleted, kind: model.TopicSubject, source: model.DeleteTopicsPath,
-	about:   "The deletion queue, with the replicas that each topic waits for.",
+	about:   "The deletion queue, with the replicas each topic is waiting for.",
 	members: func(v *model.View) Children { return topicSet{&v.TopicsToBeDeleted} },
 }, {
 	id: deletionStarted, kind: model.TopicSubject,
-	about:   "The queued topics whose deletion has begun.",
+	about:   "Queued topics whose deletion has started.",
 	members: func(v *model.View) Children { return topicSet{&v.TopicsWithDeletionStarted} },
 }, {
 	id: ineligible, kind: model.TopicSubject, source: model.DeleteTopicsPath,
-	about:   "The queued topics whose deletion must wait for a broker or a reassignment.",
+	about:   "Queued topics whose deletion is blocked by a broker or a reassignment.",
 	members: func(v *model.View) Children { return topicSet{&v.TopicsIneligibleForDeletion} },
 	value:   func(v *model.View, s model.Subject) string { return v.IneligibleReason(s.Topic).Text() },
 }, {
 	id: leadershipInfo, kind: model.PartitionSubject, source: model.TopicsPath,
-	about:   "The partitions, by leader.",
+	about:   "Partitions grouped by leader.",
 	groupOf: byLeader,
 }, {
 	id: Controller + "/partitionsBeingReassigned", kind: model.PartitionSubject, source: model.TopicsPath,
-	about:   "The partitions whose replicas are being moved.",
+	about:   "Partitions being reassigned.",
 	members: listReassigned,
 }, {
 	id: Controller + "/shuttingDownBrokerIds", kind: model.BrokerSubject,
-	about:   "The brokers that have asked for a controlled shutdown.",
+	about:   "Brokers that have requested a controlled shutdown.",
 	members: func(v *model.View) Children { return brokerKeys(v.ShuttingDown()) },
 }, {
 	id: Controller + "/replicasOnOfflineDirs", kind: model.BrokerSubject,
-	about: "The brokers that have reported replicas in a failed log directory.",
+	about: "Brokers that have reported replicas in a failed log directory.",
 	members: func(v *model.View) Children {
 		return brokerKeys(slices.DeleteFunc(slices.Clone(v.LiveOrShuttingDown()), func(id int32) bool { return v.OnOfflineDirs(id) == 0 }))
 	},
@@ -88,23 +88,23 @@ var fields = []*field{{
 	members: func(v *model.View) Children { return knownTopics{v} },
 }, {
 	id:    eventQueue,
-	about: "The events that wait behind the running one. Kafka: eventManager.queue.",
+	about: "Events queued behind the current one. Kafka: eventManager.queue.",
 	list:  listEvents,
 }, {
 	id:    requestBatch,
-	about: "What the controller has collected for the brokers, and not sent yet. Kafka: controllerBrokerRequestBatch.",
+	about: "Broker requests that have been batched but not yet sent. Kafka: controllerBrokerRequestBatch.",
 	list:  listBatch,
 }, {
 	id:    requestQueues,
-	about: "The requests that each broker has not answered yet. Kafka: messageQueue of brokerStateInfo.",
+	about: "Requests awaiting a response from each broker. Kafka: messageQueue of brokerStateInfo.",
 	list:  listChannels,
 }, {
 	id:    config,
-	about: "The settings that influence what the controller does.",
+	about: "Settings that affect the controller's behaviour.",
 	list:  listSettings,
 }, {
 	id:    watches,
-	about: "The znodes that the controller watches, and the events that they cause. Kafka: the handlers of zkClient.",
+	about: "Znodes the controller watches and the events they trigger. Kafka: zkClient's handlers.",
 	list:  listWatches,
 }}
 

@@ -151,10 +151,10 @@ func (m *moment) whyUnknown(f *field) string {
 		return "it was not recorded for this moment"
 	case !m.inferred || m.members(f).Len() > 0:
 	case m.isOfLogs() && f.list == nil:
-		return "the records name no member"
+		return "the records mention no members"
 	case f.id == deletionStarted && m.view.InferredDeletions.Len() == m.view.TopicsToBeDeleted.Len() && m.view.InferredDeletions.Len() > 0:
 	case f.source == "":
-		return "only the cluster's own controller has this"
+		return "only the real controller knows this"
 	case m.isUnreadable(f.source):
 		return f.source + " cannot be read"
 	}

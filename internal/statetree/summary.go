@@ -158,7 +158,7 @@ func (m *moment) summary(id ID) []Phrase {
 	case kind == memberRow && f.value != nil:
 		return phraseOf(Degraded, f.value(m.view, s))
 	case kind == memberRow && m.children(id).Len() > 0:
-		return phraseOf(Normal, "waits for "+model.Plural(m.children(id).Len(), "replica"))
+		return phraseOf(Normal, "waiting for "+model.Plural(m.children(id).Len(), "replica"))
 	case kind == memberRow:
 		return nil
 	case s.Kind == model.BrokerSubject:
@@ -194,7 +194,7 @@ func (m *moment) fieldSummary(f *field) (phrases []Phrase) {
 		phrases = append(phrases, Phrase{Text: itoa(m.groups(f)[key].count) + " " + name, Severity: groupSeverity(f.id.child(key))})
 	}
 	if phrases == nil && m.mayLackPartitions() {
-		return phraseOf(Normal, "in part")
+		return phraseOf(Normal, "partial")
 	}
 	if phrases == nil {
 		return phraseOf(Normal, "0 leaderless")

@@ -74,7 +74,7 @@ func (m *moment) znodeSummary(id ID) string {
 	case z.Err != "":
 		return "cannot be read"
 	case id != ZooKeeper && IsImplied(&z):
-		return "in part"
+		return "partial"
 	case len(z.Data) > 0 || z.Stat.NumChildren == 0:
 		return dataText(z.Data)
 	case z.Stat.NumChildren == 1:

@@ -73,14 +73,14 @@ func (x *Differences) read(side int, who string) {
 	}
 	switch {
 	case f.Mode.Replays():
-		say(" is shown where its recording ends")
+		say(" is shown at the end of its recording")
 	case midEvent(f):
 		say(" is in the middle of " + f.Event.Event.String())
 	case f.Run == model.Paused && f.QueueLen > 0:
-		say(" is paused, and has " + model.Plural(f.QueueLen, "event") + " in its queue")
+		say(" is paused with " + model.Plural(f.QueueLen, "event") + " in its queue")
 	}
 	if x.lost[side].Partial {
-		say("'s oldest steps are not in memory: a loss of records or replicas in them is not listed")
+		say("'s oldest steps are no longer in memory, so any records or replicas lost in them are not listed")
 	}
 }
 
@@ -122,7 +122,7 @@ func (x *Differences) controllers() {
 		case !remembersAll(f):
 			return "is changing"
 		default:
-			return "works, epoch " + fmt.Sprint(c.Epoch)
+			return "active, epoch " + fmt.Sprint(c.Epoch)
 		}
 	})
 }
@@ -151,7 +151,7 @@ func (x *Differences) health() {
 		return "can start"
 	})
 	x.add(OfCluster, "offline", func(side int) string { return model.Plural(a[side].Offline, "partition") })
-	x.add(OfCluster, "refuse acks=all", func(side int) string { return model.Plural(a[side].UnderMinISR, "partition") })
+	x.add(OfCluster, "rejecting acks=all", func(side int) string { return model.Plural(a[side].UnderMinISR, "partition") })
 	x.add(OfCluster, "under-replicated", func(side int) string { return model.Plural(a[side].UnderReplicated, "partition") })
 }
 

@@ -18,7 +18,7 @@ func electLines(s *model.Elect) []line {
 		st, outcome = bad, outcome+", UNCLEAN: records may be lost"
 	}
 	out := []line{
-		{{strong, "elect " + s.TopicPartition.String()}, {faint, " by strategy "}, {plain, v.Strategy.String()}},
+		{{strong, "elect " + s.TopicPartition.String()}, {faint, " using strategy "}, {plain, v.Strategy.String()}},
 		{{st, outcome}},
 	}
 	if text := cmp.Or(s.Setting, NoUncleanNeeded(v)); text != "" {

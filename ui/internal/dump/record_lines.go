@@ -118,7 +118,7 @@ func CallLines(s *model.Call, r *model.Result, p *Payloads) []line {
 func resultLines(op *model.Op, r *model.OpResult, p *Payloads) []line {
 	switch {
 	case r.Check != model.CodeOK:
-		return []line{{{bad, "  → not done, because /controller_epoch has changed: " + r.Check.String()}}}
+		return []line{{{bad, "  → not applied because /controller_epoch has changed: " + r.Check.String()}}}
 	case r.Code != model.CodeOK:
 		return []line{{{warn, "  → " + r.Code.String()}}}
 	}

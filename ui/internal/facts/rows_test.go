@@ -28,7 +28,7 @@ func TestTopicNotesAreWorstFirst(t *testing.T) {
 	f := incident()
 	for topic, want := range map[string]string{
 		"orders": "1 offline, 1 under-replicated",
-		"ledger": "1 refuses acks=all, 2 under-replicated",
+		"ledger": "1 rejects acks=all, 2 under-replicated",
 		"old":    "being deleted",
 		"clicks": "",
 	} {

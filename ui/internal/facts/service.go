@@ -28,9 +28,9 @@ func serviceNotes(s model.TopicService) (notes []string) {
 	}
 	add(s.Counts[model.ServiceOffline], "offline")
 	add(s.Counts.Refusing(), words.RefusingText(s.Counts))
-	add(s.Counts[model.ServiceUnknown], "not known")
+	add(s.Counts[model.ServiceUnknown], "unknown")
 	if s.FewestInSync == 1 && s.Counts[model.ServiceAssumed] > 0 { // any other value than the default is too much
-		notes = append(notes, "may refuse acks=all")
+		notes = append(notes, "may reject acks=all")
 	}
 	add(s.UnderReplicated, "under-replicated")
 	return notes

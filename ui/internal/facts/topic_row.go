@@ -117,7 +117,7 @@ func (t TopicRow) notes() []string {
 	add(unreadable > 0, model.Plural(unreadable, "partition")+" unreadable")
 	notes = append(notes, serviceNotes(t.service)...)
 	waits := words.BlockersText(t.Blockers())
-	add(t.Deleting() && waits != "", "deletion waits for "+waits)
+	add(t.Deleting() && waits != "", "deletion waiting for "+waits)
 	add(t.Deleting() && waits == "", "being deleted")
 	add(t.Reassigning > 0, "reassigning "+strconv.Itoa(t.Reassigning))
 	return notes

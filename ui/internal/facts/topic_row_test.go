@@ -12,7 +12,7 @@ func TestWorstNoteNamesAllBrokersThatADeletionWaitsFor(t *testing.T) {
 	c.QueueTopicDeletion("orders")
 	deletions := map[string]model.Deletion{"orders": {Waits: &model.Blockers{Brokers: []int32{1, 2, 3}}}}
 	f := &model.Frame{View: c.Freeze(), Attention: &model.Attention{Deletions: deletions}}
-	if got := TopicRowOf(f, "orders").WorstNote(); got != "deletion waits for brokers 1, 2 and 3" {
+	if got := TopicRowOf(f, "orders").WorstNote(); got != "deletion waiting for brokers 1, 2 and 3" {
 		t.Error(got)
 	}
 }

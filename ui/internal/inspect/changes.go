@@ -11,7 +11,7 @@ import (
 // changedSince says what the marks mean. While nobody steps the controller, they are about a whole event.
 func (in *Inspector) changedSince() string {
 	if statetree.FollowsZnodes(in.frame) || (in.frame.Run == model.Running && in.frame.Pace == 0) {
-		return "with the last event"
+		return "by the last event"
 	}
 	return "since the last stop"
 }
@@ -35,9 +35,9 @@ func (in *Inspector) DrawChanges(a area, hint string) {
 	case lines != nil, in.inspection == nil:
 		a.PutLines(lines)
 	case in.inspection.Before == nil:
-		a.PutText(faint, "Not compared: the controller has just started, or the moment before was not kept.")
+		a.PutText(faint, "Nothing to compare: the controller has just started, or the previous state was not kept.")
 	case !in.tree.IsCompared(statetree.ZooKeeper):
-		a.PutText(faint, "Nothing in memory. The znodes are not known.")
+		a.PutText(faint, "No changes in memory. Znode changes are unknown.")
 	default:
 		a.PutText(faint, "Nothing.")
 	}

@@ -73,14 +73,14 @@ func (in *Inspector) memoryLines(id statetree.ID, w int) (lines []line) {
 	say := func(st canvas.Style, text string) { lines = append(lines, canvas.WrapText(st, text, w, 0)...) }
 	switch {
 	case !in.tree.IsKnown(id):
-		say(warn, "kstate is not the controller now, so it has no memory of the cluster.")
+		say(warn, "kstate is not the controller, so it has no cluster state in memory.")
 	case id.IsGroup():
 	case in.row(id).change == statetree.Removed && id == id.Original(): // an alias may have left its group earlier
-		say(warn, "It has just been removed from "+id.Parent().Name()+".")
+		say(warn, "Just removed from "+id.Parent().Name()+".")
 	case !in.tree.Has(id):
-		say(warn, "It is not in "+id.Parent().Name()+".")
+		say(warn, "Not in "+id.Parent().Name()+".")
 	case id == statetree.Controller && in.frame.Mode.Beside():
-		say(faint, "kstate cannot read the memory of the cluster's own controller. What it infers is marked with ~.")
+		say(faint, "kstate cannot read the real controller's memory. Inferred values are marked with ~.")
 	}
 	d := in.tree.Details(id)
 	for _, note := range d.Notes {
@@ -90,7 +90,7 @@ func (in *Inspector) memoryLines(id statetree.ID, w int) (lines []line) {
 		say(bad, text)
 	}
 	if in.frame.Original != nil && id.Subject().Kind == model.BrokerSubject {
-		say(faint, "A copy reaches its own broker, whichever endpoints it remembers.")
+		say(faint, "A copy always connects to its own simulated broker, not to these endpoints.")
 	}
 	lines = append(lines, valueLines(d.Values, w)...)
 	if id.Subject().Kind == model.NoSubject && id != statetree.Controller {

@@ -114,14 +114,14 @@ func TestDetails(t *testing.T) {
 		{"no state", func(w *world) { w.tree.Remove(statePath) }, partition, `leader +1 +≠ none`, `cannot`},
 		{"a dead broker's replica", func(w *world) { w.tree.Remove("/brokers/ids/1") }, partition + "/1", `OnlineReplica +~Offline`, `leads .*≠`},
 		{"a stat", put("/controller", "{}"), "/controller", `(?s)cZxid = 0x5d .*ctime = Thu Jan 01 00:00:01 UTC 1970.*mZxid = 0x100000002.*ControllerChange`, `mtime|pZxid|cversion`},
-		{"a parent that was not read", put("/config/topics", ""), "/config", `not known`, `dataVersion|null`},
+		{"a parent that was not read", put("/config/topics", ""), "/config", `unknown`, `dataVersion|null`},
 		{"an observed deletion", observed, partition, `state +unknown`, `OnlinePartition|≠`},
 		{"a set that only Kafka has", observed, "Controller/topicsWithDeletionStarted", `topicsWithDeletionStarted +~unknown`, `Started +~none`},
 		{"unreadable markers", func(w *world) {
 			w.mode = model.ObserveMode
 			w.tree.Apply(&model.Znode{Path: model.DeleteTopicsPath, Err: "NOAUTH"})
 		}, "Controller/topicsToBeDeleted", `Unknown: /admin/delete_topics cannot be read`, `ToBeDeleted +~none`},
-		{"a mirror", observed, "/", `leaves out`, `all znodes`},
+		{"a mirror", observed, "/", `only the znodes`, `every znode`},
 		{"no znodes", func(w *world) { w.noZnodes = analysis.ErrNoZnodes }, "/brokers", `Unknown: the znodes of this moment were not recorded`, `removed|exist`},
 	} {
 		w := newWorld()
@@ -198,7 +198,7 @@ func TestCursorKeepsItsRowAndLine(t *testing.T) {
 		}
 	}
 	w.beginStep()
-	if text := w.show(); lineOf(text, " 0 +not there") < 0 || w.in.CursorExists() {
+	if text := w.show(); lineOf(text, " 0 +absent") < 0 || w.in.CursorExists() {
 		t.Errorf("a step later:\n%s", text)
 	}
 }

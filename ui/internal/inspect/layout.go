@@ -66,9 +66,9 @@ func (in *Inspector) status() string {
 	case in.query != "" && !in.hasMatches():
 		return "searching …"
 	case in.query != "" && x.Matches > len(x.Found):
-		return fmt.Sprintf("the first %d of %d with %s", len(x.Found), x.Matches, in.query)
+		return fmt.Sprintf("first %d of %d matching %s", len(x.Found), x.Matches, in.query)
 	case in.query != "":
-		return model.Plural(x.Matches, "row") + " with " + in.query
+		return model.Plural(x.Matches, "row") + " matching " + in.query
 	case in.HasChanges() && !in.isUpdating():
 		return "* changed " + in.changedSince()
 	}

@@ -51,7 +51,7 @@ func TestDeletionQueueListsWhatItWaitsFor(t *testing.T) {
 	w := afterOutage()
 	w.beginStep()
 	w.in.Reveal("Controller/topicsToBeDeleted")
-	w.mustShow(t, `orders  waits for 12 replicas`, `orders-0 on broker 1  ReplicaDeletionIneligible`, `and 6 more in the tree`)
+	w.mustShow(t, `orders  waiting for 12 replicas`, `orders-0 on broker 1  ReplicaDeletionIneligible`, `and 6 more in the tree`)
 }
 
 func TestNamesAreCutBeforeValues(t *testing.T) {
@@ -96,5 +96,5 @@ func TestAliasIsNotSaidToLeaveAGroupThatItHadLeft(t *testing.T) {
 	w.beginStep()
 	w.RemoveTopic("orders")
 	w.in.Reveal("Controller/replicaStates/OnlineReplica/orders-0@1")
-	w.mustShow(t, `It is not in OnlineReplica`)
+	w.mustShow(t, `Not in OnlineReplica`)
 }

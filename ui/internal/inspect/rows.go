@@ -54,9 +54,9 @@ func (in *Inspector) phrases(id statetree.ID, change statetree.Change) (phrases 
 	case !in.tree.Has(id) && id.Parent().IsGroup():
 		return []line{{{warn, "not in this group"}}}
 	case !in.tree.Has(id):
-		return []line{{{warn, "not there"}}}
+		return []line{{{warn, "absent"}}}
 	case id == statetree.ZooKeeper && isPartial(in.frame):
-		return []line{{{faint, "in part"}}}
+		return []line{{{faint, "partial"}}}
 	}
 	for _, p := range in.tree.Summary(id) {
 		phrases = append(phrases, phraseLine(p, faint))

@@ -22,7 +22,7 @@ func brokerValues(f *model.Frame, s model.Subject) (values []statetree.Value) {
 	}
 	add := func(name, text string) { values = append(values, statetree.Named(name, text)) }
 	if f.IsRegistered(s.Broker) && !f.Cluster().IsLiveOrShuttingDown(s.Broker) {
-		add("not live yet", "it has registered since the pause")
+		add("not live yet", "registered during the pause")
 	}
 	if b := facts.BrokerOf(f, s.Broker); b != nil {
 		add("process", b.State.Text())
@@ -41,7 +41,7 @@ func brokerValues(f *model.Frame, s model.Subject) (values []statetree.Value) {
 		add("requests queued", strconv.Itoa(c.Depth))
 		add("in flight", words.OrNone(c.Head))
 		if c.Depth > 0 {
-			add("waited in queue", words.Duration(c.Waited))
+			add("time in queue", words.Duration(c.Waited))
 		}
 	}
 	return values

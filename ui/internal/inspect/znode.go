@@ -22,14 +22,14 @@ func omissions(f *model.Frame) string {
 	const secrets = "Secrets are masked, and delegation tokens are only counted."
 	switch {
 	case f.Mode.Replays():
-		return "The tree has only the recorded znodes that matter to a controller. " + secrets
+		return "The tree shows only recorded znodes that the controller uses. " + secrets
 	case f.ForkOf != nil:
-		return "This is a copy. It lacks what looks like a secret, and may lack znodes that no controller reads."
+		return "This is a copy. It omits anything that looks like a secret and may omit znodes the controller never reads."
 	case isPartial(f):
-		return "The tree has only the znodes that kstate follows. It leaves out the rest, such as ACLs, " +
-			"/config/users, /config/changes, /consumers and /delegation_token. Secrets are masked."
+		return "The tree shows only the znodes kstate watches. Others, such as ACLs, /config/users, /config/changes, " +
+			"/consumers and /delegation_token, are omitted. Secrets are masked."
 	}
-	return "The tree has all znodes of the lab. " + secrets
+	return "The tree shows every znode in the lab. " + secrets
 }
 
 // znodeLines shows a znode's data, its stat, and its watch.
@@ -62,16 +62,16 @@ func (in *Inspector) contentLines(z statetree.Znode, w int) (lines []line) {
 	say := func(st canvas.Style, text string) { lines = append(lines, canvas.WrapText(st, text, w, 0)...) }
 	switch {
 	case z.Change == statetree.Removed:
-		say(warn, "It has been deleted.")
+		say(warn, "This znode has been deleted.")
 		lines = append(lines, in.payloads.of(&z, w)...)
 	case z.Missing && in.frame.Mode == model.ReplayMode:
-		say(faint, "It is not in the journal at this moment.")
+		say(faint, "This znode is not in the journal at this point.")
 	case z.Missing:
-		say(faint, "It does not exist.")
+		say(faint, "This znode does not exist.")
 	case z.Err != "":
-		say(bad, "It cannot be read: "+z.Err)
+		say(bad, "This znode cannot be read: "+z.Err)
 	case statetree.IsImplied(&z.Znode):
-		say(faint, "Its data and its stat are not known, and it may have more children.")
+		say(faint, "Its data and stat are unknown, and it may have more children.")
 	default:
 		lines = append(lines, in.payloads.of(&z, w)...)
 		if z.Masked {
@@ -117,14 +117,14 @@ func watchText(path string) string {
 	var texts []string
 	switch own := kind.Watch(); {
 	case own.Child:
-		texts = append(texts, "A new or deleted child causes "+own.Events+".")
+		texts = append(texts, "Adding or deleting a child triggers "+own.Events+".")
 	case kind == model.PartitionStateZnode:
-		texts = append(texts, "During a reassignment, a change causes "+own.Events+".")
+		texts = append(texts, "During a reassignment, a change triggers "+own.Events+".")
 	case own.Events != "":
-		texts = append(texts, "Its watch causes "+own.Events+".")
+		texts = append(texts, "Its watch triggers "+own.Events+".")
 	}
 	if parent := model.ParsePath(model.ParentPath(path)).Kind.Watch(); parent.Child {
-		texts = append(texts, "Creating or deleting it causes "+parent.Events+".")
+		texts = append(texts, "Creating or deleting it triggers "+parent.Events+".")
 	}
 	return strings.Join(texts, " ")
 }

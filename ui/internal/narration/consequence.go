@@ -13,7 +13,7 @@ import (
 func (n *Narrator) Consequence() string {
 	f := n.Frame
 	if story.MustDrop(f) {
-		return "Nothing of the step is written or sent, and kstate pauses again"
+		return "Nothing from the step is written or sent; kstate will pause again"
 	}
 	step := n.NextStep()
 	var p story.Phase
@@ -25,27 +25,27 @@ func (n *Narrator) Consequence() string {
 	case step.Total == 0:
 		return ""
 	case step.Unknown != "":
-		return "Not known: " + step.Unknown
+		return "Unknown: " + step.Unknown
 	case step.Writes != nil && step.Sends != nil:
-		return step.writtenText(&p) + "; " + step.sentText()
+		return step.writtenText(&p) + " and " + step.sentText()
 	case step.Writes != nil:
 		return step.writtenText(&p)
 	case step.Sends != nil && step.Moves.Count == 0 && isComplete && !step.ReportsWrite:
 		return "Sends " + step.requestKinds() + "; nothing is written"
 	case step.Sends != nil && step.ErasesOffsets:
-		return "Once the brokers are told, clients can no longer read or write"
+		return "Once brokers are notified, clients won't be able to read or write"
 	case step.Sends != nil:
 		return words.Capitalized(step.sentText())
 	case p.Election != nil && p.Election.Elected() == 0:
 		return withoutLeaderText(p.Election)
 	case p.Election != nil && !p.Rest && p.Election.Stage(f) >= story.Written: // Kafka logs an election after its write
-		return "That is already written to ZooKeeper"
+		return "Already written to ZooKeeper"
 	case isComplete && p.Member.From.Partition == model.OnlinePartition && f.Cluster().IsQueued(p.Topic):
-		return "Only in the controller's memory: clients notice nothing yet"
+		return "In-memory change only; no client impact yet"
 	case isComplete && step.Moves.Count > 0 && step.ReportsWrite:
-		return "Only in the controller's memory, apart from the ISR reports"
+		return "In-memory change only, apart from the ISR reports"
 	case isComplete && step.Moves.Count > 0:
-		return "Only in the controller's memory; nothing is written or sent"
+		return "In-memory change only; nothing is written or sent"
 	}
 	return ""
 }
@@ -55,15 +55,15 @@ func (s *ShownStep) writtenText(p *story.Phase) string {
 	refused := slices.IndexFunc(s.Writes, story.Write.IsRejected)
 	switch {
 	case refused >= 0:
-		return "ZooKeeper refuses a write (" + s.Writes[refused].Failure.String() + ")"
+		return "Fails to write to ZooKeeper (" + s.Writes[refused].Failure.String() + ")"
 	case p.Kind.Deleted:
-		return "This completes the deletion"
+		return "Completes the deletion"
 	case !p.Writes && s.Phases == 1 && p.Moves():
 		return "Writes " + s.WriteCount() + " for the next transitions"
 	case !p.Writes:
 		return words.Capitalized(s.WriteVerb()) + s.WriteCount()
 	case p.Member.To.Replica != model.OfflineReplica || s.Unlisted > 0:
-		return "This writes to ZooKeeper"
+		return "Writes to ZooKeeper"
 	case s.offlineWrites == "":
 		s.offlineWrites = s.offlineWritesText()
 	}
@@ -86,7 +86,7 @@ func (s *ShownStep) offlineWritesText() string {
 		is, _, _ := model.DecodePartitionState(w.Op.Path, w.Op.Data)
 		switch {
 		case !known:
-			return "This writes to ZooKeeper"
+			return "Writes to ZooKeeper"
 		case was.Leader != is.Leader:
 			leaders++
 		}
@@ -96,24 +96,24 @@ func (s *ShownStep) offlineWritesText() string {
 	}
 	switch {
 	case leaders > 0 && shrunk > 0:
-		return "Leader and ISR change in ZooKeeper"
+		return "Updates leader and ISR in ZooKeeper"
 	case leaders > 0:
-		return "The leader changes in ZooKeeper"
+		return "Updates the leader in ZooKeeper"
 	case shrunk == 0:
-		return "Only the leader epoch changes in ZooKeeper"
+		return "Bumps the leader epoch in ZooKeeper"
 	case len(s.Moves.Brokers) == 1:
-		return words.Capitalized(words.BrokersText(s.Moves.Brokers)) + " leaves " + model.Plural(shrunk, "ISR") + " in ZooKeeper"
+		return "Drops " + words.BrokersText(s.Moves.Brokers) + " from " + model.Plural(shrunk, "ISR") + " in ZooKeeper"
 	}
-	return "The ISR changes in ZooKeeper"
+	return "Updates the ISR in ZooKeeper"
 }
 
 // sentText says the gravest of what the step's requests ask for.
 func (s *ShownStep) sentText() string {
 	switch {
 	case slices.ContainsFunc(s.Sends, func(x story.Sends) bool { return x.Deletes }):
-		return "the brokers delete logs"
+		return "tells brokers to delete logs"
 	case slices.ContainsFunc(s.Sends, func(x story.Sends) bool { return x.Kind == model.StopReplicaKind }):
-		return "the brokers stop replicas"
+		return "tells brokers to stop replicas"
 	}
 	return s.toldText()
 }
@@ -126,13 +126,10 @@ func (s *ShownStep) toldText() string {
 	}
 	slices.Sort(ids)
 	ids = slices.Compact(ids)
-	switch len(ids) {
-	case 0:
+	if len(ids) == 0 {
 		return ""
-	case 1:
-		return words.BrokersText(ids) + " is told"
 	}
-	return words.BrokersText(ids) + " are told"
+	return "notifies " + words.BrokersText(ids)
 }
 
 func (s *ShownStep) requestKinds() string {
@@ -157,7 +154,7 @@ func RequestName(s *story.Sends) span {
 func (s *ShownStep) SendsNote(f *model.Frame) string {
 	switch {
 	case s.Unknown != "":
-		return "The rest is not known: " + s.Unknown
+		return "The rest is unknown: " + s.Unknown
 	case s.Total == 0:
 	case f.Mode.Beside():
 		return "Only StopReplica is inferred for another controller"
@@ -203,5 +200,5 @@ func (s *ShownStep) DeletedZnodes() string {
 	if paths == nil {
 		return ""
 	}
-	return s.Source.When.Of(" The last step deleted ", " The next step deletes ") + strings.Join(paths, ", ")
+	return s.Source.When.Of(" The last step deleted ", " The next step will delete ") + strings.Join(paths, ", ")
 }

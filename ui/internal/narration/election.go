@@ -55,11 +55,11 @@ func electionSentence(e *story.Election, when Tense) string {
 	var text string
 	switch {
 	case elected == 0:
-		return when.Of("Found", "Find") + " no eligible leader for " + ElectorateText(e, e.Count()) + StrategyText(e)
+		return "No eligible leader for " + ElectorateText(e, e.Count()) + StrategyText(e)
 	case written == 0 && e.Conflicts == elected:
 		return "Could not write " + leadersText(e) + ": the state has changed since it was read"
 	case written == 0:
-		return "Could not write " + leadersText(e) + ": ZooKeeper answered " + e.FirstFailure().String()
+		return "Could not write " + leadersText(e) + ": ZooKeeper returned " + e.FirstFailure().String()
 	case e.Count() == 1 && !e.Partial:
 		text = verb + " broker " + itoa(e.Selected.Verdict.Leader) + " for " + ElectorateText(e, 1)
 	case written == 1:
@@ -71,7 +71,7 @@ func electionSentence(e *story.Election, when Tense) string {
 		text += StrategyText(e)
 	}
 	if e.Retry {
-		text += ", in a retry"
+		text += " on retry"
 	}
 	if n := e.Tally[model.ChangesUncleanly]; n > 0 && n < elected {
 		text += ", " + itoa(n) + " uncleanly"
@@ -108,18 +108,18 @@ func leaderEpochText(written *model.LeaderAndIsr) string {
 
 // restOfElection says the transitions that follow the write.
 func restOfElection(e *story.Election) string {
-	return "Finish the election of " + ElectorateText(e, e.Count())
+	return "Finish the election for " + ElectorateText(e, e.Count())
 }
 
 // withoutLeaderText says what it means that an election has found nobody.
 func withoutLeaderText(e *story.Election) string {
 	switch {
 	case e.Strategy == model.OfflineStrategy || e.Strategy == model.OfflineUncleanStrategy:
-		return "Nothing is written. Without a leader, nobody can read or write"
+		return "Nothing is written. With no leader, clients can't read or write"
 	case e.Selected.Was != nil && e.Selected.Was.Leader == model.NoLeader:
-		return "Nothing is written; it stays offline until another election"
+		return "Nothing is written; offline until the next election"
 	}
-	return "Nothing is written, and the leader stays the same"
+	return "Nothing is written and the leader is unchanged"
 }
 
 // electionLoss says which records an unclean election gives up. told names the brokers that hear of it, or is empty.
@@ -131,7 +131,7 @@ func electionLoss(f *model.Frame, e *story.Election, told string) string {
 		return words.Capitalized(loss)
 	}
 	if told != "" {
-		text += "; " + told
+		text += ". " + words.Capitalized(told)
 	}
 	return text
 }

@@ -78,7 +78,7 @@ func controllerChange(e *model.Episode) string {
 	elected := wasElected(e)
 	switch {
 	case elected && e.Resigned:
-		return "controller elected, but it resigned"
+		return "controller elected, then resigned"
 	case elected:
 		return "controller elected"
 	case e.Resigned:
@@ -98,13 +98,13 @@ func EventTitle(e *model.Episode) string {
 		return controllerChange(e)
 	case *model.NewTerm:
 		if ev.Abandons != "" {
-			return "dropped the held step, to abandon " + ev.Abandons // a remark follows with the outcome
+			return "dropped the pending step to abandon " + ev.Abandons // a remark follows with the outcome
 		}
-		return "dropped the held step, and read the cluster again"
+		return "dropped the pending step and reloaded the cluster state"
 	case *model.ProtocolSettled:
-		return "kstate connects to the brokers, with protocol " + ev.IBP.String()
+		return "kstate is connecting to the brokers using protocol " + ev.IBP.String()
 	case *model.SettingsChange:
-		return "kstate uses the configuration of broker " + itoa(ev.Broker)
+		return "kstate is using the configuration from broker " + itoa(ev.Broker)
 	case *model.Expire:
 		return "the controller's session expired"
 	case *model.BrokerChange:
@@ -112,17 +112,17 @@ func EventTitle(e *model.Episode) string {
 	case *model.TopicChange:
 		return topicChange(e)
 	case *model.PartitionModifications:
-		return "the partitions of " + ev.Topic + " changed"
+		return "partitions in " + ev.Topic + " changed"
 	case *model.TopicDeletion:
 		return deletionRequest(e)
 	case *model.TopicDeletionStopReplicaResponseReceived:
 		return deletionAnswer(ev)
 	case *model.UpdateMetadataResponseReceived:
-		return "broker " + itoa(ev.Broker) + " answered UpdateMetadata"
+		return "broker " + itoa(ev.Broker) + " responded to UpdateMetadata"
 	case *model.LeaderAndIsrResponseReceived:
-		return "broker " + itoa(ev.Broker) + " answered LeaderAndIsr"
+		return "broker " + itoa(ev.Broker) + " responded to LeaderAndIsr"
 	case *model.ControlledShutdownEvent:
-		return "broker " + itoa(ev.Request.BrokerID) + " wants to shut down"
+		return "broker " + itoa(ev.Request.BrokerID) + " asked to shut down"
 	case *model.AlterPartitionReceived:
 		if e.Folded > 0 || e.ISRChanges != nil || endsMoves(e) {
 			return isrChanges(e)
@@ -135,21 +135,21 @@ func EventTitle(e *model.Episode) string {
 			return "preferred election"
 		}
 	case *model.AutoPreferredReplicaLeaderElection:
-		return "the balancer checked the leaders"
+		return "automatic leader balance check"
 	case *model.LogDirEventNotification:
 		return "a broker reported a failed log directory"
 	case *model.BrokerModifications:
-		return "the registration of broker " + itoa(ev.Broker) + " changed"
+		return "registration for broker " + itoa(ev.Broker) + " changed"
 	case *model.PartitionReassignmentIsrChange:
 		return "the ISR of " + ev.TopicPartition.String() + " changed during its reassignment"
 	case *model.ListPartitionReassignmentsEvent:
-		return "a client asked for the reassignments"
+		return "a client listed reassignments"
 	case *model.UpdateFeaturesEvent:
 		return "a client asked to change features"
 	case *model.AllocateProducerIDsEvent:
-		return "a broker asked for producer ids"
+		return "a broker requested producer ids"
 	case *model.ShutdownEventThread:
-		return "the controller stops"
+		return "controller shutdown"
 	case *model.OperatorTransition:
 		return ev.String()
 	}
@@ -162,7 +162,7 @@ func EventTitle(e *model.Episode) string {
 	case model.StateManualLeaderBalance:
 		return "leader election requested"
 	case model.StateControlledShutdown:
-		return "a broker wants to shut down"
+		return "a broker asked to shut down"
 	case model.StateUncleanLeaderElectionEnable, model.StateTopicUncleanLeaderElectionEnable:
 		return "unclean election was enabled"
 	}
@@ -176,7 +176,7 @@ func brokerChange(e *model.Episode) string {
 			parts = append(parts, words.BrokersText(x.Brokers)+map[bool]string{true: " came up", false: " went down"}[link.Up])
 		}
 	}
-	return cmp.Or(strings.Join(parts, ", "), "the list of brokers changed") + newAddresses(e)
+	return cmp.Or(strings.Join(parts, ", "), "the broker list changed") + newAddresses(e)
 }
 
 // newAddresses continues the text about brokers that came up.
@@ -254,7 +254,7 @@ func topicChange(e *model.Episode) string {
 			return "new topic " + move.Topic
 		}
 	}
-	return "the list of topics changed"
+	return "the topic list changed"
 }
 
 // deletionRequest names the topics that the event has queued. It also comes when a request is removed.
@@ -267,7 +267,7 @@ func deletionRequest(e *model.Episode) string {
 			return "deletion of " + mark.Topic + " requested"
 		}
 	}
-	return "the list of deletions changed"
+	return "the deletion requests changed"
 }
 
 // deletionAnswer counts as the controller does: an error of the whole request fails every replica.

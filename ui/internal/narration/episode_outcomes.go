@@ -127,7 +127,7 @@ func (o *outcomes) addTopics() {
 func (o *outcomes) addFailures() {
 	for _, x := range o.Effects {
 		if t, _ := graph.TransitionOf(x.Step); t.Refused && t.NoLeader == "" {
-			o.add(x, warn, model.Plural(x.Count, t.To.Noun())+" can't go "+graph.EdgeText(t.Edge))
+			o.add(x, warn, model.Plural(x.Count, t.To.Noun())+" can't transition "+graph.EdgeText(t.Edge))
 		}
 		switch s, logged := x.Step.(*model.Log); {
 		case logged && x.Count > 1:

@@ -95,11 +95,11 @@ func TestEpisodeTitlesAndOutcomes(t *testing.T) {
 
 func TestEpisodeTitleSaysWhatIsUnusual(t *testing.T) {
 	for want, e := range map[string]*model.Episode{
-		"~ the list of topics changed":                             {Event: &model.TopicChange{}, Assumed: true},
-		"the list of topics changed (dropped)":                     {Event: &model.TopicChange{}, Dropped: true},
-		"the list of topics changed, then the controller resigned": {Event: &model.TopicChange{}, Resigned: true},
-		"controller resigned":                                      {Event: &model.Reelect{}, Resigned: true},
-		"leader 1 → 2 (by broker 3), and 2 more changes":           {Input: &model.Written{What: "leader 1 -> 2", Who: "broker 3"}, Seen: 3},
+		"~ the topic list changed":                             {Event: &model.TopicChange{}, Assumed: true},
+		"the topic list changed (dropped)":                     {Event: &model.TopicChange{}, Dropped: true},
+		"the topic list changed, then the controller resigned": {Event: &model.TopicChange{}, Resigned: true},
+		"controller resigned":                                  {Event: &model.Reelect{}, Resigned: true},
+		"leader 1 → 2 (by broker 3), and 2 more changes":       {Input: &model.Written{What: "leader 1 -> 2", Who: "broker 3"}, Seen: 3},
 	} {
 		expect(t, EpisodeTitle(e), want)
 	}

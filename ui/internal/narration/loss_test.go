@@ -7,8 +7,8 @@ import (
 )
 
 const (
-	logsLost  = "All records will be lost: the brokers delete the logs"
-	tailsLost = "Records that the new leaders lack will be lost"
+	logsLost  = "All records will be lost once brokers delete the logs"
+	tailsLost = "Records missing from the new leaders will be lost"
 )
 
 func askOperatorElection(s model.Strategy) model.Step {
@@ -32,7 +32,7 @@ func TestLossInTheForecast(t *testing.T) {
 		{"a clean election", model.EventGrain, nil, steps{beginBrokerChange, clean, write}, ""},
 		{"a decision without its write", model.EffectGrain, nil, steps{beginBrokerChange, unclean}, ""},
 		{"an earlier unclean decision", model.TransitionGrain, steps{unclean}, steps{clean, write}, tailsLost},
-		{"one of two is unclean", model.EffectGrain, steps{unclean, elect(clicks1, 2)}, steps{write, tell}, "Records can be lost in 1 partition; broker 1 is told"},
+		{"one of two is unclean", model.EffectGrain, steps{unclean, elect(clicks1, 2)}, steps{write, tell}, "Records can be lost in 1 partition. Notifies broker 1"},
 		{"the unclean leader is written already", model.EffectGrain, steps{unclean, write}, steps{goOnline, tell}, ""},
 		{"a forecast takes no warning away", model.EventGrain, nil, steps{askUnclean, clean, write}, tailsLost},
 	} {

@@ -98,13 +98,13 @@ func (n *Narrator) LastSentence() span {
 		return told(&last, DidIt)
 	}
 	if e := n.Following.Election(f); e != nil && e.Stage(f) == story.Chosen {
-		return span{plain, words.Marked("Read the state of "+ElectorateText(e, e.Count())+", and looked for a leader", e.Inferred)}
+		return span{plain, words.Marked("Read the state of "+ElectorateText(e, e.Count())+" and looked for a leader", e.Inferred)}
 	}
 	if r := n.Request; r != nil && r.What != "" && f.Mode.Beside() && f.Past == nil { // an observer can't follow its steps
 		return span{plain, words.Capitalized(EpisodeTitle(EpisodeAt(f, r.First, nil)))}
 	}
 	if event, runs := lastEvent(f); runs {
-		return span{plain, "Handling the event: " + EventTitle(episodeOf(f, event))}
+		return span{plain, "Handling event: " + EventTitle(episodeOf(f, event))}
 	}
 	if n.Following.Cluster.WasPaused(0) {
 		return lastEventSentence(f)
@@ -132,11 +132,11 @@ func lastEventSentence(f *model.Frame) span {
 	case event.Event == nil:
 		return span{}
 	case runs && !IsEnd(f.At):
-		return span{plain, "Handling the event: " + EventTitle(episodeOf(f, event))}
+		return span{plain, "Handling event: " + EventTitle(episodeOf(f, event))}
 	case runs:
-		return span{plain, "Handled the event: " + EventTitle(episodeOf(f, event))}
+		return span{plain, "Handled event: " + EventTitle(episodeOf(f, event))}
 	default:
-		return span{plain, "Finished the event: " + EventTitle(episodeOf(f, event))}
+		return span{plain, "Finished event: " + EventTitle(episodeOf(f, event))}
 	}
 }
 
@@ -193,14 +193,14 @@ func (n *Narrator) NextPhaseOf(followed *story.Story) story.Phase {
 // NextSentence says what → would do, in w columns if it can. It is empty if there is no next step.
 func (n *Narrator) NextSentence(when Tense, w int) span {
 	if story.MustDrop(n.Frame) {
-		return span{warn, "Drop the outdated step, and begin a new controller epoch"}
+		return span{warn, "Drop the outdated step and start a new controller epoch"}
 	}
 	p := n.NextPhase()
 	next := n.recordSentence(NextRecord(n.Frame), when)
 	if p.Exists() {
 		next = told(&p, when)
 	} else if n.beginsReorder() {
-		next.Text = "Handle the event: reorder requested"
+		next.Text = "Handle event: reorder requested"
 	}
 	step := n.NextStep()
 	caveat := "" // comes last, so an ending has to leave room for it
@@ -239,7 +239,7 @@ func (n *Narrator) NextSentence(when Tense, w int) span {
 	case p.Moves() && !p.Member.Refused && n.Request != nil:
 		ending(whyWords[n.Request.Kind][p.Member.To], "")
 	}
-	const longCaveat = "; the rest of the step is not known"
+	const longCaveat = "; the rest of the step is unknown"
 	if caveat != "" && canvas.Width(next.Text+longCaveat) < w {
 		caveat = longCaveat
 	}

@@ -26,10 +26,10 @@ func TestSentencesOfTransitions(t *testing.T) {
 	}{
 		{steps{goOffline}, "Take clicks-0 offline", "Took clicks-0 offline"},
 		{steps{removePartition}, "Remove orders-0: this erases the consumers' committed offsets", "Removed orders-0"},
-		{steps{startDeletion}, "Ask broker 1 to delete the replica of orders-0", "Asked broker 1 to delete the replica of orders-0"},
+		{steps{startDeletion}, "Ask broker 1 to delete replica orders-0", "Asked broker 1 to delete replica orders-0"},
 		{steps{moveReplica(orders0, model.ReplicaDeletionStarted, model.ReplicaDeletionSuccessful)},
-			"Record that broker 1 deleted the replica of orders-0", "Broker 1 deleted the replica of orders-0"},
-		{steps{forget(orders0)}, "Remove the replica of orders-0 on broker 1 from memory", "Removed the replica of orders-0 on broker 1 from memory"},
+			"Record that broker 1 deleted replica orders-0", "Broker 1 deleted replica orders-0"},
+		{steps{forget(orders0)}, "Remove replica orders-0 on broker 1 from memory", "Removed replica orders-0 on broker 1 from memory"},
 		{steps{forget(orders0), forget(model.TP("orders", 1))}, "Remove 2 replicas from memory", "Removed 2 replicas from memory"},
 	} {
 		expectPhase(t, nil, c.phase, c.next, c.last)
@@ -62,15 +62,15 @@ func TestSentencesOfWritesAndRequests(t *testing.T) {
 		step            model.Step
 		do, did, object string
 	}{
-		{intend(model.Intent{Was: on(1, 2), Is: moving}), "Add", "Added", "broker 3 to clicks-0, to replace broker 1"},
-		{intend(model.Intent{Was: moving, Is: on(3, 2)}), "Remove", "Removed", "broker 1 from clicks-0: its replicas are 3,2"},
+		{intend(model.Intent{Was: on(1, 2), Is: moving}), "Add", "Added", "broker 3 to clicks-0 to replace broker 1"},
+		{intend(model.Intent{Was: moving, Is: on(3, 2)}), "Remove", "Removed", "broker 1 from clicks-0, leaving replicas 3,2"},
 		{intend(model.Intent{Was: on(1, 2), Is: on(2, 1)}), "Put", "Put", "broker 2 first for clicks-0: replicas 1,2 → 2,1"},
 		{intend(model.Intent{ISRs: []model.ISRChange{{Broker: 2}}}), "Expand", "Expanded", "the ISR of clicks-0: broker 2 has caught up"},
 		{intend(model.Intent{ISRs: []model.ISRChange{{Broker: 2, Left: true}}}), "Shrink", "Shrank", "the ISR of clicks-0: broker 2 has fallen behind"},
-		{call(model.OpSet, model.TopicPath("clicks")), "Write", "Wrote", "the assignment of clicks"},
+		{call(model.OpSet, model.TopicPath("clicks")), "Write", "Wrote", "the assignment for clicks"},
 		{tell, "Tell", "Told", "broker 1 which brokers are up"},
 		{stop("clicks", false), "Tell", "Told", "broker 1 to stop 1 replica"},
-		{&model.Reply{Response: &model.ControlledShutdownResponse{}}, "Answer", "Answered", "the broker that shuts down: it may stop"},
+		{&model.Reply{Response: &model.ControlledShutdownResponse{}}, "Answer", "Answered", "the shutdown request: approved"},
 	} {
 		expectPhase(t, nil, steps{c.step}, c.do+" "+c.object, c.did+" "+c.object)
 	}
@@ -81,8 +81,8 @@ func TestLastSentenceFollowsTheStepSize(t *testing.T) {
 	for size, want := range map[model.Grain]string{
 		model.IOGrain:         "Sent UpdateMetadata to broker 1",
 		model.TransitionGrain: "Took clicks-1 offline",
-		model.EffectGrain:     "Took 2 partitions of clicks offline", // the followed topic is another
-		model.EventGrain:      "Handling the event: the list of brokers changed",
+		model.EffectGrain:     "Took 2 partitions in clicks offline", // the followed topic is another
+		model.EventGrain:      "Handling event: the broker list changed",
 	} {
 		n := pausedBefore(size, taken, steps{logLine})
 		n.Frame.Event = &model.QueuedEvent{Seq: 1, Event: &model.BrokerChange{}}
@@ -96,10 +96,10 @@ func TestNextSentenceSaysHowFarTheStepGoes(t *testing.T) {
 		ahead steps
 		want  string
 	}{
-		{model.EffectGrain, steps{goOffline}, "Take clicks-0 offline; the rest of the step is not known"},
+		{model.EffectGrain, steps{goOffline}, "Take clicks-0 offline; the rest of the step is unknown"},
 		{model.TransitionGrain, steps{goOffline, clean, write}, "Take clicks-0 offline, then elect leaders"},
 		{model.EventGrain, steps{goOffline, clean, write}, "Take clicks-0 offline, then 1 more phase"},
-		{model.EventGrain, steps{beginBrokerChange, goOffline}, "Handle the event: the list of brokers changed"},
+		{model.EventGrain, steps{beginBrokerChange, goOffline}, "Handle event: the broker list changed"},
 	} {
 		expect(t, pausedBefore(c.size, nil, c.ahead).NextSentence(DoIt, 100).Text, c.want)
 	}
@@ -120,7 +120,7 @@ func TestOutdatedStepIsAnnouncedAsADrop(t *testing.T) {
 	n := pausedBefore(model.EffectGrain, nil, steps{write, tell})
 	n.Frame.Mode = model.ControlMode
 	n.Frame.Outdated = &model.Outdated{}
-	expect(t, n.NextSentence(DoIt, 100).Text, "Drop the outdated step, and begin a new controller epoch")
+	expect(t, n.NextSentence(DoIt, 100).Text, "Drop the outdated step and start a new controller epoch")
 	if step := n.Step(); step.Writes != nil || step.Sends != nil {
 		t.Errorf("it writes %v, and sends %v", step.Writes, step.Sends)
 	}

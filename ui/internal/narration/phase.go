@@ -42,10 +42,10 @@ var wordsByState = map[graph.State]phaseWords{
 
 var (
 	queuedWords      = phaseWords{"Queued WHO for deletion", "Queue WHO for deletion"}
-	deletedWords     = phaseWords{"Removed the znodes of WHO", "Remove the znodes of WHO"}
-	firstLeaderWords = phaseWords{"Elected a first leader for WHO", "Elect a first leader for WHO"}
+	deletedWords     = phaseWords{"Removed znodes for WHO", "Remove znodes for WHO"}
+	firstLeaderWords = phaseWords{"Elected an initial leader for WHO", "Elect an initial leader for WHO"}
 	forgetOneWords   = phaseWords{"Removed WHOON from memory", "Remove WHOON from memory"}
-	retryWords       = phaseWords{"Moved WHOON to Offline, for a retry", "Move WHOON to Offline, for a retry"}
+	retryWords       = phaseWords{"Moved WHOON to Offline for a retry", "Move WHOON to Offline for a retry"}
 )
 
 func wordsOf(p *story.Phase) phaseWords {
@@ -73,12 +73,12 @@ var whyWords = map[story.RequestKind]map[graph.State]string{
 		graph.OfPartitions(model.OfflinePartition): ": the leader is down",
 		graph.OfReplicas(model.OfflineReplica):     ": the broker is down",
 	},
-	story.BrokerShutsDown: {graph.OfReplicas(model.OfflineReplica): ": the broker stops"},
+	story.BrokerShutsDown: {graph.OfReplicas(model.OfflineReplica): ": the broker is stopping"},
 	story.BrokerStarts:    {graph.OfReplicas(model.OnlineReplica): ": the broker is up"},
 	story.Reassigns: {
-		graph.OfReplicas(model.NewReplica):     ", to copy the leader's log",
+		graph.OfReplicas(model.NewReplica):     " to copy the leader's log",
 		graph.OfReplicas(model.OnlineReplica):  ": the copy is complete",
-		graph.OfReplicas(model.OfflineReplica): ": not in the target",
+		graph.OfReplicas(model.OfflineReplica): ": no longer assigned",
 	},
 }
 
@@ -93,11 +93,11 @@ func membersText(p *story.Phase) string {
 	case p.Count == 1 && t.Subject.Broker == model.NoBroker:
 		return t.Subject.TopicPartition.String()
 	case p.Count == 1:
-		return "the replica of " + t.Subject.TopicPartition.String()
+		return "replica " + t.Subject.TopicPartition.String()
 	case p.Aside && p.Topic != "":
-		return model.Plural(p.Count, t.To.Noun()) + " of " + p.Topic
+		return model.Plural(p.Count, t.To.Noun()) + " in " + p.Topic
 	case p.Aside:
-		return model.Plural(p.Count, t.To.Noun()) + " of other topics"
+		return model.Plural(p.Count, t.To.Noun()) + " in other topics"
 	}
 	return model.Plural(p.Count, t.To.Noun())
 }
@@ -123,7 +123,7 @@ func phaseSentence(p *story.Phase, when Tense) string {
 		text += ": " + cmp.Or(t.NoLeader, t.Reason) // the rest of an election's reason repeats the step
 	}
 	if p.Others > 0 && p.Moves() {
-		text += ", and " + itoa(p.Others) + " of other topics"
+		text += ", and " + itoa(p.Others) + " in other topics"
 	}
 	return words.Marked(text, p.Inferred)
 }
@@ -145,11 +145,11 @@ func stepSentence(s model.Step, when Tense) string {
 	verb := when.Of
 	switch s := s.(type) {
 	case *model.Begin:
-		return verb("Handling", "Handle") + " the event: " + EventTitle(&model.Episode{Event: s.Event.Event})
+		return verb("Handling", "Handle") + " event: " + EventTitle(&model.Episode{Event: s.Event.Event})
 	case *model.End:
-		return verb("Finished", "Finish") + " the event: " + EventTitle(&model.Episode{Event: s.Event.Event})
+		return verb("Finished", "Finish") + " event: " + EventTitle(&model.Episode{Event: s.Event.Event})
 	case *model.OpenBatch:
-		return verb("Began", "Begin") + " to collect requests for the brokers"
+		return verb("Began", "Begin") + " collecting requests for the brokers"
 	case *model.CloseBatch:
 		return verb("Finished", "Finish") + " collecting requests for the brokers"
 	case *model.Send:
@@ -158,7 +158,7 @@ func stepSentence(s model.Step, when Tense) string {
 		return callSentence(s, verb)
 	case *model.Reply:
 		if answer, ok := s.Response.(*model.ControlledShutdownResponse); ok {
-			return verb("Answered", "Answer") + " the broker that shuts down: " + shutdownAnswer(answer)
+			return verb("Answered", "Answer") + " the shutdown request: " + shutdownAnswer(answer)
 		}
 		return verb("Answered", "Answer") + " the request " + s.Name
 	case *model.Elect:
@@ -182,9 +182,9 @@ func shutdownAnswer(r *model.ControlledShutdownResponse) string {
 	case r.Error != model.ErrNone:
 		return r.Error.String()
 	case len(r.Remaining) > 0:
-		return "it still leads " + model.Plural(len(r.Remaining), "partition")
+		return "the broker still leads " + model.Plural(len(r.Remaining), "partition")
 	}
-	return "it may stop"
+	return "approved"
 }
 
 func callSentence(s *model.Call, verb func(did, do string) string) string {
@@ -201,7 +201,7 @@ func callSentence(s *model.Call, verb func(did, do string) string) string {
 		return does + "the state of " + ref.TopicPartition().String()
 	}
 	if ref := model.ParsePath(op.Path); op.Kind == model.OpSet && ref.Kind == model.TopicZnode && len(s.Ops) == 1 {
-		return does + "the assignment of " + ref.Topic
+		return does + "the assignment for " + ref.Topic
 	}
 	if len(s.Ops) > 1 {
 		return does + op.Path + " and " + model.Plural(len(s.Ops)-1, "more znode")

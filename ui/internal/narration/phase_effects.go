@@ -12,7 +12,7 @@ import (
 
 // effectSentence says a write, some requests, or an answer.
 func effectSentence(p *story.Phase, when Tense) string {
-	switch replicas := "the replicas of " + model.Plural(p.Reorders, "partition"); {
+	switch replicas := "replicas for " + model.Plural(p.Reorders, "partition"); {
 	case p.Reorders > 0 && p.Rest:
 		return "Finish reordering " + replicas
 	case p.Reorders > 1 && (when == DoIt || p.Failure == ""):
@@ -44,13 +44,13 @@ func deletesNothing(p *story.Phase) bool {
 
 // znodeWords say what the controller's write of a znode is for, by tense.
 var znodeWords = map[model.ZnodeKind][2]string{
-	model.ControllerEpochZnode:          {"Created the znode for the controller epoch", "Create the znode for the controller epoch"},
+	model.ControllerEpochZnode:          {"Created the controller epoch znode", "Create the controller epoch znode"},
 	model.FeatureZnode:                  {"Published the cluster's features", "Publish the cluster's features"},
 	model.ProducerIDBlockZnode:          {"Reserved a block of producer ids", "Reserve a block of producer ids"},
-	model.PreferredReplicaElectionZnode: {"Cleared the request for a preferred election", "Clear any request for a preferred election"},
+	model.PreferredReplicaElectionZnode: {"Cleared the preferred election request", "Clear any preferred election request"},
 	model.ReassignPartitionsZnode:       {"Updated the list of requested moves", "Update the list of requested moves"},
-	model.IsrChangeZnode:                {"Cleared the reports of changed ISRs", "Clear the reports of changed ISRs"},
-	model.LogDirEventZnode:              {"Cleared the reports of failed log directories", "Clear the reports of failed log directories"},
+	model.IsrChangeZnode:                {"Cleared the ISR change notifications", "Clear the ISR change notifications"},
+	model.LogDirEventZnode:              {"Cleared the log directory failure notifications", "Clear the log directory failure notifications"},
 }
 
 // writeSentence names the znode only if it is not known what the write changes.
@@ -59,14 +59,14 @@ func writeSentence(call *model.Call, when Tense) string {
 	kind := model.ParsePath(op.Path).Kind
 	switch x := call.Intent; {
 	case kind == model.ControllerZnode && call.Atomic: // an election, or a takeover
-		return when.Of("Became", "Become") + " the controller, with a new epoch"
+		return when.Of("Became", "Become") + " the controller with a new epoch"
 	case znodeWords[kind] != [2]string{}:
 		return znodeWords[kind][when]
 	case x == nil:
 	case x.Is != nil:
 		return assignmentSentence(x, when)
 	case x.RaisesEpoch:
-		return when.Of("Raised", "Raise") + " the leader epoch of " + x.First.String() + ", to announce its replicas"
+		return when.Of("Raised", "Raise") + " the leader epoch for " + x.First.String() + " to announce its replicas"
 	case x.ISRs != nil:
 		return isrSentence(x, len(call.Ops), when)
 	}
@@ -82,17 +82,17 @@ func assignmentSentence(x *model.Intent, when Tense) string {
 	added, removed := model.Without(x.Is.Replicas, x.Was.Replicas), model.Without(x.Was.Replicas, x.Is.Replicas)
 	switch {
 	case len(added) > 0 && len(x.Is.Removing) > 0:
-		return when.Of("Added ", "Add ") + words.BrokersText(added) + " to " + name + ", to replace " + words.BrokersText(x.Is.Removing)
+		return when.Of("Added ", "Add ") + words.BrokersText(added) + " to " + name + " to replace " + words.BrokersText(x.Is.Removing)
 	case len(added) > 0:
 		return when.Of("Added ", "Add ") + words.BrokersText(added) + " to " + name
 	case len(removed) > 0:
-		return when.Of("Removed ", "Remove ") + words.BrokersText(removed) + " from " + name + ": its replicas are " + target
+		return when.Of("Removed ", "Remove ") + words.BrokersText(removed) + " from " + name + ", leaving replicas " + target
 	case len(x.Is.Removing) > 0:
 		return when.Of("Marked ", "Mark ") + words.BrokersText(x.Is.Removing) + " for removal from " + name
 	case !slices.Equal(x.Was.Replicas, x.Is.Replicas):
 		return when.Of("Put", "Put") + " broker " + itoa(x.Is.Replicas[0]) + " first for " + name + ": replicas " + model.JoinIDs(x.Was.Replicas) + " → " + target
 	}
-	return when.Of("Recorded", "Record") + " the replicas " + target + " of " + name + " as final"
+	return when.Of("Recorded", "Record") + " replicas " + target + " for " + name + " as final"
 }
 
 // isrSentence says the first change of a write of the ISRs of some partitions.
@@ -134,14 +134,14 @@ func requestsSentence(first *model.Send, p *story.Phase, when Tense) string {
 		case 1:
 			x := &r.Entries[0]
 			if p.Reported {
-				return text + " that the ISR of " + x.TopicPartition.String() + " is " + model.IDsOrNone(x.Leadership.ISR) + ", after a leader's report"
+				return text + " that the ISR of " + x.TopicPartition.String() + " is " + model.IDsOrNone(x.Leadership.ISR) + ", as its leader reported"
 			}
 			return text + " about " + x.TopicPartition.String() + ": replicas " + model.JoinIDs(x.Replicas) + ", ISR " + model.IDsOrNone(x.Leadership.ISR)
 		}
 		if p.Reported { // several leaders may report as many partitions, one after the other
-			return text + " the ISRs of " + r.Entries[0].TopicPartition.String() + " and " + itoa(len(r.Entries)-1) + " more"
+			return text + " about the ISRs of " + r.Entries[0].TopicPartition.String() + " and " + itoa(len(r.Entries)-1) + " more"
 		}
-		return text + " the leaders and replicas of " + model.Plural(len(r.Entries), "partition")
+		return text + " about leaders and replicas for " + model.Plural(len(r.Entries), "partition")
 	}
-	return text + " who leads"
+	return text + " who the leaders are"
 }

@@ -79,7 +79,7 @@ func (n *Narrator) NextStep() *ShownStep {
 	case f.Past != nil:
 		source.first = f.Moment()
 	case story.MustDrop(f):
-		*s = ShownStep{Source: StepSource{When: DoIt, first: model.Now}, Unknown: "the step is dropped, and a new epoch begins"}
+		*s = ShownStep{Source: StepSource{When: DoIt, first: model.Now}, Unknown: "the step will be dropped and a new epoch will begin"}
 		s.Origin = f.Origin
 		return s
 	case f.Forecast == nil:
@@ -135,7 +135,7 @@ func (n *Narrator) nextStop() int {
 func (s *ShownStep) readHistory(h model.HistoryView, end int) {
 	if s.end < min(end, h.First) {
 		s.end = h.First
-		s.Unknown = "the history has dropped its beginning"
+		s.Unknown = "the start of the step is no longer in the history"
 	}
 	for ; s.end < end; s.end++ {
 		r := h.Record(s.end)
@@ -154,7 +154,7 @@ func (s *ShownStep) readHistory(h model.HistoryView, end int) {
 // readForecast shows only the held step until the forecast is ready.
 func (s *ShownStep) readForecast(f *model.Frame) {
 	if f.Forecast == nil {
-		s.Unknown = "it is being worked out"
+		s.Unknown = "still calculating"
 		s.take(&model.Record{Step: f.At, Origin: f.Origin, Before: &model.Moment{Znodes: f.Znodes}}, 0)
 		return
 	}

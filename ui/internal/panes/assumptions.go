@@ -20,15 +20,15 @@ func AssumptionLines(f *model.Frame, w int) []line {
 	case asking == nil:
 	case !asking.On:
 		assumed, _, _ = strings.Cut(assumed, " (") // the key does as much as the flag
-		unasked = "brokers not asked: press a to ask them"
+		unasked = "brokers not queried (press a to query)"
 	case asking.Problem != "" && f.Mode != model.LabMode: // there, the operator has caused it
 		unasked = asking.Problem
 	case len(a.Gaps) > 0 && f.Mode != model.LabMode:
-		unasked = "not known: " + model.FirstOf(a.Gaps, 1, "")
+		unasked = "unknown: " + model.FirstOf(a.Gaps, 1, "")
 	}
 	text := unasked
 	if assumed != "" {
-		text = strings.TrimSuffix("assuming that "+assumed+"; "+unasked, "; ")
+		text = strings.TrimSuffix("assuming "+assumed+"; "+unasked, "; ")
 	}
 	if text == "" {
 		return nil
@@ -48,8 +48,8 @@ func NoKafkaLines(f *model.Frame, w int) []line {
 		return nil
 	}
 	servers, _, _ := strings.Cut(f.Source, "/")
-	lines := canvas.WrapText(warn, " If a cluster was here, restore ZooKeeper's data before any broker restarts.", w, 1)
-	lines = append(lines, canvas.WrapText(plain, " There is no broker and no topic. For simulated ones on this server, run:", w, 1)...)
+	lines := canvas.WrapText(warn, " If you had a cluster here, restore ZooKeeper's data before any broker restarts.", w, 1)
+	lines = append(lines, canvas.WrapText(plain, " No brokers or topics found. To simulate a cluster on this server, run:", w, 1)...)
 	return append(lines, canvas.WrapText(heading, " kstate lab --zookeeper "+servers, w, 1)...)
 }
 
@@ -60,10 +60,10 @@ func WithAskKey(f *model.Frame, text, press string) string {
 	if f.Asking == nil || f.Asking.On || !strings.Contains(text, flag) {
 		return text
 	}
-	return strings.NewReplacer("("+flag+")", "("+press+" to ask them)",
-		"give "+flag+")", press+" to ask the brokers)",
-		"Give "+flag+", --properties, or", words.Capitalized(press)+", or give --properties or",
-		"Give "+flag+" or", words.Capitalized(press)+", or give").Replace(text)
+	return strings.NewReplacer("("+flag+")", "("+press+" to query them)",
+		"pass "+flag+")", press+" to query the brokers)",
+		"Pass "+flag+", --properties or", words.Capitalized(press)+", or pass --properties or",
+		"Pass "+flag+" or", words.Capitalized(press)+", or pass").Replace(text)
 }
 
 // CloseAndAsk is the way to the key from a dialog.

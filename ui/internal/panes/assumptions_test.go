@@ -17,11 +17,11 @@ func TestAssumptionLines(t *testing.T) {
 	}{
 		{"nothing is wrong", nil, model.Attention{Assumed: "x is 1"}, ""},
 		{"nothing is assumed", nil, model.Attention{Concerns: wrong}, ""},
-		{"no key asks", nil, model.Attention{Concerns: wrong, Assumed: "x is 1 (--flag)"}, " Assuming that x is 1 (--flag)"},
+		{"no key asks", nil, model.Attention{Concerns: wrong, Assumed: "x is 1 (--flag)"}, " Assuming x is 1 (--flag)"},
 		{"a key asks", &model.Asking{}, model.Attention{Concerns: wrong, Assumed: "x is 1 (--flag)"},
-			" Assuming that x is 1; brokers not asked: press a to ask them"},
+			" Assuming x is 1; brokers not queried (press a to query)"},
 		{"asking fails", &model.Asking{On: true, Problem: "no listener fits"}, model.Attention{Concerns: wrong}, " No listener fits"},
-		{"a gap", &model.Asking{On: true}, model.Attention{Concerns: wrong, Gaps: []string{"disks"}}, " Not known: disks"},
+		{"a gap", &model.Asking{On: true}, model.Attention{Concerns: wrong, Gaps: []string{"disks"}}, " Unknown: disks"},
 	} {
 		f := &model.Frame{Mode: model.ObserveMode, Asking: c.asking, Attention: &c.found}
 		checkPicture(t, c.what, pictureOfLines(AssumptionLines(f, 80)), c.want)
@@ -31,8 +31,8 @@ func TestAssumptionLines(t *testing.T) {
 func TestNoKafkaLinesOfferALabOnlyOnAnEmptyServer(t *testing.T) {
 	f := &model.Frame{Mode: model.ObserveMode, Source: "zk:2181/kafka", Attention: &model.Attention{View: model.NewCluster().Freeze()}}
 	checkPicture(t, "empty", pictureOfLines(NoKafkaLines(f, 80)), `
- If a cluster was here, restore ZooKeeper's data before any broker restarts.
- There is no broker and no topic. For simulated ones on this server, run:
+ If you had a cluster here, restore ZooKeeper's data before any broker restarts.
+ No brokers or topics found. To simulate a cluster on this server, run:
  kstate lab --zookeeper zk:2181`)
 	f.Attention.View = sample.Cluster().Freeze()
 	checkPicture(t, "with a cluster", pictureOfLines(NoKafkaLines(f, 80)), "")
@@ -41,8 +41,8 @@ func TestNoKafkaLinesOfferALabOnlyOnAnEmptyServer(t *testing.T) {
 func TestWithAskKeyLeavesCommandsAlone(t *testing.T) {
 	f := &model.Frame{Asking: &model.Asking{}}
 	for text, want := range map[string]string{
-		"not asked (--ask-brokers)":    "not asked (press a to ask them)",
-		"Give --ask-brokers or a file": "Press a, or give a file",
+		"not queried (--ask-brokers)":  "not queried (press a to query them)",
+		"Pass --ask-brokers or a file": "Press a, or pass a file",
 		"kstate audit --ask-brokers":   "kstate audit --ask-brokers",
 	} {
 		checkPicture(t, text, WithAskKey(f, text, "press a"), want)

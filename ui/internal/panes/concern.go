@@ -104,7 +104,7 @@ func (b *ConcernBlock) note(text string) []line {
 // lastSeen says where the broker was that the concern is about; empty if there is none.
 func (b *ConcernBlock) lastSeen() string {
 	if seen := words.LastSeen(facts.DepartureOf(b.Frame, words.BrokerIn(b.About))); seen != "" && len(b.Others) <= 1 {
-		return "it " + seen
+		return seen
 	}
 	return ""
 }
@@ -146,12 +146,12 @@ func topicsText(list []model.TopicPartition) string {
 	first, topics := list[0].Topic, 0
 	for ; len(list) > 0; topics++ {
 		if topics == counted {
-			return ", in over " + model.Plural(counted, "topic")
+			return " in over " + model.Plural(counted, "topic")
 		}
 		list = list[sort.Search(len(list), func(i int) bool { return list[i].Topic != list[0].Topic }):]
 	}
 	if topics == 1 {
-		return ", in " + first
+		return " in " + first
 	}
-	return ", in " + model.Plural(topics, "topic")
+	return " in " + model.Plural(topics, "topic")
 }

@@ -27,10 +27,10 @@ func TestConcernHead(t *testing.T) {
 		want   string
 	}{
 		{"wide", func(b *ConcernBlock) { b.W = 70 }, " ✗ 2 are offline: their only in-sync replica is on broker 2         8s"},
-		{"several topics", func(*ConcernBlock) {}, " ✗ 2 are offline, in 2 topics             8s"},
-		{"one topic", func(b *ConcernBlock) { b.Partitions[0] = model.TP("orders", 0) }, " ✗ 2 are offline, in orders               8s"},
+		{"several topics", func(*ConcernBlock) {}, " ✗ 2 are offline in 2 topics              8s"},
+		{"one topic", func(b *ConcernBlock) { b.Partitions[0] = model.TP("orders", 0) }, " ✗ 2 are offline in orders                8s"},
 		{"no partitions", func(b *ConcernBlock) { b.Partitions = nil }, " ✗ 2 are offline: their only in-syn…      8s"},
-		{"found at the start", func(b *ConcernBlock) { b.Earlier = true }, " ✗ 2 are offline, in 2 topics"},
+		{"found at the start", func(b *ConcernBlock) { b.Earlier = true }, " ✗ 2 are offline in 2 topics"},
 	} {
 		b := offlineBlock()
 		c.change(b)

@@ -74,7 +74,7 @@ func waitsText(x *story.Deletion) string {
 	if x.Waits == nil {
 		return ""
 	}
-	return "waits for " + words.BlockersText(x.Waits)
+	return "waiting for " + words.BlockersText(x.Waits)
 }
 
 func (c DeletionColumns) Draw(a area, f *model.Frame, x *story.Deletion, followed bool) {
@@ -156,7 +156,7 @@ func fixLine(f *model.Frame, topic string) line {
 	}
 	cost := FixCost(x, &model.Concern{})
 	if cost.Style == good {
-		cost = span{faint, "the deletion then finishes"}
+		cost = span{faint, "the topic will be deleted"}
 	}
 	return line{{faint, "fix: "}, {strong, words.FixTitle(&x.Remedy) + "  "}, cost}
 }
@@ -174,10 +174,10 @@ func DeletionLines(f *model.Frame, x *story.Deletion) []line {
 	}
 	lines := []line{joinStages(stages...)}
 	if x.Stage == story.StageUnknown {
-		lines[0] = line{margin, {faint, "ZooKeeper does not show how far it is, and kstate has missed some steps"}}
+		lines[0] = line{margin, {faint, "Progress unknown: kstate missed some steps, and ZooKeeper doesn't show them"}}
 	}
 	if x.Stage == story.Inherited {
-		lines[0] = line{margin, {warn, "Logs may be gone already: a new controller does not know, and starts over."}}
+		lines[0] = line{margin, {warn, "Logs may already be gone. A new controller can't tell, so it starts over."}}
 	}
 	if fix := fixLine(f, x.Topic); fix != nil && x.Waits != nil {
 		lines = append(lines, append(line{margin}, fix...))

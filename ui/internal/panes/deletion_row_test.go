@@ -30,12 +30,12 @@ func TestDeletionRow(t *testing.T) {
 		change func(*story.Deletion)
 		want   string
 	}{
-		{"wide", 120, func(*story.Deletion) {}, " ► orders  ▰▰▰▰▰▰▱▱▱▱ 6 of 9  deleting replicas  waits for broker 3  8s   1 retry"},
-		{"narrow", 60, func(*story.Deletion) {}, " ► orders  6 of 9  waits for broker 3  8s   1 retry"},
+		{"wide", 120, func(*story.Deletion) {}, " ► orders  ▰▰▰▰▰▰▱▱▱▱ 6 of 9  deleting replicas  waiting for broker 3  8s   1 retry"},
+		{"narrow", 60, func(*story.Deletion) {}, " ► orders  6 of 9  waiting for broker 3  8s   1 retry"},
 		{"not blocked", 60, func(x *story.Deletion) { x.Waits = nil }, " ► orders  6 of 9  deleting replicas  8s   1 retry"},
-		{"inferred", 60, func(x *story.Deletion) { x.Inferred = true }, " ► orders  ~ 6 of 9  waits for broker 3  8s   1 retry"},
-		{"replicas unknown", 120, func(x *story.Deletion) { x.Census.Known = false }, " ► orders  ▱▱▱▱▱▱▱▱▱▱ ? of 9  deleting replicas  waits for broker 3  8s   1 retry"},
-		{"a long name", 60, func(x *story.Deletion) { x.Topic = "prod.checkout.cart-abandoned" }, " ► prod.checkout.cart-abandoned  6 of 9  waits for broker 3"},
+		{"inferred", 60, func(x *story.Deletion) { x.Inferred = true }, " ► orders  ~ 6 of 9  waiting for broker 3  8s   1 retry"},
+		{"replicas unknown", 120, func(x *story.Deletion) { x.Census.Known = false }, " ► orders  ▱▱▱▱▱▱▱▱▱▱ ? of 9  deleting replicas  waiting for broker 3  8s   1 retry"},
+		{"a long name", 62, func(x *story.Deletion) { x.Topic = "prod.checkout.cart-abandoned" }, " ► prod.checkout.cart-abandoned  6 of 9  waiting for broker 3"},
 	} {
 		x := blockedDeletion()
 		c.change(x)
@@ -48,10 +48,10 @@ func TestDeletionInTwoRows(t *testing.T) {
 	draw := func(a area) { DrawNarrowDeletion(a, a.Below(1), sample.LabFrame(), blockedDeletion(), true) }
 	checkPicture(t, "with a bar", pictureOf(34, 2, draw), `
  ► orders                   6 of 9
-   ▰▰▰▰▰▰▱▱▱▱ waits for broker 3`)
+   ▰▰▰▰▰▰▱▱▱▱ waiting for broker 3`)
 	checkPicture(t, "no room for it", pictureOf(24, 2, draw), `
  ► orders         6 of 9
-   waits for broker 3`)
+   waiting for broker 3`)
 }
 
 func TestDeletionStages(t *testing.T) {
@@ -59,8 +59,8 @@ func TestDeletionStages(t *testing.T) {
 		story.Requested:       "   ○ queued ─ ○ partitions gone ─ ○ replicas deleted ─ ○ znodes removed",
 		story.DeletesReplicas: "   ✓ queued ─ ✓ partitions gone ─ ● deleting replicas ─ ○ znodes removed",
 		story.Deleted:         "   ✓ queued ─ ✓ partitions gone ─ ✓ replicas deleted ─ ✓ znodes removed",
-		story.Inherited:       "   Logs may be gone already: a new controller does not know, and starts over.",
-		story.StageUnknown:    "   ZooKeeper does not show how far it is, and kstate has missed some steps",
+		story.Inherited:       "   Logs may already be gone. A new controller can't tell, so it starts over.",
+		story.StageUnknown:    "   Progress unknown: kstate missed some steps, and ZooKeeper doesn't show them",
 	} {
 		checkPicture(t, stageWords[stage][0], pictureOfLines(DeletionLines(sample.LabFrame(), &story.Deletion{Stage: stage})), want)
 	}

@@ -19,7 +19,7 @@ const LeastElection = 5
 // DrawElection shows why each replica of each partition wins or is passed over. Its title has its stages, unless
 // the request, which may be nil, shows stages.
 func DrawElection(a area, f *model.Frame, e *story.Election, r *story.Request) {
-	title := words.Marked("Election of "+narration.ElectorateText(e, e.Count()), e.Inferred)
+	title := words.Marked("Election for "+narration.ElectorateText(e, e.Count()), e.Inferred)
 	stages := append(electionStages(f, e, "written"), span{plain, " "})
 	stages[0].Text = " "
 	switch {
@@ -91,7 +91,7 @@ func electionStages(f *model.Frame, e *story.Election, write string) line {
 		stage = e.Stage(f)
 	}
 	done := func(text string) line { return line{{good, "✓ "}, {plain, text}} }
-	chosen, written, told := done("chosen"), line{{faint, "○ " + write}}, line{{faint, "○ brokers told"}}
+	chosen, written, told := done("chosen"), line{{faint, "○ " + write}}, line{{faint, "○ brokers notified"}}
 	switch {
 	case stage == story.Choosing:
 		chosen = line{{warn, "● "}, {strong, "choosing"}}
@@ -106,10 +106,10 @@ func electionStages(f *model.Frame, e *story.Election, write string) line {
 		written = done(write)
 	}
 	if stage == story.Told {
-		told = done(words.Marked("brokers told", f.Mode.Beside()))
+		told = done(words.Marked("brokers notified", f.Mode.Beside()))
 	}
 	if ids := unreached(f); stage == story.Told && ids != nil {
-		told = line{{warn, "● no answer from " + words.BrokersText(ids)}}
+		told = line{{warn, "● no response from " + words.BrokersText(ids)}}
 	}
 	if written[0].Style == told[0].Style && (told[0].Style == faint || told[0].Style == good) { // one key does both
 		last := told[len(told)-1]
@@ -168,7 +168,7 @@ func OutcomeText(e *story.Election, effect model.ElectionEffect, n int) string {
 	case effect == model.ElectsAgain:
 		return verb("keeps its leader", "keep their leader")
 	case e.Strategy == model.OfflineStrategy:
-		return verb("has", "have") + " no in-sync replica up"
+		return verb("has", "have") + " no live in-sync replica"
 	}
 	return verb("has", "have") + " no eligible leader"
 }
@@ -181,7 +181,7 @@ func choiceLine(f *model.Frame, e *story.Election, c story.Choice, w int) line {
 		sign = span{bad, " ✗ "}
 	}
 	if code := e.Failure(c); code != model.CodeOK && e.Stage(f) >= story.Written {
-		change = span{bad, "not written: ZooKeeper answered " + code.String()}
+		change = span{bad, "not written: ZooKeeper returned " + code.String()}
 	}
 	return words.FitNames(f.Cluster(), line{sign, {strong, c.TopicPartition.String()}, {plain, ": "}, change}, w)
 }

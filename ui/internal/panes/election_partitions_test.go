@@ -26,11 +26,11 @@ func TestElectionShowsThePartitionsThatFitAndCountsTheRest(t *testing.T) {
 		partitions, rows, shown int
 		last                    string
 	}{
-		{3, 12, 3, "broker 3 up, but not in sync"},
+		{3, 12, 3, "broker 3 up but not in sync"},
 		{3, 8, 3, "broker 1 down ► broker 2 wins broker 3 not in sync"},
 		{3, 7, 2, "and 1 more: 1 gets a new leader"},
 		{40, 12, 4, "and 36 more: 36 get a new leader"},
-		{40, 4, 1, "broker 3 up, but not in sync"},
+		{40, 4, 1, "broker 3 up but not in sync"},
 	} {
 		lines := electionLines(&model.Frame{Mode: model.ObserveMode}, failoverOf(c.partitions), 80, c.rows)
 		text := ""

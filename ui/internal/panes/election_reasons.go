@@ -19,12 +19,12 @@ type standing struct {
 }
 
 var winnerWords = [...]string{
-	0:                                "elected; the source does not show why",
-	model.OfflineStrategy:            "the first replica that is up and in sync",
-	model.OfflineUncleanStrategy:     "the first replica that is up and in sync",
-	model.ReassignStrategy:           "the first target replica that is up and in sync",
-	model.PreferredStrategy:          "the preferred (first) replica, and it is up and in sync",
-	model.ControlledShutdownStrategy: "the first replica that is in sync and not shutting down",
+	0:                                "elected (reason not recorded)",
+	model.OfflineStrategy:            "first live, in-sync replica",
+	model.OfflineUncleanStrategy:     "first live, in-sync replica",
+	model.ReassignStrategy:           "first live, in-sync target replica",
+	model.PreferredStrategy:          "preferred (first) replica, live and in sync",
+	model.ControlledShutdownStrategy: "first in-sync replica that isn't shutting down",
 }
 
 // standings has each replica of a choice: the candidates in the order in which they were considered, and then those
@@ -57,7 +57,7 @@ func standings(f *model.Frame, c story.Choice) (list []standing) {
 		}
 		why, brief := notConsidered(v.Strategy)
 		if c.Was != nil && c.Was.Leader == id {
-			why = "the leader so far, but " + why
+			why = "incumbent leader, but " + why
 		}
 		list = append(list, standing{broker: id, why: span{plain, why}, brief: brief})
 	}
@@ -70,23 +70,23 @@ func newsOf(f *model.Frame, c *model.Candidate) string {
 	case f.Mode.Beside() || f.Mode.Replays() || c.Unknown || c.Registered == f.IsRegistered(c.Broker):
 		return ""
 	case c.Registered:
-		return "down since the choice was made"
+		return "went down after the leader was chosen"
 	case c.InISR:
-		return "in the ISR, and back since the choice was made"
+		return "in the ISR; came back after the leader was chosen"
 	}
-	return "back since the choice was made"
+	return "came back after the leader was chosen"
 }
 
 func winner(v *model.Verdict) standing {
 	if v.Unclean {
-		return standing{v.Leader, true, span{bad, "the first that is up, but NOT in sync: it can lack records"}, "NOT in sync"}
+		return standing{v.Leader, true, span{bad, "first live replica, NOT in sync: may be missing records"}, "NOT in sync"}
 	}
 	return standing{v.Leader, true, span{good, winnerWords[v.Strategy]}, "wins"}
 }
 
 func notConsidered(s model.Strategy) (why, brief string) {
 	if s == model.ReassignStrategy {
-		return "not a target of the reassignment", "not a target"
+		return "not a reassignment target", "not a target"
 	}
 	return "not the preferred replica", "not preferred"
 }
@@ -94,7 +94,7 @@ func notConsidered(s model.Strategy) (why, brief string) {
 func passedOver(c *model.Candidate, v *model.Verdict) (why span, brief string) {
 	missed := ""
 	if c.InISR && (v.Unclean || v.Leader == model.NoLeader) {
-		missed = ", although it is in the ISR"
+		missed = " (still in the ISR)"
 	}
 	switch {
 	case c.Unknown:
@@ -106,13 +106,13 @@ func passedOver(c *model.Candidate, v *model.Verdict) (why span, brief string) {
 	case c.ShuttingDown:
 		return span{warn, "shutting down"}, "shutting down"
 	case c.InISR:
-		return span{plain, "in sync, but later in the order"}, "in sync"
+		return span{plain, "in sync, but listed later"}, "in sync"
 	case v.Unclean:
-		return span{plain, "not in sync either, and later in the order"}, "not in sync"
+		return span{plain, "also not in sync, and listed later"}, "not in sync"
 	case v.Leader == model.NoLeader && v.Strategy == model.OfflineStrategy:
-		return span{warn, "up, but not in sync, and an unclean election is not allowed"}, "not in sync"
+		return span{warn, "up but not in sync; unclean election is not allowed"}, "not in sync"
 	}
-	return span{warn, "up, but not in sync"}, "not in sync"
+	return span{warn, "up but not in sync"}, "not in sync"
 }
 
 // unrecordedStandings is for a recording that has only the outcome. The order of the replicas explains a part of it.
@@ -124,8 +124,8 @@ func unrecordedStandings(f *model.Frame, c story.Choice) (list []standing) {
 		list = append(list, winner(v))
 	}
 	for i, id := range replicas {
-		why := "passed over; the source does not show why"
-		brief := "passed over"
+		why := "skipped (reason not recorded)"
+		brief := "skipped"
 		switch {
 		case i == won:
 			list = append(list, winner(v))
@@ -136,7 +136,7 @@ func unrecordedStandings(f *model.Frame, c story.Choice) (list []standing) {
 		case f.Cluster().ShowsWhoIsDown() && !f.Cluster().IsLiveOrShuttingDown(id):
 			why = words.Marked("down", true)
 		case won >= 0 && i > won && v.Strategy != model.ReassignStrategy:
-			why = words.Marked("later in the order", true)
+			why = words.Marked("listed later", true)
 		}
 		list = append(list, standing{broker: id, why: span{plain, why}, brief: brief})
 	}

@@ -11,7 +11,7 @@ import (
 func FixCost(x *model.Fix, c *model.Concern) span {
 	switch {
 	case len(x.Loses) > 0:
-		text := "loses records of " + x.Loses[0]
+		text := "loses records from " + x.Loses[0]
 		if more := len(x.Loses) + x.More - 1; more > 0 {
 			text += fmt.Sprintf(" and %d more", more)
 		}
@@ -25,7 +25,7 @@ func FixCost(x *model.Fix, c *model.Concern) span {
 	case !x.Tried:
 		return span{warn, "not tested"}
 	case !x.Tested:
-		return span{warn, "worked in a simulation; may not on real brokers"}
+		return span{warn, "worked in simulation; may fail on real brokers"}
 	case len(x.Helps) < c.Count-c.LeftOut:
 		return span{good, fmt.Sprintf("tested on a copy: fixes %d of %d, no data loss", len(x.Helps), c.Count-c.LeftOut)}
 	case len(x.Helps) < c.Count:

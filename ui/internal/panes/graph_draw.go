@@ -121,7 +121,7 @@ func (s *Scene) drawTitle(a area, p *graph.Picture, m model.Machine) {
 	x := a.Put(0, 0, heading, title)
 	switch {
 	case s.Of != "":
-		a.Put(x, 0, plain, " of "+s.topicName(a.W-x-len(" of ")))
+		a.Put(x, 0, plain, " in "+s.topicName(a.W-x-len(" in ")))
 		return
 	case remark != "":
 		x = a.Put(x+1, 0, warn, remark)
@@ -214,7 +214,7 @@ func (s *Scene) drawCounts(a area, m model.Machine, offer func(GraphItem, []area
 	title, remark := s.titleOf(m)
 	x := a.Put(0, 0, heading, canvas.Pad(title, len("Partitions")+1))
 	if !s.Known {
-		a.Put(x, 0, faint, "not known")
+		a.Put(x, 0, faint, "unknown")
 	}
 	for _, state := range graph.States(m) {
 		if n, _ := s.Count(state); n > 0 && s.Known {

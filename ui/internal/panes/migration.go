@@ -33,7 +33,7 @@ func NewMigrationPane(f *model.Frame, w, h int, isTall bool) MigrationPane {
 	p := MigrationPane{Migration: m, info: strings.Join(m.Phases, " or ")}
 	p.next = canvas.Wrap(line{{faint, "Next: "}, {plain, m.Next}}, w, len("Next: "))
 	if most := max(2, h/4); len(p.next) > most {
-		p.next = append(p.next[:most-1], line{{faint, "      … kstate migrate status says the rest"}})
+		p.next = append(p.next[:most-1], line{{faint, "      … run kstate migrate status for the rest"}})
 	}
 	if canvas.Width(m.Text) <= w && isTall { // otherwise the title has its name
 		p.phase = []line{{{strong, m.Text}}}
@@ -75,7 +75,7 @@ func drawModes(a area, m *model.Migration) {
 		}
 		switch box := a.Sub(x, 0, w, modeBoxRows).Frame(mode[1], nil); {
 		case m.Brokers["unknown"] != nil:
-			box.Put(0, 0, faint, "not known")
+			box.Put(0, 0, faint, "unknown")
 		case ids == nil:
 			box.Put(0, 0, faint, "0")
 		default:

@@ -24,7 +24,7 @@ func TestMigrationPane(t *testing.T) {
 		{"modes unknown", map[string][]int32{"unknown": {1}}, false, `
 ─ Migration to KRaft ─ dual-write ──────────────────────────────
  ╭─ ZooKeeper ──╮   ╭─ hybrid ─────╮   ╭─ KRaft ──────╮
- │ not known    │──►│ not known    │──►│ not known    │
+ │ unknown      │──►│ unknown      │──►│ unknown      │
  ╰──────────────╯   ╰──────────────╯   ╰──────────────╯
  Next: restart broker 2`},
 	} {

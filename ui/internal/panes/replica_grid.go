@@ -23,7 +23,7 @@ var (
 	downSign      = ReplicaSign{bad, "✗", "down"}
 	deletingSign  = ReplicaSign{warn, "▾", "being deleted"}
 	deletedSign   = ReplicaSign{good, "✓", "deleted"}
-	unknownSign   = ReplicaSign{faint, "?", "not known"}
+	unknownSign   = ReplicaSign{faint, "?", "unknown"}
 	absentSign    = ReplicaSign{faint, "·", "no replica"}
 
 	nextLeaderSign = ReplicaSign{nextEdge, "►", "next leader"}

@@ -154,7 +154,7 @@ func drawTroubledTopics(a area, f *model.Frame) {
 	if shown := (a.H - 1) / rows; shown < len(names) {
 		info = itoa(shown) + " of " + info
 	}
-	a = a.Title("Topics in trouble", false, info)
+	a = a.Title("Problem topics", false, info)
 	for _, name := range names[:min(len(names), a.H/rows)] {
 		if !f.View.KnowsTopic(name) {
 			continue

@@ -19,12 +19,12 @@ const RequestHeight = 2
 // taskWords name each stage while it is under way, and after it.
 var taskWords = [...][2]string{
 	story.Reorders:        {"reordering replicas", "replicas reordered"},
-	story.TakesOffline:    {"taking its partitions offline", "its partitions offline"},
+	story.TakesOffline:    {"taking partitions offline", "partitions offline"},
 	story.ElectsLeaders:   {"electing leaders", "leaders elected"},
-	story.StopsReplicas:   {"taking its replicas offline", "its replicas offline"},
-	story.AwaitsExit:      {"letting it stop", "stopped"},
-	story.Announces:       {"telling the brokers", "brokers told"},
-	story.StartsReplicas:  {"setting its replicas online", "its replicas online"},
+	story.StopsReplicas:   {"taking replicas offline", "replicas offline"},
+	story.AwaitsExit:      {"awaiting exit", "stopped"},
+	story.Announces:       {"notifying brokers", "brokers notified"},
+	story.StartsReplicas:  {"bringing replicas online", "replicas online"},
 	story.AddsReplicas:    {"adding replicas", "replicas added"},
 	story.Copies:          {"copying logs", "logs copied"},
 	story.SwitchesOver:    {"switching over", "switched over"},
@@ -58,7 +58,7 @@ func joinStages(stages ...line) line {
 func DrawRequest(a area, f *model.Frame, following *story.Following, r *story.Request, clock func(millis int64) string) {
 	e := following.Election(f)
 	if r == nil {
-		a.Title("The controller's steps", false, "")
+		a.Title("Controller steps", false, "")
 		return
 	}
 	info := ""
@@ -71,9 +71,9 @@ func DrawRequest(a area, f *model.Frame, following *story.Following, r *story.Re
 	title := words.FitNames(f.Cluster(), line{{plain, words.Capitalized(requestTitle(f, r, e))}}, a.W-frameWidth-canvas.Width(info)-keyGap)
 	a = a.Title(title.Text(), true, info)
 	if f.Event != nil {
-		text := "in the event " + f.Event.Event.String()
+		text := "Event: " + f.Event.Event.String()
 		if _, isOwn := f.Event.Event.(*model.OperatorElection); isOwn {
-			text = "in kstate's own event, which takes the place of Kafka's onReplicaElection"
+			text = "Event: kstate's equivalent of Kafka's onReplicaElection"
 		}
 		a.Put(3, 1, faint, text)
 	}
@@ -83,9 +83,9 @@ func DrawRequest(a area, f *model.Frame, following *story.Following, r *story.Re
 	case r.Tasks() != nil:
 		a.PutLine(0, requestStages(f, r, following.Stage(f, r), e))
 	case r.Kind == story.BrokerKilled:
-		a.Put(3, 0, faint, "The controller learns of that when its ZooKeeper session expires.")
+		a.Put(3, 0, faint, "The controller will notice when the broker's ZooKeeper session expires.")
 	case r.Kind == story.ChangesISRs:
-		a.Put(3, 0, faint, "Leaders report which followers are in sync, and the controller records it.")
+		a.Put(3, 0, faint, "Leaders report their in-sync followers, and the controller records them.")
 	}
 }
 
@@ -101,7 +101,7 @@ func requestStages(f *model.Frame, r *story.Request, at int, e *story.Election) 
 		case e == nil && r.Kind != story.MovesLeaders:
 			stage = line{{good, "✓ "}, {plain, "no leader change"}}
 		case r.What != "" && f.Past == nil && f.Batches != nil && f.Batches.Over && f.Batches.Level >= model.Warn:
-			stage = line{{bad, "✗ not all as planned"}, {plain, "; "}, {keyName, "N"}, {plain, " says why"}}
+			stage = line{{bad, "✗ not all as planned"}, {plain, "; "}, {keyName, "N"}, {plain, " for details"}}
 		case e != nil && e.Count() > e.Elected()-e.Unwritten:
 			stage = line{{bad, "✗ " + itoa(e.Count()-e.Elected()+e.Unwritten) + " not elected"}}
 		}
@@ -131,13 +131,13 @@ func requestTitle(f *model.Frame, r *story.Request, e *story.Election) string {
 	case r.Kind == story.BrokerFails:
 		return brokers("went down", "went down")
 	case r.Kind == story.BrokerShutsDown:
-		return brokers("shuts down", "shut down")
+		return brokers("shutdown", "shutting down")
 	case r.Kind == story.BrokerStarts:
 		return brokers("came up", "came up")
 	case r.Kind == story.ChangesISRs && r.Leaves:
-		return brokers("falls out of sync", "fall out of sync")
+		return brokers("falling out of sync", "falling out of sync")
 	case r.Kind == story.ChangesISRs:
-		return brokers("catches up", "catch up")
+		return brokers("catching up", "catching up")
 	}
 	return narration.EventTitle(narration.EpisodeAt(f, r.First, r.Cause))
 }
@@ -151,11 +151,11 @@ func electionRequestTitle(r *story.Request, e *story.Election) string {
 	}
 	switch r.Cause.State() {
 	case model.StateAutoLeaderBalance:
-		return strategy + " election, by the balancer"
+		return "automatic " + strategy + " election"
 	case model.StateManualLeaderBalance:
-		return strategy + " election, on request"
+		return "manual " + strategy + " election"
 	}
-	return strategy + " election, because unclean elections were enabled"
+	return strategy + " election after enabling unclean elections"
 }
 
 func reassignmentTitle(r *story.Request) string {

@@ -124,7 +124,7 @@ func EntryText(r model.ControlRequest, i int) string {
 func DrawEventQueue(a area, f *model.Frame) {
 	const title = "Event queue"
 	if f.Mode.Beside() {
-		a.Title(title, false, "").Put(1, 0, faint, "only the controller knows it")
+		a.Title(title, false, "").Put(1, 0, faint, "only the controller can see it")
 		return
 	}
 	a = a.Title(title, false, itoa(f.QueueLen)+" waiting")
@@ -153,7 +153,7 @@ func EngineLine(f *model.Frame, s *narration.ShownStep, w int) line {
 		case s.ReportsWrite:
 			l = append(l, span{faint, "ISR reports; "})
 		case s.Unknown == "":
-			l = append(l, span{faint, "no write; "})
+			l = append(l, span{faint, "no writes; "})
 		}
 		for i := range s.Sends {
 			if i > 0 {
@@ -167,9 +167,9 @@ func EngineLine(f *model.Frame, s *narration.ShownStep, w int) line {
 		switch {
 		case s.Sends != nil:
 		case s.Unknown != "" || f.Mode.Beside():
-			l = append(l, span{faint, "requests not known"})
+			l = append(l, span{faint, "requests unknown"})
 		default:
-			l = append(l, span{faint, "no request"})
+			l = append(l, span{faint, "no requests"})
 		}
 		return l
 	}

@@ -43,9 +43,9 @@ func TestSendsCountWhatDoesNotFit(t *testing.T) {
 
 func TestEngineLineGetsShorter(t *testing.T) {
 	for w, want := range map[int]string{
-		80: "TopicDeletionManager.onTopicDeletion: no write; StopReplica delete=true to 1,2",
-		60: "onTopicDeletion: no write; StopReplica delete=true to 1,2",
-		50: "onTopicDeletion: no write; StopReplica delete=true",
+		80: "TopicDeletionManager.onTopicDeletion: no writes; StopReplica delete=true to 1,2",
+		60: "onTopicDeletion: no writes; StopReplica delete=true to 1,2",
+		50: "onTopicDeletion: no writes; StopReplica delete=true",
 	} {
 		checkPicture(t, itoa(w)+" columns", EngineLine(sample.LabFrame(), stoppingStep(), w).Text(), want)
 	}
@@ -68,7 +68,7 @@ func TestEventQueue(t *testing.T) {
    TopicDeletion`},
 		{"observed", &model.Frame{Mode: model.ObserveMode}, `
 ─ Event queue ──────────────────────────
- only the controller knows it`},
+ only the controller can see it`},
 	} {
 		checkPicture(t, c.what, pictureOf(40, 6, func(a area) { DrawEventQueue(a, c.frame) }), c.want)
 	}

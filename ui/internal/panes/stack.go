@@ -48,7 +48,7 @@ func DrawStack(a area, s *narration.ShownStep) {
 	if s.Origin == nil {
 		a = a.Title(StackTitle, false, "")
 		if s.Total > 0 {
-			a.Put(1, 0, faint, "not known for this step")
+			a.Put(1, 0, faint, "unknown for this step")
 		} else {
 			a.Put(1, 0, faint, "no step to show")
 		}

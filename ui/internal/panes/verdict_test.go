@@ -16,14 +16,14 @@ func TestAllClearSaysWhatWasLookedAt(t *testing.T) {
 		style  style
 		want   string
 	}{
-		{on, model.Attention{Brokers: all}, good, "✓ Nothing is wrong."},
-		{on, model.Attention{Brokers: all, Assumed: "x is 1"}, good, "✓ Nothing is wrong. Assuming that x is 1."},
-		{on, model.Attention{Brokers: all, Gaps: []string{"disks", "ACLs"}}, warn, "Nothing was found. Not known: disks; ACLs."},
-		{on, model.Attention{Brokers: map[int32]model.BrokerReport{1: {}}}, faint, "ZooKeeper shows nothing wrong; asking the brokers …"},
-		{on, model.Attention{Unknown: "no znodes"}, warn, "Not known: no znodes."},
-		{&model.Asking{On: true, Problem: "no listener fits"}, model.Attention{}, warn, "ZooKeeper shows nothing wrong, but no listener fits."},
-		{&model.Asking{}, model.Attention{}, good, "✓ ZooKeeper shows nothing wrong; the brokers were not asked: press a to ask them."},
-		{nil, model.Attention{}, good, "✓ ZooKeeper shows nothing wrong; the brokers were not asked."},
+		{on, model.Attention{Brokers: all}, good, "✓ No problems found."},
+		{on, model.Attention{Brokers: all, Assumed: "x is 1"}, good, "✓ No problems found. Assuming x is 1."},
+		{on, model.Attention{Brokers: all, Gaps: []string{"disks", "ACLs"}}, warn, "No problems found. Unknown: disks; ACLs."},
+		{on, model.Attention{Brokers: map[int32]model.BrokerReport{1: {}}}, faint, "ZooKeeper shows no problems; querying brokers …"},
+		{on, model.Attention{Unknown: "no znodes"}, warn, "Unknown: no znodes."},
+		{&model.Asking{On: true, Problem: "no listener fits"}, model.Attention{}, warn, "ZooKeeper shows no problems, but no listener fits."},
+		{&model.Asking{}, model.Attention{}, good, "✓ ZooKeeper shows no problems; brokers were not queried (press a to query)."},
+		{nil, model.Attention{}, good, "✓ ZooKeeper shows no problems; brokers were not queried."},
 	} {
 		f := sample.LabFrame()
 		f.Asking = c.asking
@@ -38,8 +38,8 @@ func TestAllClearSaysWhatWasLookedAt(t *testing.T) {
 func TestAllClearOfAnotherTime(t *testing.T) {
 	connected := model.Connection{Connected: true}
 	for want, f := range map[string]*model.Frame{
-		"Nothing was wrong when the connection was lost.":              {Mode: model.ObserveMode},
-		"✓ ZooKeeper shows nothing wrong; the brokers were not asked.": {Mode: model.ReplayMode, Connection: connected},
+		"No problems had been found when the connection was lost.": {Mode: model.ObserveMode},
+		"✓ ZooKeeper shows no problems; brokers were not queried.": {Mode: model.ReplayMode, Connection: connected},
 	} {
 		f.Attention = &model.Attention{}
 		_, got := AllClear(f)

@@ -86,7 +86,7 @@ func (p *whyPage) layOut(h int) {
 	p.section("More effects", answer[shown:])
 	p.section("Details", causes)
 	p.section("More evidence", evidence[early:])
-	p.section("Not known", rest)
+	p.section("Unknown", rest)
 }
 
 func (rest *whyLines) takeCase(r *model.Remedy) whyLines {
@@ -126,7 +126,7 @@ func (p *whyPage) add(lines whyLines) {
 	}
 }
 
-// whyLead matches a dash, a path, or a label such as "asked broker 1:".
+// whyLead matches a dash, a path, or a label such as "queried broker 1:".
 var whyLead = regexp.MustCompile(`^(-|/\S*|[\w ]+:) `)
 
 var whyStyles = map[model.LineKind]style{model.HoldsLine: bad, model.RemarkLine: warn, model.HeadingLine: faint, model.EvidenceLine: jsonName}
@@ -141,7 +141,7 @@ func (p *whyPage) addAnswer(text string) {
 	}
 	p.wrap(line{answer}, signWidth)
 	if seen := words.LastSeen(facts.DepartureOf(p.frame, words.BrokerIn(e.Subject))); seen != "" {
-		p.wrap(line{{faint, "  " + words.Sentence("broker "+itoa(e.Subject.Broker)+" "+seen)}}, signWidth)
+		p.wrap(line{{faint, "  " + words.Sentence("broker "+itoa(e.Subject.Broker)+" was "+seen)}}, signWidth)
 	}
 }
 

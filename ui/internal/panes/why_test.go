@@ -41,7 +41,7 @@ func TestWhyBeginsWithAnswerFixAndEvidence(t *testing.T) {
 	e := stuckWith(fix, editZnode())
 	e.NotKnown = []string{"the settings"}
 	const want = "✗ Stuck: broker 3 is down Fix: start broker 3 ▸ If its disk is lost: do not start it Evidence /brokers/ids/3: missing " +
-		"Other remedies ▸ Try: if broker 3 is gone, edit the znode (2 steps) DATA LOSS: orders-0 is lost Not known the settings"
+		"Other remedies ▸ Try: if broker 3 is gone, edit the znode (2 steps) DATA LOSS: orders-0 is lost Unknown the settings"
 	if got := drawnWhy(&Why{}, e, 100, 9); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}

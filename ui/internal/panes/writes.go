@@ -30,7 +30,7 @@ func DrawWrites(a area, s *narration.ShownStep) {
 	if s.Writes == nil {
 		a = a.Title(title, false, "")
 		if s.Unknown != "" {
-			a.Put(1, 0, faint, "not known")
+			a.Put(1, 0, faint, "unknown")
 		} else if s.ReportsWrite {
 			a.Put(1, 0, faint, "only for "+model.Plural(s.Reports, "ISR report"))
 		} else if s.Total > 0 {
@@ -104,7 +104,7 @@ func znodeLines(c *story.Write, detail WriteDetail, w int) []line {
 	rows := []line{{{opStyles[c.Op.Kind], verb}, {plain, canvas.ShortMiddle(path, w-len(verb))}}}
 	switch {
 	case c.Failure == model.CodeNoNode:
-		return append(rows, line{{faint, "   there is no such znode"}})
+		return append(rows, line{{faint, "   no such znode"}})
 	case c.Failure != model.CodeOK:
 		return append(rows, line{{bad, "   refused: " + c.Failure.String()}})
 	case c.Op.Kind == model.OpDelete || len(c.Op.Data) == 0:
@@ -115,7 +115,7 @@ func znodeLines(c *story.Write, detail WriteDetail, w int) []line {
 	before := model.MaskedData(dump.KafkaPath(c.Op.Path), c.Before.Data)
 	after := model.MaskedData(dump.KafkaPath(c.Op.Path), c.Op.Data)
 	if c.Before.Err != "" {
-		rows = append(rows, line{{faint, "   from an unknown content to"}})
+		rows = append(rows, line{{faint, "   from unknown content to"}})
 	}
 	rows = append(rows, packed(fieldChanges(before, after), w)...)
 	const mostRows = 3 // of one document
@@ -159,7 +159,7 @@ func fieldChanges(before, after []byte) (changes []line) {
 		changes = append(changes, append(change, highlighted(is[name])...))
 	}
 	if changes == nil {
-		return []line{{{faint, "the same content"}}}
+		return []line{{{faint, "content unchanged"}}}
 	}
 	return changes
 }

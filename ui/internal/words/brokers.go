@@ -11,12 +11,12 @@ func BrokerState(b *model.BrokerStatus) string {
 	return strings.TrimSuffix(b.State.Text()+", "+b.Behavior, ", ")
 }
 
-// LastSeen can follow the name of a broker. It is empty unless kstate saw it go down.
+// LastSeen says when and where a broker was last registered. It is empty unless kstate saw it go down.
 func LastSeen(gone model.Departure, seen bool) string {
 	if !seen {
 		return ""
 	}
-	return "was at " + EndpointText(gone.Broker.Endpoints) + " until " + gone.At.Format(time.TimeOnly)
+	return "last seen " + gone.At.Format(time.TimeOnly) + " at " + EndpointText(gone.Broker.Endpoints)
 }
 
 // AskedAgo says how old the brokers' answers are; empty if there are none, or they are fresh.
@@ -25,5 +25,5 @@ func AskedAgo(f *model.Frame) string {
 	if f.Asking == nil || f.Asking.At == 0 || f.Now-f.Asking.At < fresh {
 		return ""
 	}
-	return " (asked " + AgeText(f.Now-f.Asking.At) + " ago)"
+	return " (queried " + AgeText(f.Now-f.Asking.At) + " ago)"
 }

@@ -11,7 +11,7 @@ func TestLastSeen(t *testing.T) {
 	gone := model.Departure{At: time.Date(2024, 5, 1, 6, 37, 22, 0, time.UTC)}
 	gone.Broker.Endpoints = []model.Endpoint{{Listener: "SSL", Host: "kafka3", Port: 9093}}
 	texts{
-		{LastSeen(gone, true), "was at SSL://kafka3:9093 until 06:37:22"},
+		{LastSeen(gone, true), "last seen 06:37:22 at SSL://kafka3:9093"},
 		{LastSeen(model.Departure{}, false), ""},
 	}.check(t)
 }
@@ -22,6 +22,6 @@ func TestAskedAgoNamesOnlyOldAnswers(t *testing.T) {
 		{ago(nil), ""},
 		{ago(&model.Asking{}), ""},
 		{ago(&model.Asking{At: 55_000}), ""},
-		{ago(&model.Asking{At: 30_000}), " (asked 30s ago)"},
+		{ago(&model.Asking{At: 30_000}), " (queried 30s ago)"},
 	}.check(t)
 }

@@ -145,9 +145,9 @@ const NotKnown = "-"
 
 // RefusingText follows the number of the partitions that have a leader and take no writes.
 func RefusingText(c model.ServiceCounts) string {
-	verb := "refuse"
+	verb := "reject"
 	if c.Refusing() == 1 {
-		verb = "refuses"
+		verb = "rejects"
 	}
 	if c[model.ServiceNoAcksAll] == 0 {
 		return verb + " all writes"
@@ -164,7 +164,7 @@ func BlockersText(b *model.Blockers) string {
 	case b.Other == "":
 		return BrokersText(b.Brokers)
 	}
-	return BrokersText(b.Brokers) + ", and " + b.Other
+	return BrokersText(b.Brokers) + " and " + b.Other
 }
 
 func itoa[N int | int32 | int64 | uint64](n N) string { return strconv.FormatInt(int64(n), 10) }

@@ -45,8 +45,8 @@ func TestCounts(t *testing.T) {
 		{Bar("#", 0, 0, 4), ""},
 		{Bar("#", 1, 1000, 4), "#"},
 		{Bar("#", 1000, 1000, 4), "####"},
-		{RefusingText(model.ServiceCounts{model.ServiceRefused: 1}), "refuses all writes"},
-		{RefusingText(model.ServiceCounts{model.ServiceRefused: 1, model.ServiceNoAcksAll: 1}), "refuse acks=all"},
+		{RefusingText(model.ServiceCounts{model.ServiceRefused: 1}), "rejects all writes"},
+		{RefusingText(model.ServiceCounts{model.ServiceRefused: 1, model.ServiceNoAcksAll: 1}), "reject acks=all"},
 	}.check(t)
 }
 
@@ -57,7 +57,7 @@ func TestBrokersAreNamedOrCounted(t *testing.T) {
 		{BrokersText([]int32{1, 2, 3, 4, 5, 6, 7}), "7 brokers"},
 		{BlockersText(nil), ""},
 		{BlockersText(&model.Blockers{Other: "a reassignment"}), "a reassignment"},
-		{BlockersText(&model.Blockers{Brokers: []int32{3}, Other: "a reassignment"}), "broker 3, and a reassignment"},
+		{BlockersText(&model.Blockers{Brokers: []int32{3}, Other: "a reassignment"}), "broker 3 and a reassignment"},
 	}.check(t)
 }
 
