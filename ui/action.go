@@ -57,7 +57,7 @@ func sideways(m canvas.Movement) action {
 		d.view.move(d.frame, m)
 		d.render()
 		if d.canvas.Text() == before {
-			d.notify(model.Info, "there is nothing more on that side")
+			d.notify(model.Info, "can't scroll any further")
 		}
 	}
 }

@@ -22,7 +22,7 @@ type harms [3]int
 
 var (
 	harmKinds = []model.FindingKind{model.FindingOfflinePartition, model.FindingUnderMinISR, model.FindingUnderReplicated}
-	harmWords = []*regexp.Regexp{regexp.MustCompile(`(\d+) offline`), regexp.MustCompile(`(\d+) refuses? acks=all`), regexp.MustCompile(`(\d+) under-replicated`)}
+	harmWords = []*regexp.Regexp{regexp.MustCompile(`(\d+) offline`), regexp.MustCompile(`(\d+) rejects? acks=all`), regexp.MustCompile(`(\d+) under-replicated`)}
 )
 
 func (h *harms) add(kind string, n int) {
@@ -111,7 +111,7 @@ func checkPanels(t *testing.T, s *screen, audited *audit.Audit) {
 	}
 	same("Home", home, total)
 	same("the strip", harmsIn(strings.Split(s.text(), "\n")[2]), total)
-	same("an assumption", strings.Contains(s.text(), "Assuming that"), audited.Cluster.Assumed() != "")
+	same("an assumption", strings.Contains(s.text(), "Assuming "), audited.Cluster.Assumed() != "")
 
 	cluster := s.following.Census(s.frame, "")
 	offline, _ := cluster.Count(graph.OfPartitions(model.OfflinePartition))

@@ -191,8 +191,8 @@ func (s *randomStepper) checkEffectRow(screen string, panes announcedPanes) {
 	if strings.Contains(effect, "NO WAY BACK") {
 		return
 	}
-	writes := saysWrite.MatchString(effect) || strings.Contains(effect, "This completes the deletion")
-	refuses := strings.Contains(effect, "ZooKeeper refuses")
+	writes := saysWrite.MatchString(effect) || strings.Contains(effect, "Completes the deletion")
+	refuses := strings.Contains(effect, "Fails to write")
 	if refuses != strings.Contains(panes.text, "refused") {
 		s.faultf("only one of Effect and Writes has a refusal:\n%s", screen)
 	}
@@ -215,7 +215,7 @@ func (s *randomStepper) readWarnings() lossWarnings {
 	blind := *f
 	blind.Forecast = nil
 	if s.random.IntN(2) == 0 {
-		blind.Forecast = &model.Forecast{Step: f.Forecast.Step, Records: f.Forecast.Records[:1], Unknown: "the znodes are not current"}
+		blind.Forecast = &model.Forecast{Step: f.Forecast.Step, Records: f.Forecast.Records[:1], Unknown: "the znodes are out of date"}
 	}
 	s.setFrame(&blind)
 	without := s.text()
@@ -230,7 +230,7 @@ func (s *randomStepper) readWarnings() lossWarnings {
 }
 
 // saysRestUnknown has the short form too, which follows a long sentence.
-var saysRestUnknown = regexp.MustCompile(`not known|; rest unknown`)
+var saysRestUnknown = regexp.MustCompile(`step is unknown|; rest unknown`)
 
 var saysNoEffect = regexp.MustCompile(`nothing is`)
 

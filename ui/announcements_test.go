@@ -146,11 +146,11 @@ var (
 	announcedRows = regexp.MustCompile(`(?m)^ Next ═  ([^│\n]*)[^\n]*\n(?: Effect +([^│\n]*))?`)
 	electedBroker = regexp.MustCompile(`^Elect broker (\d+) for (\S+) \(.*: leader epoch (\d+) → (\d+), ISR ([\d,]+)\.`)
 	electedMany   = regexp.MustCompile(`^Elect (?:leaders|a leader) for (\d+) partition`)
-	toldBrokers   = regexp.MustCompile(`brokers? ([\d, and]+) (?:is|are) told`)
-	saysWrite     = regexp.MustCompile(`^Remove the znodes|This writes to ZooKeeper|ZooKeeper refuses a write|(Writes|Deletes) \d+ |(changes?|ISRs?) in ZooKeeper|NO WAY BACK +Records`)
+	toldBrokers   = regexp.MustCompile(`[Nn]otifies brokers? (\d+(?:(?:, | and )\d+)*)`)
+	saysWrite     = regexp.MustCompile(`^Remove znodes|Writes to ZooKeeper|Fails to write to ZooKeeper|(Writes|Deletes) \d+ |(leader|leader epoch|ISRs?) in ZooKeeper|NO WAY BACK +Records`)
 	namesZnode    = regexp.MustCompile(`^(Write|Create|Delete) (/|the state|the assignment)`)
-	saysOnlyISR   = regexp.MustCompile(`The ISR changes|Only the leader epoch|leaves \d+ ISRs?`)
-	saysRequests  = regexp.MustCompile(`^(Tell|Ask) |told|brokers (stop|delete)|Sends `)
+	saysOnlyISR   = regexp.MustCompile(`Updates the ISR|Bumps the leader epoch|from \d+ ISRs?`)
+	saysRequests  = regexp.MustCompile(`^(Tell|Ask) |[Nn]otifie[sd]|brokers (to stop|to delete|delete)|Sends `)
 )
 
 // step presses →, and compares what it has done with what the screen had said.
@@ -183,7 +183,7 @@ func (s *randomStepper) step() {
 		s.onStep(taken)
 	}
 	if raced && electedBroker.MatchString(said) {
-		holds(s.t, "after a conflict", s.text(), "Could not write", "in a retry")
+		holds(s.t, "after a conflict", s.text(), "Could not write", "on retry")
 	}
 }
 
@@ -265,7 +265,7 @@ func (x *stepEffects) unannounced() (why string) {
 		case ref.Topic == "" && ref.Kind != model.ReassignPartitionsZnode: // the brokers write as well
 		case !saysWrite.MatchString(x.said):
 			why = z.Path + " has changed"
-		case z.Missing && ref.Kind == model.TopicZnode && !strings.HasPrefix(x.said, "Remove the znodes of "+ref.Topic):
+		case z.Missing && ref.Kind == model.TopicZnode && !strings.HasPrefix(x.said, "Remove znodes for "+ref.Topic):
 			why = z.Path + " is gone"
 		case ref.Kind == model.PartitionStateZnode && !z.Missing:
 			states = append(states, ref.TopicPartition())

@@ -39,17 +39,17 @@ func TestAnObserverAsksTheBrokersByKey(t *testing.T) {
 	opt := app.ObserveOptions{Conn: conn, Source: "zk1:2181", Poller: analysis.NewPoller(prober, 20*time.Millisecond, false)}
 	err = app.Observe(t.Context(), opt, func(s app.Screen) error {
 		o, brokers := newOperator(t, s), live.Cluster().Cluster()
-		o.play(`~ZooKeeper shows nothing wrong; the brokers were not asked: press a|a|~✓ Nothing is wrong`)
+		o.play(`~ZooKeeper shows no problems; brokers were not queried .press a|a|~✓ No problems found`)
 		brokers.Broker(2).SetBehavior(broker.Behavior{DiskFilled: 60})
 		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: model.Frozen})
 		// The broker is chosen in its list: on a busy machine, another one may be silent for a moment, and come first on Home.
-		o.play(`~broker 3 accepts connections, but does not answer|3|~3 +up.* silent +-.*1 +up.*2 +up.* yes +60%|w|~asked broker 3: no answer`)
+		o.play(`~broker 3 accepts connections but is not responding|3|~3 +up.* silent +-.*1 +up.*2 +up.* yes +60%|w|~queried broker 3: no answer`)
 		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: model.Refusing})
 		o.play(`1|~connections to broker 3 fail`)
 		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: model.Denying})
-		o.play(`1|~Nothing was found. Not known: .*broker 3`)
+		o.play(`1|~No problems found. Unknown: .*broker 3`)
 		brokers.Broker(3).Kill()
-		o.play(`~broker 3 has stopped answering, and is probably dead|a|~the brokers were not asked`)
+		o.play(`~broker 3 has stopped responding and is probably dead|a|~brokers were not queried`)
 		return nil
 	})
 	if err != nil {
@@ -60,14 +60,14 @@ func TestAnObserverAsksTheBrokersByKey(t *testing.T) {
 func TestAnElectionOfAStaleBrokerIsNotAdvised(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "stale", preferredIsBack+"cut broker 3 from controller\ncreate topic news assignment 1\n")
-	o.play("~broker 3 does not hear|2|/|'orders|enter|V|~Not advised.*in sync; but broker 3 does not hear from the controller")
-	o.play(strings.ReplaceAll("~nobody could write to 1 partition afterwards", " ", `\s+`))
+	o.play("~broker 3 is not hearing|2|/|'orders|enter|V|~Not advised.*in sync; but broker 3 is not hearing from the controller")
+	o.play(strings.ReplaceAll("~writes to 1 partition would fail", " ", `\s+`))
 }
 
 func TestNoStrategyAdvisesAFlappingBroker(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "flapping", "brokers 2\ntopic orders assignment 1,2;1,2\nstart:\n wait idle\n")
-	o.play("~Nothing is wrong")
+	o.play("~No problems found")
 	for range 3 {
 		o.play("K|ctrl+u|'1|y|~1 broker down")
 		o.until("that the lab has killed it", func() bool { return !facts.IsUp(facts.BrokerOf(o.frame, 1)) })

@@ -61,9 +61,9 @@ func TestAComparisonSaysWhoIsTheController(t *testing.T) {
 	o, _ := openScenario(t, "rival", deadBroker)
 	o.play("L|~COPY|=")
 	o.onCommand(model.MoveController{})
-	o.play("~controller +works, epoch 1 +works, epoch 2")
+	o.play("~controller +active, epoch 1 +active, epoch 2")
 	o.onCommand(model.RivalTakesOver{})
-	o.play(`~controller +works, epoch 1 +broker \d+`)
+	o.play(`~controller +active, epoch 1 +broker \d+`)
 }
 
 func TestTroubleComesFirstInALongComparison(t *testing.T) {
@@ -112,7 +112,7 @@ func TestALossThatACopyInheritsIsNoDifference(t *testing.T) {
 		n--
 	}
 	o.onCommand(model.LookAt{Record: n})
-	o.play("before PAST elect unclean-0|L|~COPY|=|~where its recording ends")
+	o.play("before PAST elect unclean-0|L|~COPY|=|~at the end of its recording")
 	if a, b := o.frame.Losses(); len(a.Records)+len(b.Records) > 0 {
 		t.Errorf("the original has lost %v, and the copy %v", a.Records, b.Records)
 	}

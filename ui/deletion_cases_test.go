@@ -44,7 +44,7 @@ func TestBlockersOfStagedDeletions(t *testing.T) {
 		"a broker that has responded": {changes{killing(3), deleteOrders, killing(1)}, "broker 3", "start broker 3"},
 		"a new controller waits for both": {changes{killing(3), deleteOrders, killing(1), removing(model.ControllerPath)},
 			"brokers 1 and 3", "start broker"},
-		"a rejected write": {changes{reject, deleteOrders}, "a new controller, after an error", "move the controller"},
+		"a rejected write": {changes{reject, deleteOrders}, "a new controller (after an error)", "move the controller"},
 		"a missing state znode": {changes{removing(model.TopicPartitionStatePath(model.TP("orders", 0))), deleteOrders},
 			"a missing state znode", "move the controller"},
 	} {
@@ -94,7 +94,7 @@ func TestPastAndJournalShowWhatTheObserverShowed(t *testing.T) {
 				}
 			}
 		}
-		holds(t, "after the failover", newScreen(shown[1], 120, 36).typed("4").text(), "? of 6", "Logs may be gone already")
+		holds(t, "after the failover", newScreen(shown[1], 120, 36).typed("4").text(), "? of 6", "Logs may already be gone")
 	})
 }
 
@@ -156,7 +156,7 @@ func TestACutQueueNamesItsKey(t *testing.T) {
 		c.QueueTopicDeletion(topic)
 	}
 	s := newScreen(frameWith(c), 120, 36)
-	holds(t, "Home", s.text(), "1 more: 4 twice")
+	holds(t, "Home", s.text(), "1 more in Queue")
 	holds(t, "Step", s.typed("4").text(), "2 of 3 topics; press 4 for all")
 	holds(t, "the queue", s.typed("4").text(), "─ 3 topics")
 }

@@ -218,17 +218,17 @@ func (d *dashboard) demoHint() line {
 	case run.demo == deletionDemo && startsDeletingReplicas(f.At): // the step before is the one that changes most
 		return press("→", "for the next step, or 6 to inspect this one")
 	case run.demo == deletionDemo && d.showsSteps():
-		return press("→", "for the next step, until the topic is gone")
+		return press("→", "to step until the topic is deleted")
 	case run.act > 0 && f.Past != nil:
 		return press(".", "to return to the present")
 	case run.act == brokerRestarts && f.Run == model.Paused:
 		return press("space", "to let "+broker+" restart")
 	case run.act == brokerRestarts:
-		return line{title, {strong, broker + " restarts, and loses its leaders …"}}
+		return line{title, {strong, broker + " is restarting and losing leadership …"}}
 	case run.act == brokerIsBack:
-		return press("V", "for an election: "+broker+" leads nothing")
+		return press("V", "for an election: "+broker+" leads no partitions")
 	case run.act == brokerIsElected:
-		return press("→", "to write the choice and tell the brokers")
+		return press("→", "to apply the election result")
 	case run.demo != productionDemo || f.Scenario == nil || !f.Scenario.Ready:
 		return line{title, {faint, "setting up …"}}
 	case f.Scenario.Reached:
@@ -236,9 +236,9 @@ func (d *dashboard) demoHint() line {
 	}
 	switch {
 	case run.repaired && d.pace.Held:
-		return press("→", "for each step, or space for the rest")
+		return press("→", "to step, or space to run to the end")
 	case run.repaired:
-		return line{title, {strong, "the cluster recovers …"}}
+		return line{title, {strong, "the cluster is recovering …"}}
 	}
 	return press("w", "for the cause, f for the fix, 2 for the worst topics")
 }
@@ -258,7 +258,7 @@ func (d *dashboard) askDemoDeletion() {
 		}
 	}
 	if largest == nil {
-		d.notify(model.Info, "there is no small topic to delete; C creates one")
+		d.notify(model.Info, "there is no small topic to delete; press C to create one")
 		d.demo = nil
 		return
 	}
@@ -275,7 +275,7 @@ func (d *dashboard) askDemoDeletion() {
 func (d *dashboard) restartDemoBroker() {
 	brokers := d.frame.Brokers
 	if len(brokers) < 2 {
-		d.notify(model.Info, "an election needs a second broker; S starts one")
+		d.notify(model.Info, "an election needs a second broker; press S to start one")
 		d.demo = nil
 		return
 	}

@@ -13,8 +13,9 @@ import (
 // Deprecated: Read that file.
 func KeysMarkdown() string {
 	var b strings.Builder
-	b.WriteString("# Keys\n\nGenerated from the source by `go test ./ui -run TestKeysDocument -update`.\n" +
-		"If a key does nothing at the moment, kstate says why when you press it.\n")
+	b.WriteString("# Keys\n\n" +
+		"Generated from the source by `go test ./ui -run TestKeysDocument -update`.\n" +
+		"If a key is unavailable, kstate explains why when you press it.\n")
 	group := ""
 	put := func(k *binding) {
 		if k.group != group {

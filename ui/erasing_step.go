@@ -28,9 +28,9 @@ func (d *dashboard) showsWholeStepView() bool { return d.showsSteps() && !d.zoom
 // wayToStepView fits beside the countdown, in 80 columns.
 func (d *dashboard) wayToStepView() string {
 	if d.showsSteps() {
-		return "may erase data: z ends the zoom"
+		return "may erase data: zoom out (z) first"
 	}
-	return "may erase data: take it in Step (4)"
+	return "may erase data: go to Step (4)"
 }
 
 // openStepView shows work that has begun. Before an erasing step it leaves the view as it is, because the next key may

@@ -369,7 +369,7 @@ func (l *finder[K, R]) info(n int) string {
 	if l.searching() {
 		info += " (searching)"
 	} else if l.found != nil && l.found.unknown > 0 {
-		info += ", not known for " + itoa(l.found.unknown)
+		info += ", unknown for " + itoa(l.found.unknown)
 	}
 	return info
 }
@@ -382,12 +382,12 @@ func (l *finder[K, R]) drawEmpty(a area, why string) {
 	case l.searching():
 		why = "searching …"
 	case l.found != nil && l.found.unknown > 0:
-		a.PutText(warn, "Cannot tell for "+model.Plural(l.found.unknown, l.kind.noun)+": "+l.found.why)
+		a.PutText(warn, "Unknown for "+model.Plural(l.found.unknown, l.kind.noun)+": "+l.found.why)
 		return
 	case l.query != "":
 		why = "nothing matches " + l.query + " (esc clears the filter)"
 	case l.scope != nil:
-		why = "there are none now (esc goes back)"
+		why = "none left (esc to go back)"
 	}
 	a.Put(0, 0, faint, why)
 }
@@ -417,7 +417,7 @@ func (l *finder[K, R]) rankInfo(f *model.Frame) string {
 	case l.kind.rank == nil || l.by != nil || now == nil:
 		return ""
 	case l.ranking != facts.ServicesOf(f) && !slices.Equal(now, facts.TopicSource{By: l.ranking}.Troubled()):
-		return "; g puts the worst first"
+		return "; g sorts worst first"
 	}
 	return ", worst first"
 }

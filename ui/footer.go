@@ -28,9 +28,9 @@ func (d *dashboard) drawFooter(a area) {
 func (d *dashboard) drawPrompt(a area) {
 	x, w := a.Put(0, 0, keyName, "/"), min(max(canvas.Width(d.prompt.value())+1, 20), a.W*2/3)
 	d.prompt.draw(a.Sub(x, 0, w, 1), true)
-	hint := span{faint, "a variable, topic, partition or path; enter keeps, esc clears"}
+	hint := span{faint, "variable, topic, partition or path; enter applies, esc clears"}
 	if list, ok := d.view.(searchable); ok {
-		hint.Text = "enter keeps, esc clears; fields:"
+		hint.Text = "enter applies, esc clears; fields:"
 		for _, f := range list.fieldHelp()[1:] {
 			hint.Text += " " + f[0]
 		}

@@ -21,9 +21,9 @@ func TestFooterByView(t *testing.T) {
 		{"Topics", []string{"/", "'ord", "enter"}, []string{"enter partitions", "esc show all"}},
 		{"Partitions", nil, []string{"enter inspect", "/ filter"}},
 		{"Brokers", nil, []string{"enter inspect", "w why"}},
-		{"Queue", nil, []string{"← → step", "enter step it"}},
+		{"Queue", nil, []string{"← → step", "enter step through"}},
 		{"Requests", nil, []string{"enter inspect", "w why"}},
-		{"Events", nil, []string{"enter unfold", "w why", "/ filter"}},
+		{"Events", nil, []string{"enter expand", "w why", "/ filter"}},
 		{"Entries", nil, []string{"enter entry", "w why", "/ filter"}},
 		{"Inspect", nil, []string{"enter details", "s step"}},
 		{"Why", nil, []string{"esc back", "→ scroll right"}},
@@ -128,5 +128,5 @@ func TestTheNextStepIsWhole(t *testing.T) {
 	f := paused()
 	f.At.(*model.MoveReplica).Topic = oddNames[0]
 	f.Forecast = &model.Forecast{Step: model.StepBy{Grain: model.EffectGrain}, Records: []model.Record{{Step: f.At}}}
-	holds(t, "80 columns", newScreen(f, 80, 24).text(), "next: Record that broker 2 deleted the replica of an.ext", "xx-0\n")
+	holds(t, "80 columns", newScreen(f, 80, 24).text(), "next: Record that broker 2 deleted replica an.ext", "xx-0\n")
 }

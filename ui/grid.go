@@ -142,7 +142,7 @@ func (l *finder[K, R]) fit(rows [][]string, w int) canvas.Table {
 // newSort lists the columns of the view.
 func newSort(d *dashboard) dialog {
 	v := d.view.(searchable)
-	m := &menu{name: "Sort by", yes: "sort; again: reverse", looks: true}
+	m := &menu{name: "Sort by", yes: "sort or reverse", looks: true}
 	for i, title := range v.titles() {
 		m.items = append(m.items, menuItem{text: title, do: outcome{close: 1, then: func(*dashboard) { v.sortBy(i) }}})
 	}

@@ -55,8 +55,8 @@ func bind(name string, keys ...string) key.Binding {
 
 // scrollLeft and scrollRight are for views with long lines.
 var (
-	scrollLeft  = binding{Binding: bind("scroll left", "left", "h"), does: "scroll to the left", run: sideways(canvas.MoveLeft)}
-	scrollRight = binding{Binding: bind("scroll right", "right", "l"), does: "scroll to the right", footer: viewing, run: sideways(canvas.MoveRight)}
+	scrollLeft  = binding{Binding: bind("scroll left", "left", "h"), does: "scroll left", run: sideways(canvas.MoveLeft)}
+	scrollRight = binding{Binding: bind("scroll right", "right", "l"), does: "scroll right", footer: viewing, run: sideways(canvas.MoveRight)}
 )
 
 // keysIn lists the keys that work in a view. The view's own keys replace common

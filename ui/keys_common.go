@@ -34,24 +34,25 @@ func runKeys() []binding {
 		{Binding: bind("pause", "space"), does: "pause or continue", footer: stepping, label: holdLabel, disabled: cannotHold, run: (*dashboard).togglePause},
 		{Binding: bind("continue", "c"), does: "continue", disabled: isRunning, run: sends(model.Continue{})},
 		sizeKey, abandonKey,
-		{Binding: bind("slower", "-"), does: "run slower: 20, 5, 2 or 1 transitions a second", disabled: cannotHold, run: sends(model.ChangePace{Slower: true})},
+		{Binding: bind("slower", "-"), does: "run slower: 20, 5, " +
+			"2 or 1 transitions per second", disabled: cannotHold, run: sends(model.ChangePace{Slower: true})},
 		{Binding: bind("faster", "+"), does: "run faster", footer: changing, disabled: cannotHold, idle: func(d *dashboard) bool { return d.frame.Pace == 0 }, run: sends(model.ChangePace{})},
-		{Binding: bind("breakpoints", "*"), does: "set or list breakpoints: on the selected state, edge, row, znode or finding, or on any condition",
+		{Binding: bind("breakpoints", "*"), does: "list breakpoints, or set one on a condition or the selected state, edge, row, znode or finding",
 			run: open(newBreakpoints)},
-		{Binding: bind("fault", "F"), does: "inject a fault: an error, a lost request, an expired session, a response held back or dropped, ...; or remove one",
+		{Binding: bind("fault", "F"), does: "inject or clear a fault, such as an error, a lost request, an expired session, or a held or dropped response",
 			disabled: noFaults, run: open(breakMenuAt(faultsPage))},
-		{Binding: bind("until", "U"), does: "run until a step contains some text: sets a breakpoint, and continues",
+		{Binding: bind("until", "U"), does: "run until a step contains the text you enter (sets a breakpoint and continues)",
 			disabled: func(d *dashboard) string { return cmp.Or(inPast(d), cannotHold(d)) }, run: open(newUntil)},
 	}
 }
 
 func pastKeys() []binding {
 	return []binding{
-		{Binding: bind("look back", "["), does: "go back to the last stop: a pause or a breakpoint; without breakpoints, also the end of an event",
+		{Binding: bind("look back", "["), does: "go back to the previous pause or breakpoint; with no breakpoints set, event boundaries count too",
 			run: sends(model.Travel{Grain: model.StopGrain, Back: true})},
-		{Binding: bind("next stop", "]"), does: "go on to the next stop", run: sends(model.Travel{Grain: model.StopGrain})},
+		{Binding: bind("next stop", "]"), does: "go forward to the next stop", run: sends(model.Travel{Grain: model.StopGrain})},
 		{Binding: bind("go to a time", "@"), does: "go to a time", run: open(newGoToTime)},
-		{Binding: bind("now", "."), does: "return to now; in a replay, go to its end", footer: stepping,
+		{Binding: bind("now", "."), does: "return to the present, or jump to the end of a replay", footer: stepping,
 			idle: func(d *dashboard) bool { return d.frame.Past == nil || d.frame.Mode.Replays() }, run: sends(model.LookAt{Record: model.Now})},
 	}
 }
@@ -74,7 +75,7 @@ func holdLabel(d *dashboard) string {
 
 func clusterKeys(d *dashboard) []binding {
 	return []binding{
-		{Binding: bind("elect", "V"), does: "elect, balance or drain leaders, after a preview", footer: often, near: &d.partitions,
+		{Binding: bind("elect", "V"), does: "elect, balance or drain leaders, with a preview", footer: often, near: &d.partitions,
 			disabled: cannotKnow, helps: onlyLeadersAreOff, run: open(newElection)},
 		{Binding: bind("create", "C"), does: "create a topic", footer: often, near: &d.topics,
 			disabled: cannotChange, run: open(newCreateTopic)},
@@ -82,25 +83,25 @@ func clusterKeys(d *dashboard) []binding {
 			disabled: cannotChange, run: open(newAddPartitions)},
 		{Binding: bind("delete", "D"), does: "delete a topic", footer: often, near: &d.topics,
 			disabled: cannotChange, run: deleteTopic},
-		{Binding: bind("reassign", "R"), does: "reassign a partition: move its replicas to other brokers, or cancel its reassignment", near: &d.partitions,
+		{Binding: bind("reassign", "R"), does: "reassign a partition to other brokers, or cancel its reassignment", near: &d.partitions,
 			disabled: cannotChange, run: open(newReassign)},
 		moveControllerKey,
-		{Binding: bind("kill", "K"), does: "kill a broker of the lab, as kill -9 does", footer: often, near: &d.brokers,
+		{Binding: bind("kill", "K"), does: "kill a lab broker, like kill -9", footer: often, near: &d.brokers,
 			disabled: labOnly, run: open(newKill)},
-		{Binding: bind("start", "S"), does: "start a broker of the lab: one that is down, or a new one", near: &d.brokers,
+		{Binding: bind("start", "S"), does: "start a stopped lab broker or add a new one", near: &d.brokers,
 			disabled: labOnly, run: open(newStart)},
-		{Binding: bind("shut down", "d"), does: "shut down a broker of the lab, with a controlled shutdown", near: &d.brokers,
+		{Binding: bind("shut down", "d"), does: "shut down a lab broker gracefully (controlled shutdown)", near: &d.brokers,
 			disabled: labOnly, run: open(newShutDown)},
-		{Binding: bind("restart", "r"), does: "restart a broker of the lab; the selected one at once", near: &d.brokers, disabled: labOnly, run: restartBroker},
-		{Binding: bind("break", "Z"), does: "break or repair something in the lab: a broker, the controller, a step, a config, a znode", near: &d.brokers,
+		{Binding: bind("restart", "r"), does: "restart a lab broker, immediately if one is selected", near: &d.brokers, disabled: labOnly, run: restartBroker},
+		{Binding: bind("break", "Z"), does: "break or repair a broker, the controller, a step, a config or a znode in the lab", near: &d.brokers,
 			disabled: labOnly, run: open(newFailure)},
-		{Binding: bind("settings", "O"), does: "change the configuration: of the lab's brokers and controller, or of a topic",
+		{Binding: bind("settings", "O"), does: "change the lab's broker, controller or topic configuration",
 			disabled: labOnly, run: open(breakMenuAt(settingsPage))},
-		{Binding: bind("reset", "X"), does: "reset the lab, to its initial state",
+		{Binding: bind("reset", "X"), does: "reset the lab to its initial state",
 			disabled: labOnly, run: open(newReset)},
 		{Binding: bind("scenarios", "x"), does: "pick a demo or a scenario", footer: often, near: &d.home, disabled: noScenarios,
 			label: func(*dashboard) string { return "demos" }, idle: func(d *dashboard) bool { return d.frame.Scenario == nil }, run: open(newPicker)},
-		{Binding: bind("scenario", "H"), does: "show the scenario's goal, what is left to do, hints and the solution",
+		{Binding: bind("scenario", "H"), does: "show the scenario's goal, remaining tasks, hints and solution",
 			disabled: noScenario, run: open(newExercise)},
 		forkKey, compareKey,
 	}
@@ -114,28 +115,28 @@ func onlyLeadersAreOff(d *dashboard) bool {
 
 func lookKeys(d *dashboard) []binding {
 	return []binding{
-		{Binding: bind("inspect", "enter"), does: "inspect the row: what the controller remembers, and the znodes", footer: viewing,
+		{Binding: bind("inspect", "enter"), does: "inspect the selected row's controller state and znodes", footer: viewing,
 			disabled: nothingChosen, run: (*dashboard).inspect},
-		{Binding: bind("why", "w"), does: "explain what is wrong: with the selected row, with evidence and fixes; if none is selected, with the controller", footer: viewing,
+		{Binding: bind("why", "w"), does: "explain what is wrong with the selected row (default: the controller), with evidence and fixes", footer: viewing,
 			idle: (*dashboard).welcoming, run: (*dashboard).explain},
-		{Binding: bind("fix", "f"), does: "fix it: choose among the remedies for the selected finding or row", footer: viewing, disabled: noFix, run: (*dashboard).fix},
-		{Binding: bind("controller", "8"), does: "inspect the controller: its epoch and its counts", run: (*dashboard).inspectController},
+		{Binding: bind("fix", "f"), does: "fix it: choose a remedy for the selected finding or row", footer: viewing, disabled: noFix, run: (*dashboard).fix},
+		{Binding: bind("controller", "8"), does: "inspect the controller's epoch and counters", run: (*dashboard).inspectController},
 		countKey, followTopicKey,
-		{Binding: bind("ask brokers", "a"), does: "ask the brokers, or stop that: whether they answer and lead, and what is on their disks; it only reads", near: &d.brokers,
+		{Binding: bind("ask brokers", "a"), does: "start or stop querying brokers for their status, leadership and logs (read-only)", near: &d.brokers,
 			disabled: cannotAsk, run: func(d *dashboard) { d.sendCommand(model.AskBrokers{On: !d.frame.Asking.On}) }},
-		{Binding: bind("leadership", "W"), does: "show how leaders are spread, and what the automatic balancer would do", near: &d.brokers,
+		{Binding: bind("leadership", "W"), does: "show leader distribution and what the automatic balancer would do", near: &d.brokers,
 			run: (*dashboard).explainLeadership},
-		{Binding: bind("filter", "/"), does: "filter the list: by text, or as in offline, isr<3, broker:3", footer: viewing,
+		{Binding: bind("filter", "/"), does: "filter the list by text or by a condition such as offline, isr<3 or broker:3", footer: viewing,
 			disabled: noFilter, idle: func(d *dashboard) bool { return isFiltered(d) || d.welcoming() }, run: (*dashboard).openPrompt},
-		{Binding: bind("back", "esc"), does: "go back one step: cancel a copy that is being made, clear the filter, end the zoom, or return to the last view", footer: viewing,
+		{Binding: bind("back", "esc"), does: "go back: cancel a copy in progress, clear the filter, zoom out, or return to the previous view", footer: viewing,
 			early: true, label: backLabel, disabled: cannotGoBack, run: (*dashboard).back},
 		{Binding: bind("commands", ":"), does: "search all commands, topics and brokers", footer: always, run: open(newPalette)},
-		{Binding: bind("next bad", "n"), does: "go to the next row with a problem", disabled: noFilter, run: (*dashboard).goToNextProblem},
+		{Binding: bind("next problem", "n"), does: "go to the next row with a problem", disabled: noFilter, run: (*dashboard).goToNextProblem},
 		{Binding: bind("sort", "s"), does: "sort by a column", disabled: noColumns, run: open(newSort)},
-		{Binding: bind("go to name", "o"), does: "go to a name in this view", run: open(newNames)},
-		{Binding: bind("entries", "v"), does: "show every entry of the log, and the event queue", early: true, near: &d.episodes, run: show(&d.records)},
-		{Binding: bind("zoom", "z"), does: "zoom in or out: give the view the whole screen", early: true, run: func(d *dashboard) { d.zoomed = !d.zoomed }},
-		{Binding: bind("copy", "y"), does: "copy: a name, cell, row, command or explanation", run: open(newCopy)},
+		{Binding: bind("go to name", "o"), does: "jump to a topic, partition or broker mentioned in this view", run: open(newNames)},
+		{Binding: bind("entries", "v"), does: "show all log entries and the event queue", early: true, near: &d.episodes, run: show(&d.records)},
+		{Binding: bind("zoom", "z"), does: "zoom the view to full screen, or back out", early: true, run: func(d *dashboard) { d.zoomed = !d.zoomed }},
+		{Binding: bind("copy", "y"), does: "copy a name, cell, row, command or explanation", run: open(newCopy)},
 	}
 }
 
@@ -177,12 +178,13 @@ func moveKeys() []binding {
 
 func screenKeys() []binding {
 	return []binding{
-		{Binding: bind("help", "?"), does: "show the keys that matter, the filters and the symbols", footer: always, run: open(newHelp)},
-		{Binding: bind("messages", "N"), does: "list the last messages: those of the status row", run: open(newNotices)},
-		{Binding: bind("mouse", "m"), does: "free the mouse to select text, or take it back", run: (*dashboard).toggleMouse},
+		{Binding: bind("help", "?"), does: "show the main keys, filters and symbols", footer: always, run: open(newHelp)},
+		{Binding: bind("messages", "N"), does: "list recent status messages", run: open(newNotices)},
+		{Binding: bind("mouse", "m"), does: "toggle mouse capture so you can select text", run: (*dashboard).toggleMouse},
 		{Binding: bind("redraw", "ctrl+l"), does: "redraw the screen", run: asksTerminal(tea.ClearScreen)},
-		{Binding: bind("suspend", "ctrl+z"), does: "suspend kstate; not in control mode",
+		{Binding: bind("suspend", "ctrl+z"), does: "suspend kstate (except in control mode)",
 			disabled: cannotSuspend, run: asksTerminal(tea.Suspend)},
-		{Binding: bind("quit", "q", "ctrl+c"), does: "quit; kstate asks first in control mode, and after q in a copy of a cluster", footer: always, run: (*dashboard).quit},
+		{Binding: bind("quit", "q", "ctrl+c"), does: "quit; asks for confirmation in control mode, and if you press q in a copy of a " +
+			"cluster", footer: always, run: (*dashboard).quit},
 	}
 }

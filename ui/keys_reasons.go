@@ -51,7 +51,7 @@ func cannotWrite(d *dashboard) string {
 func cannotChange(d *dashboard) string {
 	why := cannotWrite(d)
 	if d.frame.ReadOnly && d.frame.Past == nil && !facts.IsStale(d.frame) {
-		return why + "; to try it or step through it, press L for a copy"
+		return why + "; press L to try it or step through it on a copy"
 	}
 	return why
 }
@@ -66,7 +66,7 @@ func cannotKnow(d *dashboard) string {
 	return inPast(d)
 }
 
-const staleReason = "the connection to ZooKeeper is lost, so the screen may be out of date"
+const staleReason = "ZooKeeper is unreachable; the screen may be stale"
 
 func cannotMoveController(d *dashboard) string {
 	switch f := d.frame; {
@@ -75,7 +75,7 @@ func cannotMoveController(d *dashboard) string {
 	case !f.Mode.Plans():
 		return fmt.Sprintf("works only in admin and control mode; this is %s mode", f.Mode)
 	case f.Controller.Self && f.Mode == model.ControlMode:
-		return "kstate is the controller; when you quit, a broker takes over"
+		return "kstate is the controller; a broker will take over when you quit"
 	}
 	return ""
 }
@@ -101,7 +101,7 @@ func noFaults(d *dashboard) string {
 
 func cannotAsk(d *dashboard) string {
 	if d.frame.Asking == nil {
-		return "asking the brokers needs a live cluster; it does not work in the history"
+		return "brokers can only be queried on a live cluster, not in the history"
 	}
 	return ""
 }
@@ -147,7 +147,7 @@ func cannotSuspend(d *dashboard) string {
 		return "the cluster would be left without a working controller; quit instead"
 	}
 	if !d.terminal.canSuspend() {
-		return "no shell could resume kstate; quit instead"
+		return "there is no shell to resume kstate from; quit instead"
 	}
 	return ""
 }
@@ -157,7 +157,7 @@ func inPast(d *dashboard) string {
 	case d.frame.Past == nil:
 		return ""
 	case d.frame.Mode.Replays():
-		return "this is a replay; L continues from here on a copy"
+		return "this is a replay; press L to continue from here on a copy"
 	}
-	return "you are viewing the history; . returns to now, and L continues from here on a copy"
+	return "you are viewing the history; press . to return, or L to continue from here on a copy"
 }

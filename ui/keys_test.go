@@ -45,7 +45,7 @@ func TestKeysGiveCommands(t *testing.T) {
 		want  model.Command
 	}{
 		{"space pauses", running, []string{"space"}, model.Pause{}},
-		{"space continues", paused(), []string{"space"}, model.Continue{}},
+		{"space to continue", paused(), []string{"space"}, model.Continue{}},
 		{"c", paused(), []string{"c"}, model.Continue{}},
 		{":next event", paused(), []string{":next event"}, model.StepBy{Grain: model.EventGrain, Position: 4711}},
 		{":next batch", paused(), []string{":next batch"}, model.StepBy{Grain: model.BatchGrain, Position: 4711}},
@@ -143,7 +143,7 @@ func TestKeysChangeTheScreen(t *testing.T) {
 	}{
 		{"graphs", []string{"2"}, "4", "DeletionSuccessful"},
 		{"topics", nil, "2", "─ Topics ─"}, {"partitions", nil, ">Partitions", "─ Partitions ─"}, {"brokers", nil, "3", "─ Brokers ─"},
-		{"deletion", nil, ">Queue", "? of 2"}, {"requests", nil, ">Requests", "request batch of ReplicaStateMachine"},
+		{"deletion", nil, ">Queue", "? of 2"}, {"requests", nil, ">Requests", "request batch for ReplicaStateMachine"},
 		{"log", nil, "5", "1 replica on broker 1 went offline"}, {"records", nil, "v", "─ Entries ─"}, {"inspector", nil, "8", "─ Controller ─"}, {"inspect", nil, "6", "─ State ─"},
 		{"next view", nil, "tab", "─ Topics ─"}, {"previous view", []string{"3"}, "shift+tab", "─ Topics ─"}, {"around the end", []string{"shift+tab"}, "tab", "Needs attention"},
 		{"help", nil, "?", "filter the list"},
@@ -151,7 +151,7 @@ func TestKeysChangeTheScreen(t *testing.T) {
 		{"back from the help", []string{"?"}, "esc", "Needs attention"},
 		{"back from the inspector", []string{"2", "enter"}, "esc", "─ Topics ─"},
 		{"clear a filter", []string{"2", "/", "'ord", "enter"}, "esc", "clicks"},
-		{"filter", []string{"2"}, "/", "enter keeps, esc clears"},
+		{"filter", []string{"2"}, "/", "enter applies, esc clears"},
 		{"right from a topic", []string{"2", "end"}, "right", "─ Partitions ─"},
 		{"right in partitions", []string{">Partitions"}, "right", "replica 1"},
 		{"l in partitions", []string{">Partitions", "right"}, "l", "replica 2"},
@@ -258,7 +258,7 @@ func TestFormsRefuse(t *testing.T) {
 		{[]string{"A", "'nope", "enter"}, "there is no topic nope"},
 		{[]string{"2", "down", "A", "ctrl+u", "'3", "enter"}, "number of at least 4"},
 		{[]string{"2", "down", "D", "enter"}, "delete topic orders"},
-		{[]string{"D", "enter"}, "enter the name of a topic"},
+		{[]string{"D", "enter"}, "enter a topic name"},
 		{[]string{"R", "'nope", "enter"}, "is not a partition"},
 		{[]string{"R", "'orders-9", "tab", "'1", "enter"}, "there is no partition orders-9"},
 		{[]string{"R", "'orders-0", "enter", "enter"}, "enter the brokers"},
@@ -329,9 +329,9 @@ func TestARefusedFormComesBack(t *testing.T) {
 
 func TestNoBrokerIsMadeUp(t *testing.T) {
 	s := newScreen(labFrame(), 80, 24).typed("C", "'new", "tab", "tab", "tab", "'1,88", "enter")
-	holds(t, "create", dialogText(s), "there is no broker 88, only 1,2,3")
+	holds(t, "create", dialogText(s), "there is no broker 88 (brokers: 1,2,3")
 	s.typed("esc", ">Partitions", "R", "ctrl+u", "'2,88", "enter")
-	holds(t, "reassign", dialogText(s), "there is no broker 88, only 1,2,3")
+	holds(t, "reassign", dialogText(s), "there is no broker 88 (brokers: 1,2,3")
 	if len(s.commands) != 0 {
 		t.Errorf("commands %#v", s.commands)
 	}

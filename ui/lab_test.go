@@ -121,15 +121,15 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 		"delete-topic":                 "D|'orders|enter|y",
 		"deletion-dead-broker":         "~f start broker 3|f|y",
 		"deletion-failed-log-dir":      "~f repair or replace|f|y",
-		"deletion-silent-broker":       "~f get broker 2 to answer|f|y",
-		"deletion-during-reassignment": "~f get broker 4 to replicate|f|y",
+		"deletion-silent-broker":       "~f get broker 2 responding|f|y",
+		"deletion-during-reassignment": "~f get broker 4 replicating|f|y",
 		"deletion-failover":            ":|'restart c|enter|y|~was restarted|space",
 		"deletion-partitions-added":    "~f start broker 3|f|y",
-		"recreation":                   "~f start broker 2|f|y|~0 topics.*Nothing is wrong|C|'orders|tab|'3|tab|'3|enter|y",
+		"recreation":                   "~f start broker 2|f|y|~0 topics.*No problems found|C|'orders|tab|'3|tab|'3|enter|y",
 		"offline-restart":              "~1 offline.*f start broker 1|f|y",
 		"offline-unclean-election":     "~1 offline|!|w|~Fix: .*unclean|f|down|enter|~will change|y|~1 leader changed: broker 2 now leads orders-0",
-		"offline-unclean-setting":      "2|O|enter|~the case for orders-0|y",
-		"unclean-loses":                "~f get broker 2 to replicate|f|y|~f save a copy .*then start broker 1|f|y",
+		"offline-unclean-setting":      "2|O|enter|~already applies to orders-0|y",
+		"unclean-loses":                "~f get broker 2 replicating|f|y|~f save a copy .*then start broker 1|f|y",
 		"preferred-election":           "~f elect the preferred|f|y|~will change|y|~1 leader changed: broker 1 now leads orders-0",
 		"balancer":                     ":|'auto|enter|y",
 		"reassignment":                 ">Partitions|R|'3,4|enter|y",
@@ -139,10 +139,10 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 		"lost-reply":                   "~missed that.*f move the controller|f|y",
 		"migration-left-behind":        "~f remove /migration|f|y",
 		"migration-back-by-hand":       `~1 offline.*f write \d+|>Partitions|w|~2. write \d+|f|y`,
-		"deaf-broker":                  "~4 findings.*broker 3 does not hear from the controller.*f reconnect broker 3|f|y",
+		"deaf-broker":                  "~4 findings.*broker 3 is not hearing from the controller.*f reconnect broker 3|f|y",
 		"unclean-choice":               "V|~Make broker 2 the leader.*will change|y",
-		"stray-log":                    "~orders-0 is refused by its leader|2|D|y|~orders is deleted|C|'orders|tab|tab|'3|enter|y",
-		"production":                   "2|~refuse acks=all|1|~f start broker 5|f|y",
+		"stray-log":                    "~orders-0 is being rejected by its leader|2|D|y|~orders was deleted|C|'orders|tab|tab|'3|enter|y",
+		"production":                   "2|~reject acks=all|1|~f start broker 5|f|y",
 		"session-expires":              "space",
 		"half-deleted-topic":           "~f remove adding|f|y|~set /brokers|space",
 	}
@@ -188,7 +188,7 @@ func TestAFork(t *testing.T) {
 	defer conn.Close()
 	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Source: "zk1:2181"}, func(s app.Screen) error {
 		o := newOperator(t, s)
-		o.play(`~OBSERVE.*waits for broker 3|~f start broker 3|f|~Why.*do this outside kstate: start broker 3|esc|2|L|~LAB  COPY.*1 deletion blocked`)
+		o.play(`~OBSERVE.*waiting for broker 3|~f start broker 3|f|~Why.*do this outside kstate: start broker 3|esc|2|L|~LAB  COPY.*1 deletion blocked`)
 		if got := o.chosen().Topic; got != "orders" {
 			t.Errorf("the copy has %q selected", got)
 		}
@@ -213,7 +213,7 @@ func TestAReplacedControllerKnowsNothing(t *testing.T) {
 	t.Parallel()
 	text, _ := script.Text("zombie-controller")
 	o, _ := openScenario(t, "zombie-controller", text)
-	o.play("~broker 2 has taken over|space|5|~broker 1 went down, then the controller resigned|2|~Broker 2 is the controller; kstate knows nothing")
+	o.play("~broker 2 has taken over|space|5|~broker 1 went down, then the controller resigned|2|~Broker 2 is the controller; kstate has no data")
 }
 
 func TestNobodyWaitsForAKilledBroker(t *testing.T) {

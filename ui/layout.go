@@ -54,7 +54,7 @@ func (d *dashboard) render() {
 }
 
 func (d *dashboard) drawTooSmall(a area) {
-	lines := []string{"Terminal too small.", fmt.Sprintf("kstate needs %dx%d,", minWidth, minHeight), fmt.Sprintf("this is %dx%d.", a.W, a.H), "Only q works."}
+	lines := []string{"Terminal too small.", fmt.Sprintf("kstate needs %dx%d,", minWidth, minHeight), fmt.Sprintf("but has %dx%d.", a.W, a.H), "Only q works."}
 	if q, ok := d.dialogs.top().(*quitQuestion); ok {
 		q.sight.markDrawn()
 		lines = []string{"Quit? y or n"}
@@ -85,7 +85,7 @@ func (d *dashboard) drawFrame(a area) {
 	}
 	switch {
 	case d.frame.Progress != nil: // of half a cluster, every count and state would be wrong
-		a.Put(1, 1, faint, "The cluster is shown when all of it has been read.")
+		a.Put(1, 1, faint, "Loading cluster state…")
 	case d.showsInspect():
 		d.drawInspect(a)
 	case d.zoomed:

@@ -95,7 +95,7 @@ func (d *dashboard) drawHome(a area) {
 	d.drawView(l.events, &d.episodes)
 	f := asObserved(d.frame)
 	if f.Unaware() || f.View == nil {
-		l.leaders.Title(panes.LeadersTitle, false, "not known")
+		l.leaders.Title(panes.LeadersTitle, false, "unknown")
 		return
 	}
 	panes.DrawBrokerBars(l.leaders, f)

@@ -18,13 +18,13 @@ import (
 )
 
 // landmark is the title of a pane, or the name of a graph or of a state.
-var landmark = regexp.MustCompile(`─ (Needs attention|Health|State machines|Leaders by broker|Deletion queue|Recent events|By broker|Topics in trouble) ─|` +
+var landmark = regexp.MustCompile(`─ (Needs attention|Health|State machines|Leaders by broker|Deletion queue|Recent events|By broker|Problem topics) ─|` +
 	`\b(Partitions|Replicas) |(?:[│►] |\[|◄ )(NonExistent|New|Online|Offline|Deletion[A-Z]\w+) `)
 
 // landmarks says what is where on a screen. The pane of the worst partitions has one of two titles.
 func landmarks(text string) (found []string) {
 	for y, row := range strings.Split(text, "\n") {
-		row = strings.NewReplacer("By broker ──", "By broker ─", "Topics in trouble", "By broker").Replace(row)
+		row = strings.NewReplacer("By broker ──", "By broker ─", "Problem topics", "By broker").Replace(row)
 		for _, at := range landmark.FindAllStringSubmatchIndex(row, -1) {
 			for i := 2; i < len(at); i += 2 {
 				if at[i] >= 0 {

@@ -243,7 +243,7 @@ func (d *dashboard) drawStepGrid(a area) {
 	switch {
 	case a.H < listChrome:
 	case f.Unaware():
-		a.Title(panes.GridTitle, false, "not known")
+		a.Title(panes.GridTitle, false, "unknown")
 	case f.Cluster().KnowsTopic(topic) && facts.ReplicaCount(t) > 0:
 		panes.DrawTopicGrid(a, f, t)
 	case topic != "":

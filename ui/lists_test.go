@@ -240,6 +240,6 @@ func TestListsHaveTheFramesOfHome(t *testing.T) {
 
 func TestShortLogShowsTheSelectedEvent(t *testing.T) {
 	s := newScreen(productionFrame(t), 120, 30).at("Events")
-	holds(t, "the last event", s.text(), "begin BrokerChange", "enter unfolds")
+	holds(t, "the last event", s.text(), "begin BrokerChange", "enter expands")
 	holds(t, "the first event", s.typed("home").text(), "begin Startup")
 }

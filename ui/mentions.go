@@ -102,7 +102,7 @@ func newNames(d *dashboard) dialog {
 			rest = append(rest, x)
 		}
 	}
-	m := &menu{name: "Go to a name", yes: "go", looks: true, empty: "no topic, partition or broker is named here"}
+	m := &menu{name: "Go to a name", yes: "go", looks: true, empty: "no topic, partition or broker is mentioned here"}
 	seen := map[model.Subject]bool{}
 	for _, x := range append(first, rest...) {
 		if item := subjectItem(x.subject); !seen[x.subject] {

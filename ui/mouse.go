@@ -130,8 +130,8 @@ func (d *dashboard) wheel(x, y int, up bool) {
 func (d *dashboard) toggleMouse() {
 	d.terminal.toggleMouse()
 	if d.terminal.capturesMouse() {
-		d.notify(model.Info, "the mouse clicks and scrolls")
+		d.notify(model.Info, "mouse clicks and scrolling are on")
 	} else {
-		d.notify(model.Info, "the mouse selects text now; press m to click again")
+		d.notify(model.Info, "you can now select text; press m to turn clicks back on")
 	}
 }

@@ -90,7 +90,7 @@ func (d *dashboard) leaveView() {
 // cannotGoBack returns why esc is disabled, or "" if it has something to undo.
 func cannotGoBack(d *dashboard) string {
 	if d.backStack.isEmpty() && d.view == &d.home && !d.zoomed && !isFiltered(d) && !d.returnsToNow() && !d.copying() {
-		return "there is no view to go back to; q quits"
+		return "no previous view; press q to quit"
 	}
 	return ""
 }

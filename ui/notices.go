@@ -37,7 +37,7 @@ func (d *dashboard) drawAwaited(a area, what string, seq uint64) {
 
 // drawNotice draws the current notice in one row. If it is cut off, the row names the key that shows all of it.
 func (d *dashboard) drawNotice(a area) {
-	more := key.Help{Key: "N", Desc: "shows it all"}
+	more := key.Help{Key: "N", Desc: "full message"}
 	text := d.notices.current().text
 	if p := d.frame.Batches; p != nil && canvas.Width(text) > a.W { // the result matters more than what was asked for
 		text = strings.TrimPrefix(text, p.What+": ")

@@ -35,7 +35,7 @@ func TestAFollowedController(t *testing.T) {
 		f := besideFrame()
 		topic, _ := f.View.TopicsToBeDeleted.Last()
 		f.Attention = &model.Attention{Deletions: map[string]model.Deletion{topic: {Waits: &model.Blockers{Brokers: []int32{2}}}}}
-		holds(t, "a deletion from before", newScreen(f, size.w, size.h).typed("4", "4").text(), "? of 2", "waits for broker 2", "has missed some steps", "~ is inferred")
+		holds(t, "a deletion from before", newScreen(f, size.w, size.h).typed("4", "4").text(), "? of 2", "waiting for broker 2", "missed some steps", "~ = inferred")
 		seen := *f
 		first := model.Replica{TopicPartition: model.TP(topic, 0), Broker: f.View.Assignment(model.TP(topic, 0)).Replicas[0]}
 		seen.History = after(&model.Mark{Topic: topic, Set: model.ToBeDeleted, On: true},
@@ -43,7 +43,7 @@ func TestAFollowedController(t *testing.T) {
 		seen.View = inferredFrom(seen.History, f.View)
 		holds(t, "one that was seen to begin", newScreen(&seen, size.w, size.h).typed("4").text(), "~ 1 of 2")
 		f.Following.Diverged = 2
-		holds(t, "two diverged", newScreen(f, size.w, size.h).text(), "2 unexpected things; N says what")
+		holds(t, "two diverged", newScreen(f, size.w, size.h).text(), "2 unexpected changes; N for details")
 		f.Following = &model.Following{Why: "nobody holds the role"}
 		holds(t, "not followed", newScreen(f, size.w, size.h).text(), "not following the controller: nobody")
 		holds(t, "not followed", newScreen(f, size.w, size.h).typed(">Queue").text(), "? of 2")
@@ -98,7 +98,7 @@ func TestAnObservedDeletion(t *testing.T) {
 			t.Errorf("Home has %+v, and Step %+v", home, step)
 		}
 		lab.onCommand(model.StartBroker{Broker: 3})
-		o.play("~Last ━  Removed the znodes of orders")
+		o.play("~Last ━  Removed znodes for orders")
 		return nil
 	})
 	if err != nil {
@@ -115,7 +115,7 @@ func TestADeletionEndsWithoutItsSteps(t *testing.T) {
 	s := newScreen(znodesOnly(stage.frame()), 80, 24).typed("4")
 	s.following.AwaitDeletion(s.frame, "clicks")
 	s.setFrame(znodesOnly(stage.deleteTopic("clicks").run(nil)))
-	holds(t, "its end", s.text(), "clicks is deleted")
+	holds(t, "its end", s.text(), "clicks was deleted")
 }
 
 // inferredFrom is the view of an observer that has these znodes, and has inferred these steps.

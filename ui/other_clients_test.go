@@ -14,13 +14,13 @@ func TestPauseNamesTheWaitingRequest(t *testing.T) {
 	f := noWayBackFrame()
 	f.ClientWaits = true
 	f.ClientRequest = "to delete clicks"
-	holds(t, "beside the operator's", newScreen(f, 80, 24).typed("4").text(), "a client waits to delete clicks")
+	holds(t, "beside the operator's", newScreen(f, 80, 24).typed("4").text(), "client waiting to delete clicks")
 	f.Stepped = nil
-	holds(t, "held", newScreen(f, 80, 24).typed("4").text(), "continues in 120 s, and deletes orders")
+	holds(t, "held", newScreen(f, 80, 24).typed("4").text(), "resuming in 120 s; will delete orders")
 }
 
 func TestPauseSaysWhenTheRequestIsDone(t *testing.T) {
-	const advice = "space gives the cluster its controller back"
+	const advice = "space resumes the cluster's controller"
 	for _, answer := range []string{"s", "y"} {
 		f := paused()
 		f.Mode = model.ControlMode
@@ -37,7 +37,7 @@ func TestPauseSaysWhenTheRequestIsDone(t *testing.T) {
 			t.Errorf("the request has steps left:\n%s", text)
 		}
 		holds(t, answer, shown(nil, "abandoned", true), "Your request has ended. "+advice)
-		holds(t, answer, shown(nil, "done", true), "Your request is done. "+advice)
+		holds(t, answer, shown(nil, "done", true), "Your request is complete. "+advice)
 		holds(t, "Home", s.typed("1").text(), advice)
 	}
 }
@@ -46,7 +46,7 @@ func TestDropAsksForYIfContinuingDeletesTheSame(t *testing.T) {
 	f := outdatedFrame(model.MayLoseData)
 	f.Drop.Plan.DeletedAnyway = []string{"clicks"}
 	s := newScreen(f, 80, 24).typed("4", "space")
-	holds(t, "the question", s.text(), "A pending request deletes clicks", "y drop")
+	holds(t, "the prompt", s.text(), "A pending request will delete clicks", "y drop")
 	if !slices.Contains(s.typed("y").commands, model.Command(model.DropStep{Position: f.Position})) {
 		t.Errorf("y sends %#v", s.commands)
 	}

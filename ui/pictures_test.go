@@ -89,7 +89,7 @@ func deletionFilm() []shot {
 func TestTheFirstPictureTellsItsStory(t *testing.T) {
 	film := deletionFilm()
 	holds(t, "the first frame", film[0].text, "0 of 9", "● queued", "9 ●●●●●●●●●", "Next ═  Take 3 partitions offline")
-	holds(t, "the last frame", film[len(film)-1].text, "orders is deleted")
+	holds(t, "the last frame", film[len(film)-1].text, "orders was deleted")
 	var length time.Duration
 	withMarks := 0
 	for _, x := range film {

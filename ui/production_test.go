@@ -45,8 +45,8 @@ func TestRowsDoNotJumpUnderTheCursor(t *testing.T) {
 	f := stage.kill(5).run(nil)
 	idle.setFrame(f)
 	busy.setFrame(f)
-	holds(t, "an untouched list", idle.text(), "trace-span.v1", "refuse acks=all, 2")
-	holds(t, "a list in use", busy.text(), "g puts the worst first")
+	holds(t, "an untouched list", idle.text(), "trace-span.v1", "reject acks=all, 2")
+	holds(t, "a list in use", busy.text(), "g sorts worst first")
 	if !slices.Equal(busy.topics.visible, rows) || busy.chosen() != cursor {
 		t.Errorf("the rows have moved:\n%s", busy.text())
 	}
@@ -91,10 +91,10 @@ func TestAnIncidentShowsItsAssumptions(t *testing.T) {
 	f := stage.kill(3).run(nil)
 	f.Mode, f.Asking = model.ObserveMode, &model.Asking{}
 	s.setFrame(f)
-	holds(t, "Home", s.text(), "Assuming that min.insync.replicas is 1", "press a to ask them")
-	holds(t, "a larger Home", newScreen(f, 120, 36).text(), "Assuming that min.insync.replicas is 1", "127.0.0.1:9093 until 18:36:04")
-	holds(t, "Topics", s.typed("2").text(), "may refuse acks=all", "press a to ask them")
-	if text := newScreen(f, 120, 36).typed("4").text(); strings.Contains(text, "not asked") {
+	holds(t, "Home", s.text(), "Assuming min.insync.replicas is 1", "press a to query")
+	holds(t, "a larger Home", newScreen(f, 120, 36).text(), "Assuming min.insync.replicas is 1", "last seen 18:36:04 at PLAINTEXT://127.0.0.1:9093")
+	holds(t, "Topics", s.typed("2").text(), "may reject acks=all", "press a to query")
+	if text := newScreen(f, 120, 36).typed("4").text(); strings.Contains(text, "not queried") {
 		t.Errorf("Step needs its rows for the step:\n%s", text)
 	}
 	holds(t, "Brokers", s.typed("3").text(), "down since 18:36:04", "127.0.0.1:9093")

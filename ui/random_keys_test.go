@@ -27,7 +27,7 @@ var habits = []string{
 var typedWords = []string{"customer-payments", "ls", "less", "yes", "query", "sync", "my key", "clicks", "quality", "policy", "sessions"}
 
 var (
-	offsetsWarning = wrappable(`erases (the consumers' )?(committed )?offsets(\.|;| for|[[:blank:]]*│)|all records and committed offsets`)
+	offsetsWarning = wrappable(`erases? (the consumers' )?(committed )?offsets(\.|;| for|[[:blank:]]*│)|all records and committed offsets`)
 	stepKeyNames   = []string{"right", "l", "s"}
 )
 

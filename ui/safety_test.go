@@ -57,7 +57,7 @@ func TestRemediesAreGuarded(t *testing.T) {
 	if lossy.typed("y"); len(lossy.commands) != 1 {
 		t.Errorf("after y: %v", lossy.commands)
 	}
-	holds(t, "admin mode", fix(model.AdminMode).typed("enter").text(), "making a plan")
+	holds(t, "admin mode", fix(model.AdminMode).typed("enter").text(), "planning …")
 }
 
 // No order of keys, clicks, sizes and frames causes a panic, draws outside of the terminal, or asks an
@@ -168,7 +168,7 @@ func TestOldFindingsAreNotShownAsFacts(t *testing.T) {
 	f := disconnectedFrame()
 	f.Attention = troubleFrame().Attention
 	s := newScreen(f, 80, 24).typed("L")
-	if holds(t, "without a connection", s.text(), "health not known", " 34s", "a copy would be out of date"); len(s.commands) > 0 {
+	if holds(t, "without a connection", s.text(), "health unknown", " 34s", "a copy would be out of date"); len(s.commands) > 0 {
 		t.Errorf("commands %v", s.commands)
 	}
 }
@@ -181,10 +181,10 @@ func TestAStaleScreenTakesNoChange(t *testing.T) {
 	stale := with(s.frame, plan, nil)
 	stale.Connection.Connected = false
 	s.setFrame(stale)
-	holds(t, "the open plan", s.text(), "Nothing can be written: the connection")
-	holds(t, "y", s.typed("y").text(), "Nothing can be written: the connection")
+	holds(t, "the open plan", s.text(), "Nothing can be written: ZooKeeper is unreachable")
+	holds(t, "y", s.typed("y").text(), "Nothing can be written: ZooKeeper is unreachable")
 	for _, key := range []string{"D", "V", "f"} {
-		holds(t, key, s.typed("esc", key).text(), "\n STALE  "+key+": the connection to ZooKeeper is lost")
+		holds(t, key, s.typed("esc", key).text(), "\n STALE  "+key+": ZooKeeper is unreachable")
 	}
 	if want := []model.Command{model.MoveController{}, model.Withdraw{Number: 1}}; !slices.Equal(s.commands, want) {
 		t.Errorf("commands %#v", s.commands)

@@ -151,7 +151,7 @@ func TestLongNotice(t *testing.T) {
 	text := "topic orders cannot be read: " + strings.Repeat("its znode is no JSON, ", 6) + "and so on to the end"
 	f.Notices = []model.Notice{{Seq: 1, At: testNow, Level: model.Warn, Text: text}}
 	s := newScreen(f, 80, 24)
-	if row := strings.Split(s.text(), "\n")[22]; !strings.HasSuffix(row, "… N shows it all") {
+	if row := strings.Split(s.text(), "\n")[22]; !strings.HasSuffix(row, "… N full message") {
 		t.Errorf("the last row is %q", row)
 	}
 	if s.typed("N"); !strings.Contains(s.text(), "so on to the end") {
@@ -199,8 +199,8 @@ func TestTheJournalIsInTheStatusLine(t *testing.T) {
 	}{
 		{80, nil, ""}, {80, &model.JournalStatus{}, " rec "}, {160, &model.JournalStatus{}, " recording "},
 		{80, &model.JournalStatus{Lost: 12}, " JOURNAL LOST 12 "},
-		{80, &model.JournalStatus{Failing: "no space left on device"}, " JOURNAL FAILS "},
-		{80, &model.JournalStatus{Failing: "no space left on device", Lost: 7}, " JOURNAL FAILS, 7 LOST "},
+		{80, &model.JournalStatus{Failing: "no space left on device"}, " JOURNAL ERROR "},
+		{80, &model.JournalStatus{Failing: "no space left on device", Lost: 7}, " JOURNAL ERROR, 7 LOST "},
 	} {
 		f := labFrame()
 		f.Mode, f.Journal = model.ControlMode, c.j

@@ -106,9 +106,9 @@ const roomy = 100
 func drawJournal(a area, x int, j *model.JournalStatus) int {
 	switch {
 	case j.Failing != "" && j.Lost > 0:
-		return a.Put(x, 0, alarm, fmt.Sprintf(" JOURNAL FAILS, %d LOST ", j.Lost))
+		return a.Put(x, 0, alarm, fmt.Sprintf(" JOURNAL ERROR, %d LOST ", j.Lost))
 	case j.Failing != "":
-		return a.Put(x, 0, alarm, " JOURNAL FAILS ")
+		return a.Put(x, 0, alarm, " JOURNAL ERROR ")
 	case j.Lost > 0:
 		return a.Put(x, 0, alarm, fmt.Sprintf(" JOURNAL LOST %d ", j.Lost))
 	case a.W < roomy:
@@ -123,7 +123,7 @@ func (d *dashboard) clock(ms int64) string { return time.UnixMilli(ms).In(d.zone
 func controllerText(f *model.Frame, noun string) string {
 	c := &f.Controller
 	if c.Status == "" && f.Past != nil {
-		return noun + " not known"
+		return noun + " unknown"
 	}
 	who := "no " + noun
 	switch {

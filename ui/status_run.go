@@ -100,7 +100,7 @@ func (d *dashboard) reminders() (out []span) {
 		out = append(out, span{warn, fmt.Sprintf("moving leaders: %d of %s; V stops ", p.Done, model.Plural(p.Total, "partition"))})
 	}
 	if o := f.Original; o != nil && o.Mode == model.ControlMode && (o.Run == model.Paused || o.Pace > 0) {
-		out = append(out, span{alarm, " the real controller is held: L "})
+		out = append(out, span{alarm, " the real controller is paused: L "})
 	}
 	if n := armed(f); n > 0 {
 		out = append(out, span{warn, "*" + itoa(n)})
@@ -136,7 +136,7 @@ func (d *dashboard) pauseWarnings() (out []span) {
 	if f.Urgent != "" {
 		out = append(out, span{alarm, " URGENT: " + f.Urgent + " "})
 	} else if f.ClientWaits {
-		out = append(out, span{warn, "a client waits " + canvas.Clean(f.ClientRequest) + " "})
+		out = append(out, span{warn, "client waiting " + canvas.Clean(f.ClientRequest) + " "})
 	}
 	if d.pauseReminder.isDue(f) && d.notices.current().text == "" {
 		text := "the pause timed out at " + d.clock(f.ContinuedAt)
@@ -164,7 +164,7 @@ func (d *dashboard) drawActivity(a area, x int) int {
 	case f.At != nil:
 		when := narration.DoIt
 		if f.Mode.Beside() && f.Origin != nil { // derived from writes that the picture has already
-			x, when = a.Put(x, 0, faint, "it did: "), narration.DidIt
+			x, when = a.Put(x, 0, faint, "last step: "), narration.DidIt
 		} else if f.Run == model.Paused {
 			x = a.Put(x, 0, faint, "next: ")
 		}
@@ -179,7 +179,7 @@ func (d *dashboard) drawActivity(a area, x int) int {
 	default:
 		idle := idleText(f)
 		if idle.Text == "" && f.Mode.Beside() && (d.showsSteps() || d.view == &d.episodes || d.view == &d.records) {
-			idle = span{faint, "~ is inferred"}
+			idle = span{faint, "~ = inferred"}
 		}
 		return a.Put(x, 0, idle.Style, idle.Text)
 	}
@@ -213,7 +213,7 @@ func listenerText(f *model.Frame) span {
 	case len(f.ReachedBy) > 0:
 		return span{faint, "idle; kstate's listener was reached by " + model.Plural(len(f.ReachedBy), "broker")}
 	case a != nil && a.UnderReplicated > 0 && a.BrokersDown == 0:
-		return span{warn, "no broker has reached kstate's listener; if ISRs do not grow, quit"}
+		return span{warn, "no broker has reached kstate's listener; quit if ISRs don't expand"}
 	}
 	return span{faint, "idle; no broker has reached kstate's listener yet"}
 }
@@ -226,7 +226,7 @@ func followingText(f *model.Following) string {
 	case !f.On:
 		return "showing the znodes; not following the controller: " + f.Why
 	case f.Diverged > 0:
-		return "the controller has just done " + model.Plural(f.Diverged, "unexpected thing") + "; N says what"
+		return "the controller just made " + model.Plural(f.Diverged, "unexpected change") + "; N for details"
 	}
 	return ""
 }

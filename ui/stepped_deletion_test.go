@@ -64,7 +64,7 @@ func TestNoWayBackIsPassedOnlyByTheArrowInStep(t *testing.T) {
 			if advances != (inStep && key == "right") {
 				t.Errorf("%s after %v sends %#v", key, place, s.commands)
 			}
-			if text := s.text(); !strings.Contains(text, "abandons your deletion in 120 s") {
+			if text := s.text(); !strings.Contains(text, "abandoning your deletion in 120 s") {
 				t.Errorf("%s after %v hides the countdown:\n%s", key, place, text)
 			}
 		}
@@ -110,11 +110,11 @@ func TestQLeavesAClientsRequestUnlessTabIncludesIt(t *testing.T) {
 }
 
 func TestEachDropSaysFirstThatItAbandonsADeletion(t *testing.T) {
-	holds(t, "q", newScreen(noWayBackFrame(), 80, 24).typed("q").text(), "First it abandons the deletion of orders")
+	holds(t, "q", newScreen(noWayBackFrame(), 80, 24).typed("q").text(), "First it will abandon the deletion of orders")
 	f := outdatedFrame(model.NoDataLoss)
 	f.Stepped = noWayBackFrame().Stepped
 	s := newScreen(f, 120, 36).typed("4")
-	holds(t, "outdated", s.text(), "That abandons the deletion of orders")
+	holds(t, "outdated", s.text(), "This will abandon the deletion of orders")
 	if s.typed("space").dialogs.len() != 1 {
 		t.Errorf("space does not ask, and sends %#v", s.commands)
 	}
@@ -151,8 +151,8 @@ func TestNoRescueIsPromisedWithoutZooKeeper(t *testing.T) {
 	f := noWayBackFrame()
 	f.Connection.Connected = false
 	s := newScreen(f, 200, 50).typed("4")
-	holds(t, "Step", s.text(), "cannot abandon the deletion of orders", "/admin/delete_topics/orders", "tries to abandon")
-	if text := s.typed("q").text(); strings.Contains(text, "it abandons") {
+	holds(t, "Step", s.text(), "cannot abandon the deletion of orders", "/admin/delete_topics/orders", "will try to abandon")
+	if text := s.typed("q").text(); strings.Contains(text, "it will abandon") {
 		t.Errorf("q promises too much:\n%s", text)
 	}
 }

@@ -43,7 +43,8 @@ func stepKeys(alsoForward ...string) []binding {
 	return []binding{
 		{Binding: bind("step", slices.Concat(forwardKeys, alsoForward)...), does: "take the next step", shownAs: "← →", steps: true, group: runGroup, footer: stepping, disabled: cannotStepForward,
 			idle: func(d *dashboard) bool { return !d.showsSteps() && !d.pace.IsStill(d.frame) }, run: func(d *dashboard) { d.stepForward(d.stepSize) }},
-		{Binding: bind("step back", "left", "h"), does: "step back through the history; the cluster is not affected", shownAs: "←", steps: true, group: runGroup, footer: stepping,
+		{Binding: bind("step back", "left", "h"), does: "step back through the history without " +
+			"affecting the cluster", shownAs: "←", steps: true, group: runGroup, footer: stepping,
 			idle: func(d *dashboard) bool { return !d.showsSteps() || cannotStepForward(d) == "" },
 			run:  func(d *dashboard) { d.stepBack(d.stepSize) }},
 	}
@@ -55,14 +56,14 @@ var namedSteps = []struct {
 	means string
 }{
 	{model.EventGrain, "event"},
-	{model.BatchGrain, "batch: where requests to brokers are collected or sent"},
-	{model.EffectGrain, "phase: what goes to one state together, with its writes and requests"},
+	{model.BatchGrain, "batch of broker requests being collected or sent"},
+	{model.EffectGrain, "phase: a group of transitions to one state, with its writes and requests"},
 	{model.TransitionGrain, "transition"},
-	{model.IOGrain, "call: every read, write and request"},
+	{model.IOGrain, "call: a read, write or request"},
 	{model.NoteGrain, "note: a log line, a mark or an election"},
 }
 
-var sizeKey = binding{Binding: bind("size", "u"), does: "change the size of a step: an event, a phase, a transition, or a call", run: (*dashboard).cycleStepSize}
+var sizeKey = binding{Binding: bind("size", "u"), does: "change step size: event, phase, transition or call", run: (*dashboard).cycleStepSize}
 
 func (d *dashboard) cycleStepSize() {
 	d.adoptStepSize(stepSizes[(slices.Index(stepSizes, d.stepSize)+1)%len(stepSizes)])
@@ -89,7 +90,7 @@ func cannotStepForward(d *dashboard) string {
 		return ""
 	}
 	if d.frame.Mode.Beside() { // Kafka's own controller runs the cluster, and cannot be stepped
-		why = "this is the present; " + d.wayBack()
+		why = "already at the present; " + d.wayBack()
 	}
 	return cmp.Or(d.deletionOutcome().Text(), why)
 }

@@ -26,11 +26,11 @@ func TestStopsDoNotDependOnThePace(t *testing.T) {
 		command model.Command
 		result  string
 	}{
-		"deletion":         {"", model.DeleteTopic{Topic: "orders"}, "orders is deleted"},
-		"blocked deletion": {down + " delete topic orders\n wait idle\n", model.StartBroker{Broker: 3}, "orders is deleted"},
-		"death":            {"", model.KillBroker{Broker: 1}, "✓ its replicas offline"},
-		"start":            {down, model.StartBroker{Broker: 3}, "✓ its replicas online"},
-		"shutdown":         {"", model.ShutDownBroker{Broker: 1}, "✓ its replicas offline"},
+		"deletion":         {"", model.DeleteTopic{Topic: "orders"}, "orders was deleted"},
+		"blocked deletion": {down + " delete topic orders\n wait idle\n", model.StartBroker{Broker: 3}, "orders was deleted"},
+		"death":            {"", model.KillBroker{Broker: 1}, "✓ replicas offline"},
+		"start":            {down, model.StartBroker{Broker: 3}, "✓ replicas online"},
+		"shutdown":         {"", model.ShutDownBroker{Broker: 1}, "✓ replicas offline"},
 		"election":         {back, model.RunElection{Strategy: model.PreferredStrategy}, "✓ written"},
 		"reassignment":     {"", model.Reassign{TopicPartition: model.TP("orders", 0), Target: []int32{4, 2, 3}}, "✓ old replicas removed"},
 	} {

@@ -85,11 +85,12 @@ func (d *dashboard) nextCount() (c healthCount, ok bool) {
 	return list[(at+1)%len(list)], true
 }
 
-var countKey = binding{Binding: bind("list trouble", "!"), does: "list all offline partitions; again for the next count in the health strip", footer: changing,
+var countKey = binding{Binding: bind("list problems", "!"), does: "list offline partitions; press again for the next category in the " +
+	"header", footer: changing,
 	label: func(d *dashboard) string { c, _ := d.nextCount(); return "list " + c.short },
 	disabled: func(d *dashboard) string {
 		if _, ok := d.nextCount(); !ok {
-			return "the health strip counts no partitions"
+			return "no problem partitions to list"
 		}
 		if d.frame.Past != nil {
 			return ""
@@ -114,11 +115,11 @@ func (d *dashboard) drawStrip(a area) {
 	x := 1
 	switch {
 	case f.Attention == nil:
-		x = a.Put(x, 0, faint, "health: not known yet")
+		x = a.Put(x, 0, faint, "health: not checked yet")
 	case facts.IsStale(f):
-		x, counts = a.Put(x, 0, warn, "health not known: this is how it was at "+d.clock(f.Connection.Since)), nil
+		x, counts = a.Put(x, 0, warn, "health unknown; showing the state as of "+d.clock(f.Connection.Since)), nil
 	case f.Attention.Unknown != "":
-		x, counts = a.Put(x, 0, warn, "health not known: "+f.Attention.Unknown), nil
+		x, counts = a.Put(x, 0, warn, "health unknown: "+f.Attention.Unknown), nil
 	case d.midEvent():
 		x = a.Put(x, 0, faint, "in ZooKeeper: ")
 	}

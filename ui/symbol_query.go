@@ -23,7 +23,7 @@ const (
 	// The rest erases what a terminal prints that does not know this sequence.
 	unprotect = "\r\x1b[0\"q\r" + ansi.EraseLineRight
 
-	asciiNotice = "using ASCII: this terminal draws symbols at another width"
+	asciiNotice = "using ASCII: this terminal draws symbols at the wrong width"
 )
 
 // querySymbols must run in Init: the terminal then no longer echoes the reply, and nothing is drawn yet. The reply is

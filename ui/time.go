@@ -37,7 +37,7 @@ func (d *dashboard) lookAtCursor(v view) {
 		return
 	}
 	if n < d.frame.History.First {
-		d.notify(model.Warn, "that moment is no longer in memory; this is the oldest one that is")
+		d.notify(model.Warn, "that moment is no longer in memory; showing the oldest available")
 	}
 	d.sendCommand(model.LookAt{Record: n})
 	d.drivingLog = v
@@ -112,7 +112,7 @@ func (d *dashboard) drawTimeline(a area) {
 
 func newGoToTime(d *dashboard) dialog {
 	return &form{name: "Go to a time", yes: "go", fields: []formField{newField("time", "", "03:12:05, -1s or +2m")},
-		about: []string{"A time of day, with or without its date, or how far to go from here."},
+		about: []string{"Enter a time of day (date optional) or a relative offset."},
 		build: func(d *dashboard, v []string) (model.Command, error) {
 			h := d.frame.History
 			at, err := timeNear(v[0], time.UnixMilli(d.frame.Now).In(d.zone))
@@ -130,7 +130,7 @@ func timeNear(text string, near time.Time) (time.Time, error) {
 	}
 	switch at, daily, err := query.ParseTime(text, near); {
 	case errors.Is(err, query.ErrNoTime):
-		return near, errors.New("write a time like 03:12:05 or 2026-12-17 03:12, or -1s")
+		return near, errors.New("enter a time such as 03:12:05, 2026-12-17 03:12 or -1s")
 	case err != nil:
 		return near, err
 	case daily:

@@ -40,7 +40,8 @@ func TestADeletionByPhasesAndBack(t *testing.T) {
 	}
 	o.play("K|~you are viewing the history|.|" + nextIs("PAUSED", "Successful") + "|:last phase|" + nextIs("PAST", "Started") + "|[|" + nextIs("PAST", "call set") + "|]|" + nextIs("PAST", "Started"))
 	o.play("enter|~Call stack.*TopicDeletionManager.*ZkReplicaStateMachine|esc")
-	o.play("L|~COPY|" + nextIs("PAUSED", "orders-0@1 OfflineReplica -> ReplicaDeletionStarted") + "|space|S|'3|y|~orders is deleted|=|~deleted since +0 replicas +9 replicas.*broker 3 +down +up.*orders +is being deleted: stuck +does not exist|esc")
+	o.play("L|~COPY|" + nextIs("PAUSED", "orders-0@1 OfflineReplica -> ReplicaDeletionStarted") + "|space|S|'3|y|~orders was " +
+		"deleted|=|~deleted since +0 replicas +9 replicas.*broker 3 +down +up.*orders +is being deleted: stuck +does not exist|esc")
 	o.play("L|~ PAST |+|~20 transitions|space|" + nextIs("PAUSED", "Successful") + "|-|~PAUSED 20/s|space|~RUNNING 20/s")
 }
 
@@ -49,7 +50,7 @@ func TestTheLogMovesTheWholeScreen(t *testing.T) {
 	o, l := openScenario(t, "log", deadBroker)
 	o.play("~1 broker down|v|/|'killed|enter|g|~ago.*0 offline.* PAST |>Partitions|G|enter|~│ leader +3 +=")
 	o.onCommand(model.DeleteTopic{Topic: "orders"}) // as from a dialog that was open already
-	o.play("~nothing was done, because you are viewing the history")
+	o.play("~nothing was done because you are viewing the history")
 	l.Session().Do(model.StartBroker{Broker: 3})
 	o.until("that the controller goes on", func() bool { return o.frame.Past.Present.View.IsLive(3) })
 	o.play(".|~RUNNING.*|~│ leader +.1 [^≠\n]* =\n")
@@ -61,7 +62,7 @@ func TestTheLogMovesTheWholeScreen(t *testing.T) {
 func TestBreakpointsFromWhereOneLooks(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "stops", deadBroker)
-	o.play(`4|down|down|*|~from=NonExistentPartition state=NewPartition|down|enter|~\*1|C|'late|tab|'4|~leaders on each broker: 2; replicas: 2.*layout: 0→|enter|y|` + nextIs("PAUSED", "late-0") + "|N|~stopped at breakpoint 1|esc")
+	o.play(`4|down|down|*|~from=NonExistentPartition state=NewPartition|down|enter|~\*1|C|'late|tab|'4|~leaders per broker: 2; replicas: 2.*layout: 0→|enter|y|` + nextIs("PAUSED", "late-0") + "|N|~stopped at breakpoint 1|esc")
 	o.play(`esc|*|G|~1 on .*1 hit|enter|~1 off|g|e|'finding:deletion-blocked topic=orders|enter|~\*1|space|~RUNNING|D|'orders|enter|y|~PAUSED|N|~stopped at breakpoint 2|esc|*|G|d`)
 	o.until("one breakpoint", func() bool { return len(o.frame.Breakpoints) == 1 })
 }
@@ -124,7 +125,7 @@ func TestACopySaysThatTheRealControllerIsHeld(t *testing.T) {
 	f := labFrame()
 	f.Original = labFrame()
 	f.Original.Mode, f.Original.Run = model.ControlMode, model.Paused
-	holds(t, "a copy", newScreen(f, 80, 24).typed("ctrl+c").text(), "the real controller is held", "it resigns")
+	holds(t, "a copy", newScreen(f, 80, 24).typed("ctrl+c").text(), "the real controller is paused", "it will resign")
 }
 
 func TestACopyPausesBeforeTheSameStep(t *testing.T) {
@@ -159,7 +160,7 @@ func TestACopyHasTheFailuresOfTheBrokers(t *testing.T) {
 	t.Parallel()
 	for failure, shown := range map[model.Command]string{
 		model.SetBehavior{Broker: 3, Behavior: model.Silent}: "broker 3 does not answer the controller",
-		model.FailLogDir{Broker: 3}:                          "log directory of broker 3 has failed",
+		model.FailLogDir{Broker: 3}:                          "log directory on broker 3 has failed",
 	} {
 		o, _ := openScenario(t, "failed", "brokers 3\nbroker 3 dirs 2\ntopic orders 3x3\nstart:\n wait idle\n")
 		o.onCommand(failure)
@@ -204,7 +205,7 @@ func TestACopyIsStuckAsItsOriginalIs(t *testing.T) {
 
 func TestACopyThatNoControllerCanTakeOver(t *testing.T) {
 	o, live := openScenario(t, "bad", "brokers 2\ntopic orders 1x2\nstart:\n wait idle\n write znode /brokers/topics/orders/partitions/0/state {}\n")
-	o.play("L|~COPY|N|~with simulated brokers; =") // its own controller needs no takeover
+	o.play("L|~COPY|N|~with simulated brokers; press =") // its own controller needs no takeover
 	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		t.Fatal(err)
@@ -249,7 +250,7 @@ func TestAChangeOfAnISRIsAnsweredDifferently(t *testing.T) {
 func TestLongNamesLeaveRoomForWhatHappened(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "long", strings.Replace(deadBroker, "orders", "payments-very-long-topic-name-for-eu-central-production-v2", 1))
-	o.play(`5|~now leads\s+\S+production-v2-2,\s+3\s+replicas\s+went\s+offline|4|u|~Took the replica of \S*…\S*v2-2 on broker 3 offline|2|o|~Go to a name.*payments|enter|>Partitions`)
+	o.play(`5|~now leads\s+\S+production-v2-2,\s+3\s+replicas\s+went\s+offline|4|u|~Took replica \S*…\S*v2-2 on broker 3 offline|2|o|~Go to a name.*payments|enter|>Partitions`)
 	// The order of the rows depends on whether the findings have arrived, so the filter chooses one.
 	o.play(`/|'v2-0|enter|w|~Why[^\n]*v2-0`)
 }
@@ -257,7 +258,7 @@ func TestLongNamesLeaveRoomForWhatHappened(t *testing.T) {
 func TestKeysThatChangeNothingSayWhy(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "keys", deadBroker)
-	o.play(">Map|right|~there is nothing more on that side|>Partitions|/|'state=OfflinePartition|~try Offline")
+	o.play(">Map|right|~can't scroll any further|>Partitions|/|'state=OfflinePartition|~try Offline")
 }
 
 // A copy with the setting of the present would lose records that its original had kept.
@@ -290,7 +291,7 @@ func TestAResetMakesTheSameCopyAgain(t *testing.T) {
 	o, _ := openScenario(t, "silent", text)
 	o.play("L|~COPY.*f get broker 2|f|y|~0 topics")
 	o.onCommand(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: "event=Reelect"}})
-	o.play(`~\*1|X|~of the same moment|y|~COPY.*epoch 1.*f get broker 2.*\*1|f|y|~0 topics|L`)
+	o.play(`~\*1|X|~the moment it was taken|y|~COPY.*epoch 1.*f get broker 2.*\*1|f|y|~0 topics|L`)
 	o.until("the original", func() bool { return o.frame.Original == nil })
 	if !o.frame.View.IsQueued("orders") {
 		t.Error("the original has changed")
@@ -306,7 +307,7 @@ func TestADialogThatACopyClosesSaysSo(t *testing.T) {
 	s, f := newScreen(labFrame(), 80, 24).typed("C"), labFrame()
 	f.Original = labFrame()
 	s.setFrame(f)
-	holds(t, "the copy", s.text(), "was closed, because")
+	holds(t, "the copy", s.text(), "was closed because")
 }
 
 func TestAShutdownWithoutConsentIsNoRefusal(t *testing.T) {

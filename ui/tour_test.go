@@ -9,7 +9,7 @@ import (
 )
 
 var (
-	tourTable = regexp.MustCompile(`\| press \| and see \|\n.*\n((?:\|.*\n)+)`)
+	tourTable = regexp.MustCompile(`\| keys \| what you see \|\n.*\n((?:\|.*\n)+)`)
 	tourKey   = regexp.MustCompile("(type )?`([^`]+)`")
 	tourQuote = regexp.MustCompile(`"([^"]+)"`)
 )

@@ -41,8 +41,8 @@ func printDemos(ctx context.Context, o Options) error {
 	t.playElection()
 	t.playOutage()
 	t.print("", "")
-	t.print("", "For the dashboard, run kstate in a terminal (not TERM=dumb), without a pipe.")
-	t.print("", "For your own cluster, read-only: "+ownCluster)
+	t.print("", "To open the dashboard, run kstate in a terminal (not piped, and not with TERM=dumb).")
+	t.print("", "To watch your own cluster (read-only), run "+ownCluster)
 	return t.err
 }
 
@@ -141,7 +141,7 @@ func (t *transcript) playOutage() {
 	}
 	t.fact("Result", d.healthText())
 	if d.frame.Attention.NotPreferred > 0 {
-		t.fact("Next", "a preferred election, as in demo 2, gives the broker its leaders back")
+		t.fact("Next", "run a preferred election, as in demo 2, to move leadership back to the broker")
 	}
 }
 

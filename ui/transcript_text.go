@@ -85,7 +85,7 @@ func writeTexts(s *narration.ShownStep) (texts []string) {
 		texts = append(texts, strings.TrimPrefix(row.Text(), " "))
 	}
 	if !complete {
-		texts = append(texts, s.WriteCount()+" in all")
+		texts = append(texts, s.WriteCount()+" in total")
 	}
 	return texts
 }

@@ -14,7 +14,7 @@ func standbyText(f *model.Frame) string {
 	if f.OnStandby() && f.Past == nil && f.Controller.ID >= 0 {
 		return who + "; press M to take over"
 	}
-	return who + "; kstate knows nothing until it takes over"
+	return who + "; kstate has no data until it takes over"
 }
 
 // asObserved returns a frame with what the znodes show in place of a standby's empty memory. The findings come with
@@ -54,7 +54,7 @@ func (d *dashboard) unknown(v view) string {
 func (d *dashboard) drawUnknown(a area, v view, why string) {
 	for _, p := range d.pages() {
 		if p.view == v {
-			a = a.Pane(p.name, d.view == v, "not known")
+			a = a.Pane(p.name, d.view == v, "unknown")
 		}
 	}
 	a.PutText(warn, why)

@@ -29,7 +29,7 @@ func TestOnStandbyNothingLooksEmpty(t *testing.T) {
 		f.Controller = model.ControllerStatus{Status: model.ControllerAbsent, ID: -1, Epoch: -1}
 		s.setFrame(f)
 		s.press(keyPress("1"))
-		holds(t, "without a controller", s.text(), "There is no controller; kstate knows nothing")
+		holds(t, "without a controller", s.text(), "There is no controller; kstate has no data")
 	}
 }
 
@@ -41,5 +41,5 @@ func TestOnStandbyTheGraphsAgreeWithTheHeader(t *testing.T) {
 	holds(t, "read", newScreen(f, 60, 18).text(), "1 offline + 2 deleting", "Partitions 3 Online  3 Offline")
 
 	found.Unknown = "a znode is unreadable"
-	holds(t, "not read", newScreen(f, 60, 18).text(), "health not known", "Partitions not known")
+	holds(t, "not read", newScreen(f, 60, 18).text(), "health unknown", "Partitions unknown")
 }

@@ -20,19 +20,19 @@ type brokerList struct {
 var brokerRows = &rowKind[int32, *facts.BrokerRow]{
 	noun: "broker",
 	fields: query.Fields[*facts.BrokerRow]{
-		{Name: "text", About: "its id, state and endpoints", Text: func(b *facts.BrokerRow) string {
+		{Name: "text", About: "id, state and endpoints", Text: func(b *facts.BrokerRow) string {
 			return itoa(b.ID) + " " + words.BrokerState(b.BrokerStatus) + " " + facts.Endpoints(b)
 		}},
-		{Name: "down", About: "it is not running", Flag: func(b *facts.BrokerRow) bool { return panes.BrokerStateStyle(b.State) == bad }},
-		{Name: "broker", About: "its id", Number: func(b *facts.BrokerRow) int { return int(b.ID) }},
-		{Name: "state", About: "up, drained, shutting down or down; in the lab also killed", Text: (*facts.BrokerRow).StateText},
-		{Name: "rack", About: "its rack; - if it has none, or that is not known", Text: func(b *facts.BrokerRow) string { return cmp.Or(b.Rack, words.NotKnown) }},
-		{Name: "epoch", About: "its broker epoch", Number: func(b *facts.BrokerRow) int { return int(b.Epoch) }},
-		{Name: "leads", About: "how many partitions it leads", Number: func(b *facts.BrokerRow) int { return b.Leads }},
-		{Name: "replicas", About: "how many replicas it has", Number: func(b *facts.BrokerRow) int { return b.Replicas }},
-		{Name: "answers", About: "yes, stale, silent, unreachable, ...; - if it was not asked", Text: func(b *facts.BrokerRow) string { return cmp.Or(b.Said.Answers, words.NotKnown) }},
-		{Name: "disks", About: "how full each log directory's disk is, or failed", Text: facts.Disks},
-		{Name: "endpoints", About: "its addresses; of one that is down, the last ones", Text: facts.Endpoints},
+		{Name: "down", About: "the broker is not running", Flag: func(b *facts.BrokerRow) bool { return panes.BrokerStateStyle(b.State) == bad }},
+		{Name: "broker", About: "broker id", Number: func(b *facts.BrokerRow) int { return int(b.ID) }},
+		{Name: "state", About: "up, drained, shutting down, down or (in the lab) killed", Text: (*facts.BrokerRow).StateText},
+		{Name: "rack", About: "rack, or - if unset or unknown", Text: func(b *facts.BrokerRow) string { return cmp.Or(b.Rack, words.NotKnown) }},
+		{Name: "epoch", About: "broker epoch", Number: func(b *facts.BrokerRow) int { return int(b.Epoch) }},
+		{Name: "leads", About: "number of partitions led", Number: func(b *facts.BrokerRow) int { return b.Leads }},
+		{Name: "replicas", About: "number of replicas hosted", Number: func(b *facts.BrokerRow) int { return b.Replicas }},
+		{Name: "answers", About: "yes, stale, silent, unreachable, ...; - if not queried", Text: func(b *facts.BrokerRow) string { return cmp.Or(b.Said.Answers, words.NotKnown) }},
+		{Name: "disks", About: "disk usage for each log directory, or failed", Text: facts.Disks},
+		{Name: "endpoints", About: "addresses (last known, if the broker is down)", Text: facts.Endpoints},
 	},
 	columns: []gridColumn[*facts.BrokerRow]{{"BROKER", "broker", nil}, {"STATE", "state", (*facts.BrokerRow).StateAndRole},
 		{"RACK", "rack", nil}, {"LEADS", "leads", nil}, {"REPLICAS", "replicas", nil}, {"ANSWERS", "answers", nil}, {"DISKS", "disks", nil}, {"ENDPOINTS", "endpoints", nil}},

@@ -32,8 +32,8 @@ func (r deletionRow) stuck() bool {
 var deletionRows = &rowKind[string, deletionRow]{
 	noun: "topic",
 	fields: query.Fields[deletionRow]{
-		{Name: "topic", About: "its name", Text: func(r deletionRow) string { return r.topic }},
-		{Name: "stuck", About: "something blocks its deletion", Flag: deletionRow.stuck},
+		{Name: "topic", About: "topic name", Text: func(r deletionRow) string { return r.topic }},
+		{Name: "stuck", About: "the deletion is blocked", Flag: deletionRow.stuck},
 	},
 	source: func(f *model.Frame) rowSource[string] { return queueSource{&f.Cluster().TopicsToBeDeleted} },
 	row:    func(f *model.Frame, topic string) deletionRow { return deletionRow{topic, f} },
@@ -52,7 +52,7 @@ func (s queueSource) Before(k string) (string, bool) { return s.topics.Before(k)
 
 func (l *deletionList) keys() []binding {
 	return append(stepKeys(debuggerKey),
-		binding{Binding: bind("step it", "enter"), does: "follow the selected deletion in the Step view", footer: viewing, disabled: noRow, run: (*dashboard).followTopic})
+		binding{Binding: bind("step through", "enter"), does: "follow the selected deletion in the Step view", footer: viewing, disabled: noRow, run: (*dashboard).followTopic})
 }
 
 // isBlockedDeletion reports whether a finding is about deletions that wait.
@@ -73,13 +73,13 @@ func (d *dashboard) howToStep() string {
 	case len(fix.Act) > 0 && !slices.ContainsFunc(fix.Act, startsWork):
 		return ""
 	case f.Mode.Beside() || f.OnStandby():
-		return "To step the rest on a copy: L, then f and s."
+		return "To keep stepping on a copy, press L, then f and s."
 	case cannotAct(d, fix.Act) == "":
-		return "To step the rest: f, then s."
+		return "To keep stepping, press f, then s."
 	case d.pace.Held:
-		return "To step the rest, " + words.FixTitle(&fix.Remedy) + " now."
+		return "To keep stepping, " + words.FixTitle(&fix.Remedy) + " now."
 	}
-	return "To step the rest, pause with space; then " + words.FixTitle(&fix.Remedy) + "."
+	return "To keep stepping, press space to pause, then " + words.FixTitle(&fix.Remedy) + "."
 }
 
 func (l *deletionList) chosen(f *model.Frame) model.Subject {
@@ -138,7 +138,7 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 	info := l.titleInfo(f, len(rows), hidden)
 	switch x, ok := l.following.Deletion(now, followed); {
 	case hidden > 0 && !focused && a.W < narrowPane:
-		info = itoa(hidden) + " more: 4 twice"
+		info = itoa(hidden) + " more in Queue"
 	case hidden > 0 && !focused && l.detailed:
 		info += "; press 4 for all"
 	case hidden > 0 && !focused:
@@ -185,7 +185,7 @@ func emptyQueueText(f *model.Frame) string {
 	if a := f.Attention; a != nil && len(a.Deletions) > 0 && (f.At != nil || f.Unaware()) {
 		return model.Plural(len(a.Deletions), "request") + " not read yet."
 	}
-	return "No topic is being deleted."
+	return "No topics are being deleted."
 }
 
 // titleInfo counts the queue. shown is how many deletions have a row, and hidden how many have none.
@@ -198,7 +198,7 @@ func (l *deletionList) titleInfo(f *model.Frame, shown, hidden int) string {
 	case n > 0 || l.query != "":
 		return l.info(n)
 	case f.View == nil:
-		return "not known yet"
+		return "not loaded yet"
 	case shown == 0:
 		return "empty"
 	}

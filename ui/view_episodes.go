@@ -29,7 +29,7 @@ var episodeRows = &rowKind[int, episodeRow]{
 	fields: query.Fields[episodeRow]{
 		{Name: "text", About: "the event, its effects, and its entries", Text: episodeRow.searched},
 		{Name: "bad", About: "something failed or went offline", Flag: episodeRow.bad},
-		{Name: "broker", About: "a broker that had a part in it", One: true, Brokers: func(e episodeRow) (ids []int32) {
+		{Name: "broker", About: "a broker involved in the event", One: true, Brokers: func(e episodeRow) (ids []int32) {
 			for i := range e.Effects {
 				ids = append(ids, e.Effects[i].Brokers...)
 			}
@@ -110,7 +110,7 @@ func (l *episodeList) cells(f *model.Frame) []string {
 
 func (l *episodeList) keys() []binding {
 	return append(stepKeys(),
-		binding{Binding: bind("unfold", "enter"), does: "show the event's entries: every call, write and request", footer: viewing, disabled: noRecord, run: unfold},
+		binding{Binding: bind("expand", "enter"), does: "show the event's entries: every call, write and request", footer: viewing, disabled: noRecord, run: unfold},
 		followKey(&l.list))
 }
 
@@ -140,7 +140,7 @@ func (d *dashboard) drawEntries(a area, e episodeRow) {
 		info += ", entries were dropped"
 	}
 	if shown < kept {
-		info += "; enter unfolds"
+		info += "; enter expands"
 	}
 	a = a.Pane("Selected event's entries", false, info)
 	for y := range shown {
@@ -179,7 +179,7 @@ func (l *episodeList) draw(a area, f *model.Frame, focused bool) {
 		return canvas.Wrap(append(line{clock}, e.summary()...), a.W, len(clock.Text))
 	})
 	if f.Mode.Replays() {
-		l.drawEmpty(a, "no event was recorded")
+		l.drawEmpty(a, "no events were recorded")
 	} else {
 		l.drawEmpty(a, "none since kstate started")
 	}

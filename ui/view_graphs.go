@@ -92,7 +92,7 @@ func (d *dashboard) listMembers(x panes.GraphItem, topic string) {
 		name = x.From.Noun() + "s " + graph.EdgeText(graph.Edge(x))
 	}
 	if topic != "" {
-		name += ", of " + topic
+		name += " in " + topic
 	}
 	switch {
 	case !x.IsState():

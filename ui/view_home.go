@@ -24,7 +24,7 @@ type home struct {
 var concernRows = &rowKind[string, *model.Concern]{
 	noun: "finding",
 	fields: query.Fields[*model.Concern]{
-		{Name: "text", About: "what is wrong, and the names of all that it is about", Texts: concernTexts},
+		{Name: "text", About: "the finding's text and the names of everything affected", Texts: concernTexts},
 		{Name: "kind", About: "as in kstate audit --json", Text: func(c *model.Concern) string { return c.Kind }},
 		{Name: "severity", About: "error, warning or info", Text: func(c *model.Concern) string { return string(c.Severity) }},
 	},
@@ -61,7 +61,7 @@ func (h *home) cells(f *model.Frame) []string {
 
 func (h *home) keys() []binding {
 	return append(stepKeys(),
-		binding{Binding: bind("open", "enter"), does: "open the finding: list what it is about, explain it, or show a blocked deletion in Step; in a new lab, start the selected demo", footer: viewing,
+		binding{Binding: bind("open", "enter"), does: "open the finding's affected items, explanation or blocked deletion; in a new lab, start the selected demo", footer: viewing,
 			label: homeEnterLabel, disabled: nothingOnHome, run: homeEnter},
 		binding{Binding: bind("choose", "down", "j"), does: "move down one row", shownAs: "↑↓", footer: viewing,
 			idle: func(d *dashboard) bool { return !welcomes(d.frame) }, run: move(canvas.MoveDown)})
@@ -72,7 +72,7 @@ func homeEnterLabel(d *dashboard) string {
 		return "start"
 	}
 	if isBlockedDeletion(d.frame, d.home.concern(d.frame)) {
-		return "step it"
+		return "step through"
 	}
 	return "open"
 }
@@ -151,7 +151,7 @@ func openConcern(d *dashboard) {
 		d.followTopic()
 	case len(c.Partitions) > 1:
 		if cause := facts.CauseOf(d.frame.Attention, c); cause != c {
-			name += ", because of " + words.SubjectName(cause.About)
+			name += ", caused by " + words.SubjectName(cause.About)
 		}
 		d.listConcerned(name, func(x *model.Concern) bool { return x.Key == c.Key })
 	case len(c.Topics) > 1:

@@ -102,6 +102,6 @@ func (h *home) drawFindings(a area, f *model.Frame, focused bool) {
 }
 
 func (h *home) drawSummary(a area, f *model.Frame, focused bool) {
-	a = a.Title("Summary", focused, "of the whole log, the present first")
+	a = a.Title("Summary", focused, "whole log, current problems first")
 	h.summary.Draw(a, panes.SummaryLines(f.Summary, a.W))
 }

@@ -19,18 +19,18 @@ const stepBackKey = "b"
 
 func (v *inspectView) keys() []binding {
 	return []binding{
-		{Binding: bind("step", "s"), does: "take the next step; in control mode, only Step takes one that cannot be undone",
+		{Binding: bind("step", "s"), does: "take the next step; in control mode, irreversible steps must be taken in the Step view",
 			steps: true, group: runGroup, footer: stepping, disabled: cannotStepForward, run: func(d *dashboard) { d.stepForward(d.stepSize) }},
-		{Binding: bind("step back", stepBackKey), does: "step back through the history; the cluster is not affected",
+		{Binding: bind("step back", stepBackKey), does: "step back through the history without affecting the cluster",
 			steps: true, group: runGroup, footer: stepping, run: func(d *dashboard) { d.stepBack(d.stepSize) }},
-		{Binding: bind("next change", "n"), does: "go to the next row that the last step has changed", footer: viewing,
+		{Binding: bind("next change", "n"), does: "go to the next row changed by the last step", footer: viewing,
 			shownAs: "n", disabled: nothingChanged, run: func(*dashboard) { v.NextChange() }},
 		{Binding: bind("find", "/"), does: "find a variable, topic, partition, broker or path", footer: viewing, run: (*dashboard).openPrompt},
-		{Binding: bind("open", "right", "l"), does: "open the row, or go to its first child", run: move(canvas.MoveRight)},
-		{Binding: bind("close", "left", "h"), does: "close the row, or go to its parent", run: move(canvas.MoveLeft)},
-		{Binding: bind("details", "enter"), does: "open the row; then move between the tree and the details, to scroll them",
+		{Binding: bind("open", "right", "l"), does: "expand the row or go to its first child", run: move(canvas.MoveRight)},
+		{Binding: bind("close", "left", "h"), does: "collapse the row or go to its parent", run: move(canvas.MoveLeft)},
+		{Binding: bind("details", "enter"), does: "expand the row, then switch focus between the tree and the details",
 			footer: viewing, label: inspectEnterLabel, run: func(*dashboard) { v.Enter() }},
-		{Binding: bind("why", "w"), does: "explain the selected topic, partition, replica or broker; on other rows, the topic that is being deleted, or the controller",
+		{Binding: bind("why", "w"), does: "explain the selected topic, partition, replica or broker (default: the topic being deleted, or the controller)",
 			footer: changing, run: (*dashboard).explain},
 		{Binding: bind("copy", "y"), does: "copy the row's name, path, data or details", footer: changing, run: open(newCopy)},
 	}
@@ -48,7 +48,7 @@ func inspectEnterLabel(d *dashboard) string {
 
 func nothingChanged(d *dashboard) string {
 	if !d.inspector.HasChanges() {
-		return "no row is marked as changed"
+		return "no rows are marked as changed"
 	}
 	return ""
 }

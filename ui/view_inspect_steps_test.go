@@ -313,7 +313,7 @@ func (s *randomStepper) checkCursor(want statetree.ID, now rowValues) {
 		}
 	}
 	_, exists := now[want]
-	absent := "not there"
+	absent := "absent"
 	if want.Parent().IsGroup() {
 		absent = "not in this group"
 	}

@@ -92,7 +92,7 @@ func TestInspectNeverStepsByArrows(t *testing.T) {
 		t.Errorf("it sends %#v", s.commands)
 	}
 	holds(t, "the keys", s.text(), "s step", "b step back", "/ find", "n next change")
-	holds(t, "the help", s.typed("?").text(), "→ l    open the row")
+	holds(t, "the help", s.typed("?").text(), "→ l    expand the row")
 }
 
 func TestInspectChangesNothingForAZnodeOrAVanishedRow(t *testing.T) {
@@ -165,7 +165,7 @@ func TestInspectErasesNothingInControlMode(t *testing.T) {
 				}
 			}
 			s := newScreen(f, 80, 24).typed("6", "s")
-			holds(t, name, s.text(), "[6 Inspect]", "take it in Step")
+			holds(t, name, s.text(), "[6 Inspect]", "go to Step")
 			s.typed("4").draw()
 			time.Sleep(deliberateGap)
 			if s.typed("right").given() != model.Command(model.StepBy{Grain: model.EffectGrain, Position: f.Position}) {
@@ -194,13 +194,13 @@ func TestInspectOfABlockedDeletion(t *testing.T) {
 	text, _ := script.Text("deletion-dead-broker")
 	o, _ := openScenario(t, "blocked", text)
 	o.resize(120, 50)
-	o.play("6|~topicsIneligibleForDeletion +orders|~f starts it|f|~[Ss]tart broker 3|esc")
+	o.play("6|~topicsIneligibleForDeletion +orders|~f to start it|f|~[Ss]tart broker 3|esc")
 	o.play("down|down|down|down|~orders-0 on broker 3 +[^│]*Offline|w|~Fix: start broker 3|esc")
 	o.play("/|'isDeleteTopicEnabled|enter|~delete.topic.enable +true|esc")
 	o.play("/|'zkClient|enter|~children of /admin/delete_topics +TopicDeletion|esc")
 	o.play("/|'broker 1|enter|~Log directories.*/lab/broker-1/0|esc")
 	o.play("/|'orders|enter|~─ Topic orders.*ineligible [^│]*yes: |w|~Fix: start broker 3|w|~─ Topic orders|esc")
-	o.play("3|~─ Broker 3|enter|~It is not in liveBrokers")
+	o.play("3|~─ Broker 3|enter|~Not in liveBrokers")
 }
 
 func TestStepShowsTheChangesWhereItHasRoom(t *testing.T) {
@@ -221,8 +221,8 @@ func TestInspectKeepsNextChangeInTheFooter(t *testing.T) {
 func TestFirstDemoLeadsThroughInspect(t *testing.T) {
 	t.Parallel()
 	o := plainLab(t)
-	o.play("~enter start|enter|~Demo 1 of 3: press s|s|~until the topic is gone.*Next ═  Take 3 partitions offline")
-	o.play("right|~Last ━  Took 3 partitions|right|~until the topic is gone.*Next ═  Take 9 replicas")
+	o.play("~enter start|enter|~Demo 1 of 3: press s|s|~until the topic is deleted.*Next ═  Take 3 partitions offline")
+	o.play("right|~Last ━  Took 3 partitions|right|~until the topic is deleted.*Next ═  Take 9 replicas")
 	o.play("right|~or 6 to inspect|6|~press s for the next step.*9 replicas +OnlineReplica → OfflineReplica")
-	o.play("space|~press 4.*orders is deleted|4|~press enter for the next demo")
+	o.play("space|~press 4.*orders was deleted|4|~press enter for the next demo")
 }

@@ -24,8 +24,8 @@ const replicasColumn = 6
 var partitionRows = &rowKind[model.TopicPartition, query.Partition]{
 	noun: "partition",
 	fields: slices.Concat(query.Partitions, query.Fields[query.Partition]{
-		{Name: "serves", About: "yes, no, no acks=all or refuses, with ? if that is not known; only in the dashboard", Text: facts.Serves},
-		{Name: "notes", About: "the last column; only in the dashboard", Text: facts.PartitionNotes}}),
+		{Name: "serves", About: "yes, no, no acks=all or refuses, with ? if unknown (dashboard only)", Text: facts.Serves},
+		{Name: "notes", About: "the NOTES column (dashboard only)", Text: facts.PartitionNotes}}),
 	columns: []gridColumn[query.Partition]{{"PARTITION", "name", nil}, {"STATE", "state", nil}, {"SERVES", "serves", nil},
 		{"LEADER", "leader", func(p query.Partition) string { return words.NumberIf(p.Leadership != nil, p.Leader()) }},
 		{"EPOCH", "epoch", facts.LeaderEpoch}, {"ISR", "isr", nil}, replicasColumn: {"REPLICAS", "replicas", nil}, {"NOTES", "notes", nil}},

@@ -45,7 +45,7 @@ func followKey(l *list[int]) binding {
 
 func noRecord(d *dashboard) string {
 	if d.view.(searchable).cells(d.frame) == nil {
-		return "there is nothing in this list"
+		return "this list is empty"
 	}
 	return ""
 }

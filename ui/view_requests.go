@@ -47,10 +47,10 @@ var requestRows = &rowKind[int, requestRow]{
 	noun: "broker",
 	fields: query.Fields[requestRow]{
 		{Name: "text", About: "the request", Text: requestRow.text},
-		{Name: "bad", About: "the broker is not connected, or does not answer", Flag: func(r requestRow) bool { return r.bad }},
-		{Name: "broker", About: "who gets it; -1 for all", Number: requestRow.broker},
-		{Name: "queued", About: "how many requests wait", Number: func(r requestRow) int { return cmp.Or(r.channel, &model.Channel{}).Depth }},
-		{Name: "sent", About: "how many there have been", Number: func(r requestRow) int { return int(cmp.Or(r.channel, &model.Channel{}).Sent) }},
+		{Name: "bad", About: "the broker is disconnected or not responding", Flag: func(r requestRow) bool { return r.bad }},
+		{Name: "broker", About: "the recipient, or -1 for all brokers", Number: requestRow.broker},
+		{Name: "queued", About: "number of queued requests", Number: func(r requestRow) int { return cmp.Or(r.channel, &model.Channel{}).Depth }},
+		{Name: "sent", About: "number of requests sent", Number: func(r requestRow) int { return int(cmp.Or(r.channel, &model.Channel{}).Sent) }},
 	},
 	source: func(f *model.Frame) rowSource[int] {
 		return numbers{0, len(f.Channels) + 1 + len(cmp.Or(f.Open, &model.OpenRequests{}).Entries)}
@@ -72,9 +72,9 @@ func requestAt(f *model.Frame, i int) requestRow {
 	case f.Open == nil:
 		return requestRow{heading: span{faint, "no open request batch"}}
 	case f.Open.Total == model.NotKept:
-		return requestRow{heading: span{faint, "the open request batch of this moment was not kept"}}
+		return requestRow{heading: span{faint, "the open request batch was not recorded for this moment"}}
 	}
-	text := fmt.Sprintf("request batch of %s: %d entries", f.Open.Machine, f.Open.Total)
+	text := fmt.Sprintf("request batch for %s: %d entries", f.Open.Machine, f.Open.Total)
 	if n := len(f.Open.Entries); n < f.Open.Total {
 		text += ", the first " + itoa(n)
 	}

@@ -26,9 +26,9 @@ type graphs struct {
 
 func (g *graphs) keys() []binding {
 	return append(stepKeys(debuggerKey),
-		binding{Binding: bind("details", "enter"), does: "open the whole step, or list the members of the selected state or edge", footer: viewing,
+		binding{Binding: bind("details", "enter"), does: "show the step in full, or list what is in the selected state or edge", footer: viewing,
 			label: graphsEnterLabel, disabled: noStep, run: graphsEnter},
-		binding{Binding: bind("states", "down", "j"), does: "select the next state or edge, which says what it means", shownAs: "↑↓", footer: changing, run: move(canvas.MoveDown)})
+		binding{Binding: bind("states", "down", "j"), does: "select the next state or edge and show what it means", shownAs: "↑↓", footer: changing, run: move(canvas.MoveDown)})
 }
 
 func (g *graphs) hasSelection() bool { return g.selected != panes.GraphItem{} }
@@ -99,7 +99,8 @@ func (g *graphs) draw(a area, f *model.Frame, focused bool) {
 	})
 }
 
-var followTopicKey = binding{Binding: bind("follow", "J"), does: "follow a topic in the Step view: the selected one, or there the next one in the deletion queue",
+var followTopicKey = binding{Binding: bind("follow", "J"), does: "follow the selected topic in the Step view; in Step, follow the next " +
+	"topic in the deletion queue",
 	disabled: nothingToFollow, run: (*dashboard).followTopic}
 
 // topicToFollow is the selected one, or the next one in the queue.
@@ -115,7 +116,7 @@ func (d *dashboard) topicToFollow() string {
 
 func nothingToFollow(d *dashboard) string {
 	if d.topicToFollow() == "" {
-		return "select a topic first; 2 lists them"
+		return "select a topic first; press 2 to list them"
 	}
 	return ""
 }
@@ -144,7 +145,7 @@ func (d *dashboard) election() *story.Election { return d.following.Election(d.f
 func newChoices(d *dashboard) dialog {
 	const noteWidth = len("  leader 1001 → 1002")
 	e, names := d.election(), min(menuWidth, d.w-frameWidth)-itemIndent-noteWidth
-	m := &menu{name: "Partitions of this election", yes: "explain", looks: true}
+	m := &menu{name: "Partitions in this election", yes: "explain", looks: true}
 	for _, effect := range panes.ListedOutcomes {
 		list := slices.Clone(e.Choices[effect])
 		if len(list) == 0 {
@@ -152,7 +153,7 @@ func newChoices(d *dashboard) dialog {
 		}
 		heading := panes.OutcomeText(e, effect, e.Tally[effect])
 		if len(list) < e.Tally[effect] {
-			heading += "; these are the first " + itoa(len(list)) + ", and the log (v) has all"
+			heading += "; showing the first " + itoa(len(list)) + "; see the log (v) for the rest"
 		}
 		m.head(heading)
 		slices.SortStableFunc(list, func(a, b story.Choice) int { return model.InternalLast(a.Topic, b.Topic) })

@@ -45,35 +45,35 @@ var electionCases = []struct {
 	begin func(*stage)
 	shown []string
 }{
-	{"offline", func(s *stage) { s.kill(3) }, []string{"Broker 3 went down", "Election of orders-0 ─ OfflinePartitionLeaderElectionStrategy",
-		"broker 3  down", "► broker 1  the first replica that is up and in sync", "broker 2  in sync, but later in the order",
-		"Next ═  Elect broker 1 for orders-0 (strategy: offline)", "brokers 1, 2 and 4 are told."}},
+	{"offline", func(s *stage) { s.kill(3) }, []string{"Broker 3 went down", "Election for orders-0 ─ OfflinePartitionLeaderElectionStrategy",
+		"broker 3  down", "► broker 1  first live, in-sync replica", "broker 2  in sync, but listed later",
+		"Next ═  Elect broker 1 for orders-0 (strategy: offline)", "notifies brokers 1, 2 and 4."}},
 	{"preferred", func(s *stage) {
 		s.kill(3).rest()
 		s.start(3).rest()
 		s.catchUp().rest()
 		s.elect(model.PreferredStrategy, model.TP("orders", 0))
-	}, []string{"► broker 3  the preferred (first) replica", "broker 1  the leader so far, but not the preferred replica",
+	}, []string{"► broker 3  preferred (first) replica", "broker 1  incumbent leader, but not the preferred replica",
 		"PreferredReplicaPartitionLeaderElectionStrategy", "broker 2  not the preferred replica", "Elect broker 3 for orders-0 (strategy: preferred)"}},
 	{"unclean", func(s *stage) {
 		s.kill(1).kill(2).rest()
 		s.kill(3).rest()
 		s.start(1).start(2).rest()
 		s.elect(model.OfflineUncleanStrategy, model.TP("orders", 0))
-	}, []string{"broker 3  down, although it is in the ISR", "► broker 1  the first that is up, but NOT in sync", "broker 2  not in sync either",
-		"Elect broker 1 for orders-0 (strategy: unclean)", "NO WAY BACK  Records can be lost; brokers 1, 2 and 4 are told."}},
+	}, []string{"broker 3  down (still in the ISR)", "► broker 1  first live replica, NOT in sync", "broker 2  also not in sync",
+		"Elect broker 1 for orders-0 (strategy: unclean)", "NO WAY BACK  Records can be lost. Notifies brokers 1, 2 and 4."}},
 	{"no candidate", func(s *stage) {
 		s.kill(1).kill(2).rest()
 		s.start(1).rest()
 		s.kill(3)
-	}, []string{"no eligible leader, so nothing is written", "broker 1  up, but not in sync, and an unclean election is not allowed", "broker 2  down",
-		"Find no eligible leader for orders-0 (strategy: offline)", "Nothing is written"}},
+	}, []string{"no eligible leader, so nothing is written", "broker 1  up but not in sync; unclean election is not allowed", "broker 2  down",
+		"No eligible leader for orders-0 (strategy: offline)", "Nothing is written"}},
 	{"controlled shutdown", func(s *stage) { s.shutDown(3) }, []string{"broker 3  shutting down", "ControlledShutdownPartitionLeaderElectionStrategy",
-		"Broker 3 shuts down", "► broker 1  the first replica that is in sync and not shutting down", "Elect broker 1 for orders-0 (strategy: controlled shutdown)"}},
+		"Broker 3 shutdown", "► broker 1  first in-sync replica that isn't shutting down", "Elect broker 1 for orders-0 (strategy: controlled shutdown)"}},
 	{"reassignment", func(s *stage) {
 		move := model.ReassignmentTarget{TopicPartition: model.TP("orders", 0), Target: []int32{2, 1}}
 		s.Push(&model.Asked{ID: 100, Request: &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{move}}})
-	}, []string{"► broker 2  the first target replica", "ReassignPartitionLeaderElectionStrategy", "Elect broker 2 for orders-0 (strategy: reassignment)"}},
+	}, []string{"► broker 2  first live, in-sync target replica", "ReassignPartitionLeaderElectionStrategy", "Elect broker 2 for orders-0 (strategy: reassignment)"}},
 }
 
 // Before its write, each election says who will lead and why not the others.
@@ -91,7 +91,7 @@ func TestEachElectionHasItsStory(t *testing.T) {
 			}
 			fmt.Fprintln(&all, text)
 		}
-		holds(t, c.name+", in the smallest terminal", newScreen(f, minWidth, minHeight).typed("4").text(), "Election of orders-0", "broker 1 ", "Next ═  ", " orders-0 (strategy: ")
+		holds(t, c.name+", in the smallest terminal", newScreen(f, minWidth, minHeight).typed("4").text(), "Election for orders-0", "broker 1 ", "Next ═  ", " orders-0 (strategy: ")
 		s.engine.Close()
 	}
 	golden(t, "election_steps", all.String())
@@ -112,7 +112,7 @@ func TestAfterTheWriteTheScreenSaysSo(t *testing.T) {
 	sends := func(at model.Step) bool { _, ok := at.(*model.Send); return ok }
 	offline := func(at model.Step) bool { _, ok := at.(*model.MoveReplica); return ok }
 	s.kill(3)
-	holds(t, "the transition", at(online, "4"), "Finish the election of orders-0 (already written to ZooKeeper).", "Brokers 1, 2 and 4 are told.")
+	holds(t, "the transition", at(online, "4"), "Finish the election for orders-0 (already written to ZooKeeper).", "Notifies brokers 1, 2 and 4.")
 	holds(t, "by transitions", at(online, "4", "u"), "Set orders-0 online (already written to ZooKeeper)")
 	holds(t, "in another view", at(online, "2"), "(already written")
 	holds(t, "its details", at(online, "4", "enter"), "already written to ZooKeeper")
@@ -122,35 +122,35 @@ func TestAfterTheWriteTheScreenSaysSo(t *testing.T) {
 	}
 	s.rest()
 	s.kill(2)
-	holds(t, "before the write of an ISR", at(isWrite, "4"), "Next ═  Take the replica of orders-0 on broker 2 offline: the broker is down.", "Broker 2 leaves 1 ISR in ZooKeeper")
+	holds(t, "before the write of an ISR", at(isWrite, "4"), "Next ═  Take replica orders-0 on broker 2 offline: the broker is down.", "Drops broker 2 from 1 ISR in ZooKeeper")
 	holds(t, "after it", at(offline, "4"), "on broker 2 offline (already written")
 }
 
 func TestALargeElectionIsCountedByOutcome(t *testing.T) {
 	f := productionStage(t).kill(5).atElection().frame()
 	screen := newScreen(f, 80, 24).typed("4")
-	holds(t, "the counts", screen.text(), "Election of 98 partitions",
+	holds(t, "the counts", screen.text(), "Election for 98 partitions",
 		"Elect leaders for 96 partitions; no eligible leader for 2 more.", "broker 5  down")
 	golden(t, "election_production", screen.text()+"\n"+newScreen(f, 120, 36).typed("4").text())
 	holds(t, "the bars", newScreen(f, 200, 58).typed("4").text(), "broker 5   98 →   0   -98", "and 93 more: 93 get a new leader", "► next leader")
-	holds(t, "the list", screen.typed("enter", "enter").text(), "2 have no in-sync replica up", "96 get a new leader", "leader 5 → 6")
-	holds(t, "another partition", screen.typed("enter").text(), "no eligible leader, so nothing is written", "broker 5  down, although it is in the ISR")
-	holds(t, "one that was only counted", screen.typed("enter", "enter", "end", "enter").text(), "__transaction_state-44: leader", "the first replica that is up and in sync")
+	holds(t, "the list", screen.typed("enter", "enter").text(), "2 have no live in-sync replica", "96 get a new leader", "leader 5 → 6")
+	holds(t, "another partition", screen.typed("enter").text(), "no eligible leader, so nothing is written", "broker 5  down (still in the ISR)")
+	holds(t, "one that was only counted", screen.typed("enter", "enter", "end", "enter").text(), "__transaction_state-44: leader", "first live, in-sync replica")
 }
 
 // The winner of the last election may be the broker that has just died.
 func TestAnElectionGivesWayToTheNextFailure(t *testing.T) {
 	s := ordersStage([]int32{3, 1, 2})
 	defer s.engine.Close()
-	holds(t, "at rest", newScreen(s.kill(3).run(nil), 80, 24).typed("4").text(), "Broker 3 went down ─ 18:36:04", "Election of orders-0 ─ OfflinePartition")
+	holds(t, "at rest", newScreen(s.kill(3).run(nil), 80, 24).typed("4").text(), "Broker 3 went down ─ 18:36:04", "Election for orders-0 ─ OfflinePartition")
 	s.kill(1).takeUntil(func(at model.Step) bool { _, ok := at.(*model.Link); return ok })
-	if text := newScreen(s.frame(), 80, 24).typed("4").text(); strings.Contains(text, "Election of") || strings.Contains(text, "Deletion queue") {
+	if text := newScreen(s.frame(), 80, 24).typed("4").text(); strings.Contains(text, "Election for") || strings.Contains(text, "Deletion queue") {
 		t.Errorf("in the next event:\n%s", text)
 	}
 }
 
 func TestACleanElectionNamesWhatStaysOffline(t *testing.T) {
-	holds(t, "preferred", newScreen(onlyUncleanHelps(), 80, 24).typed("V", "1").previewed().text(), "orders-0 stays offline", "(press 3)")
+	holds(t, "preferred", newScreen(onlyUncleanHelps(), 80, 24).typed("V", "1").previewed().text(), "orders-0 will stay offline", "(press 3)")
 }
 
 // A deletion that waits heads the view only until there is something else to step through, or if the operator asks.
@@ -161,7 +161,7 @@ func TestABlockedDeletionGivesWayToTheNextRequest(t *testing.T) {
 	screen := newScreen(s.deleteTopic("clicks").run(nil), 80, 24).typed("4")
 	holds(t, "at rest", screen.text(), "Deletion queue", "► clicks")
 	screen.setFrame(s.kill(1).atElection().frame())
-	holds(t, "after a death", screen.text(), "Broker 1 went down", "Election of 3 partitions")
+	holds(t, "after a death", screen.text(), "Broker 1 went down", "Election for 3 partitions")
 	screen.setFrame(s.run(nil))
 	holds(t, "at its end", screen.text(), "Broker 1 went down")
 	screen.typed("J").setFrame(s.kill(2).atElection().frame())
@@ -173,7 +173,7 @@ func TestABrokerThatIsCutOffIsNotCalledTold(t *testing.T) {
 	defer s.engine.Close()
 	f := s.kill(3).run(nil)
 	f.Channels = []model.Channel{{Broker: 1, Depth: 1}, {Broker: 2, Connected: true, Depth: 1}}
-	holds(t, "the stages", newScreen(f, 80, 24).typed("4").text(), "● no answer from broker 1")
+	holds(t, "the stages", newScreen(f, 80, 24).typed("4").text(), "● no response from broker 1")
 }
 
 func TestAPaneWithoutRoomForAPartitionIsLeftOut(t *testing.T) {
@@ -182,7 +182,7 @@ func TestAPaneWithoutRoomForAPartitionIsLeftOut(t *testing.T) {
 	f := s.kill(1).atElection().frame()
 	for h := minHeight; h < 45; h++ {
 		text := newScreen(f, 120, h).typed("4").text()
-		if _, list, shown := strings.Cut(text, "Partitions of this election"); shown && strings.Contains(strings.Split(list, "\n")[1], " more ") {
+		if _, list, shown := strings.Cut(text, "Partitions in this election"); shown && strings.Contains(strings.Split(list, "\n")[1], " more ") {
 			t.Errorf("%d rows:\n%s", h, text)
 		}
 	}
@@ -202,8 +202,8 @@ func TestAnObserverGoesBackToAnElection(t *testing.T) {
 		o.play("~1 topic|4")
 		o.until("that the controller is followed", func() bool { return o.frame.Following.On })
 		live.Session().Do(model.KillBroker{Broker: 3})
-		o.play(`~Election of orders-0 ─ OfflinePartition.*► broker 1  the first replica`)
-		o.play(`left|~Next ═  Take the replica|left|~● electing leaders.*broker 3  down.*Next ═  Elect broker 1 for orders-0 \(strategy: offline\)`)
+		o.play(`~Election for orders-0 ─ OfflinePartition.*► broker 1  first live`)
+		o.play(`left|~Next ═  Take replica|left|~● electing leaders.*broker 3  down.*Next ═  Elect broker 1 for orders-0 \(strategy: offline\)`)
 		return nil
 	})
 	if err != nil {

@@ -31,9 +31,9 @@ func TestEnginePanesOfADeletion(t *testing.T) {
 	o.play(strings.Repeat("right|", 5) + "~Writes ─ 10 znodes.*delete /brokers/topics/orders .*delete /config/topics/orders.*delete /admin/delete_topics/orders")
 	const paths = " /brokers/topics/orders,.*/config/topics/orders, /admin/delete_topics/orders"
 	o.resize(80, 25) // the scenario takes a row
-	o.play("~The next step deletes" + paths + "|right|~The last step deleted" + paths)
+	o.play("~The next step will delete" + paths + "|right|~The last step deleted" + paths)
 	o.resize(120, 36)
-	o.play("~Wrote ─ 10 znodes.*orders is deleted")
+	o.play("~Wrote ─ 10 znodes.*orders was deleted")
 }
 
 func TestEnginePanesNameTheLastZnodesOfALargeTopic(t *testing.T) {
@@ -84,16 +84,16 @@ func TestBlockedDeletionIsSteppedFromItsFinding(t *testing.T) {
 	text, _ := script.Text("deletion-dead-broker")
 	_, l := openScenario(t, "live", text)
 	observeLab(t, l, func(o *operator) {
-		o.play(`~deletion of orders waits|end|~enter step it|enter|~4 Step\].*To step the rest on a copy: L, then f and s`)
-		o.play(`L|~COPY.*\? of \d.*Logs may be gone already.*To step the rest: f, then s`)
+		o.play(`~deletion of orders is waiting|end|~enter step through|enter|~4 Step\].*To keep stepping on a copy, press L, then f and s`)
+		o.play(`L|~COPY.*\? of \d.*Logs may already be gone.*To keep stepping, press f, then s`)
 		if strings.Contains(o.text(), "no data loss") {
 			t.Errorf("the logs are gone:\n%s", o.text())
 		}
 		o.play("f|s")
-		for o.awaitStop(); !strings.Contains(o.text(), "Remove the znodes"); o.awaitStop() {
+		for o.awaitStop(); !strings.Contains(o.text(), "Remove znodes"); o.awaitStop() {
 			o.typed("right")
 		}
-		o.play("right|idle|~orders is deleted")
+		o.play("right|idle|~orders was deleted")
 	})
 }
 

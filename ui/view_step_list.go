@@ -20,7 +20,7 @@ func (d *dashboard) drawSteps(a area) {
 	f, s := d.frame, d.following.Story()
 	of := s.Topic
 	if canvas.Width("─ Steps ─  ─"+of) > a.W {
-		of = "of this topic"
+		of = "for this topic"
 	}
 	first := 0
 	if r := d.request(); r != nil && r.Kind != story.OtherWork && s.Topic == "" {
@@ -36,7 +36,7 @@ func (d *dashboard) drawSteps(a area) {
 		n++
 	}
 	if r := d.request(); n == first && r != nil && r.What != "" && f.Mode.Beside() {
-		a.Put(3, 0, faint, "kstate sees only their results")
+		a.Put(3, 0, faint, "kstate can only see their results")
 	} else if n == first {
 		a.Put(3, 0, faint, "none so far")
 	}

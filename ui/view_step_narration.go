@@ -35,20 +35,20 @@ func (d *dashboard) deletionOutcome() line {
 	name := x.Topic
 	switch {
 	case !ok && d.following.Vanished(f):
-		return line{{good, d.following.Topic() + " is deleted"}}
+		return line{{good, d.following.Topic() + " was deleted"}}
 	case !ok && d.following.Topic() != "" && f.View != nil && !f.Unaware() && !f.View.KnowsTopic(d.following.Topic()):
 		return line{{plain, "there is no topic " + d.following.Topic() + " at this moment"}}
 	case !ok:
 		return nil
 	case x.Stage == story.Deleted:
-		return line{{good, name + " is deleted"}}
+		return line{{good, name + " was deleted"}}
 	case x.Waits == nil:
 		return nil
 	}
-	text := name + " waits for " + words.BlockersText(x.Waits)
+	text := name + " is waiting for " + words.BlockersText(x.Waits)
 	isStepped := f.Stepped != nil && slices.Contains(f.Stepped.Withdrawal.Deletions, x.Topic)
 	if f.Mode == model.ControlMode && f.Past == nil && !isStepped {
-		text += ", and is then deleted without a key"
+		text += ", then will be deleted automatically"
 	}
 	return append(line{{warn, text}}, fixHint(d, x.Topic)...)
 }
@@ -64,25 +64,25 @@ func fixHint(d *dashboard, topic string) line {
 		_, start := c.(model.StartBroker)
 		starts = starts && start
 	}
-	words := " shows the fix"
+	words := " to see the fix"
 	if starts && len(x.Act) > 1 {
-		words = " starts them"
+		words = " to start them"
 	} else if starts && len(d.frame.Attention.Deletions[topic].Waits.Brokers) == 1 {
-		words = " starts it"
+		words = " to start it"
 	}
-	return line{{plain, "; "}, {keyName, "f"}, {plain, words}}
+	return line{{plain, " ("}, {keyName, "f"}, {plain, words + ")"}}
 }
 
 // wayBack says where to see what Kafka's own controller did. Its steps are not inferred for a change of leaders.
 func (d *dashboard) wayBack() string {
 	if last := d.narrator().LastPhase(d.following.Story()); !last.Exists() && last.Edges == nil {
-		return "5 lists what has happened"
+		return "5 lists past events"
 	}
 	key := d.canvas.KeyNames("←")
 	if d.showsInspect() {
 		key = stepBackKey
 	}
-	return key + " goes back through what the controller did"
+	return key + " steps back through the controller's history"
 }
 
 // drawNarration says the steps in sentences. A selected state or edge takes the place of what comes of them.
@@ -112,7 +112,7 @@ func (d *dashboard) drawNarration(a area) {
 	case f.OnStandby():
 		idle = standbyText(f) + "."
 	case narrator.AwaitedText() != "":
-		idle = "Nothing yet: the controller waits " + narrator.AwaitedText() + "."
+		idle = "Nothing yet: the controller is waiting " + narrator.AwaitedText() + "."
 	}
 	row(0, lastEdge, "Last ━", sentence(narrator.LastSentence(), "No step yet."))
 	row(1, nextEdge, "Next ═", sentence(next, idle))
@@ -140,9 +140,9 @@ func (d *dashboard) drawNarration(a area) {
 
 // transactionWarning says what comes of the step that makes real brokers forget a topic, in w columns if it can.
 func transactionWarning(w int) line {
-	l := line{{plain, "Clients can no longer read or write. "}, {bad, narration.TransactionRisk}}
+	l := line{{plain, "Clients won't be able to read or write. "}, {bad, narration.TransactionRisk}}
 	if canvas.Width(l.Text()) > w {
-		return line{{plain, "Clients lose access; "}, {bad, "open transactions can get the wrong outcome."}}
+		return line{{plain, "Clients will lose access; "}, {bad, "open transactions may get the wrong outcome."}}
 	}
 	return l
 }

@@ -34,16 +34,16 @@ func TestEachRequestHasItsStory(t *testing.T) {
 			"Make broker 2 the leader of orders-0", []string{"reordering replicas", "electing leaders"},
 			[]string{"Put broker 2 first for orders-0: replicas 1,2,3 → 2,1,3.", "► next leader", "◇ former leader", "broker 2  0 → 1  +1"}},
 		{model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}}, "Drain broker 1", []string{"reordering replicas", "electing leaders"},
-			[]string{"reordering replicas: 0 of 2", "Reorder the replicas of 2 partitions.", "Elect leaders for 2 partitions (strategy: preferred).", "broker 1  2 → 0  -2"}},
+			[]string{"reordering replicas: 0 of 2", "Reorder replicas for 2 partitions.", "Elect leaders for 2 partitions (strategy: preferred).", "broker 1  2 → 0  -2"}},
 		{model.MoveLeaders{Goal: model.BalanceLeaders}, "Balance the leaders of all partitions", []string{"reordering replicas", "electing leaders"}, []string{"● new leader"}},
 		{model.Reassign{TopicPartition: first, Target: []int32{4, 2, 3}}, "Move orders-0 to brokers 4, 2 and 3",
 			[]string{"adding replicas", "switching over", "removing old replicas"},
-			[]string{"Add broker 4 to orders-0, to replace broker 1.", "✓ logs copied", "▾ being removed",
-				"Remove broker 1 from orders-0: its replicas are 4,2,3."}},
+			[]string{"Add broker 4 to orders-0 to replace broker 1.", "✓ logs copied", "▾ being removed",
+				"Remove broker 1 from orders-0, leaving replicas 4,2,3."}},
 		{model.Sequence{Commands: []model.Command{model.KillBroker{Broker: 1}, model.ExpireSession{Broker: 1}}}, "Broker 1 went down",
-			[]string{"taking its partitions offline", "electing leaders", "taking its replicas offline"},
+			[]string{"taking partitions offline", "electing leaders", "taking replicas offline"},
 			[]string{"Take 2 partitions offline: the leader is down.", "◆ former leader"}},
-		{model.ShutDownBroker{Broker: 3}, "Broker 3 shuts down", []string{"electing leaders", "letting it stop", "taking its replicas offline"},
+		{model.ShutDownBroker{Broker: 3}, "Broker 3 shutdown", []string{"electing leaders", "awaiting exit", "taking replicas offline"},
 			[]string{"Tell broker 3 to stop 2 replicas.", "Broker 3 leaves 2 ISRs in ZooKeeper", "✓ no leader change"}},
 	} {
 		t.Run(c.title, func(t *testing.T) {
@@ -85,15 +85,15 @@ func TestEachRequestHasItsStory(t *testing.T) {
 func TestADrainIsSteppedByItsStages(t *testing.T) {
 	t.Parallel()
 	const (
-		beforeReorders = `~Next ═  Reorder the replicas of 10 partitions\.`
-		beforeElection = `~Last ━  Reordered the replicas of 10 partitions\..*Next ═  Elect leaders for 10 partitions`
+		beforeReorders = `~Next ═  Reorder replicas for 10 partitions\.`
+		beforeElection = `~Last ━  Reordered replicas for 10 partitions\..*Next ═  Elect leaders for 10 partitions`
 	)
 	o, _ := openScenario(t, "drain", "brokers 3\ntopic orders 30x3\nstart:\n wait idle\n")
 	o.play("4|idle|space|~PAUSED")
 	o.onCommand(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}})
 	o.play("~Next ═  Handle|right|" + beforeReorders + "|right|" + beforeElection)
 	o.play("left|" + beforeReorders + "|right|" + beforeElection)
-	o.play("left|" + beforeReorders + "|u|u|right|~Last ━  Wrote the assignment of orders|u|u")
+	o.play("left|" + beforeReorders + "|u|u|right|~Last ━  Wrote the assignment for orders|u|u")
 }
 
 // A step that has begun in the middle of the reorders says how many are left, and takes no work that came meanwhile.
@@ -103,9 +103,9 @@ func TestReordersEndBeforeOtherWork(t *testing.T) {
 	o.play("4|idle|space|~PAUSED")
 	o.onCommand(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}})
 	o.play("~Next ═  Handle|right|~Next ═  Reorder|u|u|right|~Last ━  Wrote the assignment|u|u|right")
-	o.play("~Next ═  Finish reordering the replicas of 10 partitions")
+	o.play("~Next ═  Finish reordering replicas for 10 partitions")
 	l.Session().Do(model.Reassign{TopicPartition: model.TP("clicks", 0), Target: []int32{3, 2}})
-	o.play("right|~Last ━  Reordered the replicas of 10 partitions.*Next ═  Put broker 3 first for clicks-0")
+	o.play("right|~Last ━  Reordered replicas for 10 partitions.*Next ═  Put broker 3 first for clicks-0")
 }
 
 // The reorder of an offline partition makes Kafka look for a leader. That it finds none is no failure of the request.
@@ -139,13 +139,13 @@ func TestGoingBackAnObserverShowsTheStatesOfThatStep(t *testing.T) {
 	defer conn.Close()
 	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Time: app.TimeOptions{HistoryBytes: 8 << 20}}, func(s app.Screen) error {
 		o := newOperator(t, s)
-		o.play(`~1 topic|4|~Not known yet\. 5 lists what has happened`)
+		o.play(`~1 topic|4|~Not known yet\. 5 lists past events`)
 		o.until("that the controller is followed", func() bool { return o.frame.Following.On })
 		live.Session().Do(model.KillBroker{Broker: 3})
-		o.play(`~Broker 3 went down.*✓ its replicas offline.*│ 1 ● +├─+► +│ +│ 2 ●● .*← goes back`)
-		o.play(`left|~● taking its replicas offline.*│ 1 ● +├─+► +│ +│ 3 ●●● `)
+		o.play(`~Broker 3 went down.*✓ replicas offline.*│ 1 ● +├─+► +│ +│ 2 ●● .*← steps back`)
+		o.play(`left|~● taking replicas offline.*│ 1 ● +├─+► +│ +│ 3 ●●● `)
 		o.play(`left|~● electing leaders.*│ +┝[━ 1]+► 1 ● +│ +│ 3 ●●● .*► next leader`)
-		o.play(`left|~● taking its partitions offline.*│ 1 ● +╞[═ 1]+► +│.*orders-0 +○ in sync +○ in sync +◆ former`)
+		o.play(`left|~● taking partitions offline.*│ 1 ● +╞[═ 1]+► +│.*orders-0 +○ in sync +○ in sync +◆ former`)
 		return nil
 	})
 	if err != nil {
@@ -163,5 +163,5 @@ func TestADrainGoesOnAfterADeath(t *testing.T) {
 	o.until("the death in the queue", func() bool { return o.frame.Registered != nil && o.frame.QueueLen > 0 })
 	o.play("right|~Broker 4 went down.*Last ━  Put broker 2 first.*Next ═  Take orders-1 offline|right|right|right")
 	o.play("~Drain broker 1.*✓ replicas reordered ─ ● electing leaders.*► next leader|space")
-	o.play("~✗ not all as planned|N|~broker 1 has.*been given 1 other")
+	o.play("~✗ not all as planned|N|~broker 1 has.*gained 1 other")
 }

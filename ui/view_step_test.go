@@ -26,7 +26,7 @@ func plainLab(t *testing.T) *operator {
 	o := newOperator(t, l.Screen(t.Context()))
 	o.until("the first findings", func() bool { return o.frame.Attention != nil })
 	holds(t, "the first screen", o.text(), "► Step through a deletion")
-	o.play("~kstate.*Nothing is wrong.*Step through a deletion.*kstate observe --zookeeper.*6 ●●●●●●.*15 ▇")
+	o.play("~kstate.*No problems found.*Step through a deletion.*kstate observe --zookeeper.*6 ●●●●●●.*15 ▇")
 	return o
 }
 
@@ -34,8 +34,8 @@ func plainLab(t *testing.T) *operator {
 func TestTheFirstScreenShowsADeletion(t *testing.T) {
 	t.Parallel()
 	o := plainLab(t)
-	o.play("enter|~delete topic orders.*s step  y delete|s|" + strings.Repeat("right|", 9) + `~9 of 9 +deleted.*orders is deleted|~\n RUNNING`)
-	o.play("right|~→: orders is deleted|left|~ PAST |~Next ═  Remove the znodes of orders|.|~RUNNING|1|~► Trigger a preferred election")
+	o.play("enter|~delete topic orders.*s step  y delete|s|" + strings.Repeat("right|", 9) + `~9 of 9 +deleted.*orders was deleted|~\n RUNNING`)
+	o.play("right|~→: orders was deleted|left|~ PAST |~Next ═  Remove znodes for orders|.|~RUNNING|1|~► Trigger a preferred election")
 }
 
 // electionDialog is where the second demo goes without a key.
@@ -54,10 +54,10 @@ func TestTheDemosLeadFromOneToTheNext(t *testing.T) {
 	t.Parallel()
 	o := plainLab(t)
 	o.play("~enter start|enter|~Demo 1 of 3: press s|s|~Demo 1 of 3: press →.*Next ═  Take 3 partitions offline.*PAUSED")
-	o.play(strings.Repeat("right|", 9) + "~orders is deleted")
+	o.play(strings.Repeat("right|", 9) + "~orders was deleted")
 	o.play("~press enter for the next demo|enter|" + electionDialog)
 	o.play(`right|~Demo 2 of 3: press →.*Next ═  Elect leaders for \d+ partitions \(strategy: preferred\)`)
-	o.play(`right|~press enter for the next demo.*and brokers told|enter`)
+	o.play(`right|~press enter for the next demo.*and brokers notified|enter`)
 	o.play("~Demo 3 of 3: press w.*f start broker 5|2|~1 offline|w|~Fix: start broker 5|f|~y apply|y|~1 Home].*the last demo.*Goal reached")
 	o.resize(120, 36)
 	if strings.Contains(o.text(), "max 592") {
@@ -91,28 +91,28 @@ func TestNotesStandBelowTheDemos(t *testing.T) {
 func TestADeletionThatWaitsIsToldStepByStep(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "told", deadBroker)
-	o.play("4|space|~PAUSED|D|'orders|enter|y|~Next ═  Handle the event")
+	o.play("4|space|~PAUSED|D|'orders|enter|y|~Next ═  Handle event")
 	steps := []string{
-		`Last ━  Queued orders for deletion.\n Next ═  Take 3 partitions offline.\n Effect +Only in the controller's memory`,
+		`Last ━  Queued orders for deletion.\n Next ═  Take 3 partitions offline.\n Effect +In-memory change only`,
 		`━ 3 ►.Offline 3 ●●● .*═ 3 ═.*Took 3 partitions offline.\n Next ═  Remove 3 partitions.`,
 		`✓ partitions gone.*Removed 3 partitions.\n Next ═  Mark 3 replicas on broker 3 ineligible`,
 		`═ 6 ►.*3 ✗✗✗.*Next ═  Take 6 replicas on brokers 1 and 2 offline.`,
 		`━ 6 ►.*═ 6 ═.*▾ stopped +▾ stopped +✗ waiting.*Next ═  Ask brokers 1 and 2 to delete 6 replicas.`,
 		`Asked brokers 1 and 2 to delete 6 replicas.\n Next ═  Record that broker \d deleted 3 replicas.`,
 		`3 of 9.*Broker \d deleted 3 replicas.\n Next ═  Record that`,
-		`6 of 9.*Next ═  Move 3 replicas on broker 3 to Offline, for a retry.`,
+		`6 of 9.*Next ═  Move 3 replicas on broker 3 to Offline for a retry.`,
 	}
 	for _, shown := range steps {
 		o.play("right|~" + shown)
 	}
-	o.play("right|~6 of 9 +waits for broker 3 +.*1 retry +fix: start broker 3.*Now +orders waits for broker 3; f starts it.|right|~PAUSED  orders waits for broker 3; f starts it")
+	o.play("right|~6 of 9 +waiting for broker 3 +.*1 retry +fix: start broker 3.*Now +orders is waiting for broker 3 .f to start it.|right|~PAUSED  orders is waiting for broker 3 .f to start it")
 	for i := len(steps) - 1; i >= 0; i-- {
 		o.play("left|~" + steps[i] + ".* PAST ")
 	}
 	o.play("right|~Next ═  Remove 3 partitions")
 	o.play(`u|~Last ━  Took orders-2 offline.\n Next ═  Remove orders-0.*\[transition\]|right|~Removed orders-0.\n Next ═  Remove orders-1.`)
 	o.play(`u|u|u|~Removed orders-0.\n Next ═  Remove 2 partitions.*step size: phase`)
-	o.play(".|~PAUSED|space|~RUNNING|~f starts it|f|y|~9 of 9 +deleted +2 retries.*orders is deleted")
+	o.play(".|~PAUSED|space|~RUNNING|~f to start it|f|y|~9 of 9 +deleted +2 retries.*orders was deleted")
 }
 
 // On a live cluster the same view goes through what the controller did, although the znodes show none of it.
@@ -129,10 +129,10 @@ func TestADeletionIsSteppedThroughOnTheHistory(t *testing.T) {
 		o.play("~2 topics|4")
 		o.until("that the controller is followed", func() bool { return o.frame.Following.On })
 		live.Session().Do(model.DeleteTopic{Topic: "orders"})
-		o.play("~9 of 9 +deleted.*orders is deleted")
+		o.play("~9 of 9 +deleted.*orders was deleted")
 		live.Session().Do(model.CreateTopic{Topic: "later", Partitions: 1, ReplicationFactor: 1})
 		o.until("the other topic", func() bool { return o.frame.View.KnowsTopic("later") })
-		o.play("left|~Next ═  .*Remove the znodes of orders|left|~9 ✓✓✓✓✓✓✓✓✓.*✓ deleted.*Remove 9 replicas from memory")
+		o.play("left|~Next ═  .*Remove znodes for orders|left|~9 ✓✓✓✓✓✓✓✓✓.*✓ deleted.*Remove 9 replicas from memory")
 		for range 4 {
 			at := o.frame.Moment()
 			o.typed("left").draw()
@@ -155,12 +155,12 @@ func TestTheQueueAndWhatIsFollowed(t *testing.T) {
 	s.deleteTopic("clicks").run(nil)
 	f := s.deleteTopic("orders").run(nil)
 	for _, c := range [][]string{
-		{"4", "► orders", "Replicas of orders", "orders waits for broker 3; f starts it"},
-		{"4|4|up", "► clicks  2 of 4  waits for broker 3", "in topicsToBeDeleted, topicsWithDeletionStarted, topicsIneligibleForDeletion", "fix: start broker 3"},
-		{"4|4|up|4", "Replicas of clicks", "clicks-0      ✓ deleted          ·                  ✗ waiting"},
-		{"4|J", "Replicas of clicks"},
+		{"4", "► orders", "Replicas in orders", "orders is waiting for broker 3 (f to start it)"},
+		{"4|4|up", "► clicks  2 of 4  waiting for broker 3", "in topicsToBeDeleted, topicsWithDeletionStarted, topicsIneligibleForDeletion", "fix: start broker 3"},
+		{"4|4|up|4", "Replicas in clicks", "clicks-0      ✓ deleted          ·                  ✗ waiting"},
+		{"4|J", "Replicas in clicks"},
 		{"4|esc", "Replicas   "},
-		{"2|J", "[4 Step]", "Replicas of audit", "audit-0       ✗ down"},
+		{"2|J", "[4 Step]", "Replicas in audit", "audit-0       ✗ down"},
 	} {
 		text := newScreen(f, 80, 24).typed(strings.Split(c[0], "|")...).text()
 		if holds(t, c[0], text, c[1:]...); strings.Count(text, " of 9") > 1 {
@@ -207,7 +207,7 @@ func TestTwoDeletionsAtOnce(t *testing.T) {
 	o, _ := openScenario(t, "two", "brokers 1\ntopic clicks 2x1\ntopic orders 3x1\nstart:\n wait idle\n")
 	o.play("4|space|~PAUSED|D|'clicks|enter|y|~clicks marked|D|'orders|enter|y|~orders marked|~Next ═  Handle")
 	o.play("right|~Next ═  Take 3 partitions offline|right|~Last ━  Took 3 partitions offline")
-	o.play("right|right|right|right|~Next ═  Remove 2 replicas of clicks from memory")
+	o.play("right|right|right|right|~Next ═  Remove 2 replicas in clicks from memory")
 }
 
 // In control mode a key never takes a step that the operator has not seen.

@@ -14,20 +14,21 @@ type topicList struct{ finder[string, facts.TopicRow] }
 var topicRows = &rowKind[string, facts.TopicRow]{
 	noun: "topic",
 	fields: query.Fields[facts.TopicRow]{
-		{Name: "topic", About: "its name", Text: func(t facts.TopicRow) string { return t.Name }},
-		{Name: "offline", About: "one of its partitions is", Flag: facts.TopicRow.Offline},
-		{Name: "refusing", About: "one of its partitions has a leader, and takes no write with acks=all", Flag: facts.TopicRow.Refusing},
-		{Name: "under-replicated", About: "one of its partitions is", Flag: facts.TopicRow.UnderReplicated},
-		{Name: "reassigning", About: "one of its partitions is being reassigned", Flag: func(t facts.TopicRow) bool { return t.Reassigning > 0 }},
-		{Name: "deleting", About: "it is being deleted", Flag: facts.TopicRow.Deleting},
-		{Name: "partitions", About: "how many it has", Number: facts.TopicRow.PartitionCount},
-		{Name: "rf", About: "its replication factor; the least, if its partitions differ", Number: facts.TopicRow.LeastFactor},
-		{Name: "min-isr", About: "the min.insync.replicas in effect; 0 if that is not known", Number: facts.TopicRow.MinISR},
-		{Name: "leaderless", About: "how many are in OfflinePartition", Number: func(t facts.TopicRow) int { return t.PartitionCounts[model.OfflinePartition] }},
-		{Name: "replicas", About: "how many it has", Number: func(t facts.TopicRow) int { return facts.ReplicaCount(t.Topic) }},
-		{Name: "down", About: "how many are in OfflineReplica", Number: func(t facts.TopicRow) int { return t.ReplicaCounts[model.OfflineReplica] }},
-		{Name: "notes", About: "the last column", Text: facts.TopicRow.Notes},
-		{Name: "broker", About: "a broker with one of its replicas", One: true, Brokers: func(t facts.TopicRow) (ids []int32) {
+		{Name: "topic", About: "topic name", Text: func(t facts.TopicRow) string { return t.Name }},
+		{Name: "offline", About: "true of at least one partition", Flag: facts.TopicRow.Offline},
+		{Name: "refusing", About: "a partition has a leader but rejects acks=all writes", Flag: facts.TopicRow.Refusing},
+		{Name: "under-replicated", About: "true of at least one partition", Flag: facts.TopicRow.UnderReplicated},
+		{Name: "reassigning", About: "a partition is being reassigned", Flag: func(t facts.TopicRow) bool { return t.Reassigning > 0 }},
+		{Name: "deleting", About: "the topic is being deleted", Flag: facts.TopicRow.Deleting},
+		{Name: "partitions", About: "total for the topic", Number: facts.TopicRow.PartitionCount},
+		{Name: "rf", About: "replication factor (the lowest, if partitions differ)", Number: facts.TopicRow.LeastFactor},
+		{Name: "min-isr", About: "effective min.insync.replicas, or 0 if unknown", Number: facts.TopicRow.MinISR},
+		{Name: "leaderless", About: "number of partitions in " +
+			"OfflinePartition", Number: func(t facts.TopicRow) int { return t.PartitionCounts[model.OfflinePartition] }},
+		{Name: "replicas", About: "total for the topic", Number: func(t facts.TopicRow) int { return facts.ReplicaCount(t.Topic) }},
+		{Name: "down", About: "number of replicas in OfflineReplica", Number: func(t facts.TopicRow) int { return t.ReplicaCounts[model.OfflineReplica] }},
+		{Name: "notes", About: "the NOTES column", Text: facts.TopicRow.Notes},
+		{Name: "broker", About: "a broker hosting one of the topic's replicas", One: true, Brokers: func(t facts.TopicRow) (ids []int32) {
 			for _, p := range t.Partitions() {
 				ids = append(ids, p.Assignment.Replicas...)
 			}

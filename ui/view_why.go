@@ -17,9 +17,9 @@ type whyView struct {
 
 func (v *whyView) keys() []binding {
 	return []binding{
-		{Binding: bind("inspect", "w"), does: "go from the explanation to its subject in Inspect, or back",
+		{Binding: bind("inspect", "w"), does: "switch between the explanation and its subject in Inspect",
 			footer: viewing, label: turnOverLabel, run: (*dashboard).turnOver},
-		{Binding: bind("steps", "enter"), does: "open or close the selected remedy",
+		{Binding: bind("steps", "enter"), does: "expand or collapse the selected remedy",
 			footer: viewing, label: foldLabel, disabled: nothingFolds, run: (*dashboard).toggleFold},
 		scrollLeft, scrollRight,
 	}

@@ -21,15 +21,15 @@ func blocked() *model.Explanation {
 		return model.Evidence{Path: path, Version: &version, Says: says}
 	}
 	return &model.Explanation{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}, Kind: "topic", Name: "orders", Found: true, Memory: true,
-		State: "waiting", Answer: "Deletion of orders is stuck: broker 3 is down and still has 3 replicas", IneligibleReasons: []model.IneligibleReason{model.OfflineReplicas}, BlockedBy: []string{"broker:3"},
+		State: "waiting", Answer: "Deletion of orders is stuck: broker 3 is down and still hosts 3 replicas", IneligibleReasons: []model.IneligibleReason{model.OfflineReplicas}, BlockedBy: []string{"broker:3"},
 		Causes: []model.Cause{
-			{What: "offline-replica", Subject: "broker 3 is down and still has 3 replicas", Holds: true, BlockedBy: []string{"broker:3"}, Evidence: []model.Evidence{
-				{Path: "/brokers/ids/3", Missing: true, Says: "broker 3 is not registered"}, znode("/brokers/topics/orders", "broker 3 has a replica of partitions 0,1,2"),
+			{What: "offline-replica", Subject: "broker 3 is down and still hosts 3 replicas", Holds: true, BlockedBy: []string{"broker:3"}, Evidence: []model.Evidence{
+				{Path: "/brokers/ids/3", Missing: true, Says: "broker 3 is not registered"}, znode("/brokers/topics/orders", "broker 3 hosts a replica of partitions 0,1,2"),
 				{Says: "replica orders-0@3 is OfflineReplica"}},
 				Resumes: []model.Advice{{Remedy: model.Remedy{Do: "start broker 3", Tested: true}, Tried: true}, {Remedy: model.Remedy{Do: "if broker 3 is gone for good, start an empty broker with its id"}}}},
 			{What: "reassignment-in-progress", Subject: "orders-1 is being reassigned", Evidence: []model.Evidence{znode("/brokers/topics/orders", "partition 1: adding 3, removing 1")}},
 		},
-		Facts:    []model.Evidence{znode("/admin/delete_topics/orders", "the request to delete the topic"), {Says: "orders is in topicsToBeDeleted"}},
+		Facts:    []model.Evidence{znode("/admin/delete_topics/orders", "the deletion request"), {Says: "orders is in topicsToBeDeleted"}},
 		NotKnown: []string{"what the brokers' server.properties say"}}
 }
 
@@ -40,7 +40,7 @@ func tables() (partition, leadership *model.Explanation) {
 		Replicas: []model.ReplicaVerdict{{Broker: 1, Live: true, ShuttingDown: &no, OfflineDir: &no, InISR: true, Clean: true, Leader: true, State: "OnlineReplica"},
 			{Broker: 2, State: "OfflineReplica", ShuttingDown: &no}}}
 	leadership = &model.Explanation{Subject: model.Subject{Kind: model.LeadershipSubject}, Kind: "leadership", State: "imbalanced", Found: true,
-		Answer:  "4 of 12 partitions would prefer another leader",
+		Answer:  "The preferred replica is not the leader for 4 of 12 partitions",
 		Balance: []model.BrokerBalance{{Broker: 1, Live: true, Preferring: 4, Elsewhere: 4, Percent: 100, Acts: true, Elects: []string{"t-0"}}, {Broker: 2, Live: true, Leads: 8, Preferring: 4}}}
 	return partition, leadership
 }

@@ -39,12 +39,15 @@ type page struct {
 // be created here.
 func tabTable(d *dashboard) []tab {
 	return []tab{
-		{"1", "Home", "what needs attention, the graphs, the deletion queue, and what just happened", []page{{"Home", &d.home}}},
-		{"2", "Topics", "all topics; again: their partitions, and the replica map", []page{{"Topics", &d.topics}, {"Partitions", &d.partitions}, {"Map", &d.replicas}}},
-		{"3", "Brokers", "all brokers; again: the requests of kstate's own controller to them", []page{{"Brokers", &d.brokers}, {"Requests", &d.requests}}},
-		{"4", "Step", "the graphs, the deletion queue and the steps; again: choose a topic in the queue", []page{{"Step", &d.graphs}, {"Queue", &d.deletion}}},
-		{"5", "Log", "what happened, with its effects; again: every entry", []page{{"Events", &d.episodes}, {"Entries", &d.records}}},
-		{"6", "Inspect", "the controller's memory and the znodes as a tree, with what the last step has changed", []page{{"Inspect", &d.inspector}}},
+		{"1", "Home", "findings, state graphs, the deletion queue and recent events", []page{{"Home", &d.home}}},
+		{"2", "Topics", "all topics; press again for partitions, " +
+			"then the replica map", []page{{"Topics", &d.topics}, {"Partitions", &d.partitions}, {"Map", &d.replicas}}},
+		{"3", "Brokers", "all brokers; " +
+			"press again for the requests kstate's controller sends them", []page{{"Brokers", &d.brokers}, {"Requests", &d.requests}}},
+		{"4", "Step", "state graphs, the deletion queue and steps; " +
+			"press again to pick a topic from the queue", []page{{"Step", &d.graphs}, {"Queue", &d.deletion}}},
+		{"5", "Log", "events and their effects; press again for all log entries", []page{{"Events", &d.episodes}, {"Entries", &d.records}}},
+		{"6", "Inspect", "a tree of the controller's memory and the znodes, with the last step's changes", []page{{"Inspect", &d.inspector}}},
 	}
 }
 

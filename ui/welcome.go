@@ -14,8 +14,8 @@ type demoEntry struct{ name, about string }
 func demoMenu(f *model.Frame) [demoCount]demoEntry {
 	return [...]demoEntry{
 		deletionDemo:   {"Step through a deletion", "the controller waits for you at each step"},
-		electionDemo:   {"Trigger a preferred election", "a restarted broker gets its leaders back"},
-		productionDemo: {"Find what is wrong", "202 topics, and one broker is down"},
+		electionDemo:   {"Trigger a preferred election", "move leaders back to a restarted broker"},
+		productionDemo: {"Diagnose an outage", "202 topics, one broker down"},
 		moreExercises:  {model.Plural(len(f.Scenarios), "scenario"), "each with a goal and hints"},
 	}
 }
@@ -76,7 +76,7 @@ func (h *home) drawWelcome(a area, f *model.Frame, focused bool) {
 	list.Take(margin)
 	own := line{{plain, "   Your own cluster, read-only: "}, {heading, ownCluster}}
 	if canvas.Width(own.Text()) > a.W {
-		own[0].Text = "   Your own: "
+		own[0].Text = "   Yours: "
 	}
 	list.PutLine(0, own)
 }

@@ -25,7 +25,7 @@ func refuseMethod(name, similar string) error {
 			return fmt.Errorf("kstate cannot stop at %s; the nearest stop is %s", name, stop)
 		}
 	}
-	return fmt.Errorf("kstate knows no method %s; try %s", name, similar)
+	return fmt.Errorf("unknown method %s; try %s", name, similar)
 }
 
 // The test of a topic's eligibility takes no step if it fails, which is when people want to see it. So it counts as

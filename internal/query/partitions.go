@@ -31,7 +31,7 @@ func (p Partition) minISRUnknown() string {
 	if _, ok := p.spare(); ok || !p.takesWrites() {
 		return ""
 	}
-	return "min.insync.replicas is not known; give --properties"
+	return "min.insync.replicas is unknown; pass --properties"
 }
 
 // StateName is the state without the word Partition.
@@ -56,24 +56,24 @@ func (p Partition) epoch() int {
 
 // Partitions are the fields of partitions. The flags agree with model.Health.
 var Partitions = Fields[Partition]{
-	{Name: "name", About: "as in orders-0", Text: func(p Partition) string { return p.Name.String() }},
-	{Name: "offline", About: "it does not serve, and is not being deleted", Flag: func(p Partition) bool { return p.IsOffline() && !p.Deleting }},
+	{Name: "name", About: "such as orders-0", Text: func(p Partition) string { return p.Name.String() }},
+	{Name: "offline", About: "not serving and not being deleted", Flag: func(p Partition) bool { return p.IsOffline() && !p.Deleting }},
 	{Name: "under-replicated", About: "not all replicas are in sync", Flag: func(p Partition) bool { return p.IsUnderReplicated() && !p.Deleting }},
-	{Name: "under-min-isr", About: "it is online, with fewer replicas in sync than min.insync.replicas", Unknown: Partition.minISRUnknown,
+	{Name: "under-min-isr", About: "online, with fewer in-sync replicas than min.insync.replicas", Unknown: Partition.minISRUnknown,
 		Flag: func(p Partition) bool { n, ok := p.spare(); return ok && n < 0 }},
-	{Name: "at-min-isr", About: "it is online, with exactly min.insync.replicas in sync", Unknown: Partition.minISRUnknown,
+	{Name: "at-min-isr", About: "online, with exactly min.insync.replicas in sync", Unknown: Partition.minISRUnknown,
 		Flag: func(p Partition) bool { n, ok := p.spare(); return ok && n == 0 }},
 	{Name: "not-preferred", About: "the leader is not the first replica", Flag: func(p Partition) bool { return p.IsNotPreferred() && !p.Deleting }},
-	{Name: "online", About: "it serves producers and consumers", Flag: Partition.IsOnline},
-	{Name: "reassigning", About: "it is being reassigned", Flag: func(p Partition) bool { return p.Reassigning }},
+	{Name: "online", About: "serving producers and consumers", Flag: Partition.IsOnline},
+	{Name: "reassigning", About: "being reassigned", Flag: func(p Partition) bool { return p.Reassigning }},
 	{Name: "deleting", About: "its topic is being deleted", Flag: func(p Partition) bool { return p.Deleting }},
-	{Name: "topic", About: "its topic", Text: func(p Partition) string { return p.Name.Topic }},
-	{Name: "partition", About: "its number", Number: func(p Partition) int { return int(p.Name.Partition) }},
+	{Name: "topic", About: "topic name", Text: func(p Partition) string { return p.Name.Topic }},
+	{Name: "partition", About: "partition number", Number: func(p Partition) int { return int(p.Name.Partition) }},
 	{Name: "state", About: "New, Online, Offline or NonExistent", Text: Partition.StateName,
 		Values: []string{"New", "Online", "Offline", "NonExistent", "unreadable", "unknown"}},
-	{Name: "leader", About: "its leader, or -1", Number: func(p Partition) int { return int(p.Leader()) }},
-	{Name: "epoch", About: "its leader epoch", Number: Partition.epoch},
-	{Name: "isr", About: "the replicas in sync", Brokers: Partition.ISR},
+	{Name: "leader", About: "leader id, or -1", Number: func(p Partition) int { return int(p.Leader()) }},
+	{Name: "epoch", About: "leader epoch", Number: Partition.epoch},
+	{Name: "isr", About: "in-sync replicas", Brokers: Partition.ISR},
 	{Name: "replicas", About: "all replicas", Brokers: Partition.replicas},
-	{Name: "broker", About: "one of its replicas: = is the same as :", Brokers: Partition.replicas, One: true},
+	{Name: "broker", About: "any one replica (= and : are equivalent)", Brokers: Partition.replicas, One: true},
 }

@@ -17,23 +17,26 @@ type Record struct {
 
 // Records are the fields of records, for the log's filter and for breakpoints.
 var Records = Fields[Record]{
-	{Name: "text", About: "the line", Text: Record.Text},
+	{Name: "text", About: "the entry's text", Text: Record.Text},
 	{Name: "bad", About: "something failed or went offline", Flag: Record.Bad},
-	{Name: "state", About: "that a transition leads to, as in OfflinePartition", Values: stateNames, Text: func(r Record) string { return r.Parts().To }},
-	{Name: "from", About: "the state that it leaves", Values: stateNames, Text: func(r Record) string { return r.Parts().From }},
-	{Name: "topic", About: "of a transition, an election, a mark or a znode", Texts: func(r Record) []string { return r.names(model.TopicSubject) }},
-	{Name: "partition", About: "the same for a partition, as in orders-0", Texts: func(r Record) []string { return r.names(model.PartitionSubject) }},
-	{Name: "broker", About: "of a replica, a request, a response or a registration", Number: Record.broker},
+	{Name: "state", About: "a transition's target state, " +
+		"such as OfflinePartition", Values: stateNames, Text: func(r Record) string { return r.Parts().To }},
+	{Name: "from", About: "a transition's source state", Values: stateNames, Text: func(r Record) string { return r.Parts().From }},
+	{Name: "topic", About: "the topic of a transition, election, " +
+		"mark or znode", Texts: func(r Record) []string { return r.names(model.TopicSubject) }},
+	{Name: "partition", About: "the partition involved, such as orders-0", Texts: func(r Record) []string { return r.names(model.PartitionSubject) }},
+	{Name: "broker", About: "the broker of a replica, request, response or registration", Number: Record.broker},
 	{Name: "znode", About: "a path that is read or written", Texts: Record.Paths},
-	{Name: "read", About: "it reads from ZooKeeper", Flag: func(r Record) bool { return r.Paths() != nil && !r.Writes() }},
-	{Name: "write", About: "it writes to ZooKeeper", Flag: Record.Writes},
-	{Name: "request", About: "that is sent or comes in, as in StopReplica", Values: model.RequestNames, Text: Record.Request},
-	{Name: "event", About: "that begins, as in TopicDeletion", Values: model.EventNames, Text: Record.Event},
-	{Name: "method", About: "of Kafka's that the step enters, as in onPartitionDeletion", Texts: Record.enteredMethods},
-	{Name: "finding", About: "for breakpoints: its kind, as in offline-partition", Text: func(r Record) string { return cmp.Or(r.Finding, &model.Concern{}).Kind }},
-	{Name: "inferred", About: "it is not certain", Flag: func(r Record) bool { return r.Inferred }},
-	{Name: "seq", About: "the number of its event", Number: func(r Record) int { return int(r.EventSeq) }},
-	{Name: "position", About: "its own number", Number: func(r Record) int { return int(r.Position) }},
+	{Name: "read", About: "reads from ZooKeeper", Flag: func(r Record) bool { return r.Paths() != nil && !r.Writes() }},
+	{Name: "write", About: "writes to ZooKeeper", Flag: Record.Writes},
+	{Name: "request", About: "a request sent or received, such as StopReplica", Values: model.RequestNames, Text: Record.Request},
+	{Name: "event", About: "the event being started, such as TopicDeletion", Values: model.EventNames, Text: Record.Event},
+	{Name: "method", About: "a Kafka method the step enters, such as onPartitionDeletion", Texts: Record.enteredMethods},
+	{Name: "finding", About: "a finding's kind, " +
+		"such as offline-partition (breakpoints only)", Text: func(r Record) string { return cmp.Or(r.Finding, &model.Concern{}).Kind }},
+	{Name: "inferred", About: "inferred rather than observed", Flag: func(r Record) bool { return r.Inferred }},
+	{Name: "seq", About: "the event's sequence number", Number: func(r Record) int { return int(r.EventSeq) }},
+	{Name: "position", About: "the entry's number", Number: func(r Record) int { return int(r.Position) }},
 }
 
 var stateNames = func() (names []string) {
