@@ -7,7 +7,7 @@ section: admin
 maintainer: The kstate project
 license: Apache-2.0
 description: |
-  A debugger and dashboard for Kafka clusters that use ZooKeeper
+  A terminal dashboard and debugger for ZooKeeper-based Kafka clusters
   kstate shows in a terminal what Kafka's controller does, lets you step through it,
   and explains why a topic, a partition or a broker is stuck.
 rpm:

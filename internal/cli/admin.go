@@ -9,10 +9,10 @@ import (
 func adminCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "admin",
-		Short: "Watch a live cluster, and change it after you confirm",
-		Long: `This is the dashboard of observe, with keys to create, extend and delete topics, elect leaders, reassign partitions and move the controller. Each change shows its plan and asks for confirmation. Nothing else is written.
+		Short: "Watch a live cluster and make changes, with confirmation",
+		Long: `Opens the same dashboard as observe, with keys to create, extend and delete topics, elect leaders, reassign partitions and move the controller. Each change shows its plan and asks for confirmation. Nothing else is written.
 
-With --headless nobody can confirm, so nothing is written. Cancelling a reassignment needs --bootstrap-server. An unclean election needs --bootstrap-server, --ask-brokers or the key a.`,
+With --headless, there is no way to confirm, so nothing is written. Cancelling a reassignment needs --bootstrap-server. An unclean election needs --bootstrap-server, --ask-brokers or the a key.`,
 		Example: `  kstate admin --zookeeper zk1:2181/kafka`,
 		RunE:    running(runAdmin),
 	}, zookeeperFlags(), writeFlags(), recordingFlags(), requestFlags(), dashboardFlags())

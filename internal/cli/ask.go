@@ -15,15 +15,16 @@ import (
 
 // askFlags let a command ask the brokers what ZooKeeper does not show.
 func askFlags() flags {
-	return askFlagsWith("also query the brokers, on the listener of these addresses")
+	return askFlagsWith("also query the brokers, using the listener at these addresses")
 }
 
 // askFlagsWith is askFlags for a command in which --bootstrap-server means more.
 func askFlagsWith(bootstrapUsage string) flags {
 	return slices.Concat(
-		toggle("ask-brokers", "also query the brokers at their registered addresses, read-only: whether they respond and lead, and what is on their disks"),
-		text("listener-name", "NAME", "query the brokers on this listener (default: the first with the security.protocol of --command-config)"),
-		toggle("ask-everything", "ask every broker about every topic; on a large cluster, the default is the topics that changed last and a share of the others"),
+		toggle("ask-brokers", "also query the brokers at their registered addresses for their status, leadership and logs (read-only)"),
+		text("listener-name", "NAME", "query the brokers on this listener (default: the first that matches security.protocol in --command-config)"),
+		toggle("ask-everything", "query every broker about every topic; by default, a large cluster is queried about recently changed "+
+			"topics and a sample of the rest"),
 		clientFlags(bootstrapUsage))
 }
 
@@ -48,7 +49,7 @@ const askPeriod = 5 * time.Second
 // pollerOf asks the brokers for the screen: from the start if the flags say so, or else once its key is pressed.
 func pollerOf(inv *invocation) (*analysis.Poller, error) {
 	if inv.has("headless") && slices.ContainsFunc(askingFlags, inv.typed) {
-		return nil, inv.misuse("only the dashboard shows what the brokers say. Without one, use: kstate check --ask-brokers")
+		return nil, inv.misuse("broker responses are shown only on the dashboard. Without it, use kstate check --ask-brokers")
 	}
 	p, err := newProber(inv)
 	return analysis.NewPoller(p, askPeriod, asksBrokers(inv)), err
@@ -68,7 +69,7 @@ func newProber(inv *invocation) (*probe.Prober, error) {
 		return p, err
 	}
 	if err := askAsBroker(inv, p); err != nil {
-		p.NoChannel = fmt.Errorf("cannot connect to the brokers with their own settings: %w. Correct that, or give a client's settings with --command-config", err)
+		p.NoChannel = fmt.Errorf("cannot connect to the brokers with their own settings: %w. Correct that, or pass a client's settings with --command-config", err)
 	}
 	if p.NoChannel != nil && asksBrokers(inv) { // or else the screen says so if it is told to ask
 		return nil, p.NoChannel
@@ -97,7 +98,7 @@ func noBrokersFromFiles(inv *invocation) error {
 		return nil
 	}
 	if slices.ContainsFunc(askingFlags, inv.has) || inv.has("bootstrap-server") && !inv.has("dry-run") && !inv.has("list") && !inv.has("verify") {
-		return inv.misuse("the brokers can only be asked with --zookeeper. To have their answers in a file: kstate export --ask-brokers")
+		return inv.misuse("querying brokers requires --zookeeper. To save their responses to a file, run kstate export --ask-brokers")
 	}
 	return nil
 }

@@ -21,22 +21,23 @@ const terminalNames, defaultNames = 5, 12
 func auditCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "audit",
-		Short: "List everything that is wrong, worst first",
-		Long: `Findings are grouped by cause: a broker that is down is followed by the partitions, deletions and reassignments that wait for it. For their kinds, see kstate help findings.
+		Short: "List all problems, worst first",
+		Long: `Findings are grouped by cause. For example, a dead broker is followed by the partitions, deletions and reassignments it affects. For the kinds of findings, see kstate help findings.
 
-A remedy marked "Fix" has worked on an in-memory copy, and its kind is tested on real brokers. One marked "Try" has not passed both tests. With --json, "advice" has the remedies in a form that a program can follow.`,
+A remedy marked "Fix" has worked on an in-memory copy, and remedies of its kind have been tested on real brokers. A remedy marked "Try" has not passed both tests. With --json, the "advice" field lists the remedies in machine-readable form.`,
 		Annotations: exits{
-			exitOK:      "nothing is wrong",
-			exitFound:   "there are errors or warnings; with --severity error, there are errors",
-			exitUnknown: "the cluster could not be read or its data may be stale; or nothing was found, but a znode or a broker could not be read",
+			exitOK:      "no problems found",
+			exitFound:   "errors or warnings found (only errors, with --severity error)",
+			exitUnknown: "the cluster could not be read, its data may be stale, or no problems were found but a znode or broker could not be read",
 		}.annotations(),
 		Example: `  kstate audit --zookeeper zk1:2181/kafka
   kstate audit --zookeeper zk1:2181/kafka --ask-brokers
   kstate audit --tree tree.json --json`,
 		RunE: answering(runAudit),
 	}, sourceFlags(),
-		severityFlag("warning or error: leave out less severe findings, unless they cause a listed one"), jsonFlag(),
-		number("limit", "N", 0, unbounded, "name at most N partitions, topics or brokers on a line (default 12, on a terminal 5; 0: all, and every command of a remedy)"))
+		severityFlag("minimum severity to list: warning or error; lesser findings still appear if they cause a listed one"), jsonFlag(),
+		number("limit", "N", 0, unbounded, "list at most N partitions, topics or brokers per line (default 12, or 5 on a terminal); 0 "+
+			"lists them all, along with every remedy command"))
 }
 
 // audited looks for everything that is wrong with the cluster that the flags name.
@@ -92,13 +93,13 @@ func writeAudit(inv *invocation, a *audit.Result) error {
 	}
 	hidden := len(a.Findings) - len(shown)
 	if hidden > 0 {
-		inv.say(fmt.Sprintf("--severity %s leaves out %s", severityOf(inv), model.Plural(hidden, "finding")))
+		inv.say(fmt.Sprintf("--severity %s hides %s", severityOf(inv), model.Plural(hidden, "finding")))
 	}
 	switch {
 	case inv.has("json"):
 		return report.WriteAudit(out, a.Cluster, shown, rules.Advice(shown))
 	case hidden > 0 && len(shown) == 0:
-		_, err := fmt.Fprintf(out, "%s\nNo finding reaches the severity %s.\n", rules.Size(a.Cluster), severityOf(inv))
+		_, err := fmt.Fprintf(out, "%s\nNo findings at severity %s or above.\n", rules.Size(a.Cluster), severityOf(inv))
 		return err
 	}
 	return rules.WriteFindings(out, a.Cluster, shown, inv.limit(terminalNames, defaultNames), a.Target)

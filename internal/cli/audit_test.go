@@ -211,7 +211,7 @@ func TestDescribeDoesNotGuessMinISR(t *testing.T) {
 		t.Fatal(err)
 	}
 	args := []string{"topics", "describe", "--tree", name, "--where", "under-min-isr"}
-	clitest.Kstate(t, args...).Check(t, exitUnknown, "", "cannot tell for 1 partition: min.insync.replicas is not known")
+	clitest.Kstate(t, args...).Check(t, exitUnknown, "", "cannot tell for 1 partition: min.insync.replicas is unknown")
 	clitest.Kstate(t, append(args, "--override", "min.insync.replicas=2")...).Check(t, 0, "Partition: 0", "")
 }
 

@@ -16,14 +16,15 @@ import (
 // requestFlags are askFlags for a command that can also send its change to the controller. That is for what
 // can't be done by writing a znode.
 func requestFlags() flags {
-	return askFlagsWith("ask the brokers too, and send the change to the controller over Kafka's protocol instead of writing to ZooKeeper")
+	return askFlagsWith("also query the brokers, and send the change to the controller over the Kafka protocol instead of writing to ZooKeeper")
 }
 
 // clientFlags say how to reach the brokers.
 func clientFlags(bootstrapUsage string) flags {
 	return slices.Concat(
 		normalized(text("bootstrap-server", "HOST:PORT[,...]", bootstrapUsage), trimComma),
-		file("command-config", "FILE", "client configuration for the brokers, as for Kafka's tools: security.protocol, sasl.*, ssl.*"))
+		file("command-config", "FILE", "client properties for connecting to the brokers, as used by Kafka's tools "+
+			"(security.protocol, sasl.*, ssl.*)"))
 }
 
 // listenerName may stand before an address. As for Kafka's clients, it does not choose the protocol.

@@ -19,18 +19,19 @@ const bundleMB = 512
 func bundleCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "bundle",
-		Short: "Save a cluster and its recent history in one file to share",
-		Long: `A bundle is a zip archive of text files: the ZooKeeper tree, the findings, the versions, the broker configs that affect the result, and the last minutes of --journal or --zookeeper-data. Open it with kstate replay.
+		Short: "Save a cluster's state and recent history to a shareable file",
+		Long: `A bundle is a zip archive of text files: the ZooKeeper tree, the findings, the versions, the broker configs that affect the result, and the last few minutes of --journal or --zookeeper-data. Open it with kstate replay.
 
-It never contains secrets, users, tokens or ACLs. --mask hosts replaces the names of hosts, racks and listeners, and --mask topics those of topics. A masked bundle has no free text, and only numeric and boolean configs, whose names are kept. The findings are computed from the data in the bundle.`,
+It never contains secrets, users, tokens or ACLs. --mask hosts replaces the names of hosts, racks and listeners, and --mask topics replaces topic names. A masked bundle contains no free text. It keeps only numeric and boolean configs, under their real names. The findings are computed from the data in the bundle.`,
 		Example: `  kstate bundle --zookeeper zk1:2181/kafka --journal incident.journal --out incident.zip
   kstate bundle --zookeeper-data /var/lib/zookeeper --at 03:20 --mask hosts,topics --out incident.zip`,
 		RunE: running(bundle),
 	}, sourceFlags(),
-		file("journal", "FILE", "take the history from this recording, and the tree too if no cluster is given"),
-		duration("minutes", inMinutes, time.Second, (1<<20)*time.Minute, "how much history to include, up to its last record (default 15m)"),
-		number("history-size", "MB", 1, 1<<20, fmt.Sprintf("memory for the history (default %d)", bundleMB)),
-		commaSeparated(word("mask", "NAMES", []string{"hosts", "topics"}, "anonymize the names of hosts or topics")),
+		file("journal", "FILE", "read the history from this recording, and the tree too if no cluster is specified"),
+		duration("minutes", inMinutes, time.Second, (1<<20)*time.Minute, "how much history to include, counting back from the last "+
+			"record (default 15m)"),
+		number("history-size", "MB", 1, 1<<20, fmt.Sprintf("memory limit for the history (default %d)", bundleMB)),
+		commaSeparated(word("mask", "NAMES", []string{"hosts", "topics"}, "anonymize host or topic names")),
 		file("out", "FILE", "file to write (default kstate-bundle-TIME.zip)"))
 }
 
@@ -76,7 +77,7 @@ func bundle(inv *invocation) (err error) {
 		return err
 	}
 	if b.Past == nil {
-		inv.say("the bundle has no history; give --journal or --zookeeper-data to add it")
+		inv.say("the bundle has no history; pass --journal or --zookeeper-data to add it")
 	} else {
 		for _, n := range b.Past.Frame.Notices {
 			inv.say(n.Text)

@@ -25,26 +25,27 @@ func writeFlags() flags {
 }
 
 func auditLogFlag() flags {
-	return file("audit-log", "FILE", "record every change here, as JSON lines (default: kstate/audit.log in $XDG_STATE_HOME or ~/.local/state); a change that cannot be recorded is refused")
+	return file("audit-log", "FILE", "append every change to this file as a JSON line (default: kstate/audit.log in $XDG_STATE_HOME or "+
+		"~/.local/state); kstate won't make a change it cannot record")
 }
 
 // changeFlags are the flags of the commands that make one change.
 func changeFlags() flags {
 	return slices.Concat(znodeFlags(),
-		toggle("dry-run", "print the whole plan with its exact writes, but write nothing; needed with --tree and --zookeeper-data"),
-		toggle("yes", "do not ask for confirmation, for scripts"),
+		toggle("dry-run", "print the full plan and its exact writes without changing anything; required with --tree and --zookeeper-data"),
+		toggle("yes", "skip the confirmation prompt"),
 		duration("timeout", inMilliseconds, 0, maxTimeout, "how long to wait for the outcome (default 1m; 0: do not wait)"),
-		number("limit", "N", 0, unbounded, "show at most N lines of the expected outcome, and N elected leaders (default: up to 40 on a terminal, otherwise all; 0: all)"),
+		number("limit", "N", 0, unbounded, "show at most N lines of the expected outcome and N elected leaders (default: up to 40 on a terminal, otherwise all; 0: all)"),
 		writeFlags(), jsonFlag())
 }
 
 // changeDetail is the end of the help for these commands.
 const changeDetail = `
 
-The plan is printed first, for you to confirm; see kstate help changes.`
+kstate prints the plan and asks you to confirm it. See kstate help changes.`
 
 var changeExits = exits{
-	exitOK:      "done, or the dry run has passed",
+	exitOK:      "done, or the dry run passed",
 	exitError:   "refused or failed",
 	exitFound:   "partly done, or blocked until you act, for example by starting a broker",
 	exitUnknown: "not finished within --timeout, no connection, permission denied, or the outcome is unknown",
@@ -186,7 +187,7 @@ func openPlanner(inv *invocation, a *admin.Administrator) error {
 	}
 	saved := !inv.has("zookeeper")
 	if saved && !inv.has("dry-run") {
-		return inv.misuse("kstate only changes live clusters: give --dry-run")
+		return inv.misuse("kstate can only change a live cluster; pass --dry-run")
 	}
 	if inv.has("audit-log") && !inv.has("dry-run") {
 		if err := admin.CheckAudit(inv.text("audit-log")); err != nil {
@@ -273,7 +274,7 @@ func (c *change) run(ch *admin.Operation) error {
 		err = source.Tag(errUnfinished, err)
 	}
 	if unknown && !opt.DryRun && !isPermissionDenied(err) {
-		err = fmt.Errorf("%w\nTo see what the cluster has now:\n  %s%s", err, ch.StatusCommand(), clusterFlagsOf(c.inv))
+		err = fmt.Errorf("%w\nTo see the cluster's current state:\n  %s%s", err, ch.StatusCommand(), clusterFlagsOf(c.inv))
 	}
 	if end == nil {
 		return err
@@ -343,7 +344,7 @@ func (c *change) ask(plan *model.Plan) (string, error) {
 // itself can't be stopped.
 func (inv *invocation) ask(out io.Writer, question func(*term.Printer)) (string, error) {
 	if f, ok := inv.console.in.(*os.File); ok && !term.IsTerminal(f) {
-		return "", inv.misuse("standard input is not a terminal, so you cannot confirm: give --yes to write without asking")
+		return "", inv.misuse("cannot ask for confirmation because standard input is not a terminal; pass --yes to skip the prompt")
 	}
 	p := term.NewPrinter(out)
 	question(p)

@@ -104,16 +104,16 @@ func (d *decision) whereTheRestIs(printed int) string {
 	case unprinted == 0:
 		return model.Plural(missing, "more warning") + " above"
 	}
-	return fmt.Sprintf("%s: %d above, and %d not shown (%s)", model.Plural(missing, "more warning"), missing-unprinted, unprinted, term.ShowsAll)
+	return fmt.Sprintf("%s: %d above and %d not shown (%s)", model.Plural(missing, "more warning"), missing-unprinted, unprinted, term.ShowsAll)
 }
 
 func checksText(plan *model.Plan) string {
 	failed := len(failedChecks(plan))
 	passed := model.Plural(len(plan.Checks)-failed, "check") + " passed"
 	if failed > 0 {
-		return fmt.Sprintf("%s, and %d failed. --dry-run prints them all.", passed, failed)
+		return fmt.Sprintf("%s, %d failed. Pass --dry-run to see them all.", passed, failed)
 	}
-	return passed + ". --dry-run prints the whole plan, with the exact writes."
+	return passed + ". Pass --dry-run to see the full plan and its exact writes."
 }
 
 // refusalsShown is how many failed checks are printed. A list of partitions may fail one for each.
@@ -199,7 +199,7 @@ func cutShort(lines []model.PlanText) []model.PlanText {
 // printQuestion leaves the cursor behind the question.
 func printQuestion(p *term.Printer, plan *model.Plan) {
 	const before, otherwise = "Type ", "Anything else cancels: "
-	word, after := plan.Asks(), " to write this."
+	word, after := plan.Asks(), " to write this change."
 	if plan.Erases || onlyDeletes(plan) {
 		after = " to write this deletion."
 	}

@@ -117,7 +117,7 @@ func TestEveryQuestionHasItsDecisionOnTheScreen(t *testing.T) {
 	d := productionLab(t)
 	c := clitest.NewChanger(t, d.Cluster().Addr())
 	asks(c, "reassign --replace-broker 5", "replicas from broker 5.")
-	asks(c, "topics delete "+topic, "This deletes 6 partitions with 18 replicas")
+	asks(c, "topics delete "+topic, "This will delete 6 partitions with 18 replicas")
 	if !rounds.Thorough() {
 		return
 	}
@@ -129,12 +129,12 @@ func TestEveryQuestionHasItsDecisionOnTheScreen(t *testing.T) {
 		{"topics alter " + topic + " --partitions 200", "194 partitions with 582 replicas"},
 		{"reassign --topic " + topic + " --partition 0 --replicas 1,6", "copies 2 replicas to brokers 1 and 6, and removes 3 replicas"},
 		{"reassign --topic " + topic + " --partition 0 --replicas 4,3,2", "1 reordered partition"},
-		{"reassign --topic __consumer_offsets --replication-factor 4", "and removes no replica"},
+		{"reassign --topic __consumer_offsets --replication-factor 4", "and remove no replicas"},
 		{"reassign --replace-broker 5" + byRequest, "replicas from broker 5."},
 		{"elect run --leader 3 --topic " + topic, "new leaders"},
 		{"elect balance", "new leaders"},
 		{"elect drain --broker 1", "new leaders"},
-		{"controller move", "One of 5 brokers takes over. The failover changes no leader"},
+		{"controller move", "One of 5 brokers will take over. The failover won't change any leaders"},
 	} {
 		asks(c, x.line, x.effect)
 	}
@@ -145,8 +145,8 @@ func TestEveryQuestionHasItsDecisionOnTheScreen(t *testing.T) {
 	d.Await("the move runs", func(f *model.Frame) bool { return f.View.IsBeingReassigned(model.TP(topic, 0)) })
 	asks(c, "reassign --cancel --topic "+topic+" --partition 0"+byRequest, "removes 1 replica from broker 1")
 	c.JSON(exitOK, "topics delete --timeout 0 "+doomed)
-	d.Await("the deletion waits", func(f *model.Frame) bool { return f.View.IsQueued(doomed) && labtest.Idle(f) })
-	asks(c, "topics delete --cancel "+doomed, "This keeps 6 partitions")
+	d.Await("the deletion is waiting", func(f *model.Frame) bool { return f.View.IsQueued(doomed) && labtest.Idle(f) })
+	asks(c, "topics delete --cancel "+doomed, "This will keep 6 partitions")
 
 	// An election asks only if it can elect a leader.
 	c.JSON(exitOK, "topics create skewed --replica-assignment 2:3")
@@ -176,7 +176,7 @@ func TestADecisionFitsForAnySizeOfPlan(t *testing.T) {
 			return list
 		}
 		plan := &model.Plan{What: "delete topic " + name, Source: "zk1:2181,zk2:2181,zk3:2181/kafka", Context: "prod-eu", ClusterID: "abcdefghijklmnopqrstuv",
-			Confirm: name, Outcome: "This deletes 12 partitions.", Risk: model.MayLoseData,
+			Confirm: name, Outcome: "This will delete 12 partitions.", Risk: model.MayLoseData,
 			Warnings: texts("warning", 1<<r.IntN(8)), Notes: texts("note", 60), Expect: texts("line", 200)}
 		printed := func(limit int) string {
 			var text strings.Builder

@@ -112,7 +112,7 @@ func (c *change) noteLeaders(end *admin.Progress) {
 	}
 	c.report.Missed = map[string]string{}
 	for _, tp := range end.Pending {
-		c.report.Missed[tp.String()] = "the run has ended before its batch did"
+		c.report.Missed[tp.String()] = "the run ended before its batch finished"
 	}
 	for _, m := range end.Missed {
 		name := m.TopicPartition.String()

@@ -85,7 +85,7 @@ func printElected(p *term.Printer, list []admin.ElectionOutcome, limit int) {
 		case o.Error != "":
 			result = term.Bad.Of(o.Error + ": " + o.Why)
 		case o.Verified:
-			result.Text += ", and it leads"
+			result.Text += " and serving as leader"
 		case o.Why != "":
 			result = term.Warn.Of("elected; " + o.Why)
 		}

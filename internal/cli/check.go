@@ -21,11 +21,11 @@ import (
 func checkCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "check",
-		Short: "Check that the cluster is healthy, or that brokers may be stopped",
-		Long:  `The answer is one line, for monitors and scripts. --if-down simulates the stop on an in-memory copy. It needs min.insync.replicas, which ZooKeeper may not show: give --ask-brokers or --properties. With --format nagios, the exit codes are those of a Nagios plugin.`,
+		Short: "Check whether the cluster is healthy or brokers are safe to stop",
+		Long:  `Prints a one-line result for monitoring systems and scripts. --if-down simulates stopping the brokers on an in-memory copy. The simulation needs min.insync.replicas, which ZooKeeper may not show, so pass --ask-brokers or --properties. With --format nagios, the exit codes follow the Nagios plugin convention.`,
 		Annotations: exits{
 			exitOK:    "healthy, or safe to stop",
-			exitError: "there is no such broker or rack, or another error",
+			exitError: "no such broker or rack, or another error",
 			exitFound: "not healthy, or not safe to stop",
 		}.annotations(),
 		Example: `  kstate check --zookeeper zk1:2181/kafka
@@ -33,13 +33,13 @@ func checkCommand() *cobra.Command {
   kstate check --context prod --format prometheus --timeout 30s`,
 		RunE: withDeadline(running(check)),
 	}, sourceFlags(),
-		brokerList("if-down", "check that these brokers may be stopped together"),
-		text("if-down-rack", "RACK", "the same for the brokers with this broker.rack"),
+		brokerList("if-down", "check whether these brokers are safe to stop together"),
+		text("if-down-rack", "RACK", "like --if-down, for all brokers with this broker.rack"),
 		ignoreFlag(),
-		severityFlag("lowest severity that counts: warning (the default) or error"),
+		severityFlag("minimum severity that fails the check: warning (the default) or error"),
 		duration("timeout", inMilliseconds, 0, maxTimeout, "deadline for the whole command, such as 30s (default: none)"),
 		word("format", "FORMAT", []string{formatText, formatJSON, formatNagios, formatPrometheus}, "text (the default), json, nagios or prometheus"),
-		text("cluster-label", "NAME", "with --format prometheus: give every series the label cluster=NAME"),
+		text("cluster-label", "NAME", "with --format prometheus, add the label cluster=NAME to every series"),
 		jsonToggle())
 }
 
@@ -61,7 +61,7 @@ type checked struct {
 }
 
 func ignoreFlag() flags {
-	return commaSeparated(newFlag("ignore", "accept a kind of finding, in all topics or in one (kstate help findings)", value{
+	return commaSeparated(newFlag("ignore", "ignore a kind of finding, for all topics or just one (see kstate help findings)", value{
 		kind:     "KIND[:TOPIC]",
 		complete: cobra.FixedCompletions(rules.Kinds(), cobra.ShellCompDirectiveNoFileComp),
 		check: func(text string) error {
@@ -223,15 +223,15 @@ func (c *checked) write(inv *invocation) error {
 	out := inv.console.out
 	verdict := c.Verdict
 	if c.Healthy && !c.BrokersAsked {
-		verdict += " as far as ZooKeeper shows"
+		verdict += " according to ZooKeeper"
 	}
 	if c.Healthy && c.Assumed != "" {
-		verdict += ", assuming that " + c.Assumed
+		verdict += ", assuming " + c.Assumed
 	}
 	if o := c.IfDown; o != nil {
 		verdict = fmt.Sprintf("do not stop %s: %s", state.NameBrokers(o.Brokers), o.Reason)
 		if o.Safe {
-			verdict = fmt.Sprintf("%s may be stopped: %s", state.NameBrokers(o.Brokers), o.Reason)
+			verdict = fmt.Sprintf("safe to stop %s: %s", state.NameBrokers(o.Brokers), o.Reason)
 		}
 	}
 	if inv.has("ignore") {
@@ -240,7 +240,7 @@ func (c *checked) write(inv *invocation) error {
 	if c.passed() {
 		verdict += c.limits()
 	} else if lack := c.unread.Lacks(state.AllFacts); lack != nil && !strings.Contains(verdict, lack.Path) {
-		verdict += "; there may be more: " + lack.Why()
+		verdict += "; there may be other problems: " + lack.Why()
 	}
 	switch {
 	case inv.has("json"):
@@ -265,7 +265,7 @@ func (c *checked) limits() (text string) {
 		text = "; " + state.WhyNotAsked(c.result.Cluster.View())
 	}
 	if len(c.NotKnown) > 0 {
-		text += "; not known: " + strings.Join(c.NotKnown, "; ")
+		text += "; unknown: " + strings.Join(c.NotKnown, "; ")
 	}
 	return text
 }

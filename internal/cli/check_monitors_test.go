@@ -73,7 +73,7 @@ func TestCheckIgnores(t *testing.T) {
 		{"20", "--if-down 3 --override unclean.leader.election.enable=true --ignore offline-partition", exitFound, "lose records"},
 		{"20", "--if-down 3 --ignore offline-partition:other", exitFound, "would go offline"},
 		{"two-of-three-in-sync", "--if-down 2 --override min.insync.replicas=2 --ignore under-min-isr:t", exitOK, "1 finding ignored"},
-		{"41", "--if-down 1 --ignore no-controller", exitFound, "nobody would elect"},
+		{"41", "--if-down 1 --ignore no-controller", exitFound, "no new leaders would be elected"},
 		{"no-permission", "--ignore no-permission", exitUnknown, ""},
 	} {
 		clitest.Kstate(t, append([]string{"check", "--tree", clitest.TreeFile(t, c.tree)}, strings.Fields(c.args)...)...).Check(t, c.code, c.out, "")

@@ -20,35 +20,36 @@ func TestCheck(t *testing.T) {
 		code    int
 		out, in string // on standard output, on standard error
 	}{
-		{"52", nil, exitOK, "healthy as far as ZooKeeper shows; the brokers were not asked (--ask-brokers)\n", ""},
+		{"52", nil, exitOK, "healthy according to ZooKeeper; brokers were not queried (--ask-brokers)\n", ""},
 		{"20", nil, exitFound, "broker 2 is down; 2 partitions are offline; ", ""},
-		{"35", []string{"--severity", "error"}, exitOK, "shows, assuming that min.insync.replicas is 1 (give --properties);", ""},
+		{"35", []string{"--severity", "error"}, exitOK, "ZooKeeper, assuming min.insync.replicas is 1 (pass --properties);", ""},
 		{"35", nil, exitFound, "t-9 has only 1 of 2 replicas in sync", ""},
-		{"52", []string{"--if-down", "2"}, exitOK, "broker 2 may be stopped: every partition that has a leader keeps one", ""},
+		{"52", []string{"--if-down", "2"}, exitOK, "safe to stop broker 2: every online partition will keep a leader", ""},
 		{"20", []string{"--if-down", "3"}, exitFound, "do not stop broker 3: 1 partition would go offline: payments-1", ""},
 		{"20", []string{"--if-down", "2"}, exitOK, "broker 2 is already down", ""},
 		{"20", []string{"--if-down", "9"}, exitError, "", "there is no broker 9"},
-		{"41", []string{"--if-down", "1"}, exitFound, "nobody would elect new leaders, because there is no controller", ""},
-		{"17", []string{"--if-down", "1"}, exitFound, "nobody would elect new leaders, because the controller, broker 2, has stopped working", ""},
-		{"49", []string{"--if-down", "7"}, exitUnknown, "", "it is not known whether broker 7 is up"},
+		{"41", []string{"--if-down", "1"}, exitFound, "no new leaders would be elected, because there is no controller", ""},
+		{"17", []string{"--if-down", "1"}, exitFound, "no new leaders would be elected, because the controller, broker 2, has stopped working", ""},
+		{"49", []string{"--if-down", "7"}, exitUnknown, "", "can't tell whether broker 7 is up"},
 		{"56", []string{"--if-down", "1"}, exitFound, "another broker would become the controller, which would do harm", ""},
 		{"kraft", []string{"--if-down", "2"}, exitUnknown, "", "a KRaft controller owns the cluster"},
 		{"last-broker", []string{"--if-down", "1"}, exitFound, "no other broker is up", ""},
-		{"registration-stays", []string{"--if-down", "2"}, exitFound, "nobody would notice", ""},
-		{"registration-stays", []string{"--if-down", "3"}, exitFound, "nobody would notice, because the registration of broker 3 belongs to no session", ""},
-		{"watch-lost", []string{"--if-down", "2"}, exitFound, "does not notice brokers that start or stop", ""},
-		{"state-from-later-epochs", []string{"--if-down", "2"}, exitFound, "4 partitions would refuse producers with acks=all", ""},
-		{"two-of-three-in-sync", []string{"--if-down", "2"}, exitUnknown, "", "would be left with one replica in sync (t-0), and ZooKeeper does not show min.insync.replicas. Give --ask-brokers, --properties"},
-		{"two-of-three-in-sync", []string{"--if-down", "2", "--override", "min.insync.replicas=1"}, exitOK, "may be stopped: every partition that has a leader keeps one, and enough replicas in sync; the brokers were not asked", ""},
-		{"two-of-three-in-sync", []string{"--severity", "error"}, exitOK, "shows, assuming that min.insync.replicas is at most 2", ""},
-		{"two-of-three-in-sync", []string{"--if-down", "2", "--override", "min.insync.replicas=2"}, exitFound, "1 partition would refuse producers with acks=all: t-0", ""},
-		{"two-of-three-in-sync", []string{"--if-down", "2", "--override", "min.insync.replicas=3"}, exitOK, "in sync, except for 1 partition with too few already", ""},
-		{"negative-partition", []string{"--if-down", "2"}, exitOK, "may be stopped", ""},
+		{"registration-stays", []string{"--if-down", "2"}, exitFound, "the controller wouldn't notice", ""},
+		{"registration-stays", []string{"--if-down", "3"}, exitFound, "the controller wouldn't notice, because broker 3's registration is not tied to a session", ""},
+		{"watch-lost", []string{"--if-down", "2"}, exitFound, "won't notice brokers starting or stopping", ""},
+		{"state-from-later-epochs", []string{"--if-down", "2"}, exitFound, "4 partitions would reject acks=all writes", ""},
+		{"two-of-three-in-sync", []string{"--if-down", "2"}, exitUnknown, "", "would be left with one replica in sync (t-0), and ZooKeeper does not show min.insync.replicas. Pass --ask-brokers, --properties"},
+		{"two-of-three-in-sync", []string{"--if-down", "2", "--override", "min.insync.replicas=1"}, exitOK, "safe to stop broker 2: " +
+			"every online partition will keep a leader and enough in-sync replicas; brokers were not queried", ""},
+		{"two-of-three-in-sync", []string{"--severity", "error"}, exitOK, "ZooKeeper, assuming min.insync.replicas is at most 2", ""},
+		{"two-of-three-in-sync", []string{"--if-down", "2", "--override", "min.insync.replicas=2"}, exitFound, "1 partition would reject acks=all writes: t-0", ""},
+		{"two-of-three-in-sync", []string{"--if-down", "2", "--override", "min.insync.replicas=3"}, exitOK, "replicas, except for 1 partition already below the minimum", ""},
+		{"negative-partition", []string{"--if-down", "2"}, exitOK, "safe to stop", ""},
 		{"no-permission", []string{"--format", "nagios"}, exitUnknown, "KSTATE UNKNOWN - ", ""},
 		{"07", []string{"--if-down", "2"}, exitUnknown, "", "the controller cannot be copied"},
-		{"33", []string{"--format", "nagios"}, exitFound, "KSTATE CRITICAL - broker 3 is down; ledger-0 refuses producers with acks=all", ""},
+		{"33", []string{"--format", "nagios"}, exitFound, "KSTATE CRITICAL - broker 3 is down; ledger-0 is rejecting acks=all", ""},
 		{"33", []string{"--format", "nagios"}, exitFound, "| offline=0 under_replicated=2 under_min_isr=1 leader_not_preferred=0\n", ""},
-		{"52", []string{"--format", "nagios"}, exitOK, "KSTATE OK - healthy as far as ZooKeeper shows; the brokers were not asked (--ask-brokers) |", ""},
+		{"52", []string{"--format", "nagios"}, exitOK, "KSTATE OK - healthy according to ZooKeeper; brokers were not queried (--ask-brokers) |", ""},
 		{"33", []string{"--format", "prometheus"}, exitFound, "# TYPE kstate_healthy gauge\nkstate_healthy 0\n", ""},
 		{"52", []string{"--format", "prometheus", "--if-down", "1"}, exitOK, "kstate_may_stop_broker{broker=\"1\"} 1\n", ""},
 		{"20", []string{"--if-down", "3", "--json"}, exitFound, `"offline": [
@@ -66,7 +67,7 @@ func TestCheckWithABrokersProperties(t *testing.T) {
 	if err := os.WriteFile(properties, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	clitest.Kstate(t, "check", "--if-down", "2", "--tree", clitest.TreeFile(t, "two-of-three-in-sync"), "--properties", properties).Check(t, exitFound, "would refuse producers", "")
+	clitest.Kstate(t, "check", "--if-down", "2", "--tree", clitest.TreeFile(t, "two-of-three-in-sync"), "--properties", properties).Check(t, exitFound, "would reject acks=all writes", "")
 	clitest.KstateWith(t, "clientPort=2181\n", "check", "--if-down", "2", "--tree", clitest.TreeFile(t, "two-of-three-in-sync"), "--properties", "-").Check(t, exitUnknown, "", "is not a broker's server.properties")
 
 	f := labtest.LoadTree(t, clitest.TreeFile(t, "52"))
@@ -79,12 +80,12 @@ func TestCheckWithABrokersProperties(t *testing.T) {
 	if err := os.WriteFile(properties, []byte("broker.id=1\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	clitest.KstateWith(t, secured.String(), "check", "--tree", "-").Check(t, exitOK, "not known: what is in /config/brokers", "")
+	clitest.KstateWith(t, secured.String(), "check", "--tree", "-").Check(t, exitOK, "unknown: the contents of /config/brokers", "")
 	clitest.KstateWith(t, secured.String(), "state", "--tree", "-").Check(t, exitOK, "brokers up", "/config/brokers")
 	clitest.KstateWith(t, secured.String(), "audit", "--tree", "-").Check(t, exitOK, "no permission to read /config/brokers", "")
 	clitest.KstateWith(t, secured.String(), "check", "--tree", "-", "--properties", properties).Check(t, exitOK, "healthy", "")
 	clitest.KstateWith(t, secured.String(), "check", "--tree", "-", "--if-down", "2").Check(t, exitUnknown, "", "min.insync.replicas")
-	clitest.KstateWith(t, secured.String(), "check", "--tree", "-", "--if-down", "2", "--properties", properties).Check(t, exitOK, "may be stopped", "")
+	clitest.KstateWith(t, secured.String(), "check", "--tree", "-", "--if-down", "2", "--properties", properties).Check(t, exitOK, "safe to stop", "")
 }
 
 // Each change is tried on a copy first. The plan says what comes of it.
@@ -95,25 +96,25 @@ func TestChangesAreForeseen(t *testing.T) {
 		code       int
 		out        string
 	}{
-		{"07", move, exitError, "NO  no other broker can become the controller: each fails at /brokers/topics/moved"},
+		{"07", move, exitError, "NO  no other broker can become the controller: startup fails on /brokers/topics/moved"},
 		{"20", move, exitOK, "these partitions get a leader: payments-2"},
-		{"21", move, exitOK, "WARNING: leaders are elected that are not in sync, and records are LOST: events-0"},
-		{"58", move, exitOK, "WARNING: grown has lost its topic id. The next controller invents one, and brokers then refuse to serve the topic"},
-		{"56", move, exitOK, "WARNING: the next controller replaces the broken znode of broken by one without partitions"},
-		{"no-replicas", move, exitError, "NO  no other broker can become the controller: each fails at /brokers/topics/void"},
-		{"stray-znode", move, exitOK, "ok  a controller works afterwards: tested on a copy"},
-		{"17", move, exitOK, "WARNING: a blocked deletion resumes: scratch is deleted"},
+		{"21", move, exitOK, "WARNING: out-of-sync replicas will be elected, and records will be LOST: events-0"},
+		{"58", move, exitOK, "WARNING: grown has lost its topic id. The next controller will generate one, and brokers will then refuse to serve the topic"},
+		{"56", move, exitOK, "WARNING: the next controller will replace the broken znode for broken with one that has no partitions"},
+		{"no-replicas", move, exitError, "NO  no other broker can become the controller: startup fails on /brokers/topics/void"},
+		{"stray-znode", move, exitOK, "ok  a controller will work afterwards: tested on a copy"},
+		{"17", move, exitOK, "WARNING: a blocked deletion will resume: scratch will be deleted"},
 
-		{"20", remove + "payments", exitOK, "WARNING: afterwards, the deletion of payments waits for broker 2"},
-		{"01", remove + "clicks", exitOK, "nothing blocks the deletion"},
-		{"moved-to-the-only-copy", "reassign --cancel --topic t --partition 0 --bootstrap-server 127.0.0.1:1", exitError, "NO  the only replica in sync would be removed from t-0"},
-		{"20", "elect run --strategy unclean --topic payments --bootstrap-server 127.0.0.1:1", exitOK, "WARNING: leaders are elected that are not in sync, and records are LOST: payments-0"},
+		{"20", remove + "payments", exitOK, "WARNING: afterwards, the deletion of payments is waiting for broker 2"},
+		{"01", remove + "clicks", exitOK, "nothing is blocking the deletion"},
+		{"moved-to-the-only-copy", "reassign --cancel --topic t --partition 0 --bootstrap-server 127.0.0.1:1", exitError, "NO  the only in-sync replica would be removed from t-0"},
+		{"20", "elect run --strategy unclean --topic payments --bootstrap-server 127.0.0.1:1", exitOK, "WARNING: out-of-sync replicas will be elected, and records will be LOST: payments-0"},
 
-		{"01", keep + "orders", exitOK, "orders: 3 partitions as before, because the deletion had not begun there"},
-		{"07", keep + "moved", exitError, "NO  no other broker can become the controller: each fails at /brokers/topics/moved"},
+		{"01", keep + "orders", exitOK, "orders: 3 partitions unchanged, because the deletion had not reached them"},
+		{"07", keep + "moved", exitError, "NO  no other broker can become the controller: startup fails on /brokers/topics/moved"},
 		{"deletion-has-begun", keep + "t", exitOK, "t-0: offline until you start broker 3, which may still have its records"},
-		{"deletion-has-begun", keep + "t", exitOK, "these partitions come back empty, because all brokers that had their records may have been told to delete them: t-1"},
-		{"20", keep + "payments", exitError, "NO  nobody asked to delete payments"},
+		{"deletion-has-begun", keep + "t", exitOK, "these partitions will come back empty, because every broker that had their records may have been told to delete them: t-1"},
+		{"20", keep + "payments", exitError, "NO  there is no request to delete payments"},
 	} {
 		clitest.Kstate(t, append(strings.Fields(c.line), "--dry-run", "--tree", clitest.TreeFile(t, c.tree))...).Check(t, c.code, c.out, "")
 	}
@@ -153,6 +154,6 @@ func TestClosedZnodesOfOthersChangeNoAnswer(t *testing.T) {
 	for _, path := range []string{model.ConfigUsersPath, model.DelegationTokensPath, model.BrokerSequenceIDPath, "/hbase", "/controllers"} {
 		tree := healthyWithout(t, path)
 		clitest.KstateWith(t, tree, "check", "--tree", "-", "--severity", "error").Check(t, exitOK, "healthy", "")
-		clitest.KstateWith(t, tree, "check", "--tree", "-", "--if-down", "2", "--override", "min.insync.replicas=1").Check(t, exitOK, "may be stopped", "")
+		clitest.KstateWith(t, tree, "check", "--tree", "-", "--if-down", "2", "--override", "min.insync.replicas=1").Check(t, exitOK, "safe to stop", "")
 	}
 }

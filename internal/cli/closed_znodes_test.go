@@ -50,13 +50,13 @@ func TestAClosedZnodeIsNeitherAbsentNorBrokenNorDefault(t *testing.T) {
 		{"20", model.ControllerPath, "why partition payments-0", exitFound, "start broker 2", "Fix:"},
 		{"20", model.ControllerEpochPath, "why partition payments-0", exitFound, "start broker 2", "cannot change"},
 		{"20", model.ControllerPath, "state --json", exitOK, "unknown", "unparsable"},
-		{"20", model.BrokerIDsPath, "why broker 1", exitUnknown, "not known", "is down"},
+		{"20", model.BrokerIDsPath, "why broker 1", exitUnknown, "unknown", "is down"},
 		{"20", model.DeleteTopicsPath, "failover", exitUnknown, "", "no controller"},
-		{"22", model.ConfigBrokersPath, "failover", exitOK, "assuming that unclean.leader.election.enable is false (no permission to read /config/brokers", "--properties"},
+		{"22", model.ConfigBrokersPath, "failover", exitOK, "assuming unclean.leader.election.enable is false (no permission to read /config/brokers", "--properties"},
 		{"27", "/brokers/topics/doomed", "audit", exitFound, "election", "stopped working"},
 		{"27", "/brokers/topics/doomed/partitions", "audit", exitFound, "election", "delete /admin"},
-		{"52", model.ConfigUsersPath, "check", exitOK, "healthy", "not known"},
-		{"52", model.ConfigBrokersPath, "check --if-down 1,2 --properties " + properties, exitUnknown, "", "may be stopped"},
+		{"52", model.ConfigUsersPath, "check", exitOK, "healthy", "unknown"},
+		{"52", model.ConfigBrokersPath, "check --if-down 1,2 --properties " + properties, exitUnknown, "", "safe to stop"},
 		{"52", model.ConfigBrokersPath, "check --if-down 2 --format prometheus --properties " + properties, exitOK, "kstate_assumptions 1\n", "kstate_up 0"},
 	} {
 		t.Run(c.report+c.closed, func(t *testing.T) {

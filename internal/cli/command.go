@@ -89,7 +89,7 @@ func newGroup(name, short string, commands ...*cobra.Command) *cobra.Command {
 
 // noCommand is the error if the command is missing or unknown.
 func noCommand(group *cobra.Command, args []string) error {
-	const help = "kstate help lists all commands.\n"
+	const help = "Run kstate help to list all commands.\n"
 	if len(args) == 0 {
 		var names []string
 		for _, c := range group.Commands() {
@@ -159,7 +159,7 @@ func (inv *invocation) check() error {
 	})
 	switch {
 	case twice != "":
-		return inv.misuse("--%s is given twice", twice)
+		return inv.misuse("--%s was specified twice", twice)
 	case !strings.Contains(c.Use, " ") && len(inv.args) > 0 && inv.has("override"): // it may be part of a password
 		return inv.misuse("%s takes no arguments. Write --override KEY=VALUE, in quotes if it has spaces", nameOf(c))
 	case !strings.Contains(c.Use, " ") && len(inv.args) > 0:

@@ -44,13 +44,14 @@ func controllerCommand() *cobra.Command {
 }
 
 func migrateCommand() *cobra.Command {
-	return newGroup("migrate", "Check, follow or roll back a migration to KRaft", migrateCheckCommand(), migrateStatusCommand(), migrateBackCommand())
+	return newGroup("migrate", "Check, monitor or roll back a "+
+		"migration to KRaft", migrateCheckCommand(), migrateStatusCommand(), migrateBackCommand())
 }
 
 // commands returns all commands of kstate.
 func commands() *cobra.Command {
-	root := newGroup("kstate", "A debugger and dashboard for Kafka clusters that use ZooKeeper")
-	root.Long = "Without a command, kstate starts the lab. Without arguments and without a terminal, it prints the lab's three demos."
+	root := newGroup("kstate", "A terminal dashboard and debugger for ZooKeeper-based Kafka clusters")
+	root.Long = "With no command, kstate starts the lab. If there are no arguments and no terminal, it prints the lab's three demos instead."
 	root.Example = `  kstate replay server.log*
   kstate observe --zookeeper zk1:2181/kafka
   kstate audit --zookeeper zk1:2181/kafka

@@ -18,7 +18,8 @@ func completionCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "completion bash|zsh|fish|powershell",
 		Short: "Print a completion script for your shell",
-		Long:  "Topics and brokers are completed too, if the command line or the environment names a cluster. The script for bash needs the package bash-completion, the one for zsh needs compinit.",
+		Long: "Topic and broker names are also completed if the command line or environment specifies a cluster. The bash script " +
+			"requires the bash-completion package, and the zsh script requires compinit.",
 		Example: `  source <(kstate completion bash)
   source <(kstate completion zsh)
   kstate completion fish | source
@@ -26,7 +27,7 @@ func completionCommand() *cobra.Command {
 		ValidArgs: []string{"bash", "zsh", "fish", "powershell"},
 		RunE: running(func(inv *invocation) error {
 			if len(inv.args) != 1 {
-				return inv.misuse("name one shell: bash, zsh, fish or powershell")
+				return inv.misuse("specify one shell: bash, zsh, fish or powershell")
 			}
 			root, out := inv.command.Root(), inv.console.out
 			switch inv.args[0] {

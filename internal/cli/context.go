@@ -94,11 +94,11 @@ func storableValue(f *pflag.Flag, text string, resolve func(string) string) (str
 	case f.Name == "zookeeper-digest":
 		path, inFile := strings.CutPrefix(text, "@")
 		if !inFile {
-			return "", errors.New("a context holds no passwords. Write USER:PASSWORD into a file, and give @FILE")
+			return "", errors.New("contexts don't store passwords. Put USER:PASSWORD in a file and pass @FILE")
 		}
 		return "@" + resolve(path), nil
 	case slices.Contains(namingFlags, f.Name) && !v.path && strings.ContainsAny(text, "@="):
-		return "", errors.New("a context holds no passwords, and this is more than an address")
+		return "", errors.New("contexts don't store passwords, and this is more than an address")
 	case v.path && text == "-":
 		return "", errors.New("a context needs a file, not standard input")
 	case v.path && !slices.Contains(v.words, text):

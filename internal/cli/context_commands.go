@@ -24,27 +24,28 @@ import (
 
 func contextCommand() *cobra.Command {
 	list := withFlags(&cobra.Command{Use: "list", Short: "List the saved contexts", RunE: running(listContexts),
-		Long: "A * marks the context that KSTATE_CONTEXT names. kstate context without a subcommand prints the same list."}, jsonFlag())
-	group := newGroup("context", "Save connection flags under a name, for --context",
+		Long: "The context selected by KSTATE_CONTEXT is marked with *. Running kstate context without a subcommand prints the same " +
+			"list."}, jsonFlag())
+	group := newGroup("context", "Save and manage named sets of connection flags",
 		list,
-		withFlags(&cobra.Command{Use: "show [NAME]", Short: "Show what a context holds", ValidArgsFunction: contextNames, RunE: running(showContext),
+		withFlags(&cobra.Command{Use: "show [NAME]", Short: "Show a context's settings", ValidArgsFunction: contextNames, RunE: running(showContext),
 			Long: "NAME defaults to the value of KSTATE_CONTEXT."}, jsonFlag()),
 		withFlags(&cobra.Command{Use: "save NAME", Short: "Save connection flags under a name", RunE: running(saveContext),
-			Long: `kstate connects first, and remembers the cluster's id: another cluster at that address is refused from then on. A context holds paths, never passwords. Only flags on this command line are saved.
+			Long: `kstate connects first and records the cluster id, so it can reject any other cluster it later finds at that address. A context stores file paths, never passwords. Only flags on this command line are saved.
 
-Use it with --context NAME, or set KSTATE_CONTEXT. See kstate help connection.`,
+To use a context, pass --context NAME or set KSTATE_CONTEXT. See kstate help connection.`,
 			Example: `  kstate context save prod --read-only --properties /etc/kafka/server.properties
   kstate context save test --zookeeper zk1:2181/kafka --ask-brokers`},
 			connectionFlags(),
-			toggle("read-only", "refuse every change of this cluster"),
-			toggle("read-write", "with --replace: allow changes, although the context was read-only"),
-			toggle("replace", "replace the context of this name, with all its flags and its cluster's id; a read-only one stays read-only"),
-			toggle("offline", "do not connect; kstate context test saves the cluster id later")),
-		withFlags(&cobra.Command{Use: "test [NAME]", Short: "Test the connection and authentication of a context", ValidArgsFunction: contextNames, RunE: running(testContext),
-			Long: `NAME defaults to the value of KSTATE_CONTEXT. The test reads from ZooKeeper, and from the brokers if the context says to ask them. It does not change the cluster. If the context has no cluster id yet, kstate saves it.`,
+			toggle("read-only", "forbid all changes to this cluster"),
+			toggle("read-write", "with --replace, make a read-only context writable"),
+			toggle("replace", "overwrite an existing context, including its flags and cluster id; a read-only context stays read-only"),
+			toggle("offline", "save without connecting; run kstate context test later to record the cluster id")),
+		withFlags(&cobra.Command{Use: "test [NAME]", Short: "Test a context's connection and authentication", ValidArgsFunction: contextNames, RunE: running(testContext),
+			Long: `NAME defaults to the value of KSTATE_CONTEXT. The test reads from ZooKeeper, and from the brokers if the context is set to query them. It does not change the cluster. If the context has no cluster id yet, kstate saves it.`,
 			Annotations: exits{
-				exitOK:      "it works",
-				exitError:   "it is another cluster, or the context is not valid",
+				exitOK:      "the connection works",
+				exitError:   "the cluster id doesn't match, or the context is invalid",
 				exitUnknown: "no connection or no permission",
 			}.annotations()}),
 		withFlags(&cobra.Command{Use: "delete NAME", Short: "Delete a context", ValidArgsFunction: contextNames, RunE: running(deleteContext)}))
@@ -63,7 +64,7 @@ func contextName(inv *invocation, optional bool) (string, error) {
 		return name, nil
 	}
 	if len(inv.args) != 1 {
-		return "", inv.misuse("name one context")
+		return "", inv.misuse("specify one context")
 	}
 	return inv.args[0], nil
 }
@@ -96,7 +97,7 @@ func (c *contextJSON) access() term.Span {
 
 func (c *contextJSON) id() term.Span {
 	if c.ClusterID == "" {
-		return term.Warn.Of("not known")
+		return term.Warn.Of("unknown")
 	}
 	return term.Plain.Of(c.ClusterID)
 }
@@ -183,7 +184,7 @@ func saveContext(inv *invocation) error {
 		return inv.misuse("%v", err)
 	}
 	if inv.has("read-only") && inv.has("read-write") {
-		return inv.misuse("give --read-only or --read-write, not both")
+		return inv.misuse("pass --read-only or --read-write, not both")
 	}
 	file, all, err := readContexts()
 	if err != nil {
@@ -191,7 +192,7 @@ func saveContext(inv *invocation) error {
 	}
 	free := func(all contexts.Set) error {
 		if _, taken := all[name]; taken && !inv.has("replace") {
-			return fmt.Errorf("there is a context %s already: add --replace to replace it", name)
+			return fmt.Errorf("context %s already exists; add --replace to overwrite it", name)
 		}
 		return nil
 	}
@@ -251,7 +252,7 @@ func sayWhatIsNotSaved(inv *invocation) {
 	}
 	for _, flag := range slices.Sorted(maps.Keys(environment())) {
 		if !inv.has(flag) {
-			inv.say(fmt.Sprintf("%s is not saved. To save it, add --replace and give --%s", variableOf(flag), flag))
+			inv.say(fmt.Sprintf("%s is not saved. To save it, add --replace and pass --%s", variableOf(flag), flag))
 		}
 	}
 }
@@ -325,7 +326,7 @@ func rememberID(inv *invocation, name, id string) error {
 	if err != nil {
 		return err
 	}
-	return printDone(inv, term.Plain.Sprintf("Context %s remembers this cluster's id.", name))
+	return printDone(inv, term.Plain.Sprintf("Saved this cluster's id in context %s.", name))
 }
 
 // tryConnection reads a live cluster, prints what has answered to whom, and returns its id if it has one.
@@ -362,7 +363,7 @@ func tryConnection(inv *invocation, from source.Source) (id string, err error) {
 		printContacts(out, answers, live.Brokers.Channel)
 	}
 	if len(inv.unsure) > 0 { // it was said already
-		err = &exitCode{exitUnknown, errors.New("the connection works only in part")}
+		err = &exitCode{exitUnknown, errors.New("the connection only partly works")}
 	}
 	return id, errors.Join(out.Flush(), err)
 }
@@ -373,13 +374,13 @@ func printContacts(out *term.Printer, answers state.BrokerAnswers, how security.
 		if b := answers.Brokers[id]; b.Contact == state.Answered {
 			answered++
 		} else if b.Err != "" && strings.HasSuffix(said, b.Err) {
-			out.Verdict(term.Warn, term.Plain.Sprintf("Broker %d could not be asked.", id))
+			out.Verdict(term.Warn, term.Plain.Sprintf("Broker %d could not be queried.", id))
 		} else {
-			out.Verdict(term.Warn, term.Plain.Sprintf("Broker %d has not answered: %s", id, cmp.Or(b.Err, string(b.Contact))))
+			out.Verdict(term.Warn, term.Plain.Sprintf("Broker %d did not respond: %s", id, cmp.Or(b.Err, string(b.Contact))))
 		}
 	}
 	if answered > 0 {
-		out.Verdict(term.Good, term.Plain.Sprintf("%s answered (%s).", model.Plural(answered, "broker"), how))
+		out.Verdict(term.Good, term.Plain.Sprintf("%s responded (%s).", model.Plural(answered, "broker"), how))
 	}
 }
 
@@ -400,5 +401,5 @@ func deleteContext(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	return printDone(inv, term.Plain.Sprintf("Context %s is deleted.", name))
+	return printDone(inv, term.Plain.Sprintf("Deleted context %s.", name))
 }

@@ -112,7 +112,7 @@ func TestWhichClusterIsMeant(t *testing.T) {
 		{"ZOOKEEPER=e CONTEXT=missing kstate state --tree a", "state", ""},
 		{"ZOOKEEPER=e kstate state --zookeeper-data a", "state", ""},
 		{"ZOOKEEPER=e kstate bundle --journal a", "bundle", ""},
-		{"kstate state --tree a --context prod", "refused", "give only one of"},
+		{"kstate state --tree a --context prod", "refused", "pass only one of"},
 		{"ZOOKEEPER=e CONTEXT=missing READ_RATE=x kstate", "lab", ""},
 		{"ZOOKEEPER=e kstate lab --context none", "lab", ""},
 		{"READ_RATE=2 kstate lab --fork f", "lab fork=f read-rate=2", ""},
@@ -125,14 +125,14 @@ func TestWhichClusterIsMeant(t *testing.T) {
 		{"ZOOKEPER=e kstate state", "state", "KSTATE_ZOOKEPER has no effect; did you mean KSTATE_ZOOKEEPER?"},
 		{"ZOOKEEPER_CONNECT=e kstate state", "state", "did you mean KSTATE_ZOOKEEPER?"},
 		{"READONLY=true kstate state", "state", "did you mean KSTATE_READ_ONLY?"},
-		{"DRY_RUN=true kstate topics create", "topics create", "give --dry-run on the command line"},
+		{"DRY_RUN=true kstate topics create", "topics create", "pass --dry-run on the command line"},
 		{"REAL=1 SWEEP=1 REQUIRE_KAFKA=1 CASES=1 COST_PROFILE=1 DIFF_SEED=1 SIM_HASH=1 TEST_AS_COMMAND=1 SCREEN_CHILD=1 kstate admin", "admin", ""},
 
 		{"READ_RATE=x kstate state", "refused", "KSTATE_READ_RATE: --read-rate x: must be a whole number"},
 		{"ZOOKEEPER_TLS=on kstate state", "refused", "KSTATE_ZOOKEEPER_TLS: --zookeeper-tls must be true or false"},
 		{"CONTEXT=prd kstate state", "refused", `KSTATE_CONTEXT: there is no context "prd"; choose one of prod, secret, tls, typo`},
 		{"kstate state --context typo", "refused", `context typo: "yes" is not a connection flag`},
-		{"kstate state --context secret", "refused", "a context holds no passwords"},
+		{"kstate state --context secret", "refused", "contexts don't store passwords"},
 	} {
 		t.Run("", func(t *testing.T) {
 			got, said := flagsAfterDefaults(t, c.line)
@@ -156,9 +156,9 @@ func TestAContextHoldsPathsAndNoPasswords(t *testing.T) {
 	}
 	const save = "context save a --offline "
 	for line, want := range map[string]string{
-		save + "--zookeeper z --zookeeper-digest u:hush":     "holds no passwords",
-		save + "--zookeeper u:hush@z":                        "holds no passwords",
-		save + "--zookeeper z --bootstrap-server u:hush@b:1": "holds no passwords",
+		save + "--zookeeper z --zookeeper-digest u:hush":     "don't store passwords",
+		save + "--zookeeper u:hush@z":                        "don't store passwords",
+		save + "--zookeeper z --bootstrap-server u:hush@b:1": "don't store passwords",
 		save + "--zookeeper z --command-config -":            "not standard input",
 		save + "--zookeeper z --zookeeper-tls-ca gone":       system.NoSuchFile,
 		save:                              "which cluster?",
@@ -185,7 +185,7 @@ func TestAContextHoldsPathsAndNoPasswords(t *testing.T) {
 		t.Error(saved)
 	}
 	clitest.Kstate(t, "__complete", "state", "--context", "").Check(t, exitOK, "a\n", "")
-	clitest.Kstate(t, "context", "delete", "a").Check(t, exitOK, "deleted", "")
+	clitest.Kstate(t, "context", "delete", "a").Check(t, exitOK, "Deleted context", "")
 	clitest.Kstate(t, "context", "list").Check(t, exitOK, "There are no contexts", "")
 }
 

@@ -33,34 +33,36 @@ const readingTime = 2 * time.Minute
 func controlCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "control",
-		Short: "Be the controller of real brokers, and step through what it does",
-		Long: `kstate runs Kafka's controller in its own process. To brokers and clients it looks like a broker without replicas. While a broker is the controller, kstate waits on standby. It takes over if you press M, if you give --take-over, or if it wins the election for a vacant /controller.
+		Short: "Run as a real cluster's controller and step through its work",
+		Long: `kstate runs Kafka's controller in its own process. To brokers and clients it looks like a broker without replicas. While a broker is the controller, kstate waits on standby. It takes over if you press M, if you pass --take-over, or if it wins the election for a vacant /controller.
 
 To step through a topic deletion:
-  1. M shows what the takeover will do. Confirm with y, and close with esc.
-  2. D lists the topics. Choose one, press enter, type its name, and press enter.
-  3. s pauses the controller before the deletion's first effect. Q abandons it.
-  4. The right arrow takes a step. The step that destroys the data is marked.
-  5. space, then ctrl+y, finishes the deletion. V previews and steps elections.
-  6. q and y quit, and a broker takes over.
+  1. Press M to preview the takeover, y to confirm, and esc to close the dialog.
+  2. Press D, choose a topic, and press enter. Type its name and press enter.
+  3. Press s to pause before anything changes. Q abandons the deletion.
+  4. Press the right arrow to step. The step that destroys data is marked.
+  5. Press space, then ctrl+y, to finish. (For elections, press V.)
+  6. Press q, then y, to quit. A broker will take over.
 
-A paused controller does not react when a broker fails, so a pause ends by itself: after 2 minutes without a key while you step your own request, and after 20 seconds otherwise. While urgent work is waiting, only a step extends the pause. It ends at once when a broker that has replicas dies, except at a breakpoint or with --dead-man. A deletion that you were stepping is then abandoned, as it is if you quit.
+A paused controller does not react when a broker fails, so pauses time out: after 2 minutes without a keypress if you are stepping through your own request, and after 20 seconds otherwise. While urgent work is waiting, only a step extends the pause. A pause ends immediately if a broker hosting replicas dies, except at a breakpoint or with --dead-man. If a pause ends in any of these ways, or you quit, kstate abandons any deletion you were stepping through.
 
-kstate takes the controller's configuration from the brokers; --properties and --override take precedence. It does not copy the brokers' authorizer: give that with --properties. Every change has a plan, a confirmation and a record in the audit log, and the journal records every step. More: docs/control.md.`,
+kstate takes the controller's configuration from the brokers; --properties and --override take precedence. It does not copy the brokers' authorizer, so configure that with --properties. Every change is planned, confirmed and recorded in the audit log, and the journal records every step. See docs/control.md for details.`,
 		Example: `  kstate control --zookeeper zk1:2181/kafka --listener kstate-host:9092
   kstate control --take-over --paused --zookeeper zk1:2181/kafka --listener kstate-host:9092`,
 		RunE: running(runControl),
 	}, zookeeperFlags(),
 		repeated(text("listener", "NAME://HOST:PORT", "address where brokers and clients can reach kstate (NAME defaults to PLAINTEXT)")),
-		number("id", "N", 0, unbounded, "broker id for kstate, which no broker may have (default: the lowest free one from 1000)"),
-		toggle("take-over", "print what the takeover will do, and replace the current controller without asking"),
+		number("id", "N", 0, unbounded, "kstate's broker id, which must not be in use (default: the lowest free id from 1000)"),
+		toggle("take-over", "print the takeover plan and replace the current controller without asking"),
 		text("inter-broker-protocol", "V", "inter.broker.protocol.version (default: the brokers' own)"),
-		file("properties", "FILE", "a broker's server.properties: for ZooKeeper's address and TLS, the listeners' security, and the controller's configuration"),
+		file("properties", "FILE", "a broker's server.properties, used for the ZooKeeper address and TLS, listener security, and controller configuration"),
 		overrideFlag(), auditLogFlag(),
-		file("authorization", "FILE", "authorization rules, written like the options of kafka-acls (default: the ACLs in ZooKeeper if authorizer.class.name is set; otherwise everything is allowed)"),
+		file("authorization", "FILE", "authorization rules, written as kafka-acls options (default: the ACLs in ZooKeeper if authorizer.class.name is set; otherwise everything is allowed)"),
 		toggle("paused", "pause as soon as kstate has taken over"),
-		toggle("allow-faults", "let you inject faults: errors from ZooKeeper, an expired session, responses that are held, dropped or changed; never use it on a cluster that matters"),
-		duration("dead-man", inSeconds, 0, unbounded*time.Second, "resume a paused controller if you press no key for this long, and no sooner; 0: never. A broker's death then does not end the pause, and a second one can lose records (default: 2m for your own request, otherwise 20s)"),
+		toggle("allow-faults", "enable fault injection (ZooKeeper errors, session expiry, and held, dropped or altered responses); never use this on a cluster that matters"),
+		duration("dead-man", inSeconds, 0, unbounded*time.Second, "resume a paused controller only after this long without a keypress "+
+			"(0: never). With this flag, a broker failure won't end the pause, and a second broker failure could cause data loss "+
+			"(default: 2m for your own request, otherwise 20s)"),
 		fixFlag(), askFlags(), recordingFlags(), dashboardFlags())
 }
 
@@ -143,7 +145,7 @@ func listeners(inv *invocation, s *config.Controller) ([]env.Listener, error) {
 			return nil, inv.misuse("--listener %s: must be NAME://HOST:PORT or HOST:PORT", text)
 		}
 		if ip := net.ParseIP(host); host == "" || ip != nil && ip.IsUnspecified() {
-			return nil, inv.misuse("--listener %s: brokers and clients are told this address, so it needs a host that they can reach", text)
+			return nil, inv.misuse("--listener %s: this address is advertised to brokers and clients, so it needs a host they can reach", text)
 		}
 		if slices.Contains(names, name) {
 			return nil, inv.misuse("--listener %s: the name %s is given twice", text, name)
@@ -160,18 +162,19 @@ func listeners(inv *invocation, s *config.Controller) ([]env.Listener, error) {
 		}
 	}
 	if len(names) == 0 {
-		return nil, inv.misuse("where can brokers and clients reach kstate? Give --listener")
+		return nil, inv.misuse("where can brokers and clients reach kstate? Pass --listener")
 	}
 	if len(unmapped) > 0 && s.SecurityProtocols != nil {
-		missing = append(missing, fmt.Sprintf("listener.security.protocol.map has only %s: give --listener NAME://HOST:PORT for those that the brokers use",
+		missing = append(missing, fmt.Sprintf("listener.security.protocol.map has only %s; pass --listener NAME://HOST:PORT for those that the brokers use",
 			strings.Join(slices.Sorted(maps.Keys(s.SecurityProtocols)), ", ")))
 	} else if len(unmapped) > 0 {
-		missing = append(missing, fmt.Sprintf("which security protocol has each --listener? Give a broker's server.properties with --properties, "+
-			"or --override listener.security.protocol.map=%s (or other protocols, with their ssl.* and sasl.* settings)", strings.Join(unmapped, ",")))
+		missing = append(missing, fmt.Sprintf("which security protocol does each --listener use? Pass a broker's server.properties with "+
+			"--properties, or --override listener.security.protocol.map=%s (or other protocols, "+
+			"with their ssl.* and sasl.* settings)", strings.Join(unmapped, ",")))
 	}
 	if want := s.Engine.InterBrokerListener; !slices.Contains(names, want) {
-		missing = append(missing, fmt.Sprintf("kstate takes %s for the inter-broker listener: give a --listener with that name, not only %s, "+
-			"or --override inter.broker.listener.name=NAME", want, strings.Join(names, ", ")))
+		missing = append(missing, fmt.Sprintf("kstate uses %s as the inter-broker listener; pass a --listener with that name, not only "+
+			"%s, or --override inter.broker.listener.name=NAME", want, strings.Join(names, ", ")))
 	}
 	missing = append(missing, missingSecurity(s, out)...)
 	if len(missing) > 0 {
@@ -230,7 +233,7 @@ func authorization(inv *invocation, s *config.Controller) (*security.Rules, erro
 		return nil, nil
 	}
 	if s.Authorizer != "" {
-		return nil, inv.misuse("--authorization %s: authorizer.class.name is set too; give only one of them", name)
+		return nil, inv.misuse("--authorization %s: authorizer.class.name is set too; pass only one of them", name)
 	}
 	text, err := userfile.Read(inv.file(name), limit.SmallFile)
 	if err != nil {
@@ -259,7 +262,7 @@ func controlledZooKeeper(inv *invocation, s *config.Controller) (zkwatch.Options
 	if s.SetACL { // it can't protect a znode without an identity. Kafka: KafkaZkClient.createZkClient
 		zk.SASLOptional = false
 		if zk.SASL == nil && zk.Digest == "" && zk.TLSIdentity == "" {
-			return zk, inv.misuse("zookeeper.set.acl is true, but there are no credentials for ZooKeeper. Give the brokers' JAAS file with --jaas, or their certificate with zookeeper.ssl.keystore.location")
+			return zk, inv.misuse("zookeeper.set.acl is true, but there are no credentials for ZooKeeper. Pass the brokers' JAAS file with --jaas, or their certificate with zookeeper.ssl.keystore.location")
 		}
 	}
 	return zk, nil

@@ -8,9 +8,11 @@ import (
 
 func controllerMoveCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
-		Use:         "move",
-		Short:       "Make another broker the controller, by deleting /controller",
-		Long:        "You cannot choose the broker: the election in ZooKeeper decides. The new controller reads the whole tree and then updates all brokers. kstate tries that on a copy first, and refuses if no other broker could become the controller." + changeDetail,
+		Use:   "move",
+		Short: "Force a new controller election by deleting /controller",
+		Long: "You cannot choose the broker; whichever wins the ZooKeeper election takes over. The new controller reads the whole " +
+			"tree and then updates all brokers. kstate tests this on a copy first and refuses to continue if no other broker could " +
+			"become the controller." + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate controller move --zookeeper zk1:2181/kafka`,
 		RunE:        running(func(inv *invocation) error { return runChange(inv, (*admin.Planner).MoveController) }),

@@ -56,10 +56,10 @@ var onCopies = []struct {
 	name, line, says string
 	objects, bytes   int // that it may allocate for each partition, besides what kstate check does
 }{
-	{"if-down", "check --if-down 7", "may be stopped", 12, 1600},
+	{"if-down", "check --if-down 7", "safe to stop", 12, 1600},
 	{"preview", "elect preview --all", "cannot change", 22, 4500},
 	{"preview-topic", "elect preview --topic orders-of-the-day-0000", "cannot change", 3, 500},
-	{"failover", "failover", "a new controller starts", 16, 2400},
+	{"failover", "failover", "a new controller would start", 16, 2400},
 }
 
 func answerOn(t testing.TB, file, line, says string) {

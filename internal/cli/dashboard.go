@@ -23,14 +23,14 @@ func dashboardFlags() flags {
 	return slices.Concat(
 		toggle("headless", "run without a terminal"),
 		repeated(text("break", "CONDITION", "set a breakpoint, such as state=OfflinePartition or method=onPartitionDeletion")),
-		file("breakpoints", "FILE", "load the breakpoints from this file, and save them there"),
-		number("history-size", "MB", 1, 1<<20, fmt.Sprintf("memory for the history (default %d; in a replay %d)", historyMB, replayMB)),
-		toggle("no-color", "use no colours; setting NO_COLOR does the same"),
-		word("colors", "PALETTE", ui.Palettes, "normal, or red-green or blue-yellow for colour blindness"),
-		word("background", "SHADE", []string{"dark", "light"}, "dark or light (default: ask the terminal)"),
-		toggle("ascii", "draw with ASCII only; the default if the terminal cannot draw the symbols"),
-		toggle("no-mouse", "leave the mouse to the terminal"),
-		toggle("no-motion", "show each state of the graphs at once, without marks that travel along the edges"))
+		file("breakpoints", "FILE", "load breakpoints from this file and save changes to it"),
+		number("history-size", "MB", 1, 1<<20, fmt.Sprintf("memory limit for the history (default %d, or %d in a replay)", historyMB, replayMB)),
+		toggle("no-color", "disable colour (same as setting NO_COLOR)"),
+		word("colors", "PALETTE", ui.Palettes, "colour palette: normal, or red-green or blue-yellow for colour blindness"),
+		word("background", "SHADE", []string{"dark", "light"}, "terminal background: dark or light (default: auto-detect)"),
+		toggle("ascii", "use only ASCII characters (the default if the terminal cannot draw the symbols)"),
+		toggle("no-mouse", "don't capture the mouse"),
+		toggle("no-motion", "disable animation in the state graphs"))
 }
 
 const historyMB, replayMB = 128, 512
@@ -39,7 +39,7 @@ const historyMB, replayMB = 128, 512
 func timeOptions(inv *invocation, megabytes int, saved string) (opt app.TimeOptions, err error) {
 	if inv.has("headless") {
 		if inv.has("break") || inv.has("breakpoints") {
-			err = inv.misuse("breakpoints need the dashboard: nobody could continue")
+			err = inv.misuse("breakpoints need the dashboard, because there is no other way to continue")
 		}
 		return opt, err
 	}
@@ -78,9 +78,9 @@ func needTerminal(inv *invocation) error {
 	}
 	hint := ""
 	if nameOf(inv.command) == "lab" {
-		hint = ", or run kstate without arguments for the demos as text"
+		hint = ", or run kstate without arguments to print the demos"
 	}
-	return inv.misuse("standard output is not a terminal: give --headless to run without one%s", hint)
+	return inv.misuse("standard output is not a terminal; pass --headless to run without one%s", hint)
 }
 
 // show runs the dashboard until the operator or a signal ends it. Ctrl-C is a key there.
@@ -110,7 +110,7 @@ func openLog(inv *invocation) (io.Writer, func() error, error) {
 	case path == "":
 		return nil, func() error { return nil }, nil
 	case path == "-" && !inv.has("headless"):
-		return nil, nil, inv.misuse("--state-change-log -: the dashboard already uses standard output; give a file, or --headless")
+		return nil, nil, inv.misuse("--state-change-log -: the dashboard already uses standard output; pass a file, or --headless")
 	case path == "-":
 		return inv.console.out, func() error { return nil }, nil
 	default:

@@ -15,7 +15,7 @@ import (
 func withDeadline(run func(*cobra.Command, []string) error) func(*cobra.Command, []string) error {
 	return func(c *cobra.Command, args []string) error {
 		if timeout := invocationOf(c, args).duration("timeout", 0); timeout > 0 {
-			ctx, cancel := context.WithTimeoutCause(c.Context(), timeout, fmt.Errorf("%w: no answer within %s", errTimeout, timeout))
+			ctx, cancel := context.WithTimeoutCause(c.Context(), timeout, fmt.Errorf("%w: no response within %s", errTimeout, timeout))
 			defer cancel()
 			c.SetContext(ctx)
 		}

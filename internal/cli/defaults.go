@@ -42,7 +42,7 @@ func (inv *invocation) addDefaults() error {
 	}
 	address := inv.addressFlag()
 	if address == "" && inv.namesContext() {
-		return inv.misuse("give only one of --context, --tree and --zookeeper-data")
+		return inv.misuse("pass only one of --context, --tree and --zookeeper-data")
 	}
 	if address == "" {
 		return nil
@@ -128,7 +128,7 @@ func (inv *invocation) chooseContext(typed string, env layer) (layer, error) {
 	case elsewhere && c.clusterID == "":
 		return nil, inv.misuse("context %s does not know its cluster's id, so it cannot be used at another address. To learn it: kstate context test %[1]s", name)
 	case typed == "" && !inv.has("context") && env["zookeeper"] != nil && !sameAddress(env.text("zookeeper"), at):
-		return nil, inv.misuse("which cluster? %s and %s have different addresses. Unset one, or give --context or --zookeeper", variableOf("context"), variableOf("zookeeper"))
+		return nil, inv.misuse("which cluster? %s and %s have different addresses. Unset one, or pass --context or --zookeeper", variableOf("context"), variableOf("zookeeper"))
 	}
 	inv.use(c)
 	return saved, nil

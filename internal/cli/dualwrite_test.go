@@ -39,7 +39,7 @@ func TestARollingRestartIsGuardedInDualWrite(t *testing.T) {
 
 func TestDualWriteSuggestsNoFlagThatIsIgnored(t *testing.T) {
 	for _, command := range []string{"check --ignore offline-partition,under-replicated", "audit"} {
-		if o := clitest.Kstate(t, append(strings.Fields(command), "--tree", clitest.DualWrite)...); strings.Contains(o.Out, "--ask-brokers") || !strings.Contains(o.Out, "not asked while KRaft") {
+		if o := clitest.Kstate(t, append(strings.Fields(command), "--tree", clitest.DualWrite)...); strings.Contains(o.Out, "--ask-brokers") || !strings.Contains(o.Out, "not queried while KRaft") {
 			t.Errorf("%s: %s", command, o.Out)
 		}
 	}

@@ -9,53 +9,53 @@ import (
 	"kstate/model"
 )
 
-const savingDetail = ` kstate first saves the current replica order in a file, for kstate elect restore.`
+const savingDetail = ` kstate first saves the current replica order to a file so that kstate elect restore can undo the change.`
 
 func saveFlag() flags {
-	return file("save", "FILE", "save the current replica order here (default: a new file in kstate/orders in $XDG_STATE_HOME or ~/.local/state); an existing file is refused, unless it is from an unfinished run of the same command")
+	return file("save", "FILE", "save the current replica order here (default: a new file in kstate/orders in $XDG_STATE_HOME or ~/.local/state); the file must not exist, unless it was left by an unfinished run of the same command")
 }
 
 func electBalanceCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "balance",
-		Short: "Spread the leaders evenly over the brokers",
-		Long: `kstate finds the most even spread that the in-sync replicas allow, with the fewest changes of leader. It puts each leader first among its replicas, and elects it. No data is copied. Partitions whose first replica is down are left alone.` +
+		Short: "Spread leaders evenly across brokers",
+		Long: `kstate finds the most even distribution that the in-sync replicas allow, changing as few leaders as possible. It moves each chosen leader to the front of the replica list and elects it. No data is copied. Partitions whose first replica is down are left alone.` +
 			savingDetail + batchDetail + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate elect balance --zookeeper zk1:2181/kafka`,
 		RunE:        running(func(inv *invocation) error { return moveLeaders(inv, model.MoveLeaders{Goal: model.BalanceLeaders}) }),
 	},
 		toggle("all", "all partitions (the default)"),
-		topicFlag("balance only the leaders of this topic"),
+		topicFlag("balance only this topic's leaders"),
 		saveFlag(), paceFlags(), requestFlags(), changeFlags())
 }
 
 func electDrainCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "drain",
-		Short: "Move leadership away from some brokers",
-		Long: `Each partition that these brokers lead gets another in-sync replica as its leader, chosen to spread the leaders as evenly as possible. The drained brokers move to the end of its replica list, so that the automatic balancer does not elect them again. No data is copied. Partitions that can't get a new leader are named, and the exit code is then 2, even with --dry-run.` +
+		Short: "Move leadership off the specified brokers",
+		Long: `Each partition led by these brokers gets another in-sync replica as its leader, chosen to spread the leaders as evenly as possible. The drained brokers move to the end of each replica list so that the automatic balancer does not elect them again. No data is copied. If any partitions can't get a new leader, kstate lists them and exits with 2, even with --dry-run.` +
 			savingDetail + batchDetail + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example: `  kstate elect drain --broker 3 --save order.json --zookeeper zk1:2181/kafka
   kstate elect drain --rack eu-1a --zookeeper zk1:2181/kafka`,
 		RunE: running(func(inv *invocation) error {
 			if !inv.has("broker") && !inv.has("rack") {
-				return inv.misuse("which brokers? Give --broker or --rack")
+				return inv.misuse("which brokers? Pass --broker or --rack")
 			}
 			return moveLeaders(inv, model.MoveLeaders{Goal: model.DrainLeaders, Brokers: inv.brokers("broker"), Rack: inv.text("rack")})
 		}),
 	},
 		brokerList("broker", "the brokers to drain"),
-		text("rack", "RACK", "the brokers with this broker.rack"),
-		topicFlag("only the partitions of this topic"),
+		text("rack", "RACK", "drain all brokers with this broker.rack"),
+		topicFlag("only this topic's partitions"),
 		saveFlag(), paceFlags(), requestFlags(), changeFlags())
 }
 
 func moveLeaders(inv *invocation, c model.MoveLeaders) error {
 	if inv.has("topic") {
 		if inv.has("all") {
-			return inv.misuse("which partitions? Give only one of --all and --topic")
+			return inv.misuse("which partitions? Pass only one of --all and --topic")
 		}
 		c.Scope.Subject = model.Subject{Kind: model.TopicSubject, Topic: inv.text("topic")}
 	}
@@ -65,8 +65,8 @@ func moveLeaders(inv *invocation, c model.MoveLeaders) error {
 func electRestoreCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "restore FILE",
-		Short: "Restore the replica order that balance or drain has saved",
-		Long: `kstate restores the replica order of each partition in the file, and elects its first replica. A partition that somebody has changed in the meantime is skipped, with a note. If a first replica is not in sync yet, only the order is restored, and the exit code is 2: run the command again later. A file of another cluster is refused.` +
+		Short: "Restore the replica order saved by balance or drain",
+		Long: `kstate restores the replica order for each partition in the file and elects its first replica. Partitions that have changed in the meantime are reported and skipped. If a first replica is not in sync yet, kstate restores only the order and exits with 2; run the command again later. A file saved from another cluster is rejected.` +
 			batchDetail + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate elect restore order.json --zookeeper zk1:2181/kafka`,
@@ -76,7 +76,7 @@ func electRestoreCommand() *cobra.Command {
 
 func electRestore(inv *invocation) error {
 	if len(inv.args) != 1 {
-		return inv.misuse("which order? Give one file that elect balance or elect drain has saved")
+		return inv.misuse("which order? Pass one file saved by elect balance or elect drain")
 	}
 	f, err := order.Read(inv.file(inv.args[0]))
 	if err != nil {

@@ -18,13 +18,13 @@ import (
 func electPreviewCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "preview",
-		Short: "Show who would be elected, and why",
+		Short: "Show who would be elected and why",
 		Long: `The election runs on an in-memory copy; the cluster is not changed. The preview shows the leader counts before and after, each change with its candidates, and why other partitions keep their leaders.
 
-For an offline partition, it also shows what the controller's next election will do, and whether that loses records. With --ask-brokers, it shows the log end offsets, the minimum loss of an unclean election, and leaders that are not advised.`,
+For an offline partition, it also shows what the controller's next election will do and whether it will lose records. With --ask-brokers, it shows log end offsets, the minimum data loss from an unclean election, and any leaders that kstate advises against.`,
 		Annotations: exits{
-			exitOK:      "every partition gets a new leader",
-			exitFound:   "some need no election (as on a balanced cluster), get no leader, or would get one that cannot lead",
+			exitOK:      "every partition would get a new leader",
+			exitFound:   "some partitions need no election (as on a balanced cluster), would get no leader, or would get an unusable one",
 			exitUnknown: "no connection, or permission denied on a znode that a controller needs",
 		}.annotations(),
 		Example: `  kstate elect preview --zookeeper zk1:2181/kafka
@@ -34,10 +34,10 @@ For an offline partition, it also shows what the controller's next election will
 		sourceFlags(),
 		word("strategy", "STRATEGY", strategyWords(), "one of "+strings.Join(strategyWords(), ", ")+" (default preferred)"),
 		toggle("all", "all partitions (the default)"),
-		topicFlag("the partitions of this topic"),
+		topicFlag("only this topic's partitions"),
 		partitionsFlag(),
 		electionFileFlag(), jsonFlag(),
-		number("limit", "N", 0, unbounded, "show at most N entries of a list (default: 10 on a terminal, otherwise all; 0: all)"))
+		number("limit", "N", 0, unbounded, "show at most N entries per list (default: 10 on a terminal, otherwise all; 0: all)"))
 }
 
 // electionFlags reads --strategy, and checks that the flags say which partitions to elect. It
@@ -45,7 +45,7 @@ For an offline partition, it also shows what the controller's next election will
 func electionFlags(inv *invocation) (model.Strategy, error) {
 	var missing []string
 	if !inv.has("all") && !inv.has("topic") && !inv.has(electionFile) {
-		missing = append(missing, "which partitions? Give --all or --topic")
+		missing = append(missing, "which partitions? Pass --all or --topic")
 	}
 	if inv.command.Flags().Lookup("tree") != nil && sources(inv) == 0 && !inv.has("bootstrap-server") { // oneSource has more to say of that
 		missing = append(missing, whichCluster)
@@ -54,9 +54,9 @@ func electionFlags(inv *invocation) (model.Strategy, error) {
 	case len(missing) > 0:
 		return 0, inv.misuse("%s", strings.Join(missing, "; "))
 	case inv.has("all") && inv.has("topic"):
-		return 0, inv.misuse("which partitions? Give only one of --all and --topic")
+		return 0, inv.misuse("which partitions? Pass only one of --all and --topic")
 	case inv.has(electionFile) && (inv.has("all") || inv.has("topic") || inv.has("leader")):
-		return 0, inv.misuse("--%s names the partitions: leave out --all, --topic and --leader", electionFile)
+		return 0, inv.misuse("--%s names the partitions; omit --all, --topic and --leader", electionFile)
 	case inv.has("partition") && !inv.has("topic"):
 		return 0, inv.misuse("--partition needs --topic")
 	case !inv.has("strategy") && !inv.has("leader"):

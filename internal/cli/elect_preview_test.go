@@ -15,7 +15,7 @@ func TestAPreviewNamesWhatTheNextElectionLoses(t *testing.T) {
 	t.Parallel()
 	args := []string{"elect", "preview", "--strategy", "unclean", "--all", "--tree", clitest.Reports + "21-unclean-enabled-on-topic.json"}
 	o := clitest.Kstate(t, args...)
-	o.Check(t, exitFound, "which is not in sync: records that it lacks are LOST", "")
+	o.Check(t, exitFound, "which is not in sync, so any records it is missing will be LOST", "")
 	if first, _, _ := strings.Cut(o.Out, "\n"); !strings.HasSuffix(first, "lose records.") {
 		t.Errorf("the preview begins with %q", first)
 	}
@@ -33,7 +33,7 @@ func TestPreviewsAndPlansNameWhatTheyAssume(t *testing.T) {
 	ask := func(line string) clitest.Output {
 		return clitest.KstateWith(t, tree.String(), strings.Fields(line+" --tree -")...)
 	}
-	ask("elect preview").Check(t, exitFound, "Otherwise the controller's next election loses records of events-0", "")
+	ask("elect preview").Check(t, exitFound, "Otherwise, the controller's next election will lose records from events-0", "")
 	ask("controller move --dry-run").Check(t, exitOK, "No data loss, assuming that unclean.leader.election.enable is false (no permission to read /config/topics/events", "")
 	ask("controller move --dry-run --json").Check(t, exitOK, `"verdict": "depends-on-assumption"`, "")
 }

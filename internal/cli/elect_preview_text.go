@@ -48,7 +48,7 @@ func writePreview(inv *invocation, strategy model.Strategy, elections []whatif.E
 	t.leaders()
 	t.changes()
 	t.others(model.CannotChange, term.Warn, "cannot change")
-	t.others(model.ElectsAgain, term.Plain, "the same leader is elected again")
+	t.others(model.ElectsAgain, term.Plain, "same leader re-elected")
 	t.others(model.NotNeeded, term.Plain, "no election needed")
 	if len(elections) == 1 && t.summary.Tally.Changes() == 0 {
 		t.Section("replicas:")
@@ -59,14 +59,14 @@ func writePreview(inv *invocation, strategy model.Strategy, elections []whatif.E
 	if now.Pasted() {
 		t.Line()
 		if absent := model.Without(now.View().Assigned(), now.View().Live()); now.View().Unlisted && len(absent) > 0 {
-			t.Line(term.Faint.Of("Assuming that " + state.NameBrokers(absent) + " cannot lead."))
+			t.Line(term.Faint.Of("Assuming " + state.NameBrokers(absent) + " cannot lead."))
 		}
 	} else if t.summary.Tally.Changes() > 0 && !now.BrokerAnswers().Asked() {
 		t.Line()
 		t.Line(term.Faint.Of("ZooKeeper does not show whether the new leaders can lead; " + state.NotAsked + "."))
 	}
 	for _, line := range notKnownToPreview(now) {
-		t.Item(term.Warn.Of("Not known: "), term.Plain.Of(line+"."))
+		t.Item(term.Warn.Of("Unknown: "), term.Plain.Of(line+"."))
 	}
 	return t.Flush()
 }
@@ -75,7 +75,7 @@ func writePreview(inv *invocation, strategy model.Strategy, elections []whatif.E
 // on one broker.
 func (t *previewText) suggestReordering(now *state.Cluster) {
 	if warning := leaders.LessEven(now.View(), t.summary.Leaders); warning != "" {
-		t.Line(term.Warn.Of("Warning: "+warning+". To even them out instead: "), term.Command.Of("kstate elect balance"))
+		t.Line(term.Warn.Of("Warning: "+warning+". To even it out instead, run "), term.Command.Of("kstate elect balance"))
 	}
 	for i := range t.elections {
 		tp := t.elections[i].Partition
@@ -83,7 +83,7 @@ func (t *previewText) suggestReordering(now *state.Cluster) {
 			continue
 		}
 		if id, found := leaders.FirstInEveryList(now.View(), tp.Topic); found {
-			t.Line(term.Plain.Sprintf("Broker %d is first in every replica list of %s. To spread its leaders: ", id, tp.Topic),
+			t.Line(term.Plain.Sprintf("Broker %d is first in every replica list for %s. To spread its leaders: ", id, tp.Topic),
 				term.Command.Of("kstate elect balance --topic "+model.QuoteTopic(tp.Topic)))
 			return
 		}
@@ -148,7 +148,8 @@ func (t *previewText) outcome(provisos []whatif.Proviso) {
 	}
 	t.Verdict(style, line...)
 	for _, p := range provisos {
-		t.Line(term.Warn.Sprintf("Assuming that %s. Otherwise the controller's next election loses records of %s.", p.Assumption, model.FirstOf(p.Lost, terminalLimit, ", ")))
+		t.Line(term.Warn.Sprintf("Assuming %s. Otherwise, "+
+			"the controller's next election will lose records from %s.", p.Assumption, model.FirstOf(p.Lost, terminalLimit, ", ")))
 	}
 }
 
@@ -196,13 +197,13 @@ func (t *previewText) changes() {
 func changeText(e *whatif.Election) string {
 	text, candidates, notAdvised := "", e.Candidates, e.NotAdvised
 	if p := e.Pending; p != nil {
-		text, candidates = fmt.Sprintf("has no leader now. The controller's next election picks broker %d", p.Leader), p.Candidates
+		text, candidates = fmt.Sprintf("has no leader now. The controller's next election will pick broker %d", p.Leader), p.Candidates
 		if p.LosesRecords {
-			text += ", which is not in sync: records that it lacks are LOST"
+			text += ", which is not in sync, so any records it is missing will be LOST"
 		}
 		text, notAdvised = text+p.Prospect.Text(), p.NotAdvised
 	} else if e.Unclean {
-		text = "unclean: records that it lacks are lost"
+		text = "unclean: any records it is missing will be lost"
 	}
 	text += e.Prospect.Text()
 	for _, c := range candidates {

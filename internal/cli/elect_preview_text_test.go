@@ -26,7 +26,7 @@ func TestReorderingIsAdvisedIfOneBrokerIsFirstInEveryList(t *testing.T) {
 
 func TestPreviewWarnsOfLessEvenLeaders(t *testing.T) {
 	o := clitest.Kstate(t, "elect", "preview", "--tree", "testdata/answers/903-preferred-election-makes-it-worse.json")
-	if !strings.Contains(o.Out, "less even: 0 to 12 per broker, instead of 4 to 4. To even them out instead: kstate elect balance") {
+	if !strings.Contains(o.Out, "less balanced: 0 to 12 leaders per broker instead of 4 to 4. To even it out instead, run kstate elect balance") {
 		t.Error(o.Out)
 	}
 }

@@ -18,9 +18,9 @@ func electRunCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "run",
 		Short: "Elect leaders",
-		Long: `A preferred election covers only partitions that are not led by their preferred replica. An unclean election covers only partitions without a live leader, and needs --bootstrap-server. The other strategies cannot be started from outside; kstate says what to do instead.
+		Long: `A preferred election covers only partitions that are not led by their preferred replica. An unclean election covers only partitions without a live leader and requires --bootstrap-server. The other strategies cannot be triggered externally, so kstate tells you what to do instead.
 
---leader puts that broker first among the replicas, and then elects it. If it is not in sync, that is an unclean election, which Kafka allows only for a partition without a leader; --strategy preferred rules it out.` + batchDetail + changeDetail,
+--leader moves the given broker to the front of the replica list and then elects it. If the broker is not in sync, this requires an unclean election, which Kafka allows only for a partition without a leader. Pass --strategy preferred to rule that out.` + batchDetail + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example: `  kstate elect run --strategy preferred --all --zookeeper zk1:2181/kafka
   kstate elect run --leader 2 --topic orders --partition 0 --zookeeper zk1:2181/kafka`,
@@ -29,7 +29,7 @@ func electRunCommand() *cobra.Command {
 		word("strategy", "STRATEGY", strategyWords(), "preferred or unclean (default preferred, except with --leader)"),
 		completed(number("leader", "BROKER", 0, unbounded, "elect the replica on this broker"), brokerNames),
 		toggle("all", "all partitions"),
-		topicFlag("the partitions of this topic"),
+		topicFlag("only this topic's partitions"),
 		partitionsFlag(),
 		electionFileFlag(), paceFlags(), requestFlags(), changeFlags())
 }
@@ -38,19 +38,19 @@ func electRunCommand() *cobra.Command {
 const electionFile = "path-to-json-file"
 
 func electionFileFlag() flags {
-	return file(electionFile, "FILE", "the partitions in this file, which is in the format of kafka-leader-election (-: standard input)")
+	return file(electionFile, "FILE", "read the partitions from this file, in kafka-leader-election format (-: standard input)")
 }
 
 // batchDetail is a part of the help for commands that elect or reorder.
 const batchDetail = `
 
-Many partitions are changed in batches. If the command is interrupted, run it again to continue.`
+Large changes run in batches. If the command is interrupted, run it again to continue.`
 
 // paceFlags are the flags of those commands.
 func paceFlags() flags {
 	return slices.Concat(
-		number("batch-size", "N", 1, unbounded, fmt.Sprintf("partitions in a batch (default %d, or %d if replicas are reordered); fewer if ZooKeeper's limit of 1 MB demands it", leaders.ElectionBatch, leaders.ReorderBatch)),
-		duration("pause", inMilliseconds, 0, maxTimeout, fmt.Sprintf("pause between two batches (default %s)", leaders.DefaultPause)))
+		number("batch-size", "N", 1, unbounded, fmt.Sprintf("partitions per batch (default %d, or %d when reordering replicas), reduced as needed to fit ZooKeeper's 1 MB limit", leaders.ElectionBatch, leaders.ReorderBatch)),
+		duration("pause", inMilliseconds, 0, maxTimeout, fmt.Sprintf("pause between batches (default %s)", leaders.DefaultPause)))
 }
 
 func paceOf(inv *invocation) leaders.Pace {
@@ -86,7 +86,7 @@ func electRun(inv *invocation) error {
 	partitions := partitionsOf(inv)
 	if inv.has("leader") {
 		if strategy != model.PreferredStrategy && strategy != model.OfflineUncleanStrategy {
-			return inv.misuse("--leader goes with --strategy preferred or unclean, or with none")
+			return inv.misuse("--leader can only be combined with --strategy preferred or unclean")
 		}
 		return moveLeaders(inv, model.MoveLeaders{Goal: model.NamedLeader, Partitions: partitions,
 			Leader: int32(inv.number("leader", 0)), Unclean: strategy == model.OfflineUncleanStrategy})
@@ -104,7 +104,7 @@ func electRun(inv *invocation) error {
 
 func electListed(inv *invocation, strategy model.Strategy) error {
 	if inv.text(electionFile) == "-" && !inv.has("yes") && !inv.has("dry-run") {
-		return inv.misuse("--%s -: you cannot confirm while the file comes from standard input: give --yes or --dry-run", electionFile)
+		return inv.misuse("--%s -: you cannot confirm while the file comes from standard input; pass --yes or --dry-run", electionFile)
 	}
 	list, err := readFile(inv, electionFile, toolfile.ReadElection)
 	if err != nil {

@@ -57,7 +57,7 @@ func (inv *invocation) sayUnknownVariables() {
 		}
 		name = strings.ToLower(strings.ReplaceAll(name, "_", "-"))
 		if inv.command.Flags().Lookup(name) != nil && !slices.Contains(known, name) {
-			inv.say(fmt.Sprintf("%s has no effect: give --%s on the command line", variable, name))
+			inv.say(fmt.Sprintf("%s has no effect; pass --%s on the command line", variable, name))
 		} else if meant := meantFlag(name, known); meant != "" {
 			inv.say(fmt.Sprintf("%s has no effect; did you mean %s?", variable, variableOf(meant)))
 		}

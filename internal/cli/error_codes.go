@@ -36,13 +36,13 @@ var errorCodes = []struct {
 	{"usage", "the command line or the scenario is invalid", exitsWith(exitUsage)},
 	{"partly-done", "a change is only partly possible, or is blocked until you act", exitsWith(exitFound)},
 	{"unfinished", "a change was written, but kstate did not see it finish", causedBy(errUnfinished)},
-	{"timeout", "there was no answer within --timeout", causedBy(errTimeout)},
-	{"interrupted", "a signal ended the command", causedBy(errInterrupted)},
-	{"refused", "the plan failed a check, and was not written", causedBy(errRefused)},
+	{"timeout", "there was no response within --timeout", causedBy(errTimeout)},
+	{"interrupted", "the command was interrupted by a signal", causedBy(errInterrupted)},
+	{"refused", "the plan failed a check, so nothing was written", causedBy(errRefused)},
 	{"read-only", "the context or KSTATE_READ_ONLY forbids changes", causedBy(errReadOnly)},
 	{"authentication-failed", "kstate could not authenticate to ZooKeeper", hasType[*zkwatch.LoginError]},
 	{"permission-denied", "ZooKeeper or a broker denied access", isPermissionDenied},
-	{"wrong-cluster", "the cluster id differs from that of the context", hasType[*zkwatch.WrongClusterError]},
+	{"wrong-cluster", "the cluster id doesn't match the context's", hasType[*zkwatch.WrongClusterError]},
 	{"wrong-chroot", "there is no Kafka cluster under this chroot", func(err error) bool {
 		return hasType[*zkwatch.NoKafkaError](err) || errors.Is(err, source.ErrWrongChroot)
 	}},
@@ -52,7 +52,7 @@ var errorCodes = []struct {
 	{"not-found", "there is no such topic, partition, broker or rack", func(err error) bool {
 		return hasType[*rules.UnknownError](err) || errors.Is(err, source.ErrNotFound)
 	}},
-	{"undetermined", "the answer or the outcome is unknown or incomplete for another reason", exitsWith(exitUnknown)},
+	{"undetermined", "the result is unknown or incomplete for some other reason", exitsWith(exitUnknown)},
 	{"failed", "any other error", func(error) bool { return true }},
 }
 

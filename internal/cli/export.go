@@ -15,16 +15,16 @@ import (
 func exportCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "export",
-		Short: "Save the cluster's ZooKeeper tree to a file, for --tree",
-		Long: `The file holds every znode under the chroot except delegation tokens. Secrets (passwords, SCRAM credentials, JAAS, keys) are left out, and so are broker configs that Kafka does not know. From --properties and --override, kstate saves only the configs that affect the result.
+		Short: "Save the cluster's ZooKeeper tree to a file for use with --tree",
+		Long: `The file contains every znode under the chroot except delegation tokens. Secrets (passwords, SCRAM credentials, JAAS, keys) are omitted, as are broker configs that Kafka does not recognise. From --properties and --override, kstate saves only the configs that affect the result.
 
-Other applications' znodes are saved too. With --zookeeper-data, that includes everything outside the cluster's chroot, unless you name the chroot with --chroot. Their data is left out if it looks like a secret, but that is only a guess. To share a cluster, use kstate bundle.
+Other applications' znodes are saved too. With --zookeeper-data, that includes everything outside the cluster's chroot, unless you pass --chroot. Their data is omitted if it looks like a secret, but this is only a heuristic. To share a cluster, use kstate bundle.
 
-A znode on which permission is denied is recorded as unreadable. Answers that depend on it are unknown for every reader of the file.`,
+If kstate is denied access to a znode, it records the znode as unreadable. Commands that read the file report any result that depends on that znode as unknown.`,
 		Example: `  kstate export --zookeeper zk1:2181/kafka --out tree.json`,
 		RunE: running(func(inv *invocation) error {
 			if !inv.has("out") {
-				return inv.misuse("which file? Give --out FILE")
+				return inv.misuse("which file? Pass --out FILE")
 			}
 			name := inv.text("out")
 			if err := checkOut(name); err != nil {
@@ -49,7 +49,7 @@ A znode on which permission is denied is recorded as unreadable. Answers that de
 			return nil
 		}),
 	}, sourceFlags(),
-		file("out", "FILE", "file to write (-: standard output); an existing file is replaced at the end"))
+		file("out", "FILE", "file to write (-: standard output); an existing file is replaced only once the export is complete"))
 }
 
 func warnOfForeignZnodes(inv *invocation, paths []string) {
@@ -67,5 +67,5 @@ func withoutSecrets(n int) string {
 	if n == 0 {
 		return ""
 	}
-	return fmt.Sprintf("; secrets left out of %s", model.Plural(n, "znode"))
+	return fmt.Sprintf("; secrets omitted from %s", model.Plural(n, "znode"))
 }

@@ -20,9 +20,9 @@ func failoverCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "failover",
 		Short: "Show what a new controller would do if it took over now",
-		Long: `kstate lets its own controller take over a copy of the tree, with brokers that never answer. The cluster itself is not touched. You see whether the controller starts, what it remembers, what it writes and how many requests it sends. If /controller is ephemeral, it is treated as deleted.
+		Long: `kstate runs its own controller against a copy of the tree, with brokers that never respond. The cluster itself is not touched. The output shows whether the controller starts, what state it loads, what it writes and how many requests it sends. If /controller is ephemeral, it is treated as deleted.
 
-A tree file can say which broker takes over, and with which settings. With --steps, kstate then performs the steps in that file and shows the outcome of each.`,
+A tree file can specify which broker takes over and with which settings. With --steps, kstate then performs the steps in the given file and shows the outcome of each.`,
 		Annotations: exits{
 			exitOK:      "the controller starts",
 			exitFound:   "no controller can start on this tree",
@@ -32,9 +32,9 @@ A tree file can say which broker takes over, and with which settings. With --ste
 		RunE:    answering(failover),
 	},
 		znodeFlags(), settingsFlags(),
-		file("steps", "FILE", "then perform the steps in this JSON file"),
+		file("steps", "FILE", "after the takeover, run the steps in this JSON file"),
 		jsonFlag(),
-		number("limit", "N", 0, unbounded, "show at most N of each kind (default 40; 0: all)"))
+		number("limit", "N", 0, unbounded, "show at most N items of each kind (default 40; 0: all)"))
 }
 
 func failover(inv *invocation) error {
@@ -71,16 +71,16 @@ func writeTakeover(w io.Writer, t *whatif.Takeover, limit int) error {
 	if !t.Starts {
 		text := "no controller can start on this tree"
 		if t.CrashLoop != nil && *t.CrashLoop {
-			text += ": every broker that takes over fails in the same way"
+			text += ": every broker that takes over will fail in the same way"
 		}
 		if p.Verdict(term.Bad, term.Bad.Of(text)); t.Error != "" {
 			p.Line(term.Strong.Of(t.ErrorClass+": "), term.Plain.Of(t.Error))
 		}
 		return p.Flush()
 	}
-	p.Verdict(term.Good, term.Good.Sprintf("a new controller starts, with epoch %d", t.Epoch))
+	p.Verdict(term.Good, term.Good.Sprintf("a new controller would start with epoch %d", t.Epoch))
 	for _, assumed := range t.Assumed {
-		p.Line(term.Warn.Of("assuming that " + assumed))
+		p.Line(term.Warn.Of("assuming " + assumed))
 	}
 	printMemory(p, t.Memory, limit)
 	p.Line(term.Strong.Of("requests to brokers: "), term.Plain.Sprintf("%d", len(t.Requests)))

@@ -38,11 +38,11 @@ func TestFailoverOfEveryReport(t *testing.T) {
 func TestFailoverInWords(t *testing.T) {
 	dead := clitest.Reports + "02-delete-dead-replica-live-marker.json"
 	o := clitest.Kstate(t, "failover", "--tree", dead, "--steps", dead)
-	o.Check(t, exitOK, "a new controller starts, with epoch 8\nbrokers: 1,2\n", "")
+	o.Check(t, exitOK, "a new controller would start with epoch 8\nbrokers: 1,2\n", "")
 	o.Check(t, exitOK, "after step 1:", "")
 	o.Check(t, exitOK, "deletion stuck: orders", "")
 	clitest.Kstate(t, "failover", "--tree", clitest.Reports+"07-delete-interrupted-with-reassignment-fields.json").Check(t, exitFound,
-		"no controller can start on this tree: every broker that takes over fails in the same way\nIllegalStateException: ", "")
+		"no controller can start on this tree: every broker that takes over will fail in the same way\nIllegalStateException: ", "")
 	clitest.Kstate(t, "failover", "--tree", clitest.Reports+"41-controller-znode-persistent.json").Check(t, exitFound, "no controller can start on this tree\n", "")
 }
 
@@ -102,7 +102,7 @@ func TestElectPreview(t *testing.T) {
 		t.Errorf("without a strategy and partitions: %+v", byDefault)
 	}
 	clitest.Kstate(t, "elect", "preview", "--partition", "0", "--tree", tree).Check(t, exitUsage, "", "--partition needs --topic")
-	clitest.Kstate(t, "elect", "preview").Check(t, exitUsage, "", "kstate: which cluster? Give --zookeeper, --tree or --zookeeper-data")
+	clitest.Kstate(t, "elect", "preview").Check(t, exitUsage, "", "kstate: which cluster? Pass --zookeeper, --tree or --zookeeper-data")
 	broken := clitest.Kstate(t, "elect", "preview", "--strategy", "offline", "--all", "--tree", clitest.Reports+"55-topic-znode-null-data.json")
 	if broken.Code != exitError || !strings.Contains(broken.Err, "IllegalArgumentException") {
 		t.Errorf("exit code %d: %s", broken.Code, broken.Err)

@@ -121,7 +121,7 @@ func number(name, kind string, least, most int, usage string) flags {
 		case err == nil && n >= least && n <= most:
 			return nil
 		case most == unbounded && (n < least || err != nil && !errors.Is(err, strconv.ErrRange)):
-			return fmt.Errorf("%s: must be a whole number from %d up", text, least)
+			return fmt.Errorf("%s: must be a whole number of at least %d", text, least)
 		}
 		return fmt.Errorf("%s: must be a whole number from %d to %d", text, least, most)
 	}})
@@ -169,7 +169,7 @@ func completed(f flags, complete cobra.CompletionFunc) flags {
 func brokerList(name, usage string) flags {
 	return newFlag(name, usage, value{kind: "BROKER[,...]", repeat: true, normalize: trimComma, complete: brokerNames, check: func(text string) error {
 		if ids, err := model.ParseIDs(text, ","); err != nil || len(ids) == 0 || slices.Min(ids) < 0 {
-			return fmt.Errorf("%s: must be a whole number from 0 up, or several with commas between them", text)
+			return fmt.Errorf("%s: must be a non-negative whole number or a comma-separated list of them", text)
 		}
 		return nil
 	}})

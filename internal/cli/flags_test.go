@@ -43,6 +43,6 @@ func TestSpellingsMeanTheSame(t *testing.T) {
 }
 
 func TestAuditBySeverity(t *testing.T) {
-	clitest.Kstate(t, "audit", "--severity", "error", "--tree", clitest.TreeFile(t, "35")).Check(t, exitOK, "No finding reaches", "leaves out")
-	clitest.Kstate(t, "audit", "--severity", "error", "--tree", clitest.TreeFile(t, "20")).Check(t, exitFound, "broker 2 is down", "leaves out")
+	clitest.Kstate(t, "audit", "--severity", "error", "--tree", clitest.TreeFile(t, "35")).Check(t, exitOK, "No findings at", "hides")
+	clitest.Kstate(t, "audit", "--severity", "error", "--tree", clitest.TreeFile(t, "20")).Check(t, exitFound, "broker 2 is down", "hides")
 }

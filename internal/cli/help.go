@@ -21,7 +21,7 @@ const (
 func helpCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:               "help [COMMAND]",
-		Short:             "List the commands, or explain a command or a help topic",
+		Short:             "List commands, or show help for a command or topic",
 		ValidArgsFunction: helpNames,
 		RunE:              running(runHelp),
 	})

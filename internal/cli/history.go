@@ -11,14 +11,14 @@ import (
 )
 
 func historyCommand() *cobra.Command {
-	return newGroup("history", "List what happened to one partition", withFlags(&cobra.Command{
+	return newGroup("history", "Show a partition's history", withFlags(&cobra.Command{
 		Use:   "partition TOPIC-PARTITION [FILE...]",
-		Short: "List each change of a partition's leader and ISR: when, and who made it",
-		Long: `It reads what kstate replay reads: a journal, a bundle or Kafka's logs (FILE), or ZooKeeper's data, even while the server runs. To see the whole cluster at one of the changes, give its time or zxid to kstate replay --at.
+		Short: "List a partition's leader and ISR changes, with when and who made them",
+		Long: `This command reads the same sources as kstate replay: a journal, a bundle or Kafka's logs (FILE), or ZooKeeper's data, even while the server is running. To see the whole cluster at one of the changes, pass its time or zxid to kstate replay --at.
 
-From Kafka's logs it also lists the warnings and errors about the partition, such as a failed election. Their type is failure, and they have no leader or isr.
+When reading Kafka's logs, it also lists warnings and errors about the partition, such as a failed election. Their type is failure, and they have no leader or isr.
 
-With --json, each line is an object with at (milliseconds since 1970), type, what, subject, leader (-1: none), leader_epoch and isr. It also has who, zxid and session if the source records them. Lines with the field doubt say what is damaged or missing.`,
+With --json, each line is an object with at (milliseconds since 1970), type, what, subject, leader (-1: none), leader_epoch and isr. It also has who, zxid and session if the source records them. Lines with a doubt field describe anything that is damaged or missing.`,
 		Annotations: exits{
 			exitOK:      "the history is complete",
 			exitError:   "the recording does not contain this partition, or another error",
@@ -32,7 +32,7 @@ With --json, each line is an object with at (milliseconds since 1970), type, wha
 
 func partitionHistory(inv *invocation) error {
 	if len(inv.args) == 0 {
-		return inv.misuse("which partition? Give one like orders-0")
+		return inv.misuse("which partition? Pass a name such as orders-0")
 	}
 	tp, err := model.ParseTopicPartition(inv.args[0])
 	if err != nil {

@@ -117,7 +117,7 @@ func TestPlanningCountsItsStages(t *testing.T) {
 		t.Fatal(err)
 	}
 	for stage := 1; stage < 6; stage++ {
-		if want := fmt.Sprintf("planning, and trying the plan on a copy: %d of 6 stages", stage); !slices.Contains(seen, want) {
+		if want := fmt.Sprintf("planning and testing on a copy: %d of 6 stages", stage); !slices.Contains(seen, want) {
 			t.Errorf("no %q in %q", want, seen)
 		}
 	}

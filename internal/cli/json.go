@@ -20,7 +20,9 @@ const (
 	formatJSON = "json"
 )
 
-func jsonToggle() flags { return toggle("json", "print JSON, also on failure; same as --format json") }
+func jsonToggle() flags {
+	return toggle("json", "print JSON, including for errors (same as --format json)")
+}
 
 // jsonFlag is --json with its other spelling.
 func jsonFlag() flags {

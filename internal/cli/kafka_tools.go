@@ -27,8 +27,8 @@ const (
 	noThrottle = "kstate sets no throttle. Start the reassignment with kafka-reassign-partitions --execute --throttle, or set the rates with kafka-configs"
 	noPlans    = "kstate plans only repairs (--replace-broker, --replication-factor), and does not balance data. kafka-reassign-partitions --generate does, and --reassignment-json-file reads what that prints"
 	noSettings = "kafka-configs --alter changes the configuration of a topic"
-	noBrokers  = "topics are read from ZooKeeper: give --zookeeper, or save the output of kafka-topics --describe and give it to --tree"
-	oneAction  = "give one of list, describe, create, alter and delete"
+	noBrokers  = "topics are read from ZooKeeper; pass --zookeeper, or save the output of kafka-topics --describe and pass it to --tree"
+	oneAction  = "pass one of list, describe, create, alter and delete"
 )
 
 // instead says what does the job of a flag that kstate lacks, by the first word of the command.
@@ -38,7 +38,7 @@ var instead = map[string]map[string]string{
 	},
 	"audit": {
 		"--ignore":  "use kstate check --ignore",
-		"--timeout": "give --zookeeper-timeout, or use kstate check --timeout",
+		"--timeout": "pass --zookeeper-timeout, or use kstate check --timeout",
 	},
 	"topics": {
 		"--bootstrap-server": noBrokers, "--command-config": noBrokers,

@@ -41,26 +41,27 @@ func labCommand() *cobra.Command {
 		Use:               "lab [SCENARIO]",
 		ValidArgsFunction: scenarioNames,
 		Short:             "Practise on a built-in cluster that kstate controls",
-		Long: `kstate starts a ZooKeeper and simulated brokers in its own process, and becomes their controller. Any ZooKeeper client can connect to the port that it prints. There are three brokers and the topics orders (3 partitions with 3 replicas), clicks (2 with 2) and visits (1 with 2), which allows unclean elections. With --headless, visits is called unclean.
+		Long: `kstate starts an in-process ZooKeeper server and simulated brokers, then becomes their controller. Any ZooKeeper client can connect to the port that it prints. By default, there are three brokers and three topics: orders (3 partitions with 3 replicas), clicks (2 with 2) and visits (1 with 2), which allows unclean elections. With --headless, visits is called unclean.
 
-With a scenario (a name from --list, or a file) the lab sets up a situation, shows the goal (H), and tells you when you have reached it. With --headless, it ends with an error if the setup fails.`,
+With a scenario (a name from --list, or a file), the lab sets up a situation, shows the goal (H), and tells you when you have reached it. With --headless, it exits with an error if the setup fails.`,
 		Example: `  kstate lab
   kstate lab deletion-dead-broker
   kstate lab --zookeeper localhost:2181
   kstate lab --fork zk1:2181/kafka`,
 		RunE: running(runLab),
 	},
-		number("brokers", "N", 0, maxBrokers, "how many brokers to start (default 3); with 0 there is only the ZooKeeper"),
+		number("brokers", "N", 0, maxBrokers, "number of brokers to start (default 3); 0 starts only ZooKeeper"),
 		toggle("list", "list the built-in scenarios"),
-		number("seed", "N", 0, unbounded, "the same seed gives the same ids of the cluster and its topics, and the same speed of replication (default 0: random)"),
-		toggle("paused", "stop before the controller's first step"),
+		number("seed", "N", 0, unbounded, "random seed for the cluster id, topic ids and replication speed (default 0: random)"),
+		toggle("paused", "pause before the controller's first step"),
 		file("tree", "FILE", "start from a tree file; simulated brokers replace the registered ones"),
-		normalized(text("fork", "HOST:PORT[,...]/CHROOT", "start from a copy of a live cluster, which is only read; simulated brokers replace the real ones"), trimServerComma),
-		normalized(text("zookeeper", "HOST:PORT[,...]", "run on this ZooKeeper instead of the built-in one, in a new znode that is removed at the end"), trimServerComma),
-		toggle("yes", "with --zookeeper: create that znode without asking"),
-		number("zookeeper-port", "N", 0, 65535, "port of the built-in ZooKeeper (default 0: any free port)"),
-		duration("zookeeper-tick", inMilliseconds, leastTick, maxTick, "tickTime of the built-in ZooKeeper (default 2s)"),
-		dir("zookeeper-data", "DIR", "keep the ZooKeeper's data and the breakpoints in this directory, and continue from it at the next start"),
+		normalized(text("fork", "HOST:PORT[,...]/CHROOT", "start from a copy of a live cluster without modifying it; simulated brokers "+
+			"replace the real ones"), trimServerComma),
+		normalized(text("zookeeper", "HOST:PORT[,...]", "run on this ZooKeeper instead of the built-in one, in a new znode that is removed on exit"), trimServerComma),
+		toggle("yes", "with --zookeeper, create the lab's znode without asking"),
+		number("zookeeper-port", "N", 0, 65535, "port for the built-in ZooKeeper (default 0: any free port)"),
+		duration("zookeeper-tick", inMilliseconds, leastTick, maxTick, "tickTime for the built-in ZooKeeper (default 2s)"),
+		dir("zookeeper-data", "DIR", "store ZooKeeper data and breakpoints in this directory, and resume from it on the next start"),
 		settingsFlags(), fixFlag(), recordingFlags(), dashboardFlags(), forkFlags())
 }
 

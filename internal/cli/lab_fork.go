@@ -28,7 +28,7 @@ func forkFlags() flags {
 			out = append(out, contextFlag("start from a copy of this context's cluster, as with --fork")...)
 			continue
 		case "read-rate":
-			f.Usage = fmt.Sprintf("with --fork: read at most N znodes per second (default %d; 0: no limit)", forkReadRate)
+			f.Usage = fmt.Sprintf("with --fork, read at most N znodes per second (default %d; 0: no limit)", forkReadRate)
 		}
 		out = append(out, f)
 	}
@@ -45,7 +45,7 @@ func forkMisuse(inv *invocation) error {
 	}
 	if inv.has("fork") {
 		if inv.has("tree") {
-			return inv.misuse("give --fork or --tree, not both")
+			return inv.misuse("pass --fork or --tree, not both")
 		}
 		if inv.has("brokers") {
 			return inv.misuse("--brokers: with --fork, the lab has the brokers of the copied cluster")

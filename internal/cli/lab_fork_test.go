@@ -113,7 +113,7 @@ func forkOf(t *testing.T, s *liveSource) (znodes []server.Znode, source *model.F
 func TestADeletionIsTriedOnAFork(t *testing.T) {
 	src := serveSource(t)
 	znodes, source, said := forkOf(t, src)
-	if !strings.HasPrefix(source.String(), "COPY of "+src.addr+" at 20") || !strings.Contains(said, source.String()) || !strings.Contains(said, "secrets left out of 3 znodes") {
+	if !strings.HasPrefix(source.String(), "COPY of "+src.addr+" at 20") || !strings.Contains(said, source.String()) || !strings.Contains(said, "secrets omitted from 3 znodes") {
 		t.Errorf("it is called %q, and it said\n%s", source, said)
 	}
 	for _, z := range znodes {
@@ -190,7 +190,7 @@ func TestAForkStartsHeadless(t *testing.T) {
 
 func TestWrongForkFlags(t *testing.T) {
 	for _, c := range []struct{ args, want string }{
-		{"--fork x:1 --tree y", "give --fork or --tree, not both"},
+		{"--fork x:1 --tree y", "pass --fork or --tree, not both"},
 		{"--fork x:1 --brokers 3", "the lab has the brokers of the copied cluster"},
 		{"--fork x:y", "--fork:"},
 		{"--read-rate 3", "needs --fork"},
@@ -242,5 +242,5 @@ func TestAnExportHoldsNoSecrets(t *testing.T) {
 		t.Errorf("exported was\n%s", o.Out)
 	}
 	file := filepath.Join(t.TempDir(), "tree.json")
-	clitest.Kstate(t, "export", "--zookeeper", src.addr, "--out", file).Check(t, exitOK, "", "secrets left out of 3 znodes")
+	clitest.Kstate(t, "export", "--zookeeper", src.addr, "--out", file).Check(t, exitOK, "", "secrets omitted from 3 znodes")
 }

@@ -50,14 +50,14 @@ func commandMissing(args []string) error {
 func hostMisuse(inv *invocation) error {
 	for _, name := range []string{"fork", "tree", "zookeeper-port", "zookeeper-tick", "zookeeper-data"} {
 		if inv.has(name) {
-			return inv.misuse("give --zookeeper or --%s, not both: --%[1]s needs the built-in ZooKeeper", name)
+			return inv.misuse("pass --zookeeper or --%s, not both: --%[1]s needs the built-in ZooKeeper", name)
 		}
 	}
 	for _, f := range forkFlags() {
 		switch {
 		case !inv.has(f.Name), f.Name == "zookeeper-timeout", f.Name == "context" && !inv.namesContext():
 		case f.Name == "context":
-			return inv.misuse("give --zookeeper or --context, not both: --context copies a cluster into the built-in ZooKeeper")
+			return inv.misuse("pass --zookeeper or --context, not both: --context copies a cluster into the built-in ZooKeeper")
 		case f.Name == "read-rate":
 			return inv.misuse("--read-rate needs --fork")
 		default:
@@ -125,7 +125,7 @@ func runOnHost(inv *invocation, opt app.LabOptions) (err error) {
 	defer func() {
 		leftOver := chroot.Close()
 		if leftOver == nil && opt.Cluster.Host != nil {
-			inv.say(chroot.Address().Chroot + " is removed")
+			inv.say(chroot.Address().Chroot + " was removed")
 		}
 		if leftOver != nil {
 			warn(inv, err)
@@ -151,7 +151,7 @@ func runOnHost(inv *invocation, opt app.LabOptions) (err error) {
 }
 
 // ifDataIsLost comes before an offer of the lab, because a server that has lost its data looks like a new one.
-const ifDataIsLost = "If a cluster was here, ZooKeeper has lost its data: restore that before any broker restarts."
+const ifDataIsLost = "If there was a cluster here, ZooKeeper has lost its data. Restore it before any broker restarts."
 
 // labInstead is what follows the error for a server without any Kafka cluster, or "" for another error.
 func labInstead(err error) string {
@@ -174,7 +174,7 @@ func labInstead(err error) string {
 func suggestLab(inv *invocation, v *model.View) {
 	servers, _, _ := strings.Cut(inv.text("zookeeper"), "/")
 	if servers != "" && v.ShowsWhoIsDown() && v.TopicCount+len(v.Brokers()) == 0 && !inv.has("json") {
-		inv.say("there is no broker and no topic. " + ifDataIsLost + "\nFor simulated brokers on this server:\n  kstate lab --zookeeper " + shell.Word(servers))
+		inv.say("no brokers or topics found. " + ifDataIsLost + "\nFor simulated brokers on this server:\n  kstate lab --zookeeper " + shell.Word(servers))
 	}
 }
 
@@ -184,9 +184,9 @@ func confirmHost(inv *invocation, at zkwatch.Address) error {
 	}
 	typed, err := inv.ask(inv.console.err, func(p *term.Printer) {
 		p.Line(term.Plain.Sprintf("The lab will create %s on %s.", at.Chroot, strings.Join(at.Servers, ",")))
-		p.Line(term.Plain.Of("It writes nothing outside that znode, and removes it when it ends."))
-		p.Line(term.Plain.Sprintf("It has at most %d connections and %d partitions there.", hosted.MaxConnections, hosted.MaxPartitions))
-		p.Prompt(term.Plain.Of("Type "), term.Heading.Of("yes"), term.Plain.Of(" to write this. Anything else cancels: "))
+		p.Line(term.Plain.Of("It will write nothing outside that znode and will remove it on exit."))
+		p.Line(term.Plain.Sprintf("It will use at most %d connections and %d partitions.", hosted.MaxConnections, hosted.MaxPartitions))
+		p.Prompt(term.Plain.Of("Type "), term.Heading.Of("yes"), term.Plain.Of(" to write this znode. Anything else cancels: "))
 	})
 	if err == nil && strings.TrimSpace(typed) != "yes" {
 		return errors.New("not confirmed: nothing was written")

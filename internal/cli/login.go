@@ -20,10 +20,11 @@ const noJAAS = "none"
 
 // loginFlags say as whom to log in, apart from a certificate.
 func loginFlags() flags {
-	jaasFlag := file("jaas", "FILE", "a JAAS file: its section Client authenticates to ZooKeeper with Kerberos or DIGEST-MD5, KafkaClient and KafkaServer to brokers (default: the file that KAFKA_OPTS names; none: no file)")
+	jaasFlag := file("jaas", "FILE", "JAAS file; the Client section is used for ZooKeeper (Kerberos or DIGEST-MD5), and KafkaClient and KafkaServer for brokers (default: the file named in KAFKA_OPTS; none: no file)")
 	jaasFlag[0].Value.(*value).words = []string{noJAAS}
 	return slices.Concat(jaasFlag,
-		text("zookeeper-digest", "USER:PASSWORD", "authenticate with the digest scheme, which is not SASL; @FILE reads the value from a file, which is safer: other users can see command lines"))
+		text("zookeeper-digest", "USER:PASSWORD", "authenticate with the digest scheme (not SASL); use @FILE to read the value from a "+
+			"file, which is safer because other users can see command lines"))
 }
 
 // loginFiles has what an invocation has read to connect. A file may be a pipe, and so is read once.
@@ -77,7 +78,7 @@ func addLogin(inv *invocation, opt *zkwatch.Options) (err error) {
 		return fmt.Errorf("--jaas: %w", err)
 	}
 	if opt.SASL == nil && inv.hasJAAS() && !asksBrokers(inv) && nameOf(inv.command) != "control" { // those may need it for the brokers
-		inv.say(fmt.Sprintf("--jaas %s has no section Client, so it has no credentials for ZooKeeper", inv.text("jaas")))
+		inv.say(fmt.Sprintf("--jaas %s has no Client section, so it has no credentials for ZooKeeper", inv.text("jaas")))
 	}
 	return nil
 }

@@ -29,19 +29,19 @@ func TestCommandLinesThatMeanNothing(t *testing.T) {
 		{"--zookeeper h:1 audit", "put its name first"},
 		{"audit --ignore broker-down", "use kstate check --ignore"},
 		{"topics", "one of topics list, topics describe, topics create, topics alter, topics delete"},
-		{"state", "which cluster? Give --zookeeper, --tree or --zookeeper-data"},
-		{"state --tree a --zookeeper b:1", "give only one of --zookeeper, --tree and --zookeeper-data"},
+		{"state", "which cluster? Pass --zookeeper, --tree or --zookeeper-data"},
+		{"state --tree a --zookeeper b:1", "pass only one of --zookeeper, --tree and --zookeeper-data"},
 		{"state --tree a --at 03:12", "--at and --chroot need --zookeeper-data"},
 		{"state --zookeeper-data a --chroot b", "--chroot b: not a path"},
 		{"replay", "which recording?"},
 		{"state --tree", "--tree needs a value: FILE"},
 		{"state --tree --json", "--tree needs a value: FILE"},
-		{"state --tree a --tree b", "--tree is given twice"},
+		{"state --tree a --tree b", "--tree was specified twice"},
 		{"state --tree=", "--tree needs a value: FILE"},
 		{"state --json=yes --tree a", "--json takes no value"},
-		{"state --tree a --limit -1", "must be a whole number from 0 up"},
-		{"state --zookeeper h:1 --read-rate 1.5", "must be a whole number from 0 up"},
-		{"state --tree a --limit x", "must be a whole number from 0 up"},
+		{"state --tree a --limit -1", "must be a whole number of at least 0"},
+		{"state --zookeeper h:1 --read-rate 1.5", "must be a whole number of at least 0"},
+		{"state --tree a --limit x", "must be a whole number of at least 0"},
 		{"elect preview --tree a --partition 4294967296", "must be a whole number from 0 to 2147483647"},
 		{"elect preview --tree a --partition 99999999999999999999", "must be a whole number from 0 to 2147483647"},
 		{"control --zookeeper h:1 --id 4294967297", "must be a whole number from 0 to 2147483647"},
@@ -56,9 +56,9 @@ func TestCommandLinesThatMeanNothing(t *testing.T) {
 		{"topics list --topic ( --tree a", "--topic (: not a regular expression (missing closing ))"},
 		{"state --zookeeper zk://x", "leave out zk://"},
 		{"state --zookeeper h:1 --zookeeper-tls-cert a", "or neither"},
-		{"export --tree a", "which file? Give --out FILE"},
+		{"export --tree a", "which file? Pass --out FILE"},
 		{"export --out a", "which cluster?"},
-		{"completion", "name one shell"},
+		{"completion", "specify one shell"},
 		{"completion csh", `"csh" is not one of bash, zsh, fish, powershell`},
 		{"help nonsense", `"nonsense" is not a command`},
 	} {
@@ -228,7 +228,7 @@ func TestZnodesThatCannotBeReadAreNamed(t *testing.T) {
 		{"path": "/brokers/topics/t/partitions/0/state", "data": "{\"leader\":1,\"leader_epoch\":\"x\",\"isr\":[1],\"controller_epoch\":1}"}]}`
 	clitest.KstateWith(t, broken, "state", "--json", "--tree", "-").Check(t, exitOK, `"topic": "t", "partition": 0, "state": "unreadable", "leader": null`,
 		"kstate: znode /brokers/topics/t/partitions/0/state: field leader_epoch is \"x\"")
-	clitest.KstateWith(t, broken, "state", "--tree", "-").Check(t, exitOK, "znodes that cannot be read: 1, named on standard error", "leader_epoch")
+	clitest.KstateWith(t, broken, "state", "--tree", "-").Check(t, exitOK, "znodes that cannot be read: 1 (listed on standard error)", "leader_epoch")
 }
 
 func TestTreeFilesThatCannotBeRead(t *testing.T) {

@@ -16,12 +16,12 @@ import (
 func manCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:     "man DIR",
-		Short:   "Write the man pages into a directory",
-		Long:    "Each command has its own page. The deb and rpm packages have them already.",
+		Short:   "Write the man pages to a directory",
+		Long:    "Each command has its own page. The deb and rpm packages already include them.",
 		Example: `  kstate man ~/.local/share/man/man1`,
 		RunE: running(func(inv *invocation) error {
 			if len(inv.args) != 1 {
-				return inv.misuse("name one directory")
+				return inv.misuse("specify one directory")
 			}
 			if err := os.MkdirAll(inv.args[0], 0o755); err != nil {
 				return err
@@ -84,7 +84,7 @@ func manPage(c *cobra.Command) string {
 		fmt.Fprintf(&b, ".SH SEE ALSO\n.BR %s (1)\n", roff(manName(c.Parent())))
 		return b.String()
 	}
-	b.WriteString(".SH ENVIRONMENT\nThese stand in for connection flags that are not given.\n")
+	b.WriteString(".SH ENVIRONMENT\nThese variables provide defaults for the connection flags.\n")
 	for _, f := range append(contextFlag(""), connectionFlags()...) {
 		fmt.Fprintf(&b, ".TP\n.B %s\n%s\n", variableOf(f.Name), roff("--"+f.Name))
 	}

@@ -10,15 +10,15 @@ import (
 func migrateBackCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "back",
-		Short: "Roll back a migration to KRaft, so that a broker is the controller again",
-		Long: `First restart each KRaft broker in ZooKeeper mode, with the migration flag. Then stop all KRaft controllers. The command is refused until you have done so.
+		Short: "Roll back a KRaft migration so that a broker is the controller again",
+		Long: `First restart each KRaft broker in ZooKeeper mode with the migration flag set. Then stop all KRaft controllers. The command refuses to run until you have done so.
 
-It raises the controller epoch above all epochs in use, and deletes /controller and /migration, all in one transaction. Without the higher epoch, some partitions would refuse producers with acks=all after the next failure (KAFKA-20488).` + changeDetail,
+It raises the controller epoch above all epochs in use and deletes /controller and /migration, all in one transaction. Without the higher epoch, some partitions would reject acks=all writes after the next failure (KAFKA-20488).` + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example: `  kstate migrate back --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092
   kstate migrate back --clean --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092`,
 		RunE: running(func(inv *invocation) error {
 			return changing(inv, func(a *admin.Administrator) (*admin.Operation, error) { return migrate.PlanBack(a, inv.has("clean")) })
 		}),
-	}, toggle("clean", "only remove a /migration that an earlier migration left behind"), brokerFlags(), changeFlags())
+	}, toggle("clean", "only remove a /migration znode left behind by an earlier migration"), brokerFlags(), changeFlags())
 }

@@ -14,22 +14,23 @@ import (
 func migrateCheckCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "check",
-		Short: "Check whether a migration to KRaft would succeed, and what to do first",
-		Long: `The answer is for a migration through Kafka 3.9.2 that is started now, with a new KRaft quorum. Each finding says what would happen, and how to prevent it.
+		Short: "Check whether a KRaft migration would succeed and what to fix first",
+		Long: `The check assumes that you start migrating now, using Kafka 3.9.2 and a new KRaft quorum. Each finding says what would happen and how to prevent it.
 
-The files of the KRaft controllers and brokers are compared with what the brokers enforce today: authorization, defaults for new topics, deletion, elections and policies. During dual-write, only the settings are checked.`,
+The KRaft controller and broker configuration files are compared with what the brokers enforce today: authorization, defaults for new topics, deletion, elections and policies. During dual-write, only the settings are checked.`,
 		Annotations: exits{
-			exitOK:      "it would succeed, perhaps with warnings",
-			exitFound:   "something blocks it",
-			exitUnknown: "no connection, or permission denied on a znode that matters",
+			exitOK:      "the migration would succeed, possibly with warnings",
+			exitFound:   "something blocks the migration",
+			exitUnknown: "no connection, or permission denied on a required znode",
 		}.annotations(),
 		Example: `  kstate migrate check --zookeeper zk1:2181/kafka
   kstate migrate check --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092 --properties broker.properties --properties controller.properties
   kstate migrate check --tree tree.json --json`,
 		RunE: answering(migrateCheck),
 	}, znodeFlags(), brokerFlags(),
-		repeated(file("properties", "FILE", "the server.properties of a broker, in either mode, or of a KRaft controller, to check its settings; the first also gives ZooKeeper's address and TLS")), overrideFlag(), jsonFlag(),
-		number("limit", "N", 0, unbounded, "name at most N partitions, topics or brokers on a line (default 12, on a terminal 5; 0: all)"))
+		repeated(file("properties", "FILE", "server.properties file to check, from a broker (in either mode) or a KRaft controller; the "+
+			"first file also supplies the ZooKeeper address and TLS settings")), overrideFlag(), jsonFlag(),
+		number("limit", "N", 0, unbounded, "list at most N partitions, topics or brokers per line (default 12, or 5 on a terminal; 0: all)"))
 }
 
 func migrateCheck(inv *invocation) error {
@@ -76,7 +77,9 @@ func migrateCheck(inv *invocation) error {
 }
 
 // brokerFlags say how to ask the brokers what ZooKeeper does not show.
-func brokerFlags() flags { return clientFlags("also ask the brokers what ZooKeeper does not show") }
+func brokerFlags() flags {
+	return clientFlags("also query the brokers for information that is not in ZooKeeper")
+}
 
 // askedBrokers is nil without --bootstrap-server.
 func askedBrokers(inv *invocation) (*client.Client, error) {

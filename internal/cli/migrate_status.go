@@ -27,11 +27,11 @@ var milestones = map[string]func(*migrate.Status) bool{
 func migrateStatusCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "status",
-		Short: "Show the phase of a migration, and whether you can finalize or roll back",
-		Long:  `If the evidence fits several phases, all are listed. The command takes two seconds, to see whether ZooKeeper is still being updated. With --bootstrap-server it also asks the KRaft controllers, with the login of --command-config. Until a broker has the migration flag, the controllers' addresses come from --properties. If they seem to make no progress, kstate checks again after ten seconds before it reports that.`,
+		Short: "Show a migration's phase and whether you can finalize or roll back",
+		Long:  `If the evidence fits several phases, all are listed. The command watches for two seconds to see whether ZooKeeper is still being updated. With --bootstrap-server, it also queries the KRaft controllers using the credentials in --command-config. Until a broker has the migration flag, the controllers' addresses come from --properties. If the controllers seem to be stalled, kstate checks again after ten seconds before reporting it.`,
 		Annotations: exits{
-			exitOK:      "all is well, or --until was reached",
-			exitFound:   "a problem needs action; with --until, only an urgent one counts",
+			exitOK:      "no problems found, or --until was reached",
+			exitFound:   "a problem needs attention (with --until, only urgent problems count)",
 			exitUnknown: "the status is unknown, or --until was not reached in time",
 		}.annotations(),
 		Example: `  kstate migrate status --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092

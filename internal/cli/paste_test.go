@@ -30,16 +30,16 @@ func TestAPasteAndItsExportClaimOnlyWhatItShows(t *testing.T) {
 		{"state", exitOK, "controller  unknown\n"},
 		{"state --json", exitOK, `"leader_epoch": null`},
 		{"why partition jobs:1", exitFound, "only broker 3 could lead it"},
-		{"why broker 3", exitFound, "It is not known whether broker 3 is up"},
-		{"why broker 7", exitUnknown, "it has 1, 2, 3"},
-		{"why topic other", exitUnknown, "The paste shows no partition of topic other"},
-		{"why controller", exitUnknown, "It is not known who the controller is"},
+		{"why broker 3", exitFound, "Cannot tell whether broker 3 is up"},
+		{"why broker 7", exitUnknown, "it includes 1, 2, 3"},
+		{"why topic other", exitUnknown, "The paste shows no partitions for topic other"},
+		{"why controller", exitUnknown, "The controller is unknown"},
 		{"why leadership", exitFound, "broker 3 is not known to be up"},
 		{"check", exitFound, "jobs-1 is offline"},
-		{"check --if-down 2", exitFound, "do not stop broker 2: 1 partition would refuse producers"},
-		{"check --if-down 3", exitUnknown, "cannot tell whether broker 3 may be stopped"},
+		{"check --if-down 2", exitFound, "do not stop broker 2: 1 partition would reject acks=all writes"},
+		{"check --if-down 3", exitUnknown, "cannot tell whether it is safe to stop broker 3"},
 		{"elect preview", exitFound, "1 -> 2"},
-		{"elect preview --strategy unclean", exitFound, "Assuming that broker 3 cannot lead"},
+		{"elect preview --strategy unclean", exitFound, "Assuming broker 3 cannot lead"},
 		{"failover", exitUnknown, "failover needs the cluster's znodes"},
 		{"bundle --out -", exitUnknown, "bundle needs the cluster's znodes"},
 		{"topics delete --topic jobs --dry-run", exitUnknown, "topics delete needs the cluster's znodes"},
@@ -60,8 +60,8 @@ func TestAPasteAndItsExportClaimOnlyWhatItShows(t *testing.T) {
 }
 
 func TestAPasteWithoutFaultsIsNotHealthy(t *testing.T) {
-	clitest.KstateWith(t, clitest.PastedWell, "check", "--tree", "-").Check(t, exitUnknown, "", "a paste does not show whether the controller and the brokers work")
-	clitest.KstateWith(t, clitest.PastedWell, "audit", "--tree", "-").Check(t, exitOK, "Not known: the other partitions of these topics.", "")
+	clitest.KstateWith(t, clitest.PastedWell, "check", "--tree", "-").Check(t, exitUnknown, "", "a paste does not show whether the controller and brokers are working")
+	clitest.KstateWith(t, clitest.PastedWell, "audit", "--tree", "-").Check(t, exitOK, "Unknown: the other partitions in these topics.", "")
 	clitest.KstateWith(t, clitest.PastedWell, "topics", "describe", "--json", "--tree", "-").Check(t, exitOK, `"partition_count": null, "replication_factor": 2, "internal": false, "configs": null`, "")
 }
 
@@ -112,9 +112,9 @@ func TestWhatPeopleType(t *testing.T) {
 		inOut, inErr string
 	}{
 		{"", "why partition -x:0", exitOK, "-x-0 is online", ""},
-		{"", "why replica --topic=-x --partition 0 --broker 2", exitOK, "of -x-0 on broker 2", ""},
+		{"", "why replica --topic=-x --partition 0 --broker 2", exitOK, "-x-0 replica on broker 2", ""},
 		{"", "why topic -x", exitOK, "-x-0 is led by broker 1", ""},
-		{"", "why partition --topic jobs", exitUsage, "", "Give one TOPIC-PARTITION, or --topic and --partition"},
+		{"", "why partition --topic jobs", exitUsage, "", "Pass one TOPIC-PARTITION, or --topic and --partition"},
 		{"", "why topic jobs -json", exitUsage, "", "did you mean --json?"},
 		{"", "topics --topic jobs,Rest --describe", exitOK, "Topic: jobs", "no topic matches --topic Rest; did you mean rest?"},
 		{"", "topics --describe --under-min-isr-partitions", exitOK, "Partition: 1\tLeader: 1", "assumes that min.insync.replicas is 1"},
@@ -127,7 +127,7 @@ func TestWhatPeopleType(t *testing.T) {
 		{`{"partitions":[{"topic":"jobs","partition":7}]}`, "elect run --election-type preferred --path-to-json-file - --dry-run", exitError, "", "there is no partition jobs-7"},
 		{`{"partitions":[]}`, "elect run --election-type preferred --path-to-json-file - --dry-run", exitError, "", "it lists no partition"},
 		{`{"partitions":[{"topic":"jobs","partition":0}]}`, "elect run --election-type preferred --path-to-json-file -", exitUsage, "", "you cannot confirm"},
-		{generated, "reassign --execute --reassignment-json-file - --dry-run", exitOK, `"replicas":[1]`, "takes the proposed plan"},
+		{generated, "reassign --execute --reassignment-json-file - --dry-run", exitOK, `"replicas":[1]`, "using its proposed plan"},
 		{"", "reassign --execute --throttle 5", exitUsage, "", "kafka-reassign-partitions --execute --throttle"},
 		{"", "reassign --topic jobs --partition 0 --replicas [1,2] --dry-run", exitOK, `"replicas":[1,2]`, ""},
 		{"", "state --override min.insync.replica=2", exitOK, "", "did you mean min.insync.replicas?"},

@@ -42,7 +42,7 @@ var gauges = [...]struct {
 }{
 	gaugeUp:                   {"kstate_up", nil, "1 if the check came to a result"},
 	gaugeHealthy:              {"kstate_healthy", nil, "1 if nothing is wrong; not with --if-down"},
-	gaugeMayStop:              {"kstate_may_stop_broker", []string{"broker"}, "1 if the brokers in --if-down may be stopped together"},
+	gaugeMayStop:              {"kstate_may_stop_broker", []string{"broker"}, "1 if the brokers in --if-down are safe to stop together"},
 	gaugeComplete:             {"kstate_check_complete", nil, "1 if all that the check needs could be read"},
 	gaugeAssumptions:          {"kstate_assumptions", nil, "1 if the answer, or the count of partitions below min.insync.replicas, rests on an assumed value of a broker config"},
 	gaugeFindings:             {"kstate_findings", []string{"severity"}, "errors and warnings that are not ignored; each affected partition counts, also where kstate audit groups them"},

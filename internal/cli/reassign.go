@@ -17,11 +17,11 @@ func reassignCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "reassign",
 		Short: "Start, list, verify or cancel partition reassignments",
-		Long: `kstate writes the reassignment to ZooKeeper. With --bootstrap-server it asks the controller instead, which can also replace or cancel a running reassignment. If only the order of replicas changes, it runs in batches.
+		Long: `kstate writes the reassignment to ZooKeeper. With --bootstrap-server, it asks the controller instead, which can also replace or cancel a running reassignment. Changes that only reorder replicas run in batches.
 
-With --replace-broker or --replication-factor, kstate chooses the new brokers. It spreads the replicas across racks first, and then prefers the brokers with the fewest replicas. It moves no other replica. Partitions that cannot be reassigned now are named and left out, with exit code 2. If you repeat the command while its reassignments run, it waits for them.
+With --replace-broker or --replication-factor, kstate chooses the new brokers. It spreads the replicas across racks first, then prefers the brokers with the fewest replicas. No other replicas are moved. Partitions that cannot be reassigned now are listed and skipped, with exit code 2. If you repeat the command while its reassignments are running, it waits for them.
 
---list and --verify only read; if they ask the brokers, they say how much is copied and how long the rest takes. --verify ends with exit code 2 if some partitions are not where they should be.` + changeDetail,
+--list and --verify are read-only. If you also query the brokers, they show how much has been copied and the estimated time remaining. --verify exits with 2 if some partitions are not where they should be.` + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example: `  kstate reassign --topic orders --partition 0 --replicas 4,5 --zookeeper zk1:2181/kafka
   kstate reassign --replace-broker 3 --zookeeper zk1:2181/kafka
@@ -29,10 +29,11 @@ With --replace-broker or --replication-factor, kstate chooses the new brokers. I
   kstate reassign --list --zookeeper zk1:2181/kafka`,
 		RunE: running(reassign),
 	},
-		topicFlag("topic of the partitions"),
-		number("partition", "N", 0, unbounded, "number of the partition"),
-		normalized(text("replicas", "1,2,3", "its new brokers, the preferred leader first"), trimComma),
-		file("reassignment-json-file", "FILE", "reassign the partitions in this file, a plan for kafka-reassign-partitions or the output of its --generate (-: standard input)"),
+		topicFlag("topic name"),
+		number("partition", "N", 0, unbounded, "partition number"),
+		normalized(text("replicas", "1,2,3", "new replica list, with the preferred leader first"), trimComma),
+		file("reassignment-json-file", "FILE", "reassign the partitions in this file, which can be a kafka-reassign-partitions plan or "+
+			"that tool's --generate output (-: standard input)"),
 		toggle("execute", "start the reassignment (the default)"),
 		toggle("cancel", "cancel the running reassignments of these partitions; needs --bootstrap-server"),
 		toggle("list", "list the running reassignments"),
@@ -48,7 +49,7 @@ func reassign(inv *invocation) error {
 		}
 	}
 	if modes > 1 {
-		return inv.misuse("give only one of --execute, --cancel, --list and --verify")
+		return inv.misuse("pass only one of --execute, --cancel, --list and --verify")
 	}
 	if err := checkRepairFlags(inv); err != nil {
 		return err
@@ -80,28 +81,28 @@ func reassignmentList(inv *invocation) ([]model.PartitionReassignment, error) {
 	one := inv.has("topic") || inv.has("partition") || inv.has("replicas")
 	switch {
 	case one == inv.has("reassignment-json-file"):
-		return nil, inv.misuse("which partitions? Give --topic, --partition and --replicas, or --reassignment-json-file")
+		return nil, inv.misuse("which partitions? Pass --topic, --partition and --replicas, or --reassignment-json-file")
 	case !one && inv.text("reassignment-json-file") == "-" && !inv.has("yes") && !inv.has("dry-run") && !inv.has("verify"):
-		return nil, inv.misuse("--reassignment-json-file -: you cannot confirm while the file comes from standard input: give --yes or --dry-run")
+		return nil, inv.misuse("--reassignment-json-file -: you cannot confirm while the file comes from standard input; pass --yes or --dry-run")
 	case !one:
 		plan, err := readFile(inv, "reassignment-json-file", toolfile.ReadReassignments)
 		if err == nil && plan.Proposed {
-			inv.say("the file is the output of --generate, and kstate takes the proposed plan in it")
+			inv.say("the file is --generate output; using its proposed plan")
 		}
 		return plan.List, err
 	case !inv.has("topic") || !inv.has("partition"):
-		return nil, inv.misuse("which partition? Give --topic and --partition")
+		return nil, inv.misuse("which partition? Pass --topic and --partition")
 	}
 	e := model.PartitionReassignment{TopicPartition: model.TP(inv.text("topic"), int32(inv.number("partition", 0)))}
 	if inv.has("cancel") {
 		return []model.PartitionReassignment{e}, nil
 	}
 	if !inv.has("replicas") {
-		return nil, inv.misuse("to which brokers? Give --replicas")
+		return nil, inv.misuse("to which brokers? Pass --replicas")
 	}
 	var err error
 	if e.Replicas, err = model.ParseIDs(inv.text("replicas"), ","); err != nil {
-		return nil, inv.misuse("--replicas %s: %v; an example: 1,2,3", inv.text("replicas"), err)
+		return nil, inv.misuse("--replicas %s: %v; for example, 1,2,3", inv.text("replicas"), err)
 	}
 	if err := limit.Replicas.Check(int64(len(e.Replicas))); err != nil {
 		return nil, inv.misuse("--replicas: %v", err)
@@ -135,12 +136,12 @@ func showMoves(inv *invocation, list []model.PartitionReassignment) error {
 			p.Line(term.Plain.Of(moves[i].String()))
 		}
 		if len(moves) == 0 && inv.has("list") {
-			p.Line(term.Plain.Of("no partition is being reassigned"))
+			p.Line(term.Plain.Of("no partitions are being reassigned"))
 		} else if inv.has("list") && src.survey.Predates24() {
-			p.Line(term.Warn.Of("these brokers are older than Kafka 2.4, and cannot cancel a reassignment"))
+			p.Line(term.Warn.Of("these brokers are older than Kafka 2.4 and cannot cancel a reassignment"))
 		}
 		for _, topic := range throttled {
-			p.Line(term.Warn.Sprintf("WARNING: the throttle of %s is still set. kstate does not remove it; kafka-reassign-partitions --verify does", topic))
+			p.Line(term.Warn.Sprintf("WARNING: the throttle on %s is still set. kstate does not remove it; kafka-reassign-partitions --verify does", topic))
 		}
 		err = p.Flush()
 	}

@@ -26,10 +26,11 @@ const (
 
 func repairFlags() flags {
 	return slices.Concat(
-		brokerList("replace-broker", "move the replicas on these brokers to other brokers (with --topic: only that topic's); this copies data"),
-		toggle("allow-fewer-replicas", "with --replace-broker: drop a replica if no broker is left to take it"),
+		brokerList("replace-broker", "move replicas off these brokers (with --topic, only that topic's); this copies data"),
+		toggle("allow-fewer-replicas", "with --replace-broker, drop a replica if no broker is left to take it"),
 		number("replication-factor", "N", 1, unbounded, "add replicas until each partition of --topic has N; this copies data"),
-		file("out", "FILE", "change nothing, but save that plan for kafka-reassign-partitions, and print the commands that run it with a throttle; FILE.first, written if a broker is down, is deprecated"))
+		file("out", "FILE", "save the plan for kafka-reassign-partitions and print the commands to run it with a throttle, without "+
+			"changing the cluster; FILE.first, written if a broker is down, is deprecated"))
 }
 
 func isRepair(inv *invocation) bool {
@@ -39,7 +40,7 @@ func isRepair(inv *invocation) bool {
 func checkRepairFlags(inv *invocation) error {
 	for _, name := range []string{"partition", "replicas", "reassignment-json-file", "cancel", "list", "verify"} {
 		if inv.has(name) && isRepair(inv) {
-			return inv.misuse("--%s does not go with --replace-broker or --replication-factor", name)
+			return inv.misuse("--%s cannot be combined with --replace-broker or --replication-factor", name)
 		}
 	}
 	if err := limit.Replicas.Check(int64(inv.number("replication-factor", 0))); err != nil {
@@ -47,9 +48,9 @@ func checkRepairFlags(inv *invocation) error {
 	}
 	switch {
 	case inv.has("replace-broker") && inv.has("replication-factor"):
-		return inv.misuse("give only one of --replace-broker and --replication-factor")
+		return inv.misuse("pass only one of --replace-broker and --replication-factor")
 	case inv.has("replication-factor") && inv.text("topic") == "":
-		return inv.misuse("the replication factor of which topic? Give --topic")
+		return inv.misuse("the replication factor of which topic? Pass --topic")
 	case inv.has("allow-fewer-replicas") && !inv.has("replace-broker"):
 		return inv.misuse("--allow-fewer-replicas needs --replace-broker")
 	case !inv.has("out"):
@@ -57,7 +58,7 @@ func checkRepairFlags(inv *invocation) error {
 	case !isRepair(inv):
 		return inv.misuse("--out needs --replace-broker or --replication-factor")
 	case inv.has("execute"):
-		return inv.misuse("--out only saves the plan: leave out --execute")
+		return inv.misuse("--out only saves the plan; omit --execute")
 	case inv.text("out") == "-" || userfile.IsSpecial(inv.text("out")):
 		return inv.misuse("--out needs the name of a regular file")
 	}
@@ -82,7 +83,7 @@ func repairReplicas(inv *invocation) error {
 		}
 		plan := op.Plan()
 		if !inv.has("out") {
-			plan.Notes = append(plan.Notes, "--out FILE saves this plan instead, and prints the commands that run it with a throttle")
+			plan.Notes = append(plan.Notes, "pass --out FILE to save this plan instead and print the commands to run it with a throttle")
 			return op, nil
 		}
 		lines, err := saveRepair(inv, op.Repair(), a.Planner.Name)
@@ -130,14 +131,15 @@ func saveRepair(inv *invocation, repair *admin.Repair, zookeeper string) (lines 
 	if repair.ToolCanThrottle() {
 		lines = []string{saved + "Start it with a limit, in bytes per second:", execute + " --throttle " + sampleThrottle}
 	} else if throttle := throttleCommands(repair.Throttle(), connection); throttle != nil {
-		lines = slices.Concat([]string{saved + "Kafka's tool cannot set a throttle while a broker of a move is down, so set it yourself, in bytes per second:"},
+		lines = slices.Concat([]string{saved + "Kafka's tool cannot set a throttle while a broker involved in the move is down, so set " +
+			"it yourself, in bytes per second:"},
 			throttle, []string{passwordNote, fmt.Sprintf("after all %d commands above, start the plan:", len(throttle)), execute})
 	} else {
 		lines = []string{saved + "It copies no data. Start it:", execute}
 	}
-	lines = append(lines, "repeat this until no reassignment is running; it then removes the throttle:", tool+" --verify")
+	lines = append(lines, "repeat this until no reassignment is running; it will then remove the throttle:", tool+" --verify")
 	if repair.ToolAsksBrokers() && !repair.Cluster.Release().Has(model.IBP_2_6_IV0) {
-		lines = append(lines, "before Kafka 2.6, give these tools --zookeeper instead of --bootstrap-server")
+		lines = append(lines, "before Kafka 2.6, pass these tools --zookeeper instead of --bootstrap-server")
 	}
 	return lines, saveMoves(name, repair.Moves)
 }

@@ -269,7 +269,7 @@ func TestStoredBreakpoints(t *testing.T) {
 func TestStoredOtherController(t *testing.T) {
 	const path = "testdata/format7/tree.json"
 	for id := 1; id <= 3; id++ {
-		want := fmt.Sprintf("broker %d does not hear from the controller: it names broker 1000 as the controller", id)
+		want := fmt.Sprintf("broker %d is not hearing from the controller: it thinks broker 1000 is the controller", id)
 		clitest.Kstate(t, "audit", "--tree", path).Check(t, exitFound, want, "")
 	}
 	want := clitest.JSONValues[map[string]any](t, string(clitest.Contents(t, path)))[0]

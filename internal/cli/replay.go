@@ -27,13 +27,13 @@ func replayCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "replay [FILE...]",
 		Short: "Replay a journal, a bundle, ZooKeeper's data or Kafka's logs",
-		Long: `FILE is a journal, a bundle, or Kafka's logs: server.log, controller.log and state-change.log, of any brokers. On a terminal, it opens in the dashboard: [ and ] jump between events, the right and left arrows step forwards and backwards, and L continues from any moment in a lab.
+		Long: `FILE is a journal, a bundle, or Kafka's logs (server.log, controller.log and state-change.log) from any brokers. On a terminal, it opens in the dashboard: [ and ] jump between events, the right and left arrows step forwards and backwards, and L continues from any moment in a lab.
 
-With --headless, with --json or in a pipe, the records are listed. ! marks what is damaged, missing or uncertain, and ~ what is inferred.
+With --headless, with --json or in a pipe, kstate lists the records instead. Damaged, missing or uncertain records are marked with !, and inferred ones with ~.
 
-For Kafka's logs, kstate summarises current and earlier problems, and unfinished deletions and reassignments. It says how each log ends, and gives the cause and the next step for each current problem. The dashboard shows the summary first, and text output has it at the end. The summary does not change the exit code, and --json leaves it out.
+For Kafka's logs, kstate summarises current and earlier problems as well as unfinished deletions and reassignments. It reports how each log ends and gives the cause and next step for each current problem. The dashboard shows the summary first; text output prints it last. The summary does not change the exit code, and --json leaves it out.
 
-ZooKeeper's data is listed as transactions, unless you give --transitions. Each is attributed to a broker or a session, because ZooKeeper records no hosts or users; requests of admin tools that go through a broker count as that broker's. Refused requests are listed only with --json. The last transactions in one server's log may never have been committed.`,
+ZooKeeper's data is listed as transactions, unless you pass --transitions. Each is attributed to a broker or a session, because ZooKeeper records no hosts or users. Admin requests that go through a broker are attributed to that broker. Rejected requests are listed only with --json. The last transactions in one server's log may never have been committed.`,
 		Annotations: exits{
 			exitOK:      "the history is complete, except perhaps for a truncated last record",
 			exitUnknown: "something is damaged, missing or uncertain",
@@ -46,17 +46,18 @@ ZooKeeper's data is listed as transactions, unless you give --transitions. Each 
 		RunE: running(runReplay),
 	}, recordedFlags(),
 		moment("at", "open the dashboard at this moment (default: the end)"),
-		toggle("transitions", "with --zookeeper-data: list the cluster's state changes and the inferred controller steps, instead of transactions"),
+		toggle("transitions", "with --zookeeper-data, list the cluster's state changes and the inferred controller steps instead of transactions"),
 		settingsFlags(), jsonFlag(), dashboardFlags())
 }
 
 // recordedFlags say which past to read, together with the files in the arguments.
 func recordedFlags() flags {
-	return slices.Concat(dataFlag("read the history in ZooKeeper's transaction logs"),
-		text("chroot", "/PATH", "with --zookeeper-data: where the cluster is in the tree"),
-		repeated(file("from-state-change-log", "FILE...", "read Kafka's logs, like the FILE argument: files, directories or archives, in any layout and order (-: standard input); times without a zone count as local, so set TZ to the brokers' zone")),
-		moment("from", "begin here: "+source.MomentHelp+" (default: the beginning of the data)"),
-		moment("to", "end here (default: the end of the data)"))
+	return slices.Concat(dataFlag("read the history from ZooKeeper's transaction logs"),
+		text("chroot", "/PATH", "with --zookeeper-data, the cluster's chroot"),
+		repeated(file("from-state-change-log", "FILE...", "read Kafka's logs, like the FILE argument: files, directories or archives, in "+
+			"any layout and order (-: standard input); times without a zone are treated as local, so set TZ to the brokers' zone")),
+		moment("from", "start time: "+source.MomentHelp+" (default: the beginning of the data)"),
+		moment("to", "end time (default: the end of the data)"))
 }
 
 // pastOptions reads them.
@@ -68,7 +69,7 @@ func pastOptions(inv *invocation, files []string) (replay.PastOptions, error) {
 	case opt.Data != nil && len(logs)+len(files) == 0:
 		return opt, checkChroot(inv)
 	case opt.Data != nil || logs == nil && len(files) == 0:
-		return opt, inv.misuse("which recording? Give one journal or bundle, or Kafka's logs, or --zookeeper-data")
+		return opt, inv.misuse("which recording? Pass one journal or bundle, or Kafka's logs, or --zookeeper-data")
 	case inv.has("chroot"):
 		return opt, inv.misuse("--chroot needs --zookeeper-data")
 	case logs == nil:
@@ -103,7 +104,7 @@ func runReplay(inv *invocation) error {
 	case inv.has("properties") || inv.has("override"):
 		return inv.misuse("--properties and --override are for the dashboard: they do not affect a list")
 	case inv.has("at"):
-		return inv.misuse("--at is for the dashboard: for a list, give --from and --to, or one of them")
+		return inv.misuse("--at is for the dashboard: for a list, pass --from and --to, or one of them")
 	}
 	return doUntilInterrupted(inv, func() error { return listReplay(inv, opt) })
 }

@@ -27,13 +27,13 @@ func TestCommandsReadThePast(t *testing.T) {
 		{"topics describe --topic orders", exitOK, "orders"},
 		{"why partition orders-0 --at 0x4e", exitFound, "orders-0 is offline"},
 		{"why topic payments", exitFound, "broker 1 is down"},
-		{"audit", exitFound, "the deletion of payments waits for broker 1"},
+		{"audit", exitFound, "the deletion of payments is waiting for broker 1"},
 		{"check", exitFound, "broker 1 is down"},
 		{"check --at 0x4d", exitOK, "healthy"},
-		{"failover", exitOK, "starts"},
+		{"failover", exitOK, "would start"},
 		{"elect preview --strategy preferred --all", exitFound, "orders-0"},
 		{"topics delete --topic orders --dry-run", exitOK, "create /admin/delete_topics/orders"},
-		{"reassign --list", exitOK, "no partition is being reassigned"},
+		{"reassign --list", exitOK, "no partitions are being reassigned"},
 		{"export --out -", exitOK, `"path":"/kafka/brokers/topics/orders"`},
 	} {
 		o := clitest.Kstate(t, append(strings.Fields(c.args), "--zookeeper-data", past)...)
@@ -44,7 +44,7 @@ func TestCommandsReadThePast(t *testing.T) {
 	clitest.Kstate(t, "state", "--zookeeper-data", past, "--at", "0x99").Check(t, exitUnknown, "", "ends at 0x88")
 	clitest.Kstate(t, "state", "--zookeeper-data", past, "--at", "noon").Check(t, exitUsage, "", "--at noon: neither a time nor a zxid; examples: 03:12")
 	clitest.Kstate(t, "state", "--zookeeper-data", t.TempDir()).Check(t, exitError, "", "there are no snapshots and no logs of ZooKeeper")
-	clitest.Kstate(t, "topics", "delete", "--topic", "orders", "--zookeeper-data", past).Check(t, exitUsage, "", "kstate only changes live clusters: give --dry-run")
+	clitest.Kstate(t, "topics", "delete", "--topic", "orders", "--zookeeper-data", past).Check(t, exitUsage, "", "kstate can only change a live cluster; pass --dry-run")
 }
 
 func TestReplay(t *testing.T) {
@@ -118,7 +118,7 @@ func TestADoubtfulPast(t *testing.T) {
 		{"state", "brokers: 2"},
 		{"audit", "2 brokers"},
 		{"check", ""},
-		{"check --format nagios", "KSTATE UNKNOWN - nothing is wrong in what can be read, but that is not certain: log.1.gz"},
+		{"check --format nagios", "KSTATE UNKNOWN - the readable znodes show no problems, but the check is incomplete: log.1.gz"},
 		{"topics list", "orders"},
 		{"export --out -", "/kafka/brokers/ids/1"},
 		{"migrate status", "No migration is under way"},
@@ -149,7 +149,7 @@ func TestTimesWithoutADay(t *testing.T) {
 
 func TestRangesThatMeanNothing(t *testing.T) {
 	for args, want := range map[string]string{
-		"--at 16:25":                       "--at is for the dashboard: for a list, give --from and --to",
+		"--at 16:25":                       "--at is for the dashboard: for a list, pass --from and --to",
 		"--from 0x9 --to 0x7":              "--to 0x7 is before --from 0x9",
 		"--from 0x88 --to 0x87":            "--to 0x87 is before --from 0x88",
 		"--from 2030-01-01T00:00 --to 0x7": "--to 0x7 is before --from 2030-01-01 00:00:00",

@@ -19,26 +19,26 @@ func runCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:               "run SCENARIO",
 		ValidArgsFunction: scenarioNames,
-		Short:             "Play a scenario in the lab and print its steps",
-		Long:              `Each line is an action (>), a step of the controller, a fault (!) or a check (ok, FAIL). Without --solution only the scenario's start is played, and the goal is not checked. kstate lab --list names the built-in scenarios; docs/scenarios.md describes how to write one.`,
+		Short:             "Run a scenario in the lab and print its steps",
+		Long:              `Each line is an action (>), a controller step, a fault (!) or a check (ok, FAIL). Without --solution, only the scenario's setup runs and the goal is not checked. kstate lab --list shows the built-in scenarios; docs/scenarios.md describes how to write one.`,
 		Annotations: exits{
 			exitOK:    "all checks passed",
 			exitError: "a check failed",
-			exitUsage: "the scenario has a mistake in it",
+			exitUsage: "the scenario is invalid",
 		}.annotations(),
 		Example: `  kstate run --solution deletion-dead-broker
   kstate run --quiet my-scenario.kstate`,
 		RunE: running(runScript),
 	},
-		toggle("solution", "play the solution too, and check that it reaches the goal"),
+		toggle("solution", "also run the solution and check that it reaches the goal"),
 		jsonFlag(),
-		toggle("quiet", "leave out the controller's steps"),
-		number("seed", "N", 0, unbounded, "the same seed gives the same topic ids and speed of replication (default 1; 0: random)"))
+		toggle("quiet", "don't print the controller's steps"),
+		number("seed", "N", 0, unbounded, "random seed for topic ids and replication speed (default 1; 0: random)"))
 }
 
 func runScript(inv *invocation) error {
 	if len(inv.args) != 1 {
-		return inv.misuse("which scenario? Give a file, or a name from kstate lab --list")
+		return inv.misuse("which scenario? Pass a file, or a name from kstate lab --list")
 	}
 	s, err := loadScenario(inv, inv.args[0])
 	if err != nil {
@@ -58,7 +58,7 @@ func runScript(inv *invocation) error {
 	case failed > 0:
 		return &exitCode{exitError, nil}
 	case len(s.Solution) > 0 && !inv.has("solution") && !p.json && !p.quiet:
-		inv.say("that was only the scenario's setup; add --solution to play it to its goal")
+		inv.say("that was only the scenario's setup; add --solution to run it to completion")
 	}
 	return nil
 }

@@ -15,12 +15,14 @@ import (
 // settingsFlags give what ZooKeeper does not show. Every command that judges a cluster has them.
 func settingsFlags() flags {
 	return slices.Concat(
-		file("properties", "FILE", "a broker's server.properties: for ZooKeeper's address and TLS, and for broker configs that ZooKeeper does not show, such as min.insync.replicas, unclean.leader.election.enable, delete.topic.enable and inter.broker.protocol.version"),
+		file("properties", "FILE", "a broker's server.properties, used for the ZooKeeper address and TLS, and for broker configs that "+
+			"ZooKeeper does not show, such as min.insync.replicas, unclean.leader.election.enable, delete.topic.enable and "+
+			"inter.broker.protocol.version"),
 		overrideFlag())
 }
 
 func overrideFlag() flags {
-	return repeated(text("override", "KEY=VALUE", "one broker config; overrides --properties"))
+	return repeated(text("override", "KEY=VALUE", "set a broker config, overriding --properties"))
 }
 
 // properties reads a properties file that a flag names. That of --properties may instead have the
@@ -48,7 +50,7 @@ func (inv *invocation) properties(flag, name string) ([]config.Process, error) {
 		for _, key := range slices.Sorted(maps.Keys(p.Values)) {
 			meant := config.Meant(key)
 			if _, alsoThere := p.Values[meant]; meant != "" && !alsoThere {
-				inv.say(fmt.Sprintf("--%s %s: %s is no setting, so it has no effect; did you mean %s?", flag, name, key, meant))
+				inv.say(fmt.Sprintf("--%s %s: %s is not a known setting, so it has no effect; did you mean %s?", flag, name, key, meant))
 			}
 		}
 	}
@@ -120,7 +122,7 @@ func (inv *invocation) addAddress() error {
 		inv.given["zookeeper"], inv.defaults["zookeeper"] = []string{trimServerComma(connect)}, from.Source
 		inv.addressInSettings = true
 	case inv.has("properties"):
-		return inv.misuse("which cluster? --properties %s has no zookeeper.connect. Give a broker's server.properties, or --zookeeper", inv.text("properties"))
+		return inv.misuse("which cluster? --properties %s has no zookeeper.connect. Pass a broker's server.properties, or --zookeeper", inv.text("properties"))
 	}
 	return nil
 }
@@ -133,7 +135,7 @@ func brokerSettings(inv *invocation) (*config.Broker, error) {
 		return b, err
 	}
 	name := inv.text("properties")
-	text := "--properties " + name + " is not a broker's server.properties: it has none of the configs that affect the result, so those are still not known"
+	text := "--properties " + name + " is not a broker's server.properties: it has none of the configs that affect the result, so those are still unknown"
 	if !config.HasSettings(inv.files.properties[name][0].Values) { // it may have them in a form that kstate does not read
 		inv.doubt(text + ". " + config.GiveSettings)
 	} else if !b.Says() {
@@ -173,7 +175,7 @@ func (inv *invocation) sayUnknownOverrides() {
 		if key = strings.TrimSpace(key); !isPair || key == "" || config.Knows(key) || strings.ContainsAny(key, ": ") { // the last may hold a password
 			continue
 		}
-		text := "--override " + key + ": kstate knows no such setting of a broker, so it has no effect"
+		text := "--override " + key + ": not a known broker setting, so it has no effect"
 		if meant := config.Meant(key); meant != "" {
 			text += "; did you mean " + meant + "?"
 		}
@@ -219,7 +221,7 @@ func controllerSettings(inv *invocation) (*config.Controller, error) {
 
 // fixFlag says which known bugs of Kafka's controller to fix.
 func fixFlag() flags {
-	return text("fix", "NAME[,NAME]", "fix these known bugs of Kafka's controller (default: behave as Kafka does): "+strings.Join(engine.FixNames, ", "))
+	return text("fix", "NAME[,NAME]", "fix these known bugs in Kafka's controller (default: behave as Kafka does): "+strings.Join(engine.FixNames, ", "))
 }
 
 // fixes reads --fix.

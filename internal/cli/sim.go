@@ -31,23 +31,23 @@ func simCommand() *cobra.Command {
 		Use:    "sim",
 		Hidden: true, // it tests kstate, and says nothing about a cluster
 		Short:  "Test the controller on random clusters with faults, in simulated time",
-		Long:   `Each seed is a cluster and its faults. After they end, the cluster has to settle in good order. A seed that fails leaves a trace and a journal. docs/dev/sim.md lists the faults and the checks.`,
+		Long:   `Each seed generates a cluster and a series of faults. Once the faults stop, the cluster must settle into a healthy state. A failing seed writes a trace and a journal. docs/dev/sim.md lists the faults and checks.`,
 		Annotations: exits{
-			exitOK:    "no seed has failed",
-			exitFound: "one has",
+			exitOK:    "all seeds passed",
+			exitFound: "a seed failed",
 		}.annotations(),
 		RunE: running(runSim),
-	}, number("seeds", "N", 1, 10_000_000, "play N seeds (default 100)"),
-		simNumber("from", "SEED", "the first of them (default 1)"),
-		simNumber("seed", "SEED", "play only this seed, and leave its trace"),
-		number("max-steps", "N", 1, unbounded, fmt.Sprintf("a seed fails if it has not settled after so many steps (default %d)", sim.DefaultSteps)),
-		word("plant", "BUG", plants, "add a bug, to see that it is found: "+strings.Join(plants, ", ")),
-		dir("traces", "DIR", "where traces and journals are written (default: here)"),
-		number("workers", "N", 1, 1024, "seeds at a time (default: the number of processors)"),
+	}, number("seeds", "N", 1, 10_000_000, "run N seeds (default 100)"),
+		simNumber("from", "SEED", "first seed (default 1)"),
+		simNumber("seed", "SEED", "run only this seed and write its trace"),
+		number("max-steps", "N", 1, unbounded, fmt.Sprintf("fail a seed that has not settled after this many steps (default %d)", sim.DefaultSteps)),
+		word("plant", "BUG", plants, "plant a bug to check that it is caught: "+strings.Join(plants, ", ")),
+		dir("traces", "DIR", "directory for traces and journals (default: the current directory)"),
+		number("workers", "N", 1, 1024, "seeds to run in parallel (default: the number of processors)"),
 		jsonFlag(),
-		toggle("dashboard", "with --seed: open a controller in the dashboard, shortly before the step that failed"),
-		simNumber("at", "STEP", "with --dashboard: pause at this step of the controller"),
-		simNumber("controller", "ID", "with --dashboard: open this controller (1000, 1001, ...)"),
+		toggle("dashboard", "with --seed, open a controller in the dashboard, shortly before the step that failed"),
+		simNumber("at", "STEP", "with --dashboard, pause at this controller step"),
+		simNumber("controller", "ID", "with --dashboard, open this controller (1000, 1001, ...)"),
 		dashboardFlags())
 }
 
@@ -56,7 +56,7 @@ func simNumber(name, kind, usage string) flags { return number(name, kind, 0, un
 func runSim(inv *invocation) error {
 	switch {
 	case inv.has("seed") && (inv.has("seeds") || inv.has("from")):
-		return inv.misuse("--seed plays one seed: leave out --seeds and --from")
+		return inv.misuse("--seed plays one seed; omit --seeds and --from")
 	case inv.has("dashboard") && !inv.has("seed"):
 		return inv.misuse("--dashboard needs --seed")
 	case !inv.has("dashboard") && (inv.has("at") || inv.has("controller") || inv.has("headless")):

@@ -30,13 +30,15 @@ func znodeFlags() flags {
 
 // pastFlags say which past to read.
 func pastFlags() flags {
-	return slices.Concat(dataFlag("read ZooKeeper's snapshots and transaction logs, without a server"), text("chroot", "/PATH", "with --zookeeper-data: where the cluster is in the tree (default: the only one)"),
-		moment("at", "with --zookeeper-data: the cluster as it was then: "+source.MomentHelp+" (default: the end of the data)"))
+	return slices.Concat(dataFlag("read ZooKeeper's snapshots and transaction logs, without a server"), text("chroot", "/PATH", "with "+
+		"--zookeeper-data, the cluster's chroot (default: auto-detect if there is only one)"),
+		moment("at", "with --zookeeper-data, show the cluster as of this time: "+source.MomentHelp+" (default: the end of the data)"))
 }
 
 // dataFlag says where ZooKeeper's own files are.
 func dataFlag(purpose string) flags {
-	return repeated(file("zookeeper-data", "DIR", purpose+": its data directory, a folder above it, or an archive; name both if dataDir and dataLogDir differ"))
+	return repeated(file("zookeeper-data", "DIR", purpose+"; pass the data directory, a parent directory or an archive, and pass both "+
+		"dataDir and dataLogDir if they differ"))
 }
 
 // moment is a flag for a moment in ZooKeeper's data.
@@ -47,9 +49,9 @@ func moment(name, usage string) flags {
 // zookeeperFlags say how to reach a live cluster.
 func zookeeperFlags() flags {
 	return slices.Concat(
-		normalized(text("zookeeper", "HOST:PORT[,...]/CHROOT", "the cluster's ZooKeeper; the port defaults to 2181, and the chroot is written once, at the end (default: zookeeper.connect in --properties)"), trimServerComma),
-		contextFlag("take the connection flags from this context; see kstate context (default: $KSTATE_CONTEXT; none: no context)"),
-		duration("zookeeper-timeout", inMilliseconds, 100*time.Millisecond, time.Hour, "session timeout, and how long to try to connect (default 18s)"),
+		normalized(text("zookeeper", "HOST:PORT[,...]/CHROOT", "ZooKeeper connection string; the port defaults to 2181, and the chroot goes at the very end (default: zookeeper.connect in --properties)"), trimServerComma),
+		contextFlag("use the connection flags saved in this context; see kstate context (default: $KSTATE_CONTEXT; none: no context)"),
+		duration("zookeeper-timeout", inMilliseconds, 100*time.Millisecond, time.Hour, "session and connection timeout (default 18s)"),
 		loginFlags(), zookeeperTLSFlags(),
 		number("read-rate", "N", 0, unbounded, "read at most N znodes per second, on average (default 0: no limit)"))
 }
@@ -160,9 +162,9 @@ func (inv *invocation) addDoubts(reasons ...string) { inv.unsure = append(inv.un
 // A person has just read the reason; a monitor reads only this.
 func (inv *invocation) uncertain(why string) error {
 	if inv.doubted && slices.Contains(inv.unsure, why) && !inv.has("json") && !inv.has("format") {
-		return source.Unknown(errors.New("no fault was found, but that is not certain, for the reason above"))
+		return source.Unknown(errors.New("no problems were found, but the result is uncertain for the reason above"))
 	}
-	return source.Unknown(errors.New("nothing is wrong in what can be read, but that is not certain: " + why))
+	return source.Unknown(errors.New("the readable znodes show no problems, but the check is incomplete: " + why))
 }
 
 // snapshotOf reads the cluster that the flags name; see source.Source.
@@ -178,9 +180,9 @@ func readUntilInterrupted(inv *invocation, from source.Source, extent source.Ext
 	return untilInterrupted(inv, func() (*state.Snapshot, error) { return from.Snapshot(inv.ctx, extent) })
 }
 
-const whichCluster = "which cluster? Give --zookeeper, --tree or --zookeeper-data, or a broker's server.properties with --properties"
+const whichCluster = "which cluster? Pass --zookeeper, --tree or --zookeeper-data, or a broker's server.properties with --properties"
 
-const whichLiveCluster = "which cluster? Give --zookeeper, or a broker's server.properties with --properties"
+const whichLiveCluster = "which cluster? Pass --zookeeper, or a broker's server.properties with --properties"
 
 // sources counts the flags that name a cluster.
 func sources(inv *invocation) (given int) {
@@ -195,9 +197,9 @@ func sources(inv *invocation) (given int) {
 func oneSource(inv *invocation) error {
 	switch given := sources(inv); {
 	case given > 1:
-		return inv.misuse("give only one of --zookeeper, --tree and --zookeeper-data")
+		return inv.misuse("pass only one of --zookeeper, --tree and --zookeeper-data")
 	case given == 0 && inv.has("bootstrap-server"):
-		return inv.misuse("--bootstrap-server is not enough, because kstate reads the cluster from ZooKeeper: give --zookeeper too, or a broker's server.properties with --properties")
+		return inv.misuse("--bootstrap-server is not enough, because kstate reads the cluster from ZooKeeper; pass --zookeeper too, or a broker's server.properties with --properties")
 	case given == 0:
 		return inv.misuse(whichCluster)
 	case !inv.has("zookeeper-data") && (inv.has("at") || inv.has("chroot")):
@@ -230,7 +232,7 @@ func openPast(inv *invocation) (*source.DataDir, error) {
 
 func checkChroot(inv *invocation) error {
 	if chroot := inv.text("chroot"); chroot != "" && chroot != "/" && model.CheckPath(strings.TrimRight(chroot, "/")) != nil {
-		return inv.misuse("--chroot %s: not a path; an example: /kafka", chroot)
+		return inv.misuse("--chroot %s: not a path; for example, /kafka", chroot)
 	}
 	return nil
 }

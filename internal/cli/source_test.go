@@ -62,12 +62,12 @@ func TestDataWithoutAQuorumIsNeverHealthy(t *testing.T) {
 	clitest.Kstate(t, "topics", "list", "--zookeeper", address).Check(t, exitUnknown, "\n", stale)
 	for _, command := range []string{"check", "audit"} {
 		r := clitest.Kstate(t, command, "--zookeeper", address)
-		if r.Check(t, exitUnknown, "", "that is not certain, for the reason above"); strings.Count(r.Err, stale) != 1 || strings.Contains(r.Out, "healthy") || strings.Contains(r.Out, "Nothing is wrong") {
+		if r.Check(t, exitUnknown, "", "the result is uncertain for the reason above"); strings.Count(r.Err, stale) != 1 || strings.Contains(r.Out, "healthy") || strings.Contains(r.Out, "No problems found") {
 			t.Errorf("%s says %q", command, r.Out)
 		}
 	}
 	clitest.Kstate(t, "check", "--if-down", "2", "--format", "nagios", "--zookeeper", address).Check(t, exitUnknown, "KSTATE UNKNOWN", stale)
-	clitest.Kstate(t, "check", "--if-down", "2", "--json", "--severity", "error", "--override", "min.insync.replicas=3", "--zookeeper", address).Check(t, exitFound, `"verdict": "nothing is wrong in what can be read, but`, stale)
+	clitest.Kstate(t, "check", "--if-down", "2", "--json", "--severity", "error", "--override", "min.insync.replicas=3", "--zookeeper", address).Check(t, exitFound, `"verdict": "the readable znodes show no problems, but the check is incomplete`, stale)
 }
 
 // selfSigned makes a certificate with the common name zk1, and a file that has it.

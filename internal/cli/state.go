@@ -18,15 +18,15 @@ func stateCommand() *cobra.Command {
 - OnlinePartition: the state znode names a leader, and that broker is registered.
 - OfflinePartition: it names no leader, or one that is not registered.
 - NewPartition: there is no usable state znode.
-- unreadable: a field is missing in the state znode.
+- unreadable: a field is missing from the state znode.
 - OnlineReplica: the broker is registered.
 
-After a KRaft controller has taken over, brokers need not be registered. While that controller keeps ZooKeeper up to date, a broker counts as up if a state znode names it as a leader or an in-sync replica. Otherwise the tree may be outdated, for example because the migration is finalized. Anything that it does not show is then unknown, and the exit code is 3.
+After a KRaft controller has taken over, brokers no longer have to register in ZooKeeper. While that controller keeps ZooKeeper up to date, a broker counts as up if a state znode names it as a leader or an in-sync replica. Otherwise the tree may be outdated, for example because the migration is finalized. Anything that it does not show is then unknown, and the exit code is 3.
 
 Znodes that cannot be read are listed on standard error.`,
 		Annotations: exits{
 			exitOK:      "the state was printed, healthy or not",
-			exitUnknown: "no connection, the brokers or the topics cannot be listed, a read has failed, or the data may be stale",
+			exitUnknown: "no connection, brokers or topics cannot be listed, a read failed, or the data may be stale",
 		}.annotations(),
 		Example: `  kstate state --zookeeper zk1:2181/kafka
   kstate state --tree tree.json --json`,

@@ -72,7 +72,7 @@ func TestPlainCommandsOnATerminalAndInAPipe(t *testing.T) {
 		never          string
 	}{
 		{"audit",
-			[]string{"✗ brokers 4 and 5 are down; 12 partitions are offline", "4 of 6 brokers", "✗ broker 4 is down", "12 of events", "--limit 0 shows all"},
+			[]string{"✗ brokers 4 and 5 are down; 12 partitions are offline", "4 of 6 brokers", "✗ broker 4 is down", "12 in events", "--limit 0 shows all"},
 			[]string{"4 of 6 brokers, 3 topics, 79 partitions, 12 of them offline\n", "error    broker 4 is down", "events-63, events-69\n", "2. start broker 5\n"}, "and: "},
 		{"check",
 			[]string{"✗ brokers 4 and 5 are down; 12 partitions are offline"},
@@ -85,16 +85,16 @@ func TestPlainCommandsOnATerminalAndInAPipe(t *testing.T) {
 			[]string{"Deletion of logs is stuck", "Fix: ", "start broker"}, "%!"},
 		{"why leadership", []string{"/brokers/topics/events/partitions/18/state", " more: --limit 0 shows all"}, []string{"/brokers/topics/events/partitions/66/state"}, "%!"},
 		{"state --limit 37",
-			[]string{"✗ 12 partitions offline", "partitions not online: 13, of which 1 in topics to be deleted", "events-9 ", "events-15 ", "logs-3", "brokers: 6", "\n  4 ", "\n  1 "},
+			[]string{"✗ 12 partitions offline", "partitions not online: 13, including 1 in topics marked for deletion", "events-9 ", "events-15 ", "logs-3", "brokers: 6", "\n  4 ", "\n  1 "},
 			[]string{"12 partitions offline, 24 partitions under-replicated, 2 of 6 brokers down, 1 deletion blocked\n", "why\n", "... and 2 more: --limit 0 shows all"}, "partitions online:"},
 		{"elect preview",
 			[]string{"! 13 leaders will change. 30 blocked, 36 unchanged. No data loss.", "leaders by broker", "+13", "events-6 ", "2 → 1", "events-12", "... and 3 more: --limit 0 shows all",
 				"12 partitions: broker 4 is down"},
 			[]string{"13 leaders will change.", "2 -> 1", "events-66", `x\u202e-0`, "12 partitions: broker 4 is down", "events-69\n", "no election needed: 36", "events-71\n"}, "failed to elect"},
-		{"failover --limit 3", []string{"✓ a new controller starts", "events-9", "events-15", "... and 10 more"}, []string{"a new controller starts"}, "logs-0"},
+		{"failover --limit 3", []string{"✓ a new controller would start", "events-9", "events-15", "... and 10 more"}, []string{"a new controller would start"}, "logs-0"},
 		{"migrate check", []string{"✗ The migration would never begin", "✗ Broker 4 is down"}, []string{"error    Broker 4 is down"}, "%!"},
 		{"elect run --strategy preferred --topic events --dry-run --limit 5", []string{"expected:", "events-0: ", " more: --limit 0 shows all", "checked:"}, []string{"expected:", "... and 31 more", "checked:"}, "events-66: "},
-		{"topics delete --topic events --dry-run", []string{"✗ This loses data.", "! WARNING: ", "nothing was written"}, []string{"\nThis loses data.\n", "\nWARNING: "}, "%!"},
+		{"topics delete --topic events --dry-run", []string{"✗ This will cause data loss.", "! WARNING: ", "nothing was written"}, []string{"\nThis will cause data loss.\n", "\nWARNING: "}, "%!"},
 	} {
 		args := strings.Fields(c.args + " --tree -")
 		terminal, pipe := onTerminal(tree, args...), clitest.KstateWith(t, tree, args...)

@@ -57,11 +57,11 @@ func TestSettingsOfANewTopic(t *testing.T) {
 		{false, "remote.storage.enable=true" + tiered + "false", exitError, "which the brokers do not have"},
 		{false, "remote.storage.enable=true" + tiered + "true", exitOK, "nothing was written"},
 		{false, "remote.storage.enable=true --override log.cleanup.policy=compact" + tiered + "true", exitError, "cleanup.policy=compact"},
-		{false, "remote.log.copy.disable=true --override inter.broker.protocol.version=3.9", exitError, "No broker would start again"},
+		{false, "remote.log.copy.disable=true --override inter.broker.protocol.version=3.9", exitError, "No broker would be able to restart"},
 		{false, "min.compaction.lag.ms=5000 --config max.compaction.lag.ms=1000", exitError, "goes beyond"},
 		{false, "compression.lz4.level=3", exitOK, "WARNING: brokers older than Kafka 3.8 do not know compression.lz4.level"},
 		{true, "compression.lz4.level=3", exitError, "do not know compression.lz4.level"},
-		{true, "compression.type=zstd", exitError, "older brokers would not start again"},
+		{true, "compression.type=zstd", exitError, "older brokers would fail to restart"},
 		{true, "compression.type=zstd --override inter.broker.protocol.version=2.1", exitOK, "nothing was written"},
 		{true, "compression.type=zstd --override inter.broker.protocol.version=1.1", exitError, "2.1 or newer, not 1.1"},
 	} {

@@ -20,14 +20,14 @@ import (
 // topicFlags select topics.
 func topicFlags() flags {
 	return slices.Concat(
-		completed(text("topic", "REGEX", "only topics whose whole name matches; separate several expressions by commas"), topicNames),
-		toggle("exclude-internal", "leave out Kafka's internal topics"))
+		completed(text("topic", "REGEX", "only topics whose full name matches; separate multiple expressions with commas"), topicNames),
+		toggle("exclude-internal", "exclude Kafka's internal topics"))
 }
 
 func topicsListCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:     "list",
-		Short:   "List the topics, and mark those that are being deleted or cannot be read",
+		Short:   "List topics, marking any that are being deleted or cannot be read",
 		Example: `  kstate topics list --zookeeper zk1:2181/kafka --topic 'orders.*'`,
 		RunE: answering(func(inv *invocation) error {
 			filter, err := topicFilter(inv)
@@ -53,17 +53,17 @@ func topicsDescribeCommand() *cobra.Command {
 		Use:               "describe [TOPIC...]",
 		ValidArgsFunction: topicNames,
 		Short:             "Show each partition's leader, replicas, in-sync replicas and state",
-		Long:              `The format is that of kafka-topics --describe, followed by each partition's state and the reason if it is not online. Without a name, all topics are described.`,
+		Long:              `The output matches kafka-topics --describe, with each partition's state added and, if it is not online, the reason. If you don't name a topic, all topics are described.`,
 		Example: `  kstate topics describe orders --zookeeper zk1:2181/kafka
   kstate topics describe --unavailable-partitions --tree tree.json`,
 		RunE: answering(describeTopics),
 	}, znodeFlags(), settingsFlags(), topicFlags(),
 		toggle("unavailable-partitions", "only partitions that are not online"),
-		toggle("under-replicated-partitions", "only partitions with replicas that are out of sync"),
-		toggle("under-min-isr-partitions", "only partitions that are online, with fewer replicas in sync than min.insync.replicas"),
-		toggle("at-min-isr-partitions", "only partitions that are online, with exactly min.insync.replicas in sync"),
+		toggle("under-replicated-partitions", "only partitions with out-of-sync replicas"),
+		toggle("under-min-isr-partitions", "only online partitions with fewer in-sync replicas than min.insync.replicas"),
+		toggle("at-min-isr-partitions", "only online partitions with exactly min.insync.replicas in sync"),
 		toggle("topics-with-overrides", "only topics with config overrides, without their partitions"),
-		text("where", "FILTER", "only partitions that match, as in 'isr<3 broker:2'; see kstate help filters"),
+		text("where", "FILTER", "only partitions that match a filter such as 'isr<3 broker:2'; see kstate help filters"),
 		jsonFlag())
 }
 
@@ -216,10 +216,10 @@ func topicFilter(inv *invocation) (report.TopicFilter, error) {
 	if text := inv.text("topic"); text != "" {
 		e, err := wholeName(strings.ReplaceAll(text, ",", "|"))
 		if err != nil && looksAround.MatchString(text) {
-			return f, inv.misuse("--topic %s: unlike Java, kstate has no lookahead or lookbehind. To leave out Kafka's own topics, give --exclude-internal", text)
+			return f, inv.misuse("--topic %s: unlike Java, kstate has no lookahead or lookbehind. To leave out Kafka's own topics, pass --exclude-internal", text)
 		}
 		if err != nil {
-			return f, inv.misuse("--topic %s: %v; an example: 'orders.*'", text, err)
+			return f, inv.misuse("--topic %s: %v; for example, 'orders.*'", text, err)
 		}
 		expression = e
 	}

@@ -17,16 +17,16 @@ func topicsCreateCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:         "create TOPIC",
 		Short:       "Create a topic",
-		Long:        "Replicas are spread over the live brokers as Kafka does it, and over racks if every broker has one." + changeDetail,
+		Long:        "Replicas are spread across the live brokers using Kafka's algorithm, and across racks if every broker has one." + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate topics create orders --partitions 6 --replication-factor 3 --zookeeper zk1:2181/kafka`,
 		RunE:        running(withTopic(createTopic)),
 	},
-		text("topic", "TOPIC", "the topic, in place of the argument"),
+		text("topic", "TOPIC", "topic name (alternative to the argument)"),
 		number("partitions", "N", 1, unbounded, "number of partitions"),
-		number("replication-factor", "N", 1, 32767, "number of replicas of each partition"),
+		number("replication-factor", "N", 1, 32767, "number of replicas per partition"),
 		assignmentFlag(),
-		repeated(text("config", "KEY=VALUE", "a topic config")),
+		repeated(text("config", "KEY=VALUE", "set a topic config")),
 		askFlags(), changeFlags())
 }
 
@@ -40,8 +40,8 @@ func topicsAlterCommand() *cobra.Command {
 		Example:           `  kstate topics alter orders --partitions 12 --zookeeper zk1:2181/kafka`,
 		RunE:              running(withTopic(alterTopic)),
 	},
-		topicFlag("the topic, in place of the argument"),
-		number("partitions", "N", 1, unbounded, "new number of partitions, the old ones included"),
+		topicFlag("topic name (alternative to the argument)"),
+		number("partitions", "N", 1, unbounded, "new total number of partitions"),
 		assignmentFlag(), askFlags(), changeFlags())
 }
 
@@ -50,15 +50,16 @@ func topicsDeleteCommand() *cobra.Command {
 		Use:               "delete TOPIC...",
 		ValidArgsFunction: topicNames,
 		Short:             "Delete topics, or cancel a deletion",
-		Long: `A topic is a name, not a regular expression as in kafka-topics. Several topics are deleted one after the other: the next deletion starts when the previous one has finished or is blocked. kstate stops if one is refused or fails.
+		Long: `Unlike in kafka-topics, TOPIC is a literal name, not a regular expression. Topics are deleted one at a time; each deletion starts when the previous one has finished or is blocked. kstate stops if one is refused or fails.
 
-A client that still uses a deleted topic creates it again if auto.create.topics.enable is on. With --ask-brokers, the plan shows that setting, and which consumer groups read the topic.
+A client that still uses a deleted topic will recreate it if auto.create.topics.enable is on. With --ask-brokers, the plan shows that setting and which consumer groups read the topic.
 
---cancel keeps a topic whose deletion is stuck. kstate shows first what is left of it. The consumers' committed offsets for it are usually gone, and transactions that ended meanwhile can get the wrong outcome. Another broker becomes the controller, because the current one remembers the deletion. If the request was removed from ZooKeeper by hand, add --ask-brokers.` + changeDetail,
+--cancel keeps a topic whose deletion is stuck. kstate first shows what is left of the topic. The consumers' committed offsets for it are usually gone, and transactions that ended in the meantime may get the wrong outcome. Cancelling also moves the controller, because the current one still has the deletion queued. If the request was removed from ZooKeeper by hand, add --ask-brokers.` + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate topics delete orders --zookeeper zk1:2181/kafka`,
 		RunE:        running(withTopic(deleteTopics)),
-	}, repeated(topicFlag("the topic, in place of the argument")), toggle("cancel", "keep the topic"), askFlags(), changeFlags())
+	}, repeated(topicFlag("topic name (alternative "+
+		"to the argument)")), toggle("cancel", "cancel the deletion and keep the topic"), askFlags(), changeFlags())
 }
 
 // withTopic requires a topic, and turns the arguments into --topic.
@@ -71,7 +72,7 @@ func withTopic(run func(*invocation) error) func(*invocation) error {
 		case inv.has("topic"):
 			return run(inv)
 		case len(inv.args) == 0 || slices.Contains(inv.args, ""):
-			return inv.misuse("which topic? Give --topic, or the name as an argument")
+			return inv.misuse("which topic? Pass --topic, or the name as an argument")
 		case len(inv.args) > 1 && !several:
 			return inv.misuse("%s takes one topic", nameOf(inv.command))
 		}
@@ -81,7 +82,8 @@ func withTopic(run func(*invocation) error) func(*invocation) error {
 }
 
 func assignmentFlag() flags {
-	return normalized(text("replica-assignment", "1:2,2:3", "choose the brokers yourself: colons between brokers, commas between partitions"), trimComma)
+	return normalized(text("replica-assignment", "1:2,2:3", "assign replicas manually, with colons between brokers and commas between "+
+		"partitions"), trimComma)
 }
 
 func createTopic(inv *invocation) error {
@@ -89,9 +91,9 @@ func createTopic(inv *invocation) error {
 	byNumber := inv.has("partitions") || inv.has("replication-factor")
 	switch {
 	case inv.has("replica-assignment") && byNumber:
-		return inv.misuse("--replica-assignment already gives the number of partitions and replicas: leave out --partitions and --replication-factor")
+		return inv.misuse("--replica-assignment already gives the number of partitions and replicas; omit --partitions and --replication-factor")
 	case !inv.has("replica-assignment") && (c.Partitions == 0 || c.ReplicationFactor == 0):
-		return inv.misuse("how many partitions and replicas? Give --partitions and --replication-factor, or --replica-assignment")
+		return inv.misuse("how many partitions and replicas? Pass --partitions and --replication-factor, or --replica-assignment")
 	}
 	var err error
 	if c.Assignment, err = readAssignment(inv); err != nil {
@@ -112,7 +114,7 @@ func createTopic(inv *invocation) error {
 
 func alterTopic(inv *invocation) error {
 	if !inv.has("partitions") {
-		return inv.misuse("how many partitions? Give --partitions")
+		return inv.misuse("how many partitions? Pass --partitions")
 	}
 	c := model.AddPartitions{Topic: inv.text("topic"), Total: inv.number("partitions", 0)}
 	var err error
@@ -172,7 +174,7 @@ func readAssignment(inv *invocation) ([][]int32, error) {
 	}
 	lists, err := model.ParseAssignment(text, ",", ":")
 	if err != nil {
-		return nil, inv.misuse("--replica-assignment %s: %v; an example: 1:2,2:3", text, err)
+		return nil, inv.misuse("--replica-assignment %s: %v; for example, 1:2,2:3", text, err)
 	}
 	for _, replicas := range lists {
 		if err := limit.Replicas.Check(int64(len(replicas))); err != nil {

@@ -25,14 +25,14 @@ func loadTree(inv *invocation) (*state.Snapshot, error) {
 		return userfile.Parse(replay.TreeOf(inv.file(name)), limit.Tree, paste.Read)
 	})
 	if errors.Is(err, userfile.ErrDirectory) {
-		return nil, fmt.Errorf("tree file %s: %w; for ZooKeeper's own files, give --zookeeper-data", name, err)
+		return nil, fmt.Errorf("tree file %s: %w; for ZooKeeper's own files, pass --zookeeper-data", name, err)
 	}
 	if err != nil {
 		return nil, inv.interruptedOr(source.Tag(errBadFile, fmt.Errorf("tree file %s: %w", name, err)))
 	}
 	snap, command := read.Snapshot, nameOf(inv.command)
 	if snap.Config.Pasted() && !slices.Contains(readPastes, command) && !slices.Contains(readPastes, nameOf(inv.command.Parent())) {
-		return nil, source.Unknown(fmt.Errorf("%s needs the cluster's znodes, and %s has only what %s shows. Give --zookeeper, or a file that kstate export has read from there. These read a paste: %s",
+		return nil, source.Unknown(fmt.Errorf("%s needs the cluster's znodes, and %s has only what %s shows. Pass --zookeeper, or a file that kstate export has read from there. These read a paste: %s",
 			command, name, snap.Config.Paste.Tool, strings.Join(readPastes, ", ")))
 	}
 	for _, note := range read.Notes {

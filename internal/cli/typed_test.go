@@ -9,7 +9,7 @@ import (
 
 func TestValuesThatAreRefusedInFewWords(t *testing.T) {
 	for args, want := range map[string]string{
-		"topics list --topic (?!__).*":     "give --exclude-internal",
+		"topics list --topic (?!__).*":     "pass --exclude-internal",
 		"topics describe --topic .*(?<!x)": "no lookahead or lookbehind",
 		"reassign --dry-run --topic a --partition 0 --replicas 1" + strings.Repeat(",2", 1000):  "--replicas: too large",
 		"topics create --dry-run --topic a --replica-assignment 1" + strings.Repeat(":2", 1000): "--replica-assignment: too large",

@@ -17,8 +17,8 @@ var commit string
 func versionCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "version",
-		Short: "Print the release and the commit",
-		Long:  "The commit is unknown if kstate was built outside a git clone, or with -buildvcs=false.",
+		Short: "Print the version and commit",
+		Long:  "The commit is unknown if kstate was built outside a git clone or with -buildvcs=false.",
 		RunE: running(func(inv *invocation) error {
 			if inv.has("json") {
 				return writeJSON(inv.console.out, currentBuild())

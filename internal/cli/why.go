@@ -18,24 +18,24 @@ import (
 // defaultCauses is how many causes and table rows the text output shows.
 const defaultCauses = 40
 
-const whyDetail = `Each cause comes with its evidence (path, version and content of the znode) and its remedy. The causes include what audit finds about the subject. The answer also says what ZooKeeper cannot show.`
+const whyDetail = `Each cause is shown with its evidence (the znode's path, version and content) and a remedy. Related audit findings are included. The output also lists anything that cannot be determined from ZooKeeper.`
 
 var whyExits = exits{
 	exitOK:      "nothing is blocked or unavailable; there may be warnings",
-	exitError:   "there is no such name, or another error",
-	exitFound:   "something is blocked or unavailable, or audit finds an error in the subject or in a partition of the topic",
+	exitError:   "the name was not found, or another error",
+	exitFound:   "something is blocked or unavailable, or audit finds an error in the subject or in one of the topic's partitions",
 	exitUnknown: "the cluster or some evidence could not be read",
 }
 
 // whyCommand explains one subject.
 func whyCommand() *cobra.Command {
-	return newGroup("why", "Explain what is wrong, and how to fix it",
-		whyOne(model.TopicSubject, " TOPIC", " orders", topicNames, "Explain why the deletion of a topic is stuck, or what is wrong with its partitions"),
-		whyOne(model.PartitionSubject, " TOPIC-PARTITION", " orders-0", childNames(model.TopicsPath, "-"), "Explain why a partition is unavailable, and how to bring it back"),
+	return newGroup("why", "Explain what is wrong and how to fix it",
+		whyOne(model.TopicSubject, " TOPIC", " orders", topicNames, "Explain why a topic's deletion is stuck or what is wrong with its partitions"),
+		whyOne(model.PartitionSubject, " TOPIC-PARTITION", " orders-0", childNames(model.TopicsPath, "-"), "Explain why a partition is unavailable and how to bring it back"),
 		whyOne(model.ReplicaSubject, " TOPIC-PARTITION@BROKER", " orders-0@3", childNames(model.TopicsPath, "-"), "Explain why a replica is offline or out of sync"),
-		whyOne(model.BrokerSubject, " BROKER", " 3", brokerNames, "Explain what is wrong with a broker, and what waits for it"),
-		whyOne(model.LeadershipSubject, "", "", cobra.NoFileCompletions, "Show how leaders are spread over the brokers, and what automatic balancing would change"),
-		whyOne(model.ControllerSubject, "", "", cobra.NoFileCompletions, "Show who the controller is, and what waits for it"))
+		whyOne(model.BrokerSubject, " BROKER", " 3", brokerNames, "Explain what is wrong with a broker and what it is blocking"),
+		whyOne(model.LeadershipSubject, "", "", cobra.NoFileCompletions, "Show leader distribution and what automatic balancing would change"),
+		whyOne(model.ControllerSubject, "", "", cobra.NoFileCompletions, "Show the current controller and its pending work"))
 }
 
 func whyOne(kind model.SubjectKind, args, example string, names cobra.CompletionFunc, summary string) *cobra.Command {
@@ -48,7 +48,8 @@ func whyOne(kind model.SubjectKind, args, example string, names cobra.Completion
 		Example:           "  kstate why " + kind.String() + example + " --zookeeper zk1:2181/kafka",
 		RunE:              answering(func(inv *invocation) error { return why(inv, kind) }),
 	}, sourceFlags(), subjectFlags(kind), jsonFlag(),
-		number("limit", "N", 0, unbounded, "show at most N causes and N rows of a table (default 40; 0: all, and every command of a remedy)"))
+		number("limit", "N", 0, unbounded, "show at most N causes and N rows per table (default 40); 0 shows them all, along with every "+
+			"remedy command"))
 }
 
 // subjectParts are the flags that name a subject in place of the argument, each with what stands
@@ -62,7 +63,7 @@ var subjectParts = map[model.SubjectKind][]struct{ flag, after string }{
 
 func subjectFlags(kind model.SubjectKind) (list flags) {
 	for _, part := range subjectParts[kind] {
-		if usage := "the " + part.flag + ", in place of the argument"; part.flag == "topic" {
+		if usage := "the " + part.flag + " (alternative to the argument)"; part.flag == "topic" {
 			list = append(list, topicFlag(usage)...)
 		} else {
 			list = append(list, number(part.flag, "N", 0, unbounded, usage)...)
@@ -82,7 +83,7 @@ func subjectOf(inv *invocation, kind model.SubjectKind) (model.Subject, error) {
 	}
 	byArgument, byFlags := len(inv.args) == 1 && given == 0, len(inv.args) == 0 && given == len(parts)
 	if _, wanted, _ := strings.Cut(inv.command.Use, " "); !byArgument && !byFlags {
-		return model.Subject{}, inv.misuse("which %s? Give one %s, or %s", kind, wanted, strings.Join(names, " and "))
+		return model.Subject{}, inv.misuse("which %s? Pass one %s, or %s", kind, wanted, strings.Join(names, " and "))
 	}
 	subject, err := model.ParseSubject(kind, name)
 	if err != nil {

@@ -17,23 +17,23 @@ func TestWhy(t *testing.T) {
 		out    string
 		err    string
 	}{
-		{"topic orders", "01-delete-dead-replica-after-failover", exitFound, "Deletion of orders is stuck: broker 3 is down and still has 3 replicas\n  Fix: start broker 3\n", ""},
-		{"topic clicks", "01-delete-dead-replica-after-failover", exitOK, "clicks is healthy, as far as kstate can see", ""},
-		{"topic scratch", "04-delete-decommissioned-broker", exitOK, "Deletion of scratch is requested, and nothing in ZooKeeper blocks it", ""},
+		{"topic orders", "01-delete-dead-replica-after-failover", exitFound, "Deletion of orders is stuck: broker 3 is down and still hosts 3 replicas\n  Fix: start broker 3\n", ""},
+		{"topic clicks", "01-delete-dead-replica-after-failover", exitOK, "clicks is healthy as far as kstate can tell", ""},
+		{"topic scratch", "04-delete-decommissioned-broker", exitOK, "Deletion of scratch has been requested, and nothing in ZooKeeper is blocking it", ""},
 		{"topic ordrs", "01-delete-dead-replica-after-failover", exitError, "", "there is no topic ordrs; try orders"},
 		{"partition payments-0", "20-isr-only-member-dead", exitFound, "Fix: start broker 2", ""},
 		{"partition payments-1", "20-isr-only-member-dead", exitOK, "payments-1 is online, led by broker 3", ""},
 		{"partition payments-7", "20-isr-only-member-dead", exitError, "", "there is no partition payments-7; try payments-0 to payments-2"},
-		{"replica payments-0@2", "20-isr-only-member-dead", exitFound, "The replica of payments-0 on broker 2 is offline: broker 2 is down", ""},
-		{"replica payments-1@3", "20-isr-only-member-dead", exitOK, "The replica of payments-1 on broker 3 is online and leads", ""},
+		{"replica payments-0@2", "20-isr-only-member-dead", exitFound, "The payments-0 replica on broker 2 is offline: broker 2 is down", ""},
+		{"replica payments-1@3", "20-isr-only-member-dead", exitOK, "The payments-1 replica on broker 3 is online and is the leader", ""},
 		{"broker 2", "20-isr-only-member-dead", exitFound, "it could lead 2 offline partitions: payments-0, payments-2", ""},
-		{"broker 1", "01-delete-dead-replica-after-failover", exitOK, "Broker 1 has 4 replicas, leads 3 and is in sync for 4", ""},
+		{"broker 1", "01-delete-dead-replica-after-failover", exitOK, "Broker 1 hosts 4 replicas, leads 3 and is in sync for 4", ""},
 		{"broker 44", "01-delete-dead-replica-after-failover", exitError, "", "there is no broker 44"},
 		{"leadership", "35-auto-rebalance-imbalance", exitFound, "elects 3 of 4", ""},
 		{"controller", "01-delete-dead-replica-after-failover", exitOK, "Broker 1 is the controller", ""},
-		{"controller", "41-controller-znode-persistent", exitFound, "There is no controller, and an old /controller prevents the election of a new one", ""},
-		{"topic", "01-delete-dead-replica-after-failover", exitUsage, "", "which topic? Give one TOPIC"},
-		{"topic a b", "01-delete-dead-replica-after-failover", exitUsage, "", "which topic? Give one TOPIC"},
+		{"controller", "41-controller-znode-persistent", exitFound, "There is no controller, and a stale /controller is preventing the election of a new one", ""},
+		{"topic", "01-delete-dead-replica-after-failover", exitUsage, "", "which topic? Pass one TOPIC"},
+		{"topic a b", "01-delete-dead-replica-after-failover", exitUsage, "", "which topic? Pass one TOPIC"},
 		{"partition orders", "01-delete-dead-replica-after-failover", exitUsage, "", `"orders" is not a partition`},
 		{"replica orders-0", "01-delete-dead-replica-after-failover", exitUsage, "", "is not a replica"},
 		{"broker x", "01-delete-dead-replica-after-failover", exitUsage, "", `"x" is not a broker id`},
@@ -49,7 +49,7 @@ func TestWhyWithoutPermission(t *testing.T) {
 	clitest.KstateWith(t, blind, "why", "partition", "t-0", "--tree", "-").Check(t, exitUnknown, "", "no permission to read /brokers/ids")
 	state := `{"format": 1, "znodes": [{"path": "/brokers/ids/1", "data": "{\"version\":1,\"host\":\"h\",\"port\":1}", "ephemeral": true},
 		{"path": "/brokers/topics/t", "data": "{\"partitions\":{\"0\":[1]}}"}, {"path": "/brokers/topics/t/partitions/0/state", "error": "NoAuth"}]}`
-	clitest.KstateWith(t, state, "why", "partition", "t-0", "--tree", "-").Check(t, exitUnknown, "It is not known whether t-0 is online", "NoAuth")
+	clitest.KstateWith(t, state, "why", "partition", "t-0", "--tree", "-").Check(t, exitUnknown, "Cannot tell whether t-0 is online", "NoAuth")
 	clitest.KstateWith(t, state, "why", "topic", "nothing", "--tree", "-").Check(t, exitError, "", "there is no topic nothing")
 }
 

@@ -50,13 +50,13 @@ func posixZone(tz string) (zone *time.Location, remark string) {
 	m := posixText.FindStringSubmatch(tz)
 	zone, err := time.LoadLocationFromTZData(tz, zoneFile(tz))
 	if m == nil || err != nil || time.Now().In(zone).Format("MST") == noZone {
-		return nil, fmt.Sprintf("TZ=%.60s is no time zone, so kstate uses UTC; an example: TZ=Europe/Berlin", tz)
+		return nil, fmt.Sprintf("TZ=%.60s is not a time zone, so kstate uses UTC; for example, TZ=Europe/Berlin", tz)
 	}
 	switch offset := time.Now().In(zone).Format("-07:00"); {
 	case m[2] != "" && m[3] == "":
-		remark = fmt.Sprintf("TZ=%s does not say when daylight saving time begins and ends, so kstate takes the days of the USA. Better give a name, as in TZ=Europe/Berlin", tz)
+		remark = fmt.Sprintf("TZ=%s does not say when daylight saving time begins and ends, so kstate assumes US dates. Prefer a name such as TZ=Europe/Berlin", tz)
 	case (m[1] == "UTC" || m[1] == "GMT") && offset != "+00:00":
-		remark = fmt.Sprintf("TZ=%s means %s, because POSIX counts westwards. If you meant the opposite, turn the sign around", tz, offset)
+		remark = fmt.Sprintf("TZ=%s means %s, because POSIX counts westwards. If you meant the opposite, flip the sign", tz, offset)
 	}
 	return zone, remark
 }

@@ -12,9 +12,9 @@ func TestZonesInTheFormOfPOSIX(t *testing.T) {
 		{"<+0530>-5:30", "+05:30 +05:30", ""},
 		{"UTC0", "+00:00 +00:00", ""},
 		{"UTC-3", "+03:00 +03:00", "means +03:00"},
-		{"CET-1CEST", "+01:00 +02:00", "the days of the USA"},
-		{"Europe/Berln", "", "is no time zone"},
-		{"CET-1CEST,March", "", "is no time zone"},
+		{"CET-1CEST", "+01:00 +02:00", "assumes US dates"},
+		{"Europe/Berln", "", "is not a time zone"},
+		{"CET-1CEST,March", "", "is not a time zone"},
 	} {
 		zone, remark := posixZone(c.tz)
 		offsets := ""

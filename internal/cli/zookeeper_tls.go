@@ -17,12 +17,12 @@ import (
 // zookeeperTLSFlags say how to encrypt the connection to ZooKeeper.
 func zookeeperTLSFlags() flags {
 	return slices.Concat(
-		file("zk-tls-config-file", "FILE", "the zookeeper.ssl.* settings, as for Kafka's tools (default: those in --properties)"),
+		file("zk-tls-config-file", "FILE", "file with zookeeper.ssl.* settings, as used by Kafka's tools (default: those in --properties)"),
 		toggle("zookeeper-tls", "connect with TLS; implied by the --zookeeper-tls-* flags, which override the configuration files"),
 		file("zookeeper-tls-ca", "PEM", "trust the certificates in this file instead of the system's"),
 		file("zookeeper-tls-cert", "PEM", "client certificate"),
-		file("zookeeper-tls-key", "PEM", "private key of the client certificate"),
-		repeated(text("zookeeper-tls-server-name", "NAME", "accept a server's certificate for this name instead of the host's")))
+		file("zookeeper-tls-key", "PEM", "private key for the client certificate"),
+		repeated(text("zookeeper-tls-server-name", "NAME", "verify server certificates against this name instead of the host name")))
 }
 
 // addTLS sets up TLS to these servers. Each part comes from its flag, or else from the settings.
@@ -54,7 +54,7 @@ func addTLS(inv *invocation, opt *zkwatch.Options, servers zkwatch.Address) erro
 func storesInFlags(inv *invocation) (given *tls.Config, identity string, err error) {
 	ca, cert, key := inv.text("zookeeper-tls-ca"), inv.text("zookeeper-tls-cert"), inv.text("zookeeper-tls-key")
 	if (cert == "") != (key == "") {
-		return nil, "", inv.misuse("give both --zookeeper-tls-cert and --zookeeper-tls-key, or neither")
+		return nil, "", inv.misuse("pass both --zookeeper-tls-cert and --zookeeper-tls-key, or neither")
 	}
 	data := map[string][]byte{}
 	for _, flag := range []string{"zookeeper-tls-ca", "zookeeper-tls-cert", "zookeeper-tls-key"} {
@@ -95,7 +95,7 @@ func tlsSettings(inv *invocation, servers zkwatch.Address, asked bool) (s securi
 		}
 		on, given, err := s.WantZooKeeperTLS()
 		if !given && !asked {
-			return s, false, fmt.Errorf("--zk-tls-config-file %s does not turn TLS on: add %s=true to it, or give --zookeeper-tls", name, security.ZooKeeperTLSSwitch)
+			return s, false, fmt.Errorf("--zk-tls-config-file %s does not turn TLS on: add %s=true to it, or pass --zookeeper-tls", name, security.ZooKeeperTLSSwitch)
 		}
 		return s, on || asked, err
 	}
