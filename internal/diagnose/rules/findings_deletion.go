@@ -20,7 +20,7 @@ func (r *finder) addBlockedDeletion(name string, blockers []blocker) *model.Find
 	case first.isStall():
 		return detailed(r.add(f, "the deletion of %s is stuck", name), ": %s", first.stallText())
 	}
-	return r.add(f, "the deletion of %s waits for %s", name, r.blockersText(blockers))
+	return r.add(f, "the deletion of %s is waiting for %s", name, r.blockersText(blockers))
 }
 
 // root names the finding that causes a blocker, if there is one.
@@ -41,11 +41,11 @@ func (b blocker) root() string {
 func (b blocker) stallText() string {
 	switch b.kind {
 	case unconfirmedReplica:
-		return fmt.Sprintf("broker %d answered, but did not confirm that it deleted replica %s", b.broker, model.Replica{TopicPartition: b.partition, Broker: b.broker})
+		return fmt.Sprintf("broker %d responded but did not confirm that it deleted replica %s", b.broker, model.Replica{TopicPartition: b.partition, Broker: b.broker})
 	case missingState:
-		return "the controller needs the state znode of " + b.partition.String() + ", which is gone"
+		return "the controller needs the state znode for " + b.partition.String() + ", which is gone"
 	case leftoverMark:
-		return "the controller does not retry, although the cause is gone"
+		return "the cause is gone, but the controller is not retrying"
 	}
 	return "the controller stopped after an error, such as a rejected write; see its log"
 }
@@ -80,17 +80,17 @@ func (c *knownCluster) splitBlockers(blockers []blocker) (ids []int32, others []
 				others = append(others, heldByWords[model.ReplicaDeletionFailed])
 			}
 		case unseenResponse:
-			others = append(others, "a broker's response, probably")
+			others = append(others, "a broker's response (probably)")
 		case missingState:
 			others = append(others, "a missing state znode")
 		case leftoverMark:
 			others = append(others, "a new controller")
 		case failedEvent:
-			others = append(others, "a new controller, after an error")
+			others = append(others, "a new controller (after an error)")
 		}
 	}
 	slices.Sort(ids)
 	return slices.Compact(ids), slices.Compact(others)
 }
 
-func logDirOf(id int32) string { return fmt.Sprintf("a log directory of broker %d", id) }
+func logDirOf(id int32) string { return fmt.Sprintf("a log directory on broker %d", id) }

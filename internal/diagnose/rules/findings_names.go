@@ -16,7 +16,7 @@ func NamePartitions(list []model.TopicPartition) string {
 		return model.FirstOf(list, len(list), ", ")
 	}
 	if topics := topicsOf(list); len(topics) == 1 {
-		return fmt.Sprintf("%d partitions of %s", len(list), topics[0])
+		return fmt.Sprintf("%d partitions in %s", len(list), topics[0])
 	}
 	return fmt.Sprintf("%d partitions (%s)", len(list), countByTopic(list, FewLines))
 }
@@ -39,7 +39,7 @@ func countByTopic(list []model.TopicPartition, n int) string {
 	for _, tp := range term.First(firsts, n) {
 		share := tp.String()
 		if counts[tp.Topic] > 1 {
-			share = fmt.Sprintf("%d of %s", counts[tp.Topic], tp.Topic)
+			share = fmt.Sprintf("%d in %s", counts[tp.Topic], tp.Topic)
 		}
 		shares = append(shares, share)
 		left -= counts[tp.Topic]

@@ -53,7 +53,7 @@ func withStagesJoined(r model.Remedy) *model.Remedy {
 		for _, stage := range stages {
 			names = append(names, brokers(stage.Brokers))
 		}
-		joined = append(joined, model.Action{Do: "start " + strings.Join(names, ", then ") + ", and wait each time until they are up"})
+		joined = append(joined, model.Action{Do: "start " + strings.Join(names, ", then ") + ", waiting for each group to come up"})
 	}
 	r.Order = slices.Concat(r.Order[:first], joined, r.Order[last:])
 	return &r
@@ -69,6 +69,6 @@ func withCasesFolded(r *model.Remedy) *model.Remedy {
 		return r
 	}
 	folded := *r
-	folded.Else = new(look("start no broker yet: kstate audit --limit 0 has the steps for lost disks").Remedy(Target{}))
+	folded.Else = new(look("don't start any brokers yet; run kstate audit --limit 0 for the steps to recover from lost disks").Remedy(Target{}))
 	return &folded
 }

@@ -110,7 +110,7 @@ func Size(s *state.Cluster) string {
 	if s.Pasted() {
 		brokers = "In the paste: " + brokers
 	} else if s.Lacks(state.Assignments) != nil {
-		brokers = "In what can be read: " + brokers
+		brokers = "In the readable znodes: " + brokers
 	}
 	text := fmt.Sprintf("%s, %s, %s", brokers, model.Plural(s.View().TopicCount, "topic"), model.Plural(partitions, "partition"))
 	if down < 2 { // otherwise each broker's paragraph has only its share of the totals
@@ -121,7 +121,7 @@ func Size(s *state.Cluster) string {
 		text += fmt.Sprintf(", %d of them offline", health.Offline)
 	}
 	if health.UnderMinISR > 1 {
-		text += fmt.Sprintf("; %d refuse producers with acks=all", health.UnderMinISR)
+		text += fmt.Sprintf("; %d are rejecting acks=all writes", health.UnderMinISR)
 	}
 	return text
 }
@@ -139,7 +139,7 @@ func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, names in
 	}
 	out.Line(term.Plain.Of(Size(s)))
 	if assumed := s.Assumed(); assumed != "" {
-		out.Line(term.Faint.Of("Assuming that " + assumed + "."))
+		out.Line(term.Faint.Of("Assuming " + assumed + "."))
 	}
 	cut := false
 	choices, writer := chooseAll(all), &model.RemedyWriter{Flags: to.Flags, WhyFlags: to.WhyFlags, Whole: names == 0}
@@ -156,19 +156,19 @@ func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, names in
 	answers := s.BrokerAnswers()
 	switch {
 	case len(list) == 0 && s.Pasted():
-		out.Verdict(term.Strong, term.Strong.Of("The paste shows nothing wrong"), term.Plain.Of(", but it shows little."))
+		out.Verdict(term.Strong, term.Strong.Of("The paste shows no problems"), term.Plain.Of(", but it covers only part of the cluster's state."))
 	case s.Pasted():
 		out.Line()
 	case len(list) == 0 && answers.Asked():
-		out.Verdict(term.Good, term.Good.Of("Nothing is wrong in ZooKeeper, or in what the brokers say."))
+		out.Verdict(term.Good, term.Good.Of("No problems found in ZooKeeper or in the brokers' responses."))
 	case len(list) == 0:
-		out.Verdict(term.Good, term.Good.Of("ZooKeeper shows nothing wrong"), term.Plain.Of("; "+state.WhyNotAsked(s.View())+"."))
+		out.Verdict(term.Good, term.Good.Of("ZooKeeper shows no problems"), term.Plain.Of("; "+state.WhyNotAsked(s.View())+"."))
 	case !answers.Asked() && len(s.View().Brokers()) > 0:
 		out.Line()
 		out.Line(term.Faint.Of(sentence(state.WhyNotAsked(s.View())) + "."))
 	}
 	for _, line := range s.NotKnown() {
-		out.Item(term.Warn.Of("Not known: "), term.Plain.Of(line+"."))
+		out.Item(term.Warn.Of("Unknown: "), term.Plain.Of(line+"."))
 	}
 	if cut {
 		PrintNamesCut(out, names)
@@ -212,7 +212,7 @@ func (p *paragraph) notes(c *choice, w *model.RemedyWriter) (notes []BlockNote) 
 	case c.justAbove:
 		notes = append(notes, BlockNote{Text: term.Faint.Each(model.SeeAbove)})
 	case c.sameAs != nil:
-		notes = append(notes, BlockNote{Text: term.Faint.Each("(see the remedy above, under: " + c.sameAs.headline() + ")")})
+		notes = append(notes, BlockNote{Text: term.Faint.Each("(see the remedy above for: " + c.sameAs.headline() + ")")})
 	}
 	for i := range c.needed {
 		write(c.needed[i].Label(), &c.needed[i].Remedy)
@@ -232,7 +232,7 @@ func (p *paragraph) notes(c *choice, w *model.RemedyWriter) (notes []BlockNote) 
 		notes = append(notes, BlockNote{Text: term.Plain.Each(sentence(briefRetirement(c.retirement, *p.cause.Broker)))})
 	}
 	if c.more > 0 {
-		notes = append(notes, BlockNote{Text: term.Faint.Each(fmt.Sprintf("(other remedies for %d more: --json has them)", c.more))})
+		notes = append(notes, BlockNote{Text: term.Faint.Each(fmt.Sprintf("(%d more have other remedies; see --json)", c.more))})
 	}
 	if notes == nil && p.severity != model.SeverityInfo {
 		see := seeWhy(p.first().About()).Remedy(Target{})

@@ -17,13 +17,13 @@ const (
 
 const (
 	noPermissionFor = "kstate has no permission to read "
-	logIn           = "authenticate to ZooKeeper as the brokers do: give their files with --properties and --jaas"
+	logIn           = "authenticate to ZooKeeper as the brokers do, by passing their files with --properties and --jaas"
 )
 
 var accessRules = []Rule{
 	{
 		Kind: ReadFailed, Severity: model.SeverityWarning, Needs: state.Znodes, ByPath: true,
-		Means: "ZooKeeper answered with an error when the tree was exported, so kstate does not know what is in that znode", Many: "znodes could not be read",
+		Means: "ZooKeeper returned an error for a znode when the tree was exported, so its contents are unknown", Many: "znodes could not be read",
 		Cluster: func(r *finder) {
 			for _, bad := range r.kept().errors {
 				if bad.Failed {
@@ -35,7 +35,7 @@ var accessRules = []Rule{
 	},
 	{
 		Kind: NoPermission, Severity: model.SeverityWarning, Needs: state.Znodes, ByPath: true,
-		Means:  "kstate has no permission to read that znode, so it does not know what is there (info for `/config/brokers` and `/config/users`, which Kafka hides from all but the brokers, and for znodes that no rule needs)",
+		Means:  "kstate has no permission to read a znode, so its contents are unknown (info for `/config/brokers` and `/config/users`, which Kafka hides from all but the brokers, and for znodes that no rule needs)",
 		Many:   "znodes cannot be read without permission",
 		Advice: logIn,
 		Cluster: func(r *finder) {
@@ -61,13 +61,13 @@ var accessRules = []Rule{
 	},
 	{
 		Kind: WrongChroot, Severity: model.SeverityError, Needs: state.LiveBrokers | state.TopicNames,
-		Means: "there are no brokers and no topics here, but under other chroots",
+		Means: "there are no brokers or topics here, but there are under other chroots",
 		Cluster: func(r *finder) {
 			if others := r.facts.Chroots; r.isEmpty() && len(others) > 0 {
 				r.add(model.Finding{Candidates: others}, "there are no brokers and no topics here. Is the chroot wrong? There are clusters under %s", model.FirstOf(others, numbersShown, ", "))
 			}
 		},
-		Advice: "put the chroot of your cluster at the end of --zookeeper",
+		Advice: "append your cluster's chroot to --zookeeper",
 	},
 }
 
@@ -109,5 +109,5 @@ func (u *uncounted) remark() string {
 	if u.topics+u.states == 0 {
 		return ""
 	}
-	return " (without " + u.String() + ", which cannot be read)"
+	return " (excluding " + u.String() + ", which cannot be read)"
 }

@@ -13,8 +13,9 @@ const AddressNotRoutable Kind = "address-not-routable"
 var addressRules = []Rule{
 	{
 		Kind: AddressNotRoutable, Severity: model.SeverityError, Needs: state.LiveBrokers | state.Registrations,
-		Means: "a broker advertises a loopback, wildcard or link-local address, and other brokers do not (a warning if only clients use that listener; info while it is in sync and no deletion waits for it)",
-		Many:  "brokers advertise an address that no other machine can reach",
+		Means: "a broker advertises a loopback, wildcard or link-local address while other brokers do not (a warning if only clients use " +
+			"that listener; info while it is in sync and no deletion is waiting for it)",
+		Many: "brokers advertise an address that no other machine can reach",
 		Cluster: func(r *finder) {
 			for _, id := range sorted(r.localAddresses()) {
 				bad := r.localAddresses()[id]
@@ -52,5 +53,5 @@ func (r *finder) seemsReached(id int32) bool {
 }
 
 func correctAddress(id int32) Plan {
-	return startByHand([]int32{id}, "set advertised.listeners of broker %d to an address that other machines can reach, and restart it", id)
+	return startByHand([]int32{id}, "set broker %d's advertised.listeners to an address that other machines can reach, then restart it", id)
 }

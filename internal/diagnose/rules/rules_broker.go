@@ -28,7 +28,7 @@ const (
 var brokerRules = []Rule{
 	{
 		Kind: BrokerDown, Severity: model.SeverityWarning, Needs: state.LiveBrokers,
-		Means: "a broker that has replicas is not registered",
+		Means: "a broker that hosts replicas is not registered",
 		Cluster: func(r *finder) {
 			newIDs := r.newIDs()
 			for _, id := range slices.DeleteFunc(r.downBrokers(), r.isZombie) {
@@ -38,11 +38,11 @@ var brokerRules = []Rule{
 				}
 				f := r.add(ofBroker(id), "broker %d is down", id)
 				if moves := r.onlyTargetOf(id); moves != nil {
-					detailed(f, ", or has never run: it is only the target of the reassignment of %s", NamePartitions(moves))
+					detailed(f, " or has never run: it appears only as the target in the reassignment of %s", NamePartitions(moves))
 				} else if others := newIDs[id]; others != nil {
-					detailed(f, ", or needs its old id back: the logs of its partitions are on %s (see kstate why broker %d)", brokers(others), others[0])
+					detailed(f, " or needs its old id back: its partitions' logs are on %s (see kstate why broker %d)", brokers(others), others[0])
 				} else {
-					detailed(f, "; it has %s", model.Plural(r.view.Hosts(id), "replica"))
+					detailed(f, "; it hosts %s", model.Plural(r.view.Hosts(id), "replica"))
 				}
 			}
 		},
@@ -63,7 +63,7 @@ var brokerRules = []Rule{
 		Cluster: func(r *finder) {
 			for _, bad := range r.undecodable(model.BrokerZnode) {
 				id := model.ParsePath(bad.Path).Broker
-				r.add(model.Finding{Path: bad.Path, Broker: &id}, "the registration of broker %d cannot be read; the broker is registered, and may be running", id)
+				r.add(model.Finding{Path: bad.Path, Broker: &id}, "broker %d's registration cannot be read; the broker is registered and may be running", id)
 			}
 		},
 		Root: brokerAsRoot, Since: sinceItsZnode,
@@ -90,11 +90,12 @@ var brokerRules = []Rule{
 	},
 	{
 		Kind: BrokerZnodePersistent, Severity: model.SeverityError, Needs: state.Znodes,
-		Means: "a registration belongs to no session, so it stays when the broker goes", Many: "registrations belong to no session",
+		Means: "a registration is not tied to a session, so it will remain after the broker stops", Many: "registrations are not tied to a session",
 		Cluster: func(r *finder) {
 			for _, z := range r.znodesOf(model.BrokerZnode) {
 				if id := model.ParsePath(z.Path).Broker; z.Err == "" && z.Stat.EphemeralOwner == 0 {
-					r.add(model.Finding{Path: z.Path, Broker: &id}, "the registration of broker %d belongs to no session, and stays when the broker goes", id)
+					r.add(model.Finding{Path: z.Path, Broker: &id}, "broker %d's registration is not tied to a session and will remain "+
+						"after the broker stops", id)
 				}
 			}
 		},
@@ -105,7 +106,7 @@ var brokerRules = []Rule{
 	},
 	{
 		Kind: DuplicateEndpoint, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
-		Means: "two brokers have the same address", Many: "addresses belong to several brokers",
+		Means: "two brokers have the same address", Many: "addresses are shared by several brokers",
 		Cluster: func(r *finder) {
 			at := map[string][]int32{}
 			for _, b := range r.view.Brokers() {
@@ -131,7 +132,7 @@ var brokerRules = []Rule{
 	},
 	{
 		Kind: ListenerMismatch, Severity: model.SeverityError, Needs: state.LiveBrokers | state.Registrations,
-		Means: "a broker lacks a listener that all others have", Many: "brokers lack a listener",
+		Means: "a broker is missing a listener that all the others have", Many: "brokers are missing a listener",
 		Cluster: func(r *finder) {
 			live, have := r.view.Brokers(), map[string][]int32{}
 			for _, b := range live {
@@ -144,13 +145,13 @@ var brokerRules = []Rule{
 			for _, name := range sorted(have) {
 				for _, b := range live {
 					if len(have[name]) == len(live)-1 && len(b.Endpoints) > 0 && !slices.Contains(have[name], b.ID) {
-						r.add(ofBroker(b.ID), "broker %d has no listener %s, which all other brokers have", b.ID, name)
+						r.add(ofBroker(b.ID), "broker %d is missing listener %s, which all other brokers have", b.ID, name)
 					}
 				}
 			}
 		},
 		Remedies: only(func(_ *adviser, f *model.Finding) Plan {
-			return startByHand([]int32{*f.Broker}, "add the listener to server.properties of broker %d, and restart it", *f.Broker)
+			return startByHand([]int32{*f.Broker}, "add the listener to broker %d's server.properties and restart it", *f.Broker)
 		}),
 	},
 	{
@@ -163,22 +164,22 @@ var brokerRules = []Rule{
 		},
 		Root: func(*model.Finding) string { return replicationRoot },
 		Remedies: []Proposer{fixed(then(
-			readLogs("look for one common cause in the server.log of a follower: "+connectionFaults+" between all brokers", serverLog),
-			byHand("if it names none, compare topic_id in ZooKeeper with partition.metadata in the log directories: the topics may be younger than the brokers' data")))},
+			readLogs("look in a follower's server.log for a common cause: "+connectionFaults+" between all brokers", serverLog),
+			byHand("if it shows none, compare topic_id in ZooKeeper with partition.metadata in the log directories; the topics may be newer than the brokers' data")))},
 		Explain: func(e *explainer, _ *model.Finding, x *model.Cause) {
-			x.Evidence = []model.Evidence{e.at(model.TopicsPath, "in each partition, the leader alone is in sync", "")}
+			x.Evidence = []model.Evidence{e.at(model.TopicsPath, "in every partition, only the leader is in sync", "")}
 		},
 	},
 	{
 		Kind: BrokerInNoISR, Severity: model.SeverityWarning, Needs: state.LiveBrokers | state.Registrations | state.States,
-		Means: "a broker is up, but out of sync with every leader on other brokers", Many: "brokers are not in sync with any other broker",
+		Means: "a broker is up but out of sync with every leader on other brokers", Many: "brokers are not in sync with any other broker",
 		Cluster: func(r *finder) {
 			for _, id := range r.view.Live() {
 				if seen := r.replication(); seen.behind[id] > 0 && !seen.synced[id] {
 					n := seen.behind[id]
 					how := "is up, but none of its replicas is in sync with another broker"
 					if r.isStarting(id) && r.firstBlockage(id) == nil {
-						how = "has just started, and has yet to catch up"
+						how = "has just started and has not caught up yet"
 					}
 					detailed(r.add(ofBroker(id), "broker %d %s", id, how), "; %s %s behind", model.Plural(n, "replica"), is(n)).Because = cmp.Or(seen.root(), r.firstBlockage(id).root())
 				}
@@ -206,8 +207,8 @@ var brokerRules = []Rule{
 	},
 	{
 		Kind: BrokerWithoutReplicas, Severity: model.SeverityInfo, Needs: state.LiveBrokers | state.TopicNames | state.Assignments,
-		Means: "a broker has no replicas while others that have some are down: perhaps it came back with another id",
-		Many:  "brokers have no replicas, while others that have some are down",
+		Means: "a broker has no replicas while brokers with replicas are down; it may have come back with another id",
+		Many:  "brokers have no replicas while brokers with replicas are down",
 		Cluster: func(r *finder) {
 			for _, id := range r.idleBrokers() {
 				if down := r.downBefore(id); len(down) > 0 {
@@ -223,7 +224,7 @@ var brokerRules = []Rule{
 		Cluster: func(r *finder) {
 			for _, id := range r.idleBrokers() {
 				if len(r.downBefore(id)) == 0 {
-					r.add(ofBroker(id), "broker %d has no replicas: Kafka moves no existing partitions to it", id)
+					r.add(ofBroker(id), "broker %d has no replicas: Kafka won't move existing partitions to it automatically", id)
 				}
 			}
 		},
@@ -231,32 +232,34 @@ var brokerRules = []Rule{
 	},
 	{
 		Kind: RackMissing, Severity: model.SeverityInfo, Needs: state.LiveBrokers | state.Registrations,
-		Means: "a broker has no rack, and others have one. Kafka then can't choose brokers for new topics", Many: "brokers have no rack, and others have one",
+		Means: "a broker has no rack but others do, so Kafka can't assign replicas for new topics", Many: "brokers have no rack, but others do",
 		Cluster: func(r *finder) {
 			live := r.view.Brokers()
 			racks := slices.ContainsFunc(live, func(b model.Broker) bool { return b.Rack != "" })
 			for _, b := range live {
 				if racks && b.Rack == "" && !r.illegible(b.ID) {
-					r.add(ofBroker(b.ID), "broker %d has no rack, and other brokers have one: Kafka creates no topic or partition unless you choose the replicas", b.ID)
+					r.add(ofBroker(b.ID), "broker %d has no rack, but other brokers do: Kafka won't create topics or partitions unless "+
+						"you assign the replicas yourself", b.ID)
 				}
 			}
 		},
 		Remedies: only(func(_ *adviser, f *model.Finding) Plan {
-			return startByHand([]int32{*f.Broker}, "set broker.rack for broker %d, and restart it", *f.Broker)
+			return startByHand([]int32{*f.Broker}, "set broker.rack on broker %d and restart it", *f.Broker)
 		}),
 	},
 	{
 		Kind: LogDirFailureNotified, Severity: model.SeverityWarning, Needs: state.Znodes,
-		Means: "a broker reported a failed log directory, and the controller has not read that yet",
-		Many:  "failed log directories were reported, and the controller has not read that yet",
+		Means: "a broker reported a failed log directory, but the controller has not read the notification yet",
+		Many:  "failed log directories were reported, but the controller has not read the notifications yet",
 		Cluster: func(r *finder) {
 			for _, n := range r.dirFailures() {
-				r.add(model.Finding{Broker: &n.broker, Path: n.path, Because: logDirRoot(n.broker)}, "broker %d reported a failed log directory, and the controller has not read that yet", n.broker)
+				r.add(model.Finding{Broker: &n.broker, Path: n.path, Because: logDirRoot(n.broker)}, "broker %d reported a failed log "+
+					"directory, but the controller has not read the notification yet", n.broker)
 			}
 		},
 		Since: sinceItsZnode,
 		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
-			x.Subject = "it reported a failed log directory; which replicas were on it is not known"
+			x.Subject = "it reported a failed log directory; the affected replicas are unknown"
 			x.Evidence = []model.Evidence{e.at(f.Path, "an unread notification", "")}
 		},
 		Remedies: only(repairItsLogDir),

@@ -11,7 +11,7 @@ const StillChanging Kind = "still-changing"
 var changingRules = []Rule{
 	{
 		Kind: StillChanging, Severity: model.SeverityInfo, Needs: state.Znodes,
-		Means: "some topics or partitions changed each time that kstate read them. Of these, it reports only outages",
+		Means: "some topics or partitions changed every time kstate read them, so only outages are reported for them",
 		Cluster: func(r *finder) {
 			if changing := r.znodes.Changing(); changing != nil {
 				r.add(model.Finding{Count: len(changing), InProgress: true}, "%s", changing)

@@ -14,8 +14,8 @@ const TopicRecreated Kind = "topic-recreated"
 var comebackRules = []Rule{
 	{
 		Kind: TopicRecreated, Severity: model.SeverityInfo, Needs: state.Znodes | state.States,
-		Means: "a topic was deleted and created again. The dashboard knows that of the last 1000 deletions that it has seen, and `why topic` also from ZooKeeper's data",
-		Many:  "topics were deleted and created again",
+		Means: "a topic was deleted and recreated. The dashboard detects this for the last 1000 deletions it has seen; `why topic` also checks ZooKeeper's data",
+		Many:  "topics were deleted and recreated",
 		Topic: func(r *finder, t *model.Topic) {
 			if c, found := r.znodes.Comeback(t.Name); found {
 				r.add(model.Finding{Topic: t.Name}, "%s", c)
@@ -27,11 +27,12 @@ var comebackRules = []Rule{
 			x.Evidence = []model.Evidence{e.at(model.TopicPath(f.Topic), fmt.Sprintf("created by transaction 0x%x; the earlier topic by 0x%x", back.New.Czxid, back.Old.Czxid), "")}
 		},
 		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
-			plan := byHand("stop its producers and consumers, and delete %s again: with %s, a client that asks for a topic creates it", f.Topic, config.AutoCreateTopics)
+			plan := byHand("stop its producers and consumers, then delete %s again; with %s, "+
+				"any client that requests a topic creates it", f.Topic, config.AutoCreateTopics)
 			if on, known := adv.given().Switch(config.AutoCreateTopics); known && !on {
-				plan = byHand("find the program that does (%s is false), stop that, and delete %s again", config.AutoCreateTopics, f.Topic)
+				plan = byHand("find and stop the program that creates it (%s is false), then delete %s again", config.AutoCreateTopics, f.Topic)
 			}
-			return plan.when("if nobody meant to create it")
+			return plan.when("if it wasn't recreated on purpose")
 		}),
 	},
 }

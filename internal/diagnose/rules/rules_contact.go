@@ -21,18 +21,19 @@ var BrokerOutOfAction = []Kind{BrokerSilent, ListenerUnreachable, BrokerMetadata
 var contactRules = []Rule{
 	{
 		Kind: BrokerSilent, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
-		Means: "asked: a registered broker accepts a connection, and answers nothing that clients need. On the dashboard also, as a warning: it has not answered kstate's own controller for 10 s",
+		Means: "asked: a registered broker accepts connections but doesn't respond to client requests. The dashboard also warns when a " +
+			"broker has not responded to kstate's own controller for 10 s",
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
 			if r.outOfAction(id) != BrokerSilent {
 				return
 			}
-			f := r.add(ofListener(id, b), "broker %d accepts connections, but does not answer", id)
+			f := r.add(ofListener(id, b), "broker %d accepts connections but is not responding", id)
 			detailed(f, "; it leads %s%s", model.Plural(r.view.Leads(id), "partition"), r.ifController(id, ", and it is the controller, so no leader or ISR can change"))
 		}),
 		Frame: func(r *finder, f *model.Frame) {
 			for i := range f.Channels {
 				if id := f.Channels[i].Broker; f.Controller.Self && f.Channels[i].Silent(f.Now) > 0 {
-					r.add(ofBroker(id), "broker %d is up, but does not answer the controller", id).Severity = model.SeverityWarning
+					r.add(ofBroker(id), "broker %d is up but is not responding to the controller", id).Severity = model.SeverityWarning
 				}
 			}
 		},
@@ -41,23 +42,25 @@ var contactRules = []Rule{
 			x.Holds, x.Evidence = true, append(x.Evidence, says(id, "%s at %s", b.Err, b.Address))
 		}),
 		Remedies: []Proposer{each((*adviser).awaitStart), each(func(adv *adviser, f *model.Finding) []Plan {
-			return []Plan{then(findCause(*f.Broker, "a long garbage collection, a hanging disk, or a lack of heap or file descriptors", serverLog),
-				adv.restart(*f.Broker).adding(" if it stays silent, by force if need be")).withoutTrial()}
+			return []Plan{then(findCause(*f.Broker, "a long GC pause, a stalled disk, or running out of heap or file descriptors", serverLog),
+				adv.restart(*f.Broker).adding(" if it stays unresponsive, forcibly if necessary")).withoutTrial()}
 		})},
 		FrameRemedies: func(adv *adviser, _ *model.Frame, f *model.Finding) []Plan { return []Plan{adv.restart(*f.Broker)} },
 	},
 	{
 		Kind: ListenerUnreachable, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
-		Means: "asked: the address that a registered broker advertises refuses connections, times out while other brokers answer, cannot be resolved or routed, leads to another broker, or TLS or authentication fails only there. This is seen from kstate's machine; others may reach it",
+		Means: "asked: a registered broker's advertised address refuses connections, times out while other brokers respond, can't be " +
+			"resolved or routed, leads to another broker, or is the only one to fail TLS or authentication. This is the view from " +
+			"kstate's machine; others may still reach it",
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
-			role := r.ifController(id, "; it is the controller, so if it has died, no leader or ISR can change until its session ends")
+			role := r.ifController(id, "; it is the controller, so if it has died, no leader or ISR can change until its session expires")
 			switch {
 			case r.outOfAction(id) != ListenerUnreachable:
 			case r.stopped(id):
-				detailed(r.add(ofListener(id, b), "%s", stoppedText(id)), ": it answered at %s before%s", b.Address, role)
+				detailed(r.add(ofListener(id, b), "%s", stoppedText(id)), ": it previously responded at %s%s", b.Address, role)
 			case r.hungOrFirewalled(id):
-				f := r.add(ofListener(id, b), "broker %d is hung, or behind a firewall", id)
-				detailed(f, ": connecting to %s times out, while other brokers answer; it leads %s%s", b.Address,
+				f := r.add(ofListener(id, b), "broker %d is hung or behind a firewall", id)
+				detailed(f, ": connections to %s time out while other brokers respond; it leads %s%s", b.Address,
 					model.Plural(r.view.Leads(id), "partition"), r.ifController(id, ", and it is the controller"))
 			default:
 				detailed(r.add(ofListener(id, b), "%s", r.mayLead(id).Why), ", which it advertises for listener %s: %s%s", b.Listener, b.Err, role)
@@ -71,8 +74,8 @@ var contactRules = []Rule{
 	},
 	{
 		Kind: BrokerMetadataStale, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
-		Means:   "asked: a broker tells its clients something older than the controller does, or names another controller. The controller's requests don't reach it, or it ignores them",
-		Many:    "brokers do not hear from the controller",
+		Means:   "asked: a broker is giving clients stale metadata or naming the wrong controller. Either the controller's requests aren't reaching it or it is ignoring them",
+		Many:    "brokers are not hearing from the controller",
 		Cluster: eachAnswer(checkStale),
 		Root: func(f *model.Finding) string {
 			if f.Because != "" {
@@ -100,26 +103,26 @@ func checkStale(r *finder, id int32, _ *state.BrokerAnswer) {
 	}
 	names := partitionNames(partitionsOfBeliefs(r.znodes.StaleOn(id)))
 	controller := r.status().ID
-	f := r.add(model.Finding{Broker: &id, Reported: &model.Reported{Partitions: names}}, "broker %d does not hear from the controller", id)
+	f := r.add(model.Finding{Broker: &id, Reported: &model.Reported{Partitions: names}}, "broker %d is not hearing from the controller", id)
 	if controller != id && r.view.IsLive(controller) {
 		f.Brokers = []int32{id, controller}
 	}
 	var signs []string
 	if named, other := r.znodes.OtherController(id); other {
-		signs = append(signs, fmt.Sprintf("it names broker %d as the controller, and ZooKeeper has broker %d", named, controller))
+		signs = append(signs, fmt.Sprintf("it thinks broker %d is the controller, but ZooKeeper says broker %d", named, controller))
 	}
 	if len(names) > 0 {
 		count := model.Plural(len(names), "partition")
 		if r.answers().Sampled {
 			count = "at least " + count
 		}
-		signs = append(signs, fmt.Sprintf("it gives clients old metadata for %s (%s)", count, model.FirstOf(names, FewLines, ", ")))
+		signs = append(signs, fmt.Sprintf("it is giving clients stale metadata for %s (%s)", count, model.FirstOf(names, FewLines, ", ")))
 	}
 	detailed(f, ": %s", strings.Join(signs, "; "))
 	if r.outruns(controller, id) {
 		f.Text += ", because " + r.protocolText(id)
 	} else if r.mayBeBusy(id) {
-		f.Text += "; it is only seconds behind, and may just be busy"
+		f.Text += "; it is only seconds behind and may just be busy"
 	}
 	if root := r.staleRoot(id); root != id {
 		f.Because = rootOf(BrokerMetadataStale, root)
@@ -138,7 +141,7 @@ func eachAnswer(check func(r *finder, id int32, b *state.BrokerAnswer)) func(*fi
 }
 
 func stoppedText(id int32) string {
-	return fmt.Sprintf("broker %d has stopped answering, and is probably dead", id)
+	return fmt.Sprintf("broker %d has stopped responding and is probably dead", id)
 }
 
 func ofListener(id int32, b *state.BrokerAnswer) model.Finding {
@@ -152,7 +155,7 @@ func says(broker int32, format string, args ...any) model.Evidence {
 
 func describeBelief(b *state.Belief) string {
 	if b.Missing {
-		return "it does not know " + b.TopicPartition().String()
+		return "it does not know about " + b.TopicPartition().String()
 	}
 	text := fmt.Sprintf("%s has leader %d", b.TopicPartition(), b.Leader)
 	if b.Epoch != state.Unknown {

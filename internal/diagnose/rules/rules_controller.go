@@ -65,10 +65,10 @@ var controllerRules = []Rule{
 	},
 	{
 		Kind: ControllerZnodePersistent, Severity: model.SeverityError, Needs: state.Znodes,
-		Means: "`/controller` belongs to nobody and never expires, so no broker can become the controller",
+		Means: "`/controller` is not tied to a session and never expires, so no broker can become the controller",
 		Cluster: func(r *finder) {
 			if r.controllerTrouble() == ControllerZnodePersistent {
-				r.add(ofZnode(model.ControllerPath), "there is no controller, and an old /controller prevents the election of a new one")
+				r.add(ofZnode(model.ControllerPath), "there is no controller, and a stale /controller is preventing the election of a new one")
 			}
 		},
 		Since: sinceItsZnode, Explain: showControllerZnode,
@@ -76,10 +76,10 @@ var controllerRules = []Rule{
 	},
 	{
 		Kind: ControllerZnodeUnparsable, Severity: model.SeverityError, Needs: state.Znodes,
-		Means: "`/controller` names no broker",
+		Means: "`/controller` doesn't name a broker",
 		Cluster: func(r *finder) {
 			if r.controllerTrouble() == ControllerZnodeUnparsable {
-				r.add(ofZnode(model.ControllerPath), "/controller cannot be read, so it is not known who the controller is")
+				r.add(ofZnode(model.ControllerPath), "/controller cannot be read, so the controller is unknown")
 			}
 		},
 		Since: sinceItsZnode, Explain: showControllerZnode,
@@ -87,10 +87,10 @@ var controllerRules = []Rule{
 	},
 	{
 		Kind: ControllerNotAnswering, Severity: model.SeverityError, Needs: state.Znodes,
-		Means: "on a live cluster: one controller after another is elected, and none lasts",
+		Means: "on a live cluster: controllers keep being elected and resigning",
 		Cluster: func(r *finder) {
 			if r.controllerTrouble() == ControllerNotAnswering {
-				r.add(model.Finding{}, "no controller lasts: one broker after another is elected and resigns")
+				r.add(model.Finding{}, "the controller keeps changing: one broker after another is elected and then resigns")
 			}
 		},
 		Frame: func(r *finder, f *model.Frame) {
@@ -98,11 +98,11 @@ var controllerRules = []Rule{
 				r.add(model.Finding{}, "%s", f.Alert)
 			}
 		},
-		Advice: "check controller.log on the broker that was elected last",
+		Advice: "check controller.log on the most recently elected broker",
 	},
 	{
 		Kind: ControllerNotDraining, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.ControllerID,
-		Means:   "the next step of some work is certainly the controller's, and the controller has advanced nothing for 90 seconds. Without times: more work waits than a working controller would leave",
+		Means:   "work is definitely waiting for the controller, which has made no progress for 90 seconds. If the source has no timestamps, more work is pending than a working controller would leave",
 		Cluster: checkStuck,
 		Root:    kindAndBrokerAsRoot,
 		Explain: func(e *explainer, _ *model.Finding, x *model.Cause) {
@@ -115,18 +115,18 @@ var controllerRules = []Rule{
 				x.Evidence = append(x.Evidence, e.at(model.IsrChangeNotificationPath, model.Plural(n, "unread notification"), ""))
 			}
 			if e.lookup(model.PreferredReplicaElectionPath).Exists {
-				x.Evidence = append(x.Evidence, e.at(model.PreferredReplicaElectionPath, "a request for a preferred election", ""))
+				x.Evidence = append(x.Evidence, e.at(model.PreferredReplicaElectionPath, "a preferred election request", ""))
 			}
 		},
 		Remedies: []Proposer{anotherController}, Goal: newControllerWorks,
 	},
 	{
 		Kind: ControllerWatchLost, Severity: model.SeverityError, Needs: state.Znodes,
-		Means: "the controller does not notice some changes, because a znode that it watches was deleted and created again",
+		Means: "the controller is missing some changes because a znode it watches was deleted and recreated",
 		Cluster: func(r *finder) {
 			if r.controllerTrouble() == ControllerWatchLost {
 				path := r.znodes.LostWatch()
-				r.add(ofZnode(path), "the controller, broker %d, does not notice %s, because %s was deleted and created again", r.status().ID, missedWithout[path], path)
+				r.add(ofZnode(path), "the controller, broker %d, won't notice %s because %s was deleted and recreated", r.status().ID, missedWithout[path], path)
 			}
 		},
 		Since: sinceItsZnode,
@@ -157,9 +157,10 @@ var controllerRules = []Rule{
 			switch f, id := ofZnode(model.ControllerPath), r.status().ID; {
 			case r.controllerTrouble() != KRaftController:
 			case r.dualWrite():
-				r.add(f, "a migration to KRaft is under way: KRaft controller %d is in charge, and keeps ZooKeeper up to date", id).Severity = model.SeverityInfo
+				r.add(f, "a migration to KRaft is under way: "+
+					"KRaft controller %d is in charge and is keeping ZooKeeper up to date", id).Severity = model.SeverityInfo
 			default:
-				r.add(f, "the KRaft controller %d owns the cluster, so no broker can be its ZooKeeper controller", id)
+				r.add(f, "KRaft controller %d owns the cluster, so no broker can be its ZooKeeper controller", id)
 			}
 		},
 		Since: sinceItsZnode,
@@ -170,10 +171,11 @@ var controllerRules = []Rule{
 	},
 	{
 		Kind: ControllerEpochMissing, Severity: model.SeverityError, Needs: state.Znodes,
-		Means: "`/controller_epoch` is missing, so the next controller begins again at epoch 1",
+		Means: "`/controller_epoch` is missing, so the next controller will restart from epoch 1",
 		Cluster: func(r *finder) {
 			if r.EpochMissing() && r.view.TopicCount > 0 {
-				r.add(ofZnode(model.ControllerEpochPath), "/controller_epoch is missing: the next controller begins again at epoch 1, and cannot change partitions of a later epoch")
+				r.add(ofZnode(model.ControllerEpochPath), "/controller_epoch is missing: the next controller will restart from epoch 1 "+
+					"and won't be able to change partitions written in a later epoch")
 			}
 		},
 		Explain: func(e *explainer, _ *model.Finding, x *model.Cause) {
@@ -183,8 +185,8 @@ var controllerRules = []Rule{
 	},
 	{
 		Kind: ControllerCannotStart, Severity: model.SeverityError, Needs: state.Znodes | state.ZooKeeperMode, ByPath: true,
-		Means: "no controller could take over this cluster, because of that znode. This was tested on a copy",
-		Many:  "znodes keep every broker from becoming the controller",
+		Means: "a znode would prevent any new controller from taking over (tested on a copy)",
+		Many:  "znodes prevent any broker from becoming the controller",
 		Cluster: func(r *finder) {
 			for _, blocker := range r.facts.StartupBlockers {
 				if blocker.Path != model.ControllerEpochPath { // ControllerEpochUnparsable says so
@@ -200,10 +202,10 @@ var controllerRules = []Rule{
 	},
 	{
 		Kind: ISRNotificationsPending, Severity: model.SeverityWarning, Needs: state.Znodes,
-		Means: "the controller has not read the notifications about in-sync replicas",
+		Means: "the controller has not read the ISR change notifications",
 		Cluster: func(r *finder) {
 			if n := len(r.znodesOf(model.IsrChangeZnode)); n > 0 {
-				r.add(model.Finding{Path: model.IsrChangeNotificationPath, Count: n}, "the controller has not read %s about in-sync replicas", model.Plural(n, "notification"))
+				r.add(model.Finding{Path: model.IsrChangeNotificationPath, Count: n}, "the controller has not read %s of ISR changes", model.Plural(n, "notification"))
 			}
 		},
 		Behind:   causeWords(string(ControllerNotDraining)),
@@ -212,7 +214,7 @@ var controllerRules = []Rule{
 			return f.Count >= state.ManyNotifications && after.children(f.Path) == 0
 		}, // a few go by themselves
 		Task: func(*knownCluster, *model.Finding) (state.TaskID, string) {
-			return state.TaskID{Kind: state.ReadISRChanges}, "changes of in-sync replicas are being announced"
+			return state.TaskID{Kind: state.ReadISRChanges}, "ISR changes are being propagated"
 		},
 	},
 }

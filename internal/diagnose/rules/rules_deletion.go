@@ -21,7 +21,7 @@ const (
 var deletionRules = []Rule{
 	{
 		Kind: DeletionBlocked, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.Assignments | state.Deletions,
-		Means: "a topic is to be deleted, and something blocks it", Many: "deletions are blocked",
+		Means: "a topic is marked for deletion, but something is blocking it", Many: "deletions are blocked",
 		Cluster: eachDeletion(func(r *finder, name string, blockers []blocker) {
 			if len(blockers) == 0 || blockers[0].remembered {
 				return
@@ -60,7 +60,7 @@ var deletionRules = []Rule{
 	},
 	{
 		Kind: DeletionNotBlocked, Severity: model.SeverityInfo, Needs: state.Znodes | state.LiveBrokers | state.Assignments | state.Deletions,
-		Means: "a topic is being deleted (a warning if that is overdue, and the evidence does not show why)",
+		Means: "a topic is being deleted (a warning if the deletion is overdue for no visible reason)",
 		Many:  "topics are being deleted", ManyIfWorse: "deletions are overdue",
 		Cluster: eachDeletion(func(r *finder, name string, blockers []blocker) {
 			if len(blockers) == 0 || blockers[0].remembered { // Join drops the latter, after Deletions has taken its age
@@ -72,11 +72,11 @@ var deletionRules = []Rule{
 			x.Evidence = []model.Evidence{e.markerEvidence(f.Topic)}
 			switch {
 			case f.InProgress:
-				x.Subject = "nothing in ZooKeeper blocks it"
+				x.Subject = "nothing in ZooKeeper is blocking it"
 			case e.workStatus(f) == state.Overdue:
 				x.Subject = e.whyOverdue(e.deletionTask(f.Topic))
 			case e.workStatus(f) == state.AgeUnknown && e.controllerTrouble() == "":
-				x.Subject = "it is not known how long it has waited for the controller"
+				x.Subject = "kstate can't tell how long it has been waiting for the controller"
 			default:
 				x.Subject = "" // the answer says so
 			}
@@ -91,7 +91,8 @@ var deletionRules = []Rule{
 	},
 	{
 		Kind: DeletionDisabled, Severity: model.SeverityWarning, Needs: state.ZooKeeperMode | state.TopicNames | state.Deletions,
-		Means: "a topic is to be deleted, but `delete.topic.enable` is false: it will be kept", Many: "topics will be kept, although they are to be deleted: deletion is disabled",
+		Means: "a topic is marked for deletion but will be kept because " +
+			"`delete.topic.enable` is false", Many: "topics marked for deletion will be kept: deletion is disabled",
 		Cluster: eachDeletion(func(r *finder, name string, blockers []blocker) {
 			if len(blockers) > 0 && blockers[0].kind == disabledDeletion {
 				_, setting := r.znodes.DeletionSwitch()
@@ -103,11 +104,11 @@ var deletionRules = []Rule{
 	},
 	{
 		Kind: StaleDeleteMarker, Severity: model.SeverityWarning, Needs: state.ZooKeeperMode | state.TopicNames | state.Deletions,
-		Means: "a request to delete a topic was left behind: the topic is gone", Many: "requests to delete a topic were left behind",
+		Means: "a topic is gone, but its deletion request was left behind", Many: "topic deletion requests were left behind",
 		Cluster: func(r *finder) {
 			for _, t := range r.topics() {
 				if t.Deleting && !t.Exists {
-					f := r.add(ofZnode(model.DeleteTopicPath(t.Name)), "%s is gone, but the request to delete it was left behind", t.Name)
+					f := r.add(ofZnode(model.DeleteTopicPath(t.Name)), "%s is gone, but its deletion request was left behind", t.Name)
 					if r.logsMayRemain(t.Name) != "" { // its remedy may be printed under another finding, without that caveat
 						detailed(f, "; the brokers may still have its logs")
 					}
@@ -121,7 +122,7 @@ var deletionRules = []Rule{
 	},
 	{
 		Kind: DeleteMarkerNotRemovable, Severity: model.SeverityError, Needs: state.Znodes | state.ZooKeeperMode,
-		Means: "the controller can't remove a request to delete a topic, because it has children", Many: "requests to delete a topic cannot be removed",
+		Means: "the controller can't remove a deletion request because its znode has children", Many: "topic deletion requests cannot be removed",
 		Cluster: func(r *finder) {
 			for name := range r.view.TopicsToBeDeleted.All() {
 				if path := model.DeleteTopicPath(name); r.MarkerHasChildren(name) {
@@ -130,7 +131,7 @@ var deletionRules = []Rule{
 			}
 		},
 		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
-			x.Subject, x.Holds = "the controller cannot remove the request to delete it, which has children", true
+			x.Subject, x.Holds = "the controller cannot remove its deletion request because that znode has children", true
 			x.Evidence = []model.Evidence{e.at(f.Path, model.Plural(e.children(f.Path), "znode")+" below it", "")}
 			for _, z := range e.kept().below[f.Path] {
 				x.Evidence = append(x.Evidence, e.at(z.Path, "it must be deleted first", ""))
@@ -155,7 +156,7 @@ func (r *finder) addRunningDeletion(name string) *model.Finding {
 		if r.answer(id).HasFailedDir() {
 			f.Because = logDirRoot(id)
 		}
-		return r.add(f, "%s is being deleted, which may wait for broker %d", name, id)
+		return r.add(f, "%s is being deleted and may be waiting for broker %d", name, id)
 	}
 	switch r.deletionTask(name).Status {
 	case state.Overdue:
@@ -163,7 +164,7 @@ func (r *finder) addRunningDeletion(name string) *model.Finding {
 	case state.InProgress:
 		return r.add(f, "%s is being deleted", name)
 	case state.Stuck:
-		return r.add(f, "the deletion of %s waits for the controller", name)
+		return r.add(f, "the deletion of %s is waiting for the controller", name)
 	}
 	return r.add(f, "%s is being deleted; if this takes more than a few seconds, check the controller", name)
 }

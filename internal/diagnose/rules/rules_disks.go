@@ -24,7 +24,7 @@ const (
 var diskRules = []Rule{
 	{
 		Kind: LogDirOffline, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
-		Means: "a broker is up, and one of its log directories has failed. Known if the brokers were asked, from a notification in ZooKeeper that is unread or that the dashboard has seen, or by kstate's own controller",
+		Means: "a broker is up, but one of its log directories has failed. Detected by querying the brokers, from a ZooKeeper notification (unread, or seen by the dashboard), or by kstate's own controller",
 		Cluster: func(r *finder) {
 			for _, id := range r.view.Live() {
 				checkLogDirs(r, id)
@@ -36,7 +36,7 @@ var diskRules = []Rule{
 			}
 			for _, id := range f.View.LiveOrShuttingDown() {
 				if n := f.View.OnOfflineDirs(id); n > 0 {
-					detailed(r.add(ofBroker(id), "a log directory of broker %d has failed", id), "; it has %s", model.Plural(n, "replica"))
+					detailed(r.add(ofBroker(id), "a log directory on broker %d has failed", id), "; it holds %s", model.Plural(n, "replica"))
 				}
 			}
 		},
@@ -59,13 +59,13 @@ var diskRules = []Rule{
 	},
 	{
 		Kind: DiskNearlyFull, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
-		Means: "asked: less than 5% of the disk of a log directory is free (an error below 1%). Brokers tell that from Kafka 3.3 on", Many: "disks are nearly full",
+		Means: "asked: a log directory's disk has less than 5% free (an error below 1%). Brokers report this in Kafka 3.3 and later", Many: "disks are nearly full",
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
 			for _, dir := range b.Dirs {
 				if dir.Failed || dir.Total <= 0 || percentFree(dir) >= nearlyFull {
 					continue
 				}
-				f := r.add(model.Finding{Broker: &id, Reported: &model.Reported{Dir: dir.Path, Bytes: &dir.Usable}}, "a disk of broker %d is nearly full", id)
+				f := r.add(model.Finding{Broker: &id, Reported: &model.Reported{Dir: dir.Path, Bytes: &dir.Usable}}, "a disk on broker %d is nearly full", id)
 				if detailed(f, ": %s has %s of %s free", dir.Path, model.ByteSize(dir.Usable), model.ByteSize(dir.Total)); percentFree(dir) < full {
 					f.Severity = model.SeverityError
 				}
@@ -74,24 +74,26 @@ var diskRules = []Rule{
 		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
 			x.Evidence = []model.Evidence{says(*f.Broker, "the largest topics in %s: %s", f.Dir, e.largestTopics(*f.Broker, f.Dir))}
 		},
-		Advice: "enlarge the disk, lower the retention of its largest topics, or reassign partitions to other brokers. A directory that fills up fails, and its replicas go offline",
+		Advice: "enlarge the disk, reduce retention for its largest topics, or reassign partitions to other brokers. If the directory " +
+			"fills up, it will fail and its replicas will go offline",
 	},
 	{
 		Kind: StrayReplica, Severity: model.SeverityInfo, Needs: state.LiveBrokers | state.TopicNames | state.Assignments,
-		Means: "asked: a broker has the log of a partition that is not assigned to it. It takes up space, and breaks a later topic with that name", Many: "logs belong to no replica",
+		Means: "asked: a broker has a log for a partition that is not assigned to it. The log takes up space and will break any later " +
+			"topic with that name", Many: "logs don't belong to any replica",
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
 			for _, tp := range listPartitions(b.Strays) {
 				if log, found := b.FindLog(tp); found && r.znodes.IsStray(id, tp) && !r.mayBeServed(tp, log) {
 					f := ofReplica(tp, id)
 					f.Reported = &model.Reported{Dir: dirOf(b, log), Bytes: &log.Bytes}
-					detailed(r.add(f, "broker %d has a stray log of %s", id, tp), ", which is not assigned to it: %s", r.describeLog(id, log))
+					detailed(r.add(f, "broker %d has a stray log for %s", id, tp), ", which is not assigned to it: %s", r.describeLog(id, log))
 				}
 			}
 		}),
 		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
 			id, tp := *f.Broker, partitionOf(f)
 			log, _ := e.answers().Log(id, tp)
-			x.Evidence = append(x.Evidence, says(id, "it has a log of %s: %s", tp, e.describeLog(id, log)))
+			x.Evidence = append(x.Evidence, says(id, "it has a log for %s: %s", tp, e.describeLog(id, log)))
 		},
 		Remedies: []Proposer{each((*adviser).settleStray)},
 	},
@@ -112,7 +114,7 @@ func checkLogDirs(r *finder, id int32) {
 		}
 	}
 	report := func(dir, name string) {
-		f := r.add(model.Finding{Broker: &id, Reported: &model.Reported{Dir: dir, Partitions: offline}}, "%s of broker %d has failed", name, id)
+		f := r.add(model.Finding{Broker: &id, Reported: &model.Reported{Dir: dir, Partitions: offline}}, "%s on broker %d has failed", name, id)
 		if n := len(offline); n > 0 {
 			detailed(f, "; %s on the broker %s offline: %s", model.Plural(n, "replica"), is(n), model.FirstOf(offline, FewLines, ", "))
 		}
@@ -126,7 +128,7 @@ func checkLogDirs(r *finder, id int32) {
 		report("", "a log directory")
 	case r.hasUnlocatedDirFailure(id),
 		!r.answers().Knows(id, state.AboutLogs) && slices.ContainsFunc(r.dirFailures(), func(n dirFailure) bool { return n.broker == id }):
-		detailed(r.add(ofBroker(id), "a log directory of broker %d has failed", id), "; ZooKeeper does not show which replicas it has")
+		detailed(r.add(ofBroker(id), "a log directory on broker %d has failed", id), "; ZooKeeper does not show which replicas it holds")
 	}
 }
 

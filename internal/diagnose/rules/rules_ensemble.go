@@ -10,10 +10,12 @@ const ZooKeeperServerOut Kind = "zookeeper-server-out"
 
 var ensembleRules = []Rule{{
 	Kind: ZooKeeperServerOut, Severity: model.SeverityWarning, Needs: state.Znodes,
-	Means:   "a ZooKeeper server of the connection string refuses connections, or says that it is not part of a quorum. If all refuse, kstate only says that it has no connection",
+	Means: "a ZooKeeper server in the connection string refuses connections or reports that it is not part of a quorum. If all of them " +
+		"refuse, kstate just reports that it can't connect",
 	Cluster: func(r *finder) { r.serversOut(r.znodes.Ensemble()) },
 	Frame:   func(r *finder, f *model.Frame) { r.serversOut(f.Connection.Ensemble) },
-	Advice:  "start that ZooKeeper server; if it runs, check its log and its connections to the other servers. Stop no other ZooKeeper server until it is back",
+	Advice: "start that ZooKeeper server; if it is already running, check its log and its connections to the other servers. Don't stop " +
+		"any other ZooKeeper server until it is back",
 }}
 
 func (r *finder) serversOut(e *model.Ensemble) {

@@ -26,7 +26,7 @@ func IfDamaged(topic string) string { return internalTopics[topic].damaged }
 // IfUnwritable says what clients would meet if n partitions of one of Kafka's own topics took no writes.
 func IfUnwritable(t *model.Topic, n int) string {
 	own := internalTopics[t.Name]
-	return fmt.Sprintf("%s then have no working coordinator and %s", own.share(n, t), own.stalled)
+	return fmt.Sprintf("%s will then have no working coordinator and %s", own.share(n, t), own.stalled)
 }
 
 // usualFactor is the replication factor of most topics, and the default for Kafka's own.
@@ -47,14 +47,14 @@ var internalRules = []Rule{
 		}),
 		Since: sinceRequested,
 		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
-			x.Subject, x.Holds = "it is one of Kafka's own topics: if it is deleted, "+IfDeleted(f.Topic), true
+			x.Subject, x.Holds = "it is one of Kafka's internal topics: if it is deleted, "+IfDeleted(f.Topic), true
 			x.Evidence = []model.Evidence{e.markerEvidence(f.Topic)}
 		},
 		Remedies: []Proposer{cancelDeletions, startBrokers}, Goal: deletionSettled,
 	},
 	{
 		Kind: CoordinatorUnavailable, Severity: model.SeverityError, Needs: state.Assignments | state.States,
-		Means: "partitions of `__consumer_offsets` or `__transaction_state` are offline or refuse writes, so the consumer groups or transactions that belong to them stall",
+		Means: "partitions of `__consumer_offsets` or `__transaction_state` are offline or rejecting writes, so the consumer groups or transactions that use them stall",
 		Topic: func(r *finder, t *model.Topic) {
 			list := r.withoutCoordinator(t.Name)
 			if list == nil {
@@ -62,7 +62,8 @@ var internalRules = []Rule{
 			}
 			own, p := internalTopics[t.Name], t.Partition(list[0])
 			f := r.add(model.Finding{Topic: t.Name}, "%s have no working coordinator", own.share(len(list), t))
-			detailed(f, " and %s: %s takes no writes in %s %s", own.stalled, t.Name, partitionsWord(list), model.FirstOf(list, numbersShown, ","))
+			detailed(f, " and %s: %s is not accepting "+
+				"writes in %s %s", own.stalled, t.Name, partitionsWord(list), model.FirstOf(list, numbersShown, ","))
 			f.Reported = &model.Reported{}
 			for _, n := range list {
 				f.Partitions = append(f.Partitions, model.TP(t.Name, n).String())
@@ -101,7 +102,8 @@ var internalRules = []Rule{
 	},
 	{
 		Kind: InternalTopicNotCreatable, Severity: model.SeverityError, Needs: state.LiveBrokers | state.TopicNames,
-		Means: "`__consumer_offsets` does not exist, and fewer brokers are up than it must have replicas, so no consumer group can start (info for `__transaction_state`)",
+		Means: "`__consumer_offsets` does not exist, and there are fewer live brokers than its replication factor, so no consumer group " +
+			"can start (info for `__transaction_state`)",
 		Cluster: func(r *finder) {
 			for _, name := range sorted(internalTopics) {
 				own, up := internalTopics[name], len(r.view.Live())
@@ -109,13 +111,13 @@ var internalRules = []Rule{
 					f := r.add(model.Finding{Topic: name}, "no %s can start", own.client)
 					factor := strconv.Itoa(need)
 					if _, given := r.given().Lookup(own.factor); !given { // an image may bring a value of its own
-						factor += " (assumed: the given settings lack it, and this is Kafka's default)"
+						factor += " (Kafka's default, since your settings don't specify it)"
 					}
 					detailed(f, ": %s cannot be created, because %s is %s and only %s %s up", name, own.factor, factor, model.Plural(up, "broker"), is(up))
 					if down := r.downBrokers(); up+len(down) >= need {
 						f.Because = r.firstDown(down)
 					} else {
-						f.Text += "; add a broker, or lower the setting"
+						f.Text += "; add a broker or lower the setting"
 					}
 					if own.optional {
 						f.Severity = model.SeverityInfo
@@ -132,7 +134,7 @@ var internalRules = []Rule{
 	},
 	{
 		Kind: InternalTopicSingleReplica, Severity: model.SeverityInfo, Needs: state.Assignments | state.States,
-		Means: "`__consumer_offsets` or `__transaction_state` has partitions with only one replica, on a cluster of several brokers. It is a warning while one of them is offline",
+		Means: "`__consumer_offsets` or `__transaction_state` has partitions with only one replica in a multi-broker cluster. It is a warning while one of them is offline",
 		Topic: func(r *finder, t *model.Topic) {
 			own, internal := internalTopics[t.Name]
 			if !internal || r.view.IsQueued(t.Name) || len(r.view.Live())+len(r.downBrokers()) < 2 {
@@ -141,7 +143,7 @@ var internalRules = []Rule{
 			for _, p := range t.Partitions() {
 				if len(p.Assignment.Replicas) == 1 {
 					f := r.add(model.Finding{Topic: t.Name}, "%s has only one replica", t.Name)
-					detailed(f, ", so %ss lose their coordinator whenever a broker stops; give it more replicas when all brokers are up (kstate reassign --replication-factor)", own.client)
+					detailed(f, ", so %ss lose their coordinator whenever a broker stops; add replicas once all brokers are up (kstate reassign --replication-factor)", own.client)
 					if t.PartitionCounts[model.OfflinePartition] > 0 {
 						f.Severity = model.SeverityWarning
 					}
@@ -154,7 +156,7 @@ var internalRules = []Rule{
 			if len(adv.downBrokers()) > 0 {
 				plan = then(wait("wait until all brokers are up"), plan)
 			}
-			return plan.withoutTrial().noting("the brokers' setting counts only when the topic is created")
+			return plan.withoutTrial().noting("the broker setting applies only when the topic is created")
 		}),
 	},
 }

@@ -12,16 +12,16 @@ const PreferredReplicasUneven Kind = model.FindingPreferredReplicasUneven
 var leadershipRules = []Rule{
 	{
 		Kind: PreferredReplicasUneven, Severity: model.SeverityInfo, Needs: state.LiveBrokers | state.TopicNames | state.States | state.Deletions,
-		Means: "some brokers are first in far more lists of replicas than others, so that no election evens the leaders out; another order of the same replicas does",
+		Means: "some brokers are the preferred replica for far more partitions than others, so elections can't balance the leaders; reordering the replicas can",
 		Cluster: func(r *finder) {
 			if !r.skew().Reordering {
 				return
 			}
-			helps := "only reordering helps (kstate elect balance)"
+			helps := "only reordering will help (kstate elect balance)"
 			if drained := leaders.LookDrained(r.view); drained != nil {
-				helps = "that looks like a drain of " + brokers(drained)
+				helps = "this looks like a drain of " + brokers(drained)
 			}
-			detailed(r.add(model.Finding{}, "the preferred replicas are uneven"), ": %s; %s", r.skewText(), helps)
+			detailed(r.add(model.Finding{}, "the preferred replicas are unevenly spread"), ": %s; %s", r.skewText(), helps)
 		},
 		Goal:     func(after *knownCluster, _ *model.Finding) bool { return !after.skew().Reordering },
 		Remedies: []Proposer{each((*adviser).evenOut)},

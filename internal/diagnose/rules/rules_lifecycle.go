@@ -17,17 +17,18 @@ const (
 var lifecycleRules = []Rule{
 	{
 		Kind: BrokerStopping, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
-		Means:   "asked: a registered broker is shutting down, or may be: its replicas are offline, and nothing shows a failed disk. An error if it still leads and no longer answers",
+		Means: "asked: a registered broker is, or may be, shutting down. Its replicas are offline with no sign of a failed disk. An " +
+			"error if it is still a leader but has stopped responding",
 		Cluster: eachAnswer(checkShutdown), Root: kindAndBrokerAsRoot, BeyondCopies: true,
 		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
 			x.Holds = true
-			x.Evidence = append(x.Evidence, says(e.anyAnswering(), "broker %d is registered, and has offline replicas", *f.Broker))
+			x.Evidence = append(x.Evidence, says(e.anyAnswering(), "broker %d is registered but has offline replicas", *f.Broker))
 		},
 		Remedies: []Proposer{each((*adviser).finishShutdown)},
 	},
 	{
 		Kind: BrokerFlapping, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
-		Means: "only on the dashboard: a broker has registered three times or more within ten minutes, not counting restarts after a controlled shutdown that kstate has seen",
+		Means: "dashboard only: a broker has registered three times or more within ten minutes, not counting restarts after a controlled shutdown that kstate has seen",
 		Cluster: func(r *finder) {
 			counts := r.znodes.Flaps().Registrations
 			for _, id := range sorted(counts) {
@@ -40,13 +41,13 @@ var lifecycleRules = []Rule{
 		},
 		Root: kindAndBrokerAsRoot,
 		Remedies: only(func(_ *adviser, f *model.Finding) Plan {
-			return then(findCause(*f.Broker, "expired ZooKeeper sessions, long garbage collections or crashes", serverLog),
-				byHand("remove that cause; give it no leaders until it stays"))
+			return then(findCause(*f.Broker, "expired ZooKeeper sessions, long GC pauses or crashes", serverLog),
+				byHand("fix the cause, and don't move leaders to it until it is stable"))
 		}),
 	},
 	{
 		Kind: ReplicaFlapping, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
-		Means:   "only on the dashboard: replicas of a broker have dropped out of the ISR three times or more within ten minutes",
+		Means:   "dashboard only: a broker's replicas have dropped out of the ISR three times or more within ten minutes",
 		Cluster: checkISRExits, Root: kindAndBrokerAsRoot,
 		Remedies: only((*adviser).steadyReplicas),
 	},
@@ -60,14 +61,14 @@ func checkShutdown(r *finder, id int32, b *state.BrokerAnswer) {
 	switch kept := r.cannotHandOver(id); {
 	case b.Contact != state.Answered && r.view.Leads(id) > 0:
 		f.Severity = model.SeverityError
-		detailed(f, ": it no longer answers, but is still registered and leads %s", model.Plural(r.view.Leads(id), "partition"))
+		detailed(f, ": it has stopped responding but is still registered and leads %s", model.Plural(r.view.Leads(id), "partition"))
 	case b.Contact != state.Answered:
-		detailed(f, ": it has handed over its partitions and no longer answers, but is still registered")
+		detailed(f, ": it has handed off its partitions and stopped responding, but is still registered")
 	case kept != nil:
 		f.Reported = naming(kept)
-		detailed(f, ", which the controller refuses: no other replica of %s is in sync", NamePartitions(kept))
+		detailed(f, ", but the controller won't approve it: no other replica of %s is in sync", NamePartitions(kept))
 	default:
-		detailed(f, ": its replicas are offline, and it still answers")
+		detailed(f, ": its replicas are offline, but it is still responding")
 	}
 }
 
@@ -82,8 +83,8 @@ func checkISRExits(r *finder) {
 		how := fmt.Sprintf("%d times within %.0f minutes", most, state.FlapWindow.Minutes())
 		switch leader, others := r.droppedBy(id, flapping); {
 		case len(others) > 0:
-			f := r.add(subject, "the leader, broker %d, keeps losing broker %d", leader, id)
-			detailed(f, " from the ISR of %s: %s. It loses %s too", NamePartitions(list), how, brokers(others))
+			f := r.add(subject, "the leader, broker %d, keeps dropping broker %d", leader, id)
+			detailed(f, " from the ISR of %s: %s. It is also dropping %s", NamePartitions(list), how, brokers(others))
 		case leader != model.NoLeader:
 			detailed(r.add(subject, "broker %d keeps dropping out of the ISR", id), " of %s, led by broker %d: %s", NamePartitions(list), leader, how)
 		default:

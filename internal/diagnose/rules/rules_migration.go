@@ -25,7 +25,7 @@ var migrationRules = []Rule{
 		Means: "`/migration` was left behind by an earlier [migration](migration.md). The next one would delete all topics",
 		Cluster: func(r *finder) {
 			if r.leftBehind() {
-				r.add(ofZnode(model.MigrationPath), "/migration was left behind by an earlier migration: the next one would copy nothing, and delete all topics")
+				r.add(ofZnode(model.MigrationPath), "/migration was left behind by an earlier migration: the next one would copy nothing and delete all topics")
 			}
 		},
 		Remedies: []Proposer{fixed(then(byHand("stop all KRaft controllers of this cluster"), migrateBack("remove /migration", "--clean")))},
@@ -49,14 +49,15 @@ var migrationRules = []Rule{
 	},
 	{
 		Kind: StateEpochAbove, Severity: model.SeverityError, Needs: state.ControllerID | state.ControllerEpoch,
-		Means: "after rolling back a migration, the controller can't change some partitions (KAFKA-20488; info before that)",
+		Means: "after rolling back a migration, the controller can't change some partitions (KAFKA-20488; info before the rollback)",
 		Cluster: func(r *finder) {
 			switch f := ofZnode(model.MigrationPath); {
 			case !r.lookup(model.MigrationPath).Exists || !EpochAboveController(r.znodes):
 			case r.dualWrite():
-				r.add(f, "if you roll the migration back by deleting znodes, the controller can't change some partitions (KAFKA-20488)").Severity = model.SeverityInfo
+				r.add(f, "if you roll the migration back by deleting znodes, the controller won't be able to change some partitions "+
+					"(KAFKA-20488)").Severity = model.SeverityInfo
 			case !r.view.KRaft: // else the migration may be finalized, and then it does not matter
-				r.add(f, "the controller can't change some partitions since a migration was rolled back (KAFKA-20488)")
+				r.add(f, "the controller can't change some partitions because a migration was rolled back (KAFKA-20488)")
 			}
 		},
 		Remedies: []Proposer{each(func(adv *adviser, _ *model.Finding) []Plan {
@@ -68,27 +69,27 @@ var migrationRules = []Rule{
 	},
 	{
 		Kind: CopySkipped, Severity: model.SeverityError,
-		Means: "only on the dashboard, with `--bootstrap-server`: a migration has copied nothing, and is about to delete all topics",
+		Means: "dashboard only, with `--bootstrap-server`: a migration has copied nothing and is about to delete all topics",
 	},
 	{
 		Kind: BrokerCutOff, Severity: model.SeverityError,
-		Means: "only on the dashboard, with `--bootstrap-server`: a migration was finalized while a broker ran in ZooKeeper mode",
+		Means: "dashboard only, with `--bootstrap-server`: a migration was finalized while a broker was still in ZooKeeper mode",
 	},
 	{
 		Kind: KRaftQuorumLost, Severity: model.SeverityError,
-		Means: "only on the dashboard, with `--bootstrap-server`: the KRaft controllers of a migration have no leader",
+		Means: "dashboard only, with `--bootstrap-server`: a migration's KRaft controllers have no leader",
 	},
 	{
 		Kind: KRaftFlagMissing, Severity: model.SeverityError,
-		Means: "only on the dashboard, with `--bootstrap-server`: the next failover may finalize a migration while a broker runs in ZooKeeper mode",
+		Means: "dashboard only, with `--bootstrap-server`: the next failover may finalize a migration while a broker is still in ZooKeeper mode",
 	},
 	{
 		Kind: KRaftNotHeard, Severity: model.SeverityError,
-		Means: "only on the dashboard, with `--bootstrap-server`: a broker in ZooKeeper mode does not hear from the KRaft controller that has taken over",
+		Means: "dashboard only, with `--bootstrap-server`: a broker in ZooKeeper mode is not hearing from the KRaft controller that has taken over",
 	},
 	{
 		Kind: MigrationStalled, Severity: model.SeverityError,
-		Means: "only on the dashboard, with `--bootstrap-server`: the KRaft controllers of a migration do not begin, or do not write to ZooKeeper",
+		Means: "dashboard only, with `--bootstrap-server`: the KRaft controllers are not starting the migration or not writing to ZooKeeper",
 	},
 }
 

@@ -34,7 +34,7 @@ const (
 var partitionRules = []Rule{
 	{
 		Kind: OfflinePartition, Severity: model.SeverityError, Needs: state.States,
-		Means: "a partition has no leader that is up", Many: "partitions are offline", Label: "offline",
+		Means: "a partition has no live leader", Many: "partitions are offline", Label: "offline",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			switch {
 			case !r.isNeeded(tp, p, model.OfflinePartition), r.servedAnyway(tp):
@@ -76,7 +76,7 @@ var partitionRules = []Rule{
 	},
 	{
 		Kind: PartitionNotInitialized, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States,
-		Means: "a partition never had a leader, or its state is broken", Many: "partitions never had a leader, or have a broken state",
+		Means: "a partition never had a leader, or its state is invalid", Many: "partitions never had a leader or have an invalid state",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			if !r.isNeeded(tp, p, model.NewPartition) {
 				return
@@ -102,21 +102,23 @@ var partitionRules = []Rule{
 	},
 	{
 		Kind: UncleanElectionImminent, Severity: model.SeverityError, Needs: state.ZooKeeperMode | state.States | state.TopicSettings | state.Deletions,
-		Means: "the next election loses records: only replicas that are out of sync are up, and unclean election is enabled", Many: "partitions lose records in the next election",
+		Means: "the next election will lose records, because only out-of-sync replicas are up and unclean election is enabled", Many: "partitions " +
+			"will lose records in the next election",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			if !r.isNeeded(tp, p, model.OfflinePartition) || len(r.onlineReplicas(tp)) == 0 {
 				return
 			}
 			if v := r.elected(tp, model.OfflineStrategy); v != nil && v.Unclean {
-				f := r.add(ofPartition(tp), "the next election makes broker %d the leader of %s, and loses records", v.New.Leader, tp)
+				f := r.add(ofPartition(tp), "the next election will make broker %d the leader of %s and lose records", v.New.Leader, tp)
 				f.Because = r.lastLeaderOffline(tp, p)
 				if r.pasted() {
-					detailed(f, ": unclean election is enabled, but does not seem to be in force. The controller may not have been restarted since")
+					detailed(f, ": unclean election is enabled but doesn't seem to be in effect. The controller may not have been "+
+						"restarted since it was enabled")
 				}
 			}
 		},
 		Explain: ofItsPartition(func(e *explainer, tp model.TopicPartition, p *model.Partition, x *model.Cause) {
-			x.Subject, x.Holds = "the next election loses records"+e.loss(tp, p), true
+			x.Subject, x.Holds = "the next election will lose records"+e.loss(tp, p), true
 			x.Evidence = []model.Evidence{e.stateEvidence(tp), e.settingEvidence(tp.Topic, e.status().ID, model.UncleanSetting)}
 		}),
 		Remedies: []Proposer{startBrokers, each(func(adv *adviser, f *model.Finding) []Plan {
@@ -125,11 +127,11 @@ var partitionRules = []Rule{
 	},
 	{
 		Kind: StateFromNewerEpoch, Severity: model.SeverityError, Needs: state.ZooKeeperMode | state.ControllerEpoch | state.States,
-		Means: "a later controller epoch wrote a partition's state, so the controller cannot change it",
-		Many:  "partitions were changed by a later controller epoch, so the controller cannot change them",
+		Means: "a partition's state was written in a later controller epoch, so the controller cannot change it",
+		Many:  "partitions were changed in a later controller epoch, so the controller cannot change them",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			if r.fromLaterEpoch(p) {
-				r.add(ofZnode(model.TopicPartitionStatePath(tp)), "the controller cannot change %s: its state is from controller epoch %d, and /controller_epoch is %d", tp, p.Leadership.ControllerEpoch, r.view.Epoch)
+				r.add(ofZnode(model.TopicPartitionStatePath(tp)), "the controller cannot change %s: its state is from controller epoch %d, but /controller_epoch is %d", tp, p.Leadership.ControllerEpoch, r.view.Epoch)
 			}
 		},
 		Explain:   ofItsPartition(func(e *explainer, _ model.TopicPartition, p *model.Partition, x *model.Cause) { e.newerEpoch(x, p) }),
@@ -139,13 +141,13 @@ var partitionRules = []Rule{
 	},
 	{
 		Kind: UnderMinISR, Severity: model.SeverityError, Needs: state.States,
-		Means: "fewer replicas are in sync than `min.insync.replicas` asks for, so producers with acks=all are refused", Many: "partitions refuse producers with acks=all", Label: "under min ISR",
+		Means: "fewer replicas are in sync than `min.insync.replicas` requires, so acks=all writes are rejected", Many: "partitions are rejecting acks=all writes", Label: "under min ISR",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			if !r.isNeeded(tp, p, model.OnlinePartition) {
 				return
 			}
 			if r.obstacle(tp, p) == state.TooFewInSync {
-				f := detailed(r.add(ofPartition(tp), "%s refuses producers with acks=all", tp), ": it has %s in sync and needs %d", model.Plural(len(p.ISR()), "replica"), r.minISR.Effective(tp.Topic, p))
+				f := detailed(r.add(ofPartition(tp), "%s is rejecting acks=all writes", tp), ": it has %s in sync but needs %d", model.Plural(len(p.ISR()), "replica"), r.minISR.Effective(tp.Topic, p))
 				f.Because = cmp.Or(r.firstOffline(tp, outOfSync(p)), r.blockageOf(tp, outOfSync(p)...).root())
 			}
 		},
@@ -174,7 +176,7 @@ var partitionRules = []Rule{
 			}
 			out, without := outOfSync(p), ""
 			if len(out) > 0 {
-				without = ", without " + brokers(out)
+				without = ", missing " + brokers(out)
 			}
 			f := r.add(ofPartition(tp), "%s %s%s", tp, someInSync(p), without)
 			f.Because = cmp.Or(r.firstOffline(tp, out), r.hindranceRoot(tp, p, out), r.replication().root())
@@ -211,7 +213,7 @@ var partitionRules = []Rule{
 	},
 	{
 		Kind: MinISRAboveReplicas, Severity: model.SeverityWarning, Needs: state.States | state.Deletions,
-		Means: "`min.insync.replicas` is greater than the number of replicas. Before Kafka 3.7, producers with acks=all are refused (info if the brokers are known to be newer)",
+		Means: "`min.insync.replicas` is greater than the number of replicas. Before Kafka 3.7, acks=all writes are rejected (info if the brokers are known to be newer)",
 		Many:  "partitions have fewer replicas than min.insync.replicas",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			if !r.isNeeded(tp, p, model.OnlinePartition) {
@@ -219,7 +221,7 @@ var partitionRules = []Rule{
 			}
 			have := len(p.Assignment.Replicas)
 			if wanted, _ := r.minISR.Setting(tp.Topic, p.Leader()); wanted > have && have > 0 {
-				f := r.add(ofPartition(tp), "%s has only %s for min.insync.replicas=%d: before Kafka 3.7, producers with acks=all are refused", tp, model.Plural(have, "replica"), wanted)
+				f := r.add(ofPartition(tp), "%s has only %s but min.insync.replicas=%d: before Kafka 3.7, acks=all writes are rejected", tp, model.Plural(have, "replica"), wanted)
 				if r.release().Has(model.IBP_3_7_IV0) {
 					f.Severity = model.SeverityInfo
 				}
@@ -229,7 +231,8 @@ var partitionRules = []Rule{
 	},
 	{
 		Kind: LeaderRecovering, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
-		Means: "an unclean election has lost records. It is an info for an only replica, where Kafka never clears that mark", Many: "partitions have lost records in an unclean election",
+		Means: "an unclean election has lost records (info for a single-replica partition, " +
+			"where Kafka never clears the flag)", Many: "partitions have lost records in an unclean election",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			if p.Leadership != nil && p.Leadership.Recovery == model.Recovering {
 				f := detailed(r.add(ofLoss(tp), "%s has lost records in an unclean election", tp), "%s", r.whoMayHave(tp))
@@ -266,11 +269,12 @@ var partitionRules = []Rule{
 	},
 	{
 		Kind: ISRMemberDown, Severity: model.SeverityWarning, Needs: state.LiveBrokers | state.States,
-		Means: "a replica counts as in sync, although its broker is down", Many: "partitions hold up acks=all for a dead broker in their ISR",
+		Means: "a replica is still in the ISR " +
+			"although its broker is down", Many: "partitions have a dead broker in the ISR, stalling acks=all writes",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			for _, id := range p.ISR() {
 				if id != p.Leader() && p.State == model.OnlinePartition && !r.view.IsLiveOrShuttingDown(id) && slices.Contains(p.Assignment.Replicas, id) {
-					detailed(r.add(ofReplica(tp, id), "broker %d is %s, but still counts as in sync for %s", id, r.absence(id), tp), ": the controller has not removed it").Because = because(id)
+					detailed(r.add(ofReplica(tp, id), "broker %d is %s but is still in the ISR for %s", id, r.absence(id), tp), ": the controller has not removed it").Because = because(id)
 				}
 			}
 		},
@@ -285,7 +289,7 @@ var partitionRules = []Rule{
 		Means: "an in-sync replica does not belong to the partition", Many: "in-sync replicas do not belong to their partition",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			for _, id := range model.Without(p.ISR(), p.Assignment.Replicas) {
-				r.add(ofReplica(tp, id), "broker %d is in the ISR of %s, but has no replica of it", id, tp)
+				r.add(ofReplica(tp, id), "broker %d is in the ISR for %s but is not one of its replicas", id, tp)
 			}
 		},
 		Since:     sinceItsState,
@@ -397,7 +401,7 @@ func checkUntoldLeaders(r *finder, f *model.Frame) {
 	}
 	for tp, p := range neededPartitions(f.View) {
 		if p.State == model.NewPartition && r.view.PartitionState(tp) == model.OnlinePartition {
-			r.add(ofPartition(tp), "%s has a leader in ZooKeeper, but the controller missed that and has told no broker", tp)
+			r.add(ofPartition(tp), "%s has a leader in ZooKeeper, but the controller missed this and has not notified any broker", tp)
 		}
 	}
 }

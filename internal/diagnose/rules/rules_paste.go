@@ -20,10 +20,10 @@ const (
 
 var pasteRules = []Rule{{
 	Kind: BrokerSuspect, Severity: model.SeverityWarning, Needs: state.ZooKeeperMode | state.States,
-	Means: "partitions in pasted output lack a broker that no partition with a leader has in sync. It may be down",
+	Means: "in pasted output, a broker is not in the ISR of any partition with a leader, so it may be down",
 	Cluster: func(r *finder) {
 		for _, id := range r.suspects() {
-			details := ": in the paste, no partition with a leader has it in sync. Whether it is up is not known"
+			details := ": in the paste, it is not in the ISR of any partition with a leader. Its status is unknown"
 			if r.mayBeAdded(id) {
 				details += ". Before Kafka 2.4, a running reassignment to it looks the same"
 			}
@@ -33,11 +33,11 @@ var pasteRules = []Rule{{
 	Root: brokerAsRoot, Behind: anyHolding,
 }, {
 	Kind: TopicWithoutISRs, Severity: model.SeverityError, Needs: state.ZooKeeperMode | state.States,
-	Means: "no partition of a topic in pasted output has a leader or an in-sync replica, as when its states were never written",
+	Means: "in pasted output, none of a topic's partitions has a leader or an in-sync replica, as if their states were never written",
 	Cluster: func(r *finder) {
 		for _, topic := range sorted(r.topicsWithoutISRs()) {
 			f := r.add(model.Finding{Topic: topic}, "no partition of %s in the paste has a leader or an in-sync replica", topic)
-			detailed(f, ", as when its states were never written. The paste does not point to any one broker")
+			detailed(f, ", as if its states were never written. The paste does not point to any one broker")
 		}
 	},
 	Root: func(f *model.Finding) string { return withoutISRsRoot(f.Topic) },
@@ -60,21 +60,21 @@ var pasteRules = []Rule{{
 // pastedDeletionWait says what the deletion of a topic waits for, as far as a paste shows it.
 func (c *knownCluster) pastedDeletionWait(t *model.Topic) string {
 	if t.PartitionCount() == 0 {
-		return "that needs all its brokers, which the paste does not show: add the output of kafka-topics --describe"
+		return "deletion needs all of its brokers, which the paste does not show; add the output of kafka-topics --describe"
 	}
 	if absent := c.downOf(c.hosts(t.Name)); len(absent) > 0 {
 		return "it " + waitsIfDown(absent)
 	}
 	for n, p := range t.Partitions() {
 		if p.Reassigning {
-			return "it waits for the reassignment of " + model.TP(t.Name, n).String()
+			return "it is waiting for the reassignment of " + model.TP(t.Name, n).String()
 		}
 	}
-	return "its brokers seem to be up, and the paste does not show what it waits for. It needs " + brokers(c.hosts(t.Name))
+	return "its brokers seem to be up, and the paste does not show what is blocking it. It needs " + brokers(c.hosts(t.Name))
 }
 
 func waitsIfDown(ids []int32) string {
-	return "waits for " + byNumber(ids, brokers(ids)+", if that is down", "any of "+brokers(ids)+" that is down")
+	return "is waiting for " + byNumber(ids, brokers(ids)+" if that broker is down", "any of "+brokers(ids)+" that is down")
 }
 
 // suspects are the brokers that are not known to be up, and that a partition misses.

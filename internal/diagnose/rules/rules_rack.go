@@ -11,7 +11,7 @@ const RackNotRedundant Kind = "rack-not-redundant"
 var rackRules = []Rule{
 	{
 		Kind: RackNotRedundant, Severity: model.SeverityWarning, Needs: state.Registrations | state.States | state.TopicSettings | state.Deletions,
-		Means: "so many replicas of a partition share a rack that it would go offline with that rack, or refuse producers with acks=all; a better spread would prevent that",
+		Means: "so many of a partition's replicas share a rack that losing the rack would take it offline or block acks=all writes; a better spread would prevent this",
 		Many:  "partitions have too many replicas in one rack",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			rack, crowd := r.crowdedRack(p)
@@ -22,9 +22,11 @@ var rackRules = []Rule{
 			atBest := all - (all+r.rackCount()-1)/r.rackCount() // that the loss of a rack leaves
 			switch needed, _ := r.minISR.Setting(tp.Topic, p.Leader()); {
 			case crowd == all:
-				r.add(ofPartition(tp), "%s has all its replicas in rack %s, and goes offline with it, although there are %d racks; reassign one to another rack", tp, model.Printable(rack), r.rackCount())
+				r.add(ofPartition(tp), "%s has all its replicas in rack %s and will go offline if that rack fails, although there are %d "+
+					"racks; reassign a replica to another rack", tp, model.Printable(rack), r.rackCount())
 			case all-crowd < needed && needed <= atBest:
-				r.add(ofPartition(tp), "%s has %d of its %d replicas in rack %s, and refuses producers with acks=all without it", tp, crowd, all, model.Printable(rack))
+				r.add(ofPartition(tp), "%s has %d of its %d replicas in rack %s and will reject "+
+					"acks=all writes if that rack fails", tp, crowd, all, model.Printable(rack))
 			}
 		},
 		Explain: ofItsPartition(func(e *explainer, tp model.TopicPartition, p *model.Partition, x *model.Cause) {

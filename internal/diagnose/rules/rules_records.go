@@ -25,7 +25,7 @@ var recordRules = []Rule{
 	{
 		Kind: OffsetBeyondLogEnd, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
 		Means: "asked: a consumer group has committed an offset beyond the end of the log (an error if something else shows that records were lost)",
-		Many:  "partitions end below an offset that a group has committed",
+		Many:  "partitions end before a group's committed offset",
 		Cluster: func(r *finder) {
 			for _, o := range r.answers().Symptoms.Overruns {
 				if r.znodes.Holds(o.Observed) {
@@ -38,7 +38,7 @@ var recordRules = []Rule{
 	},
 	{
 		Kind: LeaderStartedEmpty, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
-		Means: "asked: a leader has no record from before its restart, and a replica that is out of sync may have some. That one deletes them when it follows the leader",
+		Means: "asked: a leader has no records from before its restart. An out-of-sync replica may still have some, but will delete them when it follows the leader",
 		Many:  "partitions were empty when their leader restarted",
 		Cluster: func(r *finder) {
 			for _, o := range r.answers().Symptoms.EmptyStarts {
@@ -65,23 +65,24 @@ var recordRules = []Rule{
 	},
 	{
 		Kind: UncleanElection, Severity: model.SeverityWarning,
-		Means: "on the dashboard: kstate has seen a replica become the leader that was not in sync (info after an hour)", Many: "partitions have had an unclean election",
+		Means: "on the dashboard: kstate has seen an out-of-sync replica become the leader (info after an hour)", Many: "partitions have had an unclean election",
 		Frame: func(r *finder, f *model.Frame) {
 			for _, l := range r.facts.Losses {
 				if l.From == l.To && r.view.Leadership(l.TopicPartition).Recovery != model.Recovering { // LeaderRecovering says so
-					r.addLoss(&l, f.Now, "has had an unclean election", fmt.Sprintf("the records that broker %d lacked are lost", l.Leader))
+					r.addLoss(&l, f.Now, "has had an unclean election", fmt.Sprintf("any records that broker %d was missing are lost", l.Leader))
 				}
 			}
 		},
 	},
 	{
 		Kind: HangingTransaction, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States,
-		Means: "asked: a transaction is open for longer than `transaction.max.timeout.ms`, and no coordinator will end it. Consumers with read_committed and compaction stop there",
-		Many:  "partitions have a hanging transaction",
+		Means: "asked: a transaction has been open for longer than `transaction.max.timeout.ms`, and no coordinator will end it. " +
+			"Compaction and read_committed consumers can't get past it",
+		Many: "partitions have a hanging transaction",
 		Cluster: func(r *finder) {
 			for _, t := range r.answers().Symptoms.Hanging {
 				if tp := t.TopicPartition(); r.znodes.Holds(t.Observed) {
-					detailed(r.add(ofPartition(tp), "%s has a hanging transaction", tp), ": consumers with read_committed get nothing from offset %d on; producer %d last wrote at %s",
+					detailed(r.add(ofPartition(tp), "%s has a hanging transaction", tp), ": read_committed consumers are stuck at offset %d; producer %d last wrote at %s",
 						t.Start, t.Producer, time.UnixMilli(t.LastWrite).Format(time.DateTime))
 				}
 			}
@@ -134,12 +135,12 @@ func (r *finder) addOverrun(o *state.Overrun) {
 		return
 	}
 	f := r.add(ofPartition(tp), "group %s has committed an offset beyond the end of %s", group, tp)
-	causes := "the topic was created again, or a tool such as MirrorMaker has set the offset"
+	causes := "the topic was recreated, or a tool such as MirrorMaker set the offset"
 	if r.leaderMayHaveChanged(tp) {
 		f.Past = true
-		causes += ", or the log was truncated at a change of its leader" + r.whoMayHave(tp)
+		causes += ", or the log was truncated during a leader change" + r.whoMayHave(tp)
 	}
-	detailed(f, ": %d, and the log ends at %d. Either %s", o.Committed, o.End, causes)
+	detailed(f, ": it committed %d, but the log ends at %d. Either %s", o.Committed, o.End, causes)
 }
 
 // signOfLoss is empty if only the committed offset suggests that a partition has lost records.
@@ -151,11 +152,11 @@ func (r *finder) signOfLoss(o *state.Overrun) string {
 	case r.view.Leadership(tp).Recovery == model.Recovering:
 		return "it has had an unclean election"
 	case slices.ContainsFunc(r.facts.Losses, func(l state.Loss) bool { return l.TopicPartition == tp }):
-		return "kstate has seen a leader take over that was behind"
+		return "kstate saw a lagging replica become the leader"
 	}
 	for _, id := range outOfSync(r.view.Partition(tp)) {
 		if end, known := r.znodes.LogEnd(id, tp); known && end >= o.Committed {
-			return fmt.Sprintf("the log of broker %d reaches that far", id)
+			return fmt.Sprintf("broker %d's log reaches that far", id)
 		}
 	}
 	return ""

@@ -58,10 +58,11 @@ func checkReplicaCounts(r *finder, t *model.Topic) {
 		}
 	}
 	slices.SortFunc(unusual, model.TopicPartition.Compare)
-	f := r.add(model.Finding{Topic: t.Name, Reported: naming(unusual)}, "%s, and the rest of %s has %d", strings.Join(texts, ", "), t.Name, usual)
+	f := r.add(model.Finding{Topic: t.Name, Reported: naming(unusual)}, "%s, but the other "+
+		"partitions in %s have %d", strings.Join(texts, ", "), t.Name, usual)
 	move := "an abandoned reassignment"
 	if r.pasted() && t.ID.IsZero() { // before Kafka 2.4, a description does not show that one runs
 		move = "a running or abandoned reassignment"
 	}
-	detailed(f, ": that can be from %s, or from an unfinished change of the replication factor", move)
+	detailed(f, ": this may be caused by %s or an unfinished replication factor change", move)
 }

@@ -24,16 +24,17 @@ const (
 // Words for work in progress that several rules share.
 const (
 	beingReassigned    = "partitions are being reassigned"
-	moveRequestHandled = "a request for a reassignment is being handled"
+	moveRequestHandled = "a reassignment request is being handled"
 )
 
 var requestRules = []Rule{
 	{
 		Kind: ElectionPending, Severity: model.SeverityWarning, Needs: state.Znodes,
-		Means: "a preferred election is pending, and blocks any other",
+		Means: "a preferred election is pending and blocking any others",
 		Cluster: func(r *finder) {
 			if list, there, err := r.requestedElection(); there && err == nil {
-				r.add(ofZnode(model.PreferredReplicaElectionPath), "a preferred election of %s is pending, and blocks any other", model.Plural(len(list), "partition")).Reported = naming(list)
+				r.add(ofZnode(model.PreferredReplicaElectionPath), "a preferred election for %s is pending "+
+					"and blocking any others", model.Plural(len(list), "partition")).Reported = naming(list)
 			}
 		},
 		Since: sinceItsZnode, Explain: (*explainer).explainPendingElection,
@@ -41,15 +42,15 @@ var requestRules = []Rule{
 		Remedies: []Proposer{anotherController, each((*adviser).endElection)},
 		Task: func(c *knownCluster, _ *model.Finding) (state.TaskID, string) {
 			list, _, _ := c.requestedElection()
-			return state.TaskID{Kind: state.HandleElection}, "a preferred election of " + model.Plural(len(list), "partition") + " is running"
+			return state.TaskID{Kind: state.HandleElection}, "a preferred election for " + model.Plural(len(list), "partition") + " is running"
 		},
 	},
 	{
 		Kind: ElectionUnparsable, Severity: model.SeverityWarning, Needs: state.Znodes,
-		Means: "a request for a preferred election can't be read",
+		Means: "a preferred election request can't be read",
 		Cluster: func(r *finder) {
 			if _, _, err := r.requestedElection(); err != nil {
-				r.add(ofZnode(model.PreferredReplicaElectionPath), "the request for a preferred election cannot be read, and blocks any other")
+				r.add(ofZnode(model.PreferredReplicaElectionPath), "the preferred election request cannot be read and is blocking any others")
 			}
 		},
 		Since:    sinceItsZnode,
@@ -58,16 +59,16 @@ var requestRules = []Rule{
 	},
 	{
 		Kind: ReassignmentThrottled, Severity: model.SeverityInfo, Needs: state.Znodes | state.LiveBrokers | state.States,
-		Means: "a partition is being reassigned, and replication is throttled (a warning if the brokers show that the copying gets no closer to its end)",
-		Many:  "partitions are being reassigned, and replication is throttled", ManyIfWorse: "reassignments cannot end under their throttle",
+		Means: "a partition is being reassigned, and replication is throttled (a warning if the brokers show that the copy is not catching up)",
+		Many:  "partitions are being reassigned, and replication is throttled", ManyIfWorse: "reassignments cannot finish under their throttle",
 		Partition: eachMove(func(r *finder, tp model.TopicPartition, p *model.Partition, m move) {
 			switch limits := r.throttle(tp, p); {
 			case m.stage != copying || len(limits) == 0:
 			case r.isStarved(tp, p, m.lagging):
-				f := r.add(ofPartition(tp), "the reassignment of %s cannot end under its throttle", tp)
-				detailed(f, ": the copying does not gain on the producers; %s", limits[0].Says).Severity = model.SeverityWarning
+				f := r.add(ofPartition(tp), "the reassignment of %s cannot finish under its throttle", tp)
+				detailed(f, ": replication is not catching up with the producers; %s", limits[0].Says).Severity = model.SeverityWarning
 			default:
-				r.add(ofPartition(tp), "the copying of %s is throttled: %s", tp, limits[0].Says).InProgress = r.copiesFreely(tp, p, m)
+				r.add(ofPartition(tp), "replication for %s is throttled: %s", tp, limits[0].Says).InProgress = r.copiesFreely(tp, p, m)
 			}
 		}),
 		Explain:        ofItsPartition((*explainer).explainMove),
@@ -81,7 +82,7 @@ var requestRules = []Rule{
 			switch to := brokers(p.Assignment.Target()); {
 			case r.pasted() && r.firstDown(p.Assignment.Target()) != "":
 				absent := r.downOf(p.Assignment.Target())
-				f := r.add(ofPartition(tp), "%s is being reassigned to %s, and %s", tp, to, waitsIfDown(absent))
+				f := r.add(ofPartition(tp), "%s is being reassigned to %s and %s", tp, to, waitsIfDown(absent))
 				f.Because = because(absent[0])
 			case r.pasted():
 				r.add(ofPartition(tp), "%s is being reassigned to %s", tp, to)
@@ -89,9 +90,10 @@ var requestRules = []Rule{
 			case m.stage == toNobody:
 				r.add(ofPartition(tp), "%s is being removed from all its brokers", tp)
 			case m.stage == withoutLeader:
-				r.add(ofPartition(tp), "%s is being reassigned to %s, but needs a leader first", tp, to)
+				r.add(ofPartition(tp), "%s is being reassigned to %s but needs a leader first", tp, to)
 			case m.stage == targetsOffline:
-				r.add(ofPartition(tp), "%s is being reassigned to %s, and waits for %s, which %s %s", tp, to, brokers(m.offline), is(len(m.offline)), r.absence(m.offline...)).Because = r.firstOffline(tp, m.offline)
+				r.add(ofPartition(tp), "%s is being reassigned to %s and is waiting for %s, "+
+					"which %s %s", tp, to, brokers(m.offline), is(len(m.offline)), r.absence(m.offline...)).Because = r.firstOffline(tp, m.offline)
 			case m.stage == copying:
 				f := r.add(ofPartition(tp), "%s is being reassigned to %s", tp, to)
 				f.InProgress = r.copiesFreely(tp, p, m)
@@ -115,10 +117,10 @@ var requestRules = []Rule{
 	},
 	{
 		Kind: ReassignmentCompleteInISR, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
-		Means: "a partition has been reassigned, and the controller has not noticed", Many: "partitions have been reassigned, and the controller has not noticed",
+		Means: "a partition has been reassigned, but the controller has not noticed", Many: "partitions have been reassigned, but the controller has not noticed",
 		Partition: eachMove(func(r *finder, tp model.TopicPartition, p *model.Partition, m move) {
 			if m.stage == copied && len(m.addedDown) == 0 {
-				r.add(ofPartition(tp), "%s has been reassigned to %s, and the controller has not noticed", tp, brokers(p.Assignment.Target()))
+				r.add(ofPartition(tp), "%s has been reassigned to %s, but the controller has not noticed", tp, brokers(p.Assignment.Target()))
 			}
 		}),
 		Since: sinceItsState, Explain: ofItsPartition((*explainer).explainMove),
@@ -142,23 +144,25 @@ var requestRules = []Rule{
 			case !there || err != nil:
 			case len(list) == 0 && len(requested) > 0: // ReassignmentEntryStale says all that there is to say
 			case len(waiting) > 0 || len(list) == 0:
-				r.add(f, "a reassignment of %s was requested, but has not started", model.Plural(len(waiting), "partition"))
+				r.add(f, "a reassignment of %s was requested but has not started", model.Plural(len(waiting), "partition"))
 			default:
-				r.add(f, "the request to reassign %s stays in ZooKeeper until that is done", model.Plural(len(list), "partition")).InProgress = r.allCopyFreely(list)
+				r.add(f, "the request to reassign %s will stay in "+
+					"ZooKeeper until it completes", model.Plural(len(list), "partition")).InProgress = r.allCopyFreely(list)
 			}
 		},
-		Since:  sinceItsZnode,
-		Advice: "wait until the controller has finished and deleted the znode. Do not overwrite it: the controller reads it only when it is created",
+		Since: sinceItsZnode,
+		Advice: "wait until the controller has finished and deleted the znode. Do not overwrite it, because the controller reads it only " +
+			"when it is created",
 		Task: func(*knownCluster, *model.Finding) (state.TaskID, string) {
 			return state.TaskID{Kind: state.HandleMoves}, moveRequestHandled
 		},
 	},
 	{
 		Kind: ReassignmentUnparsable, Severity: model.SeverityWarning, Needs: state.Znodes,
-		Means: "a request for a reassignment can't be read",
+		Means: "a reassignment request can't be read",
 		Cluster: func(r *finder) {
 			if _, _, err := r.requestedMoves(); err != nil {
-				r.add(ofZnode(model.ReassignPartitionsPath), "the request for a reassignment cannot be read, and blocks any other")
+				r.add(ofZnode(model.ReassignPartitionsPath), "the reassignment request cannot be read and is blocking any others")
 			}
 		},
 		Since: sinceItsZnode,
@@ -180,7 +184,8 @@ var requestRules = []Rule{
 				case r.view.IsQueued(e.Topic):
 					r.add(f, "the reassignment of %s has no effect: its topic is being deleted", e.TopicPartition)
 				case r.znodes.OutlivedByMoveRequest(e.TopicPartition):
-					r.add(f, "the reassignment of %s was requested for an earlier topic of that name; the next controller would carry it out", e.TopicPartition)
+					r.add(f, "the reassignment of %s was requested for an earlier topic with that name; the next controller would carry "+
+						"it out", e.TopicPartition)
 				case slices.Equal(p.Assignment.Target(), e.Replicas) && !p.Reassigning:
 					r.add(f, "the reassignment of %s has no effect: it already has these replicas", e.TopicPartition)
 				}
@@ -224,7 +229,7 @@ var moveEnded = whenOnline(func(_ *knownCluster, _ model.TopicPartition, p *mode
 
 // awaitsEndOfMove is a Rule.Task.
 func awaitsEndOfMove(_ *knownCluster, f *model.Finding) (state.TaskID, string) {
-	return topicTask(state.FinishMove, f), "the reassignment of " + f.Partition + " is being finished"
+	return topicTask(state.FinishMove, f), "the reassignment of " + f.Partition + " is finishing"
 }
 
 func sinceAssigned(_ *knownCluster, f *model.Finding) []string {

@@ -20,7 +20,7 @@ const (
 var screenRules = []Rule{
 	{
 		Kind: ControllerPaused, Severity: model.SeverityInfo,
-		Means: "only on the dashboard: kstate's own controller is paused or slowed down, and something waits for it",
+		Means: "dashboard only: kstate's own controller is paused or slowed down, and work is waiting for it",
 		Frame: findPause,
 		Root:  func(*model.Finding) string { return string(ControllerPaused) },
 		Explain: func(_ *explainer, _ *model.Finding, x *model.Cause) {
@@ -30,7 +30,7 @@ var screenRules = []Rule{
 	},
 	{
 		Kind: ControllerReplaced, Severity: model.SeverityError,
-		Means: "only on the dashboard: another broker has taken over, and kstate's own controller has not noticed",
+		Means: "dashboard only: another broker has taken over, and kstate's own controller has not noticed",
 		Frame: func(r *finder, f *model.Frame) {
 			if id, ok := r.successor(f.Controller); ok {
 				r.add(model.Finding{}, "%s", replacedBy(id))
@@ -40,7 +40,7 @@ var screenRules = []Rule{
 	},
 	{
 		Kind: ControllerRival, Severity: model.SeverityError,
-		Means: "only on the dashboard: in the lab, another process is the controller",
+		Means: "dashboard only: in the lab, another process is the controller",
 		Frame: func(r *finder, f *model.Frame) {
 			if holder := r.status(); f.Mode == model.LabMode && !f.Controller.Self && holder.ID >= 0 && holder.ID == f.Controller.ID {
 				r.add(model.Finding{}, "another process is the controller, so the lab's own is on standby")
@@ -52,13 +52,13 @@ var screenRules = []Rule{
 	},
 	{
 		Kind: BrokerDrained, Severity: model.SeverityInfo,
-		Means: "only on the dashboard: kstate has drained a broker, and has not restored it yet",
+		Means: "dashboard only: kstate has drained a broker and has not restored it yet",
 		Frame: func(r *finder, _ *model.Frame) {
 			for _, id := range sorted(r.facts.Drained) {
 				drain := r.facts.Drained[id]
-				f := r.add(ofBroker(id), "broker %d is drained since %s", id, drain.Since.Format("Jan 2 15:04"))
+				f := r.add(ofBroker(id), "broker %d has been drained since %s", id, drain.Since.Format("Jan 2 15:04"))
 				if drain.Sole > 0 {
-					detailed(f, "; stopping it takes %s offline", model.Plural(drain.Sole, "partition"))
+					detailed(f, "; stopping it will take %s offline", model.Plural(drain.Sole, "partition"))
 				}
 				f.Since = drain.Since.UnixMilli()
 			}
@@ -67,11 +67,11 @@ var screenRules = []Rule{
 	},
 	{
 		Kind: LabFailure, Severity: model.SeverityWarning,
-		Means: "only on the dashboard: you or a scenario have broken something in the lab",
+		Means: "dashboard only: you or a scenario have broken something in the lab",
 		Frame: func(r *finder, f *model.Frame) {
 			for _, b := range f.Brokers {
 				if r.wasKilled(&b) {
-					detailed(r.add(ofBroker(b.ID), "broker %d was killed", b.ID), "; the controller learns of it when its ZooKeeper session ends")
+					detailed(r.add(ofBroker(b.ID), "broker %d was killed", b.ID), "; the controller will notice when its ZooKeeper session expires")
 				} else {
 					r.addBroken(&b)
 				}
@@ -148,7 +148,7 @@ func findPause(r *finder, f *model.Frame) {
 	switch {
 	case !hasWork(f):
 	case f.Past != nil:
-		r.add(model.Finding{}, "the controller has not finished at this moment")
+		r.add(model.Finding{}, "the controller was still working at this point")
 	case f.Run == model.Paused && f.Outdated != nil:
 		r.add(model.Finding{}, "the controller is paused at an outdated step: %s", f.Outdated.Change)
 	case f.Run == model.Paused && f.Request != nil && f.Request.LosesRecords:
@@ -156,8 +156,8 @@ func findPause(r *finder, f *model.Frame) {
 	case f.Run == model.Paused && f.Stepped != nil:
 		r.add(model.Finding{}, "the controller is paused; space completes %s", f.Stepped.What)
 	case f.Run == model.Paused:
-		r.add(model.Finding{}, "the controller is paused; space continues")
+		r.add(model.Finding{}, "the controller is paused; press space to continue")
 	case f.Pace > 0:
-		r.add(model.Finding{}, "the controller runs in slow motion; + speeds it up")
+		r.add(model.Finding{}, "the controller is in slow motion; press + to speed it up")
 	}
 }

@@ -19,11 +19,12 @@ const (
 var servingRules = []Rule{
 	{
 		Kind: LeaderNotServing, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States,
-		Means: "asked: the broker that the controller names as the leader refuses to lead", Many: "partitions are refused by their leader",
+		Means: "asked: the broker that the controller elected as leader is " +
+			"rejecting requests for the partition", Many: "partitions are being rejected by their leader",
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
 			for _, refusal := range b.Refusals {
 				if tp := refusal.TopicPartition(); r.znodes.Holds(refusal.Observed) {
-					f := r.add(ofReplica(tp, id), "%s is refused by its leader, broker %d", tp, id)
+					f := r.add(ofReplica(tp, id), "%s is being rejected by its leader, broker %d", tp, id)
 					_, why := r.whyRefused(id, &refusal)
 					detailed(f, ": %s", why.Subject).Because = r.firstOutOfAction(id)
 				}
@@ -37,8 +38,8 @@ var servingRules = []Rule{
 	},
 	{
 		Kind: StateDiffers, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
-		Means: "asked: the znodes of a partition disagree with all brokers, the controller among them. Usually somebody has edited them",
-		Many:  "partitions are not served as their znodes say",
+		Means: "asked: a partition's znodes disagree with every broker, including the controller. This usually means that someone edited them",
+		Many:  "partitions differ between ZooKeeper and the brokers",
 		Cluster: func(r *finder) {
 			for _, told := range r.znodes.Disputes() {
 				tp := told.TopicPartition()
@@ -47,7 +48,7 @@ var servingRules = []Rule{
 				}
 				f := ofPartition(tp)
 				f.Reported = &model.Reported{ZooKeeperLeader: new(r.view.Partition(tp).Leader()), BrokersLeader: &told.Leader}
-				x := detailed(r.add(f, "the brokers don't follow the znodes of %s", tp), ": %s", difference(r.view.Partition(tp), &told))
+				x := detailed(r.add(f, "the brokers disagree with the znodes for %s", tp), ": %s", difference(r.view.Partition(tp), &told))
 				if x.Because = cmp.Or(r.ifRolledBack(), r.firstOutOfAction(r.status().ID)); told.Leader == model.NoLeader {
 					x.Severity = model.SeverityError
 				}
@@ -58,7 +59,7 @@ var servingRules = []Rule{
 	},
 	{
 		Kind: HighWatermarkStuck, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States,
-		Means: "asked: a follower counts as in sync and does not fetch, or too slowly, so producers with acks=all wait", Many: "in-sync replicas hold up producers with acks=all",
+		Means: "asked: a follower is in the ISR but is fetching too slowly or not at all, so acks=all writes stall", Many: "in-sync replicas are stalling acks=all writes",
 		Cluster: eachAnswer(func(r *finder, leader int32, b *state.BrokerAnswer) {
 			for _, stall := range b.Stalls {
 				if !r.znodes.Holds(stall.Observed) {
@@ -66,11 +67,13 @@ var servingRules = []Rule{
 				}
 				howLong := ""
 				if stall.Seconds > 0 {
-					howLong = fmt.Sprintf(" %d s or longer", stall.Seconds)
+					howLong = fmt.Sprintf(" for at least %d s", stall.Seconds)
 				}
 				for _, follower := range stall.Followers {
-					f := r.add(ofReplica(stall.TopicPartition(), follower), "writes to %s with acks=all wait%s", stall.TopicPartition(), howLong)
-					detailed(f, ": broker %d counts as in sync, and does not fetch the last %s, or too slowly", follower, model.Plural(int(stall.End-stall.HighWatermark), "record"))
+					f := r.add(ofReplica(stall.TopicPartition(), follower), "acks=all writes to %s have "+
+						"been waiting%s", stall.TopicPartition(), howLong)
+					detailed(f, ": broker %d is in the ISR but is fetching the last "+
+						"%s too slowly or not at all", follower, model.Plural(int(stall.End-stall.HighWatermark), "record"))
 					if r.limitsInSync(stall.TopicPartition(), follower) != nil {
 						f.Text += "; it is throttled"
 					}
@@ -87,17 +90,17 @@ var servingRules = []Rule{
 // difference names the first thing in which the znodes and the brokers differ.
 func difference(p *model.Partition, told *state.Belief) string {
 	both := func(what string, written, served any) string {
-		return fmt.Sprintf("ZooKeeper has %s %v, and they have %v", what, written, served)
+		return fmt.Sprintf("ZooKeeper has %s %v, but they have %v", what, written, served)
 	}
 	switch {
 	case told.Missing:
-		return "they don't know the partition"
+		return "they don't know about the partition"
 	case told.Leader != p.Leader():
 		return both("leader", model.LeaderName(p.Leader()), model.LeaderName(told.Leader))
 	case !slices.Equal(told.Replicas, p.Assignment.Replicas):
-		return both("the replicas", model.IDsOrNone(p.Assignment.Replicas), model.IDsOrNone(told.Replicas))
+		return both("replicas", model.IDsOrNone(p.Assignment.Replicas), model.IDsOrNone(told.Replicas))
 	case told.Epoch != state.Unknown && told.Epoch != p.Leadership.LeaderEpoch:
 		return both("leader epoch", p.Leadership.LeaderEpoch, told.Epoch)
 	}
-	return both("the ISR", model.IDsOrNone(p.ISR()), model.IDsOrNone(told.ISR))
+	return both("ISR", model.IDsOrNone(p.ISR()), model.IDsOrNone(told.ISR))
 }

@@ -24,15 +24,16 @@ const (
 var settingRules = []Rule{
 	{
 		Kind: TopicSettingInvalid, Severity: model.SeverityError, Needs: state.Znodes | state.ZooKeeperMode,
-		Means: "a topic's setting is invalid. While no in-sync replica of one of its partitions is up, the controller elects no leader for any partition",
-		Many:  "topics have an invalid setting",
+		Means: "a topic has an invalid setting. While any of its partitions has no live in-sync replica, the controller can't elect a " +
+			"leader for any partition",
+		Many: "topics have an invalid setting",
 		Topic: func(r *finder, t *model.Topic) {
 			if len(r.topicSettings(t.Name)) == 0 {
 				return
 			}
 			z, _ := r.data(model.TopicConfigPath(t.Name))
 			if _, err := engine.UncleanAllowed(nil, z); err != nil {
-				r.add(ofZnode(z.Path), "a setting of %s is invalid: %v", t.Name, err)
+				r.add(ofZnode(z.Path), "a setting on %s is invalid: %v", t.Name, err)
 			}
 		},
 		Since: sinceItsZnode,
@@ -46,7 +47,7 @@ var settingRules = []Rule{
 		Many:  "topics have a setting that keeps brokers from starting",
 		Topic: func(r *finder, t *model.Topic) {
 			if fatal := r.fatalSettings(t.Name); fatal.certainty == engine.Certainly {
-				r.add(ofZnode(model.TopicConfigPath(t.Name)), "no broker can start, because of a setting of %s: %s", t.Name, fatal.problems[0].Text)
+				r.add(ofZnode(model.TopicConfigPath(t.Name)), "no broker can start because of a setting on %s: %s", t.Name, fatal.problems[0].Text)
 			}
 		},
 		Cluster: func(r *finder) {
@@ -61,12 +62,13 @@ var settingRules = []Rule{
 	},
 	{
 		Kind: SettingMayStopBrokers, Severity: model.SeverityInfo, Needs: state.Znodes | state.LiveBrokers,
-		Means: "the same, if the brokers' release or `server.properties` does not allow the setting: `--properties` tells. It is a warning while a broker is down",
-		Many:  "topics have a setting that may keep brokers from starting",
+		Means: "a topic setting will keep brokers from starting if their release or `server.properties` doesn't allow it (pass " +
+			"`--properties` to check). A warning while a broker is down",
+		Many: "topics have a setting that may keep brokers from starting",
 		Topic: func(r *finder, t *model.Topic) {
 			if fatal := r.fatalSettings(t.Name); fatal.certainty == engine.Perhaps {
 				path := model.TopicConfigPath(t.Name)
-				r.warnIfABrokerIsDown(r.add(ofZnode(path), "a setting of %s may keep brokers from starting: %s; if a broker fails on it, %s", t.Name, fatal.problems[0].Text, r.correctionOf(t.Name, fatal.names())))
+				r.warnIfABrokerIsDown(r.add(ofZnode(path), "a setting on %s may keep brokers from starting: %s; if a broker fails on it, %s", t.Name, fatal.problems[0].Text, r.correctionOf(t.Name, fatal.names())))
 			}
 		},
 		Cluster: func(r *finder) {
@@ -88,12 +90,13 @@ var settingRules = []Rule{
 		},
 		Since: sinceItsZnode,
 		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
-			return adv.write("write the configuration into "+f.Path+" again", f.Path, nil)
+			return adv.write("write the configuration to "+f.Path+" again", f.Path, nil)
 		}),
 	},
 	{
 		Kind: OrphanTopicConfig, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
-		Means: "there is a configuration for a topic that does not exist; the next topic of that name inherits it", Many: "configurations belong to topics that do not exist",
+		Means: "there is a configuration for a topic that does not exist; " +
+			"the next topic with that name will inherit it", Many: "configurations belong to topics that do not exist",
 		Cluster: func(r *finder) {
 			for _, topic := range r.orphanedSettings() {
 				r.add(ofZnode(model.TopicConfigPath(topic)), "there is a configuration for %s, but no such topic", topic)
@@ -101,9 +104,9 @@ var settingRules = []Rule{
 		},
 		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
 			if slices.Contains(adv.missingTopics(), f.Topic) { // without its configuration, it would get the default retention
-				return look("keep the configuration of %s, because the brokers still serve that topic", f.Topic)
+				return look("keep the configuration for %s, because the brokers are still serving that topic", f.Topic)
 			}
-			return adv.remove(f.Path).when("if the topic is not just being created").noting(adv.logsMayRemain(f.Topic))
+			return adv.remove(f.Path).when("if the topic is not being created right now").noting(adv.logsMayRemain(f.Topic))
 		}),
 		Task: func(c *knownCluster, f *model.Finding) (state.TaskID, string) {
 			if c.view.IsQueued(f.Topic) {
@@ -144,7 +147,7 @@ var settingRules = []Rule{
 			keys := slices.DeleteFunc([]string{leaderSide.listKey(), followerSide.listKey()}, func(key string) bool { return adv.topicSettings(f.Topic)[key] == "" })
 			return adv.unconfigure(RemoveThrottle, f.Topic, keys...)
 		}),
-		ManyInProgress: "topics stay throttled until the others have moved",
+		ManyInProgress: "topics will stay throttled until the others have moved",
 	},
 	{
 		Kind: ConfigChangesPending, Severity: model.SeverityInfo, Needs: state.Znodes,
@@ -181,11 +184,11 @@ func checkLeftoverThrottle(r *finder, t *model.Topic) {
 	switch {
 	case t.Reassigning > 0 || !r.HasThrottle(t.Name):
 	case r.awaitsRestOfPlan(t):
-		f := r.add(model.Finding{Topic: t.Name}, "%s stays throttled until the other topics have moved", t.Name)
+		f := r.add(model.Finding{Topic: t.Name}, "%s will stay throttled until the other topics have moved", t.Name)
 		f.InProgress = true
 		f.Severity = model.SeverityInfo
 	default:
-		r.add(model.Finding{Topic: t.Name}, "the replication of %s is throttled, although it is not being reassigned", t.Name)
+		r.add(model.Finding{Topic: t.Name}, "replication for %s is throttled, although it is not being reassigned", t.Name)
 	}
 }
 

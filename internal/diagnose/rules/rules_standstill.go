@@ -13,9 +13,12 @@ const (
 )
 
 var standstillRules = []Rule{
-	standstillRule(FollowerNotFetching, "asked: a follower is out of sync, and came no closer to its leaders between two looks. If it got records, it is too slow. If not, the cause may also be the network, TLS, authentication or an ACL"),
-	standstillRule(LogNotReplicating, "asked: some logs of a follower stand still, while it fetches others from the same leader. It is slow, or its log or the leader's is damaged"),
-	standstillRule(ISRNotExpanding, "asked: a follower has caught up, and the leader does not add it to the ISR. Usually the leader can't reach the controller"),
+	standstillRule(FollowerNotFetching, "asked: a follower is out of sync and did not gain on its leaders between two checks. If it "+
+		"received records, it is too slow. If not, the cause may also be the network, TLS, authentication or an ACL"),
+	standstillRule(LogNotReplicating, "asked: some of a follower's logs are stalled while it fetches others from the same leader. Either "+
+		"it is slow, or its log or the leader's is damaged"),
+	standstillRule(ISRNotExpanding, "asked: a follower has caught up, but the leader is not adding it to the ISR. Usually the leader "+
+		"can't reach the controller"),
 }
 
 func standstillRule(kind Kind, means string) Rule {

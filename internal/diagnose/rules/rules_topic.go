@@ -42,15 +42,16 @@ var topicRules = []Rule{
 	},
 	{
 		Kind: TopicZnodeWillBeOverwritten, Severity: model.SeverityError, Needs: state.Znodes,
-		Means: "the next controller replaces a topic's broken znode by one without partitions", Many: "topics lose their partitions when the controller changes",
+		Means: "the next controller will replace a topic's broken znode with one that has no partitions", Many: "topics will lose their partitions " +
+			"when the controller changes",
 		Cluster: func(r *finder) {
 			for _, bad := range r.undecodable(model.TopicZnode) {
 				if f := ofZnode(bad.Path); bad.NotJSON && r.protocol().TopicIDs() {
-					r.add(f, "the next controller replaces the broken znode of %s by one without partitions", f.Topic)
+					r.add(f, "the next controller will replace the broken znode for %s with one that has no partitions", f.Topic)
 				}
 			}
 		},
-		Since: sinceItsZnode, Advice: "keep the current controller until you have written the znode again",
+		Since: sinceItsZnode, Advice: "keep the current controller until you have rewritten the znode",
 	},
 	{
 		Kind: TopicWithoutPartitions, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
@@ -69,7 +70,7 @@ var topicRules = []Rule{
 	},
 	{
 		Kind: PartitionNumberMissing, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
-		Means: "a topic's partitions are not numbered from 0 without a gap. Kafka then adds no partitions, or overwrites existing ones",
+		Means: "a topic's partitions are not numbered consecutively from 0, so adding partitions will fail or overwrite existing ones",
 		Many:  "topics have a gap in their partition numbers",
 		Topic: func(r *finder, t *model.Topic) {
 			var gaps []int32
@@ -81,24 +82,26 @@ var topicRules = []Rule{
 				next = n + 1
 			}
 			if len(gaps) > 0 {
-				r.add(model.Finding{Topic: t.Name}, "%s has no %s %s, although it has later ones: Kafka adds no partitions, or overwrites existing ones", t.Name, partitionsWord(gaps), model.JoinIDs(gaps))
+				r.add(model.Finding{Topic: t.Name}, "%s is missing %s %s but has later ones: adding partitions will fail or overwrite existing ones", t.Name, partitionsWord(gaps), model.JoinIDs(gaps))
 			}
 		},
 		Advice: "do not add partitions to it",
 	},
 	{
 		Kind: ReplicaCountsDiffer, Severity: model.SeverityInfo, Needs: state.ZooKeeperMode,
-		Means: "the partitions of a topic have different numbers of replicas", Many: "topics have partitions with different numbers of replicas",
+		Means: "a topic's partitions have different numbers of replicas", Many: "topics have partitions with different numbers of replicas",
 		Topic:    checkReplicaCounts,
 		Remedies: []Proposer{each((*adviser).evenReplicaCounts)},
 	},
 	{
 		Kind: TopicIDMissing, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
-		Means: "a topic has no id, and others have one. The next controller invents one, and brokers then refuse to serve the topic", Many: "topics have lost their id",
+		Means: "a topic has no id, but others do. The next controller will generate one, " +
+			"and brokers will then refuse to serve the topic", Many: "topics have lost their id",
 		Cluster: func(r *finder) {
 			if lost, others := r.TopicsWithoutID(); others && r.protocol().TopicIDs() {
 				for _, name := range lost {
-					r.add(model.Finding{Topic: name}, "%s has lost its topic id. The next controller invents one, and brokers then refuse to serve the topic", name)
+					r.add(model.Finding{Topic: name}, "%s has lost its topic id. The next controller will generate one, and brokers will "+
+						"then refuse to serve the topic", name)
 				}
 			}
 		},
@@ -108,7 +111,7 @@ var topicRules = []Rule{
 	},
 	{
 		Kind: TopicIDDuplicate, Severity: model.SeverityError, Needs: state.Znodes | state.ZooKeeperMode,
-		Means: "topics have the same id", Many: "topic ids belong to several topics",
+		Means: "topics have the same id", Many: "topic ids are shared by several topics",
 		Cluster: func(r *finder) {
 			for _, names := range r.znodes.SharedIDs() {
 				r.add(model.Finding{Topics: names}, "these topics have the same id: %s", strings.Join(names, ", "))
@@ -123,18 +126,18 @@ var topicRules = []Rule{
 	},
 	{
 		Kind: TopicNameInvalid, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
-		Means: "Kafka would refuse to create a topic with this name", Many: "topics have names that Kafka would refuse",
+		Means: "Kafka would refuse to create a topic with this name", Many: "topics have names that Kafka would reject",
 		Cluster: func(r *finder) {
 			for _, t := range r.topics() {
 				if t.Exists && model.ValidateTopicName(t.Name) != nil {
-					r.add(model.Finding{Topic: t.Name}, "Kafka would refuse this name for a new topic: %s", model.Printable(t.Name))
+					r.add(model.Finding{Topic: t.Name}, "Kafka would reject this name for a new topic: %s", model.Printable(t.Name))
 				}
 			}
 		},
 	},
 	{
 		Kind: TopicNameCollision, Severity: model.SeverityWarning, Needs: state.ZooKeeperMode,
-		Means: "topics differ only in `.` and `_`, so their metrics have the same names", Many: "groups of topics have the same metrics",
+		Means: "topics differ only in `.` and `_`, so their metrics have the same names", Many: "groups of topics have colliding metric names",
 		Cluster: func(r *finder) {
 			byMetric := map[string][]string{}
 			for _, t := range r.topics() {
@@ -144,7 +147,7 @@ var topicRules = []Rule{
 			}
 			for _, metric := range sorted(byMetric) {
 				if names := byMetric[metric]; len(names) > 1 {
-					r.add(model.Finding{Topics: names}, "the metrics of these topics have the same names: %s", strings.Join(names, ", "))
+					r.add(model.Finding{Topics: names}, "these topics have colliding metric names: %s", strings.Join(names, ", "))
 				}
 			}
 		},

@@ -14,12 +14,12 @@ const (
 var vendorRules = []Rule{
 	{
 		Kind: VendorRegistration, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
-		Means: "a broker is registered with a security protocol that only a vendor's release knows, such as PLAINTEXTSASL. No controller of Apache Kafka can start meanwhile, nor can kstate's",
+		Means: "a broker is registered with a vendor-specific security protocol, such as PLAINTEXTSASL. While it is, neither Apache Kafka's controller nor kstate's can start",
 		Many:  "brokers are registered with a protocol that only a vendor's release can read",
 		Cluster: func(r *finder) {
 			for _, b := range r.view.Brokers() {
 				if protocol := state.VendorProtocol(&b); protocol != "" {
-					r.add(model.Finding{Broker: &b.ID, Path: model.BrokerIDPath(b.ID)}, "broker %d is registered with the protocol %s, which only a vendor's release can read; no controller of Apache Kafka could start", b.ID, model.Printable(protocol))
+					r.add(model.Finding{Broker: &b.ID, Path: model.BrokerIDPath(b.ID)}, "broker %d is registered with protocol %s, which only a vendor's release can read; no Apache Kafka controller could start", b.ID, model.Printable(protocol))
 				}
 			}
 		},
@@ -28,15 +28,16 @@ var vendorRules = []Rule{
 			x.Evidence = []model.Evidence{e.registration(*f.Broker, e.view.Broker(*f.Broker))}
 		},
 		Remedies: only(func(_ *adviser, f *model.Finding) Plan {
-			return startByHand([]int32{*f.Broker}, "before you upgrade to another release, restart broker %d with a protocol of Apache Kafka in its listeners, such as SASL_PLAINTEXT", *f.Broker)
+			return startByHand([]int32{*f.Broker}, "before you upgrade to another release, restart broker %d with a standard Apache "+
+				"Kafka protocol in its listeners, such as SASL_PLAINTEXT", *f.Broker)
 		}),
 	},
 	{
 		Kind: DeletionFlagOff, Severity: model.SeverityInfo, Needs: state.Znodes | state.ZooKeeperMode,
-		Means: "`/topic_deletion_flag` is false. LinkedIn's Kafka then drops requests to delete topics, whatever `delete.topic.enable` says",
+		Means: "`/topic_deletion_flag` is false. LinkedIn's Kafka then drops topic deletion requests regardless of `delete.topic.enable`",
 		Cluster: func(r *finder) {
 			if r.flaggedOff() {
-				r.add(ofZnode(model.TopicDeletionFlagPath), "%s is false, so LinkedIn's Kafka deletes no topics", model.TopicDeletionFlagPath)
+				r.add(ofZnode(model.TopicDeletionFlagPath), "%s is false, so LinkedIn's Kafka won't delete topics", model.TopicDeletionFlagPath)
 			}
 		},
 		Since: sinceItsZnode,

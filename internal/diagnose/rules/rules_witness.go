@@ -20,11 +20,12 @@ const rollbackRoot = "zookeeper"
 var witnessRules = []Rule{
 	{
 		Kind: ZooKeeperRolledBack, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
-		Means: "asked: the brokers have higher leader epochs than the znodes, as after a restore from a backup. They would ignore a new controller, so all other advice waits",
+		Means: "asked: the brokers have higher leader epochs than the znodes, as after a restore from a backup. They would ignore a new " +
+			"controller, so fix this before anything else",
 		Cluster: func(r *finder) {
 			if list := partitionsOfBeliefs(r.rolledBack()); list != nil {
 				f := r.add(model.Finding{Reported: &model.Reported{Partitions: partitionNames(list)}}, "ZooKeeper's data is older than what the brokers know")
-				detailed(f, ", as if restored from a backup: they have higher leader epochs for %s, and a new controller would stop the writes there", NamePartitions(list))
+				detailed(f, ", as if restored from a backup: they have higher leader epochs for %s, and a new controller would stop writes to them", NamePartitions(list))
 			}
 		},
 		Root: func(*model.Finding) string { return rollbackRoot },
@@ -38,21 +39,25 @@ var witnessRules = []Rule{
 	},
 	{
 		Kind: TopicOnlyOnBrokers, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.TopicNames,
-		Means: "asked: the brokers serve a topic that ZooKeeper lacks. No controller elects leaders for it", Many: "topics are served, and missing in ZooKeeper",
+		Means: "asked: the brokers are serving a topic that is missing from ZooKeeper, " +
+			"so no controller will elect leaders for it", Many: "topics are being " +
+			"served but are missing from ZooKeeper",
 		Cluster: func(r *finder) {
 			for _, topic := range r.missingTopics() {
-				f := r.add(model.Finding{Topic: topic, Because: r.ifRolledBack()}, "the brokers serve %s, which ZooKeeper lacks", topic)
+				f := r.add(model.Finding{Topic: topic, Because: r.ifRolledBack()}, "the brokers are serving %s, which is missing "+
+					"from ZooKeeper", topic)
 				detailed(f, ": its znodes were deleted, or ZooKeeper was restored from an older backup")
 			}
 		},
 		Remedies: only(func(adv *adviser, _ *model.Finding) Plan {
-			return adv.finishRollForward().noting("a broker that restarts before the znodes exist stops serving the topic; if nobody needs the topic, delete it afterwards")
+			return adv.finishRollForward().noting("a broker that restarts before the znodes exist will stop serving the topic; if nobody " +
+				"needs the topic, delete it afterwards")
 		}),
 		BeyondCopies: true,
 	},
 	{
 		Kind: ZombieBroker, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
-		Means: "asked: a broker answers without a registration, and may still take writes. kstate needs its address, from `--bootstrap-server` or an earlier answer",
+		Means: "asked: an unregistered broker is responding and may still accept writes. kstate needs its address, from `--bootstrap-server` or an earlier response",
 		Cluster: func(r *finder) {
 			for _, z := range r.answers().Symptoms.Zombies {
 				if !r.isZombie(z.Broker) {
@@ -60,15 +65,15 @@ var witnessRules = []Rule{
 				}
 				leads := listPartitions(z.Leads)
 				f := r.add(model.Finding{Broker: &z.Broker, Reported: &model.Reported{Address: z.Address, Partitions: partitionNames(leads)}},
-					"broker %d is running, but not registered in ZooKeeper", z.Broker)
+					"broker %d is running but not registered in ZooKeeper", z.Broker)
 				if leads != nil {
-					detailed(f, ": it still acts as the leader of %s, and records that it accepts with acks=1 may be lost", NamePartitions(leads))
+					detailed(f, ": it is still acting as the leader for %s, and any acks=1 writes it accepts may be lost", NamePartitions(leads))
 				}
 			}
 		},
 		Root: brokerAsRoot,
 		Explain: func(_ *explainer, f *model.Finding, x *model.Cause) {
-			x.Holds, x.Evidence = true, append(x.Evidence, says(*f.Broker, "it answers at %s", f.Address))
+			x.Holds, x.Evidence = true, append(x.Evidence, says(*f.Broker, "responding at %s", f.Address))
 		},
 		Remedies: []Proposer{startItself}, BeyondCopies: true, // see stopZombies
 		Goal: func(after *knownCluster, f *model.Finding) bool { return after.view.IsLive(*f.Broker) },
