@@ -20,17 +20,18 @@ func (pl *planner) setACL(words, path, locked string, options ...string) Plan {
 	}
 	set := action{verb: model.ActionOther, words: words,
 		command: command{zookeeperShell, slices.Concat([]string{"setAcl"}, options, []string{path, blankACL})}}
-	return then(showACL("save the old list", locked), planOf(set), showACL("check the new list: a refused setAcl may exit with 0", locked)).
+	return then(showACL("save the current ACL", locked), planOf(set), showACL("check the new ACL, because a rejected setAcl may still exit "+
+		"with 0", locked)).
 		noting("setAcl needs the ADMIN permission, so run it as " + who).
-		noting("for a digest login, start the shell without a command, and type addauth digest USER:PASSWORD before the setAcl").
-		noting("replace " + blankACL + " by a list such as sasl:kafka:cdrwa,world:anyone:r")
+		noting("for a digest login, start the shell without a command and type addauth digest USER:PASSWORD before running setAcl").
+		noting("replace " + blankACL + " with an ACL such as sasl:kafka:cdrwa,world:anyone:r")
 }
 
 // openToBrokers is for the whole topic of a locked znode. The shell of Kafka before 2.4 changes only one znode at a time.
 func (pl *planner) openToBrokers(locked string) Plan {
 	path := model.TopicPath(model.ParsePath(locked).Topic)
 	if pl.mayPredate24() {
-		return pl.setACL("let all brokers write "+locked, locked, locked)
+		return pl.setACL("give all brokers write access to "+locked, locked, locked)
 	}
-	return pl.setACL("let all brokers write "+path+" and the znodes below it", path, locked, "-R")
+	return pl.setACL("give all brokers write access to "+path+" and the znodes below it", path, locked, "-R")
 }

@@ -42,7 +42,8 @@ func startEmpty(ids ...int32) Plan {
 	plan := planOf(action{kind: StartEmptyBroker, verb: model.ActionStartEmpty, words: words, brokers: ids,
 		changes: append(onEach(ids, diskLost), onEach(ids, brokerUp)...)})
 	if slices.Max(ids) > lastStaticID {
-		return plan.noting("a generated id is kept in meta.properties: if there is no such file, set it as broker.id, with broker.id.generation.enable=false")
+		return plan.noting("a generated id is kept in meta.properties. If that file is missing, set the id as broker.id, with " +
+			"broker.id.generation.enable=false")
 	}
 	return plan
 }
@@ -88,13 +89,13 @@ func repairNetwork(words string, ids ...int32) Plan {
 
 // repairDir and dropDir can't be tried, because a copy's broker can't lose one directory.
 func repairDir(id int32, how string) Plan {
-	repair := action{verb: model.ActionRepairDir, words: fmt.Sprintf("%s the failed log directory of broker %d", how, id), brokers: []int32{id},
+	repair := action{verb: model.ActionRepairDir, words: fmt.Sprintf("%s broker %d's failed log directory", how, id), brokers: []int32{id},
 		screen: []model.Command{model.RepairLogDirs{Broker: id}}}
 	return planOf(repair)
 }
 
 func dropDir(id int32) Plan {
-	return planOf(action{verb: model.ActionDropDir, words: fmt.Sprintf("remove the directory that has failed from log.dirs of broker %d", id), brokers: []int32{id}})
+	return planOf(action{verb: model.ActionDropDir, words: fmt.Sprintf("remove the failed directory from broker %d's log.dirs", id), brokers: []int32{id}})
 }
 
 // folderNames names the directories of a topic's partitions one by one, because a pattern could match those of
@@ -121,7 +122,7 @@ func (pl *planner) removeLogs(list []model.TopicPartition) Plan {
 	return planOf(a)
 }
 
-func inTurn(ids []int32) string { return brokers(ids) + byNumber(ids, "", " one after the other") }
+func inTurn(ids []int32) string { return brokers(ids) + byNumber(ids, "", " one at a time") }
 
 func byNumber[T any](list []T, one, several string) string {
 	if len(list) == 1 {

@@ -168,7 +168,8 @@ func seeWhy(s model.Subject) Plan {
 }
 
 func seeMigration() Plan {
-	return planOf(action{verb: model.ActionLook, words: "see how far the migration is, and whether you can roll it back", command: kstate("migrate status")})
+	return planOf(action{verb: model.ActionLook, words: "check the migration's progress and " +
+		"whether you can roll it back", command: kstate("migrate status")})
 }
 
 // migrateBack needs a person, who has to know what the KRaft controllers are doing.

@@ -16,7 +16,7 @@ func electionOf(s model.Strategy, subject model.Subject) []model.Command {
 // electPreferred writes the znode, as its command does. That fails while an earlier request is there.
 func (pl *planner) electPreferred(tp model.TopicPartition) Plan {
 	request := model.EncodePreferredReplicaElection([]model.TopicPartition{tp})
-	return planOf(action{kind: ElectPreferred, verb: model.ActionRun, words: "elect the preferred leader of " + tp.String(),
+	return planOf(action{kind: ElectPreferred, verb: model.ActionRun, words: "elect the preferred leader for " + tp.String(),
 		command: kstate("elect run --strategy preferred", partitionOptions(tp)),
 		screen:  electionOf(model.PreferredStrategy, model.PartitionAsSubject(tp)),
 		changes: []model.Change{writing(znodeCreated, model.PreferredReplicaElectionPath, request)}}).noting(pl.unaskedLeaders())
@@ -30,12 +30,12 @@ func (pl *planner) electAllPreferred() Plan {
 }
 
 func balanceTopic(topic string) Plan {
-	return planOf(action{kind: BalanceLeaders, verb: model.ActionRun, words: "reorder the replicas of " + topic + ", which copies no data",
+	return planOf(action{kind: BalanceLeaders, verb: model.ActionRun, words: "reorder the replicas of " + topic + " (no data is copied)",
 		command: kstate("elect balance", option("--topic", topic))})
 }
 
 func (pl *planner) balanceLeaders() Plan {
-	return planOf(action{kind: BalanceLeaders, verb: model.ActionRun, words: "balance the leaders, which copies no data",
+	return planOf(action{kind: BalanceLeaders, verb: model.ActionRun, words: "balance the leaders (no data is copied)",
 		command: kstate("elect balance"),
 		screen:  []model.Command{model.MoveLeaders{Goal: model.BalanceLeaders}},
 		changes: []model.Change{{Do: "balance"}}}).noting(pl.unaskedLeaders())
@@ -46,7 +46,7 @@ func (pl *planner) unaskedLeaders() string {
 	if pl.answers().Asked() {
 		return ""
 	}
-	return "it assumes that the new leaders hear the controller"
+	return "this assumes the controller can reach the new leaders"
 }
 
 func uncleanRequest(list ...model.TopicPartition) model.Change {
@@ -63,10 +63,10 @@ func (pl *planner) requestUnclean(list []model.TopicPartition, scope []string) P
 		a.screen = electionOf(model.OfflineUncleanStrategy, model.PartitionAsSubject(list[0]))
 	}
 	if len(list) == 1 && pl.inSyncIsUp(list[0]) { // such a request takes a replica in sync if there is one
-		a.words = fmt.Sprintf("elect a leader for %s alone", list[0])
+		a.words = fmt.Sprintf("elect a leader for %s only", list[0])
 	}
 	if !pl.release().Has(model.IBP_2_4_IV0) {
-		return planOf(a).noting("before Kafka 2.4, allow unclean election for the topic instead, and move the controller")
+		return planOf(a).noting("before Kafka 2.4, enable unclean election for the topic and move the controller instead")
 	}
 	return planOf(a)
 }
@@ -74,7 +74,7 @@ func (pl *planner) requestUnclean(list []model.TopicPartition, scope []string) P
 // electUnclean gives leaders to these offline partitions, which are sorted. last tells that no others are offline
 // by then, so that a command need not name very many.
 func (pl *planner) electUnclean(list []model.TopicPartition, last bool) Plan {
-	const widens = "the election also takes partitions that go offline before you run it: check its plan"
+	const widens = "the election will also cover partitions that go offline before you run it, so check its plan"
 	groups := groupByTopic(list)
 	plan := pl.givingUp(list)
 	plan = then(plan, pl.compareLogs(plan.loses)).noting(pl.passedOverInMove(list))
@@ -102,7 +102,7 @@ func (pl *planner) compareLogs(list []model.TopicPartition) Plan {
 		return Plan{}
 	}
 	return planOf(action{verb: model.ActionLook, preparatory: true,
-		words: "if you can, ask again with --ask-brokers and follow that advice: it elects the longest log"})
+		words: "if you can, rerun with --ask-brokers and follow that advice, which elects the longest log"})
 }
 
 // givingUp is the price of an unclean election. The only replica of a partition has all that there is.
@@ -141,7 +141,7 @@ func (pl *planner) unaskedLogs(tp model.TopicPartition) string {
 	if len(live) < 2 || !slices.ContainsFunc(live, unknown) {
 		return ""
 	}
-	return "it is not known which of " + brokers(live) + " has the most records"
+	return "kstate can't tell which of " + brokers(live) + " has the most records"
 }
 
 // bestOrder is the order of replicas in which an unclean election chooses the longest log, or the newest if they have
@@ -162,7 +162,7 @@ func (pl *planner) bestOrder(tp model.TopicPartition) (order []int32, merit stri
 	}
 	merit = "the most records"
 	if furthest.Diverged != nil {
-		merit = fmt.Sprintf("the newest records: the longer log of broker %d has diverged", furthest.Broker)
+		merit = fmt.Sprintf("the newest records (broker %d's log is longer but has diverged)", furthest.Broker)
 	}
 	return append([]int32{best}, model.Without(pl.view.Assignment(tp).Replicas, []int32{best})...), merit
 }
@@ -184,7 +184,8 @@ func (pl *planner) putBestFirst(topics []string) Plan {
 		if len(orders) == 0 {
 			continue
 		}
-		words := fmt.Sprintf("reorder the replicas of %s of %s, or Kafka elects a shorter log (%s)", model.Plural(len(orders), "partition"), topic, example)
+		words := fmt.Sprintf("reorder the replicas for %s in %s, "+
+			"or Kafka will elect a shorter log (%s)", model.Plural(len(orders), "partition"), topic, example)
 		edits = append(edits, pl.rewrite(words, topic, func(n int32, a *model.ReplicaAssignment) {
 			if orders[n] != nil {
 				a.Replicas = orders[n]
@@ -194,7 +195,8 @@ func (pl *planner) putBestFirst(topics []string) Plan {
 	if edits == nil {
 		return Plan{}
 	}
-	return then(series(edits, "reorder the replicas of %d topics, or Kafka elects shorter logs", len(edits)), moveController().adding(", so that it reads the new order"))
+	return then(series(edits, "reorder the replicas for %d topics, "+
+		"or Kafka will elect shorter logs", len(edits)), moveController().adding(" so that it reads the new order"))
 }
 
 // passedOverInMove is the caveat for partitions whose best replica cannot be put first, because a reassignment
@@ -210,8 +212,9 @@ func (pl *planner) passedOverInMove(list []model.TopicPartition) string {
 	if len(list) == 0 {
 		return ""
 	}
-	return "this elects a shorter log of " + NamePartitions(list) + ", because a reassignment decides the order of the replicas: " +
-		"to keep more records, have the brokers with the shorter logs down during the election (see kstate elect preview --strategy unclean --ask-brokers)"
+	return "this will elect a shorter log for " + NamePartitions(list) + " because a reassignment controls the replica order. To keep more " +
+		"records, make sure the brokers with the shorter logs are down during the election (see kstate elect preview --strategy unclean " +
+		"--ask-brokers)"
 }
 
 // electFurthest elects the first replica of bestOrder by requests. order is nil if that is needless or not possible.
@@ -223,7 +226,7 @@ func (pl *planner) electFurthest(tp model.TopicPartition) (plan Plan, order []in
 	best := order[0]
 	plan = pl.givingUp([]model.TopicPartition{tp})
 	plan.actions = []action{{kind: InOrder(ReorderReplicas, ElectUnclean), verb: model.ActionRun,
-		words:   fmt.Sprintf("make broker %d the leader of %s by an unclean election, because it has %s", best, tp, merit),
+		words:   fmt.Sprintf("make broker %d the leader of %s with an unclean election, because it has %s", best, tp, merit),
 		command: kstate("elect run", option("--leader", fmt.Sprint(best)), partitionOptions(tp), pl.bootstrapOption()),
 		screen:  []model.Command{model.MoveLeaders{Goal: model.NamedLeader, Scope: model.Scope{Subject: model.PartitionAsSubject(tp)}, Leader: best, Unclean: true}},
 		changes: []model.Change{reassignRequest(tp, order), uncleanRequest(tp)}}}
@@ -245,7 +248,7 @@ func (pl *planner) electBest(list []model.TopicPartition, last bool) Plan {
 		reordered = append(reordered, tp)
 		orders[tp.String()] = order
 	}
-	plan := series(steps, "elect the replica with the most records, by an unclean election, for %s", NamePartitions(reordered)).
+	plan := series(steps, "run an unclean election that picks the replica with the most records for %s", NamePartitions(reordered)).
 		triedAtOnce(reassignRequests(orders), uncleanRequest(reordered...))
 	if rest == nil {
 		return plan

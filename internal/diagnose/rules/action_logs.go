@@ -45,7 +45,7 @@ func askBrokers(words string) Plan {
 // findCause names the possible causes of a symptom, and the logs of a broker that tell which one it is.
 func findCause(id int32, causes string, files ...logFile) Plan {
 	where := strings.Join(fileNames(files), " and ")
-	return readLogs(fmt.Sprintf("find the cause in the %s of broker %d (%s)", where, id, causes), files...)
+	return readLogs(fmt.Sprintf("find the cause in broker %d's %s (%s)", id, where, causes), files...)
 }
 
 // findCauseAtController is findCause for the controller's requests to a broker. kstate's own controller writes no

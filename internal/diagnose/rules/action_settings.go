@@ -33,7 +33,7 @@ func (pl *planner) alterConfig(a action, path string, change ...string) Plan {
 	}
 	a.command = command{configsByBroker, append(pl.bootstrapOption(), a.command.args...)}
 	if !release.Has(model.IBP_2_5_IV0) {
-		return planOf(a).noting("before Kafka 2.5, give kafka-configs.sh --zookeeper in place of --bootstrap-server")
+		return planOf(a).noting("before Kafka 2.5, pass --zookeeper to kafka-configs.sh instead of --bootstrap-server")
 	}
 	return planOf(a)
 }
@@ -98,7 +98,7 @@ func (pl *planner) switchUncleanOff(topics []string) Plan {
 	if !slices.ContainsFunc(topics, pl.unclean) {
 		return plan
 	}
-	return plan.noting("unclean election stays off: if you need it, enable it again when all replicas are in sync")
+	return plan.noting("unclean election will stay off. If you need it, re-enable it once all replicas are in sync")
 }
 
 // ruleOutUnclean switches unclean election off where it is known to be on, and asks the operator to check the rest.
@@ -107,11 +107,12 @@ func (pl *planner) ruleOutUnclean(topics []string) Plan {
 	plan := pl.switchUncleanOff(on)
 	ownSetting := func(topic string) bool { return pl.topicSettings(topic)[model.UncleanSetting] != "" }
 	if len(on) > FewLines && len(pl.view.Live()) == 0 && !slices.ContainsFunc(on, ownSetting) {
-		plan = plan.noting("these topics inherit unclean election, so you can instead disable it in the configuration of every broker")
+		plan = plan.noting("these topics inherit the unclean election setting, so you can disable it in every broker's configuration instead")
 	}
 	if unknown := slices.DeleteFunc(slices.Clone(topics), pl.unclean); len(unknown) > 0 {
 		plan = then(plan, planOf(action{kind: DisableUnclean, verb: model.ActionLook,
-			words:   "make sure that " + model.UncleanSetting + " is false on the brokers, or what follows can lose records (--properties tells kstate)",
+			words: "make sure that " + model.UncleanSetting + " is false on the brokers, or the next steps can lose records (pass " +
+				"--properties so kstate can check)",
 			changes: pl.configureAll(DisableUnclean, unknown, model.UncleanSetting, "false").Changes()}))
 	}
 	return plan
@@ -119,7 +120,8 @@ func (pl *planner) ruleOutUnclean(topics []string) Plan {
 
 // lowerMinISR lets a topic take writes with the replicas that are in sync.
 func (pl *planner) lowerMinISR(topic string, n int) Plan {
-	return pl.configure(LowerMinISR, topic, config.MinISR, strconv.Itoa(n)).costing(model.HarmsWrites, "fewer copies then protect new records").asRetreat()
+	return pl.configure(LowerMinISR, topic, config.MinISR, strconv.Itoa(n)).costing(model.HarmsWrites, "new records will be protected by "+
+		"fewer copies").asRetreat()
 }
 
 // removeLimits lets followers catch up. They never do while more is produced than the limits allow.
@@ -133,7 +135,7 @@ func (pl *planner) removeLimits(limits []limit, followers ...int32) Plan {
 		if l.path == model.BrokerDefaultConfigPath() {
 			whose = "all brokers"
 		}
-		a := action{kind: RemoveThrottle, words: fmt.Sprintf("remove the %s limit of %s", l.side, whose), changes: onEach(followers, replicasCatchUp)}
+		a := action{kind: RemoveThrottle, words: fmt.Sprintf("remove the %s throttle from %s", l.side, whose), changes: onEach(followers, replicasCatchUp)}
 		steps = append(steps, pl.alterConfig(a, l.path, "--delete-config", l.key()))
 	}
 	return then(steps...)

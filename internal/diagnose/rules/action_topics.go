@@ -40,7 +40,7 @@ func reassignRequests(byPartition map[string][]int32) model.Change {
 
 func (pl *planner) cancelMove(tp model.TopicPartition) Plan {
 	return planOf(action{kind: CancelMove, verb: model.ActionRun,
-		words:   fmt.Sprintf("cancel the reassignment, which leaves %s on %s", tp, brokers(pl.view.Assignment(tp).Origin())),
+		words:   fmt.Sprintf("cancel the reassignment, leaving %s on %s", tp, brokers(pl.view.Assignment(tp).Origin())),
 		command: kstate("reassign --cancel", partitionOptions(tp), pl.bootstrapOption()),
 		screen:  []model.Command{model.Reassign{TopicPartition: tp, Cancel: true}},
 		changes: []model.Change{reassignRequest(tp, nil)}}).asRetreat()
@@ -62,7 +62,7 @@ func (pl *planner) cancelDeletion(topics ...string) (plan Plan) {
 				plan.loses = append(plan.loses, tp)
 			default:
 				l.ISR = isr
-				plan.caveat = "the deletion has begun: only the brokers that are down may still have its records"
+				plan.caveat = "the deletion has started, so only brokers that are down may still have the records"
 				a.changes = append(a.changes, writing(znodeSet, model.TopicPartitionStatePath(tp), model.EncodePartitionState(l)))
 			}
 		}
@@ -92,7 +92,7 @@ func (pl *planner) recreate(topic string) Plan {
 	}
 	remove := action{kind: RecreateTopic, verb: model.ActionRun, words: "delete the topic " + topic, command: kstate("topics delete", option("--topic", topic)),
 		changes: []model.Change{{Do: znodeCreated, Path: model.DeleteTopicPath(topic)}}}
-	create := action{kind: RecreateTopic, verb: model.ActionRun, words: "create it again",
+	create := action{kind: RecreateTopic, verb: model.ActionRun, words: "recreate it",
 		command: kstate("topics create", option("--topic", topic), option("--replica-assignment", strings.Join(replicas, ",")), configs),
 		changes: []model.Change{
 			writing(znodeCreated, model.TopicConfigPath(topic), model.EncodeConfig(settings)),

@@ -53,7 +53,7 @@ func (pl *planner) shellCaveat() string {
 	if pl.release().Has(model.IBP_2_4_IV0) || pl.predates24() {
 		return ""
 	}
-	return "from Kafka 2.4 on, zookeeper-shell.sh checks the version at the end only if you give it with -v"
+	return "in Kafka 2.4 and later, zookeeper-shell.sh checks the trailing version only if you pass it with -v"
 }
 
 func saveValue(path string) Plan {
@@ -73,7 +73,7 @@ func (pl *planner) write(words, path string, data []byte) Plan {
 	}
 	plan := pl.edit(a, shown)
 	if shown == blankValue {
-		return plan.noting("replace " + blankValue + " by the znode's whole value, in single quotes").noting(pl.formOf(path))
+		return plan.noting("replace " + blankValue + " with the znode's full value, in single quotes").noting(pl.formOf(path))
 	}
 	if len(shown) > maxDataShown {
 		return plan.asOneStep(words)
@@ -109,14 +109,14 @@ func (pl *planner) formOf(path string) string {
 	switch ref := model.ParsePath(path); {
 	case ref.Kind == model.PartitionStateZnode:
 		return fmt.Sprintf(`a state has the form {"version":1,"controller_epoch":%d,"leader":L,"leader_epoch":E,"isr":[L,F]}`, pl.view.Epoch) +
-			", with E above the leader epoch of its brokers"
+			", where E is higher than the brokers' leader epoch"
 	case ref.Kind == model.TopicZnode && pl.protocol().TopicIDs():
 		return `a topic has the form {"version":3,"topic_id":"ID","partitions":{"0":[L,F]}}`
 	case ref.Kind == model.TopicZnode:
 		return `a topic has the form {"version":1,"partitions":{"0":[L,F]}}`
 	case ref.Kind == model.ConfigEntityZnode && ref.Topic != "":
 		return `a configuration has the form {"version":1,"config":{"retention.ms":"-1"}}: ` +
-			"without its retention or cleanup.policy, brokers may delete records at their next start"
+			"if you omit its retention or cleanup.policy settings, brokers may delete records when they next start"
 	case ref.Kind == model.ConfigEntityZnode:
 		return `a configuration has the form {"version":1,"config":{"KEY":"VALUE"}}`
 	}

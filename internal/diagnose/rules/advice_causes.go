@@ -35,7 +35,7 @@ func (adv *adviser) guarded(p Plan) model.Remedy {
 	}
 	p = guard.WithFirstAid(guard.WithPrecautions(p))
 	if p.loses != nil && p.harm < model.LosesRecords {
-		p = then(Plan{}.costing(model.LosesRecords, "records of "+NamePartitions(p.loses)+" may be lost"), p)
+		p = then(Plan{}.costing(model.LosesRecords, "records from "+NamePartitions(p.loses)+" may be lost"), p)
 	}
 	r := p.Remedy(key.to)
 	r.AllLosses = partitionNames(p.loses)

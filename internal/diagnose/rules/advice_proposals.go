@@ -33,7 +33,8 @@ func (adv *adviser) Proposals(same []*model.Finding) (out []Proposal) {
 	proposers := rule.Remedies
 	switch {
 	case len(adv.rolledBack()) > 0 && !same[0].Is(ZooKeeperRolledBack): // they would go by znodes that are wrong
-		proposers = []Proposer{fixed(seeWhy(model.Subject{Kind: model.ControllerSubject}).adding(" first: ZooKeeper has gone back in time"))}
+		proposers = []Proposer{fixed(seeWhy(model.Subject{Kind: model.ControllerSubject}).adding(" first, because ZooKeeper's data has " +
+			"been rolled back"))}
 	case len(adv.rolledBack()) == 0 && len(adv.rolledForward()) > 0: // a new controller alone would stop these partitions
 		proposers = []Proposer{fixed(adv.finishRollForward())}
 	case awaitsController(same[0]):

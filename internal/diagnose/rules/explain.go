@@ -140,5 +140,5 @@ func (e *explainer) unread(lack *state.Lack) opening {
 	if e.Subject.Kind == model.PartitionSubject {
 		e.Availability, e.Leadership = notKnown, notKnown
 	}
-	return undecided("The state of %s is not known: %s", strings.TrimSpace(e.Kind+" "+model.Printable(e.Name)), lack.Why())
+	return undecided("The state of %s is unknown: %s", strings.TrimSpace(e.Kind+" "+model.Printable(e.Name)), lack.Why())
 }

@@ -68,7 +68,7 @@ func (e *explainer) outOfActionCause(id int32) (x model.Cause, out bool) {
 func (e *explainer) addLogFacts(tp model.TopicPartition, ids ...int32) {
 	for _, id := range model.Distinct(ids) {
 		if log, found := e.answers().Log(id, tp); found && e.answer(id) != nil {
-			e.Facts = append(e.Facts, says(id, "its log of %s: %s", tp, e.describeLog(id, log)))
+			e.Facts = append(e.Facts, says(id, "log for %s: %s", tp, e.describeLog(id, log)))
 		}
 	}
 }
@@ -77,7 +77,7 @@ func (e *explainer) addLogFacts(tp model.TopicPartition, ids ...int32) {
 func (e *explainer) unserved(tp model.TopicPartition) (o opening) {
 	if e.servedAnyway(tp) {
 		e.Availability = available
-		return unwell("The brokers serve %s, but ZooKeeper has an older state of it", tp)
+		return unwell("The brokers are serving %s, but its state in ZooKeeper is out of date", tp)
 	}
 	if e.Availability != available {
 		return o
@@ -147,7 +147,7 @@ func (e *explainer) addTopicAnswers(t *testimony, topic string) {
 			e.Facts = append(e.Facts, says(id, "%s still has %s (%s)", dir, model.FirstOf(byDir[dir], numbersShown, ", "), model.ByteSize(bytes[dir])))
 		}
 		if len(byDir) == 0 {
-			e.Facts = append(e.Facts, says(id, "it lists no log of %s", topic))
+			e.Facts = append(e.Facts, says(id, "no logs for %s", topic))
 		}
 	}
 }
@@ -175,7 +175,7 @@ func (e *explainer) addBrokerFacts(id int32) {
 	if b == nil || b.Contact != state.Answered {
 		return
 	}
-	e.Facts = append(e.Facts, says(id, "it answers at %s, and runs Kafka %s", b.Address, b.ReleaseText()))
+	e.Facts = append(e.Facts, says(id, "responding at %s, running Kafka %s", b.Address, b.ReleaseText()))
 	for _, dir := range b.Dirs {
 		if !dir.Failed && dir.Total != state.Unknown {
 			e.Facts = append(e.Facts, says(id, "%s has %s of %s free", dir.Path, model.ByteSize(dir.Usable), model.ByteSize(dir.Total)))
@@ -240,7 +240,8 @@ func (e *explainer) explainStall(f *model.Finding, x *model.Cause) {
 	for _, leader := range e.answers().IDs() {
 		for _, stall := range e.answers().Brokers[leader].Stalls {
 			if stall.TopicPartition() == tp {
-				x.Evidence = append(x.Evidence, says(leader, "its log ends at offset %d, and the high watermark stays at %d", stall.End, stall.HighWatermark))
+				x.Evidence = append(x.Evidence, says(leader, "its log ends at offset %d, "+
+					"and the high watermark is stuck at %d", stall.End, stall.HighWatermark))
 			}
 		}
 	}

@@ -53,12 +53,12 @@ func (b balancer) promise() string {
 	if !b.on || b.paused {
 		return ""
 	}
-	text := fmt.Sprintf("automatic balancing does that every %d s", b.seconds)
+	text := fmt.Sprintf("automatic balancing does this every %d s", b.seconds)
 	if !b.known {
-		text += " if it is on"
+		text += " if enabled"
 	}
 	if b.perhapsPaused {
-		text += ", but before Kafka 3.4 not while a partition is being reassigned"
+		text += " (before Kafka 3.4, only while no partition is being reassigned)"
 	}
 	return text
 }
@@ -77,10 +77,11 @@ func (e *explainer) pausedBalancer(b balancer) model.Cause {
 		}
 	}
 	moving := fmt.Sprintf("while %s %s being reassigned", model.FirstOf(moves, FewLines, ", "), is(len(moves)))
-	x.Subject = fmt.Sprintf("automatic balancing elects nothing %s, as in every Kafka before 3.4", moving)
+	x.Subject = fmt.Sprintf("automatic balancing is suspended %s, as in all Kafka releases before 3.4", moving)
 	if !b.paused {
-		x.Subject = fmt.Sprintf("before Kafka 3.4, automatic balancing elects nothing %s, and these brokers may run any release from %s", moving, e.release())
+		x.Subject = fmt.Sprintf("before Kafka 3.4, automatic balancing is suspended %s, and these brokers may be running any release "+
+			"from %s", moving, e.release())
 	}
-	x.Resumes = append(advise("run the preferred election by hand", "let the reassignment finish"), seePartition(moves[0])...)
+	x.Resumes = append(advise("run the preferred election manually", "let the reassignment finish"), seePartition(moves[0])...)
 	return x
 }

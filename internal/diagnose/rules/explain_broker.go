@@ -53,15 +53,16 @@ func (e *explainer) broker(id int32) opening {
 	}
 	if !e.knows(state.ControllerMemory) {
 		if see.Exists && e.znodes.ShuttingDown(id) != state.Yes {
-			e.NotKnown = append(e.NotKnown, "whether it is shutting down: ZooKeeper does not show that")
+			e.NotKnown = append(e.NotKnown, "whether it is shutting down (ZooKeeper doesn't show this)")
 		}
 		if e.hasUnlocatedDirFailure(id) {
-			e.unlessAsked("whether it answers, and which log directory has failed")
+			e.unlessAsked("whether it is responding, and which log directory has failed")
 		} else {
-			e.unlessAsked("whether it answers, and whether a log directory has failed")
+			e.unlessAsked("whether it is responding, and whether a log directory has failed")
 		}
 		if !see.Exists && !e.isZombie(id) {
-			e.NotKnown = append(e.NotKnown, "whether it still runs, cut off from ZooKeeper: that shows only if --bootstrap-server lists its address")
+			e.NotKnown = append(e.NotKnown, "whether it is still running but cut off from ZooKeeper (to check, include its address in "+
+				"--bootstrap-server)")
 		}
 	}
 	return e.brokerOpening(id, &w)
@@ -76,9 +77,9 @@ func (e *explainer) brokerOpening(id int32, w *work) opening {
 	case idle && !e.held():
 		return well("Broker %d is up", id)
 	}
-	words := fmt.Sprintf("Broker %d has %s, leads %d and is in sync for %d", id, model.Plural(w.hosts, "replica"), w.leads, w.inSync+w.alone)
+	words := fmt.Sprintf("Broker %d hosts %s, leads %d and is in sync for %d", id, model.Plural(w.hosts, "replica"), w.leads, w.inSync+w.alone)
 	if w.observes > 0 {
-		words += fmt.Sprintf("; it is an observer of %d", w.observes)
+		words += fmt.Sprintf("; it is an observer for %d", w.observes)
 	}
 	return e.byCauses(words + w.uncounted.remark()).then(but)
 }
@@ -91,9 +92,9 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 	if b != nil && e.view.OnOfflineDirs(id) == 0 {
 		fix, catchUp = e.hints(e.restart(id)), e.hints(waitFor(id))
 	}
-	further := e.hints(checkStart(id).noting("that log also shows a wrong chroot or cluster id, or an id in use"))
+	further := e.hints(checkStart(id).noting("that log will also reveal a wrong chroot or cluster id, or a duplicate broker id"))
 	if w.uncounted.refused { // some may be offline
-		further = advise("to see what helps, " + logIn)
+		further = advise("to see possible fixes, " + logIn)
 	}
 	switch {
 	case e.illegible(id), b == nil && e.lookup(model.BrokerIDPath(id)).Exists:
@@ -101,9 +102,9 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 	case e.isZombie(id):
 		e.addCauses(ZombieBroker)
 	case b == nil:
-		subject := fmt.Sprintf("broker %d is down and has %s", id, model.Plural(w.hosts, "replica"))
+		subject := fmt.Sprintf("broker %d is down and hosts %s", id, model.Plural(w.hosts, "replica"))
 		if e.onlyTargetOf(id) != nil {
-			subject = fmt.Sprintf("broker %d is down, or has never run: only a reassignment names it", id)
+			subject = fmt.Sprintf("broker %d is down or has never run; it appears only in a reassignment", id)
 			further = nil
 		}
 		if where := e.runsElsewhere(id); where != "" {
@@ -113,7 +114,7 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 			Evidence: []model.Evidence{own}, Resumes: further})
 	case !e.view.IsLive(id):
 		say(model.Cause{What: BrokerShuttingDown, Subject: "it is shutting down", Holds: true,
-			Evidence: []model.Evidence{own, remembers("broker %d asked for a controlled shutdown", id)}, Resumes: e.startAgain(id)})
+			Evidence: []model.Evidence{own, remembers("broker %d requested a controlled shutdown", id)}, Resumes: e.startAgain(id)})
 	}
 	e.addCauses(append([]Kind{LogDirOffline}, BrokerOutOfAction...)...)
 	if e.answers().Asked() { // that cause has the replicas in a failed directory
@@ -138,7 +139,7 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 		say(x)
 	}
 	if refusing := e.withTooFewInSync(w.lagging); len(refusing) > 0 && b == nil {
-		say(model.Cause{What: string(UnderMinISR), Subject: "without it, producers with acks=all are refused: " + NamePartitions(refusing),
+		say(model.Cause{What: string(UnderMinISR), Subject: "acks=all writes are being rejected without it: " + NamePartitions(refusing),
 			BlockedBy: block, Evidence: e.someStates(refusing[:1])})
 	}
 	if n := len(w.moves); n > 0 {
@@ -157,7 +158,7 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 // checkStart is for a broker that is not registered. After a crash, it recovers its logs first, which can take hours.
 // Kafka: KafkaServer.startup.
 func checkStart(id int32) Plan {
-	plan := readLogs("see whether it is still recovering its logs", serverLog)
+	plan := readLogs("check whether it is still recovering its logs", serverLog)
 	return plan.when(fmt.Sprintf("if broker %d has been started", id))
 }
 
@@ -218,7 +219,7 @@ func (e *explainer) brokerSilent(id int32, say func(model.Cause)) {
 }
 
 func deletionWaits(topics []string) string {
-	return "the deletion of " + model.FirstOf(topics, numbersShown, ", ") + " waits for it"
+	return "the deletion of " + model.FirstOf(topics, numbersShown, ", ") + " is waiting for it"
 }
 
 // someStates is the evidence for the first few of many partitions.
@@ -231,5 +232,5 @@ func (e *explainer) someStates(list []model.TopicPartition) []model.Evidence {
 }
 
 func (e *explainer) startAgain(id int32) []model.Advice {
-	return e.hints(start(id).adding(" again when it has stopped"))
+	return e.hints(start(id).adding(" again once it has stopped"))
 }

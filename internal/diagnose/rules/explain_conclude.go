@@ -27,7 +27,7 @@ type link string
 const (
 	but     link = ", but "
 	and     link = ", and "
-	besides link = ". Besides, "
+	besides link = ". Also, "
 )
 
 var noSuchSubject opening
@@ -72,7 +72,7 @@ func (e *explainer) conclude(o opening, told testimony, lack *state.Lack) {
 	if o.flawless != "" && !e.Found && !e.Undecided && len(e.Causes)+len(e.Problems) == 0 {
 		o.words = o.flawless
 		if !e.answers().Asked() || len(e.NotKnown) > 0 {
-			o.words += ", as far as kstate can see"
+			o.words += " as far as kstate can tell"
 		}
 	}
 	answer, named := o.words+told.remark, ""
@@ -93,7 +93,7 @@ func (e *explainer) conclude(o opening, told testimony, lack *state.Lack) {
 		}
 	}
 	if e.Undecided && o.well == state.Yes {
-		answer += ". There may be more: " + lack.Why()
+		answer += ". There may be other problems: " + lack.Why()
 	}
 	if !e.Found {
 		answer += o.afterword

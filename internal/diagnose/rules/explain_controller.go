@@ -30,7 +30,7 @@ func (e *explainer) controller() opening {
 	_, inDoubt := e.znodes.Backlog().ControllerInDoubt()
 	switch {
 	case st.Status == model.ControllerUnknown:
-		return undecided("It is not known who the controller is")
+		return undecided("The controller is unknown")
 	case len(trouble) > 0:
 		return e.byCauses(sentence(trouble[0].Subject))
 	case st.ID < 0:
@@ -44,10 +44,10 @@ func (e *explainer) controller() opening {
 // queueFacts lists what the controller has yet to do or to hear.
 func (e *explainer) queueFacts() {
 	if !e.knows(state.ControllerMemory) {
-		e.NotKnown = append(e.NotKnown, "what the controller remembers, and which events it has queued")
+		e.NotKnown = append(e.NotKnown, "the controller's in-memory state and event queue")
 		return
 	}
-	e.Facts = append(e.Facts, remembers("%s in the queue or running", model.Plural(e.queued, "event")))
+	e.Facts = append(e.Facts, remembers("%s queued or running", model.Plural(e.queued, "event")))
 	for i := range e.channels {
 		if ch := &e.channels[i]; ch.Depth > 0 {
 			e.Facts = append(e.Facts, unanswered(ch))
@@ -66,7 +66,8 @@ func (e *explainer) laterEpochs() {
 		}
 	}
 	if len(newer) > 0 {
-		e.Causes = append(e.Causes, model.Cause{What: string(StateFromNewerEpoch), Subject: fmt.Sprintf("it cannot change %s of a later controller epoch: %s", model.Plural(len(newer), "partition"), model.FirstOf(newer, numbersShown, ", ")), Holds: true,
+		e.Causes = append(e.Causes, model.Cause{What: string(StateFromNewerEpoch), Subject: fmt.Sprintf("it cannot change %s written in "+
+			"a later controller epoch: %s", model.Plural(len(newer), "partition"), model.FirstOf(newer, numbersShown, ", ")), Holds: true,
 			Evidence: append([]model.Evidence{e.epochEvidence()}, e.someStates(newer)...)})
 	}
 }
@@ -119,20 +120,20 @@ func (e *explainer) otherController() []model.Cause {
 	if st.Self {
 		return nil
 	}
-	return []model.Cause{{What: string(NoController), Subject: holder(st) + "; kstate knows nothing until it takes over", Holds: true,
+	return []model.Cause{{What: string(NoController), Subject: holder(st) + "; kstate has no data until it takes over", Holds: true,
 		Evidence: []model.Evidence{e.at(model.ControllerPath, holder(st), "there is no controller")}, Resumes: advise("restart kstate control with --take-over")}}
 }
 
 func replacedBy(id int32) string {
-	return fmt.Sprintf("broker %d has taken over; this controller does not know yet", id)
+	return fmt.Sprintf("broker %d has taken over, but this controller hasn't noticed yet", id)
 }
 
-const letItNotice = "let the controller continue: ZooKeeper refuses its next write, and it resigns"
+const letItNotice = "let the controller continue; it will resign when ZooKeeper rejects its next write"
 
 func (e *explainer) stuckEvidence() (list []model.Evidence) {
 	stuck := e.tasks(state.Stuck)
 	for _, t := range stuck[:min(len(stuck), FewLines)] {
-		says := fmt.Sprintf("for %v the controller has not %s, nor advanced anything else", t.Idle.Round(time.Second), t)
+		says := fmt.Sprintf("in the last %v, the controller has not %s or made any other progress", t.Idle.Round(time.Second), t)
 		list = append(list, e.at(t.Path(), says, says))
 	}
 	return list
@@ -144,7 +145,7 @@ func (e *explainer) untimedWork() []model.Cause {
 	if len(tasks) == 0 || e.controllerTrouble() != "" {
 		return nil
 	}
-	x := model.Cause{What: workPending, Subject: "it " + state.Undone(tasks) + " yet, and it is not known since when"}
+	x := model.Cause{What: workPending, Subject: "it " + state.Undone(tasks) + " yet, and kstate can't tell how long that has been pending"}
 	for _, t := range tasks[:min(len(tasks), FewLines)] {
 		x.Evidence = append(x.Evidence, e.znodeEvidence(t.Path()))
 	}
@@ -173,17 +174,17 @@ func (e *explainer) inFlux() opening {
 	switch created := First(e.Problems, PartitionNotInitialized); {
 	case changing != nil && !changing.Members():
 		e.State = notKnown
-		return undecided("%s; ask again", changing)
+		return undecided("%s; try again", changing)
 	case created == nil || !created.InProgress:
 		return noSuchSubject
 	case s.Kind == model.TopicSubject:
 		e.State = NotDeleting
-		return well("%s has new partitions, which are about to get their leaders", s.Topic).then("")
+		return well("%s has new partitions that are about to get leaders", s.Topic).then("")
 	}
 	e.State = model.NewPartition.String()
 	e.Availability = unavailable
 	e.Leadership = noLeader
-	return well("%s is new, and is about to get a leader", s.Name()).then("")
+	return well("%s is new and about to get a leader", s.Name()).then("")
 }
 
 func (e *explainer) waitsForStuckController() bool {
@@ -217,7 +218,7 @@ func (e *explainer) standstillCauses() (causes []model.Cause) {
 	if left := e.tasks(state.LeftOver); len(left) > 0 {
 		task := left[0]
 		causes = append(causes, model.Cause{What: workPending, Resumes: seeTopic(task.Topic),
-			Subject:  fmt.Sprintf("an old request about %s was left behind, and waiting does not remove it", model.Printable(task.Topic)),
+			Subject:  fmt.Sprintf("an old request for %s was left behind and won't go away on its own", model.Printable(task.Topic)),
 			Evidence: []model.Evidence{e.znodeEvidence(task.Path())}})
 	}
 	return causes

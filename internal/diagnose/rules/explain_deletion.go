@@ -16,7 +16,7 @@ import (
 // tryAgain makes the controller try a failed deletion again: it has no timer for that.
 func (e *explainer) tryAgain(topic string) []model.Advice {
 	brokers := e.hosts(topic)
-	restart := startByHand(brokers, "restart a broker that has one of its replicas: %s", model.IDsOrNone(brokers))
+	restart := startByHand(brokers, "restart a broker that hosts one of its replicas: %s", model.IDsOrNone(brokers))
 	return e.hints(restart, byHand("complete a reassignment of one of its partitions"), e.restartDeletion(topic))
 }
 
@@ -24,7 +24,7 @@ func (e *explainer) failedReplica(tp model.TopicPartition, r model.ReplicaStatus
 	rep := model.Replica{TopicPartition: tp, Broker: r.Broker}
 	x := model.Cause{What: string(model.ReplicaDeletionFailed), Subject: fmt.Sprintf("broker %d failed to delete replica %s: %s", r.Broker, rep, r.DeletionError),
 		Holds: true, BlockedBy: []string{because(r.Broker)},
-		Evidence: []model.Evidence{remembers("replica %s is %s; broker %d answered %s", rep, r.State, r.Broker, r.DeletionError), e.brokerEvidence(r.Broker)},
+		Evidence: []model.Evidence{remembers("replica %s is %s; broker %d returned %s", rep, r.State, r.Broker, r.DeletionError), e.brokerEvidence(r.Broker)},
 		Resumes:  e.tryAgain(tp.Topic)}
 	if r.DeletionError == model.ErrKafkaStorageError {
 		x.BlockedBy = []string{fmt.Sprintf("log-dir:%d", r.Broker)}
@@ -47,14 +47,14 @@ func (e *explainer) deletionCause(name string, b blocker) model.Cause {
 		return e.absentReplicas(name, BrokerShuttingDown, id)
 	case unreachableHost:
 		x := e.addressCause(e.localAddresses()[id])
-		x.Subject += ", so the controller cannot tell it to delete its replicas; another controller could not reach it either"
+		x.Subject += ", so neither this controller nor a new one can tell it to delete its replicas"
 		return x
 	case movingPartition:
 		return e.moveCause(b.partition)
 	case slowHost:
 		return model.Cause{What: ReplicaDeletionUnanswered, Holds: true, BlockedBy: []string{because(id)},
 			Subject:  fmt.Sprintf("broker %d has not deleted its logs", id),
-			Evidence: []model.Evidence{says(id, "it still lists logs of %s", name)}}
+			Evidence: []model.Evidence{says(id, "it still lists logs for %s", name)}}
 	case failedReplica:
 		r, _ := e.rememberedTopic(name).Partition(b.partition.Partition).Replica(id)
 		return e.failedReplica(b.partition, r)
@@ -67,7 +67,7 @@ func (e *explainer) deletionCause(name string, b blocker) model.Cause {
 	return e.stallCause(name, b)
 }
 
-func findUndeleted(topic string) Plan { return look("check which broker still has logs of %s", topic) }
+func findUndeleted(topic string) Plan { return look("check which broker still has logs for %s", topic) }
 
 // rememberedTopic is the topic from which its blockers were worked out.
 func (e *explainer) rememberedTopic(name string) *model.Topic {
@@ -79,7 +79,8 @@ func (e *explainer) stallCause(name string, b blocker) model.Cause {
 	switch tp := b.partition; b.kind {
 	case unconfirmedReplica:
 		x.What = ReplicaDeletionUnanswered
-		x.Evidence = []model.Evidence{remembers("replica %s is ReplicaDeletionStarted, though no request or event is waiting; broker %d probably refused the request because of a stale epoch",
+		x.Evidence = []model.Evidence{remembers("replica %s is ReplicaDeletionStarted, though no request or event is waiting; broker %d "+
+			"probably rejected the request because of a stale epoch",
 			model.Replica{TopicPartition: tp, Broker: b.broker}, b.broker)}
 		x.Resumes = e.hints(e.restart(b.broker), e.restartDeletion(name))
 	case missingState:
@@ -92,7 +93,7 @@ func (e *explainer) stallCause(name string, b blocker) model.Cause {
 		x.Resumes = e.tryAgain(name)
 	default:
 		x.What = DeletionInterrupted
-		x.Evidence = []model.Evidence{remembers("the deletion has started, but no event is queued, and no replica awaits a response")}
+		x.Evidence = []model.Evidence{remembers("the deletion has started, but no event is queued and no replica is awaiting a response")}
 	}
 	return x
 }
@@ -109,7 +110,7 @@ func (e *explainer) unansweredDeletion(name string, id int32) model.Cause {
 	if i := slices.IndexFunc(e.channels, func(ch model.Channel) bool { return ch.Broker == id }); i >= 0 {
 		x = e.silence(&e.channels[i])
 	}
-	x.Subject += "; it has to delete " + model.Plural(started, "replica")
+	x.Subject += "; it still has to delete " + model.Plural(started, "replica")
 	x.Evidence = append(x.Evidence, remembers("%s on broker %d in ReplicaDeletionStarted", model.Plural(started, "replica"), id))
 	return x
 }
@@ -117,9 +118,10 @@ func (e *explainer) unansweredDeletion(name string, id int32) model.Cause {
 // silence is the cause that a broker does not answer.
 func (e *explainer) silence(ch *model.Channel) model.Cause {
 	id := ch.Broker
-	return model.Cause{What: BrokerNotAnswering, Subject: fmt.Sprintf("broker %d has not answered %s for %d s", id, ch.Head, ch.Silent(e.now)/1000), Holds: true,
+	return model.Cause{What: BrokerNotAnswering, Subject: fmt.Sprintf("broker %d has not responded "+
+		"to %s for %d s", id, ch.Head, ch.Silent(e.now)/1000), Holds: true,
 		BlockedBy: []string{because(id)}, Evidence: []model.Evidence{unanswered(ch), e.brokerEvidence(id)},
-		Resumes: e.hints(e.restart(id).adding(" if it does not answer soon; the controller repeats the request until then"))}
+		Resumes: e.hints(e.restart(id).adding(" if it doesn't respond soon; until then, the controller will keep retrying"))}
 }
 
 func unanswered(ch *model.Channel) model.Evidence {
@@ -127,7 +129,7 @@ func unanswered(ch *model.Channel) model.Evidence {
 	if !ch.Connected {
 		link = "not connected"
 	}
-	return remembers("broker %d has not answered %s (%s), first %s", ch.Broker, model.Plural(ch.Depth, "request"), link, ch.Head)
+	return remembers("broker %d has not responded to %s (%s), starting with %s", ch.Broker, model.Plural(ch.Depth, "request"), link, ch.Head)
 }
 
 func replicaStatesText(p *model.Partition) string {
@@ -166,7 +168,7 @@ func (e *explainer) startFacts(name string) {
 	e.Facts = append(e.Facts, remembers("the deletion starts when all three are true: %s queued; %s no replica in ReplicaDeletionStarted (now %d); %s not in topicsIneligibleForDeletion",
 		tick[true], tick[started == 0], started, tick[!marked]))
 	if ineligible > 0 {
-		when := "at the next attempt"
+		when := "on the next attempt"
 		if started > 0 {
 			when = "when no replica is in ReplicaDeletionStarted"
 		}
@@ -212,13 +214,13 @@ func (e *explainer) droppedRequests(topic string) []model.Cause {
 		return nil
 	}
 	x := model.Cause{What: string(DeletionDisabled), Evidence: []model.Evidence{e.markerEvidence(topic)},
-		Subject: fmt.Sprintf("the controller, broker %d, drops any request to delete it: %s is false", controller, config.DeleteTopicEnable)}
+		Subject: fmt.Sprintf("the controller, broker %d, will drop any request to delete it: %s is false", controller, config.DeleteTopicEnable)}
 	accepting := slices.DeleteFunc(e.answers().IDs(), func(id int32) bool {
 		return !model.IsOn(e.answers().Brokers[id].Settings[config.DeleteTopicEnable])
 	})
 	if len(accepting) > 0 { // otherwise it is probably intended
 		x.Subject += " there, but true on " + brokers(accepting)
-		x.Resumes = e.hints(e.enableDeletion(nil).when("if the topic is to be deleted"))
+		x.Resumes = e.hints(e.enableDeletion(nil).when("if you want to delete the topic"))
 	}
 	return []model.Cause{x}
 }
@@ -234,10 +236,10 @@ func (e *explainer) markerAccessCauses() []model.Cause {
 		owners = "only " + model.Printable(strings.Join(m.Owners, ", "))
 	}
 	return []model.Cause{{What: string(DeleteTopicsNotWritable), Subject: text, Holds: sure && m.NoDelete,
-		Evidence: []model.Evidence{e.at(model.DeleteTopicsPath, "its access control list lets "+owners+" do that", "")},
+		Evidence: []model.Evidence{e.at(model.DeleteTopicsPath, "its ACL lets "+owners+" do that", "")},
 		Resumes:  e.hints(e.openMarkers())}}
 }
 
 func (e *explainer) flagEvidence() model.Evidence {
-	return e.at(model.TopicDeletionFlagPath, "false: LinkedIn's Kafka drops requests to delete topics, whatever server.properties says", "")
+	return e.at(model.TopicDeletionFlagPath, "false, so LinkedIn's Kafka drops topic deletion requests regardless of server.properties", "")
 }

@@ -184,12 +184,12 @@ func (e *explainer) znodeEvidence(path string) model.Evidence {
 			says = model.Plural(t.PartitionCount(), "partition")
 		}
 	case model.ConfigEntityZnode:
-		says = "the configuration of " + model.ChildName(path)
+		says = "the configuration for " + model.ChildName(path)
 	case model.PartitionStateZnode:
 		return e.stateEvidence(ref.TopicPartition())
 	}
 	if bad, ok := e.znodes.ZnodeError(path); ok {
 		says = bad.Short()
 	}
-	return e.at(path, says, "there is no such znode")
+	return e.at(path, says, "no such znode")
 }

@@ -31,17 +31,17 @@ func (e *explainer) underKRaft() opening {
 	case s.Kind == model.TopicSubject && e.view.KnowsTopic(s.Topic) && !e.lookup(model.DeleteTopicPath(s.Topic)).Exists && !e.dualWrite():
 		e.State = NotDeleting
 		e.topicFact(s.Topic)
-		return e.outdated("how " + s.Topic + " is")
+		return e.outdated("what state " + s.Topic + " is in")
 	case s.Kind == model.LeadershipSubject && !e.dualWrite():
 		e.State = notKnown
-		return e.outdated("who leads")
+		return e.outdated("who the leaders are")
 	}
 	return noSuchSubject
 }
 
 // outdated: the znodes may be old, so they answer nothing.
 func (e *explainer) outdated(what string) opening {
-	return undecided("It is not known %s: %s", what, e.znodes.Outdated())
+	return undecided("Cannot tell %s: %s", what, e.znodes.Outdated())
 }
 
 // partitionByState explains a partition by its state alone, also for a paste.
@@ -51,7 +51,7 @@ func (e *explainer) partitionByState(tp model.TopicPartition, p *model.Partition
 	switch e.Availability, e.Leadership = e.verdict(p); {
 	case e.dualWrite(), e.pasted():
 	case p.State == model.OnlinePartition:
-		return undecided("%s seems to be online: broker %d is up, and was its last leader. But %s", tp, p.Leader(), e.znodes.Outdated())
+		return undecided("%s seems to be online: its last leader, broker %d, is up. But %s", tp, p.Leader(), e.znodes.Outdated())
 	default:
 		e.Availability, e.Leadership = notKnown, notKnown
 		return e.outdated("whether " + tp.String() + " is online")
@@ -72,21 +72,21 @@ func (e *explainer) replicaByState(tp model.TopicPartition, p *model.Partition) 
 		e.State = notKnown
 	}
 	e.Facts = append(e.Facts, e.stateEvidence(tp), e.assignmentEvidence(tp, p))
-	name := fmt.Sprintf("the replica of %s on broker %d", tp, id)
+	name := fmt.Sprintf("the %s replica on broker %d", tp, id)
 	switch {
 	case !e.dualWrite() && !e.pasted():
-		return e.outdated("how " + name + " is")
+		return e.outdated("what state " + name + " is in")
 	case p.State != model.OnlinePartition:
 		x := e.leaderless(tp, p)
 		x.Resumes = seePartition(tp)
 		e.Causes = append(e.Causes, x)
 		return unwell("%s cannot be used: %s", sentence(name), x.Subject)
 	case p.Leader() == id:
-		return well("%s is online and leads", sentence(name))
+		return well("%s is online and is the leader", sentence(name))
 	case slices.Contains(p.Leadership.ISR, id):
 		return well("%s is online and in sync", sentence(name))
 	case p.IsObserver(id):
-		return well("%s is an observer, and need not be in sync", sentence(name))
+		return well("%s is an observer and doesn't need to be in sync", sentence(name))
 	default:
 		x := model.Cause{What: NotInISR, Subject: "it has not caught up with its leader", Holds: true, Evidence: []model.Evidence{e.stateEvidence(tp)},
 			Resumes: e.hints(e.regain(tp, p, id)...)}
@@ -100,14 +100,14 @@ func (e *explainer) brokerOfKRaft(id int32) opening {
 	e.State = string(st.State)
 	w := e.work(id)
 	registered := e.lookup(model.BrokerIDPath(id)).Exists
-	serves := fmt.Sprintf("It has %s, leads %d and is in sync for %d", model.Plural(w.hosts, "replica"), w.leads, w.inSync+w.alone)
+	serves := fmt.Sprintf("It hosts %s, leads %d and is in sync for %d", model.Plural(w.hosts, "replica"), w.leads, w.inSync+w.alone)
 	switch {
 	case !e.dualWrite() && registered:
-		return e.outdated(fmt.Sprintf("what broker %d does, although it is up", id))
+		return e.outdated(fmt.Sprintf("what broker %d is doing, although it is up", id))
 	case !e.dualWrite():
 		return e.outdated(fmt.Sprintf("whether broker %d is up", id))
 	case st.State == model.BrokerUnknown:
-		return undecided("It is not known whether broker %d is up: it is in sync for no partition that has a leader, and brokers in KRaft mode are not registered in ZooKeeper", id)
+		return undecided("Cannot tell whether broker %d is up: it is not in the ISR of any partition with a leader, and KRaft brokers don't register in ZooKeeper", id)
 	case registered:
 		return well("Broker %d is up, still in ZooKeeper mode. %s", id, serves)
 	default:

@@ -23,7 +23,8 @@ func (e *explainer) leadership() opening {
 	auto := e.balancer()
 	e.BalancingOff = !auto.on
 	if !auto.known && auto.on {
-		e.NotKnown = append(e.NotKnown, fmt.Sprintf("whether automatic balancing is on, and its limit (taken as %d%%): see auto.leader.rebalance.enable and leader.imbalance.per.broker.percentage in the brokers' server.properties", auto.percentage))
+		e.NotKnown = append(e.NotKnown, fmt.Sprintf("whether automatic balancing is enabled, and its threshold (assuming %d%%); see "+
+			"auto.leader.rebalance.enable and leader.imbalance.per.broker.percentage in the brokers' server.properties", auto.percentage))
 	}
 	preferring := map[int32]*balance{}
 	leads := map[int32]int{}
@@ -81,7 +82,7 @@ func (e *explainer) leadership() opening {
 		e.Causes = append(e.Causes, e.pausedBalancer(auto))
 	}
 	if len(unassigned) > 0 {
-		e.Causes = append(e.Causes, model.Cause{What: string(AssignmentEmpty), Subject: "automatic balancing does nothing, because it fails at partitions without replicas: " + model.FirstOf(unassigned, numbersShown, ", "), Holds: true,
+		e.Causes = append(e.Causes, model.Cause{What: string(AssignmentEmpty), Subject: "automatic balancing fails on partitions with no replicas, so it does nothing: " + model.FirstOf(unassigned, numbersShown, ", "), Holds: true,
 			Evidence: []model.Evidence{e.atTopic(unassigned[0].Topic, fmt.Sprintf("partition %d has no replicas", unassigned[0].Partition), "")},
 			Resumes:  seePartition(unassigned[0])})
 	}
@@ -116,11 +117,11 @@ func (e *explainer) leadershipOpening(total, queued int, left *uncounted, skew *
 	} else if skew != nil {
 		e.State = "uneven"
 	}
-	words := fmt.Sprintf("%d of %s would prefer another leader", elsewhere, model.Plural(total, "partition"))
+	words := fmt.Sprintf("The preferred replica is not the leader for %d of %s", elsewhere, model.Plural(total, "partition"))
 	switch {
 	case left.refused && !e.held():
 		e.State = notKnown
-		return undecided("It is not known how leaders are spread: %s cannot be read", left)
+		return undecided("The leader distribution is unknown: %s cannot be read", left)
 	case elsewhere == 0 && skew != nil && !e.held():
 		words = sentence(skew.Subject)
 	case elsewhere == 0 && (skew != nil || lopsided(e.Balance)):
@@ -161,12 +162,13 @@ func (e *explainer) balanceOf(id int32, b *balance, leads, limit int) model.Brok
 	return row
 }
 
-const butElectionSkews = "; however, a preferred election, manual or automatic, would make the leaders less even"
+const butElectionSkews = "; however, a manual or automatic preferred election would make leadership less balanced"
 
 // imbalance is the cause for a broker over the limit.
 func (e *explainer) imbalance(row *model.BrokerBalance, b *balance, auto balancer) model.Cause {
 	x := model.Cause{What: LeaderImbalance, Holds: true, Evidence: e.someStates(b.elsewhere),
-		Subject: fmt.Sprintf("broker %d should lead %s (%.1f%% of its own, limit %d%%)", row.Broker, model.Plural(row.Elsewhere, "more partition"), row.Percent, auto.percentage)}
+		Subject: fmt.Sprintf("broker %d should lead %s (imbalance %.1f%%, "+
+			"threshold %d%%)", row.Broker, model.Plural(row.Elsewhere, "more partition"), row.Percent, auto.percentage)}
 	waiting, unopposed := map[string][]string{}, 0
 	for _, tp := range b.elsewhere {
 		if why := e.notElectable(tp); why != "" {
@@ -181,7 +183,7 @@ func (e *explainer) imbalance(row *model.BrokerBalance, b *balance, auto balance
 		x.Resumes = e.hints(wait("wait: " + promise))
 	}
 	for _, why := range slices.Sorted(maps.Keys(waiting)) {
-		x.Resumes = append(x.Resumes, advise("for "+model.FirstOf(waiting[why], numbersShown, ", ")+", first solve this: "+why)...)
+		x.Resumes = append(x.Resumes, advise("for "+model.FirstOf(waiting[why], numbersShown, ", ")+", fix this first: "+why)...)
 	}
 	if !row.Live && !row.Unknown {
 		x.BlockedBy = []string{because(row.Broker)}
@@ -202,10 +204,11 @@ func (e *explainer) skewCause() *model.Cause {
 	if e.view.KRaft || (!skew.Reordering && !misplaced) {
 		return nil
 	}
-	x := &model.Cause{What: string(PreferredReplicasUneven), Subject: "the preferred replicas are uneven, so elections alone won't even out the leaders: " + e.skewText()}
+	x := &model.Cause{What: string(PreferredReplicasUneven), Subject: "the preferred replicas are unevenly spread, so elections alone " +
+		"won't balance the leaders: " + e.skewText()}
 	most, fewest := e.skewExtremes()
 	if !skew.Reordering {
-		x.What, x.Subject = ReplicasUneven, "the replicas are spread unevenly, so neither elections nor another order will even out the leaders: "+e.skewText()
+		x.What, x.Subject = ReplicasUneven, "the replicas are unevenly spread, so neither elections nor reordering will balance the leaders: "+e.skewText()
 		x.Resumes = advise(fmt.Sprintf("reassign replicas to broker %d, which copies data (kstate reassign)", fewest.Broker))
 	}
 	if e.pasted() { // it has no finding that would bring the remedy
@@ -215,7 +218,8 @@ func (e *explainer) skewCause() *model.Cause {
 		if e.pasted() && e.view.TopicCount == 1 {
 			x.Resumes = e.hints(balanceTopic(t.Name))
 		}
-		says := fmt.Sprintf("broker %d is first for %d of %s", most.Broker, e.firstIn(t, most.Broker), model.Plural(t.PartitionCount(), "partition"))
+		says := fmt.Sprintf("broker %d is the preferred "+
+			"replica for %d of %s", most.Broker, e.firstIn(t, most.Broker), model.Plural(t.PartitionCount(), "partition"))
 		x.Evidence = append(x.Evidence, e.atTopic(t.Name, says, ""))
 		if len(x.Evidence) == FewLines {
 			break
@@ -231,16 +235,16 @@ func (e *explainer) topicSkewCause(topic string) *model.Cause {
 		return nil
 	}
 	return &model.Cause{What: string(PreferredReplicasUneven), Resumes: e.hints(balanceTopic(topic)),
-		Subject:  fmt.Sprintf("broker %d is first in every replica list of %s, so no election spreads its leaders", id, topic),
+		Subject:  fmt.Sprintf("broker %d is first in every replica list for %s, so an election won't spread its leaders", id, topic),
 		Evidence: []model.Evidence{e.znodeEvidence(model.TopicPath(topic))}}
 }
 
 func showRequestedMoves(e *explainer, _ *model.Finding, x *model.Cause) {
-	x.Evidence = []model.Evidence{e.at(model.ReassignPartitionsPath, "a request for reassignments", "")}
+	x.Evidence = []model.Evidence{e.at(model.ReassignPartitionsPath, "a reassignment request", "")}
 }
 
 func (e *explainer) explainPendingElection(f *model.Finding, x *model.Cause) {
-	x.Evidence = []model.Evidence{e.at(f.Path, "a request for a preferred election", "")}
+	x.Evidence = []model.Evidence{e.at(f.Path, "a preferred election request", "")}
 	if tp, found := e.neverLedInElection(); found {
 		x.Subject += fmt.Sprintf("; a new controller cannot start, because %s never had a leader", tp)
 		x.Holds, x.Evidence = true, append(x.Evidence, e.stateEvidence(tp))

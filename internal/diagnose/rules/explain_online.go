@@ -55,7 +55,7 @@ func (e *explainer) outageReasons(tp model.TopicPartition, ids []int32) (reasons
 	}
 	absence := e.absence(absent...)
 	if !e.view.ShowsWhoIsDown() {
-		absence = "out of sync, and may be down"
+		absence = "out of sync and may be down"
 	}
 	return slices.Insert(reasons, 0, fmt.Sprintf("%s %s %s", brokers(absent), is(len(absent)), absence))
 }
@@ -94,11 +94,11 @@ func becauseOf(reasons []string) string {
 // tooFewInSync continues "it" for a partition that refuses producers with acks=all.
 func (e *explainer) tooFewInSync(tp model.TopicPartition, p *model.Partition) string {
 	reasons, _ := e.reasonsBehind(tp, p)
-	return fmt.Sprintf("has %s in sync and needs %d", model.Plural(len(p.ISR()), "replica"), e.minISR.Effective(tp.Topic, p)) + becauseOf(reasons)
+	return fmt.Sprintf("has %s in sync but needs %d", model.Plural(len(p.ISR()), "replica"), e.minISR.Effective(tp.Topic, p)) + becauseOf(reasons)
 }
 
 func (e *explainer) explainUnderMinISR(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
-	x.Subject = "producers with acks=all are refused: it " + e.tooFewInSync(tp, p)
+	x.Subject = "acks=all writes are being rejected: it " + e.tooFewInSync(tp, p)
 	var outages []model.Evidence
 	x.BlockedBy, outages = e.whyBehind(tp, p)
 	x.Evidence = append([]model.Evidence{e.stateEvidence(tp), e.settingEvidence(tp.Topic, p.Leader(), config.MinISR)}, outages...)
@@ -128,8 +128,8 @@ func (e *explainer) explainNotPreferred(tp model.TopicPartition, p *model.Partit
 	head := p.Assignment.Replicas[0]
 	x.Subject = fmt.Sprintf("broker %d is preferred", head)
 	if why := e.notElectable(tp); why != "" {
-		x.Subject += ", which cannot be elected: " + why
-		x.Resumes = advise(fmt.Sprintf("when broker %d is in sync, run a preferred election", head))
+		x.Subject += " but cannot be elected: " + why
+		x.Resumes = advise(fmt.Sprintf("run a preferred election once broker %d is in sync", head))
 		if e.outOfAction(head) != "" || e.flapRoot(tp, head) != "" {
 			x.Resumes = e.hints(seeBroker(head))
 		}
@@ -160,14 +160,14 @@ func (e *explainer) explainMove(tp model.TopicPartition, p *model.Partition, x *
 	case toNobody:
 		x.Subject = "it is being removed from all its brokers"
 	case withoutLeader:
-		x.Subject += " waits until the partition has a leader"
+		x.Subject += " is waiting for the partition to get a leader"
 	case targetsOffline:
 		blockedBy, outages := e.outages(tp, m.offline)
 		x.What, x.BlockedBy = string(ReassignmentTargetMissing), blockedBy
-		x.Subject += " is stuck without " + brokers(m.offline)
+		x.Subject += " is blocked by " + brokers(m.offline)
 		x.Evidence = append(x.Evidence, outages...)
 	case copying:
-		x.Subject += " waits for " + brokers(m.lagging) + " to catch up"
+		x.Subject += " is waiting for " + brokers(m.lagging) + " to catch up"
 		if progress := e.Progress(tp, m.lagging); progress != nil {
 			x.Subject += " (" + progress.String() + ")"
 		}

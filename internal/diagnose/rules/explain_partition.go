@@ -30,18 +30,18 @@ func (e *explainer) partition(tp model.TopicPartition) opening {
 	e.addBackground(e.epochEvidence(), e.controllerEvidence())
 	if why := e.whyUnseen(tp, p); why != "" {
 		e.Availability, e.Leadership = notKnown, notKnown
-		return undecided("It is not known whether %s is online: %s", tp, why)
+		return undecided("Cannot tell whether %s is online: %s", tp, why)
 	}
 	e.Replicas = e.candidates(tp, p)
 	if p.State != model.OnlinePartition && len(e.why(tp)) == 0 { // a takeover or a new topic, between two steps
 		e.Availability, e.Leadership = notKnown, notKnown
-		return undecided("It is not known yet whether %s is online: the controller has not decided its state", tp)
+		return undecided("Cannot tell yet whether %s is online: the controller has not determined its state", tp)
 	}
 	if !e.knows(state.ControllerMemory) {
-		e.NotKnown = append(e.NotKnown, "whether a broker is shutting down: ZooKeeper does not show that")
-		e.unlessAsked("whether its brokers serve it, and whether a replica is on a failed log directory")
+		e.NotKnown = append(e.NotKnown, "whether a broker is shutting down (ZooKeeper doesn't show this)")
+		e.unlessAsked("whether its brokers are serving it, and whether a replica is in a failed log directory")
 		if p.State == model.NewPartition {
-			e.NotKnown = append(e.NotKnown, "whether the controller still tries to create the state znode: it does not if it remembers the partition as online")
+			e.NotKnown = append(e.NotKnown, "whether the controller is still trying to create the state znode (it won't if it thinks the partition is online)")
 		}
 	}
 	if e.Availability != available {
@@ -109,7 +109,7 @@ func (e *explainer) unassigned(tp model.TopicPartition) opening {
 // orphan is the cause that there is a znode at path for a partition that its topic does not list.
 func (e *explainer) orphan(tp model.TopicPartition, path string) model.Cause {
 	return model.Cause{What: string(OrphanPartitionZnode), Subject: "its topic does not list it", Holds: true,
-		Evidence: []model.Evidence{e.at(path, "a znode of the partition", ""), e.at(model.TopicPath(tp.Topic), "does not list the partition", "there is no such topic")}}
+		Evidence: []model.Evidence{e.at(path, "the partition's znode", ""), e.at(model.TopicPath(tp.Topic), "does not list the partition", "there is no such topic")}}
 }
 
 // verdict is the availability and the leadership of a partition, a word each.
@@ -161,7 +161,8 @@ func (e *explainer) explainNotOnline(tp model.TopicPartition, p *model.Partition
 // rememberedOnline: a topic was deleted behind the controller's back and created
 // again. The partition is still online in memory, so the controller elects nobody.
 func (e *explainer) rememberedOnline(tp model.TopicPartition) model.Cause {
-	return model.Cause{What: state.NoStateZnode, Subject: "the controller still remembers it as online, from an earlier topic of this name that was deleted behind its back; " + earlierTopicHarm, Holds: true,
+	return model.Cause{What: state.NoStateZnode, Subject: "the controller still thinks it is online, because an earlier topic with this " +
+		"name was deleted without its knowledge; " + earlierTopicHarm, Holds: true,
 		Evidence: []model.Evidence{remembers("partition %s is %s, without a leader", tp, e.view.PartitionState(tp)), e.stateEvidence(tp)}}
 }
 
@@ -172,9 +173,9 @@ func (e *explainer) loss(tp model.TopicPartition, p *model.Partition) string {
 	case v == nil:
 		return ""
 	case len(p.Leadership.ISR) == 0:
-		return fmt.Sprintf(": broker %d would lead, and records that it does not have are lost", v.Leader)
+		return fmt.Sprintf(": broker %d would become the leader, and any records it is missing would be lost", v.Leader)
 	}
-	return fmt.Sprintf(": broker %d would lead, and records that are only on %s are lost", v.Leader, brokers(p.Leadership.ISR))
+	return fmt.Sprintf(": broker %d would become the leader, and records that exist only on %s would be lost", v.Leader, brokers(p.Leadership.ISR))
 }
 
 // implied tells that a word of why adds nothing to those before it in rootFirst.

@@ -25,22 +25,22 @@ func (e *explainer) ofPaste() opening {
 		return e.brokerOfPaste(s.Broker)
 	case s.Kind == model.LeadershipSubject && e.znodes.Config().Paste.Partitions:
 		o := e.leadership()
-		o.words = "By the topics in the paste: " + o.words
+		o.words = "Based on the pasted topics: " + o.words
 		return o
 	case s.Kind == model.LeadershipSubject:
-		return undecided("It is not known how leaders are spread: the paste has only some partitions")
+		return undecided("The leader distribution is unknown: the paste covers only some partitions")
 	case s.Kind == model.ControllerSubject && e.status().ID >= 0:
 		e.State = string(e.status().Status)
 		return well("The paste names broker %d as the controller", e.status().ID)
 	case s.Kind == model.ControllerSubject:
-		return undecided("It is not known who the controller is: the paste does not show it")
+		return undecided("The controller is unknown: the paste does not show it")
 	}
 	o := undecided("The paste does not show %s %s", s.Kind, model.Printable(s.Name()))
 	if s.Kind == model.TopicSubject { // it may have the name, with an error
-		o = undecided("The paste shows no partition of topic %s", model.Printable(s.Name()))
+		o = undecided("The paste shows no partitions for topic %s", model.Printable(s.Name()))
 	}
 	if near := e.nearInPaste(s); len(near) > 0 {
-		o.words += "; it has " + model.Printable(model.FirstOf(near, nearShown, ", "))
+		o.words += "; it includes " + model.Printable(model.FirstOf(near, nearShown, ", "))
 	}
 	return o
 }
@@ -70,22 +70,22 @@ func (e *explainer) brokerOfPaste(id int32) opening {
 	var o opening
 	switch {
 	case st == model.BrokerDead:
-		o = unwell("Broker %d is down: the list of brokers lacks it", id)
+		o = unwell("Broker %d is down: it is missing from the broker list", id)
 	case st == model.BrokerUnknown:
-		o = undecided("It is not known whether broker %d is up: no partition with a leader has it in sync", id)
+		o = undecided("Cannot tell whether broker %d is up: it is not in the ISR of any partition with a leader", id)
 	case e.view.Unlisted:
 		o = well("Broker %d seems to be up", id)
 	default:
 		o = well("Broker %d is up", id)
 	}
-	o.words += fmt.Sprintf(". In the paste it has %s and leads %d", model.Plural(w.hosts, "replica"), w.leads)
+	o.words += fmt.Sprintf(". In the paste, it hosts %s and leads %d", model.Plural(w.hosts, "replica"), w.leads)
 	cause := func(kind Kind, list []model.TopicPartition, format string) {
 		if len(list) > 0 {
 			e.Causes = append(e.Causes, model.Cause{What: string(kind), Holds: true, Evidence: e.someStates(list), Resumes: e.hints(e.lookAt([]int32{id})...),
 				Subject: fmt.Sprintf(format, model.Plural(len(list), "partition"), model.FirstOf(list, numbersShown, ", "))})
 		}
 	}
-	cause(OfflinePartition, w.offline, "it was last in sync for %s without a leader: %s")
+	cause(OfflinePartition, w.offline, "it was the last in-sync replica for %s with no leader: %s")
 	cause(UnderReplicated, w.lagging, "it is not in sync for %s: %s")
 	if len(w.offline) > 0 {
 		o.well = state.No

@@ -61,27 +61,27 @@ func (e *explainer) unseenReplica(r model.Replica, p *model.Partition, why strin
 		return e.replicaOpening(r, p)
 	}
 	e.State = notKnown
-	return undecided("It is not known whether the replica of %s on broker %d is in sync: %s", r.TopicPartition, r.Broker, why)
+	return undecided("Cannot tell whether the %s replica on broker %d is in sync: %s", r.TopicPartition, r.Broker, why)
 }
 
 func (e *explainer) replicaOpening(r model.Replica, p *model.Partition) opening {
 	if !e.knows(state.ControllerMemory) {
-		e.unlessAsked("how far it is behind its leader, and whether it is on a failed log directory")
+		e.unlessAsked("how far it lags behind its leader, and whether it is in a failed log directory")
 	} else {
-		e.NotKnown = append(e.NotKnown, "how far it is behind its leader: only the leader knows")
+		e.NotKnown = append(e.NotKnown, "how far it lags behind its leader (only the leader knows)")
 	}
-	name := fmt.Sprintf("The replica of %s on broker %d", r.TopicPartition, r.Broker)
+	name := fmt.Sprintf("The %s replica on broker %d", r.TopicPartition, r.Broker)
 	switch {
 	case e.held() && e.Causes[0].What == NotInISR:
 		return unwell("%s is not in sync: %s", name, e.Causes[0].Subject)
 	case e.held():
 		return unwell("%s is offline: %s", name, e.Causes[0].Subject)
 	case p.IsObserver(r.Broker) && !slices.Contains(p.ISR(), r.Broker):
-		return well("%s is an observer: it stays out of the ISR on purpose", name)
+		return well("%s is an observer, so it stays out of the ISR by design", name)
 	case e.State != model.OnlineReplica.String():
-		return well("%s is in sync, and in state %s", name, e.State)
+		return well("%s is in sync (state %s)", name, e.State)
 	case p.Leader() == r.Broker:
-		return well("%s is online and leads", name)
+		return well("%s is online and is the leader", name)
 	}
 	return well("%s is online and in sync", name)
 }
@@ -108,7 +108,7 @@ func (e *explainer) replicaOutOfSync(r model.Replica, p *model.Partition) {
 	x := model.Cause{What: NotInISR, Subject: "it has not caught up with its leader", Holds: true, Evidence: []model.Evidence{e.stateEvidence(r.TopicPartition)}}
 	switch l := p.Leadership; {
 	case l == nil && p.Unreadable != "":
-		x.Subject = "the state of the partition is broken"
+		x.Subject = "the partition's state is invalid"
 		x.Resumes = seePartition(r.TopicPartition)
 	case l == nil:
 		x.Subject = "the partition has no leader yet"
@@ -131,7 +131,8 @@ func (e *explainer) replicaOutOfSync(r model.Replica, p *model.Partition) {
 		} else if slices.Contains(p.Assignment.Adding, r.Broker) {
 			x.Subject = "it is new and has not caught up with its leader"
 		} else if other, ok := e.copies(r.Broker, l.Leader); ok {
-			x.Subject = fmt.Sprintf("it does not copy from its leader, although broker %d copies %s from the same leader", r.Broker, other)
+			x.Subject = fmt.Sprintf("it is not replicating from its leader, "+
+				"although broker %d is replicating %s from the same leader", r.Broker, other)
 			x.Evidence = append(x.Evidence, e.stateEvidence(other))
 		}
 	}
@@ -143,7 +144,7 @@ func (e *explainer) observerEvidence(topic string) model.Evidence {
 	if e.topicSettings(topic)[state.PlacementSetting] == "" {
 		return e.at(model.TopicPath(topic), "it lists observers", "")
 	}
-	return e.at(model.TopicConfigPath(topic), state.PlacementSetting+" asks for observers", "")
+	return e.at(model.TopicConfigPath(topic), state.PlacementSetting+" specifies observers", "")
 }
 
 // copies finds a partition of this leader for which the broker is in sync.

@@ -28,7 +28,7 @@ func (e *explainer) topic(name string) opening {
 	if !known && !marker.Exists && !queued {
 		if why := cmp.Or(exists.Err, marker.Err); why != "" {
 			e.State = notKnown
-			return undecided("It is not known whether %s exists: %s", name, why)
+			return undecided("Cannot tell whether %s exists: %s", name, why)
 		}
 		if model.IsInternalTopic(name) {
 			return e.absentInternal(name)
@@ -44,7 +44,7 @@ func (e *explainer) topic(name string) opening {
 	switch {
 	case !marker.Exists && !queued && marker.Err != "":
 		e.State = notKnown
-		return undecided("It is not known whether %s is to be deleted: %s", name, marker.Err)
+		return undecided("Cannot tell whether %s is marked for deletion: %s", name, marker.Err)
 	case !marker.Exists && !queued:
 		return e.notDeleting(name)
 	case !known && !queued:
@@ -103,9 +103,9 @@ func (e *explainer) staleMarker(name string) opening {
 }
 
 func (e *explainer) staleMarkerCause(name string) model.Cause {
-	return model.Cause{What: string(StaleDeleteMarker), Subject: "the request to delete it was left behind", Holds: true,
+	return model.Cause{What: string(StaleDeleteMarker), Subject: "its deletion request was left behind", Holds: true,
 		Evidence: []model.Evidence{e.markerEvidence(name), e.at(model.TopicPath(name), "", "there is no such topic")},
-		Resumes:  e.hints(wait("wait until another topic is deleted; the controller then drops this request too"))}
+		Resumes:  e.hints(wait("wait until another topic is deleted; the controller will then drop this request too"))}
 }
 
 // deletion explains a topic that is to be deleted.
@@ -126,14 +126,14 @@ func (e *explainer) deletion(name string) opening {
 		} else {
 			e.Causes = append(e.Causes, e.halfDeleted(name)...)
 			e.Causes = append(e.Causes, e.dirNotices(name)...)
-			unknown := "how far the deletion is, and whether a broker failed to delete a replica: only the controller knows"
+			unknown := "how far the deletion has progressed, and whether a broker failed to delete a replica (only the controller knows)"
 			if e.facts.Blockers[name].isQueued {
-				unknown = "whether the brokers really deleted their replicas: the controller's memory is only inferred"
+				unknown = "whether the brokers really deleted their replicas (the controller's state is only inferred)"
 			}
 			e.NotKnown = append(e.NotKnown, unknown)
-			e.unlessAsked("which replicas are still on a disk, and whether one is on a failed log directory")
+			e.unlessAsked("which replicas are still on disk, and whether any is in a failed log directory")
 			if t := e.view.Topic(name); t != nil && t.Reassigning > 0 && !e.facts.Blockers[name].isQueued && e.facts.Blockers[name].begunIn == 0 {
-				e.NotKnown = append(e.NotKnown, "whether the controller waits for the reassignment: it does only if it became the controller after the deletion was requested")
+				e.NotKnown = append(e.NotKnown, "whether the controller is waiting for the reassignment (it waits only if it was elected after the deletion was requested)")
 			}
 		}
 		e.addCauses(DeleteMarkerNotRemovable)
@@ -154,7 +154,7 @@ func (e *explainer) slowDeleters(name string) (causes []model.Cause) {
 		switch {
 		case e.answer(id).HasFailedDir():
 			x = model.Cause{What: OfflineLogDir, BlockedBy: []string{logDirRoot(id)}, Evidence: []model.Evidence{e.logDirEvidence(id)},
-				Subject: fmt.Sprintf("a log directory of broker %d has failed, which blocks the deletion if it holds a replica", id)}
+				Subject: fmt.Sprintf("a log directory on broker %d has failed, which will block the deletion if it holds a replica", id)}
 		case !outOfAction:
 			x = model.Cause{What: WaitsForBroker, Subject: e.mayLead(id).Why, Evidence: []model.Evidence{e.brokerEvidence(id)},
 				Resumes: e.hints(seeBroker(id))}
@@ -181,11 +181,11 @@ func (e *explainer) deletionOpening(name string) opening {
 	case len(e.znodes.DeletionWaitsFor(name)) > 0:
 		return unwell("Deletion of %s may be stuck: %s", name, e.Causes[0].Subject)
 	case e.State == deletionRunning:
-		return well("Deletion of %s is running: some brokers have not answered yet", name).then(besides)
+		return well("Deletion of %s is running: some brokers have not responded yet", name).then(besides)
 	case e.view.TopicsWithDeletionStarted.Has(name):
-		return well("Deletion of %s has begun, and nothing blocks it", name).then(besides)
+		return well("Deletion of %s has started, and nothing is blocking it", name).then(besides)
 	case e.knows(state.ControllerMemory):
-		return well("Deletion of %s is queued, and nothing blocks it", name).then(besides)
+		return well("Deletion of %s is queued, and nothing is blocking it", name).then(besides)
 	}
 	task := e.deletionTask(name)
 	switch status := task.Status; {
@@ -196,9 +196,10 @@ func (e *explainer) deletionOpening(name string) opening {
 	case status == state.InProgress:
 		return well("Deletion of %s is in progress", name).then(besides)
 	case status == state.AgeUnknown:
-		return well("Deletion of %s is requested, and nothing in ZooKeeper blocks it", name)
+		return well("Deletion of %s has been requested, and nothing in ZooKeeper is blocking it", name)
 	}
-	return well("Deletion of %s is requested, and nothing in ZooKeeper blocks it. If it takes more than a few seconds, see kstate why controller", name).then(besides)
+	return well("Deletion of %s has been requested, and nothing in ZooKeeper is blocking it. If it takes more than a few seconds, see "+
+		"kstate why controller", name).then(besides)
 }
 
 func (e *explainer) deletionState(name string) string {
@@ -235,11 +236,11 @@ func (e *explainer) absentReplicas(name, outage string, id int32) model.Cause {
 	}
 	x := e.explainOutage(outage, id)
 	x.What = string(model.OfflineReplicas)
-	x.Subject += " and still has " + model.Plural(len(list), "replica")
-	x.Evidence = append(x.Evidence, e.atTopic(name, fmt.Sprintf("broker %d has a replica of %s %s", id, partitionsWord(list), model.FirstOf(list, numbersShown, ",")), ""))
+	x.Subject += " and still hosts " + model.Plural(len(list), "replica")
+	x.Evidence = append(x.Evidence, e.atTopic(name, fmt.Sprintf("broker %d hosts a replica of %s %s", id, partitionsWord(list), model.FirstOf(list, numbersShown, ",")), ""))
 	x.Evidence = append(x.Evidence, e.replicaStates(name, id, list)...)
 	if outage == BrokerNotRegistered && !model.IsInternalTopic(name) { // its deletion is nobody's goal
-		x.Resumes = e.hints(e.cancelDeletion(name).adding(", to keep what is left of it").asRetreat())
+		x.Resumes = e.hints(e.cancelDeletion(name).adding(" to keep what is left of it").asRetreat())
 	}
 	return x
 }
@@ -276,7 +277,7 @@ func (e *explainer) ignoredMoves(name string, blockers []blocker) (out []model.C
 			x := e.moveCause(model.TP(name, n))
 			x.Holds = false
 			x.BlockedBy = nil
-			x.Evidence = append(x.Evidence, remembers("the deletion does not wait for the reassignment"))
+			x.Evidence = append(x.Evidence, remembers("the deletion is not waiting for the reassignment"))
 			out = append(out, x)
 		}
 	}
@@ -295,7 +296,8 @@ func (e *explainer) halfDeleted(name string) []model.Cause {
 	if len(gone) == 0 {
 		return nil
 	}
-	return []model.Cause{{What: state.NoStateZnode, Subject: "half deleted, or never created: " + partitionsWord(gone) + " " + model.FirstOf(gone, numbersShown, ","),
+	return []model.Cause{{What: state.NoStateZnode, Subject: "the state znode was already deleted " +
+		"or never created for " + partitionsWord(gone) + " " + model.FirstOf(gone, numbersShown, ","),
 		Evidence: []model.Evidence{e.stateEvidence(model.TP(name, gone[0]))}}}
 }
 
@@ -311,8 +313,9 @@ func (e *explainer) dirNotices(name string) []model.Cause {
 	var out []model.Cause
 	for _, n := range e.dirFailures() {
 		if hosts[n.broker] {
-			out = append(out, model.Cause{What: string(LogDirFailureNotified), Subject: fmt.Sprintf("broker %d reported a failed log directory, perhaps with a replica of the topic", n.broker),
-				Evidence: []model.Evidence{e.at(n.path, fmt.Sprintf("an unread notification of broker %d", n.broker), "")}})
+			out = append(out, model.Cause{What: string(LogDirFailureNotified), Subject: fmt.Sprintf("broker %d reported a failed log "+
+				"directory, which may hold one of the topic's replicas", n.broker),
+				Evidence: []model.Evidence{e.at(n.path, fmt.Sprintf("an unread notification from broker %d", n.broker), "")}})
 		}
 	}
 	return out

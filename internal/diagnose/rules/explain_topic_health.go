@@ -33,7 +33,7 @@ func (e *explainer) notDeleting(name string) opening {
 	o.afterword = afterword
 	e.Causes = append(e.Causes, e.droppedRequests(name)...)
 	if e.view.TopicsIneligibleForDeletion.Has(name) {
-		e.Causes = append(e.Causes, model.Cause{What: TopicMarkedIneligible, Subject: "it cannot be deleted at once: the controller still remembers that an earlier topic of this name could not be deleted",
+		e.Causes = append(e.Causes, model.Cause{What: TopicMarkedIneligible, Subject: "it cannot be deleted right away: the controller still remembers failing to delete an earlier topic with this name",
 			Evidence: []model.Evidence{remembers("%s is in topicsIneligibleForDeletion", name)}, Resumes: e.hints(moveController())})
 	}
 	return o
@@ -57,12 +57,12 @@ func (e *explainer) leadersOf(name string) opening {
 		e.Causes = append(e.Causes, causes...)
 		return unwell("%s", causes[0].Subject)
 	case len(unseen) > 0:
-		return undecided("It is not known whether %s has a leader for %d of %s: %s", name, len(unseen), model.Plural(t.PartitionCount(), "partition"),
+		return undecided("Cannot tell whether %s has a leader for %d of %s: %s", name, len(unseen), model.Plural(t.PartitionCount(), "partition"),
 			e.whyUnseen(model.TP(name, unseen[0]), t.Partition(unseen[0])))
 	case t == nil || t.PartitionCount() == 0:
 		return well("%s is not being deleted", name)
 	}
-	o := well("%s has a leader for each partition", name)
+	o := well("%s has a leader for every partition", name)
 	o.flawless = name + " is healthy"
 	return o
 }
@@ -98,8 +98,8 @@ func (e *explainer) knownByState() bool { return e.pasted() || e.view.KRaft }
 
 func (e *explainer) refusalTrouble() trouble {
 	return trouble{
-		kind: UnderMinISR, one: "%s refuses producers with acks=all: it %s", several: "%s refuse producers with acks=all: each %s",
-		rest: "%s refuse producers with acks=all", reason: e.tooFewInSync, explain: e.explainUnderMinISR,
+		kind: UnderMinISR, one: "%s is rejecting acks=all writes: it %s", several: "%s are rejecting acks=all writes: each %s",
+		rest: "%s are rejecting acks=all writes", reason: e.tooFewInSync, explain: e.explainUnderMinISR,
 	}
 }
 
@@ -109,7 +109,7 @@ func (e *explainer) replicationTrouble() trouble {
 		reason: func(tp model.TopicPartition, p *model.Partition) string {
 			reasons, _ := e.reasonsBehind(tp, p)
 			if e.mayBeMoving(tp, p) {
-				return becauseOf(reasons) + ". With more replicas than usual, that may be a reassignment"
+				return becauseOf(reasons) + ". It has more replicas than usual, so this may be a reassignment"
 			}
 			return becauseOf(reasons)
 		},
@@ -227,9 +227,9 @@ func someOf(t *model.Topic, numbers []int32) string {
 	case 1:
 		return model.TP(t.Name, numbers[0]).String()
 	case t.PartitionCount():
-		return fmt.Sprintf("%d of %[1]d partitions of %s", len(numbers), t.Name)
+		return fmt.Sprintf("%d of %[1]d partitions in %s", len(numbers), t.Name)
 	}
-	return fmt.Sprintf("%d of %d partitions of %s (%s)", len(numbers), t.PartitionCount(), t.Name, model.FirstOf(numbers, numbersShown, ","))
+	return fmt.Sprintf("%d of %d partitions in %s (%s)", len(numbers), t.PartitionCount(), t.Name, model.FirstOf(numbers, numbersShown, ","))
 }
 
 // youngTopic is the age up to which a topic's creation may be news to whoever asks about it.
@@ -259,11 +259,11 @@ func (e *explainer) noteCreation(name string) (afterword string) {
 func (e *explainer) whoRecreates() string {
 	switch on, known := e.given().Switch(config.AutoCreateTopics); {
 	case !known:
-		return "it has come back: with " + config.AutoCreateTopics + ", any client that uses it creates it, so stop those first"
+		return "it was recreated. With " + config.AutoCreateTopics + ", any client that uses the topic recreates it, so stop its clients first"
 	case on:
-		return "a client has probably created it again (" + config.AutoCreateTopics + " is true): stop its clients first"
+		return "a client probably recreated it (" + config.AutoCreateTopics + " is true), so stop its clients first"
 	}
-	return "a program has created it again (" + config.AutoCreateTopics + " is false): stop that first"
+	return "some program recreated it (" + config.AutoCreateTopics + " is false), so stop that program first"
 }
 
 // coordinatorCause says who suffers if a partition is offline. It is nil unless the topic is one of Kafka's own.
@@ -273,7 +273,7 @@ func (e *explainer) coordinatorCause(tp model.TopicPartition) []model.Cause {
 		return nil
 	}
 	return []model.Cause{{What: string(CoordinatorUnavailable), Evidence: []model.Evidence{e.stateEvidence(tp)},
-		Subject: fmt.Sprintf("the %ss whose ids fall on this partition have no coordinator and %s", own.client, own.stalled)}}
+		Subject: fmt.Sprintf("the %ss that map to this partition have no coordinator and %s", own.client, own.stalled)}}
 }
 
 // absentInternal explains one of Kafka's own topics that does not exist.
@@ -284,8 +284,8 @@ func (e *explainer) absentInternal(name string) opening {
 	words := fmt.Sprintf("There is no topic %s. Kafka creates it for the first %s", name, own.client)
 	e.topicFact(name)
 	if need, known := e.internalFactor(name); !known && up < need {
-		e.NotKnown = append(e.NotKnown, own.factor+": give --properties, or --override "+own.factor+"=N")
-		return undecided("%s, but not if %s is above %d, the number of brokers that are up. Its default is %d; then no %s can start", words, own.factor, up, need, own.client)
+		e.NotKnown = append(e.NotKnown, own.factor+": pass --properties or --override "+own.factor+"=N")
+		return undecided("%s, unless %s is greater than the number of live brokers (%d). With the default of %d, no %s can start", words, own.factor, up, need, own.client)
 	}
 	return well("%s", words)
 }

@@ -101,10 +101,10 @@ func (c *knownCluster) hasTopicID(topic string) bool { return c.view.Topic(topic
 
 // oldLogCause is for a broker that has a log of one of its partitions, and does not serve it.
 func (c *knownCluster) oldLogCause(id int32, tp model.TopicPartition, log state.Log) model.Cause {
-	x := model.Cause{What: string(StrayReplica), Subject: "its log may be that of an earlier topic with this name",
-		Evidence: []model.Evidence{says(id, "it does not serve its log: %s", c.describeLog(id, log))}}
+	x := model.Cause{What: string(StrayReplica), Subject: "its log may belong to an earlier topic with this name",
+		Evidence: []model.Evidence{says(id, "it is not serving its log: %s", c.describeLog(id, log))}}
 	if c.hasTopicID(tp.Topic) {
-		x.Subject = "its log is of an earlier topic with this name, or the topic id in ZooKeeper has changed"
+		x.Subject = "its log belongs to an earlier topic with this name, or the topic id in ZooKeeper has changed"
 	}
 	x.Subject += ", or the controller has not told the broker about this replica"
 	return x
@@ -144,7 +144,7 @@ func (c *knownCluster) logDirEvidence(id int32) model.Evidence {
 	if i := slices.IndexFunc(b.Dirs, func(d state.LogDir) bool { return d.Failed }); i >= 0 {
 		return says(id, "its log directory %s has failed", b.Dirs[i].Path)
 	}
-	return says(c.anyAnswering(), "broker %d is up, and has offline replicas", id)
+	return says(c.anyAnswering(), "broker %d is up but has offline replicas", id)
 }
 
 // dirOf is the directory of a log; empty if that is not known.
@@ -216,12 +216,12 @@ func (c *knownCluster) whyRefused(id int32, refusal *state.Refusal) (reason refu
 	log, found := c.answers().Log(id, tp)
 	switch {
 	case c.znodes.IsStale(id):
-		reason, x.Subject = electionNotHeard, "it has not heard of its election"
+		reason, x.Subject = electionNotHeard, "it has not been notified of its election"
 	case c.znodes.IsDisputed(tp) && !c.isCredible(c.disputeOf(tp)):
 		reason, x.Subject = outdatedISR, "the controller has an outdated ISR"
 	case c.awaitsRole(id, tp):
 		reason = stillStarting
-		x.Subject = "it has only just registered, and may still be starting"
+		x.Subject = "it has only just registered and may still be starting"
 	case found && log.Unserved:
 		old := c.oldLogCause(id, tp, log)
 		reason, x.Subject = oldLog, old.Subject
@@ -230,7 +230,8 @@ func (c *knownCluster) whyRefused(id int32, refusal *state.Refusal) (reason refu
 		reason, x.Subject = failedLogDir, "its log directory has failed"
 	case refusal.Code == model.ErrFencedLeaderEpoch:
 		reason = higherLeaderEpoch
-		x.Subject = "it is at a higher leader epoch than the state znode, and ignores the controller (the znode was recreated, or restored from a backup)"
+		x.Subject = "it is ignoring the controller because its leader epoch is higher than the state znode's (the znode was recreated or " +
+			"restored from a backup)"
 	default:
 		reason, x.Subject = requestNotApplied, "it has not applied the controller's request"
 	}
@@ -308,6 +309,6 @@ func (c *knownCluster) logsMayRemain(topic string) string {
 	if !slices.ContainsFunc(slices.Concat(c.view.Live(), c.downBrokers()), mayHaveLogs) {
 		return ""
 	}
-	return "if the topic's znodes were removed by hand, its logs remain on the brokers: " +
-		"find them with kstate audit --ask-brokers, and remove them before the name is used again, or the old records return"
+	return "if the topic's znodes were removed by hand, its logs are still on the brokers. Find them with kstate audit " +
+		"--ask-brokers and remove them before reusing the name, or the old records will reappear"
 }

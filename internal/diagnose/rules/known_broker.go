@@ -105,7 +105,8 @@ func (c *knownCluster) datedRegistration(id int32, b *model.Broker, since string
 func (c *knownCluster) runsElsewhere(id int32) string {
 	for _, x := range c.answers().Symptoms.Foreigners {
 		if x.Broker == id && !c.view.IsLiveOrShuttingDown(id) {
-			return fmt.Sprintf("broker %d runs at %s, but in another cluster (%s): its zookeeper.connect has other servers or another chroot",
+			return fmt.Sprintf("broker %d is running at %s but has joined another cluster (%s): its zookeeper.connect points to "+
+				"different servers or a different chroot",
 				id, x.Address, x.ClusterID)
 		}
 	}

@@ -24,9 +24,9 @@ func addressOf(e model.Endpoint) string { return net.JoinHostPort(e.Host, strcon
 
 func (a localAddress) String() string {
 	if a.interBroker {
-		return fmt.Sprintf("broker %d advertises %s, where no other machine can reach it", a.broker, addressOf(a.Endpoint))
+		return fmt.Sprintf("broker %d advertises %s, which no other machine can reach", a.broker, addressOf(a.Endpoint))
 	}
-	return fmt.Sprintf("broker %d advertises %s for listener %s, where clients on other machines cannot reach it", a.broker, addressOf(a.Endpoint), model.Printable(a.Listener))
+	return fmt.Sprintf("broker %d advertises %s for listener %s, which clients on other machines cannot reach", a.broker, addressOf(a.Endpoint), model.Printable(a.Listener))
 }
 
 func (c *knownCluster) findLocalAddresses() map[int32]localAddress {
@@ -263,6 +263,6 @@ func (c *knownCluster) tooOldToCopy(p *model.Partition, follower int32) (old int
 
 func (c *knownCluster) protocolText(old int32) string {
 	newer, b := c.tooNewFor(old), c.answer(old)
-	return fmt.Sprintf("the release of broker %d (%s) is too old for %s=%s of %s", old, model.Release{Oldest: b.Oldest, Newest: b.Newest},
+	return fmt.Sprintf("broker %d's release (%s) is too old for %s=%s on %s", old, model.Release{Oldest: b.Oldest, Newest: b.Newest},
 		config.Protocol, c.answer(newer[0]).Settings[config.Protocol], brokers(newer))
 }

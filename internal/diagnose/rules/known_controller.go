@@ -55,10 +55,10 @@ func (c *knownCluster) successor(own model.ControllerStatus) (id int32, ok bool)
 
 // missedWithout says what a controller does not notice if it has lost its watch on a znode.
 var missedWithout = map[string]string{
-	model.DeleteTopicsPath:            "requests to delete topics",
+	model.DeleteTopicsPath:            "topic deletion requests",
 	model.TopicsPath:                  "new topics",
-	model.BrokerIDsPath:               "brokers that start or stop",
-	model.IsrChangeNotificationPath:   "changes of in-sync replicas",
+	model.BrokerIDsPath:               "brokers starting or stopping",
+	model.IsrChangeNotificationPath:   "ISR changes",
 	model.LogDirEventNotificationPath: "failed log directories",
 }
 
@@ -70,7 +70,7 @@ func (c *knownCluster) brokerEvidence(id int32) model.Evidence {
 // down says why the controller cannot reach a broker that is not live.
 func (c *knownCluster) down(id int32) string {
 	if c.illegible(id) {
-		return fmt.Sprintf("broker %d has a registration that cannot be read", id)
+		return fmt.Sprintf("broker %d's registration cannot be read", id)
 	}
 	return fmt.Sprintf("broker %d is %s", id, c.absence(id))
 }
@@ -83,7 +83,7 @@ func (c *knownCluster) illegible(id int32) bool {
 }
 
 func correctRegistration(id int32) Plan {
-	return startByHand([]int32{id}, "restart broker %d with listeners that each have a security protocol (listener.security.protocol.map); no newer controller can start before that", id)
+	return startByHand([]int32{id}, "restart broker %d with a security protocol for every listener (listener.security.protocol.map); until then, no newer controller can start", id)
 }
 
 // holder says in words who the controller is.
@@ -94,7 +94,7 @@ func holder(st model.ControllerStatus) string {
 	case st.Status == model.ControllerKRaft:
 		return fmt.Sprintf("%d is a KRaft controller", st.ID)
 	case st.Status == model.ControllerPersistent:
-		return fmt.Sprintf("broker %d is named, but the znode belongs to no session and stays forever", st.ID)
+		return fmt.Sprintf("it names broker %d, but the znode is not tied to a session and will never expire", st.ID)
 	case st.Status == model.ControllerUnknown:
 		return "no controller is named"
 	case st.ID < 0:
@@ -173,24 +173,24 @@ func (c *knownCluster) migrationState() (stage migrationStage, text string) {
 	m, err := model.DecodeMigration(z.Path, z.Data)
 	switch {
 	case !ok:
-		return otherStage, "/migration exists, but kstate cannot read how far the migration to KRaft is"
+		return otherStage, "/migration exists, but kstate cannot read how far the KRaft migration has progressed"
 	case len(z.Data) == 0:
-		return emptyMigrationZnode, "/migration exists, but has no data: no migration has begun, and none can while it is there"
+		return emptyMigrationZnode, "/migration exists but has no data: no migration has begun, and none can begin until it is removed"
 	case err != nil:
 	case c.dualWrite():
 		return otherStage, "/migration exists, because a migration to KRaft is under way"
 	case c.leftBehind():
 		return otherStage, "/migration exists, although no KRaft controller owns the cluster"
 	case m.KRaftControllerID < 0 && m.KRaftControllerEpoch < 0 && m.KRaftMetadataOffset < 0:
-		return awaitingBrokers, "/migration exists, but has only -1: KRaft controllers are running, but none has taken over. They wait until every broker has registered with them"
+		return awaitingBrokers, "/migration exists but contains only -1: KRaft controllers are running, but none will take over until every broker has registered with them"
 	}
 	return otherStage, "/migration exists: a migration to KRaft has begun"
 }
 
 func (c *knownCluster) blockerText(t *state.ZnodeError) string {
-	at := "broker can become the controller: each fails at " + cmp.Or(t.Path, "this: "+t.Err)
+	at := "broker can become the controller: startup fails on " + cmp.Or(t.Path, "this: "+t.Err)
 	if c.status().Status != model.ControllerActive {
 		return "no " + at
 	}
-	return "no other " + at + ". If the current controller works, don't restart it until you have fixed that"
+	return "no other " + at + ". If the current controller is working, don't restart it until you have fixed this"
 }

@@ -71,7 +71,7 @@ func (c *knownCluster) blameHalfDeletion(x *model.Cause, tp model.TopicPartition
 	case verdict == state.Yes:
 		x.Subject = "the live brokers no longer have its records, probably because the topic was being deleted and the request was removed by hand"
 	case listed:
-		x.Subject += ". Its log may be gone, if the topic was being deleted and the request was removed by hand"
+		x.Subject += ". Its log may be gone if the topic was being deleted and the request was removed by hand"
 	}
 }
 

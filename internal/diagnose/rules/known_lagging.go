@@ -79,9 +79,9 @@ func (l limit) String() string {
 	if l.side == leaderSide {
 		verb = "sends"
 	}
-	text := fmt.Sprintf("broker %d %s at most %d bytes a second (%s)", l.broker, verb, l.rate, l.key())
+	text := fmt.Sprintf("broker %d %s at most %d bytes per second (%s)", l.broker, verb, l.rate, l.key())
 	if l.doubtful {
-		text += ", if it honours a rate for all brokers, as Kafka does from 3.9 on"
+		text += " if it honours a cluster-wide rate, as Kafka 3.9 and later do"
 	}
 	return text
 }
@@ -289,19 +289,20 @@ func (c *knownCluster) describeBlockage(b *blockage) (headline, details string) 
 	followers, partitions := brokers(b.followers), NamePartitions(b.partitions)
 	switch {
 	case b.copies:
-		return fmt.Sprintf("%s fetches too slowly from %s", followers, brokers(b.leaders())), "it falls further behind with " + partitions
+		return fmt.Sprintf("%s is fetching too slowly from %s", followers, brokers(b.leaders())), "it is falling further behind on " + partitions
 	case b.kind == FollowerNotFetching:
-		return fmt.Sprintf("%s does not fetch from %s, or too slowly", followers, brokers(b.leaders())), "it makes no progress with " + partitions
+		return fmt.Sprintf("%s is fetching from %s too "+
+			"slowly or not at all", followers, brokers(b.leaders())), "it is making no progress on " + partitions
 	case b.kind == LogNotReplicating:
-		return fmt.Sprintf("%s does not copy %s, or too slowly", followers, partitions),
-			fmt.Sprintf("it fetches other partitions from broker %d", b.leader)
+		return fmt.Sprintf("%s is replicating %s too slowly or not at all", followers, partitions),
+			fmt.Sprintf("it is fetching other partitions from broker %d", b.leader)
 	}
-	details = fmt.Sprintf("%s %s caught up with %s", followers, byNumber(b.followers, "has", "have"), partitions)
+	details = fmt.Sprintf("%s %s caught up on %s", followers, byNumber(b.followers, "has", "have"), partitions)
 	if b.leader != c.status().ID {
 		details += ", so the leader may be cut off from " + c.isrWriter()
 	}
-	details += "; without writes, a follower that does not fetch looks the same"
-	return fmt.Sprintf("broker %d does not add %s to the ISR", b.leader, followers), details
+	details += "; with no writes, a follower that isn't fetching would look the same"
+	return fmt.Sprintf("broker %d is not adding %s to the ISR", b.leader, followers), details
 }
 
 // isrWriter is where a leader sends a new ISR. Kafka: AlterPartitionManager.

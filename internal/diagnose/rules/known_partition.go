@@ -34,7 +34,7 @@ func (c *knownCluster) rootWord(tp model.TopicPartition) string {
 func (c *knownCluster) whyNotOnline(tp model.TopicPartition, p *model.Partition, word string) string {
 	switch word { // these can hit all partitions at once, and their evidence is dear
 	case "":
-		return "the controller has not decided its state"
+		return "the controller has not determined its state"
 	case state.NoStateZnode:
 		return c.whyNotCreated(tp)
 	case state.NoLiveIsrMember:
@@ -50,7 +50,7 @@ func (c *knownCluster) stateEvidence(tp model.TopicPartition) model.Evidence {
 	path := model.TopicPartitionStatePath(tp)
 	p := c.view.Partition(tp)
 	if p == nil || p.Leadership == nil {
-		says := "the state of the partition"
+		says := "the partition's state"
 		if p != nil && p.Unreadable != "" {
 			says = c.unreadable(path, p.Unreadable)
 		}
@@ -73,7 +73,7 @@ func (c *knownCluster) stateEvidence(tp model.TopicPartition) model.Evidence {
 
 func (c *knownCluster) assignmentEvidence(tp model.TopicPartition, p *model.Partition) model.Evidence {
 	a := p.Assignment
-	says := fmt.Sprintf("partition %d has the replicas %s", tp.Partition, model.IDsOrNone(a.Replicas))
+	says := fmt.Sprintf("partition %d has replicas %s", tp.Partition, model.IDsOrNone(a.Replicas))
 	if a.IsBeingReassigned() {
 		says += fmt.Sprintf(", adding %s, removing %s", model.IDsOrNone(a.Adding), model.IDsOrNone(a.Removing))
 	}
@@ -83,7 +83,7 @@ func (c *knownCluster) assignmentEvidence(tp model.TopicPartition, p *model.Part
 // epochEvidence is the controller epoch in its znode. The one in memory differs if
 // another broker has become the controller since.
 func (c *knownCluster) epochEvidence() model.Evidence {
-	ev := c.at(model.ControllerEpochPath, fmt.Sprintf("controller epoch %d", c.view.Epoch), "it counts as 0")
+	ev := c.at(model.ControllerEpochPath, fmt.Sprintf("controller epoch %d", c.view.Epoch), "treated as 0")
 	z, ok := c.data(model.ControllerEpochPath)
 	if !c.knows(state.ControllerMemory) || !ok {
 		return ev
@@ -186,15 +186,16 @@ func (c *knownCluster) whyNotCreated(tp model.TopicPartition) string {
 	case c.znodes.IsAdded(tp):
 		return "it was added to its topic, and the controller has not created its state znode yet"
 	case c.leftover(tp) == state.LostState && c.znodes.ReplacesRemovedTopic(tp.Topic):
-		return "its topic was removed by hand and created again, and the controller probably still remembers the old one"
+		return "its topic was removed by hand and recreated, and the controller probably still remembers the old one"
 	case c.leftover(tp) == state.LostState && c.mayBeNew(tp):
-		return missing + ", nor does any other of its topic: the controller may never have written them, or they were removed by hand"
+		return missing + ", and neither do the topic's others. Either the controller never wrote them or they were removed by hand"
 	case c.leftover(tp) == state.LostState:
-		return missing + "; if it was removed by hand, the brokers remember its leader epoch, and would ignore a new controller that begins at 0 again"
+		return missing + "; if it was removed by hand, the brokers still remember its leader epoch and would ignore a new controller " +
+			"that starts again from 0"
 	case c.leftover(tp) == state.EarlierTopic:
-		return missing + ", probably because the controller remembers an earlier topic of this name that was removed by hand; " + earlierTopicHarm
+		return missing + ", probably because the controller remembers an earlier topic with this name that was removed by hand; " + earlierTopicHarm
 	case c.missedState(tp):
-		return "the controller does not know its state znode, and fails to create it"
+		return "the controller doesn't know about its state znode and keeps failing to create it"
 	}
 	return missing
 }
@@ -230,30 +231,32 @@ func (c *knownCluster) returning(p *model.Partition) []int32 {
 }
 
 func (c *knownCluster) newerEpoch(x *model.Cause, p *model.Partition) {
-	x.Subject = fmt.Sprintf("its state is from controller epoch %d, and a controller of epoch %d cannot change it", p.Leadership.ControllerEpoch, c.view.Epoch)
+	x.Subject = fmt.Sprintf("its state was written in controller epoch %d, "+
+		"so a controller in epoch %d cannot change it", p.Leadership.ControllerEpoch, c.view.Epoch)
 	x.Evidence = append(x.Evidence, c.epochEvidence())
 }
 
 func (c *knownCluster) electable(x *model.Cause, tp model.TopicPartition) {
-	x.Subject = "a leader could be elected, but the controller has not done it"
+	x.Subject = "a leader could be elected, but the controller has not elected one"
 	x.Evidence = append(x.Evidence, c.controllerEvidence())
 	if v := c.elected(tp, model.OfflineStrategy); v != nil {
 		x.Subject = fmt.Sprintf("broker %d could lead it, but the controller has not elected it", v.Leader)
 	}
 	path := model.TopicPartitionStatePath(tp)
 	if writers := c.znodes.Writers(path); writers != nil {
-		x.Subject = fmt.Sprintf("the controller has no permission to write its state: only %s has", strings.Join(writers, ", "))
-		x.Evidence = append(x.Evidence, c.at(path, "its access control list lets only "+strings.Join(writers, ", ")+" write", ""))
+		x.Subject = fmt.Sprintf("the controller has no permission to write its state; only %s does", strings.Join(writers, ", "))
+		x.Evidence = append(x.Evidence, c.at(path, "its ACL lets only "+strings.Join(writers, ", ")+" write", ""))
 		return
 	}
 	if writers := model.Printable(strings.Join(c.doubtfulWriters(tp), ", ")); writers != "" {
 		x.Subject = "only " + writers + " may write its state; unless the brokers authenticate as that identity, the controller cannot elect a leader"
-		x.Evidence = append(x.Evidence, c.at(path, "its access control list lets only "+writers+" write", ""))
+		x.Evidence = append(x.Evidence, c.at(path, "its ACL lets only "+writers+" write", ""))
 		return
 	}
 	if other, err := c.failing(); err != nil {
 		config := model.TopicConfigPath(other.Topic)
-		x.Subject = fmt.Sprintf("the controller elects all offline partitions together, and that fails because of a setting of %s", other.Topic)
+		x.Subject = fmt.Sprintf("the controller elects leaders for all offline partitions in one batch, which fails because of a setting "+
+			"on %s", other.Topic)
 		x.Evidence = append(x.Evidence, c.at(config, err.Error(), ""), c.stateEvidence(other))
 	}
 }

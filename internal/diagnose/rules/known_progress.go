@@ -150,13 +150,13 @@ func (c *knownCluster) tasks(status ...state.TaskStatus) []state.Task {
 
 func (c *knownCluster) whyOverdue(task state.Task) string {
 	if !task.AwaitsBrokers {
-		return "the controller does other work, so it is either far behind or has missed this"
+		return "the controller is doing other work, so it is either far behind or has missed this"
 	}
 	suspects := ""
 	seen := c.replication()
 	inNoISR := slices.DeleteFunc(c.hosts(task.Topic), func(id int32) bool { return seen.synced[id] || seen.behind[id] == 0 })
 	if len(inNoISR) > 0 {
-		suspects = fmt.Sprintf(" (%s %s in sync with no other)", brokers(inNoISR), is(len(inNoISR)))
+		suspects = fmt.Sprintf(" (%s %s not in sync with any other broker)", brokers(inNoISR), is(len(inNoISR)))
 	}
-	return "it has begun, and waits either for a broker that does not delete its replicas" + suspects + ", or for the controller"
+	return "it has started and is waiting either for a broker to delete its replicas" + suspects + " or for the controller"
 }

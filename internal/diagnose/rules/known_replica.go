@@ -57,7 +57,7 @@ func (c *knownCluster) offline(outage string, id int32) model.Cause {
 		x.Evidence = append(x.Evidence, c.logDirEvidence(id))
 	case BrokerShuttingDown:
 		x.Subject = fmt.Sprintf("broker %d is shutting down", id)
-		x.Evidence = append(x.Evidence, remembers("broker %d asked for a controlled shutdown", id))
+		x.Evidence = append(x.Evidence, remembers("broker %d requested a controlled shutdown", id))
 	}
 	return x
 }

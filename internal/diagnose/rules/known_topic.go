@@ -92,18 +92,18 @@ func (c *knownCluster) markerAccess() (text string, sure bool) {
 	m := c.znodes.MarkerAccess()
 	switch {
 	case m.NoCreate && m.NoDelete:
-		text = "they cannot request or finish the deletion of a topic"
+		text = "they cannot request or finish a topic deletion"
 	case m.NoCreate:
-		text = "they cannot request the deletion of a topic"
+		text = "they cannot request a topic deletion"
 	case m.NoDelete:
-		text = "the controller cannot finish the deletion of a topic"
+		text = "the controller cannot finish a topic deletion"
 	default:
 		return "", false
 	}
 	if m.Sure {
-		return "the brokers have no permission to write " + model.DeleteTopicsPath + ", so " + text, true
+		return "the brokers have no permission to write to " + model.DeleteTopicsPath + ", so " + text, true
 	}
-	return "only " + model.Printable(strings.Join(m.Owners, ", ")) + " may write " + model.DeleteTopicsPath + "; unless the brokers authenticate as that identity, " + text, false
+	return "only " + model.Printable(strings.Join(m.Owners, ", ")) + " may write to " + model.DeleteTopicsPath + "; unless the brokers authenticate as that identity, " + text, false
 }
 
 // internalTopic is what one of Kafka's own topics means to its clients. The hash of a client's id chooses a
@@ -120,14 +120,14 @@ type internalTopic struct {
 var internalTopics = map[string]internalTopic{
 	model.GroupMetadataTopic: {
 		client: "consumer group", factor: config.OffsetsFactor,
-		stalled: "stall, whatever topic they read",
-		deleted: "every consumer group loses its committed offsets",
-		damaged: "consumer groups lose committed offsets",
+		stalled: "will stall, whichever topics they read",
+		deleted: "every consumer group will lose its committed offsets",
+		damaged: "consumer groups will lose committed offsets",
 	},
 	model.TransactionStateTopic: {
 		client: "transactional producer", factor: config.TransactionsFactor, optional: true,
-		stalled: "cannot begin or end a transaction, which also holds up consumers with read_committed",
-		deleted: "open transactions never end, and hold up consumers with read_committed",
+		stalled: "cannot begin or end transactions, which also blocks read_committed consumers",
+		deleted: "open transactions will never end, blocking read_committed consumers",
 		damaged: "transactions may hang",
 	},
 }
@@ -180,7 +180,8 @@ func (c *knownCluster) skewExtremes() (most, fewest model.BrokerLeaders) {
 
 func (c *knownCluster) skewText() string {
 	most, fewest := c.skewExtremes()
-	return fmt.Sprintf("broker %d is first for %s, and broker %d for %d", most.Broker, model.Plural(most.Before, "partition"), fewest.Broker, fewest.Before)
+	return fmt.Sprintf("broker %d is preferred for %s "+
+		"and broker %d for %d", most.Broker, model.Plural(most.Before, "partition"), fewest.Broker, fewest.Before)
 }
 
 // TopicsWithoutID lists the topics whose znodes can be read and have no id, by name. others tells that some have one.
@@ -201,11 +202,11 @@ func (c *knownCluster) TopicsWithoutID() (names []string, others bool) {
 func (c *knownCluster) markerEvidence(name string) model.Evidence {
 	missing := "no deletion is pending"
 	if c.view.IsQueued(name) {
-		missing = "the request is gone, but the controller still deletes the topic"
+		missing = "the request is gone, but the controller will still delete the topic"
 	} else if !c.deleteEnabled() {
 		missing = "if there was a request, the controller has removed it"
 	}
-	return c.at(model.DeleteTopicPath(name), "the request to delete the topic", missing)
+	return c.at(model.DeleteTopicPath(name), "the deletion request", missing)
 }
 
 // unreadable is what is wrong with a znode, without its path. why is what the view says of it.

@@ -23,7 +23,7 @@ func (c *knownCluster) at(path, says, missing string) model.Evidence {
 	e := model.Evidence{Path: path, Version: see.Version, Says: says}
 	switch {
 	case see.Exists && see.Err != "" && see.Version == nil, !see.Exists && see.Err != "":
-		e.Says = "not known: " + see.Err
+		e.Says = "unknown: " + see.Err
 	case !see.Exists:
 		e.Missing, e.Says = true, missing
 	}
@@ -76,9 +76,9 @@ func (c *knownCluster) settingEvidence(topic string, broker int32, key string) m
 	case s.Path != "":
 		return c.at(s.Path, key+"="+s.Value, "")
 	case s.Lack != nil && s.Lack.Path != "":
-		says = fmt.Sprintf("%s is not set here, and kstate cannot see %s; taken as %s", key, s.Lack.Path, s.Value)
+		says = fmt.Sprintf("%s is not set here, and kstate cannot see %s; assuming %s", key, s.Lack.Path, s.Value)
 	case s.Lack != nil:
-		says = key + " is not set here, and kstate cannot see server.properties; taken as " + s.Value
+		says = key + " is not set here, and kstate cannot see server.properties; assuming " + s.Value
 	}
 	return c.at(model.TopicConfigPath(topic), says, says)
 }

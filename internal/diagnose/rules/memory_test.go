@@ -291,7 +291,7 @@ func TestDeletionThatFailsOtherwise(t *testing.T) {
 	b.answers[2] = model.ErrUnknownServerError
 	b.delete("t")
 	e := b.expect("2 has answered", deletionWaiting, "replica-deletion-failed", "broker:2")
-	if !strings.Contains(e.Causes[0].Resumes[0].Do, "restart a broker that has one of its replicas: 1,2") {
+	if !strings.Contains(e.Causes[0].Resumes[0].Do, "restart a broker that hosts one of its replicas: 1,2") {
 		t.Errorf("what resumes it: %v", e.Causes[0].Resumes)
 	}
 }
@@ -334,14 +334,14 @@ func TestDeletionWaitsForASilentBroker(t *testing.T) {
 		t.Errorf("too early: %s, %+v", e.State, e.Causes)
 	}
 	c := memory(1000 + model.SilentAfter + 4000)
-	const says = "broker 2 has not answered StopReplica t-0 epoch=-2 delete for 14 s; "
+	const says = "broker 2 has not responded to StopReplica t-0 epoch=-2 delete for 14 s; "
 	e := explain(t, c, model.TopicSubject, "t")
-	if !e.Found || e.State != deletionWaiting || len(e.Causes) != 1 || e.Causes[0].What != BrokerNotAnswering || e.Causes[0].Subject != says+"it has to delete 1 replica" || !slices.Equal(e.BlockedBy, []string{"broker:2"}) {
+	if !e.Found || e.State != deletionWaiting || len(e.Causes) != 1 || e.Causes[0].What != BrokerNotAnswering || e.Causes[0].Subject != says+"it still has to delete 1 replica" || !slices.Equal(e.BlockedBy, []string{"broker:2"}) {
 		t.Errorf("the topic: %s, blocked by %v: %+v", e.State, e.BlockedBy, e.Causes)
 	}
 	e = explain(t, c, model.BrokerSubject, "2")
 	if !slices.ContainsFunc(e.Causes, func(x model.Cause) bool {
-		return x.What == BrokerNotAnswering && x.Subject == says+"the deletion of t waits for it"
+		return x.What == BrokerNotAnswering && x.Subject == says+"the deletion of t is waiting for it"
 	}) {
 		t.Errorf("the broker: %+v", e.Causes)
 	}
@@ -427,11 +427,11 @@ func TestAnAssignmentInMemoryIsNotQuotedAsTheZnodes(t *testing.T) {
 			t.Errorf("the topic's znode should say %q: %+v", want, facts)
 		}
 	}
-	expect("partition 0 has the replicas 1,2")
+	expect("partition 0 has replicas 1,2")
 	for _, edit := range []string{`{"partitions":{"0":[1,3]}}`, `{"partitions":{}}`, `{"partitions":`} {
 		b.store.Apply(0, server.Set(model.TopicPath("t"), []byte(edit), -1))
 		b.run()
-		expect("differs from the controller's memory; in memory: partition 0 has the replicas 1,2")
+		expect("differs from the controller's memory; in memory: partition 0 has replicas 1,2")
 	}
 }
 

@@ -38,7 +38,7 @@ func (adv *adviser) restoreID(newcomer int32) []Plan {
 	case !hasLogs && adv.answers().Knows(newcomer, state.AboutLogs): // with an old id, it could lead with empty logs
 		return nil
 	}
-	find := look("find the old id of each new broker in its older server.log files")
+	find := look("find each new broker's old id in its older server.log files")
 	restore := startByHand(adv.downBefore(newcomer), "stop each one, put its old id into server.properties (unless Kafka generated it) and every meta.properties, and start it again")
 	return []Plan{then(find, restore).when("if the brokers came back with new ids")}
 }

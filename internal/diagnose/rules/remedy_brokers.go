@@ -12,8 +12,8 @@ import (
 func (adv *adviser) recallForeigners(p Plan) (first Plan) {
 	for _, id := range p.Brokers(model.ActionStart, model.ActionStartEmpty) {
 		if adv.runsElsewhere(id) != "" {
-			first = then(first, stop(id), byHand("give broker %d the zookeeper.connect of this cluster", id)).
-				noting("it exits while a meta.properties in its log.dirs has the id of the other cluster")
+			first = then(first, stop(id), byHand("point broker %d's zookeeper.connect at this cluster", id)).
+				noting("it will keep exiting while any meta.properties in its log.dirs has the other cluster's id")
 		}
 	}
 	return first
@@ -38,15 +38,16 @@ func (adv *adviser) updateStale(f *model.Finding) (plans []Plan) {
 	case adv.epochIsTooLow() || adv.epochWasReset(): // brokers that have restarted since accept any epoch
 		plans = append(plans, then(adv.findCauseAtController(id, "a controller epoch that is too low, or else "+connectionFaults), adv.raiseEpoch()).withoutTrial())
 	}
-	repair := repairNetwork(fmt.Sprintf("remove that cause, so that the controller (broker %d) reaches broker %d, which then catches up by itself", controller, id), controller, id)
+	repair := repairNetwork(fmt.Sprintf("fix the cause so that the controller (broker %d) can reach broker %d, which will then catch up "+
+		"on its own", controller, id), controller, id)
 	if adv.mayBeBusy(id) {
-		pause := wait(fmt.Sprintf("wait half a minute, because broker %d may only be busy", id))
+		pause := wait(fmt.Sprintf("wait 30 seconds, because broker %d may only be busy", id))
 		find := adv.findCauseAtController(id, connectionFaults).adding(" if it is still behind")
-		return append(plans, then(pause, find, repair).noting("until then, run no election towards it"))
+		return append(plans, then(pause, find, repair).noting("until then, don't elect it as a leader"))
 	}
 	return append(plans,
-		then(adv.findCauseAtController(id, connectionFaults), repair).noting("until then, run no election towards it"),
-		stop(id).adding(" if that takes long, so that other replicas lead").asRetreat())
+		then(adv.findCauseAtController(id, connectionFaults), repair).noting("until then, don't elect it as a leader"),
+		stop(id).adding(" if that will take a while, so that other replicas can take over").asRetreat())
 }
 
 // reachListener begins with the process: a broker that has crashed stays registered until its session ends.
@@ -54,37 +55,41 @@ func (adv *adviser) reachListener(f *model.Finding) []Plan {
 	id := *f.Broker
 	switch {
 	case adv.stopped(id):
-		check := byHand("check the process of broker %d at %s; if it is dead, the controller elects other leaders when its ZooKeeper session ends", id, f.Address)
-		return []Plan{then(check, readLogs("see in its server.log why it has stopped", serverLog))}
+		check := byHand("check broker %d's process at %s; if it is dead, the controller will elect new leaders when its ZooKeeper session expires", id, f.Address)
+		return []Plan{then(check, readLogs("check its server.log to see why it stopped", serverLog))}
 	case adv.hungOrFirewalled(id):
-		check := look("on the host of broker %d, run ss -ltn: if Recv-Q has reached Send-Q for the port of %s, its listen backlog is full, and it is hung", id, f.Address)
-		hung := readLogs("if it is hung, find the cause in its server.log (a long garbage collection, a hanging disk, or a lack of heap or file descriptors)", serverLog)
-		return []Plan{then(check, hung, repairNetwork(fmt.Sprintf("if not, or if its host does not answer, repair the network path to broker %d", id), id))}
+		check := look("run ss -ltn on broker %d's host; if Recv-Q has reached Send-Q for the port in %s, the listen backlog is full and "+
+			"the broker is hung", id, f.Address)
+		hung := readLogs("if it is hung, find the cause in its server.log (a long GC pause, a stalled disk, or running out of heap or file descriptors)", serverLog)
+		return []Plan{then(check, hung, repairNetwork(fmt.Sprintf("otherwise, or if its host does not respond, repair the network path "+
+			"to broker %d", id), id))}
 	case adv.answer(id).Contact == state.Rejected:
-		causes := "the certificate, the authentication or the connection limits of listener " + f.Listener
-		return []Plan{then(findCause(id, causes, serverLog), byHand("remove that cause: other brokers accept the same client configuration"))}
+		causes := "the certificate, authentication or connection limits on listener " + f.Listener
+		return []Plan{then(findCause(id, causes, serverLog), byHand("fix the cause (other brokers accept the same client configuration)"))}
 	}
-	check := readLogs(fmt.Sprintf("check the process of broker %d: it may have died, and its server.log may say why", id), serverLog)
-	repair := repairNetwork(fmt.Sprintf("if it runs, open the network path to broker %d, or correct %s in its advertised.listeners", id, f.Listener), id)
+	check := readLogs(fmt.Sprintf("check broker %d's process; if it has died, its server.log may say why", id), serverLog)
+	repair := repairNetwork(fmt.Sprintf("if it is running, "+
+		"open the network path to broker %d or correct %s in its advertised.listeners", id, f.Listener), id)
 	return []Plan{
 		then(check, repair),
-		wait(fmt.Sprintf("if broker %d has just died, wait until its ZooKeeper session ends; the controller then elects other leaders", id)),
+		wait(fmt.Sprintf("if broker %d has just died, wait for its ZooKeeper session to expire; the controller will then elect new leaders", id)),
 	}
 }
 
 func (adv *adviser) finishShutdown(f *model.Finding) []Plan {
 	id := *f.Broker
-	waiting := planOf(action{verb: model.ActionWait, words: fmt.Sprintf("wait until broker %d has stopped, and start it again", id), startsByHand: true})
+	waiting := planOf(action{verb: model.ActionWait, words: fmt.Sprintf("wait until broker %d has stopped, "+
+		"then start it again", id), startsByHand: true})
 	if kept := adv.cannotHandOver(id); kept != nil {
-		waiting = waiting.noting("it stops after controlled.shutdown.max.retries; unless a follower has caught up by then, that takes " +
+		waiting = waiting.noting("it will stop after controlled.shutdown.max.retries; unless a follower has caught up by then, this will take " +
 			NamePartitions(kept) + " offline")
 	}
-	progress := readLogs(fmt.Sprintf("see in the server.log of broker %d how far it has come", id), serverLog)
-	force := adv.restart(id).adding(" by force if that shows no progress; it then has to recover its logs")
+	progress := readLogs(fmt.Sprintf("check its progress in broker %d's server.log", id), serverLog)
+	force := adv.restart(id).adding(" forcibly if the log shows no progress; it will then have to recover its logs")
 	plans := []Plan{waiting, then(progress, force).withoutTrial()}
 	if adv.znodes.ShuttingDown(id) == state.Undecided {
-		find := findCause(id, "a failed log directory, or another fatal error", serverLog)
-		plans = append(plans, then(find, byHand("remove that cause first")).when("if nobody has stopped it"))
+		find := findCause(id, "a failed log directory or another fatal error", serverLog)
+		plans = append(plans, then(find, byHand("fix the cause first")).when("if it wasn't stopped on purpose"))
 	}
 	return plans
 }
@@ -93,11 +98,11 @@ func (adv *adviser) steadyReplicas(f *model.Finding) Plan {
 	const caution = "do not elect these replicas until they stay in sync"
 	switch leader, others := adv.droppedBy(*f.Broker, adv.flappingReplicas()); {
 	case len(others) > 0:
-		return then(examineLeader(leader), byHand("remove that cause; "+caution))
+		return then(examineLeader(leader), byHand("fix the cause; "+caution))
 	case leader != model.NoLeader:
-		return byHand("check the disks of broker %d, its network, and the load of the leader, broker %d; "+caution, *f.Broker, leader)
+		return byHand("check broker %d's disks and network, and the load on the leader, broker %d; "+caution, *f.Broker, leader)
 	}
-	return byHand("check its disks, its network and the load of its leaders; " + caution)
+	return byHand("check its disks and network, and the load on its leaders; " + caution)
 }
 
 // anyFlaps tells that a change of all leaders might elect what flaps.
@@ -116,15 +121,15 @@ func (adv *adviser) awaitStart(f *model.Finding) []Plan {
 }
 
 func waitForStart(id int32) Plan {
-	return wait(fmt.Sprintf("wait a minute: broker %d has only just registered, and may still be starting", id))
+	return wait(fmt.Sprintf("wait a minute; broker %d has only just registered and may still be starting", id))
 }
 
 func (adv *adviser) matchProtocols(old int32) []Plan {
 	newer := adv.tooNewFor(old)
 	return []Plan{
-		startByHand([]int32{old}, "upgrade broker %d to the release of %s, and restart it", old, brokers(newer)),
-		startByHand(newer, "restart %s with the %s of broker %d", inTurn(newer), config.Protocol, old).asRetreat().
-			noting("Kafka does not support that once the newer protocol has changed what is stored, as with topic ids"),
+		startByHand([]int32{old}, "upgrade broker %d to the same release as %s and restart it", old, brokers(newer)),
+		startByHand(newer, "restart %s with the same %s as broker %d", inTurn(newer), config.Protocol, old).asRetreat().
+			noting("Kafka doesn't support this once the newer protocol has changed stored data, such as topic ids"),
 	}
 }
 
@@ -132,9 +137,9 @@ func (adv *adviser) matchProtocols(old int32) []Plan {
 func (adv *adviser) stopZombies(p Plan) (first Plan) {
 	for _, id := range p.Brokers(model.ActionStart, model.ActionStartEmpty) {
 		if adv.isZombie(id) {
-			find := findCause(id, "the network to ZooKeeper, its login there, or long garbage collections", serverLog)
+			find := findCause(id, "its ZooKeeper connection or login, or long GC pauses", serverLog)
 			first = then(first, stop(id), find, repairNetwork(fmt.Sprintf("make sure that broker %d can reach ZooKeeper", id), id)).
-				noting("where another broker leads by now, it drops what it has accepted with acks=1 since")
+				noting("for partitions that now have another leader, it will discard the acks=1 writes it has accepted since then")
 		}
 	}
 	return first

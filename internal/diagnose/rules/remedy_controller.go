@@ -35,9 +35,9 @@ func (adv *adviser) withdrawRequest(f *model.Finding) []Plan {
 	if adv.status().Status != model.ControllerActive {
 		return []Plan{plan}
 	}
-	whole := then(plan, moveController().adding(", or it misses the next request"))
+	whole := then(plan, moveController().adding(", or it will miss the next request"))
 	if adv.beforeNextController(whole).actions != nil {
-		return []Plan{plan.noting("the controller misses further requests there until you move it: fix the other findings first")}
+		return []Plan{plan.noting("the controller will miss further requests there until you move it, but fix the other findings first")}
 	}
 	return []Plan{whole}
 }
@@ -63,7 +63,8 @@ func (adv *adviser) unblockTopic(name string) (plans []Plan) {
 	if adv.view.IsQueued(name) && adv.deleteEnabled() {
 		rest := slices.DeleteFunc([]string{model.TopicPath(name), model.TopicConfigPath(name), model.DeleteTopicPath(name)},
 			func(path string) bool { return !adv.lookup(path).Exists })
-		control := action{verb: model.ActionOther, words: "let kstate be the controller, which can skip it", command: kstate("control --fix half-deleted-topics")}
+		control := action{verb: model.ActionOther, words: "make kstate the controller, " +
+			"since it can skip this topic", command: kstate("control --fix half-deleted-topics")}
 		plans = append(plans, adv.remove(rest...), planOf(control))
 	}
 	return plans
@@ -79,7 +80,7 @@ func (adv *adviser) MayMoveController() bool {
 // startController is a Proposer. A broker tries to become the controller when it starts.
 func (adv *adviser) startController([]*model.Finding) []Proposal {
 	out := slices.Clone(adv.starts())
-	for _, restart := range adv.restartAny("which then becomes the controller") {
+	for _, restart := range adv.restartAny("which will then become the controller") {
 		out = append(out, Proposal{Plan: restart, LastResort: true})
 	}
 	if out == nil {
@@ -95,22 +96,22 @@ func (adv *adviser) startFirstBroker() Plan {
 	if !adv.isEmpty() || adv.lookup(model.ControllerEpochPath).Exists {
 		return plan
 	}
-	restore := byHand("correct zookeeper.connect, or restore ZooKeeper's data")
+	restore := byHand("correct zookeeper.connect or restore ZooKeeper's data")
 	z, _ := adv.znodes.Znode(model.ClusterIDPath)
 	if id, err := model.DecodeClusterID(z.Path, z.Data); err == nil {
-		restore = then(look("compare cluster.id in their meta.properties with %s: they exit if it differs", id), restore).
-			noting("a broker has been here, but none became the controller, so this ZooKeeper may have lost its data or be the wrong one")
+		restore = then(look("compare cluster.id in their meta.properties with %s; they will exit if it differs", id), restore).
+			noting("a broker has connected before, but none became the controller, so this ZooKeeper may have lost its data or be the wrong one")
 	} else {
 		restore = restore.adding(" before any broker restarts").noting("this ZooKeeper may have lost its data or be the wrong one")
 	}
-	restore = restore.noting("do not delete meta.properties: the brokers would start without their topics")
+	restore = restore.noting("do not delete meta.properties, or the brokers will start without their topics")
 	return firstCase(restore.when("if the brokers have data"), plan.when("if the cluster is new"))
 }
 
 func continueMigration(adv *adviser, _ *model.Finding) Plan {
 	switch stage, _ := adv.migrationState(); stage {
 	case emptyMigrationZnode:
-		return adv.remove(model.MigrationPath).adding(" before you begin a migration to KRaft").noting("kstate migrate check says what else is in the way")
+		return adv.remove(model.MigrationPath).adding(" before you begin a migration to KRaft").noting("kstate migrate check lists any other blockers")
 	case awaitingBrokers:
 		return startByHand(adv.view.Live(), "restart each broker with zookeeper.metadata.migration.enable=true and the address of the KRaft controllers")
 	}

@@ -14,10 +14,11 @@ import (
 func (adv *adviser) repairLogDir(id int32) Plan {
 	find := findCause(id, "a failed or full disk, its permissions, or too many open files", serverLog)
 	if adv.hasUnlocatedDirFailure(id) && !adv.answers().Asked() {
-		find = then(askBrokers("ask the brokers which directory has failed"), find)
+		find = then(askBrokers("query the brokers to find out which directory has failed"), find)
 	}
 	repair := func(how string) Plan {
-		return then(find, repairDir(id, how), adv.restart(id)).noting("if the broker has only run out of space or open files, the directory is intact: give it more")
+		return then(find, repairDir(id, how), adv.restart(id)).noting("if the broker has only run out of disk space or open files, the " +
+			"directory is intact, so add space or raise the limit")
 	}
 	kept := repair("repair").when("if the directory's data can be saved", factsAbout(model.FactDirKept, id)...)
 	if lack := adv.known.Unread().Lacks(state.States); lack != nil {
@@ -48,7 +49,7 @@ func (adv *adviser) lastInSyncOnFailedDir(id int32) (list []model.TopicPartition
 // giveUpLogDir elects other leaders first.
 func (adv *adviser) giveUpLogDir(id int32, last []model.TopicPartition) Plan {
 	names := NamePartitions(last)
-	first := byHand("bring other replicas of %s up, and run an unclean election for those without a leader", names)
+	first := byHand("bring up other replicas of %s, and run an unclean election for any partition with no leader", names)
 	if !slices.ContainsFunc(last, func(tp model.TopicPartition) bool {
 		return !adv.view.OnOfflineDir(id, tp) || len(adv.onlineReplicas(tp)) == 0
 	}) {
@@ -56,8 +57,8 @@ func (adv *adviser) giveUpLogDir(id int32, last []model.TopicPartition) Plan {
 	}
 	first.loses = last
 	return then(first, dropDir(id), adv.restart(id)).
-		costing(model.LosesRecords, fmt.Sprintf("records of %s that only broker %d had are lost", names, id)).
-		noting(fmt.Sprintf("keep this order: if restarted first, broker %d leads with an empty log, and ALL records are lost", id))
+		costing(model.LosesRecords, fmt.Sprintf("records from %s that only broker %d had will be lost", names, id)).
+		noting(fmt.Sprintf("follow this order: if broker %d is restarted first, it will lead with an empty log and ALL records will be lost", id))
 }
 
 // hiddenLogDir is for an offline partition that a broker seems able to lead. If the controller itself has taken its
@@ -66,7 +67,7 @@ func (adv *adviser) hiddenLogDir(p *model.Partition) string {
 	if adv.answers().Asked() || p.Leadership == nil || p.Leader() != model.NoLeader || !slices.ContainsFunc(p.ISR(), adv.view.IsLive) {
 		return ""
 	}
-	return "that does not help if a log directory has failed, which only the brokers show (--ask-brokers)"
+	return "this won't help if a log directory has failed, which only the brokers can report (--ask-brokers)"
 }
 
 // settleStray offers to remove a stray log, unless it may be the only copy, or its broker only has the wrong id.

@@ -34,7 +34,7 @@ func (adv *adviser) raiseLeaderEpochs(list []model.TopicPartition) []Plan {
 	if len(list) == 0 {
 		return nil
 	}
-	const words = "raise the leader epoch of %s"
+	const words = "raise the leader epoch for %s"
 	var steps []Plan
 	for _, tp := range list {
 		l := *adv.view.Leadership(tp)
@@ -42,7 +42,7 @@ func (adv *adviser) raiseLeaderEpochs(list []model.TopicPartition) []Plan {
 		steps = append(steps, adv.write(fmt.Sprintf(words, tp), model.TopicPartitionStatePath(tp), model.EncodePartitionState(l)))
 	}
 	plan := adv.thenReread(series(steps, words, NamePartitions(list)))
-	return []Plan{plan.noting("the state znode seems to have been created again, and followers cannot fetch while their logs have a higher leader epoch").withoutTrial()}
+	return []Plan{plan.noting("the state znode seems to have been recreated, and followers cannot fetch while their logs have a higher leader epoch").withoutTrial()}
 }
 
 // raiseLowEpochs is a Proposer for partitions whose followers stay behind. It has one plan for all of them.

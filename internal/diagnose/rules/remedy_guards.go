@@ -66,9 +66,9 @@ func (adv *adviser) RestartAfter(p Plan, ids []int32) Plan {
 }
 
 func (adv *adviser) clearEpochs(ids []int32) Plan {
-	plan := adv.restart(slices.Compact(slices.Sorted(slices.Values(ids)))...).adding(", to clear the old leader epoch")
+	plan := adv.restart(slices.Compact(slices.Sorted(slices.Values(ids)))...).adding(" to clear the old leader epoch")
 	return adv.withUnknownISR(plan, adv.stateless()...).
-		noting("if followers then stay out of sync, kstate audit has the commands that raise the leader epoch")
+		noting("if followers stay out of sync afterwards, kstate audit will print the commands to raise the leader epoch")
 }
 
 // WithPrerequisites puts before a plan what a real cluster needs for it, and a copy does not: no broker
@@ -83,7 +83,7 @@ func (adv *adviser) WithPrerequisites(p Plan) Plan {
 	}
 	first := then(steps...)
 	if len(steps) > FewLines {
-		first = first.asOneStep(fmt.Sprintf("fix the configuration of %d topics, which keeps brokers from starting", len(steps)))
+		first = first.asOneStep(fmt.Sprintf("fix the configuration of %d topics, which prevents brokers from starting", len(steps)))
 	}
 	return then(first, p)
 }
@@ -99,7 +99,7 @@ func (adv *adviser) WithFirstAid(p Plan) Plan {
 func Postponed(p Plan) Plan {
 	other := look("fix the other findings first, then run kstate audit again")
 	if empty := p.Brokers(model.ActionStartEmpty); empty != nil {
-		other = look("do not start %s yet, or other replicas may delete their records: fix the other findings, then run kstate audit again", brokers(empty))
+		other = look("do not start %s yet, or other replicas may delete their records. Fix the other findings, then run kstate audit again", brokers(empty))
 	}
 	other.Else = p.Else
 	return other.when(p.condition, p.facts...)

@@ -21,7 +21,7 @@ func (adv *adviser) cancelHalfDeletions() Plan {
 			down = append(down, adv.downHosts(topic)...)
 		}
 	}
-	cancel := adv.cancelDeletion(topics...).adding(", to keep what is left")
+	cancel := adv.cancelDeletion(topics...).adding(" to keep what is left")
 	cancel.actions[0].command.args = append(cancel.actions[0].command.args, "--ask-brokers") // it is refused without
 	return then(cancel, adv.startInOrder(adv.entangled(down), adv.leaderlessPartitions()))
 }
@@ -36,9 +36,9 @@ func (adv *adviser) downHosts(topic string) []int32 {
 
 // lookForLogs comes before a move of the controller, which is the fix only if the logs are still there.
 func (adv *adviser) lookForLogs(same []*model.Finding) []Proposal {
-	first := askBrokers("ask the brokers whether they still have the logs")
+	first := askBrokers("query the brokers to see whether they still have the logs")
 	if adv.answers().Asked() {
-		first = look("check on the brokers' disks whether the in-sync replicas still have their logs")
+		first = look("check the brokers' disks to see whether the in-sync replicas still have their logs")
 	}
 	return append([]Proposal{{Plan: first}}, anotherController(adv, same)...)
 }
@@ -68,9 +68,11 @@ func (adv *adviser) withCostOfHalfDeletions(p Plan) Plan {
 	}
 	switch {
 	case emptied != nil:
-		return p.costing(model.LosesRecords, fmt.Sprintf("%sthe new controller elects empty replicas for %s", condition, model.FirstOf(emptied, FewLines, ", ")))
+		return p.costing(model.LosesRecords, fmt.Sprintf("%sthe new controller will elect "+
+			"empty replicas for %s", condition, model.FirstOf(emptied, FewLines, ", ")))
 	case finished != nil:
-		return p.costing(model.LosesRecords, fmt.Sprintf("%sthe controller still deletes %s, unless you cancel the deletion first", condition, model.FirstOf(finished, FewLines, ", ")))
+		return p.costing(model.LosesRecords, fmt.Sprintf("%sthe controller will still delete %s unless you "+
+			"cancel the deletion first", condition, model.FirstOf(finished, FewLines, ", ")))
 	}
 	return p
 }

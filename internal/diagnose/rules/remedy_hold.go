@@ -68,7 +68,7 @@ func waysOutOfPause(_ *adviser, f *model.Frame, _ *model.Finding) (plans []Plan)
 	case o != nil:
 		return append(plans, proceed.costing(model.HarmsWrites, "the step would now "+o.Cost))
 	case f.Stepped != nil:
-		return []Plan{end("abandon "+f.Stepped.What, model.DropStep{}), proceed.costing(model.LosesRecords, "that completes "+f.Stepped.What)}
+		return []Plan{end("abandon "+f.Stepped.What, model.DropStep{}), proceed.costing(model.LosesRecords, "this will complete "+f.Stepped.What)}
 	case request != nil && request.LosesRecords:
 		return append(plans, proceed.costing(model.LosesRecords, "the election can lose records"))
 	}
@@ -86,7 +86,7 @@ func BehindPause(list []model.Finding) []model.Finding {
 		f := &out[i]
 		switch kind := KindOf(f); {
 		case kind == PartitionNotInitialized && f.Because == "":
-			f.Severity, f.Text, f.Headline = model.SeverityInfo, f.Partition+" is new, and has no leader yet", ""
+			f.Severity, f.Text, f.Headline = model.SeverityInfo, f.Partition+" is new and has no leader yet", ""
 		case kind == ElectionPending:
 			f.Severity = model.SeverityInfo
 		case kind == DeletionNotBlocked:
@@ -126,12 +126,12 @@ func BlamePause(e *model.Explanation, behind, ofFrame []model.Finding) []model.F
 
 // repairs are what an operator would do about a real broker that behaves like this.
 var repairs = map[model.Behavior]string{
-	model.Silent:        "get broker %d to answer the controller again",
-	model.Refusing:      "open the port of broker %d again",
-	model.Lagging:       "get broker %d to replicate again",
+	model.Silent:        "get broker %d responding to the controller again",
+	model.Refusing:      "reopen broker %d's port",
+	model.Lagging:       "get broker %d replicating again",
 	model.Frozen:        "unfreeze broker %d",
-	model.Misadvertised: "correct advertised.listeners of broker %d",
-	model.Denying:       "give clients their ACLs on broker %d",
+	model.Misadvertised: "correct broker %d's advertised.listeners",
+	model.Denying:       "restore client ACLs on broker %d",
 }
 
 // repairOf undoes a command that has broken a broker of the lab.
@@ -165,7 +165,7 @@ func repairLab(adv *adviser, frame *model.Frame, f *model.Finding) []Plan {
 
 func restoreDrained(adv *adviser, _ *model.Frame, f *model.Finding) []Plan {
 	id := *f.Broker
-	restore := fmt.Sprintf("restore the leaders of broker %d when you are done", id)
+	restore := fmt.Sprintf("restore broker %d's leaders when you are done", id)
 	if later := adv.facts.Drained[id].Later; later != "" {
 		restore = fmt.Sprintf("undo the later change first (%s); then you can restore broker %d", later, id)
 	}

@@ -30,10 +30,10 @@ func (adv *adviser) makeControllerHeard() []Plan {
 	if adv.epochIsTooLow() {
 		return []Plan{adv.raiseEpoch()}
 	}
-	const causes = "it has not sent its requests, the brokers remember a higher controller epoch, or they refuse its login or its ACL"
+	const causes = "it has not sent its requests, the brokers remember a higher controller epoch, or they are rejecting its login or permissions"
 	move := then(adv.findCauseAtController(adv.anyAnswering(), causes), moveController())
 	if adv.epochWasReset() {
-		return []Plan{adv.raiseEpoch().noting(model.ControllerEpochPath + " was deleted and created again, so the brokers may remember a higher epoch"), move}
+		return []Plan{adv.raiseEpoch().noting(model.ControllerEpochPath + " was deleted and recreated, so the brokers may remember a higher epoch"), move}
 	}
-	return []Plan{move, adv.raiseEpoch().when("if the brokers answer STALE_CONTROLLER_EPOCH, or a move does not help")}
+	return []Plan{move, adv.raiseEpoch().when("if the brokers return STALE_CONTROLLER_EPOCH, or moving the controller doesn't help")}
 }

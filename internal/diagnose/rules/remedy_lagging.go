@@ -64,7 +64,7 @@ func (adv *adviser) logEndEvidence(tp model.TopicPartition) []model.Evidence {
 	list := []model.Evidence{adv.stateEvidence(tp)}
 	for _, id := range adv.view.Assignment(tp).Replicas {
 		if end, known := adv.znodes.LogEnd(id, tp); known {
-			list = append(list, says(id, "its log of %s ends at offset %d", tp, end))
+			list = append(list, says(id, "its log for %s ends at offset %d", tp, end))
 		}
 	}
 	return list
@@ -85,7 +85,7 @@ func (adv *adviser) cureBlockage(b *blockage) (plans []Plan) {
 		return adv.cureSlowness(b)
 	}
 	for _, raise := range adv.raiseLeaderEpochs(b.partitions) {
-		plans = append(plans, then(findCause(follower, "a leader epoch below that of its log, or else "+connectionFaults, serverLog), raise))
+		plans = append(plans, then(findCause(follower, "a leader epoch lower than the one in its log, or else "+connectionFaults, serverLog), raise))
 	}
 	if b.kind == LogNotReplicating {
 		return append(plans, adv.cureLog(b)...)
@@ -115,8 +115,9 @@ func (adv *adviser) cureBlockage(b *blockage) (plans []Plan) {
 // cureSlowness has no restart, after which the follower would be behind with all its logs.
 func (adv *adviser) cureSlowness(b *blockage) []Plan {
 	follower := b.followers[0]
-	find := look("find out what slows broker %d: %s, which may also be the leader's. If none is at its limit, raise num.replica.fetchers", follower, slowness)
-	relieve := repairNetwork("relieve that, or write less", b.ends...)
+	find := look("find out what is slowing broker %d down (%s, possibly on the leader's side). If nothing is saturated, raise "+
+		"num.replica.fetchers", follower, slowness)
+	relieve := repairNetwork("remove the bottleneck or reduce the write load", b.ends...)
 	return append([]Plan{then(find, relieve)}, adv.electOthers(b)...)
 }
 
@@ -126,7 +127,7 @@ func (adv *adviser) cureLog(b *blockage) (plans []Plan) {
 	if examine := adv.suspectLeadersLog(b); examine != nil {
 		return append(examine, adv.restartAfterError(follower))
 	}
-	causes := fmt.Sprintf("damage to its log of %s or to that on broker %d", b.partitions[0], b.leader)
+	causes := fmt.Sprintf("a damaged log for %s, either there or on broker %d", b.partitions[0], b.leader)
 	if adv.hasTopicID(b.partitions[0].Topic) {
 		causes += ", or a changed topic id"
 	}
@@ -139,7 +140,7 @@ func (adv *adviser) cureLog(b *blockage) (plans []Plan) {
 
 func replaceLogs(b *blockage) Plan {
 	follower := b.followers[0]
-	logs := "only the damaged logs that are named there"
+	logs := "only the damaged logs named there"
 	if len(b.partitions) == 1 {
 		logs = b.partitions[0].String()
 	}
@@ -149,7 +150,7 @@ func replaceLogs(b *blockage) Plan {
 
 // repairFetching is for a follower that gets nothing from its leaders.
 func repairFetching(follower int32, leaders ...int32) Plan {
-	words := fmt.Sprintf("remove that cause, so that broker %d can fetch from the %s, %s", follower, byNumber(leaders, "leader", "leaders"), brokers(leaders))
+	words := fmt.Sprintf("fix the cause so that broker %d can fetch from the %s, %s", follower, byNumber(leaders, "leader", "leaders"), brokers(leaders))
 	repair := repairNetwork(words, append([]int32{follower}, leaders...)...)
 	return then(findCause(follower, slowness+"; or "+connectionFaults, serverLog), repair)
 }
@@ -158,9 +159,9 @@ func repairFetching(follower int32, leaders ...int32) Plan {
 func (adv *adviser) repairISRWrites(b *blockage) Plan {
 	causes := connectionFaults
 	if !adv.protocol().AlterPartition() {
-		causes = "the network, its ZooKeeper session, or the version or the ACL of the state znode"
+		causes = "the network, its ZooKeeper session, or the state znode's version or ACL"
 	}
-	repair := repairNetwork(fmt.Sprintf("remove that cause, so that broker %d reaches %s", b.leader, adv.isrWriter()), b.ends...)
+	repair := repairNetwork(fmt.Sprintf("fix the cause so that broker %d can reach %s", b.leader, adv.isrWriter()), b.ends...)
 	return then(findCause(b.leader, causes, serverLog), repair)
 }
 

@@ -15,7 +15,7 @@ func (adv *adviser) salvage(f *model.Finding) Plan {
 	if holders := adv.lastCopies()[partitionOf(f)]; holders != nil {
 		return adv.saveLogs(holders)
 	}
-	return look("find out which records the producers have to send again: Kafka does not bring them back")
+	return look("find out which records the producers need to resend, because Kafka can't recover them")
 }
 
 // saveLogs is empty if none of these brokers may have a last copy.
@@ -36,11 +36,11 @@ func (adv *adviser) saveLogs(ids []int32) Plan {
 	slices.SortFunc(list, model.TopicPartition.Compare)
 	from := slices.DeleteFunc(sorted(holders), func(id int32) bool { return !slices.Contains(ids, id) })
 	save := action{verb: model.ActionSaveLogs, brokers: from,
-		words: fmt.Sprintf("save a copy of the logs of %s on %s", NamePartitions(list), brokers(from))}
+		words: fmt.Sprintf("save a copy of the logs for %s on %s", NamePartitions(list), brokers(from))}
 	if len(list) > FewLines+1 {
-		save.words += " (kstate audit --limit 0 names each)"
+		save.words += " (kstate audit --limit 0 lists them all)"
 	}
-	return planOf(save).noting("a replica deletes the records that its leader lacks as soon as it follows that leader")
+	return planOf(save).noting("as soon as a replica follows a leader, it deletes any records that the leader doesn't have")
 }
 
 // saveLastCopies is what a plan needs first if it lets such a replica fetch again.

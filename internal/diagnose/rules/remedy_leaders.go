@@ -51,7 +51,7 @@ func (adv *adviser) balanceUnlessDrained() Plan {
 
 // restoreOrder can't be tried: only its file has the order.
 func restoreOrder(drained []int32) Plan {
-	return byHand("put the saved order back when you are done (kstate elect restore FILE)").when("if you have drained " + brokers(drained))
+	return byHand("restore the saved order when you are done (kstate elect restore FILE)").when("if you have drained " + brokers(drained))
 }
 
 // SkewSample lists a few topics that make the preferred replicas uneven, for a copy; none if they are even. A copy

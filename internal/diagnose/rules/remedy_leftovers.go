@@ -30,12 +30,13 @@ func (adv *adviser) repairLeftover(tp model.TopicPartition) []Plan {
 		return plans
 	}
 	if _, isRecreated := adv.znodes.Comeback(tp.Topic); isRecreated && !adv.answers().Asked() {
-		ask := askBrokers("ask the brokers whether they still have the earlier topic " + tp.Topic)
+		ask := askBrokers("query the brokers to see whether they still have the earlier topic " + tp.Topic)
 		return []Plan{ask.noting("if they do, waiting will not help, and moving the controller without restarting them can stop all writes to it")}
 	}
-	check := look("see whether the brokers have logs of %s (--ask-brokers). If not, controller.log says why its states were not written", tp.Topic)
+	check := look("check whether the brokers have logs for %s (--ask-brokers). If not, controller.log will show why its states were not "+
+		"written", tp.Topic)
 	if adv.leftover(tp) == state.EarlierTopic { // its condition begins with a look at those logs anyway
-		plans[0] = plans[0].noting("if there are no such logs, controller.log says why the states were not written")
+		plans[0] = plans[0].noting("if there are no such logs, controller.log will show why the states were not written")
 		return plans
 	}
 	return append([]Plan{check}, plans...)
@@ -82,7 +83,8 @@ func (adv *adviser) withUnknownISR(p Plan, list ...model.TopicPartition) Plan {
 		return p
 	}
 	return then(p, Plan{loses: list}).
-		costing(model.LosesRecords, "records of "+NamePartitions(list)+" are lost if the new leader was not in sync, which ZooKeeper no longer shows")
+		costing(model.LosesRecords, "records from "+NamePartitions(list)+" will be lost if the new leader was not in sync, which ZooKeeper "+
+			"no longer shows")
 }
 
 // ifStatesWereLost is for a plan that restarts the brokers of partitions without a state. Those that still serve an
@@ -106,7 +108,7 @@ func (adv *adviser) ifSameID(p Plan, tp model.TopicPartition) Plan {
 	if id.IsZero() { // before Kafka 2.8, brokers can't tell the topics apart either
 		return adv.ifItHasLogs(p, tp)
 	}
-	return p.when(fmt.Sprintf("if %s has the topic id %s (only the state was lost)", adv.idFile(tp), id))
+	return p.when(fmt.Sprintf("if %s has topic id %s (only the state was lost)", adv.idFile(tp), id))
 }
 
 // ifItHasLogs limits a plan for partitions without a state, unless one of them is known to have had one.
@@ -114,14 +116,14 @@ func (adv *adviser) ifItHasLogs(p Plan, list ...model.TopicPartition) Plan {
 	if len(list) == 0 || slices.ContainsFunc(list, func(tp model.TopicPartition) bool { return !adv.mayBeNew(tp) }) {
 		return p
 	}
-	return p.when("if the brokers have logs of " + model.FirstOf(topicsOf(list), FewLines, ", "))
+	return p.when("if the brokers have logs for " + model.FirstOf(topicsOf(list), FewLines, ", "))
 }
 
 func (adv *adviser) ifOtherID(p Plan, list []model.TopicPartition) Plan {
 	topic := adv.view.Topic(list[0].Topic)
 	p.loses = list
-	return p.costing(model.LosesAll, "the records of the earlier topic "+topic.Name+" are lost").
-		when(fmt.Sprintf("if %s has another topic id than %s (the topic was removed by hand and created again)", adv.idFile(list[0]), topic.ID))
+	return p.costing(model.LosesAll, "the records from the earlier topic "+topic.Name+" will be lost").
+		when(fmt.Sprintf("if %s has a topic id other than %s (the topic was removed by hand and recreated)", adv.idFile(list[0]), topic.ID))
 }
 
 func (adv *adviser) idFile(tp model.TopicPartition) string {
@@ -142,22 +144,24 @@ func (adv *adviser) writeStateBack(list ...model.TopicPartition) Plan {
 	if path := model.TopicPartitionsPath(topic); len(adv.subtree(path)) == 0 {
 		plan = createParent(path)
 	}
-	plan = then(plan, series(parents, "create the znodes of %d partitions of %s", len(parents), topic),
-		series(states, "write the last leader and ISR into %d state znodes of %s, each with a leader epoch above that of its brokers", len(states), topic))
+	plan = then(plan, series(parents, "create znodes for %d partitions in %s", len(parents), topic),
+		series(states, "write the last leader and ISR to %d state znodes for %s, "+
+			"each with a higher leader epoch than the brokers have", len(states), topic))
 	return adv.thenReread(plan).
-		noting("its brokers may still serve it: kafka-topics.sh --describe shows the leader and the ISR, and their state-change.log the leader epoch")
+		noting("its brokers may still be serving it. Get the leader and ISR from kafka-topics.sh --describe, and the leader epoch from " +
+			"their state-change.log")
 }
 
 func (adv *adviser) writeLastState(tp model.TopicPartition) Plan {
-	above, highest := "that of its brokers", int32(state.Unknown)
+	above, highest := "the one its brokers have", int32(state.Unknown)
 	for _, id := range adv.liveReplicas(tp) {
 		if log, found := adv.answers().Log(id, tp); found && log.Epoch > highest {
 			above, highest = fmt.Sprint(log.Epoch), log.Epoch
 		}
 	}
 	path := model.TopicPartitionStatePath(tp)
-	return adv.write("write its last leader and ISR into "+path+", with a leader epoch above "+above, path, nil)
+	return adv.write("write its last leader and ISR to "+path+", with a leader epoch above "+above, path, nil)
 }
 
 // earlierTopicHarm is why it does not help to move the controller.
-const earlierTopicHarm = "the brokers still have its logs and refuse the new topic id, which a new controller would only hide"
+const earlierTopicHarm = "the brokers still have the old logs and reject the new topic id, and a new controller would only hide the problem"

@@ -36,7 +36,8 @@ func (adv *adviser) letCopy(tp model.TopicPartition, p *model.Partition, lagging
 	}
 	if limits := adv.limits(tp, p.Leader(), lagging...); len(limits) > 0 {
 		if adv.throttledTooHard(tp, p, lagging...) {
-			return []Plan{adv.removeLimits(limits, lagging...).noting("on a busy cluster, raise the limit instead: copying at full speed slows clients down"), waiting}
+			return []Plan{adv.removeLimits(limits, lagging...).noting("on a busy cluster, raise the limit instead, because copying at " +
+				"full speed slows clients down"), waiting}
 		}
 		if adv.mayEndThrottled(tp, lagging) {
 			return []Plan{waiting, adv.removeLimits(limits, lagging...)}
@@ -68,16 +69,16 @@ func (adv *adviser) replaceMove(tp model.TopicPartition, p *model.Partition) []P
 	if needed := min(minISR, len(p.Assignment.Target())); len(target) < needed {
 		target = adv.filledUp(target, needed)
 	}
-	return []Plan{adv.retarget(fmt.Sprintf("replace the reassignment of %s by one to %s", tp, brokers(target)), tp, target)}
+	return []Plan{adv.retarget(fmt.Sprintf("change the reassignment of %s to target %s", tp, brokers(target)), tp, target)}
 }
 
 func (adv *adviser) retarget(words string, tp model.TopicPartition, target []int32) Plan {
 	plan := adv.reassign(ReplaceMove, words, tp, target).asRetreat()
 	if wanted := len(adv.view.Assignment(tp).Target()); len(target) < wanted {
-		plan = plan.costing(model.HarmsWrites, fmt.Sprintf("%s then has only %d of the %d replicas that it should have", tp, len(target), wanted))
+		plan = plan.costing(model.HarmsWrites, fmt.Sprintf("%s will then have only %d of its intended %d replicas", tp, len(target), wanted))
 	}
 	if minISR, _ := adv.minISR.Setting(tp.Topic, adv.view.Partition(tp).Leader()); len(target) < minISR {
-		plan = plan.costing(model.HarmsWrites, "before Kafka 3.7, producers with acks=all are refused until you add replicas")
+		plan = plan.costing(model.HarmsWrites, "before Kafka 3.7, acks=all writes will be rejected until you add replicas")
 	}
 	return plan
 }
@@ -92,7 +93,7 @@ func (adv *adviser) usableTarget(tp model.TopicPartition, p *model.Partition) []
 // abandonMoves is all that Kafka before 2.4 allows.
 func (adv *adviser) abandonMoves() Plan {
 	return then(adv.remove(model.ReassignPartitionsPath), moveController()).asRetreat().
-		noting("Kafka before 2.4 cannot cancel a reassignment: this abandons all of them, and their partitions keep both their old and their new replicas")
+		noting("Kafka before 2.4 cannot cancel a reassignment, so this abandons all of them. Their partitions will keep both the old and new replicas")
 }
 
 // withoutMove makes a new controller forget that the partition is being reassigned.
@@ -100,7 +101,7 @@ func (adv *adviser) withoutMove(tp model.TopicPartition) Plan {
 	if adv.view.Topic(tp.Topic).Reassigning == 1 {
 		return adv.withoutAnyMove(tp.Topic)
 	}
-	return adv.withoutMoves(tp.Topic, fmt.Sprintf(" of partition %d", tp.Partition), func(n int32) bool { return n == tp.Partition })
+	return adv.withoutMoves(tp.Topic, fmt.Sprintf(" for partition %d", tp.Partition), func(n int32) bool { return n == tp.Partition })
 }
 
 func (adv *adviser) withoutAnyMove(topic string) Plan {
@@ -186,7 +187,7 @@ func (adv *adviser) restartDeletion(topic string) Plan {
 		plan = then(byHand("request the deletion of %s again", topic), plan)
 	}
 	if next := znodes.blockersInZnodes(topic); next != nil {
-		plan = plan.noting("the new controller then waits for " + znodes.blockersText(next))
+		plan = plan.noting("the new controller will then wait for " + znodes.blockersText(next))
 	}
 	return plan
 }
@@ -196,7 +197,7 @@ func (adv *adviser) enableDeletion(*model.Finding) Plan {
 		return then(adv.raiseFlag(), byHand("delete the topic again"))
 	}
 	controller := slices.DeleteFunc([]int32{adv.status().ID}, func(id int32) bool { return !adv.view.IsLive(id) })
-	return startByHand(controller, "set delete.topic.enable=true in server.properties of the controller, restart it, and delete the topic again")
+	return startByHand(controller, "set delete.topic.enable=true in the controller's server.properties, restart it, and delete the topic again")
 }
 
 // maxMoveTrials bounds the moves in progress, times the partitions of their topics, for which remedies are tried.
@@ -260,5 +261,5 @@ func (adv *adviser) endElection(f *model.Finding) []Plan {
 	if _, found := adv.neverLedInElection(); found {
 		return adv.withdrawRequest(f)
 	}
-	return []Plan{wait("wait until the controller has done it and deleted the znode")}
+	return []Plan{wait("wait until the controller has finished and deleted the znode")}
 }

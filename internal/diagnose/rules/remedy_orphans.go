@@ -21,8 +21,8 @@ func (adv *adviser) settleOrphan(f *model.Finding) []Plan {
 		return []Plan{adv.remove(f.Path)}
 	}
 	return []Plan{firstCase(
-		adv.remove(f.Path).when("if no broker has a log of "+f.Partition+" (--ask-brokers tells for those that are up)"),
-		adv.addOrphansBack(tp).when("if a broker has a log of it"))}
+		adv.remove(f.Path).when("if no broker has a log for "+f.Partition+" (--ask-brokers checks the live ones)"),
+		adv.addOrphansBack(tp).when("if a broker has a log for it"))}
 }
 
 // withLogOf lists the brokers that have named a log of a partition.
@@ -66,5 +66,5 @@ func (adv *adviser) addOrphansBack(orphan model.TopicPartition) Plan {
 	}
 	words := "add " + NamePartitions(list) + " back to " + path
 	return adv.thenReread(adv.rewrite(words, orphan.Topic, func(int32, *model.ReplicaAssignment) {}, added...)).withoutTrial().
-		noting("the replicas are those in the ISR and those known to have a log: add any other that kafka-topics.sh --describe shows")
+		noting("this lists the replicas in the ISR and those known to have a log. Add any others that kafka-topics.sh --describe shows")
 }

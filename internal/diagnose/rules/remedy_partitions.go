@@ -33,9 +33,9 @@ func (adv *adviser) forceElection(tp model.TopicPartition, p *model.Partition) [
 		return adv.letElect(tp)
 	case p.Leadership != nil && len(adv.returning(p)) == 0 && len(p.Assignment.Replicas) > 1:
 		path := model.TopicPartitionStatePath(tp)
-		plan := then(adv.write("write the replica with the most records as the ISR into "+path, path, nil), moveController())
+		plan := then(adv.write("set the ISR to the replica with the most records in "+path, path, nil), moveController())
 		plan.loses = []model.TopicPartition{tp}
-		return []Plan{plan.costing(model.LosesRecords, fmt.Sprintf("records of %s that this replica lacks are lost", tp))}
+		return []Plan{plan.costing(model.LosesRecords, fmt.Sprintf("records from %s that this replica is missing will be lost", tp))}
 	}
 	return nil
 }
@@ -50,7 +50,7 @@ func (adv *adviser) createState(tp model.TopicPartition, _ *model.Partition) []P
 		plan = ifItLasts(plan)
 	}
 	if adv.znodes.MayHaveLostState(tp) {
-		plan = plan.noting("if it had records and its znodes were removed by hand, this may lose them: check with --ask-brokers first")
+		plan = plan.noting("if it had records and its znodes were removed by hand, this may lose them, so check with --ask-brokers first")
 	}
 	return []Plan{plan}
 }
@@ -93,7 +93,7 @@ func (adv *adviser) uncleanElections(tp model.TopicPartition, _ *model.Partition
 	leader := adv.onlineReplicas(tp)[0]
 	plain := adv.electUnclean([]model.TopicPartition{tp}, false)
 	if plain.Has(ElectUnclean) {
-		plain = plain.adding(", which makes broker %d the leader", leader)
+		plain = plain.adding(" to make broker %d the leader", leader)
 	}
 	if plain.loses == nil {
 		plain = plain.noting(fmt.Sprintf("broker %d has the only copy of %s, so electing it loses nothing", leader, tp))
@@ -108,12 +108,12 @@ func (adv *adviser) uncleanElections(tp model.TopicPartition, _ *model.Partition
 func (adv *adviser) removeState(tp model.TopicPartition) Plan {
 	plan := adv.remove(model.TopicPartitionStatePath(tp))
 	plan.loses = []model.TopicPartition{tp}
-	return plan.costing(model.LosesRecords, fmt.Sprintf("the first replica that is up then leads %s, and records that it lacks are lost", tp))
+	return plan.costing(model.LosesRecords, fmt.Sprintf("the first live replica will then lead %s, and any records it is missing will be lost", tp))
 }
 
 func (adv *adviser) assignReplicas(tp model.TopicPartition) Plan {
 	path := model.TopicPath(tp.Topic)
-	return adv.thenReread(adv.write(fmt.Sprintf("write replicas for partition %d into %s", tp.Partition, path), path, nil))
+	return adv.thenReread(adv.write(fmt.Sprintf("write replicas for partition %d to %s", tp.Partition, path), path, nil))
 }
 
 // unseenElections is more than a cluster has without writing a state. It is less than electionsSinceBackup, by which
@@ -125,7 +125,7 @@ const unseenElections = electionsSinceBackup / 2
 func (adv *adviser) raiseEpoch() Plan {
 	epoch := max(HighestEpoch(adv.view), adv.view.Epoch, 0)
 	epoch += min(unseenElections, (math.MaxInt32-epoch)/2)
-	plan := adv.write(fmt.Sprintf("write %d, which is safely above any epoch that a broker remembers, into %s", epoch, model.ControllerEpochPath), model.ControllerEpochPath, model.EncodeControllerEpoch(epoch))
+	plan := adv.write(fmt.Sprintf("write %d (safely above any epoch the brokers remember) to %s", epoch, model.ControllerEpochPath), model.ControllerEpochPath, model.EncodeControllerEpoch(epoch))
 	return adv.thenReread(plan)
 }
 
@@ -165,7 +165,7 @@ func (adv *adviser) letCatchUp(tp model.TopicPartition, p *model.Partition) []Pl
 func (adv *adviser) awaitFollowers(tp model.TopicPartition, ids ...int32) Plan {
 	_, isRecreated := adv.znodes.Comeback(tp.Topic)
 	if isRecreated && !adv.answers().Asked() {
-		ask := askBrokers(fmt.Sprintf("ask the brokers whether they are serving %s, which was deleted and created again", tp.Topic))
+		ask := askBrokers(fmt.Sprintf("query the brokers to see whether they are serving %s, which was deleted and recreated", tp.Topic))
 		return then(ask, waitFor(ids...).adding(" if they are")).withoutTrial()
 	}
 	unexplained := slices.DeleteFunc(slices.Clone(ids), func(id int32) bool {
@@ -175,7 +175,8 @@ func (adv *adviser) awaitFollowers(tp model.TopicPartition, ids ...int32) Plan {
 	if len(unexplained) == 0 {
 		return waitFor(ids...)
 	}
-	compare := look("audit again in a minute. If the lag of %s has not shrunk, the likely cause is %s: relieve that, or write less", brokers(unexplained), slowness)
+	compare := look("audit again in a minute. If the lag on %s has not shrunk, the likely cause is %s; remove the bottleneck or reduce "+
+		"the write load", brokers(unexplained), slowness)
 	return then(compare, waitFor(ids...))
 }
 
@@ -207,7 +208,8 @@ func (adv *adviser) restartStalled(id int32) Plan {
 // restartAfterError is the only restart for a follower that is behind: any other takes it out of more ISRs for nothing.
 // Kafka: AbstractFetcherThread.markPartitionFailed.
 func (adv *adviser) restartAfterError(id int32) Plan {
-	return adv.restart(id).adding(" only if its server.log shows that it has given up copying after an error: a slow follower would fall further behind").withoutTrial()
+	return adv.restart(id).adding(" only if its server.log shows that it stopped replicating after an error, because a slow follower " +
+		"would fall further behind").withoutTrial()
 }
 
 // comesCloser tells that the brokers' answers show these followers catching up.
@@ -225,7 +227,7 @@ func (adv *adviser) meetMinISR(tp model.TopicPartition, p *model.Partition) (pla
 	case live >= wanted:
 		plans = append(plans, adv.addReplicas(tp.Topic, wanted))
 	case live+len(adv.downBrokers()) >= wanted:
-		plans = append(plans, adv.addReplicas(tp.Topic, wanted).adding(", as soon as %d brokers are up", wanted))
+		plans = append(plans, adv.addReplicas(tp.Topic, wanted).adding(" as soon as %d brokers are up", wanted))
 	}
 	if adv.obstacle(tp, p) == state.TooFewInSync {
 		have = len(p.ISR())

@@ -101,20 +101,20 @@ func (adv *adviser) adviseOnStandstill(same []*model.Finding) (out []Proposal) {
 // reachDeleter is for a broker that answers kstate, and does not carry out the controller's request to delete a log.
 func (adv *adviser) reachDeleter(id int32) []Plan {
 	controller := adv.status().ID
-	words := fmt.Sprintf("remove that cause, so that the controller (broker %d) reaches broker %d", controller, id)
+	words := fmt.Sprintf("fix the cause so that the controller (broker %d) can reach broker %d", controller, id)
 	return []Plan{
 		then(adv.findCauseAtController(id, connectionFaults), repairNetwork(words, controller, id)),
-		adv.restart(id).adding(" if it hangs or has failed to delete, so that the controller repeats its request").withoutTrial(),
+		adv.restart(id).adding(" if it is hung or failed to delete the logs, so that the controller resends its request").withoutTrial(),
 	}
 }
 
 // findDeleter begins with the look that tells a broker's fault from the controller's.
 func (adv *adviser) findDeleter() []Plan {
-	first := askBrokers("ask the brokers which of them still has logs to delete")
+	first := askBrokers("query the brokers to see which one still has logs to delete")
 	if adv.answers().Asked() {
-		first = adv.findCauseAtController(adv.anyAnswering(), "requests to a broker fail, or the controller has stopped")
+		first = adv.findCauseAtController(adv.anyAnswering(), "requests to a broker are failing, or the controller has stopped")
 	}
-	move := then(Plan{condition: "if no broker holds up the deletion"}, moveController()).withoutTrial()
+	move := then(Plan{condition: "if no broker is blocking the deletion"}, moveController()).withoutTrial()
 	if adv.isOwnController(adv.status().ID) {
 		move = move.noting(mayBePaused)
 	}
@@ -123,7 +123,7 @@ func (adv *adviser) findDeleter() []Plan {
 
 // moveUnlessBehind has no facts for programs, because a new controller also works off a long queue.
 func (adv *adviser) moveUnlessBehind() Plan {
-	return then(Plan{condition: "if the controller is not just behind (its metric EventQueueSize is near 0)"}, moveController())
+	return then(Plan{condition: "if the controller is not just behind (its EventQueueSize metric is near 0)"}, moveController())
 }
 
 func (adv *adviser) workStatus(f *model.Finding) state.TaskStatus {
@@ -177,7 +177,7 @@ func (adv *adviser) otherSuspects(stuck []state.Task) (caveat string) {
 		switch {
 		case adv.answers().Asked(), t.AwaitsBrokers:
 		case t.Kind == state.CreateTopic:
-			caveat = "if " + t.Topic + " was removed by hand and created again, this only hides that: check with --ask-brokers first"
+			caveat = "if " + t.Topic + " was removed by hand and recreated, this will only hide the problem, so check with --ask-brokers first"
 		default:
 			return ""
 		}
@@ -187,10 +187,10 @@ func (adv *adviser) otherSuspects(stuck []state.Task) (caveat string) {
 
 // awaitController is the Proposer for such findings.
 func awaitController(adv *adviser, same []*model.Finding) []Proposal {
-	out := []Proposal{{Plan: wait("wait until the controller has done it")}}
+	out := []Proposal{{Plan: wait("wait for the controller to finish")}}
 	for _, f := range same[:min(len(same), maxOneByOne)] {
 		if f.Is(DeletionNotBlocked) {
-			out = append(out, Proposal{For: f, Plan: adv.cancelDeletion(f.Topic).adding(", to keep what is left of it").asRetreat().withoutTrial()})
+			out = append(out, Proposal{For: f, Plan: adv.cancelDeletion(f.Topic).adding(" to keep what is left of it").asRetreat().withoutTrial()})
 		}
 	}
 	return out

@@ -44,7 +44,7 @@ func (adv *adviser) keepingInternalTopics(p Plan) Plan {
 	case len(doomed) == 0 || !adv.deleteEnabled() || adv.view.KRaft:
 		return p
 	case adv.pasted():
-		return then(byHand("%s (give --zookeeper to see how)", adv.cancelDeletion(doomed...).Words()), p)
+		return then(byHand("%s (pass --zookeeper to see how)", adv.cancelDeletion(doomed...).Words()), p)
 	}
 	return then(adv.cancelDeletion(doomed...), p)
 }
@@ -65,9 +65,9 @@ func (adv *adviser) beforeNextController(p Plan) Plan {
 	case f == nil:
 		return Plan{}
 	case f.Is(ZooKeeperRolledBack):
-		return byHand("bring ZooKeeper up to date first, or the next controller stops writes (see kstate why controller)")
+		return byHand("bring ZooKeeper up to date first, or the next controller will stop writes (see kstate why controller)")
 	default:
-		return byHand("repair the znode of %s first, or the next controller damages that topic (see kstate why topic %[1]s)", f.Topic)
+		return byHand("repair the znode for %s first, or the next controller will damage that topic (see kstate why topic %[1]s)", f.Topic)
 	}
 }
 
@@ -141,14 +141,14 @@ func (adv *adviser) unlessEmpty(p Plan) Plan {
 	if len(holders) == 0 {
 		return p
 	}
-	first := "kstate audit says what must come first"
+	first := "run kstate audit to see what to do first"
 	switch {
 	case adv.pasted():
-		first = "give --zookeeper to see what must come first"
+		first = "pass --zookeeper to see what to do first"
 	case adv.view.KRaft:
 		first = "elect other leaders first (kafka-leader-election.sh)"
 	}
-	postpone := look("do not start it yet, or the other replicas delete their records: %s", first)
+	postpone := look("do not start it yet, or the other replicas will delete their records: %s", first)
 	if len(holders) == 1 {
 		postpone = ifDisks(postpone, nil, holders)
 	} else {

@@ -27,8 +27,8 @@ func (adv *adviser) evenReplicaCounts(f *model.Finding) []Plan {
 	if slices.ContainsFunc(longer, isOffline) { // any of its replicas may be the last one with the records
 		return nil
 	}
-	drop := byHand("reassign %s without the surplus replicas, and keep those that are in sync", model.FirstOf(longer, numbersShown, ", ")).
-		when(fmt.Sprintf("if %s is meant to have %s, and no reassignment runs", f.Topic, model.Plural(lower, "replica")))
+	drop := byHand("reassign %s to drop the extra replicas, keeping the in-sync ones", model.FirstOf(longer, numbersShown, ", ")).
+		when(fmt.Sprintf("if %s is meant to have %s and no reassignment is running", f.Topic, model.Plural(lower, "replica")))
 	if counts.mostCommon() == high {
 		return []Plan{add, drop}
 	}
@@ -71,5 +71,5 @@ func (adv *adviser) dropSurplus(gone []int32, list []model.TopicPartition) Plan 
 		steps = append(steps, adv.reassign(RetireBroker, fmt.Sprintf("reassign %s to its other replicas, %s", tp, model.JoinIDs(target)), tp, target))
 	}
 	return series(steps, "reassign %s to their other replicas", NamePartitions(list)).
-		noting("that leaves the usual number of replicas; if more were meant, add them with kstate reassign --replication-factor")
+		noting("this leaves the usual number of replicas; if you want more, add them with kstate reassign --replication-factor")
 }

@@ -40,8 +40,8 @@ func (adv *adviser) awaitOwnController(f *model.Finding) []Plan {
 	if !adv.isOwnController(*f.Broker) {
 		return nil
 	}
-	return []Plan{wait(fmt.Sprintf("%d is kstate's own controller: let it continue, and it moves these replicas", *f.Broker)).
-		noting("if it has crashed, ask again when a broker has become the controller")}
+	return []Plan{wait(fmt.Sprintf("%d is kstate's own controller; let it continue and it will move these replicas", *f.Broker)).
+		noting("if it has crashed, try again once a broker has become the controller")}
 }
 
 func ifGoneForGood(ids []int32) string {
@@ -120,14 +120,14 @@ func retireBrokers(adv *adviser, _ []*model.Finding) []Proposal {
 	}
 	plan = then(plan, rest, adv.priceOfShort(r.short))
 	if len(gone) > 1 {
-		plan = plan.noting("if one of them will come back, bring it back first, and ask again")
+		plan = plan.noting("if any of them is coming back, start it first and check again")
 	}
 	return []Proposal{{Plan: plan.when(ifGoneForGood(gone)).asRetreat().withoutTrial(), Named: RetireBroker}}
 }
 
 // ruleOutStart comes first, because a broker that recovers its logs after a crash looks the same as one that is gone.
 func ruleOutStart(gone []int32) Plan {
-	words := fmt.Sprintf("make sure that %s %s not starting: a broker registers only when it has recovered its logs", brokers(gone), is(len(gone)))
+	words := fmt.Sprintf("make sure that %s %s not starting up (a broker registers only after recovering its logs)", brokers(gone), is(len(gone)))
 	return planOf(action{verb: model.ActionLook, words: words, preparatory: true})
 }
 
@@ -136,7 +136,7 @@ func (r *retirement) priceOfEmptied() Plan {
 	if r.emptied == nil {
 		return Plan{}
 	}
-	plan := Plan{loses: r.emptied}.costing(model.LosesAll, "all records of "+NamePartitions(r.emptied)+" are lost")
+	plan := Plan{loses: r.emptied}.costing(model.LosesAll, "all records in "+NamePartitions(r.emptied)+" will be lost")
 	cut := slices.DeleteFunc(slices.Clone(r.unclean), func(tp model.TopicPartition) bool {
 		_, emptied := slices.BinarySearchFunc(r.emptied, tp, model.TopicPartition.Compare)
 		return emptied
@@ -144,7 +144,7 @@ func (r *retirement) priceOfEmptied() Plan {
 	if len(cut) == 0 {
 		return plan
 	}
-	return plan.costing(model.LosesRecords, "the newest records of "+NamePartitions(cut)+" are lost")
+	return plan.costing(model.LosesRecords, "the newest records in "+NamePartitions(cut)+" will be lost")
 }
 
 func (adv *adviser) priceOfShort(short []model.TopicPartition) Plan {
@@ -152,11 +152,12 @@ func (adv *adviser) priceOfShort(short []model.TopicPartition) Plan {
 		return Plan{}
 	}
 	remaining := adv.fitBrokers()
-	plan := Plan{}.costing(model.HarmsWrites, fmt.Sprintf("too few brokers remain, so the replication factor of %s falls to %d, unless you add a broker first",
+	plan := Plan{}.costing(model.HarmsWrites, fmt.Sprintf("too few brokers remain, so the replication factor of %s will drop to %d "+
+		"unless you add a broker first",
 		NamePartitions(short), remaining))
 	for _, tp := range short {
 		if minISR, _ := adv.minISR.Setting(tp.Topic, adv.view.Partition(tp).Leader()); minISR > remaining {
-			return plan.costing(model.HarmsWrites, "that is below min.insync.replicas of "+tp.Topic)
+			return plan.costing(model.HarmsWrites, "that is below min.insync.replicas for "+tp.Topic)
 		}
 	}
 	return plan
@@ -179,7 +180,7 @@ func (adv *adviser) editOut(gone []int32, topics ...string) Plan {
 	placed := placement.Anew(adv.view, stranded, adv.unfit)
 	var edits []Plan
 	for _, topic := range topics {
-		words := fmt.Sprintf("write other brokers into %s for the partitions that have no replica left", model.TopicPath(topic))
+		words := fmt.Sprintf("edit %s to assign other brokers to the partitions with no replicas left", model.TopicPath(topic))
 		if adv.view.IsQueued(topic) {
 			words = fmt.Sprintf("remove %s from %s", brokers(gone), model.TopicPath(topic))
 		}
@@ -191,7 +192,7 @@ func (adv *adviser) editOut(gone []int32, topics ...string) Plan {
 			}
 		}))
 	}
-	return then(series(edits, "take %s out of the znodes of %d topics", brokers(gone), len(topics)), moveController())
+	return then(series(edits, "remove %s from the znodes for %d topics", brokers(gone), len(topics)), moveController())
 }
 
 func (adv *adviser) replaceBrokers(r *retirement) (plan Plan) {

@@ -22,12 +22,12 @@ func TestThePriceOfARetirementNamesEveryLoss(t *testing.T) {
 
 	r.add(alone, partition(&model.LeaderIsrAndControllerEpoch{}, 9), false, 3)
 	plan := r.priceOfEmptied()
-	if plan.price != "all records of alone-0 are lost" || plan.harm != model.LosesAll || !slices.Contains(plan.loses, alone) {
+	if plan.price != "all records in alone-0 will be lost" || plan.harm != model.LosesAll || !slices.Contains(plan.loses, alone) {
 		t.Errorf("an only replica costs %q, harm %d, and loses %v", plan.price, plan.harm, plan.loses)
 	}
 
 	r.add(behind, partition(&model.LeaderIsrAndControllerEpoch{}, 9, 1), true, 3)
-	if plan = r.priceOfEmptied(); plan.price != "all records of alone-0 are lost; the newest records of behind-0 are lost" {
+	if plan = r.priceOfEmptied(); plan.price != "all records in alone-0 will be lost; the newest records in behind-0 will be lost" {
 		t.Errorf("with an unclean election, it costs %q", plan.price)
 	}
 }

@@ -14,7 +14,8 @@ import (
 // Kafka: KafkaZkClient.wrapRequestWithControllerEpochCheck.
 func (adv *adviser) fenceController() Plan {
 	epoch := model.EncodeControllerEpoch(adv.view.Epoch + electionsSinceBackup)
-	return adv.write("raise the controller epoch: no leader is elected from now until another controller takes over", model.ControllerEpochPath, epoch)
+	return adv.write("raise the controller epoch, "+
+		"which blocks all leader elections until another controller takes over", model.ControllerEpochPath, epoch)
 }
 
 // createMissingTopics needs a fenced controller, which would otherwise give the partitions new states.
@@ -27,9 +28,9 @@ func (adv *adviser) createMissingTopics() Plan {
 	for _, topic := range topics {
 		steps = append(steps, adv.createZnodesOf(topic)...)
 	}
-	return series(steps, "create the znodes of %s again", model.FirstOf(topics, FewLines, ", ")).
-		noting("take the configuration, the topic id, the replicas, the leaders and the ISRs from kafka-topics.sh --describe or the brokers' logs").
-		noting(fmt.Sprintf("give each state the leader epoch %d", safeLeaderEpoch))
+	return series(steps, "recreate the znodes for %s", model.FirstOf(topics, FewLines, ", ")).
+		noting("get the configuration, topic id, replicas, leaders and ISRs from kafka-topics.sh --describe or the brokers' logs").
+		noting(fmt.Sprintf("set the leader epoch to %d in each state", safeLeaderEpoch))
 }
 
 // createZnodesOf has the partitions of which a broker has named a log.
@@ -55,7 +56,7 @@ func (adv *adviser) createZnodesOf(topic string) (steps []Plan) {
 // rollForward brings the znodes up to what the brokers know. The old ISRs may name replicas that lack records, so it is
 // not enough to restart all brokers.
 func (adv *adviser) rollForward(*model.Finding) Plan {
-	plan := look("leave all brokers and the controller running: only their memory has the current state")
+	plan := look("leave all brokers and the controller running, because the current state exists only in their memory")
 	var states []Plan
 	for _, told := range adv.toRollForward() {
 		if adv.isCredible(&told) {
@@ -64,9 +65,10 @@ func (adv *adviser) rollForward(*model.Finding) Plan {
 			states = append(states, adv.writeLargestLog(&told))
 		}
 	}
-	plan = then(plan, series(states, "write the leader and the ISR that the brokers have into the state znodes of %d partitions", len(states)), adv.writeMovedReplicas())
-	return then(plan, adv.fenceController(), adv.createMissingTopics(), auditAgain().adding(", and follow its advice at once")).
-		noting("a state that the controller has changed since the restore has the ISR of the backup: compare its logs with kstate why partition")
+	plan = then(plan, series(states, "write the brokers' view of the leader and ISR to the state znodes for %d partitions", len(states)), adv.writeMovedReplicas())
+	return then(plan, adv.fenceController(), adv.createMissingTopics(), auditAgain().adding(", and follow its advice immediately")).
+		noting("any state the controller has changed since the restore has the backup's ISR, so compare that partition's logs with " +
+			"kstate why partition")
 }
 
 // toRollForward adds the partitions of which only the ISR has changed since the backup, which raises no leader epoch.
@@ -106,7 +108,7 @@ func (adv *adviser) finishRollForward() Plan {
 	}
 	if len(adv.missingTopics()) > 0 {
 		plan = then(adv.fenceController(), adv.createMissingTopics(), plan).
-			costing(model.HarmsWrites, "the restored topics are unavailable until their brokers have restarted")
+			costing(model.HarmsWrites, "the restored topics will be unavailable until their brokers have restarted")
 	}
 	return plan
 }
@@ -124,12 +126,12 @@ func (adv *adviser) writeLargestLog(told *state.Belief) Plan {
 			leader, largest = id, log.Bytes
 		}
 	}
-	plan := adv.write("write the replica with the most records as the leader and the ISR, with a higher leader epoch, into "+path, path, nil)
+	plan := adv.write("make the replica with the most records the leader and only ISR member, with a higher leader epoch, in "+path, path, nil)
 	if leader != model.NoLeader {
 		l := *adv.view.Leadership(tp)
 		l.Leader, l.ISR = leader, []int32{leader}
 		l.LeaderEpoch += safeLeaderEpoch
-		plan = adv.write(fmt.Sprintf("write broker %d, which has the largest log that kstate sees, as the leader into %s", leader, path), path, model.EncodePartitionState(l))
+		plan = adv.write(fmt.Sprintf("set broker %d, which has the largest log kstate can see, as the leader in %s", leader, path), path, model.EncodePartitionState(l))
 	}
 	if len(told.Replicas) > 1 {
 		plan.loses = []model.TopicPartition{tp}
@@ -151,11 +153,11 @@ func (adv *adviser) writeMovedReplicas() Plan {
 	}
 	var steps []Plan
 	for _, topic := range sorted(moved) {
-		steps = append(steps, adv.rewrite("write the replicas that the brokers have into "+model.TopicPath(topic), topic, func(n int32, a *model.ReplicaAssignment) {
+		steps = append(steps, adv.rewrite("write the brokers' replica lists to "+model.TopicPath(topic), topic, func(n int32, a *model.ReplicaAssignment) {
 			if replicas := moved[topic][n]; replicas != nil {
 				*a = model.ReplicaAssignment{Replicas: replicas}
 			}
 		}))
 	}
-	return series(steps, "write the replicas that the brokers have into the znodes of %d topics", len(steps))
+	return series(steps, "write the brokers' replica lists to the znodes for %d topics", len(steps))
 }

@@ -13,13 +13,13 @@ func (adv *adviser) settleOverrun(f *model.Finding) []Plan {
 	tp, list := partitionOf(f), adv.answers().Symptoms.Overruns
 	o := list[slices.IndexFunc(list, func(o state.Overrun) bool { return o.TopicPartition() == tp })]
 	group, save := model.Printable(o.Group), adv.saveLogs(adv.lastCopies()[tp])
-	reset := action{verb: model.ActionOther, words: fmt.Sprintf("stop group %s and reset its offset of %s", group, tp),
+	reset := action{verb: model.ActionOther, words: fmt.Sprintf("stop group %s and reset its offset for %s", group, tp),
 		command: command{consumerGroups, append(adv.bootstrapOption(), "--group="+o.Group, "--topic", fmt.Sprintf("%s:%d", tp.Topic, tp.Partition),
 			"--reset-offsets", "--to-earliest", "--execute")}}
 	return []Plan{
-		then(save, byHand("let group %s consume: it then applies its auto.offset.reset", group)).
-			noting("with latest, or if the log reaches the committed offset first, the group skips the records up to there"),
-		then(save, planOf(reset)).noting("the group then reads the whole partition again, unless you give --to-datetime instead"),
+		then(save, byHand("let group %s consume; it will fall back to its auto.offset.reset", group)).
+			noting("if that is latest, or if the log reaches the committed offset first, the group will skip the records up to that point"),
+		then(save, planOf(reset)).noting("the group will then reread the whole partition unless you pass --to-datetime instead"),
 	}
 }
 
@@ -30,10 +30,11 @@ func (adv *adviser) abortTransaction(f *model.Finding) Plan {
 		return command{transactions, slices.Concat(adv.bootstrapOption(), []string{verb}, partitionOptions(tp), more)}
 	}
 	// An ACL that denies kstate single transactional ids hides their transactions without a trace.
-	confirm := action{verb: model.ActionLook, words: "confirm it as a user who may describe all transactional ids", command: tool("find-hanging"), preparatory: true}
+	confirm := action{verb: model.ActionLook, words: "confirm this as a user with permission to " +
+		"describe all transactional ids", command: tool("find-hanging"), preparatory: true}
 	abort := action{verb: model.ActionRun, words: fmt.Sprintf("abort the transaction at offset %d of %s with kafka-transactions.sh", t.Start, tp),
 		command: tool("abort", "--start-offset", fmt.Sprint(t.Start))}
-	return then(planOf(confirm), planOf(abort)).noting("consumers with read_committed never get the records of that transaction")
+	return then(planOf(confirm), planOf(abort)).noting("read_committed consumers will never see that transaction's records")
 }
 
 func (adv *adviser) endStall(f *model.Finding) []Plan {
@@ -111,7 +112,7 @@ func (adv *adviser) settleDispute(tp model.TopicPartition, p *model.Partition) [
 		retell = adv.raiseEpoch()
 	}
 	if told.HidesISR() { // so their state cannot be written back
-		return []Plan{retell.when("if the ISR in the state znode has all records of " + tp.String()).withoutTrial()}
+		return []Plan{retell.when("if the state znode's ISR members have all the records in " + tp.String()).withoutTrial()}
 	}
 	sameLeader := l.Leader == told.Leader && l.LeaderEpoch >= told.Epoch
 	accepted := told.Epoch != state.Unknown && l.LeaderEpoch > told.Epoch
@@ -129,5 +130,5 @@ func (adv *adviser) writeBelief(told *state.Belief) Plan {
 	l.Leader, l.ISR, l.LeaderEpoch = told.Leader, told.ISR, max(l.LeaderEpoch, told.Epoch)+1
 	path := model.TopicPartitionStatePath(tp)
 	data := model.EncodePartitionState(l)
-	return adv.write("write the leader and the ISR that the brokers have into "+path, path, data)
+	return adv.write("write the brokers' view of the leader and ISR to "+path, path, data)
 }

@@ -28,8 +28,8 @@ func (adv *adviser) correctSettings(topic string, broken []string) Plan {
 	}
 	standIn := adv.changedSettings(topic, broken, fixed) // to a copy, any valid value is as good as the default
 	return adv.writeWithGaps(words, path, adv.settingsWithGaps(topic, broken, fixed), standIn).
-		noting("replace " + blankValue + " by the value that was meant, in single quotes").
-		noting("do not remove a setting: brokers would take their default at the next start, and may delete or refuse records")
+		noting("replace " + blankValue + " with the intended value, in single quotes").
+		noting("do not remove a setting, or brokers will use their default on the next start and may delete or reject records")
 }
 
 // settingsWithGaps is changedSettings with a gap for the value of each of these keys.
@@ -65,11 +65,11 @@ func (adv *adviser) removeInvalidSettings(topic string) Plan {
 		return err == nil
 	})
 	if len(invalid) == 0 {
-		return adv.write("write the configuration into "+path+" again", path, nil)
+		return adv.write("write the configuration to "+path+" again", path, nil)
 	}
 	return adv.correctSettings(topic, invalid)
 }
 
 func (adv *adviser) raiseFlag() Plan {
-	return adv.write("write true into "+model.TopicDeletionFlagPath, model.TopicDeletionFlagPath, []byte("true"))
+	return adv.write("write true to "+model.TopicDeletionFlagPath, model.TopicDeletionFlagPath, []byte("true"))
 }

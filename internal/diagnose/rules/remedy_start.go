@@ -126,7 +126,7 @@ func (adv *adviser) startInOrder(ids []int32, waiting []leaderless) Plan {
 		}
 	}
 	if len(stages) > FewLines {
-		return plan.noting("the order matters only while unclean election is on, for the brokers or for a topic")
+		return plan.noting("the order matters only if unclean election is enabled for the brokers or a topic")
 	}
 	return plan
 }
@@ -138,7 +138,7 @@ func (adv *adviser) bringBack(group []int32) Plan {
 	if len(holders) == 0 {
 		plan.Else = adv.ifNeverRan(group)
 		if slices.Contains(group, lastStaticID) {
-			plan = plan.noting(fmt.Sprintf("only if you have a broker %d: kstate control takes that id, too", lastStaticID))
+			plan = plan.noting(fmt.Sprintf("only if you really have a broker %d, since kstate control also uses that id", lastStaticID))
 		}
 		return plan
 	}
@@ -204,7 +204,7 @@ func (adv *adviser) startSurvivors(holders []int32) []Plan {
 	return cases
 }
 
-func auditAgain() Plan { return look("run kstate audit again, with --ask-brokers") }
+func auditAgain() Plan { return look("run kstate audit again with --ask-brokers") }
 
 // replaceDisks brings back a group of which some have lost their disks. Those start last, when other replicas lead.
 func (adv *adviser) replaceDisks(group, lost []int32) Plan {
@@ -240,7 +240,7 @@ func (adv *adviser) replaceDisks(group, lost []int32) Plan {
 		}
 	}
 	if unclean != nil && later {
-		return then(adv.startInOrder(kept, adv.leaderlessPartitions()), auditAgain().adding(", before you start %s", brokers(lost)))
+		return then(adv.startInOrder(kept, adv.leaderlessPartitions()), auditAgain().adding(" before you start %s", brokers(lost)))
 	}
 	plan := then(Plan{loses: emptied}, adv.disableUnclean(topicsOf(exposed)))
 	switch {
@@ -300,7 +300,7 @@ func (adv *adviser) compareLogs() Plan {
 	if adv.pasted() {
 		audit = audit.adding(" and --zookeeper")
 	}
-	return audit.adding(", to elect the replica with the most records")
+	return audit.adding(" to elect the replica with the most records")
 }
 
 // startItself is startBrokers for the findings that brokers are down. Those get their remedy even if no copy can

@@ -29,7 +29,7 @@ func (d *downtime) costs() (list []string) {
 		list = append(list, "offline while the broker is down: "+NamePartitions(d.offline))
 	}
 	if d.refusing != nil {
-		list = append(list, "producers with acks=all are refused until the broker is back: "+NamePartitions(d.refusing))
+		list = append(list, "acks=all writes will be rejected until the broker is back: "+NamePartitions(d.refusing))
 	}
 	return list
 }
@@ -39,7 +39,7 @@ func (d *downtime) doubts() []string {
 	if d.alone == nil {
 		return nil
 	}
-	return []string{"one replica is in sync until the broker is back, too few if min.insync.replicas is 2: " + NamePartitions(d.alone)}
+	return []string{"only one replica will be in sync until the broker is back, too few if min.insync.replicas is 2: " + NamePartitions(d.alone)}
 }
 
 func (d *downtime) clauses() []string { return append(d.costs(), d.doubts()...) }
@@ -97,7 +97,7 @@ func (adv *adviser) WithCostOfStops(p Plan) Plan {
 	if id, objection := adv.objectionToStop(p); objection != "" && p.harm == model.Harmless {
 		headline, _, _ := strings.Cut(objection, ": ")
 		headline, _, _ = strings.Cut(headline, ". ")
-		return p.costing(model.HarmsWrites, fmt.Sprintf("writes may fail until broker %d is back (kstate check --if-down %[1]d refuses: %s)", id, headline))
+		return p.costing(model.HarmsWrites, fmt.Sprintf("writes may fail until broker %d is back (kstate check --if-down %[1]d objects: %s)", id, headline))
 	}
 	return p
 }
@@ -132,7 +132,7 @@ func (adv *adviser) afterHarmlessStarts(p Plan) Plan {
 		return p
 	}
 	if slices.ContainsFunc(group, adv.holdsLastCopy) { // that start has a case for each disk
-		return p.noting(fmt.Sprintf("if you can, bring back %s first, as kstate why broker %d says", brokers(group), group[0]))
+		return p.noting(fmt.Sprintf("if you can, bring back %s first (see kstate why broker %d)", brokers(group), group[0]))
 	}
 	guarded := then(adv.startInOrder(group, adv.leaderlessPartitions()), awaitSync(AwaitReplica, group...), p)
 	later := adv.downtimeOf(guarded)

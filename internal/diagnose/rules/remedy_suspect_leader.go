@@ -10,7 +10,7 @@ import (
 // Several followers hardly fail by themselves at the same leader, and at no other. So the leader is examined first.
 
 // leaderFaults are why a leader loses all its followers.
-const leaderFaults = "a damaged log, slow disks, long garbage collections, or a listener that its followers cannot use"
+const leaderFaults = "a damaged log, slow disks, long GC pauses, or a listener that its followers cannot use"
 
 // suspectLeader has a plan if nothing explains why the followers of a partition stay behind, and its leader has lost
 // all followers: those of this partition, which are in sync elsewhere, or those of several.
@@ -24,7 +24,7 @@ func (adv *adviser) suspectLeader(tp model.TopicPartition, p *model.Partition) [
 	if len(behind) == 0 || !allOfPartition && !adv.desertedLeaders()[p.Leader()] {
 		return nil
 	}
-	return []Plan{then(examineLeader(p.Leader()), wait("remove any such cause, and let its followers catch up"))}
+	return []Plan{then(examineLeader(p.Leader()), wait("fix any such cause and let its followers catch up"))}
 }
 
 // suspectLeaderOf is suspectLeader for the first partition with which a broker is behind.
@@ -44,13 +44,14 @@ func (adv *adviser) suspectLeadersLog(b *blockage) []Plan {
 		if len(followers) < 2 || slices.ContainsFunc(followers, copies) {
 			continue
 		}
-		words := fmt.Sprintf("examine the leader, broker %d: no follower can copy its log of %s, which may be damaged, "+
-			"or have another topic id. The error is in the server.log of broker %d", b.leader, tp, followers[0])
-		return []Plan{then(readLogs(words, serverLog), byHand("remove that cause, and keep the followers' logs until then"))}
+		words := fmt.Sprintf("examine the leader, broker %d. No follower can replicate its log for %s, which may be "+
+			"damaged or have a different topic id. The error is in broker %d's server.log", b.leader, tp, followers[0])
+		return []Plan{then(readLogs(words, serverLog), byHand("fix the cause, and keep the followers' logs until you have"))}
 	}
 	return nil
 }
 
 func examineLeader(id int32) Plan {
-	return readLogs(fmt.Sprintf("examine the leader, broker %d, which all these followers have lost: its server.log may show %s", id, leaderFaults), serverLog)
+	return readLogs(fmt.Sprintf("examine the leader, broker %d, since all these followers fell behind it; "+
+		"its server.log may show %s", id, leaderFaults), serverLog)
 }

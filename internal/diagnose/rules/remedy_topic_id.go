@@ -21,16 +21,16 @@ func (adv *adviser) compareTopicIDs(tp model.TopicPartition) Plan {
 // orRestoreTopicID adds the case that ZooKeeper is wrong, and the logs are right.
 func (adv *adviser) orRestoreTopicID(p Plan, topic string) Plan {
 	restore := adv.thenReread(adv.restoreTopicID(topic)).withoutTrial()
-	p.Else = new(restore.when("if all replicas have the same other topic id, and their records are wanted"))
+	p.Else = new(restore.when("if all replicas agree on a different topic id and you want to keep their records"))
 	return p
 }
 
 // applyRequest is for a leader that has got the controller's request, and has not acted on it.
 func (adv *adviser) applyRequest(id int32, tp model.TopicPartition) Plan {
 	if !adv.hasTopicID(tp.Topic) {
-		return then(findCause(id, "an outdated epoch, or an error with its log", stateChangeLog), adv.restart(id)).withoutTrial()
+		return then(findCause(id, "an outdated epoch or a log error", stateChangeLog), adv.restart(id)).withoutTrial()
 	}
-	plan := then(findCause(id, "a changed topic id, an outdated epoch, or an error with its log", stateChangeLog),
+	plan := then(findCause(id, "a changed topic id, an outdated epoch or a log error", stateChangeLog),
 		adv.compareTopicIDs(adv.firstRefused(id, tp)), adv.restart(id).adding(" if the ids are the same"))
 	return adv.orRestoreTopicID(plan.withoutTrial(), tp.Topic)
 }
@@ -47,19 +47,19 @@ func (adv *adviser) removeOldLog(id int32, tp model.TopicPartition, log state.Lo
 	move := startByHand([]int32{id}, "stop broker %d, move %s out of its log directory, and start it again", id, folders)
 	var plan Plan
 	if adv.hasTopicID(tp.Topic) {
-		plan = then(findCause(id, "an old log, or a changed topic id", stateChangeLog), adv.compareTopicIDs(tp),
-			move.adding(", if %s of an earlier topic", theLogIs))
+		plan = then(findCause(id, "an old log or a changed topic id", stateChangeLog), adv.compareTopicIDs(tp),
+			move.adding(", if %s from an earlier topic", theLogIs))
 		plan = adv.orRestoreTopicID(plan, tp.Topic)
 		plan.Else.Else = new(forgetEarlierTopic().when("if all topic ids are the same"))
 	} else {
-		plan = then(findCause(id, "an old log, or an error when it was loaded", stateChangeLog), move)
-		plan.Else = new(forgetEarlierTopic().when("if the controller's state-change.log has the replica in ReplicaDeletionSuccessful"))
+		plan = then(findCause(id, "an old log or an error loading it", stateChangeLog), move)
+		plan.Else = new(forgetEarlierTopic().when("if the controller's state-change.log shows the replica in ReplicaDeletionSuccessful"))
 	}
 	if model.IsInternalTopic(tp.Topic) {
 		return []Plan{plan}
 	}
-	recreate := byHand("delete the topic %s, which removes the old log too, and create it again", tp.Topic).
-		when(fmt.Sprintf("if %s was created again, and the new topic has no records yet", tp.Topic)).asRetreat()
+	recreate := byHand("delete the topic %s, which also removes the old log, and create it again", tp.Topic).
+		when(fmt.Sprintf("if %s was recreated and the new topic has no records yet", tp.Topic)).asRetreat()
 	return []Plan{plan, recreate}
 }
 

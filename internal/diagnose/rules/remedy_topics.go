@@ -7,19 +7,21 @@ import (
 )
 
 func lookForMoves() Plan {
-	return planOf(action{verb: model.ActionLook, words: "see whether a reassignment is running; if so, wait for it", command: kstate("reassign --list")})
+	return planOf(action{verb: model.ActionLook, words: "check whether a reassignment is running; if so, " +
+		"wait for it", command: kstate("reassign --list")})
 }
 
 // adviseByState stands in for Rule.Remedies, which need the znodes and a controller in ZooKeeper.
 func (adv *adviser) adviseByState(f *model.Finding) []Plan {
 	if f.Is(TopicWithoutISRs, OfflinePartition) && adv.topicsWithoutISRs()[f.About().Topic] {
-		return []Plan{look("give --zookeeper to see whether the brokers are registered and the states exist, and read controller.log")}
+		return []Plan{look("pass --zookeeper to see whether the brokers are registered and the states exist, and read controller.log")}
 	}
 	if f.Is(BrokerSuspect) && adv.pasteNeedsElection() {
 		return adv.lookAt([]int32{*f.Broker})
 	}
 	if f.Is(DeletionMarked) {
-		return append(adv.lookAt(adv.downOf(adv.hosts(f.Topic))), look("give --zookeeper to see what the deletion waits for, or read controller.log"))
+		return append(adv.lookAt(adv.downOf(adv.hosts(f.Topic))), look("pass --zookeeper to see what is blocking the deletion, or read "+
+			"controller.log"))
 	}
 	if f.Is(ReassignmentInProgress) && adv.pasted() {
 		return adv.lookAt(adv.downOf(adv.view.Assignment(partitionOf(f)).Target()))
@@ -69,7 +71,7 @@ func (adv *adviser) lookAt(ids []int32) (list []Plan) {
 	}
 	for _, id := range ids {
 		if adv.view.IsLive(id) {
-			list = append(list, byHand("look at the log and the disks of broker %d, which seems to be up", id))
+			list = append(list, byHand("check the log and disks on broker %d, which seems to be up", id))
 		}
 	}
 	return list
@@ -83,8 +85,8 @@ func (adv *adviser) pasteNeedsElection() bool {
 }
 
 func (adv *adviser) openMarkers() Plan {
-	return then(showACL("read the access control list of "+model.TopicsPath, model.TopicsPath),
-		adv.setACL("give "+model.DeleteTopicsPath+" the access control list of "+model.TopicsPath, model.DeleteTopicsPath, model.DeleteTopicsPath),
+	return then(showACL("read the ACL on "+model.TopicsPath, model.TopicsPath),
+		adv.setACL("give "+model.DeleteTopicsPath+" the same ACL as "+model.TopicsPath, model.DeleteTopicsPath, model.DeleteTopicsPath),
 		moveController().adding(" if a deletion is waiting"))
 }
 
@@ -94,7 +96,7 @@ func (adv *adviser) letCreate(f *model.Finding) []Plan {
 	}
 	return []Plan{
 		startByHand(nil, "start more brokers"),
-		startByHand(adv.view.Live(), "set %s=%d in server.properties, and restart the brokers", internalTopics[f.Topic].factor, len(adv.view.Live())).asRetreat(),
+		startByHand(adv.view.Live(), "set %s=%d in server.properties and restart the brokers", internalTopics[f.Topic].factor, len(adv.view.Live())).asRetreat(),
 	}
 }
 
@@ -120,12 +122,12 @@ func (adv *adviser) hasMalformedID(topic string) bool {
 	return bad.Field == "topic_id"
 }
 
-const idOnDisk = "the file partition.metadata of each replica"
+const idOnDisk = "each replica's partition.metadata file"
 
 // restoreTopicID: brokers refuse to serve a topic under any other id.
 func (adv *adviser) restoreTopicID(topic string) Plan {
 	path := model.TopicPath(topic)
-	return adv.write("write "+path+" again, with its topic_id: brokers have that in "+idOnDisk, path, nil)
+	return adv.write("write "+path+" again with its topic_id, which brokers keep in "+idOnDisk, path, nil)
 }
 
 func (adv *adviser) repairTopic(topic string) Plan {
@@ -133,5 +135,5 @@ func (adv *adviser) repairTopic(topic string) Plan {
 		return adv.restoreTopicID(topic)
 	}
 	path := model.TopicPath(topic)
-	return adv.write("write "+path+" again, with the replicas of each partition, and with the topic_id that "+idOnDisk+" has, if there is one", path, nil)
+	return adv.write("write "+path+" again with each partition's replicas and the topic_id from "+idOnDisk+", if there is one", path, nil)
 }

@@ -99,7 +99,9 @@ func TestWhatMayNotBeRead(t *testing.T) {
 		{model.ControllerSubject, "", survey(topic, model.Znode{Path: "/controller", Err: "NoAuth"})},
 	} {
 		e := explain(t, x.cluster, x.kind, x.name)
-		if e.Undecided == hasError(e) || !strings.Contains(e.Answer+strings.Join(e.NotKnown, " "), "not known") && !strings.Contains(strings.Join(e.NotKnown, " "), "NoAuth") {
+		saysUnknown := strings.Contains(e.Answer, "Cannot tell") || strings.Contains(e.Answer, "unknown")
+		namesCause := strings.Contains(strings.Join(e.NotKnown, " "), "NoAuth")
+		if e.Undecided == hasError(e) || (!saysUnknown && !namesCause) {
 			t.Errorf("%s %s: decided without the evidence: %+v", x.kind, x.name, e)
 		}
 	}
