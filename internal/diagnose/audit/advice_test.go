@@ -71,7 +71,7 @@ func TestAnEmptyBrokerStartsOnlyAfterAnElection(t *testing.T) {
 	_, ofTopic := why(t, snap, model.TopicSubject, "scratch")
 	_, ofBroker := why(t, snap, model.BrokerSubject, "3")
 	for _, text := range []string{ofTopic, ofBroker, auditText(t, snap)} {
-		says(t, text, "Fix: start broker 3 if it still has its data", "If broker 3 has lost its disk:", "DATA LOSS: the newest records of ledger-0 are lost (on broker 3)",
+		says(t, text, "Fix: start broker 3 if it still has its data", "If broker 3 has lost its disk:", "DATA LOSS: the newest records in ledger-0 will be lost (on broker 3)",
 			"kstate elect run --strategy unclean --topic ledger --partition 0 --bootstrap-server 127.0.0.1:26901 ",
 			"3. start an empty broker")
 	}
@@ -85,8 +85,8 @@ func TestAnEmptyBrokerStartsOnlyAfterAnElection(t *testing.T) {
 
 func TestTheDeletionOfKafkasOwnTopicIsCancelledFirst(t *testing.T) {
 	snap := incident(t, "offsets-topic-marked")
-	says(t, auditText(t, snap), "error ", "every consumer group loses its committed offsets",
-		"Fix: in this order:", "1. cancel the deletion of __consumer_offsets", "kstate topics delete --cancel --topic __consumer_offsets --zookeeper zk\n", "2. start broker 3")
+	says(t, auditText(t, snap), "error ", "every consumer group will lose its committed offsets",
+		"Fix: these steps, in order", "1. cancel the deletion of __consumer_offsets", "kstate topics delete --cancel --topic __consumer_offsets --zookeeper zk\n", "2. start broker 3")
 	for kind, name := range map[model.SubjectKind]string{model.BrokerSubject: "3", model.TopicSubject: model.GroupMetadataTopic} {
 		e, _ := why(t, snap, kind, name)
 		advises(t, e, rules.InOrder(rules.CancelDeletion, rules.StartBroker))
@@ -114,15 +114,15 @@ func TestAMoveIsCancelledOnlyWhenTheWayBackIsUp(t *testing.T) {
 	c.lead("orders", 3, 7, "3,4")
 	e, text = why(t, snap, model.PartitionSubject, "orders-0")
 	advises(t, e, rules.StartBroker, rules.ReplaceMove)
-	says(t, text, "only 2 of the 3 replicas", "--replicas 3,4 ")
+	says(t, text, "only 2 of its intended 3 replicas", "--replicas 3,4 ")
 }
 
 func TestANewControllerDoesNotCureAnEarlierTopic(t *testing.T) {
 	snap := incident(t, "removed-by-hand-and-made-again")
 	e, text := why(t, snap, model.PartitionSubject, "carts-0")
 	advises(t, e, rules.InOrder(rules.RemoveLogs, rules.MoveController), rules.InOrder(rules.MoveController, rules.RecreateTopic))
-	says(t, text, "topic id", "the records of the earlier topic carts are lost", "stop the broker, remove carts-0, carts-1", "If carts-0/partition.metadata", "only the state was lost")
-	says(t, auditText(t, snap), "Fix: if carts-0/partition.metadata", "another topic id", "DATA LOSS", "only the state was lost")
+	says(t, text, "topic id", "the records from the earlier topic carts will be lost", "stop the broker, remove carts-0, carts-1", "If carts-0/partition.metadata", "only the state was lost")
+	says(t, auditText(t, snap), "Fix: if carts-0/partition.metadata", "a topic id other than", "DATA LOSS", "only the state was lost")
 	says(t, text, "kstate topics delete --topic carts", "kstate topics create --topic carts --replica-assignment 1:2,2:3")
 
 	snap.Brokers = answers(map[int32]map[string][]state.Log{1: nil, 2: nil, 3: nil}) // they have no earlier topic
@@ -134,15 +134,15 @@ func TestBrokersMustForgetTheEpochOfARemovedState(t *testing.T) {
 	snap := incident(t, "state-removed-by-hand")
 	e, text := why(t, snap, model.PartitionSubject, "meters-0")
 	advises(t, e, rules.InOrder(rules.MoveController, rules.RestartBroker))
-	says(t, text, "leader epoch", "Try: if meters-0/partition.metadata", "followers stay out of sync", "1. move the controller", "2. restart brokers 1 and 2", "Or: ", "write its last", "with a leader epoch above")
-	says(t, auditText(t, snap), "only the state was lost", "1. move the controller", "2. restart brokers 1 and 2", "another topic id", "DATA LOSS")
+	says(t, text, "leader epoch", "Try: if meters-0/partition.metadata", "followers will stay out of sync", "1. move the controller", "2. restart brokers 1 and 2", "Or: ", "write its last", "with a leader epoch above")
+	says(t, auditText(t, snap), "only the state was lost", "1. move the controller", "2. restart brokers 1 and 2", "a topic id other than", "DATA LOSS")
 }
 
 func TestWhatKafkasOwnTopicsMeanToClients(t *testing.T) {
 	snap := incident(t, "some-consumers-hang")
 	says(t, auditText(t, snap), "about 33% of the consumer groups", "partitions 2,5", "Fix: start broker 3", "warning  __consumer_offsets has only one replica")
 	_, text := why(t, snap, model.PartitionSubject, "__consumer_offsets-2")
-	says(t, text, "the consumer groups whose ids fall on this partition have no coordinator")
+	says(t, text, "the consumer groups that map to this partition have no coordinator")
 
 	snap = incident(t, "no-consumer-ever-starts")
 	const factor = "offsets.topic.replication.factor"
@@ -171,8 +171,8 @@ func TestAnUncleanElectionKeepsTheLongestLog(t *testing.T) {
 	c.lead("t", -1, 1, "3")
 	c.Brokers = answers(map[int32]map[string][]state.Log{1: {"t": {{End: 100}}}, 2: {"t": {{End: 400}}}})
 	_, text := why(t, c.Snapshot, model.PartitionSubject, "t-0")
-	says(t, text, "make broker 2 the leader of t-0 by an unclean election", "kstate elect run --leader 2 --topic t --partition 0 --bootstrap-server", "(on broker 3)",
-		"t-0 are lost (at least 300 offsets, on brokers 2 and 3)", "which makes broker 1 the leader")
+	says(t, text, "make broker 2 the leader of t-0 with an unclean election", "kstate elect run --leader 2 --topic t --partition 0 --bootstrap-server", "(on broker 3)",
+		"t-0 will be lost (at least 300 offsets, on brokers 2 and 3)", "to make broker 1 the leader")
 }
 
 // firstEverywhere makes broker 1 the preferred replica and the leader of 12 partitions.
@@ -188,9 +188,9 @@ func firstEverywhere(c *cluster) {
 func TestUnevenPreferredReplicasAreNotCalledBalanced(t *testing.T) {
 	c := healthy()
 	firstEverywhere(c)
-	const fix = "Fix: balance the leaders, which copies no data"
+	const fix = "Fix: balance the leaders (no data is copied)"
 	e, text := why(t, c.Snapshot, model.LeadershipSubject, "")
-	says(t, text, "The preferred replicas are uneven, so elections alone won't even out the leaders: broker 1 is first for 12 partitions, and broker 3 for 0", fix)
+	says(t, text, "The preferred replicas are unevenly spread, so elections alone won't balance the leaders: broker 1 is preferred for 12 partitions and broker 3 for 0", fix)
 	says(t, auditText(t, c.Snapshot), fix)
 	if e.State != "uneven" || e.Found || len(e.Problems) != 1 {
 		t.Errorf("%s, found: %v, with %d problems", e.State, e.Found, len(e.Problems))
@@ -208,7 +208,7 @@ func TestADrainedBrokerIsRestoredRatherThanBalanced(t *testing.T) {
 	c.assign("t", 1, strings.Join(lists, ","))
 	_, explained := why(t, c.Snapshot, model.LeadershipSubject, "")
 	for _, text := range []string{explained, auditText(t, c.Snapshot)} {
-		restore, balance := strings.Index(text, "if you have drained broker 1, put"), strings.Index(text, "if you have not drained broker 1, balance")
+		restore, balance := strings.Index(text, "if you have drained broker 1, restore"), strings.Index(text, "if you have not drained broker 1, balance")
 		if restore < 0 || balance < restore {
 			t.Error(text)
 		}
@@ -227,7 +227,7 @@ func TestABrokerWithoutLeadersIsNotCalledBalanced(t *testing.T) {
 func TestNoRemedyElectsASilentBroker(t *testing.T) {
 	c := healthy()
 	c.lead("u", 3, 1, "2,3,1")
-	says(t, auditText(t, c.Snapshot), "Fix: elect the preferred leaders", "it assumes that the new leaders hear the controller")
+	says(t, auditText(t, c.Snapshot), "Fix: elect the preferred leaders", "this assumes the controller can reach the new leaders")
 
 	c.Brokers = answers(map[int32]map[string][]state.Log{1: nil, 2: nil, 3: nil})
 	c.Brokers.Brokers[2].Contact = state.Silent
@@ -268,7 +268,7 @@ func TestADeadBrokerNamesThePartitionsThatRefuseWrites(t *testing.T) {
 	c.withoutBroker3()
 	c.set("topics/t", config.MinISR, "3")
 	_, text := why(t, c.Snapshot, model.BrokerSubject, "3")
-	says(t, text, "producers with acks=all are refused: t-0", "Fix: start broker 3")
+	says(t, text, "acks=all writes are being rejected without it: t-0", "Fix: start broker 3")
 }
 
 func TestAnswersFromBeforeADeletionDoNotShowWhatIsLeft(t *testing.T) {

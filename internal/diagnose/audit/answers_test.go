@@ -99,10 +99,10 @@ func TestNoBrokerIsBlamedIfNoneCanBeReached(t *testing.T) {
 	for id := int32(1); id <= 3; id++ {
 		c.ask(id).Contact = state.Unreachable
 	}
-	if list := auditOf(t, c.Snapshot).Check(); len(list) > 0 || !strings.HasPrefix(c.Brokers.Unasked(), "brokers 1, 2 and 3 could not be asked") {
+	if list := auditOf(t, c.Snapshot).Check(); len(list) > 0 || !strings.HasPrefix(c.Brokers.Unasked(), "brokers 1, 2 and 3 could not be queried") {
 		t.Errorf("%+v; %q", list, c.Brokers.Unasked())
 	}
-	says(t, c.Brokers.Unasked(), "no path to them", "advertised.listeners")
+	says(t, c.Brokers.Unasked(), "can't reach them", "advertised.listeners")
 }
 
 func behindFirewall(c *cluster, id int32) {
@@ -113,7 +113,7 @@ func TestConnectTimeoutOfOneBrokerIsAWarning(t *testing.T) {
 	c := healthy()
 	c.needing("1")
 	behindFirewall(c, 2)
-	says(t, spoken(t, auditOf(t, c.Snapshot), ""), "warning  broker 2 is hung, or behind a firewall", "1. on the host of broker 2")
+	says(t, spoken(t, auditOf(t, c.Snapshot), ""), "warning  broker 2 is hung or behind a firewall", "1. run ss -ltn on broker 2's host")
 	if o, err := ifDown(t, c, 3); err == nil && o.Safe {
 		t.Errorf("broker 3 may stop: %+v", o)
 	}
@@ -155,8 +155,8 @@ func TestAPartitionIsUnavailableIfItsLeaderDoesNotServe(t *testing.T) {
 func TestATopicIsNotWellIfALeaderIsSilent(t *testing.T) {
 	silent := damage[rules.BrokerSilent]
 	checkSpoken(t, []spokenCase{
-		{name: "its leader", change: silent, why: "topic u", says: []string{"has a leader for each partition, but broker 2 accepts connections, but does not answer"}},
-		{name: "a follower", change: silent, why: "topic t", never: []string{"does not answer"}},
+		{name: "its leader", change: silent, why: "topic u", says: []string{"has a leader for every partition, but broker 2 accepts connections but is not responding"}},
+		{name: "a follower", change: silent, why: "topic t", never: []string{"is not responding"}},
 	})
 }
 
@@ -213,7 +213,7 @@ func TestHowLongAFollowerNeeds(t *testing.T) {
 			c.set("topics/t", "follower.replication.throttled.replicas", "*")
 			c.set("brokers/3", "follower.replication.throttled.rate", "10")
 			c.ask(1).Logs["t"][0].Growth = 10
-		}, "not catching up at the moment"},
+		}, "not currently catching up"},
 		"throttled": {func(c *cluster) {
 			c.set("topics/t", "follower.replication.throttled.replicas", "*")
 			c.set("brokers/3", "follower.replication.throttled.rate", "10")
@@ -245,7 +245,7 @@ func TestADeletionSaysWhatIsLeftOnWhichDisk(t *testing.T) {
 		t.Errorf("%+v", f.Reported)
 	}
 	e, _ := a.Explain(model.Subject{Kind: model.TopicSubject, Topic: "t"})
-	if !slices.ContainsFunc(e.Facts, func(x model.Evidence) bool { return x.String() == "asked broker 3: /data still has t-0 (1.0 kB)" }) {
+	if !slices.ContainsFunc(e.Facts, func(x model.Evidence) bool { return x.String() == "queried broker 3: /data still has t-0 (1.0 kB)" }) {
 		t.Errorf("%+v", e.Facts)
 	}
 }
@@ -258,7 +258,7 @@ func TestAFindingIsPrintedWithItsOwnSeverity(t *testing.T) {
 	if err := rules.WriteFindings(&text, a.Cluster, a.Check(), 0, rules.Target{}); err != nil {
 		t.Fatal(err)
 	}
-	if !strings.Contains(text.String(), "error    a disk of broker 1") || !strings.Contains(text.String(), "warning  a disk of broker 2") {
+	if !strings.Contains(text.String(), "error    a disk on broker 1") || !strings.Contains(text.String(), "warning  a disk on broker 2") {
 		t.Error(text.String())
 	}
 }
@@ -280,7 +280,7 @@ func TestADeletionPointsToAFailedLogDirectory(t *testing.T) {
 	c.ask(3).Dirs[0].Failed = true
 	c.put(model.DeleteTopicPath("t"), "")
 	_, text := why(t, c.Snapshot, model.TopicSubject, "t")
-	says(t, text, "Deletion of t may be stuck: a log directory of broker 3", "which blocks the deletion if it holds a replica", "the failed log directory of broker 3")
+	says(t, text, "Deletion of t may be stuck: a log directory on broker 3", "which will block the deletion if it holds a replica", "broker 3's failed log directory")
 }
 
 func TestOnlyAnAssignedReplicaIsUnfitByALogThatIsNotServed(t *testing.T) {

@@ -45,7 +45,7 @@ func Of(ctx context.Context, from source.Source, snap *state.Snapshot) (*Audit, 
 
 // CountTries shows how often advice is tried on a copy from now on, until the task is ended.
 func (a *Audit) CountTries(ctx context.Context) *progress.Task {
-	a.tries = progress.Begin(ctx, "trying on a copy what helps", "attempt")
+	a.tries = progress.Begin(ctx, "testing fixes on a copy", "attempt")
 	return a.tries
 }
 

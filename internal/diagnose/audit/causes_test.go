@@ -43,20 +43,20 @@ func TestTheFirstStepForASymptomNamesItsCausesAndTheirLog(t *testing.T) {
 		change        func(*cluster)
 		causes, where string
 	}{
-		"a follower fetches nothing":        {damage[rules.FollowerNotFetching], connection, "server.log of broker 3"},
-		"one of its logs stands still":      {damage[rules.LogNotReplicating], "or a changed topic id", "server.log of broker 3"},
-		"it stays out of the ISR":           {damage[rules.ISRNotExpanding], connection, "server.log of broker 2"},
-		"it is in the ISR, and stands":      {damage[rules.HighWatermarkStuck], connection, "server.log of broker 2"},
-		"a broker has old metadata":         {damage[rules.BrokerMetadataStale], connection, "controller.log and state-change.log of broker 1"},
-		"it names another controller":       {namingController(2), connection, "controller.log and state-change.log of broker 1"},
-		"all name another controller":       {namingController(1, 2, 3), "a higher controller epoch", "state-change.log of broker 1"},
-		"all lack a partition":              {lackingPartition, "a higher controller epoch", "state-change.log of broker 1"},
-		"a broker is silent":                {damage[rules.BrokerSilent], "a hanging disk", "server.log of broker 2"},
-		"it takes no connection":            {damage[rules.ListenerUnreachable], "check the process of broker 2", "server.log"},
-		"it rejects kstate":                 {func(c *cluster) { c.ask(2).Contact = state.Rejected }, "the certificate", "server.log of broker 2"},
-		"a log directory has failed":        {damage[rules.LogDirOffline], "full disk, its permissions, or too many open files", "server.log of broker 3"},
-		"a leader refuses":                  {damage[rules.LeaderNotServing], "a changed topic id", "state-change.log of broker 1"},
-		"it has a log that it cannot serve": {withUnservedLog, "a changed topic id", "state-change.log of broker 1"},
+		"a follower fetches nothing":        {damage[rules.FollowerNotFetching], connection, "broker 3's server.log"},
+		"one of its logs stands still":      {damage[rules.LogNotReplicating], "or a changed topic id", "broker 3's server.log"},
+		"it stays out of the ISR":           {damage[rules.ISRNotExpanding], connection, "broker 2's server.log"},
+		"it is in the ISR, and stands":      {damage[rules.HighWatermarkStuck], connection, "broker 2's server.log"},
+		"a broker has old metadata":         {damage[rules.BrokerMetadataStale], connection, "broker 1's controller.log and state-change.log"},
+		"it names another controller":       {namingController(2), connection, "broker 1's controller.log and state-change.log"},
+		"all name another controller":       {namingController(1, 2, 3), "a higher controller epoch", "broker 1's controller.log and state-change.log"},
+		"all lack a partition":              {lackingPartition, "a higher controller epoch", "broker 1's controller.log and state-change.log"},
+		"a broker is silent":                {damage[rules.BrokerSilent], "a stalled disk", "broker 2's server.log"},
+		"it takes no connection":            {damage[rules.ListenerUnreachable], "check broker 2's process", "server.log"},
+		"it rejects kstate":                 {func(c *cluster) { c.ask(2).Contact = state.Rejected }, "the certificate", "broker 2's server.log"},
+		"a log directory has failed":        {damage[rules.LogDirOffline], "full disk, its permissions, or too many open files", "broker 3's server.log"},
+		"a leader refuses":                  {damage[rules.LeaderNotServing], "a changed topic id", "broker 1's state-change.log"},
+		"it has a log that it cannot serve": {withUnservedLog, "a changed topic id", "broker 1's state-change.log"},
 	} {
 		c := healthy()
 		c.needing("1")
@@ -74,7 +74,7 @@ func TestTheFirstStepForASymptomNamesItsCausesAndTheirLog(t *testing.T) {
 }
 
 func TestNoLogIsMovedBeforeTheTopicIDsAreCompared(t *testing.T) {
-	restore := []string{"If all replicas have the same other topic id", "write /brokers/topics/t again", "kstate controller move"}
+	restore := []string{"If all replicas agree on a different topic id", "write /brokers/topics/t again", "kstate controller move"}
 	compare := "compare the topic id in ZooKeeper, " + model.Uuid{1, 1}.String() + ", with t-0/partition.metadata on brokers 1, 2 and 3"
 	c := healthy()
 	withUnservedLog(c)
@@ -91,16 +91,16 @@ func TestNoLogIsMovedBeforeTheTopicIDsAreCompared(t *testing.T) {
 
 func TestBrokersThatIgnoreTheController(t *testing.T) {
 	all := namingController(1, 2, 3)
-	const raise = "into /controller_epoch"
+	const raise = "to /controller_epoch"
 	checkSpoken(t, []spokenCase{
-		{name: "all of them", change: all, never: []string{"Fix:", "reaches broker", "remedy above"},
-			says: []string{"broker 1 does not hear from the controller: it names broker 3 as the controller, and ZooKeeper has broker 1", "or a move does not help", raise}},
-		{name: "why controller", change: all, why: "controller", says: []string{"it names broker 3 as the controller"}},
-		{name: "why broker", change: all, why: "broker 2", says: []string{"it names broker 3 as the controller"}},
-		{name: "one of them", change: namingController(2), says: []string{"reaches broker 2"}, never: []string{raise}},
-		{name: "a new controller since", change: func(c *cluster) { all(c); c.put(model.ControllerEpochPath, "2") }, never: []string{"does not hear"}},
-		{name: "a controller that is known to fail", change: func(c *cluster) { all(c); damage[rules.ControllerWatchLost](c) }, never: []string{"does not hear"}},
-		{name: "a partition that none knows", change: lackingPartition, says: []string{"or a move does not help", raise}, never: []string{"Fix:"}},
+		{name: "all of them", change: all, never: []string{"Fix:", "can reach broker", "remedy above"},
+			says: []string{"broker 1 is not hearing from the controller: it thinks broker 3 is the controller, but ZooKeeper says broker 1", "or moving the controller doesn't help", raise}},
+		{name: "why controller", change: all, why: "controller", says: []string{"it thinks broker 3 is the controller"}},
+		{name: "why broker", change: all, why: "broker 2", says: []string{"it thinks broker 3 is the controller"}},
+		{name: "one of them", change: namingController(2), says: []string{"can reach broker 2"}, never: []string{raise}},
+		{name: "a new controller since", change: func(c *cluster) { all(c); c.put(model.ControllerEpochPath, "2") }, never: []string{"is not hearing"}},
+		{name: "a controller that is known to fail", change: func(c *cluster) { all(c); damage[rules.ControllerWatchLost](c) }, never: []string{"is not hearing"}},
+		{name: "a partition that none knows", change: lackingPartition, says: []string{"or moving the controller doesn't help", raise}, never: []string{"Fix:"}},
 	})
 	laterState := func(c *cluster) { c.lead("u", 2, 2, "2,3,1") }
 	recreated := func(c *cluster) {
@@ -144,7 +144,7 @@ func TestAFollowerThatCopiesAndFallsBehindIsCalledSlow(t *testing.T) {
 	a := auditOf(t, c.Snapshot)
 	list := a.Check()
 	a.AddRemedies(list)
-	if f := rules.First(list, rules.FollowerNotFetching); f == nil || !strings.Contains(f.Text, "broker 3 fetches too slowly from broker 2") {
+	if f := rules.First(list, rules.FollowerNotFetching); f == nil || !strings.Contains(f.Text, "broker 3 is fetching too slowly from broker 2") {
 		t.Errorf("found %v", f)
 	}
 	if first := rules.Advice(list)[0].Do; strings.Contains(first, "TLS") || strings.Contains(first, "restart") {
@@ -165,7 +165,7 @@ func TestSlowFollowerOfTwoLeadersGetsOneFinding(t *testing.T) {
 				texts = append(texts, f.Text)
 			}
 		}
-		if len(texts) != 1 || !strings.HasPrefix(texts[0], "broker 3 fetches too slowly from brokers 1 and 2") {
+		if len(texts) != 1 || !strings.HasPrefix(texts[0], "broker 3 is fetching too slowly from brokers 1 and 2") {
 			t.Errorf("%s: %q", kind, texts)
 		}
 		if o, err := ifDown(t, c, 1); err != nil || o.Safe {
@@ -180,13 +180,13 @@ func TestStalledFollowerOfTwoLeadersGetsOneFinding(t *testing.T) {
 	damage[rules.FollowerNotFetching](c)
 	c.lead("t", 1, 1, "1,2")
 	c.symptoms().Standstills = append(c.symptoms().Standstills, state.Standstill{Observed: observedT0, Follower: 3, Kind: state.FetchesNothing})
-	says(t, spoken(t, auditOf(t, c.Snapshot), ""), "broker 3 does not fetch from brokers 1 and 2, or too slowly", "the leaders, brokers 1 and 2", "move only the damaged logs")
+	says(t, spoken(t, auditOf(t, c.Snapshot), ""), "broker 3 is fetching from brokers 1 and 2 too slowly or not at all", "the leaders, brokers 1 and 2", "move only the damaged logs")
 }
 
 func TestStallSaysHowLongWritesWait(t *testing.T) {
 	c := &cluster{damaged(rules.HighWatermarkStuck)}
 	c.ask(1).Stalls[0].Seconds = 3
-	says(t, rules.First(auditOf(t, c.Snapshot).Check(), rules.HighWatermarkStuck).Text, "acks=all wait 3 s or longer")
+	says(t, rules.First(auditOf(t, c.Snapshot).Check(), rules.HighWatermarkStuck).Text, "have been waiting for at least 3 s")
 }
 
 // A look may catch a slow follower in a burst, between two, or with only some of its logs moving.

@@ -21,11 +21,11 @@ func recreatedInThePast(c *cluster) {
 	c.Ended = []state.Incarnation{{Topic: "t", ID: model.Uuid{1, 1}, Czxid: 1}}
 }
 
-var oldAndNewID = "was deleted and created again: its id was " + model.Uuid{1, 1}.String() + ", and is now " + model.Uuid{1, 7}.String()
+var oldAndNewID = "was deleted and recreated: its id was " + model.Uuid{1, 1}.String() + ", and is now " + model.Uuid{1, 7}.String()
 
 func TestWhyClaimsNoMoreOfAComebackThanItsSourceShows(t *testing.T) {
 	checkSpoken(t, []spokenCase{
-		{name: "one moment", change: recreate, why: "topic t", says: []string{"created 2023-11-1"}, never: []string{"created again"}},
+		{name: "one moment", change: recreate, why: "topic t", says: []string{"created 2023-11-1"}, never: []string{"deleted and recreated"}},
 		{name: "with a past", change: recreatedInThePast, why: "topic t", says: []string{oldAndNewID, "auto.create.topics.enable"}},
 	})
 }

@@ -21,7 +21,7 @@ func guarded(known bool, owner state.ACL) func(*cluster) {
 var alice = state.ACL{Scheme: "digest", ID: "alice:HASH", Perms: "rwcda"}
 
 func TestRequestsToDeleteThatTheBrokersMayNotWrite(t *testing.T) {
-	const found = "the brokers have no permission to write /admin/delete_topics"
+	const found = "the brokers have no permission to write to /admin/delete_topics"
 	deleting := func(c *cluster) { guarded(true, alice)(c); c.put("/admin/delete_topics/t", "") }
 	checkSpoken(t, []spokenCase{
 		{name: "another owner", change: guarded(true, alice), says: []string{"error    " + found}},

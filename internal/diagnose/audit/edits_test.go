@@ -21,9 +21,9 @@ func TestAnOrphanPartitionIsKeptWhileABrokerHasItsLog(t *testing.T) {
 	const deletion = "delete /brokers/topics/t/partitions/1"
 	c := healthy()
 	c.put(model.TopicPartitionStatePath(model.TP("t", 1)), `{"controller_epoch":1,"leader":2,"version":1,"leader_epoch":0,"isr":[2]}`)
-	says(t, auditText(t, c.Snapshot), "if no broker has a log of t-1", deletion, "If a broker has", `"1":[2]`)
+	says(t, auditText(t, c.Snapshot), "if no broker has a log for t-1", deletion, "If a broker has", `"1":[2]`)
 	c.ask(1)
-	says(t, auditText(t, c.Snapshot), "in this order", deletion)
+	says(t, auditText(t, c.Snapshot), "these steps, in order", deletion)
 
 	c.ask(3).Logs["t"] = append(c.ask(3).Logs["t"], state.Log{Partition: 1})
 	c.ask(3).Strays = map[string][]int32{"t": {1}}
@@ -43,7 +43,7 @@ func TestTheControllerEpochIsRaisedWithAMargin(t *testing.T) {
 func TestAValueToFillInHasNoQuotesAndAForm(t *testing.T) {
 	c := healthy()
 	c.put(model.TopicPath("t"), `{"version":2,"partitions":{"0":[1,2,3]}}`)
-	says(t, auditText(t, c.Snapshot), " /brokers/topics/t <NEW_VALUE>", "whole value", `"topic_id":"ID"`)
+	says(t, auditText(t, c.Snapshot), " /brokers/topics/t <NEW_VALUE>", "full value", `"topic_id":"ID"`)
 }
 
 func TestALockedStateIsNamedIfTheBrokersIdentityIsNotKnown(t *testing.T) {
@@ -92,5 +92,5 @@ func TestATransactionIsNotConfirmedAsKstatesOwnUser(t *testing.T) {
 func TestASilentZooKeeperServerIsNotKnown(t *testing.T) {
 	c := healthy()
 	c.Ensemble = &model.Ensemble{Servers: []model.EnsembleServer{{Address: "zk1:2181"}, {Address: "zk2:2181", State: model.ServerUnreachable}}}
-	says(t, auditText(t, c.Snapshot), "Not known: whether ZooKeeper server zk1:2181 works", "zk2:2181 works: it cannot be reached")
+	says(t, auditText(t, c.Snapshot), "Unknown: whether ZooKeeper server zk1:2181 is working", "zk2:2181 is working: it cannot be reached")
 }

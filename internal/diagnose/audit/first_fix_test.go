@@ -56,8 +56,8 @@ func TestUncleanElectionKeepsTheLongestLogBefore24(t *testing.T) {
 	checkSpoken(t, []spokenCase{
 		{name: "asked", change: asked, says: []string{`"0":[2,1,3]`, `"0":[1,2,3]`, "so that it reads the new order"}, never: []string{"at least"}},
 		{name: "why", change: asked, why: "partition t-0", says: []string{"broker 2 has the most records"}, never: []string{"at least"}},
-		{name: "not asked", change: unasked, says: []string{"ask again with --ask-brokers"}, never: []string{"reorder"}},
-		{name: "in a move", says: []string{"this elects a shorter log of t-0"}, change: func(c *cluster) {
+		{name: "not asked", change: unasked, says: []string{"rerun with --ask-brokers"}, never: []string{"reorder"}},
+		{name: "in a move", says: []string{"this will elect a shorter log for t-0"}, change: func(c *cluster) {
 			asked(c)
 			c.put("/admin/reassign_partitions", `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1,2]}]}`)
 		}},
@@ -135,7 +135,7 @@ func TestThrottleIsLiftedFirstIfWaitingTakesTooLong(t *testing.T) {
 
 func TestLeftoversOfATopicWarnOfItsLogs(t *testing.T) {
 	request := func(c *cluster) { c.put("/admin/delete_topics/gone", "") }
-	warning := []string{"its logs remain"}
+	warning := []string{"its logs are still"}
 	checkSpoken(t, []spokenCase{
 		{name: "a request", change: request, says: warning},
 		{name: "a configuration", change: func(c *cluster) { c.set("topics/gone", "retention.ms", "1") }, says: warning},

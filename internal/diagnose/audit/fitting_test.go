@@ -16,7 +16,7 @@ func TestNoUncleanElectionWhileAReplicaInSyncIsUp(t *testing.T) {
 		c.Znodes.Remove(model.BrokerIDPath(3))
 	}
 	for _, why := range []string{"", "broker 3", "partition t-0", "topic t"} {
-		checkSpoken(t, []spokenCase{{name: "why " + why, change: leaderGone, why: why, says: []string{"t-0"}, never: []string{"unclean election", "--strategy unclean", "records are lost"}}})
+		checkSpoken(t, []spokenCase{{name: "why " + why, change: leaderGone, why: why, says: []string{"t-0"}, never: []string{"unclean election", "--strategy unclean", "records will be lost"}}})
 	}
 }
 
@@ -47,7 +47,7 @@ func lookAt(c *cluster, f *model.Frame) *model.Attention {
 func TestAFindingWithoutAFixHasTheAdviceOfItsExplanation(t *testing.T) {
 	c := healthy()
 	c.ask(3).Contact = state.Silent
-	if a := lookAt(c, &model.Frame{Mode: model.ObserveMode}); len(a.Concerns[0].Fix) != 1 || !strings.Contains(a.Concerns[0].Fix[0].Do, "garbage collection") {
+	if a := lookAt(c, &model.Frame{Mode: model.ObserveMode}); len(a.Concerns[0].Fix) != 1 || !strings.Contains(a.Concerns[0].Fix[0].Do, "GC pause") {
 		t.Errorf("got:\n%s", concernsText(a.Concerns))
 	}
 	f := ownFrame(1, 1)

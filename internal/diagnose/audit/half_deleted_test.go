@@ -29,15 +29,15 @@ func TestHalfDeletedTopicGetsAdviceThatKeepsTheLastCopy(t *testing.T) {
 		first  []string
 		risky  bool // a bare start or move
 	}{
-		"the brokers were not asked": {inOrder(), []string{"ask the brokers", "--ask-brokers"}, true},
-		"the logs are gone":          {(*cluster).withoutLogsOfT, []string{"--cancel --topic t --ask-brokers", "start broker 3"}, true},
+		"brokers were not queried": {inOrder(), []string{"query the brokers", "--ask-brokers"}, true},
+		"the logs are gone":        {(*cluster).withoutLogsOfT, []string{"--cancel --topic t --ask-brokers", "start broker 3"}, true},
 		"broker 3 was last in sync": {func(c *cluster) {
 			c.lead("t", model.NoLeader, 1, "3")
 			c.withoutLogsOfT()
 			c.Brokers.Disputes = []state.Belief{{Observed: observedT0, Missing: true}}
 		}, []string{"--cancel", "start broker 3"}, true},
-		"unclean election is on": {inOrder((*cluster).withoutLogsOfT, allowUnclean), []string{model.UncleanSetting, "--cancel", "start broker 3"}, true},
-		"the logs are there":     {func(c *cluster) { c.ask(2) }, []string{"controller move"}, false},
+		"unclean election is enabled": {inOrder((*cluster).withoutLogsOfT, allowUnclean), []string{model.UncleanSetting, "--cancel", "start broker 3"}, true},
+		"the logs are there":          {func(c *cluster) { c.ask(2) }, []string{"controller move"}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := halfDeleted()

@@ -83,7 +83,7 @@ func (h *harm) price(r *model.Remedy, intended []model.TopicPartition) {
 		}
 	}
 	for _, topic := range h.erased {
-		say(model.LosesOffsets, topic+" is deleted: "+rules.IfDeleted(topic))
+		say(model.LosesOffsets, topic+" will be deleted: "+rules.IfDeleted(topic))
 	}
 	unseen := without(intended, partitionsOf(h.losses))
 	if ownHarm >= model.LosesRecords {
@@ -91,11 +91,11 @@ func (h *harm) price(r *model.Remedy, intended []model.TopicPartition) {
 		own, unseen = "", nil
 	}
 	emptied, cut := keep(h.losses, func(l whatif.Loss) bool { return l.All }), keep(h.losses, func(l whatif.Loss) bool { return !l.All })
-	sayOf(partitionsOf(emptied), model.LosesAll, "all records of ", " are lost"+whereLost(emptied))
-	sayOf(partitionsOf(cut), model.LosesRecords, "the newest records of ", " are lost"+whereLost(cut))
-	sayOf(unseen, model.LosesRecords, "records of ", " may be lost")
+	sayOf(partitionsOf(emptied), model.LosesAll, "all records in ", " will be lost"+whereLost(emptied))
+	sayOf(partitionsOf(cut), model.LosesRecords, "the newest records in ", " will be lost"+whereLost(cut))
+	sayOf(unseen, model.LosesRecords, "records from ", " may be lost")
 	if perhaps := without(partitionsOf(h.perhaps), intended); perhaps != nil {
-		sayOf(perhaps, model.LosesRecords, "records of ", " are lost unless "+h.assumption.String())
+		sayOf(perhaps, model.LosesRecords, "records from ", " will be lost unless "+h.assumption.String())
 	}
 	lost := without(slices.Concat(partitionsOf(h.losses), intended, partitionsOf(h.perhaps)), nil)
 	for _, topic := range []string{model.GroupMetadataTopic, model.TransactionStateTopic} {
@@ -110,11 +110,11 @@ func (h *harm) price(r *model.Remedy, intended []model.TopicPartition) {
 	for _, d := range h.hidden {
 		hidden = append(hidden, d.TopicPartition)
 	}
-	sayOf(slices.Compact(hidden), model.HarmsWrites, "brokers refuse the controller for ", ", which ZooKeeper then no longer shows")
-	sayOf(h.refusing, model.HarmsWrites, "producers with acks=all are then refused: ", "")
-	sayOf(h.alone, model.HarmsWrites, "only one replica is then in sync, too few if min.insync.replicas is 2: ", "")
+	sayOf(slices.Compact(hidden), model.HarmsWrites, "brokers will reject the controller's requests for ", ", and ZooKeeper will no longer show it")
+	sayOf(h.refusing, model.HarmsWrites, "acks=all writes will then be rejected: ", "")
+	sayOf(h.alone, model.HarmsWrites, "only one replica will then be in sync, too few if min.insync.replicas is 2: ", "")
 	// These had no leader before, so nothing gets worse.
-	sayOf(h.stranded, model.Harmless, "followers stay out of sync until you raise the leader epoch: ", "")
+	sayOf(h.stranded, model.Harmless, "followers will stay out of sync until you raise the leader epoch: ", "")
 	r.Price, r.AllLosses = strings.Join(words, "; "), whatif.Names(lost)
 	r.Loses = r.AllLosses[:min(len(lost), maxNamed)]
 	r.More = len(lost) - len(r.Loses)

@@ -260,7 +260,7 @@ func TestRemediesOfDamagedClusters(t *testing.T) {
 		t.Errorf("a broker that would not start: %q", have)
 	}
 	files, _ := filepath.Glob(reports + "69-*.json")
-	if have := fixes(loadFile(t, files[0]), rules.LeaderNotPreferred); !slices.Contains(have, "elect the preferred leader of t-2") {
+	if have := fixes(loadFile(t, files[0]), rules.LeaderNotPreferred); !slices.Contains(have, "elect the preferred leader for t-2") {
 		t.Errorf("a preferred leader that a move has added: %q", have)
 	}
 }

@@ -19,13 +19,13 @@ func TestAnAddressThatNobodyCanReach(t *testing.T) {
 		cases = append(cases, spokenCase{name: host, change: advertising(host), never: []string{"advertises"}})
 	}
 	deleting := func(c *cluster) { advertising("localhost")(c); c.put("/admin/delete_topics/t", "") }
-	mend, futile := []string{"localhost:9030", "set advertised.listeners of broker 3"}, []string{"catch up", "move the controller", "nothing in ZooKeeper blocks"}
+	mend, futile := []string{"localhost:9030", "set broker 3's advertised.listeners"}, []string{"catch up", "move the controller", "nothing in ZooKeeper is blocking"}
 	checkSpoken(t, append(cases, []spokenCase{
 		{name: "replica", change: advertising("localhost"), why: "replica t-0@3", says: mend, never: futile},
 		{name: "partition", change: advertising("localhost"), why: "partition t-0", says: mend, never: futile},
 		{name: "broker", change: advertising("localhost"), why: "broker 3", says: mend, never: futile},
 		{name: "deletion", change: deleting, why: "topic t", says: append(mend, "Deletion of t is stuck"), never: futile},
-		{name: "audit of a deletion", change: deleting, says: []string{"the deletion of t waits for broker 3"}, never: append(futile, "is being deleted")},
+		{name: "audit of a deletion", change: deleting, says: []string{"the deletion of t is waiting for broker 3"}, never: append(futile, "is being deleted")},
 		{name: "the leader's", why: "replica t-0@2", says: []string{"broker 1 advertises"}, change: func(c *cluster) {
 			c.register(1, "", "localhost")
 			c.lead("t", 1, 1, "1")
@@ -53,13 +53,13 @@ func TestAThrottleSlowsEveryReplicaThatIsOutOfSync(t *testing.T) {
 		}
 	}
 	const replica = "replica t-0@3"
-	wrong, unlimited := []string{"does not copy", "restart broker"}, []string{"bytes a second"}
+	wrong, unlimited := []string{"too slowly or not at all", "restart broker"}, []string{"bytes per second"}
 	checkSpoken(t, []spokenCase{
 		{name: "follower", change: throttled("follower", "*", "3", "2048"), why: replica, says: []string{"broker 3 copies at most 2048", "/config/brokers/3", "/config/topics/t"}, never: wrong},
 		{name: "leader", change: throttled("leader", "0:2, 0:1", "1", "10"), why: replica, says: []string{"broker 1 sends at most 10", "/config/brokers/1"}, never: wrong},
-		{name: "default", change: throttled("follower", "0:3", "<default>", "10"), why: replica, says: []string{"/config/brokers/<default>", "from 3.9 on"}, never: wrong},
+		{name: "default", change: throttled("follower", "0:3", "<default>", "10"), why: replica, says: []string{"/config/brokers/<default>", "3.9 and later do"}, never: wrong},
 		{name: "partition", change: throttled("follower", "*", "3", "10"), why: "partition t-0", says: []string{"--delete-config follower.replication.throttled.rate"}},
-		{name: "broker", change: throttled("follower", "*", "3", "10"), why: "broker 3", says: []string{"remove the follower limit"}, never: wrong},
+		{name: "broker", change: throttled("follower", "*", "3", "10"), why: "broker 3", says: []string{"remove the follower throttle from"}, never: wrong},
 		{name: "audit", change: throttled("follower", "*", "3", "10"), says: []string{"is throttled", "\n           t-0 has only"}},
 		{name: "another replica", change: throttled("follower", "0:2,1:3", "3", "10"), why: replica, never: unlimited},
 		{name: "another broker", change: throttled("follower", "*", "2", "10"), why: replica, never: unlimited},

@@ -33,7 +33,7 @@ func TestWithTheBrokersAskedTheLeaderIsExaminedFirst(t *testing.T) {
 			}
 		}
 		checkSpoken(t, []spokenCase{
-			{"another keeps up", stoppedAtBroker1(kind, "1,2", 3), "", []string{"server.log of broker 3"}, []string{examinesLeader}},
+			{"another keeps up", stoppedAtBroker1(kind, "1,2", 3), "", []string{"broker 3's server.log"}, []string{examinesLeader}},
 		})
 	}
 }

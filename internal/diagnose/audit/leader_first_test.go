@@ -55,8 +55,8 @@ func TestALeaderIsNotBlamedForOneFollower(t *testing.T) {
 
 func TestFollowersThatFlapTogetherNameTheirLeader(t *testing.T) {
 	for isr, want := range map[string][]string{
-		"1":   {"the leader, broker 1, keeps losing broker 2", "It loses broker 3 too", examinesLeader},
-		"1,3": {"broker 2 keeps dropping out of the ISR of t-0, led by broker 1", "check the disks of broker 2"},
+		"1":   {"the leader, broker 1, keeps dropping broker 2", "It is also dropping broker 3", examinesLeader},
+		"1,3": {"broker 2 keeps dropping out of the ISR of t-0, led by broker 1", "check broker 2's disks"},
 	} {
 		var m Monitor
 		c := healthy()

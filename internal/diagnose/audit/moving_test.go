@@ -156,7 +156,7 @@ func TestAThrottledPlanIsOneNote(t *testing.T) {
 		c.lead("t", 1, 1, "1,2")
 		c.throttleAll()
 		notes := rules.Concerns(judged(t, c.aged(time.Minute)).Findings)
-		if len(notes) != 1 || notes[0].Severity != model.SeverityInfo || !strings.Contains(notes[0].Text, "u stays throttled") {
+		if len(notes) != 1 || notes[0].Severity != model.SeverityInfo || !strings.Contains(notes[0].Text, "u will stay throttled") {
 			t.Errorf("%+v", notes)
 		}
 	}
@@ -317,8 +317,8 @@ func TestADiskIsBlamedOnlyOnEvidence(t *testing.T) {
 	for want, stage := range map[string]func(*cluster){
 		"broker 3 may be shutting down":           shuttingDown(state.Unreachable),
 		"broker 3 is shutting down":               answering,
-		"log directory /a of broker 3 has failed": shuttingDown(state.Answered, state.LogDir{Path: "/a", Failed: true}),
-		"which the controller refuses": func(c *cluster) {
+		"log directory /a on broker 3 has failed": shuttingDown(state.Answered, state.LogDir{Path: "/a", Failed: true}),
+		"but the controller won't approve it": func(c *cluster) {
 			answering(c)
 			c.lead("u", 3, 1, "3")
 		},

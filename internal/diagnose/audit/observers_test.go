@@ -21,12 +21,12 @@ func placementOf(replicas, observers string) string {
 }
 
 func TestObserversAreNoFault(t *testing.T) {
-	blame := []string{"in sync, without", "catch up", "behind;"}
+	blame := []string{"in sync, missing", "catch up", "behind;"}
 	checkSpoken(t, []spokenCase{
 		{name: "audit", change: observed, never: append(blame, "warning", "Assuming")},
 		{name: "replica", change: observed, why: "replica t-0@3", says: []string{"is an observer", state.PlacementSetting}, never: blame},
 		{name: "partition", change: observed, why: "partition t-0", says: []string{"observer"}, never: blame},
-		{name: "broker", change: observed, why: "broker 3", says: []string{"an observer of 1"}, never: blame},
+		{name: "broker", change: observed, why: "broker 3", says: []string{"an observer for 1"}, never: blame},
 		{name: "in the rack of the others", never: blame, change: func(c *cluster) {
 			observed(c)
 			c.racks("north", "north", "north")
@@ -36,11 +36,11 @@ func TestObserversAreNoFault(t *testing.T) {
 			c.put("/brokers/topics/t", `{"version":3,"topic_id":"`+model.Uuid{1, 1}.String()+`","partitions":{"0":[1,2,3]},"observers":{"0":[3]}}`)
 			c.lead("t", 1, 1, "1,2")
 		}},
-		{name: "promoted in place of a replica", says: []string{"t-0 has only 1 of 2 replicas in sync, without broker 2"}, change: func(c *cluster) {
+		{name: "promoted in place of a replica", says: []string{"t-0 has only 1 of 2 replicas in sync, missing broker 2"}, change: func(c *cluster) {
 			observed(c)
 			c.lead("t", 1, 1, "1,3")
 		}},
-		{name: "in another rack", says: []string{"without broker 3"}, change: func(c *cluster) {
+		{name: "in another rack", says: []string{"missing broker 3"}, change: func(c *cluster) {
 			observed(c)
 			c.racks("north", "north", "west")
 		}},

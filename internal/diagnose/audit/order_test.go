@@ -26,7 +26,7 @@ func TestLogsAreSavedAfterAnUncleanElection(t *testing.T) {
 	c.put(model.TopicPartitionStatePath(model.TP("t", 0)), `{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":2,"isr":[1],"leader_recovery_state":1}`)
 	_, explained := why(t, c.Snapshot, model.PartitionSubject, "t-0")
 	for _, text := range []string{explained, auditText(t, c.Snapshot)} {
-		says(t, text, "acks=all", "1. save a copy of the logs of t-0 on broker 3", "2. start broker 3", "broker 3 may still have the records")
+		says(t, text, "acks=all", "1. save a copy of the logs for t-0 on broker 3", "2. start broker 3", "broker 3 may still have the records")
 	}
 	c.Znodes.Remove(model.BrokerIDPath(2))
 	if text := auditText(t, c.Snapshot); strings.Count(text, "save a copy") != 1 {
@@ -34,11 +34,11 @@ func TestLogsAreSavedAfterAnUncleanElection(t *testing.T) {
 	}
 	c.putEphemeral(model.BrokerIDPath(2), registration(2))
 	c.putEphemeral(model.BrokerIDPath(3), registration(3))
-	says(t, auditText(t, c.Snapshot), "has lost records", "Kafka does not bring them back")
+	says(t, auditText(t, c.Snapshot), "has lost records", "Kafka can't recover them")
 }
 
 func TestTheRiskOfALostStateComesBeforeTheSteps(t *testing.T) {
-	says(t, auditText(t, incident(t, "state-removed-by-hand")), "DATA LOSS: records of meters-0", "1. move the controller", "the commands that raise the leader epoch")
+	says(t, auditText(t, incident(t, "state-removed-by-hand")), "DATA LOSS: records from meters-0", "1. move the controller", "the commands to raise the leader epoch")
 }
 
 func TestAllReplicasStartBeforeAnEmptyISRGetsALeader(t *testing.T) {
@@ -55,12 +55,12 @@ func TestAllReplicasStartBeforeAnEmptyISRGetsALeader(t *testing.T) {
 }
 
 func TestLogsAreComparedBeforeAnUncleanElection(t *testing.T) {
-	says(t, auditText(t, withoutBroker3(-1, "3").Snapshot), "1. if you can, ask again with --ask-brokers", "2. run an unclean election")
+	says(t, auditText(t, withoutBroker3(-1, "3").Snapshot), "1. if you can, rerun with --ask-brokers", "2. run an unclean election")
 }
 
 func TestAnUnregisteredBrokerMayStillRun(t *testing.T) {
 	_, text := why(t, withoutBroker3(1, "1,2").Snapshot, model.BrokerSubject, "3")
-	says(t, text, "Not known", "cut off from ZooKeeper", "--bootstrap-server")
+	says(t, text, "Unknown", "cut off from ZooKeeper", "--bootstrap-server")
 }
 
 func TestNobodyWaitsForAFailedDirectory(t *testing.T) {
@@ -79,7 +79,7 @@ func TestAReplacedMoveMeetsTheMinimum(t *testing.T) {
 	}
 	c.Znodes.Remove(model.BrokerIDPath(2))
 	_, text := why(t, c.Snapshot, model.PartitionSubject, "t-0")
-	says(t, text, "refused until you add replicas", "--replicas 1 ")
+	says(t, text, "writes will be rejected until you add replicas", "--replicas 1 ")
 }
 
 func TestCausesAndCuresComeBeforeALowerMinimum(t *testing.T) {
@@ -91,7 +91,7 @@ func TestCausesAndCuresComeBeforeALowerMinimum(t *testing.T) {
 	c = &cluster{damaged(rules.FollowerNotFetching)}
 	c.set("topics/u", config.MinISR, "3")
 	e, _ := why(t, c.Snapshot, model.PartitionSubject, "u-0")
-	says(t, e.Answer, "acks=all", "does not fetch from")
+	says(t, e.Answer, "acks=all", "is fetching from")
 }
 
 func TestManyPartitionsOfOneTopicAreCountedAndGetACommand(t *testing.T) {
@@ -104,7 +104,7 @@ func TestManyPartitionsOfOneTopicAreCountedAndGetACommand(t *testing.T) {
 	if err := rules.WriteFindings(&b, state.ClusterOf(c.Snapshot), auditOf(t, c.Snapshot).Check(), 5, rules.Target{}); err != nil {
 		t.Fatal(err)
 	}
-	says(t, b.String(), "min.insync.replicas: 12 of t")
+	says(t, b.String(), "min.insync.replicas: 12 in t")
 }
 
 func TestAPasteHasTheCaseOfALostDisk(t *testing.T) {

@@ -84,7 +84,7 @@ func (a *Result) judgeOutage(ctx context.Context, brokers []int32, stop func(up 
 		return o, nil
 	}
 	if changing != nil {
-		return nil, source.Unknown(fmt.Errorf("cannot tell whether %s may be stopped: %s; ask again", state.NameBrokers(brokers), changing))
+		return nil, source.Unknown(fmt.Errorf("cannot tell whether it is safe to stop %s: %s; try again", state.NameBrokers(brokers), changing))
 	}
 	a.noteExceptions(o)
 	ask := "--ask-brokers, "
@@ -103,7 +103,7 @@ func (a *Result) noteExceptions(o *Outage) {
 		o.Reason = "apart from " + model.FirstOf(o.Ignored, outageNames, ", ") + ", " + o.Reason
 	}
 	if n := a.Cluster.Health().UnderMinISR; n > 0 {
-		o.Reason += fmt.Sprintf(", except for %s with too few already", model.Plural(n, "partition"))
+		o.Reason += fmt.Sprintf(", except for %s already below the minimum", model.Plural(n, "partition"))
 	}
 }
 
@@ -170,7 +170,7 @@ func (a *Result) lossIfAssumedWrong(ctx context.Context, brokers []int32) error 
 			return err
 		}
 		if len(d.Lost) > 0 {
-			return fmt.Errorf("cannot tell whether %s may be stopped: %s would lose records, unless %s",
+			return fmt.Errorf("cannot tell whether it is safe to stop %s: %s would lose records unless %s",
 				state.NameBrokers(brokers), model.FirstOf(d.Lost, outageNames, ", "), alt.Assumption)
 		}
 	}
@@ -199,7 +199,7 @@ func (a *Result) ifDownInPaste(o *Outage) (*Outage, error) {
 	d := a.stopByISR(o.Brokers)
 	a.dropIgnored(o, d)
 	if o.judge(d); o.Safe {
-		return nil, source.Unknown(fmt.Errorf("cannot tell whether %s may be stopped: nothing in the paste is against it, but that shows neither the controller nor whether there are other topics. Give --zookeeper", state.NameBrokers(o.Brokers)))
+		return nil, source.Unknown(fmt.Errorf("cannot tell whether it is safe to stop %s: the paste shows no obstacle, but it doesn't show the controller or whether there are other topics. Pass --zookeeper", state.NameBrokers(o.Brokers)))
 	}
 	if a.Cluster.Lacks(state.Assignments) == nil {
 		a.noteClients(o, d)
@@ -221,12 +221,12 @@ func (a *Result) upOf(brokers []int32) (up []int32, err error) {
 	for _, id := range brokers {
 		switch see := a.Cluster.Lookup(model.BrokerIDPath(id)); {
 		case see.Err != "":
-			return nil, source.Unknown(fmt.Errorf("it is not known whether broker %d is up: %s", id, see.Err))
+			return nil, source.Unknown(fmt.Errorf("kstate can't tell whether broker %d is up: %s", id, see.Err))
 		case see.Exists:
 			up = append(up, id)
 		case a.Cluster.View().Hosts(id) == 0:
 			if lack := a.Cluster.Lacks(state.Assignments); lack != nil {
-				return nil, fmt.Errorf("broker %d is not up, and it is not known whether it has replicas: %w", id, lack)
+				return nil, fmt.Errorf("broker %d is not up, and kstate can't tell whether it has replicas: %w", id, lack)
 			}
 			return nil, source.Tag(source.ErrNotFound, fmt.Errorf("there is no broker %d", id))
 		}
@@ -252,7 +252,8 @@ func (a *Result) noteHopeless(o *Outage, d *whatif.Difference) {
 	case len(alone) > 0:
 		o.Reason += ". Waiting will not help: no other broker has a replica of " + model.FirstOf(alone, outageNames, ", ")
 	case len(few) > 0:
-		o.Reason += fmt.Sprintf(". Waiting will not help: the other brokers have fewer replicas than %s of %s", config.MinISR, model.FirstOf(few, outageNames, ", "))
+		o.Reason += fmt.Sprintf(". Waiting will not help: "+
+			"the other brokers have fewer replicas than %s for %s", config.MinISR, model.FirstOf(few, outageNames, ", "))
 	}
 }
 
@@ -265,7 +266,7 @@ func (o *Outage) assume(unsure []whatif.Shrunk, ask string) error {
 	fewest := slices.MinFunc(unsure, func(a, b whatif.Shrunk) int { return a.InSync - b.InSync })
 	if fewest.InSync > 1 {
 		o.Assumed = state.EnoughInSync(fewest.InSync, fewest.Lack).String()
-		o.Reason += ", assuming that " + o.Assumed
+		o.Reason += ", assuming " + o.Assumed
 		return nil
 	}
 	var alone []model.TopicPartition
@@ -274,14 +275,14 @@ func (o *Outage) assume(unsure []whatif.Shrunk, ask string) error {
 			alone = append(alone, p.TopicPartition)
 		}
 	}
-	why := fmt.Sprintf("ZooKeeper does not show %s. Give %s--properties, or", config.MinISR, ask)
+	why := fmt.Sprintf("ZooKeeper does not show %s. Pass %s--properties or", config.MinISR, ask)
 	if path := fewest.Lack.Path; path != "" {
-		why = fmt.Sprintf("%s cannot be read, which may set %s. Give", path, config.MinISR)
+		why = fmt.Sprintf("%s, which may set %s, cannot be read. Pass", path, config.MinISR)
 		if ask != "" {
 			why += " " + ask + "or"
 		}
 	}
-	return fmt.Errorf("cannot tell whether %s may be stopped: %s would be left with one replica in sync (%s), and %s --override %s=N",
+	return fmt.Errorf("cannot tell whether it is safe to stop %s: %s would be left with one replica in sync (%s), and %s --override %s=N",
 		state.NameBrokers(o.Brokers), model.Plural(len(alone), "partition"), model.FirstOf(alone, outageNames, ", "), why, config.MinISR)
 }
 
@@ -303,7 +304,7 @@ func (a *Result) onlyCandidate(o *Outage) {
 		}
 	}
 	if len(o.Offline) > 0 {
-		o.Safe, o.Reason = false, "only "+state.NameBrokers(o.Brokers)+" can lead partitions that have no leader: "+model.FirstOf(o.Offline, outageNames, ", ")
+		o.Safe, o.Reason = false, "only "+state.NameBrokers(o.Brokers)+" can lead these leaderless partitions: "+model.FirstOf(o.Offline, outageNames, ", ")
 	}
 }
 
@@ -311,16 +312,16 @@ func (a *Result) onlyCandidate(o *Outage) {
 func (a *Result) unseen(brokers []int32) error {
 	for _, id := range model.Without(a.Cluster.View().Live(), brokers) {
 		if why := a.Cluster.MayLead(id).Objection(); why != "" {
-			return fmt.Errorf("it is not known whether broker %d can take over: %s", id, why)
+			return fmt.Errorf("kstate can't tell whether broker %d can take over: %s", id, why)
 		}
 	}
 	for _, f := range a.Findings {
 		if rules.KindOf(&f) == rules.BrokerZnodePersistent && !slices.Contains(brokers, *f.Broker) {
-			return fmt.Errorf("it is not known whether broker %d is up: its registration belongs to no session", *f.Broker)
+			return fmt.Errorf("kstate can't tell whether broker %d is up: its registration is not tied to a session", *f.Broker)
 		}
 	}
 	if err := a.unprovenFailover(brokers); err != nil {
-		return fmt.Errorf("cannot tell whether %s may be stopped: %w", state.NameBrokers(brokers), err)
+		return fmt.Errorf("cannot tell whether it is safe to stop %s: %w", state.NameBrokers(brokers), err)
 	}
 	return a.unread(brokers, state.AllFacts)
 }
@@ -330,10 +331,10 @@ func (a *Result) unread(brokers []int32, needs state.Facts) error {
 	// Every secured cluster hides all of /config/brokers. There, a value that was given is worth an assumption.
 	_, given := a.Cluster.Config().Settings.MinISR()
 	if lack := a.Cluster.Lacks(state.BrokerSettings); lack != nil && (!given || lack.Path != model.ConfigBrokersPath) {
-		return fmt.Errorf("cannot tell whether %s may be stopped, because %s is not known: %w", state.NameBrokers(brokers), config.MinISR, lack)
+		return fmt.Errorf("cannot tell whether it is safe to stop %s, because %s is unknown: %w", state.NameBrokers(brokers), config.MinISR, lack)
 	}
 	if lack := a.Cluster.Lacks(needs); lack != nil {
-		return fmt.Errorf("cannot tell whether %s may be stopped: %w", state.NameBrokers(brokers), lack)
+		return fmt.Errorf("cannot tell whether it is safe to stop %s: %w", state.NameBrokers(brokers), lack)
 	}
 	return nil
 }
@@ -346,11 +347,11 @@ func (a *Result) unprovenFailover(brokers []int32) error {
 		return fmt.Errorf("the controller has not %s, so it may have stopped. See kstate why controller", task)
 	}
 	if f := rules.First(a.Findings, rules.ISRMemberDown); f != nil && a.Cluster.Timing().Now != 0 {
-		return fmt.Errorf("%s. Ask again; if that lasts, see kstate why controller", f.Text)
+		return fmt.Errorf("%s. Try again; if this persists, see kstate why controller", f.Text)
 	}
 	for _, task := range backlog.Tasks(state.Blocked) {
 		if others := model.Without(task.Undeleted, brokers); len(others) > 0 {
-			return fmt.Errorf("broker %d has not deleted its logs of %s, so it may not hear from the controller",
+			return fmt.Errorf("broker %d has not deleted its logs for %s, so it may not be hearing from the controller",
 				others[0], model.Printable(task.Topic))
 		}
 	}
@@ -362,7 +363,7 @@ func (a *Result) unprovenFailover(brokers []int32) error {
 func (a *Result) nobodyActs(brokers []int32) string {
 	stops := func(id int32) bool { return slices.Contains(brokers, id) }
 	if f := rules.First(a.Findings, rules.ControllerOutOfAction...); f != nil {
-		why := "nobody would elect new leaders, because " + f.Text
+		why := "no new leaders would be elected, because " + f.Text
 		switch {
 		case !f.Is(rules.ControllerNotDraining):
 		case a.checker.MayMoveController():
@@ -374,7 +375,7 @@ func (a *Result) nobodyActs(brokers []int32) string {
 	}
 	for _, f := range a.Findings {
 		if rules.KindOf(&f) == rules.BrokerZnodePersistent && stops(*f.Broker) {
-			return "nobody would notice, because " + f.Text
+			return "the controller wouldn't notice, because " + f.Text
 		}
 	}
 	for _, f := range a.Findings {
@@ -382,12 +383,12 @@ func (a *Result) nobodyActs(brokers []int32) string {
 			return "another broker is already in trouble: " + f.Text
 		}
 		if f.Is(rules.FollowerNotFetching, rules.ISRNotExpanding) && connectionRemains(f.Brokers, brokers) {
-			return "the brokers that would take over don't replicate as they should: " + f.Text
+			return "the brokers that would take over are not replicating properly: " + f.Text
 		}
 	}
 	for _, f := range a.Findings {
 		if f.Is(rules.StateDiffers, rules.HighWatermarkStuck, rules.LeaderNotServing) && (f.Broker == nil || !stops(*f.Broker)) {
-			return "ZooKeeper does not show who is in sync: " + f.Text
+			return "ZooKeeper does not show which replicas are in sync: " + f.Text
 		}
 	}
 	if len(model.Without(a.Cluster.View().LiveOrShuttingDown(), brokers)) == 0 {
@@ -416,13 +417,13 @@ func (o *Outage) judge(d *whatif.Difference) {
 	case len(d.Lost) > 0:
 		o.Reason = some(o.Lost, "lose records")
 	case len(d.Guessed) > 0:
-		o.Reason = fmt.Sprintf("%s could get a leader that lacks records, because ZooKeeper has lost the ISR: %s. See kstate audit",
+		o.Reason = fmt.Sprintf("%s could get a leader that is missing records, because ZooKeeper has lost the ISR: %s. See kstate audit",
 			model.Plural(len(d.Guessed), "partition"), model.FirstOf(d.Guessed, outageNames, ", "))
 	case len(d.Offline) > 0:
 		o.Reason = some(o.Offline, "go offline")
 	case len(d.Refusing) > 0:
-		o.Reason = some(o.Refusing, "refuse producers with acks=all")
+		o.Reason = some(o.Refusing, "reject acks=all writes")
 	default:
-		o.Safe, o.Reason = true, "every partition that has a leader keeps one, and enough replicas in sync"
+		o.Safe, o.Reason = true, "every online partition will keep a leader and enough in-sync replicas"
 	}
 }

@@ -29,7 +29,7 @@ func (a *Result) ifDownInDualWrite(o *Outage) (*Outage, error) {
 		return o, nil
 	}
 	if changing != nil {
-		return nil, source.Unknown(fmt.Errorf("cannot tell whether %s may be stopped: %s; ask again", state.NameBrokers(o.Brokers), changing))
+		return nil, source.Unknown(fmt.Errorf("cannot tell whether it is safe to stop %s: %s; try again", state.NameBrokers(o.Brokers), changing))
 	}
 	a.noteExceptions(o)
 	if err := cmp.Or(a.unread(o.Brokers, healthNeeds), o.assume(d.Unsure, "")); err != nil {

@@ -17,11 +17,11 @@ func TestIfDownInDualWrite(t *testing.T) {
 		want        string // in the reason, or in the error if unknown
 		unknown     bool
 	}{
-		"all in sync":             {"1,2,3", "2", true, true, "keeps one", false},
+		"all in sync":             {"1,2,3", "2", true, true, "will keep a leader", false},
 		"min ISR is assumed":      {"1,2,3", "", true, true, "assuming", false},
-		"one is still behind":     {"1,2", "2", true, false, "refuse producers with acks=all: k-0", false},
+		"one is still behind":     {"1,2", "2", true, false, "reject acks=all writes: k-0", false},
 		"it is alone":             {"1", "1", true, false, "go offline: k-0", false},
-		"min ISR decides":         {"1,2", "", true, false, "Give --properties", true},
+		"min ISR decides":         {"1,2", "", true, false, "Pass --properties", true},
 		"ZooKeeper may be behind": {"1,2,3", "2", false, false, "KRaft", true},
 	} {
 		t.Run(name, func(t *testing.T) {

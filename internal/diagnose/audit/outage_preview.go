@@ -116,7 +116,7 @@ func (a *Result) unknownHarm(ctx context.Context, brokers []int32, d *whatif.Dif
 		texts = append(texts, "min.insync.replicas is unknown, so "+model.Plural(n, "partition")+" with a smaller ISR might reject acks=all writes")
 	}
 	if lack := a.Cluster.Lacks(state.States); lack != nil {
-		texts = append(texts, "some topics are left out: "+lack.Why())
+		texts = append(texts, "some topics were skipped: "+lack.Why())
 	}
 	return texts
 }

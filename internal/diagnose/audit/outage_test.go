@@ -46,32 +46,32 @@ func TestWhatKeepsABrokerFromBeingStopped(t *testing.T) {
 		brokers     []int32
 		answer, why string
 	}{
-		"nothing":                  {inOrder(), []int32{1}, yes, "keeps one"},
+		"nothing":                  {inOrder(), []int32{1}, yes, "will keep a leader"},
 		"they are all there are":   {inOrder(), []int32{1, 2, 3}, no, "no other broker is up"},
 		"there is no such broker":  {inOrder(), []int32{9}, unknown, "there is no broker 9"},
-		"a paste shows too little": {asPaste, []int32{3}, unknown, "nothing in the paste is against it"},
-		"a topic keeps changing":   {topicChanges, []int32{3}, unknown, "ask again"},
+		"a paste shows too little": {asPaste, []int32{3}, unknown, "the paste shows no obstacle"},
+		"a topic keeps changing":   {topicChanges, []int32{3}, unknown, "try again"},
 		"it is the only candidate": {placedOn("3,4", model.NoLeader, "3"), []int32{3}, no, "only broker 3 can lead"},
 
-		"its registration is persistent": {damage[rules.BrokerZnodePersistent], []int32{3}, no, "nobody would notice"},
-		"another one is persistent":      {damage[rules.BrokerZnodePersistent], []int32{2}, unknown, "belongs to no session"},
+		"its registration is persistent": {damage[rules.BrokerZnodePersistent], []int32{3}, no, "the controller wouldn't notice"},
+		"another one is persistent":      {damage[rules.BrokerZnodePersistent], []int32{2}, unknown, "is not tied to a session"},
 		"another broker times out":       {timingOut, []int32{3}, unknown, "whether broker 2 can take over"},
-		"a follower does not fetch":      {damage[rules.FollowerNotFetching], []int32{1}, no, "don't replicate as they should"},
+		"a follower does not fetch":      {damage[rules.FollowerNotFetching], []int32{1}, no, "are not replicating properly"},
 		"the next controller does harm":  {lostID, []int32{1}, no, "which would do harm"},
 
-		"the next controller guesses a leader": {lostState, []int32{1}, no, "lacks records"},
+		"the next controller guesses a leader": {lostState, []int32{1}, no, "is missing records"},
 		"nobody knows whether it is needed":    {lostState, []int32{3}, no, "has lost the ISR"},
 		"the next controller elects uncleanly": {uncleanOn2, []int32{1}, unknown, "false on the next controller"},
 
 		"its registration is hidden":       {refuse(model.BrokerIDPath(3)), []int32{3}, unknown, "whether broker 3 is up"},
 		"it may have hidden replicas":      {refuse(model.TopicPath("t")), []int32{9}, unknown, "whether it has replicas"},
 		"a state is hidden":                {hiddenState, []int32{3}, unknown, "cannot tell"},
-		"one broker's settings are hidden": {refuse(model.BrokerConfigPath(1)), []int32{3}, unknown, "min.insync.replicas is not known"},
-		"all are hidden, and not given":    {inOrder(refuse(model.ConfigBrokersPath), noSettings), []int32{3}, unknown, "min.insync.replicas is not known"},
-		"all are hidden, but given":        {refuse(model.ConfigBrokersPath), []int32{3}, yes, "keeps one"},
+		"one broker's settings are hidden": {refuse(model.BrokerConfigPath(1)), []int32{3}, unknown, "min.insync.replicas is unknown"},
+		"all are hidden, and not given":    {inOrder(refuse(model.ConfigBrokersPath), noSettings), []int32{3}, unknown, "min.insync.replicas is unknown"},
+		"all are hidden, but given":        {refuse(model.ConfigBrokersPath), []int32{3}, yes, "will keep a leader"},
 
 		"dual write, no such broker":         {inDualWrite, []int32{9}, unknown, "whether there is a broker 9"},
-		"dual write, a topic keeps changing": {inOrder(inDualWrite, topicChanges), []int32{3}, unknown, "ask again"},
+		"dual write, a topic keeps changing": {inOrder(inDualWrite, topicChanges), []int32{3}, unknown, "try again"},
 		"dual write, a state is hidden":      {inOrder(inDualWrite, hiddenState), []int32{3}, unknown, "cannot tell"},
 		"dual write, an only replica":        {inOrder(inDualWrite, placedOn("3", 3, "3")), []int32{3}, no, "Waiting will not help"},
 	} {

@@ -67,11 +67,11 @@ func TestADeletionThatHasBegunIsLaidToWhomTheEvidenceShows(t *testing.T) {
 		says  string
 		first string // how the first remedy begins
 	}{
-		"the brokers are not asked": {func(*cluster) {}, rules.DeletionNotBlocked, "either for a broker", "ask the brokers"},
+		"the brokers are not asked": {func(*cluster) {}, rules.DeletionNotBlocked, "either for a broker", "query the brokers"},
 		"one is in no ISR": {func(c *cluster) { c.lead("u", 2, 1, "2,1") },
-			rules.DeletionNotBlocked, "broker 3 is in sync with no other", "ask the brokers"},
-		"all have their logs": {func(c *cluster) { c.ask(1) }, rules.DeletionNotBlocked, "either for a broker", "find the cause in the controller.log"},
-		"one has its log":     {func(c *cluster) { c.deletedOn(1, 2) }, rules.DeletionBlocked, "waits for broker 3", "find the cause in the controller.log"},
+			rules.DeletionNotBlocked, "broker 3 is not in sync with any other", "query the brokers"},
+		"all have their logs": {func(c *cluster) { c.ask(1) }, rules.DeletionNotBlocked, "either for a broker", "find the cause in broker 1's controller.log"},
+		"one has its log":     {func(c *cluster) { c.deletedOn(1, 2) }, rules.DeletionBlocked, "waiting for broker 3", "find the cause in broker 1's controller.log"},
 		"none has a log":      {func(c *cluster) { c.deletedOn(1, 2, 3) }, rules.ControllerNotDraining, "has stopped working", "move the controller"},
 	} {
 		c := healthy()
@@ -89,7 +89,7 @@ func TestADeletionThatHasBegunIsLaidToWhomTheEvidenceShows(t *testing.T) {
 			t.Errorf("%s: a guess is called a fix, or the controller is blamed: %+v", name, spoken(t, r.Audit, ""))
 		}
 		e, err := r.Explain(model.Subject{Kind: model.TopicSubject, Topic: "t"})
-		if err != nil || !e.Found || !strings.Contains(e.Answer, strings.TrimPrefix(x.says, "waits for ")) {
+		if err != nil || !e.Found || !strings.Contains(e.Answer, strings.TrimPrefix(x.says, "waiting for ")) {
 			t.Errorf("%s: why topic: %+v, %v", name, e, err)
 		}
 		e, err = r.Explain(model.Subject{Kind: model.ControllerSubject})
@@ -189,8 +189,8 @@ func TestAdviceAboutAStuckControllerIsGuarded(t *testing.T) {
 // Under a stuck controller all brokers have old metadata. That does not keep the next one from deleting their logs.
 func TestBrokersThatDoNotHearSaveNoRecords(t *testing.T) {
 	for name, fault := range map[string]func(*state.BrokerAnswer){
-		"old metadata": func(b *state.BrokerAnswer) { b.Stale = []state.Belief{{Observed: observedT0, Leader: 3}} },
-		"no answer":    func(b *state.BrokerAnswer) { b.Contact = state.Silent },
+		"stale metadata": func(b *state.BrokerAnswer) { b.Stale = []state.Belief{{Observed: observedT0, Leader: 3}} },
+		"no answer":      func(b *state.BrokerAnswer) { b.Contact = state.Silent },
 	} {
 		c := healthy()
 		c.assign(model.GroupMetadataTopic, 3, `"0":[2,3]`)

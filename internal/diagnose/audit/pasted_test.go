@@ -25,7 +25,7 @@ func TestAnExtraReplicaInAPasteMayBeAReassignment(t *testing.T) {
 	const header, settled = "PartitionCount: 2\tReplicationFactor: 2\tConfigs: ", "Partition: 0\tLeader: 3\tReplicas: 3,1\tIsr: 3,1"
 	const extra = "Partition: 1\tLeader: 1\tReplicas: 1,2,3\tIsr: 1,2"
 	for _, why := range []string{"", "topic t", "partition t-1"} {
-		says(t, spokenOfPaste(t, why, header, settled, extra), "reassignment", "Try: see whether a reassignment is running", "kstate reassign --list")
+		says(t, spokenOfPaste(t, why, header, settled, extra), "reassignment", "Try: check whether a reassignment is running", "kstate reassign --list")
 	}
 	for name, text := range map[string]string{
 		"one of the usual replicas": spokenOfPaste(t, "", header, settled, "Partition: 1\tLeader: 1\tReplicas: 1,3\tIsr: 1"),
@@ -41,7 +41,7 @@ func TestAPasteShowsAnUncleanElectionThatIsDue(t *testing.T) {
 	const header = "PartitionCount: 2\tReplicationFactor: 2\tConfigs: unclean.leader.election.enable="
 	partitions := []string{"Partition: 0\tLeader: 4\tReplicas: 1,4\tIsr: 4,1", "Partition: 1\tLeader: -1\tReplicas: 4,5\tIsr: 5"}
 	for _, why := range []string{"", "topic t", "partition t-1"} {
-		says(t, spokenOfPaste(t, why, header+"true", partitions...), "the next election makes broker 4 the leader of t-1", "in force")
+		says(t, spokenOfPaste(t, why, header+"true", partitions...), "the next election will make broker 4 the leader of t-1", "in effect")
 		if text := spokenOfPaste(t, why, header+"false", partitions...); strings.Contains(text, "next election") {
 			t.Errorf("although it is off:\n%s", text)
 		}
@@ -78,10 +78,10 @@ func TestAPasteSaysWhatUnfinishedWorkWaitsFor(t *testing.T) {
 	for _, why := range []string{"", "topic t"} {
 		for _, text := range []string{spokenOfPaste(t, why, marked, lacking), spokenOfPaste(t, why, plain, lacking+moving)} {
 			says(t, text, "start broker 3 if it is down")
-			if strings.Count(text, "waits for broker 3") != 1 {
+			if strings.Count(text, "waiting for broker 3") != 1 {
 				t.Errorf("the broker is not named once:\n%s", text)
 			}
 		}
-		says(t, spokenOfPaste(t, why, marked, lacking+",3"+moving), "waits for the reassignment of t-0")
+		says(t, spokenOfPaste(t, why, marked, lacking+",3"+moving), "is waiting for the reassignment of t-0")
 	}
 }

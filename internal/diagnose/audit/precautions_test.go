@@ -71,7 +71,7 @@ func TestWithPrecautions(t *testing.T) {
 		start34  = firstPlan(t, rules.BrokerDown, inOrder(down3, lastInSyncOn("v", "3,4", "3")))
 		repair   = firstPlan(t, rules.FollowerNotFetching, damage[rules.FollowerNotFetching])
 	)
-	const refused = "producers with acks=all are refused until the broker is back: "
+	const refused = "acks=all writes will be rejected until the broker is back: "
 	for name, test := range map[string]struct {
 		plan   rules.Plan
 		change func(*cluster)
@@ -82,15 +82,15 @@ func TestWithPrecautions(t *testing.T) {
 		"the plan stops and starts nothing": {repair, inOrder(doomed, noSuccessor), nil, ""},
 
 		"Kafka's own topic would be deleted": {restart2, doomed, []string{"cancel the deletion of __consumer_offsets", "--cancel", "stop broker 2"}, ""},
-		"the same in a paste":                {start3, inOrder(doomed, asPaste), []string{"cancel the deletion", "give --zookeeper", "start broker 3"}, "--cancel"},
+		"the same in a paste":                {start3, inOrder(doomed, asPaste), []string{"cancel the deletion", "pass --zookeeper", "start broker 3"}, "--cancel"},
 		"deletions are off": {restart2, inOrder(doomed, func(c *cluster) {
 			c.Snapshot = c.With(new(config.Broker).With(config.OverrideSource, "delete.topic.enable", "false"))
 		}), []string{"stop broker 2"}, "cancel"},
 
-		"no other controller can start":       {restart1, noSuccessor, []string{"no other broker can become the controller now", "stop broker 1"}, ""},
-		"the next controller damages a topic": {restart1, lostID, []string{"repair the znode of u first", "stop broker 1"}, ""},
-		"the controller stays":                {restart2, lostID, nil, ""},
-		"ZooKeeper has gone back":             {restart1, damage[rules.ZooKeeperRolledBack], []string{"bring ZooKeeper up to date first", "stop broker 1"}, ""},
+		"no other controller can start":         {restart1, noSuccessor, []string{"no other broker can become the controller now", "stop broker 1"}, ""},
+		"the next controller damages a topic":   {restart1, lostID, []string{"repair the znode for u first", "stop broker 1"}, ""},
+		"the controller stays":                  {restart2, lostID, nil, ""},
+		"ZooKeeper's data has been rolled back": {restart1, damage[rules.ZooKeeperRolledBack], []string{"bring ZooKeeper up to date first", "stop broker 1"}, ""},
 
 		"a stop causes an unclean election":  {restart2, inOrder(inSync("2"), unclean("u")), []string{model.UncleanSetting, "stop broker 2"}, ""},
 		"a start causes an unclean election": {start3, inOrder(down3, lastInSyncOn("v", "4,3", "4"), unclean("v")), []string{model.UncleanSetting, "start broker 3"}, ""},
@@ -100,10 +100,10 @@ func TestWithPrecautions(t *testing.T) {
 		"a stop takes a partition offline": {restart2, inSync("2"), []string{"stop broker 2", "offline while the broker is down: u-0"}, model.UncleanSetting},
 		"a stop refuses producers":         {restart2, inOrder(needing("2"), inSync("2,1")), []string{"stop broker 2", refused + "u-0"}, "t-0"},
 		"they are refused already":         {restart2, inOrder(needing("3"), down3), nil, ""},
-		"min.insync.replicas is not known": {restart2, inOrder(inSync("2,1"), func(c *cluster) { c.Config.Settings = nil }),
+		"min.insync.replicas is unknown": {restart2, inOrder(inSync("2,1"), func(c *cluster) { c.Config.Settings = nil }),
 			[]string{"stop broker 2", "too few if min.insync.replicas is 2: u-0"}, ""},
 		"another broker is in trouble": {restart2, func(c *cluster) { c.ask(3).Contact = state.Silent },
-			[]string{"stop broker 2", "(kstate check --if-down 2 refuses: another broker is already in trouble)"}, ""},
+			[]string{"stop broker 2", "(kstate check --if-down 2 objects: another broker is already in trouble)"}, ""},
 
 		"a start avoids the cost": {restart2, inOrder(needing("2"), down3),
 			[]string{"start broker 3", "wait for broker 3", "stop broker 2", "without broker 3, " + refused}, ""},
@@ -113,8 +113,8 @@ func TestWithPrecautions(t *testing.T) {
 		"nobody catches up from a silent broker": {restart2, inOrder(needing("2"), down3, func(c *cluster) { c.ask(2).Contact = state.Silent }),
 			[]string{"stop broker 2", refused}, "start broker 3"},
 
-		"the last copy may be gone": {start3, lastCopy, []string{"if broker 3 still has its data", "has lost its disk, do not start it yet", "kstate audit says"}, ""},
-		"the same in pasted output": {start3, inOrder(lastCopy, asPaste), []string{"do not start it yet", "give --zookeeper to see what must come first"}, ""},
+		"the last copy may be gone": {start3, lastCopy, []string{"if broker 3 still has its data", "has lost its disk, do not start it yet", "run kstate audit to see"}, ""},
+		"the same in pasted output": {start3, inOrder(lastCopy, asPaste), []string{"do not start it yet", "pass --zookeeper to see what to do first"}, ""},
 		"the same under KRaft":      {start3, inOrder(lastCopy, inDualWrite), []string{"do not start it yet", "kafka-leader-election.sh"}, ""},
 		"the plan has that case":    {start34, inOrder(down3, lastInSyncOn("v", "3,4", "3")), nil, ""},
 

@@ -21,14 +21,14 @@ func TestEveryHarmHasAPrice(t *testing.T) {
 		level model.Harm
 		price string
 	}{
-		{of(whatif.Difference{Erased: []string{offsets.Topic}}), model.LosesOffsets, "__consumer_offsets is deleted"},
+		{of(whatif.Difference{Erased: []string{offsets.Topic}}), model.LosesOffsets, "__consumer_offsets will be deleted"},
 		{losing(whatif.Loss{TopicPartition: offsets}), model.LosesOffsets, rules.IfDamaged(offsets.Topic)},
-		{losing(whatif.Loss{TopicPartition: t0, All: true}), model.LosesAll, "all records of t-0 are lost"},
-		{losing(whatif.Loss{TopicPartition: t0}), model.LosesRecords, "the newest records of t-0 are lost"},
-		{harm{perhaps: []whatif.Loss{{TopicPartition: t0}}, assumption: unproven}, model.LosesRecords, "records of t-0 are lost unless"},
-		{of(whatif.Difference{Defiant: []whatif.Defiance{{Replica: model.Replica{TopicPartition: t0}}}}), model.HarmsWrites, "refuse the controller for t-0"},
-		{of(whatif.Difference{Refusing: []model.TopicPartition{t0}}), model.HarmsWrites, "acks=all are then refused: t-0"},
-		{of(whatif.Difference{Unsure: []whatif.Shrunk{{TopicPartition: t0, InSync: 1}}}), model.HarmsWrites, "only one replica is then in sync"},
+		{losing(whatif.Loss{TopicPartition: t0, All: true}), model.LosesAll, "all records in t-0 will be lost"},
+		{losing(whatif.Loss{TopicPartition: t0}), model.LosesRecords, "the newest records in t-0 will be lost"},
+		{harm{perhaps: []whatif.Loss{{TopicPartition: t0}}, assumption: unproven}, model.LosesRecords, "records from t-0 will be lost unless"},
+		{of(whatif.Difference{Defiant: []whatif.Defiance{{Replica: model.Replica{TopicPartition: t0}}}}), model.HarmsWrites, "will reject the controller's requests for t-0"},
+		{of(whatif.Difference{Refusing: []model.TopicPartition{t0}}), model.HarmsWrites, "acks=all writes will then be rejected: t-0"},
+		{of(whatif.Difference{Unsure: []whatif.Shrunk{{TopicPartition: t0, InSync: 1}}}), model.HarmsWrites, "only one replica will then be in sync"},
 	} {
 		var r model.Remedy
 		row.harm.price(&r, nil)

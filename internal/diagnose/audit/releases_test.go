@@ -23,7 +23,7 @@ func TestTheBalancerDuringAMove(t *testing.T) {
 	}
 	old := moving(model.IBP_2_8_IV0, model.IBP_3_3_IV0)
 	checkSpoken(t, []spokenCase{
-		{name: "old", change: old, why: "leadership", says: []string{"elects nothing while u-0 is being reassigned", "elects 0 of 1"}, never: []string{"every 300 s"}},
+		{name: "old", change: old, why: "leadership", says: []string{"is suspended while u-0 is being reassigned", "elects 0 of 1"}, never: []string{"every 300 s"}},
 		{name: "a partition", change: old, why: "partition t-0", says: []string{"while u-0 is being reassigned"}, never: []string{"wait for automatic balancing"}},
 		{name: "new", change: moving(model.IBP_3_4_IV0, model.LatestIBP), why: "leadership", says: []string{"every 300 s", "elects 1 of 1"}, never: []string{"u-0"}},
 		{name: "not known", change: moving(model.IBP_2_8_IV0, model.LatestIBP), why: "leadership", says: []string{"u-0 is being reassigned", "from 2.8 to 3.9"}},
@@ -45,7 +45,7 @@ func TestAMoveBefore24CannotBeCancelled(t *testing.T) {
 	}
 	cancel := []string{"--cancel", "adding_replicas"}
 	checkSpoken(t, []spokenCase{
-		{name: "running", change: movingTo("1,3"), says: []string{"t-0 is being reassigned to brokers 1 and 3"}, never: []string{"warning", "not begun"}},
+		{name: "running", change: movingTo("1,3"), says: []string{"t-0 is being reassigned to brokers 1 and 3"}, never: []string{"warning", "not started"}},
 		{name: "why", change: movingTo("1,3"), why: "partition t-0", says: []string{"cannot cancel a reassignment"}, never: cancel},
 		{name: "stuck", change: movingTo("1,4"), says: []string{"cannot be reassigned to broker 4"}, never: cancel},
 		{name: "why stuck", change: movingTo("1,4"), why: "partition t-0", says: []string{"cannot cancel a reassignment"}, never: cancel},

@@ -144,7 +144,7 @@ func TestAdviceIsPrintedOnceInShortLines(t *testing.T) {
 				t.Errorf("a command shares its line: %s", text)
 			case !isCommand && len(text) > 200 && (labelled || strings.HasPrefix(line, strings.Repeat(" ", 14))):
 				t.Errorf("too long: %s", text)
-			case labelled && said[text] && !strings.HasSuffix(text, ":"):
+			case labelled && said[text] && !strings.HasSuffix(text, ":") && !strings.HasSuffix(text, "these steps, in order"):
 				t.Errorf("twice: %s", text)
 			}
 			said[text] = true
@@ -188,7 +188,7 @@ func TestMoreReplicasAreOfferedWhileTheirBrokerIsDown(t *testing.T) {
 	c.withoutBroker3()
 	c.assign("t", 1, `"0":[1,2]`)
 	c.set("topics/t", config.MinISR, "3")
-	says(t, auditText(t, c.Snapshot), "at least 3 replicas, as soon as 3 brokers are up", "set min.insync.replicas=2")
+	says(t, auditText(t, c.Snapshot), "at least 3 replicas as soon as 3 brokers are up", "set min.insync.replicas=2")
 }
 
 func TestNoRecoveryWaitsForABrokerThatNeverRan(t *testing.T) {
@@ -207,5 +207,5 @@ func TestAnUnknownReleaseGetsCommandsThatRunOnAll(t *testing.T) {
 	c := &cluster{afterOutage(1, func(int32) bool { return true })}
 	topic, _ := assignmentIn(c.Znodes.Znode(model.TopicPath("t0")))
 	c.put(model.TopicPath("t0"), string(model.EncodeTopic(model.TopicAssignment{Version: 1, Partitions: topic.Partitions})))
-	says(t, auditText(t, c.Snapshot), ` set /config/topics/t0 '`, "only if you give it with -v")
+	says(t, auditText(t, c.Snapshot), ` set /config/topics/t0 '`, "only if you pass it with -v")
 }

@@ -36,13 +36,13 @@ func TestABrokerThatIsGoneHasAWayOut(t *testing.T) {
 	}
 	checkSpoken(t, []spokenCase{
 		{"kstate has the role", paused, "", []string{"let it continue"}, []string{"start broker 1000"}},
-		{"kstate had the role", neverLed, "", []string{"only if you have a broker 1000"}, nil},
+		{"kstate had the role", neverLed, "", []string{"only if you really have a broker 1000"}, nil},
 		{"afterwards", emptied, "", []string{"t-0 has lost records"}, []string{"warning"}},
 		{"one command", placedOn("1,9", 1, "1"), "", []string{"Fix: start broker 9", "kstate reassign --replace-broker 9"}, []string{"fewer"}},
 		{"a partition", placedOn("1,9", 1, "1"), "partition t-0", []string{"see kstate why broker 9"}, []string{"--replace-broker"}},
-		{"too few", placedOn("1,2,3,9", 1, "1,2,3"), "broker 9", []string{"falls to 3", "--allow-fewer-replicas", "server.log"}, nil},
+		{"too few", placedOn("1,2,3,9", 1, "1,2,3"), "broker 9", []string{"will drop to 3", "--allow-fewer-replicas", "server.log"}, nil},
 		{"two", placedOn("9,8,1", -1, "9"), "broker 9", []string{"DATA LOSS", "--strategy unclean", "--replace-broker 8,9"}, nil},
-		{"the only replica", placedOn("9", -1, "9"), "broker 9", []string{"all records of t-0", `{"0":[1]}`, "--strategy unclean"}, nil},
+		{"the only replica", placedOn("9", -1, "9"), "broker 9", []string{"all records in t-0", `{"0":[1]}`, "--strategy unclean"}, nil},
 		{"kstate's id", neverLed, "broker 1000", []string{"kstate's own controller", `{"0":[1]}`}, []string{"DATA LOSS", "--strategy"}},
 		{"a deletion", deleting, "broker 1000", []string{`{"0":[1]}`, "controller move"}, []string{"--replace-broker"}},
 		{"a generated id", replaced, "broker 9", []string{"in meta.properties in each of its log.dirs\n       3. run an unclean"}, nil},
@@ -72,8 +72,8 @@ func TestWhatLimitsARetirement(t *testing.T) {
 		{"KRaft", inOrder(gone, inDualWrite), "", nil, retirement},
 		{"no broker is left", noneIsUp, "", nil, retirement},
 		{"it would finish the deletion of the offsets", damage[rules.InternalTopicDeleting], "broker 4", nil, []string{"remove broker 4 from"}},
-		{"two kinds of loss", twoLosses, "broker 9", []string{"all records of t-0 are lost\n", "the newest records of u-0 are lost\n"}, nil},
-		{"too few for acks=all", needsFour, "broker 9", []string{"below min.insync.replicas of t"}, nil},
+		{"two kinds of loss", twoLosses, "broker 9", []string{"all records in t-0 will be lost\n", "the newest records in u-0 will be lost\n"}, nil},
+		{"too few for acks=all", needsFour, "broker 9", []string{"below min.insync.replicas for t"}, nil},
 	})
 }
 

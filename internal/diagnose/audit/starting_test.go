@@ -63,10 +63,10 @@ func TestAStaleBrokerMayBeBusyAtFirst(t *testing.T) {
 		snap := c.aged(0)
 		var m Monitor
 		young := homeAt(&m, snap, 10*time.Second)
-		says(t, young, "wait half a minute")
+		says(t, young, "wait 30 seconds")
 		neverSays(t, young, "stop broker")
 		old := homeAt(&m, snap, 40*time.Second)
-		says(t, old, "does not hear from the controller", "stop broker 2")
+		says(t, old, "is not hearing from the controller", "stop broker 2")
 		neverSays(t, old, "busy")
 	}
 }

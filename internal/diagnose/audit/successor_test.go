@@ -22,7 +22,7 @@ func TestWhyOfAnyTroubleSaysThatNoOtherControllerCanStart(t *testing.T) {
 		down(c)
 		blocked(c)
 	}
-	warning := []string{"no other broker can become the controller: each fails at /brokers/topics/b"}
+	warning := []string{"no other broker can become the controller: startup fails on /brokers/topics/b"}
 	checkSpoken(t, []spokenCase{
 		{name: "a broker", change: both, why: "broker 3", says: warning},
 		{name: "a replica", change: both, why: "replica t-0@3", says: warning},

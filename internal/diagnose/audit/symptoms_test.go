@@ -109,7 +109,7 @@ func TestTheAdviceForSymptoms(t *testing.T) {
 
 func TestAFollowerOutOfTheISRIsNotBlamedOnItsLeaderAlone(t *testing.T) {
 	f := rules.First(auditOf(t, damaged(rules.ISRNotExpanding)).Check(), rules.ISRNotExpanding)
-	if !strings.Contains(f.Text, "a follower that does not fetch looks the same") {
+	if !strings.Contains(f.Text, "a follower that isn't fetching would look the same") {
 		t.Error(f.Text)
 	}
 }
@@ -206,7 +206,7 @@ func TestAReplicaWithoutALeaderStillHasItsLog(t *testing.T) {
 	c.withoutBroker3()
 	l := model.LeaderAndIsr{Leader: model.NoLeader, LeaderEpoch: 3, ISR: []int32{3}, Recovery: model.Recovering}
 	c.put(model.TopicPartitionStatePath(model.TP("t", 0)), string(model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: l, ControllerEpoch: 1})))
-	const save = "1. save a copy of the logs of t-0 on brokers 1 and 2"
+	const save = "1. save a copy of the logs for t-0 on brokers 1 and 2"
 	says(t, auditText(t, c.Snapshot), save, "2. start broker 3", "has lost its disk", save, "unclean election for t-0", "remedy above")
 }
 
@@ -221,7 +221,7 @@ func TestARestoredISRDoesNotMakeADeletedReplicaTheLeader(t *testing.T) {
 	c.Brokers.Disputes = []state.Belief{{Observed: observedT0, Leader: 1, Replicas: []int32{3, 2}, ISR: []int32{1}}}
 	c.Brokers.Brokers[1].Refusals = []state.Refusal{{Observed: observedT0, Code: model.ErrUnknownTopicOrPartition}}
 	text := auditText(t, c.Snapshot)
-	says(t, text, "older than what the brokers know", "DATA LOSS: records of t-0 may be lost", `"leader":3`, `"isr":[3]`, `"0":[3,2]`)
+	says(t, text, "older than what the brokers know", "DATA LOSS: records from t-0 may be lost", `"leader":3`, `"isr":[3]`, `"0":[3,2]`)
 	if strings.Contains(text, "restart broker") || strings.Contains(text, "controller move") {
 		t.Error(text)
 	}
@@ -237,7 +237,7 @@ func TestLongerLogsAreSavedBeforeALeaderBeginsToLead(t *testing.T) {
 	c := healthy()
 	c.Brokers = answers(map[int32]map[string][]state.Log{1: {"t": {{End: 10}}}, 2: {"t": {{End: 10}}}, 3: {"t": {{End: 30}}}})
 	c.Brokers.Brokers[1].Refusals = []state.Refusal{{Observed: observedT0, Code: model.ErrFencedLeaderEpoch}}
-	says(t, auditText(t, c.Snapshot), "1. save a copy of the logs of t-0 on broker 3", "restart brokers")
+	says(t, auditText(t, c.Snapshot), "1. save a copy of the logs for t-0 on broker 3", "restart brokers")
 }
 
 func TestBrokersRestartAfterRestoredZnodesWereRepaired(t *testing.T) {

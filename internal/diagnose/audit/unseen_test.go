@@ -14,7 +14,7 @@ func refuse(path string) func(*cluster) {
 }
 
 func TestAStateThatMayNotBeReadIsNoMissingLeader(t *testing.T) {
-	says, never := []string{"It is not known whether t has a leader for 1 of 1 partition", "NOAUTH"}, []string{"t-0 is offline"}
+	says, never := []string{"Cannot tell whether t has a leader for 1 of 1 partition", "NOAUTH"}, []string{"t-0 is offline"}
 	checkSpoken(t, []spokenCase{
 		{name: "the state", change: refuse("/brokers/topics/t/partitions/0/state"), why: "topic t", says: says, never: never},
 		{name: "its parent", change: refuse("/brokers/topics/t/partitions"), why: "topic t", says: says, never: never},
@@ -42,14 +42,14 @@ func TestAStateThatMayNotBeReadIsNotCounted(t *testing.T) {
 		c.Znodes.Remove("/brokers/ids/2")
 	}
 	checkSpoken(t, []spokenCase{
-		{name: "partition", change: unseen, why: "partition t-0", says: []string{"It is not known whether t-0 is online"}, never: []string{"in sync"}},
-		{name: "replica", change: unseen, why: "replica t-0@1", says: []string{"It is not known whether the replica of t-0 on broker 1 is in sync"}, never: []string{"no leader"}},
+		{name: "partition", change: unseen, why: "partition t-0", says: []string{"Cannot tell whether t-0 is online"}, never: []string{"in sync"}},
+		{name: "replica", change: unseen, why: "replica t-0@1", says: []string{"Cannot tell whether the t-0 replica on broker 1 is in sync"}, never: []string{"no leader"}},
 		{name: "replica of a broker that is down", change: down, why: "replica t-0@2", says: []string{"is offline"}, never: []string{"no leader"}},
 		{name: "broker that is down", change: down, why: "broker 2", says: []string{"which partitions are offline without it", "authenticate"}, never: []string{"reassign"}},
-		{name: "broker", change: unseen, why: "broker 2", says: []string{"(without the state of 1 partition, which cannot be read)"}},
-		{name: "broker, of a topic", change: refuse("/brokers/topics/t"), why: "broker 2", says: []string{"(without 1 topic, which cannot be read)"}},
-		{name: "leadership, of a topic", change: refuse("/brokers/topics/t"), why: "leadership", says: []string{"It is not known how leaders are spread: 1 topic cannot be read"}},
-		{name: "leadership", change: unseen, why: "leadership", says: []string{"It is not known how leaders are spread", "authenticate"}, never: []string{"balanced"}},
+		{name: "broker", change: unseen, why: "broker 2", says: []string{"(excluding the state of 1 partition, which cannot be read)"}},
+		{name: "broker, of a topic", change: refuse("/brokers/topics/t"), why: "broker 2", says: []string{"(excluding 1 topic, which cannot be read)"}},
+		{name: "leadership, of a topic", change: refuse("/brokers/topics/t"), why: "leadership", says: []string{"The leader distribution is unknown: 1 topic cannot be read"}},
+		{name: "leadership", change: unseen, why: "leadership", says: []string{"The leader distribution is unknown", "authenticate"}, never: []string{"balanced"}},
 	})
 }
 

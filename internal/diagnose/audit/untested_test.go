@@ -124,7 +124,7 @@ func TestCancellingADeletionWarnsOfTheNextController(t *testing.T) {
 			t.Fatal(err)
 		}
 		warns := func(a model.Advice) bool {
-			return strings.HasPrefix(a.Do, "repair the znode of u first") && strings.Contains(a.Do, "cancel the deletion")
+			return strings.HasPrefix(a.Do, "repair the znode for u first") && strings.Contains(a.Do, "cancel the deletion")
 		}
 		if !slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return slices.ContainsFunc(x.Resumes, warns) }) {
 			t.Errorf("by the %s: %+v", name, e.Causes)

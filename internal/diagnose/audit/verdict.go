@@ -38,7 +38,7 @@ func (a *Result) Verdict(least model.Severity, doubts []string) Verdict {
 		}
 		v.Healthy, v.Summary = state.No, summary
 	case v.Doubt != "":
-		v.Healthy, v.Summary = state.Undecided, "nothing is wrong in what can be read, but that is not certain: "+v.Doubt
+		v.Healthy, v.Summary = state.Undecided, "the readable znodes show no problems, but the check is incomplete: "+v.Doubt
 	default:
 		v.Healthy, v.Summary = state.Yes, "healthy"
 	}

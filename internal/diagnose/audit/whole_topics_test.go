@@ -48,7 +48,7 @@ func TestLostStatesOfATopicGetOnePlan(t *testing.T) {
 		c.Znodes.Remove(model.TopicPartitionStatePath(model.TP("t", n+1)))
 	}
 	text := spoken(t, auditOf(t, c.Snapshot), "partition t-7")
-	if strings.Count(text, "last leader and ISR") != 1 || !strings.Contains(text, "49 state znodes of t") {
+	if strings.Count(text, "last leader and ISR") != 1 || !strings.Contains(text, "49 state znodes for t") {
 		t.Error(text)
 	}
 }
@@ -56,8 +56,8 @@ func TestLostStatesOfATopicGetOnePlan(t *testing.T) {
 func TestReplicaCountsNameTheMinority(t *testing.T) {
 	const drop, add = "if t is meant to have 2 replicas", "if t is meant to have 3 replicas"
 	for replicas, want := range map[string][]string{
-		"1,2 1,2,3 1,3":   {"t-1 has 3 replicas, and the rest of t has 2", drop, "reassign t-1 without", add},
-		"1,2,3 1,2 1,3,2": {"t-1 has 2 replicas, and the rest of t has 3", add, drop, "reassign t-0, t-2 without"},
+		"1,2 1,2,3 1,3":   {"t-1 has 3 replicas, but the other partitions in t have 2", drop, "reassign t-1 to drop", add},
+		"1,2,3 1,2 1,3,2": {"t-1 has 2 replicas, but the other partitions in t have 3", add, drop, "reassign t-0, t-2 to drop"},
 	} {
 		c := healthy()
 		c.widen("t", strings.Fields(replicas)...)

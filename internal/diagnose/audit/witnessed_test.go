@@ -18,12 +18,12 @@ func TestARecreatedTopicWithoutStatesNeedsTheBrokersAnswers(t *testing.T) {
 		first := "is being created"
 		if byHand {
 			c.Witnessed.RemovedTopics = []int64{1}
-			first = "ask the brokers"
+			first = "query the brokers"
 		}
 		snap := c.aged(0)
 		says(t, homeAt(&m, snap, 10*time.Second), first)
 		later := homeAt(&m, snap, 100*time.Second)
-		says(t, later, "ask the brokers")
+		says(t, later, "query the brokers")
 		neverSays(t, later, "has stopped working", "controller move")
 
 		for id := int32(1); id <= 3; id++ {
@@ -38,7 +38,7 @@ func TestALaggingReplicaOfARecreatedTopicIsNotJustAwaited(t *testing.T) {
 	c := healthy()
 	recreatedInThePast(c)
 	c.lead("t", 1, 1, "1,2")
-	says(t, auditText(t, c.Snapshot), "ask the brokers whether they are serving t")
+	says(t, auditText(t, c.Snapshot), "query the brokers to see whether they are serving t")
 }
 
 func TestAReportedDirectoryFailureLastsUntilTheBrokerRestarts(t *testing.T) {
@@ -51,11 +51,11 @@ func TestAReportedDirectoryFailureLastsUntilTheBrokerRestarts(t *testing.T) {
 
 	c.Witnessed.FailedDirs = []int64{20}
 	text := homeAt(&m, c.aged(0), time.Hour)
-	says(t, text, "a log directory of broker 2 has failed", "ask the brokers", "restart broker 2")
+	says(t, text, "a log directory on broker 2 has failed", "query the brokers", "restart broker 2")
 	neverSays(t, text, "catch up", "controller move")
 
 	c.Znodes.Edit(model.BrokerIDPath(2)).Czxid = 30
-	neverSays(t, homeAt(&m, c.aged(0), time.Hour), "a log directory of broker 2")
+	neverSays(t, homeAt(&m, c.aged(0), time.Hour), "a log directory on broker 2")
 }
 
 func TestWorkInProgressIsAboutWhatItsFixHelps(t *testing.T) {

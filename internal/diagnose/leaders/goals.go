@@ -27,7 +27,7 @@ func (s *spreading) add(tp model.TopicPartition, part *model.Partition, candidat
 
 // balance puts each chosen leader first, or the automatic balancer would take it away again.
 func (p *planner) balance() {
-	p.plan.What, p.plan.Outcome = "balance the leaders of "+p.useScope(), "the leaders are as even as the in-sync replicas allow"
+	p.plan.What, p.plan.Outcome = "balance the leaders of "+p.useScope(), "the leaders are as balanced as the in-sync replicas allow"
 	s, behind := &spreading{fixed: map[int32]int{}}, map[int32]int{}
 	for tp, part := range p.partitions() {
 		why := p.unmovable(tp, part)
@@ -52,12 +52,13 @@ func (p *planner) balance() {
 		p.change(s.partitions[i], part, withFirst(part.Assignment.Replicas, leader), leader)
 	}
 	if drained := p.drainedTargets(); len(drained) > 0 {
-		p.plan.Warnings = append(p.plan.Warnings, fmt.Sprintf("if you have drained %s, this undoes it; kstate elect restore puts the earlier order back instead", state.NameBrokers(drained)))
+		p.plan.Warnings = append(p.plan.Warnings, fmt.Sprintf("if you drained %s, this will undo the drain; to go back to the previous "+
+			"order instead, run kstate elect restore", state.NameBrokers(drained)))
 	}
 	for _, id := range slices.Sorted(maps.Keys(behind)) {
-		text := fmt.Sprintf("broker %d is down, so it gets no leaders: better wait until it is back", id)
+		text := fmt.Sprintf("broker %d is down, so it will get no leaders; wait until it is back", id)
 		if p.View.IsLiveOrShuttingDown(id) {
-			text = fmt.Sprintf("broker %d is not in sync for %s, so it may get too few leaders: better wait until it is",
+			text = fmt.Sprintf("broker %d is not in sync for %s, so it may get too few leaders; wait until it has caught up",
 				id, model.Plural(behind[id], "partition"))
 		}
 		p.plan.Warnings = append(p.plan.Warnings, text)
@@ -72,7 +73,7 @@ func (p *planner) drain() {
 	} else {
 		p.plan.Done = drainedBy(p.plan.What) + " drained"
 	}
-	p.plan.Outcome = "no other broker can take a leadership from " + state.NameBrokers(drained)
+	p.plan.Outcome = "no other broker can take over any leaders from " + state.NameBrokers(drained)
 	isDrained := func(id int32) bool { return slices.Contains(drained, id) }
 	plan := func(tp model.TopicPartition, part *model.Partition, leader int32) {
 		others := model.Without(part.Assignment.Replicas, drained)
@@ -112,7 +113,8 @@ func (p *planner) drain() {
 		plan(s.partitions[i], p.View.Partition(s.partitions[i]), leader)
 	}
 	if earlier := p.drainedTargets(); len(earlier) > 0 {
-		p.plan.Warnings = append(p.plan.Warnings, fmt.Sprintf("if you have drained %s, this undoes it. To avoid that, drain them together: --broker %s",
+		p.plan.Warnings = append(p.plan.Warnings, fmt.Sprintf("if you drained %s, this will undo that drain. To avoid this, drain them "+
+			"together: --broker %s",
 			state.NameBrokers(earlier), model.JoinIDs(slices.Concat(earlier, drained))))
 	}
 	if len(p.plan.Skips) == 0 {
@@ -167,7 +169,7 @@ func (p *planner) drained() []int32 {
 	slices.Sort(ids)
 	ids = slices.Compact(ids)
 	if len(ids) == 0 {
-		p.refuse("no broker is named")
+		p.refuse("no broker was specified")
 	}
 	if p.plan.What = drainVerb + state.NameBrokers(ids); len(c.Brokers) == 0 && c.Rack != "" {
 		p.plan.What = drainVerb + "rack " + c.Rack
@@ -189,9 +191,9 @@ func InRack(v *model.View, rack string) (ids []int32, err error) {
 	case len(ids) > 0:
 		return ids, nil
 	case len(racks) == 0:
-		return nil, fmt.Errorf("there is no rack %s: no broker that is up has broker.rack", rack)
+		return nil, fmt.Errorf("there is no rack %s: no live broker has broker.rack set", rack)
 	}
-	return nil, fmt.Errorf("no broker that is up is in rack %s; the racks are %s", rack, strings.Join(slices.Sorted(maps.Keys(racks)), ", "))
+	return nil, fmt.Errorf("no live broker is in rack %s; the racks are %s", rack, strings.Join(slices.Sorted(maps.Keys(racks)), ", "))
 }
 
 // RackUnknown names the brokers that InRack can't see, unless they are among these; empty if there are none.
@@ -200,7 +202,7 @@ func RackUnknown(v *model.View, named []int32) string {
 	if len(down) == 0 {
 		return ""
 	}
-	return "ZooKeeper does not show the rack of a broker that is down, so this leaves out " + state.NameBrokers(down)
+	return "ZooKeeper does not show the rack of a broker that is down, so this skips " + state.NameBrokers(down)
 }
 
 // whyNoOther says why only a drained broker can lead a partition.
@@ -219,7 +221,7 @@ func (p *planner) whyNoOther(tp model.TopicPartition, part *model.Partition, dra
 func (p *planner) restore() {
 	order := ToRestore(p.View, p.plan.Command.Order)
 	if p.plan.What = "restore the order of the replicas"; order == nil {
-		p.refuse("kstate knows of no saved order; give its file to kstate elect restore")
+		p.refuse("no saved order was found; pass its file to kstate elect restore")
 		return
 	}
 	if who := drainedBy(order.What); who != "" {
@@ -256,8 +258,8 @@ func (p *planner) restore() {
 			p.skip(tp, why, true)
 		}
 	}
-	if p.plan.Outcome = "every partition has its earlier order, and is led by its first replica"; len(p.plan.Skips) > 0 {
-		p.plan.Outcome = "all that can be restored now is restored"
+	if p.plan.Outcome = "every partition has its previous order and is led by its first replica"; len(p.plan.Skips) > 0 {
+		p.plan.Outcome = "everything that can be restored right now has been restored"
 	} else if len(order.Partitions) == 0 {
 		p.plan.Outcome = "no partition was reordered"
 	}
@@ -272,13 +274,13 @@ func changedSince(v *model.View, saved *model.SavedPartition) string {
 	now, id := part.Assignment.Replicas, v.Topic(saved.Topic).ID
 	switch {
 	case !id.IsZero() && !saved.TopicID.IsZero() && id != saved.TopicID:
-		return "the topic was deleted and created again since"
+		return "the topic has since been deleted and recreated"
 	case IsMoving(part):
 		return BeingMoved
 	case !SameReplicas(now, saved.Replicas):
-		return "reassigned to other brokers since"
+		return "since reassigned to other brokers"
 	case !slices.Equal(now, saved.Replicas) && !slices.ContainsFunc(saved.Reordered, func(order []int32) bool { return slices.Equal(order, now) }):
-		return "the order has changed since"
+		return "the order has since changed"
 	}
 	return ""
 }
@@ -292,7 +294,7 @@ func SameReplicas(a, b []int32) bool {
 func (p *planner) named() {
 	id := p.plan.Command.Leader
 	p.plan.What = fmt.Sprintf("make broker %d the leader of %s", id, p.useScope())
-	p.plan.Outcome = fmt.Sprintf("broker %d leads already, as the first replica", id)
+	p.plan.Outcome = fmt.Sprintf("broker %d is already the leader and the first replica", id)
 	hosted := false
 	for tp, part := range p.partitions() {
 		replicas := part.Assignment.Replicas
@@ -315,7 +317,7 @@ func (p *planner) named() {
 		}
 	}
 	if unmet := Shortfall(p.plan); !hosted {
-		p.refuse("broker %d has no replica there; kstate reassign gives it one, which copies data", id)
+		p.refuse("broker %d has no replica there; add one with kstate reassign, which copies data", id)
 	} else if unmet != "" && len(p.plan.Changes) == 0 {
 		p.refuse("%s", unmet)
 	}
@@ -337,7 +339,7 @@ func (p *planner) elect(tp model.TopicPartition, part *model.Partition, id int32
 	}
 	for _, other := range append([]int32{part.Leader()}, part.ISR()...) {
 		if p.View.IsReplicaOnline(other, tp, false) {
-			return fmt.Sprintf("broker %d is not in sync, and Kafka elects no such replica while broker %d is up and in sync", id, other)
+			return fmt.Sprintf("broker %d is not in sync, and Kafka won't elect it while broker %d is up and in sync", id, other)
 		}
 	}
 	if !p.plan.Command.Unclean {

@@ -46,7 +46,7 @@ func (c Cluster) Unorderable(tp model.TopicPartition) string {
 	case IsMoving(part):
 		return BeingMoved
 	case model.Repeats(replicas) || slices.Min(replicas) < 0 || part.IsOnline() && !slices.Contains(replicas, part.Leader()):
-		return "the list of replicas is not valid"
+		return "the replica list is invalid"
 	case c.Edited(tp) != "":
 		return c.Edited(tp)
 	case len(part.SyncReplicas()) < len(replicas):

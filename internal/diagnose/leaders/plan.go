@@ -192,7 +192,7 @@ func summary(changes []model.LeaderChange) string {
 	}
 	text := fmt.Sprintf("%s, %s", model.Plural(elected, "new leader"), model.Plural(reordered, "reordered partition"))
 	if unclean > 0 {
-		return fmt.Sprintf("%s. Records are LOST in %s.", text, model.Plural(unclean, "partition"))
+		return fmt.Sprintf("%s. Records will be LOST in %s.", text, model.Plural(unclean, "partition"))
 	}
-	return text + ". No data is copied."
+	return text + ". No data will be copied."
 }

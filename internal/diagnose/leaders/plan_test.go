@@ -79,8 +79,10 @@ func TestPlans(t *testing.T) {
 		"balance elects the preferred replica where it can":   {balance, nil, []string{"1,2 1 1,2", "2,1 1 1,2"}, "t-1: leader 1 -> 2"},
 		"balance makes a leader that stays the preferred one": {balance, nil, []string{"1,2 1 1", "1,2 2 1,2"}, "t-1: leader 2 stays, replicas 1,2 -> 2,1"},
 		"balance leaves out": {balance, []int32{4}, []string{"4,1,2 1 1,2", "1,2,3 1 1,2 +3", "1,2", "1,4 -1 4"},
-			"1 partition left out (the first replica is on broker 4, which is down): t-0\n1 partition left out (being reassigned to other brokers): t-1\n" +
-				"1 partition left out (never had a leader): t-2\n1 partition left out (offline): t-3"},
+			"1 partition skipped (the first replica is on broker 4, which is down): t-0\n" +
+				"1 partition skipped (being reassigned to other brokers): t-1\n" +
+				"1 partition skipped (never had a leader): t-2\n" +
+				"1 partition skipped (offline): t-3"},
 		"balance passes over a broker that does not answer": {model.MoveLeaders{Goal: model.BalanceLeaders, Unfit: map[int32]string{2: "silent"}}, nil, []string{all1, all1},
 			"t-1: leader 1 -> 3, replicas 1,2,3 -> 3,1,2"},
 		"drain": {drain1, nil, []string{all1, "2,1 2 1,2", "1,2 2 1,2", "2,1 1 1,2"},
@@ -88,19 +90,19 @@ func TestPlans(t *testing.T) {
 		"drain names what stays": {drain1, []int32{3}, []string{"1 1 1", "1,2,3 1 1"},
 			"1 partition can't get a new leader (no other broker has a replica): t-0\n1 partition can't get a new leader (broker 2 is not in sync, broker 3 is down): t-1"},
 		"drain a rack":                        {model.MoveLeaders{Goal: model.DrainLeaders, Rack: "a"}, nil, []string{all1}, "t-0: leader 1 -> 3, replicas 1,2,3 -> 3,1,2"},
-		"drain no such rack":                  {model.MoveLeaders{Goal: model.DrainLeaders, Rack: "c"}, nil, []string{all1}, "refused: no broker that is up is in rack c; the racks are a, b"},
+		"drain no such rack":                  {model.MoveLeaders{Goal: model.DrainLeaders, Rack: "c"}, nil, []string{all1}, "refused: no live broker is in rack c; the racks are a, b"},
 		"drain no such broker":                {model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{9}}, nil, []string{all1}, "refused: there is no broker 9"},
 		"a named leader, with a dead replica": {leader2, []int32{3}, []string{"1,3,2 1 1,2"}, "t-0: leader 1 -> 2, replicas 1,3,2 -> 2,1,3"},
 		"a named leader that is not in sync": {leader2, []int32{1}, []string{"1,3,2 -1 1"},
-			"t-0: leader none -> 2, replicas 1,3,2 -> 2,1,3, UNCLEAN: records that it lacks are lost"},
+			"t-0: leader none -> 2, replicas 1,3,2 -> 2,1,3, UNCLEAN: any records it is missing will be lost"},
 		"the same, if that is not allowed": {model.MoveLeaders{Goal: model.NamedLeader, Leader: 2}, []int32{1}, []string{"1,3,2 -1 1"},
 			"refused: 1 partition can't get a new leader (broker 2 is not in sync, so it needs an unclean election): t-0"},
 		"the same, while another leads": {leader2, nil, []string{"1,2 1 1"},
-			"refused: 1 partition can't get a new leader (broker 2 is not in sync, and Kafka elects no such replica while broker 1 is up and in sync): t-0"},
+			"refused: 1 partition can't get a new leader (broker 2 is not in sync, and Kafka won't elect it while broker 1 is up and in sync): t-0"},
 		"each reason is given": {leader2, nil, []string{"1,2,3 1 1,2 +3", "1,2"},
 			"refused: 1 partition can't get a new leader (being reassigned to other brokers): t-0; 1 partition can't get a new leader (never had a leader): t-1"},
 		"a named leader that is down":      {leader2, []int32{2}, []string{"1,2 1 1"}, "refused: 1 partition can't get a new leader (broker 2 is down): t-0"},
-		"a named leader without a replica": {leader2, nil, []string{"1,3 1 1,3"}, "refused: broker 2 has no replica there; kstate reassign gives it one, which copies data"},
+		"a named leader without a replica": {leader2, nil, []string{"1,3 1 1,3"}, "refused: broker 2 has no replica there; add one with kstate reassign, which copies data"},
 	} {
 		if have := textOf(Plan(clusterOf(t, c.down, c.partitions...), c.command)); have != c.want {
 			t.Errorf("%s:\n%s\nwant\n%s", name, have, c.want)
@@ -121,14 +123,17 @@ func TestRestoreSkipsWhatHasChanged(t *testing.T) {
 	before := clusterOf(t, nil, was, was, was, was, "1,2,3 1 1,2", was)
 	restore := model.MoveLeaders{Goal: model.RestoreLeaders, Order: Remember(before.View, Plan(before, drain1), nil)}
 	now := clusterOf(t, nil, "2,1 2 1,2", was, "2,1 2 2", "2,3 2 2,3", "3,2,1 3 1,2,3")
-	const want = "t-0: leader 2 -> 1, replicas 2,1 -> 1,2\nt-2: leader 2 stays, replicas 2,1 -> 1,2\n" +
-		"1 partition can't get a new leader (broker 1 is not in sync): t-2\n1 partition left out (reassigned to other brokers since): t-3\n" +
-		"1 partition left out (the order has changed since): t-4\n1 partition left out (deleted): t-5"
+	const want = "t-0: leader 2 -> 1, replicas 2,1 -> 1,2\n" +
+		"t-2: leader 2 stays, replicas 2,1 -> 1,2\n" +
+		"1 partition can't get a new leader (broker 1 is not in sync): t-2\n" +
+		"1 partition skipped (since reassigned to other brokers): t-3\n" +
+		"1 partition skipped (the order has since changed): t-4\n" +
+		"1 partition skipped (deleted): t-5"
 	if have := textOf(Plan(now, restore)); have != want {
 		t.Errorf("%s\nwant\n%s", have, want)
 	}
 	restore.Order.Partitions[0].TopicID = model.Uuid{15: 8}
-	if have := textOf(Plan(now, restore)); !strings.Contains(have, "created again since): t-0") {
+	if have := textOf(Plan(now, restore)); !strings.Contains(have, "recreated): t-0") {
 		t.Error(have)
 	}
 }

@@ -206,7 +206,7 @@ func unlike(v *model.View, c *model.LeaderChange) string {
 	case why != "" || slices.Equal(now, c.To):
 		return why
 	case slices.Equal(now, c.From):
-		return "the controller has not changed the order; its log says why"
+		return "the controller did not change the order; see its log for the reason"
 	default:
 		return changedTo(now)
 	}
@@ -220,7 +220,7 @@ func Missed(v *model.View, c *model.LeaderChange) string {
 	never := func(string) (bool, error) { return false, nil } // neither strategy asks
 	switch r := engine.Preview(v, model.NoIBP, c.Election, []model.TopicPartition{c.TopicPartition}, never)[0]; {
 	case r.Error == model.ErrNone:
-		return "ZooKeeper does not show the reason, see the controller's log"
+		return "ZooKeeper does not show the reason; see the controller's log"
 	case r.Error != model.ErrElectionNotNeeded:
 		return r.Why
 	case c.Unclean && r.OldLeader != c.Leader:
@@ -279,17 +279,17 @@ func (r *Rollout) Text() string {
 		text += "; " + missesText("not %s: %s", r.missed)
 	}
 	if len(r.left) > 0 {
-		text += "; the cluster has changed meanwhile, so run it again for " + missesText("%s (%s)", r.left)
+		text += "; the cluster has changed in the meantime, so run it again for " + missesText("%s (%s)", r.left)
 	}
 	return text
 }
 
 // Interrupted says what is done when the operator has stopped it.
-func (r *Rollout) Interrupted() string { return r.ended("interrupted", "Run it again to go on") }
+func (r *Rollout) Interrupted() string { return r.ended("interrupted", "Run it again to continue") }
 
 // Abandoned says what is done when the operator has withdrawn the request of a batch.
 func (r *Rollout) Abandoned() string {
-	return r.ended("you have withdrawn the request", "The rest stays as it is")
+	return r.ended("you withdrew the request", "The rest is unchanged")
 }
 
 // Stopped says what is done, and what has kept it from going on.

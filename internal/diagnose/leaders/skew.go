@@ -72,7 +72,7 @@ func LessEven(v *model.View, counts []model.LeaderCount) string {
 	if !uneven(slices.Max(after), slices.Max(before)) && !uneven(slices.Min(after), slices.Min(before)) {
 		return ""
 	}
-	return fmt.Sprintf("the leaders become less even: %d to %d per broker, instead of %d to %d",
+	return fmt.Sprintf("leadership will be less balanced: %d to %d leaders per broker instead of %d to %d",
 		slices.Min(after), slices.Max(after), slices.Min(before), slices.Max(before))
 }
 

@@ -56,7 +56,7 @@ func AdoptFor(ctx context.Context, concern Concern, f *state.Snapshot, whole *st
 }
 
 // TakingOver is for CountSteps.
-const TakingOver = "a controller takes over a copy"
+const TakingOver = "simulating a controller takeover"
 
 // StartFor is NewFailover and Start without the bystanders. whole is what follows from f.
 func StartFor(ctx context.Context, concern Concern, f *state.Snapshot, whole *state.Cluster) (c *Copy, t *Takeover, err error) {

@@ -185,7 +185,7 @@ type WriteError struct {
 	Code model.Code
 }
 
-func (e *WriteError) Error() string { return fmt.Sprintf("%s: ZooKeeper answered %v", e.Path, e.Code) }
+func (e *WriteError) Error() string { return fmt.Sprintf("%s: ZooKeeper returned %v", e.Path, e.Code) }
 
 // Conflict tells that the znode is not as the write expects it: there, gone, or of another version.
 func (e *WriteError) Conflict() bool {

@@ -159,7 +159,7 @@ func ElectInPaste(now *state.Cluster, s model.Strategy, tps []model.TopicPartiti
 	out := make([]Election, 0, len(tps))
 	for _, p := range previewIn(now, model.NoIBP, s, tps) {
 		if p.Error == model.ErrEligibleLeadersNotAvailable && slices.ContainsFunc(p.Verdict.Candidates, func(c model.Candidate) bool { return c.Unknown }) {
-			p.Why = "no replica that may lead is known to be up"
+			p.Why = "no eligible replica is known to be up"
 		}
 		out = append(out, show(&p))
 	}

@@ -22,7 +22,7 @@ func (c *Candidate) String() string {
 		text += fmt.Sprintf("; its log ends at offset %d", *c.LogEnd)
 	}
 	if c.Unfit != "" {
-		text += "; but " + c.Unfit
+		text += ", but " + c.Unfit
 	}
 	return text
 }

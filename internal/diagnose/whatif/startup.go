@@ -26,7 +26,7 @@ func StartupBlockers(ctx context.Context, f *state.Snapshot, s *state.Cluster) (
 		return nil, nil
 	}
 	l := &bisector{at: map[string]int{}, out: map[string]bool{model.ControllerPath: true}}
-	l.steps = progress.Begin(ctx, "trying whether a controller could start", progress.Steps)
+	l.steps = progress.Begin(ctx, "checking whether a controller could start", progress.Steps)
 	defer l.steps.End()
 	l.topics = slices.DeleteFunc(Doubtful(s), func(topic string) bool { return known.LacksOf(topic, state.States) != nil })
 	for i, name := range l.topics {

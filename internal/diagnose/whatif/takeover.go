@@ -37,7 +37,8 @@ func Failover(ctx context.Context, f *state.Snapshot, steps []model.Change) (*Ta
 			return nil, err
 		}
 		if names := otherLeaders(t.lastPartitions(), other.lastPartitions()); names != nil {
-			t.Assumed = append(t.Assumed, fmt.Sprintf("%s; otherwise an unclean election loses records of %s", alt.Assumption, model.FirstOf(names, maxNamed, ", ")))
+			t.Assumed = append(t.Assumed, fmt.Sprintf("%s; otherwise an unclean election will "+
+				"lose records from %s", alt.Assumption, model.FirstOf(names, maxNamed, ", ")))
 		}
 	}
 	return t, nil
