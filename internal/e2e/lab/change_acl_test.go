@@ -22,7 +22,7 @@ func TestNewZnodesGetTheACLOfTheirParent(t *testing.T) {
 	store, addr := labtest.ServeTree(t, labtest.LoadTree(t, clitest.TreeFile(t, "52")), operator, everybody)
 	c := clitest.NewChanger(t, addr)
 	const create = "topics create --topic x --partitions 1 --replication-factor 1 --timeout 0 --yes"
-	c.With("", create).Check(t, clitest.ExitUnknown, "WARNING: only digest:kafka, digest:ops may create these znodes", "is not authenticated. To authenticate, give that user with --zookeeper-digest")
+	c.With("", create).Check(t, clitest.ExitUnknown, "WARNING: only digest:kafka, digest:ops may create these znodes", "is not authenticated. To authenticate, pass that user with --zookeeper-digest")
 	c.With("", create+" --zookeeper-digest eve:other").Check(t, clitest.ExitUnknown, "digest:eve", "as digest:eve. That identity lacks the permission")
 	allowed := c.With("", create+" --zookeeper-digest ops:other --override zookeeper.set.acl=true")
 	if allowed.Check(t, clitest.ExitOK, "acl digest:kafka:cdrwa, digest:ops:cdrwa, world:anyone:r", ""); strings.Contains(allowed.Out, "may create") {
@@ -51,7 +51,7 @@ func TestSetACLOnAnOpenClusterNeedsALogin(t *testing.T) {
 	t.Parallel()
 	c := clitest.NewChanger(t, clitest.Serve(t, labtest.LoadTree(t, clitest.TreeFile(t, "52"))))
 	c.With("", "topics create --topic x --partitions 1 --replication-factor 1 --timeout 0 --yes --override zookeeper.set.acl=true").
-		Check(t, clitest.ExitError, "ZooKeeper will refuse this", "INVALIDACL: nothing was written: zookeeper.set.acl in the given settings")
+		Check(t, clitest.ExitError, "ZooKeeper will reject this", "INVALIDACL: nothing was written: zookeeper.set.acl in your settings")
 }
 
 // A controller's znodes get its own identity, which has to be that of the brokers.

@@ -82,8 +82,8 @@ func (p *planProperty) commands() []writingCommand {
 }
 
 // consequences are the warnings that describe a command itself, on any cluster.
-var consequences = regexp.MustCompile(`^(all records of the topic are lost|records with keys will go|the data is copied at full speed|` +
-	`until the new controller has started|\S+ has \d replicas? and will have)`)
+var consequences = regexp.MustCompile(`^(all records in the topic will be lost|keyed records will map|the data will be copied at full speed|` +
+	`no leaders can be elected and no topics|\S+ has \d replicas? and will have)`)
 
 type planProperty struct {
 	*clitest.Changer

@@ -87,7 +87,7 @@ func carryOut(b *clitest.BusyLab, line string, meanwhile func(*clitest.BusyLab))
 	})
 	b.T.Log(said)
 	written = b.Changer.Records() > records
-	if !written && (code != clitest.ExitError || !strings.Contains(said, "nothing was written, because")) {
+	if !written && (code != clitest.ExitError || !strings.Contains(said, "nothing was written because")) {
 		b.T.Errorf("exit code %d, although nothing was written", code)
 	}
 	return changesBetween(planned, answered, readBusyLab(b)), written

@@ -52,7 +52,7 @@ func TestChangesOfALab(t *testing.T) {
 	if e := r.Elections["new-0"]; e == nil || e.Leader == nil || *e.Leader != 5-leader || e.Error != nil || len(e.ISR) != 2 {
 		t.Errorf("elections %+v", r.Elections)
 	}
-	if r := c.JSON(clitest.ExitOK, "elect run --strategy preferred --all"); r.Written || !strings.Contains(r.Plan.Nothing, "every partition is led by its preferred replica") {
+	if r := c.JSON(clitest.ExitOK, "elect run --strategy preferred --all"); r.Written || !strings.Contains(r.Plan.Nothing, "every partition is already led by its preferred replica") {
 		t.Errorf("an election that nobody needs: %+v", r.Plan)
 	}
 	epoch := d.Frame().Controller.Epoch
@@ -85,7 +85,7 @@ func TestADeletionThatWaitsByCommand(t *testing.T) {
 	d.Cut(3)
 	c := clitest.NewChanger(t, d.Cluster().Addr())
 	r := c.JSON(clitest.ExitFound, "topics delete --topic orders --timeout 4000")
-	if !r.Written || r.Outcome.State != "waiting" || !strings.Contains(r.Outcome.Text, "broker 3") || !strings.Contains(strings.Join(r.Plan.Warnings, "\n"), "the deletion of orders waits for broker 3") {
+	if !r.Written || r.Outcome.State != "waiting" || !strings.Contains(r.Outcome.Text, "broker 3") || !strings.Contains(strings.Join(r.Plan.Warnings, "\n"), "the deletion of orders is waiting for broker 3") {
 		t.Errorf("%+v %+v", r, r.Outcome)
 	}
 	if r := c.JSON(clitest.ExitError, "topics delete --topic orders"); r.Written || !strings.Contains(r.Error, "topic orders is being deleted") {
@@ -116,7 +116,7 @@ func TestConsent(t *testing.T) {
 	if !there() || c.Records() != 2 {
 		t.Errorf("the marker is there: %v; %d records", there(), c.Records())
 	}
-	c.With("", "controller move --yes --timeout 300").Check(t, clitest.ExitUnknown, "nobody has taken over yet", "written, but not finished within 300ms")
+	c.With("", "controller move --yes --timeout 300").Check(t, clitest.ExitUnknown, "no broker has taken over yet", "written, but not finished within 300ms")
 }
 
 func TestWithoutPermission(t *testing.T) {
@@ -134,7 +134,7 @@ func TestPlansOnATreeFile(t *testing.T) {
 	file := clitest.Reports + "35-auto-rebalance-imbalance.json"
 	clitest.Kstate(t, "topics", "delete", "--topic", topic, "--tree", file, "--dry-run").Check(t, clitest.ExitOK, "create /admin/delete_topics/"+topic, "")
 	clitest.Kstate(t, "topics", "delete", "--topic", topic, "--tree", file, "--dry-run", "--override", "delete.topic.enable=false").Check(t, clitest.ExitError, "NO ", "false in --override")
-	clitest.Kstate(t, "topics", "delete", "--topic", topic, "--tree", file).Check(t, clitest.ExitUsage, "", "kstate only changes live clusters")
+	clitest.Kstate(t, "topics", "delete", "--topic", topic, "--tree", file).Check(t, clitest.ExitUsage, "", "kstate can only change a live cluster")
 	clitest.Kstate(t, "elect", "run", "--strategy", "preferred", "--all", "--tree", file, "--dry-run", "--json").Check(t, clitest.ExitOK, `"path": "/admin/preferred_replica_election"`, "")
 	clitest.Kstate(t, "topics", "delete", "--topic", topic, "--tree", clitest.Reports+"40-kraft-controller-left-behind.json", "--dry-run").Check(t, clitest.ExitError, "", "KRaft controller")
 	list := filepath.Join(t.TempDir(), "moves.json")
@@ -143,7 +143,7 @@ func TestPlansOnATreeFile(t *testing.T) {
 	}
 	clitest.Kstate(t, "reassign", "--reassignment-json-file", list, "--tree", file, "--dry-run").Check(t, clitest.ExitOK, "create /admin/reassign_partitions", "")
 	clitest.Kstate(t, "reassign", "--reassignment-json-file", list, "--tree", file, "--verify").Check(t, clitest.ExitFound, "not as asked for", "")
-	clitest.Kstate(t, "reassign", "--list", "--tree", file).Check(t, clitest.ExitOK, "no partition is being reassigned", "")
+	clitest.Kstate(t, "reassign", "--list", "--tree", file).Check(t, clitest.ExitOK, "no partitions are being reassigned", "")
 	clitest.Kstate(t, "reassign", "--list", "--json", "--tree", clitest.Reports+"69-reassignment-target-dead.json").Check(t, clitest.ExitOK, `"adding": [`, "")
 }
 
@@ -154,22 +154,22 @@ func TestChangesThatMeanNothing(t *testing.T) {
 	}{
 		{"topics create --zookeeper h:1", "which topic?", clitest.ExitUsage},
 		{"topics create --zookeeper h:1 --topic t", "how many partitions and replicas?", clitest.ExitUsage},
-		{"topics create --zookeeper h:1 --topic t --partitions 1 --replica-assignment 1", "leave out --partitions", clitest.ExitUsage},
+		{"topics create --zookeeper h:1 --topic t --partitions 1 --replica-assignment 1", "omit --partitions", clitest.ExitUsage},
 		{"topics create --zookeeper h:1 --topic t --replica-assignment 1:x", `"x" is not a broker id`, clitest.ExitUsage},
 		{"topics create --zookeeper h:1 --topic t --partitions 1 --replication-factor 1 --config a", "must be KEY=VALUE", clitest.ExitUsage},
 		{"topics alter --zookeeper h:1 --topic t", "how many partitions", clitest.ExitUsage},
 		{"topics delete --topic t", "which cluster?", clitest.ExitUsage},
 		{"reassign --zookeeper h:1", "which partitions?", clitest.ExitUsage},
 		{"reassign --zookeeper h:1 --topic t --partition 0", "to which brokers?", clitest.ExitUsage},
-		{"reassign --zookeeper h:1 --list --verify", "give only one of", clitest.ExitUsage},
-		{"reassign --zookeeper h:1 --reassignment-json-file -", "give --yes or --dry-run", clitest.ExitUsage},
-		{"reassign --zookeeper h:1 --topic t --partition 0 --cancel", "give --bootstrap-server", clitest.ExitError},
+		{"reassign --zookeeper h:1 --list --verify", "pass only one of", clitest.ExitUsage},
+		{"reassign --zookeeper h:1 --reassignment-json-file -", "pass --yes or --dry-run", clitest.ExitUsage},
+		{"reassign --zookeeper h:1 --topic t --partition 0 --cancel", "pass --bootstrap-server", clitest.ExitError},
 		{"elect run --zookeeper h:1 --strategy preferred", "which partitions?", clitest.ExitUsage},
-		{"elect run --zookeeper h:1 --all --strategy offline", "you cannot ask for an offline election", clitest.ExitError},
+		{"elect run --zookeeper h:1 --all --strategy offline", "an offline election can't be requested", clitest.ExitError},
 		{"elect run --zookeeper h:1 --all --strategy reassign", "kstate reassign", clitest.ExitError},
-		{"elect run --zookeeper h:1 --all --strategy controlled-shutdown", "stop the broker", clitest.ExitError},
+		{"elect run --zookeeper h:1 --all --strategy controlled-shutdown", "Stop the broker", clitest.ExitError},
 		{"elect run --zookeeper h:1 --all --strategy unclean", "--bootstrap-server", clitest.ExitError},
-		{"elect run --zookeeper h:1 --all --strategy offline --bootstrap-server h:1", "you cannot ask for an offline election", clitest.ExitError},
+		{"elect run --zookeeper h:1 --all --strategy offline --bootstrap-server h:1", "an offline election can't be requested", clitest.ExitError},
 	} {
 		clitest.Kstate(t, strings.Fields(c.line)...).Check(t, c.code, "", c.want)
 	}
@@ -302,7 +302,7 @@ func TestFollowingIsInterrupted(t *testing.T) {
 	go func() {
 		done <- clitest.Execute(ctx, []string{"controller", "move", "--yes", "--zookeeper", c.Addr, "--audit-log", c.Log}, strings.NewReader(""), &out, &errs)
 	}()
-	wait.For(t, "it follows", func() bool { return strings.Contains(out.String(), "nobody has taken over yet") })
+	wait.For(t, "it follows", func() bool { return strings.Contains(out.String(), "no broker has taken over yet") })
 	cancel()
 	if code := <-done; code != clitest.ExitUnknown || !strings.Contains(errs.String(), "kstate was stopped before it finished") {
 		t.Errorf("exit code %d: %s", code, errs.String())

@@ -34,15 +34,15 @@ func TestSeveralBrokersStopTogether(t *testing.T) {
 		code     int
 		out, err string
 	}{
-		{"--if-down 2,1" + one, clitest.ExitOK, "brokers 1 and 2 may be stopped", ""},
-		{"--if-down-rack a" + one, clitest.ExitOK, "brokers 1 and 2 may be stopped", ""},
-		{"--if-down-rack a", clitest.ExitUnknown, "", "cannot tell whether brokers 1 and 2 may be stopped"},
-		{"--if-down-rack a" + two, clitest.ExitFound, "Waiting will not help: the other brokers have fewer replicas than min.insync.replicas of " + first, ""},
+		{"--if-down 2,1" + one, clitest.ExitOK, "safe to stop brokers 1 and 2", ""},
+		{"--if-down-rack a" + one, clitest.ExitOK, "safe to stop brokers 1 and 2", ""},
+		{"--if-down-rack a", clitest.ExitUnknown, "", "cannot tell whether it is safe to stop brokers 1 and 2"},
+		{"--if-down-rack a" + two, clitest.ExitFound, "Waiting will not help: the other brokers have fewer replicas than min.insync.replicas for " + first, ""},
 		{"--if-down-rack a --if-down 3" + one, clitest.ExitFound, "do not stop brokers 1, 2 and 3: 1 partition would go offline: " + first, ""},
 		{"--if-down 4" + one, clitest.ExitFound, "Waiting will not help: no other broker has a replica of orders-of-the-day-0000-2", ""},
 		{"--if-down 1,2 --format prometheus" + one, clitest.ExitOK, "kstate_may_stop_broker{broker=\"1\"} 1\nkstate_may_stop_broker{broker=\"2\"} 1\n", ""},
 		{"--if-down 1,9", clitest.ExitError, "", "there is no broker 9"},
-		{"--if-down 1,x", clitest.ExitUsage, "", "must be a whole number"},
+		{"--if-down 1,x", clitest.ExitUsage, "", "must be a non-negative whole number"},
 		{"--if-down-rack d", clitest.ExitError, "", "the racks are a, b, c"},
 	} {
 		clitest.KstateWith(t, tree.String(), append([]string{"check", "--tree", "-"}, strings.Fields(c.line)...)...).Check(t, c.code, c.out, c.err)
@@ -52,7 +52,7 @@ func TestSeveralBrokersStopTogether(t *testing.T) {
 	if err := state.Write(&tree, f); err != nil {
 		t.Fatal(err)
 	}
-	if o := clitest.KstateWith(t, tree.String(), strings.Fields("check --tree - --if-down-rack a"+one)...); !strings.Contains(o.Out, "a broker that is down, so this leaves out broker 2") {
+	if o := clitest.KstateWith(t, tree.String(), strings.Fields("check --tree - --if-down-rack a"+one)...); !strings.Contains(o.Out, "a broker that is down, so this skips broker 2") {
 		t.Errorf("%+v", o)
 	}
 }

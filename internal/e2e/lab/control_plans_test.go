@@ -149,7 +149,7 @@ func TestControlTakesTheSettingsOfTheFirstBroker(t *testing.T) {
 	}
 	c := clitest.StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
 	c.Says(`WARNING: some settings are unknown \(no broker is registered yet\).* delete.topic.enable=true.* --override`)
-	c.Says(`resumes 1 deletion`)
+	c.Says(`resume 1 deletion`)
 	c.Says(`is the controller, epoch 1`)
 	brokers := broker.New(broker.Config{ZooKeeper: []string{l.Addr()}})
 	t.Cleanup(brokers.Close)

@@ -59,7 +59,7 @@ func TestSteppedDeletionIsAbandonedOnExit(t *testing.T) {
 	l := labtest.Start(t, lab.Options{Brokers: 3})
 	l.Up()
 	audited, printed := afterSteppedDeletion(t, l, func(controlDesk) {})
-	const outcome = "the deletion of orders is abandoned, because kstate resigns"
+	const outcome = "the deletion of orders is abandoned because kstate is resigning"
 	if !strings.Contains(printed, outcome) || !strings.Contains(audited, "done: "+outcome) || strings.Contains(audited, "remains in effect") {
 		t.Errorf("kstate has printed\n%s\nand recorded\n%s", printed, audited)
 	}

@@ -112,7 +112,7 @@ func (b *borrowedLab) pauseAtRandom(d controlDesk, r *rand.Rand) {
 	d.Do(model.Pause{})
 	d.await("the pause", func(f *model.Frame) bool { return f.Run == model.Paused })
 	b.createTopic()
-	f := d.await("an urgent topic", func(f *model.Frame) bool { return f.Urgent == "a new topic waits for its first leader" })
+	f := d.await("an urgent topic", func(f *model.Frame) bool { return f.Urgent == "a new topic is waiting for its first leader" })
 	for steps := r.IntN(10); steps > 0 && f.At != nil; steps-- {
 		d.Do(model.StepBy{Grain: model.IOGrain, Position: f.Position})
 		f = d.await("a step", func(next *model.Frame) bool { return next.Position > f.Position && next.Run == model.Paused })

@@ -299,7 +299,7 @@ func TestControlRefuses(t *testing.T) {
 		{"/held", "--id 5", clitest.ExitUsage, "a broker with this id is registered"},
 		{"/held", "--listener OTHER://127.0.0.1:0 --override inter.broker.listener.name=other --override listener.security.protocol.map=OTHER:PLAINTEXT", clitest.ExitError, "broker 5 has no listener OTHER"},
 		{"/held", "--listener A://127.0.0.1:0 --override inter.broker.listener.name=A --override listener.security.protocol.map=A:PLAINTEXT", clitest.ExitError,
-			"Give --listener PLAINTEXT://HOST:PORT, and a broker's server.properties"},
+			"Pass --listener PLAINTEXT://HOST:PORT, and a broker's server.properties"},
 		{"/x", "--listener A://127.0.0.1:0 --listener B://127.0.0.1:0", clitest.ExitUsage, "map=A:PLAINTEXT,B:PLAINTEXT"},
 		{"/x", "--listener A://127.0.0.1:0 --listener B://127.0.0.1:0", clitest.ExitUsage, "--override inter.broker.listener.name=NAME"},
 		{"/x", "", clitest.ExitError, "is the chroot wrong?"},
@@ -325,10 +325,10 @@ func TestControlRefuses(t *testing.T) {
 		{"/x", "--override super.users=root", clitest.ExitUsage, "super.users=root: super users must be TYPE:NAME, separated by semicolons, not \"root\""},
 		{"/x", "--authorization " + properties, clitest.ExitUsage, "line 1: \"delete.topic.enable=maybe\" is not a flag"},
 		{"/x", "--override plain.sasl.jaas.config=hush --override sasl.enabled.mechanisms=PLAIN --override listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT", clitest.ExitUsage, "plain.sasl.jaas.config"},
-		{"/x", "--listener 0.0.0.0:1", clitest.ExitUsage, "a host that they can reach"},
+		{"/x", "--listener 0.0.0.0:1", clitest.ExitUsage, "a host they can reach"},
 		{"/x", "--listener PLAINTEXT://h:99999", clitest.ExitUsage, "must be NAME://HOST:PORT"},
 		{"/x", "--listener 127.0.0.1:0 --listener 127.0.0.1:0", clitest.ExitUsage, "given twice"},
-		{"/x", "--override inter.broker.listener.name=INSIDE", clitest.ExitUsage, "give a --listener with that name, not only PLAINTEXT"},
+		{"/x", "--override inter.broker.listener.name=INSIDE", clitest.ExitUsage, "pass a --listener with that name, not only PLAINTEXT"},
 	} {
 		args := append([]string{"control", "--headless", "--zookeeper", l.Addr() + c.chroot}, strings.Fields(c.args)...)
 		if !strings.Contains(c.args, "--listener") {
@@ -342,8 +342,8 @@ func TestControlRefuses(t *testing.T) {
 			t.Errorf("%s %s: exit code %d, want %d; want %q in\n%s", c.chroot, c.args, o.Code, c.code, c.want, o.Err)
 		}
 	}
-	clitest.Kstate(t, "control", "--headless", "--zookeeper", l.Addr()).Check(t, clitest.ExitUsage, "", "Give --listener")
-	clitest.Kstate(t, "control", "--headless", "--listener", "127.0.0.1:0").Check(t, clitest.ExitUsage, "", "Give --zookeeper")
+	clitest.Kstate(t, "control", "--headless", "--zookeeper", l.Addr()).Check(t, clitest.ExitUsage, "", "Pass --listener")
+	clitest.Kstate(t, "control", "--headless", "--listener", "127.0.0.1:0").Check(t, clitest.ExitUsage, "", "Pass --zookeeper")
 	if _, code := l.Store().Exists("/x"); code != server.NoNode {
 		t.Error("a command line that means nothing made the chroot")
 	}

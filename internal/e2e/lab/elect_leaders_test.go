@@ -118,7 +118,7 @@ func TestBatchesHeedWhatHappensMeanwhile(t *testing.T) {
 		t.Errorf("exit code %d, and %s is on %v\n%s", code, last, now, said)
 	}
 	code, said = meanwhile(c, "elect run --leader 1 --topic t --batch-size 1 --pause 0", "1 of 3 batches", func(func()) { d.Cut(3) })
-	if code != clitest.ExitFound || !strings.Contains(said, "broker 3 has gone down; after 1 of 3 batches") || !strings.Contains(said, "kstate can't ask broker 1 between") {
+	if code != clitest.ExitFound || !strings.Contains(said, "broker 3 has gone down; after 1 of 3 batches") || !strings.Contains(said, "kstate can't query broker 1 between") {
 		t.Errorf("exit code %d\n%s", code, said)
 	}
 }
@@ -132,12 +132,12 @@ func TestANamedLeaderThatIsNotInSync(t *testing.T) {
 	d.Back(2)
 	up := d.Back(3)
 	const line = "elect run --leader 3 --topic t --partition 0"
-	if r := c.JSON(clitest.ExitError, line); r.Written || !strings.Contains(r.Error, "give --bootstrap-server") {
+	if r := c.JSON(clitest.ExitError, line); r.Written || !strings.Contains(r.Error, "pass --bootstrap-server") {
 		t.Errorf("%+v", r)
 	}
 	e := up.View.Broker(2).Endpoints[0]
 	o := c.With("y\n", fmt.Sprintf("%s --bootstrap-server %s:%d", line, e.Host, e.Port))
-	if o.Code != clitest.ExitError || !strings.Contains(o.Out, "then ElectLeaders UNCLEAN of 1 partition") || !strings.Contains(o.Out, "records are LOST: t-0") || !strings.Contains(o.Err, "you did not type t") {
+	if o.Code != clitest.ExitError || !strings.Contains(o.Out, "then ElectLeaders UNCLEAN of 1 partition") || !strings.Contains(o.Out, "records will be LOST: t-0") || !strings.Contains(o.Err, "you did not type t") {
 		t.Errorf("%+v", o)
 	}
 	c.JSON(clitest.ExitOK, fmt.Sprintf("%s --bootstrap-server %s:%d", line, e.Host, e.Port))
@@ -152,7 +152,7 @@ func TestNoBatchGoesToABrokerThatHasStoppedAnswering(t *testing.T) {
 	t.Parallel()
 	for when, want := range map[string]string{
 		"1 of 3 batches": "broker 2 has stopped answering",
-		"0 of 3 batches": "t-0 may be unavailable, because the new leader does not answer", // the election is written
+		"0 of 3 batches": "t-0 may be unavailable because the new leader is not responding", // the election is written
 	} {
 		d, c := skewedLab(t, 3)
 		line := "elect run --leader 2 --topic t"
@@ -163,7 +163,7 @@ func TestNoBatchGoesToABrokerThatHasStoppedAnswering(t *testing.T) {
 			leadersAre(d, "[3 0 0] [0 3 0]")
 		}
 		code, said := meanwhile(c, line+" --batch-size 1 --pause 0 --ask-brokers", when, func(func()) { d.Do(model.KillBroker{Broker: 2}) })
-		if code != clitest.ExitFound || !strings.Contains(said, want) || strings.Contains(said, "can't ask") || d.Frame().View.Partition(model.TP("t", 1)).Leader() != 1 {
+		if code != clitest.ExitFound || !strings.Contains(said, want) || strings.Contains(said, "can't query") || d.Frame().View.Partition(model.TP("t", 1)).Leader() != 1 {
 			t.Errorf("exit code %d\n%s", code, said)
 		}
 	}

@@ -70,7 +70,7 @@ var exerciseCauses = map[string]exerciseCause{
 }
 
 // blame has the words with which any command says that the controller is at fault.
-var blame = []string{"has stopped working", "is not answering", "NOT ANSWERING", "waits for the controller"}
+var blame = []string{"has stopped working", "is not answering", "NOT ANSWERING", "is waiting for the controller"}
 
 // Each exercise is served until its pending work is old, and then asked about from outside.
 func TestAnOldExerciseIsLaidToItsCause(t *testing.T) {
@@ -97,7 +97,7 @@ func TestAnOldExerciseIsLaidToItsCause(t *testing.T) {
 			x.ask(5*patience.StuckAfter, "observe --headless") // it can't ask the brokers
 			asking.Wait()
 			if name == "deletion-silent-broker" {
-				x.awaitWords("why broker 2 --ask-brokers", "the deletion of orders waits for it")
+				x.awaitWords("why broker 2 --ask-brokers", "the deletion of orders is waiting for it")
 			}
 		})
 	}

@@ -69,7 +69,7 @@ func withTwoBlockers(t *testing.T) *state.File {
 
 func TestARepairHasItsPriceWhileAnotherTopicBlocksToo(t *testing.T) {
 	t.Parallel()
-	clitest.Kstate(t, "why", "partition", "wide-00-0", "--zookeeper", clitest.Serve(t, withTwoBlockers(t))).Check(t, clitest.ExitOK, "brokers refuse the controller for wide-00-1", "wide-00")
+	clitest.Kstate(t, "why", "partition", "wide-00-0", "--zookeeper", clitest.Serve(t, withTwoBlockers(t))).Check(t, clitest.ExitOK, "brokers will reject the controller's requests for wide-00-1", "wide-00")
 }
 
 func TestStatesBelowAnUnreadableParentAreNotCalledMissing(t *testing.T) {
@@ -77,7 +77,7 @@ func TestStatesBelowAnUnreadableParentAreNotCalledMissing(t *testing.T) {
 	f := clitest.LoadReport(t, "30-broker-out-of-every-isr.json")
 	f.Znodes = slices.DeleteFunc(f.Znodes, func(z state.Znode) bool { return z.Path == model.TopicPartitionsPath("a") })
 	f.Znodes = append(f.Znodes, state.Znode{Path: model.TopicPartitionsPath("a"), Error: "NoAuth"})
-	clitest.Kstate(t, "why", "partition", "a-0", "--zookeeper", clitest.Serve(t, f)).Check(t, clitest.ExitUnknown, "It is not known whether a-0 is online", "cannot be read")
+	clitest.Kstate(t, "why", "partition", "a-0", "--zookeeper", clitest.Serve(t, f)).Check(t, clitest.ExitUnknown, "Cannot tell whether a-0 is online", "cannot be read")
 }
 
 // withTwin adds two copies of a topic, which have its id and names that collide.

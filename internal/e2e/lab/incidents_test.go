@@ -64,7 +64,7 @@ func TestIncidentBusy(t *testing.T) {
 		}
 		order := []int32{(i+1)%3 + 1, (i+2)%3 + 1, i%3 + 1}
 		x.Do(model.Reassign{TopicPartition: orders0, Target: order})
-		x.Await("the order has changed", func(f *model.Frame) bool { return slices.Equal(f.View.Assignment(orders0).Replicas, order) })
+		x.Await("the order has since changed", func(f *model.Frame) bool { return slices.Equal(f.View.Assignment(orders0).Replicas, order) })
 		x.Do(model.RunElection{Strategy: model.PreferredStrategy})
 		x.Await("the leader has moved", func(f *model.Frame) bool { return f.View.Leadership(orders0).Leader == order[0] })
 		x.Settled()
@@ -115,7 +115,7 @@ func TestIncidentStuckHighWatermark(t *testing.T) {
 	for _, line := range []string{"elect run --leader 2", "reassign --replicas 2,3"} {
 		var r clitest.ChangeOutput
 		x.ask(&r, strings.Fields(line+" --topic orders --partition 0 --dry-run")...)
-		if !strings.Contains(r.Error, "broker 2 counts as in sync, but does not fetch") {
+		if !strings.Contains(r.Error, "broker 2 is in the ISR but is not fetching") {
 			t.Errorf("%s: %q", line, r.Error)
 		}
 	}
@@ -175,7 +175,7 @@ start:
 	move, left := a.Only("reassignment-in-progress"), (total-after)/rate
 	done, _ := move["bytes_copied"].(float64)
 	seconds, _ := move["seconds_left"].(float64)
-	if move["bytes_total"] != float64(total) || done < before || done > after || seconds < left/2 || seconds > left*2 || strings.Contains(a.Output.Out, "not begun") {
+	if move["bytes_total"] != float64(total) || done < before || done > after || seconds < left/2 || seconds > left*2 || strings.Contains(a.Output.Out, "not started") {
 		t.Errorf("%.0f to %.0f of %d bytes are copied, and %.0f s are left:\n%s", before, after, total, left, a.Output.Out)
 	}
 	x.Do(throttle("1000000000"))
@@ -209,7 +209,7 @@ func TestUncleanElectionNamesItsLossOnce(t *testing.T) {
 	broker := fmt.Sprint("127.0.0.1:", x.Frame().View.Broker(2).Endpoints[0].Port)
 	for _, line := range []string{"elect preview --strategy unclean", "elect run --strategy unclean --all --dry-run --bootstrap-server " + broker} {
 		o := clitest.Kstate(t, strings.Fields(line+" --ask-brokers --zookeeper "+x.Cluster().Addr())...)
-		if !strings.Contains(o.Out, "has a longer log") || regexp.MustCompile(`are lost.*are lost`).MatchString(o.Out) {
+		if !strings.Contains(o.Out, "has a longer log") || regexp.MustCompile(`will be lost.*will be lost`).MatchString(o.Out) {
 			t.Errorf("%s:\n%s%s", line, o.Out, o.Err)
 		}
 	}
@@ -322,9 +322,9 @@ start:
 	}
 	x.ask(&why, "why", "broker", "2")
 	advice := strings.Join(why.Causes[0].Resumes, "\n")
-	election, removal := strings.Index(advice, "run an unclean election for orders-0"), strings.Index(advice, "remove the directory")
+	election, removal := strings.Index(advice, "run an unclean election for orders-0"), strings.Index(advice, "remove the failed directory")
 	if !strings.Contains(why.Answer, "has failed") || election < 0 || removal < election || strings.Contains(advice, "repair or replace") {
 		t.Errorf("%s\n%s", why.Answer, advice)
 	}
-	clitest.Kstate(t, "audit", "--zookeeper", x.Cluster().Addr()).Check(t, clitest.ExitFound, "that does not help if a log directory has failed", "")
+	clitest.Kstate(t, "audit", "--zookeeper", x.Cluster().Addr()).Check(t, clitest.ExitFound, "this won't help if a log directory has failed", "")
 }

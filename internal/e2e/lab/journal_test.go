@@ -39,7 +39,7 @@ func TestControlDoesNotStartWithoutAJournal(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", "")
 	t.Setenv("HOME", "")
 	t.Setenv("USERPROFILE", "")
-	clitest.Kstate(t, "control", "--headless", "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0").Check(t, clitest.ExitError, "", "give --journal FILE")
+	clitest.Kstate(t, "control", "--headless", "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0").Check(t, clitest.ExitError, "", "pass --journal FILE")
 	clitest.Kstate(t, "lab", "--brokers", "0", "--headless", "--journal", "x").Check(t, clitest.ExitUsage, "", "no controller")
 }
 

@@ -73,7 +73,7 @@ func TestAJAASFileThatNobodyAskedFor(t *testing.T) {
 	check().Check(t, clitest.ExitOK, "healthy", broken+": line 2: the semicolon")
 	check("--jaas", broken).Check(t, clitest.ExitError, "", broken+": line 2: the semicolon")
 	check("--jaas", clitest.PEMFile(t, "Client { "+clitest.ByPassword(clitest.DigestModule, "ann", clitest.Password)+"; };")).Check(t, clitest.ExitOK, "healthy", "it has no SASL")
-	check("--jaas", clitest.PEMFile(t, "KafkaClient { a.B required; };")).Check(t, clitest.ExitOK, "healthy", "has no section Client")
+	check("--jaas", clitest.PEMFile(t, "KafkaClient { a.B required; };")).Check(t, clitest.ExitOK, "healthy", "has no Client section")
 	if r := check("--jaas", "none"); r.Code != clitest.ExitOK || r.Err != "" {
 		t.Errorf("--jaas none: %+v", r)
 	}

@@ -100,7 +100,7 @@ func TestMigrateStatus(t *testing.T) {
 	}{
 		{"healthy-one-broker", nil, clitest.ExitOK, `No migration is under way
 
-Mode not known (give --bootstrap-server): broker 1
+Mode not known (pass --bootstrap-server): broker 1
 
 Finalize: no, no migration is under way
 Go back:  there is nothing to go back from
@@ -130,7 +130,7 @@ func TestMigrateBack(t *testing.T) {
 		return clitest.Kstate(t, args...)
 	}
 	back("--dry-run").Check(t, clitest.ExitOK, "set /controller_epoch, which must have version 0\n    old 12\n    new 13\n", "")
-	back("--clean", "--yes").Check(t, clitest.ExitError, "", "/controller belongs to KRaft controller 3000: leave out --clean")
+	back("--clean", "--yes").Check(t, clitest.ExitError, "", "/controller belongs to KRaft controller 3000; omit --clean")
 	there := func(path string) bool { _, code := store.Exists(f.Chroot + path); return code == server.OK }
 	if !there("/migration") {
 		t.Fatal("it was written without consent")

@@ -36,12 +36,12 @@ func TestABrokerIsReplacedAndReplicasAreAdded(t *testing.T) {
 		t.Errorf("scripts read the moves from plan.writes: %+v", r.Plan)
 	}
 	notes := strings.Join(r.Plan.Notes, "\n")
-	if r.Written || !strings.Contains(notes, shell.Quote(file)+" --execute\n") || !strings.Contains(notes, "throttled.replicas=[0:2,1:1]") || strings.Contains(notes, ".first") || !strings.Contains(r.Plan.Expect[0], "copies") {
+	if r.Written || !strings.Contains(notes, shell.Quote(file)+" --execute\n") || !strings.Contains(notes, "throttled.replicas=[0:2,1:1]") || strings.Contains(notes, ".first") || !strings.Contains(r.Plan.Expect[0], "will copy") {
 		t.Errorf("%+v", r.Plan)
 	}
 	if o := c.With("", "reassign --replace-broker 3 --topic new --out "+file); !strings.HasSuffix(o.Out, " --verify\n") {
 		t.Errorf("the commands are not last: %s", o.Out)
-	} else if strings.Contains(o.Out, "kstate follows") {
+	} else if strings.Contains(o.Out, "kstate will then track") {
 		t.Errorf("kstate starts nothing that it could follow: %s", o.Out)
 	}
 	c.JSON(clitest.ExitOK, "reassign --reassignment-json-file "+file+".first") // deprecated, but promised
@@ -53,7 +53,7 @@ func TestABrokerIsReplacedAndReplicasAreAdded(t *testing.T) {
 		t.Errorf("%+v", o)
 	}
 	r = c.JSON(clitest.ExitFound, "reassign --replace-broker 3 --allow-fewer-replicas")
-	if !r.Written || !strings.Contains(r.Outcome.Text, "lone-0: no replica is up to copy from, so no election helps") {
+	if !r.Written || !strings.Contains(r.Outcome.Text, "lone-0: there is no live replica to copy from, so an election won't help") {
 		t.Errorf("%+v", r.Outcome)
 	}
 	d.Await("broker 3 has only lone-0", func(f *model.Frame) bool { return f.View.Hosts(3) == 1 })

@@ -85,7 +85,7 @@ func rollingRestartOfLab(t *testing.T, env ...string) (*labtest.Lab, rollingRest
 	l.Online(3, 7)
 	l.Settled()
 	restart := func(id int32) int {
-		l.Await(fmt.Sprintf("broker %d is drained", id), func(f *model.Frame) bool {
+		l.Await(fmt.Sprintf("broker %d has been drained", id), func(f *model.Frame) bool {
 			return f.View.Partition(model.TP("t", 0)).Leader() != id && f.View.Partition(model.TP("t", 1)).Leader() != id
 		})
 		l.Cut(id)

@@ -31,7 +31,7 @@ func TestCommandsJudgeByTheGivenSettings(t *testing.T) {
 	for _, c := range []struct{ tree, line, setting, want string }{
 		{"two-of-three-in-sync", "audit", minISR, clitest.RefusesProducers},
 		{"20", "audit --json", unclean, "unclean-election-imminent"},
-		{"20", "why partition payments-0", unclean, "the next election loses records"},
+		{"20", "why partition payments-0", unclean, "the next election will lose records"},
 		{"20", "failover --json", unclean, `"leader_recovery_state": 1`},
 		{"20", "state --json", "delete.topic.enable=false", `"enabled":false`},
 		{"two-of-three-in-sync", "why partition t-0", minISR, "acks=all"},

@@ -34,5 +34,5 @@ func TestARefusedShutdownIsSeenAndSaved(t *testing.T) {
 	}
 	file := filepath.Join(t.TempDir(), "tree.json")
 	clitest.Kstate(t, "export", "--zookeeper", l.Cluster().Addr(), "--ask-brokers", "--out", file)
-	clitest.Kstate(t, "audit", "--tree", file).Check(t, clitest.ExitFound, "broker 2 is shutting down, which the controller refuses", "")
+	clitest.Kstate(t, "audit", "--tree", file).Check(t, clitest.ExitFound, "broker 2 is shutting down, but the controller won't approve it", "")
 }

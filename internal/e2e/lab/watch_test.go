@@ -27,7 +27,7 @@ func TestObservePrintsWhatTheControllerDoes(t *testing.T) {
 	d.Up()
 	addr := d.Cluster().Addr()
 	log := clitest.RunBeside(t, "observe", "--headless", "--zookeeper", addr, "--state-change-log", "-")
-	log.AwaitSaid(clitest.Timeout, "kstate follows the controller")
+	log.AwaitSaid(clitest.Timeout, "kstate is following the controller")
 	events := clitest.RunBeside(t, "watch", "--zookeeper", addr)
 	events.Await(clitest.Timeout, "synced", func(e observe.Event) bool { return e.Type == observe.ConnectionEvent && e.What == "synced" })
 	// An observer cannot see a state that is over before it reads, so each action waits for it.

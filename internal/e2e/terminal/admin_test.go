@@ -33,7 +33,7 @@ func TestChangesByKeys(t *testing.T) {
 	p.Keys("2")
 	p.Await(clitest.Timeout, "the topics", clitest.Holding("clicks", "orders"))
 	p.Asked("D", "Delete a topic", "Enter")
-	p.Await(clitest.Timeout, "the risk", clitest.Holding("Confirm", "all records of the topic are lost", "on cluster "+lab.ClusterID, "type clicks"))
+	p.Await(clitest.Timeout, "the risk", clitest.Holding("Confirm", "all records in the topic will be lost", "on cluster "+lab.ClusterID, "type clicks"))
 	p.Keys("Tab")
 	p.Await(clitest.Timeout, "the exact write", clitest.Holding("create /admin/delete_topics/clicks", "only if /brokers/topics/clicks has version 0"))
 	p.Keys("orders", "Enter")
@@ -47,7 +47,7 @@ func TestChangesByKeys(t *testing.T) {
 	p.Asked("D", "Delete a topic", "Enter")
 	p.Await(clitest.Timeout, "the plan", clitest.Holding("Confirm", "type clicks"))
 	p.Keys("clicks", "Enter")
-	p.Await(clitest.Timeout, "its end", clitest.Holding("[4 Step]", "clicks is deleted", "Removed the znodes of clicks"))
+	p.Await(clitest.Timeout, "its end", clitest.Holding("[4 Step]", "clicks was deleted", "Removed znodes for clicks"))
 	d.Await("the topic is gone", func(f *model.Frame) bool { return !f.View.KnowsTopic("clicks") })
 	p.LeaveDialogs()
 
@@ -61,7 +61,7 @@ func TestChangesByKeys(t *testing.T) {
 	p.Asked("V", "Elect leaders", "2")
 	p.Await(clitest.Timeout, "the what-if", clitest.Holding("what if broker 1 fails?", "now → after", "L try on a copy"))
 	p.LeaveDialogs()
-	p.Asked("V", "No leader would change.", "y")
+	p.Asked("V", "No leaders would change.", "y")
 	p.Await(clitest.Timeout, "that there is nothing to do", clitest.Holding("There is nothing to do."))
 	p.LeaveDialogs()
 
@@ -90,9 +90,9 @@ func TestADrainIsConfirmedOnItsPreview(t *testing.T) {
 	beside.Await(clitest.Timeout, "Home", clitest.Holding("none since kstate started"))
 	journal := filepath.Join(t.TempDir(), "session.journal")
 	p := clitest.OpenPane(t, 80, 24, "admin", "--zookeeper", d.Cluster().Addr(), "--audit-log", filepath.Join(t.TempDir(), "audit.log"), "--journal", journal)
-	p.Await(clitest.Timeout, "Home", clitest.Holding("ZooKeeper shows nothing wrong"))
+	p.Await(clitest.Timeout, "Home", clitest.Holding("ZooKeeper shows no problems"))
 	p.Follow([][]string{{"3", "ENDPOINTS"}, {"V", "6 balance   7 drain"}, {"7", "y move"}, {"y", "changed as planned", "ENDPOINTS"},
-		{"1", "broker 1 is drained since", "f restore"}, {"4", "Broker 1 drained: 2 leaders moved"}})
+		{"1", "broker 1 has been drained since", "f restore"}, {"4", "Broker 1 drained: 2 leaders moved"}})
 	beside.Await(clitest.Timeout, "the drain", clitest.Holding("reordered: "))
 	p.Follow([][]string{{"1", "f restore"}, {"f", "y move"}, {"y", "changed as planned"}, {"5", "broker 1 restored: 2 leaders moved", "broker 1 drained: 2 leaders moved"}})
 	p.Keys("q")

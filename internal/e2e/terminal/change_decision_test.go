@@ -14,5 +14,5 @@ func TestTheQuestionInATerminal(t *testing.T) {
 	_, c := clitest.PlainCluster(t)
 	topic, _ := clitest.TopicOf(t)
 	p := clitest.OpenPane(t, 80, 24, "topics", "delete", topic, "--zookeeper", c.Addr, "--audit-log", c.Log)
-	p.Await(clitest.Timeout, "the decision", clitest.Holding("delete topic "+topic, "This deletes", "This loses data.\n! WARNING: all records", "Type "+topic+" to write this deletion."))
+	p.Await(clitest.Timeout, "the decision", clitest.Holding("delete topic "+topic, "This will delete", "This will cause data loss.\n! WARNING: all records", "Type "+topic+" to write this deletion."))
 }

@@ -22,7 +22,7 @@ func TestAContextGuardsItsCluster(t *testing.T) {
 	line("context save prod --read-only --zookeeper "+addr).Check(t, clitest.ExitOK, "has cluster "+id+": 3 brokers", "")
 	line("context save rw --offline --zookeeper "+addr).Check(t, clitest.ExitOK, "Saved", "")
 	line("topics delete --topic orders --dry-run --context rw").Check(t, clitest.ExitOK, "", "would not notice another cluster")
-	line("context test rw").Check(t, clitest.ExitOK, "remembers this cluster's id", "")
+	line("context test rw").Check(t, clitest.ExitOK, "Saved this cluster's id", "")
 	line("context test prod").Check(t, clitest.ExitOK, "has not authenticated", "")
 	line("context save rw --replace --read-only --zookeeper "+addr+" --zookeeper-digest @"+clitest.PEMFile(t, "ann:hush")).Check(t, clitest.ExitOK, "authenticated to ZooKeeper as digest:ann", "")
 	line("context save rw --replace --read-write --offline --zookeeper "+addr).Check(t, clitest.ExitOK, "Saved", "")

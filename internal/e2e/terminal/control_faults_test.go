@@ -48,7 +48,7 @@ func TestFaultsInControlMode(t *testing.T) {
 	})
 	create("b")
 	p.Await(clitest.Timeout, "the answer held", clitest.Holding("held responses: 1"))
-	p.Asked("F", "release those of broker 1", "End", "Up", "Up", "y") // the last two entries clear the faults
+	p.Asked("F", "release broker 1's responses", "End", "Up", "Up", "y") // the last two entries clear the faults
 	p.Await(clitest.Timeout, "it released", clitest.Holding("released 1 answer"))
 	p.Keys("q")
 }

@@ -18,7 +18,7 @@ import (
 	"kstate/model"
 )
 
-var countdown = regexp.MustCompile(`continues in [1-3] s`)
+var countdown = regexp.MustCompile(`resuming in [1-3] s`)
 
 // A deletion is paused in the middle, and then no key is pressed. The screen must show the
 // time that is left, and the deletion must then finish. If the terminal is lost, the
@@ -51,12 +51,12 @@ func TestAHeldControllerGoesOnByItself(t *testing.T) {
 	}
 	put(model.TopicPath("orders"), model.EncodeTopic(a))
 	clitest.AwaitState(t, l.Addr()+"/kafka", "that all is online", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 3, 9) })
-	p.Await(clitest.Timeout, "the findings", clitest.Holding("0 offline", "ZooKeeper shows nothing wrong"))
+	p.Await(clitest.Timeout, "the findings", clitest.Holding("0 offline", "ZooKeeper shows no problems"))
 	p.Idle("RUNNING") // otherwise it might pause at a late answer
 	p.Keys("Space")
 	p.Await(clitest.Timeout, "that it is paused", clitest.Holding("PAUSED"))
 	put(model.DeleteTopicPath("orders"), nil)
-	p.Await(clitest.Timeout, "the event, held", clitest.Holding("next: Handle the event: the list of deletions changed"))
+	p.Await(clitest.Timeout, "the event, held", clitest.Holding("next: Handle event: the deletion requests changed"))
 	p.Keys("Right")
 	p.Await(clitest.Timeout, "the time that is left", func(text string) bool { return countdown.MatchString(text) })
 	if _, code := l.Store().Exists("/kafka" + model.TopicPath("orders")); code != server.OK {
@@ -89,7 +89,7 @@ func TestThePauseEndsWhenALeaderDies(t *testing.T) {
 	p := clitest.OpenPane(t, 80, 24, "control", "--zookeeper", l.Cluster().Addr(), "--listener", "127.0.0.1:"+clitest.FreePort(t), "--take-over", "--paused")
 	p.Await(clitest.Timeout, "that it is paused", clitest.Holding("PAUSED"))
 	l.Do(model.KillBroker{Broker: 2})
-	p.Await(clitest.Timeout, "why it continues", clitest.Holding("RUNNING", "broker 2 died while it led"))
+	p.Await(clitest.Timeout, "why it continues", clitest.Holding("RUNNING", "broker 2 died while leading"))
 	p.Keys("2")
 	p.Await(clitest.Timeout, "the reason after a key", clitest.Holding("the pause ended at", "broker 2 died"))
 }

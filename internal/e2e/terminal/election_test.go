@@ -27,9 +27,9 @@ func TestAnUncleanElectionGoesThroughTheAskedBrokers(t *testing.T) {
 	log := filepath.Join(t.TempDir(), "audit.log")
 	p := clitest.OpenPane(t, 100, 30, "admin", "--zookeeper", d.Cluster().Addr(), "--audit-log", log)
 	p.Home()
-	p.Follow([][]string{{"2", "clicks"}, {"2", "clicks-0"}, {"Home"}, {"V", "Elect leaders"}, {"3", "No plan", "press a, to ask them"}, {"y", "Nothing was done: an unclean election needs"}})
+	p.Follow([][]string{{"2", "clicks"}, {"2", "clicks-0"}, {"Home"}, {"V", "Elect leaders"}, {"3", "No plan", "press a to query them"}, {"y", "Nothing was done: an unclean election needs"}})
 	p.LeaveDialogs()
-	p.Follow([][]string{{"a", "asking the brokers"}, {"V", "Elect leaders"}, {"3", "clicks-0 loses records", "p plan"}, {"p", "the brokers that kstate is asking", "To confirm, type clicks-0"}})
+	p.Follow([][]string{{"a", "querying brokers"}, {"V", "Elect leaders"}, {"3", "clicks-0 will lose records", "p plan"}, {"p", "the brokers that kstate is querying", "To confirm, type clicks-0"}})
 	if leader := d.State(tp).Leader; leader != model.NoLeader {
 		t.Fatalf("broker %d leads before the confirmation", leader)
 	}

@@ -141,7 +141,7 @@ func TestTheScreenAgreesWithTheTree(t *testing.T) {
 			check("reassign", func(st *clitest.ClusterState) bool {
 				return clitest.OnlineIn(st, 12, 28) && len(isrOf(st, "visits", 0)) == 3
 			})
-			p.Asked("d", "Shut a broker down", clitest.ClearLine, "2", "y")
+			p.Asked("d", "Shut down a broker", clitest.ClearLine, "2", "y")
 			check("shut broker 2 down", func(st *clitest.ClusterState) bool {
 				return len(isrOf(st, "visits", 0)) == 2 && st.Counts.Partitions["OnlinePartition"] == 12 && st.Counts.Replicas["OfflineReplica"] > 0
 			})
@@ -197,7 +197,7 @@ func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 			p.Await(clitest.Timeout, fmt.Sprintf("%v", want), func(text string) bool { return maps.Equal(clitest.GraphCounts(text), want) })
 			sound(p, size[0], size[1])
 			p.Keys("4", "4")
-			p.Await(clitest.Timeout, "the reason", clitest.Holding("6 of 9", "waits for broker 3", "topicsIneligibleForDeletion"))
+			p.Await(clitest.Timeout, "the reason", clitest.Holding("6 of 9", "waiting for broker 3", "topicsIneligibleForDeletion"))
 			p.Keys("2")
 			p.Await(clitest.Timeout, "the topics", clitest.Holding("TOPIC"))
 			p.Keys("Home", "Down", "Right") // the partitions of orders
@@ -232,7 +232,7 @@ func TestADeletionByKeys(t *testing.T) {
 			last = told
 			p.Keys("Right")
 		}
-		return strings.Contains(text, "orders is deleted")
+		return strings.Contains(text, "orders was deleted")
 	})
 	for state, n := range map[string]int{"NonExistentPartition": 3, "OfflineReplica": 9, "ReplicaDeletionStarted": 9, "ReplicaDeletionSuccessful": 9, "ReplicaDeletionIneligible": 0} {
 		if most[state] != n {
@@ -273,7 +273,7 @@ func TestAnElectionByKeys(t *testing.T) {
 	p.Await(clitest.Timeout, "the partitions", clitest.Holding("clicks-0"))
 	p.Keys("Home")
 	p.Asked("V", "Elect leaders", "3")
-	p.Await(clitest.Timeout, "the preview", clitest.Holding("[3 unclean]", "none → 2", "clicks-0 loses records"))
+	p.Await(clitest.Timeout, "the preview", clitest.Holding("[3 unclean]", "none → 2", "clicks-0 will lose records"))
 	p.Keys("y")
 	clitest.AwaitState(t, addr, "that clicks-0 is led by 2", func(st *clitest.ClusterState) bool {
 		for i := range st.Partitions {
@@ -440,7 +440,7 @@ func TestTheTerminalIsResized(t *testing.T) {
 	p.Tmux("resize-window", "-x", "70", "-y", "20")
 	p.Await(clitest.Timeout, "the counts without graphs", clitest.Holding("Replicas   15 Online", "q quit"))
 	p.Tmux("resize-window", "-x", "40", "-y", "10")
-	p.Await(clitest.Timeout, "that it is too small", clitest.Holding("Terminal too small.", "this is 40x10"))
+	p.Await(clitest.Timeout, "that it is too small", clitest.Holding("Terminal too small.", "but has 40x10"))
 	p.Tmux("resize-window", "-x", "80", "-y", "24")
 	p.Await(clitest.Timeout, "the graphs again", func(text string) bool { return clitest.GraphCounts(text)["OnlineReplica"] == 15 })
 	sound(p, 80, 24)

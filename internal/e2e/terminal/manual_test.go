@@ -74,7 +74,7 @@ func runAsReader(t *testing.T, args []string) {
 		}
 		p := clitest.OpenPane(t, 100, 30, args...)
 		if slices.Contains(args, "lab") && slices.Contains(args, "--zookeeper") {
-			p.Await(clitest.Timeout, "the question", clitest.Holding("Type yes"))
+			p.Await(clitest.Timeout, "the prompt", clitest.Holding("Type yes"))
 			p.Keys("yes", "Enter")
 		}
 		p.Await(clitest.Timeout, "the first screen", clitest.Holding("1 Home", mark))

@@ -44,7 +44,7 @@ func TestSettingsAndDisksInATerminal(t *testing.T) {
 	p.Keys("Enter")
 	p.Await(clitest.Timeout, "the disk", clitest.Holding("Log directories", "/lab/broker-1/0", "orders-0"))
 	p.Asked("O", "Configuration", "Down", "y") // delete.topic.enable
-	p.Await(clitest.Timeout, "the restart", clitest.Holding("the controller was restarted, because Kafka"))
+	p.Await(clitest.Timeout, "the restart", clitest.Holding("the controller was restarted because Kafka"))
 	p.Await(clitest.Timeout, "the controller again", clitest.Holding("kstate epoch 2"))
 	p.Keys("2")
 	// A new controller has its epoch before it has read the topics, and D needs a selected row.

@@ -23,7 +23,7 @@ func TestScreensJudgeByTheGivenSettings(t *testing.T) {
 			clitest.EachWayToGive(t, "min.insync.replicas=3", func(t *testing.T, flags ...string) {
 				address := clitest.Serve(t, labtest.LoadTree(t, clitest.TreeFile(t, "two-of-three-in-sync")))
 				p := clitest.OpenPane(t, 120, 30, slices.Concat([]string{mode, "--zookeeper", address}, own(t), flags)...)
-				p.Await(clitest.Timeout, "the finding", clitest.Holding("1 refuses acks=all", clitest.RefusesProducers))
+				p.Await(clitest.Timeout, "the finding", clitest.Holding("1 rejects acks=all", clitest.RefusesProducers))
 			})
 		})
 	}

@@ -68,11 +68,11 @@ var labChroot = regexp.MustCompile(`/kstate-lab-\w+`)
 // OpenHostedLab answers the question, and returns the chroot in the header.
 func OpenHostedLab(t *testing.T, servers string) (p *Pane, chroot string) {
 	p = OpenPane(t, 200, 50, "lab", "--zookeeper", servers)
-	p.Await(Timeout, "the question", Holding("Type yes to write"))
+	p.Await(Timeout, "the prompt", Holding("Type yes to write"))
 	p.Keys("yes", "Enter")
 	p.Await(Timeout, "the first screen", func(text string) bool {
 		chroot = labChroot.FindString(text)
-		return Holding("enter start", "Nothing is wrong", "LAB  "+servers+chroot)(text)
+		return Holding("enter start", "No problems found", "LAB  "+servers+chroot)(text)
 	})
 	return p, chroot
 }
@@ -91,10 +91,10 @@ func PlayDemosAt(t *testing.T, servers string) {
 		return string(data)
 	}
 	p.Follow([][]string{{"Enter", "press s"}, {"s"}})
-	for _, next := range []string{"Take 3 partitions", "Remove 3 partitions", "Take 9 replicas", "Ask", "Record", "Record", "Record", "Remove 9 replicas", "Remove the znodes"} {
+	for _, next := range []string{"Take 3 partitions", "Remove 3 partitions", "Take 9 replicas", "Ask", "Record", "Record", "Record", "Remove 9 replicas", "Remove znodes"} {
 		p.StepAsAnnounced(next, read)
 	}
-	p.Await(Timeout, "the end", Holding("orders is deleted", "enter next demo"))
+	p.Await(Timeout, "the end", Holding("orders was deleted", "enter next demo"))
 	p.Follow([][]string{{"Enter", "3 leaders will change", "s step"}, {"s"}})
 	p.StepAsAnnounced("Elect leaders for 3", read)
 	p.Await(Timeout, "the end", Holding("enter next demo"))

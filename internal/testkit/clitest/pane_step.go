@@ -22,7 +22,7 @@ func (p *Pane) StepAsAnnounced(next string, read func(path string) string) (scre
 	p.T.Helper()
 	p.Await(Timeout, next, func(text string) bool {
 		screen = text
-		return Holding("Next ═  "+next, "PAUSED", "─ Writes")(text) && !strings.Contains(text, "worked out")
+		return Holding("Next ═  "+next, "PAUSED", "─ Writes")(text) && !strings.Contains(text, "still calculating")
 	})
 	after := map[string]string{}
 	for _, m := range announcedSet.FindAllStringSubmatch(screen, -1) {
@@ -59,7 +59,7 @@ func (p *Pane) StepDeliberately() {
 	p.Keys("Right")
 }
 
-var withoutForecast = regexp.MustCompile(`worked out|requests not known|; (the )?rest `)
+var withoutForecast = regexp.MustCompile(`still calculating|requests unknown|; (the )?rest `)
 
 // AwaitsForecast reports whether a screen describes the held step alone. Its sentences will then change without a key.
 func AwaitsForecast(text string) bool { return withoutForecast.MatchString(text) }

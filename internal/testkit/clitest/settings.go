@@ -20,4 +20,4 @@ func EachWayToGive(t *testing.T, setting string, test func(t *testing.T, flags .
 	}
 }
 
-const RefusesProducers = "t-0 refuses producers"
+const RefusesProducers = "t-0 is rejecting acks=all writes"

@@ -38,13 +38,13 @@ func TestRealATopicComesBack(t *testing.T) {
 			old := idOf(new(w.Frame()))
 
 			changer := clitest.NewChanger(t, c.Connect())
-			changer.With("", "topics delete --topic unread --ask-brokers --dry-run").Check(t, clitest.ExitOK, "no consumer group reads the topic", "")
+			changer.With("", "topics delete --topic unread --ask-brokers --dry-run").Check(t, clitest.ExitOK, "no consumer group is reading the topic", "")
 			plan := changer.With("", "topics delete --topic orders --ask-brokers --yes")
-			for _, words := range []string{"auto.create.topics.enable is true (from the brokers)", "still read the topic: billing\n", "subscribes to it: archive."} {
+			for _, words := range []string{"auto.create.topics.enable is true (from the brokers)", "still reading the topic: billing\n", "but no subscribed members: archive."} {
 				plan.Check(t, clitest.ExitOK, words, "")
 			}
 
-			w.Await(clitest.Timeout, "it has come back", func(f *model.Frame) bool { return idOf(f) != old && !idOf(f).IsZero() })
+			w.Await(clitest.Timeout, "it was recreated", func(f *model.Frame) bool { return idOf(f) != old && !idOf(f).IsZero() })
 			ids := "its id was " + old.String() + ", and is now " + idOf(new(w.Frame())).String()
 			w.Await(clitest.Timeout, "a notice has both ids", func(*model.Frame) bool { return clitest.Holding(ids)(w.Said()) })
 			if why := clitest.Kstate(t, "why", "topic", "orders", "--zookeeper-data", c.ZooKeeper.DataDir); !clitest.Holding(ids)(why.Out) {

@@ -41,7 +41,7 @@ func followInterruptedDeletion(t *testing.T, version string) {
 	c.WaitBrokers(1, 2)
 	logs := realkafka.FollowLogs(c.LogPath(1), c.LogPath(2))
 	pane := clitest.OpenPane(t, 120, 36, "admin", "--zookeeper", c.Connect())
-	pane.Await(clitest.Timeout, "the controller", clitest.Holding("follows the controller"))
+	pane.Await(clitest.Timeout, "the controller", clitest.Holding("is following the controller"))
 	pane.Keys("4")
 
 	logged := map[string]string{} // the last state of each partition and replica

@@ -27,7 +27,7 @@ func observeFailovers(t *testing.T, version string) {
 	zooKeeper := realkafka.StartZooKeeper(t, realkafka.Require(t, realkafka.Versions[0]))
 	c := realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{ZooKeeper: zooKeeper.Addr})
 	observer := clitest.RunBeside(t, "observe", "--headless", "--zookeeper", c.Connect(), "--state-change-log", "-")
-	observer.AwaitSaid(clitest.Timeout, "kstate follows the controller")
+	observer.AwaitSaid(clitest.Timeout, "kstate is following the controller")
 	controllers := realkafka.FollowLogs(c.LogPath(1), c.LogPath(2), c.LogPath(3))
 
 	// The counts run through all steps, so a transition that is repeated late fails the next step.

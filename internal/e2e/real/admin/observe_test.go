@@ -33,7 +33,7 @@ func TestRealObserveAndStateBesideKafka(t *testing.T) {
 	p.Await(clitest.Timeout, "the dashboard", clitest.Holding("OBSERVE", "READ-ONLY", "connected", "State machines", "Deletion queue"))
 	golden := realkafka.Golden(t, "3.9.2")
 	headless := clitest.RunBeside(t, "observe", "--headless", "--zookeeper", c.Connect(), "--state-change-log", "-")
-	headless.AwaitSaid(clitest.Timeout, "kstate follows the controller")
+	headless.AwaitSaid(clitest.Timeout, "kstate is following the controller")
 	follower := follow(t, c, w, p)
 	var states, told realkafka.Recording
 	realkafka.Run(t, c, realkafka.Tour(), realkafka.RunOptions{After: func(i int, s realkafka.Step) {

@@ -38,7 +38,7 @@ func TestRealStopsGiveThePreviewedLeaders(t *testing.T) {
 	witness := realtest.Watch(t, c.Connect(), 18*time.Second)
 	witness.Await(clitest.Timeout, "the cluster", realtest.Synced)
 	pane := clitest.OpenPane(t, 120, 36, "observe", "--zookeeper", c.Connect())
-	pane.Await(clitest.Timeout, "the controller", clitest.Holding("follows the controller"))
+	pane.Await(clitest.Timeout, "the controller", clitest.Holding("is following the controller"))
 	pane.Keys("V")
 
 	previewAndStop := func(broker int32, happens string, stop func(int32)) {

@@ -157,7 +157,7 @@ func (w *twins) refusesSettings() {
 }
 
 func (w *twins) growsAndDeletes() {
-	keys := []string{"records with keys"}
+	keys := []string{"keyed records"}
 	w.same(accepted{name: "grown", given: w.on([]int32{1, 2}), warnings: keys,
 		kstate: "topics alter --topic $T --partitions 3 --replica-assignment 2:3,3:1", kafka: "topics --alter --topic $T --partitions 3 --replica-assignment 1:2,2:3,3:1"})
 	w.same(accepted{name: "grown", warnings: keys, kstate: "topics alter --topic $T --partitions 7", kafka: "topics --alter --topic $T --partitions 7"})
@@ -383,7 +383,7 @@ func (w *twins) ranEveryCommand() {
 // auditKnowsWhatStopsABroker stores a setting that Kafka's tools accept and kstate refuses.
 func (w *twins) auditKnowsWhatStopsABroker(down int32) {
 	const name, value = "leader.replication.throttled.replicas", "0:1,,0:2"
-	w.neither(refused{topic: "new", kstate: fmt.Sprintf("topics create --topic $T --replica-assignment 1 --config %s=%s", name, value), says: "No broker would start again"})
+	w.neither(refused{topic: "new", kstate: fmt.Sprintf("topics create --topic $T --replica-assignment 1 --config %s=%s", name, value), says: "No broker would be able to restart"})
 	realtest.Audits(w.t, w.c, "topic-setting-stops-brokers", false)
 	if _, err := w.c.Conn.Set(w.c.Chroot+model.TopicConfigPath("fixed"), model.EncodeConfig(map[string]string{name: value}), -1); err != nil {
 		w.t.Fatal(err)

@@ -143,7 +143,7 @@ func (w *twins) sameAsTwin(x accepted, topic string) {
 		return
 	}
 	for _, warning := range r.Plan.Warnings {
-		twinStillMoves := strings.Contains(warning, "adds to the load: kafka-"+x.name) // Kafka's tools don't wait
+		twinStillMoves := strings.Contains(warning, "will add to the load: kafka-"+x.name) // Kafka's tools don't wait
 		if !twinStillMoves && !slices.ContainsFunc(x.warnings, func(part string) bool { return strings.Contains(warning, part) }) {
 			w.t.Errorf("%s warns: %s", x.kstate, warning)
 		}

@@ -20,7 +20,7 @@ import (
 	"kstate/model"
 )
 
-var secondsLeft = regexp.MustCompile(`(?:deletion|continues) in (\d+) s`)
+var secondsLeft = regexp.MustCompile(`(?:deletion|resuming) in (\d+) s`)
 
 // Kafka's own tool describes a topic that is being reassigned, at each stop of another topic's deletion.
 func TestRealControlAnswersDescribeDuringAPause(t *testing.T) {
@@ -50,7 +50,7 @@ func TestRealControlAnswersDescribeDuringAPause(t *testing.T) {
 			t.Errorf("at stop %d, a client without the right to describe is answered", stop)
 		}
 		text, _ := x.Capture()
-		if !strings.Contains(text, "PAUSED") || strings.Contains(text, "client waits") || stop > 12 {
+		if !strings.Contains(text, "PAUSED") || strings.Contains(text, "client waiting") || stop > 12 {
 			t.Fatalf("at stop %d:\n%s", stop, text)
 		}
 		if m := secondsLeft.FindStringSubmatch(text); m != nil {
@@ -62,14 +62,14 @@ func TestRealControlAnswersDescribeDuringAPause(t *testing.T) {
 		x.StepDeliberately()
 		x.Idle("PAUSED")
 	}
-	x.Await(clitest.Timeout, "the end", clitest.Holding("Your request is done", "gives the cluster its controller back"))
+	x.Await(clitest.Timeout, "the end", clitest.Holding("Your request is complete", "resumes the cluster's controller"))
 	describe()
 
 	nameForDeletion(x.Pane, "kept")
-	x.Follow([][]string{{"Enter", "s step"}, {"s", "clients notice nothing yet", "abandons your deletion in"}})
+	x.Follow([][]string{{"Enter", "s step"}, {"s", "no client impact yet", "abandoning your deletion in"}})
 	c.Put(model.DeleteTopicPath("other"), "")
-	x.Await(clitest.Timeout, "the other request", clitest.Holding("a client waits to delete other"))
-	x.Follow([][]string{{"Q", "A pending request deletes other", "y abandon"}, {"y", "kept is abandoned"}})
+	x.Await(clitest.Timeout, "the other request", clitest.Holding("client waiting to delete other"))
+	x.Follow([][]string{{"Q", "A pending request will delete other", "y abandon"}, {"y", "kept is abandoned"}})
 }
 
 // beginEndlessMove adds a replica on a broker that does not exist. The next controller finds that in the topic's znode.

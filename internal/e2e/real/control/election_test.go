@@ -60,7 +60,7 @@ func TestRealControlStepsThroughElections(t *testing.T) {
 				t.Fatalf("%s: broker %d leads before the announced step", strategy, leader)
 			}
 		})
-		p.Await(clitest.Timeout, "the reasons", clitest.Holding("Election of orders-0", why))
+		p.Await(clitest.Timeout, "the reasons", clitest.Holding("Election for orders-0", why))
 		screen, _ := p.Capture()
 		t.Logf("%s:\n%s", strategy, screen)
 		p.Follow([][]string{{"Right", "Last ━  Elected"}})
@@ -78,7 +78,7 @@ func TestRealControlStepsThroughElections(t *testing.T) {
 	c.WaitBrokers(1, 2, 3)
 	wait.For(t, "broker 1 in sync", func() bool { return len(stateInZooKeeper(t, c, tp).ISR) == 3 })
 	p.Follow([][]string{{"V", "Elect leaders"}, {"1", "1 leader will change", "p plan"}, {"s", "Next ═  Elect"}})
-	elected("preferred", 2, 1, "broker 2  the leader so far")
+	elected("preferred", 2, 1, "broker 2  incumbent leader")
 
 	p.Follow([][]string{{"Space", "PAUSED"}})
 	broker, err := os.FindProcess(c.PID(1))
@@ -93,6 +93,6 @@ func TestRealControlStepsThroughElections(t *testing.T) {
 
 	p.Follow([][]string{{"Space", "PAUSED"}})
 	c.Put(model.ReassignPartitionsPath, `{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[3]}]}`)
-	elected("reassignment", 2, 3, "not a target of the reassignment")
+	elected("reassignment", 2, 3, "not a reassignment target")
 	stop()
 }

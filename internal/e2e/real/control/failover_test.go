@@ -47,12 +47,12 @@ func TestRealControlPromisesNoErasedLogs(t *testing.T) {
 
 	x.Idle("RUNNING")
 	nameForDeletion(x.Pane, "doomed")
-	x.Follow([][]string{{"Enter", "s step  y delete"}, {"s", "clients notice nothing yet"}})
+	x.Follow([][]string{{"Enter", "s step  y delete"}, {"s", "no client impact yet"}})
 	stepUntilTheDataGoes(x.Pane)
 	x.StepDeliberately()
 	wait.For(t, "the deletion of all logs", func() bool { return logsOnDisk(c, "doomed-0") == 0 })
 	x.Idle("PAUSED")
-	x.Follow([][]string{{"Q"}, {"N", "it is too late"}, {clitest.EscapeKey}, {"q", "y quit"}})
+	x.Follow([][]string{{"Q"}, {"N", "too late to abandon"}, {clitest.EscapeKey}, {"q", "y quit"}})
 	if screen, _ := x.Capture(); strings.Contains(screen, "abandon") {
 		t.Errorf("quitting promises a rescue:\n%s", screen)
 	}

@@ -29,7 +29,7 @@ func TestRealHostedLabsBesideKafka(t *testing.T) {
 	second, b := clitest.OpenHostedLab(t, server.Addr)
 	for _, p := range []*clitest.Pane{first, second} {
 		p.Follow([][]string{{"D", "Type to filter"}, {"orders"}, {"Enter", "y delete"}, {"y", "2 topics"},
-			{"K", "Kill a broker"}, {"1"}, {"y", "1 broker down"}, {"X", "y reset"}, {"y", "3 topics", "Nothing is wrong"}})
+			{"K", "Kill a broker"}, {"1"}, {"y", "1 broker down"}, {"X", "y reset"}, {"y", "3 topics", "No problems found"}})
 	}
 	first.Keys("q")
 	first.Ended()

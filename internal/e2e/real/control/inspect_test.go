@@ -77,23 +77,23 @@ func TestRealInspectAgreesWithZkCli(t *testing.T) {
 		"/config/topics/orders", "/brokers/topics/orders/partitions/0/state", doomed)
 
 	nameForDeletion(x.Pane, "doomed")
-	x.Follow([][]string{{"Enter", "s step"}, {"s", "[6 Inspect]", "clients notice nothing yet"}})
+	x.Follow([][]string{{"Enter", "s step"}, {"s", "[6 Inspect]", "no client impact yet"}})
 	for _, step := range [][]string{
 		{"s", "[6 Inspect]", "* changed", "committed offsets"},
-		{"s", "[6 Inspect]", "take it in Step (4)"},
+		{"s", "[6 Inspect]", "go to Step (4)"},
 		{"4", "[4 Step]", "committed offsets"},
 		{"s", "erases data: press"},
 		{"Right", "Take 2 replicas"},
 		{"6", "[6 Inspect]"},
 		{"s", "[6 Inspect]", `+  "leader": -1`, "NO WAY BACK"},
-		{"s", "[6 Inspect]", "take it in Step (4)", "NO WAY BACK"},
+		{"s", "[6 Inspect]", "go to Step (4)", "NO WAY BACK"},
 	} {
 		time.Sleep(time.Second) // a hurried key would be ignored
 		x.Follow([][]string{step})
 	}
 	x.agreesWithZkCli(both, doomed, "/admin/delete_topics")
-	x.Follow([][]string{{"Space", "y deletes doomed"}})
+	x.Follow([][]string{{"Space", "y will delete doomed"}})
 	time.Sleep(time.Second) // a hurried key would be ignored
-	x.Follow([][]string{{"C-y", "doomed is deleted", "RUNNING"}})
+	x.Follow([][]string{{"C-y", "doomed was deleted", "RUNNING"}})
 	x.agreesWithZkCli(both, "/brokers/topics", "/admin/delete_topics")
 }

@@ -53,7 +53,7 @@ func TestRealControlServesABrokerThatStartsDuringAPause(t *testing.T) {
 	c.KillBroker(3)
 	x.startAgain(3)
 	wait.For(t, "the same metadata during the pause", agreeOn(2))
-	x.Await(clitest.Timeout, "the same step", clitest.Holding("PAUSED", "broker 3 has restarted", "clients notice nothing yet"))
+	x.Await(clitest.Timeout, "the same step", clitest.Holding("PAUSED", "broker 3 has restarted", "no client impact yet"))
 
 	x.continueAndQuit()
 	wait.For(t, "the same metadata after the deletion", agreeOn(1))

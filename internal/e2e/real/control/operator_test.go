@@ -84,7 +84,7 @@ func nameForDeletion(p *clitest.Pane, topic string) {
 
 // stepUntilTheDataGoes steps a deletion from its first effect up to the marked step.
 func stepUntilTheDataGoes(p *clitest.Pane) {
-	for _, next := range []string{"can get the wrong outcome", "Take 3 replicas", "NO WAY BACK"} {
+	for _, next := range []string{"may get the wrong outcome", "Take 3 replicas", "NO WAY BACK"} {
 		p.StepDeliberately()
 		p.Await(clitest.Timeout, next, clitest.Holding(next))
 	}
@@ -103,7 +103,7 @@ func TestRealControlByItsHelp(t *testing.T) {
 	audit := filepath.Join(t.TempDir(), "audit.log")
 	p := clitest.OpenPane(t, 140, 40, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+clitest.FreePort(t), "--audit-log", audit)
 	p.Await(time.Minute, "the standby", clitest.Holding("STANDBY", fmt.Sprintf("Broker %d is the controller", holder), "M take over"))
-	p.Follow([][]string{{"M", "changes no leader", fmt.Sprintf("settings from broker %d: auto.leader.rebalance.enable=false", holder), "y apply"},
+	p.Follow([][]string{{"M", "won't change any leaders", fmt.Sprintf("settings from broker %d: auto.leader.rebalance.enable=false", holder), "y apply"},
 		{"y", "done: kstate is the controller"}, {"Escape", fmt.Sprintf("kstate took over from broker %d", holder)}})
 	wait.For(t, "a topic with the brokers' default replication factor", func() bool {
 		created, _ := kadm.NewClient(c.Client()).ValidateCreateTopics(clitest.Soon(t), -1, -1, nil, "plain")
@@ -111,7 +111,7 @@ func TestRealControlByItsHelp(t *testing.T) {
 	})
 	p.Idle("RUNNING")
 	nameForDeletion(p, "doomed")
-	p.Follow([][]string{{"Enter", "s step  y delete", "After at most 120 s without a key"}, {"s", "[4 Step]", "clients notice nothing yet", "abandons your deletion in"}})
+	p.Follow([][]string{{"Enter", "s step  y delete", "After at most 120 s without a keypress"}, {"s", "[4 Step]", "no client impact yet", "abandoning your deletion in"}})
 	stepUntilTheDataGoes(p)
 	if n := logsOnDisk(c, "doomed-0"); n != 3 {
 		t.Errorf("%d logs are left before the marked step", n)
@@ -120,14 +120,14 @@ func TestRealControlByItsHelp(t *testing.T) {
 	wait.For(t, "the marked step deletes the logs", func() bool { return logsOnDisk(c, "doomed-0") == 0 })
 	p.Await(clitest.Timeout, "the end of the deletion", func(text string) bool {
 		p.Keys("Right")
-		return strings.Contains(text, "doomed is deleted")
+		return strings.Contains(text, "doomed was deleted")
 	})
 	p.Idle("PAUSED")
 	p.Follow([][]string{{"Space", "RUNNING"}, {"V", "orders-0", "no data loss", "y elect"}})
 	if leader := stateInZooKeeper(t, c, skewed).Leader; leader != 1 {
 		t.Errorf("broker %d became the leader unasked", leader)
 	}
-	p.Follow([][]string{{"y", "RUNNING", "1 of 1 partition elected"}, {"q", "a broker takes over"}, {"y", "is the controller now"}})
+	p.Follow([][]string{{"y", "RUNNING", "1 of 1 partition elected"}, {"q", "a broker will take over"}, {"y", "is the controller now"}})
 	p.Await(clitest.Timeout, "the successor", clitest.Holding(fmt.Sprintf("broker %d is the controller now", c.ControllerID())))
 	stop()
 
@@ -135,7 +135,7 @@ func TestRealControlByItsHelp(t *testing.T) {
 		t.Errorf("%s is %+v; %s is %+v, and was %+v", skewed, elected, untouched, other, before)
 	}
 	got := clitest.AuditedStages(t, audit)
-	for _, what := range []string{fmt.Sprintf("take over from broker %d as the controller", holder), "delete topic doomed", "elect preferred leaders of all partitions"} {
+	for _, what := range []string{fmt.Sprintf("take over from broker %d as the controller", holder), "delete topic doomed", "elect preferred leaders for all partitions"} {
 		for _, stage := range []string{"intent ", "outcome ", "end "} {
 			if !slices.ContainsFunc(got, func(s string) bool { return strings.HasPrefix(s, stage+what) }) {
 				t.Errorf("the audit log lacks %q: %q", stage+what, got)
@@ -164,7 +164,7 @@ func TestRealControlPausedDuringFailures(t *testing.T) {
 	p.Await(time.Minute, "the pause after the takeover", clitest.Holding("kstate epoch", "PAUSED"))
 	p.Keys("4")
 	nameForDeletion(p, "doomed")
-	p.Follow([][]string{{"Enter", "s step"}, {"s", "clients notice nothing yet", "abandons your deletion in"}})
+	p.Follow([][]string{{"Enter", "s step"}, {"s", "no client impact yet", "abandoning your deletion in"}})
 	stepUntilTheDataGoes(p)
 	c.KillBroker(3)
 	readUntil("broker 3 died", "RUNNING")

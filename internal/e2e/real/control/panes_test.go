@@ -65,7 +65,7 @@ func TestRealControlPanesAreRight(t *testing.T) {
 	kept := x.writeTo("kept", first, first%3+1, (first+1)%3+1)
 
 	observer := clitest.OpenPane(t, 200, 50, "observe", "--zookeeper", c.Connect())
-	observer.Await(clitest.Timeout, "Home", clitest.Holding("ZooKeeper shows nothing wrong"))
+	observer.Await(clitest.Timeout, "Home", clitest.Holding("ZooKeeper shows no problems"))
 	c.KillBroker(first)
 	observer.Await(2*time.Minute, "the death", clitest.Holding(fmt.Sprintf("broker %d went down; ", first), "controller elected"))
 	c.StartBroker(first)
@@ -84,12 +84,12 @@ func TestRealControlPanesAreRight(t *testing.T) {
 	nameForDeletion(x.Pane, "doomed")
 	x.Follow([][]string{{"Enter", "s step  y delete"}, {"s"}})
 	var all string
-	for _, next := range []string{"Take doomed-0", "Remove doomed-0", "Take 3 replicas", "Ask", "Record", "Record", "Record", "Remove 3 replicas", "Remove the znodes"} {
+	for _, next := range []string{"Take doomed-0", "Remove doomed-0", "Take 3 replicas", "Ask", "Record", "Record", "Record", "Remove 3 replicas", "Remove znodes"} {
 		all += x.stepOnBrokers("doomed", next)
 	}
 	if !clitest.Holding("delete=false to 1,2,3", "delete=true to 1,2,3", "Writes ─ 6 znodes")(all) || logsOnDisk(c, "doomed-0") > 0 {
 		t.Errorf("the deletion:\n%s", all)
 	}
-	x.Await(clitest.Timeout, "the end", clitest.Holding("doomed is deleted"))
+	x.Await(clitest.Timeout, "the end", clitest.Holding("doomed was deleted"))
 	kept.CheckLosses(&model.Remedy{})
 }

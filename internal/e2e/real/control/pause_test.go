@@ -106,7 +106,7 @@ var pauseEndings = []struct {
 }{
 	{"key", func(x *pausing) {
 		x.Await(clitest.Timeout, "the trial of the new term", func(text string) bool {
-			return clitest.Holding("begins a new controller epoch.")(text) && !strings.Contains(text, "Testing that on a copy")
+			return clitest.Holding("starts a new controller epoch.")(text) && !strings.Contains(text, "Testing that on a copy")
 		})
 		x.StepDeliberately()
 		x.Await(clitest.Timeout, "the drop", clitest.Holding("The step was dropped", "PAUSED"))
@@ -120,7 +120,7 @@ var pauseEndings = []struct {
 	{"signal", (*pausing).terminate},
 	{"move", func(x *pausing) {
 		clitest.Kstate(x.t, "controller", "move", "--zookeeper", x.c.Connect(), "--yes").Check(x.t, clitest.ExitOK, "", "")
-		x.Await(clitest.Timeout, "the loss of the role", clitest.Holding("The step was dropped: kstate has lost the role")) // it may win it again
+		x.Await(clitest.Timeout, "the loss of the role", clitest.Holding("The step was dropped: kstate has lost the controller role")) // it may win it again
 		x.quit()
 	}},
 }
@@ -149,8 +149,8 @@ func (x *pausing) beforeUncleanElection(topic string) *realtest.Writer {
 	wait.For(x.t, "an offline partition", func() bool { return x.state(topic).Leader == model.NoLeader })
 
 	x.takeOver("--dead-man", "8s")
-	x.Follow([][]string{{"V", "Elect leaders"}, {"3", "loses records", "p plan"}, {"s", "To confirm, type " + topic}, {topic + "-0"},
-		{"Enter", "Elect broker 1 for " + topic, "NO WAY BACK", "Q abandon", "drops the step in"}})
+	x.Follow([][]string{{"V", "Elect leaders"}, {"3", "will lose records", "p plan"}, {"s", "To confirm, type " + topic}, {topic + "-0"},
+		{"Enter", "Elect broker 1 for " + topic, "NO WAY BACK", "Q abandon", "dropping the step in"}})
 	return w
 }
 
@@ -232,7 +232,7 @@ func (x *pausing) abandonDeletion(topic string, steps int) (last bool) {
 
 	x.Idle("RUNNING")
 	x.Follow([][]string{{"Space", "PAUSED"}, {"D", "Delete a topic"}, {"C-u"}, {topic}, {"Enter", "To confirm, type " + topic}, {topic},
-		{"Enter", "stays paused"}, {"y", "Handle the event", "Q abandon"}})
+		{"Enter", "stays paused"}, {"y", "Handle event", "Q abandon"}})
 	announced, screen := false, ""
 	for step := 0; ; step++ {
 		x.Idle("PAUSED")
@@ -279,7 +279,7 @@ func (x *pausing) abandonReassignment(topic string) {
 	if isr := x.state(topic).ISR; !slices.Contains(isr, 3) {
 		x.t.Fatalf("the ISR is %v", isr)
 	}
-	x.Follow([][]string{{"Q", "abandon the reassignment of " + topic, "returns to the replicas 1,2"}})
+	x.Follow([][]string{{"Q", "abandon the reassignment of " + topic, "reverts to replicas 1,2"}})
 	question, _ := x.Capture()
 	x.confirm(question)
 	x.Await(clitest.Timeout, "the end", clitest.Holding("is abandoned", "PAUSED"))

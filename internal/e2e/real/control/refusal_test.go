@@ -111,14 +111,14 @@ func (x *pausing) awaitTimerAndQuit() {
 }
 
 func (x *pausing) abandonAndQuit() {
-	x.Follow([][]string{{"Q", "First kstate takes broker 1 out of the ISRs"}})
+	x.Follow([][]string{{"Q", "First kstate will take broker 1 out of the ISRs"}})
 	x.confirmAbandonment()
 	x.quit()
 }
 
 // confirmAbandonment answers the question of Q, and waits until the controller is paused again.
 func (x *pausing) confirmAbandonment() {
-	x.Await(clitest.Timeout, "the question", clitest.Holding("─ Confirm ─", "esc cancel"))
+	x.Await(clitest.Timeout, "the prompt", clitest.Holding("─ Confirm ─", "esc cancel"))
 	question, _ := x.Capture()
 	x.confirm(question)
 	x.Await(clitest.Timeout, "the end", clitest.Holding("is abandoned", "PAUSED"))
@@ -130,7 +130,7 @@ func (x *pausing) awaitRequest() {
 		if strings.Contains(text, "Q abandon") {
 			return true
 		}
-		if strings.Contains(text, "continues in") {
+		if strings.Contains(text, "resuming in") {
 			x.Keys("Right")
 			time.Sleep(500 * time.Millisecond)
 		}
@@ -201,7 +201,7 @@ func TestRealControlRestoresNoOldISR(t *testing.T) {
 	w.Succeeds()
 
 	stepTo(x.Pane, "Ask brokers", func() {})
-	x.Follow([][]string{{"Q", "This is a rescue"}})
+	x.Follow([][]string{{"Q", "This rescue"}})
 	x.confirmAbandonment()
 	if state := x.state("ledger"); state.Leader != 1 || !slices.Equal(state.ISR, []int32{1, 3}) || !x.isRegistered(2) {
 		t.Fatalf("the state is %+v; broker 2 is registered: %v", state, x.isRegistered(2))

@@ -151,7 +151,7 @@ func heldInDeletion(t *testing.T, c *realkafka.Cluster) {
 	c.Put(model.DeleteTopicPath("held"), "")
 	seen := "" // the takeover may not be finished yet, so step through it first
 	p.Await(time.Minute, "the event, held", func(text string) bool {
-		if strings.Contains(text, "next: Handle the event: the list of deletions changed") {
+		if strings.Contains(text, "next: Handle event: the deletion requests changed") {
 			return true
 		}
 		if strings.Contains(text, "next: ") && text != seen {
@@ -161,7 +161,7 @@ func heldInDeletion(t *testing.T, c *realkafka.Cluster) {
 		return false
 	})
 	p.Keys("Right")
-	p.Await(clitest.Timeout, "the time that is left", func(text string) bool { return regexp.MustCompile(`continues in (20|1?[0-9]) s`).MatchString(text) })
+	p.Await(clitest.Timeout, "the time that is left", func(text string) bool { return regexp.MustCompile(`resuming in (20|1?[0-9]) s`).MatchString(text) })
 	stopped := time.Now()
 	if there, _, err := c.Conn.Exists(c.Chroot + model.TopicPath("held")); err != nil || !there {
 		t.Errorf("it did not hold: %v, %v", there, err)

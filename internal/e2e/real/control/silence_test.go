@@ -26,7 +26,7 @@ func (x *pausing) beginSteppedDeletion(topic string, flags ...string) {
 	x.takeOver(flags...)
 	x.Idle("RUNNING")
 	nameForDeletion(x.Pane, topic)
-	x.Follow([][]string{{"Enter", "s step  y delete"}, {"s", "clients notice nothing yet", "abandons your deletion in"}})
+	x.Follow([][]string{{"Enter", "s step  y delete"}, {"s", "no client impact yet", "abandoning your deletion in"}})
 }
 
 func (x *pausing) isMarked(topic string) bool {
@@ -45,22 +45,22 @@ func TestRealControlKeepsASteppedDeletion(t *testing.T) {
 		end   func()
 	}{
 		{"reads-help", func() {
-			x.Follow([][]string{{"?", "─ Help ─", "abandons your deletion in"}})
-			x.Await(timeToRead+clitest.Timeout, "the timer", func(text string) bool { return !strings.Contains(text, "abandons your") })
+			x.Follow([][]string{{"?", "─ Help ─", "abandoning your deletion in"}})
+			x.Await(timeToRead+clitest.Timeout, "the timer", func(text string) bool { return !strings.Contains(text, "abandoning your") })
 			x.Follow([][]string{{"Escape", "is abandoned", "RUNNING"}})
 			x.quit()
 		}},
 		{"reads-dialog", func() {
-			x.Follow([][]string{{"Q", "the logs stay", "abandons your deletion in"}})
+			x.Follow([][]string{{"Q", "the logs stay", "abandoning your deletion in"}})
 			x.Await(timeToRead+clitest.Timeout, "the timer", clitest.Holding("is abandoned", "RUNNING"))
 			x.quit()
 		}},
 		{"answers-late", func() {
-			x.Follow([][]string{{"Space", "y deletes answers-late", "abandons your deletion in"}})
+			x.Follow([][]string{{"Space", "y will delete answers-late", "abandoning your deletion in"}})
 			x.Await(timeToRead+clitest.Timeout, "the timer", clitest.Holding("is abandoned", "RUNNING"))
 			x.Await(clitest.Timeout, "that ctrl+y is ignored", func(text string) bool {
 				x.Keys("C-y") // again each time: a message about the abandoned deletion can replace the answer
-				return strings.Contains(text, "the question has closed")
+				return strings.Contains(text, "the prompt has closed")
 			})
 			x.Keys(clitest.EscapeKey)
 			x.Idle("RUNNING")
@@ -108,7 +108,7 @@ func TestRealControlStepsAtAReadersPace(t *testing.T) {
 		x.Keys("Right")
 		x.Idle("PAUSED")
 	}
-	x.Await(clitest.Timeout, "the end", clitest.Holding("doomed is deleted", "PAUSED"))
+	x.Await(clitest.Timeout, "the end", clitest.Holding("doomed was deleted", "PAUSED"))
 	if n := logsOnDisk(c, "doomed-0"); n != 0 {
 		t.Errorf("%d logs are left", n)
 	}

@@ -40,7 +40,7 @@ func TestRealHangIsReplayedAndForked(t *testing.T) {
 	clitest.Kstate(t, "history", "partition", "orders-2", journal).Check(t, clitest.ExitOK, "the controller  leader 3 -> 1", "")
 
 	p := clitest.OpenPane(t, 160, 50, "replay", journal, "--break", "state=ReplicaDeletionIneligible partition=orders-0", "--break", `"link down broker 3"`)
-	p.Await(clitest.Timeout, "the hang", clitest.Holding("REPLAY", "the deletion of orders waits for broker 3"))
+	p.Await(clitest.Timeout, "the hang", clitest.Holding("REPLAY", "the deletion of orders is waiting for broker 3"))
 	p.Follow([][]string{
 		{"[", "next: Mark 3 replicas on broker 3 ineligible"}, {"[", "next: Link down broker 3"}, {"]", "next: Mark 3 replicas on broker 3 ineligible"},
 		{"L", "COPY", "paused before the same step"}, {"Space", "RUNNING", "f start broker 3"}, {"f", "Fix"}, {"y", "0 topics"}, {"=", "is being deleted", "does not exist"},
@@ -54,14 +54,14 @@ func TestRealDeletionIsSteppedOnTheScreen(t *testing.T) {
 	p.Await(time.Minute, "that it is the controller", clitest.Holding("kstate epoch"))
 	c.StartAll()
 	c.CreateTopic("orders", [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
-	p.Await(time.Minute, "the topic", clitest.Holding("3 partitions", "ZooKeeper shows nothing wrong"))
+	p.Await(time.Minute, "the topic", clitest.Holding("3 partitions", "ZooKeeper shows no problems"))
 	c.Put("/admin/delete_topics/orders", "")
 	p.Await(time.Minute, "the breakpoint", clitest.Holding("PAUSED", "stopped at breakpoint 1"))
 	p.Follow([][]string{{"4", "0 of 9", "Remove 3 partitions"}})
 	time.Sleep(time.Second) // to read the warning
 	p.Follow([][]string{
 		{"Right", "PAUSED", "Take 9 replicas on brokers 1, 2 and 3 offline"}, {"Left", "PAST", "Remove 3 partitions"},
-		{"L", "COPY", "paused before the same step; F", "the real controller is held"}, {"Space", "COPY", "0 topics"}, {"L", "PAST"}, {".", "PAUSED"},
-		{"-", "PAUSED 20/s"}, {"Space", "RUNNING 20/s", "orders is deleted"}, {"u"}, {"Left", "PAST", "Remove the replica of orders-"},
+		{"L", "COPY", "paused before the same step; press F", "the real controller is paused"}, {"Space", "COPY", "0 topics"}, {"L", "PAST"}, {".", "PAUSED"},
+		{"-", "PAUSED 20/s"}, {"Space", "RUNNING 20/s", "orders was deleted"}, {"u"}, {"Left", "PAST", "Remove replica orders-"},
 	})
 }

@@ -123,7 +123,7 @@ func observeTransitions(t *testing.T, zookeeper string) *transitionTail {
 		cancel()
 		<-done
 	})
-	wait.For(t, "the observer", func() bool { return strings.Contains(said.String(), "follows the controller") })
+	wait.For(t, "the observer", func() bool { return strings.Contains(said.String(), "is following the controller") })
 	return &transitionTail{log: realkafka.FollowLogs(log)}
 }
 

@@ -148,7 +148,7 @@ func (x *realIncident) cutLink() {
 	x.c.Link(2).CutFollower(3)
 	x.leaveBehind("cut")
 	x.expect("follower-not-fetching broker=3")
-	x.says(clitest.ExitFound, "audit", "find the cause in the server.log of broker 3")
+	x.says(clitest.ExitFound, "audit", "find the cause in broker 3's server.log")
 	x.summarySince(m, firstProblem+`could not fetch from broker 2`)
 	x.c.Link(2).Repair()
 	x.heal("cut")
@@ -218,7 +218,7 @@ func TestRealIncidentsOfASlowFollower(t *testing.T) {
 		for range 4 {
 			o := x.run("audit")
 			t.Logf("at %d%%:\n%s", percent, o.Out)
-			if !strings.Contains(o.Out, "broker 3 fetches too slowly from broker 1") {
+			if !strings.Contains(o.Out, "broker 3 is fetching too slowly from broker 1") {
 				t.Errorf("it is not called slow")
 			}
 			if strings.Contains(o.Out, "restart") || strings.Contains(o.Out, " left") {

@@ -169,10 +169,10 @@ func TestRealIncidentsOnOlderReleases(t *testing.T) {
 		t.Run(version, func(t *testing.T) {
 			x := startRealIncidents(t, version, map[string]string{"min.insync.replicas": "2",
 				"authorizer.class.name": "kafka.security.authorizer.AclAuthorizer", "allow.everyone.if.no.acl.found": "true"})
-			x.says(clitest.ExitOK, "why broker 2", "runs Kafka "+version[:3]+"\n")
+			x.says(clitest.ExitOK, "why broker 2", "running Kafka "+version[:3]+"\n")
 			x.deafBroker()
 			x.c.TermBroker(3)
-			x.says(clitest.ExitFound, "check --if-down 2", "would refuse producers with acks=all") // only the brokers know min.insync.replicas
+			x.says(clitest.ExitFound, "check --if-down 2", "would reject acks=all") // only the brokers know min.insync.replicas
 			x.start(3)
 			x.withoutRights()
 		})
@@ -180,7 +180,7 @@ func TestRealIncidentsOnOlderReleases(t *testing.T) {
 }
 
 func (x *realIncident) calm() {
-	x.says(clitest.ExitOK, "audit", "Nothing is wrong")
+	x.says(clitest.ExitOK, "audit", "No problems found")
 	x.create("busy", []int32{1, 2, 3})
 	ctx, stop := context.WithCancel(x.t.Context())
 	alarms := make(chan []string)
@@ -220,18 +220,18 @@ func (x *realIncident) deafBroker() {
 	x.c.Link(3).CutController(1)
 	x.ch.JSON(clitest.ExitOK, "reassign --topic deaf --partition 0 --replicas 3,1,2")
 	x.expect("alarms broker-metadata-stale", "broker-metadata-stale broker=3 partitions=[deaf-0]")
-	x.says(clitest.ExitFound, "elect preview --strategy preferred --topic deaf", "NOT ADVISED: broker 3 does not hear from the controller")
+	x.says(clitest.ExitFound, "elect preview --strategy preferred --topic deaf", "NOT ADVISED: broker 3 is not hearing from the controller")
 	x.ch.JSON(clitest.ExitError, "elect run --strategy preferred --all --ask-brokers")
 
 	x.ch.JSON(clitest.ExitOK, "reassign --topic deaf --partition 1 --replicas 2,1,3")
 	r := x.ch.JSON(clitest.ExitFound, "elect run --strategy preferred --all --ask-brokers")
-	if len(r.Elections) != 1 || !r.Elections["deaf-1"].Verified || !strings.Contains(r.Plan.Warnings[0], "does not hear from the controller): deaf-0") {
+	if len(r.Elections) != 1 || !r.Elections["deaf-1"].Verified || !strings.Contains(r.Plan.Warnings[0], "is not hearing from the controller): deaf-0") {
 		x.t.Errorf("only deaf-1 must be elected: %+v, %+v", r.Elections, r.Plan)
 	}
 
 	x.ch.JSON(clitest.ExitOK, "elect run --strategy preferred --topic deaf") // without asking
 	x.expect("leader-not-serving partition=deaf-0 broker=3 severity=error")
-	x.says(clitest.ExitFound, "why partition deaf-0", "it has not heard of its election")
+	x.says(clitest.ExitFound, "why partition deaf-0", "it has not been notified of its election")
 	x.c.Link(3).Repair()
 	x.write("deaf", 1, 100)
 	x.heal("deaf")
@@ -240,7 +240,7 @@ func (x *realIncident) deafBroker() {
 func (x *realIncident) frozenBroker() {
 	x.c.PauseBroker(3)
 	x.expect("alarms broker-not-answering", "broker-not-answering broker=3")
-	x.says(clitest.ExitFound, "check --if-down 2", "broker 3 accepts connections, but does not answer")
+	x.says(clitest.ExitFound, "check --if-down 2", "broker 3 accepts connections but is not responding")
 	x.c.ResumeBroker(3)
 	x.expect("alarms")
 }
@@ -254,7 +254,7 @@ func (x *realIncident) stuckHighWatermark() {
 		x.t.Fatal(err)
 	}
 	x.expect("high-watermark-stuck partition=stuck-0 broker=2 severity=error")
-	x.says(clitest.ExitFound, "why partition stuck-0", "does not fetch the last 5 records")
+	x.says(clitest.ExitFound, "why partition stuck-0", "is fetching the last 5 records too slowly or not at all")
 	x.c.Link(3).Repair()
 	x.write("stuck", 1, 100)
 	x.heal("stuck")
@@ -303,8 +303,8 @@ func (x *realIncident) uncleanChoice() {
 	x.c.TermBroker(3)
 	x.c.Link(3).Repair()
 	x.expect("offline-partition partition=far-0")
-	const loss = "at least 300 offsets lost: broker 2 is furthest, at offset 400"
-	x.says(clitest.ExitOK, "elect preview --strategy unclean --topic far", "unclean: records that it lacks are lost; "+loss)
+	const loss = "at least 300 offsets lost: broker 2 is furthest ahead, at offset 400"
+	x.says(clitest.ExitOK, "elect preview --strategy unclean --topic far", "unclean: any records it is missing will be lost; "+loss)
 	x.says(clitest.ExitOK, "elect run --strategy unclean --topic far --dry-run", loss)
 	x.says(clitest.ExitFound, "why partition far-0", "ending at offset 400")
 	x.start(3)
@@ -328,7 +328,7 @@ func (x *realIncident) failedLogDir() {
 	if commands := a.Only("offline-partition").Commands(); strings.Contains(commands, "controller move") || strings.Contains(commands, "elect run") {
 		x.t.Errorf("these don't help:\n%s", commands)
 	}
-	x.says(clitest.ExitFound, "audit", "log directory "+disk+" of broker 2 has failed")
+	x.says(clitest.ExitFound, "audit", "log directory "+disk+" on broker 2 has failed")
 	x.summarySince(m, failedDirComesFirst)
 	x.c.TermBroker(2)
 	if err := errors.Join(os.Remove(disk), os.Rename(disk+".away", disk)); err != nil {
@@ -353,7 +353,7 @@ func (x *realIncident) lostLogDir() {
 	x.summarySince(m, failedDirComesFirst)
 	x.c.Link(2).Repair()
 	o := x.run("why broker 2")
-	command := regexp.MustCompile(`(?s)its data is lost.*? kstate (elect run [^\n]*)\n.*remove the directory`).FindStringSubmatch(o.Out)
+	command := regexp.MustCompile(`(?s)its data is lost.*? kstate (elect run [^\n]*)\n.*remove the failed directory`).FindStringSubmatch(o.Out)
 	if x.t.Log(o.Out); command == nil {
 		x.t.Fatal("no election comes first")
 	}
@@ -397,7 +397,7 @@ func (x *realIncident) strayReplica() {
 	x.create("old", []int32{3, 1})
 	x.c.TermBroker(3)
 	x.ch.JSON(clitest.ExitFound, "topics delete --topic old --timeout 2000")
-	x.says(clitest.ExitFound, "why topic old", "asked broker 2: it lists no log of old")
+	x.says(clitest.ExitFound, "why topic old", "queried broker 2: no logs for old")
 	for _, path := range []string{"/brokers/topics/old/partitions/0/state", "/brokers/topics/old/partitions/0", "/brokers/topics/old/partitions",
 		"/brokers/topics/old", "/config/topics/old", "/admin/delete_topics/old"} {
 		if err := x.c.Conn.Delete(x.c.Chroot+path, -1); err != nil {
@@ -411,11 +411,11 @@ func (x *realIncident) strayReplica() {
 			return f["kind"] == "stray-replica" && f["partition"] == "old-0" && f["broker"] == 3.0 && f["bytes"].(float64) > 100
 		})
 	})
-	x.says(clitest.ExitOK, "topics create --topic old --replica-assignment 3:2 --dry-run", "broker 3 still has logs of an earlier topic old")
+	x.says(clitest.ExitOK, "topics create --topic old --replica-assignment 3:2 --dry-run", "broker 3 still has logs from an earlier topic old")
 	created := x.mark(3)
 	x.c.CreateTopic("old", [][]int32{{3, 2}}, nil)
 	x.expect("leader-not-serving partition=old-0 broker=3 severity=error")
-	x.says(clitest.ExitFound, "why partition old-0", "its log is of an earlier topic with this name")
+	x.says(clitest.ExitFound, "why partition old-0", "its log belongs to an earlier topic with this name")
 	x.summarySince(created, `To act on:\n  - broker 3 refused old-0`)
 	x.heal("old")
 }
@@ -425,7 +425,7 @@ func (x *realIncident) editedState() {
 	x.editState("edited", func(l *model.LeaderIsrAndControllerEpoch) { l.Leader, l.LeaderEpoch = 2, l.LeaderEpoch+1 })
 	a := x.expect("alarms state-differs-from-brokers", "state-differs-from-brokers partition=edited-0 zookeeper_leader=2 brokers_leader=1")
 	x.write("edited", 1, 100)
-	x.says(clitest.ExitFound, "audit", "ZooKeeper has leader 2, and they have 1")
+	x.says(clitest.ExitFound, "audit", "ZooKeeper has leader 2, but they have 1")
 	command, _, _ := strings.Cut(a.Only("state-differs-from-brokers").Commands(), "\n")
 	if command != "kstate controller move" {
 		x.t.Fatalf("the fix is %q", command)
@@ -448,8 +448,8 @@ func (x *realIncident) withoutRights() {
 		}
 	}
 	wait.For(x.t, "that the ACLs hold", func() bool {
-		return strings.Contains(x.run("audit").Out, "Not known: the logs and directories of brokers 1, 2 and 3: kstate lacks Describe on the cluster")
+		return strings.Contains(x.run("audit").Out, "Unknown: the logs and directories on brokers 1, 2 and 3: kstate lacks Describe on the cluster")
 	})
-	x.says(clitest.ExitOK, "audit", "the settings of brokers 1, 2 and 3: kstate lacks DescribeConfigs on the cluster")
+	x.says(clitest.ExitOK, "audit", "the settings on brokers 1, 2 and 3: kstate lacks DescribeConfigs on the cluster")
 	x.says(clitest.ExitOK, "check", "brokers 1, 2 and 3: kstate lacks Describe on some topics")
 }

@@ -32,10 +32,10 @@ func (x *realIncident) drainPastAStalledFollower() {
 		}
 		x.expect("high-watermark-stuck partition=stalled-0 broker=2")
 	})
-	if code != clitest.ExitError || !strings.Contains(said, "with leader 2, and now it would be") {
+	if code != clitest.ExitError || !strings.Contains(said, "with leader 2, but now it would be") {
 		x.t.Errorf("exit code %d\n%s", code, said)
 	}
-	x.says(clitest.ExitError, "elect run --leader 2 --topic stalled --dry-run", "does not fetch")
+	x.says(clitest.ExitError, "elect run --leader 2 --topic stalled --dry-run", "is not fetching")
 	x.ch.JSON(clitest.ExitOK, drain)
 	x.c.Link(1).Repair()
 	x.hasRecords("stalled", 110)
@@ -55,7 +55,7 @@ func (x *realIncident) cancelAfterTheOldReplicaHasDied() {
 		x.c.TermBroker(3)
 		x.write("moving", 100, 100)
 	})
-	if code != clitest.ExitError || !strings.Contains(said, "no data loss") || !strings.Contains(said, "nothing was written, because the cluster has changed") {
+	if code != clitest.ExitError || !strings.Contains(said, "no data loss") || !strings.Contains(said, "nothing was written because the cluster has changed") {
 		x.t.Errorf("exit code %d\n%s", code, said)
 	}
 	x.hasRecords("moving", 150)

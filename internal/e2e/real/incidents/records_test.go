@@ -140,7 +140,7 @@ func (x *realIncident) emptyLeader() {
 	x.c.WaitBrokers(1, 3)
 	x.write("ledger", 1, 100)
 	x.expect("committed-offset-beyond-log-end partition=ledger-0 past=true", "leader-started-empty partition=ledger-0")
-	x.says(clitest.ExitFound, "audit", "a copy of the logs of ledger-0 on broker 2")
+	x.says(clitest.ExitFound, "audit", "a copy of the logs for ledger-0 on broker 2")
 	x.start(2)
 	x.expect("alarms committed-offset-beyond-log-end")
 	x.says(clitest.ExitFound, "check", "lost records")

@@ -25,7 +25,7 @@ func TestRealRemediesHelp(t *testing.T) {
 		c.CreateTopic(topic, [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
 	}
 	p := clitest.OpenPane(t, 160, 50, "observe", "--zookeeper", c.Connect())
-	p.Await(clitest.Timeout, "a healthy cluster", clitest.Holding("ZooKeeper shows nothing wrong"))
+	p.Await(clitest.Timeout, "a healthy cluster", clitest.Holding("ZooKeeper shows no problems"))
 	follow := func(f model.Finding, want string, do func()) {
 		t.Helper()
 		if !strings.HasPrefix(f.Fix[0].Do, want) {
@@ -82,7 +82,7 @@ func TestRealRemediesHelp(t *testing.T) {
 	configure(kmsg.ConfigResourceTypeBroker, "3", rate, kmsg.StringPtr("1000"))
 	ch.JSON(clitest.ExitUnknown, "reassign --topic metrics --partition 0 --replicas 3,1 --timeout 1000")
 	fixes := realtest.Audits(t, c, "reassignment-throttled", true).Fix
-	if len(fixes) < 2 || fixes[0].Do != "wait for broker 3 to catch up" || !strings.HasPrefix(fixes[1].Do, "remove the follower limit of broker 3") {
+	if len(fixes) < 2 || fixes[0].Do != "wait for broker 3 to catch up" || !strings.HasPrefix(fixes[1].Do, "remove the follower throttle from broker 3") {
 		t.Fatalf("the remedies for a young, throttled move: %+v", fixes)
 	}
 	configure(kmsg.ConfigResourceTypeBroker, "3", rate, nil)

@@ -121,7 +121,7 @@ var settingRepairs = []repair{
 		r.must(err)
 		r.write()
 		r.Reassign(r.topic, 3, 1)
-		r.repair("remove the follower limit")
+		r.repair("remove the follower throttle from")
 		r.repair("remove follower.replication.throttled.replicas")
 	}},
 	{name: "minimum-too-high", covers: "lowerMinISR", run: func(r *repairer) {
@@ -148,7 +148,7 @@ func withoutSecondPartition(t *model.TopicAssignment) { t.Partitions = t.Partiti
 
 var topicRepairs = []repair{
 	{name: "broken-topic", covers: "repairTopic", run: func(r *repairer) {
-		r.repair("with the replicas of each partition", r.overwrite(model.TopicPath(r.topic), "{"))
+		r.repair("with each partition's replicas", r.overwrite(model.TopicPath(r.topic), "{"))
 	}},
 	{name: "lost-id", covers: "restoreTopicID", since: "2.8", run: func(r *repairer) {
 		r.Cluster.CreateTopic("with-id", [][]int32{{1, 2, 3}}, nil)
@@ -272,7 +272,7 @@ func (r *repairer) repairEpoch(damage func()) {
 		r.moveController()
 	}
 	damage()
-	r.repair("into /controller_epoch")
+	r.repair("to /controller_epoch")
 	later := &repairer{Prover: r.Prover, topic: "after-" + r.topic}
 	later.create(nil, nil)
 }
@@ -291,13 +291,13 @@ var aclRepairs = []repair{
 	{name: "locked-markers", covers: "openMarkers", run: func(r *repairer) {
 		r.putTopic("doomed", "1")
 		r.lock(model.DeleteTopicsPath)
-		r.repair("the access control list", openACL)
+		r.repair("the ACL", openACL)
 		r.Cluster.Put(model.DeleteTopicPath("doomed"), "")
 	}},
 	{name: "locked-state", covers: "openToBrokers", run: func(r *repairer) {
 		r.lock(r.statePath(0))
 		r.Stop(3)
-		r.repair("let all brokers write", openACL)
+		r.repair("give all brokers write", openACL)
 		r.write()
 		r.Start(3)
 	}},
@@ -308,12 +308,12 @@ const brokenState = `{"version":1}`
 var stateRepairs = []repair{
 	{name: "edited-state", covers: "writeBelief", run: func(r *repairer) {
 		r.overwrite(r.statePath(0), r.state(0, 1))
-		r.repair("write the leader and the ISR that the brokers have")
+		r.repair("write the brokers' view of the leader and ISR")
 	}},
 	{name: "empty-isr", covers: "forceElection", run: func(r *repairer) {
 		r.overwrite(r.statePath(0), r.state(1))
 		r.moveController()
-		r.repair("write the replica with the most records", r.state(2, 3))
+		r.repair("set the ISR to the replica with the most records", r.state(2, 3))
 	}},
 	{name: "broken-states", covers: "correctBlockers writeLastState", assignment: twoPartitions, run: func(r *repairer) {
 		r.overwrite(r.statePath(0), brokenState)
@@ -347,7 +347,7 @@ var stateRepairs = []repair{
 	}},
 	{name: "restored", covers: "fenceController writeMovedReplicas", assignment: [][]int32{{1, 2}}, run: func(r *repairer) {
 		r.restoreAfterMove()
-		r.repair("write the replicas that the brokers have")
+		r.repair("write the brokers' replica lists to")
 		r.repair("so that they accept the restored znodes")
 	}},
 	{name: "restored-and-changed", covers: "writeLargestLog", assignment: [][]int32{{1, 2}}, run: func(r *repairer) {

@@ -31,7 +31,7 @@ func TestRealHostedLabOutlastsItsServer(t *testing.T) {
 	server := realkafka.StartZooKeeper(t, realkafka.Require(t, "3.9.2"))
 	p, chroot := clitest.OpenHostedLab(t, server.Addr)
 	server.Stop()
-	p.Await(clitest.Timeout, "the loss", clitest.Holding("no connection", "health not known"))
+	p.Await(clitest.Timeout, "the loss", clitest.Holding("no connection", "health unknown"))
 	p.Follow([][]string{{"X", "y reset"}, {"y", "does not answer"}})
 	server.Start()
 	// A broker that connects while the server starts may get no answer and lose its session, so leaders may have moved.

@@ -26,9 +26,9 @@ func TestRealReadmeOnKerberos(t *testing.T) {
 		}
 		ran = true
 		p := clitest.OpenPane(t, 120, 30, command.Arguments(t, examples)...)
-		p.Await(clitest.Timeout, "a healthy cluster", clitest.Holding("OBSERVE", "1 broker", "nothing wrong"))
+		p.Await(clitest.Timeout, "a healthy cluster", clitest.Holding("OBSERVE", "1 broker", "no problems"))
 		p.Keys("a")
-		p.Await(clitest.Timeout, "the broker's answer", clitest.Holding("Nothing is wrong"))
+		p.Await(clitest.Timeout, "the broker's answer", clitest.Holding("No problems found"))
 	}
 	if !ran {
 		t.Error("README.md has no block for this test")
