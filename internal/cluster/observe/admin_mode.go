@@ -113,9 +113,9 @@ func (a *Administration) Command(c model.Command) bool {
 		return true
 	case model.StopBatches:
 		if a.by.StopBatches() {
-			a.host.Notice(model.Info, "stopping after the batch under way")
+			a.host.Notice(model.Info, "stopping after the current batch")
 		} else {
-			a.host.Notice(model.Warn, "no change of leaders is under way")
+			a.host.Notice(model.Warn, "no leaders are being moved")
 		}
 		return true
 	case model.Withdraw:
@@ -256,7 +256,7 @@ func (a *Administration) Follow() {
 	}
 	onlySaysWriting := a.outcome != nil && a.outcome.State == model.PlanWriting && len(a.outcome.Lines) == 1
 	if onlySaysWriting && a.host.Survey() == nil {
-		line := model.PlanLine{Text: "the connection is lost; when it returns, kstate reads what was written"}
+		line := model.PlanLine{Text: "the connection was lost; once it is back, kstate will check what was written"}
 		a.outcome = a.progress(a.plan.Number, a.outcome, model.PlanWriting, line, false)
 		a.host.Changed()
 	}

@@ -128,7 +128,7 @@ func TestAWriteSaysOnceThatItWaitsForTheConnection(t *testing.T) {
 	d.admin.Follow()
 	d.settle()
 	lines := d.admin.outcome.Lines
-	if len(lines) != 3 || !strings.Contains(lines[1].Text, "connection is lost") || lines[2].Text != "written" {
+	if len(lines) != 3 || !strings.Contains(lines[1].Text, "connection was lost") || lines[2].Text != "written" {
 		t.Errorf("%+v", lines)
 	}
 }
@@ -264,7 +264,7 @@ func TestObserveTakesNoChange(t *testing.T) {
 	o.conn.loaded = true
 	for _, c := range []model.Command{model.DeleteTopic{Topic: "t"}, model.MoveController{}, model.Consent{Number: 0}, model.Withdraw{}} {
 		o.command(c)
-		if n := o.out.notices[len(o.out.notices)-1].Text; !strings.Contains(n, "observe mode only reads") {
+		if n := o.out.notices[len(o.out.notices)-1].Text; !strings.Contains(n, "observe mode is read-only") {
 			t.Errorf("%T: %q", c, n)
 		}
 	}

@@ -175,6 +175,6 @@ func (o *Observer) reportInitialZnodeErrors(now int64) {
 	case 1:
 		o.out.notify(model.Warn, model.Printable(all[0].Err))
 	default:
-		o.out.notify(model.Warn, fmt.Sprintf("%d znodes cannot be read; the log lists them, the first is %s", len(all), model.Printable(all[0].Err)))
+		o.out.notify(model.Warn, fmt.Sprintf("%d znodes cannot be read; the log lists them, starting with %s", len(all), model.Printable(all[0].Err)))
 	}
 }

@@ -102,9 +102,9 @@ func (w *connectionWatch) status(conn *zkwatch.Conn) model.Connection {
 	}
 	c.Since = cmp.Or(w.heard, c.Since)
 	if silent {
-		c.Text = "ZooKeeper has not answered since then"
+		c.Text = "no response from ZooKeeper since then"
 	} else if connected {
-		c.Text = "connected again, reading what was missed"
+		c.Text = "reconnected; catching up"
 	}
 	return c
 }

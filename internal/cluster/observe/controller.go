@@ -36,7 +36,7 @@ func (w *controllerWatch) status(cluster *state.Cluster) model.ControllerStatus 
 // alert returns the dashboard's banner about the controller, or "" if there is none.
 func (w *controllerWatch) alert(cluster *state.Cluster) string {
 	if w.crashLoop.unstable {
-		return fmt.Sprintf("NO CONTROLLER WORKS: %d elected within %d s", w.crashLoop.count(cluster.Controller().Epoch), electionPeriod/1000)
+		return fmt.Sprintf("NO WORKING CONTROLLER: %d elected within %d s", w.crashLoop.count(cluster.Controller().Epoch), electionPeriod/1000)
 	}
 	return w.stall.alert
 }
@@ -65,7 +65,7 @@ func (w *controllerWatch) checkCrashLoop(out *reporter, cluster *state.Cluster, 
 		return
 	}
 	if w.crashLoop.unstable {
-		out.notify(model.Error, fmt.Sprintf("no controller works: %d were elected one after the other; kstate failover shows why", w.crashLoop.count(epoch)))
+		out.notify(model.Error, fmt.Sprintf("no working controller: %d were elected in a row; run kstate failover to see why", w.crashLoop.count(epoch)))
 	} else {
 		out.notify(model.Info, "the controller elections have stopped")
 	}
@@ -101,7 +101,7 @@ func (w *controllerWatch) endStall(out *reporter, now int64) {
 	}
 	what := "is gone"
 	if w.reported.Status == model.ControllerActive || w.reported.Status == model.ControllerNotRegistered { // it still holds /controller
-		what = "answers again"
+		what = "is responding again"
 	}
 	out.notify(model.Info, fmt.Sprintf("the controller %s after %d s", what, (now-w.stall.since)/1000))
 	w.emitStall(out, now, "off", what)

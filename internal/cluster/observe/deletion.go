@@ -149,17 +149,17 @@ func (d *Deletion) judge(s *state.Cluster, at int64) DeletionStatus {
 	}
 	switch {
 	case d.gone:
-		out.State, out.Why = DeletionRunning, "the topic is gone; its config and the request go next"
+		out.State, out.Why = DeletionRunning, "the topic is gone; its config and the request will be removed next"
 	case !d.existed:
 		out.Why = "there is no such topic"
 	case d.waited:
-		out.State, out.Inferred, out.Why = DeletionRetrying, true, "nothing blocks it any more"
+		out.State, out.Inferred, out.Why = DeletionRetrying, true, "nothing is blocking it any more"
 	case d.begun:
 		out.State, out.Why = DeletionRunning, "the replicas are offline; ZooKeeper does not show whether their logs are deleted yet"
 	}
 	if d.existed && !d.gone && d.begun && at-d.stirred >= retryLimit {
 		out.State, out.Inferred = DeletionWaiting, true
-		out.Why = "a broker has not deleted its replica for a long time; perhaps it does not answer"
+		out.Why = "a broker has not deleted its replica for a long time; it may not be responding"
 	}
 	return out
 }
@@ -207,7 +207,7 @@ func WhyDone(s *state.Cluster, topic string) string {
 		return c.String()
 	}
 	if s.View().KnowsTopic(topic) {
-		return topic + " was deleted and created again"
+		return topic + " was deleted and recreated"
 	}
 	return "the topic is gone"
 }
@@ -227,7 +227,7 @@ func (d *Deletion) vanished(s *state.Cluster, at int64) DeletionStatus {
 	default:
 		out.State, out.Inferred, out.Why = DeletionWithdrawn, true, "somebody removed the request, and the topic is still there"
 		if d.begun {
-			out.Why += "; its partitions have no leader until you move the controller to another broker"
+			out.Why += "; its partitions will have no leader until you move the controller to another broker"
 		}
 	}
 	return out

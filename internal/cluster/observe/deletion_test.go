@@ -99,7 +99,7 @@ func TestADeletionThatWaitedLongIsTriedAgain(t *testing.T) {
 	drop(s, broker2)
 	d := FollowDeletion("t", 0, s, 0)
 	put(s, broker2, cluster[broker2])
-	if st, _ := d.Look(s, 60_000); st.State != DeletionRetrying || st.Why != "nothing blocks it any more" {
+	if st, _ := d.Look(s, 60_000); st.State != DeletionRetrying || st.Why != "nothing is blocking it any more" {
 		t.Errorf("%s", st.Text())
 	}
 	if st, _ := d.Look(s, 75_000); !strings.Contains(st.Why, "a broker has not deleted its replica") {

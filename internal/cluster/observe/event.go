@@ -113,7 +113,7 @@ func (o *Observer) emitRecreatedTopic(topic string, at int64) {
 // emitUncleanElection reports a partition whose new leader was not in its ISR. Call it before the znode is applied.
 func (o *Observer) emitUncleanElection(z *model.Znode, at int64) {
 	if l, proven := o.cluster.UncleanElection(z); proven {
-		what := fmt.Sprintf("%s has had an unclean election: the records that broker %d lacked are lost", l.TopicPartition, l.Leader)
+		what := fmt.Sprintf("%s has had an unclean election: any records that broker %d was missing are lost", l.TopicPartition, l.Leader)
 		o.out.emit(Event{Type: UncleanEvent, At: at, What: what, Topic: l.Topic, Partition: &l.Partition, Leader: &l.Leader, ISR: l.Holders})
 	}
 }

@@ -79,7 +79,7 @@ func (l *shadowLink) reportNotices(out *reporter, news *shadow.News) {
 	}
 	if l.status.Following && l.status.Epoch != l.announcedEpoch {
 		l.announcedEpoch = l.status.Epoch
-		out.notify(model.Info, fmt.Sprintf("kstate follows the controller of epoch %d; what it infers is marked with ~", l.status.Epoch))
+		out.notify(model.Info, fmt.Sprintf("kstate is following the controller (epoch %d); inferred state is marked with ~", l.status.Epoch))
 	}
 }
 

@@ -118,8 +118,8 @@ func TestWhatIsNoSilence(t *testing.T) {
 	s.write(server.Create("/admin/delete_topics/t", nil, 0))                                          // waits for broker 2
 	s.write(server.Create("/brokers/topics/dead", []byte(`{"version":1,"partitions":{"0":[2]}}`), 0)) // no replica is live
 	s.write(server.Create("/admin/reassign_partitions", []byte(`{"version":1,"partitions":[]}`), 0))  // may take hours
-	s.await("the deletion waits", func(f *model.Frame) bool { return f.Following.Deletions["t"].State == "waiting" })
-	e := l.find(t, "the deletion waits", func(e Event) bool { return e.Type == DeletionEvent && e.State == "waiting" })
+	s.await("the deletion is waiting", func(f *model.Frame) bool { return f.Following.Deletions["t"].State == "waiting" })
+	e := l.find(t, "the deletion is waiting", func(e Event) bool { return e.Type == DeletionEvent && e.State == "waiting" })
 	if len(e.BlockedBy) != 1 || e.BlockedBy[0] != "broker:2" {
 		t.Errorf("told %+v", e)
 	}
@@ -211,7 +211,7 @@ func TestControllersThatDoNotStay(t *testing.T) {
 	for epoch := 4; epoch <= 9; epoch++ {
 		s.set("/controller_epoch", strconv.Itoa(epoch))
 	}
-	s.await("the alarm", func(f *model.Frame) bool { return strings.Contains(f.Alert, "NO CONTROLLER WORKS") })
+	s.await("the alarm", func(f *model.Frame) bool { return strings.Contains(f.Alert, "NO WORKING CONTROLLER") })
 	if c := s.frame.Controller; c.Status != "unstable" || c.ID != -1 || c.Epoch != 9 {
 		t.Errorf("controller %+v", c)
 	}
@@ -245,7 +245,7 @@ func TestATopicThatComesBackIsTold(t *testing.T) {
 	if e.Topic != "back" || e.From != first.String() || e.To != second.String() {
 		t.Errorf("told %+v", e)
 	}
-	if !told("back was deleted and created again", first.String(), second.String())(&s.frame) {
+	if !told("back was deleted and recreated", first.String(), second.String())(&s.frame) {
 		t.Errorf("notices %+v", s.frame.Notices)
 	}
 }
@@ -272,7 +272,7 @@ func TestAChangeStartsAShadowThatWaits(t *testing.T) {
 func TestFollowingAgainIsTold(t *testing.T) {
 	t.Parallel()
 	s, _ := withController(t)
-	follows := toldLast("kstate follows")
+	follows := toldLast("kstate is following")
 	s.await("it follows", follows)
 	s.set("/brokers/topics/t", `{"version":3,"topic_id":"x!","partitions":{"0":[1,2],"1":[2,1]}}`)
 	s.away.Store(true) // the engine starts anew after a lost connection

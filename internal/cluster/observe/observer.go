@@ -241,7 +241,7 @@ func (o *Observer) refusal(c model.Command) string {
 	if mode == model.AdminMode {
 		return "this is not possible on a live cluster"
 	}
-	return "observe mode only reads"
+	return "observe mode is read-only"
 }
 
 func (o *Observer) mode() model.Mode {

@@ -43,7 +43,7 @@ func (p *Prober) Readers(ctx context.Context, cluster *state.Cluster, topic stri
 	found := map[int32]*Readers{}
 	for _, id := range answers.IDs() {
 		if answers.Brokers[id].Contact != state.Answered {
-			all.Gaps = append(all.Gaps, fmt.Sprintf("broker %d could not be asked", id))
+			all.Gaps = append(all.Gaps, fmt.Sprintf("broker %d could not be queried", id))
 			continue
 		}
 		b := p.newBrokerAt(id, answers.Brokers[id].Address)

@@ -69,7 +69,7 @@ func TestTheGroupsOfASilentBrokerAreNotKnown(t *testing.T) {
 	snap := state.NewSnapshot("")
 	snap.Apply(model.Znode{Path: model.BrokerIDPath(1), Data: model.EncodeBroker(&model.Broker{}, 5, -1, 0)})
 	snap.Brokers.Brokers = map[int32]*state.BrokerAnswer{1: {Contact: state.Silent}}
-	if got := new(Prober).Readers(t.Context(), state.ClusterOf(snap), "t"); !slices.Equal(got.Gaps, []string{"broker 1 could not be asked"}) {
+	if got := new(Prober).Readers(t.Context(), state.ClusterOf(snap), "t"); !slices.Equal(got.Gaps, []string{"broker 1 could not be queried"}) {
 		t.Errorf("%+v", got)
 	}
 }

@@ -70,7 +70,7 @@ func (p *Prober) NotLeading(ctx context.Context, earlier state.BrokerAnswers, le
 	for _, tp := range sorted(leaders) {
 		id := leaders[tp]
 		if !earlier.HasAnswered(id) {
-			doubts[tp] = Doubt{Why: fmt.Sprintf("broker %d could not be asked", id)}
+			doubts[tp] = Doubt{Why: fmt.Sprintf("broker %d could not be queried", id)}
 			continue
 		}
 		open[id] = append(open[id], lead{tp, state.Unknown})
@@ -89,7 +89,7 @@ func (p *Prober) NotLeading(ctx context.Context, earlier state.BrokerAnswers, le
 			case b.look.unanswered && !b.ConnectTimedOut() && ctx.Err() == nil:
 				doubts[l.TopicPartition] = Doubt{Silent: true, Why: fmt.Sprintf("broker %d does not say whether it leads: %s", b.id, b.Gaps[0].Why)}
 			default:
-				doubts[l.TopicPartition] = Doubt{Why: fmt.Sprintf("broker %d could not be asked: %s", b.id, b.Gaps[0].Why)}
+				doubts[l.TopicPartition] = Doubt{Why: fmt.Sprintf("broker %d could not be queried: %s", b.id, b.Gaps[0].Why)}
 			}
 		}
 	}

@@ -57,7 +57,7 @@ func (st *State) answersText(p *term.Printer) {
 	if !answers.Asked() {
 		return
 	}
-	p.Section("what the brokers say:")
+	p.Section("broker responses:")
 	table := term.NewTable("id", "contact", "release", "log directory")
 	for _, b := range st.Brokers {
 		a := b.Answer
@@ -66,7 +66,7 @@ func (st *State) answersText(p *term.Printer) {
 		}
 		head := term.Plain.Each(fmt.Sprint(b.ID), fmt.Sprint(a.Contact), cmp.Or(a.Release, "-"))
 		if a.Dirs == nil {
-			table.Row(append(head, term.Warn.Of(cmp.Or(a.Error, "not known")))...)
+			table.Row(append(head, term.Warn.Of(cmp.Or(a.Error, "unknown")))...)
 		}
 		for _, d := range a.Dirs {
 			style := term.Plain
@@ -79,7 +79,7 @@ func (st *State) answersText(p *term.Printer) {
 	}
 	p.Table(table)
 	for _, line := range answers.NotKnown() {
-		p.Item(term.Warn.Of("  not known: "), term.Plain.Of(line))
+		p.Item(term.Warn.Of("  unknown: "), term.Plain.Of(line))
 	}
 }
 

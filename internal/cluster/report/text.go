@@ -23,17 +23,17 @@ func (st *State) WriteText(w io.Writer, limit int) error {
 	p.Item(term.Faint.Of("controller  "), term.Plain.Of(st.Controller.text(st.cluster.Pasted())))
 	if st.cluster.Pasted() {
 		for _, line := range st.cluster.NotKnown() {
-			p.Item(term.Faint.Of("not known   "), term.Plain.Of(line))
+			p.Item(term.Faint.Of("unknown   "), term.Plain.Of(line))
 		}
 	}
 	if n := len(st.Unreadable); n > 0 {
-		p.Section("znodes that cannot be read: %d, named on standard error", n)
+		p.Section("znodes that cannot be read: %d (listed on standard error)", n)
 	}
 	lists := &partitionLists{Printer: p, cluster: st.cluster, limit: limit}
 	lists.list("partitions not online", term.Removed, func(x *model.Partition) bool { return x.State != model.OnlinePartition && !x.IsUnknown() })
 	st.deletionText(p, limit)
-	lists.list("partitions online, but under-replicated", term.Warn, (*model.Partition).IsUnderReplicated)
-	lists.list("partitions of which ZooKeeper does not show the state", term.Warn, (*model.Partition).IsUnknown)
+	lists.list("partitions online but under-replicated", term.Warn, (*model.Partition).IsUnderReplicated)
+	lists.list("partitions whose state ZooKeeper does not show", term.Warn, (*model.Partition).IsUnknown)
 	st.brokersText(p, limit)
 	st.answersText(p)
 	st.countsText(p)
@@ -79,7 +79,7 @@ func (st *State) summary(p *term.Printer) {
 	add(failedDirs, term.Bad, model.Plural(failedDirs, "broker")+" with a failed log directory")
 	add(h.UnderReplicated, term.Warn, model.Plural(h.UnderReplicated, "partition")+" under-replicated")
 	add(down, term.Warn, fmt.Sprintf("%d of %s down", down, model.Plural(len(st.Brokers), "broker")))
-	add(unanswered, term.Warn, "no answer from "+model.Plural(unanswered, "broker"))
+	add(unanswered, term.Warn, "no response from "+model.Plural(unanswered, "broker"))
 	add(waiting, term.Warn, model.Plural(waiting, "deletion")+" blocked")
 	add(unknown, term.Warn, model.Plural(unknown, "partition")+" in an unknown state")
 	unreadable := len(slices.DeleteFunc(slices.Clone(st.cluster.ZnodeErrors()), state.ZnodeError.HiddenByKafka))
@@ -107,7 +107,7 @@ func (c Controller) text(pasted bool) string {
 		b.WriteString(", epoch missing")
 	}
 	if c.Status == model.ControllerUnstable {
-		b.WriteString(". Controllers keep being elected, and none lasts; kstate failover shows why")
+		b.WriteString(". Controllers keep being elected and resigning; run kstate failover to see why")
 	}
 	return b.String()
 }

@@ -54,7 +54,7 @@ func (l *partitionLists) list(title string, style term.Style, choose func(*model
 		}
 	}
 	if deleting > 0 {
-		l.Section("%s: %d, of which %d in topics to be deleted", title, total, deleting)
+		l.Section("%s: %d, including %d in topics marked for deletion", title, total, deleting)
 	} else {
 		l.Section("%s: %d", title, total)
 	}
@@ -126,7 +126,7 @@ var whyTexts = map[string]string{
 	state.LeaderNotLive:           "its leader is down",
 	state.IsrEmpty:                "its ISR is empty",
 	state.NoLiveIsrMember:         "all in-sync replicas are down",
-	state.LiveIsrNotAssigned:      "the in-sync replicas that are up no longer belong to it",
+	state.LiveIsrNotAssigned:      "its live in-sync replicas are no longer assigned to it",
 	state.NewerControllerEpoch:    "a newer controller has written its state",
 	state.ElectableNow:            "a leader can be elected now",
 	state.UncleanElectionDisabled: "unclean election is disabled",

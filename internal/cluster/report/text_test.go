@@ -74,7 +74,7 @@ func TestWhatIsLeftOutIsCounted(t *testing.T) {
 		t.Fatal(err)
 	}
 	text := b.String()
-	for _, want := range []string{"partitions not online: 40\n", "partitions online, but under-replicated: ", " more: --limit 0 shows all"} {
+	for _, want := range []string{"partitions not online: 40\n", "partitions online but under-replicated: ", " more: --limit 0 shows all"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is not said in\n%s", want, text)
 		}
@@ -152,5 +152,5 @@ func TestTheSummaryCountsWhatTheBrokersSay(t *testing.T) {
 		t.Fatal(err)
 	}
 	first, _, _ := strings.Cut(b.String(), "\n")
-	equal(t, "summary", first, "2 partitions offline, 1 broker with a failed log directory, 1 of 3 brokers down, no answer from 1 broker")
+	equal(t, "summary", first, "2 partitions offline, 1 broker with a failed log directory, 1 of 3 brokers down, no response from 1 broker")
 }

@@ -46,7 +46,7 @@ func TestATopicThatGoes(t *testing.T) {
 	s.topic("t", []int32{1, 2})
 	s.attach()
 	s.step("broker 2 dies", func() { s.kill(2) })
-	s.step("the deletion waits", func() { s.create(model.DeleteTopicPath("t"), nil) })
+	s.step("the deletion is waiting", func() { s.create(model.DeleteTopicPath("t"), nil) })
 	s.told, s.did = nil, nil
 	s.stopped = true
 	tp := model.TP("t", 0)

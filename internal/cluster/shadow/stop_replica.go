@@ -112,7 +112,8 @@ func (tr *tracker) doubtIfOverdue(topic string, sentAt int64) {
 	tr.assumptions.markDoubted(topic)
 	tr.out.addRecords(model.Record{At: tr.clock.now, Inferred: true,
 		Step: &model.Mark{Topic: topic, Set: model.DeletionStarted, On: true, Reason: "it is not known which brokers have responded"}})
-	tr.out.notify(tr.clock.now, model.Warn, fmt.Sprintf("nothing blocks the deletion of %s, but it is not done after %d s; perhaps a broker has not deleted its replica", topic, trustMillis/1000))
+	tr.out.notify(tr.clock.now, model.Warn, fmt.Sprintf("nothing is blocking the deletion of %s, but it is not done after %d s; perhaps "+
+		"a broker has not deleted its replica", topic, trustMillis/1000))
 	tr.restarts.plan(tr.clock.now)
 }
 

@@ -21,7 +21,7 @@ func (l Live) askBrokers(ctx context.Context, conn *zkwatch.Conn, snap *state.Sn
 	answers, err := l.Brokers.Ask(ctx, snap, cluster, conn.Do)
 	switch {
 	case errors.Is(err, probe.ErrNoBootstrap):
-		l.OnUnasked("the brokers could not be asked: " + err.Error())
+		l.OnUnasked("the brokers could not be queried: " + err.Error())
 		return snap, nil
 	case errors.Is(err, probe.ErrNoSecondRead):
 		return nil, Unknown(err)

@@ -116,7 +116,7 @@ func (p *DataDir) Elsewhere() string {
 // programs have in the tree. ZooKeeper's own znodes are left out.
 func (p *DataDir) Snapshot(_ context.Context, extent Extent) (*state.Snapshot, error) {
 	if extent.Scope == ScopeController && !slices.Contains(p.Roots, p.Chroot) && len(p.Roots) > 0 {
-		return nil, fmt.Errorf("%s has no cluster under %s%s: give --chroot", p, max(p.Chroot, "/"), p.Elsewhere())
+		return nil, fmt.Errorf("%s has no cluster under %s%s: pass --chroot", p, max(p.Chroot, "/"), p.Elsewhere())
 	}
 	snap := state.SnapshotAt(asClientsSee(&p.tree.Tree), p.Chroot)
 	if snap.Source = p.String(); p.named || extent.Scope != ScopeAll {

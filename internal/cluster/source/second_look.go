@@ -16,7 +16,7 @@ func Decode(ctx context.Context, from Source, snap *state.Snapshot) (*state.Snap
 		return snap, first, nil
 	}
 	earlier := first.Backlog()
-	waiting := progress.Begin(ctx, "waiting to see whether the controller works", progress.Nothing)
+	waiting := progress.Begin(ctx, "waiting to see whether the controller is working", progress.Nothing)
 	sleep(ctx, snap.Timing.SecondLook)
 	waiting.End()
 	snap, err := from.Snapshot(ctx, ControllerZnodes)

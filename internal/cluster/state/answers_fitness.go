@@ -52,15 +52,15 @@ func (s *Cluster) MayLead(id int32) Fitness {
 	case !s.answers.Asked():
 		return Fitness{Why: NotAsked}
 	case b != nil && b.Contact == Left:
-		return Fitness{Undecided, Leaving, fmt.Sprintf("broker %d stopped or restarted while it was asked", id)}
+		return Fitness{Undecided, Leaving, fmt.Sprintf("broker %d stopped or restarted while it was being queried", id)}
 	case b == nil || s.answers.failedToAsk(b):
-		return Fitness{Why: fmt.Sprintf("broker %d could not be asked", id)}
+		return Fitness{Why: fmt.Sprintf("broker %d could not be queried", id)}
 	case s.ShuttingDown(id) == Yes:
 		return unfit(Stopping, "broker %d is shutting down", id)
 	case s.ShuttingDown(id) == Undecided:
 		return unfit(Stopping, "broker %d may be shutting down", id)
 	case b.Contact == Silent:
-		return unfit(NotAnswering, "broker %d does not answer", id)
+		return unfit(NotAnswering, "broker %d is not responding", id)
 	case b.ConnectTimedOut():
 		return Fitness{Undecided, TimingOut, fmt.Sprintf("kstate cannot connect to broker %d at %s", id, b.Address)}
 	case b.Contact == Unreachable:
@@ -68,11 +68,11 @@ func (s *Cluster) MayLead(id int32) Fitness {
 	case b.Contact == Rejected:
 		return unfit(NotConnecting, "connections to broker %d fail at %s", id, b.Address)
 	case s.IsStale(id):
-		return unfit(StaleMetadata, "broker %d does not hear from the controller", id)
+		return unfit(StaleMetadata, "broker %d is not hearing from the controller", id)
 	case slices.ContainsFunc(b.Gaps, func(g Gap) bool { return g.Why == TimedOut }):
-		return Fitness{Undecided, TimingOut, fmt.Sprintf("a request to broker %d has timed out", id)}
+		return Fitness{Undecided, TimingOut, fmt.Sprintf("a request to broker %d timed out", id)}
 	case !s.answers.Knows(id, AboutLeaders) || !s.answers.Knows(id, AboutOffsets):
-		return Fitness{Why: fmt.Sprintf("broker %d has not answered for all topics", id)}
+		return Fitness{Why: fmt.Sprintf("broker %d did not respond for all topics", id)}
 	}
 	return Fitness{Verdict: Yes}
 }
@@ -87,9 +87,9 @@ func (s *Cluster) ReplicaMayLead(tp model.TopicPartition, id int32) Fitness {
 	case s.IsDisputed(tp):
 		return unfit(Disputed, "%s", WhyDisputed)
 	case stalled && s.Holds(stall):
-		return unfit(NotFetching, "broker %d counts as in sync, but does not fetch", id)
+		return unfit(NotFetching, "broker %d is in the ISR but is not fetching", id)
 	case log.Unserved && p.IsOnline() && slices.Contains(p.Assignment.Replicas, id): // a stray log is not served either
-		return unfit(NotServing, "broker %d does not serve its log", id)
+		return unfit(NotServing, "broker %d is not serving its log", id)
 	}
 	return broker
 }
@@ -112,7 +112,7 @@ func (s *Cluster) UnfitReplicas() (objections map[model.Replica]string) {
 }
 
 // WhyDisputed is what speaks against changing a partition for which IsDisputed is true.
-const WhyDisputed = "the brokers don't follow the partition's znodes"
+const WhyDisputed = "the brokers disagree with the partition's znodes"
 
 // IsDisputed tells whether Disputes lists a partition.
 func (s *Cluster) IsDisputed(tp model.TopicPartition) bool {

@@ -87,7 +87,7 @@ func (s *Cluster) newestAgainst(tp model.TopicPartition, older int32) (best *Div
 }
 
 // NoLongerLog is all that the brokers add about an unclean election that loses nothing they know of.
-const NoLongerLog = "no broker that is up has a longer log"
+const NoLongerLog = "no live broker has a longer log"
 
 // String is the rest of a sentence about an unclean election.
 func (f Furthest) String() string {
@@ -96,7 +96,7 @@ func (f Furthest) String() string {
 	case f.Diverged != nil:
 		return fmt.Sprintf("%s: the logs have diverged; broker %d has the longest, and broker %d has newer records from offset %d on", lost, f.Broker, f.Diverged.Newer, f.Diverged.Offset)
 	case f.Lost == 0:
-		return fmt.Sprintf("any records that broker %d lacks are lost: %s", f.Broker, NoLongerLog)
+		return fmt.Sprintf("any records that broker %d is missing will be lost: %s", f.Broker, NoLongerLog)
 	}
-	return fmt.Sprintf("%s: broker %d is furthest, at offset %d", lost, f.Broker, f.End)
+	return fmt.Sprintf("%s: broker %d is furthest ahead, at offset %d", lost, f.Broker, f.End)
 }

@@ -8,12 +8,12 @@ import (
 )
 
 // NotAsked is what a verdict says, once, if it rests on ZooKeeper alone.
-const NotAsked = "the brokers were not asked (--ask-brokers)"
+const NotAsked = "brokers were not queried (--ask-brokers)"
 
 // WhyNotAsked is NotAsked, unless no flag would make kstate ask them.
 func WhyNotAsked(v *model.View) string {
 	if v.KRaft {
-		return "the brokers are not asked while KRaft is the controller (see kstate migrate status)"
+		return "brokers are not queried while KRaft is the controller (see kstate migrate status)"
 	}
 	return NotAsked
 }
@@ -28,12 +28,12 @@ func (a BrokerAnswers) Unasked() string {
 		return ""
 	}
 	first := a.Brokers[ids[0]]
-	text := brokerList(ids) + " could not be asked: "
+	text := brokerList(ids) + " could not be queried: "
 	if first.Address != "" {
 		text += first.Address + ": "
 	}
 	if first.Contact == Silent {
-		return text + first.Err + ". As none answers, the cause may be a tunnel or a proxy between kstate and them"
+		return text + first.Err + ". Since none is responding, the cause may be a tunnel or proxy between kstate and the brokers"
 	}
 	if first.Contact != Unreachable || a.Reached() {
 		return text + first.Err
@@ -42,18 +42,18 @@ func (a BrokerAnswers) Unasked() string {
 }
 
 // noneReached continues the error of a broker when no other one can be reached either.
-const noneReached = ". Either this machine has no path to them, as behind a firewall, or no broker runs, " +
-	"or advertised.listeners is wrong, which would keep the controller and the clients out too"
+const noneReached = ". Either this machine can't reach them (a firewall, for example), no broker is running, or " +
+	"advertised.listeners is wrong, which would also lock out the controller and clients"
 
 var questionTexts = map[Question]string{
-	AboutLeaders:  "what clients are told by",
-	AboutLogs:     "the logs and directories of",
-	AboutSpace:    "the free disk space of",
-	AboutOffsets:  "whether the leaders lead on",
-	AboutSettings: "the settings of",
+	AboutLeaders:  "the metadata served by",
+	AboutLogs:     "the logs and directories on",
+	AboutSpace:    "the free disk space on",
+	AboutOffsets:  "whether leaders are serving on",
+	AboutSettings: "the settings on",
 
-	AboutCommits:      "the committed offsets of the groups on",
-	AboutTransactions: "whether a transaction hangs on",
+	AboutCommits:      "committed group offsets on",
+	AboutTransactions: "whether a transaction is hanging on",
 	AboutHistory:      "whether logs have diverged or were emptied on",
 }
 

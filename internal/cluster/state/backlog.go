@@ -42,11 +42,11 @@ func (id TaskID) String() string {
 	case FinishMove:
 		return "finished a reassignment of " + topic
 	case ElectLeader:
-		return "elected the leaders of " + topic
+		return "elected leaders for " + topic
 	case ReplaceBroker:
 		return fmt.Sprintf("replaced broker %d, which is down, as a leader", id.Broker)
 	case HandleMoves:
-		return "handled the request for a reassignment"
+		return "handled the reassignment request"
 	case DropMoves:
 		return "removed the obsolete request to reassign " + topic
 	case HandleElection:

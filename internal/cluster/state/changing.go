@@ -50,7 +50,7 @@ func (c Changing) String() string {
 			names[i] = "the brokers or the controller"
 		}
 	}
-	return model.Printable(model.FirstOf(names, named, ", ")) + " kept changing while the cluster was read"
+	return model.Printable(model.FirstOf(names, named, ", ")) + " kept changing while the cluster was being read"
 }
 
 // Changing is that of the snapshot.

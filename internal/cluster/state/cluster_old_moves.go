@@ -78,4 +78,4 @@ func (s *Cluster) Predates24() bool {
 
 // NoCancelBefore24 says what can be done instead of cancelling a move.
 const NoCancelBefore24 = "Kafka before 2.4 cannot cancel a move. To abandon all moves, delete " + model.ReassignPartitionsPath +
-	", then move the controller to another broker; the partitions keep both their old and their new replicas"
+	", then move the controller to another broker; the partitions will keep both their old and new replicas"

@@ -71,7 +71,7 @@ func (l *Lack) Why() string {
 	case ReadFailed:
 		return model.Printable(l.Path) + " could not be read"
 	case NotInPaste:
-		return "a paste does not show whether the controller and the brokers work"
+		return "a paste does not show whether the controller and brokers are working"
 	case NotInZooKeeper:
 		return "only the controller knows"
 	case BrokersDiffer:
@@ -88,17 +88,17 @@ func (l *Lack) Supply() string {
 	case l.Reason == ReadFailed:
 		return "export the tree again"
 	case l.Reason == NotInPaste:
-		return "give --zookeeper"
+		return "pass --zookeeper"
 	case l.Reason == OwnedByKRaft:
 		return "see kstate migrate status"
 	case l.Reason == NotInZooKeeper:
 		return "see its controller.log"
 	case l.Reason == BrokersDiffer:
-		return "give all brokers the same value"
+		return "set the same value on all brokers"
 	case l.Reason == NotGiven:
-		return "give --properties"
+		return "pass --properties"
 	case l.Facts == BrokerSettings && !l.brokersAsked:
-		return "give --ask-brokers"
+		return "pass --ask-brokers"
 	}
 	return "authenticate to ZooKeeper with --properties and --jaas"
 }

@@ -97,7 +97,7 @@ func (c Coverage) Paths(facts Facts) (paths []string) {
 func (c Coverage) NotRead(facts Facts) []string {
 	const named = 5
 	if paths := c.Paths(facts); paths != nil {
-		return []string{"what is in " + model.Printable(model.FirstOf(paths, named, ", ")) + ", which could not be read"}
+		return []string{"the contents of " + model.Printable(model.FirstOf(paths, named, ", ")) + ", which could not be read"}
 	}
 	return nil
 }

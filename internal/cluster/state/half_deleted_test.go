@@ -45,7 +45,7 @@ func TestHalfDeleted(t *testing.T) {
 	}{
 		"the logs are gone":            {func(*Snapshot) {}, Yes},
 		"a failover has made new logs": {withEmptyLogs, Yes},
-		"the brokers were not asked":   {func(s *Snapshot) { s.Brokers = BrokerAnswers{} }, Undecided},
+		"brokers were not queried":     {func(s *Snapshot) { s.Brokers = BrokerAnswers{} }, Undecided},
 		"a broker is silent":           {func(s *Snapshot) { s.Brokers.Brokers[1].Contact = Silent }, Undecided},
 		"a directory has failed":       {func(s *Snapshot) { s.Brokers.Brokers[1].Dirs = []LogDir{{Failed: true}} }, Undecided},
 		"another replica has its log":  {func(s *Snapshot) { s.Brokers.Brokers[1].Logs["t"] = []Log{{}} }, Undecided},

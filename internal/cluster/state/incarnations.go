@@ -62,7 +62,7 @@ func (s *Cluster) Comeback(name string) (c Comeback, found bool) {
 
 // String says what has happened, with the ids as far as there are any.
 func (c Comeback) String() string {
-	text := c.New.Topic + " was deleted and created again"
+	text := c.New.Topic + " was deleted and recreated"
 	switch {
 	case c.Old.ID.IsZero() && c.New.ID.IsZero():
 		return text

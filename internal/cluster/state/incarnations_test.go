@@ -23,7 +23,7 @@ func TestATopicThatComesBack(t *testing.T) {
 		{"twice", []byte{1, 2, 0, 3}, 2, 3},
 		{"only changed", []byte{1, 1}, 0, 0},
 		{"still gone", []byte{1, 0}, 0, 0},
-		{"back in time", []byte{2, 1}, 0, 0},
+		{"rolled back", []byte{2, 1}, 0, 0},
 		{"back and forth", []byte{1, 0, 1}, 0, 0},
 		{"back and forth after it came back", []byte{1, 2, 0, 2}, 1, 2},
 	} {

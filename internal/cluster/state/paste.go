@@ -48,18 +48,18 @@ func (s *Cluster) NotKnown() (list []string) {
 	}
 	p, controller := s.config.Paste, "the controller"
 	if !p.Brokers {
-		list = append(list, "which brokers are registered; those that lead, or are in sync with a leader, are taken to be up")
+		list = append(list, "which brokers are registered (leaders and their in-sync followers are assumed to be up)")
 	}
 	if !p.Partitions {
-		list = append(list, "the other partitions of these topics")
+		list = append(list, "the other partitions in these topics")
 	}
 	if !p.Settings {
 		list = append(list, "the topics' own settings, such as min.insync.replicas")
 	}
 	if s.controller != nil {
-		controller = "whether the controller works"
+		controller = "whether the controller is working"
 	}
-	return append(list, fmt.Sprintf("%s, epochs, other topics, and all else that %s does not show (give --zookeeper)", controller, p.Tool))
+	return append(list, fmt.Sprintf("%s, epochs, other topics, and anything else that %s does not show (pass --zookeeper)", controller, p.Tool))
 }
 
 // silentServers has a line for each ZooKeeper server that may be frozen or off, or only out of kstate's reach.
@@ -69,7 +69,7 @@ func (s *Cluster) silentServers() (lines []string) {
 	}
 	for _, server := range s.ensemble.Servers {
 		if server.State == model.ServerUnknown || server.State == model.ServerUnreachable {
-			lines = append(lines, fmt.Sprintf("whether ZooKeeper server %s works: it %s", server.Address, server.State))
+			lines = append(lines, fmt.Sprintf("whether ZooKeeper server %s is working: it %s", server.Address, server.State))
 		}
 	}
 	return lines

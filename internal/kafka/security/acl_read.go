@@ -123,7 +123,7 @@ func readFlags(words []string) ([]Rule, error) {
 			resources = append(resources, resource{Cluster, value})
 			continue
 		case !ruleFlags[flag]:
-			return nil, fmt.Errorf("--%s is not supported: give --allow-principal or --deny-principal, --operation, and a resource", flag)
+			return nil, fmt.Errorf("--%s is not supported: pass --allow-principal or --deny-principal, --operation, and a resource", flag)
 		}
 		if !joined {
 			if i++; i == len(words) {

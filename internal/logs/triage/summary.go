@@ -182,7 +182,7 @@ func (s *summary) earlier() (entries []model.SummaryEntry) {
 	}
 	entries = slices.Insert(entries, 0, model.SummaryEntry{Text: earlierHeading})
 	if slices.ContainsFunc(s.problems[earlier], func(p *problem) bool { return p.kind.course == lasts }) {
-		entries = append(entries, model.SummaryEntry{Text: "For the cause of an earlier problem, give --to with a time just after it."})
+		entries = append(entries, model.SummaryEntry{Text: "For the cause of an earlier problem, pass --to with a time just after it."})
 	}
 	return entries
 }

@@ -60,7 +60,7 @@ func (j *judge) against() string {
 	case j.skipped() && (j.is(DualWrite) || j.Lost > 0):
 		return "the topics are gone from ZooKeeper: restore them first"
 	case j.byKRaft && j.Nodes == nil && len(unregistered) > 0:
-		return "not registered in ZooKeeper, and so either down or in KRaft mode: " + naming(unregistered) + ". Give --bootstrap-server to find out"
+		return "not registered in ZooKeeper, and so either down or in KRaft mode: " + naming(unregistered) + ". Pass --bootstrap-server to find out"
 	}
 	return ""
 }

@@ -57,7 +57,7 @@ func TestTheWayBackWithoutAnswers(t *testing.T) {
 		"/brokers/ids/1":    {`{"version":5,"endpoints":["PLAINTEXT://a:1"],"jmx_port":-1,"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"}}`, true},
 		"/brokers/topics/t": {`{"version":3,"partitions":{"0":[1,2]},"topic_id":"fkLVZOomBwqA2buCC5ZTsA"}`, nil},
 	}}
-	if m := Back(s.seen()); !strings.Contains(m.Against, "broker 2. Give --bootstrap-server") {
+	if m := Back(s.seen()); !strings.Contains(m.Against, "broker 2. Pass --bootstrap-server") {
 		t.Errorf("%+v", m)
 	}
 }

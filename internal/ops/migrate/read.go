@@ -32,7 +32,7 @@ func CheckCluster(ctx context.Context, from source.Source, files []Process, over
 	also := Inputs{Processes: slices.Clone(files), Overrides: overrides}
 	var not []string // checked
 	if brokers == nil {
-		not = append(not, "what only the brokers know: their settings, and the topic ids that they use. Give --bootstrap-server")
+		not = append(not, "what only the brokers know: their settings, and the topic ids that they use. Pass --bootstrap-server")
 	} else {
 		id, _ := model.DecodeClusterID(model.ClusterIDPath, f.Znodes.Znode(model.ClusterIDPath).Data) // Check reports the error
 		nodes, err := askOwnBrokers(ctx, brokers, id)
@@ -50,7 +50,7 @@ func CheckCluster(ctx context.Context, from source.Source, files []Process, over
 		}
 	}
 	if len(files) == 0 {
-		not = append(not, "secrets, and the settings of the KRaft controllers. Give --properties for each server.properties")
+		not = append(not, "secrets, and the settings of the KRaft controllers. Pass --properties for each server.properties")
 	}
 	if live, ok := from.(source.Live); !ok {
 		not = append(not, "passwords, SCRAM credentials, delegation tokens and unknown settings of users, if the file is from kstate export, which leaves them out")
@@ -286,7 +286,7 @@ func Follow(ctx context.Context, brokers *client.Client) func(*state.Cluster) *m
 	}
 	none := answer{why: "kstate is asking the brokers"}
 	if brokers == nil {
-		none.why = "give --bootstrap-server, so that kstate can ask the brokers"
+		none.why = "pass --bootstrap-server, so that kstate can ask the brokers"
 	}
 	last := none
 	var asking chan answer

@@ -62,7 +62,7 @@ func (st *Status) WriteText(w io.Writer, now time.Time) error {
 	for _, m := range []struct {
 		mode Mode
 		text string
-	}{{ZooKeeperMode, "In ZooKeeper mode"}, {HybridMode, "In ZooKeeper mode, with the migration flag"}, {KRaftMode, "In KRaft mode"}, {Down, "Down"}, {unknownMode, "Mode not known (give --bootstrap-server)"}} {
+	}{{ZooKeeperMode, "In ZooKeeper mode"}, {HybridMode, "In ZooKeeper mode, with the migration flag"}, {KRaftMode, "In KRaft mode"}, {Down, "Down"}, {unknownMode, "Mode not known (pass --bootstrap-server)"}} {
 		if ids := st.Brokers(m.mode); len(ids) > 0 {
 			style := term.Plain
 			if m.mode == Down {

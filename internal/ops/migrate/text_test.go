@@ -86,7 +86,7 @@ func TestStatusSaysWhatIsNotKnown(t *testing.T) {
 		"/controller is hidden":       {[]string{"?/controller", wrote}, false, "Either no|or the new controllers wait|or the migration is finalized|Not known: what is in /controller"},
 		"a partition is hidden":       {[]string{kraft, wrote, "?/brokers/topics/t/partitions/0/state"}, false, "Not known: the controller epochs of all partitions|Go back:  no, permission denied on"},
 		"nobody was asked":            {[]string{kraft, wrote}, false, "Either the copy|or the migration is finalized|Go back:  not known, the migration may be finalized already"},
-		"brokers in KRaft mode":       {[]string{kraft, wrote, "-/brokers/ids"}, false, "Go back:  no, not registered in ZooKeeper|Give --bootstrap-server"},
+		"brokers in KRaft mode":       {[]string{kraft, wrote, "-/brokers/ids"}, false, "Go back:  no, not registered in ZooKeeper|Pass --bootstrap-server"},
 		"a topic has lost its id":     {[]string{kraft, wrote, noID}, false, "Go back:  no, the next controller would empty topics"},
 		"offset 0 is no danger":       {[]string{strings.Replace(wrote, "178", "0", 1)}, false, "Either no|not:|Danger"},
 		"an offset is left":           {[]string{wrote}, false, "Danger: /migration was left behind"},

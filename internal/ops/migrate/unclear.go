@@ -84,7 +84,7 @@ func (j *judge) unclearPhases() []Phase {
 }
 
 // mendLogin is what to do about a controller that refuses kstate's login.
-const mendLogin = "Give --command-config a login that the controllers' listener accepts"
+const mendLogin = "Pass --command-config a login that the controllers' listener accepts"
 
 // explainDoubt says why the controllers have not shown whether the migration is finalized, or still going on.
 func (j *judge) explainDoubt() {

@@ -104,7 +104,7 @@ func (j *judge) wayBack() Verdict {
 		return verdict(true, "but first start %s in ZooKeeper mode, with the migration flag", naming(down))
 	}
 	if j.LacksLogin {
-		return verdict(true, "but only with the brokers' ZooKeeper login, which kstate lacks: give --jaas or their certificate, and ask again")
+		return verdict(true, "but only with the brokers' ZooKeeper login, which kstate lacks: pass --jaas or their certificate, and ask again")
 	}
 	return verdict(true, "stop the KRaft controllers, then run kstate migrate back")
 }
@@ -136,7 +136,7 @@ func (j *judge) backIsUnknown() Verdict {
 	var advice string
 	switch {
 	case j.Nodes == nil:
-		advice = "Give --bootstrap-server to find out"
+		advice = "Pass --bootstrap-server to find out"
 	case j.st.leaderless:
 		advice = "That shows once a controller is active again"
 	case j.st.Controllers.has(Controller.refuses):

@@ -105,7 +105,7 @@ func inStateDir(clusterID, prefix string) (paths []string) {
 
 func ending(name string) string { return name[max(0, len(name)-len(nameEnding)):] }
 
-const elsewhere = config.StateDirHint + ", or give --save FILE"
+const elsewhere = config.StateDirHint + ", or pass --save FILE"
 
 // newInStateDir takes a time that no other file of the cluster has, so that the newest is known.
 func newInStateDir(clusterID, what string) (*File, error) {

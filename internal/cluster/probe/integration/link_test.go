@@ -15,7 +15,7 @@ import (
 func checkAllUnknown(t *testing.T, s *state.Cluster) {
 	t.Helper()
 	why := s.BrokerAnswers().Unasked()
-	if !strings.HasPrefix(why, "brokers 1 and 2 could not be asked") || s.MayLead(1).Verdict != state.Undecided || s.MayLead(2).Verdict != state.Undecided {
+	if !strings.HasPrefix(why, "brokers 1 and 2 could not be queried") || s.MayLead(1).Verdict != state.Undecided || s.MayLead(2).Verdict != state.Undecided {
 		t.Errorf("%q, by %+v and %+v", why, s.Answer(1), s.Answer(2))
 	}
 }
