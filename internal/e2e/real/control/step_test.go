@@ -36,7 +36,7 @@ func TestRealControlStepsFromItsQuestions(t *testing.T) {
 func (x *pausing) stepDrain() {
 	x.Idle("RUNNING")
 	x.Follow([][]string{{"V", "7 drain"}, {"7", "Name the brokers"}, {"1"}, {"Enter", "s step", "p plan"},
-		{"s", "Next ═  Reorder the replicas of 2 partitions", "PAUSED"}, {"Right", "Next ═  Elect leaders for 2 partitions", "PAUSED"}})
+		{"s", "Next ═  Reorder replicas for 2 partitions", "PAUSED"}, {"Right", "Next ═  Elect leaders for 2 partitions", "PAUSED"}})
 	if leader := x.state("orders").Leader; leader != 1 {
 		x.t.Errorf("broker %d leads before the election was stepped", leader)
 	}

@@ -44,7 +44,7 @@ func TestRealRemediesBefore24(t *testing.T) {
 	})
 	r.overwrite(r.statePath(0), old)
 
-	r.repair("has lost its disk, reorder the replicas of 2 partitions")
+	r.repair("has lost its disk, reorder the replicas for 2 partitions")
 	r.awaitHealth()
 	r.write()
 	r.readBack()
