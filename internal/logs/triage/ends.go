@@ -17,7 +17,7 @@ const (
 	peerReached        endLine = "the controller connected"
 	fetcherStopped     endLine = "the broker stopped following that leader"
 	controllerElected  endLine = "a new controller took over"
-	requestAccepted    endLine = "the broker accepted a request of the controller"
+	requestAccepted    endLine = "the broker accepted a request from the controller"
 	moveAccepted       endLine = "the controller accepted a reassignment"
 )
 
@@ -47,7 +47,7 @@ type partitionEnd string
 const (
 	leaderElected  partitionEnd = "a leader was elected later, or the topic is gone or being deleted"
 	leaderFollowed partitionEnd = "a leader was elected later, or the replica is gone"
-	replicaReset   partitionEnd = "the controller has set up these replicas anew, or they are gone"
+	replicaReset   partitionEnd = "the controller has recreated these replicas, or they are gone"
 	followerInSync partitionEnd = "it is in sync again"
 	enoughInSync   partitionEnd = "enough replicas are in sync again"
 )

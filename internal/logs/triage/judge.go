@@ -133,7 +133,8 @@ func (j *judge) statusOfTransient(t *tally, evidence string) (status, string) {
 	case t.run.next != nil, t.run.phase >= stopped, j.lostAt(t.broker) != 0:
 		return earlier, "it was brief, and that run of the broker has ended"
 	case evidence == "" && lasted < kind.every:
-		return mayPass, "Kafka repeats it within " + roughly(t.every()) + " while it lasts, so it is over if the broker runs and has logged no more"
+		return mayPass, "Kafka logs this at least every " + roughly(t.every()) + " while it lasts, so it is over if the broker is running and " +
+			"has not logged it again"
 	}
 	return mayPass, evidence
 }

@@ -32,7 +32,7 @@ func startedSince(j *judge, t *tally) (bool, string) {
 
 // recoveredSince leaves a single recovery to the line that says how the log ends.
 func recoveredSince(j *judge, t *tally) (bool, string) {
-	const cause = "the run before was killed or crashed (see dmesg), or had a failed log directory"
+	const cause = "the previous run was killed or crashed (see dmesg), or had a failed log directory"
 	if started, text := startedSince(j, t); started {
 		return true, cause + "; " + text
 	}
@@ -61,7 +61,7 @@ func registeredSince(j *judge, t *tally) (bool, string) {
 	if started {
 		return true, text
 	}
-	return false, "the log does not show that the broker registered again; kstate why broker tells"
+	return false, "the log does not show that the broker registered again; check with kstate why broker"
 }
 
 // reachedSince does not trust a connection after which the request has failed before: the controller logs one before

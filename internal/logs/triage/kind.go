@@ -103,7 +103,7 @@ func means(format string) func(model.TopicPartition, string) string {
 }
 
 // restart keeps a step that stops a broker behind the check that protects its partitions.
-const restart = "restart the broker, once kstate check --if-down {id} allows it"
+const restart = "restart the broker once kstate check --if-down {id} allows it"
 
 // problemKinds are tried in their order. An exception that names a cause comes before the lines that carry it.
 var problemKinds = slices.Concat(resourceProblems, []*problemKind{interruptedWork}, startProblems, zooKeeperProblems, listenerProblems, securityProblems,

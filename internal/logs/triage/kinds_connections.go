@@ -10,7 +10,7 @@ import (
 var (
 	silentZooKeeper = &problemKind{
 		title:    "{broker} heard nothing from ZooKeeper for a while",
-		cause:    "the broker stalled, as in a garbage collection, or ZooKeeper or the network did",
+		cause:    "the broker stalled (during garbage collection, for example), or ZooKeeper or the network did",
 		next:     "check the ensemble (kstate audit) and the network to it",
 		severity: model.SeverityWarning, course: passes, causes: stalledBroker, effectOf: failedSession, outcome: reconnectedSince,
 		until: zooKeeperConnected,
@@ -30,14 +30,14 @@ var zooKeeperProblems = []*problemKind{
 	{
 		logged:   []string{"Packet len*is out of range", "Unreasonable length"},
 		title:    "{broker} got an answer from ZooKeeper that is too large",
-		cause:    "a znode or a list of children is larger than jute.maxbuffer, so the connection is closed at each attempt",
+		cause:    "a znode or a list of children is larger than jute.maxbuffer, so the connection is closed on every attempt",
 		next:     "run kstate audit to find the znode; raise -Djute.maxbuffer on the brokers and on ZooKeeper",
 		severity: model.SeverityError, every: timedOut, causes: failedProcess,
 	},
 	{
 		logged: []string{"KeeperErrorCode = NoAuth", "KeeperErrorCode = InvalidACL"},
 		title:  "ZooKeeper denied {broker} access to a znode",
-		cause:  "the znode's ACL does not name the broker's identity, as when a tool with another login has created it, or the broker has no login",
+		cause:  "the znode's ACL does not include the broker's identity. A tool with another login may have created it, or the broker has no login",
 		next: "run kstate audit with the brokers' login to find such znodes; compare the Client section of the JAAS file and zookeeper.set.acl with the other brokers'. " +
 			"The log shows a repair only at the broker's next start",
 		severity: model.SeverityError, causes: failedProcess, quoted: true,
@@ -55,15 +55,15 @@ var zooKeeperProblems = []*problemKind{
 		},
 		title:    "{broker} could not log in to ZooKeeper",
 		cause:    "the Client section of the JAAS file is missing, or has a wrong password, keytab or principal",
-		next:     "correct that section; if ZooKeeper needs no login, set -Dzookeeper.sasl.client=false. The broker reads both only at its start",
+		next:     "correct that section; if ZooKeeper needs no login, set -Dzookeeper.sasl.client=false. The broker reads both only at startup",
 		severity: model.SeverityError, causes: failedProcess, effectOf: failedLogin,
 	},
 	{
 		logged: []string{"Timed out waiting for connection while in state", "Unable to connect to zookeeper server", "Could not establish session with zookeeper"},
 		title:  "{broker} gave up connecting to ZooKeeper",
 		cause:  "no server in zookeeper.connect answered within zookeeper.connection.timeout.ms: they are down, have no quorum, or cannot be reached",
-		next: "check zookeeper.connect, and ask each server from the broker's machine (echo srvr | nc HOST 2181); " +
-			"then start the broker",
+		next: "check zookeeper.connect, and query each server from the broker's machine (echo srvr | nc HOST 2181); then " +
+			"start the broker",
 		severity: model.SeverityError, causes: failedProcess | failedSession, outcome: startedSince,
 	},
 	{
@@ -73,14 +73,14 @@ var zooKeeperProblems = []*problemKind{
 		},
 		title:    "{broker} lost or could not open a connection to ZooKeeper",
 		cause:    "a ZooKeeper server was down or restarting, had no quorum, or could not be reached; the broker tries the next one",
-		next:     "check zookeeper.connect, and ask each server from the broker's machine (echo srvr | nc HOST 2181)",
+		next:     "check zookeeper.connect, and query each server from the broker's machine (echo srvr | nc HOST 2181)",
 		severity: model.SeverityWarning, course: passes, every: 2 * retried, patience: timedOut / 2, effectOf: failedSession, quoted: true,
 		until: zooKeeperConnected,
 	},
 	{
 		logged:   []string{"ZooKeeperClientExpiredException", "KeeperErrorCode = Session expired"},
 		title:    "{broker} could not finish some work, because the ZooKeeper session had expired",
-		cause:    "the broker opens a new session, and the next controller takes the work up again",
+		cause:    "the broker opens a new session, and the next controller resumes the work",
 		severity: model.SeverityInfo, course: passes, effectOf: failedSession,
 	},
 }
@@ -93,18 +93,19 @@ const refusedLogin = "[SocketServer *Failed authentication with "
 // listenerProblems are incoming connections that a broker has refused. Kafka: Selector.pollSelectionKeys.
 var listenerProblems = []*problemKind{
 	{
-		logged:   []string{"[SocketServer *Failed authentication with *(SSL handshake failed"},
-		details:  refusedClient,
-		title:    "{clients} failed the TLS handshake with {broker}",
-		cause:    "that client or broker speaks plaintext to a TLS listener, does not trust the certificate, or has none that is accepted; it may also be a scanner",
-		next:     "read the log of the program at that address, which has the reason, and check its security.protocol, truststore and keystore",
+		logged:  []string{"[SocketServer *Failed authentication with *(SSL handshake failed"},
+		details: refusedClient,
+		title:   "{clients} failed the TLS handshake with {broker}",
+		cause: "that client or broker speaks plaintext to a TLS listener, does not trust the certificate, or has no acceptable " +
+			"certificate of its own; it may also be a scanner",
+		next:     "find the reason in the log of the program at that address, and check its security.protocol, truststore and keystore",
 		severity: model.SeverityWarning, course: passes, every: timedOut, patience: timedOut,
 	},
 	{
 		logged:   []string{refusedLogin + "*credentials with SASL mechanism GSSAPI", refusedLogin + "*GSS initiate failed", refusedLogin + "*(*Kerberos"},
 		details:  refusedClient,
 		title:    "{clients} failed to log in to {broker} with Kerberos",
-		cause:    "this node's principal or keytab does not fit the host name by which it is addressed, a keytab is outdated, or the clocks differ",
+		cause:    "this node's principal or keytab does not match the host name used to reach it, a keytab is outdated, or the clocks differ",
 		next:     "compare this node's principal and keytab (klist -kt) with the host name and sasl.kerberos.service.name that the program at that address uses",
 		severity: model.SeverityWarning, course: passes, every: timedOut, patience: timedOut, quoted: true,
 	},
@@ -120,7 +121,7 @@ var listenerProblems = []*problemKind{
 		logged:   []string{refusedLogin},
 		details:  refusedClient,
 		title:    "{clients} failed to log in to {broker}",
-		cause:    "that client or broker has a wrong user name, password or SASL mechanism, or does not use SASL",
+		cause:    "that client or broker has the wrong user name, password or SASL mechanism, or does not use SASL",
 		next:     "check security.protocol, sasl.mechanism and sasl.jaas.config of the program at that address",
 		severity: model.SeverityWarning, course: passes, every: timedOut, patience: timedOut, quoted: true,
 	},
@@ -132,14 +133,14 @@ var securityProblems = []*problemKind{
 	{
 		logged:   []string{"SslAuthenticationException*CertificateExpiredException"}, // only the end that connects logs it
 		title:    "{peer} presented an expired certificate",
-		cause:    "that certificate, or one in its chain, is past its end by the clock of {broker}",
+		cause:    "that certificate, or one in its chain, has expired according to the clock on {broker}",
 		next:     "find it with keytool -list -v in the keystore of {peer}, " + renewCertificate,
 		severity: model.SeverityError, every: timedOut, causes: failedHandshake | failedConnection | failedProcess, quoted: true,
 	},
 	{
 		logged:   []string{"CertificateExpiredException", "certificate_expired", "validity check failed", "CertificateNotYetValidException"},
 		title:    "{broker} met an expired certificate",
-		cause:    "the certificate of {peer}, its own, or that of their authority is past its end, or a clock is wrong",
+		cause:    "the certificate of {peer}, this broker's own certificate or the CA's has expired, or a clock is wrong",
 		next:     "find it with keytool -list -v on the keystores of both ends, " + renewCertificate,
 		severity: model.SeverityError, every: timedOut, causes: failedHandshake | failedConnection | failedProcess, quoted: true,
 	},
@@ -147,13 +148,13 @@ var securityProblems = []*problemKind{
 		logged:   []string{"No subject alternative", "No name matching"},
 		title:    "{broker} met a certificate that does not name the broker's address",
 		cause:    "the host in advertised.listeners is not among the certificate's subject alternative names",
-		next:     "issue the certificate for that host, or advertise a name that it has",
+		next:     "issue the certificate for that host, or advertise a name that it covers",
 		severity: model.SeverityError, every: timedOut, causes: failedHandshake | failedConnection | failedProcess, quoted: true,
 	},
 	{
 		logged:   []string{"unable to find valid certification path", "PKIX path", "unknown_ca", "trustAnchors parameter"},
 		title:    "{broker} met a certificate that is not trusted",
-		cause:    "a truststore lacks the authority that has signed the other end's certificate",
+		cause:    "a truststore is missing the certificate authority that signed the other end's certificate",
 		next:     "add that authority to the truststore of every broker, and check that each keystore has its whole chain",
 		severity: model.SeverityError, every: timedOut, causes: failedHandshake | failedConnection | failedProcess,
 	},
@@ -164,8 +165,8 @@ var securityProblems = []*problemKind{
 		},
 		title: "{peer} refused the TLS certificate of {broker}",
 		cause: "that certificate has expired, is not trusted or is missing. Neither end of this connection logs which",
-		next: "read its end date and its issuer in the keystore of {broker} (keytool -list -v). " +
-			"A broker that fails to fetch from {broker} has the reason in its server.log",
+		next: "check its expiry date and issuer in the keystore of {broker} (keytool -list -v). A broker that fails to " +
+			"fetch from {broker} logs the reason in its server.log",
 		severity: model.SeverityError, every: timedOut, causes: failedHandshake | failedConnection | failedProcess, effectOf: failedHandshake,
 	},
 	{
@@ -186,14 +187,14 @@ var securityProblems = []*problemKind{
 	{
 		logged:   []string{"GSS initiate failed", "KrbException"},
 		title:    "the Kerberos login of {broker} failed",
-		cause:    "the keytab is outdated, the principal does not fit the host's name, the clocks differ, or the KDC cannot be reached",
+		cause:    "the keytab is outdated, the principal does not match the host name, the clocks differ, or the KDC cannot be reached",
 		next:     "try kinit -kt with the broker's keytab and principal, and compare the clocks",
 		severity: model.SeverityError, every: timedOut, causes: failedConnection | failedProcess, quoted: true,
 	},
 	{
 		logged:   []string{"failed authentication due to*mechanism GSSAPI", "SaslAuthenticationException*mechanism GSSAPI"},
 		title:    "{peer} refused the Kerberos login of {broker}",
-		cause:    "the other node's principal or keytab does not fit the host name by which it is addressed, or the clocks differ",
+		cause:    "the other node's principal or keytab does not match the host name used to reach it, or the clocks differ",
 		next:     "compare its principal and keytab (klist -kt) with its host name in advertised.listeners or controller.quorum.voters",
 		severity: model.SeverityError, every: timedOut, causes: failedConnection,
 	},
@@ -208,14 +209,15 @@ var securityProblems = []*problemKind{
 		logged: []string{"failed authentication due to", "SaslAuthenticationException", "failed due to authentication error with controller"},
 		title:  "{peer} refused the login of {broker}",
 		cause:  "authentication failed: the user name or password that this broker sends is not the one that the other knows, as after a changed password",
-		next: "correct sasl.jaas.config of the listener for that node (inter-broker or controller), or the user's entry on the other brokers (with SCRAM: in ZooKeeper); " +
-			"a changed file needs a restart, which kstate check --if-down {id} judges",
+		next: "correct sasl.jaas.config of the listener for that node (inter-broker or controller), or the user's entry on the other " +
+			"brokers (with SCRAM: in ZooKeeper); a changed file needs a restart (run kstate check --if-down {id} first)",
 		severity: model.SeverityError, every: timedOut, causes: failedConnection,
 	},
 	{
-		logged:   []string{"apiKey=VOTE*AuthorizerNotReadyException", "UNKNOWN_SERVER_ERROR in VOTE response"},
-		title:    "the KRaft controllers refused each other's votes",
-		cause:    "until they have a leader, they let only super users in. Their own user is none, or is User:ANONYMOUS for lack of ssl.client.auth",
+		logged: []string{"apiKey=VOTE*AuthorizerNotReadyException", "UNKNOWN_SERVER_ERROR in VOTE response"},
+		title:  "the KRaft controllers refused each other's votes",
+		cause: "until they have a leader, they accept only super users. Their own user is not one, or is User:ANONYMOUS because " +
+			"ssl.client.auth is not set",
 		next:     "put the controllers' users into super.users; kstate migrate check --properties FILE checks the rest",
 		severity: model.SeverityError, every: retried,
 	},
@@ -224,7 +226,7 @@ var securityProblems = []*problemKind{
 			"ReplicaFetcher*AuthorizationException", "ReplicaFetcher*AUTHORIZATION_FAILED", "not authorized to send Alter",
 		},
 		title:    "{broker} lacked the ClusterAction ACL, and could not replicate",
-		cause:    "the connection works, but authorization failed: the broker's principal is not in super.users, and has no ClusterAction on the cluster",
+		cause:    "the connection works, but authorization failed: the broker's principal is not in super.users and has no ClusterAction on the cluster",
 		next:     grantClusterAction,
 		severity: model.SeverityError, every: timedOut,
 	},
@@ -232,7 +234,7 @@ var securityProblems = []*problemKind{
 		logged:   []string{"Received error *CLUSTER_AUTHORIZATION_FAILED", "Received error in LeaderAndIsr*ResponseData(errorCode=31,"},
 		title:    "{peer} refused the controller's requests: {broker} lacked the ClusterAction ACL",
 		cause:    "the controller's principal is not in super.users there, and has no ClusterAction on the cluster; it does not send a request twice",
-		next:     grantClusterAction + "; then kstate controller move has all state sent again",
+		next:     grantClusterAction + "; then run kstate controller move to resend all state",
 		severity: model.SeverityError, until: controllerElected,
 	},
 	{
@@ -245,17 +247,17 @@ var securityProblems = []*problemKind{
 		},
 		title:    "{broker} refused a request of another broker that lacks the ClusterAction ACL",
 		cause:    "the sender's principal is not in super.users, and has no ClusterAction on the cluster; kafka-authorizer.log names it",
-		next:     grantClusterAction + "; if the sender was the controller, kstate controller move has all state sent again",
+		next:     grantClusterAction + "; if the sender was the controller, run kstate controller move to resend all state",
 		severity: model.SeverityError, until: requestAccepted,
 	},
 }
 
 const (
-	renewCertificate   = "renew it, and load the new keystore with kafka-configs.sh or a restart, which kstate check --if-down judges"
+	renewCertificate   = "renew it, and load the new keystore with kafka-configs.sh or a restart (run kstate check --if-down first)"
 	grantClusterAction = "grant it to the principal that the refusing broker's kafka-authorizer.log shows as denied " +
 		"(kafka-acls.sh --add --allow-principal User:NAME --operation ClusterAction --cluster)"
-	checkPeer = "kstate audit --ask-brokers tells whether that broker is down. If it runs, check its advertised.listeners, " +
-		"and the network from here to that address"
+	checkPeer = "run kstate audit --ask-brokers to see whether that broker is down. If it is running, check its " +
+		"advertised.listeners and the network path to that address"
 )
 
 var failedFetch = &problemKind{
@@ -263,18 +265,20 @@ var failedFetch = &problemKind{
 		"Error in response for fetch request", "Error in fetch", "Error when sending leader epoch request",
 		"ReplicaFetcher*Connection to node", "ReplicaFetcher*Error connecting to node",
 	},
-	title:    "{broker} could not fetch from {peer}",
-	cause:    "the leader was restarting, has died or is overloaded, or its advertised address cannot be reached; it also ends when another broker leads",
+	title: "{broker} could not fetch from {peer}",
+	cause: "the leader was restarting, has died or is overloaded, or its advertised address cannot be reached; this also stops once " +
+		"another broker becomes the leader",
 	next:     checkPeer,
 	severity: model.SeverityWarning, course: passes, every: retried, effectOf: failedConnection | stalledBroker,
 	until: fetcherStopped, outcome: fetchedSince, reword: byConnection,
 }
 
 var unreachedBroker = &problemKind{
-	logged:   []string{"'s connection to broker *was unsuccessful", "fails to send request", "fails to send a request", "targetBrokerId=*Connection to node"},
-	details:  regexp.MustCompile(`(?:to node \d+ \(/?|to broker )(?P<address>[^\s()]+:\d+)`),
-	title:    "the controller could not reach {peer}",
-	cause:    "that broker was stopping or starting, or has died and is still registered, or its advertised address cannot be reached. It learns of no change meanwhile",
+	logged:  []string{"'s connection to broker *was unsuccessful", "fails to send request", "fails to send a request", "targetBrokerId=*Connection to node"},
+	details: regexp.MustCompile(`(?:to node \d+ \(/?|to broker )(?P<address>[^\s()]+:\d+)`),
+	title:   "the controller could not reach {peer}",
+	cause: "that broker was stopping or starting, or has died and is still registered, or its advertised address cannot be reached. " +
+		"In the meantime, it receives no updates",
 	next:     checkPeer,
 	severity: model.SeverityError, course: passes, every: retried, effectOf: failedConnection | stalledBroker,
 	until: peerReached, outcome: reachedSince, reword: byConnection,
@@ -285,7 +289,7 @@ var connectionProblems = []*problemKind{
 	{
 		logged:   []string{"Error connecting to node*UnknownHostException", "Can't resolve address", "UnresolvedAddressException"},
 		title:    "{broker} could not resolve the host name of {peer}",
-		cause:    "the name in that broker's advertised.listeners is not in DNS; in Kubernetes that is so while its pod restarts",
+		cause:    "the name in that broker's advertised.listeners is not in DNS; in Kubernetes this happens while its pod restarts",
 		next:     "correct DNS, or that broker's advertised.listeners",
 		severity: model.SeverityError, course: passes, every: 2 * retried, causes: failedConnection, quoted: true,
 	},
@@ -300,7 +304,7 @@ var connectionProblems = []*problemKind{
 		logged:   []string{"ReplicaFetcher*UnsupportedVersionException", "fails to send*UnsupportedVersionException", "failed due to unsupported version error"},
 		title:    "{peer} did not understand a request of {broker}",
 		cause:    "the other broker runs a release that is older than this one's inter.broker.protocol.version",
-		next:     "keep inter.broker.protocol.version at the oldest release in the cluster, until all brokers are upgraded",
+		next:     "keep inter.broker.protocol.version at the oldest release in the cluster until all brokers are upgraded",
 		severity: model.SeverityError, every: timedOut, quoted: true,
 	},
 	{
@@ -338,11 +342,12 @@ func byConnection(p *problem) (cause, next string) {
 		if p.details["address"] != "" {
 			address += " {address}"
 		}
-		return "that is the controller's own broker, so it runs. Unless it was still starting or stopping, " + address + " does not lead to it",
+		return "that is the controller's own broker, so it is running. Unless it was still starting or stopping, " + address + " does not lead to it",
 			"compare its advertised.listeners with its listeners, and try that address from its own host"
 	case p.unanswered == p.lines:
-		return "the connection was open, so the address is right: {peer} closed it, or did not answer within the timeout, as when it stops, stalls, is overloaded or is cut off",
-			"read the server.log of {peer}, and look at its load and at the network between the two; throttle a reassignment that runs"
+		return "the connection was open, so the address is right: {peer} closed it, or did not answer within the timeout, which happens " +
+				"when it stops, stalls, is overloaded or is cut off",
+			"read the server.log of {peer}, and check its load and the network between the two; throttle any running reassignment"
 	case p.loopback && p.status == needsAction:
 		return "that broker is down, or its advertised address cannot be reached: it is a loopback address, which works only within the same machine or container", checkPeer
 	}

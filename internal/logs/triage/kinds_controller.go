@@ -18,7 +18,7 @@ var controllerMoved = &problemKind{
 		"already written by another controller",
 	},
 	title:    "a broker acted as the controller after another had taken over",
-	cause:    "the controller has changed, and the work of the old one is refused; the new one does it again",
+	cause:    "the controller has changed, so the old one's work is rejected; the new one will redo it",
 	next:     "run kstate why controller: two brokers may both believe that they are the controller",
 	severity: model.SeverityWarning, course: passes, every: retried, effectOf: failedSession,
 }
@@ -27,18 +27,19 @@ var controllerMoved = &problemKind{
 var uncleanElection = &problemKind{
 	logged:   []string{"No broker in ISR is alive for *potential data loss"},
 	title:    "the controller elected a leader of {partitions} that was not in sync: possible DATA LOSS",
-	cause:    "no in-sync replica was up, and unclean.leader.election.enable is true, or somebody has asked for that election",
-	next:     "copy the logs of the former leader before you start it: it drops the records that the new leader lacks",
+	cause:    "no in-sync replica was up, and unclean.leader.election.enable is true, or someone requested that election",
+	next:     "copy the former leader's logs before you start it, because it will drop any records that the new leader is missing",
 	severity: model.SeverityError, losesRecords: true,
 }
 
 // leaderlessClient is the commonest line in a client's log.
 var leaderlessClient = &problemKind{
-	logged:   []string{"Error while fetching metadata*=LEADER_NOT_AVAILABLE", "reported a recoverable issue*=LEADER_NOT_AVAILABLE"},
-	details:  regexp.MustCompile(`(?P<topic>[\w.-]+)=LEADER_NOT_AVAILABLE`),
-	title:    "a client found no leader for {topics}",
-	cause:    "that is normal while a topic is created. If it lasts, the topic has no leader, or the controller cannot reach the broker that the client has asked",
-	next:     "a client's log does not tell which: run kstate why topic {topic} --ask-brokers",
+	logged:  []string{"Error while fetching metadata*=LEADER_NOT_AVAILABLE", "reported a recoverable issue*=LEADER_NOT_AVAILABLE"},
+	details: regexp.MustCompile(`(?P<topic>[\w.-]+)=LEADER_NOT_AVAILABLE`),
+	title:   "a client found no leader for {topics}",
+	cause: "that is normal while a topic is being created. If it persists, the topic has no leader, or the controller cannot reach " +
+		"the broker that the client queried",
+	next:     "a client's log does not show which, so run kstate why topic {topic} --ask-brokers",
 	severity: model.SeverityWarning, course: passes, every: timedOut, patience: timedOut,
 }
 
@@ -46,7 +47,7 @@ var offlinePartition = &problemKind{
 	logged:   []string{"from OfflinePartition to OnlinePartition", "NoReplicaOnlineException", "under strategy OfflinePartition"},
 	title:    "{partitions} went offline, and the controller could not elect a leader",
 	cause:    "no in-sync replica is on a live broker: the brokers that were last in sync are down, have a failed log directory, came back with another id, or were reassigned away",
-	next:     "start the brokers that were last in sync, with their data and their ids; kstate audit names them, and finds a changed id",
+	next:     "start the brokers that were last in sync, with their data and their ids; kstate audit lists them and detects a changed id",
 	severity: model.SeverityError, untilEach: leaderElected, outcome: ledSince,
 	explain: means("%s is offline, and the controller could not elect a leader: no in-sync replica is on a live broker"),
 }
@@ -68,8 +69,8 @@ var electionProblems = []*problemKind{
 		logged: []string{"under strategy PreferredReplica", "Preferred replica *is either not alive or not in the isr",
 			"failed to complete preferred replica leader election", "Error completing preferred replica", "Error completing replica leader election (PREFERRED)"},
 		title:    "the preferred election of {partitions} failed",
-		cause:    "the first replica is down, shutting down or not in sync; the present leader stays",
-		next:     "kstate why partition {partition} says why that replica is not in sync",
+		cause:    "the first replica is down, shutting down or not in sync; the leader is unchanged",
+		next:     "kstate why partition {partition} shows why that replica is not in sync",
 		severity: model.SeverityInfo, course: passes, every: rebalanced, patience: 2 * rebalanced, untilEach: leaderElected,
 		explain: means("the preferred election of %s failed: its first replica is down, shutting down or not in sync"),
 	},
@@ -77,7 +78,7 @@ var electionProblems = []*problemKind{
 		logged:   []string{"under strategy ControlledShutdown", "No other replicas in ISR *besides shutting down brokers"},
 		title:    "no other replica could take over {partitions} from a broker that was shutting down",
 		cause:    "that broker had the only in-sync replica, so the partition is offline while it is down",
-		next:     "start that broker again; before the next stop, ask kstate check --if-down",
+		next:     "start that broker again; before the next stop, run kstate check --if-down",
 		severity: model.SeverityWarning, untilEach: leaderElected, outcome: ledSince,
 		explain: means("the leader of %s is shutting down, and no other in-sync replica can take over"),
 	},
@@ -85,7 +86,7 @@ var electionProblems = []*problemKind{
 		logged:   []string{"under strategy Reassign", "None of the reassigned replicas"},
 		title:    "the reassignment of {partitions} found no leader",
 		cause:    "no target replica is up and in sync",
-		next:     "start the target brokers; kstate why partition {partition} says what the move waits for",
+		next:     "start the target brokers; kstate why partition {partition} shows what the move is waiting for",
 		severity: model.SeverityWarning, untilEach: leaderElected, outcome: ledSince,
 		explain: means("the reassignment of %s found no leader: no target replica is up and in sync"),
 	},
@@ -101,15 +102,15 @@ var electionProblems = []*problemKind{
 	{
 		logged:   []string{"from OnlinePartition to OnlinePartition", "encountered error while electing leader"},
 		title:    "the controller could not move the leader of {partitions}",
-		cause:    "a preferred election, a shutdown or a reassignment asked for that, and no suitable replica was in sync; the present leader stays",
-		next:     "kstate why partition {partition} says which replica is not in sync, and why",
+		cause:    "a preferred election, a shutdown or a reassignment required it, but no suitable replica was in sync; the leader is unchanged",
+		next:     "kstate why partition {partition} shows which replica is not in sync, and why",
 		severity: model.SeverityWarning, course: passes, every: rebalanced, patience: 2 * rebalanced, untilEach: leaderElected, quoted: true,
 	},
 	{
 		logged:   []string{"Error completing replica leader election"},
 		title:    "an election for {partitions} that was asked for failed",
 		cause:    "no replica could be elected",
-		next:     "kstate why partition {partition} says which replica may lead",
+		next:     "kstate why partition {partition} shows which replica may lead",
 		severity: model.SeverityWarning, untilEach: leaderElected, outcome: ledSince, quoted: true,
 	},
 }
@@ -118,7 +119,7 @@ var noLiveBroker = &problemKind{
 	logged:   []string{"Number of alive brokers '0'", "larger than available brokers: 0"},
 	title:    "{broker} knew of no live broker, not even itself",
 	cause:    "no controller has sent it metadata yet, as in the first seconds after a start; the replication factor is not the cause",
-	next:     "there is no controller, or it cannot reach this broker's advertised listener: kstate audit --ask-brokers tells which",
+	next:     "there is no controller, or it cannot reach this broker's advertised listener: kstate audit --ask-brokers shows which",
 	severity: model.SeverityError, course: passes, every: timedOut, patience: timedOut / 2, until: requestAccepted,
 }
 
@@ -138,8 +139,8 @@ var controllerProblems = []*problemKind{
 		details:  regexp.MustCompile(`(?:name='|for topic )(?P<topic>_?[^_' ][\w.-]*).*factor: (?P<needed>\d+) larger than available brokers: (?P<live>\d+)`),
 		strict:   true,
 		title:    "{topics} could not be created: {needed} brokers were needed, and the number of live ones was {live}",
-		cause:    "brokers are down, or the client asks for too high a replication factor",
-		next:     "start the missing brokers, which kstate audit names; or else lower the replication factor in the client",
+		cause:    "brokers are down, or the client asked for too high a replication factor",
+		next:     "start the missing brokers, which kstate audit lists, or lower the replication factor in the client",
 		severity: model.SeverityWarning, every: timedOut, outcome: askedBriefly,
 	},
 	{
@@ -147,7 +148,7 @@ var controllerProblems = []*problemKind{
 		details: regexp.MustCompile(`alive brokers '(?P<live>\d+)'.*?factor '(?P<needed>\d+)|` +
 			`factor: (?P<needed>\d+) larger than available brokers: (?P<live>\d+)`),
 		title: "a topic could not be created: it needs {needed} brokers, and the number of live ones is {live}",
-		cause: "its replication factor is higher; without __consumer_offsets or __transaction_state, no group or transaction works",
+		cause: "its replication factor is higher; without __consumer_offsets or __transaction_state, consumer groups or transactions can't work",
 		next: "start the missing brokers; in a smaller cluster, lower offsets.topic.replication.factor and " +
 			"transaction.state.log.replication.factor",
 		severity: model.SeverityError, course: passes, every: timedOut, patience: timedOut / 2,
@@ -156,14 +157,14 @@ var controllerProblems = []*problemKind{
 		logged:   []string{"Error while electing or becoming controller", "Error while incrementing controller epoch"},
 		title:    "{broker} won the controller's election, and failed to take over",
 		cause:    "the exception that Kafka logged; if it is about a znode, every broker fails the same way, and the cluster has no controller",
-		next:     "run kstate why controller, which names a znode that stops a controller",
+		next:     "run kstate why controller, which identifies any znode that stops a controller",
 		severity: model.SeverityError, every: timedOut, quoted: true,
 	},
 	{
 		logged:   []string{"Failed to parse the controller info"},
 		title:    "{broker} could not read /controller",
-		cause:    "the znode is not the JSON that a controller writes, as after an edit by hand",
-		next:     "kstate why controller says whether the cluster has one",
+		cause:    "the znode is not the JSON that a controller writes, perhaps after a manual edit",
+		next:     "kstate why controller shows whether the cluster has one",
 		severity: model.SeverityError, until: controllerElected,
 	},
 	{
@@ -185,7 +186,7 @@ var controllerProblems = []*problemKind{
 		details:  regexp.MustCompile(`(?:/admin/delete_topics/|Removing \w*Set\()(?P<topic>[\w.-]+)`),
 		title:    "the controller dropped the request to delete {topics}",
 		cause:    "delete.topic.enable is false on that broker, as it is by default before Kafka 1.0",
-		next:     "set it to true on all brokers, which read it only at their start, and ask again",
+		next:     "set it to true on all brokers, which read it only at startup, and repeat the request",
 		severity: model.SeverityWarning,
 	},
 	{
@@ -252,18 +253,19 @@ var controllerProblems = []*problemKind{
 		course: routine,
 	},
 	{
-		logged:   []string{"state change of replica *failed", "failed to change state for partition", "initiated state change for partition *failed"},
-		title:    "the controller could not change the state of {partitions}",
-		cause:    "its memory or the state znode was not as it expected, as when a topic is deleted while a broker stops, or znodes were edited by hand",
-		next:     "kstate why partition {partition} shows whether anything is left of it",
+		logged: []string{"state change of replica *failed", "failed to change state for partition", "initiated state change for partition *failed"},
+		title:  "the controller could not change the state of {partitions}",
+		cause: "its in-memory state or the state znode was unexpected. This can happen if a topic is deleted while a broker is " +
+			"stopping, or if znodes were edited by hand",
+		next:     "kstate why partition {partition} shows whether the problem remains",
 		severity: model.SeverityWarning, quoted: true, until: controllerElected,
 	},
 	{
 		logged: []string{"Error processing event", "Uncaught error processing event", "Error while moving some",
 			"Error when processing Alter", "Error while removing broker by the controller"},
 		title:    "the controller failed in the middle of an event",
-		cause:    "the exception that Kafka logged; the rest of that event is not done, and is not tried again",
-		next:     "run kstate audit --ask-brokers, which finds work that was left undone, and a znode that cannot be read",
+		cause:    "the exception that Kafka logged; the rest of that event was skipped and won't be retried",
+		next:     "run kstate audit --ask-brokers, which finds unfinished work and any znode that cannot be read",
 		severity: model.SeverityError, quoted: true, until: controllerElected,
 	},
 }

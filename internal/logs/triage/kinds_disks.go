@@ -6,11 +6,12 @@ import (
 	"kstate/model"
 )
 
-const findDiskError = "read the first exception before this in server.log or its rolled files (kstate replay server.log*): it tells a broken disk from a full one, and from a limit of the process. " +
-	"The directory stays offline until the broker is restarted"
+const findDiskError = "read the first exception before this in server.log or its rolled files (kstate replay server.log*). It shows " +
+	"whether the disk is broken or full, or the process hit a limit. The directory stays offline until the broker is restarted"
 
 // beforeAnEmptyStart ends a next step after which a broker may start without its logs.
-const beforeAnEmptyStart = "Before it starts without its logs, ask kstate audit: where it was the last in sync, it would lead with no records"
+const beforeAnEmptyStart = "Before starting it without its logs, run kstate audit. Wherever it was the last in-sync replica, it would " +
+	"lead with no records"
 
 // diskProblems are those of log directories whose exception names no resource. Kafka: LogManager, LogLoader,
 // LogDirFailureChannel, ReplicaManager.handleLogDirFailure.
@@ -19,17 +20,18 @@ var diskProblems = []*problemKind{
 		logged: []string{"Failed to clean up log*NoSuchFileException", "in dir *NoSuchFileException", "in dir *No such file or directory",
 			"writing to checkpoint file*No such file or directory"},
 		title:    "{broker} missed a file in {dir}",
-		cause:    "something else has deleted it, such as a cleaner of /tmp or a script, or the volume was unmounted; Kafka then fails the whole directory",
+		cause:    "something else has deleted it, such as a /tmp cleaner or a script, or the volume was unmounted; Kafka then fails the whole directory",
 		next:     "mount the volume again, or move the logs out of /tmp and away from such jobs; then start the broker. " + beforeAnEmptyStart,
 		severity: model.SeverityError, causes: failedStorage | failedProcess, quoted: true,
 	},
 	{
 		logged: []string{"Error while reading checkpoint file*Malformed line", "Error while reading checkpoint file*Unrecognized version",
 			"Error while reading checkpoint file*entries in checkpoint file"},
-		details:  regexp.MustCompile(`reading checkpoint file (?P<file>\S+?):? `),
-		title:    "{broker} found a damaged checkpoint file",
-		cause:    "{file} is incomplete or holds zeros, as after a power cut; a restart alone does not help",
-		next:     "ask kstate audit whether other replicas are in sync; then move that file out of the log directory, and start the broker, which writes it anew",
+		details: regexp.MustCompile(`reading checkpoint file (?P<file>\S+?):? `),
+		title:   "{broker} found a damaged checkpoint file",
+		cause:   "{file} is incomplete or contains zeros, typically after a power cut; a restart alone won't help",
+		next: "run kstate audit to check that other replicas are in sync; then move that file out of the log directory and start the " +
+			"broker, which will recreate it",
 		severity: model.SeverityError, eachStart: true, causes: failedStorage | failedProcess,
 	},
 	{
@@ -37,8 +39,8 @@ var diskProblems = []*problemKind{
 			"Shutdown broker because", "Halting broker because dir", "Halting due to unrecoverable I/O error", "Disk error while replicating data",
 			"Error writing to highwatermark file", "Error deleting the log for partition",
 		},
-		title:    "{broker} shut down, because it could not go on without the failed storage",
-		cause:    "Kafka exits when all its log directories have failed; before 1.0, and during a migration, when one has",
+		title:    "{broker} shut down because of a fatal storage failure",
+		cause:    "Kafka exits when all its log directories have failed (or just one, before 1.0 and during a migration)",
 		next:     findDiskError,
 		severity: model.SeverityError, effectOf: failedStorage | failedDirectory,
 	},
@@ -49,7 +51,7 @@ var diskProblems = []*problemKind{
 			"is already offline due to a previous IO exception", "potentially offline log directories", "Unable to describe replica dirs*is offline",
 		},
 		title:    "{broker} took {dir} offline",
-		cause:    "Kafka fails a log directory at the first I/O error in it; the disk need not be broken",
+		cause:    "Kafka fails a log directory on its first I/O error, so the disk is not necessarily broken",
 		next:     findDiskError,
 		severity: model.SeverityError, causes: failedDirectory, effectOf: failedStorage,
 	},
@@ -69,20 +71,22 @@ var diskProblems = []*problemKind{
 	{
 		logged:   []string{"Found a corrupted index file", "Could not find offset index file", "Error occurred while reading *checkpoint file", "Resetting the recovery checkpoint"},
 		title:    "{broker} rebuilt indexes or checkpoints",
-		cause:    "they were incomplete, as after an unclean shutdown; no record is lost by that, but the start takes longer",
+		cause:    "they were incomplete, typically after an unclean shutdown; no records are lost, but startup takes longer",
 		severity: model.SeverityInfo, course: passes,
 	},
 	{
-		logged:   []string{"Corruption found in segment", "Found invalid messages in log segment", "Found invalid offset during recovery", "Deleting all segments because"},
-		title:    "{broker} cut off the damaged end of {partitions}",
-		cause:    "the last writes had not reached the disk at a crash, or files were deleted. The broker fetches them again if another replica leads",
-		next:     "let the start finish. If this was the only in-sync replica, these records are lost: kstate history partition {partition} shows who led",
+		logged: []string{"Corruption found in segment", "Found invalid messages in log segment", "Found invalid offset during recovery", "Deleting all segments because"},
+		title:  "{broker} cut off the damaged end of {partitions}",
+		cause: "the last writes had not reached the disk before a crash, or files were deleted. The broker will fetch them again if " +
+			"another replica leads",
+		next: "let it finish starting. If this was the only in-sync replica, these records are lost: kstate history partition " +
+			"{partition} shows who led",
 		severity: model.SeverityWarning, outcome: startedSince, quoted: true,
 	},
 	{
 		logged:   []string{"Exception while deleting", "Exception in deleting", "Exception in kafka-delete-logs", "Failed to delete stray partition"},
 		title:    "{broker} could not delete a log",
-		cause:    "the exception that Kafka logged; the files keep their space",
+		cause:    "the exception that Kafka logged; the files still take up space",
 		next:     "check the owner of the directory that it names, and the volume; the broker tries again at its next start",
 		severity: model.SeverityWarning, effectOf: failedStorage, quoted: true,
 	},
@@ -97,7 +101,7 @@ var diskProblems = []*problemKind{
 	{
 		logged:   []string{"as uncleanable", "kafka-log-cleaner-thread*Error due to"},
 		title:    "{broker} stopped compacting a log",
-		cause:    "the exception that Kafka logged; the log now grows until the disk is full",
+		cause:    "the exception that Kafka logged; the log will now grow until the disk is full",
 		next:     "correct what it names, then " + restart,
 		severity: model.SeverityWarning, quoted: true,
 	},

@@ -9,29 +9,31 @@ import (
 // anyFailure is what a broker can log once it lacks a resource.
 const anyFailure = failedStorage | failedReplica | failedProcess
 
-const untilRestart = ". The broker uses the directory again only after a restart"
+const untilRestart = ". The broker won't use the directory again until it is restarted"
 
 // resourceProblems are exceptions of the JVM and the operating system. Kafka fails a log directory for any IOException.
 var resourceProblems = []*problemKind{
 	{
-		logged:   []string{"Too many open files"},
-		title:    "{broker} ran out of file descriptors",
-		cause:    "the process reached its limit of open files, which each segment and each connection counts against; this is no fault of the disk",
-		next:     "raise the limit (ulimit -n, or LimitNOFILE with systemd) to 100000 or more, then start the broker; if it still runs, " + restart,
+		logged: []string{"Too many open files"},
+		title:  "{broker} ran out of file descriptors",
+		cause:  "the process reached its limit of open files (every segment and connection counts); the disk is not at fault",
+		next: "raise the limit (ulimit -n, or LimitNOFILE with systemd) to 100000 or more, then start the broker; if it is still " +
+			"running, " + restart,
 		severity: model.SeverityError, causes: anyFailure | failedConnection,
 	},
 	{
 		logged: []string{"No space left on device", "Disk quota exceeded", "not enough space on the disk"},
 		title:  "{broker} ran out of disk space",
-		cause:  "the volume is full, or has no inodes left (df -h, df -i); the disk need not be broken",
-		next: "enlarge the volume, or free space that is not Kafka's, then start the broker; lower the retention of large topics afterwards. " +
-			"Do not delete segment files by hand",
+		cause:  "the volume is full or has no inodes left (df -h, df -i); the disk is not necessarily broken",
+		next: "enlarge the volume or delete files that are not Kafka's, then start the broker; lower the retention of large topics " +
+			"afterwards. Do not delete segment files by hand",
 		severity: model.SeverityError, causes: anyFailure | fullDisk,
 	},
 	{
-		logged:   []string{"Map failed", "Native memory allocation (mmap) failed"},
-		title:    "{broker} ran out of memory maps",
-		cause:    "each segment needs two maps, and the process reached vm.max_map_count, or the address space of a 32-bit JVM, or the machine has no memory left; this is no fault of the disk or the heap",
+		logged: []string{"Map failed", "Native memory allocation (mmap) failed"},
+		title:  "{broker} ran out of memory maps",
+		cause: "each segment needs two maps, and the process reached vm.max_map_count, or the address space of a 32-bit JVM, or the " +
+			"machine has no memory left; neither the disk nor the heap is at fault",
 		next:     "raise vm.max_map_count with sysctl to well over twice the number of segments, then start the broker",
 		severity: model.SeverityError, causes: anyFailure,
 	},
@@ -45,7 +47,7 @@ var resourceProblems = []*problemKind{
 	{
 		logged:   []string{"OutOfMemoryError*nable to create*native thread"},
 		title:    "{broker} could not start a thread",
-		cause:    "the process reached its limit of threads, or the machine has no memory left",
+		cause:    "the process reached its thread limit, or the machine has no memory left",
 		next:     "raise the limit (ulimit -u, TasksMax with systemd, or the container's), then " + restart,
 		severity: model.SeverityError, causes: anyFailure,
 	},
@@ -53,8 +55,8 @@ var resourceProblems = []*problemKind{
 		logged: []string{"OutOfMemoryError"},
 		title:  "{broker} ran out of heap",
 		cause: "the JVM's heap is too small for its partitions, producers and requests; a client that speaks TLS to a plaintext listener " +
-			"can exhaust a small one. Threads may have died of it",
-		next:     "raise -Xmx in KAFKA_HEAP_OPTS, then start the broker; if it still runs, " + restart,
+			"can exhaust a small one. Threads may have died as a result",
+		next:     "raise -Xmx in KAFKA_HEAP_OPTS, then start the broker; if it is still running, " + restart,
 		severity: model.SeverityError, causes: anyFailure | failedConnection,
 	},
 	{
@@ -74,43 +76,43 @@ var resourceProblems = []*problemKind{
 	{
 		logged:   []string{"Could not create the Java Virtual Machine"},
 		title:    "the JVM of {broker} did not start",
-		cause:    "it refused an option, as after an upgrade of Java; the lines before this one name it",
+		cause:    "it refused an option, perhaps after a Java upgrade; the lines before this one name it",
 		next:     "correct KAFKA_OPTS, KAFKA_HEAP_OPTS or KAFKA_JVM_PERFORMANCE_OPTS, and start the broker",
 		severity: model.SeverityError,
 	},
 	{
 		logged:   []string{"Main process exited, code=killed, status=9", "exited with code 137"},
 		title:    "{broker} was killed",
-		cause:    "the kernel's out-of-memory killer, a container's memory limit, or the end of the time that it had to stop",
-		next:     "look in dmesg, and at the memory limit and the stop timeout of the service or the container; then start the broker",
+		cause:    "the kernel's out-of-memory killer, a container's memory limit, or the stop timeout expiring",
+		next:     "check dmesg and the memory limit and the stop timeout of the service or the container; then start the broker",
 		severity: model.SeverityError,
 	},
 	{
 		logged:   []string{"Input/output error", "Read-only file system", "Structure needs cleaning", "Stale file handle"},
 		title:    "{broker} got an I/O error from the disk of {dir}",
 		cause:    "the disk, its file system or its mount has failed",
-		next:     "look at dmesg and df, and repair or remount the volume; kstate audit --ask-brokers shows what depends on it before you replace it" + untilRestart,
+		next:     "check dmesg and df, and repair or remount the volume; kstate audit --ask-brokers shows what depends on it before you replace it" + untilRestart,
 		severity: model.SeverityError, causes: anyFailure, quoted: true,
 	},
 	{
 		logged:   []string{"unsafe memory access"},
 		title:    "{broker} could not write to an index that is mapped into memory",
 		cause:    "the volume is full, or the disk has failed",
-		next:     "look at df first, and then at dmesg; kstate audit --ask-brokers shows what depends on the volume before you replace it" + untilRestart,
+		next:     "check df first, then dmesg; kstate audit --ask-brokers shows what depends on the volume before you replace it" + untilRestart,
 		severity: model.SeverityError, causes: anyFailure, effectOf: fullDisk, quoted: true,
 	},
 	{
 		logged:   []string{"being used by another process", `AccessDeniedException: *:\`, "user-mapped section open"},
 		title:    "{broker} could not rename or delete a file that is open",
-		cause:    "Windows does not allow that, and Kafka does it whenever it deletes a topic or a segment; this is no fault of the disk",
-		next:     "start the broker on Linux, in WSL 2 or in a container with a volume of its own",
+		cause:    "Windows does not allow that, and Kafka does it whenever it deletes a topic or a segment; the disk is not at fault",
+		next:     "start the broker on Linux, in WSL 2 or in a container with its own volume",
 		severity: model.SeverityError, causes: anyFailure, quoted: true,
 	},
 	{
 		logged:   []string{"java.nio.file.AccessDeniedException", "AccessDeniedException: /", "(Permission denied)", "IOException: Permission denied", "FileSystemException*Operation not permitted"},
 		title:    "{broker} may not use a file or a directory",
-		cause:    "it belongs to another user, as after a start as root or with a new volume; this is no fault of the disk",
-		next:     "give the path to the user that runs the broker (chown -R, or fsGroup in Kubernetes), then start the broker",
+		cause:    "it belongs to another user, perhaps after starting as root or with a new volume; the disk is not at fault",
+		next:     "make the broker's user the owner of the path (chown -R, or fsGroup in Kubernetes), then start the broker",
 		severity: model.SeverityError, causes: anyFailure, quoted: true,
 	},
 }
@@ -119,9 +121,10 @@ var resourceProblems = []*problemKind{
 var stoppedAtStart = &problemKind{
 	logged: []string{"still starting up, cannot shut down"},
 	title:  "{broker} was told to stop before it had started",
-	cause:  "something outside sent SIGTERM while it loaded its logs or waited for ZooKeeper, such as a liveness probe or the service manager's timeout",
-	next: "give it more time (a startup probe, or TimeoutStartSec with systemd), and start it; " +
-		"otherwise the next start ends alike, because a recovery begins anew",
+	cause: "something external, such as a liveness probe or the service manager's timeout, sent SIGTERM while it was loading its logs " +
+		"or waiting for ZooKeeper",
+	next: "give it more time (a startup probe, or TimeoutStartSec with systemd), and start it; otherwise the next start " +
+		"will end the same way, because recovery starts over",
 	severity: model.SeverityError, causes: failedProcess,
 }
 
@@ -135,15 +138,15 @@ var startProblems = []*problemKind{
 			`ExceptionInInitializerError.*UnknownHostException: (?P<host>[\w.-]+)`),
 		strict:   true,
 		title:    "the machine of {broker} cannot resolve its own name, {host}",
-		cause:    "that name is in neither /etc/hosts nor DNS; until it is, the broker does not start, or handles no request",
-		next:     "add {host} to /etc/hosts or DNS, and start the broker anew",
+		cause:    "that name is in neither /etc/hosts nor DNS; until it is, the broker won't start or won't handle requests",
+		next:     "add {host} to /etc/hosts or DNS and restart the broker",
 		severity: model.SeverityError, causes: failedProcess | failedLookup,
 	},
 	{
 		logged:   []string{"Could not initialize class kafka.network.RequestChannel"},
 		title:    "{broker} could not handle requests",
 		cause:    "a class failed to load at the first request, most often because the machine cannot resolve its own name",
-		next:     "add the output of hostname to /etc/hosts or DNS, and start the broker anew",
+		next:     "add the output of hostname to /etc/hosts or DNS and restart the broker",
 		severity: model.SeverityError, every: timedOut, effectOf: failedLookup,
 	},
 	{
@@ -160,7 +163,7 @@ var startProblems = []*problemKind{
 		logged: []string{"Cluster ID *doesn't match stored clusterId", "Invalid cluster.id in: *Expected"},
 		details: regexp.MustCompile(`Cluster ID (?P<given>[\w-]+) doesn't match stored clusterId (?:Some\()?(?P<stored>[\w-]+)|` +
 			`Expected (?P<given>[\w-]+), but read (?P<stored>[\w-]+)`),
-		title: "the broker cannot start: its meta.properties is of cluster {stored}, and ZooKeeper has cluster {given}",
+		title: "the broker cannot start: its meta.properties belongs to cluster {stored}, but ZooKeeper has cluster {given}",
 		cause: "either zookeeper.connect has the wrong servers or chroot, or ZooKeeper has lost its data",
 		next: "correct zookeeper.connect, or restore ZooKeeper's data, and start the broker. Do not delete meta.properties to get past this: " +
 			"the broker would join a cluster that does not know its topics",
@@ -171,23 +174,24 @@ var startProblems = []*problemKind{
 		details: regexp.MustCompile(`Configured broker.?[iI]d (?P<given>\d+) doesn't match stored broker.?[iI]d (?:Some\()?(?P<stored>\d+)|` +
 			`Stored node id (?P<stored>\d+) doesn't match previous node id (?P<given>\d+)`),
 		title:    "broker {given} cannot start: meta.properties in its log directory has the id {stored}",
-		cause:    "broker.id was changed, or the volume is that of another broker",
+		cause:    "broker.id was changed, or the volume belongs to another broker",
 		next:     "set broker.id={stored}, or mount the right volume, and start the broker: replicas are assigned by id",
 		severity: model.SeverityError, causes: failedProcess, outcome: startedSince,
 	},
 	{
 		logged:   []string{"Failed to acquire lock on file .lock"},
 		title:    "{broker} could not lock a log directory",
-		cause:    "another process uses it, most often the last run of this broker, which has not exited yet",
+		cause:    "another process is using it, most often this broker's previous process, which has not exited yet",
 		next:     "let that process end, or correct log.dirs; deleting the lock file would let two brokers write the same logs. " + beforeAnEmptyStart,
 		severity: model.SeverityError, causes: failedProcess, outcome: startedSince, quoted: true,
 	},
 	{
 		logged: []string{"Socket server failed to bind", "BindException"},
 		title:  "{broker} could not open a listener",
-		cause:  "another process has the port, or the address in listeners is not one of this machine",
-		next: "find the process (ss -ltnp), or correct listeners; an outside address belongs in advertised.listeners. " +
-			"Then start the broker anew: even if it has logged \"started\", it runs without that listener",
+		cause:  "another process is using the port, or the address in listeners does not belong to this machine",
+		next: "find the process (ss -ltnp), or fix the listeners setting; an external address belongs in " +
+			"advertised.listeners. Then restart the broker. Even if it has logged \"started\", it is running without that " +
+			"listener",
 		severity: model.SeverityError, causes: failedProcess, quoted: true,
 	},
 	{ // Kafka: SslFactory.SslEngineValidator
@@ -205,10 +209,11 @@ var startProblems = []*problemKind{
 		severity: model.SeverityError, causes: failedProcess, outcome: startedSince, quoted: true,
 	},
 	{
-		logged:   []string{"is not in the form of topic-partition"},
-		title:    "{broker} found a directory that is not a log in a log directory",
-		cause:    "Kafka takes each directory there for a partition, also lost+found or a backup",
-		next:     "move that directory out, or move all else into a directory below the mount point and set log.dirs to that; then start the broker. " + beforeAnEmptyStart,
+		logged: []string{"is not in the form of topic-partition"},
+		title:  "{broker} found a directory that is not a log in a log directory",
+		cause:  "Kafka treats every directory there as a partition, even lost+found or a backup",
+		next: "move that directory out, or move everything else into a directory below the mount point and set log.dirs to that; " +
+			"then start the broker. " + beforeAnEmptyStart,
 		severity: model.SeverityError, causes: failedProcess | failedStorage, outcome: startedSince, quoted: true,
 	},
 	{
@@ -252,7 +257,7 @@ var forcedShutdown = &problemKind{
 	logged:   []string{"Proceeding to do an unclean shutdown"},
 	title:    "{broker} shut down without handing over all leaders",
 	cause:    "some partitions had no other in-sync replica, or the controller did not answer; they are offline until another replica is elected",
-	next:     "start the broker again; before the next stop, ask kstate check --if-down {id}",
+	next:     "start the broker again; before the next stop, run kstate check --if-down {id}",
 	severity: model.SeverityWarning, outcome: startedSince,
 }
 
@@ -273,13 +278,13 @@ var exitProblems = []*problemKind{
 		logged:   []string{"Fatal error during KafkaServer shutdown", "error in one of the threads during LogManager shutdown"},
 		title:    "{broker} failed to shut down cleanly",
 		cause:    "the exception that Kafka logged",
-		next:     "start it; it recovers its logs first, which takes longer",
+		next:     "start it; it will recover its logs first, which takes longer",
 		severity: model.SeverityWarning, effectOf: failedProcess, outcome: startedSince, quoted: true,
 	},
 	forcedShutdown,
 	{
 		logged:   []string{"Retrying controlled shutdown", "Error during controlled shutdown", "waiting for the controller to approve controlled shutdown"},
-		title:    "{broker} had to repeat the request for a controlled shutdown",
+		title:    "{broker} had to retry its controlled shutdown request",
 		cause:    "the controller was changing or busy, or a partition had no other in-sync replica; Kafka tries three times",
 		severity: model.SeverityInfo, course: passes,
 	},
@@ -288,17 +293,17 @@ var exitProblems = []*problemKind{
 // uncleanStop is told from the next start.
 var uncleanStop = &problemKind{
 	title: "{broker} started after an unclean shutdown",
-	cause: "the run before was killed, crashed, had too little time to stop, or had a failed log directory",
-	next: "if the recovery still runs, let it finish. To find out why it stopped, read the end of that run's log, and look in dmesg for the " +
-		"out-of-memory killer; a service or a pod needs enough time to stop",
+	cause: "the previous run was killed, crashed, had too little time to stop, or had a failed log directory",
+	next: "if the recovery is still running, let it finish. To find out why it stopped, read the end of that run's log, and look in " +
+		"dmesg for the out-of-memory killer; a service or a pod needs enough time to stop",
 	severity: model.SeverityWarning, outcome: recoveredSince,
 }
 
 // startLoop is told from the starts, see judge.findLoops.
 var startLoop = &problemKind{
 	title:    "{broker} was started again and again",
-	cause:    "something outside stops it soon after each start, such as a liveness probe, the service manager, or the out-of-memory killer",
-	next:     "look at the events of the pod or the service, and at dmesg; a probe must allow for the time that the broker needs to load its logs",
+	cause:    "something external, such as a liveness probe, the service manager or the out-of-memory killer, is stopping it soon after each start",
+	next:     "check dmesg and the pod's or service's events; a probe must give the broker enough time to load its logs",
 	severity: model.SeverityError, every: shortRun,
 }
 

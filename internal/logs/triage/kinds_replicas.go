@@ -8,8 +8,9 @@ import (
 	"kstate/model"
 )
 
-const compareTopicIDs = "compare topic_id in /brokers/topics/{topic} with partition.metadata in each replica's directory. If the replicas agree " +
-	"and their records are wanted, repair the znode; only the log of an earlier topic may be moved away. A restart cures neither"
+const compareTopicIDs = "compare topic_id in /brokers/topics/{topic} with partition.metadata in each replica's directory. If the " +
+	"replicas agree and you want their records, repair the znode; only the log of an earlier topic may be moved away. A restart fixes " +
+	"neither"
 
 // The problems of an ISR that are logged at INFO. Kafka: Partition.maybeShrinkIsr.
 var (
@@ -24,7 +25,7 @@ var (
 	staleZnodeVersion = &problemKind{
 		title:    "{broker} could not write the ISR of {partitions}",
 		cause:    "the controller has changed the state znode, and this broker has not been told; it may no longer be the leader",
-		next:     "the controller's request was lost: kstate audit --ask-brokers confirms that, and kstate controller move has it sent again",
+		next:     "the controller's request was lost: kstate audit --ask-brokers confirms that, and kstate controller move resends it",
 		severity: model.SeverityError, course: passes, every: timedOut, patience: timedOut, effectOf: failedSession,
 		untilEach: replicaReset,
 	}
@@ -34,8 +35,8 @@ var (
 var stoppedFollower = &problemKind{
 	logged:   []string{" marked as failed"},
 	title:    "{broker} stopped fetching {partitions}",
-	cause:    "the leader has a newer epoch, or the fetcher met an error; it goes on when the controller sends the partition's next state",
-	next:     "look for an error just before it; kstate why partition {partition} --ask-brokers says whether the replica is still behind",
+	cause:    "the leader has a newer epoch, or the fetcher hit an error; fetching resumes when the controller sends the partition's next state",
+	next:     "look for an error just before it; kstate why partition {partition} --ask-brokers shows whether the replica is still behind",
 	severity: model.SeverityWarning, course: passes, effectOf: failedReplica | failedStorage | stalledBroker,
 	untilEach: replicaReset, outcome: toldSince,
 	explain: means("a follower has stopped fetching %s, until the leader epoch changes or it is restarted"),
@@ -45,7 +46,7 @@ var stoppedFollower = &problemKind{
 var droppedRecords = &problemKind{
 	logged:   []string{"Truncating *below high watermark", "ReplicaFetcher*eset*fetch offset*leader*s latest offset"},
 	title:    "{broker} dropped records of {partitions} that the leader lacks: possible DATA LOSS",
-	cause:    "the leader had a shorter log, as after an unclean election, a crash, or a start with an empty disk",
+	cause:    "the leader had a shorter log, typically after an unclean election, a crash, or a start with an empty disk",
 	next:     "kstate history partition {partition} shows the election; copy the log of any replica that has not started since",
 	severity: model.SeverityError, losesRecords: true, quoted: true,
 }
@@ -54,9 +55,10 @@ var droppedRecords = &problemKind{
 // ReplicaFetcherThread, AlterPartitionManager.
 var replicaProblems = []*problemKind{
 	{
-		logged:   []string{"does not match the topic I", "InconsistentTopicIdException: Tried to assign"},
-		title:    "{broker} refused {partitions}: the log has another topic id than the controller sends",
-		cause:    "the topic id in ZooKeeper has changed, as when an old tool rewrites the znode, or the log is that of an earlier topic with this name",
+		logged: []string{"does not match the topic I", "InconsistentTopicIdException: Tried to assign"},
+		title:  "{broker} refused {partitions}: the log has another topic id than the controller sends",
+		cause: "the topic id in ZooKeeper has changed, perhaps because an old tool rewrote the znode, or the log belongs to an " +
+			"earlier topic with this name",
 		next:     compareTopicIDs,
 		severity: model.SeverityError, eachStart: true, refusal: "its log has another topic ID, as from an earlier topic with this name",
 		untilEach: replicaReset,
@@ -64,8 +66,8 @@ var replicaProblems = []*problemKind{
 	{
 		logged: []string{"INCONSISTENT_TOPIC_ID", "UNKNOWN_TOPIC_ID", "InconsistentTopicIdException", "UnknownTopicIdException", "FetchSessionTopicIdException"},
 		title:  "{broker} could not fetch {partitions}: the leader does not have the same topic id",
-		cause: "the leader has just started, or the topic is being created or deleted. If it lasts, the topic id in ZooKeeper has changed, " +
-			"or one log is that of an earlier topic",
+		cause: "the leader has just started, or the topic is being created or deleted. If it persists, the topic id in ZooKeeper has " +
+			"changed, or one log belongs to an earlier topic",
 		next:     compareTopicIDs,
 		severity: model.SeverityError, course: passes, every: retried, patience: retried,
 	},
@@ -74,33 +76,35 @@ var replicaProblems = []*problemKind{
 		details:  regexp.MustCompile(`(?:required minimum \[|min.isr requirement of )(?P<needed>\d+)`),
 		title:    "{partitions} refused writes with acks=all: too few replicas were in sync",
 		cause:    "followers are down or behind, or min.insync.replicas is higher than the number of replicas",
-		next:     "kstate why partition {partition} names the missing replicas, and what brings them back",
+		next:     "kstate why partition {partition} shows the missing replicas and how to bring them back",
 		severity: model.SeverityError, every: timedOut, explain: tooFewInSync, untilEach: enoughInSync,
 	},
 	{
 		logged: []string{"Error processing append operation"},
 		details: regexp.MustCompile(`(?:UnknownProducerId|(?:OutOfOrder|Duplicate)Sequence|ProducerFenced|CoordinatorFenced|` +
 			`Invalid(?:ProducerEpoch|TxnState|Record|Timestamp)|RecordValidation|UnsupportedForMessageFormat|UnsupportedCompressionType)Exception`),
-		strict:   true,
-		title:    "{broker} refused writes of a producer to {partitions}",
-		cause:    "the records, or the producer's id, epoch or sequence number, were not acceptable; that shows no fault of leaders or replicas",
-		next:     "read the log of the producer, which gets the same error",
+		strict: true,
+		title:  "{broker} refused writes of a producer to {partitions}",
+		cause: "the records, or the producer's id, epoch or sequence number, were not acceptable; this does not indicate a problem " +
+			"with leaders or replicas",
+		next:     "read the producer's log, which will show the same error",
 		severity: model.SeverityWarning, course: passes, every: timedOut, quoted: true,
 	},
 	{
-		logged:   []string{"Exiting because log truncation is not allowed"},
-		title:    "{broker} exited rather than drop records of {partitions} that the leader lacks",
-		cause:    "the leader has lost records, as after a crash or with an empty disk, and unclean leader election is off",
-		next:     "copy this replica's log first: it may be the only one with these records. It starts again only if it leads, or drops them",
+		logged: []string{"Exiting because log truncation is not allowed"},
+		title:  "{broker} exited rather than drop records of {partitions} that the leader lacks",
+		cause:  "the leader has lost records, perhaps after a crash or with an empty disk, and unclean leader election is off",
+		next: "copy this replica's log first: it may be the only one with these records. The broker will start only if it becomes " +
+			"the leader or drops them",
 		severity: model.SeverityError,
 	},
 	droppedRecords,
 	{
 		logged:   []string{"eset*fetch offset*start offset"},
-		title:    "{broker} began to copy {partitions} anew from the leader's first record",
-		cause:    "the replica is new, or the leader's retention has overtaken it",
-		next:     "check the follower's network, disk and load, or write less; a restart does not help",
-		recurs:   "that happens again and again, so it copies too slowly to keep up",
+		title:    "{broker} started copying {partitions} again from the leader's first record",
+		cause:    "the replica is new, or it fell so far behind that the leader's retention deleted the records it needed",
+		next:     "check the follower's network, disk and load, or reduce the write load; a restart won't help",
+		recurs:   "this keeps happening, so it is copying too slowly to keep up",
 		severity: model.SeverityWarning, course: passes,
 	},
 	{
@@ -121,7 +125,7 @@ var replicaProblems = []*problemKind{
 		logged:   []string{"Found invalid messages during fetch", "Error processing fetch*CorruptRecordException", "ReplicaFetcher*CorruptRecordException"},
 		title:    "{broker} met a damaged record in {partitions}",
 		cause:    "the leader's segment is damaged, or was cut while it was being read",
-		next:     "check the leader's segment with kafka-dump-log.sh, and its disk; keep the other replicas' logs until you know which is whole",
+		next:     "check the leader's segment with kafka-dump-log.sh, and its disk; keep the other replicas' logs until you know which is intact",
 		severity: model.SeverityError, every: timedOut, causes: failedReplica, quoted: true,
 	},
 	{
@@ -135,7 +139,7 @@ var replicaProblems = []*problemKind{
 		logged: []string{"is in an offline log directory", "resides in an offline log directory", "the replica for the partition is offline",
 			"Ignoring stop replica *due to storage exception", "Error while making broker the"},
 		title:    "{broker} refused the controller's requests for {partitions}",
-		cause:    "their log directory has failed, so they get no role here, and a deletion waits",
+		cause:    "their log directory has failed, so they can't lead or follow here, and any deletion is blocked",
 		next:     findDiskError,
 		severity: model.SeverityError, effectOf: failedStorage, refusal: "a log directory has failed",
 	},
@@ -151,8 +155,8 @@ var replicaProblems = []*problemKind{
 	{
 		logged:   []string{"cannot become follower since the new leader"},
 		title:    "{broker} could not follow {partitions}",
-		cause:    "the broker knew no live leader: the partition is offline, or the leader has just stopped",
-		next:     "kstate why partition {partition} says whether it has a leader now",
+		cause:    "the broker knew of no live leader: the partition is offline, or the leader has just stopped",
+		next:     "kstate why partition {partition} shows whether it has a leader now",
 		severity: model.SeverityWarning, course: passes, untilEach: leaderFollowed, outcome: followedSince,
 		explain: means("the broker cannot follow %s: it knows no live leader"),
 	},
@@ -160,7 +164,7 @@ var replicaProblems = []*problemKind{
 		logged:   []string{"ailed to update ISR", "unexpected top-level error when handling Alter", "was sent but not included in the response"},
 		details:  regexp.MustCompile(`(?:unexpected|request:) (?P<error>[A-Z_]{4,})`),
 		title:    "the controller did not accept a change of the ISR of {partitions}, so the ISR stays as it was",
-		cause:    "the controller was changing or could not write the state znode; the leader asks again",
+		cause:    "the controller was changing or could not write the state znode; the leader will retry",
 		next:     "read the controller's controller.log* with kstate replay, and run kstate why controller",
 		severity: model.SeverityWarning, course: passes, every: retried, patience: timedOut / 2, quoted: true,
 	},
@@ -168,7 +172,7 @@ var replicaProblems = []*problemKind{
 		logged:   []string{"not recognized to be one of the assigned replicas", "is not in assigned replica list", "as itself is not in assigned replica list"},
 		title:    "{broker} and another broker disagreed on the replicas of {partitions}",
 		cause:    "a reassignment has just begun or ended, and one of them had not been told yet",
-		next:     "one of them has missed a request of the controller: run kstate audit --ask-brokers",
+		next:     "one of them has missed a request from the controller: run kstate audit --ask-brokers",
 		severity: model.SeverityWarning, course: passes, every: retried,
 	},
 	{
@@ -179,28 +183,28 @@ var replicaProblems = []*problemKind{
 		},
 		title:    "a follower asked for {partitions} where the broker did not lead, or no longer did",
 		cause:    "the leader has just changed or started, or the topic is being created or deleted, and one broker learned of it first",
-		next:     "a broker has missed a request of the controller: run kstate why partition {partition} --ask-brokers",
+		next:     "a broker has missed a request from the controller: run kstate why partition {partition} --ask-brokers",
 		severity: model.SeverityWarning, course: passes, every: retried, patience: timedOut,
 	},
 	{
 		logged:   []string{"alter-partition-channel-manager*Error due to"},
 		title:    "the thread with which {broker} changes ISRs died",
 		cause:    "the exception that Kafka logged, as after the rollback of a migration; no follower joins or leaves the ISRs that it leads",
-		next:     "only a new process has that thread again: " + restart,
+		next:     "only a restart brings that thread back: " + restart,
 		severity: model.SeverityError, quoted: true,
 	},
 	{
 		logged:   []string{"ReplicaFetcher*Error due to"},
 		title:    "a fetcher thread of {broker} died",
-		cause:    "the exception that Kafka logged; all partitions of that thread fall behind, and it is not started again",
+		cause:    "the exception that Kafka logged; that thread is not restarted, so all its partitions will fall behind",
 		next:     restart,
 		severity: model.SeverityError, effectOf: failedReplica, quoted: true,
 	},
 	{
 		logged:   []string{"Unexpected error occurred while processing data", "Unexpected error occurred during truncation"},
 		title:    "{broker} could not append to or truncate {partitions} as a follower",
-		cause:    "the exception that Kafka logged; if it is about offsets, this log no longer fits the leader's",
-		next:     "kstate why partition {partition} --ask-brokers says whether the replica is still behind, and how to have it copied anew",
+		cause:    "the exception that Kafka logged; if it is about offsets, this log no longer matches the leader's",
+		next:     "kstate why partition {partition} --ask-brokers shows whether the replica is still behind, and how to replicate it from scratch",
 		severity: model.SeverityError, causes: failedReplica, quoted: true,
 		untilEach: replicaReset,
 	},
@@ -212,10 +216,11 @@ var replicaProblems = []*problemKind{
 		severity: model.SeverityWarning, course: passes, every: retried, patience: timedOut, quoted: true,
 	},
 	{
-		logged:   []string{"Error processing fetch*IllegalStateException", "Error processing fetch*KafkaException", "Error processing fetch*IllegalArgumentException"},
-		title:    "{broker} could not read {partitions} for a fetch",
-		cause:    "the exception that Kafka logged; a segment or its index may be damaged",
-		next:     "check the segment with that offset with kafka-dump-log.sh; kstate why partition {partition} says whether another replica can lead",
+		logged: []string{"Error processing fetch*IllegalStateException", "Error processing fetch*KafkaException", "Error processing fetch*IllegalArgumentException"},
+		title:  "{broker} could not read {partitions} for a fetch",
+		cause:  "the exception that Kafka logged; a segment or its index may be damaged",
+		next: "check the segment with that offset with kafka-dump-log.sh; kstate why partition {partition} shows whether another " +
+			"replica can lead",
 		severity: model.SeverityError, every: timedOut, quoted: true,
 	},
 	stoppedFollower,
@@ -227,7 +232,7 @@ func blameLeader(p *problem) (cause, next string) {
 	if len(p.brokers) != 1 || len(p.peers) < 2 || p.last-p.first > atOnce {
 		return "", ""
 	}
-	return "they dropped out together, so probably their leader, {broker}, stalled or was cut off",
+	return "they dropped out together, so their leader, {broker}, probably stalled or was cut off",
 		"look at {broker} first: its GC log, its disk and its network. Then read the followers' server.log* with kstate replay"
 }
 

@@ -61,7 +61,7 @@ func TestALineMeansWhatItsSourceDoes(t *testing.T) {
 		"an ISR notification, 1.0": {"ERROR Invalid topic and partition JSON in ZK. ZK notification node: /isr_change_notification/isr_change_1, JSON: x",
 			[]string{"!/admin"}},
 		"a deletion, 0.11": {"FATAL Partition [a,1] on broker 3: Error deleting the log for partition a-1\njava.io.IOException: x",
-			[]string{"shut down, because it could not go on"}},
+			[]string{"shut down because of a fatal"}},
 		"a follower":       {"WARN " + fetcher + reset, []string{"DATA LOSS"}},
 		"a future replica": {"WARN [ReplicaAlterLogDirsThread-0]: " + reset, harmless},
 		"no memory":        {"ERROR Error while loading log dir /d\njava.io.IOException: Map failed", []string{"vm.max_map_count", "no memory left"}},
@@ -77,7 +77,7 @@ func TestLinesBelowAWarningAndAHalt(t *testing.T) {
 		"no ACL":           {retrying + "TOPIC_AUTHORIZATION_FAILED", []string{"lacked the ClusterAction ACL"}},
 		"a failed disk":    {retrying + "KAFKA_STORAGE_ERROR", []string{"a log directory of broker 2 has failed"}},
 		"a new leader":     {retrying + "UNKNOWN_TOPIC_OR_PARTITION", []string{"nothing to act on"}},
-		"a shutdown, 3.1":  {"INFO [KafkaServer id=3] Retrying controlled shutdown (2 retries remaining)", []string{"had to repeat the request"}},
+		"a shutdown, 3.1":  {"INFO [KafkaServer id=3] Retrying controlled shutdown (2 retries remaining)", []string{"had to retry"}},
 		"a deletion, 0.11": {"FATAL Partition [a,1] on broker 3: Error deleting the log for partition a-1", []string{"stopped by an error"}},
 	})
 }

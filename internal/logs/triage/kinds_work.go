@@ -5,39 +5,39 @@ import "kstate/model"
 // What a deletion can wait for. Kafka: TopicDeletionManager.resumeDeletions.
 var (
 	deletionBehindBroker = &problemKind{
-		title:    "the deletion of {topics} waits for {peer}",
-		cause:    "replicas are offline, because a broker is down; Kafka deletes a topic only once every replica is deleted",
-		next:     "start {peer}. For a broker that is gone for good, kstate why topic {topic} has the plan",
+		title:    "the deletion of {topics} is waiting for {peer}",
+		cause:    "replicas are offline because a broker is down; Kafka deletes a topic only once every replica is deleted",
+		next:     "start {peer}. If it is gone for good, run kstate why topic {topic} for the steps",
 		severity: model.SeverityWarning,
 	}
 	deletionBehindReplica = &problemKind{
-		title:    "the deletion of {topics} waits for replicas on {peer}",
-		cause:    "they are offline or could not be deleted: the broker is down, or its log directory has failed",
-		next:     "kstate why topic {topic} --ask-brokers tells which",
+		title:    "the deletion of {topics} is waiting for replicas on {peer}",
+		cause:    "the replicas can't be deleted because the broker is down or its log directory has failed",
+		next:     "kstate why topic {topic} --ask-brokers shows which",
 		severity: model.SeverityWarning,
 	}
 	deletionBehindSomeReplica = &problemKind{
-		title:    "the deletion of {topics} waits for a replica",
-		cause:    "it is offline or could not be deleted: its broker is down, or its log directory has failed",
+		title:    "the deletion of {topics} is waiting for a replica",
+		cause:    "the replica can't be deleted because its broker is down or its log directory has failed",
 		next:     "kstate why topic {topic} --ask-brokers names the broker",
 		severity: model.SeverityWarning,
 	}
 	deletionBehindMove = &problemKind{
-		title:    "the deletion of {topics} waits for a reassignment",
-		cause:    "Kafka deletes no topic while one of its partitions is being reassigned",
-		next:     "kstate why topic {topic} --ask-brokers says whether the reassignment advances",
+		title:    "the deletion of {topics} is waiting for a reassignment",
+		cause:    "Kafka won't delete a topic while one of its partitions is being reassigned",
+		next:     "kstate why topic {topic} --ask-brokers shows whether the reassignment is progressing",
 		severity: model.SeverityInfo,
 	}
 	haltedDeletion = &problemKind{
 		title:    "the deletion of {topics} is blocked",
 		cause:    "a replica is offline, or a partition is being reassigned; the log does not say which",
-		next:     "kstate why topic {topic} says what it waits for",
+		next:     "kstate why topic {topic} shows what it is waiting for",
 		severity: model.SeverityWarning,
 	}
 	runningDeletion = &problemKind{
 		title:    "the deletion of {topics} has not ended",
-		cause:    "the controller needs an answer from each broker with a replica, which usually takes seconds",
-		next:     "kstate why topic {topic} --ask-brokers says what it waits for",
+		cause:    "the controller needs a response from each broker with a replica, which usually takes seconds",
+		next:     "kstate why topic {topic} --ask-brokers shows what it is waiting for",
 		severity: model.SeverityWarning,
 	}
 	delayedDeletion = &problemKind{
@@ -55,21 +55,21 @@ var (
 // What a reassignment can wait for. Kafka: KafkaController.isReassignmentComplete.
 var (
 	moveBehindBroker = &problemKind{
-		title:    "the reassignment of {partitions} waits for {peer}",
+		title:    "the reassignment of {partitions} is waiting for {peer}",
 		cause:    "a target broker is down, and a reassignment ends only once all its target replicas are in sync",
-		next:     "start {peer}. For a broker that is gone for good, kstate why partition {partition} has the plan",
+		next:     "start {peer}. If it is gone for good, run kstate why partition {partition} for the steps",
 		severity: model.SeverityWarning,
 	}
 	moveWithoutLeader = &problemKind{
-		title:    "the reassignment of {partitions} waits for a leader",
+		title:    "the reassignment of {partitions} is waiting for a leader",
 		cause:    "the partition is offline, so the target replicas have nothing to copy from",
-		next:     "kstate why partition {partition} says what brings a leader back",
+		next:     "kstate why partition {partition} shows how to get a leader back",
 		severity: model.SeverityInfo,
 	}
 	runningMove = &problemKind{
-		title:    "the reassignment of {partitions} waits for {peer} to be in sync",
+		title:    "the reassignment of {partitions} is waiting for {peer} to be in sync",
 		cause:    "the replicas may still be copying, or be throttled or stuck; the controller logs no progress",
-		next:     "kstate why partition {partition} --ask-brokers shows the progress, or what holds it up",
+		next:     "kstate why partition {partition} --ask-brokers shows the progress or what is blocking it",
 		severity: model.SeverityInfo,
 	}
 	moveElsewhere = &problemKind{

@@ -80,8 +80,8 @@ func shortened(entries []model.SummaryEntry, limit int) []model.SummaryEntry {
 		dropLast()
 	}
 	if dropped > 0 {
-		return slices.Insert(entries, end, model.SummaryEntry{Text: fmt.Sprintf("... and %d more: the dashboard has all problems.", dropped)})
+		return slices.Insert(entries, end, model.SummaryEntry{Text: fmt.Sprintf("... and %d more: the dashboard shows all problems.", dropped)})
 	}
-	note := fmt.Sprintf("The dashboard has the details of %s.", model.Plural(short, "more problem"))
+	note := fmt.Sprintf("The dashboard shows the details of %s.", model.Plural(short, "more problem"))
 	return slices.Insert(entries, problems[len(problems)-1]+1, model.SummaryEntry{Text: note})
 }

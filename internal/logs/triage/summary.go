@@ -100,7 +100,7 @@ func (s *summary) verdict() model.SummaryEntry {
 	isOneLost := slices.ContainsFunc(s.endings, func(e ending) bool { return e.lost })
 	var ifAlive string
 	if slices.ContainsFunc(s.endings, func(e ending) bool { return e.open }) {
-		ifAlive = ", if no broker has died since"
+		ifAlive = ", unless a broker has died since"
 	}
 	work := s.unfinishedCounts()
 	var text string
@@ -204,13 +204,13 @@ func (s *summary) leftovers() (entries []model.SummaryEntry) {
 		entries = append(entries, model.SummaryEntry{Text: "Harmless: " + model.Plural(s.harmless, "line") + " that healthy brokers log too."})
 	}
 	if s.NotGiven != nil {
-		text := "Not read: " + model.FirstOf(s.NotGiven, namesShown, ", ") + ". Kafka has rolled the log, so a cause or its end may be there: " +
-			"give the directory, or a pattern such as server.log*"
+		text := "Not read: " + model.FirstOf(s.NotGiven, namesShown, ", ") + ". Kafka has rolled the log, so a cause or recovery may be " +
+			"in those files. Pass the directory or a pattern such as server.log*"
 		entries = append(entries, model.SummaryEntry{Text: text})
 	}
 	var lacking []string
 	if !slices.ContainsFunc(s.endings, func(e ending) bool { return e.phase != noPhase }) {
-		lacking = append(lacking, "a broker's start or stop (server.log and its rolled files)")
+		lacking = append(lacking, "broker starts and stops (server.log and its rolled files)")
 	}
 	if !s.StateChanges {
 		lacking = append(lacking, "elections, offline or refused partitions, and inherited reassignments (state-change.log)")

@@ -122,7 +122,7 @@ func TestOneFaultIsOneProblem(t *testing.T) {
 			[]string{"stopped from outside", "probe"}},
 		"one exit, logged twice": {logOf("ERROR Fatal error during KafkaServer startup.\njava.lang.StrangeException: no", "ERROR Exiting Kafka."), []string{"StrangeException"}},
 		"a loop":                 {loop, []string{"started again and again (5 times, 14:00:00 to", "probe"}},
-		"retention":              {logOf(overtaken, overtaken, overtaken), []string{"too slowly", "a restart does not help"}},
+		"retention":              {logOf(overtaken, overtaken, overtaken), []string{"too slowly", "a restart won't help"}},
 		"a client":               {during(0, 100, "WARN [Producer clientId=x] Error while fetching metadata with correlation id 3 : {a=LEADER_NOT_AVAILABLE}"), []string{"kstate why topic a "}},
 		"a directory with two exceptions": {logOf("ERROR Error while writing to checkpoint file /d/x\njava.io.FileNotFoundException: /d/x.tmp (Not a directory)",
 			"ERROR Error while writing to highwatermark file in directory /d\norg.apache.kafka.common.errors.KafkaStorageException: Error"), []string{"read or write in /d", "Not a directory"}},
@@ -133,7 +133,7 @@ func TestOneFaultIsOneProblem(t *testing.T) {
 		"a checkpoint": {logOf("ERROR Error while reading checkpoint file /d/c\njava.io.IOException: Malformed line in checkpoint file [/d/c]", offline, exits),
 			[]string{"/d/c is incomplete", "move that file"}},
 		"a lost volume": {logOf("ERROR Error while writing to checkpoint file /d/c\njava.io.FileNotFoundException: /d/c.tmp (No such file or directory)", exits),
-			[]string{"mount the volume", "ask kstate audit"}},
+			[]string{"mount the volume", "run kstate audit"}},
 		"no answer": {during(0, 200, "WARN "+fetcher+"Error in response for fetch request"+noAnswer), []string{"the connection was open", "!advertised"}},
 		"loopback":  {during(0, 200, strings.Replace(noConnection, "k2/10.0.0.2", "/127.0.0.1", 1)), []string{"loopback"}},
 		"a leader":  {once(0, "INFO [Partition a-1 broker=3] Shrinking ISR from 3,1,2 to 3") + once(600, idleLine), []string{"look at broker 3 first"}},
@@ -160,8 +160,8 @@ func TestAnAllClearIsEarned(t *testing.T) {
 		want []string
 	}{
 		"a clean stop":        {logOf(hasStarted, shuttingDown, hasShutDown), []string{"nothing to act on.", "!dmesg"}},
-		"it just ends":        {logOf(hasStarted, idleLine), []string{"nothing to act on, if no broker has died since.", "dmesg"}},
-		"a rotated log ends":  {logOf(idleLine), []string{"if no broker has died since", "dmesg"}},
+		"it just ends":        {logOf(hasStarted, idleLine), []string{"nothing to act on, unless a broker has died since.", "dmesg"}},
+		"a rotated log ends":  {logOf(idleLine), []string{"unless a broker has died since", "dmesg"}},
 		"an unknown warning":  {logOf(hasStarted, "WARN something new"), []string{never, "cannot explain 1 line", "something new", "Next: read"}},
 		"it is still loading": {logOf("INFO Loading logs."), []string{never, "not serving"}},
 		"it may go on":        {during(0, 5, noConnection), []string{never, "not known to be over"}},

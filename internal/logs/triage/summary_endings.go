@@ -71,8 +71,8 @@ func (j *judge) isCutShort(brokers ...*broker) bool {
 
 const (
 	ifItGrows = "Next: if the log still grows, wait. "
-	ifItHangs = "If the log stands still, check that the process runs, and look in its standard error and in dmesg"
-	ifItDied  = "If the process is gone: it was killed, or its JVM died. Look in dmesg, and at its standard error and exit code"
+	ifItHangs = "If the log has stopped growing, check that the process is running, then check its standard error and dmesg"
+	ifItDied  = "If the process is gone, it was killed or its JVM crashed. Check dmesg, its standard error and its exit code"
 )
 
 func (j *judge) endingOf(name string, r *run) model.SummaryEntry {
@@ -86,13 +86,13 @@ func (j *judge) endingOf(name string, r *run) model.SummaryEntry {
 	case loading:
 		if r.recovery.needed || r.recovery.unmarked {
 			return unfinished("is recovering its logs after an unclean shutdown, since "+since+r.recovery.progress(),
-				"The broker registers only afterwards, and a restart begins the recovery again. "+ifItHangs)
+				"The broker won't register until this finishes, and restarting it starts the recovery over. "+ifItHangs)
 		}
-		return unfinished("is loading its logs, since "+since+r.recovery.progress(), "The broker registers only afterwards. "+ifItHangs)
+		return unfinished("is loading its logs, since "+since+r.recovery.progress(), "The broker won't register until this finishes. "+ifItHangs)
 	case loaded:
 		return unfinished("is starting: it had loaded its logs at "+since, ifItHangs)
 	case stopping:
-		return unfinished("is shutting down, since "+since, "If it is killed now, its next start has to recover its logs")
+		return unfinished("is shutting down, since "+since, "If it is killed now, it will have to recover its logs on the next start")
 	case stopped, failed:
 		return j.endingOfStopped(name, r)
 	}
@@ -112,7 +112,7 @@ func (j *judge) endingOfStopped(name string, r *run) model.SummaryEntry {
 	}
 	back := j.seenAgain(r.broker)
 	if back == 0 {
-		e.Text += ", and has not started since"
+		e.Text += " and has not started since"
 		return e
 	}
 	e.Severity = model.SeverityInfo
@@ -151,7 +151,7 @@ func (r *recovery) progress() string {
 	case sum.total > 0:
 		text = fmt.Sprintf(": %d of %s done", sum.done, model.Plural(sum.total, "log"))
 	case sum.done > 0:
-		text = ": " + model.Plural(sum.done, "log") + " done, of a number that this release does not log"
+		text = ": " + model.Plural(sum.done, "log") + " done (this release does not log the total)"
 	}
 	if r.segments != "" {
 		text += ", and " + r.segments
@@ -171,7 +171,7 @@ func endingEntries(endings []ending) (entries []model.SummaryEntry) {
 		rest := entries[endingsShown-1:]
 		text := fmt.Sprintf("%d more brokers are running, or have shut down cleanly, when their logs end", len(rest))
 		if rest[0].Severity != model.SeverityInfo {
-			text = fmt.Sprintf("%d more brokers are not listed, of which some are not running: give fewer logs", len(rest))
+			text = fmt.Sprintf("%d more brokers are not listed, and some of them are not running; pass fewer logs", len(rest))
 		}
 		entries = append(entries[:endingsShown-1], model.SummaryEntry{Severity: rest[0].Severity, Text: text})
 	}

@@ -164,7 +164,7 @@ func (p *problem) entry(extent Extent) model.SummaryEntry {
 	case p.status != mayPass:
 		detail("Next", next)
 	case kind.course == passes:
-		detail("It usually ends by itself. If it goes on", next)
+		detail("It usually ends by itself. If it persists", next)
 	default:
 		detail("Next", "kstate audit --ask-brokers shows whether it is over. If not, "+next)
 	}

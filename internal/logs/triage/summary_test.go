@@ -122,7 +122,7 @@ func TestHowALogEnds(t *testing.T) {
 		"in KRaft mode": {[]string{"INFO Loading logs.", "INFO [KafkaRaftServer nodeId=3] Kafka Server started"}, []string{"started at", "!loading"}},
 		"a new replica": {[]string{hasStarted, "INFO [Log partition=x-1, dir=/a] Completed load of log with 1 segments"}, []string{"broker 3 started", "!loading"}},
 		"two brokers":   {[]string{"INFO starting", "INFO [KafkaServer id=1] started", "INFO starting", hasStarted}, []string{"broker 1 started", "broker 3 started", "!starting"}},
-		"quiet":         {[]string{idleLine}, []string{"nothing to act on", "Not in these logs: a broker's start", "state-change.log"}},
+		"quiet":         {[]string{idleLine}, []string{"nothing to act on", "Not in these logs: broker starts", "state-change.log"}},
 	} {
 		says(t, name, summaryOf(logOf(c.log...)), c.want...)
 	}
@@ -203,7 +203,7 @@ func TestASummaryIsOfItsSpan(t *testing.T) {
 func TestLikeProblemsAreOneEntry(t *testing.T) {
 	const halted = "INFO [Topic Deletion Manager 1] Halted deletion of topics a,b,c due to offline replicas"
 	got := summaryOf(logOf(halted, "INFO [Topic Deletion Manager 1] Deletion of topic b successfully completed"))
-	says(t, "deletions", got, "To act on", "deletion of a, c waits for a replica", "why topic a ", "Earlier:", "deletion of b was put off")
+	says(t, "deletions", got, "To act on", "deletion of a, c is waiting for a replica", "why topic a ", "Earlier:", "deletion of b was put off")
 }
 
 // A screen that has no room for the end of a log must not conclude from the rest.

@@ -20,7 +20,7 @@ func TestNewerEpochPutsTheEndOfWorkInAnotherLog(t *testing.T) {
 	changedIn := func(epoch int) string {
 		return fmt.Sprintf("INFO [Controller id=3 epoch=%d] Changed partition b-0 state from NonExistentPartition to NewPartition", epoch)
 	}
-	blocked := []string{"To act on:", "a-1 waits for broker 2"}
+	blocked := []string{"To act on:", "a-1 is waiting for broker 2"}
 	unknown := []string{"!To act on", "another broker's log"}
 	checkWorkCases(t, map[string]workCase{
 		"a request of the same epoch": {blockedUntil(acceptedFrom(1)), blocked},

@@ -43,18 +43,18 @@ func TestUnfinishedDeletions(t *testing.T) {
 	)
 	over := []string{"nothing to act on", "!the deletion of"}
 	checkWorkCases(t, map[string]workCase{
-		"a broker is down": {[]string{liveBrokers("1,3"), requested, dead, halted}, []string{"To act on:", "a waits for broker 2 (since 14:00:01, 60 min", "start broker 2"}},
+		"a broker is down": {[]string{liveBrokers("1,3"), requested, dead, halted}, []string{"To act on:", "a is waiting for broker 2 (since 14:00:01, 60 min", "start broker 2"}},
 		"its broker is up": {[]string{liveBrokers("2,3"), requested, dead, halted}, []string{"To act on:", "replicas on broker 2", "!start broker"}},
 		"at INFO": {[]string{liveBrokers("2,3"), liveBrokers("3"), requested, halted + " due to offline replicas"},
-			[]string{"To act on:", "waits for a replica", "has lost broker 2", "!start broker"}},
+			[]string{"To act on:", "is waiting for a replica", "has lost broker 2", "!start broker"}},
 		"behind a move": {[]string{moveBegins, requested, halted + " due to topic reassignment in progress"},
-			[]string{": 1 unfinished deletion and 1 unfinished reassignment.", "a waits for a reassignment", "!to act on"}},
+			[]string{": 1 unfinished deletion and 1 unfinished reassignment.", "a is waiting for a reassignment", "!to act on"}},
 		"unanswered": {[]string{requested, deletionManager + "Deletion for replicas 2 for partition a-0 of topic a in progress"}, []string{"To act on:", "a has not ended", "broker 2"}},
 		"inherited":  {[]string{electedIn(2), queue + "a", ineligible + "a,b"}, []string{"To act on:", "of a is blocked (since 14:00:01 or earlier"}},
 		"inherited, at DEBUG": {[]string{liveBrokers("3"), queue + "a", "DEBUG Started replica state machine with initial state -> Map(" +
-			"[Topic=a,Partition=0,Replica=2] -> OfflineReplica, [Topic=b,Partition=0,Replica=1] -> OfflineReplica)"}, []string{"of a waits for broker 2 ("}},
+			"[Topic=a,Partition=0,Replica=2] -> OfflineReplica, [Topic=b,Partition=0,Replica=1] -> OfflineReplica)"}, []string{"of a is waiting for broker 2 ("}},
 		"an old reason": {[]string{halted + " due to topic reassignment in progress", resigned, electedIn(3), queue + "a", ineligible + "a"},
-			[]string{"To act on:", "of a is blocked", "!waits for a reassignment"}},
+			[]string{"To act on:", "of a is blocked", "!is waiting for a reassignment"}},
 		"resigned":   {[]string{requested, dead, resigned}, []string{": 1 unfinished deletion.", "another broker's log", "last waited for broker 2", "!To act on"}},
 		"killed":     {[]string{requested, dead, "INFO [ControllerEventThread controllerId=3] Starting"}, []string{": 1 unfinished deletion."}},
 		"turned off": {[]string{queue + "a", deletionManager + "Removing Set(a) since delete topic is disabled"}, []string{"dropped the request", "!the deletion of"}},
@@ -76,14 +76,14 @@ func TestUnfinishedReassignments(t *testing.T) {
 		removed   = " from the list of reassigned partitions in zookeeper"
 	)
 	over := []string{"nothing to act on"}
-	copying := []string{": 1 unfinished reassignment.", "a-1 waits for broker 4 to be in sync", "kstate why partition a-1"}
+	copying := []string{": 1 unfinished reassignment.", "a-1 is waiting for broker 4 to be in sync", "kstate why partition a-1"}
 	checkWorkCases(t, map[string]workCase{
 		"copying":            {[]string{moveBegins}, copying},
-		"a target is down":   {[]string{moveBegins, liveBrokers("1,3,4")}, []string{"To act on:", "a-1 waits for broker 2 ("}},
+		"a target is down":   {[]string{moveBegins, liveBrokers("1,3,4")}, []string{"To act on:", "a-1 is waiting for broker 2 ("}},
 		"its origin is down": {[]string{moveBegins, liveBrokers("2,3,4")}, copying},
-		"offline":            {[]string{moveBegins, goesOffline("a-1")}, []string{"1 problem to act on; 1 unfinished reassignment", "waits for a leader"}},
+		"offline":            {[]string{moveBegins, goesOffline("a-1")}, []string{"1 problem to act on; 1 unfinished reassignment", "is waiting for a leader"}},
 		"its leader was removed": {[]string{moveBegins, "INFO [Controller id=3 epoch=1] Sent LeaderAndIsr request (Leader:-1,ISR:5,LeaderEpoch:8) " +
-			"to leader -1 for partition being reassigned a-1"}, []string{"To act on:", "a-1 went offline", "waits for a leader"}},
+			"to leader -1 for partition being reassigned a-1"}, []string{"To act on:", "a-1 went offline", "is waiting for a leader"}},
 		"completed":         {[]string{moveBegins, assigned + "(replicas=4,2, addingReplicas=, removingReplicas=)"}, over},
 		"its znode is gone": {[]string{moveBegins, controller + "Removing partitions Map(a-1 -> List(5))" + removed}, copying},
 		"the next term":     {[]string{electedIn(1), moveBegins, resigned, electedIn(2)}, copying},
