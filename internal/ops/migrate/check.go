@@ -108,7 +108,7 @@ func Check(f *state.Snapshot, also Inputs) *Report {
 }
 
 // kafkasOwnCheck stands for the many rules of KafkaConfig that are not repeated here.
-const kafkasOwnCheck = "whether Kafka accepts all other settings. It checks a file itself: kafka-storage.sh info --config FILE"
+const kafkasOwnCheck = "whether Kafka accepts all other settings. To have Kafka check a file, run kafka-storage.sh info --config FILE"
 
 // untried is what shows only when the nodes connect, or empty.
 func (c *checker) untried() string {

@@ -42,7 +42,7 @@ func (c *checker) sameBroker(p *Process, list []Process) {
 	i := slices.IndexFunc(list, func(old Process) bool { return isOld(old) && old.id() == p.id() })
 	same := i >= 0
 	if !same { // another broker's file still shows how long records are kept
-		c.notChecked("whether " + p.Name + " keeps the other settings of its broker. Give the file with the same id for ZooKeeper mode too")
+		c.notChecked("whether " + p.Name + " keeps the other settings of its broker. Pass the file with the same id for ZooKeeper mode too")
 		if i = slices.IndexFunc(list, isOld); i < 0 {
 			return
 		}

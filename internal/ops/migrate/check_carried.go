@@ -43,7 +43,7 @@ func (c *checker) carriedOver(list []Process) {
 	}
 	switch {
 	case len(today) == 0 && len(list) > 0:
-		c.notChecked("whether the KRaft nodes have the settings that the brokers enforce today. Give a broker's present file with --properties, or --bootstrap-server")
+		c.notChecked("whether the KRaft nodes have the settings that the brokers enforce today. Pass a broker's current file with --properties, or --bootstrap-server")
 	case !slices.ContainsFunc(list, func(p Process) bool { return p.isController() }):
 		c.controllersNeed(today)
 	}
@@ -97,7 +97,7 @@ func (c *checker) sameAmongBrokers(today []*Process) {
 				f := c.add("setting-differs", b.Name).because(fmt.Sprintf("%s is %s there, and %s in %s", s.name, s.shown(values[0]), s.shown(expected), first.Name))
 				f.Setting = s.name
 				f.Then = "It decides " + s.effect + "."
-				f.First = "Give all brokers the value that is meant, and check the KRaft nodes against that."
+				f.First = "Give all brokers the intended value, and check the KRaft nodes against that."
 			}
 		}
 	}
@@ -227,7 +227,7 @@ func (c *checker) notComparable(s *carried, broker *Process) {
 	case broker.Secrets:
 		c.notChecked(s.name + " in " + broker.Name + ": it has a placeholder")
 	case s.typ != secretValue: // the finding on delegation tokens stands for that
-		c.notChecked(superUsersSetting + " and " + allowEveryoneSetting + ", which brokers do not report. Give a broker's present file with --properties")
+		c.notChecked(superUsersSetting + " and " + allowEveryoneSetting + ", which brokers do not report. Pass a broker's current file with --properties")
 	}
 }
 
@@ -322,7 +322,7 @@ func (c *checker) controllersNeed(today []*Process) {
 	}
 	if len(lines) > 0 {
 		f := c.add("controllers-need-settings", "controllers")
-		f.Lines, f.First = lines, "Give their file these lines, and check it with --properties:"
+		f.Lines, f.First = lines, "Add these lines to their file and check it with --properties:"
 	}
 }
 

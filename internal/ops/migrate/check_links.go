@@ -74,7 +74,7 @@ func (c *checker) link(l link) {
 		if l.own(l.to, setting) != "" { // that one wins
 			setting = "listener.name." + strings.ToLower(l.listener) + "." + setting
 		}
-		c.broken(l, l.to, setting, "it asks for no certificate on "+l.listener+", so every node is "+anonymous+", who is no super user").
+		c.broken(l, l.to, setting, "it asks for no certificate on "+l.listener+", so every node is "+anonymous+", who is not a super user").
 			set(setting, "required")
 	case user == anonymous && protocol == "SSL":
 		c.lacksKeyStore(l, l.from)
@@ -97,7 +97,8 @@ func (c *checker) broken(l link, p *Process, setting, why string) *Finding {
 	f := c.add("nodes-cannot-talk", p.Name).because(why).at(l.stage())
 	f.Setting = setting
 	if !l.to.isController() {
-		f.Then = "The new controller takes over, but the brokers never hear from it. Once one of them stops, no partition of it takes writes with acks=all."
+		f.Then = "The new controller will take over, but the brokers will never hear from it. Once one of them stops, its partitions " +
+			"will reject acks=all writes."
 	}
 	return f
 }

@@ -118,7 +118,7 @@ func (c *checker) parses(p *Process) bool {
 		if x.Line == 0 {
 			f = c.refused(p, "", "it is in %s, which Kafka cannot read", x.What)
 		} else {
-			f = c.refused(p, "", "line %d has %s, which Kafka takes for a part of the setting", x.Line, x.What)
+			f = c.refused(p, "", "line %d has %s, which Kafka reads as part of the setting", x.Line, x.What)
 		}
 		f.Then, f.First = "Kafka misses the setting, or does not start.", "Save the file as plain ASCII or UTF-8, with ordinary spaces and without a byte order mark."
 	}

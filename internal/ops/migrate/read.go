@@ -32,7 +32,7 @@ func CheckCluster(ctx context.Context, from source.Source, files []Process, over
 	also := Inputs{Processes: slices.Clone(files), Overrides: overrides}
 	var not []string // checked
 	if brokers == nil {
-		not = append(not, "what only the brokers know: their settings, and the topic ids that they use. Pass --bootstrap-server")
+		not = append(not, "the settings and topic ids that only the brokers know. Pass --bootstrap-server")
 	} else {
 		id, _ := model.DecodeClusterID(model.ClusterIDPath, f.Znodes.Znode(model.ClusterIDPath).Data) // Check reports the error
 		nodes, err := askOwnBrokers(ctx, brokers, id)
@@ -53,7 +53,8 @@ func CheckCluster(ctx context.Context, from source.Source, files []Process, over
 		not = append(not, "secrets, and the settings of the KRaft controllers. Pass --properties for each server.properties")
 	}
 	if live, ok := from.(source.Live); !ok {
-		not = append(not, "passwords, SCRAM credentials, delegation tokens and unknown settings of users, if the file is from kstate export, which leaves them out")
+		not = append(not, "passwords, SCRAM credentials, delegation tokens and unrecognised user settings, if the file is from kstate "+
+			"export, which leaves them out")
 	} else if also.Identities, err = identities(ctx, live); err != nil {
 		return nil, err
 	}

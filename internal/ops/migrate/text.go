@@ -39,7 +39,7 @@ func (r *Report) WriteText(w io.Writer, names int) error {
 		p.Verdict(style, style.Of("The migration is in dual-write, so only the settings were checked: "+r.tally()+"."))
 		p.Line(term.Plain.Of("For the next step: kstate migrate status"))
 	case r.Begun:
-		p.Verdict(term.Warn, term.Warn.Of("A migration has begun already, and is perhaps finished."))
+		p.Verdict(term.Warn, term.Warn.Of("A migration has begun already and may have finished."))
 		p.Line(term.Plain.Of(askStatus))
 		p.Section("This is what a new migration would run into now:")
 	case r.Outcome == GoesThrough && r.untried != "":

@@ -42,7 +42,7 @@ func TestNoFixDoesHarm(t *testing.T) {
 		want    string
 	}{
 		"a migration is running": {[]string{kraft, wrote, "-/brokers/ids"},
-			"A migration has begun already|kstate migrate status|No broker is registered in ZooKeeper|Broker 1 is not registered|not:|left behind|Stop all|in charge|is up|is down,|Fix:"},
+			"A migration has begun already|kstate migrate status|No broker is registered in ZooKeeper|Broker 1 is not registered|not:|left behind|Stop all|in charge|is up|is down but|Fix:"},
 		"it copies":                       {[]string{kraft, strings.Replace(wrote, "178", "-1", 1)}, "A migration has begun already|not:|Fix:"},
 		"it runs, and a topic has no id":  {[]string{kraft, wrote, noID}, "A migration has begun already|Topic t has no id|not:|Fix:"},
 		"an earlier one":                  {[]string{wrote}, "left behind|Fix: Stop all KRaft controllers|not:|has begun already"},
