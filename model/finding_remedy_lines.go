@@ -61,7 +61,7 @@ func (w *RemedyWriter) oneCase(label string, r *Remedy) []ExplanationLine {
 	case r.If != "":
 		head = r.If + ":"
 	case !loses:
-		head = "these steps, in order"
+		head = "follow these steps"
 	}
 	lines := w.body(r, worded)
 	if head != "" {

@@ -146,9 +146,9 @@ func settingText(c ChangeSetting) string {
 
 var symptoms = map[Behavior]string{
 	Well:          "works normally",
-	Silent:        "does not answer the controller",
+	Silent:        "is not responding to the controller",
 	Refusing:      "refuses connections",
-	Lagging:       "does not replicate",
+	Lagging:       "is not replicating",
 	Frozen:        "is frozen",
 	Misadvertised: "advertises a wrong address",
 	Denying:       "denies all clients access",

@@ -143,7 +143,7 @@ func (p *Plan) Details(limit int) []PlanText {
 		}
 	}
 	if p.Follow != "" {
-		out.add(PlanFact, "kstate will then track: %s", p.Follow)
+		out.add(PlanFact, "kstate will then monitor %s", p.Follow)
 	}
 	return out
 }

@@ -73,8 +73,8 @@ func (e ownEngine) Terms() (notes, warnings []string, refusal error) {
 		notes = append(notes, "the dynamic setting in "+path+" takes precedence: "+model.UncleanSetting+"="+value)
 	}
 	if open := e.outside.Unprotected(); len(open) > 0 {
-		notes = append(notes, "anyone who can reach "+strings.Join(open, ", ")+" can create, change and delete topics: "+
-			"there is no authentication and no authorization (docs/control-security.md)")
+		notes = append(notes, "anyone who can connect to listener "+strings.Join(open, ", ")+" can create, change and delete "+
+			"topics, because there is no authentication or authorization (docs/control-security.md)")
 	}
 	survey := e.freshSurvey(e.admin.Ctx)
 	warnings = slices.Concat(survey.warnings(e.outside.Self()), e.outside.ListenerWarnings(), known.warnings)

@@ -136,6 +136,6 @@ func TestARescueNamesWhatItCannotPutBack(t *testing.T) {
 			t.Errorf("with remote.storage.enable=%s: %s", tiered, lost)
 		}
 		r.abandon()
-		r.wantTold("the logs stay", "Not restored: the consumers' committed offsets", "the outcome of transactions", "hanging-transaction")
+		r.wantTold("the logs stay", "Not restored: the consumers' committed offsets", "transactions that ended during the deletion", "hanging-transaction")
 	}
 }

@@ -141,9 +141,9 @@ func (h *Hold) describeKept(kept []string) *description {
 	r := newDescription(h.deletionRequestOf(kept))
 	r.What = "the deletion of " + nameFew(kept, "topic")
 	r.Done = "No log has been deleted, and the brokers have not been notified."
-	r.Returns = "The request is removed, and the logs stay intact."
+	r.Returns = "Abandoning removes the request, and the logs stay intact."
 	if len(kept) > namesShown {
-		r.Returns = "The requests are removed, and the logs stay intact: " + model.FirstOf(kept, topicsListed, ", ") + "."
+		r.Returns = "Abandoning removes the requests, and the logs stay intact: " + model.FirstOf(kept, topicsListed, ", ") + "."
 	}
 	r.Withdrawal.Deletions = kept
 	for _, topic := range kept {
@@ -183,14 +183,15 @@ func (h *Hold) describeRescue(r *description) {
 		fate = " may have been deleted."
 	}
 	if h.Gone() == nil && !slices.ContainsFunc(forgotten, isInherited) { // an earlier controller may have shrunk the ISRs
-		r.Returns += " Clients regain access, with the previous leaders and ISRs."
+		r.Returns += " It also restores client access, with the previous leaders and ISRs."
 	}
 	r.Lost = "The consumers' committed offsets for " + nameFew(forgotten, "topic") + fate +
-		" Each group will fall back to its auto.offset.reset unless it commits again first. A transaction that ends in " +
-		"the meantime takes the outcome of its producer's next transaction, so read_committed consumers may miss " +
-		"committed records or see aborted ones. If none follows, it hangs (finding hanging-transaction)."
+		" Each group will fall back to its auto.offset.reset unless it commits again first. A transaction that ends " +
+		"during the deletion will commit or abort with its producer's next one. As a result, read_committed consumers " +
+		"may miss committed records or see aborted ones. If no transaction follows, the original will hang (see " +
+		"hanging-transaction)."
 	r.unrestored = []string{"the consumers' committed offsets",
-		"the outcome of transactions that ended in the meantime, which may be reversed or hang (finding hanging-transaction)"}
+		"transactions that ended during the deletion, which may hang or wrongly commit or abort (see hanging-transaction)"}
 
 	tiered := slices.DeleteFunc(forgotten, func(topic string) bool { return !h.deletionOf(topic).stopped || !h.isTiered(topic) })
 	if len(tiered) > 0 {

@@ -15,7 +15,7 @@ func TestDeletionCanBeAbandonedUntilALogIsDeleted(t *testing.T) {
 		r.holdAt(next)
 		held := r.request()
 		wantEqual(t, next, held.Withdrawal.Deletions, []string{"t"})
-		wantPhrase(t, next, held.Returns, "The request will be removed")
+		wantPhrase(t, next, held.Returns, "Abandoning removes the request")
 		wantEqual(t, next+": own", held.Own, false)
 	}
 	for _, next := range []string{"send to broker 2 StopReplica", "begin TopicDeletionStopReplica"} {
@@ -179,7 +179,7 @@ func TestDeletionOfAnEarlierTermMayHaveErasedTheOffsets(t *testing.T) {
 	r.mark("t")
 	r.holdAt("move replica")
 	wantPhrase(t, "lost", r.request().Lost, "offsets for t may have been deleted")
-	wantEqual(t, "returns", r.request().Returns, "The request is removed, and the logs stay intact.")
+	wantEqual(t, "returns", r.request().Returns, "Abandoning removes the request, and the logs stay intact.")
 }
 
 func TestDeletionThatIsSteppedDuringAFailoverIsNotInherited(t *testing.T) {

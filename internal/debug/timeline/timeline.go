@@ -105,7 +105,7 @@ func (t *timeline) say(l model.Level, text string) { t.notices.Add(time.Now().Un
 func (t *timeline) explainInitialBreakpoints() {
 	for _, b := range t.Breakpoints.List() {
 		if method := query.MethodNamed(b.When, t.Breakpoints.Methods()); method != "" && !b.Off {
-			t.say(model.Warn, "this breakpoint matches text; did you mean method="+method+"?")
+			t.say(model.Warn, "text breakpoint; did you mean method="+method+"?")
 		} else if note := query.StopNote(b.When); note != "" {
 			t.say(model.Info, note)
 		}

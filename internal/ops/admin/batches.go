@@ -55,7 +55,7 @@ func (d *draft) inBatches(c leaders.Cluster, changes []model.LeaderChange, via s
 	d.warnOfBetterLogs(changes)
 	d.firstBatch(c, b)
 	d.plan.batches, d.plan.Topics = b, topicsOf(partitionsOf(b.tried))
-	d.plan.Follow = "replica order and leaders, until the controller has finished"
+	d.plan.Follow = "replica order and leaders until the controller has finished"
 	if reorders && elects {
 		d.note("the elections will run once the controller has changed the order")
 	}

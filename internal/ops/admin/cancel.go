@@ -45,8 +45,8 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 		}
 	}
 	// Kafka: TransactionMarkerChannelManager.addTxnMarkersToBrokerQueue skips a partition that the broker has forgotten.
-	d.warnOf(lossOfService, "a transaction that ended during the deletion will hang or take the outcome of its producer's next "+
-		"transaction, so read_committed consumers may miss committed records or see aborted ones")
+	d.warnOf(lossOfService, "a transaction that ended during the deletion will either hang, or commit or abort with its "+
+		"producer's next one, so read_committed consumers may miss committed records or see aborted ones")
 	d.plan.Outcome = kept.String()
 	d.moveController()
 	d.checkSize(splitTheChange)

@@ -45,8 +45,8 @@ func (d *draft) moveController() {
 	d.delete(z)
 	d.expect("a broker (possibly the same one) will become the controller, reload everything from ZooKeeper, and send LeaderAndIsr and " +
 		"UpdateMetadata to all brokers")
-	d.warnOf(sideEffect, "no leaders can be elected and no topics created or deleted until the new controller has started, which takes "+
-		"many seconds on a large cluster")
+	d.warnOf(sideEffect, "no leaders can be elected and no topics created or deleted until the new controller has started, which can "+
+		"take many seconds on a large cluster")
 	d.plan.Follow = "which broker becomes the controller"
 	from := int32(-1)
 	if n, err := model.DecodeControllerEpoch(epoch.Path, epoch.Data); err == nil {

@@ -182,7 +182,7 @@ func (x *Abandonment) progress() *Progress {
 	select {
 	case <-x.settled:
 	default:
-		return &Progress{State: "withdrawing", Text: "ZooKeeper has not confirmed that yet"}
+		return &Progress{State: "withdrawing", Text: "ZooKeeper has not confirmed this yet"}
 	}
 	if !x.confirmed {
 		return nil

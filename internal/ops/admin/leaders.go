@@ -204,7 +204,7 @@ func (d *draft) toElect(v *model.View, s model.Strategy, scope electionScope) (p
 		d.warn("%s. To even it out instead, run kstate elect balance", warning)
 	}
 	if len(failing) > 0 {
-		d.warn("no leader can be elected right now for %s: %s", model.Plural(len(failing), "partition"), rules.Examples(failing))
+		d.warn("no new leader can be elected right now for %s: %s", model.Plural(len(failing), "partition"), rules.Examples(failing))
 		d.plan.electsNobody = len(failing) == len(needed)
 	}
 	if len(stateless) > 0 {

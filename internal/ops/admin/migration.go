@@ -135,7 +135,7 @@ func (d *draft) raiseEpoch(controller, epoch model.Znode, to int32) {
 
 // followWayBack waits for a controller with an epoch above this one.
 func (d *draft) followWayBack(epoch int32) {
-	d.plan.Follow = "until a broker is the controller and every partition has a leader"
+	d.plan.Follow = "the cluster until a broker is the controller and every partition has a leader"
 	d.plan.Watch = []string{model.TopicsPath}
 	d.plan.follower = func() Follower { return &takenBack{epoch: epoch} }
 }

@@ -75,5 +75,5 @@ func (t *moveTally) add(now model.ReplicaAssignment, to []int32) {
 
 func (t *moveTally) String() string {
 	copied := t.copied.text("to") + t.copied.largestShare()
-	return fmt.Sprintf("For %s, this will copy %s and remove %s.", model.Plural(t.partitions, "partition"), copied, t.removed.text("from"))
+	return fmt.Sprintf("Reassigning %s will copy %s and remove %s.", model.Plural(t.partitions, "partition"), copied, t.removed.text("from"))
 }

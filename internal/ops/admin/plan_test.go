@@ -190,7 +190,7 @@ func TestWhatIsRefused(t *testing.T) {
 		"a broker that is dead":     {world("/brokers/ids/3", absent), Settings{}, creates(model.CreateTopic{Topic: "new", Assignment: [][]int32{{3}}}), "broker 3 is down or does not exist; choose from 1,2"},
 		"a KRaft cluster":           {world("/controller", `{"version":2,"brokerid":3000,"timestamp":"1","kraftControllerEpoch":4}`), Settings{}, creates(valid), "KRaft controller 3000 (epoch 4)"},
 		"growth of no topic":        {world(), Settings{}, grows(model.AddPartitions{Topic: "tt", Total: 3}), "there is no topic tt"},
-		"growth over a gap":         {world("/brokers/topics/t", `{"version":1,"partitions":{"0":[1],"2":[1]}}`), Settings{}, grows(model.AddPartitions{Topic: "t", Total: 4}), "has 2 partitions, and one of them has the number 2"},
+		"growth over a gap":         {world("/brokers/topics/t", `{"version":1,"partitions":{"0":[1],"2":[1]}}`), Settings{}, grows(model.AddPartitions{Topic: "t", Total: 4}), "has 2 partitions, and one of them is numbered 2"},
 		"growth to fewer":           {world(), Settings{}, grows(model.AddPartitions{Topic: "t", Total: 1}), "Kafka cannot remove any"},
 		"growth to as many":         {world(), Settings{}, grows(model.AddPartitions{Topic: "t", Total: 2}), "already has 2 partitions"},
 		"growth while moving":       {world("/brokers/topics/t", moving), Settings{}, grows(model.AddPartitions{Topic: "t", Total: 3}), "partition 0 is being reassigned (replicas 1,2,3, adding 3"},

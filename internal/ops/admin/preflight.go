@@ -16,7 +16,7 @@ import (
 
 const namesShown = 12
 
-const goesOn = "a controller will work afterwards"
+const goesOn = "the controller will still work"
 
 // The stages of making a plan, by their ends.
 const (
@@ -219,7 +219,7 @@ func (c *takeoverCheck) report() {
 		c.plan.Check(goesOn, true, "tested on a copy of the affected topics, including a failover")
 		return
 	}
-	c.plan.Check("the current controller will work afterwards", true, "tested on a copy")
+	c.plan.Check("the current controller will still work", true, "tested on a copy")
 	c.plan.Warnings = append(c.plan.Warnings, "with or without this change, no other broker can become the controller: "+
 		"startup fails on "+c.blocker+". See: kstate why controller")
 }
@@ -259,8 +259,8 @@ func describe(p *Plan, d *whatif.Difference, before, after situation) {
 		p.warnOf(lossOfRecords, "out-of-sync replicas will be elected, and records will be LOST: %s", model.FirstOf(d.Lost, namesShown, ", "))
 	}
 	if len(d.Guessed) > 0 {
-		p.warnOf(lossOfRecords, "records will be LOST if the new leader was not in sync, "+
-			"which ZooKeeper no longer shows: %s", model.FirstOf(d.Guessed, namesShown, ", "))
+		p.warnOf(lossOfRecords, "records will be LOST if the new leader was not in sync, and ZooKeeper no longer shows "+
+			"whether it was: %s", model.FirstOf(d.Guessed, namesShown, ", "))
 	}
 	for _, topic := range d.Erased {
 		if !slices.Contains(d.Gone, topic) {

@@ -47,7 +47,7 @@ func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 	if d.plan.copies != nil && !release.Has(model.IBP_2_4_IV0) {
 		d.warn("Kafka before 2.4 cannot cancel a reassignment, and yours is %s", release)
 	}
-	d.plan.followMoves("the request and each partition, until the controller has removed the old replicas", list)
+	d.plan.followMoves("the request and each partition until the controller has removed the old replicas", list)
 	return d.done()
 }
 

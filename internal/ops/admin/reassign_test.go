@@ -57,7 +57,7 @@ func TestOnlyTheOrderMayChangeWhileABrokerIsDown(t *testing.T) {
 
 func TestAnElectionThatFailsIsWarnedOf(t *testing.T) {
 	plan, err := planner(world("/brokers/ids/1", absent), Settings{}).Elect(model.PreferredStrategy, "t", nil, "")
-	if err != nil || !strings.Contains(strings.Join(plan.Warnings, "\n"), "no leader can be elected right now for 1 partition: t-0") {
+	if err != nil || !strings.Contains(strings.Join(plan.Warnings, "\n"), "no new leader can be elected right now for 1 partition: t-0") {
 		t.Errorf("%+v, %v", plan, err)
 	}
 }

@@ -104,7 +104,8 @@ func (p *Plan) warnOfRefilling(v *model.View, goal placement.Goal) {
 
 // noSuchBrokers describes ids that are mistyped, or whose brokers have been replaced and stopped already.
 func noSuchBrokers(ids []int32, v *model.View) string {
-	return fmt.Sprintf("%s: no such broker is registered or assigned a replica. Either it is already replaced, or the id is wrong (registered: %s)",
+	return fmt.Sprintf("%s: no such broker is registered or assigned a replica. Either it has already been replaced, or the id is wrong "+
+		"(registered: %s)",
 		state.NameBrokers(ids), model.IDsOrNone(v.Live()))
 }
 
@@ -184,7 +185,7 @@ func copySummary(copies []model.PartitionReassignment) string {
 	for _, id := range slices.Sorted(maps.Keys(added)) {
 		shares = append(shares, fmt.Sprintf("%d to broker %d", added[id], id))
 	}
-	return fmt.Sprintf("this will copy data for %s: %s", model.Plural(len(copies), "partition"), strings.Join(shares, ", "))
+	return fmt.Sprintf("this will copy data for %s (%s)", model.Plural(len(copies), "partition"), strings.Join(shares, ", "))
 }
 
 func (r *Repair) reasonsLeftOut(goal placement.Goal) (reasons []string) {

@@ -114,14 +114,31 @@ func describeFailover(p *Plan, before *model.View) {
 	}
 	subject := "The failover"
 	if p.newTerm {
-		subject = "In the new controller epoch, kstate"
+		subject = "Starting a new controller epoch"
 	}
-	text := subject + " won't change any leaders or resume any deletions or reassignments."
-	if elected+deletions+moves > 0 {
-		text = fmt.Sprintf("%s will change %s and resume %s and %s.", subject,
-			model.Plural(elected, "leader"), model.Plural(deletions, "deletion"), model.Plural(moves, "reassignment"))
+	p.Outcome = strings.TrimSpace(p.Outcome + " " + subject + " " + failoverEffects(elected, deletions, moves) + ".")
+}
+
+// failoverEffects completes a sentence whose subject is the failover.
+func failoverEffects(elected, deletions, moves int) string {
+	var effects []string
+	if elected > 0 {
+		effects = append(effects, "change "+model.Plural(elected, "leader"))
 	}
-	p.Outcome = strings.TrimSpace(p.Outcome + " " + text)
+	var resumed []string
+	if deletions > 0 {
+		resumed = append(resumed, model.Plural(deletions, "deletion"))
+	}
+	if moves > 0 {
+		resumed = append(resumed, model.Plural(moves, "reassignment"))
+	}
+	if resumed != nil {
+		effects = append(effects, "resume "+strings.Join(resumed, " and "))
+	}
+	if effects == nil {
+		return "won't change any leaders or resume any deletions or reassignments"
+	}
+	return "will " + strings.Join(effects, " and ")
 }
 
 // warnOfBalancer looks past the failover, because a copy has no timers.

@@ -58,7 +58,7 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 		d.warn("the brokers apply the policy %s to new topics, but kstate cannot run it. To enforce it, use kafka-topics --bootstrap-server", policy.Text)
 	}
 	d.plan.Outcome = "This will create " + withReplicas(a.Partitions) + "."
-	d.plan.Follow = "each partition, until it has a leader"
+	d.plan.Follow = "each partition until it has a leader"
 	d.plan.Watch = []string{model.TopicPath(c.Topic)}
 	d.plan.follower = func() Follower { return &leaderWait{topic: c.Topic, to: int32(len(a.Partitions))} }
 	return d.done()
@@ -186,7 +186,7 @@ func (d *draft) format(a *model.TopicAssignment) func(model.TopicAssignment) []b
 		d.note("topic id: %s, based on inter-broker protocol %s from %s", model.YesNo(withID), protocol, given.Source)
 	case found.seen > 0:
 		withID, version = found.withID > 0, found.version
-		d.note("topic id: %s, like the other topics; the newest topic znode format here is version %d", model.YesNo(withID), version)
+		d.note("topic id: %s, like the other topics; their newest znode format is version %d", model.YesNo(withID), version)
 	default:
 		z := d.get(model.FeaturePath)
 		f, err := model.DecodeFeatures(z.Path, z.Data)
@@ -194,7 +194,8 @@ func (d *draft) format(a *model.TopicAssignment) func(model.TopicAssignment) []b
 		if withID = !z.Missing && err == nil && f.Version >= 2; withID {
 			d.note("topic id: yes, because %s has version 2, which brokers write from inter-broker protocol 3.3 on", model.FeaturePath)
 		} else {
-			d.note("topic id: no, because there is no other topic to compare with, and %s does not show protocol 3.3 or newer; a controller that uses ids adds one", model.FeaturePath)
+			d.note("topic id: no, because there is no other topic to compare with, and %s does not show protocol 3.3 or newer; a "+
+				"controller that uses topic ids will add one", model.FeaturePath)
 		}
 	}
 	a.Version = version
@@ -283,13 +284,14 @@ func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 	case c.Total == have:
 		d.check("the partition count increases", false, "topic %s already has %s", c.Topic, model.Plural(have, "partition"))
 	case !hasFirst || len(first.Replicas) == 0:
-		d.check("the partition count increases", false, "new partitions get as many replicas as partition 0, but that is missing in %s", before.Path)
+		d.check("the partition count increases", false, "new partitions take their replica count from partition 0, which is missing from "+
+			"%s", before.Path)
 	default:
 		d.check("the partition count increases", true, "from %d to %d partitions", have, c.Total)
 	}
 	for i := range a.Partitions {
 		if n := a.Partitions[i].Partition; int(n) >= have { // a gap: new partitions would get the numbers of old ones
-			d.check("its partitions are numbered consecutively", false, "topic %s has %s, and one of them has the number %d: a new partition would get the same number", c.Topic, model.Plural(have, "partition"), n)
+			d.check("its partitions are numbered consecutively", false, "topic %s has %s, and one of them is numbered %d: a new partition would get the same number", c.Topic, model.Plural(have, "partition"), n)
 			break
 		}
 	}
@@ -321,7 +323,7 @@ func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 	d.checkSize(splitTheChange)
 	d.warnOf(lossOfService, "keyed records will map to different partitions than before, and partitions can't be removed later")
 	d.plan.Outcome = fmt.Sprintf("This will add %s to the existing %d.", withReplicas(grown.Partitions[have:]), have)
-	d.plan.Follow = "each new partition, until it has a leader"
+	d.plan.Follow = "each new partition until it has a leader"
 	d.plan.Watch = []string{model.TopicPath(c.Topic)}
 	d.plan.follower = func() Follower {
 		return &leaderWait{topic: c.Topic, czxid: before.Stat.Czxid, from: int32(have), to: int32(c.Total)}
@@ -366,14 +368,14 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 	d.hold(z)
 	d.parents(model.DeleteTopicPath(topic))
 	d.create(model.DeleteTopicPath(topic), nil)
-	undo := "this can't be undone once the controller has started"
+	undo := "This can't be undone once the deletion starts"
 	if p.canAbandon {
-		undo = "while stepping, you can abandon with Q until the brokers are told to delete the logs"
+		undo = "While stepping, you can press Q to keep them until the brokers are told to delete the logs. Committed offsets are erased sooner"
 	}
-	d.warnOf(lossOfRecords, "all records in the topic will be lost; %s", undo)
+	d.warnOf(lossOfRecords, "all records in the topic will be lost. %s", undo)
 	d.warnOfComeback(topic)
 	d.plan.Outcome = "This will delete " + withReplicas(a.Partitions) + "."
-	d.plan.Follow = "the deletion, until the topic is gone or the request is rejected"
+	d.plan.Follow = "the deletion until the topic is gone or the request is rejected"
 	d.plan.Watch = []string{model.TopicPath(topic), model.ReassignPartitionsPath}
 	d.plan.follower = func() Follower { return &deletion{topic: topic, czxid: z.Stat.Czxid} }
 	return d.done()

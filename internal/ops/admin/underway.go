@@ -35,7 +35,7 @@ func (d *draft) awaitMoves(running []model.PartitionReassignment) {
 	d.plan.followMoves(untilMoved, running)
 }
 
-const untilMoved = "each partition, until it has been reassigned"
+const untilMoved = "each partition until it has been reassigned"
 
 func stillMoving(running []model.PartitionReassignment) string {
 	return fmt.Sprintf("the reassignment of %s is still running: %s", model.Plural(len(running), "partition"), model.FirstOf(partitionsMoved(running), listed, ", "))

@@ -32,14 +32,14 @@ func TestVerdictIsNotMisledByOtherClients(t *testing.T) {
 		since []server.Op
 		want  verdict
 	}{
-		"another deletion":      {deletes("t"), []server.Op{server.Create("/admin/delete_topics/u", nil, 0)}, unclear},
-		"another election":      {elects("t"), []server.Op{otherRequest}, unclear},
-		"another reassignment":  {moves(to("u", 0, 1)), []server.Op{otherRequest}, unclear},
-		"a leader rebalance":    {elects("t"), []server.Op{server.Set(stateOfT0, []byte(ledBy(1, "1,2")), -1)}, notApplied},
-		"only the config":       {create, []server.Op{config}, notApplied},
-		"a topic id other than": {create, []server.Op{config, topic(`{"version":3,"topic_id":"AAAAAAAAAAAAAAAAAAAAAQ","partitions":{"0":[1]}}`)}, unclear},
-		"other replicas":        {create, []server.Op{config, topic(`{"version":3,"topic_id":"AAAAAAAAAAAAAAAAAAAACQ","partitions":{"0":[2]}}`)}, unclear},
-		"our topic, rewritten":  {create, []server.Op{config, topic(`{"version":3,"topic_id":"AAAAAAAAAAAAAAAAAAAACQ","partitions":{"0":[1]}}`)}, applied},
+		"another deletion":     {deletes("t"), []server.Op{server.Create("/admin/delete_topics/u", nil, 0)}, unclear},
+		"another election":     {elects("t"), []server.Op{otherRequest}, unclear},
+		"another reassignment": {moves(to("u", 0, 1)), []server.Op{otherRequest}, unclear},
+		"a leader rebalance":   {elects("t"), []server.Op{server.Set(stateOfT0, []byte(ledBy(1, "1,2")), -1)}, notApplied},
+		"only the config":      {create, []server.Op{config}, notApplied},
+		"another topic id":     {create, []server.Op{config, topic(`{"version":3,"topic_id":"AAAAAAAAAAAAAAAAAAAAAQ","partitions":{"0":[1]}}`)}, unclear},
+		"other replicas":       {create, []server.Op{config, topic(`{"version":3,"topic_id":"AAAAAAAAAAAAAAAAAAAACQ","partitions":{"0":[2]}}`)}, unclear},
+		"our topic, rewritten": {create, []server.Op{config, topic(`{"version":3,"topic_id":"AAAAAAAAAAAAAAAAAAAACQ","partitions":{"0":[1]}}`)}, applied},
 	} {
 		s := newStage(t, world())
 		w := s.sent(s.plan(c.plan), s.conn.Zxid())
