@@ -23,7 +23,7 @@ func askFlagsWith(bootstrapUsage string) flags {
 	return slices.Concat(
 		toggle("ask-brokers", "also query the brokers at their registered addresses for their status, leadership and logs (read-only)"),
 		text("listener-name", "NAME", "query the brokers on this listener (default: the first that matches security.protocol in --command-config)"),
-		toggle("ask-everything", "query every broker about every topic; by default, a large cluster is queried about recently changed "+
+		toggle("ask-everything", "query every broker about every topic; on a large cluster, the default is to query recently changed "+
 			"topics and a sample of the rest"),
 		clientFlags(bootstrapUsage))
 }

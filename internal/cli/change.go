@@ -187,7 +187,7 @@ func openPlanner(inv *invocation, a *admin.Administrator) error {
 	}
 	saved := !inv.has("zookeeper")
 	if saved && !inv.has("dry-run") {
-		return inv.misuse("kstate can only change a live cluster; pass --dry-run")
+		return inv.misuse("only a live cluster can be changed; pass --dry-run")
 	}
 	if inv.has("audit-log") && !inv.has("dry-run") {
 		if err := admin.CheckAudit(inv.text("audit-log")); err != nil {

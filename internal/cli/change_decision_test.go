@@ -127,7 +127,7 @@ func TestEveryQuestionHasItsDecisionOnTheScreen(t *testing.T) {
 	for _, x := range []struct{ line, effect string }{
 		{"topics create wide --partitions 300 --replication-factor 3", "300 partitions with 900 replicas"},
 		{"topics alter " + topic + " --partitions 200", "194 partitions with 582 replicas"},
-		{"reassign --topic " + topic + " --partition 0 --replicas 1,6", "copies 2 replicas to brokers 1 and 6, and removes 3 replicas"},
+		{"reassign --topic " + topic + " --partition 0 --replicas 1,6", "will copy 2 replicas to brokers 1 and 6 and remove 3 replicas"},
 		{"reassign --topic " + topic + " --partition 0 --replicas 4,3,2", "1 reordered partition"},
 		{"reassign --topic __consumer_offsets --replication-factor 4", "and remove no replicas"},
 		{"reassign --replace-broker 5" + byRequest, "replicas from broker 5."},
@@ -143,7 +143,7 @@ func TestEveryQuestionHasItsDecisionOnTheScreen(t *testing.T) {
 	d.Cluster().Cluster().Broker(1).SetBehavior(clitest.Lagging)
 	c.JSON(exitOK, "reassign --timeout 0 --topic "+topic+" --partition 0 --replicas 2,3,1")
 	d.Await("the move runs", func(f *model.Frame) bool { return f.View.IsBeingReassigned(model.TP(topic, 0)) })
-	asks(c, "reassign --cancel --topic "+topic+" --partition 0"+byRequest, "removes 1 replica from broker 1")
+	asks(c, "reassign --cancel --topic "+topic+" --partition 0"+byRequest, "remove 1 replica from broker 1")
 	c.JSON(exitOK, "topics delete --timeout 0 "+doomed)
 	d.Await("the deletion is waiting", func(f *model.Frame) bool { return f.View.IsQueued(doomed) && labtest.Idle(f) })
 	asks(c, "topics delete --cancel "+doomed, "This will keep 6 partitions")
@@ -151,7 +151,7 @@ func TestEveryQuestionHasItsDecisionOnTheScreen(t *testing.T) {
 	// An election asks only if it can elect a leader.
 	c.JSON(exitOK, "topics create skewed --replica-assignment 2:3")
 	c.JSON(exitOK, "reassign --topic skewed --partition 0 --replicas 3,2"+byRequest)
-	asks(c, "elect run --all", "cannot")
+	asks(c, "elect run --all", "no new leader can be elected")
 	busy := clitest.StartBusyLab(t, 0)
 	asks(busy.Changer, busy.Expand("elect run --strategy unclean --all VIA"), "unclean")
 
@@ -162,7 +162,7 @@ func TestEveryQuestionHasItsDecisionOnTheScreen(t *testing.T) {
 	// With --take-over, starting kstate is the answer, so its plan ends in the same way without a question.
 	control := clitest.StartControl(t, "--take-over", "--zookeeper", c.Addr, "--listener", "127.0.0.1:0", "--id", "2000")
 	plan := control.Says(`(?s)^(.*?\n)[^\n]*is the controller, epoch`)[1]
-	checkDecision(t, plan, nil, "as the controller", c.Addr, "resumes 1 deletion and 1 reassignment")
+	checkDecision(t, plan, nil, "as the controller", c.Addr, "will resume 1 deletion and 1 reassignment")
 }
 
 func TestADecisionFitsForAnySizeOfPlan(t *testing.T) {

@@ -102,7 +102,7 @@ func TestChangesAreForeseen(t *testing.T) {
 		{"58", move, exitOK, "WARNING: grown has lost its topic id. The next controller will generate one, and brokers will then refuse to serve the topic"},
 		{"56", move, exitOK, "WARNING: the next controller will replace the broken znode for broken with one that has no partitions"},
 		{"no-replicas", move, exitError, "NO  no other broker can become the controller: startup fails on /brokers/topics/void"},
-		{"stray-znode", move, exitOK, "ok  a controller will work afterwards: tested on a copy"},
+		{"stray-znode", move, exitOK, "ok  the controller will still work: tested on a copy"},
 		{"17", move, exitOK, "WARNING: a blocked deletion will resume: scratch will be deleted"},
 
 		{"20", remove + "payments", exitOK, "WARNING: afterwards, the deletion of payments is waiting for broker 2"},

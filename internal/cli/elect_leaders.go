@@ -34,7 +34,7 @@ func electDrainCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "drain",
 		Short: "Move leadership off the specified brokers",
-		Long: `Each partition led by these brokers gets another in-sync replica as its leader, chosen to spread the leaders as evenly as possible. The drained brokers move to the end of each replica list so that the automatic balancer does not elect them again. No data is copied. If any partitions can't get a new leader, kstate lists them and exits with 2, even with --dry-run.` +
+		Long: `Each partition led by these brokers gets another in-sync replica as its leader, chosen to spread the leaders as evenly as possible. The drained brokers move to the end of that partition's replica list so that the automatic balancer does not elect them again. No data is copied. If any partitions can't get a new leader, kstate lists them and exits with 2, even with --dry-run.` +
 			savingDetail + batchDetail + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example: `  kstate elect drain --broker 3 --save order.json --zookeeper zk1:2181/kafka

@@ -197,7 +197,7 @@ func (t *previewText) changes() {
 func changeText(e *whatif.Election) string {
 	text, candidates, notAdvised := "", e.Candidates, e.NotAdvised
 	if p := e.Pending; p != nil {
-		text, candidates = fmt.Sprintf("has no leader now. The controller's next election will pick broker %d", p.Leader), p.Candidates
+		text, candidates = fmt.Sprintf("currently leaderless. The controller's next election will pick broker %d", p.Leader), p.Candidates
 		if p.LosesRecords {
 			text += ", which is not in sync, so any records it is missing will be LOST"
 		}

@@ -48,7 +48,7 @@ const filtersHelp = `Press / in any dashboard list, or pass a filter to --where 
 
 under-min-isr and at-min-isr need min.insync.replicas. If ZooKeeper does not show it, pass --properties or --override.`
 
-const findingsHelp = `Each finding reported by audit, check and why has a kind. Those marked "asked" need --ask-brokers.
+const findingsHelp = `Each finding reported by audit, check and why has a kind.
 
 In check, --ignore KIND ignores all findings of that kind, and --ignore KIND:TOPIC ignores them for one topic. Other findings caused by them still count. The output shows how many were ignored.
 

@@ -263,7 +263,7 @@ func TestTopicsByName(t *testing.T) {
 		t.Errorf("an answer beside the error:\n%s", o.Out)
 	}
 	clitest.Kstate(t, "topics", "describe", "--unavailable-partitions", "--tree", clitest.Reports+"20-isr-only-member-dead.json").
-		Check(t, exitOK, "Partition: 2\tLeader: 2\tReplicas: 2,1\tIsr: 2,1\tState: OfflinePartition (its leader is down, a leader can be elected now)\n", "")
+		Check(t, exitOK, "Partition: 2\tLeader: 2\tReplicas: 2,1\tIsr: 2,1\tState: OfflinePartition (its leader is down; a leader can be elected now)\n", "")
 }
 
 func TestExportNamesOtherApplications(t *testing.T) {

@@ -27,7 +27,7 @@ func replayCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "replay [FILE...]",
 		Short: "Replay a journal, a bundle, ZooKeeper's data or Kafka's logs",
-		Long: `FILE is a journal, a bundle, or Kafka's logs (server.log, controller.log and state-change.log) from any brokers. On a terminal, it opens in the dashboard: [ and ] jump between events, the right and left arrows step forwards and backwards, and L continues from any moment in a lab.
+		Long: `FILE is a journal, a bundle, or Kafka's logs (server.log, controller.log and state-change.log) from any brokers. On a terminal, it opens in the dashboard: [ and ] jump between events, the right and left arrows step forwards and backwards, and L opens a lab starting from any moment.
 
 With --headless, with --json or in a pipe, kstate lists the records instead. Damaged, missing or uncertain records are marked with !, and inferred ones with ~.
 

@@ -44,7 +44,7 @@ func TestCommandsReadThePast(t *testing.T) {
 	clitest.Kstate(t, "state", "--zookeeper-data", past, "--at", "0x99").Check(t, exitUnknown, "", "ends at 0x88")
 	clitest.Kstate(t, "state", "--zookeeper-data", past, "--at", "noon").Check(t, exitUsage, "", "--at noon: neither a time nor a zxid; examples: 03:12")
 	clitest.Kstate(t, "state", "--zookeeper-data", t.TempDir()).Check(t, exitError, "", "there are no snapshots and no logs of ZooKeeper")
-	clitest.Kstate(t, "topics", "delete", "--topic", "orders", "--zookeeper-data", past).Check(t, exitUsage, "", "kstate can only change a live cluster; pass --dry-run")
+	clitest.Kstate(t, "topics", "delete", "--topic", "orders", "--zookeeper-data", past).Check(t, exitUsage, "", "only a live cluster can be changed; pass --dry-run")
 }
 
 func TestReplay(t *testing.T) {

@@ -139,7 +139,7 @@ func TestWhyIsSuggestedForTheSameFile(t *testing.T) {
 }
 
 func TestStoredAnswers(t *testing.T) {
-	clitest.Kstate(t, "audit", "--tree", "testdata/format3/tree.json").Check(t, exitFound, "orders-0 is being rejected by its leader, broker 3", "")
+	clitest.Kstate(t, "audit", "--tree", "testdata/format3/tree.json").Check(t, exitFound, "orders-0 is not being served by its leader, broker 3", "")
 	if b := clitest.LoadPast(t, "testdata/format3/bundle.zip").Answers().Brokers[3]; b == nil || len(b.Stale) != 1 || len(b.Refusals) != 1 || b.Logs["orders"][0].Bytes != 10_000 {
 		t.Errorf("the bundle has lost the answer of broker 3: %+v", b)
 	}

@@ -32,7 +32,8 @@ func loadTree(inv *invocation) (*state.Snapshot, error) {
 	}
 	snap, command := read.Snapshot, nameOf(inv.command)
 	if snap.Config.Pasted() && !slices.Contains(readPastes, command) && !slices.Contains(readPastes, nameOf(inv.command.Parent())) {
-		return nil, source.Unknown(fmt.Errorf("%s needs the cluster's znodes, and %s has only what %s shows. Pass --zookeeper, or a file that kstate export has read from there. These read a paste: %s",
+		return nil, source.Unknown(fmt.Errorf("%s needs the cluster's znodes, and %s has only what %s shows. Pass --zookeeper, or a file "+
+			"saved from ZooKeeper by kstate export. These commands accept pasted output: %s",
 			command, name, snap.Config.Paste.Tool, strings.Join(readPastes, ", ")))
 	}
 	for _, note := range read.Notes {

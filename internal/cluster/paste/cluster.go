@@ -148,14 +148,15 @@ func (c *cluster) result() (*Result, error) {
 	}
 	r := &Result{Snapshot: snap}
 	if c.changed != nil {
-		r.Notes = append(r.Notes, "the paste shows partitions at several moments, and kstate takes the last: "+model.FirstOf(c.changed, named, ", ")+
-			". If no time has passed between them, a broker that was asked is out of date")
+		r.Notes = append(r.Notes, "the paste shows some partitions more than once, "+
+			"so kstate uses the last entry: "+model.FirstOf(c.changed, named, ", ")+
+			". If they were captured at the same time, one of the queried brokers has stale metadata")
 	}
 	if short != nil {
 		r.Doubts = append(r.Doubts, "the broker says that a replica is not available, and has left it out of the list: "+model.FirstOf(short, named, ", "))
 	}
 	if c.nSkipped > 0 {
-		doubt := "left out of the paste: " + strings.Join(c.skipped, "; ")
+		doubt := "ignored in the pasted output: " + strings.Join(c.skipped, "; ")
 		if more := c.nSkipped - len(c.skipped); more > 0 {
 			doubt += fmt.Sprintf("; and %d more", more)
 		}

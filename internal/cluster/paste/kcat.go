@@ -171,7 +171,7 @@ func (c *cluster) putKcatTopic(name string, partitions int, failure string) *top
 	c.tool = kcatTool
 	if partitions == 0 && failure != "" {
 		if strings.Contains(failure, "Leader not available") { // Kafka: KafkaApis.createTopic
-			failure += ". The broker has no metadata of it yet, and has asked for its creation; if that stays, pass --zookeeper"
+			failure += ". The broker has no metadata for it yet and has requested its creation; if this persists, pass --zookeeper"
 		}
 		c.skip("topic %s: %s", model.Printable(name), model.Printable(failure))
 		return nil

@@ -13,7 +13,7 @@ type otherOutput struct {
 	signs  []string // one of its lines has one of them
 }
 
-const giveCluster = "Give the output of kafka-topics --bootstrap-server HOST:PORT --describe, or a file from kstate export --zookeeper HOST:PORT --out FILE"
+const giveCluster = "Pass the output of kafka-topics --bootstrap-server HOST:PORT --describe, or a file from kstate export --zookeeper HOST:PORT --out FILE"
 
 var (
 	planOutput  = &otherOutput{name: "a plan", advice: "kstate reassign reads one with --reassignment-json-file, kstate elect run with --path-to-json-file"}
@@ -32,7 +32,7 @@ var (
 		{"the output of kafka-broker-api-versions", giveCluster, []string{"[usable: "}},
 		{"the output of kafka-acls", giveCluster, []string{"Current ACLs for resource"}},
 		{"the status of a ZooKeeper server", giveCluster, []string{"Zookeeper version: ", "zk_server_state", "Sessions with Ephemerals"}},
-		{"a log of Kafka's", "Read it with kstate replay FILE", []string{"(state.change.logger)", "(kafka.controller.", "(kafka.server.", "(kafka.cluster."}},
+		{"a Kafka log", "Read it with kstate replay FILE", []string{"(state.change.logger)", "(kafka.controller.", "(kafka.server.", "(kafka.cluster."}},
 	}
 
 	znodeStart   = regexp.MustCompile(`^\s*\{\s*("version":\s*\d+,\s*)?"(controller_epoch|brokerid|listener_security_protocol_map|features|jmx_port|removing_replicas|topic_id|partitions"\s*:\s*\{)`)
@@ -41,7 +41,7 @@ var (
 )
 
 func (o *otherOutput) refusal() error {
-	return fmt.Errorf("this is %s, which kstate does not read as a cluster. %s", o.name, o.advice)
+	return fmt.Errorf("this is %s, which kstate cannot load as a cluster. %s", o.name, o.advice)
 }
 
 // otherJSON goes by the beginning of a document; nil if it does not know it.

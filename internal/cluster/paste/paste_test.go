@@ -267,7 +267,7 @@ func TestWhatIsNoPaste(t *testing.T) {
 		"Topic: a Partition: 0 Leader: 1 Isr: 1 Replicas: 1" + strings.Repeat(",1", 1000): "partition a-0: too large",
 		strings.Replace(listedJSON, `[{"id":13}]`, "[13,null]", 1):                        "is damaged",
 		listedJSON[:200]: "cut off",
-		"Topic: a/b Partition: 0 Leader: 1 Replicas: 1 Isr: 1": "no partition in it can be read: line 1",
+		"Topic: a/b Partition: 0 Leader: 1 Replicas: 1 Isr: 1": "no readable partitions: line 1",
 		`{"format": 1}`: "the field znodes is missing",
 	} {
 		if _, err := Read(strings.NewReader(text)); err == nil || !strings.Contains(err.Error(), want) {
@@ -304,7 +304,7 @@ func FuzzRead(f *testing.F) {
 
 func TestATopicWithoutPartitionsIsBeingCreated(t *testing.T) {
 	r := read(t, listed+`  topic "new" with 0 partitions: Broker: Leader not available (try again)`+"\n")
-	if doubts := strings.Join(r.Doubts, "\n"); !strings.Contains(doubts, "topic new: ") || !strings.Contains(doubts, "asked for its creation") {
+	if doubts := strings.Join(r.Doubts, "\n"); !strings.Contains(doubts, "topic new: ") || !strings.Contains(doubts, "requested its creation") {
 		t.Error(doubts)
 	}
 }

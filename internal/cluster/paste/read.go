@@ -35,7 +35,7 @@ var (
 	// quotedPrintable finds the encoding of a mail's source, in places where no tool prints it.
 	quotedPrintable = regexp.MustCompile(`(?m)\.[a-z]+=3D|(?:Configs|Isr|isrs):=20$|=09Topic:`)
 
-	errEmpty = errors.New("it is empty. If it is the output of kafka-topics, that has failed, or has found no such partition")
+	errEmpty = errors.New("it is empty. If it is the output of kafka-topics, that command failed or found no such partition")
 )
 
 // Read reads a tree file or a paste.
@@ -63,7 +63,7 @@ func Read(r io.Reader) (*Result, error) {
 		}
 		return t.result()
 	case len(t.skipped) > 0:
-		return nil, errors.New("no partition in it can be read: " + t.skipped[0])
+		return nil, errors.New("no readable partitions: " + t.skipped[0])
 	case t.other != nil:
 		return nil, t.other.refusal()
 	}

@@ -30,7 +30,7 @@ func (r *round) findDivergences(ctx context.Context, s *suspects) []state.Diverg
 	r.each(func(b *broker) {
 		list := rivals[b.id]
 		if len(list) > 0 && !b.supports(kmsg.ListOffsets, firstWithMaxTimestamp) {
-			b.gap(state.AboutHistory, "that needs Kafka 3.0")
+			b.gap(state.AboutHistory, "this requires Kafka 3.0")
 			return
 		}
 		list = list[:r.allowance(b, state.AboutHistory, len(list), "partitions")]

@@ -15,7 +15,7 @@ import (
 // describeLogDirs asks about these partitions, which are sorted; nil means all. It is nil if that fails.
 func (b *broker) describeLogDirs(ctx context.Context, only []model.TopicPartition) (a *kmsg.DescribeLogDirsResponse) {
 	if b.Contact == state.Answered && b.Newest < model.IBP_1_0_IV0 {
-		b.gap(state.AboutLogs, "that needs Kafka 1.0")
+		b.gap(state.AboutLogs, "this requires Kafka 1.0")
 		return nil
 	}
 	q := kmsg.NewPtrDescribeLogDirsRequest()
@@ -73,7 +73,7 @@ func (b *broker) askLogs(ctx context.Context) {
 			b.gap(state.AboutLogs, describeCode(kmsg.DescribeLogDirs, code))
 		}
 		if a.Version < 4 {
-			b.gap(state.AboutSpace, "that needs Kafka 3.3")
+			b.gap(state.AboutSpace, "this requires Kafka 3.3")
 		} else if d.TotalBytes > 0 {
 			dir.Total, dir.Usable = d.TotalBytes, d.UsableBytes
 		}

@@ -139,5 +139,5 @@ func whyText(why []string) string {
 	for i, word := range why {
 		texts[i] = whyTexts[word]
 	}
-	return strings.Join(texts, ", ")
+	return strings.Join(texts, "; ")
 }

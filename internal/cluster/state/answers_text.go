@@ -42,8 +42,8 @@ func (a BrokerAnswers) Unasked() string {
 }
 
 // noneReached continues the error of a broker when no other one can be reached either.
-const noneReached = ". Either this machine can't reach them (a firewall, for example), no broker is running, or " +
-	"advertised.listeners is wrong, which would also lock out the controller and clients"
+const noneReached = ". Either this machine can't reach them (because of a firewall, for example), no broker is running, " +
+	"or advertised.listeners is wrong, which would also lock out the controller and clients"
 
 var questionTexts = map[Question]string{
 	AboutLeaders:  "the metadata served by",

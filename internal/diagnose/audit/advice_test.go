@@ -86,7 +86,7 @@ func TestAnEmptyBrokerStartsOnlyAfterAnElection(t *testing.T) {
 func TestTheDeletionOfKafkasOwnTopicIsCancelledFirst(t *testing.T) {
 	snap := incident(t, "offsets-topic-marked")
 	says(t, auditText(t, snap), "error ", "every consumer group will lose its committed offsets",
-		"Fix: these steps, in order", "1. cancel the deletion of __consumer_offsets", "kstate topics delete --cancel --topic __consumer_offsets --zookeeper zk\n", "2. start broker 3")
+		"Fix: follow these steps", "1. cancel the deletion of __consumer_offsets", "kstate topics delete --cancel --topic __consumer_offsets --zookeeper zk\n", "2. start broker 3")
 	for kind, name := range map[model.SubjectKind]string{model.BrokerSubject: "3", model.TopicSubject: model.GroupMetadataTopic} {
 		e, _ := why(t, snap, kind, name)
 		advises(t, e, rules.InOrder(rules.CancelDeletion, rules.StartBroker))

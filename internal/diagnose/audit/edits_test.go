@@ -23,7 +23,7 @@ func TestAnOrphanPartitionIsKeptWhileABrokerHasItsLog(t *testing.T) {
 	c.put(model.TopicPartitionStatePath(model.TP("t", 1)), `{"controller_epoch":1,"leader":2,"version":1,"leader_epoch":0,"isr":[2]}`)
 	says(t, auditText(t, c.Snapshot), "if no broker has a log for t-1", deletion, "If a broker has", `"1":[2]`)
 	c.ask(1)
-	says(t, auditText(t, c.Snapshot), "these steps, in order", deletion)
+	says(t, auditText(t, c.Snapshot), "follow these steps", deletion)
 
 	c.ask(3).Logs["t"] = append(c.ask(3).Logs["t"], state.Log{Partition: 1})
 	c.ask(3).Strays = map[string][]int32{"t": {1}}

@@ -110,9 +110,10 @@ func (h *harm) price(r *model.Remedy, intended []model.TopicPartition) {
 	for _, d := range h.hidden {
 		hidden = append(hidden, d.TopicPartition)
 	}
-	sayOf(slices.Compact(hidden), model.HarmsWrites, "brokers will reject the controller's requests for ", ", and ZooKeeper will no longer show it")
+	sayOf(slices.Compact(hidden), model.HarmsWrites, "brokers will reject the controller's requests for ", ", and ZooKeeper will no "+
+		"longer show the problem")
 	sayOf(h.refusing, model.HarmsWrites, "acks=all writes will then be rejected: ", "")
-	sayOf(h.alone, model.HarmsWrites, "only one replica will then be in sync, too few if min.insync.replicas is 2: ", "")
+	sayOf(h.alone, model.HarmsWrites, "only one replica will then be in sync, which is too few if min.insync.replicas is 2: ", "")
 	// These had no leader before, so nothing gets worse.
 	sayOf(h.stranded, model.Harmless, "followers will stay out of sync until you raise the leader epoch: ", "")
 	r.Price, r.AllLosses = strings.Join(words, "; "), whatif.Names(lost)

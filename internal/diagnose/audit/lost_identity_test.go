@@ -27,7 +27,7 @@ func TestBrokersWithNewIDsKeepTheirLogs(t *testing.T) {
 	checkSpoken(t, []spokenCase{
 		{name: "not asked", change: renamed, why: "broker 2", says: []string{"find each new broker's old id"}},
 		{name: "matching logs", change: inOrder(renamed, withLog), why: "replica t-0@2", says: []string{"broker.id=8"}, never: removal},
-		{name: "audit", change: inOrder(renamed, withLog), says: []string{"broker 8 is down or needs its old id back"}},
+		{name: "audit", change: inOrder(renamed, withLog), says: []string{"broker 8 is down or came back with another id"}},
 		{name: "too few logs", change: inOrder(renamed, withLog, withMoreReplicas), why: "broker 2", never: []string{"broker.id=8"}},
 		{name: "offline", change: inOrder(placedOn("9", -1, "9"), withLog), why: "replica t-0@2", says: []string{"keep this log"}, never: removal},
 		{name: "online", change: inOrder(placedOn("1", 1, "1"), withLog), why: "replica t-0@2", says: removal},

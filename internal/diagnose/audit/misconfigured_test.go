@@ -42,7 +42,7 @@ func TestWhatTheBrokersTellExplainsTheSymptom(t *testing.T) {
 	checkSpoken(t, []spokenCase{
 		{"protocol", halfUpgraded("3.9"), "", []string{"too old for inter.broker.protocol.version=3.9", "upgrade broker 2"}, []string{"connection"}},
 		{"a proper upgrade", halfUpgraded("2.8"), "", []string{"connection"}, []string{"too old"}},
-		{"deletion", disabled, "topic t", []string{"broker 1, will drop", "delete.topic.enable", "true on broker 2"}, []string{"there is no request"}},
+		{"deletion", disabled, "topic t", []string{"broker 1, will drop", "delete.topic.enable", "true on broker 2"}, []string{"nobody asked"}},
 		{"chroot", foreign, "", []string{"has joined another cluster", "1. stop broker 9", "meta.properties"}, []string{"is down", "gone for good"}},
 	})
 }

@@ -91,7 +91,7 @@ func TestCausesAndCuresComeBeforeALowerMinimum(t *testing.T) {
 	c = &cluster{damaged(rules.FollowerNotFetching)}
 	c.set("topics/u", config.MinISR, "3")
 	e, _ := why(t, c.Snapshot, model.PartitionSubject, "u-0")
-	says(t, e.Answer, "acks=all", "is fetching from")
+	says(t, e.Answer, "acks=all", "too slowly or not at all")
 }
 
 func TestManyPartitionsOfOneTopicAreCountedAndGetACommand(t *testing.T) {

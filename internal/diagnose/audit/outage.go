@@ -199,7 +199,7 @@ func (a *Result) ifDownInPaste(o *Outage) (*Outage, error) {
 	d := a.stopByISR(o.Brokers)
 	a.dropIgnored(o, d)
 	if o.judge(d); o.Safe {
-		return nil, source.Unknown(fmt.Errorf("cannot tell whether it is safe to stop %s: the paste shows no obstacle, but it doesn't show the controller or whether there are other topics. Pass --zookeeper", state.NameBrokers(o.Brokers)))
+		return nil, source.Unknown(fmt.Errorf("cannot tell whether it is safe to stop %s: the paste shows no obstacle, but it omits the controller and any other topics. Pass --zookeeper", state.NameBrokers(o.Brokers)))
 	}
 	if a.Cluster.Lacks(state.Assignments) == nil {
 		a.noteClients(o, d)

@@ -144,7 +144,7 @@ func TestAdviceIsPrintedOnceInShortLines(t *testing.T) {
 				t.Errorf("a command shares its line: %s", text)
 			case !isCommand && len(text) > 200 && (labelled || strings.HasPrefix(line, strings.Repeat(" ", 14))):
 				t.Errorf("too long: %s", text)
-			case labelled && said[text] && !strings.HasSuffix(text, ":") && !strings.HasSuffix(text, "these steps, in order"):
+			case labelled && said[text] && !strings.HasSuffix(text, ":") && !strings.HasSuffix(text, "follow these steps"):
 				t.Errorf("twice: %s", text)
 			}
 			said[text] = true

@@ -27,7 +27,7 @@ func stepsByHand(t *testing.T, snap *state.Snapshot) (steps []model.Action) {
 
 // Only many reassignments to a broker that has never run are left to a person.
 func TestALargerClusterNeedsNoMoreStepsByHand(t *testing.T) {
-	editsZnode := regexp.MustCompile(`(write|delete|create|set|give) .*(/brokers|/config|/admin|/controller)|zookeeper-shell`)
+	editsZnode := regexp.MustCompile(`(write|delete|create|set|give|edit|make the replica) .*(/brokers|/config|/admin|/controller)|zookeeper-shell`)
 	for name, snap := range fewClustersUnlessSweep(troubledClusters(t)) {
 		few := stepsByHand(t, snap)
 		many := slices.Concat(stepsByHand(t, withMoreTopics(snap, 9)), stepsByHand(t, withMorePartitions(snap, 9)))

@@ -56,8 +56,8 @@ func TestLostStatesOfATopicGetOnePlan(t *testing.T) {
 func TestReplicaCountsNameTheMinority(t *testing.T) {
 	const drop, add = "if t is meant to have 2 replicas", "if t is meant to have 3 replicas"
 	for replicas, want := range map[string][]string{
-		"1,2 1,2,3 1,3":   {"t-1 has 3 replicas, but the other partitions in t have 2", drop, "reassign t-1 to drop", add},
-		"1,2,3 1,2 1,3,2": {"t-1 has 2 replicas, but the other partitions in t have 3", add, drop, "reassign t-0, t-2 to drop"},
+		"1,2 1,2,3 1,3":   {"t-1 has 3 replicas while the other partitions in t have 2", drop, "reassign t-1 to drop", add},
+		"1,2,3 1,2 1,3,2": {"t-1 has 2 replicas while the other partitions in t have 3", add, drop, "reassign t-0, t-2 to drop"},
 	} {
 		c := healthy()
 		c.widen("t", strings.Fields(replicas)...)

@@ -221,7 +221,7 @@ func (p *planner) whyNoOther(tp model.TopicPartition, part *model.Partition, dra
 func (p *planner) restore() {
 	order := ToRestore(p.View, p.plan.Command.Order)
 	if p.plan.What = "restore the order of the replicas"; order == nil {
-		p.refuse("no saved order was found; pass its file to kstate elect restore")
+		p.refuse("no saved replica order was found; to use a saved file, run kstate elect restore")
 		return
 	}
 	if who := drainedBy(order.What); who != "" {

@@ -42,8 +42,8 @@ func startEmpty(ids ...int32) Plan {
 	plan := planOf(action{kind: StartEmptyBroker, verb: model.ActionStartEmpty, words: words, brokers: ids,
 		changes: append(onEach(ids, diskLost), onEach(ids, brokerUp)...)})
 	if slices.Max(ids) > lastStaticID {
-		return plan.noting("a generated id is kept in meta.properties. If that file is missing, set the id as broker.id, with " +
-			"broker.id.generation.enable=false")
+		return plan.noting("a generated id is kept in meta.properties. If that file is missing, set broker.id to that id and " +
+			"set broker.id.generation.enable=false")
 	}
 	return plan
 }

@@ -77,7 +77,7 @@ func (e *explainer) brokerOpening(id int32, w *work) opening {
 	case idle && !e.held():
 		return well("Broker %d is up", id)
 	}
-	words := fmt.Sprintf("Broker %d hosts %s, leads %d and is in sync for %d", id, model.Plural(w.hosts, "replica"), w.leads, w.inSync+w.alone)
+	words := fmt.Sprintf("Broker %d hosts %s (%d leading, %d in sync)", id, model.Plural(w.hosts, "replica"), w.leads, w.inSync+w.alone)
 	if w.observes > 0 {
 		words += fmt.Sprintf("; it is an observer for %d", w.observes)
 	}

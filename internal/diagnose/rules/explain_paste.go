@@ -25,7 +25,7 @@ func (e *explainer) ofPaste() opening {
 		return e.brokerOfPaste(s.Broker)
 	case s.Kind == model.LeadershipSubject && e.znodes.Config().Paste.Partitions:
 		o := e.leadership()
-		o.words = "Based on the pasted topics: " + o.words
+		o.words = "In the pasted topics: " + o.words
 		return o
 	case s.Kind == model.LeadershipSubject:
 		return undecided("The leader distribution is unknown: the paste covers only some partitions")

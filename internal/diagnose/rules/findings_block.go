@@ -65,7 +65,7 @@ func (b *Block) Print(p *term.Printer) {
 
 // PrintNamesCut ends a text in which not all subjects were named.
 func PrintNamesCut(p *term.Printer, names int) {
-	p.Line(term.Faint.Sprintf("Lists are limited to %d names: %s.", names, term.ShowsAll))
+	p.Line(term.Faint.Sprintf("Lists are limited to %d names (%s).", names, term.ShowsAll))
 }
 
 // remedySpans sets off a remedy's commands and its price.

@@ -10,10 +10,11 @@ import (
 // docs/findings.md explains each kind.
 func TestTheKindsAreDocumented(t *testing.T) {
 	var b strings.Builder
-	b.WriteString("# Findings\n\n<!-- Made by go test ./internal/diagnose/rules -update -->\n\n" +
+	b.WriteString("# Findings\n\n" +
+		"<!-- Made by go test ./internal/diagnose/rules -update -->\n\n" +
 		"`kstate audit` reports these kinds of findings, with [remedies](remedies.md) for your cluster. " +
-		"[Troubleshooting](troubleshooting.md) covers the common ones. Those marked \"asked\" need [`--ask-brokers`](brokers.md). " +
-		"The kinds also appear in [JSON](json.md#finding), in metrics and in `check --ignore`.\n")
+		"[Troubleshooting](troubleshooting.md) covers the common ones. Some need [`--ask-brokers`](brokers.md). The kinds also " +
+		"appear in [JSON](json.md#finding), in metrics and in `check --ignore`.\n")
 	headings := map[Kind]string{ // by the first kind below each
 		witnessRules[0].Kind:    "ZooKeeper and the brokers disagree",
 		controllerRules[0].Kind: "Controller",

@@ -230,8 +230,8 @@ func (c *knownCluster) whyRefused(id int32, refusal *state.Refusal) (reason refu
 		reason, x.Subject = failedLogDir, "its log directory has failed"
 	case refusal.Code == model.ErrFencedLeaderEpoch:
 		reason = higherLeaderEpoch
-		x.Subject = "it is ignoring the controller because its leader epoch is higher than the state znode's (the znode was recreated or " +
-			"restored from a backup)"
+		x.Subject = "the broker is ignoring the controller because it remembers a higher leader epoch than the state znode, which was " +
+			"recreated or restored from a backup"
 	default:
 		reason, x.Subject = requestNotApplied, "it has not applied the controller's request"
 	}

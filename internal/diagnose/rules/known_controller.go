@@ -175,14 +175,14 @@ func (c *knownCluster) migrationState() (stage migrationStage, text string) {
 	case !ok:
 		return otherStage, "/migration exists, but kstate cannot read how far the KRaft migration has progressed"
 	case len(z.Data) == 0:
-		return emptyMigrationZnode, "/migration exists but has no data: no migration has begun, and none can begin until it is removed"
+		return emptyMigrationZnode, "/migration exists with no data: no migration has begun, and none can begin until it is removed"
 	case err != nil:
 	case c.dualWrite():
 		return otherStage, "/migration exists, because a migration to KRaft is under way"
 	case c.leftBehind():
 		return otherStage, "/migration exists, although no KRaft controller owns the cluster"
 	case m.KRaftControllerID < 0 && m.KRaftControllerEpoch < 0 && m.KRaftMetadataOffset < 0:
-		return awaitingBrokers, "/migration exists but contains only -1: KRaft controllers are running, but none will take over until every broker has registered with them"
+		return awaitingBrokers, "/migration contains only -1: KRaft controllers are running, but none will take over until every broker has registered with them"
 	}
 	return otherStage, "/migration exists: a migration to KRaft has begun"
 }

@@ -188,7 +188,7 @@ func (c *knownCluster) whyNotCreated(tp model.TopicPartition) string {
 	case c.leftover(tp) == state.LostState && c.znodes.ReplacesRemovedTopic(tp.Topic):
 		return "its topic was removed by hand and recreated, and the controller probably still remembers the old one"
 	case c.leftover(tp) == state.LostState && c.mayBeNew(tp):
-		return missing + ", and neither do the topic's others. Either the controller never wrote them or they were removed by hand"
+		return missing + ", nor do those of the topic's other partitions. Either the controller never wrote them or they were removed by hand"
 	case c.leftover(tp) == state.LostState:
 		return missing + "; if it was removed by hand, the brokers still remember its leader epoch and would ignore a new controller " +
 			"that starts again from 0"
@@ -244,7 +244,7 @@ func (c *knownCluster) electable(x *model.Cause, tp model.TopicPartition) {
 	}
 	path := model.TopicPartitionStatePath(tp)
 	if writers := c.znodes.Writers(path); writers != nil {
-		x.Subject = fmt.Sprintf("the controller has no permission to write its state; only %s does", strings.Join(writers, ", "))
+		x.Subject = fmt.Sprintf("the controller has no permission to write its state (only %s can)", strings.Join(writers, ", "))
 		x.Evidence = append(x.Evidence, c.at(path, "its ACL lets only "+strings.Join(writers, ", ")+" write", ""))
 		return
 	}

@@ -120,7 +120,7 @@ type internalTopic struct {
 var internalTopics = map[string]internalTopic{
 	model.GroupMetadataTopic: {
 		client: "consumer group", factor: config.OffsetsFactor,
-		stalled: "will stall, whichever topics they read",
+		stalled: "cannot make progress on any topic",
 		deleted: "every consumer group will lose its committed offsets",
 		damaged: "consumer groups will lose committed offsets",
 	},

@@ -71,14 +71,14 @@ func remembers(format string, args ...any) model.Evidence {
 // settingEvidence says which value of a setting counts for a topic, and where it comes from.
 func (c *knownCluster) settingEvidence(topic string, broker int32, key string) model.Evidence {
 	s := c.settings.Find(key, topic, broker)
-	says := fmt.Sprintf("%s is not set here; it is %s (from %s)", key, s.Value, s.Source)
+	says := fmt.Sprintf("%s is not set on the topic, so it defaults to %s (from %s)", key, s.Value, s.Source)
 	switch {
 	case s.Path != "":
 		return c.at(s.Path, key+"="+s.Value, "")
 	case s.Lack != nil && s.Lack.Path != "":
-		says = fmt.Sprintf("%s is not set here, and kstate cannot see %s; assuming %s", key, s.Lack.Path, s.Value)
+		says = fmt.Sprintf("%s is not set on the topic, and kstate cannot see %s; assuming %s", key, s.Lack.Path, s.Value)
 	case s.Lack != nil:
-		says = key + " is not set here, and kstate cannot see server.properties; assuming " + s.Value
+		says = key + " is not set on the topic, and kstate cannot see server.properties; assuming " + s.Value
 	}
 	return c.at(model.TopicConfigPath(topic), says, says)
 }

@@ -15,7 +15,7 @@ import (
 func setBrokerID(id int32) Plan {
 	files := "server.properties, and in meta.properties in each of its log.dirs"
 	if id > lastStaticID {
-		files = "meta.properties in each of its log.dirs, and no broker.id in server.properties"
+		files = "meta.properties in each of its log.dirs, and leave broker.id unset in server.properties"
 	}
 	return byHand("set broker.id=%d in %s", id, files)
 }

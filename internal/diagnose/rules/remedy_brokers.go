@@ -68,8 +68,8 @@ func (adv *adviser) reachListener(f *model.Finding) []Plan {
 		return []Plan{then(findCause(id, causes, serverLog), byHand("fix the cause (other brokers accept the same client configuration)"))}
 	}
 	check := readLogs(fmt.Sprintf("check broker %d's process; if it has died, its server.log may say why", id), serverLog)
-	repair := repairNetwork(fmt.Sprintf("if it is running, "+
-		"open the network path to broker %d or correct %s in its advertised.listeners", id, f.Listener), id)
+	repair := repairNetwork(fmt.Sprintf("if it is running, restore network access to broker %d or correct %s in its "+
+		"advertised.listeners", id, f.Listener), id)
 	return []Plan{
 		then(check, repair),
 		wait(fmt.Sprintf("if broker %d has just died, wait for its ZooKeeper session to expire; the controller will then elect new leaders", id)),

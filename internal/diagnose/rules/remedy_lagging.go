@@ -131,7 +131,7 @@ func (adv *adviser) cureLog(b *blockage) (plans []Plan) {
 	if adv.hasTopicID(b.partitions[0].Topic) {
 		causes += ", or a changed topic id"
 	}
-	find := findCause(follower, slowness+"; or "+causes, serverLog)
+	find := findCause(follower, slowness+", or else "+causes, serverLog)
 	for _, elect := range adv.electOthers(b) {
 		plans = append(plans, then(find, elect))
 	}
@@ -152,7 +152,7 @@ func replaceLogs(b *blockage) Plan {
 func repairFetching(follower int32, leaders ...int32) Plan {
 	words := fmt.Sprintf("fix the cause so that broker %d can fetch from the %s, %s", follower, byNumber(leaders, "leader", "leaders"), brokers(leaders))
 	repair := repairNetwork(words, append([]int32{follower}, leaders...)...)
-	return then(findCause(follower, slowness+"; or "+connectionFaults, serverLog), repair)
+	return then(findCause(follower, slowness+", or else "+connectionFaults, serverLog), repair)
 }
 
 // repairISRWrites is for a leader whose changes of the ISR do not arrive.

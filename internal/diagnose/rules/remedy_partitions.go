@@ -33,7 +33,7 @@ func (adv *adviser) forceElection(tp model.TopicPartition, p *model.Partition) [
 		return adv.letElect(tp)
 	case p.Leadership != nil && len(adv.returning(p)) == 0 && len(p.Assignment.Replicas) > 1:
 		path := model.TopicPartitionStatePath(tp)
-		plan := then(adv.write("set the ISR to the replica with the most records in "+path, path, nil), moveController())
+		plan := then(adv.write("make the replica with the most records the only ISR member in "+path, path, nil), moveController())
 		plan.loses = []model.TopicPartition{tp}
 		return []Plan{plan.costing(model.LosesRecords, fmt.Sprintf("records from %s that this replica is missing will be lost", tp))}
 	}
@@ -208,8 +208,8 @@ func (adv *adviser) restartStalled(id int32) Plan {
 // restartAfterError is the only restart for a follower that is behind: any other takes it out of more ISRs for nothing.
 // Kafka: AbstractFetcherThread.markPartitionFailed.
 func (adv *adviser) restartAfterError(id int32) Plan {
-	return adv.restart(id).adding(" only if its server.log shows that it stopped replicating after an error, because a slow follower " +
-		"would fall further behind").withoutTrial()
+	return adv.restart(id).adding(" only if its server.log shows that it stopped replicating after an error, since restarting a slow " +
+		"follower would put it further behind").withoutTrial()
 }
 
 // comesCloser tells that the brokers' answers show these followers catching up.

@@ -54,7 +54,7 @@ func (adv *adviser) endStall(f *model.Finding) []Plan {
 		}
 	}
 	return []Plan{
-		repair.noting("if this lasts longer than replica.lag.time.max.ms, the leader can't take it out of the ISR"),
+		repair.noting("if this lasts longer than replica.lag.time.max.ms, the leader is failing to take it out of the ISR"),
 		stop(follower).asRetreat(),
 	}
 }

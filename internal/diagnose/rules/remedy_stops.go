@@ -26,7 +26,7 @@ func (d *downtime) partitions() []model.TopicPartition {
 // costs has the worst first.
 func (d *downtime) costs() (list []string) {
 	if d.offline != nil {
-		list = append(list, "offline while the broker is down: "+NamePartitions(d.offline))
+		list = append(list, "some partitions will be offline while the broker is down: "+NamePartitions(d.offline))
 	}
 	if d.refusing != nil {
 		list = append(list, "acks=all writes will be rejected until the broker is back: "+NamePartitions(d.refusing))
@@ -39,7 +39,8 @@ func (d *downtime) doubts() []string {
 	if d.alone == nil {
 		return nil
 	}
-	return []string{"only one replica will be in sync until the broker is back, too few if min.insync.replicas is 2: " + NamePartitions(d.alone)}
+	return []string{"only one replica will be in sync until the broker is back, " +
+		"which is too few if min.insync.replicas is 2: " + NamePartitions(d.alone)}
 }
 
 func (d *downtime) clauses() []string { return append(d.costs(), d.doubts()...) }
@@ -97,7 +98,7 @@ func (adv *adviser) WithCostOfStops(p Plan) Plan {
 	if id, objection := adv.objectionToStop(p); objection != "" && p.harm == model.Harmless {
 		headline, _, _ := strings.Cut(objection, ": ")
 		headline, _, _ = strings.Cut(headline, ". ")
-		return p.costing(model.HarmsWrites, fmt.Sprintf("writes may fail until broker %d is back (kstate check --if-down %[1]d objects: %s)", id, headline))
+		return p.costing(model.HarmsWrites, fmt.Sprintf("writes may fail until broker %d is back (kstate check --if-down %[1]d fails: %s)", id, headline))
 	}
 	return p
 }

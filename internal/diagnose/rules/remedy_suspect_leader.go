@@ -46,12 +46,12 @@ func (adv *adviser) suspectLeadersLog(b *blockage) []Plan {
 		}
 		words := fmt.Sprintf("examine the leader, broker %d. No follower can replicate its log for %s, which may be "+
 			"damaged or have a different topic id. The error is in broker %d's server.log", b.leader, tp, followers[0])
-		return []Plan{then(readLogs(words, serverLog), byHand("fix the cause, and keep the followers' logs until you have"))}
+		return []Plan{then(readLogs(words, serverLog), byHand("fix the cause, and keep the followers' logs until then"))}
 	}
 	return nil
 }
 
 func examineLeader(id int32) Plan {
-	return readLogs(fmt.Sprintf("examine the leader, broker %d, since all these followers fell behind it; "+
-		"its server.log may show %s", id, leaderFaults), serverLog)
+	return readLogs(fmt.Sprintf("examine the leader, broker %d, since all the lagging followers fetch from it. Its "+
+		"server.log may show %s", id, leaderFaults), serverLog)
 }

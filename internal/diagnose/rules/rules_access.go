@@ -52,19 +52,19 @@ var accessRules = []Rule{
 	},
 	{
 		Kind: EmptyCluster, Severity: model.SeverityWarning, Needs: state.LiveBrokers | state.TopicNames,
-		Means: "there are no brokers and no topics",
+		Means: "there are no brokers or topics",
 		Cluster: func(r *finder) {
 			if r.isEmpty() {
-				r.add(model.Finding{}, "there are no brokers and no topics")
+				r.add(model.Finding{}, "there are no brokers or topics")
 			}
 		},
 	},
 	{
 		Kind: WrongChroot, Severity: model.SeverityError, Needs: state.LiveBrokers | state.TopicNames,
-		Means: "there are no brokers or topics here, but there are under other chroots",
+		Means: "there are no brokers or topics here, but other chroots have some",
 		Cluster: func(r *finder) {
 			if others := r.facts.Chroots; r.isEmpty() && len(others) > 0 {
-				r.add(model.Finding{Candidates: others}, "there are no brokers and no topics here. Is the chroot wrong? There are clusters under %s", model.FirstOf(others, numbersShown, ", "))
+				r.add(model.Finding{Candidates: others}, "there are no brokers or topics here. Is the chroot wrong? There are clusters under %s", model.FirstOf(others, numbersShown, ", "))
 			}
 		},
 		Advice: "append your cluster's chroot to --zookeeper",

@@ -15,8 +15,8 @@ const LeaderWithoutLog Kind = "leader-without-log"
 var bounceRules = []Rule{
 	{
 		Kind: LeaderWithoutLog, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States,
-		Means: "asked: a broker has come back without its data, and no controller has noticed. Once it leads again, its followers will " +
-			"delete their records",
+		Means: "with `--ask-brokers`: a broker has come back without its data, and no controller has noticed. Once it is a leader " +
+			"again, its followers will delete their records",
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
 			if list := r.ledWithoutLog(id, b); list != nil {
 				f := r.add(model.Finding{Broker: &id, Reported: naming(list)}, "broker %d has lost its data but is still listed as a leader", id)

@@ -40,7 +40,7 @@ var brokerRules = []Rule{
 				if moves := r.onlyTargetOf(id); moves != nil {
 					detailed(f, " or has never run: it appears only as the target in the reassignment of %s", NamePartitions(moves))
 				} else if others := newIDs[id]; others != nil {
-					detailed(f, " or needs its old id back: its partitions' logs are on %s (see kstate why broker %d)", brokers(others), others[0])
+					detailed(f, " or came back with another id: its logs are on %s (see kstate why broker %d)", brokers(others), others[0])
 				} else {
 					detailed(f, "; it hosts %s", model.Plural(r.view.Hosts(id), "replica"))
 				}
@@ -94,8 +94,8 @@ var brokerRules = []Rule{
 		Cluster: func(r *finder) {
 			for _, z := range r.znodesOf(model.BrokerZnode) {
 				if id := model.ParsePath(z.Path).Broker; z.Err == "" && z.Stat.EphemeralOwner == 0 {
-					r.add(model.Finding{Path: z.Path, Broker: &id}, "broker %d's registration is not tied to a session and will remain "+
-						"after the broker stops", id)
+					r.add(model.Finding{Path: z.Path, Broker: &id}, "broker %d's registration is not tied to a session and won't "+
+						"expire", id)
 				}
 			}
 		},
@@ -165,7 +165,8 @@ var brokerRules = []Rule{
 		Root: func(*model.Finding) string { return replicationRoot },
 		Remedies: []Proposer{fixed(then(
 			readLogs("look in a follower's server.log for a common cause: "+connectionFaults+" between all brokers", serverLog),
-			byHand("if it shows none, compare topic_id in ZooKeeper with partition.metadata in the log directories; the topics may be newer than the brokers' data")))},
+			byHand("if the log shows no cause, compare topic_id in ZooKeeper with partition.metadata in the log directories; the topics "+
+				"may be newer than the brokers' data")))},
 		Explain: func(e *explainer, _ *model.Finding, x *model.Cause) {
 			x.Evidence = []model.Evidence{e.at(model.TopicsPath, "in every partition, only the leader is in sync", "")}
 		},
@@ -177,7 +178,7 @@ var brokerRules = []Rule{
 			for _, id := range r.view.Live() {
 				if seen := r.replication(); seen.behind[id] > 0 && !seen.synced[id] {
 					n := seen.behind[id]
-					how := "is up, but none of its replicas is in sync with another broker"
+					how := "is up, but none of its follower replicas is in sync"
 					if r.isStarting(id) && r.firstBlockage(id) == nil {
 						how = "has just started and has not caught up yet"
 					}

@@ -21,8 +21,8 @@ var BrokerOutOfAction = []Kind{BrokerSilent, ListenerUnreachable, BrokerMetadata
 var contactRules = []Rule{
 	{
 		Kind: BrokerSilent, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
-		Means: "asked: a registered broker accepts connections but doesn't respond to client requests. The dashboard also warns when a " +
-			"broker has not responded to kstate's own controller for 10 s",
+		Means: "with `--ask-brokers`: a registered broker accepts connections but doesn't respond to client requests. The dashboard " +
+			"also warns when a broker has not responded to kstate's own controller for 10 s",
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
 			if r.outOfAction(id) != BrokerSilent {
 				return
@@ -49,9 +49,9 @@ var contactRules = []Rule{
 	},
 	{
 		Kind: ListenerUnreachable, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
-		Means: "asked: a registered broker's advertised address refuses connections, times out while other brokers respond, can't be " +
-			"resolved or routed, leads to another broker, or is the only one to fail TLS or authentication. This is the view from " +
-			"kstate's machine; others may still reach it",
+		Means: "with `--ask-brokers`: a registered broker's advertised address refuses connections, times out while other brokers " +
+			"respond, can't be resolved or routed, leads to another broker, or is the only one to fail TLS or authentication. This " +
+			"is the view from kstate's machine; others may still reach it",
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
 			role := r.ifController(id, "; it is the controller, so if it has died, no leader or ISR can change until its session expires")
 			switch {
@@ -74,7 +74,8 @@ var contactRules = []Rule{
 	},
 	{
 		Kind: BrokerMetadataStale, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
-		Means:   "asked: a broker is giving clients stale metadata or naming the wrong controller. Either the controller's requests aren't reaching it or it is ignoring them",
+		Means: "with `--ask-brokers`: a broker is giving clients stale metadata or naming the wrong controller. Either the " +
+			"controller's requests aren't reaching it or it is ignoring them",
 		Many:    "brokers are not hearing from the controller",
 		Cluster: eachAnswer(checkStale),
 		Root: func(f *model.Finding) string {

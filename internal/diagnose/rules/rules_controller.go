@@ -102,7 +102,8 @@ var controllerRules = []Rule{
 	},
 	{
 		Kind: ControllerNotDraining, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.ControllerID,
-		Means:   "work is definitely waiting for the controller, which has made no progress for 90 seconds. If the source has no timestamps, more work is pending than a working controller would leave",
+		Means: "the controller has pending work but has made no progress for 90 seconds. Without timestamps, this is reported " +
+			"when the backlog is too large for a working controller",
 		Cluster: checkStuck,
 		Root:    kindAndBrokerAsRoot,
 		Explain: func(e *explainer, _ *model.Finding, x *model.Cause) {
@@ -160,7 +161,7 @@ var controllerRules = []Rule{
 				r.add(f, "a migration to KRaft is under way: "+
 					"KRaft controller %d is in charge and is keeping ZooKeeper up to date", id).Severity = model.SeverityInfo
 			default:
-				r.add(f, "KRaft controller %d owns the cluster, so no broker can be its ZooKeeper controller", id)
+				r.add(f, "KRaft controller %d owns the cluster, so no broker can become the controller", id)
 			}
 		},
 		Since: sinceItsZnode,
@@ -205,7 +206,7 @@ var controllerRules = []Rule{
 		Means: "the controller has not read the ISR change notifications",
 		Cluster: func(r *finder) {
 			if n := len(r.znodesOf(model.IsrChangeZnode)); n > 0 {
-				r.add(model.Finding{Path: model.IsrChangeNotificationPath, Count: n}, "the controller has not read %s of ISR changes", model.Plural(n, "notification"))
+				r.add(model.Finding{Path: model.IsrChangeNotificationPath, Count: n}, "the controller has not read %s", model.Plural(n, "ISR change notification"))
 			}
 		},
 		Behind:   causeWords(string(ControllerNotDraining)),

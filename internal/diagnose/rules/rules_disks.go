@@ -59,7 +59,8 @@ var diskRules = []Rule{
 	},
 	{
 		Kind: DiskNearlyFull, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
-		Means: "asked: a log directory's disk has less than 5% free (an error below 1%). Brokers report this in Kafka 3.3 and later", Many: "disks are nearly full",
+		Means: "with `--ask-brokers`: a log directory's disk has less than 5% free (an error below 1%). Brokers report this in Kafka 3.3 " +
+			"and later", Many: "disks are nearly full",
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
 			for _, dir := range b.Dirs {
 				if dir.Failed || dir.Total <= 0 || percentFree(dir) >= nearlyFull {
@@ -79,8 +80,8 @@ var diskRules = []Rule{
 	},
 	{
 		Kind: StrayReplica, Severity: model.SeverityInfo, Needs: state.LiveBrokers | state.TopicNames | state.Assignments,
-		Means: "asked: a broker has a log for a partition that is not assigned to it. The log takes up space and will break any later " +
-			"topic with that name", Many: "logs don't belong to any replica",
+		Means: "with `--ask-brokers`: a broker has a log for a partition that is not assigned to it. The log takes up space and will " +
+			"break any later topic with that name", Many: "logs don't belong to any replica",
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
 			for _, tp := range listPartitions(b.Strays) {
 				if log, found := b.FindLog(tp); found && r.znodes.IsStray(id, tp) && !r.mayBeServed(tp, log) {

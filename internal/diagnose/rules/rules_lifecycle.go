@@ -17,8 +17,8 @@ const (
 var lifecycleRules = []Rule{
 	{
 		Kind: BrokerStopping, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
-		Means: "asked: a registered broker is, or may be, shutting down. Its replicas are offline with no sign of a failed disk. An " +
-			"error if it is still a leader but has stopped responding",
+		Means: "with `--ask-brokers`: a registered broker is, or may be, shutting down. Its replicas are offline with no sign of " +
+			"a failed disk. This is an error if it is still a leader but has stopped responding",
 		Cluster: eachAnswer(checkShutdown), Root: kindAndBrokerAsRoot, BeyondCopies: true,
 		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
 			x.Holds = true

@@ -221,7 +221,8 @@ var partitionRules = []Rule{
 			}
 			have := len(p.Assignment.Replicas)
 			if wanted, _ := r.minISR.Setting(tp.Topic, p.Leader()); wanted > have && have > 0 {
-				f := r.add(ofPartition(tp), "%s has only %s but min.insync.replicas=%d: before Kafka 3.7, acks=all writes are rejected", tp, model.Plural(have, "replica"), wanted)
+				f := r.add(ofPartition(tp), "%s has only %s with min.insync.replicas=%d: before Kafka 3.7, "+
+					"acks=all writes are rejected", tp, model.Plural(have, "replica"), wanted)
 				if r.release().Has(model.IBP_3_7_IV0) {
 					f.Severity = model.SeverityInfo
 				}
@@ -274,7 +275,7 @@ var partitionRules = []Rule{
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			for _, id := range p.ISR() {
 				if id != p.Leader() && p.State == model.OnlinePartition && !r.view.IsLiveOrShuttingDown(id) && slices.Contains(p.Assignment.Replicas, id) {
-					detailed(r.add(ofReplica(tp, id), "broker %d is %s but is still in the ISR for %s", id, r.absence(id), tp), ": the controller has not removed it").Because = because(id)
+					detailed(r.add(ofReplica(tp, id), "broker %d is %s and still in the ISR for %s", id, r.absence(id), tp), ": the controller has not removed it").Because = because(id)
 				}
 			}
 		},

@@ -25,7 +25,7 @@ var pasteRules = []Rule{{
 		for _, id := range r.suspects() {
 			details := ": in the paste, it is not in the ISR of any partition with a leader. Its status is unknown"
 			if r.mayBeAdded(id) {
-				details += ". Before Kafka 2.4, a running reassignment to it looks the same"
+				details += ". Before Kafka 2.4, this can also mean that partitions are being reassigned to it"
 			}
 			detailed(r.add(ofBroker(id), "look at broker %d", id), "%s", details)
 		}
@@ -33,11 +33,11 @@ var pasteRules = []Rule{{
 	Root: brokerAsRoot, Behind: anyHolding,
 }, {
 	Kind: TopicWithoutISRs, Severity: model.SeverityError, Needs: state.ZooKeeperMode | state.States,
-	Means: "in pasted output, none of a topic's partitions has a leader or an in-sync replica, as if their states were never written",
+	Means: "in pasted output, none of a topic's partitions has a leader or an in-sync replica, so their state znodes may never have been written",
 	Cluster: func(r *finder) {
 		for _, topic := range sorted(r.topicsWithoutISRs()) {
-			f := r.add(model.Finding{Topic: topic}, "no partition of %s in the paste has a leader or an in-sync replica", topic)
-			detailed(f, ", as if its states were never written. The paste does not point to any one broker")
+			f := r.add(model.Finding{Topic: topic}, "no partition of %s has a leader or an in-sync replica in the pasted output", topic)
+			detailed(f, ". Its state znodes may never have been written. The paste does not suggest that a particular broker is at fault")
 		}
 	},
 	Root: func(f *model.Finding) string { return withoutISRsRoot(f.Topic) },
@@ -74,7 +74,7 @@ func (c *knownCluster) pastedDeletionWait(t *model.Topic) string {
 }
 
 func waitsIfDown(ids []int32) string {
-	return "is waiting for " + byNumber(ids, brokers(ids)+" if that broker is down", "any of "+brokers(ids)+" that is down")
+	return "is waiting for " + byNumber(ids, brokers(ids)+", which may be down", "any of "+brokers(ids)+" that is down")
 }
 
 // suspects are the brokers that are not known to be up, and that a partition misses.

@@ -10,7 +10,8 @@ const ProtocolUnsupported Kind = "protocol-unsupported"
 
 var protocolRules = []Rule{{
 	Kind: ProtocolUnsupported, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
-	Means: "asked: a broker's release is older than the `inter.broker.protocol.version` on other brokers, so it may not understand their requests",
+	Means: "with `--ask-brokers`: a broker's release is older than the `inter.broker.protocol.version` on other brokers, so it may not " +
+		"understand their requests",
 	Cluster: eachAnswer(func(r *finder, id int32, _ *state.BrokerAnswer) {
 		if r.tooNewFor(id) != nil {
 			r.add(ofBroker(id), "%s", r.protocolText(id))

@@ -24,8 +24,9 @@ const lossAlarm = time.Hour
 var recordRules = []Rule{
 	{
 		Kind: OffsetBeyondLogEnd, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
-		Means: "asked: a consumer group has committed an offset beyond the end of the log (an error if something else shows that records were lost)",
-		Many:  "partitions end before a group's committed offset",
+		Means: "with `--ask-brokers`: a consumer group has committed an offset beyond the end of the log (an error if there are other " +
+			"signs of data loss)",
+		Many: "partitions end before a group's committed offset",
 		Cluster: func(r *finder) {
 			for _, o := range r.answers().Symptoms.Overruns {
 				if r.znodes.Holds(o.Observed) {
@@ -38,8 +39,9 @@ var recordRules = []Rule{
 	},
 	{
 		Kind: LeaderStartedEmpty, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
-		Means: "asked: a leader has no records from before its restart. An out-of-sync replica may still have some, but will delete them when it follows the leader",
-		Many:  "partitions were empty when their leader restarted",
+		Means: "with `--ask-brokers`: a leader has no records from before its restart. An out-of-sync replica may still have some, but " +
+			"will delete them when it follows the leader",
+		Many: "partitions were empty when their leader restarted",
 		Cluster: func(r *finder) {
 			for _, o := range r.answers().Symptoms.EmptyStarts {
 				tp := o.TopicPartition()
@@ -54,7 +56,8 @@ var recordRules = []Rule{
 	},
 	{
 		Kind: LogEndFell, Severity: model.SeverityError,
-		Means: "asked, on the dashboard: a log ends below a high watermark that kstate has seen before (info after an hour)", Many: "partitions have lost acknowledged records",
+		Means: "dashboard only, with `--ask-brokers`: " +
+			"a log ends below a high watermark that kstate has seen before (info after an hour)", Many: "partitions have lost acknowledged records",
 		Frame: func(r *finder, f *model.Frame) {
 			for _, l := range r.facts.Losses {
 				if l.From > l.To {
@@ -65,7 +68,7 @@ var recordRules = []Rule{
 	},
 	{
 		Kind: UncleanElection, Severity: model.SeverityWarning,
-		Means: "on the dashboard: kstate has seen an out-of-sync replica become the leader (info after an hour)", Many: "partitions have had an unclean election",
+		Means: "dashboard only: kstate has seen an out-of-sync replica become the leader (info after an hour)", Many: "partitions have had an unclean election",
 		Frame: func(r *finder, f *model.Frame) {
 			for _, l := range r.facts.Losses {
 				if l.From == l.To && r.view.Leadership(l.TopicPartition).Recovery != model.Recovering { // LeaderRecovering says so
@@ -76,8 +79,8 @@ var recordRules = []Rule{
 	},
 	{
 		Kind: HangingTransaction, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States,
-		Means: "asked: a transaction has been open for longer than `transaction.max.timeout.ms`, and no coordinator will end it. " +
-			"Compaction and read_committed consumers can't get past it",
+		Means: "with `--ask-brokers`: a transaction has been open for longer than `transaction.max.timeout.ms`, and no " +
+			"coordinator will end it. Compaction and read_committed consumers can't get past it",
 		Many: "partitions have a hanging transaction",
 		Cluster: func(r *finder) {
 			for _, t := range r.answers().Symptoms.Hanging {

@@ -58,7 +58,7 @@ func checkReplicaCounts(r *finder, t *model.Topic) {
 		}
 	}
 	slices.SortFunc(unusual, model.TopicPartition.Compare)
-	f := r.add(model.Finding{Topic: t.Name, Reported: naming(unusual)}, "%s, but the other "+
+	f := r.add(model.Finding{Topic: t.Name, Reported: naming(unusual)}, "%s while the other "+
 		"partitions in %s have %d", strings.Join(texts, ", "), t.Name, usual)
 	move := "an abandoned reassignment"
 	if r.pasted() && t.ID.IsZero() { // before Kafka 2.4, a description does not show that one runs

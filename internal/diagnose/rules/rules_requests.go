@@ -130,7 +130,7 @@ var requestRules = []Rule{
 	},
 	{
 		Kind: ReassignmentZnodePresent, Severity: model.SeverityInfo, Needs: state.Znodes | state.Assignments,
-		Means: "a requested reassignment is not done yet (a warning if its start is overdue)",
+		Means: "a requested reassignment is not done yet (a warning if it should have started by now)",
 		Cluster: func(r *finder) {
 			requested, there, err := r.requestedMoves()
 			list := slices.DeleteFunc(slices.Clone(requested), func(e model.PartitionReassignment) bool {

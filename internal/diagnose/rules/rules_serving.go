@@ -19,12 +19,12 @@ const (
 var servingRules = []Rule{
 	{
 		Kind: LeaderNotServing, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States,
-		Means: "asked: the broker that the controller elected as leader is " +
-			"rejecting requests for the partition", Many: "partitions are being rejected by their leader",
+		Means: "with `--ask-brokers`: the broker that the controller elected as leader is rejecting requests for the " +
+			"partition", Many: "partitions are not being served by their leader",
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
 			for _, refusal := range b.Refusals {
 				if tp := refusal.TopicPartition(); r.znodes.Holds(refusal.Observed) {
-					f := r.add(ofReplica(tp, id), "%s is being rejected by its leader, broker %d", tp, id)
+					f := r.add(ofReplica(tp, id), "%s is not being served by its leader, broker %d", tp, id)
 					_, why := r.whyRefused(id, &refusal)
 					detailed(f, ": %s", why.Subject).Because = r.firstOutOfAction(id)
 				}
@@ -38,8 +38,9 @@ var servingRules = []Rule{
 	},
 	{
 		Kind: StateDiffers, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
-		Means: "asked: a partition's znodes disagree with every broker, including the controller. This usually means that someone edited them",
-		Many:  "partitions differ between ZooKeeper and the brokers",
+		Means: "with `--ask-brokers`: a partition's znodes disagree with every broker, including the controller. This usually means that " +
+			"someone edited them",
+		Many: "partitions differ between ZooKeeper and the brokers",
 		Cluster: func(r *finder) {
 			for _, told := range r.znodes.Disputes() {
 				tp := told.TopicPartition()
@@ -59,7 +60,8 @@ var servingRules = []Rule{
 	},
 	{
 		Kind: HighWatermarkStuck, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States,
-		Means: "asked: a follower is in the ISR but is fetching too slowly or not at all, so acks=all writes stall", Many: "in-sync replicas are stalling acks=all writes",
+		Means: "with `--ask-brokers`: a follower is in the ISR but is fetching too slowly or not at all, " +
+			"so acks=all writes stall", Many: "in-sync replicas are stalling acks=all writes",
 		Cluster: eachAnswer(func(r *finder, leader int32, b *state.BrokerAnswer) {
 			for _, stall := range b.Stalls {
 				if !r.znodes.Holds(stall.Observed) {

@@ -43,7 +43,7 @@ var settingRules = []Rule{
 	},
 	{
 		Kind: SettingStopsBrokers, Severity: model.SeverityError, Needs: state.Znodes | state.ZooKeeperMode,
-		Means: "no broker can start while a topic has this setting, not even one without a replica of it. Running brokers are not affected",
+		Means: "a topic setting prevents all brokers from starting, even those that don't host the topic. Running brokers are not affected",
 		Many:  "topics have a setting that keeps brokers from starting",
 		Topic: func(r *finder, t *model.Topic) {
 			if fatal := r.fatalSettings(t.Name); fatal.certainty == engine.Certainly {
@@ -63,7 +63,7 @@ var settingRules = []Rule{
 	{
 		Kind: SettingMayStopBrokers, Severity: model.SeverityInfo, Needs: state.Znodes | state.LiveBrokers,
 		Means: "a topic setting will keep brokers from starting if their release or `server.properties` doesn't allow it (pass " +
-			"`--properties` to check). A warning while a broker is down",
+			"`--properties` to check). This is a warning while a broker is down",
 		Many: "topics have a setting that may keep brokers from starting",
 		Topic: func(r *finder, t *model.Topic) {
 			if fatal := r.fatalSettings(t.Name); fatal.certainty == engine.Perhaps {

@@ -13,12 +13,13 @@ const (
 )
 
 var standstillRules = []Rule{
-	standstillRule(FollowerNotFetching, "asked: a follower is out of sync and did not gain on its leaders between two checks. If it "+
-		"received records, it is too slow. If not, the cause may also be the network, TLS, authentication or an ACL"),
-	standstillRule(LogNotReplicating, "asked: some of a follower's logs are stalled while it fetches others from the same leader. Either "+
-		"it is slow, or its log or the leader's is damaged"),
-	standstillRule(ISRNotExpanding, "asked: a follower has caught up, but the leader is not adding it to the ISR. Usually the leader "+
-		"can't reach the controller"),
+	standstillRule(FollowerNotFetching, "with `--ask-brokers`: a follower is out of sync and did not reduce its lag between "+
+		"two checks. If it received records, it is too slow. If it received none, also check the network, TLS, authentication "+
+		"and ACLs"),
+	standstillRule(LogNotReplicating, "with `--ask-brokers`: some of a follower's logs are stalled while it fetches others from the "+
+		"same leader. Either it is slow, or its log or the leader's is damaged"),
+	standstillRule(ISRNotExpanding, "with `--ask-brokers`: a follower has caught up, but the leader is not adding it to the ISR. "+
+		"Usually the leader can't reach the controller"),
 }
 
 func standstillRule(kind Kind, means string) Rule {

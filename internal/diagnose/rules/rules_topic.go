@@ -82,7 +82,7 @@ var topicRules = []Rule{
 				next = n + 1
 			}
 			if len(gaps) > 0 {
-				r.add(model.Finding{Topic: t.Name}, "%s is missing %s %s but has later ones: adding partitions will fail or overwrite existing ones", t.Name, partitionsWord(gaps), model.JoinIDs(gaps))
+				r.add(model.Finding{Topic: t.Name}, "%s is missing %s %s from its numbering: adding partitions will fail or overwrite existing ones", t.Name, partitionsWord(gaps), model.JoinIDs(gaps))
 			}
 		},
 		Advice: "do not add partitions to it",

@@ -14,8 +14,9 @@ const (
 var vendorRules = []Rule{
 	{
 		Kind: VendorRegistration, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
-		Means: "a broker is registered with a vendor-specific security protocol, such as PLAINTEXTSASL. While it is, neither Apache Kafka's controller nor kstate's can start",
-		Many:  "brokers are registered with a protocol that only a vendor's release can read",
+		Means: "a broker is registered with a vendor-specific security protocol, such as PLAINTEXTSASL. Until that changes, neither " +
+			"Apache Kafka's controller nor kstate's can start",
+		Many: "brokers are registered with a protocol that only a vendor's release can read",
 		Cluster: func(r *finder) {
 			for _, b := range r.view.Brokers() {
 				if protocol := state.VendorProtocol(&b); protocol != "" {

@@ -20,8 +20,8 @@ const rollbackRoot = "zookeeper"
 var witnessRules = []Rule{
 	{
 		Kind: ZooKeeperRolledBack, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
-		Means: "asked: the brokers have higher leader epochs than the znodes, as after a restore from a backup. They would ignore a new " +
-			"controller, so fix this before anything else",
+		Means: "with `--ask-brokers`: the brokers have higher leader epochs than the znodes, which can happen after a restore from " +
+			"a backup. They would ignore a new controller, so fix this before anything else",
 		Cluster: func(r *finder) {
 			if list := partitionsOfBeliefs(r.rolledBack()); list != nil {
 				f := r.add(model.Finding{Reported: &model.Reported{Partitions: partitionNames(list)}}, "ZooKeeper's data is older than what the brokers know")
@@ -39,8 +39,8 @@ var witnessRules = []Rule{
 	},
 	{
 		Kind: TopicOnlyOnBrokers, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.TopicNames,
-		Means: "asked: the brokers are serving a topic that is missing from ZooKeeper, " +
-			"so no controller will elect leaders for it", Many: "topics are being " +
+		Means: "with `--ask-brokers`: the brokers are serving a topic that is missing from ZooKeeper, so no controller " +
+			"will elect leaders for it", Many: "topics are being " +
 			"served but are missing from ZooKeeper",
 		Cluster: func(r *finder) {
 			for _, topic := range r.missingTopics() {
@@ -57,7 +57,8 @@ var witnessRules = []Rule{
 	},
 	{
 		Kind: ZombieBroker, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
-		Means: "asked: an unregistered broker is responding and may still accept writes. kstate needs its address, from `--bootstrap-server` or an earlier response",
+		Means: "with `--ask-brokers`: an unregistered broker is responding and may still accept writes. kstate needs its address, from " +
+			"`--bootstrap-server` or an earlier response",
 		Cluster: func(r *finder) {
 			for _, z := range r.answers().Symptoms.Zombies {
 				if !r.isZombie(z.Broker) {

@@ -90,7 +90,7 @@ func TestWhoMayWriteALiveCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	e, err := audited.Explain(model.Subject{Kind: model.PartitionSubject, Topic: "payments", Partition: 2})
-	if err != nil || e.Answer != "payments-2 is offline: the controller has no permission to write its state; only broker-2 does" {
+	if err != nil || e.Answer != "payments-2 is offline: the controller has no permission to write its state (only broker-2 can)" {
 		t.Errorf("%q, %v", e.Answer, err)
 	}
 }
