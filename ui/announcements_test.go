@@ -150,7 +150,7 @@ var (
 	saysWrite     = regexp.MustCompile(`^Remove znodes|Writes to ZooKeeper|Fails to write to ZooKeeper|(Writes|Deletes) \d+ |(leader|leader epoch|ISRs?) in ZooKeeper|NO WAY BACK +Records`)
 	namesZnode    = regexp.MustCompile(`^(Write|Create|Delete) (/|the state|the assignment)`)
 	saysOnlyISR   = regexp.MustCompile(`Updates the ISR|Bumps the leader epoch|from \d+ ISRs?`)
-	saysRequests  = regexp.MustCompile(`^(Tell|Ask) |[Nn]otifie[sd]|brokers (to stop|to delete|delete)|Sends `)
+	saysRequests  = regexp.MustCompile(`^(Tell|Ask) |[Nn]otifie[sd]|[Ss]tops replicas|brokers (to|will) delete|Sends `)
 )
 
 // step presses →, and compares what it has done with what the screen had said.

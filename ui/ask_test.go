@@ -60,7 +60,7 @@ func TestAnObserverAsksTheBrokersByKey(t *testing.T) {
 func TestAnElectionOfAStaleBrokerIsNotAdvised(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "stale", preferredIsBack+"cut broker 3 from controller\ncreate topic news assignment 1\n")
-	o.play("~broker 3 is not hearing|2|/|'orders|enter|V|~Not advised.*in sync; but broker 3 is not hearing from the controller")
+	o.play("~broker 3 is not hearing|2|/|'orders|enter|V|~Not advised.*in sync, but broker 3 is not hearing from the controller")
 	o.play(strings.ReplaceAll("~writes to 1 partition would fail", " ", `\s+`))
 }
 

@@ -66,7 +66,7 @@ func (d *dashboard) pressDialog(k tea.KeyPressMsg) {
 func (d *dashboard) pressView(k tea.KeyPressMsg) {
 	b := d.bindingOf(k)
 	if b == nil {
-		d.notify(model.Info, d.canvas.KeyNames(shownKey(k.String()))+" does nothing here; ? lists all keys")
+		d.notify(model.Info, d.canvas.KeyNames(shownKey(k.String()))+" does nothing here; press ? for help")
 		return
 	}
 	if !b.steps { // any other key cancels the debugger steps that are still queued

@@ -206,7 +206,7 @@ func (d *dashboard) demoHint() line {
 	broker := "broker " + itoa(run.broker)
 	switch stepped := run.demo != productionDemo && !run.over; {
 	case d.offersNextDemo():
-		return press("enter", "for the next demo: "+narration.LowerFirst(demoMenu(f)[run.demo+1].name))
+		return press("enter", "for the next demo ("+narration.LowerFirst(demoMenu(f)[run.demo+1].name)+")")
 	case !run.begun:
 		return line{title, {faint, "starting a new lab …"}}
 	case d.demoWaitsForS():

@@ -35,7 +35,7 @@ func dataLossWarning(f *model.Frame, c model.Command) dialog {
 	}
 	harm := "This allows unclean elections for " + scope + ". Records will be lost if all of a partition's in-sync replicas are down."
 	if lossy := offlineIn(f.Cluster(), words.TopicSubject(s.Topic)).lossy; lossy != nil {
-		harm += " This already applies to " + model.FirstOf(lossy, 3, ", ") + "."
+		harm += " They are already down for " + model.FirstOf(lossy, 3, ", ") + "."
 	}
 	return newHarm(c, "change the config", harm)
 }

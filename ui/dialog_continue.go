@@ -69,7 +69,7 @@ func continueLines(f *model.Frame) []line {
 	if holdsAnotherRequest(f) {
 		lines = append(lines, line{{warn, "It will also carry out " + f.Request.What + "."}})
 	}
-	return append(lines, line{{keyName, "Q"}, {plain, " abandons the deletion and keeps the topic."}})
+	return append(lines, line{{keyName, "Q"}, {plain, " abandons the deletion and keeps the topic's records."}})
 }
 
 func (q *continueQuestion) title() string { return "Confirm" }

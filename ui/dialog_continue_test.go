@@ -57,7 +57,7 @@ func TestContinueAsksForEachPhaseOfAWatchedRun(t *testing.T) {
 	for _, keys := range []string{"6 - space", "6 U 'nowhere enter"} {
 		withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
 			holds(t, keys, r.unhurried(strings.Fields(keys)...), "but won't erase anything yet")
-			holds(t, keys, r.unhurried("ctrl+y", "space"), "ctrl+y will erase the consumers' committed offsets", "wrong outcome", "[6 Inspect]")
+			holds(t, keys, r.unhurried("ctrl+y", "space"), "ctrl+y will erase the consumers' committed offsets", "wrongly commit or abort", "[6 Inspect]")
 			r.wantLost(losses{})
 			holds(t, keys, r.unhurried("ctrl+y", "space"), "ctrl+y will delete the logs for orders")
 			r.wantLost(losses{offsets: true})
@@ -106,7 +106,7 @@ func TestContinueLeadsToAbandoning(t *testing.T) {
 
 func TestErasingStepIsTakenOnlyInStep(t *testing.T) {
 	withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
-		holds(t, "Inspect", r.unhurried("6", "s", "s", "s"), "[6 Inspect]", "go to Step (4)", "transactions may get the wrong outcome")
+		holds(t, "Inspect", r.unhurried("6", "s", "s", "s"), "[6 Inspect]", "go to Step (4)", "transactions may wrongly commit or abort")
 		holds(t, "Home", r.unhurried("1", "right"), "[1 Home]", "go to Step (4)")
 		r.stepThrough(nil)
 		holds(t, "another stepped request", r.unhurried(), "[1 Home]")

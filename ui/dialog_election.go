@@ -25,8 +25,9 @@ type method struct {
 var methods = []method{
 	{"preferred", "preferred leader election", "Rebalances leadership by electing the first replica if it is in sync.", model.PreferredStrategy, 0},
 	{"offline", "offline leader election", "Elects the first live, in-sync replica when a leader fails.", model.OfflineStrategy, 0},
-	{"unclean", "unclean leader election", "Last resort, if enabled, when no in-sync replica is up. Records can be lost.", model.OfflineUncleanStrategy, 0},
-	{"reassign", "reassign leader election", "Elects the first in-sync target replica when a move removes the leader.", model.ReassignStrategy, 0},
+	{"unclean", "unclean leader election", "Elects an out-of-sync replica as a last resort, if enabled. " +
+		"Risks data loss.", model.OfflineUncleanStrategy, 0},
+	{"reassign", "reassign leader election", "Elects the first in-sync target replica if the leader is reassigned.", model.ReassignStrategy, 0},
 	{"controlled shutdown", "controlled shutdown leader election", "Elects the first remaining in-sync replica when a leader shuts down.", model.ControlledShutdownStrategy, 0},
 	{"balance", "balance leaders", "Spreads leaders evenly across brokers with as few changes as possible.", 0, model.BalanceLeaders},
 	{"drain", "drain brokers or a rack", "Moves all leaders off the chosen brokers or rack and keeps them off.", 0, model.DrainLeaders},

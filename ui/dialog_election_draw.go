@@ -181,7 +181,7 @@ func (e *election) drawForecast(a area, d *dashboard) {
 	e.drawGroups(a, d)
 }
 
-var effectNames = [...]string{model.ChangesUncleanly: "Will change uncleanly", model.ChangesLeader: "Will change", model.CannotChange: "Cannot change",
+var effectNames = [...]string{model.ChangesUncleanly: "Unclean elections", model.ChangesLeader: "Will change", model.CannotChange: "Cannot change",
 	model.ElectsAgain: "Same leader, new leader epoch", model.NotNeeded: "Unchanged"}
 
 // drawGroups has a title for each effect and a line for each reason, and lists the partitions of one group.

@@ -215,7 +215,7 @@ func resultRow(f *model.Frame, p *model.ElectionPreview, r *model.PreviewResult)
 		return row
 	}
 	row.to, row.detail = v.Leader, "ISR "+model.JoinIDs(v.New.ISR)
-	row.why = append(row.why, line{{faint, fmt.Sprintf("Leader epoch %d. LeaderAndIsr goes to %s.", v.New.LeaderEpoch, model.IDsOrNone(v.Recipients))}})
+	row.why = append(row.why, line{{faint, fmt.Sprintf("Leader epoch %d. LeaderAndIsr recipients: %s.", v.New.LeaderEpoch, model.IDsOrNone(v.Recipients))}})
 	if why := objectionTo(f, r.TopicPartition, v.Leader); why != "" {
 		row.warning = "not advised: " + why
 	}

@@ -140,7 +140,7 @@ func forecastOfPlan(f *model.Frame, p *model.LeaderPlan) *forecast {
 	}
 	c.outcome, c.verb = line{{strong, tally.String() + " "}}, "move "+model.Plural(tally.Changes(), "leader")
 	if reordered > 0 {
-		c.outcome = append(c.outcome, span{plain, "Replicas will be reordered for " + model.Plural(reordered, "partition") + "; no data is copied. "})
+		c.outcome = append(c.outcome, span{plain, "Replicas will be reordered for " + model.Plural(reordered, "partition") + "; no data will be copied. "})
 	}
 	if tally.Changes() == 0 {
 		c.verb = "reorder"

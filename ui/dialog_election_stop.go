@@ -140,7 +140,7 @@ var harmTexts = [...]string{
 	0:                       "only change leader",
 	model.StopRejectsWrites: "reject acks=all writes",
 	model.StopTakesOffline:  "go offline",
-	model.StopIsHeldUp:      "hold up the shutdown, then go offline",
+	model.StopIsHeldUp:      "delay the shutdown, then go offline",
 	model.StopLosesRecords:  "lose records",
 }
 
@@ -153,7 +153,11 @@ func forecastOfStop(f *model.Frame, p *model.ElectionPreview) *forecast {
 			count: g.Count, rows: numbers{0, len(g.Shown)}, unlisted: g.Count - len(g.Shown),
 			row: func(f *model.Frame, i int) forecastRow { return stopRow(f, &p.Results[g.Shown[i]]) }})
 		if g.Harm != 0 {
-			harms = append(harms, model.Plural(g.Count, "partition")+" would "+harmTexts[g.Harm])
+			subject := model.Plural(g.Count, "partition")
+			if harms != nil { // each partition is in only one group
+				subject = itoa(g.Count) + " more"
+			}
+			harms = append(harms, subject+" would "+harmTexts[g.Harm])
 		}
 	}
 	if p.Stop.Objection != "" {

@@ -202,7 +202,7 @@ func TestTheUncleanSettingIsGuarded(t *testing.T) {
 	on := model.ChangeSetting{Topic: "orders", Name: model.UncleanSetting, Value: "TRUE"}
 	s := newScreen(onlyUncleanHelps(), 80, 24)
 	s.applyOutcome(outcome{command: on})
-	holds(t, "the prompt", s.text(), "This already applies to", "orders-0.", "y change the config")
+	holds(t, "the prompt", s.text(), "They are already down", "orders-0.", "y change the config")
 	if s.typed("enter"); len(s.commands) > 0 || s.typed("y").given() != model.Command(on) {
 		t.Errorf("commands %#v", s.commands)
 	}
@@ -233,7 +233,7 @@ func BenchmarkElectionDialog(b *testing.B) {
 
 func TestTheElectionSaysWhatNoElectionHelps(t *testing.T) {
 	holds(t, "all replicas down", newScreen(electionFrame(), 160, 50).typed("V").previewed().text(), "partitions will stay offline", "no live replica to elect. Start brokers 4, 5 and 12.")
-	if text := newScreen(onlyUncleanHelps(), 160, 50).typed("V").previewed().text(); strings.Contains(text, "an election won't help") {
+	if text := newScreen(onlyUncleanHelps(), 160, 50).typed("V").previewed().text(); strings.Contains(text, "no live replica to elect") {
 		t.Errorf("an unclean one does:\n%s", text)
 	}
 }

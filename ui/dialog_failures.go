@@ -37,7 +37,7 @@ func addBroker(m *menu, b *model.BrokerStatus) {
 		add("shut down broker %d", "hands off leadership first", model.ShutDownBroker{Broker: id})
 		add("restart broker %d", "shuts down, then starts again", model.RestartBroker{Broker: id})
 		add("kill broker %d", "like kill -9", model.KillBroker{Broker: id})
-		add("fail a log dir on broker %d", "its first working directory", model.FailLogDir{Broker: id})
+		add("fail a log dir on broker %d", "the first healthy one", model.FailLogDir{Broker: id})
 		add("cut broker %d off from ZooKeeper", "its session will expire", model.CutBroker{Broker: id, From: model.ZooKeeperSide})
 		add("cut broker %d off from controller", "receives no requests", model.CutBroker{Broker: id, From: model.ControllerSide})
 		behave("make broker %d silent", "never responds to the controller", model.Silent)

@@ -43,10 +43,10 @@ var (
 		{"q", "quit"},
 	}}
 	stepHelp = helpGroup{"Step", []helpEntry{
-		{"space", "pause or continue (c: continue)"},
-		{"→ l", "step forward (or s in Step)"},
+		{"space", "pause or continue (also c)"},
+		{"→ l", "step forward (also s in Step)"},
 		{"← h", "step back (Inspect: s and b)"},
-		{"Q", "abandon the stepped request"},
+		{"Q", "abandon the paused request"},
 		{"u", "change step size"},
 		{"*", "set a breakpoint"},
 	}}

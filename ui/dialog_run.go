@@ -32,7 +32,7 @@ var moveControllerKey = binding{Binding: bind("move controller", "M"), footer: s
 		}
 	}}
 
-var forkKey = binding{Binding: bind("lab copy", "L"), does: "try it on a copy: copy the state on screen into a lab to break and step through; press again to discard the copy", footer: stepping,
+var forkKey = binding{Binding: bind("lab copy", "L"), does: "try it on a copy of the cluster that you can break and step through; press again to discard the copy", footer: stepping,
 	label: func(d *dashboard) string {
 		return map[bool]string{false: "lab copy", true: "leave the copy"}[d.frame.Original != nil]
 	},

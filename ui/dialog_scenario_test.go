@@ -11,7 +11,7 @@ import (
 // fault and a response held back.
 func scenarioFrame() *model.Frame {
 	f := inspectedFrame()
-	f.Scenario = &model.Scenario{Name: "deletion-dead-broker", Title: "A deletion blocked by", Goal: "Unblock the deletion of orders, which is waiting for broker 3",
+	f.Scenario = &model.Scenario{Name: "deletion-dead-broker", Title: "A deletion that waits", Goal: "Unblock the deletion of orders, which is waiting for broker 3",
 		Teaches: []string{"A topic with a replica on a dead broker is not eligible for deletion"}, Hints: []string{"Press 5", "Start broker 3 (S)"}, Solution: []string{"start broker 3", "expect eventually topic orders absent"},
 		Goals: []model.GoalCheck{{Text: "topic orders is gone", Found: "exists"}, {Text: "broker 3 is up", Holds: true, Found: "live"}}}
 	f.Faults = []model.ArmedFault{{ID: 4, Seen: 1, Fault: model.Fault{Match: model.FaultMatch{At: model.AtOp, Op: model.AnyWrite, Path: "/admin/*", Nth: 2}, Effect: model.FaultEffect{Kind: model.LostAfter}}}}
@@ -25,7 +25,7 @@ func scenarioFrame() *model.Frame {
 func TestAScenarioWithoutAGoal(t *testing.T) {
 	f := scenarioFrame()
 	f.Scenario.Goal, f.Scenario.Goals = "", nil
-	if text := newScreen(f, 80, 24).text(); !strings.Contains(text, "Scenario: A deletion blocked by") || strings.Contains(text, "Goal:") {
+	if text := newScreen(f, 80, 24).text(); !strings.Contains(text, "Scenario: A deletion that waits") || strings.Contains(text, "Goal:") {
 		t.Errorf("with a title only:\n%s", text)
 	}
 	f.Scenario.Title = ""

@@ -8,7 +8,6 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/panes"
-	"kstate/ui/internal/words"
 )
 
 // This file has the second answer to every question that starts work for kstate's own controller: y lets the controller
@@ -56,7 +55,7 @@ func (d *dashboard) stepNote(c model.Command, plan *model.Plan) string {
 	}
 	var endings []string
 	if limit := d.frame.PauseLimit; limit > 0 {
-		endings = append(endings, "after at most "+itoa(limit/1000)+" s without a keypress")
+		endings = append(endings, "the pause times out ("+itoa(limit/1000)+" s at most without a keypress)")
 	}
 	result := "the change will go ahead unless you abandon it with Q."
 	isStored := len(plan.Writes) > 0 // in ZooKeeper, where the next controller finds it
@@ -67,18 +66,18 @@ func (d *dashboard) stepNote(c model.Command, plan *model.Plan) string {
 			result = "the election will be dropped."
 		}
 	case model.DeleteTopic:
-		result = "the deletion is abandoned. Logs are deleted only if you keep stepping, or press space and ctrl+y. But if kstate is " +
+		result = "the deletion will be abandoned. Logs are deleted only if you keep stepping, or press space and ctrl+y. But if kstate is " +
 			"killed or loses the controller role, the next controller will delete them."
 	case model.CreateTopic, model.AddPartitions:
 		result = "the change will go ahead."
 	}
 	if isStored {
-		endings = append(endings, "if you quit")
+		endings = append(endings, "you quit")
 	}
 	if endings == nil {
 		return "s pauses before anything changes."
 	}
-	return "s pauses before anything changes. " + words.Capitalized(strings.Join(endings, ", or ")) + ", " + result
+	return "s pauses before anything changes. If " + strings.Join(endings, " or ") + ", " + result
 }
 
 // stepElsewhere is for the modes in which kstate is not the controller. keys lead to a copy of the cluster.

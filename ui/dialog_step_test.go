@@ -154,7 +154,7 @@ func (c *questionCrawler) check(keys []string) {
 	}
 	if c.frame.Mode == model.ControlMode {
 		text := strings.Join(strings.Fields(strings.ReplaceAll(s.text(), "│", "")), " ")
-		holds(c.t, fmt.Sprint(keys), text, "After at most 20 s without a keypress")
+		holds(c.t, fmt.Sprint(keys), text, "(20 s at most without a keypress)")
 	}
 }
 
@@ -215,7 +215,7 @@ func TestTheChoiceFollowsTheName(t *testing.T) {
 	s := newScreen(f, 120, 24).typed("D", "'orders", "enter")
 	s.setFrame(with(f, samplePlan(1), nil))
 	s.typed("'orderss", "backspace", "y", "backspace", "enter", "enter")
-	holds(t, "after the name", s.text(), "s step  y delete", "After at most 20 s without a keypress, or if you quit", "only if you keep stepping, or press space and ctrl+y")
+	holds(t, "after the name", s.text(), "s step  y delete", "(20 s at most without a keypress) or you", "quit, the deletion will be abandoned", "only if you keep stepping, or press space and", "ctrl+y")
 	if len(s.commands) != 1 {
 		t.Fatalf("before the choice: %#v", s.commands)
 	}

@@ -93,7 +93,7 @@ func (d *dashboard) heldStepLines(w int) []line {
 		if f.Outcome.State == "done" {
 			text = " Your request is complete."
 		}
-		rows = canvas.Wrap(line{{strong, text}, {keyName, " space"}, {warn, " resumes the cluster's controller."}}, w, keyGap)
+		rows = canvas.Wrap(line{{strong, text + " Press"}, {keyName, " space"}, {warn, " to resume the controller."}}, w, keyGap)
 	}
 	if len(rows) > heldStepRows {
 		rows = append(rows[:heldStepRows-1], line{{faint, "  " + canvas.Ellipsis + " enlarge the terminal to see the rest"}})

@@ -135,7 +135,7 @@ func lookKeys(d *dashboard) []binding {
 		{Binding: bind("sort", "s"), does: "sort by a column", disabled: noColumns, run: open(newSort)},
 		{Binding: bind("go to name", "o"), does: "jump to a topic, partition or broker mentioned in this view", run: open(newNames)},
 		{Binding: bind("entries", "v"), does: "show all log entries and the event queue", early: true, near: &d.episodes, run: show(&d.records)},
-		{Binding: bind("zoom", "z"), does: "zoom the view to full screen, or back out", early: true, run: func(d *dashboard) { d.zoomed = !d.zoomed }},
+		{Binding: bind("zoom", "z"), does: "toggle full screen for this view", early: true, run: func(d *dashboard) { d.zoomed = !d.zoomed }},
 		{Binding: bind("copy", "y"), does: "copy a name, cell, row, command or explanation", run: open(newCopy)},
 	}
 }

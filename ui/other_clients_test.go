@@ -20,7 +20,7 @@ func TestPauseNamesTheWaitingRequest(t *testing.T) {
 }
 
 func TestPauseSaysWhenTheRequestIsDone(t *testing.T) {
-	const advice = "space resumes the cluster's controller"
+	const advice = "Press space to resume the controller"
 	for _, answer := range []string{"s", "y"} {
 		f := paused()
 		f.Mode = model.ControlMode

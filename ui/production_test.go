@@ -92,7 +92,7 @@ func TestAnIncidentShowsItsAssumptions(t *testing.T) {
 	f.Mode, f.Asking = model.ObserveMode, &model.Asking{}
 	s.setFrame(f)
 	holds(t, "Home", s.text(), "Assuming min.insync.replicas is 1", "press a to query")
-	holds(t, "a larger Home", newScreen(f, 120, 36).text(), "Assuming min.insync.replicas is 1", "last seen 18:36:04 at PLAINTEXT://127.0.0.1:9093")
+	holds(t, "a larger Home", newScreen(f, 120, 36).text(), "Assuming min.insync.replicas is 1", "last seen at 18:36:04 on PLAINTEXT://127.0.0.1:9093")
 	holds(t, "Topics", s.typed("2").text(), "may reject acks=all", "press a to query")
 	if text := newScreen(f, 120, 36).typed("4").text(); strings.Contains(text, "not queried") {
 		t.Errorf("Step needs its rows for the step:\n%s", text)

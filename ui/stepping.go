@@ -90,7 +90,7 @@ func cannotStepForward(d *dashboard) string {
 		return ""
 	}
 	if d.frame.Mode.Beside() { // Kafka's own controller runs the cluster, and cannot be stepped
-		why = "already at the present; " + d.wayBack()
+		why = "no newer events; " + d.wayBack()
 	}
 	return cmp.Or(d.deletionOutcome().Text(), why)
 }

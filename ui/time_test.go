@@ -159,7 +159,7 @@ func TestACopyPausesBeforeTheSameStep(t *testing.T) {
 func TestACopyHasTheFailuresOfTheBrokers(t *testing.T) {
 	t.Parallel()
 	for failure, shown := range map[model.Command]string{
-		model.SetBehavior{Broker: 3, Behavior: model.Silent}: "broker 3 does not answer the controller",
+		model.SetBehavior{Broker: 3, Behavior: model.Silent}: "broker 3 is not responding to the controller",
 		model.FailLogDir{Broker: 3}:                          "log directory on broker 3 has failed",
 	} {
 		o, _ := openScenario(t, "failed", "brokers 3\nbroker 3 dirs 2\ntopic orders 3x3\nstart:\n wait idle\n")

@@ -61,7 +61,7 @@ var electionCases = []struct {
 		s.start(1).start(2).rest()
 		s.elect(model.OfflineUncleanStrategy, model.TP("orders", 0))
 	}, []string{"broker 3  down (still in the ISR)", "► broker 1  first live replica, NOT in sync", "broker 2  also not in sync",
-		"Elect broker 1 for orders-0 (strategy: unclean)", "NO WAY BACK  Records can be lost. Notifies brokers 1, 2 and 4."}},
+		"Elect broker 1 for orders-0 (strategy: unclean)", "NO WAY BACK  Records can be lost; notifies brokers 1, 2 and 4."}},
 	{"no candidate", func(s *stage) {
 		s.kill(1).kill(2).rest()
 		s.start(1).rest()
@@ -113,7 +113,7 @@ func TestAfterTheWriteTheScreenSaysSo(t *testing.T) {
 	offline := func(at model.Step) bool { _, ok := at.(*model.MoveReplica); return ok }
 	s.kill(3)
 	holds(t, "the transition", at(online, "4"), "Finish the election for orders-0 (already written to ZooKeeper).", "Notifies brokers 1, 2 and 4.")
-	holds(t, "by transitions", at(online, "4", "u"), "Set orders-0 online (already written to ZooKeeper)")
+	holds(t, "by transitions", at(online, "4", "u"), "Bring orders-0 online (already written to ZooKeeper)")
 	holds(t, "in another view", at(online, "2"), "(already written")
 	holds(t, "its details", at(online, "4", "enter"), "already written to ZooKeeper")
 	holds(t, "the requests", at(sends, "4"), "Tell 3 brokers who leads orders-0", "written")

@@ -76,13 +76,13 @@ func fixHint(d *dashboard, topic string) line {
 // wayBack says where to see what Kafka's own controller did. Its steps are not inferred for a change of leaders.
 func (d *dashboard) wayBack() string {
 	if last := d.narrator().LastPhase(d.following.Story()); !last.Exists() && last.Edges == nil {
-		return "5 lists past events"
+		return "press 5 for past events"
 	}
 	key := d.canvas.KeyNames("←")
 	if d.showsInspect() {
 		key = stepBackKey
 	}
-	return key + " steps back through the controller's history"
+	return "press " + key + " to step back through the history"
 }
 
 // drawNarration says the steps in sentences. A selected state or edge takes the place of what comes of them.
@@ -108,7 +108,7 @@ func (d *dashboard) drawNarration(a area) {
 	case d.howToStep() != "":
 		idle = "Nothing yet. " + d.howToStep()
 	case f.Mode.Beside():
-		idle = "Not known yet. " + d.wayBack() + "."
+		idle = "Not known yet. " + words.Capitalized(d.wayBack()) + "."
 	case f.OnStandby():
 		idle = standbyText(f) + "."
 	case narrator.AwaitedText() != "":
@@ -142,7 +142,7 @@ func (d *dashboard) drawNarration(a area) {
 func transactionWarning(w int) line {
 	l := line{{plain, "Clients won't be able to read or write. "}, {bad, narration.TransactionRisk}}
 	if canvas.Width(l.Text()) > w {
-		return line{{plain, "Clients will lose access; "}, {bad, "open transactions may get the wrong outcome."}}
+		return line{{plain, "Clients lose access; "}, {bad, "open transactions may wrongly commit or abort."}}
 	}
 	return l
 }

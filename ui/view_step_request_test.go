@@ -44,7 +44,7 @@ func TestEachRequestHasItsStory(t *testing.T) {
 			[]string{"taking partitions offline", "electing leaders", "taking replicas offline"},
 			[]string{"Take 2 partitions offline: the leader is down.", "◆ former leader"}},
 		{model.ShutDownBroker{Broker: 3}, "Broker 3 shutdown", []string{"electing leaders", "awaiting exit", "taking replicas offline"},
-			[]string{"Tell broker 3 to stop 2 replicas.", "Broker 3 leaves 2 ISRs in ZooKeeper", "✓ no leader change"}},
+			[]string{"Tell broker 3 to stop 2 replicas.", "Drops broker 3 from 2 ISRs in ZooKeeper", "✓ no leader change"}},
 	} {
 		t.Run(c.title, func(t *testing.T) {
 			t.Parallel()
@@ -139,10 +139,10 @@ func TestGoingBackAnObserverShowsTheStatesOfThatStep(t *testing.T) {
 	defer conn.Close()
 	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Time: app.TimeOptions{HistoryBytes: 8 << 20}}, func(s app.Screen) error {
 		o := newOperator(t, s)
-		o.play(`~1 topic|4|~Not known yet\. 5 lists past events`)
+		o.play(`~1 topic|4|~Not known yet\. Press 5 for past events`)
 		o.until("that the controller is followed", func() bool { return o.frame.Following.On })
 		live.Session().Do(model.KillBroker{Broker: 3})
-		o.play(`~Broker 3 went down.*✓ replicas offline.*│ 1 ● +├─+► +│ +│ 2 ●● .*← steps back`)
+		o.play(`~Broker 3 went down.*✓ replicas offline.*│ 1 ● +├─+► +│ +│ 2 ●● .*← to step back`)
 		o.play(`left|~● taking replicas offline.*│ 1 ● +├─+► +│ +│ 3 ●●● `)
 		o.play(`left|~● electing leaders.*│ +┝[━ 1]+► 1 ● +│ +│ 3 ●●● .*► next leader`)
 		o.play(`left|~● taking partitions offline.*│ 1 ● +╞[═ 1]+► +│.*orders-0 +○ in sync +○ in sync +◆ former`)

@@ -13,7 +13,7 @@ type demoEntry struct{ name, about string }
 
 func demoMenu(f *model.Frame) [demoCount]demoEntry {
 	return [...]demoEntry{
-		deletionDemo:   {"Step through a deletion", "the controller waits for you at each step"},
+		deletionDemo:   {"Step through a deletion", "the controller pauses at every step"},
 		electionDemo:   {"Trigger a preferred election", "move leaders back to a restarted broker"},
 		productionDemo: {"Diagnose an outage", "202 topics, one broker down"},
 		moreExercises:  {model.Plural(len(f.Scenarios), "scenario"), "each with a goal and hints"},

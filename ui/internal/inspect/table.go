@@ -28,7 +28,7 @@ func valueLines(values []statetree.Value, w int) (lines []line) {
 	switch {
 	case !slices.ContainsFunc(values, func(v statetree.Value) bool { return v.Stored.Applies() }):
 	case w < leastForBoth:
-		lines = canvas.WrapText(faint, "memory; = matches ZooKeeper", w, 0)
+		lines = canvas.WrapText(faint, "memory (= means ZooKeeper agrees)", w, 0)
 	default:
 		t.stored = t.memory + min(widestColumn, (w-t.memory)/5*3+canvas.Gap, w-t.memory-len("ZooKeeper"))
 		lines = []line{{{faint, canvas.Pad(blanks(t.memory)+"memory", t.stored) + "ZooKeeper"}}}

@@ -113,7 +113,7 @@ func (s *ShownStep) sentText() string {
 	case slices.ContainsFunc(s.Sends, func(x story.Sends) bool { return x.Deletes }):
 		return "tells brokers to delete logs"
 	case slices.ContainsFunc(s.Sends, func(x story.Sends) bool { return x.Kind == model.StopReplicaKind }):
-		return "tells brokers to stop replicas"
+		return "stops replicas"
 	}
 	return s.toldText()
 }

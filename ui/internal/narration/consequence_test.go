@@ -27,7 +27,7 @@ func TestConsequence(t *testing.T) {
 		{nil, steps{write}, "Unknown: still calculating"},
 		{nil, steps{goOffline, logLine}, "In-memory change only; nothing is written or sent"},
 		{nil, steps{stop("clicks", false), logLine}, "Sends StopReplica delete=false; nothing is written"},
-		{nil, steps{write, stopReplica, stop("clicks", false)}, "Writes to ZooKeeper and tells brokers to stop replicas"},
+		{nil, steps{write, stopReplica, stop("clicks", false)}, "Writes to ZooKeeper and stops replicas"},
 		{nil, steps{removePartition, tell}, "Once brokers are notified, clients won't be able to read or write"},
 		{nil, steps{deleteZnode, dequeue}, "Completes the deletion"},
 		{steps{clean}, steps{write, goOnline, tell}, "Writes to ZooKeeper and notifies broker 1"},

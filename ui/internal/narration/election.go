@@ -131,7 +131,7 @@ func electionLoss(f *model.Frame, e *story.Election, told string) string {
 		return words.Capitalized(loss)
 	}
 	if told != "" {
-		text += ". " + words.Capitalized(told)
+		text += "; " + told
 	}
 	return text
 }

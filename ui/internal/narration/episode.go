@@ -52,7 +52,7 @@ func inputText(e *model.Episode) string {
 		}
 	}
 	if remark, ok := e.Input.(*model.Remarked); ok && remark.Routine && e.Folded > 0 {
-		return "a producer wrote records " + itoa(e.Folded+1) + " times"
+		return "a producer sent records " + itoa(e.Folded+1) + " times"
 	}
 	if e.Seen > 1 && e.Leaders() == 0 {
 		text += ", and " + model.Plural(e.Seen-1, "more change")

@@ -16,7 +16,7 @@ import (
 const NoReturn = " NO WAY BACK "
 
 // TransactionRisk is what a rescue cannot undo once the brokers have forgotten a topic, besides its offsets.
-const TransactionRisk = "Transactions may get the wrong outcome even if you abandon later."
+const TransactionRisk = "Transactions may wrongly commit or abort even if you abandon later."
 
 // RisksTransactions reports whether the next step makes real brokers forget a topic.
 func (n *Narrator) RisksTransactions() bool {
@@ -32,7 +32,7 @@ func (n *Narrator) Loss() string {
 	}
 	step := n.NextStep()
 	if step.DeletesTopic || n.destroysData() {
-		return "All records will be lost once brokers delete the logs"
+		return "All records will be lost: brokers will delete the logs"
 	}
 	if p := n.NextPhase(); p.Election != nil && !p.Rest && p.Election.Tally[model.ChangesUncleanly] > 0 {
 		return electionLoss(n.Frame, p.Election, step.toldText())

@@ -1,13 +1,14 @@
 package narration
 
 import (
+	"strings"
 	"testing"
 
 	"kstate/model"
 )
 
 const (
-	logsLost  = "All records will be lost once brokers delete the logs"
+	logsLost  = "All records will be lost: brokers will delete the logs"
 	tailsLost = "Records missing from the new leaders will be lost"
 )
 
@@ -32,11 +33,19 @@ func TestLossInTheForecast(t *testing.T) {
 		{"a clean election", model.EventGrain, nil, steps{beginBrokerChange, clean, write}, ""},
 		{"a decision without its write", model.EffectGrain, nil, steps{beginBrokerChange, unclean}, ""},
 		{"an earlier unclean decision", model.TransitionGrain, steps{unclean}, steps{clean, write}, tailsLost},
-		{"one of two is unclean", model.EffectGrain, steps{unclean, elect(clicks1, 2)}, steps{write, tell}, "Records can be lost in 1 partition. Notifies broker 1"},
+		{"one of two is unclean", model.EffectGrain, steps{unclean, elect(clicks1, 2)}, steps{write, tell}, "Records can be lost in 1 partition; notifies broker 1"},
 		{"the unclean leader is written already", model.EffectGrain, steps{unclean, write}, steps{goOnline, tell}, ""},
 		{"a forecast takes no warning away", model.EventGrain, nil, steps{askUnclean, clean, write}, tailsLost},
 	} {
-		t.Run(c.name, func(t *testing.T) { expect(t, pausedBefore(c.size, c.taken, c.ahead).Loss(), c.want) })
+		t.Run(c.name, func(t *testing.T) {
+			loss := pausedBefore(c.size, c.taken, c.ahead).Loss()
+			expect(t, loss, c.want)
+			// A narrow screen shows only the first clause, so that clause has to fit.
+			firstClause := loss[:strings.IndexAny(loss+":", ":;")]
+			if row := " Effect  " + NoReturn + " " + firstClause + "."; len(row) > 80 {
+				t.Errorf("cut off at 80 columns: %s", row)
+			}
+		})
 	}
 }
 

@@ -28,11 +28,11 @@ type phaseWords [2]string
 
 var wordsByState = map[graph.State]phaseWords{
 	graph.OfPartitions(model.NewPartition):            {"Created WHO", "Create WHO"},
-	graph.OfPartitions(model.OnlinePartition):         {"Set WHO online", "Set WHO online"},
+	graph.OfPartitions(model.OnlinePartition):         {"Brought WHO online", "Bring WHO online"},
 	graph.OfPartitions(model.OfflinePartition):        {"Took WHO offline", "Take WHO offline"},
 	graph.OfPartitions(model.NonExistentPartition):    {"Removed WHO", "Remove WHO"},
 	graph.OfReplicas(model.NewReplica):                {"Created WHOON", "Create WHOON"},
-	graph.OfReplicas(model.OnlineReplica):             {"Set WHOON online", "Set WHOON online"},
+	graph.OfReplicas(model.OnlineReplica):             {"Brought WHOON online", "Bring WHOON online"},
 	graph.OfReplicas(model.OfflineReplica):            {"Took WHOON offline", "Take WHOON offline"},
 	graph.OfReplicas(model.ReplicaDeletionStarted):    {"Asked BROKERS to delete WHO", "Ask BROKERS to delete WHO"},
 	graph.OfReplicas(model.ReplicaDeletionSuccessful): {"BROKERS deleted WHO", "Record that BROKERS deleted WHO"},

@@ -134,7 +134,7 @@ func requestsSentence(first *model.Send, p *story.Phase, when Tense) string {
 		case 1:
 			x := &r.Entries[0]
 			if p.Reported {
-				return text + " that the ISR of " + x.TopicPartition.String() + " is " + model.IDsOrNone(x.Leadership.ISR) + ", as its leader reported"
+				return text + " that the ISR of " + x.TopicPartition.String() + " is " + model.IDsOrNone(x.Leadership.ISR) + " (ISR report)"
 			}
 			return text + " about " + x.TopicPartition.String() + ": replicas " + model.JoinIDs(x.Replicas) + ", ISR " + model.IDsOrNone(x.Leadership.ISR)
 		}

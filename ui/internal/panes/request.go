@@ -131,7 +131,7 @@ func requestTitle(f *model.Frame, r *story.Request, e *story.Election) string {
 	case r.Kind == story.BrokerFails:
 		return brokers("went down", "went down")
 	case r.Kind == story.BrokerShutsDown:
-		return brokers("shutdown", "shutting down")
+		return brokers("shutdown", "shut down")
 	case r.Kind == story.BrokerStarts:
 		return brokers("came up", "came up")
 	case r.Kind == story.ChangesISRs && r.Leaves:

@@ -16,7 +16,7 @@ func LastSeen(gone model.Departure, seen bool) string {
 	if !seen {
 		return ""
 	}
-	return "last seen " + gone.At.Format(time.TimeOnly) + " at " + EndpointText(gone.Broker.Endpoints)
+	return "last seen at " + gone.At.Format(time.TimeOnly) + " on " + EndpointText(gone.Broker.Endpoints)
 }
 
 // AskedAgo says how old the brokers' answers are; empty if there are none, or they are fresh.

@@ -11,7 +11,7 @@ func TestLastSeen(t *testing.T) {
 	gone := model.Departure{At: time.Date(2024, 5, 1, 6, 37, 22, 0, time.UTC)}
 	gone.Broker.Endpoints = []model.Endpoint{{Listener: "SSL", Host: "kafka3", Port: 9093}}
 	texts{
-		{LastSeen(gone, true), "last seen 06:37:22 at SSL://kafka3:9093"},
+		{LastSeen(gone, true), "last seen at 06:37:22 on SSL://kafka3:9093"},
 		{LastSeen(model.Departure{}, false), ""},
 	}.check(t)
 }
