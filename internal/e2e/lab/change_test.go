@@ -134,7 +134,7 @@ func TestPlansOnATreeFile(t *testing.T) {
 	file := clitest.Reports + "35-auto-rebalance-imbalance.json"
 	clitest.Kstate(t, "topics", "delete", "--topic", topic, "--tree", file, "--dry-run").Check(t, clitest.ExitOK, "create /admin/delete_topics/"+topic, "")
 	clitest.Kstate(t, "topics", "delete", "--topic", topic, "--tree", file, "--dry-run", "--override", "delete.topic.enable=false").Check(t, clitest.ExitError, "NO ", "false in --override")
-	clitest.Kstate(t, "topics", "delete", "--topic", topic, "--tree", file).Check(t, clitest.ExitUsage, "", "kstate can only change a live cluster")
+	clitest.Kstate(t, "topics", "delete", "--topic", topic, "--tree", file).Check(t, clitest.ExitUsage, "", "only a live cluster can be changed")
 	clitest.Kstate(t, "elect", "run", "--strategy", "preferred", "--all", "--tree", file, "--dry-run", "--json").Check(t, clitest.ExitOK, `"path": "/admin/preferred_replica_election"`, "")
 	clitest.Kstate(t, "topics", "delete", "--topic", topic, "--tree", clitest.Reports+"40-kraft-controller-left-behind.json", "--dry-run").Check(t, clitest.ExitError, "", "KRaft controller")
 	list := filepath.Join(t.TempDir(), "moves.json")

@@ -56,7 +56,7 @@ listener.name.out.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.
 	}
 	c := clitest.StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--listener", "OUT://localhost:0", "--properties", properties)
 	address := c.Says(`OUT://(\S+)`)[1]
-	c.Says(`anyone who can reach PLAINTEXT can create, change and delete topics`) // and not OUT
+	c.Says(`anyone who can connect to listener PLAINTEXT can create, change and delete topics`) // and not OUT
 	c.Says(`is the controller`)
 	putUser(t, l, "ann", "hush")
 	brokers := broker.New(broker.Config{ZooKeeper: []string{l.Addr()}})
@@ -127,7 +127,7 @@ func TestControlAuthorizes(t *testing.T) {
 			c := clitest.StartControl(t, append([]string{"--zookeeper", l.Addr(), "--listener", "127.0.0.1:0"}, args...)...)
 			address := c.Says(`listening on PLAINTEXT://(\S+)`)[1]
 			c.Says(`is the controller`)
-			if said := c.Errs.String(); strings.Contains(said, "anyone who can reach") {
+			if said := c.Errs.String(); strings.Contains(said, "anyone who can connect") {
 				t.Errorf("there are rules, but it said:\n%s", said)
 			}
 			if name == "ZooKeeper" {

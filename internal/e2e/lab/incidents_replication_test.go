@@ -27,5 +27,5 @@ func TestIncidentNoStopBesideABrokenLink(t *testing.T) {
 	x.broker(2).CutFromLeader(1, true)
 	x.Do(model.Produce{TopicPartition: orders0, Records: 5, Size: 100})
 	x.expect(clitest.ExitFound, "follower-not-fetching brokers=[2,1]")
-	x.ask(&struct{}{}, "check", "--if-down", "3").Check(t, clitest.ExitFound, "broker 2 is fetching from broker 1", "")
+	x.ask(&struct{}{}, "check", "--if-down", "3").Check(t, clitest.ExitFound, "broker 2 is fetching from broker 1 too slowly or not at all", "")
 }

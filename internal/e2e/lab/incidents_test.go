@@ -64,7 +64,7 @@ func TestIncidentBusy(t *testing.T) {
 		}
 		order := []int32{(i+1)%3 + 1, (i+2)%3 + 1, i%3 + 1}
 		x.Do(model.Reassign{TopicPartition: orders0, Target: order})
-		x.Await("the order has since changed", func(f *model.Frame) bool { return slices.Equal(f.View.Assignment(orders0).Replicas, order) })
+		x.Await("the order has changed", func(f *model.Frame) bool { return slices.Equal(f.View.Assignment(orders0).Replicas, order) })
 		x.Do(model.RunElection{Strategy: model.PreferredStrategy})
 		x.Await("the leader has moved", func(f *model.Frame) bool { return f.View.Leadership(orders0).Leader == order[0] })
 		x.Settled()

@@ -41,7 +41,7 @@ func TestABrokerIsReplacedAndReplicasAreAdded(t *testing.T) {
 	}
 	if o := c.With("", "reassign --replace-broker 3 --topic new --out "+file); !strings.HasSuffix(o.Out, " --verify\n") {
 		t.Errorf("the commands are not last: %s", o.Out)
-	} else if strings.Contains(o.Out, "kstate will then track") {
+	} else if strings.Contains(o.Out, "kstate will then monitor") {
 		t.Errorf("kstate starts nothing that it could follow: %s", o.Out)
 	}
 	c.JSON(clitest.ExitOK, "reassign --reassignment-json-file "+file+".first") // deprecated, but promised

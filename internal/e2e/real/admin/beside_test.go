@@ -59,7 +59,7 @@ func newTerm(t *testing.T, c *realkafka.Cluster, headless *clitest.Beside) {
 	headless.Transitions(nil)
 	old := c.ControllerID()
 	c.TermBroker(old)
-	headless.AwaitSaid(60*time.Second, "kstate is following the controller of epoch 2")
+	headless.AwaitSaid(60*time.Second, "kstate is following the controller (epoch 2)")
 	var want, got []realkafka.Transition
 	for deadline := time.Now().Add(clitest.Timeout); ; time.Sleep(200 * time.Millisecond) {
 		more, err := log.Next()

@@ -62,7 +62,7 @@ func TestRealControlAnswersDescribeDuringAPause(t *testing.T) {
 		x.StepDeliberately()
 		x.Idle("PAUSED")
 	}
-	x.Await(clitest.Timeout, "the end", clitest.Holding("Your request is complete", "resumes the cluster's controller"))
+	x.Await(clitest.Timeout, "the end", clitest.Holding("Your request is complete", "to resume the controller"))
 	describe()
 
 	nameForDeletion(x.Pane, "kept")

@@ -16,7 +16,7 @@ import (
 var heldStat = regexp.MustCompile(`(?m)^(cZxid|mZxid|dataVersion|ephemeralOwner|dataLength|numChildren) = \S+$`)
 
 // foundRows is the title of a finished search. Before it, the details can be those of the same znode in the tree.
-var foundRows = regexp.MustCompile(`[1-9]\d* rows? with /`)
+var foundRows = regexp.MustCompile(`[1-9]\d* rows? matching /`)
 
 // agreesWithZkCli holds the data and the stat of some znodes in Inspect against those that zkCli prints.
 func (x *pausing) agreesWithZkCli(panes []*clitest.Pane, paths ...string) {

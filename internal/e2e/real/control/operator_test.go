@@ -84,7 +84,7 @@ func nameForDeletion(p *clitest.Pane, topic string) {
 
 // stepUntilTheDataGoes steps a deletion from its first effect up to the marked step.
 func stepUntilTheDataGoes(p *clitest.Pane) {
-	for _, next := range []string{"may get the wrong outcome", "Take 3 replicas", "NO WAY BACK"} {
+	for _, next := range []string{"may wrongly commit or abort", "Take 3 replicas", "NO WAY BACK"} {
 		p.StepDeliberately()
 		p.Await(clitest.Timeout, next, clitest.Holding(next))
 	}
@@ -111,7 +111,7 @@ func TestRealControlByItsHelp(t *testing.T) {
 	})
 	p.Idle("RUNNING")
 	nameForDeletion(p, "doomed")
-	p.Follow([][]string{{"Enter", "s step  y delete", "After at most 120 s without a keypress"}, {"s", "[4 Step]", "no client impact yet", "abandoning your deletion in"}})
+	p.Follow([][]string{{"Enter", "s step  y delete", "120 s at most without a keypress"}, {"s", "[4 Step]", "no client impact yet", "abandoning your deletion in"}})
 	stepUntilTheDataGoes(p)
 	if n := logsOnDisk(c, "doomed-0"); n != 3 {
 		t.Errorf("%d logs are left before the marked step", n)

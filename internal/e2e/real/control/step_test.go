@@ -49,7 +49,7 @@ func (x *pausing) stepDrain() {
 func (x *pausing) stepDeletion() {
 	x.Idle("RUNNING")
 	nameForDeletion(x.Pane, "doomed")
-	x.Follow([][]string{{"s"}, {"Enter", "Type doomed to confirm"}, {"BSpace"}, {"Enter", "s step  y delete", "After at most 120 s without a keypress"},
+	x.Follow([][]string{{"s"}, {"Enter", "Type doomed to confirm"}, {"BSpace"}, {"Enter", "s step  y delete", "120 s at most without a keypress"},
 		{"s", "[4 Step]", "no client impact yet", "PAUSED"}})
 	if state := x.state("doomed"); state.Leader != 2 || len(state.ISR) != 3 {
 		x.t.Errorf("before the first step, doomed-0 is %+v", state)
@@ -62,7 +62,7 @@ func (x *pausing) stepDeletion() {
 	time.Sleep(time.Second)
 	x.c.KillBroker(3)
 	x.Keys("Right") // before its session has ended
-	x.Await(2*time.Minute, "the failover", clitest.Holding("RUNNING", "waiting for broker 3", "without a keypress"))
+	x.Await(2*time.Minute, "the failover", clitest.Holding("RUNNING", "waiting for broker 3", "deleted automatically"))
 	x.c.StartBroker(3)
 	x.Await(2*time.Minute, "the end of the deletion", clitest.Holding("doomed was deleted"))
 	x.awaitISR("orders", 1, 2, 3)

@@ -291,7 +291,7 @@ var aclRepairs = []repair{
 	{name: "locked-markers", covers: "openMarkers", run: func(r *repairer) {
 		r.putTopic("doomed", "1")
 		r.lock(model.DeleteTopicsPath)
-		r.repair("the ACL", openACL)
+		r.repair("the same ACL as", openACL)
 		r.Cluster.Put(model.DeleteTopicPath("doomed"), "")
 	}},
 	{name: "locked-state", covers: "openToBrokers", run: func(r *repairer) {
@@ -313,7 +313,7 @@ var stateRepairs = []repair{
 	{name: "empty-isr", covers: "forceElection", run: func(r *repairer) {
 		r.overwrite(r.statePath(0), r.state(1))
 		r.moveController()
-		r.repair("set the ISR to the replica with the most records", r.state(2, 3))
+		r.repair("make the replica with the most records the only ISR member", r.state(2, 3))
 	}},
 	{name: "broken-states", covers: "correctBlockers writeLastState", assignment: twoPartitions, run: func(r *repairer) {
 		r.overwrite(r.statePath(0), brokenState)
