@@ -111,7 +111,7 @@ func (x *pausing) awaitTimerAndQuit() {
 }
 
 func (x *pausing) abandonAndQuit() {
-	x.Follow([][]string{{"Q", "First kstate will take broker 1 out of the ISRs"}})
+	x.Follow([][]string{{"Q", "kstate will take broker 1 out of the ISRs"}})
 	x.confirmAbandonment()
 	x.quit()
 }
