@@ -79,7 +79,7 @@ func (d *dashboard) howToStep() string {
 	case d.pace.Held:
 		return "To keep stepping, " + words.FixTitle(&fix.Remedy) + " now."
 	}
-	return "To keep stepping, press space to pause, then " + words.FixTitle(&fix.Remedy) + "."
+	return "To keep stepping, press space, then " + words.FixTitle(&fix.Remedy) + "."
 }
 
 func (l *deletionList) chosen(f *model.Frame) model.Subject {

@@ -23,10 +23,10 @@ func TestMigrateCheck(t *testing.T) {
 		{"healthy-one-broker", nil, clitest.ExitOK, "The migration goes through.\n\nFree ids for the KRaft controllers: 3000,3001,3002\n"},
 		{"healthy-one-broker", []string{"--override", "inter.broker.protocol.version=2.3"}, clitest.ExitFound, "but 3.4 is needed"},
 		{"deletion-pending", nil, clitest.ExitOK, "warning  Topic clicks is being deleted\n"},
-		{"two-broker-gone-and-quota", nil, clitest.ExitFound, `The migration would never begin: the new controllers wait, and the old one stays in charge.
+		{"two-broker-gone-and-quota", nil, clitest.ExitFound, `The migration would never begin: the new controllers would wait, and the old one would stay in charge.
 
-error    Broker 4 is down, and has replicas
-         The new controllers wait for every broker that has a replica.
+error    Broker 4 is down but hosts replicas
+         The new controllers will wait for every broker that has a replica.
          Fix: Start it. If it is gone for good, move its replicas to other brokers.
 
 error    A quota in /config/users/alice is not a number: producer_byte_rate
@@ -38,7 +38,7 @@ error    A quota in /config/users/alice is not a number: producer_byte_rate
    "kind": "broker-not-registered",
    "subject": "4",
    "severity": "error",
-   "text": "Broker 4 is down, and has replicas",
+   "text": "Broker 4 is down but hosts replicas",
 `},
 		{"healthy-one-broker", []string{"--json"}, clitest.ExitOK, `"findings": [],`},
 		{"report-77-no-auth-on-some-paths", nil, clitest.ExitUnknown, "Permission denied on /config/users\n"},

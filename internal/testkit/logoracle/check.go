@@ -29,7 +29,7 @@ const listOfNames = `([\w.-]+(?:, [\w.-]+)*)(?: and (\d+) more)?`
 
 var (
 	namedDeletions  = regexp.MustCompile(`(?m)^- the deletion of ` + listOfNames)
-	namedMoves      = regexp.MustCompile(`(?m)^- the reassignment of ` + listOfNames + ` (?:wait|has not)`)
+	namedMoves      = regexp.MustCompile(`(?m)^- the reassignment of ` + listOfNames + ` (?:is waiting|has not)`)
 	namedOffline    = regexp.MustCompile(`(?m)^- ` + listOfNames + ` went offline`)
 	namedUnfollowed = regexp.MustCompile(`could not follow ` + listOfNames)
 	toActOn         = regexp.MustCompile(`(?m)^To act on:\n(?:[- ].*\n)*`)

@@ -47,8 +47,8 @@ func TestWhyABrokerDoesNotStart(t *testing.T) {
 	const fatal = "ERROR Fatal error during KafkaServer startup. Prepare to shutdown\njava.lang.RuntimeException: "
 	for logged, want := range map[string]string{
 		"A broker is already registered on the path /brokers/ids/7. This":                      "broker 7 cannot register",
-		"The Cluster ID new doesn't match stored clusterId Some(old) in meta.properties.":      "of cluster old, and ZooKeeper has cluster new.",
-		"Invalid cluster.id in: /d/meta.properties. Expected new, but read old":                "of cluster old, and ZooKeeper has cluster new.",
+		"The Cluster ID new doesn't match stored clusterId Some(old) in meta.properties.":      "belongs to cluster old, but ZooKeeper has cluster new.",
+		"Invalid cluster.id in: /d/meta.properties. Expected new, but read old":                "belongs to cluster old, but ZooKeeper has cluster new.",
 		"Configured broker.id 3 doesn't match stored broker.id Some(1001) in meta.properties.": "has the id 1001",
 		"Stored node id 1001 doesn't match previous node id 3 in /d/meta.properties.":          "broker 3 cannot start",
 	} {
