@@ -3,6 +3,7 @@
 package incidents_test
 
 import (
+	"context"
 	"os"
 	"slices"
 	"sync"
@@ -28,7 +29,8 @@ func (x *realIncident) keepAsking() {
 	answered := 0
 	asking.Go(func() {
 		for ctx.Err() == nil {
-			snap, err := live.Snapshot(ctx, source.ControllerZnodes)
+			// A short test can end during the first query, so let that query finish.
+			snap, err := live.Snapshot(context.WithoutCancel(ctx), source.ControllerZnodes)
 			if err == nil && snap.Brokers.Reached() {
 				answered++
 			}
