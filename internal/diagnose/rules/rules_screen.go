@@ -156,7 +156,7 @@ func findPause(r *finder, f *model.Frame) {
 	case f.Run == model.Paused && f.Stepped != nil:
 		r.add(model.Finding{}, "the controller is paused; space completes %s", f.Stepped.What)
 	case f.Run == model.Paused:
-		r.add(model.Finding{}, "the controller is paused; press space to continue")
+		r.add(model.Finding{}, "the controller is paused; space resumes it")
 	case f.Pace > 0:
 		r.add(model.Finding{}, "the controller is in slow motion; press + to speed it up")
 	}
