@@ -45,7 +45,7 @@ func TestKeysGiveCommands(t *testing.T) {
 		want  model.Command
 	}{
 		{"space pauses", running, []string{"space"}, model.Pause{}},
-		{"space resumes it", paused(), []string{"space"}, model.Continue{}},
+		{"space continues", paused(), []string{"space"}, model.Continue{}},
 		{"c", paused(), []string{"c"}, model.Continue{}},
 		{":next event", paused(), []string{":next event"}, model.StepBy{Grain: model.EventGrain, Position: 4711}},
 		{":next batch", paused(), []string{":next batch"}, model.StepBy{Grain: model.BatchGrain, Position: 4711}},
