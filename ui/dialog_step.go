@@ -66,8 +66,8 @@ func (d *dashboard) stepNote(c model.Command, plan *model.Plan) string {
 			result = "the election will be dropped."
 		}
 	case model.DeleteTopic:
-		result = "the deletion will be abandoned. Logs are deleted only if you keep stepping, or press space and ctrl+y. But if kstate is " +
-			"killed or loses the controller role, the next controller will delete them."
+		result = "the deletion will be abandoned. Logs are deleted only if you keep stepping, or press space and ctrl+y. But if kstate " +
+			"is killed or loses its role, the next controller will delete them."
 	case model.CreateTopic, model.AddPartitions:
 		result = "the change will go ahead."
 	}

@@ -370,7 +370,7 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 	d.create(model.DeleteTopicPath(topic), nil)
 	undo := "This can't be undone once the deletion starts"
 	if p.canAbandon {
-		undo = "While stepping, you can press Q to keep them until the brokers are told to delete the logs. Committed offsets are erased sooner"
+		undo = "While stepping, Q can save them until log deletion starts. Committed offsets are erased sooner"
 	}
 	d.warnOf(lossOfRecords, "all records in the topic will be lost. %s", undo)
 	d.warnOfComeback(topic)

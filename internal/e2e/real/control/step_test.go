@@ -49,7 +49,7 @@ func (x *pausing) stepDrain() {
 func (x *pausing) stepDeletion() {
 	x.Idle("RUNNING")
 	nameForDeletion(x.Pane, "doomed")
-	x.Follow([][]string{{"s"}, {"Enter", "Type doomed to confirm"}, {"BSpace"}, {"Enter", "s step  y delete", "120 s at most without a keypress"},
+	x.Follow([][]string{{"s"}, {"Enter", "Type doomed to confirm"}, {"BSpace"}, {"Enter", "s step  y delete", "times out (120 s at most"},
 		{"s", "[4 Step]", "no client impact yet", "PAUSED"}})
 	if state := x.state("doomed"); state.Leader != 2 || len(state.ISR) != 3 {
 		x.t.Errorf("before the first step, doomed-0 is %+v", state)
