@@ -13,7 +13,7 @@ import (
 func historyCommand() *cobra.Command {
 	return newGroup("history", "Show a partition's history", withFlags(&cobra.Command{
 		Use:   "partition TOPIC-PARTITION [FILE...]",
-		Short: "List a partition's leader and ISR changes, who made them and when",
+		Short: "Show when a partition's leader and ISR changed, and who changed them",
 		Long: `This command reads the same sources as kstate replay: a journal, a bundle or Kafka's logs (FILE), or ZooKeeper's data, even while the server is running. To see the whole cluster at one of the changes, pass its time or zxid to kstate replay --at.
 
 When reading Kafka's logs, it also lists warnings and errors about the partition, such as a failed election. Their type is failure, and they have no leader or isr.

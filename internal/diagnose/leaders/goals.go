@@ -258,10 +258,13 @@ func (p *planner) restore() {
 			p.skip(tp, why, true)
 		}
 	}
-	if p.plan.Outcome = "every partition has its previous order and is led by its first replica"; len(p.plan.Skips) > 0 {
+	switch {
+	case len(p.plan.Skips) > 0:
 		p.plan.Outcome = "everything that can be restored right now has been restored"
-	} else if len(order.Partitions) == 0 {
+	case len(order.Partitions) == 0:
 		p.plan.Outcome = "no partition was reordered"
+	default:
+		p.plan.Outcome = "every partition has its previous order and is led by its first replica"
 	}
 }
 

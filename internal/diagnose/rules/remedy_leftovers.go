@@ -83,8 +83,8 @@ func (adv *adviser) withUnknownISR(p Plan, list ...model.TopicPartition) Plan {
 		return p
 	}
 	return then(p, Plan{loses: list}).
-		costing(model.LosesRecords, "records from "+NamePartitions(list)+" will be lost if the new leader was not in sync, and ZooKeeper "+
-			"no longer shows whether it was")
+		costing(model.LosesRecords, "records from "+NamePartitions(list)+" will be lost if the new leader was not in sync "+
+			"(ZooKeeper no longer shows whether it was)")
 }
 
 // ifStatesWereLost is for a plan that restarts the brokers of partitions without a state. Those that still serve an

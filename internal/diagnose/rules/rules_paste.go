@@ -74,7 +74,7 @@ func (c *knownCluster) pastedDeletionWait(t *model.Topic) string {
 }
 
 func waitsIfDown(ids []int32) string {
-	return "is waiting for " + byNumber(ids, brokers(ids)+", which may be down", "any of "+brokers(ids)+" that is down")
+	return "is waiting for " + byNumber(ids, brokers(ids)+" if that broker is down", "any of "+brokers(ids)+" that is down")
 }
 
 // suspects are the brokers that are not known to be up, and that a partition misses.

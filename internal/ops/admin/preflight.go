@@ -259,8 +259,8 @@ func describe(p *Plan, d *whatif.Difference, before, after situation) {
 		p.warnOf(lossOfRecords, "out-of-sync replicas will be elected, and records will be LOST: %s", model.FirstOf(d.Lost, namesShown, ", "))
 	}
 	if len(d.Guessed) > 0 {
-		p.warnOf(lossOfRecords, "records will be LOST if the new leader was not in sync, and ZooKeeper no longer shows "+
-			"whether it was: %s", model.FirstOf(d.Guessed, namesShown, ", "))
+		p.warnOf(lossOfRecords, "records will be LOST if the new leader was not in sync "+
+			"(ZooKeeper no longer shows whether it was): %s", model.FirstOf(d.Guessed, namesShown, ", "))
 	}
 	for _, topic := range d.Erased {
 		if !slices.Contains(d.Gone, topic) {
