@@ -128,7 +128,7 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 		"recreation":                   "~f start broker 2|f|y|~0 topics.*No problems found|C|'orders|tab|'3|tab|'3|enter|y",
 		"offline-restart":              "~1 offline.*f start broker 1|f|y",
 		"offline-unclean-election":     "~1 offline|!|w|~Fix: .*unclean|f|down|enter|~will change|y|~1 leader changed: broker 2 now leads orders-0",
-		"offline-unclean-setting":      "2|O|enter|~already down|y",
+		"offline-unclean-setting":      "2|O|enter|~already down.{1,200}orders-0\\.|y",
 		"unclean-loses":                "~f get broker 2 replicating|f|y|~f save a copy .*then start broker 1|f|y",
 		"preferred-election":           "~f elect the preferred|f|y|~will change|y|~1 leader changed: broker 1 now leads orders-0",
 		"balancer":                     ":|'auto|enter|y",

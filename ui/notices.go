@@ -28,8 +28,8 @@ func (d *dashboard) lastNoticeAfter(seq uint64, minLevel model.Level) string {
 	return ""
 }
 
-// drawAwaited fills a dialog that is waiting for the result of a command. It draws the text what, such as "making a
-// plan", and below it the latest warning with a sequence number above seq.
+// drawAwaited fills a dialog that is waiting for the result of a command. It draws the text what, such as
+// "planning …", and below it the latest warning with a sequence number above seq.
 func (d *dashboard) drawAwaited(a area, what string, seq uint64) {
 	a.Put(0, 0, faint, what)
 	a.Below(2).PutText(warn, d.lastNoticeAfter(seq, model.Warn))

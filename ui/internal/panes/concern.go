@@ -103,10 +103,10 @@ func (b *ConcernBlock) note(text string) []line {
 
 // lastSeen says where the broker was that the concern is about; empty if there is none.
 func (b *ConcernBlock) lastSeen() string {
-	if seen := words.LastSeen(facts.DepartureOf(b.Frame, words.BrokerIn(b.About))); seen != "" && len(b.Others) <= 1 {
-		return seen
+	if len(b.Others) > 1 {
+		return ""
 	}
-	return ""
+	return words.LastSeen(facts.DepartureOf(b.Frame, words.BrokerIn(b.About)))
 }
 
 // fix is the best remedy, with its key.
