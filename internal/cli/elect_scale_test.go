@@ -94,7 +94,7 @@ func BenchmarkBalance(b *testing.B) {
 			var audit, balance spent
 			for b.Loop() {
 				measure(&audit, "uneven", "audit")
-				measure(&balance, "No data is copied", "elect", "balance", "--dry-run")
+				measure(&balance, "No data will be copied", "elect", "balance", "--dry-run")
 			}
 			b.ReportMetric(float64(balance.wall)/float64(audit.wall), "times(aim:2)")
 			b.ReportMetric(audit.cpu.Seconds()/float64(b.N), "cpu-s/audit")
