@@ -77,7 +77,7 @@ func TestAPasteSaysWhatUnfinishedWorkWaitsFor(t *testing.T) {
 	const moving = "\tAdding Replicas: 3\tRemoving Replicas: 1"
 	for _, why := range []string{"", "topic t"} {
 		for _, text := range []string{spokenOfPaste(t, why, marked, lacking), spokenOfPaste(t, why, plain, lacking+moving)} {
-			says(t, text, "start broker 3 if it is down")
+			says(t, text, "is waiting for broker 3 if that broker is down", "start broker 3 if it is down")
 			if strings.Count(text, "waiting for broker 3") != 1 {
 				t.Errorf("the broker is not named once:\n%s", text)
 			}
