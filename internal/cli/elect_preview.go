@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -156,7 +157,11 @@ func previewed(inv *invocation, f *state.Snapshot, now *state.Cluster, s model.S
 	}
 	defer c.Close()
 	if !t.Starts {
-		return nil, fmt.Errorf("no controller can start on this tree, so there is no election: %s %s", t.ErrorClass, t.Error)
+		const problem = "no controller can start on this tree, so there is no election"
+		if t.Error == "" { // it never became the controller, so nothing failed
+			return nil, errors.New(problem + " (see kstate why controller)")
+		}
+		return nil, fmt.Errorf("%s: %s %s", problem, t.ErrorClass, t.Error)
 	}
 	if tps == nil {
 		tps = c.Partitions(inv.text("topic"))

@@ -22,6 +22,16 @@ func TestAPreviewNamesWhatTheNextElectionLoses(t *testing.T) {
 	clitest.Kstate(t, append(args, "--json")...).Check(t, exitFound, `"loses_records": true`, "")
 }
 
+func TestAPreviewWithoutAControllerPointsToTheCause(t *testing.T) {
+	t.Parallel()
+	for tree, want := range map[string]string{
+		"07": "there is no election: IllegalStateException",
+		"40": "there is no election (see kstate why controller)",
+	} {
+		clitest.Kstate(t, "elect", "preview", "--tree", clitest.TreeFile(t, tree)).Check(t, exitError, "", want)
+	}
+}
+
 func TestPreviewsAndPlansNameWhatTheyAssume(t *testing.T) {
 	t.Parallel()
 	snap := labtest.LoadSnapshot(t, clitest.Reports+"21-unclean-enabled-on-topic.json").Fork()
