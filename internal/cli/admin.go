@@ -12,7 +12,7 @@ func adminCommand() *cobra.Command {
 		Short: "Watch a live cluster and make changes, with confirmation",
 		Long: `Opens the same dashboard as observe, with keys to create, extend and delete topics, elect leaders, reassign partitions and move the controller. Each change shows its plan and asks for confirmation. Nothing else is written.
 
-With --headless, there is no way to confirm, so nothing is written. Cancelling a reassignment needs --bootstrap-server. An unclean election needs --bootstrap-server, --ask-brokers or the a key.`,
+With --headless, there is no way to confirm, so nothing is written. Cancelling a reassignment needs --bootstrap-server. For an unclean election, pass --bootstrap-server or --ask-brokers, or press "a".`,
 		Example: `  kstate admin --zookeeper zk1:2181/kafka`,
 		RunE:    running(runAdmin),
 	}, zookeeperFlags(), writeFlags(), recordingFlags(), requestFlags(), dashboardFlags())

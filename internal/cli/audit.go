@@ -24,7 +24,7 @@ func auditCommand() *cobra.Command {
 		Short: "List all problems, worst first",
 		Long: `Findings are grouped by cause. For example, a dead broker is followed by the partitions, deletions and reassignments it affects. For the kinds of findings, see kstate help findings.
 
-A remedy marked "Fix" has worked on an in-memory copy, and remedies of its kind have been tested on real brokers. A remedy marked "Try" has not passed both tests. With --json, the "advice" field lists the remedies in machine-readable form.`,
+A remedy marked "Fix" has worked on an in-memory copy, and remedies of its kind have been tested on real brokers. Any other remedy is marked "Try". With --json, the "advice" field lists the remedies in machine-readable form.`,
 		Annotations: exits{
 			exitOK:      "no problems found",
 			exitFound:   "errors or warnings found (only errors, with --severity error)",

@@ -44,7 +44,7 @@ To step through a topic deletion:
   5. Press space, then ctrl+y, to finish. (For elections, press V.)
   6. Press q, then y, to quit. A broker will take over.
 
-A paused controller does not react when a broker fails, so pauses time out: after 2 minutes without a keypress if you are stepping through your own request, and after 20 seconds otherwise. While urgent work is waiting, only a step extends the pause. A pause ends immediately if a broker hosting replicas dies, except at a breakpoint or with --dead-man. If a pause ends in any of these ways, or you quit, kstate abandons any deletion you were stepping through.
+A paused controller does not react when a broker fails, so pauses time out: after 2 minutes without a keypress if you are stepping through your own request, and after 20 seconds otherwise. If urgent work is waiting, you must keep stepping to stay paused. A pause ends immediately if a broker hosting replicas dies, except at a breakpoint or with --dead-man. If a pause ends in any of these ways, or you quit, kstate abandons any deletion you were stepping through.
 
 kstate takes the controller's configuration from the brokers; --properties and --override take precedence. It does not copy the brokers' authorizer, so configure that with --properties. Every change is planned, confirmed and recorded in the audit log, and the journal records every step. See docs/control.md for details.`,
 		Example: `  kstate control --zookeeper zk1:2181/kafka --listener kstate-host:9092

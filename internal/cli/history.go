@@ -16,9 +16,9 @@ func historyCommand() *cobra.Command {
 		Short: "Show when a partition's leader and ISR changed, and who changed them",
 		Long: `This command reads the same sources as kstate replay: a journal, a bundle or Kafka's logs (FILE), or ZooKeeper's data, even while the server is running. To see the whole cluster at one of the changes, pass its time or zxid to kstate replay --at.
 
-When reading Kafka's logs, it also lists warnings and errors about the partition, such as a failed election. Their type is failure, and they have no leader or isr.
+When reading Kafka's logs, it also lists warnings and errors about the partition, such as a failed election. These lines have type "failure" and no "leader" or "isr" field.
 
-With --json, each line is an object with at (milliseconds since 1970), type, what, subject, leader (-1: none), leader_epoch and isr. It also has who, zxid and session if the source records them. Lines with a doubt field describe anything that is damaged or missing.`,
+With --json, each line is an object with at (milliseconds since 1970), type, what, subject, leader (-1: none), leader_epoch and isr. It also includes "who", "zxid" and "session" if the source records them. Lines with a "doubt" field describe anything that is damaged or missing.`,
 		Annotations: exits{
 			exitOK:      "the history is complete",
 			exitError:   "the recording does not contain this partition, or another error",

@@ -41,7 +41,7 @@ func labCommand() *cobra.Command {
 		Use:               "lab [SCENARIO]",
 		ValidArgsFunction: scenarioNames,
 		Short:             "Practise on a built-in cluster that kstate controls",
-		Long: `kstate starts an in-process ZooKeeper server and simulated brokers, then becomes their controller. Any ZooKeeper client can connect to the port that it prints. By default, there are three brokers and three topics: orders (3 partitions with 3 replicas), clicks (2 with 2) and visits (1 with 2), which allows unclean elections. With --headless, the visits topic is named unclean.
+		Long: `kstate starts an in-process ZooKeeper server and simulated brokers, then becomes their controller. Any ZooKeeper client can connect to the port that it prints. By default, there are three brokers and three topics: orders (3 partitions with 3 replicas), clicks (2 with 2) and visits (1 with 2), which allows unclean elections. With --headless, the "visits" topic is named "unclean".
 
 With a scenario (a name from --list, or a file), the lab sets up a situation, shows the goal (H), and tells you when you have reached it. With --headless, it exits with an error if the setup fails.`,
 		Example: `  kstate lab

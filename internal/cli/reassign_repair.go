@@ -29,8 +29,8 @@ func repairFlags() flags {
 		brokerList("replace-broker", "move replicas off these brokers (with --topic, only that topic's); this copies data"),
 		toggle("allow-fewer-replicas", "with --replace-broker, drop a replica if no broker is left to take it"),
 		number("replication-factor", "N", 1, unbounded, "add replicas until each partition of --topic has N; this copies data"),
-		file("out", "FILE", "save the plan for kafka-reassign-partitions and print the commands to run it with a throttle, without "+
-			"changing the cluster; FILE.first, written if a broker is down, is deprecated"))
+		file("out", "FILE", "save the plan for kafka-reassign-partitions and print the commands to run it with a throttle, "+
+			"without changing the cluster; if a broker is down, also write FILE.first (deprecated)"))
 }
 
 func isRepair(inv *invocation) bool {

@@ -33,7 +33,7 @@ With --headless, with --json or in a pipe, kstate lists the records instead. Dam
 
 For Kafka's logs, kstate summarises current and earlier problems as well as unfinished deletions and reassignments. It reports how each log ends and gives the cause and next step for each current problem. The dashboard shows the summary first; text output prints it last. The summary does not change the exit code, and --json leaves it out.
 
-ZooKeeper's data is listed as transactions, unless you pass --transitions. Each is attributed to a broker or a session, because ZooKeeper records no hosts or users. Admin requests that go through a broker are attributed to that broker. Rejected requests are listed only with --json. The last transactions in one server's log may never have been committed.`,
+ZooKeeper's data is listed as transactions, unless you pass --transitions. Each transaction is attributed to a broker or a session, because ZooKeeper records no hosts or users. Admin requests that go through a broker are attributed to that broker. Rejected requests are listed only with --json. The last transactions in one server's log may never have been committed.`,
 		Annotations: exits{
 			exitOK:      "the history is complete, except perhaps for a truncated last record",
 			exitUnknown: "something is damaged, missing or uncertain",

@@ -50,11 +50,11 @@ func topicsDeleteCommand() *cobra.Command {
 		Use:               "delete TOPIC...",
 		ValidArgsFunction: topicNames,
 		Short:             "Delete topics, or cancel a deletion",
-		Long: `Unlike in kafka-topics, TOPIC is a literal name, not a regular expression. Topics are deleted one at a time; each deletion starts when the previous one has finished or is blocked. kstate stops if one is refused or fails.
+		Long: `TOPIC is a literal name, whereas kafka-topics takes a regular expression. Topics are deleted one at a time; each deletion starts when the previous one has finished or is blocked. kstate stops if a deletion is refused or fails.
 
 A client that still uses a deleted topic will recreate it if auto.create.topics.enable is on. With --ask-brokers, the plan shows that setting and which consumer groups read the topic.
 
---cancel keeps a topic whose deletion is stuck. kstate first shows what is left of the topic. The consumers' committed offsets for it are usually gone, and transactions that ended in the meantime may get the wrong outcome. Cancelling also moves the controller, because the current one still has the deletion queued. If the request was removed from ZooKeeper by hand, add --ask-brokers.` + changeDetail,
+Use --cancel to stop a stuck deletion and keep the topic. kstate first shows what is left of the topic. The consumers' committed offsets for it are usually gone, and transactions that ended in the meantime may get the wrong outcome. Cancelling also moves the controller, because the current one still has the deletion queued. If the request was removed from ZooKeeper by hand, add --ask-brokers.` + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate topics delete orders --zookeeper zk1:2181/kafka`,
 		RunE:        running(withTopic(deleteTopics)),

@@ -24,7 +24,7 @@ var whyExits = exits{
 	exitOK:      "nothing is blocked or unavailable; there may be warnings",
 	exitError:   "the name was not found, or another error",
 	exitFound:   "something is blocked or unavailable, or audit finds an error in the subject or in one of the topic's partitions",
-	exitUnknown: "the cluster or some evidence could not be read",
+	exitUnknown: "the cluster could not be read in full",
 }
 
 // whyCommand explains one subject.
