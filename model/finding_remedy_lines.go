@@ -60,13 +60,12 @@ func (w *RemedyWriter) oneCase(label string, r *Remedy) []ExplanationLine {
 		head, worded = r.Do, true
 	case r.If != "":
 		head = r.If + ":"
-	case !loses:
+	case loses:
+		head = "if you can accept data loss:"
+	default:
 		head = "follow these steps"
 	}
-	lines := w.body(r, worded)
-	if head != "" {
-		lines = slices.Insert(lines, 0, remedyLine("", RemedyWords, head))
-	}
+	lines := slices.Insert(w.body(r, worded), 0, remedyLine("", RemedyWords, head))
 	for i := range lines {
 		lines[i].Text = w.Margin + label + lines[i].Text
 		lines[i].Indent += len(w.Margin + label)

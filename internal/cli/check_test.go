@@ -31,7 +31,7 @@ func TestCheck(t *testing.T) {
 		{"41", []string{"--if-down", "1"}, exitFound, "no new leaders would be elected, because there is no controller", ""},
 		{"17", []string{"--if-down", "1"}, exitFound, "no new leaders would be elected, because the controller, broker 2, has stopped working", ""},
 		{"49", []string{"--if-down", "7"}, exitUnknown, "", "can't tell whether broker 7 is up"},
-		{"56", []string{"--if-down", "1"}, exitFound, "another broker would become the controller, which would do harm", ""},
+		{"56", []string{"--if-down", "1"}, exitFound, "the resulting controller failover would do harm", ""},
 		{"kraft", []string{"--if-down", "2"}, exitUnknown, "", "a KRaft controller owns the cluster"},
 		{"last-broker", []string{"--if-down", "1"}, exitFound, "no other broker is up", ""},
 		{"registration-stays", []string{"--if-down", "2"}, exitFound, "the controller wouldn't notice", ""},
@@ -102,7 +102,7 @@ func TestChangesAreForeseen(t *testing.T) {
 		{"58", move, exitOK, "WARNING: grown has lost its topic id. The next controller will generate one, and brokers will then refuse to serve the topic"},
 		{"56", move, exitOK, "WARNING: the next controller will replace the broken znode for broken with one that has no partitions"},
 		{"no-replicas", move, exitError, "NO  no other broker can become the controller: startup fails on /brokers/topics/void"},
-		{"stray-znode", move, exitOK, "ok  the controller will still work: tested on a copy"},
+		{"stray-znode", move, exitOK, "ok  the cluster will have a working controller: tested on a copy"},
 		{"17", move, exitOK, "WARNING: a blocked deletion will resume: scratch will be deleted"},
 
 		{"20", remove + "payments", exitOK, "WARNING: afterwards, the deletion of payments is waiting for broker 2"},

@@ -27,7 +27,7 @@ func ledBy(preferred, leaders string) func(*cluster) {
 func TestPreferredElectionIsNotAdvisedIfItSkews(t *testing.T) {
 	const even = "123123123123"
 	balance := []string{"kstate elect balance"}
-	election := []string{"--strategy preferred", "wait for automatic", "wait: automatic"}
+	election := []string{"--strategy preferred", "wait for automatic", "wait for automatic"}
 	for _, why := range []string{"", "topic t", "partition t-1", "leadership"} {
 		checkSpoken(t, []spokenCase{
 			{name: "first in all", change: ledBy("111111111111", even), why: why, says: balance, never: election},

@@ -48,7 +48,7 @@ func TestAllReplicasStartBeforeAnEmptyISRGetsALeader(t *testing.T) {
 	for _, text := range []string{explained, audited} {
 		says(t, text, "enable=false for t", "start broker 3", "--ask-brokers", "DATA LOSS", "run an unclean election")
 	}
-	says(t, explained, "off by default (kstate cannot see the setting)")
+	says(t, explained, "off by default (kstate can't see the actual setting)")
 	if strings.Count(audited, "\nerror ") != 1 {
 		t.Error(audited)
 	}

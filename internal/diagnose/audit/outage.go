@@ -395,7 +395,7 @@ func (a *Result) nobodyActs(brokers []int32) string {
 		return "no other broker is up"
 	}
 	if f := rules.First(a.Findings, rules.HarmByNextController...); f != nil && stops(a.Cluster.Controller().ID) {
-		return "another broker would become the controller, which would do harm: " + f.Text
+		return "the resulting controller failover would do harm: " + f.Text
 	}
 	return ""
 }

@@ -57,7 +57,7 @@ func TestWhatKeepsABrokerFromBeingStopped(t *testing.T) {
 		"another one is persistent":      {damage[rules.BrokerZnodePersistent], []int32{2}, unknown, "is not tied to a session"},
 		"another broker times out":       {timingOut, []int32{3}, unknown, "whether broker 2 can take over"},
 		"a follower does not fetch":      {damage[rules.FollowerNotFetching], []int32{1}, no, "are not replicating properly"},
-		"the next controller does harm":  {lostID, []int32{1}, no, "which would do harm"},
+		"the next controller does harm":  {lostID, []int32{1}, no, "failover would do harm"},
 
 		"the next controller guesses a leader": {lostState, []int32{1}, no, "is missing records"},
 		"nobody knows whether it is needed":    {lostState, []int32{3}, no, "has lost the ISR"},

@@ -97,13 +97,13 @@ func TestWithPrecautions(t *testing.T) {
 		"the same for a broker without replicas": {start3, inOrder(down3, placedOn("1", 1, "1"), lastInSyncOn("u", "4,2", "4"), unclean("u")),
 			[]string{model.UncleanSetting, "start broker 3"}, ""},
 
-		"a stop takes a partition offline": {restart2, inSync("2"), []string{"stop broker 2", "some partitions will be offline while the broker is down: u-0"}, model.UncleanSetting},
+		"a stop takes a partition offline": {restart2, inSync("2"), []string{"stop broker 2", "u-0 will be offline while the broker is down"}, model.UncleanSetting},
 		"a stop refuses producers":         {restart2, inOrder(needing("2"), inSync("2,1")), []string{"stop broker 2", refused + "u-0"}, "t-0"},
 		"they are refused already":         {restart2, inOrder(needing("3"), down3), nil, ""},
 		"min.insync.replicas is unknown": {restart2, inOrder(inSync("2,1"), func(c *cluster) { c.Config.Settings = nil }),
 			[]string{"stop broker 2", "too few if min.insync.replicas is 2: u-0"}, ""},
 		"another broker is in trouble": {restart2, func(c *cluster) { c.ask(3).Contact = state.Silent },
-			[]string{"stop broker 2", "(kstate check --if-down 2 fails: another broker is already in trouble)"}, ""},
+			[]string{"stop broker 2", "(kstate check --if-down 2 warns that another broker is already in trouble)"}, ""},
 
 		"a start avoids the cost": {restart2, inOrder(needing("2"), down3),
 			[]string{"start broker 3", "wait for broker 3", "stop broker 2", "without broker 3, " + refused}, ""},

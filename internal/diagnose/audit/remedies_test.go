@@ -188,7 +188,7 @@ func TestMoreReplicasAreOfferedWhileTheirBrokerIsDown(t *testing.T) {
 	c.withoutBroker3()
 	c.assign("t", 1, `"0":[1,2]`)
 	c.set("topics/t", config.MinISR, "3")
-	says(t, auditText(t, c.Snapshot), "at least 3 replicas as soon as 3 brokers are up", "set min.insync.replicas=2")
+	says(t, auditText(t, c.Snapshot), "at least 3 as soon as 3 brokers are up", "set min.insync.replicas=2")
 }
 
 func TestNoRecoveryWaitsForABrokerThatNeverRan(t *testing.T) {

@@ -46,8 +46,8 @@ func TestAStateThatMayNotBeReadIsNotCounted(t *testing.T) {
 		{name: "replica", change: unseen, why: "replica t-0@1", says: []string{"Cannot tell whether the t-0 replica on broker 1 is in sync"}, never: []string{"no leader"}},
 		{name: "replica of a broker that is down", change: down, why: "replica t-0@2", says: []string{"is offline"}, never: []string{"no leader"}},
 		{name: "broker that is down", change: down, why: "broker 2", says: []string{"which partitions are offline without it", "authenticate"}, never: []string{"reassign"}},
-		{name: "broker", change: unseen, why: "broker 2", says: []string{"(excluding the state of 1 partition, which cannot be read)"}},
-		{name: "broker, of a topic", change: refuse("/brokers/topics/t"), why: "broker 2", says: []string{"(excluding 1 topic, which cannot be read)"}},
+		{name: "broker", change: unseen, why: "broker 2", says: []string{"(excluding the state of 1 partition that cannot be read)"}},
+		{name: "broker, of a topic", change: refuse("/brokers/topics/t"), why: "broker 2", says: []string{"(excluding 1 topic that cannot be read)"}},
 		{name: "leadership, of a topic", change: refuse("/brokers/topics/t"), why: "leadership", says: []string{"The leader distribution is unknown: 1 topic cannot be read"}},
 		{name: "leadership", change: unseen, why: "leadership", says: []string{"The leader distribution is unknown", "authenticate"}, never: []string{"balanced"}},
 	})

@@ -66,7 +66,7 @@ func TestATopicHasEachCauseOnceWithItsEffectsAndItsRemedy(t *testing.T) {
 	c.spread([]int32{5}, []int32{5}, []int32{6}, []int32{1, 5})
 	e, text := why(t, c.Snapshot, model.TopicSubject, "t")
 	says(t, text,
-		"2 of 4 partitions in t (0,1) are offline for the same reason: its only in-sync replica is on broker 5, which is down\n",
+		"2 of 4 partitions in t (0,1) are offline, each because its only in-sync replica is on broker 5, which is down\n",
 		"  - t-3 is under-replicated, because broker 5 is down\n", "Fix: ", "start broker",
 		"Also: t-2 is offline: its only in-sync replica is on broker 6, which is down")
 	if len(e.BlockedBy) > 0 || !slices.Equal(e.Causes[0].BlockedBy, []string{"broker:5"}) {
@@ -104,7 +104,7 @@ func TestWhatWhySaysFirst(t *testing.T) {
 }
 
 func TestTheLineAboutARetirementNamesItsLoss(t *testing.T) {
-	const loss = "edit the replica lists in ZooKeeper; DATA LOSS: all records in t-0 will be lost (see kstate why broker 9)"
+	const loss = "edit the replica lists in ZooKeeper. DATA LOSS: all records in t-0 will be lost (see kstate why broker 9)"
 	c := healthy()
 	placedOn("9", -1, "9")(c)
 	_, text := why(t, c.Snapshot, model.TopicSubject, "t")

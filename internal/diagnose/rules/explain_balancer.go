@@ -53,7 +53,7 @@ func (b balancer) promise() string {
 	if !b.on || b.paused {
 		return ""
 	}
-	text := fmt.Sprintf("automatic balancing does this every %d s", b.seconds)
+	text := fmt.Sprintf("automatic balancing, which runs every %d s", b.seconds)
 	if !b.known {
 		text += " if enabled"
 	}

@@ -77,7 +77,7 @@ func (e *explainer) brokerOpening(id int32, w *work) opening {
 	case idle && !e.held():
 		return well("Broker %d is up", id)
 	}
-	words := fmt.Sprintf("Broker %d hosts %s (%d leading, %d in sync)", id, model.Plural(w.hosts, "replica"), w.leads, w.inSync+w.alone)
+	words := fmt.Sprintf("Broker %d hosts %s (%d as leader, %d in sync)", id, model.Plural(w.hosts, "replica"), w.leads, w.inSync+w.alone)
 	if w.observes > 0 {
 		words += fmt.Sprintf("; it is an observer for %d", w.observes)
 	}
@@ -147,7 +147,7 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 			Evidence: e.someStates(w.moves), Resumes: catchUp})
 	}
 	if n := len(w.lagging); n > 0 && b != nil && w.inSync > 0 {
-		x := model.Cause{What: string(UnderReplicated), Subject: fmt.Sprintf("it is not in sync for %s: %s", model.Plural(n, "partition"), Examples(w.lagging)),
+		x := model.Cause{What: string(UnderReplicated), Subject: fmt.Sprintf("it is out of sync for %s: %s", model.Plural(n, "partition"), Examples(w.lagging)),
 			Evidence: e.someStates(w.lagging)}
 		e.blameHindrance(&x, id, w.lagging)
 		say(x)

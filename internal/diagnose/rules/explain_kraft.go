@@ -100,7 +100,7 @@ func (e *explainer) brokerOfKRaft(id int32) opening {
 	e.State = string(st.State)
 	w := e.work(id)
 	registered := e.lookup(model.BrokerIDPath(id)).Exists
-	serves := fmt.Sprintf("It hosts %s (%d leading, %d in sync)", model.Plural(w.hosts, "replica"), w.leads, w.inSync+w.alone)
+	serves := fmt.Sprintf("It hosts %s (%d as leader, %d in sync)", model.Plural(w.hosts, "replica"), w.leads, w.inSync+w.alone)
 	switch {
 	case !e.dualWrite() && registered:
 		return e.outdated(fmt.Sprintf("what broker %d is doing, although it is up", id))

@@ -130,7 +130,7 @@ func (e *explainer) leadershipOpening(total, queued int, left *uncounted, skew *
 		words = "Leaders are balanced"
 	}
 	if queued > 0 {
-		words += fmt.Sprintf(", not counting %s to be deleted", model.Plural(queued, "topic"))
+		words += fmt.Sprintf(", not counting %s marked for deletion", model.Plural(queued, "topic"))
 	}
 	words += left.remark()
 	switch {
@@ -180,10 +180,11 @@ func (e *explainer) imbalance(row *model.BrokerBalance, b *balance, auto balance
 	if e.electionSkews() {
 		x.Subject += butElectionSkews
 	} else if promise := auto.promise(); unopposed > 0 && promise != "" {
-		x.Resumes = e.hints(wait("wait: " + promise))
+		x.Resumes = e.hints(wait("wait for " + promise))
 	}
 	for _, why := range slices.Sorted(maps.Keys(waiting)) {
-		x.Resumes = append(x.Resumes, advise("for "+model.FirstOf(waiting[why], numbersShown, ", ")+", fix this first: "+why)...)
+		partitions := model.FirstOf(waiting[why], numbersShown, ", ")
+		x.Resumes = append(x.Resumes, advise("first fix what is blocking "+partitions+" ("+why+")")...)
 	}
 	if !row.Live && !row.Unknown {
 		x.BlockedBy = []string{because(row.Broker)}

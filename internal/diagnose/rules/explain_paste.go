@@ -86,7 +86,7 @@ func (e *explainer) brokerOfPaste(id int32) opening {
 		}
 	}
 	cause(OfflinePartition, w.offline, "it was the last in-sync replica for %s with no leader: %s")
-	cause(UnderReplicated, w.lagging, "it is not in sync for %s: %s")
+	cause(UnderReplicated, w.lagging, "it is out of sync for %s: %s")
 	if len(w.offline) > 0 {
 		o.well = state.No
 	}

@@ -45,7 +45,7 @@ func countByTopic(list []model.TopicPartition, n int) string {
 		left -= counts[tp.Topic]
 	}
 	if left > 0 {
-		shares = append(shares, fmt.Sprintf("and %d in %s", left, model.Plural(len(firsts)-n, "more topic")))
+		shares = append(shares, fmt.Sprintf("and %d more in %s", left, model.Plural(len(firsts)-n, "other topic")))
 	}
 	return strings.Join(shares, ", ")
 }

@@ -269,7 +269,7 @@ func (c *knownCluster) uncleanOff(x *model.Cause, tp model.TopicPartition) {
 	from := c.settingEvidence(tp.Topic, c.status().ID, model.UncleanSetting)
 	x.Subject = "its other replicas are not in sync, and unclean election is off"
 	if c.mayBeUnclean(tp.Topic) {
-		x.Subject += " by default (kstate cannot see the setting)"
+		x.Subject += " by default (kstate can't see the actual setting)"
 	}
 	x.Evidence = append(x.Evidence, from)
 }

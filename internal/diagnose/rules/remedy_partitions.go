@@ -35,7 +35,7 @@ func (adv *adviser) forceElection(tp model.TopicPartition, p *model.Partition) [
 		path := model.TopicPartitionStatePath(tp)
 		plan := then(adv.write("make the replica with the most records the only ISR member in "+path, path, nil), moveController())
 		plan.loses = []model.TopicPartition{tp}
-		return []Plan{plan.costing(model.LosesRecords, fmt.Sprintf("records from %s that this replica is missing will be lost", tp))}
+		return []Plan{plan.costing(model.LosesRecords, fmt.Sprintf("any records in %s that the chosen replica is missing will be lost", tp))}
 	}
 	return nil
 }
@@ -238,7 +238,7 @@ func (adv *adviser) meetMinISR(tp model.TopicPartition, p *model.Partition) (pla
 // addReplicas needs a person if something has to be repaired first.
 func (adv *adviser) addReplicas(topic string, wanted int) Plan {
 	a := action{kind: AddReplicas, verb: model.ActionOther,
-		words:   fmt.Sprintf("raise the replication factor of %s to at least %d replicas", topic, wanted),
+		words:   fmt.Sprintf("raise the replication factor of %s to at least %d", topic, wanted),
 		command: kstate("reassign", option("--topic", topic), option("--replication-factor", fmt.Sprint(wanted)))}
 	placed := placement.Plan(adv.view, placement.Goal{Topic: topic, Factor: wanted}, adv.unfit)
 	if len(placed.LeftOut) > 0 {

@@ -231,7 +231,7 @@ func briefRetirement(r *model.Remedy, broker int32) string {
 	loss := ""
 	if r.Worst() >= model.LosesRecords {
 		worst, _, _ := strings.Cut(r.Price, "; ")
-		loss = "; DATA LOSS: " + worst
+		loss = ". DATA LOSS: " + worst
 	}
 	how := "edit the replica lists in ZooKeeper" // no reassignment moves a partition that is being deleted, or has no replica left
 	if slices.ContainsFunc(r.Order, func(a model.Action) bool { return strings.HasPrefix(a.Command, "kstate reassign") }) {

@@ -26,7 +26,7 @@ func (d *downtime) partitions() []model.TopicPartition {
 // costs has the worst first.
 func (d *downtime) costs() (list []string) {
 	if d.offline != nil {
-		list = append(list, "some partitions will be offline while the broker is down: "+NamePartitions(d.offline))
+		list = append(list, NamePartitions(d.offline)+" will be offline while the broker is down")
 	}
 	if d.refusing != nil {
 		list = append(list, "acks=all writes will be rejected until the broker is back: "+NamePartitions(d.refusing))
@@ -98,7 +98,8 @@ func (adv *adviser) WithCostOfStops(p Plan) Plan {
 	if id, objection := adv.objectionToStop(p); objection != "" && p.harm == model.Harmless {
 		headline, _, _ := strings.Cut(objection, ": ")
 		headline, _, _ = strings.Cut(headline, ". ")
-		return p.costing(model.HarmsWrites, fmt.Sprintf("writes may fail until broker %d is back (kstate check --if-down %[1]d fails: %s)", id, headline))
+		return p.costing(model.HarmsWrites, fmt.Sprintf("writes may fail until broker %d is back (kstate check --if-down %[1]d warns "+
+			"that %s)", id, headline))
 	}
 	return p
 }

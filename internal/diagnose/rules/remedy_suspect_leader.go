@@ -24,7 +24,7 @@ func (adv *adviser) suspectLeader(tp model.TopicPartition, p *model.Partition) [
 	if len(behind) == 0 || !allOfPartition && !adv.desertedLeaders()[p.Leader()] {
 		return nil
 	}
-	return []Plan{then(examineLeader(p.Leader()), wait("fix any such cause and let its followers catch up"))}
+	return []Plan{then(examineLeader(p.Leader()), wait("fix what you find and let its followers catch up"))}
 }
 
 // suspectLeaderOf is suspectLeader for the first partition with which a broker is behind.

@@ -109,5 +109,5 @@ func (u *uncounted) remark() string {
 	if u.topics+u.states == 0 {
 		return ""
 	}
-	return " (excluding " + u.String() + ", which cannot be read)"
+	return " (excluding " + u.String() + " that cannot be read)"
 }

@@ -213,7 +213,8 @@ var brokerRules = []Rule{
 		Cluster: func(r *finder) {
 			for _, id := range r.idleBrokers() {
 				if down := r.downBefore(id); len(down) > 0 {
-					r.add(ofBroker(id), "broker %d has no replicas, and %s %s down: did it come back with another id? Its id is in meta.properties", id, brokers(down), is(len(down)))
+					r.add(ofBroker(id), "broker %d has no replicas, and %s %s down: it may be an old broker with another id (check its "+
+						"meta.properties)", id, brokers(down), is(len(down)))
 				}
 			}
 		},

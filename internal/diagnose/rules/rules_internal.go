@@ -26,7 +26,7 @@ func IfDamaged(topic string) string { return internalTopics[topic].damaged }
 // IfUnwritable says what clients would meet if n partitions of one of Kafka's own topics took no writes.
 func IfUnwritable(t *model.Topic, n int) string {
 	own := internalTopics[t.Name]
-	return fmt.Sprintf("%s will then have no working coordinator and %s", own.share(n, t), own.stalled)
+	return fmt.Sprintf("%s will then be without a working coordinator and %s", own.share(n, t), own.stalled)
 }
 
 // usualFactor is the replication factor of most topics, and the default for Kafka's own.
@@ -61,9 +61,9 @@ var internalRules = []Rule{
 				return
 			}
 			own, p := internalTopics[t.Name], t.Partition(list[0])
-			f := r.add(model.Finding{Topic: t.Name}, "%s have no working coordinator", own.share(len(list), t))
+			f := r.add(model.Finding{Topic: t.Name}, "%s are without a working coordinator", own.share(len(list), t))
 			detailed(f, " and %s: %s is not accepting "+
-				"writes in %s %s", own.stalled, t.Name, partitionsWord(list), model.FirstOf(list, numbersShown, ","))
+				"writes to %s %s", own.stalled, t.Name, partitionsWord(list), model.FirstOf(list, numbersShown, ","))
 			f.Reported = &model.Reported{}
 			for _, n := range list {
 				f.Partitions = append(f.Partitions, model.TP(t.Name, n).String())

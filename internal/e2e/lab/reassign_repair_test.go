@@ -53,7 +53,7 @@ func TestABrokerIsReplacedAndReplicasAreAdded(t *testing.T) {
 		t.Errorf("%+v", o)
 	}
 	r = c.JSON(clitest.ExitFound, "reassign --replace-broker 3 --allow-fewer-replicas")
-	if !r.Written || !strings.Contains(r.Outcome.Text, "lone-0: there is no live replica to copy from, so an election won't help") {
+	if !r.Written || !strings.Contains(r.Outcome.Text, "lone-0 can't be reassigned because there is no live replica to copy from, so an election won't help") {
 		t.Errorf("%+v", r.Outcome)
 	}
 	d.Await("broker 3 has only lone-0", func(f *model.Frame) bool { return f.View.Hosts(3) == 1 })

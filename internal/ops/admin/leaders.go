@@ -122,7 +122,7 @@ func (d *draft) elect(s model.Strategy, scope electionScope, via string) (*Plan,
 			return now, left
 		})
 	case s == model.PreferredStrategy:
-		d.plan.Nothing = fmt.Sprintf("%s is already led by its preferred replica (%d)", d.every(), total)
+		d.plan.Nothing = fmt.Sprintf("%s is already led by its preferred replica (%d checked)", d.every(), total)
 	default:
 		d.plan.Nothing = fmt.Sprintf("an unclean election is not needed: %s has a live leader (%d)", d.every(), total)
 	}
@@ -254,7 +254,7 @@ func (d *draft) outcome(r *model.PreviewResult) string {
 	from, to := "leader "+model.LeaderName(r.OldLeader), r.Verdict.Leader
 	switch {
 	case r.Error != model.ErrNone:
-		return from + " stays: " + r.Why
+		return from + " (unchanged because " + r.Why + ")"
 	case r.Verdict.Unclean:
 		return fmt.Sprintf("%s -> %d, UNCLEAN: %s", from, to, cmp.Or(d.knownLoss(r), "any records it is missing will be lost"))
 	case r.Verdict.Strategy == model.OfflineUncleanStrategy && d.p.asked == nil:

@@ -256,7 +256,7 @@ func TestWhatIsSaidWithAPlan(t *testing.T) {
 		"deletion":  {dead, deletes("t"), []string{"ZooKeeper does not show delete.topic.enable"}},
 		"ignored":   {world("/config/brokers/<default>", `{"version":1,"config":{"delete.topic.enable":"false"}}`), deletes("t"), []string{"ZooKeeper does not show delete.topic.enable"}},
 		"election":  {world(), elects("t"), []string{"t-0: leader 2 -> 1"}},
-		"dead":      {dead, elects("t"), []string{"t-0: leader 2 stays: broker 1 is down", "1 partition skipped"}},
+		"dead":      {dead, elects("t"), []string{"t-0: leader 2 (unchanged because broker 1 is down)", "1 partition skipped"}},
 		"out of it": {world("/brokers/topics/t/partitions/0/state", `{"controller_epoch":7,"leader":2,"version":1,"leader_epoch":3,"isr":[2]}`), elects("t"), []string{"broker 1 is not in sync"}},
 		"creation":  {world("/controller", absent), creates(model.CreateTopic{Topic: "n.w", Assignment: [][]int32{{3}}}), []string{"n.w-0: replicas 3", "topic id: yes, like the other topics", "do not distinguish", "no controller at the moment"}},
 		"moves":     {world(), moves(to("t", 0, 2, 3)), []string{"t-0: 1,2 -> 2,3, adding 3, removing 1"}},

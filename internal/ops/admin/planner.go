@@ -176,7 +176,8 @@ func (d *draft) checkController() {
 	} else if reg, err := model.DecodeControllerRegistration(z.Path, z.Data); err != nil {
 		d.check(what, false, "%v", err)
 	} else if reg.IsKRaft() {
-		d.check(what, false, "KRaft controller %d (epoch %d) has taken over: it would ignore the change in ZooKeeper, or the migration would break. Use Kafka's own tools", reg.Broker, reg.KRaftEpoch)
+		d.check(what, false, "KRaft controller %d (epoch %d) has taken over, so a change in ZooKeeper would either be ignored or break "+
+			"the migration. Use Kafka's own tools", reg.Broker, reg.KRaftEpoch)
 	} else {
 		d.check(what, true, "broker %d is the controller", reg.Broker)
 	}
@@ -426,6 +427,6 @@ func (d *draft) spread(brokers []model.Broker, n, factor, first, start, shift in
 		d.check("the replicas can be placed", false, "%v (live brokers: %s)", err, model.IDsOrNone(model.BrokerIDs(brokers)))
 		return nil
 	}
-	d.check("the replicas can be placed", true, "on brokers %s", model.JoinIDs(model.BrokerIDs(brokers)))
+	d.check("the replicas can be placed", true, "using brokers %s", model.JoinIDs(model.BrokerIDs(brokers)))
 	return lists
 }

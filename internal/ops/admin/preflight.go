@@ -16,7 +16,7 @@ import (
 
 const namesShown = 12
 
-const goesOn = "the controller will still work"
+const goesOn = "the cluster will have a working controller"
 
 // The stages of making a plan, by their ends.
 const (
@@ -283,8 +283,7 @@ func describe(p *Plan, d *whatif.Difference, before, after situation) {
 	if len(d.Online) > 0 {
 		p.Expect = append(p.Expect, model.ExpectOnline+model.FirstOf(d.Online, namesShown, ", "))
 		if !before.snap.Brokers.Asked() {
-			p.Notes = append(p.Notes, "a partition will stay offline if its log directory has failed, which only the brokers can report "+
-				"(--ask-brokers)")
+			p.Notes = append(p.Notes, "a partition will stay offline if its log directory has failed, so pass --ask-brokers to check")
 		}
 	}
 	for _, topic := range d.Gone {

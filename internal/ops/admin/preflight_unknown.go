@@ -61,6 +61,6 @@ func (p *Plan) assume(a state.Assumption, other *Plan) {
 	}
 	if len(more) > 0 {
 		p.effects.atRisk = append(p.effects.atRisk, more...)
-		p.warnOf(lossOfRecords, "unless %s is %s, records will be LOST: %s", a.Setting, a.Value, model.FirstOf(more, namesShown, ", "))
+		p.warnOf(lossOfRecords, "unless %s is %s, records will be LOST from %s", a.Setting, a.Value, model.FirstOf(more, namesShown, ", "))
 	}
 }

@@ -40,7 +40,7 @@ func (p *Planner) Repair(goal placement.Goal, via string) (*Plan, error) {
 	repair := &Repair{placement.Plan(v, goal, unfit), d.surveyed}
 	left := repair.reasonsLeftOut(goal)
 	if unknown := d.unparsableTopics(); unknown != nil && goal.Topic == "" {
-		left = append(left, model.FirstOf(unknown, listed, ", ")+": the topic's znode cannot be read. See: kstate audit")
+		left = append(left, model.FirstOf(unknown, listed, ", ")+" can't be reassigned because the topic's znode cannot be read. See: kstate audit")
 	}
 	unknown := slices.DeleteFunc(slices.Clone(goal.Replace), func(id int32) bool { return v.IsLive(id) || v.Hosts(id) > 0 })
 	requested := d.requestedMoves()
@@ -71,7 +71,7 @@ func (p *Planner) Repair(goal placement.Goal, via string) (*Plan, error) {
 	case len(unknown) > 0:
 		d.plan.Nothing = noSuchBrokers(unknown, v)
 	default:
-		d.plan.Nothing = "no partition is assigned to stay on " + state.NameBrokers(goal.Replace)
+		d.plan.Nothing = "there are no replicas left to move off " + state.NameBrokers(goal.Replace)
 	}
 	return d.done()
 }
@@ -104,7 +104,7 @@ func (p *Plan) warnOfRefilling(v *model.View, goal placement.Goal) {
 
 // noSuchBrokers describes ids that are mistyped, or whose brokers have been replaced and stopped already.
 func noSuchBrokers(ids []int32, v *model.View) string {
-	return fmt.Sprintf("%s: no such broker is registered or assigned a replica. Either it has already been replaced, or the id is wrong "+
+	return fmt.Sprintf("found no registration or replicas for %s. Either it has already been replaced, or the id is wrong "+
 		"(registered: %s)",
 		state.NameBrokers(ids), model.IDsOrNone(v.Live()))
 }
@@ -183,7 +183,7 @@ func copySummary(copies []model.PartitionReassignment) string {
 	}
 	var shares []string
 	for _, id := range slices.Sorted(maps.Keys(added)) {
-		shares = append(shares, fmt.Sprintf("%d to broker %d", added[id], id))
+		shares = append(shares, fmt.Sprintf("%s to broker %d", model.Plural(added[id], "replica"), id))
 	}
 	return fmt.Sprintf("this will copy data for %s (%s)", model.Plural(len(copies), "partition"), strings.Join(shares, ", "))
 }
@@ -200,7 +200,7 @@ func (r *Repair) reasonsLeftOut(goal placement.Goal) (reasons []string) {
 		}
 		for _, list := range [][]model.TopicPartition{electable, others} {
 			if list != nil {
-				reasons = append(reasons, model.FirstOf(list, listed, ", ")+": "+r.explain(obstacle, list[0], goal))
+				reasons = append(reasons, model.FirstOf(list, listed, ", ")+" can't be reassigned because "+r.explain(obstacle, list[0], goal))
 			}
 		}
 	}
@@ -220,12 +220,12 @@ func (r *Repair) explain(obstacle placement.Obstacle, first model.TopicPartition
 	}
 	switch obstacle {
 	case placement.Deleting:
-		return "Kafka does not reassign a topic that is being deleted. " + see
+		return "the topic is being deleted. " + see
 	case placement.NoLeader:
 		if !r.hasReplicaUp(first) {
 			return "there is no live replica to copy from, so an election won't help. " + see
 		}
-		return "there is no leader to copy from, so an election must come first. " + see
+		return "there is no leader to copy from, so elect one first. " + see
 	case placement.ReplicaDown:
 		return "the reassignment would wait for another replica, which is offline. " + see
 	}
@@ -233,7 +233,7 @@ func (r *Repair) explain(obstacle placement.Obstacle, first model.TopicPartition
 	if goal.Replace == nil || goal.AllowFewer {
 		return fmt.Sprintf("too few brokers can take a replica (up: %s). Add a broker", remaining)
 	}
-	return fmt.Sprintf("too few brokers remain (%s). Add a broker, or pass --allow-fewer-replicas", remaining)
+	return fmt.Sprintf("too few brokers would remain (ids: %s). Add a broker, or pass --allow-fewer-replicas", remaining)
 }
 
 // WithoutDeadBrokers only removes the replicas on brokers that are down from the partitions of the repair. That

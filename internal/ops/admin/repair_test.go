@@ -29,7 +29,7 @@ func TestARepairThatLeavesSomethingOutIsOnlyPartlyDone(t *testing.T) {
 			r.options.Timeout = time.Minute
 		}
 		end, err := r.operation.Run(r.options)
-		if err == nil || end == nil || end.Result != Partly || !strings.HasPrefix(end.Text, "skipped: "+c.leftOut+":") {
+		if err == nil || end == nil || end.Result != Partly || !strings.HasPrefix(end.Text, "skipped: "+c.leftOut+" can't be reassigned") {
 			t.Errorf("%s: %+v, %v", name, end, err)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 func TestARepairNamesAnUnknownBroker(t *testing.T) {
-	const want = "broker 99: no such broker is registered or assigned a replica. Either it has already been replaced, or the id is wrong"
+	const want = "found no registration or replicas for broker 99. Either it has already been replaced, or the id is wrong"
 	repair := func(ids ...int32) *Plan {
 		plan, err := planner(world(), Settings{}).Repair(placement.Goal{Topic: "t", Replace: ids}, "")
 		if err != nil || plan.Refused() != "" {

@@ -280,14 +280,14 @@ func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 	first, hasFirst := a.Assignment(0)
 	switch {
 	case c.Total < have:
-		d.check("the partition count increases", false, "topic %s has %s, and Kafka cannot remove any", c.Topic, model.Plural(have, "partition"))
+		d.check("the partition count will increase", false, "topic %s has %s, and Kafka cannot remove any", c.Topic, model.Plural(have, "partition"))
 	case c.Total == have:
-		d.check("the partition count increases", false, "topic %s already has %s", c.Topic, model.Plural(have, "partition"))
+		d.check("the partition count will increase", false, "topic %s already has %s", c.Topic, model.Plural(have, "partition"))
 	case !hasFirst || len(first.Replicas) == 0:
-		d.check("the partition count increases", false, "new partitions take their replica count from partition 0, which is missing from "+
+		d.check("the partition count will increase", false, "new partitions take their replica count from partition 0, which is missing from "+
 			"%s", before.Path)
 	default:
-		d.check("the partition count increases", true, "from %d to %d partitions", have, c.Total)
+		d.check("the partition count will increase", true, "%d -> %d", have, c.Total)
 	}
 	for i := range a.Partitions {
 		if n := a.Partitions[i].Partition; int(n) >= have { // a gap: new partitions would get the numbers of old ones
@@ -322,7 +322,7 @@ func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 	d.rewrite(before, encoderOf(a.Version)(grown))
 	d.checkSize(splitTheChange)
 	d.warnOf(lossOfService, "keyed records will map to different partitions than before, and partitions can't be removed later")
-	d.plan.Outcome = fmt.Sprintf("This will add %s to the existing %d.", withReplicas(grown.Partitions[have:]), have)
+	d.plan.Outcome = fmt.Sprintf("This will add %s, for a total of %d partitions.", withReplicas(grown.Partitions[have:]), c.Total)
 	d.plan.Follow = "each new partition until it has a leader"
 	d.plan.Watch = []string{model.TopicPath(c.Topic)}
 	d.plan.follower = func() Follower {
