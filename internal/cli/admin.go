@@ -10,9 +10,9 @@ func adminCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "admin",
 		Short: "Watch a live cluster and make changes, with confirmation",
-		Long: `Opens the same dashboard as observe, with keys to create, extend and delete topics, elect leaders, reassign partitions and move the controller. Each change shows its plan and asks for confirmation. Nothing else is written.
+		Long: `Opens the same dashboard as kstate observe, but also lets you create or delete topics, add or reassign partitions, elect leaders and move the controller. Before each change, kstate shows a plan and asks for confirmation. Only confirmed changes are written.
 
-With --headless, there is no way to confirm, so nothing is written. Cancelling a reassignment needs --bootstrap-server. For an unclean election, pass --bootstrap-server or --ask-brokers, or press "a".`,
+With --headless, there is no way to confirm, so nothing is written. Cancelling a reassignment requires --bootstrap-server. For an unclean election, pass --bootstrap-server or --ask-brokers, or press "a".`,
 		Example: `  kstate admin --zookeeper zk1:2181/kafka`,
 		RunE:    running(runAdmin),
 	}, zookeeperFlags(), writeFlags(), recordingFlags(), requestFlags(), dashboardFlags())

@@ -22,20 +22,21 @@ func auditCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "audit",
 		Short: "List all problems, worst first",
-		Long: `Findings are grouped by cause. For example, a dead broker is followed by the partitions, deletions and reassignments it affects. For the kinds of findings, see kstate help findings.
+		Long: `Findings are grouped by cause. For example, a dead broker is listed together with the partitions, deletions and reassignments it affects. For the kinds of findings, see kstate help findings.
 
-A remedy marked "Fix" has worked on an in-memory copy, and remedies of its kind have been tested on real brokers. Any other remedy is marked "Try". With --json, the "advice" field lists the remedies in machine-readable form.`,
+A remedy is marked "Fix" if it worked on an in-memory copy of the cluster and the same kind of remedy has been tested on real brokers. Any other remedy is marked "Try". With --json, the "advice" field lists the remedies in machine-readable form.`,
 		Annotations: exits{
-			exitOK:      "no problems found",
-			exitFound:   "errors or warnings found (only errors, with --severity error)",
-			exitUnknown: "the cluster could not be read, its data may be stale, or no problems were found but a znode or broker could not be read",
+			exitOK:    "no problems found",
+			exitFound: "errors or warnings were found (with --severity error, only errors count)",
+			exitUnknown: "the cluster could not be read or its data may be stale; " +
+				"also returned if an otherwise clean audit could not read a znode or broker",
 		}.annotations(),
 		Example: `  kstate audit --zookeeper zk1:2181/kafka
   kstate audit --zookeeper zk1:2181/kafka --ask-brokers
   kstate audit --tree tree.json --json`,
 		RunE: answering(runAudit),
 	}, sourceFlags(),
-		severityFlag("minimum severity to list: warning or error; lesser findings still appear if they cause a listed one"), jsonFlag(),
+		severityFlag("minimum severity to list: warning or error; less severe findings still appear if they are the cause of a listed problem"), jsonFlag(),
 		number("limit", "N", 0, unbounded, "list at most N partitions, topics or brokers per line (default 12, or 5 on a terminal); 0 "+
 			"lists them all, along with every remedy command"))
 }

@@ -20,14 +20,14 @@ func bundleCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "bundle",
 		Short: "Save a cluster's state and recent history to a shareable file",
-		Long: `A bundle is a zip archive of text files: the ZooKeeper tree, the findings, the versions, the broker configs that affect the result, and the last few minutes of --journal or --zookeeper-data. Open it with kstate replay.
+		Long: `A bundle is a zip archive of text files. It contains the ZooKeeper tree, findings, version information, relevant broker configs, and the last few minutes of history from --journal or --zookeeper-data. To open a bundle, use kstate replay.
 
-It never contains secrets, users, tokens or ACLs. --mask hosts replaces the names of hosts, racks and listeners, and --mask topics replaces topic names. A masked bundle contains no free text. It keeps only numeric and boolean configs, under their real names. The findings are computed from the data in the bundle.`,
+A bundle never contains secrets, users, tokens or ACLs. --mask hosts replaces the names of hosts, racks and listeners, and --mask topics replaces topic names. A masked bundle contains no free text. Only numeric and boolean configs are kept, and their names are not masked. The findings are computed from the data in the bundle.`,
 		Example: `  kstate bundle --zookeeper zk1:2181/kafka --journal incident.journal --out incident.zip
   kstate bundle --zookeeper-data /var/lib/zookeeper --at 03:20 --mask hosts,topics --out incident.zip`,
 		RunE: running(bundle),
 	}, sourceFlags(),
-		file("journal", "FILE", "read the history from this recording, and the tree too if no cluster is specified"),
+		file("journal", "FILE", "read the history from this recording; if no cluster is specified, also read the tree from it"),
 		duration("minutes", inMinutes, time.Second, (1<<20)*time.Minute, "how much history to include, counting back from the last "+
 			"record (default 15m)"),
 		number("history-size", "MB", 1, 1<<20, fmt.Sprintf("memory limit for the history (default %d)", bundleMB)),

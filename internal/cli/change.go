@@ -35,7 +35,8 @@ func changeFlags() flags {
 		toggle("dry-run", "print the full plan and its exact writes without changing anything; required with --tree and --zookeeper-data"),
 		toggle("yes", "skip the confirmation prompt"),
 		duration("timeout", inMilliseconds, 0, maxTimeout, "how long to wait for the outcome (default 1m; 0: do not wait)"),
-		number("limit", "N", 0, unbounded, "show at most N lines of the expected outcome and N elected leaders (default: up to 40 on a terminal, otherwise all; 0: all)"),
+		number("limit", "N", 0, unbounded, "limit the expected outcome and the list of new leaders to N lines each "+
+			"(default: up to 40 on a terminal, otherwise all; 0: all)"),
 		writeFlags(), jsonFlag())
 }
 
@@ -45,10 +46,10 @@ const changeDetail = `
 kstate prints the plan and asks you to confirm it. See kstate help changes.`
 
 var changeExits = exits{
-	exitOK:      "done, or the dry run passed",
-	exitError:   "refused or failed",
-	exitFound:   "partly done, or blocked until you act, for example by starting a broker",
-	exitUnknown: "not finished within --timeout, no connection, permission denied, or the outcome is unknown",
+	exitOK:      "the change is complete, or the dry run passed",
+	exitError:   "the change failed or was refused",
+	exitFound:   "the change is only partly complete or needs action from you, such as starting a broker",
+	exitUnknown: "--timeout expired, the connection failed, permission was denied, or the outcome is unknown",
 }
 
 // changeReport is the output of such a command with --json.

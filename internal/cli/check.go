@@ -22,10 +22,10 @@ func checkCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "check",
 		Short: "Check whether the cluster is healthy or brokers are safe to stop",
-		Long:  `Prints a one-line result for monitoring systems and scripts. --if-down simulates stopping the brokers on an in-memory copy. The simulation needs min.insync.replicas, which ZooKeeper may not show, so pass --ask-brokers or --properties. With --format nagios, the exit codes follow the Nagios plugin convention.`,
+		Long:  `Prints a one-line result for monitoring systems and scripts. --if-down simulates stopping the brokers on an in-memory copy. The simulation needs min.insync.replicas, which may not be in ZooKeeper, so pass --ask-brokers or --properties. With --format nagios, the exit codes follow the Nagios plugin convention.`,
 		Annotations: exits{
 			exitOK:    "healthy, or safe to stop",
-			exitError: "no such broker or rack, or another error",
+			exitError: "the broker or rack was not found, or another error occurred",
 			exitFound: "not healthy, or not safe to stop",
 		}.annotations(),
 		Example: `  kstate check --zookeeper zk1:2181/kafka

@@ -31,7 +31,7 @@ func contextCommand() *cobra.Command {
 		withFlags(&cobra.Command{Use: "show [NAME]", Short: "Show a context's settings", ValidArgsFunction: contextNames, RunE: running(showContext),
 			Long: "NAME defaults to the value of KSTATE_CONTEXT."}, jsonFlag()),
 		withFlags(&cobra.Command{Use: "save NAME", Short: "Save connection flags under a name", RunE: running(saveContext),
-			Long: `kstate connects first and records the cluster id, so it can reject any other cluster it later finds at that address. A context stores file paths, never passwords. Only flags on this command line are saved.
+			Long: `kstate connects first and records the cluster id. If a different cluster later appears at the same address, kstate refuses to use it. A context stores file paths, never passwords. Only flags on this command line are saved.
 
 To use a context, pass --context NAME or set KSTATE_CONTEXT. See kstate help connection.`,
 			Example: `  kstate context save prod --read-only --properties /etc/kafka/server.properties
@@ -42,11 +42,11 @@ To use a context, pass --context NAME or set KSTATE_CONTEXT. See kstate help con
 			toggle("replace", "overwrite an existing context, including its flags and cluster id; a read-only context stays read-only"),
 			toggle("offline", "save without connecting; run kstate context test later to record the cluster id")),
 		withFlags(&cobra.Command{Use: "test [NAME]", Short: "Test a context's connection and authentication", ValidArgsFunction: contextNames, RunE: running(testContext),
-			Long: `NAME defaults to the value of KSTATE_CONTEXT. The test reads from ZooKeeper, and from the brokers if the context is set to query them. It does not change the cluster. If the context has no cluster id yet, kstate saves it.`,
+			Long: `NAME defaults to the value of KSTATE_CONTEXT. The test reads from ZooKeeper and also queries the brokers if the context enables broker queries. The cluster is not changed. kstate saves the cluster id if the context does not have one yet.`,
 			Annotations: exits{
 				exitOK:      "the connection works",
 				exitError:   "the cluster id doesn't match, or the context is invalid",
-				exitUnknown: "no connection or no permission",
+				exitUnknown: "the connection failed, or permission was denied",
 			}.annotations()}),
 		withFlags(&cobra.Command{Use: "delete NAME", Short: "Delete a context", ValidArgsFunction: contextNames, RunE: running(deleteContext)}))
 	group.RunE = func(c *cobra.Command, args []string) error {

@@ -34,7 +34,7 @@ func controlCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "control",
 		Short: "Run as a real cluster's controller and step through its work",
-		Long: `kstate runs Kafka's controller in its own process. To brokers and clients it looks like a broker without replicas. While a broker is the controller, kstate waits on standby. It takes over if you press M, if you pass --take-over, or if it wins the election for a vacant /controller.
+		Long: `A Kafka controller runs inside the kstate process. Brokers and clients see kstate as a broker with no replicas. While a broker is the controller, kstate waits on standby. To take over, press M or pass --take-over. kstate also takes over if the cluster has no controller and kstate wins the election.
 
 To step through a topic deletion:
   1. Press M to preview the takeover, y to confirm, and esc to close the dialog.
@@ -44,18 +44,19 @@ To step through a topic deletion:
   5. Press space, then ctrl+y, to finish. (For elections, press V.)
   6. Press q, then y, to quit. A broker will take over.
 
-A paused controller does not react when a broker fails, so pauses time out: after 2 minutes without a keypress if you are stepping through your own request, and after 20 seconds otherwise. If urgent work is waiting, you must keep stepping to stay paused. A pause ends immediately if a broker hosting replicas dies, except at a breakpoint or with --dead-man. If a pause ends in any of these ways, or you quit, kstate abandons any deletion you were stepping through.
+A paused controller does not react when a broker fails, so pauses have a time limit. If you are stepping through your own request, the controller resumes after 2 minutes without a keypress. Otherwise, it resumes once work has been waiting for 20 seconds. If urgent work is waiting, you must keep stepping to stay paused. A pause ends immediately if a broker hosting replicas dies, unless you are at a breakpoint or passed --dead-man. If you quit or a pause ends automatically, kstate abandons any deletion you were stepping through.
 
-kstate takes the controller's configuration from the brokers; --properties and --override take precedence. It does not copy the brokers' authorizer, so configure that with --properties. Every change is planned, confirmed and recorded in the audit log, and the journal records every step. See docs/control.md for details.`,
+kstate takes the controller's configuration from the brokers; --properties and --override take precedence. The brokers' authorizer settings are not copied, so supply them with --properties. Every change is planned, confirmed and recorded in the audit log, and the journal records every step. See docs/control.md for details.`,
 		Example: `  kstate control --zookeeper zk1:2181/kafka --listener kstate-host:9092
   kstate control --take-over --paused --zookeeper zk1:2181/kafka --listener kstate-host:9092`,
 		RunE: running(runControl),
 	}, zookeeperFlags(),
 		repeated(text("listener", "NAME://HOST:PORT", "address where brokers and clients can reach kstate (NAME defaults to PLAINTEXT)")),
-		number("id", "N", 0, unbounded, "kstate's broker id, which must not be in use (default: the lowest free id from 1000)"),
+		number("id", "N", 0, unbounded, "kstate's broker id, which must not be in use (default: the first free id, starting at 1000)"),
 		toggle("take-over", "print the takeover plan and replace the current controller without asking"),
-		text("inter-broker-protocol", "V", "inter.broker.protocol.version (default: the brokers' own)"),
-		file("properties", "FILE", "a broker's server.properties, used for the ZooKeeper address and TLS, listener security, and controller configuration"),
+		text("inter-broker-protocol", "V", "inter.broker.protocol.version (default: the version the brokers use)"),
+		file("properties", "FILE", "a broker's server.properties, which supplies the ZooKeeper address "+
+			"and the TLS, listener security and controller settings"),
 		overrideFlag(), auditLogFlag(),
 		file("authorization", "FILE", "authorization rules, written as kafka-acls options (default: the ACLs in ZooKeeper if authorizer.class.name is set; otherwise everything is allowed)"),
 		toggle("paused", "pause as soon as kstate has taken over"),

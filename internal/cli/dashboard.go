@@ -26,7 +26,7 @@ func dashboardFlags() flags {
 		file("breakpoints", "FILE", "load breakpoints from this file and save changes to it"),
 		number("history-size", "MB", 1, 1<<20, fmt.Sprintf("memory limit for the history (default %d, or %d in a replay)", historyMB, replayMB)),
 		toggle("no-color", "disable colour (same as setting NO_COLOR)"),
-		word("colors", "PALETTE", ui.Palettes, "colour palette: normal, or red-green or blue-yellow for colour blindness"),
+		word("colors", "PALETTE", ui.Palettes, "colour palette: normal, red-green or blue-yellow (the last two are for colour blindness)"),
 		word("background", "SHADE", []string{"dark", "light"}, "terminal background: dark or light (default: auto-detect)"),
 		toggle("ascii", "use only ASCII characters (the default if the terminal cannot draw the symbols)"),
 		toggle("no-mouse", "don't capture the mouse"),

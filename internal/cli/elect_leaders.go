@@ -12,14 +12,15 @@ import (
 const savingDetail = ` kstate first saves the current replica order to a file so that kstate elect restore can undo the change.`
 
 func saveFlag() flags {
-	return file("save", "FILE", "save the current replica order here (default: a new file in kstate/orders in $XDG_STATE_HOME or ~/.local/state); the file must not exist, unless it was left by an unfinished run of the same command")
+	return file("save", "FILE", "save the current replica order here (default: a new file in kstate/orders under $XDG_STATE_HOME or ~/.local/state); "+
+		"the file must not exist, unless it was left by an unfinished run of the same command")
 }
 
 func electBalanceCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "balance",
 		Short: "Spread leaders evenly across brokers",
-		Long: `kstate finds the most even distribution that the in-sync replicas allow, changing as few leaders as possible. It moves each chosen leader to the front of the replica list and elects it. No data is copied. Partitions whose first replica is down are left alone.` +
+		Long: `kstate finds the most even distribution that the in-sync replicas allow, changing as few leaders as possible. It moves each chosen leader to the front of the replica list and elects it. No data is copied. Partitions whose preferred replica is down are left alone.` +
 			savingDetail + batchDetail + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate elect balance --zookeeper zk1:2181/kafka`,
@@ -34,7 +35,7 @@ func electDrainCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "drain",
 		Short: "Move leadership off the specified brokers",
-		Long: `Each partition led by these brokers gets another in-sync replica as its leader, chosen to spread the leaders as evenly as possible. The drained brokers move to the end of that partition's replica list so that the automatic balancer does not elect them again. No data is copied. If any partitions can't get a new leader, kstate lists them and exits with 2, even with --dry-run.` +
+		Long: `Each partition led by these brokers gets a new leader from its other in-sync replicas. kstate spreads the new leaders as evenly as possible. The drained brokers move to the end of each affected replica list so that the automatic balancer does not elect them again. No data is copied. If any partitions can't get a new leader, kstate lists them and exits with 2, even with --dry-run.` +
 			savingDetail + batchDetail + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example: `  kstate elect drain --broker 3 --save order.json --zookeeper zk1:2181/kafka
@@ -66,7 +67,7 @@ func electRestoreCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "restore FILE",
 		Short: "Restore the replica order saved by balance or drain",
-		Long: `kstate restores the replica order for each partition in the file and elects its first replica. Partitions that have changed in the meantime are reported and skipped. If a first replica is not in sync yet, kstate restores only the order and exits with 2; run the command again later. A file saved from another cluster is rejected.` +
+		Long: `kstate restores the replica order for each partition in the file and elects the preferred replica. Partitions that have changed in the meantime are reported and skipped. If a preferred replica is not in sync yet, kstate restores the order without electing that replica and exits with 2. Run the command again once the replica has caught up. A file saved from another cluster is rejected.` +
 			batchDetail + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate elect restore order.json --zookeeper zk1:2181/kafka`,

@@ -20,13 +20,13 @@ func electPreviewCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "preview",
 		Short: "Show who would be elected and why",
-		Long: `The election runs on an in-memory copy; the cluster is not changed. The preview shows the leader counts before and after, each change with its candidates, and why other partitions keep their leaders.
+		Long: `The election runs on an in-memory copy; the cluster is not changed. The preview shows each broker's leader count before and after the election and lists the candidates for each leader change. It also explains why the other partitions keep their leaders.
 
-For an offline partition, it also shows what the controller's next election will do and whether it will lose records. With --ask-brokers, it shows log end offsets, the minimum data loss from an unclean election, and any leaders that kstate advises against.`,
+For an offline partition, the preview shows the outcome of the controller's next election and whether records will be lost. With --ask-brokers, the preview includes log end offsets, the minimum data loss from an unclean election, and warnings about unsuitable leaders.`,
 		Annotations: exits{
 			exitOK:      "every partition would get a new leader",
-			exitFound:   "some partitions need no election (as on a balanced cluster), would get no leader, or would get an unusable one",
-			exitUnknown: "no connection, or permission denied on a znode that a controller needs",
+			exitFound:   "some partitions would not get a usable leader or do not need an election (for example, the cluster is already balanced)",
+			exitUnknown: "kstate could not connect or was denied access to a znode that the controller needs",
 		}.annotations(),
 		Example: `  kstate elect preview --zookeeper zk1:2181/kafka
   kstate elect preview --strategy unclean --topic orders --zookeeper zk1:2181/kafka`,

@@ -34,7 +34,7 @@ var errorCodes = []struct {
 	matches func(error) bool
 }{
 	{"usage", "the command line or the scenario is invalid", exitsWith(exitUsage)},
-	{"partly-done", "a change is only partly possible, or is blocked until you act", exitsWith(exitFound)},
+	{"partly-done", "a change can only be partly applied or needs action from you", exitsWith(exitFound)},
 	{"unfinished", "a change was written, but kstate did not see it finish", causedBy(errUnfinished)},
 	{"timeout", "there was no response within --timeout", causedBy(errTimeout)},
 	{"interrupted", "the command was interrupted by a signal", causedBy(errInterrupted)},

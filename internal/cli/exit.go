@@ -27,8 +27,8 @@ var exitMeanings = []struct {
 }{
 	{exitOK, "success"},
 	{exitError, "error"},
-	{exitFound, "found a problem, or a change is only partly done"},
-	{exitUnknown, "unknown: no connection, permission denied, or a timeout"},
+	{exitFound, "a problem was found, or a change is only partly complete"},
+	{exitUnknown, "result unknown (connection failed, access denied or timed out)"},
 	{exitUsage, "usage error"},
 }
 

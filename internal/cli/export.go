@@ -16,11 +16,11 @@ func exportCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "export",
 		Short: "Save the cluster's ZooKeeper tree to a file for use with --tree",
-		Long: `The file contains every znode under the chroot except delegation tokens. Secrets (passwords, SCRAM credentials, JAAS, keys) are omitted, as are broker configs that Kafka does not recognise. From --properties and --override, kstate saves only the configs that affect the result.
+		Long: `The file contains every znode under the chroot except delegation tokens. Secrets (passwords, SCRAM credentials, JAAS, keys) are omitted, as are broker configs that Kafka does not recognise. Configs from --properties and --override are saved only if they affect kstate's analysis.
 
-Other applications' znodes are saved too. With --zookeeper-data, that includes everything outside the cluster's chroot, unless you pass --chroot. Their data is omitted if it looks like a secret, but this is only a heuristic. To share a cluster, use kstate bundle.
+Other applications' znodes are saved too. With --zookeeper-data, the export also includes everything outside the cluster's chroot unless you pass --chroot. Data in these znodes is omitted if it looks like a secret, but the check is a heuristic and can miss secrets. To share a cluster's state, use kstate bundle.
 
-If kstate is denied access to a znode, it records the znode as unreadable. Commands that read the file report any result that depends on that znode as unknown.`,
+If kstate is denied access to a znode, it records the znode as unreadable. When you use the file later, results that depend on that znode are reported as unknown.`,
 		Example: `  kstate export --zookeeper zk1:2181/kafka --out tree.json`,
 		RunE: running(func(inv *invocation) error {
 			if !inv.has("out") {

@@ -20,13 +20,13 @@ func failoverCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "failover",
 		Short: "Show what a new controller would do if it took over now",
-		Long: `kstate runs its own controller against a copy of the tree, with brokers that never respond. The cluster itself is not touched. The output shows whether the controller starts, what state it loads, what it writes and how many requests it sends. If /controller is ephemeral, it is treated as deleted.
+		Long: `kstate runs its own controller against a copy of the ZooKeeper tree. The simulated brokers never respond. The cluster itself is not touched. The output shows whether the controller starts, what state it loads, what it writes and how many requests it sends. If /controller is ephemeral, it is treated as deleted.
 
-A tree file can specify which broker takes over and with which settings. With --steps, kstate then performs the steps in the given file and shows the outcome of each.`,
+A tree file can specify which broker takes over and what settings it uses. With --steps, kstate then performs the steps in the given file and shows the outcome of each.`,
 		Annotations: exits{
 			exitOK:      "the controller starts",
 			exitFound:   "no controller can start on this tree",
-			exitUnknown: "a znode that a controller needs could not be read",
+			exitUnknown: "kstate could not read a znode that the controller needs",
 		}.annotations(),
 		Example: `  kstate failover --zookeeper zk1:2181/kafka`,
 		RunE:    answering(failover),

@@ -30,33 +30,33 @@ func helpTopics() []helpTopic {
 	}
 }
 
-const connectionHelp = `Specify a live cluster with --zookeeper, --context, or a broker's server.properties in --properties. To read a file instead, pass --tree or --zookeeper-data. Each command's help lists the flags that it accepts.
+const connectionHelp = `To connect to a live cluster, pass --zookeeper or --context, or point --properties at a broker's server.properties. To read a file instead, pass --tree or --zookeeper-data. Each command's help lists the flags that it accepts.
 
-The flags for a live cluster, except --override and --ask-everything, can also be set as environment variables, such as KSTATE_ZOOKEEPER for --zookeeper, or saved with kstate context save. A flag overrides a variable, which overrides a context. KSTATE_READ_ONLY=true forbids all changes.`
+You can also set the flags for a live cluster through environment variables (such as KSTATE_ZOOKEEPER) or save them with kstate context save. The exceptions are --override and --ask-everything. Flags override environment variables, and both override the context. KSTATE_READ_ONLY=true forbids all changes.`
 
-const changesHelp = `Every change begins with a plan that shows the expected outcome and the risks. On a terminal, the risks are printed last, worst first. --dry-run also prints the exact writes with each znode's version and content, then exits.
+const changesHelp = `Every change begins with a plan that shows the expected outcome and the risks. On a terminal, the risks appear at the end, starting with the most serious. --dry-run also prints the exact writes with each znode's version and content, then exits.
 
-Confirm with y, or by typing the name shown if data could be lost. kstate then replans using current data and writes nothing if the outcome or the risk has changed. It records the change in the audit log, waits for up to --timeout, and verifies the result. If you repeat a command while its change is still running, it exits with 0 only once the goal is reached, unless you pass --timeout 0.
+Enter y to confirm. If data could be lost, you must type the displayed name instead. kstate then recomputes the plan from current data and writes nothing if the outcome or the risk has changed. It records the change in the audit log, waits for the result (up to --timeout), and verifies it. If you repeat a command while its change is still running, the command exits with 0 only after the change is complete. Pass --timeout 0 to skip the wait.
 
-A script should run --dry-run --json and check plan.verdict before passing --yes. The verdict is no-data-loss, depends-on-assumption, may-lose-data, not-tested, nothing-to-do, in-progress or refused.
+Scripts should run the command with --dry-run --json and check the "plan.verdict" field before passing --yes. The verdict is no-data-loss, depends-on-assumption, may-lose-data, not-tested, nothing-to-do, in-progress or refused.
 
-Elections and reorders of many partitions run in batches, not in one transaction. Before each batch, kstate skips partitions that have changed and stops if the cluster's health has degraded. Ctrl-C stops after the current batch; run the same command again to continue.`
+When many partitions are involved, kstate elects leaders and reorders replicas in batches rather than in one transaction. Before each batch, kstate skips partitions that have changed and stops if the cluster's health has degraded. Ctrl-C stops after the current batch; run the same command again to continue.`
 
 const dashboardHelp = `The lab, observe, admin, control and replay commands open the dashboard. Press ? in the dashboard to list its keys.`
 
 const filtersHelp = `Press / in any dashboard list, or pass a filter to --where in kstate topics describe. Quote text that contains spaces or a colon.
 
-under-min-isr and at-min-isr need min.insync.replicas. If ZooKeeper does not show it, pass --properties or --override.`
+The under-min-isr and at-min-isr filters depend on min.insync.replicas. If that setting is not stored in ZooKeeper, pass --properties or --override.`
 
-const findingsHelp = `Each finding reported by audit, check and why has a kind.
+const findingsHelp = `The audit, check and why commands classify each finding by kind.
 
-In check, --ignore KIND ignores all findings of that kind, and --ignore KIND:TOPIC ignores them for one topic. Other findings caused by them still count. The output shows how many were ignored.
+In kstate check, --ignore KIND ignores all findings of that kind, and --ignore KIND:TOPIC ignores them for one topic. Problems caused by an ignored finding still count. The output shows how many findings were ignored.
 
-With --if-down, ignoring offline-partition or under-min-isr allows partitions to go offline or fall below min.insync.replicas. Data loss or a faulty controller or broker always fails the check.`
+With --if-down, ignoring offline-partition or under-min-isr allows partitions to go offline or fall below min.insync.replicas. The check always fails if data could be lost or if a controller or broker is faulty.`
 
 const exitCodesHelp = `Each command's help explains its exit codes.
 
-With --json, a failure is reported in the fields error (the message) and code. A command that prints JSON lines ends with one such line. The message is also printed to standard error.`
+With --json, a failure is reported in the "error" (message) and "code" fields. Commands that print JSON lines report the failure on the last line. The message is also printed to standard error.`
 
 func listFilters(p helpPrinter, _ *cobra.Command) {
 	p.list("Syntax:", []entry{

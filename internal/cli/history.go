@@ -14,15 +14,15 @@ func historyCommand() *cobra.Command {
 	return newGroup("history", "Show a partition's history", withFlags(&cobra.Command{
 		Use:   "partition TOPIC-PARTITION [FILE...]",
 		Short: "Show when a partition's leader and ISR changed, and who changed them",
-		Long: `This command reads the same sources as kstate replay: a journal, a bundle or Kafka's logs (FILE), or ZooKeeper's data, even while the server is running. To see the whole cluster at one of the changes, pass its time or zxid to kstate replay --at.
+		Long: `This command reads the same sources as kstate replay: journals, bundles, Kafka's logs and ZooKeeper's data. You can read ZooKeeper's data while the server is running. To see the whole cluster at the time of a change, pass that change's timestamp or zxid to kstate replay --at.
 
-When reading Kafka's logs, it also lists warnings and errors about the partition, such as a failed election. These lines have type "failure" and no "leader" or "isr" field.
+When reading Kafka's logs, kstate also lists warnings and errors about the partition, such as a failed election. These lines have type "failure" and no "leader" or "isr" field.
 
-With --json, each line is an object with at (milliseconds since 1970), type, what, subject, leader (-1: none), leader_epoch and isr. It also includes "who", "zxid" and "session" if the source records them. Lines with a "doubt" field describe anything that is damaged or missing.`,
+With --json, each line is an object with the fields "at" (milliseconds since 1970), "type", "what", "subject", "leader" (-1 if there is none), "leader_epoch" and "isr". The object also includes "who", "zxid" and "session" if the source records them. Lines with a "doubt" field report damaged or missing data.`,
 		Annotations: exits{
 			exitOK:      "the history is complete",
-			exitError:   "the recording does not contain this partition, or another error",
-			exitUnknown: "something is damaged, missing or uncertain",
+			exitError:   "the recording does not contain this partition, or another error occurred",
+			exitUnknown: "part of the history is damaged, missing or uncertain",
 		}.annotations(),
 		Example: `  kstate history partition orders-3 --zookeeper-data /var/lib/zookeeper
   kstate history partition orders-3 broker-*/state-change.log*`,

@@ -21,7 +21,7 @@ const (
 )
 
 func jsonToggle() flags {
-	return toggle("json", "print JSON, including for errors (same as --format json)")
+	return toggle("json", "print results and errors as JSON (same as --format json)")
 }
 
 // jsonFlag is --json with its other spelling.

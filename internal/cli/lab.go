@@ -41,9 +41,9 @@ func labCommand() *cobra.Command {
 		Use:               "lab [SCENARIO]",
 		ValidArgsFunction: scenarioNames,
 		Short:             "Practise on a built-in cluster that kstate controls",
-		Long: `kstate starts an in-process ZooKeeper server and simulated brokers, then becomes their controller. Any ZooKeeper client can connect to the port that it prints. By default, there are three brokers and three topics: orders (3 partitions with 3 replicas), clicks (2 with 2) and visits (1 with 2), which allows unclean elections. With --headless, the "visits" topic is named "unclean".
+		Long: `kstate starts an in-process ZooKeeper server and simulated brokers, then becomes their controller. kstate prints the server's port so that you can connect with any ZooKeeper client. By default, there are three brokers and three topics: "orders" (3 partitions, 3 replicas each), "clicks" (2 partitions, 2 replicas each) and "visits" (1 partition, 2 replicas). The "visits" topic allows unclean elections and is named "unclean" in headless mode.
 
-With a scenario (a name from --list, or a file), the lab sets up a situation, shows the goal (H), and tells you when you have reached it. With --headless, it exits with an error if the setup fails.`,
+SCENARIO is a file or one of the names shown by --list. The lab sets up the scenario and tells you when you have reached its goal. Press H to see the goal. With --headless, kstate exits with an error if the setup fails.`,
 		Example: `  kstate lab
   kstate lab deletion-dead-broker
   kstate lab --zookeeper localhost:2181

@@ -20,7 +20,8 @@ const noJAAS = "none"
 
 // loginFlags say as whom to log in, apart from a certificate.
 func loginFlags() flags {
-	jaasFlag := file("jaas", "FILE", "JAAS file; the Client section is used for ZooKeeper (Kerberos or DIGEST-MD5), and KafkaClient and KafkaServer for brokers (default: the file named in KAFKA_OPTS; none: no file)")
+	jaasFlag := file("jaas", "FILE", "JAAS file; ZooKeeper logins (Kerberos or DIGEST-MD5) use its Client section, and "+
+		"broker logins use KafkaClient or KafkaServer (default: the file named in KAFKA_OPTS; pass none to disable)")
 	jaasFlag[0].Value.(*value).words = []string{noJAAS}
 	return slices.Concat(jaasFlag,
 		text("zookeeper-digest", "USER:PASSWORD", "authenticate with the digest scheme (not SASL); use @FILE to read the value from a "+

@@ -17,7 +17,7 @@ func manCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:     "man DIR",
 		Short:   "Write the man pages to a directory",
-		Long:    "Each command has its own page. The deb and rpm packages already include them.",
+		Long:    "Each command has its own page. The deb and rpm packages already include the man pages.",
 		Example: `  kstate man ~/.local/share/man/man1`,
 		RunE: running(func(inv *invocation) error {
 			if len(inv.args) != 1 {

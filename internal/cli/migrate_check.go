@@ -17,11 +17,11 @@ func migrateCheckCommand() *cobra.Command {
 		Short: "Check whether a KRaft migration would succeed and what to fix first",
 		Long: `The check assumes that you start migrating now, using Kafka 3.9.2 and a new KRaft quorum. Each finding says what would happen and how to prevent it.
 
-The KRaft controller and broker configuration files are compared with what the brokers enforce today: authorization, defaults for new topics, deletion, elections and policies. During dual-write, only the settings are checked.`,
+kstate compares the configuration files for the KRaft controllers and brokers with the settings currently in effect. The comparison covers authorization, defaults for new topics, deletion, elections and policies. During the dual-write phase, only the settings are checked.`,
 		Annotations: exits{
 			exitOK:      "the migration would succeed, possibly with warnings",
-			exitFound:   "something blocks the migration",
-			exitUnknown: "no connection, or permission denied on a required znode",
+			exitFound:   "a problem is blocking the migration",
+			exitUnknown: "kstate could not connect or was denied access to a required znode",
 		}.annotations(),
 		Example: `  kstate migrate check --zookeeper zk1:2181/kafka
   kstate migrate check --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092 --properties broker.properties --properties controller.properties

@@ -28,11 +28,11 @@ func migrateStatusCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "status",
 		Short: "Show a migration's phase and whether you can finalize or roll back",
-		Long:  `If the evidence fits several phases, all are listed. The command watches for two seconds to see whether ZooKeeper is still being updated. With --bootstrap-server, it also queries the KRaft controllers using the credentials in --command-config. Until a broker has the migration flag, the controllers' addresses come from --properties. If the controllers seem to be stalled, kstate checks again after ten seconds before reporting it.`,
+		Long:  `If kstate cannot determine the exact phase, it lists all possible phases. The command watches for two seconds to see whether ZooKeeper is still being updated. With --bootstrap-server, it also queries the KRaft controllers using the credentials in --command-config. If no broker has migration enabled yet, kstate reads the controllers' addresses from the --properties file. If the controllers seem to be stalled, kstate checks again after ten seconds before reporting a problem.`,
 		Annotations: exits{
-			exitOK:      "no problems found, or --until was reached",
+			exitOK:      "no problems were found, or the migration reached the --until step",
 			exitFound:   "a problem needs attention (with --until, only urgent problems count)",
-			exitUnknown: "the status is unknown, or --until was not reached in time",
+			exitUnknown: "the status is unknown, or the migration did not reach the --until step in time",
 		}.annotations(),
 		Example: `  kstate migrate status --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092
   kstate migrate status --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092 --until dual-write --timeout 10m`,

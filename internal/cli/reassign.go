@@ -17,11 +17,11 @@ func reassignCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "reassign",
 		Short: "Start, list, verify or cancel partition reassignments",
-		Long: `kstate writes the reassignment to ZooKeeper. With --bootstrap-server, it asks the controller instead, which can also replace or cancel a running reassignment. Changes that only reorder replicas run in batches.
+		Long: `kstate writes the reassignment to ZooKeeper. With --bootstrap-server, kstate sends the request to the controller instead, so you can also replace or cancel a running reassignment. Changes that only reorder replicas run in batches.
 
-With --replace-broker or --replication-factor, kstate chooses the new brokers. It spreads the replicas across racks first, then prefers the brokers with the fewest replicas. No other replicas are moved. Partitions that cannot be reassigned now are listed and skipped, with exit code 2. If you repeat the command while its reassignments are running, it waits for them.
+With --replace-broker or --replication-factor, kstate chooses the new brokers. It spreads the replicas across racks first, then prefers the brokers with the fewest replicas. No other replicas are moved. If some partitions cannot be reassigned now, kstate lists them as skipped and exits with 2. If you repeat the command while the reassignments are running, kstate waits for them to finish.
 
---list and --verify are read-only. If you also query the brokers, they show how much has been copied and the estimated time remaining. --verify exits with 2 if some partitions are not where they should be.` + changeDetail,
+--list and --verify are read-only. If you also query the brokers, the output shows how much data has been copied and the estimated time remaining. --verify exits with 2 if some partitions do not match the target assignment.` + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example: `  kstate reassign --topic orders --partition 0 --replicas 4,5 --zookeeper zk1:2181/kafka
   kstate reassign --replace-broker 3 --zookeeper zk1:2181/kafka
@@ -37,7 +37,7 @@ With --replace-broker or --replication-factor, kstate chooses the new brokers. I
 		toggle("execute", "start the reassignment (the default)"),
 		toggle("cancel", "cancel the running reassignments of these partitions; needs --bootstrap-server"),
 		toggle("list", "list the running reassignments"),
-		toggle("verify", "show the progress of these partitions"),
+		toggle("verify", "show reassignment progress for these partitions"),
 		repairFlags(), paceFlags(), requestFlags(), changeFlags())
 }
 

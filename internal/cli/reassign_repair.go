@@ -26,9 +26,9 @@ const (
 
 func repairFlags() flags {
 	return slices.Concat(
-		brokerList("replace-broker", "move replicas off these brokers (with --topic, only that topic's); this copies data"),
+		brokerList("replace-broker", "move replicas off these brokers (use --topic to select one topic); this copies data"),
 		toggle("allow-fewer-replicas", "with --replace-broker, drop a replica if no broker is left to take it"),
-		number("replication-factor", "N", 1, unbounded, "add replicas until each partition of --topic has N; this copies data"),
+		number("replication-factor", "N", 1, unbounded, "increase the topic's replication factor to N; this copies data"),
 		file("out", "FILE", "save the plan for kafka-reassign-partitions and print the commands to run it with a throttle, "+
 			"without changing the cluster; if a broker is down, also write FILE.first (deprecated)"))
 }

@@ -27,16 +27,16 @@ func replayCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "replay [FILE...]",
 		Short: "Replay a journal, a bundle, ZooKeeper's data or Kafka's logs",
-		Long: `FILE is a journal, a bundle, or Kafka's logs (server.log, controller.log and state-change.log) from any brokers. On a terminal, it opens in the dashboard: [ and ] jump between events, the right and left arrows step forwards and backwards, and L opens a lab starting from any moment.
+		Long: `FILE is a journal, a bundle, or Kafka's logs (server.log, controller.log and state-change.log) from any brokers. On a terminal, the replay opens in the dashboard. Use [ and ] to jump between events and the left and right arrow keys to step. Press L to start a lab from the selected moment.
 
-With --headless, with --json or in a pipe, kstate lists the records instead. Damaged, missing or uncertain records are marked with !, and inferred ones with ~.
+If you pass --headless or --json, or pipe the output, kstate lists the records instead. Damaged, missing or uncertain records are marked with !, and inferred ones with ~.
 
-For Kafka's logs, kstate summarises current and earlier problems as well as unfinished deletions and reassignments. It reports how each log ends and gives the cause and next step for each current problem. The dashboard shows the summary first; text output prints it last. The summary does not change the exit code, and --json leaves it out.
+For Kafka's logs, kstate summarises current and earlier problems as well as unfinished deletions and reassignments. The summary describes how each log ends. For each current problem, it explains the cause and what to do next. The dashboard shows the summary first; text output prints it last. The summary does not affect the exit code and is omitted from JSON output.
 
-ZooKeeper's data is listed as transactions, unless you pass --transitions. Each transaction is attributed to a broker or a session, because ZooKeeper records no hosts or users. Admin requests that go through a broker are attributed to that broker. Rejected requests are listed only with --json. The last transactions in one server's log may never have been committed.`,
+When reading ZooKeeper's data, kstate lists transactions by default. Pass --transitions to list state changes instead. Each transaction is attributed to a broker or a session because ZooKeeper does not record hosts or users. Admin requests that go through a broker are attributed to that broker. Rejected requests are listed only with --json. The last transactions in one server's log may never have been committed.`,
 		Annotations: exits{
-			exitOK:      "the history is complete, except perhaps for a truncated last record",
-			exitUnknown: "something is damaged, missing or uncertain",
+			exitOK:      "the history is complete, although the last record may be truncated",
+			exitUnknown: "part of the history is damaged, missing or uncertain",
 		}.annotations(),
 		Example: `  kstate replay server.log*
   kstate replay incident.journal
@@ -54,8 +54,8 @@ ZooKeeper's data is listed as transactions, unless you pass --transitions. Each 
 func recordedFlags() flags {
 	return slices.Concat(dataFlag("read the history from ZooKeeper's transaction logs"),
 		text("chroot", "/PATH", "with --zookeeper-data, the cluster's chroot"),
-		repeated(file("from-state-change-log", "FILE...", "read Kafka's logs, like the FILE argument: files, directories or archives, in "+
-			"any layout and order (-: standard input); times without a zone are treated as local, so set TZ to the brokers' zone")),
+		repeated(file("from-state-change-log", "FILE...", "read Kafka's logs from files, directories or archives in any layout or order, "+
+			"as with the FILE argument (-: standard input). Times without a zone are treated as local, so set TZ to the brokers' zone")),
 		moment("from", "start time: "+source.MomentHelp+" (default: the beginning of the data)"),
 		moment("to", "end time (default: the end of the data)"))
 }

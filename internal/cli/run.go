@@ -20,7 +20,7 @@ func runCommand() *cobra.Command {
 		Use:               "run SCENARIO",
 		ValidArgsFunction: scenarioNames,
 		Short:             "Run a scenario in the lab and print its steps",
-		Long:              `Each line is an action (>), a controller step, a fault (!) or a check (ok, FAIL). Without --solution, only the scenario's setup runs and the goal is not checked. kstate lab --list shows the built-in scenarios; docs/scenarios.md describes how to write one.`,
+		Long:              `Each line is an action (>), a controller step, a fault (!) or a check (ok, FAIL). Without --solution, only the scenario's setup runs and the goal is not checked. To list the built-in scenarios, run kstate lab --list. To write your own, see docs/scenarios.md.`,
 		Annotations: exits{
 			exitOK:    "all checks passed",
 			exitError: "a check failed",

@@ -15,8 +15,8 @@ import (
 // settingsFlags give what ZooKeeper does not show. Every command that judges a cluster has them.
 func settingsFlags() flags {
 	return slices.Concat(
-		file("properties", "FILE", "a broker's server.properties, used for the ZooKeeper address and TLS, and for broker configs that "+
-			"ZooKeeper does not show, such as min.insync.replicas, unclean.leader.election.enable, delete.topic.enable and "+
+		file("properties", "FILE", "a broker's server.properties, which supplies the ZooKeeper address, TLS settings and broker configs "+
+			"not stored in ZooKeeper, such as min.insync.replicas, unclean.leader.election.enable, delete.topic.enable and "+
 			"inter.broker.protocol.version"),
 		overrideFlag())
 }

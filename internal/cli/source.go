@@ -37,8 +37,8 @@ func pastFlags() flags {
 
 // dataFlag says where ZooKeeper's own files are.
 func dataFlag(purpose string) flags {
-	return repeated(file("zookeeper-data", "DIR", purpose+"; pass the data directory, a parent directory or an archive, and pass both "+
-		"dataDir and dataLogDir if they differ"))
+	return repeated(file("zookeeper-data", "DIR", purpose+"; pass the data directory, a parent directory or an archive (include both "+
+		"dataDir and dataLogDir if they differ)"))
 }
 
 // moment is a flag for a moment in ZooKeeper's data.
@@ -50,7 +50,7 @@ func moment(name, usage string) flags {
 func zookeeperFlags() flags {
 	return slices.Concat(
 		normalized(text("zookeeper", "HOST:PORT[,...]/CHROOT", "ZooKeeper connection string; the port defaults to 2181, and the chroot goes at the very end (default: zookeeper.connect in --properties)"), trimServerComma),
-		contextFlag("use the connection flags saved in this context; see kstate context (default: $KSTATE_CONTEXT; none: no context)"),
+		contextFlag("saved context to connect with, or none to disable (default: $KSTATE_CONTEXT); see kstate context"),
 		duration("zookeeper-timeout", inMilliseconds, 100*time.Millisecond, time.Hour, "session and connection timeout (default 18s)"),
 		loginFlags(), zookeeperTLSFlags(),
 		number("read-rate", "N", 0, unbounded, "read at most N znodes per second, on average (default 0: no limit)"))

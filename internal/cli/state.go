@@ -16,17 +16,17 @@ func stateCommand() *cobra.Command {
 		Short: "Show brokers, partitions, replicas and deletion queues",
 		Long: `The states are derived from the znodes:
 - OnlinePartition: the state znode names a leader, and that broker is registered.
-- OfflinePartition: it names no leader, or one that is not registered.
+- OfflinePartition: the state znode names no leader, or the leader is not registered.
 - NewPartition: there is no usable state znode.
 - unreadable: a field is missing from the state znode.
 - OnlineReplica: the broker is registered.
 
-After a KRaft controller has taken over, brokers no longer have to register in ZooKeeper. While that controller keeps ZooKeeper up to date, a broker counts as up if a state znode names it as a leader or an in-sync replica. Otherwise the tree may be outdated, for example because the migration is finalized. Anything that it does not show is then unknown, and the exit code is 3.
+After a KRaft controller has taken over, brokers no longer have to register in ZooKeeper. As long as the KRaft controller keeps updating ZooKeeper, any broker listed as a leader or in-sync replica is considered up. If the updates stop, as they do when the migration is finalized, the tree may be outdated. In that case, kstate reports missing information as unknown and exits with 3.
 
 Znodes that cannot be read are listed on standard error.`,
 		Annotations: exits{
-			exitOK:      "the state was printed, healthy or not",
-			exitUnknown: "no connection, brokers or topics cannot be listed, a read failed, or the data may be stale",
+			exitOK:      "the state was printed, even if the cluster is unhealthy",
+			exitUnknown: "the data may be stale, or kstate failed to connect, read a znode, or list brokers or topics",
 		}.annotations(),
 		Example: `  kstate state --zookeeper zk1:2181/kafka
   kstate state --tree tree.json --json`,
@@ -44,5 +44,6 @@ Znodes that cannot be read are listed on standard error.`,
 			return src.close(err)
 		}),
 	}, sourceFlags(), jsonFlag(),
-		number("limit", "N", 0, unbounded, "show at most N partitions, N queued topics and, on a terminal, N brokers (default 40; 0: all)"))
+		number("limit", "N", 0, unbounded, "maximum number of partitions and queued topics to list (default 40; 0: all); "+
+			"on a terminal, also limits the broker list"))
 }

@@ -53,7 +53,7 @@ func topicsDescribeCommand() *cobra.Command {
 		Use:               "describe [TOPIC...]",
 		ValidArgsFunction: topicNames,
 		Short:             "Show each partition's leader, replicas, in-sync replicas and state",
-		Long:              `The output matches kafka-topics --describe, with each partition's state added and, if it is not online, the reason. If you don't name a topic, all topics are described.`,
+		Long:              `The output matches kafka-topics --describe, but also includes each partition's state. If a partition is not online, the output explains why. If you don't name a topic, all topics are described.`,
 		Example: `  kstate topics describe orders --zookeeper zk1:2181/kafka
   kstate topics describe --unavailable-partitions --tree tree.json`,
 		RunE: answering(describeTopics),
@@ -61,7 +61,7 @@ func topicsDescribeCommand() *cobra.Command {
 		toggle("unavailable-partitions", "only partitions that are not online"),
 		toggle("under-replicated-partitions", "only partitions with out-of-sync replicas"),
 		toggle("under-min-isr-partitions", "only online partitions with fewer in-sync replicas than min.insync.replicas"),
-		toggle("at-min-isr-partitions", "only online partitions with exactly min.insync.replicas in sync"),
+		toggle("at-min-isr-partitions", "only online partitions whose ISR size equals min.insync.replicas"),
 		toggle("topics-with-overrides", "only topics with config overrides, without their partitions"),
 		text("where", "FILTER", "only partitions that match a filter such as 'isr<3 broker:2'; see kstate help filters"),
 		jsonFlag())

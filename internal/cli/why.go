@@ -21,9 +21,10 @@ const defaultCauses = 40
 const whyDetail = `Each cause is shown with its evidence (the znode's path, version and content) and a remedy. Related audit findings are included. The output also lists anything that cannot be determined from ZooKeeper.`
 
 var whyExits = exits{
-	exitOK:      "nothing is blocked or unavailable; there may be warnings",
-	exitError:   "the name was not found, or another error",
-	exitFound:   "something is blocked or unavailable, or audit finds an error in the subject or in one of the topic's partitions",
+	exitOK:    "nothing is blocked or unavailable; there may be warnings",
+	exitError: "the name was not found, or another error occurred",
+	exitFound: "something is blocked or unavailable, or kstate audit reports an error for the resource you asked about " +
+		"(including a topic's partitions)",
 	exitUnknown: "the cluster could not be read in full",
 }
 

@@ -17,7 +17,7 @@ import (
 // zookeeperTLSFlags say how to encrypt the connection to ZooKeeper.
 func zookeeperTLSFlags() flags {
 	return slices.Concat(
-		file("zk-tls-config-file", "FILE", "file with zookeeper.ssl.* settings, as used by Kafka's tools (default: those in --properties)"),
+		file("zk-tls-config-file", "FILE", "file with zookeeper.ssl.* settings, as used by Kafka's tools (default: the settings in --properties)"),
 		toggle("zookeeper-tls", "connect with TLS; implied by the --zookeeper-tls-* flags, which override the configuration files"),
 		file("zookeeper-tls-ca", "PEM", "trust the certificates in this file instead of the system's"),
 		file("zookeeper-tls-cert", "PEM", "client certificate"),
