@@ -125,7 +125,7 @@ func newFix(d *dashboard, c *model.Concern) dialog {
 			more(remedyStyle(&l), l.Text)
 		}
 		if other := x.Else; other != nil {
-			more(warn, "This doesn't apply "+cmp.Or(other.If, "in every case")+"; press w for the alternatives.")
+			more(warn, "This doesn't apply "+cmp.Or(other.If, "in every case")+". For alternatives, close this and press w.")
 		}
 		if why := cannotAct(d, x.Act); why != "" {
 			more(warn, why)
