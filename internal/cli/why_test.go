@@ -26,7 +26,7 @@ func TestWhy(t *testing.T) {
 		{"partition payments-7", "20-isr-only-member-dead", exitError, "", "there is no partition payments-7; try payments-0 to payments-2"},
 		{"replica payments-0@2", "20-isr-only-member-dead", exitFound, "The payments-0 replica on broker 2 is offline: broker 2 is down", ""},
 		{"replica payments-1@3", "20-isr-only-member-dead", exitOK, "The payments-1 replica on broker 3 is online and is the leader", ""},
-		{"broker 2", "20-isr-only-member-dead", exitFound, "it could lead 2 offline partitions: payments-0, payments-2", ""},
+		{"broker 2", "20-isr-only-member-dead", exitFound, "2 partitions that it could lead are offline: payments-0, payments-2", ""},
 		{"broker 1", "01-delete-dead-replica-after-failover", exitOK, "Broker 1 hosts 4 replicas (3 as leader, 4 in sync)", ""},
 		{"broker 44", "01-delete-dead-replica-after-failover", exitError, "", "there is no broker 44"},
 		{"leadership", "35-auto-rebalance-imbalance", exitFound, "elects 3 of 4", ""},

@@ -81,7 +81,7 @@ func TestAControllerThatDoesNotAnswer(t *testing.T) {
 				s.write(server.Create("/brokers/topics/new/partitions/0", nil, 0))
 				s.write(server.Create("/brokers/topics/new/partitions/0/state", []byte(`{"controller_epoch":3,"leader":1,"version":1,"leader_epoch":0,"isr":[1]}`), 0))
 			}},
-		"dead broker": {act: func(s *stage) { s.write(server.Delete("/brokers/ids/2", -1)) }, reason: "has not replaced broker 2, which is down, as a leader",
+		"dead broker": {act: func(s *stage) { s.write(server.Delete("/brokers/ids/2", -1)) }, reason: "has not moved leadership off dead broker 2",
 			answer: func(s *stage) {
 				s.set("/brokers/topics/t/partitions/1/state", `{"controller_epoch":3,"leader":1,"version":1,"leader_epoch":1,"isr":[1]}`)
 			}},

@@ -44,7 +44,7 @@ func (id TaskID) String() string {
 	case ElectLeader:
 		return "elected leaders for " + topic
 	case ReplaceBroker:
-		return fmt.Sprintf("replaced broker %d, which is down, as a leader", id.Broker)
+		return fmt.Sprintf("moved leadership off dead broker %d", id.Broker)
 	case HandleMoves:
 		return "handled the reassignment request"
 	case DropMoves:

@@ -71,7 +71,7 @@ func TestAnEmptyBrokerStartsOnlyAfterAnElection(t *testing.T) {
 	_, ofTopic := why(t, snap, model.TopicSubject, "scratch")
 	_, ofBroker := why(t, snap, model.BrokerSubject, "3")
 	for _, text := range []string{ofTopic, ofBroker, auditText(t, snap)} {
-		says(t, text, "Fix: start broker 3 if it still has its data", "If broker 3 has lost its disk:", "DATA LOSS: the newest records in ledger-0 will be lost (on broker 3)",
+		says(t, text, "Fix: start broker 3 if it still has its data", "If broker 3 has lost its disk:", "DATA LOSS: the newest records in ledger-0 will be lost (stored on broker 3)",
 			"kstate elect run --strategy unclean --topic ledger --partition 0 --bootstrap-server 127.0.0.1:26901 ",
 			"3. start an empty broker")
 	}
@@ -121,7 +121,7 @@ func TestANewControllerDoesNotCureAnEarlierTopic(t *testing.T) {
 	snap := incident(t, "removed-by-hand-and-made-again")
 	e, text := why(t, snap, model.PartitionSubject, "carts-0")
 	advises(t, e, rules.InOrder(rules.RemoveLogs, rules.MoveController), rules.InOrder(rules.MoveController, rules.RecreateTopic))
-	says(t, text, "topic id", "the records from the earlier topic carts will be lost", "stop the broker, remove carts-0, carts-1", "If carts-0/partition.metadata", "only the state was lost")
+	says(t, text, "topic id", "all records written before carts was recreated will be lost", "stop the broker, remove carts-0, carts-1", "If carts-0/partition.metadata", "only the state was lost")
 	says(t, auditText(t, snap), "Fix: if carts-0/partition.metadata", "a topic id other than", "DATA LOSS", "only the state was lost")
 	says(t, text, "kstate topics delete --topic carts", "kstate topics create --topic carts --replica-assignment 1:2,2:3")
 
@@ -134,7 +134,7 @@ func TestBrokersMustForgetTheEpochOfARemovedState(t *testing.T) {
 	snap := incident(t, "state-removed-by-hand")
 	e, text := why(t, snap, model.PartitionSubject, "meters-0")
 	advises(t, e, rules.InOrder(rules.MoveController, rules.RestartBroker))
-	says(t, text, "leader epoch", "Try: if meters-0/partition.metadata", "followers will stay out of sync", "1. move the controller", "2. restart brokers 1 and 2", "Or: ", "write its last", "with a leader epoch above")
+	says(t, text, "leader epoch", "Try: if meters-0/partition.metadata", "will stay out of sync until", "1. move the controller", "2. restart brokers 1 and 2", "Or: ", "write its last", "with a leader epoch above")
 	says(t, auditText(t, snap), "only the state was lost", "1. move the controller", "2. restart brokers 1 and 2", "a topic id other than", "DATA LOSS")
 }
 
@@ -171,8 +171,8 @@ func TestAnUncleanElectionKeepsTheLongestLog(t *testing.T) {
 	c.lead("t", -1, 1, "3")
 	c.Brokers = answers(map[int32]map[string][]state.Log{1: {"t": {{End: 100}}}, 2: {"t": {{End: 400}}}})
 	_, text := why(t, c.Snapshot, model.PartitionSubject, "t-0")
-	says(t, text, "make broker 2 the leader of t-0 with an unclean election", "kstate elect run --leader 2 --topic t --partition 0 --bootstrap-server", "(on broker 3)",
-		"t-0 will be lost (at least 300 offsets, on brokers 2 and 3)", "to make broker 1 the leader")
+	says(t, text, "make broker 2 the leader of t-0 with an unclean election", "kstate elect run --leader 2 --topic t --partition 0 --bootstrap-server", "(stored on broker 3)",
+		"t-0 will be lost (at least 300 offsets, stored on brokers 2 and 3)", "to make broker 1 the leader")
 }
 
 // firstEverywhere makes broker 1 the preferred replica and the leader of 12 partitions.

@@ -112,10 +112,10 @@ func (h *harm) price(r *model.Remedy, intended []model.TopicPartition) {
 	}
 	sayOf(slices.Compact(hidden), model.HarmsWrites, "brokers will reject the controller's requests for ", ", and ZooKeeper will no "+
 		"longer show the problem")
-	sayOf(h.refusing, model.HarmsWrites, "acks=all writes will then be rejected: ", "")
-	sayOf(h.alone, model.HarmsWrites, "only one replica will then be in sync, which is too few if min.insync.replicas is 2: ", "")
+	sayOf(h.refusing, model.HarmsWrites, "acks=all writes to ", " will then be rejected")
+	sayOf(h.alone, model.HarmsWrites, "", " will then have only one in-sync replica, which is too few if min.insync.replicas is 2")
 	// These had no leader before, so nothing gets worse.
-	sayOf(h.stranded, model.Harmless, "followers will stay out of sync until you raise the leader epoch: ", "")
+	sayOf(h.stranded, model.Harmless, "the followers of ", " will stay out of sync until you raise the leader epoch")
 	r.Price, r.AllLosses = strings.Join(words, "; "), whatif.Names(lost)
 	r.Loses = r.AllLosses[:min(len(lost), maxNamed)]
 	r.More = len(lost) - len(r.Loses)
@@ -129,7 +129,7 @@ func whereLost(losses []whatif.Loss) string {
 		on, atLeast = append(on, losses[i].On...), atLeast+losses[i].AtLeast
 	}
 	on = slices.Compact(slices.Sorted(slices.Values(on)))
-	where := "on " + state.NameBrokers(on)
+	where := "stored on " + state.NameBrokers(on)
 	switch {
 	case on == nil:
 		return ""

@@ -85,7 +85,7 @@ func TestOnlyANewcomerCanBeABrokerThatCameBack(t *testing.T) {
 		addOffline(tree, "x", 20, 40)
 		b := &model.Broker{Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "b", Port: 1}}}
 		tree.Apply(&model.Znode{Path: model.BrokerIDPath(21), Data: model.EncodeBroker(b, 5, -1, 0), Stat: model.Stat{Czxid: 1, Ctime: registered, EphemeralOwner: 1}})
-		if text := concernsText(attentionAt(tree, &model.Frame{Now: 100}).Concerns); strings.Contains(text, "it may be an old broker") != suspected {
+		if text := concernsText(attentionAt(tree, &model.Frame{Now: 100}).Concerns); strings.Contains(text, "an old broker may have restarted") != suspected {
 			t.Errorf("registered at %d:\n%s", registered, text)
 		}
 	}

@@ -143,7 +143,7 @@ func copyForStop(ctx context.Context, snap *state.Snapshot, whole *state.Cluster
 	}
 	now, err := whatif.AdoptFor(ctx, whatif.OnBrokers(brokers), snap, whole)
 	if err != nil {
-		return nil, source.Unknown(fmt.Errorf("the controller cannot be copied, so kstate does not know what it would do: %w", err))
+		return nil, source.Unknown(fmt.Errorf("the controller cannot be copied, so kstate can't predict what it would do: %w", err))
 	}
 	return now, nil
 }
@@ -417,7 +417,7 @@ func (o *Outage) judge(d *whatif.Difference) {
 	case len(d.Lost) > 0:
 		o.Reason = some(o.Lost, "lose records")
 	case len(d.Guessed) > 0:
-		o.Reason = fmt.Sprintf("%s could get a leader that is missing records, because ZooKeeper has lost the ISR: %s. See kstate audit",
+		o.Reason = fmt.Sprintf("%s could get a leader that is missing records, because ZooKeeper has lost the ISR for %s. See kstate audit",
 			model.Plural(len(d.Guessed), "partition"), model.FirstOf(d.Guessed, outageNames, ", "))
 	case len(d.Offline) > 0:
 		o.Reason = some(o.Offline, "go offline")

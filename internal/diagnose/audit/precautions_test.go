@@ -71,7 +71,7 @@ func TestWithPrecautions(t *testing.T) {
 		start34  = firstPlan(t, rules.BrokerDown, inOrder(down3, lastInSyncOn("v", "3,4", "3")))
 		repair   = firstPlan(t, rules.FollowerNotFetching, damage[rules.FollowerNotFetching])
 	)
-	const refused = "acks=all writes will be rejected until the broker is back: "
+	const refused = " will be rejected until the broker is back"
 	for name, test := range map[string]struct {
 		plan   rules.Plan
 		change func(*cluster)
@@ -98,15 +98,15 @@ func TestWithPrecautions(t *testing.T) {
 			[]string{model.UncleanSetting, "start broker 3"}, ""},
 
 		"a stop takes a partition offline": {restart2, inSync("2"), []string{"stop broker 2", "u-0 will be offline while the broker is down"}, model.UncleanSetting},
-		"a stop refuses producers":         {restart2, inOrder(needing("2"), inSync("2,1")), []string{"stop broker 2", refused + "u-0"}, "t-0"},
+		"a stop refuses producers":         {restart2, inOrder(needing("2"), inSync("2,1")), []string{"stop broker 2", "acks=all writes to u-0" + refused}, "t-0"},
 		"they are refused already":         {restart2, inOrder(needing("3"), down3), nil, ""},
 		"min.insync.replicas is unknown": {restart2, inOrder(inSync("2,1"), func(c *cluster) { c.Config.Settings = nil }),
-			[]string{"stop broker 2", "too few if min.insync.replicas is 2: u-0"}, ""},
+			[]string{"stop broker 2", "u-0 will have only one in-sync replica, which is too few if min.insync.replicas is 2"}, ""},
 		"another broker is in trouble": {restart2, func(c *cluster) { c.ask(3).Contact = state.Silent },
 			[]string{"stop broker 2", "(kstate check --if-down 2 warns that another broker is already in trouble)"}, ""},
 
 		"a start avoids the cost": {restart2, inOrder(needing("2"), down3),
-			[]string{"start broker 3", "wait for broker 3", "stop broker 2", "without broker 3, " + refused}, ""},
+			[]string{"start broker 3", "wait for broker 3", "stop broker 2", "without broker 3, acks=all writes", refused}, ""},
 		"no start is needed":        {restart2, down3, nil, ""},
 		"the start is not harmless": {restart2, inOrder(needing("2"), lastCopy), []string{"stop broker 2", refused, "bring back broker 3 first"}, "start broker 3"},
 		"the stop does not wait":    {stop2, inOrder(needing("2"), down3), []string{"stop broker 2", refused}, "start broker 3"},

@@ -176,7 +176,7 @@ func TestAMoveToABrokerThatNeverRanHasAWayOut(t *testing.T) {
 	snap := incident(t, "wrong-id-in-the-plan")
 	_, explained := why(t, snap, model.BrokerSubject, "7")
 	for _, text := range []string{explained, auditText(t, snap)} {
-		says(t, text, "has never run", "Fix: start broker 7", "If there is no broker 7", "delete /admin/reassign_partitions 0\n", "move the controller", "--replicas 5,6 --zookeeper")
+		says(t, text, "has never run", "Fix: start broker 7", "If broker 7 does not exist", "delete /admin/reassign_partitions 0\n", "move the controller", "--replicas 5,6 --zookeeper")
 		if strings.Count(text, "Fix: ")+strings.Count(text, "Try: ") != 1 {
 			t.Error(text)
 		}

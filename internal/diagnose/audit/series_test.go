@@ -59,7 +59,7 @@ func TestEachOfManyPartitionsKeepsItsLongestLog(t *testing.T) {
 		t.Error(whole)
 	}
 	_, text := fullAudit(t, snap)
-	says(t, text, "will be lost (on broker 3)", "1. run an unclean election that picks the replica with the most records", "--limit 0", "2. start an empty broker")
+	says(t, text, "will be lost (stored on broker 3)", "1. run an unclean election that picks the replica with the most records", "--limit 0", "2. start an empty broker")
 }
 
 func TestAStateThatWasCreatedAgainGetsAHigherLeaderEpoch(t *testing.T) {

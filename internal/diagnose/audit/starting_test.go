@@ -42,7 +42,7 @@ func TestAnUnservedLogIsSuspectOnlyOnceItsBrokerHasStarted(t *testing.T) {
 		var m Monitor
 		starting := homeAt(&m, snap, 10*time.Second)
 		says(t, starting, "wait")
-		neverSays(t, starting, "old log", "earlier topic")
+		neverSays(t, starting, "old log", "earlier topic", "was recreated")
 		says(t, homeAt(&m, snap, 2*time.Minute), "an old log", "if all topic ids are the same", "reject writes", "delete the topic t")
 	}
 }

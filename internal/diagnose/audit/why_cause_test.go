@@ -66,7 +66,7 @@ func TestATopicHasEachCauseOnceWithItsEffectsAndItsRemedy(t *testing.T) {
 	c.spread([]int32{5}, []int32{5}, []int32{6}, []int32{1, 5})
 	e, text := why(t, c.Snapshot, model.TopicSubject, "t")
 	says(t, text,
-		"2 of 4 partitions in t (0,1) are offline, each because its only in-sync replica is on broker 5, which is down\n",
+		"2 of 4 partitions in t (0,1) are offline. In each case, its only in-sync replica is on broker 5, which is down\n",
 		"  - t-3 is under-replicated, because broker 5 is down\n", "Fix: ", "start broker",
 		"Also: t-2 is offline: its only in-sync replica is on broker 6, which is down")
 	if len(e.BlockedBy) > 0 || !slices.Equal(e.Causes[0].BlockedBy, []string{"broker:5"}) {
@@ -95,7 +95,7 @@ func TestWhatWhySaysFirst(t *testing.T) {
 		{"healthy", func(*cluster) {}, "topic t", []string{"t is healthy", "no deletion is pending"}, []string{"nobody asked"}},
 		{"two reasons", behind, "topic t", []string{"t-0 is under-replicated, because broker 9 is down, and broker 2 has not caught up"}, []string{"has a leader"}},
 		{"never led", neverLed, "partition v-0", []string{"offline, because broker 9 is down"}, nil},
-		{"effects first", placedOn("9", -1, "9"), "broker 9", []string{"1 replica\n  - it could lead 1 offline partition: t-0\n  Fix: "}, nil},
+		{"effects first", placedOn("9", -1, "9"), "broker 9", []string{"1 replica\n  - 1 partition that it could lead is offline: t-0\n  Fix: "}, nil},
 		{"a new id", newID, "topic t", []string{"broker 4 has no replicas, and broker 9 is down"}, nil},
 		{"a new id, of a partition", newID, "partition t-0", []string{"broker 4 has no replicas"}, nil},
 		{"a new id, of the old broker", newID, "broker 9", []string{"broker 4 has no replicas"}, nil},

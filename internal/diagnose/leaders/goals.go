@@ -73,7 +73,7 @@ func (p *planner) drain() {
 	} else {
 		p.plan.Done = drainedBy(p.plan.What) + " drained"
 	}
-	p.plan.Outcome = "no other broker can take over any leaders from " + state.NameBrokers(drained)
+	p.plan.Outcome = "no other broker can take over the partitions led by " + state.NameBrokers(drained)
 	isDrained := func(id int32) bool { return slices.Contains(drained, id) }
 	plan := func(tp model.TopicPartition, part *model.Partition, leader int32) {
 		others := model.Without(part.Assignment.Replicas, drained)

@@ -102,7 +102,7 @@ func (pl *planner) compareLogs(list []model.TopicPartition) Plan {
 		return Plan{}
 	}
 	return planOf(action{verb: model.ActionLook, preparatory: true,
-		words: "if you can, rerun with --ask-brokers and follow that advice, which elects the replica with the longest log"})
+		words: "if you can, rerun with --ask-brokers and follow the steps shown to elect the replica with the longest log"})
 }
 
 // givingUp is the price of an unclean election. The only replica of a partition has all that there is.

@@ -56,9 +56,9 @@ func (e *explainer) broker(id int32) opening {
 			e.NotKnown = append(e.NotKnown, "whether it is shutting down (ZooKeeper doesn't show this)")
 		}
 		if e.hasUnlocatedDirFailure(id) {
-			e.unlessAsked("whether it is responding, and which log directory has failed")
+			e.unlessAsked("whether the broker is responding, and which log directory has failed")
 		} else {
-			e.unlessAsked("whether it is responding, and whether a log directory has failed")
+			e.unlessAsked("whether the broker is responding, and whether a log directory has failed")
 		}
 		if !see.Exists && !e.isZombie(id) {
 			e.NotKnown = append(e.NotKnown, "whether it is still running but cut off from ZooKeeper (to check, include its address in "+
@@ -81,7 +81,7 @@ func (e *explainer) brokerOpening(id int32, w *work) opening {
 	if w.observes > 0 {
 		words += fmt.Sprintf("; it is an observer for %d", w.observes)
 	}
-	return e.byCauses(words + w.uncounted.remark()).then(but)
+	return e.byCauses(words + w.uncounted.remark()).then(however)
 }
 
 func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
@@ -131,7 +131,8 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 		say(x)
 	}
 	if n := len(w.offline); n > 0 {
-		x := model.Cause{What: string(OfflinePartition), Subject: fmt.Sprintf("it could lead %s: %s", model.Plural(n, "offline partition"), Examples(w.offline)), Holds: true, BlockedBy: block,
+		subject := fmt.Sprintf("%s that it could lead %s offline: %s", model.Plural(n, "partition"), is(n), Examples(w.offline))
+		x := model.Cause{What: string(OfflinePartition), Subject: subject, Holds: true, BlockedBy: block,
 			Evidence: e.someStates(w.offline), Resumes: fix}
 		if b != nil {
 			x.Resumes = seePartition(w.offline[0])

@@ -27,6 +27,7 @@ type link string
 const (
 	but     link = ", but "
 	and     link = ", and "
+	however link = ". However, "
 	besides link = ". Also, "
 )
 

@@ -82,7 +82,7 @@ func (e *explainer) leadership() opening {
 		e.Causes = append(e.Causes, e.pausedBalancer(auto))
 	}
 	if len(unassigned) > 0 {
-		e.Causes = append(e.Causes, model.Cause{What: string(AssignmentEmpty), Subject: "automatic balancing fails on partitions with no replicas, so it does nothing: " + model.FirstOf(unassigned, numbersShown, ", "), Holds: true,
+		e.Causes = append(e.Causes, model.Cause{What: string(AssignmentEmpty), Subject: "automatic balancing can't run because these partitions have no replicas: " + model.FirstOf(unassigned, numbersShown, ", "), Holds: true,
 			Evidence: []model.Evidence{e.atTopic(unassigned[0].Topic, fmt.Sprintf("partition %d has no replicas", unassigned[0].Partition), "")},
 			Resumes:  seePartition(unassigned[0])})
 	}

@@ -73,7 +73,7 @@ func (e *explainer) topicFact(name string) {
 func (e *explainer) brokenTopic(name, why string) opening {
 	e.Causes = append(e.Causes, e.unparsable(name, why))
 	e.Causes = append(e.Causes, e.blockersIn(name)...)
-	return unwell("%s is broken: %s", name, e.Causes[0].Subject)
+	return unwell("Topic %s is broken: %s", name, e.Causes[0].Subject)
 }
 
 func (e *explainer) unparsable(name, why string) model.Cause {
@@ -183,7 +183,7 @@ func (e *explainer) deletionOpening(name string) opening {
 	case e.State == deletionRunning:
 		return well("Deletion of %s is running: some brokers have not responded yet", name).then(besides)
 	case e.view.TopicsWithDeletionStarted.Has(name):
-		return well("Deletion of %s has started, and nothing is blocking it", name).then(besides)
+		return well("Deletion of %s has started, and nothing is blocking it", name).then(however).then(besides)
 	case e.knows(state.ControllerMemory):
 		return well("Deletion of %s is queued, and nothing is blocking it", name).then(besides)
 	}
@@ -198,8 +198,8 @@ func (e *explainer) deletionOpening(name string) opening {
 	case status == state.AgeUnknown:
 		return well("Deletion of %s has been requested, and nothing in ZooKeeper is blocking it", name)
 	}
-	return well("Deletion of %s has been requested, and nothing in ZooKeeper is blocking it. If it takes more than a few seconds, see "+
-		"kstate why controller", name).then(besides)
+	return well("Deletion of %s has been requested, and nothing in ZooKeeper is blocking it. If it takes more than a few seconds, "+
+		"see kstate why controller", name).then(besides)
 }
 
 func (e *explainer) deletionState(name string) string {

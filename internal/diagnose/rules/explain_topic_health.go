@@ -79,7 +79,7 @@ type trouble struct {
 
 func (e *explainer) offlineTrouble() trouble {
 	return trouble{
-		kind: OfflinePartition, one: "%s is offline: %s", several: "%s are offline, each because %s", rest: "%s are offline",
+		kind: OfflinePartition, one: "%s is offline: %s", several: "%s are offline. In each case, %s", rest: "%s are offline",
 		reason: func(tp model.TopicPartition, p *model.Partition) string {
 			if e.knownByState() {
 				return e.leaderless(tp, p).Subject

@@ -232,7 +232,7 @@ func (p *paragraph) notes(c *choice, w *model.RemedyWriter) (notes []BlockNote) 
 		notes = append(notes, BlockNote{Text: term.Plain.Each(sentence(briefRetirement(c.retirement, *p.cause.Broker)))})
 	}
 	if c.more > 0 {
-		notes = append(notes, BlockNote{Text: term.Faint.Each(fmt.Sprintf("(%d more have other remedies; see --json)", c.more))})
+		notes = append(notes, BlockNote{Text: term.Faint.Each(fmt.Sprintf("(see --json for the remedies for %d more)", c.more))})
 	}
 	if notes == nil && p.severity != model.SeverityInfo {
 		see := seeWhy(p.first().About()).Remedy(Target{})

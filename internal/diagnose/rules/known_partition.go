@@ -190,8 +190,8 @@ func (c *knownCluster) whyNotCreated(tp model.TopicPartition) string {
 	case c.leftover(tp) == state.LostState && c.mayBeNew(tp):
 		return missing + ", nor do those of the topic's other partitions. Either the controller never wrote them or they were removed by hand"
 	case c.leftover(tp) == state.LostState:
-		return missing + "; if it was removed by hand, the brokers still remember its leader epoch and would ignore a new controller " +
-			"that starts again from 0"
+		return missing + "; if it was removed by hand, the brokers still remember the old leader epoch and would ignore a new " +
+			"controller that resets it to 0"
 	case c.leftover(tp) == state.EarlierTopic:
 		return missing + ", probably because the controller remembers an earlier topic with this name that was removed by hand; " + earlierTopicHarm
 	case c.missedState(tp):
@@ -240,7 +240,7 @@ func (c *knownCluster) electable(x *model.Cause, tp model.TopicPartition) {
 	x.Subject = "a leader could be elected, but the controller has not elected one"
 	x.Evidence = append(x.Evidence, c.controllerEvidence())
 	if v := c.elected(tp, model.OfflineStrategy); v != nil {
-		x.Subject = fmt.Sprintf("broker %d could lead it, but the controller has not elected it", v.Leader)
+		x.Subject = fmt.Sprintf("broker %d could lead it but has not been elected", v.Leader)
 	}
 	path := model.TopicPartitionStatePath(tp)
 	if writers := c.znodes.Writers(path); writers != nil {

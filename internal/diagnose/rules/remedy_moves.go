@@ -142,7 +142,7 @@ func (adv *adviser) ifNeverRan(ids []int32) *Plan {
 		target := adv.filledUp(adv.usableTarget(tp, p), len(p.Assignment.Target()))
 		plan = then(plan, adv.retarget(fmt.Sprintf("reassign %s to brokers that exist, such as %s", tp, model.JoinIDs(target)), tp, target))
 	}
-	return new(plan.when(fmt.Sprintf("if there %s no %s to start", is(len(doubtful)), brokers(doubtful))))
+	return new(plan.when("if " + brokers(doubtful) + byNumber(doubtful, " does not exist", " do not exist")))
 }
 
 // unblockDeletion has the ways to finish a deletion other than starting its brokers as they were.

@@ -208,8 +208,8 @@ func (adv *adviser) restartStalled(id int32) Plan {
 // restartAfterError is the only restart for a follower that is behind: any other takes it out of more ISRs for nothing.
 // Kafka: AbstractFetcherThread.markPartitionFailed.
 func (adv *adviser) restartAfterError(id int32) Plan {
-	return adv.restart(id).adding(" only if its server.log shows that it stopped replicating after an error, since restarting a slow " +
-		"follower would put it further behind").withoutTrial()
+	return adv.restart(id).adding(" only if its server.log shows that replication stopped after an error (a restart puts a slow " +
+		"follower further behind)").withoutTrial()
 }
 
 // comesCloser tells that the brokers' answers show these followers catching up.

@@ -29,7 +29,7 @@ func (d *downtime) costs() (list []string) {
 		list = append(list, NamePartitions(d.offline)+" will be offline while the broker is down")
 	}
 	if d.refusing != nil {
-		list = append(list, "acks=all writes will be rejected until the broker is back: "+NamePartitions(d.refusing))
+		list = append(list, "acks=all writes to "+NamePartitions(d.refusing)+" will be rejected until the broker is back")
 	}
 	return list
 }
@@ -39,8 +39,8 @@ func (d *downtime) doubts() []string {
 	if d.alone == nil {
 		return nil
 	}
-	return []string{"only one replica will be in sync until the broker is back, " +
-		"which is too few if min.insync.replicas is 2: " + NamePartitions(d.alone)}
+	return []string{"until the broker is back, " + NamePartitions(d.alone) + " will have only one in-sync replica, " +
+		"which is too few if min.insync.replicas is 2"}
 }
 
 func (d *downtime) clauses() []string { return append(d.costs(), d.doubts()...) }

@@ -213,8 +213,8 @@ var brokerRules = []Rule{
 		Cluster: func(r *finder) {
 			for _, id := range r.idleBrokers() {
 				if down := r.downBefore(id); len(down) > 0 {
-					r.add(ofBroker(id), "broker %d has no replicas, and %s %s down: it may be an old broker with another id (check its "+
-						"meta.properties)", id, brokers(down), is(len(down)))
+					r.add(ofBroker(id), "broker %d has no replicas, and %s %s down: an old broker may have restarted with another id "+
+						"(check meta.properties)", id, brokers(down), is(len(down)))
 				}
 			}
 		},
@@ -240,8 +240,8 @@ var brokerRules = []Rule{
 			racks := slices.ContainsFunc(live, func(b model.Broker) bool { return b.Rack != "" })
 			for _, b := range live {
 				if racks && b.Rack == "" && !r.illegible(b.ID) {
-					r.add(ofBroker(b.ID), "broker %d has no rack, but other brokers do: Kafka won't create topics or partitions unless "+
-						"you assign the replicas yourself", b.ID)
+					r.add(ofBroker(b.ID), "broker %d has no rack while other brokers do: Kafka won't create topics or partitions "+
+						"unless you assign the replicas yourself", b.ID)
 				}
 			}
 		},

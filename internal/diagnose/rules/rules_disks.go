@@ -129,7 +129,7 @@ func checkLogDirs(r *finder, id int32) {
 		report("", "a log directory")
 	case r.hasUnlocatedDirFailure(id),
 		!r.answers().Knows(id, state.AboutLogs) && slices.ContainsFunc(r.dirFailures(), func(n dirFailure) bool { return n.broker == id }):
-		detailed(r.add(ofBroker(id), "a log directory on broker %d has failed", id), "; ZooKeeper does not show which replicas it holds")
+		detailed(r.add(ofBroker(id), "a log directory on broker %d has failed", id), "; ZooKeeper does not show which replicas are affected")
 	}
 }
 

@@ -64,5 +64,5 @@ func checkReplicaCounts(r *finder, t *model.Topic) {
 	if r.pasted() && t.ID.IsZero() { // before Kafka 2.4, a description does not show that one runs
 		move = "a running or abandoned reassignment"
 	}
-	detailed(f, ": this may be caused by %s or an unfinished replication factor change", move)
+	detailed(f, ": the cause may be %s or an unfinished replication factor change", move)
 }

@@ -158,7 +158,7 @@ var topicRules = []Rule{
 		Topic: func(r *finder, t *model.Topic) {
 			for _, n := range r.znodes.Orphans(t.Name) {
 				tp := model.TP(t.Name, n)
-				r.add(ofZnode(model.TopicPartitionPath(tp)), "there is a znode for %s, which the topic does not have", tp)
+				r.add(ofZnode(model.TopicPartitionPath(tp)), "there is a znode for %s, but the topic has no such partition", tp)
 			}
 		},
 		Explain:   func(e *explainer, f *model.Finding, x *model.Cause) { *x = e.orphan(partitionOf(f), f.Path) },

@@ -87,7 +87,7 @@ func LacksLogin(ctx context.Context, conn *zkwatch.Conn, path string) bool {
 
 // logins say how to get an identity of each scheme.
 var logins = []struct{ scheme, advice string }{
-	{"sasl", "pass --jaas a file with the same Client section as the brokers'"},
+	{"sasl", "pass --jaas with a file that contains the brokers' Client section"},
 	{"x509", "pass the brokers' certificate with --properties or --zk-tls-config-file"},
 	{"digest", "pass that user with --zookeeper-digest"},
 }

@@ -225,15 +225,15 @@ func (r *Repair) explain(obstacle placement.Obstacle, first model.TopicPartition
 		if !r.hasReplicaUp(first) {
 			return "there is no live replica to copy from, so an election won't help. " + see
 		}
-		return "there is no leader to copy from, so elect one first. " + see
+		return "there is no leader to copy from. Elect one first. " + see
 	case placement.ReplicaDown:
 		return "the reassignment would wait for another replica, which is offline. " + see
 	}
-	remaining := model.IDsOrNone(model.Without(live, goal.Replace))
 	if goal.Replace == nil || goal.AllowFewer {
+		remaining := model.IDsOrNone(model.Without(live, goal.Replace))
 		return fmt.Sprintf("too few brokers can take a replica (up: %s). Add a broker", remaining)
 	}
-	return fmt.Sprintf("too few brokers would remain (ids: %s). Add a broker, or pass --allow-fewer-replicas", remaining)
+	return "too few brokers would remain. Add a broker, or pass --allow-fewer-replicas"
 }
 
 // WithoutDeadBrokers only removes the replicas on brokers that are down from the partitions of the repair. That

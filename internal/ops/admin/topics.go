@@ -332,7 +332,7 @@ func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 }
 
 func (d *draft) notReassigned(topic string, a *model.TopicAssignment) bool {
-	const what = "its partitions are not being reassigned"
+	const what = "none of its partitions are being reassigned"
 	for i := range a.Partitions {
 		if q := &a.Partitions[i]; q.IsBeingReassigned() {
 			return d.check(what, false, "partition %d is being reassigned (replicas %s, adding %s, removing %s). Wait until that is done, or cancel it", q.Partition, model.JoinIDs(q.Replicas), model.IDsOrNone(q.Adding), model.IDsOrNone(q.Removing))
@@ -341,7 +341,7 @@ func (d *draft) notReassigned(topic string, a *model.TopicAssignment) bool {
 	if request := d.get(model.ReassignPartitionsPath); state.RequestedTopics(request, model.Znode{})[topic] { // before Kafka 2.4, nothing else shows a move
 		return d.check(what, false, "topic %s is being reassigned: %s names it. Wait until that is done", topic, request.Path)
 	}
-	return d.check(what, true, "%s", model.Plural(len(a.Partitions), "partition"))
+	return d.check(what, true, "checked %s", model.Plural(len(a.Partitions), "partition"))
 }
 
 // DeleteTopic plans the deletion of a topic. It fails if the topic has changed meanwhile.

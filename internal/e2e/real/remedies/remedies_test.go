@@ -253,7 +253,7 @@ func proveRemovedState(p *realtest.Prover) {
 		w.Succeeds()
 	}
 	_, isr, _ := p.Partition0(w.Topic)
-	if len(isr) != 1 || !strings.Contains(r.Price, "followers will stay out of sync") {
+	if len(isr) != 1 || !strings.Contains(r.Price, "will stay out of sync until") {
 		p.T.Fatalf("the ISR is %v, and the price %q", isr, r.Price)
 	}
 	p.FollowAdvice("raise the leader epoch")
