@@ -221,7 +221,8 @@ func deletionWarnings(v *model.View, topic string) []string {
 		return []string{deletionMeans}
 	}
 	slices.Sort(down)
-	return []string{deletionMeans, "The deletion will wait for " + words.BrokersText(slices.Compact(down)) + " to come back up."}
+	awaited := words.BrokersText(slices.Compact(down))
+	return []string{deletionMeans, "The deletion can't finish without " + awaited + ", but live brokers may delete their data immediately."}
 }
 
 // deleteTopic asks which topic. On a real cluster, its name is then typed below the plan.

@@ -47,5 +47,5 @@ func TestDeletionQuestionNamesTheBrokersThatAreDown(t *testing.T) {
 	if got := deletionWarnings(s.kill(4).run(nil).Cluster(), "orders"); len(got) != 1 {
 		t.Errorf("broker 4 has no replica: %q", got)
 	}
-	holds(t, "the prompt", newScreen(s.kill(3).run(nil), 80, 24).typed("2", "D").text(), "The deletion will wait for broker 3 to")
+	holds(t, "the prompt", newScreen(s.kill(3).run(nil), 80, 24).typed("2", "D").text(), "can't finish without broker 3", "immediately")
 }
