@@ -71,7 +71,7 @@ func TestWithPrecautions(t *testing.T) {
 		start34  = firstPlan(t, rules.BrokerDown, inOrder(down3, lastInSyncOn("v", "3,4", "3")))
 		repair   = firstPlan(t, rules.FollowerNotFetching, damage[rules.FollowerNotFetching])
 	)
-	const refused = " will be rejected until the broker is back"
+	const refused = " will be rejected while broker 2 is stopped"
 	for name, test := range map[string]struct {
 		plan   rules.Plan
 		change func(*cluster)
@@ -97,7 +97,7 @@ func TestWithPrecautions(t *testing.T) {
 		"the same for a broker without replicas": {start3, inOrder(down3, placedOn("1", 1, "1"), lastInSyncOn("u", "4,2", "4"), unclean("u")),
 			[]string{model.UncleanSetting, "start broker 3"}, ""},
 
-		"a stop takes a partition offline": {restart2, inSync("2"), []string{"stop broker 2", "u-0 will be offline while the broker is down"}, model.UncleanSetting},
+		"a stop takes a partition offline": {restart2, inSync("2"), []string{"stop broker 2", "u-0 will be offline while broker 2 is stopped"}, model.UncleanSetting},
 		"a stop refuses producers":         {restart2, inOrder(needing("2"), inSync("2,1")), []string{"stop broker 2", "acks=all writes to u-0" + refused}, "t-0"},
 		"they are refused already":         {restart2, inOrder(needing("3"), down3), nil, ""},
 		"min.insync.replicas is unknown": {restart2, inOrder(inSync("2,1"), func(c *cluster) { c.Config.Settings = nil }),

@@ -191,7 +191,7 @@ func (p *paragraph) block(bundles []bundle, names int) *Block {
 }
 
 // mayBeRecovering is checkStart in one line. After a full disk or a lack of heap, a start fails again.
-const mayBeRecovering = "Its server.log may show why it stopped, or that it is still recovering its logs (see kstate replay server.log*)"
+const mayBeRecovering = "Its server.log may show why it stopped or whether it is still recovering its logs (see kstate replay server.log*)"
 
 func startsBroker(a model.Advice) bool {
 	return slices.ContainsFunc(a.Order, func(step model.Action) bool { return step.Kind == model.ActionStart })

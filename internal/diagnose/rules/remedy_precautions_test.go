@@ -46,7 +46,7 @@ const validRegistration = `{"version":1,"host":"h","port":1,"jmx_port":-1}`
 
 func TestAPlanThatOnlyStopsABrokerHasAPrice(t *testing.T) {
 	plan := OfCluster(withOnlyReplicaOn2(validRegistration)).WithPrecautions(stop(2))
-	if plan.harm != model.HarmsWrites || plan.price != "t-0 will be offline while the broker is down" {
+	if plan.harm != model.HarmsWrites || plan.price != "t-0 will be offline while broker 2 is stopped" {
 		t.Errorf("it costs %q, harm %d", plan.price, plan.harm)
 	}
 }

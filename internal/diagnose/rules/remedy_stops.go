@@ -14,6 +14,7 @@ import (
 
 // downtime is what clients meet while some brokers are stopped, one after the other.
 type downtime struct {
+	stopped  []int32
 	offline  []model.TopicPartition
 	refusing []model.TopicPartition // take writes with acks=all now, and not then
 	alone    []model.TopicPartition // keep one replica in sync, and nobody knows how many they need
@@ -23,13 +24,21 @@ func (d *downtime) partitions() []model.TopicPartition {
 	return slices.Concat(d.offline, d.refusing, d.alone)
 }
 
+// period names the stopped broker, because the plan may also start one that is down now.
+func (d *downtime) period() string {
+	if len(d.stopped) == 1 {
+		return "while " + brokers(d.stopped) + " is stopped"
+	}
+	return "while a broker is stopped"
+}
+
 // costs has the worst first.
 func (d *downtime) costs() (list []string) {
 	if d.offline != nil {
-		list = append(list, NamePartitions(d.offline)+" will be offline while the broker is down")
+		list = append(list, NamePartitions(d.offline)+" will be offline "+d.period())
 	}
 	if d.refusing != nil {
-		list = append(list, "acks=all writes to "+NamePartitions(d.refusing)+" will be rejected until the broker is back")
+		list = append(list, "acks=all writes to "+NamePartitions(d.refusing)+" will be rejected "+d.period())
 	}
 	return list
 }
@@ -39,7 +48,7 @@ func (d *downtime) doubts() []string {
 	if d.alone == nil {
 		return nil
 	}
-	return []string{"until the broker is back, " + NamePartitions(d.alone) + " will have only one in-sync replica, " +
+	return []string{d.period() + ", " + NamePartitions(d.alone) + " will have only one in-sync replica, " +
 		"which is too few if min.insync.replicas is 2"}
 }
 
@@ -48,6 +57,7 @@ func (d *downtime) clauses() []string { return append(d.costs(), d.doubts()...) 
 // downtimeOf counts the brokers that a plan waits for as in sync.
 func (adv *adviser) downtimeOf(p Plan) (d downtime) {
 	stopped, awaited := adv.stoppedBy(p), p.Brokers(model.ActionWait)
+	d.stopped = stopped
 	for tp, partition := range neededPartitions(adv.view) {
 		if !partition.IsOnline() || !overlap(partition.ISR(), stopped) {
 			continue

@@ -221,8 +221,8 @@ var partitionRules = []Rule{
 			}
 			have := len(p.Assignment.Replicas)
 			if wanted, _ := r.minISR.Setting(tp.Topic, p.Leader()); wanted > have && have > 0 {
-				f := r.add(ofPartition(tp), "%s has only %s but min.insync.replicas=%d: before Kafka 3.7, acks=all writes "+
-					"are rejected", tp, model.Plural(have, "replica"), wanted)
+				f := r.add(ofPartition(tp), "%s has only %s, fewer than min.insync.replicas=%d: before Kafka 3.7, "+
+					"acks=all writes are rejected", tp, model.Plural(have, "replica"), wanted)
 				if r.release().Has(model.IBP_3_7_IV0) {
 					f.Severity = model.SeverityInfo
 				}
