@@ -328,15 +328,15 @@ func (w *twins) withBrokerDown() {
 		wait.For(w.t, "the new order", func() bool { return w.snapshot().Topics[topic].Partitions["0"][0] == 2 })
 	}
 	for _, way := range ways {
-		w.same(accepted{name: "all-" + way.name, given: reordered, partly: true, warnings: []string{"cannot be elected"},
+		w.same(accepted{name: "all-" + way.name, given: reordered, partly: true, warnings: []string{"no new leader can be elected"},
 			kstate: "elect run --strategy preferred --all" + way.flag, kafka: "elect --election-type preferred --all-topic-partitions"})
 		w.neither(refused{topic: "fixed", kstate: "reassign MOVE:0:1,3" + way.flag, kafka: "reassign --execute MOVE:0:1,3", says: "broker 3"})
 		const flags = " preferred --topic $T --partition 0"
 		w.neither(refused{topic: "never-led", kstate: "elect run --strategy" + flags + way.flag, says: "never-led"})
-		w.neither(refused{topic: "kstate-torn", kstate: "elect run --strategy" + flags + way.flag, kafka: "elect --election-type" + flags, says: "cannot be elected", warns: true})
+		w.neither(refused{topic: "kstate-torn", kstate: "elect run --strategy" + flags + way.flag, kafka: "elect --election-type" + flags, says: "no new leader can be elected", warns: true})
 	}
 	const unclean = "elect --election-type unclean --topic $T --partition 0"
-	lost := []string{"records", "cannot be elected"}
+	lost := []string{"records", "no new leader can be elected"}
 	w.neither(refused{topic: "kstate-torn", kstate: "elect run --strategy unclean --topic $T", says: "--bootstrap-server"})
 	w.same(accepted{name: "torn", warnings: lost, kstate: "elect run --strategy unclean --topic $T $WIRE", kafka: unclean})
 	w.same(accepted{name: "torn-all", warnings: lost, partly: true, kstate: "elect run --strategy unclean --all $WIRE", kafka: unclean})
