@@ -96,7 +96,7 @@ func (f Furthest) String() string {
 	case f.Diverged != nil:
 		return fmt.Sprintf("%s: the logs have diverged; broker %d has the longest, and broker %d has newer records from offset %d on", lost, f.Broker, f.Diverged.Newer, f.Diverged.Offset)
 	case f.Lost == 0:
-		return fmt.Sprintf("any records that broker %d is missing will be lost (%s)", f.Broker, NoLongerLog)
+		return fmt.Sprintf("any records that broker %d is missing will be lost: %s", f.Broker, NoLongerLog)
 	}
 	return fmt.Sprintf("%s: broker %d is furthest ahead, at offset %d", lost, f.Broker, f.End)
 }
