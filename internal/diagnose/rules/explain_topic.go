@@ -183,7 +183,7 @@ func (e *explainer) deletionOpening(name string) opening {
 	case e.State == deletionRunning:
 		return well("Deletion of %s is running: some brokers have not responded yet", name).then(besides)
 	case e.view.TopicsWithDeletionStarted.Has(name):
-		return well("Deletion of %s has started, and nothing is blocking it", name).then(however).then(besides)
+		return well("Deletion of %s has started, and nothing is blocking it", name).then(besides)
 	case e.knows(state.ControllerMemory):
 		return well("Deletion of %s is queued, and nothing is blocking it", name).then(besides)
 	}
@@ -196,7 +196,7 @@ func (e *explainer) deletionOpening(name string) opening {
 	case status == state.InProgress:
 		return well("Deletion of %s is in progress", name).then(besides)
 	case status == state.AgeUnknown:
-		return well("Deletion of %s has been requested, and nothing in ZooKeeper is blocking it", name)
+		return well("Deletion of %s has been requested, and nothing in ZooKeeper is blocking it", name).then(however)
 	}
 	return well("Deletion of %s has been requested, and nothing in ZooKeeper is blocking it. If it takes more than a few seconds, "+
 		"see kstate why controller", name).then(besides)

@@ -67,7 +67,7 @@ func (adv *adviser) hiddenLogDir(p *model.Partition) string {
 	if adv.answers().Asked() || p.Leadership == nil || p.Leader() != model.NoLeader || !slices.ContainsFunc(p.ISR(), adv.view.IsLive) {
 		return ""
 	}
-	return "this won't help if a log directory has failed, so pass --ask-brokers to check"
+	return "this won't help if a log directory has failed (pass --ask-brokers)"
 }
 
 // settleStray offers to remove a stray log, unless it may be the only copy, or its broker only has the wrong id.

@@ -326,5 +326,5 @@ start:
 	if !strings.Contains(why.Answer, "has failed") || election < 0 || removal < election || strings.Contains(advice, "repair or replace") {
 		t.Errorf("%s\n%s", why.Answer, advice)
 	}
-	clitest.Kstate(t, "audit", "--zookeeper", x.Cluster().Addr()).Check(t, clitest.ExitFound, "this won't help if a log directory has failed", "")
+	clitest.Kstate(t, "audit", "--zookeeper", x.Cluster().Addr()).Check(t, clitest.ExitFound, "this won't help if a log directory has failed (pass --ask-brokers)", "")
 }

@@ -283,7 +283,7 @@ func describe(p *Plan, d *whatif.Difference, before, after situation) {
 	if len(d.Online) > 0 {
 		p.Expect = append(p.Expect, model.ExpectOnline+model.FirstOf(d.Online, namesShown, ", "))
 		if !before.snap.Brokers.Asked() {
-			p.Notes = append(p.Notes, "a partition will stay offline if its log directory has failed, so pass --ask-brokers to check")
+			p.Notes = append(p.Notes, "a partition will stay offline if its log directory has failed (pass --ask-brokers)")
 		}
 	}
 	for _, topic := range d.Gone {

@@ -70,6 +70,8 @@ func (p *Planner) Repair(goal placement.Goal, via string) (*Plan, error) {
 		d.plan.Nothing = "every partition already has at least " + model.Plural(goal.Factor, "replica")
 	case len(unknown) > 0:
 		d.plan.Nothing = noSuchBrokers(unknown, v)
+	case goal.Topic != "":
+		d.plan.Nothing = "topic " + goal.Topic + " has no replicas left to move off " + state.NameBrokers(goal.Replace)
 	default:
 		d.plan.Nothing = "there are no replicas left to move off " + state.NameBrokers(goal.Replace)
 	}
