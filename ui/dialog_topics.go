@@ -209,7 +209,7 @@ func buildAddPartitions(d *dashboard, v []string) (model.Command, error) {
 	return model.AddPartitions{Topic: v[0], Total: n}, nil
 }
 
-const deletionMeans = "This will delete the topic's data from all brokers, then its znodes."
+const deletionMeans = "This will delete the topic, all its records and its committed offsets."
 
 // deletionWarnings say what a deletion does, and which brokers it will wait for.
 func deletionWarnings(v *model.View, topic string) []string {
