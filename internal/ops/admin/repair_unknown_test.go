@@ -23,3 +23,14 @@ func TestARepairNamesAnUnknownBroker(t *testing.T) {
 		t.Errorf("beside a known broker: %+v", plan.Plan)
 	}
 }
+
+// Broker 1 has no replica of u, but it still has one of t.
+func TestARepairOfOneTopicDoesNotCallTheBrokerEmpty(t *testing.T) {
+	plan, err := planner(world(), Settings{}).Repair(placement.Goal{Topic: "u", Replace: []int32{1}}, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if want := "topic u has no replicas left to move off broker 1"; plan.Nothing != want {
+		t.Errorf("got %q, want %q", plan.Nothing, want)
+	}
+}
