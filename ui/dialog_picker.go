@@ -29,7 +29,7 @@ type picker struct {
 	suggests  string // names the choices if any other text is valid too; then only the operator selects one
 
 	typed   string   // for which the choices are
-	choices []choice // nil until they are needed
+	choices []choice // nil until something matches
 	at      int      // -1 while the text counts as it is
 }
 
@@ -59,7 +59,8 @@ func (p *picker) split(in *input) (kept, last string) {
 	return text[:at], strings.TrimSpace(text[at:])
 }
 
-// narrow follows the text, and not the frames: the list must not change under the operator's keys.
+// narrow follows the text, and not the frames: the list must not change under the operator's keys. An empty
+// list is the exception, because a new controller may not have read the topics yet.
 func (p *picker) narrow(f *model.Frame, in *input) {
 	_, typed := p.split(in)
 	if in.proposed {
@@ -68,7 +69,7 @@ func (p *picker) narrow(f *model.Frame, in *input) {
 	if p.choices != nil && typed == p.typed {
 		return
 	}
-	p.typed, p.choices, p.at = typed, []choice{}, -1
+	p.typed, p.choices, p.at = typed, nil, -1
 	for c := range p.offer(f, typed) {
 		if len(p.choices) == mostChoices {
 			break
