@@ -190,7 +190,7 @@ func (l *Lab) moveController() (string, error) {
 	if r, _ := l.zk.Apply(0, server.Delete(model.ControllerPath, server.AnyVersion)); r.Code != server.OK {
 		return "", fmt.Errorf("delete %s: %s", model.ControllerPath, r.Code)
 	}
-	return "deleted " + model.ControllerPath + ": a new controller is elected", nil
+	return "deleted " + model.ControllerPath + " to trigger a controller election", nil
 }
 
 // rivalTakesOver makes another process the controller. Like a broker that takes over, it
