@@ -33,6 +33,8 @@ func (e *explainer) controller() opening {
 		return undecided("The controller is unknown")
 	case len(trouble) > 0:
 		return e.byCauses(sentence(trouble[0].Subject))
+	case st.Self && e.controllerEvidence().Missing:
+		return e.byCauses("kstate has lost the controller role").then(and)
 	case st.ID < 0:
 		return e.byCauses(sentence(holder(st))).then(and)
 	case inDoubt && !e.held():
@@ -120,8 +122,12 @@ func (e *explainer) otherController() []model.Cause {
 	if st.Self {
 		return nil
 	}
-	return []model.Cause{{What: string(NoController), Subject: holder(st) + "; kstate has no data until it takes over", Holds: true,
-		Evidence: []model.Evidence{e.at(model.ControllerPath, holder(st), "there is no controller")}, Resumes: advise("restart kstate control with --take-over")}}
+	cause := model.Cause{What: string(NoController), Subject: holder(st) + "; kstate has no data until it takes over", Holds: true,
+		Evidence: []model.Evidence{e.at(model.ControllerPath, holder(st), "there is no controller")}}
+	if st.ID >= 0 { // a vacant role needs no takeover
+		cause.Resumes = advise("restart kstate control with --take-over")
+	}
+	return []model.Cause{cause}
 }
 
 func replacedBy(id int32) string {

@@ -91,6 +91,7 @@ func BehindPause(list []model.Finding) []model.Finding {
 			f.Severity = model.SeverityInfo
 		case kind == DeletionNotBlocked:
 			f.Text, f.Headline = f.Topic+" is being deleted", ""
+		case kind == NoController && f.Because == "": // kstate claims the vacant role when it continues
 		case !slices.ContainsFunc(f.Fix, onlyMovesController):
 			continue
 		}
@@ -111,13 +112,18 @@ func onlyMovesController(r model.Remedy) bool {
 // the pause becomes the explanation's first cause.
 func BlamePause(e *model.Explanation, behind, ofFrame []model.Finding) []model.Finding {
 	pause := First(ofFrame, ControllerPaused)
-	if pause == nil || pause.Try == nil || First(behind, ControllerPaused) != nil {
+	if pause == nil || pause.Try == nil {
 		return behind
 	}
-	list := BehindPause(append(slices.Clip(behind), *pause))
-	if len(list) == len(behind) {
+	list := behind
+	if First(list, ControllerPaused) == nil {
+		list = append(slices.Clip(list), *pause)
+	}
+	list = BehindPause(list)
+	if First(list, ControllerPaused) == nil { // nothing waits
 		return behind
 	}
+	e.Causes = slices.DeleteFunc(e.Causes, func(c model.Cause) bool { return c.What == pause.Kind })
 	cause := model.Cause{What: pause.Kind, Subject: pause.Text, Holds: true, BlockedBy: []string{}, Evidence: []model.Evidence{}}
 	cause.Underlying = len(e.Problems) > 0 && list[0].Because == pause.Kind // the answer is about the worst problem
 	e.Causes = slices.Insert(e.Causes, 0, cause)

@@ -54,7 +54,7 @@ var accessRules = []Rule{
 		Kind: EmptyCluster, Severity: model.SeverityWarning, Needs: state.LiveBrokers | state.TopicNames,
 		Means: "there are no brokers or topics",
 		Cluster: func(r *finder) {
-			if r.isEmpty() {
+			if r.isEmpty() && !r.knows(state.ControllerMemory) { // the memory is also empty during a failover
 				r.add(model.Finding{}, "there are no brokers or topics")
 			}
 		},
