@@ -444,7 +444,7 @@ func (e *election) scopeForm() dialog {
 			case isID && facts.BrokerOf(d.frame, id) != nil:
 				e.choose(model.Scope{Subject: words.BrokerSubject(id)})
 			default:
-				return nil, fmt.Errorf("there is no topic, partition or broker %s", v[0])
+				return nil, notFound(d.frame, "topic, partition or broker", v[0])
 			}
 			return nil, nil
 		}}

@@ -231,7 +231,7 @@ func knownTopic(d *dashboard, topic string) error {
 	case topic == "":
 		return errors.New("enter a topic name")
 	case !d.frame.Cluster().KnowsTopic(topic):
-		return fmt.Errorf("there is no topic %s", canvas.Clean(topic))
+		return notFound(d.frame, "topic", topic)
 	}
 	return nil
 }

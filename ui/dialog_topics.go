@@ -268,7 +268,7 @@ func buildReassign(d *dashboard, v []string) (model.Command, error) {
 	}
 	p := d.frame.Cluster().Partition(tp)
 	if p == nil || p.Assignment == nil {
-		return nil, fmt.Errorf("there is no partition %s", canvas.Clean(v[0]))
+		return nil, notFound(d.frame, "partition", v[0])
 	}
 	if v[1] == "" {
 		if !p.Reassigning && !p.Assignment.IsBeingReassigned() {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 func standbyText(f *model.Frame) string {
@@ -15,6 +16,16 @@ func standbyText(f *model.Frame) string {
 		return who + "; press M to take over"
 	}
 	return who + "; kstate has no data until it takes over"
+}
+
+// notFound is the error for a name that the frame lacks. A paused controller may not have read it yet.
+func notFound(f *model.Frame, noun, name string) error {
+	isIn := func(v *model.View) bool { return v != nil && subjectNamed(v, name).Kind != model.NoSubject }
+	isInZooKeeper := f.Attention != nil && isIn(f.Attention.View)
+	if isInZooKeeper && !isIn(f.View) && !f.Mode.Beside() {
+		return fmt.Errorf("%s is in ZooKeeper, but the controller hasn't read it yet", canvas.Clean(name))
+	}
+	return fmt.Errorf("there is no %s %s", noun, canvas.Clean(name))
 }
 
 // asObserved returns a frame with what the znodes show in place of a standby's empty memory. The findings come with
