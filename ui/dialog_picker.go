@@ -69,7 +69,8 @@ func (p *picker) narrow(f *model.Frame, in *input) {
 	if p.choices != nil && typed == p.typed {
 		return
 	}
-	p.typed, p.choices, p.at = typed, nil, -1
+	p.typed = typed
+	p.choices = nil
 	for c := range p.offer(f, typed) {
 		if len(p.choices) == mostChoices {
 			break
