@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/go-zookeeper/zk"
 
@@ -75,6 +76,9 @@ func (x *realIncident) restartAll() {
 		for _, topic := range []string{"steady", "compacted", "expiring", "moved", "__consumer_offsets", "__transaction_state"} {
 			realtest.WholeISRs(x.t, x.c, topic)
 		}
+		// An ISR change within a second of a registration looks like that broker's return, so kstate
+		// could not rule out leader-started-empty. A fast machine gets here sooner than that.
+		time.Sleep(2 * time.Second)
 	}
 	x.auditsCalmly("after a rolling restart")
 }
