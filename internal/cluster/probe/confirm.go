@@ -192,7 +192,10 @@ func (r *round) hasHandedOver(b *broker, now *state.Cluster) bool {
 }
 
 func (r *round) confirmLeader(leader *broker, tp model.TopicPartition, decided *state.Belief) {
-	if code, refused := leader.look.refusals[tp]; refused {
+	code, refused := leader.look.refusals[tp]
+	// The question had the epoch from the brokers' metadata. A leader that knows the znode's newer one rightly rejects it.
+	wasOutdated := code == model.ErrFencedLeaderEpoch && decided.Epoch != state.Unknown && decided.Epoch < r.view.Leadership(tp).LeaderEpoch
+	if refused && !wasOutdated {
 		leader.Refusals = append(leader.Refusals, state.Refusal{Observed: decided.Observed, Code: code})
 	}
 	// A slow follower lets the high watermark move, but not past the records that were waiting at the first look.
@@ -216,7 +219,13 @@ func (r *round) confirmLeader(leader *broker, tp model.TopicPartition, decided *
 // endsBefore tells whether a follower may be what holds a high watermark below this offset.
 func (b *broker) endsBefore(tp model.TopicPartition, offset int64) bool {
 	log, found := b.FindLog(tp)
-	return b.Contact == state.Silent || b.Contact == state.Unreachable || found && (log.Unserved || log.End != state.Unknown && log.End < offset)
+	switch {
+	case b.Contact == state.Silent, b.Contact == state.Unreachable:
+		return true
+	case !found:
+		return b.HasFailedDir() // a broker does not list the logs in such a directory
+	}
+	return log.Unserved || (log.End != state.Unknown && log.End < offset)
 }
 
 func addPartition(byTopic map[string][]int32, tp model.TopicPartition) map[string][]int32 {

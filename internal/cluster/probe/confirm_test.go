@@ -45,3 +45,20 @@ func TestAShutdownThatBeginsMeanwhileIsNoBrokenListener(t *testing.T) {
 		}
 	}
 }
+
+func TestRejectionOfAnOutdatedEpochIsNoRefusal(t *testing.T) {
+	tp := model.TP("t0", 0)
+	for sent, refusals := range map[int32]int{4: 0, 5: 1} {
+		r, _ := roundOf(&Prober{}, 2, 1)
+		l := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{LeaderEpoch: 5, ISR: []int32{0}}}
+		r.cluster.Apply(model.Znode{Path: model.TopicPartitionStatePath(tp), Data: model.EncodePartitionState(l)})
+		leader := r.brokers[0]
+		leader.first = newLook()
+		leader.look = newLook()
+		leader.look.refusals[tp] = model.ErrFencedLeaderEpoch
+		r.confirmLeader(leader, tp, &state.Belief{Epoch: sent})
+		if len(leader.Refusals) != refusals {
+			t.Errorf("asked with epoch %d: %+v", sent, leader.Refusals)
+		}
+	}
+}

@@ -186,14 +186,15 @@ func (r *round) topicsToAskAgain() map[int32][]string {
 		}
 		byBroker[b.id] = slices.Sorted(maps.Keys(own))
 	}
-	everything, left, controller := slices.Sorted(maps.Keys(all)), witnesses-1, r.cluster.Controller().ID
-	for _, b := range r.brokers {
-		if b.id == controller {
-			byBroker[b.id] = everything
-		} else if b.Contact == state.Answered && left > 0 {
-			byBroker[b.id], left = everything, left-1
-		}
+	everything := slices.Sorted(maps.Keys(all))
+	controller := r.cluster.Controller().ID
+	others := slices.DeleteFunc(slices.Clone(r.brokers), func(b *broker) bool { return b.id == controller || b.Contact != state.Answered })
+	// Those that have said the least are the likeliest to be right.
+	slices.SortStableFunc(others, func(a, b *broker) int { return len(byBroker[a.id]) - len(byBroker[b.id]) })
+	for _, b := range others[:min(len(others), witnesses-1)] {
+		byBroker[b.id] = everything
 	}
+	byBroker[controller] = everything
 	return byBroker
 }
 
