@@ -122,9 +122,11 @@ type Backlog struct {
 	takeover   time.Duration // that a new controller gets in addition
 	leaderless bool          // brokers are up, and none is the controller
 	piledUp    bool          // more waits than a working controller is ever caught with
+	unelected  bool          // the controller has taken a leader away, and not elected a live replica of the ISR
 
-	stopped bool   // see ControllerStopped
-	doubt   TaskID // see ControllerInDoubt
+	failingOver bool   // the controller is so new that it may still be taking over
+	stopped     bool   // see ControllerStopped
+	doubt       TaskID // see ControllerInDoubt
 }
 
 // Backlog is that of the snapshot, or of the last Tick.
@@ -171,12 +173,15 @@ func (b *Backlog) Idle() (idle time.Duration) {
 
 // Agrees tells whether another backlog has the same tasks and judgements.
 func (b *Backlog) Agrees(other *Backlog) bool {
+	if b.unelected && b.failingOver != other.failingOver {
+		return false
+	}
 	return slices.EqualFunc(b.tasks, other.tasks, func(x, y Task) bool { return x.TaskID == y.TaskID && x.Status == y.Status })
 }
 
 // NeedsSecondLook tells whether a few seconds more would tell work from damage.
 func (b *Backlog) NeedsSecondLook() bool {
-	return b.leaderless || slices.ContainsFunc(b.tasks, func(t Task) bool {
+	return b.leaderless || (b.failingOver && b.unelected) || slices.ContainsFunc(b.tasks, func(t Task) bool {
 		return t.Status == AgeUnknown || t.Status == InProgress && t.momentary
 	})
 }

@@ -11,6 +11,8 @@ func (b Backlog) judged(t *Timing) Backlog {
 	b.tasks = slices.Clone(b.tasks)
 	b.stopped = b.piledUp && t.Now == 0
 	b.doubt = TaskID{}
+	term, isDated := t.since(t.local(b.elected))
+	b.failingOver = isDated && term < t.SecondLook+b.takeover
 	front := b.queueFront(t)
 	for i := range b.tasks {
 		task := &b.tasks[i]

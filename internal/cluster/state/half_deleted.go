@@ -37,12 +37,8 @@ func (s *Cluster) isHalfDeleted(t *model.Topic) Verdict {
 // IsEmptied reports whether a deletion without a marker has removed a partition's logs from the live brokers.
 func (s *Cluster) IsEmptied(tp model.TopicPartition) Verdict {
 	v := s.View()
-	t := v.Topic(tp.Topic)
 	p := v.Partition(tp)
-	if v.KRaft || v.IsQueued(tp.Topic) || t.PartitionCounts[model.OfflinePartition] < t.PartitionCount() {
-		return No
-	}
-	if p.Leader() != model.NoLeader || len(p.ISR()) != 1 {
+	if v.IsQueued(tp.Topic) || !s.looksDeleted(tp) {
 		return No
 	}
 	last := p.ISR()[0]
@@ -64,8 +60,26 @@ func (s *Cluster) IsEmptied(tp model.TopicPartition) Verdict {
 		return Yes
 	case len(replicas) == 1: // there is no other copy that an election could truncate
 		return No
+	case s.timing.Watched && s.isMidFailover(p): // a command on a live cluster has looked twice by then
+		return No
 	}
 	return Undecided
+}
+
+// looksDeleted reports whether a partition has the state in which a deletion leaves it. So does an outage.
+func (s *Cluster) looksDeleted(tp model.TopicPartition) bool {
+	v := s.View()
+	p := v.Partition(tp)
+	if v.KRaft || p == nil || p.Assignment == nil || !hasBegunDeletion(v.Topic(tp.Topic)) {
+		return false
+	}
+	return p.Leader() == model.NoLeader && len(p.ISR()) == 1
+}
+
+// isMidFailover reports whether a new controller has written a state, and may be about to elect its leader. It takes
+// dead leaders away first. Kafka: KafkaController.onControllerFailover.
+func (s *Cluster) isMidFailover(p *model.Partition) bool {
+	return s.backlog.failingOver && p.Leadership.ControllerEpoch == s.cluster.Epoch
 }
 
 // showsKeptLog reports whether a broker has a log that no deletion has touched. After a failover during a deletion, it

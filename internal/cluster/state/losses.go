@@ -23,7 +23,8 @@ type Loss struct {
 	// From is the high watermark before, and To the end of the log afterwards. Both are 0 if only the unclean
 	// election was seen.
 	From, To int64
-	Holders  []int32 // replicas that may have had the records, and have not been in sync since
+	Holders  []int32      // replicas that may have had the records, and have not been in sync since
+	Deletion DeletionFate // if the loss is only suspected, because of a deletion
 
 	topicCzxid  int64
 	leaderEpoch int32
@@ -62,6 +63,7 @@ func (s *Cluster) UncleanElection(z *model.Znode) (loss Loss, proven bool) {
 // LossTracker remembers the last loss of each partition of a changing cluster. The zero value is ready for use.
 type LossTracker struct {
 	losses    map[model.TopicPartition]Loss
+	deletions map[model.TopicPartition]*begunDeletion
 	positions map[model.TopicPartition]Position
 	answersAt int64
 }
@@ -97,7 +99,7 @@ func (t *LossTracker) Losses(s *Cluster, now int64) (list []Loss) {
 			list = append(list, loss)
 		}
 	}
-	return list
+	return append(list, t.unfinishedDeletions(s)...)
 }
 
 // comparePositions finds logs that end below an earlier high watermark. What is above that may go in any election.

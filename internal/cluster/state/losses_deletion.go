@@ -1,0 +1,122 @@
+package state
+
+import (
+	"maps"
+	"slices"
+
+	"kstate/model"
+)
+
+// DeletionFate is what has become of a deletion whose request went after it had begun.
+type DeletionFate uint8
+
+// The fates.
+const (
+	NoDeletion  DeletionFate = iota
+	StillQueued              // the controller will finish it
+	Forgotten                // a new controller has kept the topic, and may elect a replica that has deleted its log
+)
+
+// begunDeletion is what a LossTracker remembers of a partition whose deletion has begun, or may have. The znodes stop
+// showing that at the next election.
+type begunDeletion struct {
+	Loss
+	controllerEpoch int32 // of the controller that has it queued
+	wasMarked       bool  // the request was seen
+	isrChanges      int32 // see isrChangesOf
+}
+
+// isrChangesOf counts the writes of a state that were not a controller's, which also raise the leader epoch.
+func isrChangesOf(l *model.LeaderIsrAndControllerEpoch) int32 {
+	return l.PartitionEpoch - l.LeaderEpoch
+}
+
+// NoteDeletions remembers which replicas may have the last copies of topics that are being deleted. own is the memory
+// of kstate's controller, or nil if the controller is another.
+func (t *LossTracker) NoteDeletions(s *Cluster, own *model.View, now int64) {
+	if t.deletions == nil {
+		t.deletions = map[model.TopicPartition]*begunDeletion{}
+	}
+	risks := s.ElectionRisks()
+	for topic := range s.View().Topics() {
+		if !hasBegunDeletion(topic) || (own != nil && !hasDeletedLogs(own.Topic(topic.Name))) {
+			continue
+		}
+		for n := range topic.Partitions() {
+			t.noteDeletion(risks, model.TP(topic.Name, n), now)
+		}
+	}
+	maps.DeleteFunc(t.deletions, func(_ model.TopicPartition, d *begunDeletion) bool { return !d.update(s) })
+}
+
+func hasDeletedLogs(t *model.Topic) bool {
+	return t != nil && t.ReplicaCounts[model.ReplicaDeletionSuccessful] > 0
+}
+
+// noteDeletion keeps the holders that it sees first: a replica that goes down later was told to delete its log.
+func (t *LossTracker) noteDeletion(risks ElectionRisks, tp model.TopicPartition, now int64) {
+	s := risks.cluster
+	isQueued := s.cluster.IsQueued(tp.Topic)
+	holders := risks.mayHaveLastCopy(tp)
+	if isQueued && len(holders) == 0 && s.looksDeleted(tp) { // any of them may be slow to obey
+		holders = s.cluster.Assignment(tp).Replicas
+	}
+	if len(holders) == 0 || (!isQueued && s.explainsMissingLeader(tp)) {
+		return
+	}
+	l := s.cluster.Leadership(tp)
+	d := t.deletions[tp]
+	if d == nil {
+		d = &begunDeletion{controllerEpoch: l.ControllerEpoch, isrChanges: isrChangesOf(l)}
+		d.Loss = Loss{TopicPartition: tp, At: now, Holders: holders, Deletion: Forgotten, topicCzxid: s.TopicCzxid(tp.Topic)}
+		t.deletions[tp] = d
+	}
+	if isQueued {
+		d.controllerEpoch = s.cluster.Epoch
+		d.wasMarked = true
+	}
+}
+
+// explainsMissingLeader reports whether a failover, a broker's return or a failed log directory explains why a live
+// replica of the ISR does not lead.
+func (s *Cluster) explainsMissingLeader(tp model.TopicPartition) bool {
+	p := s.cluster.Partition(tp)
+	last := p.ISR()[0]
+	hasFailedDir := s.ReportedFailedDir(last) || (s.Answer(last) != nil && s.Answer(last).HasFailedDir())
+	return s.isMidFailover(p) || hasFailedDir || s.RegisteredAt(last) >= s.StateWrittenAt(tp.Topic)
+}
+
+// update drops the holders that have caught up with a leader, and reports whether records are still at risk.
+func (d *begunDeletion) update(s *Cluster) (atRisk bool) {
+	l := s.cluster.Leadership(d.TopicPartition)
+	if l == nil || d.topicCzxid != s.TopicCzxid(d.Topic) {
+		return false
+	}
+	if l.Leader == model.NoLeader {
+		onlyHolderMayLead := len(d.Holders) == 1 && slices.Equal(l.ISR, d.Holders)
+		return !onlyHolderMayLead && !s.hasKeptLog(d.TopicPartition, l.ISR)
+	}
+	d.Holders = model.Without(d.Holders, l.ISR)
+	// An election leaves the leader alone in the ISR. Only abandoning a deletion in time puts the others back.
+	isAbandoned := len(l.ISR) > 1 && isrChangesOf(l) == d.isrChanges
+	return len(d.Holders) > 0 && !isAbandoned
+}
+
+func (s *Cluster) hasKeptLog(tp model.TopicPartition, ids []int32) bool {
+	return slices.ContainsFunc(ids, func(id int32) bool { return s.showsKeptLog(id, tp) })
+}
+
+// unfinishedDeletions lists the deletions whose requests are gone.
+func (t *LossTracker) unfinishedDeletions(s *Cluster) (list []Loss) {
+	for _, tp := range slices.SortedFunc(maps.Keys(t.deletions), model.TopicPartition.Compare) {
+		d := t.deletions[tp]
+		loss := d.Loss
+		if s.cluster.Epoch <= d.controllerEpoch {
+			loss.Deletion = StillQueued
+		}
+		if !s.cluster.IsQueued(tp.Topic) && (d.wasMarked || loss.Deletion == Forgotten) {
+			list = append(list, loss)
+		}
+	}
+	return list
+}
