@@ -3,6 +3,7 @@ package whatif
 import (
 	"maps"
 	"slices"
+	"sync"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -10,7 +11,8 @@ import (
 
 // brokers are those of a copy. They answer at once, and keep a record of what has been lost.
 type brokers struct {
-	past *state.Cluster // as it was at first
+	past  *state.Cluster             // as it was at first
+	risks func() state.ElectionRisks // of past
 	// changed has the partitions that are no longer as they were. Forks share their replicas, so they are
 	// replaced, never written.
 	changed   map[model.TopicPartition]partition
@@ -21,13 +23,19 @@ type brokers struct {
 
 	outsiders []outsider // that are still at risk; forks share the list
 
+	// isRequested is set once an operator's request causes the elections. Until then, the present controller may be
+	// passing over a partition for a reason that only it remembers, although its copy elects a leader.
+	isRequested bool
+	doubted     map[model.TopicPartition]bool // have had a leader that may be empty
+
 	losses []Loss
 	erased []string // topics
 }
 
 func newBrokers(past *state.Cluster) *brokers {
 	b := &brokers{past: past, changed: map[model.TopicPartition]partition{}, restarted: map[int32]bool{}, emptied: map[int32]bool{},
-		unfit: map[int32]bool{}, behind: map[model.Replica]bool{}}
+		unfit: map[int32]bool{}, behind: map[model.Replica]bool{}, doubted: map[model.TopicPartition]bool{}}
+	b.risks = sync.OnceValue(past.ElectionRisks)
 	for _, id := range past.BrokerAnswers().IDs() {
 		b.unfit[id] = past.MayLead(id).Verdict == state.No
 	}
@@ -35,8 +43,9 @@ func newBrokers(past *state.Cluster) *brokers {
 }
 
 func (b *brokers) fork() *brokers {
-	return &brokers{past: b.past, changed: maps.Clone(b.changed), restarted: maps.Clone(b.restarted), emptied: maps.Clone(b.emptied),
-		unfit: maps.Clone(b.unfit), behind: maps.Clone(b.behind), outsiders: b.outsiders, losses: slices.Clone(b.losses), erased: slices.Clone(b.erased)}
+	return &brokers{past: b.past, risks: b.risks, changed: maps.Clone(b.changed), restarted: maps.Clone(b.restarted), emptied: maps.Clone(b.emptied),
+		unfit: maps.Clone(b.unfit), behind: maps.Clone(b.behind), outsiders: b.outsiders, isRequested: b.isRequested,
+		doubted: maps.Clone(b.doubted), losses: slices.Clone(b.losses), erased: slices.Clone(b.erased)}
 }
 
 // partition is the caller's to change. To keep that, put it into changed.
@@ -100,6 +109,7 @@ func (b *brokers) each(broker int32, list []model.TopicPartition, change func(*r
 
 // respond is a world.Options.Respond.
 func (b *brokers) respond(broker int32, request model.ControlRequest) (out model.ControlResponse, answers bool) {
+	b.noteLeaders(broker, request)
 	if b.unfit[broker] {
 		b.noteQueuedDeletions(broker, request)
 		return out, false
@@ -126,6 +136,35 @@ func (b *brokers) respond(broker int32, request model.ControlRequest) (out model
 		}
 	}
 	return out, true
+}
+
+// noteLeaders records the possible losses of a request that makes a broker the leader, whether or not it obeys.
+func (b *brokers) noteLeaders(broker int32, request model.ControlRequest) {
+	r, ok := request.(*model.LeaderAndIsrRequest)
+	if !ok {
+		return
+	}
+	for i := range r.Entries {
+		if e := &r.Entries[i]; e.Leadership.Leader == broker {
+			b.notePossibleLoss(e.TopicPartition, broker, r.ControllerEpoch)
+		}
+	}
+}
+
+// notePossibleLoss counts what cannot be ruled out as a loss, so that no caller can overlook it.
+func (b *brokers) notePossibleLoss(tp model.TopicPartition, leader, controllerEpoch int32) {
+	if !b.isRequested && controllerEpoch <= b.past.View().Epoch {
+		return
+	}
+	condition := b.risks().LossIfElected(tp, leader)
+	if condition == state.NoLossCondition || b.doubted[tp] {
+		return
+	}
+	b.doubted[tp] = true
+	p := b.partition(tp)
+	if _, isCertain := p.lossBy(p.on(leader)); !isCertain {
+		b.losses = append(b.losses, Loss{TopicPartition: tp, If: condition})
+	}
 }
 
 // noteQueuedDeletions counts the logs as erased that a broker will delete once a request reaches it. The controller

@@ -3,6 +3,7 @@ package whatif
 import (
 	"cmp"
 	"errors"
+	"slices"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -14,7 +15,7 @@ type Difference struct {
 	Offline  []model.TopicPartition // were online; one whose new leader does not lead is offline
 	Online   []model.TopicPartition // were not online
 	Refusing []model.TopicPartition // refuse producers with acks=all, or let them wait for a broker that is down
-	Lost     []model.TopicPartition // have lost records
+	Lost     []model.TopicPartition // have lost records, or may have
 	Losses   []Loss                 // the same in detail
 	Gone     []string               // topics that have been deleted
 	Erased   []string               // topics of which a broker has deleted records, also if the deletion is stuck
@@ -72,7 +73,7 @@ func compare(was *model.View, before *brokers, after *Copy) *Difference {
 		if led(is, q) && !is.IsQueued(tp.Topic) {
 			d.Defiant = append(d.Defiant, after.brokers.defiant(is, tp, q)...)
 		}
-		if led(is, q) && !wasLed && before.past.Leftover(tp) == state.LostState && len(q.Assignment.Replicas) > 1 {
+		if led(is, q) && !wasLed && hasLostISR(before.past, tp) {
 			d.Guessed = append(d.Guessed, tp)
 		}
 		switch {
@@ -93,6 +94,12 @@ func compare(was *model.View, before *brokers, after *Copy) *Difference {
 		}
 	}
 	return d
+}
+
+// Dismiss drops the possible losses in topics for which the caller can rule them out.
+func (d *Difference) Dismiss(isRuledOut func(topic string) bool) {
+	d.Losses = slices.DeleteFunc(slices.Clone(d.Losses), func(l Loss) bool { return !l.IsCertain() && isRuledOut(l.Topic) })
+	d.Lost = partitionsOf(d.Losses)
 }
 
 // led tells whether a partition has a leader that is up. Its state alone does not: if the

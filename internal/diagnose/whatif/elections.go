@@ -59,9 +59,11 @@ func NotePending(elections []Election, now *state.Cluster) {
 			offline, of = append(offline, e.Partition), append(of, e)
 		}
 	}
+	possibleLoss := PossibleLoss(now)
 	for i, r := range previewIn(now, model.NoIBP, model.OfflineStrategy, offline) {
 		if r.Error == model.ErrNone && r.Verdict.New != nil {
 			of[i].Pending = &PendingElection{Leader: r.Verdict.New.Leader, LosesRecords: r.Verdict.Unclean, Candidates: candidatesOf(&r.Verdict)}
+			of[i].Pending.NotAdvised = possibleLoss(r.TopicPartition, r.Verdict.New.Leader)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package whatif
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -71,7 +72,9 @@ func NoteAnswers(elections []Election, now *state.Cluster, s model.Strategy) {
 		}
 		if p := e.Pending; p != nil {
 			noteCandidates(p.Candidates, now, tp)
+			possibleLoss := p.NotAdvised
 			p.Prospect = prospectOf(now, tp, p.Leader, p.LosesRecords)
+			p.NotAdvised = cmp.Or(p.NotAdvised, possibleLoss)
 		}
 	}
 }
@@ -96,6 +99,25 @@ func noteCandidates(list []Candidate, now *state.Cluster, tp model.TopicPartitio
 		}
 		c.Unfit = now.ReplicaMayLead(tp, c.Broker).Objection()
 	}
+}
+
+// PossibleLoss returns a function that says why an election which looks clean may lose records, or returns "". It is
+// for previews, whose brokers don't respond, and agrees with the Losses and Guessed of a Difference.
+func PossibleLoss(now *state.Cluster) func(tp model.TopicPartition, leader int32) string {
+	risks := now.ElectionRisks()
+	return func(tp model.TopicPartition, leader int32) string {
+		if condition := risks.LossIfElected(tp, leader); condition != state.NoLossCondition {
+			return "records will be lost " + condition.Text(tp.Topic)
+		}
+		if hasLostISR(now, tp) {
+			return "ZooKeeper no longer shows which replicas were in sync"
+		}
+		return ""
+	}
+}
+
+func hasLostISR(s *state.Cluster, tp model.TopicPartition) bool {
+	return s.Leftover(tp) == state.LostState && len(s.View().Assignment(tp).Replicas) > 1
 }
 
 func prospectOf(now *state.Cluster, tp model.TopicPartition, leader int32, unclean bool) Prospect {

@@ -104,6 +104,7 @@ func (c *Copy) electOutsiders(which Concern, unclean func(topic string) bool) {
 		if !elected || !which(o.TopicPartition, o.was) {
 			return false
 		}
+		b.notePossibleLoss(o.TopicPartition, leader, c.engine.View().Epoch)
 		p := b.partition(o.TopicPartition)
 		if loss, lost := p.lossBy(p.on(leader)); lost {
 			loss.TopicPartition = o.TopicPartition

@@ -45,7 +45,7 @@ func PartFor(q Question, snap *state.Snapshot, whole *state.Cluster, maxPartitio
 	}
 	s.room = maxPartitions
 	unchecked := s.addEachClass(func(tp model.TopicPartition, p *model.Partition) bool {
-		return p.Leadership == nil && whole.Leftover(tp) != state.NoLeftover
+		return p.Leadership == nil && (whole.Leftover(tp) != state.NoLeftover || whole.MayReplaceEarlierTopic(tp))
 	})
 	for _, path := range q.Repaired {
 		if ref := model.ParsePath(path); ref.Kind == model.TopicZnode {

@@ -101,6 +101,7 @@ func (c *Copy) Change(steps ...model.Change) error {
 // Write lets somebody write to ZooKeeper, and then lets the cluster come to
 // rest. Paths are without the chroot.
 func (c *Copy) Write(ops []model.Op) error {
+	c.brokers.isRequested = true
 	for i := range ops {
 		if err := c.apply(server.OpOf(&ops[i])); err != nil {
 			return err
@@ -124,6 +125,10 @@ func Written(f *state.Snapshot, ops []model.Op) (*state.Snapshot, error) {
 // Ask sends a request to the controller, and then lets the cluster come to rest. The response
 // is nil if the controller has failed at it.
 func (c *Copy) Ask(r model.Request) (model.Response, error) {
+	switch r.(type) {
+	case *model.ElectLeaders, *model.OperatorElects:
+		c.brokers.isRequested = true
+	}
 	response, err := c.ask(r)
 	if err == nil {
 		err = c.rest()

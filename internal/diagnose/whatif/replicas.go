@@ -158,6 +158,28 @@ type Loss struct {
 	On  []int32 // the brokers that had them, or may have
 	// AtLeast is how many the longest known log had more than the leader; 0 if no offsets are known.
 	AtLeast int64
+	If      state.LossCondition // unless it is set, the loss is certain
+}
+
+// IsCertain reports whether the loss has no condition.
+func (l Loss) IsCertain() bool { return l.If == state.NoLossCondition }
+
+// Condition returns the end of a sentence about losses, or "" if one of them is certain.
+func Condition(losses []Loss) string {
+	if len(losses) == 0 || slices.ContainsFunc(losses, Loss.IsCertain) {
+		return ""
+	}
+	var possible state.PossibleLosses
+	for _, l := range losses {
+		possible.Add(l.If, l.Topic)
+	}
+	return " " + possible.Text()
+}
+
+// QuerySettles reports whether the brokers were not queried, and could show whether one of the losses happens.
+func QuerySettles(losses []Loss, s *state.Cluster) bool {
+	dependsOnLiveBrokers := func(l Loss) bool { return l.If == state.IfRequestRemoved || l.If == state.IfRecreated }
+	return !s.BrokerAnswers().Asked() && slices.ContainsFunc(losses, dependsOnLiveBrokers)
 }
 
 // lossBy is what is lost if a replica begins to lead: the others cut their logs to its own.
