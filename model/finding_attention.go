@@ -60,6 +60,7 @@ type Deletion struct {
 type Blockers struct {
 	Brokers []int32 // that are down, or don't answer
 	Other   string  // anything else, in words that can follow "waits for"
+	Doubted bool    // an observer cannot tell whether the controller is still waiting for them
 }
 
 // Concern is one line of what needs attention: a finding, or several of one kind.

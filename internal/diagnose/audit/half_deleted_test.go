@@ -1,7 +1,9 @@
 package audit
 
 import (
+	"strings"
 	"testing"
+	"time"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
@@ -57,5 +59,69 @@ func TestHalfDeletedTopicGetsAdviceThatKeepsTheLastCopy(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestIfDownDoubtsTheFailoverBesideAHalfDeletedTopic(t *testing.T) {
+	const controller = 1
+	for name, test := range map[string]struct {
+		change func(*cluster)
+		stops  int32
+		want   string
+	}{
+		"the controller":      {inOrder(), controller, "lose records: t-0 if a request to delete t was removed by hand (see kstate audit --ask-brokers)"},
+		"the logs are gone":   {(*cluster).withoutLogsOfT, controller, "lose records: t-0"},
+		"the logs are there":  {func(c *cluster) { c.ask(2) }, controller, "will keep a leader"},
+		"another broker":      {inOrder(), 4, "will keep a leader"},
+		"a recreated topic v": {func(c *cluster) { c.assign("v", 3, `"0":[2]`) }, controller, "or if v was removed by hand and recreated"},
+	} {
+		c := halfDeleted()
+		c.putEphemeral(model.BrokerIDPath(4), registration(4))
+		c.lead("u", 2, 1, "2,1")
+		test.change(c)
+		o, err := judged(t, c.Snapshot).IfDown(t.Context(), test.stops)
+		if err != nil || !strings.Contains(o.Reason, test.want) || o.Safe != (len(o.Lost) == 0) {
+			t.Errorf("%s: %+v, %v", name, o, err)
+		}
+	}
+}
+
+func TestMovingAStuckControllerBesideANewTopicQueriesTheBrokersFirst(t *testing.T) {
+	c := healthy()
+	pendingWork["new topic"](c)
+	says(t, auditText(t, c.aged(2*time.Minute)), "DATA LOSS: records from v-0 will be lost if v was removed by hand and recreated",
+		"1. query the brokers", "2. move the controller")
+	c.ask(1)
+	for _, b := range c.Brokers.Brokers {
+		delete(b.Logs, "v")
+	}
+	if text := auditText(t, c.aged(2*time.Minute)); strings.Contains(text, "DATA LOSS") || !strings.Contains(text, "Fix: move the controller") {
+		t.Error(text)
+	}
+}
+
+func TestDashboardRemembersAnUnfinishedDeletion(t *testing.T) {
+	for _, wasDeleting := range []bool{true, false} {
+		var m Monitor
+		c := halfDeleted()
+		if wasDeleting {
+			c.put(model.DeleteTopicPath("t"), "")
+			concernAt(&m, c, 0, rules.UnfinishedDeletion)
+			c.Snapshot = c.Fork()
+			c.Znodes.Remove(model.DeleteTopicPath("t"))
+		}
+		c.put(model.ControllerEpochPath, "2")
+		c.lead("t", 2, 2, "2")
+		x := concernAt(&m, c, time.Minute, rules.UnfinishedDeletion)
+		if strings.Contains(x.Text, "broker 3 may still have the records") != wasDeleting {
+			t.Errorf("after a deletion: %t: %+v", wasDeleting, x)
+		}
+		for concern := range m.Try().All {
+			for _, fix := range concern.Fix {
+				if do := actionsOf(&fix.Remedy); strings.Contains(do, "start [3]") && strings.HasPrefix(do, "save-logs [3]") != wasDeleting {
+					t.Errorf("after a deletion: %t: %s", wasDeleting, do)
+				}
+			}
+		}
 	}
 }

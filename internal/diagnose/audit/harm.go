@@ -54,6 +54,11 @@ func (h *harm) counts() []int {
 	return []int{len(h.erased), len(emptied), len(h.losses), len(h.perhaps), len(h.hidden), len(h.refusing), len(h.alone)}
 }
 
+// possibleLosses returns the losses that have a condition.
+func (h *harm) possibleLosses() []whatif.Loss {
+	return keep(h.losses, func(l whatif.Loss) bool { return !l.IsCertain() })
+}
+
 // addPerhaps notes the losses of a trial in which an assumption was wrong.
 func (h *harm) addPerhaps(losses []whatif.Loss, assumption state.Assumption) {
 	if more := lossesWithout(losses, partitionsOf(h.losses)); more != nil {
@@ -90,9 +95,12 @@ func (h *harm) price(r *model.Remedy, intended []model.TopicPartition) {
 		say(ownHarm, own)
 		own, unseen = "", nil
 	}
-	emptied, cut := keep(h.losses, func(l whatif.Loss) bool { return l.All }), keep(h.losses, func(l whatif.Loss) bool { return !l.All })
+	emptied := keep(h.losses, func(l whatif.Loss) bool { return l.All })
+	cut := keep(h.losses, func(l whatif.Loss) bool { return !l.All && l.IsCertain() })
 	sayOf(partitionsOf(emptied), model.LosesAll, "all records in ", " will be lost"+whereLost(emptied))
 	sayOf(partitionsOf(cut), model.LosesRecords, "the newest records in ", " will be lost"+whereLost(cut))
+	possible := lossesWithout(h.possibleLosses(), intended)
+	sayOf(partitionsOf(possible), model.LosesRecords, "records from ", " will be lost"+whatif.Condition(possible))
 	sayOf(unseen, model.LosesRecords, "records from ", " may be lost")
 	if perhaps := without(partitionsOf(h.perhaps), intended); perhaps != nil {
 		sayOf(perhaps, model.LosesRecords, "records from ", " will be lost unless "+h.assumption.String())

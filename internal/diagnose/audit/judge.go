@@ -102,7 +102,11 @@ func (j *judge) try(b *bench, p rules.Plan) (*outcome, error) {
 
 // approve words a plan that a copy has carried out. It is no fix if the copy has lacked something at risk.
 func (j *judge) approve(p rules.Plan, h *harm, part *whatif.Part) model.Advice {
-	a := j.word(j.checker.WithPrerequisites(j.checker.WithCostOfStops(p)), h)
+	p = j.checker.WithPrerequisites(j.checker.WithCostOfStops(p))
+	if whatif.QuerySettles(lossesWithout(h.losses, p.Loses()), j.Cluster) {
+		p = rules.QueryFirst(p)
+	}
+	a := j.word(p, h)
 	a.Tried, a.Tested = true, rules.IsTested(a.Kind) && !p.SeeksCause()
 	untested := func(why string) {
 		a.Tested, a.Caveat = false, strings.TrimPrefix(a.Caveat+"; not tested on "+why, "; ")

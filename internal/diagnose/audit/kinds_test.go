@@ -99,6 +99,7 @@ var beyondTheZnodes = map[rules.Kind]string{
 	rules.LeaderWithoutLog:   "TestALeaderThatCameBackEmptyIsStoppedBeforeTheControllerIsMended",
 	rules.LogEndFell:         "TestALogEndThatFalls",
 	rules.UncleanElection:    "TestAnUncleanElectionThatWasSeen",
+	rules.UnfinishedDeletion: "TestDashboardRemembersAnUnfinishedDeletion",
 	rules.LabFailure:         "app.TestWhyListsWhatTheScreenFinds",
 	rules.ControllerRival:    "app.TestWhyListsWhatTheScreenFinds",
 	rules.CopySkipped:        "migrate.TestDangers",

@@ -58,9 +58,6 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	}
 	changed := m.update(snap, f.Now)
 	changed = m.tick(f) || changed
-	if changed {
-		m.losses = m.tracker.Losses(m.cluster, f.Now)
-	}
 	if changed || m.last == nil {
 		m.brokers.note(m.cluster, f.Now)
 	}
@@ -78,6 +75,10 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	blockers := rules.BlockersOf(m.cluster, f, m.blockers)
 	changed = changed || !blockers.Equal(m.blockers)
 	m.blockers = blockers
+	if changed {
+		m.tracker.NoteDeletions(m.cluster, ownMemory(f), f.Now)
+		m.losses = m.tracker.Losses(m.cluster, f.Now)
+	}
 	if !changed && len(m.busy) > 0 {
 		changed = !slices.Equal(m.busy, m.audit.checker.BusyBrokers())
 	}
@@ -108,6 +109,14 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	demoteKRaftController(m.list, m.migration)
 	m.now = f.Now
 	return m.attention(true)
+}
+
+// ownMemory returns the state of kstate's own controller, or nil if the controller is another.
+func ownMemory(f *model.Frame) *model.View {
+	if !f.Controller.Self {
+		return nil
+	}
+	return f.View
 }
 
 // demoteKRaftController makes the finding that a KRaft controller owns the cluster a warning, if the migration says

@@ -26,7 +26,7 @@ type Outage struct {
 	// Assumed is what Safe rests on, and kstate was not told.
 	Assumed string `json:"assumed,omitempty"`
 	// Offline partitions lose their last leader, Refusing ones refuse producers with acks=all or
-	// let them wait, and Lost ones elect a leader that was not in sync.
+	// let them wait, and Lost ones elect a leader that was not in sync, or may be empty.
 	Offline  []string `json:"offline"`
 	Refusing []string `json:"under_min_isr"`
 	Lost     []string `json:"records_lost"`
@@ -74,6 +74,9 @@ func (a *Result) judgeOutage(ctx context.Context, brokers []int32, stop func(up 
 	a.dropIgnored(o, d)
 	changing := a.dropChanging(d, brokers)
 	o.judge(d)
+	if whatif.QuerySettles(d.Losses, a.Cluster) {
+		o.Reason += " (see kstate audit --ask-brokers)"
+	}
 	if o.Safe {
 		a.onlyCandidate(o)
 	} else if d.NoController == nil {
@@ -415,7 +418,7 @@ func (o *Outage) judge(d *whatif.Difference) {
 	case d.NoController != nil:
 		o.Reason = "no other broker could become the controller: " + d.NoController.Error()
 	case len(d.Lost) > 0:
-		o.Reason = some(o.Lost, "lose records")
+		o.Reason = some(o.Lost, "lose records") + whatif.Condition(d.Losses)
 	case len(d.Guessed) > 0:
 		o.Reason = fmt.Sprintf("%s could get a leader that is missing records, because ZooKeeper has lost the ISR for %s. See kstate audit",
 			model.Plural(len(d.Guessed), "partition"), model.FirstOf(d.Guessed, outageNames, ", "))

@@ -58,7 +58,7 @@ func (a *Result) PreviewStop(ctx context.Context, c model.PreviewElection) *mode
 	if unknown == nil && !o.Safe {
 		showsHarm := len(p.Groups) > 0 && p.Groups[0].Harm != 0
 		isAboutHarm := len(o.Offline)+len(o.Refusing)+len(o.Lost) > 0
-		if !showsHarm || !isAboutHarm || len(d.Guessed) > 0 {
+		if !showsHarm || !isAboutHarm || len(d.Guessed) > 0 || whatif.Condition(d.Losses) != "" {
 			p.Stop.Objection = o.Reason
 		}
 	}

@@ -19,7 +19,11 @@ func TestEveryAnswerAboutAStuckControllerSaysToMoveIt(t *testing.T) {
 			t.Errorf("%s: why controller: %+v, %v", name, e, err)
 		}
 		o, err := stuck.IfDown(t.Context(), 3)
-		if err != nil || !strings.Contains(o.Reason, "kstate controller move") {
+		want := "kstate controller move"
+		if name == "new topic" { // the move loses records if it replaces an earlier one
+			want = "kstate why controller"
+		}
+		if err != nil || !strings.Contains(o.Reason, want) {
 			t.Errorf("%s: stopping a broker: %+v, %v", name, o, err)
 		}
 	}

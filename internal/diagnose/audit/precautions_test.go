@@ -186,8 +186,8 @@ func TestARemedyThatStopsABrokerAgreesWithCheck(t *testing.T) {
 			return a.Cluster.View().Partition(model.TP(strings.TrimSuffix(name, "-0"), 0)).IsOnline()
 		})
 		unnamed := keep(online, func(name string) bool { return !strings.Contains(warnings, name) })
-		// A partition that has no leader now loses nothing by the restart, even if check names it.
-		refuses := !o.Safe && (online != nil || len(o.Offline)+len(o.Refusing) == 0)
+		// A partition that has no leader now loses nothing by the restart, even if check names it, unless it may be half deleted.
+		refuses := !o.Safe && (online != nil || len(o.Offline)+len(o.Refusing) == 0 || r.Loses != nil)
 		if unnamed != nil || refuses != (warnings != "") {
 			t.Errorf("check says: %s\nthe remedy: %s", o.Reason, r.Text(""))
 		}

@@ -49,6 +49,7 @@ func (pl *planner) cancelMove(tp model.TopicPartition) Plan {
 // cancelDeletion writes what its command writes.
 func (pl *planner) cancelDeletion(topics ...string) (plan Plan) {
 	a := action{kind: CancelDeletion, verb: model.ActionRun, words: "cancel the deletion of " + strings.Join(topics, " and "), command: kstate("topics delete --cancel")}
+	severalAreDown := false
 	for _, topic := range topics {
 		a.command.args = append(a.command.args, "--topic", topic)
 		for n, p := range pl.view.Topic(topic).Partitions() {
@@ -63,6 +64,7 @@ func (pl *planner) cancelDeletion(topics ...string) (plan Plan) {
 			default:
 				l.ISR = isr
 				plan.caveat = "the deletion has started, so only brokers that are down may still have the records"
+				severalAreDown = severalAreDown || len(model.Without(p.Assignment.Replicas, pl.view.Live())) > 1
 				a.changes = append(a.changes, writing(znodeSet, model.TopicPartitionStatePath(tp), model.EncodePartitionState(l)))
 			}
 		}
@@ -75,6 +77,9 @@ func (pl *planner) cancelDeletion(topics ...string) (plan Plan) {
 		a.changes = append(a.changes, moveController().Changes()...)
 	}
 	plan.actions = []action{a}
+	if severalAreDown {
+		return plan.noting("any of them may be empty, so save a copy of their logs before you start one")
+	}
 	return plan
 }
 

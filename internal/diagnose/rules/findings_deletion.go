@@ -13,12 +13,15 @@ func (r *finder) addBlockedDeletion(name string, blockers []blocker) *model.Find
 	first := blockers[0]
 	ids, others := r.splitBlockers(blockers)
 	f := model.Finding{Topic: name, Because: first.root(), Waits: &model.Blockers{Brokers: ids, Other: model.FirstOf(others, 1, "")}}
+	f.Waits.Doubted = first.doubted
 	switch {
 	case first.kind == disabledDeletion:
 		_, setting := r.znodes.DeletionSwitch()
 		return r.add(f, "%s will not be deleted: %s is false", name, setting)
 	case first.isStall():
 		return detailed(r.add(f, "the deletion of %s is stuck", name), ": %s", first.stallText())
+	case first.doubted:
+		return r.add(f, "the deletion of %s is probably waiting for %s", name, r.blockersText(blockers))
 	}
 	return r.add(f, "the deletion of %s is waiting for %s", name, r.blockersText(blockers))
 }

@@ -58,7 +58,9 @@ func (c *knownCluster) findLastCopies() map[model.TopicPartition][]int32 {
 		}
 	}
 	for _, l := range c.facts.Losses {
-		add(l.TopicPartition, l.Holders)
+		if l.Deletion != state.StillQueued {
+			add(l.TopicPartition, l.Holders)
+		}
 	}
 	for tp, p := range neededPartitions(c.view) {
 		if p.Leadership != nil && p.Leadership.Recovery == model.Recovering {

@@ -38,6 +38,7 @@ type blocker struct {
 	partition  model.TopicPartition
 	reason     model.IneligibleReason // of leftoverMark
 	remembered bool                   // only the controller's memory shows it, so a copy of the znodes lacks it
+	doubted    bool                   // the controller may be past it, for example if the broker responded before it died
 }
 
 // isStall reports whether only an idle controller proves the blocker.
@@ -128,6 +129,9 @@ func BlockersOf(s *state.Cluster, f *model.Frame, last Blockers) Blockers {
 	all := Blockers{}
 	for _, name := range topics {
 		x := topicBlockers{list: c.blockersInMemory(&memory, name), isQueued: v.IsQueued(name), topic: v.Topic(name)}
+		if v.DoubtedDeletions.Has(name) {
+			x.list = inDoubt(x.list)
+		}
 		was := last[name]
 		isUntouched := was.topic == x.topic && slices.ContainsFunc(was.list, blocker.isStall)
 		switch {
@@ -174,6 +178,14 @@ func (c *knownCluster) blockersOnceBegun(topic string, now int64) []blocker {
 	isOld := request.Stat.Ctime > 0 && now-request.Stat.Ctime > state.DefaultPatience.StuckAfter.Milliseconds()
 	if len(list) == 0 && len(all) > 0 && isOld { // the backlog takes it for blocked, and so never calls it overdue
 		return []blocker{{kind: unseenResponse, remembered: true}}
+	}
+	return inDoubt(list)
+}
+
+// inDoubt marks blockers for which an observer has no proof.
+func inDoubt(list []blocker) []blocker {
+	for i := range list {
+		list[i].doubted = true
 	}
 	return list
 }

@@ -53,8 +53,13 @@ func (c *knownCluster) queuedWithoutRequest() (topics []string) {
 			topics = append(topics, topic)
 		}
 	}
+	for _, l := range c.facts.Losses { // an observer may have lost track of the controller's steps
+		if l.Deletion == state.StillQueued {
+			topics = append(topics, l.Topic)
+		}
+	}
 	slices.Sort(topics)
-	return topics
+	return slices.Compact(topics)
 }
 
 func (c *knownCluster) cannotElect(tp model.TopicPartition) bool {

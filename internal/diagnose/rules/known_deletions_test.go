@@ -85,10 +85,8 @@ func TestStartingTheBrokerOfAWithdrawnDeletionCostsItsRecords(t *testing.T) {
 	state := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: model.NoLeader, ISR: []int32{3}}}
 	s.Apply(model.Znode{Path: model.TopicPartitionStatePath(model.TP("t", 0)), Data: model.EncodePartitionState(state)}) // as in any outage
 	c := OfCluster(s).WithBlockers(BlockersOf(s, b.frame(), nil))
-	for _, p := range []Plan{c.bringBack([]int32{3}), moveController()} {
-		if c.withCostOfHalfDeletions(p).harm < model.LosesRecords {
-			t.Errorf("%s is harmless", p.Words())
-		}
+	if p := c.bringBack([]int32{3}); c.withCostOfQueuedDeletions(p).harm < model.LosesRecords {
+		t.Errorf("%s is harmless", p.Words())
 	}
 }
 

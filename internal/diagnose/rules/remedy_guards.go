@@ -71,6 +71,11 @@ func (adv *adviser) clearEpochs(ids []int32) Plan {
 		noting("if followers stay out of sync afterwards, kstate audit will print the commands to raise the leader epoch")
 }
 
+// QueryFirst is for a plan that loses records under a condition which the brokers' responses would settle.
+func QueryFirst(p Plan) Plan {
+	return then(askBrokers("query the brokers to see which logs they have, and follow the advice that you get then"), p)
+}
+
 // WithPrerequisites puts before a plan what a real cluster needs for it, and a copy does not: no broker
 // starts until the settings that stop it are gone.
 func (adv *adviser) WithPrerequisites(p Plan) Plan {
@@ -91,7 +96,7 @@ func (adv *adviser) WithPrerequisites(p Plan) Plan {
 // WithFirstAid puts before a plan what only the brokers' answers or a held step call for, and no copy would miss.
 // A look at the logs stays the first step: it changes nothing, and names the cause.
 func (adv *adviser) WithFirstAid(p Plan) Plan {
-	diagnosis, cure := adv.withCostOfHalfDeletions(p).splitAfterLogs()
+	diagnosis, cure := adv.withCostOfQueuedDeletions(p).splitAfterLogs()
 	return then(diagnosis, adv.abandonFirst(p), adv.saveLastCopies(p), adv.stopZombies(p), adv.recallForeigners(p), cure)
 }
 

@@ -43,36 +43,56 @@ func (adv *adviser) lookForLogs(same []*model.Finding) []Proposal {
 	return append([]Proposal{{Plan: first}}, anotherController(adv, same)...)
 }
 
-// withCostOfHalfDeletions adds what a copy cannot show, because its controller does not remember these deletions.
-func (adv *adviser) withCostOfHalfDeletions(p Plan) Plan {
-	var emptied, finished []string
-	condition := ""
+// withCostOfQueuedDeletions adds what a copy cannot show, because its controller does not remember these deletions:
+// the present one finishes them when their brokers start.
+func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
 	queued := adv.queuedWithoutRequest()
 	topics := slices.Concat(sorted(adv.halfDeleted()), queued)
+	if len(topics) == 0 || adv.replacesController(p) {
+		return p
+	}
 	slices.Sort(topics)
-	replacesController := len(topics) > 0 && adv.replacesController(p)
-	for _, topic := range slices.Compact(topics) {
-		verdict, hasBegun := adv.halfDeleted()[topic]
-		isCertain := verdict == state.Yes
-		switch {
-		case isCertain && p.Has(CancelDeletion):
-		case replacesController && !hasBegun:
-		case replacesController:
-			emptied = append(emptied, topic)
-		case overlap(p.Brokers(model.ActionStart, model.ActionStartEmpty), adv.downHosts(topic)):
-			finished = append(finished, topic)
+	started := p.Brokers(model.ActionStart, model.ActionStartEmpty)
+	topics = slices.DeleteFunc(slices.Compact(topics), func(topic string) bool { return !overlap(started, adv.downHosts(topic)) })
+	if len(topics) == 0 {
+		return p
+	}
+	price := fmt.Sprintf("the controller will still delete %s unless you cancel the deletion first", model.FirstOf(topics, FewLines, ", "))
+	isCertain := func(topic string) bool {
+		return adv.halfDeleted()[topic] == state.Yes || slices.Contains(queued, topic)
+	}
+	if !slices.ContainsFunc(topics, isCertain) {
+		price = "if a deletion request was removed by hand, " + price
+	}
+	return p.costing(model.LosesRecords, price)
+}
+
+// withCostOfFailover is for a plan that no copy has tried. It names the possible losses that a copy would record.
+func (adv *adviser) withCostOfFailover(p Plan) Plan {
+	if !adv.replacesController(p) || p.Has(CancelDeletion) || p.harm >= model.LosesRecords {
+		return p
+	}
+	risks := adv.znodes.ElectionRisks()
+	var possible state.PossibleLosses
+	var lost []model.TopicPartition
+	for tp, partition := range neededPartitions(adv.view) {
+		if partition.IsOnline() {
+			continue
 		}
-		if !isCertain && !slices.Contains(queued, topic) {
-			condition = "if a deletion request was removed by hand, "
+		next := model.NoLeader
+		if isr := partition.ISR(); len(isr) > 0 {
+			next = isr[0]
+		}
+		if condition := risks.LossIfElected(tp, next); condition != state.NoLossCondition {
+			possible.Add(condition, tp.Topic)
+			lost = append(lost, tp)
 		}
 	}
-	switch {
-	case emptied != nil:
-		return p.costing(model.LosesRecords, fmt.Sprintf("%sthe new controller will elect "+
-			"empty replicas for %s", condition, model.FirstOf(emptied, FewLines, ", ")))
-	case finished != nil:
-		return p.costing(model.LosesRecords, fmt.Sprintf("%sthe controller will still delete %s unless you "+
-			"cancel the deletion first", condition, model.FirstOf(finished, FewLines, ", ")))
+	if lost == nil {
+		return p
 	}
-	return p
+	if !adv.answers().Asked() {
+		p = QueryFirst(p)
+	}
+	return then(p, Plan{loses: lost}).costing(model.LosesRecords, "records from "+NamePartitions(lost)+" will be lost "+possible.Text())
 }

@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -158,9 +157,9 @@ func (adv *adviser) movingForWork(p Plan, same []*model.Finding) (_ Plan, ok boo
 	case same[0].Is(LeaderNotPreferred) && adv.statusOf(state.TaskID{Kind: state.HandleElection}) == state.InProgress:
 		return p, false
 	case len(stuck) > 0 && adv.isOwnController(adv.status().ID):
-		return p.noting(cmp.Or(adv.otherSuspects(stuck), mayBePaused)), true
+		return p.noting(mayBePaused), true
 	case len(stuck) > 0:
-		return p.noting(adv.otherSuspects(stuck)), true
+		return p, true
 	case same[0].Is(ControllerNotDraining): // the source has no times
 		return ifItLasts(p), true
 	case every(state.AgeUnknown) && !same[0].Is(OfflinePartition):
@@ -170,20 +169,6 @@ func (adv *adviser) movingForWork(p Plan, same []*model.Finding) (_ Plan, ok boo
 }
 
 const mayBePaused = "the controller is kstate; if it is only paused, let it continue instead"
-
-// otherSuspects names what looks the same in ZooKeeper, unless one of the tasks leaves no doubt.
-func (adv *adviser) otherSuspects(stuck []state.Task) (caveat string) {
-	for _, t := range stuck {
-		switch {
-		case adv.answers().Asked(), t.AwaitsBrokers:
-		case t.Kind == state.CreateTopic:
-			caveat = "if " + t.Topic + " was removed by hand and recreated, this will only hide the problem, so check with --ask-brokers first"
-		default:
-			return ""
-		}
-	}
-	return caveat
-}
 
 // awaitController is the Proposer for such findings.
 func awaitController(adv *adviser, same []*model.Finding) []Proposal {

@@ -16,6 +16,7 @@ func (adv *adviser) WithPrecautions(p Plan) Plan {
 	p = adv.WithCostOfStops(adv.afterHarmlessStarts(p))
 	p = adv.keepingInternalTopics(p)
 	p = adv.withoutUncleanElections(p)
+	p = adv.withCostOfFailover(p)
 	p = then(adv.beforeNextController(p), p)
 	return adv.WithPrerequisites(adv.unlessEmpty(p))
 }

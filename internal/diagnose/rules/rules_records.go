@@ -15,6 +15,7 @@ const (
 	LeaderStartedEmpty Kind = "leader-started-empty"
 	LogEndFell         Kind = "log-end-fell"
 	UncleanElection    Kind = "unclean-election"
+	UnfinishedDeletion Kind = "unfinished-deletion"
 	HangingTransaction Kind = "hanging-transaction"
 )
 
@@ -71,8 +72,21 @@ var recordRules = []Rule{
 		Means: "dashboard only: kstate has seen an out-of-sync replica become the leader (info after an hour)", Many: "partitions have had an unclean election",
 		Frame: func(r *finder, f *model.Frame) {
 			for _, l := range r.facts.Losses {
-				if l.From == l.To && r.view.Leadership(l.TopicPartition).Recovery != model.Recovering { // LeaderRecovering says so
+				if l.From == l.To && l.Deletion == state.NoDeletion && r.view.Leadership(l.TopicPartition).Recovery != model.Recovering { // LeaderRecovering says so
 					r.addLoss(&l, f.Now, "has had an unclean election", fmt.Sprintf("any records that broker %d was missing are lost", l.Leader))
+				}
+			}
+		},
+	},
+	{
+		Kind: UnfinishedDeletion, Severity: model.SeverityWarning,
+		Means: "dashboard only: a deletion began and a new controller has kept the topic, so a replica that was down may have " +
+			"the last copy (info after an hour)",
+		Many: "partitions may have been emptied by an unfinished deletion",
+		Frame: func(r *finder, f *model.Frame) {
+			for _, l := range r.facts.Losses {
+				if l.Deletion == state.Forgotten && len(r.lastCopies()[l.TopicPartition]) > 0 {
+					r.addLoss(&l, f.Now, "may have been emptied by an unfinished deletion", "the brokers that were up may have deleted their logs")
 				}
 			}
 		},
@@ -154,7 +168,7 @@ func (r *finder) signOfLoss(o *state.Overrun) string {
 		return "its leader has no records from before its restart"
 	case r.view.Leadership(tp).Recovery == model.Recovering:
 		return "it has had an unclean election"
-	case slices.ContainsFunc(r.facts.Losses, func(l state.Loss) bool { return l.TopicPartition == tp }):
+	case slices.ContainsFunc(r.facts.Losses, func(l state.Loss) bool { return l.TopicPartition == tp && l.Deletion == state.NoDeletion }):
 		return "kstate saw a lagging replica become the leader"
 	}
 	for _, id := range outOfSync(r.view.Partition(tp)) {
