@@ -2,7 +2,6 @@ package admin
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -24,7 +23,6 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 	}
 	d := p.start("cancel the deletion of "+strings.Join(topics, ", "), subject)
 	d.plan.Risk = model.MayLoseData
-	d.plan.cancelled = topics
 	var kept keptPartitions
 	for _, topic := range topics {
 		_, a, ok := d.existing(topic)
@@ -78,24 +76,6 @@ func (d *draft) checkDeleting(topic string, marker model.Znode) bool {
 	return false
 }
 
-// damageToHalfDeleted describes what a new controller does to the half-deleted topics that the plan does not repair.
-func damageToHalfDeleted(p *Plan, s *state.Cluster) (damage []string) {
-	found := s.HalfDeleted()
-	for _, topic := range slices.Sorted(maps.Keys(found)) {
-		switch {
-		case slices.Contains(p.cancelled, topic):
-		case found[topic] == state.Yes:
-			damage = append(damage, "the live brokers have deleted their logs for "+topic+
-				". To keep what is left, use the fix from: kstate audit --ask-brokers")
-		case p.paused != nil && !p.paused.View.IsQueued(topic): // kstate's own controller would remember the deletion
-		case !slices.Contains(p.withdrawal.Deletions, topic):
-			damage = append(damage, "if a request to delete "+topic+" was removed by hand, the new controller will elect empty "+
-				"replicas and the remaining records will be LOST. Check the logs first: kstate audit --ask-brokers")
-		}
-	}
-	return damage
-}
-
 // keeping follows the change of the controller, and then checks that the topics have survived the old one.
 type keeping struct {
 	Follower
@@ -128,27 +108,31 @@ func (d *draft) keep(topic string, a *model.TopicAssignment, kept *keptPartition
 		paths = append(paths, model.TopicPartitionStatePath(model.TP(topic, a.Partitions[i].Partition)))
 	}
 	var lost []model.TopicPartition
+	var doubtful []int32 // brokers that are down together with another replica
 	untouched := 0
 	for i, z := range d.getAll(paths...) {
 		tp := model.TP(topic, a.Partitions[i].Partition)
 		l, present, err := model.DecodePartitionState(z.Path, z.Data)
-		down, begun := state.KeptISR(&l.LeaderAndIsr, a.Partitions[i].Replicas, live)
+		isr, begun := state.KeptISR(&l.LeaderAndIsr, a.Partitions[i].Replicas, live)
 		switch {
 		case z.Missing || !present || err != nil:
 			lost = append(lost, tp)
 		case !begun:
 			untouched++
 			d.hold(z)
-		case len(down) == 0:
+		case len(isr) == 0:
 			lost = append(lost, tp)
 			d.hold(z)
 		default:
-			d.expect("%s: offline until you start broker %s, which may still have its records; the others may have been told to delete them", tp, model.JoinIDs(down))
-			if slices.Equal(l.ISR, down) {
+			if ids := model.Without(a.Partitions[i].Replicas, live); len(ids) > 1 {
+				doubtful = append(doubtful, model.Without(ids, doubtful)...)
+			}
+			d.expect("%s: offline until you start broker %s, which may still have its records; the others may have been told to delete them", tp, model.JoinIDs(isr))
+			if slices.Equal(l.ISR, isr) {
 				d.hold(z)
 				continue
 			}
-			l.ISR = down
+			l.ISR = isr
 			d.rewrite(z, model.EncodePartitionState(l))
 		}
 	}
@@ -160,6 +144,14 @@ func (d *draft) keep(topic string, a *model.TopicAssignment, kept *keptPartition
 	}
 	if untouched > 0 {
 		d.expect("%s: %s unchanged, because the deletion had not reached them", topic, model.Plural(untouched, "partition"))
+	}
+	if doubtful != nil {
+		slices.Sort(doubtful)
+		d.warnOf(lossOfRecords, "any of %s may have deleted its logs for %s before it went down. If such a broker leads, the others "+
+			"will delete their records too, so save a copy of those logs before you start any of them", state.NameBrokers(doubtful), topic)
+	}
+	if untouched+len(lost) < len(paths) {
+		d.warnOf(lossOfRecords, "records that were written to %s after the surviving broker went down are gone", topic)
 	}
 	if len(lost) > 0 {
 		d.warnOf(lossOfRecords, "these partitions will come back empty, because every broker that had their records may have been told "+

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/model"
 )
 
@@ -42,6 +43,54 @@ func TestHalfDeletedTopicDecidesMoveAndCancellation(t *testing.T) {
 		}
 		if repairs != c.repairs || (cancel.Refused() == "") != c.repairs {
 			t.Errorf("%s: the cancellation is %v", name, cancel.Text(0))
+		}
+	}
+}
+
+func TestCancellationWarnsIfSeveralReplicasAreDown(t *testing.T) {
+	const leaderless = `{"controller_epoch":7,"leader":-1,"version":1,"leader_epoch":3,"isr":[2]}`
+	deleting := []string{"/admin/delete_topics/t", "", "/brokers/ids/3", absent, stateOfT0, leaderless, "/brokers/topics/t/partitions/1/state", leaderless}
+	for _, twoAreDown := range []bool{false, true} {
+		changes := deleting
+		if twoAreDown {
+			changes = append(changes, "/brokers/ids/2", absent)
+		}
+		cancel, err := prepared(t, withUnclean(world(changes...).Snapshot(), "false"), func(p *Planner) (*Plan, error) { return p.CancelDeletion("t") })
+		if err != nil {
+			t.Fatal(err)
+		}
+		warnings := strings.Join(cancel.Warnings, "\n")
+		doubts := strings.Contains(warnings, "any of brokers 2 and 3 may have deleted its logs for t")
+		if doubts != twoAreDown || !strings.Contains(warnings, "after the surviving broker went down are gone") {
+			t.Errorf("two are down: %t:\n%s", twoAreDown, warnings)
+		}
+	}
+}
+
+func TestMoveBesideARecreatedTopicMayLoseData(t *testing.T) {
+	tree := world(stateOfT0, absent, "/brokers/topics/t/partitions/1/state", absent)
+	move, err := prepared(t, withUnclean(tree.Snapshot(), "false"), (*Planner).MoveController)
+	if err != nil || move.Risk != model.MayLoseData || !strings.Contains(move.Warnings[0], "if t was removed by hand and recreated") {
+		t.Errorf("%+v, %v", move, err)
+	}
+}
+
+func TestMoveWarnsOfTheBalancer(t *testing.T) {
+	for setting, want := range map[string]string{
+		"":      "the balancer will move up to 1 leader to the preferred replicas, unless auto.leader.rebalance.enable is false",
+		"true":  "the balancer will move up to 1 leader to the preferred replicas\n",
+		"false": "The failover won't change any leaders",
+	} {
+		snap := world().Snapshot()
+		if setting != "" {
+			snap = snap.With(new(config.Broker).With(config.OverrideSource, config.AutoRebalance, setting))
+		}
+		move, err := prepared(t, snap, (*Planner).MoveController)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if text := move.Outcome + strings.Join(move.Warnings, "\n") + "\n"; !strings.Contains(text, want) {
+			t.Errorf("%q: %s", setting, text)
 		}
 	}
 }

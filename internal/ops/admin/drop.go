@@ -112,6 +112,12 @@ func (p *Plan) continuingDeletes(topic string) bool {
 	return false
 }
 
+// knowsLogsAreIntact reports whether the plan is for a drop, and the paused controller has had no logs of a topic deleted.
+func (p *Plan) knowsLogsAreIntact(topic string) bool {
+	isNotQueued := p.paused != nil && !p.paused.View.IsQueued(topic)
+	return isNotQueued || slices.Contains(p.withdrawal.Deletions, topic)
+}
+
 // afterWithdrawal is a cluster after its deletions are withdrawn. A copy must begin there: from the znodes of a begun
 // deletion it would conclude that the logs are gone. A preferred election is left out, because the controller pauses
 // before it.

@@ -138,3 +138,14 @@ func TestWhenRunChecksAPlanAgain(t *testing.T) {
 		}
 	}
 }
+
+// The znodes may name other blockers than the controller has, and the dashboard's findings know better.
+func TestDashboardLeavesTheBlockersOfADeletionToTheFindings(t *testing.T) {
+	plan := &Plan{}
+	plan.Erases = true
+	change := &Operation{a: &Administrator{}, plan: plan, follower: &deletion{topic: "t", czxid: 9}}
+	blocked := state.ClusterOf(world("/admin/delete_topics/t", "", "/brokers/ids/1", absent).Snapshot())
+	if word, line, done := change.Look(blocked, time.Now()); word != "waiting" || done || strings.Contains(line.Text, "broker 1") {
+		t.Errorf("%s: %s", word, line.Text)
+	}
+}

@@ -258,9 +258,9 @@ func (d *draft) outcome(r *model.PreviewResult) string {
 	case r.Verdict.Unclean:
 		return fmt.Sprintf("%s -> %d, UNCLEAN: %s", from, to, cmp.Or(d.knownLoss(r), "any records it is missing will be lost"))
 	case r.Verdict.Strategy == model.OfflineUncleanStrategy && d.p.asked == nil:
-		return fmt.Sprintf("%s -> %d, which is in sync: no records will be lost unless its log directory has failed", from, to)
+		return fmt.Sprintf("%s -> %d, which is in sync, unless its log directory has failed", from, to)
 	case r.Verdict.Strategy == model.OfflineUncleanStrategy:
-		return fmt.Sprintf("%s -> %d, which is in sync: no records will be lost", from, to)
+		return fmt.Sprintf("%s -> %d, which is in sync", from, to)
 	}
 	return fmt.Sprintf("%s -> %d", from, to)
 }

@@ -257,6 +257,9 @@ func (c *Operation) Look(s *state.Cluster, now time.Time) (state string, l model
 		if o.Result == Open && c.plan.Erases && c.a.Held.Load() { // the follower would blame the brokers for the time that passes
 			o = &Progress{State: "held", Text: "the controller is paused or in slow motion"}
 		}
+		if o.Blocked && c.plan.Erases { // the findings of a dashboard know more than the znodes
+			o.Text = "the deletion queue shows what is blocking it"
+		}
 	}
 	l = model.PlanLine{At: now.UnixMilli(), Level: model.Info, Text: o.State + ": " + o.Text}
 	switch o.Result {

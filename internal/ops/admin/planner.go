@@ -68,8 +68,8 @@ type Plan struct {
 	failover   bool                          // all that it does is to replace the controller
 	takeover   bool                          // by kstate's own controller
 	newTerm    bool                          // of a controller that stays, after a dropped step
+	balances   bool                          // the new controller may move leaders soon afterwards
 	controller int32                         // its id
-	cancelled  []string                      // the topics whose deletion it cancels
 	withdrawal model.Withdrawal              // what it takes back first, after a dropped step
 	paused     *model.Frame                  // has that step; nil in any other plan
 	copies     []model.PartitionReassignment // the replicas that its moves add

@@ -81,6 +81,7 @@ func (a *Administrator) try(p *Plan, before situation) error {
 	if t == nil {
 		return err
 	}
+	t.Dismiss(p.knowsLogsAreIntact)
 	p.effects.addTrial(t.Difference, t.start.cluster.View(), t.end.cluster.View())
 	describe(p, t.Difference, t.start, t.end)
 	if p.failover {
@@ -113,6 +114,7 @@ func (s situation) unsettled(ctx context.Context, gone ...int32) situation {
 // if the plan is refused.
 func (a *Administrator) tryChange(p *Plan, before situation) (*trial, error) {
 	if p.movesController() {
+		warnOfBalancer(p, before)
 		before = before.unsettled(a.Ctx)
 	}
 	takeover := takeoverCheck{plan: p, before: before}
@@ -255,9 +257,7 @@ func refuseHarm(p *Plan, d *whatif.Difference) {
 
 // describe adds to a plan what has become of the cluster.
 func describe(p *Plan, d *whatif.Difference, before, after situation) {
-	if len(d.Lost) > 0 {
-		p.warnOf(lossOfRecords, "out-of-sync replicas will be elected, and records will be LOST: %s", model.FirstOf(d.Lost, namesShown, ", "))
-	}
+	describeLosses(p, d)
 	if len(d.Guessed) > 0 {
 		p.warnOf(lossOfRecords, "records will be LOST if the new leader was not in sync "+
 			"(ZooKeeper no longer shows whether it was): %s", model.FirstOf(d.Guessed, namesShown, ", "))
@@ -316,6 +316,23 @@ func describe(p *Plan, d *whatif.Difference, before, after situation) {
 	}
 }
 
+func describeLosses(p *Plan, d *whatif.Difference) {
+	if len(d.Lost) == 0 {
+		return
+	}
+	lost := model.FirstOf(d.Lost, namesShown, ", ")
+	condition := whatif.Condition(d.Losses)
+	switch {
+	case condition != "":
+		p.warnOf(lossOfRecords, "records will be LOST from %s%s. Check the logs first: kstate audit --ask-brokers", lost, condition)
+	case slices.ContainsFunc(d.Losses, func(l whatif.Loss) bool { return l.All }):
+		p.warnOf(lossOfRecords, "empty replicas will be elected, and records will be LOST: %s. To keep what is left, see: "+
+			"kstate audit --ask-brokers", lost)
+	default:
+		p.warnOf(lossOfRecords, "out-of-sync replicas will be elected, and records will be LOST: %s", lost)
+	}
+}
+
 // checkFailover looks at a change that makes another broker the controller. It is refused if none
 // can start. What a new controller breaks is a warning.
 func checkFailover(ctx context.Context, p *Plan, s situation) error {
@@ -323,7 +340,7 @@ func checkFailover(ctx context.Context, p *Plan, s situation) error {
 	if err != nil {
 		return err
 	}
-	damage := damageToHalfDeleted(p, s.cluster)
+	var damage []string
 	for _, x := range rules.OfCluster(s.cluster).With(rules.Facts{StartupBlockers: stops}).Findings() {
 		switch kind := rules.KindOf(&x); {
 		case kind == rules.ControllerCannotStart:

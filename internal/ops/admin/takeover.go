@@ -113,8 +113,11 @@ func describeFailover(p *Plan, before *model.View) {
 		}
 	}
 	subject := "The failover"
-	if p.newTerm {
+	switch {
+	case p.newTerm:
 		subject = "Starting a new controller epoch"
+	case p.balances:
+		subject = "The failover itself"
 	}
 	p.Outcome = strings.TrimSpace(p.Outcome + " " + subject + " " + failoverEffects(elected, deletions, moves) + ".")
 }
@@ -143,12 +146,22 @@ func failoverEffects(elected, deletions, moves int) string {
 
 // warnOfBalancer looks past the failover, because a copy has no timers.
 func warnOfBalancer(p *Plan, s situation) {
-	if on, _ := s.snap.Config.Settings.Switch(config.AutoRebalance); !on {
+	on, known := s.snap.Config.Settings.Switch(config.AutoRebalance)
+	if !on && (known || p.takeover) {
 		return
 	}
-	if n := imbalanced(s.cluster); n > 0 {
-		p.Warnings = append(p.Warnings, fmt.Sprintf("%s. To prevent that, pass --override %s=false", balancerWarning(n), config.AutoRebalance))
+	n := imbalanced(s.cluster)
+	switch {
+	case n == 0:
+		return
+	case p.takeover:
+		p.warn("%s. To prevent that, pass --override %s=false", balancerWarning(n), config.AutoRebalance)
+	case known:
+		p.warn("%s", balancerWarning(n))
+	default:
+		p.warn("%s, unless %s is false", balancerWarning(n), config.AutoRebalance)
 	}
+	p.balances = true
 }
 
 // imbalanced counts the partitions whose preferred replica could lead, and does not.
