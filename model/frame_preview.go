@@ -18,6 +18,8 @@ type ElectionPreview struct {
 	ByDefault map[string]bool   // those of them for which neither the topic nor the broker has a value
 	// Logs has the partitions whose election is unclean, if the brokers were asked.
 	Logs map[TopicPartition]LogEnds
+	// PossibleLosses says for elections that look clean why they may lose records.
+	PossibleLosses map[TopicPartition]string
 
 	Tally   ElectionTally
 	Groups  []PreviewGroup   // by harm and effect, then the largest first

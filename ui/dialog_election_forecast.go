@@ -147,6 +147,9 @@ func forecastOf(f *model.Frame, p *model.ElectionPreview) *forecast {
 // checkLeader notes an objection to a new leader.
 func (c *forecast) checkLeader(f *model.Frame, tp model.TopicPartition, broker int32) {
 	why := objectionToReplica(f, tp, broker)
+	if c.of != nil {
+		why = cmp.Or(c.of.PossibleLosses[tp], why)
+	}
 	if why == "" {
 		return
 	}
@@ -216,7 +219,7 @@ func resultRow(f *model.Frame, p *model.ElectionPreview, r *model.PreviewResult)
 	}
 	row.to, row.detail = v.Leader, "ISR "+model.JoinIDs(v.New.ISR)
 	row.why = append(row.why, line{{faint, fmt.Sprintf("Leader epoch %d. LeaderAndIsr recipients: %s.", v.New.LeaderEpoch, model.IDsOrNone(v.Recipients))}})
-	if why := objectionTo(f, r.TopicPartition, v.Leader); why != "" {
+	if why := cmp.Or(p.PossibleLosses[r.TopicPartition], objectionTo(f, r.TopicPartition, v.Leader)); why != "" {
 		row.warning = "not advised: " + why
 	}
 	return row

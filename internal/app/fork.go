@@ -3,6 +3,7 @@ package app
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -28,6 +29,9 @@ func startFork(ctx context.Context, now snapshot, shown *model.Frame, opt TimeOp
 	}
 	o.given = snap.Config.Settings
 	r := o.startFork(ctx, opt)
+	if warning := halfDeletedWarning(snap); warning != "" && o.fork == nil {
+		r.level, r.greeting = model.Warn, warning
+	}
 	r.again = func(ctx context.Context, breakpoints []model.Breakpoint) fork {
 		same := *shown
 		same.Breakpoints = breakpoints
@@ -41,6 +45,15 @@ func startFork(ctx context.Context, now snapshot, shown *model.Frame, opt TimeOp
 		r.ending = new(analysis.Auditor).At(shown.Present(), analysis.Snapshot{Snapshot: *snap})
 	}
 	return r
+}
+
+// halfDeletedWarning is for a copy with a new controller. Its brokers have all logs, whatever the real ones have deleted.
+func halfDeletedWarning(snap *state.Snapshot) string {
+	suspects := slices.Sorted(maps.Keys(state.ClusterOf(snap).HalfDeleted()))
+	if len(suspects) == 0 {
+		return ""
+	}
+	return "this is a copy, which can't show data loss from an unfinished deletion of " + model.FirstOf(suspects, 3, ", ")
 }
 
 func (o *forkPoint) startFork(ctx context.Context, opt TimeOptions) fork {

@@ -93,3 +93,18 @@ func TestACopyShowsItsProgressAndCanBeCancelled(t *testing.T) {
 		t.Error("the next copy is not shown")
 	}
 }
+
+func TestACopyOfAHalfDeletedTopicWarns(t *testing.T) {
+	shown, now := observed(3, 1, 3, 1, 1)
+	halfDeleted := func(ctx context.Context) (*state.Snapshot, error) {
+		snap, err := now(ctx)
+		snap = snap.Fork()
+		l := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: model.NoLeader, ISR: []int32{2}}}
+		snap.Apply(model.Znode{Path: model.TopicPartitionStatePath(model.TP("load-00000", 0)), Data: model.EncodePartitionState(l)})
+		return snap, err
+	}
+	copied := startFork(t.Context(), halfDeleted, shown, TimeOptions{})
+	if copied.err != nil || copied.level != model.Warn || !strings.Contains(copied.greeting, "unfinished deletion of load-00000") {
+		t.Errorf("%q, %v", copied.greeting, copied.err)
+	}
+}

@@ -227,7 +227,8 @@ func (d *Deletion) vanished(s *state.Cluster, at int64) DeletionStatus {
 	default:
 		out.State, out.Inferred, out.Why = DeletionWithdrawn, true, "somebody removed the request, and the topic is still there"
 		if d.begun {
-			out.Why += "; its partitions will have no leader until you move the controller to another broker"
+			out.Why += "; some of its logs may already be deleted. Before you start or stop a broker or move the controller, run: " +
+				"kstate why topic " + model.QuoteTopic(out.Topic) + " --ask-brokers"
 		}
 	}
 	return out

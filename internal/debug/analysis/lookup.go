@@ -8,6 +8,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
+	"kstate/internal/diagnose/whatif"
 	"kstate/model"
 )
 
@@ -73,11 +74,30 @@ func (w *Worker) updatePreview(j *job, s *Snapshot) {
 		}
 	}
 	p.Logs = logEnds(s, p.Results)
+	p.PossibleLosses = possibleLosses(j.frame, s, p.Results)
 	w.publish(j, func(newest *job) {
 		if newest.election == j.election {
 			newest.answers.Preview, newest.previewedWith = &p, s.Brokers.At
 		}
 	})
+}
+
+// possibleLosses is model.ElectionPreview.PossibleLosses.
+func possibleLosses(f *model.Frame, s *Snapshot, results []model.PreviewResult) map[model.TopicPartition]string {
+	leaderless := slices.DeleteFunc(slices.Clone(results), func(r model.PreviewResult) bool {
+		return r.OldLeader != model.NoLeader || r.Effect() != model.ChangesLeader
+	})
+	if f.Controller.Self || s.Err != nil || len(leaderless) == 0 { // kstate's own controller remembers its deletions
+		return nil
+	}
+	possibleLoss := whatif.PossibleLoss(s.Decode.clusterOf(&s.Snapshot))
+	all := map[model.TopicPartition]string{}
+	for _, r := range leaderless {
+		if why := possibleLoss(r.TopicPartition, r.Verdict.Leader); why != "" {
+			all[r.TopicPartition] = why
+		}
+	}
+	return all
 }
 
 // logEnds is model.ElectionPreview.Logs.

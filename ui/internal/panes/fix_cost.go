@@ -2,6 +2,7 @@ package panes
 
 import (
 	"fmt"
+	"slices"
 
 	"kstate/model"
 	"kstate/ui/internal/story"
@@ -18,6 +19,8 @@ func FixCost(x *model.Fix, c *model.Concern) span {
 		return span{bad, text}
 	case x.Harm >= model.LosesRecords:
 		return span{bad, "loses records"}
+	case slices.ContainsFunc(x.Order, savesLogs):
+		return span{warn, "may delete the last copy unless you save the logs"}
 	case x.Harm != model.Harmless:
 		return span{warn, "has a side effect"}
 	case story.EndsPause(x.Act): // there is nothing to test
@@ -33,3 +36,5 @@ func FixCost(x *model.Fix, c *model.Concern) span {
 	}
 	return span{good, "tested on a copy: no data loss"}
 }
+
+func savesLogs(a model.Action) bool { return a.Kind == model.ActionSaveLogs }

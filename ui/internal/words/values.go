@@ -159,6 +159,8 @@ func BlockersText(b *model.Blockers) string {
 	switch {
 	case b == nil:
 		return ""
+	case b.Doubted:
+		return BlockersText(&model.Blockers{Brokers: b.Brokers, Other: b.Other}) + " (probably)"
 	case b.Brokers == nil:
 		return b.Other
 	case b.Other == "":
