@@ -1,11 +1,13 @@
 package ui
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -23,6 +25,13 @@ import (
 
 // Whatever interrupts a deletion, all views of a lab and of its observer tell the same story about it.
 func TestEveryViewAgreesOnADeletion(t *testing.T) {
+	var compared, equal atomic.Int64 // lists of blockers
+	t.Cleanup(func() {
+		t.Logf("the observer has named the controller's blockers in %d of %d comparisons", equal.Load(), compared.Load())
+		if compared.Load() >= 20 && equal.Load()*100 < compared.Load()*minExactPercent {
+			t.Errorf("that is less than %d%%", minExactPercent)
+		}
+	})
 	for seed := range rounds.Tiered(12, 30, 200) {
 		t.Run(itoa(seed), func(t *testing.T) {
 			t.Parallel()
@@ -31,6 +40,8 @@ func TestEveryViewAgreesOnADeletion(t *testing.T) {
 				for len(p.log) < 12 && p.faults == nil {
 					p.playOne()
 				}
+				compared.Add(p.blockersCompared)
+				equal.Add(p.blockersEqual)
 				if p.faults != nil {
 					t.Errorf("after %s:\n%s\n%s", strings.Join(p.log, "; "), strings.Join(p.faults, "\n"), labtest.Tail(p.observer.frame, 40))
 				}
@@ -38,6 +49,9 @@ func TestEveryViewAgreesOnADeletion(t *testing.T) {
 		})
 	}
 }
+
+// minExactPercent is how often an observer must name all blockers. It cannot see a broker that does not respond.
+const minExactPercent = 60
 
 // restTime is longer than an observer waits for a write, doubts a response, and starts again.
 const restTime = 40 * time.Second
@@ -47,6 +61,8 @@ type deletionPlay struct {
 	random *rand.Rand
 	log    []string
 	faults []string
+
+	blockersCompared, blockersEqual int64
 
 	// What an observer cannot have seen in this controller's term; see docs/fidelity.md.
 	unanswered     map[model.Replica]bool // their brokers did not respond to StopReplica
@@ -208,7 +224,7 @@ func (p *deletionPlay) check() {
 		p.explain(words.TopicSubject(topic))
 		own := p.accountOf(p.lab, topic)
 		p.compare(topic, own, p.accountOf(p.observer, topic))
-		if p.lab.frame.View.IsQueued(topic) && own.waits == "" {
+		if p.lab.frame.View.IsQueued(topic) && own.waits == nil {
 			p.fail("%s stands still, but the lab names no blocker", topic)
 		}
 	}
@@ -224,10 +240,15 @@ func (p *deletionPlay) explain(s model.Subject) {
 // shownDeletion is what one dashboard says about a topic. It is zero unless the topic is being deleted.
 type shownDeletion struct {
 	isQueued, isKnown, isDoubted, isStarted, isIneligible bool
-	partitions, waits                                     string
+	partitions                                            string
+	waits                                                 *model.Blockers
 }
 
 func (p *deletionPlay) compare(topic string, own, seen shownDeletion) {
+	if own.isQueued && seen.isKnown { // otherwise the observer has only the znodes, like audit
+		p.compareBlockers(topic, own.waits, seen.waits)
+	}
+	own.waits, seen.waits = nil, nil
 	mayBeUnknown := p.missedWrite || p.missedResponse
 	isUnanswered := slices.ContainsFunc(assignedReplicas(p.lab.frame.View, topic), func(r model.Replica) bool { return p.unanswered[r] })
 	switch {
@@ -236,16 +257,29 @@ func (p *deletionPlay) compare(topic string, own, seen shownDeletion) {
 	case mayBeUnknown && seen.isDoubted: // a last write that fails looks like a missing response
 		own.isDoubted = true
 		own.isIneligible = false
-		own.waits = seen.waits
 	case own.isQueued && seen.isKnown:
 		p.compareReplicas(topic, isUnanswered)
 	}
 	if isUnanswered { // an observer cannot name the silent broker, and assumes a retry that waits for its response
 		own.isIneligible = seen.isIneligible
-		own.waits = seen.waits
 	}
 	if own != seen {
 		p.fail("the lab and the observer differ on %s:\n  %+v\n  %+v", topic, own, seen)
+	}
+}
+
+// compareBlockers lets an observer name fewer blockers than the controller has, but no others unless it says "probably".
+func (p *deletionPlay) compareBlockers(topic string, own, seen *model.Blockers) {
+	own, seen = cmp.Or(own, &model.Blockers{}), cmp.Or(seen, &model.Blockers{})
+	isAmongThem := len(model.Without(seen.Brokers, own.Brokers)) == 0 && (seen.Other == "" || seen.Other == own.Other)
+	isGuess := seen.Doubted || strings.Contains(seen.Other, "probably")
+	p.blockersCompared++
+	switch {
+	case slices.Equal(seen.Brokers, own.Brokers) && seen.Other == own.Other:
+		p.blockersEqual++
+	case (p.missedResponse || p.missedWrite) && (isAmongThem || isGuess):
+	default:
+		p.fail("%s is waiting for %+v, but the observer names %+v", topic, *own, *seen)
 	}
 }
 
@@ -295,7 +329,7 @@ func (p *deletionPlay) accountOf(d *feed, topic string) shownDeletion {
 		return shownDeletion{}
 	}
 
-	shown := shownDeletion{isQueued: true, isKnown: x.Census.Known, waits: words.BlockersText(x.Waits),
+	shown := shownDeletion{isQueued: true, isKnown: x.Census.Known, waits: x.Waits,
 		isStarted: slices.Contains(x.Sets, model.DeletionStarted), isIneligible: slices.Contains(x.Sets, model.IneligibleForDeletion)}
 	graphs := d.following.Census(f, topic)
 	shown.isDoubted = graphs.Known && !graphs.Knows(graph.OfReplicas(model.ReplicaDeletionSuccessful))
