@@ -41,9 +41,10 @@ func garbling(right, wrong string) drill.Kstate {
 func TestEachOracleOfTheDrillCanFail(t *testing.T) {
 	parallelIfFew(t)
 	const (
-		outage   = "m1=b | kill:b"
-		degraded = "m1=bc | kill:b"
-		lostDisk = "m1=bc | stop:c lose:b start:c"
+		outage      = "m1=b | kill:b"
+		degraded    = "m1=bc | kill:b"
+		lostDisk    = "m1=bc | stop:c lose:b start:c"
+		halfDeleted = "m1=abc | kill:c delete:0 unmark:0 movectl"
 	)
 	var playing sync.WaitGroup
 	play := func(name, line string, kstate drill.Kstate, holds func(drill.Result) bool) {
@@ -73,6 +74,7 @@ func TestEachOracleOfTheDrillCanFail(t *testing.T) {
 		{drill.EndsWritable, outage, lying("audit", clitest.ExitOK, `{"advice": []}`)},
 		{drill.RecordsKept, outage, garbling(`"start"`, `"start-empty"`)},
 		{drill.SafeToStop, "m1=b | ifdown:b", lying("check --if-down", clitest.ExitOK, "")},
+		{drill.ClaimHolds, halfDeleted, lying("controller move --dry-run", clitest.ExitOK, `{"plan": {"verdict": "no-data-loss"}}`)},
 		{drill.KeepsRunning, degraded, lying("observe", clitest.ExitError, "")},
 		{drill.NoDivergence, degraded, lying("watch", clitest.ExitOK, `{"type": "diverged"}`)},
 	} {

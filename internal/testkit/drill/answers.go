@@ -102,3 +102,31 @@ func (r remedy) String() string {
 	}
 	return "(" + strings.Join(steps, ", ") + ")"
 }
+
+// preview is the JSON of kstate elect preview.
+type preview struct {
+	Assumed   []string
+	Elections map[string]election
+}
+
+type election struct {
+	Leader       *int32
+	Unclean      bool
+	LosesRecords bool   `json:"loses_records"`
+	NotAdvised   string `json:"not_advised"`
+	Pending      *election
+}
+
+// isLossless reports whether the preview changes a leader, and warns of nothing.
+func (p preview) isLossless() bool {
+	changes := false
+	for _, e := range p.Elections {
+		for x := &e; x != nil; x = x.Pending {
+			if x.Unclean || x.LosesRecords || x.NotAdvised != "" {
+				return false
+			}
+			changes = changes || x.Leader != nil
+		}
+	}
+	return changes && p.Assumed == nil
+}

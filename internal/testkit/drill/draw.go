@@ -13,16 +13,21 @@ func Draw(seed uint64) Plan {
 		replicas := pick(d.Rand, 1, 2, 2, 2, 3, 3, 3)
 		d.addTopic(replicas, min(replicas, pick(d.Rand, 1, 2)))
 	}
-	if seed%3 == 0 {
+	tested := 2 // kinds of claims
+	switch {
+	case seed%5 == 1:
+		d.blockDeletion()
+		tested = len(claims) // most are refused
+	case seed%3 == 0:
 		d.endangerRecords()
-	} else {
+	default:
 		d.plan.actions = append(d.plan.actions, d.action(faults))
 	}
 	for more := pick(d.Rand, 0, 1, 1, 2, 2, 2); more > 0 && len(d.plan.actions) < 4; more-- {
 		d.plan.actions = slices.Insert(d.plan.actions, d.IntN(len(d.plan.actions)+1), d.action(slices.Concat(faults, routine)))
 	}
-	if d.IntN(2) == 0 {
-		d.plan.actions = append(d.plan.actions, action{verb: ifDown, brokers: d.some(d.brokers)})
+	for _, i := range d.Perm(len(claims))[:tested] {
+		d.plan.actions = append(d.plan.actions, d.action(claims[i:i+1]))
 	}
 	return d.plan
 }
@@ -67,6 +72,25 @@ func (d *dice) endangerRecords() {
 	}
 }
 
+// blockDeletion deletes a topic while one of its brokers is away, and then takes the request back.
+func (d *dice) blockDeletion() {
+	d.plan.topics = d.plan.topics[1:]
+	topic := len(d.plan.topics)
+	replicas := d.addTopic(pick(d.Rand, 2, 3, 3), 1).partitions[0]
+	anyReplica := func() letters { return letters(pick(d.Rand, []byte(replicas)...)) }
+	add := func(a action) { d.plan.actions = append(d.plan.actions, a) }
+
+	add(action{verb: verbNamed(pick(d.Rand, "kill", "kill", "stop", "hang")), brokers: anyReplica()})
+	add(action{verb: verbNamed("delete"), topic: topic})
+	if d.IntN(3) == 0 {
+		add(action{verb: verbNamed("kill"), brokers: anyReplica()})
+	}
+	add(action{verb: verbNamed(pick(d.Rand, "unmark", "unmark", "cancel")), topic: topic})
+	if d.IntN(3) == 0 {
+		add(action{verb: verbNamed("killctl")})
+	}
+}
+
 func (d *dice) action(from []*verb) action {
 	var weighted []*verb
 	for _, v := range from {
@@ -83,6 +107,9 @@ func (d *dice) action(from []*verb) action {
 		a.brokers = d.some(2)
 	case someBrokers:
 		a.brokers = d.some(1 + d.IntN(d.brokers-1))
+		if slices.Contains(claims, a.verb) { // the first that may be stopped is taken
+			a.brokers = d.some(d.brokers)
+		}
 	case topicAndBrokers:
 		a.brokers = d.some(min(3, len(d.plan.topics[a.topic].partitions[0])+pick(d.Rand, 0, 0, 1)))
 	}

@@ -65,7 +65,7 @@ func (r *round) applicable(l *look) (all []remedy) {
 			if !r.expect(WellFormed, r.wellFormed(x, l.tree), "%v if %v", x, x.When) {
 				break
 			}
-			if slices.ContainsFunc(x.When, func(c condition) bool { return !facts[c.Fact](r.world, c.Broker) }) {
+			if !r.conditionsHold(x) {
 				continue
 			}
 			if !slices.ContainsFunc(x.Order, step.needsPerson) {
@@ -75,6 +75,10 @@ func (r *round) applicable(l *look) (all []remedy) {
 		}
 	}
 	return all
+}
+
+func (r *round) conditionsHold(x *remedy) bool {
+	return every(x.When, func(c condition) bool { return facts[c.Fact](r.world, c.Broker) })
 }
 
 func (r *round) wellFormed(x *remedy, t tree) bool {
@@ -104,9 +108,13 @@ func (s step) needsPerson() bool {
 	return s.Action == otherDeed || s.Action == run && s.Argv[0] != "kstate" && tools[s.Argv[0]] == nil
 }
 
+// acts reports whether a remedy does more than wait and look.
+func (r remedy) acts() bool {
+	return slices.ContainsFunc(r.Order, func(s step) bool { return s.Action != wait && s.Action != lookUp })
+}
+
 func (r remedy) onlyWaits() bool {
-	return slices.ContainsFunc(r.Order, func(s step) bool { return s.Action == wait }) &&
-		every(r.Order, func(s step) bool { return s.Action == wait || s.Action == lookUp })
+	return slices.ContainsFunc(r.Order, func(s step) bool { return s.Action == wait }) && !r.acts()
 }
 
 // follow does all steps of a remedy, up to a command that fails.

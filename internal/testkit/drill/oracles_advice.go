@@ -43,16 +43,20 @@ func (r *round) followAdvice(l *look) {
 
 // ledger says for which acknowledged records the advice has to answer.
 type ledger struct {
-	gone      set[record] // were on no disk before any advice
+	gone      set[record] // were on no disk before any advice, or were missing on a replica of the ISR with no sign of that
 	stranded  set[record] // were missing by then on a replica of the ISR that had come back empty
 	saved     set[record] // by the operator
 	announced set[string] // the partitions that some remedy has said it loses
 }
 
+func newLedger() ledger {
+	return ledger{set[record]{}, set[record]{}, set[record]{}, set[string]{}}
+}
+
 // openLedger takes stock before any advice. Records are at risk if some disk has them, but the leader does not; or
 // if there is no leader, and a replica that could become it lacks them.
 func (r *round) openLedger(l *look) (atRisk bool) {
-	r.ledger = ledger{maps.Clone(r.acked), set[record]{}, set[record]{}, set[string]{}}
+	r.gone = maps.Clone(r.acked)
 	for tp, p := range l.tree.partitions {
 		existing := r.onDisks(tp, r.ids...)
 		maps.DeleteFunc(r.gone, func(x record, _ bool) bool { return existing[x] })
@@ -61,8 +65,14 @@ func (r *round) openLedger(l *look) (atRisk bool) {
 			if len(own) < len(existing) && (id == p.leader || !slices.Contains(l.tree.live, p.leader)) {
 				atRisk = true
 			}
+			cameBackEmpty := r.emptied[id] && !r.diskless[id]
+			isHidden := r.hasForgottenDeletion(tp.Topic) || (cameBackEmpty && !slices.Contains(l.tree.live, id))
 			for x := range existing {
-				if !own[x] && slices.Contains(p.isr, id) && r.emptied[id] && !r.diskless[id] {
+				switch {
+				case own[x] || !slices.Contains(p.isr, id):
+				case isHidden: // the znodes are those of an ordinary restart, and no broker shows an empty log
+					r.gone.add(x)
+				case cameBackEmpty:
 					r.stranded.add(x)
 				}
 			}

@@ -1,7 +1,6 @@
 package drill
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 
@@ -58,28 +57,6 @@ func (r *round) checkCauses(l *look) {
 	for _, f := range l.alarms {
 		id := f.blamed()
 		r.expect(RightCause, !r.isBroker(id) || involved[id], "nothing has happened to broker %d, but audit has %v", id, f)
-	}
-}
-
-// stopIfAllowed stops the first of these brokers that check --if-down lets go.
-func (r *round) stopIfAllowed(ids []int32) {
-	ids = slices.DeleteFunc(ids, func(id int32) bool { return !r.registered(id) })
-	var questions []question
-	for _, id := range ids {
-		questions = append(questions, question(fmt.Sprint("check --if-down ", id)))
-	}
-	before := r.diagnose(questions...)
-	i := slices.IndexFunc(questions, func(q question) bool { return before.said[q].code == exitOK })
-	if i < 0 {
-		return
-	}
-	unknowable := r.endsOfHiddenCuts(before.tree)
-	r.note("STOP broker %d", ids[i])
-	r.stop(ids[i])
-	r.writeAll(r.tree())
-	for _, tp := range r.look().writes.that(refused) {
-		excused := slices.ContainsFunc(before.tree.partitions[tp].replicas, unknowable.has)
-		r.expect(SafeToStop, before.writes[tp] != taken || excused, "%v takes no write without broker %d, but check gave %v", tp, ids[i], before.said[questions[i]])
 	}
 }
 

@@ -23,8 +23,8 @@ func Claims(output string) (headlines []string) {
 // The actions after which a broker may be killed, may be away, or may lack records.
 const (
 	killing  = "kill killctl blackout lose wipe hang freeze nozk faildir losedir "
-	silenced = killing + "stop roll ifdown deaf nofetch cut "
-	losing   = "lose wipe losedir "
+	silenced = killing + "stop roll ifdown stopctl deaf nofetch cut "
+	losing   = "lose wipe losedir unmark cancel "
 )
 
 // causes are the actions that can lead to a problem in a log, by themselves or through their remedies.
@@ -33,7 +33,7 @@ var causes = []struct {
 	verbs    string
 }{
 	{regexp.MustCompile(`ZooKeeper`), killing},
-	{regexp.MustCompile(`after an unclean shutdown`), killing + "stop roll ifdown"}, // one that does not stop in time is killed
+	{regexp.MustCompile(`after an unclean shutdown`), killing + "stop roll ifdown stopctl"}, // one that does not stop in time is killed
 	{regexp.MustCompile(`could not read or write in|took .* offline|a log directory of`), "faildir losedir"},
 	{regexp.MustCompile(`DATA LOSS`), losing},
 	{regexp.MustCompile(`could not (?:reach|fetch from|connect to)|went offline|dropped out of the ISR|without handing over|no other replica could take over|refused writes|started again and again`), silenced},

@@ -20,7 +20,7 @@ func TestALineIsTheWholePlan(t *testing.T) {
 			drawn.add(a.verb)
 		}
 	}
-	for _, v := range slices.Concat(faults, routine) {
+	for _, v := range slices.Concat(faults, routine, claims) {
 		if !drawn[v] {
 			t.Errorf("no seed has %s", v.name)
 		}

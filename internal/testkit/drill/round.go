@@ -4,7 +4,10 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"testing"
+
+	"kstate/internal/testkit/labtest"
 )
 
 // Kstate runs a command line until it or ctx ends, and returns the exit code. Several run at a time.
@@ -27,6 +30,7 @@ const (
 	EndsWritable  Oracle = "ends-writable"
 	RecordsKept   Oracle = "records-kept"
 	SafeToStop    Oracle = "safe-to-stop"
+	ClaimHolds    Oracle = "claim-holds"
 	KeepsRunning  Oracle = "keeps-running"
 	NoDivergence  Oracle = "no-divergence"
 	LogsFit       Oracle = "logs-fit"
@@ -39,40 +43,52 @@ const (
 type Result struct {
 	Wrong  map[Oracle]string // the first violation of each
 	AtRisk bool              // wrong advice could have lost acknowledged records
+	Claims int               // how often something was done because kstate had called it safe
 	Diary  string            // what was done, and what kstate said
 }
 
 type round struct {
 	*world
 	ledger
-	kstate   Kstate
-	wrong    map[Oracle]string
-	followed []remedy
+	kstate    Kstate
+	wrong     map[Oracle]string
+	followed  []remedy
+	claims    int
+	dashboard *dashboard // nil unless the plan needs it
 }
 
 // Play plays a round on a new cluster.
 func Play(t testing.TB, site Site, kstate Kstate, p Plan) Result {
 	r := &round{world: newWorld(t, site, p.brokers()), kstate: kstate, wrong: map[Oracle]string{}}
+	r.ledger = newLedger()
 	defer func() {
 		if t.Failed() {
 			t.Logf("%v\n%s", p, &r.diary)
 		}
 	}()
 	watchers := r.startWatchers()
+	if slices.ContainsFunc(p.actions, func(a action) bool { return a.verb == firstFix }) {
+		r.dashboard = &dashboard{t, labtest.Observe(t, r.zooKeeper)}
+	}
 	r.createTopics(p.topics)
 	for _, a := range p.actions {
-		r.writeAll(r.settle())
+		settled := r.settle()
+		r.dashboard.catchUp(settled)
+		r.writeAll(settled)
 		r.note("DO %v", a)
 		a.verb.do(r, a)
 		r.writeAll(r.tree()) // a real leader only misses a follower if there is something to fetch
 	}
-	first := r.diagnose()
-	atRisk := r.openLedger(first)
-	r.followAdvice(first)
-	r.checkHealed()
+	atRisk := false
+	if !r.removedByHand { // only a person can follow the advice for that
+		first := r.diagnose()
+		atRisk = r.openLedger(first)
+		r.followAdvice(first)
+		r.checkHealed()
+	}
 	r.checkWatchers(watchers)
 	r.checkLogs(p)
-	return Result{r.wrong, atRisk, r.diary.String()}
+	return Result{r.wrong, atRisk, r.claims, r.diary.String()}
 }
 
 // expect notes a violation unless holds, which it returns.

@@ -43,6 +43,9 @@ var faults = []*verb{
 var routine = []*verb{
 	{"start", oneBroker, 2, func(r *round, a action) { r.start(a.broker()) }},
 	{"delete", oneTopic, 4, onTopic(func(w *world, topic string, _ []int32) { w.put(model.DeleteTopicPath(topic), nil) })},
+	{"unmark", oneTopic, 1, func(r *round, a action) { r.unmark(topicName(a.topic)) }},
+	{"cancel", oneTopic, 1, func(r *round, a action) { r.cancel(topicName(a.topic)) }},
+	{"recreate", topicAndBrokers, 3, func(r *round, a action) { r.recreate(topicName(a.topic), a.brokers.ids()) }},
 	{"move", topicAndBrokers, 4, onTopic((*world).move)},
 	{"slowmove", topicAndBrokers, 4, onTopic((*world).moveSlowly)},
 	{"grow", topicAndBrokers, 4, onTopic((*world).grow)},
@@ -50,7 +53,16 @@ var routine = []*verb{
 	{"roll", nothing, 1, func(r *round, _ action) { r.roll() }},
 }
 
-var ifDown = &verb{name: "ifdown", takes: someBrokers, do: func(r *round, a action) { r.stopIfAllowed(a.brokers.ids()) }}
+// claims do something only if kstate calls it safe.
+var claims = []*verb{
+	{"ifdown", someBrokers, 1, func(r *round, a action) { r.stopIfAllowed(a.brokers.ids()) }},
+	{"stopctl", someBrokers, 1, func(r *round, a action) { r.stopControllerIfAllowed(a.brokers.ids()) }},
+	{"movectl", nothing, 1, func(r *round, _ action) { r.moveControllerIfLossless() }},
+	{"elect", nothing, 1, func(r *round, _ action) { r.electIfLossless() }},
+	firstFix,
+}
+
+var firstFix = &verb{"fix", nothing, 1, func(r *round, _ action) { r.followFirstFix() }}
 
 // onTopic is for what Kafka's tools do. They need the topic, and a controller that answers.
 func onTopic(do func(w *world, topic string, brokers []int32)) func(*round, action) {
@@ -63,7 +75,7 @@ func onTopic(do func(w *world, topic string, brokers []int32)) func(*round, acti
 
 // verbNamed is nil if there is none.
 func verbNamed(name string) *verb {
-	for _, v := range slices.Concat(faults, routine, []*verb{ifDown}) {
+	for _, v := range slices.Concat(faults, routine, claims) {
 		if v.name == name {
 			return v
 		}

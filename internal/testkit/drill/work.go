@@ -52,7 +52,7 @@ func PlayWork(t testing.TB, site Site, kstate Kstate, work Work) Result {
 	const brokers, topics = 3, 4
 	r := &workRound{Work: work, dice: dice{Rand: rand.New(rand.NewPCG(work.Seed, 1)), brokers: brokers}, created: topics}
 	r.round = &round{world: newWorld(t, site, allLetters[:brokers].ids()), kstate: kstate, wrong: map[Oracle]string{}}
-	r.announced = set[string]{}
+	r.ledger = newLedger()
 	defer func() {
 		if t.Failed() {
 			t.Logf("seed %d\n%s", work.Seed, &r.diary)

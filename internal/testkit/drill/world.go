@@ -30,6 +30,9 @@ type world struct {
 
 	acked  set[record]
 	harmed set[model.TopicPartition] // has lost a log, or may have had an unclean election
+
+	interrupted   map[string]int32 // the controller epoch in which a topic's deletion request was removed or cancelled
+	removedByHand bool             // the znodes of a topic were
 }
 
 func newWorld(t testing.TB, site Site, ids []int32) *world {
@@ -37,7 +40,8 @@ func newWorld(t testing.TB, site Site, ids []int32) *world {
 	conn, address, chroot := c.zooKeeper()
 	return &world{t: t, site: site, cluster: c, znodes: znodes{conn, chroot}, zooKeeper: address + chroot, ids: ids,
 		hit: set[int32]{}, paused: set[int32]{}, diskless: set[int32]{}, emptied: set[int32]{}, failedDir: map[int32]string{},
-		lostDir: set[int32]{}, cuts: set[link]{}, acked: set[record]{}, harmed: set[model.TopicPartition]{}}
+		lostDir: set[int32]{}, cuts: set[link]{}, acked: set[record]{}, harmed: set[model.TopicPartition]{},
+		interrupted: map[string]int32{}}
 }
 
 func (w *world) note(format string, args ...any) {

@@ -101,3 +101,17 @@ func (z znodes) changeSettings(kind, name string, change func(map[string]string)
 	_, err = z.conn.Create(z.chroot+model.ConfigChangePath(""), model.EncodeConfigChange(kind+"/"+name), zk.FlagSequence, zk.WorldACL(zk.PermAll))
 	return err
 }
+
+// remove deletes a znode and all below it, as zookeeper-shell's deleteall does.
+func (z znodes) remove(path string) error {
+	children, _, err := z.conn.Children(z.chroot + path)
+	if err != nil {
+		return err
+	}
+	for _, name := range children {
+		if err := z.remove(path + "/" + name); err != nil {
+			return err
+		}
+	}
+	return z.conn.Delete(z.chroot+path, -1)
+}

@@ -38,9 +38,13 @@ func (d Driller) Hold(t *testing.T, first, last int) {
 	results := d.play(t, plans)
 	var wrong []int
 	atRisk := 0
+	withClaims := 0
 	for i, r := range results {
 		if r.AtRisk {
 			atRisk++
+		}
+		if r.Claims > 0 {
+			withClaims++
 		}
 		if *drillLines != "" || len(r.Wrong) > 0 && (wrong == nil || testing.Verbose()) {
 			t.Logf("the diary of %v\n%s", plans[i], r.Diary)
@@ -52,9 +56,12 @@ func (d Driller) Hold(t *testing.T, first, last int) {
 			wrong = append(wrong, i)
 		}
 	}
-	t.Logf("%d rounds, %d wrong, %d with records at risk", len(plans), len(wrong), atRisk)
+	t.Logf("%d rounds, %d wrong, %d with records at risk, %d with a claim of safety", len(plans), len(wrong), atRisk, withClaims)
 	if *drillLines+*drillSeeds == "" && atRisk*5 < len(plans) {
 		t.Error("less than a fifth of the rounds have put records at risk")
+	}
+	if *drillLines+*drillSeeds == "" && withClaims*2 < len(plans) {
+		t.Error("fewer than half of the rounds have tested a claim of safety")
 	}
 	if wrong != nil {
 		small := plans[wrong[0]]

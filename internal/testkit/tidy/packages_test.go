@@ -105,7 +105,7 @@ var packages = map[string]rule{
 	"internal/testkit/testmain":    {},
 	"internal/testkit/cost":        {},
 	"internal/testkit/compat":      {},
-	"internal/testkit/labtest":     {own: []string{"model", "internal/app", "internal/cluster/source", "internal/cluster/state", "internal/lab", "internal/lab/broker", "internal/zk/server", "internal/testkit/wait"}, modules: []string{kmsg, zookeeper}},
+	"internal/testkit/labtest":     {own: []string{"model", "zkwatch", "internal/app", "internal/cluster/source", "internal/cluster/state", "internal/lab", "internal/lab/broker", "internal/zk/server", "internal/testkit/wait"}, modules: []string{kmsg, zookeeper}},
 	"internal/testkit/tidy":        {},
 	"internal/testkit/clitest":     {anything: true},
 	"internal/testkit/drilltest":   {anything: true},

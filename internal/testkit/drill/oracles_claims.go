@@ -1,0 +1,181 @@
+package drill
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+
+	"kstate/model"
+)
+
+// This file does whatever kstate calls safe or lossless, and then looks at the records.
+
+// claimant is who has made a claim.
+type claimant uint8
+
+const (
+	oneOffCommand claimant = iota
+	watchingDashboard
+)
+
+// stock says where the acknowledged records of some partitions are.
+type stock struct {
+	onDisks     set[record]
+	leaderLacks set[record] // those of them that a live leader does not have
+}
+
+func (r *round) takeStock(partitions []model.TopicPartition, t tree) stock {
+	s := stock{set[record]{}, set[record]{}}
+	for _, tp := range partitions {
+		existing := r.onDisks(tp, r.ids...)
+		maps.Copy(s.onDisks, existing)
+		p, found := t.partitions[tp]
+		if !found || !slices.Contains(t.live, p.leader) {
+			continue
+		}
+		led := r.onDisks(tp, p.leader)
+		for x := range existing {
+			s.leaderLacks[x] = !led[x]
+		}
+	}
+	return s
+}
+
+// relyOn does something that was called safe, and checks that no record has left its leader or its last disk.
+func (r *round) relyOn(by claimant, claim string, do func()) {
+	r.note("RELY ON %s", claim)
+	r.claims++
+	t := r.settle()
+	partitions := inOrder(t.partitions)
+	before := r.takeStock(partitions, t)
+	do()
+	after := r.takeStock(partitions, r.settle())
+
+	lost := map[model.TopicPartition]int{}
+	for x := range before.onDisks {
+		isErased := !after.onDisks[x]
+		sawTheCause := by == watchingDashboard && r.wasInterrupted(x.tp.Topic)
+		switch {
+		case r.saved[x]:
+		case before.leaderLacks[x] && !sawTheCause: // "no data loss" assumes that the leaders still have their records
+		case isErased, after.leaderLacks[x] && !before.leaderLacks[x]:
+			lost[x.tp]++
+		}
+	}
+	r.expect(ClaimHolds, len(lost) == 0, "acknowledged records are lost (%v) after %s", lost, claim)
+}
+
+// askBothWays returns the answers to a command line without and with --ask-brokers.
+func (r *round) askBothWays(args ...string) []answer {
+	args = append(args, "--zookeeper", r.zooKeeper)
+	return []answer{r.ask(args), r.ask(append(args, "--ask-brokers"))}
+}
+
+// stopIfAllowed stops the first of these brokers that check --if-down lets go, with or without querying the brokers.
+func (r *round) stopIfAllowed(ids []int32) {
+	ids = slices.DeleteFunc(ids, func(id int32) bool { return !r.registered(id) })
+	var questions []question
+	for _, id := range ids {
+		questions = append(questions, question(fmt.Sprint("check --if-down ", id)))
+	}
+	before := r.look(questions...)
+	for i, id := range ids {
+		stop := func() { r.stop(id) }
+		if a := before.said[questions[i]]; a.code == exitOK {
+			unknowable := r.endsOfHiddenCuts(before.tree)
+			r.relyOn(oneOffCommand, a.String(), stop)
+			r.checkWritesGoOn(before, unknowable, a)
+			return
+		}
+		if a := r.ask([]string{"check", "--if-down", fmt.Sprint(id), "--zookeeper", r.zooKeeper}); a.code == exitOK {
+			r.relyOn(oneOffCommand, a.String(), stop)
+			return
+		}
+	}
+}
+
+// checkWritesGoOn is for a stop that was allowed after querying the brokers. The znodes alone hide many faults.
+func (r *round) checkWritesGoOn(before *look, unknowable set[int32], allowed answer) {
+	r.writeAll(r.tree())
+	for _, tp := range r.look().writes.that(refused) {
+		excused := slices.ContainsFunc(before.tree.partitions[tp].replicas, unknowable.has)
+		r.expect(SafeToStop, before.writes[tp] != taken || excused, "%v takes no write, but check gave %v", tp, allowed)
+	}
+}
+
+// stopControllerIfAllowed stops the controller if check --if-down lets it go. The lab's controller is no broker, so
+// there it asks about exports in which one of these brokers has the role.
+func (r *round) stopControllerIfAllowed(standIns []int32) {
+	t := r.tree()
+	if t.controller == nobody {
+		return
+	}
+	if r.isBroker(t.controller) {
+		r.stopIfAllowed([]int32{t.controller})
+		return
+	}
+	exports := r.askBothWays("export", "--out", "-")
+	for _, id := range standIns {
+		for _, export := range exports {
+			if export.code != exitOK || !slices.Contains(t.live, id) {
+				continue
+			}
+			file := r.withController(export.out, id)
+			if a := r.ask([]string{"check", "--if-down", fmt.Sprint(id), "--tree", file}); a.code == exitOK {
+				r.relyOn(oneOffCommand, "stopping the controller: "+a.String(), func() {
+					r.stop(id)
+					r.killController()
+				})
+				return
+			}
+		}
+	}
+}
+
+func (r *round) moveControllerIfLossless() {
+	for _, a := range r.askBothWays("controller", "move", "--dry-run", "--json") {
+		var said struct{ Plan struct{ Verdict string } }
+		if json.Unmarshal([]byte(a.out), &said) == nil && a.code == exitOK && said.Plan.Verdict == "no-data-loss" {
+			r.relyOn(oneOffCommand, "a lossless controller move", r.moveController)
+			return
+		}
+	}
+}
+
+// electIfLossless does what elect preview simulates: a failover, and then a preferred election.
+func (r *round) electIfLossless() {
+	for _, a := range r.askBothWays("elect", "preview", "--json") {
+		var said preview
+		if json.Unmarshal([]byte(a.out), &said) == nil && said.isLossless() {
+			r.relyOn(oneOffCommand, "a lossless preview: "+a.String(), func() {
+				r.moveController()
+				r.settle()
+				r.electPreferred()
+			})
+			return
+		}
+	}
+}
+
+// followFirstFix does what the dashboard lists first, unless that announces a loss or changes nothing.
+func (r *round) followFirstFix() {
+	first := r.dashboard.firstFix(r.settle())
+	for ; first != nil; first = first.Else {
+		x := r.asRemedy(first)
+		if !r.conditionsHold(&x) {
+			continue
+		}
+		if first.Worst() < model.LosesRecords && x.acts() && !slices.ContainsFunc(x.Order, step.needsPerson) {
+			r.relyOn(watchingDashboard, "the dashboard's first fix: "+first.Text(""), func() { r.follow(x) })
+		}
+		return
+	}
+}
+
+func (r *round) asRemedy(fix *model.Remedy) (x remedy) {
+	data, err := json.Marshal(fix)
+	must(r.t, err)
+	must(r.t, json.Unmarshal(data, &x))
+	return x
+}
