@@ -36,6 +36,7 @@ var causes = []struct {
 	{regexp.MustCompile(`after an unclean shutdown`), killing + "stop roll ifdown stopctl"}, // one that does not stop in time is killed
 	{regexp.MustCompile(`could not read or write in|took .* offline|a log directory of`), "faildir losedir"},
 	{regexp.MustCompile(`DATA LOSS`), losing},
+	{regexp.MustCompile(`could not set up`), "recreate"},
 	{regexp.MustCompile(`could not (?:reach|fetch from|connect to)|went offline|dropped out of the ISR|without handing over|no other replica could take over|refused writes|started again and again`), silenced},
 }
 
