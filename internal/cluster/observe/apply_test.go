@@ -102,6 +102,29 @@ func TestWhatAnObserverWitnesses(t *testing.T) {
 	}
 }
 
+func TestAnObserverWitnessesHowARequestEnds(t *testing.T) {
+	s := newStage(t)
+	const marker = "/admin/delete_topics/t"
+	request, removal := created(marker, "", 30), deleted("/brokers/topics/t")
+	for name, c := range map[string]struct {
+		changes           []zkwatch.Change
+		dropped, stranded []int64
+	}{
+		"finished":              {changes: []zkwatch.Change{request, removal, deleted(marker)}},
+		"dropped":               {changes: []zkwatch.Change{request, deleted(marker)}, dropped: []int64{10}},
+		"requested again":       {changes: []zkwatch.Change{request, deleted(marker), created(marker, "", 40)}},
+		"removed while blocked": {changes: []zkwatch.Change{deleted("/brokers/ids/2"), request, removal}, stranded: []int64{30}},
+	} {
+		o := loadedObserver(s)
+		o.apply([]zkwatch.Change{created("/controller", `{"version":1,"brokerid":1,"timestamp":"1"}`, 25)})
+		o.apply(c.changes)
+		o.sendFrame()
+		if w := o.Witnessed(); !slices.Equal(w.DroppedDeletions, c.dropped) || !slices.Equal(w.StrandedDeletions, c.stranded) {
+			t.Errorf("%s: %+v", name, w)
+		}
+	}
+}
+
 func TestARemovedEpochIsNoElection(t *testing.T) {
 	o := loadedObserver(newStage(t))
 	for _, c := range []struct {

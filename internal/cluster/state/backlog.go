@@ -18,6 +18,7 @@ const (
 	FinishMove              // of a topic's partitions whose new replicas are in sync
 	ElectLeader             // of a topic's partitions whose in-sync replica has come back
 	ReplaceBroker           // that is down, as a leader
+	HandleReturn            // of a broker that has registered again, and still leads
 	HandleMoves             // the request in /admin
 	DropMoves               // of a topic, from that request, because they name partitions that are gone
 	HandleElection          // the same
@@ -45,6 +46,8 @@ func (id TaskID) String() string {
 		return "elected leaders for " + topic
 	case ReplaceBroker:
 		return fmt.Sprintf("moved leadership off dead broker %d", id.Broker)
+	case HandleReturn:
+		return fmt.Sprintf("handled the return of broker %d", id.Broker)
 	case HandleMoves:
 		return "handled the reassignment request"
 	case DropMoves:
@@ -60,7 +63,7 @@ func (id TaskID) Path() string {
 	switch id.Kind {
 	case DeleteTopic:
 		return model.DeleteTopicPath(id.Topic)
-	case ReplaceBroker:
+	case ReplaceBroker, HandleReturn:
 		return model.BrokerIDPath(id.Broker)
 	case HandleMoves, DropMoves:
 		return model.ReassignPartitionsPath
@@ -84,6 +87,7 @@ const (
 	NotPending TaskStatus = iota
 	AgeUnknown
 	InProgress // it is young, its queue advances, or it waits its turn behind other work
+	Neglected  // a broker has died or returned, and the controller has done nothing for longer than it needs to react
 	Blocked    // a deletion has stood still, and the brokers have shown for which of them it waits
 	LeftOver   // an old request for something that is gone; Kafka will not act on it
 	Overdue    // it has waited too long, and the evidence fits more than one cause
@@ -108,6 +112,7 @@ type Task struct {
 	znodesLeft     int  // that a deletion has yet to remove; a znode that goes leaves no time
 	partlyDeleted  bool // a broker has said that it has no log of the topic any more
 	obsolete       bool // what it asks for is gone
+	stranded       bool // see Witnessed.StrandedDeletions
 	momentary      bool // the same znodes are damage, and not the controller's fault, if they last
 	mayBeRecreated bool // the controller may ignore it for good, as a topic that it still remembers
 }
@@ -117,16 +122,20 @@ type Backlog struct {
 	tasks []Task
 	index map[TaskID]int
 
-	wrote      int64         // the controller's last write, by ZooKeeper's clock
-	elected    int64         // the same for its election
-	takeover   time.Duration // that a new controller gets in addition
-	leaderless bool          // brokers are up, and none is the controller
-	piledUp    bool          // more waits than a working controller is ever caught with
-	unelected  bool          // the controller has taken a leader away, and not elected a live replica of the ISR
+	wrote       int64         // the controller's last write, by ZooKeeper's clock
+	elected     int64         // the same for its election
+	takeover    time.Duration // that a new controller gets in addition
+	leaderless  bool          // brokers are up, and none is the controller
+	piledUp     bool          // more waits than a working controller is ever caught with
+	unelected   bool          // the controller has taken a leader away, and not elected a live replica of the ISR
+	foreign     RoleEdit      // see Cluster.foreignWrite
+	roleWritten int64         // the last write to /controller, by ZooKeeper's clock
 
-	failingOver bool   // the controller is so new that it may still be taking over
-	stopped     bool   // see ControllerStopped
-	doubt       TaskID // see ControllerInDoubt
+	edited      RoleEdit // see ControllerEdited
+	failingOver bool     // the controller is so new that it may still be taking over
+	justFailed  bool     // see BrokerJustFailed
+	stopped     bool     // see ControllerStopped
+	doubt       TaskID   // see ControllerInDoubt
 }
 
 // Backlog is that of the snapshot, or of the last Tick.
@@ -157,6 +166,12 @@ func (b *Backlog) Tasks(status ...TaskStatus) (list []Task) {
 // pending work than a working controller would leave.
 func (b *Backlog) ControllerStopped() bool { return b.stopped }
 
+// ControllerEdited reports whether somebody else has written /controller, at least a second look ago.
+func (b *Backlog) ControllerEdited() RoleEdit { return b.edited }
+
+// BrokerJustFailed reports whether a broker was seen to go so recently that the controller may not have reacted yet.
+func (b *Backlog) BrokerJustFailed() bool { return b.justFailed }
+
 // ControllerInDoubt names a task that a controller which has stopped would explain, without being proof of that.
 // There is none if the controller has shown that it works, or if the source has no times.
 func (b *Backlog) ControllerInDoubt() (id TaskID, found bool) { return b.doubt, b.doubt.Kind != 0 }
@@ -173,6 +188,9 @@ func (b *Backlog) Idle() (idle time.Duration) {
 
 // Agrees tells whether another backlog has the same tasks and judgements.
 func (b *Backlog) Agrees(other *Backlog) bool {
+	if b.edited != other.edited || b.justFailed != other.justFailed {
+		return false
+	}
 	if b.unelected && b.failingOver != other.failingOver {
 		return false
 	}
@@ -181,8 +199,11 @@ func (b *Backlog) Agrees(other *Backlog) bool {
 
 // NeedsSecondLook tells whether a few seconds more would tell work from damage.
 func (b *Backlog) NeedsSecondLook() bool {
-	return b.leaderless || (b.failingOver && b.unelected) || slices.ContainsFunc(b.tasks, func(t Task) bool {
-		return t.Status == AgeUnknown || t.Status == InProgress && t.momentary
+	if b.leaderless || b.foreign != RoleUnedited || (b.failingOver && b.unelected) {
+		return true
+	}
+	return slices.ContainsFunc(b.tasks, func(t Task) bool {
+		return t.Status == AgeUnknown || (t.Status == InProgress && (t.momentary || t.Kind == HandleReturn))
 	})
 }
 

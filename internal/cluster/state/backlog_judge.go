@@ -13,15 +13,28 @@ func (b Backlog) judged(t *Timing) Backlog {
 	b.doubt = TaskID{}
 	term, isDated := t.since(t.local(b.elected))
 	b.failingOver = isDated && term < t.SecondLook+b.takeover
+	b.edited = b.foreign
+	if age, known := t.since(t.local(b.roleWritten)); known && age < t.SecondLook { // the registration may be from before
+		b.edited = RoleUnedited
+	}
+	b.justFailed = false
+	for _, departed := range t.Departed {
+		if age, known := t.since(departed); known && t.Watched && age < t.SecondLook {
+			b.justFailed = true
+		}
+	}
 	front := b.queueFront(t)
 	for i := range b.tasks {
 		task := &b.tasks[i]
 		task.Status = b.judge(task, t, front)
+		if task.Status == InProgress && b.isNeglected(task, t) {
+			task.Status = Neglected
+		}
 		b.stopped = b.stopped || task.Status == Stuck
 	}
 	for i := range b.tasks {
 		task := &b.tasks[i]
-		if b.stopped && task.Status == Overdue { // other work has proven which of its causes it is
+		if b.stopped && (task.Status == Overdue || task.Status == Neglected) { // other work has proven which of its causes it is
 			task.Status = Stuck
 		}
 		if b.doubt.Kind == 0 && castsDoubt(task, t) {
@@ -48,6 +61,8 @@ func (b *Backlog) judge(task *Task, t *Timing, front int64) TaskStatus {
 		return NotPending
 	case task.momentary:
 		return InProgress
+	case task.stranded:
+		return LeftOver
 	case ageKnown && idleKnown:
 	case t.Advanced != 0 && t.Advanced == t.Now:
 		return InProgress
@@ -94,12 +109,26 @@ func judgeStandstill(task *Task, t *Timing, queueAdvances bool) TaskStatus {
 	return Overdue
 }
 
+// failoverTime is how long a working controller may take to begin replacing a dead leader.
+const failoverTime = 10 * time.Second
+
+// isNeglected reports whether the controller should have begun a task by now. Clients cannot wait until it is Stuck.
+func (b *Backlog) isNeglected(task *Task, t *Timing) bool {
+	switch task.Kind {
+	case ReplaceBroker:
+		return t.Watched && task.Idle >= failoverTime+b.takeover
+	case HandleReturn:
+		return t.Watched && task.Idle >= t.SecondLook
+	}
+	return false
+}
+
 // castsDoubt tells whether a judged task is reason enough not to rely on the controller.
 func castsDoubt(task *Task, t *Timing) bool {
 	// The writes with which the controller began the task may go on for a moment after the task's own.
 	nothingSince := task.Waited-task.Idle <= t.SecondLook
 	switch {
-	case task.Kind == ReplaceBroker:
+	case task.Kind == ReplaceBroker, task.Kind == HandleReturn:
 		return t.Watched && task.Status != NotPending
 	case task.Kind == DeleteTopic:
 		// The request is the last znode of a deletion to go, so a controller may have stopped just before that.

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"reflect"
 	"slices"
 	"time"
 
@@ -12,6 +13,9 @@ import (
 type Witnessed struct {
 	RemovedTopics []int64 // the Czxids of topic znodes that were removed without a deletion request
 	FailedDirs    []int64 // the epochs of brokers that have reported a failed log directory
+
+	DroppedDeletions  []int64 // the Czxids of topics whose deletion request vanished at once
+	StrandedDeletions []int64 // the Czxids of requests whose topic was removed while they were blocked
 }
 
 // Witness collects Witnessed. The zero value has seen nothing.
@@ -27,9 +31,7 @@ const dirFailureHandling = 5 * time.Second
 func (w *Witness) NoteZnode(s *Cluster, z *model.Znode, now int64) {
 	switch ref := model.ParsePath(z.Path); {
 	case ref.Kind == model.TopicZnode && z.Missing:
-		if te := s.entry(ref.Topic); te != nil && te.exists && !te.marked {
-			w.RemovedTopics = appendRecent(w.RemovedTopics, te.czxid)
-		}
+		w.noteTopicRemoved(s, ref.Topic)
 	case ref.Kind == model.LogDirEventZnode && z.Missing:
 		was, _ := s.Znode(z.Path)
 		id, present, err := model.DecodeLogDirEvent(z.Path, was.Data)
@@ -42,6 +44,27 @@ func (w *Witness) NoteZnode(s *Cluster, z *model.Znode, now int64) {
 		for _, id := range s.takenOffline(ref.TopicPartition(), z) {
 			w.noteFailedDir(s, id)
 		}
+	}
+}
+
+func (w *Witness) noteTopicRemoved(s *Cluster, topic string) {
+	switch te := s.entry(topic); {
+	case te == nil || !te.exists:
+	case !te.marked:
+		w.RemovedTopics = appendRecent(w.RemovedTopics, te.czxid)
+	case len(s.BlockedBy(topic)) > 0: // so the controller cannot have done this
+		marker, _ := s.Znode(model.DeleteTopicPath(topic))
+		w.StrandedDeletions = appendRecent(w.StrandedDeletions, marker.Stat.Czxid)
+	}
+}
+
+// NoteDeletion takes each new status of a topic's deletion: whether its request has just been dropped.
+func (w *Witness) NoteDeletion(s *Cluster, topic string, dropped bool) {
+	czxid := s.TopicCzxid(topic)
+	if dropped {
+		w.DroppedDeletions = appendRecent(w.DroppedDeletions, czxid)
+	} else if slices.Contains(w.DroppedDeletions, czxid) {
+		w.DroppedDeletions = slices.DeleteFunc(slices.Clone(w.DroppedDeletions), func(other int64) bool { return other == czxid })
 	}
 }
 
@@ -75,7 +98,7 @@ func (s *Cluster) takenOffline(tp model.TopicPartition, z *model.Znode) []int32 
 
 // SetWitnessed replaces what was witnessed, and reports whether that has changed.
 func (s *Cluster) SetWitnessed(w Witnessed) (changed bool) {
-	changed = !slices.Equal(w.RemovedTopics, s.witnessed.RemovedTopics) || !slices.Equal(w.FailedDirs, s.witnessed.FailedDirs)
+	changed = !reflect.DeepEqual(w, s.witnessed)
 	s.witnessed = w
 	s.ticker.changed = s.ticker.changed || changed
 	return changed
@@ -94,4 +117,10 @@ func (s *Cluster) ReportedFailedDir(id int32) bool {
 func (s *Cluster) ReplacesRemovedTopic(name string) bool {
 	c, found := s.Comeback(name)
 	return found && slices.Contains(s.witnessed.RemovedTopics, c.Old.Czxid)
+}
+
+// DeletionWasDropped reports whether the last request to delete a topic was seen to vanish at once.
+func (s *Cluster) DeletionWasDropped(topic string) bool {
+	dropped := s.witnessed.DroppedDeletions
+	return len(dropped) > 0 && !s.cluster.IsQueued(topic) && slices.Contains(dropped, s.TopicCzxid(topic))
 }

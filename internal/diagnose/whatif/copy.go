@@ -211,6 +211,9 @@ func (c *Copy) apply(op server.Op) error {
 func (c *Copy) Snapshot() *state.Snapshot {
 	snap := c.origin.Fork()
 	snap.Znodes, snap.Elections = c.store.Znodes(), 0
+	if snap.Znodes.Znode(model.ControllerPath).Stat.EphemeralOwner != 0 { // a real controller uses its broker's session
+		snap.Znodes.Edit(model.ControllerPath).Owner = c.owner
+	}
 	if acl := c.origin.ACL(model.ControllerPath); acl != nil { // the next controller has the identity of the last
 		snap.SetACL(model.ControllerPath, acl)
 	}
