@@ -284,3 +284,18 @@ func TestAnswersFromBeforeADeletionDoNotShowWhatIsLeft(t *testing.T) {
 		}
 	}
 }
+
+func TestAnElectionThatGivesATopicToOneBrokerIsNotAdvised(t *testing.T) {
+	sameLists := func(c *cluster) {
+		c.assign("t", 1, `"0":[1,2,3],"1":[1,2,3],"2":[1,2,3]`)
+		for n := range int32(3) {
+			c.put(model.TopicPartitionStatePath(model.TP("t", n)),
+				fmt.Sprintf(`{"controller_epoch":1,"leader":%d,"version":1,"leader_epoch":0,"isr":[1,2,3]}`, n+1))
+		}
+	}
+	reorder, elect := []string{"elect balance --topic t"}, []string{"elect run", "wait for automatic"}
+	checkSpoken(t, []spokenCase{
+		{name: "audit", change: sameLists, says: reorder, never: elect},
+		{name: "partition", change: sameLists, why: "partition t-1", says: reorder, never: elect},
+	})
+}

@@ -177,7 +177,8 @@ func (e *explainer) imbalance(row *model.BrokerBalance, b *balance, auto balance
 			unopposed++
 		}
 	}
-	if e.electionSkews() {
+	isConcentrated := func(tp model.TopicPartition) bool { return e.concentratedTopics()[tp.Topic] }
+	if e.electionSkews() || slices.ContainsFunc(b.elsewhere, isConcentrated) {
 		x.Subject += butElectionSkews
 	} else if promise := auto.promise(); unopposed > 0 && promise != "" {
 		x.Resumes = e.hints(wait("wait for " + promise))

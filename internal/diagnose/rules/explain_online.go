@@ -135,7 +135,7 @@ func (e *explainer) explainNotPreferred(tp model.TopicPartition, p *model.Partit
 		}
 	} else {
 		switch auto := e.balancer(); {
-		case e.electionSkews():
+		case e.electionSkews(), e.concentratedTopics()[tp.Topic]:
 			x.Subject += butElectionSkews
 		case auto.paused || auto.perhapsPaused:
 			x.Subject += "; " + e.pausedBalancer(auto).Subject

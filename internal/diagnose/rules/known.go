@@ -37,32 +37,33 @@ type knownCluster struct {
 	minISR *state.MinISR
 
 	// What several rules need is worked out once, when the first one asks.
-	kept              func() *keptZnodes
-	clusterFindings   func() []model.Finding // each explanation needs them
-	topics            func() []state.TopicStatus
-	replication       func() *replicationSeen
-	controllerTrouble func() Kind
-	failing           func() (model.TopicPartition, error) // see failingElection
-	backlogs          func() map[throttledSide][]int64
-	electing          func() map[model.TopicPartition]bool
-	movesRequested    func() map[model.TopicPartition]bool
-	runningThrottles  func() []int64
-	orphanedSettings  func() []string
-	localAddresses    func() map[int32]localAddress
-	protocol          func() model.InterBrokerProtocol
-	rackCount         func() int
-	skew              func() leaders.Skew
-	electionSkews     func() bool // a preferred election would make the leaders clearly less even
-	topicsWithoutISRs func() map[string]bool
-	desertedLeaders   func() map[int32]bool
-	usualReplicas     func() map[string]int
-	blockages         func() blockages
-	rolledBack        func() []state.Belief
-	lastCopies        func() map[model.TopicPartition][]int32
-	halfDeleted       func() map[string]state.Verdict
-	subjects          map[Kind]map[string]bool // of findings; see Reached
-	diverged          map[string]bool          // by topic; see atTopic
-	lastSettings      struct {
+	kept               func() *keptZnodes
+	clusterFindings    func() []model.Finding // each explanation needs them
+	topics             func() []state.TopicStatus
+	replication        func() *replicationSeen
+	controllerTrouble  func() Kind
+	failing            func() (model.TopicPartition, error) // see failingElection
+	backlogs           func() map[throttledSide][]int64
+	electing           func() map[model.TopicPartition]bool
+	movesRequested     func() map[model.TopicPartition]bool
+	runningThrottles   func() []int64
+	orphanedSettings   func() []string
+	localAddresses     func() map[int32]localAddress
+	protocol           func() model.InterBrokerProtocol
+	rackCount          func() int
+	skew               func() leaders.Skew
+	electionSkews      func() bool // a preferred election would make the leaders clearly less even
+	concentratedTopics func() map[string]bool
+	topicsWithoutISRs  func() map[string]bool
+	desertedLeaders    func() map[int32]bool
+	usualReplicas      func() map[string]int
+	blockages          func() blockages
+	rolledBack         func() []state.Belief
+	lastCopies         func() map[model.TopicPartition][]int32
+	halfDeleted        func() map[string]state.Verdict
+	subjects           map[Kind]map[string]bool // of findings; see Reached
+	diverged           map[string]bool          // by topic; see atTopic
+	lastSettings       struct {
 		topic  string
 		data   []byte
 		values map[string]string
@@ -81,10 +82,11 @@ type Facts struct {
 	ObjectionToStop func(id int32) string
 
 	// Only the dashboard knows these.
-	Stopped  []int32 // brokers that are still registered, and were seen to stop
-	Drained  map[int32]model.Drain
-	Hold     Hold
-	Blockers Blockers
+	Stopped   []int32 // brokers that are still registered, and were seen to stop
+	LongStale []int32 // brokers whose metadata has been stale for BusyFor without interruption
+	Drained   map[int32]model.Drain
+	Hold      Hold
+	Blockers  Blockers
 }
 
 func (c *knownCluster) prepare() {
@@ -95,6 +97,7 @@ func (c *knownCluster) prepare() {
 	c.localAddresses, c.rackCount = sync.OnceValue(c.findLocalAddresses), sync.OnceValue(c.countRacks)
 	c.skew = sync.OnceValue(func() leaders.Skew { return leaders.SkewOf(c.view) })
 	c.electionSkews = sync.OnceValue(func() bool { return leaders.PreferredIsLessEven(c.view) })
+	c.concentratedTopics = sync.OnceValue(c.findConcentratedTopics)
 	c.blockages, c.lastCopies = sync.OnceValue(c.findBlockages), sync.OnceValue(c.findLastCopies)
 	c.electing = sync.OnceValue(c.findElecting)
 	c.movesRequested = sync.OnceValue(c.findMovesRequested)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/leaders"
 	"kstate/internal/diagnose/placement"
 	"kstate/model"
 )
@@ -270,19 +271,58 @@ func (adv *adviser) filledUp(replicas []int32, n int) []int32 {
 }
 
 // electAllPreferred proposes a balance instead if the election would skew the leaders: that also leaves each
-// partition with its preferred leader.
-func electAllPreferred(adv *adviser, _ []*model.Finding) []Proposal {
+// partition with its preferred leader. A topic that the election would give to one broker is reordered first.
+func electAllPreferred(adv *adviser, same []*model.Finding) []Proposal {
 	if adv.anyFlaps() {
 		return nil
 	}
 	if adv.electionSkews() {
 		return []Proposal{{Plan: adv.balanceUnlessDrained()}}
 	}
-	return []Proposal{{Plan: adv.electAllPreferred()}}
+	reorder := map[string]bool{}
+	othersRemain := false
+	for _, f := range same {
+		if topic := f.About().Topic; adv.concentratedTopics()[topic] {
+			reorder[topic] = true
+		} else {
+			othersRemain = true
+		}
+	}
+	if len(reorder) == 0 {
+		return []Proposal{{Plan: adv.electAllPreferred()}}
+	}
+	var steps []Plan
+	for _, topic := range sorted(reorder) {
+		steps = append(steps, balanceTopic(topic))
+	}
+	if othersRemain {
+		steps = append(steps, adv.electAllPreferred())
+	}
+	plan := then(steps...).noting("an election alone would give one broker every partition of " + model.FirstOf(sorted(reorder), FewLines, ", "))
+	return []Proposal{{Plan: plan.withoutTrial()}}
+}
+
+// findConcentratedTopics returns the topics that several brokers lead, and that a preferred election would give to one.
+func (c *knownCluster) findConcentratedTopics() map[string]bool {
+	topics := map[string]bool{}
+	for t := range c.view.Topics() {
+		if _, found := leaders.FirstInEveryList(c.view, t.Name); !found {
+			continue
+		}
+		present := map[int32]bool{}
+		for _, p := range t.Partitions() {
+			present[p.Leader()] = true
+		}
+		topics[t.Name] = len(present) > 1
+	}
+	return topics
 }
 
 func (adv *adviser) restorePreferred(tp model.TopicPartition, _ *model.Partition) []Plan {
 	if !adv.view.IsLive(adv.view.Assignment(tp).Replicas[0]) || adv.notElectable(tp) != "" || adv.electionSkews() {
+		return nil
+	}
+	if adv.concentratedTopics()[tp.Topic] {
 		return nil
 	}
 	return []Plan{adv.electPreferred(tp)}
