@@ -266,3 +266,17 @@ func TestOfflinePartitionsOfSeveralBrokersAreSummed(t *testing.T) {
 		t.Error(size)
 	}
 }
+
+func TestAnOldControllerMayStillHaveARecreatedTopicQueued(t *testing.T) {
+	on := func(release model.Release) func(*cluster) {
+		return func(c *cluster) {
+			lackingPartition(c)
+			c.Config.Inferred.Release = release
+		}
+	}
+	queued := []string{"the controller keeps the name queued"}
+	checkSpoken(t, []spokenCase{
+		{name: "2.6", change: on(model.Release{}.Until(model.IBP_2_6_IV0)), says: queued},
+		{name: "2.7", change: on(model.Release{}.Since(model.IBP_2_7_IV0)), never: queued},
+	})
+}

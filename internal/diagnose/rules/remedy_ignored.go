@@ -37,3 +37,13 @@ func (adv *adviser) makeControllerHeard() []Plan {
 	}
 	return []Plan{move, adv.raiseEpoch().when("if the brokers return STALE_CONTROLLER_EPOCH, or moving the controller doesn't help")}
 }
+
+// forgetEarlierDeletion is for a topic that no broker knows. Before 2.7, a controller keeps a name queued for deletion
+// even if the topic and its request are removed by hand. Kafka: KafkaController.processTopicChange.
+func (adv *adviser) forgetEarlierDeletion(topic string) []Plan {
+	if !adv.release().Lacks(model.IBP_2_7_IV0) || adv.epochIsTooLow() {
+		return nil
+	}
+	move := moveController().when("if an earlier " + topic + " was removed by hand during its deletion")
+	return []Plan{move.noting("before Kafka 2.7, the controller keeps the name queued, hides the new topic, and can delete it unasked").withoutTrial()}
+}

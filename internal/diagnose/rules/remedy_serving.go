@@ -105,7 +105,7 @@ func (adv *adviser) hostsOfFenced(topic string) []int32 {
 func (adv *adviser) settleDispute(tp model.TopicPartition, p *model.Partition) []Plan {
 	told, l := adv.disputeOf(tp), *p.Leadership
 	if told.Missing {
-		return adv.makeControllerHeard()
+		return append(adv.forgetEarlierDeletion(tp.Topic), adv.makeControllerHeard()...)
 	}
 	retell := moveController()
 	if adv.epochIsTooLow() {
