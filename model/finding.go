@@ -84,7 +84,7 @@ func (x *Finding) About() Subject {
 		return Subject{Kind: TopicSubject, Topic: x.Topics[0]}
 	case len(x.Brokers) > 0:
 		return Subject{Kind: BrokerSubject, Broker: x.Brokers[0]}
-	case x.Broker != nil && !x.Is(FindingControllerNotRegistered, FindingControllerNotDraining):
+	case x.Broker != nil && !x.Is(aboutController...):
 		return Subject{Kind: BrokerSubject, Broker: *x.Broker}
 	case ref.Kind == PartitionStateZnode || ref.Kind == TopicPartitionZnode:
 		return Subject{Kind: PartitionSubject, Topic: ref.Topic, Partition: ref.Partition}

@@ -54,6 +54,8 @@ type Drain struct {
 type Deletion struct {
 	Since int64     // when it was requested, in ms since 1970; 0 if that is not known
 	Waits *Blockers // nil if nothing is known to block it
+
+	LeftBehind bool // the topic's znodes are gone, and the controller is not going to remove the request
 }
 
 // Blockers are what a deletion waits for.

@@ -9,6 +9,8 @@ type FindingKind string
 const (
 	FindingControllerNotRegistered FindingKind = "controller-not-registered"
 	FindingControllerNotDraining   FindingKind = "controller-not-draining"
+	FindingControllerNotReacting   FindingKind = "controller-not-reacting"
+	FindingControllerZnodeEdited   FindingKind = "controller-znode-edited"
 	FindingControllerCannotStart   FindingKind = "controller-cannot-start"
 	FindingOfflinePartition        FindingKind = "offline-partition"
 	FindingPartitionNotInitialized FindingKind = "partition-not-initialized"
@@ -24,3 +26,8 @@ func (x *Finding) Is(kinds ...FindingKind) bool { return slices.Contains(kinds, 
 
 // Is tells whether the concern has one of these kinds.
 func (c *Concern) Is(kinds ...FindingKind) bool { return slices.Contains(kinds, FindingKind(c.Kind)) }
+
+// aboutController are the kinds whose broker is named only because it is the controller.
+var aboutController = []FindingKind{
+	FindingControllerNotRegistered, FindingControllerNotDraining, FindingControllerNotReacting, FindingControllerZnodeEdited,
+}

@@ -115,6 +115,9 @@ func snapshotAbout(ctx context.Context, from source.Source, subject model.Subjec
 
 // isWell tells that nothing is wrong with a subject, and nothing in its topic may keep a controller from starting.
 func isWell(s *state.Cluster, subject model.Subject) bool {
+	if s.ReturnedLeaders() != nil { // only the other topics can show whether the controller has noticed
+		return false
+	}
 	e, err := rules.OfCluster(s).Explain(subject)
 	return err == nil && len(e.Causes)+len(e.Problems) == 0 && !e.Found && !e.Undecided && !slices.Contains(whatif.Doubtful(s), subject.Topic)
 }

@@ -52,7 +52,8 @@ func newBench(part whatif.Part, whole *state.Cluster, blockers []state.ZnodeErro
 	b := &bench{whole: whole, blockers: blockers, part: part, before: state.ClusterOf(part.Snapshot)}
 	b.checker = newAudit(part.Snapshot, b.before, blockers).checker
 	backlog := whole.Backlog()
-	b.workUndone = backlog.ControllerStopped() || backlog.Tasks(state.Overdue) != nil || whole.LostWatch() != ""
+	b.workUndone = backlog.ControllerStopped() || backlog.Tasks(state.Overdue, state.Neglected) != nil ||
+		backlog.ControllerEdited() != state.RoleUnedited || whole.LostWatch() != ""
 	b.anyway = sync.OnceValue(func() *whatif.Difference { return b.difference(whatif.Successor(part.Snapshot, whole, nil)) })
 	if present, err := whatif.Adopt(part.Snapshot, whole); err == nil {
 		b.present = present

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
 
@@ -52,7 +51,7 @@ func TestAFindingWithoutAFixHasTheAdviceOfItsExplanation(t *testing.T) {
 	}
 	f := ownFrame(1, 1)
 	f.Brokers = []model.BrokerStatus{{ID: 3, BrokenBy: []model.Command{model.SetBehavior{Broker: 3, Behavior: model.Frozen}}}}
-	if x := lookAt(c, f).Concerns[0]; x.Kind != string(rules.BrokerSilent) || x.Fix[0].Do != "unfreeze broker 3" {
+	if x := lookAt(c, f).Concerns[0]; x.Severity != model.SeverityError || x.Fix[0].Do != "unfreeze broker 3" {
 		t.Errorf("in a lab: %+v", x)
 	}
 }

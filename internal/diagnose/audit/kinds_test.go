@@ -100,6 +100,7 @@ var beyondTheZnodes = map[rules.Kind]string{
 	rules.LogEndFell:         "TestALogEndThatFalls",
 	rules.UncleanElection:    "TestAnUncleanElectionThatWasSeen",
 	rules.UnfinishedDeletion: "TestDashboardRemembersAnUnfinishedDeletion",
+	rules.DeletionDropped:    "TestADroppedRequestStaysOnHomeAndInWhy",
 	rules.LabFailure:         "app.TestWhyListsWhatTheScreenFinds",
 	rules.ControllerRival:    "app.TestWhyListsWhatTheScreenFinds",
 	rules.CopySkipped:        "migrate.TestDangers",

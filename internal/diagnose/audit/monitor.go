@@ -38,6 +38,7 @@ type Monitor struct {
 	minISR    *model.MinISR
 	brokers   brokerMemory
 	stopped   []int32
+	longStale []int32
 	busy      []int32 // see rules.Checker.BusyBrokers
 	hold      rules.Hold
 	blockers  rules.Blockers
@@ -80,7 +81,7 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 		m.losses = m.tracker.Losses(m.cluster, f.Now)
 	}
 	if !changed && len(m.busy) > 0 {
-		changed = !slices.Equal(m.busy, m.audit.checker.BusyBrokers())
+		changed = !slices.Equal(m.busy, m.audit.checker.BusyBrokers()) || !slices.Equal(m.longStale, m.brokers.longStale(f.Now))
 	}
 	outdated := changed || m.audit == nil
 	if outdated {
@@ -139,7 +140,8 @@ func (m *Monitor) prepareAudit(f *model.Frame) {
 	blockers, m.failed = whatif.StartupBlockers(context.Background(), m.snap, m.cluster)
 	m.stopped = m.brokers.stopped(m.cluster, f)
 	m.audit = newAudit(m.snap, m.cluster, blockers, m.stopped...)
-	m.audit.checker.WithLosses(m.losses).WithHold(m.hold).WithBlockers(m.blockers)
+	m.longStale = m.brokers.longStale(f.Now)
+	m.audit.checker.WithLongStale(m.longStale).WithLosses(m.losses).WithHold(m.hold).WithBlockers(m.blockers)
 	m.busy = m.audit.checker.BusyBrokers()
 	if !f.Mode.Replays() {
 		m.audit.Target.ZooKeeper = cmp.Or(f.Address, f.Source)

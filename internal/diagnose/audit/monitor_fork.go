@@ -14,7 +14,7 @@ func (m *Monitor) Fork() *Monitor {
 		f.snap, f.cluster = m.snap.Fork(), m.cluster.Fork()
 		f.audit = newAudit(f.snap, f.cluster, m.audit.blockers, m.stopped...)
 		f.audit.Target = m.audit.Target
-		f.audit.checker.WithLosses(m.losses).WithHold(m.hold).WithBlockers(m.blockers)
+		f.audit.checker.WithLongStale(m.longStale).WithLosses(m.losses).WithHold(m.hold).WithBlockers(m.blockers)
 	}
 	f.forkedAt = m.last
 	return &f

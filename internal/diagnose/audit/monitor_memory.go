@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"maps"
 	"math"
 	"slices"
@@ -8,6 +9,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
+	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
 
@@ -15,6 +17,7 @@ import (
 type brokerMemory struct {
 	registered []model.Broker            // at the last look
 	answered   map[int32]contact         // the last time that each did
+	staleSince map[int32]int64           // replaced, never changed
 	departed   map[int32]model.Departure // replaced, never changed: frames hold it
 }
 
@@ -36,13 +39,28 @@ func (m *brokerMemory) note(c *state.Cluster, now int64) {
 	})
 
 	answered := map[int32]contact{}
+	staleSince := map[int32]int64{}
 	for _, b := range v.Brokers() {
+		// An answer counts even if the znodes have changed since, or a busy cluster would keep restarting the clock.
+		if a := c.Answer(b.ID); a != nil && (len(a.Stale) > 0 || c.IsStale(b.ID)) {
+			staleSince[b.ID] = cmp.Or(m.staleSince[b.ID], now)
+		}
 		answered[b.ID] = m.answered[b.ID]
 		if a := c.Answer(b.ID); a != nil && a.Contact == state.Answered {
 			answered[b.ID] = contact{a.Epoch, a.Address}
 		}
 	}
-	*m = brokerMemory{slices.Clone(v.Brokers()), answered, departed}
+	*m = brokerMemory{slices.Clone(v.Brokers()), answered, staleSince, departed}
+}
+
+// longStale is rules.Facts.LongStale.
+func (m *brokerMemory) longStale(now int64) (ids []int32) {
+	for _, id := range slices.Sorted(maps.Keys(m.staleSince)) {
+		if now-m.staleSince[id] >= rules.BusyFor.Milliseconds() {
+			ids = append(ids, id)
+		}
+	}
+	return ids
 }
 
 // stopped is rules.Facts.Stopped.

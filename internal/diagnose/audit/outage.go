@@ -368,7 +368,7 @@ func (a *Result) nobodyActs(brokers []int32) string {
 	if f := rules.First(a.Findings, rules.ControllerOutOfAction...); f != nil {
 		why := "no new leaders would be elected, because " + f.Text
 		switch {
-		case !f.Is(rules.ControllerNotDraining):
+		case !f.Is(rules.ControllerNotDraining, rules.ControllerZnodeEdited):
 		case a.checker.MayMoveController():
 			why += ". Run kstate controller move first"
 		default:

@@ -68,3 +68,28 @@ func TestWorkInProgressIsAboutWhatItsFixHelps(t *testing.T) {
 		t.Errorf("the line is about %+v", about)
 	}
 }
+
+func TestADroppedRequestStaysOnHomeAndInWhy(t *testing.T) {
+	c := healthy()
+	c.Znodes.Edit(model.TopicPath("t")).Czxid = 7
+	c.Witnessed.DroppedDeletions = []int64{7}
+	var m Monitor
+	says(t, homeAt(&m, c.aged(0), time.Hour), "the request to delete t was dropped", "delete.topic.enable=true")
+	_, text := why(t, c.aged(time.Minute), model.TopicSubject, "t")
+	says(t, text, "was dropped")
+	neverSays(t, text, "recreated")
+}
+
+func TestARequestIsLeftBehindAtOnceIfItsTopicWentWhileBlocked(t *testing.T) {
+	c := healthy()
+	c.put(model.DeleteTopicPath("t"), "")
+	c.Znodes.Remove(model.TopicPath("t"))
+	var m Monitor
+	says(t, homeAt(&m, c.aged(0), 10*time.Second), "t is being deleted")
+
+	c.Witnessed.StrandedDeletions = []int64{1}
+	says(t, homeAt(&m, c.aged(0), 11*time.Second), "its deletion request was left behind", "controller move")
+	if !m.last.Deletions["t"].LeftBehind {
+		t.Error("the queue is not told")
+	}
+}

@@ -130,6 +130,9 @@ func anotherController(adv *adviser, same []*model.Finding) []Proposal {
 	if same[0].Is(ReassignmentTargetMissing) && adv.predates24() { // unlike its copy, such a controller takes up the move again
 		return nil
 	}
+	if same[0].Is(OfflinePartition) && adv.isAboutToElect() {
+		return []Proposal{{Plan: wait("wait a few seconds for the controller to elect the broker that has just returned")}}
+	}
 	plan, ok := adv.movingForWork(moveController(), same)
 	if !ok {
 		return nil

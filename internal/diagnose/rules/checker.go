@@ -37,6 +37,12 @@ func (c *Checker) With(facts Facts) *Checker {
 	return c
 }
 
+// WithLongStale is With for Facts.LongStale alone.
+func (c *Checker) WithLongStale(ids []int32) *Checker {
+	c.facts.LongStale = ids
+	return c
+}
+
 // WithLosses is With for Facts.Losses alone.
 func (c *Checker) WithLosses(losses []state.Loss) *Checker {
 	c.facts.Losses = losses

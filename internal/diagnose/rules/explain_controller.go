@@ -137,7 +137,7 @@ func replacedBy(id int32) string {
 const letItNotice = "let the controller continue; it will resign when ZooKeeper rejects its next write"
 
 func (e *explainer) stuckEvidence() (list []model.Evidence) {
-	stuck := e.tasks(state.Stuck)
+	stuck := e.tasks(state.Stuck, state.Neglected)
 	for _, t := range stuck[:min(len(stuck), FewLines)] {
 		says := fmt.Sprintf("in the last %v, the controller has not %s or made any other progress", t.Idle.Round(time.Second), t)
 		list = append(list, e.at(t.Path(), says, says))
@@ -194,13 +194,13 @@ func (e *explainer) inFlux() opening {
 }
 
 func (e *explainer) waitsForStuckController() bool {
-	root := rootOf(ControllerNotDraining, e.status().ID)
-	return slices.ContainsFunc(e.Problems, func(f model.Finding) bool { return f.Because == root })
+	root := e.idleControllerRoot()
+	return root != "" && slices.ContainsFunc(e.Problems, func(f model.Finding) bool { return f.Because == root })
 }
 
 // addStuckController names the controller first if the subject waits for it.
 func (e *explainer) addStuckController() {
-	named := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return Kind(x.What) == ControllerNotDraining })
+	named := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return Kind(x.What) == e.controllerTrouble() })
 	if e.waitsForStuckController() && !named {
 		e.Causes = append(e.controllerCauses(), e.Causes...)
 	}

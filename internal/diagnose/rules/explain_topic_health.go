@@ -238,7 +238,7 @@ const youngTopic = 10 * time.Minute
 // noteCreation gives all that the znodes of one moment show to somebody who has deleted a topic, and finds it there.
 // The result ends the answer about a young topic, and is empty for others.
 func (e *explainer) noteCreation(name string) (afterword string) {
-	if e.facts.Created == nil || First(e.Problems, TopicRecreated) != nil {
+	if e.facts.Created == nil || First(e.Problems, TopicRecreated) != nil || e.znodes.DeletionWasDropped(name) {
 		return ""
 	}
 	at := e.facts.Created(model.TopicPath(name))

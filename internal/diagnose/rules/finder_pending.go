@@ -21,8 +21,8 @@ func topicTask(kind state.TaskKind, f *model.Finding) state.TaskID {
 func (r *finder) judgeWork(f *model.Finding) {
 	id, words := r.taskOf(f)
 	switch status := r.statusOf(id); {
-	case status == state.Stuck && r.controllerTrouble() == ControllerNotDraining:
-		f.Because = rootOf(ControllerNotDraining, r.status().ID)
+	case status == state.Stuck, status == state.Neglected:
+		f.Because = cmp.Or(r.idleControllerRoot(), f.Because)
 	case status == state.Overdue && words != "" && !f.Is(LeaderNotPreferred): // the finding about its election warns
 		r.markOverdue(f, r.znodes.Backlog().Task(id))
 	case status == state.InProgress && words != "":
@@ -59,11 +59,17 @@ func checkStuck(r *finder) {
 	}
 	id := r.status().ID
 	f := r.add(ofBroker(id), "the controller, broker %d, has stopped working", id)
-	if stuck := r.tasks(state.Stuck); len(stuck) > 0 {
-		detailed(f, ": it %s", state.Undone(stuck))
-		longest := slices.MaxFunc(stuck, func(a, b state.Task) int { return cmp.Compare(a.Idle, b.Idle) })
-		f.Since = r.znodes.Timing().Now - longest.Idle.Milliseconds()
+	r.addUndone(f, r.tasks(state.Stuck))
+}
+
+// addUndone adds to a finding about the controller what it has not done, and since when.
+func (r *finder) addUndone(f *model.Finding, tasks []state.Task) {
+	if len(tasks) == 0 {
+		return
 	}
+	detailed(f, ": it %s", state.Undone(tasks))
+	longest := slices.MaxFunc(tasks, func(a, b state.Task) int { return cmp.Compare(a.Idle, b.Idle) })
+	f.Since = r.znodes.Timing().Now - longest.Idle.Milliseconds()
 }
 
 // awaitsController tells that a finding ends with a step which the controller is about to take.

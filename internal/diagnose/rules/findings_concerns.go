@@ -43,7 +43,8 @@ func Concerns(list []model.Finding) []model.Concern {
 }
 
 // urgent are the kinds of concerns that come before all others of their severity.
-var urgent = append([]Kind{ControllerCannotStart, ControllerRival, ControllerReplaced, ControllerPaused, KRaftController, StateFromNewerEpoch, StateEpochAbove, LabFailure}, ControllerOutOfAction...)
+var urgent = append([]Kind{ControllerCannotStart, ControllerRival, ControllerReplaced, ControllerPaused, KRaftController, ControllerNotReacting,
+	StateFromNewerEpoch, StateEpochAbove, LabFailure}, ControllerOutOfAction...)
 
 // harm orders concerns of one severity: first those of the controller, since nothing heals without it,
 // and what the lab has broken. Then those with the most findings of that severity.

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
 	"net"
 	"slices"
@@ -70,17 +71,17 @@ func (c *knownCluster) isStale(id int32) bool {
 	return c.znodes.IsStale(id)
 }
 
-// busyFor is how long a healthy broker may take to work through the controller's requests.
-const busyFor = 30 * time.Second
+// BusyFor is how long a healthy broker may take to work through the controller's requests.
+const BusyFor = 30 * time.Second
 
 // mayBeBusy reports whether a broker's metadata is stale, but everything that it has missed is only seconds old.
 func (c *knownCluster) mayBeBusy(id int32) bool {
-	if c.facts.Written == nil || !c.isStale(id) {
+	if c.facts.Written == nil || !c.isStale(id) || slices.Contains(c.facts.LongStale, id) || c.missedReturnRoot(id) != "" {
 		return false
 	}
 	isOld := func(path string) bool {
 		age, known := c.znodes.Age(max(c.facts.Written(path), c.znodes.RegisteredAt(id)))
-		return !known || age >= busyFor
+		return !known || age >= BusyFor
 	}
 	if _, other := c.znodes.OtherController(id); other && isOld(model.ControllerPath) {
 		return false
@@ -151,7 +152,7 @@ func (c *knownCluster) firstOutOfAction(ids ...int32) string {
 		switch kind := c.outOfAction(id); kind {
 		case "":
 		case BrokerMetadataStale:
-			return rootOf(kind, c.staleRoot(id))
+			return cmp.Or(c.missedReturnRoot(id), rootOf(kind, c.staleRoot(id)))
 		default:
 			return rootOf(kind, id)
 		}

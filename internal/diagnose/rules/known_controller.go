@@ -31,13 +31,37 @@ func (c *knownCluster) classifyController() Kind {
 	case model.ControllerUnparsable:
 		return ControllerZnodeUnparsable
 	}
-	switch {
+	switch backlog := c.znodes.Backlog(); {
+	case backlog.ControllerEdited() == state.RoleEdited:
+		return ControllerZnodeEdited
 	case c.znodes.LostWatch() != "":
 		return ControllerWatchLost
-	case c.znodes.Backlog().ControllerStopped():
+	case backlog.ControllerStopped():
 		return ControllerNotDraining
+	case backlog.Tasks(state.Neglected) != nil:
+		return ControllerNotReacting
+	case backlog.ControllerEdited() == state.RoleMaybeEdited:
+		return ControllerZnodeEdited
 	}
 	return ""
+}
+
+// idleControllerRoot returns the Finding.Because value for work that the controller has left undone, or "" if no
+// finding blames it.
+func (c *knownCluster) idleControllerRoot() string {
+	switch kind := c.controllerTrouble(); kind {
+	case ControllerNotDraining, ControllerNotReacting, ControllerZnodeEdited:
+		return rootOf(kind, c.status().ID)
+	}
+	return ""
+}
+
+// missedReturnRoot is idleControllerRoot if the controller has missed a broker's return, and otherwise "".
+func (c *knownCluster) missedReturnRoot(id int32) string {
+	if c.statusOf(state.TaskID{Kind: state.HandleReturn, Broker: id}) == state.NotPending {
+		return ""
+	}
+	return c.idleControllerRoot()
 }
 
 // successor is the broker that has taken over from kstate's own controller, while that still acts as one.

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"fmt"
+	"slices"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
@@ -30,6 +31,8 @@ func (adv *adviser) updateStale(f *model.Finding) (plans []Plan) {
 	switch {
 	case adv.outruns(controller, id):
 		return adv.matchProtocols(id)
+	case adv.missedReturnRoot(id) != "":
+		return []Plan{moveController().withoutTrial()}
 	case adv.ignoredByAll() != nil:
 		for _, p := range adv.makeControllerHeard() {
 			plans = append(plans, p.withoutTrial()) // a copy's brokers remember no epoch
@@ -45,9 +48,21 @@ func (adv *adviser) updateStale(f *model.Finding) (plans []Plan) {
 		find := adv.findCauseAtController(id, connectionFaults).adding(" if it is still behind")
 		return append(plans, then(pause, find, repair).noting("until then, don't elect it as a leader"))
 	}
-	return append(plans,
-		then(adv.findCauseAtController(id, connectionFaults), repair).noting("until then, don't elect it as a leader"),
-		stop(id).adding(" if that will take a while, so that other replicas can take over").asRetreat())
+	plans = append(plans, then(adv.findCauseAtController(id, connectionFaults), repair).noting("until then, don't elect it as a leader"))
+	if adv.knowsNoPartition(id) {
+		move := moveController().adding(", in case it has stopped working and missed broker %d's restart", id).withoutTrial()
+		if adv.view.Leads(id) > 0 { // a working controller would have elected other leaders
+			return append([]Plan{move}, plans...)
+		}
+		plans = append(plans, move)
+	}
+	return append(plans, stop(id).adding(" if that will take a while, so that other replicas can take over").asRetreat())
+}
+
+// knowsNoPartition reports whether a broker seems to have heard nothing from the controller since it started.
+func (adv *adviser) knowsNoPartition(id int32) bool {
+	stale := adv.znodes.StaleOn(id)
+	return len(stale) > 0 && !slices.ContainsFunc(stale, func(b state.Belief) bool { return !b.Missing })
 }
 
 // reachListener begins with the process: a broker that has crashed stays registered until its session ends.

@@ -132,7 +132,10 @@ func (adv *adviser) workStatus(f *model.Finding) state.TaskStatus {
 
 // StuckSample names a topic that a copy needs to show that the controller is stuck, if it needs any.
 func (adv *adviser) StuckSample() []string {
-	for _, task := range adv.tasks(state.Stuck) {
+	for _, task := range adv.tasks(state.Stuck, state.Neglected) {
+		if led := adv.znodes.LedBy(task.Broker); task.Kind == state.HandleReturn && led != nil {
+			return []string{led[0].Topic}
+		}
 		if task.Topic != "" && !task.AwaitsBrokers {
 			return []string{task.Topic}
 		}
@@ -150,7 +153,7 @@ func (adv *adviser) movingForWork(p Plan, same []*model.Finding) (_ Plan, ok boo
 	every := func(status state.TaskStatus) bool {
 		return !slices.ContainsFunc(same, func(f *model.Finding) bool { return adv.workStatus(f) != status })
 	}
-	stuck := adv.tasks(state.Stuck)
+	stuck := adv.tasks(state.Stuck, state.Neglected)
 	switch {
 	case same[0].Is(LeaderNotPreferred) && adv.anyFlaps(): // a new controller balances the leaders
 		return p, false
@@ -162,10 +165,18 @@ func (adv *adviser) movingForWork(p Plan, same []*model.Finding) (_ Plan, ok boo
 		return p, true
 	case same[0].Is(ControllerNotDraining): // the source has no times
 		return ifItLasts(p), true
+	case same[0].Is(ISRMemberDown) && adv.znodes.Backlog().BrokerJustFailed():
+		return p, false
 	case every(state.AgeUnknown) && !same[0].Is(OfflinePartition):
 		return ifItLasts(p), true
 	}
 	return p, !every(state.InProgress)
+}
+
+// isAboutToElect reports whether an offline partition's in-sync replica has returned a moment ago.
+func (adv *adviser) isAboutToElect() bool {
+	isElection := func(task state.Task) bool { return task.Kind == state.ElectLeader }
+	return adv.controllerTrouble() == "" && slices.ContainsFunc(adv.tasks(state.InProgress), isElection)
 }
 
 const mayBePaused = "the controller is kstate; if it is only paused, let it continue instead"

@@ -75,7 +75,7 @@ var contactRules = []Rule{
 	{
 		Kind: BrokerMetadataStale, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
 		Means: "with `--ask-brokers`: a broker is giving clients stale metadata or naming the wrong controller. Either the " +
-			"controller's requests aren't reaching it or it is ignoring them",
+			"controller's requests aren't reaching it or it is ignoring them (a warning during the first 30 seconds, when it may only be busy)",
 		Many:    "brokers are not hearing from the controller",
 		Cluster: eachAnswer(checkStale),
 		Root: func(f *model.Finding) string {
@@ -124,9 +124,10 @@ func checkStale(r *finder, id int32, _ *state.BrokerAnswer) {
 		f.Text += ", because " + r.protocolText(id)
 	} else if r.mayBeBusy(id) {
 		f.Text += "; it is only seconds behind and may just be busy"
+		f.Severity = model.SeverityWarning
 	}
-	if root := r.staleRoot(id); root != id {
-		f.Because = rootOf(BrokerMetadataStale, root)
+	if root := r.firstOutOfAction(id); root != rootOf(BrokerMetadataStale, id) {
+		f.Because = root
 	}
 }
 

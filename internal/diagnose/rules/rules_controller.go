@@ -17,6 +17,9 @@ const (
 	ControllerCannotStart     Kind = model.FindingControllerCannotStart
 	ControllerNotAnswering    Kind = "controller-not-answering"
 	ControllerNotDraining     Kind = model.FindingControllerNotDraining
+	ControllerNotReacting     Kind = model.FindingControllerNotReacting
+	ControllerZnodeEdited     Kind = model.FindingControllerZnodeEdited
+	BrokerReturnMissed        Kind = "broker-return-missed"
 	ControllerWatchLost       Kind = "controller-watch-lost"
 	ControllerEpochUnparsable Kind = "controller-epoch-unparsable"
 	ControllerEpochMissing    Kind = "controller-epoch-missing"
@@ -26,7 +29,7 @@ const (
 
 // ControllerOutOfAction are the kinds of findings with which nobody elects leaders.
 var ControllerOutOfAction = []Kind{NoController, ControllerNotRegistered, ControllerZnodePersistent, ControllerZnodeUnparsable, ControllerNotAnswering,
-	ControllerNotDraining, ControllerWatchLost, ControllerEpochUnparsable, ControllerEpochMissing}
+	ControllerZnodeEdited, ControllerNotDraining, ControllerWatchLost, ControllerEpochUnparsable, ControllerEpochMissing}
 
 var controllerRules = []Rule{
 	{
@@ -119,6 +122,41 @@ var controllerRules = []Rule{
 				x.Evidence = append(x.Evidence, e.at(model.PreferredReplicaElectionPath, "a preferred election request", ""))
 			}
 		},
+		Remedies: []Proposer{anotherController}, Goal: newControllerWorks,
+	},
+	{
+		Kind: ControllerNotReacting, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.ControllerID,
+		Means: "the controller has done nothing for 3 seconds since a leader registered again, or (dashboard only) for 10 seconds " +
+			"since one died. After 90 seconds, this becomes `controller-not-draining`",
+		Cluster: func(r *finder) {
+			if r.controllerTrouble() == ControllerNotReacting {
+				f := r.add(ofBroker(r.status().ID), "the controller, broker %d, may have stopped working", r.status().ID)
+				r.addUndone(f, r.tasks(state.Neglected))
+			}
+		},
+		Root: kindAndBrokerAsRoot,
+		Explain: func(e *explainer, _ *model.Finding, x *model.Cause) {
+			x.Holds, x.Evidence = true, append(x.Evidence, e.stuckEvidence()...)
+		},
+		Remedies: []Proposer{anotherController}, Goal: newControllerWorks,
+	},
+	{
+		Kind: BrokerReturnMissed, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.ControllerID,
+		Means:   "a broker has registered again, and the controller has not noticed. If it has restarted, it serves no partition",
+		Cluster: checkMissedReturns,
+		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
+			x.Holds, x.Evidence = true, []model.Evidence{e.at(model.BrokerIDPath(f.Brokers[0]), "created after every partition's state was written", "")}
+		},
+		Remedies: []Proposer{anotherController},
+	},
+	{
+		Kind: ControllerZnodeEdited, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.ControllerID,
+		Means: "somebody has written `/controller`, so the broker that it names is not acting as the controller (a warning " +
+			"if the source does not show who owns the znode, or if the id was changed back)",
+		Cluster:  checkEditedController,
+		Root:     kindAndBrokerAsRoot,
+		Since:    func(*knownCluster, *model.Finding) []string { return []string{model.ControllerPath} },
+		Explain:  showControllerZnode,
 		Remedies: []Proposer{anotherController}, Goal: newControllerWorks,
 	},
 	{
@@ -223,4 +261,32 @@ var controllerRules = []Rule{
 // newControllerWorks is a Rule.Goal.
 func newControllerWorks(after *knownCluster, f *model.Finding) bool {
 	return after.controllerTrouble() != KindOf(f)
+}
+
+func checkEditedController(r *finder) {
+	if r.controllerTrouble() != ControllerZnodeEdited {
+		return
+	}
+	id := r.status().ID
+	if r.znodes.Backlog().ControllerEdited() == state.RoleEdited {
+		detailed(r.add(ofBroker(id), "there is no working controller"), ": /controller names broker %d, but another session has "+
+			"written it, and no broker can take over while it exists", id)
+		return
+	}
+	f := r.add(ofBroker(id), "there may be no working controller")
+	f.Severity = model.SeverityWarning
+	detailed(f, ": somebody has edited /controller. If that changed the id, the controller has resigned, and broker %d has not "+
+		"taken over", id)
+}
+
+func checkMissedReturns(r *finder) {
+	for _, task := range r.tasks(state.Neglected, state.Overdue, state.Stuck) {
+		if task.Kind != state.HandleReturn {
+			continue
+		}
+		led := r.znodes.LedBy(task.Broker)
+		f := model.Finding{Brokers: []int32{task.Broker}, Topics: topicsOf(led), Reported: naming(led), Because: r.idleControllerRoot()}
+		detailed(r.add(f, "broker %d has registered again, unnoticed by the controller", task.Broker),
+			": if it has restarted, it is not serving %s or replicating any partition", NamePartitions(led))
+	}
 }

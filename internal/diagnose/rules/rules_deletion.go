@@ -14,6 +14,7 @@ const (
 	DeletionBlocked          Kind = "deletion-blocked"
 	DeletionNotBlocked       Kind = "deletion-not-blocked"
 	DeletionDisabled         Kind = "deletion-disabled"
+	DeletionDropped          Kind = "deletion-dropped"
 	StaleDeleteMarker        Kind = "stale-delete-marker"
 	DeleteMarkerNotRemovable Kind = "delete-marker-not-removable"
 )
@@ -101,6 +102,23 @@ var deletionRules = []Rule{
 		}),
 		Since: sinceRequested, Behind: causeWords(string(model.DeleteTopicDisabled)),
 		Remedies: only((*adviser).enableDeletion),
+	},
+	{
+		Kind: DeletionDropped, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
+		Means: "dashboard only: a request to delete a topic vanished at once, and the topic is still there",
+		Many:  "topics were not deleted: their requests were dropped",
+		Topic: func(r *finder, t *model.Topic) {
+			if r.znodes.DeletionWasDropped(t.Name) {
+				f := r.add(model.Finding{Topic: t.Name}, "the request to delete %s was dropped", t.Name)
+				detailed(f, ": delete.topic.enable is probably false on the controller, unless somebody removed the request")
+			}
+		},
+		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
+			x.Evidence = []model.Evidence{e.markerEvidence(f.Topic)}
+		},
+		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
+			return adv.enableDeletion(f).when("if you still want to delete it").withoutTrial()
+		}),
 	},
 	{
 		Kind: StaleDeleteMarker, Severity: model.SeverityWarning, Needs: state.ZooKeeperMode | state.TopicNames | state.Deletions,
@@ -197,9 +215,12 @@ func Deletions(lists ...[]model.Finding) map[string]model.Deletion {
 	out := map[string]model.Deletion{}
 	for _, list := range lists {
 		for i := range list {
-			if f := &list[i]; KindOf(f) == DeletionBlocked || KindOf(f) == DeletionNotBlocked {
+			switch f := &list[i]; {
+			case f.Is(DeletionBlocked, DeletionNotBlocked):
 				was := out[f.Topic]
 				out[f.Topic] = model.Deletion{Since: cmp.Or(was.Since, f.Since), Waits: cmp.Or(was.Waits, f.Waits)}
+			case f.Is(StaleDeleteMarker) && !f.InProgress:
+				out[model.ChildName(f.Path)] = model.Deletion{Since: f.Since, LeftBehind: true}
 			}
 		}
 	}
