@@ -20,6 +20,7 @@ var stageWords = [...][2]string{
 	story.Deleted:           {"deleted", "deleted"},
 	story.Requested:         {"requested", "requested"},
 	story.Inherited:         {"inherited", "inherited"},
+	story.LeftBehind:        {"request left behind", "request left behind"},
 	story.StageUnknown:      {"requested", "requested"},
 }
 
@@ -61,6 +62,9 @@ func FitDeletions(f *model.Frame, rows []story.Deletion, w int) (c DeletionColum
 
 func countText(x *story.Deletion) string {
 	deleted, all := x.Progress()
+	if x.Stage == story.LeftBehind {
+		return ""
+	}
 	if x.Uncounted && all == 0 { // a failover has yet to give the replicas their states
 		return "?"
 	}
@@ -178,6 +182,9 @@ func DeletionLines(f *model.Frame, x *story.Deletion) []line {
 	}
 	if x.Stage == story.Inherited {
 		lines[0] = line{margin, {warn, "Logs may already be gone. A new controller can't tell, so it starts over."}}
+	}
+	if x.Stage == story.LeftBehind {
+		lines[0] = line{margin, {warn, "The topic's znodes are gone, but the brokers may still have its logs."}}
 	}
 	if fix := fixLine(f, x.Topic); fix != nil && x.Waits != nil {
 		lines = append(lines, append(line{margin}, fix...))

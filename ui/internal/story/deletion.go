@@ -152,6 +152,7 @@ const (
 	Requested    // the controller has not read the request yet
 	StageUnknown // the znodes show only the request
 	Inherited    // this controller has not begun it, but an earlier one may have
+	LeftBehind   // only the request remains, and the controller is not going to remove it
 )
 
 // Deletion is the deletion of one topic at the moment of a frame.
@@ -182,6 +183,8 @@ func (w *Following) Deletion(f *model.Frame, topic string) (x Deletion, ok bool)
 	x = Deletion{Topic: topic, Retries: -1, Since: found.Since, Waits: found.Waits, Sets: setsOf(v, topic)}
 	t := v.Topic(topic)
 	switch known := v.KnowsTopic(topic); {
+	case found.LeftBehind && f.Past == nil:
+		x.Stage = LeftBehind
 	case known && v.IsQueued(topic):
 		x.Inferred = f.Mode.Beside()
 		x.Census = Census{partitions: t.PartitionCounts, replicas: t.ReplicaCounts, Deleting: true}
