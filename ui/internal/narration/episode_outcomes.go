@@ -86,8 +86,23 @@ func (o *outcomes) addLeaders() {
 	offline.Count = o.Offline
 	o.add(offline, bad, model.Plural(offline.Count, "partition")+" offline")
 	if offline.Count == 0 {
-		failed, _ := sumOf(o.Episode, func(s *model.Elect) bool { return s.Verdict.Leader == model.NoLeader })
+		o.addFailedElections()
+	}
+}
+
+// addFailedElections says that a partition keeps its leader, unless the election was for an offline one.
+func (o *outcomes) addFailedElections() {
+	failed, first := sumOf(o.Episode, func(s *model.Elect) bool { return s.Verdict.Leader == model.NoLeader })
+	if failed.Count == 0 {
+		return
+	}
+	switch first.Verdict.Strategy {
+	case model.OfflineStrategy, model.OfflineUncleanStrategy:
 		o.add(failed, warn, model.Plural(failed.Count, "election")+" found no leader")
+	case model.PreferredStrategy:
+		o.add(failed, warn, model.Plural(failed.Count, "leader")+" unchanged: the preferred replica is down or out of sync")
+	default:
+		o.add(failed, warn, model.Plural(failed.Count, "leader")+" unchanged: no other replica can take over")
 	}
 }
 

@@ -68,6 +68,7 @@ func TestEpisodeTitlesAndOutcomes(t *testing.T) {
 		block  = &model.Mark{Topic: "orders", Set: model.IneligibleForDeletion, On: true}
 		create = movePartition(clicks0, model.NonExistentPartition, model.NewPartition)
 		lead   = movePartition(clicks0, model.NewPartition, model.OnlinePartition)
+		refuse = &model.Elect{TopicPartition: clicks0, Verdict: model.Verdict{Strategy: model.PreferredStrategy, Leader: model.NoLeader}}
 	)
 	for _, c := range []struct {
 		event           model.Event
@@ -78,6 +79,8 @@ func TestEpisodeTitlesAndOutcomes(t *testing.T) {
 		{&model.BrokerChange{}, steps{down, goOffline, unclean, goOnline}, "broker 3 went down", "1 UNCLEAN election; broker 1 now leads clicks-0"},
 		{&model.BrokerChange{}, steps{down, goOffline, unclean}, "broker 3 went down", "1 partition offline"}, // the choice was not written
 		{&model.BrokerChange{}, steps{down, stopReplica}, "broker 3 went down", "1 replica went offline"},
+		{&model.BrokerChange{}, steps{down, elect(clicks0, model.NoLeader)}, "broker 3 went down", "1 election found no leader"},
+		{&model.BrokerChange{}, steps{down, refuse}, "broker 3 went down", "1 leader unchanged: the preferred replica is down or out of sync"},
 		{&model.TopicChange{}, steps{create, lead}, "new topic clicks", "1 new partition online"},
 		{&model.TopicDeletion{}, steps{queue, block}, "deletion of orders requested", "blocked"},
 		{&model.TopicDeletion{}, steps{queue, startDeletion}, "deletion of orders requested", "1 replica on broker 1 to be deleted"},
