@@ -30,7 +30,8 @@ func startFork(ctx context.Context, now snapshot, shown *model.Frame, opt TimeOp
 	o.given = snap.Config.Settings
 	r := o.startFork(ctx, opt)
 	if warning := halfDeletedWarning(snap); warning != "" && o.fork == nil {
-		r.level, r.greeting = model.Warn, warning
+		r.level = model.Warn
+		r.greeting = warning
 	}
 	r.again = func(ctx context.Context, breakpoints []model.Breakpoint) fork {
 		same := *shown

@@ -122,6 +122,9 @@ func TestAnObserverWitnessesHowARequestEnds(t *testing.T) {
 		if w := o.Witnessed(); !slices.Equal(w.DroppedDeletions, c.dropped) || !slices.Equal(w.StrandedDeletions, c.stranded) {
 			t.Errorf("%s: %+v", name, w)
 		}
+		if c.stranded != nil && !strings.Contains(o.deletions.followed["t"].Status().Why, "was blocked") {
+			t.Errorf("%s: %+v", name, o.deletions.followed["t"].Status())
+		}
 	}
 }
 

@@ -148,8 +148,9 @@ func (d *Deletion) judge(s *state.Cluster, at int64) DeletionStatus {
 		d.stirred = at
 	}
 	switch {
-	case d.gone && s.Backlog().Task(state.TaskID{Kind: state.DeleteTopic, Topic: topic}).Status == state.LeftOver:
-		out.State, out.Why = DeletionRunning, "the topic's znodes were removed while its deletion was blocked; the request is still there"
+	case d.gone && s.IsStranded(topic):
+		out.State = DeletionRunning
+		out.Why = "the topic's znodes were removed while its deletion was blocked; the request is still there"
 	case d.gone:
 		out.State, out.Why = DeletionRunning, "the topic is gone; its config and the request will be removed next"
 	case !d.existed:

@@ -112,7 +112,7 @@ type Task struct {
 	znodesLeft     int  // that a deletion has yet to remove; a znode that goes leaves no time
 	partlyDeleted  bool // a broker has said that it has no log of the topic any more
 	obsolete       bool // what it asks for is gone
-	stranded       bool // see Witnessed.StrandedDeletions
+	stranded       bool // see Cluster.IsStranded
 	momentary      bool // the same znodes are damage, and not the controller's fault, if they last
 	mayBeRecreated bool // the controller may ignore it for good, as a topic that it still remembers
 }

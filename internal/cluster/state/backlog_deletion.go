@@ -20,7 +20,7 @@ func (l *taskLister) addDeletion(te *topic, t *model.Topic) {
 	}
 	marker, _ := l.Znode(model.DeleteTopicPath(te.name))
 	task := Task{TaskID: TaskID{Kind: DeleteTopic, Topic: te.name}, obsolete: t == nil, znodesLeft: len(te.znodes)}
-	task.stranded = t == nil && slices.Contains(l.witnessed.StrandedDeletions, marker.Stat.Czxid)
+	task.stranded = t == nil && l.IsStranded(te.name)
 	task.ready = max(marker.Stat.Ctime, l.RegisteredAt(hosts...))
 	if t != nil && t.PartitionCounts[model.OnlinePartition] < t.PartitionCount() {
 		task.advanced = te.writtenBelow // before that, the writes may be those of leaders

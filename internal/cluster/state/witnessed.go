@@ -124,3 +124,9 @@ func (s *Cluster) DeletionWasDropped(topic string) bool {
 	dropped := s.witnessed.DroppedDeletions
 	return len(dropped) > 0 && !s.cluster.IsQueued(topic) && slices.Contains(dropped, s.TopicCzxid(topic))
 }
+
+// IsStranded reports whether a topic was seen to be removed while its pending deletion was blocked.
+func (s *Cluster) IsStranded(topic string) bool {
+	marker, found := s.Znode(model.DeleteTopicPath(topic))
+	return found && slices.Contains(s.witnessed.StrandedDeletions, marker.Stat.Czxid)
+}

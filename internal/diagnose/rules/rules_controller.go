@@ -136,7 +136,8 @@ var controllerRules = []Rule{
 		},
 		Root: kindAndBrokerAsRoot,
 		Explain: func(e *explainer, _ *model.Finding, x *model.Cause) {
-			x.Holds, x.Evidence = true, append(x.Evidence, e.stuckEvidence()...)
+			x.Holds = true
+			x.Evidence = append(x.Evidence, e.stuckEvidence()...)
 		},
 		Remedies: []Proposer{anotherController}, Goal: newControllerWorks,
 	},
@@ -145,7 +146,8 @@ var controllerRules = []Rule{
 		Means:   "a broker has registered again, and the controller has not noticed. If it has restarted, it serves no partition",
 		Cluster: checkMissedReturns,
 		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
-			x.Holds, x.Evidence = true, []model.Evidence{e.at(model.BrokerIDPath(f.Brokers[0]), "created after every partition's state was written", "")}
+			x.Holds = true
+			x.Evidence = []model.Evidence{e.at(model.BrokerIDPath(f.Brokers[0]), "no partition's state has been written since it was created", "")}
 		},
 		Remedies: []Proposer{anotherController},
 	},
