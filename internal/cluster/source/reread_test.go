@@ -216,3 +216,20 @@ func TestTheSecondLookAllowsForClocksThatDiffer(t *testing.T) {
 		})
 	}
 }
+
+func TestWhatHappensBetweenTwoLooksGetsAThird(t *testing.T) {
+	withBusyCluster(t, 0, func(c *busyCluster) {
+		c.write(server.Create(model.DeleteTopicPath(topicName(0)), nil, 0))
+		time.Sleep(2 * time.Minute)
+		first := c.read()
+		edit := server.Set(model.ControllerPath, first.Znodes.Znode(model.ControllerPath).Data, server.AnyVersion)
+		time.AfterFunc(2*time.Second, func() { c.write(edit, edit) })
+		_, s, err := source.Decode(c.t.Context(), c.live, first)
+		if err != nil {
+			c.t.Fatal(err)
+		}
+		if s.Backlog().ControllerEdited() == state.RoleUnedited {
+			t.Error("the edit is taken for harmless because it is young")
+		}
+	})
+}

@@ -15,7 +15,15 @@ func Decode(ctx context.Context, from Source, snap *state.Snapshot) (*state.Snap
 	if _, live := from.(Live); !live || !first.Backlog().NeedsSecondLook() {
 		return snap, first, nil
 	}
-	earlier := first.Backlog()
+	snap, second, err := lookAgain(ctx, from, snap, first)
+	if err == nil && second.Backlog().HasNewSuspicion() { // a broker may have returned between the two looks
+		return lookAgain(ctx, from, snap, second)
+	}
+	return snap, second, err
+}
+
+func lookAgain(ctx context.Context, from Source, snap *state.Snapshot, last *state.Cluster) (*state.Snapshot, *state.Cluster, error) {
+	earlier := last.Backlog()
 	waiting := progress.Begin(ctx, "waiting to see whether the controller is working", progress.Nothing)
 	sleep(ctx, snap.Timing.SecondLook)
 	waiting.End()
@@ -23,8 +31,8 @@ func Decode(ctx context.Context, from Source, snap *state.Snapshot) (*state.Snap
 	if err != nil {
 		return nil, nil, err
 	}
-	second := state.Decode(ctx, snap)
-	second.CompareWith(earlier)
-	snap.Timing = second.Timing()
-	return snap, second, nil
+	next := state.Decode(ctx, snap)
+	next.CompareWith(earlier)
+	snap.Timing = next.Timing()
+	return snap, next, nil
 }

@@ -199,12 +199,18 @@ func (b *Backlog) Agrees(other *Backlog) bool {
 
 // NeedsSecondLook tells whether a few seconds more would tell work from damage.
 func (b *Backlog) NeedsSecondLook() bool {
-	if b.leaderless || b.foreign != RoleUnedited || (b.failingOver && b.unelected) {
+	if b.leaderless || b.foreign != RoleUnedited || b.HasNewSuspicion() || (b.failingOver && b.unelected) {
 		return true
 	}
 	return slices.ContainsFunc(b.tasks, func(t Task) bool {
-		return t.Status == AgeUnknown || (t.Status == InProgress && (t.momentary || t.Kind == HandleReturn))
+		return t.Status == AgeUnknown || (t.Status == InProgress && t.momentary)
 	})
+}
+
+// HasNewSuspicion reports whether a broker's return or a write to /controller is too recent to be judged.
+func (b *Backlog) HasNewSuspicion() bool {
+	isYoungReturn := func(t Task) bool { return t.Kind == HandleReturn && t.Status == InProgress }
+	return b.foreign != b.edited || slices.ContainsFunc(b.tasks, isYoungReturn)
 }
 
 // Undone says what the controller has not done, in words that can follow "it".
