@@ -265,13 +265,10 @@ func TestStoredBreakpoints(t *testing.T) {
 	})
 }
 
-// In this file, ZooKeeper has broker 2 as the controller, and all brokers name the one before it.
+// In this file, /controller was edited to name broker 2, and all brokers name the one before it.
 func TestStoredOtherController(t *testing.T) {
 	const path = "testdata/format7/tree.json"
-	for id := 1; id <= 3; id++ {
-		want := fmt.Sprintf("broker %d is not hearing from the controller: it thinks broker 1000 is the controller", id)
-		clitest.Kstate(t, "audit", "--tree", path).Check(t, exitFound, want, "")
-	}
+	clitest.Kstate(t, "audit", "--tree", path).Check(t, exitFound, "somebody has edited /controller", "")
 	want := clitest.JSONValues[map[string]any](t, string(clitest.Contents(t, path)))[0]
 	if got := clitest.JSONValues[map[string]any](t, clitest.Kstate(t, "export", "--tree", path, "--out", "-").Out)[0]; !hasAll(got, want) {
 		t.Errorf("got %v\nwant %v", got, want)

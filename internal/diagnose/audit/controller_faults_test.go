@@ -78,6 +78,18 @@ func TestAMissedReturnGivesNoAllClear(t *testing.T) {
 	says(t, auditText(t, c.aged(time.Hour)), "has stopped working", "not serving u-0", "Fix: move the controller")
 }
 
+func TestAYoungReturnOrEditNeedsAnotherLook(t *testing.T) {
+	for _, change := range []func(*cluster){missingAReturn, writingController(8, 1)} {
+		c := healthy()
+		change(c)
+		for age, want := range map[time.Duration]bool{time.Second: true, 4 * time.Second: false} {
+			if got := state.ClusterOf(c.aged(age)).Backlog().HasNewSuspicion(); got != want {
+				t.Errorf("after %v: %t", age, got)
+			}
+		}
+	}
+}
+
 func TestAnEditedControllerIsJudgedByItsOwnerAndVersion(t *testing.T) {
 	const certain, possible = "error    there is no working controller", "warning  there may be no working controller"
 	move, none := "Fix: move the controller", []string{"working controller"}
@@ -91,6 +103,10 @@ func TestAnEditedControllerIsJudgedByItsOwnerAndVersion(t *testing.T) {
 		{name: "changed back", change: writingController(7, 2), says: []string{possible, move}},
 		{name: "the same id again", change: writingController(7, 1), never: none},
 		{name: "its broker has registered since", change: writingController(8, 0), never: none},
+		{name: "an id that nobody has", says: []string{"not registered", "controller move"}, change: func(c *cluster) {
+			c.putEphemeral(model.ControllerPath, string(model.EncodeController(2, 77, 1, -1)))
+			writingController(8, 1)(c)
+		}},
 		{name: "why", change: writingController(8, 1), why: "controller", says: []string{"no working controller", move}},
 	})
 }

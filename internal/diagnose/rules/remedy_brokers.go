@@ -62,7 +62,8 @@ func (adv *adviser) updateStale(f *model.Finding) (plans []Plan) {
 // knowsNoPartition reports whether a broker seems to have heard nothing from the controller since it started.
 func (adv *adviser) knowsNoPartition(id int32) bool {
 	stale := adv.znodes.StaleOn(id)
-	return len(stale) > 0 && !slices.ContainsFunc(stale, func(b state.Belief) bool { return !b.Missing })
+	isAll := len(stale) >= adv.view.Hosts(id) || adv.answers().Sampled
+	return len(stale) > 0 && isAll && !slices.ContainsFunc(stale, func(b state.Belief) bool { return !b.Missing })
 }
 
 // reachListener begins with the process: a broker that has crashed stays registered until its session ends.

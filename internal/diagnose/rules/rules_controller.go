@@ -62,6 +62,9 @@ var controllerRules = []Rule{
 			if adv.illegible(*f.Broker) {
 				return []Plan{correctRegistration(*f.Broker)}
 			}
+			if version := adv.lookup(model.ControllerPath).Version; version != nil && *version > 0 { // Kafka never rewrites it
+				return []Plan{moveController().noting("somebody has edited /controller").withoutTrial()}
+			}
 			return nil
 		})},
 		MayBeTorn: func(c *knownCluster, _ *model.Finding) bool { return c.znodes.Changing().Members() },
@@ -155,10 +158,13 @@ var controllerRules = []Rule{
 		Kind: ControllerZnodeEdited, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.ControllerID,
 		Means: "somebody has written `/controller`, so the broker that it names is not acting as the controller (a warning " +
 			"if the source does not show who owns the znode, or if the id was changed back)",
-		Cluster:  checkEditedController,
-		Root:     kindAndBrokerAsRoot,
-		Since:    func(*knownCluster, *model.Finding) []string { return []string{model.ControllerPath} },
-		Explain:  showControllerZnode,
+		Cluster: checkEditedController,
+		Root:    kindAndBrokerAsRoot,
+		Since:   func(*knownCluster, *model.Finding) []string { return []string{model.ControllerPath} },
+		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
+			x.Holds = true
+			x.Evidence = []model.Evidence{e.at(model.ControllerPath, fmt.Sprintf("it names broker %d, and has been written by hand", *f.Broker), "")}
+		},
 		Remedies: []Proposer{anotherController}, Goal: newControllerWorks,
 	},
 	{
