@@ -32,7 +32,7 @@ func TestEveryViewAgreesOnADeletion(t *testing.T) {
 			t.Errorf("that is less than %d%%", minExactPercent)
 		}
 	})
-	for seed := range rounds.Tiered(12, 30, 200) {
+	for seed := range rounds.Tiered(20, 30, 200) {
 		t.Run(itoa(seed), func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {

@@ -73,7 +73,7 @@ func newDeletionRig(t *testing.T) *deletionRig {
 	r := &deletionRig{t: t, silent: map[int32]*backlog{}, lab: &feed{screen: newScreen(nil, 140, 40)}, observer: &feed{screen: newScreen(nil, 140, 40)}}
 	store := server.NewStore(server.Options{FirstZxid: 1})
 	r.cluster = &stage{World: world.New(world.Options{Store: store, Respond: r.respond, May: r.may})}
-	r.cluster.brokers, _ = store.CreateSession(time.Hour)
+	r.cluster.brokers = r.cluster.Session // a controller shares its broker's session
 	for _, path := range []string{"/brokers", model.BrokerIDsPath, model.TopicsPath, "/admin", model.DeleteTopicsPath} {
 		r.cluster.write(server.Create(path, nil, 0))
 	}

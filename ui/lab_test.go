@@ -139,7 +139,7 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 		"lost-reply":                   "~missed this.*f move the controller|f|y",
 		"migration-left-behind":        "~f remove /migration|f|y",
 		"migration-back-by-hand":       `~1 offline.*f write \d+|>Partitions|w|~2. write \d+|f|y`,
-		"deaf-broker":                  "~4 findings.*broker 3 is not hearing from the controller.*f reconnect broker 3|f|y",
+		"deaf-broker":                  "~3 findings.*broker 3 is not hearing from the controller.*f reconnect broker 3|f|y",
 		"unclean-choice":               "V|~Make broker 2 the leader.*will change|y",
 		"stray-log":                    "~orders-0 is not being served by its leader|2|D|y|~orders was deleted|C|'orders|tab|tab|'3|enter|y",
 		"production":                   "2|~reject acks=all|1|~f start broker 5|f|y",

@@ -96,7 +96,7 @@ func stageOf(fill func(*stage)) *stage {
 	store := server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(testNow) }})
 	s.World = world.New(world.Options{Store: store, Respond: world.Obey})
 	s.Now = testNow - 600_000
-	s.brokers, _ = store.CreateSession(time.Hour)
+	s.brokers = s.Session // a controller shares its broker's session
 	for _, path := range []string{"/brokers", model.BrokerIDsPath, model.TopicsPath, "/admin", model.DeleteTopicsPath} {
 		s.write(server.Create(path, nil, 0))
 	}
