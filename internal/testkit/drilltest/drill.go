@@ -57,7 +57,7 @@ func (d Driller) Hold(t *testing.T, first, last int) {
 		}
 	}
 	t.Logf("%d rounds, %d wrong, %d with records at risk, %d with a claim of safety", len(plans), len(wrong), atRisk, withClaims)
-	if *drillLines+*drillSeeds == "" && atRisk*5 < len(plans) {
+	if *drillLines+*drillSeeds == "" && atRisk < len(plans)/5 {
 		t.Error("less than a fifth of the rounds have put records at risk")
 	}
 	if *drillLines+*drillSeeds == "" && withClaims*2 < len(plans) {
