@@ -187,7 +187,7 @@ func TestARemedyThatStopsABrokerAgreesWithCheck(t *testing.T) {
 		})
 		unnamed := keep(online, func(name string) bool { return !strings.Contains(warnings, name) })
 		// A partition that has no leader now loses nothing by the restart, even if check names it, unless it may be half deleted.
-		refuses := !o.Safe && (online != nil || len(o.Offline)+len(o.Refusing) == 0 || r.Loses != nil)
+		refuses := !o.Safe && (online != nil || len(o.Offline)+len(o.Refusing) == 0 || r.Harm == model.LosesRecords)
 		if unnamed != nil || refuses != (warnings != "") {
 			t.Errorf("check says: %s\nthe remedy: %s", o.Reason, r.Text(""))
 		}

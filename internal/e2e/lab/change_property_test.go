@@ -186,7 +186,8 @@ func (p *planProperty) export(flags ...string) (path string, f *state.Snapshot) 
 func (p *planProperty) check(c writingCommand) {
 	t := p.T
 	t.Helper()
-	line := c.line + " --override delete.topic.enable=true --override auto.create.topics.enable=false --timeout 0 --json"
+	const settings = " --override delete.topic.enable=true --override auto.create.topics.enable=false --override auto.leader.rebalance.enable=false"
+	line := c.line + settings + " --timeout 0 --json"
 	var asking []string
 	if c.ask != nil {
 		asking = []string{"--bootstrap-server", p.controller}

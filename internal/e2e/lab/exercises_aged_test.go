@@ -56,7 +56,7 @@ var exerciseCauses = map[string]exerciseCause{
 	"balancer":                     {},
 	"reassignment":                 {},
 	"rolling-restart":              {},
-	"zombie-controller":            controllerHeld(brokerDown(rules.OfflinePartition, rules.ControllerNotRegistered, rules.BrokerMetadataStale)),
+	"zombie-controller":            controllerHeld(brokerDown(rules.OfflinePartition, rules.ControllerNotRegistered, rules.ControllerZnodeEdited, rules.BrokerMetadataStale)),
 	"badversion-race":              controllerHeld(brokerDown(rules.OfflinePartition)),
 	"lost-reply":                   withCause(rules.StateDiffers),
 	"session-expires":              controllerHeld(withCause(rules.ControllerNotDraining)),
