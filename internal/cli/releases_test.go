@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
 	"kstate/internal/lab"
@@ -269,6 +270,11 @@ func TestStoredBreakpoints(t *testing.T) {
 func TestStoredOtherController(t *testing.T) {
 	const path = "testdata/format7/tree.json"
 	clitest.Kstate(t, "audit", "--tree", path).Check(t, exitFound, "somebody has edited /controller", "")
+	for id := int32(1); id <= 3; id++ {
+		if named, other := state.ClusterOf(labtest.LoadSnapshot(t, path)).OtherController(id); !other || named != 1000 {
+			t.Errorf("broker %d names broker %d as the controller, want 1000", id, named)
+		}
+	}
 	want := clitest.JSONValues[map[string]any](t, string(clitest.Contents(t, path)))[0]
 	if got := clitest.JSONValues[map[string]any](t, clitest.Kstate(t, "export", "--tree", path, "--out", "-").Out)[0]; !hasAll(got, want) {
 		t.Errorf("got %v\nwant %v", got, want)

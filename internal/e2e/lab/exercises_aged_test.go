@@ -70,7 +70,10 @@ var exerciseCauses = map[string]exerciseCause{
 }
 
 // blame has the words with which any command says that the controller is at fault.
-var blame = []string{"has stopped working", "is not answering", "NOT ANSWERING", "is waiting for the controller"}
+var blame = []string{
+	"has stopped working", "may have stopped working", "no working controller",
+	"is not answering", "NOT ANSWERING", "is waiting for the controller",
+}
 
 // Each exercise is served until its pending work is old, and then asked about from outside.
 func TestAnOldExerciseIsLaidToItsCause(t *testing.T) {
