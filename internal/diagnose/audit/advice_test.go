@@ -121,7 +121,7 @@ func TestANewControllerDoesNotCureAnEarlierTopic(t *testing.T) {
 	snap := incident(t, "removed-by-hand-and-made-again")
 	e, text := why(t, snap, model.PartitionSubject, "carts-0")
 	advises(t, e, rules.InOrder(rules.RemoveLogs, rules.MoveController), rules.InOrder(rules.MoveController, rules.RecreateTopic))
-	says(t, text, "topic id", "all records written before carts was recreated will be lost", "stop the broker, remove carts-0, carts-1", "If carts-0/partition.metadata", "only the state was lost")
+	says(t, text, "topic id", "all records in carts will be lost, including any written since it was recreated", "stop the broker, remove carts-0, carts-1", "If carts-0/partition.metadata", "only the state was lost")
 	says(t, auditText(t, snap), "Fix: if carts-0/partition.metadata", "a topic id other than", "DATA LOSS", "only the state was lost")
 	says(t, text, "kstate topics delete --topic carts", "kstate topics create --topic carts --replica-assignment 1:2,2:3")
 

@@ -122,7 +122,7 @@ func (adv *adviser) ifItHasLogs(p Plan, list ...model.TopicPartition) Plan {
 func (adv *adviser) ifOtherID(p Plan, list []model.TopicPartition) Plan {
 	topic := adv.view.Topic(list[0].Topic)
 	p.loses = list
-	return p.costing(model.LosesAll, "all records written before "+topic.Name+" was recreated will be lost").
+	return p.costing(model.LosesAll, "all records in "+topic.Name+" will be lost, including any written since it was recreated").
 		when(fmt.Sprintf("if %s has a topic id other than %s (the topic was removed by hand and recreated)", adv.idFile(list[0]), topic.ID))
 }
 
