@@ -98,6 +98,9 @@ type (
 		// Stops previews all elections that follow if the Scope's broker fails, or with ControlledShutdownStrategy
 		// shuts down.
 		Stops bool
+		// Move previews the election that ends this reassignment, which must not change afterwards. The result has only
+		// a MoveOutcome.
+		Move *Reassign `json:"-"`
 	}
 	// Inspect chooses what the inspector shows.
 	Inspect struct {

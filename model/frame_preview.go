@@ -32,6 +32,8 @@ type ElectionPreview struct {
 	Drained []int32
 	// Stop is nil unless this answers PreviewElection.Stops. Leaders is then nil if there are no results to count.
 	Stop *StopVerdict
+	// MoveOutcome answers PreviewElection.Move. It says whether the leader will change, and to which broker.
+	MoveOutcome string
 }
 
 // StopVerdict says whether a broker is safe to stop.
@@ -39,6 +41,7 @@ type StopVerdict struct {
 	Safe      string   // why it is; empty unless that is known
 	Objection string   // why it is not, unless the results' harms already show that
 	Unknown   []string // what could make the result worse
+	Stall     string   // how long a crash blocks writes before any election begins; empty for a shutdown
 }
 
 // StopHarm is the worst that stopping a broker does to a partition, or 0.

@@ -75,7 +75,7 @@ func (d *dashboard) applyOutcome(o outcome) {
 		o = outcome{close: o.close}
 	}
 	if d.handlingEnter && d.needsYes(o) {
-		o = outcome{open: newChangeQuestion(o)} // the question applies the original outcome after a y
+		o = outcome{open: confirmationOf(o)} // the question applies the original outcome after a y
 	}
 	if o.command != nil {
 		// Remember the form that is closed, to reopen it with its text if the command is refused.

@@ -52,6 +52,40 @@ func newChangeQuestion(o outcome) *question {
 	return &question{name: "Confirm", yes: "apply", lines: describeChange(o.command), do: o}
 }
 
+// reassignQuestion confirms a reassignment in the lab, and says who will lead afterwards. On a real cluster, the plan does.
+type reassignQuestion struct {
+	*question
+	move    model.Reassign
+	asked   bool
+	askedAt int                    // the length of the history at the last request for a preview
+	old     *model.ElectionPreview // the one that the frame had at that time
+}
+
+func (q *reassignQuestion) follow(d *dashboard) {
+	f := d.frame
+	hasAnswer := q.asked && f.Preview != nil && f.Preview != q.old && f.Preview.MoveOutcome != ""
+	if hasAnswer {
+		q.lines = append(describeChange(q.move), "", f.Preview.MoveOutcome)
+	}
+	isOutdated := hasAnswer && f.History.End() != q.askedAt
+	if !q.asked || isOutdated {
+		q.asked = true
+		q.askedAt = f.History.End()
+		q.old = f.Preview
+		d.sendCommand(model.PreviewElection{Strategy: model.ReassignStrategy, Move: &q.move})
+	}
+}
+
+// confirmationOf returns the question for a change that was submitted with enter.
+func confirmationOf(o outcome) dialog {
+	q := newChangeQuestion(o)
+	if move, ok := o.command.(model.Reassign); ok {
+		q.lines = append(q.lines, "", "Calculating the next leader …")
+		return &reassignQuestion{question: q, move: move}
+	}
+	return q
+}
+
 // describeChange says what a command does to the cluster; nil if it only looks or steps.
 func describeChange(c model.Command) (lines []string) {
 	switch c := c.(type) {
@@ -74,6 +108,8 @@ func describeChange(c model.Command) (lines []string) {
 			return []string{"abandon the request being stepped"}
 		}
 		return []string{"drop the outdated step"}
+	case model.MoveLeaders: // scenarios have no statement for it
+		return []string{"reorder replicas and move leaders"}
 	case model.ClearFault:
 		return []string{"clear the selected faults"}
 	}

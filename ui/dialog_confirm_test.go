@@ -25,7 +25,7 @@ func TestOnlyYMeansYes(t *testing.T) {
 		"3|:|'restart":         model.RestartBroker{},
 	} {
 		s := newScreen(labFrame(), 80, 24).typed(strings.Split(keys, "|")...).typed("enter", "enter", "enter")
-		if len(s.commands) > 0 {
+		if len(s.changes()) > 0 {
 			t.Errorf("%s: enter gives %#v", keys, s.commands)
 			continue
 		}

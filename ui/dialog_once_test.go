@@ -56,7 +56,7 @@ func TestEnterGoesToTheFieldThatIsMissing(t *testing.T) {
 	if text := s.text(); strings.Count(text, "esc cancel") != 1 || !strings.Contains(text, "Confirm") {
 		t.Errorf("the question does not stand alone:\n%s", text)
 	}
-	if s.typed("y"); len(s.commands) != 1 || model.JoinIDs(s.commands[0].(model.Reassign).Target) != "2,3" {
+	if s.typed("y"); len(s.changes()) != 1 || model.JoinIDs(s.given().(model.Reassign).Target) != "2,3" {
 		t.Errorf("commands: %v", s.commands)
 	}
 }

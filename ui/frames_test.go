@@ -183,6 +183,14 @@ func (s *screen) typed(keys ...string) *screen {
 	return s
 }
 
+// changes returns the commands that were sent, without the requests for previews.
+func (s *screen) changes() []model.Command {
+	return slices.DeleteFunc(slices.Clone(s.commands), func(c model.Command) bool {
+		_, previews := c.(model.PreviewElection)
+		return previews
+	})
+}
+
 // keyPress is the message for a key, named as in the table of keys.
 func keyPress(name string) tea.KeyPressMsg {
 	special := map[string]rune{"space": ' ', "enter": tea.KeyEnter, "esc": tea.KeyEsc, "tab": tea.KeyTab, "up": tea.KeyUp, "down": tea.KeyDown,

@@ -62,9 +62,12 @@ func planLeaders(f *model.Frame, s *Snapshot, c model.MoveLeaders) *model.Leader
 // updatePreview works out an election once. What the brokers say of it follows their answers.
 func (w *Worker) updatePreview(j *job, s *Snapshot) {
 	var p model.ElectionPreview
-	if j.answers.Preview != nil {
+	switch {
+	case j.answers.Preview != nil:
 		p = *j.answers.Preview
-	} else {
+	case j.election.Move != nil:
+		p = model.ElectionPreview{Strategy: j.election.Strategy, Scope: j.election.Scope, MoveOutcome: moveOutcome(s, *j.election.Move)}
+	default:
 		p = *preview(j.frame, s, *j.election)
 		p.Uneven = j.election.Strategy == 0 && p.Tally.Changes()+p.Tally[model.CannotChange] == 0 && leaders.SkewOf(j.frame.View).Reordering
 		if p.Uneven {
@@ -80,6 +83,19 @@ func (w *Worker) updatePreview(j *job, s *Snapshot) {
 			newest.answers.Preview, newest.previewedWith = &p, s.Brokers.At
 		}
 	})
+}
+
+// moveOutcome returns the value of model.ElectionPreview.MoveOutcome.
+func moveOutcome(s *Snapshot, move model.Reassign) string {
+	const unknown = "The next leader is unknown: "
+	if s.Err != nil {
+		return unknown + s.Err.Error() + "."
+	}
+	text, err := whatif.PreviewReassignment(&s.Snapshot, move)
+	if err != nil {
+		return unknown + err.Error() + "."
+	}
+	return text
 }
 
 // possibleLosses is model.ElectionPreview.PossibleLosses.

@@ -72,6 +72,7 @@ type Plan struct {
 	controller int32                         // its id
 	withdrawal model.Withdrawal              // what it takes back first, after a dropped step
 	paused     *model.Frame                  // has that step; nil in any other plan
+	moved      []model.TopicPartition        // the partitions that it reassigns
 	copies     []model.PartitionReassignment // the replicas that its moves add
 
 	repair *Repair // nil unless kstate has chosen those

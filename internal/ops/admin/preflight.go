@@ -84,6 +84,9 @@ func (a *Administrator) try(p *Plan, before situation) error {
 	t.Dismiss(p.knowsLogsAreIntact)
 	p.effects.addTrial(t.Difference, t.start.cluster.View(), t.end.cluster.View())
 	describe(p, t.Difference, t.start, t.end)
+	if len(p.moved) > 0 {
+		p.Outcome += " " + whatif.DescribeLeaders(t.start.cluster.View(), t.end.cluster.View(), p.moved)
+	}
 	if p.failover {
 		describeFailover(p, t.start.cluster.View())
 	}

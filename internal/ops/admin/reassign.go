@@ -86,7 +86,8 @@ func (d *draft) onlyReorders(list []model.PartitionReassignment, via string) boo
 func (p *Plan) followMoves(what string, moves []model.PartitionReassignment) {
 	p.Follow = what
 	p.Watch = []string{model.ReassignPartitionsPath}
-	for _, name := range topicsOf(partitionsMoved(moves)) {
+	p.moved = partitionsMoved(moves)
+	for _, name := range topicsOf(p.moved) {
 		p.Watch = append(p.Watch, model.TopicPath(name))
 	}
 	p.follower = func() Follower { return &reassignment{list: moves, expected: p.effects.partitions} }

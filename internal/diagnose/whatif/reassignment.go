@@ -1,0 +1,75 @@
+package whatif
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// PreviewReassignment runs a reassignment on a copy of its topic, and returns DescribeLeaders for it.
+func PreviewReassignment(snap *state.Snapshot, move model.Reassign) (string, error) {
+	snap = snap.OnlyTopics(func(topic string) bool { return topic == move.Topic })
+	before := state.ClusterOf(snap)
+	c, err := Adopt(snap, before)
+	if err != nil {
+		return "", err
+	}
+	defer c.Close()
+	target := model.ReassignmentTarget{TopicPartition: move.TopicPartition, Target: move.Target, Cancel: move.Cancel}
+	response, err := c.Ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{target}})
+	if err != nil {
+		return "", err
+	}
+	answer, ok := response.(*model.AlterPartitionReassignmentsResponse)
+	switch {
+	case !ok || len(answer.Partitions) == 0:
+		return "The controller will reject this request.", nil
+	case answer.Partitions[0].Error != model.ErrNone:
+		return "The controller will reject this request with " + answer.Partitions[0].Error.String() + ".", nil
+	}
+	return DescribeLeaders(before.View(), c.engine.View(), []model.TopicPartition{move.TopicPartition}), nil
+}
+
+// DescribeLeaders says which leaders the reassignment of some partitions will change. after is a copy on which it has run.
+func DescribeLeaders(before, after *model.View, moved []model.TopicPartition) string {
+	const named = 3
+	var changes []string
+	var undecided []model.TopicPartition
+	for _, tp := range moved {
+		from := before.Partition(tp).Leader()
+		to := after.Partition(tp).Leader()
+		switch assignment := after.Assignment(tp); {
+		case assignment.IsBeingReassigned() && !slices.Contains(assignment.Target(), to):
+			undecided = append(undecided, tp) // Kafka elects its leader only when the reassignment finishes
+		case len(moved) == 1:
+			return describeLeader(from, to)
+		case from != to:
+			changes = append(changes, fmt.Sprintf("%s (%s -> %s)", tp, model.LeaderName(from), model.LeaderName(to)))
+		}
+	}
+	changed := model.Plural(len(changes), "leader") + " will change: " + model.FirstOf(changes, named, ", ") + "."
+	unknown := "The next leader of " + model.FirstOf(undecided, named, ", ") + " is unknown, because the reassignment can't finish yet."
+	switch {
+	case changes == nil && undecided == nil:
+		return "No leaders will change."
+	case changes == nil:
+		return unknown
+	case undecided == nil:
+		return changed
+	}
+	return changed + " " + unknown
+}
+
+func describeLeader(from, to int32) string {
+	switch {
+	case to == model.NoLeader:
+		return "The partition will have no leader."
+	case from == to:
+		return fmt.Sprintf("Broker %d will remain the leader.", to)
+	case from == model.NoLeader:
+		return fmt.Sprintf("Broker %d will become the leader.", to)
+	}
+	return fmt.Sprintf("The leader will change from broker %d to broker %d.", from, to)
+}

@@ -1,0 +1,58 @@
+package whatif
+
+import (
+	"strings"
+	"testing"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// threeOfFourBrokers has t-0 on brokers 1 and 2, of which 1 leads. Broker 3 is empty, and broker 4 is down.
+func threeOfFourBrokers() *state.Snapshot {
+	snap := state.NewSnapshot("")
+	put := func(path string, data []byte, owner int64) {
+		snap.Apply(model.Znode{Path: path, Data: data, Stat: model.Stat{Czxid: 1, EphemeralOwner: owner}})
+	}
+	for _, path := range model.PersistentPaths() {
+		put(path, nil, 0)
+	}
+	for id := int32(1); id <= 3; id++ {
+		broker := &model.Broker{Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "a", Port: id}}}
+		put(model.BrokerIDPath(id), model.EncodeBroker(broker, 5, -1, 0), int64(id))
+	}
+	put(model.ControllerPath, model.EncodeController(2, 1, 1, -1), 1)
+	put(model.ControllerEpochPath, []byte("1"), 0)
+	put(model.TopicPath("t"), []byte(`{"version":2,"partitions":{"0":[1,2]}}`), 0)
+	put(model.TopicPartitionStatePath(model.TP("t", 0)), []byte(`{"version":1,"controller_epoch":1,"leader":1,"leader_epoch":0,"isr":[1,2]}`), 0)
+	return snap
+}
+
+func TestPreviewReassignmentNamesTheLeader(t *testing.T) {
+	for _, c := range []struct {
+		target []int32
+		want   string
+	}{
+		{[]int32{2, 1}, "Broker 1 will remain the leader."},
+		{[]int32{3, 1}, "Broker 1 will remain the leader."},
+		{[]int32{3, 2}, "The leader will change from broker 1 to broker 3."},
+		{[]int32{2}, "The leader will change from broker 1 to broker 2."},
+		{[]int32{4, 2}, "The controller will reject this request with INVALID_REPLICA_ASSIGNMENT."},
+	} {
+		got, err := PreviewReassignment(threeOfFourBrokers(), model.Reassign{TopicPartition: model.TP("t", 0), Target: c.target})
+		if got != c.want || err != nil {
+			t.Errorf("to %v: %q, %v", c.target, got, err)
+		}
+	}
+}
+
+func TestPreviewReassignmentDoesNotGuessForAnOfflinePartition(t *testing.T) {
+	snap := threeOfFourBrokers()
+	snap.Apply(model.Znode{Path: model.TopicPath("t"), Data: []byte(`{"version":2,"partitions":{"0":[4]}}`)})
+	snap.Apply(model.Znode{Path: model.TopicPartitionStatePath(model.TP("t", 0)),
+		Data: []byte(`{"version":1,"controller_epoch":1,"leader":-1,"leader_epoch":1,"isr":[4]}`)})
+	got, err := PreviewReassignment(snap, model.Reassign{TopicPartition: model.TP("t", 0), Target: []int32{3}})
+	if !strings.HasPrefix(got, "The next leader of t-0 is unknown") || err != nil {
+		t.Errorf("%q, %v", got, err)
+	}
+}
