@@ -30,6 +30,7 @@ const (
 	ImbalancePercentage = "leader.imbalance.per.broker.percentage"
 	ImbalanceInterval   = "leader.imbalance.check.interval.seconds"
 	OffsetsFactor       = "offsets.topic.replication.factor"
+	SessionTimeout      = "zookeeper.session.timeout.ms"
 	TransactionsFactor  = "transaction.state.log.replication.factor"
 )
 

@@ -36,6 +36,9 @@ func (b *Broker) WithTold(values map[string]string) *Broker {
 func WorthKeeping(values map[string]string) map[string]string {
 	out := maps.Clone(values)
 	maps.DeleteFunc(out, func(name, text string) bool {
+		if name == SessionTimeout { // it decides nothing, but previews quote it
+			return false
+		}
 		// SetACL says how kstate itself writes, which is settled before the brokers are asked.
 		return !judgesBy(name) || name == SetACL || new(Broker).With(BrokersSource, name, text).Check() != nil
 	})

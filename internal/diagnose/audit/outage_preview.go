@@ -6,8 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
@@ -62,6 +65,9 @@ func (a *Result) PreviewStop(ctx context.Context, c model.PreviewElection) *mode
 			p.Stop.Objection = o.Reason
 		}
 	}
+	if c.Strategy != model.ControlledShutdownStrategy && a.Cluster.View().Hosts(brokers[0]) > 0 {
+		p.Stop.Stall = crashStall(a.Cluster, brokers[0])
+	}
 	switch err := cmp.Or(unknown, failed); {
 	case err != nil:
 		p.Stop.Unknown = []string{err.Error()}
@@ -71,6 +77,22 @@ func (a *Result) PreviewStop(ctx context.Context, c model.PreviewElection) *mode
 		p.Stop.Unknown = a.unknownHarm(ctx, brokers, d)
 	}
 	return p
+}
+
+// crashStall describes the time between a crash and its elections. Until its session expires, the broker remains a leader
+// and stays in the ISRs.
+func crashStall(c *state.Cluster, broker int32) string {
+	timeout := "by default 18 s, or 6 s before Kafka 2.5"
+	millis, err := strconv.Atoi(strings.TrimSpace(c.Setting(config.SessionTimeout, "", broker).Value))
+	switch {
+	case err == nil:
+		timeout = fmt.Sprintf("%g s", float64(millis)/1000)
+	case c.Release().Has(model.IBP_2_5_IV0):
+		timeout = "by default 18 s"
+	case c.Release().Lacks(model.IBP_2_5_IV0):
+		timeout = "by default 6 s"
+	}
+	return "a crash stalls acks=all writes, even where the broker only follows, until its ZooKeeper session expires (" + timeout + ")"
 }
 
 // previewOnCopy fills in the results of a preview.

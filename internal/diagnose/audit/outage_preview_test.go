@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/config"
 	"kstate/model"
 )
 
@@ -98,5 +99,19 @@ func TestStopPreviewGivesNoAllClearInAnUnsettledCluster(t *testing.T) {
 		if (verdict.Safe != "") != (want == "") || !strings.Contains(strings.Join(verdict.Unknown, "; "), want) {
 			t.Errorf("got %+v, want %q", verdict, want)
 		}
+	}
+}
+
+func TestStopPreviewQuotesTheSessionTimeoutOfACrash(t *testing.T) {
+	c := healthy()
+	if p := previewStop(t, judged(t, c.Snapshot), shutdown, 2); p.Stop.Stall != "" {
+		t.Errorf("a shutdown: %q", p.Stop.Stall)
+	}
+	if p := previewStop(t, judged(t, c.Snapshot), failure, 2); !strings.HasSuffix(p.Stop.Stall, "(by default 18 s, or 6 s before Kafka 2.5)") {
+		t.Errorf("without the setting: %q", p.Stop.Stall)
+	}
+	given := config.OfFile("server.properties", map[string]string{config.SessionTimeout: "4500"})
+	if p := previewStop(t, judged(t, c.With(given)), failure, 2); !strings.HasSuffix(p.Stop.Stall, "(4.5 s)") {
+		t.Errorf("with the setting: %q", p.Stop.Stall)
 	}
 }
