@@ -169,11 +169,12 @@ func (f *form) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	case "shift+tab", "up":
 		f.at = (f.at + len(f.fields) - 1) % len(f.fields)
 	case "enter":
-		if f.ofBroker && f.values()[0] == "" { // an error would hide the list to choose from
+		c, err := f.build(d, f.values())
+		if err != nil && f.needsFirstChoice() { // the error would hide the list to choose from
+			f.at = 0
 			f.picker(d).move(0)
 			return outcome{}
 		}
-		c, err := f.build(d, f.values())
 		if missing, ok := errors.AsType[missingField](err); ok && f.at != missing.at {
 			f.at = missing.at
 			return outcome{}
@@ -188,6 +189,12 @@ func (f *form) press(d *dashboard, k tea.KeyPressMsg) outcome {
 		f.fields[f.at].input.press(k)
 	}
 	return outcome{}
+}
+
+// needsFirstChoice reports whether the first field is empty and must be filled from its list.
+func (f *form) needsFirstChoice() bool {
+	list := f.fields[0].picker
+	return list != nil && list.suggests == "" && f.values()[0] == ""
 }
 
 // missingField is an error of form.build. If the cursor is not yet in that field, it only goes there.

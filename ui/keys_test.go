@@ -69,7 +69,7 @@ func TestKeysGiveCommands(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := newScreen(c.frame, 80, 24).typed(c.keys...)
-			if len(s.commands) != 1 || !reflect.DeepEqual(s.commands[0], c.want) {
+			if len(s.changes()) != 1 || !reflect.DeepEqual(s.given(), c.want) {
 				t.Errorf("%v gives %#v, want %#v\n%s", c.keys, s.commands, c.want, s.text())
 			}
 			if s.dialogs.len() != 0 {
@@ -258,7 +258,6 @@ func TestFormsRefuse(t *testing.T) {
 		{[]string{"A", "'nope", "enter"}, "there is no topic nope"},
 		{[]string{"2", "down", "A", "ctrl+u", "'3", "enter"}, "number of at least 4"},
 		{[]string{"2", "down", "D", "enter"}, "delete topic orders"},
-		{[]string{"D", "enter"}, "enter a topic name"},
 		{[]string{"R", "'nope", "enter"}, "is not a partition"},
 		{[]string{"R", "'orders-9", "tab", "'1", "enter"}, "there is no partition orders-9"},
 		{[]string{"R", "'orders-0", "enter", "enter"}, "enter the brokers"},
@@ -354,5 +353,16 @@ func TestATimeoutIsShownUntilTheOperatorIsBack(t *testing.T) {
 	s.setFrame(&later)
 	if strings.Contains(s.text(), "the pause timed out") {
 		t.Errorf("it stays:\n%s", s.text())
+	}
+}
+
+func TestEnterOnAnEmptyFormKeepsItsList(t *testing.T) {
+	for keys, first := range map[string]string{"R|enter": "clicks-0", "R|tab|enter": "clicks-0", "D|enter": "clicks", "A|enter": "clicks"} {
+		s := newScreen(labFrame(), 80, 24).typed(strings.Split(keys, "|")...)
+		f := s.dialogs.top().(*form)
+		if f.err != "" || len(s.commands) > 0 || f.at != 0 || f.fields[0].picker.at != 0 {
+			t.Errorf("%s: %v\n%s", keys, s.commands, s.text())
+		}
+		holds(t, keys, s.text(), "Type to filter", first)
 	}
 }
