@@ -76,7 +76,7 @@ func TestNoStrategyAdvisesAFlappingBroker(t *testing.T) {
 	}
 	const objection = `.*Not advised for 2 partitions,\s+such\s+as\s+orders-0:\s+broker\s+1\s+is\s+flapping`
 	o.play("~broker 1 is flapping|V|~Elect leaders" + objection)
-	o.play("9|'1|enter|~Make broker 1 the leader" + objection)
+	o.play("9|~Make broker 1 the leader.*Not advised for 2 partitions.*broker 1 is flapping")
 	o.play("esc|W|~should lead 2 more")
 	o.until("that Kafka's balancer has no objection to a flapping broker", func() bool {
 		return len(o.frame.Explanation.Balance[0].Elects) == 2

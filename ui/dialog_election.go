@@ -25,7 +25,7 @@ type method struct {
 var methods = []method{
 	{"preferred", "preferred leader election", "Rebalances leadership by electing the first replica if it is in sync.", model.PreferredStrategy, 0},
 	{"offline", "offline leader election", "Elects the first live, in-sync replica when a leader fails.", model.OfflineStrategy, 0},
-	{"unclean", "unclean leader election", "Elects an out-of-sync replica as a last resort, if enabled. " +
+	{"unclean", "unclean leader election", "Last resort, even if disabled: elects an out-of-sync replica. " +
 		"Risks data loss.", model.OfflineUncleanStrategy, 0},
 	{"reassign", "reassign leader election", "Elects the first in-sync target replica if the leader is reassigned.", model.ReassignStrategy, 0},
 	{"controlled shutdown", "controlled shutdown leader election", "Elects the first remaining in-sync replica when a leader shuts down.", model.ControlledShutdownStrategy, 0},
@@ -53,11 +53,11 @@ type election struct {
 	scopes  []model.Scope
 	// Which of them is chosen: for the methods that spread leaders, and for the others.
 	wideScope, rowScope int
-	targets
 
 	whatIf  bool        // the tab previews a broker's failure or shutdown
-	brokers list[int32] // of a what-if
-	stopped int32       // the broker that the what-if is about
+	brokers list[int32] // beside the preview, in the tabs that are about a broker
+	broker  int32       // the one that the preview is about
+	named   drainTarget // from the form; if set, a drain ignores the cursor
 
 	forecast *forecast // nil until the first answer about this method and scope
 	sight    sight
@@ -104,7 +104,7 @@ func newElection(d *dashboard) dialog {
 
 // electionOf begins on a method and a scope.
 func electionOf(d *dashboard, method int, scope model.Scope) *election {
-	e := &election{method: method, advises: method == undecided, scopes: scopesOf(d.row()), targets: targetsOf(d.row()), stopped: model.NoBroker}
+	e := &election{method: method, advises: method == undecided, scopes: scopesOf(d.row()), broker: model.NoBroker}
 	e.wideScope = len(e.scopes) - 1
 	e.choose(scope)
 	e.brokers.choose(words.BrokerIn(d.row()))
@@ -121,9 +121,10 @@ func previewOf(d *dashboard, c model.Command) dialog {
 	case model.MoveLeaders:
 		if c.Partitions == nil && c.Order == nil {
 			e := electionOf(d, methodOf(0, c.Goal), c.Scope)
-			e.targets = targets{drained: c.Brokers, rack: c.Rack, leader: model.NoBroker}
 			if c.Goal == model.NamedLeader {
-				e.leader = c.Leader
+				e.brokers.choose(c.Leader)
+			} else {
+				e.nameTarget(drainTarget{c.Brokers, c.Rack})
 			}
 			return e
 		}
@@ -196,12 +197,11 @@ const previewedPerMilli = 20
 // follow takes the answer from a frame, and asks again when the cluster has changed.
 func (e *election) follow(d *dashboard) {
 	f := d.frame
-	e.followBrokers(f)
+	e.beginWhatIf(f)
+	e.followCursor(f)
 	switch p := f.Preview; {
 	case e.cause(d) != nil:
 		e.forget()
-		return
-	case e.lacksTarget():
 		return
 	case e.consent != nil: // it stays as it is read, and is checked again after the y
 		e.followPlan(f)
@@ -236,7 +236,7 @@ func (e *election) ask(d *dashboard) {
 	e.stale = false
 	e.asked = &request{f.Preview, f.LeaderPreview, d.notices.lastSeq()}
 	e.basis = basisOf(f)
-	if c, _ := e.move(); c.Goal != 0 {
+	if c := e.move(); c.Goal != 0 {
 		d.sendCommand(model.PreviewLeaders(c))
 	} else {
 		d.sendCommand(model.PreviewElection{Strategy: e.chosen().strategy, Scope: e.previewScope(), Stops: e.whatIf})
@@ -245,7 +245,7 @@ func (e *election) ask(d *dashboard) {
 
 func (e *election) previewScope() model.Scope {
 	if e.whatIf {
-		return model.Scope{Subject: words.BrokerSubject(e.stopped)}
+		return model.Scope{Subject: words.BrokerSubject(e.broker)}
 	}
 	scope := e.scopes[e.rowScope]
 	scope.OnlyOffline = e.chosen().strategy == model.OfflineStrategy
@@ -304,29 +304,18 @@ func (e *election) turn(method int) {
 	e.forget()
 }
 
-// begin asks for a broker or a target if the method needs one.
-func (e *election) begin(d *dashboard) outcome {
-	switch c := e.cause(d); {
-	case e.lacksTarget():
-		return outcome{open: e.targetForm()}
-	case c != nil && c.dialog != nil:
-		return outcome{open: c.dialog(d)}
-	}
-	return outcome{}
-}
-
 // scoped tells that the method has a scope to choose.
 func (e *election) scoped() bool { return e.chosen().goal != model.RestoreLeaders && !e.whatIf }
-
-// targeted tells that the method is about brokers that the operator names.
-func (e *election) targeted() bool {
-	return e.chosen().goal == model.DrainLeaders || e.chosen().goal == model.NamedLeader
-}
 
 func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	e.message = span{}
 	e.advises = false
 	cause := e.cause(d)
+	if e.listsBrokers() && (k.String() == "up" || k.String() == "down") {
+		e.brokers.move(e.listedBrokers(d.frame), movementOf(k))
+		e.useCursor()
+		return outcome{}
+	}
 	if e.whatIf && cause == nil {
 		if o, handled := e.pressInWhatIf(d, k); handled {
 			return o
@@ -339,8 +328,8 @@ func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 		if cause.dialog != nil {
 			return outcome{open: cause.dialog(d)}
 		}
-	case s == "b" && e.targeted(), (s == "y" || s == "enter") && e.lacksTarget():
-		return outcome{open: e.targetForm()}
+	case s == "b" && e.chosen().goal == model.DrainLeaders:
+		return outcome{open: e.drainForm()}
 	case s == "y":
 		return e.run(d, atOnce)
 	case s == stepThroughKey.Key && canStepThrough(d):
@@ -351,9 +340,6 @@ func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 		if method := int(s[0] - '1'); method != e.method { // the preview on the screen stays good for a y
 			e.turn(method)
 		}
-		if e.lacksTarget() { // Kafka's own strategies open no form, which would take the next digit
-			return outcome{open: e.targetForm()}
-		}
 	case s == "tab" && e.scoped() && len(e.scopes) > 1:
 		e.choose(e.nextScope())
 	case s == "/" && e.scoped():
@@ -363,6 +349,8 @@ func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	case e.forecast == nil:
 	case s == "p" && e.planReady():
 		return outcome{close: 1, open: e.consent}
+	case s == "p" && e.plansOnRequest(d):
+		return e.run(d, notAnswered)
 	case s == "w":
 		e.explains = !e.explains
 	case s == "b" && e.forecast.better != nil:
@@ -409,7 +397,7 @@ func (e *election) startable(d *dashboard) int32 {
 	return model.NoBroker
 }
 
-// run gives the command that was previewed, or on a real cluster confirms its plan.
+// run sends the command that was previewed. On a real cluster, it confirms or opens the plan instead.
 func (e *election) run(d *dashboard, how answer) outcome {
 	c := e.forecast
 	switch refusal := e.refusal(d); {
@@ -421,6 +409,8 @@ func (e *election) run(d *dashboard, how answer) outcome {
 		e.message = span{warn, "Nothing was done: " + cannotWrite(d) + "."}
 	case e.consent != nil:
 		return e.confirm(d, how)
+	case e.plansOnRequest(d):
+		return e.openPlan(d, how)
 	case c.run == nil:
 		e.message = span{plain, "There is nothing to do."}
 	default:
@@ -453,7 +443,7 @@ func (e *election) scopeForm() dialog {
 func (e *election) title() string {
 	scope := e.scopes[*e.scope()]
 	switch c := e.forecast; {
-	case e.whatIf && e.stopped != model.NoBroker:
+	case e.whatIf && e.broker != model.NoBroker:
 		return e.whatIfTitle()
 	case c == nil:
 	case c.of == nil:

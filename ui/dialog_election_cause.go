@@ -15,10 +15,11 @@ type electionCause struct {
 // cause returns nil if the chosen method has a preview.
 func (e *election) cause(d *dashboard) *electionCause {
 	switch strategy := e.chosen().strategy; {
-	case e.whatIf && len(runningBrokers(d.frame).rows) == 0:
+	case e.listsBrokers() && len(e.listedBrokers(d.frame).rows) == 0:
 		return &electionCause{text: "No broker is known to be running."}
 	case strategy == model.ReassignStrategy && cannotWrite(d) == "":
-		return &electionCause{"Press enter to reassign a partition to brokers other than its leader.", newReassign, "choose a target"}
+		return &electionCause{"Press enter to reassign a partition. If the new replicas leave out its leader, " +
+			"the confirmation names the next one.", newReassign, "choose a target"}
 	case strategy == model.ReassignStrategy:
 		return &electionCause{text: "This mode can't move partitions. To try it on a copy, press L, then R."}
 	case strategy == model.OfflineStrategy && !e.whatIf && d.frame.Mode.Beside():

@@ -19,7 +19,7 @@ const (
 func (e *election) draw(a area, d *dashboard) {
 	whole := a
 	a = e.drawMethods(a.Sub(1, 0, a.W-1, a.H))
-	if e.whatIf && e.cause(d) == nil {
+	if e.listsBrokers() && e.cause(d) == nil {
 		whole = e.drawBrokers(whole.Below(a.Y-whole.Y), d.frame)
 		a = whole.Sub(1, 0, whole.W-1, whole.H)
 	}
@@ -34,11 +34,7 @@ func (e *election) draw(a area, d *dashboard) {
 		a.PutLines(lines)
 		panes.DrawBrokerBars(framed(body(len(lines)+1)), d.frame)
 		return
-	case e.asked == nil && c == nil && !e.lacksTarget(): // the cause has gone while its dialog is open
-		return
-	case e.lacksTarget():
-		a.PutLine(0, line{{plain, "Press "}, {keyName, "b"}, {plain, " to choose the broker."}})
-		panes.DrawLeaders(framed(body(2)), d.frame, panes.NowAndAfter, panes.LeadersNow(d.frame))
+	case e.asked == nil && c == nil: // the cause has gone while its dialog is open
 		return
 	case c == nil:
 		d.drawAwaited(a, "computing the preview …", e.asked.notice)
@@ -294,7 +290,7 @@ func (e *election) drawRows(a area, f *model.Frame, g *forecastGroup) {
 		a.Put(3, len(rows), faint, itoa(g.unlisted)+" more not shown")
 	case more == 0 && g.unlisted > 0:
 		a.Put(3, len(rows), faint, itoa(g.unlisted)+" more not shown; / to filter")
-	case more > 0 && e.whatIf:
+	case more > 0 && e.listsBrokers():
 		a.Put(3, len(rows), faint, itoa(more)+" more; j to scroll")
 	case more > 0:
 		a.Put(3, len(rows), faint, "↓ "+itoa(more)+" more")

@@ -4,10 +4,13 @@ import (
 	"cmp"
 
 	"charm.land/bubbles/v2/key"
+
+	"kstate/model"
 )
 
 var (
 	strategyKeys = key.Help{Key: "← →", Desc: "strategy"}
+	brokerKeys   = key.Help{Key: "↑ ↓", Desc: "broker"}
 	tryOnCopyKey = key.Help{Key: "L", Desc: "try on a copy"}
 )
 
@@ -22,6 +25,11 @@ func (e *election) keys(d *dashboard) (keys []key.Help) {
 	if e.whatIf {
 		return e.whatIfKeys(d)
 	}
+	rowKeys := key.Help{Key: "↑ ↓", Desc: "row"}
+	if e.listsBrokers() {
+		keys = append(keys, brokerKeys)
+		rowKeys.Key = "j k"
+	}
 	if c := e.forecast; c != nil && c.rescues(d.frame) != nil {
 		keys = append(keys, key.Help{Key: "f", Desc: "fix without data loss"})
 	}
@@ -29,7 +37,11 @@ func (e *election) keys(d *dashboard) (keys []key.Help) {
 		keys = append(keys, key.Help{Key: "b", Desc: "best replica"})
 	}
 	if c := e.forecast; c != nil && c.run != nil && cannotWrite(d) == "" && (e.consent == nil || e.consent.asking()) {
-		keys = append(keys, key.Help{Key: "y", Desc: c.verb})
+		yes := key.Help{Key: "y", Desc: c.verb}
+		if e.plansOnRequest(d) {
+			yes.Desc = "show the plan"
+		}
+		keys = append(keys, yes)
 		if canStepThrough(d) {
 			keys = append(keys, stepThroughKey)
 		}
@@ -37,8 +49,8 @@ func (e *election) keys(d *dashboard) (keys []key.Help) {
 	if e.planReady() {
 		keys = append(keys, key.Help{Key: "p", Desc: "plan"})
 	}
-	if e.targeted() {
-		keys = append(keys, key.Help{Key: "b", Desc: "broker"})
+	if e.chosen().goal == model.DrainLeaders {
+		keys = append(keys, key.Help{Key: "b", Desc: "brokers or rack"})
 	}
 	if !d.demoWaitsForS() { // there, → steps
 		keys = append(keys, strategyKeys)
@@ -50,7 +62,7 @@ func (e *election) keys(d *dashboard) (keys []key.Help) {
 		keys = append(keys, key.Help{Key: "/", Desc: "filter"})
 	}
 	keys = append(keys, e.whyKeys(d)...)
-	keys = append(keys, key.Help{Key: "↑ ↓", Desc: "row"})
+	keys = append(keys, rowKeys)
 	if e.forecast != nil && len(e.forecast.groups) > 1 {
 		keys = append(keys, key.Help{Key: "enter", Desc: "next group"})
 	}

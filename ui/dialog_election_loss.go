@@ -75,7 +75,8 @@ func (e *election) electBetter() {
 		text += " Afterwards, press V for " + model.Plural(others, "more offline partition") + "."
 	}
 	e.method = methodOf(0, model.NamedLeader)
-	e.leader = logs.Best
+	e.brokers.choose(logs.Best)
+	e.broker = logs.Best
 	e.choose(model.Scope{Subject: model.PartitionAsSubject(r.TopicPartition)})
 	e.message = span{plain, text}
 }

@@ -3,7 +3,6 @@ package ui
 import (
 	"slices"
 	"strings"
-	"time"
 
 	"kstate/model"
 	"kstate/ui/internal/panes"
@@ -11,13 +10,34 @@ import (
 )
 
 // On a real cluster, the election dialog asks for the plan of what it previews, and y confirms that plan.
+//
+// The broker under the list's cursor is an exception. A plan rereads the cluster, which moving the cursor must not do, and
+// the cursor starts on a broker that nobody has chosen. So y only opens the plan, which needs its own confirmation.
+
+// canPlan reports whether the previewed change needs a plan that kstate could carry out.
+func (e *election) canPlan(d *dashboard) bool {
+	return e.forecast != nil && needsPlan(d, e.forecast.run) && cannotWrite(d) == ""
+}
+
+func (e *election) plansOnRequest(d *dashboard) bool { return e.isAboutCursor() && e.canPlan(d) }
 
 // requestPlan is called with each new forecast.
 func (e *election) requestPlan(d *dashboard) {
-	if c := e.forecast; e.consent == nil && e.asked == nil && c != nil && needsPlan(d, c.run) && cannotWrite(d) == "" {
-		e.consent = newConsent(d, c.run)
-		d.sendCommand(c.run)
+	if e.consent == nil && e.asked == nil && !e.isAboutCursor() && e.canPlan(d) {
+		e.consent = newConsent(d, e.forecast.run)
+		d.sendCommand(e.forecast.run)
 	}
+}
+
+// openPlan replaces the dialog with the plan of the previewed change, which is requested if necessary.
+func (e *election) openPlan(d *dashboard, how answer) outcome {
+	if e.consent == nil {
+		e.consent = newConsent(d, e.forecast.run)
+		d.sendCommand(e.forecast.run)
+	}
+	e.consent.sight.ignoreHeldKey()
+	e.consent.answer = how
+	return outcome{close: 1, open: e.consent}
 }
 
 // followPlan shows the plan's own changes if they are not those of the preview: the plan has read the cluster
@@ -114,9 +134,7 @@ func (e *election) refusal(d *dashboard) string {
 func (e *election) confirm(d *dashboard, how answer) outcome {
 	c := e.consent
 	if !c.asking() || c.needsName() || e.hidden > 0 {
-		c.sight.early = time.Now() // the key may be held down
-		c.answer = how
-		return outcome{close: 1, open: c}
+		return e.openPlan(d, how)
 	}
 	o := c.agree(d, how)
 	o.close = 1

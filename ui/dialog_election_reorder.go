@@ -7,44 +7,42 @@ import (
 	"slices"
 
 	"kstate/model"
-	"kstate/ui/internal/facts"
 	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
 )
 
-// targets are whom the operator has named, for the methods that need that.
-type targets struct {
-	drained []int32
+// drainTarget is what the operator has entered in the form, or a remedy has named. The zero value names nothing.
+type drainTarget struct {
+	brokers []int32
 	rack    string
-	leader  int32 // or NoBroker
 }
 
-// targetsOf proposes the broker of the selected row.
-func targetsOf(s model.Subject) targets {
-	if words.BrokerIn(s) != model.NoBroker {
-		return targets{drained: []int32{s.Broker}, leader: s.Broker}
+func (t drainTarget) isSet() bool { return t.brokers != nil || t.rack != "" }
+
+// nameTarget previews a drain of t, and scrolls the list to its first broker.
+func (e *election) nameTarget(t drainTarget) {
+	e.named = t
+	if len(t.brokers) > 0 {
+		e.brokers.choose(t.brokers[0])
 	}
-	return targets{leader: model.NoBroker}
+	e.forget()
 }
 
-// move is the command of a method that reorders; false if the operator has yet to name a broker.
-func (e *election) move() (c model.MoveLeaders, complete bool) {
-	c = model.MoveLeaders{Goal: e.chosen().goal, Scope: e.scopes[*e.scope()]}
-	switch c.Goal {
-	case model.DrainLeaders:
-		c.Brokers, c.Rack = e.drained, e.rack
-		return c, c.Brokers != nil || c.Rack != ""
-	case model.NamedLeader: // the preview shows a loss before it is confirmed
-		c.Leader, c.Unclean = e.leader, true
-		return c, c.Leader != model.NoBroker
+// move returns the command for a method that reorders replicas.
+func (e *election) move() model.MoveLeaders {
+	c := model.MoveLeaders{Goal: e.chosen().goal, Scope: e.scopes[*e.scope()]}
+	switch {
+	case c.Goal == model.NamedLeader:
+		c.Leader = e.broker
+		c.Unclean = true // the preview shows a loss before it is confirmed
+	case c.Goal != model.DrainLeaders:
+	case e.named.isSet():
+		c.Brokers = e.named.brokers
+		c.Rack = e.named.rack
+	default:
+		c.Brokers = []int32{e.broker}
 	}
-	return c, true
-}
-
-// lacksTarget tells that there can be no preview before a broker is named.
-func (e *election) lacksTarget() bool {
-	_, complete := e.move()
-	return !complete
+	return c
 }
 
 // restorable are the drained brokers that the next restore gives their leaders back.
@@ -65,31 +63,16 @@ func (e *election) takePlan(f *model.Frame) {
 	if p == nil || p == e.asked.plan {
 		return
 	}
-	want, _ := e.move()
+	want := e.move()
 	if got := &p.Command; got.Goal == want.Goal && got.Scope == want.Scope && got.Leader == want.Leader && got.Rack == want.Rack && slices.Equal(got.Brokers, want.Brokers) {
 		e.show(forecastOfPlan(f, p))
 	}
 }
 
-// targetForm asks whom to drain, or whom to elect.
-func (e *election) targetForm() dialog {
-	if e.chosen().goal == model.NamedLeader {
-		return &form{name: "Elect a named leader", yes: "preview", ofBroker: true, fields: []formField{newField("broker", "", "must host a replica").picking(offerBrokers(facts.IsUp))},
-			build: func(d *dashboard, v []string) (model.Command, error) {
-				id, ok := model.ParseID(v[0])
-				if !ok {
-					return nil, fmt.Errorf("%q is not a broker id", v[0])
-				}
-				if err := knownBrokers(d, []int32{id}); err != nil {
-					return nil, err
-				}
-				e.leader = id
-				e.forget()
-				return nil, nil
-			}}
-	}
+// drainForm asks for several brokers or a rack.
+func (e *election) drainForm() dialog {
 	return &form{name: "Drain", yes: "preview", about: []string{"Name the brokers or a rack."},
-		fields: []formField{newField("brokers", model.JoinIDs(e.drained), "like 1,2").pickingBrokers(), newField("rack", e.rack, "")},
+		fields: []formField{newField("brokers", model.JoinIDs(e.named.brokers), "like 1,2").pickingBrokers(), newField("rack", e.named.rack, "")},
 		build: func(d *dashboard, v []string) (_ model.Command, err error) {
 			var ids []int32
 			switch {
@@ -101,8 +84,7 @@ func (e *election) targetForm() dialog {
 				}
 			}
 			if err == nil {
-				e.drained, e.rack = ids, v[1]
-				e.forget()
+				e.nameTarget(drainTarget{ids, v[1]})
 			}
 			return nil, err
 		}}

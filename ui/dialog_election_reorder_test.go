@@ -24,7 +24,7 @@ func TestTheReorderDialogs(t *testing.T) {
 		shoot := func(what string, s *screen) { fmt.Fprintf(&b, "%s\n%s\n", what, s.text()) }
 		s := newScreen(big, size[0], size[1]).typed("V", "6").planned()
 		shoot("balance", s)
-		shoot("drain, before a broker is named", s.typed("right"))
+		shoot("drain, from the list", s.typed("right").planned())
 		shoot("drain", s.typed("b", "'1,2", "enter").planned())
 		f := *s.typed("y").frame
 		f.Batches = &model.BatchProgress{What: "drain brokers 1,2", Done: 200, Total: 450, Batch: 1, Of: 3}
@@ -52,17 +52,17 @@ func TestBalanceDrainAndRestoreByKeys(t *testing.T) {
 	leads(6, 0, 6)
 	o.play(`V|~from before: drain broker 2.*\[8 restore\].*4 leaders will change|y`)
 	leads(4, 4, 4)
-	o.play(`1|V|9|'3|enter|~Make broker 3 the leader of all partitions.*8 leaders will change|y`)
+	o.play(`1|V|9|down|down|~Make broker 3 the leader of all partitions.*8 leaders will change|y`)
 	leads(0, 0, 12)
 }
 
 // A named leader may lose records only after the preview has shown that.
 func TestANamedLeaderIsUncleanOnlyIfShown(t *testing.T) {
-	s := newScreen(frameWith(labCluster()), 80, 24).typed("V", "9", "'2", "enter").planned().typed("y")
+	s := newScreen(frameWith(labCluster()), 80, 24).typed("V", "9", "down").planned().typed("y")
 	if c := s.given().(model.MoveLeaders); c.Unclean || c.Leader != 2 {
 		t.Errorf("in sync: %+v", c)
 	}
-	s = newScreen(onlyUncleanHelps(), 80, 24).typed("V", "9", "'1", "enter").planned()
+	s = newScreen(onlyUncleanHelps(), 80, 24).typed("V", "9").planned()
 	holds(t, "not in sync", s.text(), "orders-0 will lose records.")
 	if c := s.typed("y").given().(model.MoveLeaders); !c.Unclean {
 		t.Errorf("after y: %+v", c)

@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -9,8 +8,6 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
-	"kstate/ui/internal/canvas"
-	"kstate/ui/internal/facts"
 	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
 )
@@ -18,30 +15,12 @@ import (
 // A broker's failure or shutdown causes the elections of two strategies, so their tabs preview that. A tab remains such
 // a what-if until it is left: otherwise a partition that goes offline would turn y into a real election.
 
-func runningBrokers(f *model.Frame) few[int32] {
-	s := few[int32]{order: cmp.Compare[int32]}
-	for i := range f.Brokers {
-		if b := &f.Brokers[i]; facts.IsUp(b) {
-			s.rows = append(s.rows, b.ID)
-		}
-	}
-	slices.Sort(s.rows)
-	return s
-}
-
-// followBrokers begins the what-if, and drops a preview that is not the selected broker's.
-func (e *election) followBrokers(f *model.Frame) {
+// beginWhatIf turns the tab into a what-if, if it has no real election to preview.
+func (e *election) beginWhatIf(f *model.Frame) {
 	strategy := e.chosen().strategy
 	nothingIsOffline := strategy == model.OfflineStrategy && f.Cluster().OfflinePartitionCount == 0
 	if !e.whatIf && (nothingIsOffline || strategy == model.ControlledShutdownStrategy) {
 		e.whatIf = true
-		e.forget()
-	}
-	if e.whatIf && e.brokers.settle(runningBrokers(f)) && e.brokers.cursor != e.stopped {
-		if e.stopped != model.NoBroker && !runningBrokers(f).Has(e.stopped) {
-			e.message = span{warn, "Broker " + itoa(e.stopped) + " has stopped; now showing broker " + itoa(e.brokers.cursor) + "."}
-		}
-		e.stopped = e.brokers.cursor
 		e.forget()
 	}
 }
@@ -49,23 +28,21 @@ func (e *election) followBrokers(f *model.Frame) {
 // stop returns the lab's command for the what-if, and what it does.
 func (e *election) stop() (c model.Command, does string) {
 	if e.chosen().strategy == model.ControlledShutdownStrategy {
-		return model.ShutDownBroker{Broker: e.stopped}, "shut down"
+		return model.ShutDownBroker{Broker: e.broker}, "shut down"
 	}
-	return model.KillBroker{Broker: e.stopped}, "kill"
+	return model.KillBroker{Broker: e.broker}, "kill"
 }
 
 func (e *election) whatIfTitle() string {
 	if e.chosen().strategy == model.ControlledShutdownStrategy {
-		return "Simulation: what if broker " + itoa(e.stopped) + " shuts down?"
+		return "Simulation: what if broker " + itoa(e.broker) + " shuts down?"
 	}
-	return "Simulation: what if broker " + itoa(e.stopped) + " fails?"
+	return "Simulation: what if broker " + itoa(e.broker) + " fails?"
 }
 
 // pressInWhatIf handles the keys that mean something else in a what-if.
 func (e *election) pressInWhatIf(d *dashboard, k tea.KeyPressMsg) (o outcome, handled bool) {
 	switch k.String() {
-	case "up", "down":
-		e.brokers.move(runningBrokers(d.frame), movementOf(k))
 	case "tab":
 		e.nextGroup()
 	case "enter", "y", stepThroughKey.Key:
@@ -97,7 +74,7 @@ func (q stopQuestion) follow(d *dashboard) {
 }
 
 func (e *election) whatIfKeys(d *dashboard) []key.Help {
-	keys := []key.Help{{Key: "↑ ↓", Desc: "broker"}, tryOnCopyKey}
+	keys := []key.Help{brokerKeys, tryOnCopyKey}
 	if _, does := e.stop(); labOnly(d) == "" {
 		keys[1] = key.Help{Key: "enter", Desc: does}
 	}
@@ -106,34 +83,6 @@ func (e *election) whatIfKeys(d *dashboard) []key.Help {
 	}
 	keys = append(keys, e.whyKeys(d)...)
 	return append(keys, key.Help{Key: "j k", Desc: "row"}, strategyKeys, cancelKey)
-}
-
-// drawBrokers returns the area beside the list. No row begins with a digit, because digits switch tabs.
-func (e *election) drawBrokers(a area, f *model.Frame) area {
-	running := runningBrokers(f)
-	last, _ := running.Last()
-	w := canvas.Width(" ► broker " + itoa(last) + " ")
-	var list area
-	if hasRoomForFrames(a) {
-		list = a.TakeLeft(w + 2).Stack()
-	} else {
-		list, a = a.Split(w)
-	}
-	list = list.Title("Brokers", true, "")
-	window := e.brokers // drawing must not move the cursor away from the preview
-	for y, id := range window.rows(running, list.H) {
-		list.Put(3, y, plain, "broker "+itoa(id))
-		if id == e.stopped {
-			list.Put(1, y, plain, "►")
-			list.Select(y)
-		}
-		onClick(list.Sub(0, y, list.W, 1), func(d *dashboard) {
-			e.brokers.choose(id)
-			e.follow(d)
-		})
-	}
-	e.brokers.top = window.top
-	return a
 }
 
 var harmTexts = [...]string{
@@ -172,8 +121,13 @@ func forecastOfStop(f *model.Frame, p *model.ElectionPreview) *forecast {
 	case c.warnings != nil:
 		c.outcome = line{{warn, words.Sentence(c.warnings[0]) + " "}}
 		c.warnings = c.warnings[1:]
+	case p.Stop.Stall != "": // green would hide the difference from a shutdown
+		c.outcome = line{{plain, words.Sentence(p.Stop.Safe) + " "}}
 	default:
 		c.outcome = line{{good, words.Sentence(p.Stop.Safe) + " "}}
+	}
+	if p.Stop.Stall != "" {
+		c.warnings = append(c.warnings, words.Capitalized(p.Stop.Stall))
 	}
 	if p.Leaders != nil {
 		moved := 0

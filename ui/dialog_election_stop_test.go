@@ -35,7 +35,7 @@ func (o *operator) previewAndStop(tab string, broker int32) {
 	e := o.dialogs.top().(*election)
 	o.typed("up", "up", "up")
 	for range 3 {
-		if e.stopped != broker {
+		if e.broker != broker {
 			o.typed("down")
 		}
 	}

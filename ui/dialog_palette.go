@@ -63,9 +63,7 @@ func newPalette(d *dashboard) dialog {
 			if m.goal == model.NamedLeader {
 				scope = scopesOf(d.row())[0]
 			}
-			e := electionOf(d, i, scope)
-			d.applyOutcome(outcome{open: e})
-			d.applyOutcome(e.begin(d))
+			d.applyOutcome(outcome{open: electionOf(d, i, scope)})
 		}})
 	}
 	for x := demo(0); x < moreExercises && noScenarios(d) == ""; x++ {

@@ -25,6 +25,9 @@ func (s *sight) markDrawn() {
 // markChanged is called when the text is replaced. A key that is still held down remains ignored.
 func (s *sight) markChanged() { s.since = time.Time{} }
 
+// ignoreHeldKey keeps the key that has just opened the text from answering it too, if that key is held down.
+func (s *sight) ignoreHeldKey() { s.early = time.Now().Add(deliberateGap - keyRepeat) }
+
 // agrees reports whether a key counts. It does not if it was typed ahead, or repeats a key that was.
 func (s *sight) agrees() bool { return s.agreesAfter(0) }
 

@@ -1,0 +1,106 @@
+package ui
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"kstate/model"
+)
+
+func listScreen(mode model.Mode, tab string) *screen {
+	f := frameWith(labCluster())
+	f.Mode = mode
+	f.Connection.Connected = true
+	return newScreen(f, 80, 24).typed("V", tab)
+}
+
+func TestDigitsSwitchEveryElectionTab(t *testing.T) {
+	s := listScreen(model.LabMode, "7")
+	for _, tab := range []string{"8", "9", "4", "7", "9", "2", "5", "7"} {
+		if text := s.typed(tab).text(); s.dialogs.len() != 1 || !strings.Contains(text, "["+tab+" ") {
+			t.Errorf("after %s:\n%s", tab, text)
+		}
+	}
+}
+
+func TestBrokerListActsOnlyOnTheDrawnPreview(t *testing.T) {
+	for _, tab := range []string{"7", "9"} {
+		s := listScreen(model.LabMode, tab).planned()
+		first := s.frame
+		s.typed("down")
+		late := *first
+		late.LeaderPreview = new(*first.LeaderPreview)
+		s.setFrame(&late)
+		for _, key := range []string{"y", "s"} {
+			if _, previews := s.typed(key).given().(model.PreviewLeaders); !previews {
+				t.Errorf("tab %s: before broker 2's preview, %s sends %#v", tab, key, s.given())
+			}
+		}
+		s.planned().dialogs.top().(*election).sight = sight{}
+		c, _ := s.typed("y").given().(model.MoveLeaders)
+		if c.Leader != 2 && !slices.Equal(c.Brokers, []int32{2}) {
+			t.Errorf("tab %s: y sends %#v", tab, s.given())
+		}
+	}
+}
+
+func TestBrokerListNeedsThePlansOwnConfirmation(t *testing.T) {
+	for _, c := range []struct {
+		mode     model.Mode
+		tab, key string
+	}{
+		{model.AdminMode, "7", "y"}, {model.AdminMode, "9", "y"}, {model.AdminMode, "7", "p"},
+		{model.ControlMode, "7", "y"}, {model.ControlMode, "7", "s"}, {model.ControlMode, "9", "s"},
+	} {
+		s := listScreen(c.mode, c.tab).planned().typed("down").planned().typed("up").planned()
+		if slices.ContainsFunc(s.commands, model.IsPlanned) {
+			t.Errorf("%v: moving the cursor has asked for a plan: %#v", c, s.commands)
+		}
+		move, ok := s.typed(c.key).given().(model.MoveLeaders)
+		if !ok {
+			t.Fatalf("%v: it sends %#v", c, s.given())
+		}
+		f := with(s.frame, &model.Plan{Number: 1, What: "change broker 1", Risk: model.NoDataLoss}, nil)
+		f.Planned = move
+		s.setFrame(f)
+		holds(t, "the plan", s.text(), "Confirm", "change broker 1")
+		plan := s.dialogs.top().(*consent)
+		if plan.given || !plan.sight.hasIgnoredKey() {
+			t.Errorf("%v: a held key could confirm the plan", c)
+		}
+		plan.sight.early = time.Time{}
+		if got := s.typed("y").given(); got != model.Command(model.Consent{Number: 1, Typed: "y"}) {
+			t.Errorf("%v: the second key sends a %T:\n%s", c, got, s.text())
+		}
+		if paused := slices.ContainsFunc(s.commands, func(c model.Command) bool { return c == model.Pause{} }); paused != (c.key == "s") {
+			t.Errorf("%v: paused: %t", c, paused)
+		}
+	}
+}
+
+func TestDrainFormOverridesTheListUntilTheCursorMoves(t *testing.T) {
+	s := listScreen(model.LabMode, "7").typed("b", "'2,3", "enter").planned()
+	holds(t, "the form's brokers", s.text(), "► broker 2", "► broker 3")
+	if c := s.typed("up").given().(model.PreviewLeaders); !slices.Equal(c.Brokers, []int32{1}) {
+		t.Errorf("after ↑ it previews %v", c.Brokers)
+	}
+}
+
+func TestReassignmentConfirmationNamesTheLeader(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "move", "brokers 4\ntopic orders assignment 1,2\nstart:\n wait idle\n")
+	o.play("idle|V|4|enter|enter|~orders-0 +on 1,2|enter|'2,1|enter|~Broker 1 will remain the leader")
+	o.play("esc|ctrl+u|'3,2|enter|~The leader will change from broker 1 to broker 3|y")
+	o.until("the announced leader", func() bool { return o.frame.View.Partition(model.TP("orders", 0)).Leader() == 3 })
+}
+
+func TestCrashPreviewWarnsOfTheStall(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "crash", "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n")
+	o.play("idle|V|2|~would move.*A crash stalls acks=all writes|5|~shuts down.*would move")
+	if strings.Contains(o.text(), "stalls") {
+		t.Errorf("a shutdown:\n%s", o.text())
+	}
+}
