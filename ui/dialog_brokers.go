@@ -59,7 +59,7 @@ func newShutDown(d *dashboard) dialog {
 func newStart(d *dashboard) dialog {
 	f := brokerForm(d, form{name: "Start a broker", yes: "start",
 		about: []string{"The broker will start with its existing data.", `Enter "new" to add a broker.`}},
-		"no broker is down", func(b *model.BrokerStatus) bool { return !facts.IsUp(b) }, func(id int32) model.Command { return model.StartBroker{Broker: id} })
+		"no broker is down", isDown, func(id int32) model.Command { return model.StartBroker{Broker: id} })
 	byID := f.build
 	f.fields[0].hint += ", or new"
 	if f.fields[0].input.value() == "" {

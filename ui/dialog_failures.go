@@ -2,56 +2,91 @@ package ui
 
 import (
 	"fmt"
+	"slices"
 
 	"kstate/model"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
 
-// brokerFailures lists what can happen to each broker of the lab, and how to repair it. The selected one comes first.
+// brokerAction is something that can be done to a broker of the lab.
+type brokerAction struct {
+	text    string // %s stands for the broker
+	note    string
+	fits    func(*model.BrokerStatus) bool
+	command func(id int32) model.Command
+}
+
+func isDown(b *model.BrokerStatus) bool { return !facts.IsUp(b) }
+
+func misbehaves(b *model.BrokerStatus) bool { return b.Behavior != "" }
+
+func behave(how model.Behavior) func(int32) model.Command {
+	return func(id int32) model.Command { return model.SetBehavior{Broker: id, Behavior: how} }
+}
+
+func cutOff(from model.Side) func(int32) model.Command {
+	return func(id int32) model.Command { return model.CutBroker{Broker: id, From: from} }
+}
+
+var brokerActions = []brokerAction{
+	{"bring %s back to normal", "reachable and responding again", misbehaves,
+		func(id int32) model.Command { return model.HealBroker{Broker: id} }},
+	{"start %s", "with its existing data", isDown,
+		func(id int32) model.Command { return model.StartBroker{Broker: id} }},
+	{"shut down %s", "hands off leadership first", facts.IsUp,
+		func(id int32) model.Command { return model.ShutDownBroker{Broker: id} }},
+	{"restart %s", "shuts down, then starts again", facts.IsUp,
+		func(id int32) model.Command { return model.RestartBroker{Broker: id} }},
+	{"kill %s", "like kill -9", facts.IsUp,
+		func(id int32) model.Command { return model.KillBroker{Broker: id} }},
+	{"fail a log dir on %s", "the first healthy one", facts.IsUp,
+		func(id int32) model.Command { return model.FailLogDir{Broker: id} }},
+	{"cut %s off from ZooKeeper", "its session will expire", facts.IsUp, cutOff(model.ZooKeeperSide)},
+	{"cut %s off from controller", "receives no requests", facts.IsUp, cutOff(model.ControllerSide)},
+	{"make %s silent", "never responds to the controller", facts.IsUp, behave(model.Silent)},
+	{"make %s refuse connections", "stays registered", facts.IsUp, behave(model.Refusing)},
+	{"make %s lag", "stops replicating", facts.IsUp, behave(model.Lagging)},
+	{"freeze %s", "registered but unresponsive", facts.IsUp, behave(model.Frozen)},
+	{"give %s the wrong address", "clients cannot reach it", facts.IsUp, behave(model.Misadvertised)},
+	{"make %s deny clients", "as if they had no ACLs", facts.IsUp, behave(model.Denying)},
+	{"fill %s's disk", fmt.Sprintf("to %d%%, with other files", nearlyFull), facts.IsUp,
+		func(id int32) model.Command { return model.FillDisk{Broker: id, Percent: nearlyFull} }},
+	{"expire %s's session", "it will register again", facts.IsUp,
+		func(id int32) model.Command { return model.ExpireSession{Broker: id} }},
+	{"repair %s's log dirs", "takes effect after a restart", anyBroker,
+		func(id int32) model.Command { return model.RepairLogDirs{Broker: id} }},
+}
+
+// brokerFailures lists each action that some broker allows. The broker is chosen afterwards, as for K.
 func brokerFailures(d *dashboard) *menu {
-	m := &menu{yes: "apply", empty: "the lab has no brokers"}
-	chosen := words.BrokerIn(d.chosen())
-	if b := facts.BrokerOf(d.frame, chosen); b != nil {
-		addBroker(m, b)
-	}
-	for i := range d.frame.Brokers {
-		if b := &d.frame.Brokers[i]; b.ID != chosen {
-			addBroker(m, b)
+	m := &menu{yes: "choose the broker", empty: "the lab has no brokers"}
+	for _, action := range brokerActions {
+		if !slices.ContainsFunc(d.frame.Brokers, func(b model.BrokerStatus) bool { return action.fits(&b) }) {
+			continue
 		}
+		text := fmt.Sprintf(action.text, "a broker")
+		chooseBroker := func(d *dashboard) dialog {
+			f := form{name: words.Capitalized(text), yes: "apply", about: []string{words.Sentence(action.note)}}
+			return brokerForm(d, f, "no broker allows this", action.fits, action.command)
+		}
+		m.items = append(m.items, menuItem{text: text, note: action.note, do: outcome{close: 1, then: open(chooseBroker)}})
 	}
 	return m
 }
 
-func addBroker(m *menu, b *model.BrokerStatus) {
-	id := b.ID
-	add := func(format, note string, c model.Command) { m.add(fmt.Sprintf(format, id), note, c) }
-	behave := func(format, note string, how model.Behavior) {
-		add(format, note, model.SetBehavior{Broker: id, Behavior: how})
+// brokerCommands lists the actions for each broker. The palette has those, so that one can type "kill broker 2".
+func brokerCommands(d *dashboard) *menu {
+	m := &menu{}
+	for i := range d.frame.Brokers {
+		b := &d.frame.Brokers[i]
+		for _, action := range brokerActions {
+			if action.fits(b) {
+				m.add(fmt.Sprintf(action.text, "broker "+itoa(b.ID)), action.note, action.command(b.ID))
+			}
+		}
 	}
-	m.head(fmt.Sprintf("broker %d: %s", id, words.BrokerState(b)))
-	if b.Behavior != "" {
-		add("bring broker %d back to normal", "reachable and responding again", model.HealBroker{Broker: id})
-	}
-	if facts.IsUp(b) {
-		add("shut down broker %d", "hands off leadership first", model.ShutDownBroker{Broker: id})
-		add("restart broker %d", "shuts down, then starts again", model.RestartBroker{Broker: id})
-		add("kill broker %d", "like kill -9", model.KillBroker{Broker: id})
-		add("fail a log dir on broker %d", "the first healthy one", model.FailLogDir{Broker: id})
-		add("cut broker %d off from ZooKeeper", "its session will expire", model.CutBroker{Broker: id, From: model.ZooKeeperSide})
-		add("cut broker %d off from controller", "receives no requests", model.CutBroker{Broker: id, From: model.ControllerSide})
-		behave("make broker %d silent", "never responds to the controller", model.Silent)
-		behave("make broker %d refuse connections", "stays registered", model.Refusing)
-		behave("make broker %d lag", "stops replicating", model.Lagging)
-		behave("freeze broker %d", "registered but unresponsive", model.Frozen)
-		behave("give broker %d the wrong address", "clients cannot reach it", model.Misadvertised)
-		behave("make broker %d deny clients", "as if they had no ACLs", model.Denying)
-		add("fill broker %d's disk", fmt.Sprintf("to %d%%, with other files", nearlyFull), model.FillDisk{Broker: id, Percent: nearlyFull})
-		add("expire broker %d's session", "it will register again", model.ExpireSession{Broker: id})
-	} else {
-		add("start broker %d", "with its existing data", model.StartBroker{Broker: id})
-	}
-	add("repair broker %d's log dirs", "takes effect after a restart", model.RepairLogDirs{Broker: id})
+	return m
 }
 
 func controllerFailures(d *dashboard) *menu {

@@ -45,11 +45,21 @@ func TestThePaletteFindsCommands(t *testing.T) {
 }
 
 func TestAMenuSaysWhatItHides(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).typed("Z")
-	if text := s.text(); !strings.Contains(text, "↓ 30 more") || strings.Contains(text, "↑ 0") {
+	s := newScreen(labFrame(), 80, 16).typed("Z")
+	if text := s.text(); !strings.Contains(text, "↓ 7 more") || strings.Contains(text, "↑ 0") {
 		t.Errorf("at its beginning:\n%s", text)
 	}
-	holds(t, "at its end", s.typed("end").text(), "repair broker 3's log dirs", "↑ 30 more")
+	holds(t, "at its end", s.typed("end").text(), "repair a broker's log dirs", "↑ 7 more")
+}
+
+func TestBreakMenuListsEachActionOnce(t *testing.T) {
+	s := newScreen(labFrame(), 120, 60).typed("Z")
+	if text := s.text(); strings.Count(text, "like kill -9") != 1 {
+		t.Errorf("%s", text)
+	}
+	if got := s.typed("end", "enter", "'3", "y").given(); got != model.Command(model.RepairLogDirs{Broker: 3}) {
+		t.Errorf("it sends %#v", got)
+	}
 }
 
 func TestAFixIsShownOnceAndWhole(t *testing.T) {

@@ -87,6 +87,9 @@ func newPalette(d *dashboard) dialog {
 		p.all = append(p.all, subjectItem(words.BrokerSubject(b.ID)))
 	}
 	for i, page := range breakPages {
+		if i == brokersPage {
+			page.make = brokerCommands
+		}
 		if page.disabled(d) == "" && i != faultsPage { // a fault makes no sense without its heading
 			p.all = append(p.all, slices.DeleteFunc(page.make(d).items, func(x menuItem) bool { return x.heading })...)
 		}

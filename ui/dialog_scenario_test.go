@@ -107,7 +107,7 @@ func TestAFaultByKey(t *testing.T) {
 }
 
 func TestFailuresAndSettingsByKey(t *testing.T) {
-	if got := newScreen(scenarioFrame(), 80, 24).typed("3", "down", "Z", "y").given(); got != model.Command(model.HealBroker{Broker: 2}) {
+	if got := newScreen(scenarioFrame(), 80, 24).typed("3", "down", "Z", "enter", "y").given(); got != model.Command(model.HealBroker{Broker: 2}) {
 		t.Errorf("%#v", got)
 	}
 	if got := newScreen(scenarioFrame(), 80, 24).typed("1", "Z", "right", "y").given(); got != model.Command(model.ExpireSession{Broker: -1}) {
