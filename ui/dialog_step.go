@@ -17,15 +17,30 @@ var stepThroughKey = key.Help{Key: "s", Desc: "step"}
 
 // startsWork reports whether a command is a change whose effects are worth stepping.
 func startsWork(c model.Command) bool {
-	switch c.(type) {
-	case model.ResetLab, model.DropStep, model.StopBatches: // they end work
-		return false
-	case model.InjectFault, model.ClearFault: // they only prepare what a later step meets
-		return false
-	case model.TakeOver, model.MoveController, model.RestartController, model.RivalTakesOver: // they replace the controller
-		return false
+	switch c := c.(type) {
+	case model.Sequence:
+		return slices.ContainsFunc(c.Commands, startsWork)
+	case model.CreateTopic, model.AddPartitions, model.DeleteTopic, model.Reassign, model.RunElection, model.MoveLeaders:
+		return true
+	case model.StartBroker, model.KillBroker, model.ShutDownBroker, model.RestartBroker, model.ExpireSession:
+		return true
+	case model.CutBroker, model.HealBroker, model.SetBehavior, model.FailLogDir, model.RepairLogDirs, model.FillDisk:
+		return true
+	case model.WriteZnode, model.ChangeSetting, model.ForceMove, model.Produce, model.ReleaseAnswers, model.RivalLeaves:
+		return true
 	}
-	return describeChange(c) != nil
+	return false
+}
+
+// replacesController reports whether a command causes a failover. That is work too, but s is not offered for it.
+func replacesController(c model.Command) bool {
+	switch c := c.(type) {
+	case model.Sequence:
+		return slices.ContainsFunc(c.Commands, replacesController)
+	case model.MoveController, model.RestartController, model.RivalTakesOver:
+		return true
+	}
+	return false
 }
 
 // canStepThrough reports whether the controller is kstate's own, and so can be paused.
@@ -123,7 +138,7 @@ func (d *dashboard) stepThrough(c model.Command) {
 func (d *dashboard) endStepping(next model.Command) {
 	f := d.frame
 	isOver := d.pausedForStep && f.Mode == model.LabMode && f.Run == model.Paused && f.At == nil
-	if isOver && startsWork(next) {
+	if isOver && (startsWork(next) || replacesController(next)) {
 		d.sendCommand(model.Continue{})
 	}
 }

@@ -2,6 +2,10 @@ package ui
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
+	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -26,9 +30,8 @@ var notStepped = map[string]string{
 	"model.RivalTakesOver":    "the work is another controller's",
 }
 
-// formAnswers fill in each form. A new form fails the test until it has an entry.
+// formAnswers fill in each form that asks for more than a broker. A new form fails the test until it has an entry.
 var formAnswers = map[string][]string{
-	"Kill a broker": {"'1"}, "Shut down a broker": {"'1"}, "Restart a broker": {"'1"}, "Start a broker": {"'3"},
 	"Create a topic": {"'fresh"}, "Delete a topic": {"'orders"}, "Add partitions": {"'orders", "tab", "'9"},
 	"Reassign a partition": {"'orders-0", "tab", "'2,1"}, "Change a config": {"'retention.ms", "tab", "'5"},
 	"Write a znode": {"'/note"}, "Delete a znode": {"'/note"},
@@ -80,6 +83,9 @@ func (c *questionCrawler) visit(keys []string) {
 		c.visitMenu(keys, g)
 	case *form:
 		answers, known := formAnswers[g.name]
+		if g.ofBroker {
+			answers, known = []string{"ctrl+u", "down"}, true
+		}
 		if !known {
 			c.t.Errorf("%v: the form %q has no answers", keys, g.name)
 		}
@@ -181,7 +187,7 @@ func TestEveryQuestionOffersAStep(t *testing.T) {
 	trouble := stage.kill(3).run(nil)
 	planned := []string{"model.DeleteTopic", "model.CreateTopic", "model.AddPartitions", "model.Reassign", "model.RunElection"}
 	for mode, wanted := range map[model.Mode][]string{
-		model.LabMode:     then(planned, "model.KillBroker", "model.ShutDownBroker", "model.StartBroker", "model.FailLogDir", "model.ChangeSetting"),
+		model.LabMode:     then(planned, "model.KillBroker", "model.ShutDownBroker", "model.StartBroker", "model.CutBroker", "model.ChangeSetting"),
 		model.ControlMode: planned,
 		model.AdminMode:   planned,
 	} {
@@ -266,4 +272,78 @@ func TestYRunsAfterASteppedChange(t *testing.T) {
 	o.play("idle|D|'orders|enter|s|" + strings.Repeat("right|", 12) + "~orders was deleted.*PAUSED")
 	o.until("that no step is left", func() bool { return o.frame.At == nil && len(o.steps.queued) == 0 })
 	o.play("D|'other|enter|y|~other was deleted.*RUNNING")
+}
+
+// workingCommands has one command of each type that gives the lab's controller work.
+var workingCommands = []model.Command{
+	model.CreateTopic{}, model.AddPartitions{}, model.DeleteTopic{}, model.Reassign{}, model.RunElection{}, model.MoveLeaders{},
+	model.StartBroker{}, model.KillBroker{}, model.ShutDownBroker{}, model.RestartBroker{}, model.ExpireSession{},
+	model.CutBroker{}, model.HealBroker{}, model.SetBehavior{}, model.FailLogDir{}, model.RepairLogDirs{}, model.FillDisk{},
+	model.WriteZnode{}, model.ChangeSetting{}, model.ForceMove{}, model.Produce{}, model.ReleaseAnswers{},
+	model.MoveController{}, model.RestartController{}, model.RivalTakesOver{}, model.RivalLeaves{},
+	model.Sequence{Commands: []model.Command{model.ClearFault{}, model.MoveLeaders{}}},
+}
+
+// commandsWithoutWork are the other types: they look, step, prepare or end work, or exist only on real clusters.
+var commandsWithoutWork = strings.Fields(`
+	Inspect Explain AskBrokers PreviewElection PreviewLeaders PreviewStep PreviewDrop Travel LookAt Rehearse
+	Pause Continue KeepPaused StepBy RunUntil ChangePace SetPace SetBreakpoint
+	InjectFault ClearFault ResetLab DropStep StopBatches
+	Consent Withdraw TakeOver CancelDeletion`)
+
+// commandTypes returns the names of all types that implement model.Command.
+func commandTypes(t *testing.T) (names []string) {
+	files, _ := filepath.Glob("../model/*.go")
+	for _, file := range files {
+		source, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, m := range regexp.MustCompile(`(?m)^func \((\w+)\) command\(\)`).FindAllSubmatch(source, -1) {
+			names = append(names, string(m[1]))
+		}
+	}
+	return names
+}
+
+func TestYResumesOnlyAnIdleLabAfterStepping(t *testing.T) {
+	listed := slices.Clone(commandsWithoutWork)
+	for _, c := range workingCommands {
+		listed = append(listed, reflect.TypeOf(c).Name())
+		for name, pause := range map[string]struct {
+			mode    model.Mode
+			held    model.Step
+			resumes bool
+		}{
+			"an idle lab":  {model.LabMode, nil, true},
+			"a held step":  {model.LabMode, &model.MovePartition{}, false},
+			"control mode": {model.ControlMode, nil, false},
+		} {
+			s := newScreen(labFrame(), 80, 24).typed("2", "D", "s")
+			f := *s.frame
+			f.Mode, f.Run, f.At = pause.mode, model.Paused, pause.held
+			s.setFrame(&f)
+			s.dialogs.push(&question{do: outcome{close: 1, command: c, confirmed: true}})
+			before := len(s.commands)
+			sent := s.typed("y").commands[before:]
+			resumes := slices.ContainsFunc(sent, func(c model.Command) bool {
+				_, continues := c.(model.Continue)
+				return continues
+			})
+			if resumes != pause.resumes || !reflect.DeepEqual(s.given(), c) {
+				t.Errorf("%T in %s: y sends %#v", c, name, sent)
+			}
+		}
+	}
+	if all := commandTypes(t); !slices.Equal(slices.Sorted(slices.Values(all)), slices.Sorted(slices.Values(listed))) {
+		t.Errorf("the commands are %v, but this test has %v", all, listed)
+	}
+}
+
+func TestYMovesLeadersAfterASteppedChange(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "skew", "brokers 2\ntopic orders assignment 1,2;1,2\ntopic other 1x1\nstart:\n wait idle\n")
+	o.play("idle|D|'other|enter|s|" + strings.Repeat("right|", 12) + "~other was deleted.*PAUSED")
+	o.until("that no step is left", func() bool { return o.frame.At == nil && len(o.steps.queued) == 0 })
+	o.play("V|6|~1 leader will change|y|~RUNNING.*changed as planned")
 }
