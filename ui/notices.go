@@ -45,6 +45,9 @@ func (d *dashboard) drawNotice(a area) {
 	if d.showsSteps() { // the Step view already shows the topic's name, so a long notice can omit it
 		text = words.WithoutTopic(line{{plain, text}}, d.following.Topic(), a.W).Text()
 	}
+	if short := words.FitLists(d.frame.Cluster(), line{{plain, text}}, a.W).Text(); canvas.Width(short) <= a.W {
+		text = short
+	}
 	if canvas.Width(text) > a.W && d.dialogs.len() == 0 {
 		w := a.W - helpWidthOf(more) - 1
 		a.PutIn(0, 0, w, d.notices.current().style(), text)

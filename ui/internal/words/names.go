@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"kstate/model"
@@ -88,8 +89,48 @@ const LeastName = 28
 
 var longName = regexp.MustCompile(fmt.Sprintf(`[\w.@/-]{%d,}\w`, LeastName))
 
-// FitNames cuts the long names of a line, but only as far as it is wider than w.
+// nameList matches a list of topics or partitions as model.FirstOf writes it.
+var nameList = regexp.MustCompile(`(\w+(?:[.-]+\w+)+(?:, \w+(?:[.-]+\w+)+)+)(?: and (\d+) more\b)?`)
+
+// shortList leaves out the last names of a list, and counts them, until it is shorter by the given width or has one name.
+func shortList(v *model.View, list string, by int) string {
+	match := nameList.FindStringSubmatch(list)
+	names := strings.Split(match[1], ", ")
+	omitted, _ := strconv.Atoi(match[2])
+	isUnknown := func(name string) bool {
+		return !v.KnowsTopic(name) && !v.KnowsTopic(PartitionSuffix.ReplaceAllString(name, ""))
+	}
+	if !longName.MatchString(list) || slices.ContainsFunc(names, isUnknown) {
+		return list
+	}
+	short := list
+	for kept := len(names) - 1; kept > 0 && len(list)-len(short) < by; kept-- {
+		short = fmt.Sprintf("%s and %d more", strings.Join(names[:kept], ", "), omitted+len(names)-kept)
+	}
+	return short
+}
+
+// FitLists shortens the lists of long names in a line, but only as far as it is wider than w.
+func FitLists(v *model.View, l canvas.Line, w int) canvas.Line {
+	over := canvas.Width(l.Text()) - w
+	if over <= 0 {
+		return l
+	}
+	l = slices.Clone(l)
+	for i := range l {
+		l[i].Text = nameList.ReplaceAllStringFunc(l[i].Text, func(list string) string {
+			short := shortList(v, list, over)
+			over -= len(list) - len(short)
+			return short
+		})
+	}
+	return l
+}
+
+// FitNames cuts the long names of a line, but only as far as it is wider than w. It shortens lists first, because one whole
+// name and a count say more than several cut names.
 func FitNames(v *model.View, l canvas.Line, w int) canvas.Line {
+	l = FitLists(v, l, w)
 	over := canvas.Width(l.Text()) - w
 	if over <= 0 {
 		return l

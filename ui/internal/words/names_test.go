@@ -49,6 +49,20 @@ func TestFitNamesCutsOnlyTopics(t *testing.T) {
 	}.check(t)
 }
 
+func TestFitNamesKeepsOneWholeNameOfAList(t *testing.T) {
+	fit := func(text string, w int) string {
+		return FitNames(viewOf(longTopic, "orders"), canvas.Line{{Text: text}}, w).Text()
+	}
+	three := longTopic + "-0, " + longTopic + "-1, " + longTopic + "-2"
+	texts{
+		{fit(three+".", 140), three + "."},
+		{fit(three+".", 100), longTopic + "-0, " + longTopic + "-1 and 1 more."},
+		{fit(three+" and 5 more are offline", 70), longTopic + "-0 and 7 more are offline"},
+		{fit("orders-0, orders-1, orders-2", 20), "orders-0, orders-1, orders-2"},
+		{fit("min.insync.replicas, unclean.leader.election.enable", 20), "min.insync.replicas, unclean.leader.election.enable"},
+	}.check(t)
+}
+
 func TestWithoutTopic(t *testing.T) {
 	fit := func(text, topic string, w int) string {
 		return WithoutTopic(canvas.Line{{Text: text}}, topic, w).Text()
