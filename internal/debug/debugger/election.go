@@ -45,27 +45,51 @@ func (s *Session) reportElection(end *model.End) {
 	if e == nil || errors.Is(end.Err, engine.ErrDropped) {
 		return
 	}
-	s.notice(model.Info, electionResult(e, s.hold.Begun(), s.opt.Engine.View()))
+	failed := failedElections(s.history.Snapshot(), end.Event.Seq)
+	level := model.Info
+	if failed != nil {
+		level = model.Warn
+	}
+	s.notice(level, electionResult(e, failed, s.hold.Begun(), s.opt.Engine.View()))
 	if s.electionWaiter != nil {
 		close(s.electionWaiter)
 		s.electionWaiter = nil
 	}
 }
 
-// electionResult describes the outcome of an election by comparing the cluster before and after it.
-func electionResult(e *model.OperatorElection, before, after *model.View) string {
+// failedElections returns the partitions whose election failed in the newest event, which has the given number. It leaves out
+// those without an eligible leader, which the preview has already named.
+func failedElections(h model.HistoryView, event uint64) (failed []model.TopicPartition) {
+	for n := h.End() - 1; n >= h.First; n-- {
+		r := h.Record(n)
+		if begin, ok := r.Step.(*model.Begin); ok && begin.Event.Seq == event {
+			break
+		}
+		if refusal, ok := r.Step.(*model.RefusePartition); ok && refusal.NoLeader == "" {
+			failed = append(failed, refusal.TopicPartition)
+		}
+	}
+	slices.Reverse(failed)
+	return failed
+}
+
+// electionResult describes the outcome of an election by comparing the cluster before and after it. Failures come first,
+// because the status row may cut the text.
+func electionResult(e *model.OperatorElection, failed []model.TopicPartition, before, after *model.View) string {
 	var moved []model.TopicPartition
 	for _, tp := range e.Partitions {
 		if a, b := before.Partition(tp), after.Partition(tp); a != nil && b != nil && a.Leader() != b.Leader() {
 			moved = append(moved, tp)
 		}
 	}
-	switch len(moved) {
-	case 0:
+	slices.SortStableFunc(moved, func(a, b model.TopicPartition) int { return model.InternalLast(a.Topic, b.Topic) })
+	switch {
+	case failed != nil:
+		return fmt.Sprintf("the election failed for %s; %s changed", model.FirstOf(failed, electionsNamed, ", "), model.Plural(len(moved), "leader"))
+	case len(moved) == 0:
 		return fmt.Sprintf("the %s election changed no leaders", e.Strategy)
-	case 1:
+	case len(moved) == 1:
 		return fmt.Sprintf("1 leader changed: broker %d now leads %s", after.Partition(moved[0]).Leader(), moved[0])
 	}
-	slices.SortStableFunc(moved, func(a, b model.TopicPartition) int { return model.InternalLast(a.Topic, b.Topic) })
 	return fmt.Sprintf("%d leaders changed: %s", len(moved), model.FirstOf(moved, electionsNamed, ", "))
 }

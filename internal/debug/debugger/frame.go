@@ -73,7 +73,7 @@ func (s *Session) frame() model.Frame {
 	case s.inFlight.hasEventStep(), s.stepper.is(stepping) && s.stepper.from == s.position(), s.role.postponed == afterDrop:
 		f.Run = model.Waiting
 	case s.stepper.is(stepping) && e.At() == nil:
-		f.Run, f.StopReason = model.Paused, "the event queue is empty"
+		f.Run = model.Paused
 	case s.stepper.is(paused):
 		f.Run, f.StopReason = model.Paused, s.stepper.pauseReason()
 	default:

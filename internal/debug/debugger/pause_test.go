@@ -11,7 +11,7 @@ func TestWhereAStepEnds(t *testing.T) {
 	scripts{
 		"a broker's answer continues a step that has emptied the queue": {
 			pause, input(&model.WatchFired{Kind: model.NodeChildrenChanged, Path: model.TopicsPath}), stepBy(model.PhaseGrain),
-			input(&model.Responded{Request: &model.UpdateMetadataRequest{}}), wantPaused("the event queue is empty")},
+			input(&model.Responded{Request: &model.UpdateMetadataRequest{}}), wantPaused("")},
 		"a step from an effect takes the whole phase": {
 			breakAt("state=NewReplica broker=0"), addTopic, stepBy(model.EffectGrain), wantAt("call create")},
 		"a step from a log line stops before the next effect": {
@@ -75,7 +75,7 @@ func TestStandbyIsNeverPaused(t *testing.T) {
 		"an expired session ends a pause":        {pause, expire, wantRunning},
 		"a pause on standby is postponed":        {loseRole, pause, wantRunning, vacateRole, wantPausedAgain},
 		"continuing cancels a postponed pause":   {loseRole, pause, command(model.Continue{}), vacateRole, wantRunning},
-		"a postponed pause happens once":         {pause, expire, pause, stepBy(model.EventGrain), wantPaused("the event queue is empty")},
+		"a postponed pause happens once":         {pause, expire, pause, stepBy(model.EventGrain), wantPaused("")},
 		"the creation of /controller is no loss": {pause, touchController(model.NodeCreated), wantHeld},
 		"the pause waits for a slow takeover": {
 			loseRole, slowMotion, pause, vacateRole, want("no pause yet", func(x *model.Frame) bool { return !paused(x) })},
