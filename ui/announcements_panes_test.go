@@ -1,6 +1,8 @@
 package ui
 
 import (
+	"cmp"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -82,13 +84,12 @@ func (w *receivedRequests) count(d delivery) int {
 // announcedPanes is what the screen has said before a key.
 type announcedPanes struct {
 	text     string
-	znodes   map[string]map[string]string // by path: the documents behind "-" and "+"
-	requests map[delivery]int             // how many of each its broker had received before
+	znodes   map[string]string // by path: the fields that are said to change
+	requests map[delivery]int  // how many of each its broker had received before
 }
 
 var (
-	writeRow = regexp.MustCompile(`(?m)^ (?:set|create|delete) (/\S+)\n((?: [-+ ].*\n)*)`)
-	document = regexp.MustCompile(`(?m)^ ([-+])(.*\n(?:   .*\n)*)`)
+	writeRow = regexp.MustCompile(`(?m)^ (?:set|create|delete) (/\S+)\n((?:  .*\n)*)`)
 	sendRow  = regexp.MustCompile(`(?m)^ (LeaderAndIsr|UpdateMetadata|StopReplica delete=\w+) to ([\d,]+)`)
 )
 
@@ -118,7 +119,7 @@ func (s *randomStepper) readPanes() announcedPanes {
 	}
 
 	s.resize(200, 140)
-	out := announcedPanes{znodes: map[string]map[string]string{}, requests: map[delivery]int{}}
+	out := announcedPanes{znodes: map[string]string{}, requests: map[delivery]int{}}
 	for _, row := range gridOf(s.text()) {
 		if len(row) > 2*graphsColumn && strings.TrimSpace(string(row[graphsColumn+1:2*graphsColumn-1])) != "" {
 			out.text += strings.TrimRight(string(row[graphsColumn+1:2*graphsColumn-1]), " ") + "\n"
@@ -128,10 +129,7 @@ func (s *randomStepper) readPanes() announcedPanes {
 		if strings.Contains(write[2], "no such znode") || strings.Contains(write[2], "refused") {
 			continue
 		}
-		out.znodes[write[1]] = map[string]string{}
-		for _, m := range document.FindAllStringSubmatch(write[2], -1) {
-			out.znodes[write[1]][m[1]] = strings.Join(strings.Fields(m[2]), "")
-		}
+		out.znodes[write[1]] = write[2]
 	}
 	for _, m := range sendRow.FindAllStringSubmatch(out.text, -1) {
 		ids, _ := brokerIDs(m[2])
@@ -154,17 +152,57 @@ func panePlaces(g grid) (places string) {
 	return places
 }
 
+var fieldGap = regexp.MustCompile(`\s\s+`)
+
+// listedFields returns the changes that Writes lists below a znode, in sorted order.
+func listedFields(rows string) []string {
+	if rows = strings.TrimSpace(rows); rows == "" || rows == "content unchanged" {
+		return nil
+	}
+	return slices.Sorted(slices.Values(fieldGap.Split(rows, -1)))
+}
+
+// changedFields returns what listedFields should, worked out from the znode's data.
+func changedFields(before, after []byte) (changes []string) {
+	was, is := map[string]string{}, map[string]string{}
+	flatten(before, "", was)
+	flatten(after, "", is)
+	names := maps.Clone(was)
+	maps.Copy(names, is)
+	for name := range names {
+		switch {
+		case was[name] == is[name]:
+		case len(before) == 0:
+			changes = append(changes, name+" "+is[name])
+		default:
+			changes = append(changes, name+" "+cmp.Or(was[name], "none")+" → "+cmp.Or(is[name], "none"))
+		}
+	}
+	slices.Sort(changes)
+	return changes
+}
+
+func flatten(data []byte, path string, into map[string]string) {
+	var object map[string]json.RawMessage
+	if json.Unmarshal(data, &object) != nil && len(data) > 0 {
+		into[strings.TrimPrefix(path, ".")] = string(data)
+	}
+	for name, value := range object {
+		flatten(value, path+"."+name, into)
+	}
+}
+
 // checkPanes holds the panes against ZooKeeper, and against what was sent and has reached the brokers.
 func (s *randomStepper) checkPanes(said announcedPanes, did *stepEffects) {
 	left := maps.Clone(said.znodes)
 	znodes.Diff(did.before, did.after, func(z model.Znode) {
-		documents, announced := said.znodes[z.Path]
+		fields, announced := said.znodes[z.Path]
 		delete(left, z.Path)
 		if !announced && model.ParsePath(z.Path).Topic != "" { // the brokers write other znodes
 			s.faultf("%s has changed:\n%s", z.Path, said.text)
 		}
 		was := did.before.Znode(z.Path).Data
-		if announced && !z.Missing && (documents["-"] != string(was) || documents["+"] != string(z.Data)) {
+		if announced && !z.Missing && !slices.Equal(listedFields(fields), changedFields(was, z.Data)) {
 			s.faultf("%s has changed from %s to %s:\n%s", z.Path, was, z.Data, said.text)
 		}
 	})

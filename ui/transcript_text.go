@@ -80,7 +80,7 @@ func transitionTexts(s *narration.ShownStep) (texts []string) {
 }
 
 func writeTexts(s *narration.ShownStep) (texts []string) {
-	rows, complete := panes.WriteLines(&s.Effects, panes.FoldedTopics, writesWidth, writesRows)
+	rows, complete := panes.WriteLines(&s.Effects, true, writesWidth, writesRows)
 	for _, row := range rows {
 		texts = append(texts, strings.TrimPrefix(row.Text(), " "))
 	}

@@ -17,7 +17,7 @@ const threeByThree = "brokers 3\ntopic orders assignment 1,2,3;2,3,1;3,1,2\nstar
 
 func TestEnginePanesOfADeletion(t *testing.T) {
 	t.Parallel()
-	const stops = `~onPartitionDeletion.*Writes ─ 3 znodes%.*isr \[1,2,3\] → \[3\].*StopReplica delete=false to 1,2,3.*sent by ZkReplicaStateMachine.*\.handleStateChanges`
+	const stops = `~onPartitionDeletion.*Writes ─ 3 znodes%.*isr \[1,2,3\] → \[3\].*StopReplica delete=false to 1,2,3`
 	expected, recorded := strings.Replace(stops, "%", ", expected", 1), strings.Replace(stops, "%", " ─", 1)
 	o, _ := openScenario(t, "engine", threeByThree)
 	o.stepThrough(model.DeleteTopic{Topic: "orders"})

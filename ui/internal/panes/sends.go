@@ -48,13 +48,17 @@ func DrawSends(a area, f *model.Frame, s *narration.ShownStep) {
 	a.PutLines(note)
 }
 
-// SenderLines name the method that sends the first requests of a step. The stack shows only where the step begins.
+// SenderLines name the method that sends the first requests of a step, unless the call stack has it. The stack shows only
+// where the step begins.
 func SenderLines(s *narration.ShownStep, w int) []line {
 	if s.Sends == nil || s.Sends[0].Origin == nil {
 		return nil
 	}
 	for _, name := range *s.Sends[0].Origin {
 		if class, method, _ := strings.Cut(name, "."); !strings.HasSuffix(class, "RequestBatch") && !strings.HasSuffix(class, "ChannelManager") {
+			if s.Origin != nil && slices.Contains(*s.Origin, name) {
+				return nil
+			}
 			method, _, _ = strings.Cut(method, "(")
 			return canvas.Wrap(line{{faint, " sent by "}, {jsonName, class}, {plain, "." + method}}, w, len(" sent by "))
 		}

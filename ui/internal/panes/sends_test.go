@@ -26,7 +26,15 @@ func stoppingStep() *narration.ShownStep {
 }
 
 func TestSendsCountWhatDoesNotFit(t *testing.T) {
-	draw := func(a area) { DrawSends(a, sample.LabFrame(), stoppingStep()) }
+	step := stoppingStep()
+	draw := func(a area) { DrawSends(a, sample.LabFrame(), step) }
+	checkPicture(t, "a sender that is on the stack", pictureOf(52, 8, draw), `
+─ Sends ────────────────────────────────────────────
+ StopReplica delete=true to 1,2
+   orders-0
+   orders-1
+   orders-2`)
+	step.Origin = &model.Origin{"TopicDeletionManager.onTopicDeletion"}
 	checkPicture(t, "with room", pictureOf(52, 8, draw), `
 ─ Sends ────────────────────────────────────────────
  StopReplica delete=true to 1,2

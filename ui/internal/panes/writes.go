@@ -15,16 +15,7 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// WriteDetail is how much the pane Writes shows of each znode.
-type WriteDetail uint8
-
-const (
-	wholeJSON     WriteDetail = iota // before and after, and the fields that differ
-	changedFields                    // only those
-	FoldedTopics                     // the same, but the znodes below a deleted topic are only counted
-)
-
-// DrawWrites shows the znodes of a step in the most detail that fits.
+// DrawWrites shows the znodes of a step, with the fields that change. The details (enter) have the whole documents.
 func DrawWrites(a area, s *narration.ShownStep) {
 	title := s.Source.When.Of("Wrote", "Writes")
 	if s.Writes == nil {
@@ -53,29 +44,28 @@ func DrawWrites(a area, s *narration.ShownStep) {
 	a.PutLines(s.WriteRows)
 }
 
-func fitWrites(x *story.Effects, w, h int) (rows []line) {
-	for detail := wholeJSON; detail <= FoldedTopics; detail++ {
-		var complete bool
-		rows, complete = WriteLines(x, detail, w, h)
-		if complete {
+func fitWrites(x *story.Effects, w, h int) []line {
+	for _, foldTopics := range []bool{false, true} {
+		if rows, complete := WriteLines(x, foldTopics, w, h); complete {
 			return rows
 		}
 	}
-	rows, _ = WriteLines(x, FoldedTopics, w, h-1)
+	rows, _ := WriteLines(x, true, w, h-1)
 	return append(rows, line{{faint, " " + canvas.Ellipsis + " enter shows more"}})
 }
 
-// WriteLines returns the znodes that fit into h rows, and whether those are all.
-func WriteLines(x *story.Effects, detail WriteDetail, w, h int) (rows []line, complete bool) {
+// WriteLines returns the znodes that fit into h rows, and reports whether those are all. With foldTopics, it leaves out the
+// znodes below a deleted topic.
+func WriteLines(x *story.Effects, foldTopics bool, w, h int) (rows []line, complete bool) {
 	isTopicDeletion := func(c story.Write) bool {
 		return c.Op.Kind == model.OpDelete && model.ParsePath(c.Op.Path).Kind == model.TopicZnode
 	}
-	folds := detail == FoldedTopics && slices.ContainsFunc(x.Writes, isTopicDeletion)
+	folds := foldTopics && slices.ContainsFunc(x.Writes, isTopicDeletion)
 	for _, write := range x.Writes {
 		if folds && write.Op.Kind == model.OpDelete && story.IsBelowTopic(write.Op.Path) {
 			continue
 		}
-		block := znodeLines(&write, detail, w)
+		block := znodeLines(&write, w)
 		if folds && isTopicDeletion(write) {
 			block = append(block, line{{faint, "   with its partitions and states"}})
 		}
@@ -92,7 +82,7 @@ func WriteLines(x *story.Effects, detail WriteDetail, w, h int) (rows []line, co
 
 var opStyles = map[model.OpKind]style{model.OpCreate: added, model.OpSet: warn, model.OpDelete: removed}
 
-func znodeLines(c *story.Write, detail WriteDetail, w int) []line {
+func znodeLines(c *story.Write, w int) []line {
 	verb := " " + c.Op.Kind.String() + " "
 	path := c.Op.Path
 	if len(verb+path) > w && story.IsBelowTopic(path) {
@@ -117,23 +107,10 @@ func znodeLines(c *story.Write, detail WriteDetail, w int) []line {
 	if c.Before.Err != "" {
 		rows = append(rows, line{{faint, "   from unknown content to"}})
 	}
-	rows = append(rows, packed(fieldChanges(before, after), w)...)
-	const mostRows = 3 // of one document
-	if detail == wholeJSON && max(len(before), len(after)) < mostRows*(w-keyGap) {
-		rows = append(rows, jsonRows(span{removed, " -"}, before, w)...)
-		rows = append(rows, jsonRows(span{added, " +"}, after, w)...)
-	}
-	return rows
+	return append(rows, packed(fieldChanges(before, after), w)...)
 }
 
 func highlighted(text string) line { return slices.Concat(dump.Colour(dump.JSONLexer, text)...) }
-
-func jsonRows(sign span, data []byte, w int) []line {
-	if len(data) == 0 {
-		return nil
-	}
-	return canvas.Wrap(append(line{sign}, highlighted(string(data))...), w, len(sign.Text)+1)
-}
 
 // fieldChanges lists the first fields that differ between two documents. Without the old one, it lists those of the new.
 func fieldChanges(before, after []byte) (changes []line) {

@@ -25,12 +25,8 @@ func TestWritesShowTheMostDetailThatFits(t *testing.T) {
 ─ Writes ─ 2 znodes ──────────────────────────────
  set /brokers/topics/orders/partitions/0/state
    isr [1,2] → [2]  leader 1 → 2
- -{"leader":1,"isr":[1,2],"version":1}
- +{"leader":2,"isr":[2],"version":1}
  set /brokers/topics/orders/partitions/1/state
-   isr [1,2] → [2]  leader 1 → 2
- -{"leader":1,"isr":[1,2],"version":1}
- +{"leader":2,"isr":[2],"version":1}`)
+   isr [1,2] → [2]  leader 1 → 2`)
 	checkPicture(t, "a small pane", pictureOf(36, 4, draw), `
 ─ Writes ─ 2 znodes ────────────────
  set …/orders/partitions/0/state
@@ -51,16 +47,12 @@ func TestWriteLines(t *testing.T) {
    refused: BADVERSION`},
 		{"a field comes, and one goes", setting("/a", `{"old":1}`, `{"new":{"x":2}}`), `
  set /a
-   new.x none → 2  old 1 → none
- -{"old":1}
- +{"new":{"x":2}}`},
+   new.x none → 2  old 1 → none`},
 		{"a secret", setting("/config/brokers/1", `{"version":1,"config":{}}`, `{"version":1,"config":{"ssl.key.password":"hunter2"}}`), `
  set /config/brokers/1
-   config.ssl.key.password none → "***"
- -{"version":1,"config":{}}
- +{"version":1,"config":{"ssl.key.password":"***"}}`},
+   config.ssl.key.password none → "***"`},
 	} {
-		rows, _ := WriteLines(&story.Effects{Writes: []story.Write{c.write}}, wholeJSON, 60, 10)
+		rows, _ := WriteLines(&story.Effects{Writes: []story.Write{c.write}}, false, 60, 10)
 		checkPicture(t, c.what, pictureOfLines(rows), c.want)
 	}
 }
