@@ -29,7 +29,8 @@ start:
 // Random operations are stepped at the default size. Each → may change in ZooKeeper, and send to the brokers, only
 // what the rows Next and Effect have said, and exactly what the panes Writes and Sends have listed. It takes the edges that
 // were lit as the next, which are then lit as the last, and panes and boxes keep their places. Other operations are
-// stepped with a random size for each key. Each step is also shown without its forecast.
+// stepped with a random size for each key. Each step is also shown without its forecast. Some writes conflict or are
+// rejected, and the grid and the status row must then claim no leader that ZooKeeper lacks.
 func TestAStepDoesOnlyWhatWasAnnounced(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(rounds.Tiered(2, 8, 100)) {
@@ -69,6 +70,8 @@ type randomStepper struct {
 	panes  map[stepLayout]string // where they were at the first step, by the width of the screen
 	first  int                   // the first record of the operation
 	places map[string][]picture  // the first ones of the operation, by story
+
+	rejectsAll bool // one write of every election
 
 	// These are nil unless the oracles themselves are tested.
 	onStep  func(takenStep)
@@ -167,16 +170,21 @@ func (s *randomStepper) step() {
 	pictures, topic := s.pictures(), s.following.Topic()
 	s.checkPlaces(pictures)
 	raced := s.race(said)
+	rejected := ""
+	if !raced {
+		rejected = s.reject()
+	}
 	before, from, position := store.Znodes(), s.frame.History.End(), s.frame.Position
 	s.typed("right")
 	s.until("the next pause", func() bool { return s.frame.Run == model.Paused && s.frame.Position > position })
 	after := s.znodesBeforeReports(from)
-	x := stepEffects{said: said, raced: raced, before: &before, after: &after}
+	x := stepEffects{said: said, raced: raced || rejected != "", before: &before, after: &after}
 	for n := from; n < s.frame.History.End(); n++ {
 		if send, ok := s.frame.History.Record(n).Step.(*model.Send); ok && !s.frame.History.Record(n).Passed {
 			x.sent = append(x.sent, send)
 		}
 	}
+	x.elections = s.readElections(rejected)
 	taken := takenStep{stepEffects: x, panes: panes, warnings: warnings, pictures: pictures, picturesAfter: s.pictures(), from: from, topic: topic}
 	s.checkStep(taken)
 	if s.onStep != nil {
@@ -206,6 +214,7 @@ func (s *randomStepper) checkStep(x takenStep) {
 		s.faultf("unannounced: %s\n%s", why, x.warnings.screen)
 	}
 	s.checkWarnings(x.warnings, &x.stepEffects)
+	s.checkElections(x.elections, x.after)
 	if !x.raced {
 		s.checkPanes(x.panes, &x.stepEffects)
 	}
@@ -247,6 +256,7 @@ type stepEffects struct {
 	raced         bool
 	before, after *znodes.Tree
 	sent          []*model.Send
+	elections     shownElections
 	records       []*model.Record // only if the step may write a znode twice
 }
 

@@ -250,7 +250,7 @@ func TestAChangeOfAnISRIsAnsweredDifferently(t *testing.T) {
 func TestLongNamesLeaveRoomForWhatHappened(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "long", strings.Replace(deadBroker, "orders", "payments-very-long-topic-name-for-eu-central-production-v2", 1))
-	o.play(`5|~now leads\s+\S+production-v2-2,\s+3\s+replicas\s+went\s+offline|4|u|~Took replica \S*…\S*v2-2 on broker 3 offline|2|o|~Go to a name.*payments|enter|>Partitions`)
+	o.play(`5|~now leads\s+\S+production-v2-2,\s+3\s+replicas\s+went\s+offline|4|space|~PAUSED|u|~Took replica \S*…\S*v2-2 on broker 3 offline|2|o|~Go to a name.*payments|enter|>Partitions`)
 	// The order of the rows depends on whether the findings have arrived, so the filter chooses one.
 	o.play(`/|'v2-0|enter|w|~Why[^\n]*v2-0`)
 }

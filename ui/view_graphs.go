@@ -21,6 +21,11 @@ func (d *dashboard) litEvent() (e *model.Episode, moves story.Phase) {
 	return story.LastMoves(f.History.Episodes)
 }
 
+// atFullSpeed reports whether the screen shows a running controller that is not in slow motion.
+func (d *dashboard) atFullSpeed() bool {
+	return !d.pace.IsStill(d.frame) && d.frame.Past == nil && d.frame.Pace == 0
+}
+
 // litEventText says whose counts are on the edges.
 func (d *dashboard) litEventText() string {
 	if e, _ := d.litEvent(); e != nil {
@@ -49,14 +54,13 @@ func (d *dashboard) drawGraphs(a area, pair *graph.Pair) {
 		out.Remark = panes.PartitionRemark(f.Cluster())
 	}
 	still := d.pace.IsStill(f)
-	atFullSpeed := !still && f.Past == nil && f.Pace == 0
 	event, moves := d.litEvent()
 	switch running := d.motion.current(); {
 	case event != nil:
 		out.Light(&moves, lastEdge)
-	case s.Topic != "" && d.following.FollowsDeletion(f) && atFullSpeed:
+	case s.Topic != "" && d.following.FollowsDeletion(f) && d.atFullSpeed():
 		out.Light(new(s.AllMoves()), lastEdge)
-	case running != nil && !still:
+	case running != nil && !still && !d.narrator().SumsUp:
 		out.Light(&running.Phase, lastEdge)
 	case still || d.showsSteps() || f.Past != nil:
 		out.Light(new(d.narrator().LastPhase(s)), lastEdge)

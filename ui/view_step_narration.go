@@ -14,7 +14,7 @@ import (
 
 // narrator describes the steps around the moment on the screen.
 func (d *dashboard) narrator() *narration.Narrator {
-	return &narration.Narrator{
+	n := &narration.Narrator{
 		Frame:      d.frame,
 		Following:  &d.following,
 		Pace:       &d.pace,
@@ -23,6 +23,11 @@ func (d *dashboard) narrator() *narration.Narrator {
 		Request:    d.request(),
 		Shown:      &d.shown,
 	}
+	if d.showsSteps() && d.atFullSpeed() && d.following.Topic() == "" {
+		n.SumsUp = true
+		n.StepSize = model.EffectGrain // nobody is stepping
+	}
+	return n
 }
 
 // narrationHeight is a row each for the last step, the next one, and what comes of it.

@@ -6,10 +6,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"kstate/internal/app"
 	"kstate/internal/cluster/source"
 	"kstate/model"
+	"kstate/ui/internal/graph"
 	"kstate/ui/internal/narration"
 	"kstate/ui/internal/words"
 	"kstate/zkwatch"
@@ -142,7 +144,7 @@ func TestGoingBackAnObserverShowsTheStatesOfThatStep(t *testing.T) {
 		o.play(`~1 topic|4|~Not known yet\. Press 5 for past events`)
 		o.until("that the controller is followed", func() bool { return o.frame.Following.On })
 		live.Session().Do(model.KillBroker{Broker: 3})
-		o.play(`~Broker 3 went down.*✓ replicas offline.*│ 1 ● +├─+► +│ +│ 2 ●● .*← to step back`)
+		o.play(`~Broker 3 went down.*✓ replicas offline.*│ 1 ● +┝[━ 1]+► +│ +│ 2 ●● .*← to step back`)
 		o.play(`left|~● taking replicas offline.*│ 1 ● +├─+► +│ +│ 3 ●●● `)
 		o.play(`left|~● electing leaders.*│ +┝[━ 1]+► 1 ● +│ +│ 3 ●●● .*► next leader`)
 		o.play(`left|~● taking partitions offline.*│ 1 ● +╞[═ 1]+► +│.*orders-0 +○ in sync +○ in sync +◆ former`)
@@ -164,4 +166,42 @@ func TestADrainGoesOnAfterADeath(t *testing.T) {
 	o.play("right|~Broker 4 went down.*Last ━  Put broker 2 first.*Next ═  Take orders-1 offline|right|right|right")
 	o.play("~Drain broker 1.*✓ replicas reordered ─ ● electing leaders.*► next leader|space")
 	o.play("~✗ not all as planned|N|~broker 1 has.*gained 1 other")
+}
+
+// litEdges returns the edges that a screen lights as the last ones.
+func litEdges(s *screen) (lit []graph.Edge) {
+	for edge, st := range s.picture().edges {
+		if st == lastEdge {
+			lit = append(lit, edge)
+		}
+	}
+	return lit
+}
+
+func TestRunningStepViewDescribesOneEvent(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "return", "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n kill broker 2\n expect eventually isr orders-0 1,3\n")
+	o.resize(120, 36)
+	o.play("~1 broker down|S|y|in sync|idle|4")
+	holds(t, "after the ISR reports", o.text(), "Broker 2 came up", "onBrokerStartup", "Last ━  Brought 3 replicas on broker 2 online")
+	want := graph.Edge{From: graph.OfReplicas(model.OfflineReplica), To: graph.OfReplicas(model.OnlineReplica)}
+	if lit := litEdges(o.screen); !slices.Equal(lit, []graph.Edge{want}) {
+		t.Errorf("it lights %v:\n%s", lit, o.text())
+	}
+}
+
+func TestFailoverDarkensTheOldControllersEdges(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newDeletionPlay(t, 0)
+		p.do(killing(3), deleteOrders)
+		deletesLogs := func(e graph.Edge) bool { return e.To.Replica == model.ReplicaDeletionSuccessful }
+		p.observer.resize(120, 36)
+		if !slices.ContainsFunc(litEdges(p.observer.typed("4")), deletesLogs) {
+			t.Fatalf("before the failover:\n%s", p.observer.text())
+		}
+		p.do(removing(model.ControllerPath))
+		if slices.ContainsFunc(litEdges(p.observer.screen), deletesLogs) {
+			t.Errorf("after the failover:\n%s", p.observer.text())
+		}
+	})
 }

@@ -15,6 +15,7 @@ type Narrator struct {
 	Pace       *Pace
 	StepSize   model.Grain
 	ShowsSteps bool           // Step or Inspect is open
+	SumsUp     bool           // the last step is the request's main event, as in Step at full speed
 	Request    *story.Request // the one that heads the Step view; may be nil
 	Shown      *ShownSteps    // must be kept from one frame to the next, and reset when stepSize changes
 }
@@ -25,6 +26,11 @@ func told(p *story.Phase, when Tense) span { return span{PhaseStyle(p), phaseSen
 // light.
 func (n *Narrator) LastPhase(s *story.Story) story.Phase {
 	f := n.Frame
+	if n.SumsUp {
+		if event, ok := n.Following.MainEvent(f, n.Request); ok {
+			return event
+		}
+	}
 	last, _ := s.Around(f)
 	if other, _ := n.Following.Cluster.Around(f); f.Past == nil && n.Pace.Held && other.First > last.Last && other.First >= s.From && s.Topic != "" { // the last key took this
 		s, last = &n.Following.Cluster, other
@@ -34,6 +40,8 @@ func (n *Narrator) LastPhase(s *story.Story) story.Phase {
 	byLastKey := all.WasPaused(last.First) && !all.WasPaused(last.Last+1)
 	switch r := n.Request; {
 	case !n.ShowsSteps && !n.Pace.IsStill(f):
+	case f.Mode.Beside() && f.Past == nil && s.IsOfEarlierTerm(&last):
+		return story.Phase{}
 	case n.StepSize == model.IOGrain:
 		return s.Single(lastRecord(f))
 	case n.StepSize == model.EventGrain:

@@ -120,12 +120,18 @@ func phaseSentence(p *story.Phase, when Tense) string {
 	text := strings.NewReplacer("WHO", membersText(p), "ON", on, "BROKERS", brokers).Replace(wordsOf(p)[when])
 	text = words.Capitalized(text) // none begins with the name of a topic
 	if t := p.Member; t.Refused && t.Reason != "" {
-		text += ": " + cmp.Or(t.NoLeader, t.Reason) // the rest of an election's reason repeats the step
+		text += ": " + cmp.Or(t.NoLeader, rootCause(t.Reason)) // the rest of an election's reason repeats the step
 	}
 	if p.Others > 0 && p.Moves() {
 		text += ", and " + itoa(p.Others) + " in other topics"
 	}
 	return words.Marked(text, p.Inferred)
+}
+
+// rootCause returns the last part of a wrapped error's text. The parts before it would push it off the screen.
+func rootCause(reason string) string {
+	parts := strings.Split(reason, ": ")
+	return parts[len(parts)-1]
 }
 
 func LowerFirst(s string) string { return strings.ToLower(s[:1]) + s[1:] }

@@ -27,6 +27,7 @@ var (
 	absentSign    = ReplicaSign{faint, "·", "no replica"}
 
 	nextLeaderSign = ReplicaSign{nextEdge, "►", "next leader"}
+	notElectedSign = ReplicaSign{bad, "!", "not elected"}
 	newLeaderSign  = ReplicaSign{good, "●", "new leader"}
 	oldLeaderSign  = ReplicaSign{warn, "◇", "former leader"}
 	deadLeaderSign = ReplicaSign{bad, "◆", "former leader"}
@@ -91,6 +92,8 @@ func (p GridRow) sign(f *model.Frame, id int32) ReplicaSign {
 		return ReplicaSign{warn, "▾", "stopped"}
 	case p.Deleting:
 		return ReplicaSign{plain, "▾", "online"}
+	case id == change.To && change.Failed:
+		return notElectedSign
 	case id == change.To && change.Elected:
 		return newLeaderSign
 	case id == change.To:

@@ -61,7 +61,8 @@ func effectOfChoice(x *model.Elect) model.ElectionEffect {
 	return model.ChangesLeader
 }
 
-func (e *Election) add(x *model.Elect) {
+// add records a decision, and returns it as a choice.
+func (e *Election) add(x *model.Elect) Choice {
 	c := Choice{Elect: x, Effect: effectOfChoice(x), op: e.writes}
 	if e.Tally[c.Effect]++; e.Tally[c.Effect] <= choicesKept {
 		e.Choices[c.Effect] = append(e.Choices[c.Effect], c)
@@ -78,7 +79,7 @@ func (e *Election) add(x *model.Elect) {
 		if slices.ContainsFunc(x.Verdict.Candidates, leaderIsDown) {
 			e.Gains[x.Was.Leader]--
 		}
-		return
+		return c
 	}
 	e.writes++
 	e.Incidental = false
@@ -86,6 +87,7 @@ func (e *Election) add(x *model.Elect) {
 	if x.Was != nil {
 		e.Gains[x.Was.Leader]--
 	}
+	return c
 }
 
 // IsHarmful reports whether the partition can lose records, or stays offline.

@@ -16,7 +16,7 @@ type electionLog struct {
 func (l *electionLog) update(h model.HistoryView, requests *requestLog) {
 	missed := h.First > l.read
 	for n := max(l.read, h.First); n < h.End(); n++ {
-		l.note(h, n)
+		l.note(h, n, requests)
 		if e := l.newest(); e != nil && e.first == n {
 			r := requests.at(n)
 			e.Partial = missed
@@ -58,7 +58,7 @@ func (l *electionLog) withEffect(n int) *Election {
 	return nil
 }
 
-func (l *electionLog) note(h model.HistoryView, n int) {
+func (l *electionLog) note(h model.HistoryView, n int, requests *requestLog) {
 	r := h.Record(n)
 	if _, dropped := r.Input.(*model.StepDropped); dropped {
 		l.newest().end()
@@ -76,7 +76,10 @@ func (l *electionLog) note(h model.HistoryView, n int) {
 			e = l.begin(n, s.Verdict.Strategy)
 		}
 		e.Inferred = e.Inferred || r.Inferred
-		e.add(s)
+		choice := e.add(s)
+		if request := requests.at(n); request != nil && e.Count() <= runRead {
+			request.noteElection(e, choice)
+		}
 	case *model.OpenBatch, *model.Begin, *model.End:
 		e.end()
 	default:

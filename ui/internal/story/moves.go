@@ -2,6 +2,7 @@ package story
 
 import (
 	"slices"
+	"sort"
 
 	"kstate/model"
 	"kstate/ui/internal/graph"
@@ -31,6 +32,23 @@ func LastMoves(all model.Episodes) (cause *model.Episode, moves Phase) {
 	return cause, moves
 }
 
+// MainEvent returns the phase of a request's last transition, with the edges of its whole event. That passes over routine
+// work, such as the ISR reports after a broker's return. ok is false if the history has no such transition.
+func (w *Following) MainEvent(f *model.Frame, r *Request) (last Phase, ok bool) {
+	if r == nil || r.lastMove <= f.History.First {
+		return last, false
+	}
+	phases := w.Cluster.Phases
+	i := sort.Search(len(phases), func(i int) bool { return phases[i].Last >= r.lastMove })
+	episode := f.History.Episodes.Search(r.lastMove+1) - 1
+	if i == len(phases) || episode < 0 {
+		return last, false
+	}
+	last = phases[i]
+	last.Edges = edgesOf(f.History.Episodes.At(episode))
+	return last, true
+}
+
 func edgesOf(e *model.Episode) (edges []EdgeCount) {
 	for _, x := range e.Effects {
 		if t, ok := graph.TransitionOf(x.Step); ok && !t.Refused {
@@ -40,10 +58,12 @@ func edgesOf(e *model.Episode) (edges []EdgeCount) {
 	return edges
 }
 
-// AllMoves has the edges of all its phases.
+// AllMoves returns the edges of all its phases under the present controller.
 func (s *Story) AllMoves() (moves Phase) {
 	for i := range s.Phases {
-		moves.AddEdges(s.Phases[i].Edges, 1)
+		if p := &s.Phases[i]; !s.IsOfEarlierTerm(p) {
+			moves.AddEdges(p.Edges, 1)
+		}
 	}
 	return moves
 }

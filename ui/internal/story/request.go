@@ -43,6 +43,7 @@ type Request struct {
 	closed int // the remark that ends a change of leaders, or where a broker that shuts down is gone
 
 	lastAt    int64     // of its last step
+	lastMove  int       // the record of its last transition; 0 if it has had none
 	moves     int       // partitions whose reassignment has begun
 	reorders  []int     // the records that have reordered a partition
 	toReorder int       // how many the batches so far have asked for
@@ -176,6 +177,9 @@ func (w *Following) Request(f *model.Frame) *Request {
 	r := w.requests.pending(f)
 	if r == nil {
 		r = w.requests.at(f.Moment())
+	}
+	if r != nil && r.What == "" && r.First < w.Cluster.term && f.Mode.Beside() && f.Past == nil {
+		return nil // the new controller's first steps have not been inferred, and may never be
 	}
 	if f.Past != nil || f.At != nil && !reportsISRs(f) {
 		return r

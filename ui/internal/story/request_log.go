@@ -111,6 +111,9 @@ func (l *requestLog) note(rec *model.Record, n int) {
 	}
 	r := l.newest()
 	r.noteStep(rec.Step, n)
+	if rec.IsTransition() {
+		r.lastMove = n
+	}
 	if l.event.Event.State() != model.StateIsrChange {
 		r.lastAt = rec.At
 	}

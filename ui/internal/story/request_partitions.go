@@ -15,12 +15,16 @@ type Partition struct {
 	from, to        int32 // the old and the next leader
 	chosen, elected int   // records, or model.Now
 	knowsFrom       bool
+
+	election *Election // its last one; nil if it has had none
+	choice   Choice    // of that election
 }
 
 // LeaderChange is the change of a partition's leader, as far as it is known at some moment.
 type LeaderChange struct {
 	From, To int32 // model.NoLeader if there is none, or none is chosen yet
 	Elected  bool
+	Failed   bool // To will not lead: it was not eligible, or ZooKeeper rejected the write
 }
 
 // Leaders is the change at the moment of a frame. The znodes of an observer may be ahead of it.
@@ -31,6 +35,9 @@ func (p *Partition) Leaders(f *model.Frame) *LeaderChange {
 	}
 	if p.chosen > f.Moment() {
 		c.To = model.NoLeader
+	}
+	if e := p.election; e != nil && e.Stage(f) >= Written {
+		c.Failed = p.choice.Effect == model.CannotChange || e.Failure(p.choice) != model.CodeOK
 	}
 	return c
 }
@@ -127,6 +134,15 @@ func (r *Request) noteChoice(x *model.Elect, n int) {
 	p.to, p.chosen, p.elected = x.Verdict.Leader, min(p.chosen, n), model.Now
 	if x.Was != nil {
 		p.from, p.knowsFrom = x.Was.Leader, true
+	}
+}
+
+// noteElection links a partition to its election, so that the grid and the election's pane report the same failures.
+func (r *Request) noteElection(e *Election, c Choice) {
+	isReorder := r.Kind == MovesLeaders && e.Strategy == model.ReassignStrategy // its real election comes later
+	if p := r.find(c.TopicPartition); p != nil && !isReorder {
+		p.election = e
+		p.choice = c
 	}
 }
 

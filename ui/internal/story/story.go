@@ -17,6 +17,7 @@ type Story struct {
 	changed int // the last one that is a member of a phase
 	seen    int // changes of znodes among them
 	stopped int // the last one before which the controller was paused; 0 if there is none
+	term    int // the last one at which a new controller took over; 0 if there is none
 	Phases  []Phase
 
 	// The phase of the last records joins Phases when one of them is about the topic.
@@ -47,6 +48,9 @@ func (s *Story) update(h model.HistoryView, elections *electionLog) {
 		if begin, ok := r.Step.(*model.Begin); ok {
 			s.reported = begin.Event.Event.State() == model.StateIsrChange
 		}
+		if beginsTerm(r) {
+			s.term = n
+		}
 		if r.Stop {
 			s.stopped = n
 		}
@@ -69,6 +73,19 @@ func (s *Story) update(h model.HistoryView, elections *electionLog) {
 		s.begun, s.listed, s.awaited = false, false, nil
 	}
 }
+
+// beginsTerm reports whether a record raises the controller epoch, or shows that another controller has.
+func beginsTerm(r *model.Record) bool {
+	if seen, ok := r.Input.(*model.ZnodeSeen); ok {
+		return seen.Path == model.ControllerEpochPath
+	}
+	setsEpoch := func(op model.Op) bool { return op.Kind == model.OpSet && op.Path == model.ControllerEpochPath }
+	call, ok := r.Step.(*model.Call)
+	return ok && slices.ContainsFunc(call.Ops, setsEpoch)
+}
+
+// IsOfEarlierTerm reports whether a phase was the work of a controller that has been replaced since.
+func (s *Story) IsOfEarlierTerm(p *Phase) bool { return p.Last < s.term }
 
 // noteAbandonment makes one phase of the event that abandons a request, and reports whether a record is a part of that.
 // Its steps are those of a new controller, which say nothing of the request.

@@ -1,0 +1,121 @@
+package ui
+
+import (
+	"math/rand/v2"
+	"regexp"
+	"strings"
+	"testing"
+
+	"kstate/internal/lab"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// This file is the part of TestAStepDoesOnlyWhatWasAnnounced that rejects writes, and reads the grid and the status row.
+
+// reject now and then makes ZooKeeper reject a state znode that an election is about to write, and returns its path.
+func (s *randomStepper) reject() (path string) {
+	call, ok := s.frame.At.(*model.Call)
+	elects := ok && call.Purpose == "update_state" && s.narrator().NextPhase().Election != nil
+	if !elects || !(s.rejectsAll || (s.onStep == nil && s.random.IntN(3) == 0)) {
+		return ""
+	}
+	path = pick(s.random, call.Ops).Path
+	s.execute(model.InjectFault{Fault: model.Fault{
+		Match:  model.FaultMatch{At: model.AtOp, Op: model.AnyWrite, Path: model.Pattern(path), Nth: 1},
+		Effect: model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeNoAuth},
+	}})
+	return path
+}
+
+// shownElections is what the screen says about leaders after a step.
+type shownElections struct {
+	screen   string
+	rejected string // the state znode whose write has just been rejected; may be empty
+	isResult bool   // the step has ended an election that the operator asked for
+}
+
+func (s *randomStepper) readElections(rejected string) shownElections {
+	defer s.resize(s.w, s.h)
+	s.resize(200, 140)
+	r := s.request()
+	isOwn := r != nil && r.Cause != nil && r.What == "" && r.Cause.State() == model.StateManualLeaderBalance
+	return shownElections{screen: s.text(), rejected: rejected, isResult: isOwn && s.frame.At == nil}
+}
+
+var (
+	gridHeader   = regexp.MustCompile(`(?m)^├─ By broker .*$`)
+	brokerColumn = regexp.MustCompile(`broker (\d+)`)
+	gridClaim    = regexp.MustCompile(`(?m)^│ (\S+-\d+) [^│]*?(● new|► next) leader`)
+	statusRowOf  = regexp.MustCompile(`(?m)^ PAUSED .*$`)
+)
+
+// checkElections holds the grid and the status row against ZooKeeper.
+func (s *randomStepper) checkElections(shown shownElections, tree *znodes.Tree) {
+	header := gridHeader.FindString(shown.screen)
+	for _, m := range gridClaim.FindAllStringSubmatch(shown.screen, -1) {
+		tp, _ := model.ParseTopicPartition(m[1])
+		column := len([]rune(m[0])) - len([]rune(m[2]+" leader"))
+		broker := brokerColumn.FindStringSubmatch(string([]rune(header)[column:]))[1]
+		state, _ := stateIn(tree, tp)
+		switch {
+		case model.TopicPartitionStatePath(tp) == shown.rejected:
+			s.faultf("the grid hides the rejection of %s:\n%s", tp, shown.screen)
+		case m[2] == "● new" && itoa(state.Leader) != broker && state.Leader != model.NoLeader:
+			s.faultf("the grid has broker %s as the new leader of %s:\n%s", broker, tp, shown.screen)
+		}
+	}
+	if shown.rejected != "" && shown.isResult {
+		tp := model.ParsePath(shown.rejected).TopicPartition()
+		if !strings.Contains(statusRowOf.FindString(shown.screen), "failed for "+tp.String()) {
+			s.faultf("the status row hides the rejection of %s:\n%s", tp, shown.screen)
+		}
+	}
+}
+
+// The random operations seldom reject a part of an election that the operator has asked for.
+func TestRejectedElectionIsReportedEverywhere(t *testing.T) {
+	t.Parallel()
+	wire := &receivedRequests{}
+	o, l := openScenarioIn(t, lab.Options{OnBrokerEvent: wire.note}, "rejected", `brokers 2
+topic orders assignment 1,2;1,2;1,2
+start:
+ wait idle
+ restart broker 1
+ expect eventually isr orders-0 2,1
+ expect eventually isr orders-1 2,1
+ expect eventually isr orders-2 2,1
+ wait idle
+`)
+	o.resize(200, 40)
+	o.play("idle|V|1|~3 leaders will change|s|~Next ═  Elect leaders")
+	s := &randomStepper{operator: o, lab: l, random: rand.New(rand.NewPCG(1, 57)), wire: wire, rejectsAll: true}
+	s.places = map[string][]picture{}
+	var taken takenStep
+	s.onStep = func(x takenStep) { taken = x }
+	s.step()
+	screen := taken.elections.screen
+	holds(t, "after the write", screen, "! not elected", "● new leader", "returned NOAUTH", "; 2 leaders changed")
+
+	for fault, falsified := range map[string]string{
+		"the grid hides":       strings.Replace(screen, "! not elected", "► next leader", 1),
+		"the grid has broker":  strings.Replace(screen, "By broker ── broker 1", "By broker ── broker 7", 1),
+		"the status row hides": strings.Replace(screen, "failed for", "ended for", 1),
+	} {
+		found := ""
+		s.onFault = func(text string) { found = text }
+		shown := taken.elections
+		shown.screen = falsified
+		if s.checkElections(shown, taken.after); !strings.HasPrefix(found, fault) {
+			t.Errorf("the oracle has missed %q: %.80s", fault, found)
+		}
+	}
+}
+
+func TestRejectedWriteOfADeletionShowsItsCause(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "rejected", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n")
+	o.play("idle|2|D|s|~Next ═  Take orders-0 offline|right|right|~Next ═  Take 2 replicas")
+	o.play("F|~fails with NOAUTH|down|down|y|~faults: 1|right|~Next ═  Fail to move .*: ZooKeeper answered NOAUTH\\.")
+	o.play("right|~Last ━  Could not move .*: ZooKeeper answered NOAUTH\\.")
+}
