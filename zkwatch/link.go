@@ -341,7 +341,7 @@ func (l *link) readFrame() ([]byte, error) {
 
 // closedCauses are the usual reasons why a server closes a connection instead of granting a session.
 const closedCauses = "It may have no quorum, too many connections from this host (maxClientCnxns), or a port for TLS only. " +
-	"Without a quorum, --zookeeper-data reads its files"
+	"It may also be a Kafka broker, not ZooKeeper. Without a quorum, --zookeeper-data reads its files"
 
 // cut closes the link after a failed read, and explains the error.
 func (l *link) cut(err error) error {

@@ -84,7 +84,7 @@ func TestAClosedConnectionNamesItsLikelyCauses(t *testing.T) {
 				cancel()
 			}
 		}})
-	for _, want := range []string{"no quorum", "maxClientCnxns", "--zookeeper-data"} {
+	for _, want := range []string{"no quorum", "maxClientCnxns", "Kafka broker", "--zookeeper-data"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("no %q in %v", want, err)
 		}
