@@ -121,6 +121,10 @@ func (inv *invocation) addAddress() error {
 	case connect != "":
 		inv.given["zookeeper"], inv.defaults["zookeeper"] = []string{trimServerComma(connect)}, from.Source
 		inv.addressInSettings = true
+	case inv.has("properties") && b.IsKRaft():
+		return inv.misuse("--properties %s is for a KRaft node: it sets process.roles and has no zookeeper.connect. "+
+			"kstate can't read a live cluster without ZooKeeper, but audit, why and state accept the output of kafka-topics --describe with --tree FILE. "+
+			"If the cluster is still migrating, pass --zookeeper", inv.text("properties"))
 	case inv.has("properties"):
 		return inv.misuse("which cluster? --properties %s has no zookeeper.connect. Pass a broker's server.properties, or --zookeeper", inv.text("properties"))
 	}

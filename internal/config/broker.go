@@ -139,6 +139,12 @@ func (b *Broker) Says() bool {
 // Complete tells whether a whole server.properties was given.
 func (b *Broker) Complete() bool { return b != nil && b.file != "" }
 
+// IsKRaft reports whether the settings are those of a KRaft broker or controller.
+func (b *Broker) IsKRaft() bool {
+	roles, _ := b.Lookup(processRoles)
+	return strings.TrimSpace(roles.Text) != ""
+}
+
 // MinISR is min.insync.replicas.
 func (b *Broker) MinISR() (n int, known bool) {
 	v, _ := b.Lookup(MinISR)
