@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"os"
+	"strings"
 	"testing"
 
 	"kstate/internal/testkit/clitest"
@@ -11,4 +13,26 @@ func TestKRaftPropertiesAreRecognized(t *testing.T) {
 	clitest.KstateWith(t, kraft, "audit", "--properties", "-").Check(t, exitUsage, "", "is for a KRaft node")
 	clitest.KstateWith(t, "broker.id=1\n", "audit", "--properties", "-").Check(t, exitUsage, "", "Pass a broker's server.properties")
 	clitest.KstateWith(t, kraft, "topics", "list", "--properties", "-", "--tree", threeTopics(t)).Check(t, exitOK, "jobs", "")
+}
+
+func TestFlagsMayPrecedeTheCommand(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile("failover", nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for typed, want := range map[string]string{
+		"--zookeeper h:1 audit":                   "audit --zookeeper h:1",
+		"--zookeeper=h:1 --json audit --limit 3":  "audit --zookeeper=h:1 --json --limit 3",
+		"--tree state topics describe -- -x":      "topics describe --tree state -- -x",
+		"--zookeeper h:1 topics --list":           "topics list --zookeeper h:1",
+		"--context audit":                         "observe --context audit",
+		"--tree audit":                            "lab --tree audit",
+		"--headless balancer":                     "lab --headless balancer",
+		"--headless failover":                     "lab --headless failover", // the file
+		"--zookeeper h:1 --yes delete topics old": "lab --zookeeper h:1 --yes delete topics old",
+	} {
+		if got := strings.Join(complete(commands(), strings.Fields(typed)), " "); got != want {
+			t.Errorf("%s: got %q, want %q", typed, got, want)
+		}
+	}
 }

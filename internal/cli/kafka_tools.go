@@ -34,7 +34,7 @@ const (
 // instead says what does the job of a flag that kstate lacks, by the first word of the command.
 var instead = map[string]map[string]string{
 	"lab": { // also a command line that begins with a flag
-		"--json": "for another command, put its name first, as in kstate audit --json",
+		"--json": "name a command that has it, as in kstate audit --json",
 	},
 	"audit": {
 		"--ignore":  "use kstate check --ignore",

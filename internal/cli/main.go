@@ -117,11 +117,12 @@ func rawFlag(args []string, name string) string {
 }
 
 // complete fills in what a command line leaves out. Without a command, it adds "lab".
-// As with kubectl, --context may come before the command; alone, it opens its cluster. --help and --version win over everything else.
+// As with kubectl, flags may come before the command. --context alone opens its cluster. --help and --version win over everything else.
 func complete(root *cobra.Command, args []string) []string {
 	if len(args) > 0 && strings.HasPrefix(args[0], cobra.ShellCompRequestCmd) {
 		return args // a shell asks for completions
 	}
+	args = commandFirst(root, args)
 	flags := flagsIn(args)
 	switch {
 	case slices.Contains(flags, "--help"), slices.Contains(flags, "-h"):
@@ -141,6 +142,33 @@ func complete(root *cobra.Command, args []string) []string {
 	return namesLast(root, actionAsCommand(args))
 }
 
+// commandFirst moves a command in front of the flags that precede it.
+func commandFirst(root *cobra.Command, args []string) []string {
+	for i, arg := range flagsIn(args) {
+		if strings.HasPrefix(arg, "-") || (i > 0 && takesValue(root, args[i-1])) {
+			continue
+		}
+		c, rest, _ := root.Find(args[i:])
+		if i == 0 || c == root {
+			break
+		}
+		if file, err := os.Stat(arg); err == nil && !file.IsDir() { // it may be a scenario for the lab
+			break
+		}
+		return slices.Concat(strings.Fields(nameOf(c)), args[:i], rest)
+	}
+	return args
+}
+
+// takesValue reports whether arg is a flag whose value is the next argument, in c or in any of its subcommands.
+func takesValue(c *cobra.Command, arg string) bool {
+	name, isFlag := strings.CutPrefix(arg, "--")
+	if f := c.Flags().Lookup(name); isFlag && f != nil {
+		return f.NoOptDefVal == ""
+	}
+	return slices.ContainsFunc(c.Commands(), func(sub *cobra.Command) bool { return takesValue(sub, arg) })
+}
+
 // namesLast puts a topic that begins with a dash behind "--", where it is not taken for flags. kstate has no
 // flags with one dash, but what looks like one that lacks a dash is left for the error about it.
 func namesLast(root *cobra.Command, args []string) []string {
@@ -150,11 +178,7 @@ func namesLast(root *cobra.Command, args []string) []string {
 	}
 	var others, names []string
 	for i, arg := range args {
-		isValue := false
-		if name, long := strings.CutPrefix(args[max(i-1, 0)], "--"); long {
-			f := c.Flags().Lookup(name)
-			isValue = f != nil && f.NoOptDefVal == ""
-		}
+		isValue := i > 0 && takesValue(c, args[i-1])
 		if name, dash := strings.CutPrefix(arg, "-"); dash && !isValue && name != "" && name[0] != '-' && !strings.Contains(name, "=") && c.Flags().Lookup(name) == nil {
 			names = append(names, arg)
 		} else {
