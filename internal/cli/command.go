@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"kstate/internal/progress"
+	"kstate/internal/shell"
 	"kstate/internal/spell"
 	"kstate/internal/term"
 	"kstate/zkwatch"
@@ -100,12 +101,43 @@ func noCommand(group *cobra.Command, args []string) error {
 	text := fmt.Sprintf("%q is not a command", strings.TrimSpace(nameOf(group)+" "+args[0]))
 	if like := group.SuggestionsFor(args[0]); len(like) > 0 {
 		text += "; did you mean " + strings.Join(like, " or ") + "?"
+	} else if meant := meantByVerb(group, args); meant != "" {
+		text += "; did you mean " + meant + "?"
 	} else if group.Name() == "why" {
 		text += "; did you mean kstate why topic " + args[0] + "?"
 	} else if subcommands := group.Commands(); len(subcommands) == 1 {
 		text += "; did you mean " + subcommands[0].CommandPath() + " " + args[0] + "?"
 	}
 	return &usageError{text, help}
+}
+
+// meantByVerb returns the command line for words in kubectl's order, such as "describe topic orders", or "".
+func meantByVerb(root *cobra.Command, args []string) string {
+	if root.HasParent() || len(args) < 2 {
+		return ""
+	}
+	c := subcommandFor(root, args[1])
+	if c != nil && c.HasSubCommands() {
+		c = subcommandFor(c, args[0])
+	}
+	if c == nil {
+		return ""
+	}
+	if takesNames := strings.Contains(c.Use, " "); takesNames && len(args) > 2 {
+		return c.CommandPath() + " " + shell.Word(args[2])
+	}
+	return c.CommandPath()
+}
+
+// subcommandFor returns the subcommand that a word stands for, in the singular or the plural, or nil.
+func subcommandFor(group *cobra.Command, word string) *cobra.Command {
+	isWord := func(name string) bool { return strings.TrimSuffix(name, "s") == strings.TrimSuffix(word, "s") }
+	for _, c := range group.Commands() {
+		if isWord(c.Name()) || slices.ContainsFunc(c.SuggestFor, isWord) {
+			return c
+		}
+	}
+	return nil
 }
 
 // nameOf is a command's name without "kstate", for example "topics list".
@@ -215,6 +247,9 @@ func misuse(c *cobra.Command, format string, args ...any) error {
 	return &usageError{fmt.Sprintf(format, args...), fmt.Sprintf("Usage: %s\nHelp: kstate help %s\n", c.UseLine(), nameOf(c))}
 }
 
+// foreignFlags maps the flags of tools such as kubectl to the flags that may do their job here.
+var foreignFlags = map[string][]string{"-o": {"json", "out"}, "--output": {"json", "out"}, "-ojson": {"json"}, "-y": {"yes"}}
+
 // flagMisuse explains what is wrong with a flag. It never repeats what follows a "=",
 // because that may be a password.
 func flagMisuse(c *cobra.Command, err error) error {
@@ -241,8 +276,12 @@ func flagMisuse(c *cobra.Command, err error) error {
 	}
 	var names []string
 	c.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
-	if meant := spell.Meant(strings.TrimLeft(flag, "-"), names); meant != "" {
-		return misuse(c, "%s has no flag %s; did you mean --%s?", nameOf(c), flag, meant)
+	meant := slices.DeleteFunc(slices.Clone(foreignFlags[flag]), func(name string) bool { return !slices.Contains(names, name) })
+	if misspelt := spell.Meant(strings.TrimLeft(flag, "-"), names); misspelt != "" {
+		meant = []string{misspelt}
+	}
+	if len(meant) > 0 {
+		return misuse(c, "%s has no flag %s; did you mean --%s?", nameOf(c), flag, strings.Join(meant, " or --"))
 	}
 	return misuse(c, "%s has no flag %s", nameOf(c), flag)
 }

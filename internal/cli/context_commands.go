@@ -23,13 +23,13 @@ import (
 )
 
 func contextCommand() *cobra.Command {
-	list := withFlags(&cobra.Command{Use: "list", Short: "List the saved contexts", RunE: running(listContexts),
+	list := withFlags(&cobra.Command{Use: "list", SuggestFor: []string{"get", "ls"}, Short: "List the saved contexts", RunE: running(listContexts),
 		Long: "The context selected by KSTATE_CONTEXT is marked with *. Running kstate context without a subcommand prints the same " +
 			"list."}, jsonFlag())
 	group := newGroup("context", "Save and manage named sets of connection flags",
 		list,
 		withFlags(&cobra.Command{Use: "show [NAME]", Short: "Show a context's settings", ValidArgsFunction: contextNames, RunE: running(showContext),
-			Long: "NAME defaults to the value of KSTATE_CONTEXT."}, jsonFlag()),
+			SuggestFor: []string{"describe"}, Long: "NAME defaults to the value of KSTATE_CONTEXT."}, jsonFlag()),
 		withFlags(&cobra.Command{Use: "save NAME", Short: "Save connection flags under a name", RunE: running(saveContext),
 			Long: `kstate connects first and records the cluster id. If a different cluster later appears at the same address, kstate refuses to use it. A context stores file paths, never passwords. Only flags on this command line are saved.
 

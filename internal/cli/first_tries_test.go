@@ -36,3 +36,27 @@ func TestFlagsMayPrecedeTheCommand(t *testing.T) {
 		}
 	}
 }
+
+func TestKubectlHabitsGetASuggestion(t *testing.T) {
+	for typed, want := range map[string]string{
+		"get topics":                     "kstate topics list",
+		"list topics --zookeeper h:1":    "kstate topics list",
+		"describe topic orders":          "kstate topics describe orders",
+		"delete topic orders":            "kstate topics delete orders",
+		"get contexts":                   "kstate context list",
+		"get brokers":                    "kstate state",
+		"migrat check":                   "migrate",
+		"topics get":                     "list",
+		"audit -o json":                  "--json",
+		"audit -o=json":                  "--json",
+		"audit --output=json":            "--json",
+		"topics describe orders -o json": "--json",
+		"why topic orders -ojson":        "--json",
+		"export --output tree.json":      "--out",
+		"topics delete orders -y":        "--yes",
+	} {
+		t.Run(typed, func(t *testing.T) {
+			clitest.Kstate(t, strings.Fields(typed)...).Check(t, exitUsage, "", "did you mean "+want+"?")
+		})
+	}
+}

@@ -179,7 +179,11 @@ func namesLast(root *cobra.Command, args []string) []string {
 	var others, names []string
 	for i, arg := range args {
 		isValue := i > 0 && takesValue(c, args[i-1])
-		if name, dash := strings.CutPrefix(arg, "-"); dash && !isValue && name != "" && name[0] != '-' && !strings.Contains(name, "=") && c.Flags().Lookup(name) == nil {
+		hasFormat := arg == "-o" && i+1 < len(args) && !strings.HasPrefix(args[i+1], "-")
+		isOutputFlag := hasFormat || arg == "-ojson" // flagMisuse explains it
+		name, dash := strings.CutPrefix(arg, "-")
+		looksLikeName := dash && name != "" && name[0] != '-' && !strings.Contains(name, "=") && c.Flags().Lookup(name) == nil
+		if looksLikeName && !isValue && !isOutputFlag {
 			names = append(names, arg)
 		} else {
 			others = append(others, arg)

@@ -26,9 +26,10 @@ func topicFlags() flags {
 
 func topicsListCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
-		Use:     "list",
-		Short:   "List topics, marking any that are being deleted or cannot be read",
-		Example: `  kstate topics list --zookeeper zk1:2181/kafka --topic 'orders.*'`,
+		Use:        "list",
+		SuggestFor: []string{"get", "ls"},
+		Short:      "List topics, marking any that are being deleted or cannot be read",
+		Example:    `  kstate topics list --zookeeper zk1:2181/kafka --topic 'orders.*'`,
 		RunE: answering(func(inv *invocation) error {
 			filter, err := topicFilter(inv)
 			if err != nil {
@@ -51,6 +52,7 @@ func topicsListCommand() *cobra.Command {
 func topicsDescribeCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:               "describe [TOPIC...]",
+		SuggestFor:        []string{"show"},
 		ValidArgsFunction: topicNames,
 		Short:             "Show each partition's leader, replicas, in-sync replicas and state",
 		Long:              `The output matches kafka-topics --describe, but also includes each partition's state. If a partition is not online, the output explains why. If you don't name a topic, all topics are described.`,
