@@ -38,6 +38,9 @@ func plainly(err error) string {
 
 var quotedSign = regexp.MustCompile(`'(\\.[0-9a-f]*|.)'`)
 
+// closesTooEarly matches the errors that encoding/json has for a trailing comma.
+var closesTooEarly = regexp.MustCompile(`']' looking for beginning of value|'}' looking for beginning of object key`)
+
 func inOurWords(err error) (words string, ok bool) {
 	switch e := err.(type) {
 	case *fs.PathError:
@@ -57,7 +60,11 @@ func inOurWords(err error) (words string, ok bool) {
 		}
 		return fmt.Sprintf("not a regular expression (%s)", e.Code), true
 	case *json.SyntaxError:
-		if sign := quotedSign.FindString(e.Error()); sign != "" {
+		sign := quotedSign.FindString(e.Error())
+		if closesTooEarly.MatchString(e.Error()) {
+			return "JSON cannot have " + sign + " there (look for a trailing comma before it)", true
+		}
+		if sign != "" {
 			return "JSON cannot have " + sign + " there", true
 		}
 		return "the JSON is cut off", true

@@ -60,3 +60,19 @@ func TestKubectlHabitsGetASuggestion(t *testing.T) {
 		})
 	}
 }
+
+func TestTrailingCommasInJSONAreNamed(t *testing.T) {
+	tree := threeTopics(t)
+	for _, c := range []struct{ args, in, want string }{
+		{"reassign --execute --dry-run --reassignment-json-file -", `{"partitions":[{},]}`, "column 19: JSON cannot have ']'"},
+		{"elect run --strategy preferred --dry-run --path-to-json-file -", `{"partitions":[],}`, "column 18: JSON cannot have '}'"},
+		{"elect restore --dry-run -", `{"kind":"x",}`, "column 13: JSON cannot have '}'"},
+		{"failover --steps -", `{"steps":[],}`, "column 13: JSON cannot have '}'"},
+	} {
+		o := clitest.KstateWith(t, c.in, append(strings.Fields(c.args), "--tree", tree)...)
+		if !strings.Contains(o.Err, c.want+" there (look for a trailing comma") {
+			t.Errorf("%s: %s", c.args, o.Err)
+		}
+	}
+	clitest.KstateWith(t, `{"format":1,"znodes":[{"path":"/a"},]}`, "state", "--tree", "-").Check(t, exitError, "", "trailing comma")
+}

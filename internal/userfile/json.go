@@ -1,8 +1,12 @@
 package userfile
 
 import (
+	"bytes"
 	"encoding/json"
+	"errors"
+	"fmt"
 	"io"
+	"unicode/utf8"
 
 	"kstate/internal/limit"
 )
@@ -13,6 +17,18 @@ func NewJSONDecoder(r io.Reader) *json.Decoder {
 	in := &jsonInput{in: r}
 	in.decoder = json.NewDecoder(in)
 	return in.decoder
+}
+
+// LocateJSONError adds the line and column to a syntax error in text. It returns any other error as it is.
+func LocateJSONError(text []byte, err error) error {
+	syntax, ok := errors.AsType[*json.SyntaxError](err)
+	if !ok {
+		return err
+	}
+	before := text[:max(0, min(int(syntax.Offset), len(text))-1)] // Offset includes the offending byte
+	line := 1 + bytes.Count(before, []byte("\n"))
+	column := 1 + utf8.RuneCount(before[bytes.LastIndexByte(before, '\n')+1:])
+	return fmt.Errorf("line %d is not valid JSON at column %d: %w", line, column, err)
 }
 
 type jsonInput struct {

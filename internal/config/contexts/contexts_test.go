@@ -54,9 +54,9 @@ func add(name string) func(Set) error {
 func TestABadFileIsRefusedAndKept(t *testing.T) {
 	const head = `{"version": 1, "contexts": `
 	for text, want := range map[string]string{
-		head + "{\n\"a\": {},\n}}":             "line 3 is not JSON",
-		head + `{"a": {`:                       "line 1 is not JSON",
-		head + `{}} {}`:                        "line 1 is not JSON",
+		head + "{\n\"a\": {},\n}}":             "line 3 is not valid JSON",
+		head + `{"a": {`:                       "line 1 is not valid JSON",
+		head + `{}} {}`:                        "line 1 is not valid JSON",
 		`{"version": 2, "clusters": []}`:       `"version" is 2, but this kstate reads version 1`,
 		`[]`:                                   "must be an object",
 		"ab\x00c":                              "not a text file",

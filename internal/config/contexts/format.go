@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"reflect"
 	"strings"
+
+	"kstate/internal/userfile"
 )
 
 // formatVersion is that of the file; see docs/compatibility.md.
@@ -58,8 +60,8 @@ func decode(data []byte) (Set, error) {
 
 // explain says a JSON error without Go's names.
 func explain(data []byte, err error) error {
-	if e, ok := errors.AsType[*json.SyntaxError](err); ok {
-		return fmt.Errorf("line %d is not JSON: %w", lineAt(data, e.Offset), e)
+	if _, ok := errors.AsType[*json.SyntaxError](err); ok {
+		return userfile.LocateJSONError(data, err)
 	}
 	if e, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		if e.Field == "" {

@@ -1,6 +1,7 @@
 package whatif
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -32,11 +33,12 @@ func ReadSteps(r io.Reader) ([]model.Change, error) {
 	var file struct {
 		Steps []model.Change `json:"steps"`
 	}
-	switch err := userfile.NewJSONDecoder(r).Decode(&file); {
+	var text bytes.Buffer
+	switch err := userfile.NewJSONDecoder(io.TeeReader(r, &text)).Decode(&file); {
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
 		return nil, errors.New("steps: the file is empty or cut off")
 	case err != nil:
-		return nil, fmt.Errorf("steps: %w", err)
+		return nil, fmt.Errorf("steps: %w", userfile.LocateJSONError(text.Bytes(), err))
 	}
 	return file.Steps, nil
 }

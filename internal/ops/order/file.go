@@ -103,8 +103,8 @@ func decode(data []byte) (*File, error) {
 		Format int
 	}
 	err := json.Unmarshal(data, &version)
-	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
-		return nil, fmt.Errorf("line %d is not valid JSON: %w", lineAt(data, syntax.Offset), err)
+	if _, ok := errors.AsType[*json.SyntaxError](err); ok {
+		return nil, userfile.LocateJSONError(data, err)
 	}
 	switch {
 	case version.Kind != kind:

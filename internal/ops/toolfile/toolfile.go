@@ -39,8 +39,11 @@ func ReadReassignments(r io.Reader) (out Reassignments, err error) {
 	case n > 1:
 		return out, fmt.Errorf("it has %d proposed plans: leave only one", n)
 	case n == 1:
-		_, text, out.Proposed = bytes.Cut(text, []byte(proposedTitle))
-		text = text[:bytes.LastIndex(text, []byte("}"))+1] // a prompt may follow
+		out.Proposed = true
+		before, plan, _ := bytes.Cut(text, []byte(proposedTitle))
+		plan = plan[:bytes.LastIndex(plan, []byte("}"))+1] // a prompt may follow
+		// Blank lines replace the first plan, so that an error has the right line number.
+		text = append(bytes.Repeat([]byte("\n"), bytes.Count(before, []byte("\n"))), plan...)
 	case bytes.Contains(text, []byte(currentTitle)):
 		return out, fmt.Errorf("it has the current assignment, but no %q. To go back to that assignment, give its JSON alone", proposedTitle)
 	}
@@ -130,11 +133,11 @@ func decodeToolFile(text []byte, file any) error {
 	d := userfile.NewJSONDecoder(bytes.NewReader(text))
 	err := d.Decode(file)
 	wrong, mistyped := errors.AsType[*json.UnmarshalTypeError](err)
-	switch syntax, broken := errors.AsType[*json.SyntaxError](err); {
+	switch _, broken := errors.AsType[*json.SyntaxError](err); {
 	case limit.Passed(err):
 		return err
 	case broken:
-		return fmt.Errorf("it is not valid JSON in line %d", 1+bytes.Count(text[:min(int(syntax.Offset), len(text))], []byte("\n")))
+		return userfile.LocateJSONError(text, err)
 	case mistyped && wrong.Field == "":
 		return errors.New("it contains a JSON " + wrong.Value + ", not an object")
 	case mistyped:

@@ -14,7 +14,7 @@ func TestMovesThatAreNone(t *testing.T) {
 		"":                                       "it is empty; an example: {",
 		"{":                                      "it ends in the middle of the JSON",
 		"[]":                                     "it contains a JSON array, not an object; an example: {",
-		"x":                                      "it is not valid JSON in line 1",
+		"x":                                      "line 1 is not valid JSON at column 1",
 		`{}`:                                     `it has no "partitions"`,
 		`{"version":2}`:                          `"version" must be 1`,
 		`{"version":1,"topics":[{"topic":"t"}]}`: "kafka-reassign-partitions --generate makes a plan of it",
@@ -32,6 +32,18 @@ func TestMovesThatAreNone(t *testing.T) {
 	}
 	if list, err := ReadReassignments(strings.NewReader(one + "\n\n")); err != nil || len(list.List) != 1 || list.List[0].TopicPartition != model.TP("t", 0) {
 		t.Errorf("%+v, %v", list, err)
+	}
+}
+
+func TestSyntaxErrorsHaveTheirPositionInTheFile(t *testing.T) {
+	const plan = `{"partitions":[{"topic":"é","partition":0,"replicas":[1,]}]}`
+	for in, want := range map[string]string{
+		plan: "line 1 is not valid JSON at column 57",
+		currentTitle + "\n{}\n\n" + proposedTitle + "\n" + plan: "line 5 is not valid JSON at column 57",
+	} {
+		if _, err := ReadReassignments(strings.NewReader(in)); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v, want %q", in, err, want)
+		}
 	}
 }
 
