@@ -173,7 +173,7 @@ func parseServer(s string) (string, error) {
 	if host == "" {
 		return "", fmt.Errorf("server %q has no host", s)
 	}
-	if strings.ContainsAny(host, " \t@?#") {
+	if strings.ContainsAny(host, " \t@?#\"'") {
 		return "", fmt.Errorf("server %q: %q is not a host name", s, host)
 	}
 	if n, err := strconv.Atoi(port); err != nil || n < 1 || n > 65535 {

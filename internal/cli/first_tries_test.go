@@ -76,3 +76,9 @@ func TestTrailingCommasInJSONAreNamed(t *testing.T) {
 	}
 	clitest.KstateWith(t, `{"format":1,"znodes":[{"path":"/a"},]}`, "state", "--tree", "-").Check(t, exitError, "", "trailing comma")
 }
+
+func TestQuotesAroundZooKeeperConnectAreBlamed(t *testing.T) {
+	for _, address := range []string{`"127.0.0.1:1"`, `'127.0.0.1:1/kafka'`} {
+		clitest.KstateWith(t, "zookeeper.connect="+address, "state", "--properties", "-").Check(t, exitUsage, "", "Remove the quotes")
+	}
+}

@@ -13,6 +13,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
+	"kstate/internal/kafka/security"
 	"kstate/internal/limit"
 	"kstate/internal/userfile"
 	"kstate/model"
@@ -273,7 +274,7 @@ func optionsOf(inv *invocation, flag string) (zkwatch.Options, error) {
 		ReadRate: inv.number("read-rate", 0), Gate: zkwatch.ReadOnly(), ReadOnly: inv.readOnly(), ClusterID: inv.context.clusterID}
 	servers, err := zkwatch.ParseServers(opt.Servers)
 	if err != nil && inv.addressInSettings {
-		return opt, inv.misuse("%s in %s: %v", config.ZooKeeperConnect, inv.defaults[flag], err)
+		return opt, inv.misuse("%s in %s: %v%s", config.ZooKeeperConnect, inv.defaults[flag], err, security.QuotesHint(config.ZooKeeperConnect, opt.Servers))
 	} else if err != nil {
 		return opt, inv.misuse("--%s: %v", flag, err)
 	}

@@ -227,7 +227,8 @@ func (b *Broker) Check() error {
 	}
 	if v, given := b.Lookup(MinISR); given {
 		if _, valid := b.MinISR(); !valid {
-			return fmt.Errorf("%s: %s must be a number from 1 up, not %.40s", v.Source, MinISR, cmp.Or(model.Printable(v.Text), "empty"))
+			return fmt.Errorf("%s: %s must be a number from 1 up, not %.40s%s",
+				v.Source, MinISR, cmp.Or(model.Printable(v.Text), "empty"), security.QuotesHint(MinISR, v.Text))
 		}
 	}
 	values := b.Texts()

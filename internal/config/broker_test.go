@@ -25,6 +25,24 @@ func TestASettingIsUnknownUntilItIsGiven(t *testing.T) {
 	}
 }
 
+func TestQuotesAroundAValueAreBlamed(t *testing.T) {
+	for _, c := range []struct {
+		name, value string
+		blamed      bool
+	}{
+		{MinISR, `"2"`, true},
+		{MinISR, `'2' `, true},
+		{DeleteTopicEnable, `"true"`, true},
+		{Protocol, `"3.9"`, true},
+		{MinISR, "two", false},
+	} {
+		err := OfFile("a file", map[string]string{c.name: c.value}).Check()
+		if err == nil || strings.Contains(err.Error(), "Remove the quotes") != c.blamed {
+			t.Errorf("%s=%s: %v", c.name, c.value, err)
+		}
+	}
+}
+
 func TestOnlyAControllerHasLimits(t *testing.T) {
 	for name, value := range map[string]string{"authorizer.class.name": "com.example.Authorizer", "zookeeper.metadata.migration.enable": "true",
 		"process.roles": "broker", "num.partitions": "${env:PARTITIONS}"} {

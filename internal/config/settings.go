@@ -185,7 +185,7 @@ type Error struct {
 }
 
 func (e *Error) Error() string {
-	return fmt.Sprintf("%s=%s: %v", e.Name, security.Redacted(e.Name, e.Value), e.Err)
+	return fmt.Sprintf("%s=%s: %v%s", e.Name, security.Redacted(e.Name, e.Value), e.Err, security.QuotesHint(e.Name, e.Value))
 }
 
 func (e *Error) Unwrap() error { return e.Err }

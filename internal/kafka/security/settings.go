@@ -56,7 +56,7 @@ func bad(where, format string, args ...any) error {
 }
 
 func (s Settings) bad(name, format string, args ...any) error {
-	return bad(s.where(name), format, args...)
+	return fmt.Errorf("%w%s", bad(s.where(name), format, args...), QuotesHint(name, s.Values[name]))
 }
 
 // listenerPrefix begins the settings of one listener.
@@ -107,6 +107,17 @@ func Redacted(name, value string) string {
 		return "[hidden]"
 	}
 	return Excerpt(value)
+}
+
+var inQuotes = regexp.MustCompile(`^(".*"|'.*')$`)
+
+// QuotesHint returns a sentence to append to the error about a setting whose value is in quotes. It returns ""
+// for any other value, and for a secret, because the hint would reveal part of it.
+func QuotesHint(name, value string) string {
+	if model.IsSecret(name) || !inQuotes.MatchString(strings.TrimSpace(value)) {
+		return ""
+	}
+	return ". Remove the quotes, which Kafka reads as part of the value"
 }
 
 // maxExcerpt is the most bytes of a value that an error repeats.

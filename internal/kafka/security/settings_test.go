@@ -66,3 +66,13 @@ func TestSecretSettingsAreRedacted(t *testing.T) {
 		}
 	}
 }
+
+func TestQuotesAreBlamedUnlessTheValueIsSecret(t *testing.T) {
+	_, err := ClientChannel(Settings{Values: map[string]string{"security.protocol": `"SSL"`}})
+	if err == nil || !strings.Contains(err.Error(), "Remove the quotes") {
+		t.Errorf("a protocol in quotes: %v", err)
+	}
+	if hint := QuotesHint("ssl.keystore.password", `"hush"`); hint != "" {
+		t.Errorf("a password in quotes: %q", hint)
+	}
+}

@@ -184,6 +184,7 @@ func TestWhatIsRefused(t *testing.T) {
 		"too many partitions":       {world(), Settings{}, creates(model.CreateTopic{Topic: "new", Partitions: 1 << 30, ReplicationFactor: 1}), "partitions do not fit into one znode"},
 		"growth by too many":        {world(), Settings{}, grows(model.AddPartitions{Topic: "t", Total: 1 << 30}), "partitions do not fit into one znode"},
 		"an unknown setting":        {world(), Settings{}, creates(model.CreateTopic{Topic: "new", Partitions: 1, ReplicationFactor: 1, Config: map[string]string{"retention": "5"}}), "unknown topic config name: retention"},
+		"a setting in quotes":       {world(), Settings{}, creates(model.CreateTopic{Topic: "new", Partitions: 1, ReplicationFactor: 1, Config: map[string]string{"retention.ms": `"5"`}}), "Remove the quotes"},
 		"a setting of wrong type":   {world(), Settings{}, creates(model.CreateTopic{Topic: "new", Partitions: 1, ReplicationFactor: 1, Config: map[string]string{"retention.ms": "x"}}), "retention.ms"},
 		"a broker twice":            {world(), Settings{}, creates(model.CreateTopic{Topic: "new", Assignment: [][]int32{{1, 1}}}), "the same broker twice"},
 		"unequal lists":             {world(), Settings{}, creates(model.CreateTopic{Topic: "new", Assignment: [][]int32{{1, 2}, {1}}}), "all need the same number"},

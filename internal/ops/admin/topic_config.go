@@ -7,6 +7,7 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/cluster/state"
+	"kstate/internal/kafka/security"
 	"kstate/internal/spell"
 	"kstate/model"
 )
@@ -23,7 +24,7 @@ func (d *draft) checkConfig(config map[string]string) {
 	problems := engine.TopicConfigProblems(config, d.p.Settings.Broker.Traits(release))
 	for _, p := range problems {
 		if p.Invalid == engine.Certainly {
-			d.check(what, false, "%s%s%s", p.Text, harmOf(p), meant(p.Setting))
+			d.check(what, false, "%s%s%s%s", p.Text, harmOf(p), meant(p.Setting), security.QuotesHint(p.Setting, config[p.Setting]))
 			return
 		}
 		if p.StopsBrokers == engine.Perhaps {

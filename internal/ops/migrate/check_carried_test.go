@@ -85,6 +85,7 @@ func TestFilesAreCompared(t *testing.T) {
 		"closed by default":             {[]string{"allow.everyone.if.no.acl.found=true"}, nil, nil, GoesThrough, "C differs|K differs|Set allow.everyone.if.no.acl.found=true"},
 		"an interval that nobody needs": {[]string{rebalanceSetting + "=false", "leader.imbalance.check.interval.seconds=5"}, []string{rebalanceSetting + "=false"}, nil, GoesThrough, "goes through|not:|warning"},
 		"another secret":                {[]string{"delegation.token.master.key=hush"}, []string{tokenKeySetting + "=psst"}, []string{tokenKeySetting + "=hush"}, GoesThrough, "is not that of the brokers|not:|hush|psst|K differs"},
+		"quotes":                        {nil, []string{`delete.topic.enable="true"`}, nil, Waits, `error    C has settings|Remove the quotes`},
 		"no boolean":                    {nil, []string{"delete.topic.enable=no"}, nil, Waits, `error    C has settings|delete.topic.enable is "no", not true or false|not:|C differs`},
 		"a comment behind a number":     {[]string{"num.partitions=1 # same"}, nil, nil, Waits, "error    B has settings|not a number|not:|Set num.partitions"},
 		"a misspelled authorizer":       {nil, []string{"authorizer.class.name=org.apache.kafka.StandardAuthorizer"}, nil, Waits, "error    C has settings|Kafka has no class|=" + standardAuthorizer},

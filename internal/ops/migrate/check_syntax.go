@@ -10,6 +10,7 @@ import (
 
 	"kstate/internal/config"
 	"kstate/internal/kafka/jaas"
+	"kstate/internal/kafka/security"
 	"kstate/model"
 )
 
@@ -98,7 +99,7 @@ var nodeSettings = []nodeSetting{
 
 // refused notes that Kafka does not start with a file. setting may be empty.
 func (c *checker) refused(p *Process, setting, format string, args ...any) *Finding {
-	why := fmt.Sprintf(format, args...)
+	why := fmt.Sprintf(format, args...) + security.QuotesHint(setting, p.Settings[setting])
 	if line := p.lines[setting]; line > 0 {
 		why = fmt.Sprintf("line %d: %s", line, why)
 	}
