@@ -64,7 +64,7 @@ type scope[R any] struct {
 
 // finder is a list that can be filtered and sorted. Frames never change, so it searches them beside
 // the screen, and shows the last result meanwhile.
-type finder[K, R any] struct {
+type finder[K comparable, R any] struct {
 	list[K]
 	selection[R]
 	kind *rowKind[K, R]
@@ -84,7 +84,7 @@ type finder[K, R any] struct {
 func (l *finder[K, R]) init(kind *rowKind[K, R], wake func()) { l.kind, l.wake = kind, wake }
 
 // search is the rows of one frame for one selection.
-type search[K, R any] struct {
+type search[K comparable, R any] struct {
 	selection[R]
 	frame    *model.Frame
 	began    time.Time
@@ -240,10 +240,19 @@ func (s *search[K, R]) sort(kind *rowKind[K, R]) {
 		list[i] = of(key)
 	}
 	slices.SortFunc(list, order)
+	place := make(map[K]int, len(list)) // each frame compares rows many times, and building them is slow
 	for i := range list {
 		s.rows[i] = list[i].key
+		place[list[i].key] = i
 	}
-	s.order = func(a, b K) int { return order(of(a), of(b)) }
+	s.order = func(a, b K) int {
+		i, hasA := place[a]
+		j, hasB := place[b]
+		if hasA && hasB {
+			return i - j
+		}
+		return order(of(a), of(b))
+	}
 }
 
 // searchable is what the keys can do with the finder of any view.

@@ -22,9 +22,11 @@ func (k *rowKind[K, R]) cells(r R) []string {
 	}
 	out := make([]string, len(k.columns))
 	for i, c := range k.columns {
-		switch f := k.fields.Find(c.field); {
-		case c.text != nil:
+		if c.text != nil {
 			out[i] = c.text(r)
+			continue
+		}
+		switch f := k.fields.Find(c.field); {
 		case f.Number != nil:
 			out[i] = itoa(f.Number(r))
 		case f.Brokers != nil:
@@ -82,12 +84,13 @@ func (l *finder[K, R]) drawGrid(a area, f *model.Frame, focused bool, name strin
 		onClick(a.Sub(x, 0, w, 1), func(*dashboard) { l.sortBy(i) })
 	})
 	a = t.Header(a)
-	l.drawRows(a, s, focused, func(y int, key K) {
+	for y, key := range l.visible {
 		if l.kind.short != nil {
 			texts[y][0] = l.kind.short(f.Cluster(), key, t[0].Width)
 		}
 		t.Row(a, y, styles[y], texts[y]...)
-	})
+		l.offer(a.Sub(0, y, a.W, 1), key, focused && key == l.cursor)
+	}
 	l.drawEmpty(a, "no "+l.kind.noun+"s")
 }
 

@@ -37,11 +37,12 @@ type Fields[R any] []Field[R]
 
 // Find returns the field of that name, or nil.
 func (fs Fields[R]) Find(name string) *Field[R] {
-	i := slices.IndexFunc(fs, func(f Field[R]) bool { return strings.EqualFold(f.Name, name) })
-	if i < 0 {
-		return nil
+	for i := range fs {
+		if strings.EqualFold(fs[i].Name, name) {
+			return &fs[i]
+		}
 	}
-	return &fs[i]
+	return nil
 }
 
 // Names lists the names.
