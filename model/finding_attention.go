@@ -25,6 +25,8 @@ type Attention struct {
 	// Flapping has the replicas that flap, or whose brokers do. It leaves out those of offline partitions, for
 	// which any leader is better than none.
 	Flapping map[Replica]bool `json:"-"`
+	// Sizes has the topics whose size is at least partly known. It is empty unless the brokers were queried.
+	Sizes map[string]TopicSize `json:"-"`
 	// Deletions has the topics that are marked for deletion.
 	Deletions map[string]Deletion
 	// Gaps are what the brokers have not told, and why.

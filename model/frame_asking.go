@@ -23,6 +23,20 @@ type Disk struct {
 	Total, Usable int64 // in bytes; Total is not positive if they are not known
 }
 
+// TopicSize is the total size of a topic's replicas when the brokers were queried.
+type TopicSize struct {
+	Bytes int64
+	Exact bool // if false, some replicas' sizes are unknown and Bytes is a lower bound
+}
+
+// String returns the size for use in a sentence, such as "at least 1.5 MB".
+func (s TopicSize) String() string {
+	if s.Exact {
+		return ByteSize(s.Bytes)
+	}
+	return "at least " + ByteSize(s.Bytes)
+}
+
 // LogEnds is where the logs of a partition ended when the brokers were asked.
 type LogEnds struct {
 	ByBroker map[int32]int64

@@ -35,6 +35,9 @@ func (p *Prober) Ask(ctx context.Context, snap *state.Snapshot, cluster *state.C
 		b := p.newBroker(&registered, listener)
 		r.brokers, r.byID[b.id], answers.Brokers[b.id] = append(r.brokers, b), b, &b.BrokerAnswer
 	}
+	for t := range r.view.Topics() {
+		answers.NewestTopic = max(answers.NewestTopic, cluster.TopicCzxid(t.Name))
+	}
 	var topics map[int32][]string
 	topics, answers.Sampled = r.sample(snap)
 	s := r.firstLook(ctx, topics)

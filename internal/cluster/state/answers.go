@@ -23,6 +23,8 @@ type BrokerAnswers struct {
 	Bootstrapped bool `json:"bootstrapped,omitempty"`
 	// Sampled tells that each broker was asked about the leaders of only some topics.
 	Sampled bool `json:"sampled,omitempty"`
+	// NewestTopic is the highest czxid of any topic at the time of the query. Files omit it, since their topics can't change.
+	NewestTopic int64 `json:"-"`
 
 	Symptoms Symptoms `json:"symptoms,omitzero"`
 }

@@ -252,3 +252,10 @@ func TestALogIsSearchedByTimeOnceForEachRestart(t *testing.T) {
 		}
 	}
 }
+
+func TestNewestTopicIsRecordedWithTheAnswers(t *testing.T) {
+	c := startAskedLab(t).ask(func(*model.Broker) {})
+	if got, want := c.BrokerAnswers().NewestTopic, c.TopicCzxid("t"); got == 0 || got != want {
+		t.Errorf("NewestTopic is %d, want %d", got, want)
+	}
+}

@@ -1,0 +1,41 @@
+package state
+
+import "kstate/model"
+
+// TopicSize sums the logs of a topic's assigned replicas. Leftover logs on other brokers don't count, because deleting
+// the topic wouldn't remove them. known is false if no replica's size is known.
+func (s *Cluster) TopicSize(name string) (size model.TopicSize, known bool) {
+	topic := s.View().Topic(name)
+	isNewerThanAnswers := s.answers.NewestTopic != 0 && s.TopicCzxid(name) > s.answers.NewestTopic
+	if topic == nil || isNewerThanAnswers {
+		return model.TopicSize{}, false
+	}
+	missing := false
+	for n, p := range topic.Partitions() {
+		for _, id := range p.Assignment.Replicas {
+			if bytes := s.replicaSize(model.TP(name, n), id); bytes == Unknown {
+				missing = true
+			} else {
+				size.Bytes += bytes
+				known = true
+			}
+		}
+	}
+	size.Exact = known && !missing
+	return size, known
+}
+
+// replicaSize returns the size of a replica's log in bytes, or Unknown.
+func (s *Cluster) replicaSize(tp model.TopicPartition, id int32) int64 {
+	b := s.Answer(id)
+	if b == nil {
+		return Unknown
+	}
+	if log, found := b.FindLog(tp); found {
+		return log.Bytes
+	}
+	if s.answers.Knows(id, AboutLogs) && !b.HasFailedDir() { // the log has been deleted, or not created yet
+		return 0
+	}
+	return Unknown
+}
