@@ -36,6 +36,7 @@ type Monitor struct {
 	losses    []state.Loss
 	resets    int // of the last frame
 	minISR    *model.MinISR
+	sizes     map[string]model.TopicSize
 	brokers   brokerMemory
 	stopped   []int32
 	longStale []int32
@@ -209,6 +210,7 @@ func (m *Monitor) Try() *model.Attention {
 
 // update brings the cluster up to date, and tells whether anything has changed.
 func (m *Monitor) update(snap *state.Snapshot, now int64) (changed bool) {
+	sizesOutdated := m.cluster == nil || snap.Brokers.At != m.snap.Brokers.At
 	switch {
 	case m.cluster == nil && m.Decode != nil:
 		m.snap, m.cluster, m.sound, changed = snap, m.Decode(snap), map[string]bool{}, true
@@ -222,9 +224,14 @@ func (m *Monitor) update(snap *state.Snapshot, now int64) (changed bool) {
 	znodes.Diff(&m.snap.Znodes, &snap.Znodes, func(z model.Znode) {
 		m.tracker.NoteZnode(m.cluster, &z)
 		m.flaps.NoteZnode(m.cluster, &z, now)
+		ref := model.ParsePath(z.Path)
+		if ref.Kind == model.TopicZnode && z.Stat.Czxid != m.cluster.TopicCzxid(ref.Topic) {
+			_, hasSize := m.sizes[ref.Topic]
+			sizesOutdated = sizesOutdated || hasSize // a recreated topic must not inherit the old one's size
+		}
 		m.cluster.Apply(z)
 		changed = true
-		switch ref := model.ParsePath(z.Path); {
+		switch {
 		case ref.Topic != "":
 			delete(m.sound, ref.Topic)
 		case ref.Kind != model.IsrChangeZnode: // brokers, epochs and settings matter to every topic
@@ -239,6 +246,9 @@ func (m *Monitor) update(snap *state.Snapshot, now int64) (changed bool) {
 	if changed { // a broker that has restarted is no longer what it said
 		m.cluster.SetBrokerAnswers(snap.Brokers)
 		m.minISR = m.cluster.MinISRs()
+	}
+	if sizesOutdated {
+		m.sizes = topicSizes(m.cluster)
 	}
 	m.snap = snap
 	return changed
@@ -260,6 +270,7 @@ func (m *Monitor) attention(trying bool) *model.Attention {
 	a.Departed, a.Drained = m.brokers.departed, m.drained
 	a.OfflineDeleting, a.MinISR = offlineDeleting(a.View), m.minISR
 	a.Flapping = flappingReplicas(m.cluster)
+	a.Sizes = m.sizes
 	a.Brokers, a.Gaps = brokerReports(m.cluster, m.stopped), gaps(m.cluster.BrokerAnswers())
 	if lack := m.cluster.Coverage().Unread().Lacks(state.Listings); lack != nil {
 		a.Unknown = lack.Why()

@@ -37,6 +37,20 @@ func brokerReports(c *state.Cluster, stopped []int32) map[int32]model.BrokerRepo
 	return reports
 }
 
+// topicSizes returns model.Attention.Sizes.
+func topicSizes(c *state.Cluster) map[string]model.TopicSize {
+	if !c.BrokerAnswers().Asked() {
+		return nil
+	}
+	sizes := map[string]model.TopicSize{}
+	for t := range c.View().Topics() {
+		if size, known := c.TopicSize(t.Name); known {
+			sizes[t.Name] = size
+		}
+	}
+	return sizes
+}
+
 // flappingReplicas is model.Attention.Flapping.
 func flappingReplicas(c *state.Cluster) map[model.Replica]bool {
 	flaps := c.Flaps()
