@@ -205,6 +205,20 @@ func (d *draft) warnOfOldLogs(topic string) {
 	}
 }
 
+// describeErasedData says how much data a deletion will erase, if the brokers were queried. whatChanged ignores the
+// figure, so a topic that keeps growing can still be deleted.
+func (d *draft) describeErasedData(topic string, czxid int64) {
+	if d.p.asked == nil {
+		return
+	}
+	size, known := d.p.asked.TopicSize(topic)
+	if known && d.p.asked.TopicCzxid(topic) == czxid {
+		d.plan.Outcome += " It will erase " + size.String() + " across all replicas."
+	} else {
+		d.plan.Outcome += " The topic's size is unknown."
+	}
+}
+
 // verifyLeaders asks the leaders of an election whether they lead, and corrects its outcomes. earlier has their addresses.
 func (a *Administrator) verifyLeaders(ctx context.Context, earlier state.BrokerAnswers, outcomes []ElectionOutcome, timeout time.Duration) {
 	elected := map[model.TopicPartition]int32{}

@@ -109,3 +109,27 @@ func TestTheCopyHasEveryUnusualPartition(t *testing.T) {
 		t.Errorf("a state of a later controller is not noticed: %v", err)
 	}
 }
+
+func TestDeletionPlansSayHowMuchTheyErase(t *testing.T) {
+	asIs := func(*state.BrokerAnswers) {}
+	noLogs := func(a *state.BrokerAnswers) {
+		for _, b := range a.Brokers {
+			b.Logs = nil
+			b.Gaps = []state.Gap{{About: state.AboutLogs, Why: "this requires Kafka 1.0"}}
+		}
+	}
+	for want, snap := range map[string]*state.Snapshot{
+		"on brokers 1, 2 and 3.":                          world().Snapshot(),
+		"It will erase 10 B across all replicas.":         answering(world(), asIs),
+		"It will erase at least 5 B across all replicas.": answering(world("/brokers/ids/1", absent), asIs),
+		"The topic's size is unknown.":                    answering(world(), noLogs),
+	} {
+		p, err := prepared(t, snap, deletes("t"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !strings.HasSuffix(p.Outcome, want) {
+			t.Errorf("%q should end with %q", p.Outcome, want)
+		}
+	}
+}

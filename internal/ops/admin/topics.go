@@ -375,6 +375,7 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 	d.warnOf(lossOfRecords, "all records in the topic will be lost. %s", undo)
 	d.warnOfComeback(topic)
 	d.plan.Outcome = "This will delete " + withReplicas(a.Partitions) + "."
+	d.describeErasedData(topic, z.Stat.Czxid)
 	d.plan.Follow = "the deletion until the topic is gone or the request is rejected"
 	d.plan.Watch = []string{model.TopicPath(topic), model.ReassignPartitionsPath}
 	d.plan.follower = func() Follower { return &deletion{topic: topic, czxid: z.Stat.Czxid} }

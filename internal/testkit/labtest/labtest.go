@@ -118,6 +118,18 @@ func (d *Lab) Frame() model.Frame {
 	return d.latest
 }
 
+// Received returns how many requests of one kind the brokers have received so far.
+func (d *Lab) Received(key kmsg.Key) (count int) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, e := range d.events {
+		if e.Kind == broker.Received && e.Request.Key() == key.Int16() {
+			count++
+		}
+	}
+	return count
+}
+
 // EventCount returns how many events the brokers have reported so far.
 func (d *Lab) EventCount() int {
 	d.mu.Lock()
