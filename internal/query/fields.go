@@ -20,8 +20,9 @@ type Field[R any] struct {
 	Number  func(R) int
 	Brokers func(R) []int32 // compared by their number
 	Flag    func(R) bool
+	Size    func(R) model.TopicSize // needs Unknown, and returns the zero value for an unknown size
 
-	// Unknown says why a Flag has no value for a row; empty if it has one. It may be nil.
+	// Unknown says why a Flag or a Size has no value for a row; empty if it has one. It may be nil.
 	Unknown func(R) string
 
 	Refusal error    // why no query may compare its text; nil if one may
@@ -61,6 +62,8 @@ func (f *Field[R]) Key(r R) (int, string) {
 		return f.Number(r), ""
 	case f.Brokers != nil:
 		return len(f.Brokers(r)), ""
+	case f.Size != nil:
+		return int(f.Size(r).Bytes), ""
 	}
 	return 0, f.Text(r)
 }

@@ -88,8 +88,12 @@ func (q *compiled[R]) run() bool {
 	return out == true
 }
 
-// dependsOn tries a row with all values of some flags.
+// dependsOn tries a row with all values of some flags. If there are too many to try, it assumes that they matter.
 func (q *compiled[R]) dependsOn(flags []string, r R) bool {
+	const maxFlags = 6
+	if len(flags) > maxFlags {
+		return true
+	}
 	q.load(r)
 	answer := q.run()
 	for values := range 1 << len(flags) {
@@ -163,6 +167,8 @@ func (t *translation[R]) term(text string) (code, rest string, err error) {
 		err = fmt.Errorf("%s%s needs a value", f.Name, m[2])
 	case f.Text != nil || f.Texts != nil:
 		code, err = t.compareText(f, op, value)
+	case f.Size != nil:
+		code, err = t.compareSize(f, op, value)
 	default:
 		code, err = t.compareNumber(f, op, value)
 	}
