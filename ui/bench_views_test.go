@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"kstate/internal/statetree"
 	"kstate/model"
@@ -148,6 +149,50 @@ func BenchmarkObservedDeletion100000(b *testing.B) {
 					s.setFrame(&f)
 					s.draw()
 				}
+			})
+		}
+	}
+}
+
+// BenchmarkTopics100000 draws Topics for 100,000 partitions while the controller is busy, so each frame is new.
+func BenchmarkTopics100000(b *testing.B) {
+	for _, topics := range []int{1000, 100_000} {
+		c := labCluster()
+		sizes := map[string]model.TopicSize{}
+		for i := range topics {
+			name := fmt.Sprintf("topic-%06d", i)
+			addTopic(c, name, slices.Repeat([][]int32{{1, 2, 3}}, 100_000/topics)...)
+			sizes[name] = model.TopicSize{Bytes: int64(i*7919%topics) * 1e6, Exact: true}
+		}
+		f := labFrame()
+		f.View = c.Freeze()
+		for _, test := range []struct {
+			name, sortBy string
+			found        *model.Attention
+		}{
+			{"no sizes", "", &model.Attention{}},
+			{"sorted by partitions", "PARTITIONS", &model.Attention{}},
+			{"sizes", "", &model.Attention{Sizes: sizes}},
+			{"sorted by size", "SIZE", &model.Attention{Sizes: sizes}},
+		} {
+			b.Run(fmt.Sprintf("%d topics, %s", topics, test.name), func(b *testing.B) {
+				f.Attention = test.found
+				s := &screen{dashboard: newDashboard(func(model.Command) {}, time.UTC, func() {})}
+				s.resize(160, 50)
+				s.setFrame(f)
+				s.at("Topics")
+				if test.sortBy != "" {
+					s.topics.sortBy(slices.Index(s.topics.titles(), test.sortBy))
+					s.topics.await(f)
+				}
+				b.ReportAllocs()
+				for i := uint64(1); b.Loop(); i++ {
+					next := *f
+					next.Position += i
+					s.setFrame(&next)
+					s.draw()
+				}
+				s.topics.finish()
 			})
 		}
 	}

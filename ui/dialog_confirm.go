@@ -19,7 +19,7 @@ func newHarm(c model.Command, deed string, harm ...string) dialog {
 // key or menu. It returns nil for other commands.
 func dataLossWarning(f *model.Frame, c model.Command) dialog {
 	if deletion, ok := c.(model.DeleteTopic); ok {
-		return newHarm(c, "delete", deletionWarnings(f.Cluster(), deletion.Topic)...)
+		return newHarm(c, "delete", deletionWarnings(f, deletion.Topic)...)
 	}
 	s, ok := c.(model.ChangeSetting)
 	if !ok || s.Name != model.UncleanSetting {

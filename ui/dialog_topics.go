@@ -8,6 +8,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
 
@@ -212,17 +213,22 @@ func buildAddPartitions(d *dashboard, v []string) (model.Command, error) {
 const deletionMeans = "This will delete the topic, all its records and its committed offsets."
 
 // deletionWarnings say what a deletion does, and which brokers it will wait for.
-func deletionWarnings(v *model.View, topic string) []string {
+func deletionWarnings(f *model.Frame, topic string) []string {
+	warnings := []string{deletionMeans}
+	if size, known := facts.SizesOf(f)[topic]; known {
+		warnings = append(warnings, "It will erase "+size.String()+" across all replicas.")
+	}
+	v := f.Cluster()
 	var down []int32
 	for _, p := range v.Topic(topic).Partitions() {
 		down = append(down, model.Without(p.Assignment.Replicas, v.LiveOrShuttingDown())...)
 	}
 	if len(down) == 0 {
-		return []string{deletionMeans}
+		return warnings
 	}
 	slices.Sort(down)
 	awaited := words.BrokersText(slices.Compact(down))
-	return []string{deletionMeans, "The deletion can't finish without " + awaited + ", but live brokers may delete their data immediately."}
+	return append(warnings, "The deletion can't finish without "+awaited+", but live brokers may delete their data immediately.")
 }
 
 // deleteTopic asks which topic. On a real cluster, its name is then typed below the plan.

@@ -29,11 +29,13 @@ type rowKind[K, R any] struct {
 	heading  func(R) bool                       // no filter hides such a row
 	unsorted func(R) bool                       // such rows stay at the end, in their order
 	columns  []gridColumn[R]
-	optional []string                                 // fields whose columns appear only once a row has a value
+	optional []string                                 // fields whose columns appear only while a row has a value
 	spare    []string                                 // fields whose columns go, in this order, before a name is cut
 	short    func(v *model.View, key K, w int) string // the first column, if it is a name that may be too long
 	// rank sets source and all, for a kind whose worst rows come first. Without by, they are in their own order.
 	rank func(k *rowKind[K, R], f *model.Frame, by *model.Services)
+	// sameOrder reports whether sorting by a field would give the same rows for both frames.
+	sameOrder func(by *query.Field[R], before, f *model.Frame) bool
 }
 
 func (k *rowKind[K, R]) each(f *model.Frame) iter.Seq2[K, R] {
@@ -112,6 +114,9 @@ func (l *finder[K, R]) shown(f *model.Frame) (rowSource[K], *model.Frame) {
 		l.found = nil
 		return l.kind.source(f), f
 	}
+	if l.isStillSorted(f) {
+		l.found.frame = f
+	}
 	if l.polled != f || l.running == nil && l.searching() { // not in the middle of a key
 		l.polled = f
 		l.poll()
@@ -124,6 +129,13 @@ func (l *finder[K, R]) shown(f *model.Frame) (rowSource[K], *model.Frame) {
 		return few[K]{order: l.kind.source(f).Compare}, f
 	}
 	return l.found.few, l.found.frame
+}
+
+// isStillSorted reports whether the last search only sorted the rows, and its order holds for f.
+func (l *finder[K, R]) isStillSorted(f *model.Frame) bool {
+	onlySorts := l.query == "" && l.scope == nil
+	isIdle := l.running == nil && !l.searching()
+	return onlySorts && isIdle && l.kind.sameOrder != nil && l.kind.sameOrder(l.by, l.found.frame, f)
 }
 
 // poll takes the result of a search that has ended.
@@ -222,7 +234,11 @@ func (s *search[K, R]) sort(kind *rowKind[K, R]) {
 		if kind.unsorted != nil && all.Has(key) && kind.unsorted(kind.row(s.frame, key)) {
 			x.unsorted = 1
 		} else if s.by != &kind.fields[0] && all.Has(key) { // the source is sorted by name, with 9 before 10
-			x.number, x.text = s.by.Key(kind.row(s.frame, key))
+			r := kind.row(s.frame, key)
+			x.number, x.text = s.by.Key(r)
+			if s.by.Unknown != nil && s.by.Unknown(r) != "" {
+				x.unsorted = 1
+			}
 		}
 		return x
 	}

@@ -104,11 +104,14 @@ func (l *finder[K, R]) fit(rows [][]string, w int) canvas.Table {
 	over := len(t) - 1 - w
 	for i, c := range l.kind.columns {
 		field := l.kind.fields.Find(c.field)
-		t[i] = canvas.Column{Title: c.title, Right: field.Number != nil && c.text == nil} // or it runs into the next
+		isNumber := field.Number != nil && c.text == nil // or it runs into the next
+		t[i] = canvas.Column{Title: c.title, Right: isNumber || field.Size != nil}
 		if field == l.by {
 			t[i].Title += map[bool]string{false: "↑", true: "↓"}[l.reversed]
 		}
-		if l.widths[i] == 0 && slices.Contains(l.kind.optional, c.field) && !slices.ContainsFunc(rows, func(row []string) bool { return row[i] != words.NotKnown }) {
+		hasValue := func(row []string) bool { return row[i] != words.NotKnown }
+		if field != l.by && slices.Contains(l.kind.optional, c.field) && !slices.ContainsFunc(rows, hasValue) {
+			l.widths[i] = 0
 			over--
 			continue
 		}

@@ -27,6 +27,7 @@ var topicRows = &rowKind[string, facts.TopicRow]{
 			"OfflinePartition", Number: func(t facts.TopicRow) int { return t.PartitionCounts[model.OfflinePartition] }},
 		{Name: "replicas", About: "total for the topic", Number: func(t facts.TopicRow) int { return facts.ReplicaCount(t.Topic) }},
 		{Name: "down", About: "number of replicas in OfflineReplica", Number: func(t facts.TopicRow) int { return t.ReplicaCounts[model.OfflineReplica] }},
+		{Name: "size", About: "total for all replicas, as in size>1GB (needs broker queries)", Size: facts.TopicRow.Size, Unknown: facts.TopicRow.SizeUnknown},
 		{Name: "notes", About: "the NOTES column", Text: facts.TopicRow.Notes},
 		{Name: "broker", About: "a broker hosting one of the topic's replicas", One: true, Brokers: func(t facts.TopicRow) (ids []int32) {
 			for _, p := range t.Partitions() {
@@ -36,14 +37,23 @@ var topicRows = &rowKind[string, facts.TopicRow]{
 		}},
 	},
 	columns: []gridColumn[facts.TopicRow]{{"TOPIC", "topic", nil}, {"PARTITIONS", "partitions", nil}, {"OFFLINE STATE", "leaderless", nil},
-		{"RF", "rf", facts.TopicRow.FactorText}, {"MIN ISR", "min-isr", facts.TopicRow.MinISRText}, {"NOTES", "notes", nil}},
-	spare: []string{"leaderless", "partitions"},
-	short: words.ShortName,
+		{"RF", "rf", facts.TopicRow.FactorText}, {"MIN ISR", "min-isr", facts.TopicRow.MinISRText},
+		{"SIZE", "size", facts.TopicRow.SizeText}, {"NOTES", "notes", nil}},
+	optional:  []string{"size"},
+	spare:     []string{"leaderless", "partitions", "size"},
+	sameOrder: sameSizeOrder,
+	short:     words.ShortName,
 	rank: func(k *rowKind[string, facts.TopicRow], _ *model.Frame, by *model.Services) {
 		k.source = func(f *model.Frame) rowSource[string] { return facts.TopicSource{V: f.Cluster(), By: by} }
 	},
 	row: facts.TopicRowOf,
 	bad: func(t facts.TopicRow) bool { return panes.TopicStyle(t) != plain },
+}
+
+// sameSizeOrder avoids sorting by size in every frame. Sizes change only together with the findings.
+func sameSizeOrder(by *query.Field[facts.TopicRow], before, f *model.Frame) bool {
+	sameFindings := f.Attention != nil && f.Attention == before.Attention
+	return by.Size != nil && sameFindings && f.Cluster().TopicCount == before.Cluster().TopicCount
 }
 
 func (l *topicList) keys() []binding {
@@ -71,5 +81,5 @@ func showPartitions(d *dashboard) {
 }
 
 func (l *topicList) draw(a area, f *model.Frame, focused bool) {
-	l.drawGrid(a, f, focused, "Topics", f.Cluster().TopicCount, func(t facts.TopicRow, _ []string) style { return panes.TopicStyle(t) })
+	l.drawGrid(a, f, focused, "Topics"+words.AskedAgo(f), f.Cluster().TopicCount, func(t facts.TopicRow, _ []string) style { return panes.TopicStyle(t) })
 }

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"strings"
 	"testing"
 
 	"kstate/model"
@@ -27,4 +28,86 @@ func TestATopicIsHealthyOnlyIfNothingIsWrong(t *testing.T) {
 	o, _ := openScenario(t, "why", "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n")
 	o.play("2|w|~orders is healthy|K|'3|y|~because broker 3 is down")
 	o.play(`2|enter|w|~Evidence|end|~log dir.*\n│ +3 +no +no +unknown `)
+}
+
+// sizedFrame has a topic for each kind of size. Without sizes, the brokers were not queried.
+func sizedFrame(sizes map[string]model.TopicSize) *model.Frame {
+	c := model.NewCluster()
+	for _, name := range []string{"big", "empty", "new", "partial"} {
+		addTopic(c, name, []int32{1, 2, 3})
+	}
+	f := labFrame()
+	f.View = c.Freeze()
+	f.Attention = &model.Attention{Sizes: sizes}
+	return f
+}
+
+var sampleSizes = map[string]model.TopicSize{"big": {Bytes: 12e9, Exact: true}, "empty": {Exact: true}, "partial": {Bytes: 900e6}}
+
+func topicOrder(s *screen) string {
+	s.draw()
+	return strings.Join(s.topics.found.rows, " ")
+}
+
+func sortBySize(s *screen) { s.typed("s", "j", "j", "j", "j", "j", "enter") }
+
+func TestSizeColumnAppearsOnlyWithSizes(t *testing.T) {
+	s := newScreen(sizedFrame(sampleSizes), 80, 24).at("Topics")
+	holds(t, "the topics", s.text(), "SIZE", " 12.0 GB", " 0 B", ">=900.0 MB")
+	s.setFrame(sizedFrame(nil))
+	if strings.Contains(s.text(), "SIZE") {
+		t.Errorf("the column has stayed:\n%s", s.text())
+	}
+}
+
+func TestSizeSortsUnknownTopicsLast(t *testing.T) {
+	s := newScreen(sizedFrame(sampleSizes), 80, 24).at("Topics")
+	for _, want := range []string{"empty partial big new", "big partial empty new"} {
+		sortBySize(s)
+		if got := topicOrder(s); got != want {
+			t.Errorf("the order is %s, want %s", got, want)
+		}
+	}
+	s.setFrame(sizedFrame(nil))
+	if got := topicOrder(s); got != "big empty new partial" {
+		t.Errorf("without sizes, the order is %s", got)
+	}
+}
+
+func TestSizeOrderIsReusedUntilTheTopicsChange(t *testing.T) {
+	f := sizedFrame(sampleSizes)
+	s := newScreen(f, 80, 24).at("Topics")
+	sortBySize(s)
+	s.draw()
+	sorted := s.topics.found
+	show := func(topics ...string) string {
+		c := model.NewCluster()
+		for _, name := range topics {
+			addTopic(c, name, []int32{1})
+		}
+		next := *f
+		next.View = c.Freeze()
+		s.setFrame(&next)
+		return topicOrder(s)
+	}
+	show("big", "empty", "new", "replacement") // the findings have not caught up, and the list must still be drawn
+	if s.topics.found != sorted {
+		t.Error("a frame with the same findings was sorted again")
+	}
+	if got := show("big", "empty"); got != "empty big" {
+		t.Errorf("after a deletion, the order is %s", got)
+	}
+}
+
+func TestSizeFilterCountsUnknownTopics(t *testing.T) {
+	s := newScreen(sizedFrame(sampleSizes), 80, 24).at("Topics").typed("/", "'size>1GB", "enter")
+	holds(t, "the topics", s.text(), "1 of 4 topics", "unknown for 2", "12.0 GB")
+	s.setFrame(sizedFrame(nil))
+	holds(t, "the topics without sizes", s.text(), "Unknown for 4 topics: no broker has reported a size")
+}
+
+func TestSizeFollowsTheLab(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "sizes", "brokers 3\ntopic orders 1x3\nstart:\n expect eventually writable orders-0\n produce 400 to orders-0\n wait idle\n")
+	o.play(`2|~orders .* 120.0 kB|D|~It will erase 120.0 kB|esc|K|ctrl+u|'3|y|~>=80.0 kB`)
 }

@@ -15,10 +15,15 @@ type TopicRow struct {
 	View    *model.View
 	found   *model.Attention // may be nil
 	service model.TopicService
+	sizes   map[string]model.TopicSize
 }
 
 func TopicRowOf(f *model.Frame, name string) TopicRow {
-	return TopicRow{f.View.Topic(name), f.View, f.Attention, ServicesOf(f).Topic(name)}
+	topic := f.View.Topic(name)
+	if topic == nil { // a sorted list can briefly outlive a deleted topic
+		topic = &model.Topic{Name: name}
+	}
+	return TopicRow{topic, f.View, f.Attention, ServicesOf(f).Topic(name), SizesOf(f)}
 }
 
 // UnreadableStates counts the partitions whose state znodes cannot be read.
@@ -97,6 +102,31 @@ func (t TopicRow) MinISRText() string {
 		return strconv.Itoa(n)
 	}
 	return "unknown"
+}
+
+// Size returns the total size of the topic's replicas, or the zero value if it is unknown.
+func (t TopicRow) Size() model.TopicSize { return t.sizes[t.Name] }
+
+// SizeUnknown says why not even a lower bound is known for the size, or returns "".
+func (t TopicRow) SizeUnknown() string {
+	if _, known := t.sizes[t.Name]; known {
+		return ""
+	}
+	return "no broker has reported a size"
+}
+
+// SizeText returns words.NotKnown if no topic has a size, which hides the column.
+func (t TopicRow) SizeText() string {
+	size, known := t.sizes[t.Name]
+	switch {
+	case len(t.sizes) == 0:
+		return words.NotKnown
+	case !known:
+		return "unknown"
+	case !size.Exact:
+		return ">=" + model.ByteSize(size.Bytes)
+	}
+	return model.ByteSize(size.Bytes)
 }
 
 // Notes says what happens to a topic, the most urgent first.
