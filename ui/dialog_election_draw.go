@@ -159,7 +159,7 @@ func (e *election) drawForecast(a area, d *dashboard) {
 	switch {
 	case d.w >= electionWide:
 		var side area
-		a, side = framedColumns(a, a.W*11/20)
+		a, side = framedColumns(a, d.w*11/20) // the list of brokers must not take room from the names
 		brokers = min(brokers, side.H-reasonsRows)
 		panes.DrawLeaders(side.Sub(0, 0, side.W, brokers-1), d.frame, panes.NowAndAfter, c.leaders)
 		drawReasons(side.Below(brokers), &row)
