@@ -26,6 +26,8 @@ func PreviewReassignment(snap *state.Snapshot, move model.Reassign) (string, err
 	switch {
 	case !ok || len(answer.Partitions) == 0:
 		return "The controller will reject this request.", nil
+	case answer.Partitions[0].Error == model.ErrInvalidReplicaAssignment:
+		return "The controller will reject this request: brokers receiving a replica must be up.", nil
 	case answer.Partitions[0].Error != model.ErrNone:
 		return "The controller will reject this request with " + answer.Partitions[0].Error.String() + ".", nil
 	}
@@ -50,7 +52,8 @@ func DescribeLeaders(before, after *model.View, moved []model.TopicPartition) st
 		}
 	}
 	changed := model.Plural(len(changes), "leader") + " will change: " + model.FirstOf(changes, named, ", ") + "."
-	unknown := "The next leader of " + model.FirstOf(undecided, named, ", ") + " is unknown, because the reassignment can't finish yet."
+	unknown := "The next leader of " + model.FirstOf(undecided, named, ", ") + " is unknown. " +
+		"A reassignment can't finish while its partition is offline, or a target replica is down or lagging."
 	switch {
 	case changes == nil && undecided == nil:
 		return "No leaders will change."
@@ -64,8 +67,10 @@ func DescribeLeaders(before, after *model.View, moved []model.TopicPartition) st
 
 func describeLeader(from, to int32) string {
 	switch {
+	case to == model.NoLeader && from == model.NoLeader:
+		return "The partition will still have no leader."
 	case to == model.NoLeader:
-		return "The partition will have no leader."
+		return fmt.Sprintf("WARNING: the partition will go offline, because no remaining replica can take over from broker %d.", from)
 	case from == to:
 		return fmt.Sprintf("Broker %d will remain the leader.", to)
 	case from == model.NoLeader:

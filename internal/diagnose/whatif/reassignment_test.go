@@ -37,7 +37,7 @@ func TestPreviewReassignmentNamesTheLeader(t *testing.T) {
 		{[]int32{3, 1}, "Broker 1 will remain the leader."},
 		{[]int32{3, 2}, "The leader will change from broker 1 to broker 3."},
 		{[]int32{2}, "The leader will change from broker 1 to broker 2."},
-		{[]int32{4, 2}, "The controller will reject this request with INVALID_REPLICA_ASSIGNMENT."},
+		{[]int32{4, 2}, "The controller will reject this request: brokers receiving a replica must be up."},
 	} {
 		got, err := PreviewReassignment(threeOfFourBrokers(), model.Reassign{TopicPartition: model.TP("t", 0), Target: c.target})
 		if got != c.want || err != nil {
@@ -53,6 +53,18 @@ func TestPreviewReassignmentDoesNotGuessForAnOfflinePartition(t *testing.T) {
 		Data: []byte(`{"version":1,"controller_epoch":1,"leader":-1,"leader_epoch":1,"isr":[4]}`)})
 	got, err := PreviewReassignment(snap, model.Reassign{TopicPartition: model.TP("t", 0), Target: []int32{3}})
 	if !strings.HasPrefix(got, "The next leader of t-0 is unknown") || err != nil {
+		t.Errorf("%q, %v", got, err)
+	}
+}
+
+func TestPreviewReassignmentWarnsOfCancellingAwayTheLeader(t *testing.T) {
+	snap := threeOfFourBrokers()
+	snap.Apply(model.Znode{Path: model.TopicPath("t"),
+		Data: []byte(`{"version":2,"partitions":{"0":[1,4]},"adding_replicas":{"0":[1]},"removing_replicas":{}}`)})
+	snap.Apply(model.Znode{Path: model.TopicPartitionStatePath(model.TP("t", 0)),
+		Data: []byte(`{"version":1,"controller_epoch":1,"leader":1,"leader_epoch":1,"isr":[1]}`)})
+	got, err := PreviewReassignment(snap, model.Reassign{TopicPartition: model.TP("t", 0), Cancel: true})
+	if !strings.HasPrefix(got, "WARNING: the partition will go offline") || err != nil {
 		t.Errorf("%q, %v", got, err)
 	}
 }
