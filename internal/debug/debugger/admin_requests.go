@@ -76,6 +76,9 @@ func (s *Session) sendRequest(a model.Request) {
 // reassign sends the controller the request for a reassignment.
 func (s *Session) reassign(c model.Reassign) {
 	s.sendRequest(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: c.TopicPartition, Target: c.Target, Cancel: c.Cancel}}})
+	if c.Cancel {
+		s.cancelRequest = hold.OperatorRequestBit | s.lastRequestID
+	}
 }
 
 // replyToOperator returns a step of the controller as a reply, and reports whether it answers a request of
@@ -102,6 +105,9 @@ func (s *Session) handleReply(r *model.Reply) {
 	}
 	for _, p := range a.Partitions {
 		what := "reassignment of " + p.TopicPartition.String()
+		if r.RequestID == s.cancelRequest {
+			what = "request to cancel the " + what
+		}
 		switch p.Error {
 		case model.ErrNone:
 			s.notice(model.Info, what+" was accepted")

@@ -124,6 +124,7 @@ type Session struct {
 
 	// What the operator has asked the controller to do.
 	lastRequestID  uint64                   // numbers the operator's requests
+	cancelRequest  uint64                   // the last of them that cancels a reassignment
 	replyWaiters   map[uint64]chan<- answer // the callers of Ask, by request ID
 	electionWaiter chan<- answer            // the one that waits for the end of the operator's election; may be nil
 	leaders        leaderMoves              // a change of partition leaders in batches
