@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 )
 
@@ -94,6 +95,24 @@ func TestReassignmentConfirmationNamesTheLeader(t *testing.T) {
 	o.play("idle|V|4|enter|enter|~orders-0 +on 1,2|enter|'2,1|enter|~Broker 1 will remain the leader")
 	o.play("esc|ctrl+u|'3,2|enter|~The leader will change from broker 1 to broker 3|y")
 	o.until("the announced leader", func() bool { return o.frame.View.Partition(model.TP("orders", 0)).Leader() == 3 })
+}
+
+func TestCancelledReassignmentIsNotCalledAccepted(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "cancel", "brokers 2\ntopic orders assignment 1\nstart:\n wait idle\n make broker 2 lagging\n reassign orders-0 to 2\n")
+	o.until("the reassignment", func() bool { return o.frame.View.ReassigningCount() == 1 })
+	o.play("R|'orders-0|enter|enter|~Broker 1 will remain the leader|y|~request to cancel the reassignment of orders-0 was accepted")
+}
+
+func TestDrainOfADownBrokerSaysThatItLeadsNothing(t *testing.T) {
+	stage := newStage()
+	defer stage.engine.Close()
+	stage.kill(1).rest()
+	old := leaders.Cluster{View: stage.frame().View, Release: model.Release{}.Until(model.IBP_2_2_IV0)} // it can't reorder them
+	p := leaders.Plan(old, model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}})
+	if p.Outcome != "no partition is led by broker 1 now" {
+		t.Errorf("%+v", p)
+	}
 }
 
 func TestCrashPreviewWarnsOfTheStall(t *testing.T) {

@@ -117,8 +117,11 @@ func (p *planner) drain() {
 			"together: --broker %s",
 			state.NameBrokers(earlier), model.JoinIDs(slices.Concat(earlier, drained))))
 	}
-	if len(p.plan.Skips) == 0 {
+	switch leadsAny := slices.ContainsFunc(drained, func(id int32) bool { return p.View.Leads(id) > 0 }); {
+	case len(p.plan.Skips) == 0:
 		p.plan.Outcome = "no partition is led by " + state.NameBrokers(drained) + ", or would be after a preferred election"
+	case !leadsAny:
+		p.plan.Outcome = "no partition is led by " + state.NameBrokers(drained) + " now"
 	}
 }
 

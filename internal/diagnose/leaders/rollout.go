@@ -220,7 +220,7 @@ func Missed(v *model.View, c *model.LeaderChange) string {
 	never := func(string) (bool, error) { return false, nil } // neither strategy asks
 	switch r := engine.Preview(v, model.NoIBP, c.Election, []model.TopicPartition{c.TopicPartition}, never)[0]; {
 	case r.Error == model.ErrNone:
-		return "ZooKeeper does not show the reason; see the controller's log"
+		return "the election failed; see the controller's log for the reason"
 	case r.Error != model.ErrElectionNotNeeded:
 		return r.Why
 	case c.Unclean && r.OldLeader != c.Leader:
