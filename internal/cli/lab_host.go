@@ -38,7 +38,7 @@ func commandMissing(args []string) error {
 		if err != nil { // it may hold a password
 			address = zkwatch.Address{Servers: []string{"HOST:PORT"}}
 		}
-		return &usageError{"--zookeeper needs a command: put its name first. Nothing was written", fmt.Sprintf(
+		return &usageError{"--zookeeper needs a command, such as audit or topics list. Nothing was written", fmt.Sprintf(
 			"To look at the Kafka cluster there, read-only:\n  kstate observe --zookeeper %s\n"+
 				"To run kstate's controller and simulated brokers there, in a new znode:\n  kstate lab --zookeeper %s\n",
 			shell.Word(address.String()), shell.Word(strings.Join(address.Servers, ",")))}
