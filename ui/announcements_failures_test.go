@@ -119,3 +119,11 @@ func TestRejectedWriteOfADeletionShowsItsCause(t *testing.T) {
 	o.play("F|~fails with NOAUTH|down|down|y|~faults: 1|right|~Next ═  Fail to move .*: ZooKeeper answered NOAUTH\\.")
 	o.play("right|~Last ━  Could not move .*: ZooKeeper answered NOAUTH\\.")
 }
+
+func TestRejectedReorderIsNotCalledDone(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "rejected", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n")
+	o.resize(120, 36)
+	o.play("idle|V|7|~1 leader will change|s|~Next ═  Put broker 2 first")
+	o.play("F|~fails with NOAUTH|down|down|y|~faults: 1|right|~✗ 1 not reordered.*orders-0 +● leader +! not elected")
+}

@@ -15,7 +15,7 @@ func effectSentence(p *story.Phase, when Tense) string {
 	switch replicas := "replicas for " + model.Plural(p.Reorders, "partition"); {
 	case p.Reorders > 0 && p.Rest:
 		return "Finish reordering " + replicas
-	case p.Reorders > 1 && (when == DoIt || p.Failure == ""):
+	case p.Reorders > 1 && (when == DoIt || p.Failure == model.CodeOK):
 		return when.Of("Reordered ", "Reorder ") + replicas
 	}
 	switch effect := p.Effect.(type) {
@@ -25,12 +25,12 @@ func effectSentence(p *story.Phase, when Tense) string {
 		return words.Capitalized(EventTitle(&model.Episode{Event: effect.Event.Event}))
 	case *model.Call:
 		switch {
-		case when == DoIt || p.Failure == "":
+		case when == DoIt || p.Failure == model.CodeOK:
 			return writeSentence(effect, when)
 		case deletesNothing(p):
 			return "Finished taking over as the controller"
 		}
-		return "Tried to " + LowerFirst(writeSentence(effect, DoIt)) + ": " + p.Failure
+		return "Tried to " + LowerFirst(writeSentence(effect, DoIt)) + ": " + p.Failure.String()
 	}
 	return stepSentence(p.Effect, when)
 }
@@ -39,7 +39,7 @@ func effectSentence(p *story.Phase, when Tense) string {
 // of every new controller.
 func deletesNothing(p *story.Phase) bool {
 	call, ok := p.Effect.(*model.Call)
-	return ok && call.Ops[0].Path == model.PreferredReplicaElectionPath && p.Failure == model.CodeNoNode.String()
+	return ok && call.Ops[0].Path == model.PreferredReplicaElectionPath && p.Failure == model.CodeNoNode
 }
 
 // znodeWords say what the controller's write of a znode is for, by tense.

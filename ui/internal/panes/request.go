@@ -95,6 +95,8 @@ func requestStages(f *model.Frame, r *story.Request, at int, e *story.Election) 
 	for i, task := range r.Tasks() {
 		stage := stageSpans(taskWords[task], i, at)
 		switch n, of := r.Reordered(f); {
+		case task == story.Reorders && r.RejectedReorders(f) > 0:
+			stage = line{{bad, "✗ " + itoa(r.RejectedReorders(f)) + " not reordered"}}
 		case task == story.Reorders && i == at && of > 1:
 			stage = append(stage, span{plain, ": " + itoa(n) + " of " + itoa(of)})
 		case task != story.ElectsLeaders || i >= at:

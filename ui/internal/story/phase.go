@@ -28,7 +28,7 @@ type Phase struct {
 
 	Effect   model.Step // the write, request or answer that it begins with; nil if it begins with a member
 	Writes   bool       // it writes to ZooKeeper
-	Failure  string     // of its last write; empty if there is none
+	Failure  model.Code // of its last write
 	Requests Requests
 	Reported bool      // it is the first phase after a leader's report of its ISRs
 	Reorders int       // partitions whose replicas it puts into another order

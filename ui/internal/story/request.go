@@ -46,6 +46,7 @@ type Request struct {
 	lastMove  int       // the record of its last transition; 0 if it has had none
 	moves     int       // partitions whose reassignment has begun
 	reorders  []int     // the records that have reordered a partition
+	rejected  []int     // those of them that ZooKeeper has rejected
 	toReorder int       // how many the batches so far have asked for
 	spare     Partition // takes the news of a partition that is not kept
 }
@@ -55,6 +56,9 @@ type Request struct {
 func (r *Request) Reordered(f *model.Frame) (n, of int) {
 	return countBefore(r.reorders, f.Moment()), r.toReorder
 }
+
+// RejectedReorders returns how many of its reorders ZooKeeper has rejected before the moment of a frame.
+func (r *Request) RejectedReorders(f *model.Frame) int { return countBefore(r.rejected, f.Moment()) }
 
 // Task is a stage of a request.
 type Task uint8

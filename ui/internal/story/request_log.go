@@ -23,6 +23,9 @@ type requestLog struct {
 func (l *requestLog) update(h model.HistoryView) {
 	for n := max(l.read, h.First); n < h.End(); n++ {
 		rec := h.Record(n)
+		if l.moving != nil {
+			l.moving.noteReorderResult(h)
+		}
 		l.countInRun(rec)
 		if l.run <= runRead {
 			l.note(rec, n)

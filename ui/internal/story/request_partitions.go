@@ -13,6 +13,7 @@ type Partition struct {
 	Target []int32 // of a reassignment; nil if not known
 
 	from, to        int32 // the old and the next leader
+	rejected        int   // the record of its reorder, if ZooKeeper has rejected that; otherwise 0
 	chosen, elected int   // records, or model.Now
 	knowsFrom       bool
 
@@ -36,7 +37,8 @@ func (p *Partition) Leaders(f *model.Frame) *LeaderChange {
 	if p.chosen > f.Moment() {
 		c.To = model.NoLeader
 	}
-	if e := p.election; e != nil && e.Stage(f) >= Written {
+	c.Failed = p.rejected > 0 && p.rejected < f.Moment()
+	if e := p.election; e != nil && !c.Failed && e.Stage(f) >= Written {
 		c.Failed = p.choice.Effect == model.CannotChange || e.Failure(p.choice) != model.CodeOK
 	}
 	return c
@@ -134,6 +136,21 @@ func (r *Request) noteChoice(x *model.Elect, n int) {
 	p.to, p.chosen, p.elected = x.Verdict.Leader, min(p.chosen, n), model.Now
 	if x.Was != nil {
 		p.from, p.knowsFrom = x.Was.Leader, true
+	}
+}
+
+// noteReorderResult checks whether ZooKeeper has rejected the last reorder. A record gets its result only later.
+func (r *Request) noteReorderResult(h model.HistoryView) {
+	if len(r.reorders) == 0 {
+		return
+	}
+	n := r.reorders[len(r.reorders)-1]
+	if n < h.First || (len(r.rejected) > 0 && r.rejected[len(r.rejected)-1] == n) {
+		return
+	}
+	if write := h.Record(n); write.Result != nil && firstFailure(write.Result) != model.CodeOK {
+		r.rejected = append(r.rejected, n)
+		r.partition(write.Step.(*model.Call).Intent.First).rejected = n
 	}
 }
 

@@ -182,8 +182,18 @@ func (s *Story) takeResult(h model.HistoryView) {
 
 func (s *Story) noteResult(write *model.Record) {
 	if write.Result != nil {
-		s.current().Failure, s.awaited = write.Result.Failure(), nil
+		s.current().Failure, s.awaited = firstFailure(write.Result), nil
 	}
+}
+
+// firstFailure returns the code of a call's first operation that has failed, or model.CodeOK.
+func firstFailure(r *model.Result) model.Code {
+	for op := range r.Ops {
+		if code := failureOf(r, op); code != model.CodeOK {
+			return code
+		}
+	}
+	return r.Code
 }
 
 func (s *Story) follows(topic string) bool { return s.Topic == "" || s.Topic == topic }
