@@ -81,7 +81,7 @@ func TestChangesByKeys(t *testing.T) {
 
 // Which writes are folded into one event depends on the pauses between them, so the events are not counted here.
 // TestAReorderIsOneEvent and TestRecordedEventsAreFoldedLikeLiveOnes count them, with fixed times.
-func TestADrainIsConfirmedOnItsPreview(t *testing.T) {
+func TestDrainFromTheListIsConfirmedInItsPlan(t *testing.T) {
 	t.Parallel()
 	clitest.NeedTmux(t)
 	d := labtest.Start(t, lab.Options{Brokers: 3, ClusterID: "drained-on-the-screen1"})
@@ -91,8 +91,9 @@ func TestADrainIsConfirmedOnItsPreview(t *testing.T) {
 	journal := filepath.Join(t.TempDir(), "session.journal")
 	p := clitest.OpenPane(t, 80, 24, "admin", "--zookeeper", d.Cluster().Addr(), "--audit-log", filepath.Join(t.TempDir(), "audit.log"), "--journal", journal)
 	p.Await(clitest.Timeout, "Home", clitest.Holding("ZooKeeper shows no problems"))
-	p.Follow([][]string{{"3", "ENDPOINTS"}, {"V", "6 balance   7 drain"}, {"7", "y move"}, {"y", "changed as planned", "ENDPOINTS"},
-		{"1", "broker 1 has been drained since", "f restore"}, {"4", "Broker 1 drained: 2 leaders moved"}})
+	p.Follow([][]string{{"3", "ENDPOINTS"}, {"V", "6 balance   7 drain"}, {"7", "y show the plan"}, {"y", "Confirm", "drain broker 1"}})
+	p.ConfirmPlan("y", "changed as planned", "ENDPOINTS")
+	p.Follow([][]string{{"1", "broker 1 has been drained since", "f restore"}, {"4", "Broker 1 drained: 2 leaders moved"}})
 	beside.Await(clitest.Timeout, "the drain", clitest.Holding("reordered: "))
 	p.Follow([][]string{{"1", "f restore"}, {"f", "y move"}, {"y", "changed as planned"}, {"5", "broker 1 restored: 2 leaders moved", "broker 1 drained: 2 leaders moved"}})
 	p.Keys("q")

@@ -63,3 +63,9 @@ var withoutForecast = regexp.MustCompile(`still calculating|requests unknown|; (
 
 // AwaitsForecast reports whether a screen describes the held step alone. Its sentences will then change without a key.
 func AwaitsForecast(text string) bool { return withoutForecast.MatchString(text) }
+
+// ConfirmPlan answers a plan that the same key has opened. It first waits until the key can't be taken for a held one.
+func (p *Pane) ConfirmPlan(key string, result ...string) {
+	time.Sleep(time.Second)
+	p.Follow([][]string{append([]string{key}, result...)})
+}

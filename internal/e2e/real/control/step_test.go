@@ -35,8 +35,9 @@ func TestRealControlStepsFromItsQuestions(t *testing.T) {
 // stepDrain takes broker 1's two leaders away in two steps.
 func (x *pausing) stepDrain() {
 	x.Idle("RUNNING")
-	x.Follow([][]string{{"V", "7 drain"}, {"7", "Name the brokers"}, {"1"}, {"Enter", "s step", "p plan"},
-		{"s", "Next ═  Reorder replicas for 2 partitions", "PAUSED"}, {"Right", "Next ═  Elect leaders for 2 partitions", "PAUSED"}})
+	x.Follow([][]string{{"V", "7 drain"}, {"7", "Drain broker 1", "s step"}, {"s", "Confirm", "drain broker 1"}})
+	x.ConfirmPlan("s", "Next ═  Reorder replicas for 2 partitions", "PAUSED")
+	x.Follow([][]string{{"Right", "Next ═  Elect leaders for 2 partitions", "PAUSED"}})
 	if leader := x.state("orders").Leader; leader != 1 {
 		x.t.Errorf("broker %d leads before the election was stepped", leader)
 	}
