@@ -12,7 +12,7 @@ func TestTheKindsAreDocumented(t *testing.T) {
 	var b strings.Builder
 	b.WriteString("# Findings\n\n" +
 		"<!-- Made by go test ./internal/diagnose/rules -update -->\n\n" +
-		"`kstate audit` reports these kinds of findings, with [remedies](remedies.md) for your cluster. " +
+		"`kstate audit` reports these kinds of findings, with [remedies](troubleshooting.md#remedies) for your cluster. " +
 		"[Troubleshooting](troubleshooting.md) covers the common ones. Some need [`--ask-brokers`](brokers.md). The kinds also " +
 		"appear in [JSON](json.md#finding), in metrics and in `check --ignore`.\n")
 	headings := map[Kind]string{ // by the first kind below each
