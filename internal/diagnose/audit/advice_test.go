@@ -250,6 +250,24 @@ func TestTheBrokerWithTheRecordsStartsFirst(t *testing.T) {
 	says(t, text, "Fix: if broker 3 still has its data:", "1. start broker 3 and wait until it is up", "2. start broker 2")
 }
 
+func TestStartOrderWaitsForTheBrokersOfEachStep(t *testing.T) {
+	c := healthy()
+	c.putEphemeral(model.BrokerIDPath(4), registration(4))
+	c.putEphemeral(model.ControllerPath, string(model.EncodeController(4, 1, 1, -1)))
+	c.assign("t", 1, `"0":[1,2]`)
+	c.assign("u", 2, `"0":[1,3]`)
+	c.lead("t", -1, 1, "2")
+	c.lead("u", -1, 1, "3")
+	for id := range int32(3) {
+		c.Znodes.Remove(model.BrokerIDPath(id + 1))
+	}
+	text := auditText(t, c.Snapshot)
+	says(t, text, "If broker 2 has lost its disk", "start broker 1 and wait until it is up")
+	if strings.Contains(text, "start broker 1 and wait until they are up") {
+		t.Error(text)
+	}
+}
+
 // No broker starts with that setting, so the advice to start one has a step in the other topic.
 func TestABrokenSettingOfAnotherTopicDoesNotLeaveOnlyAnUncleanElection(t *testing.T) {
 	c := healthy()

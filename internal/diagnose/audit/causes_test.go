@@ -186,7 +186,7 @@ func TestStalledFollowerOfTwoLeadersGetsOneFinding(t *testing.T) {
 func TestStallSaysHowLongWritesWait(t *testing.T) {
 	c := &cluster{damaged(rules.HighWatermarkStuck)}
 	c.ask(1).Stalls[0].Seconds = 3
-	says(t, rules.First(auditOf(t, c.Snapshot).Check(), rules.HighWatermarkStuck).Text, "have been waiting for at least 3 s")
+	says(t, rules.First(auditOf(t, c.Snapshot).Check(), rules.HighWatermarkStuck).Text, "have been waiting for at least 3 s", " behind")
 }
 
 // A look may catch a slow follower in a burst, between two, or with only some of its logs moving.

@@ -245,7 +245,9 @@ func (adv *adviser) replaceDisks(group, lost []int32) Plan {
 	plan := then(Plan{loses: emptied}, adv.disableUnclean(topicsOf(exposed)))
 	switch {
 	case len(kept) > 0:
-		plan = then(plan, adv.startInOrder(kept, waiting)).adding(" and wait until %s up", byNumber(kept, "it is", "they are"))
+		stages, _ := startOrder(kept, waiting)
+		last := stages[len(stages)-1] // startInOrder has waited for the others
+		plan = then(plan, adv.startInOrder(kept, waiting)).adding(" and wait until %s up", byNumber(last, "it is", "they are"))
 	case overdue:
 		plan = then(plan, moveController())
 	}

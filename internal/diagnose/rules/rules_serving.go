@@ -74,13 +74,15 @@ var servingRules = []Rule{
 				for _, follower := range stall.Followers {
 					f := r.add(ofReplica(stall.TopicPartition(), follower), "acks=all writes to %s have "+
 						"been waiting%s", stall.TopicPartition(), howLong)
-					detailed(f, ": broker %d is in the ISR but is fetching the last "+
-						"%s too slowly or not at all", follower, model.Plural(int(stall.End-stall.HighWatermark), "record"))
+					f.Brokers = []int32{follower, leader}
+					f.Because = r.firstOutOfAction(follower, r.status().ID)
+					detailed(f, ": broker %d is in the ISR but is %s behind", follower, model.Plural(int(stall.End-stall.HighWatermark), "record"))
+					if f.Because == "" { // otherwise the cause is known
+						f.Text += ", and is fetching too slowly or not at all"
+					}
 					if r.limitsInSync(stall.TopicPartition(), follower) != nil {
 						f.Text += "; it is throttled"
 					}
-					f.Brokers = []int32{follower, leader}
-					f.Because = r.firstOutOfAction(follower, r.status().ID)
 				}
 			}
 		}),

@@ -254,7 +254,7 @@ func (x *realIncident) stuckHighWatermark() {
 		x.t.Fatal(err)
 	}
 	x.expect("high-watermark-stuck partition=stuck-0 broker=2 severity=error")
-	x.says(clitest.ExitFound, "why partition stuck-0", "is fetching the last 5 records too slowly or not at all")
+	x.says(clitest.ExitFound, "why partition stuck-0", "is 5 records behind, and is fetching too slowly or not at all")
 	x.c.Link(3).Repair()
 	x.write("stuck", 1, 100)
 	x.heal("stuck")
