@@ -73,7 +73,7 @@ func TestWhatIsOfThePresent(t *testing.T) {
 		"an unknown line of an earlier run":     {once(10, "WARN something new") + stop(20) + start(100), []string{"cannot explain 1 line before the last start", "Earlier:", "something new"}},
 		"a kill beside an unknown line":         {once(10, "WARN something new"), []string{"without a shutdown", "it was killed", "Not explained"}},
 		"a recovery outlives the exit":          {once(100, "INFO starting") + once(101, failsEarly) + once(102, "INFO Recovering unflushed segment 0") + once(102, shuttingDown), []string{"stopped by an error", "!wait"}},
-		"a start is missing":                    {stop(10) + once(9000, idleLine), []string{"the log of broker 3 ends at 16:30:00", "!has not started since"}},
+		"a start is missing":                    {stop(10) + once(9000, idleLine), []string{"broker 3's log ends at 16:30:00", "!has not started since"}},
 	} {
 		says(t, name, summaryOf(start(0)+c.log), c.want...)
 	}

@@ -130,7 +130,7 @@ func (j *judge) endingOfRunning(name string, r *run) model.SummaryEntry {
 	e := model.SummaryEntry{Severity: model.SeverityInfo}
 	switch {
 	case r.phase == noPhase:
-		e.Text = "the log of " + name + " ends at " + j.clock(end)
+		e.Text = name + "'s log ends at " + j.clock(end)
 	case j.isCutShort(r.broker):
 		e.Text = name + " started at " + j.clock(r.since) + ", and has logged no shutdown by " + j.clock(end)
 	default:
