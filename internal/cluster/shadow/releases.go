@@ -8,7 +8,7 @@ import (
 
 // The engine (the tracker's copy of the controller) behaves as Kafka 3.9, so it proposes some writes that older
 // controllers never make. The znodes show only a range of releases. Such a write is therefore awaited like any other,
-// but it is optional: if it does not come, it is skipped, and the event goes on. docs/fidelity.md lists these writes.
+// but it is optional: if it does not come, it is skipped, and the event goes on. docs/dev/fidelity.md lists these writes.
 
 // overtakenMillis is how long an optional write is still awaited after the controller has made later ones.
 const overtakenMillis = 1_000
