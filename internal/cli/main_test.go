@@ -26,7 +26,7 @@ func TestCommandLinesThatMeanNothing(t *testing.T) {
 		{"stat --tree a", `"stat" is not a command; did you mean state?`},
 		{"topics lst", `"topics lst" is not a command; did you mean list?`},
 		{"history orders-0", "did you mean kstate history partition orders-0?"},
-		{"--zookeeper h:1", "put its name first"},
+		{"--zookeeper h:1", "needs a command, such as audit"},
 		{"audit --ignore broker-down", "use kstate check --ignore"},
 		{"topics", "one of topics list, topics describe, topics create, topics alter, topics delete"},
 		{"state", "which cluster? Pass --zookeeper, --tree or --zookeeper-data"},
