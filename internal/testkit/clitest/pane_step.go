@@ -1,6 +1,8 @@
 package clitest
 
 import (
+	"encoding/json"
+	"reflect"
 	"regexp"
 	"strings"
 	"time"
@@ -10,8 +12,9 @@ import (
 )
 
 var (
-	// A znode that is set has its changed fields in the next row, and then both documents.
-	announcedSet    = regexp.MustCompile(`│ set (/\S+).*\n.*\n.*│ -(\{\S+\}).*\n.*│ \+(\{\S+\})`)
+	// A znode that is set has its changed fields in the next row.
+	announcedSet    = regexp.MustCompile(`│ set (/\S+).*\n.*││   ((?:\w+ \S+ → \S+ +)+)`)
+	announcedField  = regexp.MustCompile(`(\w+) (\S+) → (\S+)`)
 	announcedDelete = regexp.MustCompile(`│ delete (/\S+)`)
 	AnnouncedSend   = regexp.MustCompile(`│ (LeaderAndIsr|UpdateMetadata|StopReplica delete=\w+) to ([\d,]+)`)
 )
@@ -26,10 +29,15 @@ func (p *Pane) StepAsAnnounced(next string, read func(path string) string) (scre
 	})
 	after := map[string]string{}
 	for _, m := range announcedSet.FindAllStringSubmatch(screen, -1) {
-		after[m[1]] = m[3]
-		if read(m[1]) != m[2] {
-			p.T.Fatalf("%s has %s:\n%s", m[1], read(m[1]), screen)
+		data := read(m[1])
+		for _, field := range announcedField.FindAllStringSubmatch(m[2], -1) {
+			key := `"` + field[1] + `":`
+			if !strings.Contains(data, key+field[2]) {
+				p.T.Fatalf("%s has %s:\n%s", m[1], read(m[1]), screen)
+			}
+			data = strings.Replace(data, key+field[2], key+field[3], 1)
 		}
+		after[m[1]] = data
 	}
 	for _, m := range announcedDelete.FindAllStringSubmatch(screen, -1) {
 		after[m[1]] = ""
@@ -48,9 +56,15 @@ func (p *Pane) StepAsAnnounced(next string, read func(path string) string) (scre
 	}
 	p.Await(Timeout, "the next stop", func(text string) bool { return !strings.Contains(text, "WAITING") && !strings.Contains(text, sentence) })
 	for path, want := range after {
-		wait.For(p.T, path+" as announced", func() bool { return read(path) == want })
+		wait.For(p.T, path+" as announced", func() bool { return sameJSON(read(path), want) })
 	}
 	return screen
+}
+
+// sameJSON ignores the order of fields. Two missing znodes are the same.
+func sameJSON(a, b string) bool {
+	var x, y any
+	return a == b || (json.Unmarshal([]byte(a), &x) == nil && json.Unmarshal([]byte(b), &y) == nil && reflect.DeepEqual(x, y))
 }
 
 // StepDeliberately leaves the time to read a warning that control mode requires before it erases something.
