@@ -17,7 +17,7 @@ func PreviewReassignment(snap *state.Snapshot, move model.Reassign) (string, err
 		return "", err
 	}
 	defer c.Close()
-	target := model.ReassignmentTarget{TopicPartition: move.TopicPartition, Target: move.Target, Cancel: move.Cancel}
+	target := model.ReassignmentTarget(move)
 	response, err := c.Ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{target}})
 	if err != nil {
 		return "", err
