@@ -140,7 +140,7 @@ func PhaseStyle(p *story.Phase) style {
 	switch e := p.Election; {
 	case e != nil && (e.Tally[model.ChangesUncleanly] > 0 || e.Elected() == 0):
 		return bad
-	case e == nil && (p.Member.Refused || p.Count == 0 && p.Failure != model.CodeOK && !deletesNothing(p)):
+	case e == nil && (p.Member.Refused || (p.Count == 0 && p.Failure != model.CodeOK && !deletesNothing(p))):
 		return bad
 	}
 	return plain

@@ -182,7 +182,8 @@ func (s *Story) takeResult(h model.HistoryView) {
 
 func (s *Story) noteResult(write *model.Record) {
 	if write.Result != nil {
-		s.current().Failure, s.awaited = firstFailure(write.Result), nil
+		s.current().Failure = firstFailure(write.Result)
+		s.awaited = nil
 	}
 }
 
