@@ -190,6 +190,17 @@ func TestRunningStepViewDescribesOneEvent(t *testing.T) {
 	}
 }
 
+func TestRemarkDuringAnEventLeavesItsEdgesLit(t *testing.T) {
+	s := newStage()
+	defer s.engine.Close()
+	s.kill(3).rest()
+	s.start(3).takeUntil(func(at model.Step) bool { return at != nil && at.Grain() == model.TransitionGrain })
+	s.history.Append(model.Record{At: testNow, Input: &model.Remarked{Text: "broker 3 started"}})
+	if screen := newScreen(s.run(nil), 120, 36).typed("4"); litEdges(screen) == nil {
+		t.Error(screen.text())
+	}
+}
+
 func TestFailoverDarkensTheOldControllersEdges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newDeletionPlay(t, 0)

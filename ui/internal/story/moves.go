@@ -41,6 +41,9 @@ func (w *Following) MainEvent(f *model.Frame, r *Request) (last Phase, ok bool) 
 	phases := w.Cluster.Phases
 	i := sort.Search(len(phases), func(i int) bool { return phases[i].Last >= r.lastMove })
 	episode := f.History.Episodes.Search(r.lastMove+1) - 1
+	for episode >= 0 && f.History.Episodes.At(episode).Last < r.lastMove { // a remark that was made during the event
+		episode--
+	}
 	if i == len(phases) || episode < 0 {
 		return last, false
 	}
