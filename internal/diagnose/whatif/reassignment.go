@@ -46,7 +46,7 @@ func DescribeLeaders(before, after *model.View, moved []model.TopicPartition) st
 		case assignment.IsBeingReassigned() && !slices.Contains(assignment.Target(), to):
 			undecided = append(undecided, tp) // Kafka elects its leader only when the reassignment finishes
 		case len(moved) == 1:
-			return describeLeader(from, to)
+			return describeLeader(from, to, assignment.Target())
 		case from != to:
 			changes = append(changes, fmt.Sprintf("%s (%s -> %s)", tp, model.LeaderName(from), model.LeaderName(to)))
 		}
@@ -65,12 +65,14 @@ func DescribeLeaders(before, after *model.View, moved []model.TopicPartition) st
 	return changed + " " + unknown
 }
 
-func describeLeader(from, to int32) string {
+func describeLeader(from, to int32, replicas []int32) string {
 	switch {
 	case to == model.NoLeader && from == model.NoLeader:
 		return "The partition will still have no leader."
 	case to == model.NoLeader:
 		return fmt.Sprintf("WARNING: the partition will go offline, because no remaining replica can take over from broker %d.", from)
+	case from == to && slices.Index(replicas, to) > 0:
+		return fmt.Sprintf("Broker %d will remain the leader until a preferred election picks broker %d.", to, replicas[0])
 	case from == to:
 		return fmt.Sprintf("Broker %d will remain the leader.", to)
 	case from == model.NoLeader:

@@ -33,8 +33,8 @@ func TestPreviewReassignmentNamesTheLeader(t *testing.T) {
 		target []int32
 		want   string
 	}{
-		{[]int32{2, 1}, "Broker 1 will remain the leader."},
-		{[]int32{3, 1}, "Broker 1 will remain the leader."},
+		{[]int32{2, 1}, "Broker 1 will remain the leader until a preferred election picks broker 2."},
+		{[]int32{1, 3}, "Broker 1 will remain the leader."},
 		{[]int32{3, 2}, "The leader will change from broker 1 to broker 3."},
 		{[]int32{2}, "The leader will change from broker 1 to broker 2."},
 		{[]int32{4, 2}, "The controller will reject this request: brokers receiving a replica must be up."},

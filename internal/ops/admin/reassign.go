@@ -78,6 +78,7 @@ func (d *draft) onlyReorders(list []model.PartitionReassignment, via string) boo
 	slices.SortFunc(changes, func(a, b model.LeaderChange) int { return a.Compare(b.TopicPartition) })
 	d.plan.Leaders = &model.LeaderPlan{What: d.plan.What, Changes: changes}
 	d.plan.Outcome = model.Plural(len(changes), "reordered partition") + ". No data will be copied."
+	d.plan.moved = tps
 	d.inBatches(c, changes, via, func(d *draft) (*model.View, *model.LeaderPlan) { return d.surveyOf(tps).View, &model.LeaderPlan{} })
 	return true
 }
