@@ -10,7 +10,7 @@
 // Between two events an engine is only data, and can be forked: both engines then go on
 // independently, to find out what would happen. A fork takes microseconds (fork.go).
 //
-// It may import kstate/model, kstate/internal/cow, kstate/internal/permute and the standard library's pure packages.
+// It may import kstate/model, kstate/internal/util/cow, kstate/internal/util/permute and the standard library's pure packages.
 //
 // # Reading the code
 //

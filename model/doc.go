@@ -6,7 +6,7 @@
 //
 // It performs no I/O: everything here is data, and pure functions over it.
 //
-// It may import kstate/internal/cow, kstate/internal/shell and the standard library.
+// It may import kstate/internal/util/cow, kstate/internal/util/shell and the standard library.
 //
 // Duties of the caller:
 //   - Slices inside records (ISR, Replicas, ...) are immutable once stored in a

@@ -3,7 +3,7 @@ package model
 import (
 	"fmt"
 
-	"kstate/internal/shell"
+	"kstate/internal/util/shell"
 )
 
 // Severity says how bad a finding is.

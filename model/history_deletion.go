@@ -3,7 +3,7 @@ package model
 import (
 	"slices"
 
-	"kstate/internal/cow"
+	"kstate/internal/util/cow"
 )
 
 // ZooKeeper shows neither the states of a deletion nor two of its three sets. For a controller that kstate only

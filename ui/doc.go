@@ -24,7 +24,7 @@
 // Everything is drawn into a canvas of cells (ui/internal/canvas, with short names in drawing.go). That is why only the
 // text fields and key bindings are from Bubbles: the rest of it draws text.
 //
-// Package ui may import model, internal/query, internal/statetree, internal/term and modules for terminals, and
+// Package ui may import model, internal/query, internal/statetree, internal/util/term and modules for terminals, and
 // never engine or internal/debug/debugger.
 //
 // The caller of Run must know:

@@ -12,7 +12,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/colorprofile"
 
-	"kstate/internal/term"
+	"kstate/internal/util/term"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/words"

@@ -10,8 +10,8 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
-	"kstate/internal/term"
 	"kstate/internal/testkit/rounds"
+	"kstate/internal/util/term"
 	"kstate/model"
 )
 

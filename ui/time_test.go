@@ -10,7 +10,7 @@ import (
 	"kstate/internal/debug/replay"
 	"kstate/internal/lab/script"
 	"kstate/internal/query"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 	"kstate/zkwatch"
 )

@@ -6,7 +6,7 @@ import (
 
 	"kstate/internal/app"
 	"kstate/internal/debug/replay"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 )
 
 func TestTheDashboardOfALogOpensOnItsSummary(t *testing.T) {

@@ -9,7 +9,7 @@
 // server sends before go-zookeeper decodes it, and re-arms watches first thing after a
 // reconnect. It also adds three operations that go-zookeeper lacks: multiRead, addWatch and SASL.
 //
-// It may import model, internal/cow, internal/oserr, internal/progress, go-zookeeper/zk and the standard library.
+// It may import model, internal/util/cow, internal/util/oserr, internal/util/progress, go-zookeeper/zk and the standard library.
 //
 // What the caller must do:
 //   - The callbacks OnInput, OnState, OnReadOnly, OnAnonymous, OnResend, OnProgress and Log run on

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"kstate/internal/oserr"
+	"kstate/internal/util/oserr"
 	"kstate/model"
 )
 

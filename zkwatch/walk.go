@@ -6,7 +6,7 @@ import (
 	"errors"
 	"slices"
 
-	"kstate/internal/progress"
+	"kstate/internal/util/progress"
 	"kstate/model"
 )
 

@@ -13,7 +13,7 @@ import (
 	"kstate/internal/debug/debugger"
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
-	"kstate/internal/progress"
+	"kstate/internal/util/progress"
 	"kstate/model"
 )
 

@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/clock"
 	"kstate/internal/cluster/state"
 	"kstate/internal/lab/broker"
-	"kstate/internal/progress"
+	"kstate/internal/util/clock"
+	"kstate/internal/util/progress"
 	"kstate/model"
 )
 

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"kstate/engine"
-	"kstate/internal/clock"
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
@@ -24,6 +23,7 @@ import (
 	"kstate/internal/kafka/security"
 	"kstate/internal/lab"
 	"kstate/internal/lab/script"
+	"kstate/internal/util/clock"
 	"kstate/model"
 	"kstate/zkwatch"
 )

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/progress"
+	"kstate/internal/util/progress"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )

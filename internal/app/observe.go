@@ -16,8 +16,8 @@ import (
 	"kstate/internal/debug/journal"
 	"kstate/internal/kafka/client"
 	"kstate/internal/ops/migrate"
-	"kstate/internal/oserr"
-	"kstate/internal/progress"
+	"kstate/internal/util/oserr"
+	"kstate/internal/util/progress"
 	"kstate/model"
 	"kstate/zkwatch"
 )

@@ -12,7 +12,7 @@ import (
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/timeline"
 	"kstate/internal/lab"
-	"kstate/internal/progress"
+	"kstate/internal/util/progress"
 	"kstate/model"
 )
 

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"kstate/internal/clock"
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/analysis"
 	"kstate/internal/kafka/security"
+	"kstate/internal/util/clock"
 	"kstate/model"
 )
 

@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/shell"
 	"kstate/internal/testkit/clitest"
+	"kstate/internal/util/shell"
 	"kstate/model"
 )
 

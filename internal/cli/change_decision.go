@@ -8,7 +8,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
-	"kstate/internal/term"
+	"kstate/internal/util/term"
 	"kstate/model"
 )
 

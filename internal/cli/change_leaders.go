@@ -7,8 +7,8 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/ops/admin"
-	"kstate/internal/progress"
-	"kstate/internal/term"
+	"kstate/internal/util/progress"
+	"kstate/internal/util/term"
 	"kstate/model"
 	"kstate/zkwatch"
 )

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/term"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/util/term"
 )
 
 func TestACommandWithoutATaskIsNotSilent(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"kstate/internal/ops/admin"
-	"kstate/internal/term"
+	"kstate/internal/util/term"
 	"kstate/model"
 )
 

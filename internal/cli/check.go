@@ -14,7 +14,7 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/kafka/client"
 	"kstate/internal/ops/migrate"
-	"kstate/internal/term"
+	"kstate/internal/util/term"
 	"kstate/model"
 )
 

@@ -12,10 +12,10 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"kstate/internal/progress"
-	"kstate/internal/shell"
-	"kstate/internal/spell"
-	"kstate/internal/term"
+	"kstate/internal/util/progress"
+	"kstate/internal/util/shell"
+	"kstate/internal/util/spell"
+	"kstate/internal/util/term"
 	"kstate/zkwatch"
 )
 

@@ -7,7 +7,7 @@ import (
 	"os"
 	"time"
 
-	"kstate/internal/term"
+	"kstate/internal/util/term"
 	"kstate/model"
 	"kstate/zkwatch"
 )

@@ -17,7 +17,7 @@ import (
 	"kstate/internal/config/contexts"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/kafka/security"
-	"kstate/internal/term"
+	"kstate/internal/util/term"
 	"kstate/model"
 	"kstate/zkwatch"
 )

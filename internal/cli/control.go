@@ -19,8 +19,8 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/debug/env"
 	"kstate/internal/kafka/security"
-	"kstate/internal/limit"
-	"kstate/internal/userfile"
+	"kstate/internal/util/limit"
+	"kstate/internal/util/userfile"
 	"kstate/zkwatch"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/term"
+	"kstate/internal/util/term"
 )
 
 func TestACommandInAMessageIsNotWrapped(t *testing.T) {

@@ -12,8 +12,8 @@ import (
 
 	"kstate/internal/app"
 	"kstate/internal/debug/debugger"
-	"kstate/internal/term"
-	"kstate/internal/userfile"
+	"kstate/internal/util/term"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 	"kstate/ui"
 )

@@ -9,7 +9,7 @@ import (
 
 	"kstate/internal/app"
 	"kstate/internal/lab"
-	"kstate/internal/oserr"
+	"kstate/internal/util/oserr"
 	"kstate/ui"
 )
 

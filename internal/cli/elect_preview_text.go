@@ -9,7 +9,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/diagnose/whatif"
-	"kstate/internal/term"
+	"kstate/internal/util/term"
 	"kstate/model"
 )
 

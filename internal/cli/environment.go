@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"kstate/internal/spell"
+	"kstate/internal/util/spell"
 )
 
 const variablePrefix = "KSTATE_"

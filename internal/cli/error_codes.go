@@ -10,7 +10,7 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/kafka/client"
 	"kstate/internal/ops/admin"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 	"kstate/zkwatch"
 )

@@ -9,7 +9,7 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
-	"kstate/internal/term"
+	"kstate/internal/util/term"
 )
 
 // The exit codes. Don't change them: scripts rely on them.

@@ -12,7 +12,7 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/diagnose/whatif"
-	"kstate/internal/term"
+	"kstate/internal/util/term"
 	"kstate/model"
 )
 

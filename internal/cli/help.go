@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"kstate/internal/term"
+	"kstate/internal/util/term"
 )
 
 const (

@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/term"
 	"kstate/internal/testkit/clitest"
+	"kstate/internal/util/term"
 )
 
 func helpOn(t *testing.T, name string) string {

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"kstate/internal/ops/admin"
-	"kstate/internal/progress"
 	"kstate/internal/testkit/clitest"
+	"kstate/internal/util/progress"
 )
 
 // watching is a context that calls look whenever the work looks at it, so no clock decides where that is.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/jsonout"
+	"kstate/internal/util/jsonout"
 )
 
 // The values of --format that every command with --json has.

@@ -15,9 +15,9 @@ import (
 	"kstate/internal/debug/journal"
 	"kstate/internal/lab"
 	"kstate/internal/lab/script"
-	"kstate/internal/limit"
-	"kstate/internal/term"
-	"kstate/internal/userfile"
+	"kstate/internal/util/limit"
+	"kstate/internal/util/term"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 

@@ -15,8 +15,8 @@ import (
 	"kstate/internal/config/contexts"
 	"kstate/internal/lab"
 	"kstate/internal/lab/hosted"
-	"kstate/internal/shell"
-	"kstate/internal/term"
+	"kstate/internal/util/shell"
+	"kstate/internal/util/term"
 	"kstate/model"
 	"kstate/zkwatch"
 )

@@ -11,7 +11,7 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/kafka/jaas"
 	"kstate/internal/kafka/security"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 	"kstate/zkwatch"
 )
 

@@ -13,8 +13,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/term"
-	"kstate/internal/userfile"
+	"kstate/internal/util/term"
+	"kstate/internal/util/userfile"
 	"kstate/ui"
 )
 

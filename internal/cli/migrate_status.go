@@ -12,7 +12,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/kafka/client"
 	"kstate/internal/ops/migrate"
-	"kstate/internal/progress"
+	"kstate/internal/util/progress"
 )
 
 // milestones are what --until can wait for. A finalized migration has passed them.

@@ -6,7 +6,7 @@ import (
 	"os"
 
 	"kstate/internal/ops/order"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 )
 
 // checkOut refuses an --out that cannot or must not be written, before the work for it is done.

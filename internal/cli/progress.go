@@ -6,8 +6,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"kstate/internal/cluster/source"
-	"kstate/internal/progress"
-	"kstate/internal/term"
+	"kstate/internal/util/progress"
+	"kstate/internal/util/term"
 )
 
 // showProgress lets the work of a command show how far it is, if a person waits for it. So that no command is

@@ -6,10 +6,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"kstate/internal/cluster/source"
-	"kstate/internal/limit"
 	"kstate/internal/ops/admin"
 	"kstate/internal/ops/toolfile"
-	"kstate/internal/term"
+	"kstate/internal/util/limit"
+	"kstate/internal/util/term"
 	"kstate/model"
 )
 

@@ -10,11 +10,11 @@ import (
 
 	"kstate/internal/diagnose/placement"
 	"kstate/internal/diagnose/rules"
-	"kstate/internal/limit"
 	"kstate/internal/ops/admin"
-	"kstate/internal/shell"
-	"kstate/internal/term"
-	"kstate/internal/userfile"
+	"kstate/internal/util/limit"
+	"kstate/internal/util/shell"
+	"kstate/internal/util/term"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 

@@ -15,10 +15,10 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/cluster/source"
 	"kstate/internal/debug/replay"
-	"kstate/internal/jsonout"
 	"kstate/internal/logs/triage"
 	"kstate/internal/query"
-	"kstate/internal/term"
+	"kstate/internal/util/jsonout"
+	"kstate/internal/util/term"
 	"kstate/internal/zk/datadir"
 	"kstate/model"
 )

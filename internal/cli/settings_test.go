@@ -10,8 +10,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/timeline"
-	"kstate/internal/shell"
 	"kstate/internal/testkit/clitest"
+	"kstate/internal/util/shell"
 )
 
 // ofABroker has settings that change answers, secrets, and what only kstate control must refuse.

@@ -15,7 +15,7 @@ import (
 
 	"kstate/internal/app/sim"
 	"kstate/internal/debug/journal"
-	"kstate/internal/progress"
+	"kstate/internal/util/progress"
 	"kstate/model"
 )
 

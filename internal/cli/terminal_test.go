@@ -11,8 +11,8 @@ import (
 	"github.com/charmbracelet/colorprofile"
 	"github.com/charmbracelet/x/ansi"
 
-	"kstate/internal/term"
 	"kstate/internal/testkit/clitest"
+	"kstate/internal/util/term"
 	"kstate/model"
 )
 

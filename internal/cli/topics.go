@@ -13,7 +13,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/query"
-	"kstate/internal/spell"
+	"kstate/internal/util/spell"
 	"kstate/model"
 )
 

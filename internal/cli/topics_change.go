@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"kstate/internal/cluster/source"
-	"kstate/internal/limit"
 	"kstate/internal/ops/admin"
+	"kstate/internal/util/limit"
 	"kstate/model"
 )
 

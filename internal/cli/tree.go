@@ -10,8 +10,8 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/replay"
-	"kstate/internal/limit"
-	"kstate/internal/userfile"
+	"kstate/internal/util/limit"
+	"kstate/internal/util/userfile"
 )
 
 // readPastes are the commands, and groups of them, that know what a paste does not show. Any other

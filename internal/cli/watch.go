@@ -8,7 +8,7 @@ import (
 
 	"kstate/internal/app"
 	"kstate/internal/cluster/observe"
-	"kstate/internal/jsonout"
+	"kstate/internal/util/jsonout"
 )
 
 func watchCommand() *cobra.Command {

@@ -10,7 +10,7 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/kafka/keystore"
 	"kstate/internal/kafka/security"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 	"kstate/zkwatch"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 )
 
 func brokerIn(t *testing.T, text string) (Process, error) {

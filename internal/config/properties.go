@@ -10,7 +10,7 @@ import (
 	"unicode/utf16"
 	"unicode/utf8"
 
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 )
 
 // ReadProperties reads a properties file like Java: KEY=VALUE, KEY:VALUE or KEY VALUE.

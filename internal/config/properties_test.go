@@ -8,7 +8,7 @@ import (
 	"testing"
 	"testing/iotest"
 
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 )
 
 func TestLinesEndAsInJava(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"kstate/internal/kafka/security"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 )
 
 // variable is ${provider:key} or ${provider:path:key}. A path may have a drive letter.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"kstate/internal/spell"
+	"kstate/internal/util/spell"
 	"kstate/model"
 )
 

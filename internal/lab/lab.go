@@ -16,10 +16,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"kstate/internal/clock"
 	"kstate/internal/lab/broker"
 	"kstate/internal/lab/hosted"
-	"kstate/internal/progress"
+	"kstate/internal/util/clock"
+	"kstate/internal/util/progress"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"kstate/internal/lab/broker"
-	"kstate/internal/progress"
+	"kstate/internal/util/progress"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/internal/spell"
+	"kstate/internal/util/spell"
 	"kstate/model"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/expr-lang/expr"
 	"github.com/expr-lang/expr/vm"
 
-	"kstate/internal/limit"
+	"kstate/internal/util/limit"
 )
 
 // Compile returns a function that tells whether a row matches a query. An empty query matches every

@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/limit"
+	"kstate/internal/util/limit"
 	"kstate/model"
 )
 

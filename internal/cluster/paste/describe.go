@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/limit"
+	"kstate/internal/util/limit"
 	"kstate/model"
 )
 

@@ -6,8 +6,8 @@ import (
 	"io"
 	"strings"
 
-	"kstate/internal/limit"
-	"kstate/internal/userfile"
+	"kstate/internal/util/limit"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/limit"
+	"kstate/internal/util/limit"
 )
 
 // Result is a cluster that was read.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/progress"
+	"kstate/internal/util/progress"
 	"kstate/model"
 )
 

@@ -15,11 +15,11 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kstate/internal/clock"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/kafka/client"
-	"kstate/internal/oserr"
+	"kstate/internal/util/clock"
+	"kstate/internal/util/oserr"
 	"kstate/model"
 )
 

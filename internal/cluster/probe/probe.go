@@ -7,10 +7,10 @@ import (
 	"sync"
 	"time"
 
-	"kstate/internal/clock"
 	"kstate/internal/cluster/state"
 	"kstate/internal/kafka/security"
-	"kstate/internal/progress"
+	"kstate/internal/util/clock"
+	"kstate/internal/util/progress"
 	"kstate/model"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/term"
+	"kstate/internal/util/term"
 	"kstate/model"
 )
 

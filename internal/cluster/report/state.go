@@ -7,7 +7,7 @@ import (
 	"strconv"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/jsonout"
+	"kstate/internal/util/jsonout"
 	"kstate/model"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/term"
+	"kstate/internal/util/term"
 	"kstate/model"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/term"
+	"kstate/internal/util/term"
 	"kstate/model"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/query"
-	"kstate/internal/term"
+	"kstate/internal/util/term"
 	"kstate/model"
 )
 

@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"kstate/engine"
-	"kstate/internal/progress"
+	"kstate/internal/util/progress"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )

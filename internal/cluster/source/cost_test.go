@@ -14,8 +14,8 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
-	"kstate/internal/progress"
 	"kstate/internal/testkit/cost"
+	"kstate/internal/util/progress"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/zkwatch"

@@ -12,8 +12,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
-	"kstate/internal/limit"
-	"kstate/internal/userfile"
+	"kstate/internal/util/limit"
+	"kstate/internal/util/userfile"
 	"kstate/internal/zk/datadir"
 	"kstate/internal/zk/znodes"
 	"kstate/model"

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/progress"
+	"kstate/internal/util/progress"
 )
 
 // Decode works out the cluster of a snapshot with the ControllerZnodes of a source. If that would blame a live

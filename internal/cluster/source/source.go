@@ -12,7 +12,7 @@ import (
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
-	"kstate/internal/progress"
+	"kstate/internal/util/progress"
 	"kstate/model"
 	"kstate/zkwatch"
 )

@@ -3,7 +3,7 @@ package state
 import (
 	"slices"
 
-	"kstate/internal/cow"
+	"kstate/internal/util/cow"
 	"kstate/model"
 )
 

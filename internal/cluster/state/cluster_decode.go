@@ -3,7 +3,7 @@ package state
 import (
 	"context"
 
-	"kstate/internal/progress"
+	"kstate/internal/util/progress"
 	"kstate/model"
 )
 

@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"kstate/internal/config"
-	"kstate/internal/limit"
-	"kstate/internal/userfile"
+	"kstate/internal/util/limit"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 

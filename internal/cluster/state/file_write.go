@@ -9,7 +9,7 @@ import (
 	"io"
 	"unicode/utf8"
 
-	"kstate/internal/jsonout"
+	"kstate/internal/util/jsonout"
 )
 
 // Write writes a tree file with one znode on each line, in the order of f.Znodes. Of the

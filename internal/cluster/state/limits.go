@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"kstate/internal/limit"
+	"kstate/internal/util/limit"
 )
 
 // pathShown is how much of a path an error repeats.

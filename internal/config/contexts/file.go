@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"kstate/internal/filelock"
-	"kstate/internal/userfile"
+	"kstate/internal/util/filelock"
+	"kstate/internal/util/userfile"
 )
 
 // File is the path of a file of contexts.

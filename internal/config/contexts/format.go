@@ -9,7 +9,7 @@ import (
 	"reflect"
 	"strings"
 
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 )
 
 // formatVersion is that of the file; see docs/compatibility.md.

@@ -16,7 +16,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/query"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 

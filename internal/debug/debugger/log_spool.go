@@ -5,7 +5,7 @@ import (
 	"io"
 	"time"
 
-	"kstate/internal/spool"
+	"kstate/internal/util/spool"
 	"kstate/model"
 )
 

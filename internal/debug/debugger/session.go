@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"kstate/engine"
-	"kstate/internal/clock"
 	"kstate/internal/debug/hold"
 	"kstate/internal/debug/journal"
+	"kstate/internal/util/clock"
 	"kstate/model"
 )
 

@@ -10,9 +10,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"kstate/internal/clock"
 	"kstate/internal/kafka/security"
 	"kstate/internal/kafka/wire"
+	"kstate/internal/util/clock"
 	"kstate/model"
 	"kstate/zkwatch"
 )

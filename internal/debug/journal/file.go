@@ -13,9 +13,9 @@ import (
 
 	"github.com/klauspost/compress/gzip"
 
-	"kstate/internal/filelock"
-	"kstate/internal/limit"
-	"kstate/internal/userfile"
+	"kstate/internal/util/filelock"
+	"kstate/internal/util/limit"
+	"kstate/internal/util/userfile"
 )
 
 // keptFiles is how many files a recording can have: the current FILE, and the older ones

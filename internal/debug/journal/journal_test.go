@@ -21,7 +21,7 @@ import (
 
 	"kstate/internal/testkit/system"
 	"kstate/internal/testkit/wait"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 

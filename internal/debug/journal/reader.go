@@ -12,8 +12,8 @@ import (
 
 	"github.com/klauspost/compress/gzip"
 
-	"kstate/internal/limit"
-	"kstate/internal/userfile"
+	"kstate/internal/util/limit"
+	"kstate/internal/util/userfile"
 )
 
 // Beginning is how a journal begins when it is unpacked.

@@ -15,9 +15,9 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/debug/journal"
-	"kstate/internal/limit"
-	"kstate/internal/progress"
-	"kstate/internal/userfile"
+	"kstate/internal/util/limit"
+	"kstate/internal/util/progress"
+	"kstate/internal/util/userfile"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )

@@ -12,7 +12,7 @@ import (
 	"kstate/internal/debug/timeline"
 	"kstate/internal/diagnose/audit"
 	"kstate/internal/diagnose/rules"
-	"kstate/internal/progress"
+	"kstate/internal/util/progress"
 )
 
 // BundleOptions say what goes into a bundle. It needs a Cluster, a Past, or both.

@@ -11,7 +11,7 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
-	"kstate/internal/limit"
+	"kstate/internal/util/limit"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )

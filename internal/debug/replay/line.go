@@ -9,7 +9,7 @@ import (
 
 	"kstate/internal/cluster/report"
 	"kstate/internal/query"
-	"kstate/internal/term"
+	"kstate/internal/util/term"
 	"kstate/model"
 )
 

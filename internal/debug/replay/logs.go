@@ -11,7 +11,7 @@ import (
 
 	"kstate/internal/logs/kafkalog"
 	"kstate/internal/logs/triage"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 

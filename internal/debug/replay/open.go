@@ -12,10 +12,10 @@ import (
 	"strings"
 
 	"kstate/internal/debug/journal"
-	"kstate/internal/limit"
 	"kstate/internal/logs/kafkalog"
 	"kstate/internal/logs/triage"
-	"kstate/internal/userfile"
+	"kstate/internal/util/limit"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 

@@ -8,7 +8,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/config"
 	"kstate/internal/logs/kafkalog"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 

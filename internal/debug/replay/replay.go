@@ -10,9 +10,9 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/logs/kafkalog"
 	"kstate/internal/logs/triage"
-	"kstate/internal/progress"
 	"kstate/internal/query"
-	"kstate/internal/relay"
+	"kstate/internal/util/progress"
+	"kstate/internal/util/relay"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"kstate/internal/diagnose/rules"
-	"kstate/internal/shell"
+	"kstate/internal/util/shell"
 	"kstate/model"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
-	"kstate/internal/spell"
+	"kstate/internal/util/spell"
 	"kstate/model"
 )
 

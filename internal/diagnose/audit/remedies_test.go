@@ -11,8 +11,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
-	"kstate/internal/term"
 	"kstate/internal/testkit/rounds"
+	"kstate/internal/util/term"
 	"kstate/model"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/shell"
+	"kstate/internal/util/shell"
 	"kstate/model"
 )
 

@@ -4,8 +4,8 @@ import (
 	"io"
 	"strings"
 
-	"kstate/internal/jsonout"
-	"kstate/internal/term"
+	"kstate/internal/util/jsonout"
+	"kstate/internal/util/term"
 	"kstate/model"
 )
 

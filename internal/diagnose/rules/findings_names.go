@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/internal/term"
+	"kstate/internal/util/term"
 	"kstate/model"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/term"
+	"kstate/internal/util/term"
 	"kstate/model"
 )
 

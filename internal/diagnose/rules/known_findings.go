@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/progress"
+	"kstate/internal/util/progress"
 	"kstate/model"
 )
 

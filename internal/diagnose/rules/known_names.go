@@ -3,7 +3,7 @@ package rules
 import (
 	"slices"
 
-	"kstate/internal/spell"
+	"kstate/internal/util/spell"
 	"kstate/model"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/term"
+	"kstate/internal/util/term"
 	"kstate/model"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/progress"
+	"kstate/internal/util/progress"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )

@@ -10,7 +10,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif/world"
-	"kstate/internal/progress"
+	"kstate/internal/util/progress"
 	"kstate/internal/zk/server"
 	"kstate/internal/zk/znodes"
 	"kstate/model"

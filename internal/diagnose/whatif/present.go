@@ -7,7 +7,7 @@ import (
 
 	"kstate/internal/cluster/shadow"
 	"kstate/internal/cluster/state"
-	"kstate/internal/progress"
+	"kstate/internal/util/progress"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )

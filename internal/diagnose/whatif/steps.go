@@ -12,7 +12,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )

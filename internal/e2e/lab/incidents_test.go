@@ -14,7 +14,7 @@ import (
 	"kstate/internal/debug/replay"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/rounds"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 

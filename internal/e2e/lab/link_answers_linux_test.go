@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"kstate/internal/app"
-	"kstate/internal/clock"
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/source"
 	"kstate/internal/debug/analysis"
@@ -22,6 +21,7 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
+	"kstate/internal/util/clock"
 	"kstate/model"
 	"kstate/zkwatch"
 )

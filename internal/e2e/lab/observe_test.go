@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/term"
 	"kstate/internal/testkit/clitest"
+	"kstate/internal/util/term"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )

@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"kstate/internal/lab"
-	"kstate/internal/shell"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/util/shell"
 	"kstate/model"
 )
 

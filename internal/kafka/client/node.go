@@ -16,8 +16,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
-	"kstate/internal/clock"
 	"kstate/internal/kafka/security"
+	"kstate/internal/util/clock"
 	"kstate/model"
 )
 

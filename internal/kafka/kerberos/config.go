@@ -17,7 +17,7 @@ import (
 	"github.com/jcmturner/gokrb5/v8/config"
 	"github.com/jcmturner/gokrb5/v8/iana/etypeID"
 
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 )
 
 // Config is what a login needs of krb5.conf.

@@ -14,7 +14,7 @@ import (
 	"github.com/jcmturner/gokrb5/v8/credentials"
 	"github.com/jcmturner/gokrb5/v8/keytab"
 
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"kstate/internal/shell"
+	"kstate/internal/util/shell"
 
 	"github.com/jcmturner/gokrb5/v8/crypto"
 	"github.com/jcmturner/gokrb5/v8/iana/etypeID"

@@ -11,7 +11,7 @@ import (
 
 	jks "github.com/pavlo-v-chernykh/keystore-go/v4"
 
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 )
 
 // openJKS checks the store's password only if there is one. Java: JavaKeyStore.engineLoad.

@@ -10,7 +10,7 @@ import (
 	"regexp"
 	"strings"
 
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 )
 
 // pemBlock also matches a block on one line, as a properties file makes it of continued lines.

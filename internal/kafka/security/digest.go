@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 	"kstate/zkwatch"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"kstate/internal/kafka/jaas"
 	"kstate/internal/kafka/kerberos"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 )
 
 // Java is what Kafka's tools get from their JVM, and not from a properties file: system properties,

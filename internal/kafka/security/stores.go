@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"kstate/internal/kafka/keystore"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 )
 
 // store is the content of a store, and where that is from.

@@ -12,7 +12,7 @@ import (
 	"time"
 	"weak"
 
-	"kstate/internal/clock"
+	"kstate/internal/util/clock"
 	"kstate/model"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kstate/internal/clock"
 	"kstate/internal/kafka/security"
+	"kstate/internal/util/clock"
 	"kstate/model"
 )
 

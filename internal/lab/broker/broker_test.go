@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/oserr"
+	"kstate/internal/util/oserr"
 	"kstate/internal/zk/server"
 	"kstate/model"
 

@@ -12,7 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"kstate/internal/clock"
+	"kstate/internal/util/clock"
 	"kstate/model"
 )
 

@@ -16,8 +16,8 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/clock"
 	"kstate/internal/testkit/wait"
+	"kstate/internal/util/clock"
 	"kstate/internal/zk/server"
 	"kstate/model"
 

@@ -10,7 +10,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"kstate/internal/limit"
+	"kstate/internal/util/limit"
 	"kstate/model"
 )
 

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"kstate/internal/clock"
-	"kstate/internal/progress"
+	"kstate/internal/util/clock"
+	"kstate/internal/util/progress"
 	"kstate/model"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 

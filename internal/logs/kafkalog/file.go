@@ -9,7 +9,7 @@ import (
 	"regexp"
 	"strings"
 
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"kstate/internal/progress"
-	"kstate/internal/userfile"
+	"kstate/internal/util/progress"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 

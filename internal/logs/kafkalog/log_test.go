@@ -9,7 +9,7 @@ import (
 	"time"
 	_ "time/tzdata"
 
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 

@@ -6,9 +6,9 @@ import (
 	"io"
 	"strings"
 
-	"kstate/internal/limit"
-	"kstate/internal/relay"
-	"kstate/internal/userfile"
+	"kstate/internal/util/limit"
+	"kstate/internal/util/relay"
+	"kstate/internal/util/userfile"
 )
 
 // scanned is a line of a file, with what can be told without the lines before it.

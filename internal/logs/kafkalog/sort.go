@@ -8,7 +8,7 @@ import (
 	"io"
 	"slices"
 
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 

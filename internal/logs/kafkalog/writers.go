@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 )
 
 // Who has written a line, and how far that broker's log goes.

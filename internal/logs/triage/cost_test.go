@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"kstate/internal/debug/replay"
-	"kstate/internal/term"
-	"kstate/internal/userfile"
+	"kstate/internal/util/term"
+	"kstate/internal/util/userfile"
 )
 
 // Most of a server.log is about segments and groups. grep shows what it costs only to look at each line.

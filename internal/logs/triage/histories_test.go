@@ -13,7 +13,7 @@ import (
 
 	"kstate/internal/debug/replay"
 	"kstate/internal/testkit/rounds"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 )
 
 const stampLayout = "[2006-01-02 15:04:05,000]"

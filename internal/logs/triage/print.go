@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"kstate/internal/term"
+	"kstate/internal/util/term"
 	"kstate/model"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"kstate/internal/debug/replay"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 )
 
 const (

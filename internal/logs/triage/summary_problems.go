@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"kstate/internal/term"
+	"kstate/internal/util/term"
 	"kstate/model"
 )
 

@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"kstate/internal/debug/replay"
-	"kstate/internal/limit"
 	"kstate/internal/logs/triage"
-	"kstate/internal/term"
 	"kstate/internal/testkit/rounds"
-	"kstate/internal/userfile"
+	"kstate/internal/util/limit"
+	"kstate/internal/util/term"
+	"kstate/internal/util/userfile"
 )
 
 func must[T any](v T, err error) T {

@@ -17,7 +17,7 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/kafka/client"
-	"kstate/internal/progress"
+	"kstate/internal/util/progress"
 	"kstate/model"
 	"kstate/zkwatch"
 )

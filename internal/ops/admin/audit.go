@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"kstate/internal/config"
-	"kstate/internal/spool"
-	"kstate/internal/userfile"
+	"kstate/internal/util/spool"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 

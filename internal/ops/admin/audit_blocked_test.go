@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"kstate/internal/spool"
+	"kstate/internal/util/spool"
 	"kstate/model"
 )
 

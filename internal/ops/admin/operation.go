@@ -15,7 +15,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/kafka/client"
-	"kstate/internal/progress"
+	"kstate/internal/util/progress"
 	"kstate/model"
 	"kstate/zkwatch"
 )

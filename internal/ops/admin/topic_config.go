@@ -8,7 +8,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/cluster/state"
 	"kstate/internal/kafka/security"
-	"kstate/internal/spell"
+	"kstate/internal/util/spell"
 	"kstate/model"
 )
 

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"kstate/internal/progress"
+	"kstate/internal/util/progress"
 	"kstate/model"
 	"kstate/zkwatch"
 )

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"kstate/internal/config"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 )
 
 // saved reads a file with these settings, after some lines that come first.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"kstate/internal/jsonout"
-	"kstate/internal/term"
+	"kstate/internal/util/jsonout"
+	"kstate/internal/util/term"
 )
 
 // dangerTexts say what each danger does, and what to do.

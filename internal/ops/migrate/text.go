@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"kstate/internal/diagnose/rules"
-	"kstate/internal/jsonout"
-	"kstate/internal/term"
+	"kstate/internal/util/jsonout"
+	"kstate/internal/util/term"
 	"kstate/model"
 )
 

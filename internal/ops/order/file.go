@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"kstate/internal/diagnose/leaders"
-	"kstate/internal/limit"
-	"kstate/internal/userfile"
+	"kstate/internal/util/limit"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"kstate/internal/config"
 	"kstate/internal/diagnose/leaders"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 

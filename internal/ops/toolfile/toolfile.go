@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/internal/limit"
-	"kstate/internal/userfile"
+	"kstate/internal/util/limit"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/term"
 	"kstate/internal/testkit/cost"
 	"kstate/internal/testkit/testmain"
+	"kstate/internal/util/term"
 )
 
 // RunFunc is the type of cli.Run.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"kstate/internal/debug/replay"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 )
 
 // Moment is a cluster that has settled.

@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"strings"
 
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 )
 
 // StampLayout is how a line of Kafka's begins.

@@ -26,10 +26,10 @@ import (
 	"kstate/internal/kafka/kerberos"
 	"kstate/internal/kafka/keystore"
 	"kstate/internal/kafka/security"
-	"kstate/internal/limit"
 	"kstate/internal/logs/kafkalog"
 	"kstate/internal/ops/order"
-	"kstate/internal/userfile"
+	"kstate/internal/util/limit"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 

@@ -5,7 +5,7 @@ package tidy
 var groups = []string{"app", "debug", "logs", "ops", "lab", "diagnose", "cluster", "config", "kafka", "zk"}
 
 // foundation are the packages below all groups.
-var foundation = []string{"model", "engine", "zkwatch", "internal/clock", "internal/query", "internal/statetree", "internal/spell", "internal/cow", "internal/jsonout", "internal/term", "internal/userfile", "internal/filelock", "internal/limit", "internal/progress", "internal/permute", "internal/spool", "internal/relay", "internal/oserr", "internal/shell"}
+var foundation = []string{"model", "engine", "zkwatch", "internal/util/clock", "internal/query", "internal/statetree", "internal/util/spell", "internal/util/cow", "internal/util/jsonout", "internal/util/term", "internal/util/userfile", "internal/util/filelock", "internal/util/limit", "internal/util/progress", "internal/util/permute", "internal/util/spool", "internal/util/relay", "internal/util/oserr", "internal/util/shell"}
 
 // rule says what the non-test files of a package may import in addition to the standard
 // library. For test files, see TestTestsDoNotImportUpwards.
@@ -23,17 +23,17 @@ const (
 // packages has the rules of packages outside the groups, and of those in a group that use other
 // modules or may import less than their group.
 var packages = map[string]rule{
-	"model":   {own: []string{"internal/cow", "internal/shell"}},
-	"engine":  {own: []string{"model", "internal/cow", "internal/permute"}},
-	"zkwatch": {own: []string{"model", "internal/cow", "internal/oserr", "internal/progress"}, modules: []string{zookeeper}},
-	"ui": {own: []string{"model", "internal/query", "internal/term", "ui/internal/canvas", "ui/internal/graph", "ui/internal/story",
+	"model":   {own: []string{"internal/util/cow", "internal/util/shell"}},
+	"engine":  {own: []string{"model", "internal/util/cow", "internal/util/permute"}},
+	"zkwatch": {own: []string{"model", "internal/util/cow", "internal/util/oserr", "internal/util/progress"}, modules: []string{zookeeper}},
+	"ui": {own: []string{"model", "internal/query", "internal/util/term", "ui/internal/canvas", "ui/internal/graph", "ui/internal/story",
 		"ui/internal/words", "ui/internal/facts", "ui/internal/dump", "ui/internal/narration", "ui/internal/panes", "ui/internal/compare",
 		"ui/internal/inspect", "internal/statetree"}, modules: []string{
 		"charm.land/bubbletea/v2", "charm.land/bubbles/v2", "charm.land/lipgloss/v2",
 		"github.com/alecthomas/chroma/v2", "github.com/sahilm/fuzzy",
 		"github.com/charmbracelet/x/ansi", "github.com/charmbracelet/colorprofile", // what lipgloss itself measures and colours with
 	}},
-	"ui/internal/canvas":    {own: []string{"internal/term"}, modules: []string{"charm.land/lipgloss/v2", "github.com/charmbracelet/x/ansi"}},
+	"ui/internal/canvas":    {own: []string{"internal/util/term"}, modules: []string{"charm.land/lipgloss/v2", "github.com/charmbracelet/x/ansi"}},
 	"ui/internal/graph":     {own: []string{"model"}},
 	"ui/internal/sample":    {own: []string{"model"}}, // only for tests
 	"ui/internal/story":     {own: []string{"model", "ui/internal/graph"}},
@@ -41,28 +41,28 @@ var packages = map[string]rule{
 	"ui/internal/facts":     {own: []string{"internal/query", "model", "ui/internal/story", "ui/internal/words"}},
 	"ui/internal/dump":      {own: []string{"model", "ui/internal/canvas", "ui/internal/graph", "ui/internal/words"}, modules: []string{"github.com/alecthomas/chroma/v2"}},
 	"ui/internal/narration": {own: []string{"model", "ui/internal/canvas", "ui/internal/dump", "ui/internal/facts", "ui/internal/graph", "ui/internal/story", "ui/internal/words"}},
-	"ui/internal/panes":     {own: []string{"internal/query", "internal/term", "model", "ui/internal/canvas", "ui/internal/dump", "ui/internal/facts", "ui/internal/graph", "ui/internal/narration", "ui/internal/story", "ui/internal/words"}},
+	"ui/internal/panes":     {own: []string{"internal/query", "internal/util/term", "model", "ui/internal/canvas", "ui/internal/dump", "ui/internal/facts", "ui/internal/graph", "ui/internal/narration", "ui/internal/story", "ui/internal/words"}},
 	"ui/internal/inspect":   {own: []string{"internal/statetree", "model", "ui/internal/canvas", "ui/internal/dump", "ui/internal/facts", "ui/internal/words"}},
 	"ui/internal/compare":   {own: []string{"model"}},
 	"cmd/kstate":            {own: []string{"internal/cli"}},
 	"internal/cli":          {anything: true},
 
-	"internal/permute":   {},
-	"internal/spell":     {},
-	"internal/shell":     {},
-	"internal/oserr":     {},
-	"internal/spool":     {},
-	"internal/relay":     {},
-	"internal/clock":     {},
-	"internal/cow":       {},
-	"internal/progress":  {own: []string{"model"}},
-	"internal/limit":     {},
-	"internal/filelock":  {modules: []string{"golang.org/x/sys"}},
-	"internal/userfile":  {own: []string{"internal/filelock", "internal/limit", "internal/progress"}, modules: []string{"github.com/klauspost/compress", "golang.org/x/text"}},
-	"internal/statetree": {own: []string{"model"}},
-	"internal/jsonout":   {own: []string{"model"}},
-	"internal/query":     {own: []string{"model", "internal/limit", "internal/spell"}, modules: []string{"github.com/expr-lang/expr"}},
-	"internal/term": {own: []string{"model", "internal/progress"}, modules: []string{
+	"internal/util/permute":  {},
+	"internal/util/spell":    {},
+	"internal/util/shell":    {},
+	"internal/util/oserr":    {},
+	"internal/util/spool":    {},
+	"internal/util/relay":    {},
+	"internal/util/clock":    {},
+	"internal/util/cow":      {},
+	"internal/util/progress": {own: []string{"model"}},
+	"internal/util/limit":    {},
+	"internal/util/filelock": {modules: []string{"golang.org/x/sys"}},
+	"internal/util/userfile": {own: []string{"internal/util/filelock", "internal/util/limit", "internal/util/progress"}, modules: []string{"github.com/klauspost/compress", "golang.org/x/text"}},
+	"internal/statetree":     {own: []string{"model"}},
+	"internal/util/jsonout":  {own: []string{"model"}},
+	"internal/query":         {own: []string{"model", "internal/util/limit", "internal/util/spell"}, modules: []string{"github.com/expr-lang/expr"}},
+	"internal/util/term": {own: []string{"model", "internal/util/progress"}, modules: []string{
 		"github.com/charmbracelet/colorprofile",                              // which colours a terminal has
 		"github.com/charmbracelet/x/ansi", "github.com/charmbracelet/x/term", // what Bubble Tea itself restores the terminal with
 		"github.com/muesli/cancelreader", // and reads keys with
@@ -70,7 +70,7 @@ var packages = map[string]rule{
 		"golang.org/x/sys/windows",       // the mode of the console
 	}},
 
-	"internal/debug/journal":  {own: []string{"model", "internal/filelock", "internal/limit", "internal/userfile"}, modules: []string{"github.com/klauspost/compress"}},
+	"internal/debug/journal":  {own: []string{"model", "internal/util/filelock", "internal/util/limit", "internal/util/userfile"}, modules: []string{"github.com/klauspost/compress"}},
 	"internal/kafka/client":   {modules: []string{kmsg, "github.com/twmb/franz-go/pkg/kgo", "github.com/twmb/franz-go/pkg/kversion"}},
 	"internal/cluster/probe":  {modules: []string{kmsg}},
 	"internal/config":         {modules: []string{"go.yaml.in/yaml/v3"}},
@@ -82,16 +82,16 @@ var packages = map[string]rule{
 
 	// The lab must not repeat the controller's mistakes. So only packages that run both
 	// together, such as sim, may know both.
-	"internal/lab":        {own: []string{"model", "internal/clock", "internal/progress", "internal/zk/server", "internal/zk/znodes", "internal/lab/broker", "internal/lab/hosted"}, modules: []string{kmsg}},
+	"internal/lab":        {own: []string{"model", "internal/util/clock", "internal/util/progress", "internal/zk/server", "internal/zk/znodes", "internal/lab/broker", "internal/lab/hosted"}, modules: []string{kmsg}},
 	"internal/lab/hosted": {own: []string{"model", "zkwatch", "internal/zk/server"}},
-	"internal/zk/server":  {own: []string{"model", "internal/clock", "internal/cow", "internal/filelock", "internal/zk/znodes", "internal/zk/jute"}},
-	"internal/lab/broker": {own: []string{"model", "internal/clock"}, modules: []string{kmsg, zookeeper}},
+	"internal/zk/server":  {own: []string{"model", "internal/util/clock", "internal/util/cow", "internal/util/filelock", "internal/zk/znodes", "internal/zk/jute"}},
+	"internal/lab/broker": {own: []string{"model", "internal/util/clock"}, modules: []string{kmsg, zookeeper}},
 	"internal/app/sim":    {modules: []string{kmsg}},
-	"internal/lab/script": {own: []string{"model", "internal/clock", "internal/progress", "internal/limit"}},
+	"internal/lab/script": {own: []string{"model", "internal/util/clock", "internal/util/progress", "internal/util/limit"}},
 
 	// Packages for tests.
 	"internal/testkit/realkafka":   {modules: []string{zookeeper, "github.com/twmb/franz-go/pkg"}},
-	"internal/testkit/logoracle":   {own: []string{"internal/debug/replay", "internal/userfile"}},
+	"internal/testkit/logoracle":   {own: []string{"internal/debug/replay", "internal/util/userfile"}},
 	"internal/testkit/drill":       {own: []string{"model", "internal/lab", "internal/lab/broker", "internal/testkit/labtest", "internal/testkit/realkafka"}, modules: []string{zookeeper, "github.com/twmb/franz-go/pkg"}},
 	"internal/testkit/testcert":    {},
 	"internal/testkit/cireport":    {},

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"syscall"
 
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 )
 
 // AnomalyKind is what is wrong with a part of the data.

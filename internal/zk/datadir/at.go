@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"kstate/internal/limit"
+	"kstate/internal/util/limit"
 )
 
 // gapError means that a tree is not known because transactions before it are missing.

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"kstate/internal/testkit/rounds"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 )
 
 // record says where a transaction is in a file.

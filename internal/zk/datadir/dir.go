@@ -7,8 +7,8 @@ import (
 	"math"
 	"strings"
 
-	"kstate/internal/limit"
-	"kstate/internal/userfile"
+	"kstate/internal/util/limit"
+	"kstate/internal/util/userfile"
 )
 
 // file is a snapshot or a log.

@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 )
 
 // fileName is what ZooKeeper calls its files. Only the name says which transaction a snapshot is of.

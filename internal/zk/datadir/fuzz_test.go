@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"kstate/internal/testkit/txnlog"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 )
 
 // tryAll reads everything that a directory has. Damage must never cause a panic.

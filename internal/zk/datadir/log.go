@@ -8,7 +8,7 @@ import (
 	"hash/adler32"
 	"io"
 
-	"kstate/internal/limit"
+	"kstate/internal/util/limit"
 	"kstate/internal/zk/jute"
 )
 

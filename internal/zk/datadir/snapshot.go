@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"errors"
 
-	"kstate/internal/limit"
-	"kstate/internal/userfile"
+	"kstate/internal/util/limit"
+	"kstate/internal/util/userfile"
 	"kstate/internal/zk/jute"
 	"kstate/internal/zk/znodes"
 )

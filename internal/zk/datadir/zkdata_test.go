@@ -18,7 +18,7 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 	"kstate/internal/zk/jute"
 	"kstate/internal/zk/znodes"
 )

@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"kstate/internal/filelock"
+	"kstate/internal/util/filelock"
 	"kstate/internal/zk/jute"
 	"kstate/model"
 )

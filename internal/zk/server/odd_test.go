@@ -3,7 +3,7 @@ package server
 import (
 	"testing"
 
-	"kstate/internal/cow"
+	"kstate/internal/util/cow"
 	"kstate/internal/zk/jute"
 )
 

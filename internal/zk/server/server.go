@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"kstate/internal/clock"
+	"kstate/internal/util/clock"
 )
 
 // ServerOptions configure a Server. A zero field means the default.

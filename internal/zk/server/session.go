@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"kstate/internal/clock"
+	"kstate/internal/util/clock"
 )
 
 const passwdLen = 16

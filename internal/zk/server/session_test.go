@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"kstate/internal/clock"
+	"kstate/internal/util/clock"
 	"kstate/internal/zk/jute"
 )
 

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"kstate/internal/clock"
+	"kstate/internal/util/clock"
 	"kstate/internal/zk/znodes"
 )
 

@@ -77,7 +77,7 @@ func (t *Tree) Subtree(path string) Tree {
 	return sub
 }
 
-// Gen is the generation of the tree. Maps of internal/cow that are forked together with the
+// Gen is the generation of the tree. Maps of internal/util/cow that are forked together with the
 // tree can be written with it.
 func (t *Tree) Gen() uint64 { return t.gen }
 

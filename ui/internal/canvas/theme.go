@@ -6,7 +6,7 @@ import (
 	"charm.land/lipgloss/v2"
 	"github.com/charmbracelet/x/ansi"
 
-	"kstate/internal/term"
+	"kstate/internal/util/term"
 )
 
 // ResetSequence ends a style.

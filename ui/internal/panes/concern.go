@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"kstate/internal/term"
+	"kstate/internal/util/term"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"

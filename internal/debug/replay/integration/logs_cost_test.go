@@ -12,10 +12,10 @@ import (
 	"time"
 
 	"kstate/internal/debug/replay"
-	"kstate/internal/limit"
 	"kstate/internal/testkit/cost"
 	"kstate/internal/testkit/rounds"
-	"kstate/internal/userfile"
+	"kstate/internal/util/limit"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 

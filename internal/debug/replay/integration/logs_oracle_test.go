@@ -12,7 +12,7 @@ import (
 
 	"kstate/internal/testkit/logoracle"
 	"kstate/internal/testkit/rounds"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 )
 
 // The recordings are of TestRealIncidentsAreInTheLogs.

@@ -15,9 +15,9 @@ import (
 
 	"golang.org/x/text/encoding/unicode"
 
-	"kstate/internal/limit"
 	"kstate/internal/testkit/rounds"
-	"kstate/internal/userfile"
+	"kstate/internal/util/limit"
+	"kstate/internal/util/userfile"
 )
 
 // milliseconds are the lines of real logs, in groups with the same time.

@@ -15,7 +15,7 @@ import (
 
 	"kstate/internal/debug/replay"
 	"kstate/internal/testkit/cost"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 )
 
 // writeLargeLog writes transitions of 10,000 partitions, each with a long line about a response. The

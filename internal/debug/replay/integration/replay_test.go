@@ -23,7 +23,7 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )

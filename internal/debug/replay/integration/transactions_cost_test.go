@@ -10,7 +10,7 @@ import (
 	"kstate/internal/debug/replay"
 	"kstate/internal/testkit/cost"
 	"kstate/internal/testkit/txnlog"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 	"kstate/internal/zk/datadir"
 	"kstate/model"
 )

@@ -8,7 +8,7 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/debug/replay"
-	"kstate/internal/userfile"
+	"kstate/internal/util/userfile"
 	"kstate/internal/zk/datadir"
 	"kstate/model"
 )

@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/internal/limit"
+	"kstate/internal/util/limit"
 )
 
 // File is one that Walk has found. It reads as its unpacked bytes, until the visit returns.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
-	"kstate/internal/progress"
+	"kstate/internal/util/progress"
 )
 
 // StatusLine shows what a command is doing while it prints nothing. It gives way to all other output that

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"unicode/utf16"
 
-	"kstate/internal/limit"
+	"kstate/internal/util/limit"
 )
 
 func inUTF16(order binary.AppendByteOrder, text string) string {

@@ -4,7 +4,7 @@ import (
 	"context"
 	"io"
 
-	"kstate/internal/progress"
+	"kstate/internal/util/progress"
 )
 
 // Counted returns the source so that its reading shows on the progress board of ctx. So does that of

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"kstate/internal/progress"
+	"kstate/internal/util/progress"
 )
 
 func TestALargeFileShowsHowFarItIsRead(t *testing.T) {

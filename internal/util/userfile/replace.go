@@ -10,7 +10,7 @@ import (
 	"strings"
 	"syscall"
 
-	"kstate/internal/filelock"
+	"kstate/internal/util/filelock"
 )
 
 // partialPrefix begins the name of a file that is still being written. Its writer has it locked.

@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"kstate/internal/progress"
+	"kstate/internal/util/progress"
 )
 
 func TestTheStatusLineGivesWayToOutput(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/limit"
+	"kstate/internal/util/limit"
 )
 
 func gzipped(text string) string {

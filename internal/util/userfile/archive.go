@@ -12,7 +12,7 @@ import (
 	"math"
 	"strings"
 
-	"kstate/internal/limit"
+	"kstate/internal/util/limit"
 )
 
 var errLink = errors.New("it is a link whose target is not stored with it")

@@ -8,7 +8,7 @@ import (
 )
 
 func TestTheManualStatesEachLimit(t *testing.T) {
-	manual, err := os.ReadFile("../../docs/dev/formats.md")
+	manual, err := os.ReadFile("../../../docs/dev/formats.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/klauspost/compress/snappy"
 	"github.com/klauspost/compress/zstd"
 
-	"kstate/internal/limit"
+	"kstate/internal/util/limit"
 )
 
 // Format is what a file is, by its first bytes.

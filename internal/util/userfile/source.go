@@ -13,7 +13,7 @@ import (
 	"strconv"
 	"strings"
 
-	"kstate/internal/limit"
+	"kstate/internal/util/limit"
 )
 
 // Source is a file, a directory or a stream.

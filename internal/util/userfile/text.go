@@ -16,7 +16,7 @@ import (
 	"golang.org/x/text/encoding/unicode/utf32"
 	"golang.org/x/text/transform"
 
-	"kstate/internal/limit"
+	"kstate/internal/util/limit"
 )
 
 var (

@@ -8,7 +8,7 @@ import (
 	"io"
 	"unicode/utf8"
 
-	"kstate/internal/limit"
+	"kstate/internal/util/limit"
 )
 
 // NewJSONDecoder is json.NewDecoder, but refuses a value past limit.Line or limit.JSONDepth. A caller
