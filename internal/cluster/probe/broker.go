@@ -41,12 +41,12 @@ type broker struct {
 	peers              []kmsg.MetadataResponseBroker // that it names to clients
 	newest             foundOffsets                  // records of its offline partitions
 
-	first, look *look // look is the present one
+	first, observation *observation // look is the present one
 }
 
 // newBroker does not connect yet.
 func (p *Prober) newBroker(registered *model.Broker, listener string) *broker {
-	b := &broker{id: registered.ID, look: newLook()}
+	b := &broker{id: registered.ID, observation: newObservation()}
 	b.Contact, b.Err = state.NoListener, "its registration shows no listener "+listener
 	if i := slices.IndexFunc(registered.Endpoints, func(e model.Endpoint) bool { return e.Listener == listener }); i >= 0 {
 		b = p.newBrokerAt(registered.ID, addressOf(registered.Endpoints[i].Host, registered.Endpoints[i].Port))
@@ -57,7 +57,7 @@ func (p *Prober) newBroker(registered *model.Broker, listener string) *broker {
 
 // newBrokerAt counts the broker as one that answers, until it is seen not to.
 func (p *Prober) newBrokerAt(id int32, address string) *broker {
-	b := &broker{id: id, clock: p.Clock, timeout: p.requestTimeout(), look: newLook()}
+	b := &broker{id: id, clock: p.Clock, timeout: p.requestTimeout(), observation: newObservation()}
 	b.Address, b.Contact = address, state.Answered
 	node, err := client.NewNodeOn(p.Clock, address, p.Channel, p.contactTimeout())
 	if b.node = node; err != nil {
@@ -83,7 +83,7 @@ func (r *round) contact(ctx context.Context, b *broker) {
 		if other, err := r.listenerOfProtocol(b.Listener); err == nil {
 			b.close()
 			*b = *r.newBroker(r.view.Broker(b.id), other)
-			b.first = newLook()
+			b.first = newObservation()
 			r.greet(ctx, b)
 			b.askSettings(ctx)
 		}
@@ -192,7 +192,7 @@ func (b *broker) ask(ctx context.Context, about state.Question, send func(contex
 	default:
 		b.Contact, b.Err = state.Rejected, describe(err)+" after ApiVersions (if this listener needs authentication, see --command-config)"
 	}
-	b.look.unanswered = true
+	b.observation.unanswered = true
 	b.gap(about, describe(err))
 	return false
 }
@@ -263,8 +263,8 @@ func millisOr(text string, otherwise time.Duration) time.Duration {
 	return d
 }
 
-// look is what one broker has said at one look, as far as it is unusual.
-type look struct {
+// observation is what one broker has said at one look, as far as it is unusual.
+type observation struct {
 	topics      map[string]bool                           // about which it has sent metadata
 	beliefs     map[model.TopicPartition]state.Belief     // that differ from the znodes
 	offline     map[model.TopicPartition][]int32          // replicas on brokers that are up
@@ -286,14 +286,14 @@ type look struct {
 
 }
 
-func newLook() *look {
-	return &look{topics: map[string]bool{}, beliefs: map[model.TopicPartition]state.Belief{}, offline: map[model.TopicPartition][]int32{},
+func newObservation() *observation {
+	return &observation{topics: map[string]bool{}, beliefs: map[model.TopicPartition]state.Belief{}, offline: map[model.TopicPartition][]int32{},
 		refusals: map[model.TopicPartition]model.KafkaError{}, uncommitted: map[model.TopicPartition]int64{},
 		leading: map[model.TopicPartition]int64{}, unstable: map[model.TopicPartition]int64{}, overdue: map[model.TopicPartition]state.Transaction{},
 		commits: map[model.TopicPartition]commit{}, distances: map[model.TopicPartition]distance{}}
 }
 
-func (l *look) agreesWithZnodes(tp model.TopicPartition) bool {
+func (l *observation) agreesWithZnodes(tp model.TopicPartition) bool {
 	_, differs := l.beliefs[tp]
 	return l.topics[tp.Topic] && !differs
 }

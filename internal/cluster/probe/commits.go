@@ -75,8 +75,8 @@ func (r *round) fetchCommits(ctx context.Context, b *broker, node kmsg.Requestor
 		asked += len(batch)
 		refusal, err := fetchOffsets(ctx, node, batch, nil, func(tp model.TopicPartition, c commit) {
 			offsets++
-			if c.offset > b.look.commits[tp].offset {
-				b.look.commits[tp] = c
+			if c.offset > b.observation.commits[tp].offset {
+				b.observation.commits[tp] = c
 			}
 		})
 		if err != nil {
@@ -91,9 +91,9 @@ func (r *round) fetchCommits(ctx context.Context, b *broker, node kmsg.Requestor
 
 // keepOverruns drops the commits that are within their logs.
 func (r *round) keepOverruns(b *broker) {
-	for tp, c := range b.look.commits {
+	for tp, c := range b.observation.commits {
 		if position, known := r.position(tp); !known || c.offset <= position.End {
-			delete(b.look.commits, tp)
+			delete(b.observation.commits, tp)
 		}
 	}
 }
@@ -115,7 +115,7 @@ func (r *round) findOverruns(unchanged map[model.TopicPartition]bool) (list []st
 	highest := map[model.TopicPartition]commit{}
 	for _, b := range r.brokers {
 		r.keepOverruns(b)
-		for tp, c := range b.look.commits {
+		for tp, c := range b.observation.commits {
 			if unchanged[tp] && c.offset > highest[tp].offset {
 				highest[tp] = c
 			}

@@ -45,7 +45,7 @@ func TestTheQuestionsAboutGroupsAreBounded(t *testing.T) {
 		"everything":   {firstWithGroups, true, busyCoordinator{1, 100, 2000}},
 	} {
 		r := &round{Prober: &Prober{Everything: test.everything}}
-		b := &broker{look: newLook(), versions: []kmsg.ApiVersionsResponseApiKey{{ApiKey: kmsg.OffsetFetch.Int16(), MaxVersion: test.version}}}
+		b := &broker{observation: newObservation(), versions: []kmsg.ApiVersionsResponseApiKey{{ApiKey: kmsg.OffsetFetch.Int16(), MaxVersion: test.version}}}
 		node := busyCoordinator{partitions: test.want.partitions}
 		if err := r.fetchCommits(t.Context(), b, &node, groups, coordinators); err != nil || node != test.want {
 			t.Errorf("%s: %+v, %v", name, node, err)
@@ -53,7 +53,7 @@ func TestTheQuestionsAboutGroupsAreBounded(t *testing.T) {
 		if said := strings.Contains(fmt.Sprint(b.Gaps), fmt.Sprintf("%d of 2000 groups", node.groups)); said == test.everything {
 			t.Errorf("%s: the gaps are %v", name, b.Gaps)
 		}
-		if highest := b.look.commits[model.TP("t", 0)]; highest.group != groups[node.groups-1] {
+		if highest := b.observation.commits[model.TP("t", 0)]; highest.group != groups[node.groups-1] {
 			t.Errorf("%s: the highest commit is %+v", name, highest)
 		}
 	}

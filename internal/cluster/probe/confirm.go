@@ -48,7 +48,7 @@ func (r *round) confirm(ctx context.Context, s *suspects, read Read, answers *st
 		}
 	}
 	for _, b := range r.brokers {
-		for _, tp := range b.look.strays {
+		for _, tp := range b.observation.strays {
 			if now.IsStray(b.id, tp) {
 				b.Strays = addPartition(b.Strays, tp)
 			}
@@ -77,14 +77,14 @@ func (r *round) readAgain(s *suspects, read Read) (*state.Cluster, error) {
 	}
 	for _, b := range r.brokers {
 		paths[model.BrokerIDPath(b.id)] = true
-		if b.look.otherController != nil {
+		if b.observation.otherController != nil {
 			paths[model.ControllerPath] = true
 		}
 		if tp, found := r.handoverWitness(b); found {
 			addTopic(tp.Topic)
 			paths[model.TopicPartitionStatePath(tp)] = true
 		}
-		for _, tp := range b.look.strays {
+		for _, tp := range b.observation.strays {
 			addTopic(tp.Topic)
 		}
 	}
@@ -132,7 +132,7 @@ func (r *round) confirmStale(tp model.TopicPartition, decided *state.Belief) {
 		agrees = agreeButForISR
 	}
 	for _, b := range r.brokers {
-		if belief, differs := b.look.beliefs[tp]; differs && b.Contact == state.Answered && !agrees(&belief, decided) {
+		if belief, differs := b.observation.beliefs[tp]; differs && b.Contact == state.Answered && !agrees(&belief, decided) {
 			b.Stale = append(b.Stale, belief)
 		}
 	}
@@ -148,8 +148,8 @@ func (r *round) confirmOffline(tp model.TopicPartition) {
 		}
 		named, denied := false, false
 		for _, witness := range r.brokers {
-			if witness.look.agreesWithZnodes(tp) {
-				offline := slices.Contains(witness.look.offline[tp], id)
+			if witness.observation.agreesWithZnodes(tp) {
+				offline := slices.Contains(witness.observation.offline[tp], id)
 				named, denied = named || offline, denied || !offline
 			}
 		}
@@ -192,7 +192,7 @@ func (r *round) hasHandedOver(b *broker, now *state.Cluster) bool {
 }
 
 func (r *round) confirmLeader(leader *broker, tp model.TopicPartition, decided *state.Belief) {
-	code, refused := leader.look.refusals[tp]
+	code, refused := leader.observation.refusals[tp]
 	// The question had the epoch from the brokers' metadata. A leader that knows the znode's newer one rightly rejects it.
 	wasOutdated := code == model.ErrFencedLeaderEpoch && decided.Epoch != state.Unknown && decided.Epoch < r.view.Leadership(tp).LeaderEpoch
 	if refused && !wasOutdated {
@@ -200,12 +200,12 @@ func (r *round) confirmLeader(leader *broker, tp model.TopicPartition, decided *
 	}
 	// A slow follower lets the high watermark move, but not past the records that were waiting at the first look.
 	waiting := leader.first.uncommitted[tp]
-	watermark, leads := leader.look.leading[tp]
-	if _, isBehind := leader.look.uncommitted[tp]; !leads || !isBehind || watermark >= waiting {
+	watermark, leads := leader.observation.leading[tp]
+	if _, isBehind := leader.observation.uncommitted[tp]; !leads || !isBehind || watermark >= waiting {
 		return
 	}
 	stall := state.Stall{Observed: decided.Observed, HighWatermark: watermark, End: leader.log(tp).End}
-	stall.Seconds = int64(leader.look.endsKnown.Sub(leader.first.endsKnown).Seconds())
+	stall.Seconds = int64(leader.observation.endsKnown.Sub(leader.first.endsKnown).Seconds())
 	for _, id := range decided.ISR {
 		if f := r.byID[id]; f != nil && f != leader && f.endsBefore(tp, waiting) {
 			stall.Followers = append(stall.Followers, id)

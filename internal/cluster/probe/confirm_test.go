@@ -26,8 +26,8 @@ func TestAShutdownThatBeginsMeanwhileIsNoBrokenListener(t *testing.T) {
 		snap.Apply(c.now)
 		b := r.brokers[1]
 		b.Contact = state.Rejected
-		b.first = newLook()
-		b.look = newLook()
+		b.first = newObservation()
+		b.observation = newObservation()
 		r.brokers = r.brokers[1:]
 		read := func(call *model.Call) (result model.Result) {
 			for _, op := range call.Ops {
@@ -53,9 +53,9 @@ func TestRejectionOfAnOutdatedEpochIsNoRefusal(t *testing.T) {
 		l := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{LeaderEpoch: 5, ISR: []int32{0}}}
 		r.cluster.Apply(model.Znode{Path: model.TopicPartitionStatePath(tp), Data: model.EncodePartitionState(l)})
 		leader := r.brokers[0]
-		leader.first = newLook()
-		leader.look = newLook()
-		leader.look.refusals[tp] = model.ErrFencedLeaderEpoch
+		leader.first = newObservation()
+		leader.observation = newObservation()
+		leader.observation.refusals[tp] = model.ErrFencedLeaderEpoch
 		r.confirmLeader(leader, tp, &state.Belief{Epoch: sent})
 		if len(leader.Refusals) != refusals {
 			t.Errorf("asked with epoch %d: %+v", sent, leader.Refusals)

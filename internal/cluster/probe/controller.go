@@ -15,7 +15,7 @@ const (
 
 // noteController remembers the controller that a broker names to its clients, if ZooKeeper has another. A broker that
 // names none has just started, or lacks all partitions too.
-func (r *round) noteController(l *look, named int32) {
+func (r *round) noteController(l *observation, named int32) {
 	if elected := r.cluster.Controller(); elected.Status == model.ControllerActive && named >= 0 && named != elected.ID {
 		l.otherController = &named
 	}
@@ -31,7 +31,7 @@ func (r *round) confirmController(now *state.Cluster) {
 	}
 	for _, b := range r.brokers {
 		if b.Contact == state.Answered && b.first.otherController != nil {
-			b.OtherController = b.look.otherController
+			b.OtherController = b.observation.otherController
 		}
 	}
 }

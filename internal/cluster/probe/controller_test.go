@@ -30,10 +30,10 @@ func TestAnotherControllerCountsOnlyIfItLasts(t *testing.T) {
 		r.cluster.Apply(elected(5, c.ago))
 		b := r.brokers[0]
 		b.Contact = state.Answered
-		b.first = newLook()
-		b.look = newLook()
+		b.first = newObservation()
+		b.observation = newObservation()
 		r.noteController(b.first, c.first)
-		r.noteController(b.look, c.second)
+		r.noteController(b.observation, c.second)
 		now := state.NewCluster(r.cluster.Config())
 		now.Apply(elected(c.czxidNow, c.ago))
 		if r.confirmController(now); (b.OtherController != nil) != c.want {

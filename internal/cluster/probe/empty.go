@@ -28,7 +28,7 @@ func (r *round) findEmptyStarts(ctx context.Context, s *suspects, read Read) []s
 		}
 	}
 	for _, b := range r.brokers {
-		addKeys(doubtful, b.look.commits)
+		addKeys(doubtful, b.observation.commits)
 	}
 	for _, tp := range sorted(doubtful) {
 		leader := r.byID[r.view.Partition(tp).Leader()]

@@ -25,7 +25,7 @@ func (p *Prober) NotFetching(ctx context.Context, earlier state.BrokerAnswers, c
 	for now := first; ; now = r.logEnds(ctx, open, newLeader) {
 		open = slices.DeleteFunc(open, func(c model.LeaderChange) bool {
 			end := now[c.TopicPartition]
-			unknown := end == state.Unknown && !r.byID[c.Leader].look.unanswered
+			unknown := end == state.Unknown && !r.byID[c.Leader].observation.unanswered
 			return unknown || end > first[c.TopicPartition] || end >= goal[c.TopicPartition]
 		})
 		if len(open) == 0 || !p.Clock.Sleep(ctx, verifyPause) {

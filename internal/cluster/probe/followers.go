@@ -41,16 +41,16 @@ func (r *round) measureFollowers(ctx context.Context, s *suspects) {
 		position, leads := r.position(tp)
 		for _, id := range model.Without(model.Distinct(p.Assignment.Replicas), p.ISR()) {
 			if b := r.byID[id]; b != nil && leads && !p.IsObserver(id) {
-				b.look.distances[tp] = distance{state.Unknown, position.End, position.HighWatermark}
+				b.observation.distances[tp] = distance{state.Unknown, position.End, position.HighWatermark}
 				questions[id] = append(questions[id], offsetQuery{tp, latestOffset})
 			}
 		}
 	}
 	r.each(func(b *broker) {
 		for tp, found := range b.findOffsets(ctx, questions[b.id]) {
-			d := b.look.distances[tp]
+			d := b.observation.distances[tp]
 			d.end = found.Offset
-			b.look.distances[tp] = d
+			b.observation.distances[tp] = d
 		}
 	})
 }
@@ -69,11 +69,11 @@ func (r *round) hasHadTime(tp model.TopicPartition, follower, leader *broker) bo
 func (r *round) findStandstills(ctx context.Context, unchanged map[model.TopicPartition]bool) []state.Standstill {
 	return inParallel(r.brokers, func(b *broker) (list []state.Standstill) {
 		byLeader := map[int32][]model.TopicPartition{}
-		for _, tp := range sorted(b.look.distances) {
+		for _, tp := range sorted(b.observation.distances) {
 			leader := r.view.Partition(tp).Leader()
 			byLeader[leader] = append(byLeader[leader], tp)
 		}
-		tooSlow := r.isTooSlow(b, sorted(b.look.distances)) // over all leaders, because they share its link and its disks
+		tooSlow := r.isTooSlow(b, sorted(b.observation.distances)) // over all leaders, because they share its link and its disks
 		for _, leader := range r.brokers {
 			list = append(list, r.standstills(ctx, b, leader, byLeader[leader.id], tooSlow)...)
 		}
@@ -88,7 +88,7 @@ func (r *round) standstills(ctx context.Context, b, leader *broker, behind []mod
 	var since int64
 	for _, tp := range behind {
 		first, measured := b.first.distances[tp]
-		second := b.look.distances[tp]
+		second := b.observation.distances[tp]
 		if !measured || first.end == state.Unknown || second.end == state.Unknown {
 			continue
 		}

@@ -41,7 +41,7 @@ func (r *round) watchFollowers(ctx context.Context) {
 		wanted[b.id] = map[model.TopicPartition]bool{}
 	}
 	for _, b := range r.brokers {
-		for tp, d := range b.look.distances {
+		for tp, d := range b.observation.distances {
 			if r.trails(tp, b, d) {
 				wanted[b.id][tp] = true
 				wanted[r.view.Partition(tp).Leader()][tp] = true
@@ -53,13 +53,13 @@ func (r *round) watchFollowers(ctx context.Context) {
 		for _, tp := range sorted(wanted[b.id]) {
 			questions = append(questions, offsetQuery{tp, latestOffset})
 		}
-		b.look.midway = b.findOffsets(ctx, questions)
+		b.observation.midway = b.findOffsets(ctx, questions)
 	})
 	for _, b := range r.brokers {
 		var x race
-		for tp, own := range b.look.midway {
-			first, follows := b.look.distances[tp]
-			leaders, known := r.byID[r.view.Partition(tp).Leader()].look.midway[tp]
+		for tp, own := range b.observation.midway {
+			first, follows := b.observation.distances[tp]
+			leaders, known := r.byID[r.view.Partition(tp).Leader()].observation.midway[tp]
 			if follows && known {
 				x.add(first, distance{end: own.Offset, leaderEnd: leaders.Offset})
 			}
@@ -77,7 +77,7 @@ func (r *round) isTooSlow(b *broker, logs []model.TopicPartition) bool {
 	for _, tp := range logs {
 		first, measured := b.first.distances[tp]
 		if measured && r.trails(tp, b, first) {
-			x.add(first, b.look.distances[tp])
+			x.add(first, b.observation.distances[tp])
 		}
 	}
 	return x.isLost()

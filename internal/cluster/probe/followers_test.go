@@ -57,16 +57,16 @@ func TestWhenAFollowerInSyncHoldsUpWrites(t *testing.T) {
 		"it keeps up":     {180, false},
 	} {
 		withLog := func(id int32, end int64) *broker {
-			b := &broker{id: id, first: newLook(), look: newLook()}
+			b := &broker{id: id, first: newObservation(), observation: newObservation()}
 			b.Contact = state.Answered
 			b.log(tp).End = end
 			return b
 		}
 		leader, follower := withLog(1, 200), withLog(2, test.watermark)
 		leader.first.uncommitted[tp] = waiting
-		leader.look.uncommitted[tp] = 200
-		leader.look.leading[tp] = test.watermark
-		leader.look.endsKnown = leader.first.endsKnown.Add(3900 * time.Millisecond)
+		leader.observation.uncommitted[tp] = 200
+		leader.observation.leading[tp] = test.watermark
+		leader.observation.endsKnown = leader.first.endsKnown.Add(3900 * time.Millisecond)
 		r := &round{byID: map[int32]*broker{1: leader, 2: follower}}
 		r.confirmLeader(leader, tp, &state.Belief{ISR: []int32{1, 2}})
 		if (len(leader.Stalls) == 1 && leader.Stalls[0].Seconds == 3) != test.want {
@@ -80,8 +80,8 @@ func TestSlowFollowerIsJudgedOverAllItsLeaders(t *testing.T) {
 	r.snap = snap
 	r.byID = map[int32]*broker{}
 	for _, b := range r.brokers {
-		b.first = newLook()
-		b.look = newLook()
+		b.first = newObservation()
+		b.observation = newObservation()
 		r.byID[b.id] = b
 	}
 	follower := r.byID[0]
@@ -91,7 +91,7 @@ func TestSlowFollowerIsJudgedOverAllItsLeaders(t *testing.T) {
 		l := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: leader, ISR: []int32{leader}}}
 		r.cluster.Apply(model.Znode{Path: model.TopicPartitionStatePath(tp), Data: model.EncodePartitionState(l)})
 		follower.first.distances[tp] = distance{10, 100, 100}
-		follower.look.distances[tp] = distance{10 + copied, 130, 130}
+		follower.observation.distances[tp] = distance{10 + copied, 130, 130}
 		unchanged[tp] = true
 	}
 	r.view = r.cluster.View()

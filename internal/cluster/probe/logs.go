@@ -64,7 +64,7 @@ func (b *broker) askLogs(ctx context.Context) {
 	if a == nil {
 		return
 	}
-	b.look.measured = b.clock.Now()
+	b.observation.measured = b.clock.Now()
 	for i := range a.Dirs {
 		d := &a.Dirs[i]
 		code := model.KafkaError(d.ErrorCode)

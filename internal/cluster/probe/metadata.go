@@ -62,7 +62,7 @@ func (r *round) askMetadata(ctx context.Context, b *broker, topics []string) {
 		return
 	}
 	b.peers = a.Brokers
-	r.noteController(b.look, a.ControllerID)
+	r.noteController(b.observation, a.ControllerID)
 	for i := range a.Topics {
 		switch t, code := &a.Topics[i], model.KafkaError(a.Topics[i].ErrorCode); {
 		case code != model.ErrNone && code != model.ErrUnknownTopicOrPartition:
@@ -74,7 +74,7 @@ func (r *round) askMetadata(ctx context.Context, b *broker, topics []string) {
 }
 
 func (r *round) compareTopic(b *broker, t *model.Topic, told []kmsg.MetadataResponseTopicPartition, version int16) {
-	l := b.look
+	l := b.observation
 	l.topics[t.Name] = true
 	byNumber := make(map[int32]*kmsg.MetadataResponseTopicPartition, len(told))
 	for i := range told {
@@ -144,14 +144,14 @@ func (r *round) findDisputes() {
 	r.disputes = map[model.TopicPartition]state.Belief{}
 	controller := r.cluster.Controller().ID
 	for _, b := range r.brokers {
-		for tp, belief := range b.look.beliefs {
+		for tp, belief := range b.observation.beliefs {
 			if _, found := r.disputes[tp]; !found || b.id == controller {
 				r.disputes[tp] = belief
 			}
 		}
 	}
 	for tp := range r.disputes {
-		if slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.look.agreesWithZnodes(tp) }) {
+		if slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.observation.agreesWithZnodes(tp) }) {
 			delete(r.disputes, tp)
 		}
 	}
@@ -162,8 +162,8 @@ func (r *round) findDisputes() {
 func (r *round) findLeadersBehind(ctx context.Context) {
 	behind := inParallel(r.brokers, func(b *broker) (list []model.TopicPartition) {
 		var leads []lead
-		for _, tp := range sorted(b.look.refusals) {
-			if b.look.refusals[tp] == model.ErrUnknownLeaderEpoch && !b.supports(kmsg.Metadata, firstWithReliableEpochs) {
+		for _, tp := range sorted(b.observation.refusals) {
+			if b.observation.refusals[tp] == model.ErrUnknownLeaderEpoch && !b.supports(kmsg.Metadata, firstWithReliableEpochs) {
 				leads = append(leads, lead{tp, r.view.Leadership(tp).LeaderEpoch})
 			}
 		}

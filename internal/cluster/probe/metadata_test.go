@@ -18,8 +18,8 @@ func roundWithState(leader int32) (*round, model.TopicPartition) {
 	r.view = r.cluster.View()
 	for _, b := range r.brokers {
 		b.Contact = state.Answered
-		b.first = newLook()
-		b.look = newLook()
+		b.first = newObservation()
+		b.observation = newObservation()
 	}
 	return r, tp
 }
@@ -53,7 +53,7 @@ func TestMetadataIsTrustedByVersion(t *testing.T) {
 		b.Listener = c.listener
 		c.told.Replicas = []int32{0}
 		r.compareTopic(b, r.view.Topic(tp.Topic), []told{c.told}, c.version)
-		if belief, differs := b.look.beliefs[tp]; differs != c.differs {
+		if belief, differs := b.observation.beliefs[tp]; differs != c.differs {
 			t.Errorf("%s: differs is %t: %+v", name, differs, belief)
 		}
 	}
@@ -66,7 +66,7 @@ func TestLateISRMakesNoBrokerStale(t *testing.T) {
 		earlier := written
 		earlier.ISR = []int32{0, 1}
 		r.brokers[0].first.topics[tp.Topic] = knownAtFirstLook
-		r.brokers[1].look.beliefs[tp] = earlier
+		r.brokers[1].observation.beliefs[tp] = earlier
 		r.confirmStale(tp, &written)
 		if stale := r.brokers[1].Stale; (stale != nil) != knownAtFirstLook {
 			t.Errorf("known at the first look: %t; stale: %v", knownAtFirstLook, stale)

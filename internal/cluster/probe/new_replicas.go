@@ -26,21 +26,21 @@ func (r *round) awaitNewReplicas(ctx context.Context) {
 		return // there is a fault to report
 	}
 	r.each(func(b *broker) {
-		first := b.look
-		defer func() { b.look = first }()
+		first := b.observation
+		defer func() { b.observation = first }()
 		for poll := range maxCreationPolls {
-			topics := r.topicsBeingApplied(b.look, time.Now())
+			topics := r.topicsBeingApplied(b.observation, time.Now())
 			if topics == nil || poll > 0 && !r.Clock.Sleep(ctx, cmp.Or(r.Pause, defaultPause)/3) {
 				return
 			}
-			b.look = newLook()
+			b.observation = newObservation()
 			r.askMetadata(ctx, b, topics)
 		}
 	})
 }
 
 // topicsBeingApplied are those with replicas that are new, and that the broker of a look does not know yet.
-func (r *round) topicsBeingApplied(l *look, now time.Time) []string {
+func (r *round) topicsBeingApplied(l *observation, now time.Time) []string {
 	topics := map[string]bool{}
 	for tp, belief := range l.beliefs {
 		p := r.view.Partition(tp)

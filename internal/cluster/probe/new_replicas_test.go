@@ -25,7 +25,7 @@ func TestOnlyNewReplicasAreWaitedFor(t *testing.T) {
 		"the broker is ahead": {state.Belief{Replicas: []int32{1}, Epoch: 2}, time.Second, false},
 		"a missed election":   {state.Belief{Replicas: []int32{0}}, time.Second, false},
 	} {
-		l := newLook()
+		l := newObservation()
 		l.beliefs[tp] = c.belief
 		if topics := r.topicsBeingApplied(l, time.UnixMilli(0).Add(c.age)); (topics != nil) != c.waits {
 			t.Errorf("%s: it waits for %v", name, topics)

@@ -115,16 +115,16 @@ func (b *broker) askLeader(ctx context.Context, list []lead) {
 func (b *broker) noteWatermark(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
 	switch code := model.KafkaError(p.ErrorCode); {
 	case slices.Contains(notLeading, code):
-		b.look.refusals[tp] = code
+		b.observation.refusals[tp] = code
 	case code == errOffsetNotAvailable:
-		b.look.leading[tp] = state.Unknown
+		b.observation.leading[tp] = state.Unknown
 	case code == model.ErrNone:
-		b.look.leading[tp] = p.Offset
+		b.observation.leading[tp] = p.Offset
 		if p.Offset < b.log(tp).End {
-			b.look.uncommitted[tp] = b.log(tp).End
+			b.observation.uncommitted[tp] = b.log(tp).End
 		}
-		if p.Offset <= b.look.unstable[tp] {
-			delete(b.look.unstable, tp)
+		if p.Offset <= b.observation.unstable[tp] {
+			delete(b.observation.unstable, tp)
 		}
 	}
 }
@@ -138,13 +138,13 @@ func (b *broker) askStable(ctx context.Context, list []lead) (open []lead) {
 		switch {
 		case p.ErrorCode != 0:
 		case p.Offset < b.log(tp).End:
-			b.look.unstable[tp] = p.Offset
+			b.observation.unstable[tp] = p.Offset
 		default:
-			b.look.leading[tp] = p.Offset
+			b.observation.leading[tp] = p.Offset
 		}
 	})
 	for _, l := range list {
-		if _, settled := b.look.leading[l.TopicPartition]; !settled {
+		if _, settled := b.observation.leading[l.TopicPartition]; !settled {
 			open = append(open, l)
 		}
 	}
@@ -161,7 +161,7 @@ func (r *round) position(tp model.TopicPartition) (p state.Position, known bool)
 }
 
 func (b *broker) position(tp model.TopicPartition) (p state.Position, known bool) {
-	watermark, leads := b.look.leading[tp]
+	watermark, leads := b.observation.leading[tp]
 	log, _ := b.FindLog(tp)
 	return state.Position{TopicPartition: tp, HighWatermark: watermark, End: max(log.End, watermark)}, leads && log.End != state.Unknown
 }

@@ -106,7 +106,7 @@ func TestTheChoiceOfAListener(t *testing.T) {
 }
 
 func TestFollowersAreMeasuredIfALeaderHidesItsHighWatermark(t *testing.T) {
-	b, tp := &broker{look: newLook()}, model.TP("t", 0)
+	b, tp := &broker{observation: newObservation()}, model.TP("t", 0)
 	b.log(tp).End = 4
 	b.noteWatermark(tp, &kmsg.ListOffsetsResponseTopicPartition{ErrorCode: int16(errOffsetNotAvailable)})
 	p, known := b.position(tp)

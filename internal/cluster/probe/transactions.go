@@ -16,7 +16,7 @@ import (
 // askProducers notes the transactions that hold up consumers, and look older than any may be.
 func (r *round) askProducers(ctx context.Context, b *broker) {
 	backlogs := map[model.TopicPartition]int64{}
-	for tp, stable := range b.look.unstable {
+	for tp, stable := range b.observation.unstable {
 		backlogs[tp] = b.log(tp).End - stable
 	}
 	if len(backlogs) == 0 {
@@ -55,7 +55,7 @@ func (b *broker) hasOldBacklog(ctx context.Context, list []model.TopicPartition)
 	recent := b.findOffsets(ctx, queriesAt(list, time.Now().Add(-b.transactionTimeout).UnixMilli()))
 	return slices.ContainsFunc(list, func(tp model.TopicPartition) bool {
 		first, found := recent[tp]
-		return !found || first.Offset > b.look.unstable[tp]
+		return !found || first.Offset > b.observation.unstable[tp]
 	})
 }
 
@@ -63,11 +63,11 @@ func (r *round) noteProducers(b *broker, tp model.TopicPartition, a *kmsg.Descri
 	if code := model.KafkaError(a.ErrorCode); code != model.ErrNone && !slices.Contains(notLeading, code) {
 		b.gap(state.AboutTransactions, describeCode(kmsg.DescribeProducers, code))
 	}
-	stable, asked := b.look.unstable[tp]
+	stable, asked := b.observation.unstable[tp]
 	for _, p := range a.ActiveProducers {
 		holdsUp := asked && p.CurrentTxnStartOffset >= 0 && p.CurrentTxnStartOffset <= stable
 		if holdsUp && time.Since(time.UnixMilli(p.LastTimestamp)) > b.transactionTimeout {
-			b.look.overdue[tp] = state.Transaction{Observed: observed(tp, r.view.Partition(tp)), Producer: p.ProducerID, Start: p.CurrentTxnStartOffset, LastWrite: p.LastTimestamp}
+			b.observation.overdue[tp] = state.Transaction{Observed: observed(tp, r.view.Partition(tp)), Producer: p.ProducerID, Start: p.CurrentTxnStartOffset, LastWrite: p.LastTimestamp}
 		}
 	}
 }
@@ -178,7 +178,7 @@ func runningTransactions(ctx context.Context, node kmsg.Requestor, producers []i
 func (r *round) findHanging(unchanged map[model.TopicPartition]bool) (list []state.Transaction) {
 	for _, b := range r.brokers {
 		for _, tp := range sorted(b.first.overdue) {
-			if stable, open := b.look.unstable[tp]; open && unchanged[tp] && stable == b.first.unstable[tp] {
+			if stable, open := b.observation.unstable[tp]; open && unchanged[tp] && stable == b.first.unstable[tp] {
 				list = append(list, b.first.overdue[tp])
 			}
 		}

@@ -53,7 +53,7 @@ func TestAMissingPermissionIsNoHangingTransaction(t *testing.T) {
 		{"u", "app"}:    {hangs: true},
 	} {
 		a, err := runningTransactions(t.Context(), node, []int64{7})
-		b := &broker{first: newLook()}
+		b := &broker{first: newObservation()}
 		b.first.overdue[model.TP("t", 0)] = state.Transaction{Producer: 7}
 		b.keepHanging([]coordinated{a}, true)
 		have := verdict{len(b.first.overdue) > 0, strings.Contains(fmt.Sprint(b.Gaps), "lacks Describe")}

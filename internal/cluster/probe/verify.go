@@ -80,13 +80,13 @@ func (p *Prober) NotLeading(ctx context.Context, earlier state.BrokerAnswers, le
 	deadline := p.Clock.Now().Add(timeout)
 	r.each(func(b *broker) { b.awaitLeading(ctx, open[b.id], deadline) })
 	for _, b := range r.brokers {
-		for tp, code := range b.look.refusals {
+		for tp, code := range b.observation.refusals {
 			doubts[tp] = Doubt{Refuses: true, Why: fmt.Sprintf("broker %d does not lead it: it answers %s", b.id, code)}
 		}
 		for _, l := range open[b.id] {
 			switch _, refuses := doubts[l.TopicPartition]; {
 			case refuses || len(b.Gaps) == 0:
-			case b.look.unanswered && !b.ConnectTimedOut() && ctx.Err() == nil:
+			case b.observation.unanswered && !b.ConnectTimedOut() && ctx.Err() == nil:
 				doubts[l.TopicPartition] = Doubt{Silent: true, Why: fmt.Sprintf("broker %d does not say whether it leads: %s", b.id, b.Gaps[0].Why)}
 			default:
 				doubts[l.TopicPartition] = Doubt{Why: fmt.Sprintf("broker %d could not be queried: %s", b.id, b.Gaps[0].Why)}
@@ -106,9 +106,9 @@ type Doubt struct {
 // awaitLeading leaves the last refusals in the broker's look.
 func (b *broker) awaitLeading(ctx context.Context, list []lead, deadline time.Time) {
 	for {
-		b.look, b.Gaps, b.Contact = newLook(), nil, state.Answered
+		b.observation, b.Gaps, b.Contact = newObservation(), nil, state.Answered
 		b.askLeader(ctx, list)
-		if len(b.look.refusals) == 0 && b.Contact != state.Silent || b.clock.Now().After(deadline) || !b.clock.Sleep(ctx, verifyPause) {
+		if len(b.observation.refusals) == 0 && b.Contact != state.Silent || b.clock.Now().After(deadline) || !b.clock.Sleep(ctx, verifyPause) {
 			return
 		}
 	}

@@ -52,13 +52,13 @@ func (r *round) newQuestions() map[int32]*offsetQuestions {
 func (r *round) askOffsets(ctx context.Context, questions map[int32]*offsetQuestions) {
 	r.each(func(b *broker) {
 		b.askEnds(ctx, questions[b.id].ends)
-		b.look.endsKnown = r.Clock.Now()
+		b.observation.endsKnown = r.Clock.Now()
 		b.askLeader(ctx, b.askStable(ctx, questions[b.id].leads))
 	})
 }
 
-// firstLook asks each broker about itself, about these topics, and about the partitions that it leads.
-func (r *round) firstLook(ctx context.Context, topics map[int32][]string) *suspects {
+// observe asks each broker about itself, about these topics, and about the partitions that it leads.
+func (r *round) observe(ctx context.Context, topics map[int32][]string) *suspects {
 	r.each(func(b *broker) {
 		r.contact(ctx, b)
 		r.askMetadata(ctx, b, topics[b.id])
@@ -99,15 +99,15 @@ func (r *round) firstLook(ctx context.Context, topics map[int32][]string) *suspe
 	someAnswer := slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.Contact == state.Answered })
 	for _, b := range r.brokers {
 		b.refused = b.refused || someAnswer && b.Contact == state.Rejected
-		b.look.strays = b.strays(r.cluster)
+		b.observation.strays = b.strays(r.cluster)
 		needed = needed || b.needsTime() || b.Contact == state.Silent || b.Contact == state.Unreachable
-		addKeys(s.partitions, b.look.beliefs)
-		addKeys(s.partitions, b.look.offline)
-		addKeys(s.partitions, b.look.refusals)
-		addKeys(s.partitions, b.look.uncommitted)
-		addKeys(s.partitions, b.look.overdue)
+		addKeys(s.partitions, b.observation.beliefs)
+		addKeys(s.partitions, b.observation.offline)
+		addKeys(s.partitions, b.observation.refusals)
+		addKeys(s.partitions, b.observation.uncommitted)
+		addKeys(s.partitions, b.observation.overdue)
 		r.keepOverruns(b)
-		addKeys(s.partitions, b.look.commits)
+		addKeys(s.partitions, b.observation.commits)
 	}
 	s.needSecondLook = needed || len(s.partitions) > 0
 	return s
@@ -115,7 +115,7 @@ func (r *round) firstLook(ctx context.Context, topics map[int32][]string) *suspe
 
 // needsTime tells that something about the broker itself may be over after a pause.
 func (b *broker) needsTime() bool {
-	return b.refused || len(b.look.strays) > 0 || b.look.otherController != nil
+	return b.refused || len(b.observation.strays) > 0 || b.observation.otherController != nil
 }
 
 func addKeys[V any](set map[model.TopicPartition]bool, from map[model.TopicPartition]V) {
@@ -145,7 +145,7 @@ func (r *round) secondLook(ctx context.Context, s *suspects) {
 	r.findLeadersBehind(ctx)
 	list, topics := sorted(s.partitions), r.topicsToAskAgain()
 	r.each(func(b *broker) {
-		b.first, b.look = b.look, newLook()
+		b.first, b.observation = b.observation, newObservation()
 		if b.refused { // it may have been starting
 			b.Gaps, b.Dirs, b.failed = nil, nil, false
 			b.Logs = nil // they refer to Dirs
@@ -156,7 +156,7 @@ func (r *round) secondLook(ctx context.Context, s *suspects) {
 			r.askMetadata(ctx, b, topics[b.id])
 		}
 		there := b.measureAgain(ctx, r.logsToMeasure(b, s))
-		b.look.strays = slices.DeleteFunc(b.first.strays, func(tp model.TopicPartition) bool { return !there[tp] })
+		b.observation.strays = slices.DeleteFunc(b.first.strays, func(tp model.TopicPartition) bool { return !there[tp] })
 		r.askCommitsAgain(ctx, b)
 	})
 	r.dropCoordinated(ctx)
@@ -178,9 +178,9 @@ func (r *round) topicsToAskAgain() map[int32][]string {
 	byBroker, all := map[int32][]string{}, map[string]bool{}
 	for _, b := range r.brokers {
 		unusual, own := map[model.TopicPartition]bool{}, map[string]bool{}
-		addKeys(unusual, b.look.beliefs)
-		addKeys(unusual, b.look.offline)
-		addKeys(unusual, b.look.refusals)
+		addKeys(unusual, b.observation.beliefs)
+		addKeys(unusual, b.observation.offline)
+		addKeys(unusual, b.observation.refusals)
 		for tp := range unusual {
 			own[tp.Topic], all[tp.Topic] = true, true
 		}
