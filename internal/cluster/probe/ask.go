@@ -44,8 +44,8 @@ func (p *Prober) Ask(ctx context.Context, snap *state.Snapshot, cluster *state.C
 	answers.Symptoms.Foreigners = s.foreigners
 	answers.Symptoms.EmptyStarts = r.findEmptyStarts(ctx, s, read)
 	answers.Symptoms.Divergences = r.findDivergences(ctx, s)
-	if s.needSecondLook {
-		r.secondLook(ctx, s)
+	if s.needRecheck {
+		r.recheck(ctx, s)
 		if err := r.confirm(ctx, s, read, &answers); err != nil {
 			return state.BrokerAnswers{}, err
 		}

@@ -18,7 +18,7 @@ type suspects struct {
 	foreigners []state.Foreigner
 	zombies    []state.Zombie
 
-	needSecondLook           bool
+	needRecheck              bool
 	offline, underReplicated []model.TopicPartition // one look is enough for these
 }
 
@@ -109,7 +109,7 @@ func (r *round) observe(ctx context.Context, topics map[int32][]string) *suspect
 		r.keepOverruns(b)
 		addKeys(s.partitions, b.observation.commits)
 	}
-	s.needSecondLook = needed || len(s.partitions) > 0
+	s.needRecheck = needed || len(s.partitions) > 0
 	return s
 }
 
@@ -137,8 +137,8 @@ func (r *round) pause(s *suspects) time.Duration {
 	return pause
 }
 
-// secondLook waits, and then asks about the suspects again.
-func (r *round) secondLook(ctx context.Context, s *suspects) {
+// recheck waits, and then asks about the suspects again.
+func (r *round) recheck(ctx context.Context, s *suspects) {
 	r.Clock.Sleep(ctx, r.pause(s))
 	r.watchFollowers(ctx)
 	r.awaitNewReplicas(ctx)

@@ -197,8 +197,8 @@ func (b *Backlog) Agrees(other *Backlog) bool {
 	return slices.EqualFunc(b.tasks, other.tasks, func(x, y Task) bool { return x.TaskID == y.TaskID && x.Status == y.Status })
 }
 
-// NeedsSecondLook tells whether a few seconds more would tell work from damage.
-func (b *Backlog) NeedsSecondLook() bool {
+// NeedsRecheck tells whether a few seconds more would tell work from damage.
+func (b *Backlog) NeedsRecheck() bool {
 	if b.leaderless || b.foreign != RoleUnedited || b.HasNewSuspicion() || (b.failingOver && b.unelected) {
 		return true
 	}

@@ -12,14 +12,14 @@ func (b Backlog) judged(t *Timing) Backlog {
 	b.stopped = b.piledUp && t.Now == 0
 	b.doubt = TaskID{}
 	term, isDated := t.since(t.local(b.elected))
-	b.failingOver = isDated && term < t.SecondLook+b.takeover
+	b.failingOver = isDated && term < t.RecheckAfter+b.takeover
 	b.edited = b.foreign
-	if age, known := t.since(t.local(b.roleWritten)); known && age < t.SecondLook { // the registration may be from before
+	if age, known := t.since(t.local(b.roleWritten)); known && age < t.RecheckAfter { // the registration may be from before
 		b.edited = RoleUnedited
 	}
 	b.justFailed = false
 	for _, departed := range t.Departed {
-		if age, known := t.since(departed); known && t.Watched && age < t.SecondLook {
+		if age, known := t.since(departed); known && t.Watched && age < t.RecheckAfter {
 			b.justFailed = true
 		}
 	}
@@ -57,7 +57,7 @@ func (b *Backlog) judge(task *Task, t *Timing, front int64) TaskStatus {
 	waited, _ := t.since(stoodSince)
 	idle, idleKnown := t.since(max(stoodSince, t.local(b.wrote), t.Advanced))
 	switch {
-	case t.Supervised, task.momentary && (!ageKnown || age >= t.SecondLook):
+	case t.Supervised, task.momentary && (!ageKnown || age >= t.RecheckAfter):
 		return NotPending
 	case task.momentary:
 		return InProgress
@@ -118,7 +118,7 @@ func (b *Backlog) isNeglected(task *Task, t *Timing) bool {
 	case ReplaceBroker:
 		return t.Watched && task.Idle >= failoverTime+b.takeover
 	case HandleReturn:
-		return t.Watched && task.Idle >= t.SecondLook
+		return t.Watched && task.Idle >= t.RecheckAfter
 	}
 	return false
 }
@@ -126,7 +126,7 @@ func (b *Backlog) isNeglected(task *Task, t *Timing) bool {
 // castsDoubt tells whether a judged task is reason enough not to rely on the controller.
 func castsDoubt(task *Task, t *Timing) bool {
 	// The writes with which the controller began the task may go on for a moment after the task's own.
-	nothingSince := task.Waited-task.Idle <= t.SecondLook
+	nothingSince := task.Waited-task.Idle <= t.RecheckAfter
 	switch {
 	case task.Kind == ReplaceBroker, task.Kind == HandleReturn:
 		return t.Watched && task.Status != NotPending

@@ -214,7 +214,7 @@ func TestWhatNeedsASecondLook(t *testing.T) {
 		"work that may be damage": {Backlog{tasks: []Task{{Status: InProgress, momentary: true}}}, true},
 		"other work in progress":  {Backlog{tasks: []Task{{Status: InProgress}}}, false},
 	} {
-		equal(t, name, c.backlog.NeedsSecondLook(), c.want)
+		equal(t, name, c.backlog.NeedsRecheck(), c.want)
 	}
 }
 

@@ -94,8 +94,8 @@ func TestHalfDeletedIsNotSuspectedDuringAFailover(t *testing.T) {
 		s := changed(halfDeleted(), notQueried, electedAt(elected, 2), stateOfT0(c.writer, 1, 1, model.NoLeader, 2))
 		s.Timing = Timing{Patience: DefaultPatience, Now: elected + c.term.Milliseconds(), Watched: c.watched}
 		cluster := ClusterOf(s)
-		if suspected := len(cluster.HalfDeleted()) > 0; suspected != c.suspected || cluster.Backlog().NeedsSecondLook() != c.rechecks {
-			t.Errorf("%s: suspected: %t, looks again: %t", name, suspected, cluster.Backlog().NeedsSecondLook())
+		if suspected := len(cluster.HalfDeleted()) > 0; suspected != c.suspected || cluster.Backlog().NeedsRecheck() != c.rechecks {
+			t.Errorf("%s: suspected: %t, looks again: %t", name, suspected, cluster.Backlog().NeedsRecheck())
 		}
 	}
 }

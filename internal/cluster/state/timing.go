@@ -12,8 +12,8 @@ import (
 
 // Patience is how much time the controller gets.
 type Patience struct {
-	StuckAfter time.Duration // without advancing anything, while work waits for it
-	SecondLook time.Duration // for which kstate itself must have seen that
+	StuckAfter   time.Duration // without advancing anything, while work waits for it
+	RecheckAfter time.Duration // for which kstate itself must have seen that
 	// OverdueAfter is for how long work may wait its turn while the controller does other work; 0 is the default.
 	OverdueAfter time.Duration
 }
@@ -23,7 +23,7 @@ func (p Patience) overdueAfter() time.Duration {
 }
 
 // DefaultPatience applies unless a test shortens it.
-var DefaultPatience = Patience{StuckAfter: 90 * time.Second, SecondLook: 3 * time.Second, OverdueAfter: 10 * time.Minute}
+var DefaultPatience = Patience{StuckAfter: 90 * time.Second, RecheckAfter: 3 * time.Second, OverdueAfter: 10 * time.Minute}
 
 type patienceKey struct{}
 
@@ -155,7 +155,7 @@ func (s *Cluster) Tick(now int64, p Patience, supervised bool) {
 	t.Patience = p
 	t.Now = now
 	t.Supervised = supervised
-	t.Watched = now-s.ticker.since >= p.SecondLook.Milliseconds()
+	t.Watched = now-s.ticker.since >= p.RecheckAfter.Milliseconds()
 	if seen.changed || seen.since == 0 {
 		s.noteDepartures()
 		earlier := s.backlog

@@ -78,7 +78,7 @@ var blame = []string{
 // Each exercise is served until its pending work is old, and then asked about from outside.
 func TestAnOldExerciseIsLaidToItsCause(t *testing.T) {
 	t.Parallel()
-	patience := state.Patience{StuckAfter: 300 * time.Millisecond, SecondLook: 50 * time.Millisecond, OverdueAfter: 600 * time.Millisecond}
+	patience := state.Patience{StuckAfter: 300 * time.Millisecond, RecheckAfter: 50 * time.Millisecond, OverdueAfter: 600 * time.Millisecond}
 	for _, name := range script.Names() {
 		cause, known := exerciseCauses[name]
 		if !known {

@@ -37,7 +37,7 @@ func HoldWork(t *testing.T, site drill.Site, atOnce, seeds int, workOf func(seed
 }
 
 func PlayWork(t *testing.T, site drill.Site, kstate drill.Kstate, work drill.Work) drill.Result {
-	patience := state.Patience{StuckAfter: time.Second, SecondLook: 200 * time.Millisecond}
+	patience := state.Patience{StuckAfter: time.Second, RecheckAfter: 200 * time.Millisecond}
 	work.StuckAfter = patience.StuckAfter
 	work.Impatient = func(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		return kstate(state.WithPatience(ctx, patience), args, stdout, stderr)

@@ -12,20 +12,20 @@ import (
 // kstate's, and a znode that is deleted leaves no time at all.
 func Decode(ctx context.Context, from Source, snap *state.Snapshot) (*state.Snapshot, *state.Cluster, error) {
 	first := state.Decode(ctx, snap)
-	if _, live := from.(Live); !live || !first.Backlog().NeedsSecondLook() {
+	if _, live := from.(Live); !live || !first.Backlog().NeedsRecheck() {
 		return snap, first, nil
 	}
-	snap, second, err := lookAgain(ctx, from, snap, first)
+	snap, second, err := reread(ctx, from, snap, first)
 	if err == nil && second.Backlog().HasNewSuspicion() { // a broker may have returned between the two looks
-		return lookAgain(ctx, from, snap, second)
+		return reread(ctx, from, snap, second)
 	}
 	return snap, second, err
 }
 
-func lookAgain(ctx context.Context, from Source, snap *state.Snapshot, last *state.Cluster) (*state.Snapshot, *state.Cluster, error) {
+func reread(ctx context.Context, from Source, snap *state.Snapshot, last *state.Cluster) (*state.Snapshot, *state.Cluster, error) {
 	earlier := last.Backlog()
 	waiting := progress.Begin(ctx, "waiting to see whether the controller is working", progress.Nothing)
-	sleep(ctx, snap.Timing.SecondLook)
+	sleep(ctx, snap.Timing.RecheckAfter)
 	waiting.End()
 	snap, err := from.Snapshot(ctx, ControllerZnodes)
 	if err != nil {
