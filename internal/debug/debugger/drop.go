@@ -60,10 +60,10 @@ func (s *Session) lookAround() time.Duration {
 	if !s.hasEngine() {
 		return 0
 	}
-	look, wait := s.hold.NextLook(time.Now())
-	if look != nil {
+	poll, wait := s.hold.NextPoll(time.Now())
+	if poll != nil {
 		perform := s.opt.Env.Perform
-		s.inBackground(func() { look.Read(perform) }, func() { s.hold.Saw(look, time.Now()) })
+		s.inBackground(func() { poll.Read(perform) }, func() { s.hold.FinishPoll(poll, time.Now()) })
 	}
 	return wait
 }

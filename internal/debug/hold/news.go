@@ -13,8 +13,8 @@ import (
 // a BrokerChange event, which waits behind the held step. It never reads a setting or a request again within an event.
 // So these znodes are read beside it.
 
-// lookPeriod is how often they are read during a hold.
-const lookPeriod = 200 * time.Millisecond
+// pollInterval is how often they are read during a hold.
+const pollInterval = 200 * time.Millisecond
 
 // news is what ZooKeeper showed at the last look.
 type news struct {
@@ -26,8 +26,8 @@ type news struct {
 	wanted   int // counts the demands for a fresh look
 	have     int // the newest demand that a look has met
 	asked    int // the newest demand that a look has tried to meet
-	looking  bool
-	lookedAt time.Time
+	polling  bool
+	polledAt time.Time
 }
 
 // isFresh reports whether a look has succeeded that began after the last call of expire.
@@ -62,48 +62,48 @@ func (h *Hold) watchesPremises() bool {
 // isWatching reports whether anything can have changed that the controller does not know.
 func (h *Hold) isWatching() bool { return h.news.ofBrokers || h.watchesPremises() }
 
-// NextLook returns the look that is due, or else how long it is until the next one. That is 0 if none is planned.
-func (h *Hold) NextLook(now time.Time) (*Look, time.Duration) {
+// NextPoll returns the look that is due, or else how long it is until the next one. That is 0 if none is planned.
+func (h *Hold) NextPoll(now time.Time) (*Poll, time.Duration) {
 	n := &h.news
 	held := h.opt.IsHeld()
 	if held && !n.ofBrokers && h.awaitsBrokerChange() { // it was there before the hold
 		n.watchBrokers()
 	}
-	if n.looking || !h.isWatching() || (n.isFresh() && !held) {
+	if n.polling || !h.isWatching() || (n.isFresh() && !held) {
 		return nil, 0
 	}
-	if wait := lookPeriod - now.Sub(n.lookedAt); wait > 0 && n.asked == n.wanted {
+	if wait := pollInterval - now.Sub(n.polledAt); wait > 0 && n.asked == n.wanted {
 		return nil, wait
 	}
-	n.looking = true
+	n.polling = true
 	n.asked = n.wanted
-	look := &Look{demand: n.wanted, ofBrokers: n.ofBrokers}
+	poll := &Poll{demand: n.wanted, ofBrokers: n.ofBrokers}
 	if h.watchesPremises() {
-		look.paths = slices.Sorted(maps.Keys(h.work.premises))
+		poll.paths = slices.Sorted(maps.Keys(h.work.premises))
 	}
-	return look, 0
+	return poll, 0
 }
 
-// Saw takes the result of a look. If that has failed, the cluster is unknown until another one succeeds.
-func (h *Hold) Saw(look *Look, now time.Time) {
+// FinishPoll takes the result of a look. If that has failed, the cluster is unknown until another one succeeds.
+func (h *Hold) FinishPoll(poll *Poll, now time.Time) {
 	n := &h.news
-	n.looking = false
-	n.lookedAt = now
-	if look.demand != n.wanted {
+	n.polling = false
+	n.polledAt = now
+	if poll.demand != n.wanted {
 		return
 	}
-	revoked := h.findRevoked(look.znodes)
-	if !maps.Equal(look.registered, n.registered) || !slices.Equal(revoked, n.revoked) {
+	revoked := h.findRevoked(poll.znodes)
+	if !maps.Equal(poll.registered, n.registered) || !slices.Equal(revoked, n.revoked) {
 		h.revision++
 	}
-	n.registered = look.registered
+	n.registered = poll.registered
 	n.revoked = revoked
-	if look.registered != nil {
-		n.brokers = look.brokers
-		h.departures.compare(look.registered, h.opt.IsHeld())
+	if poll.registered != nil {
+		n.brokers = poll.brokers
+		h.departures.compare(poll.registered, h.opt.IsHeld())
 	}
-	if look.succeeded {
-		n.have = look.demand
+	if poll.succeeded {
+		n.have = poll.demand
 	} else {
 		n.expire()
 		n.asked = n.wanted // so that the next attempt waits

@@ -126,9 +126,9 @@ func (r *rig) notice() {
 		r.engine.SettleAside(asides[0].ID, r.perform(asides[0].Step))
 	}
 	r.now = r.now.Add(time.Second)
-	if look, _ := r.NextLook(r.now); look != nil {
-		look.Read(r.world.Perform)
-		r.Saw(look, r.now)
+	if poll, _ := r.NextPoll(r.now); poll != nil {
+		poll.Read(r.world.Perform)
+		r.FinishPoll(poll, r.now)
 	}
 }
 

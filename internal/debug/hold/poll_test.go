@@ -20,25 +20,25 @@ func afterHeldDeath(t *testing.T) *rig {
 
 func TestLooksArePaced(t *testing.T) {
 	r := afterHeldDeath(t)
-	look, wait := r.NextLook(r.now)
-	if look != nil || wait <= 0 {
-		t.Fatalf("right after a look: %+v in %v", look, wait)
+	poll, wait := r.NextPoll(r.now)
+	if poll != nil || wait <= 0 {
+		t.Fatalf("right after a look: %+v in %v", poll, wait)
 	}
 	r.now = r.now.Add(wait)
-	look, _ = r.NextLook(r.now)
-	if look == nil {
+	poll, _ = r.NextPoll(r.now)
+	if poll == nil {
 		t.Fatal("no look is due after the wait")
 	}
-	second, _ := r.NextLook(r.now)
+	second, _ := r.NextPoll(r.now)
 	wantEqual(t, "while one is under way", second, nil)
-	look.Read(r.world.Perform)
-	r.Saw(look, r.now)
+	poll.Read(r.world.Perform)
+	r.FinishPoll(poll, r.now)
 
 	r.held = false
-	look, _ = r.NextLook(r.now.Add(time.Hour))
-	wantEqual(t, "without a hold", look, nil)
+	poll, _ = r.NextPoll(r.now.Add(time.Hour))
+	wantEqual(t, "without a hold", poll, nil)
 	r.Release(hold.ByKey)
-	if look, _ := r.NextLook(r.now); look == nil {
+	if poll, _ := r.NextPoll(r.now); poll == nil {
 		t.Error("a step waits for a look that is not due")
 	}
 }
@@ -46,18 +46,18 @@ func TestLooksArePaced(t *testing.T) {
 func TestLookIsNotNeededWhileNothingIsWatched(t *testing.T) {
 	r := newRig(t)
 	r.held = true
-	look, _ := r.NextLook(r.now.Add(time.Hour))
-	wantEqual(t, "the look", look, nil)
+	poll, _ := r.NextPoll(r.now.Add(time.Hour))
+	wantEqual(t, "the look", poll, nil)
 }
 
 func TestLookThatBeganBeforeAChangeIsIgnored(t *testing.T) {
 	r := afterHeldDeath(t)
 	r.start(5)
-	look, _ := r.NextLook(r.now.Add(time.Second))
-	look.Read(r.world.Perform)
+	poll, _ := r.NextPoll(r.now.Add(time.Second))
+	poll.Read(r.world.Perform)
 	r.kill(3)
 	r.notice()
-	r.Saw(look, r.now)
+	r.FinishPoll(poll, r.now)
 	wantEqual(t, "verdict", r.Judge(), hold.Wait)
 	wantEqual(t, "brokers", model.BrokerIDs(r.Registrations()), []int32{1, 2, 3})
 }

@@ -2,8 +2,8 @@ package hold
 
 import "kstate/model"
 
-// Look is one reading of what a held step was decided on. It sets no watch.
-type Look struct {
+// Poll is one reading of what a held step was decided on. It sets no watch.
+type Poll struct {
 	demand    int  // see news.wanted
 	ofBrokers bool // it reads their registrations
 	paths     []string
@@ -15,7 +15,7 @@ type Look struct {
 }
 
 // Read carries out the look with a function that performs calls to ZooKeeper. Any goroutine may call it.
-func (l *Look) Read(perform func(model.Step) model.Result) {
+func (l *Poll) Read(perform func(model.Step) model.Result) {
 	if l.ofBrokers {
 		l.registered, l.brokers = registrations(perform)
 		if l.registered == nil {
@@ -25,12 +25,12 @@ func (l *Look) Read(perform func(model.Step) model.Result) {
 	l.znodes, l.succeeded = readZnodes(perform, l.paths)
 }
 
-const lookPurpose = "look"
+const pollPurpose = "look"
 
 // registrations returns the epoch of each registered broker, and the valid registrations. Both are nil if ZooKeeper
 // does not tell.
 func registrations(perform func(model.Step) model.Result) (epochs map[int32]int64, brokers []model.Broker) {
-	listed := perform(&model.Call{Purpose: lookPurpose, Ops: []model.Op{{Kind: model.OpChildren, Path: model.BrokerIDsPath}}})
+	listed := perform(&model.Call{Purpose: pollPurpose, Ops: []model.Op{{Kind: model.OpChildren, Path: model.BrokerIDsPath}}})
 	if listed.Failure() != "" {
 		return nil, nil
 	}
@@ -67,7 +67,7 @@ func readZnodes(perform func(model.Step) model.Result, paths []string) (found []
 	if len(paths) == 0 {
 		return nil, true
 	}
-	call := &model.Call{Purpose: lookPurpose}
+	call := &model.Call{Purpose: pollPurpose}
 	for _, path := range paths {
 		call.Ops = append(call.Ops, model.Op{Kind: model.OpGet, Path: path})
 	}
