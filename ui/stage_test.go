@@ -197,7 +197,7 @@ func (s *stage) frame() *model.Frame {
 			f.Channels = append(f.Channels, model.Channel{Broker: id, Connected: true})
 		}
 	}
-	if s.monitor.Look(state.SnapshotOf(s.Store.Znodes(), s.settings), f) != nil {
+	if s.monitor.Check(state.SnapshotOf(s.Store.Znodes(), s.settings), f) != nil {
 		s.found = s.monitor.Try()
 	}
 	f.Attention = s.found

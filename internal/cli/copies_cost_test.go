@@ -115,7 +115,7 @@ func measureStopPreviews(b *testing.B, file string) {
 	}
 	var monitor audit.Monitor
 	frame := &model.Frame{Mode: model.ObserveMode}
-	monitor.Look(snap, frame)
+	monitor.Check(snap, frame)
 	scope := model.Scope{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 1}}
 	for _, s := range []model.Strategy{model.OfflineStrategy, model.ControlledShutdownStrategy} {
 		b.Run("what-if-"+s.String(), func(b *testing.B) {

@@ -27,9 +27,9 @@ type Operation interface {
 	// Write carries the plan out and may take long. Without an error it returns a
 	// message for the operator.
 	Write() (string, error)
-	// Look tells what the tree shows of a change that was written; done if nothing
+	// Poll tells what the tree shows of a change that was written; done if nothing
 	// more will come.
-	Look(s *state.Cluster, now time.Time) (state string, l model.PlanLine, done bool)
+	Poll(s *state.Cluster, now time.Time) (state string, l model.PlanLine, done bool)
 }
 
 const (
@@ -63,7 +63,7 @@ type Administration struct {
 	plan     *model.Plan
 	outcome  *model.PlanProgress // of plan
 	followed []*followed
-	looked   time.Time
+	polledAt time.Time
 	deleting map[string]bool // topics that are deleted from here: only the change reports on them
 }
 
@@ -261,16 +261,16 @@ func (a *Administration) Follow() {
 		a.host.Changed()
 	}
 	now := time.Now()
-	if len(a.followed) == 0 || a.host.Survey() == nil || now.Sub(a.looked) < changePeriod {
+	if len(a.followed) == 0 || a.host.Survey() == nil || now.Sub(a.polledAt) < changePeriod {
 		return
 	}
-	a.looked = now
+	a.polledAt = now
 	a.followed = slices.DeleteFunc(a.followed, func(f *followed) bool { return a.followChange(f, now) })
 }
 
 // followChange reports whether the change has finished.
 func (a *Administration) followChange(f *followed, now time.Time) (over bool) {
-	state, l, done := f.change.Look(a.host.Survey(), now)
+	state, l, done := f.change.Poll(a.host.Survey(), now)
 	last := f.progress.Lines[len(f.progress.Lines)-1]
 	what := f.change.Plan().What
 	if batched := f.change.Plan().Leaders != nil; !done && !batched && now.Sub(f.since) > followTimeout {

@@ -47,7 +47,7 @@ func (p *paper) Write() (string, error) {
 	return "written", p.err
 }
 
-func (p *paper) Look(*state.Cluster, time.Time) (string, model.PlanLine, bool) {
+func (p *paper) Poll(*state.Cluster, time.Time) (string, model.PlanLine, bool) {
 	return p.state, model.PlanLine{At: 1, Level: model.Info, Text: p.state + ": seen"}, p.done
 }
 
@@ -142,7 +142,7 @@ func TestAWrittenChangeIsFollowed(t *testing.T) {
 	first := d.clerk.file
 	look := func(state string, done bool) {
 		first.state, first.done = state, done
-		d.admin.looked = time.Time{}
+		d.admin.polledAt = time.Time{}
 		d.admin.Follow()
 	}
 	look("waiting", false)

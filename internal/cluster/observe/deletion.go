@@ -63,7 +63,7 @@ func (s DeletionStatus) equal(o DeletionStatus) bool {
 	return s.State == o.State && s.Why == o.Why && slices.Equal(s.BlockedBy, o.BlockedBy) && slices.Equal(s.Reasons, o.Reasons)
 }
 
-// Deletion follows the deletion of one topic. Call Look after each change of the tree,
+// Deletion follows the deletion of one topic. Call Poll after each change of the tree,
 // and about every second, because some states depend on the time. Look reads only what
 // the survey has of this topic.
 type Deletion struct {
@@ -84,7 +84,7 @@ type Deletion struct {
 
 // FollowDeletion begins with a topic whose deletion is requested in the tree. czxid is
 // that of the topic's znode (see state.Cluster.TopicCzxid), which may be gone already; 0 if
-// it is not known. at is in ms since 1970, as in Look.
+// it is not known. at is in ms since 1970, as in Poll.
 func FollowDeletion(topic string, czxid int64, s *state.Cluster, at int64) *Deletion {
 	d := &Deletion{since: at, stirred: at, epochs: map[int32]int32{}, czxid: czxid, existed: czxid != 0}
 	d.status = DeletionStatus{Topic: topic, State: DeletionQueued}
@@ -95,16 +95,16 @@ func FollowDeletion(topic string, czxid int64, s *state.Cluster, at int64) *Dele
 			}
 		}
 	}
-	d.Look(s, at)
+	d.Poll(s, at)
 	return d
 }
 
 // Status is the state at the last look.
 func (d *Deletion) Status() DeletionStatus { return d.status }
 
-// Look judges the tree at that time, in ms since 1970, and tells whether the status has
+// Poll judges the tree at that time, in ms since 1970, and tells whether the status has
 // changed. After the end nothing changes.
-func (d *Deletion) Look(s *state.Cluster, at int64) (DeletionStatus, bool) {
+func (d *Deletion) Poll(s *state.Cluster, at int64) (DeletionStatus, bool) {
 	if d.status.State.Over() {
 		return d.status, false
 	}

@@ -76,7 +76,7 @@ func TestADeletionIsFollowedToItsEnd(t *testing.T) {
 			got := []string{string(d.Status().State)}
 			for _, a := range c.acts {
 				a.do(s)
-				if st, changed := d.Look(s, a.at); changed {
+				if st, changed := d.Poll(s, a.at); changed {
 					got = append(got, string(st.State))
 				}
 			}
@@ -84,7 +84,7 @@ func TestADeletionIsFollowedToItsEnd(t *testing.T) {
 				t.Errorf("states %v, want %v; last: %s", got, c.want, d.Status().Text())
 			}
 			last := d.Status()
-			if _, changed := d.Look(deletionTree(t), 90_000); changed && last.State.Over() {
+			if _, changed := d.Poll(deletionTree(t), 90_000); changed && last.State.Over() {
 				t.Error("something comes after the end")
 			}
 		})
@@ -99,10 +99,10 @@ func TestADeletionThatWaitedLongIsTriedAgain(t *testing.T) {
 	drop(s, broker2)
 	d := FollowDeletion("t", 0, s, 0)
 	put(s, broker2, cluster[broker2])
-	if st, _ := d.Look(s, 60_000); st.State != DeletionRetrying || st.Why != "nothing is blocking it any more" {
+	if st, _ := d.Poll(s, 60_000); st.State != DeletionRetrying || st.Why != "nothing is blocking it any more" {
 		t.Errorf("%s", st.Text())
 	}
-	if st, _ := d.Look(s, 75_000); !strings.Contains(st.Why, "a broker has not deleted its replica") {
+	if st, _ := d.Poll(s, 75_000); !strings.Contains(st.Why, "a broker has not deleted its replica") {
 		t.Errorf("15 s later: %s", st.Text())
 	}
 }
@@ -139,7 +139,7 @@ func TestWhoRemovedARequest(t *testing.T) {
 			d := FollowDeletion("t", 0, s, 0)
 			d.enabledEpoch = max(d.enabledEpoch, c.enabledEpoch)
 			drop(s, marker)
-			if st, _ := d.Look(s, 100); st.State != c.want {
+			if st, _ := d.Poll(s, 100); st.State != c.want {
 				t.Errorf("%s, want %s", st.Text(), c.want)
 			}
 		})

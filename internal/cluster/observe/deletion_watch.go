@@ -106,7 +106,7 @@ func (d *deletionWatch) checkAll(now int64) {
 
 func (d *deletionWatch) check(topic string, f *Deletion, now int64) {
 	f.enabledEpoch = max(f.enabledEpoch, d.enabledEpoch)
-	st, changed := f.Look(d.cluster, now)
+	st, changed := f.Poll(d.cluster, now)
 	d.enabledEpoch = f.enabledEpoch
 	if !changed {
 		return

@@ -38,7 +38,7 @@ func (a *Auditor) next(f *model.Frame, s *Snapshot) *model.Attention {
 		return &model.Attention{Unknown: s.Err.Error()}
 	}
 	a.monitor.Migration, a.monitor.Decode = migrate.SummaryByZnodes, s.Decode
-	return a.monitor.Look(s.Fork(), f)
+	return a.monitor.Check(s.Fork(), f)
 }
 
 // diagnosis is the lane of a Worker that runs the rules.

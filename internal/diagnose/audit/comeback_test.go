@@ -36,7 +36,7 @@ func TestAMonitorSeesATopicComeBack(t *testing.T) {
 		var m Monitor
 		look := func() *model.Attention {
 			defer func() { c.Snapshot = c.Fork() }() // the monitor keeps the other
-			return m.Look(c.Snapshot, &model.Frame{})
+			return m.Check(c.Snapshot, &model.Frame{})
 		}
 		look()
 		c.Znodes.Remove("/brokers/topics/t")

@@ -144,7 +144,7 @@ func TestWhatTheLabHasBrokenIsOneCause(t *testing.T) {
 			f.Channels = []model.Channel{{Broker: 3, Depth: 1, HeadSince: 1}}
 		}
 		var m Monitor
-		home := m.Look(c.Snapshot, f).Concerns
+		home := m.Check(c.Snapshot, f).Concerns
 		if len(home) != 1 || home[0].Kind != string(rules.LabFailure) || len(home[0].Effects) == 0 {
 			t.Errorf("%v:\n%s", behavior, concernsText(home))
 		}

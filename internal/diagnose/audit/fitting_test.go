@@ -39,7 +39,7 @@ func TestSeveralBrokersAreStartedByOneFix(t *testing.T) {
 // lookAt lets a monitor look at a cluster and a frame, and try what helps.
 func lookAt(c *cluster, f *model.Frame) *model.Attention {
 	var m Monitor
-	m.Look(c.Snapshot, f)
+	m.Check(c.Snapshot, f)
 	return m.Try()
 }
 
@@ -72,7 +72,7 @@ func TestAnAnswerNamesTheControllerOnce(t *testing.T) {
 	f := ownFrame(1, 1)
 	f.Run, f.QueueLen = model.Paused, 1
 	var m Monitor
-	m.Look(healthy().Snapshot, f)
+	m.Check(healthy().Snapshot, f)
 	if e, err := m.Explain(model.Subject{Kind: model.ControllerSubject}, false); err != nil || !strings.Contains(e.Answer, "is the controller, but it is paused") {
 		t.Errorf("%+v, %v", e, err)
 	}

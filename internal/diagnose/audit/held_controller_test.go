@@ -87,7 +87,7 @@ func (w *watchedCluster) see(snap *state.Snapshot) {
 func (w *watchedCluster) wait(d time.Duration) {
 	w.now += d.Milliseconds()
 	frame := &model.Frame{Now: w.now, Mode: model.ObserveMode, Connection: model.Connection{Connected: true}}
-	if w.monitor.Look(w.seen, frame) != nil {
+	if w.monitor.Check(w.seen, frame) != nil {
 		w.home = w.monitor.Try()
 	}
 }

@@ -231,7 +231,7 @@ func TestASilentBrokerIsFound(t *testing.T) {
 	f := &model.Frame{Now: 1 + model.SilentAfter, View: state.ClusterOf(snap).View(), Channels: []model.Channel{{Broker: 2, Depth: 1, HeadSince: 1}}}
 	f.Controller.Self = true
 	var m Monitor
-	m.Look(snap, f)
+	m.Check(snap, f)
 	e, err := m.Explain(model.Subject{Kind: model.BrokerSubject, Broker: 2}, false)
 	if err != nil || rules.First(e.Problems, rules.BrokerSilent) == nil {
 		t.Errorf("%+v, %v", e, err)

@@ -51,10 +51,10 @@ type Monitor struct {
 	now       int64            // of the last look
 }
 
-// Look finds what is wrong now. f is the frame of about that
+// Check finds what is wrong now. f is the frame of about that
 // moment. The result is nil if nothing has changed. Otherwise it still has the remedies of the last
 // time: call Try for the new ones.
-func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
+func (m *Monitor) Check(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	if f.Resets != m.resets { // this is another cluster, with the same names
 		*m = Monitor{Migration: m.Migration, Decode: m.Decode, Patience: m.Patience, resets: f.Resets}
 	}
@@ -149,7 +149,7 @@ func (m *Monitor) prepareAudit(f *model.Frame) {
 	}
 }
 
-// Explain explains a subject by the znodes of the last Look. With try, it gets the remedies too.
+// Explain explains a subject by the znodes of the last Check. With try, it gets the remedies too.
 func (m *Monitor) Explain(subject model.Subject, try bool) (*model.Explanation, error) {
 	return m.ExplainBy(m.audit.checker, subject, try)
 }
@@ -200,7 +200,7 @@ func isSupervised(f *model.Frame) bool {
 	return false
 }
 
-// Try tries on copies what helps. Call it once after each Look that has found a change.
+// Try tries on copies what helps. Call it once after each Check that has found a change.
 func (m *Monitor) Try() *model.Attention {
 	m.audit.AddRemedies(m.list)
 	a := m.attention(false)

@@ -11,7 +11,7 @@ import (
 
 func attentionAt(tree *znodes.Tree, f *model.Frame) *model.Attention {
 	var m Monitor
-	m.Look(&state.Snapshot{Znodes: tree.Fork(), Config: state.DefaultConfig()}, f)
+	m.Check(&state.Snapshot{Znodes: tree.Fork(), Config: state.DefaultConfig()}, f)
 	return m.Try()
 }
 
@@ -99,7 +99,7 @@ func TestAResetForgetsTheClusterBefore(t *testing.T) {
 	look := func(resets int, id byte) string {
 		a := model.TopicAssignment{Version: 3, ID: model.Uuid{3, id}, Partitions: []model.PartitionAssignment{{ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{1}}}}}
 		tree.Apply(&model.Znode{Path: model.TopicPath("again"), Data: model.EncodeTopic(a), Stat: model.Stat{Czxid: int64(id)}})
-		m.Look(&state.Snapshot{Znodes: tree.Fork(), Config: state.DefaultConfig()}, &model.Frame{Now: 100, Resets: resets})
+		m.Check(&state.Snapshot{Znodes: tree.Fork(), Config: state.DefaultConfig()}, &model.Frame{Now: 100, Resets: resets})
 		return concernsText(m.Try().Concerns)
 	}
 	first := look(0, 1)
@@ -119,7 +119,7 @@ func TestARemedyAbandonsARequestThatItsTrialLeavesOut(t *testing.T) {
 	var m Monitor
 	for _, inMemory := range []bool{false, true, false} {
 		f.Request = &model.HeldRequest{What: "the election", InMemory: inMemory}
-		if early := m.Look(&state.Snapshot{Znodes: tree.Fork(), Config: state.DefaultConfig()}, f); early.Find("broker-down 20").Fix != nil {
+		if early := m.Check(&state.Snapshot{Znodes: tree.Fork(), Config: state.DefaultConfig()}, f); early.Find("broker-down 20").Fix != nil {
 			t.Errorf("before its trial, the remedy is still %s", early.Find("broker-down 20").Fix[0].Do)
 		}
 		fix := m.Adopt(tried(m.Fork())).Find("broker-down 20").Fix[0]

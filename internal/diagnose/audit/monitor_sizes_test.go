@@ -54,7 +54,7 @@ func TestTopicSizesCountTheAssignedReplicas(t *testing.T) {
 	} {
 		c := measured()
 		test.change(c)
-		if got := sizeText(new(Monitor).Look(c.Snapshot, &model.Frame{}), "t"); got != test.want {
+		if got := sizeText(new(Monitor).Check(c.Snapshot, &model.Frame{}), "t"); got != test.want {
 			t.Errorf("%s: %s, want %s", name, got, test.want)
 		}
 	}
@@ -66,7 +66,7 @@ func TestTopicSizesAreSummedOncePerPoll(t *testing.T) {
 	look := func() *model.Attention {
 		snap := c.Snapshot
 		c.Snapshot = snap.Fork() // the monitor keeps snap
-		return m.Look(snap, &model.Frame{})
+		return m.Check(snap, &model.Frame{})
 	}
 	first := look()
 	c.lead("t", 1, 1, "1,2")

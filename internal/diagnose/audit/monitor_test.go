@@ -52,7 +52,7 @@ func TestAMonitorAgreesWithAnAudit(t *testing.T) {
 				put(all[r.IntN(len(all))], true)
 			}
 			whole := &state.Snapshot{Znodes: now.Fork(), Config: f.Config}
-			if m.Look(whole, &model.Frame{}) != nil {
+			if m.Check(whole, &model.Frame{}) != nil {
 				got = m.Try()
 			}
 			a := auditOf(t, whole)
@@ -95,13 +95,13 @@ func TestSinceWhen(t *testing.T) {
 	now, setISR := grid(1)
 	setISR(model.TP("t0", 0), 0, 1)
 	var m Monitor
-	m.Look(&state.Snapshot{Znodes: now.Fork(), Config: state.DefaultConfig()}, &model.Frame{Now: 100})
+	m.Check(&state.Snapshot{Znodes: now.Fork(), Config: state.DefaultConfig()}, &model.Frame{Now: 100})
 	m.Try()
-	if m.Look(&state.Snapshot{Znodes: now.Fork(), Config: state.DefaultConfig()}, &model.Frame{Now: 150}) != nil {
+	if m.Check(&state.Snapshot{Znodes: now.Fork(), Config: state.DefaultConfig()}, &model.Frame{Now: 150}) != nil {
 		t.Error("news without a change")
 	}
 	now.Remove(model.BrokerIDPath(7))
-	m.Look(&state.Snapshot{Znodes: now.Fork(), Config: state.DefaultConfig()}, &model.Frame{Now: 200})
+	m.Check(&state.Snapshot{Znodes: now.Fork(), Config: state.DefaultConfig()}, &model.Frame{Now: 200})
 	a := m.Try()
 	if old, fresh := a.Find("under-replicated"), a.Find("broker-down 7"); old.Since != 5 || !old.Earlier || fresh.Since != 200 || fresh.Earlier {
 		t.Errorf("%+v\n%+v", old, fresh)
@@ -112,7 +112,7 @@ func TestSinceWhen(t *testing.T) {
 func TestAMonitorReadsOnlyWhatChanged(t *testing.T) {
 	now, setISR := grid(100)
 	var m Monitor
-	look := func() { m.Look(&state.Snapshot{Znodes: now.Fork(), Config: state.DefaultConfig()}, &model.Frame{}) }
+	look := func() { m.Check(&state.Snapshot{Znodes: now.Fork(), Config: state.DefaultConfig()}, &model.Frame{}) }
 	first, _ := cost.Allocations(look)
 	setISR(model.TP("t7", 0), 0, 1)
 	second, _ := cost.Allocations(look)
@@ -136,7 +136,7 @@ func measureMonitor(b *testing.B) {
 	var m Monitor
 	look := func(what string, aim time.Duration) *model.Attention {
 		began := time.Now()
-		m.Look(&state.Snapshot{Znodes: now.Fork(), Config: state.DefaultConfig()}, &model.Frame{})
+		m.Check(&state.Snapshot{Znodes: now.Fork(), Config: state.DefaultConfig()}, &model.Frame{})
 		found := time.Since(began)
 		a := m.Try()
 		b.Logf("%s: findings after %v (aim %v), remedies after %v", what, found, aim, time.Since(began))

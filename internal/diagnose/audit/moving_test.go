@@ -262,11 +262,11 @@ func TestTheDashboardBlamesTheControllerAsTimePasses(t *testing.T) {
 	pendingWork["deletion"](c)
 	snap := c.aged(0)
 	var m Monitor
-	m.Look(snap, observedAt(0))
-	if a := m.Look(snap, observedAt(time.Minute)); a != nil {
+	m.Check(snap, observedAt(0))
+	if a := m.Check(snap, observedAt(time.Minute)); a != nil {
 		t.Errorf("after a minute: %+v", a.Concerns)
 	}
-	m.Look(snap, observedAt(2*time.Minute))
+	m.Check(snap, observedAt(2*time.Minute))
 	if first := m.Try().Concerns[0]; rules.Kind(first.Kind) != rules.ControllerNotDraining || first.Fix[0].Kind != rules.MoveController {
 		t.Errorf("after two: %+v", first)
 	}
@@ -370,7 +370,7 @@ func TestWhatFlapsIsNotElected(t *testing.T) {
 		look := func(changed string) {
 			now += time.Second
 			c.Znodes.Edit(changed).Mzxid = int64(now)
-			if m.Look(c.Snapshot, observedAt(now)) != nil {
+			if m.Check(c.Snapshot, observedAt(now)) != nil {
 				first = m.Try().Concerns[0]
 			}
 			c.Snapshot = c.Fork()
@@ -448,7 +448,7 @@ func TestARetiredBrokerDoesNotFlap(t *testing.T) {
 		var now time.Duration
 		flaps := func() bool {
 			now += time.Second
-			m.Look(c.Snapshot, observedAt(now))
+			m.Check(c.Snapshot, observedAt(now))
 			c.Snapshot = c.Fork()
 			return rules.First(m.list, rules.BrokerFlapping) != nil
 		}

@@ -93,7 +93,7 @@ func TestStopPreviewGivesNoAllClearInAnUnsettledCluster(t *testing.T) {
 		f.Connection.Connected = true
 		change(c, f)
 		var m Monitor
-		m.Look(c.Snapshot, f)
+		m.Check(c.Snapshot, f)
 		scope := model.Scope{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 2}}
 		verdict := m.PreviewStop(model.PreviewElection{Strategy: failure, Scope: scope, Stops: true}, f).Stop
 		if (verdict.Safe != "") != (want == "") || !strings.Contains(strings.Join(verdict.Unknown, "; "), want) {

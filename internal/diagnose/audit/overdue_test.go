@@ -262,10 +262,10 @@ func TestPartitionsThatAreBeingCreatedDoNotCountAsOffline(t *testing.T) {
 	pendingWork["new topic"](c)
 	snap := c.aged(0)
 	var m Monitor
-	if a := m.Look(snap, observedAt(0)); a.Offline != 0 {
+	if a := m.Check(snap, observedAt(0)); a.Offline != 0 {
 		t.Errorf("at first, %d are offline", a.Offline)
 	}
-	if a := m.Look(snap, observedAt(2*time.Minute)); a.Offline != 1 {
+	if a := m.Check(snap, observedAt(2*time.Minute)); a.Offline != 1 {
 		t.Errorf("when the controller is stuck, %d are offline", a.Offline)
 	}
 }

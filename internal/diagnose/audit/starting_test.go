@@ -21,7 +21,7 @@ func neverSays(t *testing.T, text string, parts ...string) {
 
 // homeAt returns the dashboard's findings with their remedies.
 func homeAt(m *Monitor, snap *state.Snapshot, at time.Duration) string {
-	if m.Look(snap.Fork(), observedAt(at)) != nil {
+	if m.Check(snap.Fork(), observedAt(at)) != nil {
 		m.Try()
 	}
 	return concernsText(m.last.Concerns)

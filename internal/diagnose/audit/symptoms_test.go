@@ -134,7 +134,7 @@ func TestAStandstillWithAnotherCauseBlamesNoLink(t *testing.T) {
 
 // concernAt lets a monitor look at a cluster. It is zero if there is none of this kind.
 func concernAt(m *Monitor, c *cluster, at time.Duration, kind rules.Kind) model.Concern {
-	m.Look(c.Fork(), &model.Frame{Now: at.Milliseconds(), View: state.ClusterOf(c.Snapshot).View()})
+	m.Check(c.Fork(), &model.Frame{Now: at.Milliseconds(), View: state.ClusterOf(c.Snapshot).View()})
 	for x := range m.last.All {
 		if rules.Kind(x.Kind) == kind {
 			return *x

@@ -114,7 +114,7 @@ func TestCancellingADeletionWarnsOfTheNextController(t *testing.T) {
 	c.put(model.DeleteTopicPath("t"), "")
 	c.put(model.TopicPath("u"), `{"version":3,"partitions":{"0":[2,`)
 	var m Monitor
-	m.Look(c.Snapshot, &model.Frame{})
+	m.Check(c.Snapshot, &model.Frame{})
 	role := m.cluster.Controller()
 	role.Self = true
 	memory := rules.OfMemory(rules.Memory{View: m.cluster.View(), Controller: role, Config: engine.DefaultConfig(1)})

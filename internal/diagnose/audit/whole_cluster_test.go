@@ -45,7 +45,7 @@ func allAdvice(t *testing.T, snap *state.Snapshot, r *rand.Rand) (all []model.Ad
 		list = append(list, e.Problems...)
 	}
 	var m Monitor
-	m.Look(snap, &model.Frame{})
+	m.Check(snap, &model.Frame{})
 	m.audit.maxPartitions = 1
 	monitored := m.list
 	m.Try()

@@ -18,9 +18,9 @@ const (
 	// stopGrace is how long the batch under way may still take once the operator has asked to stop.
 	stopGrace = 30 * time.Second
 	// A cluster of up to smallCluster partitions is read whole after each batch. A larger one is read whole only so
-	// often that this takes one part in wholeLookShare of the time.
-	smallCluster   = 5000
-	wholeLookShare = 10
+	// often that this takes one part in fullReadShare of the time.
+	smallCluster  = 5000
+	fullReadShare = 10
 )
 
 // batchRun carries out the batches of a plan.
@@ -35,11 +35,11 @@ type batchRun struct {
 	stop context.Context // ends when the operator wants no further batch
 	work context.Context // ends when the batch under way is no longer waited for
 
-	wrote    bool
-	results  map[model.TopicPartition]model.ElectionResult // of the batch under way, if the controller was asked
-	end      Progress
-	before   *model.View // the whole cluster before the first batch
-	nextLook time.Time   // at the whole cluster
+	wrote        bool
+	results      map[model.TopicPartition]model.ElectionResult // of the batch under way, if the controller was asked
+	end          Progress
+	before       *model.View // the whole cluster before the first batch
+	nextFullRead time.Time   // at the whole cluster
 }
 
 // errUnfinished is a step that the controller has not finished in time.
@@ -90,7 +90,7 @@ func (r *batchRun) run() (*Progress, error) {
 // allBatches returns why it has not come to the end.
 func (r *batchRun) allBatches() (err error) {
 	if len(r.list) > 1 {
-		if r.before, err = r.lookAtAll(); err != nil {
+		if r.before, err = r.readAll(); err != nil {
 			return err
 		}
 	}
@@ -224,11 +224,11 @@ func (d *draft) failure() error {
 	return nil
 }
 
-func (r *batchRun) lookAtAll() (*model.View, error) {
+func (r *batchRun) readAll() (*model.View, error) {
 	began, d := time.Now(), r.draft()
 	v := d.survey(nil, nil).View
 	if v.PartitionCount() > smallCluster {
-		r.nextLook = time.Now().Add((wholeLookShare - 1) * time.Since(began))
+		r.nextFullRead = time.Now().Add((fullReadShare - 1) * time.Since(began))
 	}
 	return v, d.failure()
 }
@@ -236,11 +236,11 @@ func (r *batchRun) lookAtAll() (*model.View, error) {
 // checkNotWorse says what has got worse since the run began. It always sees the brokers, the controller and the last batch.
 func (r *batchRun) checkNotWorse(last []model.LeaderChange) (err error) {
 	var now *model.View
-	if time.Now().Before(r.nextLook) {
+	if time.Now().Before(r.nextFullRead) {
 		d := r.draft()
 		now, err = d.surveyOf(partitionsOf(last)).View, d.failure()
 	} else {
-		now, err = r.lookAtAll()
+		now, err = r.readAll()
 	}
 	if err != nil {
 		return err

@@ -59,8 +59,8 @@ func (b *background) isOver() bool {
 	}
 }
 
-// look is Operation.Look.
-func (b *background) look(now time.Time) (state string, l model.PlanLine, done bool) {
+// poll is Operation.Poll.
+func (b *background) poll(now time.Time) (state string, l model.PlanLine, done bool) {
 	done = b.isOver()
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -77,7 +77,7 @@ func (a *Administrator) Batches() *model.BatchProgress {
 	if b == nil {
 		return nil
 	}
-	_, line, over := b.look(time.Now())
+	_, line, over := b.poll(time.Now())
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	p := *b.last.Batches

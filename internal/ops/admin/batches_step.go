@@ -20,16 +20,16 @@ const (
 	changedSincePlan = "CHANGED_SINCE_PLAN"
 )
 
-// look is the batch under way as it is now, with a draft for its next step.
-type look struct {
+// batchState is the batch under way as it is now, with a draft for its next step.
+type batchState struct {
 	*draft
 	leaders.Cluster
 }
 
-func (r *batchRun) look() (look, error) {
+func (r *batchRun) readState() (batchState, error) {
 	d := r.draft()
 	c := d.surveyOf(partitionsOf(r.rollout.Batch()))
-	return look{d, c}, d.failure()
+	return batchState{d, c}, d.failure()
 }
 
 // batch reorders, elects, and notes what has come of it.
@@ -91,9 +91,9 @@ func (r *batchRun) checkTargets(fetching bool) error {
 }
 
 // reorder returns the batch as it is afterwards.
-func (r *batchRun) reorder() (now look, err error) {
+func (r *batchRun) reorder() (now batchState, err error) {
 	for try := 1; ; try++ {
-		if now, err = r.look(); err != nil {
+		if now, err = r.readState(); err != nil {
 			return now, err
 		}
 		list := r.rollout.ToReorder(now.Cluster)
@@ -127,7 +127,7 @@ func (r *batchRun) askReorder(list []model.PartitionReassignment) (string, error
 }
 
 // elect returns the batch as it is afterwards.
-func (r *batchRun) elect(now look, s model.Strategy) (look, error) {
+func (r *batchRun) elect(now batchState, s model.Strategy) (batchState, error) {
 	list := r.rollout.ToElect(now.View, s)
 	if len(list) == 0 {
 		return now, nil
@@ -181,22 +181,22 @@ func (r *batchRun) send(d *draft, ask func() (string, error)) error {
 // step of the batch follows.
 //
 // The controller answers a request, or removes its znode, after all that it writes for it.
-func (r *batchRun) await(path string, last bool) (look, error) {
+func (r *batchRun) await(path string, last bool) (batchState, error) {
 	if r.via != "" {
-		return r.look()
+		return r.readState()
 	}
 	if p := r.rollout.Progress(); last && r.opt.Timeout == 0 && p.Batch == p.Of-1 {
-		return look{}, errNotFollowed
+		return batchState{}, errNotFollowed
 	}
 	ctx, cancel := context.WithTimeout(r.work, r.timeout())
 	defer cancel()
 	switch gone, err := awaitGone(ctx, r.planner.Source, path); {
 	case err != nil:
-		return look{}, err
+		return batchState{}, err
 	case !gone:
-		return look{}, fmt.Errorf("%w the request in %s", errUnfinished, path)
+		return batchState{}, fmt.Errorf("%w the request in %s", errUnfinished, path)
 	}
-	return r.look()
+	return r.readState()
 }
 
 // awaitGone waits until a znode is gone, or ctx ends.

@@ -83,8 +83,8 @@ type keeping struct {
 	czxids map[string]int64
 }
 
-func (f *keeping) Look(s *state.Cluster, now time.Time) Progress {
-	o := f.Follower.Look(s, now)
+func (f *keeping) Poll(s *state.Cluster, now time.Time) Progress {
+	o := f.Follower.Poll(s, now)
 	gone := slices.DeleteFunc(slices.Clone(f.topics), func(topic string) bool { return s.TopicCzxid(topic) == f.czxids[topic] })
 	if o.Result != Done || len(gone) == 0 {
 		return o

@@ -145,7 +145,7 @@ func TestDashboardLeavesTheBlockersOfADeletionToTheFindings(t *testing.T) {
 	plan.Erases = true
 	change := &Operation{a: &Administrator{}, plan: plan, follower: &deletion{topic: "t", czxid: 9}}
 	blocked := state.ClusterOf(world("/admin/delete_topics/t", "", "/brokers/ids/1", absent).Snapshot())
-	if word, line, done := change.Look(blocked, time.Now()); word != "waiting" || done || strings.Contains(line.Text, "broker 1") {
+	if word, line, done := change.Poll(blocked, time.Now()); word != "waiting" || done || strings.Contains(line.Text, "broker 1") {
 		t.Errorf("%s: %s", word, line.Text)
 	}
 }

@@ -52,7 +52,7 @@ type heldElection struct {
 	request
 }
 
-func (f *heldElection) Look(s *state.Cluster, now time.Time) Progress {
+func (f *heldElection) Poll(s *state.Cluster, now time.Time) Progress {
 	var missed []model.TopicPartition
 	for _, c := range f.changes {
 		if l := s.View().Leadership(c.TopicPartition); l == nil || l.Leader != c.Leader || l.Leader == model.NoLeader {

@@ -150,13 +150,13 @@ func Watch(conn *zkwatch.Conn, p *Plan) (*Watcher, error) {
 // Close stops watching.
 func (w *Watcher) Close() { w.mirror.Close() }
 
-// lookPeriod is how often a follower looks if nothing has changed.
-const lookPeriod = 100 * time.Millisecond
+// pollInterval is how often a follower looks if nothing has changed.
+const pollInterval = 100 * time.Millisecond
 
 // Follow reports each progress until there is a result or stop is closed. It returns the
 // last one.
 func (w *Watcher) Follow(f Follower, stop <-chan struct{}, tell func(Progress)) (Progress, error) {
-	tick := time.NewTicker(lookPeriod)
+	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()
 	last := Progress{State: "written", Text: "no effect yet"}
 	synced := false
@@ -180,7 +180,7 @@ func (w *Watcher) Follow(f Follower, stop <-chan struct{}, tell func(Progress)) 
 		if !synced {
 			continue
 		}
-		now := f.Look(w.survey, time.Now())
+		now := f.Poll(w.survey, time.Now())
 		if now.State != last.State || now.Text != last.Text {
 			tell(now)
 		}

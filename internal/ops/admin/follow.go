@@ -49,7 +49,7 @@ type ElectionOutcome struct {
 
 // Follower tells how far a change is, from one survey after the other.
 type Follower interface {
-	Look(s *state.Cluster, now time.Time) Progress
+	Poll(s *state.Cluster, now time.Time) Progress
 }
 
 const (
@@ -92,7 +92,7 @@ type leaderWait struct {
 	since    time.Time
 }
 
-func (w *leaderWait) Look(s *state.Cluster, now time.Time) Progress {
+func (w *leaderWait) Poll(s *state.Cluster, now time.Time) Progress {
 	czxid := s.TopicCzxid(w.topic)
 	if w.since.IsZero() {
 		w.since = now
@@ -132,8 +132,8 @@ type deletion struct {
 	d *observe.Deletion
 }
 
-// Look returns the states of observe.DeletionState.
-func (f *deletion) Look(s *state.Cluster, now time.Time) Progress {
+// Poll returns the states of observe.DeletionState.
+func (f *deletion) Poll(s *state.Cluster, now time.Time) Progress {
 	v := s.View()
 	if f.d == nil {
 		marked := v.IsQueued(f.topic)
@@ -149,7 +149,7 @@ func (f *deletion) Look(s *state.Cluster, now time.Time) Progress {
 			return Progress{State: string(observe.DeletionRefused), Result: Refused, Text: observe.WhyDropped}
 		}
 	}
-	st, _ := f.d.Look(s, now.UnixMilli())
+	st, _ := f.d.Poll(s, now.UnixMilli())
 	o := Progress{State: string(st.State), Text: st.Why, Blocked: len(st.BlockedBy) > 0}
 	if st.State == observe.DeletionQueued && st.Why == "" {
 		o.Text = "requested; the controller has not started yet"
@@ -173,7 +173,7 @@ type reassignment struct {
 	request
 }
 
-func (f *reassignment) Look(s *state.Cluster, now time.Time) Progress {
+func (f *reassignment) Poll(s *state.Cluster, now time.Time) Progress {
 	v := s.View()
 	z, there := s.Znode(model.ReassignPartitionsPath)
 	over := f.over(there, now)
@@ -260,7 +260,7 @@ type controllerMove struct {
 	czxid       int64 // of /controller while that broker is the controller
 }
 
-func (f *controllerMove) Look(s *state.Cluster, _ time.Time) Progress {
+func (f *controllerMove) Poll(s *state.Cluster, _ time.Time) Progress {
 	c := s.Controller()
 	z, there := s.Znode(model.ControllerPath)
 	switch {

@@ -50,7 +50,7 @@ func TestFollowers(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := state.ClusterOf(world().Snapshot())
 			began, czxid := time.Unix(1_800_000_000, 0), int64(9)
-			last := c.follower.Look(s, began)
+			last := c.follower.Poll(s, began)
 			for _, a := range c.acts {
 				if a.path != "" {
 					if a.data == absent {
@@ -58,7 +58,7 @@ func TestFollowers(t *testing.T) {
 					}
 					change(s, a.path, a.data, czxid)
 				}
-				last = c.follower.Look(s, began.Add(a.at))
+				last = c.follower.Poll(s, began.Add(a.at))
 			}
 			if last.State != c.state || last.Result != c.result || last.Text == "" {
 				t.Errorf("%+v, want %s, %d", last, c.state, c.result)
@@ -117,7 +117,7 @@ func TestWhatIsOverBeforeTheFirstLook(t *testing.T) {
 				for i := 0; i < len(list); i += 2 {
 					change(s, list[i], list[i+1], 10)
 				}
-				if o := f.Look(s, now); !strings.HasPrefix(o.State+": "+o.Text, want) || (o.Result == Open) != (c.last != "" && want != c.last) {
+				if o := f.Poll(s, now); !strings.HasPrefix(o.State+": "+o.Text, want) || (o.Result == Open) != (c.last != "" && want != c.last) {
 					t.Errorf("%+v, want %s", o, want)
 				}
 			}
@@ -139,11 +139,11 @@ func TestAReassignmentRunsOnceAPartitionHasMoved(t *testing.T) {
 	f := p.Follower()
 	now := time.Unix(1_800_000_000, 0)
 	change(s, model.ReassignPartitionsPath, string(model.EncodeReassignPartitions(list)), 10)
-	if o := f.Look(s, now); o.State != "queued" {
+	if o := f.Poll(s, now); o.State != "queued" {
 		t.Errorf("before the controller has done anything: %+v", o)
 	}
 	change(s, model.TopicPath("t"), `{"version":1,"partitions":{"0":[1],"1":[2,3]}}`, 10)
-	if o := f.Look(s, now); o.State != "running" {
+	if o := f.Poll(s, now); o.State != "running" {
 		t.Errorf("before the controller has removed the request: %+v", o)
 	}
 }

@@ -145,7 +145,7 @@ func (d *draft) followWayBack(epoch int32) {
 func (d *draft) awaitBrokersInCharge() {
 	const anyEpoch = -1
 	d.survey(nil, nil)
-	switch now := (&takenBack{epoch: anyEpoch}).Look(d.surveyed, time.Time{}); {
+	switch now := (&takenBack{epoch: anyEpoch}).Poll(d.surveyed, time.Time{}); {
 	case now.Blocked:
 		d.warn("%s. See: kstate audit", now.Text)
 	case now.Result != Done:
@@ -157,7 +157,7 @@ func (d *draft) awaitBrokersInCharge() {
 // takenBack follows the way back until the brokers are in charge again.
 type takenBack struct{ epoch int32 }
 
-func (f *takenBack) Look(s *state.Cluster, _ time.Time) Progress {
+func (f *takenBack) Poll(s *state.Cluster, _ time.Time) Progress {
 	c, v := s.Controller(), s.View()
 	if c.Status != model.ControllerActive || c.Epoch <= f.epoch {
 		return Progress{State: "running", Text: "no broker is the controller yet"}

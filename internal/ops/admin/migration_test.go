@@ -81,7 +81,7 @@ func TestFollowingTheWayBack(t *testing.T) {
 		{model.TopicPartitionStatePath(model.TP("u", 0)), `{"controller_epoch":43,"leader":1,"version":1,"leader_epoch":1,"isr":[1]}`, "done: broker 1 is the controller, epoch 43; every partition has a leader"},
 	} {
 		change(s, c.path, c.data, 10)
-		if o := f.Look(s, time.Time{}); o.State+": "+o.Text != c.want || (o.Result == Done) != strings.HasPrefix(c.want, "done") {
+		if o := f.Poll(s, time.Time{}); o.State+": "+o.Text != c.want || (o.Result == Done) != strings.HasPrefix(c.want, "done") {
 			t.Errorf("after %s: %+v, want %s", c.path, o, c.want)
 		}
 	}

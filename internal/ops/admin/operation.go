@@ -21,7 +21,7 @@ import (
 )
 
 // Operation is a planned change of a cluster. A command carries it out with Run. The screen
-// uses the methods of observe.Operation: Plan, Write once the operator has agreed, and Look.
+// uses the methods of observe.Operation: Plan, Write once the operator has agreed, and Poll.
 type Operation struct {
 	a        *Administrator
 	plan     *Plan
@@ -243,17 +243,17 @@ func (c *Operation) send(ctx context.Context) (string, error) {
 	return text, err
 }
 
-// Look tells how far the change is, as far as the znodes show it.
-func (c *Operation) Look(s *state.Cluster, now time.Time) (state string, l model.PlanLine, done bool) {
+// Poll tells how far the change is, as far as the znodes show it.
+func (c *Operation) Poll(s *state.Cluster, now time.Time) (state string, l model.PlanLine, done bool) {
 	if c.running != nil {
-		return c.running.look(now)
+		return c.running.poll(now)
 	}
 	if c.follower == nil {
 		return "done", model.PlanLine{At: now.UnixMilli(), Text: "the controller has responded"}, true
 	}
 	o := c.abandonment.Load().progress()
 	if o == nil {
-		o = new(c.follower.Look(s, now))
+		o = new(c.follower.Poll(s, now))
 		if o.Result == Open && c.plan.Erases && c.a.Held.Load() { // the follower would blame the brokers for the time that passes
 			o = &Progress{State: "held", Text: "the controller is paused or in slow motion"}
 		}

@@ -215,7 +215,7 @@ func TestTheConnectionOfADryRunCannotWrite(t *testing.T) {
 	wantError(t, Execute(t.Context(), a.Conn, s.plan(deletes("t")), s.audit, 0), "write gate: read-only", false)
 }
 
-// The dashboard follows a change through Look.
+// The dashboard follows a change through Poll.
 func TestLookRecordsTheEndOfAChangeOnce(t *testing.T) {
 	r := newConfirmedRun(t, world(), deletes("t"))
 	if _, err := r.operation.Write(); err != nil {
@@ -224,7 +224,7 @@ func TestLookRecordsTheEndOfAChangeOnce(t *testing.T) {
 	gone := state.ClusterOf(world("/brokers/topics/t", absent, "/config/topics/t", absent,
 		"/brokers/topics/t/partitions/0/state", absent, "/brokers/topics/t/partitions/1/state", absent).Snapshot())
 	for done, now := false, time.Now(); !done; now = now.Add(time.Minute) {
-		_, _, done = r.operation.Look(gone, now)
+		_, _, done = r.operation.Poll(gone, now)
 	}
 	r.operation.a.Close()
 	if log := r.records(); len(log) != 3 || !strings.HasPrefix(log[2].Outcome, "done") {

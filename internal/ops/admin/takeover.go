@@ -178,7 +178,7 @@ func balancerWarning(leaders int) string {
 // takingOver follows a takeover.
 type takingOver struct{ from, self int32 }
 
-func (f *takingOver) Look(s *state.Cluster, _ time.Time) Progress {
+func (f *takingOver) Poll(s *state.Cluster, _ time.Time) Progress {
 	switch c := s.Controller(); {
 	case c.ID == f.self:
 		return Progress{State: "done", Result: Done, Text: "kstate is the controller"}

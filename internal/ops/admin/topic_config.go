@@ -57,7 +57,7 @@ func (d *draft) release() model.Release {
 		paths = append(paths, model.BrokerIDPath(id))
 	}
 	topics := d.children(model.TopicsPath)
-	for _, name := range topics[:min(len(topics), topicsLookedAt)] {
+	for _, name := range topics[:min(len(topics), topicsSampled)] {
 		paths = append(paths, model.TopicPath(name))
 	}
 	znodes := map[string][]byte{}

@@ -171,9 +171,9 @@ func numbered(lists [][]int32, first int) []model.PartitionAssignment {
 	return out
 }
 
-// topicsLookedAt is how many topics are read to see in which format the cluster writes
+// topicsSampled is how many topics are read to see in which format the cluster writes
 // them.
-const topicsLookedAt = 20
+const topicsSampled = 20
 
 // format decides in which version the topic znode is written, and whether it gets a topic
 // id. If in doubt it gets none: a controller that uses ids adds one.
@@ -239,7 +239,7 @@ type topicFormats struct {
 func (d *draft) formatOfTopics() (f topicFormats) {
 	names := d.children(model.TopicsPath)
 	var paths []string
-	for _, name := range names[:min(len(names), topicsLookedAt)] {
+	for _, name := range names[:min(len(names), topicsSampled)] {
 		paths = append(paths, model.TopicPath(name))
 	}
 	for _, z := range d.getAll(paths...) {

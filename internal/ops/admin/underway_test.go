@@ -115,7 +115,7 @@ func TestARepairAlsoWaitsForItsRunningMoves(t *testing.T) {
 		t.Fatal(p, err)
 	}
 	later := world("/brokers/topics/u", running, "/brokers/topics/t", `{"partitions":{"0":[1,2],"1":[2,1]},"version":2}`)
-	if o := p.Follower().Look(state.ClusterOf(later.Snapshot()), time.Now()); o.Result != Open || !strings.Contains(o.Text, "1 of 2 partitions moved; u-0") {
+	if o := p.Follower().Poll(state.ClusterOf(later.Snapshot()), time.Now()); o.Result != Open || !strings.Contains(o.Text, "1 of 2 partitions moved; u-0") {
 		t.Errorf("%+v", o)
 	}
 }

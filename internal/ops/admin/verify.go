@@ -63,7 +63,7 @@ func (s *sentWrite) verify(ctx context.Context, timeout time.Duration, e *WriteE
 // awaitVerdict reads the cluster until that succeeds, in a new session if need be. It closes found at the end.
 func (s *sentWrite) awaitVerdict(ctx context.Context, found chan<- verdict) {
 	defer close(found)
-	for ; ctx.Err() == nil && s.conn.State().Phase != zkwatch.Closed; time.Sleep(lookPeriod) {
+	for ; ctx.Err() == nil && s.conn.State().Phase != zkwatch.Closed; time.Sleep(pollInterval) {
 		mayArrive := s.mayStillArrive()
 		session := s.conn.State().SessionID
 		d := &draft{p: &Planner{Source: s.conn}, plan: s.plan, known: &model.Release{}}

@@ -98,7 +98,7 @@ func (x *realIncident) monitor(ctx context.Context) {
 		if err != nil {
 			return err
 		}
-		for c := range m.Look(snap, &model.Frame{Now: time.Now().UnixMilli(), View: state.ClusterOf(snap).View()}).All {
+		for c := range m.Check(snap, &model.Frame{Now: time.Now().UnixMilli(), View: state.ClusterOf(snap).View()}).All {
 			if slices.Contains(neverInRoutine, rules.Kind(c.Kind)) || c.Severity == model.SeverityError {
 				t.Errorf("%s %s: %s", time.Now().Format(time.TimeOnly), c.Kind, c.Text)
 				logEvidence(t, snap)
