@@ -265,11 +265,11 @@ func millisOr(text string, otherwise time.Duration) time.Duration {
 
 // observation is what one broker has said at one look, as far as it is unusual.
 type observation struct {
-	topics      map[string]bool                           // about which it has sent metadata
-	beliefs     map[model.TopicPartition]state.Belief     // that differ from the znodes
-	offline     map[model.TopicPartition][]int32          // replicas on brokers that are up
-	refusals    map[model.TopicPartition]model.KafkaError // of what it should lead
-	uncommitted map[model.TopicPartition]int64            // the ends of its logs that are above the high watermark
+	topics      map[string]bool                                  // about which it has sent metadata
+	reported    map[model.TopicPartition]state.ReportedPartition // that differ from the znodes
+	offline     map[model.TopicPartition][]int32                 // replicas on brokers that are up
+	refusals    map[model.TopicPartition]model.KafkaError        // of what it should lead
+	uncommitted map[model.TopicPartition]int64                   // the ends of its logs that are above the high watermark
 	strays      []model.TopicPartition
 	measured    time.Time // when it gave the sizes of its logs
 	endsKnown   time.Time // after it gave the ends of its logs, and before it gave the high watermarks
@@ -287,14 +287,14 @@ type observation struct {
 }
 
 func newObservation() *observation {
-	return &observation{topics: map[string]bool{}, beliefs: map[model.TopicPartition]state.Belief{}, offline: map[model.TopicPartition][]int32{},
+	return &observation{topics: map[string]bool{}, reported: map[model.TopicPartition]state.ReportedPartition{}, offline: map[model.TopicPartition][]int32{},
 		refusals: map[model.TopicPartition]model.KafkaError{}, uncommitted: map[model.TopicPartition]int64{},
 		leading: map[model.TopicPartition]int64{}, unstable: map[model.TopicPartition]int64{}, overdue: map[model.TopicPartition]state.Transaction{},
 		commits: map[model.TopicPartition]commit{}, distances: map[model.TopicPartition]distance{}}
 }
 
 func (l *observation) agreesWithZnodes(tp model.TopicPartition) bool {
-	_, differs := l.beliefs[tp]
+	_, differs := l.reported[tp]
 	return l.topics[tp.Topic] && !differs
 }
 

@@ -114,9 +114,9 @@ func sameZnodes(before, now *model.Partition) bool {
 // isDisputed leaves out a difference of the ISR alone, unless the controller is known to write the ISR. Before
 // that, leaders wrote it, and the others heard of it up to a minute later. Kafka: ReplicaManager.maybePropagateIsrChanges.
 func (r *round) isDisputed(tp model.TopicPartition, p *model.Partition) bool {
-	belief, disputed := r.disputes[tp]
-	written := beliefOfZnodes(tp, p)
-	return disputed && (!agreeButForISR(&belief, &written) || r.controllerWritesISR())
+	reported, disputed := r.disputes[tp]
+	written := partitionInZnodes(tp, p)
+	return disputed && (!agreeButForISR(&reported, &written) || r.controllerWritesISR())
 }
 
 func (r *round) controllerWritesISR() bool {
@@ -124,7 +124,7 @@ func (r *round) controllerWritesISR() bool {
 	return controller != nil && new(config.Broker).WithTold(controller.Settings).Protocol().AlterPartition()
 }
 
-func (r *round) confirmStale(tp model.TopicPartition, decided *state.Belief) {
+func (r *round) confirmStale(tp model.TopicPartition, decided *state.ReportedPartition) {
 	// An ISR that a leader has written reaches the brokers late, and may do so in the middle of the second look.
 	agrees := agree
 	wasKnown := slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.first.agreesWithZnodes(tp) })
@@ -132,8 +132,8 @@ func (r *round) confirmStale(tp model.TopicPartition, decided *state.Belief) {
 		agrees = agreeButForISR
 	}
 	for _, b := range r.brokers {
-		if belief, differs := b.observation.beliefs[tp]; differs && b.Contact == state.Answered && !agrees(&belief, decided) {
-			b.Stale = append(b.Stale, belief)
+		if reported, differs := b.observation.reported[tp]; differs && b.Contact == state.Answered && !agrees(&reported, decided) {
+			b.Stale = append(b.Stale, reported)
 		}
 	}
 }
@@ -191,7 +191,7 @@ func (r *round) hasHandedOver(b *broker, now *state.Cluster) bool {
 	return found && l != nil && !slices.Contains(l.ISR, b.id) && l.LeaderEpoch > r.view.Leadership(tp).LeaderEpoch
 }
 
-func (r *round) confirmLeader(leader *broker, tp model.TopicPartition, decided *state.Belief) {
+func (r *round) confirmLeader(leader *broker, tp model.TopicPartition, decided *state.ReportedPartition) {
 	code, refused := leader.observation.refusals[tp]
 	// The question had the epoch from the brokers' metadata. A leader that knows the znode's newer one rightly rejects it.
 	wasOutdated := code == model.ErrFencedLeaderEpoch && decided.Epoch != state.Unknown && decided.Epoch < r.view.Leadership(tp).LeaderEpoch

@@ -56,7 +56,7 @@ func TestRejectionOfAnOutdatedEpochIsNoRefusal(t *testing.T) {
 		leader.first = newObservation()
 		leader.observation = newObservation()
 		leader.observation.refusals[tp] = model.ErrFencedLeaderEpoch
-		r.confirmLeader(leader, tp, &state.Belief{Epoch: sent})
+		r.confirmLeader(leader, tp, &state.ReportedPartition{Epoch: sent})
 		if len(leader.Refusals) != refusals {
 			t.Errorf("asked with epoch %d: %+v", sent, leader.Refusals)
 		}

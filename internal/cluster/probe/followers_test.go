@@ -68,7 +68,7 @@ func TestWhenAFollowerInSyncHoldsUpWrites(t *testing.T) {
 		leader.observation.leading[tp] = test.watermark
 		leader.observation.endsKnown = leader.first.endsKnown.Add(3900 * time.Millisecond)
 		r := &round{byID: map[int32]*broker{1: leader, 2: follower}}
-		r.confirmLeader(leader, tp, &state.Belief{ISR: []int32{1, 2}})
+		r.confirmLeader(leader, tp, &state.ReportedPartition{ISR: []int32{1, 2}})
 		if (len(leader.Stalls) == 1 && leader.Stalls[0].Seconds == 3) != test.want {
 			t.Errorf("%s: %+v", name, leader.Stalls)
 		}

@@ -90,23 +90,23 @@ func (r *round) compareTopic(b *broker, t *model.Topic, told []kmsg.MetadataResp
 			continue
 		}
 		tp := model.TP(t.Name, n)
-		written := beliefOfZnodes(tp, p)
-		belief := state.Belief{Observed: written.Observed, Missing: true, Leader: model.NoLeader, Epoch: state.Unknown}
+		written := partitionInZnodes(tp, p)
+		reported := state.ReportedPartition{Observed: written.Observed, Missing: true, Leader: model.NoLeader, Epoch: state.Unknown}
 		if m := byNumber[n]; m != nil {
 			if hidesLeader(m, r.view.Broker(written.Leader), b.Listener) {
 				continue
 			}
-			belief = state.Belief{Observed: written.Observed, Leader: m.Leader, Epoch: m.LeaderEpoch, Replicas: m.Replicas, ISR: m.ISR}
-			mayBeOutdated := version < firstWithReliableEpochs && belief.Epoch < written.Epoch // that is never too high
+			reported = state.ReportedPartition{Observed: written.Observed, Leader: m.Leader, Epoch: m.LeaderEpoch, Replicas: m.Replicas, ISR: m.ISR}
+			mayBeOutdated := version < firstWithReliableEpochs && reported.Epoch < written.Epoch // that is never too high
 			if mayBeOutdated && !r.leaderIsBehind[tp] {
-				belief.Epoch = state.Unknown
+				reported.Epoch = state.Unknown
 			}
 			if live := slices.DeleteFunc(m.OfflineReplicas, func(id int32) bool { return !r.view.IsLive(id) }); len(live) > 0 {
 				l.offline[tp] = live
 			}
 		}
-		if !agree(&belief, &written) {
-			l.beliefs[tp] = belief
+		if !agree(&reported, &written) {
+			l.reported[tp] = reported
 		}
 	}
 }
@@ -119,21 +119,21 @@ func hidesLeader(m *kmsg.MetadataResponseTopicPartition, leader *model.Broker, l
 	return m.Leader == model.NoLeader && leader != nil && listener != "" && !slices.ContainsFunc(leader.Endpoints, isAsked)
 }
 
-func beliefOfZnodes(tp model.TopicPartition, p *model.Partition) state.Belief {
+func partitionInZnodes(tp model.TopicPartition, p *model.Partition) state.ReportedPartition {
 	l := p.Leadership
-	return state.Belief{Observed: observed(tp, p), Leader: l.Leader, Epoch: l.LeaderEpoch, Replicas: p.Assignment.Replicas, ISR: l.ISR}
+	return state.ReportedPartition{Observed: observed(tp, p), Leader: l.Leader, Epoch: l.LeaderEpoch, Replicas: p.Assignment.Replicas, ISR: l.ISR}
 }
 
 func observed(tp model.TopicPartition, p *model.Partition) state.Observed {
 	return state.Observed{Topic: tp.Topic, Partition: tp.Partition, Version: p.Leadership.PartitionEpoch}
 }
 
-func agree(a, b *state.Belief) bool {
+func agree(a, b *state.ReportedPartition) bool {
 	sameISR := len(model.Without(a.ISR, b.ISR)) == 0 && len(model.Without(b.ISR, a.ISR)) == 0
 	return agreeButForISR(a, b) && (sameISR || a.HidesISR() || b.HidesISR())
 }
 
-func agreeButForISR(a, b *state.Belief) bool {
+func agreeButForISR(a, b *state.ReportedPartition) bool {
 	sameEpoch := a.Epoch == b.Epoch || a.Epoch == state.Unknown || b.Epoch == state.Unknown
 	return a.Missing == b.Missing && a.Leader == b.Leader && sameEpoch && slices.Equal(a.Replicas, b.Replicas)
 }
@@ -141,12 +141,12 @@ func agreeButForISR(a, b *state.Belief) bool {
 // findDisputes finds the partitions on which no broker that was asked agrees with the znodes. What the
 // controller's own broker says is then taken for what the controller has decided.
 func (r *round) findDisputes() {
-	r.disputes = map[model.TopicPartition]state.Belief{}
+	r.disputes = map[model.TopicPartition]state.ReportedPartition{}
 	controller := r.cluster.Controller().ID
 	for _, b := range r.brokers {
-		for tp, belief := range b.observation.beliefs {
+		for tp, reported := range b.observation.reported {
 			if _, found := r.disputes[tp]; !found || b.id == controller {
-				r.disputes[tp] = belief
+				r.disputes[tp] = reported
 			}
 		}
 	}
@@ -181,9 +181,9 @@ func (r *round) findLeadersBehind(ctx context.Context) {
 }
 
 // decided is what the controller has told the brokers about a partition that has a state.
-func (r *round) decided(tp model.TopicPartition, p *model.Partition) state.Belief {
-	if belief, disputed := r.disputes[tp]; disputed {
-		return belief
+func (r *round) decided(tp model.TopicPartition, p *model.Partition) state.ReportedPartition {
+	if reported, disputed := r.disputes[tp]; disputed {
+		return reported
 	}
-	return beliefOfZnodes(tp, p)
+	return partitionInZnodes(tp, p)
 }

@@ -53,8 +53,8 @@ func TestMetadataIsTrustedByVersion(t *testing.T) {
 		b.Listener = c.listener
 		c.told.Replicas = []int32{0}
 		r.compareTopic(b, r.view.Topic(tp.Topic), []told{c.told}, c.version)
-		if belief, differs := b.observation.beliefs[tp]; differs != c.differs {
-			t.Errorf("%s: differs is %t: %+v", name, differs, belief)
+		if reported, differs := b.observation.reported[tp]; differs != c.differs {
+			t.Errorf("%s: differs is %t: %+v", name, differs, reported)
 		}
 	}
 }
@@ -62,11 +62,11 @@ func TestMetadataIsTrustedByVersion(t *testing.T) {
 func TestLateISRMakesNoBrokerStale(t *testing.T) {
 	for _, knownAtFirstLook := range []bool{false, true} {
 		r, tp := roundWithState(0)
-		written := beliefOfZnodes(tp, r.view.Partition(tp))
+		written := partitionInZnodes(tp, r.view.Partition(tp))
 		earlier := written
 		earlier.ISR = []int32{0, 1}
 		r.brokers[0].first.topics[tp.Topic] = knownAtFirstLook
-		r.brokers[1].observation.beliefs[tp] = earlier
+		r.brokers[1].observation.reported[tp] = earlier
 		r.confirmStale(tp, &written)
 		if stale := r.brokers[1].Stale; (stale != nil) != knownAtFirstLook {
 			t.Errorf("known at the first look: %t; stale: %v", knownAtFirstLook, stale)

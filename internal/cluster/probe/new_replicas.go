@@ -42,9 +42,9 @@ func (r *round) awaitNewReplicas(ctx context.Context) {
 // topicsBeingApplied are those with replicas that are new, and that the broker of a look does not know yet.
 func (r *round) topicsBeingApplied(l *observation, now time.Time) []string {
 	topics := map[string]bool{}
-	for tp, belief := range l.beliefs {
+	for tp, reported := range l.reported {
 		p := r.view.Partition(tp)
-		behind := belief.Missing || belief.Epoch < p.Leadership.LeaderEpoch && !slices.Equal(belief.Replicas, p.Assignment.Replicas)
+		behind := reported.Missing || reported.Epoch < p.Leadership.LeaderEpoch && !slices.Equal(reported.Replicas, p.Assignment.Replicas)
 		if behind && now.Sub(time.UnixMilli(r.lastWritten(model.TopicPath(tp.Topic)))) < creationGrace {
 			topics[tp.Topic] = true
 		}

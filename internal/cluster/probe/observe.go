@@ -101,7 +101,7 @@ func (r *round) observe(ctx context.Context, topics map[int32][]string) *suspect
 		b.refused = b.refused || someAnswer && b.Contact == state.Rejected
 		b.observation.strays = b.strays(r.cluster)
 		needed = needed || b.needsTime() || b.Contact == state.Silent || b.Contact == state.Unreachable
-		addKeys(s.partitions, b.observation.beliefs)
+		addKeys(s.partitions, b.observation.reported)
 		addKeys(s.partitions, b.observation.offline)
 		addKeys(s.partitions, b.observation.refusals)
 		addKeys(s.partitions, b.observation.uncommitted)
@@ -178,7 +178,7 @@ func (r *round) topicsToAskAgain() map[int32][]string {
 	byBroker, all := map[int32][]string{}, map[string]bool{}
 	for _, b := range r.brokers {
 		unusual, own := map[model.TopicPartition]bool{}, map[string]bool{}
-		addKeys(unusual, b.observation.beliefs)
+		addKeys(unusual, b.observation.reported)
 		addKeys(unusual, b.observation.offline)
 		addKeys(unusual, b.observation.refusals)
 		for tp := range unusual {

@@ -53,7 +53,7 @@ type round struct {
 	byID    map[int32]*broker
 	task    *progress.Task
 	// disputes are those of the last look.
-	disputes map[model.TopicPartition]state.Belief
+	disputes map[model.TopicPartition]state.ReportedPartition
 	// leaderIsBehind is nil at the first look; see findLeadersBehind.
 	leaderIsBehind map[model.TopicPartition]bool
 }

@@ -17,8 +17,8 @@ type BrokerAnswers struct {
 	Brokers map[int32]*BrokerAnswer `json:"brokers"`
 	// Disputes are what the brokers say of partitions on which none of them agrees with the znodes. They end
 	// with this ControllerEpoch: a new controller tells the brokers what the znodes have.
-	ControllerEpoch int32    `json:"controller_epoch"`
-	Disputes        []Belief `json:"disputes,omitempty"`
+	ControllerEpoch int32               `json:"controller_epoch"`
+	Disputes        []ReportedPartition `json:"disputes,omitempty"`
 	// Bootstrapped tells that a bootstrap server has answered, at an address that no broker advertises.
 	Bootstrapped bool `json:"bootstrapped,omitempty"`
 	// Sampled tells that each broker was asked about the leaders of only some topics.
@@ -52,11 +52,11 @@ type BrokerAnswer struct {
 	StartedEmpty map[LogStart]bool `json:"-"`
 
 	// The following were still so at a second look, and the znodes had not changed until then.
-	Stale    []Belief           `json:"stale,omitempty"`    // what differs from what the controller has decided
-	Refusals []Refusal          `json:"refusals,omitempty"` // of partitions that it should lead
-	Stalls   []Stall            `json:"stalls,omitempty"`   // of partitions that it leads
-	Offline  map[string][]int32 `json:"offline,omitempty"`  // its offline replicas, by topic; see Cluster.ShuttingDown
-	Strays   map[string][]int32 `json:"strays,omitempty"`   // its logs that are not assigned to it, by topic
+	Stale    []ReportedPartition `json:"stale,omitempty"`    // what differs from what the controller has decided
+	Refusals []Refusal           `json:"refusals,omitempty"` // of partitions that it should lead
+	Stalls   []Stall             `json:"stalls,omitempty"`   // of partitions that it leads
+	Offline  map[string][]int32  `json:"offline,omitempty"`  // its offline replicas, by topic; see Cluster.ShuttingDown
+	Strays   map[string][]int32  `json:"strays,omitempty"`   // its logs that are not assigned to it, by topic
 	// OtherController is the controller that it names to clients, if ZooKeeper has had another one for a while.
 	OtherController *int32 `json:"other_controller,omitempty"`
 }
@@ -139,8 +139,8 @@ type Observed struct {
 // TopicPartition is the partition.
 func (o Observed) TopicPartition() model.TopicPartition { return model.TP(o.Topic, o.Partition) }
 
-// Belief is what a broker tells its clients about a partition.
-type Belief struct {
+// ReportedPartition is what a broker tells its clients about a partition.
+type ReportedPartition struct {
 	Observed
 	Missing  bool    `json:"missing,omitempty"` // it does not know the partition
 	Leader   int32   `json:"leader"`
@@ -150,7 +150,7 @@ type Belief struct {
 }
 
 // HidesISR reports whether the ISR is unknown. Before Kafka 2.4, a broker names none for a partition without a leader.
-func (b *Belief) HidesISR() bool {
+func (b *ReportedPartition) HidesISR() bool {
 	return b.Leader == model.NoLeader && b.Epoch == Unknown && len(b.ISR) == 0
 }
 

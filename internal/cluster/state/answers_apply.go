@@ -104,11 +104,11 @@ func (s *Cluster) Holds(o Observed) bool {
 }
 
 // Disputes lists what the brokers say, where none of them agrees with the znodes.
-func (s *Cluster) Disputes() []Belief {
+func (s *Cluster) Disputes() []ReportedPartition {
 	if s.controllerChanged() {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(s.answers.Disputes), func(x Belief) bool { return !s.Holds(x.Observed) })
+	return slices.DeleteFunc(slices.Clone(s.answers.Disputes), func(x ReportedPartition) bool { return !s.Holds(x.Observed) })
 }
 
 // controllerChanged tells that another one is known to have been elected since the brokers were asked.
@@ -117,11 +117,11 @@ func (s *Cluster) controllerChanged() bool {
 }
 
 // StaleOn lists what a broker wrongly tells its clients.
-func (s *Cluster) StaleOn(id int32) (list []Belief) {
+func (s *Cluster) StaleOn(id int32) (list []ReportedPartition) {
 	if b := s.Answer(id); b != nil {
-		for _, belief := range b.Stale {
-			if s.Holds(belief.Observed) {
-				list = append(list, belief)
+		for _, reported := range b.Stale {
+			if s.Holds(reported.Observed) {
+				list = append(list, reported)
 			}
 		}
 	}
@@ -146,7 +146,7 @@ func (a BrokerAnswers) nameOtherController() bool {
 func (s *Cluster) IsStale(id int32) bool {
 	b := s.Answer(id)
 	_, other := s.OtherController(id)
-	return other || b != nil && slices.ContainsFunc(b.Stale, func(x Belief) bool { return s.Holds(x.Observed) })
+	return other || b != nil && slices.ContainsFunc(b.Stale, func(x ReportedPartition) bool { return s.Holds(x.Observed) })
 }
 
 // IsStray tells whether a log on a broker would belong to no replica. It is false if the topic's znode

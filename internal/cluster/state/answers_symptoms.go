@@ -88,10 +88,10 @@ func (s *Cluster) Zombie(id int32) *Zombie {
 
 // AheadOfZnodes lists the disputes in which the brokers have the higher leader epoch. A controller writes each epoch
 // before it tells a broker, so these znodes have gone back. It is sorted.
-func (s *Cluster) AheadOfZnodes() []Belief {
-	list := slices.DeleteFunc(s.Disputes(), func(told Belief) bool {
+func (s *Cluster) AheadOfZnodes() []ReportedPartition {
+	list := slices.DeleteFunc(s.Disputes(), func(told ReportedPartition) bool {
 		return told.Epoch <= s.cluster.Leadership(told.TopicPartition()).LeaderEpoch
 	})
-	slices.SortFunc(list, func(a, b Belief) int { return a.TopicPartition().Compare(b.TopicPartition()) })
+	slices.SortFunc(list, func(a, b ReportedPartition) int { return a.TopicPartition().Compare(b.TopicPartition()) })
 	return list
 }

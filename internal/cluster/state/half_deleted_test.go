@@ -35,7 +35,7 @@ func withEmptyLogs(s *Snapshot) {
 		b.Logs["t"] = []Log{{}}
 	}
 	s.Brokers.ControllerEpoch = ClusterOf(s).View().Epoch
-	s.Brokers.Disputes = []Belief{{Observed: Observed{Topic: "t"}, Missing: true}}
+	s.Brokers.Disputes = []ReportedPartition{{Observed: Observed{Topic: "t"}, Missing: true}}
 }
 
 func TestHalfDeleted(t *testing.T) {

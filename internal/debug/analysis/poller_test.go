@@ -96,7 +96,7 @@ func TestAPausedControllerMakesNoBrokerStale(t *testing.T) {
 	withPoller(t, true, func(t *testing.T, p *analysis.Poller, b *fakeBrokers) {
 		f := model.Frame{Mode: model.LabMode, Run: model.Paused, Event: &model.QueuedEvent{}, Connection: model.Connection{Connected: true}}
 		p.See(&f)
-		b.change(func() { b.answer.Stale, b.answer.Dirs = []state.Belief{{}}, []state.LogDir{{Failed: true}} })
+		b.change(func() { b.answer.Stale, b.answer.Dirs = []state.ReportedPartition{{}}, []state.LogDir{{Failed: true}} })
 		time.Sleep(time.Minute)
 		if a := p.Answers().Brokers[1]; a.Stale != nil || a.Dirs == nil {
 			t.Errorf("while it is paused: %+v", a)

@@ -19,7 +19,7 @@ func (m *mask) answers(a state.BrokerAnswers) state.BrokerAnswers {
 		return a
 	}
 	out, dirs := a, aliases{}
-	out.Brokers, out.Disputes = map[int32]*state.BrokerAnswer{}, m.beliefs(a.Disputes)
+	out.Brokers, out.Disputes = map[int32]*state.BrokerAnswer{}, m.reportedPartitions(a.Disputes)
 	for _, id := range a.IDs() {
 		b := *a.Brokers[id]
 		b.Listener = m.listener(b.Listener)
@@ -42,7 +42,7 @@ func (m *mask) answers(a state.BrokerAnswers) state.BrokerAnswers {
 		}
 		b.Settings = maps.Clone(b.Settings)
 		maps.DeleteFunc(b.Settings, mayNameSomething)
-		b.Stale, b.Logs, b.Offline, b.Strays = m.beliefs(b.Stale), byMaskedTopic(m, b.Logs), byMaskedTopic(m, b.Offline), byMaskedTopic(m, b.Strays)
+		b.Stale, b.Logs, b.Offline, b.Strays = m.reportedPartitions(b.Stale), byMaskedTopic(m, b.Logs), byMaskedTopic(m, b.Offline), byMaskedTopic(m, b.Strays)
 		out.Brokers[id] = &b
 	}
 	out.Symptoms = m.symptoms(a.Symptoms)
@@ -83,8 +83,8 @@ func mayNameSomething(name, text string) bool {
 	return name != config.Protocol && !harmless.MatchString(text)
 }
 
-func (m *mask) beliefs(list []state.Belief) []state.Belief {
-	return editedCopy(list, func(b *state.Belief) { b.Topic = m.topic(b.Topic) })
+func (m *mask) reportedPartitions(list []state.ReportedPartition) []state.ReportedPartition {
+	return editedCopy(list, func(b *state.ReportedPartition) { b.Topic = m.topic(b.Topic) })
 }
 
 func byMaskedTopic[V any](m *mask, byTopic map[string]V) map[string]V {

@@ -10,11 +10,11 @@ import (
 
 func TestAMaskHidesEveryNameInTheBrokersAnswers(t *testing.T) {
 	at := state.Observed{Topic: "secret-topic"}
-	answers := state.BrokerAnswers{Disputes: []state.Belief{{Observed: at}}, Brokers: map[int32]*state.BrokerAnswer{1: {
+	answers := state.BrokerAnswers{Disputes: []state.ReportedPartition{{Observed: at}}, Brokers: map[int32]*state.BrokerAnswer{1: {
 		Listener: "secret-site", Address: "secret-host:9092", Err: "TLS with secret-host", Gaps: []state.Gap{{Why: "secret-host hung up"}},
 		Settings: map[string]string{"create.topic.policy.class.name": "com.secret.Policy", "min.insync.replicas": "2"},
 		Dirs:     []state.LogDir{{Path: "/mnt/secret-host"}}, Logs: map[string][]state.Log{"secret-topic": {{Bytes: 77}}},
-		Stale: []state.Belief{{Observed: at}}, Refusals: []state.Refusal{{Observed: at}}, Stalls: []state.Stall{{Observed: at}},
+		Stale: []state.ReportedPartition{{Observed: at}}, Refusals: []state.Refusal{{Observed: at}}, Stalls: []state.Stall{{Observed: at}},
 		Offline: map[string][]int32{"secret-topic": {0}}, Strays: map[string][]int32{"secret-old": {0}},
 	}}}
 	answers.Symptoms = state.Symptoms{

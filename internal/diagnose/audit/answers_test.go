@@ -32,7 +32,7 @@ func init() {
 	maps.Copy(damage, map[rules.Kind]func(c *cluster){
 		rules.BrokerSilent:        func(c *cluster) { c.ask(2).Contact = state.Silent },
 		rules.ListenerUnreachable: func(c *cluster) { c.ask(2).Contact = state.Unreachable },
-		rules.BrokerMetadataStale: func(c *cluster) { c.ask(2).Stale = []state.Belief{{Observed: observedT0, Leader: 3}} },
+		rules.BrokerMetadataStale: func(c *cluster) { c.ask(2).Stale = []state.ReportedPartition{{Observed: observedT0, Leader: 3}} },
 		rules.LeaderNotServing: func(c *cluster) {
 			c.ask(1).Refusals = []state.Refusal{{Observed: observedT0, Code: model.ErrNotLeaderOrFollower}}
 		},
@@ -41,7 +41,7 @@ func init() {
 		},
 		rules.StateDiffers: func(c *cluster) {
 			c.ask(1)
-			c.Brokers.Disputes = []state.Belief{{Observed: observedT0, Leader: 2, Replicas: []int32{1, 2, 3}, ISR: []int32{1, 2, 3}}}
+			c.Brokers.Disputes = []state.ReportedPartition{{Observed: observedT0, Leader: 2, Replicas: []int32{1, 2, 3}, ISR: []int32{1, 2, 3}}}
 		},
 		rules.LogDirOffline: func(c *cluster) {
 			c.ask(3).Dirs[0].Failed, c.ask(3).Offline = true, map[string][]int32{"t": {0}}

@@ -34,7 +34,7 @@ func namingController(ids ...int32) func(*cluster) {
 
 func lackingPartition(c *cluster) {
 	c.ask(1)
-	c.Brokers.Disputes = []state.Belief{{Observed: observedT0, Missing: true, Leader: model.NoLeader, Epoch: state.Unknown}}
+	c.Brokers.Disputes = []state.ReportedPartition{{Observed: observedT0, Missing: true, Leader: model.NoLeader, Epoch: state.Unknown}}
 }
 
 func TestTheFirstStepForASymptomNamesItsCausesAndTheirLog(t *testing.T) {

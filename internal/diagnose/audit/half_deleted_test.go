@@ -36,7 +36,7 @@ func TestHalfDeletedTopicGetsAdviceThatKeepsTheLastCopy(t *testing.T) {
 		"broker 3 was last in sync": {func(c *cluster) {
 			c.lead("t", model.NoLeader, 1, "3")
 			c.withoutLogsOfT()
-			c.Brokers.Disputes = []state.Belief{{Observed: observedT0, Missing: true}}
+			c.Brokers.Disputes = []state.ReportedPartition{{Observed: observedT0, Missing: true}}
 		}, []string{"--cancel", "start broker 3"}, true},
 		"unclean election is enabled": {inOrder((*cluster).withoutLogsOfT, allowUnclean), []string{model.UncleanSetting, "--cancel", "start broker 3"}, true},
 		"the logs are there":          {func(c *cluster) { c.ask(2) }, []string{"controller move"}, false},

@@ -17,7 +17,7 @@ func halfUpgraded(protocol string) func(*cluster) {
 		c.ask(1).Settings = map[string]string{config.Protocol: protocol}
 		c.ask(2).Oldest = model.IBP_2_8_IV0
 		c.ask(2).Newest = model.IBP_2_8_IV1
-		c.ask(2).Stale = []state.Belief{{Observed: observedT0, Leader: 3}}
+		c.ask(2).Stale = []state.ReportedPartition{{Observed: observedT0, Leader: 3}}
 	}
 }
 

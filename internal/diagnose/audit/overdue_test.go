@@ -189,7 +189,7 @@ func TestAdviceAboutAStuckControllerIsGuarded(t *testing.T) {
 // Under a stuck controller all brokers have old metadata. That does not keep the next one from deleting their logs.
 func TestBrokersThatDoNotHearSaveNoRecords(t *testing.T) {
 	for name, fault := range map[string]func(*state.BrokerAnswer){
-		"stale metadata": func(b *state.BrokerAnswer) { b.Stale = []state.Belief{{Observed: observedT0, Leader: 3}} },
+		"stale metadata": func(b *state.BrokerAnswer) { b.Stale = []state.ReportedPartition{{Observed: observedT0, Leader: 3}} },
 		"no answer":      func(b *state.BrokerAnswer) { b.Contact = state.Silent },
 	} {
 		c := healthy()

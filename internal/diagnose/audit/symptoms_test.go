@@ -42,7 +42,7 @@ func init() {
 		rules.ZooKeeperRolledBack: func(c *cluster) {
 			c.ask(1)
 			c.Znodes.Remove(model.BrokerIDPath(2))
-			c.Brokers.Disputes = []state.Belief{{Observed: state.Observed{Topic: "u"}, Leader: 3, Epoch: 7, Replicas: []int32{2, 3, 1}, ISR: []int32{3, 1}}}
+			c.Brokers.Disputes = []state.ReportedPartition{{Observed: state.Observed{Topic: "u"}, Leader: 3, Epoch: 7, Replicas: []int32{2, 3, 1}, ISR: []int32{3, 1}}}
 		},
 		rules.ZombieBroker: func(c *cluster) {
 			c.withoutBroker3()
@@ -218,7 +218,7 @@ func TestARestoredISRDoesNotMakeADeletedReplicaTheLeader(t *testing.T) {
 	c.lead("t", 1, 1, "1")
 	c.Brokers = answers(map[int32]map[string][]state.Log{1: nil, 2: {"t": {{Bytes: 500}}}, 3: {"t": {{Bytes: 900}}}})
 	c.Brokers.ControllerEpoch = 1
-	c.Brokers.Disputes = []state.Belief{{Observed: observedT0, Leader: 1, Replicas: []int32{3, 2}, ISR: []int32{1}}}
+	c.Brokers.Disputes = []state.ReportedPartition{{Observed: observedT0, Leader: 1, Replicas: []int32{3, 2}, ISR: []int32{1}}}
 	c.Brokers.Brokers[1].Refusals = []state.Refusal{{Observed: observedT0, Code: model.ErrUnknownTopicOrPartition}}
 	text := auditText(t, c.Snapshot)
 	says(t, text, "older than what the brokers know", "DATA LOSS: records from t-0 may be lost", `"leader":3`, `"isr":[3]`, `"0":[3,2]`)

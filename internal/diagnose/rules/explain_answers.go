@@ -229,9 +229,9 @@ func explainByLogEnds(e *explainer, tp model.TopicPartition, _ *model.Partition,
 func (e *explainer) explainDispute(tp model.TopicPartition, _ *model.Partition, x *model.Cause) {
 	told := e.disputeOf(tp)
 	x.Holds = told.Leader == model.NoLeader
-	x.Evidence = append(x.Evidence, says(e.status().ID, "%s", describeBelief(told)))
+	x.Evidence = append(x.Evidence, says(e.status().ID, "%s", describeReported(told)))
 	if e.outOfAction(e.status().ID) != "" {
-		x.Evidence[len(x.Evidence)-1] = says(e.anyAnswering(), "%s", describeBelief(told))
+		x.Evidence[len(x.Evidence)-1] = says(e.anyAnswering(), "%s", describeReported(told))
 	}
 }
 

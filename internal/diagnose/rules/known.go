@@ -58,7 +58,7 @@ type knownCluster struct {
 	desertedLeaders    func() map[int32]bool
 	usualReplicas      func() map[string]int
 	blockages          func() blockages
-	rolledBack         func() []state.Belief
+	rolledBack         func() []state.ReportedPartition
 	lastCopies         func() map[model.TopicPartition][]int32
 	halfDeleted        func() map[string]state.Verdict
 	subjects           map[Kind]map[string]bool // of findings; see Reached

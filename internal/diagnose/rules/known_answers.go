@@ -240,9 +240,9 @@ func (c *knownCluster) whyRefused(id int32, refusal *state.Refusal) (reason refu
 	return reason, x
 }
 
-func (c *knownCluster) disputeOf(tp model.TopicPartition) *state.Belief {
+func (c *knownCluster) disputeOf(tp model.TopicPartition) *state.ReportedPartition {
 	disputes := c.znodes.Disputes()
-	return &disputes[slices.IndexFunc(disputes, func(b state.Belief) bool { return b.TopicPartition() == tp })]
+	return &disputes[slices.IndexFunc(disputes, func(b state.ReportedPartition) bool { return b.TopicPartition() == tp })]
 }
 
 // anyAnswering is the first broker that has answered.
@@ -253,7 +253,7 @@ func (c *knownCluster) anyAnswering() int32 {
 
 // findRolledBack is sorted. Once the controller has changed a restored state, the brokers report that instead of their
 // higher epoch. It still shows if its ISR has a replica that a reassignment has deleted since the backup.
-func (c *knownCluster) findRolledBack() []state.Belief {
+func (c *knownCluster) findRolledBack() []state.ReportedPartition {
 	list := c.znodes.AheadOfZnodes()
 	for _, told := range c.znodes.Disputes() {
 		l := c.view.Leadership(told.TopicPartition())
@@ -261,17 +261,17 @@ func (c *knownCluster) findRolledBack() []state.Belief {
 			list = append(list, told)
 		}
 	}
-	slices.SortFunc(list, func(a, b state.Belief) int { return a.TopicPartition().Compare(b.TopicPartition()) })
+	slices.SortFunc(list, func(a, b state.ReportedPartition) int { return a.TopicPartition().Compare(b.TopicPartition()) })
 	return list
 }
 
 // isCredible is false for a leader and an ISR that the controller has derived from a restored state.
-func (c *knownCluster) isCredible(told *state.Belief) bool {
+func (c *knownCluster) isCredible(told *state.ReportedPartition) bool {
 	return !c.hasDeletedReplica(told, told.ISR)
 }
 
 // hasDeletedReplica tells that one of these brokers is no replica to the controller, and is not seen to have a log.
-func (c *knownCluster) hasDeletedReplica(told *state.Belief, ids []int32) bool {
+func (c *knownCluster) hasDeletedReplica(told *state.ReportedPartition, ids []int32) bool {
 	return slices.ContainsFunc(model.Without(ids, told.Replicas), func(id int32) bool {
 		_, found := c.answers().Log(id, told.TopicPartition())
 		return !found
@@ -281,7 +281,7 @@ func (c *knownCluster) hasDeletedReplica(told *state.Belief, ids []int32) bool {
 // servedAnyway tells that the brokers have a leader from a later epoch than the znode's.
 func (c *knownCluster) servedAnyway(tp model.TopicPartition) bool {
 	ahead := c.rolledBack()
-	i, found := slices.BinarySearchFunc(ahead, tp, func(b state.Belief, tp model.TopicPartition) int { return b.TopicPartition().Compare(tp) })
+	i, found := slices.BinarySearchFunc(ahead, tp, func(b state.ReportedPartition, tp model.TopicPartition) int { return b.TopicPartition().Compare(tp) })
 	return found && ahead[i].Leader != model.NoLeader && c.isCredible(&ahead[i])
 }
 

@@ -86,7 +86,7 @@ func (c *knownCluster) mayBeBusy(id int32) bool {
 	if _, other := c.znodes.OtherController(id); other && isOld(model.ControllerPath) {
 		return false
 	}
-	return !slices.ContainsFunc(c.znodes.StaleOn(id), func(b state.Belief) bool {
+	return !slices.ContainsFunc(c.znodes.StaleOn(id), func(b state.ReportedPartition) bool {
 		return isOld(model.TopicPartitionStatePath(b.TopicPartition()))
 	})
 }

@@ -63,7 +63,7 @@ func (adv *adviser) updateStale(f *model.Finding) (plans []Plan) {
 func (adv *adviser) knowsNoPartition(id int32) bool {
 	stale := adv.znodes.StaleOn(id)
 	isAll := len(stale) >= adv.view.Hosts(id) || adv.answers().Sampled
-	return len(stale) > 0 && isAll && !slices.ContainsFunc(stale, func(b state.Belief) bool { return !b.Missing })
+	return len(stale) > 0 && isAll && !slices.ContainsFunc(stale, func(b state.ReportedPartition) bool { return !b.Missing })
 }
 
 // reachListener begins with the process: a broker that has crashed stays registered until its session ends.

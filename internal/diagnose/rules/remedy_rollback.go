@@ -60,7 +60,7 @@ func (adv *adviser) rollForward(*model.Finding) Plan {
 	var states []Plan
 	for _, told := range adv.toRollForward() {
 		if adv.isCredible(&told) {
-			states = append(states, adv.writeBelief(&told))
+			states = append(states, adv.writeReported(&told))
 		} else {
 			states = append(states, adv.writeLargestLog(&told))
 		}
@@ -72,7 +72,7 @@ func (adv *adviser) rollForward(*model.Finding) Plan {
 }
 
 // toRollForward adds the partitions of which only the ISR has changed since the backup, which raises no leader epoch.
-func (adv *adviser) toRollForward() []state.Belief {
+func (adv *adviser) toRollForward() []state.ReportedPartition {
 	list := slices.Clone(adv.rolledBack())
 	for _, told := range adv.znodes.Disputes() {
 		if !told.Missing && told.Epoch == adv.view.Leadership(told.TopicPartition()).LeaderEpoch && adv.isCredible(&told) {
@@ -117,7 +117,7 @@ func (adv *adviser) finishRollForward() Plan {
 const electionsSinceBackup = 100_000
 
 // writeLargestLog is for a partition of which nobody knows any more who was in sync.
-func (adv *adviser) writeLargestLog(told *state.Belief) Plan {
+func (adv *adviser) writeLargestLog(told *state.ReportedPartition) Plan {
 	tp := told.TopicPartition()
 	path := model.TopicPartitionStatePath(tp)
 	leader, largest := model.NoLeader, int64(state.Unknown)

@@ -120,11 +120,11 @@ func (adv *adviser) settleDispute(tp model.TopicPartition, p *model.Partition) [
 	if !adv.isCredible(told) || hasAllRecords && (sameLeader || accepted) {
 		return []Plan{retell}
 	}
-	return []Plan{then(adv.writeBelief(told), retell)}
+	return []Plan{then(adv.writeReported(told), retell)}
 }
 
-// writeBelief raises the leader epoch, so that the brokers accept the state from the next controller.
-func (adv *adviser) writeBelief(told *state.Belief) Plan {
+// writeReported raises the leader epoch, so that the brokers accept the state from the next controller.
+func (adv *adviser) writeReported(told *state.ReportedPartition) Plan {
 	tp := told.TopicPartition()
 	l := *adv.view.Leadership(tp)
 	l.Leader, l.ISR, l.LeaderEpoch = told.Leader, told.ISR, max(l.LeaderEpoch, told.Epoch)+1

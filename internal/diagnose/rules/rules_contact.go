@@ -91,7 +91,7 @@ var contactRules = []Rule{
 			}
 			stale := e.znodes.StaleOn(id)
 			for i := range stale[:min(len(stale), FewLines)] {
-				x.Evidence = append(x.Evidence, says(id, "%s", describeBelief(&stale[i])), e.stateEvidence(stale[i].TopicPartition()))
+				x.Evidence = append(x.Evidence, says(id, "%s", describeReported(&stale[i])), e.stateEvidence(stale[i].TopicPartition()))
 			}
 		}),
 		Remedies: []Proposer{each((*adviser).updateStale)},
@@ -102,7 +102,7 @@ func checkStale(r *finder, id int32, _ *state.BrokerAnswer) {
 	if !r.isStale(id) {
 		return
 	}
-	names := partitionNames(partitionsOfBeliefs(r.znodes.StaleOn(id)))
+	names := partitionNames(partitionsOfReports(r.znodes.StaleOn(id)))
 	controller := r.status().ID
 	f := r.add(model.Finding{Broker: &id, Reported: &model.Reported{Partitions: names}}, "broker %d is not hearing from the controller", id)
 	if controller != id && r.view.IsLive(controller) {
@@ -155,7 +155,7 @@ func says(broker int32, format string, args ...any) model.Evidence {
 	return model.Evidence{Broker: &broker, Says: fmt.Sprintf(format, args...)}
 }
 
-func describeBelief(b *state.Belief) string {
+func describeReported(b *state.ReportedPartition) string {
 	if b.Missing {
 		return "it does not know about " + b.TopicPartition().String()
 	}

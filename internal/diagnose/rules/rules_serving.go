@@ -92,7 +92,7 @@ var servingRules = []Rule{
 }
 
 // difference names the first thing in which the znodes and the brokers differ.
-func difference(p *model.Partition, told *state.Belief) string {
+func difference(p *model.Partition, told *state.ReportedPartition) string {
 	both := func(what string, written, served any) string {
 		return fmt.Sprintf("ZooKeeper has %s %v, but they have %v", what, written, served)
 	}

@@ -23,7 +23,7 @@ var witnessRules = []Rule{
 		Means: "with `--ask-brokers`: the brokers have higher leader epochs than the znodes, which can happen after a restore from " +
 			"a backup. They would ignore a new controller, so fix this before anything else",
 		Cluster: func(r *finder) {
-			if list := partitionsOfBeliefs(r.rolledBack()); list != nil {
+			if list := partitionsOfReports(r.rolledBack()); list != nil {
 				f := r.add(model.Finding{Reported: &model.Reported{Partitions: partitionNames(list)}}, "ZooKeeper's data is older than what the brokers know")
 				detailed(f, ", as if restored from a backup: they have higher leader epochs for %s, and a new controller would stop writes to them", NamePartitions(list))
 			}
@@ -32,7 +32,7 @@ var witnessRules = []Rule{
 		Explain: func(e *explainer, _ *model.Finding, x *model.Cause) {
 			x.Holds, x.Evidence = true, nil
 			for _, told := range term.First(e.rolledBack(), FewLines) {
-				x.Evidence = append(x.Evidence, says(e.anyAnswering(), "%s", describeBelief(&told)), e.stateEvidence(told.TopicPartition()))
+				x.Evidence = append(x.Evidence, says(e.anyAnswering(), "%s", describeReported(&told)), e.stateEvidence(told.TopicPartition()))
 			}
 		},
 		Remedies: only((*adviser).rollForward), BeyondCopies: true,
@@ -81,9 +81,9 @@ var witnessRules = []Rule{
 	},
 }
 
-func partitionsOfBeliefs(beliefs []state.Belief) (list []model.TopicPartition) {
-	for i := range beliefs {
-		list = append(list, beliefs[i].TopicPartition())
+func partitionsOfReports(reports []state.ReportedPartition) (list []model.TopicPartition) {
+	for i := range reports {
+		list = append(list, reports[i].TopicPartition())
 	}
 	return list
 }

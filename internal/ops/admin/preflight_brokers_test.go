@@ -50,7 +50,7 @@ func TestAPlanKnowsWhatAuditKnows(t *testing.T) {
 	}
 	rejecting := answering(world(), func(a *state.BrokerAnswers) { a.Brokers[3].Contact = state.Rejected })
 	edited := answering(world(), func(a *state.BrokerAnswers) {
-		a.Disputes = []state.Belief{{Observed: t0, Leader: 2, Replicas: []int32{2, 3}, ISR: []int32{2}}}
+		a.Disputes = []state.ReportedPartition{{Observed: t0, Leader: 2, Replicas: []int32{2, 3}, ISR: []int32{2}}}
 	})
 	strangerInISR := world("/brokers/topics/t/partitions/0/state", `{"controller_epoch":7,"leader":2,"version":1,"leader_epoch":3,"isr":[3,2]}`).Snapshot()
 	old := answering(world(), func(a *state.BrokerAnswers) {
