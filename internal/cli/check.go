@@ -93,10 +93,10 @@ func evaluate(inv *invocation) (*checked, error) {
 	if err := c.askInDualWrite(inv, from); err != nil {
 		return nil, err
 	}
-	switch lack := c.unread.Lacks(state.AllFacts); {
+	switch missing := c.unread.CheckFacts(state.AllFacts); {
 	case c.IfDown != nil:
 		c.Ignored += len(c.IfDown.Ignored)
-	case v.Healthy == state.Undecided && lack != nil && lack.Reason == state.PermissionDenied:
+	case v.Healthy == state.Undecided && missing != nil && missing.Reason == state.PermissionDenied:
 		return nil, source.Tag(source.ErrNoPermission, inv.uncertain(v.Doubt))
 	case v.Healthy == state.Undecided:
 		return nil, inv.uncertain(v.Doubt)
@@ -130,8 +130,8 @@ func check(inv *invocation) error {
 
 // ifDown answers --if-down and --if-down-rack. Without them, it returns nil.
 func ifDown(inv *invocation, a *audit.Result) (*audit.Outage, error) {
-	if lack := a.Cluster.Coverage().Unread().Lacks(state.Registrations); lack != nil && inv.has("if-down-rack") {
-		return nil, fmt.Errorf("cannot tell which brokers are in the rack: %w", lack)
+	if missing := a.Cluster.Coverage().Unread().CheckFacts(state.Registrations); missing != nil && inv.has("if-down-rack") {
+		return nil, fmt.Errorf("cannot tell which brokers are in the rack: %w", missing)
 	}
 	if v := a.Cluster.View(); v.KRaft && inv.has("if-down-rack") {
 		for _, id := range v.Assigned() {
@@ -239,8 +239,8 @@ func (c *checked) write(inv *invocation) error {
 	}
 	if c.passed() {
 		verdict += c.limits()
-	} else if lack := c.unread.Lacks(state.AllFacts); lack != nil && !strings.Contains(verdict, lack.Path) {
-		verdict += "; there may be other problems: " + lack.Why()
+	} else if missing := c.unread.CheckFacts(state.AllFacts); missing != nil && !strings.Contains(verdict, missing.Path) {
+		verdict += "; there may be other problems: " + missing.Why()
 	}
 	switch {
 	case inv.has("json"):

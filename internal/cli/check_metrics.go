@@ -32,8 +32,8 @@ func (c *checked) writeMetrics(out io.Writer, cluster string) error {
 }
 
 // addCount leaves out a 0 that may only be due to a lack of facts.
-func (m *metrics) addCount(g gauge, n int, lack *state.Lack, values ...string) {
-	if n > 0 || lack == nil {
+func (m *metrics) addCount(g gauge, n int, missing *state.MissingFacts, values ...string) {
+	if n > 0 || missing == nil {
 		m.add(g, n, values...)
 	}
 }
@@ -60,10 +60,10 @@ func (m *metrics) verdict(c *checked) {
 
 func (m *metrics) findings(c *checked) {
 	for _, severity := range slices.Sorted(maps.Keys(c.Found)) {
-		m.addCount(gaugeFindings, c.Found[severity], c.unread.Lacks(state.AllFacts), string(severity))
+		m.addCount(gaugeFindings, c.Found[severity], c.unread.CheckFacts(state.AllFacts), string(severity))
 	}
 	for _, x := range c.partitionCounts() {
-		m.addCount(gaugePartitions, x.n, c.unread.Lacks(x.needs), x.name)
+		m.addCount(gaugePartitions, x.n, c.unread.CheckFacts(x.needs), x.name)
 	}
 	type series struct{ kind, severity string }
 	counts := map[series]int{}
@@ -81,18 +81,18 @@ func (m *metrics) unknown(cluster *state.Cluster) {
 	unread := cluster.Coverage().Unread()
 	topics, partitions := 0, 0
 	for status := range cluster.Topics() {
-		if unread.LacksOf(status.Name, state.States) == nil {
+		if unread.CheckTopicFacts(status.Name, state.States) == nil {
 			continue
 		}
 		topics++
 		if t := cluster.View().Topic(status.Name); t != nil {
 			for n := range t.Partitions() {
-				partitions += oneIf(cluster.LackAt(model.TopicPartitionStatePath(model.TP(t.Name, n))) != nil)
+				partitions += oneIf(cluster.CheckZnode(model.TopicPartitionStatePath(model.TP(t.Name, n))) != nil)
 			}
 		}
 	}
 	m.add(gaugeUnknownTopics, topics)
-	m.addCount(gaugeUnknownPartitions, partitions, unread.Lacks(state.Assignments))
+	m.addCount(gaugeUnknownPartitions, partitions, unread.CheckFacts(state.Assignments))
 }
 
 func (m *metrics) brokers(cluster *state.Cluster) {
@@ -104,7 +104,7 @@ func (m *metrics) brokers(cluster *state.Cluster) {
 		}
 	}
 	for _, s := range []model.BrokerState{model.BrokerLive, model.BrokerDead, model.BrokerUnknown} {
-		m.addCount(gaugeBrokers, counts[s], cluster.Lacks(state.LiveBrokers|state.Assignments), string(s))
+		m.addCount(gaugeBrokers, counts[s], cluster.CheckFacts(state.LiveBrokers|state.Assignments), string(s))
 	}
 }
 
@@ -116,7 +116,7 @@ func (m *metrics) controller(a *audit.Result) {
 	if role.ID >= 0 {
 		m.add(gaugeControllerID, int(role.ID))
 	}
-	if role.Epoch >= 0 && a.Cluster.Lacks(state.ControllerEpoch) == nil {
+	if role.Epoch >= 0 && a.Cluster.CheckFacts(state.ControllerEpoch) == nil {
 		m.add(gaugeControllerEpoch, int(role.Epoch))
 	}
 }
@@ -132,8 +132,8 @@ func (m *metrics) deletions(a *audit.Result) {
 			blocked[f.Topic] = true
 		}
 	}
-	m.addCount(gaugeDeletions, marked, a.Cluster.Lacks(state.Deletions))
-	m.addCount(gaugeBlockedDeletions, len(blocked), a.Cluster.Lacks(state.AllFacts))
+	m.addCount(gaugeDeletions, marked, a.Cluster.CheckFacts(state.Deletions))
+	m.addCount(gaugeBlockedDeletions, len(blocked), a.Cluster.CheckFacts(state.AllFacts))
 }
 
 func (m *metrics) reassignments(a *audit.Result) {
@@ -147,6 +147,6 @@ func (m *metrics) reassignments(a *audit.Result) {
 		target := model.Without(move.Replicas, move.Removing)
 		blocked += oneIf(slices.ContainsFunc(target, func(id int32) bool { return down[id] }))
 	}
-	m.addCount(gaugeReassignments, len(moves), a.Cluster.Lacks(state.Assignments))
-	m.addCount(gaugeBlockedReassignments, blocked, a.Cluster.Lacks(state.Assignments|state.LiveBrokers))
+	m.addCount(gaugeReassignments, len(moves), a.Cluster.CheckFacts(state.Assignments))
+	m.addCount(gaugeBlockedReassignments, blocked, a.Cluster.CheckFacts(state.Assignments|state.LiveBrokers))
 }

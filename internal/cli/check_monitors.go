@@ -92,7 +92,7 @@ func (c *checked) partitionCounts() []count {
 }
 
 // vouches is false for a 0 that may only be one because a znode could not be read. It would end an alert.
-func (c *checked) vouches(x count) bool { return x.n > 0 || c.unread.Lacks(x.needs) == nil }
+func (c *checked) vouches(x count) bool { return x.n > 0 || c.unread.CheckFacts(x.needs) == nil }
 
 func (c *checked) writeNagios(out io.Writer, verdict string) error {
 	if c.Assumed != "" && c.nagiosState() == nagiosWarning {

@@ -79,7 +79,7 @@ func (t *previewText) suggestReordering(now *state.Cluster) {
 	}
 	for i := range t.elections {
 		tp := t.elections[i].Partition
-		if tp.Partition != 0 || now.LacksOf(tp.Topic, state.Assignments) != nil {
+		if tp.Partition != 0 || now.CheckTopicFacts(tp.Topic, state.Assignments) != nil {
 			continue
 		}
 		if id, found := leaders.FirstInEveryList(now.View(), tp.Topic); found {

@@ -80,7 +80,7 @@ func hasType[E error](err error) bool {
 }
 
 func isPermissionDenied(err error) bool {
-	if e, ok := errors.AsType[*state.Lack](err); ok {
+	if e, ok := errors.AsType[*state.MissingFacts](err); ok {
 		return e.Reason == state.PermissionDenied
 	}
 	if e, ok := errors.AsType[*zkwatch.PathError](err); ok {

@@ -108,7 +108,7 @@ func exitCodeOf(err error) int {
 		return exitUsage
 	case explicit:
 		return e.code
-	case hasType[*source.UnknownError](err), hasType[*state.Lack](err):
+	case hasType[*source.UnknownError](err), hasType[*state.MissingFacts](err):
 		return exitUnknown
 	}
 	return exitError

@@ -150,7 +150,7 @@ func sayLimitsOfMinISR(inv *invocation, s *state.Cluster, f report.TopicFilter) 
 		}
 	}
 	if assumed > 0 {
-		inv.say(fmt.Sprintf("for %s, kstate assumes that %s", model.Plural(assumed, "partition"), state.EnoughInSync(1, cmp.Or(s.Coverage().Unread().Lacks(state.TopicSettings|state.BrokerSettings), &state.Lack{Reason: state.NotGiven}))))
+		inv.say(fmt.Sprintf("for %s, kstate assumes that %s", model.Plural(assumed, "partition"), state.EnoughInSync(1, cmp.Or(s.Coverage().Unread().CheckFacts(state.TopicSettings|state.BrokerSettings), &state.MissingFacts{Reason: state.NotGiven}))))
 	}
 	if offline > 0 && f.UnderMinISR && !f.Unavailable {
 		inv.say(fmt.Sprintf("not listed: %s without a leader (add --unavailable-partitions)", model.Plural(offline, "partition")))

@@ -12,14 +12,14 @@ import (
 type Assumption struct {
 	Setting string
 	Value   string // can follow "is"
-	Lack    *Lack
+	Missing *MissingFacts
 }
 
 // String can follow "assuming that".
 func (a Assumption) String() string {
-	how := a.Lack.Supply()
-	if a.Lack.Path != "" {
-		how = a.Lack.Why() + "; " + how
+	how := a.Missing.Supply()
+	if a.Missing.Path != "" {
+		how = a.Missing.Why() + "; " + how
 	}
 	return fmt.Sprintf("%s is %s (%s)", a.Setting, a.Value, how)
 }
@@ -38,7 +38,7 @@ type Alternative struct {
 // The guess for delete.topic.enable is the harmful value already. min.insync.replicas changes nothing that a
 // controller does, so MinISR.TakesWrites covers all its values at once.
 func Alternatives(snap *Snapshot, s *Cluster) []Alternative {
-	var lack *Lack
+	var missing *MissingFacts
 	var unread []string
 	other := snap.Fork()
 	successor, mayBeUnclean := s.brokerWithUnclean()
@@ -47,22 +47,22 @@ func Alternatives(snap *Snapshot, s *Cluster) []Alternative {
 			continue
 		}
 		setting := s.Setting(model.UncleanSetting, t.Name, s.Controller().ID)
-		if setting.Lack == nil && mayBeUnclean && model.IsOn(s.Setting(model.UncleanSetting, t.Name, successor).Value) {
-			setting.Lack = &Lack{Facts: TopicSettings, Reason: BrokersDiffer}
+		if setting.Missing == nil && mayBeUnclean && model.IsOn(s.Setting(model.UncleanSetting, t.Name, successor).Value) {
+			setting.Missing = &MissingFacts{Facts: TopicSettings, Reason: BrokersDiffer}
 		}
-		if setting.Lack == nil || model.IsOn(setting.Value) {
+		if setting.Missing == nil || model.IsOn(setting.Value) {
 			continue
 		}
-		if lack == nil || lack.Path == "" {
-			lack = setting.Lack
+		if missing == nil || missing.Path == "" {
+			missing = setting.Missing
 		}
-		if setting.Lack.Facts&TopicSettings != 0 || setting.Path != "" {
+		if setting.Missing.Facts&TopicSettings != 0 || setting.Path != "" {
 			unread = append(unread, t.Name)
 		} else if !other.Config.UncleanElection() {
 			other.Config.Settings = other.Config.Settings.With(config.OverrideSource, model.UncleanSetting, "true")
 		}
 	}
-	if lack == nil {
+	if missing == nil {
 		return nil
 	}
 	cluster := s.Fork()
@@ -75,10 +75,10 @@ func Alternatives(snap *Snapshot, s *Cluster) []Alternative {
 		cluster.Apply(z)
 	}
 	assumed := "false"
-	if lack.Reason == BrokersDiffer {
+	if missing.Reason == BrokersDiffer {
 		assumed = fmt.Sprintf("false on the next controller, although broker %d has it enabled", successor)
 	}
-	return []Alternative{{Assumption{model.UncleanSetting, assumed, lack}, other, cluster}}
+	return []Alternative{{Assumption{model.UncleanSetting, assumed, missing}, other, cluster}}
 }
 
 // brokerWithUnclean finds a live broker whose own default allows unclean elections. A copy keeps the settings of the

@@ -152,7 +152,7 @@ func (s *Cluster) IsStale(id int32) bool {
 // IsStray tells whether a log on a broker would belong to no replica. It is false if the topic's znode
 // can't be read.
 func (s *Cluster) IsStray(broker int32, tp model.TopicPartition) bool {
-	if t := s.cluster.Topic(tp.Topic); t != nil && t.Unreadable != "" || s.LackAt(model.TopicsPath) != nil {
+	if t := s.cluster.Topic(tp.Topic); t != nil && t.Unreadable != "" || s.CheckZnode(model.TopicsPath) != nil {
 		return false
 	}
 	return !membersOf(s.cluster.Partition(tp)).hosts(broker)

@@ -13,7 +13,7 @@ import (
 // their leadership away first. Kafka: KafkaController.processBrokerChange.
 func (l *taskLister) addMissedReturns() {
 	handlesBounces := l.Release().Has(model.IBP_2_2_IV0) || l.outsider() >= 0
-	if !handlesBounces || l.Coverage().Lacks(States) != nil {
+	if !handlesBounces || l.Coverage().CheckFacts(States) != nil {
 		return
 	}
 	for _, id := range l.ReturnedLeaders() {

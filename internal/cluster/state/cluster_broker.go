@@ -81,7 +81,7 @@ func (s *Cluster) noteUnparsable(id int32, unparsable bool) {
 // applyBrokerList handles the znodes above the registrations. While one of them can't be read, no broker is known
 // to be down.
 func (s *Cluster) applyBrokerList() {
-	if unlisted := s.LackAt(model.BrokerIDsPath) != nil; unlisted != s.cluster.Unlisted && !s.Pasted() {
+	if unlisted := s.CheckZnode(model.BrokerIDsPath) != nil; unlisted != s.cluster.Unlisted && !s.Pasted() {
 		s.cluster.Unlisted = unlisted
 		s.settleAll()
 	}
@@ -136,7 +136,7 @@ func (s *Cluster) Brokers() []model.BrokerStatus {
 	var out []model.BrokerStatus
 	for _, id := range ids {
 		b := s.cluster.BrokerStatus(id)
-		if s.LackAt(model.BrokerIDPath(id)) != nil || slices.Contains(s.unparsable, id) { // it has a znode, but no controller may be able to use that
+		if s.CheckZnode(model.BrokerIDPath(id)) != nil || slices.Contains(s.unparsable, id) { // it has a znode, but no controller may be able to use that
 			b.State = model.BrokerUnknown
 		}
 		out = append(out, b)
@@ -195,7 +195,7 @@ func (s *Cluster) Controller() model.ControllerStatus {
 		st.Epoch = s.cluster.Epoch
 	}
 	z := s.controller
-	if z == nil && s.Pasted() || s.LackAt(model.ControllerPath) != nil {
+	if z == nil && s.Pasted() || s.CheckZnode(model.ControllerPath) != nil {
 		st.Status = model.ControllerUnknown
 		return st
 	}
@@ -214,7 +214,7 @@ func (s *Cluster) Controller() model.ControllerStatus {
 		st.Status = model.ControllerKRaft
 	case z.Stat.EphemeralOwner == 0:
 		st.Status = model.ControllerPersistent
-	case !reg.Outsider && s.LackAt(model.BrokerIDsPath) != nil:
+	case !reg.Outsider && s.CheckZnode(model.BrokerIDsPath) != nil:
 		st.Status = model.ControllerUnknown
 	case !s.cluster.IsLive(reg.Broker) && !reg.Outsider:
 		st.Status = model.ControllerNotRegistered

@@ -8,7 +8,7 @@
 //
 // What the caller must do:
 //   - Change only a Snapshot that nobody else has: a new one, or a Fork.
-//   - Ask Cluster.Lacks whether facts are known: the View has only what could be read.
+//   - Ask Cluster.CheckFacts whether facts are known: the View has only what could be read.
 //   - Take a setting from Cluster.Setting, which says whether it is certain, and try a change on the Alternatives
 //     too. The methods of Config fall back on defaults.
 //   - Use a Cluster from one goroutine at a time. Freeze gives a view that others may keep.

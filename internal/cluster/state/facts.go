@@ -54,8 +54,8 @@ const (
 	NotGiven // by the operator
 )
 
-// Lack says which facts are not known, and why. As an error, it means that a question has no answer.
-type Lack struct {
+// MissingFacts says which facts are not known, and why. As an error, it means that a question has no answer.
+type MissingFacts struct {
 	Facts  Facts
 	Reason Reason
 	Path   string // of the znode that could not be read, if that is the reason
@@ -64,7 +64,7 @@ type Lack struct {
 }
 
 // Why is the reason in words.
-func (l *Lack) Why() string {
+func (l *MissingFacts) Why() string {
 	switch l.Reason {
 	case PermissionDenied:
 		return "no permission to read " + model.Printable(l.Path)
@@ -83,7 +83,7 @@ func (l *Lack) Why() string {
 }
 
 // Supply tells the operator how to supply the facts.
-func (l *Lack) Supply() string {
+func (l *MissingFacts) Supply() string {
 	switch {
 	case l.Reason == ReadFailed:
 		return "export the tree again"
@@ -103,7 +103,7 @@ func (l *Lack) Supply() string {
 	return "authenticate to ZooKeeper with --properties and --jaas"
 }
 
-func (l *Lack) Error() string { return l.Why() + " (" + l.Supply() + ")" }
+func (l *MissingFacts) Error() string { return l.Why() + " (" + l.Supply() + ")" }
 
 // Listings are the facts that nearly every answer needs: which brokers are up, and which topics exist.
 const Listings = LiveBrokers | TopicNames

@@ -10,55 +10,57 @@ import (
 
 // Coverage tells which facts of a cluster are not known, at one moment. The zero value lacks nothing.
 type Coverage struct {
-	all     []*Lack
-	byTopic map[string][]*Lack // under "", those that concern every topic
+	all     []*MissingFacts
+	byTopic map[string][]*MissingFacts // under "", those that concern every topic
 }
 
-// Coverage is for many questions in a row; for one, there are Lacks and LacksOf.
+// Coverage is for many questions in a row; for one, there are CheckFacts and CheckTopicFacts.
 func (s *Cluster) Coverage() Coverage {
-	c := Coverage{byTopic: map[string][]*Lack{}}
-	add := func(topic string, l *Lack) {
+	c := Coverage{byTopic: map[string][]*MissingFacts{}}
+	add := func(topic string, l *MissingFacts) {
 		c.all = append(c.all, l)
 		c.byTopic[topic] = append(c.byTopic[topic], l)
 	}
-	add("", &Lack{Facts: ControllerMemory, Reason: NotInZooKeeper})
+	add("", &MissingFacts{Facts: ControllerMemory, Reason: NotInZooKeeper})
 	if s.Pasted() {
-		add("", &Lack{Facts: s.config.Paste.lacks(), Reason: NotInPaste})
+		add("", &MissingFacts{Facts: s.config.Paste.missingFacts(), Reason: NotInPaste})
 	}
 	if s.cluster.KRaft {
-		l := &Lack{Facts: ZooKeeperMode | LiveBrokers, Reason: OwnedByKRaft}
+		l := &MissingFacts{Facts: ZooKeeperMode | LiveBrokers, Reason: OwnedByKRaft}
 		if s.outdated() {
 			l.Facts |= States
 		}
 		add("", l)
 	}
 	for _, e := range s.ZnodeErrors() {
-		if l := e.lack(); l != nil {
+		if l := e.missingFacts(); l != nil {
 			add(model.ParsePath(e.Path).Topic, l)
 		}
 	}
 	return c
 }
 
-// Lacks finds a reason why one of these facts is not known, of the cluster or of any topic. It is nil if all are.
-func (s *Cluster) Lacks(facts Facts) *Lack {
-	lack := s.Coverage().Lacks(facts)
-	if lack != nil && s.answers.Asked() {
-		lack = new(*lack)
-		lack.brokersAsked = true
+// CheckFacts finds a reason why one of these facts is not known, of the cluster or of any topic. It is nil if all are.
+func (s *Cluster) CheckFacts(facts Facts) *MissingFacts {
+	missing := s.Coverage().CheckFacts(facts)
+	if missing != nil && s.answers.Asked() {
+		missing = new(*missing)
+		missing.brokersAsked = true
 	}
-	return lack
+	return missing
 }
 
-// LacksOf is Lacks for a question to which no other topic matters.
-func (s *Cluster) LacksOf(topic string, facts Facts) *Lack { return s.Coverage().LacksOf(topic, facts) }
+// CheckTopicFacts is CheckFacts for a question to which no other topic matters.
+func (s *Cluster) CheckTopicFacts(topic string, facts Facts) *MissingFacts {
+	return s.Coverage().CheckTopicFacts(topic, facts)
+}
 
-// Lacks is that of its Cluster.
-func (c Coverage) Lacks(facts Facts) *Lack { return firstLack(c.all, facts) }
+// CheckFacts is that of its Cluster.
+func (c Coverage) CheckFacts(facts Facts) *MissingFacts { return firstMissing(c.all, facts) }
 
-// LacksOf is that of its Cluster.
-func (c Coverage) LacksOf(topic string, facts Facts) *Lack {
-	return cmp.Or(firstLack(c.byTopic[""], facts), firstLack(c.byTopic[topic], facts))
+// CheckTopicFacts is that of its Cluster.
+func (c Coverage) CheckTopicFacts(topic string, facts Facts) *MissingFacts {
+	return cmp.Or(firstMissing(c.byTopic[""], facts), firstMissing(c.byTopic[topic], facts))
 }
 
 // Unread is the coverage with only what is lacking because a znode could not be read.
@@ -66,7 +68,7 @@ func (c Coverage) Unread() Coverage {
 	if c.all == nil {
 		return c
 	}
-	other := func(l *Lack) bool { return l.Path == "" }
+	other := func(l *MissingFacts) bool { return l.Path == "" }
 	out := Coverage{all: slices.DeleteFunc(slices.Clone(c.all), other), byTopic: maps.Clone(c.byTopic)}
 	out.byTopic[""] = slices.DeleteFunc(slices.Clone(c.byTopic[""]), other)
 	return out
@@ -102,7 +104,7 @@ func (c Coverage) NotRead(facts Facts) []string {
 	return nil
 }
 
-func firstLack(list []*Lack, facts Facts) *Lack {
+func firstMissing(list []*MissingFacts, facts Facts) *MissingFacts {
 	for _, l := range list {
 		if l.Facts&facts != 0 {
 			return l
@@ -111,23 +113,23 @@ func firstLack(list []*Lack, facts Facts) *Lack {
 	return nil
 }
 
-// lack is nil if the znode was read, or holds no fact.
-func (e ZnodeError) lack() *Lack {
+// missingFacts is nil if the znode was read, or holds no fact.
+func (e ZnodeError) missingFacts() *MissingFacts {
 	if !e.Refused || FactsAt(e.Path) == 0 {
 		return nil
 	}
-	l := &Lack{Facts: FactsAt(e.Path), Reason: PermissionDenied, Path: e.Path}
+	l := &MissingFacts{Facts: FactsAt(e.Path), Reason: PermissionDenied, Path: e.Path}
 	if e.Failed {
 		l.Reason = ReadFailed
 	}
 	return l
 }
 
-// LackAt says why it is not known what is at a path: that znode could not be read, or one above it could not be listed.
-func (s *Cluster) LackAt(path string) *Lack {
+// CheckZnode says why it is not known what is at a path: that znode could not be read, or one above it could not be listed.
+func (s *Cluster) CheckZnode(path string) *MissingFacts {
 	for up := path; s.refused > 0 && up != ""; up = model.ParentPath(up) {
 		if e := s.znodeErrors[up]; e.Refused && (up == path || !s.lookup(path).Exists) {
-			return e.lack()
+			return e.missingFacts()
 		}
 	}
 	return nil

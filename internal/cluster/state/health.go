@@ -41,20 +41,20 @@ func (s *Cluster) addHealth(h *model.Health, t *model.Topic, least *MinISR) {
 
 // Assumed says what kstate has to assume to call the partitions writable. It is empty if nothing.
 func (s *Cluster) Assumed() string {
-	var lack *Lack
+	var missing *MissingFacts
 	minISR, fewest := s.MinISR(), math.MaxInt
 	for t := range s.View().Topics() {
 		if s.View().IsQueued(t.Name) {
 			continue
 		}
 		for n, p := range t.Partitions() {
-			if w := minISR.TakesWrites(s.View(), model.TP(t.Name, n), p); w.Lack != nil && len(p.ISR()) < fewest {
-				lack, fewest = w.Lack, len(p.ISR())
+			if w := minISR.TakesWrites(s.View(), model.TP(t.Name, n), p); w.Missing != nil && len(p.ISR()) < fewest {
+				missing, fewest = w.Missing, len(p.ISR())
 			}
 		}
 	}
-	if lack == nil {
+	if missing == nil {
 		return ""
 	}
-	return EnoughInSync(fewest, lack).String()
+	return EnoughInSync(fewest, missing).String()
 }

@@ -103,7 +103,7 @@ func (s *Cluster) createsStates(topic string) bool {
 	if s.Role().Status != model.ControllerActive || s.Writers(model.TopicPath(topic)) != nil {
 		return false
 	}
-	if s.LackAt(model.DeleteTopicPath(topic)) != nil {
+	if s.CheckZnode(model.DeleteTopicPath(topic)) != nil {
 		return false // it may be half deleted
 	}
 	parent, _ := s.Znode(model.TopicsPath)

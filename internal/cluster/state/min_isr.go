@@ -24,15 +24,15 @@ type MinISR struct {
 
 // minISR is the Setting as a number.
 type minISR struct {
-	n    int // 0 if nobody has given it
-	lack *Lack
+	n       int // 0 if nobody has given it
+	missing *MissingFacts
 }
 
 func minISROf(s Setting) minISR {
 	if s.Path == "" && s.Source == "" {
-		return minISR{lack: s.Lack}
+		return minISR{missing: s.Missing}
 	}
-	return minISR{positive(s.Value), s.Lack}
+	return minISR{positive(s.Value), s.Missing}
 }
 
 // MinISR is for many questions about min.insync.replicas.
@@ -46,7 +46,7 @@ func (s *Cluster) MinISR() *MinISR { return s.Settings().MinISR() }
 // Setting finds min.insync.replicas. If it is not known, n is the best guess.
 func (m *MinISR) Setting(topic string, leader int32) (n int, known bool) {
 	v := m.find(topic, leader)
-	return max(v.n, 1), v.lack == nil
+	return max(v.n, 1), v.missing == nil
 }
 
 func (m *MinISR) find(topic string, leader int32) minISR {
@@ -66,7 +66,7 @@ func (m *MinISR) own(topic string) minISR {
 		return m.ofTopic
 	}
 	own, _ := model.DecodeConfig("", data)
-	m.data, m.ofTopic = data, minISR{positive(own[config.MinISR]), m.settings.lackOfOwn(topic)}
+	m.data, m.ofTopic = data, minISR{positive(own[config.MinISR]), m.settings.checkOwn(topic)}
 	return m.ofTopic
 }
 

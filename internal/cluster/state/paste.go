@@ -16,8 +16,8 @@ type Paste struct {
 	Partitions bool   `json:"partitions,omitempty"` // it has all partitions of each of its topics
 }
 
-// lacks are the facts that the paste does not show.
-func (p Paste) lacks() Facts {
+// missingFacts are the facts that the paste does not show.
+func (p Paste) missingFacts() Facts {
 	shown := ZooKeeperMode | States | Deletions
 	if p.Brokers {
 		shown |= LiveBrokers

@@ -13,8 +13,8 @@ type Setting struct {
 	Name, Value string
 	Path        string // of the znode that has the value; empty if none has
 	Source      string // otherwise, who has given it; empty for Kafka's default
-	// Lack is nil if the value is certain. Otherwise it is only the best guess.
-	Lack *Lack
+	// Missing is nil if the value is certain. Otherwise it is only the best guess.
+	Missing *MissingFacts
 }
 
 // kafkaDefaults are the guesses for settings that nobody has given.
@@ -44,15 +44,15 @@ func (s *Cluster) Setting(name, topic string, broker int32) Setting {
 // that of server.properties. --override wins over the last two. topic may be empty.
 // Kafka: LogConfig.fromProps, DynamicBrokerConfig.updateCurrentConfig.
 func (s Settings) Find(name, topic string, broker int32) Setting {
-	out := Setting{Name: name, Value: kafkaDefaults[name], Lack: s.lackOfOwn(topic)}
-	if out.Lack != nil {
+	out := Setting{Name: name, Value: kafkaDefaults[name], Missing: s.checkOwn(topic)}
+	if out.Missing != nil {
 		return out
 	}
 	c := s.cluster
 	if value, path := model.FindSetting(name, topic, broker, s.read); path != "" {
 		out.Value, out.Path = value, path
 		if path == model.BrokerDefaultConfigPath() {
-			out.Lack = c.LackAt(model.BrokerConfigPath(broker))
+			out.Missing = c.CheckZnode(model.BrokerConfigPath(broker))
 		}
 		return out
 	}
@@ -67,10 +67,10 @@ func (s Settings) Find(name, topic string, broker int32) Setting {
 		out.Value, out.Source = b.Settings[name], config.BrokersSource
 	}
 	if out.Source != config.BrokersSource { // they tell the value in force, wherever it is set
-		out.Lack = cmp.Or(c.LackAt(model.BrokerConfigPath(broker)), c.LackAt(model.BrokerDefaultConfigPath()))
+		out.Missing = cmp.Or(c.CheckZnode(model.BrokerConfigPath(broker)), c.CheckZnode(model.BrokerDefaultConfigPath()))
 	}
-	if out.Source == "" && out.Lack == nil {
-		out.Lack = &Lack{Facts: ServerProperties, Reason: NotGiven}
+	if out.Source == "" && out.Missing == nil {
+		out.Missing = &MissingFacts{Facts: ServerProperties, Reason: NotGiven}
 	}
 	return out
 }
@@ -78,11 +78,11 @@ func (s Settings) Find(name, topic string, broker int32) Setting {
 // Own is the content of a topic's own settings, or nil.
 func (s Settings) Own(topic string) []byte { return s.readOwn(topic) }
 
-func (s Settings) lackOfOwn(topic string) *Lack {
+func (s Settings) checkOwn(topic string) *MissingFacts {
 	if topic == "" || s.cluster.refused == 0 {
 		return nil
 	}
-	return s.cluster.LackAt(model.TopicConfigPath(topic))
+	return s.cluster.CheckZnode(model.TopicConfigPath(topic))
 }
 
 // AllowsUnclean tells whether a controller elects a replica of the topic that is not in sync, by the best guess. It

@@ -39,12 +39,12 @@ func (s *Cluster) Why(tp model.TopicPartition) []string {
 func (s *Cluster) CannotTell(word, topic string) bool {
 	switch word {
 	case UncleanElectionDisabled:
-		lack := s.Setting(model.UncleanSetting, topic, s.Controller().ID).Lack
-		return s.Pasted() || lack != nil && lack.Path != ""
+		missing := s.Setting(model.UncleanSetting, topic, s.Controller().ID).Missing
+		return s.Pasted() || missing != nil && missing.Path != ""
 	case NewerControllerEpoch:
-		return s.LackAt(model.ControllerEpochPath) != nil
+		return s.CheckZnode(model.ControllerEpochPath) != nil
 	case ElectableNow:
-		return s.LackAt(model.DeleteTopicPath(topic)) != nil
+		return s.CheckZnode(model.DeleteTopicPath(topic)) != nil
 	}
 	return false
 }

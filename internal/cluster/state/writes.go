@@ -24,9 +24,9 @@ const (
 type Writable struct {
 	Verdict  Verdict
 	Obstacle Obstacle // if it does not
-	// Lack is set if only min.insync.replicas leaves that undecided. The partition then takes writes if the setting
+	// Missing is set if only min.insync.replicas leaves that undecided. The partition then takes writes if the setting
 	// is at most the size of its ISR.
-	Lack *Lack
+	Missing *MissingFacts
 }
 
 // TakesWrites judges a partition of a view: that of the cluster, or of a copy of it.
@@ -40,8 +40,8 @@ func (m *MinISR) TakesWrites(v *model.View, tp model.TopicPartition, p *model.Pa
 	}
 	// A topic with several replicas that needs more than it has would never have worked.
 	atRisk := p.IsUnderReplicated() || len(p.ISR()) == 1 && !m.settings.cluster.Release().Has(model.IBP_3_7_IV0)
-	if lack := m.find(tp.Topic, p.Leader()).lack; lack != nil && atRisk {
-		return Writable{Verdict: Undecided, Lack: lack}
+	if missing := m.find(tp.Topic, p.Leader()).missing; missing != nil && atRisk {
+		return Writable{Verdict: Undecided, Missing: missing}
 	}
 	return Writable{Verdict: Yes}
 }
@@ -91,9 +91,9 @@ func (s *Cluster) writeFaults() map[Observed]Obstacle {
 }
 
 // EnoughInSync is the assumption that this many in-sync replicas are enough.
-func EnoughInSync(n int, lack *Lack) Assumption {
+func EnoughInSync(n int, missing *MissingFacts) Assumption {
 	if n == 1 {
-		return Assumption{config.MinISR, "1", lack}
+		return Assumption{config.MinISR, "1", missing}
 	}
-	return Assumption{config.MinISR, fmt.Sprint("at most ", n), lack}
+	return Assumption{config.MinISR, fmt.Sprint("at most ", n), missing}
 }

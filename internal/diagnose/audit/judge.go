@@ -114,8 +114,8 @@ func (j *judge) approve(p rules.Plan, h *harm, part *whatif.Part) model.Advice {
 	if part.Unchecked > 0 {
 		untested(model.Plural(part.Unchecked, "partition") + " at risk: the copy would be too large")
 	}
-	if part.Lack != nil {
-		untested("all topics: " + part.Lack.Why())
+	if part.Missing != nil {
+		untested("all topics: " + part.Missing.Why())
 	}
 	return a
 }

@@ -272,8 +272,8 @@ func (m *Monitor) attention(trying bool) *model.Attention {
 	a.Flapping = flappingReplicas(m.cluster)
 	a.Sizes = m.sizes
 	a.Brokers, a.Gaps = brokerReports(m.cluster, m.stopped), gaps(m.cluster.BrokerAnswers())
-	if lack := m.cluster.Coverage().Unread().Lacks(state.Listings); lack != nil {
-		a.Unknown = lack.Why()
+	if missing := m.cluster.Coverage().Unread().CheckFacts(state.Listings); missing != nil {
+		a.Unknown = missing.Why()
 	} else if m.failed != nil {
 		a.Unknown = "kstate could not copy the cluster: " + m.failed.Error()
 	}

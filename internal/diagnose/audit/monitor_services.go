@@ -19,7 +19,7 @@ func serviceOf(w state.Writable) model.Service {
 		return model.ServiceOK
 	case w.Verdict == state.No:
 		return cmp.Or(servicesByObstacle[w.Obstacle], model.ServiceNoAcksAll)
-	case w.Lack != nil:
+	case w.Missing != nil:
 		return model.ServiceAssumed
 	}
 	return model.ServiceUnknown

@@ -141,8 +141,8 @@ func stopOnCopy(ctx context.Context, snap *state.Snapshot, whole *state.Cluster,
 
 // copyForStop leaves out the topics that could not be read: what happens to the others is certain all the same.
 func copyForStop(ctx context.Context, snap *state.Snapshot, whole *state.Cluster, brokers []int32) (*whatif.Copy, error) {
-	if known := whole.Coverage(); known.Lacks(state.States) != nil {
-		snap = snap.OnlyTopics(func(topic string) bool { return known.LacksOf(topic, state.States) == nil })
+	if known := whole.Coverage(); known.CheckFacts(state.States) != nil {
+		snap = snap.OnlyTopics(func(topic string) bool { return known.CheckTopicFacts(topic, state.States) == nil })
 	}
 	now, err := whatif.AdoptFor(ctx, whatif.OnBrokers(brokers), snap, whole)
 	if err != nil {
@@ -204,7 +204,7 @@ func (a *Result) ifDownInPaste(o *Outage) (*Outage, error) {
 	if o.judge(d); o.Safe {
 		return nil, source.Unknown(fmt.Errorf("cannot tell whether it is safe to stop %s: the paste shows no obstacle, but it omits the controller and any other topics. Pass --zookeeper", state.NameBrokers(o.Brokers)))
 	}
-	if a.Cluster.Lacks(state.Assignments) == nil {
+	if a.Cluster.CheckFacts(state.Assignments) == nil {
 		a.noteClients(o, d)
 	}
 	a.noteHopeless(o, d)
@@ -218,8 +218,8 @@ func (a *Result) tooFew(minISR *state.MinISR, tp model.TopicPartition, isr []int
 
 // upOf lists those of the brokers that are up.
 func (a *Result) upOf(brokers []int32) (up []int32, err error) {
-	if lack := a.Cluster.Lacks(state.ZooKeeperMode); lack != nil {
-		return nil, source.Unknown(lack)
+	if missing := a.Cluster.CheckFacts(state.ZooKeeperMode); missing != nil {
+		return nil, source.Unknown(missing)
 	}
 	for _, id := range brokers {
 		switch see := a.Cluster.Lookup(model.BrokerIDPath(id)); {
@@ -228,8 +228,8 @@ func (a *Result) upOf(brokers []int32) (up []int32, err error) {
 		case see.Exists:
 			up = append(up, id)
 		case a.Cluster.View().Hosts(id) == 0:
-			if lack := a.Cluster.Lacks(state.Assignments); lack != nil {
-				return nil, fmt.Errorf("broker %d is not up, and kstate can't tell whether it has replicas: %w", id, lack)
+			if missing := a.Cluster.CheckFacts(state.Assignments); missing != nil {
+				return nil, fmt.Errorf("broker %d is not up, and kstate can't tell whether it has replicas: %w", id, missing)
 			}
 			return nil, source.Tag(source.ErrNotFound, fmt.Errorf("there is no broker %d", id))
 		}
@@ -268,7 +268,7 @@ func (o *Outage) assume(unsure []whatif.Shrunk, ask string) error {
 	}
 	fewest := slices.MinFunc(unsure, func(a, b whatif.Shrunk) int { return a.InSync - b.InSync })
 	if fewest.InSync > 1 {
-		o.Assumed = state.EnoughInSync(fewest.InSync, fewest.Lack).String()
+		o.Assumed = state.EnoughInSync(fewest.InSync, fewest.Missing).String()
 		o.Reason += ", assuming " + o.Assumed
 		return nil
 	}
@@ -279,7 +279,7 @@ func (o *Outage) assume(unsure []whatif.Shrunk, ask string) error {
 		}
 	}
 	why := fmt.Sprintf("ZooKeeper does not show %s. Pass %s--properties or", config.MinISR, ask)
-	if path := fewest.Lack.Path; path != "" {
+	if path := fewest.Missing.Path; path != "" {
 		why = fmt.Sprintf("%s, which may set %s, cannot be read. Pass", path, config.MinISR)
 		if ask != "" {
 			why += " " + ask + "or"
@@ -333,11 +333,11 @@ func (a *Result) unseen(brokers []int32) error {
 func (a *Result) unread(brokers []int32, needs state.Facts) error {
 	// Every secured cluster hides all of /config/brokers. There, a value that was given is worth an assumption.
 	_, given := a.Cluster.Config().Settings.MinISR()
-	if lack := a.Cluster.Lacks(state.BrokerSettings); lack != nil && (!given || lack.Path != model.ConfigBrokersPath) {
-		return fmt.Errorf("cannot tell whether it is safe to stop %s, because %s is unknown: %w", state.NameBrokers(brokers), config.MinISR, lack)
+	if missing := a.Cluster.CheckFacts(state.BrokerSettings); missing != nil && (!given || missing.Path != model.ConfigBrokersPath) {
+		return fmt.Errorf("cannot tell whether it is safe to stop %s, because %s is unknown: %w", state.NameBrokers(brokers), config.MinISR, missing)
 	}
-	if lack := a.Cluster.Lacks(needs); lack != nil {
-		return fmt.Errorf("cannot tell whether it is safe to stop %s: %w", state.NameBrokers(brokers), lack)
+	if missing := a.Cluster.CheckFacts(needs); missing != nil {
+		return fmt.Errorf("cannot tell whether it is safe to stop %s: %w", state.NameBrokers(brokers), missing)
 	}
 	return nil
 }

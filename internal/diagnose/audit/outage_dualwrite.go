@@ -55,8 +55,8 @@ func (a *Result) stopByISR(brokers []int32) *whatif.Difference {
 			switch writes := minISR.TakesWritesWith(v, tp, left); {
 			case writes.Obstacle == state.TooFewInSync:
 				d.Refusing = append(d.Refusing, tp)
-			case writes.Lack != nil:
-				d.Unsure = append(d.Unsure, whatif.Shrunk{TopicPartition: tp, InSync: len(left), Lack: writes.Lack})
+			case writes.Missing != nil:
+				d.Unsure = append(d.Unsure, whatif.Shrunk{TopicPartition: tp, InSync: len(left), Missing: writes.Missing})
 			}
 		}
 	}

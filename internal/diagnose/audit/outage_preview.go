@@ -137,8 +137,8 @@ func (a *Result) unknownHarm(ctx context.Context, brokers []int32, d *whatif.Dif
 	if n := len(d.Unsure); n > 0 {
 		texts = append(texts, "min.insync.replicas is unknown, so "+model.Plural(n, "partition")+" with a smaller ISR might reject acks=all writes")
 	}
-	if lack := a.Cluster.Lacks(state.States); lack != nil {
-		texts = append(texts, "some topics were skipped: "+lack.Why())
+	if missing := a.Cluster.CheckFacts(state.States); missing != nil {
+		texts = append(texts, "some topics were skipped: "+missing.Why())
 	}
 	return texts
 }

@@ -15,7 +15,7 @@ func TestEveryHarmHasAPrice(t *testing.T) {
 	before := state.ClusterOf(healthy().Snapshot).View()
 	of := func(d whatif.Difference) harm { return harmOf(&d, before) }
 	losing := func(loss whatif.Loss) harm { return of(whatif.Difference{Losses: []whatif.Loss{loss}}) }
-	unproven := state.Assumption{Setting: model.UncleanSetting, Value: "false", Lack: &state.Lack{}}
+	unproven := state.Assumption{Setting: model.UncleanSetting, Value: "false", Missing: &state.MissingFacts{}}
 	for _, row := range []struct {
 		harm  harm
 		level model.Harm

@@ -16,7 +16,7 @@ func (a *Audit) objectionToStop(facts rules.Facts) func(id int32) string {
 		return &Result{&own, own.checker.ClusterFindings()}
 	})
 	return func(id int32) string {
-		if a.Cluster.Pasted() || a.Cluster.Lacks(state.ZooKeeperMode) != nil {
+		if a.Cluster.Pasted() || a.Cluster.CheckFacts(state.ZooKeeperMode) != nil {
 			return ""
 		}
 		return judged().nobodyActs([]int32{id})

@@ -20,7 +20,7 @@ func pasteOf(snap *state.Snapshot) *state.Snapshot {
 	s := state.ClusterOf(snap)
 	for t := range s.View().Topics() {
 		configs := ""
-		if own := s.Setting(model.UncleanSetting, t.Name, s.Controller().ID); own.Lack == nil {
+		if own := s.Setting(model.UncleanSetting, t.Name, s.Controller().ID); own.Missing == nil {
 			configs = model.UncleanSetting + "=" + own.Value
 		}
 		fmt.Fprintf(&text, "Topic: %s\tPartitionCount: %d\tReplicationFactor: 2\tConfigs: %s\n", t.Name, t.PartitionCount(), configs)

@@ -25,8 +25,8 @@ func (a *Result) Verdict(least model.Severity, doubts []string) Verdict {
 	known := a.Cluster.Coverage()
 	v := Verdict{NotKnown: append(a.Cluster.NotKnown(), known.NotRead(state.AllFacts|state.BrokerSettings)...)}
 	v.Assumed = a.Cluster.Assumed()
-	if lack := known.Lacks(healthNeeds); lack != nil {
-		v.Doubt = lack.Error()
+	if missing := known.CheckFacts(healthNeeds); missing != nil {
+		v.Doubt = missing.Error()
 	} else if len(doubts) > 0 {
 		v.Doubt = doubts[0]
 	}

@@ -81,7 +81,7 @@ func TestNoRemedyLosesMoreOnTheWholeClusterThanItSays(t *testing.T) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		for _, name := range slices.Sorted(maps.Keys(clusters)) {
 			snap := clusters[name]
-			if s := state.ClusterOf(snap); snap.Znodes.Len() > maxZnodes || s.Lacks(state.AllFacts) != nil || len(s.Brokers()) == 0 {
+			if s := state.ClusterOf(snap); snap.Znodes.Len() > maxZnodes || s.CheckFacts(state.AllFacts) != nil || len(s.Brokers()) == 0 {
 				continue
 			}
 			snap = withTopicsAtRisk(snap, r)

@@ -103,13 +103,13 @@ func needsOf(kind model.SubjectKind) state.Facts {
 func (e *explainer) fromState() opening {
 	s := e.Subject
 	tp := model.TP(s.Topic, s.Partition)
-	switch lack := e.known.Unread().LacksOf(s.Topic, state.LiveBrokers|state.Assignments); {
+	switch missing := e.known.Unread().CheckTopicFacts(s.Topic, state.LiveBrokers|state.Assignments); {
 	case e.pasted():
 		return e.ofPaste()
 	case s.Kind == model.ControllerSubject:
 		return e.controller()
-	case lack != nil:
-		return e.unread(lack)
+	case missing != nil:
+		return e.unread(missing)
 	case e.Memory && !e.status().Self:
 		e.State, e.Causes = notKnown, e.otherController()
 		return undecided("%s", sentence(e.Causes[0].Subject))
@@ -135,10 +135,10 @@ func (e *explainer) fromState() opening {
 }
 
 // unread is for a subject of which the view shows nothing true: brokers would seem to be down, or partitions absent.
-func (e *explainer) unread(lack *state.Lack) opening {
+func (e *explainer) unread(missing *state.MissingFacts) opening {
 	e.State = notKnown
 	if e.Subject.Kind == model.PartitionSubject {
 		e.Availability, e.Leadership = notKnown, notKnown
 	}
-	return undecided("The state of %s is unknown: %s", strings.TrimSpace(e.Kind+" "+model.Printable(e.Name)), lack.Why())
+	return undecided("The state of %s is unknown: %s", strings.TrimSpace(e.Kind+" "+model.Printable(e.Name)), missing.Why())
 }

@@ -29,8 +29,8 @@ func (e *explainer) broker(id int32) opening {
 	w := e.work(id)
 	see := e.lookup(model.BrokerIDPath(id))
 	if b == nil && w.hosts+w.leads == 0 && !see.Exists {
-		if lack := e.known.Lacks(state.Assignments); lack != nil {
-			return e.unread(lack) // it may be down, and have replicas
+		if missing := e.known.CheckFacts(state.Assignments); missing != nil {
+			return e.unread(missing) // it may be down, and have replicas
 		}
 		return noSuchSubject
 	}

@@ -64,11 +64,11 @@ func (e *explainer) held() bool {
 
 // conclude gives the verdict and words the answer, when all causes are there. A problem that is certain beats
 // whatever is not known. lack is nil if all could be read that the subject needs.
-func (e *explainer) conclude(o opening, told testimony, lack *state.Lack) {
+func (e *explainer) conclude(o opening, told testimony, missing *state.MissingFacts) {
 	o = cmp.Or(told.instead, o)
 	hasError := len(e.Problems) > 0 && e.Problems[0].Severity == model.SeverityError
 	e.Found = o.well == state.No || hasError || told.faults != nil
-	e.Undecided = !e.Found && (o.well == state.Undecided || lack != nil)
+	e.Undecided = !e.Found && (o.well == state.Undecided || missing != nil)
 
 	if o.flawless != "" && !e.Found && !e.Undecided && len(e.Causes)+len(e.Problems) == 0 {
 		o.words = o.flawless
@@ -94,13 +94,13 @@ func (e *explainer) conclude(o opening, told testimony, lack *state.Lack) {
 		}
 	}
 	if e.Undecided && o.well == state.Yes {
-		answer += ". There may be other problems: " + lack.Why()
+		answer += ". There may be other problems: " + missing.Why()
 	}
 	if !e.Found {
 		answer += o.afterword
 	}
 	e.Answer = answer
-	e.noteUnread(lack)
+	e.noteUnread(missing)
 	complete(e.Explanation)
 }
 
@@ -113,12 +113,12 @@ func (e *explainer) shortened(cause string) string {
 }
 
 // noteUnread names what could not be read, and says how to get an answer if there is none without it.
-func (e *explainer) noteUnread(lack *state.Lack) {
+func (e *explainer) noteUnread(missing *state.MissingFacts) {
 	e.NotKnown = append(e.NotKnown, e.known.NotRead(needsOf(e.Subject.Kind))...)
 	said := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return Kind(x.What) == NoPermission })
-	if e.Undecided && lack != nil && lack.Reason == state.PermissionDenied && !said {
-		e.Causes = append(e.Causes, model.Cause{What: string(NoPermission), Subject: noPermissionFor + lack.Path,
-			Evidence: []model.Evidence{e.znodeEvidence(lack.Path)}, Resumes: advise(logIn)})
+	if e.Undecided && missing != nil && missing.Reason == state.PermissionDenied && !said {
+		e.Causes = append(e.Causes, model.Cause{What: string(NoPermission), Subject: noPermissionFor + missing.Path,
+			Evidence: []model.Evidence{e.znodeEvidence(missing.Path)}, Resumes: advise(logIn)})
 	}
 }
 

@@ -22,7 +22,7 @@ func (e *explainer) controller() opening {
 	e.addCauses(ControllerCannotStart, ControllerEpochMissing)
 	e.laterEpochs()
 	e.addCauses()
-	if len(e.Causes) == 0 && e.known.Lacks(state.AllFacts) == nil {
+	if len(e.Causes) == 0 && e.known.CheckFacts(state.AllFacts) == nil {
 		e.Causes = append(e.standstillCauses(), e.untimedWork()...)
 	}
 	e.pendingFacts()

@@ -70,7 +70,7 @@ func (e *explainer) leadership() opening {
 	electable := false
 	for _, id := range slices.Sorted(maps.Keys(preferring)) {
 		row := e.balanceOf(id, preferring[id], leads[id], auto.percentage)
-		if row.Acts && e.known.Unread().Lacks(state.States|state.Deletions) == nil { // a share of some partitions says nothing
+		if row.Acts && e.known.Unread().CheckFacts(state.States|state.Deletions) == nil { // a share of some partitions says nothing
 			e.Causes = append(e.Causes, e.imbalance(&row, preferring[id], auto))
 		}
 		if electable = electable || len(row.Elects) > 0; auto.paused {
@@ -233,7 +233,7 @@ func (e *explainer) skewCause() *model.Cause {
 // topicSkewCause is nil unless one broker is first in every list of a topic.
 func (e *explainer) topicSkewCause(topic string) *model.Cause {
 	id, found := leaders.FirstInEveryList(e.view, topic)
-	if !found || e.view.KRaft || e.znodes.LacksOf(topic, state.Assignments) != nil {
+	if !found || e.view.KRaft || e.znodes.CheckTopicFacts(topic, state.Assignments) != nil {
 		return nil
 	}
 	return &model.Cause{What: string(PreferredReplicasUneven), Resumes: e.hints(balanceTopic(topic)),

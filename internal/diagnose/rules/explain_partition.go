@@ -95,8 +95,8 @@ func (e *explainer) unassigned(tp model.TopicPartition) opening {
 		return e.brokenTopic(tp.Topic, why)
 	}
 	path := model.TopicPartitionStatePath(tp)
-	if lack := e.znodes.LackAt(path); lack != nil {
-		return e.unread(lack)
+	if missing := e.znodes.CheckZnode(path); missing != nil {
+		return e.unread(missing)
 	}
 	if !e.znodes.Lookup(path).Exists {
 		return noSuchSubject

@@ -109,7 +109,7 @@ func Size(s *state.Cluster) string {
 	}
 	if s.Pasted() {
 		brokers = "In the paste: " + brokers
-	} else if s.Lacks(state.Assignments) != nil {
+	} else if s.CheckFacts(state.Assignments) != nil {
 		brokers = "In the readable znodes: " + brokers
 	}
 	text := fmt.Sprintf("%s, %s, %s", brokers, model.Plural(s.View().TopicCount, "topic"), model.Plural(partitions, "partition"))

@@ -105,11 +105,11 @@ func (c *knownCluster) ofDoomed(tp model.TopicPartition, p *model.Partition) []m
 func (c *knownCluster) applies(rule *Rule) bool { return c.knows(rule.needs()) }
 
 // lacks says why one of these facts is not known of a subject. One that has no topic needs them of all topics.
-func lacks(known state.Coverage, s model.Subject, facts state.Facts) *state.Lack {
+func lacks(known state.Coverage, s model.Subject, facts state.Facts) *state.MissingFacts {
 	if s.Topic == "" {
-		return known.Lacks(facts)
+		return known.CheckFacts(facts)
 	}
-	return known.LacksOf(s.Topic, facts)
+	return known.CheckTopicFacts(s.Topic, facts)
 }
 
 // checkCluster returns a finder that has the findings about the whole cluster.

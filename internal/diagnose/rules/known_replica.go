@@ -19,7 +19,7 @@ func (c *knownCluster) inSyncIsUp(tp model.TopicPartition) bool {
 // mayBeUnclean tells that unclean election is on for a topic, or that this is not known.
 func (c *knownCluster) mayBeUnclean(topic string) bool {
 	setting := c.znodes.Setting(model.UncleanSetting, topic, c.status().ID)
-	return model.IsOn(setting.Value) || setting.Lack != nil
+	return model.IsOn(setting.Value) || setting.Missing != nil
 }
 
 // downOf is sorted.

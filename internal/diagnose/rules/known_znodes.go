@@ -75,9 +75,9 @@ func (c *knownCluster) settingEvidence(topic string, broker int32, key string) m
 	switch {
 	case s.Path != "":
 		return c.at(s.Path, key+"="+s.Value, "")
-	case s.Lack != nil && s.Lack.Path != "":
-		says = fmt.Sprintf("%s is not set on the topic, and kstate cannot see %s; assuming %s", key, s.Lack.Path, s.Value)
-	case s.Lack != nil:
+	case s.Missing != nil && s.Missing.Path != "":
+		says = fmt.Sprintf("%s is not set on the topic, and kstate cannot see %s; assuming %s", key, s.Missing.Path, s.Value)
+	case s.Missing != nil:
 		says = key + " is not set on the topic, and kstate cannot see server.properties; assuming " + s.Value
 	}
 	return c.at(model.TopicConfigPath(topic), says, says)

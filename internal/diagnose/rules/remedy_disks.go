@@ -21,8 +21,8 @@ func (adv *adviser) repairLogDir(id int32) Plan {
 			"directory is intact, so add space or raise the limit")
 	}
 	kept := repair("repair").when("if the directory's data can be saved", factsAbout(model.FactDirKept, id)...)
-	if lack := adv.known.Unread().Lacks(state.States); lack != nil {
-		return kept.noting("do not restart it without that data, which may be the last in-sync copy: " + lack.Error())
+	if missing := adv.known.Unread().CheckFacts(state.States); missing != nil {
+		return kept.noting("do not restart it without that data, which may be the last in-sync copy: " + missing.Error())
 	}
 	last := adv.lastInSyncOnFailedDir(id)
 	if last == nil {

@@ -24,7 +24,7 @@ func (adv *adviser) retirable() []int32 {
 	runs := func(id int32) bool { return adv.runsUnregistered(id) || id == adv.status().ID }
 	hasRun := func(id int32) bool { return adv.onlyTargetOf(id) == nil } // ifNeverRan is for the others
 	switch {
-	case adv.pasted(), adv.view.KRaft, adv.known.Unread().Lacks(state.LiveBrokers|state.States|state.Deletions) != nil:
+	case adv.pasted(), adv.view.KRaft, adv.known.Unread().CheckFacts(state.LiveBrokers|state.States|state.Deletions) != nil:
 		return nil
 	case adv.fitBrokers() == 0, slices.ContainsFunc(down, runs), !slices.ContainsFunc(down, hasRun):
 		return nil

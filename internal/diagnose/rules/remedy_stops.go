@@ -87,7 +87,7 @@ func (d *downtime) note(tp model.TopicPartition, w state.Writable, inSync int) {
 	switch {
 	case w.Obstacle == state.TooFewInSync:
 		d.refusing = append(d.refusing, tp)
-	case w.Lack != nil && inSync == 1:
+	case w.Missing != nil && inSync == 1:
 		d.alone = append(d.alone, tp)
 	}
 }

@@ -156,7 +156,7 @@ func TestAnElectionIsThatOfTheWholeClusterOneByOne(t *testing.T) {
 	for seed := range uint64(rounds.Of(120, 5000)) {
 		r := rand.New(rand.NewPCG(seed, 2))
 		snap := anyCluster(r)
-		if state.ClusterOf(snap).Lacks(ControllerReads) != nil {
+		if state.ClusterOf(snap).CheckFacts(ControllerReads) != nil {
 			continue
 		}
 		s := []model.Strategy{model.PreferredStrategy, model.OfflineUncleanStrategy, model.Strategies[r.IntN(len(model.Strategies))]}[r.IntN(3)]

@@ -35,8 +35,8 @@ type Difference struct {
 // Shrunk is a partition with the number of replicas that are still in sync.
 type Shrunk struct {
 	model.TopicPartition
-	InSync int
-	Lack   *state.Lack // why min.insync.replicas is not known
+	InSync  int
+	Missing *state.MissingFacts // why min.insync.replicas is not known
 }
 
 // Compare returns what has changed from one copy to a fork of it that has gone on.
@@ -89,8 +89,8 @@ func compare(was *model.View, before *brokers, after *Copy) *Difference {
 		if writes.Verdict == state.No && !(wasLed && minISR.TakesWrites(was, tp, p).Verdict == state.No) {
 			d.Refusing = append(d.Refusing, tp)
 		}
-		if wasLed && writes.Lack != nil && len(q.ISR()) < len(p.ISR()) {
-			d.Unsure = append(d.Unsure, Shrunk{tp, len(q.ISR()), writes.Lack})
+		if wasLed && writes.Missing != nil && len(q.ISR()) < len(p.ISR()) {
+			d.Unsure = append(d.Unsure, Shrunk{tp, len(q.ISR()), writes.Missing})
 		}
 	}
 	return d

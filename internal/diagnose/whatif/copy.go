@@ -39,7 +39,7 @@ type Copy struct {
 }
 
 // NewFailover copies a cluster. It leaves out an ephemeral /controller, because
-// that controller is the one that has failed. The error is a *state.Lack, or means that the
+// that controller is the one that has failed. The error is a *state.MissingFacts, or means that the
 // config of a tree file is invalid.
 func NewFailover(f *state.Snapshot) (*Copy, error) {
 	c, cfg, err := load(f, false)
@@ -50,7 +50,7 @@ func NewFailover(f *state.Snapshot) (*Copy, error) {
 	return c, err
 }
 
-// ControllerReads are the facts without which there is no copy, but a *state.Lack: kstate's lack of permission is
+// ControllerReads are the facts without which there is no copy, but a *state.MissingFacts: kstate's lack of permission is
 // not the controller's. Settings that could not be read count as not set; see state.Alternatives.
 const ControllerReads = state.AllFacts &^ (state.TopicSettings | state.OtherZnodes)
 
@@ -69,7 +69,7 @@ func load(snap *state.Snapshot, withController bool) (*Copy, engine.Config, erro
 	c.refused = refusedBelow(t.Find("/"))
 	for _, path := range c.refused {
 		if facts := state.FactsAt(path); facts&ControllerReads != 0 {
-			return nil, engine.Config{}, &state.Lack{Facts: facts, Reason: state.PermissionDenied, Path: path}
+			return nil, engine.Config{}, &state.MissingFacts{Facts: facts, Reason: state.PermissionDenied, Path: path}
 		}
 	}
 	c.store, c.owner = server.NewStoreOf(t, server.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(1) }})

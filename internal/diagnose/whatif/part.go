@@ -24,8 +24,8 @@ type Part struct {
 	// Unchecked counts the partitions that are at risk and did not fit. Unless it is 0, the copy does not prove
 	// that a change is harmless.
 	Unchecked int
-	// Lack is set if a topic is left out because it could not be read. It may be at risk, too.
-	Lack *state.Lack
+	// Missing is set if a topic is left out because it could not be read. It may be at risk, too.
+	Missing *state.MissingFacts
 }
 
 // PartFor chooses the topics for a copy: those of the question, and those that a change for their sake can harm.
@@ -53,7 +53,7 @@ func PartFor(q Question, snap *state.Snapshot, whole *state.Cluster, maxPartitio
 		}
 	}
 	known := whole.Coverage()
-	maps.DeleteFunc(s.topics, func(topic string, _ bool) bool { return known.LacksOf(topic, state.States) != nil })
+	maps.DeleteFunc(s.topics, func(topic string, _ bool) bool { return known.CheckTopicFacts(topic, state.States) != nil })
 	part := onlyTopics(snap, s.topics, outsidersOf(whole, func(topic string) bool { return s.topics[topic] }))
 	for _, path := range q.Repaired {
 		if ref := model.ParsePath(path); ref.Kind == model.BrokerZnode && whole.View().IsLive(ref.Broker) {
@@ -64,7 +64,7 @@ func PartFor(q Question, snap *state.Snapshot, whole *state.Cluster, maxPartitio
 		}
 		part.Znodes.Remove(path)
 	}
-	return Part{Snapshot: part, Unchecked: unchecked, Lack: known.Lacks(state.States)}
+	return Part{Snapshot: part, Unchecked: unchecked, Missing: known.CheckFacts(state.States)}
 }
 
 // onlyTopics keeps the settings of outsiders too: a remedy may change whether they allow an unclean election.

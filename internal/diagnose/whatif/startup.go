@@ -22,13 +22,13 @@ const maxStops = 10
 // controller needs, under a KRaft controller and in a paste, it finds nothing.
 func StartupBlockers(ctx context.Context, f *state.Snapshot, s *state.Cluster) ([]state.ZnodeError, error) {
 	known := s.Coverage()
-	if len(s.View().Brokers()) == 0 && len(s.ZnodeErrors()) == 0 || known.LacksOf("", ControllerReads&^state.ControllerID) != nil {
+	if len(s.View().Brokers()) == 0 && len(s.ZnodeErrors()) == 0 || known.CheckTopicFacts("", ControllerReads&^state.ControllerID) != nil {
 		return nil, nil
 	}
 	l := &bisector{at: map[string]int{}, out: map[string]bool{model.ControllerPath: true}}
 	l.steps = progress.Begin(ctx, "checking whether a controller could start", progress.Steps)
 	defer l.steps.End()
-	l.topics = slices.DeleteFunc(Doubtful(s), func(topic string) bool { return known.LacksOf(topic, state.States) != nil })
+	l.topics = slices.DeleteFunc(Doubtful(s), func(topic string) bool { return known.CheckTopicFacts(topic, state.States) != nil })
 	for i, name := range l.topics {
 		l.at[name] = i
 	}

@@ -79,7 +79,7 @@ func TestThereIsNoCopyWithoutAZnodeThatTheControllerReads(t *testing.T) {
 		snap := state.NewSnapshot("")
 		snap.Apply(model.Znode{Path: path, Err: "NoAuth"})
 		c, err := NewFailover(snap)
-		if lack, lacks := errors.AsType[*state.Lack](err); lacks != needed || lacks && lack.Path != path {
+		if missing, lacks := errors.AsType[*state.MissingFacts](err); lacks != needed || lacks && missing.Path != path {
 			t.Errorf("%s: %v", path, err)
 		}
 		if err == nil {

@@ -16,16 +16,16 @@ func warnOfCopying(p *Plan, s *state.Cluster) {
 	checker := rules.OfCluster(s)
 	var throttled []model.TopicPartition
 	var limit string
-	var lack *state.Lack
+	var missing *state.MissingFacts
 	for _, move := range p.copies {
 		why := checker.Throttle(move.TopicPartition, move.Replicas)
 		switch {
 		case why != "":
 			throttled, limit = append(throttled, move.TopicPartition), cmp.Or(limit, why)
 		case checker.HasThrottle(move.Topic):
-			lack = cmp.Or(lack, s.Lacks(state.BrokerSettings))
+			missing = cmp.Or(missing, s.CheckFacts(state.BrokerSettings))
 		default:
-			lack = cmp.Or(lack, s.LacksOf(move.Topic, state.TopicSettings))
+			missing = cmp.Or(missing, s.CheckTopicFacts(move.Topic, state.TopicSettings))
 		}
 	}
 	rest := "the data"
@@ -33,8 +33,8 @@ func warnOfCopying(p *Plan, s *state.Cluster) {
 		rest = "the other data"
 		p.warn("an existing throttle will limit replication for %s: %s. Use kafka-configs to change it", model.FirstOf(throttled, listed, ", "), limit)
 	}
-	if lack != nil {
-		p.warnOf(sideEffect, "kstate can't tell whether a throttle will limit how fast %s is copied: %s", rest, lack.Why())
+	if missing != nil {
+		p.warnOf(sideEffect, "kstate can't tell whether a throttle will limit how fast %s is copied: %s", rest, missing.Why())
 	} else if len(throttled) < len(p.copies) {
 		p.warnOf(sideEffect, "%s will be copied at full speed%s", rest, howToThrottle(p))
 	}

@@ -11,10 +11,10 @@ import (
 )
 
 // tryForAllValues tests a plan with the best guess for each unknown setting, and again with its other value. If that
-// does more harm, the plan names the guess. The error is a *state.Lack if the plan can't be tested.
+// does more harm, the plan names the guess. The error is a *state.MissingFacts if the plan can't be tested.
 func tryForAllValues(p *Plan, before situation, try func(*Plan, situation) error) error {
-	if lack := before.cluster.Coverage().Unread().Lacks(whatif.ControllerReads); lack != nil {
-		return untestable(p, lack)
+	if missing := before.cluster.Coverage().Unread().CheckFacts(whatif.ControllerReads); missing != nil {
+		return untestable(p, missing)
 	}
 	untried := p.forTrial()
 	if err := try(p, before); err != nil || p.Refused() != "" {
@@ -29,15 +29,15 @@ func tryForAllValues(p *Plan, before situation, try func(*Plan, situation) error
 			return err
 		}
 		if other.Refused() != "" {
-			return untestable(p, alt.Assumption.Lack)
+			return untestable(p, alt.Assumption.Missing)
 		}
 		p.assume(alt.Assumption, other)
 	}
 	return nil
 }
 
-func untestable(p *Plan, lack *state.Lack) error {
-	return fmt.Errorf("cannot test the plan to %s: %w", p.What, lack)
+func untestable(p *Plan, missing *state.MissingFacts) error {
+	return fmt.Errorf("cannot test the plan to %s: %w", p.What, missing)
 }
 
 // forTrial returns a copy to which a trial may add its results.

@@ -56,7 +56,7 @@ func TestAPlanThatAnotherValueWouldRefuseIsUntestable(t *testing.T) {
 		"elections of offline partitions": {offline, &batches{}, true},
 	} {
 		err := tryForAllValues(&Plan{batches: c.batches}, decoded(t.Context(), c.snap), refuseIfUnclean)
-		if _, lacks := errors.AsType[*state.Lack](err); lacks != c.untestable {
+		if _, lacks := errors.AsType[*state.MissingFacts](err); lacks != c.untestable {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -89,7 +89,7 @@ func TestAPlanThatKnowsLessPromisesNoMore(t *testing.T) {
 				closed.Znodes.Remove(path)
 				closed.Apply(model.Znode{Path: path, Err: "NoAuth"})
 				p, err := prepared(t, closed, plan)
-				_, lacks := errors.AsType[*state.Lack](err)
+				_, lacks := errors.AsType[*state.MissingFacts](err)
 				_, unknown := errors.AsType[*source.UnknownError](err)
 				switch {
 				case lacks || unknown:
@@ -150,7 +150,7 @@ func TestWhatAWrongAssumptionAddsToAPlan(t *testing.T) {
 	} {
 		p := &Plan{Plan: model.Plan{Risk: c.risk}}
 		other := &Plan{Plan: model.Plan{Risk: model.MayLoseData}, effects: effects{lost: c.lostIfWrong}}
-		p.assume(state.Assumption{Setting: model.UncleanSetting, Value: "false", Lack: &state.Lack{}}, other)
+		p.assume(state.Assumption{Setting: model.UncleanSetting, Value: "false", Missing: &state.MissingFacts{}}, other)
 		if (p.Assumed != nil) != c.assumed || !slices.Equal(p.effects.atRisk, c.lostIfWrong) || len(p.Warnings) != len(c.lostIfWrong) {
 			t.Errorf("%s: assumes %q, risks %v, warns %q", name, p.Assumed, p.effects.atRisk, p.Warnings)
 		}
