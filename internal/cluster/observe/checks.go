@@ -18,7 +18,7 @@ const (
 // periodicChecks is the timing of those checks. The zero value has the defaults, which tests shorten.
 type periodicChecks struct {
 	period   time.Duration
-	patience state.Patience // after how long pending work counts as overdue or stuck
+	timeouts state.Timeouts // after how long pending work counts as overdue or stuck
 	lastRun  time.Time
 }
 
@@ -44,7 +44,7 @@ func (o *Observer) runPeriodicChecks() {
 	o.controller.checkCrashLoop(&o.out, o.cluster, now)
 
 	const supervised = false // the controller is not kstate's own
-	o.cluster.Tick(now, o.checks.patience, supervised)
+	o.cluster.Tick(now, o.checks.timeouts, supervised)
 	backlog := o.cluster.Backlog()
 	o.following.shadow.Suspect(backlog.Idle() >= suspicionTimeout)
 	o.controller.checkStall(&o.out, backlog, now)

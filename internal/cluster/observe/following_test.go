@@ -49,7 +49,7 @@ func withController(t *testing.T) (*stage, *listener) {
 	l := &listener{}
 	s := newStageWith(t, func(o *Observer) {
 		o.out.onEvent = l.told
-		o.checks.patience = state.Patience{StuckAfter: time.Second}
+		o.checks.timeouts = state.Timeouts{StuckAfter: time.Second}
 		o.checks.period = 20 * time.Millisecond
 	})
 	s.write(server.Create("/isr_change_notification", nil, 0)) // before the controller, or it would have no watch there

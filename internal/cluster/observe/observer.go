@@ -161,7 +161,7 @@ func (o *Observer) Decode(snap *state.Snapshot) *state.Cluster {
 func (o *Observer) Run(ctx context.Context) error {
 	defer close(o.frames)
 	defer close(o.done)
-	o.checks.patience = cmp.Or(o.checks.patience, state.PatienceOf(ctx))
+	o.checks.timeouts = cmp.Or(o.checks.timeouts, state.TimeoutsFrom(ctx))
 	o.sendFrame()
 	onProgress := func(p zkwatch.Progress) {
 		o.progress.Store(&model.Progress{Done: p.Read, Total: p.Found, What: "znodes"})

@@ -13,7 +13,7 @@ func snapshotOfNewTopic() *state.Snapshot {
 	const created = 1_700_000_000_000
 	snap := state.NewSnapshot("")
 	snap.Pruned = map[string]bool{}
-	snap.Timing = state.Timing{Patience: state.DefaultPatience, Now: created + (5 * time.Second).Milliseconds()}
+	snap.Timing = state.Timing{Timeouts: state.DefaultTimeouts, Now: created + (5 * time.Second).Milliseconds()}
 	put := func(path, data string, session int64) {
 		stat := model.Stat{Czxid: 1, Mzxid: 1, Ctime: created, Mtime: created, EphemeralOwner: session}
 		snap.Apply(model.Znode{Path: path, Data: []byte(data), Stat: stat})

@@ -123,7 +123,7 @@ func (p *DataDir) Snapshot(_ context.Context, extent Extent) (*state.Snapshot, e
 		snap.Outside = nil
 	}
 	// All these times are by one clock, and there is no later look to wait for.
-	snap.Timing = state.Timing{Patience: state.DefaultPatience, Now: p.Moment.Time, Watched: true}
+	snap.Timing = state.Timing{Timeouts: state.DefaultTimeouts, Now: p.Moment.Time, Watched: true}
 	return snap.With(p.Given), nil
 }
 

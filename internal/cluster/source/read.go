@@ -57,7 +57,7 @@ func ReadSnapshot(ctx context.Context, conn *zkwatch.Conn, extent Extent) (*stat
 	if err != nil {
 		return nil, Unknown(err)
 	}
-	snap.Timing = state.Timing{Patience: state.PatienceOf(ctx), Now: time.Now().UnixMilli()}
+	snap.Timing = state.Timing{Timeouts: state.TimeoutsFrom(ctx), Now: time.Now().UnixMilli()}
 	snap.Source, snap.Config = conn.Address().String(), state.InferTree(&snap.Znodes)
 	controller := controllerOf(snap)
 	if partial && controller.View().KRaft { // then the states of all partitions show which brokers are up

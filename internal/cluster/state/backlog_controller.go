@@ -19,7 +19,7 @@ func (l *taskLister) addMissedReturns() {
 	for _, id := range l.ReturnedLeaders() {
 		// A broker that registers while a new controller lists the brokers keeps its partitions.
 		wroteBefore := l.lastStateZxid() > l.controllerCzxid() && l.hasWrittenAState()
-		cameMuchLater := l.elected > 0 && l.RegisteredAt(id) > l.elected+(DefaultPatience.StuckAfter+l.takeover).Milliseconds()
+		cameMuchLater := l.elected > 0 && l.RegisteredAt(id) > l.elected+(DefaultTimeouts.StuckAfter+l.takeover).Milliseconds()
 		if wroteBefore || cameMuchLater {
 			l.add(Task{TaskID: TaskID{Kind: HandleReturn, Broker: id}, ready: l.RegisteredAt(id)})
 		}

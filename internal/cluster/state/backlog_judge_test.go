@@ -125,7 +125,7 @@ func TestJudge(t *testing.T) {
 			scene: func(_ *Backlog, t *Timing) { t.Departed = map[int32]int64{3: ago(old)} }},
 	} {
 		b := Backlog{tasks: []Task{c.task}, elected: ago(24 * time.Hour), wrote: max(ago(24*time.Hour), c.task.advanced)}
-		timing := Timing{Patience: DefaultPatience, Now: backlogNow, Watched: true}
+		timing := Timing{Timeouts: DefaultTimeouts, Now: backlogNow, Watched: true}
 		if c.scene != nil {
 			c.scene(&b, &timing)
 		}
@@ -181,9 +181,9 @@ func TestAQueueOfDeletionsThatAdvancesIsInProgress(t *testing.T) {
 		},
 		"dashboard": func(first, second *Snapshot) *Cluster {
 			s := ClusterOf(first)
-			s.Tick(ago(time.Minute), DefaultPatience, false)
+			s.Tick(ago(time.Minute), DefaultTimeouts, false)
 			s.MoveTo(&first.Znodes, second)
-			s.Tick(backlogNow, DefaultPatience, false)
+			s.Tick(backlogNow, DefaultTimeouts, false)
 			return s
 		},
 	}

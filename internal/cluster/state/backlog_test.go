@@ -25,7 +25,7 @@ type backlogTree struct {
 // newBacklogTree was written a day ago. Further writes are an hour old.
 func newBacklogTree() *backlogTree {
 	tree := &backlogTree{Snapshot: NewSnapshot(""), at: ago(24 * time.Hour)}
-	tree.Timing = Timing{Patience: DefaultPatience, Now: backlogNow, Watched: true}
+	tree.Timing = Timing{Timeouts: DefaultTimeouts, Now: backlogNow, Watched: true}
 	tree.Pruned = map[string]bool{}
 	for _, path := range model.PersistentPaths() {
 		tree.put(path, "")

@@ -92,7 +92,7 @@ func TestHalfDeletedIsNotSuspectedDuringAFailover(t *testing.T) {
 	} {
 		const elected = 1_000_000
 		s := changed(halfDeleted(), notQueried, electedAt(elected, 2), stateOfT0(c.writer, 1, 1, model.NoLeader, 2))
-		s.Timing = Timing{Patience: DefaultPatience, Now: elected + c.term.Milliseconds(), Watched: c.watched}
+		s.Timing = Timing{Timeouts: DefaultTimeouts, Now: elected + c.term.Milliseconds(), Watched: c.watched}
 		cluster := ClusterOf(s)
 		if suspected := len(cluster.HalfDeleted()) > 0; suspected != c.suspected || cluster.Backlog().NeedsRecheck() != c.rechecks {
 			t.Errorf("%s: suspected: %t, looks again: %t", name, suspected, cluster.Backlog().NeedsRecheck())
@@ -104,7 +104,7 @@ func TestLossTrackerRemembersDeletions(t *testing.T) {
 	type step = []func(*Snapshot)
 	begun := step{marked}
 	failover := step{unmarked, electedAt(2, 2), stateOfT0(2, 2, 2, 2, 2)}
-	now := func(s *Snapshot) { s.Timing = Timing{Patience: DefaultPatience, Now: 3} }
+	now := func(s *Snapshot) { s.Timing = Timing{Timeouts: DefaultTimeouts, Now: 3} }
 	for name, c := range map[string]struct {
 		steps   []step
 		fate    DeletionFate

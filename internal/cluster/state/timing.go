@@ -10,38 +10,38 @@ import (
 	"kstate/model"
 )
 
-// Patience is how much time the controller gets.
-type Patience struct {
+// Timeouts is how much time the controller gets.
+type Timeouts struct {
 	StuckAfter   time.Duration // without advancing anything, while work waits for it
 	RecheckAfter time.Duration // for which kstate itself must have seen that
 	// OverdueAfter is for how long work may wait its turn while the controller does other work; 0 is the default.
 	OverdueAfter time.Duration
 }
 
-func (p Patience) overdueAfter() time.Duration {
-	return cmp.Or(p.OverdueAfter, DefaultPatience.OverdueAfter)
+func (p Timeouts) overdueAfter() time.Duration {
+	return cmp.Or(p.OverdueAfter, DefaultTimeouts.OverdueAfter)
 }
 
-// DefaultPatience applies unless a test shortens it.
-var DefaultPatience = Patience{StuckAfter: 90 * time.Second, RecheckAfter: 3 * time.Second, OverdueAfter: 10 * time.Minute}
+// DefaultTimeouts applies unless a test shortens it.
+var DefaultTimeouts = Timeouts{StuckAfter: 90 * time.Second, RecheckAfter: 3 * time.Second, OverdueAfter: 10 * time.Minute}
 
-type patienceKey struct{}
+type timeoutsKey struct{}
 
-// WithPatience sets it for all that is read or followed under ctx.
-func WithPatience(ctx context.Context, p Patience) context.Context {
-	return context.WithValue(ctx, patienceKey{}, p)
+// WithTimeouts sets it for all that is read or followed under ctx.
+func WithTimeouts(ctx context.Context, p Timeouts) context.Context {
+	return context.WithValue(ctx, timeoutsKey{}, p)
 }
 
-// PatienceOf is what WithPatience has set, or the default.
-func PatienceOf(ctx context.Context) Patience {
-	p, _ := ctx.Value(patienceKey{}).(Patience)
-	return cmp.Or(p, DefaultPatience)
+// TimeoutsFrom is what WithTimeouts has set, or the default.
+func TimeoutsFrom(ctx context.Context) Timeouts {
+	p, _ := ctx.Value(timeoutsKey{}).(Timeouts)
+	return cmp.Or(p, DefaultTimeouts)
 }
 
 // Timing places the znodes in time. Its times are by kstate's clock, in ms since 1970. The zero value is that of a
 // source without times.
 type Timing struct {
-	Patience
+	Timeouts
 	Now  int64
 	Skew int64 // how far ZooKeeper's clock was seen to be ahead
 	// Watched tells that kstate has looked for long enough to know Advanced.
@@ -142,7 +142,7 @@ func (t *ticker) note(kind model.ZnodeKind, z *model.Znode) {
 
 // Tick tells a cluster that is kept up to date what time it is, and judges its Backlog anew. Call it after each batch
 // of changes, and about once a second. See Timing for supervised.
-func (s *Cluster) Tick(now int64, p Patience, supervised bool) {
+func (s *Cluster) Tick(now int64, p Timeouts, supervised bool) {
 	t := &s.timing
 	seen := s.ticker
 	if seen.since != 0 && seen.written {
@@ -152,7 +152,7 @@ func (s *Cluster) Tick(now int64, p Patience, supervised bool) {
 		t.Advanced = now
 	}
 	s.ticker = ticker{since: cmp.Or(seen.since, now), newest: seen.newest}
-	t.Patience = p
+	t.Timeouts = p
 	t.Now = now
 	t.Supervised = supervised
 	t.Watched = now-s.ticker.since >= p.RecheckAfter.Milliseconds()

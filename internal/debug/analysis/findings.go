@@ -34,7 +34,7 @@ func (a *Auditor) next(f *model.Frame, s *Snapshot) *model.Attention {
 		}
 		return found
 	case s.Err != nil:
-		a.monitor = audit.Monitor{Patience: a.monitor.Patience}
+		a.monitor = audit.Monitor{Timeouts: a.monitor.Timeouts}
 		return &model.Attention{Unknown: s.Err.Error()}
 	}
 	a.monitor.Migration, a.monitor.Decode = migrate.SummaryByZnodes, s.Decode

@@ -116,7 +116,7 @@ func Start(ctx context.Context, snapshot func(*model.Frame) Snapshot) *Worker {
 func start(ctx context.Context, snapshot func(*model.Frame) Snapshot, spawn func(func())) *Worker {
 	w := &Worker{snapshot: snapshot, spawn: spawn, changed: newSignal()}
 	d := &diagnosis{worker: w, ofFindings: trial{worker: w}, ofExplanation: trial{worker: w}, ofStop: trial{worker: w}}
-	d.monitor.Patience = state.PatienceOf(ctx)
+	d.monitor.Timeouts = state.TimeoutsFrom(ctx)
 	for i, work := range []func(*job){lookupLane: w.lookUp, diagnosisLane: d.update, inspectionLane: w.updateInspection} {
 		w.lanes[i] = &lane{due: newSignal(), urgent: newSignal(), done: true}
 		go w.run(ctx, w.lanes[i], work)

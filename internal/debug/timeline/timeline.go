@@ -47,7 +47,7 @@ type timeline struct {
 	// and it knows since when they are there.
 	presentWorker, pastWorker *analysis.Worker
 	subjects                  analysis.Subjects
-	patience                  <-chan time.Time // nil unless the screen waits for the answers about a moment
+	timeouts                  <-chan time.Time // nil unless the screen waits for the answers about a moment
 	searching                 analysis.Auditor // for breakpoints on findings
 }
 
@@ -84,16 +84,16 @@ func Run(ctx context.Context, opt Options) {
 		case <-t.presentWorker.Changed():
 			t.attachAnswers()
 			if t.past == nil && t.present.Forecast != nil {
-				t.patience = nil
+				t.timeouts = nil
 			}
 		case <-t.pastWorker.Changed():
 			if _, complete := t.pastWorker.Answers(); complete {
-				t.patience = nil
+				t.timeouts = nil
 			}
-		case <-t.patience:
-			t.patience = nil
+		case <-t.timeouts:
+			t.timeouts = nil
 		}
-		if t.patience == nil {
+		if t.timeouts == nil {
 			t.Show(t.frame())
 		}
 	}
@@ -139,8 +139,8 @@ func (t *timeline) setPresent(f model.Frame) {
 	}
 	t.submitPresent()
 	isNewStop := f.Run == model.Paused && f.At != nil && f.Position != was.Position
-	if isNewStop && t.past == nil && t.patience == nil && t.present.Forecast == nil {
-		t.patience = time.After(detailTimeout)
+	if isNewStop && t.past == nil && t.timeouts == nil && t.present.Forecast == nil {
+		t.timeouts = time.After(detailTimeout)
 	}
 }
 
@@ -184,8 +184,8 @@ func (t *timeline) submitPresent() {
 func (t *timeline) submit() {
 	if t.past != nil {
 		t.pastWorker.Submit(t.past, t.subjects)
-		if t.patience == nil {
-			t.patience = time.After(detailTimeout)
+		if t.timeouts == nil {
+			t.timeouts = time.After(detailTimeout)
 		}
 	}
 	t.submitPresent()
@@ -326,7 +326,7 @@ func (t *timeline) lookAt(c model.LookAt) {
 func (t *timeline) goTo(n int, why string) {
 	h := t.history
 	if n = min(max(n, h.First), t.end(h)); n == h.End() {
-		t.past, t.playing, t.patience, t.history = nil, nil, nil, t.present.History
+		t.past, t.playing, t.timeouts, t.history = nil, nil, nil, t.present.History
 		t.submit()
 		return
 	}

@@ -21,8 +21,8 @@ type Monitor struct {
 	Migration func(*state.Cluster) *model.Migration
 	// Decode makes the cluster of the first snapshot, if somebody has one nearly like it. It may be nil.
 	Decode func(*state.Snapshot) *state.Cluster
-	// Patience is state.DefaultPatience if it is not set.
-	Patience state.Patience
+	// Timeouts is state.DefaultTimeouts if it is not set.
+	Timeouts state.Timeouts
 
 	migration *model.Migration
 	snap      *state.Snapshot
@@ -56,7 +56,7 @@ type Monitor struct {
 // time: call Try for the new ones.
 func (m *Monitor) Check(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	if f.Resets != m.resets { // this is another cluster, with the same names
-		*m = Monitor{Migration: m.Migration, Decode: m.Decode, Patience: m.Patience, resets: f.Resets}
+		*m = Monitor{Migration: m.Migration, Decode: m.Decode, Timeouts: m.Timeouts, resets: f.Resets}
 	}
 	changed := m.update(snap, f.Now)
 	changed = m.tick(f) || changed
@@ -180,7 +180,7 @@ func (m *Monitor) tick(f *model.Frame) (changed bool) {
 	}
 	was := m.cluster.Backlog()
 	started := m.cluster.NewlyRegistered()
-	m.cluster.Tick(f.Now, cmp.Or(m.Patience, state.DefaultPatience), isSupervised(f))
+	m.cluster.Tick(f.Now, cmp.Or(m.Timeouts, state.DefaultTimeouts), isSupervised(f))
 	m.snap = m.snap.Fork()
 	m.snap.Timing = m.cluster.Timing()
 	flapped := m.flaps.Update(m.cluster, f.Now)

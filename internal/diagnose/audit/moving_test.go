@@ -25,7 +25,7 @@ func (c *cluster) aged(age time.Duration) *state.Snapshot {
 		z.Stat.Mtime = written
 		snap.Apply(z)
 	}
-	snap.Timing = state.Timing{Patience: state.DefaultPatience, Now: written + age.Milliseconds(), Watched: true}
+	snap.Timing = state.Timing{Timeouts: state.DefaultTimeouts, Now: written + age.Milliseconds(), Watched: true}
 	return snap
 }
 

@@ -87,7 +87,7 @@ func TestNewOffsetsTopicIsNoOutage(t *testing.T) {
 		c := healthy()
 		data := fmt.Appendf(nil, `{"version":3,"topic_id":"%s","partitions":{"0":[1,2,3]}}`, model.Uuid{9})
 		c.Apply(model.Znode{Path: model.TopicPath(model.GroupMetadataTopic), Data: data, Stat: model.Stat{Czxid: 9, Mzxid: 9, Ctime: written, Mtime: written}})
-		c.Timing = state.Timing{Patience: state.DefaultPatience, Now: written + age.Milliseconds(), Watched: true}
+		c.Timing = state.Timing{Timeouts: state.DefaultTimeouts, Now: written + age.Milliseconds(), Watched: true}
 		if text := auditText(t, c.Snapshot); strings.Contains(text, "without a working coordinator") != isError {
 			t.Errorf("after %v:\n%s", age, text)
 		}

@@ -175,7 +175,7 @@ func (c *knownCluster) blockersOnceBegun(topic string, now int64) []blocker {
 	all := c.blockersInZnodes(topic)
 	list := slices.DeleteFunc(all, func(b blocker) bool { return b.kind == movingPartition })
 	request, _ := c.data(model.DeleteTopicPath(topic))
-	isOld := request.Stat.Ctime > 0 && now-request.Stat.Ctime > state.DefaultPatience.StuckAfter.Milliseconds()
+	isOld := request.Stat.Ctime > 0 && now-request.Stat.Ctime > state.DefaultTimeouts.StuckAfter.Milliseconds()
 	if len(list) == 0 && len(all) > 0 && isOld { // the backlog takes it for blocked, and so never calls it overdue
 		return []blocker{{kind: unseenResponse, remembered: true}}
 	}

@@ -27,7 +27,7 @@ func TestEachOracleOfWorkCanFail(t *testing.T) {
 	parallelIfFew(t)
 	stuckAfter := func(d time.Duration) drill.Kstate {
 		return func(ctx context.Context, args []string, stdout, stderr io.Writer) int {
-			return drilltest.DrilledKstate(state.WithPatience(ctx, state.Patience{StuckAfter: d}), args, stdout, stderr)
+			return drilltest.DrilledKstate(state.WithTimeouts(ctx, state.Timeouts{StuckAfter: d}), args, stdout, stderr)
 		}
 	}
 	held := drill.Work{Seed: 1, Held: []drill.Job{drill.Deletion}}

@@ -78,7 +78,7 @@ var blame = []string{
 // Each exercise is served until its pending work is old, and then asked about from outside.
 func TestAnOldExerciseIsLaidToItsCause(t *testing.T) {
 	t.Parallel()
-	patience := state.Patience{StuckAfter: 300 * time.Millisecond, RecheckAfter: 50 * time.Millisecond, OverdueAfter: 600 * time.Millisecond}
+	patience := state.Timeouts{StuckAfter: 300 * time.Millisecond, RecheckAfter: 50 * time.Millisecond, OverdueAfter: 600 * time.Millisecond}
 	for _, name := range script.Names() {
 		cause, known := exerciseCauses[name]
 		if !known {
@@ -109,12 +109,12 @@ func TestAnOldExerciseIsLaidToItsCause(t *testing.T) {
 type agedExercise struct {
 	*labIncident
 	cause    exerciseCause
-	patience state.Patience
+	patience state.Timeouts
 }
 
 // ask runs a command for at most so long, and holds what it says of the controller against the cause.
 func (x agedExercise) ask(limit time.Duration, line string) clitest.Output {
-	ctx, cancel := context.WithTimeout(state.WithPatience(x.t.Context(), x.patience), limit)
+	ctx, cancel := context.WithTimeout(state.WithTimeouts(x.t.Context(), x.patience), limit)
 	defer cancel()
 	var out, errs bytes.Buffer
 	code := clitest.Execute(ctx, strings.Fields(line+" --zookeeper "+x.Cluster().Addr()), strings.NewReader(""), &out, &errs)

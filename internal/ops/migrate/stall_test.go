@@ -60,7 +60,7 @@ func (m moment) seen() Observation {
 		put("/migration", m.migration)
 	}
 	s.SetDualWrite(m.writing)
-	s.Tick(written+m.age.Milliseconds(), state.DefaultPatience, false)
+	s.Tick(written+m.age.Milliseconds(), state.DefaultTimeouts, false)
 	seen := Observation{Cluster: s, Nodes: map[int32]*Node{}, Quorum: Quorum{Leader: m.leader}}
 	for i, mode := range m.modes {
 		seen.Nodes[int32(i+1)] = &Node{Mode: mode, Hearing: m.hearing, Offset: 200}
@@ -269,7 +269,7 @@ func TestBrokersAreAskedAboutChangesThatHaveHadTime(t *testing.T) {
 		s.Apply(model.Znode{Path: "/brokers/topics/t", Data: []byte(`{"partitions":{"0":[1]}}`)})
 		s.Apply(model.Znode{Path: "/brokers/topics/t/partitions/0/state", Stat: model.Stat{Mtime: written},
 			Data: []byte(`{"controller_epoch":7,"leader":1,"version":1,"leader_epoch":3,"isr":[1]}`)})
-		s.Tick(written+age.Milliseconds(), state.DefaultPatience, false)
+		s.Tick(written+age.Milliseconds(), state.DefaultTimeouts, false)
 		if w := witnessesOf(s); len(w.recent) != want[0] || len(w.settled) != want[1] {
 			t.Errorf("after %v: %+v", age, w)
 		}

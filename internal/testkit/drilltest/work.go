@@ -37,10 +37,10 @@ func HoldWork(t *testing.T, site drill.Site, atOnce, seeds int, workOf func(seed
 }
 
 func PlayWork(t *testing.T, site drill.Site, kstate drill.Kstate, work drill.Work) drill.Result {
-	patience := state.Patience{StuckAfter: time.Second, RecheckAfter: 200 * time.Millisecond}
+	patience := state.Timeouts{StuckAfter: time.Second, RecheckAfter: 200 * time.Millisecond}
 	work.StuckAfter = patience.StuckAfter
 	work.Impatient = func(ctx context.Context, args []string, stdout, stderr io.Writer) int {
-		return kstate(state.WithPatience(ctx, patience), args, stdout, stderr)
+		return kstate(state.WithTimeouts(ctx, patience), args, stdout, stderr)
 	}
 	return drill.PlayWork(t, site, kstate, work)
 }

@@ -25,7 +25,7 @@ func silentController(t *testing.T, c *realkafka.Cluster, p *clitest.Pane, headl
 	stopped := time.Now()
 	c.Put("/admin/delete_topics/still", "")
 	const words = "NOT ANSWERING"
-	p.Await(state.DefaultPatience.StuckAfter+clitest.Timeout, "the alarm", clitest.Holding(words))
+	p.Await(state.DefaultTimeouts.StuckAfter+clitest.Timeout, "the alarm", clitest.Holding(words))
 	events.Await(clitest.Timeout, "alarm", func(e observe.Event) bool { return e.Type == observe.NotAnsweringEvent && e.What == "on" })
 	t.Logf("not answering was shown after %v", time.Since(stopped).Round(100*time.Millisecond))
 	headless.AwaitSaid(clitest.Timeout, "is not answering")

@@ -38,8 +38,8 @@ type adviceReport struct {
 	Advice   []model.Remedy
 }
 
-// shortPatience keeps a staged fault from passing for work in progress.
-var shortPatience = state.Patience{StuckAfter: time.Millisecond}
+// shortTimeouts keeps a staged fault from passing for work in progress.
+var shortTimeouts = state.Timeouts{StuckAfter: time.Millisecond}
 
 // auditUntil asks again and again, until the report is the one that is wanted.
 func (r *repairer) auditUntil(what string, wanted func(*adviceReport) bool) {
@@ -47,7 +47,7 @@ func (r *repairer) auditUntil(what string, wanted func(*adviceReport) bool) {
 	audit := func(more ...string) string {
 		var out strings.Builder
 		args := append([]string{"audit", "--ask-brokers", "--limit", "0", "--zookeeper", r.Cluster.Connect()}, more...)
-		clitest.Execute(state.WithPatience(clitest.Soon(r.T), shortPatience), args, strings.NewReader(""), &out, new(strings.Builder))
+		clitest.Execute(state.WithTimeouts(clitest.Soon(r.T), shortTimeouts), args, strings.NewReader(""), &out, new(strings.Builder))
 		return out.String()
 	}
 	for end := time.Now().Add(clitest.Timeout); time.Now().Before(end); time.Sleep(500 * time.Millisecond) {
