@@ -115,7 +115,7 @@ func (j *judge) hasEnded(t *tally) (ended bool, evidence string) {
 // statusOfTransient is for a problem that ends by itself, and of whose end there is no sign.
 func (j *judge) statusOfTransient(t *tally, evidence string) (status, string) {
 	kind := t.kind
-	timeout := cmp.Or(kind.patience, usualPatience)
+	timeout := cmp.Or(kind.gracePeriod, defaultGracePeriod)
 	if kind.every == 0 {
 		quiet := j.quietAfter(t)
 		wouldShowEnd := t.run.next == nil && t.run.left == 0 && !t.mayHaveNewLeaders()

@@ -56,7 +56,7 @@ func reconnectedSince(j *judge, t *tally) (bool, string) {
 func registeredSince(j *judge, t *tally) (bool, string) {
 	started, text := startedSince(j, t)
 	if t.ended != 0 {
-		return started || j.quietAfter(t) >= usualPatience, string(brokerRegistered) + " at " + j.clock(t.ended)
+		return started || j.quietAfter(t) >= defaultGracePeriod, string(brokerRegistered) + " at " + j.clock(t.ended)
 	}
 	if started {
 		return true, text

@@ -65,7 +65,7 @@ func (j *judge) standingOfMove(w *Work, isOffline bool) standing {
 func (j *judge) standingOfDeletion(topic string, isMoving bool) standing {
 	w := j.deletions[topic]
 	byAge := unfinished
-	if millis(j.observedUntil(w)-max(w.first, w.Resumed)) >= usualPatience {
+	if millis(j.observedUntil(w)-max(w.first, w.Resumed)) >= defaultGracePeriod {
 		byAge = needsAction
 	}
 	switch down := j.downAmong(slices.Concat(w.Awaited, j.hostsOf(topic))); {

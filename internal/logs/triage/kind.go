@@ -30,7 +30,7 @@ type problemKind struct {
 	eachStart    bool // while it lasts, it comes again soon after each start
 	course       course
 	every        time.Duration // Kafka logs it again within this time while it lasts; 0 if it logs it once
-	patience     time.Duration // how long it may take to pass; 0 for usualPatience
+	gracePeriod  time.Duration // how long it may take to pass; 0 for defaultGracePeriod
 	until        endLine       // may be empty
 	untilEach    partitionEnd  // may be empty
 	outcome      outcome       // for what these two cannot say; may be nil
@@ -75,7 +75,7 @@ const (
 )
 
 const (
-	usualPatience = 2 * time.Minute
+	defaultGracePeriod = 2 * time.Minute
 	// retried is for what Kafka tries again after a backoff of about a second.
 	retried = 10 * time.Second
 	// unansweredFor is for how long Kafka waits for an answer on an open connection, with a margin.

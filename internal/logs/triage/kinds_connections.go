@@ -74,7 +74,7 @@ var zooKeeperProblems = []*problemKind{
 		title:    "{broker} lost or could not open a connection to ZooKeeper",
 		cause:    "a ZooKeeper server was down or restarting, had no quorum, or could not be reached; the broker tries the next one",
 		next:     "check zookeeper.connect, and query each server from the broker's machine (echo srvr | nc HOST 2181)",
-		severity: model.SeverityWarning, course: passes, every: 2 * retried, patience: timedOut / 2, effectOf: failedSession, quoted: true,
+		severity: model.SeverityWarning, course: passes, every: 2 * retried, gracePeriod: timedOut / 2, effectOf: failedSession, quoted: true,
 		until: zooKeeperConnected,
 	},
 	{
@@ -99,7 +99,7 @@ var listenerProblems = []*problemKind{
 		cause: "that client or broker speaks plaintext to a TLS listener, does not trust the certificate, or has no acceptable " +
 			"certificate of its own; it may also be a scanner",
 		next:     "find the reason in the log of the program at that address, and check its security.protocol, truststore and keystore",
-		severity: model.SeverityWarning, course: passes, every: timedOut, patience: timedOut,
+		severity: model.SeverityWarning, course: passes, every: timedOut, gracePeriod: timedOut,
 	},
 	{
 		logged:   []string{refusedLogin + "*credentials with SASL mechanism GSSAPI", refusedLogin + "*GSS initiate failed", refusedLogin + "*(*Kerberos"},
@@ -107,7 +107,7 @@ var listenerProblems = []*problemKind{
 		title:    "{clients} failed to log in to {broker} with Kerberos",
 		cause:    "this node's principal or keytab does not match the host name used to reach it, a keytab is outdated, or the clocks differ",
 		next:     "compare this node's principal and keytab (klist -kt) with the host name and sasl.kerberos.service.name that the program at that address uses",
-		severity: model.SeverityWarning, course: passes, every: timedOut, patience: timedOut, quoted: true,
+		severity: model.SeverityWarning, course: passes, every: timedOut, gracePeriod: timedOut, quoted: true,
 	},
 	{
 		logged:   []string{refusedLogin + "*credentials with SASL mechanism OAUTHBEARER", refusedLogin + "*invalid_token", refusedLogin + "*insufficient_scope"},
@@ -115,7 +115,7 @@ var listenerProblems = []*problemKind{
 		title:    "{clients} failed to log in to {broker} with an OAuth token",
 		cause:    "the token has expired, or this node does not accept its issuer, audience, scope or signature",
 		next:     "compare the sasl.oauthbearer.* settings and the clocks of this node and of the program at that address",
-		severity: model.SeverityWarning, course: passes, every: timedOut, patience: timedOut, quoted: true,
+		severity: model.SeverityWarning, course: passes, every: timedOut, gracePeriod: timedOut, quoted: true,
 	},
 	{
 		logged:   []string{refusedLogin},
@@ -123,7 +123,7 @@ var listenerProblems = []*problemKind{
 		title:    "{clients} failed to log in to {broker}",
 		cause:    "that client or broker has the wrong user name, password or SASL mechanism, or does not use SASL",
 		next:     "check security.protocol, sasl.mechanism and sasl.jaas.config of the program at that address",
-		severity: model.SeverityWarning, course: passes, every: timedOut, patience: timedOut, quoted: true,
+		severity: model.SeverityWarning, course: passes, every: timedOut, gracePeriod: timedOut, quoted: true,
 	},
 }
 
@@ -298,7 +298,7 @@ var connectionProblems = []*problemKind{
 		title:    "{peer} closed the connection of {broker} during the login",
 		cause:    "it was stopping, or the two disagree on the listener's security protocol, or an old release has refused the credentials",
 		next:     "read that broker's server.log, and compare listener.security.protocol.map on both",
-		severity: model.SeverityWarning, course: passes, every: retried, patience: timedOut / 2, effectOf: failedConnection,
+		severity: model.SeverityWarning, course: passes, every: retried, gracePeriod: timedOut / 2, effectOf: failedConnection,
 	},
 	{
 		logged:   []string{"ReplicaFetcher*UnsupportedVersionException", "fails to send*UnsupportedVersionException", "failed due to unsupported version error"},

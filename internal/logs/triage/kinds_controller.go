@@ -40,7 +40,7 @@ var leaderlessClient = &problemKind{
 	cause: "that is normal while a topic is being created. If it persists, the topic has no leader, or the controller cannot reach " +
 		"the broker that the client queried",
 	next:     "a client's log does not show which, so run kstate why topic {topic} --ask-brokers",
-	severity: model.SeverityWarning, course: passes, every: timedOut, patience: timedOut,
+	severity: model.SeverityWarning, course: passes, every: timedOut, gracePeriod: timedOut,
 }
 
 var offlinePartition = &problemKind{
@@ -62,7 +62,7 @@ var electionProblems = []*problemKind{
 		title:    "{broker} missed a znode of {topics}",
 		cause:    "the topic was being deleted, or its znodes were removed by hand while the brokers still know it",
 		next:     "kstate why topic {topic} --ask-brokers shows what is left of it",
-		severity: model.SeverityWarning, course: passes, every: timedOut, patience: timedOut,
+		severity: model.SeverityWarning, course: passes, every: timedOut, gracePeriod: timedOut,
 	},
 	uncleanElection,
 	{
@@ -71,7 +71,7 @@ var electionProblems = []*problemKind{
 		title:    "the preferred election of {partitions} failed",
 		cause:    "the first replica is down, shutting down or not in sync; the leader is unchanged",
 		next:     "kstate why partition {partition} shows why that replica is not in sync",
-		severity: model.SeverityInfo, course: passes, every: rebalanced, patience: 2 * rebalanced, untilEach: leaderElected,
+		severity: model.SeverityInfo, course: passes, every: rebalanced, gracePeriod: 2 * rebalanced, untilEach: leaderElected,
 		explain: means("the preferred election of %s failed: its first replica is down, shutting down or not in sync"),
 	},
 	{
@@ -104,7 +104,7 @@ var electionProblems = []*problemKind{
 		title:    "the controller could not move the leader of {partitions}",
 		cause:    "a preferred election, a shutdown or a reassignment required it, but no suitable replica was in sync; the leader is unchanged",
 		next:     "kstate why partition {partition} shows which replica is not in sync, and why",
-		severity: model.SeverityWarning, course: passes, every: rebalanced, patience: 2 * rebalanced, untilEach: leaderElected, quoted: true,
+		severity: model.SeverityWarning, course: passes, every: rebalanced, gracePeriod: 2 * rebalanced, untilEach: leaderElected, quoted: true,
 	},
 	{
 		logged:   []string{"Error completing replica leader election"},
@@ -120,7 +120,7 @@ var noLiveBroker = &problemKind{
 	title:    "{broker} knew of no live broker, not even itself",
 	cause:    "no controller has sent it metadata yet, as in the first seconds after a start; the replication factor is not the cause",
 	next:     "there is no controller, or it cannot reach this broker's advertised listener: kstate audit --ask-brokers shows which",
-	severity: model.SeverityError, course: passes, every: timedOut, patience: timedOut / 2, until: requestAccepted,
+	severity: model.SeverityError, course: passes, every: timedOut, gracePeriod: timedOut / 2, until: requestAccepted,
 }
 
 // controllerProblems are its other failures, and what brokers lack without it. Kafka: KafkaController,
@@ -151,7 +151,7 @@ var controllerProblems = []*problemKind{
 		cause: "its replication factor is higher; without __consumer_offsets or __transaction_state, consumer groups or transactions can't work",
 		next: "start the missing brokers; in a smaller cluster, lower offsets.topic.replication.factor and " +
 			"transaction.state.log.replication.factor",
-		severity: model.SeverityError, course: passes, every: timedOut, patience: timedOut / 2,
+		severity: model.SeverityError, course: passes, every: timedOut, gracePeriod: timedOut / 2,
 	},
 	{
 		logged:   []string{"Error while electing or becoming controller", "Error while incrementing controller epoch"},

@@ -26,7 +26,7 @@ var (
 		title:    "{broker} could not write the ISR of {partitions}",
 		cause:    "the controller has changed the state znode, and this broker has not been told; it may no longer be the leader",
 		next:     "the controller's request was lost: kstate audit --ask-brokers confirms that, and kstate controller move resends it",
-		severity: model.SeverityError, course: passes, every: timedOut, patience: timedOut, effectOf: failedSession,
+		severity: model.SeverityError, course: passes, every: timedOut, gracePeriod: timedOut, effectOf: failedSession,
 		untilEach: replicaReset,
 	}
 )
@@ -69,7 +69,7 @@ var replicaProblems = []*problemKind{
 		cause: "the leader has just started, or the topic is being created or deleted. If it persists, the topic id in ZooKeeper has " +
 			"changed, or one log belongs to an earlier topic",
 		next:     compareTopicIDs,
-		severity: model.SeverityError, course: passes, every: retried, patience: retried,
+		severity: model.SeverityError, course: passes, every: retried, gracePeriod: retried,
 	},
 	{
 		logged:   []string{"NotEnoughReplicas"},
@@ -133,7 +133,7 @@ var replicaProblems = []*problemKind{
 		title:    "{broker} could not fetch {partitions}: a log directory of {peer} has failed",
 		cause:    "the leader cannot read its log; the controller elects another one if a replica is in sync",
 		next:     "read the leader's server.log* with kstate replay",
-		severity: model.SeverityWarning, course: passes, every: retried, patience: timedOut / 2,
+		severity: model.SeverityWarning, course: passes, every: retried, gracePeriod: timedOut / 2,
 	},
 	{
 		logged: []string{"is in an offline log directory", "resides in an offline log directory", "the replica for the partition is offline",
@@ -166,7 +166,7 @@ var replicaProblems = []*problemKind{
 		title:    "the controller did not accept a change of the ISR of {partitions}, so the ISR stays as it was",
 		cause:    "the controller was changing or could not write the state znode; the leader will retry",
 		next:     "read the controller's controller.log* with kstate replay, and run kstate why controller",
-		severity: model.SeverityWarning, course: passes, every: retried, patience: timedOut / 2, quoted: true,
+		severity: model.SeverityWarning, course: passes, every: retried, gracePeriod: timedOut / 2, quoted: true,
 	},
 	{
 		logged:   []string{"not recognized to be one of the assigned replicas", "is not in assigned replica list", "as itself is not in assigned replica list"},
@@ -184,7 +184,7 @@ var replicaProblems = []*problemKind{
 		title:    "a follower asked for {partitions} where the broker did not lead, or no longer did",
 		cause:    "the leader has just changed or started, or the topic is being created or deleted, and one broker learned of it first",
 		next:     "a broker has missed a request from the controller: run kstate why partition {partition} --ask-brokers",
-		severity: model.SeverityWarning, course: passes, every: retried, patience: timedOut,
+		severity: model.SeverityWarning, course: passes, every: retried, gracePeriod: timedOut,
 	},
 	{
 		logged:   []string{"alter-partition-channel-manager*Error due to"},
@@ -213,7 +213,7 @@ var replicaProblems = []*problemKind{
 		title:    "{peer} answered the fetches of {broker} for {partitions} with an error",
 		cause:    "the error that Kafka logged; the follower tries again",
 		next:     "read the leader's server.log* with kstate replay",
-		severity: model.SeverityWarning, course: passes, every: retried, patience: timedOut, quoted: true,
+		severity: model.SeverityWarning, course: passes, every: retried, gracePeriod: timedOut, quoted: true,
 	},
 	{
 		logged: []string{"Error processing fetch*IllegalStateException", "Error processing fetch*KafkaException", "Error processing fetch*IllegalArgumentException"},
