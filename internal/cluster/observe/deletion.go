@@ -206,7 +206,7 @@ func (d *Deletion) deletes(s *state.Cluster) bool {
 
 // WhyDone is the reason of a deletion that is done. A client may have created the topic again at once.
 func WhyDone(s *state.Cluster, topic string) string {
-	if c, found := s.Comeback(topic); found {
+	if c, found := s.RecreatedTopic(topic); found {
 		return c.String()
 	}
 	if s.View().KnowsTopic(topic) {

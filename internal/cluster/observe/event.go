@@ -95,7 +95,7 @@ func (o *Observer) emitZnode(z *model.Znode, ref model.ZnodeRef, at int64, exist
 
 // emitRecreatedTopic reports a new topic if one of the same name has just been deleted.
 func (o *Observer) emitRecreatedTopic(topic string, at int64) {
-	c, found := o.cluster.Comeback(topic)
+	c, found := o.cluster.RecreatedTopic(topic)
 	if !found {
 		return
 	}

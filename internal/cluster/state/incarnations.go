@@ -46,22 +46,22 @@ func (s *Cluster) incarnation(te *topic) Incarnation {
 	return Incarnation{te.name, s.cluster.Topic(te.name).ID, te.czxid}
 }
 
-// Comeback is a topic that was deleted and created again.
-type Comeback struct{ Old, New Incarnation }
+// RecreatedTopic is a topic that was deleted and created again.
+type RecreatedTopic struct{ Old, New Incarnation }
 
-// Comeback finds the topic that had the name of an existing one before. The znodes of one moment never
+// RecreatedTopic finds the topic that had the name of an existing one before. The znodes of one moment never
 // show that. A Cluster may also be moved back in time, so only the order of the zxids counts.
-func (s *Cluster) Comeback(name string) (c Comeback, found bool) {
+func (s *Cluster) RecreatedTopic(name string) (c RecreatedTopic, found bool) {
 	for _, was := range s.ended[name] {
 		if was.Czxid < s.TopicCzxid(name) && was.Czxid > c.Old.Czxid {
-			c, found = Comeback{was, s.incarnation(s.entry(name))}, true
+			c, found = RecreatedTopic{was, s.incarnation(s.entry(name))}, true
 		}
 	}
 	return c, found
 }
 
 // String says what has happened, with the ids as far as there are any.
-func (c Comeback) String() string {
+func (c RecreatedTopic) String() string {
 	text := c.New.Topic + " was deleted and recreated"
 	switch {
 	case c.Old.ID.IsZero() && c.New.ID.IsZero():

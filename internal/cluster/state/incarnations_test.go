@@ -31,7 +31,7 @@ func TestATopicThatComesBack(t *testing.T) {
 		for _, n := range c.seen {
 			s.Apply(topicNumber("t", n))
 		}
-		if got, found := s.Comeback("t"); found != (c.old != 0) || got.Old.ID[1] != c.old || got.New.ID[1] != c.new {
+		if got, found := s.RecreatedTopic("t"); found != (c.old != 0) || got.Old.ID[1] != c.old || got.New.ID[1] != c.new {
 			t.Errorf("%s: %v, %v", c.name, got, found)
 		}
 	}
@@ -43,8 +43,8 @@ func TestOnlySoManyDeletedTopicsAreRemembered(t *testing.T) {
 		s.Apply(topicNumber(fmt.Sprint("t", i), 1))
 		s.Apply(topicNumber(fmt.Sprint("t", i), 2))
 	}
-	_, first := s.Comeback("t0")
-	if _, second := s.Comeback("t1"); first || !second || len(s.ended) != maxEnded {
+	_, first := s.RecreatedTopic("t0")
+	if _, second := s.RecreatedTopic("t1"); first || !second || len(s.ended) != maxEnded {
 		t.Errorf("first %v, second %v, %d in all", first, second, len(s.ended))
 	}
 }

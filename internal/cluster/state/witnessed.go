@@ -115,7 +115,7 @@ func (s *Cluster) ReportedFailedDir(id int32) bool {
 
 // ReplacesRemovedTopic reports whether the previous topic with this name was seen to be removed by hand.
 func (s *Cluster) ReplacesRemovedTopic(name string) bool {
-	c, found := s.Comeback(name)
+	c, found := s.RecreatedTopic(name)
 	return found && slices.Contains(s.witnessed.RemovedTopics, c.Old.Czxid)
 }
 

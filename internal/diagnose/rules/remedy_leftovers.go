@@ -29,7 +29,7 @@ func (adv *adviser) repairLeftover(tp model.TopicPartition) []Plan {
 	if !adv.mayBeNew(tp) {
 		return plans
 	}
-	if _, isRecreated := adv.znodes.Comeback(tp.Topic); isRecreated && !adv.answers().Asked() {
+	if _, isRecreated := adv.znodes.RecreatedTopic(tp.Topic); isRecreated && !adv.answers().Asked() {
 		ask := askBrokers("query the brokers to see whether they still have the earlier topic " + tp.Topic)
 		return []Plan{ask.noting("if they do, waiting will not help, and moving the controller without restarting them can stop all writes to it")}
 	}

@@ -164,7 +164,7 @@ func (adv *adviser) letCatchUp(tp model.TopicPartition, p *model.Partition) []Pl
 // awaitFollowers begins with a second look if the brokers show a lag that no start, reassignment or throttle explains.
 // One look cannot tell a follower that is too slow from one that catches up.
 func (adv *adviser) awaitFollowers(tp model.TopicPartition, ids ...int32) Plan {
-	_, isRecreated := adv.znodes.Comeback(tp.Topic)
+	_, isRecreated := adv.znodes.RecreatedTopic(tp.Topic)
 	if isRecreated && !adv.answers().Asked() {
 		ask := askBrokers(fmt.Sprintf("query the brokers to see whether they are serving %s, which was deleted and recreated", tp.Topic))
 		return then(ask, waitFor(ids...).adding(" if they are")).withoutTrial()

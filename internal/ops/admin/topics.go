@@ -373,7 +373,7 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 		undo = "While stepping, Q can save them until log deletion starts. Committed offsets are erased sooner"
 	}
 	d.warnOf(lossOfRecords, "all records in the topic will be lost. %s", undo)
-	d.warnOfComeback(topic)
+	d.warnOfRecreatedTopic(topic)
 	d.plan.Outcome = "This will delete " + withReplicas(a.Partitions) + "."
 	d.describeErasedData(topic, z.Stat.Czxid)
 	d.plan.Follow = "the deletion until the topic is gone or the request is rejected"

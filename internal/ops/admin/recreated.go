@@ -9,8 +9,8 @@ import (
 	"kstate/model"
 )
 
-// warnOfComeback is for the plan of a deletion: a client that still asks for the topic may create it again.
-func (d *draft) warnOfComeback(topic string) {
+// warnOfRecreatedTopic is for the plan of a deletion: a client that still asks for the topic may create it again.
+func (d *draft) warnOfRecreatedTopic(topic string) {
 	const danger = "any producer or consumer still using the topic will recreate it"
 	given, known := d.p.Settings.Broker.Lookup(config.AutoCreateTopics)
 	answers := d.p.answers()
