@@ -61,7 +61,7 @@ func (r *round) confirm(ctx context.Context, s *suspects, read Read, answers *st
 		}
 	}
 	symptoms.MissingTopics = r.findMissingTopics(ctx, now)
-	symptoms.Standstills = r.findStandstills(ctx, unchanged)
+	symptoms.StalledFollowers = r.findStalledFollowers(ctx, unchanged)
 	symptoms.Overruns = r.findOverruns(unchanged)
 	symptoms.Hanging = r.findHanging(unchanged)
 	return nil

@@ -65,9 +65,9 @@ func (r *round) hasHadTime(tp model.TopicPartition, follower, leader *broker) bo
 	return time.Since(time.UnixMilli(r.lastChange(tp, follower, leader))) >= min(leader.lagTime, maxGrace)
 }
 
-// findStandstills compares the two looks at each follower.
-func (r *round) findStandstills(ctx context.Context, unchanged map[model.TopicPartition]bool) []state.Standstill {
-	return inParallel(r.brokers, func(b *broker) (list []state.Standstill) {
+// findStalledFollowers compares the two looks at each follower.
+func (r *round) findStalledFollowers(ctx context.Context, unchanged map[model.TopicPartition]bool) []state.StalledFollower {
+	return inParallel(r.brokers, func(b *broker) (list []state.StalledFollower) {
 		byLeader := map[int32][]model.TopicPartition{}
 		for _, tp := range sorted(b.observation.distances) {
 			leader := r.view.Partition(tp).Leader()
@@ -75,14 +75,14 @@ func (r *round) findStandstills(ctx context.Context, unchanged map[model.TopicPa
 		}
 		tooSlow := r.isTooSlow(b, sorted(b.observation.distances)) // over all leaders, because they share its link and its disks
 		for _, leader := range r.brokers {
-			list = append(list, r.standstills(ctx, b, leader, byLeader[leader.id], tooSlow)...)
+			list = append(list, r.stalledFollowers(ctx, b, leader, byLeader[leader.id], tooSlow)...)
 		}
-		return slices.DeleteFunc(list, func(x state.Standstill) bool { return !unchanged[x.TopicPartition()] })
+		return slices.DeleteFunc(list, func(x state.StalledFollower) bool { return !unchanged[x.TopicPartition()] })
 	})
 }
 
-// standstills judges the partitions with which a follower is behind one leader.
-func (r *round) standstills(ctx context.Context, b, leader *broker, behind []model.TopicPartition, tooSlow bool) (list []state.Standstill) {
+// stalledFollowers judges the partitions with which a follower is behind one leader.
+func (r *round) stalledFollowers(ctx context.Context, b, leader *broker, behind []model.TopicPartition, tooSlow bool) (list []state.StalledFollower) {
 	var lagging, caughtUp []model.TopicPartition
 	var busy, fetches bool
 	var since int64
@@ -104,9 +104,9 @@ func (r *round) standstills(ctx context.Context, b, leader *broker, behind []mod
 			since = max(since, r.lastChange(tp, b, leader))
 		}
 	}
-	add := func(kind state.StandstillKind, partitions []model.TopicPartition) {
+	add := func(kind state.StallKind, partitions []model.TopicPartition) {
 		for _, tp := range partitions {
-			list = append(list, state.Standstill{Observed: observed(tp, r.view.Partition(tp)), Follower: b.id, Kind: kind})
+			list = append(list, state.StalledFollower{Observed: observed(tp, r.view.Partition(tp)), Follower: b.id, Kind: kind})
 		}
 	}
 	switch {

@@ -95,7 +95,7 @@ func TestSlowFollowerIsJudgedOverAllItsLeaders(t *testing.T) {
 		unchanged[tp] = true
 	}
 	r.view = r.cluster.View()
-	if list := r.findStandstills(t.Context(), unchanged); len(list) != 2 {
+	if list := r.findStalledFollowers(t.Context(), unchanged); len(list) != 2 {
 		t.Errorf("%+v", list)
 	}
 }

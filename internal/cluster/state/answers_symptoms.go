@@ -8,14 +8,14 @@ import (
 // Symptoms are what shows only when the answers of several brokers are compared, with each other or with the times
 // of the znodes.
 type Symptoms struct {
-	Zombies       []Zombie      `json:"zombies,omitempty"`
-	Foreigners    []Foreigner   `json:"foreigners,omitempty"`
-	MissingTopics []string      `json:"missing_topics,omitempty"` // that brokers serve, and ZooKeeper lacks
-	Standstills   []Standstill  `json:"standstills,omitempty"`
-	Divergences   []Divergence  `json:"divergences,omitempty"`
-	EmptyStarts   []Observed    `json:"empty_starts,omitempty"` // the leader has no record from before its restart
-	Overruns      []Overrun     `json:"overruns,omitempty"`
-	Hanging       []Transaction `json:"hanging_transactions,omitempty"`
+	Zombies          []Zombie          `json:"zombies,omitempty"`
+	Foreigners       []Foreigner       `json:"foreigners,omitempty"`
+	MissingTopics    []string          `json:"missing_topics,omitempty"` // that brokers serve, and ZooKeeper lacks
+	StalledFollowers []StalledFollower `json:"standstills,omitempty"`
+	Divergences      []Divergence      `json:"divergences,omitempty"`
+	EmptyStarts      []Observed        `json:"empty_starts,omitempty"` // the leader has no record from before its restart
+	Overruns         []Overrun         `json:"overruns,omitempty"`
+	Hanging          []Transaction     `json:"hanging_transactions,omitempty"`
 }
 
 // IsZero tells that there are none.
@@ -35,21 +35,21 @@ type Foreigner struct {
 	ClusterID string `json:"cluster_id"`
 }
 
-// Standstill is a follower that has had time to join the ISR, and comes no closer to it.
-type Standstill struct {
+// StalledFollower is a follower that has had time to join the ISR, and comes no closer to it.
+type StalledFollower struct {
 	Observed
-	Follower int32          `json:"follower"`
-	Kind     StandstillKind `json:"kind"`
+	Follower int32     `json:"follower"`
+	Kind     StallKind `json:"kind"`
 }
 
-// StandstillKind says what was seen of such a follower.
-type StandstillKind string
+// StallKind says what was seen of such a follower.
+type StallKind string
 
 // The kinds of standstills.
 const (
-	FetchesNothing StandstillKind = "fetches-nothing" // no record from this leader, or fewer than are written: then its logs have a Growth
-	FetchesOthers  StandstillKind = "fetches-others"  // it gets those of other partitions
-	CaughtUp       StandstillKind = "caught-up"       // it has all committed records
+	FetchesNothing StallKind = "fetches-nothing" // no record from this leader, or fewer than are written: then its logs have a Growth
+	FetchesOthers  StallKind = "fetches-others"  // it gets those of other partitions
+	CaughtUp       StallKind = "caught-up"       // it has all committed records
 )
 
 // Divergence says that two logs of an offline partition have different records, from Offset on at the latest.

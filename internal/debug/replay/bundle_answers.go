@@ -60,13 +60,13 @@ func (m *mask) brokerAddress(address string) string {
 func (m *mask) symptoms(s state.Symptoms) state.Symptoms {
 	groups := aliases{}
 	return state.Symptoms{
-		Zombies:       editedCopy(s.Zombies, func(z *state.Zombie) { z.Address, z.Leads = m.brokerAddress(z.Address), byMaskedTopic(m, z.Leads) }),
-		MissingTopics: editedCopy(s.MissingTopics, func(topic *string) { *topic = m.topic(*topic) }),
-		Standstills:   editedCopy(s.Standstills, func(x *state.Standstill) { x.Topic = m.topic(x.Topic) }),
-		Divergences:   editedCopy(s.Divergences, func(x *state.Divergence) { x.Topic = m.topic(x.Topic) }),
-		EmptyStarts:   editedCopy(s.EmptyStarts, func(x *state.Observed) { x.Topic = m.topic(x.Topic) }),
-		Overruns:      editedCopy(s.Overruns, func(x *state.Overrun) { x.Topic, x.Group = m.topic(x.Topic), groups.of("group", x.Group) }),
-		Hanging:       editedCopy(s.Hanging, func(x *state.Transaction) { x.Topic = m.topic(x.Topic) }),
+		Zombies:          editedCopy(s.Zombies, func(z *state.Zombie) { z.Address, z.Leads = m.brokerAddress(z.Address), byMaskedTopic(m, z.Leads) }),
+		MissingTopics:    editedCopy(s.MissingTopics, func(topic *string) { *topic = m.topic(*topic) }),
+		StalledFollowers: editedCopy(s.StalledFollowers, func(x *state.StalledFollower) { x.Topic = m.topic(x.Topic) }),
+		Divergences:      editedCopy(s.Divergences, func(x *state.Divergence) { x.Topic = m.topic(x.Topic) }),
+		EmptyStarts:      editedCopy(s.EmptyStarts, func(x *state.Observed) { x.Topic = m.topic(x.Topic) }),
+		Overruns:         editedCopy(s.Overruns, func(x *state.Overrun) { x.Topic, x.Group = m.topic(x.Topic), groups.of("group", x.Group) }),
+		Hanging:          editedCopy(s.Hanging, func(x *state.Transaction) { x.Topic = m.topic(x.Topic) }),
 	}
 }
 

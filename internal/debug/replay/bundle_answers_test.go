@@ -19,7 +19,7 @@ func TestAMaskHidesEveryNameInTheBrokersAnswers(t *testing.T) {
 	}}}
 	answers.Symptoms = state.Symptoms{
 		Zombies: []state.Zombie{{Address: "secret-host:9092", Leads: map[string][]int32{"secret-topic": {0}}}}, MissingTopics: []string{"secret-new"},
-		Standstills: []state.Standstill{{Observed: at}}, Divergences: []state.Divergence{{Observed: at}}, EmptyStarts: []state.Observed{at},
+		StalledFollowers: []state.StalledFollower{{Observed: at}}, Divergences: []state.Divergence{{Observed: at}}, EmptyStarts: []state.Observed{at},
 		Overruns: []state.Overrun{{Observed: at, Group: "secret-group"}}, Hanging: []state.Transaction{{Observed: at}},
 	}
 	before, _ := json.Marshal(answers)

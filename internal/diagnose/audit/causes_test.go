@@ -153,12 +153,12 @@ func TestAFollowerThatCopiesAndFallsBehindIsCalledSlow(t *testing.T) {
 }
 
 func TestSlowFollowerOfTwoLeadersGetsOneFinding(t *testing.T) {
-	for _, kind := range []state.StandstillKind{state.FetchesNothing, state.FetchesOthers} {
+	for _, kind := range []state.StallKind{state.FetchesNothing, state.FetchesOthers} {
 		c := healthy()
 		c.needing("1")
 		losingGround(c)
 		c.lead("t", 1, 1, "1,2")
-		c.symptoms().Standstills = append(c.symptoms().Standstills, state.Standstill{Observed: observedT0, Follower: 3, Kind: kind})
+		c.symptoms().StalledFollowers = append(c.symptoms().StalledFollowers, state.StalledFollower{Observed: observedT0, Follower: 3, Kind: kind})
 		var texts []string
 		for _, f := range auditOf(t, c.Snapshot).Check() {
 			if f.Is(rules.FollowerNotFetching, rules.LogNotReplicating) {
@@ -179,7 +179,7 @@ func TestStalledFollowerOfTwoLeadersGetsOneFinding(t *testing.T) {
 	c.needing("1")
 	damage[rules.FollowerNotFetching](c)
 	c.lead("t", 1, 1, "1,2")
-	c.symptoms().Standstills = append(c.symptoms().Standstills, state.Standstill{Observed: observedT0, Follower: 3, Kind: state.FetchesNothing})
+	c.symptoms().StalledFollowers = append(c.symptoms().StalledFollowers, state.StalledFollower{Observed: observedT0, Follower: 3, Kind: state.FetchesNothing})
 	says(t, spoken(t, auditOf(t, c.Snapshot), ""), "broker 3 is fetching from brokers 1 and 2 too slowly or not at all", "the leaders, brokers 1 and 2", "move only the damaged logs")
 }
 

@@ -116,8 +116,8 @@ func stallBroker3(c *cluster) {
 	c.lead("t", 1, 1, "1,2")
 	c.lead("u", 2, 1, "2,1")
 	for _, topic := range []string{"t", "u"} {
-		seen := state.Standstill{Observed: state.Observed{Topic: topic}, Follower: 3, Kind: state.CaughtUp}
-		c.symptoms().Standstills = append(c.symptoms().Standstills, seen)
+		seen := state.StalledFollower{Observed: state.Observed{Topic: topic}, Follower: 3, Kind: state.CaughtUp}
+		c.symptoms().StalledFollowers = append(c.symptoms().StalledFollowers, seen)
 	}
 }
 

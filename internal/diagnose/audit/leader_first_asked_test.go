@@ -8,18 +8,18 @@ import (
 )
 
 // stoppedAtBroker1 leaves t-0 with this ISR, and lets the brokers show that these followers stand still.
-func stoppedAtBroker1(kind state.StandstillKind, isr string, followers ...int32) func(*cluster) {
+func stoppedAtBroker1(kind state.StallKind, isr string, followers ...int32) func(*cluster) {
 	return func(c *cluster) {
 		c.lead("t", 1, 1, isr)
 		seen := c.symptoms()
 		for _, id := range followers {
-			seen.Standstills = append(seen.Standstills, state.Standstill{Observed: observedT0, Follower: id, Kind: kind})
+			seen.StalledFollowers = append(seen.StalledFollowers, state.StalledFollower{Observed: observedT0, Follower: id, Kind: kind})
 		}
 	}
 }
 
 func TestWithTheBrokersAskedTheLeaderIsExaminedFirst(t *testing.T) {
-	for _, kind := range []state.StandstillKind{state.FetchesNothing, state.FetchesOthers} {
+	for _, kind := range []state.StallKind{state.FetchesNothing, state.FetchesOthers} {
 		c := healthy()
 		stoppedAtBroker1(kind, "1", 2, 3)(c)
 		for _, why := range []string{"", "topic t", "partition t-0"} {

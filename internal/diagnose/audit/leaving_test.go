@@ -28,7 +28,7 @@ func TestAnISRThatWaitsForABusyControllerIsNoBrokenLink(t *testing.T) {
 		c.lead("u", 2, 1, "2,1")
 		answered := &state.BrokerAnswer{Epoch: 1, Contact: state.Answered}
 		c.Brokers = state.BrokerAnswers{ControllerEpoch: 1, Brokers: map[int32]*state.BrokerAnswer{1: answered, 2: answered, 3: answered}}
-		c.Brokers.Symptoms.Standstills = []state.Standstill{{Observed: state.Observed{Topic: "u"}, Follower: 3, Kind: state.CaughtUp}}
+		c.Brokers.Symptoms.StalledFollowers = []state.StalledFollower{{Observed: state.Observed{Topic: "u"}, Follower: 3, Kind: state.CaughtUp}}
 		if busy {
 			c.addThirdReplica()
 		}

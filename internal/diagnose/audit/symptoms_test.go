@@ -26,10 +26,10 @@ func (c *cluster) withoutBroker3() {
 }
 
 // standingStill keeps broker 3 behind broker 2.
-func standingStill(kind state.StandstillKind) func(*cluster) {
+func standingStill(kind state.StallKind) func(*cluster) {
 	return func(c *cluster) {
 		c.lead("u", 2, 1, "2,1")
-		c.symptoms().Standstills = []state.Standstill{{Observed: state.Observed{Topic: "u"}, Follower: 3, Kind: kind}}
+		c.symptoms().StalledFollowers = []state.StalledFollower{{Observed: state.Observed{Topic: "u"}, Follower: 3, Kind: kind}}
 	}
 }
 

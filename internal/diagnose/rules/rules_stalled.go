@@ -12,17 +12,17 @@ const (
 	ISRNotExpanding     Kind = "isr-not-expanding"
 )
 
-var standstillRules = []Rule{
-	standstillRule(FollowerNotFetching, "with `--ask-brokers`: a follower is out of sync and did not reduce its lag between "+
+var stalledFollowerRules = []Rule{
+	stalledFollowerRule(FollowerNotFetching, "with `--ask-brokers`: a follower is out of sync and did not reduce its lag between "+
 		"two checks. If it received records, it is too slow. If it received none, also check the network, TLS, authentication "+
 		"and ACLs"),
-	standstillRule(LogNotReplicating, "with `--ask-brokers`: some of a follower's logs are stalled while it fetches others from the "+
+	stalledFollowerRule(LogNotReplicating, "with `--ask-brokers`: some of a follower's logs are stalled while it fetches others from the "+
 		"same leader. Either it is slow, or its log or the leader's is damaged"),
-	standstillRule(ISRNotExpanding, "with `--ask-brokers`: a follower has caught up, but the leader is not adding it to the ISR. "+
+	stalledFollowerRule(ISRNotExpanding, "with `--ask-brokers`: a follower has caught up, but the leader is not adding it to the ISR. "+
 		"Usually the leader can't reach the controller"),
 }
 
-func standstillRule(kind Kind, means string) Rule {
+func stalledFollowerRule(kind Kind, means string) Rule {
 	return Rule{
 		Kind: kind, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
 		Means: means, BeyondCopies: true,
