@@ -76,7 +76,7 @@ func (b *Backlog) judge(task *Task, t *Timing, front int64) TaskStatus {
 	}
 	// The controller takes what was requested at about the same time in any order, and so all that is very old.
 	queueAdvances := front <= max(ready+t.StuckAfter.Milliseconds(), t.Now-t.overdueAfter().Milliseconds())
-	status := judgeStandstill(task, t, queueAdvances)
+	status := judgeDelayedTask(task, t, queueAdvances)
 	switch {
 	case status == InProgress:
 	case task.mayBeRecreated, task.Kind == CreateTopic && status == Overdue: // clients meet that, and the rules know its causes
@@ -87,8 +87,8 @@ func (b *Backlog) judge(task *Task, t *Timing, front int64) TaskStatus {
 	return status
 }
 
-// judgeStandstill judges a task that has not advanced for StuckAfter.
-func judgeStandstill(task *Task, t *Timing, queueAdvances bool) TaskStatus {
+// judgeDelayedTask judges a task that has not advanced for StuckAfter.
+func judgeDelayedTask(task *Task, t *Timing, queueAdvances bool) TaskStatus {
 	controllerWorks := task.Idle < t.StuckAfter
 	switch {
 	case len(task.Undeleted) > 0 && task.partlyDeleted:

@@ -39,8 +39,8 @@ func (adv *adviser) Proposals(same []*model.Finding) (out []Proposal) {
 		proposers = []Proposer{fixed(adv.finishRollForward())}
 	case awaitsController(same[0]):
 		proposers = []Proposer{awaitController}
-	case adv.standstillOf(same[0]) != noStandstill:
-		return adv.adviseOnStandstill(same)
+	case adv.delayOf(same[0]) != noDelay:
+		return adv.adviseOnDelay(same)
 	case adv.pasted(), adv.view.KRaft && same[0].Partition != "":
 		proposers = []Proposer{each((*adviser).adviseByState)}
 	}

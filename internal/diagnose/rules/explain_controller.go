@@ -23,7 +23,7 @@ func (e *explainer) controller() opening {
 	e.laterEpochs()
 	e.addCauses()
 	if len(e.Causes) == 0 && e.known.CheckFacts(state.AllFacts) == nil {
-		e.Causes = append(e.standstillCauses(), e.untimedWork()...)
+		e.Causes = append(e.delayCauses(), e.untimedWork()...)
 	}
 	e.pendingFacts()
 	e.queueFacts()
@@ -206,9 +206,9 @@ func (e *explainer) addStuckController() {
 	}
 }
 
-// standstillCauses has a cause for kstate why controller for the first task that is overdue, and the first request that
+// delayCauses has a cause for kstate why controller for the first task that is overdue, and the first request that
 // is left over.
-func (e *explainer) standstillCauses() (causes []model.Cause) {
+func (e *explainer) delayCauses() (causes []model.Cause) {
 	if overdue := e.tasks(state.Overdue); len(overdue) > 0 {
 		task := overdue[0]
 		x := model.Cause{What: workPending, Evidence: []model.Evidence{e.znodeEvidence(task.Path())}}

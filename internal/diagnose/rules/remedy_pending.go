@@ -11,34 +11,34 @@ import (
 // This file words work that stands still without proof against the controller. Its remedies replace those of the
 // finding's rule: on a copy every broker answers, so moving the controller would always seem to help.
 
-// standstill sorts such work by the advice that it gets.
-type standstill uint8
+// delayKind sorts such work by the advice that it gets.
+type delayKind uint8
 
 const (
-	noStandstill       standstill = iota
-	passedOver                    // the controller does other work, and not this
-	causeUnclear                  // a deletion has begun, and waits for a broker or for the controller
-	markerRemoved                 // a deletion has lost its marker, and left partitions offline
-	markerMayBeRemoved            // only the brokers' logs can show that
-	onFailedDir                   // a partition is offline, and its broker has reported a failure that no copy has
-	heldByBroker                  // a deletion waits for brokers that still have its logs
+	noDelay            delayKind = iota
+	passedOver                   // the controller does other work, and not this
+	causeUnclear                 // a deletion has begun, and waits for a broker or for the controller
+	markerRemoved                // a deletion has lost its marker, and left partitions offline
+	markerMayBeRemoved           // only the brokers' logs can show that
+	onFailedDir                  // a partition is offline, and its broker has reported a failure that no copy has
+	heldByBroker                 // a deletion waits for brokers that still have its logs
 )
 
-func standstillOfTask(task state.Task) standstill {
+func delayOfTask(task state.Task) delayKind {
 	switch {
 	case task.Status == state.Blocked:
 		return heldByBroker
 	case task.Status != state.Overdue:
-		return noStandstill
+		return noDelay
 	case task.AwaitsBrokers:
 		return causeUnclear
 	}
 	return passedOver
 }
 
-// standstillOf is noStandstill for mere infos, and for what clients meet now unless a deletion or a failed log
+// delayOf is noDelay for mere infos, and for what clients meet now unless a deletion or a failed log
 // directory has caused it: their own remedies apply.
-func (adv *adviser) standstillOf(f *model.Finding) standstill {
+func (adv *adviser) delayOf(f *model.Finding) delayKind {
 	if f.Is(OfflinePartition) {
 		switch verdict, listed := adv.halfDeleted()[partitionOf(f).Topic]; {
 		case verdict == state.Yes:
@@ -50,10 +50,10 @@ func (adv *adviser) standstillOf(f *model.Finding) standstill {
 		}
 	}
 	if f.Severity != model.SeverityWarning {
-		return noStandstill
+		return noDelay
 	}
 	id, _ := adv.taskOf(f)
-	return standstillOfTask(adv.znodes.Backlog().Task(id))
+	return delayOfTask(adv.znodes.Backlog().Task(id))
 }
 
 // GroupForRemedies is GroupByKind, with the work that stands still set apart.
@@ -64,7 +64,7 @@ func (adv *adviser) GroupForRemedies(list []*model.Finding) (out [][]*model.Find
 	}
 	var parts [heldByBroker + 1][]*model.Finding
 	for _, f := range list {
-		kind := adv.standstillOf(f)
+		kind := adv.delayOf(f)
 		parts[kind] = append(parts[kind], f)
 	}
 	for _, part := range parts {
@@ -73,9 +73,9 @@ func (adv *adviser) GroupForRemedies(list []*model.Finding) (out [][]*model.Find
 	return out
 }
 
-// adviseOnStandstill has the proposals for findings of one kind of standstill.
-func (adv *adviser) adviseOnStandstill(same []*model.Finding) (out []Proposal) {
-	switch adv.standstillOf(same[0]) {
+// adviseOnDelay has the proposals for findings of one kind of standstill.
+func (adv *adviser) adviseOnDelay(same []*model.Finding) (out []Proposal) {
+	switch adv.delayOf(same[0]) {
 	case heldByBroker:
 		return each(func(adv *adviser, f *model.Finding) []Plan {
 			return adv.reachDeleter(adv.deletionTask(f.Topic).Undeleted[0])
