@@ -41,7 +41,7 @@ func (p *Prober) Ask(ctx context.Context, snap *state.Snapshot, cluster *state.C
 	var topics map[int32][]string
 	topics, answers.Sampled = r.sample(snap)
 	s := r.observe(ctx, topics)
-	answers.Symptoms.Foreigners = s.foreigners
+	answers.Symptoms.ForeignBrokers = s.foreignBrokers
 	answers.Symptoms.EmptyStarts = r.findEmptyStarts(ctx, s, read)
 	answers.Symptoms.Divergences = r.findDivergences(ctx, s)
 	if s.needRecheck {

@@ -139,7 +139,7 @@ func (r *round) listenerOfBootstrap(ctx context.Context) (string, error) {
 		return "", fmt.Errorf("%w (%s, %s): %s", ErrNoBootstrap, servers, r.Channel.Describe(last.err), describe(last.err))
 	}
 	if other := r.otherCluster(last.metadata); other != "" {
-		if strayed := r.foreignersIn(last.metadata); strayed != nil {
+		if strayed := r.foreignBrokersIn(last.metadata); strayed != nil {
 			other += fmt.Sprintf(". If that is this cluster's broker %d, correct the servers and the chroot in its zookeeper.connect", strayed[0].Broker)
 		}
 		return "", fmt.Errorf("--bootstrap-server %s: %s", servers, other)

@@ -13,10 +13,10 @@ import (
 
 // suspects are what needs a second look.
 type suspects struct {
-	partitions map[model.TopicPartition]bool // that have a state
-	catchingUp map[model.TopicPartition]bool // those of them whose logs are measured again
-	foreigners []state.Foreigner
-	zombies    []state.Zombie
+	partitions     map[model.TopicPartition]bool // that have a state
+	catchingUp     map[model.TopicPartition]bool // those of them whose logs are measured again
+	foreignBrokers []state.ForeignBroker
+	zombies        []state.Zombie
 
 	needRecheck              bool
 	offline, underReplicated []model.TopicPartition // one look is enough for these
@@ -94,7 +94,7 @@ func (r *round) observe(ctx context.Context, topics map[int32][]string) *suspect
 		r.notePositions(b, questions[b.id].leads)
 		r.askProducers(ctx, b)
 	})
-	s.zombies, s.foreigners = r.findZombies(ctx)
+	s.zombies, s.foreignBrokers = r.findZombies(ctx)
 	needed := s.zombies != nil
 	someAnswer := slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.Contact == state.Answered })
 	for _, b := range r.brokers {

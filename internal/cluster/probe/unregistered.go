@@ -15,7 +15,7 @@ import (
 
 // findZombies looks for brokers that have replicas and no registration. Their addresses went with that, so it tries
 // those of the last answers, and those that any broker or bootstrap server still gives to clients.
-func (r *round) findZombies(ctx context.Context) ([]state.Zombie, []state.Foreigner) {
+func (r *round) findZombies(ctx context.Context) ([]state.Zombie, []state.ForeignBroker) {
 	if !slices.ContainsFunc(r.view.Assigned(), r.isMissing) {
 		return nil, nil
 	}
@@ -27,12 +27,12 @@ func (r *round) findZombies(ctx context.Context) ([]state.Zombie, []state.Foreig
 		addresses[z.Broker] = z.Address
 	}
 	var advertised []kmsg.MetadataResponseBroker
-	var foreigners []state.Foreigner
+	var foreignBrokers []state.ForeignBroker
 	for _, a := range r.askOtherBootstrapServers(ctx) {
 		if r.otherCluster(a) == "" {
 			advertised = append(advertised, a.Brokers...)
 		} else {
-			foreigners = append(foreigners, r.foreignersIn(a)...)
+			foreignBrokers = append(foreignBrokers, r.foreignBrokersIn(a)...)
 		}
 	}
 	for _, b := range r.brokers {
@@ -47,18 +47,18 @@ func (r *round) findZombies(ctx context.Context) ([]state.Zombie, []state.Foreig
 			candidates = append(candidates, state.Zombie{Broker: id, Address: addresses[id]})
 		}
 	}
-	return r.askZombies(ctx, candidates), foreigners
+	return r.askZombies(ctx, candidates), foreignBrokers
 }
 
-// foreignersIn takes the answer of another cluster. If that also has ids that are registered here, it has brokers
+// foreignBrokersIn takes the answer of another cluster. If that also has ids that are registered here, it has brokers
 // of its own, and the same id means nothing.
-func (r *round) foreignersIn(a *kmsg.MetadataResponse) (list []state.Foreigner) {
+func (r *round) foreignBrokersIn(a *kmsg.MetadataResponse) (list []state.ForeignBroker) {
 	for _, b := range a.Brokers {
 		if r.view.IsLive(b.NodeID) {
 			return nil
 		}
 		if r.isMissing(b.NodeID) {
-			list = append(list, state.Foreigner{Broker: b.NodeID, Address: addressOf(b.Host, b.Port), ClusterID: *a.ClusterID})
+			list = append(list, state.ForeignBroker{Broker: b.NodeID, Address: addressOf(b.Host, b.Port), ClusterID: *a.ClusterID})
 		}
 	}
 	return list

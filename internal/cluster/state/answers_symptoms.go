@@ -9,7 +9,7 @@ import (
 // of the znodes.
 type Symptoms struct {
 	Zombies          []Zombie          `json:"zombies,omitempty"`
-	Foreigners       []Foreigner       `json:"foreigners,omitempty"`
+	ForeignBrokers   []ForeignBroker   `json:"foreigners,omitempty"`
 	MissingTopics    []string          `json:"missing_topics,omitempty"` // that brokers serve, and ZooKeeper lacks
 	StalledFollowers []StalledFollower `json:"standstills,omitempty"`
 	Divergences      []Divergence      `json:"divergences,omitempty"`
@@ -28,8 +28,8 @@ type Zombie struct {
 	Leads   map[string][]int32 `json:"leads,omitempty"` // as it tells its clients, by topic
 }
 
-// Foreigner has the id of a broker that is missing, and answers as a member of another cluster.
-type Foreigner struct {
+// ForeignBroker has the id of a broker that is missing, and answers as a member of another cluster.
+type ForeignBroker struct {
 	Broker    int32  `json:"broker"`
 	Address   string `json:"address"`
 	ClusterID string `json:"cluster_id"`

@@ -30,7 +30,7 @@ func Write(w io.Writer, f *File) error {
 	if !f.Brokers.Symptoms.IsZero() {
 		format = symptomsFormat
 	}
-	if f.Changing != nil || f.Brokers.Symptoms.Foreigners != nil || f.Brokers.showShutdown() {
+	if f.Changing != nil || f.Brokers.Symptoms.ForeignBrokers != nil || f.Brokers.showShutdown() {
 		format = movingFormat
 	}
 	if f.Brokers.nameOtherController() {

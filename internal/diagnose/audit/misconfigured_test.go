@@ -37,7 +37,7 @@ func TestWhatTheBrokersTellExplainsTheSymptom(t *testing.T) {
 	}
 	foreign := func(c *cluster) {
 		placedOn("1,9", 1, "1")(c)
-		c.symptoms().Foreigners = []state.Foreigner{{Broker: 9, Address: "a:9", ClusterID: "other"}}
+		c.symptoms().ForeignBrokers = []state.ForeignBroker{{Broker: 9, Address: "a:9", ClusterID: "other"}}
 	}
 	checkSpoken(t, []spokenCase{
 		{"protocol", halfUpgraded("3.9"), "", []string{"too old for inter.broker.protocol.version=3.9", "upgrade broker 2"}, []string{"connection"}},

@@ -103,7 +103,7 @@ func (c *knownCluster) datedRegistration(id int32, b *model.Broker, since string
 
 // runsElsewhere is empty unless a broker without a registration has answered for another cluster.
 func (c *knownCluster) runsElsewhere(id int32) string {
-	for _, x := range c.answers().Symptoms.Foreigners {
+	for _, x := range c.answers().Symptoms.ForeignBrokers {
 		if x.Broker == id && !c.view.IsLiveOrShuttingDown(id) {
 			return fmt.Sprintf("broker %d is running at %s but has joined another cluster (%s): its zookeeper.connect points to "+
 				"different servers or a different chroot",

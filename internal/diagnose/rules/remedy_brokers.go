@@ -9,8 +9,8 @@ import (
 	"kstate/model"
 )
 
-// recallForeigners is what a plan needs first if it starts brokers that have joined another cluster.
-func (adv *adviser) recallForeigners(p Plan) (first Plan) {
+// reclaimForeignBrokers is what a plan needs first if it starts brokers that have joined another cluster.
+func (adv *adviser) reclaimForeignBrokers(p Plan) (first Plan) {
 	for _, id := range p.Brokers(model.ActionStart, model.ActionStartEmpty) {
 		if adv.runsElsewhere(id) != "" {
 			first = then(first, stop(id), byHand("point broker %d's zookeeper.connect at this cluster", id)).

@@ -97,7 +97,7 @@ func (adv *adviser) WithPrerequisites(p Plan) Plan {
 // A look at the logs stays the first step: it changes nothing, and names the cause.
 func (adv *adviser) WithFirstAid(p Plan) Plan {
 	diagnosis, cure := adv.withCostOfQueuedDeletions(p).splitAfterLogs()
-	return then(diagnosis, adv.abandonFirst(p), adv.saveLastCopies(p), adv.stopZombies(p), adv.recallForeigners(p), cure)
+	return then(diagnosis, adv.abandonFirst(p), adv.saveLastCopies(p), adv.stopZombies(p), adv.reclaimForeignBrokers(p), cure)
 }
 
 // Postponed stands in for a case whose plan has failed on a copy, so that the conditions still cover every case.
