@@ -135,7 +135,7 @@ func logEnds(s *Snapshot, results []model.PreviewResult) map[model.TopicPartitio
 				ends.ByBroker[c.Broker] = end
 			}
 		}
-		if furthest, known := cluster.Furthest(r.TopicPartition, r.Verdict.Leader); known {
+		if furthest, known := cluster.LongestLog(r.TopicPartition, r.Verdict.Leader); known {
 			ends.Loss = furthest.String()
 			ends.Best = furthest.Best()
 		}

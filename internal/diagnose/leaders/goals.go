@@ -354,7 +354,7 @@ func (p *planner) elect(tp model.TopicPartition, part *model.Partition, id int32
 	change := model.LeaderChange{TopicPartition: tp, From: part.Assignment.Replicas, To: order, OldLeader: part.Leader(), Leader: id,
 		Election: model.OfflineUncleanStrategy, Unclean: true}
 	if p.Asked != nil {
-		if furthest, known := p.Asked.Furthest(tp, id); known {
+		if furthest, known := p.Asked.LongestLog(tp, id); known {
 			change.Loss = furthest.String()
 		}
 	}

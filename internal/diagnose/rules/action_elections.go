@@ -155,14 +155,14 @@ func (pl *planner) bestOrder(tp model.TopicPartition) (order []int32, merit stri
 	if v == nil || !v.Unclean {
 		return nil, ""
 	}
-	furthest, known := pl.znodes.Furthest(tp, v.Leader)
-	best := furthest.Best()
+	longest, known := pl.znodes.LongestLog(tp, v.Leader)
+	best := longest.Best()
 	if !known || best == v.Leader || pl.objection(tp, best) != "" {
 		return nil, ""
 	}
 	merit = "the most records"
-	if furthest.Diverged != nil {
-		merit = fmt.Sprintf("the newest records (broker %d's log is longer but has diverged)", furthest.Broker)
+	if longest.Diverged != nil {
+		merit = fmt.Sprintf("the newest records (broker %d's log is longer but has diverged)", longest.Broker)
 	}
 	return append([]int32{best}, model.Without(pl.view.Assignment(tp).Replicas, []int32{best})...), merit
 }
@@ -217,8 +217,8 @@ func (pl *planner) passedOverInMove(list []model.TopicPartition) string {
 		"--ask-brokers)"
 }
 
-// electFurthest elects the first replica of bestOrder by requests. order is nil if that is needless or not possible.
-func (pl *planner) electFurthest(tp model.TopicPartition) (plan Plan, order []int32) {
+// electLongestLog elects the first replica of bestOrder by requests. order is nil if that is needless or not possible.
+func (pl *planner) electLongestLog(tp model.TopicPartition) (plan Plan, order []int32) {
 	order, merit := pl.bestOrder(tp)
 	if order == nil || pl.view.Assignment(tp).IsBeingReassigned() || pl.mayPredate24() {
 		return plan, nil
@@ -239,12 +239,12 @@ func (pl *planner) electBest(list []model.TopicPartition, last bool) Plan {
 	var reordered, rest []model.TopicPartition
 	orders := map[string][]int32{}
 	for _, tp := range list {
-		furthest, order := pl.electFurthest(tp)
+		longest, order := pl.electLongestLog(tp)
 		if order == nil {
 			rest = append(rest, tp)
 			continue
 		}
-		steps = append(steps, furthest)
+		steps = append(steps, longest)
 		reordered = append(reordered, tp)
 		orders[tp.String()] = order
 	}

@@ -99,8 +99,8 @@ func (adv *adviser) uncleanElections(tp model.TopicPartition, _ *model.Partition
 	if plain.loses == nil {
 		plain = plain.noting(fmt.Sprintf("broker %d has the only copy of %s, so electing it loses nothing", leader, tp))
 	}
-	if furthest, order := adv.electFurthest(tp); order != nil {
-		return []Plan{furthest, plain}
+	if longest, order := adv.electLongestLog(tp); order != nil {
+		return []Plan{longest, plain}
 	}
 	return []Plan{plain}
 }

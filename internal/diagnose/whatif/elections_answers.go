@@ -38,9 +38,9 @@ func candidatesOf(v *model.Verdict) (list []Candidate) {
 // Prospect is what the brokers' answers say of the winner of an election.
 type Prospect struct {
 	NotAdvised string `json:"not_advised,omitempty"` // why
-	// Furthest and Lost are those of state.Furthest, for an unclean election.
-	Furthest *int32 `json:"furthest,omitempty"`
-	Lost     *int64 `json:"records_lost_at_least,omitempty"`
+	// LongestLog and Lost are those of state.LongestLog, for an unclean election.
+	LongestLog *int32 `json:"furthest,omitempty"`
+	Lost       *int64 `json:"records_lost_at_least,omitempty"`
 
 	loss string
 }
@@ -122,8 +122,8 @@ func hasLostISR(s *state.Cluster, tp model.TopicPartition) bool {
 
 func prospectOf(now *state.Cluster, tp model.TopicPartition, leader int32, unclean bool) Prospect {
 	p := Prospect{NotAdvised: now.ReplicaMayLead(tp, leader).Objection()}
-	if f, known := now.Furthest(tp, leader); known && unclean {
-		p.Furthest, p.Lost, p.loss = &f.Broker, &f.Lost, f.String()
+	if f, known := now.LongestLog(tp, leader); known && unclean {
+		p.LongestLog, p.Lost, p.loss = &f.Broker, &f.Lost, f.String()
 		if f.Lost == 0 && f.Diverged == nil { // the sentence that Text ends has the loss already
 			p.loss = state.NoLongerLog
 		}

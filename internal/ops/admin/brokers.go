@@ -163,7 +163,7 @@ func (d *draft) knownLoss(r *model.PreviewResult) string {
 	if d.p.asked == nil || !r.Verdict.Unclean {
 		return ""
 	}
-	if f, known := d.p.asked.Furthest(r.TopicPartition, r.Verdict.Leader); known {
+	if f, known := d.p.asked.LongestLog(r.TopicPartition, r.Verdict.Leader); known {
 		return f.String()
 	}
 	return ""
@@ -175,12 +175,12 @@ func (d *draft) warnOfBetterLogs(changes []model.LeaderChange) {
 		return
 	}
 	var passedOver []model.TopicPartition
-	var first state.Furthest
+	var first state.LongestLog
 	for _, change := range changes {
 		if !change.Unclean {
 			continue
 		}
-		logs, known := d.p.asked.Furthest(change.TopicPartition, change.Leader)
+		logs, known := d.p.asked.LongestLog(change.TopicPartition, change.Leader)
 		if !known || logs.Best() == change.Leader || d.p.asked.MayLead(logs.Best()).Objection() != "" {
 			continue
 		}

@@ -6,8 +6,8 @@ import (
 	"kstate/model"
 )
 
-// Furthest is the replica of a partition whose log is the longest, of those that are up.
-type Furthest struct {
+// LongestLog is the replica of a partition whose log is the longest, of those that are up.
+type LongestLog struct {
 	Broker int32
 	End    int64
 	// Lost is how many offsets another replica has that the elected one lacks. A compacted or transactional topic has
@@ -18,21 +18,21 @@ type Furthest struct {
 }
 
 // Best is the replica whose election loses least: the one with the longest log, or the newest if they have diverged.
-func (f Furthest) Best() int32 {
+func (f LongestLog) Best() int32 {
 	if f.Diverged != nil {
 		return f.Diverged.Newer
 	}
 	return f.Broker
 }
 
-// Furthest compares the logs of a partition with that of a new leader. known is false if the leader has
+// LongestLog compares the logs of a partition with that of a new leader. known is false if the leader has
 // not said where its log ends.
-func (s *Cluster) Furthest(tp model.TopicPartition, leader int32) (f Furthest, known bool) {
+func (s *Cluster) LongestLog(tp model.TopicPartition, leader int32) (f LongestLog, known bool) {
 	own, known := s.LogEnd(leader, tp)
 	if !known {
-		return Furthest{}, false
+		return LongestLog{}, false
 	}
-	f = Furthest{Broker: leader, End: own}
+	f = LongestLog{Broker: leader, End: own}
 	for _, id := range s.cluster.Assignment(tp).Replicas {
 		end, known := s.LogEnd(id, tp)
 		if !known {
@@ -90,7 +90,7 @@ func (s *Cluster) newestAgainst(tp model.TopicPartition, older int32) (best *Div
 const NoLongerLog = "no live broker has a longer log"
 
 // String is the rest of a sentence about an unclean election.
-func (f Furthest) String() string {
+func (f LongestLog) String() string {
 	lost := "at least " + model.Plural(int(f.Lost), "offset") + " lost"
 	switch {
 	case f.Diverged != nil:
