@@ -42,7 +42,7 @@ var (
 const sampledTopics = 20
 
 // ReadSnapshot reads a live cluster, without its access control lists. The znodes agree with each other, but for
-// those in Snapshot.Changing.
+// those in Snapshot.UnstablePaths.
 func ReadSnapshot(ctx context.Context, conn *zkwatch.Conn, extent Extent) (*state.Snapshot, error) {
 	snap := state.NewSnapshot(conn.Address().Chroot)
 	var walk zkwatch.WalkOptions

@@ -52,8 +52,8 @@ func (d *dirtySet) addPartition(tp model.TopicPartition) {
 	d.addTopicZnode(tp.Topic)
 }
 
-// paths is the set as state.Changing.
-func (d *dirtySet) paths() (paths state.Changing) {
+// paths is the set as state.UnstablePaths.
+func (d *dirtySet) paths() (paths state.UnstablePaths) {
 	if d.members {
 		paths = append(paths, model.BrokerIDsPath)
 	}
@@ -93,7 +93,7 @@ func (r *reader) read(ctx context.Context, first zkwatch.WalkOptions) error {
 	for pass := 0; r.conn.Zxid() != r.began; pass++ {
 		if pass > 0 {
 			if r.dirty.empty() || pass == maxPasses || r.reads > limit {
-				r.snap.Changing = r.dirty.paths()
+				r.snap.UnstablePaths = r.dirty.paths()
 				break
 			}
 			sleep(ctx, firstBackoff<<(pass-1))

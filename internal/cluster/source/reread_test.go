@@ -145,18 +145,18 @@ func TestAReadingIsConsistent(t *testing.T) {
 				}
 			}()
 			s := state.ClusterOf(c.read())
-			if changes == 1 && s.Changing() != nil {
-				t.Errorf("seed %d: after one change, %s", seed, s.Changing())
+			if changes == 1 && s.UnstablePaths() != nil {
+				t.Errorf("seed %d: after one change, %s", seed, s.UnstablePaths())
 			}
 			for topic := range s.SettingsWithoutTopic() {
-				if !s.Changing().Topic(topic) {
+				if !s.UnstablePaths().Topic(topic) {
 					t.Errorf("seed %d: only the settings of %s were read", seed, topic)
 				}
 			}
 			for topic := range s.View().Topics() {
 				for n, p := range topic.Partitions() {
 					tp := model.TP(topic.Name, n)
-					if !s.Changing().Partition(tp) && (!p.IsOnline() || !slices.Equal(p.ISR(), p.Assignment.Replicas)) {
+					if !s.UnstablePaths().Partition(tp) && (!p.IsOnline() || !slices.Equal(p.ISR(), p.Assignment.Replicas)) {
 						t.Errorf("seed %d: %s is %s, on %v with the ISR %v", seed, tp, p.State, p.Assignment.Replicas, p.ISR())
 						return
 					}
@@ -182,7 +182,7 @@ func TestWhatKeepsChangingIsNamedAndSaved(t *testing.T) {
 		if err != nil {
 			c.t.Fatal(err)
 		}
-		if got := saved.Changing; !got.Partition(model.TP(topicName(3), 0)) || got.Partition(model.TP(topicName(2), 0)) {
+		if got := saved.UnstablePaths; !got.Partition(model.TP(topicName(3), 0)) || got.Partition(model.TP(topicName(2), 0)) {
 			t.Errorf("changing: %v", got)
 		}
 	})

@@ -12,12 +12,12 @@ import (
 func TestWhatAVisitMarksToBeReadAgain(t *testing.T) {
 	const began, later = 10, 11
 	tp := model.TP("t", 0)
-	partition := state.Changing{model.TopicPartitionPath(tp)}
-	topic := state.Changing{model.TopicPath("t")}
+	partition := state.UnstablePaths{model.TopicPartitionPath(tp)}
+	topic := state.UnstablePaths{model.TopicPath("t")}
 	for name, c := range map[string]struct {
 		path string
 		stat model.Stat
-		want state.Changing
+		want state.UnstablePaths
 	}{
 		"nothing has changed":     {model.TopicPartitionStatePath(tp), model.Stat{Mzxid: began, Pzxid: began}, nil},
 		"a state was written":     {model.TopicPartitionStatePath(tp), model.Stat{Mzxid: later, Pzxid: began}, partition},

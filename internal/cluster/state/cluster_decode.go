@@ -29,7 +29,7 @@ func Decode(ctx context.Context, snap *Snapshot) *Cluster {
 		s.NoteEnded(was)
 	}
 	s.witnessed = snap.Witnessed
-	s.changing = snap.Changing
+	s.unstable = snap.UnstablePaths
 	s.pruned = snap.Pruned
 	s.timing = snap.Timing
 	s.backlog = s.listBacklog().judged(&s.timing)

@@ -31,12 +31,12 @@ const (
 
 // File is the content of a tree file. It is only the format: what judges a cluster takes a Snapshot.
 type File struct {
-	Chroot     string // "" for none, else /a/b
-	Config     Config
-	Brokers    BrokerAnswers
-	Changing   Changing
-	DefaultACL []ACL   // for znodes that have none of their own
-	Znodes     []Znode // also those outside the chroot
+	Chroot        string // "" for none, else /a/b
+	Config        Config
+	Brokers       BrokerAnswers
+	UnstablePaths UnstablePaths
+	DefaultACL    []ACL   // for znodes that have none of their own
+	Znodes        []Znode // also those outside the chroot
 }
 
 // Znode is a znode in a tree file.
@@ -170,7 +170,7 @@ func (l *loader) field(name string) error {
 	case "broker_answers":
 		return l.broken("field broker_answers: ", l.dec.Decode(&l.file.Brokers))
 	case "changing":
-		return l.broken("field changing: ", l.dec.Decode(&l.file.Changing))
+		return l.broken("field changing: ", l.dec.Decode(&l.file.UnstablePaths))
 	case "paste":
 		return l.broken("field paste: ", l.dec.Decode(&l.paste))
 	case "default_acl":

@@ -53,7 +53,7 @@ func (b *treeBuilder) snapshot(f *File) *Snapshot {
 	if f.Config.Inferred.Protocol == model.LatestIBP.String() && inferred.Protocol == model.IBP_3_2_IV0.String() {
 		s.Config.Inferred.Protocol = inferred.Protocol // ProtocolName has no name for this guess
 	}
-	s.Changing = slices.Sorted(slices.Values(f.Changing))
+	s.UnstablePaths = slices.Sorted(slices.Values(f.UnstablePaths))
 	if f.Config.Pasted() { // kstate has chosen the formats of its znodes
 		s.Config.Inferred.Release = model.Release{}
 	}
@@ -75,7 +75,7 @@ func (f *File) Snapshot() *Snapshot {
 // File returns what a tree file can hold of a snapshot. That is neither times nor sessions.
 func (s *Snapshot) File() *File {
 	f := &File{Chroot: s.Chroot, Config: s.Config, Brokers: s.Brokers, DefaultACL: entries(s.defaultACL), Znodes: make([]Znode, 0, s.Znodes.Len())}
-	f.Changing = s.Changing
+	f.UnstablePaths = s.UnstablePaths
 	add := func(chroot string, t *znodes.Tree) {
 		t.Walk("/", func(path string, n *znodes.Node) bool {
 			z := Znode{Path: model.JoinChroot(chroot, path), Data: n.Data, Ephemeral: n.Owner != 0, Version: n.Version, Czxid: n.Czxid,

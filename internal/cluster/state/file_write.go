@@ -30,7 +30,7 @@ func Write(w io.Writer, f *File) error {
 	if !f.Brokers.Symptoms.IsZero() {
 		format = symptomsFormat
 	}
-	if f.Changing != nil || f.Brokers.Symptoms.ForeignBrokers != nil || f.Brokers.showShutdown() {
+	if f.UnstablePaths != nil || f.Brokers.Symptoms.ForeignBrokers != nil || f.Brokers.showShutdown() {
 		format = movingFormat
 	}
 	if f.Brokers.nameOtherController() {
@@ -50,8 +50,8 @@ func Write(w io.Writer, f *File) error {
 	if f.Brokers.Asked() {
 		out.field("broker_answers", f.Brokers)
 	}
-	if f.Changing != nil {
-		out.field("changing", f.Changing)
+	if f.UnstablePaths != nil {
+		out.field("changing", f.UnstablePaths)
 	}
 	if len(f.DefaultACL) > 0 {
 		out.field("default_acl", f.DefaultACL)

@@ -31,7 +31,7 @@ func (s *Cluster) Leftover(tp model.TopicPartition) Leftover {
 		return NoLeftover
 	case p.Unreadable != "":
 		return LostState
-	case s.IsBeingCreated(tp), s.IsAdded(tp), s.changing.Partition(tp), !s.hasLogs(tp, p):
+	case s.IsBeingCreated(tp), s.IsAdded(tp), s.unstable.Partition(tp), !s.hasLogs(tp, p):
 		return NoLeftover
 	case len(s.entry(tp.Topic).znodes) > 0 || s.entry(tp.Topic).hadPartitions || v.Topic(tp.Topic).ID.IsZero():
 		return LostState

@@ -99,7 +99,7 @@ func (s *Cluster) MayReplaceEarlierTopic(tp model.TopicPartition) bool {
 	if leftover := s.Leftover(tp); leftover != NoLeftover {
 		return leftover == EarlierTopic
 	}
-	isExplained := s.IsAdded(tp) || s.changing.Partition(tp) || !slices.ContainsFunc(p.Assignment.Replicas, s.View().IsLive)
+	isExplained := s.IsAdded(tp) || s.unstable.Partition(tp) || !slices.ContainsFunc(p.Assignment.Replicas, s.View().IsLive)
 	return !isExplained && s.createsStates(tp.Topic) && s.anyMayHaveLog(tp)
 }
 

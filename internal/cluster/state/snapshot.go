@@ -25,8 +25,8 @@ type Snapshot struct {
 	// Unread are the topics that exist, and were not read because the question does not need them; sorted.
 	Unread []string
 
-	Changing Changing
-	Timing   Timing
+	UnstablePaths UnstablePaths
+	Timing        Timing
 	// Pruned has the topics below which a znode was deleted at some time; nil if the source does not show that.
 	Pruned map[string]bool
 

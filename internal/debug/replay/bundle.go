@@ -114,12 +114,12 @@ func (b *Bundle) Write(ctx context.Context, w io.Writer) error {
 		return err
 	}
 	shown.Brokers = m.answers(b.Snapshot.Brokers)
-	for _, path := range b.Snapshot.Changing {
+	for _, path := range b.Snapshot.UnstablePaths {
 		if masked, ok := m.znode(model.Znode{Path: path, Missing: true}); ok {
-			shown.Changing = append(shown.Changing, masked.znode().Path)
+			shown.UnstablePaths = append(shown.UnstablePaths, masked.znode().Path)
 		}
 	}
-	slices.Sort(shown.Changing)
+	slices.Sort(shown.UnstablePaths)
 	b.Versions.describe(shown)
 	out := zip.NewWriter(w)
 	add := func(name string, write func(io.Writer) error) error {

@@ -273,7 +273,7 @@ func TestTheDashboardBlamesTheControllerAsTimePasses(t *testing.T) {
 }
 
 func keptChanging(c *cluster) {
-	c.Changing = state.Changing{model.TopicPartitionPath(model.TP("t", 0))}
+	c.UnstablePaths = state.UnstablePaths{model.TopicPartitionPath(model.TP("t", 0))}
 }
 
 func TestWhatKeptChangingIsANoteAndHidesNoOutage(t *testing.T) {

@@ -72,7 +72,7 @@ func (a *Result) judgeOutage(ctx context.Context, brokers []int32, stop func(up 
 		return nil, err
 	}
 	a.dropIgnored(o, d)
-	changing := a.dropChanging(d, brokers)
+	unstable := a.dropUnstable(d, brokers)
 	o.judge(d)
 	if whatif.QuerySettles(d.Losses, a.Cluster) {
 		o.Reason += " (see kstate audit --ask-brokers)"
@@ -86,8 +86,8 @@ func (a *Result) judgeOutage(ctx context.Context, brokers []int32, stop func(up 
 	if !o.Safe {
 		return o, nil
 	}
-	if changing != nil {
-		return nil, source.Unknown(fmt.Errorf("cannot tell whether it is safe to stop %s: %s; try again", state.NameBrokers(brokers), changing))
+	if unstable != nil {
+		return nil, source.Unknown(fmt.Errorf("cannot tell whether it is safe to stop %s: %s; try again", state.NameBrokers(brokers), unstable))
 	}
 	a.noteExceptions(o)
 	ask := "--ask-brokers, "
@@ -110,18 +110,18 @@ func (a *Result) noteExceptions(o *Outage) {
 	}
 }
 
-// dropChanging keeps in a difference only what is certain, and returns what else the answer depends on.
-func (a *Result) dropChanging(d *whatif.Difference, brokers []int32) state.Changing {
-	changing := a.Cluster.Changing().Only(func(ref model.ZnodeRef) bool {
+// dropUnstable keeps in a difference only what is certain, and returns what else the answer depends on.
+func (a *Result) dropUnstable(d *whatif.Difference, brokers []int32) state.UnstablePaths {
+	unstable := a.Cluster.UnstablePaths().Only(func(ref model.ZnodeRef) bool {
 		p := a.Cluster.View().Partition(ref.TopicPartition())
 		if ref.Kind == model.TopicZnode || p == nil || p.Assignment == nil {
 			return a.Cluster.View().KnowsTopic(ref.Topic) && !a.Cluster.View().IsQueued(ref.Topic)
 		}
 		return len(model.Without(brokers, slices.Concat(p.Assignment.Replicas, p.ISR()))) < len(brokers)
 	})
-	d.Offline = slices.DeleteFunc(d.Offline, changing.Partition)
-	d.Refusing = slices.DeleteFunc(d.Refusing, changing.Partition)
-	return changing
+	d.Offline = slices.DeleteFunc(d.Offline, unstable.Partition)
+	d.Refusing = slices.DeleteFunc(d.Refusing, unstable.Partition)
+	return unstable
 }
 
 func stopOnCopy(ctx context.Context, snap *state.Snapshot, whole *state.Cluster, brokers []int32) (*whatif.Difference, error) {

@@ -22,14 +22,14 @@ func (a *Result) ifDownInDualWrite(o *Outage) (*Outage, error) {
 	}
 	d := a.stopByISR(o.Brokers)
 	a.dropIgnored(o, d)
-	changing := a.dropChanging(d, o.Brokers)
+	unstable := a.dropUnstable(d, o.Brokers)
 	if o.judge(d); !o.Safe {
 		a.noteClients(o, d)
 		a.noteHopeless(o, d)
 		return o, nil
 	}
-	if changing != nil {
-		return nil, source.Unknown(fmt.Errorf("cannot tell whether it is safe to stop %s: %s; try again", state.NameBrokers(o.Brokers), changing))
+	if unstable != nil {
+		return nil, source.Unknown(fmt.Errorf("cannot tell whether it is safe to stop %s: %s; try again", state.NameBrokers(o.Brokers), unstable))
 	}
 	a.noteExceptions(o)
 	if err := cmp.Or(a.unread(o.Brokers, healthNeeds), o.assume(d.Unsure, "")); err != nil {

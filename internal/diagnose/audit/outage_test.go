@@ -39,7 +39,7 @@ func TestWhatKeepsABrokerFromBeingStopped(t *testing.T) {
 			c.set("brokers/<default>", model.UncleanSetting, "false")
 			c.set("brokers/2", model.UncleanSetting, "true")
 		})
-		topicChanges = func(c *cluster) { c.Changing = state.Changing{model.TopicPath("t")} }
+		topicChanges = func(c *cluster) { c.UnstablePaths = state.UnstablePaths{model.TopicPath("t")} }
 	)
 	for name, row := range map[string]struct {
 		change      func(*cluster)

@@ -174,13 +174,13 @@ func (e *explainer) inFlux() opening {
 	if s.Topic == "" || len(e.Problems) > 0 && e.Problems[0].Severity == model.SeverityError {
 		return noSuchSubject
 	}
-	changing := e.znodes.Changing().Only(func(ref model.ZnodeRef) bool {
+	unstable := e.znodes.UnstablePaths().Only(func(ref model.ZnodeRef) bool {
 		return ref.Topic == s.Topic && (s.Kind == model.TopicSubject || ref.Kind == model.TopicZnode || ref.Partition == s.Partition)
 	})
 	switch created := First(e.Problems, PartitionNotInitialized); {
-	case changing != nil && !changing.Members():
+	case unstable != nil && !unstable.Members():
 		e.State = notKnown
-		return undecided("%s; try again", changing)
+		return undecided("%s; try again", unstable)
 	case created == nil || !created.InProgress:
 		return noSuchSubject
 	case s.Kind == model.TopicSubject:

@@ -67,7 +67,7 @@ var controllerRules = []Rule{
 			}
 			return nil
 		})},
-		MayBeTorn: func(c *knownCluster, _ *model.Finding) bool { return c.znodes.Changing().Members() },
+		MayBeTorn: func(c *knownCluster, _ *model.Finding) bool { return c.znodes.UnstablePaths().Members() },
 	},
 	{
 		Kind: ControllerZnodePersistent, Severity: model.SeverityError, Needs: state.Znodes,

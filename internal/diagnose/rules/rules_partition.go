@@ -70,7 +70,7 @@ var partitionRules = []Rule{
 		MayBeTorn: func(c *knownCluster, f *model.Finding) bool {
 			tp := partitionOf(f)
 			p := c.view.Partition(tp)
-			certain := !slices.ContainsFunc(p.ISR(), c.view.IsLive) || p.Leader() == model.NoLeader && !c.znodes.Changing().Topic(tp.Topic)
+			certain := !slices.ContainsFunc(p.ISR(), c.view.IsLive) || p.Leader() == model.NoLeader && !c.znodes.UnstablePaths().Topic(tp.Topic)
 			return !certain && tornWithItsPartition(c, f)
 		},
 	},

@@ -36,11 +36,11 @@ func (a *Administrator) concerned(p *Plan) (f *state.Snapshot, err error) {
 
 // heldStill is an UnknownError if a plan depends on znodes that kept changing while they were read.
 func heldStill(p *Plan, s *state.Cluster) error {
-	if s.Changing() == nil {
+	if s.UnstablePaths() == nil {
 		return nil
 	}
 	topics := setOf(p.Topics)
-	changing := s.Changing().Only(func(ref model.ZnodeRef) bool {
+	changing := s.UnstablePaths().Only(func(ref model.ZnodeRef) bool {
 		if !p.movesController() {
 			return len(topics) == 0 || topics[ref.Topic]
 		}

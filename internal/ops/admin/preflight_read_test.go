@@ -22,7 +22,7 @@ func TestAPlanNeedsItsTopicsToHoldStill(t *testing.T) {
 		{model.BrokerIDsPath, nil, true, false},
 	} {
 		snap := state.NewSnapshot("")
-		snap.Changing = state.Changing{c.changing}
+		snap.UnstablePaths = state.UnstablePaths{c.changing}
 		p := &Plan{takeover: c.takeover}
 		p.Topics = c.topics
 		if err := heldStill(p, state.ClusterOf(snap)); (err != nil) != c.refused {
@@ -34,15 +34,15 @@ func TestAPlanNeedsItsTopicsToHoldStill(t *testing.T) {
 func TestAFailoverNeedsOfflineTopicsToHoldStill(t *testing.T) {
 	online, offline := model.TopicPath("t"), model.TopicPath("u")
 	for _, c := range []struct {
-		changing state.Changing
+		changing state.UnstablePaths
 		refused  bool
 	}{
-		{state.Changing{online}, false},
-		{state.Changing{offline}, true},
-		{state.Changing{model.BrokerIDsPath, offline}, true},
+		{state.UnstablePaths{online}, false},
+		{state.UnstablePaths{offline}, true},
+		{state.UnstablePaths{model.BrokerIDsPath, offline}, true},
 	} {
 		snap := world("/brokers/ids/3", absent).Snapshot()
-		snap.Changing = c.changing
+		snap.UnstablePaths = c.changing
 		_, err := prepared(t, snap, (*Planner).MoveController)
 		if refused := err != nil && strings.Contains(err.Error(), "try again"); refused != c.refused {
 			t.Errorf("%v: %v", c.changing, err)

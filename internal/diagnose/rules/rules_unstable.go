@@ -8,13 +8,13 @@ import (
 // StillChanging is the kind of finding about znodes that did not hold still for a consistent reading.
 const StillChanging Kind = "still-changing"
 
-var changingRules = []Rule{
+var unstableRules = []Rule{
 	{
 		Kind: StillChanging, Severity: model.SeverityInfo, Needs: state.Znodes,
 		Means: "some topics or partitions changed every time kstate read them, so only outages are reported for them",
 		Cluster: func(r *finder) {
-			if changing := r.znodes.Changing(); changing != nil {
-				r.add(model.Finding{Count: len(changing), InProgress: true}, "%s", changing)
+			if unstable := r.znodes.UnstablePaths(); unstable != nil {
+				r.add(model.Finding{Count: len(unstable), InProgress: true}, "%s", unstable)
 			}
 		},
 	},
@@ -28,12 +28,12 @@ func (r *finder) mayBeTorn(f *model.Finding) bool {
 
 // tornWithItsTopic is Rule.MayBeTorn for a finding without a known cause, if its topic as a whole kept changing.
 func tornWithItsTopic(c *knownCluster, f *model.Finding) bool {
-	return f.Because == "" && c.znodes.Changing().Topic(f.About().Topic)
+	return f.Because == "" && c.znodes.UnstablePaths().Topic(f.About().Topic)
 }
 
 // tornWithItsPartition is Rule.MayBeTorn for a finding whose partition kept changing.
 func tornWithItsPartition(c *knownCluster, f *model.Finding) bool {
-	return c.znodes.Changing().Partition(partitionOf(f))
+	return c.znodes.UnstablePaths().Partition(partitionOf(f))
 }
 
 // tornUnlessExplained is tornWithItsPartition for a finding without a known cause.

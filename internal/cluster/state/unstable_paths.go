@@ -6,28 +6,28 @@ import (
 	"kstate/model"
 )
 
-// Changing lists the subtrees of a snapshot that changed each time that they were read, so that they may not agree
+// UnstablePaths lists the subtrees of a snapshot that changed each time that they were read, so that they may not agree
 // with the rest: topics, partitions, and /brokers/ids for the brokers and the controller. It is sorted.
-type Changing []string
+type UnstablePaths []string
 
-func (c Changing) has(path string) bool {
+func (c UnstablePaths) has(path string) bool {
 	_, found := slices.BinarySearch(c, path)
 	return found
 }
 
 // Members tells whether brokers or controllers kept coming and going.
-func (c Changing) Members() bool { return c.has(model.BrokerIDsPath) }
+func (c UnstablePaths) Members() bool { return c.has(model.BrokerIDsPath) }
 
 // Topic tells whether a topic kept changing as a whole.
-func (c Changing) Topic(name string) bool { return c != nil && c.has(model.TopicPath(name)) }
+func (c UnstablePaths) Topic(name string) bool { return c != nil && c.has(model.TopicPath(name)) }
 
 // Partition tells whether a partition kept changing, alone or with its topic.
-func (c Changing) Partition(tp model.TopicPartition) bool {
+func (c UnstablePaths) Partition(tp model.TopicPartition) bool {
 	return c != nil && (c.Topic(tp.Topic) || c.has(model.TopicPartitionPath(tp)))
 }
 
 // Only keeps the topics and partitions that matter to a question. The brokers matter to all.
-func (c Changing) Only(matters func(model.ZnodeRef) bool) (out Changing) {
+func (c UnstablePaths) Only(matters func(model.ZnodeRef) bool) (out UnstablePaths) {
 	for _, path := range c {
 		if path == model.BrokerIDsPath || matters(model.ParsePath(path)) {
 			out = append(out, path)
@@ -37,7 +37,7 @@ func (c Changing) Only(matters func(model.ZnodeRef) bool) (out Changing) {
 }
 
 // String is a sentence that names the first few.
-func (c Changing) String() string {
+func (c UnstablePaths) String() string {
 	const named = 5
 	names := make([]string, len(c))
 	for i, path := range c {
@@ -53,5 +53,5 @@ func (c Changing) String() string {
 	return model.Printable(model.FirstOf(names, named, ", ")) + " kept changing while the cluster was being read"
 }
 
-// Changing is that of the snapshot.
-func (s *Cluster) Changing() Changing { return s.changing }
+// UnstablePaths is that of the snapshot.
+func (s *Cluster) UnstablePaths() UnstablePaths { return s.unstable }
