@@ -98,7 +98,7 @@ func observedScreen(ctx context.Context, o *observe.Observer, given *config.Brok
 		}
 		snap := state.SnapshotOf(t, given)
 		snap.Config.DualWrite = dualWrite
-		snap.Witnessed = o.Witnessed()
+		snap.ObservedChanges = o.ObservedChanges()
 		return snap, nil
 	}
 	opt.decode = o.Decode

@@ -105,8 +105,8 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 	o.emitUncleanElection(&z, now)
 	o.flaps.NoteZnode(o.cluster, &z, now) // counts how often brokers register, and replicas leave the ISR
 	if o.conn.isCurrent() {
-		o.witness.NoteZnode(o.cluster, &z, now)
-		o.cluster.SetWitnessed(o.witness.Witnessed)
+		o.changeRecorder.NoteZnode(o.cluster, &z, now)
+		o.cluster.SetObservedChanges(o.changeRecorder.ObservedChanges)
 	}
 	topicCreated := ref.Kind == model.TopicZnode && !z.Missing && z.Stat.Czxid != o.cluster.TopicCzxid(ref.Topic)
 	oldError, hadError := o.cluster.ZnodeError(c.Path)

@@ -96,7 +96,7 @@ func TestWhatAnObserverWitnesses(t *testing.T) {
 		o := loadedObserver(s)
 		o.apply(c.changes)
 		o.sendFrame()
-		if w := o.Witnessed(); !slices.Equal(w.RemovedTopics, c.topics) || !slices.Equal(w.FailedDirs, c.dirs) {
+		if w := o.ObservedChanges(); !slices.Equal(w.RemovedTopics, c.topics) || !slices.Equal(w.FailedDirs, c.dirs) {
 			t.Errorf("%s: %+v", name, w)
 		}
 	}
@@ -119,7 +119,7 @@ func TestAnObserverWitnessesHowARequestEnds(t *testing.T) {
 		o.apply([]zkwatch.Change{created("/controller", `{"version":1,"brokerid":1,"timestamp":"1"}`, 25)})
 		o.apply(c.changes)
 		o.sendFrame()
-		if w := o.Witnessed(); !slices.Equal(w.DroppedDeletions, c.dropped) || !slices.Equal(w.StrandedDeletions, c.stranded) {
+		if w := o.ObservedChanges(); !slices.Equal(w.DroppedDeletions, c.dropped) || !slices.Equal(w.StrandedDeletions, c.stranded) {
 			t.Errorf("%s: %+v", name, w)
 		}
 		if c.stranded != nil && !strings.Contains(o.deletions.followed["t"].Status().Why, "was blocked") {

@@ -122,7 +122,7 @@ func (d *deletionWatch) isFollowed(topic string) bool { return d.followed[topic]
 // reportDeletion reports the new status of a deletion. One that was requested from this dashboard gets no notice,
 // because its plan shows the progress.
 func (o *Observer) reportDeletion(st DeletionStatus, now int64) {
-	o.witness.NoteDeletion(o.cluster, st.Topic, st.State == DeletionDropped)
+	o.changeRecorder.NoteDeletion(o.cluster, st.Topic, st.State == DeletionDropped)
 	level, mark := model.Info, ""
 	if st.State == DeletionWaiting || st.State == DeletionRetrying || st.State.Over() && st.State != DeletionDone {
 		level = model.Warn

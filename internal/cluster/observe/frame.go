@@ -20,7 +20,7 @@ func (o *Observer) sendFrame() {
 	if o.conn.isLoaded() {
 		// Warn if the frame would mislead, as it does without the permission to read the znodes.
 		o.alarm.update(&o.out, o.whyClusterIsNotShown())
-		o.witnessed.Store(new(o.witness.Witnessed))
+		o.observedChanges.Store(new(o.changeRecorder.ObservedChanges))
 		// Observer.Tree gives other goroutines the znodes that belong to the frame on the screen.
 		o.shownTree.Store(new(o.tree.Fork()))
 	}

@@ -61,14 +61,14 @@ type Observer struct {
 	opt Options
 
 	// These fields are shared with other goroutines.
-	frames    chan model.Frame
-	cmds      chan model.Command
-	copies    chan chan clusterCopy           // requests from Decode
-	done      chan struct{}                   // closed when Run has ended
-	progress  atomic.Pointer[model.Progress]  // of reading the znodes; nil when all are read
-	shownTree atomic.Pointer[znodes.Tree]     // the znodes of the last frame; nil until all are read
-	witnessed atomic.Pointer[state.Witnessed] // as of the last frame
-	dualWrite atomic.Bool                     // a copy of cluster.Config().DualWrite
+	frames          chan model.Frame
+	cmds            chan model.Command
+	copies          chan chan clusterCopy                 // requests from Decode
+	done            chan struct{}                         // closed when Run has ended
+	progress        atomic.Pointer[model.Progress]        // of reading the znodes; nil when all are read
+	shownTree       atomic.Pointer[znodes.Tree]           // the znodes of the last frame; nil until all are read
+	observedChanges atomic.Pointer[state.ObservedChanges] // as of the last frame
+	dualWrite       atomic.Bool                           // a copy of cluster.Config().DualWrite
 
 	// All others belong to the loop. These are the cluster as it is now.
 	tree    znodes.Tree          // the raw znodes
@@ -76,16 +76,16 @@ type Observer struct {
 	brokers []model.BrokerStatus // caches cluster.Brokers(); nil after a change
 
 	// Each of these watches one aspect of the cluster.
-	conn       connectionWatch
-	controller controllerWatch
-	migration  migrationWatch
-	following  shadowLink
-	deletions  deletionWatch
-	reorders   shadow.ReorderLog // another process reorders replicas, to move their leaders
-	flaps      state.FlapTracker // brokers and replicas that keep coming and going
-	witness    state.Witness     // events that leave no trace in the znodes
-	alarm      alarm             // the znodes do not show the cluster
-	checks     periodicChecks
+	conn           connectionWatch
+	controller     controllerWatch
+	migration      migrationWatch
+	following      shadowLink
+	deletions      deletionWatch
+	reorders       shadow.ReorderLog    // another process reorders replicas, to move their leaders
+	flaps          state.FlapTracker    // brokers and replicas that keep coming and going
+	changeRecorder state.ChangeRecorder // events that leave no trace in the znodes
+	alarm          alarm                // the znodes do not show the cluster
+	checks         periodicChecks
 
 	out      reporter
 	recorder recorder
@@ -107,7 +107,7 @@ func New(opt Options) *Observer {
 		recorder:  newRecorder(opt.HistoryBytes, opt.Recorded),
 	}
 	o.progress.Store(&model.Progress{What: "connecting"})
-	o.witnessed.Store(&state.Witnessed{})
+	o.observedChanges.Store(&state.ObservedChanges{})
 	o.deletions = newDeletionWatch(o.cluster, o.reportDeletion)
 	o.admin = NewAdministration(opt.Admin, AdminHost{Survey: o.currentCluster, Notice: o.out.notify, Remark: o.remark, Changed: o.out.markDirty})
 	return o
@@ -134,8 +134,8 @@ func (o *Observer) Tree() (t znodes.Tree, dualWrite, ok bool) {
 	return t, o.dualWrite.Load(), ok
 }
 
-// Witnessed returns what the observer has seen that the znodes no longer show. Any goroutine may call it.
-func (o *Observer) Witnessed() state.Witnessed { return *o.witnessed.Load() }
+// ObservedChanges returns what the observer has seen that the znodes no longer show. Any goroutine may call it.
+func (o *Observer) ObservedChanges() state.ObservedChanges { return *o.observedChanges.Load() }
 
 // clusterCopy is a copy of the decoded cluster, with the znodes that it was decoded from.
 type clusterCopy struct {

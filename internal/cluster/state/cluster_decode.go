@@ -28,7 +28,7 @@ func Decode(ctx context.Context, snap *Snapshot) *Cluster {
 	for _, was := range snap.Ended {
 		s.NoteEnded(was)
 	}
-	s.witnessed = snap.Witnessed
+	s.observed = snap.ObservedChanges
 	s.unstable = snap.UnstablePaths
 	s.pruned = snap.Pruned
 	s.timing = snap.Timing

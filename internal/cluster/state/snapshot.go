@@ -39,8 +39,8 @@ type Snapshot struct {
 	Ensemble *model.Ensemble
 	// Ended are topics that were deleted earlier, as far as the source has a past and was asked for it.
 	Ended []Incarnation
-	// Witnessed is empty unless the source has been following the cluster.
-	Witnessed Witnessed
+	// ObservedChanges is empty unless the source has been following the cluster.
+	ObservedChanges ObservedChanges
 
 	defaultACL *znodes.ACL       // of a tree file; the znodes that have no list of their own share it
 	readErrors map[string]string // why znodes can't be read, in the source's words, by whole path

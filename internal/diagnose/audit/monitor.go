@@ -238,8 +238,8 @@ func (m *Monitor) update(snap *state.Snapshot, now int64) (changed bool) {
 			clear(m.sound)
 		}
 	})
-	witnessedMore := m.cluster.SetWitnessed(snap.Witnessed)
-	if witnessedMore || snap.Brokers.At != m.snap.Brokers.At {
+	observedMore := m.cluster.SetObservedChanges(snap.ObservedChanges)
+	if observedMore || snap.Brokers.At != m.snap.Brokers.At {
 		clear(m.sound)
 		changed = true
 	}

@@ -8,9 +8,9 @@ import (
 	"kstate/model"
 )
 
-// Witnessed is what leaves no trace in the znodes, so that only somebody who sees every change knows it. Its lists
+// ObservedChanges is what leaves no trace in the znodes, so that only somebody who sees every change knows it. Its lists
 // are shared between goroutines, and their entries never change.
-type Witnessed struct {
+type ObservedChanges struct {
 	RemovedTopics []int64 // the Czxids of topic znodes that were removed without a deletion request
 	FailedDirs    []int64 // the epochs of brokers that have reported a failed log directory
 
@@ -18,9 +18,9 @@ type Witnessed struct {
 	StrandedDeletions []int64 // the Czxids of requests whose topic was removed while they were blocked
 }
 
-// Witness collects Witnessed. The zero value has seen nothing.
-type Witness struct {
-	Witnessed
+// ChangeRecorder collects ObservedChanges. The zero value has seen nothing.
+type ChangeRecorder struct {
+	ObservedChanges
 	unreadUntil int64 // until when changes may follow from a notification that was deleted before it could be read
 }
 
@@ -28,7 +28,7 @@ type Witness struct {
 const dirFailureHandling = 5 * time.Second
 
 // NoteZnode takes a change before the cluster does. It needs all changes, in their order. now is in ms since 1970.
-func (w *Witness) NoteZnode(s *Cluster, z *model.Znode, now int64) {
+func (w *ChangeRecorder) NoteZnode(s *Cluster, z *model.Znode, now int64) {
 	switch ref := model.ParsePath(z.Path); {
 	case ref.Kind == model.TopicZnode && z.Missing:
 		w.noteTopicRemoved(s, ref.Topic)
@@ -47,7 +47,7 @@ func (w *Witness) NoteZnode(s *Cluster, z *model.Znode, now int64) {
 	}
 }
 
-func (w *Witness) noteTopicRemoved(s *Cluster, topic string) {
+func (w *ChangeRecorder) noteTopicRemoved(s *Cluster, topic string) {
 	switch te := s.entry(topic); {
 	case te == nil || !te.exists:
 	case !te.marked:
@@ -59,7 +59,7 @@ func (w *Witness) noteTopicRemoved(s *Cluster, topic string) {
 }
 
 // NoteDeletion takes each new status of a topic's deletion: whether its request has just been dropped.
-func (w *Witness) NoteDeletion(s *Cluster, topic string, dropped bool) {
+func (w *ChangeRecorder) NoteDeletion(s *Cluster, topic string, dropped bool) {
 	czxid := s.TopicCzxid(topic)
 	if dropped {
 		w.DroppedDeletions = appendRecent(w.DroppedDeletions, czxid)
@@ -68,7 +68,7 @@ func (w *Witness) NoteDeletion(s *Cluster, topic string, dropped bool) {
 	}
 }
 
-func (w *Witness) noteFailedDir(s *Cluster, id int32) {
+func (w *ChangeRecorder) noteFailedDir(s *Cluster, id int32) {
 	if b, up := s.registered[id]; up && !slices.Contains(w.FailedDirs, b.Epoch) {
 		w.FailedDirs = appendRecent(w.FailedDirs, b.Epoch)
 	}
@@ -96,37 +96,37 @@ func (s *Cluster) takenOffline(tp model.TopicPartition, z *model.Znode) []int32 
 	return model.Without(was.ISR, now.ISR)
 }
 
-// SetWitnessed replaces what was witnessed, and reports whether that has changed.
-func (s *Cluster) SetWitnessed(w Witnessed) (changed bool) {
-	changed = !reflect.DeepEqual(w, s.witnessed)
-	s.witnessed = w
+// SetObservedChanges replaces what was witnessed, and reports whether that has changed.
+func (s *Cluster) SetObservedChanges(w ObservedChanges) (changed bool) {
+	changed = !reflect.DeepEqual(w, s.observed)
+	s.observed = w
 	s.ticker.changed = s.ticker.changed || changed
 	return changed
 }
 
 // ReportedFailedDir reports whether a broker was seen to report a failed log directory since it last registered.
 func (s *Cluster) ReportedFailedDir(id int32) bool {
-	if len(s.witnessed.FailedDirs) == 0 {
+	if len(s.observed.FailedDirs) == 0 {
 		return false
 	}
 	b, up := s.registered[id]
-	return up && slices.Contains(s.witnessed.FailedDirs, b.Epoch)
+	return up && slices.Contains(s.observed.FailedDirs, b.Epoch)
 }
 
 // ReplacesRemovedTopic reports whether the previous topic with this name was seen to be removed by hand.
 func (s *Cluster) ReplacesRemovedTopic(name string) bool {
 	c, found := s.RecreatedTopic(name)
-	return found && slices.Contains(s.witnessed.RemovedTopics, c.Old.Czxid)
+	return found && slices.Contains(s.observed.RemovedTopics, c.Old.Czxid)
 }
 
 // DeletionWasDropped reports whether the last request to delete a topic was seen to vanish at once.
 func (s *Cluster) DeletionWasDropped(topic string) bool {
-	dropped := s.witnessed.DroppedDeletions
+	dropped := s.observed.DroppedDeletions
 	return len(dropped) > 0 && !s.cluster.IsQueued(topic) && slices.Contains(dropped, s.TopicCzxid(topic))
 }
 
 // IsStranded reports whether a topic was seen to be removed while its pending deletion was blocked.
 func (s *Cluster) IsStranded(topic string) bool {
 	marker, found := s.Znode(model.DeleteTopicPath(topic))
-	return found && slices.Contains(s.witnessed.StrandedDeletions, marker.Stat.Czxid)
+	return found && slices.Contains(s.observed.StrandedDeletions, marker.Stat.Czxid)
 }

@@ -17,7 +17,7 @@ func TestARecreatedTopicWithoutStatesNeedsTheBrokersAnswers(t *testing.T) {
 		recreate(c)
 		first := "is being created"
 		if byHand {
-			c.Witnessed.RemovedTopics = []int64{1}
+			c.ObservedChanges.RemovedTopics = []int64{1}
 			first = "query the brokers"
 		}
 		snap := c.aged(0)
@@ -49,7 +49,7 @@ func TestAReportedDirectoryFailureLastsUntilTheBrokerRestarts(t *testing.T) {
 	var m Monitor
 	says(t, homeAt(&m, c.aged(0), time.Hour), "catch up")
 
-	c.Witnessed.FailedDirs = []int64{20}
+	c.ObservedChanges.FailedDirs = []int64{20}
 	text := homeAt(&m, c.aged(0), time.Hour)
 	says(t, text, "a log directory on broker 2 has failed", "query the brokers", "restart broker 2")
 	neverSays(t, text, "catch up", "controller move")
@@ -72,7 +72,7 @@ func TestWorkInProgressIsAboutWhatItsFixHelps(t *testing.T) {
 func TestADroppedRequestStaysOnHomeAndInWhy(t *testing.T) {
 	c := healthy()
 	c.Znodes.Edit(model.TopicPath("t")).Czxid = 7
-	c.Witnessed.DroppedDeletions = []int64{7}
+	c.ObservedChanges.DroppedDeletions = []int64{7}
 	var m Monitor
 	says(t, homeAt(&m, c.aged(0), time.Hour), "the request to delete t was dropped", "delete.topic.enable=true")
 	_, text := why(t, c.aged(time.Minute), model.TopicSubject, "t")
@@ -87,7 +87,7 @@ func TestARequestIsLeftBehindAtOnceIfItsTopicWentWhileBlocked(t *testing.T) {
 	var m Monitor
 	says(t, homeAt(&m, c.aged(0), 10*time.Second), "t is being deleted")
 
-	c.Witnessed.StrandedDeletions = []int64{1}
+	c.ObservedChanges.StrandedDeletions = []int64{1}
 	says(t, homeAt(&m, c.aged(0), 11*time.Second), "its deletion request was left behind", "controller move")
 	if !m.last.Deletions["t"].LeftBehind {
 		t.Error("the queue is not told")
