@@ -150,7 +150,7 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 	if n := len(w.lagging); n > 0 && b != nil && w.inSync > 0 {
 		x := model.Cause{What: string(UnderReplicated), Subject: fmt.Sprintf("it is out of sync for %s: %s", model.Plural(n, "partition"), Examples(w.lagging)),
 			Evidence: e.someStates(w.lagging)}
-		e.blameHindrance(&x, id, w.lagging)
+		e.addLagCause(&x, id, w.lagging)
 		say(x)
 	}
 	e.addCauses()

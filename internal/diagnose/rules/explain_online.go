@@ -31,7 +31,7 @@ func (e *explainer) remarks(tp model.TopicPartition, p *model.Partition) {
 func (e *explainer) whyBehind(tp model.TopicPartition, p *model.Partition) (blockedBy []string, evidence []model.Evidence) {
 	blockedBy, evidence = e.outages(tp, outOfSync(p))
 	for _, id := range e.catchingUp(tp, p) {
-		if why, _ := e.hindrance(tp, p, id); why != nil {
+		if why, _ := e.lagCause(tp, p, id); why != nil {
 			blockedBy, evidence = append(blockedBy, why.BlockedBy...), append(evidence, why.Evidence...)
 		}
 	}
@@ -69,7 +69,7 @@ func (e *explainer) reasonsBehind(tp model.TopicPartition, p *model.Partition) (
 		if e.outage(id, tp) != "" {
 			continue
 		}
-		if why, _ := e.hindrance(tp, p, id); why == nil {
+		if why, _ := e.lagCause(tp, p, id); why == nil {
 			lagging = append(lagging, id)
 		} else if !slices.Contains(reasons, why.Subject) {
 			reasons = append(reasons, why.Subject)
@@ -145,9 +145,9 @@ func (e *explainer) explainNotPreferred(tp model.TopicPartition, p *model.Partit
 	}
 }
 
-// blameHindrance adds its evidence to a cause that says that a broker is behind with these partitions.
-func (e *explainer) blameHindrance(x *model.Cause, id int32, lagging []model.TopicPartition) {
-	if first, _, _ := e.firstHindrance(id, lagging); first != nil {
+// addLagCause adds its evidence to a cause that says that a broker is behind with these partitions.
+func (e *explainer) addLagCause(x *model.Cause, id int32, lagging []model.TopicPartition) {
+	if first, _, _ := e.firstLagCause(id, lagging); first != nil {
 		x.Evidence = append(x.Evidence, first.Evidence...)
 	}
 }

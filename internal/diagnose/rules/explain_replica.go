@@ -125,7 +125,7 @@ func (e *explainer) replicaOutOfSync(r model.Replica, p *model.Partition) {
 		x.Subject = "the partition has no leader to copy from"
 		x.Resumes = seePartition(r.TopicPartition)
 	default:
-		if why, _ := e.hindrance(r.TopicPartition, p, r.Broker); why != nil {
+		if why, _ := e.lagCause(r.TopicPartition, p, r.Broker); why != nil {
 			x.Subject, x.BlockedBy = why.Subject, why.BlockedBy
 			x.Evidence = append(x.Evidence, why.Evidence...)
 		} else if slices.Contains(p.Assignment.Adding, r.Broker) {

@@ -45,7 +45,7 @@ func (adv *adviser) letCopy(tp model.TopicPartition, p *model.Partition, lagging
 		return []Plan{adv.removeLimits(limits, lagging...), waiting.withoutTrial()}
 	}
 	for _, id := range lagging {
-		_, cure := adv.hindrance(tp, p, id)
+		_, cure := adv.lagCause(tp, p, id)
 		plans = append(plans, cure...)
 	}
 	switch {

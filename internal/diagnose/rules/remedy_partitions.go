@@ -148,7 +148,7 @@ func (adv *adviser) letCatchUp(tp model.TopicPartition, p *model.Partition) []Pl
 	var waiting []int32
 	var cures []Plan
 	for _, id := range lagging {
-		why, cure := adv.hindrance(tp, p, id)
+		why, cure := adv.lagCause(tp, p, id)
 		if why == nil || (adv.comesCloser(tp, id) && !adv.throttledTooHard(tp, p, id)) {
 			waiting = append(waiting, id)
 		}
@@ -184,7 +184,7 @@ func (adv *adviser) awaitFollowers(tp model.TopicPartition, ids ...int32) Plan {
 // laggards are the followers that stay behind without a reason that shows.
 func (adv *adviser) laggards(tp model.TopicPartition, p *model.Partition) (ids []int32) {
 	for _, id := range model.Without(adv.catchingUp(tp, p), p.Assignment.Adding) {
-		if why, _ := adv.hindrance(tp, p, id); why == nil && !adv.comesCloser(tp, id) && !adv.justStarted(id, tp) {
+		if why, _ := adv.lagCause(tp, p, id); why == nil && !adv.comesCloser(tp, id) && !adv.justStarted(id, tp) {
 			ids = append(ids, id)
 		}
 	}

@@ -189,10 +189,10 @@ var brokerRules = []Rule{
 		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
 			x.Subject, x.Holds = "it is not in sync with any other broker", true
 			x.Evidence = append(x.Evidence, e.someStates(e.work(*f.Broker).lagging)...)
-			e.blameHindrance(x, *f.Broker, e.work(*f.Broker).lagging)
+			e.addLagCause(x, *f.Broker, e.work(*f.Broker).lagging)
 		},
 		Remedies: []Proposer{each(func(adv *adviser, f *model.Finding) []Plan {
-			_, cures, all := adv.firstHindrance(*f.Broker, adv.work(*f.Broker).lagging)
+			_, cures, all := adv.firstLagCause(*f.Broker, adv.work(*f.Broker).lagging)
 			if all {
 				return cures
 			}

@@ -179,7 +179,7 @@ var partitionRules = []Rule{
 				without = ", missing " + brokers(out)
 			}
 			f := r.add(ofPartition(tp), "%s %s%s", tp, someInSync(p), without)
-			f.Because = cmp.Or(r.firstOffline(tp, out), r.hindranceRoot(tp, p, out), r.replication().root())
+			f.Because = cmp.Or(r.firstOffline(tp, out), r.lagCauseRoot(tp, p, out), r.replication().root())
 			r.addProgress(f, tp, out)
 			if r.mayBeMoving(tp, p) {
 				detailed(f, ". It has more replicas than usual, so a reassignment may still be copying it")

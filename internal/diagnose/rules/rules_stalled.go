@@ -44,8 +44,8 @@ func stalledFollowerRule(kind Kind, means string) Rule {
 	}
 }
 
-// hindranceRoot is the field Because of a finding about replicas that are out of sync.
-func (r *finder) hindranceRoot(tp model.TopicPartition, p *model.Partition, out []int32) string {
+// lagCauseRoot is the field Because of a finding about replicas that are out of sync.
+func (r *finder) lagCauseRoot(tp model.TopicPartition, p *model.Partition, out []int32) string {
 	for _, id := range out {
 		if a, cut := r.cutOff(p, id); cut {
 			return rootOf(AddressNotRoutable, a.broker)
