@@ -57,7 +57,7 @@ type knownCluster struct {
 	topicsWithoutISRs  func() map[string]bool
 	desertedLeaders    func() map[int32]bool
 	usualReplicas      func() map[string]int
-	blockages          func() blockages
+	stalls             func() replicationStalls
 	rolledBack         func() []state.ReportedPartition
 	lastCopies         func() map[model.TopicPartition][]int32
 	halfDeleted        func() map[string]state.Verdict
@@ -98,7 +98,7 @@ func (c *knownCluster) prepare() {
 	c.skew = sync.OnceValue(func() leaders.Skew { return leaders.SkewOf(c.view) })
 	c.electionSkews = sync.OnceValue(func() bool { return leaders.PreferredIsLessEven(c.view) })
 	c.concentratedTopics = sync.OnceValue(c.findConcentratedTopics)
-	c.blockages, c.lastCopies = sync.OnceValue(c.findBlockages), sync.OnceValue(c.findLastCopies)
+	c.stalls, c.lastCopies = sync.OnceValue(c.findStalls), sync.OnceValue(c.findLastCopies)
 	c.electing = sync.OnceValue(c.findElecting)
 	c.movesRequested = sync.OnceValue(c.findMovesRequested)
 	c.runningThrottles = sync.OnceValue(c.findRunningThrottles)
@@ -109,7 +109,7 @@ func (c *knownCluster) prepare() {
 	c.diverged = map[string]bool{}
 	c.backlogs, c.orphanedSettings = sync.OnceValue(c.measureBacklogs), sync.OnceValue(c.findOrphanedSettings)
 	c.topicsWithoutISRs = sync.OnceValue(c.findTopicsWithoutISRs)
-	c.desertedLeaders = sync.OnceValue(c.findDesertedLeaders)
+	c.desertedLeaders = sync.OnceValue(c.findIsolatedLeaders)
 	c.usualReplicas = sync.OnceValue(c.countUsualReplicas)
 }
 

@@ -95,7 +95,7 @@ func (c *knownCluster) mayKeepOldLog(tp model.TopicPartition, id int32) bool {
 		return false
 	}
 	leaderless := c.view.PartitionState(tp) == model.OfflinePartition
-	return leaderless || !c.view.IsReplicaOnline(id, tp, false) || c.outOfAction(id) != "" || c.blockageOf(tp, id) != nil
+	return leaderless || !c.view.IsReplicaOnline(id, tp, false) || c.outOfAction(id) != "" || c.stallOf(tp, id) != nil
 }
 
 // hasTopicID is false where a topic id cannot be the cause of a refusal.

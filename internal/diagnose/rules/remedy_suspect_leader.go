@@ -37,10 +37,10 @@ func (adv *adviser) suspectLeaderOf(follower int32) []Plan {
 
 // suspectLeadersLog has a plan if all followers of a partition have stopped copying it. A leader sends its records
 // unchecked, so only the followers log the damage.
-func (adv *adviser) suspectLeadersLog(b *blockage) []Plan {
+func (adv *adviser) suspectLeadersLog(b *replicationStall) []Plan {
 	for _, tp := range b.partitions {
 		followers := model.Without(adv.view.Assignment(tp).Replicas, []int32{b.leader})
-		copies := func(id int32) bool { return adv.blockageOf(tp, id) == nil }
+		copies := func(id int32) bool { return adv.stallOf(tp, id) == nil }
 		if len(followers) < 2 || slices.ContainsFunc(followers, copies) {
 			continue
 		}

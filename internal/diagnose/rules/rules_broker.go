@@ -179,10 +179,10 @@ var brokerRules = []Rule{
 				if seen := r.replication(); seen.behind[id] > 0 && !seen.synced[id] {
 					n := seen.behind[id]
 					how := "is up, but none of its follower replicas is in sync"
-					if r.isStarting(id) && r.firstBlockage(id) == nil {
+					if r.isStarting(id) && r.firstStall(id) == nil {
 						how = "has just started and has not caught up yet"
 					}
-					detailed(r.add(ofBroker(id), "broker %d %s", id, how), "; %s %s behind", model.Plural(n, "replica"), is(n)).Because = cmp.Or(seen.root(), r.firstBlockage(id).root())
+					detailed(r.add(ofBroker(id), "broker %d %s", id, how), "; %s %s behind", model.Plural(n, "replica"), is(n)).Because = cmp.Or(seen.root(), r.firstStall(id).root())
 				}
 			}
 		},

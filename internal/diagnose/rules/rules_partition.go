@@ -148,7 +148,7 @@ var partitionRules = []Rule{
 			}
 			if r.obstacle(tp, p) == state.TooFewInSync {
 				f := detailed(r.add(ofPartition(tp), "%s is rejecting acks=all writes", tp), ": it has %s in sync but needs %d", model.Plural(len(p.ISR()), "replica"), r.minISR.Effective(tp.Topic, p))
-				f.Because = cmp.Or(r.firstOffline(tp, outOfSync(p)), r.blockageOf(tp, outOfSync(p)...).root())
+				f.Because = cmp.Or(r.firstOffline(tp, outOfSync(p)), r.stallOf(tp, outOfSync(p)...).root())
 			}
 		},
 		Since: func(c *knownCluster, f *model.Finding) []string {

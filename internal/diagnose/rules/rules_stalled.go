@@ -27,20 +27,20 @@ func stalledFollowerRule(kind Kind, means string) Rule {
 		Kind: kind, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
 		Means: means, BeyondCopies: true,
 		Cluster: func(r *finder) {
-			for _, b := range r.blockages().list {
+			for _, b := range r.stalls().list {
 				if b.kind == kind {
 					f := model.Finding{Broker: &b.ends[0], Brokers: b.ends, Reported: &model.Reported{Partitions: partitionNames(b.partitions)}}
-					headline, details := r.describeBlockage(b)
+					headline, details := r.describeStall(b)
 					detailed(r.add(f, "%s", headline), ": %s", details)
 				}
 			}
 		},
-		Root: func(f *model.Finding) string { return blockageRoot(kind, f.Brokers) },
+		Root: func(f *model.Finding) string { return stallRoot(kind, f.Brokers) },
 		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
-			b := e.blockages().byRoot[rootName(f)]
+			b := e.stalls().byRoot[rootName(f)]
 			x.Evidence = e.logEndEvidence(b.partitions[0])
 		},
-		Remedies: []Proposer{each(func(adv *adviser, f *model.Finding) []Plan { return adv.curesOf(adv.blockages().byRoot[rootName(f)]) })},
+		Remedies: []Proposer{each(func(adv *adviser, f *model.Finding) []Plan { return adv.curesOf(adv.stalls().byRoot[rootName(f)]) })},
 	}
 }
 
@@ -57,7 +57,7 @@ func (r *finder) lagCauseRoot(tp model.TopicPartition, p *model.Partition, out [
 			return throttleRoot(tp.Topic)
 		}
 	}
-	return r.blockageOf(tp, out...).root()
+	return r.stallOf(tp, out...).root()
 }
 
 func throttleRoot(topic string) string { return "throttle:" + topic }
