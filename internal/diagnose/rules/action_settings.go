@@ -124,11 +124,11 @@ func (pl *planner) lowerMinISR(topic string, n int) Plan {
 		"fewer copies").asRetreat()
 }
 
-// removeLimits lets followers catch up. They never do while more is produced than the limits allow.
-func (pl *planner) removeLimits(limits []limit, followers ...int32) Plan {
+// removeRateLimits lets followers catch up. They never do while more is produced than the limits allow.
+func (pl *planner) removeRateLimits(limits []rateLimit, followers ...int32) Plan {
 	var steps []Plan
 	for i, l := range limits {
-		if slices.ContainsFunc(limits[:i], func(other limit) bool { return other.path == l.path && other.side == l.side }) {
+		if slices.ContainsFunc(limits[:i], func(other rateLimit) bool { return other.path == l.path && other.side == l.side }) {
 			continue
 		}
 		whose := fmt.Sprintf("broker %d", l.broker)

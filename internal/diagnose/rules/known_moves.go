@@ -51,11 +51,11 @@ func (c *knownCluster) moveOf(tp model.TopicPartition, p *model.Partition) (m mo
 
 // throttle is the evidence that the copying of a partition to its new replicas is limited.
 func (c *knownCluster) throttle(tp model.TopicPartition, p *model.Partition) []model.Evidence {
-	limits := c.limits(tp, p.Leader(), p.Assignment.Adding...)
+	limits := c.rateLimits(tp, p.Leader(), p.Assignment.Adding...)
 	if p.Leadership == nil || len(limits) == 0 {
 		return nil
 	}
-	return c.limitEvidence(tp, limits)
+	return c.rateLimitEvidence(tp, limits)
 }
 
 // mayEndThrottled tells that nothing speaks against the throttle of a move: the copying comes closer to its end, or
@@ -80,7 +80,7 @@ func (c *knownCluster) throttledTooHard(tp model.TopicPartition, p *model.Partit
 	if progress == nil || progress.SecondsLeft == nil || *progress.SecondsLeft <= hour {
 		return false
 	}
-	return slices.ContainsFunc(c.limits(tp, p.Leader(), followers...), func(l limit) bool { return l.rate < lowRate || *progress.SecondsLeft > 24*hour })
+	return slices.ContainsFunc(c.rateLimits(tp, p.Leader(), followers...), func(l rateLimit) bool { return l.rate < lowRate || *progress.SecondsLeft > 24*hour })
 }
 
 // onlyTargetOf lists the moves to a broker that is down, if nothing else shows that it has ever run.

@@ -17,7 +17,7 @@ func (c *knownCluster) Progress(tp model.TopicPartition, followers []int32) *mod
 	if progress == nil {
 		return nil
 	}
-	if p := c.view.Partition(tp); !p.Reassigning && c.limits(tp, p.Leader(), followers...) == nil {
+	if p := c.view.Partition(tp); !p.Reassigning && c.rateLimits(tp, p.Leader(), followers...) == nil {
 		progress.SecondsLeft, progress.Untimed = nil, true
 	}
 	return progress
@@ -79,7 +79,7 @@ func (c *knownCluster) secondsLeft(r model.Replica, leader, follower state.Log) 
 		return 0
 	}
 	rate := float64(follower.Growth)
-	if limits := c.limits(r.TopicPartition, c.view.Partition(r.TopicPartition).Leader(), r.Broker); len(limits) > 0 && !limits[0].doubtful {
+	if limits := c.rateLimits(r.TopicPartition, c.view.Partition(r.TopicPartition).Leader(), r.Broker); len(limits) > 0 && !limits[0].doubtful {
 		rate = math.Inf(1)
 		for _, l := range limits {
 			rate = min(rate, float64(l.rate)*c.shareOfThrottle(l, missing))
@@ -99,7 +99,7 @@ type throttledSide struct {
 
 // shareOfThrottle is the part of a throttle that a replica gets until it is done. All replicas behind it are
 // copied at the same pace, so each takes as much as this one does, or all that it needs.
-func (c *knownCluster) shareOfThrottle(l limit, missing int64) float64 {
+func (c *knownCluster) shareOfThrottle(l rateLimit, missing int64) float64 {
 	var all int64
 	for _, other := range c.backlogs()[throttledSide{l.side, l.broker}] {
 		all += min(other, missing)
@@ -114,7 +114,7 @@ func (c *knownCluster) measureBacklogs() map[throttledSide][]int64 {
 		for _, id := range c.catchingUp(tp, p) {
 			leader, _ := c.sizedLog(p.Leader(), tp)
 			follower, _ := c.sizedLog(id, tp)
-			for _, l := range c.limits(tp, p.Leader(), id) {
+			for _, l := range c.rateLimits(tp, p.Leader(), id) {
 				key := throttledSide{l.side, l.broker}
 				out[key] = append(out[key], leader.Bytes-copiedBytes(leader, follower))
 			}

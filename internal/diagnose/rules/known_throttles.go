@@ -12,7 +12,7 @@ func (c *knownCluster) Throttle(tp model.TopicPartition, followers []int32) stri
 	if p == nil {
 		return ""
 	}
-	if limits := c.limits(tp, p.Leader(), followers...); len(limits) > 0 {
+	if limits := c.rateLimits(tp, p.Leader(), followers...); len(limits) > 0 {
 		return limits[0].String()
 	}
 	return ""
@@ -24,11 +24,11 @@ func (c *knownCluster) HasThrottle(topic string) bool {
 	return len(settings) > 0 && settings[leaderSide.listKey()]+settings[followerSide.listKey()] != ""
 }
 
-// limitsInSync are those that can hold up a member of the ISR. A follower throttles itself until it has seen that it
+// rateLimitsInSync are those that can hold up a member of the ISR. A follower throttles itself until it has seen that it
 // has no lag, which it forgets at each new leader epoch, as at the end of a move.
 // Kafka: ReplicaFetcherThread.shouldFollowerThrottle.
-func (c *knownCluster) limitsInSync(tp model.TopicPartition, follower int32) (own []limit) {
-	for _, l := range c.limits(tp, c.view.Partition(tp).Leader(), follower) {
+func (c *knownCluster) rateLimitsInSync(tp model.TopicPartition, follower int32) (own []rateLimit) {
+	for _, l := range c.rateLimits(tp, c.view.Partition(tp).Leader(), follower) {
 		if l.side == followerSide {
 			own = append(own, l)
 		}

@@ -34,15 +34,15 @@ func (adv *adviser) letCopy(tp model.TopicPartition, p *model.Partition, lagging
 	if adv.view.IsQueued(tp.Topic) { // no replica of such a topic catches up on a copy
 		waiting = waiting.withoutTrial()
 	}
-	if limits := adv.limits(tp, p.Leader(), lagging...); len(limits) > 0 {
+	if limits := adv.rateLimits(tp, p.Leader(), lagging...); len(limits) > 0 {
 		if adv.throttledTooHard(tp, p, lagging...) {
-			return []Plan{adv.removeLimits(limits, lagging...).noting("on a busy cluster, raise the limit instead, because copying at " +
+			return []Plan{adv.removeRateLimits(limits, lagging...).noting("on a busy cluster, raise the limit instead, because copying at " +
 				"full speed slows clients down"), waiting}
 		}
 		if adv.mayEndThrottled(tp, lagging) {
-			return []Plan{waiting, adv.removeLimits(limits, lagging...)}
+			return []Plan{waiting, adv.removeRateLimits(limits, lagging...)}
 		}
-		return []Plan{adv.removeLimits(limits, lagging...), waiting.withoutTrial()}
+		return []Plan{adv.removeRateLimits(limits, lagging...), waiting.withoutTrial()}
 	}
 	for _, id := range lagging {
 		_, cure := adv.lagCause(tp, p, id)

@@ -46,10 +46,10 @@ func (adv *adviser) endStall(f *model.Finding) []Plan {
 	if !adv.answers().HasAnswered(follower) { // it may be healthy, so it must not be stopped
 		return []Plan{repair}
 	}
-	if limits := adv.limitsInSync(partitionOf(f), follower); limits != nil {
+	if limits := adv.rateLimitsInSync(partitionOf(f), follower); limits != nil {
 		return []Plan{
 			wait(fmt.Sprintf("wait until the throttle lets broker %d fetch again", follower)),
-			adv.removeLimits(limits, follower).withoutTrial(),
+			adv.removeRateLimits(limits, follower).withoutTrial(),
 			repair.when("if that does not help"),
 		}
 	}

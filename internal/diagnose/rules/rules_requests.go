@@ -255,5 +255,5 @@ func (r *finder) allCopyFreely(moves []model.PartitionReassignment) bool {
 
 // isStarved tells that the brokers show a move which its throttle keeps from ever ending.
 func (r *finder) isStarved(tp model.TopicPartition, p *model.Partition, lagging []int32) bool {
-	return r.Progress(tp, lagging) != nil && len(r.limits(tp, p.Leader(), lagging...)) > 0 && !r.mayEndThrottled(tp, lagging)
+	return r.Progress(tp, lagging) != nil && len(r.rateLimits(tp, p.Leader(), lagging...)) > 0 && !r.mayEndThrottled(tp, lagging)
 }

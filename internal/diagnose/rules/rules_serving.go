@@ -80,7 +80,7 @@ var servingRules = []Rule{
 					if f.Because == "" { // otherwise the cause is known
 						f.Text += ", and is fetching too slowly or not at all"
 					}
-					if r.limitsInSync(stall.TopicPartition(), follower) != nil {
+					if r.rateLimitsInSync(stall.TopicPartition(), follower) != nil {
 						f.Text += "; it is throttled"
 					}
 				}

@@ -53,7 +53,7 @@ func (r *finder) lagCauseRoot(tp model.TopicPartition, p *model.Partition, out [
 		if old, found := r.tooOldToCopy(p, id); found {
 			return rootOf(ProtocolUnsupported, old)
 		}
-		if len(r.limits(tp, p.Leader(), id)) > 0 {
+		if len(r.rateLimits(tp, p.Leader(), id)) > 0 {
 			return throttleRoot(tp.Topic)
 		}
 	}
