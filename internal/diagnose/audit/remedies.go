@@ -50,7 +50,7 @@ func (j *judge) offer(p *rules.Proposal, findings []*model.Finding) {
 	})
 	if !p.Triable() {
 		for _, f := range findings {
-			if !p.LastResort || !hasCure(f) {
+			if !p.LastResort || !hasFullRemedy(f) {
 				give(f, untried())
 			}
 		}
@@ -61,7 +61,7 @@ func (j *judge) offer(p *rules.Proposal, findings []*model.Finding) {
 		topic := f.About().Topic
 		f.LeftOut = f.Partition != "" && b.before.View().Topic(topic) == nil && b.whole.View().Topic(topic) != nil
 		switch {
-		case p.LastResort && hasCure(f):
+		case p.LastResort && hasFullRemedy(f):
 		case !f.LeftOut && !b.checker.Reached(f) && b.helps(ruled(), f):
 			give(f, ruled().advice())
 		case p.Proven:
@@ -70,7 +70,7 @@ func (j *judge) offer(p *rules.Proposal, findings []*model.Finding) {
 	}
 }
 
-func hasCure(f *model.Finding) bool {
+func hasFullRemedy(f *model.Finding) bool {
 	return slices.ContainsFunc(f.Advice, func(a model.Advice) bool { return a.Tried && a.Worst() == model.Harmless })
 }
 

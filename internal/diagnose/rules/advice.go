@@ -33,11 +33,11 @@ type adviser struct {
 	leaderlessPartitions func() []leaderless
 	stateless            func() []model.TopicPartition
 	starts               func() []Proposal
-	cures                map[*replicationStall][]Plan
+	remedies             map[*replicationStall][]Plan
 }
 
 func newAdviser(c *knownCluster) *adviser {
-	adv := &adviser{planner: &planner{knownCluster: c}, cures: map[*replicationStall][]Plan{}}
+	adv := &adviser{planner: &planner{knownCluster: c}, remedies: map[*replicationStall][]Plan{}}
 	adv.guard = adv
 	adv.bootstrap = sync.OnceValue(adv.findBootstrap)
 	adv.harmByController = sync.OnceValue(func() *model.Finding { return c.firstOf(HarmByNextController...) })

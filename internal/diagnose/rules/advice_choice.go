@@ -31,7 +31,7 @@ func SortAdvice(list []model.Advice) (tried []model.Remedy) {
 
 // includes tells that a remedy is the other one, or begins with it, or starts or waits for all brokers that the other does.
 func includes(r, other *model.Remedy) bool {
-	if r.ID() == other.ID() || isCure(r) && continues(r, other) {
+	if r.ID() == other.ID() || isFullRemedy(r) && continues(r, other) {
 		return true
 	}
 	if len(other.Order) == 1 && other.Order[0].Kind == model.ActionSaveLogs {
@@ -73,8 +73,8 @@ func waitForAll(one *model.Advice, findings []*model.Finding) *model.Advice {
 	return &all
 }
 
-// isCure tells that a remedy gives nothing up.
-func isCure(r *model.Remedy) bool { return !r.Retreat && r.Worst() < model.LosesRecords }
+// isFullRemedy tells that a remedy gives nothing up.
+func isFullRemedy(r *model.Remedy) bool { return !r.Retreat && r.Worst() < model.LosesRecords }
 
 // fewestRemedies are as few as possible that help with as many findings as possible. What does harm is only among
 // them if nothing does less. more is the number of findings that need something else.
@@ -142,7 +142,7 @@ func (p *paragraph) choose() (c choice) {
 	curable := findings
 	if p.cause != nil && p.cause.Advice != nil { // nothing is given up or guessed for an effect before its cause is cured
 		curable = slices.DeleteFunc(slices.Clone(findings), func(f *model.Finding) bool {
-			return f != p.cause && (!isCure(&f.Advice[0].Remedy) || !f.Advice[0].Tried)
+			return f != p.cause && (!isFullRemedy(&f.Advice[0].Remedy) || !f.Advice[0].Tried)
 		})
 	}
 	c.needed, c.more = fewestRemedies(curable)

@@ -109,7 +109,7 @@ func printCause(p *term.Printer, l *model.ExplanationLine, style term.Style) {
 
 // labelStyle is green only for a remedy that gives nothing up. r may be nil.
 func labelStyle(r *model.Remedy) term.Style {
-	if r != nil && !isCure(r) {
+	if r != nil && !isFullRemedy(r) {
 		return term.Warn
 	}
 	return term.Good

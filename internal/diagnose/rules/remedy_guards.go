@@ -96,8 +96,8 @@ func (adv *adviser) WithPrerequisites(p Plan) Plan {
 // WithFirstAid puts before a plan what only the brokers' answers or a held step call for, and no copy would miss.
 // A look at the logs stays the first step: it changes nothing, and names the cause.
 func (adv *adviser) WithFirstAid(p Plan) Plan {
-	diagnosis, cure := adv.withCostOfQueuedDeletions(p).splitAfterLogs()
-	return then(diagnosis, adv.abandonFirst(p), adv.saveLastCopies(p), adv.stopZombies(p), adv.reclaimForeignBrokers(p), cure)
+	diagnosis, remedy := adv.withCostOfQueuedDeletions(p).splitAfterLogs()
+	return then(diagnosis, adv.abandonFirst(p), adv.saveLastCopies(p), adv.stopZombies(p), adv.reclaimForeignBrokers(p), remedy)
 }
 
 // Postponed stands in for a case whose plan has failed on a copy, so that the conditions still cover every case.

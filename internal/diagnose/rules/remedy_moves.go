@@ -45,8 +45,8 @@ func (adv *adviser) letCopy(tp model.TopicPartition, p *model.Partition, lagging
 		return []Plan{adv.removeRateLimits(limits, lagging...), waiting.withoutTrial()}
 	}
 	for _, id := range lagging {
-		_, cure := adv.lagCause(tp, p, id)
-		plans = append(plans, cure...)
+		_, remedy := adv.lagCause(tp, p, id)
+		plans = append(plans, remedy...)
 	}
 	switch {
 	case plans != nil:

@@ -146,19 +146,19 @@ func raiseToHighestEpoch(adv *adviser, _ []*model.Finding) []Proposal {
 func (adv *adviser) letCatchUp(tp model.TopicPartition, p *model.Partition) []Plan {
 	lagging := adv.catchingUp(tp, p)
 	var waiting []int32
-	var cures []Plan
+	var remedies []Plan
 	for _, id := range lagging {
-		why, cure := adv.lagCause(tp, p, id)
+		why, remedy := adv.lagCause(tp, p, id)
 		if why == nil || (adv.comesCloser(tp, id) && !adv.throttledTooHard(tp, p, id)) {
 			waiting = append(waiting, id)
 		}
-		cures = append(cures, cure...)
+		remedies = append(remedies, remedy...)
 	}
 	if waiting == nil {
-		return cures
+		return remedies
 	}
 	slices.Sort(waiting)
-	return slices.Concat(adv.suspectLeader(tp, p), []Plan{adv.awaitFollowers(tp, waiting...)}, cures)
+	return slices.Concat(adv.suspectLeader(tp, p), []Plan{adv.awaitFollowers(tp, waiting...)}, remedies)
 }
 
 // awaitFollowers begins with a second look if the brokers show a lag that no start, reassignment or throttle explains.

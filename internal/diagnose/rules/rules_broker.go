@@ -192,18 +192,18 @@ var brokerRules = []Rule{
 			e.addLagCause(x, *f.Broker, e.work(*f.Broker).lagging)
 		},
 		Remedies: []Proposer{each(func(adv *adviser, f *model.Finding) []Plan {
-			_, cures, all := adv.firstLagCause(*f.Broker, adv.work(*f.Broker).lagging)
+			_, remedies, all := adv.firstLagCause(*f.Broker, adv.work(*f.Broker).lagging)
 			if all {
-				return cures
+				return remedies
 			}
 			if adv.isStarting(*f.Broker) {
-				return append(cures, waitFor(*f.Broker))
+				return append(remedies, waitFor(*f.Broker))
 			}
 			await := waitFor(*f.Broker)
 			if lagging := adv.work(*f.Broker).lagging; len(lagging) > 0 {
 				await = adv.awaitFollowers(lagging[0], *f.Broker)
 			}
-			return slices.Concat(cures, adv.suspectLeaderOf(*f.Broker), []Plan{await, adv.restartStalled(*f.Broker)})
+			return slices.Concat(remedies, adv.suspectLeaderOf(*f.Broker), []Plan{await, adv.restartStalled(*f.Broker)})
 		})},
 	},
 	{

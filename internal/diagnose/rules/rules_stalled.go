@@ -40,7 +40,9 @@ func stalledFollowerRule(kind Kind, means string) Rule {
 			b := e.stalls().byRoot[rootName(f)]
 			x.Evidence = e.logEndEvidence(b.partitions[0])
 		},
-		Remedies: []Proposer{each(func(adv *adviser, f *model.Finding) []Plan { return adv.curesOf(adv.stalls().byRoot[rootName(f)]) })},
+		Remedies: []Proposer{each(func(adv *adviser, f *model.Finding) []Plan {
+			return adv.stallRemedies(adv.stalls().byRoot[rootName(f)])
+		})},
 	}
 }
 
