@@ -17,15 +17,15 @@ func (e *explainer) unlessAsked(what string) {
 	}
 }
 
-// testimony is what the brokers add to the conclusion.
-type testimony struct {
+// probeFindings is what the brokers add to the conclusion.
+type probeFindings struct {
 	instead opening  // replaces that of the state, if they contradict it
 	remark  string   // follows the opening
 	faults  []string // the causes that only they show, in words
 }
 
 // fromBrokers collects what the brokers have said about the subject.
-func (e *explainer) fromBrokers() (t testimony) {
+func (e *explainer) fromBrokers() (t probeFindings) {
 	if !e.answers().Asked() {
 		return t
 	}
@@ -50,7 +50,7 @@ func (e *explainer) fromBrokers() (t testimony) {
 }
 
 // addFault adds a cause that only the brokers show.
-func (e *explainer) addFault(t *testimony, x model.Cause) {
+func (e *explainer) addFault(t *probeFindings, x model.Cause) {
 	e.Causes = append(e.Causes, x)
 	t.faults = append(t.faults, x.Subject)
 }
@@ -103,7 +103,7 @@ func (e *explainer) unserved(tp model.TopicPartition) (o opening) {
 	return o
 }
 
-func (e *explainer) addReplicaAnswers(t *testimony, r model.Replica) {
+func (e *explainer) addReplicaAnswers(t *probeFindings, r model.Replica) {
 	p := e.view.Partition(r.TopicPartition)
 	if p == nil || p.Assignment == nil {
 		return
@@ -125,7 +125,7 @@ func (e *explainer) addReplicaAnswers(t *testimony, r model.Replica) {
 }
 
 // addTopicAnswers says of a topic that is being deleted, or gone, which of its logs are still on which disk.
-func (e *explainer) addTopicAnswers(t *testimony, topic string) {
+func (e *explainer) addTopicAnswers(t *probeFindings, topic string) {
 	if e.view.KnowsTopic(topic) && !e.view.IsQueued(topic) {
 		e.addLeadersOutOfAction(t, topic)
 		return
@@ -153,7 +153,7 @@ func (e *explainer) addTopicAnswers(t *testimony, topic string) {
 }
 
 // addLeadersOutOfAction: a topic is not well if one of its leaders answers nobody.
-func (e *explainer) addLeadersOutOfAction(t *testimony, topic string) {
+func (e *explainer) addLeadersOutOfAction(t *probeFindings, topic string) {
 	var leaders []int32
 	for _, p := range e.view.Topic(topic).Partitions() {
 		if p.IsOnline() && !slices.Contains(leaders, p.Leader()) {

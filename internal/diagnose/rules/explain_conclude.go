@@ -64,7 +64,7 @@ func (e *explainer) held() bool {
 
 // conclude gives the verdict and words the answer, when all causes are there. A problem that is certain beats
 // whatever is not known. lack is nil if all could be read that the subject needs.
-func (e *explainer) conclude(o opening, told testimony, missing *state.MissingFacts) {
+func (e *explainer) conclude(o opening, told probeFindings, missing *state.MissingFacts) {
 	o = cmp.Or(told.instead, o)
 	hasError := len(e.Problems) > 0 && e.Problems[0].Severity == model.SeverityError
 	e.Found = o.well == state.No || hasError || told.faults != nil

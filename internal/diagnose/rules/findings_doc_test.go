@@ -16,7 +16,7 @@ func TestTheKindsAreDocumented(t *testing.T) {
 		"[Troubleshooting](troubleshooting.md) covers the common ones. Some need [`--ask-brokers`](brokers.md). The kinds also " +
 		"appear in [JSON](json.md#finding), in metrics and in `check --ignore`.\n")
 	headings := map[Kind]string{ // by the first kind below each
-		witnessRules[0].Kind:         "ZooKeeper and the brokers disagree",
+		probeRules[0].Kind:           "ZooKeeper and the brokers disagree",
 		controllerRules[0].Kind:      "Controller",
 		migrationRules[0].Kind:       "Migration to KRaft",
 		brokerRules[0].Kind:          "Brokers",

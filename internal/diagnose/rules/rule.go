@@ -81,7 +81,7 @@ var (
 
 // The rules refer to functions that read the table, so it can't be the value of its declaration.
 func init() {
-	all = slices.Concat(witnessRules, bounceRules, controllerRules, migrationRules, brokerRules, pasteRules, addressRules, protocolRules, contactRules, lifecycleRules, diskRules, vendorRules,
+	all = slices.Concat(probeRules, bounceRules, controllerRules, migrationRules, brokerRules, pasteRules, addressRules, protocolRules, contactRules, lifecycleRules, diskRules, vendorRules,
 		topicRules, recreatedTopicRules, partitionRules, stalledFollowerRules, servingRules, recordRules, rackRules, leadershipRules, internalRules, deletionRules, deletionACLRules, requestRules, settingRules, accessRules, ensembleRules, unstableRules, screenRules)
 	for i := range all {
 		byKind[all[i].Kind] = &all[i]

@@ -17,7 +17,7 @@ const (
 
 const rollbackRoot = "zookeeper"
 
-var witnessRules = []Rule{
+var probeRules = []Rule{
 	{
 		Kind: ZooKeeperRolledBack, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
 		Means: "with `--ask-brokers`: the brokers have higher leader epochs than the znodes, which can happen after a restore from " +
