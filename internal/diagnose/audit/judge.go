@@ -16,10 +16,10 @@ const maxTried = 2000 // partitions on which remedies are tried
 // has passed it.
 type judge struct {
 	*Audit
-	findings []model.Finding
-	benches  map[bool]*bench    // by whether the znodes that stop a controller are left out
-	rulings  map[string]*ruling // so that a plan is tried once
-	hints    map[model.RemedyKey]model.Advice
+	findings  []model.Finding
+	sandboxes map[bool]*sandbox  // by whether the znodes that stop a controller are left out
+	rulings   map[string]*ruling // so that a plan is tried once
+	hints     map[model.RemedyKey]model.Advice
 }
 
 // ruling is the judge's opinion of a plan.
@@ -31,25 +31,25 @@ type ruling struct {
 
 // newJudge copies nothing until there is something to try. Close the judge.
 func (a *Audit) newJudge(findings []model.Finding) *judge {
-	return &judge{Audit: a, findings: findings, benches: map[bool]*bench{}, rulings: map[string]*ruling{}, hints: map[model.RemedyKey]model.Advice{}}
+	return &judge{Audit: a, findings: findings, sandboxes: map[bool]*sandbox{}, rulings: map[string]*ruling{}, hints: map[model.RemedyKey]model.Advice{}}
 }
 
 func (j *judge) close() {
-	for _, b := range j.benches {
+	for _, b := range j.sandboxes {
 		b.close()
 	}
 }
 
-// benchFor chooses the copy for a plan. A controller that is at work does not mind the znodes that would stop the
+// sandboxFor chooses the copy for a plan. A controller that is at work does not mind the znodes that would stop the
 // next one, but can only be copied without them.
-func (j *judge) benchFor(p rules.Plan) *bench {
+func (j *judge) sandboxFor(p rules.Plan) *sandbox {
 	repairs := p.Has(rules.EditZnode) && !p.StartsBrokers()
 	repaired := len(j.blockers) > 0 && j.Cluster.Controller().Status == model.ControllerActive && !repairs && !j.checker.EndsController(p)
-	if j.benches[repaired] == nil {
+	if j.sandboxes[repaired] == nil {
 		part := whatif.PartFor(j.questionOf(j.findings, repaired), j.Snapshot, j.Cluster, j.maxPartitions)
-		j.benches[repaired] = newBench(part, j.Cluster, j.blockers)
+		j.sandboxes[repaired] = newSandbox(part, j.Cluster, j.blockers)
 	}
-	return j.benches[repaired]
+	return j.sandboxes[repaired]
 }
 
 // rule tries a plan, and looks for safeguards with which it does less harm.
@@ -59,7 +59,7 @@ func (j *judge) rule(p rules.Plan) *ruling {
 	if j.rulings[key] != nil {
 		return j.rulings[key]
 	}
-	r, b := &ruling{}, j.benchFor(p)
+	r, b := &ruling{}, j.sandboxFor(p)
 	j.rulings[key] = r
 	r.outcome, r.err = j.try(b, p)
 	if r.err != nil {
@@ -80,7 +80,7 @@ func (j *judge) rule(p rules.Plan) *ruling {
 }
 
 // try follows a plan, also with the other value of each unknown setting that could turn it harmful.
-func (j *judge) try(b *bench, p rules.Plan) (*outcome, error) {
+func (j *judge) try(b *sandbox, p rules.Plan) (*outcome, error) {
 	p = j.checker.WithPrerequisites(p)
 	if err := j.checker.Forbids(p); err != nil {
 		return nil, err

@@ -141,7 +141,7 @@ func TestAPlanThatFailsOnAnAlternativeIsNotAdvised(t *testing.T) {
 	defer j.close()
 	// This cluster stands in for another value of a setting. No controller starts in it.
 	other := damaged(rules.BrokerIDNotInteger)
-	j.benchFor(restart).others = []*bench{newBench(whatif.Part{Snapshot: other}, state.ClusterOf(other), nil)}
+	j.sandboxFor(restart).others = []*sandbox{newSandbox(whatif.Part{Snapshot: other}, state.ClusterOf(other), nil)}
 	if j.rule(restart).err == nil {
 		t.Error("the plan is advised")
 	}

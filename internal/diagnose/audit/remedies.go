@@ -56,7 +56,7 @@ func (j *judge) offer(p *rules.Proposal, findings []*model.Finding) {
 		}
 		return
 	}
-	b := j.benchFor(p.Plan)
+	b := j.sandboxFor(p.Plan)
 	for _, f := range findings {
 		topic := f.About().Topic
 		f.LeftOut = f.Partition != "" && b.before.View().Topic(topic) == nil && b.whole.View().Topic(topic) != nil

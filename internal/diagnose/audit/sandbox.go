@@ -14,8 +14,8 @@ import (
 	"kstate/model"
 )
 
-// bench is a part of a cluster on whose copies plans are tried.
-type bench struct {
+// sandbox is a part of a cluster on whose copies plans are tried.
+type sandbox struct {
 	whole    *state.Cluster
 	blockers []state.ZnodeError
 	part     whatif.Part
@@ -27,7 +27,7 @@ type bench struct {
 	// anyway is what the next controller does if nobody does anything; nil if none starts.
 	anyway func() *whatif.Difference
 
-	others     []*bench         // see alternatives
+	others     []*sandbox       // see alternatives
 	assumption state.Assumption // that is wrong on one of those
 	last       afterwards
 }
@@ -48,8 +48,8 @@ type afterwards struct {
 	checker func() *rules.Checker
 }
 
-func newBench(part whatif.Part, whole *state.Cluster, blockers []state.ZnodeError) *bench {
-	b := &bench{whole: whole, blockers: blockers, part: part, before: state.ClusterOf(part.Snapshot)}
+func newSandbox(part whatif.Part, whole *state.Cluster, blockers []state.ZnodeError) *sandbox {
+	b := &sandbox{whole: whole, blockers: blockers, part: part, before: state.ClusterOf(part.Snapshot)}
 	b.checker = newAudit(part.Snapshot, b.before, blockers).checker
 	backlog := whole.Backlog()
 	b.workUndone = backlog.ControllerStopped() || backlog.Tasks(state.Overdue, state.Neglected) != nil ||
@@ -61,7 +61,7 @@ func newBench(part whatif.Part, whole *state.Cluster, blockers []state.ZnodeErro
 	return b
 }
 
-func (b *bench) close() {
+func (b *sandbox) close() {
 	if b.present != nil {
 		b.present.Close()
 	}
@@ -71,13 +71,13 @@ func (b *bench) close() {
 }
 
 // alternatives are the same part with the other values of unknown settings.
-func (b *bench) alternatives() []*bench {
+func (b *sandbox) alternatives() []*sandbox {
 	if b.others != nil {
 		return b.others
 	}
-	b.others = []*bench{}
+	b.others = []*sandbox{}
 	for _, alt := range state.Alternatives(b.part.Snapshot, b.whole) {
-		other := newBench(whatif.Part{Snapshot: alt.Snapshot}, alt.Cluster, b.blockers)
+		other := newSandbox(whatif.Part{Snapshot: alt.Snapshot}, alt.Cluster, b.blockers)
 		other.assumption = alt.Assumption
 		b.others = append(b.others, other)
 	}
@@ -85,7 +85,7 @@ func (b *bench) alternatives() []*bench {
 }
 
 // helps tells whether a plan has reached the goal of a finding.
-func (b *bench) helps(r *ruling, f *model.Finding) bool {
+func (b *sandbox) helps(r *ruling, f *model.Finding) bool {
 	return r.err == nil && b.after(r.outcome).checker().Reached(f) && (f.Is(rules.ControllerCannotStart) || !r.leavesDead(f.About()))
 }
 
@@ -103,7 +103,7 @@ func (o *outcome) leavesDead(s model.Subject) bool {
 }
 
 // after keeps only the last one, which is nearly always the one that is asked for next.
-func (b *bench) after(o *outcome) *afterwards {
+func (b *sandbox) after(o *outcome) *afterwards {
 	if b.last.of != o {
 		cluster := state.ClusterOf(o.after)
 		b.last = afterwards{o, cluster, sync.OnceValue(func() *rules.Checker { return b.checkerOf(o.after, cluster) })}
@@ -112,7 +112,7 @@ func (b *bench) after(o *outcome) *afterwards {
 }
 
 // checkerOf looks for what stops a controller only if something did before: a plan that adds such a thing has failed.
-func (b *bench) checkerOf(snap *state.Snapshot, cluster *state.Cluster) *rules.Checker {
+func (b *sandbox) checkerOf(snap *state.Snapshot, cluster *state.Cluster) *rules.Checker {
 	if len(b.blockers) > 0 {
 		if a, err := ofCluster(context.Background(), snap, cluster); err == nil {
 			return a.checker
@@ -122,7 +122,7 @@ func (b *bench) checkerOf(snap *state.Snapshot, cluster *state.Cluster) *rules.C
 }
 
 // try follows a plan, and then lets the controller change.
-func (b *bench) try(p rules.Plan) (*outcome, error) {
+func (b *sandbox) try(p rules.Plan) (*outcome, error) {
 	c, err := b.follow(p)
 	if c != nil {
 		defer c.Close()
@@ -154,7 +154,7 @@ func (b *bench) try(p rules.Plan) (*outcome, error) {
 
 // follow lets the present controller go on, if it can be copied. A plan that replaces a controller which has left work
 // undone begins with the next one: the copy of the present one works, and has already done that work.
-func (b *bench) follow(p rules.Plan) (*whatif.Copy, error) {
+func (b *sandbox) follow(p rules.Plan) (*whatif.Copy, error) {
 	switch {
 	case p.Has(rules.MoveController) && !p.Has(rules.StartBroker) && b.whole.Controller().ID < 0:
 		return nil, errors.New("there is no controller")
@@ -169,7 +169,7 @@ func (b *bench) follow(p rules.Plan) (*whatif.Copy, error) {
 
 // onceUnblocked is what the next controller does after steps that repair one of several topics which keep it from
 // starting, when the others have been repaired too. Their harm shows only then. It is nil for other steps.
-func (b *bench) onceUnblocked(c *whatif.Copy, o *outcome, steps []model.Change) *whatif.Difference {
+func (b *sandbox) onceUnblocked(c *whatif.Copy, o *outcome, steps []model.Change) *whatif.Difference {
 	others := map[string]bool{}
 	for _, blocker := range b.blockers {
 		others[model.ParsePath(blocker.Path).Topic] = true
@@ -187,7 +187,7 @@ func (b *bench) onceUnblocked(c *whatif.Copy, o *outcome, steps []model.Change) 
 }
 
 // difference is what has become of the part on a copy, which it closes. It is nil if no controller starts.
-func (b *bench) difference(c *whatif.Copy, err error) *whatif.Difference {
+func (b *sandbox) difference(c *whatif.Copy, err error) *whatif.Difference {
 	if err != nil {
 		return nil
 	}
@@ -196,7 +196,7 @@ func (b *bench) difference(c *whatif.Copy, err error) *whatif.Difference {
 }
 
 // weigh notes the harm of now, and that of later as far as the next controller would not do it anyway.
-func (b *bench) weigh(o *outcome, now, later *whatif.Difference) error {
+func (b *sandbox) weigh(o *outcome, now, later *whatif.Difference) error {
 	if later == nil && b.anyway() != nil {
 		return errors.New("no other controller could take over afterwards")
 	}
