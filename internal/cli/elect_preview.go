@@ -95,15 +95,15 @@ func electPreview(inv *invocation) error {
 	}
 	whatif.NotePending(elections, now)
 	whatif.NoteAnswers(elections, now, strategy)
-	provisos := whatif.Provisos(elections, f, now)
+	risky := whatif.RiskyAssumptions(elections, f, now)
 	if inv.has("json") {
 		report := previewReport{Strategy: strategy.String(), Elections: whatif.ByName(elections), BrokersAsked: f.Brokers.Asked(), NotKnown: notKnownToPreview(now)}
-		for _, p := range provisos {
+		for _, p := range risky {
 			report.Assumed = append(report.Assumed, p.Assumption.String())
 		}
 		err = writeJSON(inv.console.out, report)
 	} else {
-		err = writePreview(inv, strategy, elections, provisos, now)
+		err = writePreview(inv, strategy, elections, risky, now)
 	}
 	if err == nil && slices.ContainsFunc(elections, func(e whatif.Election) bool { return e.Error != nil || e.NotAdvised != "" }) {
 		err = &exitCode{code: exitFound}

@@ -26,7 +26,7 @@ type previewText struct {
 }
 
 // writePreview sorts the elections.
-func writePreview(inv *invocation, strategy model.Strategy, elections []whatif.Election, provisos []whatif.Proviso, now *state.Cluster) error {
+func writePreview(inv *invocation, strategy model.Strategy, elections []whatif.Election, risky []whatif.RiskyAssumption, now *state.Cluster) error {
 	t := &previewText{Printer: term.NewPrinter(inv.console.out), elections: elections, limit: inv.limit(terminalLimit, 0)}
 	slices.SortFunc(elections, func(a, b whatif.Election) int {
 		if a.Partition.Topic == b.Partition.Topic {
@@ -40,7 +40,7 @@ func writePreview(inv *invocation, strategy model.Strategy, elections []whatif.E
 	}
 	t.summary.Summarize(now.View(), t.results)
 
-	t.outcome(provisos)
+	t.outcome(risky)
 	t.Line(term.Faint.Sprintf("Preview: %s election, %s. Nothing was changed.", strategy, model.Plural(len(elections), "partition")))
 	if strategy == model.PreferredStrategy {
 		t.suggestReordering(now)
@@ -122,7 +122,7 @@ func obstacles(e *whatif.Election) string {
 	return strings.TrimSpace(strings.TrimPrefix(text, "; ") + " (" + *e.Error + ")")
 }
 
-func (t *previewText) outcome(provisos []whatif.Proviso) {
+func (t *previewText) outcome(risky []whatif.RiskyAssumption) {
 	tally, notAdvised := t.summary.Tally, 0
 	for i := range t.elections {
 		if e := &t.elections[i]; e.NotAdvised != "" || e.Pending != nil && e.Pending.NotAdvised != "" {
@@ -140,14 +140,14 @@ func (t *previewText) outcome(provisos []whatif.Proviso) {
 	switch loss := model.LossText(lossy, len(lossy)) + " "; {
 	case len(lossy) > 0:
 		style, line = term.Bad, append(line, term.Bad.Of(loss))
-	case tally.Changes() > 0 && notAdvised == 0 && provisos == nil:
+	case tally.Changes() > 0 && notAdvised == 0 && risky == nil:
 		line = append(line, term.Good.Of(loss))
 	}
 	if notAdvised > 0 {
 		style, line = term.Bad, append(line, term.Bad.Sprintf("NOT ADVISED for %s.", model.Plural(notAdvised, "partition")))
 	}
 	t.Verdict(style, line...)
-	for _, p := range provisos {
+	for _, p := range risky {
 		t.Line(term.Warn.Sprintf("Assuming %s. Otherwise, "+
 			"the controller's next election will lose records from %s.", p.Assumption, model.FirstOf(p.Lost, terminalLimit, ", ")))
 	}

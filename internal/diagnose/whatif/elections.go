@@ -68,15 +68,15 @@ func NotePending(elections []Election, now *state.Cluster) {
 	}
 }
 
-// Proviso is an assumption of a preview, with the partitions that lose records if it is wrong.
-type Proviso struct {
+// RiskyAssumption is an assumption of a preview, with the partitions that lose records if it is wrong.
+type RiskyAssumption struct {
 	Assumption state.Assumption
 	Lost       []model.TopicPartition
 }
 
-// Provisos repeats NotePending for the other value of each unknown setting. No setting decides the election of a
+// RiskyAssumptions repeats NotePending for the other value of each unknown setting. No setting decides the election of a
 // partition that is online. Call NotePending first.
-func Provisos(elections []Election, snap *state.Snapshot, now *state.Cluster) (list []Proviso) {
+func RiskyAssumptions(elections []Election, snap *state.Snapshot, now *state.Cluster) (list []RiskyAssumption) {
 	var offline []model.TopicPartition
 	for i := range elections {
 		e := &elections[i]
@@ -88,7 +88,7 @@ func Provisos(elections []Election, snap *state.Snapshot, now *state.Cluster) (l
 		return nil
 	}
 	for _, alt := range state.Alternatives(snap, now) {
-		p := Proviso{Assumption: alt.Assumption}
+		p := RiskyAssumption{Assumption: alt.Assumption}
 		for _, r := range previewIn(alt.Cluster, model.NoIBP, model.OfflineStrategy, offline) {
 			if r.Error == model.ErrNone && r.Verdict.Unclean {
 				p.Lost = append(p.Lost, r.TopicPartition)

@@ -20,7 +20,7 @@ func TestAPreviewNamesTheLossOfAPendingElection(t *testing.T) {
 
 func TestAPreviewNamesTheLossThatAnUnknownSettingDecides(t *testing.T) {
 	snap := ledBy(model.NoLeader, "3")
-	list := Provisos([]Election{{Partition: onlyPartition}}, snap, state.ClusterOf(snap))
+	list := RiskyAssumptions([]Election{{Partition: onlyPartition}}, snap, state.ClusterOf(snap))
 	if len(list) != 1 || list[0].Assumption.Setting != model.UncleanSetting || len(list[0].Lost) != 1 {
 		t.Errorf("%+v", list)
 	}
