@@ -17,17 +17,17 @@ const maxNamed = 10 // partitions in Remedy.Loses
 type harm struct {
 	erased   []string // Kafka's own topics that are deleted
 	losses   []whatif.Loss
-	hidden   []whatif.Defiance      // ZooKeeper looks well, and these replicas don't follow it
-	stranded []model.TopicPartition // have a follower that can't catch up
-	refusing []model.TopicPartition // refuse producers with acks=all
-	alone    []model.TopicPartition // are left with one replica in sync, and nobody knows how many they need
+	hidden   []whatif.RejectingReplica // ZooKeeper looks well, and these replicas don't follow it
+	stranded []model.TopicPartition    // have a follower that can't catch up
+	refusing []model.TopicPartition    // refuse producers with acks=all
+	alone    []model.TopicPartition    // are left with one replica in sync, and nobody knows how many they need
 
 	perhaps    []whatif.Loss // further losses, unless the assumption is right
 	assumption state.Assumption
 }
 
 func harmOf(d *whatif.Difference, before *model.View) harm {
-	h := harm{erased: keep(d.Erased, model.IsInternalTopic), losses: d.Losses, hidden: d.Defiant, stranded: d.Stranded, refusing: d.Refusing}
+	h := harm{erased: keep(d.Erased, model.IsInternalTopic), losses: d.Losses, hidden: d.Rejecting, stranded: d.Stranded, refusing: d.Refusing}
 	for _, p := range d.Unsure {
 		if p.InSync == 1 && len(keep(before.Partition(p.TopicPartition).ISR(), before.IsLive)) > 1 {
 			h.alone = append(h.alone, p.TopicPartition)

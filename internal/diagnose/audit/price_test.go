@@ -26,7 +26,7 @@ func TestEveryHarmHasAPrice(t *testing.T) {
 		{losing(whatif.Loss{TopicPartition: t0, All: true}), model.LosesAll, "all records in t-0 will be lost"},
 		{losing(whatif.Loss{TopicPartition: t0}), model.LosesRecords, "the newest records in t-0 will be lost"},
 		{harm{perhaps: []whatif.Loss{{TopicPartition: t0}}, assumption: unproven}, model.LosesRecords, "records from t-0 will be lost unless"},
-		{of(whatif.Difference{Defiant: []whatif.Defiance{{Replica: model.Replica{TopicPartition: t0}}}}), model.HarmsWrites, "will reject the controller's requests for t-0"},
+		{of(whatif.Difference{Rejecting: []whatif.RejectingReplica{{Replica: model.Replica{TopicPartition: t0}}}}), model.HarmsWrites, "will reject the controller's requests for t-0"},
 		{of(whatif.Difference{Refusing: []model.TopicPartition{t0}}), model.HarmsWrites, "acks=all writes to t-0 will then be rejected"},
 		{of(whatif.Difference{Unsure: []whatif.Shrunk{{TopicPartition: t0, InSync: 1}}}), model.HarmsWrites, "t-0 will then have only one in-sync replica"},
 	} {

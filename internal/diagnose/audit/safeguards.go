@@ -20,7 +20,7 @@ func catchUpBeforeShrinking(c *rules.Checker, p rules.Plan, h *harm) rules.Plan 
 
 func restartForLeaderEpoch(c *rules.Checker, p rules.Plan, h *harm) rules.Plan {
 	var ids []int32
-	for _, d := range keep(h.hidden, func(d whatif.Defiance) bool { return d.Answer == model.ErrStaleControllerEpoch }) {
+	for _, d := range keep(h.hidden, func(d whatif.RejectingReplica) bool { return d.Answer == model.ErrStaleControllerEpoch }) {
 		ids = append(ids, d.Broker)
 	}
 	return c.RestartAfter(p, ids)

@@ -201,7 +201,7 @@ func (b *sandbox) weigh(o *outcome, now, later *whatif.Difference) error {
 		return errors.New("no other controller could take over afterwards")
 	}
 	o.harm, later = harmOf(now, b.before.View()), cmp.Or(later, now)
-	for _, d := range slices.Concat(now.Defiant, later.Defiant) {
+	for _, d := range slices.Concat(now.Rejecting, later.Rejecting) {
 		o.dead[d.TopicPartition] = true
 	}
 	offline := keep(slices.Concat(now.Offline, later.Offline), func(tp model.TopicPartition) bool { return !b.before.View().IsQueued(tp.Topic) })

@@ -251,16 +251,16 @@ func (b *brokers) strands(tp model.TopicPartition) bool {
 	return slices.ContainsFunc(b.partition(tp).replicas, func(r replica) bool { return r.stranded() })
 }
 
-// Defiance is a replica whose broker does not do what the controller says.
-type Defiance struct {
+// RejectingReplica is a replica whose broker does not do what the controller says.
+type RejectingReplica struct {
 	model.Replica
 	// Answer is ErrStaleControllerEpoch if the broker is at a higher leader epoch, ErrInconsistentTopicID
 	// if it has the log of another topic, and ErrRequestTimedOut if it takes no requests.
 	Answer model.KafkaError
 }
 
-// defiant finds a leader that does not lead, and the replicas that would refuse the next election.
-func (b *brokers) defiant(v *model.View, tp model.TopicPartition, now *model.Partition) (out []Defiance) {
+// rejectingReplicas finds a leader that does not lead, and the replicas that would refuse the next election.
+func (b *brokers) rejectingReplicas(v *model.View, tp model.TopicPartition, now *model.Partition) (out []RejectingReplica) {
 	p := b.partition(tp)
 	for _, id := range now.Assignment.Replicas {
 		r, epoch := p.on(id), now.Leadership.LeaderEpoch
@@ -273,7 +273,7 @@ func (b *brokers) defiant(v *model.View, tp model.TopicPartition, now *model.Par
 			code = model.ErrRequestTimedOut
 		}
 		if code != model.ErrNone && v.IsLive(id) {
-			out = append(out, Defiance{model.Replica{TopicPartition: tp, Broker: id}, code})
+			out = append(out, RejectingReplica{model.Replica{TopicPartition: tp, Broker: id}, code})
 		}
 	}
 	return out

@@ -62,7 +62,7 @@ func TestTheOrderDecidesWhichRecordsAreLost(t *testing.T) {
 
 func TestBrokersRefuseAnotherTopicID(t *testing.T) {
 	d := afterSteps(t, oneTopic(""), model.Change{Do: "delete", Path: model.ControllerPath})
-	if len(d.Online) != 0 || len(d.Defiant) != 2 || d.Defiant[0].Answer != model.ErrInconsistentTopicID {
+	if len(d.Online) != 0 || len(d.Rejecting) != 2 || d.Rejecting[0].Answer != model.ErrInconsistentTopicID {
 		t.Errorf("%+v", d)
 	}
 }

@@ -19,9 +19,9 @@ type Difference struct {
 	Losses   []Loss                 // the same in detail
 	Gone     []string               // topics that have been deleted
 	Erased   []string               // topics of which a broker has deleted records, also if the deletion is stuck
-	// Defiant are replicas of changed partitions that don't follow the controller: ZooKeeper looks well, but
+	// Rejecting are replicas of changed partitions that don't follow the controller: ZooKeeper looks well, but
 	// the partition is dead, or will be after the next change of its leader.
-	Defiant []Defiance
+	Rejecting []RejectingReplica
 	// Stranded partitions have a follower that stays out of sync until the leader epoch reaches that of its log.
 	Stranded []model.TopicPartition
 	// Guessed partitions had lost their state, and have got a leader of which nobody knows whether it was in sync.
@@ -71,7 +71,7 @@ func compare(was *model.View, before *brokers, after *Copy) *Difference {
 			d.Stranded = append(d.Stranded, tp)
 		}
 		if led(is, q) && !is.IsQueued(tp.Topic) {
-			d.Defiant = append(d.Defiant, after.brokers.defiant(is, tp, q)...)
+			d.Rejecting = append(d.Rejecting, after.brokers.rejectingReplicas(is, tp, q)...)
 		}
 		if led(is, q) && !wasLed && hasLostISR(before.past, tp) {
 			d.Guessed = append(d.Guessed, tp)

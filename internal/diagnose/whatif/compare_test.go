@@ -51,7 +51,7 @@ func filledFields(d *Difference) string {
 	var names []string
 	for name, count := range map[string]int{
 		"Offline": len(d.Offline), "Online": len(d.Online), "Refusing": len(d.Refusing), "Lost": len(d.Lost), "Erased": len(d.Erased),
-		"Defiant": len(d.Defiant), "Stranded": len(d.Stranded), "Guessed": len(d.Guessed), "Unsure": len(d.Unsure),
+		"Defiant": len(d.Rejecting), "Stranded": len(d.Stranded), "Guessed": len(d.Guessed), "Unsure": len(d.Unsure),
 	} {
 		if count > 0 {
 			names = append(names, name)

@@ -276,7 +276,7 @@ func describe(p *Plan, d *whatif.Difference, before, after situation) {
 		}
 	}
 	var refused []model.TopicPartition
-	for _, r := range d.Defiant {
+	for _, r := range d.Rejecting {
 		refused = append(refused, r.TopicPartition)
 	}
 	if refused != nil {

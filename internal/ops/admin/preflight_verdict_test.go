@@ -114,7 +114,7 @@ func TestEveryLossOfATrialIsRatedAndNamed(t *testing.T) {
 		{whatif.Difference{Erased: []string{model.GroupMetadataTopic}}, model.MayLoseData, "the deletion of __consumer_offsets will continue"},
 		{whatif.Difference{Gone: []string{"t"}}, model.MayLoseData, "a blocked deletion will resume"},
 		{whatif.Difference{Gone: []string{"u"}}, model.MayLoseData, "it may finish before you cancel it"},
-		{whatif.Difference{Defiant: []whatif.Defiance{{Replica: model.Replica{TopicPartition: t0}}}}, model.NoDataLoss, "will ignore the controller for t-0"},
+		{whatif.Difference{Rejecting: []whatif.RejectingReplica{{Replica: model.Replica{TopicPartition: t0}}}}, model.NoDataLoss, "will ignore the controller for t-0"},
 	} {
 		p := &Plan{}
 		p.Writes = []model.PlannedWrite{{Op: model.Op{Kind: model.OpDelete, Path: model.DeleteTopicPath("u")}}}
