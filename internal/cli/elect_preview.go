@@ -147,11 +147,11 @@ func previewed(inv *invocation, f *state.Snapshot, now *state.Cluster, s model.S
 	for _, tp := range tps {
 		topics[tp.Topic] = true
 	}
-	concern := whatif.InTopics(topics)
+	filter := whatif.InTopics(topics)
 	if tps == nil && inv.text("topic") == "" {
-		concern = whatif.Everything
+		filter = whatif.Everything
 	}
-	c, t, err := whatif.StartFor(inv.ctx, concern, f, now)
+	c, t, err := whatif.StartFor(inv.ctx, filter, f, now)
 	if err != nil {
 		return nil, fmt.Errorf("copy of the tree: %w", err)
 	}

@@ -13,18 +13,18 @@ import (
 // Most partitions of a large cluster are bystanders: the question is not about them, and a controller neither
 // changes them nor fails at them. A copy without them gives the same answer for a fraction of the cost.
 
-// Concern tells which partitions a question is about.
-type Concern func(model.TopicPartition, *model.Partition) bool
+// PartitionFilter tells which partitions a question is about.
+type PartitionFilter func(model.TopicPartition, *model.Partition) bool
 
 // OnBrokers is the concern of a question about what happens if these brokers stop.
-func OnBrokers(ids []int32) Concern {
+func OnBrokers(ids []int32) PartitionFilter {
 	return func(_ model.TopicPartition, p *model.Partition) bool {
 		return slices.ContainsFunc(p.Assignment.Replicas, func(id int32) bool { return slices.Contains(ids, id) })
 	}
 }
 
 // InTopics is the concern of a question about these topics.
-func InTopics(topics map[string]bool) Concern {
+func InTopics(topics map[string]bool) PartitionFilter {
 	return func(tp model.TopicPartition, _ *model.Partition) bool { return topics[tp.Topic] }
 }
 
@@ -33,7 +33,7 @@ func Everything(model.TopicPartition, *model.Partition) bool { return true }
 
 // touched is the concern of a comparison with the cluster that a copy was made of: the partitions to which
 // anything has happened since, and those with a replica that may yet catch up.
-func (b *brokers) touched(now *model.View) Concern {
+func (b *brokers) touched(now *model.View) PartitionFilter {
 	return func(tp model.TopicPartition, p *model.Partition) bool {
 		was := b.past.View().Partition(tp)
 		if _, changed := b.changed[tp]; changed || was == nil || !p.IsOnline() || !atRest(b.past.View(), tp, was) {
@@ -49,18 +49,18 @@ func (b *brokers) touched(now *model.View) Concern {
 }
 
 // AdoptFor is Adopt without the bystanders. whole is what follows from f.
-func AdoptFor(ctx context.Context, concern Concern, f *state.Snapshot, whole *state.Cluster) (*Copy, error) {
+func AdoptFor(ctx context.Context, filter PartitionFilter, f *state.Snapshot, whole *state.Cluster) (*Copy, error) {
 	steps := progress.Begin(ctx, "copying the controller", progress.Steps)
 	defer steps.End()
-	return copyFor(concern, f, whole, func(part *state.Snapshot) (*Copy, error) { return adopt(part, whole, steps) })
+	return copyFor(filter, f, whole, func(part *state.Snapshot) (*Copy, error) { return adopt(part, whole, steps) })
 }
 
 // TakingOver is for CountSteps.
 const TakingOver = "simulating a controller takeover"
 
 // StartFor is NewFailover and Start without the bystanders. whole is what follows from f.
-func StartFor(ctx context.Context, concern Concern, f *state.Snapshot, whole *state.Cluster) (c *Copy, t *Takeover, err error) {
-	c, err = copyFor(concern, f, whole, func(part *state.Snapshot) (*Copy, error) {
+func StartFor(ctx context.Context, filter PartitionFilter, f *state.Snapshot, whole *state.Cluster) (c *Copy, t *Takeover, err error) {
+	c, err = copyFor(filter, f, whole, func(part *state.Snapshot) (*Copy, error) {
 		c, err := NewFailover(part)
 		if err != nil {
 			return nil, err
@@ -75,8 +75,8 @@ func StartFor(ctx context.Context, concern Concern, f *state.Snapshot, whole *st
 	return c, t, err
 }
 
-func copyFor(concern Concern, f *state.Snapshot, whole *state.Cluster, start func(*state.Snapshot) (*Copy, error)) (*Copy, error) {
-	c, err := start(withoutBystanders(concern, f, whole))
+func copyFor(filter PartitionFilter, f *state.Snapshot, whole *state.Cluster, start func(*state.Snapshot) (*Copy, error)) (*Copy, error) {
+	c, err := start(withoutBystanders(filter, f, whole))
 	if err != nil || !c.Active() || slices.Equal(c.engine.View().Live(), whole.View().Live()) {
 		return c, err
 	}
@@ -85,7 +85,7 @@ func copyFor(concern Concern, f *state.Snapshot, whole *state.Cluster, start fun
 }
 
 // withoutBystanders has topics whose partitions have gaps in their numbers. A controller does not mind.
-func withoutBystanders(concern Concern, f *state.Snapshot, whole *state.Cluster) *state.Snapshot {
+func withoutBystanders(filter PartitionFilter, f *state.Snapshot, whole *state.Cluster) *state.Snapshot {
 	v, indivisible := whole.View(), indivisibleTopics(whole)
 	left := map[string][]model.PartitionAssignment{} // of the topics that have bystanders
 	var matter []model.PartitionAssignment
@@ -95,7 +95,7 @@ func withoutBystanders(concern Concern, f *state.Snapshot, whole *state.Cluster)
 		}
 		matter = matter[:0]
 		for n, p := range t.Partitions() {
-			if tp := model.TP(t.Name, n); concern(tp, p) || !atRest(v, tp, p) {
+			if tp := model.TP(t.Name, n); filter(tp, p) || !atRest(v, tp, p) {
 				matter = append(matter, model.PartitionAssignment{Partition: n, ReplicaAssignment: *p.Assignment})
 			}
 		}

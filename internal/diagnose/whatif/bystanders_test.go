@@ -160,10 +160,10 @@ func TestAnElectionIsThatOfTheWholeClusterOneByOne(t *testing.T) {
 			continue
 		}
 		s := []model.Strategy{model.PreferredStrategy, model.OfflineUncleanStrategy, model.Strategies[r.IntN(len(model.Strategies))]}[r.IntN(3)]
-		concern, topic := Concern(Everything), ""
+		filter, topic := PartitionFilter(Everything), ""
 		if r.IntN(3) > 0 {
 			topic = fmt.Sprint("t", r.IntN(6))
-			concern = InTopics(map[string]bool{topic: true})
+			filter = InTopics(map[string]bool{topic: true})
 		}
 		elected := func(c *Copy, takeover *Takeover, together int) string {
 			defer c.Close()
@@ -183,7 +183,7 @@ func TestAnElectionIsThatOfTheWholeClusterOneByOne(t *testing.T) {
 		full, _ := NewFailover(snap)
 		takeover, _ := full.Start()
 		want := elected(full, takeover, 1)
-		part, takeover, err := StartFor(t.Context(), concern, snap, state.ClusterOf(snap))
+		part, takeover, err := StartFor(t.Context(), filter, snap, state.ClusterOf(snap))
 		if err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}

@@ -74,13 +74,13 @@ func (c *Copy) NextController(now *state.Cluster) (*Copy, error) {
 	return c.nextController(c.brokers.touched(now.View()), now)
 }
 
-func (c *Copy) nextController(concern Concern, now *state.Cluster) (*Copy, error) {
+func (c *Copy) nextController(filter PartitionFilter, now *state.Cluster) (*Copy, error) {
 	topics := Unsettled(now)
 	for _, name := range Doubtful(now) {
 		topics[name] = true
 	}
 	unsettled := onlyTopics(c.Snapshot(), topics, c.brokers.outsiders)
-	return copyFor(concern, unsettled, now, func(part *state.Snapshot) (*Copy, error) { return succeed(part, c.brokers.fork(), nil) })
+	return copyFor(filter, unsettled, now, func(part *state.Snapshot) (*Copy, error) { return succeed(part, c.brokers.fork(), nil) })
 }
 
 // Unattended carries out changes of znodes on a copy that has no controller.

@@ -94,7 +94,7 @@ func (c *Copy) allowsUnclean(topic string) bool {
 
 // electOutsiders records what the elections lose. Once a partition has a new leader, the other replicas catch up,
 // and it is no longer at risk.
-func (c *Copy) electOutsiders(which Concern, unclean func(topic string) bool) {
+func (c *Copy) electOutsiders(which PartitionFilter, unclean func(topic string) bool) {
 	b := c.brokers
 	if b == nil || !c.Active() {
 		return

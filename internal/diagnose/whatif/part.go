@@ -99,7 +99,7 @@ func (s *sample) add(topic string) bool {
 
 // addEachClass adds topics until each wanted partition is in the sample, or one of its class. It returns for how
 // many there was no room.
-func (s *sample) addEachClass(wanted Concern) (left int) {
+func (s *sample) addEachClass(wanted PartitionFilter) (left int) {
 	v, seen := s.whole.View(), map[string]bool{}
 	for _, sampled := range []bool{true, false} { // what the sample has already may stand for the others
 		for t := range v.Topics() {

@@ -20,9 +20,9 @@ func Failover(ctx context.Context, f *state.Snapshot, steps []model.Change) (*Ta
 	if err != nil || !t.Starts {
 		return t, err
 	}
-	concern := Concern(Everything)
+	filter := PartitionFilter(Everything)
 	if len(steps) == 0 {
-		f, concern = t.undecidedTopics(f), InTopics(nil)
+		f, filter = t.undecidedTopics(f), InTopics(nil)
 	}
 	now := state.Decode(ctx, f)
 	if now.Health().Offline == 0 && len(steps) == 0 {
@@ -32,7 +32,7 @@ func Failover(ctx context.Context, f *state.Snapshot, steps []model.Change) (*Ta
 		t.Assumed = append(t.Assumed, "nothing is set in "+model.FirstOf(paths, maxNamed, ", ")+", which could not be read")
 	}
 	for _, alt := range state.Alternatives(f, now) {
-		other, err := takeOverAndDo(ctx, withoutBystanders(concern, alt.Snapshot, alt.Cluster), steps)
+		other, err := takeOverAndDo(ctx, withoutBystanders(filter, alt.Snapshot, alt.Cluster), steps)
 		if err != nil {
 			return nil, err
 		}
