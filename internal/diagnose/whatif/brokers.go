@@ -21,7 +21,7 @@ type brokers struct {
 	unfit     map[int32]bool         // they don't take the controller's requests
 	behind    map[model.Replica]bool // up, but out of sync for a reason that is not known: they don't catch up
 
-	outsiders []outsider // that are still at risk; forks share the list
+	omitted []omittedPartition // that are still at risk; forks share the list
 
 	// isRequested is set once an operator's request causes the elections. Until then, the present controller may be
 	// passing over a partition for a reason that only it remembers, although its copy elects a leader.
@@ -44,7 +44,7 @@ func newBrokers(past *state.Cluster) *brokers {
 
 func (b *brokers) fork() *brokers {
 	return &brokers{past: b.past, risks: b.risks, changed: maps.Clone(b.changed), restarted: maps.Clone(b.restarted), emptied: maps.Clone(b.emptied),
-		unfit: maps.Clone(b.unfit), behind: maps.Clone(b.behind), outsiders: b.outsiders, isRequested: b.isRequested,
+		unfit: maps.Clone(b.unfit), behind: maps.Clone(b.behind), omitted: b.omitted, isRequested: b.isRequested,
 		doubted: maps.Clone(b.doubted), losses: slices.Clone(b.losses), erased: slices.Clone(b.erased)}
 }
 

@@ -240,7 +240,7 @@ func (c *Copy) ask(a model.Request) (model.Response, error) {
 	if err := c.run(); err != nil {
 		return nil, err
 	}
-	c.askOutsiders(a)
+	c.requestOmittedElection(a)
 	replies := c.world.Replies
 	c.world.Replies = nil
 	for _, r := range replies {

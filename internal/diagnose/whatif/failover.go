@@ -79,7 +79,7 @@ func (c *Copy) nextController(filter PartitionFilter, now *state.Cluster) (*Copy
 	for _, name := range Doubtful(now) {
 		topics[name] = true
 	}
-	unsettled := onlyTopics(c.Snapshot(), topics, c.brokers.outsiders)
+	unsettled := onlyTopics(c.Snapshot(), topics, c.brokers.omitted)
 	return copyFor(filter, unsettled, now, func(part *state.Snapshot) (*Copy, error) { return succeed(part, c.brokers.fork(), nil) })
 }
 

@@ -54,7 +54,7 @@ func PartFor(q Question, snap *state.Snapshot, whole *state.Cluster, maxPartitio
 	}
 	known := whole.Coverage()
 	maps.DeleteFunc(s.topics, func(topic string, _ bool) bool { return known.CheckTopicFacts(topic, state.States) != nil })
-	part := onlyTopics(snap, s.topics, outsidersOf(whole, func(topic string) bool { return s.topics[topic] }))
+	part := onlyTopics(snap, s.topics, omittedPartitions(whole, func(topic string) bool { return s.topics[topic] }))
 	for _, path := range q.Repaired {
 		if ref := model.ParsePath(path); ref.Kind == model.BrokerZnode && whole.View().IsLive(ref.Broker) {
 			z := snap.Znodes.Znode(path) // without a registration, the copy would take it for dead
@@ -68,9 +68,9 @@ func PartFor(q Question, snap *state.Snapshot, whole *state.Cluster, maxPartitio
 }
 
 // onlyTopics keeps the settings of outsiders too: a remedy may change whether they allow an unclean election.
-func onlyTopics(snap *state.Snapshot, topics map[string]bool, outsiders []outsider) *state.Snapshot {
+func onlyTopics(snap *state.Snapshot, topics map[string]bool, omitted []omittedPartition) *state.Snapshot {
 	configured := map[string]bool{}
-	for _, o := range outsiders {
+	for _, o := range omitted {
 		configured[o.Topic] = true
 	}
 	part := snap.OnlyTopics(func(topic string) bool { return topics[topic] || configured[topic] })

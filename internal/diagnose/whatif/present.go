@@ -142,7 +142,7 @@ func (c *Copy) rest() error {
 		if err := c.run(); err != nil {
 			return err
 		}
-		c.updateOutsiders()
+		c.updateOmitted()
 		if !c.catchUp(tried) {
 			return nil
 		}

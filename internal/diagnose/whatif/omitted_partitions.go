@@ -7,15 +7,15 @@ import (
 	"kstate/model"
 )
 
-// An outsider is a partition that a copy does not hold, and whose next election can lose records. That depends only
+// An omittedPartition is a partition that a copy does not hold, and whose next election can lose records. That depends only
 // on its replicas, its ISR, its settings and the brokers that are up, so it takes no controller to tell. This is
 // why a copy of a few topics knows what an order of starting brokers costs a cluster of any size.
-type outsider struct {
+type omittedPartition struct {
 	model.TopicPartition
 	was *model.Partition
 }
 
-func outsidersOf(whole *state.Cluster, held func(topic string) bool) (list []outsider) {
+func omittedPartitions(whole *state.Cluster, held func(topic string) bool) (list []omittedPartition) {
 	v := whole.View()
 	for t := range v.Topics() {
 		if v.IsQueued(t.Name) || held(t.Name) {
@@ -23,7 +23,7 @@ func outsidersOf(whole *state.Cluster, held func(topic string) bool) (list []out
 		}
 		for n, p := range t.Partitions() {
 			if p.Leadership != nil && (!atRest(v, model.TP(t.Name, n), p) || onlyLaggardsFollow(v, p)) {
-				list = append(list, outsider{model.TP(t.Name, n), p})
+				list = append(list, omittedPartition{model.TP(t.Name, n), p})
 			}
 		}
 	}
@@ -39,7 +39,7 @@ func onlyLaggardsFollow(v *model.View, p *model.Partition) bool {
 // brokersOf returns the brokers for a copy of part, which has some or all topics of whole.
 func brokersOf(part *state.Snapshot, whole *state.Cluster) *brokers {
 	b := newBrokers(whole)
-	b.outsiders = outsidersOf(whole, func(topic string) bool { return part.Znodes.Find(model.TopicPath(topic)) != nil })
+	b.omitted = omittedPartitions(whole, func(topic string) bool { return part.Znodes.Find(model.TopicPath(topic)) != nil })
 	return b
 }
 
@@ -52,15 +52,15 @@ type membership struct {
 
 func membershipOf(v *model.View) membership { return membership{v.Epoch, v.Live()} }
 
-// updateOutsiders elects their leaders if the controller would have done so since the last call.
-func (c *Copy) updateOutsiders() {
+// updateOmitted elects their leaders if the controller would have done so since the last call.
+func (c *Copy) updateOmitted() {
 	now := membershipOf(c.engine.View())
 	if now.controllerEpoch == c.membership.controllerEpoch && slices.Equal(now.live, c.membership.live) {
 		return
 	}
 	c.membership = now
 	allowed := map[string]bool{}
-	c.electOutsiders(Everything, func(topic string) bool {
+	c.electOmitted(Everything, func(topic string) bool {
 		if _, known := allowed[topic]; !known {
 			allowed[topic] = c.allowsUnclean(topic)
 		}
@@ -68,8 +68,8 @@ func (c *Copy) updateOutsiders() {
 	})
 }
 
-// askOutsiders does to them what a request for an unclean election does.
-func (c *Copy) askOutsiders(request model.Request) {
+// requestOmittedElection does to them what a request for an unclean election does.
+func (c *Copy) requestOmittedElection(request model.Request) {
 	election, ok := request.(*model.ElectLeaders)
 	if !ok || election.Type != model.UncleanElection {
 		return
@@ -78,7 +78,7 @@ func (c *Copy) askOutsiders(request model.Request) {
 	for _, tp := range election.Partitions {
 		named[tp] = true
 	}
-	c.electOutsiders(func(tp model.TopicPartition, _ *model.Partition) bool { return named[tp] }, func(string) bool { return true })
+	c.electOmitted(func(tp model.TopicPartition, _ *model.Partition) bool { return named[tp] }, func(string) bool { return true })
 }
 
 func (c *Copy) allowsUnclean(topic string) bool {
@@ -92,14 +92,14 @@ func (c *Copy) allowsUnclean(topic string) bool {
 	return c.brokers.past.Settings().ReadWith(read).AllowsUnclean(topic, c.engine.Config().ID)
 }
 
-// electOutsiders records what the elections lose. Once a partition has a new leader, the other replicas catch up,
+// electOmitted records what the elections lose. Once a partition has a new leader, the other replicas catch up,
 // and it is no longer at risk.
-func (c *Copy) electOutsiders(which PartitionFilter, unclean func(topic string) bool) {
+func (c *Copy) electOmitted(which PartitionFilter, unclean func(topic string) bool) {
 	b := c.brokers
 	if b == nil || !c.Active() {
 		return
 	}
-	b.outsiders = slices.DeleteFunc(slices.Clone(b.outsiders), func(o outsider) bool {
+	b.omitted = slices.DeleteFunc(slices.Clone(b.omitted), func(o omittedPartition) bool {
 		leader, elected := c.nextLeader(o, unclean)
 		if !elected || !which(o.TopicPartition, o.was) {
 			return false
@@ -115,7 +115,7 @@ func (c *Copy) electOutsiders(which PartitionFilter, unclean func(topic string) 
 }
 
 // Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
-func (c *Copy) nextLeader(o outsider, unclean func(topic string) bool) (leader int32, elected bool) {
+func (c *Copy) nextLeader(o omittedPartition, unclean func(topic string) bool) (leader int32, elected bool) {
 	online := func(id int32) bool {
 		return c.engine.View().IsLive(id) && (c.brokers.restarted[id] || !c.brokers.past.View().OnOfflineDir(id, o.TopicPartition))
 	}
