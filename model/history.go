@@ -72,8 +72,8 @@ type History struct {
 	folded  episodes
 	phase   phaseTracker
 
-	accounts      *deletionAccounts // nil unless the controller is observed from outside
-	chunkAccounts []frozenAccounts
+	deletions      *deletionStates // nil unless the controller is observed from outside
+	chunkDeletions []frozenDeletionStates
 
 	most, bytes int64                // the limit, and the sum of weights
 	added       int64                // see Added
@@ -96,7 +96,7 @@ func (h *History) Append(r Record) {
 	if k := len(h.chunks); k == 0 || len(h.chunks[k-1]) == historyChunk {
 		h.chunks = append(h.chunks, make([]Record, 0, historyChunk))
 		h.weights = append(h.weights, 0)
-		h.chunkAccounts = append(h.chunkAccounts, h.accounts.freeze())
+		h.chunkDeletions = append(h.chunkDeletions, h.deletions.freeze())
 	}
 	k := len(h.chunks) - 1
 	h.chunks[k] = append(h.chunks[k], r)
@@ -116,7 +116,7 @@ func (h *History) charge(chunk int, bytes int64) {
 		h.bytes, h.dropped, h.n = h.bytes-h.weights[0], h.dropped+historyChunk, h.n-historyChunk
 		h.chunks[0] = nil
 		h.chunks, h.weights = h.chunks[1:], h.weights[1:]
-		h.chunkAccounts = slices.Clone(h.chunkAccounts[1:]) // snapshots share the list
+		h.chunkDeletions = slices.Clone(h.chunkDeletions[1:]) // snapshots share the list
 		h.folded.dropBefore(h.dropped)
 	}
 }
@@ -142,18 +142,18 @@ func (h *History) SetResult(call Step, res Result) {
 // Snapshot is the history as it is now.
 func (h *History) Snapshot() HistoryView {
 	return HistoryView{chunks: append([][]Record(nil), h.chunks...), First: h.dropped, N: h.n, Episodes: h.folded.snapshot(), phase: h.phase,
-		accounts: h.chunkAccounts}
+		deletions: h.chunkDeletions}
 }
 
 // HistoryView is a history that does not change. First is how many records were dropped
 // before, and N how many there are.
 type HistoryView struct {
-	chunks   [][]Record
-	accounts []frozenAccounts // for each chunk
-	phase    phaseTracker
-	First    int
-	N        int
-	Episodes Episodes
+	chunks    [][]Record
+	deletions []frozenDeletionStates // for each chunk
+	phase     phaseTracker
+	First     int
+	N         int
+	Episodes  Episodes
 }
 
 // At is the i-th kept record, 0 the oldest.

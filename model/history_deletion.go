@@ -10,67 +10,67 @@ import (
 // observes, the history folds the inferred steps into an account of each deletion. An account holds states, not steps,
 // so it does not grow with retries, and it outlives the records that it was made from.
 
-// accountsGeneration keeps the generations of the accounts apart from those of any cluster whose view gets their topics.
-const accountsGeneration = 1 << 62
+// deletionStatesGeneration keeps the generations of the accounts apart from those of any cluster whose view gets their topics.
+const deletionStatesGeneration = 1 << 62
 
-// deletionAccounts is the result of that fold at one record.
-type deletionAccounts struct {
+// deletionStates is the result of that fold at one record.
+type deletionStates struct {
 	*Cluster       // has only the topics with an account
 	znodes   *View // from which their leaders and assignments were last copied
 	opening  bool  // the running event has opened an account
 	joining  bool  // that deletion had begun earlier
 }
 
-func newDeletionAccounts() *deletionAccounts {
-	return &deletionAccounts{Cluster: &Cluster{gen: accountsGeneration}, znodes: noView}
+func newDeletionStates() *deletionStates {
+	return &deletionStates{Cluster: &Cluster{gen: deletionStatesGeneration}, znodes: noView}
 }
 
-// frozenAccounts are the accounts before the first record of a chunk. The zero value has none.
-type frozenAccounts struct {
+// frozenDeletionStates are the accounts before the first record of a chunk. The zero value has none.
+type frozenDeletionStates struct {
 	view, znodes     *View
 	opening, joining bool
 }
 
-func (a *deletionAccounts) freeze() frozenAccounts {
+func (a *deletionStates) freeze() frozenDeletionStates {
 	if a == nil || a.TopicsToBeDeleted.Len()+a.TopicsIneligibleForDeletion.Len() == 0 {
-		return frozenAccounts{}
+		return frozenDeletionStates{}
 	}
-	return frozenAccounts{a.Freeze(), a.znodes, a.opening, a.joining}
+	return frozenDeletionStates{a.Freeze(), a.znodes, a.opening, a.joining}
 }
 
-func (f frozenAccounts) thaw() *deletionAccounts {
+func (f frozenDeletionStates) thaw() *deletionStates {
 	if f.view == nil {
-		return newDeletionAccounts()
+		return newDeletionStates()
 	}
-	return &deletionAccounts{f.view.Thaw(), f.znodes, f.opening, f.joining}
+	return &deletionStates{f.view.Thaw(), f.znodes, f.opening, f.joining}
 }
 
 // foldDeletions returns about how many bytes the record has added to the accounts.
 func (h *History) foldDeletions(r *Record) int64 {
-	if h.accounts == nil && (r.ChangesZnodes() || r.Inferred) { // kstate's own controller has neither
-		h.accounts = newDeletionAccounts()
+	if h.deletions == nil && (r.ChangesZnodes() || r.Inferred) { // kstate's own controller has neither
+		h.deletions = newDeletionStates()
 	}
-	if h.accounts == nil {
+	if h.deletions == nil {
 		return 0
 	}
-	h.accounts.note(r)
-	copied := h.accounts.copied
-	h.accounts.copied = 0
+	h.deletions.note(r)
+	copied := h.deletions.copied
+	h.deletions.copied = 0
 	return copied
 }
 
 // WithDeletions adds to the present view of an observed cluster what its znodes do not show: the states and sets of
 // the deletions whose steps are known. View.InferredDeletions names them.
 func (h *History) WithDeletions(znodes *View) *View {
-	if h.accounts == nil {
+	if h.deletions == nil {
 		return znodes
 	}
-	return h.accounts.addTo(znodes, atPresent)
+	return h.deletions.addTo(znodes, atPresent)
 }
 
 // WithDeletions is History.WithDeletions for the view before the kept record n.
 func (v HistoryView) WithDeletions(znodes *View, n int) *View {
-	a := v.accounts[(n-v.First)/historyChunk].thaw()
+	a := v.deletions[(n-v.First)/historyChunk].thaw()
 	for i := n - n%historyChunk; i < n; i++ {
 		a.note(v.Record(i))
 	}
@@ -85,7 +85,7 @@ func (v HistoryView) WithDeletions(znodes *View, n int) *View {
 
 // undoRestOfEvent corrects the first states of new accounts. They come from znodes that already show the event's
 // writes, or no longer have the topic.
-func (a *deletionAccounts) undoRestOfEvent(v HistoryView, n int) {
+func (a *deletionStates) undoRestOfEvent(v HistoryView, n int) {
 	end := n
 	for end < v.End() && !isEventBoundary(v.Record(end).Step) {
 		end++
@@ -108,7 +108,7 @@ func isEventBoundary(s Step) bool {
 	return false
 }
 
-func (a *deletionAccounts) note(r *Record) {
+func (a *deletionStates) note(r *Record) {
 	if r.Untraced != "" {
 		a.close(r.Untraced)
 	}
@@ -136,7 +136,7 @@ func (a *deletionAccounts) note(r *Record) {
 }
 
 // noteZnodes ends accounts. The removal of a request ends none, because the controller keeps the topic queued.
-func (a *deletionAccounts) noteZnodes(r *Record) {
+func (a *deletionStates) noteZnodes(r *Record) {
 	changed := func(path string, created bool) {
 		switch ref := ParsePath(path); {
 		case ref.Kind == ControllerEpochZnode:
@@ -157,7 +157,7 @@ func (a *deletionAccounts) noteZnodes(r *Record) {
 	}
 }
 
-func (a *deletionAccounts) mark(s *Mark, before *Moment) {
+func (a *deletionStates) mark(s *Mark, before *Moment) {
 	isQueued := s.Set == ToBeDeleted && s.On
 	isResumed := s.Set == IneligibleForDeletion && !s.On // that takes every replica through its states again
 	if isQueued || (isResumed && !a.IsQueued(s.Topic)) {
@@ -181,7 +181,7 @@ func (a *deletionAccounts) mark(s *Mark, before *Moment) {
 }
 
 // open begins an account with the states that follow from the znodes. before may be nil.
-func (a *deletionAccounts) open(topic string, before *Moment) {
+func (a *deletionStates) open(topic string, before *Moment) {
 	znodes := a.znodes
 	if before != nil {
 		znodes = before.View
@@ -204,7 +204,7 @@ func (a *deletionAccounts) open(topic string, before *Moment) {
 }
 
 // start also takes back the responses that were assumed so far: an observer repeats this mark when it doubts them.
-func (a *deletionAccounts) start(topic string) {
+func (a *deletionStates) start(topic string) {
 	if a.TopicsWithDeletionStarted.Has(topic) {
 		a.doubt(topic)
 	}
@@ -218,12 +218,12 @@ func (a *deletionAccounts) start(topic string) {
 	}
 }
 
-func (a *deletionAccounts) doubt(topic string) {
+func (a *deletionStates) doubt(topic string) {
 	cow.Put(&a.DoubtedDeletions.s, a.gen, topic, struct{}{})
 }
 
 // close leaves the topic in topicsIneligibleForDeletion, as Kafka does.
-func (a *deletionAccounts) close(topic string) {
+func (a *deletionStates) close(topic string) {
 	cow.Remove(&a.TopicsToBeDeleted.s, a.gen, topic)
 	cow.Remove(&a.TopicsWithDeletionStarted.s, a.gen, topic)
 	cow.Remove(&a.DoubtedDeletions.s, a.gen, topic)
@@ -231,7 +231,7 @@ func (a *deletionAccounts) close(topic string) {
 	a.last = nil
 }
 
-func (a *deletionAccounts) movePartition(tp TopicPartition, to PartitionState) {
+func (a *deletionStates) movePartition(tp TopicPartition, to PartitionState) {
 	if !a.IsQueued(tp.Topic) {
 		return
 	}
@@ -241,7 +241,7 @@ func (a *deletionAccounts) movePartition(tp TopicPartition, to PartitionState) {
 	a.PutPartitionState(tp, to)
 }
 
-func (a *deletionAccounts) moveReplica(r Replica, to ReplicaState) {
+func (a *deletionStates) moveReplica(r Replica, to ReplicaState) {
 	if !a.IsQueued(r.Topic) {
 		return
 	}
@@ -258,7 +258,7 @@ func (a *deletionAccounts) moveReplica(r Replica, to ReplicaState) {
 }
 
 // copyPartition copies everything but the states.
-func (a *deletionAccounts) copyPartition(tp TopicPartition, from *Partition) {
+func (a *deletionStates) copyPartition(tp TopicPartition, from *Partition) {
 	a.UpdateAssignment(tp, *from.Assignment)
 	a.SetReassigning(tp, from.Reassigning)
 	_, p := a.edit(tp)
@@ -269,7 +269,7 @@ func (a *deletionAccounts) copyPartition(tp TopicPartition, from *Partition) {
 }
 
 // catchUp copies the partitions of a topic whose znodes have changed. Views share the pages that have not.
-func (a *deletionAccounts) catchUp(old, now *Topic) {
+func (a *deletionStates) catchUp(old, now *Topic) {
 	a.PutTopicID(now.Name, now.ID)
 	for i, pg := range now.pages {
 		if old != nil && i < len(old.pages) && old.pages[i] == pg {
@@ -290,7 +290,7 @@ const (
 )
 
 // addTo returns a view of znodes in which the accounts replace their topics.
-func (a *deletionAccounts) addTo(znodes *View, isPresent bool) *View {
+func (a *deletionStates) addTo(znodes *View, isPresent bool) *View {
 	defer func() { a.znodes = znodes }()
 	if a.TopicsToBeDeleted.Len() == 0 {
 		return znodes
@@ -300,13 +300,13 @@ func (a *deletionAccounts) addTo(znodes *View, isPresent bool) *View {
 			a.catchUp(a.znodes.Topic(name), stored)
 		}
 	}
-	accounts := a.Freeze()
+	deletions := a.Freeze()
 	c := znodes.Thaw()
-	c.InferredDeletions = accounts.TopicsToBeDeleted
-	c.TopicsWithDeletionStarted = accounts.TopicsWithDeletionStarted
-	c.DoubtedDeletions = accounts.DoubtedDeletions
+	c.InferredDeletions = deletions.TopicsToBeDeleted
+	c.TopicsWithDeletionStarted = deletions.TopicsWithDeletionStarted
+	c.DoubtedDeletions = deletions.DoubtedDeletions
 	isOver := map[string]bool{} // the znodes are the first to show that
-	for name := range cow.Changed(&znodes.TopicsToBeDeleted.s, &accounts.TopicsToBeDeleted.s) {
+	for name := range cow.Changed(&znodes.TopicsToBeDeleted.s, &deletions.TopicsToBeDeleted.s) {
 		if isPresent && !znodes.KnowsTopic(name) {
 			isOver[name] = true
 			cow.Remove(&c.InferredDeletions.s, c.gen, name)
@@ -316,12 +316,12 @@ func (a *deletionAccounts) addTo(znodes *View, isPresent bool) *View {
 			c.QueueTopicDeletion(name)
 		}
 	}
-	for t := range accounts.Topics() {
+	for t := range deletions.Topics() {
 		if !isOver[t.Name] {
 			c.replaceTopic(t)
 		}
 	}
-	c.copyIneligible(znodes, accounts)
+	c.copyIneligible(znodes, deletions)
 	return c.Freeze()
 }
 
@@ -339,13 +339,13 @@ func (c *Cluster) replaceTopic(t *Topic) {
 }
 
 // copyIneligible prefers the accounts wherever the znodes disagree with them.
-func (c *Cluster) copyIneligible(znodes, accounts *View) {
-	for name := range cow.Changed(&accounts.ineligibleReasons, &znodes.ineligibleReasons) {
+func (c *Cluster) copyIneligible(znodes, deletions *View) {
+	for name := range cow.Changed(&deletions.ineligibleReasons, &znodes.ineligibleReasons) {
 		if c.InferredDeletions.Has(name) {
 			c.ClearIneligible(name)
 		}
 	}
-	for name, why := range cow.Changed(&znodes.ineligibleReasons, &accounts.ineligibleReasons) {
+	for name, why := range cow.Changed(&znodes.ineligibleReasons, &deletions.ineligibleReasons) {
 		if c.InferredDeletions.Has(name) {
 			c.MarkIneligible(name, why)
 		}
