@@ -40,7 +40,7 @@ func NewReplay(in *journal.Reader) (*Replay, error) {
 	return &Replay{in: in, sends: map[uint64]model.ControlRequest{}, open: map[uint64]openStep{}}, nil
 }
 
-// Next replays one record and returns it. io.EOF and *journal.Tear are those of
+// Next replays one record and returns it. io.EOF and *journal.CorruptError are those of
 // journal.Reader. Any other error says that engine and journal disagree: another version of
 // kstate wrote the journal, or records are missing.
 func (p *Replay) Next() (*journal.Record, error) {

@@ -223,10 +223,10 @@ func TestATornFileIsReadUpToTheTear(t *testing.T) {
 				blocks++
 			}
 		}
-		var tear *Tear
-		if torn := !slices.Contains(ends, cut); len(got) != blocks || errors.As(err, &tear) != torn {
+		var corrupt *CorruptError
+		if torn := !slices.Contains(ends, cut); len(got) != blocks || errors.As(err, &corrupt) != torn {
 			t.Fatalf("cut at %d of %d: %d records, %v; want %d", cut, len(whole), len(got), err, blocks)
-		} else if torn && (tear.At != int64(ends[blocks-1]) || tear.After != uint64(blocks) || !strings.Contains(err.Error(), "cut off at its end")) {
+		} else if torn && (corrupt.At != int64(ends[blocks-1]) || corrupt.After != uint64(blocks) || !strings.Contains(err.Error(), "cut off at its end")) {
 			t.Fatalf("cut at %d: %v", cut, err)
 		}
 	}

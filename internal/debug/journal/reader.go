@@ -59,9 +59,9 @@ func (c *counted) ReadByte() (byte, error) {
 	return b, err
 }
 
-// Tear is the error if a file is cut off or damaged. Read returns it after the last
+// CorruptError is the error if a file is cut off or damaged. Read returns it after the last
 // complete record.
-type Tear struct {
+type CorruptError struct {
 	Path  string
 	At    int64 // position of the first block that can't be read
 	Size  int64
@@ -69,7 +69,7 @@ type Tear struct {
 	Err   error
 }
 
-func (t *Tear) Error() string {
+func (t *CorruptError) Error() string {
 	what := "is cut off at its end, as after a crash"
 	if !errors.Is(t.Err, io.ErrUnexpectedEOF) {
 		what = "is damaged"
@@ -77,7 +77,7 @@ func (t *Tear) Error() string {
 	return fmt.Sprintf("%s %s: the block at byte %d of %d cannot be read (%v); everything up to record %d is good", t.Path, what, t.At, t.Size, t.Err, t.After)
 }
 
-func (t *Tear) Unwrap() error { return t.Err }
+func (t *CorruptError) Unwrap() error { return t.Err }
 
 // Open opens a recording. path is its newest file. Older files of the same recording are
 // also read, unless only is set.
@@ -226,17 +226,17 @@ func (r *Reader) block() error {
 		r.begin()
 		from = 0
 	}
-	tear := func(err error) error {
+	corrupt := func(err error) error {
 		if err == io.EOF {
 			err = io.ErrUnexpectedEOF
 		}
-		return &Tear{Path: r.paths[r.at], At: from, Size: r.size, After: r.last(), Err: err}
+		return &CorruptError{Path: r.paths[r.at], At: from, Size: r.size, After: r.last(), Err: err}
 	}
 	var out bytes.Buffer
 	if err := r.unpack(&out); limit.Passed(err) {
 		return fmt.Errorf("%s: %w", r.paths[r.at], err)
 	} else if err != nil {
-		return tear(err)
+		return corrupt(err)
 	}
 	r.blocks++
 	r.lines = bufio.NewReaderSize(&out, min(out.Len(), 4<<10))

@@ -130,8 +130,8 @@ func TestAKilledControllersJournalIsRead(t *testing.T) {
 		t.Fatal(err)
 	}
 	cmd.Wait()
-	var tear *journal.Tear
-	if was, err := elected(); !was || !errors.Is(err, io.EOF) && !errors.As(err, &tear) {
+	var corrupt *journal.CorruptError
+	if was, err := elected(); !was || !errors.Is(err, io.EOF) && !errors.As(err, &corrupt) {
 		t.Errorf("%v, %v", was, err)
 	}
 }
