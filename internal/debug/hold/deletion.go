@@ -41,7 +41,7 @@ func (h *Hold) trackDeletion(mark *model.Mark) {
 	h.work.deleting = append(h.work.deleting, mark.Topic)
 	h.last = &request{kind: deletionRequest, event: event.Seq, topics: h.work.deleting}
 	if !d.logsGone {
-		h.addPremise(model.DeleteTopicPath(mark.Topic))
+		h.addPrecondition(model.DeleteTopicPath(mark.Topic))
 	}
 }
 
@@ -97,7 +97,7 @@ func (h *Hold) trackStoppedReplica(x model.StopReplicaEntry) {
 		h.work.erasure.sent(replicaLogs, x.Topic)
 		d.logsGone = true
 		delete(h.stepped, x.Topic)
-		delete(h.work.premises, model.DeleteTopicPath(x.Topic))
+		delete(h.work.preconditions, model.DeleteTopicPath(x.Topic))
 	}
 }
 

@@ -217,7 +217,7 @@ func (h *Hold) findSpared(abandoned []*description, lossy []model.TopicPartition
 
 // withdrawTakenBack ends the deletions whose markers somebody else has removed, so that their clients do not wait on.
 func (h *Hold) withdrawTakenBack(in *model.StepDropped) {
-	revoked := h.revokedPremises()
+	revoked := h.brokenPreconditions()
 	for _, topic := range h.work.deleting {
 		if slices.Contains(revoked, model.DeleteTopicPath(topic)) && !slices.Contains(in.Withdraw.Deletions, topic) {
 			in.Withdraw.Deletions = append(slices.Clip(in.Withdraw.Deletions), topic)

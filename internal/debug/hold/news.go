@@ -54,13 +54,13 @@ func (h *Hold) stopWatchingBrokers() {
 
 func (h *Hold) awaitsBrokerChange() bool { return slices.ContainsFunc(h.Events(), isBrokerChange) }
 
-// watchesPremises reports whether the current event has premises, and is held or has waited for a hold.
-func (h *Hold) watchesPremises() bool {
-	return len(h.work.premises) > 0 && (h.opt.IsHeld() || h.engine.EventSeq() <= h.lastHeld)
+// watchesPreconditions reports whether the current event has premises, and is held or has waited for a hold.
+func (h *Hold) watchesPreconditions() bool {
+	return len(h.work.preconditions) > 0 && (h.opt.IsHeld() || h.engine.EventSeq() <= h.lastHeld)
 }
 
 // isWatching reports whether anything can have changed that the controller does not know.
-func (h *Hold) isWatching() bool { return h.news.ofBrokers || h.watchesPremises() }
+func (h *Hold) isWatching() bool { return h.news.ofBrokers || h.watchesPreconditions() }
 
 // NextPoll returns the look that is due, or else how long it is until the next one. That is 0 if none is planned.
 func (h *Hold) NextPoll(now time.Time) (*Poll, time.Duration) {
@@ -78,8 +78,8 @@ func (h *Hold) NextPoll(now time.Time) (*Poll, time.Duration) {
 	n.polling = true
 	n.asked = n.wanted
 	poll := &Poll{demand: n.wanted, ofBrokers: n.ofBrokers}
-	if h.watchesPremises() {
-		poll.paths = slices.Sorted(maps.Keys(h.work.premises))
+	if h.watchesPreconditions() {
+		poll.paths = slices.Sorted(maps.Keys(h.work.preconditions))
 	}
 	return poll, 0
 }
@@ -111,8 +111,8 @@ func (h *Hold) FinishPoll(poll *Poll, now time.Time) {
 }
 
 // findRevoked returns the paths of the premises that no longer hold.
-func (h *Hold) findRevoked(premises []model.Znode) (paths []string) {
-	for _, z := range premises {
+func (h *Hold) findRevoked(preconditions []model.Znode) (paths []string) {
+	for _, z := range preconditions {
 		var holds bool
 		switch model.ParsePath(z.Path).Kind {
 		case model.ConfigEntityZnode:

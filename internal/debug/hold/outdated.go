@@ -184,8 +184,8 @@ func (r *review) checkDeletion(t *model.Topic) {
 	}
 }
 
-// checkPremise judges an event of which a premise no longer holds. choices are those of its election, if it has one.
-func (r *review) checkPremise(path string, choices []*model.Elect) {
+// checkPrecondition judges an event of which a premise no longer holds. choices are those of its election, if it has one.
+func (r *review) checkPrecondition(path string, choices []*model.Elect) {
 	switch model.ParsePath(path).Kind {
 	case model.ConfigEntityZnode:
 		for _, choice := range choices {
@@ -245,7 +245,7 @@ func (h *Hold) outdated(sc scope) *model.Outdated {
 	call, isCall := step.(*model.Call)
 	writes := isCall && call.Writes()
 	checksBrokers := h.news.registered != nil && (writes || sc == allWork)
-	revoked := h.revokedPremises()
+	revoked := h.brokenPreconditions()
 	if step == nil || (!checksBrokers && revoked == nil) {
 		return nil
 	}
@@ -254,7 +254,7 @@ func (h *Hold) outdated(sc scope) *model.Outdated {
 	}
 	r := &review{view: h.engine.View(), changes: h.brokerChanges(), gone: h.Gone(), isUp: h.isRegistered, causes: map[string]bool{}}
 	for _, path := range revoked {
-		r.checkPremise(path, h.work.choices)
+		r.checkPrecondition(path, h.work.choices)
 	}
 	if checksBrokers && writes {
 		r.checkWrite(call, &h.work.read)
@@ -266,10 +266,10 @@ func (h *Hold) outdated(sc scope) *model.Outdated {
 	return h.reviewed.outdated
 }
 
-// revokedPremises leaves out those that the event no longer depends on.
-func (h *Hold) revokedPremises() (paths []string) {
+// brokenPreconditions leaves out those that the event no longer depends on.
+func (h *Hold) brokenPreconditions() (paths []string) {
 	for _, path := range h.news.revoked {
-		if h.work.premises[path] {
+		if h.work.preconditions[path] {
 			paths = append(paths, path)
 		}
 	}

@@ -24,10 +24,10 @@ type work struct {
 	replaced map[model.TopicPartition]*model.LeaderAndIsr // by its first write for a partition of such a topic
 	erasure  erasure
 
-	// premises are the paths of the znodes that it has acted on, and can still do without: requests, the settings
+	// preconditions are the paths of the znodes that it has acted on, and can still do without: requests, the settings
 	// that allow an unclean election, and a topic that it is about to overwrite.
-	premises   map[string]bool
-	untilWrite []string // those of them that its next write settles
+	preconditions map[string]bool
+	untilWrite    []string // those of them that its next write settles
 }
 
 // stateRead is a call that has read partitions' states. The controller's memory is no substitute: before inter-broker
@@ -74,7 +74,7 @@ func (h *Hold) trackWork(step model.Step, result model.Result) {
 	case *model.Elect:
 		w.choices = append(w.choices, step)
 		if step.Verdict.Unclean && step.Verdict.Strategy == model.OfflineStrategy {
-			h.addPremiseOfWrite(model.TopicConfigPath(step.Topic))
+			h.addWritePrecondition(model.TopicConfigPath(step.Topic))
 		}
 	case *model.Call:
 		if step.Writes() {
@@ -98,7 +98,7 @@ func (h *Hold) trackWork(step model.Step, result model.Result) {
 func (h *Hold) trackNextStep() {
 	h.trackErasure(h.engine.At())
 	if write := h.nextTopicWrite(); write != nil {
-		h.addPremiseOfWrite(write.Path)
+		h.addWritePrecondition(write.Path)
 	}
 }
 
@@ -112,17 +112,17 @@ func (h *Hold) nextTopicWrite() *model.Op {
 	return &call.Ops[0]
 }
 
-func (h *Hold) addPremise(path string) {
-	if h.work.premises == nil {
-		h.work.premises = map[string]bool{}
+func (h *Hold) addPrecondition(path string) {
+	if h.work.preconditions == nil {
+		h.work.preconditions = map[string]bool{}
 	}
-	h.work.premises[path] = true
+	h.work.preconditions[path] = true
 	h.news.revoked = slices.DeleteFunc(h.news.revoked, func(old string) bool { return old == path })
 	h.news.expire()
 }
 
-func (h *Hold) addPremiseOfWrite(path string) {
-	h.addPremise(path)
+func (h *Hold) addWritePrecondition(path string) {
+	h.addPrecondition(path)
 	h.work.untilWrite = append(h.work.untilWrite, path)
 }
 
@@ -136,7 +136,7 @@ func (h *Hold) trackRead(call *model.Call, result model.Result) {
 		h.work.read = stateRead{ops: call.Ops, results: result.Ops}
 	case model.PreferredReplicaElectionZnode, model.ReassignPartitionsZnode:
 		if result.Ops[0].Code == model.CodeOK && !h.work.wrote && isRequestByZnode(h.engine.Current().Event) {
-			h.addPremiseOfWrite(first.Path)
+			h.addWritePrecondition(first.Path)
 			h.trackRequestZnode(first.Path, result.Ops[0].Data)
 		}
 	}
@@ -170,9 +170,9 @@ func (h *Hold) trackWrite(call *model.Call, result model.Result) {
 	}
 	// What is written stands. Only a deletion can still be taken back, until the controller removes its marker itself.
 	for _, path := range w.untilWrite {
-		delete(w.premises, path)
+		delete(w.preconditions, path)
 	}
-	delete(w.premises, call.Ops[0].Path)
+	delete(w.preconditions, call.Ops[0].Path)
 	if w.deleting != nil {
 		h.trackReplacedStates(call, result)
 	}
