@@ -316,7 +316,7 @@ func (c *Conn) linkUp(s *session, l *link, first bool) {
 	}
 }
 
-func (c *Conn) tellMirrors(n mirrorNews) {
+func (c *Conn) tellMirrors(n mirrorMessage) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, m := range c.mirrors {
@@ -343,7 +343,7 @@ func (c *Conn) linkDown(was, useless bool, err error) {
 		return
 	}
 	c.setState(func(st *State) { st.Phase, st.Since, st.Err = Disconnected, since, err })
-	c.tellMirrors(mirrorNews{down: err})
+	c.tellMirrors(mirrorMessage{down: err})
 }
 
 // sessionEnded reports the end of a session. With OnInput set, the next one waits for
@@ -357,7 +357,7 @@ func (c *Conn) sessionEnded(s *session, err error) {
 	c.held = true
 	c.mu.Unlock()
 	c.setState(func(st *State) { st.Phase, st.SessionID, st.Err = Expired, 0, err })
-	c.tellMirrors(mirrorNews{down: err})
+	c.tellMirrors(mirrorMessage{down: err})
 	if c.opt.OnInput == nil {
 		c.Proceed()
 		return
@@ -372,5 +372,5 @@ func (c *Conn) watchFired(path string, kind model.WatchKind, seq uint64, zxid in
 		c.opt.OnInput(&model.WatchFired{Path: path, Kind: kind})
 		return
 	}
-	c.tellMirrors(mirrorNews{path: path, kind: kind, seq: seq, zxid: zxid})
+	c.tellMirrors(mirrorMessage{path: path, kind: kind, seq: seq, zxid: zxid})
 }

@@ -77,7 +77,7 @@ type Mirror struct {
 	c     *Conn
 	opt   MirrorOptions
 	roots []string
-	box   *inbox[mirrorNews]
+	box   *inbox[mirrorMessage]
 	out   *delivery
 	err   error // why it has stopped; set before stop is closed
 	stop  chan struct{}
@@ -103,8 +103,8 @@ type Mirror struct {
 	denied    denials
 }
 
-// mirrorNews is a message from the connection: link up, link down, or an event.
-type mirrorNews struct {
+// mirrorMessage is a message from the connection: link up, link down, or an event.
+type mirrorMessage struct {
 	up   *link
 	down error
 	path string // of an event
@@ -119,7 +119,7 @@ func (c *Conn) Mirror(opt MirrorOptions) (*Mirror, error) {
 	if c.opt.OnInput != nil {
 		return nil, errors.New("zkwatch: a connection with OnInput cannot have a mirror, because both would use the same watches")
 	}
-	m := &Mirror{c: c, opt: opt, roots: slices.Clone(opt.Paths), box: newInbox[mirrorNews](), stop: make(chan struct{}), first: true}
+	m := &Mirror{c: c, opt: opt, roots: slices.Clone(opt.Paths), box: newInbox[mirrorMessage](), stop: make(chan struct{}), first: true}
 	if opt.Paths == nil {
 		m.roots = DefaultPaths()
 	}
@@ -137,7 +137,7 @@ func (c *Conn) Mirror(opt MirrorOptions) (*Mirror, error) {
 	}
 	c.mirrors = append(c.mirrors, m)
 	if l := c.sess.currentLink(); l != nil {
-		m.box.post(mirrorNews{up: l})
+		m.box.post(mirrorMessage{up: l})
 	}
 	m.wg.Add(2)
 	go func() { defer m.wg.Done(); m.out.run() }()
@@ -239,7 +239,7 @@ func (m *Mirror) pump() time.Duration {
 	return m.bulk.pump(m.link)
 }
 
-func (m *Mirror) hear(n mirrorNews) {
+func (m *Mirror) hear(n mirrorMessage) {
 	switch {
 	case n.up != nil:
 		m.linkUp(n.up)
@@ -406,7 +406,7 @@ func (m *Mirror) queue(r read) {
 }
 
 // event handles an event of a recursive watch.
-func (m *Mirror) event(n mirrorNews) {
+func (m *Mirror) event(n mirrorMessage) {
 	e := m.known.get(n.path)
 	if n.seq <= e.seq {
 		return // it has been read since

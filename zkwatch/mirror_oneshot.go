@@ -47,7 +47,7 @@ func (m *Mirror) readBoth(path string) {
 }
 
 // oneShotEvent reads again what has changed, which also arms the watch again.
-func (m *Mirror) oneShotEvent(n mirrorNews) {
+func (m *Mirror) oneShotEvent(n mirrorMessage) {
 	data, _ := holds(n.path)
 	switch {
 	case n.kind == model.NodeDeleted:

@@ -17,7 +17,7 @@ type oneShotWorld struct {
 	znodes  map[string]model.Stat
 	watches watchTable
 	seq     uint64
-	events  []mirrorNews
+	events  []mirrorMessage
 	answers []func()
 
 	strayData bool // znodes that Kafka uses only as parents have data
@@ -34,7 +34,7 @@ func (w *oneShotWorld) children(name string) (names []string) {
 
 func (w *oneShotWorld) fire(name string, kind model.WatchKind) {
 	if w.seq++; w.watches.fire(event{path: name, kind: kind}) {
-		w.events = append(w.events, mirrorNews{path: name, kind: kind, seq: w.seq})
+		w.events = append(w.events, mirrorMessage{path: name, kind: kind, seq: w.seq})
 	}
 }
 

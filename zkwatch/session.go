@@ -283,7 +283,7 @@ func (s *session) linkUp(l *link) {
 	s.notifyLocked()
 	s.mu.Unlock()
 	if up {
-		s.c.tellMirrors(mirrorNews{up: l})
+		s.c.tellMirrors(mirrorMessage{up: l})
 	}
 }
 

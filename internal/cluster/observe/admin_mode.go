@@ -54,7 +54,7 @@ type AdminHost struct {
 type Administration struct {
 	host     AdminHost
 	by       Administrator // nil in observe mode
-	news     chan AdminResult
+	results  chan AdminResult
 	busy     string        // what runs beside the loop; empty if nothing does
 	wanted   model.Command // to be planned when that has ended and the cluster is read; nil if there is none
 	planned  model.Command // of plan
@@ -85,11 +85,11 @@ type AdminResult struct {
 
 // NewAdministration takes no command if by is nil.
 func NewAdministration(by Administrator, host AdminHost) *Administration {
-	return &Administration{host: host, by: by, news: make(chan AdminResult, 4), deleting: map[string]bool{}}
+	return &Administration{host: host, by: by, results: make(chan AdminResult, 4), deleting: map[string]bool{}}
 }
 
 // Results has what was planned or written in the background. Pass each to Done.
-func (a *Administration) Results() <-chan AdminResult { return a.news }
+func (a *Administration) Results() <-chan AdminResult { return a.results }
 
 // isReadOnly reports whether kstate only observes, and so cannot plan changes.
 func (a *Administration) isReadOnly() bool { return a.by == nil }
@@ -142,7 +142,7 @@ func (a *Administration) Command(c model.Command) bool {
 
 func (a *Administration) startPlan(c model.Command) {
 	a.busy, a.change, a.wanted = "a plan is being made", nil, nil
-	by, news := a.by, a.news
+	by, news := a.by, a.results
 	go func() {
 		change, err := by.Plan(c)
 		news <- AdminResult{change: change, command: c, err: err}
@@ -172,7 +172,7 @@ func (a *Administration) consent(c model.Consent) {
 		}
 		a.outcome = a.progress(a.plan.Number, nil, model.PlanWriting, model.PlanLine{Text: "writing"}, false)
 		a.host.Changed()
-		news := a.news
+		news := a.results
 		go func() {
 			text, err := change.Write()
 			news <- AdminResult{change: change, wrote: true, text: text, err: err}

@@ -69,7 +69,7 @@ func newDesk(t *testing.T) *desk {
 func (d *desk) settle() {
 	d.t.Helper()
 	select {
-	case n := <-d.admin.news:
+	case n := <-d.admin.results:
 		d.admin.Done(n)
 	case <-time.After(limit):
 		d.t.Fatal("nothing came")

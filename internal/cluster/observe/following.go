@@ -48,8 +48,8 @@ func (l *shadowLink) start(ctx context.Context) (stop func()) {
 	return func() { cancel(); <-ended }
 }
 
-// takeNews returns what the shadow has found out, and reports if it has begun or ceased to follow the controller.
-func (l *shadowLink) takeNews(out *reporter) shadow.News {
+// takeUpdates returns what the shadow has found out, and reports if it has begun or ceased to follow the controller.
+func (l *shadowLink) takeUpdates(out *reporter) shadow.Updates {
 	news, status := l.shadow.Take()
 	if status.Following != l.status.Following {
 		e := Event{Type: FollowingEvent, At: time.Now().UnixMilli(), What: "on", Term: &status.Epoch}
@@ -69,7 +69,7 @@ func (l *shadowLink) takeNews(out *reporter) shadow.News {
 
 // reportNotices passes the shadow's notices on. That a controller is followed is said last, so that it supersedes an
 // earlier notice of failure.
-func (l *shadowLink) reportNotices(out *reporter, news *shadow.News) {
+func (l *shadowLink) reportNotices(out *reporter, news *shadow.Updates) {
 	if news.BrokeOff {
 		l.announcedEpoch = 0
 	}
@@ -95,9 +95,9 @@ func (l *shadowLink) evidenceOf(r *model.Record, tp model.TopicPartition) string
 	return evidence(r.Inferred)
 }
 
-// takeShadowNews records and reports all that the shadow has found out.
-func (o *Observer) takeShadowNews() {
-	news := o.following.takeNews(&o.out)
+// takeShadowUpdates records and reports all that the shadow has found out.
+func (o *Observer) takeShadowUpdates() {
+	news := o.following.takeUpdates(&o.out)
 	for i := range news.Records {
 		o.record(news.Records[i])
 		o.emitTransition(&news.Records[i])

@@ -190,7 +190,7 @@ func (o *Observer) Run(ctx context.Context) error {
 				o.sendFrameIfDue()
 			}
 		case <-o.following.bell:
-			o.takeShadowNews()
+			o.takeShadowUpdates()
 		case c := <-o.cmds:
 			o.command(c)
 		case answer := <-o.copies:

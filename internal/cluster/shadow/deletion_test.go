@@ -98,7 +98,7 @@ func TestAWatchedDeletionHasAllItsStepsHoweverLateItIsSeen(t *testing.T) {
 				s.run()
 			}
 			m.deliver(r)
-			checkDeletionSteps(t, s.news.Records, assignment)
+			checkDeletionSteps(t, s.updates.Records, assignment)
 		})
 	}
 }

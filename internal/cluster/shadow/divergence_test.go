@@ -26,7 +26,7 @@ func TestAnotherLeaderIsAdopted(t *testing.T) {
 	s.kill(2)
 	s.plant("t", 1, 1, 1, 3)
 	s.pass(3_000)
-	if d := s.news.Divergences; len(d) != 1 || d[0].Subject != "t-0" || d[0].Text != "expected leader 3, ISR 3,1, leader epoch 1, but it wrote leader 1, ISR 1,3, leader epoch 1" {
+	if d := s.updates.Divergences; len(d) != 1 || d[0].Subject != "t-0" || d[0].Text != "expected leader 3, ISR 3,1, leader epoch 1, but it wrote leader 1, ISR 1,3, leader epoch 1" {
 		t.Fatalf("divergences %v", d)
 	}
 	if l := s.tr.run.engine.View().Leadership(model.TP("t", 0)); l.Leader != 1 {
@@ -124,13 +124,13 @@ func TestATreeOnWhichNoControllerStarts(t *testing.T) {
 	if st := s.tr.status(); st.Following || !strings.Contains(st.Why, "nobody") {
 		t.Fatalf("status %+v", st)
 	}
-	if len(s.news.Notices) != 1 || s.news.Notices[0].Level != model.Warn {
-		t.Errorf("notices %v", s.news.Notices)
+	if len(s.updates.Notices) != 1 || s.updates.Notices[0].Level != model.Warn {
+		t.Errorf("notices %v", s.updates.Notices)
 	}
 	s.remove(model.BrokerIDsPath + "/nobody")
 	s.pass(20_000)
 	if st := s.tr.status(); !st.Following {
-		t.Errorf("status %+v, notices %v", st, s.news.Notices)
+		t.Errorf("status %+v, notices %v", st, s.updates.Notices)
 	}
 }
 
@@ -147,8 +147,8 @@ func TestALateRefusal(t *testing.T) {
 	if len(s.told) > 0 || s.tr.run.engine.View().IsQueued("t") {
 		t.Errorf("told %v, queued %v", s.told, s.tr.run.engine.View().IsQueued("t"))
 	}
-	if !slices.ContainsFunc(s.news.Notices, func(n Notice) bool { return strings.Contains(n.Text, "delete.topic.enable") }) {
-		t.Errorf("notices %v, divergences %v", s.news.Notices, s.news.Divergences)
+	if !slices.ContainsFunc(s.updates.Notices, func(n Notice) bool { return strings.Contains(n.Text, "delete.topic.enable") }) {
+		t.Errorf("notices %v, divergences %v", s.updates.Notices, s.updates.Divergences)
 	}
 }
 
@@ -227,8 +227,8 @@ func TestAControllerGoesInTheMiddleOfItsWork(t *testing.T) {
 	s.create(model.TopicPartitionPath(model.TP("b", 1)), nil)
 	s.world.Expire()
 	s.pass(1_500)
-	if st := s.tr.status(); st.Following || len(s.news.Divergences) > 0 {
-		t.Errorf("status %+v, divergences %v", st, s.news.Divergences)
+	if st := s.tr.status(); st.Following || len(s.updates.Divergences) > 0 {
+		t.Errorf("status %+v, divergences %v", st, s.updates.Divergences)
 	}
 }
 
@@ -263,8 +263,8 @@ func TestATopicGrowsAndIsDeletedDuringATakeover(t *testing.T) {
 			if s.tr.changes.head() != nil {
 				t.Errorf("the tracker is behind: %v", s.tr)
 			}
-			if s.pass(20_000); len(s.news.Divergences) > 0 {
-				t.Errorf("divergences %v", s.news.Divergences)
+			if s.pass(20_000); len(s.updates.Divergences) > 0 {
+				t.Errorf("divergences %v", s.updates.Divergences)
 			}
 			s.step("broker 3 dies", func() { s.kill(3) })
 		})
@@ -280,8 +280,8 @@ func TestATopicGrowsAndItsDeletionWaits(t *testing.T) {
 	s.step("broker 3 dies", func() { s.kill(3) })
 	s.growAndDeleteDuringATakeover("t")
 	s.pass(20_000)
-	if st := s.tr.status(); len(s.news.Divergences) > 0 || !st.Following || !s.tr.run.engine.View().IsQueued("t") {
-		t.Errorf("status %+v, divergences %v", st, s.news.Divergences)
+	if st := s.tr.status(); len(s.updates.Divergences) > 0 || !st.Following || !s.tr.run.engine.View().IsQueued("t") {
+		t.Errorf("status %+v, divergences %v", st, s.updates.Divergences)
 	}
 	s.step("broker 2 dies", func() { s.kill(2) })
 }
@@ -298,7 +298,7 @@ func TestARepairIsFollowedAtOnce(t *testing.T) {
 	s.set(model.TopicPath("t"), []byte(`{"version":3,"topic_id":"x!","partitions":{"0":[1,2]}}`))
 	s.pass(1_000)
 	s.tr.stopEngine()
-	s.news, s.tr.restarts.backoff = News{}, maxRestartMillis
+	s.updates, s.tr.restarts.backoff = Updates{}, maxRestartMillis
 	s.tr.startEngine(false)
 	s.pass(1_000)
 	if st := s.tr.status(); st.Following || !strings.Contains(st.Why, "topic_id") {
@@ -306,8 +306,8 @@ func TestARepairIsFollowedAtOnce(t *testing.T) {
 	}
 	s.set(model.TopicPath("t"), whole)
 	s.pass(10_000)
-	if st := s.tr.status(); !st.Following || len(s.news.Divergences) > 0 {
-		t.Errorf("status %+v, divergences %v", st, s.news.Divergences)
+	if st := s.tr.status(); !st.Following || len(s.updates.Divergences) > 0 {
+		t.Errorf("status %+v, divergences %v", st, s.updates.Divergences)
 	}
 }
 

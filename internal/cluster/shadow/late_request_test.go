@@ -89,7 +89,7 @@ func TestAnElectionWithAMissedCauseNamesNoOperator(t *testing.T) {
 	s.stopped = false
 	s.pass(2_000)
 	s.marks("t-0 NewPartition>OnlinePartition")
-	for _, r := range s.news.Records {
+	for _, r := range s.updates.Records {
 		text := r.Step.String()
 		if move, ok := r.Step.(*model.MovePartition); ok {
 			text += move.Reason

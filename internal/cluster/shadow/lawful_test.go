@@ -31,8 +31,8 @@ func TestAFailedDirectoryIsFollowed(t *testing.T) {
 		s.blind = blind
 		s.failDir(1, model.TP("t", 0), model.TP("t", 1), model.TP("t", 2))
 		s.pass(10_000)
-		if v := s.tr.run.engine.View(); v.OnOfflineDirs(1) != 3 || !v.IsLive(1) || len(s.news.Divergences) > 0 || !slices.Contains(s.told, "t-1@1 OnlineReplica>OfflineReplica") {
-			t.Errorf("blind %v: told %v, divergences %v", blind, s.told, s.news.Divergences)
+		if v := s.tr.run.engine.View(); v.OnOfflineDirs(1) != 3 || !v.IsLive(1) || len(s.updates.Divergences) > 0 || !slices.Contains(s.told, "t-1@1 OnlineReplica>OfflineReplica") {
+			t.Errorf("blind %v: told %v, divergences %v", blind, s.told, s.updates.Divergences)
 		}
 	}
 }
@@ -44,8 +44,8 @@ func TestAMoveToTheSameReplicasIsFollowed(t *testing.T) {
 	first := s.tr.run.engine
 	s.move(model.TP("t", 0), 1, 2)
 	s.pass(10_000)
-	if s.tr.run.engine != first || first.View().Leadership(model.TP("t", 0)).LeaderEpoch != 1 || len(s.news.Divergences) > 0 {
-		t.Errorf("records %v, divergences %v", s.news.Records, s.news.Divergences)
+	if s.tr.run.engine != first || first.View().Leadership(model.TP("t", 0)).LeaderEpoch != 1 || len(s.updates.Divergences) > 0 {
+		t.Errorf("records %v, divergences %v", s.updates.Records, s.updates.Divergences)
 	}
 }
 
@@ -97,8 +97,8 @@ func TestKafkasControllerNeverDiverges(t *testing.T) {
 			}
 			s.late, s.stopped = false, false
 			s.pass(30_000)
-			if len(s.news.Divergences) > 0 {
-				t.Error(s.news.Divergences)
+			if len(s.updates.Divergences) > 0 {
+				t.Error(s.updates.Divergences)
 			}
 		})
 	}

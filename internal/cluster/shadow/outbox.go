@@ -27,8 +27,8 @@ type Notice struct {
 	Text  string
 }
 
-// News is what a tracker has found out since its caller last asked. The caller numbers the records.
-type News struct {
+// Updates is what a tracker has found out since its caller last asked. The caller numbers the records.
+type Updates struct {
 	Records     []model.Record
 	Notices     []Notice
 	Divergences []Divergence
@@ -38,29 +38,29 @@ type News struct {
 // outbox collects what the tracker has found out until its caller takes it. It also remembers which partitions have
 // diverged, because their later transitions are less certain. The zero value is empty and ready to use.
 type outbox struct {
-	news     News
+	updates  Updates
 	diverged map[string]Divergence // the latest of each partition, by Divergence.Subject
 }
 
 // take returns the news since the last call.
-func (o *outbox) take() News {
-	news := o.news
-	o.news = News{}
-	return news
+func (o *outbox) take() Updates {
+	updates := o.updates
+	o.updates = Updates{}
+	return updates
 }
 
 func (o *outbox) addRecords(records ...model.Record) {
-	o.news.Records = append(o.news.Records, records...)
+	o.updates.Records = append(o.updates.Records, records...)
 }
 
 // notify adds a message for the dashboard's status line.
 func (o *outbox) notify(now int64, level model.Level, text string) {
-	o.news.Notices = append(o.news.Notices, Notice{At: now, Level: level, Text: text})
+	o.updates.Notices = append(o.updates.Notices, Notice{At: now, Level: level, Text: text})
 }
 
 // notifyCannotFollow tells the operator why the controller cannot be followed.
 func (o *outbox) notifyCannotFollow(now int64, why string) {
-	o.news.BrokeOff = true
+	o.updates.BrokeOff = true
 	o.notify(now, model.Warn, "kstate shows the znodes, but cannot follow the controller: "+why)
 }
 
@@ -78,7 +78,7 @@ func (o *outbox) addDivergence(now int64, tp model.TopicPartition, text string) 
 	if len(o.diverged) < maxDivergences || o.hasDiverged(tp) {
 		o.diverged[d.Subject] = d
 	}
-	o.news.Divergences = append(o.news.Divergences, d)
+	o.updates.Divergences = append(o.updates.Divergences, d)
 	o.log(now, model.Warn, fmt.Sprintf("diverged: %s: %s", d.Subject, text))
 }
 

@@ -47,8 +47,8 @@ func (s *scene) electByHand() {
 
 // said reports whether a record or a notice contains some words.
 func (s *scene) said(words string) bool {
-	text := fmt.Sprint(s.news.Notices)
-	for _, r := range s.news.Records {
+	text := fmt.Sprint(s.updates.Notices)
+	for _, r := range s.updates.Records {
 		text += fmt.Sprintf("%#v\n", r.Step)
 	}
 	return strings.Contains(text, words)
@@ -62,14 +62,14 @@ func (s *scene) wantPartitionMoves(want ...string) {
 		s.t.Errorf("told %q, want %q", got, want)
 	}
 	if st := s.tr.status(); !st.Following || len(st.Diverged) > 0 || s.said("NOAUTH") || s.said("cannot follow") {
-		s.t.Errorf("status %+v, news %v", st, s.news)
+		s.t.Errorf("status %+v, news %v", st, s.updates)
 	}
 }
 
 func (s *scene) wantNoEventLost() {
 	s.t.Helper()
 	if s.said("which it did not write") {
-		s.t.Errorf("an event was given up: %v", s.news.Records)
+		s.t.Errorf("an event was given up: %v", s.updates.Records)
 	}
 }
 
@@ -81,7 +81,7 @@ func TestOldTakeoverWritesNothing(t *testing.T) {
 	s.wantPartitionMoves()
 	s.wantNoEventLost()
 	if !s.marks("a-0@1 OnlineReplica>OnlineReplica") || s.said("write_feature") || s.said("delete_notifications") {
-		t.Errorf("records %v", s.news.Records)
+		t.Errorf("records %v", s.updates.Records)
 	}
 }
 

@@ -36,7 +36,7 @@ type scene struct {
 	did     []string               // transitions of the controller
 	told    []string               // transitions that the tracker told
 	marked  map[string]bool
-	news    News
+	updates Updates
 }
 
 // Notify implements server.Watcher: the mirror's recursive watch.
@@ -159,9 +159,9 @@ func (s *scene) see() {
 func (s *scene) advance() {
 	s.tr.advance(s.now)
 	n := s.tr.out.take()
-	s.news.Notices = append(s.news.Notices, n.Notices...)
-	s.news.Divergences = append(s.news.Divergences, n.Divergences...)
-	s.news.Records = append(s.news.Records, n.Records...)
+	s.updates.Notices = append(s.updates.Notices, n.Notices...)
+	s.updates.Divergences = append(s.updates.Divergences, n.Divergences...)
+	s.updates.Records = append(s.updates.Records, n.Records...)
 	for _, r := range n.Records {
 		text := ""
 		switch m := r.Step.(type) {
@@ -191,15 +191,15 @@ func (s *scene) pass(ms int64) {
 // controller did, as sets.
 func (s *scene) step(name string, act func()) {
 	s.t.Helper()
-	s.did, s.told, s.marked, s.news = nil, nil, map[string]bool{}, News{}
+	s.did, s.told, s.marked, s.updates = nil, nil, map[string]bool{}, Updates{}
 	act()
 	s.pass(2_000)
 	did, told := set(s.did), set(s.told)
 	if !slices.Equal(did, told) {
-		s.t.Errorf("%s:\nthe controller did  %s\nthe tracker told    %s\ndivergences %v", name, missing(did, told), missing(told, did), s.news.Divergences)
+		s.t.Errorf("%s:\nthe controller did  %s\nthe tracker told    %s\ndivergences %v", name, missing(did, told), missing(told, did), s.updates.Divergences)
 	}
-	if len(s.news.Divergences) > 0 {
-		s.t.Errorf("%s: diverged: %v", name, s.news.Divergences)
+	if len(s.updates.Divergences) > 0 {
+		s.t.Errorf("%s: diverged: %v", name, s.updates.Divergences)
 	}
 	if len(did) == 0 {
 		s.t.Errorf("%s: nothing happened", name)

@@ -29,7 +29,7 @@ type Shadow struct {
 	mu      sync.Mutex
 	inbox   []Update
 	suspect bool
-	news    News
+	updates Updates
 	status  Status
 }
 
@@ -87,11 +87,11 @@ func (s *Shadow) signal() {
 }
 
 // Take returns what is new since the last call, and the status.
-func (s *Shadow) Take() (News, Status) {
+func (s *Shadow) Take() (Updates, Status) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	n := s.news
-	s.news = News{}
+	n := s.updates
+	s.updates = Updates{}
 	return n, s.status
 }
 
@@ -168,10 +168,10 @@ func (s *Shadow) publish(tr *tracker) {
 	s.mu.Lock()
 	n := tr.out.take()
 	ring := len(n.Records)+len(n.Notices)+len(n.Divergences) > 0 || st.Following != s.status.Following || st.Why != s.status.Why
-	s.news.Records = append(s.news.Records, n.Records...)
-	s.news.Notices = append(s.news.Notices, n.Notices...)
-	s.news.Divergences = append(s.news.Divergences, n.Divergences...)
-	s.news.BrokeOff = s.news.BrokeOff || n.BrokeOff
+	s.updates.Records = append(s.updates.Records, n.Records...)
+	s.updates.Notices = append(s.updates.Notices, n.Notices...)
+	s.updates.Divergences = append(s.updates.Divergences, n.Divergences...)
+	s.updates.BrokeOff = s.updates.BrokeOff || n.BrokeOff
 	s.status = st
 	s.mu.Unlock()
 	if ring {

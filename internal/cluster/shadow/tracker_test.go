@@ -159,12 +159,12 @@ func TestAnAssumedAnswerIsTakenBack(t *testing.T) {
 	s.mute[2] = true
 	s.create(model.DeleteTopicPath("t"), nil)
 	s.pass(10_000)
-	if len(s.news.Notices) > 0 || s.marked["t-0@2 ReplicaDeletionStarted>ReplicaDeletionSuccessful"] {
-		t.Errorf("too soon: %v, told %v", s.news.Notices, s.told)
+	if len(s.updates.Notices) > 0 || s.marked["t-0@2 ReplicaDeletionStarted>ReplicaDeletionSuccessful"] {
+		t.Errorf("too soon: %v, told %v", s.updates.Notices, s.told)
 	}
 	s.pass(10_000)
-	if len(s.news.Divergences) > 0 || len(s.news.Notices) != 1 || !strings.Contains(s.news.Notices[0].Text, "deletion of t,") {
-		t.Errorf("not taken back: %v, %v", s.news.Notices, s.news.Divergences)
+	if len(s.updates.Divergences) > 0 || len(s.updates.Notices) != 1 || !strings.Contains(s.updates.Notices[0].Text, "deletion of t,") {
+		t.Errorf("not taken back: %v, %v", s.updates.Notices, s.updates.Divergences)
 	}
 	s.pass(10_000)
 	if counts := s.tr.status().Deleting["t"]; counts[model.ReplicaDeletionStarted] != 2 {
@@ -189,14 +189,14 @@ func TestADivergenceIsAdopted(t *testing.T) {
 	s.topic("t", []int32{1, 2})
 	s.attach()
 	s.step("broker 2 dies", func() { s.kill(2) })
-	s.did, s.told, s.news = nil, nil, News{}
+	s.did, s.told, s.updates = nil, nil, Updates{}
 	// The tracker's engine does not know that unclean election is on.
 	s.kill(1)
 	s.pass(300)
 	s.start(2)
 	s.pass(20_000)
 	if p := s.tr.run.engine.View().Partition(model.TP("t", 0)); p.State != model.OnlinePartition || p.Leadership.Leader != 2 {
-		t.Errorf("the tracker has %v, %v; divergences %v", p.State, p.Leadership, s.news.Divergences)
+		t.Errorf("the tracker has %v, %v; divergences %v", p.State, p.Leadership, s.updates.Divergences)
 	}
 }
 
@@ -208,8 +208,8 @@ func TestAPlantedDivergence(t *testing.T) {
 	path := model.TopicPartitionStatePath(model.TP("t", 0))
 	s.set(path, model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: 3, LeaderEpoch: 7, ISR: []int32{1, 2, 3}}, ControllerEpoch: 1}))
 	s.pass(12_000)
-	if len(s.news.Divergences) == 0 || s.news.Divergences[0].Subject != "t-0" {
-		t.Errorf("divergences %v", s.news.Divergences)
+	if len(s.updates.Divergences) == 0 || s.updates.Divergences[0].Subject != "t-0" {
+		t.Errorf("divergences %v", s.updates.Divergences)
 	}
 	if l := s.tr.run.engine.View().Leadership(model.TP("t", 0)); l.Leader != 3 || l.LeaderEpoch != 7 {
 		t.Errorf("the tracker has %v", l)
@@ -275,8 +275,8 @@ func TestADroppedMarker(t *testing.T) {
 		s.create(model.DeleteTopicPath("t"), nil)
 		s.pass(15_000)
 	}
-	if len(s.told) > 0 || len(s.news.Divergences) > 0 || s.tr.run.engine.View().IsQueued("t") {
-		t.Errorf("told %v, diverged %v", s.told, s.news.Divergences)
+	if len(s.told) > 0 || len(s.updates.Divergences) > 0 || s.tr.run.engine.View().IsQueued("t") {
+		t.Errorf("told %v, diverged %v", s.told, s.updates.Divergences)
 	}
 }
 
@@ -336,11 +336,11 @@ func TestATakeoverOfALargeClusterLeavesOutWhatStaysOnline(t *testing.T) {
 	s.late = false
 	s.pass(2_000)
 	want := slices.DeleteFunc(set(s.did), func(move string) bool { return strings.HasSuffix(move, "OnlineReplica>OnlineReplica") })
-	if told := set(s.told); !slices.Equal(told, want) || len(want) == 0 || len(s.news.Divergences) > 0 {
-		t.Errorf("it told %v, want %v; divergences %v", told, want, s.news.Divergences)
+	if told := set(s.told); !slices.Equal(told, want) || len(want) == 0 || len(s.updates.Divergences) > 0 {
+		t.Errorf("it told %v, want %v; divergences %v", told, want, s.updates.Divergences)
 	}
-	if !slices.ContainsFunc(s.news.Notices, func(n Notice) bool { return strings.Contains(n.Text, "leave out the replicas that stay online") }) {
-		t.Errorf("notices: %v", s.news.Notices)
+	if !slices.ContainsFunc(s.updates.Notices, func(n Notice) bool { return strings.Contains(n.Text, "leave out the replicas that stay online") }) {
+		t.Errorf("notices: %v", s.updates.Notices)
 	}
 	if a := model.TP("a", 0); s.tr.run.engine.View().Leadership(a).String() != s.real.View().Leadership(a).String() {
 		t.Errorf("it remembers %s", s.tr.run.engine.View().Leadership(a))
@@ -363,7 +363,7 @@ func TestAnElectionOfManyPartitionsIsOneEvent(t *testing.T) {
 	})
 	s.step("preferred election", func() { s.ask(request) })
 	events := 0
-	for _, r := range s.news.Records {
+	for _, r := range s.updates.Records {
 		if _, begins := r.Step.(*model.Begin); begins {
 			events++
 		}

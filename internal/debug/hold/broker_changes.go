@@ -23,13 +23,13 @@ type brokerChanges map[int32]brokerChange
 
 // brokerChanges compares the news with the controller's memory. It is empty without news.
 func (h *Hold) brokerChanges() brokerChanges {
-	if h.news.registered == nil {
+	if h.pollState.registered == nil {
 		return nil
 	}
 	memory := h.engine.View()
 	changes := brokerChanges{}
 	for _, b := range memory.Brokers() {
-		epoch, registered := h.news.registered[b.ID]
+		epoch, registered := h.pollState.registered[b.ID]
 		switch {
 		case !registered:
 			changes[b.ID] = wentDown
@@ -37,7 +37,7 @@ func (h *Hold) brokerChanges() brokerChanges {
 			changes[b.ID] = restarted
 		}
 	}
-	for id := range h.news.registered {
+	for id := range h.pollState.registered {
 		if memory.Broker(id) == nil {
 			changes[id] = cameBack
 		}

@@ -59,7 +59,7 @@ func (h *Hold) Release(by Exit) {
 	}
 	h.unreviewed = true
 	h.pausesNext = false
-	h.news.expire()
+	h.pollState.expire()
 	if by != ByKey && h.HasStepped() {
 		h.due = &Drop{exit: by}
 		return
@@ -105,7 +105,7 @@ func (h *Hold) Judge() Verdict {
 		return Wait
 	case !h.opt.Protects || !h.isWatching() || h.IsDropping():
 		return Proceed
-	case !h.news.isFresh():
+	case !h.pollState.isFresh():
 		return Wait
 	}
 	sc := nextStep
@@ -152,9 +152,9 @@ func (h *Hold) BeginDrop() *Drop {
 	h.due = nil
 	h.dropped = d
 	h.pausesNext = d.Input.Pauses
-	h.news.ofBrokers = false
-	h.news.registered = nil
-	h.news.expire()
+	h.pollState.ofBrokers = false
+	h.pollState.registered = nil
+	h.pollState.expire()
 	return d
 }
 

@@ -44,7 +44,7 @@ type Hold struct {
 
 	// What has changed meanwhile.
 	departures departures
-	news       news
+	pollState  pollState
 
 	// How the last hold has ended.
 	exit       Exit
@@ -101,7 +101,7 @@ func (h *Hold) Input(in model.Input) {
 	case *model.Asked:
 		h.operatorAsked = h.operatorAsked || originOfID(in.ID) == fromOperator
 	case *model.UncleanDisabled:
-		h.news.expire()
+		h.pollState.expire()
 	case *model.WatchFired:
 		ref := model.ParsePath(in.Path)
 		died := in.Kind == model.NodeDeleted && ref.Kind == model.BrokerZnode
@@ -109,8 +109,8 @@ func (h *Hold) Input(in model.Input) {
 			h.departures.add(ref.Broker, h.opt.IsHeld())
 		}
 		changesBrokers := died || in.Path == model.BrokerIDsPath
-		if changesBrokers && (h.opt.IsHeld() || h.news.ofBrokers) {
-			h.news.watchBrokers()
+		if changesBrokers && (h.opt.IsHeld() || h.pollState.ofBrokers) {
+			h.pollState.watchBrokers()
 		}
 	}
 }
@@ -143,10 +143,10 @@ func (h *Hold) trackBrokers(step model.Step) {
 	switch step := step.(type) {
 	case *model.Call:
 		if step.Ops[0].Path == model.BrokerIDsPath {
-			h.news.expire()
+			h.pollState.expire()
 		}
 	case *model.Link:
-		h.news.expire()
+		h.pollState.expire()
 		switch {
 		case step.Up:
 			h.departures.link(step.Broker)

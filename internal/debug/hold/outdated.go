@@ -244,7 +244,7 @@ func (h *Hold) outdated(sc scope) *model.Outdated {
 	step := h.engine.At()
 	call, isCall := step.(*model.Call)
 	writes := isCall && call.Writes()
-	checksBrokers := h.news.registered != nil && (writes || sc == allWork)
+	checksBrokers := h.pollState.registered != nil && (writes || sc == allWork)
 	revoked := h.brokenPreconditions()
 	if step == nil || (!checksBrokers && revoked == nil) {
 		return nil
@@ -268,7 +268,7 @@ func (h *Hold) outdated(sc scope) *model.Outdated {
 
 // brokenPreconditions leaves out those that the event no longer depends on.
 func (h *Hold) brokenPreconditions() (paths []string) {
-	for _, path := range h.news.revoked {
+	for _, path := range h.pollState.revoked {
 		if h.work.preconditions[path] {
 			paths = append(paths, path)
 		}

@@ -117,8 +117,8 @@ func (h *Hold) addPrecondition(path string) {
 		h.work.preconditions = map[string]bool{}
 	}
 	h.work.preconditions[path] = true
-	h.news.revoked = slices.DeleteFunc(h.news.revoked, func(old string) bool { return old == path })
-	h.news.expire()
+	h.pollState.revoked = slices.DeleteFunc(h.pollState.revoked, func(old string) bool { return old == path })
+	h.pollState.expire()
 }
 
 func (h *Hold) addWritePrecondition(path string) {

@@ -314,7 +314,7 @@ func describe(p *Plan, d *whatif.Difference, before, after situation) {
 			return said[f.Partition] || rules.KindOf(&f) == rules.ControllerNotRegistered // the lab's controller is no broker
 		})
 	}
-	for _, text := range rules.News(findings(before), findings(after), namesShown) {
+	for _, text := range rules.DescribeNewFindings(findings(before), findings(after), namesShown) {
 		p.warnOf(lossOfService, "afterwards, %s", text)
 	}
 }

@@ -20,11 +20,11 @@ func TestWhatIsNew(t *testing.T) {
 	attention := func(list []model.Finding) *model.Attention { return &model.Attention{Concerns: rules.Concerns(list)} }
 	before := []model.Finding{offline("t-0", " is offline"), down(1, "broker 1 is down")}
 	reworded := []model.Finding{offline("t-0", " has no leader"), down(1, "broker 1 is still down")}
-	if news, concerns := rules.News(before, reworded, 0), slices.Collect(rules.NewConcerns(attention(before), attention(reworded))); news != nil || concerns != nil {
+	if news, concerns := rules.DescribeNewFindings(before, reworded, 0), slices.Collect(rules.NewConcerns(attention(before), attention(reworded))); news != nil || concerns != nil {
 		t.Errorf("other words are new: %q, %+v", news, concerns)
 	}
 	after := append(reworded, offline("t-1", " is offline"), down(2, "broker 2 is down"))
-	if got := strings.Join(rules.News(before, after, 0), "; "); got != "t-1 is offline; broker 2 is down" {
+	if got := strings.Join(rules.DescribeNewFindings(before, after, 0), "; "); got != "t-1 is offline; broker 2 is down" {
 		t.Errorf("the news are %q", got)
 	}
 	var subjects []string

@@ -16,8 +16,8 @@ import (
 // pollInterval is how often they are read during a hold.
 const pollInterval = 200 * time.Millisecond
 
-// news is what ZooKeeper showed at the last look.
-type news struct {
+// pollState is what ZooKeeper showed at the last look.
+type pollState struct {
 	ofBrokers  bool            // from the first change of the brokers during a hold until the controller has handled the last
 	registered map[int32]int64 // broker epochs by id; nil while they are not known. Replaced, never changed
 	brokers    []model.Broker  // their valid registrations; a failed look leaves them
@@ -31,25 +31,25 @@ type news struct {
 }
 
 // isFresh reports whether a look has succeeded that began after the last call of expire.
-func (n *news) isFresh() bool { return n.have == n.wanted }
+func (n *pollState) isFresh() bool { return n.have == n.wanted }
 
 // expire makes the next step wait for another look. One that is under way is ignored.
-func (n *news) expire() { n.wanted++ }
+func (n *pollState) expire() { n.wanted++ }
 
-func (n *news) watchBrokers() {
+func (n *pollState) watchBrokers() {
 	n.ofBrokers = true
 	n.expire()
 }
 
 // stopWatchingBrokers goes on watching if another change of the brokers waits for the controller.
 func (h *Hold) stopWatchingBrokers() {
-	if !h.news.ofBrokers || (h.engine.IsActive() && h.awaitsBrokerChange()) {
+	if !h.pollState.ofBrokers || (h.engine.IsActive() && h.awaitsBrokerChange()) {
 		return
 	}
-	h.news.ofBrokers = false
-	h.news.registered = nil
-	h.news.brokers = nil
-	h.news.expire()
+	h.pollState.ofBrokers = false
+	h.pollState.registered = nil
+	h.pollState.brokers = nil
+	h.pollState.expire()
 }
 
 func (h *Hold) awaitsBrokerChange() bool { return slices.ContainsFunc(h.Events(), isBrokerChange) }
@@ -60,11 +60,11 @@ func (h *Hold) watchesPreconditions() bool {
 }
 
 // isWatching reports whether anything can have changed that the controller does not know.
-func (h *Hold) isWatching() bool { return h.news.ofBrokers || h.watchesPreconditions() }
+func (h *Hold) isWatching() bool { return h.pollState.ofBrokers || h.watchesPreconditions() }
 
 // NextPoll returns the look that is due, or else how long it is until the next one. That is 0 if none is planned.
 func (h *Hold) NextPoll(now time.Time) (*Poll, time.Duration) {
-	n := &h.news
+	n := &h.pollState
 	held := h.opt.IsHeld()
 	if held && !n.ofBrokers && h.awaitsBrokerChange() { // it was there before the hold
 		n.watchBrokers()
@@ -86,7 +86,7 @@ func (h *Hold) NextPoll(now time.Time) (*Poll, time.Duration) {
 
 // FinishPoll takes the result of a look. If that has failed, the cluster is unknown until another one succeeds.
 func (h *Hold) FinishPoll(poll *Poll, now time.Time) {
-	n := &h.news
+	n := &h.pollState
 	n.polling = false
 	n.polledAt = now
 	if poll.demand != n.wanted {
@@ -147,28 +147,28 @@ func (h *Hold) allowsUnclean(topicConfig model.Znode) bool {
 
 // Registered returns the broker epochs in ZooKeeper while brokers have come or gone and the controller has not handled
 // that. Otherwise it returns nil.
-func (h *Hold) Registered() map[int32]int64 { return h.news.registered }
+func (h *Hold) Registered() map[int32]int64 { return h.pollState.registered }
 
 // Registrations is Registered with the brokers' endpoints. While ZooKeeper does not answer, it returns the last known.
-func (h *Hold) Registrations() []model.Broker { return h.news.brokers }
+func (h *Hold) Registrations() []model.Broker { return h.pollState.brokers }
 
 // isRegistered goes by the news if there are any, and otherwise by the controller's memory.
 func (h *Hold) isRegistered(broker int32) bool {
-	if h.news.registered == nil {
+	if h.pollState.registered == nil {
 		return h.engine.View().IsLiveOrShuttingDown(broker)
 	}
-	_, registered := h.news.registered[broker]
+	_, registered := h.pollState.registered[broker]
 	return registered
 }
 
 // Correct gives brokers the state that ZooKeeper shows, in place of the one that the controller remembers.
 func (h *Hold) Correct(brokers []model.BrokerStatus) {
-	if h.news.registered == nil {
+	if h.pollState.registered == nil {
 		return
 	}
 	for i := range brokers {
 		b := &brokers[i]
-		epoch, registered := h.news.registered[b.ID]
+		epoch, registered := h.pollState.registered[b.ID]
 		switch {
 		case registered && (b.State == model.BrokerDead || b.State == model.BrokerRunning):
 			b.State = model.BrokerLive

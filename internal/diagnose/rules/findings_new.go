@@ -16,9 +16,9 @@ type findingID struct {
 	subject string // see subjectOf
 }
 
-// News says in a few lines which errors and warnings are new, and which moves do not end. names is
+// DescribeNewFindings says in a few lines which errors and warnings are new, and which moves do not end. names is
 // how many subjects are named on a line.
-func News(before, after []model.Finding, names int) []string {
+func DescribeNewFindings(before, after []model.Finding, names int) []string {
 	had := make(seen, len(before))
 	for i := range before {
 		had[findingID{before[i].Kind, subjectOf(&before[i])}] = true
