@@ -34,7 +34,7 @@ func (c *Control) dropped(o *hold.Outcome) {
 	switch {
 	case c.leaving.Load() && (d.Request != nil || d.Input.Withdraw.Gone != nil): // the screen is gone
 		c.lastDrop.Store(&o.Text)
-	case d.IsAbandonment() && !d.IsByKey(): // it may be gone before the operator returns
+	case d.IsAbandonment() && !d.IsByKeypress(): // it may be gone before the operator returns
 		c.lastDrop.Store(new("at " + time.Now().Format(time.TimeOnly) + ": " + o.Text))
 	}
 	text := o.Text

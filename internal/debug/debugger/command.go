@@ -75,11 +75,11 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async b
 		s.continueFrom(c.Seen)
 	case model.KeepPaused:
 	case model.ChangePace:
-		s.release(hold.ByKey)
+		s.release(hold.ByKeypress)
 		s.pace = s.pace.Changed(c)
 		s.notice(model.Info, "pace: "+s.pace.String())
 	case model.SetPace:
-		s.release(hold.ByKey)
+		s.release(hold.ByKeypress)
 		s.pace = c.Pace
 	case model.StepBy:
 		s.stepBy(ctx, c)
@@ -127,7 +127,7 @@ func (s *Session) continueFrom(seen *model.Frame) {
 	if seen != nil && s.stepper.isManual() { // the marker of a deletion that was confirmed with s may be on its way
 		s.pauseEndedAt = time.Now()
 	}
-	s.releaseByKey()
+	s.releaseByKeypress()
 	if seen == nil || !seen.StopsToErase() {
 		s.carryOutStepped()
 	}
@@ -149,7 +149,7 @@ func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
 	case c.Position != s.position():
 		s.notice(model.Warn, fmt.Sprintf("can't step: the controller has moved on to step %d (you saw step %d)", s.position(), c.Position))
 	default:
-		s.releaseByKey()
+		s.releaseByKeypress()
 		s.stepper.stepBy(c.Grain, step, s.position())
 		if s.mayTake() {
 			s.perform(ctx, step)
@@ -237,7 +237,7 @@ func (s *Session) runUntil(c model.RunUntil) {
 		s.notice(model.Warn, "enter the step text to stop at")
 		return
 	}
-	s.releaseByKey()
+	s.releaseByKeypress()
 	s.stepper.seek(c.Step)
 	s.notice(model.Info, "running until a step contains: "+string(c.Step))
 }

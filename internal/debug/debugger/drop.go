@@ -21,7 +21,7 @@ func (s *Session) holds() bool {
 
 // release ends a hold. The caller then lets the controller run.
 func (s *Session) release(by hold.Exit) {
-	if by != hold.ByKey {
+	if by != hold.ByKeypress {
 		s.pauseEndedAt = time.Now()
 	}
 	if s.hasEngine() {
@@ -30,12 +30,12 @@ func (s *Session) release(by hold.Exit) {
 	}
 }
 
-// releaseByKey is release for a key that takes the step on the screen.
-func (s *Session) releaseByKey() {
+// releaseByKeypress is release for a key that takes the step on the screen.
+func (s *Session) releaseByKeypress() {
 	if s.stepper.is(paused) {
 		s.hold.PermitErasure()
 	}
-	s.release(hold.ByKey)
+	s.release(hold.ByKeypress)
 }
 
 // mayTake reports whether the next step may be taken now. It pauses the controller before one that is outdated.

@@ -86,7 +86,7 @@ func fillForecast(out *model.Forecast, f *model.Frame, tree *znodes.Tree) error 
 	return nil
 }
 
-// beginsErasure reports whether control mode stops before a record at any step size, see hold.Hold.NeedsKey.
+// beginsErasure reports whether control mode stops before a record at any step size, see hold.Hold.NeedsKeypress.
 func beginsErasure(e *engine.Engine, r *model.Record) bool {
 	if !r.BeginsPhase {
 		return false

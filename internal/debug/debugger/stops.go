@@ -30,7 +30,7 @@ func (s *Session) runnableStep() model.Step {
 	if reason, stop := s.stepper.stopsBefore(&s.next, s.position(), s.lastPhase); stop {
 		s.pause(reason)
 	}
-	if !s.stepper.is(paused) && s.hold.NeedsKey(s.stepper.is(stepping)) {
+	if !s.stepper.is(paused) && s.hold.NeedsKeypress(s.stepper.is(stepping)) {
 		s.pause("this cannot be undone")
 	}
 	if s.stepper.is(paused) && !s.hold.MustNotHold() {

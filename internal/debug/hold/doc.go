@@ -19,6 +19,6 @@
 //   - Use it from the goroutine that owns the engine.
 //   - Report every input with Input, and every step of an event with Take, also while nothing is held.
 //   - Carry out what NextPoll returns, and give it to FinishPoll.
-//   - Ask MustNotHold, NeedsKey and Judge before each step. Once IsDropDue, give the engine the input of BeginDrop.
+//   - Ask MustNotHold, NeedsKeypress and Judge before each step. Once IsDropDue, give the engine the input of BeginDrop.
 //   - Call BeginDrop, Judge and Outdated only while no step of an event waits for its result.
 package hold

@@ -16,7 +16,7 @@ type Exit uint8
 
 // The ways in which a hold ends.
 const (
-	ByKey      Exit = iota
+	ByKeypress Exit = iota
 	Unattended      // by the timer, or by a broker's death
 	ByResigning
 	ByLosingRole
@@ -31,7 +31,7 @@ type Drop struct {
 	Unprotected string
 
 	exit      Exit
-	command   model.DropStep // if the exit is ByKey
+	command   model.DropStep // if the exit is ByKeypress
 	request   *description   // may be nil
 	abandoned []*description // the held request if the operator abandons it, and the stepped deletions
 	marked    []string       // the topics of Input.Withdraw whose markers are not known to be gone
@@ -45,8 +45,8 @@ func (d *Drop) AbandonsOnlyDeletions() bool {
 	return !d.command.Abandon || d.request.of.is(deletionRequest)
 }
 
-// IsByKey reports whether the operator has asked for the drop, and so sees its outcome.
-func (d *Drop) IsByKey() bool { return d.exit == ByKey }
+// IsByKeypress reports whether the operator has asked for the drop, and so sees its outcome.
+func (d *Drop) IsByKeypress() bool { return d.exit == ByKeypress }
 
 // Release decides about the held step when a hold ends. The caller then lets the controller run. The steps that are not
 // dropped here still have to pass Judge.
@@ -60,7 +60,7 @@ func (h *Hold) Release(by Exit) {
 	h.unreviewed = true
 	h.pausesNext = false
 	h.pollState.expire()
-	if by != ByKey && h.HasStepped() {
+	if by != ByKeypress && h.HasStepped() {
 		h.due = &Drop{exit: by}
 		return
 	}
@@ -134,7 +134,7 @@ func (h *Hold) Ask(c model.DropStep) error {
 	case c.Abandon && r.TooLate != "":
 		return errors.New("too late to abandon " + r.What + ": " + r.TooLate)
 	}
-	h.due = &Drop{exit: ByKey, command: c}
+	h.due = &Drop{exit: ByKeypress, command: c}
 	return nil
 }
 
@@ -181,7 +181,7 @@ func (h *Hold) prepare(d Drop) *Drop {
 	}
 	in.Abandons = strings.Join(names, " along with ")
 	in.Why = h.reasonFor(&d)
-	in.Pauses = d.IsByKey()
+	in.Pauses = d.IsByKeypress()
 	in.Withdraw = d.Request.Withdrawn(d.command).WithStepped(found.stepped.shown())
 	in.Withdraw.Gone = h.Gone()
 	h.withdrawTakenBack(in)
@@ -228,7 +228,7 @@ func (h *Hold) withdrawTakenBack(in *model.StepDropped) {
 
 func (h *Hold) reasonFor(d *Drop) string {
 	switch {
-	case d.IsAbandonment() && d.IsByKey():
+	case d.IsAbandonment() && d.IsByKeypress():
 		return "you asked to abandon " + d.Input.Abandons
 	case d.IsAbandonment() && d.exit == Unattended:
 		return "the pause ended automatically"

@@ -57,11 +57,11 @@ func TestKeyTakesWhatTheTimerWouldDrop(t *testing.T) {
 	r := newRig(t)
 	askUnclean(r)
 	r.holdAt(stateWrite)
-	r.end(hold.ByKey)
+	r.end(hold.ByKeypress)
 	r.wantState(2, 2)
 
 	r = steppedUpTo(t, beforeLogsGo)
-	r.end(hold.ByKey)
+	r.end(hold.ByKeypress)
 	wantEqual(t, "the topic exists", r.engine.View().KnowsTopic("t"), false)
 }
 
@@ -105,7 +105,7 @@ func TestOutdatedStepStopsWhileTheOperatorIsThere(t *testing.T) {
 	r.end(hold.Unattended) // an earlier hold
 	outdatedFailover(r)
 	wantEqual(t, "during the hold", r.Judge(), hold.Stop)
-	r.end(hold.ByKey)
+	r.end(hold.ByKeypress)
 	wantEqual(t, "after a key", r.Judge(), hold.Stop)
 	r.wantState(1, 1, 2, 3)
 }
@@ -152,17 +152,17 @@ func TestDropByKeyNeedsAReason(t *testing.T) {
 
 func TestDropOfASteppedDeletionByEachExit(t *testing.T) {
 	for exit, why := range map[hold.Exit]string{
-		hold.ByKey: "you asked", hold.Unattended: "ended automatically", hold.ByResigning: "is resigning", hold.ByLosingRole: "lost the controller role",
+		hold.ByKeypress: "you asked", hold.Unattended: "ended automatically", hold.ByResigning: "is resigning", hold.ByLosingRole: "lost the controller role",
 	} {
 		r := steppedUpTo(t, stateWrite)
 		r.Release(exit)
-		if exit == hold.ByKey {
+		if exit == hold.ByKeypress {
 			wantEqual(t, "the refusal", r.Ask(model.DropStep{Abandon: true}), nil)
 		}
 		in := r.BeginDrop().Input
 		wantPhrase(t, "why", in.Why, why)
 		wantEqual(t, why+": abandons", in.Abandons, "the deletion of t")
-		wantEqual(t, why+": pauses again", in.Pauses, exit == hold.ByKey)
+		wantEqual(t, why+": pauses again", in.Pauses, exit == hold.ByKeypress)
 		// The next controller completes the deletion, so "no" would be a lie.
 		wantEqual(t, why+": clients are told no", in.Refuse != nil, exit != hold.ByLosingRole)
 	}

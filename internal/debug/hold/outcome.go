@@ -37,7 +37,7 @@ func (d *Drop) describeLostRequest() string {
 	if r == nil || !r.InMemory || d.command.Abandon {
 		return ""
 	}
-	hasNextTerm := d.exit == ByKey || d.exit == Unattended
+	hasNextTerm := d.exit == ByKeypress || d.exit == Unattended
 	if hasNextTerm && slices.Contains(d.Input.Spare, r.of.id) {
 		return ""
 	}
@@ -113,7 +113,7 @@ func (d *Drop) outcome(failure error) *Outcome {
 func (d *Drop) describeAbandonment() (model.Level, string) {
 	level := model.Info
 	parts := []string{d.Input.Abandons + " is abandoned" + describePrevention(d.Input.Withdraw)}
-	if !d.IsByKey() {
+	if !d.IsByKeypress() {
 		level = model.Warn
 		parts[0] += " because " + d.Input.Why
 	}

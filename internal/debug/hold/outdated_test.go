@@ -105,7 +105,7 @@ func TestAnUncleanElectionIsOutdatedOnceItIsNotNeeded(t *testing.T) {
 func TestNoStepIsTakenWhileZooKeeperDoesNotTell(t *testing.T) {
 	r := beforeUncleanFailover(t)
 	r.world.Fault = func(*model.Call) *model.Result { return &model.Result{Code: model.CodeConnectionLoss} }
-	r.Release(hold.ByKey)
+	r.Release(hold.ByKeypress)
 	r.notice()
 	if verdict := r.Judge(); verdict != hold.Wait {
 		t.Errorf("the verdict is %d", verdict)
@@ -244,7 +244,7 @@ func TestStepIsOutdatedOnlyByAChangeThatMakesItHarmful(t *testing.T) {
 			r.notice()
 			r.Judge() // looks at the next step only, which must not hide the later ones
 			wantPhrase(t, "cost", cmp.Or(r.Outdated(), &model.Outdated{}).Cost, c.cost)
-			r.Release(hold.ByKey)
+			r.Release(hold.ByKeypress)
 			r.notice()
 			wantEqual(t, "a key takes the step", r.Judge() == hold.Proceed, c.cost == "")
 		})
@@ -291,7 +291,7 @@ func TestDeletionIsOutdatedByADeathInAnyPartition(t *testing.T) {
 	r.mark("t")
 	r.holdAt(beforeLogsGo)
 	r.kill(4)
-	r.Release(hold.ByKey)
+	r.Release(hold.ByKeypress)
 	r.wantOutdated("broker 4 is down, and taking the step would delete only some of the logs for t, then stall")
 }
 

@@ -37,7 +37,7 @@ func TestLooksArePaced(t *testing.T) {
 	r.held = false
 	poll, _ = r.NextPoll(r.now.Add(time.Hour))
 	wantEqual(t, "without a hold", poll, nil)
-	r.Release(hold.ByKey)
+	r.Release(hold.ByKeypress)
 	if poll, _ := r.NextPoll(r.now); poll == nil {
 		t.Error("a step waits for a look that is not due")
 	}

@@ -135,9 +135,9 @@ func (h *Hold) ErasesLogs() bool { return h.Erases() && h.work.erasure.of == rep
 // PermitErasure is called for a key that takes the step on the screen. It is good for that step's phase only.
 func (h *Hold) PermitErasure() { h.work.erasure.permitted = true }
 
-// NeedsKey reports whether the controller must pause before the next step, because that erases something. Unless the
+// NeedsKeypress reports whether the controller must pause before the next step, because that erases something. Unless the
 // operator isStepping, only the stepped deletions count.
-func (h *Hold) NeedsKey(isStepping bool) bool {
+func (h *Hold) NeedsKeypress(isStepping bool) bool {
 	if !h.Erases() || h.work.erasure.permitted {
 		return false
 	}

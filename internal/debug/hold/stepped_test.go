@@ -32,12 +32,12 @@ func TestSteppedDeletionNeedsAKeyForEachErasure(t *testing.T) {
 	r.PermitErasure() // too early to count
 	for _, next := range []string{"move partition t-0 OfflinePartition -> NonExistentPartition", beforeLogsGo} {
 		r.holdAt(next)
-		if !r.NeedsKey(false) {
+		if !r.NeedsKeypress(false) {
 			t.Errorf("%s needs no key", next)
 		}
 		wantEqual(t, "it erases logs", r.ErasesLogs(), next == beforeLogsGo)
 		r.PermitErasure()
-		if r.NeedsKey(true) {
+		if r.NeedsKeypress(true) {
 			t.Errorf("%s needs a second key", next)
 		}
 	}
@@ -59,7 +59,7 @@ func TestSecondErasureOfLogsInAnEventNeedsItsOwnKey(t *testing.T) {
 
 	for _, replica := range []string{"t-0@3", "u-0@4"} {
 		r.holdAt("move replica " + replica + " OfflineReplica -> ReplicaDeletionStarted")
-		if !r.NeedsKey(true) {
+		if !r.NeedsKeypress(true) {
 			t.Errorf("the log of %s is deleted without a key", replica)
 		}
 		r.PermitErasure()
@@ -139,25 +139,25 @@ func TestKeyIsNeededOnlyToEraseATopic(t *testing.T) {
 	r.create("u", 4)
 	r.mark("t")
 	r.holdAt(stateWrite)
-	wantEqual(t, "between the erasures", r.NeedsKey(true), false)
+	wantEqual(t, "between the erasures", r.NeedsKeypress(true), false)
 	r.markStepped("u")
 	r.holdAt(beforeLogsGo)
-	wantEqual(t, "a client's deletion, at full speed", r.NeedsKey(false), false)
-	wantEqual(t, "a client's deletion, step by step", r.NeedsKey(true), true)
+	wantEqual(t, "a client's deletion, at full speed", r.NeedsKeypress(false), false)
+	wantEqual(t, "a client's deletion, step by step", r.NeedsKeypress(true), true)
 	r.holdAt("end")
-	wantEqual(t, "after the erasures", r.NeedsKey(true), false)
+	wantEqual(t, "after the erasures", r.NeedsKeypress(true), false)
 
 	r = newRig(t)
 	completeMove(r)
 	r.holdAt("move replica t-0@2 OfflineReplica -> ReplicaDeletionStarted")
-	wantEqual(t, "the old replica of a move", r.NeedsKey(true), false)
+	wantEqual(t, "the old replica of a move", r.NeedsKeypress(true), false)
 }
 
 func TestOneKeyErasesAllLogsOfAPhase(t *testing.T) {
 	r := steppedUpTo(t, "move replica")
-	wantEqual(t, "a replica only stops", r.NeedsKey(true), false)
+	wantEqual(t, "a replica only stops", r.NeedsKeypress(true), false)
 	r.holdAt(beforeLogsGo)
 	r.PermitErasure()
 	r.holdAt("send")
-	wantEqual(t, "a second key is needed", r.NeedsKey(true), false)
+	wantEqual(t, "a second key is needed", r.NeedsKeypress(true), false)
 }

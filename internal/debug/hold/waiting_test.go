@@ -49,7 +49,7 @@ func TestHoldIsForTheOperatorUntilTheControllerRunsFreely(t *testing.T) {
 	r.abandon()
 	wantEqual(t, "after a drop by key", r.IsForOperator(), true)
 	r.move(2, 4)
-	r.end(hold.ByKey)
+	r.end(hold.ByKeypress)
 	wantEqual(t, "after the hold", r.IsForOperator(), false)
 }
 
