@@ -46,13 +46,13 @@ func (d *dashboard) isAskingToQuit() bool {
 // quitQuestion says what quitting would do now, which can change while it is open.
 type quitQuestion struct {
 	question
-	sight sight
+	guard confirmGuard
 }
 
 func (q *quitQuestion) follow(d *dashboard) {
 	if lines := []string{d.describeQuitting()}; !slices.Equal(lines, q.lines) {
 		q.lines = lines
-		q.sight.markChanged()
+		q.guard.markChanged()
 	}
 }
 
@@ -69,7 +69,7 @@ func (d *dashboard) describeQuitting() string {
 }
 
 func (q *quitQuestion) draw(a area, d *dashboard) {
-	q.sight.markDrawn()
+	q.guard.markDrawn()
 	q.question.draw(a, d)
 }
 
@@ -78,7 +78,7 @@ func (q *quitQuestion) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	if k.String() != "y" {
 		return outcome{close: 1}
 	}
-	if !q.sight.agrees() {
+	if !q.guard.accepts() {
 		d.notify(model.Warn, "key ignored: the prompt has changed; press y again")
 		return outcome{}
 	}

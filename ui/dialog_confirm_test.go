@@ -58,8 +58,8 @@ func TestDecliningKeepsWhatWasTyped(t *testing.T) {
 
 // A y that comes too early starts the time in which its repeats do not count either.
 func TestAnEarlyYIsRemembered(t *testing.T) {
-	var s sight
-	if s.agrees() || s.early.IsZero() {
+	var s confirmGuard
+	if s.accepts() || s.early.IsZero() {
 		t.Errorf("after a y before anything was drawn: %+v", s)
 	}
 }

@@ -20,7 +20,7 @@ const continueKey = "ctrl+y"
 type continueQuestion struct {
 	seen  *model.Frame // the frame that the lines describe
 	lines []line
-	sight sight
+	guard confirmGuard
 }
 
 func (d *dashboard) askToContinue() {
@@ -86,14 +86,14 @@ func (q *continueQuestion) broken(w int) (rows []line) {
 }
 
 func (q *continueQuestion) draw(a area, _ *dashboard) {
-	q.sight.markDrawn()
+	q.guard.markDrawn()
 	a.PutLines(q.broken(a.W))
 }
 
 func (q *continueQuestion) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	switch k.String() {
 	case continueKey:
-		if q.sight.agreesAfter(deliberateGap) {
+		if q.guard.acceptsAfter(deliberateGap) {
 			return outcome{close: 1, command: model.Continue{Seen: q.seen}}
 		}
 		d.notify(model.Warn, "key ignored: too soon; read the prompt, then press ctrl+y again")

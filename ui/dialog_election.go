@@ -60,7 +60,7 @@ type election struct {
 	named   drainTarget // from the form; if set, a drain ignores the cursor
 
 	forecast *forecast // nil until the first answer about this method and scope
-	sight    sight
+	guard    confirmGuard
 	stale    bool     // the preview has to be asked for
 	asked    *request // nil unless an answer is awaited
 	basis    basis    // of the forecast
@@ -186,7 +186,7 @@ func (e *election) choose(s model.Scope) {
 
 // forget drops the forecast after the method or the scope has changed.
 func (e *election) forget() {
-	e.forecast, e.stale, e.sight = nil, true, sight{}
+	e.forecast, e.stale, e.guard = nil, true, confirmGuard{}
 	e.consent = nil
 	e.list(0)
 }
@@ -403,7 +403,7 @@ func (e *election) run(d *dashboard, how answer) outcome {
 	switch refusal := e.refusal(d); {
 	case refusal != "":
 		e.message = span{warn, "Nothing was done: " + refusal + "."}
-	case !e.sight.agrees() || c == nil:
+	case !e.guard.accepts() || c == nil:
 		e.message = span{warn, "Nothing was done: the preview wasn't ready. Press the key again."}
 	case cannotWrite(d) != "":
 		e.message = span{warn, "Nothing was done: " + cannotWrite(d) + "."}

@@ -42,9 +42,9 @@ func (e *election) draw(a area, d *dashboard) {
 		return
 	}
 	if e.consent == nil || e.planReady() {
-		e.sight.markDrawn()
+		e.guard.markDrawn()
 	} else {
-		e.sight.markChanged()
+		e.guard.markChanged()
 	}
 	head := e.head(d, a.W, a.H)
 	a.PutLines(head)

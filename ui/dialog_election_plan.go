@@ -35,7 +35,7 @@ func (e *election) openPlan(d *dashboard, how answer) outcome {
 		e.consent = newConsent(d, e.forecast.run)
 		d.sendCommand(e.forecast.run)
 	}
-	e.consent.sight.ignoreHeldKey()
+	e.consent.guard.ignoreHeldKey()
 	e.consent.answer = how
 	return outcome{close: 1, open: e.consent}
 }
@@ -46,7 +46,7 @@ func (e *election) followPlan(f *model.Frame) {
 	if !e.consent.takePlan(f) {
 		return
 	}
-	e.sight.markChanged()
+	e.guard.markChanged()
 	p := e.consent.plan.Leaders
 	if p == nil || !e.consent.writable() {
 		return

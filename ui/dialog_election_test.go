@@ -128,15 +128,15 @@ func TestAnElectionIsPreviewedFirst(t *testing.T) {
 		t.Fatalf("an election ran on the preview of another strategy: %#v", s.commands)
 	}
 	e := s.dialogs.top().(*election)
-	e.sight.early = time.Time{}
+	e.guard.early = time.Time{}
 	if s.previewed().press(keyPress("y")); ran() {
 		t.Fatal("an election ran before its preview was drawn")
 	}
-	e.sight.early = time.Now().Add(time.Minute)
+	e.guard.early = time.Now().Add(time.Minute)
 	if s.typed("y"); ran() {
 		t.Fatal("a key that is held down ran an election")
 	}
-	e.sight.early = time.Time{}
+	e.guard.early = time.Time{}
 	if s.typed("y"); !ran() {
 		t.Errorf("y gives %#v", s.given())
 	}

@@ -31,7 +31,7 @@ type consent struct {
 	given   bool   // the operator agreed, and sees the outcome
 	done    bool   // the change is complete
 	err     string
-	sight   sight
+	guard   confirmGuard
 
 	summary, details pages
 	exact            bool // the details are shown
@@ -87,7 +87,7 @@ func (c *consent) takePlan(f *model.Frame) bool {
 
 func (c *consent) show(f *model.Frame, p *model.Plan) {
 	c.plan = p
-	c.sight.markChanged()
+	c.guard.markChanged()
 	c.typed = newInput("")
 	c.named = false
 	summary, details := planTexts(f, p)
@@ -283,7 +283,7 @@ func (c *consent) draw(a area, d *dashboard) {
 		d.drawAwaited(a, "planning …", c.seen)
 		return
 	}
-	c.sight.markDrawn()
+	c.guard.markDrawn()
 	foot := a.Below(a.H - c.footRows(d, a.W))
 	c.body().draw(a.Sub(0, 0, a.W, a.H-foot.H), d)
 	foot.Fill(0, 0, a.W, border, "─")
@@ -376,7 +376,7 @@ func (c *consent) choiceFollows(d *dashboard) bool {
 
 // answered takes y or s, unless the key was typed ahead.
 func (c *consent) answered(d *dashboard, key string, how answer) outcome {
-	if !c.sight.agrees() {
+	if !c.guard.accepts() {
 		c.err = "Nothing was written: " + key + " was pressed before the plan was ready."
 		return outcome{}
 	}

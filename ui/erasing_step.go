@@ -65,7 +65,7 @@ func (d *dashboard) warnedStop() warnedStop {
 // drawnStop is the warning that was drawn last. It is zero while the screen shows none.
 type drawnStop struct {
 	stop  warnedStop
-	sight sight
+	guard confirmGuard
 }
 
 // noteDrawnStop is called for each drawing of the screen.
@@ -79,7 +79,7 @@ func (d *dashboard) noteDrawnStop() {
 		d.drawnStop = drawnStop{}
 	case stop != d.drawnStop.stop:
 		d.drawnStop = drawnStop{stop: stop}
-		d.drawnStop.sight.markDrawn()
+		d.drawnStop.guard.markDrawn()
 	}
 }
 
@@ -100,5 +100,5 @@ func (d *dashboard) acceptsStepKey() bool {
 		d.notify(model.Warn, "key ignored: read the warning first")
 		return false
 	}
-	return d.drawnStop.sight.agreesAfter(deliberateGap) // pauseWarnings reports an ignored key
+	return d.drawnStop.guard.acceptsAfter(deliberateGap) // pauseWarnings reports an ignored key
 }

@@ -56,7 +56,7 @@ func (d *dashboard) render() {
 func (d *dashboard) drawTooSmall(a area) {
 	lines := []string{"Terminal too small.", fmt.Sprintf("kstate needs %dx%d,", minWidth, minHeight), fmt.Sprintf("but has %dx%d.", a.W, a.H), "Only q works."}
 	if q, ok := d.dialogs.top().(*quitQuestion); ok {
-		q.sight.markDrawn()
+		q.guard.markDrawn()
 		lines = []string{"Quit? y or n"}
 	}
 	for y, s := range lines {

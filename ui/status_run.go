@@ -130,7 +130,7 @@ func (d *dashboard) pauseWarnings() (out []span) {
 	if f.ContinuesAt > 0 && d.dialogs.len() == 0 { // it comes first, because the row may be short; a dialog has it itself
 		out = append(out, d.countdown())
 	}
-	if d.drawnStop.sight.hasIgnoredKey() && d.notices.current().level != model.Warn { // a later key's warning needs the room
+	if d.drawnStop.guard.hasIgnoredKey() && d.notices.current().level != model.Warn { // a later key's warning needs the room
 		out = append(out, span{warn, "key ignored: too soon; wait 1 s "})
 	}
 	if f.Urgent != "" {

@@ -44,7 +44,7 @@ func everyKey() []string {
 // readWarning acts as if the warning on the screen, if there is one, had been there for a while.
 func (s *screen) readWarning() *screen {
 	s.draw()
-	if seen := &s.drawnStop.sight; !seen.since.IsZero() {
+	if seen := &s.drawnStop.guard; !seen.since.IsZero() {
 		seen.since = seen.since.Add(-deliberateGap)
 	}
 	return s
