@@ -39,14 +39,14 @@ func (k *rowKind[K, R]) cells(r R) []string {
 }
 
 // cells are the texts of the selected row.
-func (l *finder[K, R]) cells(f *model.Frame) []string {
+func (l *filteredList[K, R]) cells(f *model.Frame) []string {
 	if r, ok := l.current(f); ok {
 		return l.kind.cells(r)
 	}
 	return nil
 }
 
-func (l *finder[K, R]) titles() (out []string) {
+func (l *filteredList[K, R]) titles() (out []string) {
 	for _, c := range l.kind.columns {
 		out = append(out, c.title)
 	}
@@ -54,7 +54,7 @@ func (l *finder[K, R]) titles() (out []string) {
 }
 
 // sortBy sorts by a column, or the other way round if the list is sorted by it already.
-func (l *finder[K, R]) sortBy(column int) {
+func (l *filteredList[K, R]) sortBy(column int) {
 	first, by := &l.kind.fields[0], l.kind.fields.Find(l.kind.columns[column].field)
 	was := l.by
 	if l.kind.rank == nil { // its own order is that of the first column
@@ -69,7 +69,7 @@ func (l *finder[K, R]) sortBy(column int) {
 
 // drawGrid draws the list with its title and columns. n is the number of all rows, and dress gives a
 // row its style; it may also change the texts.
-func (l *finder[K, R]) drawGrid(a area, f *model.Frame, focused bool, name string, n int, dress func(R, []string) style) {
+func (l *filteredList[K, R]) drawGrid(a area, f *model.Frame, focused bool, name string, n int, dress func(R, []string) style) {
 	s, f := l.shown(f)
 	a = a.Pane(name, focused, l.info(n)+l.rankInfo(f))
 	var texts [][]string
@@ -96,7 +96,7 @@ func (l *finder[K, R]) drawGrid(a area, f *model.Frame, focused bool, name strin
 
 // fit shares w cells among the columns. They only grow, so that they don't jump while the list
 // scrolls. If there is not enough room, the spare ones go, and then the widest give way.
-func (l *finder[K, R]) fit(rows [][]string, w int) canvas.Table {
+func (l *filteredList[K, R]) fit(rows [][]string, w int) canvas.Table {
 	t := make(canvas.Table, len(l.kind.columns))
 	if l.widths == nil {
 		l.widths = make([]int, len(t))

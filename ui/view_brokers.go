@@ -14,7 +14,7 @@ import (
 
 // brokerList is the view of brokers.
 type brokerList struct {
-	finder[int32, *facts.BrokerRow]
+	filteredList[int32, *facts.BrokerRow]
 }
 
 var brokerRows = &rowKind[int32, *facts.BrokerRow]{

@@ -15,7 +15,7 @@ import (
 
 // deletionList is the deletion queue, with one row for each topic. The Step view follows the selected one.
 type deletionList struct {
-	finder[string, deletionRow]
+	filteredList[string, deletionRow]
 	following *story.Following
 	detailed  bool // the followed topic's stages matter more than other topics, as in the Step view
 }

@@ -15,8 +15,8 @@ import (
 
 // episodeList is the folded log: a line for each cause, with its outcome.
 type episodeList struct {
-	finder[int, episodeRow] // by the first record
-	zone                    *time.Location
+	filteredList[int, episodeRow] // by the first record
+	zone                          *time.Location
 }
 
 type episodeRow struct {

@@ -14,7 +14,7 @@ import (
 
 // home is the view of what needs attention. The cursor stays on the worst until the operator moves it.
 type home struct {
-	finder[string, *model.Concern]
+	filteredList[string, *model.Concern]
 	worst   string        // the key of the worst finding so far
 	demo    demo          // the selected one, while the lab offers them
 	onNotes bool          // the cursor is on the findings below them
@@ -98,7 +98,7 @@ func (h *home) move(f *model.Frame, m canvas.Movement) {
 		h.summary.Move(m)
 	case !h.inMenu(f):
 		before := h.concern(f)
-		h.finder.move(f, m)
+		h.filteredList.move(f, m)
 		h.onNotes = welcomes(f) && (m != canvas.MoveUp || h.concern(f) != before)
 	case m == canvas.MoveDown:
 		h.onNotes = h.demo == moreExercises && hasConcerns(f)

@@ -15,7 +15,7 @@ import (
 // partitionList is the view of partitions. Left and right also select a replica of the
 // partition.
 type partitionList struct {
-	finder[model.TopicPartition, query.Partition]
+	filteredList[model.TopicPartition, query.Partition]
 	replica *model.Replica // counts only while the cursor is on its partition
 }
 
@@ -77,7 +77,7 @@ func (l *partitionList) replicaOf(p query.Partition) int {
 
 func (l *partitionList) move(f *model.Frame, m canvas.Movement) {
 	l.replica = nil
-	l.finder.move(f, m)
+	l.filteredList.move(f, m)
 }
 
 func (l *partitionList) chosen(f *model.Frame) model.Subject {

@@ -14,7 +14,7 @@ import (
 // recordList is the view of the event queue and of every record. The cursor follows the
 // newest record until the operator moves it back.
 type recordList struct {
-	finder[int, recordRow]
+	filteredList[int, recordRow]
 	x    int // columns scrolled to the right
 	zone *time.Location
 
@@ -63,7 +63,7 @@ func (h *recordList) move(f *model.Frame, m canvas.Movement) {
 	case canvas.MoveHome, canvas.MoveEnd:
 		h.x = 0
 	}
-	h.finder.move(f, m)
+	h.filteredList.move(f, m)
 }
 
 // draw shows the current event and the queue, then the records.

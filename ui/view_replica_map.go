@@ -11,7 +11,7 @@ import (
 
 // replicaMap is the view with a row for each partition and a column for each broker.
 type replicaMap struct {
-	finder[model.TopicPartition, query.Partition]
+	filteredList[model.TopicPartition, query.Partition]
 	from  int // the first broker that is shown
 	names int // the width that the names have needed so far
 }
@@ -25,7 +25,7 @@ func (m *replicaMap) move(f *model.Frame, to canvas.Movement) {
 	case canvas.MoveRight:
 		m.from += canvas.SideStep
 	default:
-		m.finder.move(f, to)
+		m.filteredList.move(f, to)
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 
 // requests is the view of what goes to the brokers: the queue of each, and the request
 // batch that the controller is filling.
-type requests struct{ finder[int, requestRow] }
+type requests struct{ filteredList[int, requestRow] }
 
 // requestRow is the queue of a broker, an entry of the batch, or else a heading.
 type requestRow struct {

@@ -9,7 +9,9 @@ import (
 )
 
 // topicList is the view of topics.
-type topicList struct{ finder[string, facts.TopicRow] }
+type topicList struct {
+	filteredList[string, facts.TopicRow]
+}
 
 var topicRows = &rowKind[string, facts.TopicRow]{
 	noun: "topic",

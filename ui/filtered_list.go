@@ -64,9 +64,9 @@ type scope[R any] struct {
 	in   func(*model.Frame) func(R) bool
 }
 
-// finder is a list that can be filtered and sorted. Frames never change, so it searches them beside
+// filteredList is a list that can be filtered and sorted. Frames never change, so it searches them beside
 // the screen, and shows the last result meanwhile.
-type finder[K comparable, R any] struct {
+type filteredList[K comparable, R any] struct {
 	list[K]
 	selection[R]
 	kind *rowKind[K, R]
@@ -83,7 +83,7 @@ type finder[K comparable, R any] struct {
 	ranking *model.Services // by which the rows are ordered
 }
 
-func (l *finder[K, R]) init(kind *rowKind[K, R], wake func()) { l.kind, l.wake = kind, wake }
+func (l *filteredList[K, R]) init(kind *rowKind[K, R], wake func()) { l.kind, l.wake = kind, wake }
 
 // search is the rows of one frame for one selection.
 type search[K comparable, R any] struct {
@@ -104,7 +104,7 @@ const (
 )
 
 // shown returns the rows, and the frame to draw them from, which may be a little older than f.
-func (l *finder[K, R]) shown(f *model.Frame) (rowSource[K], *model.Frame) {
+func (l *filteredList[K, R]) shown(f *model.Frame) (rowSource[K], *model.Frame) {
 	l.rank(f)
 	if l.running != nil && l.running.selection != l.selection {
 		l.running.given.Store(true)
@@ -132,14 +132,14 @@ func (l *finder[K, R]) shown(f *model.Frame) (rowSource[K], *model.Frame) {
 }
 
 // isStillSorted reports whether the last search only sorted the rows, and its order holds for f.
-func (l *finder[K, R]) isStillSorted(f *model.Frame) bool {
+func (l *filteredList[K, R]) isStillSorted(f *model.Frame) bool {
 	onlySorts := l.query == "" && l.scope == nil
 	isIdle := l.running == nil && !l.searching()
 	return onlySorts && isIdle && l.kind.sameOrder != nil && l.kind.sameOrder(l.by, l.found.frame, f)
 }
 
 // poll takes the result of a search that has ended.
-func (l *finder[K, R]) poll() {
+func (l *filteredList[K, R]) poll() {
 	if l.running == nil {
 		return
 	}
@@ -150,7 +150,7 @@ func (l *finder[K, R]) poll() {
 	}
 }
 
-func (l *finder[K, R]) stale(f *model.Frame) bool {
+func (l *filteredList[K, R]) stale(f *model.Frame) bool {
 	s := l.found
 	switch {
 	case l.searching():
@@ -165,11 +165,11 @@ func (l *finder[K, R]) stale(f *model.Frame) bool {
 }
 
 // searching tells that the rows of the selection are not there yet.
-func (l *finder[K, R]) searching() bool {
+func (l *filteredList[K, R]) searching() bool {
 	return l.selection != (selection[R]{}) && (l.found == nil || l.found.selection != l.selection)
 }
 
-func (l *finder[K, R]) start(f *model.Frame) {
+func (l *filteredList[K, R]) start(f *model.Frame) {
 	s, kind, wake := &search[K, R]{selection: l.selection, frame: f, began: time.Now(), done: make(chan struct{})}, l.kind, l.wake
 	l.running = s
 	if wake == nil {
@@ -185,7 +185,7 @@ func (l *finder[K, R]) start(f *model.Frame) {
 }
 
 // finish waits for the search that is running.
-func (l *finder[K, R]) finish() {
+func (l *filteredList[K, R]) finish() {
 	if l.running != nil {
 		<-l.running.done
 		l.set = l.set && !(l.searching() && l.found != nil) // the cursor was on the rows of another selection
@@ -285,9 +285,9 @@ type searchable interface {
 	forget()
 }
 
-func (l *finder[K, R]) filter() (string, error) { return l.typed, l.invalid }
+func (l *filteredList[K, R]) filter() (string, error) { return l.typed, l.invalid }
 
-func (l *finder[K, R]) setFilter(text string) {
+func (l *filteredList[K, R]) setFilter(text string) {
 	l.moved = l.moved || l.kind.rank != nil && l.typed != "" && text == "" // the row that was found stays selected
 	l.typed = text
 	_, l.invalid = l.kind.fields.Compile(text)
@@ -297,7 +297,7 @@ func (l *finder[K, R]) setFilter(text string) {
 }
 
 // await waits for the rows of a new selection, so that the next key acts on them.
-func (l *finder[K, R]) await(f *model.Frame) {
+func (l *filteredList[K, R]) await(f *model.Frame) {
 	l.shown(f)
 	if l.searching() {
 		l.finish()
@@ -305,9 +305,9 @@ func (l *finder[K, R]) await(f *model.Frame) {
 }
 
 // forget drops what was found, because the screen shows another cluster now.
-func (l *finder[K, R]) forget() { l.found, l.running, l.polled = nil, nil, nil }
+func (l *filteredList[K, R]) forget() { l.found, l.running, l.polled = nil, nil, nil }
 
-func (l *finder[K, R]) fieldHelp() (out [][2]string) {
+func (l *filteredList[K, R]) fieldHelp() (out [][2]string) {
 	for _, f := range l.kind.fields {
 		out = append(out, [2]string{f.Name, f.About})
 	}
@@ -315,21 +315,21 @@ func (l *finder[K, R]) fieldHelp() (out [][2]string) {
 }
 
 // narrow shows all rows of a scope, or with nil all rows. undo brings back what was shown before.
-func (l *finder[K, R]) narrow(s *scope[R]) (undo func()) {
+func (l *filteredList[K, R]) narrow(s *scope[R]) (undo func()) {
 	before := *l
 	before.forget()
-	*l = finder[K, R]{list: list[K]{follows: l.follows}, kind: l.kind, wake: l.wake, selection: selection[R]{scope: s}}
+	*l = filteredList[K, R]{list: list[K]{follows: l.follows}, kind: l.kind, wake: l.wake, selection: selection[R]{scope: s}}
 	return func() { *l = before }
 }
 
-func (l *finder[K, R]) unscope() (undo func()) {
+func (l *filteredList[K, R]) unscope() (undo func()) {
 	if l.scope == nil {
 		return nil
 	}
 	return l.narrow(nil)
 }
 
-func (l *finder[K, R]) move(f *model.Frame, m canvas.Movement) {
+func (l *filteredList[K, R]) move(f *model.Frame, m canvas.Movement) {
 	s, _ := l.shown(f)
 	l.list.move(s, m)
 	if m == canvas.MoveHome && l.kind.rank != nil {
@@ -338,7 +338,7 @@ func (l *finder[K, R]) move(f *model.Frame, m canvas.Movement) {
 }
 
 // current is the row under the cursor.
-func (l *finder[K, R]) current(f *model.Frame) (r R, ok bool) {
+func (l *filteredList[K, R]) current(f *model.Frame) (r R, ok bool) {
 	s, f := l.shown(f)
 	if !l.settle(s) {
 		return r, false
@@ -347,7 +347,7 @@ func (l *finder[K, R]) current(f *model.Frame) (r R, ok bool) {
 }
 
 // nextBad moves the cursor to the next bad row, and around at the end. It is false if there is none.
-func (l *finder[K, R]) nextBad(f *model.Frame) bool {
+func (l *filteredList[K, R]) nextBad(f *model.Frame) bool {
 	s, f := l.shown(f)
 	if !l.settle(s) {
 		return false
@@ -380,7 +380,7 @@ func (l *finder[K, R]) nextBad(f *model.Frame) bool {
 }
 
 // info is the text in the title of a list of n rows: how many are shown, and why.
-func (l *finder[K, R]) info(n int) string {
+func (l *filteredList[K, R]) info(n int) string {
 	info := model.Plural(n, l.kind.noun)
 	if l.found != nil && l.kind.heading == nil && (l.scope != nil || l.query != "") {
 		info = itoa(len(l.found.rows)) + " of " + info
@@ -400,7 +400,7 @@ func (l *finder[K, R]) info(n int) string {
 }
 
 // drawEmpty explains a list without rows. why is for one that has none at all.
-func (l *finder[K, R]) drawEmpty(a area, why string) {
+func (l *filteredList[K, R]) drawEmpty(a area, why string) {
 	switch {
 	case len(l.visible) > 0:
 		return
@@ -419,7 +419,7 @@ func (l *finder[K, R]) drawEmpty(a area, why string) {
 
 // rank keeps the worst row first, and the cursor on it. Once the operator has moved the cursor, the rows stay
 // where they are until rankAgain.
-func (l *finder[K, R]) rank(f *model.Frame) {
+func (l *filteredList[K, R]) rank(f *model.Frame) {
 	if l.kind.rank == nil || l.ranked && l.moved {
 		return
 	}
@@ -434,10 +434,10 @@ func (l *finder[K, R]) rank(f *model.Frame) {
 	l.ranked, l.ranking, l.set = true, by, l.set && l.moved
 }
 
-func (l *finder[K, R]) rankAgain() { l.ranked = false }
+func (l *filteredList[K, R]) rankAgain() { l.ranked = false }
 
 // rankInfo is the end of the list's title.
-func (l *finder[K, R]) rankInfo(f *model.Frame) string {
+func (l *filteredList[K, R]) rankInfo(f *model.Frame) string {
 	switch now := facts.WorstFirst(f).Troubled(); {
 	case l.kind.rank == nil || l.by != nil || now == nil:
 		return ""
