@@ -27,13 +27,13 @@ const (
 
 // Node is what a broker or a KRaft controller says about itself.
 type Node struct {
-	ID       int32
-	Address  string // host:port
-	Mode     Mode
-	Offset   int64             // up to where it knows the metadata log; -1 if it has none
-	Settings map[string]string // nil if it does not tell them
-	Problem  string            // why it does not
-	Hearing  Hearing           // asked only once a KRaft controller has taken over
+	ID           int32
+	Address      string // host:port
+	Mode         Mode
+	Offset       int64             // up to where it knows the metadata log; -1 if it has none
+	Settings     map[string]string // nil if it does not tell them
+	Problem      string            // why it does not
+	MetadataSync MetadataSync      // asked only once a KRaft controller has taken over
 }
 
 // describeQuorum is a request that only nodes in KRaft mode know.

@@ -212,7 +212,7 @@ func ask(ctx context.Context, brokers *client.Client, seen *Observation, from cu
 		return source.Unknown(fmt.Errorf("%s: check %s in --properties and on the brokers", all.mismatch(from.clusterID), votersSetting))
 	}
 	if from.witnesses != nil {
-		askHearing(ctx, brokers, seen.Nodes, from.witnesses)
+		queryMetadataSync(ctx, brokers, seen.Nodes, from.witnesses)
 	}
 	if from.noTopics {
 		seen.Lost = len(AskTopicIDs(ctx, brokers, seen.Nodes))
@@ -230,7 +230,7 @@ func AgainstAStop(ctx context.Context, s *state.Cluster, brokers *client.Client,
 	for _, id := range stopping {
 		delete(nodes, id)
 	}
-	askHearing(ctx, brokers, nodes, witnessesOf(s))
+	queryMetadataSync(ctx, brokers, nodes, witnessesOf(s))
 	st := StatusOf(Observation{Cluster: s, Nodes: nodes})
 	if len(st.NotTold) > 0 {
 		return st.notTold() + ", so no new leader would take over. See: kstate migrate status", nil
@@ -240,7 +240,7 @@ func AgainstAStop(ctx context.Context, s *state.Cluster, brokers *client.Client,
 	}
 	for _, b := range s.View().Brokers() {
 		inZooKeeperMode := len(b.Endpoints) > 0
-		if n := nodes[b.ID]; inZooKeeperMode && !slices.Contains(stopping, b.ID) && (n == nil || n.Hearing != Hears) {
+		if n := nodes[b.ID]; inZooKeeperMode && !slices.Contains(stopping, b.ID) && (n == nil || n.MetadataSync != Hears) {
 			return "", source.Unknown(fmt.Errorf("cannot tell whether broker %d hears from the KRaft controller: it is registered, and does not answer", b.ID))
 		}
 	}

@@ -19,14 +19,14 @@ import (
 
 // moment is a migration with three controllers and two brokers, whose znodes were all written some time ago.
 type moment struct {
-	owner     int32 // of /controller; 1 is a broker
-	migration string
-	age       time.Duration
-	writing   bool
-	leader    *Leader
-	modes     [2]Mode
-	hearing   Hearing
-	contact   Contact // of each controller; empty if their addresses are not known
+	owner        int32 // of /controller; 1 is a broker
+	migration    string
+	age          time.Duration
+	writing      bool
+	leader       *Leader
+	modes        [2]Mode
+	metadataSync MetadataSync
+	contact      Contact // of each controller; empty if their addresses are not known
 }
 
 const (
@@ -63,7 +63,7 @@ func (m moment) seen() Observation {
 	s.Tick(written+m.age.Milliseconds(), state.DefaultTimeouts, false)
 	seen := Observation{Cluster: s, Nodes: map[int32]*Node{}, Quorum: Quorum{Leader: m.leader}}
 	for i, mode := range m.modes {
-		seen.Nodes[int32(i+1)] = &Node{Mode: mode, Hearing: m.hearing, Offset: 200}
+		seen.Nodes[int32(i+1)] = &Node{Mode: mode, MetadataSync: m.metadataSync, Offset: 200}
 	}
 	for id := int32(3001); id <= 3003 && m.contact != ""; id++ {
 		c := Controller{ID: id, Contact: m.contact, Active: m.leader != nil && m.leader.ID == id}
@@ -187,7 +187,7 @@ func plainClient(t *testing.T, address string) *client.Client {
 func TestWhatABrokerShowsOfItsController(t *testing.T) {
 	for i, c := range []struct {
 		broker *fakeNode
-		want   Hearing
+		want   MetadataSync
 	}{
 		{listeningBroker(t, 4, 1, 2), Hears},
 		{listeningBroker(t, 3, 1, 2), Behind},
@@ -195,7 +195,7 @@ func TestWhatABrokerShowsOfItsController(t *testing.T) {
 		{listeningBroker(t, 3, -1), NeverHeard},
 		{listeningBroker(t, 2, 1, 2), Outdated},
 	} {
-		if got := hearingAt(t.Context(), plainClient(t, c.broker.address), c.broker.address, &witnesses{settled: leaderEpochs{"t": {0: 3}}, recent: leaderEpochs{"u": {0: 4}}, created: leaderEpochs{"u": {}}}); got != c.want {
+		if got := metadataSyncAt(t.Context(), plainClient(t, c.broker.address), c.broker.address, &witnesses{settled: leaderEpochs{"t": {0: 3}}, recent: leaderEpochs{"u": {0: 4}}, created: leaderEpochs{"u": {}}}); got != c.want {
 			t.Errorf("%d: %d, want %d", i, got, c.want)
 		}
 	}
@@ -220,7 +220,7 @@ func TestWhatAnEarlierControllerHasSentAllowsNoStop(t *testing.T) {
 
 func TestADeniedTopicIsNoProof(t *testing.T) {
 	told := &kmsg.MetadataResponse{Topics: []kmsg.MetadataResponseTopic{{Topic: new("t"), ErrorCode: kerr.TopicAuthorizationFailed.Code}}}
-	if got := witnessesOf(inDualWrite(claimZxid + 1)).hearingOf(told); got != Unproven {
+	if got := witnessesOf(inDualWrite(claimZxid + 1)).metadataSyncOf(told); got != Unproven {
 		t.Errorf("hearing %d", got)
 	}
 }

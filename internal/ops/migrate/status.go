@@ -118,7 +118,7 @@ func newJudge(seen Observation) *judge {
 		j.waitsFor()
 		j.doubtLeader()
 	}
-	j.hearing()
+	j.metadataSync()
 	if j.st.stall = j.findStall(); j.st.stall != noStall {
 		j.suspect(Stalled)
 	}

@@ -16,23 +16,23 @@ import (
 	"kstate/model"
 )
 
-// Hearing is what a broker in ZooKeeper mode shows of the KRaft controller that has taken over.
-type Hearing int
+// MetadataSync is what a broker in ZooKeeper mode shows of the KRaft controller that has taken over.
+type MetadataSync int
 
 const (
-	NotAsked   Hearing = iota
-	Unanswered         // a request for metadata has failed
-	Hears              // it lists a topic that the present controller has created
-	NeverHeard         // since it has started
-	Behind             // it lacks a change that ZooKeeper has had for usualDelay
-	Outdated           // the same for hearingTime
-	Unproven           // it is up to date, but nothing shows that it has heard from the present controller
+	NotAsked   MetadataSync = iota
+	Unanswered              // a request for metadata has failed
+	Hears                   // it lists a topic that the present controller has created
+	NeverHeard              // since it has started
+	Behind                  // it lacks a change that ZooKeeper has had for usualDelay
+	Outdated                // the same for metadataSyncTime
+	Unproven                // it is up to date, but nothing shows that it has heard from the present controller
 )
 
 const (
-	// hearingTime is how long a change may take to reach a broker. A request to one that has just restarted first
+	// metadataSyncTime is how long a change may take to reach a broker. A request to one that has just restarted first
 	// runs into controller.socket.timeout.ms, which is 30 s.
-	hearingTime = 45 * time.Second
+	metadataSyncTime = 45 * time.Second
 	// usualDelay is how long that takes as a rule.
 	usualDelay = 2 * time.Second
 	// witnessTopics is how many of the topics that have changed last are compared.
@@ -53,7 +53,7 @@ type witnesses struct {
 }
 
 func witnessesOf(s *state.Cluster) *witnesses {
-	w := &witnesses{recent: lastChanged(s, usualDelay), settled: lastChanged(s, hearingTime), created: createdInThisEpoch(s), ids: map[string]model.Uuid{}}
+	w := &witnesses{recent: lastChanged(s, usualDelay), settled: lastChanged(s, metadataSyncTime), created: createdInThisEpoch(s), ids: map[string]model.Uuid{}}
 	for name := range w.created {
 		w.ids[name] = s.View().Topic(name).ID
 	}
@@ -114,20 +114,20 @@ func lastChanged(s *state.Cluster, quiet time.Duration) leaderEpochs {
 	return epochs
 }
 
-// askHearing asks all brokers in ZooKeeper mode at once.
-func askHearing(ctx context.Context, c *client.Client, nodes map[int32]*Node, w *witnesses) {
+// queryMetadataSync asks all brokers in ZooKeeper mode at once.
+func queryMetadataSync(ctx context.Context, c *client.Client, nodes map[int32]*Node, w *witnesses) {
 	var all sync.WaitGroup
 	for _, n := range nodes {
 		if n.Mode == ZooKeeperMode || n.Mode == HybridMode {
-			all.Go(func() { n.Hearing = hearingAt(ctx, c, n.Address, w) })
+			all.Go(func() { n.MetadataSync = metadataSyncAt(ctx, c, n.Address, w) })
 		}
 	}
 	all.Wait()
 }
 
-// hearingAt goes by the controller that a broker names to clients. Once it has heard from a KRaft controller, that is
+// metadataSyncAt goes by the controller that a broker names to clients. Once it has heard from a KRaft controller, that is
 // any live broker, drawn anew for each request. Kafka: KafkaApis.handleTopicMetadataRequest.
-func hearingAt(ctx context.Context, c *client.Client, address string, w *witnesses) Hearing {
+func metadataSyncAt(ctx context.Context, c *client.Client, address string, w *witnesses) MetadataSync {
 	ctx, cancel := context.WithTimeout(ctx, logTimeout)
 	defer cancel()
 	node, err := c.At(address)
@@ -146,7 +146,7 @@ func hearingAt(ctx context.Context, c *client.Client, address string, w *witness
 	case w.settled.areAheadOf(first):
 		return Outdated
 	case len(first.Brokers) < 2:
-		return w.hearingOf(first)
+		return w.metadataSyncOf(first)
 	}
 	for range draws - 1 {
 		next, err := metadataOf().RequestWith(ctx, node)
@@ -154,14 +154,14 @@ func hearingAt(ctx context.Context, c *client.Client, address string, w *witness
 		case err != nil:
 			return Unanswered
 		case next.ControllerID != first.ControllerID:
-			return w.hearingOf(first)
+			return w.metadataSyncOf(first)
 		}
 	}
 	return NeverHeard
 }
 
-// hearingOf judges a broker that has heard from some KRaft controller.
-func (w *witnesses) hearingOf(told *kmsg.MetadataResponse) Hearing {
+// metadataSyncOf judges a broker that has heard from some KRaft controller.
+func (w *witnesses) metadataSyncOf(told *kmsg.MetadataResponse) MetadataSync {
 	switch {
 	case w.recent.areAheadOf(told):
 		return Behind
@@ -205,8 +205,8 @@ func (e leaderEpochs) areAheadOf(told *kmsg.MetadataResponse) bool {
 	return false
 }
 
-// hearing lists the brokers that do not follow the KRaft controller. That is a danger once they have had the time.
-func (j *judge) hearing() {
+// metadataSync lists the brokers that do not follow the KRaft controller. That is a danger once they have had the time.
+func (j *judge) metadataSync() {
 	if !j.is(DualWrite) {
 		return
 	}
@@ -214,14 +214,14 @@ func (j *judge) hearing() {
 	overdue := false
 	for _, name := range j.brokers(ZooKeeperMode, HybridMode) {
 		id, _ := model.ParseID(name)
-		switch h := j.Nodes[id].Hearing; h {
+		switch h := j.Nodes[id].MetadataSync; h {
 		case Unanswered:
 			j.notKnown("whether broker %d hears from the KRaft controller: it does not answer a request for metadata", id)
 		case Unproven:
 			j.st.Unproven = append(j.st.Unproven, name)
 		case NeverHeard, Behind, Outdated:
 			j.st.NotTold = append(j.st.NotTold, name)
-			overdue = overdue || h != Behind && j.hasLasted(hearingTime, j.writtenAt(model.ControllerPath), j.Cluster.RegisteredAt(id))
+			overdue = overdue || h != Behind && j.hasLasted(metadataSyncTime, j.writtenAt(model.ControllerPath), j.Cluster.RegisteredAt(id))
 		}
 	}
 	if overdue {
