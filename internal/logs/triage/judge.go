@@ -41,7 +41,7 @@ func (j *judge) status(t *tally) (status, string) {
 	if ended {
 		return earlier, evidence
 	}
-	if t.isToItself() && !t.endsUnanswered && t.last-t.spell.began > firstRequests.Milliseconds() { // no start takes so long to listen
+	if t.isToItself() && !t.endsUnanswered && t.last-t.burst.began > firstRequests.Milliseconds() { // no start takes so long to listen
 		return needsAction, evidence
 	}
 	if why := j.whyEndMayBeMissing(t); why != "" {
@@ -57,15 +57,15 @@ func (j *judge) status(t *tally) (status, string) {
 }
 
 const (
-	// manySpells is more than a rolling restart causes between two brokers.
-	manySpells = 5
+	// manyBursts is more than a rolling restart causes between two brokers.
+	manyBursts = 5
 	// flaps is how often a problem comes for the same partitions before its end is no reassurance.
 	flaps = 3
 )
 
 // recurrence returns "" unless a problem keeps coming back, so that its last end says nothing.
 func (j *judge) recurrence(t *tally) string {
-	if t.next != nil && t.next.spell.number > 0 {
+	if t.next != nil && t.next.burst.number > 0 {
 		return j.recurrence(t.next)
 	}
 	quiet := j.quietAfter(t)
@@ -73,8 +73,8 @@ func (j *judge) recurrence(t *tally) string {
 	switch {
 	case j.repeated[t.run] && j.endedBy[t.run] == t.kind:
 		return "run after run has ended by it"
-	case t.kind.every > 0 && t.spell.number >= manySpells && quiet < 2*t.spell.pause:
-		return "it keeps coming back, last after " + roughly(t.spell.pause)
+	case t.kind.every > 0 && t.burst.number >= manyBursts && quiet < 2*t.burst.pause:
+		return "it keeps coming back, last after " + roughly(t.burst.pause)
 	case isFlapping && t.run.next == nil && quiet < t.kind.longestPause():
 		return t.kind.recurs
 	}
@@ -106,7 +106,7 @@ func (j *judge) hasEnded(t *tally) (ended bool, evidence string) {
 		return true, "it then paused for " + roughly(millis(t.next.first-t.last))
 	case endsWithRun && start != 0 && (!kind.eachStart || quiet >= firstRequests):
 		return true, j.startText(t.broker, start)
-	case kind.every > 0 && quiet > max(t.every(), 2*t.spell.longestGap):
+	case kind.every > 0 && quiet > max(t.every(), 2*t.burst.longestGap):
 		return true, "the broker has run for " + roughly(quiet) + " without logging it again"
 	}
 	return false, evidence
@@ -127,7 +127,7 @@ func (j *judge) statusOfTransient(t *tally, evidence string) (status, string) {
 		}
 		return mayPass, evidence
 	}
-	switch lasted := millis(t.last - t.spell.began); {
+	switch lasted := millis(t.last - t.burst.began); {
 	case lasted >= timeout:
 		return needsAction, cmp.Or(evidence, "it has lasted for "+roughly(lasted)+", longer than it normally does")
 	case t.run.next != nil, t.run.phase >= stopped, j.lostAt(t.broker) != 0:

@@ -76,12 +76,12 @@ func (t *tally) explains(other *tally) bool {
 		return false
 	case t.kind.course == passes && other.fatal:
 		return false
-	case t.kind.causes&other.kind.effectOf == stalledBroker && other.spell.began > t.last+aMoment: // it wakes up to all at once
+	case t.kind.causes&other.kind.effectOf == stalledBroker && other.burst.began > t.last+aMoment: // it wakes up to all at once
 		return false
 	case other.kind.course == passes: // healthy brokers log it too, and if it outlives the cause, it has another one
-		return other.spell.began >= t.first-aMoment && other.last <= t.last+sameTime
+		return other.burst.began >= t.first-aMoment && other.last <= t.last+sameTime
 	case other.kind.every > 0:
-		return other.spell.began >= t.first-sameTime && other.last <= t.last+sameTime
+		return other.burst.began >= t.first-sameTime && other.last <= t.last+sameTime
 	}
 	return other.first >= t.first-sameTime && other.first <= t.last+sameTime
 }

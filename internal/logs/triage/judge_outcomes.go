@@ -12,7 +12,7 @@ type outcome func(j *judge, t *tally) (over bool, text string)
 
 // endedByLine is the usual outcome. It does not trust a line after which the problem has gone on many times.
 func endedByLine(j *judge, t *tally) (bool, string) {
-	if t.ended == 0 || t.spell.relapses >= manySpells {
+	if t.ended == 0 || t.burst.relapses >= manyBursts {
 		return false, ""
 	}
 	return true, string(t.kind.until) + " at " + j.clock(t.ended)
@@ -68,7 +68,7 @@ func registeredSince(j *judge, t *tally) (bool, string) {
 // each retry. Nor does it trust one after a request got no answer, as the next may get none either.
 // Kafka: RequestSendThread.brokerReady.
 func reachedSince(j *judge, t *tally) (bool, string) {
-	if t.ended != 0 && t.spell.relapses == 0 && !t.endsUnanswered {
+	if t.ended != 0 && t.burst.relapses == 0 && !t.endsUnanswered {
 		return endedByLine(j, t)
 	}
 	return peerStartedSince(j, t)
@@ -150,7 +150,7 @@ func toldSince(_ *judge, t *tally) (bool, string) {
 
 // askedBriefly takes a refused request for a client's mistake, unless the client keeps asking.
 func askedBriefly(_ *judge, t *tally) (bool, string) {
-	if t.spell.number == 0 && millis(t.last-t.first) < timedOut/2 {
+	if t.burst.number == 0 && millis(t.last-t.first) < timedOut/2 {
 		return true, "the client was told so"
 	}
 	return false, ""

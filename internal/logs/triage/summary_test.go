@@ -158,10 +158,10 @@ func TestWhetherAProblemIsOver(t *testing.T) {
 		sendFails       = "WARN [RequestSendThread controllerId=3] Controller 3 epoch 6 fails to send request (type: UpdateMetadataRequest) to broker k2:9092 (id: 2 rack: null). Reconnecting to broker."
 		connects        = "INFO [RequestSendThread controllerId=3] Controller 3 connected to k2:9092 (id: 2 rack: null) for sending state change requests"
 	)
-	var loop, spells string
+	var loop, bursts string
 	for i := range 10 {
 		loop += once(30*i, sendFails) + once(30*i+1, connects)
-		spells += once(127*i, noConnection) + once(127*i+100, idleLine)
+		bursts += once(127*i, noConnection) + once(127*i+100, idleLine)
 	}
 	for name, c := range map[string]struct{ log, want string }{
 		"a leader restarts":        {during(0, 5, noConnection) + once(60, idleLine), over},
@@ -185,8 +185,8 @@ func TestWhetherAProblemIsOver(t *testing.T) {
 		"it gets no answer":        {once(0, sendFails+noAnswer) + once(1, connects) + once(20, idleLine), open},
 		"it gets one later":        {once(0, sendFails+noAnswer) + once(1, connects) + once(60, idleLine), over},
 		"it connects in vain":      {loop, act},
-		"a fault keeps returning":  {spells, act},
-		"it has stopped returning": {spells + once(3000, idleLine), over},
+		"a fault keeps returning":  {bursts, act},
+		"it has stopped returning": {bursts + once(3000, idleLine), over},
 		"a client in the broker":   {once(0, idleLine) + during(0, 200, "WARN [Producer clientId=x] Connection to node 2 could not be established."), "Not explained: 201 warnings"},
 	} {
 		says(t, name, summaryOf(c.log), c.want)

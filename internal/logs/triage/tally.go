@@ -26,7 +26,7 @@ type tally struct {
 	lines       int
 	first, last int64
 	ended       int64 // the first line after the last one that shows its end
-	spell       spell
+	burst       burst
 	next        *tally // of the next spell; may be nil
 
 	partitions map[model.TopicPartition]mention
@@ -41,8 +41,8 @@ type tally struct {
 	endsUnanswered bool // its last line is of a connection that was open
 }
 
-// spell is the last series of a tally's lines that has no pause.
-type spell struct {
+// burst is the last series of a tally's lines that has no pause.
+type burst struct {
 	number     int // the first is 0
 	began      int64
 	pause      time.Duration // before it
@@ -99,7 +99,7 @@ func (h *history) count(r *run, at int64, kind *problemKind, s subjects, excepti
 	}
 	if t.lines == 0 {
 		t.first = at
-		t.spell.began = at
+		t.burst.began = at
 		t.details = s.details
 	}
 	if kind.until != "" && (t.lines == 0 || t.ended != 0) {
@@ -164,24 +164,24 @@ func (h *history) continueAt(t *tally, at int64, s subjects) *tally {
 	const shortestPause = time.Minute
 	gap := millis(at - t.last)
 	hadStopped := t.every() > 0 && gap > t.every()
-	next := spell{number: t.spell.number + 1, began: at, pause: gap}
+	next := burst{number: t.burst.number + 1, began: at, pause: gap}
 	switch {
 	case hadStopped && t.isNewOccasion(s):
 		next.number = 0
 	case hadStopped && h.showsRecovery(t), gap > max(shortestPause, 2*t.every()):
 	default:
-		t.spell.longestGap = max(t.spell.longestGap, gap)
+		t.burst.longestGap = max(t.burst.longestGap, gap)
 		if t.ended != 0 {
-			t.spell.relapses++
+			t.burst.relapses++
 		}
 		return t
 	}
 	hasRoom := len(h.tallies) < mostTallies/2 // the rest is for new problems
-	if t.kind.every > 0 && next.number <= manySpells && hasRoom {
+	if t.kind.every > 0 && next.number <= manyBursts && hasRoom {
 		t.next = h.newTally(t.tallyKey, t.run)
 		t = t.next
 	}
-	t.spell = next
+	t.burst = next
 	return t
 }
 
