@@ -48,7 +48,7 @@ func (c *Conn) DoCounting(call *model.Call, count func(n int)) model.Result {
 
 // do is Do. acls has the lists of those new znodes that don't get the usual one. count may be nil.
 func (c *Conn) do(call *model.Call, acls map[string][]zk.ACL, count func(int)) model.Result {
-	d := &doing{c: c, call: call, acls: acls, count: count, sess: c.session(), results: make([]model.OpResult, len(call.Ops))}
+	d := &callState{c: c, call: call, acls: acls, count: count, sess: c.session(), results: make([]model.OpResult, len(call.Ops))}
 	d.watchdog = c.newWatchdog(d.giveUp)
 	defer d.watchdog.stop()
 	for lo := 0; lo < len(call.Ops); {
@@ -69,8 +69,8 @@ func (c *Conn) do(call *model.Call, acls map[string][]zk.ACL, count func(int)) m
 	return model.Result{At: time.Now().UnixMilli(), Ops: d.results}
 }
 
-// doing is the state of one Do.
-type doing struct {
+// callState is the state of one Do.
+type callState struct {
 	c       *Conn
 	call    *model.Call
 	acls    map[string][]zk.ACL
@@ -80,7 +80,7 @@ type doing struct {
 	*watchdog
 }
 
-func (d *doing) giveUp(err error) {
+func (d *callState) giveUp(err error) {
 	err = fmt.Errorf("ZooKeeper %s: %w", d.c.address, err)
 	d.c.mu.Lock()
 	d.c.gaveUp = err
@@ -89,15 +89,15 @@ func (d *doing) giveUp(err error) {
 }
 
 // watches reports whether an op arms a watch.
-func (d *doing) watches(op *model.Op) bool { return op.Watch && d.c.opt.OnInput != nil }
+func (d *callState) watches(op *model.Op) bool { return op.Watch && d.c.opt.OnInput != nil }
 
 // bulky reports whether an op may be read together with others, in one request.
-func (d *doing) bulky(i int) bool {
+func (d *callState) bulky(i int) bool {
 	op := &d.call.Ops[i]
 	return op.Kind == model.OpGet && !d.watches(op) && !d.call.Atomic
 }
 
-func (d *doing) fail(lo, hi int, code model.Code) {
+func (d *callState) fail(lo, hi int, code model.Code) {
 	for i := lo; i < hi; i++ {
 		d.results[i] = model.OpResult{Code: code}
 		if d.fenced(i) {
@@ -106,12 +106,12 @@ func (d *doing) fail(lo, hi int, code model.Code) {
 	}
 }
 
-func (d *doing) fenced(i int) bool {
+func (d *callState) fenced(i int) bool {
 	return d.call.Fenced && !d.call.Atomic && d.call.Ops[i].Kind.Writes()
 }
 
 // units makes requests of some ops. An op that can't be sent gets its result here.
-func (d *doing) units(lo, hi int) []*unit {
+func (d *callState) units(lo, hi int) []*unit {
 	if d.call.Atomic {
 		if lo == hi || !d.sendable(lo, hi) {
 			return nil
@@ -127,7 +127,7 @@ func (d *doing) units(lo, hi int) []*unit {
 	return units
 }
 
-func (d *doing) sendable(lo, hi int) bool {
+func (d *callState) sendable(lo, hi int) bool {
 	var writes []model.Op
 	size := 64
 	for _, op := range d.call.Ops[lo:hi] {
@@ -158,7 +158,7 @@ func (d *doing) sendable(lo, hi int) bool {
 
 // refuse sets the results of ops that the gate refused. Check stays OK: nobody looked at
 // the fence.
-func (d *doing) refuse(lo, hi int) {
+func (d *callState) refuse(lo, hi int) {
 	for i := lo; i < hi; i++ {
 		d.results[i] = model.OpResult{Code: model.CodeReadOnlyMode}
 	}
@@ -166,7 +166,7 @@ func (d *doing) refuse(lo, hi int) {
 
 // pipeline sends the requests in order, with many in flight, until all are answered.
 // Kafka: KafkaZkClient.retryRequestsUntilConnected.
-func (d *doing) pipeline(units []*unit) {
+func (d *callState) pipeline(units []*unit) {
 	for len(units) > 0 {
 		if d.sess.ready(context.Background()) == nil {
 			for _, u := range units {
@@ -179,7 +179,7 @@ func (d *doing) pipeline(units []*unit) {
 }
 
 // sendAll sends requests until the link breaks, and returns those that have no answer.
-func (d *doing) sendAll(units []*unit) []*unit {
+func (d *callState) sendAll(units []*unit) []*unit {
 	var launched, again []*unit
 	for i, u := range units {
 		if d.sess.isDown() {
@@ -226,7 +226,7 @@ func (s *session) isDown() bool {
 	return s.link == nil
 }
 
-func (d *doing) flight(u *unit) *flight {
+func (d *callState) flight(u *unit) *flight {
 	op := &d.call.Ops[u.lo]
 	path := model.JoinChroot(d.c.address.Chroot, op.Path)
 	switch {
@@ -273,7 +273,7 @@ func multiFlight(requests []any) *flight {
 }
 
 // requests converts the ops of a unit for go-zookeeper's Multi.
-func (d *doing) requests(u *unit, list []any) []any {
+func (d *callState) requests(u *unit, list []any) []any {
 	for i := u.lo; i < u.hi; i++ {
 		op := &d.call.Ops[i]
 		path := model.JoinChroot(d.c.address.Chroot, op.Path)
@@ -301,7 +301,7 @@ func createFlags(op *model.Op) int32 {
 	return 0
 }
 
-func (d *doing) acl(path string) []zk.ACL {
+func (d *callState) acl(path string) []zk.ACL {
 	if list, ok := d.acls[path]; ok {
 		return list
 	}
@@ -322,7 +322,7 @@ func (c *Conn) acl(path string) []zk.ACL {
 }
 
 // settle turns the answer to a request into the results of its ops.
-func (d *doing) settle(u *unit) {
+func (d *callState) settle(u *unit) {
 	f := u.flight
 	o := f.outcome.Load()
 	if o != nil && o.code == model.CodeReadOnlyMode {
@@ -370,7 +370,7 @@ func (d *doing) settle(u *unit) {
 }
 
 // createdStat is the part of a new znode's Stat that we know without reading it.
-func (d *doing) createdStat(i int, zxid int64) model.Stat {
+func (d *callState) createdStat(i int, zxid int64) model.Stat {
 	st := model.Stat{Czxid: zxid, Mzxid: zxid, Pzxid: zxid}
 	if d.call.Ops[i].Ephemeral {
 		d.sess.mu.Lock()
@@ -381,7 +381,7 @@ func (d *doing) createdStat(i int, zxid int64) model.Stat {
 }
 
 // readMany reads many znodes at once, with multiRead if the server has it.
-func (d *doing) readMany(lo, hi int) {
+func (d *callState) readMany(lo, hi int) {
 	missing := make([]read, 0, hi-lo)
 	for i := lo; i < hi; i++ {
 		missing = append(missing, read{path: model.JoinChroot(d.c.address.Chroot, d.call.Ops[i].Path), index: i})
@@ -402,7 +402,7 @@ func (d *doing) readMany(lo, hi int) {
 }
 
 // readOnce reads through one link and returns the reads that were not answered.
-func (d *doing) readOnce(l *link, reads []read) (lost []read) {
+func (d *callState) readOnce(l *link, reads []read) (lost []read) {
 	b := newBulk(d.c, d.sess)
 	b.queue = reads
 	for b.busy() {
