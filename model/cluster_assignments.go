@@ -12,8 +12,8 @@ type replicaKey struct {
 	ids [5]int32
 }
 
-// mostPooled bounds the pool at about 2 MB, for a cluster whose lists hardly repeat.
-const mostPooled = 1 << 15
+// maxPooled bounds the pool at about 2 MB, for a cluster whose lists hardly repeat.
+const maxPooled = 1 << 15
 
 // intern returns an assignment that is equal to a, and must never be changed.
 func (pool *assignmentPool) intern(a ReplicaAssignment) *ReplicaAssignment {
@@ -24,7 +24,7 @@ func (pool *assignmentPool) intern(a ReplicaAssignment) *ReplicaAssignment {
 	if known := (*pool)[key]; known != nil {
 		return known
 	}
-	if *pool == nil || len(*pool) == mostPooled {
+	if *pool == nil || len(*pool) == maxPooled {
 		*pool = assignmentPool{}
 	}
 	// The list is copied, or it would keep those of its whole topic in memory.

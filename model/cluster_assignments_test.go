@@ -13,7 +13,7 @@ func TestEachPartitionHasTheAssignmentThatItWasGiven(t *testing.T) {
 		{Replicas: []int32{1, 2}, Adding: []int32{1}}, {Replicas: []int32{1, 2}, Removing: []int32{2}},
 		{Replicas: []int32{1, 2, 3, 4, 5}}, {Replicas: []int32{1, 2, 3, 4, 5, 6}}, {Replicas: []int32{1, 2, 3, 4, 5, 7}},
 	}
-	for n := range int32(mostPooled + 10) {
+	for n := range int32(maxPooled + 10) {
 		given = append(given, ReplicaAssignment{Replicas: []int32{n % 200, n / 200}})
 	}
 	given = slices.Concat(given[:11], given, given[:11])
@@ -26,7 +26,7 @@ func TestEachPartitionHasTheAssignmentThatItWasGiven(t *testing.T) {
 			t.Errorf("partition %d has %v, want %v", n, got, want)
 		}
 	}
-	if len(c.assignments) > mostPooled {
+	if len(c.assignments) > maxPooled {
 		t.Errorf("the pool has %d assignments", len(c.assignments))
 	}
 }

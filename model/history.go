@@ -75,17 +75,17 @@ type History struct {
 	deletions      *deletionStates // nil unless the controller is observed from outside
 	chunkDeletions []frozenDeletionStates
 
-	most, bytes int64                // the limit, and the sum of weights
-	added       int64                // see Added
-	weights     []int64              // of the chunks, estimated
-	last        *Moment              // the newest one
-	metadata    *UpdateMetadataEntry // the first of the last list that was weighed
-	run         int                  // how many records in a row are like the newest
+	maxBytes, bytes int64                // the limit, and the sum of weights
+	added           int64                // see Added
+	weights         []int64              // of the chunks, estimated
+	last            *Moment              // the newest one
+	metadata        *UpdateMetadataEntry // the first of the last list that was weighed
+	run             int                  // how many records in a row are like the newest
 }
 
 // NewHistory keeps as many records and moments as fit into about that many bytes, but 256 at least.
 // With 0, it has room for a log without moments.
-func NewHistory(bytes int64) *History { return &History{most: cmp.Or(bytes, 16<<20)} }
+func NewHistory(bytes int64) *History { return &History{maxBytes: cmp.Or(bytes, 16<<20)} }
 
 // Append adds a record.
 func (h *History) Append(r Record) {
@@ -112,7 +112,7 @@ func (h *History) Added() int64 { return h.added }
 func (h *History) charge(chunk int, bytes int64) {
 	h.weights[chunk] += bytes
 	h.added += bytes
-	for h.bytes += bytes; h.bytes > h.most && len(h.chunks) > 2; {
+	for h.bytes += bytes; h.bytes > h.maxBytes && len(h.chunks) > 2; {
 		h.bytes, h.dropped, h.n = h.bytes-h.weights[0], h.dropped+historyChunk, h.n-historyChunk
 		h.chunks[0] = nil
 		h.chunks, h.weights = h.chunks[1:], h.weights[1:]

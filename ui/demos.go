@@ -253,7 +253,7 @@ func startsDeletingReplicas(s model.Step) bool {
 func (d *dashboard) askDemoDeletion() {
 	var largest *model.Topic
 	for t := range d.frame.Cluster().Topics() {
-		if n := facts.ReplicaCount(t); n <= panes.MostDots && (largest == nil || n > facts.ReplicaCount(largest)) {
+		if n := facts.ReplicaCount(t); n <= panes.MaxDots && (largest == nil || n > facts.ReplicaCount(largest)) {
 			largest = t
 		}
 	}

@@ -34,8 +34,8 @@ type picker struct {
 }
 
 const (
-	pickerRows  = 8
-	mostChoices = 500
+	pickerRows = 8
+	maxChoices = 500
 )
 
 // picking gives a field a list. Names can be long, so it gets the whole width.
@@ -72,7 +72,7 @@ func (p *picker) narrow(f *model.Frame, in *input) {
 	p.typed = typed
 	p.choices = nil
 	for c := range p.offer(f, typed) {
-		if len(p.choices) == mostChoices {
+		if len(p.choices) == maxChoices {
 			break
 		}
 		p.choices = append(p.choices, c)
@@ -103,7 +103,7 @@ func (p *picker) draw(a area, v *model.View) {
 	switch len(p.choices) {
 	case 0:
 		info = "no matches"
-	case mostChoices:
+	case maxChoices:
 		info = "the first " + info + "; keep typing"
 	}
 	a = a.Title(cmp.Or(p.suggests, "Type to filter"), false, info)

@@ -320,7 +320,7 @@ func checkMembers(t *testing.T, g grid, state string, want int) {
 		}
 		got := strings.TrimSpace(string(g[b.y1-1][b.x0+1 : b.x1]))
 		number, symbols, _ := strings.Cut(got, " ")
-		few := want <= panes.MostDots && len([]rune(symbols)) == want || want > panes.MostDots && strings.HasPrefix(symbols, "▇")
+		few := want <= panes.MaxDots && len([]rune(symbols)) == want || want > panes.MaxDots && strings.HasPrefix(symbols, "▇")
 		if cmp.Or(number, "0") != fmt.Sprint(want) || !few {
 			t.Errorf("%s shows %q, want %d", state, got, want)
 		}

@@ -21,7 +21,7 @@ type homeLayout struct {
 const (
 	leastFindings = 3 // the worst cause and its fix
 	usualFindings = 7
-	mostFindings  = 14
+	maxFindings   = 14
 	leastQueue    = 2
 	logHeight     = 3   // the least for events
 	sideBySide    = 116 // the width from which the lists are beside the graphs, and not below them
@@ -52,8 +52,8 @@ func layOutHome(a area, withChart bool) (l homeLayout) {
 	if lists.W == 0 {
 		findings = max(findings/2, min(findings-leastQueue, usualFindings))
 	}
-	if findings > mostFindings+panes.LeastGrid {
-		findings = mostFindings
+	if findings > maxFindings+panes.LeastGrid {
+		findings = maxFindings
 	}
 	l.findings = a.Take(findings)
 	l.graphs = a.Take(graphs)

@@ -97,8 +97,8 @@ func (d *dashboard) drawStepColumns(a area, remarks []line) {
 		onClick(a, open(newStepDetail))
 	}
 	step := d.narrator().Step()
-	const mostStack = 15
-	stack := min(mostStack, h*4/9)
+	const maxStack = 15
+	stack := min(maxStack, h*4/9)
 	panes.DrawStack(a.Take(stack), step)
 	panes.DrawWrites(a.Take((h-stack)*2/3), step)
 	panes.DrawSends(a, d.frame, step)

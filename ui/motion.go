@@ -48,8 +48,8 @@ const (
 	shortestAnimation = 2 * minRedrawInterval
 	travelShare       = 0.75 // of an animation; for the rest of it, the members are seen in their new state
 
-	// mostDelay is how long after its counts a mark may set out.
-	mostDelay = time.Second
+	// maxDelay is how long after its counts a mark may set out.
+	maxDelay = time.Second
 )
 
 func (m *motion) isActive() bool { return len(m.animations) > 0 }
@@ -100,9 +100,9 @@ func animationsBetween(s *story.Story, from, to *story.Phase) (list []animation)
 func (m *motion) inTime(f *model.Frame, news []animation) (kept []animation) {
 	changesCounts := func(e story.EdgeCount) bool { return e.From != e.To }
 	for _, x := range news {
-		x.deadline = m.now.Add(mostDelay)
+		x.deadline = m.now.Add(maxDelay)
 		if f.Mode.Beside() && f.Past == nil && slices.ContainsFunc(x.Edges, changesCounts) {
-			x.deadline = m.censusAt.Add(mostDelay)
+			x.deadline = m.censusAt.Add(maxDelay)
 		}
 		if !m.now.After(x.deadline) {
 			kept = append(kept, x)

@@ -63,7 +63,7 @@ func TestABurstIsShownInItsOrder(t *testing.T) {
 			holds(t, "the counts", s.text(), " 590 ▇", " 2 ▇", " 288 ▇")
 		})
 		got := slices.CompactFunc(marks, func(a, b string) bool { return strings.Trim(a, "►◄▲▼") == strings.Trim(b, "►◄▲▼") })
-		if len(got) != 3 || got[0] != "98►" || !strings.Contains(got[1], "96") || got[2] != "288►" || len(columns) < 4 || took > mostDelay+2*animationTime {
+		if len(got) != 3 || got[0] != "98►" || !strings.Contains(got[1], "96") || got[2] != "288►" || len(columns) < 4 || took > maxDelay+2*animationTime {
 			t.Errorf("%v: the marks %q at %d places, in %s", c, got, len(columns), took)
 		}
 		if still := newScreen(after, c.w, c.h).typed(c.key); s.text() != still.text() {
@@ -83,7 +83,7 @@ func TestTheMotionNeverFallsFarBehind(t *testing.T) {
 		s.setFrame(stage.catchUp().run(nil))
 		s.motion.advance(s.motion.now.Add(minRedrawInterval))
 	}
-	if took := s.film(func() {}); took > mostDelay+animationTime {
+	if took := s.film(func() {}); took > maxDelay+animationTime {
 		t.Errorf("it has taken %s", took)
 	}
 }
@@ -124,7 +124,7 @@ func TestAnObserversLateMarksAreSkipped(t *testing.T) {
 		f.Mode = model.ObserveMode
 		f.Following = &model.Following{On: true}
 	}
-	for delay, travels := range map[time.Duration]bool{mostDelay / 4: true, 2 * mostDelay: false} {
+	for delay, travels := range map[time.Duration]bool{maxDelay / 4: true, 2 * maxDelay: false} {
 		s := movingScreen(before, 120, 36)
 		s.setFrame(&seen)
 		holds(t, "before the steps", s.text(), " 2 ●● ")

@@ -169,9 +169,9 @@ func (l *episodeList) draw(a area, f *model.Frame, focused bool) {
 			return []line{{clock, {faint, "later: " + narration.EpisodeTitle(e.Episode)}}}
 		}
 		if canvas.Margin+a.W < narrowPane { // beside other panes
-			const mostRows = 3
+			const maxRows = 3
 			text := words.FitNames(f.Cluster(), e.summary(), a.W)
-			return canvas.CutLines(canvas.Wrap(append(line{clock}, text...), a.W, keyGap), mostRows)
+			return canvas.CutLines(canvas.Wrap(append(line{clock}, text...), a.W, keyGap), maxRows)
 		}
 		if a.H < effectsHeight {
 			return canvas.Wrap(append(line{clock}, e.brief(a.W-len(clock.Text))...), a.W, len(clock.Text))

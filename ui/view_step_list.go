@@ -69,7 +69,7 @@ func (d *dashboard) drawSteps(a area) {
 
 // stepEntry is a phase in at most two rows. ahead is 0 for the next one, and -1 for the last.
 func (d *dashboard) stepEntry(p *story.Phase, ahead, w int) []line {
-	const mostRows = 2
+	const maxRows = 2
 	st, when, sign := narration.PhaseStyle(p), narration.DidIt, " "
 	switch {
 	case ahead == -1:
@@ -85,8 +85,8 @@ func (d *dashboard) stepEntry(p *story.Phase, ahead, w int) []line {
 	}
 	margin := canvas.Width(l.Text())
 	text := line{{st, narration.PhaseBrief(p, when, d.following.Topic(), w-margin)}}
-	rows := canvas.Wrap(append(l, words.FitNames(d.frame.Cluster(), text, mostRows*(w-margin))...), w, margin+1)
-	if len(rows) > mostRows {
+	rows := canvas.Wrap(append(l, words.FitNames(d.frame.Cluster(), text, maxRows*(w-margin))...), w, margin+1)
+	if len(rows) > maxRows {
 		return []line{rows[0], append(rows[1], span{st, canvas.Ellipsis})}
 	}
 	return rows

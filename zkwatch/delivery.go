@@ -32,7 +32,7 @@ func (d *delivery) post(ch Change) { d.add(ch, false) }
 func (d *delivery) add(ch Change, isNew bool) {
 	d.mu.Lock()
 	if len(d.list) == cap(d.list) { // append would copy a long list many times
-		d.list = slices.Grow(d.list, 3*min(len(d.list), mostWaiting))
+		d.list = slices.Grow(d.list, 3*min(len(d.list), maxWaiting))
 	}
 	d.list = append(d.list, ch)
 	for ; d.indexed < len(d.list) && (!isNew || d.indexed > 0); d.indexed++ {
@@ -118,7 +118,7 @@ func (d *delivery) run() {
 }
 
 // longestSpare is enough for the first copy. The list of a larger burst is not worth its memory.
-const longestSpare = 4 * mostWaiting
+const longestSpare = 4 * maxWaiting
 
 // reuse keeps a list that the receiver is done with.
 func (d *delivery) reuse(list []Change) {

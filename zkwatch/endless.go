@@ -23,7 +23,7 @@ var ErrEndless = errors.New("the tree has no end; this server is broken or hosti
 // checkEnd returns ErrEndless if the tree is too large to be real. found is how many znodes
 // were found so far, the last at path.
 func (c *Conn) checkEnd(path string, found int) error {
-	most := cmp.Or(c.opt.mostZnodes, maxZnodes)
+	most := cmp.Or(c.opt.znodeLimit, maxZnodes)
 	why := ""
 	switch {
 	case found > most:

@@ -16,7 +16,7 @@ func TestATreeWithoutEnd(t *testing.T) {
 		want string
 	}{
 		"deep": {want: "more than 64 names in one path, at \"/admin/more/more", make: func(l *lab) { l.seed("/admin" + strings.Repeat("/more", 100)) }},
-		"wide": {opt: Options{mostZnodes: 100}, want: "more than 100 znodes, at \"/admin/", make: func(l *lab) {
+		"wide": {opt: Options{znodeLimit: 100}, want: "more than 100 znodes, at \"/admin/", make: func(l *lab) {
 			for i := range 200 {
 				l.seed(fmt.Sprintf("/admin/%d", i))
 			}

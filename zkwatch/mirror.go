@@ -226,13 +226,13 @@ func (m *Mirror) run() {
 
 // The first copy is not read faster than it is taken, or all of it would wait in memory.
 const (
-	mostWaiting  = 4 * batchReads // changes
+	maxWaiting   = 4 * batchReads // changes
 	receiverRest = 10 * time.Millisecond
 )
 
 // pump is bulk.pump.
 func (m *Mirror) pump() time.Duration {
-	if m.first && m.bulk.queued() > 0 && m.out.waiting() > mostWaiting {
+	if m.first && m.bulk.queued() > 0 && m.out.waiting() > maxWaiting {
 		m.patience.answered() // it is not ZooKeeper that takes long
 		return receiverRest
 	}

@@ -88,7 +88,7 @@ type Options struct {
 	// go-zookeeper.
 	Log func(string)
 
-	mostZnodes    int                                                      // after how many a tree has no end; 0 for maxZnodes
+	znodeLimit    int                                                      // after how many a tree has no end; 0 for maxZnodes
 	maxRetryPause time.Duration                                            // 0 for a part of the session timeout
 	lookupHost    func(ctx context.Context, host string) ([]string, error) // nil for the system's resolver
 }

@@ -7,7 +7,7 @@ import (
 	"kstate/model"
 )
 
-const mostFound = 1000
+const maxFound = 1000
 
 // Find returns the first rows whose names contain a text, in any case, and counts all of them. Those with exactly
 // that name come first. A text with slashes is a part of a path, and finds the znodes in whose names it ends. A
@@ -55,7 +55,7 @@ func (t *Tree) Find(text string) (rows []string, matches int) {
 		}
 	}
 	rows = append(exact, partial...)
-	return slices.Clone(rows[:min(len(rows), mostFound)]), len(rows)
+	return slices.Clone(rows[:min(len(rows), maxFound)]), len(rows)
 }
 
 // endsInName reports whether a znode's path contains a part, in such a way that their last slashes are the same.

@@ -107,7 +107,7 @@ func (v *storedValues) topic(name string) (t model.TopicAssignment, known bool) 
 
 // addTopic also adds to the details the first assignments that differ.
 func (v *storedValues) addTopic(name string, view *model.View, d *Details) {
-	const mostListed = 20
+	const maxListed = 20
 	t, known := v.topic(name)
 	if !known {
 		return
@@ -127,14 +127,14 @@ func (v *storedValues) addTopic(name string, view *model.View, d *Details) {
 			continue
 		}
 		differing++
-		if differing <= mostListed {
+		if differing <= maxListed {
 			key := Key{attrAssignmentOf, itoa(p.Partition)}
 			d.Values = append(d.Values, Value{Key: key, Now: textOf(assignmentText(remembered))})
 			assignments = append(assignments, Value{Key: key, Now: textOf(assignmentText(p.ReplicaAssignment))})
 		}
 	}
-	if differing > mostListed {
-		d.Notes = append(d.Notes, fmt.Sprintf("%d assignments differ from ZooKeeper's. The first %d are listed.", differing, mostListed))
+	if differing > maxListed {
+		d.Notes = append(d.Notes, fmt.Sprintf("%d assignments differ from ZooKeeper's. The first %d are listed.", differing, maxListed))
 	}
 	v.add(attrReplicas, numberOf(replicas))
 	counts := map[model.ReplicaState]int{}

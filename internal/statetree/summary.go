@@ -124,12 +124,12 @@ func without(list, others []string) []string {
 }
 
 func brokersChange(removed, added []string) string {
-	const mostNamed = 4
+	const maxNamed = 4
 	describe := func(ids []string, verb string) string {
 		if len(ids) == 1 {
 			return "broker " + ids[0] + verb
 		}
-		return "brokers " + model.FirstOf(ids, mostNamed, ",") + verb
+		return "brokers " + model.FirstOf(ids, maxNamed, ",") + verb
 	}
 	switch {
 	case len(removed) > 0 && len(added) > 0:

@@ -93,8 +93,8 @@ func (cs *counters) addZnode(id ID, change Change) {
 	}
 }
 
-// mostAlternatives is how many distinct values a Tally names.
-const mostAlternatives = 5
+// maxAlternatives is how many distinct values a Tally names.
+const maxAlternatives = 5
 
 func (cs *counters) addValue(id ID, kind changeKind, v Value) {
 	kind.key = v.Key
@@ -122,10 +122,10 @@ func (cs *counters) addValue(id ID, kind changeKind, v Value) {
 	c := cs.add(id, kind)
 	c.removed = including(c.removed, removed...)
 	c.added = including(c.added, added...)
-	if len(c.from) <= mostAlternatives {
+	if len(c.from) <= maxAlternatives {
 		c.from = including(c.from, v.Former.text)
 	}
-	if len(c.to) <= mostAlternatives {
+	if len(c.to) <= maxAlternatives {
 		c.to = including(c.to, v.Now.text)
 	}
 }
@@ -208,7 +208,7 @@ func (c *counter) phrase() Phrase {
 
 func alternatives(texts []string) string {
 	switch last := len(texts) - 1; {
-	case len(texts) > mostAlternatives:
+	case len(texts) > maxAlternatives:
 		return "various"
 	case last > 0:
 		return strings.Join(texts[:last], ", ") + " or " + texts[last]

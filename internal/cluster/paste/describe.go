@@ -55,7 +55,7 @@ func (e *entry) add(part string) {
 
 // continues adds the rest of a line to the entry, if it is a part of it.
 func (e *entry) continues(rest string) bool {
-	if e.line == 0 || rest == "" || e.text.Len() > int(limit.PastedLine.Max) || !e.complete && e.lines > mostLines {
+	if e.line == 0 || rest == "" || e.text.Len() > int(limit.PastedLine.Max) || !e.complete && e.lines > maxLines {
 		return false
 	}
 	switch gap, broken := brokenPhrase(e.text.String(), rest, phrases...); {

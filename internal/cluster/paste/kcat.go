@@ -85,7 +85,7 @@ func (t *text) addKcat(line string) bool {
 
 // continues adds the rest of a line, if it is a part of this one.
 func (w *wrappedLine) continues(rest string) bool {
-	if w.line == 0 || w.lines > mostLines || rest == "" {
+	if w.line == 0 || w.lines > maxLines || rest == "" {
 		return false
 	}
 	gap, broken := brokenPhrase(w.text, rest, "Broker: "+replicaFailure)

@@ -12,8 +12,8 @@ import (
 // This file tells what a tool has printed from what a terminal, a mail or a chat has done to it: line
 // breaks within it, a margin before it, and marks behind it.
 
-// mostLines is how often a line may be wrapped before its last field that matters.
-const mostLines = 4
+// maxLines is how often a line may be wrapped before its last field that matters.
+const maxLines = 4
 
 var (
 	// closingMarks end a quotation or a sentence. Several dots are none: they stand for what is left out.

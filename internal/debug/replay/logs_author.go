@@ -25,8 +25,8 @@ func mayHaveAuthor(text string) bool {
 	return first == "Controller" || first == "Broker" || first == "Topic" || strings.HasPrefix(rest, "state machine ")
 }
 
-// mostAuthors is more than the brokers and epochs of a real log.
-const mostAuthors = 1000
+// maxAuthors is more than the brokers and epochs of a real log.
+const maxAuthors = 1000
 
 // authorOf is nil if the line names none. A log has few heads, so each is worked out once.
 func (k *logCluster) authorOf(text string) *author {
@@ -48,7 +48,7 @@ func (k *logCluster) authorOf(text string) *author {
 	} else if m[3] != "" {
 		a.controller = model.ControllerStatus{Status: model.ControllerActive, ID: logtext.Number(m[2]), Epoch: logtext.Number(m[3])}
 	}
-	if a.length == end && len(k.authors) < mostAuthors {
+	if a.length == end && len(k.authors) < maxAuthors {
 		k.authors[strings.Clone(head)] = a
 	}
 	return a

@@ -44,7 +44,7 @@ func noteConfirming(confirming map[int32]bool, text string) {
 		return
 	}
 	head, rest, _ := strings.Cut(text, "] ")
-	if _, id, ok := strings.Cut(head, " broker="); ok && len(confirming) < mostAuthors && (isRefusal(rest) || strings.HasPrefix(rest, "ISR updated ")) {
+	if _, id, ok := strings.Cut(head, " broker="); ok && len(confirming) < maxAuthors && (isRefusal(rest) || strings.HasPrefix(rest, "ISR updated ")) {
 		confirming[logtext.Number(id)] = true
 	}
 }

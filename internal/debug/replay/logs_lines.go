@@ -111,7 +111,7 @@ func (k *logCluster) read(l *kafkalog.Line) {
 		text, k.entry.Who = text[a.length:], a.who
 		if a.controller.Status == model.ControllerActive || strings.HasPrefix(a.who, seenByBroker) {
 			k.stateChanges = true
-		} else if !strings.HasPrefix(text, "targetBrokerId=") && len(k.controllerLogs) < mostAuthors { // that one is in server.log
+		} else if !strings.HasPrefix(text, "targetBrokerId=") && len(k.controllerLogs) < maxAuthors { // that one is in server.log
 			k.controllerLogs[a.who] = true
 		}
 		if a.controller.Status == model.ControllerActive && a.controller.Epoch >= k.controller.Epoch {

@@ -339,7 +339,7 @@ func hasAnotherLine(text string) bool {
 }
 
 func (o *origin) seemsSetBack(w writer, wall int64) bool {
-	if o.spans[w] == nil && len(o.spans) < mostRemembered && w.id >= 0 {
+	if o.spans[w] == nil && len(o.spans) < maxRemembered && w.id >= 0 {
 		o.spans[w] = &span{}
 	}
 	return o.spans[w] != nil && o.spans[w].wentBack(wall)

@@ -83,8 +83,8 @@ type order struct {
 // longStreak does not come by chance.
 const longStreak = 11
 
-// mostSubjects is far more than change within a millisecond.
-const mostSubjects = 10_000
+// maxSubjects is far more than change within a millisecond.
+const maxSubjects = 10_000
 
 // fewSubjects fit into a map that is cleared faster than a new one is made.
 const fewSubjects = 8
@@ -112,7 +112,7 @@ func (o *order) take(at int64, text string) {
 		clear(o.last)
 	}
 	t, ok := transitionIn(text)
-	if !ok || len(o.last) > mostSubjects {
+	if !ok || len(o.last) > maxSubjects {
 		return
 	}
 	switch before, seen := o.last[t.subject]; {

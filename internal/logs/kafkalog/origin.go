@@ -38,8 +38,8 @@ func (o *origin) author() string {
 // ownID finds the id of the broker that writes a log.
 var ownID = regexp.MustCompile(`(?:\[(?:Controller|Broker|Kafka ?Server|GroupCoordinator|Topic Deletion Manager) (?:id=)?|\[KafkaApi-|\[ReplicaFetcherManager on broker |(?:ReplicaFetcher replicaId|RequestSendThread controllerId|GroupMetadataManager brokerId|SocketServer brokerId|SocketServer listenerType=\w+, nodeId| broker)=|Registered broker |info in ZK for broker )(\d+)`)
 
-// mostRemembered bounds each of the maps that grow with the content of a file.
-const mostRemembered = 1000
+// maxRemembered bounds each of the maps that grow with the content of a file.
+const maxRemembered = 1000
 
 // name looks for the id of the broker in a line. It is empty if there is none.
 func (o *origin) name(text string) (id string) {
@@ -60,7 +60,7 @@ func (o *origin) name(text string) (id string) {
 		id = strings.Clone(m[1])
 		o.setBroker(id)
 	}
-	if len(o.scanned) < mostRemembered {
+	if len(o.scanned) < maxRemembered {
 		o.scanned[strings.Clone(head)] = id
 	}
 	return id
@@ -68,7 +68,7 @@ func (o *origin) name(text string) (id string) {
 
 // noteEnd takes the time of a line, and the broker that it has named, if any.
 func (o *origin) noteEnd(id string, at int64) {
-	if id != "" && (o.ends[id] != 0 || len(o.ends) < mostRemembered) {
+	if id != "" && (o.ends[id] != 0 || len(o.ends) < maxRemembered) {
 		o.ends[id] = max(o.ends[id], at)
 	}
 }
@@ -106,7 +106,7 @@ func label(prefix string) string {
 func (r *fileReader) originOf(prefix string) (int64, *origin) {
 	name := label(prefix)
 	index, known := r.origins[name]
-	if !known && len(r.origins) > mostRemembered { // the prefixes are no names
+	if !known && len(r.origins) > maxRemembered { // the prefixes are no names
 		name = ""
 		index, known = r.origins[name]
 	}

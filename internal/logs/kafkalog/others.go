@@ -81,7 +81,7 @@ func (r *fileReader) takeDeath(e *entry) (taken bool, err error) {
 	if !mayBeReversed {
 		return true, r.addDeath(d, &r.lastTimed, 1)
 	}
-	if len(r.deaths) < mostRemembered {
+	if len(r.deaths) < maxRemembered {
 		r.deaths = append(r.deaths, d)
 	}
 	return r.entries > 0, nil // otherwise it may be all that was pasted

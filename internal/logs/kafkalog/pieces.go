@@ -58,7 +58,7 @@ func (r *fileReader) takeObject(line string, f fields) error {
 	if stream != "stdout" && stream != "stderr" || text == "" || last && r.pieces[stream] == nil {
 		return r.addAllOf(line, f.entry())
 	}
-	if p := r.pieces[stream]; p != nil && (beginsLine(text) || p.text.Len() == keptOfLine || len(p.records) > mostRemembered) {
+	if p := r.pieces[stream]; p != nil && (beginsLine(text) || p.text.Len() == keptOfLine || len(p.records) > maxRemembered) {
 		if err := r.giveUp(stream); err != nil {
 			return err
 		}

@@ -26,8 +26,8 @@ type Rules[R any] struct {
 }
 
 const (
-	mostRules = 64
-	runBits   = 11
+	maxRules = 64
+	runBits  = 11
 )
 
 func hashOfRun(s string) uint32 {
@@ -49,7 +49,7 @@ func NewRules[R any](list []Rule[R]) *Rules[R] {
 // first is the first rule whose word a text has, and for which fits is true; nil if there is none.
 func (r *Rules[R]) first(text string, fits func(rule *Rule[R], rest string) bool) *Rule[R] {
 	var candidates uint64
-	var earliest [mostRules]int32 // where the word of each can begin
+	var earliest [maxRules]int32 // where the word of each can begin
 	for s := text; len(s) >= 4; s = s[4:] {
 		for fresh := r.byRun[hashOfRun(s)] &^ candidates; fresh != 0; fresh &= fresh - 1 {
 			earliest[bits.TrailingZeros64(fresh)] = int32(max(0, len(text)-len(s)-3))

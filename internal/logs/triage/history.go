@@ -101,8 +101,8 @@ type recovery struct {
 
 type loadProgress struct{ done, total int }
 
-// mostNames bounds the brokers, directories and clients that are remembered. No real log has as many.
-const mostNames = 1000
+// maxNames bounds the brokers, directories and clients that are remembered. No real log has as many.
+const maxNames = 1000
 
 func newHistory(cluster Cluster, from int64) *history {
 	return &history{cluster: cluster, from: from, brokers: map[kafkalog.Writer]*broker{}, latest: map[tallyKey]*tally{},
@@ -114,7 +114,7 @@ func (h *history) broker(w kafkalog.Writer) *broker {
 	if b := h.brokers[w]; b != nil {
 		return b
 	}
-	if w.Broker != unknown && len(h.brokers) >= mostNames {
+	if w.Broker != unknown && len(h.brokers) >= maxNames {
 		return h.broker(kafkalog.Writer{Broker: unknown})
 	}
 	b := &broker{Writer: w, awaiting: map[endLine]map[*tally]bool{}, resets: map[model.TopicPartition]int{},
@@ -129,7 +129,7 @@ func (h *history) membership(id int32) *membership {
 	m := h.memberships[id]
 	if m == nil {
 		m = &membership{}
-		if len(h.memberships) < mostNames {
+		if len(h.memberships) < maxNames {
 			h.memberships[id] = m
 		}
 	}
@@ -220,7 +220,7 @@ func (r *recovery) setProgress(dir string, p loadProgress) {
 	if r.dirs == nil {
 		r.dirs = map[string]loadProgress{}
 	}
-	if _, known := r.dirs[dir]; known || len(r.dirs) < mostNames {
+	if _, known := r.dirs[dir]; known || len(r.dirs) < maxNames {
 		r.dirs[strings.Clone(dir)] = p
 	}
 }

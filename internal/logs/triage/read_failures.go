@@ -40,7 +40,7 @@ type meaning struct {
 
 // An outage repeats a few messages many thousand times. So many are remembered, if they are no longer than that.
 const (
-	mostMeanings   = 4096
+	maxMeanings    = 4096
 	longestMeaning = 2048
 )
 
@@ -51,7 +51,7 @@ func (r *Reader) meaningOf(text string) *meaning {
 		return m
 	}
 	m := newMeaning(key, text)
-	if len(r.meanings) == mostMeanings {
+	if len(r.meanings) == maxMeanings {
 		clear(r.meanings)
 	}
 	if len(key.text) <= longestMeaning {

@@ -87,9 +87,9 @@ func (u *unexplained) add(other unexplained) {
 
 func (u *unexplained) lines() int { return u.warnings + u.errors }
 
-// mostTallies is more than the pairs of brokers and the kinds of many real incidents. Past it, a line joins the
+// maxTallies is more than the pairs of brokers and the kinds of many real incidents. Past it, a line joins the
 // newest tally of its problem, also if that is of an earlier run, and new problems are told apart only by their kind.
-const mostTallies = 20_000
+const maxTallies = 20_000
 
 // count returns the tally of a line, to which the caller may add.
 func (h *history) count(r *run, at int64, kind *problemKind, s subjects, exception string) *tally {
@@ -108,7 +108,7 @@ func (h *history) count(r *run, at int64, kind *problemKind, s subjects, excepti
 	t.lines++
 	t.last = at
 	for _, client := range s.clients {
-		if len(t.clients) < mostNames && !slices.Contains(t.clients, client) {
+		if len(t.clients) < maxNames && !slices.Contains(t.clients, client) {
 			t.clients = append(t.clients, client)
 		}
 	}
@@ -134,7 +134,7 @@ func keyOf(b *broker, kind *problemKind, s subjects, exception string) tallyKey 
 }
 
 func (h *history) tallyFor(key tallyKey, r *run, at int64) *tally {
-	isFull := len(h.tallies) >= mostTallies
+	isFull := len(h.tallies) >= maxTallies
 	if isFull && h.latest[key] == nil {
 		key = tallyKey{kind: key.kind, broker: key.broker, peer: unknown}
 	}
@@ -176,7 +176,7 @@ func (h *history) continueAt(t *tally, at int64, s subjects) *tally {
 		}
 		return t
 	}
-	hasRoom := len(h.tallies) < mostTallies/2 // the rest is for new problems
+	hasRoom := len(h.tallies) < maxTallies/2 // the rest is for new problems
 	if t.kind.every > 0 && next.number <= manyBursts && hasRoom {
 		t.next = h.newTally(t.tallyKey, t.run)
 		t = t.next

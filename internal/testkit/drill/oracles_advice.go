@@ -6,13 +6,13 @@ import (
 	"slices"
 )
 
-const mostRemedies = 15
+const maxRemedies = 15
 
 // followAdvice does the first remedy that applies, and asks again, until kstate says that all is well. A remedy
 // that has changed nothing gives way to the next. Only waiting is repeated.
 func (r *round) followAdvice(l *look) {
 	tried := set[string]{}
-	for waited := 0; !l.healthy() && len(r.followed) < mostRemedies; {
+	for waited := 0; !l.healthy() && len(r.followed) < maxRemedies; {
 		before, patient := l.tree, waited < r.site.waits
 		attempt := func(x remedy) string { return fmt.Sprint(x, before.live, before.deleting, before.partitions) }
 		remedies := slices.DeleteFunc(r.applicable(l), func(x remedy) bool { return tried[attempt(x)] && !(patient && x.onlyWaits()) })

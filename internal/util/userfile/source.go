@@ -67,7 +67,7 @@ func Parse[T any](s Source, most limit.Limit, parse func(io.Reader) (T, error)) 
 		if err := f.NotText(); err != nil {
 			return out, err
 		}
-		in := &bounded{in: newText(f.in, zerosRefused), most: most}
+		in := &bounded{in: newText(f.in, zerosRefused), maxBytes: most}
 		if out, err = parse(in); in.err != nil {
 			err = in.err
 		}
@@ -136,7 +136,7 @@ func ReadAsSaved(s Source) (text string, saved []byte, err error) {
 		if err := f.NotText(); err != nil {
 			return nil, err
 		}
-		return io.ReadAll(&bounded{in: f, most: limit.SmallFile})
+		return io.ReadAll(&bounded{in: f, maxBytes: limit.SmallFile})
 	})
 	if err == nil {
 		text, err = Decode(saved)
@@ -150,16 +150,16 @@ func ReadFile(name string) (string, error) { return Read(Path(name), limit.Small
 // ReadBytes reads a small file that need not be text.
 func ReadBytes(name string) ([]byte, error) {
 	return only(Path(name), func(f *File) ([]byte, error) {
-		return io.ReadAll(&bounded{in: f, most: limit.SmallFile})
+		return io.ReadAll(&bounded{in: f, maxBytes: limit.SmallFile})
 	})
 }
 
 // bounded fails past a limit, and remembers why it has failed.
 type bounded struct {
-	in   io.Reader
-	most limit.Limit
-	n    int64
-	err  error
+	in       io.Reader
+	maxBytes limit.Limit
+	n        int64
+	err      error
 }
 
 func (b *bounded) Read(p []byte) (n int, err error) {
@@ -167,8 +167,8 @@ func (b *bounded) Read(p []byte) (n int, err error) {
 		return 0, b.err
 	}
 	n, err = b.in.Read(p)
-	if b.n += int64(n); b.n > b.most.Max {
-		n, err = 0, b.most.Check(b.n)
+	if b.n += int64(n); b.n > b.maxBytes.Max {
+		n, err = 0, b.maxBytes.Check(b.n)
 	}
 	if err != io.EOF {
 		b.err = err

@@ -96,7 +96,7 @@ func LayOut(data []byte) []line {
 
 // isDeeplyNested reports whether indentation could make JSON many times as large.
 func isDeeplyNested(data []byte) bool {
-	const mostLevels = 32
+	const maxLevels = 32
 	depth := 0
 	for _, b := range data {
 		switch b {
@@ -105,7 +105,7 @@ func isDeeplyNested(data []byte) bool {
 		case ']', '}':
 			depth = max(0, depth-1)
 		}
-		if depth > mostLevels {
+		if depth > maxLevels {
 			return true
 		}
 	}

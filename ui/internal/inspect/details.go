@@ -22,10 +22,10 @@ type sheetKey struct {
 }
 
 func (in *Inspector) cached(key sheetKey, build func() []line) []line {
-	const mostKept = 8
+	const maxKept = 8
 	lines, known := in.sheets[key]
 	if !known {
-		if len(in.sheets) >= mostKept {
+		if len(in.sheets) >= maxKept {
 			clear(in.sheets)
 		}
 		lines = build()
@@ -94,15 +94,15 @@ func (in *Inspector) memoryLines(id statetree.ID, w int) (lines []line) {
 	}
 	lines = append(lines, valueLines(d.Values, w)...)
 	if id.Subject().Kind == model.NoSubject && id != statetree.Controller {
-		const mostListed = 20
-		lines = append(lines, in.childLines(id, w, mostListed)...)
+		const maxListed = 20
+		lines = append(lines, in.childLines(id, w, maxListed)...)
 	}
 	return lines
 }
 
 // childLines lists the first children of a row with their whole names, and leads on to what is offline or awaited.
 func (in *Inspector) childLines(parent statetree.ID, w, most int) (lines []line) {
-	const mostNested = 6
+	const maxNested = 6
 	listed := 0
 	for id := range in.tree.Children(parent) {
 		if len(lines) >= most {
@@ -117,7 +117,7 @@ func (in *Inspector) childLines(parent statetree.ID, w, most int) (lines []line)
 		}
 		lines = append(lines, canvas.Wrap(in.flatRow(id, name), w, canvas.Gap)...)
 		if id.IsTroubledGroup() || id.IsMember() {
-			lines = append(lines, canvas.Indented("  ", in.childLines(id, w-canvas.Gap, mostNested))...)
+			lines = append(lines, canvas.Indented("  ", in.childLines(id, w-canvas.Gap, maxNested))...)
 		}
 	}
 	if rest := in.tree.Len(parent) - listed; rest > 0 {

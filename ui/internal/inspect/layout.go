@@ -13,8 +13,8 @@ import (
 // Draw shows the tree, the changes and the details. Where each pane stands depends on the size alone. Where there is no
 // room for frames, the details cover the other panes while they have the keyboard. The zoom is for the changes.
 func (in *Inspector) Draw(a area, framed, zoomed bool) {
-	const mostChanges = 11
-	changesHeight := min(mostChanges, a.H/3)
+	const maxChanges = 11
+	changesHeight := min(maxChanges, a.H/3)
 	hint := "; z zooms"
 	if zoomed {
 		changesHeight = a.H * 3 / 4

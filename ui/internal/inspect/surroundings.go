@@ -67,9 +67,9 @@ func diskLines(dirs []model.LogDir, w int) []line {
 }
 
 func logLines[Name string | model.TopicPartition](logs []Name, st canvas.Style, w int) (lines []line) {
-	const mostLogs = 100
+	const maxLogs = 100
 	for i, name := range logs {
-		if i == mostLogs {
+		if i == maxLogs {
 			return append(lines, line{{faint, fmt.Sprintf("  and %d more", len(logs)-i)}})
 		}
 		lines = append(lines, canvas.WrapText(st, fmt.Sprint("  ", name), w, 4)...)

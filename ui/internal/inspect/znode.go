@@ -139,7 +139,7 @@ type payload struct {
 }
 
 func (p *payloads) of(z *statetree.Znode, w int) []line {
-	const mostKept = 4 // a subject has three znodes at most
+	const maxKept = 4 // a subject has three znodes at most
 	for _, k := range p.kept {
 		if k.width == w && reflect.DeepEqual(&k.znode, z) {
 			return k.lines
@@ -161,6 +161,6 @@ func (p *payloads) of(z *statetree.Znode, w int) []line {
 	for _, l := range lines {
 		wrapped = append(wrapped, canvas.Wrap(l, w, canvas.OwnIndent)...)
 	}
-	p.kept = append([]payload{{*z, w, wrapped}}, p.kept[:min(len(p.kept), mostKept-1)]...)
+	p.kept = append([]payload{{*z, w, wrapped}}, p.kept[:min(len(p.kept), maxKept-1)]...)
 	return wrapped
 }

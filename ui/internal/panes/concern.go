@@ -71,7 +71,7 @@ func (b *ConcernBlock) Head() []line {
 // SelectedLines are the whole text and the fix, with notes as far as the pane has rows for them. The fix is never left
 // out.
 func (b *ConcernBlock) SelectedLines(paneHeight int) []line {
-	const mostRows = 4 // unless the pane is tall
+	const maxRows = 4 // unless the pane is tall
 	b.selected = true
 	fix := b.fix()
 	example := b.note(b.First)
@@ -79,7 +79,7 @@ func (b *ConcernBlock) SelectedLines(paneHeight int) []line {
 	if b.Whole {
 		return slices.Concat(b.Head(), example, seen, fix)
 	}
-	rows := min(paneHeight, max(mostRows, paneHeight/2))
+	rows := min(paneHeight, max(maxRows, paneHeight/2))
 	fix = canvas.CutLines(fix, rows-1)
 	b.rows = rows - len(fix)
 	head := b.Head()

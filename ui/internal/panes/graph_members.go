@@ -37,8 +37,8 @@ func lookOf(c *story.Census, s graph.State) stateLook {
 	return l
 }
 
-// MostDots is up to how many members a graph has a dot for each.
-const MostDots = 24
+// MaxDots is up to how many members a graph has a dot for each.
+const MaxDots = 24
 
 // membersOf says in w columns how many are in a state: with dots if the widest box of its picture could have
 // one for each member of the machine, and otherwise with a bar.
@@ -57,7 +57,7 @@ func membersOf(c *story.Census, s graph.State, w, widest int) span {
 		text = words.Rounded(n)
 	case room < 1:
 		text = itoa(n)
-	case total <= MostDots && len(itoa(total)+" ")+total <= widest && n <= room:
+	case total <= MaxDots && len(itoa(total)+" ")+total <= widest && n <= room:
 		text += strings.Repeat(look.dot, n)
 	default:
 		text += words.Bar("▇", n, total, room)

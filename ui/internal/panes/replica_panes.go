@@ -98,7 +98,7 @@ func DrawTopicGrid(a area, f *model.Frame, t *model.Topic) {
 // DrawWorstPartitions shows those of the worst findings, and then the first ones. In a larger
 // cluster these would say nothing about the rest, so it shows topics.
 func DrawWorstPartitions(a area, f *model.Frame) {
-	if f.Cluster().PartitionCount() > MostDots {
+	if f.Cluster().PartitionCount() > MaxDots {
 		drawTroubledTopics(a, f)
 		return
 	}

@@ -211,7 +211,7 @@ func (w *Following) undoInferred(f *model.Frame, s *Story, c *Census) {
 	}
 	_, next := s.Around(f)
 	first := s.Done(f)
-	for i := first; i < min(len(s.Phases), first+mostUndone) && s.Phases[i].seen == s.Phases[first].seen; i++ {
+	for i := first; i < min(len(s.Phases), first+maxUndone) && s.Phases[i].seen == s.Phases[first].seen; i++ {
 		p := &s.Phases[i]
 		if i == first {
 			p = &next
@@ -225,5 +225,5 @@ func (w *Following) undoInferred(f *model.Frame, s *Story, c *Census) {
 	}
 }
 
-// mostUndone limits the work of a frame.
-const mostUndone = 1000
+// maxUndone limits the work of a frame.
+const maxUndone = 1000
