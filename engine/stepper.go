@@ -9,13 +9,13 @@ import (
 // stepper runs events and admin requests as coroutines that pause before each step; see turn.go.
 // The other parts embed it, to take steps and to log.
 type stepper struct {
-	gen     uint64                     // one more with each fork; see package cow
-	now     int64                      // time of the latest input or result
-	at      model.Step                 // the next step of the current event
-	turn    *turn                      // the coroutine of the current event
-	running *turn                      // the coroutine that runs now
-	asides  []*aside                   // admin requests in progress
-	origins map[callSite]*model.Origin // nil unless they are traced
+	gen            uint64                     // one more with each fork; see package cow
+	now            int64                      // time of the latest input or result
+	at             model.Step                 // the next step of the current event
+	eventCoroutine *coroutine                 // the coroutine of the current event
+	running        *coroutine                 // the coroutine that runs now
+	asides         []*aside                   // admin requests in progress
+	origins        map[callSite]*model.Origin // nil unless they are traced
 }
 
 const (

@@ -9,8 +9,8 @@ import (
 // unwound is the panic that ends the coroutine of an abandoned event.
 type unwound struct{}
 
-// turn is a coroutine. It runs one event, or one admin request beside the events.
-type turn struct {
+// coroutine is a coroutine. It runs one event, or one admin request beside the events.
+type coroutine struct {
 	event  model.QueuedEvent
 	yield  func(model.Step) bool
 	result model.Result
@@ -23,15 +23,15 @@ type turn struct {
 
 // start runs work in a coroutine, as the event q, to its first step.
 func (st *stepper) start(q model.QueuedEvent, work func() error) model.Step {
-	st.turn = &turn{event: q}
-	return st.run(st.turn, func() {
+	st.eventCoroutine = &coroutine{event: q}
+	return st.run(st.eventCoroutine, func() {
 		err := work()
 		st.step(&model.End{Event: q, Err: err})
 	})
 }
 
 // run starts a coroutine. It returns the first step, or nil if there is none.
-func (st *stepper) run(t *turn, work func()) model.Step {
+func (st *stepper) run(t *coroutine, work func()) model.Step {
 	t.next, t.stop = iter.Pull(func(yield func(model.Step) bool) {
 		defer func() {
 			if r := recover(); r != nil && r != any(unwound{}) {
@@ -46,7 +46,7 @@ func (st *stepper) run(t *turn, work func()) model.Step {
 
 // resume continues a coroutine. It returns the next step, or nil if the coroutine has
 // ended.
-func (st *stepper) resume(t *turn) model.Step {
+func (st *stepper) resume(t *coroutine) model.Step {
 	before := st.running
 	st.running = t
 	s, ok := t.next()
