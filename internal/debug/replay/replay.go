@@ -11,8 +11,8 @@ import (
 	"kstate/internal/logs/kafkalog"
 	"kstate/internal/logs/triage"
 	"kstate/internal/query"
+	"kstate/internal/util/pipeline"
 	"kstate/internal/util/progress"
-	"kstate/internal/util/relay"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
@@ -129,7 +129,7 @@ func (s *Source) LinesAndSummary(span Span, print func(*Line) error) ([]model.Su
 			p.emit(Entry{Record: *x.Record})
 		}
 	}
-	err := relay.Run(func(put relay.Put[*Line]) error {
+	err := pipeline.Run(func(put pipeline.Put[*Line]) error {
 		p.visit = func(e *Entry) error {
 			if e.At < span.From && e.Doubt == "" {
 				return nil

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"kstate/internal/util/limit"
-	"kstate/internal/util/relay"
+	"kstate/internal/util/pipeline"
 	"kstate/internal/util/userfile"
 )
 
@@ -40,7 +40,7 @@ func plain(text string) string {
 // the last line that was taken.
 func (r *fileReader) scan(ctx context.Context, lines *userfile.Lines) (damage, err error) {
 	skimming := r.log.opt.About != ""
-	parseAll := func(put relay.Put[scanned]) error {
+	parseAll := func(put pipeline.Put[scanned]) error {
 		for {
 			raw, err := lines.Next()
 			switch {
@@ -64,7 +64,7 @@ func (r *fileReader) scan(ctx context.Context, lines *userfile.Lines) (damage, e
 	if skimming {
 		err = parseAll(func(line scanned, _ int) error { return r.take(line) })
 	} else {
-		err = relay.Run(parseAll, r.take)
+		err = pipeline.Run(parseAll, r.take)
 	}
 	r.line.number = lines.Number // the last ones may have been skimmed
 	return damage, err

@@ -5,7 +5,7 @@ package tidy
 var groups = []string{"app", "debug", "logs", "ops", "lab", "diagnose", "cluster", "config", "kafka", "zk"}
 
 // foundation are the packages below all groups.
-var foundation = []string{"model", "engine", "zkwatch", "internal/util/clock", "internal/query", "internal/statetree", "internal/util/spell", "internal/util/cow", "internal/util/jsonout", "internal/util/term", "internal/util/userfile", "internal/util/filelock", "internal/util/limit", "internal/util/progress", "internal/util/permute", "internal/util/spool", "internal/util/relay", "internal/util/oserr", "internal/util/shell"}
+var foundation = []string{"model", "engine", "zkwatch", "internal/util/clock", "internal/query", "internal/statetree", "internal/util/spell", "internal/util/cow", "internal/util/jsonout", "internal/util/term", "internal/util/userfile", "internal/util/filelock", "internal/util/limit", "internal/util/progress", "internal/util/permute", "internal/util/spool", "internal/util/pipeline", "internal/util/oserr", "internal/util/shell"}
 
 // rule says what the non-test files of a package may import in addition to the standard
 // library. For test files, see TestTestsDoNotImportUpwards.
@@ -52,7 +52,7 @@ var packages = map[string]rule{
 	"internal/util/shell":    {},
 	"internal/util/oserr":    {},
 	"internal/util/spool":    {},
-	"internal/util/relay":    {},
+	"internal/util/pipeline": {},
 	"internal/util/clock":    {},
 	"internal/util/cow":      {},
 	"internal/util/progress": {own: []string{"model"}},

@@ -1,0 +1,2 @@
+// Package pipeline lets a second processor consume values while the first still produces them.
+package pipeline
