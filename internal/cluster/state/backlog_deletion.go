@@ -15,7 +15,7 @@ func (l *taskLister) addDeletion(te *topic, t *model.Topic) {
 	switch {
 	case len(l.ineligible(te)) > 0, l.MarkerAccess().NoDelete, l.crowdedMarkers()[te.name]:
 		return
-	case slices.ContainsFunc(hosts, l.isOutOfReach), len(l.unfitDeleters(t)) > 0:
+	case slices.ContainsFunc(hosts, l.isUnroutable), len(l.unfitDeleters(t)) > 0:
 		return
 	}
 	marker, _ := l.Znode(model.DeleteTopicPath(te.name))
@@ -48,8 +48,8 @@ func (l *taskLister) noteLogs(task *Task, hosts []int32, requested int64) {
 	}
 }
 
-// isOutOfReach tells that the controller can't connect to a broker, by its address. It does reach its own broker.
-func (l *taskLister) isOutOfReach(id int32) bool {
+// isUnroutable tells that the controller can't connect to a broker, by its address. It does reach its own broker.
+func (l *taskLister) isUnroutable(id int32) bool {
 	return l.localAddresses()[id].InterBroker && id != l.Controller().ID
 }
 
