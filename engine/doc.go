@@ -28,7 +28,7 @@
 // A line that calls step can wait there for an hour. So can one that uses ZooKeeper, a batch, a channel or a timer,
 // makes a transition, marks a topic, answers a client or logs, because those are steps. No other line can. Where Kafka
 // throws an exception, there is an error value here. Don't use defer around a step: an abandoned event ends with the
-// private panic of turn.go.
+// private panic of coroutine.go.
 //
 // # Running it
 //

@@ -6,7 +6,7 @@ import (
 	"kstate/model"
 )
 
-// stepper runs events and admin requests as coroutines that pause before each step; see turn.go.
+// stepper runs events and admin requests as coroutines that pause before each step; see coroutine.go.
 // The other parts embed it, to take steps and to log.
 type stepper struct {
 	gen            uint64                     // one more with each fork; see package cow

@@ -10,7 +10,7 @@
 // State with rules of its own belongs to a small type, and is used only through that type's methods: dialogStack,
 // backStack, stepQueue, noticeBoard, pauseReminder, motion and terminalControl. To reset one, assign its zero value.
 //
-// Each list is a finder (finder.go), which filters and sorts it. layout*.go put the views on the
+// Each list is a filteredList (filtered_list.go), which filters and sorts it. layout*.go put the views on the
 // screen, and navigate.go moves between them.
 //
 // What is a function of frames alone is in ui/internal, which knows nothing of the dashboard:
