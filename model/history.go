@@ -6,36 +6,40 @@ import (
 	"sort"
 )
 
-// Record is one line of history: an input or a step, never both. Result is set when a
-// Call or a Draw was answered.
+// A Record is one entry in a History. It holds either an input or a step, never both. Result is set
+// once a Call or Draw step has completed.
 type Record struct {
-	Position uint64 // counts inputs and steps from 1
-	At       int64  // ms since 1970
-	EventSeq uint64 // the running event, 0 between events
+	Position uint64 // sequence number among all inputs and steps, starting at 1
+	At       int64  // Unix time in milliseconds
+	EventSeq uint64 // sequence number of the running event; 0 between events
 	Input    Input
 	Step     Step
 	Result   *Result
-	Inferred bool // not certain, because it was observed from outside
-	Stop     bool // the controller was paused before it
-	Passed   bool // an effect of a leader's ISR report, which a step of EffectGrain has passed without a stop
-	// BeginsPhase tells that it is the first effect of a phase, see EffectGrain. History.Append sets it.
+	Inferred bool // deduced by observing another controller, and therefore uncertain
+	Stop     bool // the controller was paused before this record
+	// Passed is set if the record is an effect of a leader's ISR update and the debugger, while
+	// stepping by EffectGrain, ran it without pausing.
+	Passed bool
+	// BeginsPhase reports whether the record is the first effect of a phase (see EffectGrain).
+	// History.Append sets it.
 	BeginsPhase bool
-	Digest      uint32  // of the controller's memory before it (View.Digest); 0 if not known
-	Origin      *Origin // of a step; nil if not known
-	Before      *Moment // nil if it has to be rebuilt, see HistoryView.Moment
-	Aside       uint64  // the admin request whose step it is, or 0
-	Overtaken   int     // by how many records, until its Result came
-	// Changed has the first znodes of a change that was seen from outside, before and after; nil if they
-	// were not kept.
+	Digest      uint32  // View.Digest of the controller's state before the record; 0 if unknown
+	Origin      *Origin // the step's call stack; nil if unknown
+	Before      *Moment // the preceding state; nil if HistoryView.Moment must rebuild it
+	Aside       uint64  // ID of the admin request that the step belongs to, or 0
+	Overtaken   int     // number of records appended while the step waited for its Result
+	// Changed holds the old and new contents of the znodes in a change observed in ZooKeeper. It is
+	// limited to the first 40 znodes, and is nil if no contents were kept.
 	Changed *StepZnodes
-	// Untraced is a topic whose deletion an observer can no longer follow. Journals do not store it.
+	// Untraced names a topic whose deletion an observer has lost track of. Journals do not store this field.
 	Untraced string
 }
 
 // changesKept is how many znodes of one record are kept with their content.
 const changesKept = 40
 
-// Keep adds a znode to Changed, as it was and as it is.
+// Keep adds a znode's old and new contents to r.Changed. It does nothing if after could not be read
+// or r.Changed is full.
 func (r *Record) Keep(before, after Znode) {
 	if r.Changed == nil {
 		r.Changed = &StepZnodes{}
@@ -52,7 +56,8 @@ func (r *Record) Keep(before, after Znode) {
 	r.Changed.Changes = append(r.Changed.Changes, ZnodeChange{Op: op, Before: before})
 }
 
-// ChangesZnodes tells that it is a change that was seen from outside.
+// ChangesZnodes reports whether r records an observed change to znodes, that is, a ZnodeSeen or
+// Written input.
 func (r *Record) ChangesZnodes() bool {
 	switch r.Input.(type) {
 	case *ZnodeSeen, *Written:
@@ -63,8 +68,8 @@ func (r *Record) ChangesZnodes() bool {
 
 const historyChunk = 256
 
-// History is a list of records that drops the oldest ones over a limit in bytes. Snapshot shares
-// the records, so that a reader can keep one while the history grows.
+// A History is a log of records with a memory limit. When it exceeds the limit, it drops its oldest
+// records. Snapshot returns a view that shares the records and stays valid while the history grows.
 type History struct {
 	chunks  [][]Record
 	dropped int // records dropped so far
@@ -83,11 +88,12 @@ type History struct {
 	run             int                  // how many records in a row are like the newest
 }
 
-// NewHistory keeps as many records and moments as fit into about that many bytes, but 256 at least.
-// With 0, it has room for a log without moments.
+// NewHistory returns an empty History that uses roughly the given number of bytes for records and
+// moments, but always keeps at least the newest 256 records. If bytes is 0, the limit is 16 MiB,
+// which is meant for a log without moments.
 func NewHistory(bytes int64) *History { return &History{maxBytes: cmp.Or(bytes, 16<<20)} }
 
-// Append adds a record.
+// Append adds r to the history and drops the oldest records if the memory limit is exceeded.
 func (h *History) Append(r Record) {
 	r.BeginsPhase = h.phase.note(&r)
 	if h.run++; !h.continues(&r) {
@@ -105,7 +111,8 @@ func (h *History) Append(r Record) {
 	h.charge(k, h.weight(&r)+h.share(r.Before)+h.foldDeletions(&r))
 }
 
-// Added is about how many bytes have been added, including those that were dropped.
+// Added returns the approximate number of bytes ever added to the history, including records that
+// have since been dropped.
 func (h *History) Added() int64 { return h.added }
 
 // charge adds to the weight of a chunk, and drops the oldest ones if that is too much.
@@ -121,8 +128,8 @@ func (h *History) charge(chunk int, bytes int64) {
 	}
 }
 
-// SetResult sets the result of a call; other records may have come after it. It copies
-// the chunk, because a snapshot may share it.
+// SetResult stores res in the record for call, which need not be the newest record. It copies the
+// affected chunk of records, so existing snapshots don't change.
 func (h *History) SetResult(call Step, res Result) {
 	for k := len(h.chunks) - 1; k >= 0; k-- {
 		for i := len(h.chunks[k]) - 1; i >= 0; i-- {
@@ -139,14 +146,15 @@ func (h *History) SetResult(call Step, res Result) {
 	}
 }
 
-// Snapshot is the history as it is now.
+// Snapshot returns an immutable view of the current history.
 func (h *History) Snapshot() HistoryView {
 	return HistoryView{chunks: append([][]Record(nil), h.chunks...), First: h.dropped, N: h.n, Episodes: h.folded.snapshot(), phase: h.phase,
 		deletions: h.chunkDeletions}
 }
 
-// HistoryView is a history that does not change. First is how many records were dropped
-// before, and N how many there are.
+// A HistoryView is an immutable snapshot of a History. Records are numbered from 0, including those
+// that have been dropped. First is the number of the oldest retained record, and N is the count of
+// retained records.
 type HistoryView struct {
 	chunks    [][]Record
 	deletions []frozenDeletionStates // for each chunk
@@ -156,33 +164,35 @@ type HistoryView struct {
 	Episodes  Episodes
 }
 
-// At is the i-th kept record, 0 the oldest.
+// At returns the i'th retained record, where 0 is the oldest.
 func (v HistoryView) At(i int) *Record { return &v.chunks[i/historyChunk][i%historyChunk] }
 
-// End is how many records there have been.
+// End returns the total number of records ever appended, which is one more than the newest record's number.
 func (v HistoryView) End() int { return v.First + v.N }
 
-// Record is a kept record, counted from the first one ever.
+// Record returns record number n, which must be in the range [v.First, v.End()).
 func (v HistoryView) Record(n int) *Record { return v.At(n - v.First) }
 
-// After is the number of the first kept record after a time in ms since 1970, or End.
+// After returns the number of the first retained record later than at, a Unix time in milliseconds.
+// It returns v.End() if there is none.
 func (v HistoryView) After(at int64) int {
 	return v.First + sort.Search(v.N, func(i int) bool { return v.At(i).At > at })
 }
 
-// Written is an Input of replays: somebody changed znodes in one transaction. No engine or
-// journal gets it.
+// Written is an Input that describes one ZooKeeper transaction that changed znodes. It occurs only
+// in replays and is never passed to an engine or a journal.
 type Written struct {
 	Who, What     string
-	Zxid, Session string // as in 0x1f; empty if not known
+	Zxid, Session string // in hex, e.g. "0x1f"; empty if unknown
 	Paths         []string
 }
 
-// String says who did what.
+// String returns the transaction's author and description, separated by a colon.
 func (s *Written) String() string { return s.Who + ": " + s.What }
 
-// ReplayEnd is the Input of the last record of a replay. It holds the moment after all others.
+// ReplayEnd is the Input of the last record in a replay. That record exists to hold the cluster's
+// final state.
 type ReplayEnd struct{}
 
-// String says that nothing follows.
+// String returns "end of the replay".
 func (*ReplayEnd) String() string { return "end of the replay" }

@@ -6,18 +6,21 @@ import (
 	"kstate/internal/util/cow"
 )
 
-// ZooKeeper shows neither the states of a deletion nor two of its three sets. For a controller that kstate only
-// observes, the history folds the inferred steps into an account of each deletion. An account holds states, not steps,
-// so it does not grow with retries, and it outlives the records that it was made from.
+// ZooKeeper shows neither the partition and replica states of a deletion nor two of the three
+// deletion sets. For a controller that kstate only observes, the history tracks each deletion by
+// applying the inferred steps. It stores states rather than steps, so the data does not grow with
+// retries and outlives the records it was derived from.
 
-// deletionStatesGeneration keeps the generations of the accounts apart from those of any cluster whose view gets their topics.
+// deletionStatesGeneration keeps the copy-on-write generations of deletionStates distinct from
+// those of any cluster that its topics are added to.
 const deletionStatesGeneration = 1 << 62
 
-// deletionStates is the result of that fold at one record.
+// deletionStates tracks the topic deletions of an observed controller as of one record. It derives
+// their partition and replica states from the inferred steps.
 type deletionStates struct {
-	*Cluster       // has only the topics with an account
+	*Cluster       // holds only the topics whose deletion is tracked
 	znodes   *View // from which their leaders and assignments were last copied
-	opening  bool  // the running event has opened an account
+	opening  bool  // the running event has started tracking a deletion
 	joining  bool  // that deletion had begun earlier
 }
 
@@ -25,7 +28,8 @@ func newDeletionStates() *deletionStates {
 	return &deletionStates{Cluster: &Cluster{gen: deletionStatesGeneration}, znodes: noView}
 }
 
-// frozenDeletionStates are the accounts before the first record of a chunk. The zero value has none.
+// frozenDeletionStates is an immutable copy of deletionStates, taken before the first record of a
+// chunk. The zero value tracks no deletions.
 type frozenDeletionStates struct {
 	view, znodes     *View
 	opening, joining bool
@@ -45,7 +49,7 @@ func (f frozenDeletionStates) thaw() *deletionStates {
 	return &deletionStates{f.view.Thaw(), f.znodes, f.opening, f.joining}
 }
 
-// foldDeletions returns about how many bytes the record has added to the accounts.
+// foldDeletions applies r to the tracked deletions and returns the approximate number of bytes this added.
 func (h *History) foldDeletions(r *Record) int64 {
 	if h.deletions == nil && (r.ChangesZnodes() || r.Inferred) { // kstate's own controller has neither
 		h.deletions = newDeletionStates()
@@ -59,8 +63,10 @@ func (h *History) foldDeletions(r *Record) int64 {
 	return copied
 }
 
-// WithDeletions adds to the present view of an observed cluster what its znodes do not show: the states and sets of
-// the deletions whose steps are known. View.InferredDeletions names them.
+// WithDeletions returns a copy of znodes, the current view of an observed cluster, extended with
+// the deletion details that ZooKeeper doesn't show. These are the partition states, replica states
+// and deletion sets of each deletion whose steps are known. View.InferredDeletions lists the
+// affected topics. If there are none, znodes itself is returned.
 func (h *History) WithDeletions(znodes *View) *View {
 	if h.deletions == nil {
 		return znodes
@@ -68,7 +74,8 @@ func (h *History) WithDeletions(znodes *View) *View {
 	return h.deletions.addTo(znodes, atPresent)
 }
 
-// WithDeletions is History.WithDeletions for the view before the kept record n.
+// WithDeletions is like History.WithDeletions, but for the view just before record n, which must
+// still be retained.
 func (v HistoryView) WithDeletions(znodes *View, n int) *View {
 	a := v.deletions[(n-v.First)/historyChunk].thaw()
 	for i := n - n%historyChunk; i < n; i++ {
@@ -83,8 +90,8 @@ func (v HistoryView) WithDeletions(znodes *View, n int) *View {
 	return a.addTo(znodes, inThePast)
 }
 
-// undoRestOfEvent corrects the first states of new accounts. They come from znodes that already show the event's
-// writes, or no longer have the topic.
+// undoRestOfEvent corrects the initial states of newly tracked deletions. Those states come from
+// znodes that already reflect the event's writes or no longer contain the topic.
 func (a *deletionStates) undoRestOfEvent(v HistoryView, n int) {
 	end := n
 	for end < v.End() && !isEventBoundary(v.Record(end).Step) {
@@ -135,7 +142,8 @@ func (a *deletionStates) note(r *Record) {
 	}
 }
 
-// noteZnodes ends accounts. The removal of a request ends none, because the controller keeps the topic queued.
+// noteZnodes stops tracking the deletions that a znode change makes obsolete. Removing a deletion
+// request is not such a change, because the controller keeps the topic queued.
 func (a *deletionStates) noteZnodes(r *Record) {
 	changed := func(path string, created bool) {
 		switch ref := ParsePath(path); {
@@ -180,7 +188,7 @@ func (a *deletionStates) mark(s *Mark, before *Moment) {
 	}
 }
 
-// open begins an account with the states that follow from the znodes. before may be nil.
+// open starts tracking a topic's deletion, taking the initial states from the znodes. before may be nil.
 func (a *deletionStates) open(topic string, before *Moment) {
 	znodes := a.znodes
 	if before != nil {
@@ -289,7 +297,7 @@ const (
 	inThePast = false
 )
 
-// addTo returns a view of znodes in which the accounts replace their topics.
+// addTo returns a copy of znodes in which the tracked topics replace those read from ZooKeeper.
 func (a *deletionStates) addTo(znodes *View, isPresent bool) *View {
 	defer func() { a.znodes = znodes }()
 	if a.TopicsToBeDeleted.Len() == 0 {
@@ -338,7 +346,8 @@ func (c *Cluster) replaceTopic(t *Topic) {
 	c.addCounts(t, +1)
 }
 
-// copyIneligible prefers the accounts wherever the znodes disagree with them.
+// copyIneligible updates which topics are ineligible for deletion, preferring the tracked state
+// wherever the znodes disagree with it.
 func (c *Cluster) copyIneligible(znodes, deletions *View) {
 	for name := range cow.Changed(&deletions.ineligibleReasons, &znodes.ineligibleReasons) {
 		if c.InferredDeletions.Has(name) {

@@ -6,33 +6,35 @@ import (
 	"sort"
 )
 
-// Episode is a cause with its effects: an event in which the controller changed something, or
-// something that happened around it. Episodes are counted up while the records come, so they are
-// complete even if the history has dropped some of their records.
+// An Episode summarizes one cause and its effects. The cause is either an event in which the
+// controller changed something or an outside occurrence, such as a znode change. Episodes are built
+// as records arrive, so they remain complete after the history drops some of their records.
 type Episode struct {
-	First, Last int   // its records, counted from the first one ever
-	At          int64 // ms since 1970
-	Event       Event // nil outside of events
-	// Input is a Remarked, or the first of some changes of znodes. With an Event, these are the changes
-	// from which kstate has inferred it.
+	First, Last int   // numbers of its first and last records; see HistoryView.Record
+	At          int64 // Unix time in milliseconds
+	Event       Event // nil if the episode is not a controller event
+	// Input is the note (a Remarked) or the first znode change that started the episode, if any. If
+	// Event is also set, kstate inferred the event from the znode changes.
 	Input    Input
-	Seen     int  // how many records are such changes
-	Folded   int  // how many routine events of the same kind have followed, and are part of it
-	Inferred bool // some of it is not certain
-	Assumed  bool // its cause is not
-	Resigned bool // the controller gave up its role
-	Dropped  bool // its event was ended at a step, which was not taken
-	Trouble  bool // something failed or went offline, and nobody had asked for that
+	Seen     int  // number of records that are observed znode changes
+	Folded   int  // number of later routine events of the same kind merged into this one
+	Inferred bool // part of the episode was inferred and is uncertain
+	Assumed  bool // the cause itself was inferred and is uncertain
+	Resigned bool // the controller resigned
+	Dropped  bool // the event was cut short because a pending step was dropped
+	Trouble  bool // something failed or went offline unintentionally
 	Effects  []Effect
 
-	// Of the partitions that lost their leader in it, Failovers have a new one, and Offline have none.
+	// Failovers and Offline count the partitions that lost their leader during the episode.
+	// Failovers counts those that got a new leader, and Offline counts those left without one.
 	Failovers, Offline int
-	// ISRChanges are in the order in which they first happened. Of kstate's own controller, they are only those
-	// that leaders have asked for.
+	// ISRChanges lists the ISR changes in order of first occurrence. For kstate's own controller,
+	// it includes only changes that leaders requested.
 	ISRChanges []ISRChange
-	// Relocated are the brokers that came up at other addresses than they had before.
+	// Relocated lists the brokers that came back with none of their previous endpoints.
 	Relocated []Broker
-	// Gone are the brokers whose registrations were seen to end. No event tells that of the controller's own broker.
+	// Gone lists the brokers whose registration znodes were seen to disappear. It can include the
+	// controller's own broker, whose loss no event reports.
 	Gone []int32
 
 	otherZnodes   bool  // more than the states of partitions was seen to change
@@ -40,21 +42,22 @@ type Episode struct {
 	ended         int64 // when a change of leaders did
 }
 
-// Effect is all steps of an episode that do the same, such as taking one edge.
+// An Effect summarizes all the steps of one kind in an episode, such as all transitions between the
+// same two states.
 type Effect struct {
-	Step    Step // the first one; a Send or a Call is empty
+	Step    Step // the first of the steps; a Send or Call is stored without its contents
 	Count   int
-	Brokers []int32 // of replicas, requests and links; sorted
-	// SeveralTopics tells that the partitions that were moved are not all of the first one's topic.
+	Brokers []int32 // sorted IDs of the brokers whose replicas, requests or links are involved
+	// SeveralTopics reports whether the partitions that changed state belong to more than one topic.
 	SeveralTopics bool
-	Topics        int  // how many topics its transitions or elections are about
-	Inferred      bool // one of the steps is not certain
+	Topics        int  // number of topics involved in the transitions or elections
+	Inferred      bool // at least one of the steps was inferred and is uncertain
 
 	kind   effectKind
 	topics map[string]bool // only for the history, and only while the episode can grow
 }
 
-// effectKind tells effects apart.
+// An effectKind classifies a step. Steps of the same kind are merged into one Effect.
 type effectKind struct {
 	step     byte
 	from, to uint8
@@ -229,7 +232,7 @@ const (
 	burstMillis = 1000
 )
 
-// episodes folds records as they come.
+// episodes groups a history's records into episodes as they are appended.
 type episodes struct {
 	done    []Episode // only appended to, because snapshots share it
 	dropped int
@@ -374,9 +377,9 @@ func (h *episodes) dropBefore(record int) {
 	}
 }
 
-// Episodes are the last episodes of a history, in the order of their first records.
+// Episodes is a list of a history's most recent episodes, ordered by their first records.
 type Episodes struct {
-	Dropped    int // how many older ones there were
+	Dropped    int // number of older episodes that have been discarded
 	done, rest []Episode
 }
 
@@ -392,10 +395,10 @@ func (h *episodes) snapshot() Episodes {
 	return v
 }
 
-// Len is their number.
+// Len returns the number of episodes in the list.
 func (v Episodes) Len() int { return len(v.done) + len(v.rest) }
 
-// At is the i-th one, 0 the oldest.
+// At returns the i'th episode, where 0 is the oldest.
 func (v Episodes) At(i int) *Episode {
 	if i < len(v.done) {
 		return &v.done[i]
@@ -403,13 +406,15 @@ func (v Episodes) At(i int) *Episode {
 	return &v.rest[i-len(v.done)]
 }
 
-// Search is the index of the first one that begins at a record or later, or Len.
+// Search returns the index of the first episode that starts at or after the given record number, or
+// v.Len() if there is none.
 func (v Episodes) Search(record int) int {
 	return sort.Search(v.Len(), func(i int) bool { return v.At(i).First >= record })
 }
 
-// Done is the record before which all of it has happened. For an event that is its end: the next record
-// may come much later, with the next cause.
+// Done returns the number of the first record at which all of the episode's effects have happened.
+// For an event, this is its last record rather than the following one, which may come much later
+// and belong to the next cause.
 func (e *Episode) Done() int {
 	if e.Event != nil {
 		return e.Last

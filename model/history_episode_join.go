@@ -121,7 +121,7 @@ func (e *Episode) isAnsweredBy(next *Episode) bool {
 	return true
 }
 
-// routineKind tells which events are folded together.
+// A routineKind classifies routine episodes. Consecutive episodes of the same kind can be merged into one.
 type routineKind uint8
 
 const (

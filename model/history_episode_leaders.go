@@ -2,16 +2,17 @@ package model
 
 import "slices"
 
-// Bracket marks the two remarks around a change of leaders. Its reorders and elections become one episode.
+// A Bracket marks a Remarked input as the start or end of a leader change. The replica reorders and
+// elections between the two remarks are merged into one Episode.
 type Bracket uint8
 
-// The brackets.
+// Values for Remarked.Leaders.
 const (
 	Begins Bracket = iota + 1
 	Ends
 )
 
-// Leaders is the last bracket of an episode that is a change of leaders, or else 0.
+// Leaders returns Begins if e is a leader change in progress, Ends if it is a finished one, and 0 otherwise.
 func (e *Episode) Leaders() Bracket {
 	if r, ok := e.Input.(*Remarked); ok {
 		return r.Leaders

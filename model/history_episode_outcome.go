@@ -2,15 +2,16 @@ package model
 
 import "slices"
 
-// ISRChange counts the ISRs that a broker has joined or left.
+// An ISRChange counts the ISRs that a broker has joined, or the ISRs that it has left if Left is true.
 type ISRChange struct {
 	Broker int32
 	Left   bool
-	Adding bool // a reassignment is adding its replicas, so they join for the first time
+	Adding bool // the replicas are joining for the first time, as part of a reassignment
 	Count  int
 }
 
-// outcomeTracker works out what the open episode has done to leaders and ISRs, which no single step tells.
+// An outcomeTracker computes the current episode's net effect on leaders and ISRs, which no single
+// step shows.
 type outcomeTracker struct {
 	before  *View                   // the last one outside of an event; nil in a history without moments
 	offline map[TopicPartition]bool // that have lost their leader in the episode
@@ -124,8 +125,8 @@ func (c ISRChange) addTo(list []ISRChange) []ISRChange {
 	return append(list, c)
 }
 
-// AddISRChange counts the brokers that join or leave the ISR of a partition. adding are the replicas that a
-// reassignment is adding.
+// AddISRChange updates x.ISRs with the brokers that join or leave when one partition's ISR changes
+// from was to is. The adding list holds the replicas that a reassignment is adding.
 func (x *Intent) AddISRChange(was, is, adding []int32) {
 	for _, id := range Without(is, was) {
 		x.ISRs = ISRChange{Broker: id, Adding: slices.Contains(adding, id), Count: 1}.addTo(x.ISRs)

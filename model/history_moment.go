@@ -2,11 +2,11 @@ package model
 
 import "slices"
 
-// Moment is a cluster and its controller right before a record. The fields are those of Frame. It
-// shares with the moment before whatever has not changed.
+// A Moment is the state of a cluster and its controller just before a record. Its fields correspond
+// to those of Frame. Consecutive moments share any data that has not changed.
 type Moment struct {
 	View       *View
-	Znodes     Znodes // nil if they are not known
+	Znodes     Znodes // nil if the znodes are unknown
 	Controller ControllerStatus
 	Brokers    []BrokerStatus
 	Event      *QueuedEvent
@@ -14,35 +14,39 @@ type Moment struct {
 	QueueLen   int
 	Open       *OpenRequests
 	Channels   []Channel
-	Settings   []SettingValue // nil if the controller is not kstate's own
-	Checkpoint any            // from which package debugger can run the controller again; most moments have none
+	Settings   []SettingValue // nil unless the controller is kstate's own
+	// Checkpoint is opaque state from which package debugger can rerun the controller. It is nil
+	// for most moments.
+	Checkpoint any
 }
 
-// Znodes is a frozen tree of znodes.
+// Znodes is an immutable tree of znodes.
 type Znodes interface {
 	Znode(path string) Znode
-	// Copied is about how many bytes changes have copied or replaced since the tree was made.
+	// Copied returns the approximate number of bytes that modifications have copied or replaced
+	// since the tree was created.
 	Copied() int64
 }
 
-// Past says which moment a frame shows.
+// Past describes which earlier moment in the history a Frame shows.
 type Past struct {
-	Record   int    // it is the one before this record, counted from the first one ever
-	Behind   int    // records since then
-	Present  *Frame // what the screen would show otherwise
-	Differs  string // how the picture differs from what was there; empty if it does not
-	NoZnodes bool   // they are not known at this moment
+	Record   int    // the frame shows the moment just before this record; see HistoryView.Record
+	Behind   int    // number of records between that moment and the present
+	Present  *Frame // the frame for the present
+	Differs  string // how the frame differs from the actual state at the time; empty if it is exact
+	NoZnodes bool   // the znodes at that moment are unknown
 }
 
-// A long run of like records has a moment for each of its first ones, and then only now and then.
-// That is where the records of a large cluster are.
+// These limits control how often moments are stored in a long run of similar records. The first
+// records each get one, and later records get one only at intervals. Most of a large cluster's
+// records are in such runs.
 const (
 	denseSteps  = 32
 	denseZnodes = 256
 	znodeStride = 32
 )
 
-// NeedsMoment tells whether the next record must come with its moment.
+// NeedsMoment reports whether the caller must set r.Before before appending r to the history.
 func (h *History) NeedsMoment(r *Record) bool {
 	switch {
 	case h.n%historyChunk == 0 || !h.continues(r): // older chunks may be dropped
@@ -73,8 +77,9 @@ func (h *History) continues(r *Record) bool {
 	return r.IsTransition() && last.IsTransition() && r.Phase() == last.Phase()
 }
 
-// Moment is the one before a kept record, counted from the first one ever; nil if this history has no
-// moments. If it had to be rebuilt and is not what was there, differs says so.
+// Moment returns the state just before record n, which must still be retained. It returns nil if
+// the history stores no moments. If the moment had to be reconstructed and doesn't match the actual
+// state at the time, differs is a message saying so.
 func (v HistoryView) Moment(n int) (m *Moment, differs string) {
 	from := n
 	for v.Record(from).Before == nil {
@@ -111,10 +116,12 @@ func (v HistoryView) Moment(n int) (m *Moment, differs string) {
 	return m, differs
 }
 
-// NotKept is the Total of the open requests at a moment that was rebuilt.
+// NotKept is the value of OpenRequests.Total in a reconstructed Moment, for which the open requests
+// are unknown.
 const NotKept = -1
 
-// Edges are the transitions around the moment before a record, or End.
+// Edges returns the last partition and replica transitions before record n, along with the
+// transition that record n proposes, if any. n may be v.End().
 func (v HistoryView) Edges(n int) (e Edges) {
 	for i := n - 1; i >= v.First && (e.LastPartition == nil || e.LastReplica == nil); i-- {
 		if e.LastPartition == nil {
@@ -130,10 +137,12 @@ func (v HistoryView) Edges(n int) (e Edges) {
 	return e.Before(v.Record(n))
 }
 
-// Thaw returns a copy of a frozen view that can be changed. It does not find topics by their id.
+// Thaw returns a mutable copy of the frozen view v. The copy does not index the view's topics by
+// ID, so Cluster.TopicName won't find them.
 func (v *View) Thaw() *Cluster { return &Cluster{View: *v, gen: v.frozen + 1} }
 
-// Apply does to the cluster what a transition says. Other steps change nothing.
+// Apply performs the state change that a MovePartition or MoveReplica step describes. It ignores
+// all other steps.
 func (c *Cluster) Apply(s Step) {
 	switch s := s.(type) {
 	case *MovePartition:
@@ -145,13 +154,14 @@ func (c *Cluster) Apply(s Step) {
 	}
 }
 
-// Unassign removes a replica from the assignment of its partition.
+// Unassign removes r from its partition's replica assignment.
 func (c *Cluster) Unassign(r Replica) {
 	a := c.Assignment(r.TopicPartition)
 	c.UpdateAssignment(r.TopicPartition, a.RemoveReplica(r.Broker))
 }
 
-// Digest is a checksum of all counts, and of how often partitions have been changed. It is never 0.
+// Digest returns a nonzero checksum of the view's partition, replica, topic and broker counts and
+// of the number of partition updates so far.
 func (v *View) Digest() uint32 {
 	sum := v.edits
 	for _, counts := range [][]int{v.PartitionCounts[:], v.ReplicaCounts[:], {v.TopicCount, v.OfflinePartitionCount, v.PreferredReplicaImbalanceCount,
@@ -163,7 +173,7 @@ func (v *View) Digest() uint32 {
 	return max(sum, 1)
 }
 
-// Present is the frame itself, or in the past that of the present.
+// Present returns the frame for the present. This is f itself unless f shows a past moment.
 func (f *Frame) Present() *Frame {
 	if f.Past != nil {
 		return f.Past.Present

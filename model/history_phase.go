@@ -2,8 +2,9 @@ package model
 
 import "slices"
 
-// IsEffect tells whether a step of the event thread changes something: a znode, a broker, or the state of a
-// partition or replica. Reads, decisions and log lines do not.
+// IsEffect reports whether r is a step of the event thread that changes a znode, a broker, or the
+// state of a partition or replica. Rejected transitions also count as effects. Reads, decisions and
+// log lines do not.
 func (r *Record) IsEffect() bool {
 	if r.Aside != 0 {
 		return false
@@ -20,16 +21,17 @@ func (r *Record) IsEffect() bool {
 	return r.IsTransition()
 }
 
-// BeginsPhase tells whether the next step of the running event would be the first effect of a phase.
+// BeginsPhase reports whether next, the running event's next step, would be the first effect of a new phase.
 func (h *History) BeginsPhase(next Step) bool { return h.phase.begins(&Record{Step: next}) }
 
-// BeginsPhase is History.BeginsPhase at the end of this history.
+// BeginsPhase is like History.BeginsPhase, for a step that follows the last record in v.
 func (v HistoryView) BeginsPhase(next Step) bool { return v.phase.begins(&Record{Step: next}) }
 
-// PhaseTracker returns a function that takes records which follow this history, and reports whether each begins a phase.
+// PhaseTracker returns a function that reports whether a record begins a phase. Call the function
+// in order on each record that follows the end of v.
 func (v HistoryView) PhaseTracker() func(*Record) bool { return v.phase.note }
 
-// DeletedTopic names the topic whose znodes a call deletes; empty if it does something else.
+// DeletedTopic returns the topic whose znodes c deletes, or "" if c does something else.
 func (c *Call) DeletedTopic() string {
 	if len(c.Ops) == 0 || c.Ops[0].Kind != OpDelete {
 		return ""
@@ -37,7 +39,7 @@ func (c *Call) DeletedTopic() string {
 	return ParsePath(c.Ops[0].Path).Topic
 }
 
-// phaseWork is what a phase does, as its first effect shows.
+// A phaseWork is the kind of work that a phase does, judged by its first effect.
 type phaseWork uint8
 
 const (
@@ -52,10 +54,11 @@ const (
 	otherWork                      // any other write, or requests alone
 )
 
-// phaseTracker divides the effects of a history into phases. A phase has only what can be announced before its
-// first effect: so a new decision, a retry and an unforeseen refusal each begin another.
+// A phaseTracker divides a history's effects into phases. A phase contains only work that can be announced
+// before its first effect, so a new decision, a retry or an unexpected rejection starts a new phase.
 //
-// It goes by the effects themselves where it can, because the history of another controller has no batches.
+// The tracker relies on the effects themselves where possible, because the history of an observed
+// controller has no batch steps.
 type phaseTracker struct {
 	event     uint64
 	at        int64 // of the last effect, ms since 1970

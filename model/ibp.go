@@ -5,14 +5,13 @@ import (
 	"strings"
 )
 
-// InterBrokerProtocol is a version of the protocol between brokers
-// (inter.broker.protocol.version). It decides which features a controller uses, and the
-// versions of its znodes and requests. Newer versions are greater. The zero value means
-// that none is set.
+// InterBrokerProtocol is a value of Kafka's inter.broker.protocol.version. It determines which
+// features a controller uses and the versions of its znodes and requests. Newer versions compare
+// greater, and the zero value means unset.
 // Kafka: org.apache.kafka.server.common.MetadataVersion (ApiVersion before 3.3).
 type InterBrokerProtocol uint8
 
-// The versions by Kafka's names.
+// Inter-broker protocol versions, named as in Kafka.
 const (
 	NoIBP InterBrokerProtocol = iota
 	IBP_0_8_0
@@ -73,8 +72,7 @@ const (
 	IBP_4_0_IV0
 )
 
-// LatestIBP is the default of Kafka 3.9, the last release with a ZooKeeper
-// controller.
+// LatestIBP is the default protocol version in Kafka 3.9, the last release with a ZooKeeper-mode controller.
 const LatestIBP = IBP_3_9_IV0
 
 var ibpNames = [...]string{"unset",
@@ -96,7 +94,7 @@ var ibpByName = func() map[string]InterBrokerProtocol {
 	return m
 }()
 
-// String is the full name, as 2.8-IV1; unset for the zero value.
+// String returns the version's full name, such as "2.8-IV1", or "unset" for the zero value.
 func (v InterBrokerProtocol) String() string {
 	if int(v) < len(ibpNames) {
 		return ibpNames[v]
@@ -104,15 +102,15 @@ func (v InterBrokerProtocol) String() string {
 	return "unset"
 }
 
-// Release is the name without the internal version, such as 2.8.
+// Release returns the version's name without the -IV suffix, such as "2.8".
 func (v InterBrokerProtocol) Release() string {
 	release, _, _ := strings.Cut(v.String(), "-")
 	return release
 }
 
-// ParseInterBrokerProtocol reads a version as Kafka does: a full name, or a release,
-// which means its last internal version. Further parts are ignored: 3.9.1 is 3.9-IV0,
-// 0.10.2.1 is 0.10.2-IV0.
+// ParseInterBrokerProtocol parses a protocol version as Kafka does. It accepts a full name or a
+// release number, which stands for that release's last internal version. Extra components are
+// ignored, so "3.9.1" means 3.9-IV0 and "0.10.2.1" means 0.10.2-IV0.
 // Kafka: MetadataVersion.fromVersionString.
 func ParseInterBrokerProtocol(s string) (InterBrokerProtocol, error) {
 	parts := 2
@@ -133,26 +131,28 @@ func ParseInterBrokerProtocol(s string) (InterBrokerProtocol, error) {
 	return NoIBP, fmt.Errorf("inter-broker protocol version %q is unknown; use one of %s", shorten(s), strings.Join(ibpNames[1:], ", "))
 }
 
-// AtLeast tells whether v is o or newer.
+// AtLeast reports whether v is the same as or newer than o.
 func (v InterBrokerProtocol) AtLeast(o InterBrokerProtocol) bool { return v >= o }
 
-// FeatureVersioning: the controller maintains /feature, and brokers register their
-// features.
+// FeatureVersioning reports whether, at version v, the controller maintains /feature and brokers
+// register their supported features.
 // Kafka: isFeatureVersioningSupported.
 func (v InterBrokerProtocol) FeatureVersioning() bool { return v >= IBP_2_7_IV0 }
 
-// AlterPartition: leaders ask the controller to change the ISR. Before, they wrote the
-// state znode and a notification. Kafka: isAlterPartitionSupported.
+// AlterPartition reports whether, at version v, leaders request ISR changes from the controller. At
+// older versions, they write the state znode and an ISR change notification themselves.
+// Kafka: isAlterPartitionSupported.
 func (v InterBrokerProtocol) AlterPartition() bool { return v >= IBP_2_7_IV2 }
 
-// TopicIDs: topics get an id. Kafka: isTopicIdsSupported.
+// TopicIDs reports whether topics are assigned IDs at version v.
+// Kafka: isTopicIdsSupported.
 func (v InterBrokerProtocol) TopicIDs() bool { return v >= IBP_2_8_IV0 }
 
-// LeaderRecovery: an unclean election marks the partition as recovering.
+// LeaderRecovery reports whether, at version v, an unclean election marks the partition as recovering.
 // Kafka: isLeaderRecoverySupported.
 func (v InterBrokerProtocol) LeaderRecovery() bool { return v >= IBP_3_2_IV0 }
 
-// BrokerZnodeVersion is the version in which brokers register.
+// BrokerZnodeVersion returns the format version that brokers use for their registration znodes.
 // Kafka: BrokerInfo.apply.
 func (v InterBrokerProtocol) BrokerZnodeVersion() int32 {
 	switch {
@@ -164,7 +164,8 @@ func (v InterBrokerProtocol) BrokerZnodeVersion() int32 {
 	return 2
 }
 
-// FeatureZnodeVersion is the version of /feature. Kafka: FeatureZNode.apply.
+// FeatureZnodeVersion returns the format version of the /feature znode.
+// Kafka: FeatureZNode.apply.
 func (v InterBrokerProtocol) FeatureZnodeVersion() int32 {
 	if v >= IBP_3_3_IV0 {
 		return 2
@@ -172,7 +173,7 @@ func (v InterBrokerProtocol) FeatureZnodeVersion() int32 {
 	return 1
 }
 
-// LeaderAndIsrVersion is the version of the requests that a controller sends.
+// LeaderAndIsrVersion returns the version of the LeaderAndIsr requests that a controller sends.
 // Kafka: AbstractControllerBrokerRequestBatch.sendLeaderAndIsrRequest.
 func (v InterBrokerProtocol) LeaderAndIsrVersion() int16 {
 	switch {
@@ -194,7 +195,7 @@ func (v InterBrokerProtocol) LeaderAndIsrVersion() int16 {
 	return 0
 }
 
-// UpdateMetadataVersion is the version of the requests that a controller sends.
+// UpdateMetadataVersion returns the version of the UpdateMetadata requests that a controller sends.
 // Kafka: AbstractControllerBrokerRequestBatch.sendUpdateMetadataRequests.
 func (v InterBrokerProtocol) UpdateMetadataVersion() int16 {
 	switch {
@@ -218,7 +219,7 @@ func (v InterBrokerProtocol) UpdateMetadataVersion() int16 {
 	return 0
 }
 
-// StopReplicaVersion is the version of the requests that a controller sends.
+// StopReplicaVersion returns the version of the StopReplica requests that a controller sends.
 // Kafka: AbstractControllerBrokerRequestBatch.sendStopReplicaRequests.
 func (v InterBrokerProtocol) StopReplicaVersion() int16 {
 	switch {
@@ -234,7 +235,8 @@ func (v InterBrokerProtocol) StopReplicaVersion() int16 {
 	return 0
 }
 
-// MarshalText is the full name; empty for the zero value.
+// MarshalText implements encoding.TextMarshaler. It returns the version's full name, or empty text
+// for the zero value.
 func (v InterBrokerProtocol) MarshalText() ([]byte, error) {
 	if v == NoIBP {
 		return nil, nil
@@ -242,7 +244,8 @@ func (v InterBrokerProtocol) MarshalText() ([]byte, error) {
 	return []byte(v.String()), nil
 }
 
-// UnmarshalText reads what MarshalText wrote.
+// UnmarshalText implements encoding.TextUnmarshaler. It decodes empty text as NoIBP and anything
+// else with ParseInterBrokerProtocol.
 func (v *InterBrokerProtocol) UnmarshalText(text []byte) error {
 	if len(text) == 0 {
 		*v = NoIBP
@@ -253,9 +256,9 @@ func (v *InterBrokerProtocol) UnmarshalText(text []byte) error {
 	return err
 }
 
-// GuessProtocol guesses the inter-broker protocol of a cluster from what its controllers have
-// written: whether there are topics, whether any has an id, and whether there is a znode with
-// features (/feature).
+// GuessProtocol guesses a cluster's inter-broker protocol from what its controllers have written to
+// ZooKeeper. The arguments say whether the cluster has any topics, whether any topic has an ID, and
+// whether the /feature znode exists.
 func GuessProtocol(topics, withID, features bool) InterBrokerProtocol {
 	switch {
 	case withID || !topics && features:

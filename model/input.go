@@ -2,49 +2,51 @@ package model
 
 import "fmt"
 
-// Input is something that happened outside the controller.
+// An Input is something that happened outside the controller, such as a watch firing or a broker responding.
 type Input interface{ String() string }
 
-// TimedInput is an input with its time, in ms since 1970.
+// A TimedInput is an Input with the time at which it happened, in Unix milliseconds.
 type TimedInput struct {
 	At int64
 	Of Input
 }
 
 type (
-	// Started: the controller process starts, and may become the controller. Session is its
-	// ZooKeeper session, 0 if not known.
+	// Started signals that the controller process has started and may try to become the active
+	// controller. Session is its ZooKeeper session ID, or 0 if unknown.
 	Started struct{ Session int64 }
-	// Stopping: the process shuts down, so the controller has to resign.
+	// Stopping signals that the process is shutting down, so the controller must resign.
 	Stopping struct{}
-	// WatchFired: a one-shot watch fired.
+	// WatchFired signals that a one-shot ZooKeeper watch has fired.
 	WatchFired struct {
 		Path string
 		Kind WatchKind
 	}
-	// SessionExpired: the ZooKeeper session has ended. The next one begins only after the
-	// Expire event has ended.
+	// SessionExpired signals that the ZooKeeper session has ended. The next session doesn't begin
+	// until the controller has finished the Expire event.
 	SessionExpired struct{}
-	// SessionRenewed: there is a new ZooKeeper session. Its id is 0 if not known.
+	// SessionRenewed signals that a new ZooKeeper session has begun. Session is its ID, or 0 if unknown.
 	SessionRenewed struct{ Session int64 }
-	// Responded: a broker answered a request.
+	// Responded delivers a broker's response to a request from the controller.
 	Responded struct {
 		Broker   int32
 		Request  ControlRequest
 		Response ControlResponse
 	}
-	// AlarmRang: a timer of the controller has fired.
+	// AlarmRang signals that a timer set by an Alarm step has fired.
 	AlarmRang struct{ Name string }
-	// Asked: a broker or client sent a request. ID is unique, and the Reply has it too.
+	// Asked delivers a request from a broker or client. ID is unique, and the matching Reply step
+	// repeats it as RequestID.
 	Asked struct {
 		ID      uint64
 		From    string
 		Request Request
 	}
-	// ClientLeft: the client of a request has closed its connection before the Reply.
+	// ClientLeft signals that a client closed its connection before receiving the Reply to the
+	// request with this ID.
 	ClientLeft struct{ ID uint64 }
-	// ZnodeSeen: in observe mode, a znode was created, changed or deleted. Engines do not
-	// get it.
+	// ZnodeSeen records that a znode was created, changed or deleted while kstate was observing a
+	// cluster. It is never passed to an engine.
 	ZnodeSeen struct {
 		Path    string
 		Version int32
@@ -52,32 +54,34 @@ type (
 		Zxid    int64
 		Missed  bool `json:",omitempty"` // it happened at an unknown time, while the connection was lost
 	}
-	// UncleanEnabled: unclean election was switched on for a topic, or without Topic for
-	// all brokers.
+	// UncleanEnabled signals that unclean leader election was enabled for Topic or, if Topic is
+	// empty, by default.
 	UncleanEnabled struct{ Topic string }
-	// UncleanDisabled: it was switched off again for all brokers.
+	// UncleanDisabled signals that unclean leader election is no longer enabled by default.
 	UncleanDisabled struct{}
-	// ProtocolLearned: all brokers of a Probe have answered. IBP is the newest inter-broker
-	// protocol that all of them support.
+	// ProtocolLearned signals that all the brokers in a Probe have responded. IBP is the newest
+	// inter-broker protocol that they all support.
 	ProtocolLearned struct{ IBP InterBrokerProtocol }
-	// Remarked: something happened around the controller: a fault struck, an operator did
-	// something, a request was sent again. Engines do not get it.
+	// Remarked is a note in the history about something that happened around the controller, such as an
+	// injected fault, an operator action or a retried request. It is never passed to an engine.
 	Remarked struct {
 		Text    string
-		Leaders Bracket `json:",omitempty"` // set if it begins or ends a change of leaders
-		Routine bool    `json:"-"`          // several such remarks in a row are one Episode
+		Leaders Bracket `json:",omitempty"` // set if the note starts or ends a leader change
+		Routine bool    `json:"-"`          // consecutive routine notes are merged into one Episode
 	}
-	// OperatorMoves: kstate's operator wants an illegal transition of a partition or,
-	// with a broker, of its replica there.
+	// OperatorMoves signals that the operator wants the controller to attempt an illegal state
+	// transition for a partition or replica.
 	OperatorMoves struct{ Transition }
-	// SettingsLearned: a broker has reported its settings after the controller had started.
+	// SettingsLearned delivers settings that a broker reported after the controller had started.
 	SettingsLearned struct {
 		Broker   int32
 		Settings ControllerSettings
 	}
-	// OperatorTakesOver: kstate's operator has it replace the controller From.
+	// OperatorTakesOver signals that the operator wants kstate to take over from the controller
+	// whose ID is From.
 	OperatorTakesOver struct{ From int32 }
-	// StepDropped: the controller ends its current event where it is, and then its term.
+	// StepDropped tells the controller to discard its pending step, abort the current event and end
+	// its term (the current controller epoch).
 	StepDropped struct {
 		Why      string
 		Withdraw Withdrawal `json:",omitzero"`
@@ -89,7 +93,7 @@ type (
 		Spare  []uint64 `json:",omitempty"`
 		Pauses bool     `json:",omitempty"` // see NewTerm
 	}
-	// OperatorElects: kstate's operator runs an election.
+	// OperatorElects signals that the operator has requested a leader election for Partitions.
 	OperatorElects struct {
 		Strategy   Strategy
 		Partitions []TopicPartition

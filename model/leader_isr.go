@@ -6,17 +6,17 @@ import (
 	"strings"
 )
 
-// Special values that Kafka uses in leadership records.
+// Sentinel values that Kafka uses for leader IDs and leader epochs.
 // Kafka: LeaderAndIsr (constants).
 const (
-	NoLeader           int32 = -1 // there is no leader
-	LeaderDuringDelete int32 = -2 // metadata: the topic is being deleted
-	NoEpoch            int32 = -1 // StopReplica: the leader epoch is not known
-	EpochDuringDelete  int32 = -2 // StopReplica: the topic is being deleted
+	NoLeader           int32 = -1 // the partition has no leader
+	LeaderDuringDelete int32 = -2 // in UpdateMetadata, the topic is being deleted
+	NoEpoch            int32 = -1 // in StopReplica, the leader epoch is unknown
+	EpochDuringDelete  int32 = -2 // in StopReplica, the topic is being deleted
 )
 
-// RecoveryState tells whether the leader still has to recover from an unclean
-// election. Kafka: LeaderRecoveryState.
+// RecoveryState indicates whether a partition's leader is still recovering from an unclean election.
+// Kafka: LeaderRecoveryState.
 type RecoveryState int8
 
 const (
@@ -24,7 +24,7 @@ const (
 	Recovering RecoveryState = 1
 )
 
-// String is RECOVERED or RECOVERING.
+// String returns "RECOVERED" or "RECOVERING".
 func (r RecoveryState) String() string {
 	if r == Recovering {
 		return "RECOVERING"
@@ -32,9 +32,9 @@ func (r RecoveryState) String() string {
 	return "RECOVERED"
 }
 
-// LeaderAndIsr is the leader and the ISR of one partition. PartitionEpoch is the data
-// version of the state znode, and not in its JSON. Kafka:
-// org.apache.kafka.metadata.LeaderAndIsr.
+// LeaderAndIsr holds a partition's leader and ISR. PartitionEpoch is the data version of the
+// partition's state znode and is not part of the znode's JSON.
+// Kafka: org.apache.kafka.metadata.LeaderAndIsr.
 type LeaderAndIsr struct {
 	Leader         int32
 	LeaderEpoch    int32
@@ -43,13 +43,13 @@ type LeaderAndIsr struct {
 	PartitionEpoch int32
 }
 
-// NewLeader sets the leader and raises the leader epoch.
+// NewLeader returns a copy of l with the given leader and the next leader epoch.
 // Kafka: LeaderAndIsr.newLeader.
 func (l LeaderAndIsr) NewLeader(leader int32) LeaderAndIsr {
 	return l.NewLeaderAndIsr(leader, l.ISR)
 }
 
-// NewLeaderAndIsr sets leader and ISR and raises the leader epoch.
+// NewLeaderAndIsr returns a copy of l with the given leader and ISR and the next leader epoch.
 // Kafka: LeaderAndIsr.newLeaderAndIsr.
 func (l LeaderAndIsr) NewLeaderAndIsr(leader int32, isr []int32) LeaderAndIsr {
 	l.Leader, l.ISR = leader, isr
@@ -57,7 +57,7 @@ func (l LeaderAndIsr) NewLeaderAndIsr(leader int32, isr []int32) LeaderAndIsr {
 	return l
 }
 
-// NewRecoveringLeaderAndIsr also marks the partition as recovering.
+// NewRecoveringLeaderAndIsr is like NewLeaderAndIsr, but also marks the partition as recovering.
 // Kafka: LeaderAndIsr.newRecoveringLeaderAndIsr.
 func (l LeaderAndIsr) NewRecoveringLeaderAndIsr(leader int32, isr []int32) LeaderAndIsr {
 	l = l.NewLeaderAndIsr(leader, isr)
@@ -65,88 +65,91 @@ func (l LeaderAndIsr) NewRecoveringLeaderAndIsr(leader int32, isr []int32) Leade
 	return l
 }
 
-// NewEpoch raises the leader epoch only.
+// NewEpoch returns a copy of l with the leader epoch incremented.
 // Kafka: LeaderAndIsr.newEpoch.
 func (l LeaderAndIsr) NewEpoch() LeaderAndIsr { return l.NewLeaderAndIsr(l.Leader, l.ISR) }
 
-// WithPartitionEpoch sets the partition epoch.
+// WithPartitionEpoch returns a copy of l with the partition epoch set to v.
 func (l LeaderAndIsr) WithPartitionEpoch(v int32) LeaderAndIsr {
 	l.PartitionEpoch = v
 	return l
 }
 
-// DuringDelete is what brokers' metadata has for a partition whose topic is being deleted.
+// DuringDelete returns the LeaderAndIsr that the controller sends in metadata for a partition whose
+// topic is being deleted.
 // Kafka: LeaderAndIsr.duringDelete.
 func DuringDelete(isr []int32) LeaderAndIsr {
 	return LeaderAndIsr{Leader: LeaderDuringDelete, ISR: isr}
 }
 
-// Equal compares all fields; the order of the ISR counts.
+// Equal reports whether l and o have equal fields, including the order of the ISR.
 func (l LeaderAndIsr) Equal(o LeaderAndIsr) bool {
 	return l.Leader == o.Leader && l.LeaderEpoch == o.LeaderEpoch && l.Recovery == o.Recovery &&
 		l.PartitionEpoch == o.PartitionEpoch && slices.Equal(l.ISR, o.ISR)
 }
 
-// LeaderIsrAndControllerEpoch has also the epoch of the controller that last wrote or
-// confirmed it.
+// LeaderIsrAndControllerEpoch is a LeaderAndIsr together with the epoch of the controller that last
+// wrote or confirmed it.
 // Kafka: kafka.controller.LeaderIsrAndControllerEpoch.
 type LeaderIsrAndControllerEpoch struct {
 	LeaderAndIsr
 	ControllerEpoch int32
 }
 
-// String has the fields in the order of Kafka's log.
+// String formats the fields in the same order as Kafka's logs.
 func (l LeaderIsrAndControllerEpoch) String() string {
 	return fmt.Sprintf("(Leader:%d,ISR:%s,LeaderRecoveryState:%s,LeaderEpoch:%d,ZkVersion:%d,ControllerEpoch:%d)",
 		l.Leader, JoinIDs(l.ISR), l.Recovery, l.LeaderEpoch, l.PartitionEpoch, l.ControllerEpoch)
 }
 
-// ReplicaAssignment are the replicas of a partition in their order, also those that are
-// being added or removed, and the two lists of a running reassignment. Kafka:
-// kafka.controller.ReplicaAssignment.
+// A ReplicaAssignment lists a partition's replicas in order. During a reassignment, Adding and
+// Removing list the replicas being added and removed, and Replicas includes both.
+// Kafka: kafka.controller.ReplicaAssignment.
 type ReplicaAssignment struct {
 	Replicas []int32
 	Adding   []int32
 	Removing []int32
 }
 
-// IsBeingReassigned: replicas are being added or removed.
+// IsBeingReassigned reports whether any replicas are being added or removed.
 func (a ReplicaAssignment) IsBeingReassigned() bool { return len(a.Adding) > 0 || len(a.Removing) > 0 }
 
-// Origin is the replica list before the reassignment: Replicas minus Adding.
+// Origin returns the replicas from before the reassignment, that is, Replicas minus Adding.
 func (a ReplicaAssignment) Origin() []int32 { return Diff(a.Replicas, a.Adding) }
 
-// Target is the replica list after the reassignment: Replicas minus Removing.
+// Target returns the replicas that will remain after the reassignment, that is, Replicas minus Removing.
 func (a ReplicaAssignment) Target() []int32 { return Diff(a.Replicas, a.Removing) }
 
-// ReassignTo is the assignment with which a reassignment begins: the new replicas, then
-// the old ones that are not among them. Kafka: ReplicaAssignment.reassignTo.
+// ReassignTo returns the assignment that starts a reassignment to target. It lists the target
+// replicas first, followed by the remaining original replicas.
+// Kafka: ReplicaAssignment.reassignTo.
 func (a ReplicaAssignment) ReassignTo(target []int32) ReplicaAssignment {
 	origin := a.Origin()
 	full := Distinct(slices.Concat(target, origin))
 	return ReplicaAssignment{Replicas: full, Adding: Diff(full, origin), Removing: Diff(full, target)}
 }
 
-// RemoveReplica removes a broker from all three lists.
+// RemoveReplica returns a copy of a with broker removed from all three lists.
 // Kafka: ReplicaAssignment.removeReplica.
 func (a ReplicaAssignment) RemoveReplica(broker int32) ReplicaAssignment {
 	gone := []int32{broker}
 	return ReplicaAssignment{Replicas: Without(a.Replicas, gone), Adding: Without(a.Adding, gone), Removing: Without(a.Removing, gone)}
 }
 
-// Equal compares the three lists in order.
+// Equal reports whether a and o have the same three lists, each in the same order.
 func (a ReplicaAssignment) Equal(o ReplicaAssignment) bool {
 	return slices.Equal(a.Replicas, o.Replicas) && slices.Equal(a.Adding, o.Adding) && slices.Equal(a.Removing, o.Removing)
 }
 
-// Without returns the ids of list that are not in gone, in order. The result is always a copy:
-// partitions share their replica lists, so a caller that changed one would change them all.
+// Without returns the IDs in list that are not in gone, preserving their order. The result is always a copy,
+// because partitions share their replica lists and modifying one would affect them all.
 func Without(list, gone []int32) []int32 {
 	return slices.DeleteFunc(slices.Clone(list), func(id int32) bool { return slices.Contains(gone, id) })
 }
 
-// Diff removes each id of gone from list once: an id that is twice in list and once in
-// gone stays once. Kafka uses Scala's Seq.diff on replica lists, which does that. The result is a copy.
+// Diff returns a copy of list with one occurrence removed for each ID in gone. An ID that appears
+// twice in list and once in gone therefore remains once. This matches Scala's Seq.diff, which Kafka
+// uses on replica lists.
 func Diff(list, gone []int32) []int32 {
 	if len(gone) == 0 {
 		return slices.Clone(list)
@@ -163,7 +166,7 @@ func Diff(list, gone []int32) []int32 {
 	return out
 }
 
-// Distinct returns the ids without repetitions, in their order.
+// Distinct returns the IDs in list without duplicates, in order of first appearance.
 func Distinct(list []int32) []int32 {
 	var out []int32
 	for _, id := range list {
@@ -174,7 +177,7 @@ func Distinct(list []int32) []int32 {
 	return out
 }
 
-// Repeats tells whether an id is there more than once.
+// Repeats reports whether list contains any ID more than once.
 func Repeats(list []int32) bool {
 	const few = 16 // for so many, comparing all pairs is cheaper than a copy
 	if len(list) > few {
@@ -188,15 +191,15 @@ func Repeats(list []int32) bool {
 	return false
 }
 
-// Endpoint is one advertised address of a broker.
+// An Endpoint is one of a broker's advertised addresses.
 type Endpoint struct {
-	Listener string // listener name, the key of listener.security.protocol.map
-	Protocol string // PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL
+	Listener string // listener name, as used in listener.security.protocol.map
+	Protocol string // PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL
 	Host     string
 	Port     int32
 }
 
-// String is LISTENER://host:port, as in the broker znode.
+// String returns the endpoint as LISTENER://host:port, the form used in broker znodes.
 func (e Endpoint) String() string {
 	host := e.Host
 	if strings.Contains(host, ":") {
@@ -205,20 +208,21 @@ func (e Endpoint) String() string {
 	return fmt.Sprintf("%s://%s:%d", e.Listener, host, e.Port)
 }
 
-// VersionRange is the range of a feature that a broker supports.
+// A VersionRange is the range of versions that a broker supports for a feature.
 type VersionRange struct{ Min, Max int16 }
 
-// Broker is a registered broker. Epoch is the czxid of its znode.
+// A Broker describes a broker that is registered in ZooKeeper. Epoch is the czxid of its
+// registration znode.
 type Broker struct {
 	ID        int32
 	Epoch     int64
 	Endpoints []Endpoint
-	Rack      string // empty if none
+	Rack      string // empty if the broker has no rack
 	Features  map[string]VersionRange
 }
 
-// CommonListener is the name of a listener that most brokers have, PLAINTEXT if in doubt. The
-// inter-broker listener is usually among those.
+// CommonListener returns the listener name shared by the most brokers, as a guess at the
+// inter-broker listener. It returns "PLAINTEXT" if the brokers have no endpoints.
 func CommonListener(brokers []Broker) string {
 	best, count := "PLAINTEXT", map[string]int{}
 	for i := range brokers {
@@ -232,7 +236,7 @@ func CommonListener(brokers []Broker) string {
 	return best
 }
 
-// BrokerIDs are the ids of brokers, in their order.
+// BrokerIDs returns the IDs of the given brokers, in the same order.
 func BrokerIDs(brokers []Broker) []int32 {
 	ids := make([]int32, len(brokers))
 	for i := range brokers {
@@ -241,7 +245,7 @@ func BrokerIDs(brokers []Broker) []int32 {
 	return ids
 }
 
-// Endpoint finds the endpoint for a listener.
+// Endpoint returns the broker's endpoint for the named listener and reports whether there is one.
 func (b *Broker) Endpoint(listener string) (Endpoint, bool) {
 	for _, e := range b.Endpoints {
 		if e.Listener == listener {
