@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// TopicPartition names one partition of a topic.
+// A TopicPartition identifies one partition of a topic.
 type TopicPartition struct {
 	Topic     string
 	Partition int32
@@ -18,12 +18,12 @@ func TP(topic string, partition int32) TopicPartition {
 	return TopicPartition{Topic: topic, Partition: partition}
 }
 
-// String is topic-partition, as Kafka prints it.
+// String returns the partition's name as Kafka prints it, such as "orders-0".
 func (tp TopicPartition) String() string {
 	return tp.Topic + "-" + strconv.Itoa(int(tp.Partition))
 }
 
-// Compare orders by topic, then by partition number.
+// Compare returns -1, 0 or +1, ordering by topic and then by partition number.
 func (tp TopicPartition) Compare(o TopicPartition) int {
 	if c := strings.Compare(tp.Topic, o.Topic); c != 0 {
 		return c
@@ -31,8 +31,8 @@ func (tp TopicPartition) Compare(o TopicPartition) int {
 	return cmp.Compare(tp.Partition, o.Partition)
 }
 
-// ParseTopicPartition reads topic-partition or topic:partition. The topic may contain dashes: the
-// number comes after the last one.
+// ParseTopicPartition parses a partition name such as "orders-0" or "orders:0". The topic may
+// contain dashes, because the number is taken from after the last separator.
 func ParseTopicPartition(s string) (TopicPartition, error) {
 	i := strings.LastIndexAny(s, "-:")
 	if strings.HasSuffix(s[:max(i, 0)], ":") { // the dash is a minus
@@ -48,19 +48,19 @@ func ParseTopicPartition(s string) (TopicPartition, error) {
 	return TP(s[:i], int32(n)), nil
 }
 
-// Replica names one replica: a partition on a broker.
+// A Replica identifies a partition's replica on one broker.
 // Kafka: PartitionAndReplica.
 type Replica struct {
 	TopicPartition
 	Broker int32
 }
 
-// String is topic-partition@broker.
+// String returns the replica as topic-partition@broker, such as "orders-0@1".
 func (r Replica) String() string {
 	return r.TopicPartition.String() + "@" + strconv.Itoa(int(r.Broker))
 }
 
-// Compare orders by topic, partition, broker.
+// Compare returns -1, 0 or +1, ordering by topic, then partition number, then broker ID.
 func (r Replica) Compare(o Replica) int {
 	if c := r.TopicPartition.Compare(o.TopicPartition); c != 0 {
 		return c

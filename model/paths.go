@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// The znodes of a Kafka cluster, chroot not included.
+// Paths of a Kafka cluster's znodes, relative to its chroot.
 // Kafka: kafka.zk.ZkData (one object per znode).
 const (
 	ControllerPath               = "/controller"
@@ -33,7 +33,7 @@ const (
 	FeaturePath                  = "/feature"
 	ProducerIDBlockPath          = "/latest_producer_id_block"
 	MigrationPath                = "/migration"
-	TopicDeletionFlagPath        = "/topic_deletion_flag" // only in LinkedIn's Kafka
+	TopicDeletionFlagPath        = "/topic_deletion_flag" // only in LinkedIn's fork of Kafka
 	ConsumersPath                = "/consumers"
 	DelegationTokenPath          = "/delegation_token"
 	DelegationTokensPath         = "/delegation_token/tokens"
@@ -45,7 +45,7 @@ const (
 	ExtendedACLChangesPath       = "/kafka-acl-extended-changes"
 )
 
-// The prefixes of sequential znodes; ZooKeeper appends ten digits.
+// Name prefixes of sequential znodes. ZooKeeper appends a ten-digit sequence number.
 const (
 	isrChangePrefix    = "isr_change_"
 	logDirEventPrefix  = "log_dir_event_"
@@ -53,11 +53,12 @@ const (
 	aclChangePrefix    = "acl_changes_"
 )
 
-// DefaultEntity is the name of the entity that holds the defaults of a config
-// type, as in /config/brokers/<default>.
+// DefaultEntity is the entity name under which a config type's defaults are stored, as in
+// /config/brokers/<default>.
 const DefaultEntity = "<default>"
 
-// The config types that ZooKeeper holds. Kafka: ConfigType.ALL.
+// Entity types whose configs are stored in ZooKeeper.
+// Kafka: ConfigType.ALL.
 const (
 	ConfigTypeTopics  = "topics"
 	ConfigTypeClients = "clients"
@@ -66,16 +67,17 @@ const (
 	ConfigTypeIPs     = "ips"
 )
 
-// PersistentPaths are the znodes that each broker creates at its start if they are
-// missing, in this order. Kafka: ZkData.PersistentZkPaths.
+// PersistentPaths returns the znodes that every broker creates at startup if they are missing, in
+// creation order.
+// Kafka: ZkData.PersistentZkPaths.
 func PersistentPaths() []string {
 	return []string{ConsumersPath, BrokerIDsPath, TopicsPath, ConfigChangesPath, DeleteTopicsPath, BrokerSequenceIDPath,
 		IsrChangeNotificationPath, ProducerIDBlockPath, LogDirEventNotificationPath,
 		ConfigTopicsPath, ConfigClientsPath, ConfigUsersPath, ConfigBrokersPath, ConfigIPsPath}
 }
 
-// SecureRootPaths are the trees with restricted access control lists if zookeeper.set.acl
-// is on.
+// SecureRootPaths returns the roots of the subtrees that get restrictive ACLs when
+// zookeeper.set.acl is enabled.
 // Kafka: ZkData.SecureRootPaths.
 func SecureRootPaths() []string {
 	return []string{AdminPath, BrokersPath, ClusterPath, ConfigPath, ControllerPath, ControllerEpochPath,
@@ -83,75 +85,79 @@ func SecureRootPaths() []string {
 		ExtendedACLPath, MigrationPath, FeaturePath, ACLPath, ACLChangesPath, PrefixedACLPath, ExtendedACLChangesPath}
 }
 
-// SensitiveRootPaths are the trees that not everybody may read if zookeeper.set.acl is on.
+// SensitiveRootPaths returns the roots of the subtrees that are not world-readable when
+// zookeeper.set.acl is enabled.
 // Kafka: ZkData.SensitiveRootPaths.
 func SensitiveRootPaths() []string {
 	return []string{ConfigUsersPath, ConfigBrokersPath, DelegationTokensPath}
 }
 
-// IsSensitivePath tells whether the path begins like one of SensitiveRootPaths. Part of a
-// name is enough, as in Kafka.
+// IsSensitivePath reports whether path starts with one of SensitiveRootPaths. As in Kafka, this is
+// a plain string prefix test, so the match may end in the middle of a name.
 func IsSensitivePath(path string) bool {
 	return slices.ContainsFunc(SensitiveRootPaths(), func(root string) bool { return strings.HasPrefix(path, root) })
 }
 
-// BrokerIDPath is the registration of a broker.
+// BrokerIDPath returns the path of a broker's registration znode.
 func BrokerIDPath(broker int32) string { return BrokerIDsPath + "/" + itoa(broker) }
 
-// TopicPath is the assignment of a topic.
+// TopicPath returns the path of the znode that holds a topic's replica assignment.
 func TopicPath(topic string) string { return TopicsPath + "/" + topic }
 
-// TopicPartitionsPath is the parent of the partitions of a topic.
+// TopicPartitionsPath returns the path of the parent of a topic's partition znodes.
 func TopicPartitionsPath(topic string) string { return TopicsPath + "/" + topic + "/partitions" }
 
-// TopicPartitionPath is the parent of a partition's state.
+// TopicPartitionPath returns the path of a partition's znode, which is the parent of its state znode.
 func TopicPartitionPath(tp TopicPartition) string {
 	return TopicsPath + "/" + tp.Topic + "/partitions/" + itoa(tp.Partition)
 }
 
-// TopicPartitionStatePath is the leadership record of a partition.
+// TopicPartitionStatePath returns the path of the znode that holds a partition's leader and ISR.
 func TopicPartitionStatePath(tp TopicPartition) string {
 	return TopicsPath + "/" + tp.Topic + "/partitions/" + itoa(tp.Partition) + "/state"
 }
 
-// DeleteTopicPath is the request to delete a topic.
+// DeleteTopicPath returns the path of the marker znode that requests a topic's deletion.
 func DeleteTopicPath(topic string) string { return DeleteTopicsPath + "/" + topic }
 
-// ConfigEntityPath is the configuration of an entity. The name must be percent-encoded
-// already if it is a user, client or address. For the type users it may be
+// ConfigEntityPath returns the path of an entity's config znode. The name of a user, client or IP
+// address must already be percent-encoded. For ConfigTypeUsers, name may have the form
 // "user/clients/client".
 func ConfigEntityPath(entityType, name string) string {
 	return ConfigPath + "/" + entityType + "/" + name
 }
 
-// TopicConfigPath is the configuration of a topic.
+// TopicConfigPath returns the path of a topic's config znode.
 func TopicConfigPath(topic string) string { return ConfigTopicsPath + "/" + topic }
 
-// BrokerConfigPath is the dynamic configuration of a broker.
+// BrokerConfigPath returns the path of the znode that holds a broker's dynamic config.
 func BrokerConfigPath(broker int32) string { return ConfigBrokersPath + "/" + itoa(broker) }
 
-// BrokerDefaultConfigPath is the dynamic configuration of all brokers.
+// BrokerDefaultConfigPath returns the path of the znode that holds the default dynamic config for
+// all brokers.
 func BrokerDefaultConfigPath() string { return ConfigBrokersPath + "/" + DefaultEntity }
 
-// IsrChangePath is an ISR change notification. sequence is the part of its name after
-// isr_change_; if it is empty, the path is for creating one with the sequential flag.
+// IsrChangePath returns the path of an ISR change notification. The sequence is the part of the
+// name after "isr_change_". Pass "" to get the path for creating a new sequential znode.
 func IsrChangePath(sequence string) string {
 	return IsrChangeNotificationPath + "/" + isrChangePrefix + sequence
 }
 
-// LogDirEventPath is the notification of a failed log directory; see IsrChangePath.
+// LogDirEventPath returns the path of a log directory failure notification. The sequence argument
+// works as in IsrChangePath.
 func LogDirEventPath(sequence string) string {
 	return LogDirEventNotificationPath + "/" + logDirEventPrefix + sequence
 }
 
-// ConfigChangePath is a config change notification; see IsrChangePath.
+// ConfigChangePath returns the path of a config change notification. The sequence argument works as
+// in IsrChangePath.
 func ConfigChangePath(sequence string) string {
 	return ConfigChangesPath + "/" + configChangePrefix + sequence
 }
 
 func itoa(n int32) string { return strconv.FormatInt(int64(n), 10) }
 
-// ParentPath is the path above; "" for "/" and for a text that is not a path.
+// ParentPath returns the path of a znode's parent, or "" if path is "/" or contains no slash.
 func ParentPath(path string) string {
 	i := strings.LastIndexByte(path, '/')
 	switch {
@@ -163,7 +169,7 @@ func ParentPath(path string) string {
 	return path[:i]
 }
 
-// ChildPath is the path of a child.
+// ChildPath returns the path of the named child of parent.
 func ChildPath(parent, name string) string {
 	if parent == "/" {
 		return "/" + name
@@ -171,15 +177,15 @@ func ChildPath(parent, name string) string {
 	return parent + "/" + name
 }
 
-// ChildName is what follows the last slash of a path.
+// ChildName returns the part of path after the last slash.
 func ChildName(path string) string { return path[strings.LastIndexByte(path, '/')+1:] }
 
-// LabChrootPrefix begins the name of the znode in which a lab runs on somebody's ZooKeeper. Searches for a cluster
-// skip such znodes.
+// LabChrootPrefix is the prefix of the chroot that a lab (kstate's simulated cluster) creates when
+// it runs on an existing ZooKeeper. Searches for a Kafka cluster skip these znodes.
 const LabChrootPrefix = "/kstate-lab-"
 
-// JoinChroot puts a path below its chroot, which is "" or "/" for none. A slash at the
-// end of the chroot is dropped.
+// JoinChroot returns path prefixed with chroot, ignoring trailing slashes in chroot. A chroot of ""
+// or "/" leaves path unchanged.
 func JoinChroot(chroot, path string) string {
 	chroot = strings.TrimRight(chroot, "/")
 	switch {
@@ -191,8 +197,8 @@ func JoinChroot(chroot, path string) string {
 	return chroot + path
 }
 
-// StripChroot is the inverse of JoinChroot; false if the path is not below the chroot.
-// The chroot itself becomes "/".
+// StripChroot returns path relative to chroot and reports whether path is inside the chroot. The
+// chroot itself becomes "/". It is the inverse of JoinChroot.
 func StripChroot(chroot, path string) (string, bool) {
 	chroot = strings.TrimRight(chroot, "/")
 	rest, ok := strings.CutPrefix(path, chroot)

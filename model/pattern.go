@@ -5,10 +5,10 @@ import (
 	"strings"
 )
 
-// Pattern is a text in which * stands for any characters, or none.
+// A Pattern is a wildcard pattern in which * matches any sequence of characters, including an empty one.
 type Pattern string
 
-// Is tells whether the pattern matches the whole text.
+// Is reports whether p matches all of text.
 func (p Pattern) Is(text string) bool {
 	parts := strings.Split(string(p), "*")
 	if len(parts) == 1 {
@@ -22,14 +22,14 @@ func (p Pattern) Is(text string) bool {
 	return ok
 }
 
-// In tells whether the pattern matches a part of the text.
+// In reports whether p matches any substring of text.
 func (p Pattern) In(text string) bool {
 	_, ok := inOrder(text, strings.Split(string(p), "*"))
 	return ok
 }
 
-// InLine tells whether the pattern matches a part of the line of a step or an input, also in the words of
-// an earlier release.
+// InLine reports whether p matches any substring of the log line for x, a step or an input. It also
+// tries the wording that an earlier kstate release used for x.
 func (p Pattern) InLine(x fmt.Stringer) bool {
 	former := formerLine(x)
 	return p.In(x.String()) || former != "" && p.In(former)

@@ -8,11 +8,13 @@ import (
 	"strings"
 )
 
-// Place chooses brokers for the replicas of n partitions. Brokers become leaders in turn,
-// beginning at index start. Followers are shifted by shift, which grows by one after each
-// round. If brokers have racks, no rack gets a second replica of a partition while
-// another rack has none. first is the number of the first partition. The result is nil if there are
-// too few brokers, or only some have a rack.
+// Place returns replica lists for n partitions, numbered from first, with the given replication
+// factor. Leaders are assigned round-robin, offset by start. Followers are offset from their leader
+// by shift, which grows by one after each pass over the brokers. If the brokers have racks, no rack
+// gets a second replica of a partition while another rack has none.
+//
+// Place returns nil if factor is less than 1, if there are too few brokers, or if only some of them
+// have a rack.
 // Kafka: AdminUtils.assignReplicasToBrokers.
 func Place(brokers []Broker, n, factor, first, start, shift int) [][]int32 {
 	if factor < 1 || factor > len(brokers) {
@@ -109,7 +111,9 @@ func inverse(racks map[int32]string) map[string]bool {
 	return out
 }
 
-// Balance says how evenly a layout spreads over the brokers and their racks, a line for each figure.
+// Balance returns lines of text that describe how evenly the given replica lists are spread. The
+// first line gives the number of leaders and replicas per broker. If there are several racks, a
+// second line gives the number of racks per partition.
 func Balance(lists [][]int32, brokers []Broker) []string {
 	leads, hosts, racks := map[int32]int{}, map[int32]int{}, map[int32]string{}
 	for _, b := range brokers {

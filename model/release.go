@@ -1,12 +1,12 @@
 package model
 
-// Release is the range of Kafka releases that a cluster's brokers may run, as far as anything
-// shows it. A release is named by its last protocol version. A bound is NoIBP if nothing is known
-// of it, so the zero value is any release from 0.11 to 3.9.
+// A Release is the range of Kafka releases that a cluster's brokers may be running, based on the
+// available evidence. Each bound is the last protocol version of a release, or NoIBP if unknown.
+// The zero value means any release from 0.11 to 3.9.
 type Release struct{ Oldest, Newest InterBrokerProtocol }
 
-// Since narrows the range to releases that have version v. Such a sign of a newer release beats
-// the signs of an older one, which an upgrade may have left behind.
+// Since returns r narrowed to the releases that support version v. If this contradicts the upper bound, that
+// bound is cleared, because signs of an older release may be left over from before an upgrade.
 func (r Release) Since(v InterBrokerProtocol) Release {
 	r.Oldest = max(r.Oldest, v.lastOfRelease())
 	if r.Newest < r.Oldest {
@@ -15,8 +15,8 @@ func (r Release) Since(v InterBrokerProtocol) Release {
 	return r
 }
 
-// Until narrows the range to the release of version v and older ones, unless it is known to be
-// newer.
+// Until returns r narrowed to the release that introduced version v and older ones. It returns r
+// unchanged if the brokers are already known to be newer.
 func (r Release) Until(v InterBrokerProtocol) Release {
 	if v = v.lastOfRelease(); v >= r.Oldest && (r.Newest == NoIBP || v < r.Newest) {
 		r.Newest = v
@@ -24,11 +24,11 @@ func (r Release) Until(v InterBrokerProtocol) Release {
 	return r
 }
 
-// Has tells whether every release of the range has version v.
+// Has reports whether every release in the range supports version v.
 func (r Release) Has(v InterBrokerProtocol) bool { return r.oldest() >= v }
 
-// Lacks tells whether no release of the range has version v. If neither Has nor Lacks is true,
-// it is not known.
+// Lacks reports whether no release in the range supports version v. If both Has and Lacks return
+// false, support for v is unknown.
 func (r Release) Lacks(v InterBrokerProtocol) bool { return r.newest() < v }
 
 func (r Release) oldest() InterBrokerProtocol { return max(r.Oldest, IBP_0_11_0_IV2) }
@@ -40,7 +40,7 @@ func (r Release) newest() InterBrokerProtocol {
 	return r.Newest
 }
 
-// String is the range, as in 2.8 to 3.9.
+// String returns the range as text, such as "2.8 to 3.9", or just "2.8" for a single release.
 func (r Release) String() string {
 	if r.oldest() >= r.newest() {
 		return r.oldest().Release()

@@ -2,7 +2,7 @@ package model
 
 import "fmt"
 
-// KafkaError is an error code of Kafka's protocol.
+// A KafkaError is an error code in the Kafka protocol.
 type KafkaError int16
 
 const (
@@ -65,7 +65,7 @@ var kafkaErrorNames = map[KafkaError]string{
 	ErrIneligibleReplica: "INELIGIBLE_REPLICA",
 }
 
-// String is Kafka's name of the code.
+// String returns Kafka's name for the error code, such as "NOT_CONTROLLER".
 func (e KafkaError) String() string {
 	if n, ok := kafkaErrorNames[e]; ok {
 		return n
@@ -73,7 +73,7 @@ func (e KafkaError) String() string {
 	return fmt.Sprintf("ERROR(%d)", int16(e))
 }
 
-// ParseKafkaError finds a code by its name.
+// ParseKafkaError returns the error code with the given name, such as "NOT_CONTROLLER".
 func ParseKafkaError(name string) (KafkaError, error) {
 	for e, n := range kafkaErrorNames {
 		if n == name {
@@ -83,17 +83,16 @@ func ParseKafkaError(name string) (KafkaError, error) {
 	return 0, fmt.Errorf("%q is not an error of Kafka's protocol", name)
 }
 
-// ControlRequest is a request from the controller to a broker: *LeaderAndIsrRequest,
-// *UpdateMetadataRequest or *StopReplicaRequest. What it points to is shared and never
-// changes.
+// A ControlRequest is a request from the controller to a broker. It is a *LeaderAndIsrRequest, an
+// *UpdateMetadataRequest or a *StopReplicaRequest. Requests are shared and must not be modified.
 type ControlRequest interface {
 	fmt.Stringer
 	Kind() RequestKind
-	// Size is the number of partition entries.
+	// Size returns the number of partitions in the request.
 	Size() int
 }
 
-// RequestKind is one of the three control requests.
+// A RequestKind identifies one of the three types of ControlRequest.
 type RequestKind uint8
 
 const (
@@ -104,11 +103,11 @@ const (
 
 var requestNames = [...]string{"", "LeaderAndIsr", "UpdateMetadata", "StopReplica"}
 
-// String is Kafka's name of the request.
+// String returns Kafka's name for the request type, such as "LeaderAndIsr".
 func (k RequestKind) String() string { return requestNames[k] }
 
-// RequestHeader has the fields of all control requests. BrokerEpoch is that of the
-// receiver's registration.
+// A RequestHeader holds the fields common to all control requests. BrokerEpoch is the epoch of the
+// receiving broker's registration.
 type RequestHeader struct {
 	Version         int16
 	ControllerID    int32
@@ -116,34 +115,34 @@ type RequestHeader struct {
 	BrokerEpoch     int64
 }
 
-// LeaderAndIsrEntry is one partition of a LeaderAndIsr request. Its controller epoch is
-// that of the leadership record, not that of the request.
+// A LeaderAndIsrEntry describes one partition in a LeaderAndIsr request. The controller epoch in
+// Leadership belongs to the partition's state and may differ from the one in the request header.
 type LeaderAndIsrEntry struct {
 	TopicPartition
 	TopicID    Uuid
 	Leadership *LeaderIsrAndControllerEpoch
 	Assignment *ReplicaAssignment
 	IsNew      bool
-	Recovery   RecoveryState // Recovered before inter-broker protocol 3.2
+	Recovery   RecoveryState // always Recovered before inter-broker protocol 3.2
 }
 
-// LeaderAndIsrRequest tells a broker to lead or follow partitions. Entries are
-// sorted; LiveLeaders are the registered brokers that lead one of them.
+// A LeaderAndIsrRequest tells a broker to lead or follow partitions. Entries is sorted, and
+// LiveLeaders lists the registered brokers that lead any of those partitions.
 type LeaderAndIsrRequest struct {
 	RequestHeader
 	Entries     []LeaderAndIsrEntry
 	LiveLeaders []LiveLeader
 }
 
-// LiveLeader is a leader's address on the inter-broker listener.
+// A LiveLeader holds a leader's address on the inter-broker listener.
 type LiveLeader struct {
 	ID   int32
 	Host string
 	Port int32
 }
 
-// UpdateMetadataEntry is one partition of an UpdateMetadata request. If the topic is
-// being deleted, Leadership is that of DuringDelete.
+// An UpdateMetadataEntry describes one partition in an UpdateMetadata request. If the topic is
+// being deleted, Leadership holds the value returned by DuringDelete.
 type UpdateMetadataEntry struct {
 	TopicPartition
 	TopicID    Uuid
@@ -152,27 +151,28 @@ type UpdateMetadataEntry struct {
 	Offline    []int32
 }
 
-// UpdateMetadataRequest replaces a broker's list of live brokers, and updates partitions
-// in its metadata. Entries are sorted, and shared by all receivers.
+// An UpdateMetadataRequest replaces a broker's list of live brokers and updates partitions in its
+// metadata cache. Entries is sorted and is shared by the requests to all recipients.
 type UpdateMetadataRequest struct {
 	RequestHeader
 	Entries     []UpdateMetadataEntry
 	LiveBrokers []Broker
-	Round       uint64 // the same for all receivers, and only for the controller
+	Round       uint64 // identifies the broadcast; the same for all recipients, and not sent to them
 }
 
-// StopReplicaEntry is one partition of a StopReplica request.
+// A StopReplicaEntry describes one partition in a StopReplica request.
 type StopReplicaEntry struct {
 	TopicPartition
 	LeaderEpoch int32
 	Delete      bool
 }
 
-// StopReplicaRequest tells a broker to stop, and maybe delete, replicas.
+// A StopReplicaRequest tells a broker to stop replicas and, optionally, to delete them.
 type StopReplicaRequest struct {
 	RequestHeader
 	Entries []StopReplicaEntry
-	// Callback: the controller needs the errors in the answer.
+	// Callback is set if the controller needs the error codes in the response, because they can
+	// advance a topic deletion.
 	Callback bool
 }
 
@@ -188,7 +188,7 @@ func (r *LeaderAndIsrRequest) String() string {
 	return requestString(r.Kind(), len(r.Entries), func(i int) string { return r.Entries[i].String() })
 }
 
-// String names the partition with leader, ISR and epoch.
+// String returns the partition's name, leader, ISR and leader epoch, followed by "new" if IsNew is set.
 func (e LeaderAndIsrEntry) String() string {
 	s := fmt.Sprintf("%s leader=%d isr=%s epoch=%d", e.TopicPartition, e.Leadership.Leader, JoinIDs(e.Leadership.ISR), e.Leadership.LeaderEpoch)
 	if e.IsNew {
@@ -201,7 +201,7 @@ func (r *UpdateMetadataRequest) String() string {
 	return requestString(r.Kind(), len(r.Entries), func(i int) string { return r.Entries[i].String() })
 }
 
-// String names the partition with its leader.
+// String returns the partition's name and leader.
 func (e UpdateMetadataEntry) String() string {
 	return fmt.Sprintf("%s leader=%d", e.TopicPartition, e.Leadership.Leader)
 }
@@ -210,7 +210,7 @@ func (r *StopReplicaRequest) String() string {
 	return requestString(r.Kind(), len(r.Entries), func(i int) string { return r.Entries[i].String() })
 }
 
-// String names the partition, its epoch, and whether it is to be deleted.
+// String returns the partition's name and leader epoch, followed by "delete" if Delete is set.
 func (e StopReplicaEntry) String() string {
 	s := fmt.Sprintf("%s epoch=%d", e.TopicPartition, e.LeaderEpoch)
 	if e.Delete {
@@ -229,14 +229,14 @@ func requestString(k RequestKind, n int, entry func(int) string) string {
 	return fmt.Sprintf("%s %s (+%d)", k, entry(0), n-1)
 }
 
-// PartitionError is the result for one partition in an answer.
+// A PartitionError is the error code for one partition in a response.
 type PartitionError struct {
 	TopicPartition
 	Error KafkaError
 }
 
-// ControlResponse is a broker's answer to a control request. Partitions is empty for
-// UpdateMetadata, and if the whole request was refused.
+// A ControlResponse is a broker's response to a ControlRequest. Partitions is empty for
+// UpdateMetadata and when the broker rejected the whole request.
 type ControlResponse struct {
 	Error      KafkaError
 	Partitions []PartitionError

@@ -12,8 +12,9 @@ import (
 var secretWords = []string{"password", "secret", "jaas", "scram", "hmac", "salt", "storedkey", "stored_key", "serverkey", "server_key",
 	"credential", "token", "keystore.key", "keystore.certificate", "truststore.certificates", "private"}
 
-// IsSecret tells whether a setting or field of that name may be a secret; if in doubt, it
-// is. Screens, journals, exports and logs all use this rule.
+// IsSecret reports whether a config or field with the given name may hold a secret, erring on the
+// side of true. The dashboard, journals, exports and logs share this rule. For broker configs, see
+// IsSecretBrokerSetting.
 func IsSecret(name string) bool {
 	name = strings.ToLower(name)
 	return slices.ContainsFunc(secretWords, func(w string) bool { return strings.Contains(name, w) })
@@ -27,16 +28,15 @@ var plainBrokerSettings = strings.Fields(plainBrokerText)
 //go:embed settings_plain.txt
 var plainBrokerText string // one name a line, sorted
 
-// PlainBrokerSettings lists the settings of brokers that Kafka knows, without the passwords.
+// PlainBrokerSettings returns the sorted names of the broker configs that Kafka defines, excluding passwords.
 func PlainBrokerSettings() []string { return slices.Clone(plainBrokerSettings) }
 
 // plainQuotas are the settings of users, clients and addresses that are no credentials.
 // Kafka: DynamicConfig.
 var plainQuotas = []string{"producer_byte_rate", "consumer_byte_rate", "request_percentage", "controller_mutation_rate", "connection_creation_rate"}
 
-// IsSecretBrokerSetting tells whether a broker's setting may be a secret. Like Kafka, it
-// takes every setting for one that Kafka does not know: plugins have names of their own for
-// their keys.
+// IsSecretBrokerSetting reports whether the named broker config may hold a secret. Like Kafka, it
+// treats every unknown config as secret, because plugins choose their own names for their keys.
 // Kafka: KafkaConfig.maybeSensitive, configType.
 func IsSecretBrokerSetting(name string) bool {
 	if rest, ok := strings.CutPrefix(name, "listener.name."); ok {
@@ -74,12 +74,12 @@ func mentionsSecret(text string) bool {
 	return hasWord || keyInName.MatchString(text) || loginInURL.MatchString(text)
 }
 
-// SecretSettings reads the settings in a znode of /config, and lists those whose values may
-// be secrets. If the data cannot be read as settings and may contain a secret, readable is
-// false. Kafka's other znodes have no secrets.
+// SecretSettings decodes a config znode and returns its configs, along with the sorted names of
+// those whose values may be secrets. If data can't be decoded and may contain a secret, readable is
+// false. Kafka's znodes outside /config are treated as having no secrets.
 //
-// A znode that Kafka would not write counts as a broker's config if it is below /config. Elsewhere,
-// readable is false if its path or its data mentions a secret.
+// An unrecognized znode under /config is treated as a broker config. For any other unrecognized
+// znode, readable is false if its path or data suggests a secret.
 func SecretSettings(path string, data []byte) (config map[string]string, secret []string, readable bool) {
 	ref := ParsePath(path)
 	switch {

@@ -2,17 +2,19 @@ package model
 
 import "strings"
 
-// UncleanSetting allows the election of a leader that is not in sync.
+// UncleanSetting is the name of the config that allows an out-of-sync replica to be elected leader.
 const UncleanSetting = "unclean.leader.election.enable"
 
-// IsOn reads a setting that is true or false. Anything else counts as false.
+// IsOn reports whether a boolean config value is "true", ignoring case and surrounding spaces. Any
+// other value counts as false.
 func IsOn(value string) bool { return strings.EqualFold(strings.TrimSpace(value), "true") }
 
-// FindSetting finds the value that counts for a topic at a broker, and the config znode
-// that it is in. The topic's own value comes first, then the broker's, then the one for all
-// brokers. Without a topic, it is the broker's default for all topics. read returns the data
-// of a znode, or nil. If path is empty, the broker's server.properties decide. A config that
-// can't be decoded is ignored.
+// FindSetting returns the effective dynamic value of the config key for a topic on a broker, and the path of
+// the znode that sets it. It checks the topic's config, then the broker's, then the default for all brokers,
+// skipping any that can't be decoded. If topic is empty, it checks only the last two. An empty path means
+// that no znode sets the key, so the broker's server.properties applies.
+//
+// The read function must return a znode's data, or nil if there is none.
 // Kafka: LogConfig.fromProps, DynamicBrokerConfig.updateCurrentConfig.
 func FindSetting(key, topic string, broker int32, read func(path string) []byte) (value, path string) {
 	paths := []string{BrokerConfigPath(broker), BrokerDefaultConfigPath()}
@@ -28,9 +30,10 @@ func FindSetting(key, topic string, broker int32, read func(path string) []byte)
 	return "", ""
 }
 
-// UncleanChange is what a controller learns when a config znode has changed: that unclean
-// election was switched on for a topic, or on or off by default. It is nil if the change
-// does not matter to it. before is its default so far, static the one in its
+// UncleanChange returns the input to deliver to a controller after a config znode has changed, or
+// nil if the change doesn't affect it. The result is UncleanEnabled if a topic's config enables
+// unclean election, and UncleanEnabled or UncleanDisabled if the controller's default has changed.
+// The before argument is the controller's previous default, and static is the value in its
 // server.properties.
 // Kafka: TopicConfigHandler.processConfigChanges, DynamicLogConfig.reconfigure.
 func UncleanChange(changed ZnodeRef, controller int32, before, static bool, read func(path string) []byte) Input {

@@ -5,8 +5,9 @@ import (
 	"slices"
 )
 
-// PartitionState is a state of the partition state machine. The values are Kafka's plus
-// one, so that zero means "not known". Kafka: kafka.controller.PartitionState.
+// A PartitionState is a state in the controller's partition state machine. The values are one
+// higher than Kafka's, so that zero can mean unknown.
+// Kafka: kafka.controller.PartitionState.
 type PartitionState uint8
 
 const (
@@ -17,16 +18,16 @@ const (
 	NonExistentPartition
 )
 
-// PartitionStates lists the four states in Kafka's numbering.
+// PartitionStates lists the four partition states in Kafka's numeric order.
 var PartitionStates = []PartitionState{NewPartition, OnlinePartition, OfflinePartition, NonExistentPartition}
 
 var partitionStateNames = [...]string{"", "NewPartition", "OnlinePartition", "OfflinePartition", "NonExistentPartition"}
 
-// String is Kafka's name of the state; empty if it is not known.
+// String returns Kafka's name for the state, or "" for NoPartitionState.
 func (s PartitionState) String() string { return partitionStateNames[s] }
 
-// ReplicaState is a state of the replica state machine. The values are Kafka's (1 to 7),
-// and zero means "not known".
+// A ReplicaState is a state in the controller's replica state machine. The values 1 to 7 match
+// Kafka's, and zero means unknown.
 // Kafka: kafka.controller.ReplicaState.
 type ReplicaState uint8
 
@@ -41,33 +42,32 @@ const (
 	NonExistentReplica
 )
 
-// ReplicaStates lists the seven states in Kafka's numbering.
+// ReplicaStates lists the seven replica states in Kafka's numeric order.
 var ReplicaStates = []ReplicaState{NewReplica, OnlineReplica, OfflineReplica, ReplicaDeletionStarted,
 	ReplicaDeletionSuccessful, ReplicaDeletionIneligible, NonExistentReplica}
 
 var replicaStateNames = [...]string{"", "NewReplica", "OnlineReplica", "OfflineReplica", "ReplicaDeletionStarted",
 	"ReplicaDeletionSuccessful", "ReplicaDeletionIneligible", "NonExistentReplica"}
 
-// String is Kafka's name of the state; empty if it is not known.
+// String returns Kafka's name for the state, or "" for NoReplicaState.
 func (s ReplicaState) String() string { return replicaStateNames[s] }
 
-// Edge is one legal transition.
+// An Edge is a transition from one state to another.
 type Edge[S comparable] struct{ From, To S }
 
-// Graph is a set of legal transitions. The engine refuses all others, and the screen
-// draws these.
+// A Graph holds a state machine's states and legal transitions. The dashboard draws these
+// transitions, and the engine rejects all others.
 type Graph[S comparable] struct {
 	States []S
 	Edges  []Edge[S]
 }
 
-// Allows tells whether from -> to is a legal transition.
+// Allows reports whether the transition from -> to is legal.
 func (g *Graph[S]) Allows(from, to S) bool {
 	return slices.Contains(g.Edges, Edge[S]{from, to})
 }
 
-// Before lists the states from which there is a transition to this one, in the order of
-// States.
+// Before returns the states that have a legal transition to the given state, in the order of g.States.
 // Kafka: PartitionState.validPreviousStates, ReplicaState.validPreviousStates.
 func (g *Graph[S]) Before(to S) []S {
 	var out []S
@@ -79,7 +79,7 @@ func (g *Graph[S]) Before(to S) []S {
 	return out
 }
 
-// PartitionGraph holds the 8 legal transitions of partitions.
+// PartitionGraph holds the 8 legal transitions of the partition state machine.
 var PartitionGraph = &Graph[PartitionState]{
 	States: PartitionStates,
 	Edges: []Edge[PartitionState]{
@@ -90,7 +90,7 @@ var PartitionGraph = &Graph[PartitionState]{
 	},
 }
 
-// ReplicaGraph holds the 14 legal transitions of replicas.
+// ReplicaGraph holds the 14 legal transitions of the replica state machine.
 var ReplicaGraph = &Graph[ReplicaState]{
 	States: ReplicaStates,
 	Edges: []Edge[ReplicaState]{
@@ -105,7 +105,8 @@ var ReplicaGraph = &Graph[ReplicaState]{
 	},
 }
 
-// Parse finds a state by Kafka's name of it.
+// Parse returns the state with the given Kafka name, such as "OnlinePartition", and reports whether
+// there is one.
 func (g *Graph[S]) Parse(name string) (state S, ok bool) {
 	for _, s := range g.States {
 		if any(s).(fmt.Stringer).String() == name {

@@ -5,24 +5,25 @@ import (
 	"strings"
 )
 
-// Step is what the controller is about to do. The environment does it and answers with a
-// Result. Steps are pointers, and what they point to never changes.
+// A Step is an action that the controller is about to take. The environment performs it and returns
+// a Result. Every Step is a pointer to a value that must not be modified.
 type Step interface {
 	Grain() Grain
-	// String is one line for the log.
+	// String returns a one-line description for the log.
 	String() string
 }
 
-// Begin: the controller takes an event from its queue.
+// Begin is the step in which the controller takes the next event from its queue.
 type Begin struct{ Event QueuedEvent }
 
-// End: the event has ended, or failed with an error.
+// End is the last step of an event. Err is set if the event failed.
 type End struct {
 	Event QueuedEvent
 	Err   error
 }
 
-// Machine is one of the three that have a request batch.
+// A Machine identifies one of the three components that batch requests to brokers: the two state
+// machines and the controller itself.
 type Machine uint8
 
 const (
@@ -33,83 +34,91 @@ const (
 
 var machineNames = [...]string{"", "PartitionStateMachine", "ReplicaStateMachine", "Controller"}
 
-// String is Kafka's class name.
+// String returns the name of the corresponding Kafka component, such as "ReplicaStateMachine".
 func (m Machine) String() string { return machineNames[m] }
 
-// OpenBatch: a machine starts to collect requests.
+// OpenBatch is the step in which a Machine starts collecting requests to brokers.
 type OpenBatch struct {
 	Machine  Machine
-	Target   string // the new state; empty for the controller's own batch
+	Target   string // name of the target state; empty for the controller's own batch
 	Subjects int
 	Reason   string
-	Groups   []Group // its members
+	Groups   []Group // the partitions or replicas in the batch
 }
 
-// Group is the members of a batch that are treated alike.
+// A Group is a set of partitions or replicas in a batch that are handled the same way.
 type Group struct {
 	Name  string
 	Total int
-	First []Replica // at most MembersKept; a partition has NoBroker
+	First []Replica // the first MembersKept members; Broker is NoBroker for a partition
 }
 
-// MembersKept is how many members of a group are named. The steps that follow name all.
+// MembersKept is the maximum number of members that a Group lists. The batch's later steps name every member.
 const MembersKept = 200
 
-// Add adds a member.
+// Add counts r as a member of g and appends it to g.First if there is room.
 func (g *Group) Add(r Replica) {
 	if g.Total++; len(g.First) < MembersKept {
 		g.First = append(g.First, r)
 	}
 }
 
-// Origin is the call stack that Kafka's own controller has at a step, innermost first. Each call is
-// "Class.method". That of handleStateChanges ends with its target state, as in "(OfflineReplica)".
+// An Origin is the call stack that Kafka's own controller would have at a step, innermost call
+// first. Each entry has the form "Class.method". The entry for handleStateChanges ends with the
+// target state, as in "(OfflineReplica)".
 type Origin []string
 
-// CloseBatch: the collected requests are about to be queued.
+// CloseBatch is the step just before a batch's requests are queued for the brokers.
 type CloseBatch struct {
 	Machine                                   Machine
-	LeaderAndIsr, UpdateMetadata, StopReplica int // how many brokers get such a request
-	Partitions                                int // partitions in the metadata
+	LeaderAndIsr, UpdateMetadata, StopReplica int // number of brokers that get each type of request
+	Partitions                                int // number of partitions in the UpdateMetadata request
 }
 
-// Elect: a leader was chosen, or none could be; nothing is written yet.
+// Elect is the step that announces the outcome of a partition's leader election, which may have
+// found no leader. Nothing has been written to ZooKeeper yet.
 type Elect struct {
 	TopicPartition
 	Verdict Verdict
-	Setting string // whether an unclean election is allowed, and where that comes from; empty if it does not matter
-	// Was is the leader and ISR that the election has read; nil in a recording that does not have them.
+	// Setting describes whether unclean election is allowed and which config decides this. It is
+	// empty if the setting is irrelevant to the election.
+	Setting string
+	// Was holds the leader and ISR that the election started from. It is nil if the step comes from
+	// a recording that omits them.
 	Was *LeaderAndIsr
 }
 
-// MovePartition: a partition is about to change state.
+// MovePartition is the step in which a partition changes state.
 type MovePartition struct {
 	TopicPartition
 	From, To   PartitionState
 	Reason     string
-	Leadership *LeaderIsrAndControllerEpoch // when To is OnlinePartition
-	Assignment *ReplicaAssignment           // when To is NewPartition
+	Leadership *LeaderIsrAndControllerEpoch // set if To is OnlinePartition
+	Assignment *ReplicaAssignment           // set if To is NewPartition
 }
 
-// MoveReplica: a replica is about to change state.
+// MoveReplica is the step in which a replica changes state.
 type MoveReplica struct {
 	Replica
 	From, To ReplicaState
 	Reason   string
-	// Leadership is the record after the replica left the ISR (To is OfflineReplica).
+	// Leadership holds the partition's leader and ISR after the replica was removed from the ISR.
+	// It applies only if To is OfflineReplica.
 	Leadership *LeaderIsrAndControllerEpoch
 }
 
-// RefusePartition: a transition is refused.
+// RefusePartition is the step that reports an illegal or failed partition state transition.
 type RefusePartition struct {
 	TopicPartition
 	From, To PartitionState
-	Invalid  bool // the transition is illegal; else it failed
+	Invalid  bool // true if the transition is illegal, false if it was attempted and failed
 	Reason   string
-	NoLeader string `json:"-"` // if an election found no leader: why, which is the end of Reason
+	// NoLeader explains why an election found no leader, if that caused the failure. Reason ends
+	// with the same text.
+	NoLeader string `json:"-"`
 }
 
-// RefuseReplica: a transition is refused.
+// RefuseReplica is the step that reports an illegal or failed replica state transition.
 type RefuseReplica struct {
 	Replica
 	From, To ReplicaState
@@ -117,7 +126,7 @@ type RefuseReplica struct {
 	Reason   string
 }
 
-// DeletionSet is one of the topic deletion manager's sets.
+// A DeletionSet identifies one of the three sets of topics with which the controller tracks deletions.
 type DeletionSet uint8
 
 const (
@@ -128,19 +137,19 @@ const (
 
 var deletionSetNames = [...]string{"", "topicsToBeDeleted", "topicsWithDeletionStarted", "topicsIneligibleForDeletion"}
 
-// String is Kafka's name of the set.
+// String returns Kafka's name for the set, such as "topicsToBeDeleted".
 func (s DeletionSet) String() string { return deletionSetNames[s] }
 
-// Mark: a topic is about to enter or leave a deletion set.
+// Mark is the step in which a topic is added to a DeletionSet or, if On is false, removed from it.
 type Mark struct {
 	Topic  string
 	Set    DeletionSet
 	On     bool
 	Reason string
-	Why    IneligibleReason // if Set is IneligibleForDeletion and On
+	Why    IneligibleReason // set when the topic is added to IneligibleForDeletion
 }
 
-// Level is the level of a log line.
+// A Level is the severity of a log line.
 type Level uint8
 
 const (
@@ -153,46 +162,49 @@ const (
 
 var levelNames = [...]string{"TRACE", "DEBUG", "INFO", "WARN", "ERROR"}
 
-// String is log4j's name of the level.
+// String returns log4j's name for the level, such as "WARN".
 func (l Level) String() string { return levelNames[l] }
 
-// Log: Kafka writes this to one of its logs, and no other step says it.
+// Log is a step for a line that Kafka would write to one of its logs. It is used only for messages
+// that no other step conveys.
 type Log struct {
-	Logger string // "controller", "state.change.logger", ...
+	Logger string // e.g. "controller" or "state.change.logger"
 	Level  Level
 	Text   string
-	Err    error // the failure that Text tells of, if any; recordings don't have it
+	Err    error // the error that Text describes, if any; not stored in recordings
 }
 
-// Watch: the controller starts or stops to handle changes of a path. ZooKeeper is not
-// involved: a read sets the watch.
+// Watch is the step in which the controller starts or stops handling changes to a path. It doesn't
+// contact ZooKeeper, because the actual watch is set by a read.
 type Watch struct {
 	Path  string
-	Child bool // of the children, not of the znode itself
+	Child bool // watch the znode's children instead of the znode itself
 	On    bool
 }
 
-// Call: operations on ZooKeeper, sent together, with a result for each. A fenced write is
-// a transaction with a check that /controller_epoch still has the version Epoch. Atomic:
-// all operations are one transaction, without a fence.
+// Call is the step that sends a batch of operations to ZooKeeper, each of which gets its own
+// result. If Fenced is set, each write runs in a transaction that first checks that
+// /controller_epoch still has data version Epoch. If Atomic is set, all the operations run as one
+// transaction, without that check.
 type Call struct {
-	Purpose string // get_state, update_state, create_state, get_config, ...
+	Purpose string // e.g. "get_state", "update_state", "create_state" or "get_config"
 	Ops     []Op
 	Fenced  bool
 	Epoch   int32
 	Atomic  bool
-	Intent  *Intent // nil for most calls, and for one that was read from a recording
+	Intent  *Intent // nil for most calls and for calls read from a recording
 }
 
-// Intent is what a write changes. Its operations show that only beside the old data.
+// An Intent describes what a ZooKeeper write changes. The operations alone don't show this unless
+// they are compared with the old data.
 type Intent struct {
-	First       TopicPartition     // of those that it writes
-	Was, Is     *ReplicaAssignment // set if it writes that partition's assignment
-	ISRs        []ISRChange        // set if it writes the ISRs that a leader has asked for
-	RaisesEpoch bool               // it changes nothing but the leader epoch
+	First       TopicPartition     // the first partition that the call writes
+	Was, Is     *ReplicaAssignment // old and new assignment of First, if the call writes it
+	ISRs        []ISRChange        // set if the call writes ISR changes that a leader requested
+	RaisesEpoch bool               // the call only increments the leader epoch
 }
 
-// Writes tells whether any operation writes.
+// Writes reports whether any of the call's operations is a write.
 func (c *Call) Writes() bool {
 	for i := range c.Ops {
 		if c.Ops[i].Kind.Writes() {
@@ -202,37 +214,40 @@ func (c *Call) Writes() bool {
 	return false
 }
 
-// Send: a request is queued for a broker.
+// Send is the step that queues a request for a broker.
 type Send struct {
 	Broker  int32
 	Request ControlRequest
 }
 
-// Link: the channel to a broker is opened or dropped, which also drops its queue.
+// Link is the step that opens the controller's channel to a broker or, if Up is false, closes it.
+// Closing a channel discards its queued requests.
 type Link struct {
 	Broker Broker
 	Up     bool
 }
 
-// Reply answers a Request.
+// Reply is the step that sends the response to a Request from a broker or client.
 type Reply struct {
 	RequestID uint64
 	Name      string
 	Response  Response
 }
 
-// Alarm asks for an AlarmRang input after a delay in ms; Cancel stops it.
+// Alarm is the step that sets a timer, which delivers an AlarmRang input after AfterMillis
+// milliseconds. If Cancel is set, it stops the named timer instead.
 type Alarm struct {
 	Name        string
 	AfterMillis int64
 	Cancel      bool
 }
 
-// Probe asks for a ProtocolLearned input when all these brokers have said which versions
-// they support. It replaces the Probe before, or without brokers only ends that one.
+// Probe is the step that queries brokers for the protocol versions they support. A ProtocolLearned
+// input follows once all of them have responded. Each Probe replaces the previous one, and a Probe
+// with no brokers only cancels it.
 type Probe struct{ Brokers []Broker }
 
-// Draw asks for 16 random bytes, which are used as a topic id or to place replicas.
+// Draw is the step that requests 16 random bytes, for use as a topic ID or for placing replicas.
 type Draw struct{ For string }
 
 func (*Begin) Grain() Grain           { return EventGrain }
@@ -352,7 +367,7 @@ func (s *Call) String() string {
 	return b.String()
 }
 
-// String is the operation and the path, with the expected version if there is one.
+// String returns the operation's kind and path, followed by the expected version if there is one.
 func (o *Op) String() string {
 	s := o.Kind.String() + " " + o.Path
 	if o.Kind >= OpSet && o.Version != AnyVersion {
@@ -385,9 +400,9 @@ func (s *Probe) String() string {
 	return "ask brokers [" + JoinIDs(BrokerIDs(s.Brokers)) + "] what they speak"
 }
 
-// Result is the environment's answer to a step, at a time in ms since 1970. After a Call,
-// Ops has a result for each operation, or Code says why there are none. After a Draw
-// there is an ID.
+// A Result is the outcome of a step, as reported by the environment. At is the Unix time in
+// milliseconds. For a Call, Ops holds one result per operation, or Code explains why there are
+// none. For a Draw, ID holds the random bytes.
 type Result struct {
 	At   int64
 	Ops  []OpResult
@@ -395,15 +410,16 @@ type Result struct {
 	ID   Uuid
 }
 
-// Aside is the next step of an admin request for topics. As in Kafka, these requests
-// don't run in the event thread, so they continue while an event is held. ID is the
-// number of the request.
+// An Aside holds the next step of an admin request that runs outside the event queue, such as a
+// topic creation. As in Kafka, these requests don't use the event thread, so they continue while an
+// event is paused. ID identifies the request.
 type Aside struct {
 	ID   uint64
 	Step Step
 }
 
-// IsBadStep tells that something fails, goes offline, or loses records.
+// IsBadStep reports whether s signals trouble, such as a failure, a logged warning, a partition
+// going offline or an unclean election.
 func IsBadStep(s Step) bool {
 	switch s := s.(type) {
 	case *RefusePartition, *RefuseReplica:
@@ -422,7 +438,7 @@ func IsBadStep(s Step) bool {
 	return false
 }
 
-// Failure says what went wrong in a call; empty if nothing did.
+// Failure returns a description of the first error in a call's result, or "" if the call succeeded.
 func (r *Result) Failure() string {
 	if r.Code != CodeOK {
 		return r.Code.String()

@@ -10,8 +10,8 @@ import (
 
 // How names, numbers and lists are written for people, and read from them.
 
-// Printable is a text that a terminal can show. Names and payloads may contain anything,
-// so unprintable characters, also line ends, are escaped.
+// Printable returns s with unprintable characters, including newlines, escaped so that a terminal
+// can display it safely. Use it for names and znode data, which may contain any bytes.
 func Printable(s string) string {
 	strange := func(r rune) bool { return r == utf8.RuneError || !strconv.IsPrint(r) }
 	ascii := 0 // nearly all is, and every line of output comes through here
@@ -35,7 +35,7 @@ func Printable(s string) string {
 	return b.String()
 }
 
-// JoinIDs writes ids with commas: 1,2,3.
+// JoinIDs returns ids as a comma-separated list, such as "1,2,3".
 func JoinIDs(ids []int32) string {
 	words := make([]string, len(ids))
 	for i, id := range ids {
@@ -44,7 +44,7 @@ func JoinIDs(ids []int32) string {
 	return strings.Join(words, ",")
 }
 
-// IDsOrNone is JoinIDs, or "none" if there are no ids.
+// IDsOrNone is like JoinIDs, but returns "none" if ids is empty.
 func IDsOrNone(ids []int32) string {
 	if len(ids) == 0 {
 		return "none"
@@ -52,7 +52,8 @@ func IDsOrNone(ids []int32) string {
 	return JoinIDs(ids)
 }
 
-// ParseIDs reads a list of broker ids. It may stand in brackets, as in JSON.
+// ParseIDs parses a list of broker IDs delimited by separator. The list may be enclosed in
+// brackets, as in JSON.
 func ParseIDs(text, separator string) ([]int32, error) {
 	if text = strings.TrimSpace(text); strings.HasPrefix(text, "[") && strings.HasSuffix(text, "]") {
 		text = text[1 : len(text)-1]
@@ -68,7 +69,8 @@ func ParseIDs(text, separator string) ([]int32, error) {
 	return ids, nil
 }
 
-// ParseAssignment reads a list of broker ids for each partition.
+// ParseAssignment parses one list of broker IDs per partition. The partitions argument is the
+// separator between lists, and replicas is the separator between IDs.
 func ParseAssignment(text, partitions, replicas string) ([][]int32, error) {
 	var lists [][]int32
 	for part := range strings.SplitSeq(text, partitions) {
@@ -81,7 +83,7 @@ func ParseAssignment(text, partitions, replicas string) ([][]int32, error) {
 	return lists, nil
 }
 
-// ParseSetting reads a setting as key=value, without the spaces around both.
+// ParseSetting parses text of the form key=value, trimming spaces around the key and the value.
 func ParseSetting(text string) (key, value string, err error) {
 	key, value, ok := strings.Cut(text, "=")
 	key, value = strings.TrimSpace(key), strings.TrimSpace(value)
@@ -91,7 +93,7 @@ func ParseSetting(text string) (key, value string, err error) {
 	return key, value, nil
 }
 
-// LeaderName is the id of a leader, or "none" for NoLeader.
+// LeaderName returns a leader's ID as text, or "none" for NoLeader.
 func LeaderName(id int32) string {
 	if id == NoLeader {
 		return "none"
@@ -99,7 +101,7 @@ func LeaderName(id int32) string {
 	return itoa(id)
 }
 
-// YesNo is yes or no.
+// YesNo returns "yes" if b is true and "no" otherwise.
 func YesNo(b bool) string {
 	if b {
 		return "yes"
@@ -107,7 +109,7 @@ func YesNo(b bool) string {
 	return "no"
 }
 
-// Plural is a number with its noun: 1 partition, 2 partitions.
+// Plural returns n followed by thing, adding an "s" unless n is 1, as in "1 partition" and "2 partitions".
 func Plural(n int, thing string) string {
 	if n == 1 {
 		return "1 " + thing
@@ -115,7 +117,8 @@ func Plural(n int, thing string) string {
 	return fmt.Sprintf("%d %ss", n, thing)
 }
 
-// FirstOf lists at most n things, and counts the others: a, b and 3 more.
+// FirstOf joins the first n elements of list with separator and appends a count of any others, as
+// in "a, b and 3 more".
 func FirstOf[T any](list []T, n int, separator string) string {
 	var b strings.Builder
 	for i, x := range list[:min(n, len(list))] {
@@ -130,7 +133,7 @@ func FirstOf[T any](list []T, n int, separator string) string {
 	return b.String()
 }
 
-// CheckPath says why ZooKeeper refuses a path; nil if it is valid.
+// CheckPath returns an error explaining why ZooKeeper would reject path, or nil if path is valid.
 // ZooKeeper: PathUtils.validatePath.
 func CheckPath(path string) error {
 	switch {

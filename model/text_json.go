@@ -8,9 +8,9 @@ import (
 	"unicode/utf8"
 )
 
-// PrintableJSON is JSON with the same meaning that a terminal can show. encoding/json leaves
-// control characters above 0x7e and those that reverse the direction of text as they are;
-// here they are escaped, as in \u202e.
+// PrintableJSON returns JSON equivalent to b that a terminal can display safely. It escapes the
+// unprintable characters that encoding/json leaves alone, such as control characters above 0x7e and
+// text direction overrides like \u202e.
 func PrintableJSON(b []byte) []byte {
 	var out []byte
 	from := 0
@@ -35,8 +35,8 @@ func PrintableJSON(b []byte) []byte {
 	return append(out, b[from:]...)
 }
 
-// JSONWriter passes on JSON as PrintableJSON. Each Write must consist of whole characters,
-// as those of json.Encoder do.
+// JSONWriter returns a writer that applies PrintableJSON to its input and writes the result to w.
+// Each Write must contain only whole characters, as writes from a json.Encoder do.
 func JSONWriter(w io.Writer) io.Writer { return jsonPrinter{w} }
 
 type jsonPrinter struct{ w io.Writer }

@@ -5,25 +5,28 @@ import (
 	"strings"
 )
 
-// MostPartitions is more than fits into a topic znode with ZooKeeper's default limit.
+// MostPartitions is the maximum number of partitions for which the controller chooses brokers in
+// one request. It is more than a topic znode can hold under ZooKeeper's default size limit.
 const MostPartitions = 100_000
 
-// MaxTopicNameLength is the longest name that Kafka allows.
+// MaxTopicNameLength is the maximum length that Kafka allows for a topic name.
 const MaxTopicNameLength = 249
 
-// Kafka's own topics in ZooKeeper mode.
+// Names of Kafka's internal topics in ZooKeeper mode.
 const (
 	GroupMetadataTopic    = "__consumer_offsets"
 	TransactionStateTopic = "__transaction_state"
 )
 
-// IsInternalTopic tells whether the topic is Kafka's own. Kafka: Topic.isInternal.
+// IsInternalTopic reports whether topic is one of Kafka's internal topics.
+// Kafka: Topic.isInternal.
 func IsInternalTopic(topic string) bool {
 	return topic == GroupMetadataTopic || topic == TransactionStateTopic
 }
 
-// ValidateTopicName says why Kafka would refuse a topic with that name; nil if it would
-// not. A topic that was created by hand may have another name. Kafka: Topic.validate.
+// ValidateTopicName returns an error explaining why Kafka would reject the topic name, or nil if it
+// is valid. A topic created directly in ZooKeeper can still have an invalid name.
+// Kafka: Topic.validate.
 func ValidateTopicName(topic string) error {
 	switch {
 	case topic == "":
@@ -45,14 +48,15 @@ func legalTopicRune(r rune) bool {
 	return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '.' || r == '_' || r == '-'
 }
 
-// TopicNamesCollide tells whether two names are equal if '.' and '_' count as the same.
-// The topics' metrics would then have the same name, so Kafka refuses the second topic.
+// TopicNamesCollide reports whether a and b are equal when '.' and '_' are treated as the same character. The
+// two topics would have the same metric names, so Kafka refuses to create the second one.
 // Kafka: Topic.hasCollision.
 func TopicNamesCollide(a, b string) bool { return TopicMetricName(a) == TopicMetricName(b) }
 
-// TopicMetricName is the topic's name in metrics, where '.' becomes '_'.
+// TopicMetricName returns the topic's name as it appears in metrics, with each '.' replaced by '_'.
 func TopicMetricName(topic string) string { return strings.ReplaceAll(topic, ".", "_") }
 
-// TopicNameMayCollide tells whether the name has a '.' or a '_'. Kafka warns of that.
+// TopicNameMayCollide reports whether topic contains '.' or '_'. Kafka warns about such names
+// because they can collide in metrics.
 // Kafka: Topic.hasCollisionChars.
 func TopicNameMayCollide(topic string) bool { return strings.ContainsAny(topic, "._") }

@@ -1,7 +1,7 @@
 package model
 
-// Transition is a change of state that an operator wants: of a partition, or with a
-// Broker of its replica there.
+// A Transition is a state change requested by the operator. If Broker is NoBroker, it moves the
+// partition to ToPartition. Otherwise it moves the replica on that broker to ToReplica.
 type Transition struct {
 	TopicPartition
 	Broker      int32
@@ -9,15 +9,15 @@ type Transition struct {
 	ToReplica   ReplicaState
 }
 
-// NoBroker stands for no broker.
+// NoBroker is the broker ID that means "no broker".
 const NoBroker int32 = -1
 
-// Replica is the replica, if it has a broker.
+// Replica returns the replica that t applies to. It is meaningful only if t.Broker is not NoBroker.
 func (t Transition) Replica() Replica {
 	return Replica{TopicPartition: t.TopicPartition, Broker: t.Broker}
 }
 
-// String names the subject and the new state.
+// String returns the partition or replica and its target state, such as "orders-0 to NewPartition".
 func (t Transition) String() string {
 	if t.Broker == NoBroker {
 		return t.TopicPartition.String() + " to " + t.ToPartition.String()
@@ -25,8 +25,8 @@ func (t Transition) String() string {
 	return t.Replica().String() + " to " + t.ToReplica.String()
 }
 
-// Illegal tells whether the state machine would refuse it now. False if the partition or
-// replica has no state.
+// Illegal reports whether the state machine would reject t, given the current state in v. It
+// returns false if the current or target state is unknown.
 func (t Transition) Illegal(v *View) bool {
 	if t.Broker == NoBroker {
 		from := v.PartitionState(t.TopicPartition)

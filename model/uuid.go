@@ -6,19 +6,20 @@ import (
 	"strconv"
 )
 
-// Uuid is a topic id; the zero value means that there is none. As text it is
-// base64 with the URL alphabet and without padding: 22 characters.
+// A Uuid is a topic ID. The zero value means that the topic has no ID. The text form is 22
+// characters of unpadded, URL-safe base64.
 // Kafka: org.apache.kafka.common.Uuid.
 type Uuid [16]byte
 
-// String is the 22 character text form.
+// String returns the 22-character base64 form of u.
 func (u Uuid) String() string { return base64.RawURLEncoding.EncodeToString(u[:]) }
 
-// IsZero tells whether there is no id.
+// IsZero reports whether u is the zero value, which means no ID.
 func (u Uuid) IsZero() bool { return u == Uuid{} }
 
-// Reserved tells whether Kafka never gives a topic this id: zero, one, and ids whose text
-// begins with a dash, because tools would read it as an option. Kafka: Uuid.randomUuid.
+// Reserved reports whether u is an ID that Kafka never assigns to a topic. These are zero, one, and
+// IDs whose text form starts with a dash, which command-line tools would mistake for an option.
+// Kafka: Uuid.randomUuid.
 func (u Uuid) Reserved() bool {
 	return u.IsZero() || u == Uuid{15: 1} || u[0]>>2 == 62
 }
@@ -27,9 +28,9 @@ func (u Uuid) Reserved() bool {
 // bits of the last character are ignored.
 var uuidEncodings = [2]*base64.Encoding{base64.RawURLEncoding, base64.URLEncoding}
 
-// ParseUuid reads the text form, with or without padding. The errors are those
-// of Kafka's Uuid.fromString: longer than 24 characters, not base64 with the URL
-// alphabet, not 16 bytes.
+// ParseUuid parses the base64 form of a Uuid, with or without padding. Like Kafka's
+// Uuid.fromString, it fails if s is longer than 24 characters, is not URL-safe base64, or doesn't
+// decode to 16 bytes.
 func ParseUuid(s string) (Uuid, error) {
 	if len(s) > 24 {
 		return Uuid{}, notAUuid(shorten(s), "longer than the 24 characters of a base64 UUID")
@@ -64,10 +65,10 @@ func decodeUuidText(dst []byte, s string, padding int) (int, error) {
 	return uuidEncodings[padding].Decode(dst, src[:copy(src[:], s)])
 }
 
-// MarshalText is the text form.
+// MarshalText implements encoding.TextMarshaler. The encoding is the same as that returned by String.
 func (u Uuid) MarshalText() ([]byte, error) { return []byte(u.String()), nil }
 
-// UnmarshalText reads the text form, as ParseUuid does.
+// UnmarshalText implements encoding.TextUnmarshaler. It accepts the same forms as ParseUuid.
 func (u *Uuid) UnmarshalText(text []byte) error {
 	v, err := ParseUuid(string(text))
 	*u = v

@@ -14,5 +14,6 @@ var watchGroups = map[ZnodeKind]WatchGroup{
 	PartitionStateZnode:           {Path: TopicPartitionsPath("<topic>") + "/<n>/state", Events: "PartitionReassignmentIsrChange"},
 }
 
-// Watch describes the watch that a controller sets on such a znode, without a Count. It is zero if there is none.
+// Watch returns a description of the watch that a controller sets on znodes of kind k, with Count
+// left at 0. It returns the zero WatchGroup if the controller doesn't watch them.
 func (k ZnodeKind) Watch() WatchGroup { return watchGroups[k] }
