@@ -7,15 +7,16 @@ import "strings"
 var aclTypeNames = map[string]string{"TOPIC": "Topic", "GROUP": "Group", "CLUSTER": "Cluster",
 	"TRANSACTIONAL_ID": "TransactionalId", "DELEGATION_TOKEN": "DelegationToken", "USER": "User"}
 
-// Patterns of access control lists.
+// Resource pattern types for Kafka ACLs.
 const (
 	LiteralPattern  = "LITERAL"
 	PrefixedPattern = "PREFIXED"
 )
 
-// ACLTypePath is the parent of the lists for a resource type (TOPIC, GROUP, CLUSTER,
-// TRANSACTIONAL_ID, DELEGATION_TOKEN, USER). An unknown type keeps its name. Kafka:
-// ZkAclStore.path.
+// ACLTypePath returns the path of the parent znode of all ACLs with the given pattern type and
+// resource type. The known resource types are TOPIC, GROUP, CLUSTER, TRANSACTIONAL_ID,
+// DELEGATION_TOKEN and USER. Any other type appears in the path unchanged.
+// Kafka: ZkAclStore.path.
 func ACLTypePath(pattern, resourceType string) string {
 	root := ACLPath
 	if pattern != LiteralPattern {

@@ -6,14 +6,16 @@ import (
 	"strings"
 )
 
-// PartitionReassignment is one entry of /admin/reassign_partitions.
+// A PartitionReassignment is one entry in /admin/reassign_partitions.
 type PartitionReassignment struct {
-	TopicPartition              // the topic is "" if it is missing or null
-	Replicas       []int32      // the new replicas, in order
-	Unusable       *DecodeError // set if Replicas are not all broker ids: Kafka fails if the partition exists and is not being deleted
+	TopicPartition         // Topic is "" if the field is missing or null
+	Replicas       []int32 // the target replicas, in order
+	// Unusable is set if the replica list contains a value that is not a broker ID. Kafka's controller fails
+	// on such an entry only if the partition exists and its topic is not being deleted.
+	Unusable *DecodeError
 }
 
-// EncodeReassignPartitions writes /admin/reassign_partitions.
+// EncodeReassignPartitions returns the data for /admin/reassign_partitions.
 // Kafka: ReassignPartitionsZNode.encode.
 func EncodeReassignPartitions(list []PartitionReassignment) []byte {
 	var w jsonWriter
@@ -25,12 +27,15 @@ func EncodeReassignPartitions(list []PartitionReassignment) []byte {
 	return w.close(']').close('}').b
 }
 
-// DecodeReassignPartitions reads /admin/reassign_partitions. Of several entries for a
-// partition, the last counts. Kafka reads this znode in another way than the others:
-// types matter less (numbers may be quoted, fractions are cut off, a missing or null
-// partition is 0), but an unknown field is an error. If an error has Ignored set, the
-// controller warns and continues as if there were no entries; with any other its event
-// fails.
+// DecodeReassignPartitions decodes /admin/reassign_partitions. If a partition has several entries,
+// the last one wins.
+//
+// Kafka parses this znode differently from the others. An unknown field is an error, but types are
+// checked loosely, so numbers may be quoted, fractions are truncated, and a missing or null
+// partition means 0.
+//
+// If the returned DecodeError has Ignored set, Kafka's controller logs a warning and continues as
+// if there were no entries. Any other error fails the controller's event.
 // Kafka: ReassignPartitionsZNode.decode, KafkaZkClient.getPartitionReassignment.
 func DecodeReassignPartitions(path string, data []byte) ([]PartitionReassignment, error) {
 	if data == nil {
@@ -58,8 +63,8 @@ func DecodeReassignPartitions(path string, data []byte) ([]PartitionReassignment
 	return entries.list, nil
 }
 
-// boundReassignments are the entries of the znode. Of several for a partition, the last
-// takes the place of the first.
+// boundReassignments collects the entries decoded from /admin/reassign_partitions. A later entry
+// for the same partition replaces the earlier one in place.
 type boundReassignments struct {
 	list []PartitionReassignment
 	at   map[TopicPartition]int
@@ -75,8 +80,8 @@ func (x *boundReassignments) add(e PartitionReassignment) {
 	x.list = append(x.list, e)
 }
 
-// binder reads fields like Jackson's data binding: if a field occurs several times, each
-// is checked, and the last one counts.
+// A binder decodes JSON fields as Jackson's data binding does. If a field is repeated, every
+// occurrence is checked and the last one wins.
 type binder struct{ *fieldReader }
 
 // refuse is an error of the binding, which Kafka's controller ignores.
@@ -203,13 +208,13 @@ func (b binder) boundInt32(field string, n *jsonNode) int32 {
 	return 0
 }
 
-// EncodePreferredReplicaElection writes /admin/preferred_replica_election.
+// EncodePreferredReplicaElection returns the data for /admin/preferred_replica_election.
 // Kafka: PreferredReplicaElectionZNode.encode.
 func EncodePreferredReplicaElection(list []TopicPartition) []byte { return encodePartitionList(list) }
 
-// DecodePreferredReplicaElection reads /admin/preferred_replica_election: each partition
-// once, in the order of the znode. Bad JSON means an empty list. Kafka:
-// PreferredReplicaElectionZNode.decode.
+// DecodePreferredReplicaElection returns the partitions listed in /admin/preferred_replica_election, in order
+// and without duplicates. Invalid JSON is treated as an empty list.
+// Kafka: PreferredReplicaElectionZNode.decode.
 func DecodePreferredReplicaElection(path string, data []byte) ([]TopicPartition, error) {
 	return decodePartitionList(path, data)
 }

@@ -8,22 +8,23 @@ import (
 	"strings"
 )
 
-// BrokerRegistration is the content of a broker znode. The broker's epoch is not in it:
-// that is the znode's czxid.
+// A BrokerRegistration holds the contents of a broker's registration znode. The broker epoch is the
+// znode's czxid, so it is not part of the data.
 type BrokerRegistration struct {
 	Broker
-	Version   int32  // 1 to 5; of later ones, the known fields are read
-	JMXPort   int32  // -1 for none
-	Timestamp string // milliseconds since 1970 as text, or "". Kafka does not read it
+	Version   int32  // format version, 1 to 5; later versions are read for their known fields
+	JMXPort   int32  // -1 if JMX is disabled
+	Timestamp string // Unix time in milliseconds, or ""; ignored by Kafka
 }
 
 // securityProtocols are the listener names that need no protocol map.
 // Kafka: SecurityProtocol, SocketServerConfigs.DEFAULT_NAME_TO_SECURITY_PROTO.
 var securityProtocols = []string{"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}
 
-// EncodeBroker writes a broker znode of a version (see BrokerZnodeVersion). For old
-// readers it has a host and port at the top: those of the first PLAINTEXT endpoint, or
-// null and -1. Timestamp is in milliseconds. Kafka: BrokerIdZNode.encode.
+// EncodeBroker returns the data for b's registration znode in the given format version (see
+// BrokerZnodeVersion). For old clients, the top-level host and port are those of the first
+// PLAINTEXT endpoint, or null and -1 if there is none.
+// Kafka: BrokerIdZNode.encode.
 func EncodeBroker(b *Broker, version, jmxPort int32, timestampMs int64) []byte {
 	var w jsonWriter
 	w.open('{')
@@ -83,8 +84,8 @@ func writeProtocolMap(w *jsonWriter, endpoints []Endpoint) {
 	w.close('}')
 }
 
-// DecodeBroker reads a broker znode of any version. The broker's id is the number at the
-// end of the path, or -1.
+// DecodeBroker decodes a broker registration znode of any version. The broker ID comes from the
+// last element of path, and is -1 if that is not a number.
 // Kafka: BrokerIdZNode.decode.
 func DecodeBroker(path string, data []byte) (BrokerRegistration, error) {
 	root, bad := readJSON(path, data)

@@ -7,13 +7,15 @@ import (
 	"strconv"
 )
 
-// EncodeClusterID writes /cluster/id. Kafka: ClusterIdZNode.toJson.
+// EncodeClusterID returns the data for /cluster/id.
+// Kafka: ClusterIdZNode.toJson.
 func EncodeClusterID(id string) []byte {
 	var w jsonWriter
 	return w.open('{').str("version", "1").str("id", id).close('}').b
 }
 
-// DecodeClusterID reads /cluster/id. Kafka: ClusterIdZNode.fromJson.
+// DecodeClusterID returns the cluster ID stored in /cluster/id.
+// Kafka: ClusterIdZNode.fromJson.
 func DecodeClusterID(path string, data []byte) (string, error) {
 	root, bad := readJSON(path, data)
 	if bad != nil {
@@ -27,21 +29,21 @@ func DecodeClusterID(path string, data []byte) (string, error) {
 	return id, nil
 }
 
-// ProducerIDBlockSize is how many producer ids a broker gets at once.
+// ProducerIDBlockSize is the number of producer IDs allocated to a broker at a time.
 const ProducerIDBlockSize = 1000
 
-// ProducerIDBlock is the content of /latest_producer_id_block.
+// A ProducerIDBlock is a range of producer IDs, as stored in /latest_producer_id_block.
 // Kafka: ProducerIdsBlock.
 type ProducerIDBlock struct {
-	Broker int32 // who got it
+	Broker int32 // the broker that the block was allocated to
 	First  int64
 	Size   int32
 }
 
-// Last is the last id of the block.
+// Last returns the last producer ID in the block.
 func (b ProducerIDBlock) Last() int64 { return b.First + int64(b.Size) - 1 }
 
-// EncodeProducerIDBlock writes /latest_producer_id_block.
+// EncodeProducerIDBlock returns the data for /latest_producer_id_block.
 // Kafka: ProducerIdBlockZNode.generateProducerIdBlockJson.
 func EncodeProducerIDBlock(b ProducerIDBlock) []byte {
 	var w jsonWriter
@@ -49,8 +51,8 @@ func EncodeProducerIDBlock(b ProducerIDBlock) []byte {
 		str("block_start", strconv.FormatInt(b.First, 10)).str("block_end", strconv.FormatInt(b.Last(), 10)).close('}').b
 }
 
-// DecodeProducerIDBlock reads /latest_producer_id_block. A null payload is an error here;
-// for a controller it means that there is no block yet.
+// DecodeProducerIDBlock decodes /latest_producer_id_block. It returns an error for null data,
+// although a controller takes null to mean that no block has been allocated yet.
 // Kafka: ProducerIdBlockZNode.parseProducerIdBlockData.
 func DecodeProducerIDBlock(path string, data []byte) (ProducerIDBlock, error) {
 	root, bad := readJSON(path, data)
@@ -82,7 +84,7 @@ func (r *fieldReader) quotedInt64(field string) int64 {
 	return n
 }
 
-// FeatureStatus tells whether feature versioning is on.
+// FeatureStatus indicates whether feature versioning is enabled.
 type FeatureStatus int32
 
 const (
@@ -90,14 +92,16 @@ const (
 	FeaturesEnabled  FeatureStatus = 1
 )
 
-// FinalizedFeatures is the content of /feature. Kafka: FeatureZNode.
+// FinalizedFeatures holds the contents of /feature.
+// Kafka: FeatureZNode.
 type FinalizedFeatures struct {
-	Version  int32 // 1, or 2 from inter-broker protocol 3.3 on (see FeatureZnodeVersion)
+	Version  int32 // 1, or 2 since inter-broker protocol 3.3; see FeatureZnodeVersion
 	Status   FeatureStatus
-	Features map[string]int16 // finalized level by name
+	Features map[string]int16 // finalized level of each feature, by name
 }
 
-// EncodeFeatures writes /feature. Version 1 also has a lowest level, which is the same.
+// EncodeFeatures returns the data for /feature. Version 1 of the format also stores a minimum level
+// for each feature, which is set to the finalized level.
 // Kafka: FeatureZNode.encode.
 func EncodeFeatures(f FinalizedFeatures) []byte {
 	var w jsonWriter
@@ -113,7 +117,7 @@ func EncodeFeatures(f FinalizedFeatures) []byte {
 	return w.close('}').int("version", int64(f.Version)).int("status", int64(f.Status)).close('}').b
 }
 
-// DecodeFeatures reads /feature of version 1 or 2. The map is never nil.
+// DecodeFeatures decodes version 1 or 2 of /feature. On success, the Features map is never nil.
 // Kafka: FeatureZNode.decode.
 func DecodeFeatures(path string, data []byte) (FinalizedFeatures, error) {
 	root, bad := readJSON(path, data)
@@ -181,8 +185,9 @@ func (r *fieldReader) featureLevel(version int32) int16 {
 	return int16(level)
 }
 
-// MigrationState is the content of /migration. A KRaft controller writes it while it
-// migrates a cluster. Kafka: ZkMigrationLeadershipState.
+// MigrationState holds the contents of /migration, which a KRaft controller writes while it is
+// migrating a cluster from ZooKeeper.
+// Kafka: ZkMigrationLeadershipState.
 type MigrationState struct {
 	KRaftControllerID    int32
 	KRaftControllerEpoch int32
@@ -190,7 +195,8 @@ type MigrationState struct {
 	KRaftMetadataEpoch   int32
 }
 
-// DecodeMigration reads /migration. Kafka: MigrationZNode.decode.
+// DecodeMigration decodes /migration.
+// Kafka: MigrationZNode.decode.
 func DecodeMigration(path string, data []byte) (MigrationState, error) {
 	root, bad := readJSON(path, data)
 	if bad != nil {

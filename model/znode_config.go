@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// EncodeConfig writes the configuration of an entity, sorted by name. (Kafka has the
-// order of a hash map.)
+// EncodeConfig returns the data for an entity's config znode. It sorts the configs by name, whereas
+// Kafka writes them in hash map order.
 // Kafka: ConfigEntityZNode.encode.
 func EncodeConfig(config map[string]string) []byte {
 	var w jsonWriter
@@ -19,9 +19,10 @@ func EncodeConfig(config map[string]string) []byte {
 	return w.close('}').close('}').b
 }
 
-// DecodeConfig reads the configuration of an entity. Null data, bad JSON and anything but
-// an object mean that there are no settings. Only a value that is not a string is an
-// error. The map is never nil. Kafka: ConfigEntityZNode.decode.
+// DecodeConfig decodes an entity's config znode. Null data, invalid JSON and JSON without a
+// "config" object all yield an empty, non-nil map. It returns an error if a config value is not a
+// string or the data's text encoding is broken.
+// Kafka: ConfigEntityZNode.decode.
 func DecodeConfig(path string, data []byte) (map[string]string, error) {
 	out := map[string]string{}
 	if data == nil || scanConfig(data, out) {
@@ -71,21 +72,21 @@ func decodeConfig(path string, data []byte) (map[string]string, error) {
 	return out, nil
 }
 
-// ConfigChange is the content of a config change notification.
+// A ConfigChange holds the contents of a config change notification znode.
 type ConfigChange struct {
-	Version    int32  // 1 (0.8 and 0.9) or 2
-	EntityPath string // type/name, such as topics/orders
+	Version    int32  // 1 (Kafka 0.8 and 0.9) or 2
+	EntityPath string // entity type and name, e.g. "topics/orders"
 }
 
-// EncodeConfigChange writes a config change notification, version 2.
+// EncodeConfigChange returns the data for a version 2 config change notification.
 // Kafka: ConfigEntityChangeNotificationSequenceZNode.encode.
 func EncodeConfigChange(entityPath string) []byte {
 	var w jsonWriter
 	return w.open('{').int("version", 2).str("entity_path", entityPath).close('}').b
 }
 
-// DecodeConfigChange reads a config change notification of version 1 or 2. Bad JSON means
-// that there is none: present is false.
+// DecodeConfigChange decodes a version 1 or 2 config change notification. Invalid JSON is treated
+// as no notification, so present is false and err is nil.
 // Kafka: ZkConfigManager.ConfigChangedNotificationHandler.
 func DecodeConfigChange(path string, data []byte) (c ConfigChange, present bool, err error) {
 	root, ok, bad := readLenientJSON(path, data)

@@ -2,23 +2,23 @@ package model
 
 import "strconv"
 
-// ControllerRegistration is the content of /controller.
+// A ControllerRegistration holds the contents of /controller.
 type ControllerRegistration struct {
-	Version       int32  // 1, or 2 from Kafka 3.4 on; 0 if missing. Kafka does not read it
-	Broker        int32  // id of the active controller
-	Timestamp     string // milliseconds since 1970 as text, or "". Kafka does not read it
-	KRaftEpoch    int32  // epoch of a KRaft controller during a migration, else -1
-	HasKRaftEpoch bool   // the field exists
-	Outsider      bool   // it is kstate, which is not a broker
+	Version       int32  // 1, or 2 since Kafka 3.4; 0 if missing; ignored by Kafka
+	Broker        int32  // ID of the active controller
+	Timestamp     string // Unix time in milliseconds, or ""; ignored by Kafka
+	KRaftEpoch    int32  // the KRaft controller's epoch during a migration; otherwise -1
+	HasKRaftEpoch bool   // the znode has a kraftControllerEpoch field
+	Outsider      bool   // the controller is kstate, running without a broker
 }
 
-// IsKRaft tells whether a KRaft controller has taken the cluster over. ZooKeeper controllers
-// write the epoch -1.
+// IsKRaft reports whether a KRaft controller has taken over the cluster. ZooKeeper-mode controllers
+// write a KRaft epoch of -1.
 // Kafka: KafkaZkClient.setOrCreateEntityConfigs.
 func (r *ControllerRegistration) IsKRaft() bool { return r.KRaftEpoch > 0 }
 
-// EncodeController writes /controller: version 2 as Kafka 3.4 and newer do, or
-// version 1, which has no KRaft epoch. The timestamp is in milliseconds.
+// EncodeController returns the data for /controller in the given format version. Kafka 3.4 and
+// later write version 2. Version 1 omits kraftEpoch.
 // Kafka: ControllerZNode.encode.
 func EncodeController(version, broker int32, timestampMs int64, kraftEpoch int32) []byte {
 	var w jsonWriter
@@ -29,16 +29,17 @@ func EncodeController(version, broker int32, timestampMs int64, kraftEpoch int32
 	return w.close('}').b
 }
 
-// EncodeOutsider is like EncodeController, for a controller that is not a broker. It says so,
-// because otherwise it would look like a broker that is down. Kafka ignores that field.
+// EncodeOutsider is like EncodeController, but for a controller that is not a broker. It adds the
+// field "by":"kstate", without which the controller would look like a broker that is down. Kafka
+// ignores the field.
 func EncodeOutsider(id int32, timestampMs int64) []byte {
 	var w jsonWriter
 	return w.open('{').int("version", 2).int("brokerid", int64(id)).str("timestamp", strconv.FormatInt(timestampMs, 10)).
 		int("kraftControllerEpoch", -1).str("by", "kstate").close('}').b
 }
 
-// DecodeController reads who the controller is. Bad JSON means that there is none:
-// present is false.
+// DecodeController returns the ID of the active controller from the data in /controller. Invalid
+// JSON is treated as no controller, so present is false and err is nil.
 // Kafka: ControllerZNode.decode.
 func DecodeController(path string, data []byte) (broker int32, present bool, err error) {
 	return decodeBrokerID(path, data, "brokerid")
@@ -61,8 +62,8 @@ func decodeBrokerID(path string, data []byte, field string) (broker int32, prese
 	return broker, true, nil
 }
 
-// DecodeControllerRegistration reads all of /controller, as a broker does before it takes
-// over. Here bad JSON is an error.
+// DecodeControllerRegistration decodes all the fields of /controller, as a broker does before
+// taking over. Unlike DecodeController, it returns an error for invalid JSON.
 // Kafka: ControllerZNode.decodeController.
 func DecodeControllerRegistration(path string, data []byte) (ControllerRegistration, error) {
 	root, bad := readJSON(path, data)
@@ -95,11 +96,11 @@ func unreadInt32(obj *jsonNode, field string) int32 {
 	return 0
 }
 
-// EncodeControllerEpoch writes /controller_epoch: plain decimal text.
+// EncodeControllerEpoch returns the data for /controller_epoch, which is a plain decimal number.
 // Kafka: ControllerEpochZNode.encode.
 func EncodeControllerEpoch(epoch int32) []byte { return strconv.AppendInt(nil, int64(epoch), 10) }
 
-// DecodeControllerEpoch reads /controller_epoch.
+// DecodeControllerEpoch returns the epoch stored in /controller_epoch.
 // Kafka: ControllerEpochZNode.decode.
 func DecodeControllerEpoch(path string, data []byte) (int32, error) {
 	if data == nil {

@@ -6,8 +6,9 @@ import (
 	"unicode/utf8"
 )
 
-// jsonWriter writes compact JSON as Jackson does. Only control characters and those over
-// 16 bits are escaped, with hex digits in capitals; slashes are not.
+// A jsonWriter builds compact JSON in the same format as Jackson. Besides quotes and backslashes,
+// it escapes only control characters and characters above U+FFFF, using uppercase hex digits. It
+// does not escape slashes.
 type jsonWriter struct {
 	b     []byte
 	comma bool // the next field or element needs a comma before it

@@ -6,7 +6,7 @@ import (
 	"unicode/utf8"
 )
 
-// DecodeCategory is the kind of a decoding error.
+// A DecodeCategory classifies a DecodeError.
 type DecodeCategory string
 
 const (
@@ -22,30 +22,30 @@ const (
 	NullPayload        DecodeCategory = "null_payload"
 )
 
-// DecodeError says why a znode cannot be read as Kafka reads it.
+// A DecodeError describes why a znode's data can't be decoded under Kafka's rules.
 type DecodeError struct {
-	Path     string         // of the znode
-	Field    string         // with dots and indexes, such as partitions.0[1]; empty for the whole payload
-	Value    string         // what was found there, shortened; empty for a missing field
-	Category DecodeCategory // what is wrong
-	Reason   string         // the same in words
-	Ignored  bool           // Kafka's controller only warns, and continues as if the znode were empty
+	Path     string         // the znode's path
+	Field    string         // the offending field, e.g. "partitions.0[1]"; empty for the whole payload
+	Value    string         // the offending value, truncated if long; empty for a missing field
+	Category DecodeCategory // the kind of error
+	Reason   string         // a human-readable explanation
+	Ignored  bool           // Kafka's controller logs a warning and treats the znode as empty
 	Endpoint EndpointError
 }
 
-// EndpointError is what is wrong with an endpoint, if Kafka throws another exception for
-// it than for the rest of its category.
+// An EndpointError identifies the malformed broker endpoints for which Kafka throws a different
+// exception than for other errors in the same DecodeCategory.
 type EndpointError uint8
 
 const (
-	NoEndpoint    EndpointError = iota + 1 // not of the form LISTENER://host:port
-	BlankListener                          // no listener name
+	NoEndpoint    EndpointError = iota + 1 // the endpoint is not of the form LISTENER://host:port
+	BlankListener                          // the listener name is blank
 )
 
-// Error names path, field, value and reason; control characters are quoted.
+// Error returns a message with the path, field, value and reason. Control characters are escaped.
 func (e *DecodeError) Error() string { return "znode " + Printable(e.Path) + ": " + e.Problem() }
 
-// Problem says what is wrong with the znode, without its path.
+// Problem returns the error message without the znode's path. It masks values that may be secrets.
 func (e *DecodeError) Problem() string {
 	value := e.Value
 	if quotesSecrets(e.Path, e.Field) {
@@ -81,7 +81,7 @@ func (e *DecodeError) Problem() string {
 	return b.String()
 }
 
-// How many bytes of a value and of a field's name an error shows.
+// Maximum lengths, in bytes, of the value and the field name in a DecodeError.
 const (
 	maxShownValue = 80
 	maxShownField = 160

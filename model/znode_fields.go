@@ -8,7 +8,7 @@ import (
 	"unicode"
 )
 
-// readJSON reads the payload as a tree. Each decoder begins with it.
+// readJSON parses a znode's data into a tree. Null data and invalid JSON are errors.
 func readJSON(path string, data []byte) (jsonNode, *DecodeError) {
 	if data == nil {
 		return jsonNode{}, &DecodeError{Path: path, Category: NullPayload}
@@ -40,9 +40,9 @@ func readLenientJSON(path string, data []byte) (n jsonNode, ok bool, err *Decode
 	return n, false, nil
 }
 
-// WhyNotJSON says why Kafka cannot read a payload as JSON; nil if it can. Some decoders
-// treat bad JSON as no content, and leave it to the caller to report that. A null payload
-// is an error of category NullPayload.
+// WhyNotJSON returns an error explaining why Kafka can't parse data as JSON, or nil if it can. Use
+// it to report invalid JSON that a decoder silently treats as no content. Null data yields an error
+// in the NullPayload category.
 func WhyNotJSON(path string, data []byte) error {
 	if scanConfig(data, nil) { // a cluster has thousands
 		return nil
@@ -53,9 +53,9 @@ func WhyNotJSON(path string, data []byte) error {
 	return nil
 }
 
-// fieldReader reads typed fields of an object and keeps the first error, so that a
-// decoder is a list of fields. Types are as strict as in Kafka's DecodeJson: an int has
-// no fraction and fits 32 bits.
+// A fieldReader reads typed fields from a JSON object and remembers the first error, so a decoder
+// can read all its fields and check for errors once. Types are checked as strictly as in Kafka's
+// DecodeJson, where an int must have no fraction and fit in 32 bits.
 type fieldReader struct {
 	path   string
 	prefix string // of field names, such as "partitions[2]."
@@ -229,8 +229,8 @@ func asciiDigits(s string) string {
 	}, s)
 }
 
-// ParseID reads a broker id or a partition number from a znode's name, as Kafka does: a
-// sign and leading zeros are allowed.
+// ParseID parses a znode name as a broker ID or partition number and reports whether it is valid.
+// Like Kafka, it accepts a sign and leading zeros.
 func ParseID(name string) (int32, bool) {
 	n, bad := parseJavaInt(name, 32)
 	return int32(n), bad == ""

@@ -35,7 +35,7 @@ var jsonKindNames = [...]string{"nothing", "null", "a boolean", "an int", "a num
 
 func (k jsonKind) String() string { return jsonKindNames[k] }
 
-// jsonNode is one value. raw is its text in the payload.
+// A jsonNode is a parsed JSON value. Its raw field holds the value's original text.
 type jsonNode struct {
 	kind jsonKind
 	num  int64      // jsonInt, jsonLong
@@ -57,7 +57,7 @@ func (n *jsonNode) get(key string) *jsonNode {
 	return nil
 }
 
-// jsonSyntaxError says why a payload is not JSON.
+// A jsonSyntaxError describes why a payload is not valid JSON.
 type jsonSyntaxError struct {
 	offset int
 	what   string

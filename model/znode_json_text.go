@@ -123,8 +123,8 @@ func (r *jsonReader) multiByte() (rune, *jsonSyntaxError) {
 	return u, nil
 }
 
-// utf16Builder joins characters that come as two surrogates. A single surrogate becomes a
-// question mark, as in Java when it writes the text.
+// A utf16Builder converts UTF-16 code units to UTF-8, combining surrogate pairs. An unpaired
+// surrogate becomes a question mark, as it does when Java encodes the string.
 type utf16Builder struct {
 	buf  []byte
 	high rune // a surrogate without its second half yet

@@ -1,26 +1,26 @@
 package model
 
-// EncodeIsrChange writes an ISR change notification.
+// EncodeIsrChange returns the data for an ISR change notification.
 // Kafka: IsrChangeNotificationSequenceZNode.encode.
 func EncodeIsrChange(list []TopicPartition) []byte { return encodePartitionList(list) }
 
-// DecodeIsrChange reads an ISR change notification: each partition once, in
-// order of appearance. Bad JSON reads as an empty list.
+// DecodeIsrChange returns the partitions listed in an ISR change notification, in order and without
+// duplicates. Invalid JSON is treated as an empty list.
 // Kafka: IsrChangeNotificationSequenceZNode.decode.
 func DecodeIsrChange(path string, data []byte) ([]TopicPartition, error) {
 	return decodePartitionList(path, data)
 }
 
-// EncodeLogDirEvent writes the notice of a broker with a failed log directory
-// (event 1, the only one).
+// EncodeLogDirEvent returns the data for a notification that one of broker's log directories has
+// failed. The event type is always 1, the only one that Kafka defines.
 // Kafka: LogDirEventNotificationSequenceZNode.encode.
 func EncodeLogDirEvent(broker int32) []byte {
 	var w jsonWriter
 	return w.open('{').int("version", 1).int("broker", int64(broker)).int("event", 1).close('}').b
 }
 
-// DecodeLogDirEvent reads which broker has a failed log directory; the kind of
-// event does not matter. Bad JSON reads as no notice: present is false.
+// DecodeLogDirEvent returns the ID of the broker named in a log directory failure notification, ignoring the
+// event type. Invalid JSON is treated as no notification, so present is false and err is nil.
 // Kafka: LogDirEventNotificationSequenceZNode.decode.
 func DecodeLogDirEvent(path string, data []byte) (broker int32, present bool, err error) {
 	return decodeBrokerID(path, data, "broker")

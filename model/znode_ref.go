@@ -2,10 +2,10 @@ package model
 
 import "strings"
 
-// ZnodeKind says what a znode is for.
+// A ZnodeKind identifies a znode's role in Kafka's ZooKeeper layout.
 type ZnodeKind uint8
 
-// The kinds of znodes. UnknownZnode is any path that Kafka does not use.
+// Kinds of znodes. UnknownZnode covers every path that Kafka does not use.
 const (
 	UnknownZnode ZnodeKind = iota
 	RootZnode
@@ -58,7 +58,7 @@ var znodeKindNames = [...]string{
 	MigrationZnode: "migration", ConsumersZnode: "consumers", DelegationTokenZnode: "delegation token", ACLZnode: "acl",
 }
 
-// String is a short name of the kind for messages.
+// String returns a short name for the kind, for use in messages.
 func (k ZnodeKind) String() string {
 	if int(k) < len(znodeKindNames) {
 		return znodeKindNames[k]
@@ -66,7 +66,7 @@ func (k ZnodeKind) String() string {
 	return "unknown"
 }
 
-// CreateMode is how a znode is created in ZooKeeper.
+// A CreateMode specifies whether a new znode is persistent, ephemeral or sequential.
 type CreateMode uint8
 
 const (
@@ -75,12 +75,13 @@ const (
 	PersistentSequential
 )
 
-// String is persistent, ephemeral or persistent sequential.
+// String returns "persistent", "ephemeral" or "persistent sequential".
 func (m CreateMode) String() string {
 	return [...]string{"persistent", "ephemeral", "persistent sequential"}[min(m, PersistentSequential)]
 }
 
-// Mode is how Kafka creates znodes of this kind.
+// Mode returns the mode in which Kafka creates znodes of kind k. Kinds that cover a whole subtree,
+// such as ACLZnode, count as persistent.
 func (k ZnodeKind) Mode() CreateMode {
 	switch k {
 	case ControllerZnode, BrokerZnode:
@@ -91,21 +92,24 @@ func (k ZnodeKind) Mode() CreateMode {
 	return Persistent
 }
 
-// ZnodeRef says what a znode is about. Only the fields of its Kind are set.
+// A ZnodeRef is a parsed znode path. Only the fields that apply to its Kind are set.
 type ZnodeRef struct {
 	Kind      ZnodeKind
-	Topic     string // TopicZnode and below it, DeleteTopicZnode, ConfigEntityZnode of a topic
-	Partition int32  // TopicPartitionZnode, PartitionStateZnode
-	Broker    int32  // BrokerZnode
-	Entity    string // ConfigTypeZnode, ConfigEntityZnode: topics, brokers, ...
-	Name      string // ConfigEntityZnode: entity name; notifications: sequence; else: the path below the kind's root
+	Topic     string // for TopicZnode and its descendants, DeleteTopicZnode, and a topic's ConfigEntityZnode
+	Partition int32  // for TopicPartitionZnode and PartitionStateZnode
+	Broker    int32  // for BrokerZnode
+	Entity    string // entity type, e.g. "topics", for ConfigTypeZnode and ConfigEntityZnode
+	// Name is the entity name for a ConfigEntityZnode and the sequence number for a notification.
+	// For ConsumersZnode and DelegationTokenZnode, it is the path below the subtree's root. For
+	// ACLZnode, it is the whole path without the leading slash.
+	Name string
 }
 
-// TopicPartition is the partition of a TopicPartitionZnode or a PartitionStateZnode.
+// TopicPartition returns the partition that a TopicPartitionZnode or PartitionStateZnode belongs to.
 func (r ZnodeRef) TopicPartition() TopicPartition { return TP(r.Topic, r.Partition) }
 
-// ParsePath finds out what a znode is about by its path, without the chroot. A path that
-// Kafka would not write is UnknownZnode, such as /brokers/ids/07. It allocates no memory.
+// ParsePath classifies a znode by its path, which must not include the chroot. A path that Kafka
+// would not write, such as /brokers/ids/07, has kind UnknownZnode. ParsePath does not allocate.
 func ParsePath(path string) ZnodeRef {
 	unknown := ZnodeRef{}
 	if path == "" || path[0] != '/' {
@@ -266,8 +270,8 @@ func parseNotificationPath(rest string, below bool, prefix string, parent, child
 	return ZnodeRef{}
 }
 
-// ParseZnodeNumber reads a decimal number as Kafka writes it: no plus sign, no leading
-// zeros, no -0.
+// ParseZnodeNumber parses a decimal number and reports whether it is in the form that Kafka writes.
+// Unlike ParseID, it rejects a plus sign, leading zeros and "-0".
 func ParseZnodeNumber(s string) (int32, bool) {
 	digits := strings.TrimPrefix(s, "-")
 	if digits == "" || len(digits) > 10 || (digits[0] == '0' && len(s) > 1) {

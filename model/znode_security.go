@@ -10,7 +10,8 @@ import (
 // This file checks what only a migration to KRaft reads all at once: access control lists,
 // delegation tokens and SCRAM credentials.
 
-// IsACLType tells whether Kafka reads the lists below this name in ACLPath or PrefixedACLPath.
+// IsACLType reports whether name, a child of ACLPath or PrefixedACLPath, is a resource type whose
+// ACLs Kafka reads.
 func IsACLType(name string) bool {
 	if name == "Any" || name == "Unknown" { // nobody should have written them
 		return true
@@ -23,8 +24,9 @@ func IsACLType(name string) bool {
 	return false
 }
 
-// CheckACL says why Kafka can't read an access control list. No data and bad JSON mean that
-// there are no entries. Kafka: AclEntry.fromBytes.
+// CheckACL returns an error explaining why Kafka can't decode an ACL znode, or nil if it can. Empty
+// data and invalid JSON are accepted and mean that there are no entries.
+// Kafka: AclEntry.fromBytes.
 func CheckACL(path string, data []byte) error {
 	if len(data) == 0 {
 		return nil
@@ -76,8 +78,9 @@ func (r *fieldReader) principal(field, text string) {
 	}
 }
 
-// CheckDelegationToken says why Kafka can't read a delegation token. No data and bad JSON mean
-// that there is none. Kafka: DelegationTokenManagerZk.fromBytes.
+// CheckDelegationToken returns an error explaining why Kafka can't decode a delegation token znode,
+// or nil if it can. Empty data and invalid JSON are accepted and mean that there is no token.
+// Kafka: DelegationTokenManagerZk.fromBytes.
 func CheckDelegationToken(path string, data []byte) error {
 	if len(data) == 0 {
 		return nil
@@ -121,8 +124,9 @@ func (r *fieldReader) encodedPrincipal(field, text string) {
 	r.principal(field, name)
 }
 
-// CheckScramCredential says why Kafka can't read the SCRAM credential of a user. The error does
-// not quote it. Kafka: ScramCredentialUtils.credentialFromString.
+// CheckScramCredential returns an error explaining why Kafka can't parse a user's SCRAM credential,
+// or nil if it can. The error never includes the credential.
+// Kafka: ScramCredentialUtils.credentialFromString.
 func CheckScramCredential(text string) error {
 	fields := map[string]string{}
 	for part := range strings.SplitSeq(strings.TrimRight(text, ","), ",") {

@@ -2,9 +2,9 @@ package model
 
 import "math"
 
-// EncodePartitionState writes a state znode, which has version 1 in all releases. The
-// partition epoch is not in it: that is the znode's data version. Kafka:
-// TopicPartitionStateZNode.encode.
+// EncodePartitionState returns the data for a partition's state znode, whose format version is 1 in
+// all Kafka releases. The partition epoch is omitted because it is the znode's data version.
+// Kafka: TopicPartitionStateZNode.encode.
 func EncodePartitionState(l LeaderIsrAndControllerEpoch) []byte {
 	w := jsonWriter{b: make([]byte, 0, 96+4*len(l.ISR))}
 	w.open('{').int("controller_epoch", int64(l.ControllerEpoch)).int("leader", int64(l.Leader)).int("version", 1)
@@ -14,9 +14,9 @@ func EncodePartitionState(l LeaderIsrAndControllerEpoch) []byte {
 	return w.int("leader_epoch", int64(l.LeaderEpoch)).ints("isr", l.ISR).close('}').b
 }
 
-// DecodePartitionState reads a state znode. Bad JSON means that there is no leadership:
-// present is false. The caller sets PartitionEpoch from the znode's data version. Kafka:
-// TopicPartitionStateZNode.decode.
+// DecodePartitionState decodes a partition's state znode. Invalid JSON is treated as no leader and ISR, so
+// present is false and err is nil. The caller must set PartitionEpoch from the znode's data version.
+// Kafka: TopicPartitionStateZNode.decode.
 func DecodePartitionState(path string, data []byte) (l LeaderIsrAndControllerEpoch, present bool, err error) {
 	if scanPartitionState(data, &l) {
 		return l, true, nil
@@ -98,8 +98,8 @@ func scanPartitionState(data []byte, l *LeaderIsrAndControllerEpoch) bool {
 	return false
 }
 
-// byteScanner reads simple compact JSON. Anything else sets bad, and then the results
-// mean nothing.
+// A byteScanner scans simple, compact JSON. Any other input sets bad, after which the results are
+// meaningless.
 type byteScanner struct {
 	data []byte
 	i    int

@@ -7,21 +7,23 @@ import (
 	"strconv"
 )
 
-// PartitionAssignment is the assignment of one partition of a topic.
+// A PartitionAssignment is the replica assignment for one of a topic's partitions.
 type PartitionAssignment struct {
 	Partition int32
 	ReplicaAssignment
 }
 
-// TopicAssignment is the content of a topic znode.
+// A TopicAssignment holds the contents of a topic znode.
 // Kafka: TopicZNode.TopicIdReplicaAssignment.
 type TopicAssignment struct {
-	Version    int32                 // 1 (up to 2.3), 2 (up to 2.7), 3; 0 if missing. Kafka does not read it
-	ID         Uuid                  // zero if the topic has none
-	Partitions []PartitionAssignment // sorted, each number once
+	// Version is the format version, or 0 if it is missing. Kafka writes 1 up to release 2.3, 2 up
+	// to 2.7 and 3 after that, but never reads it.
+	Version    int32
+	ID         Uuid                  // zero if the topic has no ID
+	Partitions []PartitionAssignment // sorted by partition number, without duplicates
 }
 
-// Assignment finds the assignment of a partition.
+// Assignment returns a partition's replica assignment and reports whether the partition exists.
 func (t *TopicAssignment) Assignment(partition int32) (ReplicaAssignment, bool) {
 	i, ok := slices.BinarySearchFunc(t.Partitions, partition, func(p PartitionAssignment, n int32) int { return cmp.Compare(p.Partition, n) })
 	if !ok {
@@ -30,9 +32,10 @@ func (t *TopicAssignment) Assignment(partition int32) (ReplicaAssignment, bool) 
 	return t.Partitions[i].ReplicaAssignment, true
 }
 
-// EncodeTopic writes a topic znode of version 3, as controllers from Kafka 2.8 on do with
-// any inter-broker protocol. A zero id is left out. The partitions have the order of
-// Kafka's hash map. Kafka: TopicZNode.encode.
+// EncodeTopic returns the data for a version 3 topic znode, which controllers write since Kafka 2.8
+// regardless of the inter-broker protocol. A zero topic ID is omitted. Partitions appear in the
+// same hash map order as in Kafka.
+// Kafka: TopicZNode.encode.
 func EncodeTopic(t TopicAssignment) []byte {
 	w := topicWriter(t)
 	w.open('{')
@@ -46,7 +49,8 @@ func EncodeTopic(t TopicAssignment) []byte {
 	return w.int("version", 3).close('}').b
 }
 
-// EncodeTopicV1 writes what Kafka up to 2.3 wrote: only replicas, sorted by partition.
+// EncodeTopicV1 returns the data for a version 1 topic znode, as written by Kafka 2.3 and earlier.
+// It contains only the replica lists, in partition order.
 func EncodeTopicV1(t TopicAssignment) []byte {
 	w := topicWriter(t)
 	w.open('{').int("version", 1)
@@ -54,7 +58,8 @@ func EncodeTopicV1(t TopicAssignment) []byte {
 	return w.close('}').b
 }
 
-// EncodeTopicV2 writes what Kafka 2.4 to 2.7 wrote: no topic id, sorted by partition.
+// EncodeTopicV2 returns the data for a version 2 topic znode, as written by Kafka 2.4 to 2.7. It
+// has no topic ID and lists the partitions in order.
 func EncodeTopicV2(t TopicAssignment) []byte {
 	w := topicWriter(t)
 	w.open('{').int("version", 2)
@@ -134,9 +139,10 @@ func numberHash(n int32) uint32 {
 	return h ^ h>>16
 }
 
-// DecodeTopic reads a topic znode of any version. Bad JSON means that there is no id and
-// no partition: present is false. adding_replicas and removing_replicas count only for
-// partitions that exist. Kafka: TopicZNode.decode.
+// DecodeTopic decodes a topic znode of any version. Invalid JSON is treated as a topic with no ID
+// and no partitions, so present is false and err is nil. Entries in adding_replicas and
+// removing_replicas are ignored for partitions that don't exist.
+// Kafka: TopicZNode.decode.
 func DecodeTopic(path string, data []byte) (t TopicAssignment, present bool, err error) {
 	if scanTopic(data, &t) {
 		return t, true, nil
@@ -207,8 +213,8 @@ func (r *fieldReader) partitions(adding, removing *fieldReader) []PartitionAssig
 	return lastOfEach(out)
 }
 
-// partitionIndex joins the three lists of a partition. The key is the text of the number:
-// 07 does not match 7.
+// A partitionIndex looks up a partition's current, adding and removing replicas in a topic znode.
+// Keys are compared as text, so "07" does not match "7".
 type partitionIndex struct {
 	in, adding, removing *fieldReader
 }
@@ -243,7 +249,7 @@ func lastOfEach(list []PartitionAssignment) []PartitionAssignment {
 	return slices.Clip(out)
 }
 
-// replicaList is a list from the scan. Its ids are in the shared buffer.
+// A replicaList locates one partition's broker IDs in the buffer that scanTopic shares among all partitions.
 type replicaList struct {
 	partition int32
 	from, to  int32

@@ -2,7 +2,7 @@ package model
 
 import "fmt"
 
-// Code is a ZooKeeper result code.
+// A Code is a ZooKeeper result code.
 type Code int32
 
 const (
@@ -27,7 +27,8 @@ const (
 	CodeReconfigDisabled        Code = -123
 	CodeQuotaExceeded           Code = -125
 	CodeThrottledOp             Code = -127
-	// CodeReadOnlyMode is kstate's own: the write gate is closed.
+	// CodeReadOnlyMode means that kstate's write gate blocked the operation. It is not one of
+	// ZooKeeper's codes.
 	CodeReadOnlyMode Code = -1001
 )
 
@@ -41,7 +42,7 @@ var codeNames = map[Code]string{
 	CodeThrottledOp: "THROTTLEDOP", CodeReadOnlyMode: "READONLYMODE",
 }
 
-// String is ZooKeeper's name of the code.
+// String returns ZooKeeper's name for the code, such as "NONODE".
 func (c Code) String() string {
 	if n, ok := codeNames[c]; ok {
 		return n
@@ -49,7 +50,7 @@ func (c Code) String() string {
 	return fmt.Sprintf("CODE(%d)", int32(c))
 }
 
-// ParseCode finds a code by its name.
+// ParseCode returns the result code with the given name, such as "NONODE".
 func ParseCode(name string) (Code, error) {
 	for c, n := range codeNames {
 		if n == name {
@@ -59,19 +60,19 @@ func ParseCode(name string) (Code, error) {
 	return 0, fmt.Errorf("%q is not a ZooKeeper result code", name)
 }
 
-// Stat is what ZooKeeper knows of a znode besides its data.
+// A Stat holds ZooKeeper's metadata for a znode.
 type Stat struct {
 	Czxid, Mzxid, Pzxid         int64
-	Ctime, Mtime                int64 // ms since 1970
+	Ctime, Mtime                int64 // Unix time in milliseconds
 	Version, CVersion, AVersion int32
 	EphemeralOwner              int64
 	NumChildren                 int32
 }
 
-// AnyVersion in a write matches every data version.
+// AnyVersion is an Op.Version that matches any data version.
 const AnyVersion int32 = -1
 
-// OpKind is a kind of operation on a znode.
+// An OpKind identifies the type of a ZooKeeper operation.
 type OpKind uint8
 
 const (
@@ -81,40 +82,40 @@ const (
 	OpCreate
 	OpSet
 	OpDelete
-	OpCheck // inside a transaction: the znode must have that version
+	OpCheck // within a transaction, asserts that the znode has the given version
 )
 
 var opNames = [...]string{"get", "exists", "children", "create", "set", "delete", "check"}
 
-// String is the lower-case verb.
+// String returns the operation's name in lowercase, such as "create".
 func (k OpKind) String() string { return opNames[k] }
 
-// Writes tells whether it is create, set or delete.
+// Writes reports whether k is OpCreate, OpSet or OpDelete.
 func (k OpKind) Writes() bool { return k >= OpCreate && k <= OpDelete }
 
-// Op is one operation on one znode. Nil Data means null data. Version is what set, delete
-// and check expect. With Watch, a read sets a one-shot watch.
+// An Op is a ZooKeeper operation on one znode. A nil Data stands for null data. Version is the data
+// version that a set, delete or check expects. If Watch is set, a read also sets a one-shot watch.
 type Op struct {
 	Kind       OpKind
 	Ephemeral  bool
-	Sequential bool // the server appends an increasing number to Path
+	Sequential bool // ZooKeeper appends a sequence number to Path
 	Watch      bool
 	Version    int32
 	Path       string
 	Data       []byte
 }
 
-// OpResult is the result of one Op. Check is that of the fence (the check of
-// /controller_epoch), or CodeOK if there was none.
+// An OpResult is the result of one Op. For a fenced write, Check is the result of the
+// /controller_epoch version check. Otherwise it is CodeOK.
 type OpResult struct {
 	Code     Code
 	Check    Code
 	Data     []byte
 	Stat     Stat
-	Children []string // sorted
+	Children []string // in sorted order
 }
 
-// WatchKind is why a watch fired.
+// A WatchKind identifies the type of change that fired a ZooKeeper watch.
 type WatchKind uint8
 
 const (
@@ -126,5 +127,5 @@ const (
 
 var watchNames = [...]string{"", "NodeCreated", "NodeDeleted", "NodeDataChanged", "NodeChildrenChanged"}
 
-// String is ZooKeeper's name of the event type.
+// String returns ZooKeeper's name for the event type, such as "NodeCreated".
 func (k WatchKind) String() string { return watchNames[k] }
