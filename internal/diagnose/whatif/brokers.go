@@ -9,7 +9,8 @@ import (
 	"kstate/model"
 )
 
-// brokers are those of a copy. They answer at once, and keep a record of what has been lost.
+// brokers simulates the brokers of a Copy. It responds to controller requests immediately and
+// tracks any data loss.
 type brokers struct {
 	past  *state.Cluster             // as it was at first
 	risks func() state.ElectionRisks // of past
@@ -48,7 +49,8 @@ func (b *brokers) fork() *brokers {
 		doubted: maps.Clone(b.doubted), losses: slices.Clone(b.losses), erased: slices.Clone(b.erased)}
 }
 
-// partition is the caller's to change. To keep that, put it into changed.
+// partition returns a copy of the simulated state of tp's replicas. The caller may modify it and
+// must store it in b.changed for the changes to take effect.
 func (b *brokers) partition(tp model.TopicPartition) partition {
 	if p, ok := b.changed[tp]; ok {
 		p.replicas = slices.Clone(p.replicas)
@@ -66,7 +68,8 @@ func (b *brokers) partition(tp model.TopicPartition) partition {
 	return p
 }
 
-// change carries out a step that happens to a broker. A copy whose brokers never answer has none.
+// change applies a step that affects a single broker, such as a restart or a disk failure. It does
+// nothing if b is nil, as it is in a Copy without simulated brokers.
 func (b *brokers) change(s *model.Change) {
 	if b == nil {
 		return
@@ -89,7 +92,7 @@ func (b *brokers) change(s *model.Change) {
 	maps.DeleteFunc(b.behind, func(r model.Replica, _ bool) bool { return r.Broker == s.Broker })
 }
 
-// changedOn lists the changed partitions of which a broker has a replica.
+// changedOn returns the partitions in b.changed that have a replica on broker.
 func (b *brokers) changedOn(broker int32) (list []model.TopicPartition) {
 	for tp, p := range b.changed {
 		if slices.ContainsFunc(p.replicas, func(r replica) bool { return r.broker == broker }) {
@@ -107,7 +110,8 @@ func (b *brokers) each(broker int32, list []model.TopicPartition, change func(*r
 	}
 }
 
-// respond is a world.Options.Respond.
+// respond simulates a broker handling a controller request. It returns false if the broker doesn't
+// respond. It is used as world.Options.Respond.
 func (b *brokers) respond(broker int32, request model.ControlRequest) (out model.ControlResponse, answers bool) {
 	b.noteLeaders(broker, request)
 	if b.unfit[broker] {
@@ -138,7 +142,8 @@ func (b *brokers) respond(broker int32, request model.ControlRequest) (out model
 	return out, true
 }
 
-// noteLeaders records the possible losses of a request that makes a broker the leader, whether or not it obeys.
+// noteLeaders records the possible data loss for each partition that request makes broker the
+// leader of, whether or not the broker accepts the request.
 func (b *brokers) noteLeaders(broker int32, request model.ControlRequest) {
 	r, ok := request.(*model.LeaderAndIsrRequest)
 	if !ok {
@@ -151,7 +156,8 @@ func (b *brokers) noteLeaders(broker int32, request model.ControlRequest) {
 	}
 }
 
-// notePossibleLoss counts what cannot be ruled out as a loss, so that no caller can overlook it.
+// notePossibleLoss records a conditional Loss if data loss from electing leader can't be ruled out.
+// It goes in the same list as definite losses so that callers can't overlook it.
 func (b *brokers) notePossibleLoss(tp model.TopicPartition, leader, controllerEpoch int32) {
 	if !b.isRequested && controllerEpoch <= b.past.View().Epoch {
 		return
@@ -167,8 +173,8 @@ func (b *brokers) notePossibleLoss(tp model.TopicPartition, leader, controllerEp
 	}
 }
 
-// noteQueuedDeletions counts the logs as erased that a broker will delete once a request reaches it. The controller
-// keeps sending that, so the broker's silence saves no records.
+// noteQueuedDeletions records the topics whose logs an unresponsive broker will delete once request reaches
+// it. The controller retries the request indefinitely, so the records already count as erased.
 func (b *brokers) noteQueuedDeletions(broker int32, request model.ControlRequest) {
 	stop, ok := request.(*model.StopReplicaRequest)
 	if !ok {
@@ -180,7 +186,7 @@ func (b *brokers) noteQueuedDeletions(broker int32, request model.ControlRequest
 	}
 }
 
-// noteErased records a topic whose records a request deletes from a replica.
+// noteErased adds e's topic to b.erased if e is part of a topic deletion and r holds records.
 func (b *brokers) noteErased(r *replica, e model.StopReplicaEntry) {
 	if e.Delete && e.LeaderEpoch == model.EpochDuringDelete && r.has != nothing && !slices.Contains(b.erased, e.Topic) {
 		b.erased = append(b.erased, e.Topic)
@@ -208,8 +214,8 @@ func (b *brokers) leadOrFollow(broker int32, e *model.LeaderAndIsrEntry) model.K
 	return model.ErrNone
 }
 
-// stop ends a replica. A deletion of its topic is never stale.
-// Kafka: ReplicaManager.stopReplicas.
+// stop handles one entry of a StopReplica request. A topic deletion is never rejected for having a
+// stale leader epoch. Kafka: ReplicaManager.stopReplicas.
 func (b *brokers) stop(broker int32, e model.StopReplicaEntry) model.KafkaError {
 	p := b.partition(e.TopicPartition)
 	r := p.on(broker)
@@ -227,13 +233,13 @@ func (b *brokers) stop(broker int32, e model.StopReplicaEntry) model.KafkaError 
 	return model.ErrNone
 }
 
-// leads tells whether a broker takes itself for the leader.
+// leads reports whether broker considers itself the leader of tp.
 func (b *brokers) leads(tp model.TopicPartition, broker int32) bool {
 	p := b.partition(tp)
 	return p.on(broker).leader == broker
 }
 
-// fetch lets a follower catch up with its leader, and tells whether it could.
+// fetch simulates follower catching up with leader and reports whether it succeeded.
 func (b *brokers) fetch(follower model.Replica, leader int32) bool {
 	p := b.partition(follower.TopicPartition)
 	led := p.on(leader).leader == leader
@@ -246,12 +252,13 @@ func (b *brokers) fetch(follower model.Replica, leader int32) bool {
 	return true
 }
 
-// strands tells whether a follower of the partition can't fetch from its leader.
+// strands reports whether any follower of tp is unable to fetch because its log has a higher epoch
+// than the current leader epoch.
 func (b *brokers) strands(tp model.TopicPartition) bool {
 	return slices.ContainsFunc(b.partition(tp).replicas, func(r replica) bool { return r.stranded() })
 }
 
-// RejectingReplica is a replica whose broker does not do what the controller says.
+// A RejectingReplica is a replica whose broker rejects or ignores the controller's requests.
 type RejectingReplica struct {
 	model.Replica
 	// Answer is ErrStaleControllerEpoch if the broker is at a higher leader epoch, ErrInconsistentTopicID
@@ -259,7 +266,8 @@ type RejectingReplica struct {
 	Answer model.KafkaError
 }
 
-// rejectingReplicas finds a leader that does not lead, and the replicas that would refuse the next election.
+// rejectingReplicas returns the live replicas of tp that would reject the next leader change. It
+// includes the current leader if that broker has rejected or ignored its own election.
 func (b *brokers) rejectingReplicas(v *model.View, tp model.TopicPartition, now *model.Partition) (out []RejectingReplica) {
 	p := b.partition(tp)
 	for _, id := range now.Assignment.Replicas {

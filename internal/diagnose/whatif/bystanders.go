@@ -13,26 +13,28 @@ import (
 // Most partitions of a large cluster are bystanders: the question is not about them, and a controller neither
 // changes them nor fails at them. A copy without them gives the same answer for a fraction of the cost.
 
-// PartitionFilter tells which partitions a question is about.
+// A PartitionFilter reports whether a partition is relevant to a simulation.
 type PartitionFilter func(model.TopicPartition, *model.Partition) bool
 
-// OnBrokers is the concern of a question about what happens if these brokers stop.
+// OnBrokers returns a filter that matches partitions with a replica on any of the given brokers.
+// Use it to simulate stopping those brokers.
 func OnBrokers(ids []int32) PartitionFilter {
 	return func(_ model.TopicPartition, p *model.Partition) bool {
 		return slices.ContainsFunc(p.Assignment.Replicas, func(id int32) bool { return slices.Contains(ids, id) })
 	}
 }
 
-// InTopics is the concern of a question about these topics.
+// InTopics returns a filter that matches the partitions of the given topics.
 func InTopics(topics map[string]bool) PartitionFilter {
 	return func(tp model.TopicPartition, _ *model.Partition) bool { return topics[tp.Topic] }
 }
 
-// Everything is the concern of a question about all partitions.
+// Everything is a PartitionFilter that matches all partitions.
 func Everything(model.TopicPartition, *model.Partition) bool { return true }
 
-// touched is the concern of a comparison with the cluster that a copy was made of: the partitions to which
-// anything has happened since, and those with a replica that may yet catch up.
+// touched returns a filter for the partitions that matter when comparing a Copy with its original
+// cluster. It matches partitions that have changed during the simulation or may still change, for
+// example because a replica has yet to catch up.
 func (b *brokers) touched(now *model.View) PartitionFilter {
 	return func(tp model.TopicPartition, p *model.Partition) bool {
 		was := b.past.View().Partition(tp)
@@ -48,7 +50,8 @@ func (b *brokers) touched(now *model.View) PartitionFilter {
 	}
 }
 
-// AdoptFor is Adopt without the bystanders. whole is what follows from f.
+// AdoptFor is like Adopt but omits partitions that don't match filter and that the controller has
+// no reason to change. whole must be the cluster decoded from f.
 func AdoptFor(ctx context.Context, filter PartitionFilter, f *state.Snapshot, whole *state.Cluster) (*Copy, error) {
 	steps := progress.Begin(ctx, "copying the controller", progress.Steps)
 	defer steps.End()
@@ -58,7 +61,8 @@ func AdoptFor(ctx context.Context, filter PartitionFilter, f *state.Snapshot, wh
 // TakingOver is for CountSteps.
 const TakingOver = "simulating a controller takeover"
 
-// StartFor is NewFailover and Start without the bystanders. whole is what follows from f.
+// StartFor is like NewFailover followed by Start, but omits partitions that don't match filter and
+// that the controller has no reason to change. whole must be the cluster decoded from f.
 func StartFor(ctx context.Context, filter PartitionFilter, f *state.Snapshot, whole *state.Cluster) (c *Copy, t *Takeover, err error) {
 	c, err = copyFor(filter, f, whole, func(part *state.Snapshot) (*Copy, error) {
 		c, err := NewFailover(part)
@@ -84,7 +88,9 @@ func copyFor(filter PartitionFilter, f *state.Snapshot, whole *state.Cluster, st
 	return start(f)
 }
 
-// withoutBystanders has topics whose partitions have gaps in their numbers. A controller does not mind.
+// withoutBystanders returns f without the partitions that don't match filter and that the
+// controller has no reason to change. This can leave gaps in a topic's partition numbers, which the
+// controller tolerates.
 func withoutBystanders(filter PartitionFilter, f *state.Snapshot, whole *state.Cluster) *state.Snapshot {
 	v, indivisible := whole.View(), indivisibleTopics(whole)
 	left := map[string][]model.PartitionAssignment{} // of the topics that have bystanders
@@ -115,7 +121,8 @@ func withoutBystanders(filter PartitionFilter, f *state.Snapshot, whole *state.C
 	return part
 }
 
-// indivisibleTopics are those at which a controller may fail, or whose own znode it may write.
+// indivisibleTopics returns the topics that must be copied with all their partitions, because the
+// controller may fail on them or rewrite their topic znode.
 func indivisibleTopics(s *state.Cluster) map[string]bool {
 	out := map[string]bool{}
 	for _, name := range Doubtful(s) {
@@ -133,7 +140,8 @@ func indivisibleTopics(s *state.Cluster) map[string]bool {
 	return out
 }
 
-// atRest tells that a controller has no reason to change a partition, not even a new one.
+// atRest reports whether a partition is stable, meaning that neither the current controller nor a
+// new one has any reason to change it.
 func atRest(v *model.View, tp model.TopicPartition, p *model.Partition) bool {
 	if !p.IsOnline() || !slices.Contains(p.ISR(), p.Leader()) {
 		return false
@@ -150,7 +158,8 @@ func sameLeadership(a, b *model.LeaderIsrAndControllerEpoch) bool {
 	return a.Leader == b.Leader && a.LeaderEpoch == b.LeaderEpoch && slices.Equal(a.ISR, b.ISR)
 }
 
-// copyPartitions adds a topic with only these partitions. The znodes keep their versions and permissions.
+// copyPartitions copies topic t from one tree to another, including only the partitions in list.
+// The znodes keep their versions and ACLs.
 func copyPartitions(to, from *znodes.Tree, t *model.Topic, list []model.PartitionAssignment) {
 	add := func(path string) {
 		if n := from.Find(path); n != nil {

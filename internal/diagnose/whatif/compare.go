@@ -9,8 +9,8 @@ import (
 	"kstate/model"
 )
 
-// Difference is what has changed between two situations of a cluster. What was lost on the
-// way is in it as well: the end does not show that.
+// A Difference describes what changed between two states of a cluster. It includes any data lost
+// along the way, which the final state alone doesn't reveal.
 type Difference struct {
 	Offline  []model.TopicPartition // were online; one whose new leader does not lead is offline
 	Online   []model.TopicPartition // were not online
@@ -32,19 +32,20 @@ type Difference struct {
 	NoController error
 }
 
-// Shrunk is a partition with the number of replicas that are still in sync.
+// Shrunk describes a partition whose ISR has shrunk and whose min.insync.replicas is unknown.
 type Shrunk struct {
 	model.TopicPartition
 	InSync  int
 	Missing *state.MissingFacts // why min.insync.replicas is not known
 }
 
-// Compare returns what has changed from one copy to a fork of it that has gone on.
+// Compare returns the changes from before to after, which must be a fork of before.
 func Compare(before, after *Copy) *Difference {
 	return compare(before.engine.View(), before.brokers, after)
 }
 
-// Since returns what has changed on a copy that has a controller, since it was made of this cluster.
+// Since returns the changes to c since it was created. part is the cluster that c was copied from,
+// and c must have a controller.
 func (c *Copy) Since(part *state.Cluster) *Difference {
 	return compare(part.View(), newBrokers(c.brokers.past), c)
 }
@@ -96,19 +97,20 @@ func compare(was *model.View, before *brokers, after *Copy) *Difference {
 	return d
 }
 
-// Dismiss drops the possible losses in topics for which the caller can rule them out.
+// Dismiss removes the conditional losses in topics for which isRuledOut returns true. Definite
+// losses are kept.
 func (d *Difference) Dismiss(isRuledOut func(topic string) bool) {
 	d.Losses = slices.DeleteFunc(slices.Clone(d.Losses), func(l Loss) bool { return !l.IsCertain() && isRuledOut(l.Topic) })
 	d.Lost = partitionsOf(d.Losses)
 }
 
-// led tells whether a partition has a leader that is up. Its state alone does not: if the
-// replica that leads is removed, the partition stays in OnlinePartition.
+// led reports whether p is online and its leader is up. The state alone is not enough, because a
+// partition stays in OnlinePartition when its leader replica is removed.
 func led(v *model.View, p *model.Partition) bool {
 	return p.State == model.OnlinePartition && v.IsLiveOrShuttingDown(p.Leader())
 }
 
-// Names are the names of partitions, as in orders-0.
+// Names returns the names of the given partitions, such as "orders-0".
 func Names(list []model.TopicPartition) []string {
 	var out []string
 	for _, tp := range list {

@@ -16,7 +16,7 @@ import (
 	"kstate/model"
 )
 
-// Copy is a tree in memory, and a controller that works on it.
+// A Copy is a simulated cluster, made up of an in-memory znode tree and a controller that runs against it.
 type Copy struct {
 	origin *state.Snapshot
 	store  *server.Store
@@ -35,12 +35,13 @@ type Copy struct {
 	keepsRequests bool           // for the report of TakeOver and Do; they are larger than the controller's memory
 
 	brokers    *brokers   // nil if a new controller takes over, and no broker answers
-	membership membership // at the last election of outsiders
+	membership membership // when the omitted partitions were last updated
 }
 
-// NewFailover copies a cluster. It leaves out an ephemeral /controller, because
-// that controller is the one that has failed. The error is a *state.MissingFacts, or means that the
-// config of a tree file is invalid.
+// NewFailover returns a Copy of f for a new controller to take over. It removes /controller if that
+// znode is ephemeral, to simulate the failure of the current controller. It returns a
+// *state.MissingFacts if required znodes are unreadable. Any other error means that the tree file's
+// config is invalid.
 func NewFailover(f *state.Snapshot) (*Copy, error) {
 	c, cfg, err := load(f, false)
 	if err == nil {
@@ -54,7 +55,7 @@ func NewFailover(f *state.Snapshot) (*Copy, error) {
 // not the controller's. Settings that could not be read count as not set; see state.Alternatives.
 const ControllerReads = state.AllFacts &^ (state.TopicSettings | state.OtherZnodes)
 
-// load makes a copy without an engine, and returns the settings that its controller has.
+// load returns a Copy of snap that has no engine yet, along with the config for its controller.
 func load(snap *state.Snapshot, withController bool) (*Copy, engine.Config, error) {
 	c := &Copy{origin: snap, drawn: map[model.Uuid]bool{}}
 	t := snap.Fork().Znodes
@@ -81,8 +82,8 @@ func load(snap *state.Snapshot, withController bool) (*Copy, engine.Config, erro
 	return c, cfg, nil
 }
 
-// refusedBelow lists the znodes that could not be read, by their paths from this one. Unlike a walk, it
-// makes no path for the others.
+// refusedBelow returns the paths, relative to parent, of the descendants that could not be read.
+// Unlike a tree walk, it avoids building a path for every znode.
 func refusedBelow(parent *znodes.Node) (paths []string) {
 	for name, n := range parent.Children() {
 		if n.Code != model.CodeOK {
@@ -95,21 +96,23 @@ func refusedBelow(parent *znodes.Node) (paths []string) {
 	return paths
 }
 
-// CountSteps shows the controller's steps from now on, until the task is ended.
+// CountSteps starts a progress task with the given label. The task counts the controller's steps
+// until the caller ends it.
 func (c *Copy) CountSteps(ctx context.Context, what string) *progress.Task {
 	c.steps = progress.Begin(ctx, what, progress.Steps)
 	return c.steps
 }
 
-// Close ends the controller, if there is one.
+// Close stops the simulated controller, if there is one.
 func (c *Copy) Close() {
 	if c.engine != nil {
 		c.engine.Close()
 	}
 }
 
-// config is the configuration of the controller that takes over. Its id is the one in the
-// file, or else the one in /controller, or else the lowest registered broker.
+// config returns the engine config for the simulated controller. Its broker ID comes from the
+// snapshot's config if set, then from controller (the ID in /controller), and otherwise from the
+// lowest registered broker.
 func (c *Copy) config(controller int32) (engine.Config, error) {
 	f := c.origin.Config
 	id := f.ControllerID
@@ -146,9 +149,8 @@ const stepLimit = 1_000_000_000
 
 var errRestless = errors.New("the controller never becomes idle on this cluster")
 
-// run continues until there are no steps and no inputs. It also stops when a controller
-// could not take over and has resigned. Otherwise the next broker would fail in the same
-// way, again and again.
+// run steps the controller until it is idle. It also stops if the controller resigns after a failed
+// takeover, because each following broker would fail the same way in an endless loop.
 func (c *Copy) run() error {
 	for range stepLimit {
 		s, r := c.world.TakeStep(c.engine)
@@ -179,7 +181,7 @@ func (c *Copy) run() error {
 	return errRestless
 }
 
-// WriteError is a write that does not fit the znodes of a copy.
+// A WriteError reports that the simulated ZooKeeper rejected a write.
 type WriteError struct {
 	Path string
 	Code model.Code
@@ -187,13 +189,14 @@ type WriteError struct {
 
 func (e *WriteError) Error() string { return fmt.Sprintf("%s: ZooKeeper returned %v", e.Path, e.Code) }
 
-// Conflict tells that the znode is not as the write expects it: there, gone, or of another version.
+// Conflict reports whether the write failed because the znode already exists, doesn't exist or has
+// a different version.
 func (e *WriteError) Conflict() bool {
 	return e.Code == model.CodeNodeExists || e.Code == model.CodeNoNode || e.Code == model.CodeBadVersion
 }
 
-// apply changes the tree from outside. Parents that are missing are not a part of the copy, and
-// are created first.
+// apply performs op on behalf of a ZooKeeper client other than the controller. For a create, it
+// first adds any missing parents, which a partial copy may have left out.
 func (c *Copy) apply(op server.Op) error {
 	for i := 1; op.Kind == server.OpCreate && i < len(op.Path); i++ {
 		if op.Path[i] == '/' {
@@ -207,7 +210,7 @@ func (c *Copy) apply(op server.Op) error {
 	return nil
 }
 
-// Snapshot returns the cluster as it now is.
+// Snapshot returns a snapshot of the simulated cluster's current state.
 func (c *Copy) Snapshot() *state.Snapshot {
 	snap := c.origin.Fork()
 	snap.Znodes, snap.Elections = c.store.Znodes(), 0
@@ -220,7 +223,7 @@ func (c *Copy) Snapshot() *state.Snapshot {
 	return snap
 }
 
-// path is the path of a step without the chroot, with which it may be written.
+// path strips the cluster's chroot from p, if present. Steps may give paths with or without it.
 func (c *Copy) path(p string) string {
 	if path, ok := model.StripChroot(c.origin.Chroot, p); ok {
 		return path
@@ -228,8 +231,8 @@ func (c *Copy) path(p string) string {
 	return p
 }
 
-// ask sends a request to the controller and returns the answer. It returns nil if the
-// event has failed, since there is no answer then.
+// ask sends a request to the controller and returns the response. The response is nil if the
+// controller sent none, as happens when the request's event fails.
 func (c *Copy) ask(a model.Request) (model.Response, error) {
 	if election, ok := a.(*model.OperatorElects); ok {
 		c.world.Push(election)

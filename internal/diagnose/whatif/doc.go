@@ -1,27 +1,29 @@
-// Package whatif answers questions about what a controller would do. It runs the real engine
-// on a copy of a snapshot, in memory.
+// Package whatif predicts what a controller would do. It runs the real engine on a Copy, an
+// in-memory simulation of a cluster that starts from a snapshot. The main entry points are:
 //
-//   - NewFailover and TakeOver: what if a controller took over now? Brokers answer only
-//     when a step says so. kstate failover and kstate elect preview print the results, in the
-//     same notation as the expectations in tree files.
-//   - Adopt, Fork, Change and Compare: what if this happened to the cluster as it is? The
-//     present controller goes on, brokers answer, and replicas catch up.
-//   - PartFor: which topics does a copy of a large cluster need?
-//   - StartFor and AdoptFor: the same without the partitions that don't matter to the question.
-//   - Successor and Unattended: the same where the present controller can't be copied.
-//   - NextController: does it still hold when the controller changes?
-//   - StartupBlockers: which znodes would keep every broker from becoming the controller?
+//   - NewFailover and TakeOver simulate a new controller taking over. Brokers respond only when a
+//     step tells them to. The commands kstate failover and kstate elect preview print the results
+//     in the notation that tree files use for expectations.
+//   - Adopt, Fork, Change and Compare simulate a change under the current controller. Brokers
+//     respond and replicas catch up.
+//   - PartFor selects the topics to copy from a large cluster.
+//   - StartFor and AdoptFor speed up a simulation by leaving out irrelevant partitions.
+//   - Successor and Unattended simulate a change when the current controller can't be copied.
+//   - NextController shows whether an outcome survives a controller failover.
+//   - StartupBlockers finds the znodes that would prevent any broker from becoming the controller.
 //
-// Brokers that answer have a past: a topic id, a leader epoch and a log for each replica. They refuse,
-// ignore and truncate as real ones do. A log's length is the real one if the brokers were asked, and
-// otherwise all, some or nothing, by the ISR. Besides the steps of tree files, lose_disk empties a broker,
-// remove_logs takes the logs of the topic at a path from it, and balance does what kstate elect balance does.
+// Simulated brokers track a topic ID, a leader epoch and a log for each replica, so they reject
+// requests, ignore them and truncate logs as real brokers do. Log lengths are real if the cluster's
+// brokers were queried. Otherwise the ISR determines whether a log is assumed to hold all, some or
+// none of the records.
 //
-// It writes nothing outside the copy. It is not a lab: no time passes, and only the caller
-// changes the znodes.
+// In addition to the steps of tree files, a Copy supports lose_disk, which erases all of a broker's
+// logs, remove_logs, which erases a broker's logs for the topic at a given path, and balance, which
+// simulates kstate elect balance.
 //
-// Duties of the caller:
-//   - Use a Copy from one goroutine at a time, and close it.
-//   - After NewFailover, call TakeOver or Start once, before steps and elections. Other copies have their
-//     controller already.
+// The package writes nothing outside the Copy. Unlike in the lab, no time passes and nothing
+// happens unless the caller triggers it.
+//
+// A Copy is not safe for concurrent use and must be closed. After NewFailover, call TakeOver or Start once
+// before running steps or elections. Copies from the other constructors don't need this call.
 package whatif

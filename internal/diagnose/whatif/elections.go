@@ -12,8 +12,8 @@ import (
 	"kstate/model"
 )
 
-// Election is the result of an election for one partition: a leader and its ISR, or an
-// error. Candidates are the replicas that the strategy has looked at, in this order.
+// An Election is the result of a leader election for one partition, either a leader and ISR or an
+// error. Candidates lists the replicas in the order that the strategy considered them.
 type Election struct {
 	Partition model.TopicPartition `json:"-"`
 
@@ -30,7 +30,7 @@ type Election struct {
 	Pending *PendingElection `json:"pending,omitempty"`
 }
 
-// ByName has the elections by the names of their partitions, as in orders-0.
+// ByName indexes elections by partition name, such as "orders-0".
 func ByName(elections []Election) map[string]*Election {
 	out := make(map[string]*Election, len(elections))
 	for i := range elections {
@@ -39,8 +39,8 @@ func ByName(elections []Election) map[string]*Election {
 	return out
 }
 
-// PendingElection is what a controller does by itself, at its next election, with a partition that has
-// no leader.
+// A PendingElection describes the leader that the controller will elect on its own the next time it
+// holds an election for a leaderless partition.
 type PendingElection struct {
 	Leader       int32       `json:"leader"`
 	LosesRecords bool        `json:"loses_records"`
@@ -48,8 +48,9 @@ type PendingElection struct {
 	Prospect
 }
 
-// NotePending adds to elections on a copy what the takeover before them has changed. now is the
-// cluster as it is.
+// NotePending sets Pending in each election whose partition is currently offline but will get a
+// leader without any request. The results don't otherwise show this, because the simulated takeover
+// has already elected those leaders. now is the real cluster's current state.
 func NotePending(elections []Election, now *state.Cluster) {
 	var offline []model.TopicPartition
 	var of []*Election
@@ -68,14 +69,16 @@ func NotePending(elections []Election, now *state.Cluster) {
 	}
 }
 
-// RiskyAssumption is an assumption of a preview, with the partitions that lose records if it is wrong.
+// A RiskyAssumption is an assumption made by an election preview, together with the partitions that
+// will lose records if it is wrong.
 type RiskyAssumption struct {
 	Assumption state.Assumption
 	Lost       []model.TopicPartition
 }
 
-// RiskyAssumptions repeats NotePending for the other value of each unknown setting. No setting decides the election of a
-// partition that is online. Call NotePending first.
+// RiskyAssumptions returns the assumptions about unknown configs that hide an unclean election if
+// they are wrong. It repeats NotePending's check with the other possible values of those configs,
+// skipping online partitions because no config affects their elections. Call NotePending first.
 func RiskyAssumptions(elections []Election, snap *state.Snapshot, now *state.Cluster) (list []RiskyAssumption) {
 	var offline []model.TopicPartition
 	for i := range elections {
@@ -101,7 +104,8 @@ func RiskyAssumptions(elections []Election, snap *state.Snapshot, now *state.Clu
 	return list
 }
 
-// previewIn applies a strategy to the cluster as it is.
+// previewIn computes the elections that strategy s would hold for tps directly from the cluster's
+// current state, without running a controller.
 func previewIn(now *state.Cluster, protocol model.InterBrokerProtocol, s model.Strategy, tps []model.TopicPartition) []model.PreviewResult {
 	return engine.Preview(now.View(), protocol, s, tps, func(topic string) (bool, error) { return now.UncleanElectionEnabled(topic), nil })
 }
@@ -110,8 +114,8 @@ func previewIn(now *state.Cluster, protocol model.InterBrokerProtocol, s model.S
 // client would never get an answer.
 const NoAnswer = "NO_ANSWER"
 
-// Partitions lists the partitions in the controller's memory, in order. If topic is not
-// empty, it lists only those of that topic.
+// Partitions returns the partitions that the controller knows about, in sorted order. If topic is
+// not empty, it returns only that topic's partitions.
 func (c *Copy) Partitions(topic string) []model.TopicPartition {
 	var out []model.TopicPartition
 	if topic == "" {
@@ -134,9 +138,10 @@ const electedTogether = 2000
 // requestFor has the strategies that a client can ask for.
 var requestFor = map[model.Strategy]model.ElectionType{model.PreferredStrategy: model.PreferredElection, model.OfflineUncleanStrategy: model.UncleanElection}
 
-// Elect holds an election for each partition, of which none may be listed twice. Call Start first. For
-// preferred and unclean elections it sends requests, as a client does, and the controller answers. There
-// are no requests for the other strategies, so their results are computed from the controller's memory.
+// Elect simulates an election for each partition in tps, which must not contain duplicates. Call
+// Start first. Preferred and unclean elections are sent to the controller as client requests.
+// Clients can't request the other strategies, so their results are computed from the controller's
+// in-memory state.
 func (c *Copy) Elect(ctx context.Context, s model.Strategy, tps []model.TopicPartition) ([]Election, error) {
 	task := progress.Begin(ctx, "electing on a copy", progress.Partitions)
 	defer task.End()
@@ -155,8 +160,8 @@ func (c *Copy) Elect(ctx context.Context, s model.Strategy, tps []model.TopicPar
 	return out, nil
 }
 
-// ElectInPaste is Elect for a cluster of which too little is known for a copy: it applies the strategy to
-// the partitions as they are.
+// ElectInPaste is like Elect for a cluster that is too incomplete to simulate, such as one parsed
+// from kafka-topics.sh output. It applies the strategy directly to the partitions' current state.
 func ElectInPaste(now *state.Cluster, s model.Strategy, tps []model.TopicPartition) []Election {
 	out := make([]Election, 0, len(tps))
 	for _, p := range previewIn(now, model.NoIBP, s, tps) {
@@ -189,8 +194,9 @@ func (e *Election) fail(code, why string) {
 	e.Leader, e.ISR, e.Why, e.Unclean = nil, nil, why, false
 }
 
-// answer replaces the computed results with the controller's answers. One partition can make a whole request
-// fail, before anything is elected. Then each gets a request of its own.
+// answer sends the elections to the controller and replaces the computed results with its response.
+// A single partition can fail the whole request before any leader is elected, in which case answer
+// retries each partition separately.
 func (c *Copy) answer(elections []Election, kind model.ElectionType) error {
 	request, at := &model.ElectLeaders{Type: kind}, make(map[model.TopicPartition]*Election, len(elections))
 	for i := range elections {
@@ -220,7 +226,8 @@ func (c *Copy) answer(elections []Election, kind model.ElectionType) error {
 	return err
 }
 
-// settle takes the controller's answer. after is its memory.
+// settle updates e with the controller's result r. after is the controller's in-memory state
+// following the election.
 func (e *Election) settle(r *model.ElectionResult, after *model.View) error {
 	if r.Error != model.ErrNone {
 		e.fail(r.Error.String(), r.Why)
@@ -234,7 +241,7 @@ func (e *Election) settle(r *model.ElectionResult, after *model.View) error {
 	return nil
 }
 
-// uncleanEnabled tells whether a topic allows unclean elections.
+// uncleanEnabled reports whether topic allows unclean leader elections.
 func (c *Copy) uncleanEnabled(topic string) (bool, error) {
 	path := model.TopicConfigPath(topic)
 	data, _, code := c.store.Get(path)

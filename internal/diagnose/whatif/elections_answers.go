@@ -9,7 +9,8 @@ import (
 	"kstate/model"
 )
 
-// Candidate is a replica in an election, with what its broker has said. Those fields are nil if that is not known.
+// A Candidate is a replica considered in an election, along with details reported by its broker.
+// The pointer fields are nil if unknown.
 type Candidate struct {
 	model.Candidate
 	LogEnd        *int64 `json:"log_end_offset,omitempty"`
@@ -35,7 +36,7 @@ func candidatesOf(v *model.Verdict) (list []Candidate) {
 	return list
 }
 
-// Prospect is what the brokers' answers say of the winner of an election.
+// A Prospect describes the risks of electing a particular leader, based on the brokers' responses.
 type Prospect struct {
 	NotAdvised string `json:"not_advised,omitempty"` // why
 	// LongestLog and Lost are those of state.LongestLog, for an unclean election.
@@ -45,7 +46,7 @@ type Prospect struct {
 	loss string
 }
 
-// Text is the end of a sentence about the election.
+// Text returns p's warnings as clauses to append to a sentence about the election, or "" if there are none.
 func (p *Prospect) Text() (text string) {
 	if p.loss != "" {
 		text += "; " + p.loss
@@ -56,7 +57,8 @@ func (p *Prospect) Text() (text string) {
 	return text
 }
 
-// NoteAnswers adds to elections what the brokers have said. Call NotePending first.
+// NoteAnswers annotates elections with details from the brokers' responses, such as log end
+// offsets. It does nothing if the brokers were not queried. Call NotePending first.
 func NoteAnswers(elections []Election, now *state.Cluster, s model.Strategy) {
 	if !now.BrokerAnswers().Asked() {
 		return
@@ -79,8 +81,9 @@ func NoteAnswers(elections []Election, now *state.Cluster, s model.Strategy) {
 	}
 }
 
-// electWithFailedDir asks the engine about the cluster as it is. The controller that has taken over the copy has
-// heard from no broker, and so may have elected a replica in the failed directory.
+// electWithFailedDir recomputes the election for a partition that has a replica in a failed log
+// directory, using the real cluster's state. The simulated result is unreliable because its
+// controller hasn't heard from any broker and may have elected that replica.
 func electWithFailedDir(now *state.Cluster, s model.Strategy, tp model.TopicPartition, pending *PendingElection) Election {
 	protocol, _ := now.Config().Protocol() // the copy could not have started without one
 	e := show(&previewIn(now, protocol, s, []model.TopicPartition{tp})[0])
@@ -101,8 +104,9 @@ func noteCandidates(list []Candidate, now *state.Cluster, tp model.TopicPartitio
 	}
 }
 
-// PossibleLoss returns a function that says why an election which looks clean may lose records, or returns "". It is
-// for previews, whose brokers don't respond, and agrees with the Losses and Guessed of a Difference.
+// PossibleLoss returns a function that explains why a seemingly clean election may lose records, or
+// returns "" if there is no such risk. It is meant for previews, which don't simulate brokers, and
+// is consistent with Difference.Losses and Difference.Guessed.
 func PossibleLoss(now *state.Cluster) func(tp model.TopicPartition, leader int32) string {
 	risks := now.ElectionRisks()
 	return func(tp model.TopicPartition, leader int32) string {

@@ -9,18 +9,21 @@ import (
 	"kstate/model"
 )
 
-// Successor carries out steps on a copy of some or all topics of a cluster. A new controller takes over as
-// soon as a step lets it, or else after the last one.
+// Successor returns a Copy of f on which steps have been applied and a new controller has taken
+// over. The takeover happens as soon as a step makes it possible, or else after the last step. f
+// holds some or all of the topics in whole.
 func Successor(f *state.Snapshot, whole *state.Cluster, steps []model.Change) (*Copy, error) {
 	return succeed(f, brokersOf(f, whole), steps)
 }
 
-// NewTerm lets a controller take over a copy of some or all topics, as kstate's own does after it has dropped a step.
+// NewTerm simulates the takeover that kstate's own controller performs after dropping a pending
+// step, including the withdrawal w. f holds some or all of the topics in whole.
 func NewTerm(f *state.Snapshot, whole *state.Cluster, w model.Withdrawal) (*Copy, error) {
 	return succeed(f, brokersOf(f, whole), nil, &model.StepDropped{Withdraw: w})
 }
 
-// succeed gives the new controller the inputs before its first step.
+// succeed implements Successor and NewTerm. It queues inputs for the new controller before the
+// controller's first step.
 func succeed(f *state.Snapshot, b *brokers, steps []model.Change, inputs ...model.Input) (*Copy, error) {
 	c, err := NewFailover(f)
 	if err != nil {
@@ -38,7 +41,9 @@ func succeed(f *state.Snapshot, b *brokers, steps []model.Change, inputs ...mode
 	return c, nil
 }
 
-// beforeTakeover counts the steps up to the one that frees the role, or else starts the first broker.
+// beforeTakeover returns the number of steps to apply before a new controller takes over. The count
+// runs through the first step that changes /controller or, failing that, the first that starts a
+// broker. If there is neither, it covers all steps.
 func beforeTakeover(steps []model.Change) int {
 	frees := slices.IndexFunc(steps, func(s model.Change) bool { return s.Path == model.ControllerPath })
 	starts := slices.IndexFunc(steps, func(s model.Change) bool { return s.Do == "broker_up" })
@@ -67,9 +72,10 @@ func (c *Copy) prepareAndTakeOver(steps []model.Change, inputs []model.Input) er
 	return c.rest()
 }
 
-// NextController returns another copy, on which a new controller has taken over from this one. The brokers
-// are as they are here. now is what follows from this copy's Snapshot; only those of its topics are kept that
-// a new controller does something about, or may fail at, and of these no bystanders.
+// NextController returns a new Copy in which another controller has taken over from c's, with the
+// brokers in the same state as in c. now must be the cluster decoded from c.Snapshot(). The result
+// contains only topics that a new controller would act on or might fail on, and omits their
+// unaffected partitions.
 func (c *Copy) NextController(now *state.Cluster) (*Copy, error) {
 	return c.nextController(c.brokers.touched(now.View()), now)
 }
@@ -83,7 +89,8 @@ func (c *Copy) nextController(filter PartitionFilter, now *state.Cluster) (*Copy
 	return copyFor(filter, unsettled, now, func(part *state.Snapshot) (*Copy, error) { return succeed(part, c.brokers.fork(), nil) })
 }
 
-// Unattended carries out changes of znodes on a copy that has no controller.
+// Unattended returns a Copy of f that has no controller, with steps applied. Each step must be a
+// znode change.
 func Unattended(f *state.Snapshot, whole *state.Cluster, steps []model.Change) (*Copy, error) {
 	c, _, err := load(f, true)
 	if err != nil {

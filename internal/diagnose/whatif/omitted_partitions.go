@@ -7,9 +7,10 @@ import (
 	"kstate/model"
 )
 
-// An omittedPartition is a partition that a copy does not hold, and whose next election can lose records. That depends only
-// on its replicas, its ISR, its settings and the brokers that are up, so it takes no controller to tell. This is
-// why a copy of a few topics knows what an order of starting brokers costs a cluster of any size.
+// An omittedPartition is a partition that was left out of a Copy even though its next election
+// could lose records. The outcome depends only on its replicas, ISR and config and on which brokers
+// are up, so it can be computed without a controller. This lets a Copy of a few topics predict the
+// data loss that a given broker start order would cause in a cluster of any size.
 type omittedPartition struct {
 	model.TopicPartition
 	was *model.Partition
@@ -30,20 +31,21 @@ func omittedPartitions(whole *state.Cluster, held func(topic string) bool) (list
 	return list
 }
 
-// onlyLaggardsFollow tells that a partition has followers that are up, and none of them is in sync.
+// onlyLaggardsFollow reports whether p has live followers but none of them is in the ISR.
 func onlyLaggardsFollow(v *model.View, p *model.Partition) bool {
 	follows := func(id int32) bool { return id != p.Leader() && v.IsLive(id) }
 	return !slices.ContainsFunc(p.ISR(), follows) && slices.ContainsFunc(p.Assignment.Replicas, follows)
 }
 
-// brokersOf returns the brokers for a copy of part, which has some or all topics of whole.
+// brokersOf returns the simulated brokers for a Copy of part, which holds some or all of the topics in whole.
 func brokersOf(part *state.Snapshot, whole *state.Cluster) *brokers {
 	b := newBrokers(whole)
 	b.omitted = omittedPartitions(whole, func(topic string) bool { return part.Znodes.Find(model.TopicPath(topic)) != nil })
 	return b
 }
 
-// membership is what makes a controller look for leaders of all offline partitions when it changes.
+// A membership holds the controller epoch and the live brokers. When either changes, the controller
+// tries to elect leaders for all offline partitions.
 // Kafka: PartitionStateMachine.triggerOnlinePartitionStateChange.
 type membership struct {
 	controllerEpoch int32
@@ -52,7 +54,8 @@ type membership struct {
 
 func membershipOf(v *model.View) membership { return membership{v.Epoch, v.Live()} }
 
-// updateOmitted elects their leaders if the controller would have done so since the last call.
+// updateOmitted simulates elections for the omitted partitions if the controller epoch or the set
+// of live brokers has changed since the last call.
 func (c *Copy) updateOmitted() {
 	now := membershipOf(c.engine.View())
 	if now.controllerEpoch == c.membership.controllerEpoch && slices.Equal(now.live, c.membership.live) {
@@ -68,7 +71,8 @@ func (c *Copy) updateOmitted() {
 	})
 }
 
-// requestOmittedElection does to them what a request for an unclean election does.
+// requestOmittedElection applies an unclean election request to the omitted partitions that it
+// names. It ignores other requests.
 func (c *Copy) requestOmittedElection(request model.Request) {
 	election, ok := request.(*model.ElectLeaders)
 	if !ok || election.Type != model.UncleanElection {
@@ -92,8 +96,8 @@ func (c *Copy) allowsUnclean(topic string) bool {
 	return c.brokers.past.Settings().ReadWith(read).AllowsUnclean(topic, c.engine.Config().ID)
 }
 
-// electOmitted records what the elections lose. Once a partition has a new leader, the other replicas catch up,
-// and it is no longer at risk.
+// electOmitted simulates elections for the omitted partitions that match the filter and records any data
+// loss. A partition that gets a leader is no longer tracked, because its other replicas will catch up.
 func (c *Copy) electOmitted(which PartitionFilter, unclean func(topic string) bool) {
 	b := c.brokers
 	if b == nil || !c.Active() {
@@ -114,7 +118,8 @@ func (c *Copy) electOmitted(which PartitionFilter, unclean func(topic string) bo
 	})
 }
 
-// Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
+// nextLeader returns the leader that the controller would elect for o, or false if it would elect
+// none. Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
 func (c *Copy) nextLeader(o omittedPartition, unclean func(topic string) bool) (leader int32, elected bool) {
 	online := func(id int32) bool {
 		return c.engine.View().IsLive(id) && (c.brokers.restarted[id] || !c.brokers.past.View().OnOfflineDir(id, o.TopicPartition))

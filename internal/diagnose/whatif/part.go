@@ -9,7 +9,7 @@ import (
 	"kstate/model"
 )
 
-// Question tells PartFor what a copy is for.
+// A Question describes the purpose of a simulation, so that PartFor can select the topics that it needs.
 type Question struct {
 	Required []string // topics without which there is no answer
 	About    []string // topics of which a sample will do, worst first; they may repeat
@@ -18,7 +18,7 @@ type Question struct {
 	Repaired []string
 }
 
-// Part is what a copy needs of a cluster to answer one question.
+// A Part is the subset of a cluster that is needed to simulate one Question.
 type Part struct {
 	Snapshot *state.Snapshot
 	// Unchecked counts the partitions that are at risk and did not fit. Unless it is 0, the copy does not prove
@@ -28,9 +28,11 @@ type Part struct {
 	Missing *state.MissingFacts
 }
 
-// PartFor chooses the topics for a copy: those of the question, and those that a change for their sake can harm.
-// Each of the two groups ends with the topic that reaches maxPartitions. Partitions that can lose records by an
-// election need not fit, because a copy follows these by their ISRs: see outsider. whole is what follows from snap.
+// PartFor selects the topics to copy in order to simulate q. It samples two groups, the topics that
+// q is about and the topics that a change could harm as a side effect. Each group stops growing
+// once it reaches maxPartitions. Partitions that could lose records in an election need not be
+// included, because a Copy tracks them separately (see omittedPartition). whole must be the cluster
+// decoded from snap.
 func PartFor(q Question, snap *state.Snapshot, whole *state.Cluster, maxPartitions int) Part {
 	s := &sample{whole: whole, topics: Requested(whole)}
 	for _, topic := range slices.Concat(q.Required, witnesses(whole, q.Brokers), internalAtRisk(whole)) {
@@ -67,7 +69,8 @@ func PartFor(q Question, snap *state.Snapshot, whole *state.Cluster, maxPartitio
 	return Part{Snapshot: part, Unchecked: unchecked, Missing: known.CheckFacts(state.States)}
 }
 
-// onlyTopics keeps the settings of outsiders too: a remedy may change whether they allow an unclean election.
+// onlyTopics returns snap restricted to topics. It also keeps the topic configs of the omitted
+// partitions, because a remedy may change whether they allow unclean elections.
 func onlyTopics(snap *state.Snapshot, topics map[string]bool, omitted []omittedPartition) *state.Snapshot {
 	configured := map[string]bool{}
 	for _, o := range omitted {
@@ -78,14 +81,15 @@ func onlyTopics(snap *state.Snapshot, topics map[string]bool, omitted []omittedP
 	return part
 }
 
-// sample is a set of topics that grows while there is room.
+// A sample is a set of topics with a budget for the number of partitions that can still be added.
 type sample struct {
 	whole  *state.Cluster
 	topics map[string]bool
 	room   int // in partitions
 }
 
-// add tells whether the sample has the topic afterwards. A name without partitions always fits.
+// add adds topic to the sample if there is room and reports whether the sample now contains it. A
+// topic without partitions always fits.
 func (s *sample) add(topic string) bool {
 	switch t := s.whole.View().Topic(topic); {
 	case t == nil || t.PartitionCount() == 0:
@@ -97,8 +101,8 @@ func (s *sample) add(topic string) bool {
 	return s.topics[topic]
 }
 
-// addEachClass adds topics until each wanted partition is in the sample, or one of its class. It returns for how
-// many there was no room.
+// addEachClass adds topics until every partition that matches wanted is either in the sample or represented
+// by an equivalent one (see classOf). It returns the number of partitions that didn't fit.
 func (s *sample) addEachClass(wanted PartitionFilter) (left int) {
 	v, seen := s.whole.View(), map[string]bool{}
 	for _, sampled := range []bool{true, false} { // what the sample has already may stand for the others
@@ -122,12 +126,12 @@ func (s *sample) addEachClass(wanted PartitionFilter) (left int) {
 	return left
 }
 
-// classOf is the same for partitions that a controller and its brokers treat alike.
+// classOf returns a key that is equal for partitions that the controller and brokers would treat identically.
 func classOf(s *state.Cluster, tp model.TopicPartition, p *model.Partition) string {
 	return fmt.Sprint(*p.Assignment, p.Leader(), p.ISR(), s.Leftover(tp), string(s.SettingsData(tp.Topic)))
 }
 
-// internalAtRisk lists Kafka's own topics if they lack a leader, or wait for their deletion.
+// internalAtRisk returns Kafka's internal topics that have an offline partition or are queued for deletion.
 func internalAtRisk(s *state.Cluster) (topics []string) {
 	for t := range s.View().Topics() {
 		if model.IsInternalTopic(t.Name) && (t.PartitionCounts[model.OfflinePartition] > 0 || s.View().IsQueued(t.Name)) {
@@ -137,8 +141,9 @@ func internalAtRisk(s *state.Cluster) (topics []string) {
 	return topics
 }
 
-// witnesses are topics without which brokers would look different on a copy: these ones in sync with nobody, and
-// those that do not hear the controller fit.
+// witnesses returns the topics that a partial copy needs in order to reflect the brokers' health.
+// Without them, the given brokers would appear to be in no ISR, and brokers with stale metadata
+// would appear healthy.
 func witnesses(s *state.Cluster, brokers []int32) (topics []string) {
 	for _, id := range model.Distinct(brokers) {
 		topics = append(topics, inSyncTopic(s, id))
@@ -151,8 +156,8 @@ func witnesses(s *state.Cluster, brokers []int32) (topics []string) {
 	return topics
 }
 
-// inSyncTopic finds a topic for which the broker is in sync with another one, or else any that
-// has a replica on it.
+// inSyncTopic returns a topic in which broker shares an ISR with another broker. Failing that, it
+// returns any topic with a replica on broker, or "".
 func inSyncTopic(s *state.Cluster, broker int32) (hosted string) {
 	for t := range s.View().Topics() {
 		for _, p := range t.Partitions() {
@@ -167,7 +172,7 @@ func inSyncTopic(s *state.Cluster, broker int32) (hosted string) {
 	return hosted
 }
 
-// Doubtful are the topics that may keep a controller from starting, by name.
+// Doubtful returns the sorted names of the topics that might prevent a controller from starting.
 func Doubtful(s *state.Cluster) (topics []string) {
 	named := Requested(s)
 	for _, name := range slices.Concat(s.SharedIDs()...) {
@@ -182,8 +187,9 @@ func Doubtful(s *state.Cluster) (topics []string) {
 	return topics
 }
 
-// healthy topics are of no interest to a controller that starts. Partitions without a leader
-// are: it only tries to elect one.
+// healthy reports whether a topic is well formed and not being deleted, so that a starting
+// controller can load it safely. A leaderless partition doesn't make a topic unhealthy, because the
+// controller merely tries to elect a leader.
 func healthy(t *model.Topic, status state.TopicStatus) bool {
 	if !status.Exists || status.Deleting || status.Why != "" || t.PartitionCount() == 0 {
 		return false
@@ -196,7 +202,8 @@ func healthy(t *model.Topic, status state.TopicStatus) bool {
 	return true
 }
 
-// ofLaterEpoch tells whether a controller with a higher epoch has written a partition's state.
+// ofLaterEpoch reports whether any of t's partition states was written with a controller epoch
+// higher than epoch.
 func ofLaterEpoch(t *model.Topic, epoch int32) bool {
 	for _, p := range t.Partitions() {
 		if p.Leadership != nil && p.Leadership.ControllerEpoch > epoch {
@@ -206,15 +213,15 @@ func ofLaterEpoch(t *model.Topic, epoch int32) bool {
 	return false
 }
 
-// Requested are the topics of which a request in /admin moves or elects partitions.
+// Requested returns the topics named in a pending reassignment or preferred election request under /admin.
 func Requested(s *state.Cluster) map[string]bool {
 	moves, _ := s.Znode(model.ReassignPartitionsPath)
 	elections, _ := s.Znode(model.PreferredReplicaElectionPath)
 	return state.RequestedTopics(moves, elections)
 }
 
-// Unsettled tells which topics a new controller does something about. For the others, it only
-// tells the brokers who leads them.
+// Unsettled returns the topics that a new controller would act on. For all other topics, it would
+// only send the current leaders to the brokers.
 func Unsettled(s *state.Cluster) map[string]bool {
 	out := Requested(s)
 	for status := range s.Topics() {

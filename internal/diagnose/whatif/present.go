@@ -12,12 +12,12 @@ import (
 	"kstate/model"
 )
 
-// Adopt returns a copy of a cluster as it is. Its controller is the present one: it remembers
-// what that one must remember, and has not changed anything. Brokers answer at once, and
-// replicas of brokers that start catch up. The error says why the present controller can't be
-// copied; then a new one may still be able to take over.
+// Adopt returns a Copy that continues with the cluster's current controller instead of electing a new one.
+// The controller's in-memory state is reconstructed without changing any znodes. Brokers respond immediately,
+// and a broker's replicas catch up when it starts. Adopt returns an error if the current controller can't be
+// reconstructed, in which case a new one may still be able to take over.
 //
-// f has some or all topics of whole, which must not change while the copy is in use.
+// f holds some or all of the topics in whole, which must not change while the Copy is in use.
 func Adopt(f *state.Snapshot, whole *state.Cluster) (*Copy, error) { return adopt(f, whole, nil) }
 
 func adopt(f *state.Snapshot, whole *state.Cluster, steps *progress.Task) (*Copy, error) {
@@ -58,18 +58,19 @@ func adopt(f *state.Snapshot, whole *state.Cluster, steps *progress.Task) (*Copy
 	return c, nil
 }
 
-// endsMove recognises the last request of a reassignment. A new controller sends that at once, but while ZooKeeper
-// has the reassignment, the present one has not: the replicas still have their records.
+// endsMove reports whether request is the StopReplica request that completes a reassignment. A new
+// controller sends it immediately, but the current one can't have sent it while ZooKeeper still
+// shows the reassignment, so the replicas still have their records.
 func endsMove(request model.ControlRequest, v *model.View) bool {
 	stop, ok := request.(*model.StopReplicaRequest)
 	return ok && !slices.ContainsFunc(stop.Entries, func(e model.StopReplicaEntry) bool { return v.IsQueued(e.Topic) })
 }
 
-// connect lets brokers answer the controller.
+// connect makes the simulated brokers b respond to the controller's requests.
 func (c *Copy) connect(b *brokers) { c.brokers, c.world.Respond = b, b.respond }
 
-// Fork returns an independent copy in the same situation. It costs next to nothing. Call it
-// only when the copy is at rest: after Now, Change or another Fork.
+// Fork returns an independent Copy in the same state as c. It is very cheap. Call it only while c
+// is idle, such as after Adopt, Change or another Fork.
 func (c *Copy) Fork() *Copy {
 	f := *c
 	f.world, f.engine, f.drawn = c.world.Fork(), c.engine.Fork(), maps.Clone(c.drawn)
@@ -80,8 +81,8 @@ func (c *Copy) Fork() *Copy {
 	return &f
 }
 
-// Change lets something happen, and then lets the cluster come to rest: the controller acts,
-// the brokers answer, and their replicas catch up. The steps are those of tree files.
+// Change applies steps, in the format used by tree files, and runs the simulation until the
+// controller is idle, the brokers have responded and their replicas have caught up.
 func (c *Copy) Change(steps ...model.Change) error {
 	for i := range steps {
 		s := &steps[i]
@@ -98,8 +99,8 @@ func (c *Copy) Change(steps ...model.Change) error {
 	return nil
 }
 
-// Write lets somebody write to ZooKeeper, and then lets the cluster come to
-// rest. Paths are without the chroot.
+// Write applies ops as if an external client had written them to ZooKeeper, then runs the
+// simulation until it is idle. Paths must not include the chroot.
 func (c *Copy) Write(ops []model.Op) error {
 	c.brokers.isRequested = true
 	for i := range ops {
@@ -110,7 +111,7 @@ func (c *Copy) Write(ops []model.Op) error {
 	return c.rest()
 }
 
-// Written returns a tree as it is after a write, before any controller has seen that.
+// Written returns a copy of f with ops applied, before any controller has reacted to them.
 func Written(f *state.Snapshot, ops []model.Op) (*state.Snapshot, error) {
 	c, _, err := load(f, true)
 	for i := 0; err == nil && i < len(ops); i++ {
@@ -122,8 +123,8 @@ func Written(f *state.Snapshot, ops []model.Op) (*state.Snapshot, error) {
 	return c.Snapshot(), nil
 }
 
-// Ask sends a request to the controller, and then lets the cluster come to rest. The response
-// is nil if the controller has failed at it.
+// Ask sends r to the controller and runs the simulation until it is idle. The response is nil if
+// the controller sent none, as happens when it fails while handling r.
 func (c *Copy) Ask(r model.Request) (model.Response, error) {
 	switch r.(type) {
 	case *model.ElectLeaders, *model.OperatorElects:
@@ -136,7 +137,7 @@ func (c *Copy) Ask(r model.Request) (model.Response, error) {
 	return response, err
 }
 
-// rest lets everything happen that now follows.
+// rest runs the simulation until the controller is idle and no more replicas can catch up.
 func (c *Copy) rest() error {
 	for tried := map[model.Replica]bool{}; ; {
 		if err := c.run(); err != nil {
@@ -149,7 +150,8 @@ func (c *Copy) rest() error {
 	}
 }
 
-// outOfSync yields the replicas that are up and not in sync, with their partitions.
+// outOfSync returns an iterator over the live replicas that are missing from their ISR, along with
+// their partitions. It skips offline partitions and topics queued for deletion.
 func (c *Copy) outOfSync() func(yield func(model.Replica, *model.Partition) bool) {
 	v := c.engine.View()
 	return func(yield func(model.Replica, *model.Partition) bool) {
@@ -171,8 +173,8 @@ func (c *Copy) outOfSync() func(yield func(model.Replica, *model.Partition) bool
 	}
 }
 
-// catchUp lets the leaders take replicas into the ISR, each only once. It returns false if
-// there are none.
+// catchUp simulates lagging replicas catching up, and queues their leaders' requests to add them to the ISR.
+// It reports whether it queued any. Replicas are recorded in tried so that each is added only once.
 func (c *Copy) catchUp(tried map[model.Replica]bool) bool {
 	if !c.engine.IsActive() {
 		return false
@@ -202,8 +204,8 @@ func (c *Copy) catchUp(tried map[model.Replica]bool) bool {
 	return len(joined) > 0
 }
 
-// Active tells whether the copy has a controller at work.
+// Active reports whether c has an active controller.
 func (c *Copy) Active() bool { return c.engine != nil && c.engine.IsActive() }
 
-// Lost lists the partitions that have lost records on the copy.
+// Lost returns the partitions that have lost records in the simulation, or may have.
 func (c *Copy) Lost() []model.TopicPartition { return partitionsOf(c.brokers.losses) }

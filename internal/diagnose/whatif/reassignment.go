@@ -8,7 +8,8 @@ import (
 	"kstate/model"
 )
 
-// PreviewReassignment runs a reassignment on a copy of its topic, and returns DescribeLeaders for it.
+// PreviewReassignment simulates a reassignment on a Copy of its topic. It returns a message saying
+// how the leader will change (see DescribeLeaders) or that the controller will reject the request.
 func PreviewReassignment(snap *state.Snapshot, move model.Reassign) (string, error) {
 	snap = snap.OnlyTopics(func(topic string) bool { return topic == move.Topic })
 	before := state.ClusterOf(snap)
@@ -34,7 +35,8 @@ func PreviewReassignment(snap *state.Snapshot, move model.Reassign) (string, err
 	return DescribeLeaders(before.View(), c.engine.View(), []model.TopicPartition{move.TopicPartition}), nil
 }
 
-// DescribeLeaders says which leaders the reassignment of some partitions will change. after is a copy on which it has run.
+// DescribeLeaders returns a message saying which leaders will change when the partitions in moved are
+// reassigned. before and after are the controller's state before and after simulating the reassignment.
 func DescribeLeaders(before, after *model.View, moved []model.TopicPartition) string {
 	const named = 3
 	var changes []string

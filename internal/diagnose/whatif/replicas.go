@@ -8,7 +8,7 @@ import (
 	"kstate/model"
 )
 
-// share is how much of a partition's acknowledged records a log has.
+// A share says whether a log holds all, some or none of a partition's acknowledged records.
 type share uint8
 
 const (
@@ -26,7 +26,7 @@ const (
 // earlierID stands for the id of an earlier topic of the same name.
 var earlierID = model.Uuid{0xff}
 
-// replica is what a broker has of a partition.
+// A replica is one simulated broker's state for a partition, both in memory and on disk.
 type replica struct {
 	broker int32
 
@@ -55,7 +55,8 @@ func (r *replica) wipe() {
 	r.wiped = wiped
 }
 
-// check is the error with which the broker answers a controller that tells it of the partition.
+// check returns the error code with which the replica's broker would respond to a LeaderAndIsr
+// request that has the given topic ID and leader epoch.
 // Kafka: ReplicaManager.becomeLeaderOrFollower.
 func (r *replica) check(topicID model.Uuid, epoch int32) model.KafkaError {
 	switch {
@@ -67,11 +68,11 @@ func (r *replica) check(topicID model.Uuid, epoch int32) model.KafkaError {
 	return model.ErrNone
 }
 
-// stranded tells whether a follower can't fetch, because its log has an epoch that its leader has not reached.
-// Kafka: Partition.readRecords.
+// stranded reports whether a follower is unable to fetch because its log has a higher epoch than
+// the current leader epoch. Kafka: Partition.readRecords.
 func (r *replica) stranded() bool { return r.leader != model.NoLeader && r.logEpoch > r.epoch }
 
-// ahead is how many records a log has more than another; 0 if that is not known.
+// ahead returns how far r's log end offset is ahead of other's, or 0 if either is unknown.
 func (r *replica) ahead(other *replica) int64 {
 	if r.end == state.Unknown || other.end == state.Unknown {
 		return 0
@@ -79,7 +80,7 @@ func (r *replica) ahead(other *replica) int64 {
 	return r.end - other.end
 }
 
-// longer tells whether a log is known to have records that another lacks.
+// longer reports whether r's log is known to contain records that other's doesn't.
 func (r *replica) longer(other *replica) bool {
 	if r.end == state.Unknown || other.end == state.Unknown {
 		return r.has > other.has
@@ -87,14 +88,15 @@ func (r *replica) longer(other *replica) bool {
 	return r.end > other.end
 }
 
-// partition is the replicas of one partition.
+// A partition holds the simulated state of all replicas of one partition.
 type partition struct {
 	replicas []replica
 	written  bool              // it has had a leader, and so records
 	diverged state.Divergences // until it has a leader again
 }
 
-// on finds the replica on a broker, or adds an empty one. The result is valid until the next call.
+// on returns the replica on broker, adding an empty one if necessary. The pointer is valid only
+// until the next call.
 func (p *partition) on(broker int32) *replica {
 	i := slices.IndexFunc(p.replicas, func(r replica) bool { return r.broker == broker })
 	if i < 0 {
@@ -103,7 +105,7 @@ func (p *partition) on(broker int32) *replica {
 	return &p.replicas[i]
 }
 
-// pastOf works out what the brokers have of a partition, from the znodes and from their answers.
+// pastOf infers the initial state of tp's replicas from the znodes and the brokers' responses.
 func pastOf(s *state.Cluster, tp model.TopicPartition) (out partition) {
 	p, leftover := s.View().Partition(tp), s.Leftover(tp)
 	if p == nil || p.Assignment == nil || p.Leadership == nil && leftover == state.NoLeftover {
@@ -151,7 +153,8 @@ func pastOf(s *state.Cluster, tp model.TopicPartition) (out partition) {
 	return out
 }
 
-// Loss is records of a partition that are gone, because a replica leads that does not have them.
+// A Loss describes records that a partition loses because a replica that doesn't have them becomes
+// the leader.
 type Loss struct {
 	model.TopicPartition
 	All bool    // the leader had none
@@ -161,10 +164,11 @@ type Loss struct {
 	If      state.LossCondition // unless it is set, the loss is certain
 }
 
-// IsCertain reports whether the loss has no condition.
+// IsCertain reports whether the loss is definite rather than conditional.
 func (l Loss) IsCertain() bool { return l.If == state.NoLossCondition }
 
-// Condition returns the end of a sentence about losses, or "" if one of them is certain.
+// Condition returns an "if" clause, with a leading space, that says when the losses will occur. It
+// returns "" if losses is empty or any loss is definite.
 func Condition(losses []Loss) string {
 	if len(losses) == 0 || slices.ContainsFunc(losses, Loss.IsCertain) {
 		return ""
@@ -176,14 +180,15 @@ func Condition(losses []Loss) string {
 	return " " + possible.Text()
 }
 
-// QuerySettles reports whether the brokers were not queried, and could show whether one of the losses happens.
+// QuerySettles reports whether querying the brokers could confirm or rule out one of the
+// conditional losses. It returns false if they have already been queried.
 func QuerySettles(losses []Loss, s *state.Cluster) bool {
 	dependsOnLiveBrokers := func(l Loss) bool { return l.If == state.IfRequestRemoved || l.If == state.IfRecreated }
 	return !s.BrokerAnswers().Asked() && slices.ContainsFunc(losses, dependsOnLiveBrokers)
 }
 
-// lossBy is what is lost if a replica begins to lead: the others cut their logs to its own.
-// Kafka: AbstractFetcherThread.truncateToEpochEndOffsets.
+// lossBy returns the records that are lost if leader is elected and the other replicas truncate
+// their logs to match it. Kafka: AbstractFetcherThread.truncateToEpochEndOffsets.
 func (p *partition) lossBy(leader *replica) (loss Loss, lost bool) {
 	if !p.written || leader.has == all && !leader.stalled {
 		return loss, false
@@ -210,7 +215,8 @@ func (p *partition) lossBy(leader *replica) (loss Loss, lost bool) {
 	return loss, loss.All || loss.On != nil || leader.stalled
 }
 
-// ledBy makes the leader's log the one that counts. Producers go on, so whoever is not in sync falls behind.
+// ledBy updates p for a new leader, whose log becomes authoritative. Producers are assumed to keep
+// writing, so replicas outside isr fall behind.
 func (p *partition) ledBy(leader *replica, isr []int32) {
 	p.written, leader.logEpoch, leader.stalled = true, leader.epoch, false
 	p.diverged = nil

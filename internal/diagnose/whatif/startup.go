@@ -12,14 +12,16 @@ import (
 	"kstate/model"
 )
 
-// maxStops is how many znodes Stops looks for.
+// maxStops is the maximum number of znodes that StartupBlockers returns.
 const maxStops = 10
 
-// StartupBlockers finds the znodes that would keep every broker from becoming the controller, and why.
-// It lets a controller take over a copy, without the topics that are healthy: those never
-// stop one. Then it leaves out one thing after the other, until a controller starts. If no
-// single znode is to blame, Path is empty. Without a broker or the permission to read what a
-// controller needs, under a KRaft controller and in a paste, it finds nothing.
+// StartupBlockers returns the znodes that would prevent any broker from becoming the controller,
+// each with its error. It simulates a takeover without the healthy topics, which never cause a
+// failure, and removes one offending znode at a time until a controller starts. An entry's Path is
+// empty if no single znode is to blame.
+//
+// It returns nil if there are no brokers, if znodes that a controller needs are unreadable, if the
+// controller is a KRaft controller, or if the cluster was parsed from kafka-topics.sh output.
 func StartupBlockers(ctx context.Context, f *state.Snapshot, s *state.Cluster) ([]state.ZnodeError, error) {
 	known := s.Coverage()
 	if len(s.View().Brokers()) == 0 && len(s.ZnodeErrors()) == 0 || known.CheckTopicFacts("", ControllerReads&^state.ControllerID) != nil {
@@ -57,7 +59,8 @@ func StartupBlockers(ctx context.Context, f *state.Snapshot, s *state.Cluster) (
 	return stops, nil
 }
 
-// bisector lets controllers take over a tree from which something is left out.
+// A bisector searches for the znode that breaks a controller takeover by simulating takeovers with
+// parts of the tree removed.
 type bisector struct {
 	snap   *state.Snapshot // with only the topics that matter
 	topics []string        // the topics that matter, by name
@@ -66,8 +69,8 @@ type bisector struct {
 	steps  *progress.Task
 }
 
-// try lets a controller take over with the first n topics. why is nil if it starts, or if
-// nobody can tell.
+// try simulates a takeover with only the first n topics and returns the reason that it fails. why
+// is nil if the controller starts or the reason is unknown.
 func (l *bisector) try(n int) (why, err error) {
 	snap := l.snap.OnlyTopics(func(topic string) bool { return l.at[topic] < n })
 	for path := range l.out {
@@ -86,8 +89,8 @@ func (l *bisector) try(n int) (why, err error) {
 	return cmp.Or(c.engine.TakeoverError(), c.failed), nil
 }
 
-// blame finds the znode without which the controller would get further. It is empty if there
-// is no single one.
+// blame returns the path of the znode that makes the takeover fail with the error why, or "" if no
+// single znode is responsible.
 func (l *bisector) blame(why error) (string, error) {
 	if bad, ok := errors.AsType[*model.DecodeError](why); ok {
 		return bad.Path, nil

@@ -17,7 +17,7 @@ import (
 	"kstate/model"
 )
 
-// After is the situation after a step.
+// After describes the controller's state and responses after one simulated step.
 type After struct {
 	Active bool `json:"active"` // false: the controller has resigned
 	*Memory
@@ -28,7 +28,7 @@ type After struct {
 	Requests            []Request         `json:"requests,omitempty"`
 }
 
-// ReadSteps reads the field "steps" of a file and ignores the others.
+// ReadSteps decodes the "steps" field of the JSON document in r and ignores all other fields.
 func ReadSteps(r io.Reader) ([]model.Change, error) {
 	var file struct {
 		Steps []model.Change `json:"steps"`
@@ -43,7 +43,8 @@ func ReadSteps(r io.Reader) ([]model.Change, error) {
 	return file.Steps, nil
 }
 
-// Do runs one step. Call TakeOver first.
+// Do applies one step, runs the controller until it is idle and returns the resulting state. Call
+// TakeOver first.
 func (c *Copy) Do(s model.Change) (*After, error) {
 	a := &After{}
 	if err := c.do(&s, a); err != nil {
@@ -107,7 +108,7 @@ func (c *Copy) deleteTree(path string) error {
 	return c.apply(server.Delete(path, server.AnyVersion))
 }
 
-// respond lets a broker answer a request.
+// respond queues the broker response that s describes as an input for the controller.
 func (c *Copy) respond(s *model.Change) error {
 	var errors map[string]string
 	if err := json.Unmarshal(s.Partitions, &errors); err != nil {
@@ -164,7 +165,8 @@ func (c *Copy) elect(s *model.Change) error {
 	return err
 }
 
-// electAllPreferred writes what kstate elect run --strategy preferred --all writes for the topics of the copy.
+// electAllPreferred requests preferred elections for the topics in c by writing the same znode as
+// "kstate elect run --strategy preferred --all".
 func (c *Copy) electAllPreferred() error {
 	v := c.engine.View()
 	needed, _ := state.ToElect(v, model.PreferredStrategy, engine.PartitionsOf(v, model.Subject{}))
@@ -179,7 +181,8 @@ func (c *Copy) electAllPreferred() error {
 	return c.apply(server.Create(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(list), server.Persistent))
 }
 
-// balance does what kstate elect balance does to the topics of the copy. Small batches only spare real brokers.
+// balance simulates "kstate elect balance" for the topics in c. It uses the largest possible
+// batches, because small ones serve only to limit the load on real brokers.
 func (c *Copy) balance() error {
 	now := func() leaders.Cluster { return leaders.OfEngine(c.engine.View()) }
 	cluster := now()
@@ -200,7 +203,8 @@ func (c *Copy) balance() error {
 	return nil
 }
 
-// brokerEpoch is the broker's epoch in the controller's memory, or -1.
+// brokerEpoch returns the epoch that the controller has recorded for a broker, or -1 if it doesn't
+// know the broker.
 func (c *Copy) brokerEpoch(id int32) int64 {
 	if b := c.engine.View().Broker(id); b != nil {
 		return b.Epoch
@@ -208,8 +212,8 @@ func (c *Copy) brokerEpoch(id int32) int64 {
 	return -1
 }
 
-// alterPartition lets a leader propose an ISR. It uses the current epochs, unless the
-// step has another one.
+// alterPartition simulates a leader proposing a new ISR. The request carries the current epochs,
+// unless s overrides the partition epoch.
 func (c *Copy) alterPartition(s *model.Change, a *After) error {
 	tp, err := model.ParseTopicPartition(s.Partition)
 	if err != nil {

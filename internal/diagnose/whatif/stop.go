@@ -8,25 +8,26 @@ import (
 	"kstate/model"
 )
 
-// stopTrace has what the controller of a copy decides while a broker stops.
+// A stopTrace records the simulated controller's decisions while a broker shuts down.
 type stopTrace struct {
 	verdicts map[model.TopicPartition]*model.Verdict // of each partition's successful election, or else its first
 	held     []model.TopicPartition                  // still led by the broker after its controlled shutdown
 }
 
-// note does nothing on a nil trace.
+// note records an election's verdict. It does nothing if t is nil.
 func (t *stopTrace) note(e *model.Elect) {
 	if t != nil && (e.Verdict.New != nil || t.verdicts[e.TopicPartition] == nil) {
 		t.verdicts[e.TopicPartition] = new(e.Verdict)
 	}
 }
 
-// TraceStop records the elections from now on.
+// TraceStop starts recording elections for StopResults.
 func (c *Copy) TraceStop() {
 	c.trace = &stopTrace{verdicts: map[model.TopicPartition]*model.Verdict{}}
 }
 
-// ShutDown sends a broker's ControlledShutdown request. The broker stays registered. Call TraceStop first.
+// ShutDown sends the controller a ControlledShutdown request on behalf of broker. The broker stays
+// registered. Call TraceStop first.
 func (c *Copy) ShutDown(broker int32) error {
 	answer, err := c.Ask(&model.ControlledShutdown{BrokerID: broker, BrokerEpoch: c.brokerEpoch(broker)})
 	response, ok := answer.(*model.ControlledShutdownResponse)
@@ -37,8 +38,8 @@ func (c *Copy) ShutDown(broker int32) error {
 	return nil
 }
 
-// StopResults lists the partitions that got another leader or were harmed since TraceStop, Kafka's own topics last.
-// d is the difference from the copy before.
+// StopResults returns the partitions that have changed leader or been harmed since TraceStop was
+// called, with Kafka's internal topics last. d must be the Difference between before and c.
 func (c *Copy) StopResults(before *Copy, d *Difference) (results []model.PreviewResult) {
 	harms := map[model.TopicPartition]model.StopHarm{}
 	note := func(harm model.StopHarm, list []model.TopicPartition) {

@@ -13,8 +13,9 @@ import (
 // maxNamed is how many partitions an assumption names.
 const maxNamed = 12
 
-// Failover lets a controller take over a copy, and then runs the steps. It does the same for the other values of
-// unknown settings, and notes the assumptions without which partitions would have other leaders.
+// Failover simulates a new controller taking over f and then applies steps. It repeats the
+// simulation with the other possible values of any unknown configs. Assumptions that affect which
+// leaders are elected are listed in the result's Assumed field.
 func Failover(ctx context.Context, f *state.Snapshot, steps []model.Change) (*Takeover, error) {
 	t, err := takeOverAndDo(ctx, f, steps)
 	if err != nil || !t.Starts {
@@ -65,8 +66,9 @@ func takeOverAndDo(ctx context.Context, f *state.Snapshot, steps []model.Change)
 	return t, nil
 }
 
-// undecidedTopics are those in which a setting may change the outcome: a partition has stayed offline, or the
-// settings could not be read.
+// undecidedTopics returns f restricted to the topics with a partition that stayed offline in t,
+// because a different config could change their outcome. It returns all of f if any topic config
+// was unreadable.
 func (t *Takeover) undecidedTopics(f *state.Snapshot) *state.Snapshot {
 	topics := map[string]bool{}
 	for _, path := range refusedBelow(f.Znodes.Find("/")) {
@@ -83,7 +85,7 @@ func (t *Takeover) undecidedTopics(f *state.Snapshot) *state.Snapshot {
 	return f.OnlyTopics(func(topic string) bool { return topics[topic] })
 }
 
-// lastPartitions are those that the controller has remembered last.
+// lastPartitions returns the partitions from the most recent controller state recorded in t.
 func (t *Takeover) lastPartitions() map[string]Partition {
 	last := cmp.Or(t.Memory, &Memory{})
 	for _, after := range t.Steps {
