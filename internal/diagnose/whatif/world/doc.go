@@ -1,12 +1,11 @@
-// Package world is an environment for a controller, in memory. Its ZooKeeper is a
-// server.Store, which it calls directly. Its brokers are a function of the caller; without
-// one they never answer. It carries out every step at once, in the caller's goroutine, and
-// its clock moves only with the steps.
+// Package world provides an in-memory environment in which to run a controller. A World uses a
+// server.Store directly as its ZooKeeper and delegates broker requests to a caller-supplied
+// function. Without that function, brokers never respond. Steps execute synchronously in the
+// caller's goroutine, and the clock advances only when a step executes.
 //
-// Package whatif runs its controllers in it, and so do tests and simulations. It is not a lab:
-// it has no sockets and no simulated brokers.
+// Package whatif, tests and simulations all run controllers in a World. Unlike the lab, it has no
+// sockets or simulated brokers of its own.
 //
-// Duties of the caller:
-//   - Use a World from one goroutine at a time.
-//   - After each step, take the inputs with Next and give them to the engine in order.
+// A World is not safe for concurrent use. After each step, the caller must drain the queued inputs
+// with Next and pass them to the engine in order. TakeStep does this automatically.
 package world

@@ -2,7 +2,7 @@ package world
 
 import "kstate/model"
 
-// Controller is an *engine.Engine.
+// Controller is the subset of *engine.Engine's methods that TakeStep needs.
 type Controller interface {
 	Accept(model.TimedInput)
 	Asides() []model.Aside
@@ -11,8 +11,8 @@ type Controller interface {
 	Settle(model.Result)
 }
 
-// TakeStep gives a controller the inputs that wait in the world, and then takes its next
-// step there. The step is nil if the controller has nothing to do.
+// TakeStep delivers all queued inputs to c, then executes c's next step and returns it with its
+// result. The step is nil if c is idle.
 func (w *World) TakeStep(c Controller) (model.Step, model.Result) {
 	for in, ok := w.Next(); ok; in, ok = w.Next() {
 		c.Accept(in)

@@ -11,7 +11,7 @@ import (
 	"kstate/model"
 )
 
-// Options are the options of a World. Store is required.
+// Options configures a World. Store is required.
 type Options struct {
 	Store *server.Store
 	// Respond answers a request to a broker. If it returns false, there is no answer for
@@ -25,7 +25,7 @@ type Options struct {
 	Fault func(c *model.Call) *model.Result
 }
 
-// Obey is the Respond of brokers that do what they are told.
+// Obey is an Options.Respond function that makes every broker request succeed.
 func Obey(_ int32, r model.ControlRequest) (out model.ControlResponse, ok bool) {
 	switch r := r.(type) {
 	case *model.LeaderAndIsrRequest:
@@ -40,13 +40,13 @@ func Obey(_ int32, r model.ControlRequest) (out model.ControlResponse, ok bool) 
 	return out, true
 }
 
-// Sent is a request to a broker.
+// Sent records a request that the controller sent to a broker.
 type Sent struct {
 	Broker  int32
 	Request model.ControlRequest
 }
 
-// World carries out a controller's steps.
+// A World executes a controller's steps against an in-memory ZooKeeper and queues the resulting inputs.
 type World struct {
 	Options
 	Session  int64  // session of the controller
@@ -63,29 +63,29 @@ type World struct {
 	gen     uint64 // see znodes.Watches
 }
 
-// New makes a world with a new session.
+// New returns a World with a new ZooKeeper session.
 func New(o Options) *World {
 	w := &World{Options: o, Now: 1, Alarms: map[string]int64{}, Links: map[int32]bool{}}
 	w.connect()
 	return w
 }
 
-// connect opens a session. The world hears of every change, and passes on what the
-// controller watches.
+// connect opens a ZooKeeper session. It subscribes w to all changes in the store, and Notify
+// forwards those that the controller is watching.
 func (w *World) connect() {
 	w.Session, _ = w.Store.CreateSession(time.Hour)
 	w.Store.Watch(w, "/")
 }
 
-// Adopt lets the world go on for a controller that watches these znodes already. gen is the
-// generation of the watches.
+// Adopt prepares w for a controller that is already running and has set the given watches. gen is
+// their copy-on-write generation (see znodes.Watches).
 func (w *World) Adopt(watches znodes.Watches, gen uint64) {
 	w.gen = max(w.gen, gen) + 1
 	w.watches = watches
 }
 
-// Fork returns an independent world in the same situation, with a fork of the store. The
-// functions of Options stay the same: replace them if they refer to the original.
+// Fork returns an independent World in the same state, backed by a fork of the store. The callbacks
+// in Options are shared, so replace any that refer to the original.
 func (w *World) Fork() *World {
 	w.gen++
 	f := *w
@@ -96,10 +96,10 @@ func (w *World) Fork() *World {
 	return &f
 }
 
-// Push adds an input for the controller.
+// Push queues an input for the controller.
 func (w *World) Push(s model.Input) { w.inputs = append(w.inputs, model.TimedInput{At: w.Now, Of: s}) }
 
-// Next takes the oldest waiting input. It returns false if there is none.
+// Next removes and returns the oldest queued input. It returns false if the queue is empty.
 func (w *World) Next() (model.TimedInput, bool) {
 	if len(w.inputs) == 0 {
 		return model.TimedInput{}, false
@@ -109,7 +109,8 @@ func (w *World) Next() (model.TimedInput, bool) {
 	return in, true
 }
 
-// Notify turns a watch event into an input. It implements server.Watcher.
+// Notify queues an input for each of the controller's watches that e triggers. It implements
+// server.Watcher.
 func (w *World) Notify(e server.Event) {
 	w.fire(e.Path, e.Type)
 	if e.Type != model.NodeDataChanged {
@@ -123,7 +124,7 @@ func (w *World) fire(path string, event model.WatchKind) {
 	}
 }
 
-// Expire ends the controller's session. Renew begins the next one.
+// Expire expires the controller's ZooKeeper session. Call Renew to open a new one.
 func (w *World) Expire() {
 	w.Store.Unwatch(w)
 	w.watches = znodes.Watches{}
@@ -137,7 +138,7 @@ func (w *World) Renew() {
 	w.Push(&model.SessionRenewed{Session: w.Session})
 }
 
-// Perform carries out a step and returns its result.
+// Perform executes a step and returns its result.
 func (w *World) Perform(s model.Step) model.Result {
 	w.Now++
 	r := model.Result{At: w.Now}
@@ -170,8 +171,8 @@ func (w *World) Perform(s model.Step) model.Result {
 	return r
 }
 
-// repeat carries out the ops whose answers were lost, as Kafka's client does when it is
-// connected again.
+// repeat retries the ops in c that failed with a connection loss and stores their results in f, as
+// Kafka's ZooKeeper client does after reconnecting.
 func (w *World) repeat(c *model.Call, f *model.Result) {
 	var lost []int
 	again := *c
@@ -230,7 +231,7 @@ func (w *World) call(c *model.Call) []model.OpResult {
 
 func (w *World) may(op *model.Op) bool { return w.May == nil || w.May(op) }
 
-// multi writes if a check succeeds.
+// multi executes check and op as one transaction, so that op takes effect only if check succeeds.
 func (w *World) multi(check server.Op, op *model.Op) []server.OpResult {
 	if w.may(op) {
 		rs, _ := w.Store.Multi(w.Session, []server.Op{check, server.OpOf(op)})
