@@ -1,7 +1,8 @@
-// Package leaders plans which replica leads each partition: balanced, off some brokers, back to a saved
-// order, or on one broker. A plan only reorders replicas and elects leaders, so it never copies data.
+// Package leaders plans changes of partition leadership. A plan can balance leaders across brokers,
+// drain them from some brokers, restore a saved replica order or make one broker the leader. Plans
+// only reorder replicas and hold elections, so they never move data.
 //
-// It works on a model.View, and reads and writes nothing. Whoever carries a plan out must:
-//   - save the order first (Remember);
-//   - go through its batches (Rollout), and show the Rollout the cluster as it is just before each step.
+// The package works on a model.View and does no I/O. To execute the result of Plan, the caller must:
+//   - save the current replica order first (see Remember);
+//   - apply the changes in batches with a Rollout, passing it the current cluster state before each step.
 package leaders

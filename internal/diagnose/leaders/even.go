@@ -7,14 +7,15 @@ import (
 	"kstate/model"
 )
 
-// choice is a partition whose leader is to be chosen.
+// A choice describes one partition's leader candidates, along with its current leader and first replica.
 type choice struct {
 	leader     int32   // it costs a change to choose another
 	first      int32   // it costs a reorder to choose another
 	candidates []int32 // sorted; not empty
 }
 
-// Spread picks one broker from each list, so that the loads become as even as they can. No list may be empty.
+// Spread picks one broker from each list of candidates so that the resulting loads are as even as
+// possible. loads holds each broker's existing load. No list may be empty.
 func Spread(candidates [][]int32, loads map[int32]int) []int32 {
 	choices := make([]choice, len(candidates))
 	for i, ids := range candidates {
@@ -23,8 +24,9 @@ func Spread(candidates [][]int32, loads map[int32]int) []int32 {
 	return choose(choices, loads)
 }
 
-// choose returns a candidate for each choice: the most even spread, with the fewest changes of leader that allow
-// it and then the fewest reorders. fixed are the leaders of all other partitions.
+// choose picks a leader for each choice so that leaders are spread as evenly as possible. It breaks
+// ties by the fewest leader changes and then by the fewest reorders. fixed holds the number of
+// other partitions that each broker leads.
 func choose(choices []choice, fixed map[int32]int) []int32 {
 	var ids []int32
 	var loads []int
@@ -66,7 +68,7 @@ func choose(choices []choice, fixed map[int32]int) []int32 {
 	return chosen
 }
 
-// appendKey appends what the choices of one group have in common.
+// appendKey appends a grouping key for c to key. Choices with equal keys are interchangeable.
 func (c *choice) appendKey(key []byte) []byte {
 	key = binary.BigEndian.AppendUint32(key, uint32(c.leader))
 	key = binary.BigEndian.AppendUint32(key, uint32(c.first))

@@ -7,26 +7,28 @@ import (
 	"slices"
 )
 
-// group are partitions that have the same candidates at the same costs, so that only their number matters.
+// A group is a set of partitions with the same candidates and costs. They are interchangeable, so
+// only their number on each broker is tracked.
 type group struct {
 	brokers []int // the candidates, as indexes
 	costs   []int // of one partition on each
 	counts  []int // how many partitions each has
 }
 
-// arc holds the groups in which a partition can go from one broker to another at the same cost.
+// An arc is an edge of the flow network. It holds the moves that shift leadership from one broker
+// to another at the same cost.
 type arc struct {
 	from, to, cost int
 	moves          []move // also those that are no longer possible; see next
 }
 
-// move is a group and two of its candidates.
+// A move shifts leadership of one of a group's partitions from one candidate to another.
 type move struct {
 	group    *group
 	from, to int
 }
 
-// next is a move that is possible now, or nil.
+// next returns one of the arc's moves that is still possible, or nil if there is none.
 func (a *arc) next() *move {
 	for len(a.moves) > 0 {
 		if m := &a.moves[len(a.moves)-1]; m.group.counts[m.from] > 0 {
@@ -37,19 +39,21 @@ func (a *arc) next() *move {
 	return nil
 }
 
-// network is the residual graph of a minimum-cost flow from groups to brokers. It has only the brokers as
-// nodes, so that a search costs the same however many partitions there are.
+// A network is the residual graph of a minimum-cost flow from groups to brokers. Only brokers are
+// nodes, so the cost of a search doesn't depend on the number of partitions.
 type network struct {
 	loads []int
 	out   [][]*arc // by broker
 	arcs  map[[3]int]*arc
 }
 
-// spread changes the counts of the groups so that the sum of the squares of the loads is least and, among all
-// such, the sum of the costs. loads has all partitions, and each must begin on its cheapest candidate.
+// spread adjusts the groups' counts to minimize the sum of the squared loads and, among equally
+// even solutions, the total cost. loads must count all partitions, and each partition must start on
+// its cheapest candidate.
 //
-// It moves partitions only along cheapest paths, so no cycle of moves ever gains anything. The flow is
-// therefore optimal once no path leads to a broker that is lighter by two, or lighter by one at a gain.
+// Partitions move only along cheapest paths, so the graph never has a negative cycle. The flow is
+// therefore optimal once no path leads to a broker whose load is lower by two or more, or lower by
+// one at negative cost.
 func spread(loads []int, groups []*group) {
 	n := &network{loads: loads, out: make([][]*arc, len(loads)), arcs: map[[3]int]*arc{}}
 	// In the order of their names, the last topics would be moved entirely and the first ones not at all.
@@ -73,7 +77,7 @@ func spread(loads []int, groups []*group) {
 	}
 }
 
-// offer adds the moves of a group away from one of its candidates.
+// offer adds moves to the network from g's candidate at index from to each of its other candidates.
 func (n *network) offer(g *group, from int) {
 	for to := range g.brokers {
 		if to == from {
@@ -89,8 +93,8 @@ func (n *network) offer(g *group, from int) {
 	}
 }
 
-// relieve moves load from a broker to lighter ones, and tells whether it could. The paths of one search stay
-// the cheapest for as long as they can be used.
+// relieve shifts load from source to less loaded brokers and reports whether it moved any. One path
+// search is enough, because each path remains the cheapest until it is exhausted.
 func (n *network) relieve(source int) (moved bool) {
 	if n.loads[source] == slices.Min(n.loads) {
 		return false
@@ -117,7 +121,8 @@ func (n *network) relieve(source int) (moved bool) {
 	}
 }
 
-// cheapestPaths is the Bellman-Ford algorithm. via has the last arc of the path to each broker, or nil.
+// cheapestPaths finds the cheapest path from source to each broker using the Bellman-Ford
+// algorithm. via holds the last arc of each path, or nil if there is no path.
 func (n *network) cheapestPaths(source int) (cost []int, via []*arc) {
 	cost, via = slices.Repeat([]int{math.MaxInt}, len(n.loads)), make([]*arc, len(n.loads))
 	cost[source] = 0
@@ -138,7 +143,8 @@ func (n *network) cheapestPaths(source int) (cost []int, via []*arc) {
 	return cost, via
 }
 
-// push moves one partition along each arc of a path, unless one of them is used up.
+// push moves one partition along each arc of the path from source to target. If any arc is
+// exhausted, it changes nothing and returns false.
 func (n *network) push(source, target int, via []*arc) bool {
 	for b := target; b != source; b = via[b].from {
 		if via[b] == nil || via[b].next() == nil {
@@ -157,8 +163,8 @@ func (n *network) push(source, target int, via []*arc) bool {
 	return true
 }
 
-// deal returns the candidate for each partition of the group. They take turns, so that neighbours, which are
-// partitions of one topic, get different leaders. This is smooth weighted round-robin.
+// deal assigns a broker to each partition in g according to g.counts. It uses smooth weighted round-robin so
+// that adjacent partitions, which usually belong to the same topic, get different leaders.
 func (g *group) deal() []int {
 	total := 0
 	for _, count := range g.counts {

@@ -11,7 +11,8 @@ import (
 	"kstate/model"
 )
 
-// spreading collects the partitions whose leaders are chosen together.
+// A spreading collects the partitions whose leaders will be chosen together, along with each
+// broker's count of leaders that won't change.
 type spreading struct {
 	fixed      map[int32]int
 	partitions []model.TopicPartition
@@ -25,7 +26,8 @@ func (s *spreading) add(tp model.TopicPartition, part *model.Partition, candidat
 	s.choices = append(s.choices, choice{leader: part.Leader(), first: part.Assignment.Replicas[0], candidates: candidates})
 }
 
-// balance puts each chosen leader first, or the automatic balancer would take it away again.
+// balance plans an even distribution of leaders. Each chosen leader also becomes the first replica,
+// because automatic leader rebalancing would otherwise undo the change.
 func (p *planner) balance() {
 	p.plan.What, p.plan.Outcome = "balance the leaders of "+p.useScope(), "the leaders are as balanced as the in-sync replicas allow"
 	s, behind := &spreading{fixed: map[int32]int{}}, map[int32]int{}
@@ -65,7 +67,9 @@ func (p *planner) balance() {
 	}
 }
 
-// drain also reorders where a drained broker is first and does not lead, or the automatic balancer would elect it.
+// drain builds a plan that moves leadership off the requested brokers. It also reorders partitions
+// where a drained broker is the first replica but not the leader, because automatic leader
+// rebalancing would otherwise elect it.
 func (p *planner) drain() {
 	drained := p.drained()
 	if scope := p.useScope(); p.plan.Command.Scope.Subject.Kind != model.NoSubject {
@@ -125,19 +129,20 @@ func (p *planner) drain() {
 	}
 }
 
-// drainedTargets lists the brokers that look drained, and get leaders from this plan.
+// drainedTargets returns the brokers that appear to have been drained but would gain leaders from the plan.
 func (p *planner) drainedTargets() []int32 {
 	targets := Targets(p.plan.Changes)
 	return slices.DeleteFunc(LookDrained(p.View), func(id int32) bool { return !slices.Contains(targets, id) })
 }
 
-// Drained lists the brokers that a command drains.
+// Drained returns the IDs of the brokers that c drains, including those in its rack if it names one.
 func Drained(v *model.View, c model.MoveLeaders) []int32 {
 	p := &planner{Cluster: Cluster{View: v}, plan: &model.LeaderPlan{Command: c}}
 	return p.drained()
 }
 
-// preferConfirmed narrows the candidates to the leader that the operator has agreed to, if it is among them.
+// preferConfirmed narrows candidates to the leader in the plan that the operator confirmed, if that
+// broker is still a candidate.
 func (p *planner) preferConfirmed(tp model.TopicPartition, candidates []int32) []int32 {
 	if p.Confirmed == nil {
 		return candidates
@@ -150,7 +155,8 @@ func (p *planner) preferConfirmed(tp model.TopicPartition, candidates []int32) [
 	return candidates
 }
 
-// drained lists the brokers of the command, and names the plan.
+// drained returns the sorted IDs of the brokers to drain. It also sets the plan's description, and
+// rejects the plan if the brokers or rack are invalid.
 func (p *planner) drained() []int32 {
 	c := &p.plan.Command
 	ids := slices.Clone(c.Brokers)
@@ -180,7 +186,8 @@ func (p *planner) drained() []int32 {
 	return ids
 }
 
-// InRack lists the registered brokers of a rack. If there are none, the error names the racks that exist.
+// InRack returns the IDs of the registered brokers in rack. If there are none, it returns an error
+// that lists the existing racks.
 func InRack(v *model.View, rack string) (ids []int32, err error) {
 	racks := map[string]bool{}
 	for _, b := range v.Brokers() {
@@ -199,7 +206,8 @@ func InRack(v *model.View, rack string) (ids []int32, err error) {
 	return nil, fmt.Errorf("no live broker is in rack %s; the racks are %s", rack, strings.Join(slices.Sorted(maps.Keys(racks)), ", "))
 }
 
-// RackUnknown names the brokers that InRack can't see, unless they are among these; empty if there are none.
+// RackUnknown returns a warning about brokers that InRack can't find because they are down, or ""
+// if there are none. Brokers in named are excluded from the warning.
 func RackUnknown(v *model.View, named []int32) string {
 	down := model.Without(v.Assigned(), slices.Concat(v.LiveOrShuttingDown(), named))
 	if len(down) == 0 {
@@ -208,7 +216,7 @@ func RackUnknown(v *model.View, named []int32) string {
 	return "ZooKeeper does not show the rack of a broker that is down, so this skips " + state.NameBrokers(down)
 }
 
-// whyNoOther says why only a drained broker can lead a partition.
+// whyNoOther explains why no broker outside drained can lead the partition.
 func (p *planner) whyNoOther(tp model.TopicPartition, part *model.Partition, drained []int32) string {
 	var reasons []string
 	for _, id := range slices.Sorted(slices.Values(model.Without(part.Assignment.Replicas, drained))) {
@@ -220,7 +228,8 @@ func (p *planner) whyNoOther(tp model.TopicPartition, part *model.Partition, dra
 	return cmp.Or(strings.Join(reasons, ", "), "no other broker has a replica")
 }
 
-// restore puts an order back even if its first replica can't lead yet: the automatic balancer elects it later.
+// restore plans a return to a saved replica order. It restores a partition's order even if the
+// first replica can't be elected yet, because automatic leader rebalancing will elect it later.
 func (p *planner) restore() {
 	order := ToRestore(p.View, p.plan.Command.Order)
 	if p.plan.What = "restore the order of the replicas"; order == nil {
@@ -271,7 +280,8 @@ func (p *planner) restore() {
 	}
 }
 
-// changedSince says what somebody else has done to a saved partition; empty if nothing.
+// changedSince describes how a partition has been changed externally since its order was saved, or
+// returns "" if it hasn't been.
 func changedSince(v *model.View, saved *model.SavedPartition) string {
 	part := v.Partition(saved.TopicPartition)
 	if part == nil || part.Assignment == nil {
@@ -291,12 +301,13 @@ func changedSince(v *model.View, saved *model.SavedPartition) string {
 	return ""
 }
 
-// SameReplicas tells whether two lists differ in their order at most.
+// SameReplicas reports whether a and b contain the same replicas, ignoring order.
 func SameReplicas(a, b []int32) bool {
 	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
 }
 
-// named refuses the plan if it can't do anything for the partitions that need it.
+// named builds a plan that makes the requested broker the leader of the partitions in scope. It rejects the
+// plan if the broker hosts none of them, or if some need a change and none can be changed.
 func (p *planner) named() {
 	id := p.plan.Command.Leader
 	p.plan.What = fmt.Sprintf("make broker %d the leader of %s", id, p.useScope())
@@ -329,8 +340,9 @@ func (p *planner) named() {
 	}
 }
 
-// elect plans the election of a replica, or says why there can be none. Kafka holds an unclean election only if
-// the leader is gone, and then prefers a replica in sync to the first one.
+// elect adds the election of broker id to the plan, or returns the reason that it is impossible.
+// Kafka holds an unclean election only if the leader is down, and even then prefers an in-sync
+// replica over the first replica.
 // Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
 func (p *planner) elect(tp model.TopicPartition, part *model.Partition, id int32) (why string) {
 	c, order := p.candidate(tp, part, id), withFirst(part.Assignment.Replicas, id)

@@ -7,7 +7,8 @@ import (
 	"kstate/model"
 )
 
-// Review looks at all batches again after the last one, because others may have undone an earlier one.
+// Review rechecks every batch and records a miss for each partition that is no longer as planned.
+// Call it after the last batch, because another client may have undone an earlier one.
 func (r *Rollout) Review(v *model.View) {
 	missed := r.missedSet()
 	for _, change := range slices.Concat(r.batches...) {
@@ -20,8 +21,8 @@ func (r *Rollout) Review(v *model.View) {
 	}
 }
 
-// AddLeft counts as missed what a new plan for the same goal would still have to do, unless the operator knows of it
-// from the confirmed plan.
+// AddLeft records as misses the partitions that still need work according to a fresh plan (now) for
+// the same goal. It skips those that the confirmed plan already showed to be unachievable.
 func (r *Rollout) AddLeft(confirmed, now *model.LeaderPlan) {
 	known := r.missedSet()
 	for _, m := range unmet(confirmed) {

@@ -12,7 +12,8 @@ import (
 // BeingMoved is why such partitions are left out.
 const BeingMoved = "being reassigned to other brokers"
 
-// untouchable says why a partition must not be in any request; empty if it may be.
+// untouchable returns the reason that tp must not be included in any election or reorder request,
+// or "" if it may be.
 func untouchable(v *model.View, tp model.TopicPartition) string {
 	switch part := v.Partition(tp); {
 	case part == nil || part.Assignment == nil || !v.KnowsTopic(tp.Topic):
@@ -29,13 +30,13 @@ func untouchable(v *model.View, tp model.TopicPartition) string {
 	return ""
 }
 
-// IsMoving tells whether an assigned partition is being moved.
+// IsMoving reports whether a partition is being reassigned. part.Assignment must not be nil.
 func IsMoving(part *model.Partition) bool {
 	return part.Reassigning || part.Assignment.IsBeingReassigned()
 }
 
-// Unorderable says why the replicas of a partition can't get another order now; empty if they can. A reorder is a
-// reassignment, so it would replace a move that is running.
+// Unorderable returns the reason that tp's replicas can't be reordered now, or "" if they can. One reason is
+// a reassignment in progress, which a reorder would replace because it is itself a reassignment.
 func (c Cluster) Unorderable(tp model.TopicPartition) string {
 	if why := untouchable(c.View, tp); why != "" {
 		return why
@@ -59,8 +60,9 @@ func (c Cluster) Unorderable(tp model.TopicPartition) string {
 	return ""
 }
 
-// Edited says why the controller may have other replicas of a partition in its memory than the topic's znode has;
-// empty if nothing shows that. It compares a reorder with its memory, and so would move data.
+// Edited describes the evidence that the controller's in-memory replica list for tp differs from
+// the topic znode, or returns "" if there is none. The controller compares a reorder with its
+// in-memory list, so a mismatch would make the reorder move data.
 // Kafka: KafkaController.maybeBuildReassignment.
 func (c Cluster) Edited(tp model.TopicPartition) string {
 	if c.Asked != nil && c.Asked.IsDisputed(tp) {
@@ -74,7 +76,7 @@ func (c Cluster) Edited(tp model.TopicPartition) string {
 	return ""
 }
 
-// unmovable is Unorderable for a partition that must have a leader, too.
+// unmovable is like Unorderable but also rejects offline partitions.
 func (p *planner) unmovable(tp model.TopicPartition, part *model.Partition) string {
 	if why := p.Unorderable(tp); why != "" || part.IsOnline() {
 		return why
@@ -82,7 +84,7 @@ func (p *planner) unmovable(tp model.TopicPartition, part *model.Partition) stri
 	return "offline"
 }
 
-// candidate is a replica as an election sees it.
+// candidate returns the election-related state of tp's replica on broker id.
 func (c Cluster) candidate(tp model.TopicPartition, part *model.Partition, id int32) model.Candidate {
 	v := c.View
 	registered := v.IsLiveOrShuttingDown(id)
@@ -90,7 +92,8 @@ func (c Cluster) candidate(tp model.TopicPartition, part *model.Partition, id in
 		OfflineDir: v.OnOfflineDir(id, tp), InISR: slices.Contains(part.ISR(), id)}
 }
 
-// obstacle says why a replica can't become the leader without a loss of records; empty if it can.
+// obstacle returns the reason that broker id can't safely become tp's leader, or "" if it can do so
+// without losing records.
 func (p *planner) obstacle(tp model.TopicPartition, part *model.Partition, id int32) string {
 	c := p.candidate(tp, part, id)
 	if why := c.Obstacle(); why != "" {
@@ -99,13 +102,14 @@ func (p *planner) obstacle(tp model.TopicPartition, part *model.Partition, id in
 	return p.objection(tp, id)
 }
 
-// objection is that of state.Cluster.ReplicaMayLead. The command has it, so that the lab does what was previewed.
+// objection returns the reason that state.Cluster.ReplicaMayLead gave for not electing a replica, or "". The
+// reasons are stored in the command so that the lab executes the same plan that was previewed.
 func (p *planner) objection(tp model.TopicPartition, id int32) string {
 	c := &p.plan.Command
 	return cmp.Or(c.UnfitReplicas[model.Replica{TopicPartition: tp, Broker: id}], c.Unfit[id])
 }
 
-// electable lists the replicas without an obstacle, by id.
+// electable returns the replicas that can safely become tp's leader, sorted by broker ID.
 func (p *planner) electable(tp model.TopicPartition, part *model.Partition) []int32 {
 	ids := slices.DeleteFunc(slices.Clone(part.Assignment.Replicas), func(id int32) bool { return p.obstacle(tp, part, id) != "" })
 	slices.Sort(ids)

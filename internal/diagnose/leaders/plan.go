@@ -11,7 +11,7 @@ import (
 	"kstate/model"
 )
 
-// Cluster is what a plan is made for.
+// A Cluster holds the cluster state that a plan is based on.
 type Cluster struct {
 	View    *model.View
 	Release model.Release
@@ -21,15 +21,16 @@ type Cluster struct {
 	Confirmed *model.LeaderPlan
 }
 
-// Of is a cluster as its znodes show it.
+// Of returns the Cluster for s, which was read from ZooKeeper.
 func Of(s *state.Cluster) Cluster { return Cluster{View: s.View(), Release: s.Release(), Asked: s} }
 
-// OfEngine is a cluster whose controller is kstate's own. That one works like the newest, whatever the brokers run.
+// OfEngine returns a Cluster for use when kstate itself is the controller. That controller behaves
+// like the latest Kafka release, regardless of the brokers' version.
 func OfEngine(v *model.View) Cluster {
 	return Cluster{View: v, Release: model.Release{}.Since(model.LatestIBP)}
 }
 
-// Plan works out what a command comes to. One that restores must have its Order.
+// Plan computes the reorders and elections that carry out command. A restore command must have its Order set.
 func Plan(c Cluster, command model.MoveLeaders) *model.LeaderPlan {
 	p := &planner{Cluster: c, plan: &model.LeaderPlan{Command: command}, skips: map[string]int{}}
 	p.noteUnfit()
@@ -56,7 +57,7 @@ func Plan(c Cluster, command model.MoveLeaders) *model.LeaderPlan {
 	return p.plan
 }
 
-// planner is an unfinished plan.
+// A planner holds a plan while it is being built.
 type planner struct {
 	Cluster
 	plan  *model.LeaderPlan
@@ -82,7 +83,8 @@ func (p *planner) refuse(format string, args ...any) {
 	}
 }
 
-// useScope finds the partitions of the command, and returns the end of a sentence about them.
+// useScope sets p.scope to the partitions that the command selects and returns a phrase describing
+// them, such as "topic orders".
 func (p *planner) useScope() string {
 	s, numbers := p.plan.Command.Scope.Subject, p.plan.Command.Partitions
 	if p.scope = engine.PartitionsOf(p.View, s); len(numbers) > 0 {
@@ -127,7 +129,7 @@ func (p *planner) partitions() iter.Seq2[model.TopicPartition, *model.Partition]
 	}
 }
 
-// skip notes why a partition keeps its leader. unmet is model.LeaderSkip.Unmet.
+// skip records why tp is left out of the plan. unmet sets model.LeaderSkip.Unmet.
 func (p *planner) skip(tp model.TopicPartition, why string, unmet bool) {
 	key := fmt.Sprint(unmet, why)
 	i, known := p.skips[key]
@@ -138,7 +140,8 @@ func (p *planner) skip(tp model.TopicPartition, why string, unmet bool) {
 	p.plan.Skips[i].Partitions = append(p.plan.Skips[i].Partitions, tp)
 }
 
-// change plans an order and a leader, unless the partition has both. A new leader is the first of the order.
+// change adds a change to the plan that gives tp the specified replica order and leader, unless it
+// already has both. A new leader must be first in order.
 func (p *planner) change(tp model.TopicPartition, part *model.Partition, order []int32, leader int32) {
 	c := model.LeaderChange{TopicPartition: tp, From: part.Assignment.Replicas, To: order, OldLeader: part.Leader(), Leader: leader}
 	if c.Leader != c.OldLeader {
@@ -149,7 +152,7 @@ func (p *planner) change(tp model.TopicPartition, part *model.Partition, order [
 	}
 }
 
-// withFirst is a list of replicas with one of them moved to the front.
+// withFirst returns replicas with id moved to the front. It doesn't modify its argument.
 func withFirst(replicas []int32, id int32) []int32 {
 	if replicas[0] == id {
 		return replicas

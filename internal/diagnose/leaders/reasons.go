@@ -11,7 +11,7 @@ import (
 // reasonsShown is how many reasons a sentence gives.
 const reasonsShown = 3
 
-// Shortfall says why a plan does not reach its goal in full; empty if it does. The plan may be nil.
+// Shortfall explains why p doesn't fully reach its goal. It returns "" if p does reach it or is nil.
 func Shortfall(p *model.LeaderPlan) string {
 	if p.Unmet() == nil {
 		return ""
@@ -24,7 +24,8 @@ func Shortfall(p *model.LeaderPlan) string {
 	return text
 }
 
-// missesText groups partitions by why they are not as planned. format gets the names and the reason.
+// missesText formats misses grouped by reason. format takes two arguments, a group's partition
+// names and its reason.
 func missesText(format string, misses []Miss) string {
 	var groups []model.LeaderSkip
 	index := map[string]int{}
@@ -42,7 +43,7 @@ func missesText(format string, misses []Miss) string {
 	})
 }
 
-// byReason describes the first groups, and counts the partitions of the others.
+// byReason describes the first few groups and summarizes the rest as a partition count.
 func byReason(groups []model.LeaderSkip, describe func(*model.LeaderSkip) string) string {
 	var parts []string
 	rest := 0

@@ -11,7 +11,7 @@ import (
 	"kstate/model"
 )
 
-// Pace is how fast a Rollout goes.
+// Pace controls how fast a Rollout proceeds.
 type Pace struct {
 	BatchSize int           // 0 for ElectionBatch or ReorderBatch
 	Pause     time.Duration // between two batches
@@ -28,7 +28,8 @@ const (
 // maxBatchBytes keeps each transaction well below ZooKeeper's limit of 1 MB (jute.maxbuffer).
 const maxBatchBytes = 800_000
 
-// Batches cuts changes into batches. They are smaller than size if ZooKeeper's limit demands that.
+// Batches splits changes into batches of at most size changes, or of a default size if size is 0.
+// It makes batches smaller where needed to fit ZooKeeper's request size limit.
 func Batches(changes []model.LeaderChange, size int) (batches [][]model.LeaderChange) {
 	if size == 0 {
 		if size = ElectionBatch; Reorders(changes) {
@@ -49,12 +50,13 @@ func Batches(changes []model.LeaderChange, size int) (batches [][]model.LeaderCh
 	return batches
 }
 
-// Elects tells whether any of the changes has an election.
+// Elects reports whether any of the changes includes an election.
 func Elects(changes []model.LeaderChange) bool {
 	return slices.ContainsFunc(changes, func(c model.LeaderChange) bool { return c.Election != 0 })
 }
 
-// OfElection is an election without a reorder, as it was previewed. It may be one that will fail.
+// OfElection converts a previewed election into a LeaderChange that keeps the replica order. If the
+// election is expected to fail, the change keeps the old leader.
 func OfElection(v *model.View, s model.Strategy, r *model.PreviewResult) model.LeaderChange {
 	replicas := v.Assignment(r.TopicPartition).Replicas
 	c := model.LeaderChange{TopicPartition: r.TopicPartition, From: replicas, To: replicas, OldLeader: r.OldLeader, Leader: r.OldLeader, Election: s}
@@ -64,12 +66,13 @@ func OfElection(v *model.View, s model.Strategy, r *model.PreviewResult) model.L
 	return c
 }
 
-// Reorders tells whether any of the changes does.
+// Reorders reports whether any of the changes reorders replicas.
 func Reorders(changes []model.LeaderChange) bool {
 	return slices.ContainsFunc(changes, func(c model.LeaderChange) bool { return c.Reorders() })
 }
 
-// Targets lists the brokers that these changes make leaders, at once or by the automatic balancer.
+// Targets returns the sorted IDs of the brokers that the changes make leaders, either immediately
+// or through automatic leader rebalancing.
 func Targets(changes []model.LeaderChange) (ids []int32) {
 	for i := range changes {
 		switch c := &changes[i]; {
@@ -83,9 +86,10 @@ func Targets(changes []model.LeaderChange) (ids []int32) {
 	return model.Without(slices.Compact(ids), []int32{model.NoLeader})
 }
 
-// Rollout keeps track of changes that are made in batches. For each batch, its user requests what ToReorder
-// returns, then the elections that ToElect returns, and calls EndBatch. Each gets the cluster as it is once the
-// controller has handled the request before. A partition that somebody else has changed since the plan is dropped.
+// A Rollout tracks leader changes that are applied in batches. For each batch, the caller requests
+// the reorders from ToReorder, then the elections from ToElect, and finally calls EndBatch. Each
+// call needs the cluster state from after the controller handled the previous request. Partitions
+// that were changed externally since planning are dropped.
 type Rollout struct {
 	OnlyElects bool // see model.BatchProgress
 
@@ -102,13 +106,14 @@ type Rollout struct {
 	left    []Miss // see AddLeft
 }
 
-// Miss is a partition that is not as planned after its batch.
+// A Miss is a partition that didn't end up as planned, with the reason.
 type Miss struct {
 	model.TopicPartition
 	Why string
 }
 
-// NewRollout begins before the first batch.
+// NewRollout returns a Rollout positioned at the first batch. The what argument names the operation
+// in progress reports.
 func NewRollout(what string, batches [][]model.LeaderChange) *Rollout {
 	r := &Rollout{what: what, batches: batches, dropped: map[model.TopicPartition]string{}}
 	for _, batch := range batches {
@@ -117,7 +122,7 @@ func NewRollout(what string, batches [][]model.LeaderChange) *Rollout {
 	return r
 }
 
-// Batch is the one under way, or nil after the last.
+// Batch returns the current batch, or nil if all batches are finished.
 func (r *Rollout) Batch() []model.LeaderChange {
 	if r.next == len(r.batches) {
 		return nil
@@ -125,10 +130,10 @@ func (r *Rollout) Batch() []model.LeaderChange {
 	return r.batches[r.next]
 }
 
-// Dropped says why a partition of the batch under way is left out; empty if it is not.
+// Dropped returns the reason that tp was dropped from the current batch, or "" if it wasn't.
 func (r *Rollout) Dropped(tp model.TopicPartition) string { return r.dropped[tp] }
 
-// Drop leaves a partition out of the rest of its batch.
+// Drop excludes tp from the remaining steps of the current batch. Only the first reason given is kept.
 func (r *Rollout) Drop(tp model.TopicPartition, why string) {
 	r.dropped[tp] = cmp.Or(r.dropped[tp], why)
 }
@@ -137,7 +142,8 @@ func changedTo(replicas []int32) string {
 	return "its replicas have changed since the plan, to " + model.JoinIDs(replicas)
 }
 
-// ToReorder lists the partitions of the batch that need their new order, and still have the old one.
+// ToReorder returns the reorders to request for the current batch. It skips partitions that already
+// have their new order and drops those that have changed or can no longer be reordered safely.
 func (r *Rollout) ToReorder(c Cluster) (list []model.PartitionReassignment) {
 	for _, change := range r.Batch() {
 		tp := change.TopicPartition
@@ -163,7 +169,7 @@ func (r *Rollout) ToReorder(c Cluster) (list []model.PartitionReassignment) {
 	return list
 }
 
-// ReorderRequest asks the controller for these orders.
+// ReorderRequest builds the AlterPartitionReassignments request for the replica orders in list.
 func ReorderRequest(list []model.PartitionReassignment) *model.AlterPartitionReassignments {
 	r := &model.AlterPartitionReassignments{}
 	for i := range list {
@@ -175,8 +181,8 @@ func ReorderRequest(list []model.PartitionReassignment) *model.AlterPartitionRea
 // Elections are the strategies of changes, in the order in which they are requested.
 var Elections = []model.Strategy{model.PreferredStrategy, model.OfflineUncleanStrategy}
 
-// ToElect lists the partitions of the batch that need an election of this kind. An unclean one must still choose
-// the leader that the operator has agreed to.
+// ToElect returns the partitions in the current batch that need an election with strategy s. It drops a
+// partition if an unclean election would no longer choose the leader that the operator confirmed.
 func (r *Rollout) ToElect(v *model.View, s model.Strategy) (list []model.TopicPartition) {
 	for _, change := range r.Batch() {
 		tp := change.TopicPartition
@@ -200,7 +206,7 @@ func (r *Rollout) ToElect(v *model.View, s model.Strategy) (list []model.TopicPa
 	return list
 }
 
-// unlike says why a partition does not have the order of its change; empty if it does.
+// unlike returns the reason that a partition doesn't have the replica order that c planned, or "" if it does.
 func unlike(v *model.View, c *model.LeaderChange) string {
 	switch why, now := untouchable(v, c.TopicPartition), v.Assignment(c.TopicPartition).Replicas; {
 	case why != "" || slices.Equal(now, c.To):
@@ -212,7 +218,7 @@ func unlike(v *model.View, c *model.LeaderChange) string {
 	}
 }
 
-// Missed says why a partition is not as its change has planned; empty if it is.
+// Missed returns the reason that change c hasn't taken effect, or "" if it has.
 func Missed(v *model.View, c *model.LeaderChange) string {
 	if why := unlike(v, c); why != "" || c.Election == 0 {
 		return why
@@ -229,7 +235,7 @@ func Missed(v *model.View, c *model.LeaderChange) string {
 	return ""
 }
 
-// EndBatch counts what has become of the batch, and goes on to the next.
+// EndBatch records the outcome of the current batch and advances to the next one.
 func (r *Rollout) EndBatch(v *model.View) {
 	for _, change := range r.Batch() {
 		if why := cmp.Or(r.dropped[change.TopicPartition], Missed(v, &change)); why != "" {
@@ -246,18 +252,19 @@ func (r *Rollout) EndBatch(v *model.View) {
 	clear(r.dropped)
 }
 
-// Misses are those of the batches that are over, and what is left besides.
+// Misses returns the partitions from finished batches that aren't as planned, followed by those
+// recorded by AddLeft.
 func (r *Rollout) Misses() []Miss { return slices.Concat(r.missed, r.left) }
 
-// Done is how many partitions are as planned.
+// Done returns the number of partitions that have been changed as planned.
 func (r *Rollout) Done() int { return r.done }
 
-// Progress is how far it is.
+// Progress returns the rollout's current batch and partition counts for display.
 func (r *Rollout) Progress() *model.BatchProgress {
 	return &model.BatchProgress{What: r.what, OnlyElects: r.OnlyElects, Done: r.over, Moved: r.moved, Total: r.total, Batch: r.next, Of: len(r.batches)}
 }
 
-// Pending lists the partitions of the batches that are not over.
+// Pending returns the partitions in the current and remaining batches.
 func (r *Rollout) Pending() (list []model.TopicPartition) {
 	for _, change := range slices.Concat(r.batches[r.next:]...) {
 		list = append(list, change.TopicPartition)
@@ -265,7 +272,7 @@ func (r *Rollout) Pending() (list []model.TopicPartition) {
 	return list
 }
 
-// Text says what is done, and what is not.
+// Text returns a summary of how many partitions were changed and why the others weren't.
 func (r *Rollout) Text() string {
 	verb := "changed as planned"
 	switch {
@@ -284,15 +291,15 @@ func (r *Rollout) Text() string {
 	return text
 }
 
-// Interrupted says what is done when the operator has stopped it.
+// Interrupted returns the summary to show when the operator interrupts the rollout.
 func (r *Rollout) Interrupted() string { return r.ended("interrupted", "Run it again to continue") }
 
-// Abandoned says what is done when the operator has withdrawn the request of a batch.
+// Abandoned returns the summary to show when the operator withdraws a batch's request.
 func (r *Rollout) Abandoned() string {
 	return r.ended("you withdrew the request", "The rest is unchanged")
 }
 
-// Stopped says what is done, and what has kept it from going on.
+// Stopped returns the summary to show when the rollout can't continue for the given reason.
 func (r *Rollout) Stopped(why string) string {
 	return r.ended(why, "Check the cluster before you run it again")
 }
@@ -301,8 +308,9 @@ func (r *Rollout) ended(why, advice string) string {
 	return fmt.Sprintf("%s; after %d of %d batches, %s. %s", why, r.next, len(r.batches), r.Text(), advice)
 }
 
-// Worse says what has got worse between two moments of a cluster; empty if nothing has. It compares the
-// partitions that both have. A broker that is being drained may fall out of sync: that is often why it is drained.
+// Worse describes the first sign that the cluster's health has degraded between before and now, or
+// returns "" if there is none. It compares only partitions that exist in both. It ignores drained
+// brokers falling out of sync, because that is often why they are being drained.
 func Worse(before, now *model.View, drained ...int32) string {
 	for _, b := range before.Brokers() {
 		switch is := now.Broker(b.ID); {

@@ -8,13 +8,14 @@ import (
 	"kstate/model"
 )
 
-// Saves tells whether the order is saved before a plan is carried out.
+// Saves reports whether the replica order is saved before c is executed.
 func Saves(c model.MoveLeaders) bool {
 	return c.Goal == model.BalanceLeaders || c.Goal == model.DrainLeaders
 }
 
-// Remember returns the order that the replicas have before a plan. interrupted is what an earlier run of the same
-// command has saved, or nil: its partitions keep the order from before that run.
+// Remember returns the current replica order of the partitions that plan will reorder, so that it
+// can be restored later. interrupted is the order saved by an earlier run of the same command, or
+// nil. Its partitions keep their order from before that run.
 func Remember(v *model.View, plan *model.LeaderPlan, interrupted *model.SavedOrder) *model.SavedOrder {
 	all := map[model.TopicPartition]model.SavedPartition{}
 	if interrupted != nil {
@@ -40,7 +41,8 @@ func Remember(v *model.View, plan *model.LeaderPlan, interrupted *model.SavedOrd
 	return &model.SavedOrder{What: plan.What, Partitions: list}
 }
 
-// InEffect tells whether a partition still has an order that kstate has given it since the earlier one was saved.
+// InEffect reports whether any partition in order still has the replica order that kstate gave it
+// rather than its original one.
 func InEffect(v *model.View, order *model.SavedOrder) bool {
 	return slices.ContainsFunc(order.Partitions, func(saved model.SavedPartition) bool {
 		return changedSince(v, &saved) == "" && !slices.Equal(v.Assignment(saved.TopicPartition).Replicas, saved.Replicas)
@@ -53,7 +55,8 @@ const (
 	ofScope   = " of "
 )
 
-// drainedBy is "broker 3" for "drain broker 3". It is empty unless whole brokers are drained.
+// drainedBy extracts the target from a drain's description, such as "broker 3" from "drain broker
+// 3". It returns "" for other plans and for drains limited to some partitions.
 func drainedBy(what string) string {
 	if who, drains := strings.CutPrefix(what, drainVerb); drains && !strings.Contains(who, ofScope) {
 		return who
@@ -61,14 +64,15 @@ func drainedBy(what string) string {
 	return ""
 }
 
-// Drain is a saved change that still keeps the leaders off some live brokers.
+// A Drain is an earlier drain operation that is still keeping leadership off some live brokers.
 type Drain struct {
 	Order   *model.SavedOrder
 	Brokers []int32
 	Topics  []string // that it has reordered
 }
 
-// Drains finds them among an order, which may be nil, and the earlier ones. The newest comes first.
+// Drains returns the drains that are still in effect among order and its predecessors, newest
+// first. order may be nil.
 func Drains(v *model.View, order *model.SavedOrder) (drains []Drain) {
 	undone := map[model.TopicPartition][]int32{} // the replicas without the later changes
 	first := map[int32]bool{}                    // a later change may have given a drained broker leaders again
@@ -108,8 +112,9 @@ func Drains(v *model.View, order *model.SavedOrder) (drains []Drain) {
 	return drains
 }
 
-// ToRestore is the order that a restore goes back to: the newest one or, if that is restored and brokers are still
-// drained, the next earlier one. Changes are undone in reverse, because each may have reordered the same partitions.
+// ToRestore returns the saved order that a restore should apply, which is normally the newest one. If that
+// has already been restored and brokers are still drained, it returns the most recent order still in effect.
+// Changes are undone in reverse because they may have reordered the same partitions.
 func ToRestore(v *model.View, newest *model.SavedOrder) *model.SavedOrder {
 	if newest == nil || newest.Earlier == nil || Drains(v, newest) == nil {
 		return newest

@@ -9,7 +9,7 @@ import (
 	"kstate/model"
 )
 
-// Skew is how unevenly the preferred replicas are spread over the brokers that are up.
+// A Skew describes how unevenly preferred replicas are distributed across the live brokers.
 type Skew struct {
 	// Brokers has for how many partitions each is the preferred replica: now, and in the most even order.
 	Brokers []model.BrokerLeaders
@@ -19,16 +19,17 @@ type Skew struct {
 	Placement bool
 }
 
-// uneven tells whether a broker is too far from its share to leave it at that. A difference of one or two
-// comes from small topics alone.
+// uneven reports whether a broker's partition count is far enough from its fair share to be worth
+// correcting. Small topics alone can cause a difference of one or two.
 func uneven(has, share int) bool {
 	const minDifference, tolerance = 3, 0.2
 	difference := max(has-share, share-has)
 	return difference >= minDifference && float64(difference) > tolerance*float64(share)
 }
 
-// SkewOf judges the order of the replicas alone, whichever are in sync now. A broker that is down keeps its
-// place, because it will return.
+// SkewOf measures the distribution of preferred replicas using only replica order, ignoring the
+// current ISRs. Partitions that prefer a broker that is down are left out, because the broker is
+// expected to return.
 func SkewOf(v *model.View) (s Skew) {
 	preferred, total := map[int32]int{}, 0
 	for _, id := range v.Live() {
@@ -53,8 +54,9 @@ func SkewOf(v *model.View) (s Skew) {
 	return s
 }
 
-// LessEven is the warning for an election that spreads the leaders clearly less evenly than they are. It returns ""
-// for any other election, and for one that brings partitions online, which matters more.
+// LessEven returns a warning if the election described by counts would leave leadership clearly
+// less balanced. It returns "" otherwise, and also if the election brings partitions online, which
+// matters more than balance.
 func LessEven(v *model.View, counts []model.LeaderCount) string {
 	var before, after []int
 	var broughtOnline, addedSquares int // a balance minimizes the sum of the squares
@@ -76,7 +78,8 @@ func LessEven(v *model.View, counts []model.LeaderCount) string {
 		slices.Min(after), slices.Max(after), slices.Min(before), slices.Max(before))
 }
 
-// PreferredIsLessEven reports whether LessEven warns of a preferred election of all partitions.
+// PreferredIsLessEven reports whether a preferred election of all partitions would trigger the
+// LessEven warning.
 func PreferredIsLessEven(v *model.View) bool {
 	gains := map[int32]int{}
 	loses := map[int32]int{}
@@ -93,7 +96,8 @@ func PreferredIsLessEven(v *model.View) bool {
 	return LessEven(v, counts) != ""
 }
 
-// eachPreferred visits the partitions whose preferred replica is up.
+// eachPreferred calls visit for each partition whose preferred replica is live, skipping topics
+// queued for deletion.
 func eachPreferred(v *model.View, visit func(*model.Partition)) {
 	for t := range v.Topics() {
 		if v.IsQueued(t.Name) {
@@ -124,9 +128,9 @@ func mostEvenOrder(v *model.View) map[int32]int {
 	return counts
 }
 
-// LookDrained lists the brokers that are up, and first in hardly any list that has another replica. That is what a
-// drain leaves, but ZooKeeper does not show whether there was one. If most brokers are like that, it lists none:
-// then it is the others that are first too often.
+// LookDrained returns the live brokers that are the preferred replica for almost none of their replicated
+// partitions. This suggests a drain, although ZooKeeper keeps no record of one. It returns nil if most
+// brokers match, because the real problem is then that the others are preferred too often.
 func LookDrained(v *model.View) (ids []int32) {
 	const minShare, hardlyAny = 2, 0.1
 	first, share := map[int32]float64{}, map[int32]float64{}
@@ -153,7 +157,9 @@ func LookDrained(v *model.View) (ids []int32) {
 	return ids
 }
 
-// FirstInEveryList returns the broker that all partitions of a topic prefer, if another order would relieve it.
+// FirstInEveryList returns the broker that is the preferred replica for every partition of topic.
+// found is false if there is no such broker, the topic has too few partitions to matter, or
+// reordering wouldn't help.
 func FirstInEveryList(v *model.View, topic string) (id int32, found bool) {
 	const minPartitions = 3 // fewer share a broker by chance
 	t := v.Topic(topic)
