@@ -10,13 +10,16 @@ import (
 	"kstate/model"
 )
 
-// Read carries out reads of ZooKeeper, as zkwatch.Conn.Do does.
+// Read is a function that performs ZooKeeper reads, such as zkwatch.Conn.Do.
 type Read func(*model.Call) model.Result
 
-// Ask asks all registered brokers at once. cluster is what follows from snap. A broker that does not answer
-// is no error. It is one if there is no listener to use, if the bootstrap servers belong to another cluster,
-// or if ZooKeeper can't be read again. If snap has earlier answers, they tell where to look for brokers that have lost
-// their registration, and which logs need no search.
+// Ask queries all registered brokers concurrently. cluster must be decoded from snap. Any earlier
+// responses in snap are used to locate brokers that have lost their registration and to avoid
+// repeating log searches.
+//
+// An unresponsive broker is not an error. Ask fails if there is no usable listener, if the
+// bootstrap servers are needed but don't respond or belong to another cluster, if ZooKeeper can't
+// be reread, or if ctx is cancelled.
 func (p *Prober) Ask(ctx context.Context, snap *state.Snapshot, cluster *state.Cluster, read Read) (state.BrokerAnswers, error) {
 	answers := state.BrokerAnswers{At: time.Now().UnixMilli(), ControllerEpoch: cluster.View().Epoch, Brokers: map[int32]*state.BrokerAnswer{}}
 	r := &round{Prober: p, snap: snap, cluster: cluster, view: cluster.View(), byID: map[int32]*broker{}}
@@ -66,8 +69,9 @@ func (p *Prober) Ask(ctx context.Context, snap *state.Snapshot, cluster *state.C
 	return answers, nil
 }
 
-// hasLostTheLink reports whether some broker has failed to answer, and those that had answered no longer do. The link
-// from kstate to all of them has then failed during the round, and which one met that first says nothing.
+// hasLostTheLink reports whether kstate's own network connection seems to have failed during the
+// round. That is the case if a broker failed to respond and brokers that responded earlier no
+// longer do. The first broker to fail is then not to blame.
 func (r *round) hasLostTheLink(ctx context.Context) bool {
 	const witnesses = 2
 	answered := slices.DeleteFunc(slices.Clone(r.brokers), func(b *broker) bool { return b.Contact != state.Answered })

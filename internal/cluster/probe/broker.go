@@ -23,7 +23,8 @@ import (
 	"kstate/model"
 )
 
-// broker is one that is being asked, by one goroutine at a time.
+// A broker holds the connection to one Kafka broker and its responses so far. It is not safe for
+// concurrent use.
 type broker struct {
 	state.BrokerAnswer
 	id           int32
@@ -31,7 +32,7 @@ type broker struct {
 	timeout      time.Duration // of a request
 	node         *client.Node  // nil if it has no address
 	refused      bool          // the connection, at once
-	isStarting   bool          // it has registered within creationGrace, or was down at the first look
+	isStarting   bool          // it registered within creationGrace, or was down when first queried
 	controlPlane string        // its control.plane.listener.name
 	failed       bool          // a request has timed out or lost its connection, after it had answered others
 
@@ -41,10 +42,10 @@ type broker struct {
 	peers              []kmsg.MetadataResponseBroker // that it names to clients
 	newest             foundOffsets                  // records of its offline partitions
 
-	first, observation *observation // look is the present one
+	first, observation *observation // first is set when the recheck begins; observation is the current one
 }
 
-// newBroker does not connect yet.
+// newBroker returns a broker for the registered endpoint of listener. It does not connect.
 func (p *Prober) newBroker(registered *model.Broker, listener string) *broker {
 	b := &broker{id: registered.ID, observation: newObservation()}
 	b.Contact, b.Err = state.NoListener, "its registration shows no listener "+listener
@@ -55,7 +56,8 @@ func (p *Prober) newBroker(registered *model.Broker, listener string) *broker {
 	return b
 }
 
-// newBrokerAt counts the broker as one that answers, until it is seen not to.
+// newBrokerAt returns a broker for the given address. The broker is assumed to be responsive until
+// a request fails.
 func (p *Prober) newBrokerAt(id int32, address string) *broker {
 	b := &broker{id: id, clock: p.Clock, timeout: p.requestTimeout(), observation: newObservation()}
 	b.Address, b.Contact = address, state.Answered
@@ -73,7 +75,7 @@ func (b *broker) close() {
 	}
 }
 
-// contact finds out whether the broker is there, and asks what does not depend on a topic.
+// contact checks that b responds and then queries its config and log directories.
 func (r *round) contact(ctx context.Context, b *broker) {
 	wasDown := b.refused
 	r.greet(ctx, b)
@@ -92,7 +94,8 @@ func (r *round) contact(ctx context.Context, b *broker) {
 	b.askLogs(ctx)
 }
 
-// greet finds out whether the broker is there.
+// greet sends b an ApiVersions request and records whether it responded and which Kafka releases it
+// could be running.
 func (r *round) greet(ctx context.Context, b *broker) {
 	if b.node == nil {
 		return
@@ -132,7 +135,8 @@ func isDialFailure(err error) bool {
 	return ok && failed.Op == "dial"
 }
 
-// describe is an error of the network, without the words of the libraries that it came through.
+// describe returns a short message for a network error, without the prefixes that libraries add
+// when wrapping it.
 func describe(err error) string {
 	if _, ok := errors.AsType[*net.DNSError](err); ok {
 		return "the host name can't be resolved"
@@ -154,10 +158,12 @@ func describe(err error) string {
 	return err.Error()
 }
 
-// ask sends a request with a timeout. If that fails, the question is a gap, and ok is false.
+// ask calls send with a timeout and reports whether it succeeded. If the request fails, ask records
+// a gap for the given question.
 //
-// After the first request without an answer, only what clients need is still asked, on a new connection. A broker
-// that fails at that too no longer counts as one that answers.
+// Once a request has gone unanswered, only the queries that clients depend on (leaders and offsets)
+// are still sent, on a new connection. If one of those also goes unanswered, the broker is no
+// longer considered responsive.
 func (b *broker) ask(ctx context.Context, about state.Question, send func(context.Context) error) (ok bool) {
 	vital := about == state.AboutLeaders || about == state.AboutOffsets
 	if b.Contact != state.Answered {
@@ -202,12 +208,14 @@ func isDisconnect(err error) bool {
 	return network || errors.Is(err, io.EOF)
 }
 
-// dropAnswers drops all that was said at the broker's address, and makes it unreachable.
+// dropAnswers discards all responses received from b's address and marks b as unreachable for the
+// given reason.
 func (b *broker) dropAnswers(why string) {
 	b.BrokerAnswer = state.BrokerAnswer{Epoch: b.Epoch, Listener: b.Listener, Address: b.Address, Contact: state.Unreachable, Err: why}
 }
 
-// describeCode names the right that is missing, or else the error.
+// describeCode returns a message for a Kafka error code. For authorization errors, it names the
+// missing permission.
 func describeCode(request kmsg.Key, code model.KafkaError) string {
 	switch {
 	case code == coordinatorLoadInProgress && (request == kmsg.ListTransactions || request == kmsg.DescribeTransactions):
@@ -228,7 +236,7 @@ func describeCode(request kmsg.Key, code model.KafkaError) string {
 	return fmt.Sprintf("%s is answered with %s", request.Name(), code)
 }
 
-// gap notes the first reason why a question is not answered in full.
+// gap records why the response to a question is incomplete. Only the first reason for each question is kept.
 func (b *broker) gap(about state.Question, why string) {
 	if !slices.ContainsFunc(b.Gaps, func(g state.Gap) bool { return g.About == about }) {
 		b.Gaps = append(b.Gaps, state.Gap{About: about, Why: why})
@@ -263,7 +271,8 @@ func millisOr(text string, otherwise time.Duration) time.Duration {
 	return d
 }
 
-// observation is what one broker has said at one look, as far as it is unusual.
+// An observation holds one broker's responses from a single pass of queries, mainly those that
+// differ from what was expected.
 type observation struct {
 	topics      map[string]bool                                  // about which it has sent metadata
 	reported    map[model.TopicPartition]state.ReportedPartition // that differ from the znodes

@@ -19,13 +19,14 @@ const (
 	firstWithGroups  = 8 // the version of OffsetFetch from which it takes several
 )
 
-// commit is the offset that a group has committed.
+// A commit is a consumer group's committed offset for one partition.
 type commit struct {
 	group  string
 	offset int64
 }
 
-// coordinators lists the brokers that lead a part of one of Kafka's own topics. complete is false if a part is offline.
+// coordinators returns the brokers that lead a partition of the given internal topic. complete is
+// false if any of its partitions is offline.
 func (r *round) coordinators(topic string) (ids []int32, complete bool) {
 	if !r.view.KnowsTopic(topic) {
 		return nil, true
@@ -41,8 +42,8 @@ func (r *round) coordinators(topic string) (ids []int32, complete bool) {
 	return model.Distinct(ids), complete
 }
 
-// askCommits notes the highest committed offset of each partition. Call it before the leaders are asked: their logs
-// must then reach at least as far.
+// askCommits records each partition's highest committed offset. It must run before the leaders are
+// queried, so that their logs should extend at least to those offsets.
 func (r *round) askCommits(ctx context.Context, b *broker) {
 	ids, _ := r.coordinators(model.GroupMetadataTopic)
 	if !slices.Contains(ids, b.id) || !b.supports(kmsg.ListGroups, 0) {
@@ -60,7 +61,9 @@ func (r *round) askCommits(ctx context.Context, b *broker) {
 	}
 }
 
-// fetchCommits stays within the share of one of so many coordinators.
+// fetchCommits fetches the committed offsets of groups from b and records the highest for each
+// partition. It stops at b's share of the group and offset limits, which are split evenly among the
+// given number of coordinators.
 func (r *round) fetchCommits(ctx context.Context, b *broker, node kmsg.Requestor, groups []string, coordinators int) error {
 	size := 1
 	if b.supports(kmsg.OffsetFetch, firstWithGroups) {
@@ -89,7 +92,8 @@ func (r *round) fetchCommits(ctx context.Context, b *broker, node kmsg.Requestor
 	return nil
 }
 
-// keepOverruns drops the commits that are within their logs.
+// keepOverruns keeps only those of b's committed offsets that are known to be beyond the end of
+// their partition's log.
 func (r *round) keepOverruns(b *broker) {
 	for tp, c := range b.observation.commits {
 		if position, known := r.position(tp); !known || c.offset <= position.End {
@@ -98,7 +102,8 @@ func (r *round) keepOverruns(b *broker) {
 	}
 }
 
-// askCommitsAgain is for the second look: the offsets of a deleted topic go a moment after it.
+// askCommitsAgain refetches the suspicious committed offsets during the recheck, because a deleted
+// topic's offsets are removed shortly after the topic itself.
 func (r *round) askCommitsAgain(ctx context.Context, b *broker) {
 	var groups []string
 	for _, c := range b.first.commits {

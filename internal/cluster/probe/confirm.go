@@ -15,8 +15,8 @@ import (
 // ErrNoSecondRead is wrapped by the error that ZooKeeper has failed meanwhile.
 var ErrNoSecondRead = errors.New("ZooKeeper can't be read again, to compare it with the brokers")
 
-// confirm reads the znodes again, and puts into the brokers' answers what the second look has shown, as far as
-// they are still the same.
+// confirm rereads the relevant znodes and adds the results of the recheck to answers, skipping any
+// whose znodes have changed in the meantime.
 func (r *round) confirm(ctx context.Context, s *suspects, read Read, answers *state.BrokerAnswers) error {
 	now, err := r.readAgain(s, read)
 	if err != nil {
@@ -67,7 +67,7 @@ func (r *round) confirm(ctx context.Context, s *suspects, read Read, answers *st
 	return nil
 }
 
-// readAgain reads the registrations, and the znodes of the suspects and the strays.
+// readAgain rereads the broker registrations and the znodes of the suspect partitions and stray logs.
 func (r *round) readAgain(s *suspects, read Read) (*state.Cluster, error) {
 	paths := map[string]bool{}
 	addTopic := func(name string) {
@@ -111,8 +111,10 @@ func sameZnodes(before, now *model.Partition) bool {
 		before.Leadership.PartitionEpoch == now.Leadership.PartitionEpoch
 }
 
-// isDisputed leaves out a difference of the ISR alone, unless the controller is known to write the ISR. Before
-// that, leaders wrote it, and the others heard of it up to a minute later. Kafka: ReplicaManager.maybePropagateIsrChanges.
+// isDisputed reports whether all queried brokers disagree with ZooKeeper about tp. A difference in
+// the ISR alone counts only if the controller is known to write ISR changes. In older releases the
+// leader wrote them, and other brokers could take up to a minute to find out.
+// Kafka: ReplicaManager.maybePropagateIsrChanges.
 func (r *round) isDisputed(tp model.TopicPartition, p *model.Partition) bool {
 	reported, disputed := r.disputes[tp]
 	written := partitionInZnodes(tp, p)
@@ -125,7 +127,7 @@ func (r *round) controllerWritesISR() bool {
 }
 
 func (r *round) confirmStale(tp model.TopicPartition, decided *state.ReportedPartition) {
-	// An ISR that a leader has written reaches the brokers late, and may do so in the middle of the second look.
+	// An ISR written by a leader reaches the brokers late, possibly in the middle of the recheck.
 	agrees := agree
 	wasKnown := slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.first.agreesWithZnodes(tp) })
 	if !wasKnown && !r.controllerWritesISR() {
@@ -138,8 +140,9 @@ func (r *round) confirmStale(tp model.TopicPartition, decided *state.ReportedPar
 	}
 }
 
-// confirmOffline believes the brokers that are not stale. Replicas are offline in a failed directory, and
-// during a shutdown.
+// confirmOffline records which of tp's replicas are offline according to the brokers whose metadata
+// is up to date. A registered broker's replica is offline if its log directory has failed or the
+// broker is shutting down.
 func (r *round) confirmOffline(tp model.TopicPartition) {
 	for _, id := range model.Distinct(r.view.Assignment(tp).Replicas) {
 		b := r.byID[id]
@@ -159,16 +162,18 @@ func (r *round) confirmOffline(tp model.TopicPartition) {
 	}
 }
 
-// leftSinceStart tells that a replica is out of sync, by a state that is newer than its broker's registration.
-// Otherwise the others may call it offline only because they have not heard of it since it was down.
+// leftSinceStart reports whether broker id is missing from tp's ISR in a partition state written
+// after the broker registered. If the state is older, other brokers may list the replica as offline
+// only because they have had no update since the broker was down.
 func (r *round) leftSinceStart(id int32, tp model.TopicPartition) bool {
 	written := r.snap.Znodes.Znode(model.TopicPartitionStatePath(tp)).Stat.Mzxid
 	p := r.view.Partition(tp)
 	return p.IsOnline() && !slices.Contains(p.ISR(), id) && written > r.byID[id].Epoch
 }
 
-// handoverWitness is a partition that would show whether a broker which does not answer has begun to shut down since
-// the znodes were read.
+// handoverWitness returns a partition whose ISR would reveal whether the unresponsive broker b has
+// begun a controlled shutdown since the znodes were read. found is false if b responded or there is
+// no such partition.
 func (r *round) handoverWitness(b *broker) (tp model.TopicPartition, found bool) {
 	if b.Contact == state.Answered {
 		return tp, false
@@ -183,8 +188,9 @@ func (r *round) handoverWitness(b *broker) (tp model.TopicPartition, found bool)
 	return tp, false
 }
 
-// hasHandedOver tells that the controller has taken a broker out of that ISR. A leader that drops a follower keeps
-// its epoch.
+// hasHandedOver reports whether the controller has removed b from the ISR of the partition chosen
+// by handoverWitness. It requires a higher leader epoch, because the epoch stays the same when a
+// leader drops a follower.
 func (r *round) hasHandedOver(b *broker, now *state.Cluster) bool {
 	tp, found := r.handoverWitness(b)
 	l := now.View().Leadership(tp)
@@ -198,7 +204,8 @@ func (r *round) confirmLeader(leader *broker, tp model.TopicPartition, decided *
 	if refused && !wasOutdated {
 		leader.Refusals = append(leader.Refusals, state.Refusal{Observed: decided.Observed, Code: code})
 	}
-	// A slow follower lets the high watermark move, but not past the records that were waiting at the first look.
+	// With a slow follower the high watermark still advances, but not past the records that were
+	// uncommitted at the first observation.
 	waiting := leader.first.uncommitted[tp]
 	watermark, leads := leader.observation.leading[tp]
 	if _, isBehind := leader.observation.uncommitted[tp]; !leads || !isBehind || watermark >= waiting {
@@ -216,7 +223,7 @@ func (r *round) confirmLeader(leader *broker, tp model.TopicPartition, decided *
 	}
 }
 
-// endsBefore tells whether a follower may be what holds a high watermark below this offset.
+// endsBefore reports whether the follower b could be holding tp's high watermark below offset.
 func (b *broker) endsBefore(tp model.TopicPartition, offset int64) bool {
 	log, found := b.FindLog(tp)
 	switch {

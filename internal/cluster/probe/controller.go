@@ -13,15 +13,17 @@ const (
 	takeoverPerPartition = time.Millisecond
 )
 
-// noteController remembers the controller that a broker names to its clients, if ZooKeeper has another. A broker that
-// names none has just started, or lacks all partitions too.
+// noteController records the controller ID from a broker's metadata if it differs from the one in
+// ZooKeeper. A broker that names no controller is ignored, because it has either just started or is
+// missing all partitions as well.
 func (r *round) noteController(l *observation, named int32) {
 	if elected := r.cluster.Controller(); elected.Status == model.ControllerActive && named >= 0 && named != elected.ID {
 		l.otherController = &named
 	}
 }
 
-// confirmController keeps what both looks have shown, if the same controller has had its time.
+// confirmController flags the brokers that named the wrong controller in both observations. It does
+// nothing if the controller has changed or was elected too recently to have notified them.
 func (r *round) confirmController(now *state.Cluster) {
 	before, _ := r.cluster.Znode(model.ControllerPath)
 	after, exists := now.Znode(model.ControllerPath)

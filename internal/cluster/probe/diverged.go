@@ -13,9 +13,9 @@ import (
 // firstWithMaxTimestamp is the first version of ListOffsets that finds the newest record.
 const firstWithMaxTimestamp = 7
 
-// findDivergences compares the logs of offline partitions. A record that is newer than all of another log is not in
-// that log. If that has a record at the same offset, the two have diverged. OffsetForLeaderEpoch would be exact, but
-// only a leader answers it.
+// findDivergences finds replicas of offline partitions whose logs have diverged. If one log has a record
+// newer than everything in another, and the other has a record at the same offset, the two records must
+// differ. OffsetForLeaderEpoch would give an exact result, but only leaders serve that request.
 func (r *round) findDivergences(ctx context.Context, s *suspects) []state.Divergence {
 	rivals := map[int32][]model.TopicPartition{}
 	for _, tp := range s.offline {
@@ -60,7 +60,8 @@ func (r *round) divergences(ctx context.Context, newer, older *broker) (list []s
 	return list
 }
 
-// logEnd is not positive if the log is empty, or its end is not known.
+// logEnd returns the end offset of tp's log on broker id. The result is zero or negative if the log
+// is empty or its end is unknown.
 func (r *round) logEnd(id int32, tp model.TopicPartition) int64 {
 	if r.byID[id] == nil {
 		return state.Unknown

@@ -1,20 +1,24 @@
-// Package probe asks a cluster's brokers what ZooKeeper does not show: whether they answer, what they
-// tell their clients, whether the leaders lead, and what is on their disks. It only reads, through
-// client.Node, and it judges nothing: package rules does that with the state.BrokerAnswers.
+// Package probe queries a cluster's brokers for state that ZooKeeper doesn't show, including
+// whether they respond, what metadata they give clients, whether the elected leaders are actually
+// leading and which logs are on disk. The main entry point is Prober.Ask. The package sends only
+// read requests, through client.Node, and leaves the interpretation of the resulting
+// state.BrokerAnswers to package rules.
 //
-// Brokers learn of a change a moment after ZooKeeper. So whatever differs at the first look is asked
-// again after a pause, and then its znodes are read again. Only what still differs, with znodes that have
-// not changed, is in the answers. If nothing differs, there is no pause.
+// Brokers learn of changes slightly later than ZooKeeper does. If a broker disagrees with
+// ZooKeeper, Ask therefore rechecks it after a pause and then rereads the znodes involved. It
+// reports the discrepancy only if it persists and the znodes are unchanged. If nothing looks wrong,
+// Ask doesn't pause.
 //
-// A request that is answered in time makes no broker log a warning or an error. The exception is DescribeLogDirs
-// while a directory has failed. Before adding a request, read its handler in the oldest and the newest release.
+// The requests cause no warnings or errors in a broker's log as long as the broker responds in
+// time. The one exception is DescribeLogDirs on a broker with a failed log directory. Before adding
+// a request, read its handler in both the oldest and the newest Kafka release.
 //
-// Readers is a question of its own, for a topic that is to be deleted: which consumer groups read it.
+// Prober.Readers is a separate query that finds the consumer groups of a topic that is about to be deleted.
 //
-// The cost grows with the number of replicas, not with brokers times partitions: see sample.go. Questions
-// about groups, producers and the records in logs have limits; what those leave out is a state.Gap.
+// The cost of probing grows with the number of replicas rather than with brokers times partitions
+// (see sample.go). Queries about groups, producers and log records are capped, and anything skipped
+// is reported as a state.Gap.
 //
-// Duties of the caller:
-//   - Give the whole cluster. Logs of topics that were left out would look like strays.
-//   - Don't change the Cluster while Ask runs.
+// Callers must pass the whole cluster, because logs of omitted topics would look like strays. They
+// must not modify the cluster while Ask is running.
 package probe

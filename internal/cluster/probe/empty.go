@@ -12,8 +12,9 @@ import (
 // sameEvent is how many ms apart a controller may write two states for one event.
 const sameEvent = 1000
 
-// findEmptyStarts finds leaders that may have come back without their data, while a replica is out of sync that may
-// still have it, or a group has committed more than the log has.
+// findEmptyStarts returns the partitions whose leader may have restarted without its data. It
+// considers only partitions with an out-of-sync replica that may still have the data, or with a
+// committed offset beyond the end of the log.
 func (r *round) findEmptyStarts(ctx context.Context, s *suspects, read Read) []state.Observed {
 	if r.StandIns {
 		return nil
@@ -65,14 +66,15 @@ func (r *round) stateStat(tp model.TopicPartition) model.Stat {
 	return r.snap.Znodes.Znode(model.TopicPartitionStatePath(tp)).Stat
 }
 
-// forEarlierEvent tells that state a was written for an earlier event than state b: long before it, or on the other
-// side of the transaction in which a broker last came or went.
+// forEarlierEvent reports whether partition state a was written for an earlier controller event
+// than b. That is the case if a is much older, or if the last change to the broker list, at zxid
+// brokersChanged, falls between them.
 func forEarlierEvent(a, b model.Stat, brokersChanged int64) bool {
 	return a.Mtime+sameEvent < b.Mtime || a.Mzxid < brokersChanged && brokersChanged < b.Mzxid
 }
 
-// readBrokerList returns the Stat of /brokers/ids, whose Pzxid tells when a broker last came or went. It is zero if
-// it cannot be read.
+// readBrokerList returns the Stat of /brokers/ids, whose Pzxid identifies the last time that a
+// broker joined or left. It returns a zero Stat if the read fails.
 func readBrokerList(read Read) model.Stat {
 	list, err := model.ReadZnodes(read, "see which broker came or went last", model.BrokerIDsPath)
 	if err != nil {
@@ -81,9 +83,10 @@ func readBrokerList(read Read) model.Stat {
 	return list[0].Stat
 }
 
-// followedSinceRestart recognises a step of a rolling restart: the one replica that is out of sync has left the ISR
-// after all others had restarted. It has followed them since, so it has no record that they lack. After a loss, the
-// last change of the ISR is the return of one of its members instead. leftLast is oneBrokerLeftLast.
+// followedSinceRestart reports whether tp's ISR is explained by a rolling restart, in which the
+// only out-of-sync replica left the ISR after all the others had restarted. That replica followed
+// them in the meantime, so it has no records that they are missing. After data loss, the last ISR
+// change would instead be a member's return. leftLast returns the result of oneBrokerLeftLast.
 func (r *round) followedSinceRestart(tp model.TopicPartition, leftLast func() bool) bool {
 	p := r.view.Partition(tp)
 	out := model.Without(p.Assignment.Origin(), p.ISR())
@@ -102,8 +105,8 @@ func (r *round) followedSinceRestart(tp model.TopicPartition, leftLast func() bo
 	return leftLast()
 }
 
-// oneBrokerLeftLast tells that a single broker is missing, and that it was still registered when the last of the
-// others registered. Only the list of the brokers shows that, by the transaction of its last change.
+// oneBrokerLeftLast reports whether exactly one broker is missing and it left after all the others
+// had registered. The only evidence for this is the zxid of the last change to /brokers/ids.
 func (r *round) oneBrokerLeftLast(s *suspects, brokerList func() model.Stat) bool {
 	missing := map[int32]bool{}
 	for _, tp := range slices.Concat(s.underReplicated, s.offline) {
@@ -132,7 +135,8 @@ func (r *round) oneBrokerLeftLast(s *suspects, brokerList func() model.Stat) boo
 	return true
 }
 
-// splitByAge tells the logs that were empty when the broker registered from those that were not.
+// splitByAge splits the partitions that b leads into those whose logs were empty when b registered
+// and those whose logs were not. Partitions that can't be classified are omitted.
 func (r *round) splitByAge(ctx context.Context, b *broker, led []model.TopicPartition) (empty, kept []model.TopicPartition) {
 	var undated []model.TopicPartition
 	starts := b.findOffsets(ctx, queriesAt(led, earliestOffset))
@@ -169,8 +173,9 @@ func (r *round) splitByAge(ctx context.Context, b *broker, led []model.TopicPart
 	return empty, kept
 }
 
-// dateLogs fills b.StartedEmpty. A search by time makes the broker read a whole batch from its disk, so the results
-// of the round before are reused until the broker restarts.
+// dateLogs uses record timestamps to determine which logs were empty when b registered, and stores
+// the results in b.StartedEmpty. A timestamp search makes the broker read a whole batch from disk,
+// so results from the previous round are reused until the broker restarts.
 func (r *round) dateLogs(ctx context.Context, b *broker, logs []model.TopicPartition, startOf func(model.TopicPartition) state.LogStart) {
 	var earlier map[state.LogStart]bool
 	if before := r.snap.Brokers.Brokers[b.id]; before != nil && before.Epoch == b.Epoch {

@@ -9,9 +9,10 @@ import (
 	"kstate/model"
 )
 
-// NotFetching asks whether the new leaders of clean elections still fetch from the old ones. It says which is the
-// first that lacks records, and gets none within the timeout; empty if there is none. changes are sorted, and
-// earlier has the addresses.
+// NotFetching checks that the brokers about to become leaders in clean elections are still fetching
+// from the current leaders. It returns a message about the first one that is behind and makes no
+// progress within the request timeout, or "" if there is none. changes must be sorted, and earlier
+// supplies the brokers' addresses.
 func (p *Prober) NotFetching(ctx context.Context, earlier state.BrokerAnswers, changes []model.LeaderChange) string {
 	open := slices.DeleteFunc(slices.Clone(changes), func(c model.LeaderChange) bool {
 		return c.Unclean || c.Leader == c.OldLeader || !earlier.HasAnswered(c.OldLeader) || !earlier.HasAnswered(c.Leader)
@@ -40,7 +41,8 @@ func (p *Prober) NotFetching(ctx context.Context, earlier state.BrokerAnswers, c
 	}
 }
 
-// logEnds asks one broker of each change where its log ends.
+// logEnds returns the log end offset of each change's partition. The who function selects which
+// broker to query for each change.
 func (r *round) logEnds(ctx context.Context, changes []model.LeaderChange, who func(model.LeaderChange) int32) map[model.TopicPartition]int64 {
 	questions := map[int32][]lead{}
 	for _, c := range changes {

@@ -16,16 +16,18 @@ const (
 	maxLinkSamples = 20
 )
 
-// distance is where an out-of-sync follower and its leader were at one look.
+// A distance holds an out-of-sync follower's log end offset, along with its leader's log end offset
+// and high watermark, from one observation.
 type distance struct{ end, leaderEnd, watermark int64 }
 
-// reaches tells whether the follower has all that the leader has committed.
+// reaches reports whether the follower has every record that the leader has committed.
 func (d distance) reaches() bool {
 	return d.end >= d.leaderEnd || d.watermark != state.Unknown && d.end >= d.watermark
 }
 
-// keepsUp compares two looks. The high watermark can stand still while the leader is alone in sync, so a follower
-// that stands there, and leaves the records after it, does not fetch. Kafka: Partition.maybeIncrementLeaderHW.
+// keepsUp reports whether a follower kept up with its leader across two observations. The high
+// watermark can stall while the leader is alone in the ISR, so a follower that stays at the high
+// watermark while later records exist is not fetching. Kafka: Partition.maybeIncrementLeaderHW.
 func keepsUp(first, second distance) bool {
 	if first.end == second.end && second.end < first.leaderEnd {
 		return false
@@ -33,7 +35,8 @@ func keepsUp(first, second distance) bool {
 	return first.reaches() && second.reaches() && first.end <= second.leaderEnd
 }
 
-// measureFollowers asks after the leaders have answered, so that a follower that keeps up is never seen behind.
+// measureFollowers records how far each out-of-sync follower is behind its leader. It runs after
+// the leaders have responded, so that a follower that is keeping up never appears to lag.
 func (r *round) measureFollowers(ctx context.Context, s *suspects) {
 	questions := map[int32][]offsetQuery{}
 	for _, tp := range sorted(s.catchingUp) {
@@ -55,17 +58,19 @@ func (r *round) measureFollowers(ctx context.Context, s *suspects) {
 	})
 }
 
-// lastChange is when a follower was last told anew what to fetch, in ms since 1970.
+// lastChange returns the time, in Unix milliseconds, of the last change that would have made
+// follower restart fetching tp from leader.
 func (r *round) lastChange(tp model.TopicPartition, follower, leader *broker) int64 {
 	return r.lastWritten(model.TopicPartitionStatePath(tp), model.BrokerIDPath(follower.id), model.BrokerIDPath(leader.id), model.ControllerPath)
 }
 
-// hasHadTime tells that a follower should be in sync by now.
+// hasHadTime reports whether enough time has passed since tp's last change for follower to be in sync.
 func (r *round) hasHadTime(tp model.TopicPartition, follower, leader *broker) bool {
 	return time.Since(time.UnixMilli(r.lastChange(tp, follower, leader))) >= min(leader.lagTime, maxGrace)
 }
 
-// findStalledFollowers compares the two looks at each follower.
+// findStalledFollowers returns the followers that are failing to rejoin their ISRs, by comparing
+// the two observations of each. It considers only partitions whose znodes are unchanged.
 func (r *round) findStalledFollowers(ctx context.Context, unchanged map[model.TopicPartition]bool) []state.StalledFollower {
 	return inParallel(r.brokers, func(b *broker) (list []state.StalledFollower) {
 		byLeader := map[int32][]model.TopicPartition{}
@@ -81,7 +86,7 @@ func (r *round) findStalledFollowers(ctx context.Context, unchanged map[model.To
 	})
 }
 
-// stalledFollowers judges the partitions with which a follower is behind one leader.
+// stalledFollowers returns the stalls among the given partitions, on which b is lagging behind leader.
 func (r *round) stalledFollowers(ctx context.Context, b, leader *broker, behind []model.TopicPartition, tooSlow bool) (list []state.StalledFollower) {
 	var lagging, caughtUp []model.TopicPartition
 	var busy, fetches bool
@@ -122,8 +127,9 @@ func (r *round) stalledFollowers(ctx context.Context, b, leader *broker, behind 
 	return list
 }
 
-// hasFetchedSince looks for a newer record in the logs that are in sync with a leader, the largest first. That they
-// are in sync proves nothing: without writes, they stay so.
+// hasFetchedSince reports whether b has a record newer than since in one of the largest logs for
+// which it is in sync with leader. Being in the ISR isn't proof of fetching, because a follower
+// stays there as long as nothing is written.
 func (r *round) hasFetchedSince(ctx context.Context, b *broker, leader int32, since int64) bool {
 	sizes := map[model.TopicPartition]int64{}
 	for topic, logs := range b.Logs {

@@ -11,7 +11,8 @@ import (
 // longPauses is for how many more pauses a follower is watched if one does not show whether it gains on its leaders.
 const longPauses = 3
 
-// race counts the records that a follower has copied between two looks, and those that its leaders were given.
+// A race counts the records that a follower replicated between two observations and those written
+// to its leaders in the same period.
 type race struct{ copied, written int64 }
 
 func (x *race) add(first, second distance) {
@@ -21,20 +22,23 @@ func (x *race) add(first, second distance) {
 	}
 }
 
-// isClose tells that one burst more or less could change who wins.
+// isClose reports whether the follower has so little margin that a single burst of records could
+// change whether it appears to be catching up.
 func (x race) isClose() bool { return x.written > 0 && x.copied < 2*x.written }
 
 func (x race) isLost() bool { return x.copied > 0 && x.copied < x.written }
 
-// trails tells that a follower is behind, and should no longer be. A reassignment has its own pace.
+// trails reports whether follower is still lagging on tp after it should have caught up. Partitions
+// being reassigned are exempt, because they replicate at their own pace.
 func (r *round) trails(tp model.TopicPartition, follower *broker, d distance) bool {
 	p := r.view.Partition(tp)
 	leader := r.byID[p.Leader()]
 	return leader != nil && !p.Reassigning && !d.reaches() && r.hasHadTime(tp, follower, leader)
 }
 
-// watchFollowers lengthens the pause if a race is close. A slow follower gets its records in bursts, seconds apart,
-// so a short pause would show it standing still in one run, and catching up in the next.
+// watchFollowers extends the pause before the recheck if it is unclear whether a lagging follower
+// is catching up. A slow follower receives records in bursts that are seconds apart, so with a
+// short pause it would appear stalled in one run and catching up in the next.
 func (r *round) watchFollowers(ctx context.Context) {
 	wanted := map[int32]map[model.TopicPartition]bool{}
 	for _, b := range r.brokers {
@@ -71,7 +75,7 @@ func (r *round) watchFollowers(ctx context.Context) {
 	}
 }
 
-// isTooSlow tells that a follower copies some logs, and still falls further behind with them.
+// isTooSlow reports whether b is replicating the given logs but more slowly than they are growing.
 func (r *round) isTooSlow(b *broker, logs []model.TopicPartition) bool {
 	var x race
 	for _, tp := range logs {

@@ -24,7 +24,7 @@ const (
 
 const groupsMayBeHidden = "kstate may lack Describe on the cluster, and then does not see all groups"
 
-// Readers are the consumer groups of a topic. Each list is sorted.
+// Readers lists the consumer groups that read a topic. The lists of groups are sorted.
 type Readers struct {
 	Subscribed []string // groups with a member that subscribes to it now
 	// Committed are other groups with offsets for it. They have read it, and one that chooses its
@@ -34,8 +34,9 @@ type Readers struct {
 	Gaps []string
 }
 
-// Readers asks each broker of the answers which of its groups read a topic. Brokers are asked directly,
-// because the search for a group's coordinator would create __consumer_offsets.
+// Readers returns the consumer groups that read topic, by querying each broker that responded to
+// the earlier Ask. It queries the brokers directly, because looking up a group's coordinator would
+// create __consumer_offsets.
 func (p *Prober) Readers(ctx context.Context, cluster *state.Cluster, topic string) Readers {
 	answers := cluster.BrokerAnswers()
 	r := &round{Prober: p}
@@ -84,7 +85,7 @@ func (r *Readers) gap(why string) {
 	}
 }
 
-// ask adds the groups that one broker coordinates.
+// ask adds to r the groups that read topic and are coordinated by node.
 func (r *Readers) ask(ctx context.Context, node kmsg.Requestor, topic string, partitions []int32) error {
 	groups, err := listConsumerGroups(ctx, node)
 	if err != nil || groups == nil {
@@ -142,7 +143,7 @@ func (r *Readers) askOffsets(ctx context.Context, node kmsg.Requestor, group, to
 	return err
 }
 
-// listConsumerGroups lists those that a broker coordinates, sorted.
+// listConsumerGroups returns the sorted names of the consumer groups that a broker coordinates.
 func listConsumerGroups(ctx context.Context, node kmsg.Requestor) (groups []string, err error) {
 	listed, err := kmsg.NewPtrListGroupsRequest().RequestWith(ctx, node)
 	if err != nil {
@@ -160,8 +161,9 @@ func listConsumerGroups(ctx context.Context, node kmsg.Requestor) (groups []stri
 	return groups, nil
 }
 
-// fetchOffsets passes on what groups have committed for these topics; nil means all. It fills in both forms of the
-// request: before firstWithGroups, that takes only one group. refusal is the first error code in the answer.
+// fetchOffsets fetches the offsets that groups have committed for topics (all topics if nil) and passes each
+// one to the callback. It fills in both forms of the OffsetFetch request, because versions before
+// firstWithGroups accept only one group. refusal is the first error code in the response.
 func fetchOffsets(ctx context.Context, node kmsg.Requestor, groups []string, topics []kmsg.OffsetFetchRequestTopic, each func(model.TopicPartition, commit)) (refusal model.KafkaError, err error) {
 	q := kmsg.NewPtrOffsetFetchRequest()
 	q.Group, q.Topics = groups[0], topics

@@ -12,7 +12,8 @@ import (
 // maxInspected is for how many partitions a broker is asked what makes it read its disk, or list producers.
 const maxInspected = 500
 
-// allowance is how many of some things a broker is asked about. If that is not all, it is a gap.
+// allowance caps the number of items to query b about and returns the capped count. If that leaves
+// any out, it records a gap. The things argument names the items in the gap's message.
 func (r *round) allowance(b *broker, about state.Question, all int, things string) int {
 	if r.Everything || all <= maxInspected {
 		return all
@@ -25,7 +26,7 @@ func (b *broker) leaveOut(about state.Question, asked, all int, things string) {
 	b.gap(about, fmt.Sprintf("kstate has asked about %d of %d %s (--ask-everything asks about all)", asked, all, things))
 }
 
-// largest chooses at most n partitions, and sorts them by name.
+// largest returns the n largest partitions in sizes, sorted by topic and partition.
 func largest(sizes map[model.TopicPartition]int64, n int) []model.TopicPartition {
 	list := sorted(sizes)
 	slices.SortStableFunc(list, func(x, y model.TopicPartition) int { return cmp.Compare(sizes[y], sizes[x]) })

@@ -20,8 +20,8 @@ import (
 // ErrNoBootstrap is wrapped by the error that no bootstrap server has answered.
 var ErrNoBootstrap = errors.New("no bootstrap server answers")
 
-// chooseListener finds the listener at which the brokers are asked. bootstrapped tells that a bootstrap
-// server had to be asked for that, and has answered.
+// chooseListener returns the name of the listener on which to query the brokers. bootstrapped is
+// true if it had to query a bootstrap server to find out, and that succeeded.
 func (r *round) chooseListener(ctx context.Context) (name string, bootstrapped bool, err error) {
 	switch {
 	case r.Listener != "":
@@ -39,8 +39,8 @@ func (r *round) chooseListener(ctx context.Context) (name string, bootstrapped b
 
 func (p *Prober) guessesListener() bool { return p.Listener == "" && len(p.Bootstrap) == 0 }
 
-// suggestListeners is for a round in which no broker has answered. A guessed listener may be closed to clients, as
-// REPLICATION is on Amazon MSK.
+// suggestListeners adds advice about other listeners to the brokers' errors after a round in which
+// none responded. A guessed listener may be closed to clients, as REPLICATION is on Amazon MSK.
 func (r *round) suggestListeners() {
 	if !r.guessesListener() || len(r.listeners()) < 2 {
 		return
@@ -52,7 +52,8 @@ func (r *round) suggestListeners() {
 	}
 }
 
-// listeners has one endpoint for each name. Those of the first broker come first, in its order.
+// listeners returns one endpoint for each listener name, in the order in which the broker
+// registrations list them.
 func (r *round) listeners() (all []model.Endpoint) {
 	for _, b := range r.view.Brokers() {
 		for _, e := range b.Endpoints {
@@ -88,7 +89,8 @@ func (r *round) namedListener() (string, error) {
 	return "", fmt.Errorf("the brokers have no listener %s; %s", r.Listener, r.describeListeners())
 }
 
-// listenerOfProtocol prefers a listener of clients to the one that brokers are known to use among themselves.
+// listenerOfProtocol returns a listener that uses the channel's security protocol, skipping the one
+// named by except. It prefers a client listener to the inter-broker listener.
 func (r *round) listenerOfProtocol(except string) (name string, err error) {
 	internal := r.cluster.Config().Settings.Listener()
 	for _, e := range r.listeners() {
@@ -102,7 +104,8 @@ func (r *round) listenerOfProtocol(except string) (name string, err error) {
 	return name, err
 }
 
-// listenerAt is the listener for which a broker advertises one of these addresses; empty if there is none.
+// listenerAt returns the listener on which a registered broker advertises one of the addresses, or
+// "" if there is none.
 func (r *round) listenerAt(addresses []string) string {
 	for _, b := range r.view.Brokers() {
 		for _, e := range b.Endpoints {
@@ -114,7 +117,8 @@ func (r *round) listenerAt(addresses []string) string {
 	return ""
 }
 
-// listenerOfBootstrap asks the bootstrap servers, all at once, where they send their clients.
+// listenerOfBootstrap queries the bootstrap servers concurrently and returns the listener whose
+// addresses they advertise to clients.
 func (r *round) listenerOfBootstrap(ctx context.Context) (string, error) {
 	r.Channel.FetchTickets(ctx, r.Bootstrap...)
 	type result struct {
@@ -154,8 +158,9 @@ func (r *round) listenerOfBootstrap(ctx context.Context) (string, error) {
 	return r.listenerOfProtocol("") // a proxy may have rewritten the addresses
 }
 
-// askBootstrap waits for its answer even if another server was faster: a broker logs a warning if a client leaves
-// before it has answered. Kafka: Processor.sendResponse.
+// askBootstrap requests metadata from one bootstrap server. It waits for the response even if
+// another server was faster, because a broker logs a warning if a client disconnects before the
+// response is sent. Kafka: Processor.sendResponse.
 func (p *Prober) askBootstrap(ctx context.Context, address string) (*kmsg.MetadataResponse, error) {
 	ctx, cancel := p.Clock.WithTimeout(ctx, p.contactTimeout())
 	defer cancel()
@@ -167,8 +172,8 @@ func (p *Prober) askBootstrap(ctx context.Context, address string) (*kmsg.Metada
 	return metadataRequest(nil).RequestWith(ctx, node)
 }
 
-// otherCluster says so if an answer is from another cluster than the znodes. It is empty if not, or if
-// that can't be told.
+// otherCluster returns an error message if m's cluster ID differs from the one in ZooKeeper. It
+// returns "" if they match or either is unknown.
 func (r *round) otherCluster(m *kmsg.MetadataResponse) string {
 	z, _ := r.cluster.Znode(model.ClusterIDPath)
 	id, err := model.DecodeClusterID(z.Path, z.Data)
@@ -178,7 +183,7 @@ func (r *round) otherCluster(m *kmsg.MetadataResponse) string {
 	return fmt.Sprintf("the broker there belongs to cluster %s, and ZooKeeper to cluster %s", *m.ClusterID, id)
 }
 
-// Addresses are those at which Ask would reach the registered brokers.
+// Addresses returns the addresses that Ask would use for the registered brokers.
 func (p *Prober) Addresses(ctx context.Context, cluster *state.Cluster) (list []string, err error) {
 	r := &round{Prober: p, cluster: cluster, view: cluster.View()}
 	if r.listeners() == nil { // brokers in KRaft mode are known only from the ISRs

@@ -12,7 +12,8 @@ import (
 	"kstate/model"
 )
 
-// describeLogDirs asks about these partitions, which are sorted; nil means all. It is nil if that fails.
+// describeLogDirs sends a DescribeLogDirs request for the given partitions, which must be sorted,
+// or for all partitions if the list is nil. It returns the response, or nil on failure.
 func (b *broker) describeLogDirs(ctx context.Context, only []model.TopicPartition) (a *kmsg.DescribeLogDirsResponse) {
 	if b.Contact == state.Answered && b.Newest < model.IBP_1_0_IV0 {
 		b.gap(state.AboutLogs, "this requires Kafka 1.0")
@@ -42,7 +43,8 @@ func (b *broker) describeLogDirs(ctx context.Context, only []model.TopicPartitio
 	return a
 }
 
-// logsOf yields the logs in an answer. The copy that moves to another directory of the same broker is left out.
+// logsOf returns an iterator over the logs in a response, with their topics. It skips future
+// replicas, which exist while a log is moving between a broker's directories.
 func logsOf(a *kmsg.DescribeLogDirsResponse) func(yield func(string, state.Log) bool) {
 	return func(yield func(string, state.Log) bool) {
 		for i := range a.Dirs {
@@ -58,7 +60,7 @@ func logsOf(a *kmsg.DescribeLogDirsResponse) func(yield func(string, state.Log) 
 	}
 }
 
-// askLogs asks for the directories and all logs in them.
+// askLogs queries b for its log directories and all the logs in them.
 func (b *broker) askLogs(ctx context.Context) {
 	a := b.describeLogDirs(ctx, nil)
 	if a == nil {
@@ -88,7 +90,8 @@ func (b *broker) askLogs(ctx context.Context) {
 	}
 }
 
-// measureAgain updates the sizes of some logs, and notes how fast they grow. It returns those that are still there.
+// measureAgain refreshes the sizes of the listed logs and records their growth rates. It returns
+// the set of logs that still exist.
 func (b *broker) measureAgain(ctx context.Context, list []model.TopicPartition) map[model.TopicPartition]bool {
 	if len(list) == 0 || b.first.measured.IsZero() {
 		return nil
@@ -110,7 +113,7 @@ func (b *broker) measureAgain(ctx context.Context, list []model.TopicPartition) 
 	return there
 }
 
-// log finds the entry of a log, and adds one if there is none. The result is valid until the next call.
+// log returns the entry for tp's log, adding one if necessary. The pointer is valid only until the next call.
 func (b *broker) log(tp model.TopicPartition) *state.Log {
 	logs := b.Logs[tp.Topic]
 	i, found := slices.BinarySearchFunc(logs, tp.Partition, func(l state.Log, n int32) int { return cmp.Compare(l.Partition, n) })
@@ -124,7 +127,7 @@ func (b *broker) log(tp model.TopicPartition) *state.Log {
 	return &logs[i]
 }
 
-// strays lists the broker's logs that the znodes do not assign to it, sorted.
+// strays returns the sorted partitions for which b has a log but no replica assignment in ZooKeeper.
 func (b *broker) strays(cluster *state.Cluster) (list []model.TopicPartition) {
 	for topic, logs := range b.Logs {
 		for _, log := range logs {

@@ -14,8 +14,9 @@ import (
 // without updating the brokers' metadata (KAFKA-9212). Kafka: MetadataResponse.hasReliableLeaderEpochs.
 const firstWithReliableEpochs = 9
 
-// metadataRequest names its topics, also if there are none. Asked for all, a broker leaves out those that
-// kstate may not see, without an error.
+// metadataRequest returns a Metadata request for exactly the given topics, even if there are none.
+// It avoids requesting all topics, because the broker would then silently omit those that kstate
+// isn't authorized to see.
 func metadataRequest(topics []string) *kmsg.MetadataRequest {
 	q := kmsg.NewPtrMetadataRequest()
 	q.AllowAutoTopicCreation, q.Topics = false, make([]kmsg.MetadataRequestTopic, len(topics))
@@ -25,7 +26,7 @@ func metadataRequest(topics []string) *kmsg.MetadataRequest {
 	return q
 }
 
-// metadata is nil if the request fails.
+// metadata sends q to b and returns the response, or nil if the request fails.
 func (b *broker) metadata(ctx context.Context, q *kmsg.MetadataRequest) (a *kmsg.MetadataResponse) {
 	// Before Kafka 2.8, a broker tries to create an internal topic that it does not know, whatever the request allows.
 	// Until it has heard from a controller, that fails with an error in its log. Kafka: KafkaApis.getTopicMetadata.
@@ -51,7 +52,7 @@ func (b *broker) metadata(ctx context.Context, q *kmsg.MetadataRequest) (a *kmsg
 	return a
 }
 
-// askMetadata notes what a broker tells its clients about these topics, where the znodes say otherwise.
+// askMetadata requests b's metadata for topics and records where it differs from ZooKeeper.
 func (r *round) askMetadata(ctx context.Context, b *broker, topics []string) {
 	a := b.metadata(ctx, metadataRequest(topics))
 	if a == nil {
@@ -111,8 +112,9 @@ func (r *round) compareTopic(b *broker, t *model.Topic, told []kmsg.MetadataResp
 	}
 }
 
-// hidesLeader reports whether a broker may name no leader only because that lacks the listener. The registrations
-// decide: before Kafka 2.0 there is no error code for that, and until 2.6 every partition without a leader has it.
+// hidesLeader reports whether m may be missing its leader only because the leader doesn't have the
+// given listener. It checks the leader's registration instead of the error code, which doesn't
+// exist before Kafka 2.0 and is returned for every leaderless partition until 2.6.
 // Kafka: MetadataCache.getPartitionMetadata.
 func hidesLeader(m *kmsg.MetadataResponseTopicPartition, leader *model.Broker, listener string) bool {
 	isAsked := func(e model.Endpoint) bool { return e.Listener == listener }
@@ -138,8 +140,8 @@ func agreeButForISR(a, b *state.ReportedPartition) bool {
 	return a.Missing == b.Missing && a.Leader == b.Leader && sameEpoch && slices.Equal(a.Replicas, b.Replicas)
 }
 
-// findDisputes finds the partitions on which no broker that was asked agrees with the znodes. What the
-// controller's own broker says is then taken for what the controller has decided.
+// findDisputes records the partitions on which every queried broker disagrees with ZooKeeper. For each, it
+// prefers the metadata from the controller's own broker as evidence of what the controller decided.
 func (r *round) findDisputes() {
 	r.disputes = map[model.TopicPartition]state.ReportedPartition{}
 	controller := r.cluster.Controller().ID
@@ -157,8 +159,9 @@ func (r *round) findDisputes() {
 	}
 }
 
-// findLeadersBehind notes the partitions whose leaders do not know the znode's epoch. That confirms a lower one in
-// the metadata of an old broker. It asks again, because the first look may have met a change on its way.
+// findLeadersBehind records the partitions whose leader doesn't know the leader epoch in ZooKeeper.
+// This confirms a lower epoch in an old broker's metadata, which is otherwise unreliable. It
+// queries the leaders again because the first observation may have raced with a change.
 func (r *round) findLeadersBehind(ctx context.Context) {
 	behind := inParallel(r.brokers, func(b *broker) (list []model.TopicPartition) {
 		var leads []lead
@@ -180,7 +183,8 @@ func (r *round) findLeadersBehind(ctx context.Context) {
 	}
 }
 
-// decided is what the controller has told the brokers about a partition that has a state.
+// decided returns the state that the controller appears to have sent to the brokers for tp. This is
+// the state in ZooKeeper unless all queried brokers dispute it. p.Leadership must not be nil.
 func (r *round) decided(tp model.TopicPartition, p *model.Partition) state.ReportedPartition {
 	if reported, disputed := r.disputes[tp]; disputed {
 		return reported

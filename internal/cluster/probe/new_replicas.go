@@ -19,8 +19,8 @@ const (
 	maxCreationPolls = 20
 )
 
-// awaitNewReplicas delays the second look until the brokers know of the topics that were just created or reassigned,
-// or have had their time.
+// awaitNewReplicas delays the recheck until the brokers' metadata includes recently created or
+// reassigned topics, or until the grace period ends.
 func (r *round) awaitNewReplicas(ctx context.Context) {
 	if slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.Contact == state.Silent }) {
 		return // there is a fault to report
@@ -39,7 +39,8 @@ func (r *round) awaitNewReplicas(ctx context.Context) {
 	})
 }
 
-// topicsBeingApplied are those with replicas that are new, and that the broker of a look does not know yet.
+// topicsBeingApplied returns the recently created or reassigned topics for which the metadata in l
+// is not yet up to date.
 func (r *round) topicsBeingApplied(l *observation, now time.Time) []string {
 	topics := map[string]bool{}
 	for tp, reported := range l.reported {

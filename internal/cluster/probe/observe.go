@@ -11,7 +11,8 @@ import (
 	"kstate/model"
 )
 
-// suspects are what needs a second look.
+// suspects holds the partitions and brokers that looked wrong in the first observation and may need
+// a recheck.
 type suspects struct {
 	partitions     map[model.TopicPartition]bool // that have a state
 	catchingUp     map[model.TopicPartition]bool // those of them whose logs are measured again
@@ -19,13 +20,15 @@ type suspects struct {
 	zombies        []state.Zombie
 
 	needRecheck              bool
-	offline, underReplicated []model.TopicPartition // one look is enough for these
+	offline, underReplicated []model.TopicPartition // these need no recheck
 }
 
-// offsetQuestions are those for one broker.
+// offsetQuestions lists the partitions for which to request one broker's log end offsets (ends) and
+// high watermarks (leads).
 type offsetQuestions struct{ ends, leads []lead }
 
-// addQuestions asks the leader whether it leads, and where its log ends. With followers, it asks all replicas for that.
+// addQuestions adds queries for whether tp's leader is leading and where its log ends. If followers
+// is true, it also adds log end queries for the other replicas.
 func (r *round) addQuestions(to map[int32]*offsetQuestions, tp model.TopicPartition, p *model.Partition, followers bool) {
 	decided := r.decided(tp, p)
 	if q := to[decided.Leader]; q != nil {
@@ -57,7 +60,8 @@ func (r *round) askOffsets(ctx context.Context, questions map[int32]*offsetQuest
 	})
 }
 
-// observe asks each broker about itself, about these topics, and about the partitions that it leads.
+// observe runs the first pass of queries and returns the discrepancies found. It queries each
+// broker about its own state, the topics listed for it in topics and the partitions that it leads.
 func (r *round) observe(ctx context.Context, topics map[int32][]string) *suspects {
 	r.each(func(b *broker) {
 		r.contact(ctx, b)
@@ -113,7 +117,7 @@ func (r *round) observe(ctx context.Context, topics map[int32][]string) *suspect
 	return s
 }
 
-// needsTime tells that something about the broker itself may be over after a pause.
+// needsTime reports whether b has a broker-level problem that may clear up after a pause.
 func (b *broker) needsTime() bool {
 	return b.refused || len(b.observation.strays) > 0 || b.observation.otherController != nil
 }
@@ -124,8 +128,9 @@ func addKeys[V any](set map[model.TopicPartition]bool, from map[model.TopicParti
 	}
 }
 
-// pause is the time between the two looks. A silent broker is not asked again, and while kstate has waited for
-// it, the others have had time to hear of the znodes. What is left then is to see whether high watermarks move.
+// pause returns how long to wait before the recheck. The wait is shorter if a broker timed out,
+// because that broker isn't queried again and the others have already had time to catch up with
+// ZooKeeper. The remaining wait serves only to see whether high watermarks advance.
 func (r *round) pause(s *suspects) time.Duration {
 	pause := cmp.Or(r.Pause, defaultPause)
 	switch {
@@ -137,7 +142,7 @@ func (r *round) pause(s *suspects) time.Duration {
 	return pause
 }
 
-// recheck waits, and then asks about the suspects again.
+// recheck pauses and then repeats the queries about the suspects in s.
 func (r *round) recheck(ctx context.Context, s *suspects) {
 	r.Clock.Sleep(ctx, r.pause(s))
 	r.watchFollowers(ctx)
@@ -173,7 +178,9 @@ func (r *round) recheck(ctx context.Context, s *suspects) {
 // witnesses is how many brokers are asked about all suspects, to tell who is right. The controller is one.
 const witnesses = 3
 
-// topicsToAskAgain gives each broker the topics in which it has said something unusual, and the witnesses all of these.
+// topicsToAskAgain returns the topics to recheck on each broker. Each broker gets the topics for
+// which its responses were unexpected. The controller and a few other brokers get all such topics,
+// for comparison.
 func (r *round) topicsToAskAgain() map[int32][]string {
 	byBroker, all := map[int32][]string{}, map[string]bool{}
 	for _, b := range r.brokers {
@@ -198,7 +205,8 @@ func (r *round) topicsToAskAgain() map[int32][]string {
 	return byBroker
 }
 
-// logsToMeasure are a broker's strays, and its logs of partitions in which a replica catches up.
+// logsToMeasure returns the logs on b whose size should be measured again, namely its strays and
+// the partitions with a replica that is catching up.
 func (r *round) logsToMeasure(b *broker, s *suspects) []model.TopicPartition {
 	list := slices.Clone(b.first.strays)
 	for tp := range s.catchingUp {

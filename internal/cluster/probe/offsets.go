@@ -26,7 +26,7 @@ const (
 
 const readCommitted = 1 // an isolation level
 
-// lead is a partition that a broker should lead, and the leader epoch that it should have.
+// A lead is a partition that a broker is expected to lead, with the expected leader epoch.
 type lead struct {
 	model.TopicPartition
 	epoch int32
@@ -40,7 +40,7 @@ var notLeading = []model.KafkaError{model.ErrUnknownTopicOrPartition, model.ErrN
 // that lasts as long as too few replicas are in sync. Kafka: Partition.maybeIncrementLeaderHW.
 const errOffsetNotAvailable model.KafkaError = 78
 
-// offsetsRequest takes partitions that are sorted.
+// An offsetsRequest builds a ListOffsets request. Partitions must be added in sorted order.
 type offsetsRequest struct{ *kmsg.ListOffsetsRequest }
 
 func newOffsetsRequest(as int32) offsetsRequest {
@@ -70,7 +70,7 @@ func latestOffsets(list []lead) offsetsRequest {
 	return q
 }
 
-// listOffsets passes on the answer for each partition.
+// listOffsets sends q and passes each partition in the response to the callback.
 func (b *broker) listOffsets(ctx context.Context, about state.Question, q offsetsRequest, each func(model.TopicPartition, *kmsg.ListOffsetsResponseTopicPartition)) {
 	if len(q.Topics) == 0 {
 		return
@@ -93,7 +93,7 @@ func (b *broker) listOffsets(ctx context.Context, about state.Question, q offset
 	})
 }
 
-// askEnds asks where the broker's logs end.
+// askEnds queries and records b's log end offsets for the listed partitions.
 func (b *broker) askEnds(ctx context.Context, list []lead) {
 	var queries []offsetQuery
 	for _, l := range list {
@@ -106,8 +106,8 @@ func (b *broker) askEnds(ctx context.Context, list []lead) {
 	}
 }
 
-// askLeader asks for the high watermarks, as a consumer does. Call askEnds first: on a busy partition, the high
-// watermark has mostly passed the earlier end by then.
+// askLeader queries b for high watermarks, as a consumer would. Call askEnds first, so that on a
+// busy partition the high watermark will usually have passed the recorded log end offset.
 func (b *broker) askLeader(ctx context.Context, list []lead) {
 	b.listOffsets(ctx, state.AboutOffsets, latestOffsets(list), b.noteWatermark)
 }
@@ -129,8 +129,9 @@ func (b *broker) noteWatermark(tp model.TopicPartition, p *kmsg.ListOffsetsRespo
 	}
 }
 
-// askStable asks for the last stable offsets, after askEnds. Where one has reached the end, so has the high watermark.
-// It returns the other partitions, for askLeader.
+// askStable queries b for last stable offsets and must run after askEnds. If a last stable offset
+// has reached the log end, so has the high watermark. It returns the remaining partitions, which
+// still need askLeader.
 func (b *broker) askStable(ctx context.Context, list []lead) (open []lead) {
 	q := latestOffsets(list)
 	q.IsolationLevel = readCommitted
@@ -151,7 +152,8 @@ func (b *broker) askStable(ctx context.Context, list []lead) (open []lead) {
 	return open
 }
 
-// position is known if the leader in the znodes has led at the present look.
+// position returns tp's high watermark and log end offset. They are known only if the leader named
+// in ZooKeeper responded as the leader in the current observation.
 func (r *round) position(tp model.TopicPartition) (p state.Position, known bool) {
 	l := r.view.Leadership(tp)
 	if l == nil || r.byID[l.Leader] == nil {
@@ -176,7 +178,8 @@ func (r *round) notePositions(b *broker, leads []lead) {
 	}
 }
 
-// offsetQuery asks for the first record from a time on.
+// An offsetQuery requests the offset of a partition's first record at or after timestamp, which may
+// also be a special value such as latestOffset.
 type offsetQuery struct {
 	model.TopicPartition
 	timestamp int64
@@ -191,12 +194,13 @@ func queriesAt(list []model.TopicPartition, timestamp int64) (queries []offsetQu
 
 type foundOffsets map[model.TopicPartition]kmsg.ListOffsetsResponseTopicPartition
 
-// findOffsets searches the broker's own logs, whether it leads or not. The queries are sorted.
+// findOffsets looks up offsets in b's local logs, whether or not b is the leader. The queries must be sorted.
 func (b *broker) findOffsets(ctx context.Context, queries []offsetQuery) foundOffsets {
 	return b.searchLogs(ctx, state.AboutHistory, queries)
 }
 
-// searchLogs is the only place that asks as the debugger.
+// searchLogs runs queries against b's local logs and returns the offsets found. It is the only
+// function that sends ListOffsets with the debugging replica ID.
 func (b *broker) searchLogs(ctx context.Context, about state.Question, queries []offsetQuery) foundOffsets {
 	q := newOffsetsRequest(asDebugger)
 	found := foundOffsets{}
@@ -211,9 +215,10 @@ func (b *broker) searchLogs(ctx context.Context, about state.Question, queries [
 	return found
 }
 
-// withoutAbsentLogs keeps the queries for logs that the broker serves at this moment. Before Kafka 2.6, it logs an
-// error for each other one that the debugger asks about, with or without a leader epoch. If the broker does not list
-// its logs, all queries are kept. Kafka: ReplicaManager.getPartitionOrError, Partition.getLocalLog.
+// withoutAbsentLogs returns the queries for logs that b is currently serving. Before Kafka 2.6, a
+// broker logs an error for any other partition queried with the debugging replica ID, with or
+// without a leader epoch. If b's logs can't be listed, all queries are kept.
+// Kafka: ReplicaManager.getPartitionOrError, Partition.getLocalLog.
 func (b *broker) withoutAbsentLogs(ctx context.Context, queries []offsetQuery) []offsetQuery {
 	if b.Newest < model.IBP_1_0_IV0 {
 		return b.withoutUnknownPartitions(ctx, queries)
@@ -237,8 +242,10 @@ func (b *broker) withoutAbsentLogs(ctx context.Context, queries []offsetQuery) [
 	return slices.DeleteFunc(slices.Clone(queries), func(query offsetQuery) bool { return !served[query.TopicPartition] })
 }
 
-// withoutUnknownPartitions is for Kafka 0.11, which cannot list its logs. It tells a consumer, without logging it,
-// whether it lacks a partition or only does not lead it. Kafka 0.11: ReplicaManager.getLeaderReplicaIfLocal.
+// withoutUnknownPartitions is the fallback for withoutAbsentLogs on Kafka 0.11, which can't list
+// its logs. It queries as a consumer, because the broker then distinguishes a missing partition
+// from one that it doesn't lead without logging an error. Kafka 0.11:
+// ReplicaManager.getLeaderReplicaIfLocal.
 func (b *broker) withoutUnknownPartitions(ctx context.Context, queries []offsetQuery) []offsetQuery {
 	q := newOffsetsRequest(asConsumer)
 	for _, query := range queries {

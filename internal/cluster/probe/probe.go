@@ -22,7 +22,7 @@ const (
 	defaultRequestTimeout = 10 * time.Second
 )
 
-// Prober says how to ask the brokers. The zero value is not ready for use: it needs a Channel.
+// A Prober holds the settings for querying brokers. Channel must be set.
 type Prober struct {
 	Channel security.Channel
 	// NoChannel is why Channel is not the one that was wanted. It is the error if no listener suits Channel.
@@ -37,13 +37,13 @@ type Prober struct {
 	// StandIns tells that the brokers simulate those of a copied cluster. They all began with empty logs.
 	StandIns bool
 
-	Pause          time.Duration // between the two looks; 0 for the default
+	Pause          time.Duration // before the recheck; 0 for the default
 	Clock          *clock.Clock  // for these and the other timeouts; nil for the wall's
 	ContactTimeout time.Duration // after which a broker counts as silent; 0 for the default
 	RequestTimeout time.Duration // for each later request; 0 for the default
 }
 
-// round is one run of Ask.
+// A round holds the state of one run of queries, such as a call to Ask.
 type round struct {
 	*Prober
 	snap    *state.Snapshot
@@ -52,13 +52,13 @@ type round struct {
 	brokers []*broker // by id
 	byID    map[int32]*broker
 	task    *progress.Task
-	// disputes are those of the last look.
+	// disputes holds the disputed partitions from the latest observation; see findDisputes.
 	disputes map[model.TopicPartition]state.ReportedPartition
-	// leaderIsBehind is nil at the first look; see findLeadersBehind.
+	// leaderIsBehind is nil until the recheck; see findLeadersBehind.
 	leaderIsBehind map[model.TopicPartition]bool
 }
 
-// each runs a function for all brokers at once, and waits for it.
+// each calls do for every broker concurrently and waits for all the calls to return.
 func (r *round) each(do func(*broker)) {
 	var wg sync.WaitGroup
 	r.task.Set(0, len(r.brokers))
@@ -71,7 +71,8 @@ func (r *round) each(do func(*broker)) {
 	wg.Wait()
 }
 
-// inParallel runs a function for all items at once, and joins the results in their order. That is nil if it is empty.
+// inParallel calls do for every item concurrently and concatenates the results in the order of
+// items. It returns nil if there are no results.
 func inParallel[I, R any](items []I, do func(I) []R) []R {
 	var wg sync.WaitGroup
 	results := make([][]R, len(items))
@@ -82,7 +83,7 @@ func inParallel[I, R any](items []I, do func(I) []R) []R {
 	return slices.Concat(results...)
 }
 
-// lastWritten is when the last of these znodes was written, in ms since 1970.
+// lastWritten returns the latest modification time of the znodes at paths, in Unix milliseconds.
 func (r *round) lastWritten(paths ...string) (at int64) {
 	for _, path := range paths {
 		if n := r.snap.Znodes.Find(path); n != nil {

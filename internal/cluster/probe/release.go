@@ -35,8 +35,8 @@ var novelties = []struct {
 	{model.IBP_3_9_IV0, kmsg.Fetch, 17},
 }
 
-// releaseOf is the range of releases that know these requests. A request that is not listed at all says
-// nothing: a listener or a proxy may hide it.
+// releaseOf infers a broker's range of possible Kafka releases from its supported API versions.
+// APIs missing from the response are ignored, because a listener or proxy may hide them.
 func releaseOf(versions *kmsg.ApiVersionsResponse) model.Release {
 	newest := map[kmsg.Key]int16{}
 	for _, api := range versions.ApiKeys {

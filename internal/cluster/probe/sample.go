@@ -17,9 +17,9 @@ const (
 	recentPartitions = 1_000
 )
 
-// sample chooses the topics of each broker's first Metadata request. On a large cluster, each topic goes
-// to one broker, and those that changed last go to all: a broker that has lost the controller is wrong
-// about these first.
+// sample chooses the topics for each broker's first Metadata request. On a large cluster, each
+// topic is assigned to a single broker, except that the most recently changed topics go to all of
+// them. A broker that has lost contact with the controller will be wrong about those first.
 func (r *round) sample(snap *state.Snapshot) (byBroker map[int32][]string, sampled bool) {
 	var topics []string
 	for t := range r.view.Topics() {
@@ -46,12 +46,13 @@ func (r *round) sample(snap *state.Snapshot) (byBroker map[int32][]string, sampl
 	return byBroker, shared < len(topics)
 }
 
-// isComparable is false for a topic that the brokers need not know as its znodes show it.
+// isComparable reports whether the brokers' metadata for t is expected to match ZooKeeper. It is
+// false for topics that are unreadable, queued for deletion or invalidly named.
 func (r *round) isComparable(t *model.Topic) bool {
 	return t.Unreadable == "" && !r.view.IsQueued(t.Name) && model.ValidateTopicName(t.Name) == nil
 }
 
-// sortByLastChange puts the topic first whose znodes were written last.
+// sortByLastChange sorts topics by the latest write to their znodes, newest first.
 func sortByLastChange(topics []string, snap *state.Snapshot) {
 	changed := make(map[string]int64, len(topics))
 	for _, topic := range topics {

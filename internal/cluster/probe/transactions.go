@@ -13,7 +13,8 @@ import (
 	"kstate/model"
 )
 
-// askProducers notes the transactions that hold up consumers, and look older than any may be.
+// askProducers records the open transactions on b that are blocking read_committed consumers and
+// appear older than the maximum transaction timeout.
 func (r *round) askProducers(ctx context.Context, b *broker) {
 	backlogs := map[model.TopicPartition]int64{}
 	for tp, stable := range b.observation.unstable {
@@ -50,7 +51,9 @@ func (r *round) askProducers(ctx context.Context, b *broker) {
 	})
 }
 
-// hasOldBacklog goes by the times of records alone. Producers choose those, so it proves nothing.
+// hasOldBacklog reports whether any listed partition appears to have an open transaction older than
+// the transaction timeout. It relies on record timestamps, which producers can set, so the result
+// is only a hint.
 func (b *broker) hasOldBacklog(ctx context.Context, list []model.TopicPartition) bool {
 	recent := b.findOffsets(ctx, queriesAt(list, time.Now().Add(-b.transactionTimeout).UnixMilli()))
 	return slices.ContainsFunc(list, func(tp model.TopicPartition) bool {
@@ -72,8 +75,9 @@ func (r *round) noteProducers(b *broker, tp model.TopicPartition, a *kmsg.Descri
 	}
 }
 
-// dropCoordinated forgets the overdue transactions that a coordinator will end: a stream processor gives its records
-// the time of its input, which may be long ago. Kafka: TransactionsCommand.FindHangingTransactionsCommand.
+// dropCoordinated discards the overdue transactions that a coordinator is still tracking and will
+// complete. Such transactions can look old because stream processors copy timestamps from their
+// input records. Kafka: TransactionsCommand.FindHangingTransactionsCommand.
 func (r *round) dropCoordinated(ctx context.Context) {
 	var producers []int64
 	for _, b := range r.brokers {
@@ -101,13 +105,14 @@ func (r *round) dropCoordinated(ctx context.Context) {
 	}
 }
 
-// coordinated is what a coordinator tells of some producers.
+// coordinated holds one transaction coordinator's response about a set of producers.
 type coordinated struct {
 	partitions map[int64][]model.TopicPartition // of the running transaction of each producer that it lists
 	filtered   bool                             // it leaves out those whose transactional ids kstate may not describe
 }
 
-// keepHanging keeps the overdue transactions that certainly no coordinator has. complete tells that all have answered.
+// keepHanging keeps only those of b's overdue transactions that no coordinator is tracking, and
+// drops any for which that is uncertain. complete is true if every coordinator responded.
 func (b *broker) keepHanging(answers []coordinated, complete bool) {
 	for _, tp := range sorted(b.first.overdue) {
 		var running, listed, filtered bool
@@ -134,7 +139,7 @@ func (b *broker) keepHanging(answers []coordinated, complete bool) {
 // but DescribeTransactions refuses them. Kafka: KafkaApis.handleListTransactionsRequest.
 const unusedTransactionalID = "~kstate-permission-check"
 
-// runningTransactions asks a coordinator where these producers have one.
+// runningTransactions queries a coordinator for the partitions in each producer's current transaction.
 func runningTransactions(ctx context.Context, node kmsg.Requestor, producers []int64) (coordinated, error) {
 	a := coordinated{partitions: map[int64][]model.TopicPartition{}}
 	search := kmsg.NewPtrListTransactionsRequest()
@@ -174,7 +179,7 @@ func runningTransactions(ctx context.Context, node kmsg.Requestor, producers []i
 	return a, nil
 }
 
-// findHanging lists the overdue transactions that were still open after the coordinators had answered.
+// findHanging returns the overdue transactions that were still open after the coordinators had responded.
 func (r *round) findHanging(unchanged map[model.TopicPartition]bool) (list []state.Transaction) {
 	for _, b := range r.brokers {
 		for _, tp := range sorted(b.first.overdue) {

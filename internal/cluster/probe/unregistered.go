@@ -13,8 +13,10 @@ import (
 
 // This file finds the brokers and the topics that work, although ZooKeeper does not have them.
 
-// findZombies looks for brokers that have replicas and no registration. Their addresses went with that, so it tries
-// those of the last answers, and those that any broker or bootstrap server still gives to clients.
+// findZombies looks for brokers that are assigned replicas and are still running, but aren't
+// registered in ZooKeeper. Their addresses vanished with their registrations, so it tries addresses
+// from the previous round and those that any broker or bootstrap server still advertises. It also
+// returns any such brokers that have joined another cluster.
 func (r *round) findZombies(ctx context.Context) ([]state.Zombie, []state.ForeignBroker) {
 	if !slices.ContainsFunc(r.view.Assigned(), r.isMissing) {
 		return nil, nil
@@ -50,8 +52,9 @@ func (r *round) findZombies(ctx context.Context) ([]state.Zombie, []state.Foreig
 	return r.askZombies(ctx, candidates), foreignBrokers
 }
 
-// foreignBrokersIn takes the answer of another cluster. If that also has ids that are registered here, it has brokers
-// of its own, and the same id means nothing.
+// foreignBrokersIn returns this cluster's missing brokers that appear in another cluster's metadata
+// response. It returns nil if the response also lists an ID that is live here, because the other
+// cluster then has its own brokers and matching IDs are a coincidence.
 func (r *round) foreignBrokersIn(a *kmsg.MetadataResponse) (list []state.ForeignBroker) {
 	for _, b := range a.Brokers {
 		if r.view.IsLive(b.NodeID) {
@@ -68,7 +71,8 @@ func (r *round) isMissing(id int32) bool {
 	return r.view.Hosts(id) > 0 && !r.cluster.Lookup(model.BrokerIDPath(id)).Exists
 }
 
-// askOtherBootstrapServers asks those that no registration has which brokers they know.
+// askOtherBootstrapServers requests metadata from the bootstrap servers whose addresses don't
+// belong to any registered broker.
 func (r *round) askOtherBootstrapServers(ctx context.Context) []*kmsg.MetadataResponse {
 	return inParallel(r.Bootstrap, func(address string) []*kmsg.MetadataResponse {
 		if r.listenerAt([]string{address}) != "" {
@@ -82,7 +86,8 @@ func (r *round) askOtherBootstrapServers(ctx context.Context) []*kmsg.MetadataRe
 	})
 }
 
-// askZombies returns those that answer, with what they lead.
+// askZombies queries the candidates and returns those that respond, along with the partitions that
+// they claim to lead.
 func (r *round) askZombies(ctx context.Context, candidates []state.Zombie) []state.Zombie {
 	return inParallel(candidates, func(z state.Zombie) []state.Zombie {
 		b := r.newBrokerAt(z.Broker, z.Address)
@@ -110,8 +115,9 @@ func (r *round) askZombies(ctx context.Context, candidates []state.Zombie) []sta
 	})
 }
 
-// findMissingTopics asks about the strays of topics that ZooKeeper lacks. Call it after the znodes were read again:
-// the brokers forget a deleted topic before its znode goes.
+// findMissingTopics returns the topics that brokers are still serving even though they don't exist
+// in ZooKeeper. Call it after rereading the znodes, because brokers forget a deleted topic before
+// its znode is removed.
 func (r *round) findMissingTopics(ctx context.Context, now *state.Cluster) []string {
 	missing := inParallel(r.brokers, func(b *broker) (served []string) {
 		var topics []string

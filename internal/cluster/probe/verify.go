@@ -13,7 +13,8 @@ import (
 
 const verifyPause = 200 * time.Millisecond
 
-// roundAgain has those of the brokers that have answered earlier. It does not connect yet.
+// roundAgain returns a new round for the brokers in ids that responded to the earlier queries. It
+// does not connect.
 func (p *Prober) roundAgain(earlier state.BrokerAnswers, ids []int32) *round {
 	r := &round{Prober: p, byID: map[int32]*broker{}}
 	for _, id := range ids {
@@ -35,8 +36,8 @@ func (r *round) close() {
 	}
 }
 
-// Lost asks those of the brokers that have answered earlier whether they still do. It says why the first one does
-// not; empty if all do.
+// Lost checks whether the brokers in ids are still responding, skipping those that didn't respond
+// earlier. It returns a message about the first one that has stopped, or "" if none has.
 func (p *Prober) Lost(ctx context.Context, earlier state.BrokerAnswers, ids []int32) string {
 	r := p.roundAgain(earlier, ids)
 	defer r.close()
@@ -62,8 +63,9 @@ func (b *broker) describeNoConnection() string {
 	return fmt.Sprintf("kstate can no longer connect to broker %d (%s: %s)", b.id, b.Address, b.Err)
 }
 
-// NotLeading asks new leaders whether they lead, again and again until all do or the time is over. earlier has
-// their addresses. It returns why each partition's leader is not known to lead.
+// NotLeading polls newly elected leaders until all of them confirm that they are leading or the
+// timeout expires. It returns a Doubt for each partition whose leader has not confirmed. earlier
+// supplies the brokers' addresses.
 func (p *Prober) NotLeading(ctx context.Context, earlier state.BrokerAnswers, leaders map[model.TopicPartition]int32, timeout time.Duration) map[model.TopicPartition]Doubt {
 	open := map[int32][]lead{}
 	doubts := map[model.TopicPartition]Doubt{}
@@ -96,14 +98,15 @@ func (p *Prober) NotLeading(ctx context.Context, earlier state.BrokerAnswers, le
 	return doubts
 }
 
-// Doubt is why a leader is not known to lead.
+// A Doubt explains why a broker couldn't be confirmed as a partition's leader.
 type Doubt struct {
 	Refuses bool // it is known not to
 	Silent  bool // it has answered earlier, and does not now
 	Why     string
 }
 
-// awaitLeading leaves the last refusals in the broker's look.
+// awaitLeading polls b until it stops rejecting requests for the listed partitions or the deadline
+// passes. Rejections from the last attempt remain in b.observation.
 func (b *broker) awaitLeading(ctx context.Context, list []lead, deadline time.Time) {
 	for {
 		b.observation, b.Gaps, b.Contact = newObservation(), nil, state.Answered
