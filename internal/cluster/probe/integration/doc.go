@@ -1,2 +1,2 @@
-// Package integration has the tests of package probe that ask the brokers of a running lab.
+// Package integration tests package probe against the brokers of a running lab, kstate's simulated cluster.
 package integration
