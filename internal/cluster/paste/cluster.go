@@ -17,7 +17,7 @@ import (
 	"kstate/model"
 )
 
-// cluster collects what a paste shows, whichever tool has printed it.
+// A cluster accumulates the topics and brokers parsed from pasted output, whichever tool printed it.
 type cluster struct {
 	tool   string
 	topics map[string]*topic
@@ -63,7 +63,8 @@ func (c *cluster) skipPartition(line int) {
 	c.skip("line %d is cut off, or has no partition that kstate can read", line)
 }
 
-// topicNamed adds the topic if it is new. It is nil for a name that no znode can have.
+// topicNamed returns the topic with the given name, adding it if necessary. It returns nil if name
+// is not a valid znode name or is too long.
 func (c *cluster) topicNamed(name string) *topic {
 	if c.topics[name] == nil && name != "" && len(name) <= longestName && !strings.Contains(name, "/") && model.CheckPath(model.TopicPath(name)) == nil {
 		c.znodes += 2
@@ -75,8 +76,8 @@ func (c *cluster) topicNamed(name string) *topic {
 // longestName is that of a directory; Kafka allows a little less.
 const longestName = 255
 
-// noteState takes the state that kstate's own description has, or "". It is false if the leader and the
-// in-sync replicas were not known there either.
+// noteState applies the partition state shown by kstate topics describe, which is "" for other
+// tools. It returns false if the state says that the leader and ISR were unknown.
 func (p *partition) noteState(word string) bool {
 	if word == model.OfflinePartition.String() { // the state znode may name one that is down
 		p.leader = model.NoLeader
@@ -116,7 +117,8 @@ func (c *cluster) beginBrokers(n int) {
 	c.tool, c.brokers, c.brokerCount, c.controller = kcatTool, map[int32]string{}, n, model.NoLeader
 }
 
-// listsBrokers is false for a list that is not whole: a broker that it lacks need not be down.
+// listsBrokers reports whether the paste has a complete list of brokers. A broker that is missing
+// from an incomplete list isn't necessarily down.
 func (c *cluster) listsBrokers() bool { return c.brokerCount > 0 && len(c.brokers) == c.brokerCount }
 
 func (c *cluster) result() (*Result, error) {
@@ -165,7 +167,7 @@ func (c *cluster) result() (*Result, error) {
 	return r, nil
 }
 
-// write gives a snapshot the znodes of a topic.
+// write adds the topic's znodes to snap.
 func (t *topic) write(snap *state.Snapshot, name string) {
 	assignment, observers := model.TopicAssignment{ID: t.id}, map[int32][]int32{}
 	for _, n := range slices.Sorted(maps.Keys(t.partitions)) {

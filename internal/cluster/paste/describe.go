@@ -36,7 +36,7 @@ var fieldNames = []string{"TopicId:", "PartitionCount:", "ReplicationFactor:", "
 var phrases = append([]string{"Elr: N/A", "LastKnownElr: N/A", "MarkedForDeletion: true", "MarkedForDeletion:true",
 	"State: " + model.OfflinePartition.String(), "State: " + state.UnknownState, "State: " + state.UnreadablePartition}, fieldNames...)
 
-// entry is the text about one topic or one partition.
+// An entry holds the --describe text for one topic or partition, which may span several lines.
 type entry struct {
 	text     strings.Builder
 	line     int  // where it begins; 0 if there is none
@@ -53,7 +53,7 @@ func (e *entry) add(part string) {
 	}
 }
 
-// continues adds the rest of a line to the entry, if it is a part of it.
+// continues reports whether rest is a wrapped continuation of e, and appends it if so.
 func (e *entry) continues(rest string) bool {
 	if e.line == 0 || rest == "" || e.text.Len() > int(limit.PastedLine.Max) || !e.complete && e.lines > maxLines {
 		return false
@@ -71,7 +71,8 @@ func (e *entry) continues(rest string) bool {
 	return true
 }
 
-// addDescription takes a line with any number of entries: a browser may have joined them all.
+// addDescription parses a line of --describe output and reports whether it recognized the line. The
+// line may contain several entries, because browsers sometimes join lines.
 func (t *text) addDescription(line string) bool {
 	var starts [][]int
 	if strings.Contains(line, "Topic:") {
@@ -102,14 +103,15 @@ func (t *text) addDescription(line string) bool {
 	return true
 }
 
-// noteStray names what is left of a partition whose beginning is lost.
+// noteStray reports the current line as skipped if text looks like a partition entry whose
+// beginning was cut off.
 func (t *text) noteStray(text string) {
 	if strings.Contains(text, "Replicas:") && strings.Contains(text, "Isr:") {
 		t.skipPartition(t.line)
 	}
 }
 
-// fields are the values of an entry, by name.
+// fields maps an entry's field names to their values.
 type fields map[string]string
 
 func fieldsOf(text string) fields {

@@ -1,10 +1,11 @@
-// Package paste reads a cluster from what people paste into a report: the output of
-// kafka-topics --describe, of kstate topics describe, or of kcat -L [-J], with whatever a shell, a
-// terminal or a mail has put around it. It tells these from each other and from a tree file by content.
+// Package paste reconstructs a cluster from command output that someone has pasted into a ticket,
+// email or chat. It accepts the output of kafka-topics --describe, kstate topics describe and kcat
+// -L [-J], and tolerates the prompts, line wrapping and quoting that shells, terminals and mail
+// clients add. Read detects the format from the content and also accepts tree files.
 //
-// The snapshot has what the text shows and no more; state.Paste says how much that is. Only Staged
-// makes up the rest, for a lab.
+// The resulting snapshot contains only what the text shows, and state.Paste records how much that
+// is. Staged fills in the missing parts so that a lab can be started from it.
 //
-// Duties of the caller: pass UTF-8 with LF, as package userfile does; show the notes of a Result; and
-// ask Config.Pasted before you take a missing znode for a fact.
+// Callers must supply UTF-8 with LF line endings, as package userfile does, and show the notes in
+// the Result. They must also check Config.Pasted before treating a missing znode as evidence.
 package paste

@@ -11,7 +11,7 @@ import (
 	"kstate/model"
 )
 
-// metadataJSON has the fields of kcat -L -J, and those of kstate topics describe --json.
+// metadataJSON is the combined JSON schema of kcat -L -J and kstate topics describe --json.
 type metadataJSON struct {
 	ControllerID *int32
 	Brokers      *[]struct {
@@ -28,7 +28,8 @@ type metadataJSON struct {
 	}
 }
 
-// understood is false for the document of another tool that has brokers or topics, too.
+// understood reports whether m appears to come from a supported tool, rather than from another one
+// whose JSON also has "brokers" or "topics" fields.
 func (m *metadataJSON) understood() bool {
 	if m.Brokers != nil {
 		for _, b := range *m.Brokers {
@@ -52,7 +53,7 @@ type partitionJSON struct {
 	State, Error        string
 }
 
-// idsJSON is [1,2], or [{"id":1},{"id":2}] as kcat has it.
+// idsJSON is a list of broker IDs, encoded either as [1,2] or in kcat's form, [{"id":1},{"id":2}].
 type idsJSON []int32
 
 func (l *idsJSON) UnmarshalJSON(data []byte) error {
@@ -76,7 +77,8 @@ func (l *idsJSON) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-// readJSON reads one document. What follows it is the next prompt, unless it is about partitions too.
+// readJSON parses one JSON document from in. Trailing text is assumed to be a shell prompt and
+// ignored, but is reported as skipped if it looks like more tool output.
 func (t *text) readJSON(in io.Reader) error {
 	var m metadataJSON
 	decoder := userfile.NewJSONDecoder(in)

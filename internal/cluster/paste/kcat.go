@@ -22,8 +22,9 @@ var (
 	kcatPartition      = regexp.MustCompile(`^partition (\d{1,9}), leader ?(-1|\d{1,9}), ?replicas: ?([\d, ]*), ?isrs:(.*?)(?:, ?([A-Z].*))?$`)
 )
 
-// listing has the lines that follow the line of a topic. They do not name it, so only their numbers can
-// show that they belong to another, whose line is lost.
+// A listing collects the partition lines that follow a topic header in kcat -L output. These lines
+// don't name their topic, so if a header is missing, only the partition numbers can reveal that
+// they belong to a different one.
 type listing struct {
 	topic      string // "" if the line is lost
 	count      int    // of its partitions
@@ -36,13 +37,13 @@ type listing struct {
 	beyond             bool // the first of them has a number that the topic has not
 }
 
-// wrappedLine is the line of a partition, until no more lines can belong to it.
+// A wrappedLine buffers one kcat partition line until all of its continuation lines have been read.
 type wrappedLine struct {
 	text        string
 	line, lines int // where it begins, 0 if there is none; and how many it has
 }
 
-// addKcat takes a line of kcat -L.
+// addKcat parses a line of kcat -L output and reports whether it recognized the line.
 func (t *text) addKcat(line string) bool {
 	find := func(word string, e *regexp.Regexp) []string {
 		if !strings.Contains(line, word) {
@@ -83,7 +84,7 @@ func (t *text) addKcat(line string) bool {
 	return true
 }
 
-// continues adds the rest of a line, if it is a part of this one.
+// continues reports whether rest is a wrapped continuation of w, and appends it if so.
 func (w *wrappedLine) continues(rest string) bool {
 	if w.line == 0 || w.lines > maxLines || rest == "" {
 		return false
@@ -137,8 +138,9 @@ func (l *listing) add(p partition, line int) {
 	l.strayTo = line
 }
 
-// trusted tells whether the partitions before the strays are the topic's. Old releases of kcat list them
-// in any order; but if some are missing too, they may as well be picked from several topics.
+// trusted reports whether the partitions collected before any strays really belong to l's topic. A
+// complete list may be in any order, as old kcat releases print it. An incomplete list must be
+// sorted, because it could otherwise have been picked from several topics.
 func (l *listing) trusted() bool {
 	if len(l.partitions) == l.count {
 		return !l.beyond
@@ -166,7 +168,8 @@ func (t *text) endListing() {
 	}
 }
 
-// putKcatTopic leaves out a topic of which the broker has told nothing but an error.
+// putKcatTopic adds a topic with the given partition count and returns it. It skips the topic and
+// returns nil if the broker returned only an error for it or the name is invalid.
 func (c *cluster) putKcatTopic(name string, partitions int, failure string) *topic {
 	c.tool = kcatTool
 	if partitions == 0 && failure != "" {
@@ -191,7 +194,7 @@ const replicaFailure = "Replica not available"
 
 func lacksReplica(failure string) bool { return strings.Contains(failure, replicaFailure) }
 
-// number reads up to nine digits that an expression has matched.
+// number parses a decimal number of up to nine digits that a regular expression has already validated.
 func number(digits string) int32 {
 	n, _ := strconv.ParseInt(digits, 10, 32)
 	return int32(n)

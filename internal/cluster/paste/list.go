@@ -10,8 +10,8 @@ const deletionMark = " marked for deletion"
 // markedTopic allows for the dashes that word processors and blogs make of a hyphen.
 var markedTopic = regexp.MustCompile(`([\w.-]+)\s+\p{Pd}` + deletionMark)
 
-// addDeletionMarks takes a line of kafka-topics --zookeeper --list. It reports whether the line has marks, and no
-// description.
+// addDeletionMarks records the topics that a line of kafka-topics --zookeeper --list output shows as marked
+// for deletion. It returns true if it found any and the line contains no --describe entry.
 func (t *text) addDeletionMarks(line string) bool {
 	if !strings.Contains(line, deletionMark) {
 		return false

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// otherOutput is something that is given for a cluster by mistake.
+// An otherOutput describes a kind of tool output that users may mistakenly supply as a cluster description.
 type otherOutput struct {
 	name   string
 	advice string
@@ -44,7 +44,8 @@ func (o *otherOutput) refusal() error {
 	return fmt.Errorf("this is %s, which kstate cannot load as a cluster. %s", o.name, o.advice)
 }
 
-// otherJSON goes by the beginning of a document; nil if it does not know it.
+// otherJSON identifies an unsupported JSON document from its first bytes. It returns nil if it
+// doesn't recognize the document.
 func otherJSON(head []byte) *otherOutput {
 	switch {
 	case znodeStart.Match(head):
@@ -57,7 +58,8 @@ func otherJSON(head []byte) *otherOutput {
 	return nil
 }
 
-// otherLine is nil for a line that has no sign.
+// otherLine returns the kind of unsupported output that line comes from, or nil if it doesn't
+// recognize the line.
 func otherLine(line string) *otherOutput {
 	for _, o := range otherOutputs {
 		for _, sign := range o.signs {
@@ -69,7 +71,8 @@ func otherLine(line string) *otherOutput {
 	return nil
 }
 
-// looksForOther is true until the text is known to have something that may show a fault.
+// looksForOther reports whether t should keep scanning for unsupported tool output. A reassignment or
+// election plan doesn't end the scan, because unlike the other kinds of output it can't show a fault.
 func (t *text) looksForOther() bool { return t.other == nil || t.other == planOutput }
 
 func (t *text) noteOther(o *otherOutput) {

@@ -14,7 +14,7 @@ import (
 	"kstate/internal/util/limit"
 )
 
-// Result is a cluster that was read.
+// A Result holds the snapshot that Read parsed, along with messages for the user about the input.
 type Result struct {
 	Snapshot *state.Snapshot
 	Notes    []string // how the text was understood, where that is not obvious
@@ -38,7 +38,8 @@ var (
 	errEmpty = errors.New("it is empty. If it is the output of kafka-topics, that command failed or found no such partition")
 )
 
-// Read reads a tree file or a paste.
+// Read parses a cluster from either a tree file (see kstate export) or pasted tool output,
+// detecting the format automatically.
 func Read(r io.Reader) (*Result, error) {
 	in := bufio.NewReaderSize(r, mailHeadSize)
 	head, err := in.Peek(headSize)
@@ -70,7 +71,7 @@ func Read(r io.Reader) (*Result, error) {
 	return nil, errors.New("this is not a tree file from kstate export, nor the output of kafka-topics --describe or kcat -L with a partition in it. " + giveCluster)
 }
 
-// text reads a paste line by line. One paste may have the output of several commands.
+// A text parses pasted output line by line. A single paste may contain the output of several commands.
 type text struct {
 	*cluster
 	line    int
@@ -117,7 +118,7 @@ func (t *text) read(in *bufio.Reader) (err error) {
 	}
 }
 
-// end takes what has waited for more lines.
+// end flushes any entry or listing that was waiting for continuation lines.
 func (t *text) end() {
 	t.endEntry()
 	t.endListing()
@@ -126,7 +127,7 @@ func (t *text) end() {
 // softBreak is where quoted-printable has wrapped a line.
 var softBreak = []byte("=\n")
 
-// decoded leaves a line as it is if it is not quoted-printable after all.
+// decoded decodes a quoted-printable line. It returns line unchanged if decoding fails.
 func decoded(line []byte) []byte {
 	if plain, err := io.ReadAll(quotedprintable.NewReader(bytes.NewReader(line))); err == nil {
 		return bytes.ToValidUTF8(plain, []byte(" ")) // the no-break space of ISO 8859-1
@@ -146,7 +147,8 @@ func readLine(in *bufio.Reader, encoded bool) (line []byte, err error) {
 	return line, err
 }
 
-// opensObject is quicker than an expression, which matters for a log that was given by mistake.
+// opensObject reports whether the first character of head after any indentation is '{'. It avoids a
+// regular expression for speed, which matters if the user supplies a large log by mistake.
 func opensObject(head []byte) bool {
 	for _, b := range head {
 		if b != ' ' && b != '\t' {

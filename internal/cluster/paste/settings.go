@@ -18,7 +18,8 @@ var (
 	topicSettings  = sync.OnceValue(engine.TopicSettingNames)
 )
 
-// parseSettings reads a=1,b=2,3. Kafka does not escape the commas in a value. last is the name of the last one.
+// parseSettings parses a config list such as "a=1,b=2,3", in which Kafka doesn't escape commas
+// inside values. last is the name of the final config.
 func parseSettings(text string) (settings map[string]string, last string) {
 	parts := map[string][]string{}
 	for part := range strings.SplitSeq(text, ",") {
@@ -39,7 +40,8 @@ func parseSettings(text string) (settings map[string]string, last string) {
 	return settings, last
 }
 
-// valid is true for any value of a setting that Kafka does not have: a vendor may.
+// valid reports whether value is valid for the named topic config. It accepts any value for a
+// config that Kafka doesn't define, because it may be a vendor extension.
 func valid(name, value string) bool {
 	_, known := slices.BinarySearch(topicSettings(), name)
 	return !known || engine.CheckTopicConfig(name, value) == nil
@@ -48,8 +50,8 @@ func valid(name, value string) bool {
 // lookBack is how much of a list of settings is searched for the last of them, so that a long one costs no more.
 const lookBack = 200
 
-// continuesSettings tells whether rest is a part of the settings with which text ends. It is none if it
-// would spoil a value that is valid without it.
+// continuesSettings reports whether rest is a wrapped continuation of the config list at the end of
+// text. It returns false if appending rest would make a valid value invalid.
 func continuesSettings(text, rest string) bool {
 	word, after, _ := strings.Cut(strings.ReplaceAll(rest, "\t", " "), " ")
 	if after = strings.TrimSpace(after); !restOfFields.MatchString(after) && !strings.HasPrefix("MarkedForDeletion", after) { // that field, wrapped again, or nothing
@@ -67,7 +69,8 @@ func continuesSettings(text, rest string) bool {
 	return strings.HasSuffix(text, ",") || !valid(last, settings[last]) || valid(last, settings[last]+more)
 }
 
-// putSettings leaves out the values that no broker would take. where is the place in the paste.
+// putSettings sets t's configs, dropping any values that a broker would reject. The where argument
+// identifies the location in the paste for messages.
 func (c *cluster) putSettings(t *topic, settings map[string]string, where string) {
 	t.settings, t.lacksSetting = settings, false
 	for _, name := range slices.Sorted(maps.Keys(settings)) {

@@ -5,9 +5,9 @@ import (
 	"kstate/model"
 )
 
-// Staged makes up what a paste does not show, so that a lab can start with it: the brokers that seem
-// to be up are registered, and all epochs begin anew. stopped are the brokers of which nothing is
-// known. Never judge or save the result as the cluster.
+// Staged returns a copy of pasted with the missing details made up, so that a lab can start from it. Brokers
+// that appear to be up are registered, and all epochs are reset. stopped lists the brokers whose state is
+// unknown. The result must never be diagnosed or saved as if it were the real cluster.
 func Staged(pasted *state.Snapshot) (staged *state.Snapshot, stopped []int32) {
 	staged = pasted.Fork()
 	staged.Config.Paste = state.Paste{}

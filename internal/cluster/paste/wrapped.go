@@ -23,7 +23,8 @@ var (
 	replicaList = regexp.MustCompile(`[Rr]eplicas: ?(\d+(?:, ?\d+)*)`)
 )
 
-// firstWord is a value without what follows it: somebody's remark, the next prompt, or the end of a code block.
+// firstWord returns the value at the start of text without any trailing material, such as a remark,
+// the next shell prompt or the end of a code block.
 func firstWord(text string) string {
 	words := strings.Fields(strings.ReplaceAll(text, ", ", ","))
 	if len(words) == 0 {
@@ -32,7 +33,7 @@ func firstWord(text string) string {
 	return closingMarks.ReplaceAllString(words[0], "")
 }
 
-// parseIDs reads 1,2,3 or nothing.
+// parseIDs parses a comma-separated list of broker IDs, which may be empty.
 func parseIDs(text string) (ids []int32, ok bool) {
 	if word := firstWord(text); word != "" {
 		ids, err := model.ParseIDs(word, ",")
@@ -41,8 +42,9 @@ func parseIDs(text string) (ids []int32, ok bool) {
 	return nil, true
 }
 
-// continuesList tells whether rest is a part of the list of brokers with which text ends. Unless the
-// break is at a comma, the broker that they name together must be a replica: any line may begin with a number.
+// continuesList reports whether rest is a wrapped continuation of the broker list at the end of
+// text. Any line could begin with a number, so unless the break is at a comma, the rejoined ID must
+// be one of the partition's replicas.
 func continuesList(text, rest string) bool {
 	m := restOfList.FindStringSubmatch(rest)
 	if m == nil || rest[0] == ',' || strings.HasSuffix(strings.TrimSpace(text), ",") {
@@ -54,8 +56,8 @@ func continuesList(text, rest string) bool {
 	return replicas != nil && slices.Contains(strings.Split(strings.ReplaceAll(replicas[1], " ", ""), ","), id)
 }
 
-// brokenPhrase tells whether text ends within one of the phrases, and rest has the remainder. gap is the
-// space that the line break has replaced.
+// brokenPhrase reports whether one of the phrases is split across the end of text and the start of
+// rest. gap is " " if the line break replaced a space, and "" otherwise.
 func brokenPhrase(text, rest string, phrases ...string) (gap string, broken bool) {
 	for _, phrase := range phrases {
 		for i := 1; i < len(phrase); i++ {
@@ -73,13 +75,15 @@ func brokenPhrase(text, rest string, phrases ...string) (gap string, broken bool
 	return "", false
 }
 
-// margin is what stands before each line, such as its number, a time, or the name of a container.
+// A margin is a prefix that is repeated on every pasted line, such as a line number, timestamp or
+// container name.
 type margin string
 
 // quoting is the indentation of a line, also in a reply to a mail.
 const quoting = "> \t"
 
-// cut takes the margin off a line that has it, with whatever numbers in it.
+// cut removes the margin from line, allowing any numbers in it to differ. It returns line unchanged
+// if the margin doesn't match.
 func (m margin) cut(line string) string {
 	const digits = "0123456789"
 	want, rest := strings.Trim(string(m), quoting), line
@@ -100,10 +104,12 @@ func (m margin) cut(line string) string {
 	return rest
 }
 
-// rest is the text of a line that may continue the one before it.
+// rest returns line without its margin, indentation and email quote marks, ready to be joined to
+// the previous line.
 func (m margin) rest(line string) string { return strings.TrimLeft(m.cut(line), quoting) }
 
-// fenced reads JSON up to the line that closes a code block. No line of JSON begins with its marks.
+// fenced is an io.Reader that stops at the closing fence of a Markdown code block. This is safe for
+// JSON, in which no line begins with a backtick or tilde.
 type fenced struct {
 	in             io.Reader
 	inLine, closed bool
