@@ -17,8 +17,8 @@ const maxGuarded = 100
 // guardedParents are the znodes below which changes create others, with the same list.
 var guardedParents = []string{model.AdminPath, model.DeleteTopicsPath, model.TopicsPath, model.ConfigTopicsPath}
 
-// ReadACLs reads who may write the states of partitions without a leader (perhaps the controller
-// may not), /controller, and the guardedParents. It leaves out lists that allow everything.
+// ReadACLs adds to snap the ACLs of /controller, the guardedParents and the state znodes of leaderless
+// partitions, which the controller may not be allowed to write. It omits ACLs that allow everything.
 func ReadACLs(ctx context.Context, conn *zkwatch.Conn, snap *state.Snapshot) error {
 	paths := slices.Concat(guardedParents, []string{model.ControllerPath}, leaderless(snap))
 	paths = slices.DeleteFunc(paths, func(path string) bool { return snap.Znodes.Find(path) == nil })
@@ -44,7 +44,7 @@ func ReadACLs(ctx context.Context, conn *zkwatch.Conn, snap *state.Snapshot) err
 	return nil
 }
 
-// leaderless lists the state znodes of the first maxGuarded partitions whose leader is not registered.
+// leaderless returns the state znode paths of up to maxGuarded partitions that have no registered leader.
 func leaderless(snap *state.Snapshot) (paths []string) {
 	registered := map[int32]bool{}
 	for z := range snap.Below(model.BrokerIDsPath) {
@@ -67,7 +67,8 @@ func leaderless(snap *state.Snapshot) (paths []string) {
 	return paths
 }
 
-// leaderIn finds the leader in a state as Kafka writes it, which is much faster than to decode it.
+// leaderIn extracts the leader ID from partition state JSON in Kafka's exact format. This is much
+// faster than decoding it.
 func leaderIn(state []byte) (id int32, ok bool) {
 	_, rest, _ := bytes.Cut(state, []byte(`"leader":`))
 	number, _, _ := bytes.Cut(rest, []byte(","))

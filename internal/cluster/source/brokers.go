@@ -11,8 +11,9 @@ import (
 	"kstate/zkwatch"
 )
 
-// askBrokers adds what the brokers say to a snapshot of the whole cluster. If no bootstrap server answers, what
-// ZooKeeper shows is still worth having.
+// askBrokers queries the brokers, if l.Brokers is set, and returns snap with their responses added.
+// snap must cover the whole cluster. If no bootstrap server responds, it calls l.OnUnasked and
+// returns snap unchanged, because the ZooKeeper data is still useful.
 func (l Live) askBrokers(ctx context.Context, conn *zkwatch.Conn, snap *state.Snapshot) (*state.Snapshot, error) {
 	if l.Brokers == nil {
 		return snap, nil
@@ -35,8 +36,9 @@ func (l Live) askBrokers(ctx context.Context, conn *zkwatch.Conn, snap *state.Sn
 	return snap.WithAnswers(answers), nil
 }
 
-// dropNewerLogs removes the logs of partitions that got their first state while the brokers were asked. The snapshot
-// lacks that state, and a log without one would prove that the state was lost.
+// dropNewerLogs removes from answers the logs of partitions whose state znode was created while the
+// brokers were being queried. The snapshot doesn't have that znode, so the logs would wrongly
+// suggest that it had been lost.
 func dropNewerLogs(answers state.BrokerAnswers, cluster *state.Cluster, read probe.Read) {
 	states, _ := model.ReadZnodes(read, "look again", pendingStatePaths(cluster)...) // each has its own error
 	for _, z := range states {
@@ -52,7 +54,7 @@ func dropNewerLogs(answers state.BrokerAnswers, cluster *state.Cluster, read pro
 	}
 }
 
-// pendingStatePaths lists the state znodes that the controller is about to create.
+// pendingStatePaths returns the paths of the partition state znodes that the controller is about to create.
 func pendingStatePaths(cluster *state.Cluster) (paths []string) {
 	for _, task := range cluster.Backlog().Tasks(state.InProgress) {
 		topic := cluster.View().Topic(task.Topic)

@@ -19,7 +19,8 @@ import (
 	"kstate/model"
 )
 
-// DataDir is a cluster as ZooKeeper's own files show it, at one moment.
+// A DataDir is a Source that reconstructs a cluster at one point in time from ZooKeeper's snapshots
+// and transaction logs.
 type DataDir struct {
 	Dir       *datadir.Dir
 	Moment    datadir.Moment
@@ -34,9 +35,9 @@ type DataDir struct {
 	tree   *datadir.State
 }
 
-// OpenDataDir reads ZooKeeper's data directory; see datadir.Open. The tree is that of the moment
-// at (see CheckMoment), or the last one if at is "". Without a chroot, the cluster is the
-// only one in the tree.
+// OpenDataDir reads ZooKeeper's data directory (see datadir.Open) and reconstructs the tree as of
+// the given moment (see CheckMoment). If at is "", it uses the latest tree. If chroot is empty and
+// the tree contains exactly one Kafka cluster, that cluster is used.
 func OpenDataDir(dirs []userfile.Source, chroot, at string) (*DataDir, error) {
 	dir, err := OpenData(dirs)
 	if err != nil {
@@ -78,7 +79,7 @@ func OpenDataDir(dirs []userfile.Source, chroot, at string) (*DataDir, error) {
 	return p, nil
 }
 
-// OpenData opens ZooKeeper's data directory; see datadir.Open.
+// OpenData is like datadir.Open but wraps permission errors in an UnknownError.
 func OpenData(dirs []userfile.Source) (*datadir.Dir, error) {
 	dir, err := datadir.Open(dirs...)
 	if errors.Is(err, fs.ErrPermission) {
@@ -87,8 +88,8 @@ func OpenData(dirs []userfile.Source) (*datadir.Dir, error) {
 	return dir, err
 }
 
-// Unsure lists why the tree may not be that of the cluster at the time. Then no answer about
-// it is certain.
+// Unsure returns the reasons that the reconstructed tree may differ from the cluster's actual state
+// at the time. If there are any, no conclusion drawn from the tree is certain.
 func (p *DataDir) Unsure() (why []string) {
 	for _, d := range p.Anomalies {
 		if d.AboutTree() {
@@ -100,7 +101,8 @@ func (p *DataDir) Unsure() (why []string) {
 
 func (p *DataDir) String() string { return fmt.Sprintf("%s at %s", p.Dir, p.Moment) }
 
-// Elsewhere names the clusters in the tree, for an error about the chroot.
+// Elsewhere returns a suffix for chroot error messages that lists the Kafka clusters in the tree,
+// or "" if there are none.
 func (p *DataDir) Elsewhere() string {
 	if len(p.Roots) == 0 {
 		return ""
@@ -112,8 +114,8 @@ func (p *DataDir) Elsewhere() string {
 	return "; there are Kafka trees under " + strings.Join(names, ", ")
 }
 
-// Snapshot implements Source. Unless the operator has named a chroot, AllZnodes include what other
-// programs have in the tree. ZooKeeper's own znodes are left out.
+// Snapshot implements Source. Unless the operator specified a chroot, AllZnodes also includes other
+// applications' znodes. ZooKeeper's own znodes are always omitted.
 func (p *DataDir) Snapshot(_ context.Context, extent Extent) (*state.Snapshot, error) {
 	if extent.Scope == ScopeController && !slices.Contains(p.Roots, p.Chroot) && len(p.Roots) > 0 {
 		return nil, fmt.Errorf("%s has no cluster under %s%s: pass --chroot", p, max(p.Chroot, "/"), p.Elsewhere())
@@ -122,13 +124,13 @@ func (p *DataDir) Snapshot(_ context.Context, extent Extent) (*state.Snapshot, e
 	if snap.Source = p.String(); p.named || extent.Scope != ScopeAll {
 		snap.Outside = nil
 	}
-	// All these times are by one clock, and there is no later look to wait for.
+	// All these times come from the same clock, and there is no recheck to wait for.
 	snap.Timing = state.Timing{Timeouts: state.DefaultTimeouts, Now: p.Moment.Time, Watched: true}
 	return snap.With(p.Given), nil
 }
 
-// asClientsSee returns a tree without what only a server knows: its own znodes, the marks of
-// containers, and the hashes of passwords in access control lists.
+// asClientsSee returns a copy of stored without the data that only the server should see, namely
+// ZooKeeper's own znodes, container markers and the password hashes in ACLs.
 func asClientsSee(stored *znodes.Tree) znodes.Tree {
 	t := stored.Fork()
 	lists := map[*znodes.ACL]*znodes.ACL{}
@@ -146,7 +148,8 @@ func asClientsSee(stored *znodes.Tree) znodes.Tree {
 	return t
 }
 
-// withoutHashes returns the list itself if it has no hash of a password.
+// withoutHashes returns list with the password hashes removed from its digest entries. It returns
+// list itself if there are none.
 func withoutHashes(list *znodes.ACL) *znodes.ACL {
 	isDigest := func(p znodes.Permission) bool { return p.Scheme == "digest" }
 	if list == nil || !slices.ContainsFunc(list.Entries, isDigest) {

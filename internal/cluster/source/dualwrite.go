@@ -14,8 +14,8 @@ const (
 	dualWritePoll    = 200 * time.Millisecond
 )
 
-// DetectDualWrite tells whether a KRaft controller keeps ZooKeeper up to date: then it writes new offsets
-// to /migration. If one owns the cluster, this takes up to two seconds.
+// DetectDualWrite reports whether a KRaft controller is keeping ZooKeeper up to date, by watching for new
+// offsets in /migration. It can take up to two seconds if the cluster has a KRaft controller.
 func DetectDualWrite(ctx context.Context, conn *zkwatch.Conn, s *state.Cluster) (bool, error) {
 	if s.Controller().Status != model.ControllerKRaft {
 		return false, nil

@@ -6,19 +6,19 @@ import (
 	"kstate/zkwatch"
 )
 
-// UnknownError means that there is no answer, for example because of a lost connection or a
-// missing permission.
+// An UnknownError means that a result couldn't be determined, for example because of a lost
+// connection or a missing permission.
 type UnknownError struct{ Err error }
 
 func (e *UnknownError) Error() string { return e.Err.Error() }
 
 func (e *UnknownError) Unwrap() error { return e.Err }
 
-// Unknown wraps an error in an UnknownError.
+// Unknown wraps err in an UnknownError.
 func Unknown(err error) error { return &UnknownError{err} }
 
-// DialError is Unknown for an error of zkwatch.Dial, unless that has found another cluster: then it is known
-// what is wrong.
+// DialError wraps an error from zkwatch.Dial in an UnknownError that matches ErrNoConnection. A
+// *zkwatch.WrongClusterError is returned unchanged, because it is a definite result.
 func DialError(err error) error {
 	if _, wrong := errors.AsType[*zkwatch.WrongClusterError](err); wrong {
 		return err
@@ -34,7 +34,7 @@ var (
 	ErrNotFound     = errors.New("no such topic, partition, broker or rack")
 )
 
-// Tag makes an error match a cause, without changing its text.
+// Tag wraps err so that errors.Is matches it against cause. The message is unchanged.
 func Tag(cause, err error) error { return &taggedError{err, cause} }
 
 type taggedError struct {
@@ -46,7 +46,7 @@ func (e *taggedError) Is(target error) bool { return target == e.cause }
 
 func (e *taggedError) Unwrap() error { return e.error }
 
-// innermost is the cause of an error without what was being done, for a line with little room.
+// innermost returns the root cause of err, for places that have no room for the full message.
 func innermost(err error) error {
 	for errors.Unwrap(err) != nil {
 		err = errors.Unwrap(err)

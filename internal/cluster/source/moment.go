@@ -14,14 +14,13 @@ import (
 // MomentHelp says what CheckMoment accepts.
 const MomentHelp = "03:12, 2026-12-17T03:12:00Z or 0x1f"
 
-// CheckMoment says what is wrong with a text that names a moment: a zxid in hexadecimal, or a
-// time that query.ParseTime reads.
+// CheckMoment returns an error unless text is a hexadecimal zxid or a time that query.ParseTime accepts.
 func CheckMoment(text string) error {
 	_, err := ParseMoment(text)
 	return err
 }
 
-// Moment is a point in the past that the user has named: a transaction or a time.
+// A Moment is a point in the past that the user has specified as a zxid or a time.
 type Moment struct {
 	IsZxid bool
 	Zxid   int64
@@ -33,8 +32,8 @@ func cutHex(text string) (digits string, ok bool) {
 	return strings.CutPrefix(strings.ToLower(text), "0x")
 }
 
-// ParseMoment reads a text that CheckMoment accepts. A time of day has no day yet: ParseRange gives
-// it one.
+// ParseMoment parses a hexadecimal zxid or a time (see CheckMoment). A bare time of day has no date
+// until ParseRange resolves it.
 func ParseMoment(text string) (m Moment, err error) {
 	if digits, ok := cutHex(text); ok {
 		zxid, err := strconv.ParseInt(digits, 16, 64)
@@ -52,7 +51,7 @@ func ParseMoment(text string) (m Moment, err error) {
 	return m, nil
 }
 
-// String is the zxid or the time with its day.
+// String returns the zxid in hexadecimal, or the local date and time.
 func (m Moment) String() string {
 	if m.IsZxid {
 		return Hex(m.Zxid)
@@ -60,7 +59,8 @@ func (m Moment) String() string {
 	return m.Time.In(time.Local).Format("2006-01-02 15:04:05")
 }
 
-// before gives a time of day its day: the last one on which it is not after a limit.
+// before resolves a bare time of day to its latest occurrence at or before limit. It leaves other
+// moments unchanged.
 func (m *Moment) before(limit time.Time) {
 	if !m.Daily {
 		return
@@ -74,7 +74,8 @@ func (m *Moment) before(limit time.Time) {
 	}
 }
 
-// after gives a time of day its day: the first one on which it is not before a start.
+// after resolves a bare time of day to its earliest occurrence at or after start. It leaves other
+// moments unchanged.
 func (m *Moment) after(start time.Time) {
 	if !m.Daily {
 		return
@@ -84,9 +85,10 @@ func (m *Moment) after(start time.Time) {
 	}
 }
 
-// Latest is the latest time that a time of day can mean. While a cluster is quiet, its logs
-// don't grow: if they end within the last day, it is now. Older data is probably a copy, which
-// was made soon after its last transaction.
+// Latest returns the latest instant that a bare time of day can refer to, for logs that stop at
+// end. If end is within the last day it returns now, because a quiet cluster's logs don't grow.
+// Otherwise it returns an hour after end, because older data is probably a copy made soon after its
+// last transaction.
 func Latest(end, now time.Time) time.Time {
 	if now.After(end) && now.Before(end.AddDate(0, 0, 1)) {
 		return now
@@ -94,11 +96,11 @@ func Latest(end, now time.Time) time.Time {
 	return end.Add(time.Hour)
 }
 
-// LatestIn is Latest for the transactions in a data directory.
+// LatestIn is like Latest for the transaction logs in dir.
 func LatestIn(dir *datadir.Dir) time.Time { return Latest(time.UnixMilli(dir.Ends), time.Now()) }
 
-// findMoment finds the transaction after which the tree was that of a moment. asked is the time
-// that a time of day was taken for, and else zero.
+// findMoment returns the last transaction at or before the moment that text specifies. If text is a
+// bare time of day, asked is the full time that it resolved to. Otherwise asked is zero.
 func findMoment(dir *datadir.Dir, text string) (found datadir.Moment, asked time.Time, err error) {
 	m, err := ParseMoment(text)
 	if err != nil || m.IsZxid {
@@ -114,5 +116,5 @@ func findMoment(dir *datadir.Dir, text string) (found datadir.Moment, asked time
 	return found, asked, err
 }
 
-// Hex writes a zxid or a session as ZooKeeper does.
+// Hex formats a zxid or session ID in hexadecimal, as ZooKeeper does.
 func Hex(n int64) string { return fmt.Sprintf("0x%x", uint64(n)) }

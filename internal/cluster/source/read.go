@@ -11,7 +11,7 @@ import (
 	"kstate/zkwatch"
 )
 
-// Scope says whose znodes are read.
+// A Scope selects which znodes to read, from just those that a controller needs to the whole tree.
 type Scope uint8
 
 const (
@@ -20,7 +20,7 @@ const (
 	ScopeAll                     // also those of other programs
 )
 
-// Extent says which znodes a snapshot must have. It may have more.
+// An Extent specifies the znodes that a snapshot must include. The snapshot may include others.
 type Extent struct {
 	Scope Scope
 
@@ -41,8 +41,8 @@ var (
 // sampledTopics is how many other topics are read to see in which format the cluster writes them.
 const sampledTopics = 20
 
-// ReadSnapshot reads a live cluster, without its access control lists. The znodes agree with each other, but for
-// those in Snapshot.UnstablePaths.
+// ReadSnapshot reads the znodes of a live cluster, without their ACLs. The znodes are consistent
+// with each other, except for those in Snapshot.UnstablePaths.
 func ReadSnapshot(ctx context.Context, conn *zkwatch.Conn, extent Extent) (*state.Snapshot, error) {
 	snap := state.NewSnapshot(conn.Address().Chroot)
 	var walk zkwatch.WalkOptions
@@ -75,7 +75,7 @@ func ReadSnapshot(ctx context.Context, conn *zkwatch.Conn, extent Extent) (*stat
 
 func (e Extent) needs(topic string) bool { return e.Topics == nil || e.Topics(topic) }
 
-// reach says how much to read of a znode, and notes the topics that are not read.
+// reach returns how much of the subtree at path to read, and adds any topics that it skips to snap.Unread.
 func (e Extent) reach(snap *state.Snapshot, path string) zkwatch.Reach {
 	ref := model.ParsePath(path)
 	switch {
@@ -96,7 +96,8 @@ func (e Extent) reach(snap *state.Snapshot, path string) zkwatch.Reach {
 	return zkwatch.ReachSubtree
 }
 
-// leaveOut removes a topic whose states were not read, or its partitions: they would seem to have none.
+// leaveOut removes from snap a topic whose partition states were not read, so that they don't
+// appear to be missing. If e.Outlines is set, it keeps the topic and removes only its partitions.
 func (e Extent) leaveOut(snap *state.Snapshot, topic string) {
 	path := model.TopicPath(topic)
 	if !e.Outlines {
@@ -108,7 +109,8 @@ func (e Extent) leaveOut(snap *state.Snapshot, topic string) {
 	}
 }
 
-// ReadCluster reads the znodes that a controller needs, and works out what follows. given may be nil.
+// ReadCluster reads the znodes that a controller needs and decodes them into a state.Cluster. given
+// is the broker config that the operator supplied, or nil.
 func ReadCluster(ctx context.Context, conn *zkwatch.Conn, given *config.Broker) (*state.Cluster, error) {
 	snap, err := ReadSnapshot(ctx, conn, ControllerZnodes)
 	if err != nil {
@@ -117,7 +119,7 @@ func ReadCluster(ctx context.Context, conn *zkwatch.Conn, given *config.Broker) 
 	return state.Decode(ctx, snap.With(given).WithCodes()), nil
 }
 
-// controllerOf is a cluster that only knows the controller and its epoch.
+// controllerOf returns a state.Cluster that contains only snap's controller and controller epoch.
 func controllerOf(snap *state.Snapshot) *state.Cluster {
 	s := state.NewCluster(snap.Config)
 	s.Apply(snap.Znodes.Znode(model.ControllerPath))

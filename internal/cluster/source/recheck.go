@@ -7,16 +7,17 @@ import (
 	"kstate/internal/util/progress"
 )
 
-// Decode works out the cluster of a snapshot with the ControllerZnodes of a source. If that would blame a live
-// controller, it reads the cluster again a few seconds later, and returns that: ZooKeeper's clock may differ from
-// kstate's, and a znode that is deleted leaves no time at all.
+// Decode decodes snap, which must have been read from the given source with the ControllerZnodes
+// extent. If the controller of a live cluster might be stuck, Decode rereads the cluster a few
+// seconds later and returns the newer state. Timestamps alone aren't enough, because ZooKeeper's
+// clock may differ from kstate's and a deleted znode leaves no timestamp.
 func Decode(ctx context.Context, from Source, snap *state.Snapshot) (*state.Snapshot, *state.Cluster, error) {
 	first := state.Decode(ctx, snap)
 	if _, live := from.(Live); !live || !first.Backlog().NeedsRecheck() {
 		return snap, first, nil
 	}
 	snap, second, err := reread(ctx, from, snap, first)
-	if err == nil && second.Backlog().HasNewSuspicion() { // a broker may have returned between the two looks
+	if err == nil && second.Backlog().HasNewSuspicion() { // a broker may have returned between the two reads
 		return reread(ctx, from, snap, second)
 	}
 	return snap, second, err

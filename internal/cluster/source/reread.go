@@ -28,7 +28,7 @@ const (
 var sharedPaths = []string{model.BrokerIDsPath, model.ControllerPath, model.ControllerEpochPath, model.AdminPath,
 	model.IsrChangeNotificationPath, model.LogDirEventNotificationPath, model.ConfigBrokersPath}
 
-// dirtySet is what must be read again.
+// A dirtySet tracks the parts of the tree that must be reread.
 type dirtySet struct {
 	members    bool            // the registrations, or the controller
 	topics     map[string]bool // true for all of a topic, false for its own znode and its settings
@@ -52,7 +52,7 @@ func (d *dirtySet) addPartition(tp model.TopicPartition) {
 	d.addTopicZnode(tp.Topic)
 }
 
-// paths is the set as state.UnstablePaths.
+// paths converts d to a sorted state.UnstablePaths.
 func (d *dirtySet) paths() (paths state.UnstablePaths) {
 	if d.members {
 		paths = append(paths, model.BrokerIDsPath)
@@ -82,7 +82,8 @@ type reader struct {
 	reads int
 }
 
-// read walks the cluster, and reads again what has changed meanwhile.
+// read walks the cluster's znodes and then rereads those that changed during the walk, for a
+// limited number of passes.
 func (r *reader) read(ctx context.Context, first zkwatch.WalkOptions) error {
 	r.snap.Pruned = map[string]bool{}
 	r.beginPass()
@@ -137,7 +138,8 @@ func (r *reader) visit(read zkwatch.Znode) {
 	}
 }
 
-// readAgain is one pass.
+// readAgain performs one pass, rereading the shared znodes, then the dirty topics and then their
+// partition states.
 func (r *reader) readAgain(ctx context.Context) error {
 	if err := r.conn.Sync(ctx); err != nil { // which also tells the newest zxid
 		return err
@@ -157,7 +159,7 @@ func (r *reader) readAgain(ctx context.Context) error {
 	return r.readStates(ctx, todo)
 }
 
-// replace reads subtrees anew.
+// replace rereads the subtrees at paths, replacing them in the snapshot.
 func (r *reader) replace(ctx context.Context, paths []string) error {
 	paths = r.reachable(paths...)
 	if paths == nil {
@@ -169,7 +171,8 @@ func (r *reader) replace(ctx context.Context, paths []string) error {
 	return r.conn.Walk(ctx, zkwatch.WalkOptions{Paths: paths}, r.visit)
 }
 
-// reachable leaves out what the first walk could not find either, because it may not list the parent.
+// reachable filters out paths whose parent kstate isn't allowed to list, because the first walk
+// couldn't have found them either.
 func (r *reader) reachable(paths ...string) (out []string) {
 	for _, path := range paths {
 		if parent := r.snap.Znodes.Find(model.ParentPath(path)); parent == nil || parent.Code == model.CodeOK {
@@ -179,7 +182,7 @@ func (r *reader) reachable(paths ...string) (out []string) {
 	return out
 }
 
-// readTopics lists the topics and their settings, and reads those that are new or in doubt.
+// readTopics refreshes the lists of topics and topic configs, and reads those that are new or in todo.
 func (r *reader) readTopics(ctx context.Context, todo *dirtySet) error {
 	parents := r.reachable(model.TopicsPath, model.ConfigTopicsPath)
 	if parents == nil {
@@ -234,8 +237,9 @@ func (r *reader) readStates(ctx context.Context, todo *dirtySet) error {
 	return err
 }
 
-// addDependents adds to this pass what depends on the znodes that differ from before. What has come or gone is also
-// left for the next one, since the lists that show it were read one after the other.
+// addDependents adds to todo everything that depends on a znode that differs between before and the
+// current snapshot. Created and deleted znodes are also marked for the next pass, because the child
+// lists that show them were not read atomically.
 func (r *reader) addDependents(todo *dirtySet, before *znodes.Tree) {
 	var brokers []int32
 	znodes.Diff(before, &r.snap.Znodes, func(now model.Znode) {
@@ -280,7 +284,8 @@ func (r *reader) addHostedBy(todo *dirtySet, brokers []int32) {
 	}
 }
 
-// assignments is empty for a topic that can't be decoded; the rules report that.
+// assignments decodes a topic znode into replica assignments by partition number. The result is
+// empty if the znode is malformed, which package rules reports separately.
 func assignments(topic model.Znode) map[int32]model.ReplicaAssignment {
 	decoded, _, _ := model.DecodeTopic(topic.Path, topic.Data)
 	byNumber := map[int32]model.ReplicaAssignment{}
@@ -290,7 +295,7 @@ func assignments(topic model.Znode) map[int32]model.ReplicaAssignment {
 	return byNumber
 }
 
-// requested lists the partitions in a request for an election or a reassignment.
+// requested returns the partitions named in a preferred election or reassignment request znode.
 func requested(z model.Znode) (list []model.TopicPartition) {
 	if z.Path == model.PreferredReplicaElectionPath {
 		list, _ = model.DecodePreferredReplicaElection(z.Path, z.Data)
@@ -303,7 +308,7 @@ func requested(z model.Znode) (list []model.TopicPartition) {
 	return list
 }
 
-// sleep ends early with ctx. The next read reports that.
+// sleep waits for d or until ctx is done. Cancellation is reported by the next read.
 func sleep(ctx context.Context, d time.Duration) {
 	select {
 	case <-ctx.Done():

@@ -17,8 +17,8 @@ import (
 	"kstate/zkwatch"
 )
 
-// Source is a cluster that can be read: a live one, a tree file, or one from ZooKeeper's
-// data directory. What it returns has the settings that the operator has given.
+// A Source provides snapshots of a cluster from a live ZooKeeper, a tree file or ZooKeeper's data
+// directory. The snapshots include any broker config that the operator supplied.
 type Source interface {
 	// String is the cluster's address, or the name of the file.
 	String() string
@@ -26,16 +26,16 @@ type Source interface {
 	Snapshot(context.Context, Extent) (*state.Snapshot, error)
 }
 
-// File is a cluster that was saved, for example by kstate export.
+// A File is a Source for a saved snapshot, such as one written by kstate export.
 type File struct{ Saved *state.Snapshot }
 
 func (s File) String() string { return s.Saved.Source }
 
-// Snapshot implements Source. It always has the whole file.
+// Snapshot implements Source. It returns the whole file, regardless of the extent.
 func (s File) Snapshot(context.Context, Extent) (*state.Snapshot, error) { return s.Saved, nil }
 
-// Live is a cluster whose ZooKeeper is running. Each read has a connection of its own, but see
-// InOneSession.
+// Live is a Source for a cluster whose ZooKeeper is running. Each snapshot opens its own connection
+// unless the source comes from InOneSession.
 type Live struct {
 	ZooKeeper zkwatch.Options
 	Given     *config.Broker // may be nil
@@ -46,7 +46,8 @@ type Live struct {
 	conn *zkwatch.Conn // for all reads; may be nil
 }
 
-// InOneSession returns a source whose reads share a connection, if they need one, until end is called.
+// InOneSession returns a Source whose reads share one ZooKeeper connection until end is called.
+// Sources that need no connection are returned unchanged.
 func InOneSession(ctx context.Context, from Source) (_ Source, end func(), err error) {
 	l, live := from.(Live)
 	if !live {
@@ -71,8 +72,8 @@ const (
 	settledAfter = time.Minute
 )
 
-// elections counts the controllers that were elected since the tree was read. Unless there is
-// an old one, it waits a moment for more.
+// elections returns the number of controller elections since s was read. Unless the controller has
+// been in place for a while, it first waits briefly to detect an election loop.
 func elections(ctx context.Context, conn *zkwatch.Conn, s *state.Cluster) (int, error) {
 	role, held := s.Znode(model.ControllerPath)
 	if !held || time.Since(time.UnixMilli(role.Stat.Ctime)) < settledAfter {
@@ -86,8 +87,8 @@ func elections(ctx context.Context, conn *zkwatch.Conn, s *state.Cluster) (int, 
 	return int(now[0].Stat.Version - before.Stat.Version), nil
 }
 
-// stats reads the Stat of znodes. Each code is OK, NONODE or NOAUTH: any other one is an
-// UnknownError.
+// stats returns the Stat of each path, with a code of OK, NONODE or NOAUTH. Any other code results
+// in an UnknownError.
 func stats(conn *zkwatch.Conn, purpose string, paths ...string) ([]model.OpResult, error) {
 	call := &model.Call{Purpose: purpose}
 	for _, path := range paths {
@@ -138,7 +139,9 @@ func (l Live) Snapshot(ctx context.Context, extent Extent) (*state.Snapshot, err
 	return l.askBrokers(ctx, conn, snap.With(l.Given))
 }
 
-// askEnsemble asks the servers while the znodes are read. A single one has shown its state by granting a session.
+// askEnsemble queries the ZooKeeper servers in the background and returns a channel for the result.
+// For a single server the channel yields nil, because granting a session already shows that the
+// server is working.
 func askEnsemble(ctx context.Context, conn *zkwatch.Conn) <-chan *model.Ensemble {
 	answer := make(chan *model.Ensemble, 1)
 	if conn.HasOtherServers() {
@@ -149,8 +152,8 @@ func askEnsemble(ctx context.Context, conn *zkwatch.Conn) <-chan *model.Ensemble
 	return answer
 }
 
-// Dial connects to a cluster, and gives up after the session timeout. It returns an error
-// if there is no cluster under the chroot.
+// Dial connects to ZooKeeper, giving up after the session timeout. It returns an error if there is
+// no Kafka cluster under the chroot.
 func Dial(ctx context.Context, opt zkwatch.Options) (*zkwatch.Conn, error) {
 	task, onState := progress.Begin(ctx, "connecting to ZooKeeper", progress.Nothing), opt.OnState
 	defer task.End()
@@ -178,9 +181,9 @@ func Dial(ctx context.Context, opt zkwatch.Options) (*zkwatch.Conn, error) {
 	return conn, nil
 }
 
-// Connect connects to a live cluster. If that has no brokers and no topics, but there are
-// Kafka clusters under other chroots, it returns an error: otherwise a wrong chroot would
-// look like a healthy, empty cluster.
+// Connect is like Dial but also returns an error if the cluster has no brokers or topics while
+// Kafka clusters exist under other chroots. A wrong chroot would otherwise look like a healthy,
+// empty cluster.
 func Connect(ctx context.Context, opt zkwatch.Options) (*zkwatch.Conn, error) {
 	conn, err := Dial(ctx, opt)
 	if err != nil {
@@ -193,7 +196,8 @@ func Connect(ctx context.Context, opt zkwatch.Options) (*zkwatch.Conn, error) {
 	return conn, nil
 }
 
-// NotElsewhere is the check of Connect.
+// NotElsewhere returns an error matching ErrWrongChroot if conn's chroot has no brokers or topics
+// while Kafka clusters exist under other chroots.
 func NotElsewhere(ctx context.Context, conn *zkwatch.Conn) error {
 	parents, err := stats(conn, "look for a cluster", model.BrokerIDsPath, model.TopicsPath)
 	if err != nil {
@@ -217,8 +221,8 @@ func NotElsewhere(ctx context.Context, conn *zkwatch.Conn) error {
 		conn.Address(), strings.Join(others, ", ")))
 }
 
-// Unreadable returns an UnknownError if kstate has no permission to read what every answer
-// needs, or if any read has failed for another reason. source is the name of the cluster.
+// Unreadable returns an UnknownError if kstate isn't allowed to read the znodes that every result depends on,
+// or if any read failed for another reason. source names the cluster in the error message.
 func Unreadable(source string, s *state.Cluster) error {
 	for _, t := range s.ZnodeErrors() {
 		if t.Failed {
@@ -234,8 +238,8 @@ func Unreadable(source string, s *state.Cluster) error {
 	return nil
 }
 
-// Doubtful returns an UnknownError if the znodes don't show how the cluster is: kstate may not
-// read them, or nobody keeps them up to date.
+// Doubtful returns an UnknownError if the znodes can't be trusted to show the cluster's state,
+// because they are unreadable or are no longer being updated.
 func Doubtful(source string, s *state.Cluster) error {
 	if err := Unreadable(source, s); err != nil {
 		return err

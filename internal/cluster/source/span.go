@@ -8,28 +8,29 @@ import (
 	"kstate/internal/zk/datadir"
 )
 
-// EmptyRangeError means that a range ends before it begins.
+// An EmptyRangeError reports that a range ends before it begins.
 type EmptyRangeError struct{ from, to Moment }
 
-// Error names both ends by their flags.
+// Error describes the range in terms of the --from and --to flags.
 func (e *EmptyRangeError) Error() string {
 	return fmt.Sprintf("--to %s is before --from %s", e.to, e.from)
 }
 
-// ReplayOptions choose the part of a past that is replayed.
+// ReplayOptions selects the part of ZooKeeper's transaction history to replay.
 type ReplayOptions struct {
 	Chroot   string // only what is below it, and who did it; "" for everything
 	From, To string // see CheckMoment; "" for no limit
 }
 
-// Span is a range of transactions in the logs.
+// A Span is a range of transactions in ZooKeeper's transaction logs.
 type Span struct {
 	From, To int64 // zxids, both included
 	Late     bool  // the logs begin only after its beginning
 }
 
-// ReplayRange says which times or transactions ReplayOptions mean, such as "from 2026-12-17
-// 23:59:00 to 2026-12-18 00:05:00". Without limits, it is "".
+// ReplayRange describes the times or zxids that opt selects, such as " from 2026-12-17 23:59:00 to
+// 2026-12-18 00:05:00", including the leading space. It returns "" if neither end is set or the
+// range is invalid.
 func ReplayRange(dir *datadir.Dir, opt ReplayOptions) (text string) {
 	from, to, err := ParseRange(LatestIn(dir), opt.From, opt.To)
 	if err == nil && from != nil {
@@ -41,8 +42,8 @@ func ReplayRange(dir *datadir.Dir, opt ReplayOptions) (text string) {
 	return text
 }
 
-// ParseRange reads the ends of a range, which are nil if they are not given. A time of day gets the
-// day that is next to the other end.
+// ParseRange parses the two ends of a range and returns nil for an end that is empty. A bare time
+// of day takes its date from the other end if possible, and otherwise from latest.
 func ParseRange(latest time.Time, first, last string) (from, to *Moment, err error) {
 	for _, end := range []struct {
 		text string
@@ -79,8 +80,9 @@ func ParseRange(latest time.Time, first, last string) (from, to *Moment, err err
 	return from, to, nil
 }
 
-// SpanOf finds the transactions of a range. Its ends reach as far as nothing else is known, so
-// that missing transactions there are noticed.
+// SpanOf returns the range of transactions between the moments first and last. An end given as a
+// time extends up to the nearest known transaction outside the range, so that missing transactions
+// at the edges are detected.
 func SpanOf(dir *datadir.Dir, first, last string) (s Span, err error) {
 	s = Span{From: 1, To: math.MaxInt64}
 	from, to, err := ParseRange(LatestIn(dir), first, last)
