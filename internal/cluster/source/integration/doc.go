@@ -1,2 +1,2 @@
-// Package integration has the tests of package source that read a running lab.
+// Package integration tests package source against a running lab, kstate's simulated cluster.
 package integration
