@@ -96,7 +96,7 @@ func (c *checker) sameAmongBrokers(today []*Process) {
 			case values[0] != expected:
 				f := c.add("setting-differs", b.Name).because(fmt.Sprintf("%s is %s there, and %s in %s", s.name, s.shown(values[0]), s.shown(expected), first.Name))
 				f.Setting = s.name
-				f.Then = "It decides " + s.effect + "."
+				f.Then = "It controls " + s.effect + "."
 				f.First = "Give all brokers the intended value, and check the KRaft nodes against that."
 			}
 		}
@@ -263,7 +263,7 @@ func (c *checker) differs(s *carried, p *Process, value, today string) {
 		what = s.name + " is not that of the brokers"
 	}
 	f := c.add("setting-differs", p.Name).because(what)
-	f.Setting, f.Then, f.First = s.name, "It decides "+s.effect+".", "Set "+s.line(today)
+	f.Setting, f.Then, f.First = s.name, "It controls "+s.effect+".", "Set "+s.line(today)
 	if today == "" {
 		f.First = "Remove " + s.name + ", unless you want that change."
 	}
@@ -284,7 +284,7 @@ func (c *checker) superUsers(p *Process, has, today []string) {
 		}
 	case len(missing) > 0:
 		f := c.add("setting-differs", p.Name).because(superUsersSetting+" lacks "+strings.Join(missing, ", ")).set(superUsersSetting, both)
-		f.Then = "It decides " + carriedNamed(superUsersSetting).effect + "."
+		f.Then = "It controls " + carriedNamed(superUsersSetting).effect + "."
 	}
 	if len(more) > 0 {
 		c.add("more-super-users", p.Name).because(strings.Join(more, ", ")).Setting = superUsersSetting

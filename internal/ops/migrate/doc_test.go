@@ -35,7 +35,7 @@ func TestTheReferenceIsUpToDate(t *testing.T) {
 
 func settingsTable() string {
 	var b strings.Builder
-	b.WriteString("| setting | Kafka's default | needed by | it decides |\n|---|---|---|---|\n")
+	b.WriteString("| setting | Kafka's default | needed by | controls |\n|---|---|---|---|\n")
 	who := map[readers]string{byControllers: "controllers", byKRaftBrokers: "brokers", byBoth: "both"}
 	for _, s := range carriedSettings {
 		byKafka := "none"
