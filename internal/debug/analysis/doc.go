@@ -1,17 +1,20 @@
-// Package analysis works out what a screen shows beyond its frame: the findings, the answer to "why?",
-// the tree of the inspector, and the preview of an election. A Worker does that in the background,
-// from a frame and a snapshot of the cluster, in the same way for every mode and for present and past.
-// It reads nothing from ZooKeeper. A Poller asks the brokers, so that the snapshots of the present can
-// have their answers.
+// Package analysis computes the parts of the dashboard that a frame doesn't contain, such as
+// findings, explanations, the inspector's tree and election previews. A Worker computes them in the
+// background from a frame and a cluster snapshot. It treats every mode alike, handles both the
+// present and the history, and never reads from ZooKeeper. A Poller queries the brokers so that
+// snapshots of the present can include their responses.
 //
-// Not obvious:
-//   - A Worker has three goroutines. Findings, explanations and inspections take seconds on a large cluster, and
-//     previews and forecasts must not wait. Remedies are tried on further goroutines, each with a fork of
-//     the cluster, so that newer findings do not wait either.
-//   - The present is one moment that changes: an answer stays until a newer one replaces it. With
-//     another moment or subject, it is gone as soon as Submit returns.
-//   - A Poller rests for as long as the bytes of its last round demand. So on a large cluster, the answers
-//     may be minutes old; state.Cluster ignores those that the znodes have overtaken.
-//   - In a Worker, nothing runs unless a request comes. After its work a goroutine rests, unless the
-//     operator has asked for something else.
+// Some behaviour may be surprising:
+//   - A Worker has three goroutines, called lanes, because findings, explanations and inspections
+//     take seconds on a large cluster and must not delay previews and forecasts. Remedies are
+//     simulated on additional goroutines, each with its own fork of the cluster, so that they don't
+//     delay newer findings.
+//   - Successive frames of the present count as the same moment, so a result stays available until
+//     a newer one replaces it. If the moment or the subject changes, the result is gone by the time
+//     Submit returns.
+//   - A Poller limits its traffic by waiting longer after a round that transferred more bytes. On a
+//     large cluster the responses may therefore be minutes old. state.Cluster ignores any that
+//     later znode changes have made obsolete.
+//   - A Worker runs only on request. Each lane pauses briefly after a job, unless the operator has
+//     asked for something new.
 package analysis

@@ -10,15 +10,17 @@ import (
 	"kstate/model"
 )
 
-// dropBasis is all that the test of a dropped step depends on. The test takes as long as a takeover's, so it is
-// repeated only when this changes.
+// A dropBasis holds the inputs to the simulation of dropping a step. The simulation is as slow as
+// that of a takeover, so it is repeated only when these inputs change.
 type dropBasis struct {
 	command model.DropStep
 	request *model.HeldRequest
 	znodes  *znodes.Node // the root, which any change replaces
 }
 
-// wantedDrop is the drop that the operator asks about, or else the one that the next key would make.
+// wantedDrop returns the drop to preview, if any. It prefers the drop that the operator asked
+// about. Otherwise, if the pending step is outdated in control mode, it returns the drop that the
+// next keypress would perform.
 func (j *job) wantedDrop() (c model.DropStep, ok bool) {
 	f := j.frame
 	asked := model.DropStep(j.drop)
@@ -32,8 +34,9 @@ func (j *job) wantedDrop() (c model.DropStep, ok bool) {
 	return model.DropStep{Position: f.Position}, f.Outdated != nil && f.Mode == model.ControlMode
 }
 
-// updateDrop tests the new term of a drop on a copy. It keeps the last plan if the new one is the same, because the
-// operator may be about to confirm it.
+// updateDrop simulates the controller epoch that would follow the drop c and publishes the
+// resulting plan. It keeps the previous plan if the new one is equal, because the operator may be
+// about to confirm it.
 func (w *Worker) updateDrop(j *job, s *Snapshot, c model.DropStep) {
 	basis := dropBasis{c, j.frame.Request, s.Znodes.Find("/")}
 	if j.answers.Drop != nil && basis == j.dropBasis {

@@ -15,7 +15,7 @@ const (
 	explainMaxAge = 3000
 )
 
-// explained is what the last explanation was made from.
+// explained records the state on which the last explanation was based, to help decide when to refresh it.
 type explained struct {
 	records  int   // the end of the history
 	now      int64 // of the frame
@@ -24,7 +24,7 @@ type explained struct {
 	next     time.Time
 }
 
-// due tells whether a job needs a new explanation.
+// due reports whether j needs a new explanation.
 func (e *explained) due(j *job) bool {
 	f := j.frame
 	switch {
@@ -67,7 +67,8 @@ func (d *diagnosis) updateExplanation(j *job, s *Snapshot) {
 	}
 }
 
-// tryExplanation is trial.start for the explanation of a job.
+// tryExplanation computes j's explanation in the background, simulating its remedies, and passes it
+// to publish. Like trial.start, it reports whether the work finished before it returned.
 func (d *diagnosis) tryExplanation(j *job, s *Snapshot, publish func(*model.Explanation)) (inTime bool) {
 	f, began := j.frame, time.Now()
 	d.explained = explained{records: f.History.End(), now: f.Now}
@@ -84,9 +85,9 @@ func (d *diagnosis) tryExplanation(j *job, s *Snapshot, publish func(*model.Expl
 	})
 }
 
-// explain makes every explanation of the screen: from the memory of kstate's own controller, or else
-// from the znodes. With try, its advice is tried on a copy. The monitor has seen the frame and the
-// snapshot, unless that has an error.
+// explain returns the explanation of subject, based on the in-memory state of kstate's own
+// controller if possible and on the znodes otherwise. If try is set, it also simulates the
+// suggested remedies. The monitor must already have checked f and s, unless s.Err is set.
 func (a *Auditor) explain(f *model.Frame, s *Snapshot, subject model.Subject, try bool) *model.Explanation {
 	var e *model.Explanation
 	var err error
@@ -109,7 +110,7 @@ func (a *Auditor) explain(f *model.Frame, s *Snapshot, subject model.Subject, tr
 	return e
 }
 
-// memory is what kstate's own controller knows at a frame.
+// memory returns the in-memory state of kstate's own controller at frame f.
 func memory(f *model.Frame, s *Snapshot) rules.Memory {
 	m := rules.Memory{View: f.View, Controller: f.Controller, Config: s.Controller, Settings: s.Config.Settings, Channels: f.Channels, Now: f.Now, Queued: f.QueueLen, Peek: s.reader(f)}
 	if f.Event != nil {

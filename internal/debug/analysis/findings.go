@@ -10,19 +10,22 @@ import (
 	"kstate/model"
 )
 
-// Auditor finds what needs attention. It decodes only what differs from the last snapshot. The zero
-// value is ready for use, by one goroutine.
+// An Auditor computes the findings for cluster snapshots, decoding only the znodes that changed
+// since the previous snapshot. The zero value is ready to use. An Auditor is not safe for
+// concurrent use.
 type Auditor struct {
 	monitor audit.Monitor
 }
 
-// At returns the findings of a moment that does not continue the last one. No remedy is tried.
+// At returns the findings for frame f and snapshot s, treating them as unrelated in time to the
+// previous call. It doesn't simulate remedies.
 func (a *Auditor) At(f *model.Frame, s Snapshot) *model.Attention {
 	a.monitor.Jump()
 	return a.next(f, &s)
 }
 
-// next returns the findings of a frame that continues the last one; nil if there is nothing new.
+// next returns the findings for f, which must be a continuation of the previous frame. It returns
+// nil if there is nothing new.
 func (a *Auditor) next(f *model.Frame, s *Snapshot) *model.Attention {
 	switch {
 	case errors.Is(s.Err, ErrLoading):
@@ -41,7 +44,7 @@ func (a *Auditor) next(f *model.Frame, s *Snapshot) *model.Attention {
 	return a.monitor.Check(s.Fork(), f)
 }
 
-// diagnosis is the lane of a Worker that runs the rules.
+// diagnosis holds the state of the Worker goroutine that runs the diagnostic rules.
 type diagnosis struct {
 	Auditor
 	worker    *Worker
@@ -82,7 +85,8 @@ func (d *diagnosis) update(j *job) {
 	}
 }
 
-// publishFindings publishes them, and has their remedies tried. found is nil if only that is left to do.
+// publishFindings publishes found and arranges for the remedies to be simulated. found is nil if
+// the findings are unchanged and only the simulation is still outstanding.
 func (d *diagnosis) publishFindings(j *job, s *Snapshot, found *model.Attention) {
 	publish := func(a *model.Attention) {
 		if a != nil {

@@ -8,14 +8,15 @@ import (
 	"kstate/model"
 )
 
-// forecastBasis is all that a forecast depends on. It runs the event again, so it is repeated only when this changes.
+// A forecastBasis holds the inputs to a forecast. Forecasting reruns the current event, so it is
+// repeated only when these inputs change.
 type forecastBasis struct {
 	step    model.StepBy
 	records int
 	znodes  *znodes.Node // the root, which any change replaces; nil if they are not known
 }
 
-// PreviewStep chooses the size of the steps that are forecast.
+// PreviewStep sets the step size that forecasts use.
 func (w *Worker) PreviewStep(c model.PreviewStep) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -23,12 +24,13 @@ func (w *Worker) PreviewStep(c model.PreviewStep) {
 	w.wake(true)
 }
 
-// holdsStep reports whether the present is paused before a step of kstate's own controller.
+// holdsStep reports whether f is a live frame in which kstate's own controller is paused at a pending step.
 func holdsStep(f *model.Frame) bool {
 	return f.Past == nil && f.Run == model.Paused && f.At != nil && !f.Mode.Beside()
 }
 
-// updateForecast works out all that one key would do.
+// updateForecast predicts everything that the controller would do if the operator stepped once, and
+// publishes the forecast.
 func (w *Worker) updateForecast(j *job, s *Snapshot) {
 	f := j.frame
 	basis := forecastBasis{step: model.StepBy{Grain: cmp.Or(j.grain, model.EffectGrain), Position: f.Position}, records: f.History.End()}

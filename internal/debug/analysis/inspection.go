@@ -11,7 +11,8 @@ import (
 	"kstate/model"
 )
 
-// updateInspection keeps the last inspection if nothing has changed: the screen reads each new one.
+// updateInspection computes and publishes the inspection that j requests. It keeps the previous one
+// if nothing has changed, because the dashboard has to process every new inspection.
 func (w *Worker) updateInspection(j *job) {
 	if j.Inspect == (model.Inspect{}) {
 		return
@@ -32,7 +33,8 @@ func (w *Worker) updateInspection(j *job) {
 	})
 }
 
-// Inspect answers a command. last is the previous answer to the same command, or nil. It is returned if it still holds.
+// Inspect returns the inspection that c requests. last is the previous result for the same command,
+// or nil. If last is still up to date, Inspect returns it unchanged.
 func Inspect(f *model.Frame, s *Snapshot, c model.Inspect, last *model.Inspection) *model.Inspection {
 	in := &model.Inspection{Subject: c.Subject, At: f.Now}
 	read := s.reader(f)
@@ -70,7 +72,8 @@ func isSameInspection(a, b *model.Inspection) bool {
 	return isSameMemory && hasSameQueues && a.Since == b.Since && a.NoZnodes == b.NoZnodes && rootOf(a.Now) == rootOf(b.Now)
 }
 
-// rootOf returns the root of a moment's znodes, which any change replaces; nil if they are not known.
+// rootOf returns the root of m's znode tree, or nil if the znodes are unknown. Any change to the
+// tree replaces the root, so comparing roots detects changes.
 func rootOf(m *model.Moment) *znodes.Node {
 	if z, ok := m.Znodes.(*maskedZnodes); ok {
 		return z.tree.Find("/")
@@ -78,7 +81,8 @@ func rootOf(m *model.Moment) *znodes.Node {
 	return nil
 }
 
-// addMoments adds the moment of a frame, and the one before its last step.
+// addMoments sets in.Now to the state at frame f and, if available, in.Before to the state before
+// the most recent step.
 func addMoments(in *model.Inspection, f *model.Frame, s *Snapshot, g model.Grain) {
 	h := f.History
 	in.Record = f.Moment()
@@ -111,7 +115,8 @@ func addMoments(in *model.Inspection, f *model.Frame, s *Snapshot, g model.Grain
 	}
 }
 
-// masked returns what the screen may see of the moment before record n, which has the time at.
+// masked returns a copy of m that is safe to display because the secrets in its znodes are hidden.
+// m is the moment before record n, and at is that record's timestamp.
 func masked(f *model.Frame, m *model.Moment, n int, at int64) *model.Moment {
 	shown := new(*m)
 	shown.Znodes = nil
@@ -125,8 +130,9 @@ func masked(f *model.Frame, m *model.Moment, n int, at int64) *model.Moment {
 	return shown
 }
 
-// lastStepStart returns the record at which the last step began, or -1. That is where the controller was last paused, or
-// where a step back would lead, whichever is later. If nobody steps the controller, a whole event counts as one step.
+// lastStepStart returns the number of the record at which the most recent step began, or -1 if
+// there is none. It picks the later of where the controller last paused and where stepping back
+// would land. If the controller isn't being stepped, a whole event counts as one step.
 func lastStepStart(f *model.Frame, g model.Grain) int {
 	stepsDeletion := f.Past != nil && f.Cluster().InferredDeletions.Len() > 0
 	if statetree.FollowsZnodes(f) && !stepsDeletion { // other inferred steps change nothing there

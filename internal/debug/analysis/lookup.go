@@ -12,7 +12,8 @@ import (
 	"kstate/model"
 )
 
-// lookUp gives the answers that need no rules: they only read znodes.
+// lookUp computes the previews and forecasts that j requests, except for the broker stop preview,
+// which needs the diagnostic rules.
 func (w *Worker) lookUp(j *job) {
 	f := j.frame
 	previews := j.election != nil && !j.previewsStop() && j.answers.Preview == nil
@@ -59,7 +60,8 @@ func planLeaders(f *model.Frame, s *Snapshot, c model.MoveLeaders) *model.Leader
 	return leaders.Plan(cluster, c)
 }
 
-// updatePreview works out an election once. What the brokers say of it follows their answers.
+// updatePreview publishes the preview of j's election. The election itself is computed only once, but the log
+// end offsets and possible data losses are refreshed from the brokers' latest responses.
 func (w *Worker) updatePreview(j *job, s *Snapshot) {
 	var p model.ElectionPreview
 	switch {
@@ -85,7 +87,8 @@ func (w *Worker) updatePreview(j *job, s *Snapshot) {
 	})
 }
 
-// moveOutcome returns the value of model.ElectionPreview.MoveOutcome.
+// moveOutcome describes how the reassignment move would affect the partition's leader, for
+// model.ElectionPreview.MoveOutcome.
 func moveOutcome(s *Snapshot, move model.Reassign) string {
 	const unknown = "The next leader is unknown: "
 	if s.Err != nil {
@@ -98,7 +101,9 @@ func moveOutcome(s *Snapshot, move model.Reassign) string {
 	return text
 }
 
-// possibleLosses is model.ElectionPreview.PossibleLosses.
+// possibleLosses explains, for each leaderless partition in results, why electing its new leader
+// may lose records even if the election looks clean. Partitions with no known risk are omitted. See
+// model.ElectionPreview.PossibleLosses.
 func possibleLosses(f *model.Frame, s *Snapshot, results []model.PreviewResult) map[model.TopicPartition]string {
 	leaderless := slices.DeleteFunc(slices.Clone(results), func(r model.PreviewResult) bool {
 		return r.OldLeader != model.NoLeader || r.Effect() != model.ChangesLeader
@@ -116,7 +121,8 @@ func possibleLosses(f *model.Frame, s *Snapshot, results []model.PreviewResult) 
 	return all
 }
 
-// logEnds is model.ElectionPreview.Logs.
+// logEnds returns the candidates' log end offsets for each unclean election in results, or nil if
+// the brokers haven't been queried. See model.ElectionPreview.Logs.
 func logEnds(s *Snapshot, results []model.PreviewResult) map[model.TopicPartition]model.LogEnds {
 	unclean := slices.DeleteFunc(slices.Clone(results), func(r model.PreviewResult) bool { return !r.Verdict.Unclean })
 	if !s.Brokers.Asked() || s.Err != nil || len(unclean) == 0 {

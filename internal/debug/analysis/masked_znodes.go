@@ -11,16 +11,18 @@ import (
 	"kstate/model"
 )
 
-// maskedZnodes is the only way from the inspector to the znodes, so no secret is shown, compared, found or copied.
-// It hides what state.Snapshot.WithoutSecrets drops, and all data of other applications, but only when a znode is read.
+// maskedZnodes wraps a znode tree and hides its secrets. The inspector has no other access to
+// znodes, so it can't show, compare, search or copy a secret. Masking happens when a znode is read,
+// and covers both the data that state.Snapshot.WithoutSecrets removes and all data that belongs to
+// other applications.
 type maskedZnodes struct{ tree znodes.Tree }
 
 var _ statetree.Znodes = (*maskedZnodes)(nil)
 
 func (m *maskedZnodes) Copied() int64 { return 0 }
 
-// find returns a node and its path in its cluster. The name of a delegation token is a part of the credential, so
-// nothing is found below /delegation_token.
+// find returns the node at path, if any, and the path relative to its cluster's chroot. It finds no
+// nodes below /delegation_token, because a delegation token's name is part of the credential.
 func (m *maskedZnodes) find(path string) (n *znodes.Node, inCluster string) {
 	if kind := model.ParsePath(path).Kind; kind == model.TopicPartitionZnode || kind == model.PartitionStateZnode {
 		return m.tree.Find(path), path // these are most znodes, and have no secrets

@@ -19,16 +19,16 @@ const (
 	maxTraffic = 80_000
 	// decodeShare: the rest between two rounds is that many times as long as decoding the znodes took.
 	decodeShare = 20
-	// loadingRest is the time between two looks at a snapshot that is not complete yet.
+	// loadingRest is how long to wait before rechecking a snapshot that is still loading.
 	loadingRest = 200 * time.Millisecond
 )
 
-// Asker is a probe.Prober.
+// An Asker runs one round of broker queries. It is implemented by probe.Prober.
 type Asker interface {
 	Ask(context.Context, *state.Snapshot, *state.Cluster, probe.Read) (state.BrokerAnswers, error)
 }
 
-// Poller asks the brokers round after round, while it is switched on. Its methods never wait for a broker.
+// A Poller queries the brokers periodically while it is switched on. Only Run waits for brokers to respond.
 type Poller struct {
 	Decode Decoder // may be set before Run
 
@@ -48,36 +48,37 @@ type Poller struct {
 	disturbed bool               // a frame of the present round was unsettled
 }
 
-// NewPoller returns one that rests at least for period between two rounds. It asks nothing before Run.
+// NewPoller returns a Poller that waits at least period between rounds of queries. It sends no
+// queries until Run is called.
 func NewPoller(asker Asker, period time.Duration, on bool) *Poller {
 	return &Poller{asker: asker, period: period, restart: newSignal(), changed: newSignal(), status: model.Asking{On: on}, cancel: func() {}}
 }
 
-// Changed tells that Status or Answers has something new.
+// Changed returns a channel that receives a value when Status or Answers may have changed.
 func (p *Poller) Changed() <-chan struct{} { return p.changed }
 
-// Status is for model.Frame.Asking.
+// Status returns the current polling status, for model.Frame.Asking.
 func (p *Poller) Status() model.Asking {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.status
 }
 
-// Answers are the newest. Their time changes only if they do.
+// Answers returns the brokers' latest responses. Their timestamp advances only when their content changes.
 func (p *Poller) Answers() state.BrokerAnswers {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.answers
 }
 
-// Switch starts or stops the asking. Both forget the answers so far.
+// Switch turns polling on or off. Either way, it discards the responses collected so far.
 func (p *Poller) Switch(on bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.begin(on)
 }
 
-// See takes each frame of the present.
+// See notifies p of a new frame. It must be called with every live frame.
 func (p *Poller) See(f *model.Frame) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -95,13 +96,15 @@ func (p *Poller) See(f *model.Frame) {
 	p.reached = reached
 }
 
-// isUnsettled tells that brokers and znodes may differ for long without a fault: kstate's own controller
-// is held between a write and its requests, or the znodes are not kept up to date.
+// isUnsettled reports whether the brokers and the znodes may disagree for a long time even though
+// nothing is wrong. This happens when kstate's own controller is paused or slowed between a write
+// and the resulting requests, or when ZooKeeper is disconnected.
 func isUnsettled(f *model.Frame) bool {
 	return !f.Connection.Connected || !f.Mode.Beside() && f.Event != nil && (f.Run == model.Paused || f.Pace != 0)
 }
 
-// begin drops the answers and the present round. The caller holds mu.
+// begin cancels the current round, discards the responses, and restarts polling if on is set. The
+// caller must hold p.mu.
 func (p *Poller) begin(on bool) {
 	p.cancel()
 	p.status, p.answers = model.Asking{On: on}, state.BrokerAnswers{}
@@ -109,7 +112,8 @@ func (p *Poller) begin(on bool) {
 	p.changed.raise()
 }
 
-// Run works until ctx ends. now returns the present cluster, without answers.
+// Run polls the brokers until ctx is done. now must return a snapshot of the current cluster
+// without broker responses.
 func (p *Poller) Run(ctx context.Context, now func() (*state.Snapshot, error)) {
 	for ctx.Err() == nil {
 		p.restart.clear()
@@ -133,7 +137,8 @@ func (p *Poller) Run(ctx context.Context, now func() (*state.Snapshot, error)) {
 // errKRaft is why a round has no answers during a migration: the brokers' registrations are incomplete.
 var errKRaft = errors.New("a KRaft controller is in charge")
 
-// round asks once. owed is how long the brokers must be left alone then, and rest how long they should be.
+// round queries the brokers once. It returns two delays before the next round: owed enforces the
+// traffic limit and is mandatory, while rest is the normal interval and may be cut short.
 func (p *Poller) round(ctx context.Context, now func() (*state.Snapshot, error)) (owed, rest time.Duration) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -168,7 +173,7 @@ func (p *Poller) round(ctx context.Context, now func() (*state.Snapshot, error))
 	return owed, rest
 }
 
-// take keeps the result of a round, unless that was dropped.
+// take stores the result of a round of queries, unless the round was cancelled or couldn't reread the znodes.
 func (p *Poller) take(round context.Context, a state.BrokerAnswers, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -194,8 +199,9 @@ func (p *Poller) take(round context.Context, a state.BrokerAnswers, err error) {
 	p.changed.raise()
 }
 
-// keepComparisons replaces all that a round has found by comparing the brokers with the znodes by what
-// the round before had found. That counts only as long as those znodes have not changed.
+// keepComparisons discards the results in a that come from comparing the brokers with the znodes,
+// and substitutes those of the previous round, before. The older results apply only as long as
+// their znodes are unchanged.
 func keepComparisons(a *state.BrokerAnswers, before state.BrokerAnswers) {
 	a.Disputes, a.Symptoms = before.Disputes, before.Symptoms
 	for id, b := range a.Brokers {

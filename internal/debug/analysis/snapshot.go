@@ -11,13 +11,13 @@ import (
 )
 
 var (
-	// ErrLoading is the error of a snapshot that is not complete yet.
+	// ErrLoading indicates that a snapshot is still being read.
 	ErrLoading = errors.New("kstate is still reading the cluster")
-	// ErrNoZnodes is the error of a moment whose znodes were not recorded.
+	// ErrNoZnodes indicates that no znodes were recorded for a moment in the history.
 	ErrNoZnodes = errors.New("the znodes of this moment were not recorded")
 )
 
-// Snapshot is the cluster of a frame.
+// A Snapshot holds the state of the cluster that a frame shows.
 type Snapshot struct {
 	state.Snapshot
 	Err error // why the znodes are not known
@@ -27,8 +27,8 @@ type Snapshot struct {
 	Decode     Decoder
 }
 
-// Decoder does what state.ClusterOf does, but sooner: it starts from a cluster that somebody keeps up
-// to date. It is nil if there is none.
+// A Decoder is a faster equivalent of state.ClusterOf that starts from an already decoded,
+// up-to-date cluster. A nil Decoder falls back to state.ClusterOf.
 type Decoder func(*state.Snapshot) *state.Cluster
 
 func (d Decoder) clusterOf(snap *state.Snapshot) *state.Cluster {
@@ -38,7 +38,7 @@ func (d Decoder) clusterOf(snap *state.Snapshot) *state.Cluster {
 	return d(snap)
 }
 
-// reader reads the znodes of the snapshot of a frame.
+// reader returns a function that reads znodes from s, which must be the snapshot for frame f.
 func (s *Snapshot) reader(f *model.Frame) func(path string) model.Znode {
 	return func(path string) model.Znode {
 		if s.Err != nil {
@@ -58,13 +58,15 @@ func (s *Snapshot) reader(f *model.Frame) func(path string) model.Znode {
 // MirrorLag is how far the mirror of a live cluster may be behind its controller, in ms.
 const MirrorLag = 5000
 
-// IsMirrored reports whether the znodes of a frame of kstate's own controller come from a mirror.
+// IsMirrored reports whether the znodes for f come from a local mirror of ZooKeeper, which may lag
+// behind kstate's own controller.
 func IsMirrored(f *model.Frame) bool {
 	return f.Mode == model.ControlMode || (f.Mode == model.LabMode && strings.Contains(f.Address, model.LabChrootPrefix))
 }
 
-// CatchUp adds to a mirror what its controller had just written before a record, or read in the same
-// event. now is the time of that record; session owns the controller's ephemeral znodes.
+// CatchUp compensates for mirror lag by applying the controller's recent ZooKeeper calls to t. It
+// applies the writes made shortly before record n, as well as the reads of the event in progress.
+// now is the timestamp of record n, and session is the owner of the controller's ephemeral znodes.
 func CatchUp(t *znodes.Tree, h model.HistoryView, n int, now, session int64) {
 	for i := h.After(now - MirrorLag); i < n; i++ {
 		if call, ok := h.Record(i).Step.(*model.Call); ok && (call.Writes() || h.Record(i).EventSeq == h.Record(n-1).EventSeq) {

@@ -6,10 +6,12 @@ import (
 	"kstate/model"
 )
 
-// previewsStop reports whether the election of a job needs the rules and a copy, and so the lane of the findings.
+// previewsStop reports whether j requests a preview of stopping a broker. That preview needs the
+// diagnostic rules and a simulation, so it runs on the diagnosis lane.
 func (j *job) previewsStop() bool { return j.election != nil && j.election.Stops }
 
-// updateStopPreview runs one preview at a time, so brokers that the cursor passes meanwhile cost nothing.
+// updateStopPreview starts the broker stop preview that j requests. Only one runs at a time, so no
+// work is wasted on brokers that the cursor passes over in the meantime.
 func (d *diagnosis) updateStopPreview(j *job, s *Snapshot) {
 	d.ofStop.collect()
 	if !j.previewsStop() || j.answers.Preview != nil || d.ofStop.running() || errors.Is(s.Err, ErrLoading) {

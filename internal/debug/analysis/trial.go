@@ -10,7 +10,8 @@ import (
 // appear together, and the dashboard does not flicker.
 const tryTimeout = 200 * time.Millisecond
 
-// trial tries remedies beside the lane of the findings, one trial at a time. Only that lane calls its methods.
+// A trial runs one simulation at a time in the background on behalf of the diagnosis lane. Only
+// that lane's goroutine may call its methods.
 type trial struct {
 	worker *Worker
 	ended  chan struct{} // nil if there is no trial to collect
@@ -19,8 +20,9 @@ type trial struct {
 
 func (t *trial) running() bool { return t.ended != nil }
 
-// start calls try on another goroutine, and tells whether that has ended in time. Otherwise the lane is woken when
-// it has. use is called on the lane, now or by collect.
+// start runs try on a new goroutine and reports whether it finished within tryTimeout. For a frame
+// from the history, start returns false without waiting. Once try has finished, use is called on
+// the lane's goroutine, either by start or by collect after the lane has been woken.
 func (t *trial) start(f *model.Frame, try, use func()) (inTime bool) {
 	ended := make(chan struct{})
 	t.ended, t.use = ended, use
@@ -40,7 +42,7 @@ func (t *trial) start(f *model.Frame, try, use func()) (inTime bool) {
 	return false
 }
 
-// collect uses the result if there is one.
+// collect calls t.use if the simulation has finished. It doesn't block.
 func (t *trial) collect() {
 	select {
 	case <-t.ended:

@@ -16,13 +16,15 @@ const (
 	restShare = 3 // a rest is that many times as long as the work before it
 )
 
-// Subjects are what the operator has chosen. The zero value asks only for findings.
+// Subjects holds the items that the operator has selected for inspection and explanation. The zero
+// value requests only findings.
 type Subjects struct {
 	Inspect model.Inspect
 	Explain model.Subject
 }
 
-// Answers belong to the moment and the subjects that were submitted last. Each is nil until it is ready.
+// Answers holds a Worker's results for the most recently submitted moment and subjects. Each field
+// is nil until its result is ready.
 type Answers struct {
 	Attention   *model.Attention
 	Explanation *model.Explanation
@@ -33,7 +35,8 @@ type Answers struct {
 	Forecast    *model.Forecast
 }
 
-// Attach puts the answers into a frame.
+// Attach copies the results into f. It omits the drop plan and the forecast if they were computed
+// for a different step.
 func (a Answers) Attach(f *model.Frame) {
 	f.Attention, f.Explanation, f.Inspection, f.Preview = a.Attention, a.Explanation, a.Inspection, a.Preview
 	f.LeaderPreview, f.Drop = a.Leaders, nil
@@ -46,7 +49,7 @@ func (a Answers) Attach(f *model.Frame) {
 	}
 }
 
-// job is what is asked of a Worker, and what it has answered so far.
+// A job holds the current requests to a Worker and the results computed so far.
 type job struct {
 	Subjects
 	frame    *model.Frame
@@ -62,7 +65,8 @@ type job struct {
 	previewedWith int64         // the time of the brokers' answers in answers.Preview
 }
 
-// Worker answers for one series of frames. Its methods never wait for its work.
+// A Worker analyses a sequence of frames in the background. Its methods never wait for the analysis
+// to finish.
 type Worker struct {
 	snapshot func(*model.Frame) Snapshot
 	spawn    func(trial func()) // starts a goroutine
@@ -81,14 +85,14 @@ const (
 	laneCount
 )
 
-// lane is one goroutine of a Worker.
+// A lane holds the scheduling state of one of a Worker's goroutines.
 type lane struct {
 	due    signal // there is a newer job
 	urgent signal // the operator waits for it
 	done   bool   // it has finished the newest job; guarded by Worker.mu
 }
 
-// signal wakes one goroutine. Signals that it has not taken yet count as one.
+// A signal wakes one goroutine. Multiple pending signals are coalesced into one.
 type signal chan struct{}
 
 func newSignal() signal { return make(signal, 1) }
@@ -107,8 +111,8 @@ func (s signal) clear() {
 	}
 }
 
-// Start starts a Worker, which ends with ctx. snapshot returns the cluster of a frame; several
-// goroutines call it.
+// Start returns a new Worker that runs until ctx is done. snapshot must return the cluster state
+// for a frame and must be safe for concurrent use.
 func Start(ctx context.Context, snapshot func(*model.Frame) Snapshot) *Worker {
 	return start(ctx, snapshot, func(trial func()) { go trial() })
 }
@@ -124,7 +128,8 @@ func start(ctx context.Context, snapshot func(*model.Frame) Snapshot, spawn func
 	return w
 }
 
-// Submit asks about a frame, in place of all that was asked before. The frame must not change afterwards.
+// Submit requests an analysis of frame f and subjects s, superseding the previous submission. The
+// caller must not modify f afterwards.
 func (w *Worker) Submit(f *model.Frame, s Subjects) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -156,7 +161,7 @@ func (w *Worker) Submit(f *model.Frame, s Subjects) {
 	w.wake(urgent)
 }
 
-// Preview asks once for the result of an election, at the moment that was submitted last.
+// Preview requests a one-time preview of an election at the most recently submitted moment.
 func (w *Worker) Preview(c model.PreviewElection) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -164,7 +169,7 @@ func (w *Worker) Preview(c model.PreviewElection) {
 	w.wake(true)
 }
 
-// PreviewLeaders is the same for a change of leaders.
+// PreviewLeaders requests a one-time preview of a leadership change at the most recently submitted moment.
 func (w *Worker) PreviewLeaders(c model.PreviewLeaders) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -172,7 +177,8 @@ func (w *Worker) PreviewLeaders(c model.PreviewLeaders) {
 	w.wake(true)
 }
 
-// PreviewDrop asks what a DropStep would do, for as long as its step is held.
+// PreviewDrop requests a preview of dropping the pending step. The request stays in effect for as
+// long as that step is pending.
 func (w *Worker) PreviewDrop(c model.PreviewDrop) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -180,10 +186,10 @@ func (w *Worker) PreviewDrop(c model.PreviewDrop) {
 	w.wake(true)
 }
 
-// Changed tells that Answers has something new.
+// Changed returns a channel that receives a value when Answers may have changed.
 func (w *Worker) Changed() <-chan struct{} { return w.changed }
 
-// Answers returns what is ready, and whether that is all that will come.
+// Answers returns the results that are ready and reports whether all work on the current job has finished.
 func (w *Worker) Answers() (a Answers, complete bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -201,13 +207,13 @@ func sameMoment(a, b *model.Frame) bool {
 	return a.Past.Record == b.Past.Record && a.Now == b.Now
 }
 
-// hasReconnected reports whether an observer has caught up after a lost connection. The frames of the gap itself may
-// have been dropped.
+// hasReconnected reports whether an observing kstate reconnected to ZooKeeper between frames before and f. It
+// compares connection times because the frames from the outage itself may have been dropped.
 func hasReconnected(before, f *model.Frame) bool {
 	return f.Mode.Beside() && f.Past == nil && f.Connection.Connected && f.Connection.Since != before.Connection.Since
 }
 
-// wake tells the lanes of a new job. The caller holds mu.
+// wake notifies every lane of a new job. The caller must hold w.mu.
 func (w *Worker) wake(urgent bool) {
 	for _, l := range w.lanes {
 		l.done = false
@@ -218,7 +224,8 @@ func (w *Worker) wake(urgent bool) {
 	}
 }
 
-// resumeAfter wakes the lanes when a trial has ended. Until then, the answers are not complete.
+// resumeAfter arranges to wake the lanes once ended is closed. Until then, Answers reports the
+// results as incomplete.
 func (w *Worker) resumeAfter(ended <-chan struct{}, urgent bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -270,7 +277,8 @@ func (w *Worker) finish(l *lane) {
 	}
 }
 
-// publish lets set change the answers of the newest job, unless that is about another moment than j.
+// publish calls set to update the current job's results, unless the Worker has moved on from j to a
+// different moment.
 func (w *Worker) publish(j *job, set func(newest *job)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -280,7 +288,7 @@ func (w *Worker) publish(j *job, set func(newest *job)) {
 	}
 }
 
-// abandoned tells that the screen has left the moment of a job.
+// abandoned reports whether the Worker has moved on from j to a different moment.
 func (w *Worker) abandoned(j *job) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
