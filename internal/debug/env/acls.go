@@ -10,14 +10,14 @@ import (
 	"kstate/model"
 )
 
-// Authorizer are the settings of Kafka's AclAuthorizer, whose rules are in ZooKeeper.
+// Authorizer holds the settings of Kafka's AclAuthorizer, which stores its ACLs in ZooKeeper.
 type Authorizer struct {
 	SuperUsers     []string // User:NAME
 	EveryoneIfNone bool     // allow.everyone.if.no.acl.found
 }
 
-// acls keeps the access control lists of ZooKeeper up to date. Until they have been read,
-// only super users are allowed anything. Kafka: AclAuthorizer, ZkAclChangeStore.
+// acls keeps an up-to-date copy of the Kafka ACLs stored in ZooKeeper. Until they have been read,
+// only super users are authorized. Kafka: AclAuthorizer, ZkAclChangeStore.
 type acls struct {
 	how  Authorizer
 	do   func(*model.Call) model.Result
@@ -34,21 +34,21 @@ func newACLs(how Authorizer, do func(*model.Call) model.Result, fail func(error)
 	return a
 }
 
-// run reads the lists again after each notification: a watch fired, or a new session has no
-// watches.
+// run loads the ACLs and then reloads them after each notification until ctx is done. A
+// notification means that a watch fired or that a new session needs its watches set.
 func (a *acls) run(ctx context.Context) {
 	a.look()
 	a.ready()
 	a.each(ctx, a.look)
 }
 
-// watches tells whether the watch of this path belongs to the lists.
+// watches reports whether path is one of the znodes watched for ACL changes.
 func (a *acls) watches(path string) bool {
 	return path == model.ACLChangesPath || path == model.ExtendedACLChangesPath
 }
 
-// look sets the watches before it reads the lists, so that no change is missed. If that
-// fails, the old lists stay in force.
+// look reloads the ACLs. It sets the watches first so that no change is missed. If reading fails,
+// the old ACLs remain in effect.
 func (a *acls) look() {
 	for _, path := range []string{model.ACLChangesPath, model.ExtendedACLChangesPath} {
 		r := a.do(&model.Call{Purpose: "get_acl_changes", Ops: []model.Op{{Kind: model.OpChildren, Path: path, Watch: true}}})

@@ -13,8 +13,8 @@ import (
 	"kstate/model"
 )
 
-// brokers are those that the controller knows, with the protocol versions that they
-// support. Any of them can answer a request that is not only for the controller.
+// brokers tracks the brokers known to the controller and the API versions that they support. Any of
+// them can serve a request that doesn't need the controller.
 type brokers struct {
 	dial     wire.Dialer
 	listener string // the listener for these questions
@@ -40,7 +40,7 @@ func newBrokers(dial wire.Dialer, listener string) *brokers {
 	return b
 }
 
-// beside runs work for which close waits.
+// beside runs work in the background. The close method cancels it and waits for it to return.
 func (b *brokers) beside(work func(context.Context)) { b.done.Go(func() { work(b.ctx) }) }
 
 func (b *brokers) close() {
@@ -48,7 +48,7 @@ func (b *brokers) close() {
 	b.done.Wait()
 }
 
-// linked asks a new broker for its versions, and forgets one that is gone.
+// linked starts querying a newly linked broker for its API versions, or forgets a broker that has gone away.
 func (b *brokers) linked(s *model.Link) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -75,7 +75,7 @@ func (b *brokers) linked(s *model.Link) {
 	})
 }
 
-// versions are those that all brokers support, as far as they have answered.
+// versions returns the API versions supported by all brokers that have responded so far.
 func (b *brokers) versions() map[int16]model.VersionRange {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -88,7 +88,7 @@ func (b *brokers) versions() map[int16]model.VersionRange {
 	return wire.AllTake(of)
 }
 
-// answering are the brokers that have told their versions, by id.
+// answering returns the brokers that have reported their API versions, sorted by ID.
 func (b *brokers) answering() (list []model.Broker) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -100,7 +100,7 @@ func (b *brokers) answering() (list []model.Broker) {
 	return list
 }
 
-// dialAny connects to a broker, to the next one with each call, and returns its id.
+// dialAny connects to a broker chosen in round-robin order and returns the connection and the broker's ID.
 func (b *brokers) dialAny(ctx context.Context) (net.Conn, int32, error) {
 	choices := b.answering()
 	if len(choices) == 0 {
@@ -112,7 +112,8 @@ func (b *brokers) dialAny(ctx context.Context) (net.Conn, int32, error) {
 	return conn, chosen.ID, err
 }
 
-// ask finds the newest protocol that fits all brokers. It replaces the call before.
+// ask determines in the background the newest inter-broker protocol that the brokers at endpoints
+// all support, and passes it to tell. It cancels any previous query that is still running.
 func (b *brokers) ask(endpoints []model.Endpoint, tell func(model.InterBrokerProtocol)) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

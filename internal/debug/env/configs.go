@@ -10,9 +10,9 @@ import (
 	"kstate/model"
 )
 
-// settings follows changes of settings, which brokers announce at /config/changes. A
-// controller has to know when unclean election is switched on, for a topic or for all
-// brokers. Kafka: ZkConfigManager, TopicConfigHandler, DynamicLogConfig.
+// settings watches the config change notifications under /config/changes, because the controller
+// must know when unclean leader election is enabled for a topic or for all brokers.
+// Kafka: ZkConfigManager, TopicConfigHandler, DynamicLogConfig.
 type settings struct {
 	do         func(*model.Call) model.Result
 	tell       func(model.Input)
@@ -34,17 +34,18 @@ func newSettings(do func(*model.Call) model.Result, opt *Options) *settings {
 	return c
 }
 
-// run checks again after each notification: the watch fired, or a new session has no watch.
+// run checks for config changes whenever the watch fires or a new session needs the watch set,
+// until ctx is done.
 func (c *settings) run(ctx context.Context) { c.each(ctx, c.look) }
 
 func (c *settings) watches(path string) bool { return path == model.ConfigChangesPath }
 
-// look reads the new announcements, and sets the watch again.
+// look processes any new config change notifications and sets the watch again.
 func (c *settings) look() {
 	if was, want := c.static, c.wantStatic.Load(); was != want {
 		c.static = want
 		if !c.reread(model.ParsePath(model.BrokerDefaultConfigPath())) {
-			c.static = was // the next look tries again
+			c.static = was // the next check retries
 		}
 	}
 	r := c.do(&model.Call{Purpose: "get_config_changes", Ops: []model.Op{{Kind: model.OpChildren, Path: model.ConfigChangesPath, Watch: true}}})
@@ -76,13 +77,14 @@ func (c *settings) look() {
 	slices.Sort(changed)
 	for _, path := range changed {
 		if !c.changed(path) {
-			return // the next look reads these announcements again
+			return // the next check reads these notifications again
 		}
 	}
 	c.last = newest
 }
 
-// changed follows one announcement. It is false if a read has failed that may succeed later.
+// changed processes the config change notification at path. It returns false if a read failed and
+// should be retried.
 func (c *settings) changed(path string) (read bool) {
 	data, read := c.get(path)
 	change, present, err := model.DecodeConfigChange(path, data)
@@ -100,7 +102,8 @@ func (c *settings) get(path string) (data []byte, read bool) {
 	return r.Ops[0].Data, true
 }
 
-// reread tells the controller if unclean election has changed for a topic or for the brokers.
+// reread reads the topic or broker config identified by of, and notifies the controller of any relevant
+// change to unclean leader election. It returns false if a read failed and should be retried.
 func (c *settings) reread(of model.ZnodeRef) (read bool) {
 	read = true
 	get := func(path string) []byte {
@@ -119,7 +122,8 @@ func (c *settings) reread(of model.ZnodeRef) (read bool) {
 	return true
 }
 
-// SetStaticUnclean changes Options.UncleanStatic. It needs Options.Configs.
+// SetStaticUnclean changes the value given in Options.UncleanStatic. It may be called only if
+// Options.Configs was set.
 func (o *Live) SetStaticUnclean(on bool) {
 	o.settings.wantStatic.Store(on)
 	o.settings.notify()

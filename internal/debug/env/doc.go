@@ -1,12 +1,14 @@
-// Package env connects a controller to the real world: to ZooKeeper by kstate/zkwatch, to
-// brokers and clients by kstate/internal/kafka/wire, to a clock for alarms and to random numbers
-// for topic ids. The lab uses it too, with simulated brokers at the other end.
+// Package env connects a controller to the outside world. Its main type, Live, performs the
+// controller's steps using ZooKeeper (through kstate/zkwatch), brokers and clients (through
+// kstate/internal/kafka/wire), a clock for timers, and random numbers for topic IDs. The lab uses
+// it too, with simulated brokers at the other end.
 //
-// It decides nothing, and has no engine.
+// The package makes no controller decisions and doesn't run an engine.
 //
-// Duties of the caller:
-//   - Call Perform from one goroutine for calls, and from one for all other steps.
-//   - Options.OnInput must not block.
-//   - Call EventEnded after each event: clients' metadata requests see what it
-//     changed, and after an Expire the next ZooKeeper session waits for it.
+// Callers must follow these rules:
+//   - Call Perform from a single goroutine for ZooKeeper calls, and from a single goroutine for all
+//     other steps.
+//   - Don't block in Options.OnInput.
+//   - Call EventEnded after each event. It makes the event's changes visible to clients' metadata
+//     requests and, after an Expire event, allows the next ZooKeeper session to start.
 package env

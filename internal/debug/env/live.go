@@ -17,7 +17,7 @@ import (
 	"kstate/zkwatch"
 )
 
-// Options of an Outside. ZooKeeper, ControllerID, Listener and OnInput are required.
+// Options configures a Live. ZooKeeper, ControllerID, Listener and OnInput are required.
 type Options struct {
 	ZooKeeper      zkwatch.Options // Dial sets its OnInput
 	ControllerID   int32
@@ -48,13 +48,14 @@ type Options struct {
 	OnFailure   func(error)  // gets each failed or broken connection; may be nil
 }
 
-// Listener is an address for brokers and clients. With port 0 it is any free one.
+// A Listener describes an address on which to accept connections from brokers and clients. Port 0
+// selects any free port.
 type Listener struct {
 	Name, Address string
 	Protocol      security.Protocol // by default PLAINTEXT
 }
 
-// Live carries out a controller's steps.
+// Live performs a controller's steps against ZooKeeper, brokers and clients over network connections.
 type Live struct {
 	opt      Options
 	Conn     *zkwatch.Conn
@@ -77,14 +78,14 @@ type Live struct {
 	closed bool
 }
 
-// follower reads something in ZooKeeper again each time that it is rung.
+// A follower keeps some ZooKeeper data up to date by rereading it whenever it is notified.
 type follower interface {
 	watches(path string) bool // the watch is its own, not the controller's
 	notify()
 	run(context.Context)
 }
 
-// Dial connects to ZooKeeper and opens the listener.
+// Dial opens the listeners, connects to ZooKeeper and returns a new Live.
 func Dial(ctx context.Context, opt Options) (*Live, error) {
 	o := &Live{opt: opt, alarms: map[string]func() bool{}}
 	o.clusterID.Store(&opt.ClusterID)
@@ -145,7 +146,8 @@ func Dial(ctx context.Context, opt Options) (*Live, error) {
 	return o, nil
 }
 
-// dialZooKeeper gives a connection the timeouts of a lab's clock, if there is one.
+// dialZooKeeper connects to ZooKeeper. If own is not nil, timeouts are measured by that lab clock
+// instead of the wall clock.
 func dialZooKeeper(ctx context.Context, opt zkwatch.Options, own *clock.Clock) (*zkwatch.Conn, error) {
 	if own == nil {
 		return zkwatch.Dial(ctx, opt)
@@ -168,7 +170,8 @@ func dialZooKeeper(ctx context.Context, opt zkwatch.Options, own *clock.Clock) (
 	return zkwatch.Dial(ctx, opt)
 }
 
-// onZooKeeperInput passes on what ZooKeeper reports, except for the followers' own watches.
+// onZooKeeperInput forwards ZooKeeper inputs to the controller. A watch event for a follower's path
+// goes to that follower instead.
 func (o *Live) onZooKeeperInput(s model.Input) {
 	for _, f := range o.followers {
 		switch s := s.(type) {
@@ -184,8 +187,8 @@ func (o *Live) onZooKeeperInput(s model.Input) {
 	o.opt.OnInput(s)
 }
 
-// listen opens a listener. It is served once ZooKeeper is connected. Brokers and clients
-// get the host name as it was given.
+// listen opens l, which won't be served until ZooKeeper is connected. The host name is advertised
+// to brokers and clients exactly as given.
 func (o *Live) listen(l Listener) error {
 	if l.Protocol == "" {
 		l.Protocol = security.Plaintext
@@ -213,13 +216,15 @@ func (o *Live) listen(l Listener) error {
 	return nil
 }
 
-// Self is the address of this process for brokers and clients.
+// Self returns this process's broker ID, rack and endpoints, as advertised to brokers and clients.
 func (o *Live) Self() model.Broker { return o.self }
 
-// Unprotected are the names of the listeners with neither authentication nor authorization.
+// Unprotected returns the names of the listeners that have neither authentication nor
+// authorization.
 func (o *Live) Unprotected() []string { return o.open }
 
-// ListenerWarnings say which clients will not accept a listener.
+// ListenerWarnings returns a warning for each listener whose TLS certificate will be rejected by
+// clients that verify host names.
 func (o *Live) ListenerWarnings() []string { return o.warnings }
 
 func (o *Live) cluster() wire.Cluster {
@@ -233,7 +238,8 @@ func (o *Live) cluster() wire.Cluster {
 	return c
 }
 
-// EventEnded passes on the controller's memory, for metadata requests.
+// EventEnded must be called after each event. It publishes v, the controller's in-memory state, for serving
+// metadata requests. After an Expire event, it also allows a new ZooKeeper session to start.
 func (o *Live) EventEnded(e model.Event, v *model.View, active bool) {
 	if _, expire := e.(*model.Expire); expire {
 		o.Conn.Proceed()
@@ -245,8 +251,9 @@ func (o *Live) EventEnded(e model.Event, v *model.View, active bool) {
 	o.Server.Viewed()
 }
 
-// hideDeletedTopics takes a topic out of this listener's metadata when the brokers are told to forget it. A pause can
-// delay the end of that event, and kafka-topics --describe fails if one broker lists a topic that another does not know.
+// hideDeletedTopics removes topics from the metadata that kstate serves as soon as request tells
+// the brokers to forget them. It can't wait for the end of the event, which a pause may delay,
+// because kafka-topics --describe fails if one broker lists a topic that another doesn't know.
 // Kafka: ZkMetadataCache.updateMetadata.
 func (o *Live) hideDeletedTopics(request model.ControlRequest) {
 	update, ok := request.(*model.UpdateMetadataRequest)
@@ -264,7 +271,7 @@ func (o *Live) hideDeletedTopics(request model.ControlRequest) {
 	o.view.Store(shown.Freeze())
 }
 
-// Perform carries out one step. Only calls wait for an answer.
+// Perform executes step s and returns its result. It waits for a response only if s is a ZooKeeper call.
 func (o *Live) Perform(s model.Step) model.Result {
 	var r model.Result
 	switch s := s.(type) {
@@ -293,7 +300,8 @@ func (o *Live) Perform(s model.Step) model.Result {
 	return r
 }
 
-// linked notes which brokers there are.
+// linked handles the addition or removal of a broker. It updates the set of brokers that requests are relayed
+// to and, for a new broker, reads the cluster ID in the background if it is still unknown.
 func (o *Live) linked(s *model.Link) {
 	if o.opt.Relay {
 		o.brokers.linked(s)
@@ -308,7 +316,7 @@ func (o *Live) linked(s *model.Link) {
 	}
 }
 
-// probe asks the brokers for their versions, instead of those before.
+// probe starts querying the brokers in s for their API versions, replacing any probe in progress.
 func (o *Live) probe(s *model.Probe) {
 	var endpoints []model.Endpoint
 	for i := range s.Brokers {
@@ -319,9 +327,8 @@ func (o *Live) probe(s *model.Probe) {
 	o.brokers.ask(endpoints, func(v model.InterBrokerProtocol) { o.opt.OnInput(&model.ProtocolLearned{IBP: v}) })
 }
 
-// drawID is a random topic id, but none that Kafka reserves or whose text begins with a
-// dash.
-// Kafka: Uuid.randomUuid.
+// drawID returns a random topic ID that isn't reserved by Kafka and whose string form doesn't begin
+// with a dash. Kafka: Uuid.randomUuid.
 func drawID(random io.Reader) model.Uuid {
 	if random == nil {
 		random = rand.Reader
@@ -351,7 +358,7 @@ func (o *Live) alarm(a *model.Alarm) {
 	o.alarms[name] = o.opt.Clock.AfterFunc(time.Duration(a.AfterMillis)*time.Millisecond, func() { o.opt.OnInput(&model.AlarmRang{Name: name}) })
 }
 
-// Connection is the state of the connection to ZooKeeper.
+// Connection returns the state of the ZooKeeper connection.
 func (o *Live) Connection() model.Connection {
 	s := o.Conn.State()
 	c := model.Connection{Session: s.SessionID, Connected: s.Phase == zkwatch.Connected, Since: s.Since.UnixMilli(), Text: s.Phase.String()}
@@ -364,10 +371,10 @@ func (o *Live) Connection() model.Connection {
 	return c
 }
 
-// ExpireSession closes the session as if it had expired.
+// ExpireSession closes the ZooKeeper session as if it had expired.
 func (o *Live) ExpireSession() error { return o.Conn.EndSession() }
 
-// Channels is the state of the connections to brokers.
+// Channels returns the state of the connections to the brokers.
 func (o *Live) Channels() []model.Channel {
 	all, behind := o.channels.Snapshot(), o.opt.Clock.Behind().Milliseconds()
 	for i := range all {
@@ -378,12 +385,12 @@ func (o *Live) Channels() []model.Channel {
 	return all
 }
 
-// Brokers describes the brokers that are registered or have replicas.
+// Brokers returns the status of every broker in v that is registered or has replicas assigned.
 func (o *Live) Brokers(v *model.View) []model.BrokerStatus {
 	return v.BrokerStatuses()
 }
 
-// Close ends the session, the channels and the listeners.
+// Close stops the timers and closes the ZooKeeper session, the broker connections and the listeners.
 func (o *Live) Close() {
 	o.mu.Lock()
 	o.closed = true

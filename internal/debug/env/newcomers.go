@@ -7,14 +7,15 @@ import (
 	"kstate/model"
 )
 
-// Newcomers keeps the metadata of brokers up to date that have registered while the controller is held.
+// Newcomers supplies metadata to brokers that register while the controller is paused.
 //
-// Until its first UpdateMetadata, a broker tells clients that there are no brokers and no topics. One such answer makes
-// librdkafka close all its connections and fail its queued records. So a newcomer gets what the other brokers have been
-// sent, and a copy of each later update, until the controller itself addresses it. It gets no LeaderAndIsr, so it
-// begins neither to lead nor to follow.
+// Until a broker receives its first UpdateMetadata request, it tells clients that there are no
+// brokers and no topics. A single such response makes librdkafka close all its connections and fail
+// its queued records. A new broker is therefore sent the metadata that the other brokers already
+// have, plus a copy of each later update, until the controller itself contacts it. It is sent no
+// LeaderAndIsr request, so it doesn't become a leader or a follower.
 //
-// Use it from the goroutine that performs the Send steps.
+// A Newcomers must be used only from the goroutine that performs Send steps.
 type Newcomers struct {
 	channels aheadChannels
 
@@ -25,21 +26,22 @@ type Newcomers struct {
 	served    map[int32]model.Broker
 }
 
-// aheadChannels is the part of wire.Channels that Newcomers needs.
+// aheadChannels is the subset of wire.Channels that Newcomers uses.
 type aheadChannels interface {
 	SendAhead(model.Broker, model.ControlRequest) error
 	DropAhead(model.Broker)
 }
 
-// NewNewcomers returns a Newcomers that uses the controller's channels.
+// NewNewcomers returns a Newcomers that sends over the controller's broker connections.
 func (o *Live) NewNewcomers() *Newcomers { return newNewcomers(o.channels) }
 
 func newNewcomers(channels aheadChannels) *Newcomers {
 	return &Newcomers{channels: channels, addressed: map[int32]int64{}, served: map[int32]model.Broker{}}
 }
 
-// Serve takes the registered brokers, or nil if the controller knows them all. It returns those for which it has just
-// queued the metadata.
+// Serve queues the current metadata for each new broker in registered and returns the IDs of the
+// brokers it has just started serving. It stops serving brokers that are no longer listed. Pass nil
+// if the controller already knows all registered brokers.
 func (n *Newcomers) Serve(registered []model.Broker) (begun []int32) {
 	if n.view == nil || len(n.view.Brokers()) == 0 || len(n.addressed) == 0 { // no broker has metadata to copy
 		registered = nil
@@ -63,12 +65,14 @@ func (n *Newcomers) Serve(registered []model.Broker) (begun []int32) {
 	return begun
 }
 
-// isNew leaves out kstate itself, which registers for the sake of old brokers.
+// isNew reports whether the controller has yet to send b an UpdateMetadata request in b's current epoch. It
+// returns false for kstate itself, which registers as a broker for compatibility with old brokers.
 func (n *Newcomers) isNew(b model.Broker) bool {
 	return b.ID != n.last.ControllerID && b.Epoch > n.addressed[b.ID]
 }
 
-// Sent must be called for each request of the controller.
+// Sent must be called for each request that the controller sends to a broker. It copies
+// UpdateMetadata requests to the new brokers.
 func (n *Newcomers) Sent(s *model.Send) {
 	r, ok := s.Request.(*model.UpdateMetadataRequest)
 	if !ok {
@@ -91,7 +95,7 @@ func (n *Newcomers) Sent(s *model.Send) {
 	}
 }
 
-// EventEnded must be called after each event.
+// EventEnded records the controller's in-memory state v. It must be called after each event.
 func (n *Newcomers) EventEnded(v *model.View, active bool) {
 	n.view = v
 	n.updates = nil
@@ -102,7 +106,9 @@ func (n *Newcomers) EventEnded(v *model.View, active bool) {
 	}
 }
 
-// send fails if the broker lacks the listener, which the controller reports when it gets there.
+// send queues an UpdateMetadata request with the given entries for b and reports whether it
+// succeeded. It fails if b lacks the controller's listener, an error that the controller will
+// report itself once it reaches b.
 func (n *Newcomers) send(b model.Broker, entries []model.UpdateMetadataEntry) (queued bool) {
 	r := n.last
 	r.BrokerEpoch = b.Epoch
@@ -110,7 +116,7 @@ func (n *Newcomers) send(b model.Broker, entries []model.UpdateMetadataEntry) (q
 	return n.channels.SendAhead(b, &r) == nil
 }
 
-// sentEntries returns what the other brokers have been told of each partition.
+// sentEntries returns the partition metadata that the other brokers have been sent, sorted by partition.
 func (n *Newcomers) sentEntries() []model.UpdateMetadataEntry {
 	entries := map[model.TopicPartition]model.UpdateMetadataEntry{}
 	for t := range n.view.Topics() {

@@ -2,13 +2,13 @@ package env
 
 import "context"
 
-// notifier wakes a goroutine that checks something. If it rings several times before the check,
-// there is one check.
+// A notifier wakes a goroutine to make it recheck something. Multiple pending notifications are
+// coalesced into one.
 type notifier chan struct{}
 
 func newNotifier() notifier { return make(notifier, 1) }
 
-// notify never blocks.
+// notify wakes the goroutine without blocking.
 func (b notifier) notify() {
 	select {
 	case b <- struct{}{}:
@@ -16,7 +16,7 @@ func (b notifier) notify() {
 	}
 }
 
-// each calls look after each notification, until the context ends.
+// each calls look after every notification until ctx is done.
 func (b notifier) each(ctx context.Context, look func()) {
 	for {
 		select {

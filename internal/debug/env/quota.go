@@ -8,11 +8,12 @@ import (
 
 const mutationRateKey = "controller_mutation_rate"
 
-// quotaLevel is a place where a quota can be set, and how its requests are counted.
+// A quotaLevel pairs the path of a znode that can define a quota with the name under which requests
+// count against that quota.
 type quotaLevel struct{ path, from string }
 
-// quotaLevels are the places for one client, the one with the highest priority first.
-// Kafka: ClientQuotaManager, DefaultQuotaCallback.quotaLimit.
+// quotaLevels returns the levels at which a quota can be set for the given user and client ID,
+// highest precedence first. Kafka: ClientQuotaManager, DefaultQuotaCallback.quotaLimit.
 func quotaLevels(user, client string) []quotaLevel {
 	path := func(kind, name string) string { return model.ConfigEntityPath(kind, name) }
 	both, all, byClient := "user "+user+", client "+client, "user "+user, "client "+client
@@ -29,7 +30,8 @@ func quotaLevels(user, client string) []quotaLevel {
 	}
 }
 
-// quota reads a client's controller_mutation_rate. One that cannot be read is no limit.
+// quota returns a client's controller_mutation_rate and the name under which its requests are
+// counted. A rate of 0 means no limit. Configs that can't be read are ignored.
 func (o *Live) quota(user, clientID string) (from string, rate float64) {
 	levels := quotaLevels(sanitize(user), sanitize(clientID))
 	paths := make([]string, len(levels))
@@ -49,9 +51,8 @@ func (o *Live) quota(user, clientID string) (from string, rate float64) {
 	return "", 0
 }
 
-// sanitize writes a name as it stands in a path: all but letters, digits, dots, dashes and
-// underscores become percent signs with hexadecimal digits.
-// Kafka: Sanitizer.sanitize.
+// sanitize escapes name for use in a znode path by percent-encoding every byte other than ASCII
+// letters, digits, dots, dashes and underscores. Kafka: Sanitizer.sanitize.
 func sanitize(name string) string {
 	const hex = "0123456789ABCDEF"
 	var out []byte

@@ -8,8 +8,7 @@ import (
 	"kstate/model"
 )
 
-// scramUsers are the users in ZooKeeper with their SCRAM credentials. No error contains a
-// credential.
+// scramUsers reads and writes users' SCRAM credentials in ZooKeeper. Its errors never contain a credential.
 type scramUsers struct {
 	do func(*model.Call) model.Result
 }
@@ -18,7 +17,7 @@ func scramPath(user string) string {
 	return model.ConfigEntityPath(model.ConfigTypeUsers, sanitize(user))
 }
 
-// config reads the settings of a user and the version of the znode; nil if there is none.
+// config returns user's config and the version of its znode. The map is nil if the znode doesn't exist.
 func (s scramUsers) config(user string) (map[string]string, int32, error) {
 	path := scramPath(user)
 	z, err := model.ReadZnodes(s.do, "get_credentials", path)
@@ -32,7 +31,7 @@ func (s scramUsers) config(user string) (map[string]string, int32, error) {
 	return config, z[0].Stat.Version, nil
 }
 
-// credential finds the credential of a client that authenticates.
+// credential looks up user's SCRAM credential for mechanism m, to authenticate a client.
 // Kafka: ScramCredentialUtils, CredentialProvider.
 func (s scramUsers) credential(user string, m security.Mechanism) (security.ScramCredential, bool, error) {
 	config, _, err := s.config(user)
@@ -47,8 +46,8 @@ func (s scramUsers) credential(user string, m security.Mechanism) (security.Scra
 	return c, true, nil
 }
 
-// alter sets credentials of a user, deletes those that are "", and announces the change to
-// the brokers. Kafka: AdminZkClient.changeConfigs.
+// alter updates user's SCRAM credentials and notifies the brokers of the change. An empty string
+// deletes the credential for that mechanism. Kafka: AdminZkClient.changeConfigs.
 func (s scramUsers) alter(user string, credentials map[security.Mechanism]string) (model.KafkaError, string) {
 	config, version, err := s.config(user)
 	if err != nil {

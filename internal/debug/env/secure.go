@@ -12,7 +12,7 @@ import (
 	"kstate/model"
 )
 
-// dialer are the settings for connections to brokers, by listener.
+// A dialer connects to brokers and caches the security settings for each listener.
 type dialer struct {
 	settings security.Settings // of a broker
 
@@ -20,7 +20,7 @@ type dialer struct {
 	known map[string]*security.Channel
 }
 
-// dial connects to an endpoint with its security protocol.
+// dial connects to e using the endpoint's security protocol.
 func (c *dialer) dial(ctx context.Context, e model.Endpoint) (net.Conn, error) {
 	if security.Protocol(e.Protocol) == security.Plaintext {
 		return wire.DialPlain(ctx, e)
@@ -54,7 +54,7 @@ func (c *dialer) channel(e model.Endpoint) (*security.Channel, error) {
 	return &channel, nil
 }
 
-// codeOf is the first code that is not OK.
+// codeOf returns the code of the first failed operation in r, or r.Code if no operation failed.
 func codeOf(r model.Result) model.Code {
 	for i := range r.Ops {
 		if r.Ops[i].Code != model.CodeOK {
