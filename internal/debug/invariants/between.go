@@ -6,7 +6,7 @@ import (
 	"kstate/model"
 )
 
-// between checks the memory of an active controller between two events.
+// between checks the invariants that an active controller's in-memory state must satisfy between events.
 func (i *Checker) between(v *model.View) {
 	offline, imbalanced := 0, 0
 	for t := range v.Entries() {
@@ -43,8 +43,8 @@ func (i *Checker) between(v *model.View) {
 	i.failed(v)
 }
 
-// balanced reports whether the preferred replica, which is the first one, is the leader.
-// While a reassignment adds this replica, it must not be in the ISR yet.
+// balanced reports whether p is led by its preferred (first) replica. If a reassignment is still
+// adding that replica, p instead counts as balanced until the replica joins the ISR.
 func balanced(p *model.Partition) bool {
 	head := p.Assignment.Replicas[0]
 	if slices.Contains(p.Assignment.Adding, head) {
@@ -53,8 +53,8 @@ func balanced(p *model.Partition) bool {
 	return p.Leadership.Leader == head
 }
 
-// topic checks one topic. The caller leaves out topics that were deleted behind the
-// controller's back.
+// topic checks the partition and replica states of t. The caller must skip topics that were deleted
+// without the controller's involvement.
 func (i *Checker) topic(v *model.View, t *model.Topic) {
 	queued := v.IsQueued(t.Name)
 	for n, p := range t.Partitions() {
@@ -104,7 +104,7 @@ func (i *Checker) fresh(v *model.View, tp model.TopicPartition, p *model.Partiti
 	}
 }
 
-// znode compares a state znode with its earlier content and with the controller's memory.
+// znode checks tp's state znode against its earlier contents and the controller's in-memory state.
 func (i *Checker) znode(v *model.View, tp model.TopicPartition, p *model.Partition) {
 	path := model.TopicPartitionStatePath(tp)
 	data, stat, present := i.read(path)
@@ -130,7 +130,7 @@ func (i *Checker) znode(v *model.View, tp model.TopicPartition, p *model.Partiti
 	}
 }
 
-// deletion checks what the memory says about topic deletions.
+// deletion checks that the in-memory state of topic deletions is consistent.
 func (i *Checker) deletion(v *model.View) {
 	for t := range v.TopicsWithDeletionStarted.All() {
 		if !v.IsQueued(t) {
@@ -151,7 +151,8 @@ func (i *Checker) deletion(v *model.View) {
 	}
 }
 
-// failed checks the replicas whose broker or log directory has failed during this event.
+// failed checks that replicas whose broker or log directory failed during this event are in the
+// OfflineReplica state.
 func (i *Checker) failed(v *model.View) {
 	if v.Epoch != i.before.Epoch {
 		return

@@ -1,11 +1,11 @@
-// Package invariants checks what must be true for Kafka's controller at all times. It
-// looks at the steps of an engine, at its memory and at the znodes. The invariants have
-// numbers; docs/dev/kafka-map.md says where Kafka itself breaks them, and which only tests check.
+// Package invariants checks the properties that must always hold for Kafka's controller. A Checker
+// examines an engine's steps, its in-memory state and the znodes. Each violation is reported with
+// its invariant's number. See docs/dev/kafka-map.md for where Kafka itself breaks the invariants
+// and which ones only tests check.
 //
-// Only tests and the simulation use it. It may import model and engine.
+// The package is used only by tests and the simulator. It may import model and engine.
 //
-// Duties of the caller:
-//   - Call Checker.Took after each step, and Checker.Fault after each fault: a ZooKeeper
-//     error that is not retried, or a state znode that somebody else has deleted. Some
-//     invariants are true only until the first fault.
+// Callers must call Checker.Took after each step and Checker.Fault after each fault. A fault is a
+// ZooKeeper error that isn't retried, or the deletion of a partition state znode by another
+// process. Some invariants hold only until the first fault.
 package invariants

@@ -9,7 +9,7 @@ import (
 	"kstate/model"
 )
 
-// Checker checks the invariants of one engine.
+// A Checker checks the controller invariants for one engine.
 type Checker struct {
 	e      *engine.Engine
 	read   Znodes
@@ -36,16 +36,17 @@ type Checker struct {
 	floors     map[model.TopicPartition]seen
 }
 
-// Znodes reads a znode in the controller's ZooKeeper. The path is without chroot.
+// Znodes is a function that reads a znode from the controller's ZooKeeper. The path doesn't include
+// the chroot.
 type Znodes func(path string) (data []byte, stat model.Stat, present bool)
 
-// seen is the content of a state znode when it was read or written.
+// seen holds the contents of a partition state znode at the time it was read or written.
 type seen struct {
 	record model.LeaderIsrAndControllerEpoch
 	czxid  int64
 }
 
-// New returns a Checker for an engine that has not taken any step yet.
+// New returns a Checker for e, which must not have taken any steps yet.
 func New(e *engine.Engine, read Znodes) *Checker {
 	return &Checker{e: e, read: read, before: e.View(), started: map[model.Replica]bool{}, moving: map[model.TopicPartition]bool{}, deleted: map[string]bool{}, told: map[string]bool{},
 		last: map[model.TopicPartition]seen{}, records: map[model.TopicPartition][]model.LeaderAndIsr{},
@@ -53,36 +54,36 @@ func New(e *engine.Engine, read Znodes) *Checker {
 		ghosts: map[string]bool{}, floors: map[model.TopicPartition]seen{}}
 }
 
-// Fault tells the Checker about a fault. Invariants that can be broken by faults are no
-// longer checked.
+// Fault records that a fault has occurred, which turns off the checks for invariants that faults can break.
 func (i *Checker) Fault(what string) {
 	if i.fault == "" {
 		i.fault = what
 	}
 }
 
-// Forgotten tells the Checker that the controller has given up its role and forgotten
-// everything, including the consequences of earlier faults. Without Fixes.ClearBatches,
-// old requests can remain in its batches, so the faults still count.
+// Forgotten records that the controller has resigned and cleared its state, including the effects
+// of earlier faults. Without Fixes.ClearBatches, stale requests can remain in its batches, so the
+// faults still count.
 func (i *Checker) Forgotten() {
 	if i.e.Config().Fix.ClearBatches {
 		i.fault = ""
 	}
 }
 
-// Overwritten tells the Checker that somebody has written a state znode by mistake, for
-// example a leader of an earlier topic. Its earlier content no longer matters (INV5).
+// Overwritten records that another process, such as the leader of an earlier topic with the same
+// name, has overwritten tp's state znode by mistake. The znode will no longer be compared with its
+// earlier contents (INV5).
 func (i *Checker) Overwritten(tp model.TopicPartition) { delete(i.floors, tp) }
 
-// Broken lists the violations found so far.
+// Broken returns the violations found so far.
 func (i *Checker) Broken() []string { return i.broken }
 
 func (i *Checker) breaks(inv int, format string, args ...any) {
 	i.broken = append(i.broken, fmt.Sprintf("INV%d: ", inv)+fmt.Sprintf(format, args...))
 }
 
-// Took must be called after each step of an event, with the result that was given to
-// Settle. Do not call it for steps of client requests (Engine.Asides).
+// Took checks step s. It must be called after each step of an event, with the result that was
+// passed to Settle, but not for the steps of client requests (Engine.Asides).
 func (i *Checker) Took(s model.Step, r model.Result) {
 	switch s := s.(type) {
 	case *model.Begin:
@@ -157,8 +158,8 @@ func (i *Checker) movedReplica(s *model.MoveReplica) {
 	}
 }
 
-// elected checks an election. It compares the result with the memory and with the state
-// znode that was read for it.
+// elected checks an election's result against the in-memory state and the partition state znode
+// that was read for the election.
 func (i *Checker) elected(s *model.Elect) {
 	v, tp, verdict := i.e.View(), s.TopicPartition, &s.Verdict
 	list := v.Assignment(tp).Replicas
@@ -279,7 +280,8 @@ func (i *Checker) called(c *model.Call, r model.Result) {
 	}
 }
 
-// doomed checks deletions, even if they fail.
+// doomed checks that the controller was allowed to attempt op if it deletes a topic's znodes or
+// deletion marker. The check applies even if the deletion failed.
 func (i *Checker) doomed(c *model.Call, op *model.Op) {
 	if op.Kind != model.OpDelete {
 		return
@@ -305,7 +307,8 @@ func (i *Checker) doomed(c *model.Call, op *model.Op) {
 	}
 }
 
-// answered remembers what a read returned, and checks what a write did.
+// answered handles the result r of a ZooKeeper operation. It records the data returned by a read
+// and checks the effect of a write.
 func (i *Checker) answered(c *model.Call, op *model.Op, r *model.OpResult) {
 	missing := r.Code == model.CodeNoNode
 	if c.Purpose == "get_config" && (missing || r.Code == model.CodeOK) {
@@ -347,7 +350,7 @@ func (i *Checker) note(tp model.TopicPartition, s seen) {
 	}
 }
 
-// wrote checks a write to a state znode against what was read before.
+// wrote checks a write to tp's state znode against the contents last read or written.
 func (i *Checker) wrote(c *model.Call, op *model.Op, r *model.OpResult, tp model.TopicPartition) {
 	l, present, err := model.DecodePartitionState(op.Path, op.Data)
 	if op.Kind == model.OpDelete {
@@ -389,7 +392,7 @@ func (i *Checker) wrote(c *model.Call, op *model.Op, r *model.OpResult, tp model
 	}
 }
 
-// changed checks the difference that a write has made.
+// changed checks that call c made a legal change to a partition's leader and ISR state.
 func (i *Checker) changed(c *model.Call, from, to model.LeaderIsrAndControllerEpoch) {
 	_, proposed := i.event.(*model.AlterPartitionReceived)
 	raised := to.LeaderEpoch - from.LeaderEpoch
@@ -418,7 +421,7 @@ func (i *Checker) changed(c *model.Call, from, to model.LeaderIsrAndControllerEp
 	}
 }
 
-// states copies all states from a memory.
+// states returns the states of all partitions and replicas in v.
 func states(v *model.View) (map[model.TopicPartition]model.PartitionState, map[model.Replica]model.ReplicaState) {
 	ps, rs := map[model.TopicPartition]model.PartitionState{}, map[model.Replica]model.ReplicaState{}
 	for t := range v.Entries() {
@@ -437,7 +440,7 @@ func states(v *model.View) (map[model.TopicPartition]model.PartitionState, map[m
 	return ps, rs
 }
 
-// ended checks what must be true between two events.
+// ended checks the invariants that must hold at the end of an event.
 func (i *Checker) ended() {
 	after := i.e.View()
 	ps, rs := states(after)
@@ -463,8 +466,7 @@ func (i *Checker) ended() {
 	i.before = after
 }
 
-// forgotten finds topics that have disappeared although this controller has not deleted
-// them.
+// forgotten updates i.ghosts, the set of topics that disappeared without being deleted by this controller.
 func (i *Checker) forgotten(after *model.View) {
 	for t := range i.before.Topics() {
 		if !after.KnowsTopic(t.Name) && !i.deleted[t.Name] && after.Epoch == i.before.Epoch {
