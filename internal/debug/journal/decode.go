@@ -10,7 +10,7 @@ import (
 	"kstate/model"
 )
 
-// rawLine has the fields of all kinds of lines.
+// A rawLine is one decoded JSON line of a journal. It has the fields of every kind of line.
 type rawLine struct {
 	N     uint64 `json:"n"`
 	To    uint64 `json:"to"`
@@ -54,7 +54,7 @@ type rawLine struct {
 	Engine  json.RawMessage `json:"engine"`
 }
 
-// rawDetails are the fields that only some steps have.
+// rawDetails holds the fields that only some kinds of step use.
 type rawDetails struct {
 	Cause      string `json:"cause"`
 	EnqueuedAt int64  `json:"enqueued_at"`
@@ -100,7 +100,7 @@ type rawOpResult struct {
 	Children []string `json:"children"`
 }
 
-// take turns a line into a record. It returns nil if more lines of the record follow.
+// take converts line x into a record. It returns a nil record if the record continues on later lines.
 func (r *Reader) take(x *rawLine) (*Record, error) {
 	if x.More != "" {
 		return r.goOn(x)
@@ -126,8 +126,8 @@ func (r *Reader) take(x *rawLine) (*Record, error) {
 	return rec, nil
 }
 
-// goOn adds another line to the current record. If the file that had the beginning of the
-// record is gone, the line is ignored.
+// goOn adds continuation line x to the current record and returns the record once it is complete.
+// It ignores x if the record began in a file that no longer exists.
 func (r *Reader) goOn(x *rawLine) (*Record, error) {
 	rec := r.open
 	if rec == nil && r.next == 0 {
@@ -189,7 +189,8 @@ func (rec *Record) fill(x *rawLine) error {
 	return nil
 }
 
-// fillMoves decodes the subjects of a run into separate names.
+// fillMoves decodes a run of transitions from x, expanding its compact subject list into one name
+// per transition.
 func (rec *Record) fillMoves(x *rawLine) error {
 	if x.Subjects == nil {
 		return nil

@@ -1,17 +1,18 @@
-// Package journal reads and writes recordings of a controller: its inputs, its steps with
-// their results, and the operator's commands. A recording consists of JSON lines in
-// compressed blocks, each with its own checksum. docs/dev/formats.md describes the format.
+// Package journal reads and writes recordings of a controller's inputs, its steps and their
+// results, and the operator's commands. A recording consists of JSON lines in compressed blocks,
+// each with its own checksum. See docs/dev/formats.md for the format.
 //
-// The package doesn't run a controller, and needs none to read a step: see Record.StepAt.
-// Package debugger runs one when it plays a recording again.
+// A Writer creates a recording and a Reader returns its Records. The package doesn't run a
+// controller, and Record.StepAt can decode a step without one. To rerun a recording on a
+// controller, use package debugger.
 //
-// What the caller must do:
-//   - Call the methods of a Writer that record from one goroutine at a time, in the order
-//     in which things happened. Don't change the recorded values afterwards, because the
-//     Writer encodes them later, on its own goroutine.
-//   - Close the Writer. Otherwise the last half second may be missing.
-//   - Show its Status. If the disk fails, the Writer continues, and only the Status says
-//     so.
+// Users of a Writer must follow these rules:
+//   - Call the recording methods from one goroutine at a time, in the order in which things
+//     happened. Don't modify the recorded values afterwards, because the Writer encodes them later
+//     on its own goroutine.
+//   - Close the Writer, or the last half second may be lost.
+//   - Show its Status to the operator. If the disk fails, the Writer keeps running and reports the
+//     failure only there.
 //
-// Secrets are never written: see mask.go.
+// Secrets are masked before they are written (see mask.go).
 package journal

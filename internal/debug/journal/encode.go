@@ -8,7 +8,7 @@ import (
 	"kstate/model"
 )
 
-// entry is something recorded that is not encoded yet.
+// An entry is a journal record that is waiting to be encoded.
 type entry struct {
 	n        uint64
 	at       int64
@@ -25,8 +25,8 @@ type entry struct {
 	lost     *Lost
 }
 
-// encoder turns entries into lines. It may hold back the last entries to combine them with
-// the next; flush writes them.
+// An encoder converts entries to JSON lines. It may buffer the most recent entries in order to
+// merge them with the next one. Call flush to encode them.
 type encoder struct {
 	line
 	run     run
@@ -40,7 +40,7 @@ func newEncoder(full func()) *encoder {
 	return &encoder{full: full, sent: map[model.ControlRequest]uint64{}, queues: map[int32][]model.ControlRequest{}}
 }
 
-// add encodes an entry, or holds it back.
+// add encodes x, or buffers it if it may share a line with the next entry.
 func (e *encoder) add(x *entry) {
 	if p := e.pending; p != nil {
 		e.pending = nil
@@ -85,7 +85,7 @@ func (e *encoder) add(x *entry) {
 	}
 }
 
-// flush encodes the entries that were held back.
+// flush encodes any buffered entries.
 func (e *encoder) flush() {
 	if p := e.pending; p != nil {
 		e.pending = nil
@@ -108,7 +108,8 @@ func (e *encoder) end() {
 	}
 }
 
-// TypeName is the name of an input, a request or a step in a journal.
+// TypeName returns the name of v's type, without package or pointer. Journals use this name to
+// identify inputs, steps and commands.
 func TypeName(v any) string {
 	t := reflect.TypeOf(v)
 	for t.Kind() == reflect.Pointer {
@@ -135,8 +136,8 @@ func (e *encoder) inputLine(x *entry) {
 	e.end()
 }
 
-// responded encodes a broker's answer. It refers to the Send instead of repeating the
-// request. Neighboring partitions with the same topic and error are combined.
+// responded encodes a broker's response. It refers to the Send step by number instead of repeating
+// the request, and groups adjacent partitions that have the same topic and error.
 func (e *encoder) responded(s *model.Responded) {
 	e.num("broker", int64(s.Broker))
 	if n := e.sent[s.Request]; n > 0 {
@@ -167,7 +168,7 @@ func (e *encoder) responded(s *model.Responded) {
 	e.b = append(e.b, ']')
 }
 
-// answered forgets a request, and all earlier ones to the same broker.
+// answered stops tracking request r and all earlier requests to the same broker.
 func (e *encoder) answered(broker int32, r model.ControlRequest) {
 	q := e.queues[broker]
 	for i := range q {
@@ -181,8 +182,8 @@ func (e *encoder) answered(broker int32, r model.ControlRequest) {
 	}
 }
 
-// stepLine encodes a step. If the result is known, it goes on the same line, unless the
-// step needs several lines.
+// stepLine encodes step x and its result, which may be nil. The result goes on the same line unless
+// the step needs several lines.
 func (e *encoder) stepLine(x, result *entry) {
 	c, _ := x.step.(*model.Call)
 	inline := result != nil && (c == nil || len(c.Ops) <= chunk)
@@ -239,7 +240,7 @@ func (e *encoder) resultLine(x *entry) {
 	e.end()
 }
 
-// more begins another line for a list that is too long for one.
+// more begins a continuation line for a list in record n that is too long for one line.
 func (e *encoder) more(n uint64, list string, from int) {
 	e.open()
 	e.count("n", n)
@@ -247,7 +248,7 @@ func (e *encoder) more(n uint64, list string, from int) {
 	e.num("first", int64(from))
 }
 
-// call encodes a call, with the ops that fit on the first line.
+// call encodes a ZooKeeper call with as many of its operations as fit on the first line.
 func (e *encoder) call(c *model.Call) {
 	e.str("purpose", c.Purpose)
 	if c.Fenced {
@@ -289,7 +290,7 @@ func (e *encoder) ops(ops []model.Op) {
 	e.b = append(e.b, ']')
 }
 
-// result encodes the result of a step. If it has more than chunk ops, more lines follow.
+// result encodes a step's result, using continuation lines if it has more than chunk operations.
 func (e *encoder) result(x *entry) {
 	r := x.result
 	if r == nil {
@@ -319,7 +320,7 @@ func (e *encoder) result(x *entry) {
 	}
 }
 
-// codeText is the name of a code, or its number if it has no name.
+// codeText returns the name of c, or its number if it has no name.
 func codeText(c model.Code) string {
 	if s := c.String(); !strings.HasPrefix(s, "CODE(") {
 		return s
@@ -327,8 +328,8 @@ func codeText(c model.Code) string {
 	return strconv.Itoa(int(c))
 }
 
-// results encodes one line of results, beginning at from. Data is masked unless its path is
-// known to be harmless.
+// results encodes one line's worth of list, starting at index from. Znode data is masked unless its
+// path is known to hold no secrets.
 func (e *encoder) results(ops []model.Op, list []model.OpResult, from int) {
 	e.key("results")
 	e.b = append(e.b, '[')
@@ -363,7 +364,7 @@ func (e *encoder) results(ops []model.Op, list []model.OpResult, from int) {
 	e.b = append(e.b, ']')
 }
 
-// stat encodes the numbers in the same order as ZooKeeper.
+// stat encodes s as an array of numbers in ZooKeeper's field order.
 func (e *encoder) stat(s *model.Stat) {
 	e.key("stat")
 	sep := byte('[')

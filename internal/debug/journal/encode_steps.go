@@ -10,7 +10,7 @@ import (
 // out from the earlier records.
 const entriesShown = 100
 
-// fields encodes a step that is not a call.
+// fields encodes the fields of a step other than a ZooKeeper call.
 func (e *encoder) fields(x *entry) {
 	switch s := x.step.(type) {
 	case *model.Begin:
@@ -33,7 +33,7 @@ func (e *encoder) fields(x *entry) {
 	e.str("text", x.step.String())
 }
 
-// send encodes a request, with its first partitions as text.
+// send encodes a request to a broker, including the text of its first entriesShown partitions.
 func (e *encoder) send(n uint64, s *model.Send) {
 	e.sent[s.Request] = n
 	e.queues[s.Broker] = append(e.queues[s.Broker], s.Request)
@@ -62,7 +62,8 @@ func (e *encoder) send(n uint64, s *model.Send) {
 	e.b = append(e.b, ']')
 }
 
-// run is a series of transitions that differ only in their subject. They share one line.
+// A run is a sequence of state transitions that differ only in their partition or replica. It is
+// encoded as a single line.
 type run struct {
 	first    entry
 	last     uint64
@@ -77,7 +78,7 @@ type run struct {
 // runMax is the largest number of transitions on one line.
 const runMax = 10_000
 
-// move is a transition, with the fields that a run compares.
+// A move is a partition or replica state transition, reduced to the fields that a run needs.
 type move struct {
 	step, from, to, reason string
 	tp                     model.TopicPartition
@@ -105,7 +106,7 @@ func refusal(invalid bool) string {
 	return "Fail"
 }
 
-// begin starts a run. It returns false if the entry is not a transition.
+// begin starts a new run with x. It returns false if x is not a state transition.
 func (r *run) begin(x *entry) bool {
 	m, ok := moveOf(x.step)
 	if !ok || !x.local {
@@ -118,7 +119,7 @@ func (r *run) begin(x *entry) bool {
 	return true
 }
 
-// takes adds an entry to the run. It returns false if the entry doesn't fit.
+// takes appends x to the run if it can share the run's line, and reports whether it did.
 func (r *run) takes(x *entry) bool {
 	if r.n == 0 || r.n == runMax || !x.local || x.n != r.last+1 || x.at != r.first.at || x.event != r.first.event || x.aside != r.first.aside || x.inferred != r.first.inferred {
 		return false
@@ -151,7 +152,7 @@ func (r *run) subject(m *move) {
 	}
 }
 
-// flushRun encodes the run.
+// flushRun encodes the buffered run of transitions, if any.
 func (e *encoder) flushRun() {
 	r := &e.run
 	if r.n == 0 {

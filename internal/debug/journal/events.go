@@ -6,7 +6,8 @@ import (
 	"kstate/model"
 )
 
-// ParseEvent is the event that has this text. If the text does not tell all of it, the event has no fields.
+// ParseEvent returns the event whose String method returns text. If text isn't enough to
+// reconstruct the event, it returns a placeholder that has only the text and a controller state.
 func ParseEvent(text string) model.Event {
 	name, subject, _ := strings.Cut(strings.TrimSuffix(text, ")"), "(")
 	tp, _ := model.ParseTopicPartition(subject)
@@ -40,7 +41,7 @@ var eventStates = map[string]model.ControllerState{
 	"OperatorElection":                         model.StateManualLeaderBalance,
 }
 
-// namedEvent is an event of which only the text is known.
+// A namedEvent is a placeholder for an event that is known only by its text.
 type namedEvent struct {
 	Text   string
 	During model.ControllerState

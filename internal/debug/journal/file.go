@@ -23,7 +23,7 @@ import (
 // renamed to the next number, and the oldest is deleted.
 const keptFiles = 4
 
-// file is a Sink that writes to FILE and keeps the older files.
+// A file is a Sink that writes to a file on disk and rotates it, keeping a few older files.
 type file struct {
 	path  string
 	max   int64 // of all files together
@@ -34,7 +34,7 @@ type file struct {
 	froms []uint64 // first record of each file that is kept, oldest first
 }
 
-// openFile creates a recording. If there is an old one, it is renamed.
+// openFile creates a new recording at path, renaming any existing recording out of the way.
 func openFile(path string, max int64, h Header) (*file, error) {
 	target, err := userfile.Target(path) // or the rotation would move a link away
 	if err != nil {
@@ -47,7 +47,7 @@ func openFile(path string, max int64, h Header) (*file, error) {
 	return s, nil
 }
 
-// Check tells why Create would refuse a path, and changes nothing.
+// Check returns an error if Create would reject path. It leaves any existing file unchanged.
 func Check(path string) error {
 	if err := cmp.Or(ifReplaceable(path, filelock.Close), userfile.CheckCreatable(path)); err != nil {
 		return unwritable(path, err)
@@ -59,8 +59,9 @@ func unwritable(path string, err error) error {
 	return fmt.Errorf("the journal %s cannot be written: %w", path, err)
 }
 
-// ifReplaceable passes an old recording, if there is one, to replace. It is locked, and replace must close it.
-// ifReplaceable refuses if another process writes the file, or if it is something else.
+// ifReplaceable opens and locks the existing recording at path, if any, and passes it to replace,
+// which must close it. It returns an error if another process is writing to the file or if the file
+// is neither empty nor a journal.
 func ifReplaceable(path string, replace func(*os.File) error) error {
 	st, err := os.Stat(path)
 	switch {
@@ -88,7 +89,7 @@ func ifReplaceable(path string, replace func(*os.File) error) error {
 	return replace(f)
 }
 
-// lock makes sure that no other kstate writes to this file until it is closed.
+// lock prevents other kstate processes from writing to f until it is closed.
 func lock(f *os.File) error {
 	err := filelock.Try(f)
 	if errors.Is(err, filelock.ErrLocked) {
@@ -97,7 +98,7 @@ func lock(f *os.File) error {
 	return err
 }
 
-// shift renames the locked current file to FILE.1, and closes it whatever happens.
+// shift renames the locked current file to FILE.1. It closes the file even on error.
 func (s *file) shift(current *os.File) error {
 	if err := s.vacate(1); err != nil {
 		filelock.Close(current)
@@ -111,8 +112,9 @@ func (s *file) shift(current *os.File) error {
 
 func (s *file) older(number int) string { return fmt.Sprintf("%s.%d", s.path, number) }
 
-// vacate frees a number for a newer file. It moves only the files that are in the way, so a rotation that fails
-// deletes nothing more when it is retried. On Windows, it fails for as long as any program has a file open.
+// vacate frees the name FILE.number by renaming older files or deleting the oldest. It touches only
+// files that are in the way, so retrying a failed rotation deletes nothing more. On Windows, it
+// fails as long as any program has one of those files open.
 func (s *file) vacate(number int) error {
 	if _, err := os.Lstat(s.older(number)); errors.Is(err, os.ErrNotExist) {
 		return nil
@@ -161,7 +163,8 @@ func headerBlock(h Header) []byte {
 	return newCompressor().block(append(text, '\n'))
 }
 
-// Append writes the whole block, or nothing.
+// Append writes block to the file. On error, any partly written data is removed before the next
+// block is written.
 func (s *file) Append(block []byte) error {
 	if s.f == nil {
 		return errors.New("no file is open")
@@ -184,13 +187,13 @@ func (s *file) Append(block []byte) error {
 	return nil
 }
 
-// Sync waits until the data is on the disk.
+// Sync commits the current file to stable storage.
 func (s *file) Sync() error { return s.f.Sync() }
 
-// Size is the length of the current file.
+// Size returns the length of the current file in bytes.
 func (s *file) Size() int64 { return s.size }
 
-// Rotate starts a new file if the current one has reached its limit, or if none is open.
+// Rotate starts a new file if the current one has reached its size limit or if no file is open.
 func (s *file) Rotate(h Header) error {
 	if s.f != nil {
 		if s.size < s.max/keptFiles {
@@ -219,8 +222,8 @@ func (s *file) Close() error {
 	return filelock.Close(s.f)
 }
 
-// readHeader reads the first line of a recording. Format is 0 if the file is not a
-// recording.
+// readHeader reads the header from the first line of a recording. If the line is a JSON object but
+// not a journal header, the returned Format is 0.
 func readHeader(r io.Reader) (Header, error) {
 	var h Header
 	in := bufio.NewReader(r)

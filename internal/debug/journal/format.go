@@ -13,7 +13,7 @@ import (
 // adds its field Spare, and a resignation after it removes the markers of abandoned deletions.
 const FormatVersion = 5
 
-// Header is the first line of every file of a recording.
+// A Header is the first line of each file in a recording.
 type Header struct {
 	Format    int        `json:"kstate_journal"`
 	Kstate    string     `json:"kstate"`               // version of the program
@@ -27,7 +27,7 @@ type Header struct {
 	Began     int64      `json:"began"`                // when the recording began, ms since 1970
 }
 
-// check returns an error if this program can't read the records after this header.
+// check returns an error if h is not a journal header or its format is too new for this program.
 func (h *Header) check(path string) error {
 	switch {
 	case h.Format == 0:
@@ -38,7 +38,7 @@ func (h *Header) check(path string) error {
 	return nil
 }
 
-// Kind is the kind of a Record.
+// A Kind identifies the type of a Record.
 type Kind uint8
 
 const (
@@ -51,7 +51,7 @@ const (
 	Engine                  // a new engine starts and replaces the old one
 )
 
-// Record is a record that was read. Its Kind decides which fields are set.
+// A Record is one decoded journal record. Its Kind determines which fields are set.
 type Record struct {
 	Kind  Kind
 	N, To uint64 // its number; a run of transitions, and a step with its result, have several
@@ -80,7 +80,7 @@ type Record struct {
 	raw *rawLine // its first line
 }
 
-// Lost says which records are missing and why.
+// Lost describes a range of records that are missing from a journal, and the reason.
 type Lost struct {
 	From uint64 `json:"from"`
 	To   uint64 `json:"to"`

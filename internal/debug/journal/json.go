@@ -8,8 +8,8 @@ import (
 	"kstate/model"
 )
 
-// line builds a JSON object. It is faster than encoding/json, which matters when 100,000
-// znodes are read.
+// A line builds a JSON object by appending to a buffer. It is faster than encoding/json, which
+// matters when recording a read of 100,000 znodes.
 type line struct{ b []byte }
 
 func (l *line) key(name string) {
@@ -49,15 +49,14 @@ func (l *line) raw(name string, v []byte) {
 	l.b = append(l.b, v...)
 }
 
-// comma writes a comma, unless this is the first element.
+// comma writes a comma unless the next element is the first in its array.
 func (l *line) comma() {
 	if n := len(l.b); n > 0 && l.b[n-1] != '[' {
 		l.b = append(l.b, ',')
 	}
 }
 
-// data writes a znode's data: as text if it is UTF-8, otherwise as base64. Null data is
-// left out.
+// data writes a znode's data as a string if it is valid UTF-8 and as base64 otherwise. Nil data is omitted.
 func (l *line) data(v []byte) {
 	switch {
 	case v == nil:
@@ -74,7 +73,7 @@ func (l *line) data(v []byte) {
 
 const hexDigits = "0123456789abcdef"
 
-// appendString appends a JSON string. Invalid UTF-8 becomes U+FFFD.
+// appendString appends s to b as a JSON string, replacing invalid UTF-8 with U+FFFD.
 func appendString[T string | []byte](b []byte, s T) []byte {
 	b = append(b, '"')
 	from := 0

@@ -17,8 +17,8 @@ const masked = "/masked/"
 var plainRoots = []string{model.BrokersPath, model.AdminPath, model.ControllerPath, model.IsrChangeNotificationPath, model.LogDirEventNotificationPath,
 	model.ClusterPath, model.ProducerIDBlockPath, model.FeaturePath, model.ConsumersPath, model.ConfigChangesPath, model.MigrationPath, model.ACLPath}
 
-// maskData masks the secrets in a znode's data. The names of secret settings stay, only
-// their values go.
+// maskData returns the data of the znode at path with its secrets masked. In a config, only the
+// values of secret settings are replaced. Data at an unrecognized path is masked entirely.
 func maskData(path string, data []byte) []byte {
 	if len(data) == 0 {
 		return data
@@ -40,7 +40,8 @@ func maskData(path string, data []byte) []byte {
 	return model.EncodeConfig(config)
 }
 
-// maskJSON masks the secrets in a JSON document. It returns false if the data is not JSON.
+// maskJSON returns the JSON document data with its secrets masked. It returns false if data is not
+// valid JSON.
 func maskJSON(data []byte) ([]byte, bool) {
 	d := json.NewDecoder(bytes.NewReader(data))
 	d.UseNumber()
@@ -55,8 +56,8 @@ func maskJSON(data []byte) ([]byte, bool) {
 	return out, err == nil
 }
 
-// maskValue masks the values of fields with a secret name. It also handles lists of names
-// and values. It reports whether it has masked anything.
+// maskValue masks secrets in the decoded JSON value v in place and reports whether it found any. It
+// recognizes both fields with secret names and name/value pairs with secret names.
 func maskValue(v any) bool {
 	found := false
 	switch v := v.(type) {
@@ -82,7 +83,7 @@ func maskValue(v any) bool {
 	return found
 }
 
-// maskText masks a field if it is a string.
+// maskText masks v[key] if it is a non-empty string and reports whether the value changed.
 func maskText(v map[string]any, key string) bool {
 	if text, ok := v[key].(string); !ok || text == "" || text == masked {
 		return false
@@ -91,7 +92,7 @@ func maskText(v map[string]any, key string) bool {
 	return true
 }
 
-// MaskSettings returns a copy of a broker's settings in which secret values are masked.
+// MaskSettings returns a copy of a broker's settings with the secret values masked.
 func MaskSettings(settings map[string]string) map[string]string {
 	out := make(map[string]string, len(settings))
 	for k, v := range settings {
@@ -103,7 +104,7 @@ func MaskSettings(settings map[string]string) map[string]string {
 	return out
 }
 
-// encodeMasked encodes v as JSON and masks its secrets.
+// encodeMasked returns the JSON encoding of v with its secrets masked, or "null" if v can't be encoded.
 func encodeMasked(v any) []byte {
 	out, err := json.Marshal(v)
 	if err == nil {

@@ -7,8 +7,8 @@ import (
 	"kstate/model"
 )
 
-// Matches returns nil if s is the i-th step of the record, otherwise an error that names
-// the difference. It compares secrets in their masked form.
+// Matches returns nil if s equals the i'th step of the record, and otherwise an error describing
+// the difference. Secrets are compared in masked form.
 func (rec *Record) Matches(s model.Step, i int) error {
 	if s == nil {
 		return fmt.Errorf("recorded is %s, and there is no step", rec.Step)

@@ -19,7 +19,7 @@ import (
 // Beginning is how a journal begins when it is unpacked.
 const Beginning = `{"kstate_journal"`
 
-// Reader reads the records of a recording, oldest first.
+// A Reader reads the records of a recording, oldest first.
 type Reader struct {
 	Header Header // of the oldest file
 
@@ -38,7 +38,7 @@ type Reader struct {
 	plain    bool  // somebody has unpacked it
 }
 
-// counted counts the bytes that were read from the file.
+// counted is a buffered reader that counts the bytes read from it.
 type counted struct {
 	*bufio.Reader
 	n int64
@@ -50,7 +50,7 @@ func (c *counted) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// ReadByte is needed so that gzip doesn't read beyond the end of a block.
+// ReadByte implements io.ByteReader, which keeps gzip from reading past the end of a block.
 func (c *counted) ReadByte() (byte, error) {
 	b, err := c.Reader.ReadByte()
 	if err == nil {
@@ -59,8 +59,8 @@ func (c *counted) ReadByte() (byte, error) {
 	return b, err
 }
 
-// CorruptError is the error if a file is cut off or damaged. Read returns it after the last
-// complete record.
+// A CorruptError reports that a journal file is truncated or damaged. Read returns it after the
+// last complete record.
 type CorruptError struct {
 	Path  string
 	At    int64 // position of the first block that can't be read
@@ -79,16 +79,17 @@ func (t *CorruptError) Error() string {
 
 func (t *CorruptError) Unwrap() error { return t.Err }
 
-// Open opens a recording. path is its newest file. Older files of the same recording are
-// also read, unless only is set.
+// Open opens the recording whose newest file is path. Unless only is set, the Reader also includes
+// the recording's older, rotated files.
 func Open(path string, only bool) (*Reader, error) {
 	return OpenFiles(path, func(name string) (userfile.Source, bool) { return userfile.Path(name), name == path || !only })
 }
 
-// Files finds a file of a recording by its name.
+// Files is a function that looks up one of a recording's files by name.
 type Files func(name string) (s userfile.Source, ok bool)
 
-// OpenFiles is Open for files that may have been in an archive.
+// OpenFiles is like Open but looks up the recording's files through files, so that they can come
+// from an archive.
 func OpenFiles(path string, files Files) (*Reader, error) {
 	f, h, err := openWhole(path, files)
 	if err != nil {
@@ -117,7 +118,7 @@ func OpenFiles(path string, files Files) (*Reader, error) {
 	return r, nil
 }
 
-// openWhole opens a file and reads its header.
+// openWhole opens one file of a recording and returns it along with its validated header.
 func openWhole(path string, files Files) (*userfile.Content, Header, error) {
 	source, ok := files(path)
 	if !ok {
@@ -140,7 +141,7 @@ func openWhole(path string, files Files) (*userfile.Content, Header, error) {
 	return f, h, nil
 }
 
-// begin begins to read the current file.
+// begin prepares r to read the current file from the start.
 func (r *Reader) begin() {
 	f := r.files[r.at]
 	r.size, r.in, r.lines, r.blocks, r.unpacked = f.Size(), &counted{Reader: bufio.NewReaderSize(f, 64<<10)}, nil, 0, 0
@@ -155,14 +156,14 @@ func (r *Reader) Close() error {
 	return nil
 }
 
-// Paths are the files of the recording, oldest first.
+// Paths returns the paths of the recording's files, oldest first.
 func (r *Reader) Paths() []string { return r.paths }
 
-// Complete reports whether the beginning of the recording still exists.
+// Complete reports whether the opened files include the beginning of the recording.
 func (r *Reader) Complete() bool { return r.Header.From == 1 }
 
-// Read returns the next record. The error is io.EOF at the end, or a *Tear if the rest
-// can't be read.
+// Read returns the next record, or io.EOF at the end of the recording. If a file is truncated or
+// damaged, it returns a *CorruptError.
 func (r *Reader) Read() (*Record, error) {
 	for r.ended == nil {
 		x, err := r.rawLine()
@@ -182,7 +183,7 @@ func (r *Reader) Read() (*Record, error) {
 	return nil, r.ended
 }
 
-// rawLine returns the next line, but skips the header.
+// rawLine reads and decodes the next line, skipping file headers.
 func (r *Reader) rawLine() (*rawLine, error) {
 	for {
 		if r.lines == nil {
@@ -216,7 +217,8 @@ func (r *Reader) last() uint64 {
 	return r.next - 1
 }
 
-// block decompresses the next block. An incomplete block is an error.
+// block decompresses the next block, moving on to the next file if necessary. It returns an error
+// if the block is incomplete.
 func (r *Reader) block() error {
 	from := r.in.n
 	if _, err := r.in.Peek(1); err == io.EOF {
@@ -243,7 +245,8 @@ func (r *Reader) block() error {
 	return nil
 }
 
-// unpack reads a block. In a journal that somebody has unpacked, that is a line.
+// unpack reads the next block into out. If the journal file has already been decompressed, each
+// line counts as a block.
 func (r *Reader) unpack(out *bytes.Buffer) error {
 	if r.plain {
 		for {

@@ -13,8 +13,9 @@ import (
 	"kstate/model"
 )
 
-// StepAt is the i-th step of a record, made from the record alone. Fields that a journal does not have,
-// such as the candidates of an election, are empty. A step that this kstate can't read is a *Line.
+// StepAt reconstructs the i'th step of the record without running a controller. Fields that
+// journals don't store, such as an election's candidates, are left empty. A step that this version
+// of kstate can't decode is returned as a *Line.
 func (rec *Record) StepAt(i int) model.Step {
 	if rec.Subjects != nil {
 		if s := rec.transition(rec.Subjects[i]); s != nil {
@@ -31,7 +32,7 @@ func (rec *Record) StepAt(i int) model.Step {
 	return &Line{Text: rec.Text}
 }
 
-// Line is a step of which only the text is known.
+// A Line is a placeholder for a step that is known only by its text.
 type Line struct{ Text string }
 
 // Grain implements model.Step.
@@ -40,7 +41,7 @@ func (*Line) Grain() model.Grain { return model.NoteGrain }
 // String implements model.Step.
 func (l *Line) String() string { return l.Text }
 
-// Request is what a journal has of a request to a broker.
+// A Request is the summary that a journal stores of a controller request to a broker.
 type Request struct {
 	Of              model.RequestKind
 	Text            string
@@ -60,7 +61,8 @@ func (r *Request) Size() int { return r.Partitions }
 // String implements model.ControlRequest.
 func (r *Request) String() string { return r.Text }
 
-// Transition is the step of a partition, or of a replica as in orders-0@3; nil if a name is invalid.
+// Transition returns the state transition step for subject, which names a partition such as orders-0 or a
+// replica such as orders-0@3. It returns nil if the subject or either state name is invalid.
 func Transition(subject, from, to, reason string) model.Step {
 	if s, err := model.ParseSubject(model.ReplicaSubject, subject); err == nil {
 		a, okA := model.ReplicaGraph.Parse(from)
@@ -98,7 +100,8 @@ func (rec *Record) transition(subject string) model.Step {
 	return nil
 }
 
-// fromFields reads the steps that have more than a text; it is nil for the others.
+// fromFields decodes a step that is recorded with structured fields. It returns nil if the step is
+// recorded only as text or can't be decoded.
 func (rec *Record) fromFields() model.Step {
 	x := rec.raw
 	switch rec.Step {
@@ -160,7 +163,7 @@ func requestKind(name string) model.RequestKind {
 	return named(name, model.LeaderAndIsrKind, model.UpdateMetadataKind, model.StopReplicaKind)
 }
 
-// named is the value that has this name, or the zero value.
+// named returns the element of values whose String method returns name, or the zero value if there is none.
 func named[T fmt.Stringer](name string, values ...T) (found T) {
 	if i := slices.IndexFunc(values, func(v T) bool { return v.String() == name }); i >= 0 {
 		return values[i]
@@ -181,7 +184,8 @@ var stepTexts = map[string]*regexp.Regexp{
 	"Watch":      regexp.MustCompile(`(?s)^(un)?watch (node|children) (.*)$`),
 }
 
-// fromText reads the steps that have only a text. The caller checks that the result has the same text.
+// fromText parses a step that is recorded only as text, or returns nil if it can't. The caller must
+// check that the step's String method reproduces the text.
 func (rec *Record) fromText() model.Step {
 	form, ok := stepTexts[rec.Step]
 	if !ok {
@@ -236,7 +240,7 @@ func machine(name string) model.Machine {
 	return named(name, model.PartitionStateMachine, model.ReplicaStateMachine, model.ControllerItself)
 }
 
-// number is 0 for what is none.
+// number parses text as a decimal integer, returning 0 if it isn't one.
 func number(text string) int {
 	n, _ := strconv.Atoi(text)
 	return n

@@ -5,16 +5,18 @@ import (
 	"time"
 )
 
-// output is a block, or else a place between two records at which a new file may begin.
+// An output is an item queued for the disk. It is either a compressed block or a marker for a
+// record boundary at which the file may be rotated.
 type output struct {
 	block      []byte
 	nextRecord uint64 // the number of the record after that place
 }
 
-// bytes estimates its memory.
+// bytes estimates how much memory o uses.
 func (o output) bytes() int64 { return int64(entryBytes + len(o.block)) }
 
-// store is the Writer's second goroutine, and the only one that waits for the disk.
+// store writes the encoded blocks to disk. It runs on the Writer's second goroutine, the only one
+// that blocks on disk I/O.
 func (w *Writer) store() {
 	defer close(w.done)
 	timer := time.NewTimer(time.Hour)
@@ -40,7 +42,8 @@ func (w *Writer) store() {
 	}
 }
 
-// write writes what is held to the disk. If that fails, it keeps the rest and tries again later.
+// write writes the queued output to disk and syncs it when due. After an error, the remaining
+// output stays queued for a later retry.
 func (w *Writer) write(last bool) {
 	if w.opt.Clock().Before(w.retryAt) && !last {
 		return
@@ -84,7 +87,8 @@ func (w *Writer) writeOne(o output) error {
 	return w.sink.Append(o.block)
 }
 
-// forgetOldest frees the memory of the output that has been written, and wakes the encoder if that has waited for it.
+// forgetOldest removes the oldest output from the queue once it has been written, and wakes the
+// encoder if it was waiting for space.
 func (w *Writer) forgetOldest() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -96,8 +100,7 @@ func (w *Writer) forgetOldest() {
 	w.held = w.held[1:]
 }
 
-// timed runs f, which may have to wait for the disk. Others can see how long it already
-// takes.
+// timed runs the disk operation f and records its start time so that Status can detect a stalled write.
 func (w *Writer) timed(f func() error) error {
 	w.mu.Lock()
 	w.busy = w.opt.Clock()
@@ -109,7 +112,7 @@ func (w *Writer) timed(f func() error) error {
 	return err
 }
 
-// end closes the file and tells whether something is missing in it.
+// end closes the sink and sets w.closeErr if the journal is incomplete.
 func (w *Writer) end() {
 	w.mu.Lock()
 	err := w.err

@@ -7,8 +7,8 @@ import (
 	"github.com/klauspost/compress/gzip"
 )
 
-// run is the Writer's first goroutine. It turns entries into lines, and lines into blocks, which store writes to the
-// disk.
+// run encodes queued entries as lines and compresses them into blocks for store to write to disk.
+// It runs on the Writer's first goroutine.
 func (w *Writer) run() {
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
@@ -51,14 +51,14 @@ func (w *Writer) run() {
 	}
 }
 
-// mayTake reports whether there are entries that can be encoded now.
+// mayTake reports whether any entries are ready to be encoded and the disk is keeping up.
 func (w *Writer) mayTake() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return (len(w.queue) > 0 || w.lost != nil) && !w.diskIsBehind()
 }
 
-// settle waits a moment for more entries, because it is cheaper to encode many at once.
+// settle waits briefly for more entries, because encoding them in batches is cheaper.
 func (w *Writer) settle(timer *time.Timer) {
 	const pause = 5 * time.Millisecond
 	w.mu.Lock()
@@ -74,7 +74,8 @@ func (w *Writer) settle(timer *time.Timer) {
 	}
 }
 
-// untilDue is the time until the earliest of some times that are not zero.
+// untilDue returns the duration until the earliest non-zero time in times, clamped to between a
+// millisecond and an hour.
 func (w *Writer) untilDue(times ...time.Time) time.Duration {
 	due := time.Hour
 	now := w.opt.Clock()
@@ -86,7 +87,8 @@ func (w *Writer) untilDue(times ...time.Time) time.Duration {
 	return due
 }
 
-// take returns the waiting entries. It returns none while the disk is behind.
+// take removes and returns the queued entries. It returns none while the disk is behind, unless the
+// Writer is closing.
 func (w *Writer) take() (batch []entry, closing bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -101,7 +103,8 @@ func (w *Writer) take() (batch []entry, closing bool) {
 	return batch, w.closing
 }
 
-// release frees the memory of encoded entries, or keeps it for the queue.
+// release frees the queue space used by an encoded batch and keeps the slice for reuse unless it is
+// very large.
 func (w *Writer) release(batch []entry) {
 	if batch == nil {
 		return
@@ -121,7 +124,7 @@ func (w *Writer) release(batch []entry) {
 	w.mu.Unlock()
 }
 
-// spill makes a block of the lines so far.
+// spill compresses the lines encoded so far into a block and queues it for writing.
 func (w *Writer) spill() {
 	if len(w.enc.b) > 0 {
 		w.hand(output{block: w.zip.block(w.enc.b)})
@@ -129,7 +132,7 @@ func (w *Writer) spill() {
 	}
 }
 
-// hand passes output on to store.
+// hand queues o for the store goroutine.
 func (w *Writer) hand(o output) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -139,7 +142,7 @@ func (w *Writer) hand(o output) {
 	signal(w.spilled)
 }
 
-// compressor makes blocks. Each is a complete gzip member, with its own checksum.
+// A compressor compresses lines into blocks. Each block is a complete gzip member with its own checksum.
 type compressor struct {
 	out bytes.Buffer
 	zip *gzip.Writer
@@ -151,7 +154,7 @@ func newCompressor() *compressor {
 	return c
 }
 
-// block returns a copy, because the buffer is used again.
+// block compresses lines into a block. It returns a copy because the internal buffer is reused.
 func (c *compressor) block(lines []byte) []byte {
 	c.out.Reset()
 	c.zip.Reset(&c.out)

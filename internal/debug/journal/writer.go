@@ -10,7 +10,7 @@ import (
 	"kstate/model"
 )
 
-// Options are the options of a Writer. Path and Header are required.
+// Options configures a Writer. Path and Header are required.
 type Options struct {
 	Path   string
 	Header Header // the Writer sets Format, Recording, Part, From, Oldest and Began
@@ -27,8 +27,8 @@ type Options struct {
 	closeAfter time.Duration // how long Close may take; 0 for closeAfter
 }
 
-// Sink is where the blocks are written. If Append fails, it must leave nothing of the block
-// behind, or fail again the next time.
+// A Sink is the destination for a Writer's compressed blocks. If Append fails, it must either leave
+// no part of the block behind or fail again on the next call.
 type Sink interface {
 	Append(block []byte) error
 	Sync() error
@@ -50,7 +50,7 @@ const (
 	entryBytes   = 160                    // estimated memory of an entry, without its result
 )
 
-// Status is the state of a Writer.
+// Status describes a Writer's progress and any write error.
 type Status struct {
 	Path    string
 	Records uint64 // including the lost ones
@@ -60,8 +60,9 @@ type Status struct {
 	Waiting int64  // memory for entries that are not written yet
 }
 
-// Writer writes a recording. Its methods never wait for the disk: if that is too far behind, records are left out, and a
-// gap says so. They wait only for the encoder, while the queue is full. A nil Writer does nothing.
+// A Writer writes a recording. Its recording methods never wait for the disk. If the disk falls too
+// far behind, records are dropped and a gap record is written in their place. The methods block
+// only while the queue is full and the encoder is catching up. A nil *Writer discards everything.
 type Writer struct {
 	opt  Options
 	sink Sink
@@ -97,8 +98,8 @@ type Writer struct {
 	closeErr error
 }
 
-// Create starts a recording. If there is an old recording at Path, it is renamed to FILE.1.
-// Any other file there is an error.
+// Create starts a new recording at opt.Path. An existing recording there is renamed with the suffix
+// ".1". Create returns an error rather than replace any other non-empty file.
 func Create(opt Options) (*Writer, error) {
 	if opt.MaxBytes <= 0 {
 		opt.MaxBytes = 1 << 30
@@ -136,16 +137,15 @@ func Create(opt Options) (*Writer, error) {
 	return w, nil
 }
 
-// Input records an input.
+// Input records an input to the controller.
 func (w *Writer) Input(in model.TimedInput) {
 	if w != nil {
 		w.put(entry{kind: Input, at: in.At, input: in.Of})
 	}
 }
 
-// Step records a step before it is carried out, and returns its number for Settled. event
-// is the number of the current event, and aside that of the client's request that the step
-// belongs to, or 0.
+// Step records step s before it is executed and returns a record number to pass to Settled. event is the
+// number of the current event. aside is the number of the client request that s belongs to, or 0.
 func (w *Writer) Step(at int64, event, aside uint64, s model.Step) uint64 {
 	if w == nil {
 		return 0
@@ -153,7 +153,7 @@ func (w *Writer) Step(at int64, event, aside uint64, s model.Step) uint64 {
 	return w.put(entry{kind: Taken, at: at, event: event, aside: aside, step: s})
 }
 
-// Settled records the result of a step. of is the number that Step returned.
+// Settled records the result r of step s. of is the record number that Step returned.
 func (w *Writer) Settled(of uint64, s model.Step, r model.Result) {
 	if w == nil {
 		return
@@ -165,15 +165,15 @@ func (w *Writer) Settled(of uint64, s model.Step, r model.Result) {
 	w.put(x)
 }
 
-// Taken records a step that the engine does alone, such as a transition. at is the time of
-// its result.
+// Taken records a step that the engine completes internally, such as a state transition. at is the
+// time of its result.
 func (w *Writer) Taken(at int64, event, aside uint64, s model.Step) {
 	if w != nil {
 		w.put(entry{kind: Taken, local: true, at: at, event: event, aside: aside, step: s})
 	}
 }
 
-// Seen records an input or a step of a controller that is only observed.
+// Seen records an input or step of a controller that kstate is only observing.
 func (w *Writer) Seen(r model.Record) {
 	switch {
 	case w == nil:
@@ -184,7 +184,7 @@ func (w *Writer) Seen(r model.Record) {
 	}
 }
 
-// Command records a command of the operator.
+// Command records an operator command, with its secrets masked.
 func (w *Writer) Command(at int64, c model.Command) {
 	if z, ok := c.(model.WriteZnode); ok {
 		z.Data = maskData(z.Path, z.Data)
@@ -195,22 +195,22 @@ func (w *Writer) Command(at int64, c model.Command) {
 	}
 }
 
-// Notice records a message to the operator.
+// Notice records a message shown to the operator.
 func (w *Writer) Notice(at int64, level model.Level, text string) {
 	if w != nil {
 		w.put(entry{kind: Notice, at: at, text: level.String() + " " + text})
 	}
 }
 
-// Engine records that a new engine starts and replaces the old one, if there was one.
-// settings is its configuration as JSON, without secrets.
+// Engine records the start of a new engine, which replaces any previous one. settings is the
+// engine's config as JSON and must not contain secrets.
 func (w *Writer) Engine(at int64, settings []byte) {
 	if w != nil {
 		w.put(entry{kind: Engine, at: at, text: string(settings)})
 	}
 }
 
-// Status returns the current state, without waiting. It returns false for a nil Writer.
+// Status returns the Writer's current state without waiting for the disk. It returns false if w is nil.
 func (w *Writer) Status() (Status, bool) {
 	if w == nil {
 		return Status{}, false
@@ -227,7 +227,7 @@ func (w *Writer) Status() (Status, bool) {
 	return s, true
 }
 
-// Shown is the Status for the screen, or nil for a nil Writer.
+// Shown returns the status to display on the dashboard, or nil if w is nil.
 func (w *Writer) Shown() *model.JournalStatus {
 	st, ok := w.Status()
 	if !ok {
@@ -236,10 +236,11 @@ func (w *Writer) Shown() *model.JournalStatus {
 	return &model.JournalStatus{Lost: st.Lost, Failing: st.Err}
 }
 
-// stalled reports whether the current write takes too long.
+// stalled reports whether the disk operation in progress has taken longer than stalledAfter.
 func (w *Writer) stalled() bool { return !w.busy.IsZero() && w.opt.Clock().Sub(w.busy) > stalledAfter }
 
-// put queues an entry and returns its number.
+// put queues x and returns its record number. If the queue has no room, x is dropped and counted as
+// lost. After Close, put returns 0.
 func (w *Writer) put(x entry) uint64 {
 	size := x.bytes()
 	w.mu.Lock()
@@ -265,7 +266,7 @@ func (w *Writer) put(x entry) uint64 {
 	return x.n
 }
 
-// bytes estimates the memory of an entry.
+// bytes estimates how much memory x uses.
 func (x *entry) bytes() int64 {
 	size := int64(entryBytes)
 	if x.result != nil {
@@ -278,10 +279,10 @@ func (x *entry) bytes() int64 {
 
 func (w *Writer) full() bool { return w.waiting >= w.opt.QueueBytes }
 
-// diskIsBehind reports whether the blocks that wait for the disk have used up their memory.
+// diskIsBehind reports whether the blocks waiting to be written have reached their memory limit.
 func (w *Writer) diskIsBehind() bool { return w.heldBytes >= cmp.Or(w.opt.maxHeld, maxHeld) }
 
-// await waits while the queue is full, but only as long as the encoder works on it.
+// await blocks until the queue has room. It gives up if the disk is behind or the Writer is closing.
 func (w *Writer) await() {
 	signal(w.wake)
 	for w.full() && !w.diskIsBehind() && !w.closing {
@@ -289,7 +290,7 @@ func (w *Writer) await() {
 	}
 }
 
-// lose counts a record that could not be queued.
+// lose counts record n as lost and adds it to the current gap.
 func (w *Writer) lose(n uint64) {
 	w.lostN++
 	if w.lost == nil {
@@ -302,7 +303,7 @@ func (w *Writer) lose(n uint64) {
 	w.lost.To = n
 }
 
-// endGap queues a record that says what was lost.
+// endGap queues a gap record for the records lost since the last one, if any.
 func (w *Writer) endGap(at int64) {
 	if w.lost == nil {
 		return
@@ -319,8 +320,8 @@ func signal(wake chan<- struct{}) {
 	}
 }
 
-// Close writes the rest and closes the file. The error says what is missing. If the disk
-// hangs, Close gives up after a while.
+// Close writes the remaining records and closes the file. If any records were lost, the returned
+// error says so. If the disk hangs, Close gives up after a timeout.
 func (w *Writer) Close() error {
 	if w == nil {
 		return nil
