@@ -31,7 +31,8 @@ const (
 	pastFile     = "past.jsonl"
 )
 
-// TreeOf is the tree file in a bundle. Any other source stays as it is.
+// TreeOf returns a source that reads only the tree file if s is a bundle. Other kinds of source are
+// unaffected.
 func TreeOf(s userfile.Source) userfile.Source {
 	return s.Ignoring(versionsFile, findingsFile, pastFile)
 }
@@ -43,7 +44,8 @@ const (
 	answersBundleFormat  = 3 // has a tree file of format 3
 )
 
-// Versions say what has made a bundle, and of what.
+// Versions holds a bundle's metadata, including its format, the kstate version that created it, and
+// the cluster's protocol and settings.
 type Versions struct {
 	Format   int                  `json:"kstate_bundle"`
 	Kstate   string               `json:"kstate"`
@@ -54,7 +56,7 @@ type Versions struct {
 	Given    *config.Saved        `json:"broker_settings,omitempty"` // by the operator
 }
 
-// describe fills in what depends on the cluster.
+// describe sets the format, protocol and settings in v from snap.
 func (v *Versions) describe(snap *state.Snapshot) {
 	c := snap.Config
 	v.Format, v.Protocol, v.Given = firstBundleFormat, c.ProtocolName(), c.Settings.Saved()
@@ -70,7 +72,8 @@ func (v *Versions) describe(snap *state.Snapshot) {
 	}
 }
 
-// bundleLine is a record, with the znodes that have changed since the one before. The first has all znodes.
+// A bundleLine is one line of a bundle's history file. It holds a record and the znodes that have
+// changed since the previous line. The first line with znodes holds all of them.
 type bundleLine struct {
 	Line
 	Paths  []string      `json:"paths,omitempty"` // of a write
@@ -85,7 +88,8 @@ type bundleZnode struct {
 	Err     string     `json:"error,omitempty"`
 }
 
-// Bundle is what goes into a bundle.
+// A Bundle holds a cluster snapshot and, optionally, its recent history, ready to be written as a
+// zip file for sharing.
 type Bundle struct {
 	Versions Versions        // Masked may have "hosts" and "topics"
 	Past     *Loaded         // may be nil
@@ -95,7 +99,7 @@ type Bundle struct {
 	Audit func(io.Writer, *state.Snapshot) error
 }
 
-// Write writes the bundle, without secrets.
+// Write writes the bundle to w as a zip file, leaving out secrets.
 func (b *Bundle) Write(ctx context.Context, w io.Writer) error {
 	m, shown := newMask(b.Versions.Masked), state.NewSnapshot("")
 	copying := progress.Begin(ctx, "choosing what goes into the bundle", progress.Znodes)
@@ -170,10 +174,11 @@ func (z *bundleZnode) znode() model.Znode {
 	return x
 }
 
-// bundleFiles are those of a bundle, by their names in it.
+// bundleFiles holds a bundle's files, keyed by their names within the bundle.
 type bundleFiles map[string]keptFile
 
-// read passes the text of a file. Damage to its packing wins over the error of parse.
+// read calls parse with the contents of the named file. If the file was damaged in its archive,
+// read returns that error in preference to the one from parse.
 func (b bundleFiles) read(name string, parse func(io.Reader) error) error {
 	f, ok := b[name]
 	if !ok {
@@ -270,7 +275,7 @@ func (l *bundleLine) entry() Entry {
 	return e
 }
 
-// named is the event in the line of its begin or end.
+// named parses the event from the text of a "begin" or "end" line.
 func named(line string) model.QueuedEvent {
 	_, text, _ := strings.Cut(line, " ")
 	return model.QueuedEvent{Event: journal.ParseEvent(text)}

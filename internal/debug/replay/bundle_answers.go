@@ -13,7 +13,8 @@ import (
 // maskedText replaces free text, which may have any name in it.
 const maskedText = "masked"
 
-// answers returns what a bundle shows of the brokers' answers.
+// answers returns the broker responses a as they should appear in a bundle, with names masked if
+// masking is on.
 func (m *mask) answers(a state.BrokerAnswers) state.BrokerAnswers {
 	if !m.on() || !a.Asked() {
 		return a
@@ -78,7 +79,8 @@ func editedCopy[T any](list []T, edit func(*T)) []T {
 	return list
 }
 
-// mayNameSomething finds the settings that a masked bundle leaves out.
+// mayNameSomething reports whether a setting's value could contain a name or an address, in which
+// case a masked bundle omits it.
 func mayNameSomething(name, text string) bool {
 	return name != config.Protocol && !harmless.MatchString(text)
 }
@@ -95,7 +97,7 @@ func byMaskedTopic[V any](m *mask, byTopic map[string]V) map[string]V {
 	return out
 }
 
-// readAnswers reads the brokers' answers in a bundle.
+// readAnswers returns the broker responses stored in a bundle's tree file.
 func readAnswers(bundle bundleFiles) (answers state.BrokerAnswers, err error) {
 	err = bundle.read(treeFile, func(in io.Reader) error {
 		snap, err := state.ReadSnapshot(in)

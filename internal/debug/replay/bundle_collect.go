@@ -15,7 +15,7 @@ import (
 	"kstate/internal/util/progress"
 )
 
-// BundleOptions say what goes into a bundle. It needs a Cluster, a Past, or both.
+// BundleOptions specifies what goes into a bundle. At least one of Cluster and Past must be set.
 type BundleOptions struct {
 	Cluster source.Source // nil for the znodes at the end of the past
 	// Otherwise, if set, is asked for a Cluster if there is none and the past has no znodes.
@@ -26,7 +26,7 @@ type BundleOptions struct {
 	Versions  Versions
 }
 
-// CollectBundle collects a bundle.
+// CollectBundle reads the cluster snapshot and the history that opt specifies and returns them as a Bundle.
 func CollectBundle(ctx context.Context, opt BundleOptions) (*Bundle, error) {
 	defer progress.Begin(ctx, "collecting the bundle", progress.Nothing).End()
 	b := &Bundle{Versions: opt.Versions, At: opt.Versions.Made}
@@ -65,7 +65,8 @@ func CollectBundle(ctx context.Context, opt BundleOptions) (*Bundle, error) {
 	return b, nil
 }
 
-// lastOf loads the end of a past.
+// lastOf loads the end of a recording. last is the duration to cover, and bytes is the approximate
+// memory limit.
 func lastOf(ctx context.Context, opt PastOptions, last time.Duration, bytes int64) (*Loaded, error) {
 	opt.Derive, opt.MaxTransactions = true, int(bytes/TransactionBytes)
 	r, err := OpenRecording(ctx, opt)

@@ -14,8 +14,8 @@ import (
 	"kstate/model"
 )
 
-// mask decides what a bundle has. It does not search texts for names. It keeps only what it understands,
-// and writes that anew.
+// A mask filters the contents of a bundle and replaces host and topic names with aliases. Rather
+// than search text for names, it keeps only the data that it can decode and re-encodes it.
 type mask struct {
 	hosts, listeners, topics aliases // nil if they are not masked
 }
@@ -47,7 +47,8 @@ func (a aliases) of(prefix, name string) string {
 
 func (m *mask) topic(name string) string { return m.topics.of("topic", name) }
 
-// listener masks a name that the operator has chosen: it may be that of a site.
+// listener returns the alias for a listener name, because a custom name may identify a site.
+// Standard protocol names such as SASL_SSL are returned unchanged.
 func (m *mask) listener(name string) string {
 	if protocol := strings.TrimPrefix(name, "SASL_"); protocol == "PLAINTEXT" || protocol == "SSL" {
 		return name
@@ -55,8 +56,8 @@ func (m *mask) listener(name string) string {
 	return m.listeners.of("LISTENER", name)
 }
 
-// path is empty for a znode that is left out: users, tokens, access control lists, consumers, and whatever
-// is not Kafka's.
+// path returns a znode's path as it appears in a bundle, or "" if the znode is omitted. Bundles
+// omit users, delegation tokens, ACLs, consumers and anything that doesn't belong to Kafka.
 func (m *mask) path(path string) string {
 	ref := model.ParsePath(path)
 	switch ref.Kind {
@@ -87,7 +88,7 @@ func (m *mask) changes(before, after *znodes.Tree) (out []bundleZnode) {
 	return out
 }
 
-// znode is what a bundle shows of one. ok is false if it is left out.
+// znode returns z as it appears in a bundle. ok is false if the bundle omits it.
 func (m *mask) znode(z model.Znode) (masked bundleZnode, ok bool) {
 	path := m.path(z.Path)
 	if path == "" {
@@ -105,7 +106,8 @@ var (
 	numeric     = regexp.MustCompile(`^(?:null|true|false|[-\d\s",:{}\[\]])*$`)
 )
 
-// data is that of a znode. What can't be decoded stays undecodable.
+// data returns a znode's data as it appears in a bundle. Malformed data stays malformed, even if it
+// is replaced with a placeholder.
 func (m *mask) data(path string, data []byte) []byte {
 	kind := model.ParsePath(path).Kind
 	if len(data) == 0 || !m.on() && kind != model.ConfigEntityZnode {
@@ -169,7 +171,8 @@ func (m *mask) data(path string, data []byte) []byte {
 	return data
 }
 
-// line is a record for the bundle. With a mask it has no free text, and What is empty if nothing is left.
+// line converts e to a line of a bundle's history. If masking is on, free text is removed. The
+// line's What field is empty if nothing remains to be shown.
 func (m *mask) line(e *Entry) bundleLine {
 	l, r := bundleLine{Line: *lineOf(e)}, query.Record{Record: &e.Record}
 	if _, ok := e.Step.(*model.End); ok {

@@ -10,7 +10,8 @@ import (
 // bundleSource is the source of the settings that were given when a bundle was made.
 const bundleSource = "the bundle"
 
-// config returns what a bundle shows of a config.
+// config returns c as it should appear in a bundle. If masking is on, it omits user-supplied
+// settings that could contain names.
 func (m *mask) config(c state.Config) (state.Config, error) {
 	saved := c.Settings.Saved()
 	if saved != nil && m.on() {

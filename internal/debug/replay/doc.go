@@ -1,10 +1,13 @@
-// Package replay turns what is left of a cluster's past into records and moments, which the screen and
-// the command line show. A Source is a journal of kstate's, Kafka's own logs, a bundle, or ZooKeeper's
-// transactions (internal/app reads those, and gives them to Znodes).
+// Package replay reconstructs a cluster's history from recorded data, as records and moments for
+// the dashboard and the command line to show. OpenRecording opens a Source, which can be a kstate
+// journal, Kafka's own logs, a bundle or ZooKeeper's transaction logs. Source.Lines lists its
+// records and Source.Load loads them for browsing. The package also writes bundles (see
+// CollectBundle).
 //
-// Sources know different things. A journal has every step, the znodes that were read, and so the memory.
-// ZooKeeper's files have all znodes; the transitions are derived as in observe mode. Kafka's logs have the
-// transitions, no znodes, and only the partitions that they name.
+// The sources differ in what they reveal. A journal has every step and the znodes that the
+// controller read, which is enough to rebuild its in-memory state. ZooKeeper's files have all the
+// znodes, and state transitions are inferred from them as in observe mode. Kafka's logs have the
+// transitions but no znodes, and cover only the partitions that they mention.
 //
-// Duties of the caller: show the doubts. They say what is damaged or missing.
+// Damaged or missing data is reported in records called doubts, which callers must show to the user.
 package replay

@@ -16,13 +16,14 @@ import (
 	"kstate/model"
 )
 
-// Journal is a recording of kstate's. All that it has is shown from its records. As long as today's engine
-// takes the same steps, that engine adds what was not recorded, and a copy can go on with it.
+// Journal opens the kstate journal at path. Playback shows every record in the journal. As long as
+// the current engine takes the same steps as the recorded one, it also fills in details that
+// weren't recorded and can be forked to continue from that point.
 func Journal(path string) (*Source, error) {
 	return journalOf(path, func() (*journal.Reader, error) { return journal.Open(path, false) })
 }
 
-// journalOpener opens a journal at its beginning, each time that it is called.
+// A journalOpener returns a new reader, positioned at the start of the journal, each time it is called.
 type journalOpener func() (*journal.Reader, error)
 
 func journalOf(name string, open journalOpener) (*Source, error) {
@@ -72,7 +73,7 @@ func playJournal(p *Player, open journalOpener) error {
 	return nil
 }
 
-// controller is the one that a journal has recorded, with what it has learned of its surroundings.
+// A controller reconstructs the controller recorded in a journal, along with its knowledge of the cluster.
 type controller struct {
 	states
 	p      *Player
@@ -93,7 +94,7 @@ type controller struct {
 	paused   bool                            // before the next step
 }
 
-// restart forgets all that a new process does not know.
+// restart discards the state that a newly started controller process wouldn't have.
 func (c *controller) restart() {
 	c.memory, c.ties, c.informed = newMemory(), debugger.NewExternalState(), false
 	c.open, c.sent = map[uint64]model.Record{}, map[uint64]model.ControlRequest{}
@@ -133,7 +134,7 @@ func (c *controller) play(rec *journal.Record) {
 	}
 }
 
-// feed gives a record to the engine, which calls take for each step that it agrees with.
+// feed replays rec on the engine, which calls take for each step that matches the recording.
 func (c *controller) feed(rec *journal.Record) {
 	err := c.replay.Feed(rec)
 	c.agrees, c.lost = err == nil, nil
@@ -163,7 +164,7 @@ func (c *controller) command(text string) {
 	}
 }
 
-// takeRecorded takes the next step of a record without an engine.
+// takeRecorded decodes and plays the next step of rec without using an engine.
 func (c *controller) takeRecorded(rec *journal.Record) {
 	r := model.Record{At: rec.At, EventSeq: rec.Event, Aside: rec.Aside, Inferred: rec.Inferred, Step: rec.StepAt(c.taken)}
 	if rec.Aside != 0 {
@@ -173,7 +174,7 @@ func (c *controller) takeRecorded(rec *journal.Record) {
 	c.take(r)
 }
 
-// take passes an input or a step on.
+// take forwards an input or step to the player and updates the reconstructed state.
 func (c *controller) take(r model.Record) {
 	c.taken++
 	switch s := r.Step.(type) {
@@ -200,7 +201,7 @@ func (c *controller) take(r model.Record) {
 	}
 }
 
-// followSettings notes a change of the settings while a controller runs.
+// followSettings updates c.settings if in changes the running controller's config.
 func (c *controller) followSettings(in model.Input) {
 	if learned, ok := in.(*model.SettingsLearned); ok {
 		var cfg engine.Config
@@ -218,7 +219,7 @@ func (c *controller) followSettings(in model.Input) {
 	}
 }
 
-// settle takes the result of the step that has this number.
+// settle applies the result r of the step with record number n.
 func (c *controller) settle(n uint64, r model.Result) {
 	s, aside := c.open[n].Step, c.open[n].Aside
 	if delete(c.open, n); s == nil || c.p.err != nil {

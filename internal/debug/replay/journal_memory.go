@@ -9,8 +9,8 @@ import (
 	"kstate/model"
 )
 
-// memory is what a recorded controller knew, as far as its steps and their results show it. It decides
-// nothing, so it follows the controller of any release.
+// memory reconstructs a recorded controller's in-memory state from its steps and their results. It
+// makes no decisions of its own, so it works with journals from any kstate release.
 type memory struct {
 	*partialCluster
 	event       *model.QueuedEvent // nil between events
@@ -38,7 +38,8 @@ func (m *memory) eventSeq() uint64 {
 	return m.event.Seq
 }
 
-// take passes an entry on, and does what it says. It is false if the entry is later than what is wanted.
+// take forwards e to p and applies it to the in-memory state. It returns false if e is past the end
+// of the requested time range.
 func (m *memory) take(p *Player, e Entry) bool {
 	if _, opens := e.Step.(*model.OpenBatch); opens {
 		m.giveFirstStates()
@@ -77,7 +78,7 @@ func (m *memory) take(p *Player, e Entry) bool {
 	return true
 }
 
-// rule begins or ends a term.
+// rule resets the in-memory state when the controller is elected (on is true) or resigns (on is false).
 func (m *memory) rule(on bool) {
 	m.Reset()
 	m.whole, m.starting, m.listed = on, on, true
@@ -92,7 +93,8 @@ func (m *memory) elected() {
 	m.controller, m.Epoch, m.EpochZkVersion = m.candidate, m.candidate.Epoch, m.version
 }
 
-// sees notes who is registered as the controller.
+// sees records that broker id is registered as the controller, or that there is no controller if id
+// is model.NoBroker.
 func (m *memory) sees(id int32) {
 	switch {
 	case m.controller.Self && id == m.controller.ID:
@@ -103,8 +105,9 @@ func (m *memory) sees(id int32) {
 	}
 }
 
-// giveFirstStates does what a new controller does without a step.
-// Kafka: PartitionStateMachine.initializePartitionState, ReplicaStateMachine.initializeReplicaState.
+// giveFirstStates sets the initial partition and replica states, which a new controller does
+// without recording a step. Kafka: PartitionStateMachine.initializePartitionState,
+// ReplicaStateMachine.initializeReplicaState.
 func (m *memory) giveFirstStates() {
 	if !m.starting {
 		return
@@ -168,8 +171,8 @@ func (m *memory) answered(a *model.Responded) {
 	}
 }
 
-// begin does what an event changes without a step. Events begin in the order of their inputs, unless the
-// queue is cleared because the session has expired.
+// begin applies the state changes that event e makes without recording a step. It relies on events
+// beginning in the same order as their inputs, except that a session expiry clears the queue.
 func (m *memory) begin(e model.Event) {
 	if _, expired := e.(*model.Expire); expired {
 		m.rule(false)
@@ -199,7 +202,8 @@ func (m *memory) begin(e model.Event) {
 	}
 }
 
-// seesZnode is for an observer's journal, which lacks the steps with which a controller forgets its deletions.
+// seesZnode clears topic deletion state when z shows that the controller has changed or a topic is gone. An
+// observer's journal needs this because it lacks the steps in which a controller clears that state.
 func (m *memory) seesZnode(z *model.ZnodeSeen) {
 	ref := model.ParsePath(z.Path)
 	if ref.Kind == model.TopicZnode && z.Gone && z.Missed {
@@ -222,7 +226,8 @@ func (m *memory) seesZnode(z *model.ZnodeSeen) {
 	}
 }
 
-// next takes the first that fits from a queue, and drops those before it. It is nil if none fits.
+// next removes and returns the first element of queue that satisfies fits, discarding all earlier
+// elements. If there is no match, it returns nil and leaves queue unchanged.
 func next[T any](queue *[]*T, fits func(*T) bool) *T {
 	i := slices.IndexFunc(*queue, fits)
 	if i < 0 {
@@ -233,7 +238,7 @@ func next[T any](queue *[]*T, fits func(*T) bool) *T {
 	return found
 }
 
-// complete adds to a step that was read from a journal what the memory knows about it.
+// complete uses the in-memory state to fill in the fields of step that journals don't store.
 func (m *memory) complete(step model.Step) {
 	switch s := step.(type) {
 	case *model.Begin: // a journal has the number only with the next step
@@ -259,7 +264,8 @@ func (m *memory) complete(step model.Step) {
 	}
 }
 
-// whyIneligible concludes the kind of reason: a journal has only the sentence.
+// whyIneligible infers the kind of reason for which s marks a topic ineligible for deletion,
+// because journals store the reason only as text.
 func (m *memory) whyIneligible(s *model.Mark) model.IneligibleReason {
 	switch {
 	case strings.Contains(s.Reason, "reassignment"):

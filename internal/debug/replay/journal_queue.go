@@ -11,7 +11,8 @@ import (
 // queueShown is how many events of the queue a moment has.
 const queueShown = 12
 
-// queue tells which events were waiting. A journal says that only when they begin, so it reads ahead.
+// A queue reconstructs the controller's event queue. It reads ahead in the journal, because an
+// event is recorded only when its processing begins.
 type queue struct {
 	open   journalOpener
 	in     *journal.Reader // nil until it is needed
@@ -20,8 +21,9 @@ type queue struct {
 	events []model.QueuedEvent
 }
 
-// before returns the first of the events that wait before a record, and how many there are. Those that were
-// queued in the very millisecond of now are left out: they may have come later.
+// before returns the first few events that were queued just before the given record, and the total
+// queue length. Events enqueued in the same millisecond as now are excluded because they may have
+// arrived later.
 func (q *queue) before(record uint64, now int64) ([]model.QueuedEvent, int) {
 	for len(q.begins) > 0 && q.begins[0] < record {
 		q.begins, q.events = q.begins[1:], q.events[1:]
@@ -36,7 +38,8 @@ func (q *queue) before(record uint64, now int64) ([]model.QueuedEvent, int) {
 	return slices.Clone(q.events[:min(n, queueShown)]), n
 }
 
-// read reads one record. It is silent about errors, because the reader that plays the journal meets them too.
+// read reads ahead by one record. It doesn't report errors, because the main journal reader will
+// run into them too.
 func (q *queue) read(from uint64) {
 	var err error
 	if q.in == nil {

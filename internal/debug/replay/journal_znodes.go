@@ -8,7 +8,7 @@ import (
 
 // What a recorded controller has learned from ZooKeeper.
 
-// settle takes the result of a call of the event thread.
+// settle applies the result of a ZooKeeper call made by the controller's event thread.
 func (m *memory) settle(call *model.Call, r *model.Result) {
 	m.stands(call)
 	if len(r.Ops) != len(call.Ops) || call.Atomic && r.Failure() != "" {
@@ -32,7 +32,8 @@ func (m *memory) settle(call *model.Call, r *model.Result) {
 	}
 }
 
-// stands notes what a controller tries to become. It may have succeeded even if the answer is lost.
+// stands records the ID and epoch that the controller tries to claim in call, because the attempt
+// may succeed even if the response is lost.
 func (m *memory) stands(call *model.Call) {
 	for i := range call.Ops {
 		switch op := &call.Ops[i]; {
@@ -46,7 +47,7 @@ func (m *memory) stands(call *model.Call) {
 	}
 }
 
-// sawWrites takes the writes of a controller that was observed.
+// sawWrites applies the partition state writes of an observed controller.
 func (m *memory) sawWrites(call *model.Call) {
 	for _, op := range call.Ops {
 		if ref := model.ParsePath(op.Path); ref.Kind == model.PartitionStateZnode {
@@ -58,7 +59,7 @@ func (m *memory) sawWrites(call *model.Call) {
 	}
 }
 
-// listTopics takes the names of all topics, which are sorted.
+// listTopics updates the set of known topics to match names, which must be sorted.
 func (m *memory) listTopics(names []string) {
 	var gone []string
 	for t := range m.Entries() {
@@ -77,14 +78,15 @@ func (m *memory) listTopics(names []string) {
 	}
 }
 
-// learn takes a znode that was read or written. One that can't be decoded has told the controller nothing.
+// learn updates the in-memory state from a znode that the controller read or wrote. Like the
+// controller, it learns nothing from a znode that can't be decoded.
 func (m *memory) learn(ref model.ZnodeRef, z *model.Znode, written bool) {
 	switch ref.Kind {
 	case model.ControllerZnode:
 		if id, present, err := model.DecodeController(z.Path, z.Data); present && err == nil {
 			m.sees(id)
 		}
-	case model.ControllerEpochZnode: // after a lost answer, a controller looks whether it has been elected
+	case model.ControllerEpochZnode: // after a lost response, the controller checks whether it was elected
 		epoch, err := model.DecodeControllerEpoch(z.Path, z.Data)
 		if c := m.candidate; err == nil && c.Self && c.Epoch == epoch && c.ID == m.controller.ID {
 			m.elected()
@@ -109,7 +111,8 @@ func (m *memory) learn(ref model.ZnodeRef, z *model.Znode, written bool) {
 	}
 }
 
-// assign takes a topic. What others write can only add partitions, and none to a topic that is being deleted.
+// assign records a topic's replica assignment. Unless the controller wrote the assignment itself,
+// it can only add partitions and is ignored for a topic that is being deleted.
 // Kafka: KafkaController.processPartitionModifications.
 func (m *memory) assign(topic string, t *model.TopicAssignment, written bool) {
 	if !written && m.IsQueued(topic) {

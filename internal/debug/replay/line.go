@@ -13,7 +13,7 @@ import (
 	"kstate/model"
 )
 
-// Line is a record as it is printed, and as a bundle keeps it.
+// A Line is a history record in the form used for printing and for storage in a bundle.
 type Line struct {
 	At          int64   `json:"at"`   // ms since 1970
 	Type        string  `json:"type"` // transition, event, input, step, write, leadership, failure or doubt
@@ -69,7 +69,8 @@ func (l *Line) lead(x *model.LeaderIsrAndControllerEpoch) {
 	}
 }
 
-// String is the line for people, with the local time. ! begins a doubt, and ~ marks what is inferred.
+// String formats l for display, with its timestamp in local time. A "!" marks a warning about
+// damaged or missing data, and a "~" marks an inferred record.
 func (l *Line) String() string {
 	var b strings.Builder
 	for _, s := range l.Spans() {
@@ -78,7 +79,7 @@ func (l *Line) String() string {
 	return model.Printable(b.String())
 }
 
-// Spans is String for a terminal.
+// Spans is like String but returns styled text for a terminal.
 func (l *Line) Spans() []term.Span {
 	what := term.Plain.Of(l.What)
 	switch {
@@ -102,8 +103,9 @@ func (l *Line) Spans() []term.Span {
 	return out
 }
 
-// Leadership passes each change of a partition's leader or ISR within a span, after how they were at its
-// beginning, the failures that name it, and all doubts. found is false if the source does not know the partition then.
+// Leadership calls print with the leadership history of tp during span. The history consists of the initial
+// leader and ISR, each change to them, the logged failures that involve tp, and all warnings about damaged or
+// missing data. found is false if the source has no information about tp in that span.
 func (s *Source) Leadership(tp model.TopicPartition, span Span, print func(*Line) error) (found bool, err error) {
 	var was *model.LeaderIsrAndControllerEpoch
 	var cause *Entry // the one before; nil at the beginning
@@ -181,7 +183,9 @@ func leadershipChange(was, is *model.LeaderIsrAndControllerEpoch) string {
 	return text
 }
 
-// isUnclean tells that a leader was not in the ISR before, and that no change of that was missed. Either may be nil.
+// isUnclean reports whether a partition's new leader was absent from its previous ISR. It returns
+// false if either state is nil, or if the partition epochs aren't consecutive and an ISR change may
+// therefore have been missed.
 func isUnclean(was, is *model.LeaderIsrAndControllerEpoch) bool {
 	return was != nil && is != nil && is.Leader >= 0 && !slices.Contains(was.ISR, is.Leader) && is.PartitionEpoch == was.PartitionEpoch+1
 }

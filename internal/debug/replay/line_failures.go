@@ -10,8 +10,8 @@ import (
 	"kstate/model"
 )
 
-// failureList prints the failures of one partition. A broker may log one for every request, so
-// repetitions are only counted.
+// A failureList prints the logged failures of one partition. A broker may log the same failure for
+// every request, so repeats are counted rather than printed.
 type failureList struct {
 	tp    model.TopicPartition
 	name  *regexp.Regexp
@@ -33,7 +33,8 @@ func newFailureList(tp model.TopicPartition, print func(*Line) error) *failureLi
 	return &failureList{tp: tp, name: regexp.MustCompile(name), print: print}
 }
 
-// concerns leaves out the warnings that only list the partition among others.
+// concerns reports whether e is a failure that involves l's partition. Warnings that merely list
+// the partition among others don't count.
 func (l *failureList) concerns(e *Entry) bool {
 	f := e.failure
 	switch {
@@ -68,7 +69,7 @@ func (l *failureList) add(e *Entry) error {
 	return l.print(&line)
 }
 
-// flush prints the last of each failure that was repeated.
+// flush prints the repeat count and last occurrence of each repeated failure, then resets the counts.
 func (l *failureList) flush() (err error) {
 	slices.SortStableFunc(l.open, func(a, b *repetition) int { return cmp.Compare(a.last.At, b.last.At) })
 	for _, r := range l.open {

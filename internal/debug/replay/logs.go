@@ -15,9 +15,9 @@ import (
 	"kstate/model"
 )
 
-// Logs reads the logs of brokers, and merges them by time. zone is for times that show none. say gets
-// what was skipped or guessed, where that is no reason for doubt. If topic is not empty, what happens to
-// other topics may be left out.
+// Logs reads the given broker logs and returns a Source that merges them by time. zone applies to timestamps
+// that have no time zone. say receives notes about input that was skipped or guessed at but doesn't make the
+// replay unreliable. If topic is not empty, lines about other topics may be omitted.
 func Logs(ctx context.Context, logs []userfile.Source, topic string, zone *time.Location, say func(string)) (*Source, error) {
 	r, err := readLogs(ctx, logs, kafkalog.Options{Zone: zone, About: topic})
 	if err != nil {
@@ -26,7 +26,7 @@ func Logs(ctx context.Context, logs []userfile.Source, topic string, zone *time.
 	return r.source(ctx, say), nil
 }
 
-// logsRead are logs that can be played.
+// logsRead holds Kafka logs that have been read and are ready to play.
 type logsRead struct {
 	*kafkalog.Log
 	name       string
@@ -84,7 +84,8 @@ func (r *logsRead) source(ctx context.Context, say func(string)) *Source {
 	}}
 }
 
-// matters is false for a line that logCluster.read would do nothing with.
+// matters reports whether a log line may be relevant. It returns false only for lines that
+// logCluster.read would ignore.
 func matters(level model.Level, text string) bool {
 	if bare := strings.TrimPrefix(text, "["); strings.HasPrefix(bare, "Controller ") || strings.HasPrefix(bare, "Partition ") {
 		return true

@@ -8,7 +8,7 @@ import (
 	"kstate/model"
 )
 
-// author is what the head of a line says of who has written it, such as "[Controller id=1 epoch=3] ".
+// An author identifies who wrote a log line, as parsed from a prefix such as "[Controller id=1 epoch=3] ".
 type author struct {
 	length     int // of the head
 	who        string
@@ -19,7 +19,8 @@ var authorHead = regexp.MustCompile(`^\[?(Controller|Broker|Topic Deletion Manag
 
 const seenByBroker = "seen by broker "
 
-// mayHaveAuthor spares most lines of a server.log the expression.
+// mayHaveAuthor reports whether text could match authorHead. This cheap check avoids running the
+// regexp on most lines of a server.log.
 func mayHaveAuthor(text string) bool {
 	first, rest, _ := strings.Cut(strings.TrimPrefix(text, "["), " ")
 	return first == "Controller" || first == "Broker" || first == "Topic" || strings.HasPrefix(rest, "state machine ")
@@ -28,7 +29,8 @@ func mayHaveAuthor(text string) bool {
 // maxAuthors is more than the brokers and epochs of a real log.
 const maxAuthors = 1000
 
-// authorOf is nil if the line names none. A log has few heads, so each is worked out once.
+// authorOf returns the author named in text's prefix, or nil if there is none. It caches the
+// results because a log has few distinct prefixes.
 func (k *logCluster) authorOf(text string) *author {
 	end := strings.Index(text, "] ") + len("] ")
 	head := text[:min(len(text), end+1)] // what follows shows whether it ends there

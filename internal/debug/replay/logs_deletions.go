@@ -25,7 +25,8 @@ func topicsIn(list string) []string {
 	return strings.FieldsFunc(list, func(r rune) bool { return r == ',' })
 }
 
-// isWhole is false for a list in a long message, which kafkalog cuts behind a comma.
+// isWhole reports whether a comma-separated list is complete. Package kafkalog truncates long
+// messages after a comma.
 func isWhole(list string) bool { return !strings.HasSuffix(list, ",") }
 
 func topicSet(list string) map[string]bool {
@@ -36,7 +37,8 @@ func topicSet(list string) map[string]bool {
 	return set
 }
 
-// deletionsRequested also lists the topics that were waiting already.
+// deletionsRequested handles the "Starting topic deletion" log line, which lists already queued
+// topics as well as new ones.
 func (k *logCluster) deletionsRequested(text string, m []string) {
 	k.remark(text, nil)
 	added := slices.DeleteFunc(topicsIn(m[1]), k.IsQueued)
@@ -51,7 +53,8 @@ func (k *logCluster) deletionsHandled(_ string, m []string) {
 	}
 }
 
-// deletionsInherited has the whole queue of a new controller. Kafka: KafkaController.fetchTopicDeletionsInProgress.
+// deletionsInherited handles the log line in which a new controller lists its entire deletion
+// queue. Kafka: KafkaController.fetchTopicDeletionsInProgress.
 func (k *logCluster) deletionsInherited(text string, m []string) {
 	if m[1] != "" {
 		k.remark(text, nil)
@@ -66,7 +69,8 @@ func (k *logCluster) deletionsInherited(text string, m []string) {
 	k.deletionsHandled(text, m)
 }
 
-// ineligibleListed has each topic with an offline replica or a reassignment, even if it is not to be deleted.
+// ineligibleListed handles the "List of topics ineligible for deletion" log line. The list includes
+// every topic with an offline replica or a reassignment, even if its deletion wasn't requested.
 func (k *logCluster) ineligibleListed(text string, m []string) {
 	if m[1] != "" {
 		k.remark(text, nil)
@@ -99,7 +103,8 @@ func (k *logCluster) deletionsHalted(text string, m []string) {
 	}
 }
 
-// deletionPutOff may be the only sign of a deletion that was requested before the log begins. It has no reason.
+// deletionPutOff handles the "Not retrying deletion" log line, which may be the only sign of a
+// deletion requested before the log begins. The line doesn't say why the topic is ineligible.
 func (k *logCluster) deletionPutOff(_ string, m []string) {
 	k.remark("the deletion of "+m[1]+" is put off, because the topic is marked as ineligible: "+
 		"a replica is offline or was not deleted, or a partition is being reassigned", nil)
@@ -116,8 +121,8 @@ func (k *logCluster) replicasNotDeleted(text string, _ []string) {
 
 var offlineReplica = regexp.MustCompile(namedReplica.String() + ` -> (?:OfflineReplica|ReplicaDeletionIneligible)`)
 
-// replicaStatesListed reads the only line in which a new controller names what an inherited deletion waits for.
-// Kafka: ReplicaStateMachine.startup.
+// replicaStatesListed handles a new controller's list of initial replica states, the only log line
+// that shows which replicas are blocking an inherited deletion. Kafka: ReplicaStateMachine.startup.
 func (k *logCluster) replicaStatesListed(text string, _ []string) {
 	for _, m := range offlineReplica.FindAllStringSubmatch(text, -1) {
 		if k.triage.IsPendingDeletion(m[1]) {
@@ -158,7 +163,8 @@ func (k *logCluster) deletionResumed(_ string, m []string) {
 	w.Resumed = k.line.At
 }
 
-// followReplicaDeletion is for a state-change.log at TRACE that comes without its controller.log.
+// followReplicaDeletion tracks a topic deletion from a replica's new state. This is needed when a
+// TRACE-level state-change.log is supplied without its controller.log.
 func (k *logCluster) followReplicaDeletion(topic string, broker int32, state string) {
 	switch {
 	case !k.IsQueued(topic):
@@ -179,7 +185,8 @@ func (k *logCluster) deletionDone(text string, m []string) {
 	k.DropTopic(m[1])
 }
 
-// uncached is all that a broker's own log says of a deletion.
+// uncached handles the log line about removing a partition from the metadata cache, which is the
+// only evidence of a topic deletion in a broker's own log.
 func (k *logCluster) uncached(text string, m []string) {
 	if topic := logtext.Partition(m[1]).Topic; k.KnowsTopic(topic) && !k.IsQueued(topic) && k.Topic(topic).ReplicaCounts == [8]int{} {
 		k.deletionDone(text, []string{text, topic})

@@ -45,7 +45,7 @@ func byLastLetter(names []fieldName) *[256][]fieldName {
 	return &out
 }
 
-// fields are what a line says of a partition's state.
+// fields holds the partition state fields found in a log line.
 type fields struct {
 	text    string
 	behind  [memberField]string // the rest of the line, from the first value of each kind on
@@ -81,7 +81,7 @@ func (f *fields) take(kind fieldKind, rest string) {
 	}
 }
 
-// number is -1 if the line has none of that kind.
+// number returns the value of the given numeric field, or -1 if the line doesn't have it.
 func (f *fields) number(kind fieldKind) int32 {
 	rest := f.behind[kind]
 	if rest == "" {
@@ -90,7 +90,8 @@ func (f *fields) number(kind fieldKind) int32 {
 	return logtext.Number(rest[:1+len(logtext.Leading(rest[1:], logtext.Digits))])
 }
 
-// leadership is nil if there is no leader with its epoch and ISR. What else it lacks is -1.
+// leadership returns the partition state in the line, or nil unless the line has a leader, a leader epoch and
+// an ISR. The partition epoch is -1 if it is missing, and the controller epoch is always -1.
 func (f *fields) leadership() *model.LeaderIsrAndControllerEpoch {
 	if f.behind[leaderField] == "" || f.number(leaderEpochField) < 0 {
 		return nil
@@ -103,7 +104,7 @@ func (f *fields) leadership() *model.LeaderIsrAndControllerEpoch {
 		Leader: f.number(leaderField), LeaderEpoch: f.number(leaderEpochField), PartitionEpoch: f.number(versionField), ISR: isr}}
 }
 
-// isr reads 1,2 and [1, 2] and List(1, 2).
+// isr returns the ISR in the line. It accepts the forms "1,2", "[1, 2]" and "List(1, 2)".
 func (f *fields) isr() []int32 {
 	list := f.behind[isrField]
 	if list == "" && !strings.Contains(f.text, "isr") && !strings.Contains(f.text, "ISR") {

@@ -30,15 +30,17 @@ var (
 // staleVersion is how ZooKeeper refuses a leader's own write.
 const staleVersion = "not equal to that in zookeeper"
 
-// isRefusal knows the lines with which a leader says that the controller has not made a change.
-// Kafka: Partition.handleAlterPartitionError.
+// isRefusal reports whether text is a leader's log message saying that the controller didn't apply
+// an ISR change. Kafka: Partition.handleAlterPartitionError.
 func isRefusal(text string) bool {
 	return strings.HasPrefix(text, "Failed to update ISR") || strings.HasPrefix(text, "Failed to alter partition") ||
 		strings.HasPrefix(text, "Failed to enqueue")
 }
 
-// noteConfirming takes each line before any is played, and notes the leaders that log what becomes of a change.
-// What those announce is no fact yet. Kafka 2.2 and older log nothing after a success, and neither does a filtered log.
+// noteConfirming adds a leader to confirming if text shows that it logs the outcome of its ISR
+// changes. It is called for each line before playback begins. A change that one of these leaders
+// announces counts only once it is confirmed. Kafka 2.2 and older log no confirmation, and a
+// filtered log may lack it too.
 func noteConfirming(confirming map[int32]bool, text string) {
 	if !strings.HasPrefix(text, "[Partition ") {
 		return
@@ -55,7 +57,7 @@ const unknown = -1
 // unnamedLeader leads a partition of which only the ISR was logged.
 const unnamedLeader = -3
 
-// isrChange is a new ISR.
+// An isrChange is a proposed or completed ISR change parsed from a log line.
 type isrChange struct {
 	entry     Entry
 	line      *kafkalog.Line
@@ -66,7 +68,7 @@ type isrChange struct {
 	announced *announcement // nil if the leader's announcement is not in the log
 }
 
-// announcement is what a leader has announced of a change of its ISR.
+// An announcement holds the details that a leader logs when it proposes an ISR change.
 type announcement struct {
 	from   []int32
 	behind map[int32]int64 // by how many offsets, for the followers that it drops; only newer releases log that
@@ -86,7 +88,8 @@ func announcementIn(from []int32, rest string) *announcement {
 	return s
 }
 
-// text is leadershipChange with what the announcement adds.
+// text describes the change like leadershipChange, adding the lag of each dropped follower if it
+// was logged. If was is nil, the previous ISR is taken from the announcement.
 func (s *announcement) text(was, is *model.LeaderIsrAndControllerEpoch) string {
 	if was == nil {
 		before := *is
@@ -102,7 +105,8 @@ func (s *announcement) text(was, is *model.LeaderIsrAndControllerEpoch) string {
 	return text
 }
 
-// leadership includes partitions whose leader no line has named. The view can't have those.
+// leadership returns tp's logged leader and ISR. Unlike Leadership, it also covers partitions whose
+// leader was never logged, which the cluster view can't represent.
 func (k *logCluster) leadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
 	return cmp.Or(k.Leadership(tp), k.isrOnly[tp])
 }
@@ -115,9 +119,11 @@ func (k *logCluster) isrUpdated(_ string, m []string) {
 	k.changeISR(c)
 }
 
-// readLeaderLine is false for any other line. A leader announces a change before it tries to write
-// it, and older ones say nothing more unless that fails. So their change waits for the next line that
-// matters. It is also false for a refusal that is a warning, which is read as any other.
+// readLeaderLine handles a leader's log line about an ISR change and reports whether it consumed
+// the line. A leader announces a change before trying to write it, and older releases log nothing
+// more unless the write fails, so their changes are held until the next relevant line. For a
+// rejection logged at WARN or above, it returns false so that the line is also handled as an
+// ordinary failure.
 func (k *logCluster) readLeaderLine(text string) bool {
 	if !strings.HasPrefix(strings.TrimPrefix(text, "["), "Partition ") {
 		return false
@@ -156,7 +162,7 @@ func (k *logCluster) readLeaderLine(text string) bool {
 	return written != nil || stale || k.line.Level < model.Warn
 }
 
-// request is a proposal in words.
+// request describes the proposed change in words.
 func (c *isrChange) request() string {
 	if dropped := model.Without(c.from, c.to); len(dropped) > 0 {
 		return fmt.Sprintf("leader %d asked to drop %s from the ISR", c.leader, state.NameBrokers(dropped))
@@ -164,7 +170,8 @@ func (c *isrChange) request() string {
 	return fmt.Sprintf("leader %d asked for the ISR %s", c.leader, model.JoinIDs(c.to))
 }
 
-// remarkOnFailure makes a record that the history of the partition has too.
+// remarkOnFailure emits a remark about tp and flags it as a failure so that it also appears in the
+// partition's leadership history.
 func (k *logCluster) remarkOnFailure(tp model.TopicPartition, text string) {
 	what := tp.String() + ": " + text
 	k.entry.failure = &triage.Failure{Logged: what, Partition: tp, What: what, Meaning: what}
@@ -180,7 +187,8 @@ func (k *logCluster) propose(c *isrChange) {
 	}
 }
 
-// takeProposal returns the proposal that a line answers, or nil.
+// takeProposal removes and returns the pending ISR change that has the same partition and leader as
+// answer, or nil if there is none.
 func (k *logCluster) takeProposal(answer *isrChange) (c *isrChange) {
 	if p := k.proposed; p != nil && p.tp == answer.tp && p.leader == answer.leader {
 		c, k.proposed = p, nil
@@ -192,7 +200,7 @@ func (k *logCluster) takeProposal(answer *isrChange) (c *isrChange) {
 	return c
 }
 
-// reportUnanswered is for the end of the logs.
+// reportUnanswered emits a remark for each proposed ISR change that is still unconfirmed when the logs end.
 func (k *logCluster) reportUnanswered() {
 	for _, tp := range slices.SortedFunc(maps.Keys(k.unanswered), model.TopicPartition.Compare) {
 		c, known := k.unanswered[tp], k.leadership(tp)
@@ -203,7 +211,8 @@ func (k *logCluster) reportUnanswered() {
 	}
 }
 
-// settleProposal takes a change that no line has denied as written.
+// settleProposal applies the pending ISR change, if any, assuming that it succeeded because no
+// failure was logged.
 func (k *logCluster) settleProposal() {
 	if c := k.proposed; c != nil {
 		k.proposed = nil
@@ -241,7 +250,7 @@ func (k *logCluster) changeISR(c *isrChange) {
 	}
 }
 
-// after is the leadership that follows from a change; nil if the change is outdated.
+// after returns the partition state that results from applying c to known, or nil if c is outdated.
 func (c *isrChange) after(known *model.LeaderIsrAndControllerEpoch) *model.LeaderIsrAndControllerEpoch {
 	l := &model.LeaderIsrAndControllerEpoch{ControllerEpoch: unknown,
 		LeaderAndIsr: model.LeaderAndIsr{Leader: c.leader, LeaderEpoch: unknown, ISR: c.to, PartitionEpoch: c.version}}

@@ -12,8 +12,8 @@ import (
 	"kstate/model"
 )
 
-// logCluster is a cluster as the logs of Kafka 0.11 to 3.9 tell of it. What they tell of a broker's own life and of
-// failures is left to its triage.
+// A logCluster reconstructs a cluster's state from the logs of Kafka 0.11 to 3.9. It delegates
+// lines about failures and broker lifecycles to a triage.Reader.
 type logCluster struct {
 	*partialCluster
 	p       *Player
@@ -130,7 +130,7 @@ func (k *logCluster) read(l *kafkalog.Line) {
 	}
 }
 
-// list makes records of what the triage has read.
+// list emits records for the remarks and the failure, if any, that triage found in the current line.
 func (k *logCluster) list(reading triage.Reading) {
 	for _, text := range reading.Remarks {
 		k.remark(text, nil)
@@ -210,7 +210,8 @@ func (k *logCluster) assign(tp model.TopicPartition, replicas []int32) {
 // listedReplicas is an entry of a map from partitions to their replicas, such as orders-0 -> List(1, 2).
 var listedReplicas = regexp.MustCompile(logtext.PartitionName + ` -> \w+\((?:replicas=)?([\d, ]*\d)(?:\)|, adding)`)
 
-// replicasListed may be the only line that says where the replicas of an offline partition are.
+// replicasListed handles the "Topics not in preferred replica" log line, which may be the only one
+// that lists an offline partition's replicas.
 func (k *logCluster) replicasListed(_ string, m []string) {
 	for _, entry := range listedReplicas.FindAllStringSubmatch(m[1], -1) {
 		if tp := logtext.Partition(entry[1]); k.PartitionState(tp) == model.OfflinePartition && !k.IsQueued(tp.Topic) {
@@ -219,14 +220,16 @@ func (k *logCluster) replicasListed(_ string, m []string) {
 	}
 }
 
-// noteUnclean takes two states of a partition, each of which may be nil.
+// noteUnclean records an unclean election for tp if its old and new states show that one took
+// place. Either state may be nil.
 func (k *logCluster) noteUnclean(tp model.TopicPartition, was, is *model.LeaderIsrAndControllerEpoch) {
 	if isUnclean(was, is) && was.PartitionEpoch != unknown {
 		k.triage.NoteUncleanElection(k.line, tp)
 	}
 }
 
-// isNewer is needed because each record is logged many times, and by some brokers late.
+// isNewer reports whether l is a later partition state than known, which may be nil. The check is
+// needed because each state is logged many times, and some brokers log it late.
 func isNewer(l, known *model.LeaderIsrAndControllerEpoch) bool {
 	switch {
 	case known == nil || l.LeaderEpoch != known.LeaderEpoch:
@@ -303,7 +306,8 @@ func (k *logCluster) shutdownBegun(text string, m []string) {
 	k.triage.NoteControlledShutdown(logtext.Number(m[0]))
 }
 
-// resigned is also logged by brokers that were not the controller, when they stop or lose their session.
+// resigned handles the "Resigned" log line. Brokers that weren't the controller also log it when
+// they stop or lose their session.
 func (k *logCluster) resigned(text string, _ []string) {
 	k.triage.NoteResignation(k.line)
 	switch id := logtext.Number(strings.TrimPrefix(k.entry.Who, "controller ")); {

@@ -29,7 +29,8 @@ func linkIn(text string) (l link, ok bool) {
 	return link{logtext.Number(m[1]), logtext.Number(m[2])}, true
 }
 
-// noteUnreached takes any warning.
+// noteUnreached records when a controller first failed to reach a broker, if text is a warning
+// about that. It ignores other warnings.
 func (k *logCluster) noteUnreached(text string) {
 	if l, ok := linkIn(text); ok && k.unreached[l] == 0 {
 		k.unreached[l] = k.entry.At
@@ -45,12 +46,12 @@ func (k *logCluster) reached(text string, _ []string) {
 	}
 }
 
-// stopTrying forgets links that are no longer needed.
+// stopTrying stops tracking the failed controller-to-broker connections for which gone returns true.
 func (k *logCluster) stopTrying(gone func(link) bool) {
 	maps.DeleteFunc(k.unreached, func(l link, _ int64) bool { return gone(l) })
 }
 
-// reportUnreached is for the end of the logs.
+// reportUnreached emits a remark for each broker that a controller still hadn't reached when the logs end.
 func (k *logCluster) reportUnreached() {
 	k.entry = Entry{}
 	k.entry.At = k.p.at

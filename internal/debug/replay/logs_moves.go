@@ -13,7 +13,8 @@ import (
 
 var loggedAssignment = regexp.MustCompile(`Assignment\(replicas[=:]([\d, ]*), addingReplicas[=:]([\d, ]*), removingReplicas[=:]([\d, ]*)`)
 
-// pendingMove returns nil unless a line has the assignment of a running reassignment.
+// pendingMove records and returns the reassignment of tp that text shows to be in progress. It
+// returns nil if text shows none.
 func (k *logCluster) pendingMove(tp model.TopicPartition, text string) *triage.Work {
 	m := loggedAssignment.FindStringSubmatch(text)
 	if m == nil {
@@ -29,7 +30,7 @@ func (k *logCluster) pendingMove(tp model.TopicPartition, text string) *triage.W
 	return w
 }
 
-// reassigned reads the line with which a reassignment begins and ends, since Kafka 2.4.
+// reassigned handles the line that Kafka 2.4 and later log at both the start and the end of a reassignment.
 func (k *logCluster) reassigned(text string, m []string) {
 	k.remark(text, nil)
 	tp := logtext.Partition(m[1])
@@ -42,8 +43,9 @@ func (k *logCluster) reassigned(text string, m []string) {
 	}
 }
 
-// moveAnnounced reads the only line about a reassignment that a new controller has inherited. It is in state-change.log,
-// which need not show the end.
+// moveAnnounced handles the only log line about a reassignment that a new controller has inherited.
+// The line is in state-change.log, which may not show the reassignment ending, so the reassignment
+// is tracked only if controller.log is also available.
 func (k *logCluster) moveAnnounced(text string, m []string) {
 	k.leadershipNamed(text, m)
 	if strings.Contains(text, " to leader -1 ") { // if a new request removes the last in-sync replica, no election is tried
@@ -70,8 +72,9 @@ func (k *logCluster) oldMoveLags(_ string, m []string) {
 
 var namedPartition = regexp.MustCompile(logtext.PartitionName)
 
-// oldMovesEnded passes over the same line of newer releases, which has a map. They also log it for a request that they
-// refuse or replace while a reassignment goes on.
+// oldMovesEnded handles the log line that marks reassignments as finished before Kafka 2.4. It
+// ignores the newer form of the line, which contains a map, because newer releases also log it when
+// they reject or replace a request while a reassignment continues.
 func (k *logCluster) oldMovesEnded(text string, _ []string) {
 	if strings.Contains(text, " -> ") {
 		return
@@ -81,8 +84,9 @@ func (k *logCluster) oldMovesEnded(text string, _ []string) {
 	}
 }
 
-// oldMovesInherited reads what a new controller has found in /admin/reassign_partitions. Any other move was abandoned.
-// Kafka 2.3: KafkaController.initializePartitionReassignment.
+// oldMovesInherited handles the log line listing the reassignments that a new controller found in
+// /admin/reassign_partitions. Any reassignment not listed was abandoned. Kafka 2.3:
+// KafkaController.initializePartitionReassignment.
 func (k *logCluster) oldMovesInherited(_ string, m []string) {
 	if isCut := strings.Count(m[1], ")") <= strings.Count(m[1], "("); isCut {
 		return

@@ -11,13 +11,14 @@ import (
 // lateCopy is how long after a change the state before it may still be logged. Old releases spread an ISR within a minute.
 const lateCopy = 90 * time.Second
 
-// PutLeadership also notes the time of the line.
+// PutLeadership sets tp's leader and ISR, and records the current log line's time as the time of the change.
 func (k *logCluster) PutLeadership(tp model.TopicPartition, l *model.LeaderIsrAndControllerEpoch) {
 	k.partialCluster.PutLeadership(tp, l)
 	k.changedAt[tp] = k.line.At
 }
 
-// beginsAnew reports whether a logged state cannot be of the same history as the known one.
+// beginsAnew reports whether the logged state l is incompatible with the known state, which means
+// that tp must have been recreated.
 func (k *logCluster) beginsAnew(tp model.TopicPartition, l, known *model.LeaderIsrAndControllerEpoch) bool {
 	if l.LeaderEpoch >= 0 && l.LeaderEpoch == known.LeaderEpoch && l.Leader != known.Leader { // an epoch has one leader
 		return true

@@ -19,16 +19,17 @@ import (
 	"kstate/model"
 )
 
-// Open opens a bundle or a journal.
+// Open opens the bundle or journal at path.
 func Open(path string) (*Source, error) { return OpenSource(userfile.Path(path)) }
 
-// keptFile is as much of a file as could be read.
+// A keptFile holds the readable part of a file and the error, if any, that cut the read short.
 type keptFile struct {
 	userfile.Source
 	damage error
 }
 
-// OpenSource is Open for one that may be packed again, unpacked, or in a pipe.
+// OpenSource is like Open, but takes a userfile.Source. The journal or bundle may have been put in
+// another archive, extracted, or supplied through a pipe.
 func OpenSource(from userfile.Source) (*Source, error) {
 	if s, err := plainJournal(from); err == nil {
 		return s, nil
@@ -44,7 +45,8 @@ func plainJournal(from userfile.Source) (*Source, error) {
 	return journalOf(from.Name, func() (*journal.Reader, error) { return journal.OpenFiles(behindLink(from.Name), from.Beside) })
 }
 
-// openAny opens a journal or a bundle, or else Kafka's logs. It reads each file once, because a pipe allows no more.
+// openAny opens files as a journal, a bundle or a set of Kafka logs, depending on their contents.
+// It reads each file only once, because a pipe can't be reread.
 func openAny(ctx context.Context, files []userfile.Source, opt kafkalog.Options, say func(string)) (*Source, error) {
 	if s, err := plainJournal(files[0]); err == nil && len(files) == 1 {
 		return s, nil
@@ -72,8 +74,9 @@ func openAny(ctx context.Context, files []userfile.Source, opt kafkalog.Options,
 	return c.source(files[0])
 }
 
-// whyNoLines is nil if nothing more is known than that the file has no line of Kafka's. An error that was copied without
-// its time can't be replayed, but it can be explained.
+// whyNoLines returns an error explaining why logs has no replayable lines, or nil if there is no
+// specific reason. If the file holds a Kafka error that was copied without its timestamp, the
+// returned error explains it where possible.
 func whyNoLines(logs *logsRead) error {
 	switch explanation := triage.Explain(logs.Untimed); {
 	case logs.Unread() != "":
@@ -105,7 +108,8 @@ func (c *contents) source(from userfile.Source) (*Source, error) {
 	}
 }
 
-// behindLink is the file that a link names: the older files of a journal are beside that.
+// behindLink returns the target of path if it is a symbolic link, and path itself otherwise. A
+// journal's rotated files are stored next to the target.
 func behindLink(path string) string {
 	if _, err := os.Readlink(path); err == nil {
 		if target, err := userfile.Target(path); err == nil {
@@ -115,7 +119,7 @@ func behindLink(path string) string {
 	return path
 }
 
-// contents are the files of kstate's in a directory or an archive.
+// contents holds the journal and bundle files found in a directory or archive.
 type contents struct {
 	bundles  map[string]bundleFiles // by folder
 	journals map[string]keptFile    // by name
@@ -154,7 +158,8 @@ func (c *contents) take(f *userfile.File) (err error) {
 	return nil
 }
 
-// pasts are the folders of the bundles, and the newest file of each journal.
+// pasts returns a sorted list of the recordings found, naming each bundle by its directory and each
+// journal by its newest file.
 func (c *contents) pasts() (names []string) {
 	for dir, files := range c.bundles {
 		if _, ok := files[versionsFile]; ok {

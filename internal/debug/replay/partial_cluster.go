@@ -6,7 +6,8 @@ import (
 	"kstate/model"
 )
 
-// partialCluster is a cluster that is known only by what happens to it. A partition appears when it is first named.
+// A partialCluster is a cluster whose state is built up only from recorded changes. A partition is
+// added when it is first mentioned.
 type partialCluster struct {
 	*model.Cluster
 	controller model.ControllerStatus // zero if it is not known
@@ -31,7 +32,7 @@ func (s *partialCluster) note(r *model.Record, needed bool) {
 	}
 }
 
-// meet makes a partition known, with replicas on these brokers at least.
+// meet adds tp to the cluster if necessary and ensures that its assignment includes the given brokers.
 func (s *partialCluster) meet(tp model.TopicPartition, brokers ...int32) {
 	s.AddTopic(tp.Topic)
 	a := s.Assignment(tp)
@@ -40,8 +41,9 @@ func (s *partialCluster) meet(tp model.TopicPartition, brokers ...int32) {
 	}
 }
 
-// pass passes an entry on, and takes its transition. Before that, the subject was in the state that it
-// leaves. It is false if the entry is later than what is wanted.
+// pass forwards e to p and applies its state transition, if any. It first puts the partition or
+// replica in the transition's starting state. It returns false if e is past the end of the
+// requested time range.
 func (s *partialCluster) pass(p *Player, e Entry) bool {
 	if p.to != 0 && e.At > p.to {
 		p.emit(e)
@@ -64,7 +66,8 @@ func (s *partialCluster) pass(p *Player, e Entry) bool {
 	return true
 }
 
-// take is pass for a source without the marks of deletions: they are concluded from the transitions.
+// take is like pass, but also infers the progress of topic deletions from the transitions, for
+// sources that don't record it explicitly.
 func (s *partialCluster) take(p *Player, e Entry) {
 	if !s.pass(p, e) {
 		return

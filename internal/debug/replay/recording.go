@@ -12,7 +12,8 @@ import (
 	"kstate/model"
 )
 
-// PastOptions say which past to open (one of File, Files, Logs and Data), and which part of it.
+// PastOptions specifies which recording to open and which part of it to use. Set one of File,
+// Files, Logs and Data.
 type PastOptions struct {
 	File  userfile.Source   // a journal or a bundle
 	Files []userfile.Source // that, or Kafka's logs: their content tells
@@ -27,14 +28,15 @@ type PastOptions struct {
 	MaxTransactions int            // transactions before At that are wanted; 0 for all
 }
 
-// Recording is a past that has been opened.
+// A Recording is an opened Source together with the time range and starting point that the user chose.
 type Recording struct {
 	*Source
 	Span Span           // the part that From and To choose
 	At   *source.Moment // where a screen opens; nil for the end
 }
 
-// OpenRecording opens a past. A source.EmptyRangeError means that To is before From.
+// OpenRecording opens the recording that opt specifies. It returns a source.EmptyRangeError if
+// opt.To is before opt.From.
 func OpenRecording(ctx context.Context, opt PastOptions) (r *Recording, err error) {
 	r = &Recording{}
 	switch {
@@ -78,7 +80,8 @@ func OpenRecording(ctx context.Context, opt PastOptions) (r *Recording, err erro
 	return r, err
 }
 
-// Opens tells whether an entry is later than the moment at which a screen opens.
+// Opens reports whether e comes after r.At, the moment that the dashboard shows first. It returns
+// false if r.At is nil.
 func (r *Recording) Opens(e *Entry) bool {
 	if r.At == nil || !r.At.IsZxid {
 		return r.At != nil && e.At > r.At.Time.UnixMilli()

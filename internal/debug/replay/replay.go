@@ -17,7 +17,7 @@ import (
 	"kstate/model"
 )
 
-// Source is a past that can be played, any number of times.
+// A Source is a recorded cluster history that can be played any number of times.
 type Source struct {
 	Name string
 	Mode model.Mode // ReplayMode or TraceMode
@@ -26,7 +26,7 @@ type Source struct {
 	ctx context.Context // ends a play, and shows its progress; may be nil
 }
 
-// Entry is a record of a past.
+// An Entry is one record produced by playing a Source.
 type Entry struct {
 	model.Record
 	Who   string // empty if that is not known
@@ -36,14 +36,14 @@ type Entry struct {
 	announced *announcement   // if a leader has logged which ISR it changes
 }
 
-// clusterState is the cluster while a source is played.
+// A clusterState tracks the state of the cluster while a Source is being played.
 type clusterState interface {
 	// note adds to a record its moment if that is needed, and its digest.
 	note(r *model.Record, needed bool)
 	leadership(model.TopicPartition) *model.LeaderIsrAndControllerEpoch
 }
 
-// Player takes the entries of a source.
+// A Player receives the entries of a Source during playback.
 type Player struct {
 	visit   func(*Entry) error             // gets each one before it has changed the stage
 	settled func(model.Step, model.Result) // may be nil
@@ -67,7 +67,7 @@ type Player struct {
 
 var errEnough = errors.New("the rest is not wanted")
 
-// Err is not nil if the source should stop, and return it.
+// Err returns a non-nil error once playback should stop. The source should then return that error.
 func (p *Player) Err() error { return p.err }
 
 func (p *Player) emit(e Entry) {
@@ -81,7 +81,7 @@ func (p *Player) emit(e Entry) {
 	}
 }
 
-// Doubt reports what is damaged or missing at this place.
+// Doubt emits a warning that data is damaged or missing at the current point in the history.
 func (p *Player) Doubt(kind, text string) {
 	if kind != string(kafkalog.Torn) {
 		p.doubts++
@@ -104,24 +104,26 @@ func (p *Player) play(s *Source) error {
 	return nil
 }
 
-// Span is a part of a past, in ms since 1970; 0 for no limit.
+// A Span is a time range in Unix milliseconds. A zero From or To leaves that end unbounded.
 type Span struct{ From, To int64 }
 
-// Ends is the time of the last record, in ms since 1970.
+// Ends plays s and returns the time of its last record in Unix milliseconds.
 func (s *Source) Ends() (int64, error) {
 	p := &Player{visit: func(*Entry) error { return nil }}
 	err := p.play(s)
 	return p.at, err
 }
 
-// Lines passes the records of a span as they are printed, and all doubts up to its end.
+// Lines calls print for each record in span. It also includes warnings about damaged or missing
+// data that precede the span.
 func (s *Source) Lines(span Span, print func(*Line) error) error {
 	_, err := s.LinesAndSummary(span, print)
 	return err
 }
 
-// LinesAndSummary is Lines, and returns the conclusion of the span. Only Kafka's logs have one.
-// print runs in a goroutine of its own, because printing an outage's log takes nearly as long as judging it.
+// LinesAndSummary is like Lines but also returns a summary of the span, which is available only for
+// Kafka's logs. It calls print on a separate goroutine, because printing the log of an outage takes
+// nearly as long as analysing it.
 func (s *Source) LinesAndSummary(span Span, print func(*Line) error) ([]model.SummaryEntry, error) {
 	p := &Player{from: span.From, to: span.To}
 	p.settled = func(step model.Step, r model.Result) {
@@ -142,7 +144,7 @@ func (s *Source) LinesAndSummary(span Span, print func(*Line) error) ([]model.Su
 	return p.summary, err
 }
 
-// Loaded is a past in memory.
+// Loaded holds a recorded history that Source.Load has read into memory.
 type Loaded struct {
 	Frame model.Frame // has the mode, the name, the history and the doubts as notices
 	Start int         // the record at which to open it
@@ -155,8 +157,9 @@ type Loaded struct {
 	answers state.BrokerAnswers // the same
 }
 
-// Snapshot is the cluster in a frame of this past, whose znodes are t. given, which may be nil, wins
-// over the settings in a bundle, but not over those that a recorded controller had.
+// Snapshot returns the cluster snapshot for frame f of this history, using t as its znodes. The
+// settings in given, which may be nil, override those stored in a bundle but not those of a
+// recorded controller.
 func (l *Loaded) Snapshot(f *model.Frame, t *znodes.Tree, given *config.Broker) *state.Snapshot {
 	snap := state.SnapshotOf(*t, config.OfShown(f.Settings)).With(l.given).With(given)
 	if !f.Mode.Beside() {
@@ -165,11 +168,13 @@ func (l *Loaded) Snapshot(f *model.Frame, t *znodes.Tree, given *config.Broker) 
 	return snap
 }
 
-// Answers are what the brokers said when a bundle was made. They belong to the last moment of its past.
+// Answers returns the broker responses collected when the bundle was created. They apply to the
+// last moment of its history.
 func (l *Loaded) Answers() state.BrokerAnswers { return l.answers }
 
-// Load keeps as much of a span as fits into that many bytes: the part around the first entry for which
-// opens is true, or else the end.
+// Load reads the records in span into memory, with bytes as the approximate limit. If they don't
+// all fit, it keeps those around the first entry for which opens returns true, or the latest ones
+// if there is no such entry.
 func (s *Source) Load(span Span, bytes int64, opens func(*Entry) bool) (*Loaded, error) {
 	h, l := model.NewHistory(bytes), &Loaded{Frame: model.Frame{Mode: s.Mode, ReadOnly: true, Source: s.Name}, Start: -1, Last: -1, doubts: map[string]string{}}
 	p := &Player{from: span.From, to: span.To, origins: true}

@@ -12,7 +12,7 @@ import (
 	"kstate/model"
 )
 
-// openTransactions makes ZooKeeper's data a source for replays.
+// openTransactions opens ZooKeeper's snapshots and transaction logs as a Recording.
 func openTransactions(ctx context.Context, opt PastOptions) (*Recording, error) {
 	p, err := source.OpenDataDir(opt.Data, opt.Chroot, opt.At)
 	if err != nil {
@@ -38,7 +38,7 @@ func openTransactions(ctx context.Context, opt PastOptions) (*Recording, error) 
 	return r, err
 }
 
-// transactions gives a player the transactions of one cluster.
+// transactions feeds one Kafka cluster's ZooKeeper transactions to a Player.
 type transactions struct {
 	replayer
 	player *Player
@@ -51,7 +51,8 @@ type transactions struct {
 	zxid    int64
 }
 
-// play begins so late that at most that many transactions lie before the one at which a screen opens.
+// play replays the transactions in span s. opens is the zxid that the dashboard shows first. If
+// most is positive, play skips early transactions so that no more than that many lead up to opens.
 func (t *transactions) play(dir *datadir.Dir, s source.Span, opens int64, most int) error {
 	var wanted []int64
 	if s.Late {
@@ -115,7 +116,8 @@ func (t *transactions) take(s *datadir.Step) {
 	}
 }
 
-// own is a path without the chroot, if it is one of Kafka's. Those of old consumers would drown the rest.
+// own strips the chroot from path and reports whether it is a Kafka znode that should be replayed. The znodes
+// of old ZooKeeper-based consumers are excluded because their writes would drown out the rest.
 func (t *transactions) own(path string) (string, bool) {
 	path, ok := model.StripChroot(t.chroot, path)
 	if t.only != "" {

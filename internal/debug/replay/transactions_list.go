@@ -9,8 +9,8 @@ import (
 	"kstate/model"
 )
 
-// Replayed is a transaction as kstate replay prints it. Znodes' data is not in it, because
-// it may hold secrets.
+// Replayed is a ZooKeeper transaction in the form that "kstate replay" prints. It omits raw znode
+// data, which may contain secrets.
 type Replayed struct {
 	Zxid    string       `json:"zxid"`    // 0x3f
 	At      int64        `json:"at"`      // ms since 1970
@@ -26,7 +26,8 @@ type Replayed struct {
 	Doubt   string       `json:"doubt,omitempty"` // undecided or lost
 }
 
-// Who is the broker behind the session, or else the session.
+// Who names the transaction's author, which is a broker if one is known to own the session, and
+// otherwise the session or ZooKeeper itself.
 func (x *Replayed) Who() string {
 	switch {
 	case x.Broker != nil:
@@ -37,7 +38,7 @@ func (x *Replayed) Who() string {
 	return "session " + x.Session
 }
 
-// Text is What, after the doubt if there is one.
+// Text returns x.What, prefixed with x.Doubt in parentheses if that is set.
 func (x *Replayed) Text() string {
 	if x.Doubt != "" {
 		return "(" + x.Doubt + ") " + x.What
@@ -45,14 +46,14 @@ func (x *Replayed) Text() string {
 	return x.What
 }
 
-// ReplayedOp is a part of a transaction.
+// A ReplayedOp is one operation in a ZooKeeper multi transaction.
 type ReplayedOp struct {
 	Type  string `json:"type"`
 	Path  string `json:"path,omitempty"`
 	Error string `json:"error,omitempty"`
 }
 
-// ReplayedDoubt is a place in the data that is damaged, missing or uncertain.
+// A ReplayedDoubt describes a part of ZooKeeper's data that is damaged, missing or uncertain.
 type ReplayedDoubt struct {
 	Doubt  string `json:"doubt"`
 	File   string `json:"file,omitempty"`
@@ -62,8 +63,8 @@ type ReplayedDoubt struct {
 	What   string `json:"what"`
 }
 
-// ListTransactions reports what happened, in its order: transactions and doubts. An EmptyRangeError means
-// that To is before From.
+// ListTransactions calls report, in order, for each transaction in dir that opt selects and for
+// each problem found in the data. It returns a source.EmptyRangeError if opt.To is before opt.From.
 func ListTransactions(dir *datadir.Dir, opt source.ReplayOptions, report func(*Replayed, *ReplayedDoubt) error) error {
 	span, err := source.SpanOf(dir, opt.From, opt.To)
 	if err != nil {
@@ -94,14 +95,14 @@ func doubtOf(d *datadir.Anomaly) *ReplayedDoubt {
 	return out
 }
 
-// replayer tells who did what.
+// A replayer describes ZooKeeper transactions and attributes them to brokers.
 type replayer struct {
 	chroot  string
 	brokers map[int64]int32 // by session
 }
 
-// inCluster is a path without the chroot. If no chroot is given, it is the end of the path
-// that looks like a znode of Kafka.
+// inCluster strips the chroot from path and reports whether path belongs to the Kafka cluster. If
+// no chroot was given, it returns the longest suffix of path that looks like a Kafka znode.
 func (r *replayer) inCluster(path string) (string, bool) {
 	if r.chroot != "" {
 		return model.StripChroot(r.chroot, path)
@@ -122,8 +123,8 @@ func (r *replayer) inCluster(path string) (string, bool) {
 	return path, false
 }
 
-// meet remembers the sessions that register brokers. They are then known from their
-// beginning on.
+// meet records t's session if t registers a broker, so that even the session's earlier transactions
+// can be attributed to that broker.
 func (r *replayer) meet(t *datadir.Txn) {
 	for i := range t.Ops {
 		if op := &t.Ops[i]; op.Ephemeral && !t.Failed {
@@ -141,7 +142,7 @@ func (r *replayer) register(session int64, path string) bool {
 	return ref.Kind == model.BrokerZnode
 }
 
-// broker is the broker behind a session, or nil if the data does not tell.
+// broker returns the ID of the broker that owns the session of s, or nil if it is unknown.
 func (r *replayer) broker(s *datadir.Step) *int32 {
 	session := s.Txn.Session
 	if _, ok := r.brokers[session]; !ok {
@@ -157,8 +158,8 @@ func (r *replayer) broker(s *datadir.Step) *int32 {
 	return nil
 }
 
-// transaction describes a transaction, or returns nil if it has nothing to do with the
-// chroot.
+// transaction returns a description of the transaction in s, or nil if it is unrelated to the
+// cluster under r.chroot.
 func (r *replayer) transaction(s *datadir.Step) *Replayed {
 	t := s.Txn
 	x := &Replayed{Zxid: source.Hex(t.Zxid), At: t.Time, Session: source.Hex(t.Session), Broker: r.broker(s), Cxid: t.Cxid, Type: t.Type.String(),

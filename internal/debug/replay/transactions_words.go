@@ -10,7 +10,7 @@ import (
 	"kstate/model"
 )
 
-// change is what a transaction does to one znode.
+// A change describes a transaction's effect on one znode.
 type change struct {
 	path          string // as in the log
 	in            string // without the chroot
@@ -21,7 +21,7 @@ type change struct {
 	old           []byte // before it; nil if that is not known
 }
 
-// what says in words what a transaction did.
+// what returns a human-readable description of the transaction in s.
 func (r *replayer) what(s *datadir.Step) string {
 	t := s.Txn
 	switch {
@@ -56,7 +56,8 @@ func (r *replayer) what(s *datadir.Step) string {
 // thousands of znodes, and a topic can have thousands of partitions.
 const maxChanges = 20
 
-// refusal names the error, and in a transaction of several parts what was tried.
+// refusal returns the error code of a failed transaction. For a multi transaction, it also says
+// which operation failed.
 func refusal(t *datadir.Txn) string {
 	if t.Type != datadir.Multi {
 		return t.Code.String()
@@ -69,8 +70,8 @@ func refusal(t *datadir.Txn) string {
 	return "one of its parts failed"
 }
 
-// changes lists what a transaction does to each znode. Kafka often creates a znode and then
-// sets its data in the same transaction: that is one change.
+// changes returns the transaction's effect on each znode. Operations on the same znode are merged
+// into one change, because Kafka often creates a znode and sets its data in a single transaction.
 func (r *replayer) changes(s *datadir.Step) []*change {
 	var list []*change
 	add := func(path string) *change {
@@ -106,7 +107,7 @@ func (r *replayer) changes(s *datadir.Step) []*change {
 	return list
 }
 
-// plain says what happens to the znode.
+// plain describes c as a generic ZooKeeper operation, such as "delete /a/b".
 func (c *change) plain() string {
 	switch {
 	case c.gone:
@@ -119,8 +120,8 @@ func (c *change) plain() string {
 	return "set " + c.path
 }
 
-// kafka says what the change means for Kafka. It is empty if there are no better words than
-// for any znode.
+// kafka describes c in Kafka's terms, such as "broker 1 registers". It returns "" if there is no
+// Kafka-specific description.
 func (c *change) kafka() string {
 	if c.acl {
 		return ""
@@ -161,7 +162,7 @@ func (c *change) either(created, gone, set string) string {
 	return set
 }
 
-// arrow shows a change of a value, or only the new value if the old one is not known.
+// arrow formats a change of value as "old -> now". It returns just now if old is empty or the same.
 func arrow(old, now string) string {
 	if old == "" || old == now {
 		return now
@@ -206,7 +207,8 @@ func (c *change) controller() string {
 	return fmt.Sprintf("broker %d becomes the controller", id)
 }
 
-// topic says which partitions have new replicas.
+// topic describes a change to a topic's znode, such as its creation, its deletion or a new replica
+// assignment.
 func (c *change) topic() string {
 	if c.gone {
 		return "topic " + c.ref.Topic + " is deleted"

@@ -11,7 +11,7 @@ import (
 	"kstate/model"
 )
 
-// Znodes is a cluster that is known by its znodes, whose paths have no chroot.
+// Znodes tracks a cluster during playback by following changes to its znodes. Paths don't include the chroot.
 type Znodes struct {
 	states
 	p      *Player
@@ -22,7 +22,8 @@ type Znodes struct {
 	reorders shadow.ReorderLog
 }
 
-// states is a tree in which the state of one partition is looked up again and again.
+// states wraps a znode tree and caches the most recently decoded partition state, because the same
+// partition is looked up repeatedly.
 type states struct {
 	tree znodes.Tree
 	data []byte
@@ -40,8 +41,8 @@ func (s *states) leadership(tp model.TopicPartition) *model.LeaderIsrAndControll
 	return s.last
 }
 
-// Begin starts from a tree, at a time in ms since 1970. With derive, the controller's steps are derived
-// from its writes. Close the result.
+// Begin starts playback from the znode tree t at time at, in Unix milliseconds. If derive is set,
+// the controller's steps are inferred from its writes. The caller must close the returned Znodes.
 func (p *Player) Begin(t znodes.Tree, at int64, derive bool) *Znodes {
 	z := &Znodes{states: states{tree: t}, p: p}
 	if derive {
@@ -51,7 +52,8 @@ func (p *Player) Begin(t znodes.Tree, at int64, derive bool) *Znodes {
 	return z
 }
 
-// Write is a transaction, with the znodes as they are after it.
+// Write plays the transaction with the given zxid and emits r as its record. changes holds the
+// affected znodes as they are after the transaction.
 func (z *Znodes) Write(r model.Record, zxid int64, changes []model.Znode) {
 	var fed []shadow.Update
 	for i := 0; i < len(changes) && z.trail != nil; i++ {
@@ -70,7 +72,8 @@ func (z *Znodes) Write(r model.Record, zxid int64, changes []model.Znode) {
 	z.apply(changes)
 }
 
-// remark adds to the log, unless r is nil. It takes no position, so that the others are the same as in Lines.
+// remark emits r unless it is nil. The remark doesn't advance the position counter, so other
+// records have the same positions as in Lines.
 func (z *Znodes) remark(r *model.Remarked, at int64) {
 	if p := z.p; r != nil && p.err == nil && (p.to == 0 || at <= p.to) {
 		p.err = p.visit(&Entry{Record: model.Record{Position: p.count, At: at, Input: r}})
@@ -96,8 +99,9 @@ func (z *Znodes) derive(until int64, next []shadow.Update) {
 	}
 }
 
-// Close derives what follows from the last changes. It does not wait so long that the shadow would miss
-// a write which is only behind the end of the data.
+// Close emits the controller steps that can be inferred from the last changes. It advances the
+// clock by only one second, so that the shadow controller won't report a write as missing just
+// because the data ends before it.
 func (z *Znodes) Close() {
 	if z != nil && z.trail != nil {
 		z.derive(z.p.at+1000, nil)
