@@ -1,9 +1,11 @@
-// Package timeline lets a screen look back. It stands between the screen and whatever sends frames: a
-// controller, an observer or a replay. In the present it passes frames and commands on. In the past it
-// makes frames from the moments in the history, and no command reaches the cluster. So looking back
-// never holds a controller. To the frames of both it adds the answers of an analysis.Worker. It tells an
-// analysis.Poller of the present, and has that judged again when the brokers say something new.
+// Package timeline lets the dashboard browse a cluster's history. Run sits between the dashboard and the
+// source of its frames, which is a controller, an observer or a replay. While the dashboard shows the
+// present, frames and commands pass through. While it shows the past, frames are built from the history and
+// the operator's commands can't change the cluster, so browsing never pauses a controller.
 //
-// Duties of the caller: give it the Breakpoints that the controller has. The history of a replay must end
-// with a record that stands for its end.
+// In both cases the timeline attaches an analysis.Worker's results to each frame. It also passes live frames
+// to an analysis.Poller and has the present reanalysed when new broker responses arrive.
+//
+// Options.Breakpoints must be the same set that the controller uses. The history of a replay must
+// end with a record that marks the end of the replay.
 package timeline

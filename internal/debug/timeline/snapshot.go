@@ -13,7 +13,8 @@ import (
 	"kstate/model"
 )
 
-// Znodes is a fork of the znodes of a frame of the past; nil if they are not known.
+// Znodes returns a fork of the znode tree for f, which must be a frame from the history. It returns
+// nil if the znodes are unknown.
 func Znodes(f *model.Frame) *znodes.Tree {
 	h, n := f.History, f.Past.Record
 	m, _ := h.Moment(n)
@@ -27,7 +28,7 @@ func Znodes(f *model.Frame) *znodes.Tree {
 	return &t
 }
 
-// snapshot is the cluster of a frame. Any goroutine may call it.
+// snapshot returns the cluster state for frame f. It is safe for concurrent use.
 func (o *Options) snapshot(f *model.Frame) analysis.Snapshot {
 	present := o.Snapshot()
 	if f.Past == nil {
@@ -51,7 +52,8 @@ func (o *Options) snapshot(f *model.Frame) analysis.Snapshot {
 	return s
 }
 
-// controllerAt takes back what has changed in the controller's settings since a moment.
+// controllerAt returns the controller's config as it was at frame f, by reverting the settings in
+// present that have changed since.
 func controllerAt(f *model.Frame, present engine.Config) engine.Config {
 	now := config.Shown(present)
 	changed := slices.DeleteFunc(slices.Clone(f.Settings), func(v model.SettingValue) bool { return slices.Contains(now, v) })

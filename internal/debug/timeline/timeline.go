@@ -11,7 +11,7 @@ import (
 	"kstate/model"
 )
 
-// Options of a timeline. All but Start and Brokers are required.
+// Options configures Run. All fields except Start and Brokers are required.
 type Options struct {
 	Frames   <-chan model.Frame // of the present
 	Do       func(model.Command)
@@ -51,7 +51,7 @@ type timeline struct {
 	searching                 analysis.Auditor // for breakpoints on findings
 }
 
-// Run works until ctx ends or the frames do.
+// Run runs the timeline until ctx is done or opt.Frames is closed.
 func Run(ctx context.Context, opt Options) {
 	t := &timeline{Options: opt, pace: playPace}
 	ctx, cancel := context.WithCancel(ctx)
@@ -101,7 +101,8 @@ func Run(ctx context.Context, opt Options) {
 
 func (t *timeline) say(l model.Level, text string) { t.notices.Add(time.Now().UnixMilli(), l, text) }
 
-// explainInitialBreakpoints is for the breakpoints of flags and files, in which a bare name is a text.
+// explainInitialBreakpoints shows hints about the breakpoints set by flags and files. For example,
+// it warns that a bare method name in them is matched as text.
 func (t *timeline) explainInitialBreakpoints() {
 	for _, b := range t.Breakpoints.List() {
 		if method := query.MethodNamed(b.When, t.Breakpoints.Methods()); method != "" && !b.Off {
@@ -112,7 +113,7 @@ func (t *timeline) explainInitialBreakpoints() {
 	}
 }
 
-// setPresent takes a frame of the present.
+// setPresent handles a new live frame.
 func (t *timeline) setPresent(f model.Frame) {
 	was := t.present
 	f.Attention = was.Attention // until attachAnswers has compared it with the next
@@ -144,7 +145,8 @@ func (t *timeline) setPresent(f model.Frame) {
 	}
 }
 
-// takeAnswers has the present judged again, with what the brokers have said.
+// takeAnswers updates the broker polling status and resubmits the present for analysis with the
+// brokers' latest responses.
 func (t *timeline) takeAnswers() {
 	was, is := t.present.Asking, t.Brokers.Status()
 	if is.Problem != "" && is.Problem != was.Problem && t.present.Mode != model.LabMode { // there, the operator has caused it
@@ -167,7 +169,8 @@ func (t *timeline) askBrokers(on bool) {
 	t.Brokers.Switch(on)
 }
 
-// submitPresent gives the present to its worker. That has only findings to make while the screen looks back.
+// submitPresent submits the latest live frame to its worker. While the dashboard shows the past,
+// the frame is submitted without subjects because only its findings are needed.
 func (t *timeline) submitPresent() {
 	if t.present.Mode.Replays() {
 		return
@@ -180,7 +183,7 @@ func (t *timeline) submitPresent() {
 	t.attachAnswers()
 }
 
-// submit tells the workers that the screen shows another moment or subject.
+// submit notifies the workers that the dashboard has switched to a different moment or subject.
 func (t *timeline) submit() {
 	if t.past != nil {
 		t.pastWorker.Submit(t.past, t.subjects)
@@ -191,7 +194,8 @@ func (t *timeline) submit() {
 	t.submitPresent()
 }
 
-// attachAnswers adds what its worker has found to the present, and checks the breakpoints on findings.
+// attachAnswers attaches the worker's results to the live frame and checks new findings against the
+// breakpoints.
 func (t *timeline) attachAnswers() {
 	was := t.present.Attention
 	answers, _ := t.presentWorker.Answers()
@@ -204,7 +208,8 @@ func (t *timeline) attachAnswers() {
 	}
 }
 
-// preview asks the worker of the moment on the screen what a change would come to.
+// preview calls ask with the worker for the moment being shown. If that moment has no recorded
+// znodes, it shows a warning instead.
 func (t *timeline) preview(ask func(*analysis.Worker)) {
 	switch {
 	case t.past == nil:
@@ -217,7 +222,8 @@ func (t *timeline) preview(ask func(*analysis.Worker)) {
 	}
 }
 
-// hit checks the breakpoints. Another controller can't be stopped, so there the screen stops.
+// hit checks r against the breakpoints and pauses the controller if one triggers. An observed
+// controller can't be paused, so in that case the dashboard stops at r instead.
 func (t *timeline) hit(r query.Record) {
 	stop, logged := t.Breakpoints.Hit(r)
 	for _, text := range logged {
@@ -234,7 +240,7 @@ func (t *timeline) hit(r query.Record) {
 	}
 }
 
-// command carries out a command, or tells that it is one for the present.
+// command handles c, or returns true if the caller should forward c to the live session.
 func (t *timeline) command(c model.Command) (pass bool) {
 	switch c := c.(type) {
 	case model.Travel:
@@ -295,7 +301,8 @@ func (t *timeline) commandInPast(c model.Command) {
 	}
 }
 
-// at is the record before which the screen is.
+// at returns the current position in the history, as the number of the record that follows the
+// moment being shown.
 func (t *timeline) at() int {
 	if t.past == nil {
 		return t.history.End()
@@ -303,7 +310,7 @@ func (t *timeline) at() int {
 	return t.past.Past.Record
 }
 
-// end is the last place to go to.
+// end returns the latest position in h that the operator can move to.
 func (t *timeline) end(h model.HistoryView) int {
 	if t.present.Mode.Replays() {
 		return h.End() - 1
@@ -322,7 +329,8 @@ func (t *timeline) lookAt(c model.LookAt) {
 	}
 }
 
-// goTo shows the moment before a record, or the present.
+// goTo shows the moment before record n, with why as the stop reason. If n is at or past the end of
+// a live history, it returns to the present.
 func (t *timeline) goTo(n int, why string) {
 	h := t.history
 	if n = min(max(n, h.First), t.end(h)); n == h.End() {
@@ -339,7 +347,8 @@ func (t *timeline) goTo(n int, why string) {
 	t.submit()
 }
 
-// FrameAt is the frame of the moment before a record, without findings; nil if there are no moments.
+// FrameAt returns a frame, without findings, for the moment before record n of h. It returns nil if
+// h stores no moments.
 func FrameAt(present *model.Frame, h model.HistoryView, n int) *model.Frame {
 	m, differs := h.Moment(n)
 	if m == nil {

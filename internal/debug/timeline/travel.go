@@ -17,8 +17,9 @@ const searchTimeout = 2 * time.Second
 // stepped is the reason of a stop that needs no words: the operator has just pressed the key.
 const stepped = "stepped"
 
-// seek goes to the nearest place for which stops gives a reason, but not back before the record earliest. It is
-// false if there is none.
+// seek moves to the nearest record for which stops returns a reason and reports whether it moved.
+// If back is set, it searches backwards, but no further than record earliest. After searchTimeout,
+// it stops at whichever record it has reached.
 func (t *timeline) seek(back bool, earliest int, stops func(n int) string) bool {
 	by, first, began := 1, t.history.First, time.Now()
 	if back {
@@ -76,7 +77,7 @@ func (t *timeline) travel(c model.Travel) {
 	}
 }
 
-// arrive ends a way forwards.
+// arrive moves to the present, or to the end of a replay, after a forward search has found nowhere to stop.
 func (t *timeline) arrive() {
 	if t.goTo(model.Now, ""); t.past == nil {
 		t.say(model.Info, "already at the present")
@@ -85,7 +86,7 @@ func (t *timeline) arrive() {
 	}
 }
 
-// play goes on by a transition, or at full speed to a breakpoint.
+// play advances playback to the next transition or breakpoint. At full speed it stops only at breakpoints.
 func (t *timeline) play() {
 	t.playing = nil
 	broke := ""
@@ -103,7 +104,8 @@ func (t *timeline) play() {
 	}
 }
 
-// stopsAt is Grain.StopsAt for the past. Of another controller, what was seen counts as a step, too.
+// stopsAt reports whether stepping through the history as c specifies should stop at record n. It
+// extends Grain.StopsAt so that, for an observed controller, observed changes also count as steps.
 func (t *timeline) stopsAt(c model.Travel, n int) bool {
 	h, g := t.history, c.Grain
 	r := h.Record(n)
@@ -130,7 +132,8 @@ func (t *timeline) stopsAt(c model.Travel, n int) bool {
 	return g.StopsAt(r, model.Phase{})
 }
 
-// beginsPhaseOf tells whether a record begins a phase that is about a topic, or with "" any phase.
+// beginsPhaseOf reports whether record n begins a phase that involves topic. If topic is empty, any
+// phase qualifies.
 func beginsPhaseOf(h model.HistoryView, n int, topic string) bool {
 	first := h.Record(n)
 	if topic == "" {
@@ -153,7 +156,7 @@ func beginsPhaseOf(h model.HistoryView, n int, topic string) bool {
 	return false
 }
 
-// causeEndsAt is the index of the episode that is done at a record, or -1.
+// causeEndsAt returns the index of the episode that is complete at record n, or -1 if there is none.
 func (t *timeline) causeEndsAt(n int) int {
 	all := t.history.Episodes
 	i := all.Search(n) - 1
@@ -165,7 +168,8 @@ func (t *timeline) causeEndsAt(n int) int {
 	return -1
 }
 
-// breakpointAt names a breakpoint that matches a record, or a finding that the cause before it has brought.
+// breakpointAt returns a description of a breakpoint that matches either record n or a finding
+// introduced by the episode that ends there. It returns "" if none matches.
 func (t *timeline) breakpointAt(n int) string {
 	h := t.history
 	stop := t.Breakpoints.Match(query.RecordAt(&h, n))
@@ -191,7 +195,8 @@ func (t *timeline) breakpointAt(n int) string {
 	return stop
 }
 
-// appeared yields the findings that are new, as records for breakpoints.
+// appeared yields the findings that are in after but not in before, wrapped as records so that
+// breakpoints can match them.
 func appeared(before, after *model.Attention) iter.Seq[query.Record] {
 	return func(yield func(query.Record) bool) {
 		for c := range rules.NewConcerns(before, after) {
