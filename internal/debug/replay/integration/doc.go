@@ -1,2 +1,3 @@
-// Package integration tests package replay on whole recordings, of which a running lab makes some.
+// Package integration tests package replay against complete recordings, some of which are produced
+// by running a lab cluster.
 package integration
