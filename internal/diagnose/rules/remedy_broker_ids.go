@@ -10,7 +10,8 @@ import (
 
 // This file has the advice for brokers that may have come back with new ids.
 
-// setBrokerID changes the id of a stopped broker. It exits at its start unless both files agree.
+// setBrokerID returns a manual plan that changes a stopped broker's ID to id. The broker will exit
+// at startup if server.properties and meta.properties disagree.
 // Kafka: KafkaServer.getOrGenerateBrokerId.
 func setBrokerID(id int32) Plan {
 	files := "server.properties, and in meta.properties in each of its log.dirs"
@@ -20,13 +21,14 @@ func setBrokerID(id int32) Plan {
 	return byHand("set broker.id=%d in %s", id, files)
 }
 
-// takeOverID gives a new, empty broker the id of one that is down.
+// takeOverID returns a plan that gives the new, empty broker newcomer the ID of the dead broker old.
 func (adv *adviser) takeOverID(newcomer, old int32) Plan {
 	plan := then(stop(newcomer), setBrokerID(old), adv.replaceDisks([]int32{old}, []int32{old}))
 	return plan.when(fmt.Sprintf("if broker %d replaces broker %d, whose data is gone", newcomer, old))
 }
 
-// restoreID has the plans for a broker without replicas that has registered while others were down.
+// restoreID returns plans that give newcomer its former ID back, or the ID of the broker it replaces. The
+// newcomer is a broker without replicas that registered while other brokers were down.
 func (adv *adviser) restoreID(newcomer int32) []Plan {
 	ids, hasLogs := adv.formerIDs(newcomer)
 	switch {
@@ -43,7 +45,8 @@ func (adv *adviser) restoreID(newcomer int32) []Plan {
 	return []Plan{then(find, restore).when("if the brokers came back with new ids")}
 }
 
-// replacedBroker is a Proposer for a broker that is down, while one with its logs or a generated id has come since.
+// replacedBroker is a Proposer for dead brokers that may have come back under another ID. It
+// considers brokers without replicas that have either a dead broker's logs or a generated ID.
 func replacedBroker(adv *adviser, same []*model.Finding) (out []Proposal) {
 	for _, id := range adv.idleBrokers() {
 		former, hasLogs := adv.formerIDs(id)

@@ -9,7 +9,8 @@ import (
 	"kstate/model"
 )
 
-// reclaimForeignBrokers is what a plan needs first if it starts brokers that have joined another cluster.
+// reclaimForeignBrokers returns the steps that must precede p if p starts brokers that have joined
+// another cluster. The steps stop those brokers and correct their zookeeper.connect.
 func (adv *adviser) reclaimForeignBrokers(p Plan) (first Plan) {
 	for _, id := range p.Brokers(model.ActionStart, model.ActionStartEmpty) {
 		if adv.runsElsewhere(id) != "" {
@@ -59,14 +60,17 @@ func (adv *adviser) updateStale(f *model.Finding) (plans []Plan) {
 	return append(plans, stop(id).adding(" if that will take a while, so that other replicas can take over").asRetreat())
 }
 
-// knowsNoPartition reports whether a broker seems to have heard nothing from the controller since it started.
+// knowsNoPartition reports whether the broker's metadata is missing its partitions, which suggests
+// that it has heard nothing from the controller since it started.
 func (adv *adviser) knowsNoPartition(id int32) bool {
 	stale := adv.znodes.StaleOn(id)
 	isAll := len(stale) >= adv.view.Hosts(id) || adv.answers().Sampled
 	return len(stale) > 0 && isAll && !slices.ContainsFunc(stale, func(b state.ReportedPartition) bool { return !b.Missing })
 }
 
-// reachListener begins with the process: a broker that has crashed stays registered until its session ends.
+// reachListener returns plans for a registered broker whose listener is unreachable. They usually
+// start by checking the process, because a crashed broker stays registered until its ZooKeeper
+// session expires.
 func (adv *adviser) reachListener(f *model.Finding) []Plan {
 	id := *f.Broker
 	switch {
@@ -121,14 +125,15 @@ func (adv *adviser) steadyReplicas(f *model.Finding) Plan {
 	return byHand("check its disks and network, and the load on its leaders; " + caution)
 }
 
-// anyFlaps tells that a change of all leaders might elect what flaps.
+// anyFlaps reports whether any broker or replica is flapping, in which case a cluster-wide election
+// might make it a leader.
 func (adv *adviser) anyFlaps() bool {
 	flaps := adv.znodes.Flaps()
 	return len(flaps.Registrations)+len(flaps.ISRExits) > 0
 }
 
-// awaitStart is for a broker that does not answer. It registers before it handles requests.
-// Kafka: KafkaServer.startup.
+// awaitStart proposes waiting for an unresponsive broker if it has only just started, because a
+// broker registers before it begins handling requests. Kafka: KafkaServer.startup.
 func (adv *adviser) awaitStart(f *model.Finding) []Plan {
 	if !adv.isStarting(*f.Broker) {
 		return nil
@@ -149,7 +154,8 @@ func (adv *adviser) matchProtocols(old int32) []Plan {
 	}
 }
 
-// stopZombies is what a plan needs first if it starts brokers that are running. To a copy they are down already.
+// stopZombies returns the steps that must precede p if p starts brokers that are unregistered but still
+// running. A simulation would miss these steps because it treats unregistered brokers as down.
 func (adv *adviser) stopZombies(p Plan) (first Plan) {
 	for _, id := range p.Brokers(model.ActionStart, model.ActionStartEmpty) {
 		if adv.isZombie(id) {

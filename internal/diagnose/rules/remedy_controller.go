@@ -6,7 +6,7 @@ import (
 	"kstate/model"
 )
 
-// unblock is what may let a controller start again.
+// unblock returns plans that repair or remove the znode at f.Path, which prevents a controller from starting.
 func (adv *adviser) unblock(f *model.Finding) (plans []Plan) {
 	ref := model.ParsePath(f.Path)
 	switch ref.Kind {
@@ -27,8 +27,9 @@ func (adv *adviser) unblock(f *model.Finding) (plans []Plan) {
 	return append(plans, adv.writeStateBack(tp), adv.thenReread(adv.removeState(tp)))
 }
 
-// withdrawRequest deletes the request for an election or a reassignment. The controller renews its watch only when it
-// deletes that znode itself, so it would miss all later requests. Kafka: PreferredReplicaElectionHandler,
+// withdrawRequest returns a plan that deletes the election or reassignment request at f.Path. An
+// active controller must then be moved, or it will miss all later requests, because it renews its
+// watch only when it deletes the znode itself. Kafka: PreferredReplicaElectionHandler,
 // PartitionReassignmentHandler.
 func (adv *adviser) withdrawRequest(f *model.Finding) []Plan {
 	plan := adv.remove(f.Path)
@@ -42,7 +43,8 @@ func (adv *adviser) withdrawRequest(f *model.Finding) []Plan {
 	return []Plan{whole}
 }
 
-// correctBlockers is a Proposer for the znodes that nothing else repairs without a loss.
+// correctBlockers is a Proposer for znodes that prevent a controller from starting. As a last resort, it
+// proposes correcting the znode by hand, unless unblock already has a manual plan for it.
 func correctBlockers(adv *adviser, same []*model.Finding) (out []Proposal) {
 	for _, f := range same {
 		byHand := slices.ContainsFunc(adv.unblock(f), func(p Plan) bool { return !p.Triable() })
@@ -70,14 +72,16 @@ func (adv *adviser) unblockTopic(name string) (plans []Plan) {
 	return plans
 }
 
-// MayMoveController tells whether moving the controller needs no precaution, and has no price.
+// MayMoveController reports whether the controller can be moved without any precautions, conditions
+// or harmful side effects.
 func (adv *adviser) MayMoveController() bool {
 	plain := moveController()
 	guarded := adv.WithPrecautions(plain)
 	return len(guarded.actions) == len(plain.actions) && guarded.harm == model.Harmless && guarded.condition == ""
 }
 
-// startController is a Proposer. A broker tries to become the controller when it starts.
+// startController is a Proposer for a cluster without a controller. It proposes starting or
+// restarting a broker, because every broker tries to become the controller at startup.
 func (adv *adviser) startController([]*model.Finding) []Proposal {
 	out := slices.Clone(adv.starts())
 	for _, restart := range adv.restartAny("which will then become the controller") {
@@ -89,8 +93,10 @@ func (adv *adviser) startController([]*model.Finding) []Proposal {
 	return out
 }
 
-// startFirstBroker allows for brokers that refuse this ZooKeeper. One creates the cluster id, compares it with its
-// own, and exits before any election. Kafka: KafkaServer.startup.
+// startFirstBroker returns a plan that starts any broker. If ZooKeeper is empty, the plan also
+// covers the case that it has lost its data or is the wrong ensemble. A broker with data would then
+// create a new cluster ID, find that it differs from its own and exit before any election.
+// Kafka: KafkaServer.startup.
 func (adv *adviser) startFirstBroker() Plan {
 	plan := startByHand(nil, "start a broker")
 	if !adv.isEmpty() || adv.lookup(model.ControllerEpochPath).Exists {

@@ -9,8 +9,9 @@ import (
 	"kstate/model"
 )
 
-// repairLogDir is what to do about a failed log directory. A broker that comes back without it still counts as
-// in sync where it was the last one. It then leads with an empty log, and the other replicas cut theirs to nothing.
+// repairLogDir returns the plan for a broker with a failed log directory. Restarting without the
+// directory's data is dangerous wherever the broker was the last in-sync replica. It would lead
+// with an empty log, and the other replicas would truncate all their records.
 func (adv *adviser) repairLogDir(id int32) Plan {
 	find := findCause(id, "a failed or full disk, its permissions, or too many open files", serverLog)
 	if adv.hasUnlocatedDirFailure(id) && !adv.answers().Asked() {
@@ -33,8 +34,9 @@ func (adv *adviser) repairLogDir(id int32) Plan {
 
 func repairItsLogDir(adv *adviser, f *model.Finding) Plan { return adv.repairLogDir(*f.Broker) }
 
-// lastInSyncOnFailedDir lists the partitions of which other brokers have records too, but none in sync. If it is not
-// known which replicas were in the directory, any may have been.
+// lastInSyncOnFailedDir returns the replicated partitions whose last in-sync replica is in the
+// broker's failed log directory. If it is unknown which replicas were in that directory, all of the
+// broker's replicas are considered.
 func (adv *adviser) lastInSyncOnFailedDir(id int32) (list []model.TopicPartition) {
 	for tp, p := range neededPartitions(adv.view) {
 		other := slices.ContainsFunc(p.ISR(), func(o int32) bool { return o != id && adv.view.IsReplicaOnline(o, tp, false) })
@@ -46,7 +48,8 @@ func (adv *adviser) lastInSyncOnFailedDir(id int32) (list []model.TopicPartition
 	return list
 }
 
-// giveUpLogDir elects other leaders first.
+// giveUpLogDir returns a plan that restarts the broker without its failed log directory. The plan first
+// elects other leaders for the partitions in last, for which the broker is the last in-sync replica.
 func (adv *adviser) giveUpLogDir(id int32, last []model.TopicPartition) Plan {
 	names := NamePartitions(last)
 	first := byHand("bring up other replicas of %s, and run an unclean election for any partition with no leader", names)
@@ -61,8 +64,9 @@ func (adv *adviser) giveUpLogDir(id int32, last []model.TopicPartition) Plan {
 		noting(fmt.Sprintf("follow this order: if broker %d is restarted first, it will lead with an empty log and ALL records will be lost", id))
 }
 
-// hiddenLogDir is for an offline partition that a broker seems able to lead. If the controller itself has taken its
-// leader away, the usual reason is a failed log directory. It is empty if that is known not to be so.
+// hiddenLogDir returns a caveat for an offline partition that has a live broker in its ISR. If the controller
+// has left the partition without a leader anyway, the usual reason is a failed log directory. The result is
+// "" if the partition isn't in that state or the brokers have been queried.
 func (adv *adviser) hiddenLogDir(p *model.Partition) string {
 	if adv.answers().Asked() || p.Leadership == nil || p.Leader() != model.NoLeader || !slices.ContainsFunc(p.ISR(), adv.view.IsLive) {
 		return ""
@@ -70,7 +74,8 @@ func (adv *adviser) hiddenLogDir(p *model.Partition) string {
 	return "this won't help if a log directory has failed (pass --ask-brokers)"
 }
 
-// settleStray offers to remove a stray log, unless it may be the only copy, or its broker only has the wrong id.
+// settleStray returns the plans for a stray log. It proposes removing the log unless it may be the
+// only copy or its broker may just have the wrong ID.
 func (adv *adviser) settleStray(f *model.Finding) []Plan {
 	id := *f.Broker
 	p := adv.view.Partition(partitionOf(f))
@@ -85,7 +90,7 @@ func (adv *adviser) settleStray(f *model.Finding) []Plan {
 	return []Plan{remove.when("if nobody needs its records")}
 }
 
-// logPath is the folder of a log on its broker.
+// logPath returns the path of a partition's log on the given broker.
 func (adv *adviser) logPath(id int32, tp model.TopicPartition, log state.Log) string {
 	return path.Join(dirOf(adv.answer(id), log), tp.String())
 }

@@ -17,7 +17,8 @@ const safeLeaderEpoch = 1_000_000
 // stateFollowsWithin is how long a controller may take to give a new partition its state.
 const stateFollowsWithin = 10 * time.Second
 
-// mayHaveLowEpoch tells that the state of a partition was created long after its assignment. A tree file does not show that.
+// mayHaveLowEpoch reports whether tp's state znode was created long after its assignment, which
+// suggests that it was recreated with leader epoch 0. This can't be detected in a tree file.
 func (adv *adviser) mayHaveLowEpoch(tp model.TopicPartition) bool {
 	l := adv.view.Leadership(tp)
 	if l == nil || l.LeaderEpoch >= safeLeaderEpoch || adv.facts.Snapshot == nil || adv.znodes.IsDisputed(tp) {
@@ -28,7 +29,9 @@ func (adv *adviser) mayHaveLowEpoch(tp model.TopicPartition) bool {
 	return assigned > 0 && created-assigned > stateFollowsWithin.Milliseconds()
 }
 
-// raiseLeaderEpochs keeps the leaders and the ISRs. It is not tried, because a copy's followers have no such logs.
+// raiseLeaderEpochs returns a plan that raises the leader epoch of the listed partitions whose
+// epoch may be too low, or nil if there are none. Leaders and ISRs don't change. The plan isn't
+// simulated, because simulated followers have no logs with a higher epoch.
 func (adv *adviser) raiseLeaderEpochs(list []model.TopicPartition) []Plan {
 	list = slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool { return !adv.mayHaveLowEpoch(tp) })
 	if len(list) == 0 {
@@ -45,7 +48,8 @@ func (adv *adviser) raiseLeaderEpochs(list []model.TopicPartition) []Plan {
 	return []Plan{plan.noting("the state znode seems to have been recreated, and followers cannot fetch while their logs have a higher leader epoch").withoutTrial()}
 }
 
-// raiseLowEpochs is a Proposer for partitions whose followers stay behind. It has one plan for all of them.
+// raiseLowEpochs is a Proposer for partitions whose followers may be stuck because the leader epoch
+// is too low. It proposes a single plan for all of them.
 func raiseLowEpochs(adv *adviser, same []*model.Finding) (out []Proposal) {
 	var stuck []*model.Finding
 	var list []model.TopicPartition

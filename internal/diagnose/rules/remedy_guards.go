@@ -12,7 +12,8 @@ import (
 // This file has what must be done before or after a plan, so that it does less harm. The judge asks for a guard when it
 // has seen the harm on a copy, and keeps it if that is less then. Each returns the plan unchanged if it can't help.
 
-// CancelFirst keeps topics whose deletion would go on.
+// CancelFirst prefixes p with cancelling the deletion of topics, which p would otherwise resume. It
+// returns p unchanged if topics is empty or no other controller could start.
 func (adv *adviser) CancelFirst(p Plan, topics []string) Plan {
 	if len(topics) == 0 || !adv.hasSuccessor() {
 		return p
@@ -20,12 +21,14 @@ func (adv *adviser) CancelFirst(p Plan, topics []string) Plan {
 	return then(adv.cancelDeletion(topics...), p)
 }
 
-// DisableUncleanFirst prevents unclean elections that nobody has asked for.
+// DisableUncleanFirst prefixes p with disabling unclean election for the topics of the exposed
+// partitions, except where p intends to lose records.
 func (adv *adviser) DisableUncleanFirst(p Plan, exposed []model.TopicPartition) Plan {
 	return then(adv.disableUnclean(adv.toProtect(p, exposed)), p)
 }
 
-// toProtect lists the topics in which an unclean election may happen that the plan does not intend.
+// toProtect returns the topics of the exposed partitions in which an unclean election may happen.
+// It skips partitions in which p loses records on purpose.
 func (adv *adviser) toProtect(p Plan, exposed []model.TopicPartition) []string {
 	intended := map[model.TopicPartition]bool{}
 	for _, tp := range p.loses {
@@ -35,7 +38,8 @@ func (adv *adviser) toProtect(p Plan, exposed []model.TopicPartition) []string {
 	return slices.DeleteFunc(topics, func(topic string) bool { return !adv.mayBeUnclean(topic) })
 }
 
-// CatchUpFirst brings the replicas of partitions back in sync, where they take writes now.
+// CatchUpFirst prefixes p with steps that bring the replicas of the listed partitions back in sync.
+// It skips offline partitions, and returns p unchanged if p already starts a broker.
 func (adv *adviser) CatchUpFirst(p Plan, list []model.TopicPartition) Plan {
 	behind := map[int32]bool{}
 	for _, tp := range list {
@@ -57,7 +61,8 @@ func (adv *adviser) CatchUpFirst(p Plan, list []model.TopicPartition) Plan {
 	return p
 }
 
-// RestartAfter makes brokers forget the leader epochs that they have in memory.
+// RestartAfter extends p with a restart of the given brokers, which clears the leader epochs they
+// hold in memory. It returns p unchanged if ids is empty or p already includes a restart.
 func (adv *adviser) RestartAfter(p Plan, ids []int32) Plan {
 	if len(ids) == 0 || p.Has(RestartBroker) {
 		return p
@@ -71,13 +76,15 @@ func (adv *adviser) clearEpochs(ids []int32) Plan {
 		noting("if followers stay out of sync afterwards, kstate audit will print the commands to raise the leader epoch")
 }
 
-// QueryFirst is for a plan that loses records under a condition which the brokers' responses would settle.
+// QueryFirst prefixes p with a step that queries the brokers. Use it when their responses would
+// show whether p loses records.
 func QueryFirst(p Plan) Plan {
 	return then(askBrokers("query the brokers to see which logs they have, and follow the advice that you get then"), p)
 }
 
-// WithPrerequisites puts before a plan what a real cluster needs for it, and a copy does not: no broker
-// starts until the settings that stop it are gone.
+// WithPrerequisites prefixes a plan that starts brokers with steps that fix any topic configs that
+// prevent brokers from starting. A simulation wouldn't reveal the need for these steps, because
+// only real brokers fail on those configs.
 func (adv *adviser) WithPrerequisites(p Plan) Plan {
 	if !p.StartsBrokers() {
 		return p
@@ -93,14 +100,17 @@ func (adv *adviser) WithPrerequisites(p Plan) Plan {
 	return then(first, p)
 }
 
-// WithFirstAid puts before a plan what only the brokers' answers or a held step call for, and no copy would miss.
-// A look at the logs stays the first step: it changes nothing, and names the cause.
+// WithFirstAid prefixes p with steps that a simulation can't show to be necessary, because they
+// follow from broker responses or a paused controller's pending step. If p begins by reading logs,
+// that step stays first, because it changes nothing and identifies the cause.
 func (adv *adviser) WithFirstAid(p Plan) Plan {
 	diagnosis, remedy := adv.withCostOfQueuedDeletions(p).splitAfterLogs()
 	return then(diagnosis, adv.abandonFirst(p), adv.saveLastCopies(p), adv.stopZombies(p), adv.reclaimForeignBrokers(p), remedy)
 }
 
-// Postponed stands in for a case whose plan has failed on a copy, so that the conditions still cover every case.
+// Postponed returns a replacement for one case of a conditional plan after that case, p, has failed
+// in simulation. The replacement tells the operator to fix the other findings first. It keeps p's
+// condition so that every case is still covered.
 func Postponed(p Plan) Plan {
 	other := look("fix the other findings first, then run kstate audit again")
 	if empty := p.Brokers(model.ActionStartEmpty); empty != nil {
@@ -110,8 +120,8 @@ func Postponed(p Plan) Plan {
 	return other.when(p.condition, p.facts...)
 }
 
-// PrerequisiteTopics are those whose settings WithPrerequisites may change. A copy needs them, or no plan
-// that starts a broker could be followed on it.
+// PrerequisiteTopics returns the topics whose configs WithPrerequisites may change. A simulated
+// cluster must include them, or every plan that starts a broker would fail on it.
 func (adv *adviser) PrerequisiteTopics() (topics []string) {
 	for _, f := range adv.stoppingBrokers() {
 		topics = append(topics, f.Topic)
@@ -122,13 +132,13 @@ func (adv *adviser) PrerequisiteTopics() (topics []string) {
 // HarmByNextController are the kinds of findings that a change of the controller makes worse.
 var HarmByNextController = []Kind{ZooKeeperRolledBack, TopicIDMissing, TopicZnodeWillBeOverwritten}
 
-// EndsController tells whether a plan takes the role from the present controller.
+// EndsController reports whether p makes the current controller lose its role.
 func (adv *adviser) EndsController(p Plan) bool {
 	return slices.ContainsFunc(p.Changes(), func(s model.Change) bool { return s.EndsController(adv.status().ID) })
 }
 
-// Forbids says why a plan must not be advised on this cluster, although a copy of a few topics would
-// carry it out well. It is nil if nothing speaks against it.
+// Forbids returns an error if p must not be recommended for this cluster even though it might
+// succeed when simulated on a few topics.
 func (adv *adviser) Forbids(p Plan) error {
 	ends := adv.EndsController(p)
 	answer := adv.answer(adv.status().ID)
@@ -143,5 +153,5 @@ func (adv *adviser) Forbids(p Plan) error {
 	return nil
 }
 
-// hasSuccessor tells whether another controller could start.
+// hasSuccessor reports whether another controller could start, meaning that no znode blocks its startup.
 func (adv *adviser) hasSuccessor() bool { return len(adv.facts.StartupBlockers) == 0 }

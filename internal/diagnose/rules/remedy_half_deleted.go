@@ -10,8 +10,8 @@ import (
 
 // This file has the advice for a deletion whose marker was removed by hand; see state.Cluster.HalfDeleted.
 
-// cancelHalfDeletions keeps what the brokers that are down still have. It moves the controller, so it covers all
-// such topics at once.
+// cancelHalfDeletions returns a plan that cancels the deletion of half-deleted topics, saving the logs that
+// remain on dead brokers. Cancelling moves the controller, so one plan covers all the topics.
 func (adv *adviser) cancelHalfDeletions() Plan {
 	var topics []string
 	var down []int32
@@ -34,7 +34,8 @@ func (adv *adviser) downHosts(topic string) []int32 {
 	return adv.downOf(hosts)
 }
 
-// lookForLogs comes before a move of the controller, which is the fix only if the logs are still there.
+// lookForLogs proposes checking whether a possibly half-deleted topic still has its logs, and then
+// moving the controller. Moving the controller is the right fix only if the logs still exist.
 func (adv *adviser) lookForLogs(same []*model.Finding) []Proposal {
 	first := askBrokers("query the brokers to see whether they still have the logs")
 	if adv.answers().Asked() {
@@ -43,8 +44,9 @@ func (adv *adviser) lookForLogs(same []*model.Finding) []Proposal {
 	return append([]Proposal{{Plan: first}}, anotherController(adv, same)...)
 }
 
-// withCostOfQueuedDeletions adds what a copy cannot show, because its controller does not remember these deletions:
-// the present one finishes them when their brokers start.
+// withCostOfQueuedDeletions adds a data loss warning to p if starting its brokers would let the
+// current controller finish deletions whose requests were removed. A simulation can't show this,
+// because the deletions are queued only in the real controller's memory.
 func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
 	queued := adv.queuedWithoutRequest()
 	topics := slices.Concat(sorted(adv.halfDeleted()), queued)
@@ -67,7 +69,9 @@ func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
 	return p.costing(model.LosesRecords, price)
 }
 
-// withCostOfFailover is for a plan that no copy has tried. It names the possible losses that a copy would record.
+// withCostOfFailover adds a data loss warning to an unsimulated plan that replaces the controller.
+// The warning names the offline partitions that may lose records when the new controller elects
+// leaders, as a simulation would have done.
 func (adv *adviser) withCostOfFailover(p Plan) Plan {
 	if !adv.replacesController(p) || p.Has(CancelDeletion) || p.harm >= model.LosesRecords {
 		return p

@@ -11,7 +11,8 @@ import (
 // This file has what advice must know while the operator holds kstate's own controller. Such a controller is not
 // stuck, and it has a step in hand that no copy of the znodes knows of.
 
-// Hold is the state of kstate's own controller, as far as it matters to advice. The zero value is no pause.
+// A Hold describes a pause of kstate's own controller, as far as it affects remedies. The zero
+// value means that the controller isn't paused.
 type Hold struct {
 	Paused bool
 	// Untried is the held request if a trial leaves it out: only the controller's memory has it, or it can lose
@@ -19,7 +20,7 @@ type Hold struct {
 	Untried string
 }
 
-// HoldOf returns the hold that a frame shows.
+// HoldOf returns the Hold that describes the controller's pause in frame f.
 func HoldOf(f *model.Frame) Hold {
 	h := Hold{Paused: isPausedWithWork(f)}
 	if r := f.Request; h.Paused && r != nil && r.TooLate == "" && (r.InMemory || r.LosesRecords) {
@@ -41,7 +42,9 @@ func abandon(request string) Plan {
 		screen: []model.Command{model.DropStep{Abandon: true, Prevent: true}}})
 }
 
-// abandonFirst is what must come before a plan for its trial to be true.
+// abandonFirst returns a step that abandons the paused controller's pending request if simulations
+// leave that request out. The step must precede p for the simulated result to be valid. The
+// returned plan is empty if the step isn't needed.
 func (adv *adviser) abandonFirst(p Plan) Plan {
 	changes := slices.ContainsFunc(p.actions, func(a action) bool { return !a.onlyLooks() })
 	if adv.facts.Hold.Untried == "" || !changes || p.Has(AbandonRequest, EndPause) {
@@ -50,7 +53,7 @@ func (adv *adviser) abandonFirst(p Plan) Plan {
 	return abandon(adv.facts.Hold.Untried)
 }
 
-// waysOutOfPause lists what ends a pause, the least harmful first.
+// waysOutOfPause returns the plans that end a pause of kstate's own controller, least harmful first.
 func waysOutOfPause(_ *adviser, f *model.Frame, _ *model.Finding) (plans []Plan) {
 	if !isPausedWithWork(f) {
 		return nil
@@ -75,8 +78,9 @@ func waysOutOfPause(_ *adviser, f *model.Frame, _ *model.Finding) (plans []Plan)
 	return []Plan{proceed}
 }
 
-// BehindPause puts what waits for a paused controller below that finding: it needs no other remedy. If
-// nothing waits, the pause is not worth a line.
+// BehindPause groups the findings that are only waiting for a paused controller under the
+// ControllerPaused finding and removes their remedies. If nothing is waiting, it drops the
+// ControllerPaused finding instead.
 func BehindPause(list []model.Finding) []model.Finding {
 	if First(list, ControllerPaused) == nil {
 		return list
@@ -108,8 +112,9 @@ func onlyMovesController(r model.Remedy) bool {
 	return r.Kind == MoveController || r.Kind == InOrder(AbandonRequest, MoveController)
 }
 
-// BlamePause is BehindPause for the findings behind an explanation, which have their remedies. If one of them waits,
-// the pause becomes the explanation's first cause.
+// BlamePause applies BehindPause to the findings that explanation e is based on and returns the
+// result. The findings must already have their remedies. If any of them is waiting for the paused
+// controller, the pause becomes e's first cause.
 func BlamePause(e *model.Explanation, behind, ofFrame []model.Finding) []model.Finding {
 	pause := First(ofFrame, ControllerPaused)
 	if pause == nil || pause.Try == nil {
@@ -140,7 +145,7 @@ var repairs = map[model.Behavior]string{
 	model.Denying:       "restore client ACLs on broker %d",
 }
 
-// repairOf undoes a command that has broken a broker of the lab.
+// repairOf describes how to undo c, a lab command that injected a fault into the given broker.
 func repairOf(id int32, c model.Command) string {
 	switch c := c.(type) {
 	case model.SetBehavior:
@@ -154,7 +159,7 @@ func repairOf(id int32, c model.Command) string {
 	return fmt.Sprintf("free disk space on broker %d", id)
 }
 
-// repairLab has the remedy for a broker of the lab.
+// repairLab returns the remedy for a lab broker that was killed or has injected faults.
 func repairLab(adv *adviser, frame *model.Frame, f *model.Finding) []Plan {
 	b := &frame.Brokers[slices.IndexFunc(frame.Brokers, func(b model.BrokerStatus) bool { return b.ID == *f.Broker })]
 	if adv.wasKilled(b) {

@@ -5,12 +5,14 @@ import "kstate/model"
 // Brokers ignore a controller whose epoch is below the highest that they have heard. No znode need show that epoch,
 // and no request tells it. Kafka: ReplicaManager.maybeUpdateMetadataCache.
 
-// epochIsTooLow tells that there is a finding about the controller epoch.
+// epochIsTooLow reports whether /controller_epoch is missing or is lower than the controller epoch
+// in some partition's state znode.
 func (adv *adviser) epochIsTooLow() bool {
 	return adv.EpochMissing() || !adv.noEpoch() && HighestEpoch(adv.view) > adv.view.Epoch
 }
 
-// epochWasReset tells that /controller_epoch is younger than a state that a controller has written.
+// epochWasReset reports whether /controller_epoch was created after some topic's partitions znode,
+// which means that it was deleted and recreated.
 func (adv *adviser) epochWasReset() bool {
 	if adv.facts.Snapshot == nil {
 		return false
@@ -25,7 +27,8 @@ func (adv *adviser) epochWasReset() bool {
 	return false
 }
 
-// makeControllerHeard is for a controller whose requests have no effect on any broker. A move gains only one epoch.
+// makeControllerHeard returns plans for a controller whose requests have no effect on any broker. They
+// include raising the controller epoch by hand, because moving the controller raises it by only one.
 func (adv *adviser) makeControllerHeard() []Plan {
 	if adv.epochIsTooLow() {
 		return []Plan{adv.raiseEpoch()}
@@ -38,8 +41,9 @@ func (adv *adviser) makeControllerHeard() []Plan {
 	return []Plan{move, adv.raiseEpoch().when("if the brokers return STALE_CONTROLLER_EPOCH, or moving the controller doesn't help")}
 }
 
-// forgetEarlierDeletion is for a topic that no broker knows. Before 2.7, a controller keeps a name queued for deletion
-// even if the topic and its request are removed by hand. Kafka: KafkaController.processTopicChange.
+// forgetEarlierDeletion proposes moving the controller when no broker knows about a topic. Before
+// Kafka 2.7, the controller keeps a topic name queued for deletion even after the topic and its
+// deletion request are removed by hand. Kafka: KafkaController.processTopicChange.
 func (adv *adviser) forgetEarlierDeletion(topic string) []Plan {
 	if !adv.release().Lacks(model.IBP_2_7_IV0) || adv.epochIsTooLow() {
 		return nil

@@ -10,7 +10,8 @@ import (
 // A follower cuts its log back to the leader's as soon as it fetches. If the leader has lost records, that destroys
 // their last copy. Kafka: AbstractFetcherThread.truncateToEpochEndOffsets.
 
-// salvage is what is left to do about records that a leader has lost.
+// salvage returns the plan for a partition whose leader has lost records. It saves the logs of
+// replicas that may still have the records, or else advises resending them.
 func (adv *adviser) salvage(f *model.Finding) Plan {
 	if holders := adv.lastCopies()[partitionOf(f)]; holders != nil {
 		return adv.saveLogs(holders)
@@ -18,7 +19,8 @@ func (adv *adviser) salvage(f *model.Finding) Plan {
 	return look("find out which records the producers need to resend, because Kafka can't recover them")
 }
 
-// saveLogs is empty if none of these brokers may have a last copy.
+// saveLogs returns a plan that backs up the logs on the given brokers that may hold the last copy
+// of lost records. The plan is empty if there are no such logs.
 func (adv *adviser) saveLogs(ids []int32) Plan {
 	var list []model.TopicPartition
 	holders := map[int32]bool{}
@@ -43,10 +45,12 @@ func (adv *adviser) saveLogs(ids []int32) Plan {
 	return planOf(save).noting("as soon as a replica follows a leader, it deletes any records that the leader doesn't have")
 }
 
-// saveLastCopies is what a plan needs first if it lets such a replica fetch again.
+// saveLastCopies returns the backup step that must precede p if p lets a replica fetch again while
+// it may hold the last copy of lost records.
 func (adv *adviser) saveLastCopies(p Plan) Plan {
 	ids := p.Brokers(model.ActionStart, model.ActionRestart, model.ActionRepairNetwork, model.ActionOther)
-	if ids != nil || p.Has(MoveController, ElectNamed, ElectUnclean, StartEmptyBroker) { // the cure of a follower that is up may be on another broker
+	// The fix for a live follower may be on another broker.
+	if ids != nil || p.Has(MoveController, ElectNamed, ElectUnclean, StartEmptyBroker) {
 		ids = append(ids, adv.view.Live()...)
 	}
 	save := adv.saveLogs(ids)

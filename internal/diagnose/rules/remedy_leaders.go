@@ -8,7 +8,8 @@ import (
 	"kstate/model"
 )
 
-// notElectable says why the preferred replica cannot be elected, or should not be; empty if nothing speaks against it.
+// notElectable returns the reason why tp's preferred replica can't or shouldn't be elected, or ""
+// if there is none.
 func (adv *adviser) notElectable(tp model.TopicPartition) string {
 	id := adv.view.Assignment(tp).Replicas[0]
 	if adv.view.KRaft && !adv.view.IsLive(id) {
@@ -23,8 +24,9 @@ func (adv *adviser) notElectable(tp model.TopicPartition) string {
 	return adv.electionObstacle(tp)
 }
 
-// electionObstacle says why Kafka's preferred election would not elect the preferred replica; empty if it would.
-// Kafka knows nothing of kstate's objections.
+// electionObstacle returns the reason why Kafka's preferred election wouldn't elect tp's preferred
+// replica, or "" if it would. Unlike notElectable, it ignores kstate's own safety checks, which
+// Kafka doesn't apply.
 func (adv *adviser) electionObstacle(tp model.TopicPartition) string {
 	if id := adv.view.Assignment(tp).Replicas[0]; adv.view.KRaft && !adv.view.IsLive(id) {
 		return fmt.Sprintf("broker %d is not in sync", id)
@@ -49,13 +51,15 @@ func (adv *adviser) balanceUnlessDrained() Plan {
 	return adv.balanceLeaders()
 }
 
-// restoreOrder can't be tried: only its file has the order.
+// restoreOrder returns a manual plan that restores the replica order saved when the brokers were
+// drained. It can't be simulated, because the order is stored only in the operator's file.
 func restoreOrder(drained []int32) Plan {
 	return byHand("restore the saved order when you are done (kstate elect restore FILE)").when("if you have drained " + brokers(drained))
 }
 
-// SkewSample lists a few topics that make the preferred replicas uneven, for a copy; none if they are even. A copy
-// takes as long for a reorder as a controller does, so large topics are not among them.
+// SkewSample returns a few topics that a simulation needs to reproduce an uneven spread of
+// preferred replicas, or nil if the spread is even. It skips large topics, because a simulated
+// reorder takes as long as a real one.
 func (adv *adviser) SkewSample() (topics []string) {
 	const enough, tooLarge = 200, 1000 // partitions
 	if !adv.skew().Reordering {
@@ -70,7 +74,8 @@ func (adv *adviser) SkewSample() (topics []string) {
 	return topics
 }
 
-// topicsPreferring yields the topics of which the broker with too many is first in some list.
+// topicsPreferring yields the topics in which the most overloaded broker is the preferred replica
+// of some partition. It skips topics that are being deleted.
 func (adv *adviser) topicsPreferring() iter.Seq[*model.Topic] {
 	most, _ := adv.skewExtremes()
 	return func(yield func(*model.Topic) bool) {
@@ -82,7 +87,7 @@ func (adv *adviser) topicsPreferring() iter.Seq[*model.Topic] {
 	}
 }
 
-// firstIn counts the partitions of a topic that prefer a broker.
+// firstIn returns the number of partitions in t whose preferred replica is broker.
 func (adv *adviser) firstIn(t *model.Topic, broker int32) (n int) {
 	for _, p := range t.Partitions() {
 		if replicas := p.Assignment.Replicas; len(replicas) > 0 && replicas[0] == broker {
@@ -92,7 +97,8 @@ func (adv *adviser) firstIn(t *model.Topic, broker int32) (n int) {
 	return n
 }
 
-// keepUncleanOff prevents an unclean election that the next event would bring.
+// keepUncleanOff returns a plan that disables unclean election for topic before the next broker or
+// controller change triggers one.
 func (adv *adviser) keepUncleanOff(topic string) Plan {
 	return adv.disableUnclean([]string{topic}).adding(" before any other broker starts or stops, and before the controller changes")
 }

@@ -9,11 +9,12 @@ import (
 	"kstate/model"
 )
 
-// What follows if znodes of a topic were removed by hand, while its brokers kept their logs. A partition without a
-// state may have lost it, or belong to a topic that was created again. The znodes only suggest which, and the cure of
-// each harms the other: so every plan here begins with how to tell.
+// This file has the remedies for a topic whose znodes were removed by hand while its brokers kept
+// their logs. A partition without a state znode may have lost it, or may belong to a recreated
+// topic. The znodes only suggest which, and the remedy for one case does harm in the other, so
+// every plan here begins with how to tell them apart.
 
-// findStateless lists the partitions that have logs and no state znode.
+// findStateless returns the partitions that appear to have logs on the brokers but have no state znode.
 func (adv *adviser) findStateless() (list []model.TopicPartition) {
 	for tp, p := range neededPartitions(adv.view) {
 		if p.Leadership == nil && p.Unreadable == "" && adv.leftover(tp) != state.NoLeftover {
@@ -23,7 +24,8 @@ func (adv *adviser) findStateless() (list []model.TopicPartition) {
 	return list
 }
 
-// repairLeftover first rules out that there is nothing to repair.
+// repairLeftover returns the plans for a partition that has logs but no state znode. If the
+// partition may just be new, the plans start by checking that the logs really exist.
 func (adv *adviser) repairLeftover(tp model.TopicPartition) []Plan {
 	plans := adv.repairByCause(tp)
 	if !adv.mayBeNew(tp) {
@@ -35,14 +37,16 @@ func (adv *adviser) repairLeftover(tp model.TopicPartition) []Plan {
 	}
 	check := look("check whether the brokers have logs for %s (--ask-brokers). If not, controller.log will show why its states were not "+
 		"written", tp.Topic)
-	if adv.leftover(tp) == state.EarlierTopic { // its condition begins with a look at those logs anyway
+	if adv.leftover(tp) == state.EarlierTopic { // that plan's condition already involves checking the logs
 		plans[0] = plans[0].noting("if there are no such logs, controller.log will show why the states were not written")
 		return plans
 	}
 	return append([]Plan{check}, plans...)
 }
 
-// repairByCause begins with the likelier cause. A copy's brokers know only that one.
+// repairByCause returns plans for both reasons why tp may have no state znode: the znode was lost,
+// or the topic was recreated. The more likely reason comes first, and is the only one that
+// simulated brokers reproduce.
 func (adv *adviser) repairByCause(tp model.TopicPartition) []Plan {
 	own := adv.statelessOf(tp.Topic)
 	if !slices.Contains(own, tp) {
@@ -65,7 +69,8 @@ func (adv *adviser) statelessOf(topic string) []model.TopicPartition {
 	return slices.DeleteFunc(slices.Clone(adv.stateless()), func(tp model.TopicPartition) bool { return tp.Topic != topic })
 }
 
-// restoreStates lets the next controller give all such partitions a state.
+// restoreStates returns a plan that moves the controller so that the next one recreates all missing
+// state znodes, and then restarts the affected brokers.
 func (adv *adviser) restoreStates() Plan {
 	live := map[int32]bool{}
 	for _, tp := range adv.stateless() {
@@ -76,7 +81,9 @@ func (adv *adviser) restoreStates() Plan {
 	return then(moveController(), adv.clearEpochs(sorted(live)))
 }
 
-// withUnknownISR prices a plan that gives leaders to partitions without a state. An only replica has all that there is.
+// withUnknownISR adds a data loss warning to p, which elects leaders for the listed partitions
+// although their ISRs were lost with their state znodes. Partitions with a single replica are
+// exempt, because that replica has all the records.
 func (adv *adviser) withUnknownISR(p Plan, list ...model.TopicPartition) Plan {
 	list = slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool { return len(adv.view.Assignment(tp).Replicas) < 2 })
 	if len(list) == 0 {
@@ -87,8 +94,9 @@ func (adv *adviser) withUnknownISR(p Plan, list ...model.TopicPartition) Plan {
 			"(ZooKeeper no longer shows whether it was)")
 }
 
-// ifStatesWereLost is for a plan that restarts the brokers of partitions without a state. Those that still serve an
-// earlier topic would stop doing so.
+// ifStatesWereLost makes p conditional on the missing state znodes having been lost, as opposed to
+// their topics having been recreated. This is needed because p restarts brokers, and any broker
+// that is still serving an earlier topic would stop serving it.
 func (adv *adviser) ifStatesWereLost(p Plan) Plan {
 	topics := slices.DeleteFunc(topicsOf(adv.stateless()), func(topic string) bool { return adv.view.Topic(topic).ID.IsZero() })
 	if len(topics) == 0 {
@@ -111,7 +119,8 @@ func (adv *adviser) ifSameID(p Plan, tp model.TopicPartition) Plan {
 	return p.when(fmt.Sprintf("if %s has topic id %s (only the state was lost)", adv.idFile(tp), id))
 }
 
-// ifItHasLogs limits a plan for partitions without a state, unless one of them is known to have had one.
+// ifItHasLogs makes p conditional on the brokers having logs for the listed partitions, which have
+// no state znode. It returns p unchanged if any of them is known not to be new.
 func (adv *adviser) ifItHasLogs(p Plan, list ...model.TopicPartition) Plan {
 	if len(list) == 0 || slices.ContainsFunc(list, func(tp model.TopicPartition) bool { return !adv.mayBeNew(tp) }) {
 		return p
@@ -130,7 +139,8 @@ func (adv *adviser) idFile(tp model.TopicPartition) string {
 	return fmt.Sprintf("%s/partition.metadata on %s", tp, brokers(adv.liveReplicas(tp)))
 }
 
-// writeStateBack can't be tried: only the operator knows what the states were. The partitions are of one topic.
+// writeStateBack returns a plan that rewrites the state znodes of the listed partitions, which must belong to
+// one topic. It can't be simulated, because the operator has to supply the last leader and ISR.
 func (adv *adviser) writeStateBack(list ...model.TopicPartition) Plan {
 	var parents, states []Plan
 	for _, tp := range list {

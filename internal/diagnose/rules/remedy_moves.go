@@ -9,7 +9,8 @@ import (
 	"kstate/model"
 )
 
-// finishMove is how a reassignment comes to its end, apart from starting brokers; and last, how to get rid of it.
+// finishMove returns plans that let tp's reassignment complete, usually followed by one that
+// cancels it. Plans that start brokers are proposed separately.
 func (adv *adviser) finishMove(tp model.TopicPartition, p *model.Partition) (plans []Plan) {
 	switch m := adv.moveOf(tp, p); m.stage {
 	case toNobody:
@@ -28,7 +29,8 @@ func (adv *adviser) finishMove(tp model.TopicPartition, p *model.Partition) (pla
 	return append(plans, adv.cancelMove(tp))
 }
 
-// letCopy waits for a move, unless something is known to hold it up.
+// letCopy returns the plans for a reassignment that is still replicating to the lagging brokers. It
+// proposes waiting, along with remedies for any throttle or other known cause of the lag.
 func (adv *adviser) letCopy(tp model.TopicPartition, p *model.Partition, lagging []int32) (plans []Plan) {
 	waiting := awaitSync(AwaitMove, slices.Sorted(slices.Values(lagging))...)
 	if adv.view.IsQueued(tp.Topic) { // no replica of such a topic catches up on a copy
@@ -57,9 +59,10 @@ func (adv *adviser) letCopy(tp model.TopicPartition, p *model.Partition, lagging
 	return []Plan{waiting}
 }
 
-// replaceMove takes replicas that the partition has now for the targets that are offline, those in sync
-// first, and other brokers as far as min.insync.replicas needs them.
-// There is no plan if that comes to the same as to cancel the move, and before Kafka 2.4.
+// replaceMove returns a plan that retargets a reassignment whose target replicas are offline. It
+// replaces them with the partition's current replicas, in-sync ones first, and adds other brokers
+// only as needed for min.insync.replicas. It returns nil before Kafka 2.4, if the topic is being
+// deleted, or if the plan would amount to cancelling the reassignment.
 func (adv *adviser) replaceMove(tp model.TopicPartition, p *model.Partition) []Plan {
 	target := adv.usableTarget(tp, p)
 	if adv.predates24() || adv.view.IsQueued(tp.Topic) || len(model.Without(target, p.Assignment.Origin())) == 0 {
@@ -90,13 +93,15 @@ func (adv *adviser) usableTarget(tp model.TopicPartition, p *model.Partition) []
 	return target[:min(len(target), len(p.Assignment.Target()))]
 }
 
-// abandonMoves is all that Kafka before 2.4 allows.
+// abandonMoves returns a plan that abandons all running reassignments. Before Kafka 2.4, this is
+// the only way to stop one.
 func (adv *adviser) abandonMoves() Plan {
 	return then(adv.remove(model.ReassignPartitionsPath), moveController()).asRetreat().
 		noting("Kafka before 2.4 cannot cancel a reassignment, so this abandons all of them. Their partitions will keep both the old and new replicas")
 }
 
-// withoutMove makes a new controller forget that the partition is being reassigned.
+// withoutMove returns a plan that edits the topic's znode so that the next controller won't know
+// that tp was being reassigned.
 func (adv *adviser) withoutMove(tp model.TopicPartition) Plan {
 	if adv.view.Topic(tp.Topic).Reassigning == 1 {
 		return adv.withoutAnyMove(tp.Topic)
@@ -116,7 +121,8 @@ func (adv *adviser) withoutMoves(topic, which string, chosen func(partition int3
 	})
 }
 
-// ifNeverRan is the way out of a reassignment that names some of these brokers by mistake; nil if all have run.
+// ifNeverRan returns a conditional plan that corrects reassignments that may target some of the
+// given brokers by mistake. It returns nil if all the brokers are known to have run before.
 func (adv *adviser) ifNeverRan(ids []int32) *Plan {
 	var doubtful []int32
 	var moves []model.TopicPartition
@@ -145,7 +151,8 @@ func (adv *adviser) ifNeverRan(ids []int32) *Plan {
 	return new(plan.when("if " + brokers(doubtful) + byNumber(doubtful, " does not exist", " do not exist")))
 }
 
-// unblockDeletion has the ways to finish a deletion other than starting its brokers as they were.
+// unblockDeletion returns the plans that finish a blocked deletion by some means other than simply
+// starting the dead brokers.
 func (adv *adviser) unblockDeletion(f *model.Finding) (plans []Plan) {
 	name := f.Topic
 	t := adv.view.Topic(name)
@@ -179,7 +186,9 @@ func (adv *adviser) unblockDeletion(f *model.Finding) (plans []Plan) {
 	return append(plans, then(adv.withoutAnyMove(name), moveController()))
 }
 
-// restartDeletion has a new controller take up a deletion that has stalled. That one knows only the znodes.
+// restartDeletion returns a plan that moves the controller so that the next one resumes a stalled
+// deletion. The new controller will know only what is in ZooKeeper, so a missing deletion request
+// must be recreated first.
 func (adv *adviser) restartDeletion(topic string) Plan {
 	znodes := cmp.Or(adv.guard, adv)
 	plan := moveController()
@@ -204,7 +213,8 @@ func (adv *adviser) enableDeletion(*model.Finding) Plan {
 // Each trial is a takeover of all these partitions, and only shows that a move ends once it has been copied.
 const maxMoveTrials = 500
 
-// finishMoves is the Proposer for reassignments.
+// finishMoves is the Proposer for running reassignments. If there are too many to simulate, it
+// leaves the plans for those that are making progress untested.
 func finishMoves(adv *adviser, same []*model.Finding) []Proposal {
 	partitions := 0
 	for t := range adv.view.Topics() {
@@ -232,7 +242,9 @@ func finishMoves(adv *adviser, same []*model.Finding) []Proposal {
 	return out
 }
 
-// dropStaleEntries is a Proposer. A new controller reads the request again, and removes the entries that it rejects.
+// dropStaleEntries is a Proposer for reassignment request entries that have no effect. It normally
+// proposes moving the controller, because a new controller rereads the request and removes the
+// entries it rejects.
 func dropStaleEntries(adv *adviser, same []*model.Finding) []Proposal {
 	list, _, _ := adv.requestedMoves()
 	switch {
@@ -244,8 +256,9 @@ func dropStaleEntries(adv *adviser, same []*model.Finding) []Proposal {
 	return []Proposal{{Plan: adv.withdrawRequest(&model.Finding{Path: model.ReassignPartitionsPath})[0]}}
 }
 
-// neverLedInElection finds a partition of the requested election that never had a leader. That makes the event
-// fail, and a new controller cannot start.
+// neverLedInElection returns a partition in the pending preferred election that has never had a
+// leader, and reports whether there is one. Such a partition makes the election fail and prevents a
+// new controller from starting.
 func (adv *adviser) neverLedInElection() (model.TopicPartition, bool) {
 	list, _, _ := adv.requestedElection()
 	for _, tp := range list {
@@ -256,7 +269,8 @@ func (adv *adviser) neverLedInElection() (model.TopicPartition, bool) {
 	return model.TopicPartition{}, false
 }
 
-// endElection withdraws a request at which the next controller would fail.
+// endElection returns the plan for a pending preferred election. It withdraws the request if the
+// next controller would fail on it, and otherwise waits.
 func (adv *adviser) endElection(f *model.Finding) []Plan {
 	if _, found := adv.neverLedInElection(); found {
 		return adv.withdrawRequest(f)

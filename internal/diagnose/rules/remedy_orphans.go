@@ -10,7 +10,8 @@ import (
 // If an old assignment is written over a topic that has grown since, the brokers go on serving the later partitions,
 // and the controller needs their state znodes to elect leaders. Kafka: KafkaController.processPartitionModifications.
 
-// settleOrphan has the plans for the znode of a partition that its topic does not list.
+// settleOrphan returns the plans for a partition znode that is missing from its topic's assignment.
+// The partition is added back if a broker has its log, and otherwise the znode is deleted.
 func (adv *adviser) settleOrphan(f *model.Finding) []Plan {
 	tp := partitionOf(f)
 	unasked := func(id int32) bool { return !adv.answers().Knows(id, state.AboutLogs) }
@@ -25,7 +26,7 @@ func (adv *adviser) settleOrphan(f *model.Finding) []Plan {
 		adv.addOrphansBack(tp).when("if a broker has a log for it"))}
 }
 
-// withLogOf lists the brokers that have named a log of a partition.
+// withLogOf returns the brokers that reported having a log for tp.
 func (adv *adviser) withLogOf(tp model.TopicPartition) (ids []int32) {
 	for _, id := range adv.answers().IDs() {
 		if _, found := adv.answers().Log(id, tp); found {
@@ -35,7 +36,9 @@ func (adv *adviser) withLogOf(tp model.TopicPartition) (ids []int32) {
 	return ids
 }
 
-// orphanReplicas are the brokers in the ISR, and those that have a log. It is nil if the state can't be read.
+// orphanReplicas returns the likely replicas of a partition that is missing from its topic's
+// assignment: its ISR members and any brokers that have its log. It returns nil if the state znode
+// can't be read.
 func (adv *adviser) orphanReplicas(tp model.TopicPartition) []int32 {
 	if adv.facts.Snapshot == nil {
 		return nil
@@ -48,8 +51,9 @@ func (adv *adviser) orphanReplicas(tp model.TopicPartition) []int32 {
 	return model.Distinct(slices.Concat(l.ISR, adv.withLogOf(tp)))
 }
 
-// addOrphansBack restores an orphan with the others of its topic, in one write. It is not tried, because the brokers
-// of a copy have no logs of them.
+// addOrphansBack returns a plan that adds orphan back to its topic's assignment, together with the
+// topic's other orphaned partitions, in a single write. The plan isn't simulated, because simulated
+// brokers have no logs for these partitions.
 func (adv *adviser) addOrphansBack(orphan model.TopicPartition) Plan {
 	path := model.TopicPath(orphan.Topic)
 	if len(adv.orphanReplicas(orphan)) == 0 {

@@ -11,7 +11,8 @@ import (
 	"kstate/model"
 )
 
-// repairState has the plans for a partition without a leader whose brokers are not what it waits for.
+// repairState returns the plans for a partition whose problem lies in its znodes, such as an empty
+// assignment or an unreadable state. It returns nil if the znodes are intact.
 func (adv *adviser) repairState(tp model.TopicPartition, p *model.Partition) []Plan {
 	switch {
 	case len(p.Assignment.Replicas) == 0:
@@ -26,7 +27,7 @@ func (adv *adviser) repairState(tp model.TopicPartition, p *model.Partition) []P
 	return nil
 }
 
-// forceElection has the last ways to a leader for a partition whose state is sound.
+// forceElection returns last-resort plans for electing a leader of a partition whose znodes are intact.
 func (adv *adviser) forceElection(tp model.TopicPartition, p *model.Partition) []Plan {
 	switch {
 	case adv.leftover(tp) != state.NoLeftover, adv.znodes.IsAdded(tp):
@@ -41,7 +42,8 @@ func (adv *adviser) forceElection(tp model.TopicPartition, p *model.Partition) [
 	return nil
 }
 
-// createState is for a partition that has never had a leader: a new controller tries again.
+// createState returns the plan for a partition that has a live replica but has never had a leader.
+// The plan moves the controller, because a new controller will retry the initialization.
 func (adv *adviser) createState(tp model.TopicPartition, _ *model.Partition) []Plan {
 	if adv.leftover(tp) != state.NoLeftover || !adv.inSyncIsUp(tp) {
 		return nil
@@ -56,7 +58,7 @@ func (adv *adviser) createState(tp model.TopicPartition, _ *model.Partition) []P
 	return []Plan{plan}
 }
 
-// letElect is for a partition that the controller could give a leader.
+// letElect returns plans that get the controller to elect a leader for tp, which has a live in-sync replica.
 func (adv *adviser) letElect(tp model.TopicPartition) []Plan {
 	if adv.znodes.Writers(model.TopicPartitionStatePath(tp)) != nil || adv.doubtfulWriters(tp) != nil {
 		return []Plan{then(adv.openToBrokers(model.TopicPartitionStatePath(tp)), moveController())}
@@ -72,7 +74,8 @@ func (adv *adviser) letElect(tp model.TopicPartition) []Plan {
 	return []Plan{adv.requestUnclean([]model.TopicPartition{tp}, partitionOptions(tp)), corrected}
 }
 
-// electUncleanly is a Proposer. Many partitions also get one election for all.
+// electUncleanly is a Proposer for offline partitions that need an unclean election. If there are
+// many, it proposes a single election for all of them.
 func electUncleanly(adv *adviser, same []*model.Finding) (out []Proposal) {
 	same = slices.DeleteFunc(slices.Clone(same), func(f *model.Finding) bool { return !adv.needsUnclean(partitionOf(f)) })
 	var list []model.TopicPartition
@@ -89,7 +92,7 @@ func (adv *adviser) needsUnclean(tp model.TopicPartition) bool {
 	return adv.view.PartitionState(tp) == model.OfflinePartition && !adv.inSyncIsUp(tp) && len(adv.onlineReplicas(tp)) > 0
 }
 
-// uncleanElections are the ways to give a partition a leader that is not in sync, the best first.
+// uncleanElections returns the plans that make an out-of-sync replica the leader of tp, best first.
 func (adv *adviser) uncleanElections(tp model.TopicPartition, _ *model.Partition) []Plan {
 	leader := adv.onlineReplicas(tp)[0]
 	plain := adv.electUnclean([]model.TopicPartition{tp}, false)
@@ -105,7 +108,8 @@ func (adv *adviser) uncleanElections(tp model.TopicPartition, _ *model.Partition
 	return []Plan{plain}
 }
 
-// removeState lets the next controller begin anew, with the first replica that is up as the leader.
+// removeState returns a plan that deletes tp's state znode. The next controller will treat the
+// partition as new and elect its first live replica, which may lose records.
 func (adv *adviser) removeState(tp model.TopicPartition) Plan {
 	plan := adv.remove(model.TopicPartitionStatePath(tp))
 	plan.loses = []model.TopicPartition{tp}
@@ -121,8 +125,10 @@ func (adv *adviser) assignReplicas(tp model.TopicPartition) Plan {
 // rolledForward recognises its own repair.
 const unseenElections = electionsSinceBackup / 2
 
-// raiseEpoch lets the next controller change what one of a later epoch wrote. Brokers ignore a controller below the
-// highest epoch that they have heard, which no znode need show. Kafka: ReplicaManager.becomeLeaderOrFollower.
+// raiseEpoch returns a plan that raises /controller_epoch so that the next controller can update
+// partition states written in a later epoch. It adds a wide margin, because brokers ignore any
+// controller below the highest epoch they have seen, and that epoch may not appear in any znode.
+// Kafka: ReplicaManager.becomeLeaderOrFollower.
 func (adv *adviser) raiseEpoch() Plan {
 	epoch := max(HighestEpoch(adv.view), adv.view.Epoch, 0)
 	epoch += min(unseenElections, (math.MaxInt32-epoch)/2)
@@ -130,7 +136,8 @@ func (adv *adviser) raiseEpoch() Plan {
 	return adv.thenReread(plan)
 }
 
-// thenReread follows the edit of a znode that only a new controller reads.
+// thenReread appends a controller move to edit, which changes a znode that the controller reads
+// only at startup. It returns edit unchanged if there is no controller.
 func (adv *adviser) thenReread(edit Plan) Plan {
 	if adv.status().ID < 0 {
 		return edit
@@ -142,7 +149,8 @@ func raiseToHighestEpoch(adv *adviser, _ []*model.Finding) []Proposal {
 	return []Proposal{{Plan: adv.raiseEpoch(), Proven: true}}
 }
 
-// letCatchUp is for the replicas that are up and not in sync. Waiting comes first while they come closer.
+// letCatchUp returns the plans for tp's live, out-of-sync replicas. If they are catching up or the
+// cause of their lag is unknown, it proposes waiting before the remedies for any known causes.
 func (adv *adviser) letCatchUp(tp model.TopicPartition, p *model.Partition) []Plan {
 	lagging := adv.catchingUp(tp, p)
 	var waiting []int32
@@ -161,8 +169,9 @@ func (adv *adviser) letCatchUp(tp model.TopicPartition, p *model.Partition) []Pl
 	return slices.Concat(adv.suspectLeader(tp, p), []Plan{adv.awaitFollowers(tp, waiting...)}, remedies)
 }
 
-// awaitFollowers begins with a second look if the brokers show a lag that no start, reassignment or throttle explains.
-// One look cannot tell a follower that is too slow from one that catches up.
+// awaitFollowers returns a plan that waits for the given followers to catch up. If the brokers
+// report lag that no restart, reassignment or throttle explains, the plan starts by measuring the
+// lag again, because one measurement can't show whether it is shrinking.
 func (adv *adviser) awaitFollowers(tp model.TopicPartition, ids ...int32) Plan {
 	_, isRecreated := adv.znodes.RecreatedTopic(tp.Topic)
 	if isRecreated && !adv.answers().Asked() {
@@ -181,7 +190,7 @@ func (adv *adviser) awaitFollowers(tp model.TopicPartition, ids ...int32) Plan {
 	return then(compare, waitFor(ids...))
 }
 
-// laggards are the followers that stay behind without a reason that shows.
+// laggards returns the live followers of tp that are staying out of sync for no known reason.
 func (adv *adviser) laggards(tp model.TopicPartition, p *model.Partition) (ids []int32) {
 	for _, id := range model.Without(adv.catchingUp(tp, p), p.Assignment.Adding) {
 		if why, _ := adv.lagCause(tp, p, id); why == nil && !adv.comesCloser(tp, id) && !adv.justStarted(id, tp) {
@@ -198,7 +207,9 @@ func (adv *adviser) restartLaggards(tp model.TopicPartition, p *model.Partition)
 	return plans
 }
 
-// restartStalled is not tried, because on a copy it always helps.
+// restartStalled returns a plan that restarts a stalled follower, or points to "kstate why
+// controller" if the controller wouldn't notice the restart. The plan isn't simulated, because a
+// restart always helps in a simulation.
 func (adv *adviser) restartStalled(id int32) Plan {
 	if !adv.noticesRestarts() {
 		return seeWhy(model.Subject{Kind: model.ControllerSubject})
@@ -206,20 +217,22 @@ func (adv *adviser) restartStalled(id int32) Plan {
 	return adv.restartAfterError(id)
 }
 
-// restartAfterError is the only restart for a follower that is behind: any other takes it out of more ISRs for nothing.
+// restartAfterError returns a plan that restarts a lagging follower only if its replication stopped
+// after an error. In any other case, a restart would needlessly drop it from more ISRs.
 // Kafka: AbstractFetcherThread.markPartitionFailed.
 func (adv *adviser) restartAfterError(id int32) Plan {
 	return adv.restart(id).adding(" only if its server.log shows that replication stopped after an error (a restart puts a slow " +
 		"follower further behind)").withoutTrial()
 }
 
-// comesCloser tells that the brokers' answers show these followers catching up.
+// comesCloser reports whether broker responses show that the given followers are catching up on tp.
 func (adv *adviser) comesCloser(tp model.TopicPartition, followers ...int32) bool {
 	progress := adv.measureProgress(tp, followers)
 	return progress != nil && progress.SecondsLeft != nil
 }
 
-// meetMinISR gives a topic the replicas that its min.insync.replicas needs, or lowers that.
+// meetMinISR returns plans that satisfy min.insync.replicas for tp's topic, either by adding
+// replicas or by lowering the setting.
 func (adv *adviser) meetMinISR(tp model.TopicPartition, p *model.Partition) (plans []Plan) {
 	wanted, _ := adv.minISR.Setting(tp.Topic, p.Leader())
 	have := len(p.Assignment.Replicas)
@@ -236,7 +249,8 @@ func (adv *adviser) meetMinISR(tp model.TopicPartition, p *model.Partition) (pla
 	return append(plans, adv.lowerMinISR(tp.Topic, max(have, 1)))
 }
 
-// addReplicas needs a person if something has to be repaired first.
+// addReplicas returns a plan that raises topic's replication factor to wanted. If some partitions
+// can't be reassigned until something else is repaired, the plan is manual and can't be simulated.
 func (adv *adviser) addReplicas(topic string, wanted int) Plan {
 	a := action{kind: AddReplicas, verb: model.ActionOther,
 		words:   fmt.Sprintf("raise the replication factor of %s to at least %d", topic, wanted),
@@ -262,7 +276,8 @@ func (adv *adviser) addReplicas(topic string, wanted int) Plan {
 	return planOf(a)
 }
 
-// filledUp adds the brokers with the fewest replicas to a list, until it has n or there are no more.
+// filledUp returns replicas extended to length n with healthy live brokers, preferring those that
+// host the fewest replicas. The result is shorter if there aren't enough brokers.
 func (adv *adviser) filledUp(replicas []int32, n int) []int32 {
 	spare := slices.DeleteFunc(slices.Clone(adv.view.Live()), func(id int32) bool { return slices.Contains(replicas, id) || adv.unfit(id) })
 	slices.SortStableFunc(spare, func(a, b int32) int { return adv.view.Hosts(a) - adv.view.Hosts(b) })
@@ -270,8 +285,9 @@ func (adv *adviser) filledUp(replicas []int32, n int) []int32 {
 	return all[:min(n, len(all))]
 }
 
-// electAllPreferred proposes a balance instead if the election would skew the leaders: that also leaves each
-// partition with its preferred leader. A topic that the election would give to one broker is reordered first.
+// electAllPreferred is a Proposer of a cluster-wide preferred election. If the election would skew
+// leadership, it proposes rebalancing instead, which also leaves every partition with its preferred
+// leader. Topics that would end up led by a single broker are reordered first.
 func electAllPreferred(adv *adviser, same []*model.Finding) []Proposal {
 	if adv.anyFlaps() {
 		return nil
@@ -302,7 +318,8 @@ func electAllPreferred(adv *adviser, same []*model.Finding) []Proposal {
 	return []Proposal{{Plan: plan.withoutTrial()}}
 }
 
-// findConcentratedTopics returns the topics that several brokers lead, and that a preferred election would give to one.
+// findConcentratedTopics reports which topics are currently led by several brokers but would be led
+// by only one after a preferred election.
 func (c *knownCluster) findConcentratedTopics() map[string]bool {
 	topics := map[string]bool{}
 	for t := range c.view.Topics() {

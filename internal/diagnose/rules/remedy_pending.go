@@ -11,7 +11,8 @@ import (
 // This file words work that stands still without proof against the controller. Its remedies replace those of the
 // finding's rule: on a copy every broker answers, so moving the controller would always seem to help.
 
-// delayKind sorts such work by the advice that it gets.
+// A delayKind classifies stalled work that can't be blamed on the controller with certainty. Each
+// kind gets different advice.
 type delayKind uint8
 
 const (
@@ -36,8 +37,9 @@ func delayOfTask(task state.Task) delayKind {
 	return passedOver
 }
 
-// delayOf is noDelay for mere infos, and for what clients meet now unless a deletion or a failed log
-// directory has caused it: their own remedies apply.
+// delayOf returns the kind of delay behind f, or noDelay if f's own remedies apply. They apply to
+// infos, and also to problems that are already affecting clients unless a deletion or a failed log
+// directory caused them.
 func (adv *adviser) delayOf(f *model.Finding) delayKind {
 	if f.Is(OfflinePartition) {
 		switch verdict, listed := adv.halfDeleted()[partitionOf(f).Topic]; {
@@ -56,7 +58,8 @@ func (adv *adviser) delayOf(f *model.Finding) delayKind {
 	return delayOfTask(adv.znodes.Backlog().Task(id))
 }
 
-// GroupForRemedies is GroupByKind, with the work that stands still set apart.
+// GroupForRemedies is like GroupByKind but puts findings about stalled work in separate groups,
+// because they get different remedies.
 func (adv *adviser) GroupForRemedies(list []*model.Finding) (out [][]*model.Finding) {
 	anyDirFailed := slices.ContainsFunc(adv.view.Live(), adv.hasUnlocatedDirFailure)
 	if adv.tasks(state.Blocked, state.Overdue) == nil && len(adv.halfDeleted()) == 0 && !anyDirFailed {
@@ -73,7 +76,7 @@ func (adv *adviser) GroupForRemedies(list []*model.Finding) (out [][]*model.Find
 	return out
 }
 
-// adviseOnDelay has the proposals for findings of one kind of standstill.
+// adviseOnDelay returns the proposals for findings that all have the same delayKind.
 func (adv *adviser) adviseOnDelay(same []*model.Finding) (out []Proposal) {
 	switch adv.delayOf(same[0]) {
 	case heldByBroker:
@@ -97,7 +100,8 @@ func (adv *adviser) adviseOnDelay(same []*model.Finding) (out []Proposal) {
 	return []Proposal{{Plan: adv.moveUnlessBehind(), Proven: true}}
 }
 
-// reachDeleter is for a broker that answers kstate, and does not carry out the controller's request to delete a log.
+// reachDeleter returns the plans for a broker that responds to kstate but hasn't carried out the
+// controller's request to delete a log.
 func (adv *adviser) reachDeleter(id int32) []Plan {
 	controller := adv.status().ID
 	words := fmt.Sprintf("fix the cause so that the controller (broker %d) can reach broker %d", controller, id)
@@ -107,7 +111,8 @@ func (adv *adviser) reachDeleter(id int32) []Plan {
 	}
 }
 
-// findDeleter begins with the look that tells a broker's fault from the controller's.
+// findDeleter returns the plans for an overdue deletion whose cause is unclear. The first plan
+// determines whether a broker or the controller is at fault.
 func (adv *adviser) findDeleter() []Plan {
 	first := askBrokers("query the brokers to see which one still has logs to delete")
 	if adv.answers().Asked() {
@@ -120,7 +125,9 @@ func (adv *adviser) findDeleter() []Plan {
 	return []Plan{first, move}
 }
 
-// moveUnlessBehind has no facts for programs, because a new controller also works off a long queue.
+// moveUnlessBehind returns a plan that moves the controller unless it is just working through a
+// long event queue. The condition isn't machine-readable, because a new controller would get that
+// work done too.
 func (adv *adviser) moveUnlessBehind() Plan {
 	return then(Plan{condition: "if the controller is not just behind (its EventQueueSize metric is near 0)"}, moveController())
 }
@@ -130,7 +137,8 @@ func (adv *adviser) workStatus(f *model.Finding) state.TaskStatus {
 	return adv.statusOf(id)
 }
 
-// StuckSample names a topic that a copy needs to show that the controller is stuck, if it needs any.
+// StuckSample returns a topic that a simulation needs to reproduce a stuck controller, or nil if it
+// needs none.
 func (adv *adviser) StuckSample() []string {
 	for _, task := range adv.tasks(state.Stuck, state.Neglected) {
 		if led := adv.znodes.LedBy(task.Broker); task.Kind == state.HandleReturn && led != nil {
@@ -143,12 +151,13 @@ func (adv *adviser) StuckSample() []string {
 	return nil
 }
 
-// ifItLasts is for a remedy against work of unknown age. It has no facts for programs, because it does no harm if the
-// work is young.
+// ifItLasts makes p conditional on the problem having lasted two minutes, for pending work whose age is
+// unknown. The condition isn't machine-readable, because p is harmless even if the work is recent.
 func ifItLasts(p Plan) Plan { return then(Plan{condition: "if this has lasted for two minutes"}, p) }
 
-// movingForWork adjusts a plan that moves the controller to what is known of the work behind some findings. ok is
-// false if the controller is at it.
+// movingForWork adapts p, a plan that moves the controller, to the status of the pending work
+// behind the findings in same. The result ok is false if the controller shouldn't be moved, usually
+// because it is already doing that work.
 func (adv *adviser) movingForWork(p Plan, same []*model.Finding) (_ Plan, ok bool) {
 	every := func(status state.TaskStatus) bool {
 		return !slices.ContainsFunc(same, func(f *model.Finding) bool { return adv.workStatus(f) != status })
@@ -173,7 +182,8 @@ func (adv *adviser) movingForWork(p Plan, same []*model.Finding) (_ Plan, ok boo
 	return p, !every(state.InProgress)
 }
 
-// isAboutToElect reports whether an offline partition's in-sync replica has returned a moment ago.
+// isAboutToElect reports whether a healthy controller is about to elect a leader for an offline
+// partition whose in-sync replica has just come back.
 func (adv *adviser) isAboutToElect() bool {
 	isElection := func(task state.Task) bool { return task.Kind == state.ElectLeader }
 	return adv.controllerTrouble() == "" && slices.ContainsFunc(adv.tasks(state.InProgress), isElection)
@@ -181,7 +191,8 @@ func (adv *adviser) isAboutToElect() bool {
 
 const mayBePaused = "the controller is kstate; if it is only paused, let it continue instead"
 
-// awaitController is the Proposer for such findings.
+// awaitController is the Proposer for findings that the controller is about to resolve. It proposes
+// waiting and, for a running deletion, cancelling it.
 func awaitController(adv *adviser, same []*model.Finding) []Proposal {
 	out := []Proposal{{Plan: wait("wait for the controller to finish")}}
 	for _, f := range same[:min(len(same), maxOneByOne)] {

@@ -7,8 +7,10 @@ import (
 	"kstate/model"
 )
 
-// WithPrecautions guards a plan that no copy has tried against the harm that the cluster's state lets one foresee.
-// All such advice passes it, whether it is for a finding or a cause, and from the znodes, a paste or a controller's memory.
+// WithPrecautions adds precautions and warnings to a plan that hasn't been simulated, covering the
+// harm that can be predicted from the cluster's state. All unsimulated advice goes through it,
+// whether it is for a finding or a cause and whether it is based on znodes, pasted output or a
+// controller's in-memory state.
 func (adv *adviser) WithPrecautions(p Plan) Plan {
 	if !p.StartsBrokers() && adv.stoppedBy(p) == nil && !adv.replacesController(p) {
 		return p
@@ -21,7 +23,7 @@ func (adv *adviser) WithPrecautions(p Plan) Plan {
 	return adv.WithPrerequisites(adv.unlessEmpty(p))
 }
 
-// stoppedBy lists the brokers that are up, and that a plan stops, if only for a while.
+// stoppedBy returns the running brokers that p stops or restarts.
 func (adv *adviser) stoppedBy(p Plan) (ids []int32) {
 	for _, id := range p.Brokers(model.ActionStop, model.ActionRestart, model.ActionOther) {
 		if adv.view.IsLiveOrShuttingDown(id) || adv.illegible(id) {
@@ -31,12 +33,14 @@ func (adv *adviser) stoppedBy(p Plan) (ids []int32) {
 	return ids
 }
 
-// replacesController is EndsController, also for the actions that no copy can carry out.
+// replacesController reports whether p causes a controller failover. Unlike EndsController, it also
+// considers actions that can't be simulated.
 func (adv *adviser) replacesController(p Plan) bool {
 	return !adv.view.KRaft && (adv.EndsController(p) || slices.Contains(adv.stoppedBy(p), adv.status().ID))
 }
 
-// keepingInternalTopics cancels the deletion of Kafka's own topics, which a start or a new controller resumes.
+// keepingInternalTopics prefixes p with cancelling any pending deletion of Kafka's internal topics,
+// because starting a broker or moving the controller would resume it.
 func (adv *adviser) keepingInternalTopics(p Plan) Plan {
 	doomed := slices.DeleteFunc(sorted(internalTopics), func(topic string) bool {
 		return !adv.view.IsQueued(topic) || !adv.view.KnowsTopic(topic)
@@ -50,7 +54,8 @@ func (adv *adviser) keepingInternalTopics(p Plan) Plan {
 	return then(adv.cancelDeletion(doomed...), p)
 }
 
-// beforeNextController is what has to be repaired before a plan may replace the controller; empty if nothing.
+// beforeNextController returns the repair that must be done before p can safely replace the
+// controller. The returned plan is empty if no repair is needed.
 func (adv *adviser) beforeNextController(p Plan) Plan {
 	if !adv.replacesController(p) {
 		return Plan{}
@@ -72,7 +77,8 @@ func (adv *adviser) beforeNextController(p Plan) Plan {
 	}
 }
 
-// withoutUncleanElections rules out those that a plan would cause and does not intend.
+// withoutUncleanElections prefixes p with steps that prevent any unclean elections that p would
+// cause unintentionally.
 func (adv *adviser) withoutUncleanElections(p Plan) Plan {
 	exposed := adv.exposedByStarts(p)
 	stopped := adv.stoppedBy(p)
@@ -85,7 +91,8 @@ func (adv *adviser) withoutUncleanElections(p Plan) Plan {
 	return then(adv.ruleOutUnclean(topics), p)
 }
 
-// exposedByStarts lists the partitions for which a plan starts a rival before a broker that was in sync.
+// exposedByStarts returns the offline partitions that risk an unclean election because p starts
+// another broker before any of their in-sync replicas.
 func (adv *adviser) exposedByStarts(p Plan) (exposed []model.TopicPartition) {
 	starts := slices.DeleteFunc(slices.Clone(p.actions), func(a action) bool { return !a.startsBrokers() })
 	for _, x := range adv.leaderlessPartitions() {
@@ -105,7 +112,7 @@ func (adv *adviser) exposedByStarts(p Plan) (exposed []model.TopicPartition) {
 	return exposed
 }
 
-// uncleanDisabledBy has the topics for which a plan switches unclean election off itself.
+// uncleanDisabledBy reports which topics p already disables unclean election for.
 func uncleanDisabledBy(p Plan) map[string]bool {
 	topics := map[string]bool{}
 	for _, change := range p.Changes() {
@@ -117,8 +124,9 @@ func uncleanDisabledBy(p Plan) map[string]bool {
 	return topics
 }
 
-// exposedByStops lists the partitions that have no replica in sync while one of these brokers is down, or already
-// now, and one out of sync that could be elected.
+// exposedByStops returns the partitions that risk an unclean election when the given brokers are
+// stopped one at a time. They have a live out-of-sync replica, and their only live in-sync replica
+// is on one of those brokers or they already have none.
 func (adv *adviser) exposedByStops(stopped []int32) (exposed []model.TopicPartition) {
 	for tp, p := range neededPartitions(adv.view) {
 		online := func(id int32) bool { return adv.view.IsReplicaOnline(id, tp, false) }
@@ -133,7 +141,8 @@ func (adv *adviser) exposedByStops(stopped []int32) (exposed []model.TopicPartit
 	return exposed
 }
 
-// unlessEmpty limits the start of brokers that were last in sync, unless the plan has a case for their disks.
+// unlessEmpty makes p conditional on the brokers it starts still having their data, if they are the
+// last in-sync replica of some partition. It skips brokers that p's conditions already cover.
 func (adv *adviser) unlessEmpty(p Plan) Plan {
 	holders := slices.DeleteFunc(adv.downOf(p.Brokers(model.ActionStart, model.ActionOther)), func(id int32) bool {
 		considered := slices.ContainsFunc(p.facts, func(f model.Condition) bool { return f.Broker != nil && *f.Broker == id })

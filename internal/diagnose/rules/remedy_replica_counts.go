@@ -7,7 +7,9 @@ import (
 	"kstate/model"
 )
 
-// evenReplicaCounts has a plan for each reading, first the one that changes only the minority.
+// evenReplicaCounts returns the plans for a topic whose partitions have different numbers of
+// replicas. The intended number is unknown, so one plan adds replicas and another drops them. The
+// plan that changes only the minority comes first.
 func (adv *adviser) evenReplicaCounts(f *model.Finding) []Plan {
 	counts := replicaCountsOf(adv.view.Topic(f.Topic))
 	numbers := sorted(counts)
@@ -35,8 +37,9 @@ func (adv *adviser) evenReplicaCounts(f *model.Finding) []Plan {
 	return []Plan{drop, add}
 }
 
-// withSurplusOn lists those partitions that have their usual number of replicas without some brokers. A reassignment
-// that is abandoned before Kafka 2.4 leaves them so, and to replace these replicas would copy data for nothing.
+// withSurplusOn returns the listed partitions that have their usual number of in-sync replicas even
+// without the gone brokers. Before Kafka 2.4, an abandoned reassignment leaves such extra replicas
+// behind, and replacing them would replicate data needlessly.
 func (adv *adviser) withSurplusOn(gone []int32, list []model.TopicPartition) (surplus []model.TopicPartition) {
 	if !adv.mayPredate24() {
 		return nil
@@ -58,8 +61,9 @@ func (adv *adviser) withSurplusOn(gone []int32, list []model.TopicPartition) (su
 	return surplus
 }
 
-// mayRememberMove reports whether this controller may have begun a reassignment of the partition. It would ignore a
-// new one, even after the request was deleted. Kafka 2.3: KafkaController.processPartitionReassignment.
+// mayRememberMove reports whether the current controller may have started a reassignment of tp. If
+// so, it would ignore a new one even after the first request was deleted. Kafka 2.3:
+// KafkaController.processPartitionReassignment.
 func (adv *adviser) mayRememberMove(tp model.TopicPartition) bool {
 	return adv.view.Leadership(tp).ControllerEpoch == adv.view.Epoch
 }

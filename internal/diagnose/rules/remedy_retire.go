@@ -17,8 +17,8 @@ import (
 // controller takes this one if it is free.
 const lastStaticID = 1000
 
-// retirable are the brokers that are down, or nil if kstate can't plan without them. They share one plan, because
-// a reassignment waits for every replica that stays.
+// retirable returns the dead brokers, or nil if kstate can't plan their retirement. They must all
+// be retired in one plan, because a reassignment waits for every replica that it keeps.
 func (adv *adviser) retirable() []int32 {
 	down := adv.downBrokers()
 	runs := func(id int32) bool { return adv.runsUnregistered(id) || id == adv.status().ID }
@@ -52,7 +52,7 @@ func ifGoneForGood(ids []int32) string {
 	return condition
 }
 
-// retirement sorts the partitions of brokers that are gone by what they need.
+// A retirement groups the partitions of permanently lost brokers by the repair they need.
 type retirement struct {
 	gone    []int32
 	edited  []model.TopicPartition // no reassignment can move them: they are being deleted, or have no replica left
@@ -103,7 +103,9 @@ func isOnlyOn(p *model.Partition, ids []int32) bool {
 	return !slices.ContainsFunc(p.Assignment.Replicas, func(id int32) bool { return !slices.Contains(ids, id) })
 }
 
-// retireBrokers is a Proposer. Its plan is not tried: a copy has only some topics, and kstate reassign tests the moves.
+// retireBrokers is a Proposer that moves all replicas off dead brokers that won't come back. Its
+// plan isn't simulated, because a simulation covers only some topics and kstate reassign tests the
+// reassignments itself.
 func retireBrokers(adv *adviser, _ []*model.Finding) []Proposal {
 	gone := adv.retirable()
 	if gone == nil {
@@ -125,13 +127,16 @@ func retireBrokers(adv *adviser, _ []*model.Finding) []Proposal {
 	return []Proposal{{Plan: plan.when(ifGoneForGood(gone)).asRetreat().withoutTrial(), Named: RetireBroker}}
 }
 
-// ruleOutStart comes first, because a broker that recovers its logs after a crash looks the same as one that is gone.
+// ruleOutStart returns a step that checks that the brokers aren't starting up. It comes first in a
+// retirement, because a broker that is recovering its logs after a crash looks the same as a dead one.
 func ruleOutStart(gone []int32) Plan {
 	words := fmt.Sprintf("make sure that %s %s not starting up (a broker registers only after recovering its logs)", brokers(gone), is(len(gone)))
 	return planOf(action{verb: model.ActionLook, words: words, preparatory: true})
 }
 
-// priceOfEmptied also words the other losses, because a plan's own price stands for all of them.
+// priceOfEmptied returns a plan without actions that warns about the partitions that will lose all
+// their records, if there are any. It also describes the retirement's other losses, because a
+// plan's own warning replaces the generated ones.
 func (r *retirement) priceOfEmptied() Plan {
 	if r.emptied == nil {
 		return Plan{}
@@ -163,8 +168,9 @@ func (adv *adviser) priceOfShort(short []model.TopicPartition) Plan {
 	return plan
 }
 
-// editOut takes brokers out of the znodes of topics: from all partitions of one that is being deleted, and otherwise
-// from those that have no other replica.
+// editOut returns a plan that removes the gone brokers from the topics' assignment znodes. In a
+// topic that is being deleted, it removes them from every partition. In other topics, it changes
+// only the partitions that have no other replica.
 func (adv *adviser) editOut(gone []int32, topics ...string) Plan {
 	if len(topics) == 0 {
 		return Plan{}
@@ -226,7 +232,7 @@ func (adv *adviser) replaceBrokers(r *retirement) (plan Plan) {
 
 func isRetirement(a model.Advice) bool { return a.Kind == RetireBroker }
 
-// briefRetirement is a retirement in one line, with the worst of its losses.
+// briefRetirement returns a one-line summary of the broker retirement r, including its worst data loss.
 func briefRetirement(r *model.Remedy, broker int32) string {
 	loss := ""
 	if r.Worst() >= model.LosesRecords {
@@ -240,7 +246,8 @@ func briefRetirement(r *model.Remedy, broker int32) string {
 	return fmt.Sprintf("%s, %s%s (see kstate why broker %d)", r.If, how, loss, broker)
 }
 
-// MentionRetirement shortens it to one line behind all other advice, unless the explanation is about a broker.
+// MentionRetirement shortens the advice in e to retire dead brokers to at most one line, placed
+// after the other advice. Explanations about a broker keep the full plan.
 func (adv *adviser) MentionRetirement(e *model.Explanation) {
 	if e.Subject.Kind == model.BrokerSubject {
 		return

@@ -10,7 +10,8 @@ import (
 
 // This file brings a ZooKeeper that was restored from a backup up to what the brokers know.
 
-// fenceController keeps the controller from writing until it is moved, so that it does not act on half a repair.
+// fenceController returns a plan that raises the controller epoch so that the current controller
+// can't write to ZooKeeper. This keeps it from acting on a partial repair before it is moved.
 // Kafka: KafkaZkClient.wrapRequestWithControllerEpochCheck.
 func (adv *adviser) fenceController() Plan {
 	epoch := model.EncodeControllerEpoch(adv.view.Epoch + electionsSinceBackup)
@@ -18,7 +19,8 @@ func (adv *adviser) fenceController() Plan {
 		"which blocks all leader elections until another controller takes over", model.ControllerEpochPath, epoch)
 }
 
-// createMissingTopics needs a fenced controller, which would otherwise give the partitions new states.
+// createMissingTopics returns a plan that recreates the znodes of topics that exist only on the
+// brokers. The controller must be fenced first, or it will initialize the partitions as new.
 func (adv *adviser) createMissingTopics() Plan {
 	topics := adv.missingTopics()
 	if len(topics) == 0 {
@@ -33,7 +35,8 @@ func (adv *adviser) createMissingTopics() Plan {
 		noting(fmt.Sprintf("set the leader epoch to %d in each state", safeLeaderEpoch))
 }
 
-// createZnodesOf has the partitions of which a broker has named a log.
+// createZnodesOf returns the steps that recreate a topic's znodes, covering partition 0 and every
+// partition for which a broker reported a log.
 func (adv *adviser) createZnodesOf(topic string) (steps []Plan) {
 	create := func(path string) Plan { return adv.write("create "+path, path, nil) }
 	if !adv.lookup(model.TopicConfigPath(topic)).Exists {
@@ -53,8 +56,9 @@ func (adv *adviser) createZnodesOf(topic string) (steps []Plan) {
 	return steps
 }
 
-// rollForward brings the znodes up to what the brokers know. The old ISRs may name replicas that lack records, so it is
-// not enough to restart all brokers.
+// rollForward returns a plan that updates znodes restored from a backup to match the brokers'
+// state. Restarting all brokers wouldn't be enough, because the restored ISRs may include replicas
+// that are missing records.
 func (adv *adviser) rollForward(*model.Finding) Plan {
 	plan := look("leave all brokers and the controller running, because the current state exists only in their memory")
 	var states []Plan
@@ -71,7 +75,9 @@ func (adv *adviser) rollForward(*model.Finding) Plan {
 			"kstate why partition")
 }
 
-// toRollForward adds the partitions of which only the ISR has changed since the backup, which raises no leader epoch.
+// toRollForward returns the brokers' view of the partitions whose znodes must be updated after a
+// restore. Besides the rolled-back partitions, it includes those in which only the ISR has changed
+// since the backup, which doesn't raise the leader epoch.
 func (adv *adviser) toRollForward() []state.ReportedPartition {
 	list := slices.Clone(adv.rolledBack())
 	for _, told := range adv.znodes.Disputes() {
@@ -82,8 +88,9 @@ func (adv *adviser) toRollForward() []state.ReportedPartition {
 	return list
 }
 
-// rolledForward lists the partitions whose znodes are repaired, while the brokers remember a higher version of them.
-// Brokers don't tell that version, but it is at least their leader epoch, less what a remedy has added to that.
+// rolledForward returns the partitions whose state znodes were repaired after a restore but have a
+// lower version than the brokers remember. Brokers don't report that version, but it is at least
+// their leader epoch, minus any amount that a remedy added.
 func (adv *adviser) rolledForward() (list []model.TopicPartition) {
 	for _, told := range adv.znodes.Disputes() {
 		l := adv.view.Leadership(told.TopicPartition())
@@ -95,8 +102,10 @@ func (adv *adviser) rolledForward() (list []model.TopicPartition) {
 	return list
 }
 
-// finishRollForward restarts the brokers, because they skip a state with a lower version, and no command sets that.
-// Old brokers go by the leader epoch alone. Kafka: Partition.makeLeader.
+// finishRollForward returns a plan that makes the brokers accept repaired znodes. It restarts the
+// brokers, because they ignore a state with a lower znode version and no command can set the
+// version. Old brokers compare only the leader epoch and usually need no restart.
+// Kafka: Partition.makeLeader.
 func (adv *adviser) finishRollForward() Plan {
 	if adv.predates24() && len(adv.missingTopics()) == 0 {
 		return then(moveController(), auditAgain()).withoutTrial()
@@ -116,7 +125,8 @@ func (adv *adviser) finishRollForward() Plan {
 // electionsSinceBackup is more than any cluster has had. Only the brokers' logs show the real number.
 const electionsSinceBackup = 100_000
 
-// writeLargestLog is for a partition of which nobody knows any more who was in sync.
+// writeLargestLog returns a plan that makes the replica with the largest log the leader and only
+// ISR member, for a partition whose real ISR is no longer known.
 func (adv *adviser) writeLargestLog(told *state.ReportedPartition) Plan {
 	tp := told.TopicPartition()
 	path := model.TopicPartitionStatePath(tp)
@@ -139,7 +149,8 @@ func (adv *adviser) writeLargestLog(told *state.ReportedPartition) Plan {
 	return plan
 }
 
-// writeMovedReplicas is for the partitions that were reassigned after the backup.
+// writeMovedReplicas returns a plan that writes the brokers' replica lists to ZooKeeper for the
+// partitions that were reassigned after the backup.
 func (adv *adviser) writeMovedReplicas() Plan {
 	moved := map[string]map[int32][]int32{}
 	for _, told := range adv.toRollForward() {

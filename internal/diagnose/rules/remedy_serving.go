@@ -8,7 +8,8 @@ import (
 	"kstate/model"
 )
 
-// settleOverrun needs a person, who decides whether the group reads records twice or skips some.
+// settleOverrun returns the plans for a consumer group whose committed offset is beyond the log end. They are
+// manual, because the operator must decide whether the group should reread records or skip some.
 func (adv *adviser) settleOverrun(f *model.Finding) []Plan {
 	tp, list := partitionOf(f), adv.answers().Symptoms.Overruns
 	o := list[slices.IndexFunc(list, func(o state.Overrun) bool { return o.TopicPartition() == tp })]
@@ -84,7 +85,8 @@ func (adv *adviser) endRefusal(f *model.Finding) []Plan {
 	return []Plan{adv.applyRequest(id, tp)}
 }
 
-// hostsOfFenced lists the live brokers of those partitions of a topic whose leaders have a higher epoch than the znode.
+// hostsOfFenced returns the live brokers that host a partition of topic whose leader has a higher
+// leader epoch than the state znode.
 func (adv *adviser) hostsOfFenced(topic string) []int32 {
 	hosts := map[int32]bool{}
 	for _, b := range adv.answers().Brokers {
@@ -100,8 +102,10 @@ func (adv *adviser) hostsOfFenced(topic string) []int32 {
 	return sorted(hosts)
 }
 
-// settleDispute lets a new controller tell the brokers what the znodes have. That is only good if they accept it,
-// and if the leader in the znode has all records.
+// settleDispute returns the plans for a partition on which ZooKeeper and the brokers disagree. A
+// new controller can resend ZooKeeper's state, but that is safe only if the brokers will accept it
+// and its leader has all the records. Otherwise the brokers' view is written to ZooKeeper first,
+// where possible.
 func (adv *adviser) settleDispute(tp model.TopicPartition, p *model.Partition) []Plan {
 	told, l := adv.disputeOf(tp), *p.Leadership
 	if told.Missing {
@@ -123,7 +127,8 @@ func (adv *adviser) settleDispute(tp model.TopicPartition, p *model.Partition) [
 	return []Plan{then(adv.writeReported(told), retell)}
 }
 
-// writeReported raises the leader epoch, so that the brokers accept the state from the next controller.
+// writeReported returns a plan that writes the leader and ISR reported by the brokers to the state znode. It
+// also raises the leader epoch so that the brokers will accept the state from the next controller.
 func (adv *adviser) writeReported(told *state.ReportedPartition) Plan {
 	tp := told.TopicPartition()
 	l := *adv.view.Leadership(tp)

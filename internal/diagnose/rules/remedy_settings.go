@@ -14,8 +14,9 @@ import (
 // running broker keeps the last valid value, takes its default at the next start, and may then delete or refuse
 // records long after the repair. Kafka: LogManager.fetchTopicConfigOverrides.
 
-// correctSettings edits the znode, because a broker would fail at broken settings. These may be all that has
-// prevented an unclean election so far.
+// correctSettings returns a plan that corrects a topic's broken configs. It edits the znode
+// directly, because a broker would fail on the broken values. If the topic has offline partitions,
+// the plan may also disable unclean election, which the broken configs may have been preventing.
 func (adv *adviser) correctSettings(topic string, broken []string) Plan {
 	path, words, fixed := model.TopicConfigPath(topic), adv.correctionOf(topic, broken), map[string]string{}
 	if t := adv.view.Topic(topic); t != nil && t.PartitionCounts[model.OfflinePartition] > 0 && (adv.mayBeUnclean(topic) || slices.Contains(broken, model.UncleanSetting)) {
@@ -32,7 +33,8 @@ func (adv *adviser) correctSettings(topic string, broken []string) Plan {
 		noting("do not remove a setting, or brokers will use their default on the next start and may delete or reject records")
 }
 
-// settingsWithGaps is changedSettings with a gap for the value of each of these keys.
+// settingsWithGaps is like changedSettings but uses a placeholder as the value of each key in keys,
+// for the operator to fill in.
 func (adv *adviser) settingsWithGaps(topic string, keys []string, set map[string]string) string {
 	set = maps.Clone(set)
 	for _, key := range keys {
@@ -57,7 +59,7 @@ func (adv *adviser) removeFatalSettings(f *model.Finding) Plan {
 	return plan
 }
 
-// removeInvalidSettings removes those at which the controller fails.
+// removeInvalidSettings returns a plan that corrects the topic configs that the controller fails to parse.
 func (adv *adviser) removeInvalidSettings(topic string) Plan {
 	path, settings := model.TopicConfigPath(topic), adv.topicSettings(topic)
 	invalid := slices.DeleteFunc(sorted(settings), func(key string) bool {

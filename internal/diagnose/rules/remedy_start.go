@@ -11,7 +11,8 @@ import (
 // This file brings back brokers that are down. Two things can lose records then, and the ISRs show both: a replica
 // that is not in sync is elected before one that is has started; or one in sync returns with an empty disk and leads.
 
-// leaderless is an offline partition that waits for brokers that are down.
+// A leaderless describes an offline partition and the dead brokers whose start order affects its
+// next election.
 type leaderless struct {
 	model.TopicPartition
 	replicas []int32
@@ -22,7 +23,8 @@ type leaderless struct {
 	rivals []int32
 }
 
-// needsUncleanElection reports whether no start can give it a leader from its ISR, while there are replicas to choose from.
+// needsUncleanElection reports whether the partition has several replicas but can't get a leader
+// from its ISR, no matter which brokers start.
 func (x leaderless) needsUncleanElection() bool {
 	return len(x.holders) == 0 && !x.overdue && len(x.replicas) > 1
 }
@@ -61,8 +63,9 @@ func overlap(a, b []int32) bool {
 	return slices.ContainsFunc(a, func(id int32) bool { return slices.Contains(b, id) })
 }
 
-// entangled adds the brokers that are down and share an offline partition with these, or have to start before or
-// after them. Only one plan for all of them can be safe.
+// entangled returns the dead brokers in ids, plus any other dead brokers that share an offline
+// partition with them or must start before or after them. They can be started safely only by a
+// single plan that covers them all.
 func (adv *adviser) entangled(ids []int32) []int32 {
 	group := adv.downOf(ids)
 	for size := 0; size < len(group); {
@@ -78,9 +81,10 @@ func (adv *adviser) entangled(ids []int32) []int32 {
 	return slices.DeleteFunc(group, adv.illegible)
 }
 
-// startOrder divides brokers into stages, so that a holder of each partition is up before any of its rivals.
-// Starting a broker only ever frees others, so this finds an order if there is one. If there is none, exposed has
-// the partitions for which unclean election has to be off.
+// startOrder divides ids into stages so that each waiting partition has an in-sync replica up
+// before any broker starts that could trigger an unclean election. Starting a broker never blocks
+// another, so a safe order is found whenever one exists. Otherwise exposed lists the partitions for
+// which unclean election must be disabled.
 func startOrder(ids []int32, waiting []leaderless) (stages [][]int32, exposed []model.TopicPartition) {
 	var guarded []*leaderless
 	for i := range waiting {
@@ -110,7 +114,8 @@ func startOrder(ids []int32, waiting []leaderless) (stages [][]int32, exposed []
 	return stages, exposed
 }
 
-// startInOrder starts brokers that have their data.
+// startInOrder returns a plan that starts the given brokers in an order that avoids unclean
+// elections in the waiting partitions. It assumes that the brokers still have their data.
 func (adv *adviser) startInOrder(ids []int32, waiting []leaderless) Plan {
 	stages, exposed := startOrder(ids, waiting)
 	plan := adv.disableUnclean(topicsOf(exposed))
@@ -131,7 +136,9 @@ func (adv *adviser) startInOrder(ids []int32, waiting []leaderless) Plan {
 	return plan
 }
 
-// bringBack starts a group of entangled brokers, with a case for each way in which their disks may be lost.
+// bringBack returns a plan that starts a group of dead brokers, as returned by entangled. If some
+// of them are last in-sync replicas, the plan has alternatives for the cases in which they have
+// lost their disks.
 func (adv *adviser) bringBack(group []int32) Plan {
 	plan := adv.startInOrder(group, adv.leaderlessPartitions())
 	holders := slices.DeleteFunc(slices.Clone(group), func(id int32) bool { return !adv.holdsLastCopy(id) })
@@ -159,14 +166,16 @@ func (adv *adviser) bringBack(group []int32) Plan {
 	return firstCase(append(cases, ifDisks(adv.replaceDisks(group, holders), nil, holders))...)
 }
 
-// canStayDown tells that a broker may never have run, and that no offline partition needs it. No recovery waits for it.
+// canStayDown reports whether a recovery can go ahead without the broker, because it may never have
+// run and no offline partition needs it.
 func (adv *adviser) canStayDown(id int32) bool {
 	needs := func(x leaderless) bool { return slices.Contains(x.replicas, id) }
 	return adv.onlyTargetOf(id) != nil && !slices.ContainsFunc(adv.leaderlessPartitions(), needs)
 }
 
-// holdsLastCopy tells that a broker would lead with whatever is on its disk. If that is empty, the other replicas
-// cut their logs to nothing.
+// holdsLastCopy reports whether a dead broker is in the ISR of a replicated offline partition, so
+// that it could become the leader with whatever is on its disk. If the disk is empty, the other
+// replicas would truncate all their records.
 func (adv *adviser) holdsLastCopy(id int32) bool {
 	return slices.ContainsFunc(adv.leaderlessPartitions(), func(x leaderless) bool { return len(x.replicas) > 1 && slices.Contains(x.holders, id) })
 }
@@ -182,8 +191,10 @@ func ifDisks(p Plan, kept, lost []int32) Plan {
 	return p.when("if "+strings.Join(words, " and "), append(factsAbout(model.FactDiskLost, lost...), factsAbout(model.FactDiskKept, kept...)...)...)
 }
 
-// startSurvivors covers the cases in which some of many disks are lost, without listing them all: whoever has its
-// data starts, and the next audit has fewer cases. People get one sentence for that, and programs a case for each broker.
+// startSurvivors returns the plans for when only some of many brokers have lost their disks.
+// Instead of listing every combination, it starts the brokers that have their data and leaves the
+// rest to the next audit. The first plan says this in one sentence for people, and the others spell
+// it out for programs.
 func (adv *adviser) startSurvivors(holders []int32) []Plan {
 	var exposed []model.TopicPartition
 	for _, x := range adv.leaderlessPartitions() {
@@ -206,7 +217,8 @@ func (adv *adviser) startSurvivors(holders []int32) []Plan {
 
 func auditAgain() Plan { return look("run kstate audit again with --ask-brokers") }
 
-// replaceDisks brings back a group of which some have lost their disks. Those start last, when other replicas lead.
+// replaceDisks returns a plan that starts the brokers in group when those in lost have lost their
+// disks. The empty brokers start last, after other replicas have become leaders.
 func (adv *adviser) replaceDisks(group, lost []int32) Plan {
 	kept := model.Without(group, lost)
 	var waiting []leaderless
@@ -254,8 +266,8 @@ func (adv *adviser) replaceDisks(group, lost []int32) Plan {
 	return then(plan, adv.electBest(unclean, last), startEmpty(lost...))
 }
 
-// startBrokers is a Proposer. A few brokers may have failed for reasons of their own, so it also proposes each
-// group alone. Many have one remedy.
+// startBrokers is a Proposer that starts the dead brokers. If only a few are down, they may have
+// failed for unrelated reasons, so it also proposes starting each independent group separately.
 func startBrokers(adv *adviser, _ []*model.Finding) []Proposal { return adv.starts() }
 
 func (adv *adviser) proposeStarts() (out []Proposal) {
@@ -271,8 +283,9 @@ func (adv *adviser) proposeStarts() (out []Proposal) {
 	return out
 }
 
-// gatherReplicas is a Proposer for partitions of which no replica is in sync. Any may have the most records, so all
-// should be up before one is elected. That alone gives no leader, so no copy can confirm it.
+// gatherReplicas is a Proposer for partitions with no in-sync replica. It proposes starting all
+// their replicas before electing one, because any of them may have the most records. That alone
+// doesn't produce a leader, so a simulation can't confirm the plan.
 func gatherReplicas(adv *adviser, same []*model.Finding) (out []Proposal) {
 	var down []int32
 	incomplete := map[model.TopicPartition]bool{}
@@ -296,7 +309,8 @@ func gatherReplicas(adv *adviser, same []*model.Finding) (out []Proposal) {
 	return out
 }
 
-// compareLogs is the step before an unclean election, once all replicas are up.
+// compareLogs returns a step that reruns the audit to find the replica with the most records. It
+// comes before an unclean election, once all replicas are up.
 func (adv *adviser) compareLogs() Plan {
 	audit := auditAgain()
 	if adv.pasted() {
@@ -305,8 +319,8 @@ func (adv *adviser) compareLogs() Plan {
 	return audit.adding(" to elect the replica with the most records")
 }
 
-// startItself is startBrokers for the findings that brokers are down. Those get their remedy even if no copy can
-// be made, because the ISRs prove its order.
+// startItself is like startBrokers but is for findings about the dead brokers themselves. Its plans
+// are offered even if they can't be simulated, because the ISRs prove that the start order is safe.
 func startItself(adv *adviser, same []*model.Finding) (out []Proposal) {
 	for _, p := range adv.starts() {
 		for _, f := range same {

@@ -12,7 +12,7 @@ import (
 // A remedy that stops a broker is held against what kstate check --if-down asks. Either a harmless start comes
 // first, or the remedy names what clients meet while the broker is down.
 
-// downtime is what clients meet while some brokers are stopped, one after the other.
+// A downtime describes how clients are affected while some brokers are stopped one at a time.
 type downtime struct {
 	stopped  []int32
 	offline  []model.TopicPartition
@@ -24,7 +24,8 @@ func (d *downtime) partitions() []model.TopicPartition {
 	return slices.Concat(d.offline, d.refusing, d.alone)
 }
 
-// period names the stopped broker, because the plan may also start one that is down now.
+// period returns a phrase such as "while broker 3 is stopped". It names the broker if there is only
+// one, because the plan may also start a different broker that is currently down.
 func (d *downtime) period() string {
 	if len(d.stopped) == 1 {
 		return "while " + brokers(d.stopped) + " is stopped"
@@ -32,7 +33,7 @@ func (d *downtime) period() string {
 	return "while a broker is stopped"
 }
 
-// costs has the worst first.
+// costs describes the certain effects of the downtime on clients, worst first.
 func (d *downtime) costs() (list []string) {
 	if d.offline != nil {
 		list = append(list, NamePartitions(d.offline)+" will be offline "+d.period())
@@ -43,7 +44,8 @@ func (d *downtime) costs() (list []string) {
 	return list
 }
 
-// doubts are what may be a cost.
+// doubts describes the effects of the downtime that are harmful only for some values of an unknown
+// min.insync.replicas.
 func (d *downtime) doubts() []string {
 	if d.alone == nil {
 		return nil
@@ -54,7 +56,8 @@ func (d *downtime) doubts() []string {
 
 func (d *downtime) clauses() []string { return append(d.costs(), d.doubts()...) }
 
-// downtimeOf counts the brokers that a plan waits for as in sync.
+// downtimeOf returns the effect on clients of the broker stops in p. It treats brokers that p waits
+// for as in sync.
 func (adv *adviser) downtimeOf(p Plan) (d downtime) {
 	stopped, awaited := adv.stoppedBy(p), p.Brokers(model.ActionWait)
 	d.stopped = stopped
@@ -92,8 +95,8 @@ func (d *downtime) note(tp model.TopicPartition, w state.Writable, inSync int) {
 	}
 }
 
-// WithCostOfStops names what clients meet while the brokers that a plan stops are down. A trial on a copy shows only
-// what is left at its end.
+// WithCostOfStops adds warnings to p about how clients will be affected while the brokers it stops
+// are down. A simulation doesn't reveal this, because it shows only the final state.
 func (adv *adviser) WithCostOfStops(p Plan) Plan {
 	if adv.stoppedBy(p) == nil {
 		return p
@@ -114,8 +117,9 @@ func (adv *adviser) WithCostOfStops(p Plan) Plan {
 	return p
 }
 
-// objectionToStop is Facts.ObjectionToStop for a plan that begins with a stop. After any other change, the objection
-// may no longer hold.
+// objectionToStop returns a broker that p stops in its first change, and the reason from
+// Facts.ObjectionToStop why that is unsafe. The objection is "" if there is none. Later stops
+// aren't checked, because an earlier change may have removed the objection.
 func (adv *adviser) objectionToStop(p Plan) (id int32, objection string) {
 	first := slices.IndexFunc(p.actions, func(a action) bool { return !a.onlyLooks() })
 	if first < 0 || adv.facts.ObjectionToStop == nil {
@@ -129,7 +133,8 @@ func (adv *adviser) objectionToStop(p Plan) (id int32, objection string) {
 	return 0, ""
 }
 
-// afterHarmlessStarts first brings back the brokers that are down, if clients then suffer less from a plan's stops.
+// afterHarmlessStarts prefixes p with starting dead brokers and waiting for them to catch up, if
+// that reduces the effect of p's broker stops on clients.
 func (adv *adviser) afterHarmlessStarts(p Plan) Plan {
 	if !adv.canWaitForStarts(p) {
 		return p
@@ -159,7 +164,8 @@ func (adv *adviser) afterHarmlessStarts(p Plan) Plan {
 	return guarded
 }
 
-// canWaitForStarts is false if a stop is urgent, or if no broker would catch up before it.
+// canWaitForStarts reports whether the broker stops in p can be delayed until dead brokers have
+// started and caught up. They can't if a stop is urgent or if no broker would catch up before it.
 func (adv *adviser) canWaitForStarts(p Plan) bool {
 	stopped := adv.stoppedBy(p)
 	if stopped == nil || !adv.view.ShowsWhoIsDown() || p.Has(StartBroker, StartEmptyBroker) || p.Brokers(model.ActionStop) != nil {

@@ -12,8 +12,9 @@ import (
 // leaderFaults are why a leader loses all its followers.
 const leaderFaults = "a damaged log, slow disks, long GC pauses, or a listener that its followers cannot use"
 
-// suspectLeader has a plan if nothing explains why the followers of a partition stay behind, and its leader has lost
-// all followers: those of this partition, which are in sync elsewhere, or those of several.
+// suspectLeader returns a plan that examines tp's leader if it is alone in the ISR and is the
+// likely cause of unexplained follower lag. The leader is suspected if it has lost several
+// followers of tp that are in sync elsewhere, or all its followers in several partitions.
 func (adv *adviser) suspectLeader(tp model.TopicPartition, p *model.Partition) []Plan {
 	if len(p.ISR()) > 1 {
 		return nil
@@ -27,7 +28,7 @@ func (adv *adviser) suspectLeader(tp model.TopicPartition, p *model.Partition) [
 	return []Plan{then(examineLeader(p.Leader()), wait("fix what you find and let its followers catch up"))}
 }
 
-// suspectLeaderOf is suspectLeader for the first partition with which a broker is behind.
+// suspectLeaderOf calls suspectLeader for the first partition on which follower is lagging.
 func (adv *adviser) suspectLeaderOf(follower int32) []Plan {
 	if lagging := adv.work(follower).lagging; len(lagging) > 0 {
 		return adv.suspectLeader(lagging[0], adv.view.Partition(lagging[0]))
@@ -35,8 +36,9 @@ func (adv *adviser) suspectLeaderOf(follower int32) []Plan {
 	return nil
 }
 
-// suspectLeadersLog has a plan if all followers of a partition have stopped copying it. A leader sends its records
-// unchecked, so only the followers log the damage.
+// suspectLeadersLog returns a plan that examines the leader's log if a partition has several
+// followers and all of them are stalled. A leader sends records without validating them, so only
+// the followers log errors about corruption.
 func (adv *adviser) suspectLeadersLog(b *replicationStall) []Plan {
 	for _, tp := range b.partitions {
 		followers := model.Without(adv.view.Assignment(tp).Replicas, []int32{b.leader})

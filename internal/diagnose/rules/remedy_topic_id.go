@@ -12,20 +12,23 @@ import (
 // earlier topic with that name, or the id in ZooKeeper has changed. No request shows the id on a broker's disk.
 // Kafka: ReplicaManager.hasConsistentTopicId.
 
-// compareTopicIDs is the look that tells an old log from a changed id.
+// compareTopicIDs returns a step that compares the topic ID in ZooKeeper with the IDs on the brokers' disks.
+// This distinguishes a log left by an earlier topic from an ID that has changed in ZooKeeper.
 func (adv *adviser) compareTopicIDs(tp model.TopicPartition) Plan {
 	return look("compare the topic id in ZooKeeper, %s, with %s/partition.metadata on %s",
 		adv.view.Topic(tp.Topic).ID, tp, brokers(slices.Sorted(slices.Values(adv.view.Assignment(tp).Replicas))))
 }
 
-// orRestoreTopicID adds the case that ZooKeeper is wrong, and the logs are right.
+// orRestoreTopicID adds an alternative to p that restores the topic ID in ZooKeeper, in case
+// ZooKeeper is wrong and the logs are right.
 func (adv *adviser) orRestoreTopicID(p Plan, topic string) Plan {
 	restore := adv.thenReread(adv.restoreTopicID(topic)).withoutTrial()
 	p.Else = new(restore.when("if all replicas agree on a different topic id and you want to keep their records"))
 	return p
 }
 
-// applyRequest is for a leader that has got the controller's request, and has not acted on it.
+// applyRequest returns the plan for a leader that received the controller's request for tp but
+// didn't act on it.
 func (adv *adviser) applyRequest(id int32, tp model.TopicPartition) Plan {
 	if !adv.hasTopicID(tp.Topic) {
 		return then(findCause(id, "an outdated epoch or a log error", stateChangeLog), adv.restart(id)).withoutTrial()
@@ -35,7 +38,9 @@ func (adv *adviser) applyRequest(id int32, tp model.TopicPartition) Plan {
 	return adv.orRestoreTopicID(plan.withoutTrial(), tp.Topic)
 }
 
-// removeOldLog has the plans for such a log. One restart serves all that the broker has of the topic.
+// removeOldLog returns the plans for a log that the broker has on disk but doesn't serve, probably
+// because it belongs to an earlier topic. A single restart covers all of the broker's unserved logs
+// for that topic.
 func (adv *adviser) removeOldLog(id int32, tp model.TopicPartition, log state.Log) []Plan {
 	folders := adv.logPath(id, tp, log)
 	theLogIs := "that log is"
@@ -63,15 +68,17 @@ func (adv *adviser) removeOldLog(id int32, tp model.TopicPartition, log state.Lo
 	return []Plan{plan, recreate}
 }
 
-// forgetEarlierTopic is for a controller that remembers an unfinished deletion of an earlier topic with the same name.
-// It never tells a broker about a replica that it considers deleted. No copy has that memory.
-// Kafka: ZkReplicaStateMachine.doHandleStateChanges.
+// forgetEarlierTopic returns a plan that moves the controller, in case it remembers an unfinished
+// deletion of an earlier topic with the same name. A controller never notifies a broker about a
+// replica that it considers deleted. The plan isn't simulated, because a simulated controller
+// doesn't have that in-memory state. Kafka: ZkReplicaStateMachine.doHandleStateChanges.
 func forgetEarlierTopic() Plan {
 	return moveController().adding(", because this one may consider the replica deleted").withoutTrial().
 		noting("if a topic was removed by hand, its brokers may ignore the new controller and reject writes until they restart, so run kstate audit --ask-brokers afterwards")
 }
 
-// unservedLogs lists the replicas of a topic whose logs a broker has, and does not serve.
+// unservedLogs returns the partitions of topic that are assigned to the broker and whose logs it
+// has but isn't serving.
 func (adv *adviser) unservedLogs(id int32, topic string) (list []model.TopicPartition) {
 	for n, p := range adv.view.Topic(topic).Partitions() {
 		tp := model.TP(topic, n)
@@ -82,7 +89,8 @@ func (adv *adviser) unservedLogs(id int32, topic string) (list []model.TopicPart
 	return list
 }
 
-// firstRefused stands for all partitions of a topic that a broker refuses, so that their plans are equal.
+// firstRefused returns the first partition of like's topic for which the broker rejects requests, or like if
+// there is none. Using the same partition for the whole topic makes the resulting plans identical.
 func (adv *adviser) firstRefused(id int32, like model.TopicPartition) model.TopicPartition {
 	for _, refusal := range adv.answer(id).Refusals {
 		if refusal.Topic == like.Topic && adv.znodes.Holds(refusal.Observed) {

@@ -11,7 +11,8 @@ func lookForMoves() Plan {
 		"wait for it", command: kstate("reassign --list")})
 }
 
-// adviseByState stands in for Rule.Remedies, which need the znodes and a controller in ZooKeeper.
+// adviseByState returns plans for f based only on partition states. It replaces Rule.Remedies for pasted
+// output and KRaft clusters, because those remedies need the znodes and a ZooKeeper-mode controller.
 func (adv *adviser) adviseByState(f *model.Finding) []Plan {
 	if f.Is(TopicWithoutISRs, OfflinePartition) && adv.topicsWithoutISRs()[f.About().Topic] {
 		return []Plan{look("pass --zookeeper to see whether the brokers are registered and the states exist, and read controller.log")}
@@ -45,7 +46,8 @@ func (adv *adviser) adviseByState(f *model.Finding) []Plan {
 	return adv.regain(tp, p, missing(p)...)
 }
 
-// regain is lookAt for one partition, whose followers may only need time.
+// regain returns plans that bring back tp's missing replicas, which are on the brokers in ids. It extends
+// lookAt with advice specific to the partition, such as waiting for live followers to catch up.
 func (adv *adviser) regain(tp model.TopicPartition, p *model.Partition, ids ...int32) []Plan {
 	if !p.IsOnline() && len(p.ISR()) == 0 && len(adv.downOf(ids)) == 0 && adv.pasteNeedsElection() {
 		return []Plan{adv.compareLogs()}
@@ -60,7 +62,8 @@ func (adv *adviser) regain(tp model.TopicPartition, p *model.Partition, ids ...i
 	return list
 }
 
-// lookAt is the advice about brokers that a partition misses.
+// lookAt returns the plans for brokers whose replicas are missing from an ISR. It proposes starting
+// the dead brokers and checking the live ones.
 func (adv *adviser) lookAt(ids []int32) (list []Plan) {
 	if group := adv.entangled(ids); len(group) > 0 {
 		plan := adv.startInOrder(group, adv.leaderlessPartitions())
@@ -77,7 +80,8 @@ func (adv *adviser) lookAt(ids []int32) (list []Plan) {
 	return list
 }
 
-// pasteNeedsElection reports whether all brokers of a paste share one plan, like that of gatherReplicas.
+// pasteNeedsElection reports whether pasted output shows a partition that needs an unclean
+// election. In that case, a single plan starts all dead brokers, as in gatherReplicas.
 func (adv *adviser) pasteNeedsElection() bool {
 	return adv.pasted() && slices.ContainsFunc(adv.leaderlessPartitions(), func(x leaderless) bool {
 		return x.needsUncleanElection() && !adv.topicsWithoutISRs()[x.Topic]
@@ -124,7 +128,8 @@ func (adv *adviser) hasMalformedID(topic string) bool {
 
 const idOnDisk = "each replica's partition.metadata file"
 
-// restoreTopicID: brokers refuse to serve a topic under any other id.
+// restoreTopicID returns a plan that writes the topic's original ID back to its znode, because
+// brokers won't serve the topic under any other ID.
 func (adv *adviser) restoreTopicID(topic string) Plan {
 	path := model.TopicPath(topic)
 	return adv.write("write "+path+" again with its topic_id, which brokers keep in "+idOnDisk, path, nil)
