@@ -8,14 +8,14 @@ import (
 	"kstate/model"
 )
 
-// Kind names a kind of finding.
+// A Kind identifies a type of finding, such as "broker-down".
 type Kind = model.FindingKind
 
-// KindOf is the kind of a finding.
+// KindOf returns f's kind.
 func KindOf(f *model.Finding) Kind { return Kind(f.Kind) }
 
-// Rule is all that kstate knows about one kind of finding. It needs a kind, a severity, what it
-// means, and one check.
+// A Rule defines how to detect, explain and fix one kind of finding. Every rule needs a Kind, a Severity, a
+// description in Means and at least one check, unless another package reports its findings.
 type Rule struct {
 	Kind     Kind
 	Severity model.Severity // unless the check changes it
@@ -79,7 +79,8 @@ var (
 	byKind = map[Kind]*Rule{}
 )
 
-// The rules refer to functions that read the table, so it can't be the value of its declaration.
+// init builds the rule table. It can't be initialized in its declaration, because the rules refer
+// to functions that read it.
 func init() {
 	all = slices.Concat(probeRules, bounceRules, controllerRules, migrationRules, brokerRules, pasteRules, addressRules, protocolRules, contactRules, lifecycleRules, diskRules, vendorRules,
 		topicRules, recreatedTopicRules, partitionRules, stalledFollowerRules, servingRules, recordRules, rackRules, leadershipRules, internalRules, deletionRules, deletionACLRules, requestRules, settingRules, accessRules, ensembleRules, unstableRules, screenRules)
@@ -88,13 +89,13 @@ func init() {
 	}
 }
 
-// All lists the rules, in the order in which they run and in which their findings are shown.
+// All returns all rules, in the order in which they run and their findings are shown.
 func All() []Rule { return slices.Clone(all) }
 
-// Of finds the rule of a finding.
+// Of returns the rule for f's kind.
 func Of(f *model.Finding) *Rule { return byKind[KindOf(f)] }
 
-// First returns the first finding of one of these kinds, or nil.
+// First returns the first finding in list that has one of the given kinds, or nil.
 func First(list []model.Finding, kinds ...Kind) *model.Finding {
 	for i := range list {
 		if slices.Contains(kinds, KindOf(&list[i])) {
@@ -104,7 +105,7 @@ func First(list []model.Finding, kinds ...Kind) *model.Finding {
 	return nil
 }
 
-// Kinds lists the names of all kinds, sorted.
+// Kinds returns the sorted names of all kinds of findings.
 func Kinds() (names []string) {
 	for _, kind := range sorted(byKind) {
 		names = append(names, string(kind))

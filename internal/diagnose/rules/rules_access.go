@@ -71,7 +71,8 @@ var accessRules = []Rule{
 	},
 }
 
-// uncounted is what a count over the cluster has to leave out.
+// uncounted tallies the topics and partitions that a cluster-wide count leaves out because their
+// znodes can't be read.
 type uncounted struct {
 	topics  int  // whose own znodes cannot be read
 	states  int  // that ZooKeeper has not shown
@@ -85,7 +86,7 @@ func (u *uncounted) addTopic(c *knownCluster, t *model.Topic) {
 	}
 }
 
-// addState tells whether the partition is left out.
+// addState tallies p if its state znode couldn't be read, and reports whether it did so.
 func (u *uncounted) addState(p *model.Partition) bool {
 	if p.IsUnseen() {
 		u.states, u.refused = u.states+1, true
@@ -104,7 +105,8 @@ func (u *uncounted) String() string {
 	return strings.Join(parts, " and ")
 }
 
-// remark follows the count; it is empty if nothing is left out.
+// remark returns a note to append to the count, such as " (excluding 2 topics that cannot be
+// read)", or "" if nothing was left out.
 func (u *uncounted) remark() string {
 	if u.topics+u.states == 0 {
 		return ""

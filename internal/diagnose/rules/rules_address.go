@@ -39,10 +39,13 @@ var addressRules = []Rule{
 	},
 }
 
-// IsLocalHost is state.IsLocalHost.
+// IsLocalHost reports whether host is a loopback, wildcard or link-local address. See
+// state.IsLocalHost.
 func IsLocalHost(host string) bool { return state.IsLocalHost(host) }
 
-// seemsReached tells that a broker's address has done no harm so far: the brokers may share a machine.
+// seemsReached reports whether a broker seems reachable despite advertising a local-only address,
+// as happens when all brokers share a machine. Its replicas must be in sync, and it must not host a
+// topic that is being deleted.
 func (r *finder) seemsReached(id int32) bool {
 	for topic := range r.view.TopicsToBeDeleted.All() {
 		if slices.Contains(r.hosts(topic), id) {

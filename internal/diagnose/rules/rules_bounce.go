@@ -36,7 +36,8 @@ var bounceRules = []Rule{
 	},
 }
 
-// ledWithoutLog lists the partitions that a broker should lead and has no log of, while a follower in sync has records.
+// ledWithoutLog returns the partitions that the broker should lead but has no log for, and for
+// which an in-sync follower has records.
 func (r *finder) ledWithoutLog(id int32, b *state.BrokerAnswer) (list []model.TopicPartition) {
 	if b.HasFailedDir() || !r.answers().Knows(id, state.AboutLogs) {
 		return nil

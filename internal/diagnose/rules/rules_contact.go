@@ -131,7 +131,8 @@ func checkStale(r *finder, id int32, _ *state.BrokerAnswer) {
 	}
 }
 
-// eachAnswer makes a Rule.Cluster of a check of each broker that was asked, and has not restarted since.
+// eachAnswer returns a Rule.Cluster function that calls check for each broker that was queried and
+// hasn't restarted since.
 func eachAnswer(check func(r *finder, id int32, b *state.BrokerAnswer)) func(*finder) {
 	return func(r *finder) {
 		for _, id := range r.answers().IDs() {
@@ -150,7 +151,7 @@ func ofListener(id int32, b *state.BrokerAnswer) model.Finding {
 	return model.Finding{Broker: &id, Reported: &model.Reported{Listener: b.Listener, Address: b.Address}}
 }
 
-// says is evidence from a broker.
+// says returns evidence attributed to a broker's response.
 func says(broker int32, format string, args ...any) model.Evidence {
 	return model.Evidence{Broker: &broker, Says: fmt.Sprintf(format, args...)}
 }
@@ -169,7 +170,7 @@ func describeReported(b *state.ReportedPartition) string {
 	return text + ", replicas " + model.IDsOrNone(b.Replicas)
 }
 
-// ifController is the text if a broker is the controller, and otherwise empty.
+// ifController returns text if broker id is the controller, and "" otherwise.
 func (r *finder) ifController(id int32, text string) string {
 	if r.status().ID != id {
 		return ""

@@ -266,7 +266,7 @@ var controllerRules = []Rule{
 	},
 }
 
-// newControllerWorks is a Rule.Goal.
+// newControllerWorks is a Rule.Goal that reports whether the controller problem described by f is gone.
 func newControllerWorks(after *knownCluster, f *model.Finding) bool {
 	return after.controllerTrouble() != KindOf(f)
 }

@@ -165,7 +165,7 @@ var deletionRules = []Rule{
 	},
 }
 
-// addRunningDeletion is for a deletion that nothing in ZooKeeper blocks.
+// addRunningDeletion adds and returns the finding for a topic deletion that nothing in ZooKeeper is blocking.
 func (r *finder) addRunningDeletion(name string) *model.Finding {
 	f := model.Finding{Topic: name}
 	if ids := r.znodes.DeletionWaitsFor(name); len(ids) > 0 {
@@ -187,7 +187,8 @@ func (r *finder) addRunningDeletion(name string) *model.Finding {
 	return r.add(f, "%s is being deleted; if this takes more than a few seconds, check the controller", name)
 }
 
-// eachDeletion makes a Rule.Cluster of a check of each topic that exists and is to be deleted.
+// eachDeletion returns a Rule.Cluster function that calls check for each existing topic that is
+// marked for deletion.
 func eachDeletion(check func(r *finder, topic string, blockers []blocker)) func(*finder) {
 	return func(r *finder) {
 		for _, t := range r.topics() {
@@ -205,12 +206,13 @@ var heldByWords = map[model.IneligibleReason]string{
 	model.DeleteTopicDisabled:    "delete.topic.enable, which is false",
 }
 
-// heldBy is what a controller remembers as the reason why a topic is ineligible for deletion.
+// heldBy returns the controller's recorded reason why topic is ineligible for deletion.
 func heldBy(v *model.View, topic string) *model.Blockers {
 	return &model.Blockers{Other: heldByWords[v.IneligibleReason(topic)]}
 }
 
-// Deletions has what some findings say about each topic that is marked for deletion.
+// Deletions returns the status of each topic that is marked for deletion, as described by the given
+// findings. The map is keyed by topic name.
 func Deletions(lists ...[]model.Finding) map[string]model.Deletion {
 	out := map[string]model.Deletion{}
 	for _, list := range lists {
@@ -231,7 +233,8 @@ func sinceRequested(_ *knownCluster, f *model.Finding) []string {
 	return []string{model.DeleteTopicPath(f.Topic)}
 }
 
-// checkHeldDeletions finds the blocked deletions that the znodes do not show.
+// checkHeldDeletions reports blocked deletions whose request or cause exists only in the
+// controller's in-memory state.
 func checkHeldDeletions(r *finder, _ *model.Frame) {
 	for _, name := range sorted(r.facts.Blockers) {
 		switch blockers := r.deletionBlockers(name); {
@@ -246,7 +249,7 @@ func checkHeldDeletions(r *finder, _ *model.Frame) {
 
 const stillQueued = "its request was removed, but the controller still has it queued"
 
-// awaitsDeletion is a Rule.Task.
+// awaitsDeletion is the Rule.Task for findings that end when the controller finishes deleting their topic.
 func awaitsDeletion(_ *knownCluster, f *model.Finding) (state.TaskID, string) {
 	return topicTask(state.DeleteTopic, f), f.Topic + " is being deleted"
 }

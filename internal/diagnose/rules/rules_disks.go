@@ -100,7 +100,7 @@ var diskRules = []Rule{
 	},
 }
 
-// checkLogDirs finds the failed directories of a broker that is up.
+// checkLogDirs adds a finding for each failed log directory on a live broker.
 func checkLogDirs(r *finder, id int32) {
 	b := r.answer(id)
 	var failed, offline []string
@@ -133,7 +133,7 @@ func checkLogDirs(r *finder, id int32) {
 	}
 }
 
-// logDirRoot names the finding that a broker has a failed log directory, for the field Because.
+// logDirRoot returns the Finding.Because value for findings caused by a failed log directory on broker.
 func logDirRoot(broker int32) string { return fmt.Sprintf("log-dir:%d", broker) }
 
 func percentFree(dir state.LogDir) float64 { return 100 * float64(dir.Usable) / float64(dir.Total) }
@@ -147,7 +147,7 @@ func listPartitions(byTopic map[string][]int32) (list []model.TopicPartition) {
 	return list
 }
 
-// addLogsOnDisk tells of a topic that is being deleted what is left of it on the brokers that are up.
+// addLogsOnDisk extends f, a finding about a topic deletion, with the logs that remain on live brokers.
 func (r *finder) addLogsOnDisk(f *model.Finding) {
 	list := r.logsOnDisk(f.Topic)
 	if list == nil || r.askedBeforeDeletion(f.Topic) {

@@ -17,13 +17,16 @@ const (
 	CoordinatorUnavailable     Kind = "coordinator-unavailable"
 )
 
-// IfDeleted says what follows from the deletion of one of Kafka's own topics. It is empty for others.
+// IfDeleted describes the consequences of deleting one of Kafka's internal topics. It returns ""
+// for other topics.
 func IfDeleted(topic string) string { return internalTopics[topic].deleted }
 
-// IfDamaged says what follows if one of Kafka's own topics loses records. It is empty for others.
+// IfDamaged describes the consequences of losing records from one of Kafka's internal topics. It
+// returns "" for other topics.
 func IfDamaged(topic string) string { return internalTopics[topic].damaged }
 
-// IfUnwritable says what clients would meet if n partitions of one of Kafka's own topics took no writes.
+// IfUnwritable describes how clients would be affected if n partitions of the internal topic t
+// stopped accepting writes.
 func IfUnwritable(t *model.Topic, n int) string {
 	own := internalTopics[t.Name]
 	return fmt.Sprintf("%s will then be without a working coordinator and %s", own.share(n, t), own.stalled)
@@ -166,7 +169,8 @@ func (r *finder) isAbsent(topic string) bool {
 	return !see.Exists && see.Err == "" && !r.view.KnowsTopic(topic)
 }
 
-// deletionSettled is a Rule.Goal: the topic is gone or, if it is one of Kafka's own, it is kept.
+// deletionSettled is a Rule.Goal that reports whether f's topic is gone. For an internal topic, it
+// instead reports whether the topic still exists and is no longer marked for deletion.
 func deletionSettled(after *knownCluster, f *model.Finding) bool {
 	if model.IsInternalTopic(f.Topic) {
 		return after.view.KnowsTopic(f.Topic) && !after.view.IsQueued(f.Topic)

@@ -93,12 +93,13 @@ var migrationRules = []Rule{
 	},
 }
 
-// SkipsCopy tells whether new KRaft controllers that find this in /migration copy nothing. Up to
-// offset 0, they copy the metadata.
+// SkipsCopy reports whether new KRaft controllers would skip copying the metadata from ZooKeeper if
+// they found m in /migration. They copy it only if the recorded offset is 0 or less.
 func SkipsCopy(m *model.MigrationState) bool { return m.KRaftMetadataOffset > 0 }
 
-// EpochAboveController tells whether a partition's state is from a later epoch than that of the ZooKeeper
-// controller: of the present one or, while a KRaft controller owns the cluster, of the next one.
+// EpochAboveController reports whether any partition's state znode has a higher controller epoch
+// than the ZooKeeper-mode controller. While a KRaft controller owns the cluster, it compares
+// against the epoch that the next ZooKeeper-mode controller would get.
 func EpochAboveController(s *state.Cluster) bool {
 	epoch := max(0, s.Controller().Epoch)
 	if s.View().KRaft {
@@ -107,7 +108,7 @@ func EpochAboveController(s *state.Cluster) bool {
 	return HighestEpoch(s.View()) > epoch
 }
 
-// HighestEpoch is the highest controller epoch in any state znode, or 0.
+// HighestEpoch returns the highest controller epoch in any partition's state znode, or 0 if there is none.
 func HighestEpoch(v *model.View) (highest int32) {
 	for t := range v.Topics() {
 		for _, p := range t.Partitions() {

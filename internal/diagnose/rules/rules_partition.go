@@ -380,22 +380,23 @@ var partitionRules = []Rule{
 	},
 }
 
-// isNeeded tells whether a partition is in this state, and its topic is not being deleted. Between two
-// steps of a controller, a partition may be online or offline without a leader in its memory: no
-// rule judges that.
+// isNeeded reports whether p is in the given state and, unless r.evenIfDoomed is set, its topic isn't being
+// deleted. Between two controller steps, a partition can be online or offline without a leader and ISR in
+// memory. The rules ignore that transient state, so isNeeded returns false for it.
 func (r *finder) isNeeded(tp model.TopicPartition, p *model.Partition, in model.PartitionState) bool {
 	return p.State == in && (p.Leadership != nil || in == model.NewPartition) && (r.evenIfDoomed || !r.view.IsQueued(tp.Topic))
 }
 
 func outOfSync(p *model.Partition) []int32 { return model.Without(p.SyncReplicas(), p.ISR()) }
 
-// lastLeaderOffline is the field Because of a finding about an offline partition.
+// lastLeaderOffline returns the Finding.Because value for an offline partition. It blames the first
+// offline replica among the leader and the ISR.
 func (r *finder) lastLeaderOffline(tp model.TopicPartition, p *model.Partition) string {
 	return r.firstOffline(tp, append([]int32{p.Leader()}, p.ISR()...))
 }
 
-// checkUntoldLeaders finds partitions whose first leader was written without kstate's controller
-// knowing. No broker was told of them.
+// checkUntoldLeaders reports partitions that have a leader in ZooKeeper but that kstate's own
+// controller still considers new. No broker has been notified of these leaders.
 func checkUntoldLeaders(r *finder, f *model.Frame) {
 	if !f.Controller.Self || f.At != nil || f.QueueLen > 0 || f.View.PartitionCounts[model.NewPartition] == 0 {
 		return

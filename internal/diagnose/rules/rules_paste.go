@@ -57,7 +57,7 @@ var pasteRules = []Rule{{
 	},
 }}
 
-// pastedDeletionWait says what the deletion of a topic waits for, as far as a paste shows it.
+// pastedDeletionWait describes what the deletion of t is waiting for, as far as the pasted output shows.
 func (c *knownCluster) pastedDeletionWait(t *model.Topic) string {
 	if t.PartitionCount() == 0 {
 		return "deletion needs all of its brokers, which the paste does not show; add the output of kafka-topics --describe"
@@ -77,7 +77,8 @@ func waitsIfDown(ids []int32) string {
 	return "is waiting for " + byNumber(ids, brokers(ids)+" if that broker is down", "any of "+brokers(ids)+" that is down")
 }
 
-// suspects are the brokers that are not known to be up, and that a partition misses.
+// suspects returns the brokers that may be down according to pasted output. They aren't known to be
+// live, and some partition is missing their replica.
 func (r *finder) suspects() []int32 {
 	if !r.view.Unlisted || !r.pasted() {
 		return nil
@@ -95,7 +96,8 @@ func (r *finder) suspects() []int32 {
 
 func withoutISRsRoot(topic string) string { return string(TopicWithoutISRs) + ":" + topic }
 
-// offlineRoot is the field Because of an offline partition of which only the state is known.
+// offlineRoot returns the Finding.Because value for an offline partition when only its state is
+// known, as in pasted output or a KRaft cluster.
 func (r *finder) offlineRoot(tp model.TopicPartition, p *model.Partition) string {
 	if r.topicsWithoutISRs()[tp.Topic] {
 		return withoutISRsRoot(tp.Topic)
@@ -103,8 +105,10 @@ func (r *finder) offlineRoot(tp model.TopicPartition, p *model.Partition) string
 	return r.firstDown(missing(p))
 }
 
-// mayBeAdded tells that a broker is missed only where an old release would list a new replica: before an old one,
-// or beyond the usual number. Kafka 2.3: KafkaController.onPartitionReassignment.
+// mayBeAdded reports whether the broker may be the target of reassignments on an old Kafka release,
+// rather than down. In each of its partitions, it must be listed where those releases put a new
+// replica: before an in-sync one, or in an unusually long replica list. Kafka 2.3:
+// KafkaController.onPartitionReassignment.
 func (r *finder) mayBeAdded(id int32) bool {
 	for tp, p := range neededPartitions(r.view) {
 		replicas := p.Assignment.Replicas
@@ -119,7 +123,8 @@ func (r *finder) mayBeAdded(id int32) bool {
 	return true
 }
 
-// missing are the replicas that a partition lacks in order to have a leader, or all replicas in sync.
+// missing returns the replicas that p is waiting for. These are the out-of-sync replicas if p is
+// under-replicated, or the possible leaders if it is offline.
 func missing(p *model.Partition) []int32 {
 	switch {
 	case p.IsUnderReplicated():

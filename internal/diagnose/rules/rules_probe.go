@@ -88,7 +88,8 @@ func partitionsOfReports(reports []state.ReportedPartition) (list []model.TopicP
 	return list
 }
 
-// ifRolledBack is the field Because of what follows from that.
+// ifRolledBack returns the Finding.Because value for findings caused by a ZooKeeper rollback, or ""
+// if there was no rollback.
 func (r *finder) ifRolledBack() string {
 	if len(r.rolledBack()) == 0 {
 		return ""
@@ -96,7 +97,7 @@ func (r *finder) ifRolledBack() string {
 	return rollbackRoot
 }
 
-// mayBeServed tells that a log which the znodes don't assign may be in use all the same.
+// mayBeServed reports whether a log may be in use even though ZooKeeper doesn't assign it to its broker.
 func (r *finder) mayBeServed(tp model.TopicPartition, log state.Log) bool {
 	orphan := r.facts.Snapshot != nil && r.view.Partition(tp) == nil && r.facts.Snapshot.Znodes.Find(model.TopicPartitionPath(tp)) != nil
 	return orphan || slices.Contains(r.answers().Symptoms.MissingTopics, tp.Topic) || len(r.rolledBack()) > 0 && !log.Unserved

@@ -130,7 +130,8 @@ func (r *finder) whoMayHave(tp model.TopicPartition) string {
 	return fmt.Sprintf("; %s may still have the records on disk", brokers(holders))
 }
 
-// addEmptyStart says only what was seen: a partition that nobody has written to looks the same.
+// addEmptyStart adds a finding that tp was empty when its leader restarted. The text doesn't claim
+// that records were lost, because a partition that was never written to looks the same.
 func (r *finder) addEmptyStart(tp model.TopicPartition, holders []int32) {
 	leader := r.view.Partition(tp).Leader()
 	seen := "%s was empty when its leader, broker %d, restarted"
@@ -142,7 +143,8 @@ func (r *finder) addEmptyStart(tp model.TopicPartition, holders []int32) {
 	detailed(f, ": if it had records before, only %s may still have them on disk", brokers(holders))
 }
 
-// addOverrun blames the group unless there is a second sign of a loss: no coordinator compares a commit with the log.
+// addOverrun adds a finding for a committed offset beyond the log end. It reports data loss only if
+// there is other evidence, because group coordinators don't validate commits against the log.
 func (r *finder) addOverrun(o *state.Overrun) {
 	tp, group := o.TopicPartition(), model.Printable(o.Group)
 	if sign := r.signOfLoss(o); sign != "" {
@@ -160,7 +162,8 @@ func (r *finder) addOverrun(o *state.Overrun) {
 	detailed(f, ": it committed %d, but the log ends at %d. Either %s", o.Committed, o.End, causes)
 }
 
-// signOfLoss is empty if only the committed offset suggests that a partition has lost records.
+// signOfLoss describes evidence other than the committed offset that o's partition has lost
+// records. It returns "" if there is none.
 func (r *finder) signOfLoss(o *state.Overrun) string {
 	tp := o.TopicPartition()
 	switch {

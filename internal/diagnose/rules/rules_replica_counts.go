@@ -8,10 +8,11 @@ import (
 	"kstate/model"
 )
 
-// replicaCounts has the partitions of a topic by their number of replicas.
+// replicaCounts groups a topic's partitions by their number of replicas.
 type replicaCounts map[int][]model.TopicPartition
 
-// replicaCountsOf returns nil if all partitions have the same number.
+// replicaCountsOf groups t's partitions by their number of replicas. It returns nil if they all
+// have the same number.
 func replicaCountsOf(t *model.Topic) replicaCounts {
 	low := math.MaxInt
 	high := 0
@@ -31,8 +32,8 @@ func replicaCountsOf(t *model.Topic) replicaCounts {
 	return counts
 }
 
-// mostCommon takes the higher number at a tie. Advice to drop a replica cannot rest on usualReplicas, which is only a
-// lower bound.
+// mostCommon returns the most common number of replicas, choosing the higher number in a tie.
+// Advice to drop a replica must use this rather than usualReplicas, which is only a lower bound.
 func (c replicaCounts) mostCommon() (usual int) {
 	for _, count := range sorted(c) {
 		if len(c[count]) >= len(c[usual]) {
@@ -42,7 +43,8 @@ func (c replicaCounts) mostCommon() (usual int) {
 	return usual
 }
 
-// checkReplicaCounts names the minority. Which number was meant is not known.
+// checkReplicaCounts reports a topic whose partitions have different numbers of replicas. The intended number
+// is unknown, so the finding lists the partitions that differ from the most common one.
 func checkReplicaCounts(r *finder, t *model.Topic) {
 	counts := replicaCountsOf(t)
 	if counts == nil || r.view.IsQueued(t.Name) {

@@ -216,7 +216,7 @@ var requestRules = []Rule{
 	},
 }
 
-// eachMove makes a Rule.Partition of a check of each partition that is being moved.
+// eachMove returns a Rule.Partition function that calls check for each partition that is being reassigned.
 func eachMove(check func(*finder, model.TopicPartition, *model.Partition, move)) func(*finder, model.TopicPartition, *model.Partition) {
 	return func(r *finder, tp model.TopicPartition, p *model.Partition) {
 		if p.Reassigning {
@@ -227,7 +227,7 @@ func eachMove(check func(*finder, model.TopicPartition, *model.Partition, move))
 
 var moveEnded = whenOnline(func(_ *knownCluster, _ model.TopicPartition, p *model.Partition) bool { return !p.Reassigning })
 
-// awaitsEndOfMove is a Rule.Task.
+// awaitsEndOfMove is the Rule.Task for findings that end when the controller completes a reassignment.
 func awaitsEndOfMove(_ *knownCluster, f *model.Finding) (state.TaskID, string) {
 	return topicTask(state.FinishMove, f), "the reassignment of " + f.Partition + " is finishing"
 }
@@ -236,7 +236,8 @@ func sinceAssigned(_ *knownCluster, f *model.Finding) []string {
 	return []string{model.TopicPath(partitionOf(f).Topic)}
 }
 
-// copiesFreely tells that a move only needs time, as far as anything shows.
+// copiesFreely reports whether a reassignment is replicating data with no known obstacle, so that
+// it only needs time.
 func (r *finder) copiesFreely(tp model.TopicPartition, p *model.Partition, m move) bool {
 	return m.stage == copying && !r.isStarved(tp, p, m.lagging) && !slices.ContainsFunc(m.lagging, func(id int32) bool {
 		_, cut := r.cutOff(p, id)
@@ -253,7 +254,8 @@ func (r *finder) allCopyFreely(moves []model.PartitionReassignment) bool {
 	})
 }
 
-// isStarved tells that the brokers show a move which its throttle keeps from ever ending.
+// isStarved reports whether broker responses show that tp's reassignment is throttled too tightly
+// to ever finish.
 func (r *finder) isStarved(tp model.TopicPartition, p *model.Partition, lagging []int32) bool {
 	return r.Progress(tp, lagging) != nil && len(r.rateLimits(tp, p.Leader(), lagging...)) > 0 && !r.mayEndThrottled(tp, lagging)
 }

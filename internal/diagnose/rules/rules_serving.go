@@ -91,7 +91,8 @@ var servingRules = []Rule{
 	},
 }
 
-// difference names the first thing in which the znodes and the brokers differ.
+// difference describes the first difference between a partition's state in ZooKeeper and the state
+// that the brokers reported.
 func difference(p *model.Partition, told *state.ReportedPartition) string {
 	both := func(what string, written, served any) string {
 		return fmt.Sprintf("ZooKeeper has %s %v, but they have %v", what, written, served)

@@ -160,8 +160,8 @@ var settingRules = []Rule{
 	},
 }
 
-// fatalLeftovers is fatalSettings for a topic that does not exist. Brokers read its settings from
-// Kafka 3.6 on. Kafka: LogManager.updateTopicConfig.
+// fatalLeftovers is like fatalSettings but for the leftover config of a topic that doesn't exist.
+// Brokers read such configs only in Kafka 3.6 and later. Kafka: LogManager.updateTopicConfig.
 func (r *finder) fatalLeftovers(topic string) fatalSettings {
 	fatal := r.fatalSettings(topic)
 	switch release := r.release(); {
@@ -173,7 +173,7 @@ func (r *finder) fatalLeftovers(topic string) fatalSettings {
 	return fatal
 }
 
-// warnIfABrokerIsDown makes a warning of a finding that may be the reason for that.
+// warnIfABrokerIsDown raises f to a warning if any broker with replicas is down, because f may be the reason.
 func (r *finder) warnIfABrokerIsDown(f *model.Finding) {
 	if r.firstDown(r.view.Assigned()) != "" {
 		f.Severity = model.SeverityWarning
@@ -195,8 +195,10 @@ func checkLeftoverThrottle(r *finder, t *model.Topic) {
 // samePlanWithin bounds the time between the throttles of one plan's topics, which are set in one request.
 const samePlanWithin = 10 * time.Second
 
-// awaitsRestOfPlan tells that a topic was throttled together with one that is still moving, and that this slows none
-// of its replicas. Kafka: ReassignPartitionsCommand.verifyAssignment removes no throttle before all moves are done.
+// awaitsRestOfPlan reports whether t was throttled at the same time as a topic that is still being
+// reassigned, and has no under-replicated partitions for the throttle to slow down.
+// Kafka: ReassignPartitionsCommand.verifyAssignment removes throttles only after all reassignments
+// have finished.
 func (r *finder) awaitsRestOfPlan(t *model.Topic) bool {
 	for _, p := range t.Partitions() {
 		if p.IsUnderReplicated() {

@@ -46,7 +46,8 @@ func stalledFollowerRule(kind Kind, means string) Rule {
 	}
 }
 
-// lagCauseRoot is the field Because of a finding about replicas that are out of sync.
+// lagCauseRoot returns the Finding.Because value for a finding about tp's out-of-sync replicas, or
+// "" if the cause of their lag is unknown.
 func (r *finder) lagCauseRoot(tp model.TopicPartition, p *model.Partition, out []int32) string {
 	for _, id := range out {
 		if a, cut := r.cutOff(p, id); cut {

@@ -20,23 +20,25 @@ var unstableRules = []Rule{
 	},
 }
 
-// mayBeTorn applies Rule.MayBeTorn.
+// mayBeTorn reports whether f may be an artifact of reading znodes while they were changing,
+// according to its rule's MayBeTorn function.
 func (r *finder) mayBeTorn(f *model.Finding) bool {
 	torn := Of(f).MayBeTorn
 	return torn != nil && torn(r.knownCluster, f)
 }
 
-// tornWithItsTopic is Rule.MayBeTorn for a finding without a known cause, if its topic as a whole kept changing.
+// tornWithItsTopic is a Rule.MayBeTorn function that reports whether f has no known cause and its
+// topic changed on every read.
 func tornWithItsTopic(c *knownCluster, f *model.Finding) bool {
 	return f.Because == "" && c.znodes.UnstablePaths().Topic(f.About().Topic)
 }
 
-// tornWithItsPartition is Rule.MayBeTorn for a finding whose partition kept changing.
+// tornWithItsPartition is a Rule.MayBeTorn function that reports whether f's partition changed on every read.
 func tornWithItsPartition(c *knownCluster, f *model.Finding) bool {
 	return c.znodes.UnstablePaths().Partition(partitionOf(f))
 }
 
-// tornUnlessExplained is tornWithItsPartition for a finding without a known cause.
+// tornUnlessExplained is like tornWithItsPartition but returns false if f has a known cause.
 func tornUnlessExplained(c *knownCluster, f *model.Finding) bool {
 	return f.Because == "" && tornWithItsPartition(c, f)
 }
