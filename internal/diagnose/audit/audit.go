@@ -11,7 +11,7 @@ import (
 	"kstate/model"
 )
 
-// Audit judges one snapshot.
+// An Audit checks one cluster snapshot for problems and finds remedies for them.
 type Audit struct {
 	Snapshot *state.Snapshot
 	Cluster  *state.Cluster // what follows from it
@@ -25,16 +25,17 @@ type Audit struct {
 	maxPartitions int // of a copy; see whatif.PartFor
 }
 
-// New prepares the audit of a snapshot. It lets a controller take over a copy, as far as anything
-// makes that doubtful.
+// New returns an Audit of snap. It simulates a controller startup on the parts of the cluster that
+// look suspect, to find any znodes that would block one.
 func New(snap *state.Snapshot) (*Audit, error) { return Prepare(context.Background(), snap) }
 
-// Prepare is New for somebody who waits.
+// Prepare is like New but takes a context, which is used to report progress.
 func Prepare(ctx context.Context, snap *state.Snapshot) (*Audit, error) {
 	return ofCluster(ctx, snap, state.Decode(ctx, snap))
 }
 
-// Of is Prepare for a snapshot that was just read. It may read the source again: see source.Decode.
+// Of is like Prepare but for a snapshot that was just read from the given source. It may read the
+// source again, as described in source.Decode.
 func Of(ctx context.Context, from source.Source, snap *state.Snapshot) (*Audit, error) {
 	snap, cluster, err := source.Decode(ctx, from, snap)
 	if err != nil {
@@ -43,13 +44,13 @@ func Of(ctx context.Context, from source.Source, snap *state.Snapshot) (*Audit, 
 	return ofCluster(ctx, snap, cluster)
 }
 
-// CountTries shows how often advice is tried on a copy from now on, until the task is ended.
+// CountTries starts a progress task that counts the simulated remedies. The caller must end the task.
 func (a *Audit) CountTries(ctx context.Context) *progress.Task {
 	a.tries = progress.Begin(ctx, "testing fixes on a copy", "attempt")
 	return a.tries
 }
 
-// ofCluster is New for a snapshot whose cluster has been worked out already.
+// ofCluster is like Prepare but for a snapshot that has already been decoded into cluster.
 func ofCluster(ctx context.Context, snap *state.Snapshot, cluster *state.Cluster) (*Audit, error) {
 	blockers, err := whatif.StartupBlockers(ctx, snap, cluster)
 	if err != nil {
@@ -78,21 +79,22 @@ func newAudit(snap *state.Snapshot, cluster *state.Cluster, blockers []state.Zno
 	return a
 }
 
-// Check runs all rules. The worst finding comes first.
+// Check runs all rules and returns the findings, most severe first.
 func (a *Audit) Check() []model.Finding { return a.checker.Findings() }
 
-// Result is a cluster, and what is wrong with it.
+// A Result is an Audit together with its findings.
 type Result struct {
 	*Audit
 	Findings []model.Finding // worst first
 }
 
-// Run reads a cluster and looks for everything that is wrong.
+// Run reads a cluster from a source and runs all rules on it.
 func Run(ctx context.Context, from source.Source) (*Result, error) {
 	return RunWith(ctx, from, rules.ByReplica)
 }
 
-// RunWith is Run with a choice of the detail.
+// RunWith is like Run, but detail selects whether a dead broker is reported once or also for each
+// of its replicas.
 func RunWith(ctx context.Context, from source.Source, detail rules.Detail) (*Result, error) {
 	snap, err := from.Snapshot(ctx, source.ControllerZnodes)
 	if err != nil {

@@ -1,11 +1,13 @@
-// Package audit takes a snapshot of a cluster, and says what is wrong with it and what helps. Package
-// rules finds and proposes, package whatif carries out, and the judge here decides whether a remedy is shown,
-// in which order its steps come, and what it costs.
+// Package audit checks a cluster snapshot for problems and recommends remedies. Package rules
+// detects the problems and proposes remedies, and package whatif simulates them on a copy of the
+// cluster. Based on the results, this package decides which remedies to show, which precautions
+// they need and what harm they can do.
 //
-//   - Audit.Check and AddRemedies: kstate audit.
-//   - Audit.Explain: kstate why. It shows the remedies of the same findings.
-//   - Result.IfDown: kstate check --if-down.
-//   - Monitor: the findings of the screen, kept up to date while the cluster changes.
+// The entry points are:
+//   - Audit.Check and Audit.AddRemedies, for kstate audit.
+//   - Audit.Explain, for kstate why. It shows the same remedies as an audit.
+//   - Result.IfDown, for kstate check --if-down.
+//   - Monitor, which keeps the dashboard's findings up to date as the cluster changes.
 //
-// Use each of them from one goroutine at a time.
+// None of these types is safe for concurrent use.
 package audit

@@ -7,8 +7,8 @@ import (
 	"kstate/model"
 )
 
-// Explain says what is wrong with a subject, with the remedies of its findings. The error is a rules.UnknownError
-// if there is no such subject.
+// Explain returns an explanation of what is wrong with subject, including remedies. If the subject
+// doesn't exist, the error is a *rules.UnknownError.
 func (a *Audit) Explain(subject model.Subject) (*model.Explanation, error) {
 	e, err := a.checker.ExplainWith(subject, a.checker, nil, a.Target)
 	if err == nil {

@@ -13,7 +13,8 @@ import (
 
 const maxNamed = 10 // partitions in Remedy.Loses
 
-// harm is what steps cost the cluster, now or after the next change of the controller.
+// A harm is the damage that a plan does to the cluster, either immediately or after the next
+// controller failover.
 type harm struct {
 	erased   []string // Kafka's own topics that are deleted
 	losses   []whatif.Loss
@@ -36,7 +37,7 @@ func harmOf(d *whatif.Difference, before *model.View) harm {
 	return h
 }
 
-// keep returns a new list with the items that are wanted.
+// keep returns a new slice of the items in list for which wanted returns true.
 func keep[T any](list []T, wanted func(T) bool) (out []T) {
 	for _, x := range list {
 		if wanted(x) {
@@ -46,7 +47,7 @@ func keep[T any](list []T, wanted func(T) bool) (out []T) {
 	return out
 }
 
-// less compares by the worst first.
+// less reports whether h is less severe than other, comparing the worst kinds of harm first.
 func (h *harm) less(other *harm) bool { return slices.Compare(h.counts(), other.counts()) < 0 }
 
 func (h *harm) counts() []int {
@@ -54,19 +55,20 @@ func (h *harm) counts() []int {
 	return []int{len(h.erased), len(emptied), len(h.losses), len(h.perhaps), len(h.hidden), len(h.refusing), len(h.alone)}
 }
 
-// possibleLosses returns the losses that have a condition.
+// possibleLosses returns the losses that aren't certain because they depend on a condition.
 func (h *harm) possibleLosses() []whatif.Loss {
 	return keep(h.losses, func(l whatif.Loss) bool { return !l.IsCertain() })
 }
 
-// addPerhaps notes the losses of a trial in which an assumption was wrong.
+// addPerhaps records the additional losses from a simulation in which assumption was false.
 func (h *harm) addPerhaps(losses []whatif.Loss, assumption state.Assumption) {
 	if more := lossesWithout(losses, partitionsOf(h.losses)); more != nil {
 		h.perhaps, h.assumption = append(h.perhaps, more...), assumption
 	}
 }
 
-// needless is an error if a broker that the plan starts empty makes others delete their records.
+// needless returns an error if p causes avoidable data loss by starting an empty broker that
+// becomes a leader, which makes the other replicas delete their records.
 func (h *harm) needless(p rules.Plan) error {
 	empty, intended := p.Brokers(model.ActionStartEmpty), setOf(p.Loses())
 	for _, loss := range h.losses {
@@ -77,7 +79,8 @@ func (h *harm) needless(p rules.Plan) error {
 	return nil
 }
 
-// price writes the harm into a remedy, the worst first. intended are the losses that its plan names itself.
+// price describes h in r's Price, Harm and loss fields, worst harm first. The intended partitions
+// are those in which the plan loses records on purpose.
 func (h *harm) price(r *model.Remedy, intended []model.TopicPartition) {
 	var words []string
 	own, ownHarm := r.Price, r.Harm
@@ -129,7 +132,8 @@ func (h *harm) price(r *model.Remedy, intended []model.TopicPartition) {
 	r.More = len(lost) - len(r.Loses)
 }
 
-// whereLost says on whose disks the records were, and how many they are at least.
+// whereLost returns a parenthetical note on which brokers stored the lost records and, if known,
+// the minimum number of offsets lost. It returns "" if the brokers are unknown.
 func whereLost(losses []whatif.Loss) string {
 	var on []int32
 	var atLeast int64
@@ -169,7 +173,7 @@ func setOf[T comparable](list []T) map[T]bool {
 	return set
 }
 
-// without lists each of the names once, but not the others.
+// without returns the distinct elements of names that aren't in others.
 func without[T comparable](names, others []T) []T {
 	seen := setOf(others)
 	return keep(names, func(name T) bool {

@@ -11,13 +11,13 @@ import (
 	"kstate/model"
 )
 
-// Ignore is a kind of finding that the operator knows and accepts.
+// An Ignore identifies a kind of finding that the operator has chosen to accept, for one topic or for all.
 type Ignore struct {
 	Kind  rules.Kind
 	Topic string // empty for all
 }
 
-// ParseIgnore reads KIND[:TOPIC].
+// ParseIgnore parses an Ignore of the form KIND[:TOPIC].
 func ParseIgnore(text string) (Ignore, error) {
 	kind, topic, hasTopic := strings.Cut(text, ":")
 	if hasTopic && topic == "" { // an unset shell variable must not ignore all topics
@@ -33,14 +33,14 @@ func ParseIgnore(text string) (Ignore, error) {
 	return Ignore{}, fmt.Errorf("%s: no such kind of finding; kstate help findings lists them", text)
 }
 
-// IgnoreList is all that the operator accepts.
+// An IgnoreList lists the kinds of findings that the operator has chosen to accept.
 type IgnoreList []Ignore
 
 func (l IgnoreList) has(kind rules.Kind, topic string) bool {
 	return slices.Contains(l, Ignore{kind, ""}) || slices.Contains(l, Ignore{kind, topic})
 }
 
-// covers is true for a finding about several topics only if it is ignored for each.
+// covers reports whether l ignores f. A finding about several topics must be ignored for every one of them.
 func (l IgnoreList) covers(f *model.Finding) bool {
 	kind := rules.KindOf(f)
 	if l.has(kind, "") || kind == rules.ReplicaOnMissingBroker && l.has(rules.BrokerDown, "") { // the same fact, by replica
@@ -66,7 +66,7 @@ func topicsNamedBy(f *model.Finding) []string {
 	return topics
 }
 
-// Counted are the findings that are not ignored.
+// Counted returns the findings that a.Ignore doesn't exclude.
 func (a *Result) Counted() []model.Finding {
 	if len(a.Ignore) == 0 {
 		return a.Findings
@@ -74,7 +74,8 @@ func (a *Result) Counted() []model.Finding {
 	return slices.DeleteFunc(slices.Clone(a.Findings), func(f model.Finding) bool { return a.Ignore.covers(&f) })
 }
 
-// ignores reports whether this may happen to a partition in an outage, and if so, lists it there.
+// ignores reports whether the operator accepts findings of the given kind for tp. If so, it adds tp
+// to o.Ignored.
 func (a *Result) ignores(o *Outage, kind rules.Kind, tp model.TopicPartition) bool {
 	if !a.Ignore.has(kind, tp.Topic) {
 		return false
@@ -83,7 +84,8 @@ func (a *Result) ignores(o *Outage, kind rules.Kind, tp model.TopicPartition) bo
 	return true
 }
 
-// dropIgnored removes the accepted effects of an outage. A loss of records can't be ignored.
+// dropIgnored removes the effects that the operator accepts from d and records their partitions in
+// o.Ignored. Data loss can't be ignored.
 func (a *Result) dropIgnored(o *Outage, d *whatif.Difference) {
 	d.Offline = slices.DeleteFunc(d.Offline, func(tp model.TopicPartition) bool { return a.ignores(o, rules.OfflinePartition, tp) })
 	d.Refusing = slices.DeleteFunc(d.Refusing, func(tp model.TopicPartition) bool { return a.ignores(o, rules.UnderMinISR, tp) })

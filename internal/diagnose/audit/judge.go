@@ -12,8 +12,8 @@ import (
 
 const maxTried = 2000 // partitions on which remedies are tried
 
-// judge decides whether a plan is advised, with which safeguards, and at what price. Every remedy of a finding
-// has passed it.
+// A judge simulates plans to decide whether to recommend them, which safeguards they need and what
+// harm they do. Every remedy for a finding in the snapshot goes through it.
 type judge struct {
 	*Audit
 	findings  []model.Finding
@@ -22,14 +22,15 @@ type judge struct {
 	hints     map[model.RemedyKey]model.Advice
 }
 
-// ruling is the judge's opinion of a plan.
+// A ruling is the result of judging one plan.
 type ruling struct {
 	err      error // why it can't be followed, or must not be advised
 	*outcome       // with its safeguards
 	advice   func() model.Advice
 }
 
-// newJudge copies nothing until there is something to try. Close the judge.
+// newJudge returns a judge for the given findings. It doesn't copy the cluster until there is a
+// plan to simulate. The caller must close it.
 func (a *Audit) newJudge(findings []model.Finding) *judge {
 	return &judge{Audit: a, findings: findings, sandboxes: map[bool]*sandbox{}, rulings: map[string]*ruling{}, hints: map[model.RemedyKey]model.Advice{}}
 }
@@ -40,8 +41,9 @@ func (j *judge) close() {
 	}
 }
 
-// sandboxFor chooses the copy for a plan. A controller that is at work does not mind the znodes that would stop the
-// next one, but can only be copied without them.
+// sandboxFor returns the sandbox in which to simulate p, creating it if necessary. A running
+// controller is unaffected by znodes that would block the next one's startup, but it can be copied
+// only without them. Plans that rely on it therefore get a sandbox that omits those znodes.
 func (j *judge) sandboxFor(p rules.Plan) *sandbox {
 	repairs := p.Has(rules.EditZnode) && !p.StartsBrokers()
 	repaired := len(j.blockers) > 0 && j.Cluster.Controller().Status == model.ControllerActive && !repairs && !j.checker.EndsController(p)
@@ -52,7 +54,7 @@ func (j *judge) sandboxFor(p rules.Plan) *sandbox {
 	return j.sandboxes[repaired]
 }
 
-// rule tries a plan, and looks for safeguards with which it does less harm.
+// rule simulates p and adds any safeguards that reduce its harm. The result is cached.
 func (j *judge) rule(p rules.Plan) *ruling {
 	changes, _ := json.Marshal(p.Changes())
 	key := string(p.Key()) + string(changes)
@@ -79,7 +81,8 @@ func (j *judge) rule(p rules.Plan) *ruling {
 	return r
 }
 
-// try follows a plan, also with the other value of each unknown setting that could turn it harmful.
+// try simulates p in b. If an unknown setting could make p harmful, it also simulates p with the
+// setting's other value.
 func (j *judge) try(b *sandbox, p rules.Plan) (*outcome, error) {
 	p = j.checker.WithPrerequisites(p)
 	if err := j.checker.Forbids(p); err != nil {
@@ -100,7 +103,8 @@ func (j *judge) try(b *sandbox, p rules.Plan) (*outcome, error) {
 	return o, nil
 }
 
-// approve words a plan that a copy has carried out. It is no fix if the copy has lacked something at risk.
+// approve returns the advice for a plan that succeeded in simulation. The advice is marked as not
+// tested if the simulation left out partitions that may be at risk.
 func (j *judge) approve(p rules.Plan, h *harm, part *whatif.Part) model.Advice {
 	p = j.checker.WithPrerequisites(j.checker.WithCostOfStops(p))
 	if whatif.QuerySettles(lossesWithout(h.losses, p.Loses()), j.Cluster) {
@@ -120,7 +124,7 @@ func (j *judge) approve(p rules.Plan, h *harm, part *whatif.Part) model.Advice {
 	return a
 }
 
-// untried words a plan that no copy has carried out.
+// untried returns the advice for a plan that hasn't been simulated, with precautions added.
 func (j *judge) untried(p rules.Plan) model.Advice {
 	key := p.Key()
 	if _, known := j.hints[key]; !known {
@@ -141,7 +145,8 @@ func (j *judge) word(p rules.Plan, h *harm) model.Advice {
 	return a
 }
 
-// otherCase judges what to do if a condition does not hold. There is always an answer.
+// otherCase returns the advice for p, the alternative to follow when another plan's condition doesn't hold.
+// If p fails in simulation, the advice is to postpone it, so that every case is covered.
 func (j *judge) otherCase(p rules.Plan) model.Advice {
 	if !p.Triable() {
 		return j.untried(p)

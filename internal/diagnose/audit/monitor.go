@@ -13,9 +13,10 @@ import (
 	"kstate/model"
 )
 
-// Monitor keeps the findings of a changing cluster up to date. It decodes only the znodes that have
-// changed, and runs the rules only for topics that have changed or have findings, and for all when the
-// brokers have new answers. The zero value is ready for use, by one goroutine.
+// A Monitor keeps the findings for a changing cluster up to date. It decodes only the znodes that
+// have changed. It rechecks only topics that have changed or already have findings, unless there
+// are new broker responses or a cluster-wide change. The zero value is ready to use. A Monitor is
+// not safe for concurrent use.
 type Monitor struct {
 	// Migration judges a migration by the znodes alone. It may be nil.
 	Migration func(*state.Cluster) *model.Migration
@@ -27,7 +28,7 @@ type Monitor struct {
 	migration *model.Migration
 	snap      *state.Snapshot
 	cluster   *state.Cluster
-	audit     *Audit          // of the last look
+	audit     *Audit          // from the last Check
 	sound     map[string]bool // topics without findings that have not changed since
 	list      []model.Finding // of the znodes, until their remedies were tried
 	ofFrame   []model.Finding
@@ -48,12 +49,12 @@ type Monitor struct {
 	failed    error // of a copy
 	last      *model.Attention
 	forkedAt  *model.Attention // the last one of the monitor that this is a fork of
-	now       int64            // of the last look
+	now       int64            // time of the last Check
 }
 
-// Check finds what is wrong now. f is the frame of about that
-// moment. The result is nil if nothing has changed. Otherwise it still has the remedies of the last
-// time: call Try for the new ones.
+// Check updates the findings from snap and f, a frame from about the same time. It returns nil if
+// nothing has changed. Otherwise the result still carries the previous remedies, and the caller
+// must call Try to get new ones.
 func (m *Monitor) Check(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	if f.Resets != m.resets { // this is another cluster, with the same names
 		*m = Monitor{Migration: m.Migration, Decode: m.Decode, Timeouts: m.Timeouts, resets: f.Resets}
@@ -113,7 +114,7 @@ func (m *Monitor) Check(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	return m.attention(true)
 }
 
-// ownMemory returns the state of kstate's own controller, or nil if the controller is another.
+// ownMemory returns the in-memory state of kstate's own controller, or nil if kstate isn't the controller.
 func ownMemory(f *model.Frame) *model.View {
 	if !f.Controller.Self {
 		return nil
@@ -121,8 +122,10 @@ func ownMemory(f *model.Frame) *model.View {
 	return f.View
 }
 
-// demoteKRaftController makes the finding that a KRaft controller owns the cluster a warning, if the migration says
-// more: in a known phase that is intended, and an error such as a lost quorum must come first. migration may be nil.
+// demoteKRaftController lowers the KRaftController finding from an error to a warning if the
+// migration's phase is known or the migration has an error of its own. A KRaft controller is
+// expected during a migration, and an error such as a lost quorum must be listed first. The
+// migration may be nil.
 func demoteKRaftController(list []model.Finding, migration *model.Migration) {
 	isError := func(f model.Finding) bool { return f.Severity == model.SeverityError }
 	if migration == nil || len(migration.Phases) != 1 && !slices.ContainsFunc(migration.Dangers, isError) {
@@ -149,12 +152,14 @@ func (m *Monitor) prepareAudit(f *model.Frame) {
 	}
 }
 
-// Explain explains a subject by the znodes of the last Check. With try, it gets the remedies too.
+// Explain explains subject using the znodes from the last Check. If try is true, it also simulates
+// and includes the remedies.
 func (m *Monitor) Explain(subject model.Subject, try bool) (*model.Explanation, error) {
 	return m.ExplainBy(m.audit.checker, subject, try)
 }
 
-// ExplainBy is Explain with the state that another checker has, such as a controller's memory.
+// ExplainBy is like Explain but takes the subject's state from c, which may be based on a
+// controller's in-memory state, for example.
 func (m *Monitor) ExplainBy(c *rules.Checker, subject model.Subject, try bool) (*model.Explanation, error) {
 	e, err := c.WithBlockers(m.blockers).ExplainWith(subject, m.audit.checker, m.ofFrame, m.audit.Target)
 	if err == nil && try {
@@ -163,7 +168,8 @@ func (m *Monitor) ExplainBy(c *rules.Checker, subject model.Subject, try bool) (
 	return e, err
 }
 
-// Jump says that the next look is at another time, so that nothing is carried over from the last one.
+// Jump notifies m that the next Check will be for an unrelated point in time, so that it doesn't
+// carry over history from the previous one.
 func (m *Monitor) Jump() {
 	m.last = nil
 	m.blockers = nil
@@ -173,7 +179,7 @@ func (m *Monitor) Jump() {
 	}
 }
 
-// tick gives the cluster the time of a frame, and tells whether that changes a judgement.
+// tick advances the cluster's clock to the time of f and reports whether that may change any findings.
 func (m *Monitor) tick(f *model.Frame) (changed bool) {
 	if f.Mode.Beside() && !f.Connection.Connected { // what the controller does meanwhile is not seen
 		m.cluster.Interrupt()
@@ -187,7 +193,9 @@ func (m *Monitor) tick(f *model.Frame) (changed bool) {
 	return flapped || !m.cluster.Backlog().Agrees(was) || !slices.Equal(started, m.cluster.NewlyRegistered())
 }
 
-// isSupervised is state.Timing.Supervised. In control mode, the znodes may be behind a controller that is idle.
+// isSupervised returns the value of state.Timing.Supervised for f, which is true if kstate's own
+// controller is paused, slowed down or idle. Being idle doesn't count in control mode, where the
+// znodes that kstate has read may lag behind the controller.
 func isSupervised(f *model.Frame) bool {
 	held := f.Past != nil || f.Run == model.Paused || f.Pace > 0
 	idle := f.At == nil && f.QueueLen == 0
@@ -200,7 +208,8 @@ func isSupervised(f *model.Frame) bool {
 	return false
 }
 
-// Try tries on copies what helps. Call it once after each Check that has found a change.
+// Try simulates the remedies for the current findings and returns the updated result. Call it once
+// after each Check that returns a non-nil result.
 func (m *Monitor) Try() *model.Attention {
 	m.audit.AddRemedies(m.list)
 	a := m.attention(false)
@@ -208,7 +217,7 @@ func (m *Monitor) Try() *model.Attention {
 	return a
 }
 
-// update brings the cluster up to date, and tells whether anything has changed.
+// update applies snap to the monitor's cluster and reports whether anything changed.
 func (m *Monitor) update(snap *state.Snapshot, now int64) (changed bool) {
 	sizesOutdated := m.cluster == nil || snap.Brokers.At != m.snap.Brokers.At
 	switch {
@@ -312,8 +321,9 @@ func offlineDeleting(v *model.View) (n int) {
 	return n
 }
 
-// alignAges makes a cause at least as old as its effects. A broker that goes leaves no time in ZooKeeper, but
-// a partition that went offline with it does. Other effects may have had another cause before.
+// alignAges adjusts start times so that cause is at least as old as its effects. A broker's death
+// leaves no timestamp in ZooKeeper, so it is backdated from the partitions that went offline with
+// it. Other effects can't be used for this, because they may have had a different cause earlier.
 func alignAges(cause *model.Concern) {
 	if rules.Kind(cause.Kind) == rules.ControllerPaused { // it only holds up what is there
 		return
@@ -330,7 +340,8 @@ func alignAges(cause *model.Concern) {
 	}
 }
 
-// before is the same concern at the last look, or nil. It may have had another cause then.
+// before returns the concern from the previous Check that matches c, or nil. It may have had a
+// different cause then.
 func (m *Monitor) before(c *model.Concern) *model.Concern {
 	for was := range m.last.All {
 		if was.Text == c.Text {

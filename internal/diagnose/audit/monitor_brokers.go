@@ -7,7 +7,8 @@ import (
 	"kstate/model"
 )
 
-// brokerReports is model.Attention.Brokers.
+// brokerReports summarizes each broker's responses for model.Attention.Brokers. It returns nil if
+// the brokers weren't queried.
 func brokerReports(c *state.Cluster, stopped []int32) map[int32]model.BrokerReport {
 	if !c.BrokerAnswers().Asked() {
 		return nil
@@ -37,7 +38,7 @@ func brokerReports(c *state.Cluster, stopped []int32) map[int32]model.BrokerRepo
 	return reports
 }
 
-// topicSizes returns model.Attention.Sizes.
+// topicSizes returns the known topic sizes for model.Attention.Sizes, or nil if the brokers weren't queried.
 func topicSizes(c *state.Cluster) map[string]model.TopicSize {
 	if !c.BrokerAnswers().Asked() {
 		return nil
@@ -51,7 +52,8 @@ func topicSizes(c *state.Cluster) map[string]model.TopicSize {
 	return sizes
 }
 
-// flappingReplicas is model.Attention.Flapping.
+// flappingReplicas returns the replicas of online partitions that are flapping or are on a flapping
+// broker, for model.Attention.Flapping.
 func flappingReplicas(c *state.Cluster) map[model.Replica]bool {
 	flaps := c.Flaps()
 	if len(flaps.Registrations)+len(flaps.ISRExits) == 0 {
@@ -71,7 +73,7 @@ func flappingReplicas(c *state.Cluster) map[model.Replica]bool {
 	return flapping
 }
 
-// gaps is model.Attention.Gaps.
+// gaps describes what information the brokers didn't provide and why, for model.Attention.Gaps.
 func gaps(a state.BrokerAnswers) []string {
 	if why := a.Unasked(); why != "" {
 		return append(a.NotKnown(), why)

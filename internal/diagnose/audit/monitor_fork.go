@@ -6,8 +6,9 @@ import (
 	"kstate/model"
 )
 
-// Fork returns a monitor that stays at the last look. Another goroutine may call its Try, Explain and ExplainBy
-// while this one continues to look. Of all forks of one look, only one may call Try.
+// Fork returns a copy of m frozen at the last Check. Another goroutine may call the copy's Try,
+// Explain and ExplainBy methods while m keeps checking. If several forks are made after the same
+// Check, only one of them may call Try.
 func (m *Monitor) Fork() *Monitor {
 	f := *m
 	if m.audit != nil {
@@ -20,8 +21,9 @@ func (m *Monitor) Fork() *Monitor {
 	return &f
 }
 
-// Adopt takes over the remedies that a fork has tried. If the cluster has changed since, only the concerns that are
-// still the same get them, until the next trial. The result is nil if there is no look to add them to.
+// Adopt merges the remedies that fork has simulated into m and returns the updated result. If the
+// cluster has changed since the fork, only unchanged concerns get remedies, and the others must
+// wait for the next Try. It returns nil if m has no current result.
 func (m *Monitor) Adopt(fork *Monitor) *model.Attention {
 	switch {
 	case m.last == nil, m.hold.Untried != fork.hold.Untried:
@@ -35,7 +37,8 @@ func (m *Monitor) Adopt(fork *Monitor) *model.Attention {
 	return m.last
 }
 
-// withRemedies is a copy of concerns, with the remedies that this monitor has for the same ones.
+// withRemedies returns a copy of concerns in which each concern has m's remedies for it, if m has
+// an identical concern.
 func (m *Monitor) withRemedies(concerns []model.Concern) []model.Concern {
 	concerns = slices.Clone(concerns)
 	for i := range concerns {

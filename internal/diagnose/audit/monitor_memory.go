@@ -13,15 +13,16 @@ import (
 	"kstate/model"
 )
 
-// brokerMemory is what a Monitor has seen of the brokers, and the znodes no longer show.
+// A brokerMemory holds what a Monitor has observed about the brokers over time, which the current
+// znodes don't show.
 type brokerMemory struct {
-	registered []model.Broker            // at the last look
+	registered []model.Broker            // at the last Check
 	answered   map[int32]contact         // the last time that each did
 	staleSince map[int32]int64           // replaced, never changed
 	departed   map[int32]model.Departure // replaced, never changed: frames hold it
 }
 
-// contact is a broker process at an address.
+// A contact identifies a broker process by its broker epoch and address.
 type contact struct {
 	epoch   int64
 	address string
@@ -53,7 +54,8 @@ func (m *brokerMemory) note(c *state.Cluster, now int64) {
 	*m = brokerMemory{slices.Clone(v.Brokers()), answered, staleSince, departed}
 }
 
-// longStale is rules.Facts.LongStale.
+// longStale returns the brokers whose metadata has been continuously stale for at least
+// rules.BusyFor, for rules.Facts.LongStale.
 func (m *brokerMemory) longStale(now int64) (ids []int32) {
 	for _, id := range slices.Sorted(maps.Keys(m.staleSince)) {
 		if now-m.staleSince[id] >= rules.BusyFor.Milliseconds() {
@@ -63,7 +65,8 @@ func (m *brokerMemory) longStale(now int64) (ids []int32) {
 	return ids
 }
 
-// stopped is rules.Facts.Stopped.
+// stopped returns the brokers that are still registered but were seen to stop, for
+// rules.Facts.Stopped.
 func (m *brokerMemory) stopped(c *state.Cluster, f *model.Frame) (ids []int32) {
 	for _, b := range c.View().Brokers() {
 		a := c.Answer(b.ID)
@@ -78,7 +81,8 @@ func (m *brokerMemory) stopped(c *state.Cluster, f *model.Frame) (ids []int32) {
 	return ids
 }
 
-// drains is model.Attention.Drained. order may be nil.
+// drains returns the brokers that kstate has drained and not yet restored, for
+// model.Attention.Drained. The order may be nil.
 func drains(snap *state.Snapshot, v *model.View, order *model.SavedOrder) map[int32]model.Drain {
 	found := leaders.Drains(v, order)
 	if found == nil {

@@ -25,7 +25,8 @@ func serviceOf(w state.Writable) model.Service {
 	return model.ServiceUnknown
 }
 
-// services is model.Attention.Services.
+// services summarizes which partitions can serve clients and which topics are in trouble, for
+// model.Attention.Services.
 func services(c *state.Cluster, findings []model.Finding) *model.Services {
 	v, minISR, own := c.View(), c.MinISR(), ofOwnController(findings)
 	all := &model.Services{Topics: map[string]model.TopicService{}}
@@ -61,8 +62,8 @@ func services(c *state.Cluster, findings []model.Finding) *model.Services {
 	return all
 }
 
-// ofOwnController has the partitions of which kstate's own controller knows more than the znodes: it has missed
-// them, or is paused before their first election.
+// ofOwnController returns the status of partitions for which kstate's own controller knows more than the
+// znodes show. It has either missed their first leader or is paused before their first election.
 func ofOwnController(findings []model.Finding) map[model.TopicPartition]model.Service {
 	own := map[model.TopicPartition]model.Service{}
 	for i := range findings {
@@ -79,7 +80,8 @@ func ofOwnController(findings []model.Finding) map[model.TopicPartition]model.Se
 	return own
 }
 
-// rank sorts by the kind of harm, and not by its counts, which change all the time during a recovery.
+// rank sorts all.Troubled by each topic's worst kind of problem and sets the topics' Rank. It
+// ignores how many partitions are affected, because that changes constantly during a recovery.
 func rank(all *model.Services) {
 	harms := make(map[string]int, len(all.Troubled))
 	for _, name := range all.Troubled {

@@ -16,7 +16,7 @@ import (
 
 const outageNames = 12 // partitions that a reason names
 
-// Outage is what happens to a cluster if some of its brokers stop together.
+// An Outage describes what would happen to a cluster if some of its brokers stopped together.
 type Outage struct {
 	Broker  int32   `json:"broker"` // the first of them
 	Brokers []int32 `json:"brokers"`
@@ -38,13 +38,15 @@ type Outage struct {
 	Ignored []string `json:"ignored,omitempty"`
 }
 
-// IfDown tells what happens if these brokers stop. It stops them on a copy, one after the other, where the
-// present controller goes on. The error is an UnknownError if nobody can tell.
+// IfDown predicts what would happen if the given brokers stopped. It simulates stopping them one by
+// one on a copy of the cluster with its current controller. If the outcome can't be determined, the
+// error is a *source.UnknownError.
 func (a *Result) IfDown(ctx context.Context, brokers ...int32) (*Outage, error) {
 	return a.judgeOutage(ctx, brokers, func(up []int32) (*whatif.Difference, error) { return stopOnCopy(ctx, a.Snapshot, a.Cluster, up) })
 }
 
-// judgeOutage calls stop with those of the brokers that are up, if the answer needs a copy.
+// judgeOutage decides whether it is safe to stop brokers. If that takes a simulation, it calls stop
+// with the brokers that are still up.
 func (a *Result) judgeOutage(ctx context.Context, brokers []int32, stop func(up []int32) (*whatif.Difference, error)) (*Outage, error) {
 	o := &Outage{Broker: brokers[0], Brokers: brokers, Offline: []string{}, Refusing: []string{}, Lost: []string{}}
 	if a.Cluster.Pasted() {
@@ -100,7 +102,8 @@ func (a *Result) judgeOutage(ctx context.Context, brokers []int32, stop func(up 
 	return o, nil
 }
 
-// noteExceptions says which partitions a safe verdict leaves out.
+// noteExceptions adds to o.Reason the partitions that a safe verdict doesn't cover, because they
+// are ignored or already below min.insync.replicas.
 func (a *Result) noteExceptions(o *Outage) {
 	if len(o.Ignored) > 0 {
 		o.Reason = "apart from " + model.FirstOf(o.Ignored, outageNames, ", ") + ", " + o.Reason
@@ -110,7 +113,9 @@ func (a *Result) noteExceptions(o *Outage) {
 	}
 }
 
-// dropUnstable keeps in a difference only what is certain, and returns what else the answer depends on.
+// dropUnstable removes from d the offline and write-rejecting partitions whose znodes changed on
+// every read, because those results are unreliable. It returns the unstable paths that could affect
+// whether brokers can safely stop.
 func (a *Result) dropUnstable(d *whatif.Difference, brokers []int32) state.UnstablePaths {
 	unstable := a.Cluster.UnstablePaths().Only(func(ref model.ZnodeRef) bool {
 		p := a.Cluster.View().Partition(ref.TopicPartition())
@@ -139,7 +144,8 @@ func stopOnCopy(ctx context.Context, snap *state.Snapshot, whole *state.Cluster,
 	return whatif.Compare(now, after), nil
 }
 
-// copyForStop leaves out the topics that could not be read: what happens to the others is certain all the same.
+// copyForStop returns a copy of the cluster on which to simulate stopping brokers. It omits topics
+// that couldn't be read, which doesn't affect the result for the others.
 func copyForStop(ctx context.Context, snap *state.Snapshot, whole *state.Cluster, brokers []int32) (*whatif.Copy, error) {
 	if known := whole.Coverage(); known.CheckFacts(state.States) != nil {
 		snap = snap.OnlyTopics(func(topic string) bool { return known.CheckTopicFacts(topic, state.States) == nil })
@@ -161,8 +167,9 @@ func stopSteps(whole *state.Cluster, brokers []int32) (steps []model.Change) {
 	return steps
 }
 
-// lossIfAssumedWrong is an error if stopping the brokers loses records for another value of an unknown setting. As
-// all partitions keep their leaders, that can only hit those which have none.
+// lossIfAssumedWrong returns an error if stopping brokers would lose records under a different
+// value of an unknown setting. It is called only when every online partition keeps a leader, so
+// only partitions that are already offline are at risk.
 func (a *Result) lossIfAssumedWrong(ctx context.Context, brokers []int32) error {
 	if a.Cluster.Health().Offline == 0 {
 		return nil
@@ -180,7 +187,8 @@ func (a *Result) lossIfAssumedWrong(ctx context.Context, brokers []int32) error 
 	return nil
 }
 
-// noteClients says what it means to clients that partitions of Kafka's own topics are hit.
+// noteClients adds to o how consumer groups and transactions would be affected if the outage hits
+// partitions of Kafka's internal topics.
 func (a *Result) noteClients(o *Outage, d *whatif.Difference) {
 	for _, topic := range []string{model.GroupMetadataTopic, model.TransactionStateTopic} {
 		inTopic := func(tp model.TopicPartition) bool { return tp.Topic == topic }
@@ -196,8 +204,8 @@ func (a *Result) noteClients(o *Outage, d *whatif.Difference) {
 	}
 }
 
-// ifDownInPaste goes by the in-sync replicas alone. A paste can show that brokers must not stop, but never
-// that they may.
+// ifDownInPaste implements IfDown for pasted output, using only the ISRs. A paste can prove that
+// stopping brokers is unsafe, but never that it is safe.
 func (a *Result) ifDownInPaste(o *Outage) (*Outage, error) {
 	d := a.stopByISR(o.Brokers)
 	a.dropIgnored(o, d)
@@ -211,12 +219,13 @@ func (a *Result) ifDownInPaste(o *Outage) (*Outage, error) {
 	return o, nil
 }
 
-// tooFew tells whether a partition would refuse producers with acks=all if only these replicas were in sync.
+// tooFew reports whether tp would reject acks=all writes if only the replicas in isr were in sync.
 func (a *Result) tooFew(minISR *state.MinISR, tp model.TopicPartition, isr []int32) bool {
 	return minISR.TakesWritesWith(a.Cluster.View(), tp, isr).Obstacle == state.TooFewInSync
 }
 
-// upOf lists those of the brokers that are up.
+// upOf returns the subset of brokers that are up. It returns an error if a broker doesn't exist or
+// its status is unknown.
 func (a *Result) upOf(brokers []int32) (up []int32, err error) {
 	if missing := a.Cluster.CheckFacts(state.ZooKeeperMode); missing != nil {
 		return nil, source.Unknown(missing)
@@ -237,8 +246,8 @@ func (a *Result) upOf(brokers []int32) (up []int32, err error) {
 	return up, nil
 }
 
-// noteHopeless says for which partitions the answer stays the same when all replicas are in sync. A script that
-// waits for a yes would wait for ever.
+// noteHopeless records in o the partitions that would make the stop unsafe even with all their
+// replicas in sync. Without this warning, a script waiting for a safe verdict would wait forever.
 func (a *Result) noteHopeless(o *Outage, d *whatif.Difference) {
 	v, minISR := a.Cluster.View(), a.Cluster.MinISR()
 	var alone, few []string
@@ -260,8 +269,10 @@ func (a *Result) noteHopeless(o *Outage, d *whatif.Difference) {
 	}
 }
 
-// assume says in the reason how many in-sync replicas it takes to be enough. If one would have to be,
-// there is no answer: most clusters ask for two. ask is the flag that asks the brokers, if that can help.
+// assume adds to o.Reason the number of in-sync replicas assumed to be enough for partitions whose
+// min.insync.replicas is unknown. It returns an error if that number would be one, because most
+// clusters require two. The error suggests ask, the flag for querying the brokers, which is "" if
+// querying wouldn't help.
 func (o *Outage) assume(unsure []whatif.Shrunk, ask string) error {
 	if len(unsure) == 0 {
 		return nil
@@ -289,7 +300,8 @@ func (o *Outage) assume(unsure []whatif.Shrunk, ask string) error {
 		state.NameBrokers(o.Brokers), model.Plural(len(alone), "partition"), model.FirstOf(alone, outageNames, ", "), why, config.MinISR)
 }
 
-// onlyCandidate looks for partitions without a leader that only these brokers could lead.
+// onlyCandidate marks o as unsafe if its brokers are the only live in-sync replicas of some offline
+// partition.
 func (a *Result) onlyCandidate(o *Outage) {
 	v := a.Cluster.View()
 	for t := range v.Topics() {
@@ -311,7 +323,7 @@ func (a *Result) onlyCandidate(o *Outage) {
 	}
 }
 
-// unseen names what could change the answer, and can't be known.
+// unseen returns an error if something that kstate can't verify could make it unsafe to stop brokers.
 func (a *Result) unseen(brokers []int32) error {
 	for _, id := range model.Without(a.Cluster.View().Live(), brokers) {
 		if why := a.Cluster.MayLead(id).Objection(); why != "" {
@@ -329,7 +341,8 @@ func (a *Result) unseen(brokers []int32) error {
 	return a.unread(brokers, state.AllFacts)
 }
 
-// unread names one of these facts that could not be read.
+// unread returns an error if any of the facts in needs couldn't be read, or if unreadable broker
+// configs leave min.insync.replicas unknown.
 func (a *Result) unread(brokers []int32, needs state.Facts) error {
 	// Every secured cluster hides all of /config/brokers. There, a value that was given is worth an assumption.
 	_, given := a.Cluster.Config().Settings.MinISR()
@@ -342,8 +355,9 @@ func (a *Result) unread(brokers []int32, needs state.Facts) error {
 	return nil
 }
 
-// unprovenFailover names a sign that new leaders would not be elected, or would not hear of it. The copy shows
-// neither: its controller works, and its brokers answer.
+// unprovenFailover returns an error if there are signs that new leaders wouldn't be elected or
+// wouldn't be notified. A simulation can't show either problem, because its controller always works
+// and its brokers always respond.
 func (a *Result) unprovenFailover(brokers []int32) error {
 	backlog := a.Cluster.Backlog()
 	if task, found := backlog.ControllerInDoubt(); found {
@@ -361,8 +375,8 @@ func (a *Result) unprovenFailover(brokers []int32) error {
 	return nil
 }
 
-// nobodyActs says why nobody would do the right thing if these brokers, which are up, stopped. It is empty if the
-// controller would.
+// nobodyActs returns the reason why the cluster wouldn't fail over properly if the given live
+// brokers stopped, regardless of their partitions. It returns "" if there is none.
 func (a *Result) nobodyActs(brokers []int32) string {
 	stops := func(id int32) bool { return slices.Contains(brokers, id) }
 	if f := rules.First(a.Findings, rules.ControllerOutOfAction...); f != nil {
@@ -403,7 +417,9 @@ func (a *Result) nobodyActs(brokers []int32) string {
 	return ""
 }
 
-// connectionRemains reports whether the first of ends still runs after the stop, and so does another, if there is one.
+// connectionRemains reports whether a connection between the brokers in ends would survive stopping
+// the brokers in stopped. The first broker must keep running, and so must at least one of the
+// others, if there are any.
 func connectionRemains(ends, stopped []int32) bool {
 	left := model.Without(ends, stopped)
 	return slices.Contains(left, ends[0]) && len(left) >= min(len(ends), 2)

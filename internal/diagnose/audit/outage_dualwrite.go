@@ -10,9 +10,10 @@ import (
 	"kstate/model"
 )
 
-// ifDownInDualWrite goes by the in-sync replicas, which are true while a KRaft controller keeps ZooKeeper up to
-// date. That controller cannot be copied, but it elects any other replica that is in sync, and does not stop
-// with a broker. Kafka: PartitionChangeBuilder.electAnyLeader.
+// ifDownInDualWrite implements IfDown for a KRaft migration in dual-write mode, when the ISRs in
+// ZooKeeper are still accurate. A KRaft controller can't be simulated, but the ISRs are enough,
+// because it elects any other in-sync replica and doesn't stop with a broker.
+// Kafka: PartitionChangeBuilder.electAnyLeader.
 func (a *Result) ifDownInDualWrite(o *Outage) (*Outage, error) {
 	v := a.Cluster.View()
 	for _, id := range o.Brokers {
@@ -38,7 +39,8 @@ func (a *Result) ifDownInDualWrite(o *Outage) (*Outage, error) {
 	return o, nil
 }
 
-// stopByISR is what happens if these brokers leave every ISR, and another replica in it takes over.
+// stopByISR predicts the effect of stopping brokers without a simulation. It assumes that they
+// leave every ISR and that a remaining in-sync replica takes over.
 func (a *Result) stopByISR(brokers []int32) *whatif.Difference {
 	v, minISR := a.Cluster.View(), a.Cluster.MinISR()
 	d := &whatif.Difference{}

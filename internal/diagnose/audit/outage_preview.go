@@ -16,7 +16,7 @@ import (
 	"kstate/model"
 )
 
-// PreviewStop is Result.PreviewStop for the last look, whose frame was f.
+// PreviewStop is like Result.PreviewStop but uses the cluster from the last Check, whose frame was f.
 func (m *Monitor) PreviewStop(c model.PreviewElection, f *model.Frame) *model.ElectionPreview {
 	result := &Result{m.audit, m.audit.checker.FindingsExcept(nil, rules.ByBroker, nil)}
 	p := result.PreviewStop(context.Background(), c)
@@ -27,7 +27,8 @@ func (m *Monitor) PreviewStop(c model.PreviewElection, f *model.Frame) *model.El
 	return p
 }
 
-// unsettled says why a copy of the znodes may not behave like the cluster if a broker stops, or returns "".
+// unsettled returns the reason why a simulated stop of broker may not match what the real cluster
+// would do, or "" if there is none.
 func (m *Monitor) unsettled(f *model.Frame, broker int32) string {
 	isHeld := f.Run == model.Paused || f.Pace > 0
 	stopping := model.Without(slices.Concat(f.Cluster().ShuttingDown(), m.stopped), []int32{broker})
@@ -52,7 +53,8 @@ func (m *Monitor) unsettled(f *model.Frame, broker int32) string {
 	return ""
 }
 
-// PreviewStop lets the broker of a scope fail or shut down on a copy, and judges the result as IfDown does.
+// PreviewStop simulates a crash or controlled shutdown of the broker in c.Scope and judges the
+// result as IfDown does.
 func (a *Result) PreviewStop(ctx context.Context, c model.PreviewElection) *model.ElectionPreview {
 	p := &model.ElectionPreview{Strategy: c.Strategy, Scope: c.Scope, Stop: &model.StopVerdict{}}
 	brokers := []int32{c.Scope.Subject.Broker}
@@ -79,8 +81,8 @@ func (a *Result) PreviewStop(ctx context.Context, c model.PreviewElection) *mode
 	return p
 }
 
-// crashStall describes the time between a crash and its elections. Until its session expires, the broker remains a leader
-// and stays in the ISRs.
+// crashStall describes how writes stall between a broker's crash and the resulting elections. Until
+// its ZooKeeper session expires, the broker remains a leader and stays in the ISRs.
 func crashStall(c *state.Cluster, broker int32) string {
 	timeout := "by default 18 s, or 6 s before Kafka 2.5"
 	millis, err := strconv.Atoi(strings.TrimSpace(c.Setting(config.SessionTimeout, "", broker).Value))
@@ -95,7 +97,8 @@ func crashStall(c *state.Cluster, broker int32) string {
 	return "a crash stalls acks=all writes, even where the broker only follows, until its ZooKeeper session expires (" + timeout + ")"
 }
 
-// previewOnCopy fills in the results of a preview.
+// previewOnCopy simulates stopping brokers, stores the resulting elections in p and returns the
+// effect on the cluster.
 func (a *Result) previewOnCopy(ctx context.Context, p *model.ElectionPreview, brokers []int32) (*whatif.Difference, error) {
 	if up, err := a.upOf(brokers); len(up) == 0 {
 		return nil, cmp.Or(err, errors.New(state.NameBrokers(brokers)+" is not registered"))
@@ -123,7 +126,8 @@ func (a *Result) previewOnCopy(ctx context.Context, p *model.ElectionPreview, br
 	return d, nil
 }
 
-// unknownHarm says how unknown settings could make a harmful stop worse. IfDown has its answer without that.
+// unknownHarm describes how unknown settings or unreadable topics could make an unsafe stop even
+// worse. IfDown doesn't need this, because it only has to show that the stop is unsafe.
 func (a *Result) unknownHarm(ctx context.Context, brokers []int32, d *whatif.Difference) (texts []string) {
 	if len(d.Offline)+a.Cluster.Health().Offline > 0 {
 		for _, alt := range state.Alternatives(a.Snapshot, a.Cluster) {

@@ -7,8 +7,9 @@ import (
 	"kstate/model"
 )
 
-// questionOf asks for a copy on which to try the remedies of findings, which are sorted worst first. With
-// repaired, it lacks the znodes that keep a controller from starting.
+// questionOf describes the part of the cluster needed to simulate remedies for the findings in
+// list, which must be sorted most severe first. If repaired is true, the part omits the znodes that
+// prevent a controller from starting.
 func (a *Audit) questionOf(list []model.Finding, repaired bool) whatif.Question {
 	q := whatif.Question{Required: slices.Concat(a.checker.PrerequisiteTopics(), a.checker.SkewSample(), a.checker.StuckSample())}
 	for i := range list {

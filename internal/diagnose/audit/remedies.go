@@ -9,8 +9,9 @@ import (
 	"kstate/model"
 )
 
-// AddRemedies finds out what helps, and notes it with each finding, the least harmful first. It tries that on a
-// copy of a part of the cluster: findings about partitions outside it get only remedies that need no trial.
+// AddRemedies finds remedies for the findings in list and stores them in each finding, least
+// harmful first. It simulates them on a copy of part of the cluster, so findings about partitions
+// outside that part get only remedies that need no simulation.
 func (a *Audit) AddRemedies(list []model.Finding) {
 	open := make([]*model.Finding, 0, len(list))
 	for i := range list {
@@ -37,7 +38,7 @@ func (a *Audit) AddRemedies(list []model.Finding) {
 	}
 }
 
-// offer gives a proposal to those of its findings that it helps with.
+// offer adds p as advice to each of its findings that it helps with, simulating it first if possible.
 func (j *judge) offer(p *rules.Proposal, findings []*model.Finding) {
 	if p.For != nil {
 		findings = []*model.Finding{p.For}
@@ -74,7 +75,8 @@ func hasFullRemedy(f *model.Finding) bool {
 	return slices.ContainsFunc(f.Advice, func(a model.Advice) bool { return a.Tried && a.Worst() == model.Harmless })
 }
 
-// give leaves out what a finding has already, and what does more harm than a mere info is worth.
+// give adds a to f's advice, unless f already has it or f is only an info and a would do
+// disproportionate harm.
 func give(f *model.Finding, a model.Advice) {
 	known := slices.ContainsFunc(f.Advice, func(other model.Advice) bool { return other.ID() == a.ID() })
 	onlyWarns := !a.Tried && a.Worst() == model.HarmsWrites // as of every restart beside a topic with one replica

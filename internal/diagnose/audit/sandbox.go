@@ -14,7 +14,7 @@ import (
 	"kstate/model"
 )
 
-// sandbox is a part of a cluster on whose copies plans are tried.
+// A sandbox holds the part of a cluster on which plans are simulated. Each simulation runs on a fresh copy.
 type sandbox struct {
 	whole    *state.Cluster
 	blockers []state.ZnodeError
@@ -32,7 +32,7 @@ type sandbox struct {
 	last       afterwards
 }
 
-// outcome is what a plan has come to on a copy.
+// An outcome is the result of simulating a plan.
 type outcome struct {
 	after *state.Snapshot
 	harm  harm
@@ -41,7 +41,7 @@ type outcome struct {
 	dead map[model.TopicPartition]bool
 }
 
-// afterwards is what follows from an outcome.
+// An afterwards holds the decoded state of the cluster after a simulated plan, and a checker for it.
 type afterwards struct {
 	of      *outcome
 	cluster *state.Cluster
@@ -70,7 +70,8 @@ func (b *sandbox) close() {
 	}
 }
 
-// alternatives are the same part with the other values of unknown settings.
+// alternatives returns sandboxes for the same part of the cluster, with unknown settings switched
+// to their other values.
 func (b *sandbox) alternatives() []*sandbox {
 	if b.others != nil {
 		return b.others
@@ -84,12 +85,13 @@ func (b *sandbox) alternatives() []*sandbox {
 	return b.others
 }
 
-// helps tells whether a plan has reached the goal of a finding.
+// helps reports whether the plan judged in r resolves f.
 func (b *sandbox) helps(r *ruling, f *model.Finding) bool {
 	return r.err == nil && b.after(r.outcome).checker().Reached(f) && (f.Is(rules.ControllerCannotStart) || !r.leavesDead(f.About()))
 }
 
-// leavesDead tells whether a subject only looks well afterwards.
+// leavesDead reports whether the topic or partition s only looks healthy after the plan, because
+// one of its brokers would reject the controller's requests.
 func (o *outcome) leavesDead(s model.Subject) bool {
 	if s.Kind == model.PartitionSubject {
 		return o.dead[model.TP(s.Topic, s.Partition)]
@@ -102,7 +104,8 @@ func (o *outcome) leavesDead(s model.Subject) bool {
 	return false
 }
 
-// after keeps only the last one, which is nearly always the one that is asked for next.
+// after returns the decoded cluster for o. It caches only the latest result, which is almost always
+// the one needed next.
 func (b *sandbox) after(o *outcome) *afterwards {
 	if b.last.of != o {
 		cluster := state.ClusterOf(o.after)
@@ -111,7 +114,9 @@ func (b *sandbox) after(o *outcome) *afterwards {
 	return &b.last
 }
 
-// checkerOf looks for what stops a controller only if something did before: a plan that adds such a thing has failed.
+// checkerOf returns a checker for the cluster that resulted from a plan. It searches for znodes
+// that block controller startup only if there were some before, because a plan that introduces one
+// has already failed.
 func (b *sandbox) checkerOf(snap *state.Snapshot, cluster *state.Cluster) *rules.Checker {
 	if len(b.blockers) > 0 {
 		if a, err := ofCluster(context.Background(), snap, cluster); err == nil {
@@ -121,7 +126,7 @@ func (b *sandbox) checkerOf(snap *state.Snapshot, cluster *state.Cluster) *rules
 	return newAudit(snap, cluster, b.blockers).checker
 }
 
-// try follows a plan, and then lets the controller change.
+// try simulates p, followed by a controller failover to reveal any delayed harm.
 func (b *sandbox) try(p rules.Plan) (*outcome, error) {
 	c, err := b.follow(p)
 	if c != nil {
@@ -152,8 +157,9 @@ func (b *sandbox) try(p rules.Plan) (*outcome, error) {
 	return o, nil
 }
 
-// follow lets the present controller go on, if it can be copied. A plan that replaces a controller which has left work
-// undone begins with the next one: the copy of the present one works, and has already done that work.
+// follow applies p to a copy of the cluster, keeping the current controller if it can be copied. If
+// p replaces a controller that has left work undone, the simulation starts with the next controller
+// instead, because a copy of the current one would already have done that work.
 func (b *sandbox) follow(p rules.Plan) (*whatif.Copy, error) {
 	switch {
 	case p.Has(rules.MoveController) && !p.Has(rules.StartBroker) && b.whole.Controller().ID < 0:
@@ -167,8 +173,9 @@ func (b *sandbox) follow(p rules.Plan) (*whatif.Copy, error) {
 	return whatif.Unattended(b.part.Snapshot, b.whole, p.Changes())
 }
 
-// onceUnblocked is what the next controller does after steps that repair one of several topics which keep it from
-// starting, when the others have been repaired too. Their harm shows only then. It is nil for other steps.
+// onceUnblocked handles steps that repair one of several topics that block controller startup. It
+// returns what the next controller would do if the other topics were repaired too, because only
+// then does the harm of the steps show. It returns nil for any other steps.
 func (b *sandbox) onceUnblocked(c *whatif.Copy, o *outcome, steps []model.Change) *whatif.Difference {
 	others := map[string]bool{}
 	for _, blocker := range b.blockers {
@@ -186,7 +193,8 @@ func (b *sandbox) onceUnblocked(c *whatif.Copy, o *outcome, steps []model.Change
 	return b.difference(c.NextController(state.ClusterOf(o.after.OnlyTopics(func(topic string) bool { return !others[topic] }))))
 }
 
-// difference is what has become of the part on a copy, which it closes. It is nil if no controller starts.
+// difference returns how c differs from the sandbox's initial state, and closes c. It returns nil
+// if err is non-nil, which means that no controller could start.
 func (b *sandbox) difference(c *whatif.Copy, err error) *whatif.Difference {
 	if err != nil {
 		return nil
@@ -195,7 +203,9 @@ func (b *sandbox) difference(c *whatif.Copy, err error) *whatif.Difference {
 	return c.Since(b.before)
 }
 
-// weigh notes the harm of now, and that of later as far as the next controller would not do it anyway.
+// weigh records a plan's harm in o, given its effects now and later, after a controller failover.
+// It leaves out later harm that a failover would cause even without the plan. It returns an error
+// if the plan takes a partition offline or prevents a failover.
 func (b *sandbox) weigh(o *outcome, now, later *whatif.Difference) error {
 	if later == nil && b.anyway() != nil {
 		return errors.New("no other controller could take over afterwards")

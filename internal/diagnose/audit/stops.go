@@ -7,8 +7,8 @@ import (
 	"kstate/internal/diagnose/rules"
 )
 
-// objectionToStop is rules.Facts.ObjectionToStop. It has a checker of its own, with these facts, because the audit's
-// checker may ask in the middle of its rules.
+// objectionToStop returns the function for rules.Facts.ObjectionToStop. The function uses a separate checker
+// with the given facts, because the audit's own checker may call it while running its rules.
 func (a *Audit) objectionToStop(facts rules.Facts) func(id int32) string {
 	judged := sync.OnceValue(func() *Result {
 		own := *a

@@ -9,7 +9,8 @@ import (
 	"kstate/model"
 )
 
-// Verdict says whether a cluster is healthy. A problem that is certain beats whatever is not known.
+// A Verdict says whether a cluster is healthy. A definite problem makes the cluster unhealthy even
+// if the check was incomplete.
 type Verdict struct {
 	Healthy state.Verdict
 	Summary string // of the problems that count; or why it is undecided
@@ -19,8 +20,8 @@ type Verdict struct {
 	NotKnown []string // what was not looked at, whether that leaves a doubt or not
 }
 
-// Verdict judges the findings of at least this severity. doubts are those of the source, such as a ZooKeeper
-// without a quorum.
+// Verdict decides whether the cluster is healthy, counting only findings of severity least or worse. The
+// doubts are reasons to distrust the data source, such as a ZooKeeper ensemble without a quorum.
 func (a *Result) Verdict(least model.Severity, doubts []string) Verdict {
 	known := a.Cluster.Coverage()
 	v := Verdict{NotKnown: append(a.Cluster.NotKnown(), known.NotRead(state.AllFacts|state.BrokerSettings)...)}
@@ -49,7 +50,8 @@ func (a *Result) Verdict(least model.Severity, doubts []string) Verdict {
 // the cluster works.
 const healthNeeds = state.AllFacts &^ (state.ZooKeeperMode | state.LiveBrokers)
 
-// hasProblem does not count a znode that kstate could not read: that is no fault of the cluster.
+// hasProblem reports whether any finding is an error or has severity least. It ignores znodes that
+// kstate couldn't read, because they aren't a fault of the cluster.
 func hasProblem(findings []model.Finding, least model.Severity) bool {
 	return slices.ContainsFunc(findings, func(f model.Finding) bool {
 		return (f.Severity == model.SeverityError || f.Severity == least) && !f.Is(rules.NoPermission, rules.ReadFailed)
