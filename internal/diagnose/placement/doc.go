@@ -1,5 +1,7 @@
-// Package placement chooses brokers for the new replicas of a repair: to replace brokers, or to raise a replication
-// factor. It moves no other replica, so it does not balance data.
+// Package placement chooses brokers for new replicas when brokers are replaced or a replication
+// factor is raised. It doesn't move any other replicas, so it doesn't rebalance data.
 //
-// It works on a model.View, and reads and writes nothing. The caller must report the partitions that are left out.
+// Plan takes a Goal and returns the reassignments that achieve it. The package works on a
+// model.View and does no I/O. Callers must report the partitions in Result.LeftOut, which can't be
+// reassigned yet.
 package placement

@@ -7,7 +7,7 @@ import (
 	"kstate/model"
 )
 
-// Goal says which replicas are wanted.
+// A Goal specifies which brokers to replace and the minimum replication factor to reach.
 type Goal struct {
 	Topic      string  // empty for all topics
 	Replace    []int32 // the brokers that give up their replicas
@@ -15,7 +15,7 @@ type Goal struct {
 	AllowFewer bool    // a replica for which no broker is left is dropped
 }
 
-// Obstacle is why a partition cannot be reassigned now.
+// An Obstacle is a reason why a partition can't be reassigned right now.
 type Obstacle uint8
 
 // The obstacles, in the order in which to remove them.
@@ -27,7 +27,8 @@ const (
 	TooFewBrokers
 )
 
-// Result has each partition that misses the goal, in order, in one of its fields.
+// A Result lists the partitions that don't meet a Goal yet. Each appears in exactly one field, and
+// the lists are sorted.
 type Result struct {
 	Moves   []model.PartitionReassignment
 	Running []model.PartitionReassignment // these reach the goal when their reassignment ends
@@ -37,8 +38,9 @@ type Result struct {
 // vacant stands for a replica that has no broker yet.
 const vacant int32 = -1
 
-// Plan places the new replicas on brokers that are up and not unfit. Each goes to a rack with the fewest replicas of
-// its partition, and within that rule to the brokers with the fewest replicas.
+// Plan returns the reassignments that achieve goal. It places new replicas on live brokers for
+// which unfit returns false. Each replica goes to a rack that holds the fewest of its partition's
+// replicas, and within that constraint to the brokers with the fewest replicas overall.
 func Plan(v *model.View, goal Goal, unfit func(id int32) bool) Result {
 	usable := goal.usable(v, unfit)
 	result := Result{LeftOut: map[Obstacle][]model.TopicPartition{}}
@@ -65,8 +67,8 @@ func Plan(v *model.View, goal Goal, unfit func(id int32) bool) Result {
 	return result
 }
 
-// Anew places partitions that keep none of their replicas. It is for an edit of the topic's znode: no reassignment
-// can do that without a leader.
+// Anew chooses all-new replicas for the listed partitions. The result is meant to be written
+// directly to the topics' znodes, because a partition without a leader can't be reassigned.
 func Anew(v *model.View, list []model.TopicPartition, unfit func(id int32) bool) map[model.TopicPartition][]int32 {
 	moves := make([]model.PartitionReassignment, len(list))
 	for i, tp := range list {
@@ -84,7 +86,8 @@ func (g Goal) usable(v *model.View, unfit func(id int32) bool) []int32 {
 	return slices.DeleteFunc(model.Without(v.Live(), g.Replace), unfit)
 }
 
-// slots keeps the position of each replica, so that the other brokers keep their share of preferred leaders.
+// slots returns replicas with a vacant slot for each replica that g replaces or adds. The remaining
+// replicas keep their positions, so that their brokers keep their share of preferred leaders.
 func (g Goal) slots(replicas []int32) []int32 {
 	slots := slices.Repeat([]int32{vacant}, max(len(replicas), g.Factor))
 	for i, id := range replicas {
@@ -95,8 +98,9 @@ func (g Goal) slots(replicas []int32) []int32 {
 	return slots
 }
 
-// awaitsMove tells whether a partition whose target meets the goal does not meet it yet: a replica that is being
-// added does not count, and one that is being removed still does.
+// awaitsMove reports whether a partition whose target replicas meet g must still wait for its
+// reassignment to finish. Replicas that are being added don't count yet, and replicas that are
+// being removed still do.
 func (g Goal) awaitsMove(a model.ReplicaAssignment) bool {
 	return len(a.Origin()) < g.Factor || slices.ContainsFunc(a.Removing, func(id int32) bool { return slices.Contains(g.Replace, id) })
 }
@@ -119,8 +123,8 @@ func (g Goal) obstacle(v *model.View, tp model.TopicPartition, slots, usable []i
 	return none
 }
 
-// fill gives each partition one broker in a round, because that choice limits its next one. It drops the slots for
-// which no broker is left.
+// fill assigns usable brokers to the vacant slots in moves and drops any slots that it can't fill. It fills
+// one slot per partition in each round, because each choice constrains that partition's next one.
 func fill(v *model.View, moves []model.PartitionReassignment, usable []int32) {
 	loads := map[int32]int{}
 	racks := map[int32]string{}
@@ -143,8 +147,9 @@ func fill(v *model.View, moves []model.PartitionReassignment, usable []int32) {
 	}
 }
 
-// fillable lists the slots of the moves that can get another broker. Neighbours get different brokers, so those
-// that lack their preferred leader stand together.
+// fillable returns the replica lists in moves that have a vacant slot and a usable broker to fill
+// it. Adjacent lists get different brokers, so it groups the lists by vacant position, which
+// spreads out the new preferred leaders.
 func fillable(moves []model.PartitionReassignment, usable []int32) (open [][]int32) {
 	for _, move := range moves {
 		if slices.Contains(move.Replicas, vacant) && len(model.Without(usable, move.Replicas)) > 0 {
@@ -155,7 +160,8 @@ func fillable(moves []model.PartitionReassignment, usable []int32) (open [][]int
 	return open
 }
 
-// inEmptiestRacks counts the brokers without a rack as one rack.
+// inEmptiestRacks returns the candidates in the racks that hold the fewest of the given replicas.
+// Brokers without a rack count as one rack.
 func inEmptiestRacks(candidates, replicas []int32, racks map[int32]string) []int32 {
 	used := map[string]int{}
 	for _, id := range replicas {
