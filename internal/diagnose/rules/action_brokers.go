@@ -16,7 +16,8 @@ const (
 	replicasCatchUp = "catch_up"
 )
 
-// onEach takes all steps on one broker before it turns to the next.
+// onEach returns the changes that apply steps to each of the given brokers, finishing one broker
+// before moving to the next.
 func onEach(ids []int32, steps ...string) (list []model.Change) {
 	for _, id := range ids {
 		for _, step := range steps {
@@ -26,7 +27,8 @@ func onEach(ids []int32, steps ...string) (list []model.Change) {
 	return list
 }
 
-// start is the bare action. adviser.bringBack knows the order and the conditions that make it safe.
+// start returns a plan that starts the given brokers without any precautions. Use adviser.bringBack
+// to get a safe order and conditions.
 func start(ids ...int32) Plan {
 	a := action{kind: StartBroker, verb: model.ActionStart, words: "start " + brokers(ids), brokers: ids, changes: onEach(ids, brokerUp)}
 	for _, id := range ids {
@@ -35,8 +37,9 @@ func start(ids ...int32) Plan {
 	return planOf(a)
 }
 
-// startEmpty looks like any start to the controller. But where such a broker is the last replica in sync,
-// it then leads with an empty log.
+// startEmpty returns a plan that starts the given brokers with empty disks. The controller can't
+// tell this from a normal start, so a broker that was a partition's last in-sync replica will
+// become its leader with an empty log.
 func startEmpty(ids ...int32) Plan {
 	words := byNumber(ids, fmt.Sprintf("start an empty broker with id %d", ids[0]), "start "+brokers(ids)+" with empty disks")
 	plan := planOf(action{kind: StartEmptyBroker, verb: model.ActionStartEmpty, words: words, brokers: ids,
@@ -59,8 +62,8 @@ func (pl *planner) restart(ids ...int32) Plan {
 	return planOf(a)
 }
 
-// startByHand is a start with a change that only a person can make, or a restart of the brokers that are up.
-// ids is nil if the operator chooses the brokers.
+// startByHand returns a plan that starts the given brokers after a manual change, or restarts them
+// if they are running. A nil ids means that the operator chooses the brokers.
 func startByHand(ids []int32, format string, args ...any) Plan {
 	return planOf(action{verb: model.ActionOther, words: fmt.Sprintf(format, args...), brokers: ids, startsByHand: true})
 }
@@ -74,20 +77,23 @@ func moveController() Plan {
 		screen: []model.Command{model.MoveController{}}, changes: []model.Change{{Do: znodeDeleted, Path: model.ControllerPath}}})
 }
 
-// awaitSync shows on a copy what follows once the brokers are in sync, not that they will be.
+// awaitSync returns a plan that waits for the given brokers to catch up. Simulating it shows what
+// happens once they are in sync, but doesn't prove that they will get there.
 func awaitSync(kind model.RemedyKind, ids ...int32) Plan {
 	return planOf(action{kind: kind, verb: model.ActionWait, words: "wait for " + brokers(ids) + " to catch up", brokers: ids, changes: onEach(ids, replicasCatchUp)})
 }
 
 func waitFor(ids ...int32) Plan { return awaitSync(AwaitReplica, ids...).withoutTrial() }
 
-// repairNetwork mends the link between two brokers, or all links of one.
+// repairNetwork returns a plan to repair the connection between two brokers, or all connections of
+// a single broker.
 func repairNetwork(words string, ids ...int32) Plan {
 	ids = slices.DeleteFunc(model.Distinct(ids), func(id int32) bool { return id < 0 })
 	return planOf(action{verb: model.ActionRepairNetwork, words: words, brokers: ids})
 }
 
-// repairDir and dropDir can't be tried, because a copy's broker can't lose one directory.
+// repairDir returns a plan to fix a broker's failed log directory. Neither this plan nor dropDir's
+// can be simulated, because a simulated broker can't lose a single directory.
 func repairDir(id int32, how string) Plan {
 	repair := action{verb: model.ActionRepairDir, words: fmt.Sprintf("%s broker %d's failed log directory", how, id), brokers: []int32{id},
 		screen: []model.Command{model.RepairLogDirs{Broker: id}}}
@@ -98,8 +104,8 @@ func dropDir(id int32) Plan {
 	return planOf(action{verb: model.ActionDropDir, words: fmt.Sprintf("remove the failed directory from broker %d's log.dirs", id), brokers: []int32{id}})
 }
 
-// folderNames names the directories of a topic's partitions one by one, because a pattern could match those of
-// other topics.
+// folderNames lists the directory names of the given partitions of a topic, abbreviating a long consecutive
+// run as a range. It avoids wildcards, which could also match another topic's directories.
 func folderNames(list []model.TopicPartition) string {
 	first, last := list[0], list[len(list)-1]
 	if len(list) > FewLines && int(last.Partition-first.Partition) == len(list)-1 {

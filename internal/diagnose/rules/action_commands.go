@@ -11,7 +11,8 @@ import (
 	"kstate/model"
 )
 
-// Target names the cluster to the commands of remedies. With the zero value, the operator has to fill that in.
+// A Target holds the connection options to include in the commands that remedies suggest. With the
+// zero Target, the operator has to fill in the cluster's address.
 type Target struct {
 	Flags         string // for kstate, quoted for a shell
 	WhyFlags      string // for kstate why, which also reads a saved cluster; empty if they are the same
@@ -39,7 +40,7 @@ func isBlank(word string) bool {
 	return word == blankValue || word == blankACL || word == blankAdminConfig || word == BlankLogin
 }
 
-// program is what runs a command, and how that reaches the cluster.
+// A program identifies the tool that runs a command and how the tool connects to the cluster.
 type program uint8
 
 const (
@@ -52,18 +53,19 @@ const (
 	transactions
 )
 
-// command is a command line without what a Target adds.
+// A command is a command line without the connection options, which come from a Target.
 type command struct {
 	program program
 	args    []string
 }
 
-// kstate takes its fixed words as one string, and then arguments that may contain anything.
+// kstate returns a command that runs kstate. It splits words at spaces and appends args unchanged,
+// so args may contain any text.
 func kstate(words string, args ...[]string) command {
 	return command{kstateProgram, append(strings.Fields(words), slices.Concat(args...)...)}
 }
 
-// option is a flag with its value, or nothing if that is empty.
+// option returns a flag and its value as command-line arguments, or nil if value is empty.
 func option(name, value string) []string {
 	if value == "" {
 		return nil
@@ -71,7 +73,8 @@ func option(name, value string) []string {
 	return []string{name, value}
 }
 
-// partitionOptions names partitions of one topic.
+// partitionOptions returns the --topic and --partition flags that select the given partitions,
+// which must all belong to one topic.
 func partitionOptions(list ...model.TopicPartition) []string {
 	args := option("--topic", list[0].Topic)
 	for _, tp := range list {
@@ -80,7 +83,8 @@ func partitionOptions(list ...model.TopicPartition) []string {
 	return args
 }
 
-// words lacks the flags of kstate, which model.Action.CommandLine adds.
+// words returns the program name and arguments, including the connection options for Kafka's tools.
+// It omits kstate's own connection flags, which model.Action.CommandLine adds.
 func (c command) words(to Target) []string {
 	zookeeper := cmp.Or(to.ZooKeeper, placeholder)
 	switch c.program {
@@ -114,20 +118,23 @@ func (c command) line(to Target) string {
 	return strings.Join(words, " ")
 }
 
-// argv is what a shell makes of the printed command. It is not complete if the operator has to fill something in.
+// argv returns the arguments that a shell would parse from the printed command. The complete result
+// is false if the operator still has to fill in a value.
 func (c command) argv(to Target) (argv []string, complete bool) {
 	argv = shell.Split(model.Action{Command: c.line(to)}.CommandLine(cmp.Or(to.Flags, " --zookeeper "+placeholder)))
 	return argv, !c.hasBlank() && !slices.Contains(argv, placeholder) && !slices.ContainsFunc(argv, isBlank)
 }
 
-// hasBlank tells that the operator has to fill in a value, whatever the Target is.
+// hasBlank reports whether the command contains a value that the operator must fill in regardless
+// of the Target.
 func (c command) hasBlank() bool {
 	return slices.ContainsFunc(c.args, func(arg string) bool { return isBlank(arg) || strings.Contains(arg, gap) })
 }
 
 func (pl *planner) bootstrapOption() []string { return option("--bootstrap-server", pl.bootstrap()) }
 
-// findBootstrap chooses a broker for commands: one that has answered, or else one that needs no login.
+// findBootstrap returns the broker address to use in suggested commands, or a placeholder if none is
+// suitable. It prefers a broker that has responded, and then a PLAINTEXT listener, which needs no login.
 func (pl *planner) findBootstrap() string {
 	best, bestRank := placeholder, 0
 	offer := func(address string, rank int) {
@@ -155,10 +162,10 @@ func (pl *planner) findBootstrap() string {
 	return best
 }
 
-// unfit tells whether a broker must not be made a leader.
+// unfit reports whether there is a known reason not to make the broker a leader.
 func (pl *planner) unfit(id int32) bool { return pl.mayLead(id).Objection() != "" }
 
-// seeWhy is for what has an explanation of its own.
+// seeWhy returns a plan that refers the operator to kstate why for the subject s.
 func seeWhy(s model.Subject) Plan {
 	words := strings.TrimSpace(fmt.Sprintf("look at %s %s", s.Kind, s.Name()))
 	if s.Name() == "" {
@@ -172,7 +179,8 @@ func seeMigration() Plan {
 		"whether you can roll it back", command: kstate("migrate status")})
 }
 
-// migrateBack needs a person, who has to know what the KRaft controllers are doing.
+// migrateBack returns a plan that runs kstate migrate back. The step is marked as manual because
+// the operator has to know what the KRaft controllers are doing.
 func migrateBack(words string, flags ...string) Plan {
 	return planOf(action{verb: model.ActionOther, words: words, command: kstate("migrate back", flags)})
 }

@@ -13,7 +13,8 @@ func electionOf(s model.Strategy, subject model.Subject) []model.Command {
 	return []model.Command{model.RunElection{Strategy: s, Scope: model.Scope{Subject: subject}}}
 }
 
-// electPreferred writes the znode, as its command does. That fails while an earlier request is there.
+// electPreferred returns a plan that runs a preferred leader election for tp. Like the real command, the
+// simulated change creates the election znode, so it fails while an earlier request is pending.
 func (pl *planner) electPreferred(tp model.TopicPartition) Plan {
 	request := model.EncodePreferredReplicaElection([]model.TopicPartition{tp})
 	return planOf(action{kind: ElectPreferred, verb: model.ActionRun, words: "elect the preferred leader for " + tp.String(),
@@ -41,7 +42,8 @@ func (pl *planner) balanceLeaders() Plan {
 		changes: []model.Change{{Do: "balance"}}}).noting(pl.unaskedLeaders())
 }
 
-// unaskedLeaders is the caveat of an election that takes partitions from leaders that work.
+// unaskedLeaders returns the caveat for an election that replaces working leaders when the brokers
+// haven't been queried. It returns "" if they have.
 func (pl *planner) unaskedLeaders() string {
 	if pl.answers().Asked() {
 		return ""
@@ -54,7 +56,8 @@ func uncleanRequest(list ...model.TopicPartition) model.Change {
 	return model.Change{Do: "elect", Strategy: model.OfflineUncleanStrategy.String(), Partitions: names}
 }
 
-// requestUnclean asks for an unclean election of the partitions that scope selects.
+// requestUnclean returns a plan that requests an unclean election for the partitions in list. The
+// scope argument holds the command-line flags that select them.
 func (pl *planner) requestUnclean(list []model.TopicPartition, scope []string) Plan {
 	a := action{kind: ElectUnclean, verb: model.ActionRun, words: "run an unclean election for " + NamePartitions(list),
 		command: kstate("elect run --strategy unclean", scope, pl.bootstrapOption()), changes: []model.Change{uncleanRequest(list...)}}
@@ -71,8 +74,9 @@ func (pl *planner) requestUnclean(list []model.TopicPartition, scope []string) P
 	return planOf(a)
 }
 
-// electUnclean gives leaders to these offline partitions, which are sorted. last tells that no others are offline
-// by then, so that a command need not name very many.
+// electUnclean returns a plan that runs unclean elections for the offline partitions in list, which
+// must be sorted. Set last if no other partitions will be offline by then, so that the command can
+// select a whole topic or the whole cluster instead of naming many partitions.
 func (pl *planner) electUnclean(list []model.TopicPartition, last bool) Plan {
 	const widens = "the election will also cover partitions that go offline before you run it, so check its plan"
 	groups := groupByTopic(list)
@@ -96,7 +100,9 @@ func (pl *planner) electUnclean(list []model.TopicPartition, last bool) Plan {
 	return then(plan, series(steps, "run an unclean election for %s", NamePartitions(list)).triedAtOnce(uncleanRequest(list...)))
 }
 
-// compareLogs is empty unless the brokers' answers could lead to a better election.
+// compareLogs returns a step that suggests querying the brokers to find the longest log before an
+// unclean election. It returns an empty plan if they have already been queried or their responses
+// couldn't improve the choice.
 func (pl *planner) compareLogs(list []model.TopicPartition) Plan {
 	if pl.answers().Asked() || !slices.ContainsFunc(list, func(tp model.TopicPartition) bool { return pl.unaskedLogs(tp) != "" }) {
 		return Plan{}
@@ -105,7 +111,9 @@ func (pl *planner) compareLogs(list []model.TopicPartition) Plan {
 		words: "if you can, rerun with --ask-brokers and follow the steps shown to elect the replica with the longest log"})
 }
 
-// givingUp is the price of an unclean election. The only replica of a partition has all that there is.
+// givingUp returns a plan with no actions that records which of the given partitions may lose
+// records in an unclean election. A partition loses nothing if an in-sync replica is online or it
+// has only one replica.
 func (pl *planner) givingUp(list []model.TopicPartition) (plan Plan) {
 	for _, tp := range list {
 		p := pl.view.Partition(tp)
@@ -117,9 +125,10 @@ func (pl *planner) givingUp(list []model.TopicPartition) (plan Plan) {
 	return plan
 }
 
-// allowUncleanOnce works on every release. The request for an unclean election came with Kafka 2.4, and
-// a controller older than 2.1 does not notice the setting by itself.
-// Kafka 2.1: KafkaController.TopicUncleanLeaderElectionEnable.
+// allowUncleanOnce returns a plan that enables unclean election for the given topics, moves the
+// controller and disables the setting again. Unlike an unclean election request, which needs Kafka
+// 2.4, this works on every release. The controller has to move because before 2.1 it doesn't react
+// to the config change. Kafka 2.1: KafkaController.TopicUncleanLeaderElectionEnable.
 func (pl *planner) allowUncleanOnce(topics []string) Plan {
 	topics = slices.DeleteFunc(topics, pl.unclean)
 	undo := pl.configureAll(AllowUnclean, topics, model.UncleanSetting, "false")
@@ -131,7 +140,8 @@ func (pl *planner) allowUncleanOnce(topics []string) Plan {
 	return then(pl.configureAll(AllowUnclean, topics, model.UncleanSetting, "true"), moveController().adding(" and wait until it has elected leaders"), undo)
 }
 
-// unaskedLogs is the caveat of an unclean election that has several candidates.
+// unaskedLogs returns the caveat for an unclean election in which tp has several online replicas
+// and kstate can't tell which has the most records. Otherwise it returns "".
 func (pl *planner) unaskedLogs(tp model.TopicPartition) string {
 	live := pl.onlineReplicas(tp)
 	unknown := func(id int32) bool {
@@ -144,9 +154,11 @@ func (pl *planner) unaskedLogs(tp model.TopicPartition) string {
 	return "kstate can't tell which of " + brokers(live) + " has the most records"
 }
 
-// bestOrder is the order of replicas in which an unclean election chooses the longest log, or the newest if they have
-// diverged. Kafka takes the first replica that is up, whatever it has. order is nil if no better one is known, and
-// merit is what its first replica has. Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
+// bestOrder returns a replica order that makes an unclean election choose the longest log, or the
+// newest log if the replicas have diverged. The order matters because Kafka elects the first live
+// replica regardless of its contents. The merit result describes that replica's advantage, such as
+// "the most records". The order is nil if no improvement is known.
+// Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
 func (pl *planner) bestOrder(tp model.TopicPartition) (order []int32, merit string) {
 	if !pl.answers().Asked() || pl.view.PartitionState(tp) != model.OfflinePartition {
 		return nil, ""
@@ -167,9 +179,11 @@ func (pl *planner) bestOrder(tp model.TopicPartition) (order []int32, merit stri
 	return append([]int32{best}, model.Without(pl.view.Assignment(tp).Replicas, []int32{best})...), merit
 }
 
-// putBestFirst prepares allowUncleanOnce, which elects all offline partitions of its topics. Before Kafka 2.4, a
-// reassignment cannot reorder those, so it edits the znodes. The controller must have read them before the setting
-// changes, because from Kafka 2.1 on it then elects at once.
+// putBestFirst returns a plan that moves each offline partition's best replica to the front, in
+// preparation for allowUncleanOnce, which elects leaders for all of a topic's offline partitions.
+// It edits the topic znodes because a reassignment can't reorder offline partitions before Kafka
+// 2.4. It then moves the controller, which must read the new order before the config change
+// triggers an immediate election on Kafka 2.1 and later.
 func (pl *planner) putBestFirst(topics []string) Plan {
 	var edits []Plan
 	for _, topic := range topics {
@@ -199,8 +213,8 @@ func (pl *planner) putBestFirst(topics []string) Plan {
 		"or Kafka will elect shorter logs", len(edits)), moveController().adding(" so that it reads the new order"))
 }
 
-// passedOverInMove is the caveat for partitions whose best replica cannot be put first, because a reassignment
-// decides their order. It returns "" if there are none.
+// passedOverInMove returns a caveat naming the partitions whose best replica can't be put first
+// because a reassignment controls the replica order. It returns "" if there are none.
 func (pl *planner) passedOverInMove(list []model.TopicPartition) string {
 	list = slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool {
 		if !pl.isMoving(tp) {
@@ -217,7 +231,9 @@ func (pl *planner) passedOverInMove(list []model.TopicPartition) string {
 		"--ask-brokers)"
 }
 
-// electLongestLog elects the first replica of bestOrder by requests. order is nil if that is needless or not possible.
+// electLongestLog returns a plan that reorders tp's replicas according to bestOrder and then
+// requests an unclean election, along with the new order. The order is nil if reordering is
+// unnecessary or impossible.
 func (pl *planner) electLongestLog(tp model.TopicPartition) (plan Plan, order []int32) {
 	order, merit := pl.bestOrder(tp)
 	if order == nil || pl.view.Assignment(tp).IsBeingReassigned() || pl.mayPredate24() {
@@ -233,7 +249,8 @@ func (pl *planner) electLongestLog(tp model.TopicPartition) (plan Plan, order []
 	return plan, order
 }
 
-// electBest is electUnclean, but begins with the partitions whose longest log Kafka would pass over.
+// electBest is like electUnclean, but first uses electLongestLog for the partitions where Kafka
+// would otherwise elect a worse replica.
 func (pl *planner) electBest(list []model.TopicPartition, last bool) Plan {
 	var steps []Plan
 	var reordered, rest []model.TopicPartition

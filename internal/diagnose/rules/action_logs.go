@@ -11,7 +11,7 @@ import (
 // The brokers' answers show symptoms. Where one has several causes with different remedies, its plan begins with
 // the log that tells them apart.
 
-// logFile is one of the files that a broker writes with Kafka's own log4j.properties.
+// A logFile is the name of a log file that a broker writes under Kafka's default log4j.properties.
 type logFile string
 
 const (
@@ -20,16 +20,16 @@ const (
 	stateChangeLog logFile = "state-change.log"
 )
 
-// pattern also matches the older files, because Kafka rolls its logs every hour.
+// pattern returns a glob that matches the file and its rotated copies, since Kafka rolls its logs every hour.
 func (f logFile) pattern() string { return string(f) + "*" }
 
 // connectionFaults are why one broker's requests fail at another. From outside, all look the same.
 const connectionFaults = "the network connection, TLS, authentication or a missing ClusterAction ACL"
 
-// slowness is the commonest cause of a follower's lag. Between two looks, it may seem to stand still.
+// slowness is the most common cause of follower lag. A slow follower may appear stalled between two checks.
 const slowness = "a slow link, disk or broker"
 
-// readLogs is a look at the conclusion that kstate replay draws from a broker's logs.
+// readLogs returns a plan that runs kstate replay to diagnose a problem from a broker's log files.
 func readLogs(words string, files ...logFile) Plan {
 	var patterns []string
 	for _, file := range files {
@@ -42,14 +42,16 @@ func askBrokers(words string) Plan {
 	return planOf(action{verb: model.ActionLook, words: words, command: kstate("audit --ask-brokers")})
 }
 
-// findCause names the possible causes of a symptom, and the logs of a broker that tell which one it is.
+// findCause returns a plan that lists a symptom's possible causes and tells the operator to check
+// the broker's log files to see which one applies.
 func findCause(id int32, causes string, files ...logFile) Plan {
 	where := strings.Join(fileNames(files), " and ")
 	return readLogs(fmt.Sprintf("find the cause in broker %d's %s (%s)", id, where, causes), files...)
 }
 
-// findCauseAtController is findCause for the controller's requests to a broker. kstate's own controller writes no
-// such files, so then the receiver's have to do.
+// findCauseAtController is like findCause for problems with the controller's requests to receiver.
+// It points to the controller's log files, or to the receiver's if the controller isn't a live
+// broker. In particular, kstate's own controller writes no log files.
 func (pl *planner) findCauseAtController(receiver int32, causes string) Plan {
 	controller := pl.status().ID
 	if !pl.view.IsLive(controller) || pl.isOwnController(controller) {
@@ -58,12 +60,13 @@ func (pl *planner) findCauseAtController(receiver int32, causes string) Plan {
 	return findCause(controller, causes, controllerLog, stateChangeLog)
 }
 
-// SeeksCause tells that the plan is for a symptom, so that even a successful trial does not make it a fix.
+// SeeksCause reports whether the plan includes reading broker logs to find a symptom's cause. If
+// so, even a successful simulation doesn't prove that the plan is a fix.
 func (p Plan) SeeksCause() bool {
 	return slices.ContainsFunc(p.actions, func(a action) bool { return a.readsLogs })
 }
 
-// splitAfterLogs separates the looks at logs with which a plan begins from the rest of it.
+// splitAfterLogs splits the plan into its leading log-reading actions and the rest.
 func (p Plan) splitAfterLogs() (looks, rest Plan) {
 	n := 0
 	for n < len(p.actions) && p.actions[n].readsLogs {
@@ -74,7 +77,8 @@ func (p Plan) splitAfterLogs() (looks, rest Plan) {
 	return looks, p
 }
 
-// withoutLogs is the plan for the lab, whose brokers write none.
+// withoutLogs returns the plan without its log-reading actions. It is used in the lab, whose
+// simulated brokers write no log files.
 func (p Plan) withoutLogs() Plan {
 	p.actions = slices.DeleteFunc(slices.Clone(p.actions), func(a action) bool { return a.readsLogs })
 	return p

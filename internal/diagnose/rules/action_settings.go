@@ -12,9 +12,9 @@ import (
 	"kstate/model"
 )
 
-// alterConfig changes the settings of a topic, a broker or all brokers with Kafka's tool. That goes through
-// ZooKeeper before Kafka 2.5, and through a broker from 3.0 on. In between, a topic can be changed either way.
-// Kafka: ConfigCommand.
+// alterConfig returns a plan that uses kafka-configs.sh to change the config of a topic, a broker
+// or all brokers. The tool connects to ZooKeeper before Kafka 2.5 and to a broker from 3.0 on. In
+// the releases between, topic configs can be changed either way. Kafka: ConfigCommand.
 func (pl *planner) alterConfig(a action, path string, change ...string) Plan {
 	release := pl.release()
 	entity := []string{"brokers", "--entity-name", model.ChildName(path)}
@@ -38,7 +38,8 @@ func (pl *planner) alterConfig(a action, path string, change ...string) Plan {
 	return planOf(a)
 }
 
-// changedSettings is the content of a topic's config znode after a change.
+// changedSettings returns the data that the topic's config znode would hold after deleting the keys
+// in removed and applying the values in set.
 func (pl *planner) changedSettings(topic string, removed []string, set map[string]string) []byte {
 	settings := map[string]string{}
 	maps.Copy(settings, pl.topicSettings(topic))
@@ -49,7 +50,8 @@ func (pl *planner) changedSettings(topic string, removed []string, set map[strin
 	return model.EncodeConfig(settings)
 }
 
-// configure sets one setting of a topic. Without a broker that is up, it edits the znode.
+// configure returns a plan that sets one topic config. If no broker is up, the plan edits the
+// config znode directly where possible.
 func (pl *planner) configure(kind model.RemedyKind, topic, key, value string) Plan {
 	path, data := model.TopicConfigPath(topic), pl.changedSettings(topic, nil, map[string]string{key: value})
 	words := fmt.Sprintf("set %s=%s for %s", key, value, topic)
@@ -63,7 +65,8 @@ func (pl *planner) configure(kind model.RemedyKind, topic, key, value string) Pl
 	return pl.alterConfig(a, path, "--add-config", key+"="+value)
 }
 
-// unconfigure removes settings that a topic has. Kafka's tool fails at one that is not there.
+// unconfigure returns a plan that removes keys from a topic's config. Every key must be set on the
+// topic, or kafka-configs.sh will fail.
 func (pl *planner) unconfigure(kind model.RemedyKind, topic string, keys ...string) Plan {
 	path, data := model.TopicConfigPath(topic), pl.changedSettings(topic, keys, nil)
 	a := action{kind: kind, words: fmt.Sprintf("remove %s from %s", strings.Join(keys, " and "), topic),
@@ -71,7 +74,7 @@ func (pl *planner) unconfigure(kind model.RemedyKind, topic string, keys ...stri
 	return pl.alterConfig(a, path, "--delete-config", strings.Join(keys, ","))
 }
 
-// configureAll is configure for several topics.
+// configureAll is like configure but applies the same setting to several topics.
 func (pl *planner) configureAll(kind model.RemedyKind, topics []string, key, value string) Plan {
 	var steps []Plan
 	for _, topic := range topics {
@@ -80,8 +83,9 @@ func (pl *planner) configureAll(kind model.RemedyKind, topics []string, key, val
 	return series(steps, "set %s=%s for %d topics: %s", key, value, len(topics), model.FirstOf(topics, FewLines, ", "))
 }
 
-// disableUnclean keeps the controller from electing replicas of these topics that are not in sync. For a few topics it
-// does so even if it is only not known whether the controller would.
+// disableUnclean returns a plan that stops the controller from electing out-of-sync replicas for
+// the given topics. If there are only a few topics and a broker is up, the plan sets the config
+// even where unclean election isn't known to be enabled.
 func (pl *planner) disableUnclean(topics []string) Plan {
 	topics = slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { // correctSettings does it for these
 		return pl.fatalSettings(topic).certainty == engine.Certainly && pl.view.Topic(topic).PartitionCounts[model.OfflinePartition] > 0
@@ -92,7 +96,8 @@ func (pl *planner) disableUnclean(topics []string) Plan {
 	return pl.ruleOutUnclean(topics)
 }
 
-// switchUncleanOff leaves it to the operator whether to take that risk again.
+// switchUncleanOff returns a plan that disables unclean election for the given topics. Whether to
+// re-enable it later is left to the operator.
 func (pl *planner) switchUncleanOff(topics []string) Plan {
 	plan := pl.configureAll(DisableUnclean, topics, model.UncleanSetting, "false")
 	if !slices.ContainsFunc(topics, pl.unclean) {
@@ -101,7 +106,8 @@ func (pl *planner) switchUncleanOff(topics []string) Plan {
 	return plan.noting("unclean election will stay off. If you need it, re-enable it once all replicas are in sync")
 }
 
-// ruleOutUnclean switches unclean election off where it is known to be on, and asks the operator to check the rest.
+// ruleOutUnclean returns a plan that disables unclean election for the topics known to have it
+// enabled and asks the operator to check the others.
 func (pl *planner) ruleOutUnclean(topics []string) Plan {
 	on := slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return !pl.unclean(topic) })
 	plan := pl.switchUncleanOff(on)
@@ -118,13 +124,15 @@ func (pl *planner) ruleOutUnclean(topics []string) Plan {
 	return plan
 }
 
-// lowerMinISR lets a topic take writes with the replicas that are in sync.
+// lowerMinISR returns a plan that lowers the topic's min.insync.replicas to n so that it can accept
+// writes with its remaining in-sync replicas.
 func (pl *planner) lowerMinISR(topic string, n int) Plan {
 	return pl.configure(LowerMinISR, topic, config.MinISR, strconv.Itoa(n)).costing(model.HarmsWrites, "new records will be protected by "+
 		"fewer copies").asRetreat()
 }
 
-// removeRateLimits lets followers catch up. They never do while more is produced than the limits allow.
+// removeRateLimits returns a plan that removes the given throttles so that the followers can catch
+// up. A follower will never catch up while producers write faster than its throttle allows.
 func (pl *planner) removeRateLimits(limits []rateLimit, followers ...int32) Plan {
 	var steps []Plan
 	for i, l := range limits {

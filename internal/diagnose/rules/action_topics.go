@@ -9,7 +9,8 @@ import (
 	"kstate/model"
 )
 
-// reassign moves a partition: by a request, or by the znode if the controller may be older than Kafka 2.4.
+// reassign returns a plan that reassigns tp to the target replicas. It uses an admin request, or
+// the reassignment znode for a controller that may predate Kafka 2.4.
 func (pl *planner) reassign(kind model.RemedyKind, words string, tp model.TopicPartition, target []int32) Plan {
 	a := action{kind: kind, verb: model.ActionRun, words: words, screen: []model.Command{model.Reassign{TopicPartition: tp, Target: target}},
 		command: kstate("reassign", partitionOptions(tp), option("--replicas", model.JoinIDs(target)))}
@@ -23,12 +24,14 @@ func (pl *planner) reassign(kind model.RemedyKind, words string, tp model.TopicP
 	return planOf(a)
 }
 
-// mayPredate24 tells that the brokers are old, and not known to have the requests and tools of Kafka 2.4.
+// mayPredate24 reports whether the brokers are known to be older than Kafka 3.0 and may lack the
+// requests and tools added in 2.4.
 func (pl *planner) mayPredate24() bool {
 	return pl.predates24() || !pl.release().Has(model.IBP_2_4_IV0) && pl.release().Lacks(model.IBP_3_0_IV0)
 }
 
-// reassignRequest cancels the move if there is no target.
+// reassignRequest returns a simulated request to reassign tp to target. A nil target cancels the
+// reassignment.
 func reassignRequest(tp model.TopicPartition, target []int32) model.Change {
 	return reassignRequests(map[string][]int32{tp.String(): target})
 }
@@ -46,7 +49,8 @@ func (pl *planner) cancelMove(tp model.TopicPartition) Plan {
 		changes: []model.Change{reassignRequest(tp, nil)}}).asRetreat()
 }
 
-// cancelDeletion writes what its command writes.
+// cancelDeletion returns a plan that cancels the deletion of the given topics. Its simulated
+// changes mirror the writes that kstate topics delete --cancel makes.
 func (pl *planner) cancelDeletion(topics ...string) (plan Plan) {
 	a := action{kind: CancelDeletion, verb: model.ActionRun, words: "cancel the deletion of " + strings.Join(topics, " and "), command: kstate("topics delete --cancel")}
 	severalAreDown := false
@@ -83,7 +87,8 @@ func (pl *planner) cancelDeletion(topics ...string) (plan Plan) {
 	return plan
 }
 
-// recreate deletes a topic as Kafka does, and creates it with the same replicas and settings.
+// recreate returns a plan that deletes a topic through the normal deletion process and creates it
+// again with the same assignment and config.
 func (pl *planner) recreate(topic string) Plan {
 	assignment := model.TopicAssignment{Version: 3}
 	var replicas, configs []string

@@ -25,7 +25,7 @@ func writing(step, path string, data []byte) model.Change {
 	return model.Change{Do: step, Path: path, Data: new(string(data))}
 }
 
-// written is the change that gives a znode new data, whether it exists or not.
+// written returns a simulated change that writes data to the znode at path, creating the znode if necessary.
 func (pl *planner) written(path string, data []byte) model.Change {
 	if pl.lookup(path).Exists {
 		return writing(znodeSet, path, data)
@@ -33,9 +33,11 @@ func (pl *planner) written(path string, data []byte) model.Change {
 	return writing(znodeCreated, path, data)
 }
 
-// versioned is a command that fails if the znode has changed since kstate read it. The shell of Kafka before 2.4
-// takes the version last, and calls deleteall rmr. Later ones run that form too, without the check, while the old
-// one fails at the new form and exits with 0. So the old form is also for a release that is not known.
+// versioned returns a zookeeper-shell.sh command that fails if the znode has changed since kstate read it.
+//
+// The shell takes the version as its last argument before Kafka 2.4 and with -v in later releases.
+// The old form is also used when the release is unknown, because newer shells still run it, though
+// without checking the version, whereas the old shell rejects the new form and exits with status 0.
 func (pl *planner) versioned(verb, path string, data ...string) command {
 	args := append([]string{verb, path}, data...)
 	switch version := pl.lookup(path).Version; {
@@ -48,7 +50,8 @@ func (pl *planner) versioned(verb, path string, data ...string) command {
 	return command{zookeeperShell, args}
 }
 
-// shellCaveat is empty if the form of a versioned command is certainly right.
+// shellCaveat returns a warning that the shell may skip the version check in a command built by
+// versioned. It returns "" if the Kafka release is known well enough to choose the right syntax.
 func (pl *planner) shellCaveat() string {
 	if pl.release().Has(model.IBP_2_4_IV0) || pl.predates24() {
 		return ""
@@ -60,7 +63,8 @@ func saveValue(path string) Plan {
 	return planOf(action{verb: model.ActionLook, words: "save the old value", preparatory: true, command: command{zookeeperShell, []string{"get", path}}})
 }
 
-// write gives a znode new data. If that is nil, only the operator knows it.
+// write returns a plan that writes data to the znode at path. If data is nil, the operator must
+// supply the value.
 func (pl *planner) write(words, path string, data []byte) Plan {
 	a := action{kind: EditZnode, verb: model.ActionRun, words: words, path: path}
 	shown := blankValue
@@ -81,7 +85,8 @@ func (pl *planner) write(words, path string, data []byte) Plan {
 	return plan
 }
 
-// writeWithGaps gives a znode data of which only the operator knows some parts. A copy gets the stand-in.
+// writeWithGaps is like write for a value that the operator has to complete. The shown argument is the value
+// to print, with its missing parts marked, and standIn is the data to use in a simulation.
 func (pl *planner) writeWithGaps(words, path, shown string, standIn []byte) Plan {
 	a := action{kind: EditZnode, verb: model.ActionRun, words: words, path: path, changes: []model.Change{pl.written(path, standIn)}}
 	if len(shown) > maxArgument {
@@ -94,7 +99,8 @@ func (pl *planner) writeWithGaps(words, path, shown string, standIn []byte) Plan
 	return plan
 }
 
-// edit gives an action the command that writes a value into its znode.
+// edit returns a plan for action a with a command that writes value to the znode at a.path. If the
+// znode exists, the plan saves the old value first.
 func (pl *planner) edit(a action, value string) Plan {
 	if !pl.lookup(a.path).Exists {
 		a.command = command{zookeeperShell, []string{"create", a.path, value}}
@@ -104,7 +110,8 @@ func (pl *planner) edit(a action, value string) Plan {
 	return then(saveValue(a.path), planOf(a)).noting(pl.shellCaveat())
 }
 
-// formOf shows what the value of a znode looks like; empty for an unusual one.
+// formOf describes the expected format of the znode at path. It returns "" unless the znode holds a
+// partition state, a topic or a config.
 func (pl *planner) formOf(path string) string {
 	switch ref := model.ParsePath(path); {
 	case ref.Kind == model.PartitionStateZnode:
@@ -123,7 +130,7 @@ func (pl *planner) formOf(path string) string {
 	return ""
 }
 
-// remove deletes znodes with all that is below them.
+// remove returns a plan that deletes the given znodes and all their descendants.
 func (pl *planner) remove(paths ...string) Plan {
 	var steps []Plan
 	for _, path := range paths {
@@ -154,7 +161,8 @@ func (pl *planner) remove(paths ...string) Plan {
 	return then(steps...)
 }
 
-// subtree lists the paths of a znode and of all below it, parents first.
+// subtree returns the paths of a znode and all its descendants, parents first. Without a snapshot,
+// it returns only path.
 func (pl *planner) subtree(path string) (paths []string) {
 	if pl.facts.Snapshot == nil {
 		return []string{path}
@@ -165,8 +173,9 @@ func (pl *planner) subtree(path string) (paths []string) {
 	return paths
 }
 
-// rewrite changes the assignment of a topic in its znode. That keeps its version of the format, and the fields
-// that other distributions of Kafka add.
+// rewrite returns a plan that edits a topic's znode, applying change to each partition's assignment
+// and appending the added partitions. It preserves the znode's format version and any fields added
+// by other Kafka distributions.
 func (pl *planner) rewrite(words, topic string, change func(n int32, a *model.ReplicaAssignment), added ...model.PartitionAssignment) Plan {
 	path := model.TopicPath(topic)
 	var fields, changed map[string]json.RawMessage

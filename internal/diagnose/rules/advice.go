@@ -6,17 +6,17 @@ import (
 	"kstate/model"
 )
 
-// planner turns what an operator does in one step into a Plan, with the command that suits this cluster.
-// Its methods are in the files action_*.go.
+// A planner builds a Plan for a single operator action, choosing the command that suits the
+// cluster. Its methods are in action_*.go.
 type planner struct {
 	*knownCluster
 	bootstrap func() string // see findBootstrap
 }
 
-// Bootstrap is the address of a broker, for a suggested command.
+// Bootstrap returns a broker address to use in a suggested command, or a placeholder if none is suitable.
 func (pl *planner) Bootstrap() string { return pl.bootstrap() }
 
-// adviser proposes remedies for findings, and puts precautions before them. Its methods are in the files
+// An adviser proposes remedies for findings and adds the precautions they need. Its methods are in
 // remedy_*.go and advice_*.go.
 type adviser struct {
 	*planner

@@ -9,13 +9,15 @@ import (
 // Remedies belong to findings. A cause in the answer of kstate why shows those of the findings behind it, and has
 // advice of its own only for what no finding is about. That is never tried, and never called a fix.
 
-// hintKey identifies a worded plan. A guard looks at the whole cluster, which is too slow to repeat for each frame.
+// A hintKey is the cache key for the results of adviser.guarded. They are cached because choosing
+// precautions involves scanning the whole cluster, which is too slow to repeat for every frame.
 type hintKey struct {
 	plan model.RemedyKey
 	to   Target
 }
 
-// hints are plans as the advice of a cause.
+// hints converts plans into advice for a cause, adding any precautions they need. It drops a plan
+// to move the controller if the controller is merely paused.
 func (adv *adviser) hints(plans ...Plan) (list []model.Advice) {
 	for _, p := range plans {
 		if p.Kind() == MoveController && adv.guard.facts.Hold.Paused { // it is not stuck
@@ -26,7 +28,7 @@ func (adv *adviser) hints(plans ...Plan) (list []model.Advice) {
 	return list
 }
 
-// guarded words a plan with its precautions.
+// guarded adds the necessary precautions to p and returns it as a model.Remedy. Results are cached.
 func (adv *adviser) guarded(p Plan) model.Remedy {
 	guard := adv.guard
 	key := hintKey{p.Key(), adv.to}
@@ -49,7 +51,8 @@ func (adv *adviser) guarded(p Plan) model.Remedy {
 	return r
 }
 
-// advise is hints for what only a person can do, and what leaves the brokers and the controller running.
+// advise returns advice that consists only of the given texts. It adds no precautions, so use it
+// only for manual steps that leave the brokers and the controller running.
 func advise(texts ...string) (list []model.Advice) {
 	for _, text := range texts {
 		list = append(list, model.Advice{Remedy: byHand("%s", text).Remedy(Target{})})
@@ -71,8 +74,8 @@ func seeTopic(name string) []model.Advice {
 
 func seeBroker(id int32) Plan { return seeWhy(model.Subject{Kind: model.BrokerSubject, Broker: id}) }
 
-// Related lists the findings that are not about the subject of an explanation, but behind one of its causes: a
-// broker that is down, the controller's trouble, or a partition with which a replica or a broker is behind.
+// Related returns the findings that aren't about e's subject but underlie one of its causes. Examples are a
+// broker that is down, a controller problem, or a partition on which the subject is lagging.
 func (c *Checker) Related(e *model.Explanation, ofFrame []model.Finding) (list []model.Finding) {
 	for _, f := range Join(c.clusterFindings(), ofFrame) {
 		behind := func(x model.Cause) bool {
@@ -90,7 +93,8 @@ func (c *Checker) Related(e *model.Explanation, ofFrame []model.Finding) (list [
 	return list
 }
 
-// behindState has the findings for a cause that sums up partitions, as far as they are about the first of these.
+// behindState returns the findings that underlie x, a cause that summarizes several partitions. It
+// considers only the first partition in x's evidence and omits findings about subject itself.
 func (c *Checker) behindState(x *model.Cause, subject model.Subject) []model.Finding {
 	i := slices.IndexFunc(x.Evidence, func(e model.Evidence) bool { return model.ParsePath(e.Path).Kind == model.PartitionStateZnode })
 	if i < 0 || summedUp[x.What] == nil {
@@ -112,10 +116,11 @@ func blocks(f *model.Finding, x *model.Cause) bool {
 	return slices.Contains(x.BlockedBy, rootName(f)) || f.Is(LogDirOffline) && slices.Contains(x.BlockedBy, because(*f.Broker))
 }
 
-// isCause tells that a cause is the finding itself, and no more exact one.
+// isCause reports whether x directly represents the finding f, rather than being a more specific cause of it.
 func isCause(f *model.Finding, x *model.Cause) bool { return x.What == f.Kind && Explains(x, f) }
 
-// ShowRemedies gives each cause the remedies of the findings behind it: the explanation's problems, and related ones.
+// ShowRemedies attaches to each of e's causes the remedies for its underlying findings, which it
+// takes from e.Problems and related.
 func ShowRemedies(e *model.Explanation, related []model.Finding) {
 	var findings []*model.Finding
 	for _, list := range [][]model.Finding{e.Problems, related} {
@@ -152,7 +157,8 @@ func findingsBehind(x *model.Cause, findings []*model.Finding, subject model.Sub
 	})
 }
 
-// isOfOtherPartition tells that a cause is about some partitions of a topic, and a finding about another one.
+// isOfOtherPartition reports whether x covers specific partitions of a topic and f is about a
+// partition that isn't one of them.
 func isOfOtherPartition(f *model.Finding, x *model.Cause) bool {
 	if x.Partitions == nil || f.Partition == "" {
 		return false
@@ -161,7 +167,8 @@ func isOfOtherPartition(f *model.Finding, x *model.Cause) bool {
 	return !among
 }
 
-// showRemedies has all remedies of the subject itself, and only the best for its many partitions.
+// showRemedies adds the remedies of the findings in behind to x. Because a subject can have many
+// partitions, findings about its individual partitions contribute only their best remedies.
 func showRemedies(x *model.Cause, behind []*model.Finding, subject model.Subject) {
 	var own []model.Advice
 	var ofPartitions []*model.Finding

@@ -16,7 +16,8 @@ const maxFixes = 3
 // atOnce is the weight of a command that helps now against an error: a broker may take long to start.
 const atOnce = 1_000_000
 
-// SortAdvice puts the least harmful first and a retirement last, and returns the remedies that have helped on a copy.
+// SortAdvice sorts list in place from least to most harmful, except that retiring a broker always
+// comes last. It returns the remedies that worked in a simulation.
 func SortAdvice(list []model.Advice) (tried []model.Remedy) {
 	slices.SortStableFunc(list, func(a, b model.Advice) int {
 		return cmp.Or(term.TrueLast(isRetirement(a), isRetirement(b)), model.LeastHarmFirst(a.Remedy, b.Remedy))
@@ -29,7 +30,8 @@ func SortAdvice(list []model.Advice) (tried []model.Remedy) {
 	return tried
 }
 
-// includes tells that a remedy is the other one, or begins with it, or starts or waits for all brokers that the other does.
+// includes reports whether remedy r makes other redundant. For example, r may be identical to
+// other, begin with the same actions, or start or wait for all of the same brokers.
 func includes(r, other *model.Remedy) bool {
 	if r.ID() == other.ID() || isFullRemedy(r) && continues(r, other) {
 		return true
@@ -46,12 +48,13 @@ func includes(r, other *model.Remedy) bool {
 	return !slices.ContainsFunc(other.Act, func(start model.Command) bool { return !slices.Contains(r.Act, start) })
 }
 
-// onlyStarts allows for saving the brokers' logs first.
+// onlyStarts reports whether r does nothing but start brokers, possibly after saving their logs.
 func onlyStarts(r *model.Remedy) bool {
 	return r.Kind == StartBroker || len(r.Order) == 2 && r.Order[0].Kind == model.ActionSaveLogs && r.Order[1].Kind == model.ActionStart
 }
 
-// awaited lists the brokers of a remedy that only waits for them; nil for others.
+// awaited returns the brokers that r waits for, or nil if r is not a remedy that simply waits for
+// replicas to catch up.
 func awaited(r *model.Remedy) []int32 {
 	if r.Kind != AwaitReplica && r.Kind != AwaitMove || r.Order[0].Kind != model.ActionWait {
 		return nil
@@ -59,7 +62,8 @@ func awaited(r *model.Remedy) []int32 {
 	return r.Order[0].Brokers
 }
 
-// waitForAll widens a wait to the brokers for which other findings wait in the same way.
+// waitForAll takes a remedy that waits for brokers to catch up and returns a copy that also covers
+// the brokers that the other findings wait for in the same way.
 func waitForAll(one *model.Advice, findings []*model.Finding) *model.Advice {
 	ids := slices.Clone(awaited(&one.Remedy))
 	for _, f := range findings {
@@ -73,11 +77,13 @@ func waitForAll(one *model.Advice, findings []*model.Finding) *model.Advice {
 	return &all
 }
 
-// isFullRemedy tells that a remedy gives nothing up.
+// isFullRemedy reports whether r fixes a problem without losing records, lowering durability or
+// undoing the operator's work.
 func isFullRemedy(r *model.Remedy) bool { return !r.Retreat && r.Worst() < model.LosesRecords }
 
-// fewestRemedies are as few as possible that help with as many findings as possible. What does harm is only among
-// them if nothing does less. more is the number of findings that need something else.
+// fewestRemedies picks up to maxFixes remedies that together cover as many findings as possible. It
+// picks a harmful remedy only if a finding has no safer one. It also returns the number of findings
+// that still need a different remedy.
 func fewestRemedies(findings []*model.Finding) (out []model.Advice, more int) {
 	left := slices.DeleteFunc(slices.Clone(findings), func(f *model.Finding) bool { return f.Advice == nil })
 	for len(out) < maxFixes && len(left) > 0 {
@@ -93,7 +99,9 @@ func fewestRemedies(findings []*model.Finding) (out []model.Advice, more int) {
 	return out, len(left)
 }
 
-// mostHelpful looks at the first remedy of each finding, and at tested ones that are as good.
+// mostHelpful returns the remedy that helps with the most findings, favouring tested commands that
+// fix errors immediately. It considers each finding's first remedy and any tested alternatives that
+// are no more harmful.
 func mostHelpful(findings []*model.Finding) (best *model.Advice) {
 	helps := map[model.RemedyKey]int{}
 	for _, f := range findings {
@@ -114,7 +122,7 @@ func mostHelpful(findings []*model.Finding) (best *model.Advice) {
 	return best
 }
 
-// choice is what a text advises for a paragraph.
+// A choice holds the remedies selected for one paragraph of an audit report.
 type choice struct {
 	needed       []model.Advice // each for some of its findings
 	alternatives []model.Advice
@@ -124,7 +132,8 @@ type choice struct {
 	justAbove    bool          // no other remedy is between the two
 }
 
-// worthFixing leaves out mere infos among worse findings.
+// worthFixing returns the paragraph's findings whose remedies are worth showing. An informational finding is
+// included only if the paragraph has nothing more severe and the remedy is useful and harmless.
 func (p *paragraph) worthFixing() []*model.Finding {
 	return slices.DeleteFunc(slices.Concat(p.effects, []*model.Finding{p.cause}), func(f *model.Finding) bool {
 		if f == nil || f.Advice == nil {
@@ -136,11 +145,12 @@ func (p *paragraph) worthFixing() []*model.Finding {
 	})
 }
 
-// choose gives alternatives only if it is not sure that the first remedy helps, or that has to copy data first.
+// choose selects the remedies to show for the paragraph. It offers alternatives only if there is a
+// single main remedy that is either untested or has to replicate data before it helps.
 func (p *paragraph) choose() (c choice) {
 	findings := p.worthFixing()
 	curable := findings
-	if p.cause != nil && p.cause.Advice != nil { // nothing is given up or guessed for an effect before its cause is cured
+	if p.cause != nil && p.cause.Advice != nil { // fix the cause before trying lossy or untested remedies on its effects
 		curable = slices.DeleteFunc(slices.Clone(findings), func(f *model.Finding) bool {
 			return f != p.cause && (!isFullRemedy(&f.Advice[0].Remedy) || !f.Advice[0].Tried)
 		})
@@ -151,7 +161,7 @@ func (p *paragraph) choose() (c choice) {
 	}
 	for _, a := range distinctAdvice(findings) {
 		room := maxFixes - 1
-		if a.Kind == LowerMinISR { // it sorts after the cures, but is the only one that helps at once
+		if a.Kind == LowerMinISR { // it sorts after the full remedies, but is the only one that helps at once
 			room++
 		}
 		if len(c.alternatives) < room && !includes(&c.needed[0].Remedy, &a.Remedy) && !onlyLooks(&a.Remedy) && !isRetirement(a) {
@@ -165,7 +175,7 @@ func onlyLooks(r *model.Remedy) bool {
 	return !slices.ContainsFunc(r.Order, func(a model.Action) bool { return a.Kind != model.ActionLook })
 }
 
-// distinctAdvice has the least harmful first.
+// distinctAdvice returns the findings' advice without duplicates, least harmful first.
 func distinctAdvice(findings []*model.Finding) (list []model.Advice) {
 	seen := map[model.RemedyKey]bool{}
 	for _, f := range findings {
@@ -180,7 +190,8 @@ func distinctAdvice(findings []*model.Finding) (list []model.Advice) {
 	return list
 }
 
-// chooseAll gives each remedy to the first paragraph that has it.
+// chooseAll selects the remedies for every paragraph. A remedy that applies to several paragraphs
+// is shown only with the first.
 func chooseAll(all []*paragraph) []choice {
 	choices := make([]choice, len(all))
 	for i, p := range all {
@@ -211,8 +222,9 @@ func chooseAll(all []*paragraph) []choice {
 	return choices
 }
 
-// Advice lists the remedies for all errors and warnings, each once and with all its losses and steps: those of
-// the text in its order, and then the others, the least harmful first.
+// Advice returns the remedies for all errors and warnings in list, without duplicates and with
+// their steps and losses listed in full. The remedies that WriteFindings prints come first, in the
+// same order, followed by the rest from least to most harmful.
 func Advice(list []model.Finding) []model.Remedy {
 	all := slices.DeleteFunc(asOneOutage(paragraphs(list)), func(p *paragraph) bool { return p.severity == model.SeverityInfo })
 	var printed []model.Advice

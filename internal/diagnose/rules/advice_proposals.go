@@ -6,10 +6,11 @@ import (
 	"kstate/model"
 )
 
-// Proposer proposes what may help against findings of one kind, the best first. Package audit tries that.
+// A Proposer returns possible remedies for findings of one kind, best first. Package audit tests
+// the proposals on a simulated cluster.
 type Proposer func(adv *adviser, same []*model.Finding) []Proposal
 
-// Proposal is a plan that may help.
+// A Proposal is a candidate remedy for one or more findings.
 type Proposal struct {
 	Plan
 	For *model.Finding // nil if it is for all whose goal it reaches
@@ -27,7 +28,8 @@ const maxOneByOne = 20
 // usualRemedies help with most that is wrong with a partition or a request.
 var usualRemedies = []Proposer{startBrokers, anotherController}
 
-// Proposals are all that the rule of these findings has for them. They are one group of GroupForRemedies.
+// Proposals returns the candidate remedies for a group of findings, which must be one of the groups
+// returned by GroupForRemedies.
 func (adv *adviser) Proposals(same []*model.Finding) (out []Proposal) {
 	rule := Of(same[0])
 	proposers := rule.Remedies
@@ -61,7 +63,8 @@ func (adv *adviser) Proposals(same []*model.Finding) (out []Proposal) {
 	return out
 }
 
-// each makes a Proposer of a function that has plans for one finding.
+// each returns a Proposer that calls plans for each finding in turn. It stops once maxOneByOne
+// findings have received plans.
 func each(plans func(adv *adviser, f *model.Finding) []Plan) Proposer {
 	return func(adv *adviser, same []*model.Finding) (out []Proposal) {
 		served := 0
@@ -79,8 +82,9 @@ func each(plans func(adv *adviser, f *model.Finding) []Plan) Proposer {
 	}
 }
 
-// eachTopicAndBroker is each for plans that cover all replicas of a topic on a broker. One large topic must not use up
-// maxOneByOne, so the first finding of each pair comes first.
+// eachTopicAndBroker is like each, for plans that cover all of a topic's replicas on one broker. It
+// handles one finding per topic and broker first, so that a single large topic can't use up the
+// maxOneByOne limit.
 func eachTopicAndBroker(plans func(adv *adviser, f *model.Finding) []Plan) Proposer {
 	return func(adv *adviser, same []*model.Finding) []Proposal {
 		var first, rest []*model.Finding
@@ -98,7 +102,8 @@ func eachTopicAndBroker(plans func(adv *adviser, f *model.Finding) []Plan) Propo
 	}
 }
 
-// eachPartition is each for findings about partitions.
+// eachPartition is like each, but passes the finding's partition to plans. It skips partitions that
+// have no assignment.
 func eachPartition(plans func(*adviser, model.TopicPartition, *model.Partition) []Plan) Proposer {
 	return each(func(adv *adviser, f *model.Finding) []Plan {
 		tp := partitionOf(f)
@@ -109,12 +114,12 @@ func eachPartition(plans func(*adviser, model.TopicPartition, *model.Partition) 
 	})
 }
 
-// only is Rule.Remedies for a rule with one plan for each finding.
+// only builds the Rule.Remedies value for a rule that has exactly one plan per finding.
 func only(plan func(adv *adviser, f *model.Finding) Plan) []Proposer {
 	return []Proposer{each(func(adv *adviser, f *model.Finding) []Plan { return []Plan{plan(adv, f)} })}
 }
 
-// fixed is a Proposer of a plan that is the same on every cluster.
+// fixed returns a Proposer that always proposes plan, regardless of the cluster and the findings.
 func fixed(plan Plan) Proposer {
 	return func(*adviser, []*model.Finding) []Proposal { return []Proposal{{Plan: plan}} }
 }
@@ -122,7 +127,8 @@ func fixed(plan Plan) Proposer {
 // removeItsZnode is a Proposer for a znode that only has to go.
 var removeItsZnode = each(func(adv *adviser, f *model.Finding) []Plan { return []Plan{adv.remove(f.Path)} })
 
-// anotherController moves the controller, unless there would be none afterwards.
+// anotherController is a Proposer that suggests moving the controller to another broker. It doesn't
+// suggest a move if no other broker could take over.
 func anotherController(adv *adviser, same []*model.Finding) []Proposal {
 	if !adv.hasSuccessor() || adv.status().ID < 0 {
 		return nil
@@ -151,7 +157,9 @@ func anotherController(adv *adviser, same []*model.Finding) []Proposal {
 	return []Proposal{{Plan: plan}}
 }
 
-// restartAny restarts the first broker that is up and not the controller. It doesn't matter which one it is.
+// restartAny returns a plan to restart the first live broker other than the controller, for cases
+// where restarting any broker will do. It returns nil if there is no such broker or the controller
+// wouldn't react to the restart.
 func (adv *adviser) restartAny(effect string) []Plan {
 	if !adv.noticesRestarts() || adv.facts.Hold.Paused {
 		return nil
@@ -164,11 +172,13 @@ func (adv *adviser) restartAny(effect string) []Plan {
 	return nil
 }
 
-// noticesRestarts is false while the controller fails at one registration, because it reads all of them together.
+// noticesRestarts reports whether the controller can detect broker restarts. It reads all broker
+// registrations together, so a single unparsable one makes it miss every change.
 // Kafka: KafkaController.processBrokerChange.
 func (adv *adviser) noticesRestarts() bool { return len(adv.undecodable(model.BrokerZnode)) == 0 }
 
-// whenOnline is a Rule.Goal: the finding's partition has a leader that is up, and also is true of it.
+// whenOnline returns a Rule.Goal that requires the finding's partition to be online. The optional
+// also callback adds a further condition.
 func whenOnline(also func(after *knownCluster, tp model.TopicPartition, p *model.Partition) bool) func(*knownCluster, *model.Finding) bool {
 	return func(after *knownCluster, f *model.Finding) bool {
 		tp := partitionOf(f)
@@ -177,5 +187,5 @@ func whenOnline(also func(after *knownCluster, tp model.TopicPartition, p *model
 	}
 }
 
-// znodeGone is a Rule.Goal.
+// znodeGone is a Rule.Goal that requires the finding's znode to have been deleted.
 func znodeGone(after *knownCluster, f *model.Finding) bool { return !after.lookup(f.Path).Exists }

@@ -6,11 +6,11 @@ import (
 	"kstate/model"
 )
 
-// Checker applies the rules to a cluster: to what its znodes show, or to a controller's memory. It is for
-// one goroutine, and the cluster must not change while it is in use.
+// A Checker applies the rules to a cluster's znodes or to a controller's in-memory state. It is not
+// safe for concurrent use, and the cluster must not change while the Checker is in use.
 type Checker struct{ *adviser }
 
-// OfCluster checks what the znodes show.
+// OfCluster returns a Checker for the znodes and broker responses in s.
 func OfCluster(s *state.Cluster) *Checker {
 	c := &knownCluster{}
 	c.input = input{view: s.View(), role: s.Controller(), settings: s.Settings(), known: s.Coverage(), znodes: s,
@@ -18,7 +18,7 @@ func OfCluster(s *state.Cluster) *Checker {
 	return newChecker(c)
 }
 
-// OfMemory checks a controller's memory.
+// OfMemory returns a Checker for a controller's in-memory state.
 func OfMemory(m Memory) *Checker {
 	c, s := &knownCluster{}, state.NewCluster(state.DefaultConfig().With(config.OfEngine(m.Config).Over(m.Settings)))
 	c.input = input{view: m.View, role: m.Controller, settings: s.Settings().ReadWith(c.content), znodes: s,
@@ -31,45 +31,46 @@ func newChecker(c *knownCluster) *Checker {
 	return &Checker{newAdviser(c)}
 }
 
-// With adds facts. Call it before anything else.
+// With sets the Checker's facts and returns c. It must be called before any other method.
 func (c *Checker) With(facts Facts) *Checker {
 	c.facts = facts
 	return c
 }
 
-// WithLongStale is With for Facts.LongStale alone.
+// WithLongStale is like With but sets only Facts.LongStale.
 func (c *Checker) WithLongStale(ids []int32) *Checker {
 	c.facts.LongStale = ids
 	return c
 }
 
-// WithLosses is With for Facts.Losses alone.
+// WithLosses is like With but sets only Facts.Losses.
 func (c *Checker) WithLosses(losses []state.Loss) *Checker {
 	c.facts.Losses = losses
 	return c
 }
 
-// WithHold is With for Facts.Hold alone.
+// WithHold is like With but sets only Facts.Hold.
 func (c *Checker) WithHold(h Hold) *Checker {
 	c.facts.Hold = h
 	return c
 }
 
-// WithBlockers is With for Facts.Blockers alone.
+// WithBlockers is like With but sets only Facts.Blockers.
 func (c *Checker) WithBlockers(b Blockers) *Checker {
 	c.facts.Blockers = b
 	return c
 }
 
-// GuardedBy lets another checker of the same cluster guard the advice of this one.
+// GuardedBy makes c use guard, a Checker for the same cluster, to choose the precautions for its
+// advice. It also sets the Target for suggested commands and returns c.
 func (c *Checker) GuardedBy(guard *Checker, to Target) *Checker {
 	c.guard, c.to = guard.adviser, to
 	return c
 }
 
-// OfFrame lists what is wrong although the znodes don't show it: what only kstate's own controller
-// knows, what the lab has broken, and what was seen over time. A copy of the znodes has none of that,
-// so the remedies can't be tried on it.
+// OfFrame returns the findings that the znodes alone can't reveal. They come from kstate's own
+// controller, from failures injected in the lab and from changes observed over time. Their remedies
+// can't be tested, because a simulation built from the znodes lacks this information.
 func (c *Checker) OfFrame(frame *model.Frame) []model.Finding {
 	list := c.runFrameRules(frame)
 	for i := range list {

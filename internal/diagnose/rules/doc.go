@@ -1,18 +1,24 @@
-// Package rules knows what can be wrong with a cluster, why, and what may help. Each kind of finding
-// is one Rule, in a file rules_*.go. A Checker applies the rules to what the znodes and the brokers' answers
-// show (OfCluster), or to a controller's memory (OfMemory).
+// Package rules finds problems in a Kafka cluster, explains their causes and proposes remedies.
 //
-// Findings runs all rules. Explain answers why about one subject: it has the findings about it, and
-// tells their story, with causes that are more exact than a finding. Each cause comes with what was seen
-// (a znode with its version and content, or what a broker has said) and with the way to fix it. What the data does not show is listed as
-// not known, never guessed.
+// Each kind of finding is defined by a Rule in one of the rules_*.go files. A Checker applies the
+// rules either to the znodes and the brokers' responses (OfCluster) or to a controller's in-memory
+// state (OfMemory). The caller must not modify the underlying data while a Checker is in use.
 //
-// Each job has a type, and files with one prefix: knownCluster (known_), finder (rules_), planner (action_), adviser
-// (remedy_, advice_) and explainer (explain_). The files findings_*.go put findings into words.
+// Checker.Findings runs the rules on the whole cluster. Checker.Explain diagnoses one subject, such
+// as a partition or a broker, and breaks its findings down into more specific causes. Each cause
+// carries its evidence, such as a znode's version and content or a broker's response, and advice on
+// how to fix it. Anything that the data doesn't show is reported as unknown rather than guessed.
 //
-// The package never elects: it asks engine.Preview who would be elected. And it only proposes remedies:
-// package audit tries them, and asks for a Safeguard if they do harm. TestedKinds lists those that are
-// proven on real brokers.
+// The package has no election logic of its own and calls engine.Preview to learn who would be elected. It
+// proposes remedies as Plan values but doesn't test them. Package audit tests them on a simulated copy of the
+// cluster and, if one does harm, adds a safeguard such as Checker.DisableUncleanFirst. TestedKinds lists the
+// kinds of remedies that have been verified on real brokers.
 //
-// Duties of the caller: the data must not change while a Checker is in use.
+// The code is organized by type and file name:
+//   - knownCluster (known_*.go) answers questions about the cluster.
+//   - finder (finder*.go, rules_*.go) runs the checks and collects findings.
+//   - planner (action_*.go) builds plans for individual operator actions.
+//   - adviser (remedy_*.go, advice_*.go) proposes remedies.
+//   - explainer (explain_*.go) builds explanations.
+//   - The findings_*.go files format findings for display.
 package rules
