@@ -9,8 +9,8 @@ import (
 	"kstate/model"
 )
 
-// UnknownError says that there is no such subject. Near lists names that exist and
-// may be meant.
+// An UnknownError is returned when the subject to explain doesn't exist. Near lists existing names
+// that the user may have meant.
 type UnknownError struct {
 	Subject model.Subject
 	Near    []string
@@ -24,13 +24,13 @@ func (e *UnknownError) Error() string {
 	return text
 }
 
-// explainer collects the causes and the evidence for one subject. Its methods are in the files explain_*.go.
+// An explainer collects the causes and evidence for one subject. Its methods are in explain_*.go.
 type explainer struct {
 	*adviser
 	*model.Explanation
 }
 
-// addBackground adds facts that describe the subject, and show no fault.
+// addBackground adds facts that describe the subject but aren't evidence of a problem.
 func (e *explainer) addBackground(facts ...model.Evidence) {
 	for _, fact := range facts {
 		fact.Background = true
@@ -38,13 +38,14 @@ func (e *explainer) addBackground(facts ...model.Evidence) {
 	}
 }
 
-// Explain says what is wrong with a subject. The error is an UnknownError if there is no such subject.
+// Explain diagnoses the subject s. It returns an *UnknownError if the subject doesn't exist.
 func (c *Checker) Explain(s model.Subject) (*model.Explanation, error) {
 	return c.ExplainWith(s, c, nil, Target{})
 }
 
-// ExplainWith takes the state of the subject from c, and the findings, the brokers' answers and the guards of
-// advice from witness: a controller's memory has none of these. ofFrame are findings that no znode shows.
+// ExplainWith is like Explain, but takes only the subject's state from c. The findings, broker
+// responses and precautions come from witness, because a controller's in-memory state can't supply
+// them. The ofFrame argument holds additional findings from OfFrame.
 func (c *Checker) ExplainWith(s model.Subject, witness *Checker, ofFrame []model.Finding, to Target) (*model.Explanation, error) {
 	if s.Kind == model.NoSubject {
 		return nil, errors.New("no subject to explain")
@@ -86,7 +87,7 @@ func (c *Checker) ExplainWith(s model.Subject, witness *Checker, ofFrame []model
 	return e.Explanation, nil
 }
 
-// needsOf are the facts without which a subject can't be called well.
+// needsOf returns the facts that must be known before a subject of the given kind can be declared healthy.
 func needsOf(kind model.SubjectKind) state.Facts {
 	switch kind {
 	case model.TopicSubject:
@@ -99,7 +100,8 @@ func needsOf(kind model.SubjectKind) state.Facts {
 	return state.AllFacts &^ (state.OtherZnodes | state.TopicSettings)
 }
 
-// fromState collects what the view shows of the subject.
+// fromState collects the facts and causes that the cluster view shows for the subject and returns
+// the opening of the answer.
 func (e *explainer) fromState() opening {
 	s := e.Subject
 	tp := model.TP(s.Topic, s.Partition)
@@ -134,7 +136,8 @@ func (e *explainer) fromState() opening {
 	return e.leadership()
 }
 
-// unread is for a subject of which the view shows nothing true: brokers would seem to be down, or partitions absent.
+// unread returns the opening for a subject whose state is unknown because required data couldn't be
+// read. The view would be misleading in that case, showing brokers as down or partitions as absent.
 func (e *explainer) unread(missing *state.MissingFacts) opening {
 	e.State = notKnown
 	if e.Subject.Kind == model.PartitionSubject {

@@ -10,21 +10,22 @@ import (
 	"kstate/model"
 )
 
-// unlessAsked notes that only the brokers know something, if they were not asked.
+// unlessAsked lists the given item as unknown in the explanation if the brokers weren't queried.
 func (e *explainer) unlessAsked(what string) {
 	if !e.answers().Asked() {
 		e.NotKnown = append(e.NotKnown, what+": "+state.WhyNotAsked(e.view))
 	}
 }
 
-// probeFindings is what the brokers add to the conclusion.
+// probeFindings holds the information that broker responses add to an explanation's conclusion.
 type probeFindings struct {
 	instead opening  // replaces that of the state, if they contradict it
 	remark  string   // follows the opening
 	faults  []string // the causes that only they show, in words
 }
 
-// fromBrokers collects what the brokers have said about the subject.
+// fromBrokers adds the facts and causes from the brokers' responses to the explanation and returns
+// their effect on its conclusion.
 func (e *explainer) fromBrokers() (t probeFindings) {
 	if !e.answers().Asked() {
 		return t
@@ -49,13 +50,14 @@ func (e *explainer) fromBrokers() (t probeFindings) {
 	return t
 }
 
-// addFault adds a cause that only the brokers show.
+// addFault adds a cause that only the brokers' responses reveal, and records it in t for the conclusion.
 func (e *explainer) addFault(t *probeFindings, x model.Cause) {
 	e.Causes = append(e.Causes, x)
 	t.faults = append(t.faults, x.Subject)
 }
 
-// outOfActionCause is the cause that a broker is up, and of no use.
+// outOfActionCause returns the cause that explains why a registered broker isn't working. It
+// returns false if the broker has no such problem.
 func (e *explainer) outOfActionCause(id int32) (x model.Cause, out bool) {
 	kind := e.outOfAction(id)
 	if kind == "" {
@@ -73,7 +75,9 @@ func (e *explainer) addLogFacts(tp model.TopicPartition, ids ...int32) {
 	}
 }
 
-// unserved is the opening for a partition whose leader refuses it, or answers nobody. It is zero for others.
+// unserved returns a replacement opening if the brokers contradict ZooKeeper about tp's
+// availability. Either the leader rejects requests or doesn't respond, or the brokers are serving a
+// partition whose znode is out of date. Otherwise it returns the zero opening.
 func (e *explainer) unserved(tp model.TopicPartition) (o opening) {
 	if e.servedAnyway(tp) {
 		e.Availability = available
@@ -109,7 +113,7 @@ func (e *explainer) addReplicaAnswers(t *probeFindings, r model.Replica) {
 		return
 	}
 	e.addLogFacts(r.TopicPartition, r.Broker, p.Leader())
-	if !slices.Contains(e.catchingUp(r.TopicPartition, p), r.Broker) { // otherwise the answer has its hindrance
+	if !slices.Contains(e.catchingUp(r.TopicPartition, p), r.Broker) { // otherwise its lag is already explained
 		if x, out := e.outOfActionCause(r.Broker); out {
 			e.addFault(t, x)
 		}
@@ -124,7 +128,9 @@ func (e *explainer) addReplicaAnswers(t *probeFindings, r model.Replica) {
 	}
 }
 
-// addTopicAnswers says of a topic that is being deleted, or gone, which of its logs are still on which disk.
+// addTopicAnswers adds the brokers' information about a topic. If the topic is gone or being
+// deleted, it lists the logs that remain in each log directory. Otherwise it checks for leaders
+// that aren't working.
 func (e *explainer) addTopicAnswers(t *probeFindings, topic string) {
 	if e.view.KnowsTopic(topic) && !e.view.IsQueued(topic) {
 		e.addLeadersOutOfAction(t, topic)
@@ -152,7 +158,8 @@ func (e *explainer) addTopicAnswers(t *probeFindings, topic string) {
 	}
 }
 
-// addLeadersOutOfAction: a topic is not well if one of its leaders answers nobody.
+// addLeadersOutOfAction adds a fault for each of the topic's leaders that is registered but not
+// working, for example because it doesn't respond. Stale metadata alone doesn't count.
 func (e *explainer) addLeadersOutOfAction(t *probeFindings, topic string) {
 	var leaders []int32
 	for _, p := range e.view.Topic(topic).Partitions() {
@@ -183,7 +190,8 @@ func (e *explainer) addBrokerFacts(id int32) {
 	}
 }
 
-// ofItsAnswer makes a Rule.Explain of a function that needs the answer of the finding's broker.
+// ofItsAnswer adapts a function that needs the response from the finding's broker for use as a
+// Rule.Explain. The function isn't called if there is no response.
 func ofItsAnswer(explain func(e *explainer, id int32, b *state.BrokerAnswer, x *model.Cause)) func(*explainer, *model.Finding, *model.Cause) {
 	return func(e *explainer, f *model.Finding, x *model.Cause) {
 		if b := e.answer(*f.Broker); b != nil {
@@ -209,7 +217,8 @@ func (e *explainer) largestTopics(id int32, dir string) string {
 	return cmp.Or(model.FirstOf(topics, FewLines, ", "), "none")
 }
 
-// registeredSince continues "registered"; it is empty if the source has no times.
+// registeredSince returns a phrase such as " since 2024-05-01 12:00:00" to follow the word
+// "registered". It returns "" if the broker's registration time is unknown.
 func (e *explainer) registeredSince(id int32) string {
 	z, _ := e.data(model.BrokerIDPath(id))
 	if z.Stat.Ctime <= 0 {

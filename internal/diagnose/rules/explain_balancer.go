@@ -13,7 +13,7 @@ import (
 // BalancerWaitsForMoves is the word for a cause: an old controller balances nothing during a reassignment.
 const BalancerWaitsForMoves = "balancer-waits-for-moves"
 
-// balancer is what is known of the automatic balancing of leaders. What is not known has Kafka's default.
+// A balancer describes the controller's automatic leader balancing. Unknown settings take Kafka's defaults.
 type balancer struct {
 	on, known  bool // whether it is on and its limit are
 	percentage int
@@ -38,7 +38,8 @@ func (e *explainer) balancer() balancer {
 	return b
 }
 
-// givenNumber reads one of the brokers' settings, if it is known.
+// givenNumber stores the value of an integer broker config in *into and reports whether the value
+// is known. If it isn't, *into is left unchanged.
 func (e *explainer) givenNumber(name string, into *int) (known bool) {
 	v, _ := e.given().Lookup(name)
 	n, err := strconv.Atoi(strings.TrimSpace(v.Text))
@@ -48,7 +49,8 @@ func (e *explainer) givenNumber(name string, into *int) (known bool) {
 	return err == nil
 }
 
-// promise says what the balancer will do about a leader that could be elected; empty if nothing.
+// promise returns a phrase that describes when automatic balancing runs, for use after "wait for".
+// It returns "" if balancing is disabled or paused.
 func (b balancer) promise() string {
 	if !b.on || b.paused {
 		return ""
@@ -63,7 +65,8 @@ func (b balancer) promise() string {
 	return text
 }
 
-// pausedBalancer is the cause for a balancer that is paused, or perhaps paused.
+// pausedBalancer returns a cause stating that automatic balancing is, or may be, suspended by
+// running reassignments.
 func (e *explainer) pausedBalancer(b balancer) model.Cause {
 	var moves []model.TopicPartition
 	x := model.Cause{What: BalancerWaitsForMoves, Holds: b.paused}

@@ -8,8 +8,8 @@ import (
 	"kstate/model"
 )
 
-// deletingOn are the topics with replicas that a broker was told to delete, and has
-// not confirmed.
+// deletingOn returns the topics for which the broker has been told to delete replicas but hasn't
+// yet confirmed doing so.
 func (e *explainer) deletingOn(id int32) []string {
 	var out []string
 	for t := range e.view.Topics() {
@@ -23,7 +23,7 @@ func (e *explainer) deletingOn(id int32) []string {
 	return out
 }
 
-// broker explains what is wrong with a broker, and what waits for it.
+// broker explains a broker's problems and the work that is waiting for it.
 func (e *explainer) broker(id int32) opening {
 	b := e.view.Broker(id)
 	w := e.work(id)
@@ -156,15 +156,16 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 	e.addCauses()
 }
 
-// checkStart is for a broker that is not registered. After a crash, it recovers its logs first, which can take hours.
+// checkStart returns a plan to check whether an unregistered broker is still starting. After a
+// crash, a broker recovers its logs before it registers, which can take hours.
 // Kafka: KafkaServer.startup.
 func checkStart(id int32) Plan {
 	plan := readLogs("check whether it is still recovering its logs", serverLog)
 	return plan.when(fmt.Sprintf("if broker %d has been started", id))
 }
 
-// addStartCheck gives checkStart to the first cause that waits for a broker which is down. brokerCauses has it for the
-// broker itself.
+// addStartCheck adds the checkStart advice to the first cause that is blocked by a broker that is
+// down. It does nothing if the subject is a broker, since brokerCauses handles that case.
 func (e *explainer) addStartCheck() {
 	if e.Subject.Kind == model.BrokerSubject || !e.knows(state.Znodes|state.LiveBrokers) {
 		return
@@ -180,7 +181,8 @@ func (e *explainer) addStartCheck() {
 	}
 }
 
-// addNewIDs names the brokers that may be one which the subject waits for, back with another id.
+// addNewIDs adds a cause for each broker without replicas that may be a dead broker restarted under
+// a new ID, provided that the subject depends on the dead broker.
 func (e *explainer) addNewIDs() {
 	awaited := func(id int32) bool {
 		if e.Subject.Kind == model.TopicSubject && hasReplicaOn(e.view.Topic(e.Subject.Topic), id) {
@@ -206,7 +208,8 @@ func (e *explainer) withTooFewInSync(list []model.TopicPartition) []model.TopicP
 	return slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool { return e.obstacle(tp, e.view.Partition(tp)) != state.TooFewInSync })
 }
 
-// brokerSilent: a broker that does not answer holds up the deletion of its replicas.
+// brokerSilent calls say with a cause if the broker isn't responding to the controller. The cause
+// also names any topic deletions that are waiting for the broker.
 func (e *explainer) brokerSilent(id int32, say func(model.Cause)) {
 	for i := range e.channels {
 		if ch := &e.channels[i]; ch.Broker == id && ch.Silent(e.now) > 0 {
@@ -223,7 +226,7 @@ func deletionWaits(topics []string) string {
 	return "the deletion of " + model.FirstOf(topics, numbersShown, ", ") + " is waiting for it"
 }
 
-// someStates is the evidence for the first few of many partitions.
+// someStates returns the state znodes of the first few partitions in list as evidence.
 func (e *explainer) someStates(list []model.TopicPartition) []model.Evidence {
 	var out []model.Evidence
 	for _, tp := range list[:min(len(list), numbersShown)] {

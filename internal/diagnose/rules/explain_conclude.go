@@ -10,7 +10,8 @@ import (
 	"kstate/model"
 )
 
-// opening is what the state of a subject says by itself. The answer begins with it.
+// An opening is the first part of an explanation's answer. It holds a provisional verdict on the
+// subject and the text that describes its state.
 type opening struct {
 	well  state.Verdict
 	words string
@@ -21,7 +22,7 @@ type opening struct {
 	afterword string
 }
 
-// link continues an answer with a cause.
+// A link is the conjunction that joins an opening to a cause.
 type link string
 
 const (
@@ -50,7 +51,8 @@ func (o opening) then(l link) opening {
 	return o
 }
 
-// byCauses is an opening that is unwell if one of the causes so far holds the subject up.
+// byCauses returns an opening with the given text. Its verdict is unhealthy if any cause found so
+// far blocks the subject, and healthy otherwise.
 func (e *explainer) byCauses(words string) opening {
 	if e.held() {
 		return opening{well: state.No, words: words}
@@ -62,8 +64,9 @@ func (e *explainer) held() bool {
 	return slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.Holds })
 }
 
-// conclude gives the verdict and words the answer, when all causes are there. A problem that is certain beats
-// whatever is not known. lack is nil if all could be read that the subject needs.
+// conclude sets the explanation's verdict and answer text. It must be called after all causes have
+// been added. A definite problem takes precedence over missing information. The missing argument is
+// nil if everything needed to judge the subject could be read.
 func (e *explainer) conclude(o opening, told probeFindings, missing *state.MissingFacts) {
 	o = cmp.Or(told.instead, o)
 	hasError := len(e.Problems) > 0 && e.Problems[0].Severity == model.SeverityError
@@ -104,7 +107,8 @@ func (e *explainer) conclude(o opening, told probeFindings, missing *state.Missi
 	complete(e.Explanation)
 }
 
-// shortened writes "it" for the controller, which the answer has named.
+// shortened replaces a leading "the controller" in cause with "it" when the controller is the
+// subject and has therefore already been named.
 func (e *explainer) shortened(cause string) string {
 	if rest, ok := strings.CutPrefix(cause, "the controller "); ok && e.Subject.Kind == model.ControllerSubject {
 		return "it " + rest
@@ -112,7 +116,8 @@ func (e *explainer) shortened(cause string) string {
 	return cause
 }
 
-// noteUnread names what could not be read, and says how to get an answer if there is none without it.
+// noteUnread records the data that couldn't be read. If missing permissions prevented a verdict, it
+// also adds a cause that advises logging in.
 func (e *explainer) noteUnread(missing *state.MissingFacts) {
 	e.NotKnown = append(e.NotKnown, e.known.NotRead(needsOf(e.Subject.Kind))...)
 	said := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return Kind(x.What) == NoPermission })
@@ -122,8 +127,8 @@ func (e *explainer) noteUnread(missing *state.MissingFacts) {
 	}
 }
 
-// complete sorts the causes, collects what blocks the subject, and replaces nil by
-// empty lists.
+// complete finalizes e by moving blocking causes to the front, filling in e.BlockedBy and replacing
+// nil slices with empty ones.
 func complete(e *model.Explanation) {
 	holdingFirst(e.Causes)
 	for i := range e.Causes {

@@ -9,7 +9,7 @@ import (
 	"kstate/model"
 )
 
-// controller explains who the controller is, and what waits for it.
+// controller explains which broker is the controller and what work is pending for it.
 func (e *explainer) controller() opening {
 	st := e.status()
 	e.State = string(st.Status)
@@ -43,7 +43,8 @@ func (e *explainer) controller() opening {
 	return e.byCauses(sentence(holder(st))).then(but)
 }
 
-// queueFacts lists what the controller has yet to do or to hear.
+// queueFacts adds facts about the controller's queued events and unanswered requests, or notes that
+// they are unknown.
 func (e *explainer) queueFacts() {
 	if !e.knows(state.ControllerMemory) {
 		e.NotKnown = append(e.NotKnown, "the controller's in-memory state and event queue")
@@ -57,7 +58,8 @@ func (e *explainer) queueFacts() {
 	}
 }
 
-// laterEpochs sums up the partitions that the controller may not change.
+// laterEpochs adds a cause listing any partitions that the controller can't change because their
+// state was written in a later controller epoch.
 func (e *explainer) laterEpochs() {
 	var newer []model.TopicPartition
 	for t := range e.view.Topics() {
@@ -74,7 +76,7 @@ func (e *explainer) laterEpochs() {
 	}
 }
 
-// pendingFacts lists the work in ZooKeeper that waits for the controller.
+// pendingFacts adds facts about the reassignments, deletions and notifications that are pending in ZooKeeper.
 func (e *explainer) pendingFacts() {
 	var moving []model.TopicPartition
 	for t := range e.view.Topics() {
@@ -101,7 +103,8 @@ func (e *explainer) pendingFacts() {
 	}
 }
 
-// controllerCauses says the same for the explanation of something that waits for the controller.
+// controllerCauses returns the causes that keep the controller from doing its work, if any. They
+// also apply to any subject that is waiting for the controller.
 func (e *explainer) controllerCauses() []model.Cause {
 	if e.knows(state.ControllerMemory) {
 		return e.otherController()
@@ -112,7 +115,8 @@ func (e *explainer) controllerCauses() []model.Cause {
 	return nil
 }
 
-// otherController: only the memory of an active controller explains anything.
+// otherController returns a cause if kstate's own controller is inactive or has been replaced, in
+// which case its in-memory state can't be relied on. Otherwise it returns nil.
 func (e *explainer) otherController() []model.Cause {
 	st := e.status()
 	if id, ok := e.successor(st); ok {
@@ -145,7 +149,8 @@ func (e *explainer) stuckEvidence() (list []model.Evidence) {
 	return list
 }
 
-// untimedWork is a cause for kstate why controller, if it may be stuck for all that the source shows.
+// untimedWork returns a cause for kstate why controller if there is pending work of unknown age,
+// which means that the controller may be stuck.
 func (e *explainer) untimedWork() []model.Cause {
 	tasks := e.tasks(state.AgeUnknown)
 	if len(tasks) == 0 || e.controllerTrouble() != "" {
@@ -167,8 +172,9 @@ func (e *explainer) untimedWork() []model.Cause {
 // workPending is the word for that cause.
 const workPending = "work-pending"
 
-// inFlux opens the answer about a topic or partition that is being created or kept changing, unless clients meet an
-// error there. It is noSuchSubject for any other.
+// inFlux returns the opening for a topic or partition that is still being created or that kept
+// changing while it was read. It returns noSuchSubject for any other subject, or if the subject has
+// a finding with error severity.
 func (e *explainer) inFlux() opening {
 	s := e.Subject
 	if s.Topic == "" || len(e.Problems) > 0 && e.Problems[0].Severity == model.SeverityError {
@@ -198,7 +204,7 @@ func (e *explainer) waitsForStuckController() bool {
 	return root != "" && slices.ContainsFunc(e.Problems, func(f model.Finding) bool { return f.Because == root })
 }
 
-// addStuckController names the controller first if the subject waits for it.
+// addStuckController makes the controller the first cause if it is stuck and the subject is waiting for it.
 func (e *explainer) addStuckController() {
 	named := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return Kind(x.What) == e.controllerTrouble() })
 	if e.waitsForStuckController() && !named {
@@ -206,8 +212,8 @@ func (e *explainer) addStuckController() {
 	}
 }
 
-// delayCauses has a cause for kstate why controller for the first task that is overdue, and the first request that
-// is left over.
+// delayCauses returns the causes that kstate why controller shows for the first overdue task and
+// the first leftover request.
 func (e *explainer) delayCauses() (causes []model.Cause) {
 	if overdue := e.tasks(state.Overdue); len(overdue) > 0 {
 		task := overdue[0]
@@ -234,10 +240,11 @@ func showControllerZnode(e *explainer, _ *model.Finding, x *model.Cause) {
 	x.Holds, x.Evidence = true, []model.Evidence{e.controllerEvidence()}
 }
 
-// holding is Rule.Explain for a finding that is enough to make its subject unavailable.
+// holding is a Rule.Explain for findings that are enough on their own to make the subject unavailable.
 func holding(_ *explainer, _ *model.Finding, x *model.Cause) { x.Holds = true }
 
-// blockersIn has a cause for each znode of a topic that would keep every controller from starting.
+// blockersIn returns a cause for each of the topic's znodes that would prevent a new controller
+// from starting.
 func (e *explainer) blockersIn(topic string) (out []model.Cause) {
 	for i := range e.facts.StartupBlockers {
 		if blocker := &e.facts.StartupBlockers[i]; model.ParsePath(blocker.Path).Topic == topic {
@@ -247,7 +254,8 @@ func (e *explainer) blockersIn(topic string) (out []model.Cause) {
 	return out
 }
 
-// warnOfLastController: much advice restarts a broker, and any of them may be the controller.
+// warnOfLastController adds a warning if no new controller could start. The warning matters for any
+// subject, because advice often involves restarting a broker, which may be the controller.
 func (e *explainer) warnOfLastController() {
 	warned := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.What == string(ControllerCannotStart) })
 	if e.hasSuccessor() || warned || len(e.Causes) == 0 || Kind(e.Causes[0].What) == NoPermission {

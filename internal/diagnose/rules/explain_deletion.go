@@ -13,7 +13,8 @@ import (
 
 // What blocks a deletion, and what else a controller's memory shows of it.
 
-// tryAgain makes the controller try a failed deletion again: it has no timer for that.
+// tryAgain returns advice on making the controller retry a failed topic deletion, since it doesn't
+// retry on a timer.
 func (e *explainer) tryAgain(topic string) []model.Advice {
 	brokers := e.hosts(topic)
 	restart := startByHand(brokers, "restart a broker that hosts one of its replicas: %s", model.IDsOrNone(brokers))
@@ -33,7 +34,7 @@ func (e *explainer) failedReplica(tp model.TopicPartition, r model.ReplicaStatus
 	return x
 }
 
-// deletionCause puts a blocker into words, with its evidence.
+// deletionCause returns the cause, with evidence, for a blocker of the named topic's deletion.
 func (e *explainer) deletionCause(name string, b blocker) model.Cause {
 	id := b.broker
 	switch b.kind {
@@ -69,7 +70,8 @@ func (e *explainer) deletionCause(name string, b blocker) model.Cause {
 
 func findUndeleted(topic string) Plan { return look("check which broker still has logs for %s", topic) }
 
-// rememberedTopic is the topic from which its blockers were worked out.
+// rememberedTopic returns the topic state that the deletion's blockers were computed from, falling
+// back to the current view.
 func (e *explainer) rememberedTopic(name string) *model.Topic {
 	return cmp.Or(e.facts.Blockers[name].topic, e.view.Topic(name))
 }
@@ -98,7 +100,8 @@ func (e *explainer) stallCause(name string, b blocker) model.Cause {
 	return x
 }
 
-// unansweredDeletion is for a silent broker that was told to delete replicas: the controller waits for it forever.
+// unansweredDeletion returns the cause for a broker that hasn't responded to a request to delete
+// replicas. The controller will wait for it indefinitely.
 func (e *explainer) unansweredDeletion(name string, id int32) model.Cause {
 	started := 0
 	for _, p := range e.rememberedTopic(name).Partitions() {
@@ -115,7 +118,7 @@ func (e *explainer) unansweredDeletion(name string, id int32) model.Cause {
 	return x
 }
 
-// silence is the cause that a broker does not answer.
+// silence returns the cause for a broker that isn't responding to the controller's requests on ch.
 func (e *explainer) silence(ch *model.Channel) model.Cause {
 	id := ch.Broker
 	return model.Cause{What: BrokerNotAnswering, Subject: fmt.Sprintf("broker %d has not responded "+
@@ -143,8 +146,8 @@ func replicaStatesText(p *model.Partition) string {
 	return text
 }
 
-// startFacts shows the three conditions under which the controller starts the
-// deletion, and what it tries again.
+// startFacts adds facts showing which of the three conditions for starting a topic's deletion are
+// met and which replicas the controller will retry.
 // Kafka: TopicDeletionManager.isTopicEligibleForDeletion, resumeDeletions.
 func (e *explainer) startFacts(name string) {
 	v := e.view
@@ -176,7 +179,8 @@ func (e *explainer) startFacts(name string) {
 	}
 }
 
-// memoryFacts are the controller's deletion sets and the states of the replicas.
+// memoryFacts adds facts about a topic's deletion from the controller's in-memory state, namely the
+// deletion sets that contain the topic and the states of its replicas.
 func (e *explainer) memoryFacts(name string) {
 	v := e.view
 	for _, set := range []struct {
@@ -206,8 +210,9 @@ func (e *explainer) memoryFacts(name string) {
 	e.startFacts(name)
 }
 
-// droppedRequests explains a request to delete a topic that has vanished; nil if deletion is enabled.
-// Kafka: KafkaController.processTopicDeletion.
+// droppedRequests returns a cause stating that the controller discards deletion requests because
+// delete.topic.enable is false, which explains a request that has vanished. It returns nil if that
+// isn't the case. Kafka: KafkaController.processTopicDeletion.
 func (e *explainer) droppedRequests(topic string) []model.Cause {
 	controller := e.status().ID
 	if e.deleteEnabled() || e.flaggedOff() || controller < 0 {
@@ -225,7 +230,8 @@ func (e *explainer) droppedRequests(topic string) []model.Cause {
 	return []model.Cause{x}
 }
 
-// markerAccessCauses is markerAccess for the explanation of a topic.
+// markerAccessCauses returns a cause if an ACL on /admin/delete_topics may keep the brokers from
+// requesting or finishing a deletion. See markerAccess.
 func (e *explainer) markerAccessCauses() []model.Cause {
 	text, sure := e.markerAccess()
 	if text == "" {

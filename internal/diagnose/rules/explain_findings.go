@@ -7,8 +7,8 @@ import (
 	"kstate/model"
 )
 
-// About chooses the findings about a subject. Those of a topic include those of its partitions. The
-// controller has what concerns the whole cluster, or several brokers.
+// About returns the findings in list that concern the subject s. A topic's findings include those of its
+// partitions, and the controller's include those that affect the whole cluster or several brokers.
 func About(list []model.Finding, s model.Subject) []model.Finding {
 	out := []model.Finding{}
 	for i := range list {
@@ -37,7 +37,8 @@ func isAbout(f *model.Finding, s model.Subject) bool {
 	return about.Kind == model.ControllerSubject || f.Broker == nil && len(f.Brokers) > 0 || f.Is(ControllerCannotStart, VendorRegistration)
 }
 
-// addCauses adds a cause for each problem that no cause stands for yet. With kinds, it adds only those.
+// addCauses adds a cause for each of the subject's findings that an existing cause doesn't already
+// cover. If kinds are given, it considers only findings of those kinds.
 func (e *explainer) addCauses(kinds ...Kind) {
 	e.addCausesOf(e.Problems, kinds...)
 }
@@ -72,12 +73,12 @@ func (e *explainer) addCausesOf(list []model.Finding, kinds ...Kind) {
 	}
 }
 
-// standsFor tells whether a cause in the answer of kstate why is about the rule's findings.
+// standsFor reports whether the cause x represents findings of the rule's kind.
 func (r *Rule) standsFor(x *model.Cause) bool {
 	return x.What == string(r.Kind) || r.Behind != nil && r.Behind(x)
 }
 
-// Explains tells whether a cause in the answer of kstate why is about this very finding.
+// Explains reports whether the cause x accounts for the finding f.
 func Explains(x *model.Cause, f *model.Finding) bool {
 	if x.What == f.Kind {
 		return f.Path == "" || len(x.Evidence) > 0 && x.Evidence[0].Path == f.Path
@@ -85,15 +86,18 @@ func Explains(x *model.Cause, f *model.Finding) bool {
 	return Of(f).standsFor(x)
 }
 
-// anyHolding is Rule.Behind for a finding that the whole explanation of its subject is about.
+// anyHolding is a Rule.Behind that accepts any blocking cause. It is for findings that the
+// subject's whole explanation is about.
 func anyHolding(x *model.Cause) bool { return x.Holds }
 
-// causeWords is Rule.Behind for causes with other words than the finding's kind.
+// causeWords returns a Rule.Behind that accepts causes whose What field is one of words. It is for
+// causes that are named differently from the finding's kind.
 func causeWords(words ...string) func(*model.Cause) bool {
 	return func(x *model.Cause) bool { return slices.Contains(words, x.What) }
 }
 
-// GroupByKind keeps the order in which the kinds first occur. What the controller is about to end is set apart.
+// GroupByKind groups findings by kind, in order of first appearance. Findings that the controller
+// is about to resolve are grouped separately from others of the same kind.
 func GroupByKind(list []*model.Finding) (out [][]*model.Finding) {
 	type group struct {
 		kind   Kind
@@ -111,7 +115,8 @@ func GroupByKind(list []*model.Finding) (out [][]*model.Finding) {
 	return out
 }
 
-// withPronoun writes "it" for the subject at the beginning of a text: the answer has named it.
+// withPronoun replaces the subject's name at the start of text with "it", since the answer has
+// already named the subject.
 func withPronoun(text string, e *model.Explanation) string {
 	name := e.Name
 	if e.Subject.Kind == model.BrokerSubject {
@@ -123,7 +128,7 @@ func withPronoun(text string, e *model.Explanation) string {
 	return text
 }
 
-// causeOf is a finding with its evidence.
+// causeOf converts a finding into a cause with evidence.
 func (e *explainer) causeOf(f *model.Finding) model.Cause {
 	rule := Of(f)
 	x := model.Cause{What: f.Kind, Subject: f.Text, Evidence: e.evidenceOf(f)}
@@ -134,7 +139,8 @@ func (e *explainer) causeOf(f *model.Finding) model.Cause {
 	return x
 }
 
-// summary is one cause for findings of one kind about partitions, which have explanations of their own.
+// summary returns a single cause that summarizes partition findings of the same kind. It refers to
+// the first partition's own explanation for details.
 func (e *explainer) summary(same []*model.Finding) model.Cause {
 	b := bundle{same, Of(same[0])}
 	if awaitsController(same[0]) {
@@ -148,7 +154,7 @@ func (e *explainer) summary(same []*model.Finding) model.Cause {
 	return x
 }
 
-// evidenceOf has the znodes of a finding's subject.
+// evidenceOf returns the znodes that serve as evidence for f.
 func (e *explainer) evidenceOf(f *model.Finding) []model.Evidence {
 	switch s := f.About(); {
 	case model.ParsePath(f.Path).Kind == model.TopicPartitionZnode: // it has no content
@@ -175,7 +181,7 @@ func (e *explainer) evidenceOf(f *model.Finding) []model.Evidence {
 	return []model.Evidence{e.controllerEvidence()}
 }
 
-// znodeEvidence says in a few words what is in any znode.
+// znodeEvidence returns evidence that briefly describes the znode at path, which may be of any kind.
 func (e *explainer) znodeEvidence(path string) model.Evidence {
 	says := "it exists"
 	switch ref := model.ParsePath(path); ref.Kind {

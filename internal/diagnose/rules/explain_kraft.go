@@ -12,7 +12,8 @@ import (
 // controller in ZooKeeper: they take brokers in KRaft mode for dead, and their advice would do
 // harm.
 
-// underKRaft explains a subject of such a cluster. It returns noSuchSubject if the usual rules apply.
+// underKRaft explains the subject in a cluster that a KRaft controller has taken over. It returns
+// noSuchSubject if the normal ZooKeeper-mode explanation applies.
 func (e *explainer) underKRaft() opening {
 	if !e.dualWrite() && e.znodes.Outdated() == "" {
 		return noSuchSubject
@@ -39,12 +40,14 @@ func (e *explainer) underKRaft() opening {
 	return noSuchSubject
 }
 
-// outdated: the znodes may be old, so they answer nothing.
+// outdated returns an undecided opening for a question that can't be answered because the znodes
+// may be out of date.
 func (e *explainer) outdated(what string) opening {
 	return undecided("Cannot tell %s: %s", what, e.znodes.Outdated())
 }
 
-// partitionByState explains a partition by its state alone, also for a paste.
+// partitionByState explains a partition using only its leader, ISR and assignment. It is used for
+// KRaft clusters and pasted tool output.
 func (e *explainer) partitionByState(tp model.TopicPartition, p *model.Partition) opening {
 	e.State = state.PartitionStateName(p)
 	e.Facts = append(e.Facts, e.stateEvidence(tp), e.assignmentEvidence(tp, p))
@@ -64,7 +67,7 @@ func (e *explainer) partitionByState(tp model.TopicPartition, p *model.Partition
 	return well("%s is online, led by broker %d", tp, p.Leader())
 }
 
-// replicaByState does the same for a replica.
+// replicaByState is like partitionByState but explains one of the partition's replicas.
 func (e *explainer) replicaByState(tp model.TopicPartition, p *model.Partition) opening {
 	id := e.Subject.Broker
 	r, _ := p.Replica(id)

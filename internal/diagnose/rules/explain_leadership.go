@@ -11,14 +11,14 @@ import (
 	"kstate/model"
 )
 
-// balance are the partitions whose preferred leader is one broker.
+// A balance summarizes the partitions that have a particular broker as their preferred leader.
 type balance struct {
 	total     int
 	elsewhere []model.TopicPartition // those that it does not lead
 }
 
-// leadership explains how leaders are spread over the brokers, and what automatic
-// balancing would do at its next check.
+// leadership explains how leaders are distributed across the brokers and what automatic balancing
+// would do on its next run.
 func (e *explainer) leadership() opening {
 	auto := e.balancer()
 	e.BalancingOff = !auto.on
@@ -95,7 +95,8 @@ func (e *explainer) leadership() opening {
 	return o
 }
 
-// lopsided tells that the table would contradict "balanced", although the difference is too small for a finding.
+// lopsided reports whether the live brokers' leader counts differ too much to be called balanced,
+// even if the difference is too small for a finding.
 func lopsided(brokers []model.BrokerBalance) bool {
 	least, most := math.MaxInt32, 0
 	for i := range brokers {
@@ -164,7 +165,8 @@ func (e *explainer) balanceOf(id int32, b *balance, leads, limit int) model.Brok
 
 const butElectionSkews = "; however, a manual or automatic preferred election would make leadership less balanced"
 
-// imbalance is the cause for a broker over the limit.
+// imbalance returns the cause for a broker whose leader imbalance exceeds the threshold for
+// automatic balancing.
 func (e *explainer) imbalance(row *model.BrokerBalance, b *balance, auto balancer) model.Cause {
 	x := model.Cause{What: LeaderImbalance, Holds: true, Evidence: e.someStates(b.elsewhere),
 		Subject: fmt.Sprintf("broker %d should lead %s (imbalance %.1f%%, "+
@@ -199,7 +201,8 @@ func (e *explainer) imbalance(row *model.BrokerBalance, b *balance, auto balance
 // ReplicasUneven is the word for a cause: no order of the replicas gives each broker its share of the leaders.
 const ReplicasUneven = "replicas-uneven"
 
-// skewCause is why the leaders would be uneven although each were the preferred one; nil if they would not.
+// skewCause returns a cause if leadership would remain uneven even with every partition led by its
+// preferred replica. Otherwise it returns nil.
 func (e *explainer) skewCause() *model.Cause {
 	skew := e.skew()
 	misplaced := skew.Placement && !e.pasted() // other topics may make up for those of a paste
@@ -230,7 +233,8 @@ func (e *explainer) skewCause() *model.Cause {
 	return x
 }
 
-// topicSkewCause is nil unless one broker is first in every list of a topic.
+// topicSkewCause returns a cause if one broker is the preferred leader for all of a topic's
+// partitions and reordering the replicas would help. Otherwise it returns nil.
 func (e *explainer) topicSkewCause(topic string) *model.Cause {
 	id, found := leaders.FirstInEveryList(e.view, topic)
 	if !found || e.view.KRaft || e.znodes.CheckTopicFacts(topic, state.Assignments) != nil {

@@ -10,7 +10,7 @@ import (
 	"kstate/model"
 )
 
-// remarks are what is wrong with a partition that is available.
+// remarks adds causes for any problems with a partition that is still available.
 func (e *explainer) remarks(tp model.TopicPartition, p *model.Partition) {
 	if e.view.IsQueued(tp.Topic) {
 		e.Causes = append(e.Causes, e.topicDeleting(tp.Topic))
@@ -27,7 +27,7 @@ func (e *explainer) remarks(tp model.TopicPartition, p *model.Partition) {
 	e.addCausesOf(found)
 }
 
-// whyBehind says what keeps the replicas of a partition out of sync.
+// whyBehind returns the blockers and evidence that explain why a partition's replicas are out of sync.
 func (e *explainer) whyBehind(tp model.TopicPartition, p *model.Partition) (blockedBy []string, evidence []model.Evidence) {
 	blockedBy, evidence = e.outages(tp, outOfSync(p))
 	for _, id := range e.catchingUp(tp, p) {
@@ -38,7 +38,8 @@ func (e *explainer) whyBehind(tp model.TopicPartition, p *model.Partition) (bloc
 	return blockedBy, evidence
 }
 
-// outageReasons say why the replicas on these brokers are offline. Those that are online are passed over.
+// outageReasons describes why tp's replicas on the given brokers are offline. It skips replicas
+// that are online.
 func (e *explainer) outageReasons(tp model.TopicPartition, ids []int32) (reasons []string) {
 	var absent []int32
 	for _, id := range slices.Sorted(slices.Values(model.Distinct(ids))) {
@@ -60,8 +61,9 @@ func (e *explainer) outageReasons(tp model.TopicPartition, ids []int32) (reasons
 	return slices.Insert(reasons, 0, fmt.Sprintf("%s %s %s", brokers(absent), is(len(absent)), absence))
 }
 
-// reasonsBehind is whyBehind in words. The last reason names the replicas for which nothing shows one; explained
-// tells that there is another.
+// reasonsBehind describes why a partition's replicas are out of sync. Replicas that lag for no
+// known reason are named together in the last entry. The explained result reports whether at least
+// one specific reason was found.
 func (e *explainer) reasonsBehind(tp model.TopicPartition, p *model.Partition) (reasons []string, explained bool) {
 	reasons = e.outageReasons(tp, outOfSync(p))
 	var lagging []int32
@@ -83,7 +85,7 @@ func (e *explainer) reasonsBehind(tp model.TopicPartition, p *model.Partition) (
 	return reasons, explained
 }
 
-// becauseOf continues a sentence; it is empty without reasons.
+// becauseOf joins reasons into a ", because ..." clause. It returns "" if there are none.
 func becauseOf(reasons []string) string {
 	if len(reasons) == 0 {
 		return ""
@@ -91,7 +93,8 @@ func becauseOf(reasons []string) string {
 	return ", because " + strings.Join(reasons, ", and ")
 }
 
-// tooFewInSync continues "it" for a partition that refuses producers with acks=all.
+// tooFewInSync returns a phrase such as "has 1 replica in sync but needs 2", followed by any
+// reasons, for a partition that is rejecting acks=all writes.
 func (e *explainer) tooFewInSync(tp model.TopicPartition, p *model.Partition) string {
 	reasons, _ := e.reasonsBehind(tp, p)
 	return fmt.Sprintf("has %s in sync but needs %d", model.Plural(len(p.ISR()), "replica"), e.minISR.Effective(tp.Topic, p)) + becauseOf(reasons)
@@ -118,7 +121,7 @@ func (e *explainer) explainUnderReplicated(tp model.TopicPartition, p *model.Par
 	}
 }
 
-// someInSync continues the name of a partition that is under-replicated.
+// someInSync returns a phrase such as "has only 2 of 3 replicas in sync" for an under-replicated partition.
 func someInSync(p *model.Partition) string {
 	inSync := slices.DeleteFunc(slices.Clone(p.ISR()), p.IsObserver)
 	return fmt.Sprintf("has only %d of %s in sync", len(inSync), model.Plural(len(p.SyncReplicas()), "replica"))
@@ -145,14 +148,16 @@ func (e *explainer) explainNotPreferred(tp model.TopicPartition, p *model.Partit
 	}
 }
 
-// addLagCause adds its evidence to a cause that says that a broker is behind with these partitions.
+// addLagCause adds evidence to x for the first known reason that the broker is lagging on the given
+// partitions.
 func (e *explainer) addLagCause(x *model.Cause, id int32, lagging []model.TopicPartition) {
 	if first, _, _ := e.firstLagCause(id, lagging); first != nil {
 		x.Evidence = append(x.Evidence, first.Evidence...)
 	}
 }
 
-// explainMove is Rule.Explain for every finding about a move. They all come to the same cause.
+// explainMove fills in the cause for a finding about a reassignment. Every such finding about a
+// partition yields the same cause, which depends only on the reassignment's stage.
 func (e *explainer) explainMove(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
 	x.What, x.Subject = string(ReassignmentInProgress), "its reassignment to "+brokers(p.Assignment.Target())
 	x.Evidence = []model.Evidence{e.assignmentEvidence(tp, p), e.stateEvidence(tp)}

@@ -18,7 +18,7 @@ const (
 	notKnown     = "unknown"
 )
 
-// partition explains why a partition is unavailable, or what else is wrong with it.
+// partition explains why a partition is unavailable or, if it is available, what other problems it has.
 func (e *explainer) partition(tp model.TopicPartition) opening {
 	p := e.view.Partition(tp)
 	if p == nil || p.Assignment == nil {
@@ -55,7 +55,8 @@ func (e *explainer) partition(tp model.TopicPartition) opening {
 	return well("%s is online, led by broker %d", tp, p.Leader())
 }
 
-// withOutages continues the root cause of a partition if that only calls replicas offline, and does not say why.
+// withOutages appends the reasons that tp's replicas are offline to cause if the text doesn't
+// already give them.
 func (e *explainer) withOutages(word, cause string, tp model.TopicPartition, p *model.Partition) string {
 	vague := word == state.NoLiveReplica || word == state.LeaderNotLive || word == state.NoLiveIsrMember && e.isrIsOnlyOffline(p.ISR())
 	if !vague {
@@ -88,7 +89,7 @@ func (e *explainer) unavailable(tp model.TopicPartition, p *model.Partition) ope
 	return unwell("%s is offline: %s", tp, e.Causes[0].Subject)
 }
 
-// unassigned explains a partition that its topic does not list.
+// unassigned explains a partition that isn't in its topic's assignment.
 func (e *explainer) unassigned(tp model.TopicPartition) opening {
 	if why := e.unreadableTopic(tp.Topic); why != "" {
 		e.State, e.Availability, e.Leadership = notKnown, notKnown, notKnown
@@ -106,13 +107,14 @@ func (e *explainer) unassigned(tp model.TopicPartition) opening {
 	return unwell("%s has a znode, but no broker serves it: %s", tp, e.Causes[0].Subject)
 }
 
-// orphan is the cause that there is a znode at path for a partition that its topic does not list.
+// orphan returns the cause for a partition that has a znode at path but isn't in its topic's assignment.
 func (e *explainer) orphan(tp model.TopicPartition, path string) model.Cause {
 	return model.Cause{What: string(OrphanPartitionZnode), Subject: "its topic does not list it", Holds: true,
 		Evidence: []model.Evidence{e.at(path, "the partition's znode", ""), e.at(model.TopicPath(tp.Topic), "does not list the partition", "there is no such topic")}}
 }
 
-// verdict is the availability and the leadership of a partition, a word each.
+// verdict returns the keywords that describe a partition's availability and leadership, such as
+// "available" and "not-preferred".
 func (e *explainer) verdict(p *model.Partition) (availability, leadership string) {
 	switch {
 	case p.State != model.OnlinePartition && p.Leadership == nil && p.Unreadable != "":
@@ -125,7 +127,7 @@ func (e *explainer) verdict(p *model.Partition) (availability, leadership string
 	return available, notPreferred
 }
 
-// candidates tells of each replica whether it could be elected now.
+// candidates returns a verdict for each of a partition's replicas on whether it could be elected leader now.
 func (e *explainer) candidates(tp model.TopicPartition, p *model.Partition) []model.ReplicaVerdict {
 	inSync := p.Leadership != nil && slices.ContainsFunc(p.Leadership.ISR, func(id int32) bool { return e.view.IsReplicaOnline(id, tp, false) })
 	out := make([]model.ReplicaVerdict, 0, len(p.Assignment.Replicas))
@@ -149,7 +151,7 @@ func (e *explainer) candidates(tp model.TopicPartition, p *model.Partition) []mo
 	return out
 }
 
-// explainNotOnline is notOnline with its advice.
+// explainNotOnline is like notOnline but adds advice to the cause.
 func (e *explainer) explainNotOnline(tp model.TopicPartition, p *model.Partition, word string) model.Cause {
 	x := e.notOnline(tp, p, word)
 	if word == state.TopicDeleting {
@@ -158,15 +160,17 @@ func (e *explainer) explainNotOnline(tp model.TopicPartition, p *model.Partition
 	return x
 }
 
-// rememberedOnline: a topic was deleted behind the controller's back and created
-// again. The partition is still online in memory, so the controller elects nobody.
+// rememberedOnline returns the cause for a partition whose topic was deleted without the
+// controller's knowledge and then recreated. The controller still considers the partition online,
+// so it won't elect a leader.
 func (e *explainer) rememberedOnline(tp model.TopicPartition) model.Cause {
 	return model.Cause{What: state.NoStateZnode, Subject: "the controller still thinks it is online, because an earlier topic with this " +
 		"name was deleted without its knowledge; " + earlierTopicHarm, Holds: true,
 		Evidence: []model.Evidence{remembers("partition %s is %s, without a leader", tp, e.view.PartitionState(tp)), e.stateEvidence(tp)}}
 }
 
-// loss is what an unclean election would cost.
+// loss returns a clause describing the records that an unclean election of tp would lose, or "" if
+// no replica could be elected.
 func (e *explainer) loss(tp model.TopicPartition, p *model.Partition) string {
 	v := e.elected(tp, model.OfflineUncleanStrategy)
 	switch {
@@ -178,7 +182,8 @@ func (e *explainer) loss(tp model.TopicPartition, p *model.Partition) string {
 	return fmt.Sprintf(": broker %d would become the leader, and records that exist only on %s would be lost", v.Leader, brokers(p.Leadership.ISR))
 }
 
-// implied tells that a word of why adds nothing to those before it in rootFirst.
+// implied reports whether the keyword word adds nothing to the more fundamental keywords in why,
+// which explain why p is offline. See rootFirst for their order.
 func implied(word string, p *model.Partition, why []string) bool {
 	isrDown := slices.Contains(why, state.NoLiveIsrMember)
 	switch word {
@@ -192,7 +197,7 @@ func implied(word string, p *model.Partition, why []string) bool {
 	return false
 }
 
-// whyUnseen is why kstate could not read the state of a partition; empty if it could.
+// whyUnseen returns the reason that kstate couldn't read a partition's state znode, or "" if it could.
 func (e *explainer) whyUnseen(tp model.TopicPartition, p *model.Partition) string {
 	if p.State != model.NoPartitionState {
 		return ""
@@ -203,7 +208,7 @@ func (e *explainer) whyUnseen(tp model.TopicPartition, p *model.Partition) strin
 	return ""
 }
 
-// ofItsPartition makes a Rule.Explain of a function that needs the finding's partition.
+// ofItsPartition adapts a function that needs the finding's partition for use as a Rule.Explain.
 func ofItsPartition(explain func(*explainer, model.TopicPartition, *model.Partition, *model.Cause)) func(*explainer, *model.Finding, *model.Cause) {
 	return func(e *explainer, f *model.Finding, x *model.Cause) {
 		tp := partitionOf(f)

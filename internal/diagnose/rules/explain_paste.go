@@ -8,7 +8,7 @@ import (
 	"kstate/model"
 )
 
-// ofPaste explains a subject by a paste.
+// ofPaste explains the subject using only pasted tool output, such as that of kafka-topics.sh --describe.
 func (e *explainer) ofPaste() opening {
 	e.State, e.NotKnown = notKnown, e.znodes.NotKnown()
 	s := e.Subject

@@ -8,8 +8,8 @@ import (
 	"kstate/model"
 )
 
-// replica explains why a replica is offline or out of sync.
-// That the broker has no replica of it is an answer.
+// replica explains why a replica is offline or out of sync. If the broker doesn't host the
+// partition, the explanation says so instead of failing.
 func (e *explainer) replica(r model.Replica) opening {
 	tp := r.TopicPartition
 	p := e.view.Partition(tp)
@@ -54,7 +54,8 @@ func (e *explainer) notAssigned(r model.Replica, p *model.Partition) model.Cause
 	return x
 }
 
-// unseenReplica answers without the state of the partition: only an outage still shows.
+// unseenReplica explains a replica whose partition state couldn't be read. The result is undecided
+// unless the replica is offline.
 func (e *explainer) unseenReplica(r model.Replica, p *model.Partition, why string) opening {
 	e.replicaOffline(r)
 	if len(e.Causes) > 0 {
@@ -95,7 +96,8 @@ func (e *explainer) replicaOffline(r model.Replica) {
 	e.Causes = append(e.Causes, e.explainOutage(what, id))
 }
 
-// explainOutage is offline with its advice.
+// explainOutage returns the cause for a broker's offline replicas, with advice to start the broker
+// again if it is shutting down.
 func (e *explainer) explainOutage(outage string, id int32) model.Cause {
 	x := e.offline(outage, id)
 	if outage == BrokerShuttingDown {
@@ -139,7 +141,7 @@ func (e *explainer) replicaOutOfSync(r model.Replica, p *model.Partition) {
 	e.Causes = append(e.Causes, x)
 }
 
-// observerEvidence is the znode that gives a topic observers.
+// observerEvidence returns evidence pointing to the znode that defines the topic's observer replicas.
 func (e *explainer) observerEvidence(topic string) model.Evidence {
 	if e.topicSettings(topic)[state.PlacementSetting] == "" {
 		return e.at(model.TopicPath(topic), "it lists observers", "")
@@ -147,7 +149,8 @@ func (e *explainer) observerEvidence(topic string) model.Evidence {
 	return e.at(model.TopicConfigPath(topic), state.PlacementSetting+" specifies observers", "")
 }
 
-// copies finds a partition of this leader for which the broker is in sync.
+// copies returns an online partition led by leader for which broker is an in-sync follower, and
+// reports whether there is one.
 func (e *explainer) copies(broker, leader int32) (model.TopicPartition, bool) {
 	for t := range e.view.Topics() {
 		for n, p := range t.Partitions() {

@@ -18,8 +18,8 @@ const (
 	deletionRefused = "refused"
 )
 
-// topic explains why the deletion of a topic is stuck, or what is wrong with a topic
-// that nobody deletes.
+// topic explains the status of a topic's deletion or, if the topic isn't being deleted, any
+// problems it has.
 func (e *explainer) topic(name string) opening {
 	marker := e.lookup(model.DeleteTopicPath(name))
 	exists := e.lookup(model.TopicPath(name))
@@ -53,7 +53,7 @@ func (e *explainer) topic(name string) opening {
 	return e.deletion(name)
 }
 
-// topicDeleting is the cause that the topic of a partition is to be deleted.
+// topicDeleting returns a cause stating that a partition's topic is marked for deletion.
 func (e *explainer) topicDeleting(name string) model.Cause {
 	return model.Cause{What: state.TopicDeleting, Subject: topicIsMarked, Evidence: []model.Evidence{e.markerEvidence(name)}, Resumes: seeTopic(name)}
 }
@@ -69,7 +69,7 @@ func (e *explainer) topicFact(name string) {
 	e.addBackground(e.atTopic(name, model.Plural(n, "partition"), "there is no such topic"))
 }
 
-// brokenTopic answers for a topic whose znode cannot be decoded, and for its partitions.
+// brokenTopic explains a topic whose znode can't be decoded, or one of that topic's partitions.
 func (e *explainer) brokenTopic(name, why string) opening {
 	e.Causes = append(e.Causes, e.unparsable(name, why))
 	e.Causes = append(e.Causes, e.blockersIn(name)...)
@@ -86,7 +86,7 @@ func (e *explainer) unparsable(name, why string) model.Cause {
 	return x
 }
 
-// staleMarker: the topic is gone, but the request to delete it is still there.
+// staleMarker explains a topic that no longer exists but still has a deletion request.
 func (e *explainer) staleMarker(name string) opening {
 	e.State = deletionQueued
 	if f := First(e.Problems, StaleDeleteMarker); f != nil && f.InProgress {
@@ -108,7 +108,7 @@ func (e *explainer) staleMarkerCause(name string) model.Cause {
 		Resumes:  e.hints(wait("wait until another topic is deleted; the controller will then drop this request too"))}
 }
 
-// deletion explains a topic that is to be deleted.
+// deletion explains a topic that is marked for deletion.
 func (e *explainer) deletion(name string) opening {
 	e.topicFact(name)
 	e.addBackground(e.controllerEvidence())
@@ -147,7 +147,8 @@ func (e *explainer) deletion(name string) opening {
 	return e.deletionOpening(name)
 }
 
-// slowDeleters has a cause for each broker that is up, and for which the deletion may wait by its answers.
+// slowDeleters returns a cause for each live broker that may be delaying the topic's deletion,
+// judging by the brokers' responses.
 func (e *explainer) slowDeleters(name string) (causes []model.Cause) {
 	for _, id := range e.znodes.DeletionWaitsFor(name) {
 		x, outOfAction := e.outOfActionCause(id)
@@ -224,7 +225,8 @@ func (e *explainer) disabled(name string) model.Cause {
 	return x
 }
 
-// absentReplicas is the cause for a broker that cannot delete its replicas because of an outage.
+// absentReplicas returns the cause for a broker that can't delete its replicas of a topic because
+// it is down, is shutting down or has a failed log directory.
 func (e *explainer) absentReplicas(name, outage string, id int32) model.Cause {
 	var list []int32
 	for n, p := range e.rememberedTopic(name).Partitions() {
@@ -245,7 +247,8 @@ func (e *explainer) absentReplicas(name, outage string, id int32) model.Cause {
 	return x
 }
 
-// replicaStates is what the controller remembers of replicas on a broker.
+// replicaStates returns the controller's in-memory states for the broker's replicas of the first
+// few partitions in list, as evidence. It returns nil if that state isn't available.
 func (e *explainer) replicaStates(name string, id int32, list []int32) []model.Evidence {
 	if !e.knows(state.ControllerMemory) {
 		return nil
@@ -267,7 +270,8 @@ func (e *explainer) moveCause(tp model.TopicPartition) model.Cause {
 		Evidence:  []model.Evidence{e.atTopic(tp.Topic, fmt.Sprintf("partition %d: adding %s, removing %s", tp.Partition, model.IDsOrNone(a.Adding), model.IDsOrNone(a.Removing)), "")}}
 }
 
-// ignoredMoves has a cause for each reassignment that the present controller does not wait for.
+// ignoredMoves returns a non-blocking cause for each of the topic's reassignments, provided that
+// the current controller isn't delaying the deletion for any of them.
 func (e *explainer) ignoredMoves(name string, blockers []blocker) (out []model.Cause) {
 	if slices.ContainsFunc(blockers, func(b blocker) bool { return b.kind == movingPartition }) {
 		return nil
@@ -284,7 +288,8 @@ func (e *explainer) ignoredMoves(name string, blockers []blocker) (out []model.C
 	return out
 }
 
-// halfDeleted: state znodes of a topic that is to be deleted are gone, or never were.
+// halfDeleted returns a cause if a topic that is marked for deletion is missing state znodes, which
+// were either already deleted or never created.
 func (e *explainer) halfDeleted(name string) []model.Cause {
 	var gone []int32
 	for n, p := range e.view.Topic(name).Partitions() {
@@ -301,8 +306,8 @@ func (e *explainer) halfDeleted(name string) []model.Cause {
 		Evidence: []model.Evidence{e.stateEvidence(model.TP(name, gone[0]))}}}
 }
 
-// dirNotices: a broker that has replicas of the topic reported a failed log
-// directory, and the controller has not read that yet.
+// dirNotices returns a cause for each log directory failure that was reported by one of the topic's
+// brokers and hasn't yet been read by the controller.
 func (e *explainer) dirNotices(name string) []model.Cause {
 	hosts := map[int32]bool{}
 	for _, p := range e.view.Topic(name).Partitions() {

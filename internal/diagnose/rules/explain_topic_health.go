@@ -15,7 +15,7 @@ import (
 // This file explains a topic that nobody deletes. Partitions that have the same trouble for the same reason share
 // a cause.
 
-// notDeleting says how a topic is that nobody deletes.
+// notDeleting explains the health of a topic that isn't being deleted.
 func (e *explainer) notDeleting(name string) opening {
 	e.State = NotDeleting
 	e.topicFact(name)
@@ -39,7 +39,8 @@ func (e *explainer) notDeleting(name string) opening {
 	return o
 }
 
-// leadersOf says whether each partition of a topic has a leader, and adds the causes of those that have none.
+// leadersOf returns an opening that says whether all of a topic's partitions have leaders. It adds
+// causes for the partitions that don't.
 func (e *explainer) leadersOf(name string) opening {
 	var offline, unseen []int32
 	t := e.view.Topic(name)
@@ -67,7 +68,7 @@ func (e *explainer) leadersOf(name string) opening {
 	return o
 }
 
-// trouble is one kind of fault that partitions of a topic can have.
+// A trouble describes how to report one kind of problem that can affect many partitions of a topic.
 type trouble struct {
 	kind Kind
 	// one and several are formats for the partitions and their reason. rest is for those with various reasons.
@@ -93,7 +94,8 @@ func (e *explainer) offlineTrouble() trouble {
 	}
 }
 
-// knownByState tells that only the states of partitions are known, and not what a controller in ZooKeeper makes of them.
+// knownByState reports whether partitions have to be explained from their state alone. This is the case for
+// pasted tool output and KRaft clusters, where kstate can't reason about a ZooKeeper-mode controller.
 func (e *explainer) knownByState() bool { return e.pasted() || e.view.KRaft }
 
 func (e *explainer) refusalTrouble() trouble {
@@ -117,12 +119,14 @@ func (e *explainer) replicationTrouble() trouble {
 	}
 }
 
-// isOutageOfTopic tells that a cause is what a topic's users meet, and names the topic. It needs no introduction.
+// isOutageOfTopic reports whether x says that some of a topic's partitions are rejecting writes or
+// are under-replicated. These causes name the topic themselves, so they need no introduction.
 func isOutageOfTopic(x *model.Cause) bool {
 	return x.Partitions != nil && slices.Contains([]Kind{UnderMinISR, UnderReplicated}, Kind(x.What))
 }
 
-// partitionCauses stand for findings of one kind about partitions of the topic that is explained.
+// partitionCauses returns causes that summarize findings of one kind about the partitions of the
+// topic being explained.
 func (e *explainer) partitionCauses(same []*model.Finding) []model.Cause {
 	var numbers []int32
 	for _, f := range same {
@@ -153,20 +157,22 @@ func (e *explainer) partitionCauses(same []*model.Finding) []model.Cause {
 	return []model.Cause{x}
 }
 
-// allRefuse tells that each of these partitions has too few replicas in sync for producers with acks=all.
+// allRefuse reports whether all the given partitions have too few in-sync replicas to accept
+// acks=all writes.
 func (e *explainer) allRefuse(t *model.Topic, numbers []int32) bool {
 	return !slices.ContainsFunc(numbers, func(n int32) bool {
 		return e.obstacle(model.TP(t.Name, n), t.Partition(n)) != state.TooFewInSync
 	})
 }
 
-// sharedReason is why some partitions of a topic have a trouble.
+// A sharedReason is a group of partitions in one topic that have the same problem for the same reason.
 type sharedReason struct {
 	reason  string
 	numbers []int32
 }
 
-// causesByReason has a cause for each of the commonest reasons of these partitions, and one for all the rest.
+// causesByReason groups the given partitions by the reason for their problem. It returns one cause
+// for each of the most common reasons and one more for any remaining partitions.
 func (e *explainer) causesByReason(t *model.Topic, numbers []int32, what trouble) (causes []model.Cause) {
 	groups := groupByReason(t, numbers, what)
 	shown := len(groups)
@@ -192,7 +198,7 @@ func (e *explainer) causesByReason(t *model.Topic, numbers []int32, what trouble
 	return append(causes, x)
 }
 
-// groupByReason puts the reason of the most partitions first.
+// groupByReason groups the given partitions by the reason for their problem, largest group first.
 func groupByReason(t *model.Topic, numbers []int32, what trouble) (groups []sharedReason) {
 	at := map[string]int{}
 	for _, n := range numbers {
@@ -207,7 +213,8 @@ func groupByReason(t *model.Topic, numbers []int32, what trouble) (groups []shar
 	return groups
 }
 
-// causeOfPartitions lacks its sentence.
+// causeOfPartitions returns a cause with evidence for the given partitions of t. The caller must
+// set its Subject text.
 func (e *explainer) causeOfPartitions(t *model.Topic, numbers []int32, what trouble) (x model.Cause) {
 	if first := model.TP(t.Name, numbers[0]); e.knownByState() {
 		x.Evidence = []model.Evidence{e.stateEvidence(first)}
@@ -221,7 +228,8 @@ func (e *explainer) causeOfPartitions(t *model.Topic, numbers []int32, what trou
 	return x
 }
 
-// someOf names partitions of a topic, as the subject of a sentence.
+// someOf returns a noun phrase for the given partitions of t, such as "orders-0" or "2 of 6
+// partitions in orders (0,3)".
 func someOf(t *model.Topic, numbers []int32) string {
 	switch len(numbers) {
 	case 1:
@@ -235,8 +243,9 @@ func someOf(t *model.Topic, numbers []int32) string {
 // youngTopic is the age up to which a topic's creation may be news to whoever asks about it.
 const youngTopic = 10 * time.Minute
 
-// noteCreation gives all that the znodes of one moment show to somebody who has deleted a topic, and finds it there.
-// The result ends the answer about a young topic, and is empty for others.
+// noteCreation adds the topic's creation time to the explanation. For a user who deleted the topic
+// and finds that it still exists, this is the only clue that a single snapshot can offer. It
+// returns text to append to the answer if the topic is recent, and "" otherwise.
 func (e *explainer) noteCreation(name string) (afterword string) {
 	if e.facts.Created == nil || First(e.Problems, TopicRecreated) != nil || e.znodes.DeletionWasDropped(name) {
 		return ""
@@ -255,7 +264,8 @@ func (e *explainer) noteCreation(name string) (afterword string) {
 	return fmt.Sprintf(". It was created %s ago. If you deleted it before that, %s", age.Round(time.Second), e.whoRecreates())
 }
 
-// whoRecreates continues "if you deleted it".
+// whoRecreates returns a clause that says what probably recreated a deleted topic and how to
+// prevent that, depending on auto.create.topics.enable.
 func (e *explainer) whoRecreates() string {
 	switch on, known := e.given().Switch(config.AutoCreateTopics); {
 	case !known:
@@ -266,7 +276,8 @@ func (e *explainer) whoRecreates() string {
 	return "some program recreated it (" + config.AutoCreateTopics + " is false), so stop that program first"
 }
 
-// coordinatorCause says who suffers if a partition is offline. It is nil unless the topic is one of Kafka's own.
+// coordinatorCause returns a cause naming the clients that have no coordinator while tp is offline.
+// It returns nil unless tp belongs to one of Kafka's internal topics.
 func (e *explainer) coordinatorCause(tp model.TopicPartition) []model.Cause {
 	own, internal := internalTopics[tp.Topic]
 	if !internal {
@@ -276,7 +287,7 @@ func (e *explainer) coordinatorCause(tp model.TopicPartition) []model.Cause {
 		Subject: fmt.Sprintf("the %ss that map to this partition have no coordinator and %s", own.client, own.stalled)}}
 }
 
-// absentInternal explains one of Kafka's own topics that does not exist.
+// absentInternal explains why one of Kafka's internal topics doesn't exist.
 // Kafka: DefaultAutoTopicCreationManager.creatableTopic.
 func (e *explainer) absentInternal(name string) opening {
 	own, up := internalTopics[name], len(e.view.Live())

@@ -9,8 +9,8 @@ import (
 	"kstate/model"
 )
 
-// WriteText writes an explanation as text. At most limit causes and rows of each
-// table are shown (0: all).
+// WriteText writes e to w as text, showing at most limit causes and limit rows per table. A limit
+// of 0 shows everything.
 func WriteText(w io.Writer, e *model.Explanation, limit int) error {
 	p := term.NewPrinter(w)
 	for lines := e.Lines(limit); len(lines) > 0; {
@@ -38,7 +38,7 @@ func WriteText(w io.Writer, e *model.Explanation, limit int) error {
 // evidenceShown is how much evidence a terminal gets, so that the answer stays in sight.
 const evidenceShown = 8
 
-// leading is how many lines at the beginning are of one sort.
+// leading returns the length of the longest prefix of lines in which every line satisfies the predicate.
 func leading(lines []model.ExplanationLine, is func(*model.ExplanationLine) bool) (n int) {
 	for n < len(lines) && is(&lines[n]) {
 		n++
@@ -48,8 +48,8 @@ func leading(lines []model.ExplanationLine, is func(*model.ExplanationLine) bool
 
 func isRow(l *model.ExplanationLine) bool { return l.Parts != nil && l.Parts.Cells != nil }
 
-// printTable has the titles in the first line. A terminal is narrow, so it gets no column of which
-// nothing is known: "Not known" says that.
+// printTable prints lines as a table, using the first line as the header. To save space on a terminal, it
+// omits columns whose values are all unknown, since the explanation lists its unknowns separately.
 func printTable(p *term.Printer, lines []model.ExplanationLine) {
 	known := make([]bool, len(lines[0].Parts.Cells))
 	for _, l := range lines[1:] {
@@ -98,7 +98,8 @@ func printLine(p *term.Printer, l *model.ExplanationLine, e *model.Explanation) 
 	}
 }
 
-// printCause gives a cause the sign of its style. An effect is indented below its cause, and has none.
+// printCause prints a cause, prefixed with the symbol for style. An effect is instead indented
+// below its cause without a symbol.
 func printCause(p *term.Printer, l *model.ExplanationLine, style term.Style) {
 	if strings.HasPrefix(l.Text, " ") {
 		p.Item(style.Of(l.Text[:l.Indent]), term.Plain.Of(l.Text[l.Indent:]))
@@ -107,7 +108,8 @@ func printCause(p *term.Printer, l *model.ExplanationLine, style term.Style) {
 	}
 }
 
-// labelStyle is green only for a remedy that gives nothing up. r may be nil.
+// labelStyle returns the style for a remedy's label, which is term.Good if r is nil or a full
+// remedy and term.Warn otherwise.
 func labelStyle(r *model.Remedy) term.Style {
 	if r != nil && !isFullRemedy(r) {
 		return term.Warn
@@ -115,7 +117,8 @@ func labelStyle(r *model.Remedy) term.Style {
 	return term.Good
 }
 
-// answerStyle is good only if there is nothing to remark.
+// answerStyle returns the style for an explanation's answer. It returns term.Good only if the
+// subject is known to be healthy and there are no causes to show.
 func answerStyle(e *model.Explanation) term.Style {
 	switch {
 	case e.Found:
@@ -126,7 +129,7 @@ func answerStyle(e *model.Explanation) term.Style {
 	return term.Good
 }
 
-// WriteJSON writes an explanation as one JSON object.
+// WriteJSON writes e to w as a single JSON object.
 func WriteJSON(w io.Writer, e *model.Explanation) error {
 	return jsonout.NewEncoder(w, jsonout.Indented).Encode(e)
 }

@@ -11,13 +11,14 @@ import (
 // The same znodes mean work or damage, depending on how long they have stood. state.Backlog decides that, and this
 // file applies its judgement to the findings.
 
-// topicTask names a task for the topic that a finding is about.
+// topicTask returns the ID of the task of the given kind for f's topic.
 func topicTask(kind state.TaskKind, f *model.Finding) state.TaskID {
 	return state.TaskID{Kind: kind, Topic: f.About().Topic}
 }
 
-// judgeWork turns a finding about work in progress into a note, makes one about overdue work a warning, and puts one
-// about stuck work below the controller.
+// judgeWork adjusts f according to the status of the controller task that would resolve it. Work in
+// progress becomes informational, overdue work becomes at least a warning, and stuck work is
+// attributed to the controller.
 func (r *finder) judgeWork(f *model.Finding) {
 	id, words := r.taskOf(f)
 	switch status := r.statusOf(id); {
@@ -36,8 +37,9 @@ func (r *finder) judgeWork(f *model.Finding) {
 	}
 }
 
-// requestBehind has the znode that asked for the work of a note. The work is no older than that, even if what it
-// changes is.
+// requestBehind returns the path of the request znode for an in-progress election or deletion
+// finding, or nil for other findings. The work can't be older than its request, even if the znodes
+// it affects are.
 func (r *finder) requestBehind(f *model.Finding) (paths []string) {
 	if !f.InProgress {
 		return nil
@@ -52,7 +54,7 @@ func (r *finder) requestBehind(f *model.Finding) (paths []string) {
 	return nil
 }
 
-// checkStuck blames the controller.
+// checkStuck adds a finding if the controller has stopped processing its work.
 func checkStuck(r *finder) {
 	if r.controllerTrouble() != ControllerNotDraining {
 		return
@@ -62,7 +64,8 @@ func checkStuck(r *finder) {
 	r.addUndone(f, r.tasks(state.Stuck))
 }
 
-// addUndone adds to a finding about the controller what it has not done, and since when.
+// addUndone appends the controller's unfinished tasks to f's text and sets f.Since from the task
+// that has been idle longest.
 func (r *finder) addUndone(f *model.Finding, tasks []state.Task) {
 	if len(tasks) == 0 {
 		return
@@ -72,7 +75,7 @@ func (r *finder) addUndone(f *model.Finding, tasks []state.Task) {
 	f.Since = r.znodes.Timing().Now - longest.Idle.Milliseconds()
 }
 
-// awaitsController tells that a finding ends with a step which the controller is about to take.
+// awaitsController reports whether f will be resolved by a step that the controller is about to take.
 func awaitsController(f *model.Finding) bool {
 	return f.InProgress && !f.Is(ReassignmentInProgress, ReassignmentThrottled, LeftoverThrottle)
 }
@@ -80,7 +83,7 @@ func awaitsController(f *model.Finding) bool {
 // workInProgress stands for the rule of the one bundle that has all findings with InProgress.
 var workInProgress = &Rule{Severity: model.SeverityInfo, Many: "changes are in progress", Label: "in progress"}
 
-// markOverdue makes a finding at least a warning, and names the possible causes.
+// markOverdue raises f to at least a warning and appends the possible causes of the delay to its text.
 func (r *finder) markOverdue(f *model.Finding, task state.Task) {
 	if f.Severity == model.SeverityInfo {
 		f.Severity = model.SeverityWarning
@@ -92,7 +95,7 @@ func (r *finder) markOverdue(f *model.Finding, task state.Task) {
 	}
 }
 
-// addProgress adds the numbers to a finding about followers that have to catch up.
+// addProgress adds the followers' replication progress on tp to f, if it is known.
 func (r *finder) addProgress(f *model.Finding, tp model.TopicPartition, followers []int32) {
 	if progress := r.Progress(tp, followers); progress != nil {
 		f.Reported = &model.Reported{CopyProgress: progress}

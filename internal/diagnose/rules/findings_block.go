@@ -11,8 +11,8 @@ import (
 // FewLines is how many findings of a kind get a line each. More of them share one.
 const FewLines = 3
 
-// NameSubjects lists the subjects of findings that share a line, in natural order. names is how many
-// it names (0: all).
+// NameSubjects returns a comma-separated list of subjects in natural sort order. The names argument
+// limits how many are listed, with 0 meaning no limit.
 func NameSubjects(subjects []string, names int) string {
 	if !slices.IsSortedFunc(subjects, term.NaturalOrder) {
 		subjects = slices.SortedFunc(slices.Values(subjects), term.NaturalOrder)
@@ -20,7 +20,7 @@ func NameSubjects(subjects []string, names int) string {
 	return model.Printable(model.FirstOf(subjects, cmp.Or(names, len(subjects)), ", "))
 }
 
-// Block is findings that belong together, as audit and migrate check print them.
+// A Block is a group of related findings, formatted for kstate audit and kstate migrate check.
 type Block struct {
 	Severity model.Severity // the worst of all
 	Cause    []term.Span    // what the lines follow from; may be nil
@@ -28,20 +28,20 @@ type Block struct {
 	Notes    []BlockNote    // what they mean, and what to do
 }
 
-// BlockLine is one finding, or several of a kind.
+// A BlockLine is one line of a Block. It describes a single finding or several of the same kind.
 type BlockLine struct {
 	Severity model.Severity
 	Text     []term.Span
 }
 
-// BlockNote is a text behind a label such as "Fix: ", which may be empty.
+// A BlockNote is a note printed below a Block's findings, with an optional label such as "Fix: ".
 type BlockNote struct {
 	Label string
 	Text  []term.Span
 }
 
-// Print prints the block. On a terminal each finding begins with the sign of its severity. Elsewhere each
-// without a cause begins with the severity itself, so that grep finds it.
+// Print prints the block to p. On a terminal, each finding starts with a symbol for its severity. In other
+// output, each top-level line starts with the name of the severity so that grep can find it.
 func (b *Block) Print(p *term.Printer) {
 	indent, head := "         ", term.Plain.Sprintf("%-9s", b.Severity)
 	if p.OnTerminal() {
@@ -63,12 +63,12 @@ func (b *Block) Print(p *term.Printer) {
 	}
 }
 
-// PrintNamesCut ends a text in which not all subjects were named.
+// PrintNamesCut prints a footer noting that lists of subjects were truncated to the given number of names.
 func PrintNamesCut(p *term.Printer, names int) {
 	p.Line(term.Faint.Sprintf("Lists are limited to %d names (%s).", names, term.ShowsAll))
 }
 
-// remedySpans sets off a remedy's commands and its price.
+// remedySpans converts the parts of a remedy into styled spans, highlighting its commands and side effects.
 func remedySpans(parts []model.RemedyPart) []term.Span {
 	styles := [...]term.Style{model.RemedyWords: term.Plain, model.RemedyCommand: term.Command, model.RemedyPrice: term.Removed}
 	out := make([]term.Span, len(parts))

@@ -11,8 +11,8 @@ import (
 
 const namesInConcern = 3
 
-// Concerns groups findings for the screen as WriteFindings does for a text: worst first, and what
-// follows from a cause below it. Since is that of the findings.
+// Concerns groups findings for the dashboard in the same way as WriteFindings, with the most severe
+// first and effects nested under their causes. Each concern takes its Since time from its findings.
 func Concerns(list []model.Finding) []model.Concern {
 	var out []model.Concern
 	for _, p := range asOneOutage(paragraphs(list)) {
@@ -46,8 +46,9 @@ func Concerns(list []model.Finding) []model.Concern {
 var urgent = append([]Kind{ControllerCannotStart, ControllerRival, ControllerReplaced, ControllerPaused, KRaftController, ControllerNotReacting,
 	StateFromNewerEpoch, StateEpochAbove, LabFailure}, ControllerOutOfAction...)
 
-// harm orders concerns of one severity: first those of the controller, since nothing heals without it,
-// and what the lab has broken. Then those with the most findings of that severity.
+// harm returns a score for ordering concerns of equal severity, highest first. Apart from the time-critical
+// CopySkipped, injected lab failures and controller problems rank highest, since nothing recovers without a
+// controller. Other concerns rank by their number of findings at that severity.
 func harm(c *model.Concern) int {
 	if Kind(c.Kind) == CopySkipped { // there are only seconds
 		return math.MaxInt32
@@ -109,7 +110,8 @@ func (b bundle) concern() model.Concern {
 	return c
 }
 
-// alternatives are the remedies of some findings, each once. The least harmful comes first.
+// alternatives returns the distinct remedies for the given findings, least harmful first. It omits
+// remedies that retire a broker.
 func alternatives(list []*model.Finding) []model.Fix {
 	var out []model.Fix
 	at := map[model.RemedyKey]int{}

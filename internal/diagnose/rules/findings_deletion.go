@@ -8,7 +8,8 @@ import (
 	"kstate/model"
 )
 
-// addBlockedDeletion puts the blockers of a deletion into words. The first one is its cause.
+// addBlockedDeletion adds and returns a finding that describes what is blocking the named topic's
+// deletion. The first blocker is treated as the root cause.
 func (r *finder) addBlockedDeletion(name string, blockers []blocker) *model.Finding {
 	first := blockers[0]
 	ids, others := r.splitBlockers(blockers)
@@ -26,7 +27,7 @@ func (r *finder) addBlockedDeletion(name string, blockers []blocker) *model.Find
 	return r.add(f, "the deletion of %s is waiting for %s", name, r.blockersText(blockers))
 }
 
-// root names the finding that causes a blocker, if there is one.
+// root returns the Finding.Because value for the finding that causes b, or "" if there is none.
 func (b blocker) root() string {
 	switch b.kind {
 	case downHost:
@@ -53,7 +54,7 @@ func (b blocker) stallText() string {
 	return "the controller stopped after an error, such as a rejected write; see its log"
 }
 
-// blockersText can follow "waits for".
+// blockersText returns a list of the blockers, worded to follow "is waiting for".
 func (c *knownCluster) blockersText(blockers []blocker) string {
 	ids, words := c.splitBlockers(blockers)
 	if ids != nil {
@@ -62,7 +63,8 @@ func (c *knownCluster) blockersText(blockers []blocker) string {
 	return model.FirstOf(words, numbersShown, ", ")
 }
 
-// splitBlockers sets the brokers that are down or do not respond apart from the rest, which it words.
+// splitBlockers returns the IDs of the brokers that are blocking a deletion because they are
+// unavailable or slow, along with descriptions of the other blockers.
 func (c *knownCluster) splitBlockers(blockers []blocker) (ids []int32, others []string) {
 	named := map[int32]bool{}
 	for _, b := range blockers {

@@ -10,7 +10,8 @@ import (
 	"kstate/model"
 )
 
-// NamePartitions names a few partitions, and counts many by topic, the largest share first.
+// NamePartitions describes the given partitions. A short list is spelled out, and a longer one is
+// summarized as counts per topic, largest first.
 func NamePartitions(list []model.TopicPartition) string {
 	if len(list) <= FewLines+1 {
 		return model.FirstOf(list, len(list), ", ")
@@ -21,7 +22,7 @@ func NamePartitions(list []model.TopicPartition) string {
 	return fmt.Sprintf("%d partitions (%s)", len(list), countByTopic(list, FewLines))
 }
 
-// countByTopic names at most n topics.
+// countByTopic summarizes list as partition counts per topic, naming at most n topics.
 func countByTopic(list []model.TopicPartition, n int) string {
 	counts := map[string]int{}
 	var firsts []model.TopicPartition // of each topic
@@ -50,7 +51,7 @@ func countByTopic(list []model.TopicPartition, n int) string {
 	return strings.Join(shares, ", ")
 }
 
-// groupByTopic keeps the order in which the topics first occur.
+// groupByTopic groups partitions by topic, in order of first appearance.
 func groupByTopic(list []model.TopicPartition) (groups [][]model.TopicPartition) {
 	at := map[string]int{}
 	for _, tp := range list {
@@ -65,7 +66,7 @@ func groupByTopic(list []model.TopicPartition) (groups [][]model.TopicPartition)
 	return groups
 }
 
-// topicsOf is sorted.
+// topicsOf returns the sorted, distinct topic names in list.
 func topicsOf(list []model.TopicPartition) []string {
 	topics := map[string]bool{}
 	for _, tp := range list {
@@ -82,12 +83,13 @@ func partitionNames(list []model.TopicPartition) []string {
 	return names
 }
 
-// naming is for a finding about several partitions.
+// naming returns the Finding.Reported value for a finding about the given partitions.
 func naming(list []model.TopicPartition) *model.Reported {
 	return &model.Reported{Partitions: partitionNames(list)}
 }
 
-// Examples lists a few partitions, and counts many by topic.
+// Examples lists the given partitions by name, or summarizes them by topic if there are more than
+// numbersShown.
 func Examples(list []model.TopicPartition) string {
 	if len(list) <= numbersShown {
 		return model.FirstOf(list, numbersShown, ", ")

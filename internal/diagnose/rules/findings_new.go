@@ -7,8 +7,8 @@ import (
 	"kstate/model"
 )
 
-// seen are the findings of an earlier situation. A finding is new unless one of its kind was there about
-// the same subject. Its text and its cause may have changed meanwhile.
+// seen is a set of earlier findings, used to detect new ones. Findings are matched by kind and
+// subject, so a change in text or cause doesn't make a finding new.
 type seen map[findingID]bool
 
 type findingID struct {
@@ -16,8 +16,9 @@ type findingID struct {
 	subject string // see subjectOf
 }
 
-// DescribeNewFindings says in a few lines which errors and warnings are new, and which moves do not end. names is
-// how many subjects are named on a line.
+// DescribeNewFindings returns a few lines describing the errors, warnings and unfinished
+// reassignments that appear in after but not in before. The names argument limits the number of
+// subjects listed per line.
 func DescribeNewFindings(before, after []model.Finding, names int) []string {
 	had := make(seen, len(before))
 	for i := range before {
@@ -41,7 +42,8 @@ func DescribeNewFindings(before, after []model.Finding, names int) []string {
 	return out
 }
 
-// NewConcerns yields the concerns that have new findings, each with only the subjects of those.
+// NewConcerns returns an iterator over the concerns in after that have findings not present in
+// before. Each concern lists only its new subjects.
 func NewConcerns(before, after *model.Attention) iter.Seq[*model.Concern] {
 	return func(yield func(*model.Concern) bool) {
 		had := seen{}
@@ -65,7 +67,7 @@ func (s seen) add(c *model.Concern) {
 	}
 }
 
-// without is a concern without the subjects that were seen; nil if none is left.
+// without returns a copy of c with the subjects in s removed, or nil if no subjects remain.
 func (s seen) without(c *model.Concern) *model.Concern {
 	known := func(subject string) bool { return s[findingID{c.Kind, subject}] }
 	fresh := *c

@@ -10,7 +10,8 @@ import (
 
 // This file keeps the text of a large outage short.
 
-// asOneOutage makes one paragraph of those of many brokers that are down. They have one remedy: see startBrokers.
+// asOneOutage merges the paragraphs about dead brokers into one if there are more than FewLines of
+// them. They all share a single remedy, which startBrokers proposes.
 func asOneOutage(all []*paragraph) []*paragraph {
 	isDown := func(p *paragraph) bool { return p.cause != nil && p.cause.Is(BrokerDown) }
 	var ids []int32
@@ -36,7 +37,8 @@ func asOneOutage(all []*paragraph) []*paragraph {
 // maxStages is how many lines a text has for the order in which to start brokers.
 const maxStages = 30
 
-// withStagesJoined puts several stages of a very long start on each line.
+// withStagesJoined returns a copy of r in which a very long sequence of broker starts is condensed
+// to several stages per line.
 func withStagesJoined(r model.Remedy) *model.Remedy {
 	isStart := func(a model.Action) bool { return a.Kind == model.ActionStart }
 	first := max(slices.IndexFunc(r.Order, isStart), 0)
@@ -62,7 +64,8 @@ func withStagesJoined(r model.Remedy) *model.Remedy {
 // maxRemedyLines leaves room for the findings, so that the text of an outage fits on one page.
 const maxRemedyLines = 42
 
-// withCasesFolded points to the cases of lost disks, in place of giving them, if they make the remedy of an outage too long.
+// withCasesFolded shortens an outage remedy that exceeds maxRemedyLines by replacing its lost-disk
+// alternatives with a pointer to the full output. Shorter remedies are returned unchanged.
 func withCasesFolded(r *model.Remedy) *model.Remedy {
 	lines := new(model.RemedyWriter).Lines(r.Label(), r)
 	if r.Else == nil || len(lines) <= maxRemedyLines {

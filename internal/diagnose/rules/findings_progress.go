@@ -8,7 +8,8 @@ import (
 	"kstate/model"
 )
 
-// progressNote sums up work in progress. word has the text of each sort of work.
+// progressNote returns a one-line summary of findings about work in progress. It groups them by
+// type of work and calls word to format each group.
 func progressNote(list []*model.Finding, word func(bundle) string) string {
 	var sorts []bundle
 	moving := slices.ContainsFunc(list, func(f *model.Finding) bool { return f.Is(ReassignmentInProgress, ReassignmentCompleteInISR) })
@@ -39,7 +40,8 @@ func progressNote(list []*model.Finding, word func(bundle) string) string {
 	return strings.Join(append(parts, throttles...), "; ")
 }
 
-// copiedInAll adds up how far the replicas of several findings have been copied; empty if that is not known of each.
+// copiedInAll returns the findings' combined replication progress as a suffix of the form " (X of Y
+// copied)". It returns "" if there is only one finding or the progress of any is unknown.
 func copiedInAll(list []*model.Finding) string {
 	var copied, total int64
 	for _, f := range list {

@@ -15,9 +15,9 @@ const (
 	brokersInSummary = 8
 )
 
-// Summary says in one line what is wrong: which brokers are down, and how many findings there are of
-// the worst kinds. Findings of less than the least severity don't count. more is the number of
-// those that count, and are left out.
+// Summary returns a one-line summary that names the brokers that are down and counts the most
+// severe kinds of findings. Apart from dead brokers, it ignores findings below the minimum severity
+// least. The more result is the number of qualifying findings that didn't fit.
 func Summary(list []model.Finding, least model.Severity) (text string, more int) {
 	var down []int32
 	var kinds []bundle // worst first, as the list is
@@ -56,7 +56,7 @@ func Summary(list []model.Finding, least model.Severity) (text string, more int)
 	return text, more
 }
 
-// headline is the line without its details: "5 partitions are offline".
+// headline returns the bundle's text without details, such as "5 partitions are offline".
 func (b bundle) headline() string {
 	if b.rule == workInProgress {
 		return b.rule.Label + ": " + progressNote(b.same, bundle.headline)
@@ -67,7 +67,7 @@ func (b bundle) headline() string {
 	return model.Printable(cmp.Or(b.same[0].Headline, b.same[0].Text))
 }
 
-// many continues the number of the findings.
+// many returns the phrase that follows the count in the bundle's headline, such as "partitions are offline".
 func (b bundle) many() string {
 	usual := func(f *model.Finding) bool { return worst[f.Severity] >= worst[b.rule.Severity] }
 	if b.rule.ManyIfWorse == "" || slices.ContainsFunc(b.same, usual) {

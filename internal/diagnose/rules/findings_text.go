@@ -14,7 +14,8 @@ import (
 	"kstate/model"
 )
 
-// rootName is how other findings name this one in their field Because. It is empty if none can follow from it.
+// rootName returns the Finding.Because value by which other findings refer to f as their cause, or
+// "" if f can't be a cause.
 func rootName(f *model.Finding) string {
 	if root := Of(f).Root; root != nil {
 		return root(f)
@@ -22,8 +23,8 @@ func rootName(f *model.Finding) string {
 	return ""
 }
 
-// paragraph is a cause with what follows from it, or findings of one kind and severity that have no such
-// cause.
+// A paragraph is a group of findings that are reported together. It holds either a root cause and
+// its effects, or findings of one kind and severity that have no root cause.
 type paragraph struct {
 	severity model.Severity // the worst of all
 	cause    *model.Finding
@@ -38,7 +39,8 @@ func (p *paragraph) add(f *model.Finding) {
 	}
 }
 
-// paragraphs puts findings below their causes, and those of one kind together.
+// paragraphs groups findings under their root causes, and the remaining findings by kind and
+// severity. The most severe paragraphs come first.
 func paragraphs(list []model.Finding) []*paragraph {
 	var out []*paragraph
 	at := map[string]*paragraph{} // by subject of the cause, or by kind and severity
@@ -74,7 +76,8 @@ func paragraphs(list []model.Finding) []*paragraph {
 	return out
 }
 
-// emptyAndOffline has the partitions whose empty ISR needs no line, because they are reported as offline.
+// emptyAndOffline returns the set of partitions reported as offline, for which an ISREmpty finding
+// would be redundant. It returns nil if list has no ISREmpty finding.
 func emptyAndOffline(list []model.Finding) map[string]bool {
 	if First(list, ISREmpty) == nil {
 		return nil
@@ -88,7 +91,8 @@ func emptyAndOffline(list []model.Finding) map[string]bool {
 	return offline
 }
 
-// Size counts the brokers, topics and partitions, for the first line of an audit.
+// Size returns a line giving the cluster's broker, topic and partition counts, as shown at the top
+// of an audit.
 func Size(s *state.Cluster) string {
 	partitions := 0
 	for _, n := range s.View().PartitionCounts {
@@ -126,8 +130,8 @@ func Size(s *state.Cluster) string {
 	return text
 }
 
-// WriteFindings writes findings as text, worst first. What follows from a cause is below it.
-// names is how many subjects are named on a line (0: all).
+// WriteFindings writes the findings to w as text, most severe first, with effects listed under their causes.
+// The names argument limits the number of subjects listed per line, with 0 meaning no limit.
 func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, names int, to Target) error {
 	out := term.NewPrinter(w)
 	all := asOneOutage(paragraphs(list))
@@ -176,7 +180,7 @@ func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, names in
 	return out.Flush()
 }
 
-// block words a paragraph's findings.
+// block formats the paragraph's findings as a Block.
 func (p *paragraph) block(bundles []bundle, names int) *Block {
 	out := &Block{Severity: p.severity}
 	headline := term.Strong
@@ -197,7 +201,8 @@ func startsBroker(a model.Advice) bool {
 	return slices.ContainsFunc(a.Order, func(step model.Action) bool { return step.Kind == model.ActionStart })
 }
 
-// notes word what to do. Without a remedy, they point to the explanation.
+// notes formats the remedies chosen for the paragraph. If an error or warning has no remedy, the
+// notes refer the operator to kstate why instead.
 func (p *paragraph) notes(c *choice, w *model.RemedyWriter) (notes []BlockNote) {
 	write := func(label string, r *model.Remedy) {
 		r = withStagesJoined(*r)
@@ -241,7 +246,7 @@ func (p *paragraph) notes(c *choice, w *model.RemedyWriter) (notes []BlockNote) 
 	return notes
 }
 
-// headline is that of its first line, up to any colon.
+// headline returns the headline of the paragraph's first line, truncated at the first colon.
 func (p *paragraph) headline() string {
 	first := bundle{[]*model.Finding{p.first()}, Of(p.first())}
 	if p.cause == nil {
@@ -251,7 +256,7 @@ func (p *paragraph) headline() string {
 	return text
 }
 
-// first is the cause, or else the first finding.
+// first returns the paragraph's root cause, or its first finding if it has no root cause.
 func (p *paragraph) first() *model.Finding {
 	if p.cause != nil {
 		return p.cause
@@ -259,14 +264,15 @@ func (p *paragraph) first() *model.Finding {
 	return p.effects[0]
 }
 
-// bundle is findings of one kind that share a line.
+// A bundle is a group of findings, normally of the same kind, that are shown on one line.
 type bundle struct {
 	same []*model.Finding
 	rule *Rule
 }
 
-// bundles are the findings of a paragraph, without the cause. Up to few of a kind get a line each.
-// A replica on a broker that is down gets none below that broker, which says how many it has.
+// bundles splits the paragraph's effects into lines. Findings of one kind share a line if their
+// number exceeds the few argument and their rule allows it. Replicas on a dead broker are omitted
+// under that broker's finding, which already counts them.
 func (p *paragraph) bundles(few int) []bundle {
 	if p.cause == nil && p.effects[0].InProgress {
 		return []bundle{{p.effects, workInProgress}}
@@ -292,7 +298,8 @@ func (p *paragraph) bundles(few int) []bundle {
 	return out
 }
 
-// text is the line. names is how many subjects it names (0: all).
+// text returns the bundle's line of text. The names argument limits the number of subjects listed,
+// with 0 meaning no limit.
 func (b bundle) text(names int) string {
 	if b.rule == workInProgress {
 		return b.rule.Label + ": " + progressNote(b.same, func(sort bundle) string { return sort.text(names) + copiedInAll(sort.same) })
@@ -314,7 +321,8 @@ func (b bundle) text(names int) string {
 	return b.headline() + ": " + NameSubjects(subjects, names)
 }
 
-// spans is the line with its headline in a style, and with its time.
+// spans returns the bundle's line as styled spans, with the headline in the given style and the
+// start time, if known, at the end.
 func (b bundle) spans(style term.Style, names int) []term.Span {
 	text, headline := b.text(names), b.headline()
 	if b.rule == workInProgress {
@@ -323,12 +331,12 @@ func (b bundle) spans(style term.Style, names int) []term.Span {
 	return []term.Span{style.Of(headline), term.Plain.Of(strings.TrimPrefix(text, headline)), term.Faint.Of(sinceText(b.since()))}
 }
 
-// severity is the worst of its findings.
+// severity returns the highest severity among the bundle's findings.
 func (b bundle) severity() model.Severity {
 	return slices.MinFunc(b.same, func(x, y *model.Finding) int { return cmp.Compare(worst[x.Severity], worst[y.Severity]) }).Severity
 }
 
-// since is the earliest time by which one of the findings was there; 0 if that is not known.
+// since returns the earliest known Since time among the bundle's findings, or 0 if none is known.
 func (b bundle) since() (at int64) {
 	for _, f := range b.same {
 		if f.Since != 0 && (at == 0 || f.Since < at) {
@@ -353,7 +361,7 @@ func (p *paragraph) lines(names int) []string {
 	return out
 }
 
-// subjectOf names what a finding is about.
+// subjectOf returns a short name for f's subject, such as a znode path, topic, partition or broker ID.
 func subjectOf(f *model.Finding) string {
 	switch {
 	case Of(f).ByPath:
