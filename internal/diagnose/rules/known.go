@@ -29,8 +29,9 @@ const (
 	BrokerNotAnswering        = "broker-not-answering" // for model.SilentAfter or longer
 )
 
-// knownCluster answers questions about a cluster: from its znodes and its brokers' answers, or from a
-// controller's memory. It can't reach a remedy or an explanation. Its methods are in the files known_*.go.
+// A knownCluster answers questions about a cluster, using either its znodes and broker responses or
+// a controller's in-memory state. It has no access to the code that builds remedies and
+// explanations. Its methods are in known_*.go.
 type knownCluster struct {
 	input
 	facts  Facts
@@ -70,7 +71,8 @@ type knownCluster struct {
 	}
 }
 
-// Facts are what the rules need besides the content of the znodes. Each may be missing.
+// Facts holds the information that the rules need in addition to the znodes' contents. Every field
+// is optional.
 type Facts struct {
 	Snapshot        *state.Snapshot         // for remedies that edit znodes
 	StartupBlockers []state.ZnodeError      // the znodes that would keep every controller from starting
@@ -115,8 +117,9 @@ func (c *knownCluster) prepare() {
 
 func (c *knownCluster) traits() engine.BrokerTraits { return c.given().Traits(c.release()) }
 
-// topicSettings are a topic's own; don't change them. Several rules ask for them, one after the other, and
-// most topics have the same as the one before.
+// topicSettings returns a topic's config overrides. The caller must not modify the map. The last
+// result is cached, because several rules request it in a row and consecutive topics usually have
+// the same config.
 func (c *knownCluster) topicSettings(topic string) map[string]string {
 	if last := &c.lastSettings; last.topic != topic {
 		if data := c.settings.Own(topic); !bytes.Equal(data, last.data) {
@@ -137,8 +140,8 @@ func is(n int) string {
 	return "are"
 }
 
-// sentence begins with a capital letter. It is for texts that begin with a word of
-// ours, not with a name.
+// sentence capitalizes the first letter of text. The text must begin with an ordinary word rather
+// than a name, whose case has to be preserved.
 func sentence(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
 
 func brokers(list []int32) string { return state.NameBrokers(list) }

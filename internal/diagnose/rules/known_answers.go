@@ -9,7 +9,9 @@ import (
 	"kstate/model"
 )
 
-// ignoredByAll lists the brokers that have answered, if each of them names another controller than ZooKeeper.
+// ignoredByAll returns the brokers that responded if all of them disagree with ZooKeeper about who
+// the controller is. It returns nil if any broker agrees, or if the only evidence is a single
+// broker other than the controller.
 func (c *knownCluster) ignoredByAll() (ids []int32) {
 	for _, id := range c.answers().IDs() {
 		if _, other := c.znodes.OtherController(id); other {
@@ -24,7 +26,8 @@ func (c *knownCluster) ignoredByAll() (ids []int32) {
 	return ids
 }
 
-// staleRoot is the broker of the finding that says that this one does not hear from the controller.
+// staleRoot returns the broker under which the stale metadata of broker id is reported. This is normally id
+// itself, but if all brokers disagree with ZooKeeper about the controller, they share one finding.
 func (c *knownCluster) staleRoot(id int32) int32 {
 	all := slices.DeleteFunc(c.ignoredByAll(), func(id int32) bool { return !c.isStale(id) })
 	switch {
@@ -36,7 +39,8 @@ func (c *knownCluster) staleRoot(id int32) int32 {
 	return all[0]
 }
 
-// findLastCopies lists the replicas that may have records which their leader has lost.
+// findLastCopies returns, for each partition, the replicas that may still hold records that the
+// leader has lost.
 func (c *knownCluster) findLastCopies() map[model.TopicPartition][]int32 {
 	holders := map[model.TopicPartition][]int32{}
 	add := func(tp model.TopicPartition, candidates []int32) {
@@ -78,7 +82,8 @@ func (c *knownCluster) findLastCopies() map[model.TopicPartition][]int32 {
 	return holders
 }
 
-// withLongerLog lists the replicas that are seen to have more records than a leader that does not lead yet.
+// withLongerLog returns the replicas of tp that are known to have a longer log than leader, a
+// broker that has been elected but isn't serving yet.
 func (c *knownCluster) withLongerLog(tp model.TopicPartition, leader int32) (ids []int32) {
 	own, known := c.znodes.LogEnd(leader, tp)
 	for _, id := range c.view.Assignment(tp).Replicas {
@@ -89,7 +94,8 @@ func (c *knownCluster) withLongerLog(tp model.TopicPartition, leader int32) (ids
 	return ids
 }
 
-// mayKeepOldLog is false for a replica that is seen to be empty, or to follow the leader.
+// mayKeepOldLog reports whether a replica may still hold records that tp's leader doesn't have. It
+// returns false if the replica is known to be empty or appears to be following the leader.
 func (c *knownCluster) mayKeepOldLog(tp model.TopicPartition, id int32) bool {
 	if end, known := c.znodes.LogEnd(id, tp); known && end == 0 {
 		return false
@@ -98,10 +104,12 @@ func (c *knownCluster) mayKeepOldLog(tp model.TopicPartition, id int32) bool {
 	return leaderless || !c.view.IsReplicaOnline(id, tp, false) || c.outOfAction(id) != "" || c.stallOf(tp, id) != nil
 }
 
-// hasTopicID is false where a topic id cannot be the cause of a refusal.
+// hasTopicID reports whether the topic has an ID. Without one, a topic ID mismatch can't be the
+// reason that a broker rejects its partitions.
 func (c *knownCluster) hasTopicID(topic string) bool { return c.view.Topic(topic).ID != model.Uuid{} }
 
-// oldLogCause is for a broker that has a log of one of its partitions, and does not serve it.
+// oldLogCause returns the cause for a broker that has a log for one of its assigned partitions but
+// isn't serving it.
 func (c *knownCluster) oldLogCause(id int32, tp model.TopicPartition, log state.Log) model.Cause {
 	x := model.Cause{What: string(StrayReplica), Subject: "its log may belong to an earlier topic with this name",
 		Evidence: []model.Evidence{says(id, "it is not serving its log: %s", c.describeLog(id, log))}}
@@ -112,13 +120,15 @@ func (c *knownCluster) oldLogCause(id int32, tp model.TopicPartition, log state.
 	return x
 }
 
-// hasUnlocatedDirFailure reports whether a broker has reported a failed log directory, and nothing shows which
-// replicas were in it.
+// hasUnlocatedDirFailure reports whether a broker has reported a failed log directory and it is
+// unknown which replicas the directory held.
 func (c *knownCluster) hasUnlocatedDirFailure(id int32) bool {
 	return c.znodes.ReportedFailedDir(id) && !c.answers().Knows(id, state.AboutLogs)
 }
 
-// mayBeOnFailedDir reports whether such a failure would explain why a replica is out of sync or is not leading.
+// mayBeOnFailedDir reports whether the broker's replica of tp may be in a failed log directory
+// whose contents are unknown. That is suspected only if the replica is out of sync or the partition
+// has no leader.
 func (c *knownCluster) mayBeOnFailedDir(id int32, tp model.TopicPartition) bool {
 	if !c.hasUnlocatedDirFailure(id) {
 		return false
@@ -127,7 +137,8 @@ func (c *knownCluster) mayBeOnFailedDir(id int32, tp model.TopicPartition) bool 
 	return p.Leader() == model.NoLeader || !slices.Contains(p.ISR(), id)
 }
 
-// inSyncWithDirFailure lists the members of an ISR that may have been taken offline by such a failure.
+// inSyncWithDirFailure returns the members of tp's ISR that may be offline because of a failed log
+// directory whose contents are unknown.
 func (c *knownCluster) inSyncWithDirFailure(tp model.TopicPartition) (ids []int32) {
 	for _, id := range c.view.Partition(tp).ISR() {
 		if c.mayBeOnFailedDir(id, tp) {
@@ -137,7 +148,7 @@ func (c *knownCluster) inSyncWithDirFailure(tp model.TopicPartition) (ids []int3
 	return ids
 }
 
-// logDirEvidence shows that a broker has a failed log directory.
+// logDirEvidence returns evidence that a broker has a failed log directory.
 func (c *knownCluster) logDirEvidence(id int32) model.Evidence {
 	b := c.answer(id)
 	if b == nil {
@@ -149,7 +160,7 @@ func (c *knownCluster) logDirEvidence(id int32) model.Evidence {
 	return says(c.anyAnswering(), "broker %d is up but has offline replicas", id)
 }
 
-// dirOf is the directory of a log; empty if that is not known.
+// dirOf returns the path of the log directory that holds log, or "" if it is unknown.
 func dirOf(b *state.BrokerAnswer, log state.Log) string {
 	if log.Dir == state.Unknown {
 		return ""
@@ -157,7 +168,7 @@ func dirOf(b *state.BrokerAnswer, log state.Log) string {
 	return b.Dirs[log.Dir].Path
 }
 
-// describeLog has what is known of a log's size, place and end.
+// describeLog describes a log's size, directory and end offset, omitting any that are unknown.
 func (c *knownCluster) describeLog(id int32, log state.Log) string {
 	var parts []string
 	if log.Bytes != state.Unknown {
@@ -169,7 +180,7 @@ func (c *knownCluster) describeLog(id int32, log state.Log) string {
 	return strings.Join(parts, ", ")
 }
 
-// logsOnDisk lists the logs of a topic that the brokers have named.
+// logsOnDisk returns the topic's logs that the brokers reported in their log directories.
 func (c *knownCluster) logsOnDisk(topic string) (list []model.LogOnDisk) {
 	for _, id := range c.answers().IDs() {
 		b := c.answer(id)
@@ -185,7 +196,9 @@ func (c *knownCluster) logsOnDisk(topic string) (list []model.LogOnDisk) {
 	return list
 }
 
-// askedBeforeDeletion tells that the answers are too old to show what a deletion has left. The dashboard keeps them for a while.
+// askedBeforeDeletion reports whether the brokers were queried before the topic's deletion was
+// requested, so that their responses can't show which logs remain. This can happen because the
+// dashboard reuses responses for a while.
 func (c *knownCluster) askedBeforeDeletion(topic string) bool {
 	if c.facts.Snapshot == nil || c.answers().At == 0 {
 		return false
@@ -193,12 +206,13 @@ func (c *knownCluster) askedBeforeDeletion(topic string) bool {
 	return c.answers().At < c.facts.Snapshot.Znodes.Znode(model.DeleteTopicPath(topic)).Stat.Mtime
 }
 
-// leaderMayHaveChanged also counts a restart.
+// leaderMayHaveChanged reports whether tp's leader may have changed or restarted since the
+// partition was created.
 func (c *knownCluster) leaderMayHaveChanged(tp model.TopicPartition) bool {
 	return c.view.Leadership(tp).LeaderEpoch > 0
 }
 
-// refusalReason is why a leader does not lead.
+// A refusalReason explains why an elected leader isn't serving its partition.
 type refusalReason uint8
 
 const (
@@ -211,7 +225,8 @@ const (
 	higherLeaderEpoch
 )
 
-// whyRefused has the reason, with its words and its evidence.
+// whyRefused determines why broker id rejects requests for a partition that it should be leading.
+// It returns the reason and a cause with a description and evidence.
 func (c *knownCluster) whyRefused(id int32, refusal *state.Refusal) (reason refusalReason, x model.Cause) {
 	tp := refusal.TopicPartition()
 	x.Evidence = []model.Evidence{says(id, "a consumer of %s gets %s", tp, refusal.Code)}
@@ -245,14 +260,16 @@ func (c *knownCluster) disputeOf(tp model.TopicPartition) *state.ReportedPartiti
 	return &disputes[slices.IndexFunc(disputes, func(b state.ReportedPartition) bool { return b.TopicPartition() == tp })]
 }
 
-// anyAnswering is the first broker that has answered.
+// anyAnswering returns the first broker that responded or, if none did, the first one queried.
 func (c *knownCluster) anyAnswering() int32 {
 	ids := c.answers().IDs()
 	return ids[max(0, slices.IndexFunc(ids, func(id int32) bool { return c.answers().Brokers[id].Contact == state.Answered }))]
 }
 
-// findRolledBack is sorted. Once the controller has changed a restored state, the brokers report that instead of their
-// higher epoch. It still shows if its ISR has a replica that a reassignment has deleted since the backup.
+// findRolledBack returns the partitions whose state znodes appear to have been restored from a backup, in
+// sorted order. The usual sign is that the brokers report a higher leader epoch than ZooKeeper. That sign
+// disappears once the controller updates the restored state, but the rollback can still be detected if the
+// ISR contains a replica that a reassignment has deleted since the backup.
 func (c *knownCluster) findRolledBack() []state.ReportedPartition {
 	list := c.znodes.AheadOfZnodes()
 	for _, told := range c.znodes.Disputes() {
@@ -265,12 +282,15 @@ func (c *knownCluster) findRolledBack() []state.ReportedPartition {
 	return list
 }
 
-// isCredible is false for a leader and an ISR that the controller has derived from a restored state.
+// isCredible reports whether the leader and ISR that the brokers report can be trusted. They can't
+// if the ISR contains a deleted replica, which means that the controller derived them from a
+// restored znode.
 func (c *knownCluster) isCredible(told *state.ReportedPartition) bool {
 	return !c.hasDeletedReplica(told, told.ISR)
 }
 
-// hasDeletedReplica tells that one of these brokers is no replica to the controller, and is not seen to have a log.
+// hasDeletedReplica reports whether any broker in ids is missing from the reported replica list and
+// isn't known to have a log for the partition.
 func (c *knownCluster) hasDeletedReplica(told *state.ReportedPartition, ids []int32) bool {
 	return slices.ContainsFunc(model.Without(ids, told.Replicas), func(id int32) bool {
 		_, found := c.answers().Log(id, told.TopicPartition())
@@ -278,7 +298,8 @@ func (c *knownCluster) hasDeletedReplica(told *state.ReportedPartition, ids []in
 	})
 }
 
-// servedAnyway tells that the brokers have a leader from a later epoch than the znode's.
+// servedAnyway reports whether tp's znode has been rolled back but the brokers still report a
+// credible leader from a later epoch.
 func (c *knownCluster) servedAnyway(tp model.TopicPartition) bool {
 	ahead := c.rolledBack()
 	i, found := slices.BinarySearchFunc(ahead, tp, func(b state.ReportedPartition, tp model.TopicPartition) int { return b.TopicPartition().Compare(tp) })
@@ -291,7 +312,8 @@ func (c *knownCluster) missingTopics() []string {
 
 func (c *knownCluster) isZombie(id int32) bool { return c.znodes.Zombie(id) != nil }
 
-// absence is what brokers without a registration are.
+// absence returns a phrase for the state of brokers that have no usable registration, such as
+// "down" or "not registered".
 func (c *knownCluster) absence(ids ...int32) string {
 	if slices.ContainsFunc(ids, c.runsUnregistered) {
 		return "not registered"
@@ -302,8 +324,9 @@ func (c *knownCluster) absence(ids ...int32) string {
 	return "down"
 }
 
-// logsMayRemain is the caveat for clearing away what is left of a topic in ZooKeeper. No controller deletes the logs
-// of a topic whose assignment is gone. It returns "" if all brokers have said that they have none.
+// logsMayRemain returns a warning that a topic's logs may remain on the brokers after its leftover
+// znodes are removed. The controller never deletes the logs of a topic whose assignment is gone. It
+// returns "" if every broker has reported having no logs for the topic.
 func (c *knownCluster) logsMayRemain(topic string) string {
 	mayHaveLogs := func(id int32) bool {
 		return !c.answers().Knows(id, state.AboutLogs) || len(c.answers().Brokers[id].Logs[topic]) > 0

@@ -31,7 +31,7 @@ const (
 	failedEvent                    // an error, such as a rejected write, ended the controller's work on it
 )
 
-// blocker is one thing that a deletion is waiting for.
+// A blocker is one thing that a topic deletion is waiting for.
 type blocker struct {
 	kind       blockerKind
 	broker     int32
@@ -41,7 +41,7 @@ type blocker struct {
 	doubted    bool                   // the controller may be past it, for example if the broker responded before it died
 }
 
-// isStall reports whether only an idle controller proves the blocker.
+// isStall reports whether b is a kind of blocker that can be detected only while the controller is idle.
 func (b blocker) isStall() bool { return b.kind >= unconfirmedReplica }
 
 func (b blocker) isOfBroker() bool {
@@ -52,8 +52,10 @@ func (b blocker) compare(other blocker) int {
 	return cmp.Or(cmp.Compare(b.kind, other.kind), cmp.Compare(b.broker, other.broker), b.partition.Compare(other.partition))
 }
 
-// deletionBlockers lists what the present controller is waiting for: by its memory, else by its inferred steps, else by
-// the znodes. A new controller would wait for state.Cluster.Blockers.
+// deletionBlockers returns the blockers that keep the current controller from deleting a topic. It
+// uses the controller's in-memory state if available, then the state inferred by observing the
+// controller, and finally the znodes. For the blockers that a new controller would face, see
+// state.Cluster.Blockers.
 func (c *knownCluster) deletionBlockers(topic string) (list []blocker) {
 	switch known, ok := c.facts.Blockers[topic]; {
 	case !c.deleteEnabled():
@@ -93,7 +95,8 @@ func (c *knownCluster) blockersInZnodes(topic string) (list []blocker) {
 	return list
 }
 
-// Blockers has what blocks each deletion of which a frame knows more than the znodes.
+// Blockers maps topic names to the blockers of their deletion. It covers only the deletions for
+// which a frame has more information than the znodes.
 type Blockers map[string]topicBlockers
 
 type topicBlockers struct {
@@ -103,7 +106,7 @@ type topicBlockers struct {
 	begunIn  int32        // the epoch of the controller that was seen to begin the deletion, or 0
 }
 
-// Equal reports whether two lead to the same findings.
+// Equal reports whether all and other would produce the same findings.
 func (all Blockers) Equal(other Blockers) bool {
 	return maps.EqualFunc(all, other, func(a, b topicBlockers) bool { return a.isQueued == b.isQueued && slices.Equal(a.list, b.list) })
 }
@@ -111,7 +114,8 @@ func (all Blockers) Equal(other Blockers) bool {
 // responseMillis is how long a response may be on its way from a broker's channel to the event queue.
 const responseMillis = 1000
 
-// BlockersOf works them out for a frame, whose znodes are s. last is the result for the previous frame, or nil.
+// BlockersOf computes the deletion blockers for the frame f, whose znodes are in s. The last
+// argument is the result for the previous frame, or nil.
 func BlockersOf(s *state.Cluster, f *model.Frame, last Blockers) Blockers {
 	v := f.Cluster()
 	quietFor := quietTime(f)
@@ -155,7 +159,8 @@ func BlockersOf(s *state.Cluster, f *model.Frame, last Blockers) Blockers {
 	return all
 }
 
-// quietTime is for how many ms nothing has happened. It is 0 at the past moment at which a response arrived.
+// quietTime returns the number of milliseconds since the last history record before f. It returns 0
+// if f shows a past moment at which a broker response arrived.
 func quietTime(f *model.Frame) int64 {
 	h := f.History
 	n := f.Moment()
@@ -170,7 +175,8 @@ func quietTime(f *model.Frame) int64 {
 	return f.Now - h.Record(n-1).At
 }
 
-// blockersOnceBegun are those of the znodes, for a controller that did not wait for the topic's reassignments.
+// blockersOnceBegun returns the blockers that the znodes show for a deletion that has already
+// begun. It omits reassignments, because the controller evidently didn't wait for them.
 func (c *knownCluster) blockersOnceBegun(topic string, now int64) []blocker {
 	all := c.blockersInZnodes(topic)
 	list := slices.DeleteFunc(all, func(b blocker) bool { return b.kind == movingPartition })
@@ -182,7 +188,8 @@ func (c *knownCluster) blockersOnceBegun(topic string, now int64) []blocker {
 	return inDoubt(list)
 }
 
-// inDoubt marks blockers for which an observer has no proof.
+// inDoubt marks every blocker in list as unconfirmed and returns list. It is used when kstate is
+// only observing the controller and can't prove that the blockers still apply.
 func inDoubt(list []blocker) []blocker {
 	for i := range list {
 		list[i].doubted = true
@@ -190,7 +197,9 @@ func inDoubt(list []blocker) []blocker {
 	return list
 }
 
-// unreadRequests lists the deletions that a running controller has yet to queue. A failover judges them by the znodes.
+// unreadRequests returns the topics whose deletion has been requested but not yet queued by the
+// controller. It returns nil during a controller failover, when deletions are judged from the
+// znodes instead.
 func unreadRequests(s *state.Cluster, f *model.Frame) []string {
 	if f.Event != nil && f.Event.Event.State() == model.StateControllerChange {
 		return nil
@@ -200,7 +209,7 @@ func unreadRequests(s *state.Cluster, f *model.Frame) []string {
 	})
 }
 
-// deletionMemory is what a controller knows about its deletions.
+// deletionMemory holds the parts of a controller's in-memory state that affect topic deletion.
 type deletionMemory struct {
 	*model.View
 	channels  []model.Channel
@@ -210,7 +219,8 @@ type deletionMemory struct {
 	isQuiet   bool // nothing has happened for responseMillis
 }
 
-// blockersInMemory applies the conditions under which a controller completes or restarts a deletion.
+// blockersInMemory returns the blockers of a topic's deletion according to the in-memory state m.
+// It mirrors the conditions under which the controller completes or retries a deletion.
 // Kafka: TopicDeletionManager.resumeDeletions.
 func (c *knownCluster) blockersInMemory(m *deletionMemory, topic string) []blocker {
 	found := map[blocker]bool{}

@@ -9,7 +9,7 @@ import (
 	"kstate/model"
 )
 
-// work is what one broker has to do with, in the whole cluster.
+// work summarizes one broker's replicas and the operations that depend on the broker, across all topics.
 type work struct {
 	hosts, leads, inSync, alone int // partitions; alone: it is the whole ISR
 	observes                    int // partitions of which it is an observer
@@ -70,7 +70,7 @@ func (w *work) add(tp model.TopicPartition, p *model.Partition, id int32, queued
 	}
 }
 
-// holdsDeletion reports whether the deletion of a queued topic waits for a broker.
+// holdsDeletion reports whether the topic's pending deletion is waiting for the broker.
 func (c *knownCluster) holdsDeletion(topic string, id int32) bool {
 	return slices.ContainsFunc(c.deletionBlockers(topic), func(b blocker) bool { return b.isOfBroker() && b.broker == id })
 }
@@ -79,7 +79,8 @@ func (c *knownCluster) registration(id int32, b *model.Broker) model.Evidence {
 	return c.datedRegistration(id, b, "")
 }
 
-// datedRegistration is registration with the words of registeredSince.
+// datedRegistration returns evidence for a broker's registration. The since argument is a phrase
+// from registeredSince, or "" to omit the registration time.
 func (c *knownCluster) datedRegistration(id int32, b *model.Broker, since string) model.Evidence {
 	says := "registered"
 	if b != nil {
@@ -101,7 +102,8 @@ func (c *knownCluster) datedRegistration(id int32, b *model.Broker, since string
 	return ev
 }
 
-// runsElsewhere is empty unless a broker without a registration has answered for another cluster.
+// runsElsewhere returns a message if an unregistered broker responded as a member of another
+// cluster, and "" otherwise.
 func (c *knownCluster) runsElsewhere(id int32) string {
 	for _, x := range c.answers().Symptoms.ForeignBrokers {
 		if x.Broker == id && !c.view.IsLiveOrShuttingDown(id) {
@@ -117,18 +119,20 @@ func (c *knownCluster) runsUnregistered(id int32) bool {
 	return c.isZombie(id) || c.runsElsewhere(id) != ""
 }
 
-// isOwnController finds kstate's: no other is active without being a broker.
+// isOwnController reports whether id is kstate's own controller, which is the only controller that
+// can be active without being a broker.
 func (c *knownCluster) isOwnController(id int32) bool {
 	return c.status().Status == model.ControllerActive && c.status().ID == id && !c.view.IsLiveOrShuttingDown(id)
 }
 
-// because names the finding that a broker is down, for the field Because.
+// because returns the Finding.Because value for findings caused by the broker being down.
 func because(broker int32) string { return "broker:" + strconv.Itoa(int(broker)) }
 
 // replicationRoot names the finding that all brokers are out of sync.
 const replicationRoot = "replication"
 
-// firstDown names the first of these brokers that is down, for the field Because; empty if none is.
+// firstDown returns the Finding.Because value for the first broker in ids that is down, or "" if
+// none is known to be down.
 func (c *knownCluster) firstDown(ids []int32) string {
 	if c.view.KRaft {
 		return "" // nobody knows
@@ -141,8 +145,8 @@ func (c *knownCluster) firstDown(ids []int32) string {
 	return ""
 }
 
-// firstOffline is firstDown for the replicas of a partition. These may also be in a failed log directory, or on a
-// broker that is up and of no use.
+// firstOffline is like firstDown for tp's replicas on the given brokers. It also considers failed
+// log directories and brokers that are registered but not working.
 func (c *knownCluster) firstOffline(tp model.TopicPartition, ids []int32) string {
 	if root := c.firstDown(ids); root != "" {
 		return root
@@ -153,13 +157,13 @@ func (c *knownCluster) firstOffline(tp model.TopicPartition, ids []int32) string
 	return c.firstOutOfAction(ids...)
 }
 
-// Unregistered lists the ids that have replicas and no znode below /brokers/ids. A broker in KRaft mode
-// may be up all the same.
+// Unregistered returns the IDs of brokers that have replicas but no znode under /brokers/ids. They
+// aren't necessarily down, because brokers in KRaft mode don't register there.
 func (c *knownCluster) Unregistered() []int32 {
 	return slices.DeleteFunc(slices.Clone(c.view.Assigned()), func(id int32) bool { return c.znodes.IsRegistered(id) || c.illegible(id) })
 }
 
-// downBrokers have replicas, and no registration.
+// downBrokers returns the brokers that have replicas but aren't registered.
 func (c *knownCluster) downBrokers() []int32 {
 	return slices.DeleteFunc(c.Unregistered(), func(id int32) bool { return id < 0 || c.view.IsLiveOrShuttingDown(id) })
 }
@@ -168,10 +172,13 @@ func (c *knownCluster) downBrokers() []int32 {
 // expire, or a new controller to start.
 const noticeDelay = 30_000
 
-// downBefore lists the brokers that are down, and may have been when another one registered: only these can
-// have come back under its id. The controller rewrites a broker's partitions when it goes down, so
-// the oldest of their states tells when that was at the earliest. A state whose whole ISR was down at a takeover
-// tells nothing: each new controller rewrites it, or before Kafka 2.3 none does.
+// downBefore returns the dead brokers that may already have been down when newcomer registered.
+// Only these can have come back under newcomer's ID.
+//
+// The controller rewrites a broker's partition states when the broker dies, so the oldest of those
+// writes gives the earliest possible time of death. A state whose entire ISR was down during a
+// controller failover is no evidence, because every new controller rewrites it or, before Kafka
+// 2.3, none does.
 func (c *knownCluster) downBefore(newcomer int32) []int32 {
 	down := slices.DeleteFunc(c.downBrokers(), c.isZombie)
 	if len(down) == 0 || c.facts.Created == nil {
@@ -204,8 +211,9 @@ func (c *knownCluster) downBefore(newcomer int32) []int32 {
 	return slices.DeleteFunc(down, func(id int32) bool { return later[id] && !earlier[id] })
 }
 
-// formerIDs lists the dead brokers that a broker without replicas may be. hasLogs reports whether it has logs of
-// existing partitions; the list then has only the brokers whose replicas are exactly those.
+// formerIDs returns the IDs that newcomer, a broker without replicas, may have had before it was
+// restarted. The hasLogs result reports whether it has logs for existing partitions. If so, ids
+// includes only the dead brokers whose replicas match those logs exactly.
 func (c *knownCluster) formerIDs(newcomer int32) (ids []int32, hasLogs bool) {
 	ids = c.downBefore(newcomer)
 	b := c.answer(newcomer)
@@ -225,7 +233,7 @@ func (c *knownCluster) formerIDs(newcomer int32) (ids []int32, hasLogs bool) {
 	return slices.DeleteFunc(ids, func(id int32) bool { return c.view.Hosts(id) != logs }), true
 }
 
-// newIDs has, for each dead broker, the brokers without replicas that have exactly its logs.
+// newIDs maps each dead broker to the brokers that have no replicas assigned but hold exactly its logs.
 func (c *knownCluster) newIDs() map[int32][]int32 {
 	found := map[int32][]int32{}
 	for _, id := range c.idleBrokers() {
@@ -238,17 +246,20 @@ func (c *knownCluster) newIDs() map[int32][]int32 {
 	return found
 }
 
-// listedAsUp tells that the controller has yet to rewrite a partition for a broker that has gone.
+// listedAsUp reports whether p has a leader and lists the broker in its ISR. For a dead broker,
+// this means that the controller hasn't updated the partition yet.
 func listedAsUp(p *model.Partition, id int32) bool {
 	return p.Leader() != model.NoLeader && slices.Contains(p.ISR(), id)
 }
 
-// idleBrokers are up and have no replicas, although there are topics.
+// idleBrokers returns the registered brokers that have no replicas. The result is empty if the
+// cluster has no topics.
 func (c *knownCluster) idleBrokers() []int32 {
 	return slices.DeleteFunc(model.BrokerIDs(c.view.Brokers()), func(id int32) bool { return c.view.Hosts(id) > 0 || c.view.TopicCount == 0 })
 }
 
-// replicationSeen is how well the brokers copy from each other, by the partitions that are online.
+// replicationSeen summarizes the health of replication between brokers, judging by the ISRs of the
+// online partitions.
 type replicationSeen struct {
 	synced       map[int32]bool // with any other broker
 	behind       map[int32]int  // replicas that are not in sync, although their directory and both brokers work
@@ -281,7 +292,8 @@ func (c *knownCluster) measureReplication() *replicationSeen {
 	return seen
 }
 
-// root is the field Because of a finding about a replica that is behind.
+// root returns the Finding.Because value for a lagging replica if all brokers are out of sync, and
+// "" otherwise.
 func (s *replicationSeen) root() string {
 	if s.nobodyInSync {
 		return replicationRoot
@@ -289,7 +301,7 @@ func (s *replicationSeen) root() string {
 	return ""
 }
 
-// countRacks counts those of the brokers that are up.
+// countRacks returns the number of distinct racks among the registered brokers.
 func (c *knownCluster) countRacks() int {
 	var racks []string
 	for _, b := range c.view.Brokers() {
@@ -300,8 +312,9 @@ func (c *knownCluster) countRacks() int {
 	return len(racks)
 }
 
-// crowdedRack is the rack with the most replicas of a partition, once a move has ended. crowd is 0
-// unless that has several, and the racks of all are known.
+// crowdedRack returns the rack that will hold the most replicas of p once any reassignment
+// finishes, and the number of replicas in it. The count is 0 if no two replicas share a rack, any
+// replica's rack is unknown, or the cluster has only one rack.
 func (c *knownCluster) crowdedRack(p *model.Partition) (rack string, crowd int) {
 	if c.rackCount() < 2 {
 		return "", 0
@@ -326,7 +339,7 @@ func (c *knownCluster) crowdedRack(p *model.Partition) (rack string, crowd int) 
 	return rack, crowd
 }
 
-// wasKilled tells that a broker of the lab is dead, and still registered.
+// wasKilled reports whether a lab broker has been killed but is still registered.
 func (c *knownCluster) wasKilled(b *model.BrokerStatus) bool {
 	return b.State == model.BrokerKilled && c.view.IsLive(b.ID)
 }

@@ -13,14 +13,14 @@ import (
 	"kstate/model"
 )
 
-// localAddress is an endpoint that only the broker's own machine can reach.
+// A localAddress is an advertised endpoint that is reachable only from the broker's own machine.
 type localAddress struct {
 	broker int32
 	model.Endpoint
 	interBroker bool // the controller and followers use it
 }
 
-// addressOf is an endpoint as host:port.
+// addressOf formats an endpoint as host:port.
 func addressOf(e model.Endpoint) string { return net.JoinHostPort(e.Host, strconv.Itoa(int(e.Port))) }
 
 func (a localAddress) String() string {
@@ -38,19 +38,21 @@ func (c *knownCluster) findLocalAddresses() map[int32]localAddress {
 	return found
 }
 
-// interBrokerListener may be a guess.
+// interBrokerListener returns the name of the listener that brokers use to connect to each other.
+// The name may be inferred rather than known.
 func (c *knownCluster) interBrokerListener() string {
 	return c.znodes.Config().Listener()
 }
 
-// outOfReach tells whether the other brokers can't connect to this one, by its address.
+// outOfReach reports whether other brokers can't connect to the broker because it advertises a
+// local-only inter-broker address. If so, it also returns the address.
 func (c *knownCluster) outOfReach(id int32) (localAddress, bool) {
 	a := c.localAddresses()[id]
 	return a, a.interBroker
 }
 
-// unreachableHosts are the addresses of the brokers with a replica of a topic that the controller
-// can't tell to delete it. The controller does reach its own broker.
+// unreachableHosts returns the local-only addresses that keep the controller from telling brokers to delete
+// their replicas of topic. It excludes the controller's own broker, which is always reachable.
 func (c *knownCluster) unreachableHosts(topic string) (out []localAddress) {
 	if len(c.localAddresses()) == 0 {
 		return nil
@@ -63,7 +65,8 @@ func (c *knownCluster) unreachableHosts(topic string) (out []localAddress) {
 	return out
 }
 
-// isStale leaves out a broker that only lacks the news of a controller which is known not to work, or is held.
+// isStale reports whether a broker has stale metadata. Naming the wrong controller doesn't count on
+// its own if the real controller is known to be broken, or is kstate's own and is idle or paused.
 func (c *knownCluster) isStale(id int32) bool {
 	if _, other := c.znodes.OtherController(id); other && c.znodes.StaleOn(id) == nil {
 		return c.controllerTrouble() == "" && !c.znodes.Timing().Supervised
@@ -74,7 +77,8 @@ func (c *knownCluster) isStale(id int32) bool {
 // BusyFor is how long a healthy broker may take to work through the controller's requests.
 const BusyFor = 30 * time.Second
 
-// mayBeBusy reports whether a broker's metadata is stale, but everything that it has missed is only seconds old.
+// mayBeBusy reports whether a broker has stale metadata but has missed only changes made within the
+// last BusyFor, so it may simply be catching up.
 func (c *knownCluster) mayBeBusy(id int32) bool {
 	if c.facts.Written == nil || !c.isStale(id) || slices.Contains(c.facts.LongStale, id) || c.missedReturnRoot(id) != "" {
 		return false
@@ -91,24 +95,27 @@ func (c *knownCluster) mayBeBusy(id int32) bool {
 	})
 }
 
-// BusyBrokers lists the brokers whose stale metadata may only mean that they are busy. Time alone changes the list.
+// BusyBrokers returns the brokers whose metadata may be stale only because they are busy. The
+// result can change over time even if the cluster doesn't.
 func (c *knownCluster) BusyBrokers() []int32 {
 	return slices.DeleteFunc(c.answers().IDs(), func(id int32) bool { return !c.mayBeBusy(id) })
 }
 
-// answers is what the brokers have said. A controller's memory has nothing of it.
+// answers returns the brokers' responses. They are empty when checking a controller's in-memory state.
 func (c *knownCluster) answers() state.BrokerAnswers {
 	return c.znodes.BrokerAnswers()
 }
 
-// answer is state.Cluster.Answer.
+// answer returns the broker's response, or nil if the broker wasn't queried or has stopped or
+// restarted since.
 func (c *knownCluster) answer(id int32) *state.BrokerAnswer {
 	return c.znodes.Answer(id)
 }
 
 func (c *knownCluster) stopped(id int32) bool { return slices.Contains(c.facts.Stopped, id) }
 
-// outOfAction is the kind of the finding that a broker is up, and of no use. It is empty if there is none.
+// outOfAction returns the kind of finding that explains why a registered broker isn't working, or
+// "" if there is none.
 func (c *knownCluster) outOfAction(id int32) Kind {
 	switch c.mayLead(id).Defect {
 	case state.NotAnswering:
@@ -129,24 +136,28 @@ func (c *knownCluster) outOfAction(id int32) Kind {
 	return ""
 }
 
-// hungOrFirewalled reports whether connecting to a broker times out while another one answers. A process that has
-// stopped accepting connections looks like a firewall once its listen backlog is full.
+// hungOrFirewalled reports whether connections to a broker time out while another broker responds.
+// The two causes are indistinguishable, because a hung process looks like a firewall once its
+// listen backlog is full.
 func (c *knownCluster) hungOrFirewalled(id int32) bool {
 	b := c.answer(id)
 	return b != nil && b.ConnectTimedOut() && slices.ContainsFunc(c.answers().IDs(), c.answers().HasAnswered)
 }
 
-// mayLead is state.Cluster.MayLead.
+// mayLead returns an assessment of whether the broker is fit to lead partitions. See
+// state.Cluster.MayLead.
 func (c *knownCluster) mayLead(id int32) state.Fitness {
 	return c.znodes.MayLead(id)
 }
 
-// objection says why a replica must not be made the leader; see state.Cluster.ReplicaMayLead.
+// objection returns the reason that the broker must not become tp's leader, or "" if there is none.
+// See state.Cluster.ReplicaMayLead.
 func (c *knownCluster) objection(tp model.TopicPartition, id int32) string {
 	return c.znodes.ReplicaMayLead(tp, id).Objection()
 }
 
-// firstOutOfAction names the first of these brokers that is up and of no use, for the field Because.
+// firstOutOfAction returns the Finding.Because value for the first broker in ids that is registered
+// but not working, or "" if there is none.
 func (c *knownCluster) firstOutOfAction(ids ...int32) string {
 	for _, id := range ids {
 		switch kind := c.outOfAction(id); kind {
@@ -160,8 +171,8 @@ func (c *knownCluster) firstOutOfAction(ids ...int32) string {
 	return ""
 }
 
-// cannotHandOver lists the partitions for which the controller refuses a broker's shutdown.
-// Kafka: KafkaController.doControlledShutdown.
+// cannotHandOver returns the partitions that would block a broker's controlled shutdown because it
+// leads them and no other replica is in sync. Kafka: KafkaController.doControlledShutdown.
 func (c *knownCluster) cannotHandOver(id int32) (list []model.TopicPartition) {
 	for tp, p := range neededPartitions(c.view) {
 		if p.Leader() == id && len(p.Assignment.Replicas) > 1 && len(p.ISR()) == 1 {
@@ -171,7 +182,8 @@ func (c *knownCluster) cannotHandOver(id int32) (list []model.TopicPartition) {
 	return list
 }
 
-// flappingReplicas has the partitions whose ISR each broker keeps leaving, unless the broker itself flaps.
+// flappingReplicas maps each broker to the partitions whose ISR it keeps dropping out of. It omits
+// brokers whose registration is itself flapping.
 func (c *knownCluster) flappingReplicas() map[int32][]model.TopicPartition {
 	flaps := c.znodes.Flaps()
 	partitions := map[int32][]model.TopicPartition{}
@@ -187,8 +199,9 @@ func (c *knownCluster) flappingReplicas() map[int32][]model.TopicPartition {
 	return partitions
 }
 
-// droppedBy is the one leader of all partitions with which a broker flaps, and the other brokers that flap only
-// there. It is model.NoLeader if there is no such leader.
+// droppedBy returns the broker that leads all the partitions on which follower is flapping, along
+// with the other brokers that flap only under that leader. It returns model.NoLeader if there is no
+// common leader.
 func (c *knownCluster) droppedBy(follower int32, flapping map[int32][]model.TopicPartition) (leader int32, others []int32) {
 	leader = c.sharedLeader(flapping[follower])
 	if leader == model.NoLeader || leader == follower { // it has been elected since
@@ -199,7 +212,8 @@ func (c *knownCluster) droppedBy(follower int32, flapping map[int32][]model.Topi
 	})
 }
 
-// flapRoot names the finding that a replica or its broker flaps, for the field Because; empty if neither does.
+// flapRoot returns the Finding.Because value for a broker that keeps re-registering or a replica
+// that keeps leaving tp's ISR. It returns "" if neither is happening.
 func (c *knownCluster) flapRoot(tp model.TopicPartition, id int32) string {
 	switch flaps := c.znodes.Flaps(); {
 	case flaps.Registrations[id] > 0:
@@ -210,14 +224,16 @@ func (c *knownCluster) flapRoot(tp model.TopicPartition, id int32) string {
 	return ""
 }
 
-// justStarted tells that a broker has registered a moment ago, and has not dropped out of a partition's ISR since.
+// justStarted reports whether a broker registered recently and tp's state hasn't changed since,
+// which means that the broker hasn't dropped out of the ISR since it started.
 func (c *knownCluster) justStarted(id int32, tp model.TopicPartition) bool {
 	return c.facts.Written != nil && c.facts.Written(model.TopicPartitionStatePath(tp)) < c.znodes.RegisteredAt(id) &&
 		c.znodes.IsNewlyRegistered(id)
 }
 
-// awaitsRole reports whether a recent start explains why a broker is not serving a log. A broker loads its logs
-// before it registers, but serves them only after it has handled the controller's first LeaderAndIsr request.
+// awaitsRole reports whether a broker may not be serving its log for tp merely because it has just
+// started. A broker loads its logs before it registers but serves them only after handling the
+// controller's first LeaderAndIsr request.
 func (c *knownCluster) awaitsRole(id int32, tp model.TopicPartition) bool {
 	log, _ := c.answers().Log(id, tp)
 	if !log.Unserved || c.facts.Created == nil || !c.znodes.IsNewlyRegistered(id) {
@@ -226,14 +242,15 @@ func (c *knownCluster) awaitsRole(id int32, tp model.TopicPartition) bool {
 	return c.facts.Created(model.TopicPartitionStatePath(tp)) < c.znodes.RegisteredAt(id)
 }
 
-// isStarting tells that a broker has just started, and is not in sync with any other yet.
+// isStarting reports whether a broker has just started and isn't yet in sync with any other broker.
 func (c *knownCluster) isStarting(id int32) bool {
 	return c.znodes.IsNewlyRegistered(id) && !c.replication().synced[id] &&
 		slices.ContainsFunc(c.work(id).lagging, func(tp model.TopicPartition) bool { return c.justStarted(id, tp) })
 }
 
-// outruns tells that a broker uses a protocol that the release of another lacks. Brokers take the versions of
-// their requests from that setting, and do not negotiate them. Kafka: MetadataVersion.fetchRequestVersion.
+// outruns reports whether sender uses an inter-broker protocol version that is too new for
+// receiver's Kafka release. Brokers derive their request versions from that config instead of
+// negotiating them. Kafka: MetadataVersion.fetchRequestVersion.
 func (c *knownCluster) outruns(sender, receiver int32) bool {
 	from, to := c.answer(sender), c.answer(receiver)
 	if from == nil || to == nil || to.Newest == model.NoIBP {
@@ -253,8 +270,9 @@ func (c *knownCluster) tooNewFor(old int32) (ids []int32) {
 	return ids
 }
 
-// tooOldToCopy finds the broker whose release keeps a follower out of sync: its leader can't read its fetches, or
-// it can't read the controller's requests.
+// tooOldToCopy returns the broker whose old Kafka release keeps follower out of sync, and reports
+// whether there is one. Either the leader can't parse the follower's fetch requests or the follower
+// can't parse the controller's requests.
 func (c *knownCluster) tooOldToCopy(p *model.Partition, follower int32) (old int32, found bool) {
 	if c.outruns(follower, p.Leader()) {
 		return p.Leader(), true

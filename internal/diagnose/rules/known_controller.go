@@ -8,8 +8,8 @@ import (
 	"kstate/model"
 )
 
-// classifyController says why no controller does what has to be done. It is empty if one does, or if
-// that is not known.
+// classifyController returns the kind of finding that explains why the cluster has no working
+// controller. It returns "" if the controller is working or its condition is unknown.
 func (c *knownCluster) classifyController() Kind {
 	if c.knows(state.ControllerMemory) || !c.knows(state.ControllerID) {
 		return ""
@@ -46,8 +46,8 @@ func (c *knownCluster) classifyController() Kind {
 	return ""
 }
 
-// idleControllerRoot returns the Finding.Because value for work that the controller has left undone, or "" if no
-// finding blames it.
+// idleControllerRoot returns the Finding.Because value for work that the controller has left
+// undone, or "" if no finding blames the controller.
 func (c *knownCluster) idleControllerRoot() string {
 	switch kind := c.controllerTrouble(); kind {
 	case ControllerNotDraining, ControllerNotReacting, ControllerZnodeEdited:
@@ -56,7 +56,8 @@ func (c *knownCluster) idleControllerRoot() string {
 	return ""
 }
 
-// missedReturnRoot is idleControllerRoot if the controller has missed a broker's return, and otherwise "".
+// missedReturnRoot returns the result of idleControllerRoot if the controller hasn't yet handled
+// the broker's restart, and "" otherwise.
 func (c *knownCluster) missedReturnRoot(id int32) string {
 	if c.statusOf(state.TaskID{Kind: state.HandleReturn, Broker: id}) == state.NotPending {
 		return ""
@@ -64,8 +65,9 @@ func (c *knownCluster) missedReturnRoot(id int32) string {
 	return c.idleControllerRoot()
 }
 
-// successor is the broker that has taken over from kstate's own controller, while that still acts as one.
-// The epoch decides: a copy of the znodes may be a moment behind, and name the one before.
+// successor returns the broker that has taken over as controller while kstate's own controller
+// still considers itself active. It compares epochs as well as IDs, because the cached znodes may
+// lag and still name the previous controller.
 func (c *knownCluster) successor(own model.ControllerStatus) (id int32, ok bool) {
 	role, there := c.data(model.ControllerPath)
 	z, _ := c.data(model.ControllerEpochPath)
@@ -86,12 +88,12 @@ var missedWithout = map[string]string{
 	model.LogDirEventNotificationPath: "failed log directories",
 }
 
-// brokerEvidence is the registration of a broker, or that there is none.
+// brokerEvidence returns evidence showing whether a broker is registered.
 func (c *knownCluster) brokerEvidence(id int32) model.Evidence {
 	return c.at(model.BrokerIDPath(id), fmt.Sprintf("broker %d is registered", id), fmt.Sprintf("broker %d is not registered", id))
 }
 
-// down says why the controller cannot reach a broker that is not live.
+// down describes why the controller can't reach a broker that isn't live.
 func (c *knownCluster) down(id int32) string {
 	if c.illegible(id) {
 		return fmt.Sprintf("broker %d's registration cannot be read", id)
@@ -99,8 +101,8 @@ func (c *knownCluster) down(id int32) string {
 	return fmt.Sprintf("broker %d is %s", id, c.absence(id))
 }
 
-// illegible: a broker is registered, but neither kstate nor Kafka's controller can read how
-// to reach it. Older controllers perhaps can.
+// illegible reports whether a broker is registered but neither kstate nor Kafka's controller can
+// parse its registration. Older controllers may still be able to parse it.
 func (c *knownCluster) illegible(id int32) bool {
 	t, ok := c.znodes.ZnodeError(model.BrokerIDPath(id))
 	return ok && !t.Refused
@@ -110,7 +112,7 @@ func correctRegistration(id int32) Plan {
 	return startByHand([]int32{id}, "restart broker %d with a security protocol for every listener (listener.security.protocol.map); until then, no newer controller can start", id)
 }
 
-// holder says in words who the controller is.
+// holder returns a phrase that describes who the controller is according to st.
 func holder(st model.ControllerStatus) string {
 	switch {
 	case st.Status == model.ControllerUnparsable:
@@ -127,8 +129,8 @@ func holder(st model.ControllerStatus) string {
 	return fmt.Sprintf("broker %d is the controller", st.ID)
 }
 
-// controllerEvidence is who the controller is by its znode, and by memory if that
-// says otherwise.
+// controllerEvidence returns evidence of who the controller is according to /controller. If the
+// in-memory state disagrees, the evidence mentions both.
 func (c *knownCluster) controllerEvidence() model.Evidence {
 	st := c.status()
 	ev := c.at(model.ControllerPath, holder(st), "there is no controller")
@@ -145,20 +147,21 @@ func (c *knownCluster) controllerEvidence() model.Evidence {
 	return ev
 }
 
-// noEpoch: /controller_epoch has no valid number. Then nobody knows what the controller may
-// change.
+// noEpoch reports whether /controller_epoch is unreadable or invalid. If so, it is unknown which
+// partition states the controller may change.
 func (c *knownCluster) noEpoch() bool {
 	_, ok := c.znodes.ZnodeError(model.ControllerEpochPath)
 	return ok
 }
 
-// dualWrite: a KRaft controller is in charge, and keeps the znodes up to date.
+// dualWrite reports whether a KRaft controller is in charge and is keeping the znodes up to date.
 func (c *knownCluster) dualWrite() bool {
 	return c.view.KRaft && c.znodes.Config().DualWrite
 }
 
-// leaderless is the cause that a controller of which nothing more is known finds no leader for a partition. It elects one
-// as soon as a broker that is in sync is up.
+// leaderless returns the cause for an offline partition when nothing is known about the
+// controller's state. It assumes that the controller will elect a leader as soon as an in-sync
+// replica is up.
 func (c *knownCluster) leaderless(tp model.TopicPartition, p *model.Partition) model.Cause {
 	x := model.Cause{What: state.LeaderNone, Subject: "it has no leader", Holds: true, Evidence: []model.Evidence{c.stateEvidence(tp)}}
 	if p.Leadership != nil && len(p.Leadership.ISR) > 0 {
@@ -168,13 +171,14 @@ func (c *knownCluster) leaderless(tp model.TopicPartition, p *model.Partition) m
 	return x
 }
 
-// EpochMissing tells whether /controller_epoch is known not to exist.
+// EpochMissing reports whether /controller_epoch is known not to exist.
 func (c *knownCluster) EpochMissing() bool {
 	see := c.lookup(model.ControllerEpochPath)
 	return !see.Exists && see.Err == ""
 }
 
-// leftBehind: /migration says that metadata was copied, and no KRaft controller owns the cluster.
+// leftBehind reports whether /migration records that the metadata was copied to KRaft even though
+// no KRaft controller owns the cluster.
 func (c *knownCluster) leftBehind() bool {
 	z, ok := c.data(model.MigrationPath)
 	m, err := model.DecodeMigration(z.Path, z.Data)
@@ -182,7 +186,7 @@ func (c *knownCluster) leftBehind() bool {
 	return ok && err == nil && SkipsCopy(&m) && status != model.ControllerKRaft && status != model.ControllerUnparsable
 }
 
-// migrationStage is what /migration shows, as far as that decides the advice.
+// A migrationStage classifies the contents of /migration into the cases that need different advice.
 type migrationStage uint8
 
 const (
@@ -191,7 +195,7 @@ const (
 	awaitingBrokers
 )
 
-// migrationState says how far a migration to KRaft is, by its znode.
+// migrationState returns the stage of a KRaft migration according to /migration, along with a description.
 func (c *knownCluster) migrationState() (stage migrationStage, text string) {
 	z, ok := c.data(model.MigrationPath)
 	m, err := model.DecodeMigration(z.Path, z.Data)

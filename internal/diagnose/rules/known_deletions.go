@@ -8,7 +8,8 @@ import (
 	"kstate/model"
 )
 
-// confirmedInQueue has the replicas that responses in the event queue report as deleted.
+// confirmedInQueue returns the set of replicas whose deletion is confirmed by responses still in
+// the controller's event queue.
 func confirmedInQueue(f *model.Frame) map[model.Replica]bool {
 	events := f.Queue
 	if f.Event != nil {
@@ -29,7 +30,9 @@ func confirmedInQueue(f *model.Frame) map[model.Replica]bool {
 	return confirmed
 }
 
-// findHalfDeleted is state.Cluster.HalfDeleted without the mere suspects for which a missing election has a known cause.
+// findHalfDeleted returns the topics that are, or may be, partly deleted. It refines
+// state.Cluster.HalfDeleted by dropping suspected topics whose missing leaders have another known
+// cause, and by adding fully offline topics that the controller still has queued for deletion.
 func (c *knownCluster) findHalfDeleted() map[string]state.Verdict {
 	if c.pasted() || c.view.OfflinePartitionCount == 0 {
 		return nil
@@ -46,7 +49,8 @@ func (c *knownCluster) findHalfDeleted() map[string]state.Verdict {
 	return found
 }
 
-// queuedWithoutRequest lists the topics that the controller will delete although their requests were removed.
+// queuedWithoutRequest returns the topics that the controller will delete even though their
+// deletion requests have been removed.
 func (c *knownCluster) queuedWithoutRequest() (topics []string) {
 	for topic, x := range c.facts.Blockers {
 		if x.isQueued && c.view.KnowsTopic(topic) && !c.view.IsQueued(topic) {
@@ -70,7 +74,8 @@ func (c *knownCluster) cannotElect(tp model.TopicPartition) bool {
 	return failure != nil || isDenied || !isWorking || (p != nil && c.fromLaterEpoch(p))
 }
 
-// blameHalfDeletion corrects the cause of an offline partition if its topic is, or may be, half deleted.
+// blameHalfDeletion updates x, the cause for the offline partition tp, if the topic is or may be
+// partly deleted.
 func (c *knownCluster) blameHalfDeletion(x *model.Cause, tp model.TopicPartition) {
 	switch verdict, listed := c.halfDeleted()[tp.Topic]; {
 	case verdict == state.Yes:
@@ -80,8 +85,10 @@ func (c *knownCluster) blameHalfDeletion(x *model.Cause, tp model.TopicPartition
 	}
 }
 
-// awaitsOnlyFinishedHosts is for a copy on which the dead brokers that block a deletion were started. Its controller is
-// new, so it also waits for those that had responded before they died. The real one does not.
+// awaitsOnlyFinishedHosts reports whether the deletion in f is waiting only for dead brokers that
+// had already deleted their replicas. It is called on a simulated cluster in which the brokers
+// blocking the deletion have been started. The simulated controller is new, so unlike the real one,
+// it also waits for brokers that responded before they died.
 func (c *knownCluster) awaitsOnlyFinishedHosts(f *model.Finding) bool {
 	isCause := func(id int32) bool { return f.Because == because(id) }
 	if f.Waits == nil || f.Waits.Other != "" || !slices.ContainsFunc(f.Waits.Brokers, isCause) || model.IsInternalTopic(f.Topic) {

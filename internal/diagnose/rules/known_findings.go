@@ -8,11 +8,12 @@ import (
 	"kstate/model"
 )
 
-// Findings lists what is wrong with a cluster, and what is worth knowing, worst first.
+// Findings returns the cluster's problems and informational findings, most severe first.
 func (c *knownCluster) Findings() []model.Finding { return c.FindingsExcept(nil, ByReplica, nil) }
 
-// FindingsExcept is like Findings, but does not look into the topics that are known to be sound. It
-// adds those in which it finds nothing. The task counts partitions. Both may be nil.
+// FindingsExcept is like Findings but skips the topics marked true in sound, and marks each topic
+// in which it finds nothing. It reports progress to task as a count of partitions. Both sound and
+// task may be nil.
 func (c *knownCluster) FindingsExcept(sound map[string]bool, detail Detail, task *progress.Task) []model.Finding {
 	task.Set(0, c.view.PartitionCount())
 	r := c.checkCluster()
@@ -36,7 +37,7 @@ func (c *knownCluster) FindingsExcept(sound map[string]bool, detail Detail, task
 	return r.result()
 }
 
-// expectedFindings is a guess, so that a long list is not copied again and again while it grows.
+// expectedFindings estimates the number of findings so that a long list can be allocated up front.
 func (c *knownCluster) expectedFindings(detail Detail) int {
 	n := c.view.PreferredReplicaImbalanceCount
 	if detail == ByReplica {
@@ -54,7 +55,8 @@ func (c *knownCluster) expectedFindings(detail Detail) int {
 	return n + n/32 // for rarer kinds
 }
 
-// FindingsAbout lists the findings about a subject, and looks into no other topic than its own.
+// FindingsAbout returns the findings about s. It checks only the subject's own topic, unless the
+// subject is cluster-wide leadership.
 func (c *knownCluster) FindingsAbout(s model.Subject) []model.Finding {
 	if s.Kind == model.LeadershipSubject {
 		return About(c.Findings(), s)
@@ -66,8 +68,9 @@ func (c *knownCluster) FindingsAbout(s model.Subject) []model.Finding {
 	return About(r.result(), s)
 }
 
-// FindingsOf runs only these rules, one after the other, and whatever they need: the caller must know
-// what their findings mean on a cluster that KRaft has taken over, or that can't be read in full.
+// FindingsOf runs only the rules of the given kinds, in order, and returns their findings. It
+// ignores Rule.Needs, so the caller must interpret the results with care if the cluster is only
+// partly readable or KRaft has taken it over.
 func (c *knownCluster) FindingsOf(kinds ...Kind) []model.Finding {
 	r := &finder{knownCluster: c}
 	for _, kind := range kinds {
@@ -92,7 +95,7 @@ func (c *knownCluster) FindingsOf(kinds ...Kind) []model.Finding {
 	return r.list
 }
 
-// ofDoomed lists what would be wrong with a partition if its topic were to stay.
+// ofDoomed returns the findings that a partition would have if its topic weren't being deleted.
 func (c *knownCluster) ofDoomed(tp model.TopicPartition, p *model.Partition) []model.Finding {
 	r := &finder{knownCluster: c, evenIfDoomed: true}
 	for _, r.running = range c.topicChecks().ofPartition {
@@ -101,10 +104,11 @@ func (c *knownCluster) ofDoomed(tp model.TopicPartition, p *model.Partition) []m
 	return r.result()
 }
 
-// applies tells whether the facts that concern every topic let a rule run at all.
+// applies reports whether the cluster-wide facts that rule needs are known.
 func (c *knownCluster) applies(rule *Rule) bool { return c.knows(rule.needs()) }
 
-// lacks says why one of these facts is not known of a subject. One that has no topic needs them of all topics.
+// lacks returns the reason that one of the given facts is unknown for s, or nil if all are known.
+// If s has no topic, the facts must be known for every topic.
 func lacks(known state.Coverage, s model.Subject, facts state.Facts) *state.MissingFacts {
 	if s.Topic == "" {
 		return known.CheckFacts(facts)
@@ -112,7 +116,7 @@ func lacks(known state.Coverage, s model.Subject, facts state.Facts) *state.Miss
 	return known.CheckTopicFacts(s.Topic, facts)
 }
 
-// checkCluster returns a finder that has the findings about the whole cluster.
+// checkCluster returns a new finder that already contains the cluster-wide findings.
 func (c *knownCluster) checkCluster() *finder {
 	return &finder{knownCluster: c, list: slices.Clone(c.clusterFindings())}
 }
@@ -130,7 +134,7 @@ func (c *knownCluster) runClusterRules() []model.Finding {
 	return slices.DeleteFunc(r.list, func(f model.Finding) bool { return lacks(c.known, f.About(), Of(&f).needs()) != nil })
 }
 
-// topicChecks are the rules that look into topics, by their places in all.
+// topicChecks holds the indexes in the rule table of the rules that check individual topics and partitions.
 type topicChecks struct{ ofTopic, ofPartition []int }
 
 func (c *knownCluster) topicChecks() (out topicChecks) {
@@ -146,7 +150,7 @@ func (c *knownCluster) topicChecks() (out topicChecks) {
 	return out
 }
 
-// runFrameRules runs the checks for what the znodes don't show.
+// runFrameRules runs each rule's Frame check, which detects problems that the znodes alone don't reveal.
 func (c *knownCluster) runFrameRules(f *model.Frame) []model.Finding {
 	r := &finder{knownCluster: c}
 	for r.running = range all {
@@ -157,7 +161,7 @@ func (c *knownCluster) runFrameRules(f *model.Frame) []model.Finding {
 	return r.list
 }
 
-// neededPartitions yields the partitions of the topics that are not being deleted.
+// neededPartitions returns an iterator over the partitions of all topics that aren't being deleted.
 func neededPartitions(v *model.View) func(yield func(model.TopicPartition, *model.Partition) bool) {
 	return func(yield func(model.TopicPartition, *model.Partition) bool) {
 		for t := range v.Topics() {
@@ -173,7 +177,8 @@ func neededPartitions(v *model.View) func(yield func(model.TopicPartition, *mode
 	}
 }
 
-// Reached tells whether this cluster meets the goal of a finding's remedies.
+// Reached reports whether f has been resolved in this cluster. It uses the rule's Goal if there is
+// one, and otherwise checks that the finding no longer occurs.
 func (c *knownCluster) Reached(f *model.Finding) bool {
 	rule := Of(f)
 	if rule.Goal != nil {
@@ -189,10 +194,11 @@ func (c *knownCluster) Reached(f *model.Finding) bool {
 	return !c.subjects[rule.Kind][identity(f)]
 }
 
-// firstOf runs only these rules on the whole cluster, and returns their first finding.
+// firstOf runs the rules of the given kinds on the whole cluster and returns their first finding, or nil.
 func (c *knownCluster) firstOf(kinds ...Kind) *model.Finding {
 	return First(c.FindingsOf(kinds...), kinds...)
 }
 
-// ClusterFindings are those that need no look into each topic. Don't change them.
+// ClusterFindings returns the findings from the cluster-wide checks, without running the per-topic
+// ones. The caller must not modify the result.
 func (c *knownCluster) ClusterFindings() []model.Finding { return c.clusterFindings() }

@@ -7,7 +7,7 @@ import (
 	"kstate/model"
 )
 
-// Memory is what the process of a controller knows.
+// Memory holds a running controller's in-memory state, for use with OfMemory.
 type Memory struct {
 	View       *model.View
 	Controller model.ControllerStatus
@@ -19,7 +19,8 @@ type Memory struct {
 	Peek       func(path string) model.Znode // reads a znode; nil if none can be read
 }
 
-// input is all that a Checker reads. Both its constructors fill the same fields; what only one of them has is a fact.
+// input holds the data that a Checker reads. OfCluster and OfMemory fill in the same fields, and
+// the known field records which facts each source is missing.
 type input struct {
 	view     *model.View
 	role     model.ControllerStatus
@@ -35,12 +36,13 @@ type input struct {
 	queued   int
 }
 
-// knows tells whether these facts are known, as far as they concern every topic.
+// knows reports whether the given facts are known for the cluster as a whole. They may still be
+// missing for individual topics.
 func (in *input) knows(facts state.Facts) bool { return in.known.Missing("")&facts == 0 }
 
 func (in *input) status() model.ControllerStatus { return in.role }
 
-// given are the brokers' settings, as far as they are known.
+// given returns the known broker configs.
 func (in *input) given() *config.Broker { return in.znodes.Config().Settings }
 
 func (in *input) release() model.Release { return in.znodes.Release() }
@@ -61,7 +63,7 @@ func (in *input) parseProtocol() model.InterBrokerProtocol {
 	return model.IBP_3_9_IV0
 }
 
-// znodeReader reads single znodes.
+// A znodeReader reads individual znodes.
 type znodeReader interface {
 	Lookup(path string) state.ZnodeInfo
 	Znode(path string) (model.Znode, bool)
@@ -75,7 +77,7 @@ type treeReader struct {
 
 func (r treeReader) childCount(path string) int { return len(r.kept().below[path]) }
 
-// peekReader reads each znode at most once.
+// A peekReader is a znodeReader that reads znodes on demand through a callback and caches the results.
 type peekReader struct {
 	peek func(path string) model.Znode // may be nil
 	seen map[string]model.Znode

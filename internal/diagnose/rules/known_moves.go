@@ -6,7 +6,7 @@ import (
 	"kstate/model"
 )
 
-// moveStage is what a move waits for.
+// A moveStage identifies what a reassignment is waiting for.
 type moveStage uint8
 
 const (
@@ -17,7 +17,7 @@ const (
 	copied                          // only the controller has to notice
 )
 
-// move is how far the reassignment of a partition is.
+// A move describes the progress of a partition's reassignment.
 type move struct {
 	stage     moveStage
 	offline   []int32 // targets that are not in sync, and offline
@@ -49,7 +49,7 @@ func (c *knownCluster) moveOf(tp model.TopicPartition, p *model.Partition) (m mo
 	return m
 }
 
-// throttle is the evidence that the copying of a partition to its new replicas is limited.
+// throttle returns evidence that replication to a partition's new replicas is throttled, or nil if it isn't.
 func (c *knownCluster) throttle(tp model.TopicPartition, p *model.Partition) []model.Evidence {
 	limits := c.rateLimits(tp, p.Leader(), p.Assignment.Adding...)
 	if p.Leadership == nil || len(limits) == 0 {
@@ -58,8 +58,9 @@ func (c *knownCluster) throttle(tp model.TopicPartition, p *model.Partition) []m
 	return c.rateLimitEvidence(tp, limits)
 }
 
-// mayEndThrottled tells that nothing speaks against the throttle of a move: the copying comes closer to its end, or
-// on a live cluster the move is young or the brokers were not asked how it goes.
+// mayEndThrottled reports whether a throttled reassignment can be expected to finish without
+// lifting the throttle. That is the case if replication is making progress or, on a live cluster,
+// if the reassignment is recent or its progress is unknown.
 func (c *knownCluster) mayEndThrottled(tp model.TopicPartition, lagging []int32) bool {
 	progress := c.Progress(tp, lagging)
 	switch {
@@ -72,8 +73,9 @@ func (c *knownCluster) mayEndThrottled(tp model.TopicPartition, lagging []int32)
 	return known && (age < c.znodes.Timing().StuckAfter || progress == nil)
 }
 
-// throttledTooHard reports whether a throttle lets these followers catch up, but too late to advise waiting. A large
-// move may be meant to take hours, though hardly at a rate that no link or disk would notice.
+// throttledTooHard reports whether the followers will catch up under their throttle, but too slowly
+// to recommend waiting. A large reassignment may be meant to take hours, so this requires an
+// estimate of over a day, or of over an hour at a rate too low to strain any network or disk.
 func (c *knownCluster) throttledTooHard(tp model.TopicPartition, p *model.Partition, followers ...int32) bool {
 	const hour, lowRate = 3600, 1_000_000 // seconds; bytes a second
 	progress := c.Progress(tp, followers)
@@ -83,7 +85,8 @@ func (c *knownCluster) throttledTooHard(tp model.TopicPartition, p *model.Partit
 	return slices.ContainsFunc(c.rateLimits(tp, p.Leader(), followers...), func(l rateLimit) bool { return l.rate < lowRate || *progress.SecondsLeft > 24*hour })
 }
 
-// onlyTargetOf lists the moves to a broker that is down, if nothing else shows that it has ever run.
+// onlyTargetOf returns the partitions being reassigned to a dead broker if they are its only
+// replicas, which suggests that the broker may never have run. Otherwise it returns nil.
 func (c *knownCluster) onlyTargetOf(id int32) (moves []model.TopicPartition) {
 	if c.view.Hosts(id) > c.view.ReassigningCount() {
 		return nil
@@ -99,12 +102,14 @@ func (c *knownCluster) onlyTargetOf(id int32) (moves []model.TopicPartition) {
 	return moves
 }
 
-// isObsoleteEntry tells that the partition which an entry of /admin/reassign_partitions was meant for is gone.
+// isObsoleteEntry reports whether the entry for tp in /admin/reassign_partitions refers to a
+// partition that no longer exists or has since been recreated.
 func (c *knownCluster) isObsoleteEntry(tp model.TopicPartition) bool {
 	return c.view.Partition(tp) == nil || c.znodes.OutlivedByMoveRequest(tp)
 }
 
-// requestedElection reads /admin/preferred_replica_election.
+// requestedElection returns the partitions listed in /admin/preferred_replica_election and reports
+// whether the znode could be read.
 func (c *knownCluster) requestedElection() (list []model.TopicPartition, there bool, err error) {
 	z, there := c.data(model.PreferredReplicaElectionPath)
 	if !there {
@@ -116,7 +121,7 @@ func (c *knownCluster) requestedElection() (list []model.TopicPartition, there b
 	return list, true, err
 }
 
-// findElecting has the partitions of the requested election.
+// findElecting returns the set of partitions with a pending preferred leader election request.
 func (c *knownCluster) findElecting() map[model.TopicPartition]bool {
 	list, _, _ := c.requestedElection()
 	electing := make(map[model.TopicPartition]bool, len(list))
@@ -126,7 +131,8 @@ func (c *knownCluster) findElecting() map[model.TopicPartition]bool {
 	return electing
 }
 
-// requestedMoves reads /admin/reassign_partitions.
+// requestedMoves returns the reassignments listed in /admin/reassign_partitions and reports whether
+// the znode could be read.
 func (c *knownCluster) requestedMoves() (list []model.PartitionReassignment, there bool, err error) {
 	z, there := c.data(model.ReassignPartitionsPath)
 	if !there {
@@ -136,7 +142,7 @@ func (c *knownCluster) requestedMoves() (list []model.PartitionReassignment, the
 	return list, true, err
 }
 
-// findMovesRequested has the partitions of requestedMoves.
+// findMovesRequested returns the set of partitions listed in /admin/reassign_partitions.
 func (c *knownCluster) findMovesRequested() map[model.TopicPartition]bool {
 	list, _, _ := c.requestedMoves()
 	requested := make(map[model.TopicPartition]bool, len(list))
@@ -146,7 +152,8 @@ func (c *knownCluster) findMovesRequested() map[model.TopicPartition]bool {
 	return requested
 }
 
-// isMoving also counts a reassignment that the next controller would begin.
+// isMoving reports whether tp is being reassigned or has a pending reassignment request, which the
+// next controller would start.
 func (c *knownCluster) isMoving(tp model.TopicPartition) bool {
 	return c.view.Assignment(tp).IsBeingReassigned() || c.movesRequested()[tp]
 }

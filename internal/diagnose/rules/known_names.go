@@ -9,7 +9,7 @@ import (
 
 const nearShown = 5
 
-// near lists names that exist and that the operator may have meant.
+// near returns existing names to suggest when the subject s doesn't exist.
 func (c *knownCluster) near(s model.Subject) []string {
 	switch s.Kind {
 	case model.TopicSubject:
@@ -29,7 +29,7 @@ func (c *knownCluster) near(s model.Subject) []string {
 	return nil
 }
 
-// partitionsOf names the first and the last partition of a topic.
+// partitionsOf describes a topic's range of partitions in a single element, such as "orders-0 to orders-5".
 func partitionsOf(t *model.Topic) []string {
 	var first, last int32
 	n := 0
@@ -45,7 +45,7 @@ func partitionsOf(t *model.Topic) []string {
 	return []string{model.TP(t.Name, first).String() + " to " + model.TP(t.Name, last).String()}
 }
 
-// topicNames include those that have only a request to delete them.
+// topicNames returns the sorted names of all topics, including any that exist only as a deletion request.
 func (c *knownCluster) topicNames() []string {
 	names := c.view.TopicsToBeDeleted.Slice()
 	for t := range c.view.Topics() {

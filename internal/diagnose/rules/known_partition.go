@@ -14,14 +14,16 @@ import (
 var rootFirst = []string{state.TopicDeleting, state.StateZnodeUnparsable, state.AssignmentEmpty, state.NewerControllerEpoch, state.ElectableNow, state.NoLiveIsrMember,
 	state.IsrEmpty, state.LiveIsrNotAssigned, state.NoLiveReplica, state.NoStateZnode, state.UncleanElectionDisabled, state.LeaderNone, state.LeaderNotLive}
 
-// why is state.Why, without what only seems so because a znode can't be read.
+// why returns the keywords from state.Why that explain why tp isn't online. It omits any that may
+// apply only because a znode couldn't be read.
 func (c *knownCluster) why(tp model.TopicPartition) []string {
 	return slices.DeleteFunc(state.Why(c.view, tp, c.unclean), func(word string) bool {
 		return word == state.NewerControllerEpoch && c.noEpoch() || c.znodes.CannotTell(word, tp.Topic)
 	})
 }
 
-// rootWord is the word of why that explains the others. It is empty between two steps of a controller.
+// rootWord returns the keyword for the most fundamental reason that tp isn't online. It returns ""
+// if there is none, which can happen between two controller steps.
 func (c *knownCluster) rootWord(tp model.TopicPartition) string {
 	why := c.why(tp)
 	if i := slices.IndexFunc(rootFirst, func(word string) bool { return slices.Contains(why, word) }); i >= 0 {
@@ -30,7 +32,8 @@ func (c *knownCluster) rootWord(tp model.TopicPartition) string {
 	return ""
 }
 
-// whyNotOnline is the root cause in a few words. word is the partition's rootWord.
+// whyNotOnline briefly describes the root cause of a partition not being online. The word argument
+// is the result of rootWord for the partition.
 func (c *knownCluster) whyNotOnline(tp model.TopicPartition, p *model.Partition, word string) string {
 	switch word { // these can hit all partitions at once, and their evidence is dear
 	case "":
@@ -45,7 +48,8 @@ func (c *knownCluster) whyNotOnline(tp model.TopicPartition, p *model.Partition,
 	return c.notOnline(tp, p, word).Subject
 }
 
-// stateEvidence is the state znode as it was read, or as the controller remembers it.
+// stateEvidence returns evidence of tp's leader and ISR, taken from its state znode or from the
+// controller's in-memory state.
 func (c *knownCluster) stateEvidence(tp model.TopicPartition) model.Evidence {
 	path := model.TopicPartitionStatePath(tp)
 	p := c.view.Partition(tp)
@@ -80,8 +84,8 @@ func (c *knownCluster) assignmentEvidence(tp model.TopicPartition, p *model.Part
 	return c.atTopic(tp.Topic, says, "there is no such topic, but the controller remembers it")
 }
 
-// epochEvidence is the controller epoch in its znode. The one in memory differs if
-// another broker has become the controller since.
+// epochEvidence returns evidence of the controller epoch in /controller_epoch. It also mentions the
+// in-memory epoch if that differs, as it does once another broker has become the controller.
 func (c *knownCluster) epochEvidence() model.Evidence {
 	ev := c.at(model.ControllerEpochPath, fmt.Sprintf("controller epoch %d", c.view.Epoch), "treated as 0")
 	z, ok := c.data(model.ControllerEpochPath)
@@ -97,12 +101,12 @@ func (c *knownCluster) epochEvidence() model.Evidence {
 	return ev
 }
 
-// preview is what an election of a partition would give.
+// preview returns the result that an election with strategy s would have for tp.
 func (c *knownCluster) preview(tp model.TopicPartition, s model.Strategy) *model.PreviewResult {
 	return &engine.Preview(c.view, c.protocol(), s, []model.TopicPartition{tp}, func(topic string) (bool, error) { return c.unclean(topic), nil })[0]
 }
 
-// elected is whom an election would make the leader; nil if nobody.
+// elected returns the outcome of an election with strategy s for tp, or nil if no leader would be elected.
 func (c *knownCluster) elected(tp model.TopicPartition, s model.Strategy) *model.Verdict {
 	if r := c.preview(tp, s); r.Verdict.New != nil {
 		return &r.Verdict
@@ -110,7 +114,8 @@ func (c *knownCluster) elected(tp model.TopicPartition, s model.Strategy) *model
 	return nil
 }
 
-// notOnline is the cause for one word of why.
+// notOnline returns the cause, with evidence, for one of the keywords that state.Why gives for a
+// partition that isn't online.
 func (c *knownCluster) notOnline(tp model.TopicPartition, p *model.Partition, word string) model.Cause {
 	x := model.Cause{What: word, Holds: true, Evidence: []model.Evidence{c.stateEvidence(tp)}}
 	switch word {
@@ -156,7 +161,7 @@ func (c *knownCluster) notOnline(tp model.TopicPartition, p *model.Partition, wo
 
 const topicIsMarked = "its topic is marked for deletion"
 
-// lostISR says where the replicas are that could lead without losing records.
+// lostISR describes why none of a partition's in-sync replicas is available to lead it.
 func (c *knownCluster) lostISR(isr []int32) string {
 	switch offline := c.isrIsOnlyOffline(isr); {
 	case offline && len(isr) == 1:
@@ -171,13 +176,14 @@ func (c *knownCluster) lostISR(isr []int32) string {
 	return fmt.Sprintf("its in-sync replicas are on %s, which are all %s", brokers(isr), c.absence(isr...))
 }
 
-// isrIsOnlyOffline tells of a lost ISR that the registrations do not explain it: one of its brokers is up.
+// isrIsOnlyOffline reports whether an unavailable ISR includes a registered broker, so that missing
+// or unparsable registrations don't explain the outage.
 func (c *knownCluster) isrIsOnlyOffline(isr []int32) bool {
 	return slices.ContainsFunc(isr, c.view.IsLiveOrShuttingDown) && !slices.ContainsFunc(isr, c.illegible)
 }
 
-// whyNotCreated: a controller creates the state znode when it sees the topic, and tries
-// again when a broker starts or goes away.
+// whyNotCreated describes why a partition has no state znode. The controller normally creates the
+// znode when it first sees the topic and retries whenever a broker starts or stops.
 func (c *knownCluster) whyNotCreated(tp model.TopicPartition) string {
 	const missing = "its state znode does not exist"
 	switch {
@@ -200,7 +206,8 @@ func (c *knownCluster) whyNotCreated(tp model.TopicPartition) string {
 	return missing
 }
 
-// missedState tells that a controller tries to create a state znode which is there.
+// missedState reports whether the controller is trying to create tp's state znode, unaware that it
+// already exists.
 func (c *knownCluster) missedState(tp model.TopicPartition) bool {
 	return c.knows(state.ControllerMemory) && c.elected(tp, model.OfflineStrategy) != nil && c.lookup(model.TopicPartitionStatePath(tp)).Exists
 }
@@ -212,14 +219,14 @@ func (c *knownCluster) notCreated(x *model.Cause, tp model.TopicPartition) {
 	}
 }
 
-// offlineReplicas says why the replicas on these brokers are offline.
+// offlineReplicas returns evidence of why tp's replicas on the given brokers are offline.
 func (c *knownCluster) offlineReplicas(tp model.TopicPartition, list []int32) []model.Evidence {
 	_, evidence := c.outages(tp, list)
 	return evidence
 }
 
-// returning are the brokers of which one has to come back for a clean election: those
-// in sync, or any with a replica if the partition never had a leader.
+// returning returns the brokers that could lead p after a clean election if they were up. These are
+// its in-sync replicas, or all its replicas if it has never had a leader.
 func (c *knownCluster) returning(p *model.Partition) []int32 {
 	var out []int32
 	for _, id := range p.Assignment.Replicas {
@@ -274,7 +281,8 @@ func (c *knownCluster) uncleanOff(x *model.Cause, tp model.TopicPartition) {
 	x.Evidence = append(x.Evidence, from)
 }
 
-// doubtfulWriters lists who alone may write the state of an offline partition, if nothing shows who the brokers are.
+// doubtfulWriters returns the identities that may write an offline partition's state znode if its ACL is
+// restricted and kstate can't tell whether the brokers are among them. Otherwise it returns nil.
 func (c *knownCluster) doubtfulWriters(tp model.TopicPartition) []string {
 	if c.view.PartitionState(tp) != model.OfflinePartition {
 		return nil
@@ -290,7 +298,8 @@ func (c *knownCluster) leftover(tp model.TopicPartition) state.Leftover {
 	return c.znodes.Leftover(tp)
 }
 
-// mayBeNew tells that nothing shows that the topic of a partition has ever had a state, or the partition a log.
+// mayBeNew reports whether tp may never have been initialized, meaning that its topic has no
+// partition znodes and no live replica is known to have a log.
 func (c *knownCluster) mayBeNew(tp model.TopicPartition) bool {
 	hasLog := func(id int32) bool {
 		_, found := c.answers().Log(id, tp)
@@ -306,12 +315,13 @@ func (c *knownCluster) liveReplicas(tp model.TopicPartition) []int32 {
 	return slices.DeleteFunc(model.Distinct(c.view.Assignment(tp).Replicas), func(id int32) bool { return !c.view.IsLive(id) })
 }
 
-// obstacle is what keeps a partition from taking writes with acks=all.
+// obstacle returns the reason, if any, that a partition can't accept acks=all writes.
 func (c *knownCluster) obstacle(tp model.TopicPartition, p *model.Partition) state.Obstacle {
 	return c.minISR.TakesWrites(c.view, tp, p).Obstacle
 }
 
-// fromLaterEpoch tells whether the controller may not change a partition's state.
+// fromLaterEpoch reports whether p's state was written in a later controller epoch, which prevents
+// the current controller from changing it.
 func (c *knownCluster) fromLaterEpoch(p *model.Partition) bool {
 	return p.Leadership != nil && p.Leadership.ControllerEpoch > c.view.Epoch && !c.noEpoch()
 }

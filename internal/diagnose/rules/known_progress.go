@@ -9,9 +9,12 @@ import (
 	"kstate/model"
 )
 
-// Progress is how far these followers have copied a partition. It is nil unless its leader and all of them have
-// told the size of their logs. Only a reassignment or a throttle gives it an estimate: a slow follower gets its
-// records in bursts, and retention shrinks the leader's log, so two sizes a moment apart do not show who gains.
+// Progress returns how much of tp the given followers have replicated, or nil unless the leader and
+// every follower have reported their log sizes.
+//
+// It estimates the time remaining only for a reassignment or throttled replication. In other cases,
+// two samples taken moments apart can't show whether a follower is gaining, because slow followers
+// receive records in bursts and retention shrinks the leader's log.
 func (c *knownCluster) Progress(tp model.TopicPartition, followers []int32) *model.CopyProgress {
 	progress := c.measureProgress(tp, followers)
 	if progress == nil {
@@ -50,8 +53,9 @@ func (c *knownCluster) measureProgress(tp model.TopicPartition, followers []int3
 	return out
 }
 
-// copiedBytes is how much of the leader's log a follower has. One that is less compacted than its leader can be
-// larger and still behind; then the offsets give an estimate.
+// copiedBytes returns how many bytes of the leader's log the follower has replicated. A less
+// compacted follower can be larger than the leader and still be behind, in which case the result is
+// estimated from the end offsets.
 func copiedBytes(leader, follower state.Log) int64 {
 	if follower.Bytes >= leader.Bytes && follower.End != state.Unknown && follower.End < leader.End {
 		return int64(float64(leader.Bytes) * float64(follower.End) / float64(leader.End))
@@ -59,7 +63,8 @@ func copiedBytes(leader, follower state.Log) int64 {
 	return min(follower.Bytes, leader.Bytes)
 }
 
-// sizedLog is a broker's log, if its size is known. A new replica may have none yet.
+// sizedLog returns a broker's log for tp and reports whether its size is known. A new replica that
+// has no log yet counts as empty.
 func (c *knownCluster) sizedLog(id int32, tp model.TopicPartition) (log state.Log, known bool) {
 	if c.answer(id) == nil || !c.answers().Knows(id, state.AboutLogs) || c.view.OnOfflineDir(id, tp) {
 		return log, false
@@ -71,8 +76,9 @@ func (c *knownCluster) sizedLog(id int32, tp model.TopicPartition) (log state.Lo
 	return log, log.Bytes != state.Unknown && !log.Unserved
 }
 
-// secondsLeft is infinite if the follower does not come closer. A throttled log grows in steps, with seconds
-// between them, so there the throttle says more than two measurements do.
+// secondsLeft estimates how long the follower needs to catch up, returning +Inf if it isn't gaining
+// on the leader. For a throttled replica it uses the throttle rate instead of the measured growth,
+// because a throttled log grows in bursts that are seconds apart.
 func (c *knownCluster) secondsLeft(r model.Replica, leader, follower state.Log) float64 {
 	missing := leader.Bytes - copiedBytes(leader, follower)
 	if missing <= 0 {
@@ -91,14 +97,15 @@ func (c *knownCluster) secondsLeft(r model.Replica, leader, follower state.Log) 
 	return float64(missing) / rate
 }
 
-// throttledSide is one throttle of one broker.
+// A throttledSide identifies a broker's leader or follower throttle.
 type throttledSide struct {
 	side   throttleSide
 	broker int32
 }
 
-// shareOfThrottle is the part of a throttle that a replica gets until it is done. All replicas behind it are
-// copied at the same pace, so each takes as much as this one does, or all that it needs.
+// shareOfThrottle returns the average fraction of throttle l that a replica will get while it
+// replicates its missing bytes. Replicas that share a throttle progress at the same rate, so in
+// that time each of them transfers the same number of bytes or finishes early.
 func (c *knownCluster) shareOfThrottle(l rateLimit, missing int64) float64 {
 	var all int64
 	for _, other := range c.backlogs()[throttledSide{l.side, l.broker}] {
@@ -107,7 +114,8 @@ func (c *knownCluster) shareOfThrottle(l rateLimit, missing int64) float64 {
 	return float64(missing) / float64(max(all, missing))
 }
 
-// measureBacklogs lists for each throttle how many bytes each replica behind it lacks.
+// measureBacklogs returns, for each throttle, the number of bytes that each replica subject to it
+// still has to fetch.
 func (c *knownCluster) measureBacklogs() map[throttledSide][]int64 {
 	out := map[throttledSide][]int64{}
 	for tp, p := range neededPartitions(c.view) {
@@ -123,7 +131,8 @@ func (c *knownCluster) measureBacklogs() map[throttledSide][]int64 {
 	return out
 }
 
-// catchingUp lists the replicas that are online and out of sync.
+// catchingUp returns the replicas of an online partition that are online but out of sync, excluding
+// observers.
 func (c *knownCluster) catchingUp(tp model.TopicPartition, p *model.Partition) []int32 {
 	if !p.IsOnline() {
 		return nil
@@ -132,7 +141,7 @@ func (c *knownCluster) catchingUp(tp model.TopicPartition, p *model.Partition) [
 	return slices.DeleteFunc(outOfSync, func(id int32) bool { return p.IsObserver(id) || !c.view.IsReplicaOnline(id, tp, false) })
 }
 
-// taskOf applies Rule.Task.
+// taskOf returns the result of Rule.Task for f, or zero values if its rule has no Task.
 func (c *knownCluster) taskOf(f *model.Finding) (id state.TaskID, inProgress string) {
 	if task := Of(f).Task; task != nil {
 		return task(c, f)

@@ -11,25 +11,27 @@ func (c *knownCluster) onlineReplicas(tp model.TopicPartition) []int32 {
 	return slices.DeleteFunc(model.Distinct(c.view.Assignment(tp).Replicas), func(id int32) bool { return !c.view.IsReplicaOnline(id, tp, false) })
 }
 
-// inSyncIsUp tells that a replica could lead without a loss. An unclean election is then never advised.
+// inSyncIsUp reports whether tp has an online replica that could lead without losing records. If it
+// does, kstate never advises an unclean election.
 func (c *knownCluster) inSyncIsUp(tp model.TopicPartition) bool {
 	return slices.ContainsFunc(c.returning(c.view.Partition(tp)), func(id int32) bool { return c.view.IsReplicaOnline(id, tp, false) })
 }
 
-// mayBeUnclean tells that unclean election is on for a topic, or that this is not known.
+// mayBeUnclean reports whether unclean election is enabled for the topic or its setting is unknown.
 func (c *knownCluster) mayBeUnclean(topic string) bool {
 	setting := c.znodes.Setting(model.UncleanSetting, topic, c.status().ID)
 	return model.IsOn(setting.Value) || setting.Missing != nil
 }
 
-// downOf is sorted.
+// downOf returns the brokers in ids that are down, sorted and without duplicates.
 func (c *knownCluster) downOf(ids []int32) []int32 {
 	down := slices.DeleteFunc(model.Distinct(ids), func(id int32) bool { return id < 0 || c.view.IsLiveOrShuttingDown(id) })
 	slices.Sort(down)
 	return down
 }
 
-// outage is the word for why a replica is offline; empty if it is online.
+// outage returns the Cause.What value that explains why the broker's replica of tp is offline, or
+// "" if it is online.
 func (c *knownCluster) outage(id int32, tp model.TopicPartition) string {
 	switch {
 	case !c.view.IsLiveOrShuttingDown(id):
@@ -42,8 +44,8 @@ func (c *knownCluster) outage(id int32, tp model.TopicPartition) string {
 	return ""
 }
 
-// offline is the cause for an outage of replicas on a broker. Its last piece of evidence
-// shows the outage itself.
+// offline returns the cause for a broker's offline replicas, given the kind of outage. The last
+// item in its evidence shows the outage itself.
 func (c *knownCluster) offline(outage string, id int32) model.Cause {
 	x := model.Cause{What: outage, Subject: c.down(id), Holds: true,
 		BlockedBy: []string{because(id)}, Evidence: []model.Evidence{c.brokerEvidence(id)}}
@@ -62,8 +64,8 @@ func (c *knownCluster) offline(outage string, id int32) model.Cause {
 	return x
 }
 
-// outages are what blocks the replicas on these brokers. Those
-// that are online are passed over.
+// outages returns the blockers and evidence for tp's offline replicas on the given brokers. It
+// skips replicas that are online.
 func (c *knownCluster) outages(tp model.TopicPartition, list []int32) (blockedBy []string, evidence []model.Evidence) {
 	for i, id := range list {
 		if what := c.outage(id, tp); what != "" && !slices.Contains(list[:i], id) {

@@ -6,7 +6,8 @@ import (
 	"kstate/model"
 )
 
-// Throttle says what would limit the copying of a partition to these brokers; empty if nothing would.
+// Throttle describes the lowest throttle that would limit replication of tp to the given followers,
+// or returns "" if there is none.
 func (c *knownCluster) Throttle(tp model.TopicPartition, followers []int32) string {
 	p := c.view.Partition(tp)
 	if p == nil {
@@ -18,14 +19,16 @@ func (c *knownCluster) Throttle(tp model.TopicPartition, followers []int32) stri
 	return ""
 }
 
-// HasThrottle tells whether a topic lists throttled replicas. The rates are settings of the brokers.
+// HasThrottle reports whether a topic's config lists throttled replicas. It doesn't check the
+// rates, which are broker configs.
 func (c *knownCluster) HasThrottle(topic string) bool {
 	settings := c.topicSettings(topic)
 	return len(settings) > 0 && settings[leaderSide.listKey()]+settings[followerSide.listKey()] != ""
 }
 
-// rateLimitsInSync are those that can hold up a member of the ISR. A follower throttles itself until it has seen that it
-// has no lag, which it forgets at each new leader epoch, as at the end of a move.
+// rateLimitsInSync returns the throttles that can slow down a follower even while it is in the ISR.
+// A follower throttles itself until it observes that it has no lag, and it forgets this at every
+// new leader epoch, such as at the end of a reassignment.
 // Kafka: ReplicaFetcherThread.shouldFollowerThrottle.
 func (c *knownCluster) rateLimitsInSync(tp model.TopicPartition, follower int32) (own []rateLimit) {
 	for _, l := range c.rateLimits(tp, c.view.Partition(tp).Leader(), follower) {
@@ -36,7 +39,8 @@ func (c *knownCluster) rateLimitsInSync(tp model.TopicPartition, follower int32)
 	return own
 }
 
-// findRunningThrottles has configuredAt of each throttled topic that is being reassigned, in ascending order.
+// findRunningThrottles returns the config modification times of the throttled topics that are being
+// reassigned, in ascending order.
 func (c *knownCluster) findRunningThrottles() (times []int64) {
 	for t := range c.view.Topics() {
 		if t.Reassigning > 0 && c.HasThrottle(t.Name) {
@@ -47,7 +51,8 @@ func (c *knownCluster) findRunningThrottles() (times []int64) {
 	return times
 }
 
-// configuredAt is Facts.Written for a topic's settings.
+// configuredAt returns the time of the last write to the topic's config znode in Unix milliseconds,
+// or 0 if it is unknown.
 func (c *knownCluster) configuredAt(topic string) int64 {
 	if c.facts.Written == nil {
 		return 0

@@ -23,7 +23,9 @@ func (c *knownCluster) hosts(name string) []int32 {
 
 func (c *knownCluster) pasted() bool { return c.znodes.Pasted() }
 
-// findTopicsWithoutISRs leaves out a topic that dead brokers explain as well: old brokers hide those from an ISR.
+// findTopicsWithoutISRs returns the topics in pasted tool output for which no partition has a
+// leader or an ISR. It omits topics that dead brokers could explain, because older Kafka releases
+// leave dead brokers out of the ISRs they report.
 func (c *knownCluster) findTopicsWithoutISRs() map[string]bool {
 	if !c.pasted() {
 		return nil
@@ -44,8 +46,9 @@ func (c *knownCluster) findTopicsWithoutISRs() map[string]bool {
 	return topics
 }
 
-// mayBeMoving tells that a pasted partition has the usual number of replicas in sync, and others besides. Only the
-// tools that print topic ids certainly show a reassignment.
+// mayBeMoving reports whether an under-replicated partition in pasted tool output may really be
+// undergoing a reassignment, because it has the usual number of in-sync replicas plus extra ones.
+// Only tool versions that print topic IDs are certain to show reassignments explicitly.
 func (c *knownCluster) mayBeMoving(tp model.TopicPartition, p *model.Partition) bool {
 	t := c.view.Topic(tp.Topic)
 	if !c.pasted() || !p.IsUnderReplicated() || p.Reassigning || !t.ID.IsZero() {
@@ -54,7 +57,8 @@ func (c *knownCluster) mayBeMoving(tp model.TopicPartition, p *model.Partition) 
 	return len(p.ISR()) >= c.usualReplicas()[t.Name]
 }
 
-// countUsualReplicas has, for each topic, how many replicas its partitions probably have outside a reassignment.
+// countUsualReplicas estimates each topic's normal replication factor, not counting replicas added
+// by a reassignment.
 func (c *knownCluster) countUsualReplicas() map[string]int {
 	usual := map[string]int{}
 	for t := range c.view.Topics() {
@@ -66,7 +70,7 @@ func (c *knownCluster) countUsualReplicas() map[string]int {
 	return usual
 }
 
-// nearInPaste is near, but also has the brokers that are not known to be up.
+// nearInPaste is like near, but its broker suggestions also include brokers that aren't known to be up.
 func (c *knownCluster) nearInPaste(s model.Subject) (names []string) {
 	if s.Kind != model.BrokerSubject {
 		return c.near(s)
@@ -81,13 +85,15 @@ func (c *knownCluster) deletionTask(topic string) state.Task {
 	return c.znodes.Backlog().Task(state.TaskID{Kind: state.DeleteTopic, Topic: topic})
 }
 
-// MarkerHasChildren tells whether there are znodes below the request to delete a topic. Kafka does not
-// delete these, so it can't remove the request.
+// MarkerHasChildren reports whether the topic's deletion request znode has children. Kafka doesn't
+// delete them, so it can't remove the request.
 func (c *knownCluster) MarkerHasChildren(topic string) bool {
 	return c.children(model.DeleteTopicPath(topic)) > 0
 }
 
-// markerAccess says what the brokers may not do below /admin/delete_topics; empty if they may do all.
+// markerAccess describes the operations that the ACL on /admin/delete_topics denies to the brokers,
+// or returns "" if it denies none. The sure result is false if the outcome depends on the brokers'
+// identity, which is unknown.
 func (c *knownCluster) markerAccess() (text string, sure bool) {
 	m := c.znodes.MarkerAccess()
 	switch {
@@ -106,8 +112,8 @@ func (c *knownCluster) markerAccess() (text string, sure bool) {
 	return "only " + model.Printable(strings.Join(m.Owners, ", ")) + " may write to " + model.DeleteTopicsPath + "; unless the brokers authenticate as that identity, " + text, false
 }
 
-// internalTopic is what one of Kafka's own topics means to its clients. The hash of a client's id chooses a
-// partition, whose leader is its coordinator.
+// An internalTopic describes how clients depend on one of Kafka's internal topics. Each client's ID
+// hashes to a partition, whose leader is that client's coordinator.
 type internalTopic struct {
 	client   string // in the singular
 	factor   string // the setting for its number of replicas
@@ -135,7 +141,8 @@ var internalTopics = map[string]internalTopic{
 // defaultInternalFactor is Kafka's default for both topics.
 const defaultInternalFactor = 3
 
-// share names the clients that belong to n partitions of the topic.
+// share describes the proportion of clients that n partitions of t serve, such as "about 20% of the
+// consumer groups".
 func (own internalTopic) share(n int, t *model.Topic) string {
 	if n == t.PartitionCount() {
 		return "all " + own.client + "s"
@@ -143,7 +150,8 @@ func (own internalTopic) share(n int, t *model.Topic) string {
 	return fmt.Sprintf("about %d%% of the %ss", max(100*n/t.PartitionCount(), 1), own.client)
 }
 
-// withoutCoordinator lists the partitions of one of Kafka's own topics that take no writes.
+// withoutCoordinator returns the partitions of an internal topic that can't accept writes because
+// they have no leader or too few in-sync replicas.
 func (c *knownCluster) withoutCoordinator(topic string) (list []int32) {
 	if !model.IsInternalTopic(topic) || c.view.IsQueued(topic) {
 		return nil
@@ -156,7 +164,8 @@ func (c *knownCluster) withoutCoordinator(topic string) (list []int32) {
 	return list
 }
 
-// internalFactor is the number of replicas with which the brokers create one of Kafka's own topics.
+// internalFactor returns the replication factor that the brokers use to create an internal topic,
+// and reports whether it is known.
 func (c *knownCluster) internalFactor(topic string) (n int, known bool) {
 	v, given := c.given().Lookup(internalTopics[topic].factor)
 	if !given {
@@ -166,8 +175,9 @@ func (c *knownCluster) internalFactor(topic string) (n int, known bool) {
 	return n, err == nil
 }
 
-// skewExtremes are the brokers that another order takes the most from, and gives the most to. If there is no
-// better order, they are those with the most and the fewest.
+// skewExtremes returns the brokers that would lose and gain the most preferred leaderships if the
+// replicas were reordered. If reordering wouldn't help, it returns the brokers that currently have
+// the most and the fewest.
 func (c *knownCluster) skewExtremes() (most, fewest model.BrokerLeaders) {
 	byExcess := func(a, b model.BrokerLeaders) int {
 		if c.skew().Reordering {
@@ -184,7 +194,8 @@ func (c *knownCluster) skewText() string {
 		"and broker %d for %d", most.Broker, model.Plural(most.Before, "partition"), fewest.Broker, fewest.Before)
 }
 
-// TopicsWithoutID lists the topics whose znodes can be read and have no id, by name. others tells that some have one.
+// TopicsWithoutID returns the sorted names of the readable topics that have no topic ID. The others
+// result reports whether any topic does have one.
 func (c *knownCluster) TopicsWithoutID() (names []string, others bool) {
 	for t := range c.view.Topics() {
 		switch {
@@ -198,7 +209,7 @@ func (c *knownCluster) TopicsWithoutID() (names []string, others bool) {
 	return names, others
 }
 
-// markerEvidence is the request to delete a topic, or that there is none.
+// markerEvidence returns evidence showing whether the named topic has a deletion request.
 func (c *knownCluster) markerEvidence(name string) model.Evidence {
 	missing := "no deletion is pending"
 	if c.view.IsQueued(name) {
@@ -209,7 +220,8 @@ func (c *knownCluster) markerEvidence(name string) model.Evidence {
 	return c.at(model.DeleteTopicPath(name), "the deletion request", missing)
 }
 
-// unreadable is what is wrong with a znode, without its path. why is what the view says of it.
+// unreadable describes what is wrong with the znode at path. It prefers the short decoding error,
+// which omits the path, and falls back to why, the reason recorded in the view.
 func (c *knownCluster) unreadable(path, why string) string {
 	if bad, ok := c.znodes.ZnodeError(path); ok && !bad.Refused {
 		return bad.Short()
@@ -217,7 +229,7 @@ func (c *knownCluster) unreadable(path, why string) string {
 	return model.Printable(why)
 }
 
-// dirFailure is an unread notification that a log directory has failed.
+// A dirFailure is a log directory failure notification that the controller hasn't read yet.
 type dirFailure struct {
 	path   string
 	broker int32

@@ -10,11 +10,11 @@ import (
 	"kstate/model"
 )
 
-// lookup tells whether a znode exists, and its version.
+// lookup reports whether the znode at path exists and, if so, its version.
 func (c *knownCluster) lookup(path string) state.ZnodeInfo { return c.reader.Lookup(path) }
 
-// at is the znode at path as evidence: what it says, or what it means that it is
-// missing.
+// at returns evidence that cites the znode at path. The says argument is the text to show if the
+// znode exists, and missing is the text to show if it doesn't.
 func (c *knownCluster) at(path, says, missing string) model.Evidence {
 	if c.pasted() {
 		return inPaste("%s", says)
@@ -30,8 +30,9 @@ func (c *knownCluster) at(path, says, missing string) model.Evidence {
 	return e
 }
 
-// atTopic is at for a statement about a topic's assignments. Those in a controller's memory can differ from
-// the znode: after an edit by hand, or at the end of a deletion.
+// atTopic is like at for a statement about a topic's assignment. It notes when the controller's
+// in-memory assignment differs from the znode, which can happen after a manual edit or at the end
+// of a deletion.
 func (c *knownCluster) atTopic(topic, says, missing string) model.Evidence {
 	diverged, compared := c.diverged[topic]
 	if !compared {
@@ -63,12 +64,13 @@ func (c *knownCluster) assignmentsDiverge(topic string) bool {
 	return remembered != len(stored.Partitions)
 }
 
-// remembers is evidence from the controller's memory.
+// remembers returns evidence taken from the controller's in-memory state.
 func remembers(format string, args ...any) model.Evidence {
 	return model.Evidence{Says: fmt.Sprintf(format, args...)}
 }
 
-// settingEvidence says which value of a setting counts for a topic, and where it comes from.
+// settingEvidence returns evidence showing the effective value of a config for a topic and where
+// that value comes from.
 func (c *knownCluster) settingEvidence(topic string, broker int32, key string) model.Evidence {
 	s := c.settings.Find(key, topic, broker)
 	says := fmt.Sprintf("%s is not set on the topic, so it defaults to %s (from %s)", key, s.Value, s.Source)
@@ -83,7 +85,8 @@ func (c *knownCluster) settingEvidence(topic string, broker int32, key string) m
 	return c.at(model.TopicConfigPath(topic), says, says)
 }
 
-// data is a znode with its content; false if it is missing or cannot be read.
+// data returns the znode at path, including its contents. It returns false if the znode is missing
+// or unreadable.
 func (c *knownCluster) data(path string) (model.Znode, bool) {
 	z, ok := c.reader.Znode(path)
 	if !ok || z.Err != "" {
@@ -92,7 +95,7 @@ func (c *knownCluster) data(path string) (model.Znode, bool) {
 	return z, true
 }
 
-// children counts the znodes directly below a path; -1 if that is not known.
+// children returns the number of children of the znode at path, or -1 if it is unknown.
 func (c *knownCluster) children(path string) int {
 	if c.lookup(path).Err != "" {
 		return -1
@@ -100,14 +103,14 @@ func (c *knownCluster) children(path string) int {
 	return c.reader.childCount(path)
 }
 
-// content is the data of a znode, or nil.
+// content returns the data in the znode at path, or nil if the znode is missing or unreadable.
 func (c *knownCluster) content(path string) []byte {
 	z, _ := c.data(path)
 	return z.Data
 }
 
-// keptZnodes are the znodes that are not those of topics, their settings or partitions, sorted by path. A controller's memory
-// has none.
+// keptZnodes indexes all znodes other than those for topics, topic configs and partitions. Each
+// list is sorted by path. The index is empty when checking a controller's in-memory state.
 type keptZnodes struct {
 	byKind map[model.ZnodeKind][]*model.Znode
 	below  map[string][]*model.Znode // by the path of their parent
@@ -126,7 +129,7 @@ func (c *knownCluster) indexZnodes() *keptZnodes {
 
 func (c *knownCluster) znodesOf(kind model.ZnodeKind) []*model.Znode { return c.kept().byKind[kind] }
 
-// undecodable lists the znodes of a kind that were read, and whose content is broken.
+// undecodable returns the errors for znodes of the given kind that were read but couldn't be decoded.
 func (c *knownCluster) undecodable(kind model.ZnodeKind) (out []state.ZnodeError) {
 	for _, bad := range c.kept().errors {
 		if !bad.Refused && model.ParsePath(bad.Path).Kind == kind {
@@ -136,23 +139,23 @@ func (c *knownCluster) undecodable(kind model.ZnodeKind) (out []state.ZnodeError
 	return out
 }
 
-// listTopics lists the topics by name, also those that have only a request to delete them. A
-// controller's memory has none.
+// listTopics returns all topics in name order, including any that exist only as a deletion request.
+// The result is empty when checking a controller's in-memory state.
 func (c *knownCluster) listTopics() []state.TopicStatus {
 	return slices.AppendSeq(make([]state.TopicStatus, 0, c.view.TopicCount), c.znodes.Topics())
 }
 
-// correctionOf says in words how to make these settings of a topic valid.
+// correctionOf returns an instruction to correct the given invalid configs of a topic.
 func (c *knownCluster) correctionOf(topic string, broken []string) string {
 	return fmt.Sprintf("correct %s in %s", strings.Join(broken, " and "), model.TopicConfigPath(topic))
 }
 
-// isEmpty finds znodes without a cluster.
+// isEmpty reports whether the znodes contain no brokers and no topics.
 func (c *knownCluster) isEmpty() bool {
 	return len(c.view.Brokers()) == 0 && c.view.TopicCount == 0 && len(c.topics()) == 0
 }
 
-// findOrphanedSettings lists the topics that have settings, and do not exist.
+// findOrphanedSettings returns the topics that have a config znode but don't exist.
 func (c *knownCluster) findOrphanedSettings() (topics []string) {
 	for topic := range c.znodes.SettingsWithoutTopic() {
 		if see := c.lookup(model.TopicPath(topic)); !see.Exists && see.Err == "" {
@@ -162,8 +165,9 @@ func (c *knownCluster) findOrphanedSettings() (topics []string) {
 	return topics
 }
 
-// fatalSettings are those stored settings of a topic that most certainly keep brokers from starting.
-// Brokers that run go on, so nobody notices before the next restart.
+// fatalSettings holds the invalid configs of a topic that are the most likely to prevent brokers
+// from starting, and how certain that is. Running brokers keep going, so the problem goes unnoticed
+// until the next restart.
 type fatalSettings struct {
 	problems  []engine.TopicConfigProblem
 	certainty engine.Certainty
@@ -189,7 +193,8 @@ func (f fatalSettings) names() (names []string) {
 	return names
 }
 
-// flaggedOff tells whether LinkedIn's znode switches deletions off. kstate's own controller ignores it.
+// flaggedOff reports whether topic deletion is disabled by /topic_deletion_flag, a feature of
+// LinkedIn's Kafka fork. kstate's own controller ignores this znode.
 func (c *knownCluster) flaggedOff() bool {
 	on, name := c.znodes.DeletionSwitch()
 	return !on && name == model.TopicDeletionFlagPath
