@@ -9,8 +9,9 @@ import (
 	"kstate/model"
 )
 
-// An action is one thing that an operator does, in all its forms. The constructors in the files action_*.go
-// derive these from the same arguments, so that what is tried is what is printed.
+// An action is a single operator step, represented as text, as a command line, as dashboard
+// commands and as simulated changes. The constructors in action_*.go derive all of these from the
+// same arguments, so that the simulation tests exactly what is printed.
 type action struct {
 	kind  model.RemedyKind // empty if there are only words
 	verb  model.ActionKind
@@ -29,16 +30,16 @@ type action struct {
 	readsLogs    bool // see readLogs
 }
 
-// startsBrokers also counts a restart.
+// startsBrokers reports whether the action starts or restarts a broker.
 func (a *action) startsBrokers() bool {
 	return a.startsByHand || slices.Contains([]model.RemedyKind{StartBroker, StartEmptyBroker, RestartBroker, RemoveLogs}, a.kind)
 }
 
-// onlyLooks tells that the action changes nothing.
+// onlyLooks reports whether the action only inspects the cluster without changing it.
 func (a *action) onlyLooks() bool { return a.verb == model.ActionLook && a.changes == nil }
 
-// Plan is a remedy before it has been judged: actions in their order, and the case that they are for.
-// Its methods return changed copies.
+// A Plan is a remedy that hasn't been tested yet. It consists of a sequence of actions and the condition
+// under which they apply. Its methods return modified copies instead of changing the receiver.
 type Plan struct {
 	actions []action
 
@@ -59,7 +60,7 @@ type Plan struct {
 
 func planOf(a action) Plan { return Plan{actions: []action{a}} }
 
-// byHand is for what only a person can do, and what starts no broker.
+// byHand returns a plan for a manual step that doesn't start any broker. Use startByHand for one that does.
 func byHand(format string, args ...any) Plan {
 	return planOf(action{verb: model.ActionOther, words: fmt.Sprintf(format, args...)})
 }
@@ -70,7 +71,8 @@ func look(format string, args ...any) Plan {
 
 func wait(words string) Plan { return planOf(action{verb: model.ActionWait, words: words}) }
 
-// then does one thing after the other. The conditions and prices of the parts are those of the whole.
+// then returns a plan that carries out the given plans in order, combining their conditions, side
+// effects and caveats.
 func then(parts ...Plan) (out Plan) {
 	for i := range parts {
 		p := &parts[i]
@@ -99,7 +101,8 @@ func joinDistinct(text, separator, more string) string {
 	return text + separator + more
 }
 
-// when limits the plan to a case. Without facts, only a person can tell whether that holds.
+// when returns a copy of p that applies only under the given condition. The facts express the condition in
+// machine-readable form. If there are none, only the operator can tell whether it holds.
 func (p Plan) when(condition string, facts ...model.Condition) Plan {
 	if facts == nil {
 		facts = []model.Condition{{Fact: model.FactOther}}
@@ -114,7 +117,8 @@ func factsAbout(fact model.ConditionFact, ids ...int32) (list []model.Condition)
 	return list
 }
 
-// firstCase chains plans, of which the first applies whose condition holds.
+// firstCase chains the given plans through their Else fields, so that the first plan whose
+// condition holds applies.
 func firstCase(cases ...Plan) Plan {
 	first := cases[0]
 	if len(cases) > 1 {
@@ -123,7 +127,7 @@ func firstCase(cases ...Plan) Plan {
 	return first
 }
 
-// adding continues the words of the last action.
+// adding returns a copy of p with the formatted text appended to the description of its last action.
 func (p Plan) adding(format string, args ...any) Plan {
 	p.actions = slices.Clone(p.actions)
 	last, text := &p.actions[len(p.actions)-1], fmt.Sprintf(format, args...)
@@ -142,7 +146,7 @@ func (p Plan) asRetreat() Plan { return then(p, Plan{retreat: true}) }
 
 func (p Plan) withoutTrial() Plan { return then(p, Plan{untriable: true}) }
 
-// Triable tells whether a copy can carry out all of the plan.
+// Triable reports whether the entire plan can be tested on a simulated cluster.
 func (p Plan) Triable() bool {
 	triable := false
 	for i := range p.actions {
@@ -155,7 +159,7 @@ func (p Plan) Triable() bool {
 	return triable && !p.untriable
 }
 
-// Changes are what the plan does to a copy.
+// Changes returns the changes that the plan makes to a simulated cluster.
 func (p Plan) Changes() (list []model.Change) {
 	for i := range p.actions {
 		list = append(list, p.actions[i].changes...)
@@ -163,7 +167,7 @@ func (p Plan) Changes() (list []model.Change) {
 	return list
 }
 
-// Has tells whether one of the actions is of one of these kinds.
+// Has reports whether the plan contains an action of any of the given kinds.
 func (p Plan) Has(kinds ...model.RemedyKind) bool {
 	return slices.ContainsFunc(p.actions, func(a action) bool { return slices.Contains(kinds, a.kind) })
 }
@@ -174,7 +178,7 @@ func (p Plan) edits(path string) bool {
 	})
 }
 
-// Brokers are those to which the plan does one of these things.
+// Brokers returns the brokers affected by the plan's actions that have one of the given verbs.
 func (p Plan) Brokers(verbs ...model.ActionKind) (ids []int32) {
 	for i := range p.actions {
 		if slices.Contains(verbs, p.actions[i].verb) {
@@ -184,15 +188,16 @@ func (p Plan) Brokers(verbs ...model.ActionKind) (ids []int32) {
 	return ids
 }
 
-// StartsBrokers also counts a restart.
+// StartsBrokers reports whether the plan starts or restarts a broker.
 func (p Plan) StartsBrokers() bool {
 	return slices.ContainsFunc(p.actions, func(a action) bool { return a.startsBrokers() })
 }
 
-// Loses lists the partitions of which the plan gives up records on purpose.
+// Loses returns the partitions whose records the plan deliberately risks losing.
 func (p Plan) Loses() []model.TopicPartition { return p.loses }
 
-// Kind is that of all actions that change something.
+// Kind returns the combined kind of the plan's actions, ignoring those that only inspect the
+// cluster. See InOrder.
 func (p Plan) Kind() model.RemedyKind {
 	var kinds []model.RemedyKind
 	for i := range p.actions {
@@ -203,7 +208,7 @@ func (p Plan) Kind() model.RemedyKind {
 	return InOrder(kinds...)
 }
 
-// Words is the plan in one sentence.
+// Words describes the plan in one sentence.
 func (p Plan) Words() string {
 	var steps []string
 	for i := range p.actions {
@@ -223,7 +228,8 @@ func (p Plan) Words() string {
 
 func (p Plan) endsInCondition() bool { return p.trailing != "" && len(p.actions) == 1 }
 
-// Remedy is the plan for people and programs, as far as it is known without a trial.
+// Remedy converts the plan into a model.Remedy whose commands address the given Target. Fields that
+// depend on a simulation are left unset.
 func (p Plan) Remedy(to Target) model.Remedy {
 	r := model.Remedy{Key: p.Key(), Kind: p.Kind(), Do: p.Words(), If: p.condition, When: p.facts, Act: p.screenCommands(),
 		Harm: p.harm, Price: p.price, Caveat: p.caveat, Retreat: p.retreat, Implied: p.implied}
@@ -240,7 +246,8 @@ func (p Plan) Remedy(to Target) model.Remedy {
 	return r
 }
 
-// screenCommands is nil unless the dashboard can do all of the plan.
+// screenCommands returns the dashboard commands that carry out the plan, or nil if the dashboard
+// can't do all of it.
 func (p Plan) screenCommands() (list []model.Command) {
 	for i := range p.actions {
 		a := &p.actions[i]

@@ -14,7 +14,8 @@ import (
 // keySeparator ends each part of a key. The parts quote their texts, so they can't contain it.
 const keySeparator = "\n"
 
-// Key identifies a plan by its case and its actions. The preparatory ones follow from the others.
+// Key returns a key that identifies the plan by its condition and actions. It omits preparatory
+// actions, which the other actions imply.
 func (p Plan) Key() model.RemedyKey {
 	var key strings.Builder
 	if !p.endsInCondition() {
@@ -33,7 +34,9 @@ func (p Plan) Key() model.RemedyKey {
 	return model.RemedyKey(key.String())
 }
 
-// key has the words only of what nothing else describes: that which a person must do, judge or fill in.
+// key returns the action's part of a plan's key. It uses the action's description only if neither
+// the command nor the brokers identify the action, as with steps that the operator must perform,
+// judge or complete manually.
 func (a *action) key() string {
 	switch {
 	case a.verb == model.ActionRun && a.command.program != noProgram && !a.command.hasBlank():
@@ -47,12 +50,12 @@ func (a *action) key() string {
 // plainVerbs say all about an action, together with its brokers.
 var plainVerbs = []model.ActionKind{model.ActionStart, model.ActionStartEmpty, model.ActionStop, model.ActionRestart, model.ActionWait}
 
-// continues tells that a remedy is for the same case as another one, and does all of that first.
+// continues reports whether r has the same condition as other and begins with all of other's actions.
 func continues(r, other *model.Remedy) bool {
 	return r.Key != "" && other.Key != "" && strings.HasPrefix(string(r.Key), string(other.Key))
 }
 
-// hasActionsOf tells that a remedy does all that another one does, whatever their cases are.
+// hasActionsOf reports whether r contains other's entire sequence of actions, regardless of their conditions.
 func hasActionsOf(r, other *model.Remedy) bool {
 	_, actions, _ := strings.Cut(string(other.Key), keySeparator)
 	return strings.Contains(string(r.Key), keySeparator+actions)

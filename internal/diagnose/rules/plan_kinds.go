@@ -38,7 +38,8 @@ const (
 	EndPause       model.RemedyKind = "end-pause"
 )
 
-// InOrder is the kind of a remedy that does several things. If one of them has no kind, neither has the whole.
+// InOrder returns the kind of a remedy that combines the given kinds in order, joined by "+". It
+// returns "" if any of them is empty.
 func InOrder(kinds ...model.RemedyKind) model.RemedyKind {
 	if slices.Contains(kinds, "") {
 		return ""
@@ -63,8 +64,9 @@ var TestedKinds = []model.RemedyKind{
 	InOrder(RemoveLogs, MoveController),
 }
 
-// IsTested tells whether a kind is among TestedKinds. One stays so if a held request is abandoned or unclean
-// election is switched off before it, or if it elects the longest log several times.
+// IsTested reports whether remedies of the given kind have been verified on real brokers. In
+// addition to TestedKinds, it accepts variants that first abandon a paused request or disable
+// unclean election, and variants that elect the longest log for several partitions.
 func IsTested(kind model.RemedyKind) bool {
 	rest := strings.TrimPrefix(string(kind), string(AbandonRequest)+"+")
 	parts := strings.Split(strings.TrimPrefix(rest, string(DisableUnclean)+"+"), "+")

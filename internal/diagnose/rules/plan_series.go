@@ -10,7 +10,8 @@ import (
 // maxCommands is how many commands of one sort a remedy lists as steps of their own.
 const maxCommands = 8
 
-// series does the same for several subjects. If they are many, it is one step with these words.
+// series combines plans that do the same thing for different subjects. If there are more than
+// maxCommands, it collapses them into a single step described by format and args.
 func series(parts []Plan, format string, args ...any) Plan {
 	if len(parts) <= maxCommands {
 		return then(parts...)
@@ -18,7 +19,8 @@ func series(parts []Plan, format string, args ...any) Plan {
 	return then(parts...).asOneStep(fmt.Sprintf(format, args...))
 }
 
-// asOneStep shortens a plan for people. Programs still get each command, and so does a text without a limit.
+// asOneStep collapses the plan into a single step with the given description, to keep it readable.
+// Machine-readable output and untruncated text still list every command.
 func (p Plan) asOneStep(words string) Plan {
 	a := action{kind: p.Kind(), verb: model.ActionOther, words: words, screen: p.screenCommands(), series: p.actions}
 	if p.Triable() {
@@ -32,8 +34,9 @@ func (p Plan) hasSeries() bool {
 	return slices.ContainsFunc(p.actions, func(a action) bool { return a.series != nil })
 }
 
-// triedAtOnce gives a series of requests for different partitions the changes that stand for them all. A copy looks
-// at all its partitions after each change.
+// triedAtOnce replaces the simulated changes of a collapsed series of per-partition requests with
+// equivalent batched changes. This is faster because the simulation scans every partition after
+// each change. Other plans are returned unchanged.
 func (p Plan) triedAtOnce(changes ...model.Change) Plan {
 	if len(p.actions) == 1 && p.hasSeries() {
 		a := p.actions[0]
