@@ -1,10 +1,10 @@
 package model
 
-// Request is what a broker or client wants from the controller. A Reply step answers it,
-// with the Response of the same name.
+// A Request is a request from a broker or client to the controller. The controller responds in a
+// Reply step with the matching Response, such as an ElectLeadersResponse for ElectLeaders.
 type Request interface{ RequestName() string }
 
-// Response is the controller's answer to a Request.
+// A Response is the controller's response to a Request.
 type Response interface{ response() }
 
 // ElectionType is the kind of election in an ElectLeaders request.
@@ -15,7 +15,7 @@ const (
 	UncleanElection
 )
 
-// String is PREFERRED or UNCLEAN.
+// String returns "PREFERRED" or "UNCLEAN".
 func (t ElectionType) String() string {
 	if t == UncleanElection {
 		return "UNCLEAN"
@@ -23,7 +23,7 @@ func (t ElectionType) String() string {
 	return "PREFERRED"
 }
 
-// AlterPartition is a leader's proposal of a new ISR.
+// AlterPartition is the request in which a partition leader proposes a new ISR.
 type AlterPartition struct {
 	Version     int16
 	BrokerID    int32
@@ -31,8 +31,8 @@ type AlterPartition struct {
 	Partitions  []AlterPartitionEntry
 }
 
-// AlterPartitionEntry is one partition of an AlterPartition request. TopicID names the
-// topic from version 2 on, Topic before.
+// An AlterPartitionEntry is the proposed change for one partition in an AlterPartition request. The
+// topic is identified by TopicID in version 2 and later, and by Topic in earlier versions.
 type AlterPartitionEntry struct {
 	TopicPartition
 	TopicID        Uuid
@@ -42,13 +42,13 @@ type AlterPartitionEntry struct {
 	Recovery       RecoveryState
 }
 
-// AlterPartitionResponse has one error, or a result for each partition.
+// An AlterPartitionResponse holds either a top-level error or a result for each partition.
 type AlterPartitionResponse struct {
 	Error      KafkaError
 	Partitions []AlterPartitionResult
 }
 
-// AlterPartitionResult is the outcome for one partition.
+// An AlterPartitionResult is the result of an AlterPartition request for one partition.
 type AlterPartitionResult struct {
 	TopicPartition
 	TopicID    Uuid
@@ -56,88 +56,92 @@ type AlterPartitionResult struct {
 	Leadership *LeaderIsrAndControllerEpoch // nil on error
 }
 
-// ControlledShutdown asks the controller to move leaders away from a broker. BrokerEpoch
-// is -1 in requests before version 2.
+// ControlledShutdown asks the controller to move leadership off a broker that is shutting down.
+// BrokerEpoch is -1 in request versions before 2.
 type ControlledShutdown struct {
 	BrokerID    int32
 	BrokerEpoch int64
 }
 
-// ControlledShutdownResponse lists the partitions that the broker still leads.
+// A ControlledShutdownResponse lists the partitions that the stopping broker still leads.
 type ControlledShutdownResponse struct {
 	Error     KafkaError
 	Remaining []TopicPartition
 }
 
-// ElectLeaders asks for elections; nil Partitions means all.
+// ElectLeaders requests leader elections for the given partitions, or for all partitions if
+// Partitions is nil.
 type ElectLeaders struct {
 	Type       ElectionType
 	Partitions []TopicPartition
 }
 
-// ElectLeadersResponse has a result for each partition.
+// An ElectLeadersResponse holds the per-partition results of an ElectLeaders request.
 type ElectLeadersResponse struct{ Results []ElectionResult }
 
-// ElectionResult is the result for one partition. Leader is set if Error is ErrNone.
+// An ElectionResult is the result of an ElectLeaders request for one partition. Leader is valid
+// only if Error is ErrNone.
 type ElectionResult struct {
 	TopicPartition
 	Error  KafkaError
 	Leader int32
-	Why    string // in words, if Error is not ErrNone
+	Why    string // error message, if Error is not ErrNone
 }
 
-// AlterPartitionReassignments starts, replaces or cancels reassignments.
+// AlterPartitionReassignments is a request to start, replace or cancel partition reassignments.
 type AlterPartitionReassignments struct{ Partitions []ReassignmentTarget }
 
-// ReassignmentTarget is the new replica list, or with Cancel the old one again.
+// A ReassignmentTarget gives a partition's new replica list. If Cancel is set, it instead cancels
+// the partition's reassignment, which restores the original replicas.
 type ReassignmentTarget struct {
 	TopicPartition
 	Target []int32
 	Cancel bool
 }
 
-// AlterPartitionReassignmentsResponse has one error, or one for each partition.
+// An AlterPartitionReassignmentsResponse holds either a top-level error or an error code for each partition.
 type AlterPartitionReassignmentsResponse struct {
 	Error      KafkaError
 	Partitions []PartitionError
-	Message    string `json:",omitempty"` // the reason for the partitions' errors; empty for Kafka's usual words
+	Message    string `json:",omitempty"` // message for the partitions' errors; empty to use Kafka's default
 }
 
-// ListPartitionReassignments asks for running reassignments; nil means all.
+// ListPartitionReassignments requests the ongoing reassignments of the given partitions, or of all
+// partitions if All is set.
 type ListPartitionReassignments struct {
 	Partitions []TopicPartition
 	All        bool
 }
 
-// ListPartitionReassignmentsResponse lists them.
+// A ListPartitionReassignmentsResponse lists ongoing reassignments.
 type ListPartitionReassignmentsResponse struct {
 	Error      KafkaError
 	Partitions []Reassignment
 }
 
-// Reassignment is one running reassignment.
+// A Reassignment describes a partition's ongoing reassignment.
 type Reassignment struct {
 	TopicPartition
 	ReplicaAssignment
 }
 
-// AllocateProducerIDs asks for a block of producer ids.
+// AllocateProducerIDs is a broker's request for a block of producer IDs.
 type AllocateProducerIDs struct {
 	BrokerID    int32
 	BrokerEpoch int64
 }
 
-// AllocateProducerIDsResponse is the block.
+// An AllocateProducerIDsResponse grants a block of Len producer IDs beginning at Start.
 type AllocateProducerIDsResponse struct {
 	Error KafkaError
 	Start int64
 	Len   int32
 }
 
-// Mutation is what the three requests for topics have in common. From is the client for
-// whom changes are counted. Rate is its controller_mutation_rate in partitions a second,
-// 0 for none. Strict: this version of the request is refused over the rate, not only
-// throttled.
+// Mutation holds the fields shared by CreateTopics, DeleteTopics and CreatePartitions. From
+// identifies the client whose quota is charged, and Rate is that client's controller_mutation_rate
+// in partitions per second, or 0 for no limit. Strict is set for request versions that are
+// rejected, not just throttled, when the quota is exceeded.
 type Mutation struct {
 	From          string
 	Rate          float64
@@ -145,32 +149,33 @@ type Mutation struct {
 	TimeoutMillis int32
 }
 
-// CreateTopics asks for new topics. With ValidateOnly they are only checked.
+// CreateTopics is a request to create topics. If ValidateOnly is set, the topics are validated but
+// not created.
 type CreateTopics struct {
 	Mutation
 	ValidateOnly bool
 	Topics       []NewTopic
 }
 
-// NewTopic is one of them. Either the numbers are given, with -1 for the broker's
-// defaults, or an assignment by partition number.
+// A NewTopic describes one topic in a CreateTopics request. It specifies either Partitions and
+// ReplicationFactor, where -1 selects the broker's default, or an Assignment keyed by partition number.
 type NewTopic struct {
 	Topic             string
 	Partitions        int32
 	ReplicationFactor int16
 	Assignment        map[int32][]int32
 	Config            map[string]string
-	NullConfig        bool // a config had no value
-	Denied            bool // the client may not create it
+	NullConfig        bool // the request contained a config with a null value
+	Denied            bool // the client is not authorized to create the topic
 }
 
-// CreateTopicsResponse has a result for each topic.
+// A CreateTopicsResponse holds the per-topic results of a CreateTopics request.
 type CreateTopicsResponse struct {
 	ThrottleMillis int32
 	Topics         []CreatedTopic
 }
 
-// CreatedTopic is the outcome for one topic.
+// A CreatedTopic is the result of a CreateTopics request for one topic.
 type CreatedTopic struct {
 	Topic             string
 	ID                Uuid
@@ -180,72 +185,73 @@ type CreatedTopic struct {
 	ReplicationFactor int16
 }
 
-// DeleteTopics asks to delete topics, each by name or by id.
+// DeleteTopics is a request to delete topics, each identified by name or by ID.
 type DeleteTopics struct {
 	Mutation
 	Version int16
 	Topics  []TopicOrID
-	Access  []TopicAccess // for each of Topics; nil: everything is allowed
+	Access  []TopicAccess // permissions for each element of Topics; nil allows everything
 }
 
-// TopicAccess is what the client may do to a topic, and the name for which that was
-// checked. It is empty if the topic's id is unknown.
+// TopicAccess holds a client's permissions on a topic. Topic is the name that the permissions were
+// checked against, and is empty if the request gave an unknown topic ID.
 type TopicAccess struct {
 	Topic            string
 	Describe, Delete bool
 }
 
-// TopicOrID gives a topic by name or by id.
+// A TopicOrID identifies a topic by name or by ID.
 type TopicOrID struct {
 	Topic string
 	ID    Uuid
 }
 
-// DeleteTopicsResponse has a result for each topic.
+// A DeleteTopicsResponse holds the per-topic results of a DeleteTopics request.
 type DeleteTopicsResponse struct {
 	ThrottleMillis int32
 	Topics         []DeletedTopic
 }
 
-// DeletedTopic is the outcome for one topic.
+// A DeletedTopic is the result of a DeleteTopics request for one topic.
 type DeletedTopic struct {
 	TopicOrID
 	Error   KafkaError
 	Message string
 }
 
-// CreatePartitions asks for more partitions of topics.
+// CreatePartitions is a request to add partitions to existing topics.
 type CreatePartitions struct {
 	Mutation
 	ValidateOnly bool
 	Topics       []GrownTopic
 }
 
-// GrownTopic is one of them. If Assignment is nil, the controller chooses.
+// A GrownTopic describes one topic in a CreatePartitions request. If Assignment is nil, the
+// controller places the new replicas.
 type GrownTopic struct {
 	Topic      string
 	Count      int32
 	Assignment [][]int32
-	Denied     bool // the client may not alter it
+	Denied     bool // the client is not authorized to alter the topic
 }
 
-// CreatePartitionsResponse has a result for each topic.
+// A CreatePartitionsResponse holds the per-topic results of a CreatePartitions request.
 type CreatePartitionsResponse struct {
 	ThrottleMillis int32
 	Topics         []TopicResult
 }
 
-// TopicResult is the outcome for one topic.
+// A TopicResult is the result of a CreatePartitions request for one topic.
 type TopicResult struct {
 	Topic   string
 	Error   KafkaError
 	Message string
 }
 
-// UpdateFeatures asks to finalize, change or delete feature levels.
+// UpdateFeatures is a request to finalize, change or delete feature levels.
 type UpdateFeatures struct{ Updates []FeatureUpdate }
 
-// FeatureUpgradeType is how a level may change.
+// FeatureUpgradeType says whether a FeatureUpdate is an upgrade, a safe downgrade or an unsafe downgrade.
 type FeatureUpgradeType int8
 
 const (
@@ -255,28 +261,28 @@ const (
 	UnsafeDowngrade FeatureUpgradeType = 3
 )
 
-// FeatureUpdate is one change of a finalized feature.
+// A FeatureUpdate is the change to one feature in an UpdateFeatures request.
 type FeatureUpdate struct {
 	Feature  string
 	MaxLevel int16
 	Type     FeatureUpgradeType
 }
 
-// UpdateFeaturesResponse has one error, or one for each feature.
+// An UpdateFeaturesResponse holds either a top-level error or a result for each feature.
 type UpdateFeaturesResponse struct {
 	Error    KafkaError
 	Message  string
 	Features []FeatureResult
 }
 
-// FeatureResult is the outcome for one feature.
+// A FeatureResult is the result of an UpdateFeatures request for one feature.
 type FeatureResult struct {
 	Feature string
 	Error   KafkaError
 	Message string
 }
 
-// RequestNames are those of the requests that the controller sends, and of each Request.
+// RequestNames lists the names of all requests that the controller sends or receives.
 var RequestNames = []string{
 	"LeaderAndIsr", "UpdateMetadata", "StopReplica", "AlterPartition", "ControlledShutdown", "ElectLeaders",
 	"AlterPartitionReassignments", "ListPartitionReassignments", "AllocateProducerIds", "UpdateFeatures", "CreateTopics",

@@ -2,8 +2,9 @@ package model
 
 import "encoding/json"
 
-// Change is something that happens to a cluster. A tree file can list such steps, and its format
-// says which fields each Do has.
+// A Change is one step in a what-if simulation, such as a broker failure or a znode write. Do names
+// the action and determines which other fields apply. Changes can also be listed under "steps" in a
+// tree file (a JSON snapshot of a cluster).
 type Change struct {
 	Do             string          `json:"do"`
 	Broker         int32           `json:"broker"`
@@ -16,12 +17,13 @@ type Change struct {
 	Partitions     json.RawMessage `json:"partitions"`
 }
 
-// EndsController tells whether the change takes the role from the controller with this id.
+// EndsController reports whether c unseats the controller with the given broker ID, either by
+// deleting /controller or by stopping that broker.
 func (c *Change) EndsController(controller int32) bool {
 	return c.Do == "delete" && c.Path == ControllerPath || c.Do == "broker_down" && c.Broker == controller
 }
 
-// Content is the data to write; nil if there is none.
+// Content returns the znode data to write, or nil if Data is nil.
 func (c *Change) Content() []byte {
 	if c.Data == nil {
 		return nil

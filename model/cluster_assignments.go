@@ -2,11 +2,12 @@ package model
 
 import "slices"
 
-// assignmentPool lets partitions with the same replicas share one ReplicaAssignment. Kafka places
-// replicas in turn, so n brokers have about n² different lists, however many partitions there are.
+// An assignmentPool lets partitions with identical replica lists share one ReplicaAssignment.
+// Because Kafka places replicas round-robin, n brokers produce only about n² distinct lists,
+// regardless of the number of partitions.
 type assignmentPool map[replicaKey]*ReplicaAssignment
 
-// replicaKey is a short list of replicas.
+// A replicaKey holds a list of up to five replicas in a form that can be used as a map key.
 type replicaKey struct {
 	n   int32
 	ids [5]int32

@@ -5,11 +5,12 @@ import "slices"
 // Confluent Server has observers: replicas that copy their partition, and stay out of the ISR on
 // purpose. Only a view of a tree has them.
 
-// observerSet has a bit for each place in a partition's list of replicas. It needs no memory of its
-// own in a Partition; a replica after the 32nd is never an observer.
+// An observerSet is a bitmask of the positions in a partition's replica list that hold observers.
+// It fits into the padding of a Partition, but can't mark replicas beyond the 32nd.
 type observerSet uint32
 
-// IsObserver tells whether the replica on a broker is an observer.
+// IsObserver reports whether the partition's replica on broker is an observer, a Confluent Server
+// replica that deliberately stays out of the ISR.
 func (p *Partition) IsObserver(broker int32) bool {
 	if p.observers == 0 {
 		return false
@@ -18,8 +19,8 @@ func (p *Partition) IsObserver(broker int32) bool {
 	return i >= 0 && p.observers&(1<<i) != 0
 }
 
-// SyncReplicas are the replicas that should be in the ISR: all but observers, and those that are
-// still being added.
+// SyncReplicas returns the replicas that should be in the ISR. It excludes observers and replicas
+// that a reassignment is still adding.
 func (p *Partition) SyncReplicas() []int32 {
 	if p.observers == 0 {
 		return p.Assignment.Origin()
@@ -27,8 +28,8 @@ func (p *Partition) SyncReplicas() []int32 {
 	return slices.DeleteFunc(slices.Clone(p.Assignment.Origin()), p.IsObserver)
 }
 
-// SetObservers says which replicas of an assigned partition are observers. That holds until its
-// assignment changes.
+// SetObservers marks the replicas of tp on the given brokers as observers. The partition must be
+// assigned, and the marks last until its assignment is updated.
 func (c *Cluster) SetObservers(tp TopicPartition, brokers []int32) {
 	var set observerSet
 	for i, id := range c.Assignment(tp).Replicas {

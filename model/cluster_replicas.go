@@ -4,8 +4,8 @@ import "maps"
 
 // What brokers report about their replicas.
 
-// SetDeletionError notes the broker's answer to the deletion of its replica. It changes
-// no state, and is only for explanations.
+// SetDeletionError records the error code that a broker returned when asked to delete replica r.
+// The code is used only in explanations and doesn't affect the replica's state.
 func (c *Cluster) SetDeletionError(r Replica, code KafkaError) {
 	if p := c.Partition(r.TopicPartition); p != nil {
 		if known, ok := p.Replica(r.Broker); ok && known.State != NoReplicaState {
@@ -34,7 +34,7 @@ func (c *Cluster) SetOfflineDir(r Replica, on bool) {
 	c.offlineDirs = m
 }
 
-// ClearOfflineDirs forgets all failed log directories of a broker.
+// ClearOfflineDirs records that none of the broker's replicas is on a failed log directory.
 func (c *Cluster) ClearOfflineDirs(broker int32) {
 	if c.offlineDirs[broker] == 0 {
 		return
