@@ -135,12 +135,13 @@ func (r *ListPartitionReassignments) AskName() string { return r.RequestName() }
 // Deprecated: Use RequestName.
 func (r *UpdateFeatures) AskName() string { return r.RequestName() }
 
-// QueueSize is how many requests wait behind the first. Kafka: ControllerChannelManager, gauge QueueSize.
+// QueueSize returns the number of requests waiting behind the first one.
+// Kafka: ControllerChannelManager, gauge QueueSize.
 //
 // Deprecated: Use Depth, which counts the first one too.
 func (c *Channel) QueueSize() int { return max(0, c.Depth-1) }
 
-// Timer is the name of the metric that measures the events of a state, or empty.
+// Timer returns the name of the Kafka metric that times events in state s, or "" if there is none.
 //
 // Deprecated: kstate does not use it.
 func (s ControllerState) Timer() string {
@@ -155,7 +156,7 @@ func (s ControllerState) Timer() string {
 	return s.String() + "RateAndTimeMs"
 }
 
-// String is disabled or enabled.
+// String returns "enabled" or "disabled".
 //
 // Deprecated: Compare with FeaturesEnabled.
 func (s FeatureStatus) String() string {
@@ -165,13 +166,13 @@ func (s FeatureStatus) String() string {
 	return "disabled"
 }
 
-// AllocateProducerIDs tells that the controller hands out blocks of producer ids.
+// AllocateProducerIDs reports whether the controller allocates producer ID blocks in protocol version v.
 // Kafka: MetadataVersion.isAllocateProducerIdsSupported.
 //
 // Deprecated: Use AtLeast(IBP_3_0_IV0).
 func (v InterBrokerProtocol) AllocateProducerIDs() bool { return v.AtLeast(IBP_3_0_IV0) }
 
-// InterBrokerProtocols lists all known versions, oldest first.
+// InterBrokerProtocols returns all known inter-broker protocol versions, oldest first.
 //
 // Deprecated: kstate does not use it.
 func InterBrokerProtocols() []InterBrokerProtocol {
@@ -182,13 +183,13 @@ func InterBrokerProtocols() []InterBrokerProtocol {
 	return out
 }
 
-// DecodeCategories lists all categories.
+// DecodeCategories lists every DecodeCategory.
 //
 // Deprecated: kstate does not use it.
 var DecodeCategories = []DecodeCategory{MissingField, UnknownField, WrongType, NotObject, NotJSON, UnsupportedVersion,
 	InvalidValue, NotANumber, OutOfRange, NullPayload}
 
-// PeekedZnode is the znode that a call with one read has found at path.
+// PeekedZnode converts r, the result of a call that read only path, to a Znode.
 //
 // Deprecated: kstate does not use it.
 func PeekedZnode(path string, r Result) Znode {
@@ -206,38 +207,41 @@ func PeekedZnode(path string, r Result) Znode {
 	return z
 }
 
-// ConfigTypePath is the parent of the entities of a config type.
+// ConfigTypePath returns the path of the parent znode for all configs of an entity type.
 //
 // Deprecated: kstate does not use it.
 func ConfigTypePath(entityType string) string { return ConfigPath + "/" + entityType }
 
-// DelegationTokenChangePath is the notification of a change to a token; see IsrChangePath.
+// DelegationTokenChangePath returns the path of a delegation token change notification. See
+// IsrChangePath for the meaning of sequence.
 //
 // Deprecated: kstate does not use it.
 func DelegationTokenChangePath(sequence string) string {
 	return DelegationTokenChangesPath + "/token_change_" + sequence
 }
 
-// ConsumerOffsetPath is the offset of an old (pre-0.9) consumer group.
+// ConsumerOffsetPath returns the path of the znode in which an old (pre-0.9) consumer group stores
+// its offset for tp.
 //
 // Deprecated: kstate does not use it.
 func ConsumerOffsetPath(group string, tp TopicPartition) string {
 	return ConsumersPath + "/" + group + "/offsets/" + tp.Topic + "/" + itoa(tp.Partition)
 }
 
-// DelegationTokenInfoPath is a delegation token.
+// DelegationTokenInfoPath returns the path of a delegation token's znode.
 //
 // Deprecated: kstate does not use it.
 func DelegationTokenInfoPath(tokenID string) string { return DelegationTokensPath + "/" + tokenID }
 
-// ACLResourcePath is the list of one resource.
+// ACLResourcePath returns the path of the znode that holds a resource's ACLs.
 //
 // Deprecated: kstate does not use it.
 func ACLResourcePath(pattern, resourceType, name string) string {
 	return ACLTypePath(pattern, resourceType) + "/" + name
 }
 
-// ACLChangePath is the notification of a change to a list; see IsrChangePath.
+// ACLChangePath returns the path of an ACL change notification. See IsrChangePath for the meaning
+// of sequence.
 //
 // Deprecated: kstate does not use it.
 func ACLChangePath(pattern, sequence string) string {
@@ -248,8 +252,8 @@ func ACLChangePath(pattern, sequence string) string {
 	return root + "/" + aclChangePrefix + sequence
 }
 
-// EncodeACLChange writes the notification of a change to a list: plain text for
-// literal patterns, else JSON.
+// EncodeACLChange encodes an ACL change notification, as plain text for literal patterns and as
+// JSON otherwise.
 // Kafka: LiteralAclChangeStore.encode, ExtendedAclChangeStore.encode.
 //
 // Deprecated: kstate does not use it.
@@ -261,7 +265,7 @@ func EncodeACLChange(pattern, resourceType, name string) []byte {
 	return w.open('{').int("version", 1).str("resourceType", resourceType).str("name", name).str("patternType", pattern).close('}').b
 }
 
-// EncodeMigration writes /migration. Kafka: MigrationZNode.encode.
+// EncodeMigration encodes m as the data of the /migration znode. Kafka: MigrationZNode.encode.
 //
 // Deprecated: Only a KRaft controller should write that znode.
 func EncodeMigration(m MigrationState) []byte {

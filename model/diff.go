@@ -2,28 +2,29 @@ package model
 
 import "slices"
 
-// ViewDiff is where two views of a cluster differ.
+// A ViewDiff lists the differences between two views of a cluster.
 type ViewDiff struct {
-	Brokers    []int32         // that are up in only one of them, by id
-	Topics     []TopicDiff     // by name
-	Partitions []PartitionDiff // that both have, in order
+	Brokers    []int32         // sorted IDs of the brokers that are registered in only one view
+	Topics     []TopicDiff     // sorted by name
+	Partitions []PartitionDiff // sorted; limited to partitions that exist in both views
 }
 
-// TopicDiff is a topic that only one view knows, or that differs in its number of partitions or in how
-// far its deletion is. A side that does not know it is nil.
+// A TopicDiff describes a topic that exists in only one of two views, or whose partition count or deletion
+// status differs between them. Before or After is nil if the topic is missing from that view.
 type TopicDiff struct {
 	Name          string
 	Before, After *Topic
 }
 
-// PartitionDiff is a partition that differs in its state, leader, ISR or replicas, or whose leader or ISR
-// is on a broker that is up in only one view.
+// A PartitionDiff describes a partition whose state, leader, ISR or replicas differ between two
+// views, or whose leader or ISR includes a broker that is registered in only one of them.
 type PartitionDiff struct {
 	TopicPartition
 	Before, After *Partition
 }
 
-// DiffViews compares two views. It skips the topics that they share, unless the brokers differ.
+// DiffViews returns the differences between two views. Unless the registered brokers differ, it
+// skips the partitions of topics whose data is shared by both views.
 func DiffViews(before, after *View) *ViewDiff {
 	d := &ViewDiff{}
 	for _, id := range union(before.LiveOrShuttingDown(), after.LiveOrShuttingDown()) {

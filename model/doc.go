@@ -1,25 +1,57 @@
-// Package model has kstate's data: the names of topics, partitions and replicas, their
-// states and the legal transitions between them, the cluster as a controller remembers
-// it, and the znodes that it reads and writes. It also has what goes into a controller
-// and comes out (inputs, events, steps and results), and what the screen gets (frames)
-// and sends (commands).
+// Package model defines the data types shared by all parts of kstate, a debugger for Kafka's
+// ZooKeeper-mode controller. It contains only data and the functions that operate on it, and
+// performs no I/O.
 //
-// It performs no I/O: everything here is data, and pure functions over it.
+// # Clusters
 //
-// It may import kstate/internal/util/cow, kstate/internal/util/shell and the standard library.
+// [TopicPartition] and [Replica] identify partitions and replicas. [PartitionState] and
+// [ReplicaState] are the states of the controller's two state machines, and [PartitionGraph] and
+// [ReplicaGraph] list the legal transitions.
 //
-// Duties of the caller:
-//   - Slices inside records (ISR, Replicas, ...) are immutable once stored in a
-//     Cluster or a step: replace them, do not write into them.
-//   - A Cluster has one writer. Freeze gives readers a view that never changes.
+// A [Cluster] holds the state of brokers, topics, partitions and replicas, like Kafka's
+// ControllerContext. A [View] is a read-only snapshot of a Cluster. It shows either a controller's
+// in-memory state or the state that kstate has derived from the znodes.
 //
-// Not obvious:
-//   - A topic that was deleted can leave partition and replica states behind in a
-//     Cluster (Topic.Known is false), because it does so in Kafka. If the topic is
-//     created again, it is stuck, as in Kafka. DropTopic leaves nothing behind, but it
-//     is only for clusters that were read from a tree.
-//   - Without and Diff differ: Diff counts duplicates, as Scala's diff does, and replica
-//     lists can have them.
-//   - A Cluster keeps its counts up to date with each change: by state, and for each
-//     broker. No frame counts anything again.
+// Functions such as [TopicPath], [DecodePartitionState] and [EncodePartitionState] build znode
+// paths and convert znode data to and from Kafka's formats.
+//
+// # The controller
+//
+// The controller itself is in package kstate/engine. It receives an [Input] for each outside
+// occurrence, such as a fired watch or a client's [Request], and queues an [Event] if there is work
+// to do. It processes the event by proposing one [Step] at a time, such as a ZooKeeper call, a
+// request to a broker or a state transition. The caller executes each step and returns its
+// [Result]. A [History] records the inputs and steps.
+//
+// # Diagnosis
+//
+// A [Finding] describes a problem in a cluster, and a [Remedy] describes a way to fix it. An
+// [Explanation] gives the causes and evidence for the state of one [Subject], such as a partition.
+// A [Plan] describes a change to a real cluster so that the operator can review it first. kstate
+// tests remedies and plans by simulating them on a copy of the cluster.
+//
+// # The dashboard
+//
+// The dashboard (package kstate/ui) draws a [Frame], an immutable snapshot of everything on screen,
+// and sends a [Command] for each of the operator's actions. The frame's [Mode] says whether it
+// shows a real cluster, a replay or the lab, which is kstate's simulated cluster.
+//
+// # Rules for callers
+//
+//   - Slices such as ISR and Replicas are immutable once they are stored in a Cluster or a step.
+//     Replace them instead of modifying their elements.
+//   - A Cluster must have only one writer. Use [Cluster.Freeze] to give readers a View that never changes.
+//
+// # Notes
+//
+//   - As in Kafka, a deleted topic can leave partition and replica states behind in a Cluster, with
+//     Topic.Known set to false. If the topic is recreated, it gets stuck, also as in Kafka.
+//     [Cluster.DropTopic] leaves nothing behind, but is only for clusters built from znodes.
+//   - Replica lists can contain duplicates. [Without] removes every occurrence of an element,
+//     whereas [Diff] removes one for each occurrence in its second argument, like Scala's diff.
+//   - A Cluster updates its per-state and per-broker counts on every change, so building a Frame
+//     requires no recounting.
+//
+// This package may import only kstate/internal/util/cow, kstate/internal/util/shell and the
+// standard library.
 package model

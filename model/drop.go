@@ -7,51 +7,56 @@ import "slices"
 // without it.
 
 type (
-	// DropStep ends the term without the held step, and begins the next one. The controller is then paused again.
-	// It always withdraws Frame.Stepped.
+	// DropStep is the command that discards the pending step by ending the current controller epoch
+	// and starting a new one, after which the controller pauses again. It always cancels the
+	// deletions in Frame.Stepped.
 	DropStep struct {
-		Position uint64 // of the step that the operator saw; 0 for whichever is held
-		Abandon  bool   // withdraw Frame.Request too
-		Prevent  bool   // with Abandon: also apply its Prevention
+		Position uint64 // position of the step that the operator saw; 0 for whichever step is pending
+		Abandon  bool   // also cancel Frame.Request
+		Prevent  bool   // with Abandon, also apply the request's Prevention
 	}
-	// PreviewDrop tests a DropStep on a copy. The answer is Frame.Drop. The zero value ends that.
+	// PreviewDrop is the command that simulates a DropStep on a copy of the cluster. The result
+	// appears in Frame.Drop. The zero value ends the preview.
 	PreviewDrop DropStep
 )
 
 func (DropStep) command()    {}
 func (PreviewDrop) command() {}
 
-// DropPlan is what a DropStep would do. It never changes.
+// A DropPlan describes what a DropStep command would do. It is immutable.
 type DropPlan struct {
 	Command DropStep
 	Plan    *Plan
 }
 
-// Withdrawal is what a new term takes back before it reads the cluster, so that it does not complete a request.
+// A Withdrawal lists the changes that the controller undoes after dropping a step. They are undone
+// before the controller reloads the cluster's state, so that it doesn't complete an abandoned
+// request in its new epoch.
 type Withdrawal struct {
 	Deletions []string `json:",omitempty"`
-	// Leaders are those that a deletion has replaced in ZooKeeper.
+	// Leaders holds the leaders and ISRs to restore because a topic deletion overwrote them in ZooKeeper.
 	Leaders []FormerLeader `json:",omitempty"`
-	// Gone are the brokers that have gone, back or not, and that the controller has not finished with. They leave the
-	// ISRs in this order, because they may have lost the end of their logs.
+	// Gone lists the brokers whose failure the controller hasn't finished handling, even if they
+	// have since returned. They are removed from the ISRs in this order, because they may have lost
+	// the end of their logs.
 	Gone []int32 `json:",omitempty"`
-	// Reassignments have the replicas to which their partitions return.
+	// Reassignments lists the reassignments to undo, each with the replicas to restore.
 	Reassignments     []ReassignmentTarget `json:",omitempty"`
-	PreferredElection bool                 `json:",omitempty"` // the request in PreferredReplicaElectionPath
+	PreferredElection bool                 `json:",omitempty"` // delete the request at PreferredReplicaElectionPath
 
-	StopBalancer  bool     `json:",omitempty"` // turn auto.leader.rebalance.enable off for this process
-	ForbidUnclean []string `json:",omitempty"` // topics whose UncleanSetting is set to false
+	StopBalancer  bool     `json:",omitempty"` // turn off auto.leader.rebalance.enable for this process
+	ForbidUnclean []string `json:",omitempty"` // topics for which to set UncleanSetting to false
 }
 
-// FormerLeader is the leader and the ISR that a partition gets back.
+// A FormerLeader holds the leader and ISR to restore for a partition.
 type FormerLeader struct {
 	TopicPartition
 	Leader int32
 	ISR    []int32
 }
 
-// WithoutBrokers takes brokers out of the ISR, in their order. The last member stays, and a leader that leaves becomes
-// NoLeader. The epochs do not change.
+// WithoutBrokers returns l with the brokers in gone removed from the ISR, in order. It never removes the last
+// ISR member. If it removes the leader, Leader becomes NoLeader. The epochs are unchanged.
 func (l LeaderAndIsr) WithoutBrokers(gone []int32) LeaderAndIsr {
 	for _, id := range gone {
 		if len(l.ISR) < 2 || !slices.Contains(l.ISR, id) {
@@ -65,26 +70,30 @@ func (l LeaderAndIsr) WithoutBrokers(gone []int32) LeaderAndIsr {
 	return l
 }
 
-// HeldRequest is the election, deletion or reassignment that a paused controller is working on. It never changes.
+// A HeldRequest describes the election, deletion or reassignment that a paused controller is
+// working on. It is immutable.
 type HeldRequest struct {
-	What    string // the unclean election of ledger-0
-	Own     bool   // the operator has asked for it
-	TooLate string // why it can no longer be abandoned; empty if it can, and only then is the rest set
+	What string // e.g. "the unclean election of ledger-0"
+	Own  bool   // the operator made the request
+	// TooLate explains why the request can no longer be abandoned. If it is set, the fields below are not.
+	TooLate string
 
-	Done    string // what has happened so far, in sentences
-	Lost    string // what abandoning does not bring back; empty if nothing is lost
-	Returns string // what the cluster returns to
-	Repeats string // why a new term would do the same again; empty if it would not
-	// Prevention says what DropStep.Prevent does about that; empty if nothing can be done.
+	Done    string // sentences describing what has happened so far
+	Lost    string // what abandoning the request can't restore; empty if nothing is lost
+	Returns string // describes the state that abandoning the request restores
+	Repeats string // why the controller would repeat the work in its next epoch; empty if it wouldn't
+	// Prevention describes how DropStep.Prevent keeps the controller from repeating the work. It is
+	// empty if there is no way to do so.
 	Prevention string
 
-	Withdrawal   Withdrawal // with the prevention
-	InMemory     bool       // ZooKeeper does not have the request, so it ends with the term
-	LosesRecords bool       // it is an election that can lose records
+	Withdrawal   Withdrawal // the changes that abandon the request, including the Prevention
+	InMemory     bool       // the request isn't stored in ZooKeeper, so it ends with the controller epoch
+	LosesRecords bool       // the request is an election that can lose records
 }
 
-// Withdrawn is what a DropStep takes back. The request may be nil. Any drop puts back the ISRs that a deletion has
-// shrunk, because no later term would know them.
+// Withdrawn returns the changes that c undoes for request r, which may be nil. Even if c doesn't
+// abandon the request, it restores any ISRs that a deletion has shrunk, because the controller
+// couldn't recover them in a later epoch.
 func (r *HeldRequest) Withdrawn(c DropStep) Withdrawal {
 	if r == nil {
 		return Withdrawal{}
@@ -100,7 +109,8 @@ func (r *HeldRequest) Withdrawn(c DropStep) Withdrawal {
 	return w
 }
 
-// WithStepped adds the stepped deletions, which may be nil, to what a drop takes back; see Frame.Stepped.
+// WithStepped returns w extended to cancel the deletions in stepped, which may be nil. See
+// Frame.Stepped.
 func (w Withdrawal) WithStepped(stepped *HeldRequest) Withdrawal {
 	if stepped == nil {
 		return w
@@ -114,14 +124,14 @@ func (w Withdrawal) WithStepped(stepped *HeldRequest) Withdrawal {
 	return w
 }
 
-// Outdated says that a held step would now do harm: a broker has come or gone, a setting forbids the step, or its
-// request was taken back.
+// Outdated explains why a pending step has become harmful during a pause. This happens when a
+// broker starts or stops, a config change forbids the step, or the step's request is cancelled.
 type Outdated struct {
-	Change string // broker 4 is back
-	Cost   string // what the step would do now: lose records of ledger-0
+	Change string // what changed, e.g. "broker 4 is back"
+	Cost   string // the harm that the step would do, e.g. "lose records of ledger-0"
 }
 
-// SteppedTopics returns the topics of f.Stepped, sorted.
+// SteppedTopics returns the sorted names of the topics being deleted in f.Stepped, or nil if there are none.
 func (f *Frame) SteppedTopics() []string {
 	if f.Stepped == nil {
 		return nil
@@ -129,8 +139,9 @@ func (f *Frame) SteppedTopics() []string {
 	return f.Stepped.Withdrawal.Deletions
 }
 
-// StopsToErase reports whether a controller that continues will stop before each further phase that erases something of a
-// stepped deletion. It does in slow motion, and while a breakpoint is armed.
+// StopsToErase reports whether the controller, once resumed, will pause again before each
+// destructive phase of a deletion in f.Stepped. This is the case in slow motion and while any
+// breakpoint can stop the controller.
 func (f *Frame) StopsToErase() bool {
 	return f.Pace > 0 || slices.ContainsFunc(f.Breakpoints, Breakpoint.Stops)
 }

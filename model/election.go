@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Strategy is a way to elect a leader.
+// A Strategy is a partition leader election strategy.
 // Kafka: PartitionLeaderElectionStrategy.
 type Strategy uint8
 
@@ -30,13 +30,13 @@ const (
 
 var strategyNames = [...]string{"", "offline", "unclean", "reassign", "preferred", "controlled-shutdown"}
 
-// String is the name on the command line.
+// String returns the strategy's command-line name.
 func (s Strategy) String() string { return strategyNames[s] }
 
-// Strategies lists all five.
+// Strategies lists all election strategies.
 var Strategies = []Strategy{OfflineStrategy, OfflineUncleanStrategy, ReassignStrategy, PreferredStrategy, ControlledShutdownStrategy}
 
-// ParseStrategy reads the name on the command line.
+// ParseStrategy returns the strategy with the given command-line name.
 func ParseStrategy(name string) (Strategy, error) {
 	for _, s := range Strategies {
 		if s.String() == name {
@@ -46,26 +46,26 @@ func ParseStrategy(name string) (Strategy, error) {
 	return 0, fmt.Errorf("%q is not a strategy; use one of preferred, offline, unclean, reassign, controlled-shutdown", name)
 }
 
-// Candidate is one replica in an election, and whether it can lead.
+// A Candidate describes a replica's eligibility in a leader election.
 type Candidate struct {
 	Broker       int32 `json:"broker"`
-	Registered   bool  `json:"registered"`        // its broker is registered, maybe shutting down
-	Unknown      bool  `json:"unknown,omitempty"` // the source does not show whether it is
+	Registered   bool  `json:"registered"`        // the broker is registered, though it may be shutting down
+	Unknown      bool  `json:"unknown,omitempty"` // the data source doesn't show whether the broker is up
 	ShuttingDown bool  `json:"shutting_down"`
 	OfflineDir   bool  `json:"offline_dir"`
-	Online       bool  `json:"online"` // live, as far as this strategy needs it
+	Online       bool  `json:"online"` // the replica counts as online under the election's strategy
 	InISR        bool  `json:"in_isr"`
 }
 
-// Electable tells whether it can lead without a loss of records.
+// Electable reports whether the candidate can become the leader without losing records.
 func (c *Candidate) Electable() bool { return c.Online && c.InISR && !c.ShuttingDown }
 
-// String says whether it can lead, or why not.
+// String returns a sentence saying that the candidate is up and in sync, or why it can't be elected.
 func (c *Candidate) String() string {
 	return cmp.Or(c.Obstacle(), fmt.Sprintf("broker %d is up and in sync", c.Broker))
 }
 
-// Obstacle is why it is not electable; empty if it is.
+// Obstacle returns the reason why the candidate can't be elected cleanly, or "" if it can.
 func (c *Candidate) Obstacle() string {
 	switch {
 	case c.Unknown && c.InISR:
@@ -87,17 +87,18 @@ func (c *Candidate) Obstacle() string {
 // Verdict is the result of an election for one partition.
 type Verdict struct {
 	Strategy   Strategy
-	Leader     int32 // NoLeader if nobody could be elected
+	Leader     int32 // NoLeader if no replica could be elected
 	Unclean    bool
-	Candidates []Candidate // in the order in which they were considered
-	// New is the record to be written; its partition epoch is still the one read. Nil
-	// without a leader.
+	Candidates []Candidate // the replicas, in the order in which they were considered
+	// New is the leader and ISR to write to ZooKeeper, or nil if no leader was elected. Its
+	// partition epoch is still the one that was read.
 	New        *LeaderAndIsr
-	Recipients []int32 // brokers that get LeaderAndIsr once New is written; without New nobody does
-	Why        string  // why nobody was elected
+	Recipients []int32 // brokers that are sent LeaderAndIsr once New is written; unused if New is nil
+	Why        string  // why no leader was elected
 }
 
-// String names the strategy, the new leader and the candidates.
+// String returns the strategy followed by the new leader, ISR and leader epoch, or by the reason
+// why the election failed.
 func (v *Verdict) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s: ", v.Strategy)

@@ -5,42 +5,43 @@ import (
 	"time"
 )
 
-// Ensemble is what the ZooKeeper servers of a connection string say of themselves.
+// An Ensemble holds the status reported by each ZooKeeper server in a connection string.
 type Ensemble struct{ Servers []EnsembleServer }
 
-// EnsembleServer is one of them.
+// An EnsembleServer holds the status of one ZooKeeper server.
 type EnsembleServer struct {
 	Address string
 	State   ServerState
-	Role    string // as the server names it: leader, follower, observer or standalone
-	// Latency and MaxLatency are how long its requests have taken since it started: on average, and at most.
+	Role    string // as reported by the server: leader, follower, observer or standalone
+	// Latency and MaxLatency are the server's average and maximum request latency since it started.
 	Latency, MaxLatency time.Duration
 }
 
-// ServerState is the outcome of asking a ZooKeeper server.
+// A ServerState is the result of querying a ZooKeeper server for its status.
 type ServerState uint8
 
-// The states. ServerUnknown and ServerUnreachable may be the fault of the way from here.
+// The states of a ZooKeeper server. ServerUnknown and ServerUnreachable may be caused by the
+// network between kstate and the server.
 const (
-	ServerUnknown ServerState = iota // it takes the connection, and does not say
+	ServerUnknown ServerState = iota // accepts connections but doesn't report its state
 	ServerUnreachable
 	ServerRefusing
-	ServerNotServing // it runs, and is not part of a quorum
-	ServerReadOnly   // the same, but it answers reads
+	ServerNotServing // running but not part of a quorum
+	ServerReadOnly   // not part of a quorum but serving reads
 	ServerServing
 )
 
-// String is what the server does, to follow its name.
+// String returns a phrase meant to follow the server's name, such as "is read-only".
 func (s ServerState) String() string {
 	return [...]string{"does not report its state", "cannot be reached", "is refusing connections", "is not serving requests", "is read-only", "is serving"}[s]
 }
 
-// Out tells that the server is certainly of no use to brokers.
+// Out reports whether a server in state s is definitely unusable by brokers.
 func (s ServerState) Out() bool {
 	return s == ServerRefusing || s == ServerNotServing || s == ServerReadOnly
 }
 
-// Count is the number of servers in these states. e may be nil.
+// Count returns the number of servers in any of the given states. It returns 0 if e is nil.
 func (e *Ensemble) Count(states ...ServerState) (n int) {
 	if e == nil {
 		return 0
@@ -53,7 +54,8 @@ func (e *Ensemble) Count(states ...ServerState) (n int) {
 	return n
 }
 
-// LacksQuorum tells that a server says it has no quorum, and none says otherwise. e may be nil.
+// LacksQuorum reports whether at least one server says that it has no quorum and no server is
+// serving. It returns false if e is nil.
 func (e *Ensemble) LacksQuorum() bool {
 	return e.Count(ServerNotServing, ServerReadOnly) > 0 && e.Count(ServerServing) == 0
 }

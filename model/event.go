@@ -2,7 +2,8 @@ package model
 
 import "fmt"
 
-// ControllerState is what the controller does while an event runs. The values are Kafka's.
+// A ControllerState identifies the kind of work that the controller is doing while it processes an
+// event. The values match Kafka's.
 // Kafka: kafka.controller.ControllerState.
 type ControllerState uint8
 
@@ -32,27 +33,26 @@ var controllerStateNames = [...]string{"Idle", "ControllerChange", "BrokerChange
 	"LeaderAndIsrResponseReceived", "LogDirChange", "ControllerShutdown", "UncleanLeaderElectionEnable",
 	"TopicUncleanLeaderElectionEnable", "ListPartitionReassignment", "UpdateMetadataResponseReceived", "UpdateFeatures"}
 
-// String is Kafka's name of the state.
+// String returns Kafka's name for the state.
 func (s ControllerState) String() string { return controllerStateNames[s] }
 
-// Event is one entry of the controller's queue. Kafka: kafka.controller.ControllerEvent.
+// An Event is an entry in the controller's event queue. Kafka: kafka.controller.ControllerEvent.
 type Event interface {
-	// String is Kafka's name of the event, with its subject.
+	// String returns Kafka's name for the event, followed by its subject if it has one.
 	String() string
 	State() ControllerState
 }
 
-// QueuedEvent is an event with its place in the queue. Seq numbers all events
-// of an engine from 1; Cause is the input that made it.
+// A QueuedEvent is an Event that has been added to the controller's queue. Seq numbers an engine's
+// events starting at 1, and Cause describes the input that triggered the event.
 type QueuedEvent struct {
 	Seq        uint64
 	Event      Event
-	EnqueuedAt int64 // ms since 1970
+	EnqueuedAt int64 // in Unix milliseconds
 	Cause      string
 }
 
-// The controller's events. RequestID is the number of a client's or broker's request, for
-// the reply.
+// The controller's events. Where present, RequestID identifies the client or broker request to respond to.
 type (
 	Startup                            struct{}
 	ControllerChange                   struct{}
@@ -73,7 +73,8 @@ type (
 	LogDirEventNotification            struct{}
 	IsrChangeNotification              struct{}
 
-	// TopicDeletionStopReplicaResponseReceived: a broker answered the deletion of replicas.
+	// TopicDeletionStopReplicaResponseReceived is queued when a broker responds to a request to
+	// delete replicas.
 	TopicDeletionStopReplicaResponseReceived struct {
 		Broker     int32
 		Error      KafkaError
@@ -95,8 +96,8 @@ type (
 		RequestID uint64
 		Request   *ListPartitionReassignments
 	}
-	// ReplicaLeaderElection: Request is nil if the request was a znode (Trigger is
-	// ZkTriggered).
+	// ReplicaLeaderElection runs a requested leader election. Request is nil if the election was
+	// requested through a znode, in which case Trigger is ZkTriggered.
 	ReplicaLeaderElection struct {
 		RequestID uint64
 		Request   *ElectLeaders
@@ -118,28 +119,28 @@ type (
 		RequestID uint64
 		Request   *AllocateProducerIDs
 	}
-	// ProtocolSettled: the first brokers have said which versions they support, because the
-	// inter-broker protocol is not configured. Kafka has no such event.
+	// ProtocolSettled is queued when the first brokers have reported the inter-broker protocol
+	// versions they support. It occurs only if no version is configured. Kafka has no such event.
 	ProtocolSettled struct{ IBP InterBrokerProtocol }
-	// OperatorTransition makes a state machine refuse an illegal transition, for kstate's
-	// operator. Kafka has no such event.
+	// OperatorTransition attempts an illegal state transition so that the operator can watch the
+	// state machine reject it. Kafka has no such event.
 	OperatorTransition struct{ Transition }
-	// OperatorElection runs an election for kstate's operator. Kafka has no such event.
+	// OperatorElection runs an election requested by kstate's operator. Kafka has no such event.
 	OperatorElection struct {
 		Strategy   Strategy
 		Partitions []TopicPartition
 	}
-	// NewTerm follows the input StepDropped. Kafka has no such event.
+	// NewTerm starts a new controller epoch after a StepDropped input. Kafka has no such event.
 	NewTerm struct {
 		Withdraw Withdrawal
 		Abandons string `json:",omitempty"` // see StepDropped
-		// Pauses says that the operator goes on stepping. A preferred election that waits in ZooKeeper is then queued
-		// as an event of its own, and is no part of the failover.
+		// Pauses is set if the operator will continue stepping. A preferred election that is pending in
+		// ZooKeeper is then queued as a separate event instead of running as part of the failover.
 		Pauses bool `json:",omitempty"`
 	}
 )
 
-// EventNames are how the String of each event begins.
+// EventNames lists the names of all events. Each event's String begins with one of them.
 var EventNames = []string{
 	"Startup", "ControllerChange", "Reelect", "RegisterBrokerAndReelect", "Expire", "ShutdownEventThread", "BrokerChange",
 	"BrokerModifications", "TopicChange", "PartitionModifications", "TopicDeletion", "TopicDeletionStopReplicaResponseReceived",
@@ -150,7 +151,7 @@ var EventNames = []string{
 	"OperatorTransition", "OperatorElection", "OperatorTakeover", "SettingsChange", "NewTerm",
 }
 
-// ElectionTrigger is who requested an election.
+// An ElectionTrigger identifies who requested an election.
 type ElectionTrigger uint8
 
 const (
@@ -161,7 +162,7 @@ const (
 
 var triggerNames = [...]string{"", "AdminClientTriggered", "ZkTriggered", "AutoTriggered"}
 
-// String is Kafka's name of the trigger.
+// String returns Kafka's name for the trigger.
 func (t ElectionTrigger) String() string { return triggerNames[t] }
 
 func (*Startup) String() string                  { return "Startup" }
