@@ -6,22 +6,23 @@ import (
 	"kstate/internal/util/shell"
 )
 
-// Severity says how bad a finding is.
+// A Severity indicates how serious a finding is.
 type Severity string
 
-// The severities, worst first.
+// The severities, from most to least serious.
 const (
-	SeverityError   Severity = "error"   // something does not work
-	SeverityWarning Severity = "warning" // it works, but with less safety, or not for long
-	SeverityInfo    Severity = "info"    // worth knowing
+	SeverityError   Severity = "error"   // something isn't working
+	SeverityWarning Severity = "warning" // the cluster works, but is less safe or will soon have problems
+	SeverityInfo    Severity = "info"    // informational only
 )
 
-// PartitionFlags names a partition to a command of kstate.
+// PartitionFlags returns the kstate command-line flags that select tp, with a leading space.
 func PartitionFlags(tp TopicPartition) string {
 	return fmt.Sprintf(" --topic %s --partition %d", QuoteTopic(tp.Topic), tp.Partition)
 }
 
-// QuoteTopic is a topic's name for the shells of this system.
+// QuoteTopic returns topic, quoted for this platform's shells if it isn't a valid topic name. An
+// empty name is returned unchanged.
 func QuoteTopic(topic string) string {
 	if topic == "" || ValidateTopicName(topic) == nil {
 		return topic
@@ -29,47 +30,54 @@ func QuoteTopic(topic string) string {
 	return shell.Quote(topic)
 }
 
-// Finding is one thing that is wrong with a cluster, or worth knowing. Its subject is in the
-// fields that its kind has; the others are empty.
+// A Finding describes a problem or noteworthy condition in a cluster. Fields such as Partition,
+// Topic and Broker identify its subject. Only the ones that apply to its Kind are set.
 type Finding struct {
 	Kind     string   `json:"kind"`
 	Severity Severity `json:"severity"`
-	Text     string   `json:"text"` // one sentence, without the full stop
-	// Headline is the beginning of Text, without its details. It is empty if all of Text is the headline.
+	Text     string   `json:"text"` // one sentence, without a final period
+	// Headline is the prefix of Text that omits the details. It is empty if Text has no details.
 	Headline string `json:"-"`
-	// Because is the subject of the finding that has caused this one, such as broker:3. It is
-	// empty if this one is a cause itself.
-	Because string   `json:"because,omitempty"`
-	Fix     []Remedy `json:"fix,omitempty"` // what has helped on a copy, the least harmful first
-	// Advice is all that may help, the best first: the remedies of Fix, and those that no copy can try.
+	// Because identifies the finding's root cause, such as "broker:3". It is empty if the finding
+	// is itself a root cause.
+	Because string `json:"because,omitempty"`
+	// Fix lists the remedies that worked in a simulation, least harmful first. If the problem can't
+	// be simulated, it lists untested remedies.
+	Fix []Remedy `json:"fix,omitempty"`
+	// Advice lists everything that may help, best first. It includes the remedies in Fix and those
+	// that can't be simulated.
 	Advice []Advice `json:"-"`
-	// OfFrame tells that the znodes don't show it, so that no copy of them can try its remedies.
+	// OfFrame reports whether the finding comes from a Frame instead of the znodes, in which case
+	// its remedies can't be simulated.
 	OfFrame bool `json:"-"`
-	// Past tells that the harm is done, and that no remedy undoes it.
+	// Past reports whether the damage is already done and no remedy can undo it.
 	Past bool `json:"past,omitempty"`
-	// InProgress tells that it is about work which ends by itself. A text has one note for all of these.
+	// InProgress reports whether the finding is about ongoing work that will finish on its own.
+	// Text output combines all such findings into one note.
 	InProgress bool `json:"in_progress,omitempty"`
-	// Since is when it was there at the latest, in ms since 1970; 0 if the source does not show that.
+	// Since is the latest time at which the problem can have started, in Unix milliseconds, or 0 if unknown.
 	Since int64    `json:"since,omitempty"`
-	Try   []Remedy `json:"-"` // what may help against something that the znodes don't show
-	// LeftOut tells that no remedy was tried for it, because the copy has only a part of a large cluster.
+	Try   []Remedy `json:"-"` // untested remedies for a problem that isn't visible in the znodes
+	// LeftOut reports whether the finding's remedies went untested because the simulation covered
+	// only part of a large cluster.
 	LeftOut bool `json:"-"`
-	// Waits is what the deletion of Topic waits for, if that is what was found.
+	// Waits describes what is blocking the deletion of Topic. It is set only for findings about a
+	// pending deletion.
 	Waits *Blockers `json:"-"`
 
-	Partition  string   `json:"partition,omitempty"` // as in orders-0
+	Partition  string   `json:"partition,omitempty"` // e.g. "orders-0"
 	Topic      string   `json:"topic,omitempty"`
 	Topics     []string `json:"topics,omitempty"`
 	Broker     *int32   `json:"broker,omitempty"`
-	Brokers    []int32  `json:"brokers,omitempty"` // beside a Broker: the two ends of a broken link
+	Brokers    []int32  `json:"brokers,omitempty"` // if Broker is also set, the two ends of a broken network link
 	Path       string   `json:"path,omitempty"`
 	Endpoint   string   `json:"endpoint,omitempty"`
 	Count      int      `json:"count,omitempty"`
-	Candidates []string `json:"candidates,omitempty"` // chroots that have a cluster
-	*Reported           // nil unless the brokers were asked, or it is about several partitions
+	Candidates []string `json:"candidates,omitempty"` // other chroots that contain a Kafka cluster
+	*Reported           // nil unless the brokers were queried or the finding covers several partitions
 }
 
-// About is the subject to explain for a finding.
+// About returns the subject whose Explanation covers the finding.
 func (x *Finding) About() Subject {
 	tp, err := ParseTopicPartition(x.Partition)
 	ref := ParsePath(x.Path)

@@ -5,24 +5,25 @@ import (
 	"strings"
 )
 
-// Action is one step of a remedy.
+// An Action is one step of a Remedy.
 type Action struct {
 	Do        string     `json:"do"`
 	Kind      ActionKind `json:"action,omitempty"`
-	Command   string     `json:"command,omitempty"` // one of kstate lacks the cluster's address
-	Abandons  bool       `json:"-"`                 // a request that kstate's own controller holds
-	*Operands            // nil if its kind needs none
+	Command   string     `json:"command,omitempty"` // shell command; kstate commands omit the cluster's address
+	Abandons  bool       `json:"-"`                 // the action abandons a request pending in kstate's own controller
+	*Operands            // nil if Kind needs no operands
 }
 
-// Operands are what a program needs to carry out an action.
+// Operands holds the arguments that a program needs to perform an Action.
 type Operands struct {
 	Brokers []int32  `json:"brokers,omitempty"`
-	Argv    []string `json:"argv,omitempty"` // runs as given, without a shell
-	// Series has the steps for which the action stands, if they are too many or too long to read.
+	Argv    []string `json:"argv,omitempty"` // command to run as is, without a shell
+	// Series holds the individual actions that this action summarizes when they are too many or too
+	// long to display.
 	Series []Action `json:"-"`
 }
 
-// Steps are those of its series, or else the action itself.
+// Steps returns a.Series if it is set, or else a slice containing only a.
 func (a Action) Steps() []Action {
 	if a.isSeries() {
 		return a.Series
@@ -32,47 +33,49 @@ func (a Action) Steps() []Action {
 
 func (a Action) isSeries() bool { return a.Operands != nil && a.Series != nil }
 
-// ActionKind tells a program what an action does.
+// An ActionKind is a machine-readable name for what an Action does.
 type ActionKind string
 
-// The kinds of actions. All but the last four have brokers.
+// The kinds of Action. All but the last four apply to the brokers in Operands.Brokers.
 const (
-	ActionStart         ActionKind = "start"       // with whatever is on their disks
-	ActionStartEmpty    ActionKind = "start-empty" // with empty disks
+	ActionStart         ActionKind = "start"       // start the brokers with their existing data
+	ActionStartEmpty    ActionKind = "start-empty" // start the brokers with empty disks
 	ActionStop          ActionKind = "stop"
-	ActionRestart       ActionKind = "restart"    // one after the other
-	ActionRepairDir     ActionKind = "repair-dir" // stop them, and put the failed log directory back
-	ActionDropDir       ActionKind = "drop-dir"   // the same without its data
+	ActionRestart       ActionKind = "restart"    // restart the brokers one at a time
+	ActionRepairDir     ActionKind = "repair-dir" // stop the broker and restore its failed log directory
+	ActionDropDir       ActionKind = "drop-dir"   // stop the broker and give up its failed log directory, losing the data
 	ActionRepairNetwork ActionKind = "repair-network"
 	ActionSaveLogs      ActionKind = "save-logs"
-	ActionRun           ActionKind = "run" // has Argv
+	ActionRun           ActionKind = "run" // run the command in Argv
 	ActionWait          ActionKind = "wait"
-	ActionLook          ActionKind = "look"  // changes nothing
-	ActionOther         ActionKind = "other" // needs a person
+	ActionLook          ActionKind = "look"  // inspect something without changing it
+	ActionOther         ActionKind = "other" // a manual task
 )
 
-// Condition is something that kstate cannot see, and on which a remedy depends.
+// A Condition is a fact that a remedy depends on but kstate can't verify.
 type Condition struct {
 	Fact   ConditionFact `json:"fact"`
 	Broker *int32        `json:"broker,omitempty"`
 }
 
-// ConditionFact is what a condition says about its broker.
+// A ConditionFact states what a Condition assumes about its broker.
 type ConditionFact string
 
-// The facts of conditions.
+// The facts that a Condition can state.
 const (
 	FactDiskKept ConditionFact = "disk-kept"
 	FactDiskLost ConditionFact = "disk-lost"
-	FactDirKept  ConditionFact = "dir-kept" // the data of its failed log directory
+	FactDirKept  ConditionFact = "dir-kept" // the data in the broker's failed log directory can be recovered
 	FactDirLost  ConditionFact = "dir-lost"
-	FactOther    ConditionFact = "other" // only a person can tell; it has no broker
+	FactOther    ConditionFact = "other" // a fact that only a person can check; the Condition has no Broker
 )
 
 var bootstrapFlag = regexp.MustCompile(` --bootstrap-server \S+`)
 
-// CommandLine is the command for a shell. flags name the cluster to kstate, and may know a better way
-// to the brokers than their registrations do. kstate replay reads files, and gets none of them.
+// CommandLine returns the action's complete shell command. For a kstate command it appends flags,
+// which identify the cluster. A --bootstrap-server in flags replaces the command's own, because it
+// may be more reachable than the brokers' registered addresses. No flags are added to kstate
+// replay, which only reads files.
 func (a Action) CommandLine(flags string) string {
 	const askFlag = " --ask-brokers"
 	if strings.Contains(flags+" ", askFlag+" ") {

@@ -2,32 +2,32 @@ package model
 
 import "fmt"
 
-// Reported has the fields of a finding that come from the brokers' answers. A kind has only some of them, and
-// a number is nil if it is not known.
+// Reported holds the fields of a Finding that come from querying the brokers. Each kind of finding
+// sets only some of them, and a nil number means unknown.
 type Reported struct {
 	Partitions []string `json:"partitions,omitempty"`
 	Listener   string   `json:"listener,omitempty"`
-	Address    string   `json:"address,omitempty"` // host:port, as advertised
+	Address    string   `json:"address,omitempty"` // the advertised host:port
 	Dir        string   `json:"dir,omitempty"`
-	Bytes      *int64   `json:"bytes,omitempty"` // of a log, or free on a disk
+	Bytes      *int64   `json:"bytes,omitempty"` // size of a log, or free space on a disk
 
 	ZooKeeperLeader *int32 `json:"zookeeper_leader,omitempty"`
 	BrokersLeader   *int32 `json:"brokers_leader,omitempty"`
 
 	*CopyProgress
-	OnDisk []LogOnDisk `json:"on_disk,omitempty"` // of a topic that is being deleted
+	OnDisk []LogOnDisk `json:"on_disk,omitempty"` // remaining logs of a topic that is being deleted
 }
 
-// CopyProgress is how far some replicas have copied their leader's log.
+// CopyProgress describes how much of a leader's log a set of followers has replicated.
 type CopyProgress struct {
-	BytesTotal    int64  `json:"bytes_total"` // the leader's log, once for each of them
+	BytesTotal    int64  `json:"bytes_total"` // the leader's log size times the number of followers
 	BytesCopied   int64  `json:"bytes_copied"`
-	RecordsBehind *int64 `json:"records_behind,omitempty"` // of the one that is furthest behind
-	SecondsLeft   *int64 `json:"seconds_left,omitempty"`   // nil if they were not seen to come closer
-	Untimed       bool   `json:"-"`                        // no estimate was made, so nothing is known of their pace
+	RecordsBehind *int64 `json:"records_behind,omitempty"` // the largest lag among the followers, in records
+	SecondsLeft   *int64 `json:"seconds_left,omitempty"`   // nil if the followers weren't seen to be catching up
+	Untimed       bool   `json:"-"`                        // no estimate was made, so the replication rate is unknown
 }
 
-// String is the progress in words.
+// String returns a human-readable description of the progress.
 func (p *CopyProgress) String() string {
 	text := fmt.Sprintf("%s of %s copied", ByteSize(p.BytesCopied), ByteSize(p.BytesTotal))
 	if p.BytesTotal == 0 {
@@ -50,7 +50,7 @@ func (p *CopyProgress) String() string {
 	return fmt.Sprintf("%s, about %d h left", text, *p.SecondsLeft/hour)
 }
 
-// LogOnDisk is where the log of a replica is.
+// A LogOnDisk gives the location and size of a replica's log.
 type LogOnDisk struct {
 	Partition string `json:"partition"`
 	Broker    int32  `json:"broker"`
@@ -58,7 +58,7 @@ type LogOnDisk struct {
 	Bytes     int64  `json:"bytes"`
 }
 
-// ByteSize is a number of bytes for people, as in 1.5 MB.
+// ByteSize formats n as a human-readable size in decimal units, such as "1.5 MB".
 func ByteSize(n int64) string {
 	if n < 1000 {
 		return fmt.Sprintf("%d B", n)

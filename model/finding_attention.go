@@ -5,106 +5,111 @@ import (
 	"time"
 )
 
-// Attention is what is wrong with a cluster, ready for the screen: counted, grouped by cause, and
-// with what helps. It never changes; a newer one replaces it.
+// Attention summarizes a cluster's problems for the dashboard, with counts, findings grouped by
+// cause, and remedies. It is immutable, so each update produces a new Attention.
 type Attention struct {
 	Health
 	BrokersDown      int
 	DeletionsWaiting int
-	// OfflineDeleting counts the offline partitions of topics that are being deleted, which Health leaves out.
+	// OfflineDeleting is the number of offline partitions in topics that are being deleted. Health
+	// doesn't count them.
 	OfflineDeleting int
-	MinISR          *MinISR // nil if there are no znodes
-	// Unknown says why the counts can't be trusted; empty if they can.
+	MinISR          *MinISR // nil if no znodes are available
+	// Unknown explains why the counts are unreliable. It is empty if they can be trusted.
 	Unknown   string
-	Concerns  []Concern  // worst first
-	Migration *Migration // nil if there is none
-	View      *View      // what the znodes show, from which all this follows; nil if there are none
-	Trying    bool       // remedies are still being tried
-	// Brokers has what each has said since it last started; nil if they were not asked.
+	Concerns  []Concern  // most severe first
+	Migration *Migration // nil if there is no KRaft migration
+	View      *View      // the analyzed state, built from the znodes; nil if none are available
+	Trying    bool       // remedies are still being simulated
+	// Brokers holds what each broker has reported since it last started. It is nil if the brokers
+	// weren't queried.
 	Brokers map[int32]BrokerReport
-	// Flapping has the replicas that flap, or whose brokers do. It leaves out those of offline partitions, for
-	// which any leader is better than none.
+	// Flapping is the set of replicas that keep dropping out of the ISR or whose brokers keep re-registering.
+	// It omits replicas of offline partitions, for which any leader is better than none.
 	Flapping map[Replica]bool `json:"-"`
-	// Sizes has the topics whose size is at least partly known. It is empty unless the brokers were queried.
+	// Sizes holds the size of each topic for which it is at least partly known. It is empty unless
+	// the brokers were queried.
 	Sizes map[string]TopicSize `json:"-"`
-	// Deletions has the topics that are marked for deletion.
+	// Deletions holds the status of each topic that is marked for deletion.
 	Deletions map[string]Deletion
-	// Gaps are what the brokers have not told, and why.
+	// Gaps describes the information that couldn't be obtained from the brokers, with the reasons.
 	Gaps []string
-	// Assumed is what kstate assumes to call the partitions with ServiceAssumed writable; empty if there are none.
+	// Assumed states the assumption under which kstate considers ServiceAssumed partitions
+	// writable. It is empty if there are no such partitions.
 	Assumed string
 
-	Services *Services           // nil if there are no znodes
-	Departed map[int32]Departure // the brokers that kstate has seen go down
-	Drained  map[int32]Drain     // the brokers that kstate has drained, and not restored
+	Services *Services           // nil if no znodes are available
+	Departed map[int32]Departure // brokers that kstate has seen go down
+	Drained  map[int32]Drain     // brokers that kstate has drained of leaders and not yet restored
 }
 
-// Departure is the last registration of a broker, and when kstate saw it end.
+// A Departure records a stopped broker's last registration and the time when kstate saw it disappear.
 type Departure struct {
 	Broker Broker
 	At     time.Time
 }
 
-// Drain is the state of a drained broker.
+// A Drain describes a drained broker, one that kstate has moved leadership away from.
 type Drain struct {
 	Since time.Time
-	Sole  int    // partitions of which it is the only in-sync replica
-	Later string // a later change that has to be undone first; empty if there is none
+	Sole  int    // number of partitions whose only in-sync replica is on this broker
+	Later string // describes a later change that must be undone first; empty if there is none
 }
 
-// Deletion is what the findings say about the deletion of a topic.
+// A Deletion summarizes the findings about a topic's pending deletion.
 type Deletion struct {
-	Since int64     // when it was requested, in ms since 1970; 0 if that is not known
-	Waits *Blockers // nil if nothing is known to block it
+	Since int64     // time of the request in Unix milliseconds; 0 if unknown
+	Waits *Blockers // nil if nothing is known to be blocking the deletion
 
-	LeftBehind bool // the topic's znodes are gone, and the controller is not going to remove the request
+	LeftBehind bool // the topic's znodes are gone, but the controller won't remove the deletion marker
 }
 
-// Blockers are what a deletion waits for.
+// Blockers describes what a topic deletion is waiting for.
 type Blockers struct {
-	Brokers []int32 // that are down, or don't answer
-	Other   string  // anything else, in words that can follow "waits for"
-	Doubted bool    // an observer cannot tell whether the controller is still waiting for them
+	Brokers []int32 // brokers that are down or not responding
+	Other   string  // any other blocker, as a phrase that can follow "waits for"
+	Doubted bool    // kstate can't tell whether the observed controller is still waiting for these blockers
 }
 
-// Concern is one line of what needs attention: a finding, or several of one kind.
+// A Concern is one line in the dashboard's "Needs attention" list. It represents a single finding
+// or several of the same kind.
 type Concern struct {
-	Key      string // stays the same as long as the concern is there
-	Kind     string // as in Finding
+	Key      string // identifier that is stable for as long as the concern exists
+	Kind     string // the Kind of its findings
 	Severity Severity
 	Text     string
-	Headline string // Text without its details: "5 partitions are offline"
-	Label    string // for the list of its partitions or topics, without their number: "offline"
-	Count    int    // of its findings
-	LeftOut  int    // how many of them have no remedy because none was tried for them
-	First    string // the text of the first one, if there are several
+	Headline string // Text without its details, e.g. "5 partitions are offline"
+	Label    string // title for the list of affected partitions or topics, without a count, e.g. "offline"
+	Count    int    // number of findings
+	LeftOut  int    // number of findings for which no remedy was simulated; see Finding.LeftOut
+	First    string // text of the first finding, if there are several
 	About    Subject
-	// Since is when it began, in ms since 1970. Earlier: it was there by then, and nobody knows
-	// how long before.
+	// Since is when the problem began, in Unix milliseconds. If Earlier is set, the problem already
+	// existed by then and its actual start is unknown.
 	Since   int64
 	Earlier bool
 
-	Partitions []TopicPartition // sorted; nil if it is not about partitions
-	Topics     []string         // sorted; nil if it is not about topics
-	Others     []string         // the names of its subjects that are neither partitions nor topics
-	Fix        []Fix            // the most harmless first
-	Effects    []Concern        // what follows from it
+	Partitions []TopicPartition // sorted; nil if the concern isn't about partitions
+	Topics     []string         // sorted; nil if the concern isn't about topics
+	Others     []string         // names of any subjects other than partitions and topics
+	Fix        []Fix            // least harmful first
+	Effects    []Concern        // concerns caused by this one
 }
 
-// Fix is a remedy for a concern.
+// A Fix is a remedy for a Concern.
 type Fix struct {
 	Remedy
-	Tried bool      // on a copy, where it helps
-	Helps []Subject // of the findings that it helps with
+	Tried bool      // the remedy worked in a simulation
+	Helps []Subject // subjects of the findings that the remedy helps with
 }
 
-// Has tells whether the concern is about a partition.
+// Has reports whether tp is one of the concern's partitions.
 func (c *Concern) Has(tp TopicPartition) bool {
 	_, ok := slices.BinarySearchFunc(c.Partitions, tp, TopicPartition.Compare)
 	return ok
 }
 
-// All yields each concern, followed by its effects. A nil Attention has none.
+// All yields each concern followed by its effects. It yields nothing if a is nil.
 func (a *Attention) All(yield func(*Concern) bool) {
 	if a == nil {
 		return
@@ -122,7 +127,7 @@ func (a *Attention) All(yield func(*Concern) bool) {
 	}
 }
 
-// Find returns the concern with that key, or nil.
+// Find returns the concern with the given key, or nil.
 func (a *Attention) Find(key string) *Concern {
 	for c := range a.All {
 		if c.Key == key {

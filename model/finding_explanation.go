@@ -9,92 +9,99 @@ import (
 	"unicode/utf8"
 )
 
-// Explanation says what is wrong with one subject, how that shows, and how to fix
-// it. Lists are never nil, so that JSON has [] instead of null.
+// An Explanation describes what is wrong with one subject, the evidence for it, and how to fix it.
+// Its lists are non-nil so that JSON shows [] instead of null, except in the placeholder that
+// NoExplanation returns.
 type Explanation struct {
 	Subject Subject `json:"-"`
-	Kind    string  `json:"kind"`  // topic, partition, replica, broker, leadership, controller
-	Name    string  `json:"name"`  // T, T-P, T-P@B, B; empty for the last two kinds
-	Found   bool    `json:"found"` // something is wrong
-	// Undecided: what would answer the question may not be read.
+	Kind    string  `json:"kind"`  // topic, partition, replica, broker, leadership or controller
+	Name    string  `json:"name"`  // e.g. "orders-0@3"; see Subject.Name
+	Found   bool    `json:"found"` // a problem was found
+	// Undecided reports whether no problem was found but the evidence needed to rule one out
+	// couldn't be read.
 	Undecided bool   `json:"undecided"`
-	Answer    string `json:"answer"` // one sentence, which ends in that of the first cause
-	State     string `json:"state"`  // of the partition, replica, deletion, broker or controller, a fixed word
-	// Availability (available, unavailable, unknown) and Leadership (preferred,
-	// not-preferred, none, unknown) of a partition.
+	Answer    string `json:"answer"` // one-sentence conclusion, typically ending with the first cause
+	State     string `json:"state"`  // keyword for the state of the partition, replica, deletion, broker or controller
+	// Availability and Leadership are set only for partitions. Availability is available,
+	// unavailable or unknown. Leadership is preferred, not-preferred, none or unknown.
 	Availability string `json:"availability,omitempty"`
 	Leadership   string `json:"leadership,omitempty"`
 
-	Why               []string           `json:"why"`                // of a partition that is not online: words of a closed list
-	IneligibleReasons []IneligibleReason `json:"ineligible_reasons"` // of a topic whose deletion is stuck
-	BlockedBy         []string           `json:"blocked_by"`         // broker:N, reassignment:T-P, log-dir:N, config:delete.topic.enable
+	Why               []string           `json:"why"`                // keywords for why a partition isn't online
+	IneligibleReasons []IneligibleReason `json:"ineligible_reasons"` // why a topic's deletion is stuck
+	BlockedBy         []string           `json:"blocked_by"`         // each is broker:N, reassignment:T-P, log-dir:N or config:delete.topic.enable
 
-	Problems []Finding        `json:"problems"` // the findings about the subject, as kstate audit has them
-	Causes   []Cause          `json:"causes"`   // those with Holds first
-	Facts    []Evidence       `json:"facts"`    // what else is known
-	Replicas []ReplicaVerdict `json:"replicas"` // of a partition, in the order of its assignment
-	Balance  []BrokerBalance  `json:"balance"`  // of the leadership, by broker
+	Problems []Finding        `json:"problems"` // findings about the subject, as reported by kstate audit
+	Causes   []Cause          `json:"causes"`   // causes with Holds set come first
+	Facts    []Evidence       `json:"facts"`    // other known facts about the subject
+	Replicas []ReplicaVerdict `json:"replicas"` // a partition's replicas, in assignment order
+	Balance  []BrokerBalance  `json:"balance"`  // per-broker leader balance, if the subject is leadership
 	NotKnown []string         `json:"not_known"`
 
-	Memory bool `json:"memory"` // made from a controller's memory, not only from the znodes
-	// Flags name the cluster for the commands in the text; empty if that is not known.
+	Memory bool `json:"memory"` // based on a controller's in-memory state as well as the znodes
+	// Flags holds the flags that identify the cluster in suggested commands. It is empty if they are unknown.
 	Flags string `json:"-"`
-	// WhyFlags take their place for kstate why, which also reads a saved cluster; empty if they are the same.
+	// WhyFlags, if set, replaces Flags in kstate why commands, which can also read a saved cluster.
 	WhyFlags     string `json:"-"`
-	BalancingOff bool   `json:"-"` // automatic balancing is known to be off
+	BalancingOff bool   `json:"-"` // automatic leader balancing is known to be disabled
 }
 
-// Cause is one thing that is wrong. With Holds, it is enough to make the subject
-// unavailable or stuck; without, it is only worth knowing.
+// A Cause is one problem in an Explanation. If Holds is set, the problem alone is enough to make
+// the subject unavailable or stuck. Otherwise it is only informational.
 type Cause struct {
-	What      string     `json:"what"`    // a word of a closed list, for programs
-	Subject   string     `json:"subject"` // a sentence, for people
+	What      string     `json:"what"`    // machine-readable keyword from a fixed list
+	Subject   string     `json:"subject"` // human-readable sentence
 	Holds     bool       `json:"holds"`
 	BlockedBy []string   `json:"blocked_by"`
 	Evidence  []Evidence `json:"evidence"`
-	Resumes   []Advice   `json:"resumes"` // what to do; any one of them is enough
-	Fix       []Remedy   `json:"fix"`     // those that were tried on a copy, and help
-	// Implied tells that the answer says it already, so that a text leaves it out.
+	Resumes   []Advice   `json:"resumes"` // alternative remedies, any one of which is enough
+	Fix       []Remedy   `json:"fix"`     // the remedies that worked in a simulation
+	// Implied reports whether the explanation's Answer already covers this cause, so text output omits it.
 	Implied bool `json:"-"`
-	// Underlying tells that it is the reason for what the answer says, and not one more problem.
+	// Underlying reports whether this cause is the reason for the problem in the explanation's
+	// Answer, as opposed to an additional problem.
 	Underlying bool `json:"-"`
-	// Partitions are those of a topic that the cause is about, in ascending order; nil if it is not about some of them.
+	// Partitions lists the numbers of the topic's affected partitions in ascending order. It is nil
+	// if the cause isn't about specific partitions.
 	Partitions []int32 `json:"-"`
 }
 
-// Advice is something that may help. In JSON it is only the words.
+// Advice is a remedy that may help, whether or not it has been simulated. It is encoded in JSON as
+// just its Do text.
 type Advice struct {
 	Remedy
-	Steps []Change // what it comes to; nil if that can't be tried on a copy
-	Tried bool     // on a copy, where it helps
+	Steps []Change // the changes that simulate the remedy; nil if it can't be simulated
+	Tried bool     // the remedy worked in a simulation
 }
 
 // MarshalJSON implements json.Marshaler.
 func (a Advice) MarshalJSON() ([]byte, error) { return json.Marshal(a.Do) }
 
-// Evidence is a znode and what it says or, without a path, something from a
-// controller's memory. Version is nil if the znode is missing or was not read.
+// Evidence is a fact that supports an explanation. It comes from the znode at Path, a broker's
+// response or pasted input, or otherwise from a controller's in-memory state. Version is nil if the
+// znode is missing or wasn't read.
 type Evidence struct {
 	Path    string `json:"path"`
 	Version *int32 `json:"version"`
 	Missing bool   `json:"missing"`
 	Says    string `json:"says"`
-	Broker  *int32 `json:"broker,omitempty"` // that was asked, instead of a Path
-	Pasted  bool   `json:"pasted,omitempty"` // it stands in a paste, which has no paths
-	// Background tells that it is no evidence of a fault, so that a text leaves it out if there is one.
+	Broker  *int32 `json:"broker,omitempty"` // the queried broker that supplied the fact; set instead of Path
+	Pasted  bool   `json:"pasted,omitempty"` // the fact comes from pasted tool output, which has no znode paths
+	// Background reports whether the fact is only context and doesn't indicate a problem. Text
+	// output omits such facts when a problem was found.
 	Background bool `json:"-"`
 }
 
-// ReplicaVerdict is one replica, and whether it can be elected. A nil
-// ShuttingDown or OfflineDir means unknown.
+// A ReplicaVerdict describes a replica and whether it can be elected leader. ShuttingDown and
+// OfflineDir are nil if unknown.
 type ReplicaVerdict struct {
 	Broker       int32  `json:"broker"`
-	Live         bool   `json:"live"` // registered, and not known to be shutting down
+	Live         bool   `json:"live"` // the broker is registered and not known to be shutting down
 	ShuttingDown *bool  `json:"shutting_down"`
 	OfflineDir   *bool  `json:"offline_dir"`
 	InISR        bool   `json:"in_isr"`
-	Clean        bool   `json:"clean"`   // can be elected without losing records
-	Unclean      bool   `json:"unclean"` // can be elected if unclean election is allowed
+	Clean        bool   `json:"clean"`   // the replica can be elected without losing records
+	Unclean      bool   `json:"unclean"` // the replica can be elected if unclean election is allowed
 	Leader       bool   `json:"leader"`
 	Adding       bool   `json:"adding"`
 	Removing     bool   `json:"removing"`
@@ -102,18 +109,19 @@ type ReplicaVerdict struct {
 	State        string `json:"state"`
 }
 
-// BrokerBalance is how the partitions that prefer one broker are led.
+// A BrokerBalance describes the leader imbalance for one broker, based on the partitions whose
+// preferred replica is on that broker.
 type BrokerBalance struct {
 	Broker     int32          `json:"broker"`
 	Live       bool           `json:"live"`
-	Unknown    bool           `json:"unknown,omitempty"` // whether it is live
-	Leads      int            `json:"leads"`             // partitions that it leads, preferred or not
-	Preferring int            `json:"preferring"`        // partitions whose first replica it is
-	Elsewhere  int            `json:"elsewhere"`         // those of them that it does not lead
-	Percent    float64        `json:"percent"`           // Elsewhere of Preferring
-	Acts       bool           `json:"acts"`              // Percent is over the limit, so the balancer elects this broker again
-	Elects     []string       `json:"elects"`            // partitions for which the balancer can do that, as T-P
-	CannotBe   []NotElectable `json:"cannot_be"`         // and those for which it cannot
+	Unknown    bool           `json:"unknown,omitempty"` // whether the broker is live is unknown
+	Leads      int            `json:"leads"`             // number of partitions that the broker leads, preferred or not
+	Preferring int            `json:"preferring"`        // number of partitions whose preferred replica is on the broker
+	Elsewhere  int            `json:"elsewhere"`         // how many of the Preferring partitions the broker doesn't lead
+	Percent    float64        `json:"percent"`           // Elsewhere as a percentage of Preferring
+	Acts       bool           `json:"acts"`              // Percent exceeds the threshold that triggers automatic balancing
+	Elects     []string       `json:"elects"`            // partitions that automatic balancing can move back to the broker, e.g. "orders-0"
+	CannotBe   []NotElectable `json:"cannot_be"`         // partitions whose leadership can't be moved back to the broker
 }
 
 // NotElectable is a partition whose preferred replica cannot be elected.
@@ -122,13 +130,13 @@ type NotElectable struct {
 	Why       string `json:"why"`
 }
 
-// LineKind tells what a line of an explanation is, so that it can be coloured.
+// A LineKind classifies a line of an explanation so that it can be coloured.
 type LineKind uint8
 
 const (
 	AnswerLine LineKind = iota
-	HoldsLine           // a cause with Holds
-	RemarkLine          // a cause without
+	HoldsLine           // a cause with Holds set
+	RemarkLine          // a cause without Holds set
 	EvidenceLine
 	ResumesLine
 	TableLine
@@ -137,29 +145,30 @@ const (
 	BlankLine
 )
 
-// ExplanationLine is one line of text. If it is wrapped, the lines that follow are
-// indented by Indent.
+// An ExplanationLine is one unwrapped line of an explanation's text. If the caller wraps it,
+// continuation lines should be indented by Indent.
 type ExplanationLine struct {
 	Kind   LineKind
 	Text   string
 	Indent int
-	Parts  *LineParts // nil for a line that is only a sentence
+	Parts  *LineParts // nil for a plain sentence
 }
 
-// LineParts is what a line was made of, for those who lay it out themselves.
+// LineParts holds the components of an ExplanationLine, for callers that do their own layout.
 type LineParts struct {
-	Remedy []RemedyPart // of a ResumesLine, behind its label, which is Indent bytes long
-	Case   *Remedy      // of a remedy, to which a ResumesLine belongs; nil if it only refers to one
-	Cells  []string     // of a row of a table, or its titles
-	Down   bool         // the row is about a broker that is down
-	More   int          // how many entries of a list are left out
+	Remedy []RemedyPart // the content of a ResumesLine after its label, which is Indent bytes long
+	Case   *Remedy      // the remedy case that a ResumesLine belongs to; nil if the line only refers to a remedy
+	Cells  []string     // the cells of a table row or header
+	Down   bool         // the row describes a broker that is down
+	More   int          // number of list entries omitted
 }
 
-// UnknownCell is in a table where nothing shows the value.
+// UnknownCell is the text of a table cell whose value is unknown.
 const UnknownCell = "unknown"
 
-// Lines is the explanation as text, not wrapped: the answer, each cause with its effects and what to do, and what
-// was seen. At most max causes and rows of each table are shown (0: all); the rest is counted.
+// Lines formats the explanation as unwrapped lines of text. The answer comes first, then each cause
+// with its effects and remedies, and finally the tables and evidence. At most max causes, facts and
+// rows per table are shown, followed by a count of the rest. A max of 0 shows everything.
 func (e *Explanation) Lines(max int) []ExplanationLine {
 	l := &explanationLines{max: max, remedies: RemedyWriter{Flags: cmp.Or(e.Flags, " --zookeeper ..."), WhyFlags: e.WhyFlags, Margin: "  ", Whole: max == 0}}
 	l.add(AnswerLine, 2, e.Answer)
@@ -285,7 +294,8 @@ func (l *explanationLines) cause(group []*Cause, answered bool) {
 	l.advice(adviceOf(group))
 }
 
-// adviceOf is that of a cause, and then that of its effects. But what gives something up waits for their cures.
+// adviceOf returns the advice for a cause followed by the advice for its effects. Remedies that
+// lose records or give something up come after all the others.
 func adviceOf(group []*Cause) []Advice {
 	givesUp := func(a Advice) bool { return a.rank() >= int(LosesRecords) }
 	var cures, rest []Advice
@@ -331,7 +341,7 @@ func (l *explanationLines) advice(list []Advice) {
 	}
 }
 
-// String is the path with its version and what it says.
+// String returns the source of the evidence, such as a znode path and version, followed by e.Says.
 func (e *Evidence) String() string {
 	switch {
 	case e.Broker != nil:
@@ -441,7 +451,8 @@ func (l *explanationLines) table(rows []LineParts) {
 	}
 }
 
-// NoExplanation says why a subject can't be explained.
+// NoExplanation returns a placeholder Explanation for a subject that can't be explained, with why
+// as its Answer.
 func NoExplanation(s Subject, why string) *Explanation {
 	return &Explanation{Subject: s, Kind: s.Kind.String(), Name: s.Name(), Answer: why}
 }

@@ -2,10 +2,11 @@ package model
 
 import "slices"
 
-// FindingKind names a kind of finding. It is in the JSON of findings, so it never changes.
+// A FindingKind identifies a kind of finding. Its values appear in JSON output, so they never change.
 type FindingKind string
 
-// The kinds that this package or the screen must recognise. docs/findings.md lists all.
+// The finding kinds that this package and the dashboard need to recognise. See docs/findings.md for
+// the full list.
 const (
 	FindingControllerNotRegistered FindingKind = "controller-not-registered"
 	FindingControllerNotDraining   FindingKind = "controller-not-draining"
@@ -21,10 +22,10 @@ const (
 	FindingPreferredReplicasUneven FindingKind = "preferred-replicas-uneven"
 )
 
-// Is tells whether the finding has one of these kinds.
+// Is reports whether the finding is of one of the given kinds.
 func (x *Finding) Is(kinds ...FindingKind) bool { return slices.Contains(kinds, FindingKind(x.Kind)) }
 
-// Is tells whether the concern has one of these kinds.
+// Is reports whether the concern is of one of the given kinds.
 func (c *Concern) Is(kinds ...FindingKind) bool { return slices.Contains(kinds, FindingKind(c.Kind)) }
 
 // aboutController are the kinds whose broker is named only because it is the controller.

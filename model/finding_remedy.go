@@ -7,59 +7,64 @@ import (
 	"strings"
 )
 
-// Remedy is something that helps against a finding.
+// A Remedy describes a way to fix or mitigate the problem in a Finding.
 type Remedy struct {
-	Key  RemedyKey  `json:"-"` // empty if it has only words; compare ID
+	Key  RemedyKey  `json:"-"` // empty for a text-only remedy; use ID to compare remedies
 	Kind RemedyKind `json:"kind,omitempty"`
-	// Tested tells that it has helped on a copy, and that remedies of its kind have helped on real brokers.
+	// Tested reports whether the remedy worked in a simulation and remedies of its kind have also
+	// worked on real brokers.
 	Tested bool        `json:"tested"`
-	Do     string      `json:"do"`             // all of it in words, as an order
-	If     string      `json:"if,omitempty"`   // the condition with which Do begins
-	When   []Condition `json:"when,omitempty"` // must all hold
-	// Command is a command of kstate, without the cluster's address. If there is an Order, it is that
-	// of the first action, not counting a look at a broker's log.
+	Do     string      `json:"do"`             // the whole remedy as an imperative sentence
+	If     string      `json:"if,omitempty"`   // the conditional clause at the start of Do, if any
+	When   []Condition `json:"when,omitempty"` // conditions that must all hold for the remedy to apply
+	// Command is the kstate command to run, without the cluster's address. If Order is set, it
+	// comes from the first action, ignoring preparatory steps such as reading a broker's log.
 	Command string   `json:"command,omitempty"`
-	Order   []Action `json:"order,omitempty"` // what to do, one after the other; nil if Do and Command say all
-	// Else is what to do instead, if the condition in Do does not hold.
+	Order   []Action `json:"order,omitempty"` // the actions to take, in order; nil if Do and Command are sufficient
+	// Else is the remedy to use instead if the condition in Do doesn't hold.
 	Else *Remedy `json:"else,omitempty"`
 
-	Price  string   `json:"price,omitempty"` // in words
+	Price  string   `json:"price,omitempty"` // description of the side effects
 	Harm   Harm     `json:"-"`
-	Loses  []string `json:"loses,omitempty"`      // partitions that lose records by it
-	More   int      `json:"loses_more,omitempty"` // how many others do
-	Caveat string   `json:"caveat,omitempty"`     // what matters, and a copy can't know
-	// AllLosses is Loses with the others that More counts.
+	Loses  []string `json:"loses,omitempty"`      // partitions that will lose records
+	More   int      `json:"loses_more,omitempty"` // number of further such partitions not listed in Loses
+	Caveat string   `json:"caveat,omitempty"`     // an important limitation that a simulation can't check
+	// AllLosses lists every partition that will lose records, including those that are only counted in More.
 	AllLosses []string `json:"-"`
-	// Retreat tells that it undoes the operator's work or lowers durability, so that a cure comes before it.
+	// Retreat reports whether the remedy undoes the operator's work or reduces durability. Such
+	// remedies are ranked after those that fix the problem outright.
 	Retreat bool `json:"-"`
-	// Implied tells that the case before it in a chain of Else says it already, so that a text leaves it out.
+	// Implied reports whether the previous case in the Else chain already covers this one, so text
+	// output omits it.
 	Implied bool `json:"-"`
-	// Act are the commands that do it from the screen, in order; empty if there are none.
+	// Act lists the commands that apply the remedy from the dashboard, in order. It is empty if the
+	// dashboard can't apply it.
 	Act []Command `json:"-"`
 }
 
-// RemedyKey is equal for remedies that do the same in the same case, however they are worded.
+// A RemedyKey identifies a remedy by its actions and conditions, regardless of how they are worded.
 type RemedyKey string
 
-// ID is the Key. A remedy that was not made from actions has nothing but its words.
+// ID returns r.Key, or the text in r.Do if the remedy wasn't built from actions and so has no key.
 func (r *Remedy) ID() RemedyKey { return cmp.Or(r.Key, RemedyKey(r.Do)) }
 
-// RemedyKind names what a remedy does, as in start-broker. Several things are joined by "+", in their order.
+// A RemedyKind names what a remedy does, such as "start-broker". For a remedy with several actions,
+// the names are joined in order with "+".
 type RemedyKind string
 
-// Harm orders the prices of remedies.
+// Harm ranks the side effects of remedies by severity.
 type Harm uint8
 
-// The harms, least first.
+// The levels of Harm, from least to most severe.
 const (
 	Harmless     Harm = iota
-	HarmsWrites       // producers are refused, or may be
-	LosesRecords      // the newest of a partition
-	LosesAll          // all records of a partition
-	LosesOffsets      // records of one of Kafka's own topics
+	HarmsWrites       // writes will or may be rejected
+	LosesRecords      // a partition loses its newest records
+	LosesAll          // a partition loses all its records
+	LosesOffsets      // one of Kafka's internal topics loses records
 )
 
-// Worst is the worst that the remedy does.
+// Worst returns the most severe harm that the remedy causes, taking r.Loses into account.
 func (r *Remedy) Worst() Harm {
 	if len(r.Loses) > 0 {
 		return max(r.Harm, LosesRecords)
@@ -67,7 +72,8 @@ func (r *Remedy) Worst() Harm {
 	return r.Harm
 }
 
-// LeastHarmFirst orders remedies: cures, then retreats, then what loses records.
+// LeastHarmFirst is a comparison function for sorting remedies. Remedies that fix the problem
+// outright come first, then those marked Retreat, and finally those that lose records.
 func LeastHarmFirst(a, b Remedy) int { return a.rank() - b.rank() }
 
 func (r *Remedy) rank() int {
@@ -77,7 +83,8 @@ func (r *Remedy) rank() int {
 	return int(r.Worst())
 }
 
-// Label is the word before a remedy in a text. Only one that is tested is called a fix.
+// Label returns the word that introduces the remedy in text output, which is "Fix" if the remedy is
+// tested and "Try" otherwise.
 func (r *Remedy) Label() string {
 	if r.Tested {
 		return "Fix"
@@ -85,7 +92,8 @@ func (r *Remedy) Label() string {
 	return "Try"
 }
 
-// Actions are the parts of the remedy, without its condition.
+// Actions returns the remedy's steps without its condition. If r.Order is nil, it returns a single
+// action built from Do and Command.
 func (r *Remedy) Actions() []Action {
 	if r.Order != nil {
 		return r.Order
@@ -93,8 +101,8 @@ func (r *Remedy) Actions() []Action {
 	return []Action{{Do: strings.TrimPrefix(r.Do, r.If+", "), Command: r.Command}}
 }
 
-// Text says in one line how to do it, and what it costs; RemedyWriter is easier to read.
-// flags name the cluster, for the commands.
+// Text returns the remedy's steps and side effects on one line. The flags identify the cluster in
+// any kstate commands. For a more readable multi-line layout, use RemedyWriter.
 func (r *Remedy) Text(flags string) string {
 	var text strings.Builder
 	for _, part := range r.Parts(flags) {
@@ -103,23 +111,23 @@ func (r *Remedy) Text(flags string) string {
 	return Printable(text.String())
 }
 
-// RemedyPart is a piece of a remedy's text.
+// A RemedyPart is a segment of a remedy's text.
 type RemedyPart struct {
 	Kind RemedyPartKind
 	Text string
 }
 
-// RemedyPartKind tells what a piece of a remedy's text is, so that it can be set off.
+// A RemedyPartKind classifies a segment of a remedy's text so that it can be highlighted.
 type RemedyPartKind uint8
 
-// The kinds of pieces.
+// The kinds of RemedyPart.
 const (
 	RemedyWords   RemedyPartKind = iota
-	RemedyCommand                // for a shell
-	RemedyPrice                  // the harm that it does
+	RemedyCommand                // a shell command
+	RemedyPrice                  // a description of side effects
 )
 
-// Parts is Text in pieces, which are not escaped yet.
+// Parts is like Text, but returns the text in segments and doesn't escape unprintable characters.
 func (r *Remedy) Parts(flags string) (out []RemedyPart) {
 	add := func(k RemedyPartKind, text string) { out = append(out, RemedyPart{k, text}) }
 	if r.If != "" {

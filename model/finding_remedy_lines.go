@@ -7,27 +7,29 @@ import (
 	"strings"
 )
 
-// RemedyWriter lays out remedies for people: the condition and the loss first, then numbered steps, and each
-// command on a line of its own. It gives nothing twice.
+// A RemedyWriter formats remedies as human-readable lines. The condition and any data loss come
+// first, followed by numbered steps with each command on its own line. A writer skips remedies that
+// it has already formatted.
 type RemedyWriter struct {
-	Flags    string // name the cluster to kstate
-	WhyFlags string // take their place for kstate why; empty if they are the same
-	Margin   string // before each line
-	Whole    bool   // also gives the commands of a series
+	Flags    string // flags that identify the cluster in kstate commands
+	WhyFlags string // if set, replaces Flags in kstate why commands
+	Margin   string // prefix for each line
+	Whole    bool   // also list the commands in an action's Series
 
 	said    map[RemedyKey]bool
 	printed map[string]bool // the commands of remedies with one step
 }
 
-// OrLabel stands before another way to the same goal.
+// OrLabel is the label for a remedy that is an alternative to the previous one.
 const OrLabel = "Or"
 
-// SeeAbove stands for a remedy that a text has given already.
+// SeeAbove is printed in place of a remedy that has already been shown.
 const SeeAbove = "(see the remedy above)"
 
 const remedyIndent = "     " // as wide as a label
 
-// Lines is a remedy with all its cases, or nil if it has been given already. Each line is a ResumesLine.
+// Lines formats r and its Else cases under the given label. Each line is a ResumesLine. It returns
+// nil if w has already formatted r.
 func (w *RemedyWriter) Lines(label string, r *Remedy) (lines []ExplanationLine) {
 	if w.said == nil {
 		w.said, w.printed = map[RemedyKey]bool{}, map[string]bool{}
@@ -75,7 +77,8 @@ func (w *RemedyWriter) oneCase(label string, r *Remedy) []ExplanationLine {
 	return lines
 }
 
-// Details are the lines below a title that has the remedy's words. They lack its other cases.
+// Details returns the lines to show below a title that already contains the remedy's description.
+// It omits the remedy's Else cases.
 func (w *RemedyWriter) Details(r *Remedy) []ExplanationLine { return w.body(r, len(r.Actions()) == 1) }
 
 // body has the price, the steps and the caveats. worded tells that the words of the only step have been given.

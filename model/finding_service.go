@@ -5,48 +5,51 @@ import (
 	"slices"
 )
 
-// Service is what the clients of a partition meet. A greater one is worse.
+// A Service describes how well a partition is serving its clients. Higher values are worse.
 type Service uint8
 
-// The services.
+// The service levels, from best to worst.
 const (
 	ServiceOK      Service = iota
-	ServiceAssumed         // it takes writes, unless min.insync.replicas, which is not known, is above the size of its ISR
+	ServiceAssumed         // accepts writes, unless the unknown min.insync.replicas exceeds the ISR size
 	ServiceUnknown
-	ServiceNoAcksAll // writes with acks=all are refused, or time out
-	ServiceRefused   // its leader refuses all clients
+	ServiceNoAcksAll // acks=all writes are rejected or time out
+	ServiceRefused   // the leader rejects all clients
 	ServiceOffline
 )
 
-// Services is the verdict on every partition of a cluster. It never changes. Its methods accept nil.
+// Services holds the service level of every partition in a cluster. It is immutable, and its
+// methods accept a nil receiver.
 type Services struct {
-	Topics   map[string]TopicService // without those that are entirely well
-	Troubled []string                // the topics that need attention, worst first
+	Topics   map[string]TopicService // by topic name; omits fully healthy topics
+	Troubled []string                // topics that need attention, worst first
 	Counts   ServiceCounts
 }
 
-// ServiceCounts counts partitions by their Service, except for ServiceOK.
+// ServiceCounts holds the number of partitions at each Service level. Partitions with ServiceOK
+// aren't counted.
 type ServiceCounts [ServiceOffline + 1]int
 
-// Refusing is how many have a leader, and take no write with acks=all.
+// Refusing returns the number of partitions that have a leader but don't accept acks=all writes.
 func (c ServiceCounts) Refusing() int { return c[ServiceNoAcksAll] + c[ServiceRefused] }
 
-// TopicService is the verdict on the partitions of a topic. Nothing is counted of one that is being deleted.
+// A TopicService summarizes the service levels of a topic's partitions. All counts are zero for a
+// topic that is being deleted.
 type TopicService struct {
-	Rank            int // its place in Services.Troubled, from 1; 0 if it has none
+	Rank            int // 1-based position in Services.Troubled; 0 if not listed
 	Counts          ServiceCounts
 	UnderReplicated int
-	FewestInSync    int                // the smallest ISR of the under-replicated partitions
-	Partitions      []PartitionService // sorted; without those that have ServiceOK
+	FewestInSync    int                // smallest ISR size among the under-replicated partitions
+	Partitions      []PartitionService // sorted; omits partitions with ServiceOK
 }
 
-// PartitionService is the verdict on one partition of a topic.
+// A PartitionService holds the service level of one partition in a topic.
 type PartitionService struct {
 	Partition int32
 	Service   Service
 }
 
-// Topic is zero for a topic that is entirely well.
+// Topic returns the summary for the named topic, or the zero value if the topic is fully healthy.
 func (s *Services) Topic(name string) TopicService {
 	if s == nil {
 		return TopicService{}
@@ -54,7 +57,8 @@ func (s *Services) Topic(name string) TopicService {
 	return s.Topics[name]
 }
 
-// Service is the verdict on a partition. a may be nil.
+// Service returns the service level of tp. It returns ServiceUnknown if a is nil or the partition
+// is unknown or being deleted.
 func (a *Attention) Service(tp TopicPartition) Service {
 	if a == nil || a.Services == nil || a.View.Partition(tp) == nil || a.View.IsQueued(tp.Topic) {
 		return ServiceUnknown
@@ -67,7 +71,8 @@ func (a *Attention) Service(tp TopicPartition) Service {
 	return list[i].Service
 }
 
-// InternalLast compares two topics so that Kafka's own come after the others. It is 0 for two of the same kind.
+// InternalLast compares two topic names so that Kafka's internal topics sort last. It returns 0 if
+// both or neither are internal.
 func InternalLast(a, b string) int {
 	switch {
 	case IsInternalTopic(a) == IsInternalTopic(b):

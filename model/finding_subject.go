@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Paths are the znodes of a subject.
+// Paths returns the paths of the znodes that describe the subject.
 func (s Subject) Paths() []string {
 	tp := TP(s.Topic, s.Partition)
 	switch s.Kind {
@@ -26,10 +26,11 @@ func (s Subject) Paths() []string {
 
 var subjectKindNames = [...]string{"", "topic", "partition", "replica", "broker", "leadership", "controller"}
 
-// String is the word on the command line.
+// String returns the kind's command-line name, such as "topic".
 func (k SubjectKind) String() string { return subjectKindNames[k] }
 
-// Name is the subject's own name: T, T-P, T-P@B, B, or nothing.
+// Name returns the subject's name, such as "orders" for a topic, "orders-0" for a partition,
+// "orders-0@3" for a replica or "3" for a broker. It returns "" for other kinds.
 func (s Subject) Name() string {
 	tp := TP(s.Topic, s.Partition)
 	switch s.Kind {
@@ -45,13 +46,13 @@ func (s Subject) Name() string {
 	return ""
 }
 
-// PartitionAsSubject is the subject that a partition is.
+// PartitionAsSubject returns the Subject that refers to tp.
 func PartitionAsSubject(tp TopicPartition) Subject {
 	return Subject{Kind: PartitionSubject, Topic: tp.Topic, Partition: tp.Partition}
 }
 
-// Arguments name the subject after "kstate why", quoted for a shell. A topic that begins with a dash
-// would pass for a flag, so it becomes the value of one.
+// Arguments returns the shell-quoted arguments that select the subject in a "kstate why" command. A
+// topic name that begins with a dash is passed with --topic so that it isn't mistaken for a flag.
 func (s Subject) Arguments() string {
 	switch {
 	case s.Name() == "":
@@ -69,7 +70,8 @@ func (s Subject) Arguments() string {
 	return text
 }
 
-// ParseSubject reads the name of a subject; the last two kinds have none.
+// ParseSubject parses the name of a subject of the given kind, in the format returned by
+// Subject.Name. The name is ignored for LeadershipSubject and ControllerSubject.
 func ParseSubject(kind SubjectKind, name string) (Subject, error) {
 	s := Subject{Kind: kind}
 	var err error
@@ -106,8 +108,9 @@ func parseBroker(text string) (int32, error) {
 	return int32(n), nil
 }
 
-// ReadZnodes reads znodes with one call, which do carries out. Those that don't exist are
-// Missing. Those that can't be read have an Err, and the first of these is also returned.
+// ReadZnodes reads the znodes at paths in a single Call, which it executes by calling do. A znode
+// that doesn't exist has Missing set, and one that can't be read has Err set. The first read error
+// is also returned.
 func ReadZnodes(do func(*Call) Result, purpose string, paths ...string) ([]Znode, error) {
 	out := make([]Znode, len(paths))
 	call := &Call{Purpose: purpose, Ops: make([]Op, len(paths))}
