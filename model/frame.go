@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Mode says who answers the controller.
+// A Mode says whether kstate runs its own controller, observes another one or replays a recording.
 type Mode string
 
 const (
@@ -13,79 +13,80 @@ const (
 	ObserveMode Mode = "observe"
 	AdminMode   Mode = "admin"
 	ControlMode Mode = "control"
-	ReplayMode  Mode = "replay" // of the journal of kstate's own controller
-	TraceMode   Mode = "trace"  // a replay of what another controller has left behind
+	ReplayMode  Mode = "replay" // replay of a journal recorded by kstate's own controller
+	TraceMode   Mode = "trace"  // replay reconstructed from another controller's logs or other traces
 )
 
-// Beside tells that the controller is the cluster's own, and kstate only watches it.
+// Beside reports whether kstate only observes the cluster's controller in mode m, instead of
+// running its own.
 func (m Mode) Beside() bool { return m == ObserveMode || m == AdminMode || m == TraceMode }
 
-// Replays tells that there is no present, only a past.
+// Replays reports whether mode m shows recorded history instead of a running cluster.
 func (m Mode) Replays() bool { return m == ReplayMode || m == TraceMode }
 
-// RunState is what the debugger's loop is doing.
+// A RunState says whether the debugger is running, paused or waiting.
 type RunState uint8
 
 const (
 	Running RunState = iota + 1
-	Paused           // before the step Frame.At, or between events
-	Waiting          // for the result of a step
+	Paused           // paused before the step in Frame.At, or between events
+	Waiting          // waiting for a step's result
 )
 
 var runStateNames = [...]string{"", "running", "paused", "waiting"}
 
-// String is the word on the status line.
+// String returns the state's name as shown on the status line.
 func (r RunState) String() string { return runStateNames[r] }
 
-// RoleState is what /controller says.
+// A RoleState is the status of the controller role, as shown by the /controller znode.
 type RoleState string
 
 const (
-	ControllerActive        RoleState = "active"         // ephemeral, names a registered broker
-	ControllerAbsent        RoleState = "absent"         // no /controller
-	ControllerNotRegistered RoleState = "not-registered" // ephemeral, the broker is not registered
-	ControllerPersistent    RoleState = "persistent"     // not ephemeral and not KRaft's: there is no controller
+	ControllerActive        RoleState = "active"         // the znode is ephemeral and names a registered broker or kstate
+	ControllerAbsent        RoleState = "absent"         // the znode doesn't exist
+	ControllerNotRegistered RoleState = "not-registered" // the znode is ephemeral but names an unregistered broker
+	ControllerPersistent    RoleState = "persistent"     // the znode is neither ephemeral nor KRaft's, so there is no controller
 	ControllerKRaft         RoleState = "kraft"          // a KRaft controller owns the cluster
-	ControllerUnparsable    RoleState = "unparsable"     // not a JSON object with brokerid
-	ControllerUnstable      RoleState = "unstable"       // elected many times a second, because none can start
-	ControllerUnknown       RoleState = "unknown"        // the source does not show it
+	ControllerUnparsable    RoleState = "unparsable"     // the znode isn't a JSON object with a brokerid field
+	ControllerUnstable      RoleState = "unstable"       // controllers are elected many times a second because none can start
+	ControllerUnknown       RoleState = "unknown"        // the data source doesn't show the controller's status
 )
 
-// ControllerStatus says who the controller is.
+// A ControllerStatus identifies the cluster's current controller.
 type ControllerStatus struct {
 	Status RoleState
-	ID     int32 // -1 if not known
-	Epoch  int32 // from /controller_epoch, -1 if missing
-	Self   bool  // this engine is the active controller
+	ID     int32 // -1 if unknown
+	Epoch  int32 // from /controller_epoch; -1 if missing
+	Self   bool  // kstate's own engine is the active controller
 }
 
-// Connection is the state of the connection to ZooKeeper, since a time in ms since 1970.
-// Heard is when the server last answered, so that the screen was right then; 0 if that is
-// not measured.
+// A Connection describes the ZooKeeper connection. Since is when it entered its current state.
+// Heard is when the server last responded, and so when the data was last known to be current, or 0
+// if not measured. Both are in Unix milliseconds.
 type Connection struct {
-	Session   int64 // its id
+	Session   int64 // session ID
 	Connected bool
 	Since     int64
 	Heard     int64
 	Text      string
-	Ensemble  *Ensemble // nil if the servers were not asked
+	Ensemble  *Ensemble // nil if the servers weren't queried
 }
 
-// Progress of loading a tree. Total is 0 if not known.
+// Progress describes how far loading the znodes has got. Total is 0 if unknown.
 type Progress struct {
 	Done, Total int
 	What        string
 }
 
-// PartitionEdge is a partition transition with its subject.
+// A PartitionEdge is a state transition of a particular partition.
 type PartitionEdge struct {
 	Edge[PartitionState]
 	Subject  TopicPartition
 	Refused  bool
-	Inferred bool // not certain
+	Inferred bool // inferred by observing another controller, so not certain
 }
 
-// ReplicaEdge is a replica transition with its subject.
+// A ReplicaEdge is a state transition of a particular replica.
 type ReplicaEdge struct {
 	Edge[ReplicaState]
 	Subject  Replica
@@ -93,18 +94,19 @@ type ReplicaEdge struct {
 	Inferred bool
 }
 
-// Edges are the transitions that the graphs highlight; nil if there is none.
+// Edges holds the last and next transitions, which the dashboard highlights in its state graphs.
+// Each may be nil.
 type Edges struct {
 	LastPartition, ProposedPartition *PartitionEdge
 	LastReplica, ProposedReplica     *ReplicaEdge
 }
 
-// Take notes a step, if it is a transition.
+// Take records r as the last partition or replica transition. It ignores records of any other kind.
 func (e *Edges) Take(r *Record) {
 	e.LastPartition, e.LastReplica = cmp.Or(partitionEdge(r), e.LastPartition), cmp.Or(replicaEdge(r), e.LastReplica)
 }
 
-// Before adds the next step.
+// Before returns a copy of e whose proposed transition is set from r, the next step.
 func (e Edges) Before(r *Record) Edges {
 	e.ProposedPartition, e.ProposedReplica = partitionEdge(r), replicaEdge(r)
 	return e
@@ -130,39 +132,39 @@ func replicaEdge(r *Record) *ReplicaEdge {
 	return nil
 }
 
-// OpenRequests are the requests in the open batch.
+// OpenRequests lists the unsent broker requests in the controller's current batch.
 type OpenRequests struct {
 	Machine Machine
-	Entries []BatchEntry // by broker, kind and partition; not more than are shown, see Total
+	Entries []BatchEntry // the first entries in sending order; Total counts them all
 	Total   int
 }
 
-// BatchEntry is one partition of one request of the open batch. For metadata Broker is
-// -1, because all receivers get the same.
+// A BatchEntry is one partition of one request in the controller's current batch. Broker is -1 for
+// UpdateMetadata, because every recipient gets the same request.
 type BatchEntry struct {
 	Broker int32
 	Kind   RequestKind
 	Text   string
 }
 
-// Channel is the queue of requests to one broker.
+// A Channel describes the controller's request queue for one broker.
 type Channel struct {
 	Broker    int32
 	Connected bool
-	Depth     int    // unanswered requests, with the one in flight
-	Head      string // the request in flight or next
-	HeadSince int64  // when it became the first, ms since 1970
-	Waited    int64  // how long it had waited behind others until then, ms
-	Sent      uint64 // requests queued since the channel was opened
+	Depth     int    // number of requests awaiting a response, including the one in flight
+	Head      string // the request that is in flight or will be sent next
+	HeadSince int64  // when Head reached the front of the queue, in Unix milliseconds
+	Waited    int64  // how long Head was queued before reaching the front, in milliseconds
+	Sent      uint64 // number of requests queued since the channel was opened
 }
 
-// SilentAfter is after how many ms without an answer a broker counts as silent. A request
-// about thousands of partitions needs less. Kafka's controller.socket.timeout.ms (30 s)
-// is longer.
+// SilentAfter is the number of milliseconds without a response after which a broker is considered
+// silent. It is enough for a request covering thousands of partitions, but shorter than Kafka's
+// controller.socket.timeout.ms (30 s).
 const SilentAfter = 10_000
 
-// Silent is for how many ms the first request has not been answered; 0 if that is less than
-// SilentAfter.
+// Silent returns how many milliseconds the first request has been waiting for a response at time
+// now, or 0 if that is less than SilentAfter.
 func (c *Channel) Silent(now int64) int64 {
 	if c.Depth == 0 || c.HeadSince <= 0 || now-c.HeadSince < SilentAfter {
 		return 0
@@ -170,8 +172,8 @@ func (c *Channel) Silent(now int64) int64 {
 	return now - c.HeadSince
 }
 
-// SilentDeleter is the connection to a broker that should delete a replica of the topic and
-// does not answer; nil if there is none. The controller waits for it as long as it is up.
+// SilentDeleter returns the channel to a broker that should be deleting a replica of topic but
+// isn't responding, or nil. The controller waits for such a broker as long as it is up.
 //
 // Deprecated: Attention.Deletions has all that blocks a deletion.
 func (f *Frame) SilentDeleter(topic string) *Channel {
@@ -193,21 +195,21 @@ func (f *Frame) SilentDeleter(topic string) *Channel {
 	return nil
 }
 
-// BrokerState is what is known of a broker. The last three exist only in a lab, which
-// knows its processes.
+// A BrokerState is a broker's liveness as far as kstate knows. BrokerKilled, BrokerDown and
+// BrokerRunning occur only in the lab, where kstate can see the broker processes.
 type BrokerState string
 
 const (
 	BrokerLive         BrokerState = "live"
 	BrokerShuttingDown BrokerState = "shutting-down"
-	BrokerDead         BrokerState = "dead"    // has replicas or leads, but is not registered
-	BrokerUnknown      BrokerState = "unknown" // the same under a KRaft controller: it may be up
-	BrokerKilled       BrokerState = "killed"  // still registered
-	BrokerDown         BrokerState = "down"    // its process does not run
-	BrokerRunning      BrokerState = "running" // its process runs, but the controller does not count it live
+	BrokerDead         BrokerState = "dead"    // has replicas or leads partitions, but isn't registered
+	BrokerUnknown      BrokerState = "unknown" // not registered but possibly up, as under a KRaft controller
+	BrokerKilled       BrokerState = "killed"  // the process has died but is still registered
+	BrokerDown         BrokerState = "down"    // the process isn't running
+	BrokerRunning      BrokerState = "running" // the process is running, but the controller doesn't consider it live
 )
 
-// Text is the state for people, who say up and down.
+// Text returns the state in everyday terms, such as "up" for BrokerLive and "down" for BrokerDead.
 func (s BrokerState) Text() string {
 	switch s {
 	case BrokerLive:
@@ -222,23 +224,23 @@ func (s BrokerState) Text() string {
 	return string(s)
 }
 
-// BrokerStatus is a broker as the lab or the tree knows it.
+// A BrokerStatus describes a broker's state and load for display.
 type BrokerStatus struct {
 	ID        int32
 	Epoch     int64 // 0 if not registered
 	State     BrokerState
 	Endpoints []string
-	Leads     int // partitions led
-	Replicas  int // replicas assigned
-	// Behavior of a lab's broker in words: silent, cut off from zookeeper, ...; empty if it
-	// behaves as it should.
+	Leads     int // number of partitions led
+	Replicas  int // number of replicas assigned
+	// Behavior describes how a lab broker is misbehaving, such as "silent". It is empty for a
+	// healthy broker.
 	Behavior string
-	BrokenBy []Command        // give another lab's broker that behavior
-	Lost     []TopicPartition // what a lab's broker has in failed log directories, even if the controller does not know
+	BrokenBy []Command        // commands that reproduce this broker's failures in another lab
+	Lost     []TopicPartition // a lab broker's replicas in failed log directories, even if the controller is unaware
 }
 
-// BrokerStatus is a broker as the controller remembers it: live, shutting-down or dead. In a
-// view of a tree, it can also be unknown.
+// BrokerStatus returns the status of the broker with the given ID. A broker that isn't registered
+// is BrokerDead, or BrokerUnknown if v doesn't show which brokers are down.
 func (v *View) BrokerStatus(id int32) BrokerStatus {
 	s := BrokerStatus{ID: id, State: BrokerDead, Leads: v.Leads(id), Replicas: v.Hosts(id)}
 	if !v.ShowsWhoIsDown() {
@@ -256,10 +258,11 @@ func (v *View) BrokerStatus(id int32) BrokerStatus {
 	return s
 }
 
-// ShowsWhoIsDown tells that a broker which is not live here is down. Otherwise nothing is known of it.
+// ShowsWhoIsDown reports whether a broker that isn't registered in v is known to be down. If not,
+// its state is unknown.
 func (v *View) ShowsWhoIsDown() bool { return !v.KRaft && !v.Unlisted }
 
-// BrokerStatuses lists the brokers that are registered or have replicas, by id.
+// BrokerStatuses returns the status of each broker that is registered or has replicas assigned, sorted by ID.
 func (v *View) BrokerStatuses() (out []BrokerStatus) {
 	ids := append(v.LiveOrShuttingDown(), v.Assigned()...)
 	slices.Sort(ids)
@@ -269,77 +272,80 @@ func (v *View) BrokerStatuses() (out []BrokerStatus) {
 	return out
 }
 
-// LogDir is a log directory of a broker, as its disk has it.
+// A LogDir describes the on-disk contents of one of a broker's log directories.
 type LogDir struct {
 	Path     string
 	Failed   bool
-	Logs     []TopicPartition // sorted
-	Deleting []string         // renamed to topic-partition.<id>-delete, but not deleted yet
+	Logs     []TopicPartition // the partitions stored in the directory, sorted
+	Deleting []string         // logs renamed to topic-partition.<id>-delete but not yet deleted
 }
 
-// Znode is a znode as read for the inspector.
+// A Znode is the result of reading one znode.
 type Znode struct {
 	Path    string
-	Data    []byte // nil for null data
+	Data    []byte // nil if the znode's data is null
 	Stat    Stat
 	Missing bool
-	Err     string // why it could not be read
+	Err     string // why the znode couldn't be read
 }
 
-// Inspection is the answer to the command Inspect.
+// An Inspection is the result of an Inspect command.
 type Inspection struct {
 	Subject Subject
-	Znodes  []Znode  // of the subject
-	Dirs    []LogDir // of a lab's broker
+	Znodes  []Znode  // the subject's znodes
+	Dirs    []LogDir // log directories, if the subject is a lab broker
 	At      int64
 
 	// The other fields are set only for Inspect.Tree. They name a row of the inspector's tree by its path.
 
-	// Now is the moment that was inspected, which may be a little older than the frame. Before is the one before the
-	// last step, or nil if that is not known. Their znodes have no secrets.
+	// Now is the inspected state, which may be slightly older than the frame. Before is the state
+	// before the last step, or nil if unknown. Secrets are masked in the znodes of both.
 	Now, Before *Moment
-	Record      int    // the one that follows Now
-	Since       int64  // the time of Before, in ms since 1970
-	NoZnodes    string // why Now has none
-	// Changed lists the children in or below which the two moments differ.
+	Record      int    // number of the history record that follows Now
+	Since       int64  // time of Before, in Unix milliseconds
+	NoZnodes    string // why Now has no znodes
+	// Changed maps a row's path to its children that differ, or have descendants that differ,
+	// between Before and Now.
 	Changed map[string][]string
-	Find    string   // as in the command
-	Found   []string // the first rows that match it
-	Matches int      // how many there are in all
-	// Index has the rows by state, and the counts of the changes. Like Moment.Checkpoint, it is opaque outside kstate.
+	Find    string   // the search text from Inspect.Find
+	Found   []string // the first rows that match Find
+	Matches int      // total number of matching rows
+	// Index groups the rows by state and counts the changes. Like Moment.Checkpoint, it is opaque
+	// outside kstate.
 	Index any
 }
 
-// Term is what a controller knows besides the cluster.
+// A Term holds the parts of a controller's state that aren't in its View.
 type Term struct {
-	Settings []string // key=value, those that influence what it does
+	Settings []string // configs that affect the controller's behaviour, as key=value
 	Watches  []WatchGroup
-	// UncleanElections counts them since the process started. Kafka: UncleanLeaderElectionsPerSec.
+	// UncleanElections counts unclean elections since the process started.
+	// Kafka: UncleanLeaderElectionsPerSec.
 	UncleanElections int
 }
 
-// WatchGroup are the controller's watches on one path, or on one kind of path. When they
-// fire, there is one of these events.
+// A WatchGroup summarizes the controller's ZooKeeper watches on one path or path pattern. Events
+// names the events that these watches can trigger.
 type WatchGroup struct {
-	Path   string // or a pattern: /brokers/topics/<topic>
-	Child  bool   // for the children of the path, not for the znode itself
+	Path   string // a path, or a pattern such as /brokers/topics/<topic>
+	Child  bool   // the watches are on the znode's children, not on the znode itself
 	Events string
 	Count  int
 }
 
-// StepZnodes are the znodes that the next Call writes, before and after.
+// StepZnodes lists the znodes that a step changes, with their contents before and after.
 type StepZnodes struct {
 	Position uint64
 	Changes  []ZnodeChange
 }
 
-// ZnodeChange is one write of the next step.
+// A ZnodeChange is one write to a znode, along with the znode's previous contents.
 type ZnodeChange struct {
 	Op     Op
 	Before Znode
 }
 
-// SubjectKind is what a Subject names.
+// A SubjectKind is the kind of entity that a Subject refers to.
 type SubjectKind uint8
 
 const (
@@ -348,12 +354,12 @@ const (
 	PartitionSubject
 	ReplicaSubject
 	BrokerSubject
-	LeadershipSubject // how leaders are spread over the brokers
+	LeadershipSubject // the distribution of leaders across brokers
 	ControllerSubject
 )
 
-// Subject is what can be inspected or explained: a topic, partition, replica or broker,
-// the controller, or the leadership.
+// A Subject identifies something that can be inspected or explained: a topic, partition, replica or
+// broker, the controller, or the leader distribution.
 type Subject struct {
 	Kind      SubjectKind
 	Topic     string
@@ -361,8 +367,8 @@ type Subject struct {
 	Broker    int32
 }
 
-// Notice is a message for the operator: the result of a command, a refusal, a warning.
-// Seq is one more for each.
+// A Notice is a message for the operator, such as a command's result, an error or a warning. Seq
+// increases by one with each notice.
 type Notice struct {
 	Seq   uint64
 	At    int64
@@ -370,12 +376,12 @@ type Notice struct {
 	Text  string
 }
 
-// Notices are the last few, oldest first. Frames may share them.
+// Notices holds the most recent notices, oldest first. Several frames may share the same slice.
 type Notices []Notice
 
 const noticesKept = 8
 
-// Seq is that of the newest one, or 0.
+// Seq returns the sequence number of the newest notice, or 0 if l is empty.
 func (l Notices) Seq() uint64 {
 	if len(l) == 0 {
 		return 0
@@ -383,12 +389,12 @@ func (l Notices) Seq() uint64 {
 	return l[len(l)-1].Seq
 }
 
-// Add adds one, at a time in ms since 1970.
+// Add appends a notice with time at, in Unix milliseconds. If the list is full, it drops the oldest notice.
 func (l *Notices) Add(at int64, level Level, text string) {
 	*l = append(slices.Clip((*l)[max(0, len(*l)+1-noticesKept):]), Notice{l.Seq() + 1, at, level, text})
 }
 
-// Take adds those of another list that are newer than seen, and moves seen on.
+// Take appends the notices in other whose Seq is greater than *seen, and advances *seen to the last of them.
 func (l *Notices) Take(other []Notice, seen *uint64) {
 	for _, n := range other {
 		if n.Seq > *seen {
@@ -398,164 +404,170 @@ func (l *Notices) Take(other []Notice, seen *uint64) {
 	}
 }
 
-// JournalStatus is the state of the recording.
+// A JournalStatus describes problems with writing the journal, the file that records the session.
 type JournalStatus struct {
-	Lost    uint64 // records that are missing
-	Failing string // why it cannot be written now; empty if it can
+	Lost    uint64 // number of records missing from the journal
+	Failing string // why writes are currently failing; empty if they aren't
 }
 
-// Following tells how well kstate can follow another process's controller, whose memory
-// it has to infer.
+// Following describes how well kstate is tracking a controller in another process, whose in-memory
+// state it has to infer.
 type Following struct {
 	On       bool
-	Why      string // why not
-	Diverged int    // partitions and znodes with which it has just done something unexpected
-	// Deletions is the progress of each topic that is being deleted. The states of its
-	// replicas are only there if On.
+	Why      string // why On is false
+	Diverged int    // number of partitions and znodes that the controller recently changed in unexpected ways
+	// Deletions holds the progress of each topic deletion. Replica states are included only if On is set.
 	Deletions map[string]DeletionProgress
 }
 
-// DeletionProgress is how far the deletion of a topic is, seen from outside.
+// DeletionProgress describes the progress of a topic deletion in an observed controller.
 type DeletionProgress struct {
-	State    string // queued, running, waiting, retrying
+	State    string // e.g. "queued", "running", "waiting" or "retrying"
 	Why      string
-	Replicas *[8]int // by ReplicaState, inferred; nil if not known
+	Replicas *[8]int // inferred replica counts, indexed by ReplicaState; nil if unknown
 }
 
-// Frame is all that a screen needs for one picture. It never changes after it was sent,
-// and a newer one replaces it.
+// A Frame holds everything that the dashboard needs to draw one screen. It is immutable once sent,
+// and each new frame replaces the previous one.
 type Frame struct {
 	Mode        Mode
 	ReadOnly    bool
-	Source      string      // the cluster's name: ZooKeeper's address with the chroot, a file, or that of a copy
-	Context     string      // the name under which the operator has saved this cluster; may be empty
-	ForkOf      *ForkOrigin // nil unless this lab is a copy
-	Address     string      // of ZooKeeper, for commands; empty if that is Source
-	Now         int64       // ms since 1970
+	Source      string      // the cluster's name: a ZooKeeper address with its chroot, a file name, or the name of a copy
+	Context     string      // the name under which the operator saved this cluster, if any
+	ForkOf      *ForkOrigin // the cluster that this lab was copied from; nil if it isn't a copy
+	Address     string      // ZooKeeper address to use in commands; empty if the same as Source
+	Now         int64       // the time that the frame shows, in Unix milliseconds
 	Run         RunState
-	StopReason  string  // why it is paused
-	Origin      *Origin // of At; nil if not known
+	StopReason  string  // why the controller is paused
+	Origin      *Origin // Kafka's call stack for the step in At; nil if unknown
 	Pace        Pace
 	Breakpoints []Breakpoint
-	Methods     []string // the calls that an Origin can have; nil if the source has no call stacks
-	Past        *Past    // nil if this is the present
-	// ContinuesAt is when a paused controller continues by itself if no command comes, in
-	// ms since 1970; 0 if it does not.
+	Methods     []string // the methods that can appear in an Origin; nil if the source has no call stacks
+	Past        *Past    // the point in history being shown; nil for the present
+	// ContinuesAt is when a paused controller will resume automatically if no command arrives, in
+	// Unix milliseconds, or 0 if it won't.
 	ContinuesAt int64
-	// PauseLimit is how long a pause for the operator's own request may last without a command, in ms; 0 if there is no limit.
+	// PauseLimit is how many milliseconds a pause for the operator's own request may last without a
+	// command, or 0 for no limit.
 	PauseLimit int64
-	// ContinuedAt is when the last pause ended by itself; 0 if the operator has paused or continued since.
+	// ContinuedAt is when the last pause ended automatically, in Unix milliseconds, or 0 if the
+	// operator has paused or resumed since.
 	ContinuedAt int64
-	// ContinuedBecause is what ended that pause, such as "broker 2 died"; empty if it timed out.
+	// ContinuedBecause is why the last pause ended automatically, such as "broker 2 died". It is
+	// empty after a timeout.
 	ContinuedBecause string
-	// Urgent is what waits behind a pause while clients suffer, such as "broker 2 is down"; empty if nothing does.
+	// Urgent describes any problem affecting clients that the pause leaves unhandled, such as
+	// "broker 2 is down".
 	Urgent string
-	// ClientWaits reports that another client's request cuts a pause short, so that only a step extends it.
+	// ClientWaits reports whether a waiting client has shortened the pause, so that only stepping extends it.
 	ClientWaits bool
-	// ClientRequest says what that client waits for, such as "to delete orders".
+	// ClientRequest describes what the waiting client wants, such as "to delete orders".
 	ClientRequest string
-	// DropsStep tells that at ContinuesAt the held step is dropped, not taken.
+	// DropsStep reports whether the pending step will be dropped instead of executed at ContinuesAt.
 	DropsStep bool
-	// Stepped are the deletions that the operator steps in control mode, or nil. Only a key deletes their logs, and any
-	// drop abandons them. Request is the same pointer unless the controller holds another request.
+	// Stepped describes the topic deletions that the operator is stepping through in control mode,
+	// or is nil. Their logs are deleted only on a keypress, and dropping any step abandons them.
+	// Request is the same pointer unless the controller is paused in another request.
 	Stepped *HeldRequest
-	// Erases reports whether the next step belongs to a phase that erases offsets or logs on real brokers.
+	// Erases reports whether the next step belongs to a phase that deletes offsets or logs on real brokers.
 	Erases     bool
-	ErasesLogs bool // that phase deletes the logs
-	// Registered has the broker epochs in ZooKeeper while brokers have come or gone and a held controller has not
-	// handled that; otherwise it is nil.
+	ErasesLogs bool // the next step belongs to a phase that deletes logs on real brokers
+	// Registered maps the brokers currently in ZooKeeper to their epochs. It is nil unless brokers
+	// have started or stopped and the paused controller hasn't handled the change yet.
 	Registered map[int32]int64
-	Gone       []int32      // the brokers that a drop would take out of the ISRs; see Withdrawal
-	Outdated   *Outdated    // nil unless the paused step is
-	Request    *HeldRequest // nil unless the paused controller is working on one
-	Dropped    *Notice      // about the last step that was dropped; nil before the first
-	Position   uint64       // of the next step; a StepBy has to name it
+	Gone       []int32      // brokers that dropping the step would remove from the ISRs; see Withdrawal
+	Outdated   *Outdated    // why the pending step has become harmful; nil if it hasn't
+	Request    *HeldRequest // the request that the paused controller is working on, or nil
+	Dropped    *Notice      // notice about the most recently dropped step, or nil
+	Position   uint64       // position of the next step, which a StepBy command must match
 	Connection Connection
 	Controller ControllerStatus
 	Progress   *Progress // nil if nothing is being loaded
-	// Alert is something that is wrong now, such as a controller that does not answer;
-	// empty if nothing is.
+	// Alert describes a current problem, such as an unresponsive controller. It is empty if there is none.
 	Alert string
-	// Following is nil if the controller is kstate's own.
+	// Following describes how well kstate is tracking an observed controller. It is nil for
+	// kstate's own controller.
 	Following *Following
-	Migration *Migration     // as an observer has seen it, for Attention; nil if there is none
-	Journal   *JournalStatus // nil if nothing is recorded
+	Migration *Migration     // the observed KRaft migration, used to build Attention; nil if there is none
+	Journal   *JournalStatus // nil if no journal is being recorded
 
-	View    *View // the controller's memory; in observe mode what the znodes show, with the inferred deletions
+	View    *View // the controller's in-memory state; in observe mode, the znodes' state plus inferred deletions
 	Brokers []BrokerStatus
-	// Attention is made beside the frames, and may be a moment older; nil until it is ready.
+	// Attention is computed in the background and may lag slightly behind the frame. It is nil
+	// until first ready.
 	Attention *Attention
-	Asking    *Asking // nil if the brokers can't be asked, as in a replay or the past
+	Asking    *Asking // status of broker polling; nil if brokers can't be queried, as in a replay or a past frame
 
-	Event    *QueuedEvent  // the running one
-	Queue    []QueuedEvent // the first ones
+	Event    *QueuedEvent  // the event being processed
+	Queue    []QueuedEvent // the first few queued events; QueueLen counts them all
 	QueueLen int
 	At       Step // the next step; nil if there is none
 	Edges    Edges
 	History  HistoryView
-	Resets   int // how often the history has begun anew
-	Doubts   int // how many parts of a replayed past are damaged or missing
-	// Summary is the conclusion of Kafka's logs, the same at each of their moments; nil for any other source.
+	Resets   int // number of times the history has been reset
+	Doubts   int // number of damaged or missing sections in a replayed recording
+	// Summary is the analysis of replayed Kafka logs, and is the same in every frame. It is nil for
+	// other sources.
 	Summary  []SummaryEntry
 	Open     *OpenRequests
 	Channels []Channel
-	// ReachedBy are the brokers that have sent a request to kstate's listener, in control mode.
+	// ReachedBy lists the brokers that have sent a request to kstate's listener in control mode.
 	ReachedBy []int32
 
 	Inspection  *Inspection
-	Explanation *Explanation // see the command Explain; nil until it is ready
-	StepZnodes  *StepZnodes  // is not used: Forecast has the writes of the next step
-	Forecast    *Forecast    // of the paused step; nil until it is ready
+	Explanation *Explanation // result of the Explain command; nil until ready
+	StepZnodes  *StepZnodes  // unused; see Forecast for the next step's writes
+	Forecast    *Forecast    // predicted effects of the pending step; nil until ready
 	Preview     *ElectionPreview
-	Drop        *DropPlan     // for PreviewDrop, or else for an outdated step in control mode; nil until it is ready
-	Plan        *Plan         // the last one; nil before the first
-	Planned     Command       // that the plan is for; may be nil
-	Outcome     *PlanProgress // of that plan; nil before the operator has agreed
+	Drop        *DropPlan     // result of PreviewDrop, or else the plan for an outdated step in control mode; nil until ready
+	Plan        *Plan         // the most recent plan, or nil
+	Planned     Command       // the command that Plan was made for; may be nil
+	Outcome     *PlanProgress // progress of Plan; nil until the operator confirms it
 	Notices     Notices
 
-	LeaderPreview *LeaderPlan    // see the command PreviewLeaders; nil until it is ready
-	Batches       *BatchProgress // of the last change of leaders; nil before the first
-	SavedOrder    *SavedOrder    // by the last balance or drain from this screen; nil if there was none
+	LeaderPreview *LeaderPlan    // result of the PreviewLeaders command; nil until ready
+	Batches       *BatchProgress // progress of the most recent leadership change, or nil
+	SavedOrder    *SavedOrder    // replica order saved by the last balance or drain in this dashboard, or nil
 
-	Settings   []SettingValue // of the controller, for the operator to change
-	Faults     []ArmedFault   // in the order in which they were armed
-	NoFaults   string         // why no faults may be injected; empty if they may
-	Held       []HeldAnswer   // by broker
-	Scenario   *Scenario      // of the lab; nil if there is none
-	Scenarios  []Scenario     // those that ResetLab can start, with name and title
-	Original   *Frame         // if this lab is a copy that Rehearse has made: the newest frame of what was copied
-	Copying    string         // how far such a copy is, while it is being made; Rehearse without On cancels it
-	ForkedAt   int            // the record of the Original before which the copy was made
-	ForkedView *View          // the View of the Original then
-	Znodes     Znodes         // at the time of View; nil in the past, or if they are not known
-	// Term is nil if the controller is not kstate's own.
+	Settings   []SettingValue // controller configs that the operator can change
+	Faults     []ArmedFault   // injected faults, oldest first
+	NoFaults   string         // why fault injection is unavailable; empty if it is available
+	Held       []HeldAnswer   // responses withheld by faults, sorted by broker
+	Scenario   *Scenario      // the lab's current scenario, or nil
+	Scenarios  []Scenario     // scenarios that ResetLab can start, with only Name and Title set
+	Original   *Frame         // latest frame of the original cluster, if this lab is a copy made by Rehearse
+	Copying    string         // progress text while Rehearse is making a copy; Rehearse without On cancels it
+	ForkedAt   int            // number of the record in Original before which the copy was made
+	ForkedView *View          // Original's View when the copy was made
+	Znodes     Znodes         // the znodes as of View; nil in a past frame or if unknown
+	// Term holds further state of kstate's own controller. It is nil for any other controller.
 	Term *Term
 }
 
-// SettingValue is a setting of the controller and its brokers. AtStart: brokers read it
-// only when they start.
+// A SettingValue is a config of the controller and its brokers. AtStart is set if brokers read it
+// only at startup.
 type SettingValue struct {
 	Name, Value string
 	AtStart     bool
 }
 
-// Scenario is a lab's exercise, and how far it is.
+// A Scenario describes a lab exercise and the operator's progress in it.
 type Scenario struct {
 	Name, Title string
-	Goal        string // a sentence
+	Goal        string // the goal in one sentence
 	Teaches     []string
 	Hints       []string
-	Solution    []string // its lines
+	Solution    []string // the lines of the scenario's solution
 	Goals       []GoalCheck
-	Ready       bool   // the situation is set up, so the goal may count as reached
-	Reached     bool   // all goals were true at the same time
-	Failed      string // the line of the setup that failed
-	Doing       string // the line that is being carried out; empty if it is the operator's turn
+	Ready       bool   // setup has finished, so the goal can count as reached
+	Reached     bool   // all Goals have held at the same time
+	Failed      string // the setup line that failed, if any
+	Doing       string // the scenario line being executed; empty while waiting for the operator
 }
 
-// GoalCheck is one condition of a scenario's goal.
+// A GoalCheck is the status of one condition in a scenario's goal.
 type GoalCheck struct {
 	Text  string
 	Holds bool
-	Found string // what was there
+	Found string // what the check actually found
 }

@@ -1,26 +1,26 @@
 package model
 
-// Asking is how the screen asks the brokers what ZooKeeper does not show.
+// Asking is the status of broker polling, which the dashboard uses to learn facts that aren't in ZooKeeper.
 type Asking struct {
 	On      bool
-	At      int64  // when the answers in use were asked for, in ms since 1970; 0 if there are none
-	Problem string // why some or all of them could not be asked; empty if there is none
+	At      int64  // when the current responses were requested, in Unix milliseconds; 0 if there are none
+	Problem string // why some or all brokers couldn't be queried; empty if there was no problem
 }
 
-// BrokerReport is what one broker has said of itself.
+// A BrokerReport summarizes the results of querying one broker.
 type BrokerReport struct {
-	Answers string // in one word: yes, stale, silent, unreachable, ...
-	Unfit   string // why it must not be made a leader; empty if nothing speaks against it
-	Disks   []Disk // nil if they are not known
-	Stopped bool   // it has answered at its address before, and no longer takes connections
-	// UnfitFor is Unfit for single partitions.
+	Answers string // whether the broker responds, e.g. "yes", "stale", "silent" or "unreachable"
+	Unfit   string // why the broker must not be made a leader; empty if there is no objection
+	Disks   []Disk // nil if unknown
+	Stopped bool   // the broker used to respond at its address but no longer accepts connections
+	// UnfitFor gives the reason why the broker must not lead a particular partition.
 	UnfitFor map[TopicPartition]string `json:"-"`
 }
 
-// Disk is that of one of a broker's log directories.
+// A Disk describes the disk that holds one of a broker's log directories.
 type Disk struct {
 	Failed        bool
-	Total, Usable int64 // in bytes; Total is not positive if they are not known
+	Total, Usable int64 // in bytes; Total is zero or negative if they are unknown
 }
 
 // TopicSize is the total size of a topic's replicas when the brokers were queried.
@@ -37,9 +37,9 @@ func (s TopicSize) String() string {
 	return "at least " + ByteSize(s.Bytes)
 }
 
-// LogEnds is where the logs of a partition ended when the brokers were asked.
+// LogEnds holds the log end offsets of a partition's replicas at the time the brokers were queried.
 type LogEnds struct {
 	ByBroker map[int32]int64
-	Loss     string // what an unclean election loses, in words; empty if that is not known
-	Best     int32  // the replica whose election loses least; only if Loss is known
+	Loss     string // describes what an unclean election would lose; empty if unknown
+	Best     int32  // the replica whose election would lose the least; valid only if Loss is set
 }

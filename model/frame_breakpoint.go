@@ -2,18 +2,18 @@ package model
 
 import "fmt"
 
-// Breakpoint stops a run before a record, or after a finding has appeared.
+// A Breakpoint pauses execution before a matching history record or after a matching finding appears.
 type Breakpoint struct {
-	ID      int    `json:"-"`                  // from 1
-	When    string `json:"when"`               // in the language of filters, over the fields of records
-	Count   int    `json:"count,omitempty"`    // it stops from this hit on
-	LogOnly bool   `json:"log_only,omitempty"` // it is reported, and never stops
+	ID      int    `json:"-"`                  // starts at 1
+	When    string `json:"when"`               // the condition, a filter expression over record fields
+	Count   int    `json:"count,omitempty"`    // the breakpoint takes effect from this hit onward
+	LogOnly bool   `json:"log_only,omitempty"` // report hits without pausing
 	Off     bool   `json:"off,omitempty"`
 	Hits    int    `json:"-"`
 }
 
-// String has its number and its condition.
+// String returns the breakpoint's ID and condition.
 func (b Breakpoint) String() string { return fmt.Sprintf("breakpoint %d: %s", b.ID, b.When) }
 
-// Stops tells that it can stop a run.
+// Stops reports whether b can pause execution, meaning that it is enabled and not log-only.
 func (b Breakpoint) Stops() bool { return !b.Off && !b.LogOnly }

@@ -2,62 +2,65 @@ package model
 
 import "math"
 
-// Command is what an operator wants kstate to do. The result is in the next frame; a
-// refusal is a Notice.
+// A Command is an instruction from the operator to kstate. Its result appears in a subsequent
+// Frame, and a rejected command produces a Notice.
 type Command interface{ command() }
 
 type (
-	// Pause pauses before the next step.
+	// Pause pauses the controller before its next step.
 	Pause struct {
-		Why          string `json:",omitempty"` // empty if the operator asks for it
-		AtBreakpoint bool   `json:"-"`          // a breakpoint on a finding asks for it
+		Why          string `json:",omitempty"` // the reason for pausing; empty if the operator requested it
+		AtBreakpoint bool   `json:"-"`          // the pause was triggered by a breakpoint on a finding
 	}
-	// Continue runs until something pauses it.
+	// Continue resumes the controller, which runs until it is paused again.
 	Continue struct {
-		// Seen is the frame that the operator saw, or nil. If it is set, the command erases no more of the stepped
-		// deletions than that frame has shown. If that is a frame of the past, the command only plays.
+		// Seen is the frame that the operator was looking at, or nil. If it is set, the command
+		// deletes no more of the topics in Frame.Stepped than that frame showed. If Seen is a past
+		// frame, the command only plays back the history.
 		Seen *Frame `json:"-"`
 	}
-	// StepBy takes the next step, and pauses before the following one of that grain (see
-	// Grain.StopsAt). Position is the step that the operator saw: the command is refused if the
-	// engine has moved on.
+	// StepBy executes the pending step and pauses again at the next boundary of the given Grain
+	// (see Grain.StopsAt). Position identifies the step that the operator saw. The command is
+	// rejected if the engine has already moved past that step.
 	StepBy struct {
 		Grain    Grain
 		Position uint64
 	}
-	// ChangePace chooses the next slower or faster Pace.
+	// ChangePace switches to the next slower or faster Pace.
 	ChangePace struct{ Slower bool }
-	// SetPace chooses the Pace of the controller.
+	// SetPace sets the controller's Pace.
 	SetPace struct{ Pace Pace }
-	// Travel moves the screen through the past by a grain. The controller goes on.
+	// Travel moves the dashboard backward or forward through the history by one Grain. It doesn't
+	// pause the controller.
 	Travel struct {
 		Grain Grain
 		Back  bool
-		Topic string // if set, phases and transitions of other topics are passed over
-		// Earliest is the record before which it does not go, counted from the first one ever: where the deletion
-		// of Topic begins.
+		Topic string // if set, skip the phases and transitions of other topics
+		// Earliest is the earliest record that Travel may move to, normally the start of Topic's
+		// deletion. Records are numbered from the first one ever added.
 		Earliest int
 	}
-	// LookAt shows the moment before a record, counted from the first one ever; or Now.
+	// LookAt shows the state just before the given history record, numbered from the first record
+	// ever added. A Record of Now returns to the present.
 	LookAt struct {
 		Record int
-		Time   int64 // ms since 1970, if a time between that record and the one before is meant
+		Time   int64 // optional time between Record and the previous record, in Unix milliseconds
 	}
-	// SetBreakpoint adds a breakpoint, or with an ID replaces or removes one.
+	// SetBreakpoint adds a breakpoint. If ID is set, it replaces or removes the existing breakpoint
+	// with that ID.
 	SetBreakpoint struct {
 		Breakpoint
 		Remove bool
 	}
 	// KillBroker kills a lab broker, like kill -9.
 	KillBroker struct{ Broker int32 }
-	// StartBroker starts a lab broker that is down, or with -1 a new one.
+	// StartBroker starts a stopped lab broker, or a new broker if Broker is -1.
 	StartBroker struct{ Broker int32 }
-	// ShutDownBroker stops a lab broker by controlled shutdown.
+	// ShutDownBroker stops a lab broker with a controlled shutdown.
 	ShutDownBroker struct{ Broker int32 }
-	// RestartBroker shuts a lab broker down if it is up, and starts it again.
+	// RestartBroker shuts down a lab broker if it is running, and then starts it again.
 	RestartBroker struct{ Broker int32 }
-	// CreateTopic creates a topic. Without an Assignment the replicas are spread over the
-	// live brokers.
+	// CreateTopic creates a topic. If Assignment is nil, the replicas are spread across the live brokers.
 	CreateTopic struct {
 		Topic             string
 		Partitions        int
@@ -65,146 +68,150 @@ type (
 		Assignment        [][]int32
 		Config            map[string]string
 	}
-	// AddPartitions gives a topic Total partitions. Without an Assignment the new
-	// replicas are spread over the live brokers.
+	// AddPartitions increases a topic's partition count to Total. If Assignment is nil, the new
+	// replicas are spread across the live brokers.
 	AddPartitions struct {
 		Topic      string
 		Total      int
-		Assignment [][]int32 // of the new partitions, in order
+		Assignment [][]int32 // replicas of the new partitions, in order
 	}
 	// DeleteTopic requests the deletion of a topic.
 	DeleteTopic struct{ Topic string }
-	// CancelDeletion keeps a topic that is to be deleted, as far as it is still there.
+	// CancelDeletion cancels a topic's pending deletion, keeping whatever hasn't been deleted yet.
 	CancelDeletion struct{ Topic string }
-	// Reassign moves a partition to other brokers, or with Cancel cancels the running move.
+	// Reassign reassigns a partition to the brokers in Target. If Cancel is set, it cancels the
+	// ongoing reassignment instead.
 	Reassign struct {
 		TopicPartition
 		Target []int32
 		Cancel bool
 	}
-	// ForceMove makes the lab's controller refuse an illegal transition. Legal ones are not
-	// tried.
+	// ForceMove makes the lab's controller attempt an illegal transition so that the operator can
+	// watch it being rejected. Legal transitions can't be forced.
 	ForceMove struct{ Transition }
-	// RunElection runs an election for the partitions of a scope.
+	// RunElection runs a leader election for the partitions in Scope.
 	RunElection struct {
 		Strategy Strategy
 		Scope    Scope
 	}
-	// PreviewElection computes the result of an election without running it. Without a Strategy it takes
-	// the one that helps, and if that is only needed outside the Scope, all partitions.
+	// PreviewElection computes the result of an election without running it. If Strategy is zero,
+	// it picks a strategy that would change some leaders. If only partitions outside Scope need an
+	// election, it also widens the scope to all partitions.
 	PreviewElection struct {
 		Strategy Strategy
 		Scope    Scope
-		// Stops previews all elections that follow if the Scope's broker fails, or with ControlledShutdownStrategy
-		// shuts down.
+		// Stops previews all the elections that would follow if the broker in Scope failed or, with
+		// ControlledShutdownStrategy, shut down.
 		Stops bool
-		// Move previews the election that ends this reassignment, which must not change afterwards. The result has only
-		// a MoveOutcome.
+		// Move previews the election that would complete this reassignment. The caller must not
+		// modify it afterwards. Only MoveOutcome is set in the result.
 		Move *Reassign `json:"-"`
 	}
-	// Inspect chooses what the inspector shows.
+	// Inspect selects what the dashboard's inspector shows. The result appears in Frame.Inspection.
 	Inspect struct {
 		Subject Subject
-		Tree    bool   // also asks for all of the controller's memory and all znodes, and for what the last step has changed
-		Grain   Grain  // the size of that step; 0 for EffectGrain
-		Find    string // a text to search the tree for
+		Tree    bool   // also load the controller's whole in-memory state, all znodes and the last step's changes
+		Grain   Grain  // the step size used to find those changes; 0 for EffectGrain
+		Find    string // text to search for in the tree
 	}
-	// Explain chooses what Frame.Explanation explains; NoSubject ends it.
+	// Explain selects the subject of Frame.Explanation. A Subject of kind NoSubject clears it.
 	Explain struct{ Subject Subject }
-	// AskBrokers starts or stops asking the brokers; see Frame.Asking.
+	// AskBrokers turns broker polling on or off. See Frame.Asking.
 	AskBrokers struct{ On bool }
-	// ResetLab starts the lab again from the beginning, or with one of Frame.Scenarios.
+	// ResetLab restarts the lab from scratch, optionally with one of Frame.Scenarios.
 	ResetLab struct {
 		Scenario string
-		Plain    bool `json:",omitempty"` // leave the present scenario, for the lab without one
+		Plain    bool `json:",omitempty"` // leave the current scenario and start a lab without one
 	}
-	// Rehearse copies the moment on the screen into a lab, and shows that. Without On it throws the
-	// copy away, and shows the cluster again.
+	// Rehearse copies the displayed cluster state into a lab and switches the dashboard to it. If
+	// On is false, it discards the copy and switches back to the original.
 	Rehearse struct{ On bool }
-	// Sequence gives commands to a lab, each when the one before is done. A refusal ends it.
+	// Sequence runs commands in the lab one after another, stopping at the first one that is rejected.
 	Sequence struct{ Commands []Command }
 
-	// RunUntil runs until a step whose line contains the pattern. The step before which the
-	// controller is paused already does not count.
+	// RunUntil runs the controller until it reaches a step whose text contains the pattern. The
+	// step at which the controller is already paused doesn't count.
 	RunUntil struct{ Step Pattern }
-	// InjectFault arms a fault. If it has a Position, it is for the step that the
-	// operator saw, and refused if the engine has moved on.
+	// InjectFault arms a fault. If Position is set, the fault targets the step that the operator
+	// saw, and the command is rejected if the engine has moved past that step.
 	InjectFault struct {
 		Fault    Fault
 		Position uint64
 	}
-	// ClearFault removes a fault, or with 0 all of them.
+	// ClearFault removes the fault with the given ID, or all faults if ID is 0.
 	ClearFault struct{ ID uint64 }
-	// ReleaseAnswers releases the answers of a broker, or with AnyBroker of all, that
-	// faults hold.
+	// ReleaseAnswers delivers the responses from Broker that faults are withholding. AnyBroker
+	// releases the responses of all brokers.
 	ReleaseAnswers struct{ Broker int32 }
 )
 
-// Now is the present, for LookAt.
+// Now is the LookAt.Record value that selects the present.
 const Now = math.MaxInt
 
-// Commands that only a lab can carry out.
+// Commands that simulate failures and client activity. Most of them work only in the lab.
 type (
-	// WriteZnode writes a znode as any client could. It is created with its parents, or set
-	// whatever its version. Delete deletes it, unless it has children.
+	// WriteZnode writes a znode as any ZooKeeper client could. It creates the znode and its parents
+	// if necessary, or else overwrites it regardless of version. If Delete is set, it deletes the
+	// znode instead, provided that it has no children.
 	WriteZnode struct {
 		Path   string
 		Data   []byte
 		Delete bool
 	}
-	// FailLogDir makes a log directory of a broker fail, by default the first good one.
+	// FailLogDir makes one of a broker's log directories fail. If Dir is empty, it picks the first
+	// healthy one.
 	FailLogDir struct {
 		Broker int32
 		Dir    string
 	}
-	// RepairLogDirs repairs the log directories of a broker, which needs a restart to use
-	// them.
+	// RepairLogDirs repairs a broker's failed log directories. The broker must be restarted before
+	// it uses them again.
 	RepairLogDirs struct{ Broker int32 }
-	// CutBroker cuts a broker off from another side.
+	// CutBroker cuts a broker's network connection to ZooKeeper or to the controller.
 	CutBroker struct {
 		Broker int32
 		From   Side
 	}
-	// HealBroker makes a broker reachable again, and behave as it should.
+	// HealBroker restores a broker's connectivity and normal behaviour.
 	HealBroker struct{ Broker int32 }
-	// SetBehavior makes a broker behave in this way.
+	// SetBehavior changes how a lab broker behaves.
 	SetBehavior struct {
 		Broker   int32
 		Behavior Behavior
 	}
-	// FillDisk puts other files on the disks of a broker, which take this share of each.
+	// FillDisk fills the given percentage of each of a broker's disks with unrelated files.
 	FillDisk struct {
 		Broker  int32
 		Percent int
 	}
-	// Produce writes records to a partition, as a producer with acks=1 does. Each has Size bytes.
+	// Produce writes records of Size bytes each to a partition, like a producer with acks=1.
 	Produce struct {
 		TopicPartition
 		Records, Size int
 	}
-	// ExpireSession ends the ZooKeeper session of a broker, or with -1 of the controller.
+	// ExpireSession expires a broker's ZooKeeper session, or the controller's if Broker is -1.
 	ExpireSession struct{ Broker int32 }
-	// MoveController deletes /controller, so that another one is elected.
+	// MoveController deletes the /controller znode to force a new controller election.
 	MoveController struct{}
-	// RestartController ends the controller's process at once and starts it again.
+	// RestartController stops the controller abruptly and starts it again.
 	RestartController struct{}
-	// RivalTakesOver: another process becomes the controller, which this one has not
-	// noticed. The other does nothing.
+	// RivalTakesOver makes another process the controller without kstate's controller noticing. The
+	// rival does no work.
 	RivalTakesOver struct{}
-	// RivalLeaves: that process ends.
+	// RivalLeaves stops the rival controller started by RivalTakesOver.
 	RivalLeaves struct{}
-	// ChangeSetting changes a setting of a topic, or without Topic of all brokers and the
-	// controller. Unset restores the default.
+	// ChangeSetting changes a topic's config or, if Topic is empty, a config of all brokers and the
+	// controller. Unset restores the default value.
 	ChangeSetting struct {
 		Topic, Name, Value string
 		Unset              bool
 	}
 )
 
-// DefaultRecordSize is the Size of Produce if a scenario names none.
+// DefaultRecordSize is the value of Produce.Size when a scenario doesn't specify one.
 const DefaultRecordSize = 100
 
-// Side is from whom a broker is cut off.
+// A Side is the peer that CutBroker disconnects a broker from.
 type Side string
 
 const (
@@ -212,30 +219,31 @@ const (
 	ControllerSide Side = "controller"
 )
 
-// Behavior is how a broker of the lab behaves.
+// A Behavior is a way in which a lab broker works or misbehaves.
 type Behavior string
 
 const (
-	Well     Behavior = "well"     // as it should
-	Silent   Behavior = "silent"   // carries out the controller's requests, but never answers
-	Refusing Behavior = "refusing" // accepts no connections
-	Lagging  Behavior = "lagging"  // does not replicate
-	// Frozen accepts connections, and does nothing else. It stays registered.
+	Well     Behavior = "well"     // works normally
+	Silent   Behavior = "silent"   // executes the controller's requests but never responds
+	Refusing Behavior = "refusing" // refuses connections
+	Lagging  Behavior = "lagging"  // doesn't replicate
+	// Frozen accepts connections and stays registered, but does nothing else.
 	Frozen Behavior = "frozen"
-	// Misadvertised registers an address for clients at which nobody listens.
+	// Misadvertised advertises a client address on which nothing is listening.
 	Misadvertised Behavior = "misadvertised"
-	// Denying answers clients as if they had no ACLs.
+	// Denying rejects client requests as if no ACL allowed them.
 	Denying Behavior = "denying"
 )
 
-// Behaviors lists them.
+// Behaviors lists every Behavior.
 var Behaviors = []Behavior{Well, Silent, Refusing, Lagging, Frozen, Misadvertised, Denying}
 
-// Scope says for which partitions an election is: one, those of a topic, those with a
-// replica on a broker, or all.
+// A Scope selects the partitions for an election: a single partition, a topic's partitions, the
+// partitions with a replica on a given broker, or all partitions.
 type Scope struct {
-	Subject Subject // NoSubject: all partitions
-	// OnlyOffline narrows an election by OfflineStrategy down to the partitions for which Kafka would use it.
+	Subject Subject // kind NoSubject selects all partitions
+	// OnlyOffline restricts the scope to offline partitions, the ones for which Kafka would use
+	// OfflineStrategy.
 	OnlyOffline bool `json:"-"`
 }
 

@@ -7,8 +7,7 @@ import (
 	"strings"
 )
 
-// CommandText is the command in the language of scenarios; empty if that has no word for
-// it.
+// CommandText returns c as a line in the scenario language, or "" if the language has no equivalent.
 func CommandText(c Command) string {
 	switch c := c.(type) {
 	case KillBroker:
@@ -154,8 +153,8 @@ var symptoms = map[Behavior]string{
 	Denying:       "denies all clients access",
 }
 
-// Symptom says what a command does to a broker of the lab, to follow the broker's name: "refuses
-// connections". It is empty for commands that break no broker.
+// Symptom returns a phrase that describes c's effect on a lab broker and can follow the broker's name, such
+// as "refuses connections". It returns "" for commands other than SetBehavior, CutBroker and FillDisk.
 func Symptom(c Command) string {
 	switch c := c.(type) {
 	case SetBehavior:

@@ -6,24 +6,24 @@ import (
 	"strings"
 )
 
-// Fault is a failure that waits for its moment: when Match comes true for the n-th time,
-// Effect happens. It is data, so that scenarios, keys and the simulation share it.
+// A Fault is a failure to inject. Its Effect is triggered on the Nth occurrence of whatever Match describes.
+// Faults are plain data so that scenarios, the dashboard and the random simulation can share them.
 type Fault struct {
 	Match  FaultMatch
 	Effect FaultEffect
 }
 
-// FaultPoint is where a fault strikes.
+// A FaultPoint is the point at which a fault is triggered.
 type FaultPoint uint8
 
 const (
-	AtOp     FaultPoint = iota + 1 // an operation on ZooKeeper
+	AtOp     FaultPoint = iota + 1 // a ZooKeeper operation
 	AtSend                         // a request about to be queued for a broker
-	AtAnswer                       // a broker's answer to a request, before the controller has it
-	AtStep                         // any step, by its line in the log
+	AtAnswer                       // a broker's response, before it reaches the controller
+	AtStep                         // any step, matched by its log text
 )
 
-// OpMatch says which operations on ZooKeeper a fault strikes.
+// An OpMatch selects the kinds of ZooKeeper operation that trigger a fault.
 type OpMatch string
 
 const (
@@ -39,10 +39,10 @@ const (
 
 const everyTime = "every" // in a fault's text
 
-// OpMatches lists the words of OpMatch.
+// OpMatches lists every OpMatch value.
 var OpMatches = []OpMatch{AnyWrite, AnyRead, GetOp, ExistsOp, ListOp, CreateOp, SetOp, DeleteOp}
 
-// Has tells whether it includes an operation.
+// Has reports whether m matches operations of kind k.
 func (m OpMatch) Has(k OpKind) bool {
 	switch m {
 	case AnyRead:
@@ -53,55 +53,55 @@ func (m OpMatch) Has(k OpKind) bool {
 	return string(m) == k.String()
 }
 
-// EveryTime in FaultMatch.Nth lets the fault strike each time.
+// EveryTime is the FaultMatch.Nth value that triggers a fault on every match.
 const EveryTime = -1
 
-// AnyBroker in FaultMatch.Broker.
+// AnyBroker matches every broker in FaultMatch.Broker and ReleaseAnswers.Broker.
 const AnyBroker int32 = -1
 
-// FaultMatch says when a fault strikes.
+// A FaultMatch specifies when a fault is triggered.
 type FaultMatch struct {
 	At      FaultPoint
-	Op      OpMatch     // AtOp
-	Path    Pattern     // AtOp
-	Broker  int32       // AtSend, AtAnswer: or AnyBroker
-	Request RequestKind // AtSend, AtAnswer: or 0 for any
-	Text    Pattern     // AtStep: part of the step's line
-	Nth     int         // at which match it strikes, from 1, or EveryTime
+	Op      OpMatch     // for AtOp, the kind of operation
+	Path    Pattern     // for AtOp, the znode path
+	Broker  int32       // for AtSend and AtAnswer, a broker ID or AnyBroker
+	Request RequestKind // for AtSend and AtAnswer, the request kind or 0 for any
+	Text    Pattern     // for AtStep, a pattern to find in the step's text
+	Nth     int         // which match triggers the fault, counting from 1, or EveryTime
 }
 
-// EffectKind is what a fault does.
+// An EffectKind is the kind of failure that a fault causes.
 type EffectKind uint8
 
 const (
-	AnswerCode     EffectKind = iota + 1 // AtOp: ZooKeeper answers Code, and the operation is not done
-	FenceFails                           // AtOp: the check of /controller_epoch fails, as if there were another controller
-	LeavesDirty                          // AtOp: as FenceFails, while a batch has unsent requests, which then stay in it
-	LostBefore                           // AtOp: the connection breaks before ZooKeeper gets it; it is sent again
-	LostAfter                            // AtOp: the connection breaks between the operation and its answer; it is sent again
-	ExpiresSession                       // AtOp: the session ends before it
-	DropAnswer                           // AtAnswer: the connection breaks instead of the answer; the request is sent again
-	DelayAnswer                          // AtAnswer: it comes Millis later, and so do later requests
-	HoldAnswer                           // AtAnswer: it waits for ReleaseAnswers, and so do later requests
-	ErrorAnswer                          // AtAnswer: it has Error, in each partition if there are any
-	DoFirst                              // anywhere: Do is done first
+	AnswerCode     EffectKind = iota + 1 // AtOp: ZooKeeper returns Code without performing the operation
+	FenceFails                           // AtOp: the /controller_epoch check fails, as if another controller had taken over
+	LeavesDirty                          // AtOp: like FenceFails, but leaves unsent requests in the current batch
+	LostBefore                           // AtOp: the connection breaks before ZooKeeper receives the operation, which is retried
+	LostAfter                            // AtOp: the connection breaks after ZooKeeper performs the operation, which is retried
+	ExpiresSession                       // AtOp: the session expires just before the operation
+	DropAnswer                           // AtAnswer: the connection breaks before the response arrives, and the request is retried
+	DelayAnswer                          // AtAnswer: the response and the requests behind it are delayed by Millis
+	HoldAnswer                           // AtAnswer: the response and the requests behind it wait for ReleaseAnswers
+	ErrorAnswer                          // AtAnswer: the response carries Error, for each partition if it has any
+	DoFirst                              // any point: the command in Do runs first
 )
 
-// FaultEffect is what happens then.
+// A FaultEffect specifies what happens when a fault is triggered.
 type FaultEffect struct {
 	Kind   EffectKind
 	Code   Code
 	Error  KafkaError
 	Millis int64
-	Do     Command // see CanBeFault
+	Do     Command // the command for DoFirst; must satisfy CanBeFault
 }
 
-// FaultCodes are the codes that a fault can answer with. SESSIONEXPIRED is not among
-// them, because it does not concern a single operation: see ExpiresSession.
+// FaultCodes lists the ZooKeeper error codes that a fault can return. It omits SESSIONEXPIRED,
+// which affects more than a single operation. Use ExpiresSession for that.
 var FaultCodes = []Code{CodeNoNode, CodeNodeExists, CodeBadVersion, CodeNotEmpty, CodeNoAuth}
 
-// CanBeFault tells whether a fault can carry out this command: it must be done at once,
-// and without the controller, which waits meanwhile.
+// CanBeFault reports whether a fault can run c. The command must complete immediately and without
+// the controller's help, because the controller is blocked while it runs.
 func CanBeFault(c Command) bool {
 	switch c.(type) {
 	case KillBroker, FailLogDir, CutBroker, HealBroker, SetBehavior, ExpireSession, WriteZnode, RivalTakesOver, RivalLeaves, MoveController, DeleteTopic:
@@ -110,7 +110,7 @@ func CanBeFault(c Command) bool {
 	return false
 }
 
-// Check says what is wrong with a fault; nil if it is possible.
+// Check returns an error if the fault is invalid.
 func (f *Fault) Check() error {
 	m, e := &f.Match, &f.Effect
 	if m.Nth == 0 || m.Nth < EveryTime {
@@ -141,14 +141,15 @@ func (f *Fault) Check() error {
 	return nil
 }
 
-// Hits tells whether the fault strikes at the n-th match, from 1.
+// Hits reports whether the nth match, counting from 1, triggers the fault.
 func (m *FaultMatch) Hits(n int) bool { return m.Nth == EveryTime || m.Nth == n }
 
-// Spent tells whether the fault cannot strike after the n-th match.
+// Spent reports whether the fault can no longer be triggered after n matches.
 func (m *FaultMatch) Spent(n int) bool { return m.Nth != EveryTime && n >= m.Nth }
 
-// OpIs tells whether an operation matches. FenceFails needs a fence, and LeavesDirty a
-// batch with unsent requests.
+// OpIs reports whether op, an operation in c, matches the fault. FenceFails and LeavesDirty match
+// only fenced writes. LeavesDirty also requires unsent, which says that the current batch has
+// unsent requests.
 func (f *Fault) OpIs(c *Call, op *Op, unsent bool) bool {
 	if f.Match.At != AtOp || !f.Match.Op.Has(op.Kind) || !f.Match.Path.Is(op.Path) {
 		return false
@@ -163,12 +164,12 @@ func (f *Fault) OpIs(c *Call, op *Op, unsent bool) bool {
 	return unsent && c.Fenced && !c.Atomic && op.Kind.Writes()
 }
 
-// AnswerIs tells whether an answer matches.
+// AnswerIs reports whether m matches broker's response to a request of kind k.
 func (m *FaultMatch) AnswerIs(broker int32, k RequestKind) bool {
 	return m.At == AtAnswer && (m.Broker == AnyBroker || m.Broker == broker) && (m.Request == 0 || m.Request == k)
 }
 
-// StepIs tells whether a step matches, for AtSend or AtStep.
+// StepIs reports whether m matches step s. Only AtSend and AtStep faults can match a step.
 func (m *FaultMatch) StepIs(s Step) bool {
 	switch m.At {
 	case AtSend:
@@ -180,10 +181,10 @@ func (m *FaultMatch) StepIs(s Step) bool {
 	return false
 }
 
-// String is the fault in the language of scenarios: first the match, then the effect.
+// String returns the fault in scenario syntax, with the match followed by the effect.
 func (f *Fault) String() string { return f.Match.String() + " " + f.Effect.String() }
 
-// String is as in scenarios: 2nd write /brokers/topics/*
+// String returns the match in scenario syntax, such as "2nd write /brokers/topics/*".
 func (m *FaultMatch) String() string {
 	what := ""
 	broker := "any broker"
@@ -213,7 +214,7 @@ func (m *FaultMatch) String() string {
 	return Ordinal(m.Nth) + " " + what
 }
 
-// String is as in scenarios: answers BADVERSION, lost after, ...
+// String returns the effect in scenario syntax, such as "answers BADVERSION" or "lost after".
 func (e *FaultEffect) String() string {
 	switch e.Kind {
 	case AnswerCode:
@@ -242,7 +243,7 @@ func (e *FaultEffect) String() string {
 	return "no effect"
 }
 
-// Ordinal is 1st, 2nd, 3rd, 4th, ...
+// Ordinal formats n as an English ordinal, such as "1st" or "22nd".
 func Ordinal(n int) string {
 	suffix := "th"
 	if n%100 < 11 || n%100 > 13 {
@@ -258,7 +259,7 @@ func Ordinal(n int) string {
 	return strconv.Itoa(n) + suffix
 }
 
-// QuoteWord is a text as one word of a scenario, with quotes if necessary.
+// QuoteWord returns s as a single word in the scenario language, quoting it if necessary.
 func QuoteWord(s string) string {
 	if s == "" || strings.ContainsAny(s, " \t\"#\\") || strconv.Quote(s) != `"`+s+`"` {
 		return strconv.Quote(s)
@@ -266,8 +267,8 @@ func QuoteWord(s string) string {
 	return s
 }
 
-// ArmedFault is a fault that was injected. Seen counts the matches, and Hit how often it
-// struck. It stays until it is cleared.
+// An ArmedFault is an injected fault and its statistics. Seen counts its matches, and Hit counts
+// how often it was triggered. It remains listed until it is cleared.
 type ArmedFault struct {
 	ID    uint64
 	Fault Fault
@@ -276,9 +277,9 @@ type ArmedFault struct {
 	Spent bool
 }
 
-// HeldAnswer is a broker's answer that a fault holds.
+// A HeldAnswer describes a broker response that a fault is withholding from the controller.
 type HeldAnswer struct {
 	Broker  int32
 	Request string
-	Since   int64 // ms since 1970
+	Since   int64 // in Unix milliseconds
 }

@@ -1,18 +1,20 @@
 package model
 
-// PreviewStep chooses the size of the step that Frame.Forecast describes. Until it is given, that is EffectGrain.
+// PreviewStep is the command that sets the step size for Frame.Forecast. The default is EffectGrain.
 type PreviewStep struct{ Grain Grain }
 
 func (PreviewStep) command() {}
 
-// Forecast is what a StepBy does on a copy of the paused controller and its znodes.
+// A Forecast predicts the effects of a StepBy command by running it on a copy of the paused
+// controller and its znodes.
 type Forecast struct {
 	Step StepBy
-	// Records begin with the held step. Those that follow a read which has not been made yet are Inferred. A long step
-	// has all its writes and requests, but of its later transitions and decisions only the first of each kind.
+	// Records holds the predicted steps, starting with the pending one. Records that follow a
+	// ZooKeeper read that hasn't happened yet are marked Inferred. A long forecast keeps all writes
+	// and requests, but only the first of each kind among its later transitions and decisions.
 	Records []Record
-	// Repeats counts the transitions that are left out, by the index of the record that has the same phase, edge, topic
-	// and broker.
+	// Repeats counts the transitions omitted from Records. It is keyed by the index of the record
+	// with the same phase, edge, topic and broker.
 	Repeats map[int]int
-	Unknown string // why the records end early; empty if they are complete
+	Unknown string // why the forecast ends early; empty if it is complete
 }

@@ -2,14 +2,14 @@ package model
 
 import "time"
 
-// ForkOrigin is what a lab is a copy of.
+// A ForkOrigin identifies the cluster that a lab was copied from and the time of the copy.
 type ForkOrigin struct {
-	Source string // of the first original, if that was itself a copy
-	At     int64  // ms since 1970
+	Source string // the cluster's name; for a copy of a copy, that of the first original
+	At     int64  // in Unix milliseconds
 }
 
-// Time is At, as the screen shows it.
+// Time returns o.At formatted in UTC for display.
 func (o *ForkOrigin) Time() string { return time.UnixMilli(o.At).UTC().Format("2006-01-02 15:04:05Z") }
 
-// String is the name of the copy.
+// String returns the copy's display name, which includes its source and time.
 func (o *ForkOrigin) String() string { return "COPY of " + o.Source + " at " + o.Time() }

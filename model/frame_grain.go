@@ -2,33 +2,36 @@ package model
 
 import "slices"
 
-// Grain says how large the steps of the debugger are.
+// A Grain is a step size for the debugger.
 type Grain uint8
 
 const (
 	EventGrain Grain = iota + 1
 	BatchGrain
 	TransitionGrain
-	NoteGrain // log lines, marks and the verdicts of elections
+	NoteGrain // log lines, topic deletion marks and election results
 	IOGrain
-	// PhaseGrain is all subjects that go to one state, one after the other in one event. No single step has it.
+	// PhaseGrain steps over a run of consecutive transitions to the same state within one event. No
+	// Step has this grain.
 	PhaseGrain
-	// StopGrain is for Travel: places where the controller paused, or a breakpoint matches.
+	// StopGrain is used with Travel to move between the points where the controller paused or a
+	// breakpoint matches.
 	StopGrain
-	// EffectGrain is a phase with its writes and requests. It stops after the phase's reads and decisions, and before
-	// its first effect (Record.IsEffect). PhaseGrain stops before the first transition, when ZooKeeper may be written.
-	// Reorders of replicas that follow each other in one event are one phase. A StepBy of this grain passes the leaders' ISR
-	// reports that it meets, see Record.Passed.
+	// EffectGrain steps over a phase together with its writes and requests. It stops after the
+	// phase's reads and decisions but before its first effect (see Record.IsEffect), whereas
+	// PhaseGrain stops at the first transition, by which time ZooKeeper may already have been
+	// written. Consecutive replica reorders within one event count as one phase. A StepBy with this
+	// grain doesn't stop for ISR changes reported by leaders (see Record.Passed).
 	EffectGrain
 )
 
 var grainNames = [...]string{"", "event", "batch", "transition", "note", "I/O", "phase", "stop", "phase"}
 
-// String is the word on the screen.
+// String returns the grain's name as shown on the dashboard.
 func (g Grain) String() string { return grainNames[g] }
 
-// StopsAt tells whether stepping by this grain pauses before a record. before is the phase of the
-// transition before it.
+// StopsAt reports whether stepping by g pauses before r. The before argument is the phase of the
+// preceding transition.
 func (g Grain) StopsAt(r *Record, before Phase) bool {
 	switch {
 	case r.Step == nil || g == StopGrain:
@@ -43,29 +46,30 @@ func (g Grain) StopsAt(r *Record, before Phase) bool {
 	return r.Step.Grain() <= g
 }
 
-// Phase is what the transitions of one phase have in common. The state that they leave is no part of
-// it: a batch takes its members by name, so it would fall into many small phases.
+// A Phase identifies a group of transitions that move partitions or replicas to the same state in
+// one event. It ignores the states they come from, because a batch is processed in name order and
+// would otherwise split into many small phases.
 type Phase struct {
 	event uint64
 	kind  effectKind
 }
 
-// IsTransition tells whether a partition or replica changes its state, or is refused to.
+// IsTransition reports whether r is a partition or replica state transition, including a rejected one.
 func (r *Record) IsTransition() bool { return r.Step != nil && r.Step.Grain() == TransitionGrain }
 
-// Phase is that of a transition.
+// Phase returns the phase of r, which should be a transition.
 func (r *Record) Phase() Phase {
 	k, _ := effectOf(r.Step)
 	k.from = 0
 	return Phase{r.EventSeq, k}
 }
 
-// Pace is how many transitions are taken in a second; 0 for as many as possible.
+// A Pace is the controller's speed limit in transitions per second. Zero means full speed.
 type Pace int
 
 var paces = []Pace{1, 2, 5, 20, 0}
 
-// Changed is the next slower or faster pace, if there is one.
+// Changed returns the next slower or faster pace as requested by c, or p if there is none.
 func (p Pace) Changed(c ChangePace) Pace {
 	if c.Slower {
 		return paces[max(slices.Index(paces, p)-1, 0)]
@@ -73,7 +77,7 @@ func (p Pace) Changed(c ChangePace) Pace {
 	return paces[min(slices.Index(paces, p)+1, len(paces)-1)]
 }
 
-// String says it in words.
+// String returns a description such as "5 transitions per second" or "full speed".
 func (p Pace) String() string {
 	if p == 0 {
 		return "full speed"

@@ -2,31 +2,32 @@ package model
 
 import "slices"
 
-// Health counts the partitions that need attention. Those of topics that are being deleted
-// are not among them.
+// Health counts the partitions that need attention, excluding those of topics that are being deleted.
 type Health struct {
-	Offline         int `json:"offline"`              // without a leader that is up
-	UnderReplicated int `json:"under_replicated"`     // online, but with replicas that are out of sync
-	UnderMinISR     int `json:"under_min_isr"`        // online, but producers with acks=all are refused
-	NotPreferred    int `json:"leader_not_preferred"` // online, but led by another replica than the first
+	Offline         int `json:"offline"`              // partitions with no live leader
+	UnderReplicated int `json:"under_replicated"`     // online partitions with out-of-sync replicas
+	UnderMinISR     int `json:"under_min_isr"`        // online partitions that reject acks=all writes
+	NotPreferred    int `json:"leader_not_preferred"` // online partitions not led by their preferred replica
 }
 
 // The following are for assigned partitions.
 
-// IsUnknown tells that nothing shows the partition's state, as under a KRaft controller.
+// IsUnknown reports whether there is no information about the partition's state, as can happen
+// under a KRaft controller.
 func (p *Partition) IsUnknown() bool { return p.State == NoPartitionState && p.Unreadable == "" }
 
-// IsUnseen tells that ZooKeeper has not shown the partition's state, as for lack of permission.
+// IsUnseen reports whether ZooKeeper didn't return the partition's state znode, for example because
+// access was denied.
 func (p *Partition) IsUnseen() bool { return p.unseen }
 
-// IsOnline tells that the partition serves producers and consumers.
+// IsOnline reports whether the partition is online and can serve producers and consumers.
 func (p *Partition) IsOnline() bool { return p.State == OnlinePartition && p.Leadership != nil }
 
-// IsOffline tells that it is known not to serve them.
+// IsOffline reports whether the partition is known not to be online.
 func (p *Partition) IsOffline() bool { return !p.IsOnline() && !p.IsUnknown() && !p.IsUnseen() }
 
-// IsUnderReplicated tells that it is online, with fewer replicas in sync than it has. Observers, and
-// those that are still being added, don't count.
+// IsUnderReplicated reports whether the partition is online but has replicas missing from its ISR.
+// Observers and replicas that a reassignment is still adding don't count.
 func (p *Partition) IsUnderReplicated() bool {
 	if p.observers != 0 { // one may have been promoted, in place of a replica that is behind
 		return p.IsOnline() && slices.ContainsFunc(p.SyncReplicas(), func(id int32) bool { return !slices.Contains(p.Leadership.ISR, id) })
@@ -34,12 +35,12 @@ func (p *Partition) IsUnderReplicated() bool {
 	return p.IsOnline() && len(p.Leadership.ISR) < len(p.Assignment.Replicas) && len(p.Leadership.ISR) < len(p.Assignment.Origin())
 }
 
-// IsNotPreferred tells that it is online, and led by another replica than its first.
+// IsNotPreferred reports whether the partition is online but not led by its preferred replica.
 func (p *Partition) IsNotPreferred() bool {
 	return p.IsOnline() && len(p.Assignment.Replicas) > 0 && !HasPreferredLeader(p.Assignment, p.Leadership)
 }
 
-// ISR lists the replicas in sync; nil if that is not known.
+// ISR returns the partition's in-sync replicas, or nil if they are unknown.
 func (p *Partition) ISR() []int32 {
 	if p.Leadership == nil {
 		return nil
@@ -47,15 +48,15 @@ func (p *Partition) ISR() []int32 {
 	return p.Leadership.ISR
 }
 
-// MinISR is min.insync.replicas of a cluster, as far as it is known.
+// MinISR holds the known min.insync.replicas values of a cluster.
 type MinISR struct {
-	Topics  map[string]int // that have a value of their own; 0 if their settings could not be read
-	Brokers map[int32]int  // for the other partitions that they lead
-	Capped  bool           // a partition needs no more replicas than it has, as from Kafka 3.7 on
+	Topics  map[string]int // per-topic overrides; 0 if the topic's config couldn't be read
+	Brokers map[int32]int  // each broker's default, used for the partitions it leads that have no override
+	Capped  bool           // the value is capped at the partition's replica count, as in Kafka 3.7 and later
 }
 
-// Of is how many replicas of a partition must be in sync for producers with acks=all; 0 if that is not
-// known. m may be nil.
+// Of returns the number of in-sync replicas that partition p of topic needs to accept acks=all
+// writes. It returns 0 if the number is unknown or m is nil.
 func (m *MinISR) Of(topic string, p *Partition) int {
 	if m == nil {
 		return 0

@@ -2,7 +2,7 @@ package model
 
 var noView = &View{}
 
-// Cluster is the View of the frame, or an empty one if it has none.
+// Cluster returns f.View, or an empty View if f.View is nil.
 func (f *Frame) Cluster() *View {
 	if f.View == nil {
 		return noView
@@ -10,7 +10,8 @@ func (f *Frame) Cluster() *View {
 	return f.View
 }
 
-// IsRegistered reports whether a broker is registered in ZooKeeper, which a held controller may not know yet.
+// IsRegistered reports whether broker is registered in ZooKeeper, even if a paused controller
+// hasn't noticed the change yet.
 func (f *Frame) IsRegistered(broker int32) bool {
 	if f.Registered == nil {
 		return f.Cluster().IsLiveOrShuttingDown(broker)
@@ -19,7 +20,7 @@ func (f *Frame) IsRegistered(broker int32) bool {
 	return registered
 }
 
-// Moment is the number of the record before which the frame is.
+// Moment returns the number of the history record that follows the state shown in f.
 func (f *Frame) Moment() int {
 	if f.Past != nil {
 		return f.Past.Record
@@ -27,15 +28,16 @@ func (f *Frame) Moment() int {
 	return f.History.End()
 }
 
-// OnStandby tells that kstate wants to be the controller and is not. Then it knows nothing about the
-// cluster, and an empty list would look like an empty cluster.
+// OnStandby reports whether kstate is in control mode but isn't the active controller. It then has
+// no cluster state, so an empty list must not be presented as an empty cluster.
 func (f *Frame) OnStandby() bool { return f.Mode == ControlMode && !f.Controller.Self }
 
-// Unaware tells that the frame shows the memory of a controller that has none: it is on standby, has
-// resigned, or has not started yet.
+// Unaware reports whether the frame's controller has no in-memory state to show because it is on
+// standby, has resigned or hasn't started yet.
 func (f *Frame) Unaware() bool {
 	return f.OnStandby() || !f.Mode.Beside() && !f.Controller.Self && f.Cluster().TopicCount == 0
 }
 
-// Plans tells whether a change needs a plan and a confirmation first, because the cluster is a real one.
+// Plans reports whether changes in mode m affect a real cluster and so require a Plan and the
+// operator's confirmation.
 func (m Mode) Plans() bool { return m == AdminMode || m == ControlMode }

@@ -6,43 +6,47 @@ import (
 	"slices"
 )
 
-// LeaderGoal is where MoveLeaders puts the leaders.
+// A LeaderGoal specifies where MoveLeaders should place partition leaders.
 type LeaderGoal uint8
 
-// The goals.
+// The goals of MoveLeaders.
 const (
-	BalanceLeaders LeaderGoal = iota + 1 // spread evenly over the brokers
-	DrainLeaders                         // off some brokers
-	RestoreLeaders                       // back, to a SavedOrder
-	NamedLeader                          // on the broker that the operator names
+	BalanceLeaders LeaderGoal = iota + 1 // spread leaders evenly across the brokers
+	DrainLeaders                         // move leaders off the given brokers
+	RestoreLeaders                       // restore the replica order in a SavedOrder
+	NamedLeader                          // move leaders to the broker that the operator names
 )
 
 type (
-	// MoveLeaders reorders replicas and elects leaders, in batches. It copies no data.
+	// MoveLeaders is the command that changes partition leaders by reordering replicas and running
+	// elections in batches. It moves no data.
 	//
-	// Send PreviewLeaders first, show Frame.LeaderPreview, and then send its Command. Admin mode answers
-	// with a Plan that needs a Consent; the lab and control mode begin at once. In all three,
-	// Frame.Batches shows the progress, and StopBatches ends it.
+	// Send PreviewLeaders first, show Frame.LeaderPreview to the operator, and then send the
+	// preview's Command. Admin mode responds with a Plan that requires a Consent, while the lab and
+	// control mode start immediately. In all three modes, Frame.Batches shows the progress and
+	// StopBatches stops the change.
 	MoveLeaders struct {
 		Goal       LeaderGoal
-		Scope      Scope   // RestoreLeaders ignores it
-		Partitions []int32 `json:",omitempty"` // narrows the scope of a topic
+		Scope      Scope   // ignored by RestoreLeaders
+		Partitions []int32 `json:",omitempty"` // restricts a topic's Scope to these partition numbers
 
-		Brokers []int32 `json:",omitempty"` // to drain
-		Rack    string  `json:",omitempty"` // whose brokers to drain
+		Brokers []int32 `json:",omitempty"` // the brokers to drain
+		Rack    string  `json:",omitempty"` // drain the brokers in this rack
 
-		Leader  int32 // of NamedLeader
-		Unclean bool  // it may be elected although it is not in sync
+		Leader  int32 // the broker to elect, for NamedLeader
+		Unclean bool  // allow Leader to be elected even if it is out of sync
 
-		Order *SavedOrder `json:"-"` // to restore; nil for Frame.SavedOrder
-		// Unfit are brokers that must not get a leader, and why. A preview fills it in from the brokers' answers.
+		Order *SavedOrder `json:"-"` // the order to restore; nil to use Frame.SavedOrder
+		// Unfit maps the brokers that must not be made leaders to the reason. PreviewLeaders fills
+		// it in from the brokers' responses.
 		Unfit map[int32]string `json:",omitempty"`
-		// UnfitReplicas is the same for single replicas of other brokers.
+		// UnfitReplicas is like Unfit, but for individual replicas on other brokers.
 		UnfitReplicas map[Replica]string `json:"-"`
 	}
-	// PreviewLeaders works out what MoveLeaders would do. The answer is a new Frame.LeaderPreview.
+	// PreviewLeaders is the command that computes what MoveLeaders would do. The result appears in
+	// Frame.LeaderPreview.
 	PreviewLeaders MoveLeaders
-	// StopBatches ends a change after the batch under way.
+	// StopBatches is the command that stops a leadership change after the current batch.
 	StopBatches struct{}
 )
 
@@ -50,26 +54,27 @@ func (MoveLeaders) command()    {}
 func (PreviewLeaders) command() {}
 func (StopBatches) command()    {}
 
-// LeaderPlan is what MoveLeaders comes to on a cluster. It never changes.
+// A LeaderPlan describes the changes that a MoveLeaders command would make to a cluster. It is immutable.
 type LeaderPlan struct {
-	Command MoveLeaders // carries it out
-	What    string      // in a few words: drain broker 1
-	Done    string      `json:"-"` // the same once it has happened: broker 1 drained; may be empty
-	Refused string      // why it can't be done; then there is nothing else
-	Outcome string      // what will happen or, without Changes, why nothing has to
+	Command MoveLeaders // the command that executes the plan
+	What    string      // short description, e.g. "drain broker 1"
+	Done    string      `json:"-"` // description once finished, e.g. "broker 1 drained"; may be empty
+	Refused string      // why the change is impossible; if set, the fields below are empty
+	Outcome string      // what will happen or, if Changes is empty, why no change is needed
 
-	Changes  []LeaderChange  // sorted
-	Brokers  []BrokerLeaders // by id; they count the partitions of the scope
+	Changes  []LeaderChange  // sorted by partition
+	Brokers  []BrokerLeaders // leader counts for the partitions in scope, sorted by broker ID
 	Skips    []LeaderSkip
 	Warnings []string
 }
 
-// LosesRecords tells whether one of its elections is unclean.
+// LosesRecords reports whether the plan includes an unclean election.
 func (p *LeaderPlan) LosesRecords() bool {
 	return slices.ContainsFunc(p.Changes, func(c LeaderChange) bool { return c.Unclean })
 }
 
-// Unmet is the first reason why its goal is not reached in full, or nil. The plan may be nil.
+// Unmet returns the first LeaderSkip that keeps the plan from fully reaching its goal. It returns
+// nil if there is none or p is nil.
 func (p *LeaderPlan) Unmet() *LeaderSkip {
 	for i := 0; p != nil && i < len(p.Skips); i++ {
 		if p.Skips[i].Unmet {
@@ -79,23 +84,24 @@ func (p *LeaderPlan) Unmet() *LeaderSkip {
 	return nil
 }
 
-// LeaderChange is what happens to one partition: its replicas get another order, it gets another leader, or both.
+// A LeaderChange describes the planned change to one partition, which gets a new replica order, a
+// new leader or both.
 type LeaderChange struct {
 	TopicPartition
-	From, To          []int32 // the same replicas
+	From, To          []int32 // the replica order before and after; both contain the same replicas
 	OldLeader, Leader int32
-	Election          Strategy // preferred or unclean; 0 if there is none
-	Unclean           bool     // Leader is not in sync
-	Loss              string   // what the brokers' answers say of that; empty if they were not asked
+	Election          Strategy // the preferred or unclean strategy; 0 if no election is needed
+	Unclean           bool     // Leader is not in the ISR
+	Loss              string   // what an unclean election would lose; empty if the brokers weren't queried
 }
 
-// Reorders tells whether the order of the replicas changes.
+// Reorders reports whether c changes the order of the partition's replicas.
 func (c *LeaderChange) Reorders() bool { return !slices.Equal(c.From, c.To) }
 
-// Moves tells whether the partition gets another leader.
+// Moves reports whether c changes the partition's leader.
 func (c *LeaderChange) Moves() bool { return c.Leader != c.OldLeader }
 
-// String is a line of a plan.
+// String formats the change as one line of a plan.
 func (c *LeaderChange) String() string {
 	text := fmt.Sprintf("%s: leader %s", c.TopicPartition, LeaderName(c.OldLeader))
 	if c.Leader == c.OldLeader {
@@ -112,22 +118,23 @@ func (c *LeaderChange) String() string {
 	return text
 }
 
-// BrokerLeaders is how many partitions a broker leads.
+// BrokerLeaders holds the number of partitions that a broker leads before and after a change.
 type BrokerLeaders struct {
 	Broker int32 `json:"broker"`
 	Before int   `json:"before"`
 	After  int   `json:"after"`
 }
 
-// LeaderSkip are partitions that keep their leaders for the same reason.
+// A LeaderSkip groups the partitions whose leaders a plan leaves unchanged for the same reason.
 type LeaderSkip struct {
-	Why        string // broker 1 is down
+	Why        string // e.g. "broker 1 is down"
 	Partitions []TopicPartition
-	// Unmet tells that the goal is not reached without them: a drained broker still leads them, for example.
+	// Unmet reports whether skipping these partitions keeps the plan from reaching its goal, for
+	// example because a drained broker will still lead them.
 	Unmet bool
 }
 
-// String names the first few.
+// String returns the number of skipped partitions, the reason and the first few partition names.
 func (s *LeaderSkip) String() string {
 	const named = 10
 	verb := "skipped"
@@ -137,37 +144,39 @@ func (s *LeaderSkip) String() string {
 	return fmt.Sprintf("%s %s (%s): %s", Plural(len(s.Partitions), "partition"), verb, s.Why, FirstOf(s.Partitions, named, ", "))
 }
 
-// SavedOrder is the order that replicas had before kstate changed it.
+// A SavedOrder records the order of partitions' replicas before kstate changed it, so that it can
+// be restored.
 type SavedOrder struct {
-	What       string           // the change: drain broker 1
-	File       string           // empty if it is only in memory, as in the lab
-	Partitions []SavedPartition // sorted
-	Earlier    *SavedOrder      `json:"-"` // of the change before it; nil if that is not known
+	What       string           // describes the change, e.g. "drain broker 1"
+	File       string           // the file it is saved in; empty if kept only in memory, as in the lab
+	Partitions []SavedPartition // sorted by partition
+	Earlier    *SavedOrder      `json:"-"` // the order saved by the previous change; nil if unknown
 }
 
-// SavedPartition is one partition of a SavedOrder.
+// A SavedPartition holds one partition's original replica order in a SavedOrder.
 type SavedPartition struct {
 	TopicPartition
 	TopicID  Uuid // zero before Kafka 2.8
 	Replicas []int32
-	// Reordered are the orders that kstate has planned since: more than one if it was interrupted. With
-	// any other, somebody else has changed the partition.
+	// Reordered lists the replica orders that kstate has planned since saving Replicas. There can
+	// be several if a change was interrupted. Any other order means that something else has changed
+	// the partition.
 	Reordered [][]int32
 }
 
-// BatchProgress is how far a change of leaders is.
+// BatchProgress describes the progress of a leadership change that runs in batches.
 type BatchProgress struct {
 	What        string
-	Done, Total int  // partitions of the batches that are over, and of all
-	Batch, Of   int  // batches that are over, and all
-	Moved       int  `json:"-"` // leaders that have changed as planned
-	OnlyElects  bool `json:"-"` // it is an election, and no balance, drain or other change of the order
+	Done, Total int  // number of partitions in the finished batches and in all batches
+	Batch, Of   int  // number of finished batches and of all batches
+	Moved       int  `json:"-"` // number of leaders that have changed as planned
+	OnlyElects  bool `json:"-"` // the change is a plain election, not a balance, drain or other reordering
 	Over        bool
-	Result      string // once it is over
-	Level       Level  // of the Result
+	Result      string // describes the outcome once Over is set
+	Level       Level  // severity of Result
 }
 
-// Moves is how many partitions get another leader.
+// Moves returns the number of partitions whose leader the plan changes.
 func (p *LeaderPlan) Moves() (n int) {
 	for i := range p.Changes {
 		if p.Changes[i].Moves() {
@@ -177,7 +186,8 @@ func (p *LeaderPlan) Moves() (n int) {
 	return n
 }
 
-// Result says in a line how the plan has ended: "broker 1 drained: 54 leaders moved".
+// Result returns a one-line summary of the plan's outcome given its final progress, such as "broker
+// 1 drained: 54 leaders moved".
 func (p *LeaderPlan) Result(end *BatchProgress) string {
 	if end.Done < end.Total || end.Moved < p.Moves() {
 		return end.What + ": " + end.Result

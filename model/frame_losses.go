@@ -1,17 +1,18 @@
 package model
 
-// Losses are what a future has destroyed on its way. Its end does not show them: a partition that has
-// lost records is online like any other.
+// Losses records the data that a cluster or its lab copy has lost since the copy was made. The final state
+// doesn't reveal these losses, because a partition that has lost records is online like any other.
 type Losses struct {
-	Records  map[TopicPartition]bool // these got a leader that was not in sync
-	Replicas map[Replica]bool        // these were deleted
-	Partial  bool                    // the history has dropped some of the way, so there may be more
+	Records  map[TopicPartition]bool // partitions that elected an out-of-sync leader
+	Replicas map[Replica]bool        // replicas that were deleted
+	Partial  bool                    // part of the history was discarded, so there may be more losses
 
 	before  *View                    // the cluster when it was copied
 	elected map[TopicPartition]int32 // uncleanly; that loses nothing until it is written
 }
 
-// Losses are those of a copy and of its Original, from the moment of the copy up to that of each frame.
+// Losses returns the data lost in f.Original and in f, its lab copy, between the time of the copy
+// and the time that each frame shows.
 func (f *Frame) Losses() (original, copied *Losses) {
 	was := f.Original.History
 	begin := min(f.ForkedAt, was.End()) // of the event that each has finished in its own way

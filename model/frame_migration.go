@@ -1,12 +1,12 @@
 package model
 
-// Migration is how far the move from ZooKeeper to KRaft is, for the screen and for kstate watch.
+// Migration summarizes the progress of a ZooKeeper-to-KRaft migration for the dashboard and for kstate watch.
 type Migration struct {
-	Phases  []string           `json:"phases"`          // all that fit, as in kstate migrate status
-	Text    string             `json:"-"`               // the same in words
-	Exists  bool               `json:"-"`               // false if these may be only the remains of one
-	Since   int64              `json:"since,omitempty"` // ms since 1970; 0 if not known
-	Brokers map[string][]int32 `json:"brokers"`         // by mode: zookeeper, hybrid, kraft, down, unknown
-	Next    string             `json:"next"`            // what to do, or why that is not known
+	Phases  []string           `json:"phases"`          // every phase consistent with the evidence, named as in kstate migrate status
+	Text    string             `json:"-"`               // human-readable form of Phases
+	Exists  bool               `json:"-"`               // false if the znodes may only be left over from a rolled-back migration
+	Since   int64              `json:"since,omitempty"` // in Unix milliseconds; 0 if unknown
+	Brokers map[string][]int32 `json:"brokers"`         // broker IDs by mode: zookeeper, hybrid, kraft, down or unknown
+	Next    string             `json:"next"`            // what to do next, or why kstate can't tell
 	Dangers []Finding          `json:"dangers"`
 }

@@ -2,59 +2,61 @@ package model
 
 import "strings"
 
-// Plan is a change of a cluster before it is made: exactly what will be written or
-// requested, and what speaks for and against it. It never changes.
+// A Plan describes a proposed change to a cluster, including the exact writes or request, the
+// checks that were made and the risks. It is immutable.
 type Plan struct {
-	Number    uint64 // counts the plans of one run; a Consent names it
-	What      string // in a few words: create topic orders
-	Source    string // the cluster, as the operator named it
-	Context   string // the name under which the operator has saved it; may be empty
-	ClusterID string // from /cluster/id; empty if it cannot be read
-	Confirm   string // what the operator has to type to agree; see Accepts
-	Outcome   string // what will happen, in a sentence; empty if What says it
+	Number    uint64 // sequence number within this run of kstate; a Consent refers to it
+	What      string // short description, e.g. "create topic orders"
+	Source    string // the cluster, as the operator specified it
+	Context   string // the name under which the operator saved the cluster, if any
+	ClusterID string // from /cluster/id; empty if it can't be read
+	Confirm   string // the text that the operator types to confirm; see Accepts
+	Outcome   string // one sentence on what will happen; empty if What is sufficient
 	Risk      Risk
-	Assumed   []string       // what Risk rests on, and kstate was not told; each can follow "assuming that"
-	Writes    []PlannedWrite // one transaction, with checks of versions
-	Request   []string       // instead of writes: the request to the controller, in lines
-	Checks    []PlanCheck    // conditions, in the order in which they were checked
-	Nothing   string         // why there is nothing to do; then Writes and Request are empty
-	Expect    []string       // what will happen, by partition
-	Notes     []string       // how something was decided
-	Warnings  []string       // consequences, and what is not known
-	Follow    string         // what kstate watches afterwards; empty if nothing
+	Assumed   []string       // unverified assumptions behind Risk, each worded to follow "assuming that"
+	Writes    []PlannedWrite // applied in one transaction, with version checks
+	Request   []string       // lines describing the request to the controller; used instead of Writes
+	Checks    []PlanCheck    // preconditions, in the order in which they were checked
+	Nothing   string         // why there is nothing to do; if set, Writes and Request are empty
+	Expect    []string       // the expected results, by partition
+	Notes     []string       // explanations of the choices that kstate made
+	Warnings  []string       // consequences and unknowns to consider
+	Follow    string         // what kstate will monitor afterwards; empty if nothing
 
-	// Leaders has all that an election or a reorder changes; Writes or Request are then only its first step.
+	// Leaders lists all the changes made by an election or replica reorder. If it is set, Writes or
+	// Request covers only the first step.
 	Leaders   *LeaderPlan
-	OrderFile string // has the earlier order of the replicas; empty if none is saved
+	OrderFile string // file that stores the previous replica order; empty if none is saved
 
-	// UnknownSettings has the Warnings that only say that a setting is not known, each with that setting.
+	// UnknownSettings maps each warning that only reports an unknown config to the name of that config.
 	UnknownSettings map[string]string `json:"-"`
-	Erases          bool              `json:"-"` // to lose data is what it is for
-	Rescues         bool              `json:"-"` // it saves records, but cannot put everything back
-	Instead         string            `json:"-"` // a sentence on the way that loses nothing; empty if none is known
+	Erases          bool              `json:"-"` // deleting data is the purpose of the change
+	Rescues         bool              `json:"-"` // the change saves records but can't restore everything
+	Instead         string            `json:"-"` // a sentence suggesting an alternative without data loss; empty if none is known
 
-	// DeletedAnyway is set if the plan of a DropStep loses nothing but these topics, which continuing would delete too.
+	// DeletedAnyway is set when the only data that a DropStep plan loses is these topics, which
+	// resuming the controller would delete too.
 	DeletedAnyway []string `json:"-"`
 }
 
-// Risk says whether a plan can lose data.
+// A Risk says whether a plan can lose data.
 type Risk uint8
 
-// The risks.
+// The possible risks of a plan.
 const (
-	Untested          Risk = iota // nobody knows
-	NoDataLoss                    // it was tested on a copy
-	MayLoseData                   // by its nature, or as seen on a copy
-	NoDataLossAssumed             // it was tested on a copy, and loses data only if Plan.Assumed is wrong
+	Untested          Risk = iota // the plan wasn't simulated, so the risk is unknown
+	NoDataLoss                    // a simulation showed no data loss
+	MayLoseData                   // the change is inherently destructive, or a simulation showed data loss
+	NoDataLossAssumed             // a simulation showed no data loss, provided that Plan.Assumed is correct
 )
 
-// String is the sentence in a plan.
+// String returns the sentence that describes r in a plan's text.
 func (r Risk) String() string {
 	return [...]string{"Not tested on a copy.", "Tested on a copy: no data loss.", "This can cause data loss.", "This can cause data loss if " +
 		"an assumption is wrong."}[r]
 }
 
-// RiskText is the sentence about the plan's Risk, with what is Assumed.
+// RiskText returns a description of the plan's risk of data loss, including any assumptions in p.Assumed.
 func (p *Plan) RiskText() string {
 	assumed := strings.Join(p.Assumed, ", and that ")
 	switch {
@@ -72,7 +74,8 @@ func (p *Plan) RiskText() string {
 	return p.Risk.String() + " The plan assumes that " + assumed + "."
 }
 
-// Asks is the least that the operator has to type to agree: y if agreeing causes no loss, or else Confirm.
+// Asks returns the shortest text that the operator can type to confirm the plan. This is "y" if
+// confirming causes no data loss, and p.Confirm otherwise.
 func (p *Plan) Asks() string {
 	if p.takesYes() {
 		return "y"
@@ -80,7 +83,8 @@ func (p *Plan) Asks() string {
 	return p.Confirm
 }
 
-// Accepts tells whether the operator has agreed by typing this. Confirm always does.
+// Accepts reports whether typed confirms the plan. The text in p.Confirm is always accepted, and so
+// is "y" or "yes" if confirming causes no data loss.
 func (p *Plan) Accepts(typed string) bool {
 	isYes := strings.EqualFold(typed, "y") || strings.EqualFold(typed, "yes")
 	return typed == p.Confirm || (p.takesYes() && isYes)
@@ -88,21 +92,22 @@ func (p *Plan) Accepts(typed string) bool {
 
 func (p *Plan) takesYes() bool { return p.Risk == NoDataLoss || p.DeletedAnyway != nil }
 
-// PlannedWrite is one operation of a plan, with the znode as it was before.
+// A PlannedWrite is one ZooKeeper operation in a plan, along with the znode's contents before the write.
 type PlannedWrite struct {
 	Op     Op
 	Before Znode
-	ACL    string // of a new znode
+	ACL    string // the ACL of a znode that will be created
 }
 
-// PlanCheck is one condition, and what was found.
+// A PlanCheck is the result of checking one of a plan's preconditions.
 type PlanCheck struct {
-	What string // the condition, as if it were met: topic orders exists
+	What string // the precondition, worded as if it were met, e.g. "topic orders exists"
 	OK   bool
-	Saw  string // what was found; if the condition isn't met, a sentence that makes sense without What
+	Saw  string // what the check found; if OK is false, a sentence that makes sense without What
 }
 
-// Refused is why the change can't be made, and what to do about it; empty if it can.
+// Refused returns the message of the first failed check, which says why the change can't be made
+// and what to do about it. It returns "" if all checks passed.
 func (p *Plan) Refused() string {
 	for i := range p.Checks {
 		if c := &p.Checks[i]; !c.OK {
@@ -112,47 +117,48 @@ func (p *Plan) Refused() string {
 	return ""
 }
 
-// PlanProgress is what has happened since the operator agreed to a plan.
+// PlanProgress describes what has happened since the operator confirmed a plan.
 type PlanProgress struct {
 	Number uint64
 	Lines  []PlanLine // oldest first
-	State  string     // in a word: writing, queued, running, waiting, done, ...
-	Done   bool       // it has ended
+	State  string     // one word, e.g. "writing", "queued", "running", "waiting" or "done"
+	Done   bool       // the change has ended, successfully or not
 }
 
-// The states of a PlanProgress before its change has reached the cluster.
+// The values of PlanProgress.State for a change that hasn't reached the cluster.
 const (
 	PlanWriting = "writing"
 	PlanFailed  = "failed"
 )
 
-// Written tells that the change has reached the cluster. p may be nil.
+// Written reports whether the change has reached the cluster. It returns false if p is nil.
 func (p *PlanProgress) Written() bool {
 	return p != nil && p.State != PlanWriting && p.State != PlanFailed
 }
 
-// PlanLine is one thing that was done or seen.
+// A PlanLine is a log entry for an action or observation during a plan's execution.
 type PlanLine struct {
-	At    int64 // ms since 1970
+	At    int64 // in Unix milliseconds
 	Level Level
 	Text  string
 }
 
 type (
-	// Consent carries out a plan. The plan must accept what was Typed.
+	// Consent is the command that executes the plan with the given Number. Typed is the operator's
+	// confirmation, which must satisfy Plan.Accepts.
 	Consent struct {
 		Number uint64
 		Typed  string
 	}
-	// Withdraw drops a plan, or stops watching the change if it was written.
+	// Withdraw is the command that cancels the plan with the given Number. It has no effect once
+	// the plan has been confirmed.
 	Withdraw struct{ Number uint64 }
 )
 
 func (Consent) command()  {}
 func (Withdraw) command() {}
 
-// IsPlanned tells whether a command changes a cluster, so that admin and control mode
-// make a plan first.
+// IsPlanned reports whether c changes the cluster and so requires a Plan in admin and control mode.
 func IsPlanned(c Command) bool {
 	switch c.(type) {
 	case CreateTopic, AddPartitions, DeleteTopic, CancelDeletion, Reassign, RunElection, MoveLeaders, MoveController, TakeOver:
@@ -161,11 +167,13 @@ func IsPlanned(c Command) bool {
 	return false
 }
 
-// WarnBetterReplica begins a warning that the preview of an election gives, too.
+// WarnBetterReplica is the prefix of the warning that electing another replica would lose fewer
+// records. Plans and election previews both use it.
 const WarnBetterReplica = "another replica would lose less of "
 
-// Lines of Plan.Expect that sum up others. The dashboard leaves them out where it has a summary of its own.
+// Prefixes of the summary lines in Plan.Expect. The dashboard omits these lines when it shows its
+// own summary.
 const (
-	ExpectOnline = "these partitions get a leader: " // their names follow
-	ExpectRest   = "and "                            // how many others there are follows
+	ExpectOnline = "these partitions get a leader: " // followed by the partition names
+	ExpectRest   = "and "                            // followed by the number of remaining partitions
 )

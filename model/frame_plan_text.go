@@ -6,24 +6,24 @@ import (
 	"unicode/utf8"
 )
 
-// PlanTextKind tells what a line of a plan's text is, so that it can be coloured.
+// A PlanTextKind classifies a line of a plan's text so that it can be coloured.
 type PlanTextKind uint8
 
 const (
 	PlanTitle PlanTextKind = iota
 	PlanHeading
-	PlanHolds   // a condition that is met
-	PlanFails   // one that isn't met
-	PlanOp      // an operation
-	PlanOld     // the present data of a znode
-	PlanNew     // the new data
-	PlanFact    // an expectation, a note
-	PlanWarning // something to consider first
-	PlanOutcome // what will happen, in a sentence
-	PlanSafe    // nothing is lost, and nothing else speaks against it
+	PlanHolds   // a precondition that is met
+	PlanFails   // a failed precondition or a risk of data loss
+	PlanOp      // a ZooKeeper operation or a line of a request
+	PlanOld     // a znode's current data
+	PlanNew     // a znode's new data
+	PlanFact    // an expected result or a note
+	PlanWarning // something to consider before confirming
+	PlanOutcome // a sentence saying what will happen
+	PlanSafe    // a verdict of no data loss, with no warnings
 )
 
-// PlanText is one line of a plan's text. Its indent is part of it.
+// A PlanText is one line of a plan's text, including its indentation.
 type PlanText struct {
 	Kind PlanTextKind
 	Text string
@@ -35,10 +35,10 @@ func (l *planLines) add(k PlanTextKind, format string, args ...any) {
 	*l = append(*l, PlanText{k, fmt.Sprintf(format, args...)})
 }
 
-// Text is the plan for the operator to read: its Summary, then its Details.
+// Text returns the plan's full text, which is its Summary followed by its Details.
 func (p *Plan) Text(limit int) []PlanText { return append(p.Summary(), p.Details(limit)...) }
 
-// Summary is what the operator decides by: the outcome and the risks.
+// Summary returns the lines that the operator needs to make a decision, including the outcome and the risks.
 func (p *Plan) Summary() []PlanText {
 	var out planLines
 	out.add(PlanTitle, "%s", p.What)
@@ -96,8 +96,9 @@ func (p *Plan) riskKind() PlanTextKind {
 	return PlanSafe
 }
 
-// Details are what was checked, and the exact write. Payloads are cut after limit bytes (0 for no
-// limit), and so is a long list of versions; the rest is counted. Secrets are masked.
+// Details returns the lines that list the plan's checks and its exact writes or request, with
+// secrets masked. If limit is positive, payloads are truncated to limit bytes and long lists of
+// version checks are shortened, with a count of what was omitted.
 func (p *Plan) Details(limit int) []PlanText {
 	var out planLines
 	out.add(PlanHeading, "checked:")
@@ -175,8 +176,8 @@ func payloadText(path string, data []byte, limit int) string {
 	return *text
 }
 
-// MaskedPayload is a payload for people to read: MaskedData as text, or in hexadecimal if
-// it is not text. It is nil for null data.
+// MaskedPayload returns the result of MaskedData as a string for display. Data that isn't valid
+// UTF-8 is shown in hexadecimal. It returns nil if data is nil.
 func MaskedPayload(path string, data []byte) *string {
 	if data == nil {
 		return nil
@@ -188,9 +189,9 @@ func MaskedPayload(path string, data []byte) *string {
 	return &text
 }
 
-// MaskedData is a payload without secrets. Settings that may be secrets have *** instead
-// of their values. If the data cannot be read as settings and may contain a secret, all of
-// it is left out.
+// MaskedData returns the data of the znode at path with the values of potentially secret configs
+// replaced by ***. If the data may contain a secret but can't be parsed as configs, all of it is
+// replaced by a placeholder.
 func MaskedData(path string, data []byte) []byte {
 	config, secret, readable := SecretSettings(path, data)
 	switch {

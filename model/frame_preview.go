@@ -7,56 +7,61 @@ import (
 	"strings"
 )
 
-// ElectionPreview is the result of PreviewElection, with its Strategy and Scope. Each
-// result is a new ElectionPreview, so that a screen can tell it from the last one.
+// An ElectionPreview is the result of a PreviewElection command. Each result is a newly allocated
+// value, so the dashboard can detect a new one by comparing pointers.
 type ElectionPreview struct {
 	Strategy  Strategy
 	Scope     Scope
-	Results   []PreviewResult   // the first ones of each group
-	Total     int               // partitions in the scope; Results may be fewer
-	Settings  map[string]string // as Elect.Setting, by topic; only where it has mattered
-	ByDefault map[string]bool   // those of them for which neither the topic nor the broker has a value
-	// Logs has the partitions whose election is unclean, if the brokers were asked.
+	Results   []PreviewResult   // the first results of each group
+	Total     int               // number of partitions in the scope; Results may hold fewer
+	Settings  map[string]string // unclean election config by topic, as in Elect.Setting; only where it mattered
+	ByDefault map[string]bool   // topics in Settings for which neither the topic nor the broker sets a value
+	// Logs holds the log end offsets of the partitions whose election is unclean, if the brokers
+	// were queried.
 	Logs map[TopicPartition]LogEnds
-	// PossibleLosses says for elections that look clean why they may lose records.
+	// PossibleLosses explains, by partition, why an election that looks clean may still lose records.
 	PossibleLosses map[TopicPartition]string
 
 	Tally   ElectionTally
-	Groups  []PreviewGroup   // by harm and effect, then the largest first
-	Leaders []LeaderCount    // by broker
-	Changes map[Strategy]int // how many leaders each strategy would change; in a large scope, not all are counted
-	// Uneven tells that another order of the replicas is the better way: no strategy was asked for and none helps,
-	// or this preferred election makes the leaders clearly less even.
+	Groups  []PreviewGroup   // sorted by harm, then by effect, then largest first
+	Leaders []LeaderCount    // sorted by broker ID
+	Changes map[Strategy]int // number of leaders that each strategy would change; may omit strategies in a large scope
+	// Uneven reports whether reordering replicas would work better than an election. This is the
+	// case if no strategy was requested and none helps, or if this preferred election would make
+	// leadership clearly less balanced.
 	Uneven bool
-	// Drained are the brokers that look drained, if it is Uneven and no leader changes. Another order would undo that.
+	// Drained lists the brokers that appear to have been drained of leaders, which reordering
+	// replicas would undo. It is set only if Uneven is true and no leader changes.
 	Drained []int32
-	// Stop is nil unless this answers PreviewElection.Stops. Leaders is then nil if there are no results to count.
+	// Stop is the verdict requested by PreviewElection.Stops, or nil for other previews. If it is
+	// set and there are no results to count, Leaders is nil.
 	Stop *StopVerdict
-	// MoveOutcome answers PreviewElection.Move. It says whether the leader will change, and to which broker.
+	// MoveOutcome is the result requested by PreviewElection.Move. It says whether the leader will
+	// change and to which broker.
 	MoveOutcome string
 }
 
-// StopVerdict says whether a broker is safe to stop.
+// A StopVerdict says whether a broker is safe to stop.
 type StopVerdict struct {
-	Safe      string   // why it is; empty unless that is known
-	Objection string   // why it is not, unless the results' harms already show that
-	Unknown   []string // what could make the result worse
-	Stall     string   // how long a crash blocks writes before any election begins; empty for a shutdown
+	Safe      string   // why stopping is safe; empty unless it is known to be
+	Objection string   // why stopping is unsafe, unless the results' Harm values already show it
+	Unknown   []string // unknown factors that could make the outcome worse
+	Stall     string   // describes how long a crash blocks writes before elections begin; empty for a controlled shutdown
 }
 
-// StopHarm is the worst that stopping a broker does to a partition, or 0.
+// A StopHarm is the worst effect that stopping a broker has on a partition. Zero means no harm.
 type StopHarm uint8
 
-// The harms, from the least to the worst.
+// The values of StopHarm, from least to most severe.
 const (
-	StopRejectsWrites StopHarm = iota + 1 // with acks=all
+	StopRejectsWrites StopHarm = iota + 1 // the partition rejects acks=all writes
 	StopTakesOffline
-	StopIsHeldUp // a controlled shutdown cannot move its leader, so it then goes offline
+	StopIsHeldUp // a controlled shutdown can't move the leader, so the partition goes offline after a delay
 	StopLosesRecords
 )
 
-// PreviewResult is the result for one partition. If Error is ErrNone, Verdict.New would
-// be written.
+// A PreviewResult is the predicted election result for one partition. If Error is ErrNone, the
+// election would write Verdict.New.
 type PreviewResult struct {
 	TopicPartition
 	OldLeader int32
@@ -66,19 +71,19 @@ type PreviewResult struct {
 	Why       string
 }
 
-// ElectionEffect is what an election does to one partition.
+// An ElectionEffect classifies what an election does to one partition.
 type ElectionEffect uint8
 
-// The effects, in the order in which an operator has to know of them.
+// The effects of an election, from most to least important to the operator.
 const (
-	ChangesUncleanly ElectionEffect = iota // the new leader lacks records
+	ChangesUncleanly ElectionEffect = iota // the new leader is out of sync, so records may be lost
 	ChangesLeader
 	CannotChange
-	ElectsAgain // the same leader, with a new leader epoch
+	ElectsAgain // the leader stays the same but gets a new leader epoch
 	NotNeeded
 )
 
-// Effect is what the election does to the partition.
+// Effect returns the election's effect on the partition.
 func (r *PreviewResult) Effect() ElectionEffect {
 	switch {
 	case r.Error == ErrElectionNotNeeded:
@@ -93,13 +98,13 @@ func (r *PreviewResult) Effect() ElectionEffect {
 	return ChangesLeader
 }
 
-// ElectionTally counts the partitions of an election by effect.
+// An ElectionTally holds the number of partitions for each ElectionEffect.
 type ElectionTally [NotNeeded + 1]int
 
-// Changes is how many partitions get another leader.
+// Changes returns the number of partitions whose leader changes.
 func (t ElectionTally) Changes() int { return t[ChangesUncleanly] + t[ChangesLeader] }
 
-// String is the outcome: "30 leaders will change. 59 blocked, 617 unchanged."
+// String returns a summary such as "30 leaders will change. 59 blocked, 617 unchanged."
 func (t ElectionTally) String() string {
 	parts := []string{"No leaders would change."}
 	if n := t.Changes(); n > 0 {
@@ -118,7 +123,8 @@ func (t ElectionTally) String() string {
 	return strings.Join(parts, " ")
 }
 
-// LossText ends the outcome of an election in which n partitions lose records. lossy begins with the first.
+// LossText returns the sentence about data loss for an election in which n partitions lose records.
+// If n is positive, lossy must contain at least the first of those partitions.
 func LossText(lossy []TopicPartition, n int) string {
 	switch n {
 	case 0:
@@ -129,28 +135,29 @@ func LossText(lossy []TopicPartition, n int) string {
 	return fmt.Sprintf("%s and %d more will lose records.", lossy[0], n-1)
 }
 
-// PreviewGroup are the partitions on which an election has the same effect, for the same reason.
+// A PreviewGroup is a set of partitions on which an election has the same effect for the same reason.
 type PreviewGroup struct {
 	Effect ElectionEffect
-	Harm   StopHarm // if set, the effects within the group may differ
-	Why    string   // only for CannotChange
+	Harm   StopHarm // if nonzero, the partitions share this harm but their effects may differ
+	Why    string   // why the leader can't change; set only for CannotChange
 	Count  int
 	Shown  []int // indexes into ElectionPreview.Results; may be fewer than Count
 }
 
-// LeaderCount is how many partitions of the whole cluster a broker leads, and how an election changes that.
+// A LeaderCount holds the number of partitions that a broker leads across the whole cluster, and
+// how many it gains and loses in an election.
 type LeaderCount struct {
 	Broker       int32
 	Before       int
 	Gains, Loses int
 }
 
-// After is how many it leads after the election.
+// After returns the number of partitions that the broker will lead after the election.
 func (c LeaderCount) After() int { return c.Before + c.Gains - c.Loses }
 
 const previewShown = 2000 // results of each group
 
-// Summarize fills in the results of an election in v, and all that is counted from them.
+// Summarize fills in p's Results, Total, Tally, Groups and Leaders from the results of an election in v.
 func (p *ElectionPreview) Summarize(v *View, results []PreviewResult) {
 	type reason struct {
 		effect ElectionEffect

@@ -1,8 +1,9 @@
 package model
 
-// SummaryEntry is a part of the conclusion of Kafka's logs: a problem, how a log ends, or a line about the whole.
+// A SummaryEntry is one item in the analysis of Kafka's logs. It describes a problem, how a log
+// ends, or the logs as a whole.
 type SummaryEntry struct {
-	Severity Severity // empty for the verdict, a heading or a count
+	Severity Severity // empty for the overall verdict, a heading or a count
 	Text     string
-	Details  []string // sentences behind a label, such as "Cause: ..." and "Next: ..."
+	Details  []string // labelled sentences, such as "Cause: ..." and "Next: ..."
 }
