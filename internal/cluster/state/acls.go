@@ -9,14 +9,14 @@ import (
 	"kstate/model"
 )
 
-// ACL is an entry of an access control list. Perms has some of the letters rwcda.
+// An ACL is one entry in a znode's access control list. Perms is a subset of the letters "rwcda".
 type ACL struct {
 	Scheme string `json:"scheme"`
 	ID     string `json:"id"`
 	Perms  string `json:"perms"`
 }
 
-// identity is scheme:id, without the hash of a password.
+// identity returns the entry's identity as scheme:id, omitting any password hash.
 func (a ACL) identity() string {
 	if a.Scheme == "digest" {
 		a.ID, _, _ = strings.Cut(a.ID, ":")
@@ -27,7 +27,7 @@ func (a ACL) identity() string {
 // permLetters are ZooKeeper's permissions, from the lowest bit up.
 const permLetters = "rwcda"
 
-// permissions converts a list for a tree.
+// permissions converts ACL entries to the form used by package znodes.
 func permissions(list []ACL) (out []znodes.Permission) {
 	for _, a := range list {
 		p := znodes.Permission{Scheme: a.Scheme, ID: a.ID}
@@ -41,7 +41,8 @@ func permissions(list []ACL) (out []znodes.Permission) {
 	return out
 }
 
-// entries is the opposite of permissions. It is nil for a list that is not known or restricts nothing.
+// entries converts a znode's access control list to ACL entries. It returns nil if the list is
+// unknown or unrestricted.
 func entries(list *znodes.ACL) (out []ACL) {
 	if list == nil || list.Open {
 		return nil
@@ -58,8 +59,8 @@ func entries(list *znodes.ACL) (out []ACL) {
 	return out
 }
 
-// ACL is the access control list of a znode. It is nil if there is no such znode, and if the list is
-// not known or restricts nothing.
+// ACL returns the access control list of the znode at path. It returns nil if the znode doesn't
+// exist or its list is unknown or unrestricted.
 func (s *Snapshot) ACL(path string) []ACL {
 	if n := s.Znodes.Find(path); n != nil {
 		return entries(cmp.Or(n.ACL, s.defaultACL))
@@ -67,7 +68,8 @@ func (s *Snapshot) ACL(path string) []ACL {
 	return nil
 }
 
-// Granted lists who has a permission by a znode's own list, as scheme:id. It is nil for an open znode. s may be nil.
+// Granted returns the identities, as scheme:id, that have permission perm on the znode at path. It
+// returns nil if the znode is unrestricted or s is nil.
 func (s *Snapshot) Granted(path, perm string) (identities []string) {
 	if s == nil {
 		return nil
@@ -80,23 +82,24 @@ func (s *Snapshot) Granted(path, perm string) (identities []string) {
 	return identities
 }
 
-// SetACL records the access control list of a znode that the snapshot has.
+// SetACL sets the access control list of the znode at path. It does nothing if the snapshot has no
+// such znode.
 func (s *Snapshot) SetACL(path string, list []ACL) {
 	if n := s.Znodes.Edit(path); n != nil {
 		n.ACL = &znodes.ACL{Entries: permissions(list)}
 	}
 }
 
-// ACLs tell what the controller may do to the znodes of a snapshot. Brokers with different
-// identities can lock each other out.
+// ACLs determines which operations the controller may perform on a snapshot's znodes. This matters
+// because brokers with different ZooKeeper identities can lock each other out.
 type ACLs struct {
 	tree znodes.Tree
 	ids  []ACL // who the controller is; only Scheme and ID are set
 }
 
-// ACLs returns what a controller may do. The controller has the identity to which
-// /controller belongs or, without one, the one to which the registrations belong. It returns
-// nil if ZooKeeper restricts nothing, or if nobody can tell who the controller is.
+// ACLs returns the controller's permissions. It infers the controller's identity from who may write
+// /controller or, failing that, the broker registrations. It returns nil if ZooKeeper restricts
+// nothing or the identity can't be determined.
 func (s *Snapshot) ACLs() *ACLs {
 	r := &ACLs{tree: s.Znodes}
 	at := []string{model.ControllerPath}
@@ -118,7 +121,8 @@ func (s *Snapshot) ACLs() *ACLs {
 	return nil
 }
 
-// acl is the access control list of a znode, nil if it has none or does not exist.
+// acl returns the access control list of the znode at path, or nil if the znode doesn't exist or
+// has no known restrictions.
 func (r *ACLs) acl(path string) []ACL {
 	if n := r.tree.Find(path); n != nil {
 		return entries(n.ACL)
@@ -126,8 +130,8 @@ func (r *ACLs) acl(path string) []ACL {
 	return nil
 }
 
-// May tells whether the controller may do this. The controller may change every znode that
-// is not in the snapshot, because then it has created it itself.
+// May reports whether the controller is allowed to perform op. A znode that is missing from the
+// snapshot is treated as unrestricted, because the controller must have created it.
 func (r *ACLs) May(op *model.Op) bool {
 	if r == nil {
 		return true
@@ -145,7 +149,8 @@ func (r *ACLs) May(op *model.Op) bool {
 	})
 }
 
-// Writers lists who may write a znode, if the controller may not. It is empty if it may.
+// Writers returns the IDs that may write the znode at path if the controller is locked out of it.
+// It returns nil if the controller may write the znode.
 func (s *Cluster) Writers(path string) []string {
 	if s.acls.May(&model.Op{Kind: model.OpSet, Path: path}) {
 		return nil
@@ -159,14 +164,16 @@ func (s *Cluster) Writers(path string) []string {
 	return out
 }
 
-// MarkerAccess is what keeps the brokers from using /admin/delete_topics.
+// MarkerAccess describes the ACL restrictions that prevent the brokers from using
+// /admin/delete_topics.
 type MarkerAccess struct {
 	NoCreate, NoDelete bool     // they may not do that to the requests below it
 	Sure               bool     // ZooKeeper shows who the brokers are; otherwise they may be among the Owners
 	Owners             []string // who may, as scheme:id
 }
 
-// MarkerAccess is zero if nothing is known to keep them.
+// MarkerAccess returns the restrictions on the brokers' access to /admin/delete_topics, or the zero
+// value if none are known.
 func (s *Cluster) MarkerAccess() (m MarkerAccess) {
 	may := func(perm string) bool {
 		return slices.ContainsFunc(s.markerACL, func(a ACL) bool {

@@ -8,13 +8,14 @@ import (
 	"kstate/model"
 )
 
-// LocalAddress is an endpoint that only the broker's own machine can reach.
+// A LocalAddress is an advertised endpoint that is reachable only from the broker's own machine.
 type LocalAddress struct {
 	model.Endpoint
 	InterBroker bool // the controller and followers use it
 }
 
-// IsLocalHost recognises hosts that never lead to another machine, or not through a router.
+// IsLocalHost reports whether host is a name or address that can't be routed to another machine,
+// such as localhost or a link-local address.
 func IsLocalHost(host string) bool {
 	if ip, err := netip.ParseAddr(host); err == nil {
 		return !ip.Unmap().IsGlobalUnicast() // which private addresses are
@@ -25,8 +26,9 @@ func IsLocalHost(host string) bool {
 		slices.Contains([]string{"localhost", "localhost4", "localhost6", "ip6-localhost", "ip6-loopback"}, first) && (domain == "" || strings.HasPrefix(domain, "localdomain"))
 }
 
-// LocalAddresses has at most one endpoint for each broker. A listener that is local on all brokers
-// is taken as intended: they share a machine, or its ports are forwarded.
+// LocalAddresses finds the brokers that advertise a local-only endpoint and returns one such
+// endpoint for each. A listener that is local on all brokers is assumed to be intentional, because
+// the brokers may share a machine or use port forwarding.
 func LocalAddresses(v *model.View, interBrokerListener string) map[int32]LocalAddress {
 	routable := map[string]bool{} // by listener
 	for _, b := range v.Brokers() {

@@ -8,14 +8,14 @@ import (
 	"kstate/model"
 )
 
-// Assumption is what an answer takes an unknown setting to be.
+// An Assumption is the value that kstate assumes for an unknown setting.
 type Assumption struct {
 	Setting string
 	Value   string // can follow "is"
 	Missing *MissingFacts
 }
 
-// String can follow "assuming that".
+// String returns the assumption as a clause that can follow "assuming that".
 func (a Assumption) String() string {
 	how := a.Missing.Supply()
 	if a.Missing.Path != "" {
@@ -24,19 +24,19 @@ func (a Assumption) String() string {
 	return fmt.Sprintf("%s is %s (%s)", a.Setting, a.Value, how)
 }
 
-// Alternative is the cluster as it is if an assumption is wrong.
+// An Alternative is the cluster as it would be if an Assumption were wrong.
 type Alternative struct {
 	Assumption Assumption
 	Snapshot   *Snapshot
 	Cluster    *Cluster
 }
 
-// Alternatives has the cluster once more for each unknown setting whose other value can make a change lose records.
-// Run the same trial on each: a change is harmless only if it is so on all of them, or else under the Assumption.
-// snap has some or all topics of s.
+// Alternatives returns a variant of the cluster for each unknown setting whose other value could make a
+// change lose records. Callers should simulate the change on every variant. If it is harmful on one, it is
+// safe only under that variant's Assumption. snap may contain some or all of the topics in s.
 //
-// The guess for delete.topic.enable is the harmful value already. min.insync.replicas changes nothing that a
-// controller does, so MinISR.TakesWrites covers all its values at once.
+// Two settings need no variant. The guess for delete.topic.enable is already the harmful value, and
+// min.insync.replicas doesn't affect the controller, so MinISR.TakesWrites covers all its values at once.
 func Alternatives(snap *Snapshot, s *Cluster) []Alternative {
 	var missing *MissingFacts
 	var unread []string
@@ -81,8 +81,9 @@ func Alternatives(snap *Snapshot, s *Cluster) []Alternative {
 	return []Alternative{{Assumption{model.UncleanSetting, assumed, missing}, other, cluster}}
 }
 
-// brokerWithUnclean finds a live broker whose own default allows unclean elections. A copy keeps the settings of the
-// present controller through a failover, but in the real cluster that broker may take over.
+// brokerWithUnclean finds a live broker that allows unclean elections by default. In the real
+// cluster that broker could become the controller, whereas a simulation keeps the current
+// controller's settings after a failover.
 func (s *Cluster) brokerWithUnclean() (id int32, found bool) {
 	for _, id := range s.View().Live() {
 		if model.IsOn(s.Setting(model.UncleanSetting, "", id).Value) {
@@ -92,7 +93,8 @@ func (s *Cluster) brokerWithUnclean() (id int32, found bool) {
 	return 0, false
 }
 
-// hasReplicaOutOfSync tells whether an unclean election could find a candidate.
+// hasReplicaOutOfSync reports whether any replica of t is offline or outside the ISR, and so could
+// be a candidate in an unclean election.
 func hasReplicaOutOfSync(t *model.Topic) bool {
 	for _, p := range t.Partitions() {
 		for _, r := range p.Replicas {

@@ -9,8 +9,8 @@ import (
 	"kstate/model"
 )
 
-// BrokerAnswers is what the brokers say of themselves. The zero value means that they were not asked.
-// Once it is handed on, it doesn't change.
+// BrokerAnswers holds the results of querying the brokers. The zero value means that they were not
+// queried. It must not be modified once it is shared.
 type BrokerAnswers struct {
 	At int64 `json:"at"` // when they were asked, in ms since 1970
 	// Brokers has an entry for each broker that was registered then.
@@ -29,7 +29,8 @@ type BrokerAnswers struct {
 	Symptoms Symptoms `json:"symptoms,omitzero"`
 }
 
-// BrokerAnswer is what one broker has said. Whatever Gaps names is not known, however empty it looks.
+// A BrokerAnswer holds one broker's responses. Data covered by Gaps is unknown, so an empty field
+// does not always mean that there was nothing to report.
 type BrokerAnswer struct {
 	Epoch    int64   `json:"broker_epoch"` // of its registration
 	Listener string  `json:"listener,omitempty"`
@@ -51,7 +52,7 @@ type BrokerAnswer struct {
 	// StartedEmpty has what searches by time have shown since it registered, so that the next round need not repeat them.
 	StartedEmpty map[LogStart]bool `json:"-"`
 
-	// The following were still so at a second look, and the znodes had not changed until then.
+	// The following problems were confirmed by a recheck, and the znodes had not changed in between.
 	Stale    []ReportedPartition `json:"stale,omitempty"`    // what differs from what the controller has decided
 	Refusals []Refusal           `json:"refusals,omitempty"` // of partitions that it should lead
 	Stalls   []Stall             `json:"stalls,omitempty"`   // of partitions that it leads
@@ -61,7 +62,7 @@ type BrokerAnswer struct {
 	OtherController *int32 `json:"other_controller,omitempty"`
 }
 
-// Contact tells how far kstate got with a broker.
+// A Contact is the outcome of kstate's attempt to reach a broker.
 type Contact string
 
 const (
@@ -77,7 +78,7 @@ const (
 	Left Contact = "left"
 )
 
-// Question is something that brokers are asked about.
+// A Question is a category of information that kstate requests from brokers.
 type Question string
 
 const (
@@ -92,7 +93,7 @@ const (
 	AboutHistory      Question = "log-history"
 )
 
-// Gap is a question that a broker has not answered, or not for all topics.
+// A Gap records that a broker left a Question unanswered, either entirely or for some topics.
 type Gap struct {
 	About Question `json:"about"`
 	Why   string   `json:"why"`
@@ -105,7 +106,7 @@ const TimedOut = "timed out"
 // Unknown stands for an offset, an epoch or a size that a broker has not given.
 const Unknown = -1
 
-// LogDir is one of a broker's log.dirs.
+// A LogDir describes one of the directories in a broker's log.dirs.
 type LogDir struct {
 	Path   string `json:"path"`
 	Failed bool   `json:"failed,omitempty"`
@@ -113,7 +114,7 @@ type LogDir struct {
 	Usable int64  `json:"usable_bytes"` // the same
 }
 
-// Log is the log of a partition on a broker's disk.
+// A Log describes a partition's log on a broker's disk.
 type Log struct {
 	Partition int32 `json:"partition"`
 	// Epoch is the leader epoch that the broker gives with End, or Unknown.
@@ -129,17 +130,18 @@ type Log struct {
 	Unserved bool `json:"unserved,omitempty"`
 }
 
-// Observed names the partition of an observation. That holds only as long as the state znode has this version.
+// Observed identifies the partition that an observation is about. The observation is valid only
+// while the partition's state znode is still at Version.
 type Observed struct {
 	Topic     string `json:"topic"`
 	Partition int32  `json:"partition"`
 	Version   int32  `json:"state_version"`
 }
 
-// TopicPartition is the partition.
+// TopicPartition returns the observed partition.
 func (o Observed) TopicPartition() model.TopicPartition { return model.TP(o.Topic, o.Partition) }
 
-// ReportedPartition is what a broker tells its clients about a partition.
+// A ReportedPartition is the metadata that a broker serves to its clients for one partition.
 type ReportedPartition struct {
 	Observed
 	Missing  bool    `json:"missing,omitempty"` // it does not know the partition
@@ -149,18 +151,20 @@ type ReportedPartition struct {
 	ISR      []int32 `json:"isr,omitempty"`
 }
 
-// HidesISR reports whether the ISR is unknown. Before Kafka 2.4, a broker names none for a partition without a leader.
+// HidesISR reports whether the partition's ISR is unknown. Before Kafka 2.4, brokers omit the ISR
+// of a partition that has no leader.
 func (b *ReportedPartition) HidesISR() bool {
 	return b.Leader == model.NoLeader && b.Epoch == Unknown && len(b.ISR) == 0
 }
 
-// Refusal is the error with which a broker answers a consumer.
+// A Refusal is the error that a partition's leader returns to consumers.
 type Refusal struct {
 	Observed
 	Code model.KafkaError `json:"code"`
 }
 
-// Stall is a high watermark that has not passed, between two looks, the records that were waiting at the first.
+// A Stall describes a lagging high watermark. Records that were uncommitted when the leader was
+// first queried were still uncommitted at the recheck.
 type Stall struct {
 	Observed
 	HighWatermark int64 `json:"high_watermark"`
@@ -171,13 +175,14 @@ type Stall struct {
 	Followers []int32 `json:"followers"`
 }
 
-// Asked tells whether the brokers were asked.
+// Asked reports whether the brokers were queried.
 func (a BrokerAnswers) Asked() bool { return a.Brokers != nil }
 
-// IDs lists the brokers that were asked, in order.
+// IDs returns the sorted IDs of the brokers that were queried.
 func (a BrokerAnswers) IDs() []int32 { return slices.Sorted(maps.Keys(a.Brokers)) }
 
-// Log finds a broker's log of a partition. If there is none, ask Knows whether that means anything.
+// Log returns the log that a broker reported for tp. If none is found, use Knows to check whether
+// the broker listed all its logs.
 func (a BrokerAnswers) Log(broker int32, tp model.TopicPartition) (log Log, found bool) {
 	b := a.Brokers[broker]
 	if b == nil {
@@ -186,23 +191,24 @@ func (a BrokerAnswers) Log(broker int32, tp model.TopicPartition) (log Log, foun
 	return b.FindLog(tp)
 }
 
-// HasFailedDir tells whether the broker has said that one of its log directories has failed.
+// HasFailedDir reports whether the broker listed any of its log directories as failed.
 func (b *BrokerAnswer) HasFailedDir() bool {
 	return slices.ContainsFunc(b.Dirs, func(d LogDir) bool { return d.Failed })
 }
 
-// LogStart identifies the first record of a log, also across a deletion of its topic or a truncation.
+// A LogStart identifies a log's first record. It remains unambiguous even if the topic is deleted
+// or the log is truncated.
 type LogStart struct {
 	model.TopicPartition
 	TopicCzxid  int64
 	LeaderEpoch int32
 }
 
-// ConnectTimedOut reports whether nothing came back when kstate tried to connect. A firewall before a healthy broker
-// has that effect, and so has the full listen backlog of a hung one.
+// ConnectTimedOut reports whether kstate's attempt to connect to the broker timed out. The cause
+// may be a firewall in front of a healthy broker or a hung broker's full listen backlog.
 func (b *BrokerAnswer) ConnectTimedOut() bool { return b.Contact == Unreachable && b.Err == TimedOut }
 
-// FindLog finds the broker's log of a partition.
+// FindLog returns the log that the broker reported for tp, if any.
 func (b *BrokerAnswer) FindLog(tp model.TopicPartition) (log Log, found bool) {
 	logs := b.Logs[tp.Topic]
 	i, found := slices.BinarySearchFunc(logs, tp.Partition, func(l Log, n int32) int { return cmp.Compare(l.Partition, n) })
@@ -212,30 +218,31 @@ func (b *BrokerAnswer) FindLog(tp model.TopicPartition) (log Log, found bool) {
 	return logs[i], true
 }
 
-// LogEnd is the offset at which a broker's log of a partition ends.
+// LogEnd returns the log end offset that a broker reported for tp.
 func (a BrokerAnswers) LogEnd(broker int32, tp model.TopicPartition) (end int64, known bool) {
 	log, found := a.Log(broker, tp)
 	return log.End, found && log.End != Unknown
 }
 
-// Knows tells whether a broker has answered a question in full.
+// Knows reports whether the broker gave a complete response to q.
 func (a BrokerAnswers) Knows(broker int32, q Question) bool {
 	b := a.Brokers[broker]
 	return b != nil && b.Contact == Answered && !slices.ContainsFunc(b.Gaps, func(g Gap) bool { return g.About == q })
 }
 
-// Reached tells whether any broker has answered. If none has, the fault may be on kstate's side.
+// Reached reports whether any broker or bootstrap server responded. If none did, the fault may be
+// on kstate's side.
 func (a BrokerAnswers) Reached() bool {
 	return a.Bootstrapped || slices.ContainsFunc(a.IDs(), func(id int32) bool { return a.Brokers[id].Contact == Answered })
 }
 
-// HasAnswered tells whether a broker was asked, and has answered.
+// HasAnswered reports whether broker id was queried and responded.
 func (a BrokerAnswers) HasAnswered(id int32) bool {
 	b := a.Brokers[id]
 	return b != nil && b.Contact == Answered
 }
 
-// check finds what a file must not have, because the methods rely on it.
+// check validates responses loaded from a file, because the other methods assume that they are well formed.
 func (a BrokerAnswers) check() error {
 	for _, id := range a.IDs() {
 		b := a.Brokers[id]

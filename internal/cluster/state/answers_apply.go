@@ -9,8 +9,8 @@ import (
 	"kstate/model"
 )
 
-// WithAnswers returns the snapshot with what the brokers have said, also of their settings and their
-// release.
+// WithAnswers returns a copy of the snapshot that includes the broker responses in a. The copy's
+// Config reflects the settings and Kafka release that the brokers reported.
 func (s *Snapshot) WithAnswers(a BrokerAnswers) *Snapshot {
 	f := s.Fork()
 	f.Brokers = a
@@ -22,8 +22,9 @@ func (s *Snapshot) WithAnswers(a BrokerAnswers) *Snapshot {
 	return f
 }
 
-// settings merges those of all brokers. Where they differ, the controller's count, because it reads most
-// of them. Of min.insync.replicas the greatest counts, for a broker that has not answered.
+// settings merges the settings that the brokers reported. The controller's values take precedence,
+// because most of these settings are read by the controller. For min.insync.replicas the highest
+// value is used, since it stands in for brokers that did not respond.
 func (a BrokerAnswers) settings(controller int32) map[string]string {
 	out, minISR := map[string]string{}, 0
 	for _, id := range append(a.IDs(), controller) {
@@ -38,7 +39,7 @@ func (a BrokerAnswers) settings(controller int32) map[string]string {
 	return out
 }
 
-// release is the range that has the release of every broker that has answered.
+// release returns the range of Kafka releases that covers every broker that responded.
 func (a BrokerAnswers) release() (r model.Release, known bool) {
 	for _, b := range a.Brokers {
 		switch {
@@ -52,8 +53,9 @@ func (a BrokerAnswers) release() (r model.Release, known bool) {
 	return r, known
 }
 
-// SetBrokerAnswers replaces what the brokers have said. Their replicas in failed directories are then
-// offline. Their settings are part of the Config: see Snapshot.WithAnswers.
+// SetBrokerAnswers replaces the cluster's broker responses and marks replicas in failed log
+// directories as offline. It does not apply the brokers' settings, which belong to the Config. See
+// Snapshot.WithAnswers.
 func (s *Cluster) SetBrokerAnswers(a BrokerAnswers) {
 	before := s.answers
 	s.ticker.changed = true
@@ -85,10 +87,12 @@ func (s *Cluster) SetBrokerAnswers(a BrokerAnswers) {
 	}
 }
 
-// BrokerAnswers is all that the brokers have said. The znodes may have changed since: see Answer and Holds.
+// BrokerAnswers returns all the broker responses. They may be older than the znodes, so use Answer
+// and Holds to check that they still apply.
 func (s *Cluster) BrokerAnswers() BrokerAnswers { return s.answers }
 
-// Answer is what a broker has said. It is nil if it was not asked, or has stopped or restarted since.
+// Answer returns the responses from broker id. It returns nil if the broker was not queried or has
+// since stopped or restarted.
 func (s *Cluster) Answer(id int32) *BrokerAnswer {
 	b := s.answers.Brokers[id]
 	if reg, up := s.registered[id]; b == nil || !up || reg.Epoch != b.Epoch {
@@ -97,13 +101,15 @@ func (s *Cluster) Answer(id int32) *BrokerAnswer {
 	return b
 }
 
-// Holds tells whether the partition of an observation is still as it was.
+// Holds reports whether an observation is still valid, meaning that the partition's state znode is
+// unchanged and its topic is not queued for deletion.
 func (s *Cluster) Holds(o Observed) bool {
 	l := s.cluster.Leadership(o.TopicPartition())
 	return l != nil && l.PartitionEpoch == o.Version && !s.cluster.IsQueued(o.Topic)
 }
 
-// Disputes lists what the brokers say, where none of them agrees with the znodes.
+// Disputes returns the brokers' metadata for the partitions on which no broker agrees with the
+// znodes. It omits metadata that predates a controller election or a change to the partition.
 func (s *Cluster) Disputes() []ReportedPartition {
 	if s.controllerChanged() {
 		return nil
@@ -111,12 +117,13 @@ func (s *Cluster) Disputes() []ReportedPartition {
 	return slices.DeleteFunc(slices.Clone(s.answers.Disputes), func(x ReportedPartition) bool { return !s.Holds(x.Observed) })
 }
 
-// controllerChanged tells that another one is known to have been elected since the brokers were asked.
+// controllerChanged reports whether a new controller is known to have been elected since the
+// brokers were queried.
 func (s *Cluster) controllerChanged() bool {
 	return s.epochKnown && s.answers.ControllerEpoch != s.cluster.Epoch
 }
 
-// StaleOn lists what a broker wrongly tells its clients.
+// StaleOn returns the stale partition metadata that broker id is serving to its clients.
 func (s *Cluster) StaleOn(id int32) (list []ReportedPartition) {
 	if b := s.Answer(id); b != nil {
 		for _, reported := range b.Stale {
@@ -128,7 +135,8 @@ func (s *Cluster) StaleOn(id int32) (list []ReportedPartition) {
 	return list
 }
 
-// OtherController is the one that a broker names to its clients in place of the present one.
+// OtherController returns the controller ID that broker id gives its clients, if it differs from
+// the current controller's.
 func (s *Cluster) OtherController(id int32) (named int32, other bool) {
 	b := s.Answer(id)
 	if b == nil || b.OtherController == nil || s.controllerChanged() {
@@ -137,20 +145,20 @@ func (s *Cluster) OtherController(id int32) (named int32, other bool) {
 	return *b.OtherController, true
 }
 
-// nameOtherController tells whether any broker has done that.
+// nameOtherController reports whether any broker named a different controller than ZooKeeper does.
 func (a BrokerAnswers) nameOtherController() bool {
 	return slices.ContainsFunc(a.IDs(), func(id int32) bool { return a.Brokers[id].OtherController != nil })
 }
 
-// IsStale tells whether StaleOn lists anything, or the broker names another controller.
+// IsStale reports whether broker id is serving stale partition metadata or naming the wrong controller.
 func (s *Cluster) IsStale(id int32) bool {
 	b := s.Answer(id)
 	_, other := s.OtherController(id)
 	return other || b != nil && slices.ContainsFunc(b.Stale, func(x ReportedPartition) bool { return s.Holds(x.Observed) })
 }
 
-// IsStray tells whether a log on a broker would belong to no replica. It is false if the topic's znode
-// can't be read.
+// IsStray reports whether a log for tp on the given broker would be a stray, because the partition
+// is not assigned to that broker. It returns false if the topic's znode can't be read.
 func (s *Cluster) IsStray(broker int32, tp model.TopicPartition) bool {
 	if t := s.cluster.Topic(tp.Topic); t != nil && t.Unreadable != "" || s.CheckZnode(model.TopicsPath) != nil {
 		return false

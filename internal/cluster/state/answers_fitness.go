@@ -7,8 +7,9 @@ import (
 	"kstate/model"
 )
 
-// Fitness says whether a broker or a replica may be made a leader, by what the brokers have said. Whether Kafka
-// would elect it at all, being up and in the ISR, is the engine's answer: see model.Candidate.
+// Fitness describes whether a broker or replica is healthy enough to lead, based on the brokers'
+// responses. Whether Kafka could elect it at all, which requires it to be live and in the ISR, is
+// decided by the engine. See model.Candidate.
 type Fitness struct {
 	Verdict Verdict
 	// Defect is what was seen to fail. Such a broker or replica gets no leader, even if the Verdict is Undecided.
@@ -16,7 +17,7 @@ type Fitness struct {
 	Why    string // empty if the Verdict is Yes
 }
 
-// Defect is what keeps a broker that is up from leading.
+// A Defect is a reason why a live broker or one of its replicas should not be a leader.
 type Defect uint8
 
 // The defects of a broker, and then those of one replica.
@@ -33,7 +34,8 @@ const (
 	Disputed             // the controller goes by something else than the partition's znodes
 )
 
-// Objection says why it must get no leader; empty if it may, or if nothing is known.
+// Objection returns the reason why the broker or replica must not be made a leader, or "" if it has
+// no known defect.
 func (f Fitness) Objection() string {
 	if f.Defect == NoDefect {
 		return ""
@@ -45,7 +47,7 @@ func unfit(d Defect, format string, args ...any) Fitness {
 	return Fitness{No, d, fmt.Sprintf(format, args...)}
 }
 
-// MayLead judges a broker that is up.
+// MayLead assesses whether the live broker id is healthy enough to lead partitions.
 func (s *Cluster) MayLead(id int32) Fitness {
 	b := s.Answer(id)
 	switch {
@@ -77,7 +79,7 @@ func (s *Cluster) MayLead(id int32) Fitness {
 	return Fitness{Verdict: Yes}
 }
 
-// ReplicaMayLead is MayLead for one partition.
+// ReplicaMayLead is like MayLead but also checks for defects in the broker's replica of tp.
 func (s *Cluster) ReplicaMayLead(tp model.TopicPartition, id int32) Fitness {
 	broker := s.MayLead(id)
 	stall, stalled := s.doubts.stalled[model.Replica{TopicPartition: tp, Broker: id}]
@@ -94,7 +96,8 @@ func (s *Cluster) ReplicaMayLead(tp model.TopicPartition, id int32) Fitness {
 	return broker
 }
 
-// UnfitReplicas has the objections to replicas, but for those to their whole broker. It is nil if there are none.
+// UnfitReplicas returns the replicas that should not lead, each with the reason, or nil if there
+// are none. It omits reasons that apply to a whole broker.
 func (s *Cluster) UnfitReplicas() (objections map[model.Replica]string) {
 	for tp := range s.doubts.partitions {
 		for _, id := range s.cluster.Assignment(tp).Replicas {
@@ -114,13 +117,13 @@ func (s *Cluster) UnfitReplicas() (objections map[model.Replica]string) {
 // WhyDisputed is what speaks against changing a partition for which IsDisputed is true.
 const WhyDisputed = "the brokers disagree with the partition's znodes"
 
-// IsDisputed tells whether Disputes lists a partition.
+// IsDisputed reports whether no broker's metadata for tp agrees with the znodes. See Disputes.
 func (s *Cluster) IsDisputed(tp model.TopicPartition) bool {
 	seen, disputed := s.doubts.disputed[tp]
 	return disputed && !s.controllerChanged() && s.Holds(seen)
 }
 
-// failedToAsk tells that a broker has not answered for a reason that may be on kstate's side.
+// failedToAsk reports whether b failed to respond for a reason that may be on kstate's side.
 func (a BrokerAnswers) failedToAsk(b *BrokerAnswer) bool {
 	switch b.Contact {
 	case Answered:
@@ -135,7 +138,8 @@ func (a BrokerAnswers) failedToAsk(b *BrokerAnswer) bool {
 	return true
 }
 
-// doubts is an index of the answers that speak against single replicas. It never changes.
+// doubts is an immutable index of the problems that broker responses reveal about individual
+// partitions and replicas.
 type doubts struct {
 	partitions map[model.TopicPartition]bool
 	stalled    map[model.Replica]Observed

@@ -6,7 +6,8 @@ import (
 	"kstate/model"
 )
 
-// LongestLog is the replica of a partition whose log is the longest, of those that are up.
+// A LongestLog identifies the live replica with a partition's longest log and describes how far a
+// proposed leader is behind.
 type LongestLog struct {
 	Broker int32
 	End    int64
@@ -17,7 +18,8 @@ type LongestLog struct {
 	Diverged *Divergence
 }
 
-// Best is the replica whose election loses least: the one with the longest log, or the newest if they have diverged.
+// Best returns the broker whose election would lose the least data. This is the broker with the
+// longest log or, if the logs have diverged, the one with the newest records.
 func (f LongestLog) Best() int32 {
 	if f.Diverged != nil {
 		return f.Diverged.Newer
@@ -25,8 +27,8 @@ func (f LongestLog) Best() int32 {
 	return f.Broker
 }
 
-// LongestLog compares the logs of a partition with that of a new leader. known is false if the leader has
-// not said where its log ends.
+// LongestLog compares the live replicas' logs for tp with the log of the proposed leader. known is
+// false if that broker's log end offset is unknown.
 func (s *Cluster) LongestLog(tp model.TopicPartition, leader int32) (f LongestLog, known bool) {
 	own, known := s.LogEnd(leader, tp)
 	if !known {
@@ -50,10 +52,11 @@ func (s *Cluster) LongestLog(tp model.TopicPartition, leader int32) (f LongestLo
 	return f, true
 }
 
-// Divergences are those of one partition.
+// Divergences lists the pairs of a partition's replicas whose logs have diverged.
 type Divergences []Divergence
 
-// Divergences is nil once the partition has a leader, to whose log the others are cut.
+// Divergences returns the known divergences between tp's logs. It returns nil once the partition
+// has a leader, because the followers then truncate their logs to match.
 func (s *Cluster) Divergences(tp model.TopicPartition) Divergences {
 	if s.cluster.PartitionState(tp) == model.OnlinePartition {
 		return nil
@@ -61,7 +64,7 @@ func (s *Cluster) Divergences(tp model.TopicPartition) Divergences {
 	return s.doubts.diverged[tp]
 }
 
-// Between is the offset from which the logs of two brokers are known to differ.
+// Between returns the offset from which the logs on brokers a and b are known to differ.
 func (list Divergences) Between(a, b int32) (offset int64, diverged bool) {
 	for _, d := range list {
 		if d.Newer == a && d.Older == b || d.Newer == b && d.Older == a {
@@ -71,7 +74,8 @@ func (list Divergences) Between(a, b int32) (offset int64, diverged bool) {
 	return 0, false
 }
 
-// newestAgainst chooses among the logs that are newer than that of a broker: the newest, and then the longest.
+// newestAgainst finds the best log that has newer records than the log on the broker older, preferring the
+// most recent and then the longest. It returns the divergence between the two logs, or nil.
 func (s *Cluster) newestAgainst(tp model.TopicPartition, older int32) (best *Divergence) {
 	outdated := map[int32]bool{}
 	for _, d := range s.Divergences(tp) {
@@ -89,7 +93,7 @@ func (s *Cluster) newestAgainst(tp model.TopicPartition, older int32) (best *Div
 // NoLongerLog is all that the brokers add about an unclean election that loses nothing they know of.
 const NoLongerLog = "no live broker has a longer log"
 
-// String is the rest of a sentence about an unclean election.
+// String describes the data loss, in words that complete a sentence about an unclean election.
 func (f LongestLog) String() string {
 	lost := "at least " + model.Plural(int(f.Lost), "offset") + " lost"
 	switch {

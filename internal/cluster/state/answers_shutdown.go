@@ -6,10 +6,10 @@ import (
 	"kstate/model"
 )
 
-// ShuttingDown tells whether a registered broker has asked for a controlled shutdown. From then on the controller
-// lists its replicas as offline, just as those in a failed log directory. It is Undecided if nothing tells the two
-// apart, and No if there is no sign of either.
-// Kafka: ControllerContext.isReplicaOnline.
+// ShuttingDown reports whether a registered broker has requested a controlled shutdown. The
+// controller lists such a broker's replicas as offline, just as it does for a failed log directory.
+// The result is Undecided if the two cases can't be distinguished, and No if there is no sign of
+// either. Kafka: ControllerContext.isReplicaOnline.
 func (s *Cluster) ShuttingDown(id int32) Verdict {
 	if verdict, found := s.stopping[id]; found && s.Answer(id) != nil {
 		return verdict
@@ -17,7 +17,8 @@ func (s *Cluster) ShuttingDown(id int32) Verdict {
 	return No
 }
 
-// judgeShutdown is for a broker with offline replicas.
+// judgeShutdown decides whether a broker's offline replicas are due to a controlled shutdown rather
+// than a failed log directory.
 func (s *Cluster) judgeShutdown(id int32, b *BrokerAnswer) Verdict {
 	switch {
 	case b.HasFailedDir():
@@ -30,7 +31,7 @@ func (s *Cluster) judgeShutdown(id int32, b *BrokerAnswer) Verdict {
 	return Undecided
 }
 
-// inSyncWithOthers tells whether a broker shares any ISR with another one.
+// inSyncWithOthers reports whether broker id shares the ISR of any online partition with another broker.
 func (s *Cluster) inSyncWithOthers(id int32) bool {
 	for t := range s.cluster.Topics() {
 		for _, p := range t.Partitions() {
@@ -42,7 +43,8 @@ func (s *Cluster) inSyncWithOthers(id int32) bool {
 	return false
 }
 
-// showShutdown tells that readers of earlier formats would take a shutdown in these answers for a failed disk.
+// showShutdown reports whether the responses show a controlled shutdown, which readers of older
+// tree file formats would mistake for a failed disk.
 func (a BrokerAnswers) showShutdown() bool {
 	for _, b := range a.Brokers {
 		if len(b.Offline) > 0 && b.Dirs != nil && !b.HasFailedDir() {

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// Symptoms are what shows only when the answers of several brokers are compared, with each other or with the times
-// of the znodes.
+// Symptoms holds the problems that are found only by comparing several brokers' responses with each
+// other or with znode timestamps.
 type Symptoms struct {
 	Zombies          []Zombie          `json:"zombies,omitempty"`
 	ForeignBrokers   []ForeignBroker   `json:"foreigners,omitempty"`
@@ -18,41 +18,44 @@ type Symptoms struct {
 	Hanging          []Transaction     `json:"hanging_transactions,omitempty"`
 }
 
-// IsZero tells that there are none.
+// IsZero reports whether no symptoms were found.
 func (s Symptoms) IsZero() bool { return reflect.ValueOf(s).IsZero() }
 
-// Zombie is a broker that answers without a registration.
+// A Zombie is a broker that responds to requests although it is not registered in ZooKeeper.
 type Zombie struct {
 	Broker  int32              `json:"broker"`
 	Address string             `json:"address"`
 	Leads   map[string][]int32 `json:"leads,omitempty"` // as it tells its clients, by topic
 }
 
-// ForeignBroker has the id of a broker that is missing, and answers as a member of another cluster.
+// A ForeignBroker is a broker that has the ID of one of this cluster's missing brokers but reports
+// that it belongs to another cluster.
 type ForeignBroker struct {
 	Broker    int32  `json:"broker"`
 	Address   string `json:"address"`
 	ClusterID string `json:"cluster_id"`
 }
 
-// StalledFollower is a follower that has had time to join the ISR, and comes no closer to it.
+// A StalledFollower is a follower that has had enough time to join the ISR but is making no
+// progress toward it.
 type StalledFollower struct {
 	Observed
 	Follower int32     `json:"follower"`
 	Kind     StallKind `json:"kind"`
 }
 
-// StallKind says what was seen of such a follower.
+// A StallKind classifies a StalledFollower by its observed fetch behaviour.
 type StallKind string
 
-// The kinds of standstills.
+// The kinds of stalled followers.
 const (
 	FetchesNothing StallKind = "fetches-nothing" // no record from this leader, or fewer than are written: then its logs have a Growth
 	FetchesOthers  StallKind = "fetches-others"  // it gets those of other partitions
 	CaughtUp       StallKind = "caught-up"       // it has all committed records
 )
 
-// Divergence says that two logs of an offline partition have different records, from Offset on at the latest.
+// A Divergence records that two logs of an offline partition contain different records, starting at
+// or before Offset.
 type Divergence struct {
 	Observed
 	Newer  int32 `json:"newer"` // the broker whose records are from a later leader epoch
@@ -60,7 +63,8 @@ type Divergence struct {
 	Offset int64 `json:"offset"`
 }
 
-// Overrun is the highest committed offset of a partition, if that is beyond the end of the leader's log.
+// An Overrun records that a partition's highest committed consumer offset is beyond the leader's
+// log end offset.
 type Overrun struct {
 	Observed
 	Group     string `json:"group"`
@@ -68,7 +72,7 @@ type Overrun struct {
 	End       int64  `json:"end_offset"`
 }
 
-// Transaction is the oldest open one of a partition.
+// A Transaction describes the oldest open transaction on a partition.
 type Transaction struct {
 	Observed
 	Producer  int64 `json:"producer_id"`
@@ -76,7 +80,8 @@ type Transaction struct {
 	LastWrite int64 `json:"last_timestamp"` // in ms since 1970, by the producer's clock
 }
 
-// Zombie is nil unless this broker has answered without a registration, and still has none.
+// Zombie returns the details of broker id if it responded while unregistered and is still
+// unregistered. Otherwise it returns nil.
 func (s *Cluster) Zombie(id int32) *Zombie {
 	list := s.answers.Symptoms.Zombies
 	i := slices.IndexFunc(list, func(z Zombie) bool { return z.Broker == id })
@@ -86,8 +91,9 @@ func (s *Cluster) Zombie(id int32) *Zombie {
 	return &list[i]
 }
 
-// AheadOfZnodes lists the disputes in which the brokers have the higher leader epoch. A controller writes each epoch
-// before it tells a broker, so these znodes have gone back. It is sorted.
+// AheadOfZnodes returns the Disputes in which the brokers have a higher leader epoch than
+// ZooKeeper, sorted by partition. A controller writes each epoch to ZooKeeper before notifying
+// brokers, so these znodes must have been rolled back.
 func (s *Cluster) AheadOfZnodes() []ReportedPartition {
 	list := slices.DeleteFunc(s.Disputes(), func(told ReportedPartition) bool {
 		return told.Epoch <= s.cluster.Leadership(told.TopicPartition()).LeaderEpoch

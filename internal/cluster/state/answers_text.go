@@ -10,7 +10,8 @@ import (
 // NotAsked is what a verdict says, once, if it rests on ZooKeeper alone.
 const NotAsked = "brokers were not queried (--ask-brokers)"
 
-// WhyNotAsked is NotAsked, unless no flag would make kstate ask them.
+// WhyNotAsked explains why the brokers were not queried. It returns NotAsked, which suggests a
+// flag, unless KRaft is the controller and the flag would not help.
 func WhyNotAsked(v *model.View) string {
 	if v.KRaft {
 		return "brokers are not queried while KRaft is the controller (see kstate migrate status)"
@@ -18,8 +19,8 @@ func WhyNotAsked(v *model.View) string {
 	return NotAsked
 }
 
-// Unasked says which brokers kstate has failed to ask for a reason that may be on its own side. It is empty
-// if there are none.
+// Unasked returns a message naming the brokers that could not be queried for a reason that may be
+// on kstate's side, or "" if there are none.
 func (a BrokerAnswers) Unasked() string {
 	ids := slices.DeleteFunc(a.IDs(), func(id int32) bool {
 		return !a.failedToAsk(a.Brokers[id]) && !a.Brokers[id].ConnectTimedOut()
@@ -57,7 +58,8 @@ var questionTexts = map[Question]string{
 	AboutHistory:      "whether logs have diverged or were emptied on",
 }
 
-// NotKnown says what the brokers that have answered have not told, and why: a line for each.
+// NotKnown describes the gaps in the brokers' responses. Each line names the missing information,
+// the affected brokers and the reason.
 func (a BrokerAnswers) NotKnown() (lines []string) {
 	var gaps []Gap
 	who := map[Gap][]int32{}
@@ -80,7 +82,8 @@ func brokerList(ids []int32) string {
 	return NameFirstBrokers(ids, shown)
 }
 
-// ReleaseText is the range of releases that the broker may run; empty if it has not answered.
+// ReleaseText returns the range of Kafka releases that the broker may be running, or "" if it did
+// not respond.
 func (b *BrokerAnswer) ReleaseText() string {
 	if b.Newest == model.NoIBP {
 		return ""
@@ -88,7 +91,8 @@ func (b *BrokerAnswer) ReleaseText() string {
 	return model.Release{Oldest: b.Oldest, Newest: b.Newest}.String()
 }
 
-// LogEnd is where the log of a broker that is still up ended when it was asked.
+// LogEnd returns the log end offset that a broker reported for tp. known is false if it reported
+// none or has since stopped or restarted.
 func (s *Cluster) LogEnd(broker int32, tp model.TopicPartition) (end int64, known bool) {
 	if s.Answer(broker) == nil {
 		return 0, false

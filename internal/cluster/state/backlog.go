@@ -8,7 +8,7 @@ import (
 	"kstate/model"
 )
 
-// TaskKind is a step that the controller has to take.
+// A TaskKind is a type of work that the controller has to do.
 type TaskKind uint8
 
 // The kinds of tasks.
@@ -26,14 +26,14 @@ const (
 	ReadLogDirEvents
 )
 
-// TaskID names a task. It has a topic, a broker, or neither.
+// A TaskID identifies a task by its kind and, for some kinds, a topic or a broker.
 type TaskID struct {
 	Kind   TaskKind
 	Topic  string
 	Broker int32
 }
 
-// String continues "the controller has not".
+// String describes the task as a phrase that can follow "the controller has not".
 func (id TaskID) String() string {
 	switch topic := model.Printable(id.Topic); id.Kind {
 	case DeleteTopic:
@@ -58,7 +58,7 @@ func (id TaskID) String() string {
 	return "read " + id.Path()
 }
 
-// Path is the znode that shows the task.
+// Path returns the path of the znode that the task concerns.
 func (id TaskID) Path() string {
 	switch id.Kind {
 	case DeleteTopic:
@@ -77,7 +77,7 @@ func (id TaskID) Path() string {
 	return model.TopicPath(id.Topic)
 }
 
-// TaskStatus is the judgement of pending work.
+// A TaskStatus classifies a task, for example as in progress, blocked or stuck.
 type TaskStatus uint8
 
 // The judgements.
@@ -94,7 +94,7 @@ const (
 	Stuck      // its next step is certainly the controller's, which has stopped
 )
 
-// Task is work that waits for the controller, or for the brokers' answers to it.
+// A Task is a piece of work that is waiting for the controller or for brokers to respond to the controller.
 type Task struct {
 	TaskID
 	Status TaskStatus
@@ -117,7 +117,8 @@ type Task struct {
 	mayBeRecreated bool // the controller may ignore it for good, as a topic that it still remembers
 }
 
-// Backlog is the one judgement of pending work. It never changes.
+// A Backlog lists the controller's pending tasks and is the only place where their status is
+// decided. It is immutable.
 type Backlog struct {
 	tasks []Task
 	index map[TaskID]int
@@ -138,10 +139,10 @@ type Backlog struct {
 	doubt       TaskID   // see ControllerInDoubt
 }
 
-// Backlog is that of the snapshot, or of the last Tick.
+// Backlog returns the controller's pending work as of the snapshot or the last Tick.
 func (s *Cluster) Backlog() *Backlog { return new(s.backlog) }
 
-// Task finds a task. One that is not listed is NotPending.
+// Task returns the task with the given ID. If there is none, the result has the status NotPending.
 func (b *Backlog) Task(id TaskID) Task {
 	if i, found := b.index[id]; found {
 		return b.tasks[i]
@@ -149,10 +150,10 @@ func (b *Backlog) Task(id TaskID) Task {
 	return Task{TaskID: id}
 }
 
-// Status judges a task.
+// Status returns the status of the task with the given ID.
 func (b *Backlog) Status(id TaskID) TaskStatus { return b.Task(id).Status }
 
-// Tasks lists those with one of these judgements.
+// Tasks returns the tasks that have any of the given statuses.
 func (b *Backlog) Tasks(status ...TaskStatus) (list []Task) {
 	for _, task := range b.tasks {
 		if slices.Contains(status, task.Status) {
@@ -162,21 +163,24 @@ func (b *Backlog) Tasks(status ...TaskStatus) (list []Task) {
 	return list
 }
 
-// ControllerStopped tells that the controller is to blame: a task is Stuck, or a source without times shows more
-// pending work than a working controller would leave.
+// ControllerStopped reports whether the controller has stopped working. This is the case if a task is Stuck,
+// or if a source without timestamps shows more pending work than a working controller would leave.
 func (b *Backlog) ControllerStopped() bool { return b.stopped }
 
-// ControllerEdited reports whether somebody else has written /controller, at least a second look ago.
+// ControllerEdited reports whether /controller was written by someone other than the controller.
+// Writes within the last RecheckAfter are ignored.
 func (b *Backlog) ControllerEdited() RoleEdit { return b.edited }
 
-// BrokerJustFailed reports whether a broker was seen to go so recently that the controller may not have reacted yet.
+// BrokerJustFailed reports whether a broker was seen to go down so recently that the controller may
+// not have reacted yet.
 func (b *Backlog) BrokerJustFailed() bool { return b.justFailed }
 
-// ControllerInDoubt names a task that a controller which has stopped would explain, without being proof of that.
-// There is none if the controller has shown that it works, or if the source has no times.
+// ControllerInDoubt returns a task that suggests, but doesn't prove, that the controller has stopped working.
+// found is false if the controller has shown signs of working or the source has no timestamps.
 func (b *Backlog) ControllerInDoubt() (id TaskID, found bool) { return b.doubt, b.doubt.Kind != 0 }
 
-// Idle is the longest time for which the controller has advanced nothing while the next step was certainly its own.
+// Idle returns the longest time that the controller has made no progress while a task was waiting
+// only for it.
 func (b *Backlog) Idle() (idle time.Duration) {
 	for i := range b.tasks {
 		if task := &b.tasks[i]; !task.AwaitsBrokers && !task.obsolete {
@@ -186,7 +190,7 @@ func (b *Backlog) Idle() (idle time.Duration) {
 	return idle
 }
 
-// Agrees tells whether another backlog has the same tasks and judgements.
+// Agrees reports whether b and other have the same tasks and statuses and reach the same conclusions.
 func (b *Backlog) Agrees(other *Backlog) bool {
 	if b.edited != other.edited || b.justFailed != other.justFailed {
 		return false
@@ -197,7 +201,8 @@ func (b *Backlog) Agrees(other *Backlog) bool {
 	return slices.EqualFunc(b.tasks, other.tasks, func(x, y Task) bool { return x.TaskID == y.TaskID && x.Status == y.Status })
 }
 
-// NeedsRecheck tells whether a few seconds more would tell work from damage.
+// NeedsRecheck reports whether rereading the znodes after a few seconds would help to distinguish
+// work in progress from a real problem.
 func (b *Backlog) NeedsRecheck() bool {
 	if b.leaderless || b.foreign != RoleUnedited || b.HasNewSuspicion() || (b.failingOver && b.unelected) {
 		return true
@@ -207,11 +212,12 @@ func (b *Backlog) NeedsRecheck() bool {
 	})
 }
 
-// HasNewSuspicion reports whether a broker's return or a write to /controller is too recent to be judged.
+// HasNewSuspicion reports whether a broker restart or an edit of /controller is too recent for
+// kstate to tell whether it is a problem.
 func (b *Backlog) HasNewSuspicion() bool {
 	isYoungReturn := func(t Task) bool { return t.Kind == HandleReturn && t.Status == InProgress }
 	return b.foreign != b.edited || slices.ContainsFunc(b.tasks, isYoungReturn)
 }
 
-// Undone says what the controller has not done, in words that can follow "it".
+// Undone describes the tasks that the controller has not done, as a phrase beginning with "has not".
 func Undone(tasks []Task) string { return "has not " + model.FirstOf(tasks, 2, " or ") }

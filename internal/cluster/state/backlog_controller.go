@@ -9,8 +9,9 @@ import (
 
 // This file finds two failures of the controller that leave no request waiting in ZooKeeper.
 
-// addMissedReturns lists the returned leaders that the controller must have seen register. A working controller takes
-// their leadership away first. Kafka: KafkaController.processBrokerChange.
+// addMissedReturns adds a HandleReturn task for each broker that is still a leader although the
+// controller must have seen it reregister. A working controller would first have moved leadership
+// off the broker. Kafka: KafkaController.processBrokerChange.
 func (l *taskLister) addMissedReturns() {
 	handlesBounces := l.Release().Has(model.IBP_2_2_IV0) || l.outsider() >= 0
 	if !handlesBounces || l.Coverage().CheckFacts(States) != nil {
@@ -26,8 +27,8 @@ func (l *taskLister) addMissedReturns() {
 	}
 }
 
-// ReturnedLeaders lists the leaders that have registered after the controller's election, and after every state that
-// was read. There is none if the source has no transaction ids.
+// ReturnedLeaders returns the brokers that lead partitions although they registered after both the
+// controller's election and the last write to any partition state. It returns nil if the source has no zxids.
 func (s *Cluster) ReturnedLeaders() (ids []int32) {
 	lastState := s.lastStateZxid()
 	if lastState == 0 {
@@ -48,7 +49,7 @@ func (s *Cluster) lastStateZxid() (last int64) {
 	return last
 }
 
-// hasWrittenAState reports whether any state has the present controller's epoch.
+// hasWrittenAState reports whether any partition state carries the current controller epoch.
 func (s *Cluster) hasWrittenAState() bool {
 	for t := range s.cluster.Topics() {
 		for _, p := range t.Partitions() {
@@ -60,7 +61,8 @@ func (s *Cluster) hasWrittenAState() bool {
 	return false
 }
 
-// LedBy lists the partitions that a broker leads, and for which the controller would elect another leader if it failed.
+// LedBy returns the partitions that broker id leads and for which the controller would elect a new
+// leader if the broker failed.
 func (s *Cluster) LedBy(id int32) (list []model.TopicPartition) {
 	if s.cluster.Leads(id) == 0 {
 		return nil
@@ -81,7 +83,7 @@ func (s *Cluster) LedBy(id int32) (list []model.TopicPartition) {
 	return list
 }
 
-// RoleEdit says whether somebody other than the broker that /controller names has written that znode.
+// A RoleEdit indicates whether /controller was written by someone other than the broker that it names.
 type RoleEdit uint8
 
 // The answers.
@@ -91,8 +93,9 @@ const (
 	RoleEdited
 )
 
-// foreignWrite judges /controller by its stat, since Kafka only creates and deletes it. A controller resigns if it is
-// given another id, and no broker takes over while the znode exists. Kafka: KafkaController.maybeResign, elect.
+// foreignWrite uses the stat of /controller to detect an outside edit, since Kafka only ever
+// creates and deletes that znode. If the ID in it is changed, the controller resigns, and no broker
+// takes over while the znode exists. Kafka: KafkaController.maybeResign, elect.
 func (s *Cluster) foreignWrite() RoleEdit {
 	registration, found := s.Znode(model.BrokerIDPath(s.holder.Broker))
 	if s.holder.Outsider || !found || registration.Err != "" {

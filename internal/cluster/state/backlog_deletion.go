@@ -6,7 +6,8 @@ import (
 	"kstate/model"
 )
 
-// addDeletion lists the deletion of a topic, unless something blocks it at any age. t is nil if the topic is gone.
+// addDeletion adds a task for a topic's deletion, unless the deletion has a known blocker that
+// waiting won't clear. t is nil if the topic no longer exists.
 func (l *taskLister) addDeletion(te *topic, t *model.Topic) {
 	if !te.exists {
 		t = nil
@@ -31,8 +32,8 @@ func (l *taskLister) addDeletion(te *topic, t *model.Topic) {
 	l.add(task)
 }
 
-// noteLogs adds what the hosts have said of their logs to a deletion that has begun. Only if all of them are known to
-// be done is the next step certainly the controller's.
+// noteLogs records in task which brokers still have logs of a topic whose deletion has begun. The
+// task is marked as awaiting brokers unless all hosts are known to have deleted their logs.
 func (l *taskLister) noteLogs(task *Task, hosts []int32, requested int64) {
 	outdated := l.answers.At != 0 && l.answers.At < l.timing.local(requested) // the dashboard keeps answers for a while
 	for _, id := range hosts {
@@ -48,12 +49,14 @@ func (l *taskLister) noteLogs(task *Task, hosts []int32, requested int64) {
 	}
 }
 
-// isUnroutable tells that the controller can't connect to a broker, by its address. It does reach its own broker.
+// isUnroutable reports whether the controller can't reach broker id because it advertises a
+// local-only address. The controller can always reach its own broker.
 func (l *taskLister) isUnroutable(id int32) bool {
 	return l.localAddresses()[id].InterBroker && id != l.Controller().ID
 }
 
-// markersWithChildren has the topics with znodes below the request to delete them. Kafka can't remove such a request.
+// markersWithChildren returns the topics whose deletion marker has child znodes. Kafka can't remove
+// such a marker.
 func (s *Cluster) markersWithChildren() map[string]bool {
 	topics := map[string]bool{}
 	for path := range s.Znodes() {
@@ -64,7 +67,7 @@ func (s *Cluster) markersWithChildren() map[string]bool {
 	return topics
 }
 
-// hostsOf lists the brokers with a replica of a topic, sorted.
+// hostsOf returns the sorted IDs of the brokers that have a replica of t.
 func hostsOf(t *model.Topic) (ids []int32) {
 	for _, p := range t.Partitions() {
 		ids = append(ids, model.Without(p.Assignment.Replicas, ids)...)
@@ -73,12 +76,14 @@ func hostsOf(t *model.Topic) (ids []int32) {
 	return slices.Compact(ids)
 }
 
-// hasBegunDeletion: the controller takes the leaders away before it tells the brokers to delete their logs.
+// hasBegunDeletion reports whether t has no online partitions, as is the case once its deletion has
+// begun. The controller removes the leaders before it tells the brokers to delete their logs.
 // Kafka: TopicDeletionManager.onPartitionDeletion.
 func hasBegunDeletion(t *model.Topic) bool { return t.PartitionCounts[model.OnlinePartition] == 0 }
 
-// DeletionWaitsFor lists the brokers that are up and, by their answers, hold up the deletion of a topic: those that
-// may be unable to delete their replicas, or else those that have not done so in time.
+// DeletionWaitsFor returns the live brokers whose responses show that they are delaying a topic's
+// deletion. If the deletion is Blocked, these are the brokers that still have logs. Otherwise they
+// are the brokers that may be unable to delete their replicas.
 func (s *Cluster) DeletionWaitsFor(topic string) []int32 {
 	if task := s.backlog.Task(TaskID{Kind: DeleteTopic, Topic: topic}); task.Status == Blocked {
 		return task.Undeleted
@@ -86,8 +91,9 @@ func (s *Cluster) DeletionWaitsFor(topic string) []int32 {
 	return s.unfitDeleters(s.cluster.Topic(topic))
 }
 
-// unfitDeleters lists the hosts of a topic with a defect that may hold up its deletion. That is not certain of a failed
-// log directory: brokers no longer say which replicas are offline once their topic is being deleted.
+// unfitDeleters returns the brokers that host t and have a defect that may delay its deletion. A
+// failed log directory may or may not affect t, because brokers stop reporting offline replicas
+// once a topic is being deleted.
 func (s *Cluster) unfitDeleters(t *model.Topic) []int32 {
 	if !s.answers.Asked() {
 		return nil

@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// judged returns the backlog with the judgement of each task, and with what follows for the controller.
+// judged returns a copy of the backlog in which each task has a status and the conclusions about
+// the controller's health are filled in.
 func (b Backlog) judged(t *Timing) Backlog {
 	b.tasks = slices.Clone(b.tasks)
 	b.stopped = b.piledUp && t.Now == 0
@@ -44,7 +45,7 @@ func (b Backlog) judged(t *Timing) Backlog {
 	return b
 }
 
-// judge gives a task its status, and notes its times. front is the result of queueFront.
+// judge returns a task's status and sets its Waited and Idle fields. front is the result of queueFront.
 func (b *Backlog) judge(task *Task, t *Timing, front int64) TaskStatus {
 	task.Waited = 0
 	task.Idle = 0
@@ -87,7 +88,7 @@ func (b *Backlog) judge(task *Task, t *Timing, front int64) TaskStatus {
 	return status
 }
 
-// judgeDelayedTask judges a task that has not advanced for StuckAfter.
+// judgeDelayedTask returns the status of a task that has made no progress for at least StuckAfter.
 func judgeDelayedTask(task *Task, t *Timing, queueAdvances bool) TaskStatus {
 	controllerWorks := task.Idle < t.StuckAfter
 	switch {
@@ -112,7 +113,8 @@ func judgeDelayedTask(task *Task, t *Timing, queueAdvances bool) TaskStatus {
 // failoverTime is how long a working controller may take to begin replacing a dead leader.
 const failoverTime = 10 * time.Second
 
-// isNeglected reports whether the controller should have begun a task by now. Clients cannot wait until it is Stuck.
+// isNeglected reports whether the controller should have reacted to a broker's failure or return by
+// now. These tasks have shorter deadlines because clients can't wait until they are Stuck.
 func (b *Backlog) isNeglected(task *Task, t *Timing) bool {
 	switch task.Kind {
 	case ReplaceBroker:
@@ -123,7 +125,8 @@ func (b *Backlog) isNeglected(task *Task, t *Timing) bool {
 	return false
 }
 
-// castsDoubt tells whether a judged task is reason enough not to rely on the controller.
+// castsDoubt reports whether task gives enough reason to suspect that the controller has stopped.
+// The task's status must already be set.
 func castsDoubt(task *Task, t *Timing) bool {
 	// The writes with which the controller began the task may go on for a moment after the task's own.
 	nothingSince := task.Waited-task.Idle <= t.RecheckAfter
@@ -137,8 +140,9 @@ func castsDoubt(task *Task, t *Timing) bool {
 	return false
 }
 
-// queueFront is since when the oldest work has been ready that has advanced within StuckAfter, by kstate's clock.
-// It is later than any time if no work has advanced.
+// queueFront estimates the controller's position in its queue. Among the tasks that made progress
+// within the last StuckAfter, it returns the earliest time at which one became ready, by kstate's
+// clock. It returns math.MaxInt64 if none made progress.
 func (b *Backlog) queueFront(t *Timing) int64 {
 	front := int64(math.MaxInt64)
 	recent := func(at int64) bool {
@@ -158,8 +162,8 @@ func (b *Backlog) queueFront(t *Timing) int64 {
 	return front
 }
 
-// servedSince compares the backlog with an earlier one. ready is that of the oldest task that has ended or advanced
-// since, or 0 if none of them has a time.
+// servedSince reports whether any task in the earlier backlog has since finished or made progress. ready is
+// the time at which the oldest such task became ready, or 0 if that is unknown for all of them.
 func (b *Backlog) servedSince(earlier *Backlog) (ready int64, served bool) {
 	for i := range earlier.tasks {
 		was := &earlier.tasks[i]
@@ -175,8 +179,8 @@ func (b *Backlog) servedSince(earlier *Backlog) (ready int64, served bool) {
 	return ready, served
 }
 
-// noteServed records that work has just advanced which had been ready since then. It drops the entries that can no
-// longer be the front of the queue.
+// noteServed records progress on a task that became ready at the given time. It drops entries that
+// can no longer be at the front of the controller's queue.
 func (t *Timing) noteServed(ready int64) {
 	if ready == 0 {
 		return

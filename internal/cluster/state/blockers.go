@@ -9,7 +9,7 @@ import (
 	"kstate/model"
 )
 
-// BlockerKind is what a deletion can wait for.
+// A BlockerKind is a type of condition that can block a topic's deletion.
 type BlockerKind uint8
 
 // The kinds of blockers.
@@ -19,7 +19,7 @@ const (
 	DisabledDeletion                    // delete.topic.enable is false
 )
 
-// Blocker is one thing that holds the deletion of a topic up.
+// A Blocker is one condition that is blocking a topic's deletion.
 type Blocker struct {
 	Kind      BlockerKind
 	Broker    int32                // of DownBroker
@@ -27,7 +27,7 @@ type Blocker struct {
 	Switch    string               // of DisabledDeletion: what is false, see DeletionSwitch
 }
 
-// String is the blocker in words.
+// String returns a human-readable name for the blocker, such as "broker 2".
 func (b Blocker) String() string {
 	switch b.Kind {
 	case DownBroker:
@@ -38,7 +38,8 @@ func (b Blocker) String() string {
 	return b.Switch
 }
 
-// Code is the blocker for programs: broker:N, reassignment:T-P or config:delete.topic.enable.
+// Code returns a machine-readable name for the blocker, in the form broker:N, reassignment:T-P or
+// config:delete.topic.enable.
 func (b Blocker) Code() string {
 	switch b.Kind {
 	case DownBroker:
@@ -49,7 +50,8 @@ func (b Blocker) Code() string {
 	return "config:" + config.DeleteTopicEnable
 }
 
-// Blockers returns what blocks the deletion of a marked topic. Brokers come first, sorted by id.
+// Blockers returns the conditions that are blocking the deletion of a topic marked for deletion.
+// Brokers come first, sorted by ID.
 func (s *Cluster) Blockers(topic string) []Blocker {
 	te := s.entry(topic)
 	if te == nil || len(s.ineligible(te)) == 0 {
@@ -73,7 +75,7 @@ func (s *Cluster) Blockers(topic string) []Blocker {
 	return append(slices.Compact(brokers), moves...)
 }
 
-// BlockedBy returns the codes of the Blockers.
+// BlockedBy returns the Code of each of the topic's Blockers.
 func (s *Cluster) BlockedBy(topic string) (codes []string) {
 	for _, b := range s.Blockers(topic) {
 		codes = append(codes, b.Code())

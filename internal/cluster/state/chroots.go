@@ -8,7 +8,7 @@ import (
 	"kstate/model"
 )
 
-// FindChroots lists the paths in a tree that have a Kafka cluster below them; "" is the root.
+// FindChroots returns the paths in t that contain a Kafka cluster. The root is returned as "".
 func FindChroots(t *znodes.Tree) []string {
 	var found []string
 	var search func(path string, n *znodes.Node)
@@ -33,13 +33,14 @@ func isClusterRoot(n *znodes.Node) bool {
 	return hasChild(n, "brokers", "ids") || hasChild(n, "brokers", "topics")
 }
 
-// hasChild tells whether a node has a child, which has the other one.
+// hasChild reports whether n has a descendant at child/grandchild.
 func hasChild(n *znodes.Node, child, grandchild string) bool {
 	c := n.Child(child)
 	return c != nil && c.Child(grandchild) != nil
 }
 
-// OtherChroots lists where else the source has a cluster, as far as it has looked; "/" is no chroot.
+// OtherChroots returns the sorted chroots of any other clusters in the part of the source that was
+// read. A cluster without a chroot is listed as "/".
 func (s *Snapshot) OtherChroots() []string {
 	var found []string
 	for _, path := range FindChroots(&s.Znodes) {
@@ -56,8 +57,8 @@ func (s *Snapshot) OtherChroots() []string {
 	return found
 }
 
-// Ignored is how many znodes of the source have nothing to do with the cluster: they are neither on
-// the way to its chroot nor below it.
+// Ignored returns the number of znodes in the source that are unrelated to the cluster, meaning
+// that they are neither within its chroot nor ancestors of it.
 func (s *Snapshot) Ignored() int {
 	if s.Outside == nil {
 		return 0

@@ -6,14 +6,14 @@ import (
 	"kstate/model"
 )
 
-// members are the brokers that a partition concerns: its replicas, and the leader and the ISR
-// in its state znode.
+// members holds the brokers involved in a partition, namely its assigned replicas and the leader
+// and ISR from its state znode.
 type members struct {
 	replicas, isr []int32
 	leader        int32 // model.NoLeader if there is none
 }
 
-// membersOf is empty for a partition that is not assigned.
+// membersOf returns the brokers involved in p. The result is empty if p is nil or has no assignment.
 func membersOf(p *model.Partition) members {
 	if p == nil || p.Assignment == nil {
 		return members{leader: model.NoLeader}
@@ -31,9 +31,9 @@ func (m members) hosts(id int32) bool { return slices.Contains(m.replicas, id) }
 
 func (m members) concern(id int32) bool { return m.leads(id) || m.hosts(id) }
 
-// applyBroker handles a broker's znode. A broker whose znode can't be decoded is live if partitions have it in sync:
-// the controller has accepted it then. If the znode just may not be read, the broker is live, and only its endpoints
-// are unknown.
+// applyBroker applies a change to a broker's registration. If the znode can't be decoded, the broker counts
+// as live only while it leads or is in sync for some partition, which shows that the controller accepted it.
+// If the znode can't be read, the broker counts as live with unknown endpoints.
 func (s *Cluster) applyBroker(id int32, z *model.Znode) {
 	broker := model.Broker{ID: id, Epoch: z.Stat.Czxid}
 	present := !z.Missing
@@ -78,8 +78,8 @@ func (s *Cluster) noteUnparsable(id int32, unparsable bool) {
 	s.settleAll()
 }
 
-// applyBrokerList handles the znodes above the registrations. While one of them can't be read, no broker is known
-// to be down.
+// applyBrokerList applies a change to /brokers/ids or one of its ancestors. While any of them is
+// unreadable, no broker is known to be down.
 func (s *Cluster) applyBrokerList() {
 	if unlisted := s.CheckZnode(model.BrokerIDsPath) != nil; unlisted != s.cluster.Unlisted && !s.Pasted() {
 		s.cluster.Unlisted = unlisted
@@ -87,7 +87,7 @@ func (s *Cluster) applyBrokerList() {
 	}
 }
 
-// updateBroker updates whether a broker counts as live, and tells whether that has changed.
+// updateBroker recomputes whether broker id counts as live and reports whether the result changed.
 func (s *Cluster) updateBroker(id int32) bool {
 	was := s.cluster.IsLive(id)
 	broker, up := s.registered[id]
@@ -103,8 +103,8 @@ func (s *Cluster) updateBroker(id int32) bool {
 	return was != up
 }
 
-// resettle updates the partitions of a broker that has come or gone. It looks at all of them: that costs less
-// than the updates, and much less than an index by broker.
+// resettle updates the partitions of a broker that has come up or gone down. It scans all partitions, which
+// costs less than the updates themselves and much less than maintaining an index by broker.
 func (s *Cluster) resettle(id int32) {
 	if s.cluster.Hosts(id) == 0 && s.cluster.Leads(id) == 0 {
 		return
@@ -123,8 +123,7 @@ func (s *Cluster) resettle(id int32) {
 	}
 }
 
-// Brokers lists the live brokers, and the dead ones that still have partitions, sorted by
-// id.
+// Brokers returns the live brokers and any dead brokers that still host or lead partitions, sorted by ID.
 func (s *Cluster) Brokers() []model.BrokerStatus {
 	ids := s.cluster.LiveOrShuttingDown()
 	for _, id := range s.cluster.HostsOrLeaders() {
@@ -144,14 +143,15 @@ func (s *Cluster) Brokers() []model.BrokerStatus {
 	return out
 }
 
-// IsRegistered tells whether a broker has a znode. One that is not valid does not count.
+// IsRegistered reports whether broker id has a znode under /brokers/ids. A malformed registration
+// does not count.
 func (s *Cluster) IsRegistered(id int32) bool {
 	_, ok := s.registered[id]
 	return ok
 }
 
-// applyController only stores /controller, because its meaning depends on which brokers are
-// live.
+// applyController applies a change to /controller. The controller's status is computed later, on
+// demand, because it depends on which brokers are live.
 func (s *Cluster) applyController(z *model.Znode) {
 	was := s.outsider()
 	s.controller, s.holder = nil, nil
@@ -178,8 +178,9 @@ func (s *Cluster) applyController(z *model.Znode) {
 	}
 }
 
-// outsider is the id of kstate's own controller if that has the role, or -1. It registers as a broker
-// so that brokers before Kafka 3.0 find it, but it can't have replicas.
+// outsider returns the ID of kstate's own controller if it is the active controller, or -1
+// otherwise. That controller registers as a broker so that brokers older than Kafka 3.0 can find
+// it, but it can't host replicas.
 func (s *Cluster) outsider() int32 {
 	if s.holder != nil && s.holder.Outsider {
 		return s.holder.Broker
@@ -187,8 +188,8 @@ func (s *Cluster) outsider() int32 {
 	return model.NoLeader
 }
 
-// Controller returns the controller, as far as the tree shows it. ID is -1 if there is
-// none, and Epoch is -1 if /controller_epoch is missing or invalid.
+// Controller returns the controller's status according to the znodes. ID is -1 if there is no
+// controller, and Epoch is -1 if /controller_epoch is missing or invalid.
 func (s *Cluster) Controller() model.ControllerStatus {
 	st := model.ControllerStatus{ID: model.NoLeader, Epoch: -1}
 	if s.epochKnown {
@@ -224,7 +225,7 @@ func (s *Cluster) Controller() model.ControllerStatus {
 	return st
 }
 
-// KRaftController is the content of /controller, if a KRaft controller has written it.
+// KRaftController returns the content of /controller and reports whether a KRaft controller wrote it.
 func (s *Cluster) KRaftController() (reg model.ControllerRegistration, ok bool) {
 	if s.holder == nil {
 		return reg, false
@@ -232,14 +233,14 @@ func (s *Cluster) KRaftController() (reg model.ControllerRegistration, ok bool) 
 	return *s.holder, s.holder.IsKRaft()
 }
 
-// Ensemble is that of the snapshot; it may be nil.
+// Ensemble returns the status of the ZooKeeper servers as recorded in the snapshot. It may be nil.
 func (s *Cluster) Ensemble() *model.Ensemble { return s.ensemble }
 
-// NoteElections says how many controllers were elected while the tree was read.
+// NoteElections records that n controllers were elected while kstate was reading the cluster.
 func (s *Cluster) NoteElections(n int) { s.elections = n }
 
-// Role is the controller, unless another one was elected all the time: whom the tree names
-// is chance then.
+// Role is like Controller but reports ControllerUnstable if several elections took place while
+// kstate was reading the cluster. In that case the ID in /controller is arbitrary.
 func (s *Cluster) Role() model.ControllerStatus {
 	st := s.Controller()
 	if s.elections > 1 {
@@ -248,8 +249,8 @@ func (s *Cluster) Role() model.ControllerStatus {
 	return st
 }
 
-// decodeController reads /controller like a broker that wants to become controller. If only
-// the KRaft epoch is invalid, the id is still used.
+// decodeController decodes /controller the way a broker does during a controller election. If only
+// the KRaft epoch is invalid, it still returns the ID.
 func decodeController(z *model.Znode) (reg model.ControllerRegistration, ok bool) {
 	if z.Err != "" {
 		return reg, false

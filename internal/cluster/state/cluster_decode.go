@@ -7,10 +7,10 @@ import (
 	"kstate/model"
 )
 
-// ClusterOf works out what follows from a snapshot.
+// ClusterOf decodes snap into a Cluster.
 func ClusterOf(snap *Snapshot) *Cluster { return Decode(context.Background(), snap) }
 
-// Decode is ClusterOf for those who wait for it: it shows its progress.
+// Decode is like ClusterOf but reports its progress through ctx.
 func Decode(ctx context.Context, snap *Snapshot) *Cluster {
 	task := progress.Begin(ctx, "decoding the cluster", progress.Znodes)
 	defer task.End()

@@ -6,7 +6,7 @@ import (
 	"kstate/model"
 )
 
-// SharedIDs lists the groups of topics that have the same id, in the order of their names.
+// SharedIDs returns the groups of topics that share a topic ID, sorted by name.
 func (s *Cluster) SharedIDs() (groups [][]string) {
 	byID := map[model.Uuid][]string{}
 	for t := range s.View().Topics() {

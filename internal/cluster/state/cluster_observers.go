@@ -12,16 +12,17 @@ import (
 // observers belong.
 const PlacementSetting = "confluent.placement.constraints"
 
-// placement is the value of PlacementSetting.
+// A placement is the decoded value of PlacementSetting.
 type placement struct{ Replicas, Observers []constraint }
 
-// constraint asks for a number of replicas in a rack, or anywhere if it names none.
+// A constraint requires Count replicas in the given rack, or in any rack if none is named.
 type constraint struct {
 	Count       int
 	Constraints struct{ Rack string }
 }
 
-// decodePlacement is nil unless these settings of a topic ask for observers.
+// decodePlacement returns the placement constraints in a topic's config znode, or nil if they don't
+// call for observers.
 func decodePlacement(z *model.Znode) *placement {
 	if !bytes.Contains(z.Data, []byte(PlacementSetting)) {
 		return nil
@@ -34,7 +35,7 @@ func decodePlacement(z *model.Znode) *placement {
 	return &p
 }
 
-// decodeObservers reads the observers that a topic's znode lists, by partition.
+// decodeObservers returns the Confluent observers listed in a topic's znode, keyed by partition.
 func decodeObservers(data []byte) map[int32][]int32 {
 	if !bytes.Contains(data, []byte(`observers"`)) { // a search for a quote would stop at each key
 		return nil
@@ -46,7 +47,7 @@ func decodeObservers(data []byte) map[int32][]int32 {
 	return topic.Observers
 }
 
-// applyPlacement handles the settings of a topic.
+// applyPlacement updates a topic's placement constraints and observers from its config znode.
 func (s *Cluster) applyPlacement(name string, z *model.Znode) {
 	p := decodePlacement(z)
 	if p == nil && s.placements[name] == nil {
@@ -60,8 +61,9 @@ func (s *Cluster) applyPlacement(name string, z *model.Znode) {
 	}
 }
 
-// markObservers works out the observers of a topic. Its znode says which they are, or else its
-// settings and the racks of the brokers do.
+// markObservers determines which of a topic's replicas are Confluent observers. It uses the list in
+// the topic's znode if there is one, and otherwise infers them from the placement constraints and
+// the brokers' racks.
 func (s *Cluster) markObservers(te *topic) {
 	wanted := s.placements[te.name]
 	if wanted == nil && len(te.observers) == 0 && !te.hasObservers {
@@ -77,8 +79,9 @@ func (s *Cluster) markObservers(te *topic) {
 	}
 }
 
-// observersAmong takes the last replicas in the observers' racks, because Confluent lists observers
-// last. A broker that is down shows no rack, so only its place in the list tells.
+// observersAmong infers which replicas are observers. It picks the last replicas in the observers'
+// racks, because Confluent lists observers last. A broker that is down has no known rack, so it is
+// classified by its position alone.
 func (p *placement) observersAmong(replicas []int32, brokers map[int32]model.Broker) (observers []int32) {
 	inSync := 0
 	for _, c := range p.Replicas {

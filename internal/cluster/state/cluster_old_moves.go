@@ -11,7 +11,8 @@ import (
 // A Cluster shows such a move as later releases would have written it.
 // Kafka 2.3: KafkaController.onPartitionReassignment.
 
-// applyMoveRequest handles /admin/reassign_partitions.
+// applyMoveRequest applies a change to /admin/reassign_partitions. It does nothing if the cluster
+// is known to run Kafka 2.4 or later.
 func (s *Cluster) applyMoveRequest(z *model.Znode) {
 	if s.releases.Has(model.IBP_2_4_IV0) {
 		return
@@ -34,8 +35,9 @@ func (s *Cluster) applyMoveRequest(z *model.Znode) {
 	}
 }
 
-// markOldMove works out the adding and removing replicas of an assigned partition. Which of the new
-// replicas it had before is not written down, so those that are in sync count as old ones.
+// markOldMove infers the adding and removing replicas of an assigned partition during a pre-2.4
+// reassignment. The original assignment is not recorded, so target replicas that are in sync are
+// treated as original ones.
 func (s *Cluster) markOldMove(tp model.TopicPartition) {
 	if !s.entry(tp.Topic).oldFormat {
 		return
@@ -54,7 +56,7 @@ func (s *Cluster) markOldMove(tp model.TopicPartition) {
 	}
 }
 
-// isOldFormat tells whether a topic's znode is one that can't show a move.
+// isOldFormat reports whether a topic's znode uses the pre-2.4 format, which can't represent a reassignment.
 func isOldFormat(t *model.TopicAssignment) bool {
 	for i := range t.Partitions {
 		if t.Partitions[i].IsBeingReassigned() {
@@ -64,9 +66,9 @@ func isOldFormat(t *model.TopicAssignment) bool {
 	return t.Version <= 1
 }
 
-// Predates24 tells whether the controller is known to be older than Kafka 2.4: by the release, or
-// because a move runs in the old way. Such a controller can't cancel a move, or be asked for an
-// unclean election.
+// Predates24 reports whether the controller is known to be older than Kafka 2.4, based on its
+// release or on an old-style reassignment in progress. Such a controller doesn't support cancelling
+// reassignments or requesting unclean elections.
 func (s *Cluster) Predates24() bool {
 	for tp := range s.moveTargets {
 		if s.cluster.IsBeingReassigned(tp) && s.entry(tp.Topic).oldFormat {

@@ -13,8 +13,8 @@ import (
 // apacheProtocols are the security protocols that Apache Kafka knows.
 var apacheProtocols = []string{"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}
 
-// VendorProtocol is a security protocol of a broker that Apache Kafka does not know, such as
-// PLAINTEXTSASL of Hortonworks; empty if it has none. Apache Kafka can't read such a registration.
+// VendorProtocol returns a security protocol of b that Apache Kafka doesn't support, such as Hortonworks'
+// PLAINTEXTSASL, or "" if there is none. Apache Kafka can't parse a registration that uses one.
 func VendorProtocol(b *model.Broker) string {
 	for _, e := range b.Endpoints {
 		if e.Protocol != "" && !slices.Contains(apacheProtocols, e.Protocol) {
@@ -24,8 +24,9 @@ func VendorProtocol(b *model.Broker) string {
 	return ""
 }
 
-// RunsVendorRelease tells whether the controller has a VendorProtocol itself or, if there is none,
-// whether every broker has. Then what Apache Kafka would make of the registrations is no guide.
+// RunsVendorRelease reports whether the controller uses a VendorProtocol or, if no controller is
+// registered, whether every broker does. In such a cluster it doesn't matter that Apache Kafka
+// can't parse the registrations.
 func (s *Cluster) RunsVendorRelease() bool {
 	if b, known := s.registered[s.Controller().ID]; known {
 		return VendorProtocol(&b) != ""
@@ -33,8 +34,8 @@ func (s *Cluster) RunsVendorRelease() bool {
 	return len(s.registered) > 0 && !slices.ContainsFunc(s.cluster.Brokers(), func(b model.Broker) bool { return VendorProtocol(&b) == "" })
 }
 
-// decodeVendorBroker reads a registration of which only the security protocols are unknown. A running
-// broker has written it, or it would belong to no session.
+// decodeVendorBroker decodes a broker registration that is valid except for a vendor's security
+// protocols. The znode must be ephemeral, which shows that a running broker wrote it.
 func decodeVendorBroker(z *model.Znode) (reg model.BrokerRegistration, ok bool) {
 	const protocolsField = "listener_security_protocol_map"
 	var fields map[string]json.RawMessage
@@ -65,15 +66,16 @@ func decodeVendorBroker(z *model.Znode) (reg model.BrokerRegistration, ok bool) 
 	return reg, err == nil && VendorProtocol(&reg.Broker) != ""
 }
 
-// DeletionFlag reads /topic_deletion_flag. In LinkedIn's Kafka it wins over delete.topic.enable, if it
-// is true or false. Apache Kafka neither writes nor reads it.
-// LinkedIn's Kafka: KafkaController.processTopicDeletionFlagChange.
+// DeletionFlag parses the content of /topic_deletion_flag. In LinkedIn's Kafka, a value of true or
+// false overrides delete.topic.enable. Apache Kafka doesn't use this znode. LinkedIn's
+// Kafka: KafkaController.processTopicDeletionFlagChange.
 func DeletionFlag(data []byte) (on, set bool) {
 	on = strings.EqualFold(string(data), "true")
 	return on, on || strings.EqualFold(string(data), "false")
 }
 
-// DeletionSwitch tells whether the controller deletes topics, and names what decides that.
+// DeletionSwitch reports whether topic deletion is enabled and returns the name of the setting or
+// znode that controls it.
 func (s *Cluster) DeletionSwitch() (on bool, name string) {
 	if on, set := DeletionFlag(s.data(model.TopicDeletionFlagPath)); set {
 		return on, model.TopicDeletionFlagPath
@@ -81,7 +83,7 @@ func (s *Cluster) DeletionSwitch() (on bool, name string) {
 	return s.config.DeleteTopicEnable(), config.DeleteTopicEnable
 }
 
-// applyDeletionFlag handles /topic_deletion_flag.
+// applyDeletionFlag stores /topic_deletion_flag and rechecks the topics queued for deletion.
 func (s *Cluster) applyDeletionFlag(z *model.Znode) {
 	s.keep(z)
 	for _, name := range s.cluster.TopicsToBeDeleted.Slice() {

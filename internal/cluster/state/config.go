@@ -8,62 +8,65 @@ import (
 	"kstate/model"
 )
 
-// Config is what is known of a cluster besides the content of its znodes. Its methods give the values
-// to work with, also where nothing is known: ask Settings whether it is.
+// Config holds the information about a cluster that is not stored in its znodes. Its methods fall
+// back on defaults for unknown values, so check Settings to find out whether a value is known.
 type Config struct {
 	Settings *config.Broker // the brokers' settings that are known, each with its source
 	Inferred Inferred
 
 	ControllerID int32 // the broker that takes over on a copy; -1 if a tree file does not say so
-	// DualWrite tells that a KRaft controller was seen at work: it keeps the znodes up to date.
-	// One look at the tree does not show that.
+	// DualWrite reports whether a KRaft controller was seen keeping the znodes up to date. A single
+	// read of the tree can't show this.
 	DualWrite bool
 
 	Paste Paste
 }
 
-// Inferred is what the formats of the znodes suggest. Settings win over it.
+// Inferred holds the values inferred from the znodes' formats. Known settings take precedence over them.
 type Inferred struct {
 	Release  model.Release
 	Protocol string // a guess, which is good enough for the controller on a copy
 	Listener string // a guess at the one that brokers use among themselves
 }
 
-// DefaultConfig knows nothing.
+// DefaultConfig returns the Config for a cluster about which nothing is known.
 func DefaultConfig() Config {
 	return Config{ControllerID: -1, Inferred: Inferred{Protocol: "3.9", Listener: "PLAINTEXT"}}
 }
 
-// With returns the config with settings that win over those that it has. settings may be nil.
+// With returns a copy of c in which settings override the existing ones. settings may be nil.
 func (c Config) With(settings *config.Broker) Config {
 	c.Settings = settings.Over(c.Settings)
 	return c
 }
 
-// Equal compares the settings by their content.
+// Equal reports whether c and other are equal, comparing Settings by content.
 func (c Config) Equal(other Config) bool {
 	same := c.Settings.Equal(other.Settings)
 	c.Settings, other.Settings = nil, nil
 	return same && c == other
 }
 
-// Release is the range of releases that the brokers may run.
+// Release returns the range of Kafka releases that the brokers may be running.
 func (c Config) Release() model.Release { return c.Inferred.Release.Since(c.Settings.Protocol()) }
 
-// DeleteTopicEnable is delete.topic.enable. If that is not known, it is true, as since Kafka 1.0.
+// DeleteTopicEnable returns the value of delete.topic.enable. If it is unknown, the result is true,
+// which has been the default since Kafka 1.0.
 func (c Config) DeleteTopicEnable() bool {
 	on, known := c.Settings.Switch(config.DeleteTopicEnable)
 	return on || !known
 }
 
-// UncleanElection is unclean.leader.election.enable. If that is not known, it is false, as in Kafka.
+// UncleanElection returns the value of unclean.leader.election.enable. If it is unknown, the result
+// is false, which is Kafka's default.
 func (c Config) UncleanElection() bool {
 	on, _ := c.Settings.Switch(model.UncleanSetting)
 	return on
 }
 
-// Protocol is the inter-broker protocol of the controller on a copy. It may be a guess, so judge the
-// cluster by Release. The error is that of a tree file which names no valid one.
+// Protocol returns the inter-broker protocol for a simulated controller. It may be a guess, so use
+// Release to draw conclusions about the real cluster. It returns an error if a tree file names an
+// invalid protocol.
 func (c Config) Protocol() (model.InterBrokerProtocol, error) {
 	if v := c.Settings.Protocol(); v != model.NoIBP {
 		return v, nil
@@ -71,10 +74,10 @@ func (c Config) Protocol() (model.InterBrokerProtocol, error) {
 	return model.ParseInterBrokerProtocol(c.Inferred.Protocol)
 }
 
-// Listener is the listener that brokers use among themselves. It may be a guess.
+// Listener returns the name of the inter-broker listener, which may be a guess.
 func (c Config) Listener() string { return cmp.Or(c.Settings.Listener(), c.Inferred.Listener) }
 
-// BrokerConfig are the settings that a topic's config overrides.
+// BrokerConfig returns the broker-level defaults that a topic's config can override.
 func (c Config) BrokerConfig() map[string]string {
 	return map[string]string{model.UncleanSetting: strconv.FormatBool(c.UncleanElection())}
 }
