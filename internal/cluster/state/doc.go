@@ -1,17 +1,19 @@
-// Package state has what is known of a Kafka cluster at one moment (Snapshot), and works out what
-// follows from that (Cluster). Package report prints it. Tree files are read with ReadSnapshot, and
-// written with Snapshot.File and Write.
+// Package state describes a Kafka cluster at one point in time. A Snapshot holds the raw data, such
+// as znodes and broker responses, and a Cluster decodes that data and draws conclusions from it.
+// Package report prints a Cluster. A snapshot can be saved as a JSON "tree file" with Snapshot.File
+// and Write, and loaded with ReadSnapshot.
 //
-// It is not a controller: it changes nothing, elects nobody, and doesn't guess what a
-// controller has in memory. For example, a partition is OnlinePartition if its state znode
-// names a live leader, whatever the real controller thinks.
+// This package is not a controller. It changes nothing in the cluster, elects no leaders and
+// doesn't guess at the controller's in-memory state. For example, a partition is OnlinePartition if
+// its state znode names a live leader, even if the real controller disagrees.
 //
-// What the caller must do:
-//   - Change only a Snapshot that nobody else has: a new one, or a Fork.
-//   - Ask Cluster.CheckFacts whether facts are known: the View has only what could be read.
-//   - Take a setting from Cluster.Setting, which says whether it is certain, and try a change on the Alternatives
-//     too. The methods of Config fall back on defaults.
-//   - Use a Cluster from one goroutine at a time. Freeze gives a view that others may keep.
-//   - Don't change the data of a znode after Apply. The Cluster keeps the data of most
-//     znodes, though not of topics and partition states.
+// Callers must follow these rules:
+//   - Modify a Snapshot only if it is not shared, which means a new one or a Fork.
+//   - Call Cluster.CheckFacts to find out whether facts are known, because the View contains only
+//     the znodes that could be read.
+//   - Get settings from Cluster.Setting, which reports whether the value is certain, and simulate
+//     each change on the Alternatives too. Config's methods fall back on defaults.
+//   - Use a Cluster from one goroutine at a time. Freeze returns a view that other goroutines may keep.
+//   - Don't modify a znode's data after Apply. The Cluster retains the data of most znodes, though
+//     not of topics and partition states.
 package state

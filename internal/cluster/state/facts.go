@@ -2,7 +2,7 @@ package state
 
 import "kstate/model"
 
-// Verdict answers a question with yes or no, or says that the facts do not decide it.
+// A Verdict is the answer to a yes-or-no question, or Undecided if the known facts don't settle it.
 type Verdict uint8
 
 // The verdicts.
@@ -12,7 +12,7 @@ const (
 	No
 )
 
-// Facts is a set of things that can be known of a cluster.
+// Facts is a bit set of the kinds of information that can be known about a cluster.
 type Facts uint32
 
 // The facts. Assignments, States and TopicSettings can be known of one topic, and not of another.
@@ -40,7 +40,7 @@ const (
 	AllFacts = (ServerProperties - 1) &^ BrokerSettings
 )
 
-// Reason says why facts are not known.
+// A Reason explains why some Facts are unknown.
 type Reason uint8
 
 // The reasons.
@@ -54,7 +54,8 @@ const (
 	NotGiven // by the operator
 )
 
-// MissingFacts says which facts are not known, and why. As an error, it means that a question has no answer.
+// MissingFacts describes which facts are unknown and why. As an error, it means that a question
+// can't be answered without them.
 type MissingFacts struct {
 	Facts  Facts
 	Reason Reason
@@ -63,7 +64,7 @@ type MissingFacts struct {
 	brokersAsked bool // so asking them is no way to supply the facts
 }
 
-// Why is the reason in words.
+// Why returns a human-readable explanation of why the facts are unknown.
 func (l *MissingFacts) Why() string {
 	switch l.Reason {
 	case PermissionDenied:
@@ -82,7 +83,7 @@ func (l *MissingFacts) Why() string {
 	return "ZooKeeper does not show server.properties"
 }
 
-// Supply tells the operator how to supply the facts.
+// Supply returns advice for the operator on how to supply the missing facts.
 func (l *MissingFacts) Supply() string {
 	switch {
 	case l.Reason == ReadFailed:
@@ -108,8 +109,8 @@ func (l *MissingFacts) Error() string { return l.Why() + " (" + l.Supply() + ")"
 // Listings are the facts that nearly every answer needs: which brokers are up, and which topics exist.
 const Listings = LiveBrokers | TopicNames
 
-// FactsAt are the facts that a znode and those below it hold. There are none in the znodes of users, tokens and
-// other programs.
+// FactsAt returns the facts stored in the znode at path and its descendants. It returns 0 for the
+// znodes of users, tokens and other applications.
 func FactsAt(path string) Facts {
 	const ofBrokers, ofTopics = LiveBrokers | Registrations | States, TopicNames | Assignments | States
 	switch ref := model.ParsePath(path); ref.Kind {

@@ -8,13 +8,15 @@ import (
 	"kstate/model"
 )
 
-// Coverage tells which facts of a cluster are not known, at one moment. The zero value lacks nothing.
+// Coverage records which facts about a cluster are unknown at one point in time. The zero value
+// means that all facts are known.
 type Coverage struct {
 	all     []*MissingFacts
 	byTopic map[string][]*MissingFacts // under "", those that concern every topic
 }
 
-// Coverage is for many questions in a row; for one, there are CheckFacts and CheckTopicFacts.
+// Coverage returns a record of the cluster's unknown facts, for making many checks in a row. For a
+// single check, use CheckFacts or CheckTopicFacts.
 func (s *Cluster) Coverage() Coverage {
 	c := Coverage{byTopic: map[string][]*MissingFacts{}}
 	add := func(topic string, l *MissingFacts) {
@@ -40,7 +42,8 @@ func (s *Cluster) Coverage() Coverage {
 	return c
 }
 
-// CheckFacts finds a reason why one of these facts is not known, of the cluster or of any topic. It is nil if all are.
+// CheckFacts returns the reason why one of the given facts is unknown for the cluster or any of its
+// topics. It returns nil if all of them are known.
 func (s *Cluster) CheckFacts(facts Facts) *MissingFacts {
 	missing := s.Coverage().CheckFacts(facts)
 	if missing != nil && s.answers.Asked() {
@@ -50,20 +53,20 @@ func (s *Cluster) CheckFacts(facts Facts) *MissingFacts {
 	return missing
 }
 
-// CheckTopicFacts is CheckFacts for a question to which no other topic matters.
+// CheckTopicFacts is like CheckFacts but ignores facts that are unknown only for other topics.
 func (s *Cluster) CheckTopicFacts(topic string, facts Facts) *MissingFacts {
 	return s.Coverage().CheckTopicFacts(topic, facts)
 }
 
-// CheckFacts is that of its Cluster.
+// CheckFacts returns the reason why one of the given facts is unknown, or nil if all of them are known.
 func (c Coverage) CheckFacts(facts Facts) *MissingFacts { return firstMissing(c.all, facts) }
 
-// CheckTopicFacts is that of its Cluster.
+// CheckTopicFacts is like CheckFacts but ignores facts that are unknown only for other topics.
 func (c Coverage) CheckTopicFacts(topic string, facts Facts) *MissingFacts {
 	return cmp.Or(firstMissing(c.byTopic[""], facts), firstMissing(c.byTopic[topic], facts))
 }
 
-// Unread is the coverage with only what is lacking because a znode could not be read.
+// Unread returns a Coverage limited to the facts that are unknown because a znode could not be read.
 func (c Coverage) Unread() Coverage {
 	if c.all == nil {
 		return c
@@ -74,7 +77,8 @@ func (c Coverage) Unread() Coverage {
 	return out
 }
 
-// Missing are the facts that are not known of a topic; for "", of any.
+// Missing returns the facts that are unknown for topic. If topic is "", it returns only those that
+// are unknown cluster-wide.
 func (c Coverage) Missing(topic string) (facts Facts) {
 	for _, l := range c.byTopic[""] {
 		facts |= l.Facts
@@ -85,7 +89,7 @@ func (c Coverage) Missing(topic string) (facts Facts) {
 	return facts
 }
 
-// Paths lists the znodes that could not be read, and hold one of these facts.
+// Paths returns the paths of the unreadable znodes that hold any of the given facts.
 func (c Coverage) Paths(facts Facts) (paths []string) {
 	for _, l := range c.all {
 		if l.Facts&facts != 0 && l.Path != "" {
@@ -95,7 +99,8 @@ func (c Coverage) Paths(facts Facts) (paths []string) {
 	return paths
 }
 
-// NotRead is Paths as one line for a list of what is not known, or nil.
+// NotRead formats the result of Paths as a single line for a report's list of unknowns. It returns
+// nil if there are no such paths.
 func (c Coverage) NotRead(facts Facts) []string {
 	const named = 5
 	if paths := c.Paths(facts); paths != nil {
@@ -113,7 +118,8 @@ func firstMissing(list []*MissingFacts, facts Facts) *MissingFacts {
 	return nil
 }
 
-// missingFacts is nil if the znode was read, or holds no fact.
+// missingFacts returns the facts that are unknown because the znode could not be read. It returns
+// nil if the znode was read or holds no facts.
 func (e ZnodeError) missingFacts() *MissingFacts {
 	if !e.Refused || FactsAt(e.Path) == 0 {
 		return nil
@@ -125,7 +131,8 @@ func (e ZnodeError) missingFacts() *MissingFacts {
 	return l
 }
 
-// CheckZnode says why it is not known what is at a path: that znode could not be read, or one above it could not be listed.
+// CheckZnode returns the reason why the znode at path is unknown, or nil. A znode is unknown if it
+// could not be read or one of its ancestors could not be listed.
 func (s *Cluster) CheckZnode(path string) *MissingFacts {
 	for up := path; s.refused > 0 && up != ""; up = model.ParentPath(up) {
 		if e := s.znodeErrors[up]; e.Refused && (up == path || !s.lookup(path).Exists) {

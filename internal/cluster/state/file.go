@@ -29,7 +29,8 @@ const (
 	newestFormat   = ignoredFormat
 )
 
-// File is the content of a tree file. It is only the format: what judges a cluster takes a Snapshot.
+// A File is the content of a tree file, the JSON form of a Snapshot. It is only a storage format,
+// and code that analyzes a cluster takes a Snapshot instead.
 type File struct {
 	Chroot        string // "" for none, else /a/b
 	Config        Config
@@ -39,7 +40,7 @@ type File struct {
 	Znodes        []Znode // also those outside the chroot
 }
 
-// Znode is a znode in a tree file.
+// A Znode is a znode as stored in a tree file.
 type Znode struct {
 	Path      string // with the chroot
 	Data      []byte // nil for null data
@@ -50,7 +51,7 @@ type Znode struct {
 	Error     string // the error when reading this znode, such as NoAuth
 }
 
-// znodeJSON is an element of znodes in a file.
+// znodeJSON is the JSON form of an element of a tree file's znodes array.
 type znodeJSON struct {
 	Path      string  `json:"path"`
 	Data      *string `json:"data,omitempty"`
@@ -85,12 +86,11 @@ func (j *znodeJSON) znode() (Znode, error) {
 	return z, nil
 }
 
-// ReadSnapshot reads a tree file. Its errors name the znode and the field.
+// ReadSnapshot reads a tree file from r. Its errors name the offending znode and field.
 //
-// It ignores unknown fields, accepts znodes in any order, and adds missing parents with
-// null data. These are errors: an incomplete file, text after its end, an unknown format
-// version, a path that occurs twice or that ZooKeeper would refuse, a znode with both data
-// and data_b64, an invalid setting, and a field of the wrong type.
+// It ignores unknown fields, accepts znodes in any order and adds missing parents with null data.
+// It rejects an incomplete file, trailing text, an unknown format version, a duplicate or invalid
+// path, a znode with both data and data_b64, an invalid setting and a field of the wrong type.
 func ReadSnapshot(r io.Reader) (*Snapshot, error) {
 	l := loader{dec: userfile.NewJSONDecoder(r), file: &File{Config: DefaultConfig()}, tree: newTreeBuilder()}
 	if err := l.root(); err != nil {
@@ -99,7 +99,7 @@ func ReadSnapshot(r io.Reader) (*Snapshot, error) {
 	return l.finish()
 }
 
-// Load is ReadSnapshot for those who want the list of znodes: sorted by path, with all parents.
+// Load is like ReadSnapshot but returns a File, whose znodes are sorted by path and include all parents.
 func Load(r io.Reader) (*File, error) {
 	s, err := ReadSnapshot(r)
 	if err != nil {
@@ -108,7 +108,7 @@ func Load(r io.Reader) (*File, error) {
 	return s.File(), nil
 }
 
-// loader reads the file token by token, so that the text of only one znode is in memory.
+// A loader reads a tree file token by token, so that only one znode's JSON is in memory at a time.
 type loader struct {
 	dec       *json.Decoder
 	file      *File // without its znodes
@@ -145,7 +145,7 @@ func (l *loader) root() error {
 	return nil
 }
 
-// field reads one field of the top level.
+// field reads the value of the named top-level field.
 func (l *loader) field(name string) error {
 	switch name {
 	case "format":
@@ -220,7 +220,7 @@ func (l *loader) znodes() error {
 	return l.broken("field znodes: ", err)
 }
 
-// entry describes the current znode for an error, even if it has no path yet.
+// entry identifies the current znode in an error message. path may be empty.
 func (l *loader) entry(path string) string {
 	if path != "" {
 		return fmt.Sprintf("znode %q (entry %d)", path, l.count+1)
@@ -230,7 +230,8 @@ func (l *loader) entry(path string) string {
 
 func isTorn(err error) bool { return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) }
 
-// typeError explains a type error without naming Go types.
+// typeError rewrites a JSON type error so that it doesn't mention Go types. Other errors are
+// returned unchanged.
 func typeError(err error) error {
 	if bad, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		if bad.Field == "" {
@@ -257,8 +258,7 @@ func wanted(k reflect.Kind) string {
 	return "an object"
 }
 
-// broken adds to an error of the JSON decoder where the file is broken. It returns nil for
-// nil.
+// broken annotates a JSON decoding error with its location in the file. It returns nil if err is nil.
 func (l *loader) broken(where string, err error) error {
 	if err == nil {
 		return nil
@@ -275,7 +275,8 @@ func (l *loader) broken(where string, err error) error {
 	return fmt.Errorf("%sthe file is incomplete: it ends after znode %d, %s; export it again", where, l.count, l.last)
 }
 
-// finish checks what needs the whole file, because its fields may come in any order.
+// finish validates the file as a whole and returns its snapshot. These checks must come last
+// because the fields may appear in any order.
 func (l *loader) finish() (*Snapshot, error) {
 	if !l.hasFormat {
 		return nil, fmt.Errorf("this is not a tree file: the field format is missing. kstate export writes tree files, with format %d to %d", firstFormat, newestFormat)

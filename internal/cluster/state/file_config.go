@@ -10,8 +10,8 @@ import (
 // treeFileSource is the source of the settings in a tree file.
 const treeFileSource = "the tree file"
 
-// configJSON is the config object in a file. All fields are optional. Settings that the operator has
-// given are not in it, but in broker_settings.
+// configJSON is the JSON form of a tree file's config object. All fields are optional. Settings
+// supplied by the operator are stored in broker_settings instead.
 type configJSON struct {
 	ControllerID                *int32  `json:"controller_id,omitempty"`
 	DeleteTopicEnable           *bool   `json:"delete_topic_enable,omitempty"`
@@ -41,8 +41,9 @@ func (j configJSON) config() Config {
 	return c
 }
 
-// isGuess recognises the names that Infer gives to a protocol. In a file they say nothing about the
-// release. A protocol that is known has its short name there, such as 3.9.
+// isGuess reports whether protocol is one of the names that Infer uses for a guessed protocol. In a
+// tree file, these names imply nothing about the release. A known protocol is stored under its
+// short name, such as 3.9.
 func isGuess(protocol string) bool {
 	return protocol == model.LatestIBP.String() || protocol == model.IBP_2_7_IV2.String() || protocol == model.IBP_2_6_IV0.String()
 }
@@ -53,7 +54,7 @@ func orDefault[T any](field *T, given *T) {
 	}
 }
 
-// json leaves out the values that have their default.
+// json converts c to its tree file form, omitting default values.
 func (c Config) json() configJSON {
 	d, listener := DefaultConfig(), c.Listener()
 	c.Settings = c.Settings.Recorded()
@@ -71,7 +72,8 @@ func (c Config) json() configJSON {
 	return j
 }
 
-// ProtocolName is Protocol as files spell it: so that a reader can tell a guess from a known one.
+// ProtocolName returns the inter-broker protocol as it is written in tree files, where the spelling
+// distinguishes a guess from a known value.
 func (c Config) ProtocolName() string {
 	v, known := c.Settings.Lookup(config.Protocol)
 	switch {

@@ -8,8 +8,8 @@ import (
 	"kstate/model"
 )
 
-// Chroots lists the other places in a tree file that have a cluster: paths with brokers/ids
-// below them, "/" for no chroot.
+// Chroots returns the chroots of the other clusters in the file, which it recognizes by their
+// brokers/ids znodes. A cluster without a chroot is listed as "/".
 func (f *File) Chroots() []string {
 	found := map[string]bool{}
 	for i := range f.Znodes {
@@ -20,8 +20,8 @@ func (f *File) Chroots() []string {
 	return slices.Sorted(maps.Keys(found))
 }
 
-// OnlyTopics returns the tree without the other topics: their znodes, settings and requests to
-// delete them.
+// OnlyTopics returns a copy of f with only the topics for which keep returns true. The other
+// topics' znodes, configs and deletion markers are removed.
 func (f *File) OnlyTopics(keep func(topic string) bool) *File {
 	out := *f
 	out.Znodes = slices.DeleteFunc(slices.Clone(f.Znodes), func(z Znode) bool {

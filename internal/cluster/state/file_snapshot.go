@@ -12,8 +12,8 @@ import (
 // fileSession owns the ephemeral znodes of a tree file, which has no sessions.
 const fileSession = 1
 
-// treeBuilder makes a snapshot of the znodes of a tree file, which come one by one and in any order.
-// The other fields of the file may come after them.
+// A treeBuilder builds a snapshot from a tree file's znodes, which arrive one at a time in any
+// order. The file's other fields may arrive after them.
 type treeBuilder struct {
 	whole      znodes.Tree
 	defaultACL *znodes.ACL // a node without any list is a parent that the file has not named yet
@@ -24,7 +24,7 @@ func newTreeBuilder() *treeBuilder {
 	return &treeBuilder{whole: znodes.New(), defaultACL: &znodes.ACL{}, readErrors: map[string]string{}}
 }
 
-// add adds a znode, and its missing parents with null data.
+// add adds z to the tree, creating any missing parents with null data.
 func (b *treeBuilder) add(z *Znode) error {
 	n := b.whole.Make(z.Path)
 	if n.ACL != nil {
@@ -43,7 +43,7 @@ func (b *treeBuilder) add(z *Znode) error {
 	return nil
 }
 
-// snapshot ends the work. Of the file it needs all but the znodes.
+// snapshot returns the finished snapshot, taking everything except the znodes from f.
 func (b *treeBuilder) snapshot(f *File) *Snapshot {
 	b.defaultACL.Entries = permissions(f.DefaultACL)
 	s := SnapshotAt(b.whole, f.Chroot)
@@ -63,7 +63,7 @@ func (b *treeBuilder) snapshot(f *File) *Snapshot {
 	return s
 }
 
-// Snapshot returns the cluster in a file. Of a path that is in it twice, the first znode counts.
+// Snapshot converts f to a Snapshot. If a path occurs more than once, the first znode is used.
 func (f *File) Snapshot() *Snapshot {
 	b := newTreeBuilder()
 	for i := range f.Znodes {
@@ -72,7 +72,7 @@ func (f *File) Snapshot() *Snapshot {
 	return b.snapshot(f)
 }
 
-// File returns what a tree file can hold of a snapshot. That is neither times nor sessions.
+// File converts s to a File. Timestamps and session IDs are lost, because tree files don't store them.
 func (s *Snapshot) File() *File {
 	f := &File{Chroot: s.Chroot, Config: s.Config, Brokers: s.Brokers, DefaultACL: entries(s.defaultACL), Znodes: make([]Znode, 0, s.Znodes.Len())}
 	f.UnstablePaths = s.UnstablePaths

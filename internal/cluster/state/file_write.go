@@ -12,8 +12,8 @@ import (
 	"kstate/internal/util/jsonout"
 )
 
-// Write writes a tree file with one znode on each line, in the order of f.Znodes. Of the
-// settings that were given, it writes only those by which kstate judges a cluster.
+// Write writes f to w as a tree file, with one znode per line in the order of f.Znodes. Of the
+// settings that the operator supplied, it writes only those that kstate uses to analyze a cluster.
 func Write(w io.Writer, f *File) error {
 	out := &fileWriter{w: bufio.NewWriterSize(w, 1<<16)}
 	out.json = jsonout.NewEncoder(&out.buf, jsonout.Compact)
@@ -71,7 +71,7 @@ func Write(w io.Writer, f *File) error {
 	return out.err
 }
 
-// fileWriter keeps the first error, so that Write needs no check after each line.
+// A fileWriter remembers its first error so that Write doesn't need to check after every line.
 type fileWriter struct {
 	w    *bufio.Writer
 	buf  bytes.Buffer

@@ -14,13 +14,15 @@ const (
 	FlapWindow = 10 * time.Minute
 )
 
-// Flaps has the brokers and replicas that flap, with how often. It never changes.
+// Flaps holds the brokers that keep reregistering and the replicas that keep dropping out of the
+// ISR, with a count for each. It is immutable.
 type Flaps struct {
 	Registrations map[int32]int
 	ISRExits      map[model.Replica]int
 }
 
-// FlapTracker counts what a single look can't see. The zero value is ready for use.
+// A FlapTracker detects flapping brokers and replicas, which a single snapshot can't reveal. The
+// zero value is ready to use.
 type FlapTracker struct {
 	registrations occurrences[int32]
 	exits         occurrences[model.Replica]
@@ -31,10 +33,11 @@ type FlapTracker struct {
 	due             int64 // when the Flaps must be worked out again
 }
 
-// occurrences has when something happened to each subject, in ms since 1970.
+// occurrences maps each broker or replica to the times of its events, in Unix milliseconds.
 type occurrences[K comparable] map[K][]int64
 
-// frequent forgets what is too long ago.
+// frequent discards events older than FlapWindow and returns the event counts of the keys that have
+// reached flapLimit.
 func (o occurrences[K]) frequent(now int64) map[K]int {
 	counts := map[K]int{}
 	for subject, times := range o {
@@ -50,7 +53,8 @@ func (o occurrences[K]) frequent(now int64) map[K]int {
 	return counts
 }
 
-// NoteZnode takes a change that the cluster is about to get. Those before the first Update are not counted.
+// NoteZnode records a znode change that is about to be applied to s. Changes before the first
+// Update are not counted.
 func (t *FlapTracker) NoteZnode(s *Cluster, z *model.Znode, now int64) {
 	t.newest = max(t.newest, z.Stat.Mzxid)
 	if t.exits == nil || z.Stat.Mzxid <= t.counted {
@@ -77,8 +81,8 @@ func (t *FlapTracker) NoteZnode(s *Cluster, z *model.Znode, now int64) {
 	}
 }
 
-// noteISR returns the followers that a leader removes from the ISR with a new state. When the controller removes one,
-// for a shutdown, a move or a deletion, it raises the leader epoch.
+// noteISR returns the followers that the leader removed from the ISR in the new state z. It excludes removals
+// by the controller for a shutdown, reassignment or deletion, which raise the leader epoch.
 func (t *FlapTracker) noteISR(s *Cluster, tp model.TopicPartition, z *model.Znode) (dropouts []int32) {
 	was := s.cluster.Leadership(tp)
 	now, _ := decodeState(z)
@@ -103,7 +107,7 @@ func (t *FlapTracker) noteISR(s *Cluster, tp model.TopicPartition, z *model.Znod
 	return nil
 }
 
-// Update gives the cluster its Flaps, and tells whether they have changed.
+// Update recomputes the Flaps of s, if they are due, and reports whether they changed.
 func (t *FlapTracker) Update(s *Cluster, now int64) (changed bool) {
 	const period = 10_000 // ms
 	if t.exits == nil {
@@ -122,5 +126,6 @@ func (t *FlapTracker) Update(s *Cluster, now int64) (changed bool) {
 	return !maps.Equal(was.Registrations, s.flaps.Registrations) || !maps.Equal(was.ISRExits, s.flaps.ISRExits)
 }
 
-// Flaps is empty unless a FlapTracker follows the cluster.
+// Flaps returns the flapping brokers and replicas. The result is empty unless a FlapTracker is
+// updating the cluster.
 func (s *Cluster) Flaps() Flaps { return s.flaps }

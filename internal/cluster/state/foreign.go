@@ -9,14 +9,15 @@ import (
 	"kstate/model"
 )
 
-// IsForeign reports whether a znode's data can only be another application's. It takes the result of PathInCluster.
+// IsForeign reports whether any data in the znode at path must belong to an application other than
+// Kafka. path must be a result of PathInCluster.
 func IsForeign(path string) bool {
 	kind := model.ParsePath(path).Kind
 	return (kind == model.UnknownZnode || kind == model.RootZnode) && path != model.TopicDeletionFlagPath
 }
 
-// ForeignPaths lists the topmost znodes of other applications, sorted and with their chroots. Those without data count
-// too, because a name can be a secret.
+// ForeignPaths returns the sorted full paths of the topmost znodes that belong to other
+// applications. It includes znodes without data, because a name can also be secret.
 func (s *Snapshot) ForeignPaths() []string {
 	paths, _ := s.foreignBelow(s.Chroot, s.Chroot, s.Znodes.Find("/"))
 	if s.Outside != nil {
@@ -27,7 +28,9 @@ func (s *Snapshot) ForeignPaths() []string {
 	return paths
 }
 
-// foreignBelow takes a node, its whole path, and the root of the nearest cluster above it.
+// foreignBelow returns the topmost znodes at or below n that belong to other applications, and
+// reports whether n leads to a Kafka cluster. whole is n's full path, and root is the chroot of the
+// nearest enclosing cluster.
 func (s *Snapshot) foreignBelow(root, whole string, n *znodes.Node) (paths []string, leadsToCluster bool) {
 	if whole == "/zookeeper" { // the server's own
 		return nil, false

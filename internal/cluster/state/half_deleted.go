@@ -10,7 +10,8 @@ import (
 // controller keeps it queued, and finishes the deletion when the last broker responds. A new controller knows nothing
 // of that. It elects an emptied replica, and the remaining copies are truncated to match.
 
-// HalfDeleted has the topics that are half deleted (Yes), or whose znodes look like it (Undecided).
+// HalfDeleted returns the topics whose deletion marker was removed after the brokers were told to delete
+// their logs. A topic maps to Yes if this is certain and to Undecided if its znodes only suggest it.
 func (s *Cluster) HalfDeleted() map[string]Verdict {
 	found := map[string]Verdict{}
 	for t := range s.View().Topics() {
@@ -34,7 +35,8 @@ func (s *Cluster) isHalfDeleted(t *model.Topic) Verdict {
 	return verdict
 }
 
-// IsEmptied reports whether a deletion without a marker has removed a partition's logs from the live brokers.
+// IsEmptied reports whether tp's logs were removed from the live brokers by a deletion whose marker
+// no longer exists.
 func (s *Cluster) IsEmptied(tp model.TopicPartition) Verdict {
 	v := s.View()
 	p := v.Partition(tp)
@@ -60,13 +62,14 @@ func (s *Cluster) IsEmptied(tp model.TopicPartition) Verdict {
 		return Yes
 	case len(replicas) == 1: // there is no other copy that an election could truncate
 		return No
-	case s.timing.Watched && s.isMidFailover(p): // a command on a live cluster has looked twice by then
+	case s.timing.Watched && s.isMidFailover(p): // a command on a live cluster has rechecked by then
 		return No
 	}
 	return Undecided
 }
 
-// looksDeleted reports whether a partition has the state in which a deletion leaves it. So does an outage.
+// looksDeleted reports whether tp is in the state that a topic deletion leaves behind, with no
+// leader and a single replica in the ISR. An outage can leave the same state.
 func (s *Cluster) looksDeleted(tp model.TopicPartition) bool {
 	v := s.View()
 	p := v.Partition(tp)
@@ -76,15 +79,17 @@ func (s *Cluster) looksDeleted(tp model.TopicPartition) bool {
 	return p.Leader() == model.NoLeader && len(p.ISR()) == 1
 }
 
-// isMidFailover reports whether a new controller has written a state, and may be about to elect its leader. It takes
-// dead leaders away first. Kafka: KafkaController.onControllerFailover.
+// isMidFailover reports whether a new controller has just written p's state and may be about to
+// elect a leader. A new controller removes dead leaders before it elects new ones.
+// Kafka: KafkaController.onControllerFailover.
 func (s *Cluster) isMidFailover(p *model.Partition) bool {
 	return s.backlog.failingOver && p.Leadership.ControllerEpoch == s.cluster.Epoch
 }
 
-// showsKeptLog reports whether a broker has a log that no deletion has touched. After a failover during a deletion, it
-// creates an empty one in place of the deleted one, but its metadata still lacks the partition.
-// Kafka: ReplicaStateMachine.startup, ReplicaManager.makeFollowers.
+// showsKeptLog reports whether broker id has a log for tp that no deletion has touched. An empty
+// log alone is not proof, because after a failover during a deletion, the broker recreates the log
+// even though its metadata still lacks the partition. Kafka: ReplicaStateMachine.startup,
+// ReplicaManager.makeFollowers.
 func (s *Cluster) showsKeptLog(id int32, tp model.TopicPartition) bool {
 	log, found := s.answers.Log(id, tp)
 	if !found || s.Answer(id) == nil {

@@ -6,7 +6,7 @@ import (
 	"kstate/model"
 )
 
-// Health counts over all topics.
+// Health counts the unhealthy partitions of all topics that are not queued for deletion.
 func (s *Cluster) Health() (sum model.Health) {
 	least := s.MinISR()
 	for t := range s.View().Topics() {
@@ -15,7 +15,7 @@ func (s *Cluster) Health() (sum model.Health) {
 	return sum
 }
 
-// TopicHealth counts the partitions of one topic.
+// TopicHealth counts the unhealthy partitions of t. All counts are zero if t is queued for deletion.
 func (s *Cluster) TopicHealth(t *model.Topic, least *MinISR) (h model.Health) {
 	s.addHealth(&h, t, least)
 	return h
@@ -39,7 +39,8 @@ func (s *Cluster) addHealth(h *model.Health, t *model.Topic, least *MinISR) {
 	}
 }
 
-// Assumed says what kstate has to assume to call the partitions writable. It is empty if nothing.
+// Assumed returns the assumption about min.insync.replicas that kstate must make to consider the
+// partitions writable, or "" if none is needed.
 func (s *Cluster) Assumed() string {
 	var missing *MissingFacts
 	minISR, fewest := s.MinISR(), math.MaxInt

@@ -7,7 +7,7 @@ import (
 	"kstate/model"
 )
 
-// Incarnation is one of the topics that have had a name, one after the other.
+// An Incarnation identifies one of the successive topics that have had the same name.
 type Incarnation struct {
 	Topic string
 	ID    model.Uuid // zero if it has none, or if that is not known
@@ -17,8 +17,8 @@ type Incarnation struct {
 // maxEnded is how many deleted topics a Cluster remembers.
 const maxEnded = 1000
 
-// NoteEnded remembers a topic that has gone, or has been replaced. It is called by Apply, and for
-// what a source knows of the past.
+// NoteEnded records that a topic was deleted or replaced. Apply calls it automatically, and a
+// source with a history can use it to add earlier deletions.
 func (s *Cluster) NoteEnded(was Incarnation) {
 	if was.Czxid == 0 || slices.ContainsFunc(s.ended[was.Topic], func(i Incarnation) bool { return i.Czxid == was.Czxid }) {
 		return
@@ -35,7 +35,8 @@ func (s *Cluster) NoteEnded(was Incarnation) {
 	}
 }
 
-// noteEnding is called before a topic's znode is applied. Its deletion and its creation may come as one change.
+// noteEnding records the end of a topic if z deletes or replaces its znode. It must be called
+// before z is applied. A deletion and recreation may arrive as a single change.
 func (s *Cluster) noteEnding(te *topic, z *model.Znode) {
 	if te.exists && (z.Missing || z.Stat.Czxid != te.czxid) {
 		s.NoteEnded(s.incarnation(te))
@@ -46,11 +47,12 @@ func (s *Cluster) incarnation(te *topic) Incarnation {
 	return Incarnation{te.name, s.cluster.Topic(te.name).ID, te.czxid}
 }
 
-// RecreatedTopic is a topic that was deleted and created again.
+// A RecreatedTopic is a topic that was deleted and then created again under the same name.
 type RecreatedTopic struct{ Old, New Incarnation }
 
-// RecreatedTopic finds the topic that had the name of an existing one before. The znodes of one moment never
-// show that. A Cluster may also be moved back in time, so only the order of the zxids counts.
+// RecreatedTopic reports whether an existing topic replaced an earlier one with the same name, and
+// returns both. A single snapshot of the znodes can't reveal this. The topics are ordered by zxid
+// alone, because a Cluster can also be moved back in time.
 func (s *Cluster) RecreatedTopic(name string) (c RecreatedTopic, found bool) {
 	for _, was := range s.ended[name] {
 		if was.Czxid < s.TopicCzxid(name) && was.Czxid > c.Old.Czxid {
@@ -60,7 +62,7 @@ func (s *Cluster) RecreatedTopic(name string) (c RecreatedTopic, found bool) {
 	return c, found
 }
 
-// String says what has happened, with the ids as far as there are any.
+// String returns a message saying that the topic was recreated, including any known topic IDs.
 func (c RecreatedTopic) String() string {
 	text := c.New.Topic + " was deleted and recreated"
 	switch {

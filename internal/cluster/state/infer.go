@@ -8,8 +8,8 @@ import (
 	"kstate/model"
 )
 
-// Infer returns a config that has only what the formats of znodes suggest. Their
-// paths are without the chroot. It needs /controller, /feature, the brokers and some topics.
+// Infer returns a Config based only on the formats of the given znodes. They should include /controller,
+// /feature, the broker registrations and some topics, and their paths must not include the chroot.
 func Infer(znodes iter.Seq2[string, []byte]) Config {
 	var seen formats
 	for path, data := range znodes {
@@ -21,8 +21,8 @@ func Infer(znodes iter.Seq2[string, []byte]) Config {
 	return c
 }
 
-// InferTree is Infer for a tree in memory. It is called each second, so it leaves out the topics
-// that can show neither an id nor a format of 2.4, except for one.
+// InferTree is like Infer but reads an in-memory tree. Because it is called every second, it
+// decodes only the first topic and those that may reveal a topic ID or the Kafka 2.4 format.
 func InferTree(t *znodes.Tree) Config {
 	return Infer(func(yield func(string, []byte) bool) {
 		visit := func(path string, n *znodes.Node) bool { return yield(path, n.Data) }
@@ -46,7 +46,7 @@ func InferTree(t *znodes.Tree) Config {
 	})
 }
 
-// formats has what the formats of znodes tell about those who wrote them.
+// formats collects the evidence that znode formats give about the Kafka release that wrote them.
 type formats struct {
 	brokers                   []model.Broker
 	topics, topicID, features bool
@@ -83,9 +83,9 @@ func (f *formats) add(path string, data []byte) {
 	}
 }
 
-// protocol is the newest that explains the formats. Each new controller makes /feature match its own protocol, so
-// that znode counts for more than the topics, which keep their format.
-// Kafka: KafkaController.maybeSetupFeatureVersioning.
+// protocol returns the newest inter-broker protocol that is consistent with the znode formats. It
+// trusts /feature over the topics, because each new controller updates /feature to match its own
+// protocol while topics keep their old format. Kafka: KafkaController.maybeSetupFeatureVersioning.
 func (f *formats) protocol() model.InterBrokerProtocol {
 	guess := model.GuessProtocol(f.topics, f.topicID, f.features)
 	switch {
@@ -99,15 +99,16 @@ func (f *formats) protocol() model.InterBrokerProtocol {
 	return model.LatestIBP
 }
 
-// needs notes a format that no release before v writes.
+// needs raises the oldest possible release to v if seen is true.
 func (f *formats) needs(seen bool, v model.InterBrokerProtocol) {
 	if seen {
 		f.since = max(f.since, v)
 	}
 }
 
-// release has an upper bound only by what the present controller has written: with any protocol,
-// one of 2.7 or newer creates /feature, and one of 3.4 or newer registers with version 2.
+// release returns the range of Kafka releases that is consistent with the znode formats. Only the
+// current controller's writes give an upper bound. Regardless of protocol, controllers since 2.7
+// create /feature, and those since 3.4 write version 2 of /controller.
 func (f *formats) release() model.Release {
 	r := model.Release{}.Since(f.since)
 	if f.controller == 1 {

@@ -6,7 +6,8 @@ import (
 	"kstate/model"
 )
 
-// Leftover is what the brokers still have of a partition whose state ZooKeeper no longer shows.
+// A Leftover classifies the data that brokers still hold for a partition whose state is no longer
+// in ZooKeeper.
 type Leftover uint8
 
 const (
@@ -19,9 +20,9 @@ const (
 	EarlierTopic
 )
 
-// Leftover tells what the brokers have of a partition without a usable state znode. If they were not
-// asked, it follows from the controller: one that works gives a new partition its state at once, unless it
-// remembers the partition as online.
+// Leftover classifies the data that brokers still hold for a partition that has no usable state
+// znode. If the brokers were not queried, it relies on the fact that a working controller creates a
+// new partition's state immediately unless it remembers the partition as online.
 // Kafka: ZkPartitionStateMachine.doHandleStateChanges.
 func (s *Cluster) Leftover(tp model.TopicPartition) Leftover {
 	v := s.View()
@@ -39,7 +40,7 @@ func (s *Cluster) Leftover(tp model.TopicPartition) Leftover {
 	return EarlierTopic
 }
 
-// IsBeingCreated tells that a partition has no state because the controller has not come to it yet.
+// IsBeingCreated reports whether tp has no state znode because the controller has not created it yet.
 func (s *Cluster) IsBeingCreated(tp model.TopicPartition) bool {
 	status := s.backlog.Status(TaskID{Kind: CreateTopic, Topic: tp.Topic})
 	p := s.cluster.Partition(tp)
@@ -47,13 +48,13 @@ func (s *Cluster) IsBeingCreated(tp model.TopicPartition) bool {
 		slices.ContainsFunc(p.Assignment.Replicas, s.cluster.IsLive)
 }
 
-// IsNew is IsBeingCreated, as long as that is in progress.
+// IsNew is like IsBeingCreated but returns false if the creation is stuck.
 func (s *Cluster) IsNew(tp model.TopicPartition) bool {
 	return s.backlog.Status(TaskID{Kind: CreateTopic, Topic: tp.Topic}) == InProgress && s.IsBeingCreated(tp)
 }
 
-// IsAdded tells that a partition without a state was added to an existing topic, at whatever time, and that nothing
-// shows it to have had a state before.
+// IsAdded reports whether tp has no state znode and was added to an existing topic at some point,
+// with no sign that it ever had a state.
 func (s *Cluster) IsAdded(tp model.TopicPartition) bool {
 	te := s.entry(tp.Topic)
 	p := s.cluster.Partition(tp)
@@ -64,24 +65,27 @@ func (s *Cluster) IsAdded(tp model.TopicPartition) bool {
 	return !passedOver && !s.pruned[tp.Topic] && s.brokersHaveLogs(tp, p) != Yes
 }
 
-// MayHaveLostState tells that an added partition can't be told from a last one whose znodes were removed by hand.
+// MayHaveLostState reports whether tp looks like an added partition but could also be one of the
+// topic's last partitions with its znodes removed by hand.
 func (s *Cluster) MayHaveLostState(tp model.TopicPartition) bool {
 	return s.IsAdded(tp) && s.pruned == nil && s.brokersHaveLogs(tp, s.cluster.Partition(tp)) != No
 }
 
-// looksAdded tells that the topic's znode has been written again, and that only partitions before this one have znodes.
+// looksAdded reports whether partition n appears to have been added later, because the topic's
+// znode was rewritten and only lower-numbered partitions have znodes.
 func (te *topic) looksAdded(n int32) bool {
 	rewritten := te.version > 0 || te.czxid == 0 // a source without transaction ids may lack versions too
 	return rewritten && len(te.znodes) > 0 && te.znodes[len(te.znodes)-1] < n
 }
 
-// hasLogs tells whether a broker that is up has a log of a partition that has no state znode.
+// hasLogs reports whether a live broker has a log for tp, which has no state znode. If the brokers'
+// responses don't settle this, it assumes so when nothing else explains the missing state.
 func (s *Cluster) hasLogs(tp model.TopicPartition, p *model.Partition) bool {
 	told := s.brokersHaveLogs(tp, p)
 	return told == Yes || told == Undecided && s.createsStates(tp.Topic)
 }
 
-// brokersHaveLogs is hasLogs by their answers alone.
+// brokersHaveLogs reports whether any live replica of tp has a log, based only on the brokers' responses.
 func (s *Cluster) brokersHaveLogs(tp model.TopicPartition, p *model.Partition) Verdict {
 	told := No
 	for _, id := range p.Assignment.Replicas {
@@ -98,7 +102,8 @@ func (s *Cluster) brokersHaveLogs(tp model.TopicPartition, p *model.Partition) V
 	return told
 }
 
-// createsStates tells whether nothing else explains why the controller has given a topic no state.
+// createsStates reports whether the controller should be able to create the topic's partition
+// states, meaning that no known problem explains their absence.
 func (s *Cluster) createsStates(topic string) bool {
 	if s.Role().Status != model.ControllerActive || s.Writers(model.TopicPath(topic)) != nil {
 		return false
@@ -118,8 +123,9 @@ func (s *Cluster) createsStates(topic string) bool {
 	return true
 }
 
-// KeptISR says who may count as in sync if the deletion of a partition is cancelled. Once that has begun,
-// the brokers that were up may have deleted their records. The ISR is empty if all were up.
+// KeptISR returns the replicas that can still be considered in sync if a partition's deletion is
+// cancelled, and reports whether the deletion has begun. Once it has, the live brokers may have
+// deleted their records, so isr is empty if all replicas are live.
 func KeptISR(l *model.LeaderAndIsr, replicas, live []int32) (isr []int32, begun bool) {
 	const bare = 1 // the controller takes all others out of the ISR
 	if l.Leader != model.NoLeader || len(l.ISR) > bare {

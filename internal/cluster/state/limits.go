@@ -10,7 +10,8 @@ import (
 // pathShown is how much of a path an error repeats.
 const pathShown = 300
 
-// CheckLimits refuses a znode with which the work on a cluster would not end.
+// CheckLimits returns an error if a znode's path is so deep or its replica list so long that
+// processing the cluster would take too long.
 func CheckLimits(path string, data []byte) error {
 	err := limit.PathDepth.Check(int64(strings.Count(path, "/")))
 	if err == nil && int64(len(data)) > limit.Replicas.Max && hasReplicas(path) {
@@ -22,12 +23,13 @@ func CheckLimits(path string, data []byte) error {
 	return nil
 }
 
-// hasReplicas is true for topics, states and reassignments, under any chroot.
+// hasReplicas reports whether path, under any chroot, may be a znode that lists replicas, such as a
+// topic, partition state or reassignment request.
 func hasReplicas(path string) bool {
 	return strings.Contains(path, "/brokers/topics/") || strings.HasSuffix(path, "/admin/reassign_partitions")
 }
 
-// longestList counts the members of the longest JSON array that has no arrays and objects in it.
+// longestList returns the length of the longest JSON array in data that contains no arrays or objects.
 func longestList(data []byte) (longest int64) {
 	var members int64 // 0 outside such a list
 	for _, b := range data {

@@ -6,15 +6,15 @@ import (
 	"kstate/model"
 )
 
-// ZnodeInfo is what a Cluster knows about a znode.
+// A ZnodeInfo describes a znode's existence and version, as far as a Cluster knows them.
 type ZnodeInfo struct {
 	Exists  bool
 	Version *int32 // data version; nil if the znode doesn't exist or the version is unknown
 	Err     string // why we don't know whether it exists, or what it contains; otherwise empty
 }
 
-// Lookup tells whether a znode exists, and its version. If a parent can't be read, we can't
-// know whether the znode exists, and Err says so.
+// Lookup returns whether the znode at path exists, along with its version. If an unreadable
+// ancestor makes its existence unknown, the result's Err is set.
 func (s *Cluster) Lookup(path string) ZnodeInfo {
 	see := s.lookup(path)
 	if t, ok := s.znodeErrors[path]; ok {

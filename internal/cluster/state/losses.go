@@ -7,7 +7,7 @@ import (
 	"kstate/model"
 )
 
-// Position is how far a partition was when its leader answered.
+// A Position holds a partition's high watermark and log end offset as reported by its leader.
 type Position struct {
 	model.TopicPartition
 	TopicCzxid    int64
@@ -15,7 +15,8 @@ type Position struct {
 	End           int64
 }
 
-// Loss is one of records that shows only to somebody who has seen the partition before.
+// A Loss describes lost records that can be detected only by comparing a partition with an earlier
+// observation of it.
 type Loss struct {
 	model.TopicPartition
 	At     int64 // in ms since 1970
@@ -30,8 +31,9 @@ type Loss struct {
 	leaderEpoch int32
 }
 
-// UncleanElection tells whether a znode that is yet to be applied proves one. States in between may have been
-// missed, in which the new leader has joined the ISR.
+// UncleanElection reports whether z, which must not have been applied yet, proves that an unclean
+// election took place. A new leader from outside the old ISR is not proof in itself, because it may
+// have joined the ISR in an update that kstate missed.
 func (s *Cluster) UncleanElection(z *model.Znode) (loss Loss, proven bool) {
 	ref := model.ParsePath(z.Path)
 	if ref.Kind != model.PartitionStateZnode {
@@ -60,7 +62,8 @@ func (s *Cluster) UncleanElection(z *model.Znode) (loss Loss, proven bool) {
 	return loss, nextState || nextLeader || now.Recovery == model.Recovering
 }
 
-// LossTracker remembers the last loss of each partition of a changing cluster. The zero value is ready for use.
+// A LossTracker follows a changing cluster and remembers each partition's most recent data loss.
+// The zero value is ready to use.
 type LossTracker struct {
 	losses    map[model.TopicPartition]Loss
 	deletions map[model.TopicPartition]*begunDeletion
@@ -68,7 +71,8 @@ type LossTracker struct {
 	answersAt int64
 }
 
-// NoteZnode takes each znode before the cluster does.
+// NoteZnode checks a znode change for an unclean election. Call it for every change before applying
+// the change to s.
 func (t *LossTracker) NoteZnode(s *Cluster, z *model.Znode) {
 	if loss, proven := s.UncleanElection(z); proven {
 		t.note(loss)
@@ -82,7 +86,7 @@ func (t *LossTracker) note(loss Loss) {
 	t.losses[loss.TopicPartition] = loss
 }
 
-// Losses takes the cluster after each change, and lists what it has lost so far, by partition.
+// Losses returns the losses detected so far, by partition. Call it after each change to s.
 func (t *LossTracker) Losses(s *Cluster, now int64) (list []Loss) {
 	if s.answers.At > t.answersAt {
 		t.answersAt = s.answers.At
@@ -102,7 +106,8 @@ func (t *LossTracker) Losses(s *Cluster, now int64) (list []Loss) {
 	return append(list, t.unfinishedDeletions(s)...)
 }
 
-// comparePositions finds logs that end below an earlier high watermark. What is above that may go in any election.
+// comparePositions records a loss for each log that ends below an earlier high watermark. Records
+// above the high watermark don't count, because any election may discard them.
 func (t *LossTracker) comparePositions(s *Cluster, now int64) {
 	if t.positions == nil {
 		t.positions = map[model.TopicPartition]Position{}

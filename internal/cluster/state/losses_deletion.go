@@ -7,7 +7,7 @@ import (
 	"kstate/model"
 )
 
-// DeletionFate is what has become of a deletion whose request went after it had begun.
+// A DeletionFate is the outcome of a topic deletion whose marker was removed after the deletion had begun.
 type DeletionFate uint8
 
 // The fates.
@@ -17,8 +17,8 @@ const (
 	Forgotten                // a new controller has kept the topic, and may elect a replica that has deleted its log
 )
 
-// begunDeletion is what a LossTracker remembers of a partition whose deletion has begun, or may have. The znodes stop
-// showing that at the next election.
+// A begunDeletion is a LossTracker's record of a partition whose deletion has begun or may have
+// begun. It is needed because the next election erases the evidence from the znodes.
 type begunDeletion struct {
 	Loss
 	controllerEpoch int32 // of the controller that has it queued
@@ -26,13 +26,14 @@ type begunDeletion struct {
 	isrChanges      int32 // see isrChangesOf
 }
 
-// isrChangesOf counts the writes of a state that were not a controller's, which also raise the leader epoch.
+// isrChangesOf returns the number of writes to a partition's state that were not made by a
+// controller. It relies on controller writes also raising the leader epoch.
 func isrChangesOf(l *model.LeaderIsrAndControllerEpoch) int32 {
 	return l.PartitionEpoch - l.LeaderEpoch
 }
 
-// NoteDeletions remembers which replicas may have the last copies of topics that are being deleted. own is the memory
-// of kstate's controller, or nil if the controller is another.
+// NoteDeletions records which replicas may hold the last copies of topics that are being deleted.
+// own is the controller's in-memory state if kstate is the controller, and nil otherwise.
 func (t *LossTracker) NoteDeletions(s *Cluster, own *model.View, now int64) {
 	if t.deletions == nil {
 		t.deletions = map[model.TopicPartition]*begunDeletion{}
@@ -53,7 +54,8 @@ func hasDeletedLogs(t *model.Topic) bool {
 	return t != nil && t.ReplicaCounts[model.ReplicaDeletionSuccessful] > 0
 }
 
-// noteDeletion keeps the holders that it sees first: a replica that goes down later was told to delete its log.
+// noteDeletion records which replicas may hold the last copy of tp. It keeps the first set that it
+// sees, because a replica that goes down later has already been told to delete its log.
 func (t *LossTracker) noteDeletion(risks ElectionRisks, tp model.TopicPartition, now int64) {
 	s := risks.cluster
 	isQueued := s.cluster.IsQueued(tp.Topic)
@@ -77,8 +79,8 @@ func (t *LossTracker) noteDeletion(risks ElectionRisks, tp model.TopicPartition,
 	}
 }
 
-// explainsMissingLeader reports whether a failover, a broker's return or a failed log directory explains why a live
-// replica of the ISR does not lead.
+// explainsMissingLeader reports whether a controller failover, a broker restart or a failed log
+// directory explains why tp's live in-sync replica is not its leader.
 func (s *Cluster) explainsMissingLeader(tp model.TopicPartition) bool {
 	p := s.cluster.Partition(tp)
 	last := p.ISR()[0]
@@ -86,7 +88,8 @@ func (s *Cluster) explainsMissingLeader(tp model.TopicPartition) bool {
 	return s.isMidFailover(p) || hasFailedDir || s.RegisteredAt(last) >= s.StateWrittenAt(tp.Topic)
 }
 
-// update drops the holders that have caught up with a leader, and reports whether records are still at risk.
+// update removes the holders that have caught up with a leader and reports whether any records are
+// still at risk.
 func (d *begunDeletion) update(s *Cluster) (atRisk bool) {
 	l := s.cluster.Leadership(d.TopicPartition)
 	if l == nil || d.topicCzxid != s.TopicCzxid(d.Topic) {
@@ -106,7 +109,7 @@ func (s *Cluster) hasKeptLog(tp model.TopicPartition, ids []int32) bool {
 	return slices.ContainsFunc(ids, func(id int32) bool { return s.showsKeptLog(id, tp) })
 }
 
-// unfinishedDeletions lists the deletions whose requests are gone.
+// unfinishedDeletions returns a suspected loss for each tracked deletion whose marker no longer exists.
 func (t *LossTracker) unfinishedDeletions(s *Cluster) (list []Loss) {
 	for _, tp := range slices.SortedFunc(maps.Keys(t.deletions), model.TopicPartition.Compare) {
 		d := t.deletions[tp]

@@ -9,8 +9,8 @@ import (
 	"kstate/model"
 )
 
-// MinISR works out how many replicas must be in sync for producers with acks=all. It remembers what it
-// has read, so it is for one goroutine and one state of a cluster.
+// A MinISR computes how many replicas must be in sync for acks=all writes. It caches its results,
+// so it is not safe for concurrent use and is valid only until the cluster changes.
 type MinISR struct {
 	settings Settings
 	capped   bool
@@ -22,7 +22,7 @@ type MinISR struct {
 	ofTopic  minISR // zero if it inherits the value
 }
 
-// minISR is the Setting as a number.
+// A minISR is a min.insync.replicas Setting parsed as a number.
 type minISR struct {
 	n       int // 0 if nobody has given it
 	missing *MissingFacts
@@ -35,15 +35,15 @@ func minISROf(s Setting) minISR {
 	return minISR{positive(s.Value), s.Missing}
 }
 
-// MinISR is for many questions about min.insync.replicas.
+// MinISR returns a MinISR for repeated lookups of min.insync.replicas.
 func (s Settings) MinISR() *MinISR {
 	return &MinISR{settings: s, capped: !s.cluster.Release().Lacks(model.IBP_3_7_IV0), faults: s.cluster.writeFaults(), ofBroker: map[int32]minISR{}}
 }
 
-// MinISR is that of its Settings.
+// MinISR is shorthand for s.Settings().MinISR().
 func (s *Cluster) MinISR() *MinISR { return s.Settings().MinISR() }
 
-// Setting finds min.insync.replicas. If it is not known, n is the best guess.
+// Setting returns min.insync.replicas for a topic on the given leader. If known is false, n is a best guess.
 func (m *MinISR) Setting(topic string, leader int32) (n int, known bool) {
 	v := m.find(topic, leader)
 	return max(v.n, 1), v.missing == nil
@@ -79,7 +79,7 @@ func (m *MinISR) inherited(leader int32) minISR {
 	return v
 }
 
-// MinISRs has all values at once, for any goroutine.
+// MinISRs returns min.insync.replicas for all topics and brokers, in a form that any goroutine may read.
 func (s *Cluster) MinISRs() *model.MinISR {
 	m := s.MinISR()
 	out := &model.MinISR{Topics: map[string]int{}, Brokers: map[int32]int{}, Capped: m.capped}
@@ -94,8 +94,9 @@ func (s *Cluster) MinISRs() *model.MinISR {
 	return out
 }
 
-// Effective is the number that a partition needs. From Kafka 3.7 on, that is at most the number of its
-// replicas, and so it is here unless the brokers are known to be older. Kafka: Partition.effectiveMinIsr.
+// Effective returns the number of in-sync replicas that p needs for acks=all writes. As in Kafka
+// 3.7 and later, the result is capped at the number of replicas, unless the brokers are known to be
+// older. Kafka: Partition.effectiveMinIsr.
 func (m *MinISR) Effective(topic string, p *model.Partition) int {
 	n, _ := m.Setting(topic, p.Leader())
 	if m.capped {
@@ -104,7 +105,7 @@ func (m *MinISR) Effective(topic string, p *model.Partition) int {
 	return n
 }
 
-// positive reads a number; anything but a positive one is 0.
+// positive parses text as a positive integer and returns 0 if it isn't one.
 func positive(text string) int {
 	n, err := strconv.Atoi(strings.TrimSpace(text))
 	if err != nil {

@@ -6,10 +6,10 @@ import (
 	"kstate/model"
 )
 
-// NameBrokers names brokers in a sentence: "broker 4", or "brokers 4, 5 and 11".
+// NameBrokers formats broker IDs for use in a sentence, as in "broker 4" or "brokers 4, 5 and 11".
 func NameBrokers(ids []int32) string { return NameFirstBrokers(ids, len(ids)) }
 
-// NameFirstBrokers is NameBrokers, but only counts those after the first n.
+// NameFirstBrokers is like NameBrokers but lists at most n IDs, followed by a count of the rest.
 func NameFirstBrokers(ids []int32, n int) string {
 	switch last := len(ids) - 1; {
 	case last < 0:

@@ -8,8 +8,8 @@ import (
 	"kstate/model"
 )
 
-// ObservedChanges is what leaves no trace in the znodes, so that only somebody who sees every change knows it. Its lists
-// are shared between goroutines, and their entries never change.
+// ObservedChanges records events that leave no trace in the znodes and so can be detected only by watching
+// every change. Its slices are shared between goroutines, and their elements must not be modified.
 type ObservedChanges struct {
 	RemovedTopics []int64 // the Czxids of topic znodes that were removed without a deletion request
 	FailedDirs    []int64 // the epochs of brokers that have reported a failed log directory
@@ -18,7 +18,7 @@ type ObservedChanges struct {
 	StrandedDeletions []int64 // the Czxids of requests whose topic was removed while they were blocked
 }
 
-// ChangeRecorder collects ObservedChanges. The zero value has seen nothing.
+// A ChangeRecorder collects ObservedChanges from a stream of znode changes. The zero value is ready to use.
 type ChangeRecorder struct {
 	ObservedChanges
 	unreadUntil int64 // until when changes may follow from a notification that was deleted before it could be read
@@ -27,7 +27,8 @@ type ChangeRecorder struct {
 // dirFailureHandling is how long a controller may take from deleting a notification to taking the replicas offline.
 const dirFailureHandling = 5 * time.Second
 
-// NoteZnode takes a change before the cluster does. It needs all changes, in their order. now is in ms since 1970.
+// NoteZnode records a znode change that is about to be applied to s. It must be called for every
+// change, in order. now is in Unix milliseconds.
 func (w *ChangeRecorder) NoteZnode(s *Cluster, z *model.Znode, now int64) {
 	switch ref := model.ParsePath(z.Path); {
 	case ref.Kind == model.TopicZnode && z.Missing:
@@ -58,7 +59,8 @@ func (w *ChangeRecorder) noteTopicRemoved(s *Cluster, topic string) {
 	}
 }
 
-// NoteDeletion takes each new status of a topic's deletion: whether its request has just been dropped.
+// NoteDeletion records whether a topic's deletion request has just been dropped. Call it whenever
+// the deletion's status changes.
 func (w *ChangeRecorder) NoteDeletion(s *Cluster, topic string, dropped bool) {
 	czxid := s.TopicCzxid(topic)
 	if dropped {
@@ -74,14 +76,14 @@ func (w *ChangeRecorder) noteFailedDir(s *Cluster, id int32) {
 	}
 }
 
-// appendRecent keeps the last maxEnded entries.
+// appendRecent appends zxid to list and returns at most the last maxEnded entries.
 func appendRecent(list []int64, zxid int64) []int64 {
 	list = append(list, zxid)
 	return list[max(0, len(list)-maxEnded):]
 }
 
-// takenOffline lists the replicas that the controller takes offline with a new state, unless a deletion or a
-// reassignment explains that. A leader that shrinks the ISR keeps its epoch.
+// takenOffline returns the replicas that the controller took offline by writing the new state z. It ignores
+// deletions, reassignments and ISR shrinks by the leader, which don't raise the leader epoch.
 func (s *Cluster) takenOffline(tp model.TopicPartition, z *model.Znode) []int32 {
 	was := s.cluster.Leadership(tp)
 	now, present, err := model.DecodePartitionState(z.Path, z.Data)
@@ -96,7 +98,8 @@ func (s *Cluster) takenOffline(tp model.TopicPartition, z *model.Znode) []int32 
 	return model.Without(was.ISR, now.ISR)
 }
 
-// SetObservedChanges replaces what was witnessed, and reports whether that has changed.
+// SetObservedChanges replaces the cluster's ObservedChanges and reports whether they differ from
+// the previous ones.
 func (s *Cluster) SetObservedChanges(w ObservedChanges) (changed bool) {
 	changed = !reflect.DeepEqual(w, s.observed)
 	s.observed = w
@@ -104,7 +107,8 @@ func (s *Cluster) SetObservedChanges(w ObservedChanges) (changed bool) {
 	return changed
 }
 
-// ReportedFailedDir reports whether a broker was seen to report a failed log directory since it last registered.
+// ReportedFailedDir reports whether kstate saw broker id announce a failed log directory since it
+// last registered.
 func (s *Cluster) ReportedFailedDir(id int32) bool {
 	if len(s.observed.FailedDirs) == 0 {
 		return false
@@ -113,19 +117,21 @@ func (s *Cluster) ReportedFailedDir(id int32) bool {
 	return up && slices.Contains(s.observed.FailedDirs, b.Epoch)
 }
 
-// ReplacesRemovedTopic reports whether the previous topic with this name was seen to be removed by hand.
+// ReplacesRemovedTopic reports whether kstate saw the previous topic with this name being removed by hand.
 func (s *Cluster) ReplacesRemovedTopic(name string) bool {
 	c, found := s.RecreatedTopic(name)
 	return found && slices.Contains(s.observed.RemovedTopics, c.Old.Czxid)
 }
 
-// DeletionWasDropped reports whether the last request to delete a topic was seen to vanish at once.
+// DeletionWasDropped reports whether kstate saw the topic's last deletion request disappear right
+// after it was created.
 func (s *Cluster) DeletionWasDropped(topic string) bool {
 	dropped := s.observed.DroppedDeletions
 	return len(dropped) > 0 && !s.cluster.IsQueued(topic) && slices.Contains(dropped, s.TopicCzxid(topic))
 }
 
-// IsStranded reports whether a topic was seen to be removed while its pending deletion was blocked.
+// IsStranded reports whether the topic's deletion marker was left behind because kstate saw the
+// topic removed while its deletion was blocked.
 func (s *Cluster) IsStranded(topic string) bool {
 	marker, found := s.Znode(model.DeleteTopicPath(topic))
 	return found && slices.Contains(s.observed.StrandedDeletions, marker.Stat.Czxid)

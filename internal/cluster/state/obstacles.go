@@ -13,8 +13,8 @@ import (
 var watchedPaths = []string{model.DeleteTopicsPath, model.TopicsPath, model.BrokerIDsPath,
 	model.IsrChangeNotificationPath, model.LogDirEventNotificationPath}
 
-// LostWatch is the path of a watched znode that was deleted and created again under the present controller: a watch
-// goes with its znode. It is empty if there is none.
+// LostWatch returns the path of a watched znode that was deleted and recreated since the current controller
+// was elected, or "" if there is none. Deleting a znode also removes the controller's watch on it.
 func (s *Cluster) LostWatch() string {
 	elected := s.controllerCzxid()
 	for _, path := range watchedPaths {
@@ -25,7 +25,7 @@ func (s *Cluster) LostWatch() string {
 	return ""
 }
 
-// controllerCzxid is the transaction that elected the controller; 0 if that is not known.
+// controllerCzxid returns the zxid that created /controller, or 0 if it is unknown.
 func (s *Cluster) controllerCzxid() int64 {
 	if s.controller == nil {
 		return 0
@@ -41,8 +41,9 @@ func (s *Cluster) readableZnode(path string) (model.Znode, bool) {
 	return z, true
 }
 
-// FailingElection finds an offline partition whose election throws, because the settings of its topic are invalid.
-// The elections of all other partitions fail with it. read finds the znode of these settings.
+// FailingElection returns an offline partition whose election would throw an exception because its
+// topic's config is invalid, along with the error. That exception also fails the elections of all
+// other partitions. read is used to look up config znodes.
 // Kafka: ZkPartitionStateMachine.collectUncleanLeaderElectionState.
 func FailingElection(v *model.View, read func(path string) (model.Znode, bool)) (model.TopicPartition, error) {
 	for t := range v.Topics() {

@@ -6,9 +6,10 @@ import (
 	"kstate/model"
 )
 
-// Paste says how much is known of a cluster that somebody has pasted: the output of a tool that
-// describes topics. Its snapshot has znodes only for what the text shows. So a znode that is missing
-// means nothing, and no epoch, version or time is known. The zero value is for all other sources.
+// A Paste describes how much is known about a cluster that was read from the pasted output of a
+// tool such as kafka-topics.sh --describe. Its snapshot has znodes only for the data in the text,
+// so a missing znode means nothing, and epochs, versions and timestamps are unknown. All other
+// sources use the zero value.
 type Paste struct {
 	Tool       string `json:"tool"`                 // whose output it is
 	Brokers    bool   `json:"brokers,omitempty"`    // it lists the brokers that are up
@@ -16,7 +17,7 @@ type Paste struct {
 	Partitions bool   `json:"partitions,omitempty"` // it has all partitions of each of its topics
 }
 
-// missingFacts are the facts that the paste does not show.
+// missingFacts returns the facts that the pasted text does not provide.
 func (p Paste) missingFacts() Facts {
 	shown := ZooKeeperMode | States | Deletions
 	if p.Brokers {
@@ -34,14 +35,14 @@ func (p Paste) missingFacts() Facts {
 // NoEpoch is the value of each epoch in the znodes of a paste.
 const NoEpoch = -1
 
-// Pasted tells that the cluster is known only from a paste.
+// Pasted reports whether the cluster was read from a tool's pasted output.
 func (c Config) Pasted() bool { return c.Paste != Paste{} }
 
-// Pasted is that of its Config.
+// Pasted reports whether the cluster was read from a tool's pasted output.
 func (s *Cluster) Pasted() bool { return s.config.Pasted() }
 
-// NotKnown lists what a verdict could not look at: what a paste does not show, or what brokers
-// and ZooKeeper servers that were asked have not told.
+// NotKnown describes the information that was unavailable for a diagnosis, one item per line. It covers
+// anything that pasted output omits or that the queried brokers and ZooKeeper servers failed to report.
 func (s *Cluster) NotKnown() (list []string) {
 	if !s.Pasted() {
 		return append(s.answers.NotKnown(), s.silentServers()...)
@@ -62,7 +63,8 @@ func (s *Cluster) NotKnown() (list []string) {
 	return append(list, fmt.Sprintf("%s, epochs, other topics, and anything else that %s does not show (pass --zookeeper)", controller, p.Tool))
 }
 
-// silentServers has a line for each ZooKeeper server that may be frozen or off, or only out of kstate's reach.
+// silentServers returns a line for each ZooKeeper server that may be frozen, down or merely
+// unreachable from kstate.
 func (s *Cluster) silentServers() (lines []string) {
 	if s.ensemble == nil {
 		return nil

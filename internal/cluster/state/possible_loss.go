@@ -7,8 +7,9 @@ import (
 	"kstate/model"
 )
 
-// A LossCondition is the case in which a leader that is elected by the znodes lacks records. Only the present
-// controller's memory and the brokers' disks show whether it holds.
+// A LossCondition is a circumstance in which a leader that the znodes show as eligible would be
+// missing records. Only the current controller's in-memory state and the brokers' disks can show
+// whether it holds.
 type LossCondition uint8
 
 // The conditions.
@@ -19,7 +20,8 @@ const (
 	IfRecreated
 )
 
-// Text returns the condition for a topic, beginning with "if". It is "" for NoLossCondition.
+// Text describes the condition for topic as a clause beginning with "if". It returns "" for
+// NoLossCondition.
 func (c LossCondition) Text(topic string) string {
 	switch c {
 	case IfRequestRemoved:
@@ -32,13 +34,13 @@ func (c LossCondition) Text(topic string) string {
 	return ""
 }
 
-// PossibleLosses has the topics that lose records under each condition.
+// PossibleLosses lists, for each LossCondition, the topics that would lose records if the condition holds.
 type PossibleLosses [IfRecreated + 1][]string
 
-// Add notes a topic. It may repeat.
+// Add records that topic would lose records under condition c. Duplicates are allowed.
 func (p *PossibleLosses) Add(c LossCondition, topic string) { p[c] = append(p[c], topic) }
 
-// Text returns the conditions, each beginning with "if", or "" if there are none.
+// Text describes the recorded conditions as clauses beginning with "if", or returns "" if there are none.
 func (p *PossibleLosses) Text() string {
 	const topicsNamed = 3
 	var cases []string
@@ -51,16 +53,18 @@ func (p *PossibleLosses) Text() string {
 	return strings.Join(cases, ", or ")
 }
 
-// ElectionRisks knows which elections may lose records although the znodes call them clean.
+// ElectionRisks identifies leader elections that may lose records even though they look clean in ZooKeeper.
 type ElectionRisks struct {
 	cluster     *Cluster
 	halfDeleted map[string]Verdict
 }
 
-// ElectionRisks looks at every topic, so keep the result. It is valid until the cluster changes.
+// ElectionRisks returns the cluster's ElectionRisks. It scans every topic, so callers should reuse
+// the result, which is valid until the cluster changes.
 func (s *Cluster) ElectionRisks() ElectionRisks { return ElectionRisks{s, s.HalfDeleted()} }
 
-// LossIfElected returns the condition under which a partition without a leader loses records if it gets this one.
+// LossIfElected returns the condition under which the leaderless partition tp would lose records if
+// leader were elected.
 func (r ElectionRisks) LossIfElected(tp model.TopicPartition, leader int32) LossCondition {
 	holders := r.mayHaveLastCopy(tp)
 	switch {
@@ -74,8 +78,9 @@ func (r ElectionRisks) LossIfElected(tp model.TopicPartition, leader int32) Loss
 	return IfLogDeleted
 }
 
-// mayHaveLastCopy lists the replicas that a deletion may not have reached, if one has or may have begun. The ISR proves
-// nothing then: its last member was usually told to delete its log, even if it is down now.
+// mayHaveLastCopy returns the replicas of tp that may have escaped a deletion, or nil if there is
+// no sign that one has begun. The ISR is no guide during a deletion, because its last member has
+// usually been told to delete its log even if it is down now.
 func (r ElectionRisks) mayHaveLastCopy(tp model.TopicPartition) []int32 {
 	v := r.cluster.View()
 	verdict, isListed := r.halfDeleted[tp.Topic]
@@ -90,7 +95,8 @@ func (r ElectionRisks) mayHaveLastCopy(tp model.TopicPartition) []int32 {
 	return down
 }
 
-// MayReplaceEarlierTopic reports whether a partition has no state yet, while its brokers may have logs with its name.
+// MayReplaceEarlierTopic reports whether tp has no state znode yet and the brokers may still have
+// logs from an earlier topic with the same name.
 func (s *Cluster) MayReplaceEarlierTopic(tp model.TopicPartition) bool {
 	p := s.View().Partition(tp)
 	if p == nil || p.Assignment == nil || p.Leadership != nil || p.IsUnseen() || s.View().IsQueued(tp.Topic) {
@@ -103,7 +109,8 @@ func (s *Cluster) MayReplaceEarlierTopic(tp model.TopicPartition) bool {
 	return !isExplained && s.createsStates(tp.Topic) && s.anyMayHaveLog(tp)
 }
 
-// anyMayHaveLog also asks the brokers that are no replicas, because an earlier topic may have had others.
+// anyMayHaveLog reports whether any broker may have a log for tp. It also checks brokers that are
+// not replicas, because an earlier topic with the same name may have had a different assignment.
 func (s *Cluster) anyMayHaveLog(tp model.TopicPartition) bool {
 	return slices.ContainsFunc(slices.Concat(s.View().Live(), s.View().Assignment(tp).Replicas), func(id int32) bool {
 		_, found := s.answers.Log(id, tp)

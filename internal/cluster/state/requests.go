@@ -5,10 +5,11 @@ import (
 	"kstate/model"
 )
 
-// ToElect chooses the partitions for a request for a preferred or an unclean election, each with
-// what will come of it. A partition without a usable state znode must not be in a request: the
-// controller then elects nobody, and while the request is in /admin, no other controller starts.
-// Kafka: KafkaController.processReplicaLeaderElection, fetchPendingPreferredReplicaElections.
+// ToElect returns the partitions in tps that need a preferred or unclean election, each with its
+// predicted result. Partitions without a usable state znode are returned in stateless and must be
+// left out of the request. Otherwise the controller will elect no leaders, and no other controller
+// can start while the request is in /admin. Kafka: KafkaController.processReplicaLeaderElection,
+// fetchPendingPreferredReplicaElections.
 func ToElect(v *model.View, s model.Strategy, tps []model.TopicPartition) (needed []model.PreviewResult, stateless []model.TopicPartition) {
 	var usable []model.TopicPartition
 	for _, tp := range tps {
@@ -29,8 +30,8 @@ func ToElect(v *model.View, s model.Strategy, tps []model.TopicPartition) (neede
 	return needed, stateless
 }
 
-// RequestedTopics are the topics that the two requests in /admin name: the one that moves
-// partitions, and the one that elects their leaders.
+// RequestedTopics returns the set of topics named in the reassignment and preferred election
+// requests under /admin.
 func RequestedTopics(moves, elections model.Znode) map[string]bool {
 	out := map[string]bool{}
 	moved, _ := model.DecodeReassignPartitions(moves.Path, moves.Data)

@@ -8,11 +8,11 @@ import (
 	"kstate/model"
 )
 
-// WithoutSecrets returns a snapshot that can be copied. It has no delegation tokens and no
-// notifications about them. Below /config, it lacks every setting that may be a secret: SCRAM
-// credentials, passwords, keys, and settings of brokers that Kafka doesn't know. If such a config
-// can't be decoded, its data is null. So is that of another application's znode that looks like a secret.
-// dropped is how many znodes were removed or changed.
+// WithoutSecrets returns a copy of the snapshot with secrets removed, and the number of znodes that
+// it removed or changed. It drops delegation tokens and their notifications. Under /config it drops
+// every setting that may be secret, namely SCRAM credentials, passwords, keys and broker settings
+// unknown to Kafka. It sets the data to null if such a config can't be decoded or another
+// application's znode looks like a secret.
 func (s *Snapshot) WithoutSecrets() (clean *Snapshot, dropped int) {
 	clean = s.Fork()
 	dropped = dropSecrets(&clean.Znodes)
@@ -22,7 +22,8 @@ func (s *Snapshot) WithoutSecrets() (clean *Snapshot, dropped int) {
 	return clean, dropped
 }
 
-// dropSecrets cleans every cluster in a tree. A znode belongs to the nearest one above it.
+// dropSecrets removes the secrets of every cluster in t and returns the number of znodes affected.
+// Each znode belongs to the nearest enclosing cluster.
 func dropSecrets(t *znodes.Tree) (dropped int) {
 	var visit func(root, whole string, n *znodes.Node)
 	visit = func(root, whole string, n *znodes.Node) {
@@ -48,7 +49,8 @@ func dropSecrets(t *znodes.Tree) (dropped int) {
 	return dropped
 }
 
-// PathInCluster returns the path of a znode in the nearest cluster above it, which decides what in it is secret.
+// PathInCluster converts the full path whole to a path relative to the nearest enclosing Kafka
+// cluster. The relative path determines which parts of a znode are secret.
 func PathInCluster(t *znodes.Tree, whole string) string {
 	root := 0 // the length of that cluster's chroot
 	end := 0
@@ -66,20 +68,21 @@ func PathInCluster(t *znodes.Tree, whole string) string {
 	return whole[root:]
 }
 
-// beginsCluster takes the node's path in the cluster above it. Below /config, users choose the names.
+// beginsCluster reports whether n is the root of a Kafka cluster. path is relative to the enclosing
+// cluster. Znodes under /config never qualify, because users choose their names.
 func beginsCluster(path string, n *znodes.Node) bool {
 	return mayHaveSecrets(n) && !below(model.ConfigPath, path)
 }
 
-// mayHaveSecrets finds the root of a cluster, also if little is left of it.
+// mayHaveSecrets reports whether n looks like the root of a Kafka cluster, even one whose znodes
+// are mostly gone.
 func mayHaveSecrets(n *znodes.Node) bool {
 	return isClusterRoot(n) || hasChild(n, "config", "users") || hasChild(n, "config", "brokers") || hasChild(n, "delegation_token", "tokens")
 }
 
 func below(root, path string) bool { return strings.HasPrefix(path, root+"/") }
 
-// withoutSecrets removes the secrets from a znode's data. If there are none,
-// it returns the same bytes.
+// withoutSecrets returns a znode's data with any secrets removed. If there are none, it returns data itself.
 func withoutSecrets(path string, data []byte) (clean []byte, changed bool) {
 	config, secret, readable := model.SecretSettings(path, data)
 	switch {

@@ -8,7 +8,7 @@ import (
 	"kstate/model"
 )
 
-// Setting is the value that counts for a topic at a broker.
+// A Setting is the effective value of a config for a topic on a broker, together with its source.
 type Setting struct {
 	Name, Value string
 	Path        string // of the znode that has the value; empty if none has
@@ -20,28 +20,30 @@ type Setting struct {
 // kafkaDefaults are the guesses for settings that nobody has given.
 var kafkaDefaults = map[string]string{config.MinISR: "1", model.UncleanSetting: "false"}
 
-// Settings finds the settings of a cluster.
+// Settings looks up the effective values of a cluster's configs.
 type Settings struct {
 	cluster *Cluster
 	read    func(path string) []byte
 	readOwn func(topic string) []byte // spares the path
 }
 
-// Settings are those of the cluster as it is now.
+// Settings returns a Settings that reads the cluster's current znodes.
 func (s *Cluster) Settings() Settings { return Settings{s, s.data, s.SettingsData} }
 
-// ReadWith returns settings that take the content of znodes from elsewhere. read returns nil for one that is missing.
+// ReadWith returns a copy of s that calls read to get the content of config znodes. read must
+// return nil for a missing znode.
 func (s Settings) ReadWith(read func(path string) []byte) Settings {
 	return Settings{s.cluster, read, func(topic string) []byte { return read(model.TopicConfigPath(topic)) }}
 }
 
-// Setting is Settings().Find.
+// Setting is shorthand for s.Settings().Find.
 func (s *Cluster) Setting(name, topic string, broker int32) Setting {
 	return s.Settings().Find(name, topic, broker)
 }
 
-// Find takes the topic's own value, or else the one in /config/brokers, or else what the broker has said, or else
-// that of server.properties. --override wins over the last two. topic may be empty.
+// Find returns the effective value of the named setting. It checks the topic's config,
+// /config/brokers, the value that the broker reported and server.properties, in that order. An
+// --override flag takes precedence over the last two. topic may be empty.
 // Kafka: LogConfig.fromProps, DynamicBrokerConfig.updateCurrentConfig.
 func (s Settings) Find(name, topic string, broker int32) Setting {
 	out := Setting{Name: name, Value: kafkaDefaults[name], Missing: s.checkOwn(topic)}
@@ -75,7 +77,7 @@ func (s Settings) Find(name, topic string, broker int32) Setting {
 	return out
 }
 
-// Own is the content of a topic's own settings, or nil.
+// Own returns the raw content of a topic's config znode, or nil.
 func (s Settings) Own(topic string) []byte { return s.readOwn(topic) }
 
 func (s Settings) checkOwn(topic string) *MissingFacts {
@@ -85,8 +87,9 @@ func (s Settings) checkOwn(topic string) *MissingFacts {
 	return s.cluster.CheckZnode(model.TopicConfigPath(topic))
 }
 
-// AllowsUnclean tells whether a controller elects a replica of the topic that is not in sync, by the best guess. It
-// does not if any setting of the topic is invalid, because the election then fails.
+// AllowsUnclean reports whether the given controller would elect an out-of-sync replica of topic,
+// using best guesses for unknown settings. It returns false if the topic's config is invalid,
+// because the election would then fail.
 func (s Settings) AllowsUnclean(topic string, controller int32) bool {
 	if !model.IsOn(s.Find(model.UncleanSetting, topic, controller).Value) {
 		return false

@@ -9,8 +9,8 @@ import (
 	"kstate/model"
 )
 
-// Snapshot is everything that is known of a cluster at one moment. Whatever judges a cluster takes
-// one. Once it is handed on, it doesn't change, and any goroutine may read it: change a Fork.
+// A Snapshot holds everything known about a cluster at one point in time and is the input to all analysis.
+// Once shared, it must not be modified, and any goroutine may read it. To make changes, use Fork.
 type Snapshot struct {
 	Source string // the address or the file that the znodes come from; empty for a tree in memory
 	Chroot string // where the cluster is in its ZooKeeper: "" or /a/b
@@ -46,13 +46,13 @@ type Snapshot struct {
 	readErrors map[string]string // why znodes can't be read, in the source's words, by whole path
 }
 
-// NewSnapshot returns the snapshot of a cluster without znodes.
+// NewSnapshot returns an empty snapshot of a cluster at chroot.
 func NewSnapshot(chroot string) *Snapshot {
 	return &Snapshot{Chroot: chroot, Znodes: znodes.New(), Config: DefaultConfig()}
 }
 
-// SnapshotOf returns the snapshot of a tree in memory, which must not change afterwards. ZooKeeper's
-// own znodes are left out. settings may be nil.
+// SnapshotOf returns a snapshot of the in-memory tree t, omitting ZooKeeper's own znodes. t must
+// not be modified afterwards. settings may be nil.
 func SnapshotOf(t znodes.Tree, settings *config.Broker) *Snapshot {
 	s := &Snapshot{Znodes: t.Fork(), Config: InferTree(&t).With(settings)}
 	s.Znodes.Remove(zooKeeperPath)
@@ -62,8 +62,8 @@ func SnapshotOf(t znodes.Tree, settings *config.Broker) *Snapshot {
 // zooKeeperPath is where ZooKeeper keeps its own znodes.
 const zooKeeperPath = "/zookeeper"
 
-// SnapshotAt returns the snapshot of the cluster at a chroot of a whole ZooKeeper's tree, which must
-// not change afterwards. The rest of the tree is Outside.
+// SnapshotAt returns a snapshot of the cluster at chroot within a complete ZooKeeper tree, which
+// must not be modified afterwards. The rest of the tree is stored in Outside.
 func SnapshotAt(whole znodes.Tree, chroot string) *Snapshot {
 	s := &Snapshot{Chroot: chroot, Znodes: whole.Subtree(cmp.Or(chroot, "/"))}
 	if chroot != "" {
@@ -74,7 +74,7 @@ func SnapshotAt(whole znodes.Tree, chroot string) *Snapshot {
 	return s
 }
 
-// Fork returns a snapshot that can be changed. It costs next to nothing.
+// Fork returns a modifiable copy of s. It is very cheap.
 func (s *Snapshot) Fork() *Snapshot {
 	f := *s
 	f.Znodes = f.Znodes.Fork()
@@ -85,14 +85,14 @@ func (s *Snapshot) Fork() *Snapshot {
 	return &f
 }
 
-// With returns the snapshot with settings that win over those that it has. settings may be nil.
+// With returns a copy of s in which settings override the existing ones. settings may be nil.
 func (s *Snapshot) With(settings *config.Broker) *Snapshot {
 	f := s.Fork()
 	f.Config = f.Config.With(settings)
 	return f
 }
 
-// Apply makes the snapshot show a znode as it was read. The path is without the chroot.
+// Apply updates the snapshot with the result of reading one znode. The path must not include the chroot.
 func (s *Snapshot) Apply(z model.Znode) {
 	s.Znodes.Apply(&z)
 	if z.Err == "" {
@@ -104,18 +104,20 @@ func (s *Snapshot) Apply(z model.Znode) {
 	s.readErrors[model.JoinChroot(s.Chroot, z.Path)] = z.Err
 }
 
-// WithCodes returns the snapshot with ZooKeeper's code for what can't be read (NOAUTH), in place of the words of a
-// tree file (NoAuth). Scripts may look for that in what kstate state says of a live cluster.
+// WithCodes returns a copy of s that reports read errors as ZooKeeper codes (NOAUTH) rather than in
+// a tree file's spelling (NoAuth). Scripts may search for those codes when they run kstate state on
+// a live cluster.
 func (s *Snapshot) WithCodes() *Snapshot {
 	f := s.Fork()
 	f.readErrors = nil
 	return f
 }
 
-// All yields the znodes of the cluster, parents first.
+// All iterates over the cluster's znodes, visiting parents before their children.
 func (s *Snapshot) All(yield func(model.Znode) bool) { s.walk("/", yield) }
 
-// Below yields the znode at a path, if there is one, and all below it, parents first.
+// Below returns an iterator over the znode at path, if it exists, and its descendants, visiting
+// parents first.
 func (s *Snapshot) Below(path string) func(yield func(model.Znode) bool) {
 	return func(yield func(model.Znode) bool) { s.walk(path, yield) }
 }
@@ -124,7 +126,7 @@ func (s *Snapshot) walk(root string, yield func(model.Znode) bool) {
 	s.Znodes.Walk(root, func(path string, n *znodes.Node) bool { return yield(s.znode(s.Chroot, path, n)) })
 }
 
-// States yields the state znodes, in the order of All.
+// States iterates over the partition state znodes in the same order as All.
 func (s *Snapshot) States(yield func(model.TopicPartition, *znodes.Node) bool) {
 	topics := s.Znodes.Find(model.TopicsPath)
 	if topics == nil {
@@ -144,7 +146,8 @@ func (s *Snapshot) States(yield func(model.TopicPartition, *znodes.Node) bool) {
 	}
 }
 
-// znode describes a node of the tree whose root is at chroot.
+// znode converts n to a model.Znode, keeping the source's wording of any read error. path is
+// relative to chroot.
 func (s *Snapshot) znode(chroot, path string, n *znodes.Node) model.Znode {
 	z := n.Znode(path)
 	if z.Err != "" {
@@ -153,8 +156,8 @@ func (s *Snapshot) znode(chroot, path string, n *znodes.Node) model.Znode {
 	return z
 }
 
-// OnlyTopics returns the snapshot without the other topics: their znodes, their settings and the
-// requests to delete them.
+// OnlyTopics returns a copy of s with only the topics for which keep returns true. The other
+// topics' znodes, configs and deletion markers are removed.
 func (s *Snapshot) OnlyTopics(keep func(topic string) bool) *Snapshot {
 	f := s.Fork()
 	f.Znodes.KeepChildren(keep, model.TopicsPath, model.ConfigTopicsPath, model.DeleteTopicsPath)

@@ -10,7 +10,7 @@ import (
 	"kstate/model"
 )
 
-// Timeouts is how much time the controller gets.
+// Timeouts sets how long the controller may take before its work counts as stuck or overdue.
 type Timeouts struct {
 	StuckAfter   time.Duration // without advancing anything, while work waits for it
 	RecheckAfter time.Duration // for which kstate itself must have seen that
@@ -27,24 +27,25 @@ var DefaultTimeouts = Timeouts{StuckAfter: 90 * time.Second, RecheckAfter: 3 * t
 
 type timeoutsKey struct{}
 
-// WithTimeouts sets it for all that is read or followed under ctx.
+// WithTimeouts returns a copy of ctx that applies p to any cluster read or watched with that context.
 func WithTimeouts(ctx context.Context, p Timeouts) context.Context {
 	return context.WithValue(ctx, timeoutsKey{}, p)
 }
 
-// TimeoutsFrom is what WithTimeouts has set, or the default.
+// TimeoutsFrom returns the timeouts set by WithTimeouts, or DefaultTimeouts if ctx has none.
 func TimeoutsFrom(ctx context.Context) Timeouts {
 	p, _ := ctx.Value(timeoutsKey{}).(Timeouts)
 	return cmp.Or(p, DefaultTimeouts)
 }
 
-// Timing places the znodes in time. Its times are by kstate's clock, in ms since 1970. The zero value is that of a
-// source without times.
+// Timing holds the current time and the observations needed to determine how long work has been
+// pending. Its times are Unix milliseconds by kstate's clock. The zero value represents a source
+// without timestamps.
 type Timing struct {
 	Timeouts
 	Now  int64
 	Skew int64 // how far ZooKeeper's clock was seen to be ahead
-	// Watched tells that kstate has looked for long enough to know Advanced.
+	// Watched reports whether kstate has watched the cluster for long enough to know Advanced.
 	Watched  bool
 	Advanced int64           // when kstate last saw the controller finish something; 0 if never
 	Departed map[int32]int64 // since when it has seen these brokers down; replaced, never changed
@@ -54,13 +55,14 @@ type Timing struct {
 	Supervised bool
 }
 
-// Served records that kstate has seen pending work end or advance.
+// Served records that kstate saw a pending task finish or make progress.
 type Served struct {
 	At    int64 // by kstate's clock
 	Ready int64 // since when that work could be done, by ZooKeeper's clock
 }
 
-// local converts the time of a znode. It is 0 if that is not known.
+// local converts a znode timestamp to kstate's clock. It returns 0 if either at or the current time
+// is unknown.
 func (t *Timing) local(at int64) int64 {
 	if at <= 0 || t.Now == 0 {
 		return 0
@@ -68,19 +70,21 @@ func (t *Timing) local(at int64) int64 {
 	return at - t.Skew
 }
 
-// since is not known for a time in the future, beyond what clocks usually differ by.
+// since returns the time elapsed since at. known is false if either time is unknown or at is
+// further in the future than ordinary clock skew can explain.
 func (t *Timing) since(at int64) (age time.Duration, known bool) {
 	const tolerance = 2 * time.Second
 	age = time.Duration(t.Now-at) * time.Millisecond
 	return max(age, 0), at > 0 && t.Now > 0 && age > -tolerance
 }
 
-// Age is how long ago a time of a znode was.
+// Age returns the time elapsed since the znode timestamp at.
 func (s *Cluster) Age(at int64) (age time.Duration, known bool) {
 	return s.timing.since(s.timing.local(at))
 }
 
-// StateWrittenAt is when the state of any partition of a topic was last written; 0 if that is not known.
+// StateWrittenAt returns the time of the last write to any of a topic's partition znodes or states,
+// or 0 if it is unknown.
 func (s *Cluster) StateWrittenAt(topic string) int64 {
 	if te := s.entry(topic); te != nil {
 		return te.writtenBelow
@@ -88,21 +92,22 @@ func (s *Cluster) StateWrittenAt(topic string) int64 {
 	return 0
 }
 
-// IsNewlyRegistered tells whether a broker has registered less than StuckAfter ago.
+// IsNewlyRegistered reports whether broker id registered less than StuckAfter ago.
 func (s *Cluster) IsNewlyRegistered(id int32) bool {
 	age, known := s.Age(s.RegisteredAt(id))
 	return known && age < s.timing.StuckAfter
 }
 
-// NewlyRegistered lists all such brokers.
+// NewlyRegistered returns the live brokers that registered less than StuckAfter ago.
 func (s *Cluster) NewlyRegistered() []int32 {
 	return slices.DeleteFunc(slices.Clone(s.cluster.Live()), func(id int32) bool { return !s.IsNewlyRegistered(id) })
 }
 
-// Timing is that of the snapshot, or of the last Tick.
+// Timing returns the cluster's Timing as of the snapshot or the last Tick.
 func (s *Cluster) Timing() Timing { return s.timing }
 
-// CompareWith makes this cluster the second look at an earlier backlog.
+// CompareWith updates the task statuses of s, which was read as a recheck, based on the progress
+// made since the first read's backlog.
 func (s *Cluster) CompareWith(first *Backlog) {
 	t := &s.timing
 	t.Watched = true
@@ -118,7 +123,7 @@ func (s *Cluster) CompareWith(first *Backlog) {
 	s.backlog = s.backlog.judged(t)
 }
 
-// ticker is what a cluster notes between two ticks.
+// A ticker accumulates the changes that a Cluster sees between calls to Tick.
 type ticker struct {
 	since    int64 // the first tick; 0 before it
 	newest   int64 // the latest time in any znode
@@ -140,8 +145,8 @@ func (t *ticker) note(kind model.ZnodeKind, z *model.Znode) {
 	}
 }
 
-// Tick tells a cluster that is kept up to date what time it is, and judges its Backlog anew. Call it after each batch
-// of changes, and about once a second. See Timing for supervised.
+// Tick sets the current time of a continuously updated cluster and reevaluates its Backlog. Call it
+// after each batch of changes and about once a second. See Timing for the meaning of supervised.
 func (s *Cluster) Tick(now int64, p Timeouts, supervised bool) {
 	t := &s.timing
 	seen := s.ticker
@@ -168,7 +173,8 @@ func (s *Cluster) Tick(now int64, p Timeouts, supervised bool) {
 	s.backlog = s.backlog.judged(t)
 }
 
-// Interrupt says that the changes until the next Tick have not happened just now.
+// Interrupt marks a gap in observation, so that the next Tick won't treat the changes applied
+// before it as having just happened.
 func (s *Cluster) Interrupt() { s.ticker.since = 0 }
 
 func (s *Cluster) noteDepartures() {

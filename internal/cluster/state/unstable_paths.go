@@ -6,8 +6,9 @@ import (
 	"kstate/model"
 )
 
-// UnstablePaths lists the subtrees of a snapshot that changed each time that they were read, so that they may not agree
-// with the rest: topics, partitions, and /brokers/ids for the brokers and the controller. It is sorted.
+// UnstablePaths is a sorted list of the subtrees that changed on every read and so may be
+// inconsistent with the rest of a snapshot. Each entry is a topic, a partition or /brokers/ids,
+// which stands for both the brokers and the controller.
 type UnstablePaths []string
 
 func (c UnstablePaths) has(path string) bool {
@@ -15,18 +16,18 @@ func (c UnstablePaths) has(path string) bool {
 	return found
 }
 
-// Members tells whether brokers or controllers kept coming and going.
+// Members reports whether the set of brokers or the controller kept changing.
 func (c UnstablePaths) Members() bool { return c.has(model.BrokerIDsPath) }
 
-// Topic tells whether a topic kept changing as a whole.
+// Topic reports whether the named topic as a whole kept changing.
 func (c UnstablePaths) Topic(name string) bool { return c != nil && c.has(model.TopicPath(name)) }
 
-// Partition tells whether a partition kept changing, alone or with its topic.
+// Partition reports whether tp or its whole topic kept changing.
 func (c UnstablePaths) Partition(tp model.TopicPartition) bool {
 	return c != nil && (c.Topic(tp.Topic) || c.has(model.TopicPartitionPath(tp)))
 }
 
-// Only keeps the topics and partitions that matter to a question. The brokers matter to all.
+// Only returns the topic and partition paths for which matters returns true. It always keeps /brokers/ids.
 func (c UnstablePaths) Only(matters func(model.ZnodeRef) bool) (out UnstablePaths) {
 	for _, path := range c {
 		if path == model.BrokerIDsPath || matters(model.ParsePath(path)) {
@@ -36,7 +37,7 @@ func (c UnstablePaths) Only(matters func(model.ZnodeRef) bool) (out UnstablePath
 	return out
 }
 
-// String is a sentence that names the first few.
+// String returns a sentence naming the first few items that kept changing.
 func (c UnstablePaths) String() string {
 	const named = 5
 	names := make([]string, len(c))
@@ -53,5 +54,5 @@ func (c UnstablePaths) String() string {
 	return model.Printable(model.FirstOf(names, named, ", ")) + " kept changing while the cluster was being read"
 }
 
-// UnstablePaths is that of the snapshot.
+// UnstablePaths returns the subtrees that kept changing while the snapshot was being read.
 func (s *Cluster) UnstablePaths() UnstablePaths { return s.unstable }

@@ -29,13 +29,14 @@ const (
 var dependsOnBrokers = map[string]bool{NoLiveReplica: true, NoLiveIsrMember: true, LiveIsrNotAssigned: true, NewerControllerEpoch: true,
 	ElectableNow: true, UncleanElectionDisabled: true}
 
-// Why returns the reasons why a partition is not online, as far as the tree shows them. It
-// is nil if the partition is online or not assigned, or if its state is not known.
+// Why returns the reasons why tp is not online, as far as the znodes show them. It returns nil if
+// the partition is online, has no assignment or is in an unknown state.
 func (s *Cluster) Why(tp model.TopicPartition) []string {
 	return slices.DeleteFunc(Why(s.View(), tp, s.UncleanElectionEnabled), func(word string) bool { return s.CannotTell(word, tp.Topic) })
 }
 
-// CannotTell finds a word of Why that rests on something which kstate has not seen.
+// CannotTell reports whether word, one of the reasons returned by Why, depends on information that
+// kstate could not read.
 func (s *Cluster) CannotTell(word, topic string) bool {
 	switch word {
 	case UncleanElectionDisabled:
@@ -49,9 +50,9 @@ func (s *Cluster) CannotTell(word, topic string) bool {
 	return false
 }
 
-// Why does the same for any view, also for a controller's memory. There, a replica is not
-// live if its broker is shutting down or its log directory has failed. unclean tells
-// whether unclean.leader.election.enable is on for a topic.
+// Why is like Cluster.Why but accepts any view, including a controller's in-memory state. In such a
+// view, a replica is not live if its broker is shutting down or its log directory has failed.
+// unclean reports whether unclean.leader.election.enable is set for a topic.
 func Why(v *model.View, tp model.TopicPartition, unclean func(topic string) bool) []string {
 	p := v.Partition(tp)
 	if p == nil || p.Assignment == nil || p.State == model.OnlinePartition || p.IsUnknown() || p.IsUnseen() {
@@ -88,19 +89,20 @@ func Why(v *model.View, tp model.TopicPartition, unclean func(topic string) bool
 	return why
 }
 
-// UncleanElectionEnabled is Settings.AllowsUnclean for the present controller.
+// UncleanElectionEnabled reports whether the current controller would allow an unclean election for
+// topic. See Settings.AllowsUnclean.
 func (s *Cluster) UncleanElectionEnabled(topic string) bool {
 	return s.Settings().AllowsUnclean(topic, s.Controller().ID)
 }
 
-// data is that of a znode that is kept, or nil.
+// data returns the content of the znode at path, or nil if the Cluster doesn't store it.
 func (s *Cluster) data(path string) []byte {
 	z, _ := s.Znode(path)
 	return z.Data
 }
 
-// IneligibleReasons returns why the deletion of a marked topic has to wait, as far as the
-// tree shows it. Failed log directories don't show there.
+// IneligibleReasons returns the reasons why a marked topic can't be deleted yet, as far as the
+// znodes show them. The znodes alone don't reveal failed log directories.
 func (s *Cluster) IneligibleReasons(topic string) []model.IneligibleReason {
 	if te := s.entry(topic); te != nil {
 		return s.ineligible(te)
@@ -135,7 +137,7 @@ const UnreadablePartition = "unreadable"
 // not show it.
 const UnknownState = "unknown"
 
-// PartitionStateName is the name of a partition's state in kstate's output.
+// PartitionStateName returns the name of p's state as shown in kstate's output.
 func PartitionStateName(p *model.Partition) string {
 	switch {
 	case p.IsUnknown():

@@ -8,7 +8,7 @@ import (
 	"kstate/model"
 )
 
-// Obstacle is what keeps a partition from taking a write with acks=all.
+// An Obstacle is a reason why a partition can't accept acks=all writes.
 type Obstacle uint8
 
 // The obstacles. Of several, the first counts.
@@ -20,7 +20,7 @@ const (
 	FollowerStalls // it counts as in sync, and is down or does not fetch, so that producers wait
 )
 
-// Writable is the answer to whether a partition takes a write with acks=all.
+// Writable describes whether a partition can accept acks=all writes.
 type Writable struct {
 	Verdict  Verdict
 	Obstacle Obstacle // if it does not
@@ -29,8 +29,9 @@ type Writable struct {
 	Missing *MissingFacts
 }
 
-// TakesWrites judges a partition of a view: that of the cluster, or of a copy of it.
-// Kafka: Partition.appendRecordsToLeader, Partition.checkEnoughReplicasReachOffset.
+// TakesWrites determines whether partition p can accept acks=all writes. v may be the cluster's own
+// view or that of a simulation based on it. Kafka: Partition.appendRecordsToLeader,
+// Partition.checkEnoughReplicasReachOffset.
 func (m *MinISR) TakesWrites(v *model.View, tp model.TopicPartition, p *model.Partition) Writable {
 	if p.IsUnknown() || p.IsUnseen() {
 		return Writable{Verdict: Undecided}
@@ -46,7 +47,8 @@ func (m *MinISR) TakesWrites(v *model.View, tp model.TopicPartition, p *model.Pa
 	return Writable{Verdict: Yes}
 }
 
-// TakesWritesWith is TakesWrites if only these replicas were in sync, of which there is at least one.
+// TakesWritesWith is like TakesWrites but assumes that only the replicas in isr are in sync. isr
+// must not be empty.
 func (m *MinISR) TakesWritesWith(v *model.View, tp model.TopicPartition, isr []int32) Writable {
 	p := *v.Partition(tp)
 	leader := p.Leader()
@@ -74,7 +76,7 @@ func (m *MinISR) obstacle(v *model.View, tp model.TopicPartition, p *model.Parti
 	return NoObstacle
 }
 
-// writeFaults are the obstacles that only the brokers show.
+// writeFaults returns the obstacles to writes that are visible only in the brokers' responses.
 func (s *Cluster) writeFaults() map[Observed]Obstacle {
 	faults := map[Observed]Obstacle{}
 	for _, id := range s.answers.IDs() {
@@ -90,7 +92,7 @@ func (s *Cluster) writeFaults() map[Observed]Obstacle {
 	return faults
 }
 
-// EnoughInSync is the assumption that this many in-sync replicas are enough.
+// EnoughInSync returns the assumption that min.insync.replicas is at most n.
 func EnoughInSync(n int, missing *MissingFacts) Assumption {
 	if n == 1 {
 		return Assumption{config.MinISR, "1", missing}
