@@ -10,7 +10,7 @@ import (
 	"kstate/model"
 )
 
-// Administrator plans changes of a cluster. With one, an Observer is in admin mode.
+// An Administrator plans changes to a cluster. An Observer that has one runs in admin mode.
 type Administrator interface {
 	// Plan makes the plan for a command. It reads from ZooKeeper and may take long.
 	Plan(model.Command) (Operation, error)
@@ -21,7 +21,7 @@ type Administrator interface {
 	StopBatches() bool
 }
 
-// Operation is a planned change of a cluster.
+// An Operation is a planned change to a cluster.
 type Operation interface {
 	Plan() *model.Plan
 	// Write carries the plan out and may take long. Without an error it returns a
@@ -33,15 +33,14 @@ type Operation interface {
 }
 
 const (
-	// changePeriod is the time between two looks at the written changes: some look at
-	// many partitions.
+	// changePeriod is the interval between polls of the written changes, some of which check many partitions.
 	changePeriod = 200 * time.Millisecond
 	// followTimeout ends the watching of a change: one that waits for a broker may never
 	// finish.
 	followTimeout = time.Hour
 )
 
-// AdminHost is the loop that runs an Administration.
+// AdminHost holds the callbacks into the event loop that runs an Administration.
 type AdminHost struct {
 	Survey  func() *state.Cluster // nil while the cluster is being read, or the connection is lost
 	Notice  func(model.Level, string)
@@ -49,8 +48,9 @@ type AdminHost struct {
 	Changed func()                // a new frame is due
 }
 
-// Administration takes the changes of a dashboard from plan to outcome, in admin and control mode. It has one
-// plan, and the written changes that are still watched. Only its host's goroutine may use it.
+// An Administration manages the changes requested from the dashboard in admin and control mode,
+// from planning to completion. It holds the current plan and the written changes that are still in
+// progress. It must be used only from its host's goroutine.
 type Administration struct {
 	host     AdminHost
 	by       Administrator // nil in observe mode
@@ -67,14 +67,14 @@ type Administration struct {
 	deleting map[string]bool // topics that are deleted from here: only the change reports on them
 }
 
-// followed is a written change that has not finished.
+// followed tracks a change that has been written but has not finished yet.
 type followed struct {
 	change   Operation
 	progress *model.PlanProgress // replaced, never changed: frames hold it
 	since    time.Time
 }
 
-// AdminResult is what a goroutine brought: a plan, or the result of a write.
+// An AdminResult is the result of planning or writing a change in the background.
 type AdminResult struct {
 	change  Operation
 	command model.Command // of a plan
@@ -83,18 +83,20 @@ type AdminResult struct {
 	err     error
 }
 
-// NewAdministration takes no command if by is nil.
+// NewAdministration returns an Administration that plans changes with by. If by is nil, it accepts
+// no commands.
 func NewAdministration(by Administrator, host AdminHost) *Administration {
 	return &Administration{host: host, by: by, results: make(chan AdminResult, 4), deleting: map[string]bool{}}
 }
 
-// Results has what was planned or written in the background. Pass each to Done.
+// Results returns the channel that delivers the results of background planning and writing. The
+// host must pass each one to Done.
 func (a *Administration) Results() <-chan AdminResult { return a.results }
 
-// isReadOnly reports whether kstate only observes, and so cannot plan changes.
+// isReadOnly reports whether kstate is in observe mode and so can't plan changes.
 func (a *Administration) isReadOnly() bool { return a.by == nil }
 
-// Attach adds the plan and its progress to a frame.
+// Attach adds the current plan and its progress to f.
 func (a *Administration) Attach(f *model.Frame) {
 	f.Plan, f.Planned, f.Outcome = a.plan, a.planned, a.outcome
 	if a.by != nil {
@@ -102,7 +104,8 @@ func (a *Administration) Attach(f *model.Frame) {
 	}
 }
 
-// Command carries out a command that plans, confirms or stops a change; false if it is not one.
+// Command handles a command that plans, confirms, cancels or stops a change. It returns false for
+// any other command or if there is no Administrator.
 func (a *Administration) Command(c model.Command) bool {
 	if a.by == nil {
 		return false
@@ -149,7 +152,7 @@ func (a *Administration) startPlan(c model.Command) {
 	}()
 }
 
-// consent writes the current plan, if the operator has agreed to that very plan.
+// consent starts writing the current plan, provided that c confirms that exact plan.
 func (a *Administration) consent(c model.Consent) {
 	switch {
 	case a.busy != "":
@@ -180,7 +183,7 @@ func (a *Administration) consent(c model.Consent) {
 	}
 }
 
-// progress adds a line to the progress so far.
+// progress returns a new PlanProgress consisting of the lines in before followed by l. before may be nil.
 func (a *Administration) progress(number uint64, before *model.PlanProgress, state string, l model.PlanLine, done bool) *model.PlanProgress {
 	if l.At == 0 {
 		l.At = time.Now().UnixMilli()
@@ -193,7 +196,7 @@ func (a *Administration) progress(number uint64, before *model.PlanProgress, sta
 	return p
 }
 
-// Done takes a value from Results.
+// Done processes a result received from Results.
 func (a *Administration) Done(n AdminResult) {
 	a.busy = ""
 	a.host.Changed()
@@ -225,13 +228,13 @@ func (a *Administration) Done(n AdminResult) {
 	}
 }
 
-// endMoving sums up a change of leaders in the log.
+// endMoving marks the end of a leadership change and logs text as its summary.
 func (a *Administration) endMoving(text string) {
 	a.moving = nil
 	a.host.Remark(&model.Remarked{Text: model.Printable(text), Leaders: model.Ends})
 }
 
-// noteDeletions notes the topics that a plan deletes.
+// noteDeletions records which topics p deletes.
 func (a *Administration) noteDeletions(p *model.Plan) {
 	for i := range p.Writes {
 		op := &p.Writes[i].Op
@@ -241,7 +244,7 @@ func (a *Administration) noteDeletions(p *model.Plan) {
 	}
 }
 
-// show puts the progress of the current plan into the frame.
+// show requests a new frame, which will show f's progress if f belongs to the current plan.
 func (a *Administration) show(f *followed) {
 	if p := a.plan; p != nil && p.Number == f.progress.Number {
 		a.outcome = f.progress
@@ -249,7 +252,8 @@ func (a *Administration) show(f *followed) {
 	a.host.Changed()
 }
 
-// Follow looks at the changes that were written, and starts a plan that has waited for the cluster to be read.
+// Follow polls the progress of the written changes. It also starts any plan that was waiting for
+// the cluster to be read.
 func (a *Administration) Follow() {
 	if a.wanted != nil && a.busy == "" && a.host.Survey() != nil {
 		a.startPlan(a.wanted)
@@ -268,7 +272,7 @@ func (a *Administration) Follow() {
 	a.followed = slices.DeleteFunc(a.followed, func(f *followed) bool { return a.followChange(f, now) })
 }
 
-// followChange reports whether the change has finished.
+// followChange polls f, publishes any new progress and reports whether there is no need to poll it again.
 func (a *Administration) followChange(f *followed, now time.Time) (over bool) {
 	state, l, done := f.change.Poll(a.host.Survey(), now)
 	last := f.progress.Lines[len(f.progress.Lines)-1]
@@ -290,7 +294,8 @@ func (a *Administration) followChange(f *followed, now time.Time) (over bool) {
 	return done
 }
 
-// forgetDeletions forgets the topics whose deletion has ended, so that a later one by somebody else is reported.
+// forgetDeletions forgets the topics whose deletion has ended, so that a later deletion by another
+// client will be reported.
 func (a *Administration) forgetDeletions(isRunning func(topic string) bool) {
 	if a.busy == "" && len(a.followed) == 0 {
 		maps.DeleteFunc(a.deleting, func(topic string, _ bool) bool { return !isRunning(topic) })

@@ -14,14 +14,14 @@ import (
 // for half a minute, or until a key is pressed.
 const alarmPeriod = 20 * time.Second
 
-// alarm warns that the screen does not show the cluster, because its tree is missing, may not be
-// read, or is not kept up to date, or because another cluster has its address.
+// An alarm is a recurring warning that the dashboard doesn't reflect the cluster. It is raised when
+// the znodes are missing, unreadable or stale, or when a different cluster is at the same address.
 type alarm struct {
 	text string
 	at   time.Time
 }
 
-// update shows the text as an error if it is new, or is due to be repeated. An empty text ends the alarm.
+// update shows text as an error if it is new or due to be repeated. An empty text clears the alarm.
 func (a *alarm) update(out *reporter, text string) {
 	if text == "" {
 		*a = alarm{}
@@ -33,7 +33,7 @@ func (a *alarm) update(out *reporter, text string) {
 	}
 }
 
-// whyClusterIsNotShown returns the text of the alarm, or "" if the dashboard does show the cluster.
+// whyClusterIsNotShown returns the reason why the dashboard doesn't reflect the cluster, or "" if it does.
 func (o *Observer) whyClusterIsNotShown() string {
 	if st := o.opt.Conn.State(); st.Phase != zkwatch.Connected {
 		if wrong, ok := errors.AsType[*zkwatch.WrongClusterError](st.Err); ok {

@@ -14,8 +14,8 @@ import (
 // This file takes the changes of znodes that ZooKeeper reports. Each goes into the raw tree (o.tree) and the
 // decoded cluster (o.cluster), and on to the shadow, which infers the controller's steps from it.
 
-// apply takes a batch of changes, oldest first. Two marks can stand among them: Lost, when the connection breaks,
-// and Synced, when all znodes have been read.
+// apply processes a batch of znode changes, oldest first. The batch may include a Lost mark if the
+// connection broke and a Synced mark once all znodes have been read.
 func (o *Observer) apply(changes []zkwatch.Change) {
 	var updates []shadow.Update
 	now := time.Now().UnixMilli()
@@ -50,7 +50,7 @@ func (o *Observer) apply(changes []zkwatch.Change) {
 	o.following.shadow.Feed(updates)
 }
 
-// handleSynced is called when all znodes have been read, at the start or after a lost connection.
+// handleSynced is called once all znodes have been read, either at startup or after a reconnect.
 func (o *Observer) handleSynced(now int64) {
 	o.progress.Store(nil)
 	first := !o.conn.isLoaded()
@@ -70,7 +70,7 @@ func (o *Observer) handleSynced(now int64) {
 	o.out.gapSince = 0
 }
 
-// loadZnode stores a znode of the first read. It is not reported, because it is no change.
+// loadZnode stores a znode from the initial read without reporting it as a change.
 func (o *Observer) loadZnode(c *zkwatch.Change, now int64) {
 	z, ref := c.Znode(), model.ParsePath(c.Path)
 	if ref.Kind == model.TopicZnode && z.Missing {
@@ -83,7 +83,7 @@ func (o *Observer) loadZnode(c *zkwatch.Change, now int64) {
 	o.tree.ApplyWatched(&z, o.conn.isCurrent())
 }
 
-// applyZnode records, stores and reports a change after the first read.
+// applyZnode records, stores and reports a znode change that occurs after the initial read.
 func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 	z := c.Znode()
 	ref := model.ParsePath(c.Path)
@@ -129,7 +129,8 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 	o.reportReadability(&z, hadError && !oldError.Refused, now)
 }
 
-// recordChange adds a change to the history, with the old and the new data, so that the operator can compare them.
+// recordChange adds a znode change to the history, including the old and new data so that the
+// operator can compare them.
 func (o *Observer) recordChange(c *zkwatch.Change, now int64) {
 	z := c.Znode()
 	old := o.tree.Znode(c.Path)
@@ -143,7 +144,8 @@ func (o *Observer) recordChange(c *zkwatch.Change, now int64) {
 	o.record(r)
 }
 
-// reportReadability tells the operator if a changed znode cannot be read, or if one with invalid data was repaired.
+// reportReadability notifies the operator when a changed znode is unreadable or an invalid one has
+// been repaired.
 func (o *Observer) reportReadability(z *model.Znode, wasInvalid bool, now int64) {
 	problem, unreadable := o.cluster.ZnodeError(z.Path)
 	switch {
@@ -157,13 +159,13 @@ func (o *Observer) reportReadability(z *model.Znode, wasInvalid bool, now int64)
 	}
 }
 
-// recordZnodeError records a znode that cannot be read.
+// recordZnodeError adds a warning about an unreadable znode to the history.
 func (o *Observer) recordZnodeError(t *state.ZnodeError, now int64) {
 	o.record(model.Record{At: now, Step: &model.Log{Logger: "kstate", Level: model.Warn, Text: model.Printable(t.Err)}})
 }
 
-// reportInitialZnodeErrors records the znodes that could not be read at the start, and sums them up in one notice.
-// That leaves out the znodes which Kafka itself keeps from other users, such as credentials.
+// reportInitialZnodeErrors records the znodes that could not be read at startup and summarizes them in one
+// notice. The notice omits znodes that Kafka deliberately hides from other users, such as credentials.
 func (o *Observer) reportInitialZnodeErrors(now int64) {
 	all := o.cluster.ZnodeErrors()
 	for i := range all {

@@ -15,14 +15,15 @@ const (
 	suspicionTimeout = 3 * time.Second
 )
 
-// periodicChecks is the timing of those checks. The zero value has the defaults, which tests shorten.
+// periodicChecks schedules the Observer's time-based checks. The zero value uses the default
+// intervals, which tests can shorten.
 type periodicChecks struct {
 	period   time.Duration
 	timeouts state.Timeouts // after how long pending work counts as overdue or stuck
 	lastRun  time.Time
 }
 
-// startIfDue reports whether the checks are due, and if so counts them as run.
+// startIfDue reports whether the checks are due and, if so, records that they have run.
 func (c *periodicChecks) startIfDue() bool {
 	if !hasElapsed(c.lastRun, cmp.Or(c.period, checkPeriod)) {
 		return false
@@ -31,8 +32,8 @@ func (c *periodicChecks) startIfDue() bool {
 	return true
 }
 
-// runPeriodicChecks runs the checks if they are due. They do not run on outdated znodes, in which all work would
-// seem to stand still.
+// runPeriodicChecks runs the time-based checks if they are due. It skips them while the znodes are
+// out of date, because all pending work would appear to be stalled.
 func (o *Observer) runPeriodicChecks() {
 	if !o.conn.isCurrent() || !o.checks.startIfDue() {
 		return

@@ -10,8 +10,9 @@ import (
 	"kstate/zkwatch"
 )
 
-// connectionWatch knows whether an Observer's copy of the znodes is complete and current, and tells the operator when
-// that changes. The zero value is the state before the first read. Times are in ms since 1970.
+// A connectionWatch tracks whether an Observer's copy of the znodes is complete and up to date, and
+// notifies the operator when that changes. The zero value is the state before the initial read.
+// Times are in Unix milliseconds.
 type connectionWatch struct {
 	loaded    bool    // all znodes have been read once
 	outage    *outage // nil unless changes are being missed
@@ -19,7 +20,7 @@ type connectionWatch struct {
 	anonymous bool    // the operator was told that the connection is not authenticated
 }
 
-// outage lasts from the loss of the connection until the missed changes have been read.
+// An outage is the period from losing the ZooKeeper connection until the missed changes have been read.
 type outage struct {
 	since       int64            // when the last data came before it
 	missed      []zkwatch.Change // that have been read so far
@@ -32,7 +33,7 @@ func (w *connectionWatch) isLost() bool { return w.outage != nil }
 
 func (w *connectionWatch) isCurrent() bool { return w.loaded && w.outage == nil }
 
-// noteLost begins an outage. why may be nil.
+// noteLost starts an outage and reports it. why may be nil.
 func (w *connectionWatch) noteLost(out *reporter, now int64, why error) {
 	w.outage = &outage{since: cmp.Or(w.heard, now)}
 	w.outage.report(out, now, why)
@@ -52,7 +53,7 @@ func (g *outage) report(out *reporter, now int64, why error) {
 	out.emit(Event{Type: ConnectionEvent, At: now, Since: g.since, What: "lost", Reason: reason})
 }
 
-// noteSynced is called when all znodes have been read, at the start or after an outage.
+// noteSynced records that all znodes have been read, either at startup or after an outage.
 func (w *connectionWatch) noteSynced(out *reporter, now int64) {
 	if w.outage != nil {
 		lasted := time.Duration(now-w.outage.since) * time.Millisecond
@@ -63,8 +64,9 @@ func (w *connectionWatch) noteSynced(out *reporter, now int64) {
 	out.emit(Event{Type: ConnectionEvent, At: now, What: "synced"})
 }
 
-// checkLogin reports when the connection continues unauthenticated, and when it is authenticated again. It also
-// reports when a failed login keeps a lost connection from coming back, because waiting will not cure that.
+// checkLogin notifies the operator when the connection falls back to being unauthenticated and when
+// it is authenticated again. It also reports a login failure that prevents reconnecting, because
+// waiting won't fix that.
 func (w *connectionWatch) checkLogin(out *reporter, conn *zkwatch.Conn) {
 	state := conn.State()
 	if w.outage != nil && !w.outage.loginFailed && state.Phase == zkwatch.AuthFailed {
@@ -81,8 +83,9 @@ func (w *connectionWatch) checkLogin(out *reporter, conn *zkwatch.Conn) {
 	w.anonymous = why != nil
 }
 
-// status describes the connection for the dashboard. It counts as lost for the whole outage, even if ZooKeeper
-// answers again, because the screen is outdated until then.
+// status returns the connection status for the dashboard. The connection is shown as lost until the
+// missed changes have been read, even if ZooKeeper is responding again, because the display is
+// stale until then.
 func (w *connectionWatch) status(conn *zkwatch.Conn) model.Connection {
 	state := conn.State()
 	connected := state.Phase == zkwatch.Connected

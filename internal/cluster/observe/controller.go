@@ -8,22 +8,24 @@ import (
 	"kstate/model"
 )
 
-// controllerWatch reports who the controller is, and the two ways in which it fails although /controller names it:
-// a crash loop, in which each new controller resigns at once, and a stall, in which one keeps the role but does no
-// work. The zero value has reported nothing. Times are in ms since 1970.
+// A controllerWatch reports controller changes and two failures that /controller alone doesn't
+// reveal. In a crash loop, each new controller resigns immediately. In a stall, the controller
+// keeps its role but does no work. The zero value is ready to use. Times are in Unix milliseconds.
 type controllerWatch struct {
 	reported  model.ControllerStatus // as of the last call of reportChange
 	crashLoop crashLoopDetector
 	stall     stall
 }
 
-// stall is what has been reported of a controller that does no work. It is zero while the controller works.
+// A stall holds the alert for a controller that has stopped doing work. It is the zero value while
+// the controller is working.
 type stall struct {
 	alert string // the dashboard's banner
 	since int64
 }
 
-// status returns who the controller is. In a crash loop, nobody is.
+// status returns the controller's status. During a crash loop, the status is ControllerUnstable and
+// names no broker.
 func (w *controllerWatch) status(cluster *state.Cluster) model.ControllerStatus {
 	c := cluster.Controller()
 	if w.crashLoop.unstable {
@@ -41,7 +43,8 @@ func (w *controllerWatch) alert(cluster *state.Cluster) string {
 	return w.stall.alert
 }
 
-// reportChange reports a new controller, or that there is none. A crash loop is reported once, not for each epoch.
+// reportChange emits an event if the controller has changed or disappeared. A crash loop is
+// reported once rather than for every epoch.
 func (w *controllerWatch) reportChange(out *reporter, cluster *state.Cluster, now int64) {
 	was := w.reported
 	c := w.status(cluster)
@@ -56,7 +59,7 @@ func (w *controllerWatch) reportChange(out *reporter, cluster *state.Cluster, no
 	}
 }
 
-// checkCrashLoop reports when a crash loop begins or ends.
+// checkCrashLoop notifies the operator when a controller crash loop begins or ends.
 func (w *controllerWatch) checkCrashLoop(out *reporter, cluster *state.Cluster, now int64) {
 	wasUnstable := w.crashLoop.unstable
 	epoch := cluster.Controller().Epoch
@@ -72,8 +75,8 @@ func (w *controllerWatch) checkCrashLoop(out *reporter, cluster *state.Cluster, 
 	w.reportChange(out, cluster, now)
 }
 
-// checkStall reports when a stall begins or ends. The cluster's backlog, which is the work that the znodes ask of
-// the controller, decides that: a task is stuck if only the controller can be the reason why it is not done.
+// checkStall notifies the operator when a controller stall begins or ends. The controller is stalled if any
+// task in backlog is Stuck, meaning that only the controller can be responsible for the delay.
 func (w *controllerWatch) checkStall(out *reporter, backlog *state.Backlog, now int64) {
 	stuck := backlog.Tasks(state.Stuck)
 	if len(stuck) == 0 {
@@ -94,7 +97,8 @@ func (w *controllerWatch) checkStall(out *reporter, backlog *state.Backlog, now 
 	out.markDirty()
 }
 
-// endStall reports that a stalled controller answers again, or is gone.
+// endStall clears the current stall, if any, and notifies the operator that the controller has
+// recovered or is gone.
 func (w *controllerWatch) endStall(out *reporter, now int64) {
 	if w.stall.alert == "" {
 		return

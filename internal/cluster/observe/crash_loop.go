@@ -14,8 +14,8 @@ const (
 	electionGrain = 100
 )
 
-// crashLoopDetector finds out that no controller stays: each is elected, fails to start and resigns.
-// /controller names one of them half of the time.
+// A crashLoopDetector detects that controllers are repeatedly being elected, failing to start and
+// resigning. During such a loop, /controller still names a broker about half the time.
 type crashLoopDetector struct {
 	terms    []termAt // of the last electionPeriod, oldest first
 	unstable bool
@@ -26,7 +26,8 @@ type termAt struct {
 	epoch int32
 }
 
-// note takes the present epoch, and forgets what is long ago.
+// note records the current controller epoch, discards entries older than electionPeriod and updates
+// e.unstable.
 func (e *crashLoopDetector) note(epoch int32, at int64) {
 	if n := len(e.terms); epoch >= 0 && (n == 0 || epoch != e.terms[n-1].epoch && at-e.terms[n-1].at >= electionGrain) {
 		e.terms = append(e.terms, termAt{at, epoch})

@@ -9,7 +9,7 @@ import (
 	"kstate/model"
 )
 
-// DeletionState is how far the deletion of a topic is, as seen from outside.
+// A DeletionState is the stage of a topic deletion, as seen from outside the controller.
 type DeletionState string
 
 const (
@@ -23,7 +23,7 @@ const (
 	DeletionDropped   DeletionState = "dropped"   // one of the two, see WhyDropped
 )
 
-// Over tells that the deletion has ended.
+// Over reports whether the deletion has ended, successfully or not.
 func (s DeletionState) Over() bool {
 	return s == DeletionDone || s == DeletionRefused || s == DeletionWithdrawn || s == DeletionDropped
 }
@@ -40,7 +40,7 @@ const (
 // WhyDropped explains a request that went early, without a trace of who removed it.
 const WhyDropped = "the request was removed and the topic is still there; either the controller's delete.topic.enable is false, or somebody removed the request: ZooKeeper does not show which"
 
-// DeletionStatus is a deletion at one moment.
+// A DeletionStatus describes a topic deletion at one point in time.
 type DeletionStatus struct {
 	Topic     string
 	State     DeletionState
@@ -50,7 +50,7 @@ type DeletionStatus struct {
 	Inferred  bool                     // the tree does not show the state: it follows from earlier changes, or from the time
 }
 
-// Text is the state and the reason as one sentence.
+// Text returns the state and its reason as one sentence.
 func (s DeletionStatus) Text() string {
 	text := fmt.Sprintf("deletion of %s is %s", s.Topic, s.State)
 	if s.Why != "" {
@@ -63,9 +63,9 @@ func (s DeletionStatus) equal(o DeletionStatus) bool {
 	return s.State == o.State && s.Why == o.Why && slices.Equal(s.BlockedBy, o.BlockedBy) && slices.Equal(s.Reasons, o.Reasons)
 }
 
-// Deletion follows the deletion of one topic. Call Poll after each change of the tree,
-// and about every second, because some states depend on the time. Look reads only what
-// the survey has of this topic.
+// A Deletion tracks the progress of one topic's deletion. Call Poll after each znode change and
+// about once a second, because some states depend on elapsed time. Poll doesn't examine other
+// topics' partitions.
 type Deletion struct {
 	status       DeletionStatus
 	since        int64 // since when the request and the present controller are there, as far as it was seen
@@ -82,9 +82,9 @@ type Deletion struct {
 	trace        int   // see traces
 }
 
-// FollowDeletion begins with a topic whose deletion is requested in the tree. czxid is
-// that of the topic's znode (see state.Cluster.TopicCzxid), which may be gone already; 0 if
-// it is not known. at is in ms since 1970, as in Poll.
+// FollowDeletion starts tracking a topic whose deletion has been requested. czxid identifies the
+// topic's znode, which may already be gone, and is 0 if unknown (see state.Cluster.TopicCzxid). at
+// is the current time in Unix milliseconds.
 func FollowDeletion(topic string, czxid int64, s *state.Cluster, at int64) *Deletion {
 	d := &Deletion{since: at, stirred: at, epochs: map[int32]int32{}, czxid: czxid, existed: czxid != 0}
 	d.status = DeletionStatus{Topic: topic, State: DeletionQueued}
@@ -99,11 +99,11 @@ func FollowDeletion(topic string, czxid int64, s *state.Cluster, at int64) *Dele
 	return d
 }
 
-// Status is the state at the last look.
+// Status returns the deletion's status as of the last Poll.
 func (d *Deletion) Status() DeletionStatus { return d.status }
 
-// Poll judges the tree at that time, in ms since 1970, and tells whether the status has
-// changed. After the end nothing changes.
+// Poll updates the deletion's status from s and reports whether it changed. at is the current time
+// in Unix milliseconds. Once the deletion is over, its status no longer changes.
 func (d *Deletion) Poll(s *state.Cluster, at int64) (DeletionStatus, bool) {
 	if d.status.State.Over() {
 		return d.status, false
@@ -144,7 +144,7 @@ func (d *Deletion) judge(s *state.Cluster, at int64) DeletionStatus {
 		out.Why = inWords(s.Blockers(topic))
 		return out
 	}
-	if d.status.Reasons != nil { // there was no look while it was waiting
+	if d.status.Reasons != nil { // there was no poll while it was waiting
 		d.stirred = at
 	}
 	switch {
@@ -167,8 +167,8 @@ func (d *Deletion) judge(s *state.Cluster, at int64) DeletionStatus {
 	return out
 }
 
-// traces counts the partitions that the controller has taken offline, although a broker
-// of their ISR is live. It does that first when it deletes a topic.
+// traces returns a number that changes whenever the controller takes one of t's partitions offline,
+// which is its first step in deleting a topic. It returns 0 if no partition shows signs of this.
 func (d *Deletion) traces(v *model.View, t *model.Topic) int {
 	n := 0
 	if t == nil {
@@ -188,8 +188,8 @@ func (d *Deletion) traces(v *model.View, t *model.Topic) int {
 	return n
 }
 
-// deletes: the controller can't have removed the request, because it deletes topics, or
-// because there is none.
+// deletes reports whether the controller can be ruled out as having removed the deletion request,
+// either because it has deletion enabled or because there is no controller.
 func (d *Deletion) deletes(s *state.Cluster) bool {
 	if s.Controller().Status == model.ControllerAbsent || d.enabledEpoch != 0 && d.enabledEpoch == d.term {
 		return true
@@ -204,7 +204,8 @@ func (d *Deletion) deletes(s *state.Cluster) bool {
 	return false
 }
 
-// WhyDone is the reason of a deletion that is done. A client may have created the topic again at once.
+// WhyDone returns the explanation for a completed deletion. It mentions if a client has already
+// recreated the topic.
 func WhyDone(s *state.Cluster, topic string) string {
 	if c, found := s.RecreatedTopic(topic); found {
 		return c.String()
@@ -215,7 +216,7 @@ func WhyDone(s *state.Cluster, topic string) string {
 	return "the topic is gone"
 }
 
-// vanished explains why the request is no longer there.
+// vanished returns the final status of a deletion whose request no longer exists.
 func (d *Deletion) vanished(s *state.Cluster, at int64) DeletionStatus {
 	out := DeletionStatus{Topic: d.status.Topic}
 	switch _, name := s.DeletionSwitch(); {
@@ -237,7 +238,7 @@ func (d *Deletion) vanished(s *state.Cluster, at int64) DeletionStatus {
 	return out
 }
 
-// inWords says what holds a deletion up.
+// inWords describes blockers for the operator, as in "broker 2 is down".
 func inWords(blockers []state.Blocker) string {
 	var down []int32
 	var words []string

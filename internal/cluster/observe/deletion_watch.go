@@ -8,8 +8,8 @@ import (
 	"kstate/model"
 )
 
-// deletionWatch follows every topic that is being deleted with a Deletion, which judges its progress from the
-// znodes, and reports each change of status. Times are in ms since 1970.
+// A deletionWatch tracks every topic deletion in progress with a Deletion and reports each change
+// of status. Times are in Unix milliseconds.
 type deletionWatch struct {
 	cluster *state.Cluster
 	report  func(status DeletionStatus, now int64)
@@ -22,8 +22,9 @@ type deletionWatch struct {
 	enabledEpoch int32
 }
 
-// goneTopic is a topic that vanished without a request to delete it. A quick deletion is
-// over before the request has been read, so the request may be seen after it, or only its removal.
+// A goneTopic records a topic that disappeared before any deletion request was seen. A fast
+// deletion can finish before kstate reads the request, so kstate may see the request late or see
+// only its removal.
 type goneTopic struct{ czxid, at int64 }
 
 // lateRequestMillis is how long a goneTopic is remembered.
@@ -34,7 +35,7 @@ func newDeletionWatch(cluster *state.Cluster, report func(DeletionStatus, int64)
 		followed: map[string]*Deletion{}, touched: map[string]bool{}, gone: map[string]goneTopic{}}
 }
 
-// followExisting follows the deletions that were requested before kstate started.
+// followExisting starts tracking the deletions that were requested before kstate started.
 func (d *deletionWatch) followExisting(now int64) {
 	for topic := range d.cluster.View().TopicsToBeDeleted.All() {
 		d.follow(topic, now)
@@ -57,16 +58,17 @@ func (d *deletionWatch) follow(topic string, now int64) {
 	d.report(f.Status(), now)
 }
 
-// noteTopicRemoved must be called before a topic's znode is removed from the cluster, while its czxid is still
-// known.
+// noteTopicRemoved remembers a removed topic in case its deletion request is seen later. It must be
+// called before the removal is applied to the cluster, while the topic's czxid is still known.
 func (d *deletionWatch) noteTopicRemoved(topic string, now int64) {
 	if czxid := d.cluster.TopicCzxid(topic); czxid != 0 && d.followed[topic] == nil {
 		d.gone[topic] = goneTopic{czxid, now}
 	}
 }
 
-// noteChange takes a changed znode. The beginning and the end of a deletion are reported at once. Other changes can
-// come by the thousand, so they only mark the topic for the next checkAll.
+// noteChange updates the tracked deletions after a znode change. The start and end of a deletion
+// are reported immediately. Other changes can arrive by the thousand, so they only mark the topic
+// for the next checkAll.
 func (d *deletionWatch) noteChange(ref model.ZnodeRef, missing bool, now int64) {
 	switch ref.Kind {
 	case model.DeleteTopicZnode:
@@ -92,7 +94,7 @@ func (d *deletionWatch) noteChange(ref model.ZnodeRef, missing bool, now int64) 
 	}
 }
 
-// checkAll checks the deletions that have changed, or whose status may change with time.
+// checkAll polls the deletions whose znodes have changed or whose status may change over time.
 func (d *deletionWatch) checkAll(now int64) {
 	for _, topic := range slices.Sorted(maps.Keys(d.followed)) {
 		f := d.followed[topic]
@@ -119,8 +121,8 @@ func (d *deletionWatch) check(topic string, f *Deletion, now int64) {
 
 func (d *deletionWatch) isFollowed(topic string) bool { return d.followed[topic] != nil }
 
-// reportDeletion reports the new status of a deletion. One that was requested from this dashboard gets no notice,
-// because its plan shows the progress.
+// reportDeletion reports a deletion's new status. It shows no notice for a deletion requested from
+// this dashboard, because the plan already shows its progress.
 func (o *Observer) reportDeletion(st DeletionStatus, now int64) {
 	o.changeRecorder.NoteDeletion(o.cluster, st.Topic, st.State == DeletionDropped)
 	level, mark := model.Info, ""

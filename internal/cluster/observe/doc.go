@@ -1,15 +1,15 @@
-// Package observe shows a live cluster: from its znodes it makes the frames for the
-// screen and the events for kstate watch. It writes nothing by itself. In admin mode an
-// Administrator plans changes, and writes them after the operator has agreed.
+// Package observe watches a live cluster through ZooKeeper. An Observer turns znode changes into
+// frames for the dashboard and events for kstate watch. It never writes to the cluster itself. In
+// admin mode, an Administrator plans changes and writes them once the operator confirms.
 //
-// What the controller has in its memory cannot be read from outside. The package
-// internal/cluster/shadow infers it, and the screen marks what is inferred. Three things
-// follow from the tree alone: how far a deletion is (Deletion), that the controller has
-// stopped working, and that none stays because none can start (controllerWatch).
+// The controller's in-memory state can't be read from outside, so package internal/cluster/shadow
+// infers it and the dashboard marks it as inferred. The znodes alone are enough to track a topic
+// deletion's progress (Deletion) and to detect a stalled or crash-looping controller
+// (controllerWatch).
 //
-// Duties of the caller:
-//   - Set the connection's gate to ReadOnly, or to Admin in admin mode, and leave the
-//     connection to the Observer and its Administrator until Run has returned.
-//   - Take the frames: an old one is dropped when a new one comes.
-//   - Return quickly from Options.Recorded and Options.Reported: the loop waits for them.
+// Callers must follow these rules:
+//   - Set the connection's gate to ReadOnly, or to Admin in admin mode, and let only the Observer
+//     and its Administrator use the connection until Run returns.
+//   - Keep receiving from Observer.Frames, because each new frame replaces any unread one.
+//   - Return quickly from Options.Recorded and Options.Reported, because they block the Observer's loop.
 package observe

@@ -12,9 +12,10 @@ import (
 // two writes of a working controller is 0.8 s.
 const dualWriteTimeout = 2 * time.Second
 
-// migrationWatch follows a migration to KRaft. Once a KRaft controller owns the cluster, the znodes are true only
-// while it copies its changes to ZooKeeper, which Kafka calls dual-write. The sign of that is the metadata offset in
-// /migration, which then rises twice a second. The zero value has seen no migration.
+// A migrationWatch tracks a migration to KRaft. Once a KRaft controller owns the cluster, the
+// znodes are accurate only while it copies its changes to ZooKeeper, which Kafka calls dual-write.
+// The watch detects this from the metadata offset in /migration, which then rises twice a second.
+// The zero value is ready to use.
 type migrationWatch struct {
 	znode    *model.MigrationState // the content of /migration; nil if it is missing or invalid
 	lastRise time.Time             // when the offset last rose, or when timing began; zero without a KRaft controller
@@ -24,12 +25,14 @@ type migrationWatch struct {
 	vacantSince time.Time
 }
 
-// offsetIsStill reports whether the offset has stood still for so long that dual-write has ended.
+// offsetIsStill reports whether the offset in /migration has been unchanged for long enough to
+// conclude that dual-write has ended.
 func (w *migrationWatch) offsetIsStill(now time.Time) bool {
 	return !w.lastRise.IsZero() && now.Sub(w.lastRise) > dualWriteTimeout
 }
 
-// tick starts and stops the timing of the offset. Time without a connection does not count.
+// tick starts or stops the timer that measures how long the offset in /migration has been
+// unchanged. The timer restarts while the connection is lost.
 func (w *migrationWatch) tick(now time.Time, kraft, connectionLost bool) {
 	switch {
 	case !kraft:
@@ -39,8 +42,9 @@ func (w *migrationWatch) tick(now time.Time, kraft, connectionLost bool) {
 	}
 }
 
-// noteZnode takes a new content of /migration. rose tells that the offset was seen to rise just now. heartbeat tells
-// that the same controller has merely gone on writing. A change that was missed during a lost connection is neither.
+// noteZnode records new content of /migration. rose reports whether the offset has just increased,
+// and heartbeat whether this is merely a routine write by the same controller. Both are false for a
+// change that was missed while disconnected.
 func (w *migrationWatch) noteZnode(z *model.Znode, now time.Time, connectionLost bool) (rose, heartbeat bool) {
 	was := w.znode
 	m, err := model.DecodeMigration(z.Path, z.Data)
@@ -60,7 +64,7 @@ func (w *migrationWatch) noteZnode(z *model.Znode, now time.Time, connectionLost
 	return rose, sameController && was.KRaftMetadataOffset > 0 && m.KRaftMetadataOffset >= was.KRaftMetadataOffset
 }
 
-// reportChange reports the state of the migration if it is new. m is nil if there is no migration.
+// reportChange emits an event if the migration's state has changed. m is nil if there is no migration.
 func (w *migrationWatch) reportChange(out *reporter, m *model.Migration, now int64) {
 	if reflect.DeepEqual(m, w.reported) {
 		return
@@ -74,8 +78,9 @@ func (w *migrationWatch) reportChange(out *reporter, m *model.Migration, now int
 	out.emit(Event{Type: MigrationEvent, At: now, What: text, Migration: m})
 }
 
-// holdsBack reports whether a change must wait. A new KRaft controller replaces /controller in one transaction, but
-// the deletion is reported first. In between, all brokers in KRaft mode would count as dead.
+// holdsBack reports whether applying c must be deferred. A new KRaft controller replaces
+// /controller in one transaction, but the deletion is reported first, and applying it alone would
+// make all KRaft-mode brokers appear dead.
 // Kafka: KafkaZkClient.tryRegisterKRaftControllerAsActiveController.
 func (w *migrationWatch) holdsBack(c *zkwatch.Change, kraft bool) bool {
 	if c.Path != model.ControllerPath {
@@ -90,7 +95,8 @@ func (w *migrationWatch) holdsBack(c *zkwatch.Change, kraft bool) bool {
 	return false
 }
 
-// checkDualWrite notices the end of dual-write, and that nobody has replaced a deleted /controller.
+// checkDualWrite detects the end of dual-write. It also applies a deferred deletion of /controller
+// if no replacement has arrived in time.
 func (o *Observer) checkDualWrite(now time.Time) {
 	if w := &o.migration; w.vacancy != nil && now.Sub(w.vacantSince) > dualWriteTimeout {
 		o.apply([]zkwatch.Change{*w.vacancy})
@@ -102,7 +108,8 @@ func (o *Observer) checkDualWrite(now time.Time) {
 	}
 }
 
-// applyMigrationZnode notices the beginning of dual-write. It returns true for a heartbeat, which is not worth a record.
+// applyMigrationZnode applies a change to /migration and detects the start of dual-write. It
+// reports whether the change is just a heartbeat, which is not worth recording.
 func (o *Observer) applyMigrationZnode(z *model.Znode, now time.Time) bool {
 	rose, heartbeat := o.migration.noteZnode(z, now, o.conn.isLost())
 	if rose {
@@ -111,7 +118,8 @@ func (o *Observer) applyMigrationZnode(z *model.Znode, now time.Time) bool {
 	return heartbeat && o.cluster.View().KRaft
 }
 
-// checkMigration reports the state of the migration, once it is clear whether the offset moves.
+// checkMigration reports any change in the migration's state, but waits until it is clear whether
+// dual-write is active.
 func (o *Observer) checkMigration(now int64) {
 	undecided := o.cluster.View().KRaft && !o.cluster.Config().DualWrite && !o.migration.offsetIsStill(time.Now())
 	if o.opt.Migration != nil && !undecided {

@@ -23,10 +23,9 @@ const (
 	NoticeEvent       = "notice"           // any other message for the operator
 )
 
-// Event is one thing that happened, as kstate watch prints it. At is in ms since 1970.
-// Since is set if it happened at some time between then and At, while the connection was lost.
-// Zxid is the newest transaction seen by then. Fields that a type does not use are left
-// out.
+// An Event is one item in the output of kstate watch. At is its time in Unix milliseconds. If it happened
+// while the connection was lost, Since is also set and the actual time lies between Since and At. Zxid is the
+// latest transaction seen so far. Fields that don't apply to the event's Type are omitted.
 type Event struct {
 	Type       string   `json:"type"`
 	At         int64    `json:"at"`
@@ -62,7 +61,7 @@ func evidence(inferred bool) string {
 	return "observed"
 }
 
-// emitZnode reports a changed znode.
+// emitZnode emits an event for a changed znode.
 func (o *Observer) emitZnode(z *model.Znode, ref model.ZnodeRef, at int64, existed bool) {
 	if !o.out.wantsEvents() {
 		return
@@ -93,7 +92,7 @@ func (o *Observer) emitZnode(z *model.Znode, ref model.ZnodeRef, at int64, exist
 	o.out.emit(e)
 }
 
-// emitRecreatedTopic reports a new topic if one of the same name has just been deleted.
+// emitRecreatedTopic emits an event and a warning if a new topic replaces a deleted one with the same name.
 func (o *Observer) emitRecreatedTopic(topic string, at int64) {
 	c, found := o.cluster.RecreatedTopic(topic)
 	if !found {
@@ -110,7 +109,8 @@ func (o *Observer) emitRecreatedTopic(topic string, at int64) {
 	o.out.emit(e)
 }
 
-// emitUncleanElection reports a partition whose new leader was not in its ISR. Call it before the znode is applied.
+// emitUncleanElection emits an event if z proves that an unclean election took place. It must be
+// called before z is applied.
 func (o *Observer) emitUncleanElection(z *model.Znode, at int64) {
 	if l, proven := o.cluster.UncleanElection(z); proven {
 		what := fmt.Sprintf("%s has had an unclean election: any records that broker %d was missing are lost", l.TopicPartition, l.Leader)
@@ -118,7 +118,7 @@ func (o *Observer) emitUncleanElection(z *model.Znode, at int64) {
 	}
 }
 
-// emitTransition reports a transition.
+// emitTransition emits an event if r is a partition or replica state transition.
 func (o *Observer) emitTransition(r *model.Record) {
 	if !o.out.wantsEvents() {
 		return
@@ -140,6 +140,6 @@ func (o *Observer) emitTransition(r *model.Record) {
 	o.out.emit(e)
 }
 
-// Holder is who was the controller at the last record or event. Call it only from
-// Options.Recorded and Options.Reported.
+// Holder returns the controller's status as of the latest record or event. It may be called only
+// from Options.Recorded and Options.Reported.
 func (o *Observer) Holder() model.ControllerStatus { return o.controller.reported }

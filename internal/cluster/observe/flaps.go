@@ -9,7 +9,8 @@ import (
 	"kstate/model"
 )
 
-// checkFlaps tells of each broker and replica that begins to flap. The dashboard has findings for them.
+// checkFlaps emits an event for each broker or replica that has started flapping. It shows no
+// notice, because the dashboard reports flapping as a finding.
 func (o *Observer) checkFlaps(now int64) {
 	was := o.cluster.Flaps()
 	if !o.flaps.Update(o.cluster, now) {

@@ -11,12 +11,12 @@ import (
 	"kstate/model"
 )
 
-// shadowLink connects an Observer to its shadow: a second controller, which runs in its own goroutine, writes nothing,
-// and infers the real controller's steps from the znodes. The link keeps what the shadow has last said. On the
-// screen, "~" marks what is inferred.
+// A shadowLink connects an Observer to its shadow, a read-only controller that runs in its own
+// goroutine and infers the real controller's steps from the znodes. The link stores the shadow's
+// latest status. The dashboard marks inferred state with "~".
 type shadowLink struct {
 	shadow         *shadow.Shadow
-	bell           chan struct{} // gets a value when the shadow has news
+	bell           chan struct{} // receives a value when the shadow has updates
 	status         shadow.Status
 	edges          model.Edges // its latest state transitions, which the graphs highlight
 	announcedEpoch int32       // the controller epoch that the operator was last told is followed
@@ -37,7 +37,7 @@ func newShadowLink(opt *Options) shadowLink {
 	}
 }
 
-// start runs the shadow beside the loop until stop is called.
+// start runs the shadow in a new goroutine until stop is called or ctx is done.
 func (l *shadowLink) start(ctx context.Context) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	ended := make(chan struct{})
@@ -48,7 +48,8 @@ func (l *shadowLink) start(ctx context.Context) (stop func()) {
 	return func() { cancel(); <-ended }
 }
 
-// takeUpdates returns what the shadow has found out, and reports if it has begun or ceased to follow the controller.
+// takeUpdates returns the shadow's pending updates. It emits an event if the shadow has started or
+// stopped following the controller.
 func (l *shadowLink) takeUpdates(out *reporter) shadow.Updates {
 	news, status := l.shadow.Take()
 	if status.Following != l.status.Following {
@@ -67,8 +68,8 @@ func (l *shadowLink) takeUpdates(out *reporter) shadow.Updates {
 	return news
 }
 
-// reportNotices passes the shadow's notices on. That a controller is followed is said last, so that it supersedes an
-// earlier notice of failure.
+// reportNotices forwards the shadow's notices to the operator. The notice that kstate is following
+// the controller comes last, so that it supersedes any earlier failure notice.
 func (l *shadowLink) reportNotices(out *reporter, news *shadow.Updates) {
 	if news.BrokeOff {
 		l.announcedEpoch = 0
@@ -83,8 +84,8 @@ func (l *shadowLink) reportNotices(out *reporter, news *shadow.Updates) {
 	}
 }
 
-// evidenceOf is how sure a transition is. It is "diverged" if the controller has done
-// something unexpected with the partition before.
+// evidenceOf returns the Event.Evidence value for a transition of tp. An inferred transition is
+// marked "diverged" if the controller has previously done something unexpected with the partition.
 func (l *shadowLink) evidenceOf(r *model.Record, tp model.TopicPartition) string {
 	if r.Inferred && len(l.status.Diverged) > 0 {
 		subject := tp.String()
@@ -95,7 +96,7 @@ func (l *shadowLink) evidenceOf(r *model.Record, tp model.TopicPartition) string
 	return evidence(r.Inferred)
 }
 
-// takeShadowUpdates records and reports all that the shadow has found out.
+// takeShadowUpdates records and reports the shadow's pending updates.
 func (o *Observer) takeShadowUpdates() {
 	news := o.following.takeUpdates(&o.out)
 	for i := range news.Records {
@@ -106,7 +107,8 @@ func (o *Observer) takeShadowUpdates() {
 	o.following.reportNotices(&o.out, &news)
 }
 
-// reportDivergences reports writes that Kafka's controller would not make: each as an event, and the last as a notice.
+// reportDivergences reports writes that Kafka's controller was not expected to make. It emits an
+// event for each one and shows a notice for the last.
 func (o *Observer) reportDivergences(list []shadow.Divergence) {
 	for _, d := range list {
 		o.out.emit(Event{Type: DivergedEvent, At: d.At, What: d.Text, Topic: d.Topic, Subject: d.Subject, Evidence: "diverged"})
@@ -124,8 +126,8 @@ func (o *Observer) reportDivergences(list []shadow.Divergence) {
 	}
 }
 
-// mayPredate24 tells whether nothing shows that the cluster has Kafka 2.4 or newer. Older controllers
-// move and delete in other steps than the shadow does.
+// mayPredate24 reports whether the cluster could be running a release older than Kafka 2.4. Older
+// controllers use different steps than the shadow for reassignments and deletions.
 func (o *Observer) mayPredate24() bool {
 	return !state.InferTree(&o.tree).Release().Has(model.IBP_2_4_IV0)
 }
@@ -133,7 +135,7 @@ func (o *Observer) mayPredate24() bool {
 // divergenceShown is for how long the screen counts a divergence. The log keeps it.
 const divergenceShown = 30 * time.Second
 
-// summary returns, for a frame, how well the controller is followed and how far the given deletions are.
+// summary returns the shadow's status and the progress of the given deletions, for use in a frame.
 func (l *shadowLink) summary(deletions map[string]*Deletion) *model.Following {
 	st := &l.status
 	f := &model.Following{On: st.Following, Why: st.Why, Deletions: map[string]model.DeletionProgress{}}

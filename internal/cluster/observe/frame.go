@@ -15,7 +15,7 @@ func (o *Observer) sendFrameIfDue() {
 	}
 }
 
-// sendFrame sends a new frame. It replaces the previous one if the dashboard has not taken that yet.
+// sendFrame sends a new frame to the dashboard, replacing the previous one if it has not been received yet.
 func (o *Observer) sendFrame() {
 	if o.conn.isLoaded() {
 		// Warn if the frame would mislead, as it does without the permission to read the znodes.
@@ -36,7 +36,7 @@ func (o *Observer) sendFrame() {
 	o.frames <- f
 }
 
-// frame builds the frame for the present moment.
+// frame builds a dashboard frame from the Observer's current state.
 func (o *Observer) frame() model.Frame {
 	if o.brokers == nil { // the list is cached until a znode changes
 		o.brokers = o.cluster.Brokers()
@@ -67,8 +67,9 @@ func (o *Observer) frame() model.Frame {
 	return f
 }
 
-// view returns the topics and brokers for a frame. It is empty until all znodes have been read, because half a
-// cluster would mislead. Freeze takes a copy-on-write snapshot, so calling it meanwhile would also slow the read.
+// view returns the topics and brokers for a frame. The view is empty until all znodes have been
+// read, because a partial cluster would be misleading and taking copy-on-write snapshots would slow
+// down the read.
 func (o *Observer) view() *model.View {
 	if !o.conn.isLoaded() {
 		return &model.View{}

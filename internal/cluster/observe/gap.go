@@ -13,14 +13,15 @@ import (
 // This file handles the gap that a lost connection leaves. What ZooKeeper reports after a reconnect is held back until
 // all has been read again, because half of it would show a cluster that never was.
 
-// beginGap is called when the connection is lost. why may be nil.
+// beginGap reports that the ZooKeeper connection was lost and records this in the history. why may be nil.
 func (o *Observer) beginGap(now int64, why error) {
 	o.conn.noteLost(&o.out, now, why)
 	at := max(o.conn.outage.since, o.recorder.lastAt) // the history is in the order of time
 	o.record(model.Record{At: at, Input: &model.Remarked{Text: "the connection to ZooKeeper was lost"}})
 }
 
-// endGap applies all that was missed at once. The log has it as one event, and no change gets a time of its own.
+// endGap applies all the changes that were missed while disconnected. They appear in the log as a
+// single event with one timestamp.
 func (o *Observer) endGap(now int64) {
 	gap := o.conn.outage
 	clock := func(ms int64) string { return time.UnixMilli(ms).Format(time.TimeOnly) }
@@ -31,7 +32,8 @@ func (o *Observer) endGap(now int64) {
 	}
 }
 
-// describeMissed sums up some changes. Call it before they are applied.
+// describeMissed summarizes the changes that were missed while disconnected. It must be called
+// before they are applied.
 func (o *Observer) describeMissed(changes []zkwatch.Change) string {
 	const named = 5
 	newest := map[string]*zkwatch.Change{} // the connection may have been lost again meanwhile

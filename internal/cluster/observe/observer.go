@@ -29,7 +29,7 @@ const (
 	idlePeriod = maxFramePeriod / 2
 )
 
-// Options of an Observer. Conn, Source and Config are required.
+// Options configures an Observer. Conn, Source and Config are required.
 type Options struct {
 	Conn    *zkwatch.Conn
 	Source  string // the cluster, as the operator named it
@@ -55,8 +55,9 @@ type Options struct {
 	Settled func()
 }
 
-// Observer follows one live cluster through ZooKeeper. It sends frames, each of which is all that the dashboard needs
-// to draw one screen, and takes the dashboard's commands. All work is done by one goroutine, the loop in Run.
+// An Observer watches one live cluster through ZooKeeper. It sends the dashboard frames, each
+// containing everything needed to draw one screen, and handles the dashboard's commands. Its state
+// is owned by the goroutine that calls Run.
 type Observer struct {
 	opt Options
 
@@ -92,7 +93,7 @@ type Observer struct {
 	admin    *Administration
 }
 
-// New makes an observer; Run starts it.
+// New returns a new Observer. Call Run to start it.
 func New(opt Options) *Observer {
 	o := &Observer{
 		opt:       opt,
@@ -113,11 +114,11 @@ func New(opt Options) *Observer {
 	return o
 }
 
-// Frames sends the newest frame; older ones that nobody took are dropped. It is closed
-// when Run ends.
+// Frames returns the channel that delivers the latest frame. An unread frame is dropped when a
+// newer one is ready. The channel is closed when Run returns.
 func (o *Observer) Frames() <-chan model.Frame { return o.frames }
 
-// Do passes a command of the dashboard to the loop. Any goroutine may call it.
+// Do queues a dashboard command for Run to handle. It may be called from any goroutine.
 func (o *Observer) Do(c model.Command) {
 	select {
 	case o.cmds <- c:
@@ -125,8 +126,9 @@ func (o *Observer) Do(c model.Command) {
 	}
 }
 
-// Tree returns a copy of the znodes of the last frame. dualWrite tells that a KRaft controller owns the cluster and
-// keeps them up to date. ok is false until all have been read. Any goroutine may call it.
+// Tree returns a copy of the znodes as of the last frame. dualWrite reports whether a KRaft
+// controller owns the cluster and is keeping them up to date. ok is false until the initial read is
+// complete. Tree may be called from any goroutine.
 func (o *Observer) Tree() (t znodes.Tree, dualWrite, ok bool) {
 	if shown := o.shownTree.Load(); shown != nil {
 		t, ok = new(*shown).Fork(), true // Fork changes its receiver, which other goroutines share
@@ -134,17 +136,19 @@ func (o *Observer) Tree() (t znodes.Tree, dualWrite, ok bool) {
 	return t, o.dualWrite.Load(), ok
 }
 
-// ObservedChanges returns what the observer has seen that the znodes no longer show. Any goroutine may call it.
+// ObservedChanges returns the changes that the Observer saw but that left no trace in the znodes.
+// It may be called from any goroutine.
 func (o *Observer) ObservedChanges() state.ObservedChanges { return *o.observedChanges.Load() }
 
-// clusterCopy is a copy of the decoded cluster, with the znodes that it was decoded from.
+// A clusterCopy is a copy of the decoded cluster together with the znodes it was decoded from.
 type clusterCopy struct {
 	cluster *state.Cluster
 	tree    znodes.Tree
 }
 
-// Decode returns the decoded cluster for a snapshot whose znodes came from Tree. To save time and memory, it starts
-// from the observer's own cluster, and decodes only the znodes that differ. It must not be called from the loop.
+// Decode returns the decoded cluster for a snapshot whose znodes came from Tree. To save time and
+// memory, it starts from the Observer's own cluster and decodes only the znodes that differ. It
+// must not be called from Run's goroutine.
 func (o *Observer) Decode(snap *state.Snapshot) *state.Cluster {
 	answer := make(chan clusterCopy, 1)
 	select {
@@ -157,7 +161,7 @@ func (o *Observer) Decode(snap *state.Snapshot) *state.Cluster {
 	return now.cluster
 }
 
-// Run follows the cluster until ctx ends, which is no error, or the connection is closed.
+// Run watches the cluster until ctx is done or the connection is closed. It returns nil if ctx is done.
 func (o *Observer) Run(ctx context.Context) error {
 	defer close(o.frames)
 	defer close(o.done)
@@ -223,7 +227,7 @@ func (o *Observer) command(c model.Command) {
 	}
 }
 
-// currentCluster returns the cluster, or nil while it is incomplete or outdated.
+// currentCluster returns the cluster, or nil while its znodes are still loading or out of date.
 func (o *Observer) currentCluster() *state.Cluster {
 	if !o.conn.isCurrent() {
 		return nil
@@ -231,7 +235,7 @@ func (o *Observer) currentCluster() *state.Cluster {
 	return o.cluster
 }
 
-// refusal explains why a command does nothing here.
+// refusal returns a message explaining why c is not supported in the current mode.
 func (o *Observer) refusal(c model.Command) string {
 	mode := o.mode()
 	switch c.(type) {

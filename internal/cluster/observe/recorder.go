@@ -6,8 +6,9 @@ import (
 	"kstate/model"
 )
 
-// recorder numbers what an Observer sees, and keeps it in the history through which the operator can go back. To show
-// the past, the history needs a snapshot of the cluster, a model.Moment, before some of its records.
+// A recorder numbers an Observer's records and stores them in the history that the operator can
+// browse. It attaches a snapshot of the cluster (a model.Moment) to some records so that past
+// states can be shown.
 type recorder struct {
 	history     *model.History
 	keepMoments bool
@@ -21,7 +22,8 @@ func newRecorder(historyBytes int64, listeners []func(model.Record)) recorder {
 	return recorder{history: model.NewHistory(historyBytes), keepMoments: historyBytes > 0, listeners: listeners}
 }
 
-// add appends a record to the history, and passes it to the listeners. It calls takeMoment if it needs a snapshot.
+// add appends r to the history and passes it to the listeners. It calls takeMoment if it needs a
+// snapshot of the cluster.
 func (rec *recorder) add(r model.Record, takeMoment func() *model.Moment) {
 	rec.position++
 	rec.lastAt = r.At
@@ -39,7 +41,7 @@ func (rec *recorder) add(r model.Record, takeMoment func() *model.Moment) {
 	}
 }
 
-// noteClusterChanged drops the snapshot, which is outdated.
+// noteClusterChanged invalidates the cached snapshot of the cluster.
 func (rec *recorder) noteClusterChanged() { rec.moment = nil }
 
 func (o *Observer) record(r model.Record) { o.recorder.add(r, o.takeMoment) }

@@ -7,9 +7,9 @@ import (
 	"kstate/model"
 )
 
-// reporter is how the parts of an Observer tell the outside of what they have found. There are two audiences: the
-// dashboard shows notices, which reach it with the next frame, and kstate watch prints events, which are passed on at
-// once. The zero value keeps notices and drops events.
+// A reporter delivers the output of an Observer's components. Notices are for the dashboard and are
+// sent with the next frame. Events are for kstate watch and are delivered immediately. The zero
+// value keeps notices and drops events.
 type reporter struct {
 	onEvent   func(Event) // nil if nobody wants events
 	zxid      int64       // the newest ZooKeeper transaction seen so far
@@ -19,10 +19,10 @@ type reporter struct {
 	lastFrame time.Time
 }
 
-// sawZxid notes a ZooKeeper transaction. Every event carries the newest one.
+// sawZxid records a ZooKeeper transaction ID. Each event carries the highest one seen so far.
 func (r *reporter) sawZxid(zxid int64) { r.zxid = max(r.zxid, zxid) }
 
-// wantsEvents lets a caller skip building events that nobody would get.
+// wantsEvents reports whether there is an event listener, so that callers can avoid building unused events.
 func (r *reporter) wantsEvents() bool { return r.onEvent != nil }
 
 func (r *reporter) emit(e Event) {
@@ -38,11 +38,11 @@ func (r *reporter) notify(level model.Level, text string) {
 	r.dirty = true
 }
 
-// markDirty asks for a new frame.
+// markDirty requests a new frame.
 func (r *reporter) markDirty() { r.dirty = true }
 
-// frameIsDue reports whether there is news for a frame, or the last frame is old. loading tells that the znodes are
-// still being read.
+// frameIsDue reports whether it is time to send a frame, either because something has changed or
+// because the last frame is too old. loading indicates that the znodes are still being read.
 func (r *reporter) frameIsDue(loading bool) bool {
 	switch {
 	case loading:
@@ -58,6 +58,6 @@ func (r *reporter) noteFrameSent() {
 	r.lastFrame = time.Now()
 }
 
-// hasElapsed reports whether a period has nearly passed. Ticks do not come exactly on time, and one that came a little
-// early would otherwise be skipped.
+// hasElapsed reports whether at least 90% of period has passed since the given time. The slack
+// prevents a tick that arrives slightly early from being skipped.
 func hasElapsed(since time.Time, period time.Duration) bool { return time.Since(since) >= period*9/10 }
