@@ -9,7 +9,7 @@ import (
 	"kstate/model"
 )
 
-// auditTopic is a topic in `kstate audit --json`.
+// An auditTopic describes a topic in the output of `kstate audit --json`.
 type auditTopic struct {
 	Exists     bool                     `json:"exists"`
 	Deleting   bool                     `json:"deleting"`
@@ -19,8 +19,8 @@ type auditTopic struct {
 	BlockedBy  []string                 `json:"blocked_by,omitempty"`
 }
 
-// WriteAudit writes what `kstate audit --json` prints: the controller, the live brokers, the
-// topics by name, the partitions by name, and the findings.
+// WriteAudit writes the output of `kstate audit --json` to w. It includes the controller, the live
+// brokers, the topics and partitions keyed by name, the findings and the advice.
 func WriteAudit(w io.Writer, s *state.Cluster, findings []model.Finding, advice []model.Remedy) error {
 	o := &jsonStream{w: bufio.NewWriterSize(w, 1<<16)}
 	o.text("{")
@@ -63,8 +63,9 @@ func WriteAudit(w io.Writer, s *state.Cluster, findings []model.Finding, advice 
 	return o.flush()
 }
 
-// briefFinding leaves out the cases that a remedy has for each broker of an outage. The advice has them once;
-// repeated for each partition, they would be nine tenths of the answer.
+// briefFinding returns a copy of f without the implied fallback remedies that are listed for each
+// broker in an outage. The advice already includes them once, and repeating them for every
+// partition would make up 90% of the output.
 func briefFinding(f model.Finding) *model.Finding {
 	f.Fix = slices.Clone(f.Fix)
 	for i := range f.Fix {
@@ -101,8 +102,8 @@ func auditTopicOf(s *state.Cluster, status state.TopicStatus) auditTopic {
 	return t
 }
 
-// object writes a field with an object. each must call next with the name of every member,
-// and then write its value.
+// object writes a field whose value is a JSON object. The callback must call next with each
+// member's name and then write the member's value.
 func (o *jsonStream) object(name string, each func(next func(name string))) {
 	o.text(",\n \"" + name + `": {`)
 	first := true

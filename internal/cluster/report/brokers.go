@@ -9,7 +9,7 @@ import (
 	"kstate/model"
 )
 
-// BrokerAnswer is what a broker has said of itself.
+// A BrokerAnswer summarizes a broker's responses to kstate's queries.
 type BrokerAnswer struct {
 	Contact state.Contact `json:"contact"`
 	Address string        `json:"address,omitempty"`
@@ -18,7 +18,7 @@ type BrokerAnswer struct {
 	Dirs    []LogDir      `json:"log_dirs"` // null if they are not known
 }
 
-// LogDir is one of a broker's log directories. A null field is unknown.
+// A LogDir describes one of a broker's log directories. Fields are null if unknown.
 type LogDir struct {
 	Path   string `json:"path"`
 	Failed bool   `json:"failed"`
@@ -51,7 +51,8 @@ func describeAnswer(b *state.BrokerAnswer) *BrokerAnswer {
 	return out
 }
 
-// answersText has a line for each log directory, and for each broker that has named none.
+// answersText prints a table of broker responses with one row per log directory. A broker that
+// reported no directories gets a single row.
 func (st *State) answersText(p *term.Printer) {
 	answers := st.cluster.BrokerAnswers()
 	if !answers.Asked() {

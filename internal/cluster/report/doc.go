@@ -1,7 +1,7 @@
-// Package report prints a state.Cluster as text and as JSON: `kstate state` (State), `kstate topics`
-// (TopicList, DescribeTopics) and the JSON of `kstate audit` (WriteAudit). It works nothing out
-// that a rule would need.
+// Package report formats a state.Cluster as text or JSON. It produces the output of `kstate state`
+// (State), `kstate topics` (TopicList, DescribeTopics) and `kstate audit --json` (WriteAudit). It
+// computes nothing that the diagnostic rules depend on.
 //
-// Long lists in JSON are streamed from the cluster, so that 100,000 partitions need no second copy. So write
-// a State before the cluster's next Apply.
+// Long JSON lists are streamed directly from the cluster to avoid copying as many as 100,000
+// partitions. A State must therefore be written before the cluster's next Apply.
 package report

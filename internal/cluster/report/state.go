@@ -11,8 +11,8 @@ import (
 	"kstate/model"
 )
 
-// State is what `kstate state` prints: a summary of the tree and what follows from it. The
-// long lists are not in it; WriteJSON and WriteText read them from the cluster.
+// A State is the cluster summary that `kstate state` prints. It doesn't hold the long partition and
+// replica lists, which WriteJSON and WriteText read directly from the cluster.
 type State struct {
 	Mode       string // observe for a live cluster, tree for a file
 	Source     string // the address with the chroot, or the file
@@ -26,14 +26,14 @@ type State struct {
 	cluster *state.Cluster
 }
 
-// Controller is the current controller. A null field is unknown.
+// Controller describes the current controller. Fields are null if unknown.
 type Controller struct {
 	Status model.RoleState `json:"status"`
 	ID     *int32          `json:"id"`
 	Epoch  *int32          `json:"epoch"`
 }
 
-// Broker is a live broker, or a dead one that still has partitions.
+// A Broker describes a live broker or a dead one that still has partitions.
 type Broker struct {
 	ID        int32             `json:"id"`
 	Epoch     *int64            `json:"epoch"`
@@ -44,7 +44,7 @@ type Broker struct {
 	Answer    *BrokerAnswer     `json:"answer,omitempty"` // if it was asked
 }
 
-// Counts has the number of partitions and replicas in each state.
+// Counts holds the number of partitions and replicas in each state.
 type Counts struct {
 	Partitions PartitionCounts `json:"partitions"`
 	Replicas   ReplicaCounts   `json:"replicas"`
@@ -72,7 +72,8 @@ type ReplicaCounts struct {
 	Unknown            int `json:"unknown,omitempty"` // on brokers of which the source says nothing
 }
 
-// Deletion is the queue of topics to delete. Started is empty if no engine runs.
+// Deletion describes the topic deletion queue. Started is always empty, because only a running
+// controller tracks which deletions have started.
 type Deletion struct {
 	Enabled    bool            `json:"enabled"`
 	Queued     []string        `json:"queued"`
@@ -81,8 +82,8 @@ type Deletion struct {
 	Topics     []TopicDeletion `json:"topics"`
 }
 
-// TopicDeletion is a topic in that queue. Its state is waiting if something prevents the
-// deletion, otherwise queued.
+// A TopicDeletion describes a topic that is queued for deletion. Its State is "waiting" if the
+// deletion is blocked and "queued" otherwise.
 type TopicDeletion struct {
 	Topic             string                   `json:"topic"`
 	State             string                   `json:"state"`
@@ -99,13 +100,13 @@ const (
 	DeletionWaiting = "waiting"
 )
 
-// Unreadable is a znode that could not be read or decoded.
+// Unreadable describes a znode that could not be read or decoded.
 type Unreadable struct {
 	Path  string `json:"path"`
 	Error string `json:"error"`
 }
 
-// BuildState summarizes a cluster. Don't change the cluster before the State is written.
+// BuildState returns a summary of s. The caller must not modify s until the State has been written.
 func BuildState(s *state.Cluster, mode, source string) *State {
 	st := &State{Mode: mode, Source: source, Controller: describeController(s.Role()), Counts: countsOf(s.View()), Health: s.Health(),
 		Deletion: deletionOf(s), Brokers: []Broker{}, Unreadable: []Unreadable{}, cluster: s}
@@ -194,8 +195,7 @@ func topicDeletion(s *state.Cluster, topic string) TopicDeletion {
 	return td
 }
 
-// WriteJSON writes the state as a JSON object, with one line for each partition and
-// replica.
+// WriteJSON writes the state to w as a JSON object, with one line per partition and replica.
 func (st *State) WriteJSON(w io.Writer) error {
 	o := &jsonStream{w: bufio.NewWriterSize(w, 1<<16)}
 	o.text("{")
@@ -233,15 +233,16 @@ func (st *State) partitions(o *jsonStream, next func()) {
 	}
 }
 
-// partition writes an element of partitions. topic is already JSON. Without a valid state
-// znode, the fields that come from it are null. A paste has no epochs and no version.
+// partition writes one element of the partitions array. topic must already be JSON-encoded. Fields
+// from the state znode are null if it is missing or invalid, and the epochs and version are null if
+// pasted is true.
 func (o *jsonStream) partition(topic []byte, n int32, p *model.Partition, why []string, pasted bool) {
 	o.head(topic, n)
 	o.text(", ")
 	o.partitionFields(p, why, pasted)
 }
 
-// partitionFields writes the rest of an object about a partition, with its end.
+// partitionFields writes the remaining fields of a partition's JSON object and the closing brace.
 func (o *jsonStream) partitionFields(p *model.Partition, why []string, pasted bool) {
 	o.text(`"state": "` + state.PartitionStateName(p) + `"`)
 	l := p.Leadership
@@ -300,7 +301,7 @@ func (o *jsonStream) head(topic []byte, n int32) {
 	o.int(`, "partition": `, n)
 }
 
-// jsonStream writes JSON piece by piece and keeps the first error.
+// A jsonStream writes JSON incrementally and remembers its first error.
 type jsonStream struct {
 	w   *bufio.Writer
 	num []byte
@@ -343,7 +344,7 @@ func (o *jsonStream) field(name string, v any) {
 	o.bytes(jsonText(v))
 }
 
-// list writes a field with a list. each must call next before every element.
+// list writes a field whose value is a JSON array. The callback must call next before writing each element.
 func (o *jsonStream) list(name string, each func(next func())) {
 	o.text(",\n \"" + name + `": [`)
 	first := true
@@ -364,8 +365,8 @@ func (o *jsonStream) flush() error {
 	return o.err
 }
 
-// jsonText encodes v on one line. It returns no error, because the types of this package
-// always encode.
+// jsonText returns v encoded as a single line of JSON. It panics on error, because this package's
+// types can always be encoded.
 func jsonText(v any) []byte {
 	var b bytes.Buffer
 	if err := jsonout.NewEncoder(&b, jsonout.Compact).Encode(v); err != nil {

@@ -12,10 +12,10 @@ import (
 	"kstate/model"
 )
 
-// WriteText writes the state for people: a summary, then what is in trouble, then the brokers, the counts
-// and the other partitions. limit is the number of partitions and queued topics that it shows, and on a
-// terminal of brokers; 0 for all. It only counts the znodes that can't be read, because the caller prints
-// them on standard error.
+// WriteText writes the state in human-readable form. It prints a summary, any problems, the
+// brokers, the counts and the remaining partitions, in that order. limit caps the number of
+// partitions and queued topics shown, as well as brokers on a terminal, and 0 means no limit.
+// Unreadable znodes are only counted, because the caller prints them to standard error.
 func (st *State) WriteText(w io.Writer, limit int) error {
 	p := term.NewPrinter(w)
 	st.summary(p)
@@ -45,7 +45,8 @@ func (st *State) WriteText(w io.Writer, limit int) error {
 	return p.Flush()
 }
 
-// summary counts what is in trouble, worst first, or else what is up. It is no verdict: audit looks at more.
+// summary prints one line that counts the cluster's problems, worst first, or its live brokers and
+// online partitions if there are none. It is not a full diagnosis, since kstate audit checks more.
 func (st *State) summary(p *term.Printer) {
 	var line []term.Span
 	add := func(n int, style term.Style, text string) {
@@ -112,7 +113,7 @@ func (c Controller) text(pasted bool) string {
 	return b.String()
 }
 
-// brokersText lists first those that are not up.
+// brokersText prints the table of brokers, starting with those that are not live.
 func (st *State) brokersText(p *term.Printer, limit int) {
 	p.Section("brokers: %d", len(st.Brokers))
 	if len(st.Brokers) == 0 {
@@ -156,7 +157,7 @@ type namedCount struct {
 	style term.Style
 }
 
-// countsTable leaves out the zeros.
+// countsTable returns a table of the nonzero counts in list.
 func countsTable(list []namedCount) *term.Table {
 	table := term.NewTable()
 	for _, c := range list {
@@ -167,7 +168,7 @@ func countsTable(list []namedCount) *term.Table {
 	return table
 }
 
-// deletionText lists first the deletions that are blocked.
+// deletionText prints the topics queued for deletion, starting with the blocked ones.
 func (st *State) deletionText(p *term.Printer, limit int) {
 	queue := slices.SortedFunc(slices.Values(st.Deletion.Topics), func(a, b TopicDeletion) int {
 		return cmp.Or(term.TrueLast(a.State != DeletionWaiting, b.State != DeletionWaiting), term.NaturalOrder(a.Topic, b.Topic))
@@ -190,7 +191,7 @@ func (st *State) deletionText(p *term.Printer, limit int) {
 	p.More(len(queue) - len(shown))
 }
 
-// reason says what a deletion waits for.
+// reason describes what the deletion is waiting for, or returns "" if it is not blocked.
 func (td *TopicDeletion) reason() string {
 	if td.State != DeletionWaiting {
 		return ""
@@ -213,8 +214,8 @@ func (td *TopicDeletion) reason() string {
 	return "for " + strings.Join(waits, ", ")
 }
 
-// LeaderChange words a partition's leader after a change: "leader 1 -> 2", or "leader 2" if it is
-// the same as before.
+// LeaderChange formats a partition's leader change as "leader 1 -> 2", or as "leader 2" if the
+// leader is unchanged.
 func LeaderChange(before, after int32) string {
 	if before == after {
 		return "leader " + model.LeaderName(after)

@@ -11,7 +11,7 @@ import (
 	"kstate/model"
 )
 
-// partitionLists prints the lists of partitions, which share one limit.
+// partitionLists prints several lists of partitions with a shared limit on the total number of rows.
 type partitionLists struct {
 	*term.Printer
 	cluster *state.Cluster
@@ -20,21 +20,21 @@ type partitionLists struct {
 	cut     bool // a list has ended with the number that it leaves out
 }
 
-// topicOrder is the natural order, with the topics that are being deleted last.
+// topicOrder compares topics by name in natural order, placing those queued for deletion last.
 func (l *partitionLists) topicOrder(a, b *model.Topic) int {
 	v := l.cluster.View()
 	return cmp.Or(term.TrueLast(v.IsQueued(a.Name), v.IsQueued(b.Name)), term.NaturalOrder(a.Name, b.Name))
 }
 
-// listedPartition is a row of such a list.
+// A listedPartition is one row in a list of partitions.
 type listedPartition struct {
 	name model.TopicPartition
 	*model.Partition
 	why string
 }
 
-// list prints the chosen partitions. An empty list is left out, and so is one for which earlier ones have
-// left no room: the counts have its number.
+// list prints the partitions for which choose returns true. It prints nothing if there are none or
+// an earlier list was truncated, in which case they appear only in the counts.
 func (l *partitionLists) list(title string, style term.Style, choose func(*model.Partition) bool) {
 	if l.cut {
 		return
@@ -65,7 +65,8 @@ func (l *partitionLists) list(title string, style term.Style, choose func(*model
 	l.cut = len(rows) < total
 }
 
-// count finds the topics with chosen partitions. deleting are those of the total whose topics are to be deleted.
+// count returns the topics that have partitions matching choose, the total number of those
+// partitions and how many of them are in topics queued for deletion.
 func (l *partitionLists) count(choose func(*model.Partition) bool) (topics []*model.Topic, total, deleting int) {
 	v := l.cluster.View()
 	for topic := range v.Topics() {
@@ -86,7 +87,8 @@ func (l *partitionLists) count(choose func(*model.Partition) bool) (topics []*mo
 	return topics, total, deleting
 }
 
-// table gives each row its reason. A terminal is too narrow for that, so there the rows are grouped by it.
+// table formats rows as a table with a column for the reason why each partition is not online. A
+// terminal is too narrow for that column, so there the rows are grouped by reason instead.
 func (l *partitionLists) table(rows []listedPartition, style term.Style) *term.Table {
 	titles := []string{"partition", "state", "leader", "isr", "replicas"}
 	if l.OnTerminal() {
@@ -133,7 +135,7 @@ var whyTexts = map[string]string{
 	state.TopicDeleting:           "the topic is being deleted",
 }
 
-// whyText is the answer of Why for people.
+// whyText converts the reasons returned by state.Cluster.Why to human-readable text.
 func whyText(why []string) string {
 	texts := make([]string, len(why))
 	for i, word := range why {

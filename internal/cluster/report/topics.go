@@ -14,7 +14,7 @@ import (
 	"kstate/model"
 )
 
-// TopicFilter selects topics and, in a description, partitions.
+// A TopicFilter selects the topics to list or describe and the partitions to include in a description.
 type TopicFilter struct {
 	Match           func(topic string) bool // nil for all
 	ExcludeInternal bool
@@ -38,7 +38,8 @@ func (f TopicFilter) byHealth() bool {
 	return f.Unavailable || f.UnderReplicated || f.UnderMinISR || f.AtMinISR
 }
 
-// partition accepts a partition if one of the conditions is true, like Kafka's tool.
+// partition reports whether p passes the filter. It must satisfy Where but, as in kafka-topics.sh,
+// only needs to match one of the health conditions.
 func (f TopicFilter) partition(topic state.TopicStatus, n int32, p *model.Partition) bool {
 	if f.Where != nil && !f.Where(query.Partition{Partition: p, Name: model.TP(topic.Name, n), Deleting: topic.Deleting, MinISR: f.MinISR}) {
 		return false
@@ -54,12 +55,13 @@ func (f TopicFilter) partition(topic state.TopicStatus, n int32, p *model.Partit
 	return f.Unavailable && p.State != model.OnlinePartition && !p.IsUnknown() || f.UnderReplicated && underReplicated(p)
 }
 
-// underReplicated includes partitions that are offline, like Kafka's tool.
+// underReplicated reports whether p is under-replicated. Like kafka-topics.sh, it also considers
+// offline partitions.
 func underReplicated(p *model.Partition) bool {
 	return p.Leadership == nil || len(p.Leadership.ISR) < len(p.SyncReplicas()) || p.IsUnderReplicated()
 }
 
-// TopicSummary is a topic in `kstate topics list`.
+// A TopicSummary describes a topic in the output of `kstate topics list`.
 type TopicSummary struct {
 	Topic             string `json:"topic"`
 	TopicID           string `json:"topic_id,omitempty"`
@@ -70,7 +72,7 @@ type TopicSummary struct {
 	Deleting          bool   `json:"deleting"`
 }
 
-// TopicList lists the topics that have a znode, by name.
+// TopicList returns the topics that have a znode and match f, sorted by name.
 func TopicList(s *state.Cluster, f TopicFilter) []TopicSummary {
 	list := []TopicSummary{}
 	for status := range s.Topics() {
@@ -101,7 +103,8 @@ func topicSummary(s *state.Cluster, status state.TopicStatus) TopicSummary {
 
 func hasAllPartitions(s *state.Cluster) bool { return !s.Pasted() || s.Config().Paste.Partitions }
 
-// configsOf is nil if a paste does not show the topic's settings.
+// configsOf returns a topic's config overrides, or nil if the cluster was read from pasted output
+// that omits them.
 func configsOf(s *state.Cluster, topic string) map[string]string {
 	if _, shown := s.Znode(model.TopicConfigPath(topic)); s.Pasted() && !shown {
 		return nil
@@ -109,7 +112,7 @@ func configsOf(s *state.Cluster, topic string) map[string]string {
 	return s.Configs(topic)
 }
 
-// WriteTopicListJSON writes {"topics": [...]}.
+// WriteTopicListJSON writes list to w in the form {"topics": [...]}.
 func WriteTopicListJSON(w io.Writer, list []TopicSummary) error {
 	o := &jsonStream{w: bufio.NewWriter(w)}
 	o.text(`{"topics": [`)
@@ -124,7 +127,7 @@ func WriteTopicListJSON(w io.Writer, list []TopicSummary) error {
 	return o.flush()
 }
 
-// WriteTopicList writes one name on each line, and marks the topics that are being deleted.
+// WriteTopicList writes one topic name per line, flagging topics that are marked for deletion or unreadable.
 func WriteTopicList(w io.Writer, list []TopicSummary) error {
 	out := bufio.NewWriter(w)
 	for _, t := range list {
@@ -140,8 +143,8 @@ func WriteTopicList(w io.Writer, list []TopicSummary) error {
 	return out.Flush()
 }
 
-// chosen yields the topics to describe: those that have a znode and match the filter. If
-// the filter selects partitions, the topic needs at least one.
+// chosen calls yield for each topic that has a znode and matches the filter. If the filter selects
+// partitions, topics with no matching partition are skipped.
 func (f TopicFilter) chosen(s *state.Cluster, yield func(state.TopicStatus, *model.Topic) bool) {
 	for status := range s.Topics() {
 		if !status.Exists || !f.topic(status.Name) || f.WithOverrides && len(s.Configs(status.Name)) == 0 {
@@ -166,9 +169,9 @@ func (f TopicFilter) anyPartition(status state.TopicStatus, t *model.Topic) bool
 	return false
 }
 
-// DescribeTopicsJSON writes {"topics": [...]}. Each topic has the fields of a topic list,
-// its settings, what blocks its deletion, and its partitions as in State. It returns the
-// number of topics.
+// DescribeTopicsJSON writes the topics that match f in the form {"topics": [...]} and returns how
+// many it wrote. Each entry has the topic's summary, its config, any deletion blockers and its
+// partitions, which use the same format as State.
 func DescribeTopicsJSON(w io.Writer, s *state.Cluster, f TopicFilter) (int, error) {
 	o := &jsonStream{w: bufio.NewWriterSize(w, 1<<16)}
 	o.text(`{"topics": [`)
@@ -225,9 +228,9 @@ func (o *jsonStream) topicHead(s *state.Cluster, status state.TopicStatus) {
 	}
 }
 
-// DescribeTopics writes topics in the format of kafka-topics --describe, with tabs between
-// the fields. It adds the state of each partition, and why it is not online. It returns the
-// number of topics.
+// DescribeTopics writes the topics that match f in the tab-separated format of kafka-topics
+// --describe and returns how many it wrote. It adds each partition's state and, if the partition is
+// not online, the reason.
 func DescribeTopics(w io.Writer, s *state.Cluster, f TopicFilter) (int, error) {
 	out := term.NewPrinter(w)
 	written, least := 0, s.MinISR()
@@ -274,7 +277,7 @@ func describeHead(s *state.Cluster, status state.TopicStatus) []term.Span {
 	return fields
 }
 
-// healthFields has the counts that are not zero.
+// healthFields returns an output field for each nonzero count in h.
 func healthFields(h model.Health) (fields []term.Span) {
 	for _, c := range []namedCount{{"Offline", h.Offline, term.Bad}, {"UnderReplicated", h.UnderReplicated, term.Warn},
 		{"UnderMinIsr", h.UnderMinISR, term.Bad}, {"NotPreferred", h.NotPreferred, term.Plain}} {
@@ -293,7 +296,8 @@ func joinConfigs(configs map[string]string) string {
 	return strings.Join(parts, ",")
 }
 
-// describePartition begins with an empty field, which indents the line.
+// describePartition returns the fields of a partition's line in a topic description. The first
+// field is empty to indent the line.
 func describePartition(s *state.Cluster, topic string, n int32, p *model.Partition) []term.Span {
 	leader, isr := term.Plain.Of("Leader: "+model.LeaderName(p.Leader())), term.Plain.Of("Isr: "+model.JoinIDs(p.ISR()))
 	condition := term.Good.Of("State: " + state.PartitionStateName(p))
