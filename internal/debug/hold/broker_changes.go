@@ -6,7 +6,8 @@ import (
 	"slices"
 )
 
-// brokerChange is how a broker's registration differs from the controller's memory.
+// A brokerChange describes how a broker's registration in ZooKeeper differs from the controller's
+// in-memory state.
 type brokerChange uint8
 
 const (
@@ -18,10 +19,12 @@ const (
 
 var brokerChangeWords = [...]string{wentDown: "is down", restarted: "has restarted", cameBack: "is back"}
 
-// brokerChanges has the brokers that are not unchanged.
+// brokerChanges maps broker IDs to their changes. Unchanged brokers are omitted.
 type brokerChanges map[int32]brokerChange
 
-// brokerChanges compares the news with the controller's memory. It is empty without news.
+// brokerChanges compares the broker registrations from the last ZooKeeper poll with the
+// controller's in-memory state and returns the differences. It returns nil if there are no polled
+// registrations.
 func (h *Hold) brokerChanges() brokerChanges {
 	if h.pollState.registered == nil {
 		return nil
@@ -45,7 +48,8 @@ func (h *Hold) brokerChanges() brokerChanges {
 	return changes
 }
 
-// find describes the first of these brokers that has changed in one of these ways. It returns "" if none has.
+// find returns a message such as "broker 4 is down" for the first of brokers whose change is listed
+// in ways, or "" if there is none.
 func (c brokerChanges) find(brokers []int32, ways ...brokerChange) string {
 	for _, id := range brokers {
 		if slices.Contains(ways, c[id]) {
@@ -55,10 +59,12 @@ func (c brokerChanges) find(brokers []int32, ways ...brokerChange) string {
 	return ""
 }
 
-// findLost is find for the brokers whose registration has ended.
+// findLost is like find, but matches brokers that have gone down or restarted.
 func (c brokerChanges) findLost(brokers ...int32) string { return c.find(brokers, wentDown, restarted) }
 
-// DescribeBrokerChange names the most urgent change of a broker with replicas that the controller has not handled.
+// DescribeBrokerChange returns a message about the most urgent broker change that the controller
+// has not handled yet. It considers only brokers that host replicas, and falls back to a generic
+// message if it finds no change.
 func (h *Hold) DescribeBrokerChange() string {
 	changes := h.brokerChanges()
 	isEmpty := func(id int32) bool { return h.engine.View().Hosts(id) == 0 }

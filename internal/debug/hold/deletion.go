@@ -10,7 +10,7 @@ import (
 
 // This file follows the deletions of topics, and describes what abandoning them puts back.
 
-// deletion is what has been done to a topic that is queued for deletion.
+// A deletion records the progress of a topic that is queued for deletion.
 type deletion struct {
 	inherited  bool   // an earlier controller may have begun it
 	forgotten  bool   // a broker has been told to forget it
@@ -45,7 +45,8 @@ func (h *Hold) trackDeletion(mark *model.Mark) {
 	}
 }
 
-// mayHaveBegun reports whether the states of a topic look as they do once its logs are being deleted.
+// mayHaveBegun reports whether t's partition states suggest that a controller has already started
+// deleting its logs.
 func mayHaveBegun(t *model.Topic) bool {
 	for _, p := range t.Partitions() {
 		if p.Leadership == nil { // the znodes of the states go after the logs
@@ -58,8 +59,9 @@ func mayHaveBegun(t *model.Topic) bool {
 	return false
 }
 
-// trackReplacedStates keeps the state that the first successful write of a deletion has replaced. Its replicas are still
-// in sync afterwards: the leader is not told of the smaller ISR, and can no longer write one itself.
+// trackReplacedStates saves each partition's leader and ISR from before a topic deletion first
+// overwrote them. The saved ISR remains valid because the leader is never notified of the smaller
+// ISR and can no longer write one itself.
 func (h *Hold) trackReplacedStates(call *model.Call, result model.Result) {
 	w := &h.work
 	for i := range result.Ops {
@@ -104,12 +106,14 @@ func (h *Hold) trackStoppedReplica(x model.StopReplicaEntry) {
 // topicsListed is how many topics the question before an abandonment names.
 const topicsListed = 12
 
-// unfinished leaves out the topics whose deletion is complete. A topic of such a name is another one.
+// unfinished returns the subset of topics whose deletion is still in progress. Once a deletion is
+// complete, a topic with the same name is a different topic.
 func (h *Hold) unfinished(topics []string) []string {
 	return slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return h.deletions[topic] == nil })
 }
 
-// describeDeletions describes the deletion of those topics that exist and are not stepped. It is nil if there are none.
+// describeDeletions describes the deletion of the given topics, skipping unknown topics and stepped
+// deletions (see describeStepped). It returns nil if no topics remain.
 func (h *Hold) describeDeletions(topics []string) *description {
 	memory := h.engine.View()
 	var kept, erased []string
@@ -135,7 +139,7 @@ func (h *Hold) describeDeletions(topics []string) *description {
 	return h.describeKept(kept)
 }
 
-// describeKept describes the deletion of topics that still have all their logs.
+// describeKept describes the deletion of topics whose logs are still intact, including how to abandon it.
 func (h *Hold) describeKept(kept []string) *description {
 	memory := h.engine.View()
 	r := newDescription(h.deletionRequestOf(kept))
@@ -162,12 +166,14 @@ func (h *Hold) describeKept(kept []string) *description {
 	return r
 }
 
-// deletionOf never returns nil.
+// deletionOf returns the progress of topic's deletion, or an empty deletion if none is being
+// tracked. It never returns nil.
 func (h *Hold) deletionOf(topic string) *deletion { return cmp.Or(h.deletions[topic], &deletion{}) }
 
-// describeRescue adds what cannot be put back once the brokers have heard of a deletion.
-// Kafka: GroupCoordinator.onPartitionsDeleted, TransactionMarkerChannelManager.addTxnMarkersToBrokerQueue,
-// RemoteLogManager.stopPartitions.
+// describeRescue adds warnings to r about the effects of a topic deletion that can't be undone once
+// the brokers have been notified, such as the loss of committed offsets.
+// Kafka: GroupCoordinator.onPartitionsDeleted,
+// TransactionMarkerChannelManager.addTxnMarkersToBrokerQueue, RemoteLogManager.stopPartitions.
 func (h *Hold) describeRescue(r *description) {
 	isInherited := func(topic string) bool { return h.deletionOf(topic).inherited }
 	isUntold := func(topic string) bool { return !h.deletionOf(topic).forgotten }

@@ -7,14 +7,15 @@ import (
 	"kstate/model"
 )
 
-// departures are the brokers that have gone, back or not, since the controller last completed a BrokerChange event or a
-// failover. They are in the order in which they went, which that event cannot see, and a new controller cannot either.
+// departures tracks the brokers that have gone down since the controller last completed a
+// BrokerChange event or a failover, including any that have come back. It preserves the order in
+// which they went down, which neither a BrokerChange event nor a new controller can determine.
 type departures struct {
 	linked map[int32]int64 // the epochs of the brokers to which the controller has a channel, unless they have gone
 	gone   []departure
 }
 
-// departure is the end of one registration of a broker.
+// A departure records that a broker's registration with a given epoch has ended.
 type departure struct {
 	broker     int32
 	epoch      int64
@@ -24,7 +25,8 @@ type departure struct {
 func (d *departures) link(b model.Broker) { d.linked[b.ID] = b.Epoch }
 func (d *departures) unlink(broker int32) { delete(d.linked, broker) }
 
-// add notes that a broker has gone. It ignores one that the controller has told nothing, or that has gone already.
+// add records that broker has gone down. It does nothing if the controller has no channel to the
+// broker or the departure is already recorded.
 func (d *departures) add(broker int32, duringHold bool) {
 	if epoch, linked := d.linked[broker]; linked {
 		d.gone = append(d.gone, departure{broker, epoch, duringHold})
@@ -32,7 +34,9 @@ func (d *departures) add(broker int32, duringHold bool) {
 	}
 }
 
-// compare finds the departures that no watch has reported: the controller sets a new broker's watch last of all.
+// compare records a departure for each connected broker whose epoch no longer matches registered.
+// Watches can miss these departures because setting a new broker's watch is the last thing the
+// controller does.
 func (d *departures) compare(registered map[int32]int64, duringHold bool) {
 	for _, broker := range slices.Sorted(maps.Keys(d.linked)) {
 		if registered[broker] != d.linked[broker] {
@@ -41,7 +45,8 @@ func (d *departures) compare(registered map[int32]int64, duringHold bool) {
 	}
 }
 
-// forgetHandled keeps the registrations that the controller still believes in, after an event that it has completed.
+// forgetHandled removes the departures that the controller has handled, keeping those whose broker
+// epoch is still in its in-memory state. It is called after each completed event.
 func (d *departures) forgetHandled(memory *model.View) {
 	d.gone = slices.DeleteFunc(d.gone, func(x departure) bool {
 		known := memory.Broker(x.broker)
@@ -49,7 +54,8 @@ func (d *departures) forgetHandled(memory *model.View) {
 	})
 }
 
-// Gone lists the brokers that a drop would take out of the ISRs, each at the place where it first went.
+// Gone returns the brokers that would be removed from the ISRs if the pending step were dropped, in
+// the order in which they first went down.
 func (h *Hold) Gone() (brokers []int32) {
 	for _, x := range h.departures.gone {
 		if !slices.Contains(brokers, x.broker) {
@@ -59,8 +65,8 @@ func (h *Hold) Gone() (brokers []int32) {
 	return brokers
 }
 
-// DeadBroker returns a broker that has died during this hold and has replicas, also if a step has only just given it
-// one. It returns model.NoBroker if there is none.
+// DeadBroker returns a broker that died during the current pause or slow motion and hosts replicas, or
+// model.NoBroker if there is none. A replica counts even if it was assigned after the broker died.
 func (h *Hold) DeadBroker() int32 {
 	for i := range h.departures.gone {
 		x := &h.departures.gone[i]
@@ -78,8 +84,9 @@ func (h *Hold) DeadBroker() int32 {
 	return model.NoBroker
 }
 
-// MustNotHold reports whether a failover on a real cluster has yet to connect to the brokers. If one restarted during a
-// pause before that, nobody would notice, and it would stay in the ISRs even without the end of its log.
+// MustNotHold reports whether the controller must not pause because it is failing over on a real
+// cluster and has not yet connected to the brokers. A broker restart during such a pause would go
+// unnoticed, so the broker would stay in the ISRs even if it had lost the end of its log.
 func (h *Hold) MustNotHold() bool {
 	_, links := h.engine.At().(*model.Link)
 	return h.opt.Protects && h.isFailingOver() && (links || !h.work.linked)

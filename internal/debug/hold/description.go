@@ -13,7 +13,8 @@ const nothingDone = "Nothing has been written or sent yet."
 
 const toldYes = "A client has already been told that its request succeeded."
 
-// description says how far a request has come. It is a model.HeldRequest, with what the screen does not need.
+// A description records how far a request has progressed and how to abandon it. It extends
+// model.HeldRequest with fields that the UI doesn't need.
 type description struct {
 	model.HeldRequest
 	of         *request
@@ -33,7 +34,7 @@ func tooLate(r *request, what, why string) *description {
 	return d
 }
 
-// shown accepts nil.
+// shown returns the part of d that the UI displays, or nil if d is nil.
 func (d *description) shown() *model.HeldRequest {
 	if d == nil {
 		return nil
@@ -46,7 +47,7 @@ func (d *description) noteAccepted() {
 	d.Done += " " + toldYes
 }
 
-// described is the result of the last describe.
+// described caches the result of the last call to describe.
 type described struct {
 	basis   descriptionBasis
 	held    *description           // may be nil
@@ -55,7 +56,8 @@ type described struct {
 	delayed string                 // see DelayedRequest
 }
 
-// descriptionBasis has all that a description depends on. The znodes may be a moment behind the controller.
+// A descriptionBasis is the cache key for Hold.describe. It includes the state of the request
+// znodes because they may lag slightly behind the controller.
 type descriptionBasis struct {
 	revision  int
 	markers   int
@@ -63,10 +65,12 @@ type descriptionBasis struct {
 	reassigns bool
 }
 
-// Request returns the request that the controller is working on or about to begin, or nil.
+// Request returns the election, deletion or reassignment that the controller is working on or about
+// to start, or nil if there is none.
 func (h *Hold) Request() *model.HeldRequest { return h.describe().held.shown() }
 
-// Requests returns Request and Stepped as of one moment, so that they can be compared.
+// Requests returns the results of Request and Stepped from a single snapshot, so that the caller
+// can compare them.
 func (h *Hold) Requests() (held, stepped *model.HeldRequest) {
 	found := h.describe()
 	return found.held.shown(), found.stepped.shown()
@@ -87,7 +91,8 @@ func (h *Hold) describe() *described {
 	return &h.described
 }
 
-// describeHeld returns nil if the controller has no request, or if the stepped deletions come first.
+// describeHeld describes the request that the controller is working on or about to start. It
+// returns nil if there is none, or if the operator's stepped deletions are next in the queue.
 func (h *Hold) describeHeld() *description {
 	w := &h.work
 	if w.deleting != nil && w.choices == nil { // an event resumes deletions after its elections
@@ -110,7 +115,8 @@ func (h *Hold) describeHeld() *description {
 	return nil
 }
 
-// describeEvent describes the request of an event that has not begun to delete anything. It may be nil.
+// describeEvent describes the request behind q, an event that has not started deleting any topics.
+// It returns nil if q has no request to describe.
 func (h *Hold) describeEvent(q model.QueuedEvent) *description {
 	r := h.requestOf(q)
 	isCurrent := q.Seq == h.engine.EventSeq()

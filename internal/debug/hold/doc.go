@@ -1,24 +1,31 @@
-// Package hold decides what becomes of a step that the operator holds back, by a pause or by slow motion.
+// Package hold decides whether the controller's pending step is taken or dropped after the operator
+// has held it back with a pause or slow motion.
 //
-// A held step is a proposal, made from what the controller knew when it stopped. Kafka's controller may die before any
-// step, so a step can always be dropped: the term ends without it, and a new one begins. A Hold knows which request the
-// controller is working on, what has changed since, and what the new term has to take back. In control mode:
+// A held step is based on what the controller knew when it stopped, so it can become outdated.
+// Because Kafka's controller may crash before any step, it is always legal to drop the step, which
+// means ending the controller epoch without it and starting a new one. A Hold tracks the request
+// that the controller is working on, the changes in the cluster since it stopped, and the work that
+// the new epoch must undo. In control mode, the result depends on how the hold ends:
 //
 //	the hold ends by              a current step                    an outdated step
-//	a key                         is taken                          is shown; model.DropStep then drops it
+//	a keypress                    is taken                          is shown; model.DropStep then drops it
 //	the timer, a broker's death   is taken, unless it is a          is dropped
 //	                              requested election that can
 //	                              lose records
 //	quitting, losing the role     is dropped                        is dropped
 //
-// While a deletion is stepped (stepped.go), every ending but a key is a drop, and every drop abandons that deletion.
+// A topic deletion that the operator requests during a pause is called stepped (see stepped.go).
+// While there is one, ending the hold by anything but a keypress drops the step, and every drop
+// abandons the deletion.
 //
-// The lab takes every step, as Kafka would, unless the operator drops it.
+// In the lab, every step is taken, as it would be in Kafka, unless the operator drops it.
 //
-// A Hold does no I/O, and never changes the engine. Duties of the caller:
-//   - Use it from the goroutine that owns the engine.
-//   - Report every input with Input, and every step of an event with Take, also while nothing is held.
-//   - Carry out what NextPoll returns, and give it to FinishPoll.
-//   - Ask MustNotHold, NeedsKeypress and Judge before each step. Once IsDropDue, give the engine the input of BeginDrop.
-//   - Call BeginDrop, Judge and Outdated only while no step of an event waits for its result.
+// A Hold does no I/O. It changes the engine only in Take, which calls Engine.Settle. The caller must:
+//   - Use the Hold only from the goroutine that owns the engine.
+//   - Pass every input to Input and every step of an event to Take, even while the controller is
+//     running freely.
+//   - Run each Poll that NextPoll returns and then pass it to FinishPoll.
+//   - Check MustNotHold, NeedsKeypress and Judge before each step. Once IsDropDue reports true,
+//     call BeginDrop and give the Drop's Input to the engine.
+//   - Call BeginDrop, Judge and Outdated only while no step of an event is waiting for its result.
 package hold

@@ -11,7 +11,7 @@ import (
 
 // This file has the decisions of the table in the package's comment.
 
-// Exit is the way in which a hold ends.
+// An Exit identifies what ended a pause or slow motion.
 type Exit uint8
 
 // The ways in which a hold ends.
@@ -22,7 +22,7 @@ const (
 	ByLosingRole
 )
 
-// Drop is a step that is dropped.
+// A Drop describes a decision to discard the pending step by ending the controller epoch without taking it.
 type Drop struct {
 	Input   model.StepDropped  // for the engine
 	Request *model.HeldRequest // may be nil
@@ -37,19 +37,21 @@ type Drop struct {
 	marked    []string       // the topics of Input.Withdraw whose markers are not known to be gone
 }
 
-// IsAbandonment reports whether a request is withdrawn.
+// IsAbandonment reports whether the drop also withdraws a request, such as a topic deletion.
 func (d *Drop) IsAbandonment() bool { return d.abandoned != nil }
 
-// AbandonsOnlyDeletions reports whether every election and reassignment stands.
+// AbandonsOnlyDeletions reports whether the drop abandons nothing other than topic deletions. It is
+// also true if the drop abandons nothing at all.
 func (d *Drop) AbandonsOnlyDeletions() bool {
 	return !d.command.Abandon || d.request.of.is(deletionRequest)
 }
 
-// IsByKeypress reports whether the operator has asked for the drop, and so sees its outcome.
+// IsByKeypress reports whether the operator requested the drop and is therefore present to see its outcome.
 func (d *Drop) IsByKeypress() bool { return d.exit == ByKeypress }
 
-// Release decides about the held step when a hold ends. The caller then lets the controller run. The steps that are not
-// dropped here still have to pass Judge.
+// Release ends a pause or slow motion and decides, based on how it ended, whether the pending step
+// must be dropped. The caller should then let the controller run. Steps that are not dropped here
+// must still be checked with Judge.
 func (h *Hold) Release(by Exit) {
 	isBehind := h.opt.IsHeld() || h.isWatching()
 	h.revision++ // a topic's setting changes without an input
@@ -73,8 +75,8 @@ func (h *Hold) Release(by Exit) {
 	}
 }
 
-// awaitsLossyElection reports whether the controller has been asked, or is about to be asked, for an election that can
-// lose records, and has not written it yet.
+// awaitsLossyElection reports whether an election that can lose records has been requested, or is
+// about to be, and has not yet been written to ZooKeeper.
 func (h *Hold) awaitsLossyElection() bool {
 	if h.opt.ElectsUncleanly != nil && h.opt.ElectsUncleanly() {
 		return true
@@ -82,23 +84,24 @@ func (h *Hold) awaitsLossyElection() bool {
 	return h.describe().lossy != nil
 }
 
-// DropsUnattended reports whether the held step is dropped if the hold ends without the operator.
+// DropsUnattended reports whether the pending step will be dropped if the pause ends automatically.
 func (h *Hold) DropsUnattended() bool {
 	return h.HasStepped() || h.Outdated() != nil || h.awaitsLossyElection()
 }
 
-// Verdict says what happens to the next step.
+// A Verdict tells the caller of Judge whether the next step may be taken.
 type Verdict uint8
 
 // The verdicts of Judge.
 const (
 	Proceed Verdict = iota // it may be taken
-	Wait                   // for a look, or for a drop that is due
+	Wait                   // for a poll, or for a drop that is due
 	Stop                   // it is outdated, and the operator is there to see that
 )
 
-// Judge decides whether the next step may be taken now. From a change during a hold until the controller has caught up,
-// a step waits for a look at ZooKeeper, and is not taken if it is outdated.
+// Judge decides whether the next step may be taken now. If the cluster may have changed during a
+// pause, steps must wait for a fresh ZooKeeper poll and are not taken if they are outdated. This
+// lasts until the controller has caught up with the change.
 func (h *Hold) Judge() Verdict {
 	switch {
 	case h.due != nil:
@@ -123,7 +126,8 @@ func (h *Hold) Judge() Verdict {
 	return Stop
 }
 
-// Ask makes the operator's drop due, or returns why that is not possible.
+// Ask schedules the drop that the operator requested with c. It returns an error if there is no
+// reason to drop the step or no request that can still be abandoned.
 func (h *Hold) Ask(c model.DropStep) error {
 	r := h.Request()
 	switch {
@@ -138,13 +142,16 @@ func (h *Hold) Ask(c model.DropStep) error {
 	return nil
 }
 
-// IsDropDue reports whether the caller must call BeginDrop as soon as no step is in flight.
+// IsDropDue reports whether a drop is scheduled. If so, the caller must call BeginDrop as soon as
+// no step is in flight.
 func (h *Hold) IsDropDue() bool { return h.due != nil }
 
-// IsDropping reports whether a step has been dropped, and the term after it has not begun yet.
+// IsDropping reports whether a drop is in progress, meaning that a step has been dropped but the
+// next controller epoch has not yet started.
 func (h *Hold) IsDropping() bool { return h.dropped != nil }
 
-// BeginDrop returns the drop that is due, with all that the new term has to do about it.
+// BeginDrop starts the scheduled drop and returns it. The Drop's Input, which the caller must pass
+// to the engine, lists everything that the new controller epoch has to undo.
 func (h *Hold) BeginDrop() *Drop {
 	d := h.prepare(*h.due)
 	h.revision++
@@ -158,7 +165,7 @@ func (h *Hold) BeginDrop() *Drop {
 	return d
 }
 
-// prepare completes a drop of which only the exit and the command are set.
+// prepare returns a fully populated copy of d, which must have only its exit and command fields set.
 func (h *Hold) prepare(d Drop) *Drop {
 	found := h.describe()
 	d.request = found.held
@@ -197,8 +204,8 @@ func (h *Hold) prepare(d Drop) *Drop {
 	return &d
 }
 
-// findSpared returns the IDs of the clients' elections and reassignments that ask neither for something that is
-// abandoned, nor for a partition that could lose records.
+// findSpared returns the IDs of the pending client elections and reassignments that a drop should not reject.
+// A request is spared unless it repeats an abandoned request or involves a partition in lossy.
 func (h *Hold) findSpared(abandoned []*description, lossy []model.TopicPartition) (ids []uint64) {
 	waiting := h.engine.Unanswered()
 	for _, q := range h.Events() {
@@ -215,7 +222,8 @@ func (h *Hold) findSpared(abandoned []*description, lossy []model.TopicPartition
 	return ids
 }
 
-// withdrawTakenBack ends the deletions whose markers somebody else has removed, so that their clients do not wait on.
+// withdrawTakenBack extends the drop's input to withdraw the deletions whose marker znodes were
+// removed externally, so that their clients are rejected instead of left waiting.
 func (h *Hold) withdrawTakenBack(in *model.StepDropped) {
 	revoked := h.brokenPreconditions()
 	for _, topic := range h.work.deleting {
@@ -243,5 +251,5 @@ func (h *Hold) reasonFor(d *Drop) string {
 	return "an election that can lose records needs your confirmation"
 }
 
-// Explain says why a step is outdated, as a clause.
+// Explain returns the reason why a step is outdated, phrased as a clause for use in a longer message.
 func Explain(o *model.Outdated) string { return o.Change + ", and taking the step would " + o.Cost }

@@ -7,14 +7,15 @@ import (
 	"kstate/model"
 )
 
-// isUndecidedElection reports whether a request, which may be nil, is an election that has not chosen a leader yet.
+// isUndecidedElection reports whether r is an election that has not chosen any leaders yet. r may be nil.
 func (h *Hold) isUndecidedElection(r *request) bool {
 	_, isOver := h.engine.At().(*model.End)
 	isDecided := h.work.choices != nil || h.work.elected || isOver
 	return r.is(electionRequest) && (r.event != h.engine.EventSeq() || !isDecided)
 }
 
-// electionFor returns a copy of an event's request if that is an election, and otherwise one that nobody has asked for.
+// electionFor returns a copy of asked if it is an election request. Otherwise it returns a new
+// request that stands for an election started by the controller itself.
 func electionFor(asked *request) *request {
 	if asked.is(electionRequest) {
 		return new(*asked)
@@ -22,8 +23,9 @@ func electionFor(asked *request) *request {
 	return &request{kind: electionRequest}
 }
 
-// findLossyElections returns the partitions for which the controller has been asked for an election that can lose
-// records, or for a reassignment that leads to one, and has not written that yet.
+// findLossyElections returns the partitions that could lose records through a requested election,
+// or through an election that a requested reassignment would trigger. It covers only requests that
+// have not yet been written to ZooKeeper.
 func (h *Hold) findLossyElections() (partitions []model.TopicPartition) {
 	for _, q := range h.Events() {
 		r := h.requestOf(q)
@@ -55,8 +57,9 @@ func (h *Hold) uncleanChoices() (partitions []model.TopicPartition) {
 	return partitions
 }
 
-// invitesUncleanElection reports whether a reassignment adds an empty replica to a partition that has no replica in
-// sync, and whose topic lets the controller elect any.
+// invitesUncleanElection reports whether a reassignment could get an empty replica elected as
+// leader. This happens if it adds a replica to a partition that has no live in-sync replica and
+// whose topic allows unclean elections.
 func (h *Hold) invitesUncleanElection(to model.ReassignmentTarget) bool {
 	p := h.engine.View().Partition(to.TopicPartition)
 	if p == nil || p.Assignment == nil { // a client can ask for any partition
@@ -67,7 +70,8 @@ func (h *Hold) invitesUncleanElection(to model.ReassignmentTarget) bool {
 	return adds && !hasReplicaInSync && h.allowsUnclean(h.znode(model.TopicConfigPath(to.Topic)))
 }
 
-// describeChoices describes an election whose leaders have been chosen, in an event that may have another purpose.
+// describeChoices describes an election whose leaders have been chosen but not yet written. asked
+// is the current event's request, which may be nil or something other than an election.
 func (h *Hold) describeChoices(asked *request) *description {
 	e := electionFor(asked)
 	requested := e.origin != fromController
@@ -89,7 +93,8 @@ func (h *Hold) describeChoices(asked *request) *description {
 	return r
 }
 
-// describeElection describes one that has not been written. unclean are the partitions that can lose records.
+// describeElection describes an election that has not yet been written to ZooKeeper. unclean lists
+// the partitions that could lose records.
 func (h *Hold) describeElection(e *request, unclean []model.TopicPartition) *description {
 	r := newDescription(e)
 	r.partitions = e.partitions
@@ -114,7 +119,9 @@ func (h *Hold) describeElection(e *request, unclean []model.TopicPartition) *des
 	return r
 }
 
-// offerToForbidUnclean gives a request a prevention if the new term would elect uncleanly for some partitions.
+// offerToForbidUnclean adds to r the option of disabling unclean elections for the given
+// partitions' topics. It skips topics that already disallow them, since the next controller epoch
+// would not elect uncleanly there.
 func (h *Hold) offerToForbidUnclean(r *description, partitions []model.TopicPartition) {
 	for _, topic := range topicsOf(partitions) {
 		if h.allowsUnclean(h.znode(model.TopicConfigPath(topic))) {

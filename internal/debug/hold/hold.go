@@ -24,7 +24,8 @@ type Options struct {
 	ElectsUncleanly func() bool
 }
 
-// Hold follows one controller. The package's comment says what for.
+// A Hold tracks one controller's work and decides whether its pending step is still safe to take
+// after a pause. See the package documentation for the caller's responsibilities.
 type Hold struct {
 	opt    Options
 	engine *engine.Engine
@@ -60,7 +61,7 @@ type Hold struct {
 	described described
 }
 
-// New returns the Hold of a controller that has not started.
+// New returns a Hold for a controller that has not started yet.
 func New(opt Options) *Hold {
 	return &Hold{
 		opt:        opt,
@@ -72,7 +73,9 @@ func New(opt Options) *Hold {
 	}
 }
 
-// Adopt is for a controller that is a copy of a running one. begun is its memory when its current event began.
+// Adopt initializes h for a controller that was forked from a running one. begun is the
+// controller's in-memory state at the start of its current event, and linked lists the brokers to
+// which it has a channel.
 func (h *Hold) Adopt(begun *model.View, linked []model.Broker) {
 	h.revision++
 	if current := h.engine.Current(); current != nil {
@@ -89,10 +92,11 @@ func (h *Hold) Adopt(begun *model.View, linked []model.Broker) {
 	}
 }
 
-// Begun returns the controller's memory when its current event began, or nil between events.
+// Begun returns the controller's in-memory state as of the start of the current event, or nil
+// between events.
 func (h *Hold) Begun() *model.View { return h.work.begun }
 
-// Input looks at an input before the engine gets it.
+// Input updates h for a controller input. It must be called before the input is passed to the engine.
 func (h *Hold) Input(in model.Input) {
 	h.revision++
 	switch in := in.(type) {
@@ -115,8 +119,8 @@ func (h *Hold) Input(in model.Input) {
 	}
 }
 
-// Take gives the engine the result of an event's step. It returns what to tell the operator if that step ends the term
-// of a drop, and otherwise nil.
+// Take records a step of the current event and passes its result to the engine. If the step
+// completes a drop, Take returns the outcome to show to the operator. Otherwise it returns nil.
 func (h *Hold) Take(step model.Step, result model.Result) *Outcome {
 	defer h.forgetLostTerm()
 	h.revision++
@@ -138,7 +142,9 @@ func (h *Hold) Take(step model.Step, result model.Result) *Outcome {
 	return h.finishDrop(end, wasActive)
 }
 
-// trackBrokers follows what the controller itself learns of the brokers. A look that is under way may know less.
+// trackBrokers tracks the steps in which the controller reads the broker list or opens or closes a
+// broker channel. These steps invalidate any poll in progress, which may have seen older data than
+// the controller.
 func (h *Hold) trackBrokers(step model.Step) {
 	switch step := step.(type) {
 	case *model.Call:
@@ -158,7 +164,7 @@ func (h *Hold) trackBrokers(step model.Step) {
 	}
 }
 
-// eventEnded forgets what the controller has finished with.
+// eventEnded discards the tracking state that is no longer needed once the controller has completed event.
 func (h *Hold) eventEnded(event model.Event) {
 	if len(h.departures.gone) > 0 {
 		h.departures.forgetHandled(h.engine.View())
@@ -173,8 +179,10 @@ func (h *Hold) eventEnded(event model.Event) {
 	}
 }
 
-// forgetLostTerm discards what another controller may carry on. It runs after every step, because one event can both
-// resign and win the next election. A drop hands the role straight to kstate's next term, so nothing is discarded then.
+// forgetLostTerm discards the tracked deletions and operator requests once kstate is no longer the
+// controller, since another controller may continue them. It runs after every step because a single
+// event can both resign and win the next election. Nothing is discarded during a drop, which passes
+// the role directly to kstate's next epoch.
 func (h *Hold) forgetLostTerm() {
 	if !h.engine.IsActive() && !h.IsDropping() {
 		clear(h.deletions)
@@ -183,7 +191,7 @@ func (h *Hold) forgetLostTerm() {
 	}
 }
 
-// Events returns the current event, if there is one, and then the queued ones.
+// Events returns the controller's current event, if any, followed by the queued events.
 func (h *Hold) Events() []model.QueuedEvent {
 	events, _ := h.engine.Queue(math.MaxInt)
 	if current := h.engine.Current(); current != nil {
@@ -197,7 +205,8 @@ func isBrokerChange(q model.QueuedEvent) bool {
 	return ok
 }
 
-// tree returns the cluster's znodes. It is empty if they are not known, as without a screen.
+// tree returns the cluster's znodes. It returns an empty tree if they are unknown, for example when
+// kstate runs without the dashboard.
 func (h *Hold) tree() *znodes.Tree {
 	if h.opt.Znodes != nil {
 		if t, ok := h.opt.Znodes().(*znodes.Tree); ok {
@@ -209,7 +218,8 @@ func (h *Hold) tree() *znodes.Tree {
 
 func (h *Hold) znode(path string) model.Znode { return h.tree().Znode(path) }
 
-// Children returns a znode for the sake of its children. It has none if it is not known.
+// Children returns the znode at path so that the caller can list or count its children. It returns
+// an empty node if the znode is missing or unknown.
 func (h *Hold) Children(path string) *znodes.Node {
 	return cmp.Or(h.tree().Find(path), &znodes.Node{})
 }
@@ -217,7 +227,8 @@ func (h *Hold) Children(path string) *znodes.Node {
 // namesShown is how many partitions or topics a message names.
 const namesShown = 2
 
-// nameFew names one or two things, and counts more.
+// nameFew formats list for a message. It spells out up to two items, and otherwise returns a count
+// with thing as the noun, such as "5 topics".
 func nameFew[T any](list []T, thing string) string {
 	if len(list) > namesShown {
 		return model.Plural(len(list), thing)

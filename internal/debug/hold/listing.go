@@ -5,8 +5,10 @@ import (
 	"kstate/model"
 )
 
-// ListReassignments answers in place of a held controller. It returns nil if the request must wait for the controller,
-// because the answer might lack a reassignment: kafka-reassign-partitions --verify would then remove its throttles.
+// ListReassignments responds to request on behalf of a paused or slowed controller. It returns nil
+// if the request must go to the controller instead, in particular when the response might omit a
+// reassignment. An incomplete response would make kafka-reassign-partitions --verify remove that
+// reassignment's throttles.
 // Kafka: KafkaController.processListPartitionReassignments.
 func (h *Hold) ListReassignments(request *model.ListPartitionReassignments) *model.ListPartitionReassignmentsResponse {
 	memory := h.engine.View()

@@ -10,7 +10,7 @@ import (
 
 // This file describes reassignments, and what it takes to abandon them.
 
-// move is the reassignment of one partition.
+// A move is the reassignment of a single partition.
 type move struct {
 	model.TopicPartition
 	target []int32
@@ -19,7 +19,7 @@ type move struct {
 	replaces model.ReplicaAssignment
 }
 
-// moveOf returns nil unless a request, which may be nil, moves a partition.
+// moveOf returns r's reassignment of tp, or nil if r is nil or does not reassign tp.
 func (r *request) moveOf(tp model.TopicPartition) *move {
 	if r == nil {
 		return nil
@@ -31,7 +31,8 @@ func (r *request) moveOf(tp model.TopicPartition) *move {
 	return &r.moves[i]
 }
 
-// withMoves makes a request the reassignment to some targets. It returns nil if none of their partitions exists.
+// withMoves returns a copy of r that reassigns partitions to the given targets. It skips
+// cancellations and unknown partitions, and returns nil if no targets remain.
 func (h *Hold) withMoves(r request, targets []model.ReassignmentTarget) *request {
 	memory := h.engine.View()
 	for _, to := range targets {
@@ -46,7 +47,8 @@ func (h *Hold) withMoves(r request, targets []model.ReassignmentTarget) *request
 	return &r
 }
 
-// addMove lets a move continue that of the last request if it has the same target, as a client's second copy has.
+// addMove adds m to r unless its partition is unknown. If m repeats the previous request's target, as a
+// client's retry does, it is treated as a continuation of that request and keeps the original assignment.
 func (h *Hold) addMove(r *request, m move) {
 	if len(m.replaces.Origin()) == 0 {
 		return
@@ -62,7 +64,8 @@ func (h *Hold) addMove(r *request, m move) {
 	r.partitions = append(r.partitions, m.TopicPartition)
 }
 
-// completedMoves returns the reassignments that the current event completes. The request has no kind if there are none.
+// completedMoves returns a request containing the reassignments that the current event is
+// completing. If there are none, the request's kind is zero.
 func (h *Hold) completedMoves() *request {
 	r := &request{}
 	if h.work.begun == nil {
@@ -84,7 +87,8 @@ func (h *Hold) completedMoves() *request {
 	return r
 }
 
-// describeMoves returns nil if the event of a reassignment is over, and none of its partitions is being moved.
+// describeMoves describes the progress of a reassignment request and how to abandon it. It returns
+// nil if none of the request's partitions is being reassigned or waiting to be.
 func (h *Hold) describeMoves(asked *request) *description {
 	memory := h.engine.View()
 	begun := cmp.Or(h.work.begun, memory)
@@ -140,8 +144,8 @@ func (h *Hold) describeMoves(asked *request) *description {
 	return r
 }
 
-// offlineAmong returns the partitions that are being moved and have no replica in sync. A new term would find their added
-// replicas, which are empty, before it has removed them.
+// offlineAmong returns the partitions in moves that are gaining replicas but have no live in-sync replica. A
+// new controller epoch could elect one of the added replicas, which are empty, before it removes them.
 func (h *Hold) offlineAmong(moves []model.ReassignmentTarget) (partitions []model.TopicPartition) {
 	for _, move := range moves {
 		p := h.engine.View().Partition(move.TopicPartition)
@@ -152,7 +156,9 @@ func (h *Hold) offlineAmong(moves []model.ReassignmentTarget) (partitions []mode
 	return partitions
 }
 
-// wordMoves says what has been done for the reassignments that can be abandoned, and what they return to.
+// wordMoves fills in r's messages for reassignments that can still be abandoned, describing the
+// progress so far and the result of abandoning them. written indicates whether any new assignment
+// is already in ZooKeeper.
 func wordMoves(r *description, written bool) {
 	r.What = "the reassignment of " + nameFew(r.partitions, "partition")
 	if !written {
@@ -169,8 +175,8 @@ func wordMoves(r *description, written bool) {
 	}
 }
 
-// pastCancelling returns why a partition cannot go back to its original replicas, or "" if it can. isComplete says
-// that an earlier event has finished the move.
+// pastCancelling returns the reason why m's partition can no longer revert to its original replicas, or "" if
+// it still can. isComplete indicates that an earlier event finished the reassignment.
 func (h *Hold) pastCancelling(m move, isComplete bool) string {
 	tp := m.TopicPartition
 	memory := h.engine.View()

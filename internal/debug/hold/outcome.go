@@ -13,7 +13,7 @@ import (
 
 // This file tells the operator the result of a drop: what the cluster has returned to, and what could not be put back.
 
-// Outcome is how the term of a dropped step has ended.
+// An Outcome describes the result of dropping a step, including the message to show to the operator.
 type Outcome struct {
 	Drop *Drop
 	Err  error // why the drop's writes may not have been made; nil if they have
@@ -26,12 +26,14 @@ type Outcome struct {
 
 var errRoleLost = errors.New("kstate has lost the controller role")
 
-// String says what is dropped and why, and whether a request is gone with it.
+// String returns a message that explains why the step was dropped and mentions any request that was
+// discarded with it.
 func (d *Drop) String() string {
 	return sentences("the step was dropped: "+d.Input.Why, d.describeLostRequest())
 }
 
-// describeLostRequest is empty unless the held request ends with the term, although nobody has abandoned it.
+// describeLostRequest returns a message if the drop discards a request that existed only in memory
+// and that the operator did not abandon. Otherwise it returns "".
 func (d *Drop) describeLostRequest() string {
 	r := d.request
 	if r == nil || !r.InMemory || d.command.Abandon {
@@ -44,7 +46,8 @@ func (d *Drop) describeLostRequest() string {
 	return "The request for " + r.What + " was discarded"
 }
 
-// Unfinished returns what is known of a drop that still waits for ZooKeeper, or nil if there is none.
+// Unfinished returns a provisional outcome, with why as its error, for a drop that is scheduled or
+// still waiting for ZooKeeper. It returns nil if there is no such drop.
 func (h *Hold) Unfinished(why error) *Outcome {
 	switch {
 	case h.dropped != nil:
@@ -55,8 +58,8 @@ func (h *Hold) Unfinished(why error) *Outcome {
 	return nil
 }
 
-// finishDrop returns nil unless an event has ended the term of a dropped step. wasActive says that kstate was the
-// controller when that event began.
+// finishDrop returns the outcome of the drop in progress if the event that just ended has completed it, and
+// nil otherwise. wasActive indicates whether kstate was the controller when the event started.
 func (h *Hold) finishDrop(end *model.End, wasActive bool) *Outcome {
 	d := h.dropped
 	if d == nil {
@@ -84,7 +87,8 @@ func (h *Hold) finishDrop(end *model.End, wasActive bool) *Outcome {
 	return d.outcome(end.Err)
 }
 
-// outcome takes the reason why the drop's writes may not have been made, or nil.
+// outcome builds the Outcome for d. failure is the reason why the drop's ZooKeeper writes may not
+// have been applied, or nil if they succeeded.
 func (d *Drop) outcome(failure error) *Outcome {
 	o := &Outcome{Drop: d, Err: failure, Level: model.Warn}
 	onlyRestorationFailed := d.AbandonsOnlyDeletions() && len(d.marked) == 0
@@ -127,7 +131,8 @@ func (d *Drop) describeAbandonment() (model.Level, string) {
 	return level, sentences(parts...)
 }
 
-// describeFailure names the topics that may be deleted, and those that may be left with the ISRs of their deletion.
+// describeFailure returns the message for an error while abandoning a request. It lists the topics
+// that may still be deleted and those whose ISRs may have been left shrunken by the deletion.
 func (d *Drop) describeFailure(o *Outcome) string {
 	parts := []string{fmt.Sprintf("ZooKeeper has not confirmed the withdrawal of %s: %v", d.Input.Abandons, o.Err)}
 	if o.Abandoned {
@@ -154,7 +159,8 @@ func (d *Drop) describeFailure(o *Outcome) string {
 	return sentences(parts...)
 }
 
-// describeLeftovers says what the withdrawal of a request does not undo. It is empty if there is nothing. r may be nil.
+// describeLeftovers returns a message about the effects that remain after the request is withdrawn,
+// or "" if there are none or r is nil.
 func (r *description) describeLeftovers() string {
 	if r == nil {
 		return ""
@@ -169,7 +175,8 @@ func (r *description) describeLeftovers() string {
 	return sentences(parts...)
 }
 
-// describePrevention names the settings that an abandonment has changed.
+// describePrevention returns a clause about the config change that w makes to keep an abandoned
+// election from recurring, or "" if it makes none.
 func describePrevention(w model.Withdrawal) string {
 	switch {
 	case w.ForbidUnclean != nil:
@@ -180,7 +187,8 @@ func describePrevention(w model.Withdrawal) string {
 	return ""
 }
 
-// describeRemoval says that brokers have left the ISRs. It is empty if there are none.
+// describeRemoval returns a message saying that the brokers in gone were removed from the ISRs, or
+// "" if gone is nil.
 func describeRemoval(gone []int32) string {
 	if gone == nil {
 		return ""
@@ -191,8 +199,9 @@ func describeRemoval(gone []int32) string {
 // partitionsListed is how many partitions the warning about brokers that have gone names.
 const partitionsListed = 8
 
-// describeUnprotected names the brokers that have gone, and the partitions that may now trust their logs. It is empty
-// if there are none.
+// describeUnprotected returns a warning about brokers that went down but are still in ISRs, listing
+// the partitions that could lose records if those brokers' logs were truncated. It returns "" if no
+// partition is at risk.
 func (h *Hold) describeUnprotected() string {
 	gone := h.Gone()
 	if gone == nil {
@@ -216,7 +225,8 @@ func (h *Hold) describeUnprotected() string {
 		state.NameBrokers(gone), model.FirstOf(exposed, partitionsListed, ", "))
 }
 
-// sentences joins the texts that are not empty, and leaves out the last period, as all notices do.
+// sentences joins the non-empty texts as sentences. It omits the final period, following the
+// convention for notices.
 func sentences(texts ...string) string {
 	var kept []string
 	for _, text := range texts {

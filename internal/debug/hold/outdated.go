@@ -10,13 +10,16 @@ import (
 	"kstate/model"
 )
 
-// This file judges whether a held step is outdated: something that it was decided on has changed, so that it would now
-// do harm. Nearly every decision ends in a write of a partition's leader and ISR, so one rule compares that write with
-// the state before it. The others are for deletions, reassignments and the premises of an event.
+// This file checks whether a held step is outdated, meaning that the state it was based on has
+// changed in a way that makes the step harmful. Nearly every decision ends in a write of a
+// partition's leader and ISR, so one rule compares that write with the previous state. The other
+// rules cover deletions, reassignments and an event's preconditions.
 //
-// It is no harm to treat a broker that has returned as one that is down. It may have lost the end of its log.
+// Treating a broker that has come back as still down is harmless, because it may have lost the end
+// of its log.
 
-// cost is what an outdated step would do. The worst comes first.
+// A cost is a kind of harm that taking an outdated step would cause. The values are ordered from
+// most to least severe.
 type cost uint8
 
 const (
@@ -33,7 +36,7 @@ const (
 	proceedsAnyway
 )
 
-// costWords follow "the step would now".
+// costWords holds a format string for each cost. Each one completes the phrase "taking the step would".
 var costWords = [...]string{
 	deletesAnyway:      "delete %s anyway",
 	losesRecords:       "lose records from %s",
@@ -48,7 +51,7 @@ var costWords = [...]string{
 	proceedsAnyway:     "carry out %s anyway",
 }
 
-// review collects the decisions that no longer hold.
+// A review collects the controller's pending decisions that changes in the cluster have invalidated.
 type review struct {
 	view     *model.View
 	changes  brokerChanges
@@ -58,7 +61,8 @@ type review struct {
 	affected [len(costWords)][]string // partitions or topics
 }
 
-// flag notes a decision unless its cause is empty, and reports whether it has.
+// flag records that the decision about subject, such as a partition or topic, would now incur cost
+// c because of cause. It does nothing if cause is empty, and reports whether it recorded anything.
 func (r *review) flag(c cost, subject, cause string) bool {
 	if cause == "" {
 		return false
@@ -68,7 +72,8 @@ func (r *review) flag(c cost, subject, cause string) bool {
 	return true
 }
 
-// concerns reports whether a partition has a replica on a broker that has changed. Most have none.
+// concerns reports whether tp has a replica on a broker that has stopped, started or restarted. It returns
+// false for topics queued for deletion. Most partitions are unaffected and need no further checks.
 func (r *review) concerns(tp model.TopicPartition) bool {
 	p := r.view.Partition(tp)
 	changed := func(x model.ReplicaStatus) bool {
@@ -77,7 +82,8 @@ func (r *review) concerns(tp model.TopicPartition) bool {
 	return p != nil && slices.ContainsFunc(p.Replicas, changed) && !r.view.IsQueued(tp.Topic)
 }
 
-// checkState judges the new leader and ISR of a partition.
+// checkState flags tp if recent broker changes make it harmful to replace the leader and ISR in was
+// with those in next.
 func (r *review) checkState(tp model.TopicPartition, was, next *model.LeaderAndIsr) {
 	c := r.changes
 	name := tp.String()
@@ -102,8 +108,9 @@ func (r *review) checkState(tp model.TopicPartition, was, next *model.LeaderAndI
 	}
 }
 
-// findEarlyDeparture describes a broker that a write keeps in the ISR in place of all that have outlasted it, or returns
-// "". A BrokerChange event handles the brokers in an order of its own.
+// findEarlyDeparture returns a message if the new ISR keeps a broker that went down early while
+// dropping all those that stayed up longer. Otherwise it returns "". This can happen because a
+// BrokerChange event does not handle brokers in the order in which they went down.
 func (r *review) findEarlyDeparture(was, next *model.LeaderAndIsr) string {
 	survivors := was.WithoutBrokers(r.gone).ISR
 	isKept := func(id int32) bool { return slices.Contains(next.ISR, id) }
@@ -113,8 +120,8 @@ func (r *review) findEarlyDeparture(was, next *model.LeaderAndIsr) string {
 	return fmt.Sprintf("broker %d stayed up longer than broker %d", survivors[0], next.ISR[0])
 }
 
-// isCompletingMove reports whether the controller has found the new replicas of a partition in sync, and has yet to
-// remove the old ones.
+// isCompletingMove reports whether p is in the last stage of a reassignment, where the controller
+// has found the new replicas to be in sync but has not yet removed the old ones.
 func isCompletingMove(p *model.Partition) bool {
 	if !p.Reassigning || p.Assignment == nil || p.Assignment.IsBeingReassigned() {
 		return false
@@ -123,7 +130,8 @@ func isCompletingMove(p *model.Partition) bool {
 	return slices.ContainsFunc(p.Replicas, isUnassigned)
 }
 
-// checkWrite judges the states that a call replaces.
+// checkWrite runs checkState on each affected partition state that call writes. It takes the
+// previous state from read if possible, and otherwise from the controller's in-memory state.
 func (r *review) checkWrite(call *model.Call, read *stateRead) {
 	for i := range call.Ops {
 		op := &call.Ops[i]
@@ -144,8 +152,8 @@ func (r *review) checkWrite(call *model.Call, read *stateRead) {
 	}
 }
 
-// remembered returns the state of a partition in the controller's memory. A new partition has no leader, and all its
-// replicas are equally in sync.
+// remembered returns tp's leader and ISR from the controller's in-memory state. A new partition is
+// treated as having no leader and all replicas in sync.
 func (r *review) remembered(tp model.TopicPartition) *model.LeaderAndIsr {
 	if l := r.view.Leadership(tp); l != nil {
 		return &l.LeaderAndIsr
@@ -153,7 +161,8 @@ func (r *review) remembered(tp model.TopicPartition) *model.LeaderAndIsr {
 	return &model.LeaderAndIsr{Leader: model.NoLeader, ISR: r.view.Assignment(tp).Replicas}
 }
 
-// checkElection judges an election that has not been decided yet, by what the controller's memory leads to.
+// checkElection checks an election that has not chosen its leaders yet. It predicts the result from
+// the controller's in-memory state and passes it to checkState.
 func (r *review) checkElection(e *request, ibp model.InterBrokerProtocol) {
 	concerned := slices.DeleteFunc(slices.Clone(e.partitions), func(tp model.TopicPartition) bool { return !r.concerns(tp) })
 	clean := func(string) (bool, error) { return false, nil } // an election by the topic's setting is judged at its write
@@ -164,7 +173,8 @@ func (r *review) checkElection(e *request, ibp model.InterBrokerProtocol) {
 	}
 }
 
-// checkMove judges a reassignment that has not been written yet. Kafka refuses one that adds a broker that is down.
+// checkMove flags an unwritten reassignment if broker changes mean that it would lose records or
+// add a replica on a dead broker. Kafka rejects reassignments that add a dead broker.
 func (r *review) checkMove(to model.ReassignmentTarget, invitesUnclean bool) {
 	name := to.TopicPartition.String()
 	replicas := r.view.Assignment(to.TopicPartition).Replicas
@@ -175,7 +185,8 @@ func (r *review) checkMove(to model.ReassignmentTarget, invitesUnclean bool) {
 	r.flag(addsDeadReplica, name, r.changes.find(model.Without(to.Target, replicas), wentDown))
 }
 
-// checkDeletion judges a deletion that has not removed a log yet.
+// checkDeletion flags t's deletion if a broker with one of its replicas has gone down, which would
+// stall the deletion partway. It applies only while none of the logs has been deleted.
 func (r *review) checkDeletion(t *model.Topic) {
 	for _, p := range t.Partitions() {
 		if r.flag(deletesInPart, t.Name, r.changes.find(p.Assignment.Replicas, wentDown)) {
@@ -184,7 +195,8 @@ func (r *review) checkDeletion(t *model.Topic) {
 	}
 }
 
-// checkPrecondition judges an event of which a premise no longer holds. choices are those of its election, if it has one.
+// checkPrecondition flags the harm of continuing the current event now that its precondition on the
+// znode at path no longer holds. choices lists the event's election decisions, if any.
 func (r *review) checkPrecondition(path string, choices []*model.Elect) {
 	switch model.ParsePath(path).Kind {
 	case model.ConfigEntityZnode:
@@ -206,7 +218,8 @@ func (r *review) checkPrecondition(path string, choices []*model.Elect) {
 
 const takenBack = "the request was withdrawn"
 
-// verdict names the changes and the worst cost. It is nil if every decision still holds.
+// verdict summarizes the review as the changes that were found and the worst harm that would
+// result. It returns nil if nothing was flagged.
 func (r *review) verdict() *model.Outdated {
 	worst := slices.IndexFunc(r.affected[:], func(subjects []string) bool { return subjects != nil })
 	if worst < 0 {
@@ -222,7 +235,7 @@ func (r *review) verdict() *model.Outdated {
 	}
 }
 
-// scope is how much of the controller's work a review looks at.
+// A scope selects how much of the controller's pending work a review checks.
 type scope uint8
 
 const (
@@ -230,14 +243,15 @@ const (
 	allWork        // also what is known of the steps that come before the controller handles the change
 )
 
-// reviewed is the result of the last review.
+// reviewed caches the result of the most recent review.
 type reviewed struct {
 	revision int
 	scope    scope
 	outdated *model.Outdated
 }
 
-// Outdated returns why the held step is outdated. It returns nil if it is not, or if that is not known yet.
+// Outdated returns the reason why changes in the cluster have made the pending step harmful. It
+// returns nil if the step is still safe or no such change has been detected yet.
 func (h *Hold) Outdated() *model.Outdated { return h.outdated(allWork) }
 
 func (h *Hold) outdated(sc scope) *model.Outdated {
@@ -266,7 +280,8 @@ func (h *Hold) outdated(sc scope) *model.Outdated {
 	return h.reviewed.outdated
 }
 
-// brokenPreconditions leaves out those that the event no longer depends on.
+// brokenPreconditions returns the paths of the preconditions that failed in the last poll and that
+// the current event still depends on.
 func (h *Hold) brokenPreconditions() (paths []string) {
 	for _, path := range h.pollState.revoked {
 		if h.work.preconditions[path] {
@@ -276,8 +291,8 @@ func (h *Hold) brokenPreconditions() (paths []string) {
 	return paths
 }
 
-// lookAhead judges the work that the controller does before it handles the change of the brokers, as far as that can
-// be foreseen. The rest is judged when it is about to be written.
+// lookAhead checks the work that the controller will do before it handles the next BrokerChange
+// event, as far as that work can be predicted. Anything else is checked just before it is written.
 func (h *Hold) lookAhead(r *review, atWrite bool) {
 	for _, choice := range h.work.choices {
 		if !atWrite && choice.Verdict.New != nil && r.concerns(choice.TopicPartition) {

@@ -2,9 +2,9 @@ package hold
 
 import "kstate/model"
 
-// Poll is one reading of what a held step was decided on. It sets no watch.
+// A Poll is a single read of the znodes that a pending step depends on. It sets no watches.
 type Poll struct {
-	demand    int  // see news.wanted
+	demand    int  // see pollState.wanted
 	ofBrokers bool // it reads their registrations
 	paths     []string
 
@@ -14,7 +14,7 @@ type Poll struct {
 	znodes     []model.Znode   // in the order of paths
 }
 
-// Read carries out the look with a function that performs calls to ZooKeeper. Any goroutine may call it.
+// Read runs the poll, using perform to make the ZooKeeper calls. It may be called from any goroutine.
 func (l *Poll) Read(perform func(model.Step) model.Result) {
 	if l.ofBrokers {
 		l.registered, l.brokers = registrations(perform)
@@ -27,8 +27,8 @@ func (l *Poll) Read(perform func(model.Step) model.Result) {
 
 const pollPurpose = "look"
 
-// registrations returns the epoch of each registered broker, and the valid registrations. Both are nil if ZooKeeper
-// does not tell.
+// registrations reads the broker registrations from ZooKeeper. It returns the epoch of every registered
+// broker and the brokers whose registrations could be decoded. Both results are nil if a read fails.
 func registrations(perform func(model.Step) model.Result) (epochs map[int32]int64, brokers []model.Broker) {
 	listed := perform(&model.Call{Purpose: pollPurpose, Ops: []model.Op{{Kind: model.OpChildren, Path: model.BrokerIDsPath}}})
 	if listed.Failure() != "" {
@@ -62,7 +62,8 @@ func registrations(perform func(model.Step) model.Result) (epochs map[int32]int6
 	return epochs, brokers
 }
 
-// readZnodes fails unless ZooKeeper tells of each znode whether it exists.
+// readZnodes reads the znodes at paths, marking those that don't exist as missing. ok is false if
+// any read fails for another reason.
 func readZnodes(perform func(model.Step) model.Result, paths []string) (found []model.Znode, ok bool) {
 	if len(paths) == 0 {
 		return nil, true

@@ -16,24 +16,25 @@ import (
 // pollInterval is how often they are read during a hold.
 const pollInterval = 200 * time.Millisecond
 
-// pollState is what ZooKeeper showed at the last look.
+// pollState holds the results of the last ZooKeeper poll and tracks when the next one is needed.
 type pollState struct {
 	ofBrokers  bool            // from the first change of the brokers during a hold until the controller has handled the last
 	registered map[int32]int64 // broker epochs by id; nil while they are not known. Replaced, never changed
-	brokers    []model.Broker  // their valid registrations; a failed look leaves them
-	revoked    []string        // the paths of the event's premises that no longer hold
+	brokers    []model.Broker  // their valid registrations; kept if a poll fails
+	revoked    []string        // the paths of the event's preconditions that no longer hold
 
-	wanted   int // counts the demands for a fresh look
-	have     int // the newest demand that a look has met
-	asked    int // the newest demand that a look has tried to meet
+	wanted   int // counts the requests for a fresh poll
+	have     int // the value of wanted for the last successful poll
+	asked    int // the value of wanted for the last attempted poll
 	polling  bool
 	polledAt time.Time
 }
 
-// isFresh reports whether a look has succeeded that began after the last call of expire.
+// isFresh reports whether a poll that started after the last call to expire has succeeded.
 func (n *pollState) isFresh() bool { return n.have == n.wanted }
 
-// expire makes the next step wait for another look. One that is under way is ignored.
+// expire marks the poll results as stale, so that the next step must wait for a new poll. The
+// result of any poll in progress will be ignored.
 func (n *pollState) expire() { n.wanted++ }
 
 func (n *pollState) watchBrokers() {
@@ -41,7 +42,8 @@ func (n *pollState) watchBrokers() {
 	n.expire()
 }
 
-// stopWatchingBrokers goes on watching if another change of the brokers waits for the controller.
+// stopWatchingBrokers stops polling the broker registrations, unless the controller is active and
+// has another BrokerChange event to handle.
 func (h *Hold) stopWatchingBrokers() {
 	if !h.pollState.ofBrokers || (h.engine.IsActive() && h.awaitsBrokerChange()) {
 		return
@@ -54,15 +56,18 @@ func (h *Hold) stopWatchingBrokers() {
 
 func (h *Hold) awaitsBrokerChange() bool { return slices.ContainsFunc(h.Events(), isBrokerChange) }
 
-// watchesPreconditions reports whether the current event has premises, and is held or has waited for a hold.
+// watchesPreconditions reports whether the current event has preconditions that need polling,
+// because the controller is held or the event was delayed by an earlier pause.
 func (h *Hold) watchesPreconditions() bool {
 	return len(h.work.preconditions) > 0 && (h.opt.IsHeld() || h.engine.EventSeq() <= h.lastHeld)
 }
 
-// isWatching reports whether anything can have changed that the controller does not know.
+// isWatching reports whether ZooKeeper needs polling because the brokers or the current event's
+// preconditions may have changed without the controller noticing.
 func (h *Hold) isWatching() bool { return h.pollState.ofBrokers || h.watchesPreconditions() }
 
-// NextPoll returns the look that is due, or else how long it is until the next one. That is 0 if none is planned.
+// NextPoll returns a Poll for the caller to run if one is due. Otherwise it returns nil and the
+// time until the next poll, or 0 if none is scheduled.
 func (h *Hold) NextPoll(now time.Time) (*Poll, time.Duration) {
 	n := &h.pollState
 	held := h.opt.IsHeld()
@@ -84,7 +89,8 @@ func (h *Hold) NextPoll(now time.Time) (*Poll, time.Duration) {
 	return poll, 0
 }
 
-// FinishPoll takes the result of a look. If that has failed, the cluster is unknown until another one succeeds.
+// FinishPoll records the result of a poll returned by NextPoll. If the poll failed, the cluster's
+// state is treated as unknown until a later one succeeds.
 func (h *Hold) FinishPoll(poll *Poll, now time.Time) {
 	n := &h.pollState
 	n.polling = false
@@ -110,7 +116,8 @@ func (h *Hold) FinishPoll(poll *Poll, now time.Time) {
 	}
 }
 
-// findRevoked returns the paths of the premises that no longer hold.
+// findRevoked checks the polled precondition znodes and returns the paths of those whose condition
+// no longer holds.
 func (h *Hold) findRevoked(preconditions []model.Znode) (paths []string) {
 	for _, z := range preconditions {
 		var holds bool
@@ -129,7 +136,8 @@ func (h *Hold) findRevoked(preconditions []model.Znode) (paths []string) {
 	return paths
 }
 
-// wouldShrink reports whether the next step overwrites a topic's znode with fewer partitions.
+// wouldShrink reports whether the next step would overwrite the given topic znode with an
+// assignment that has fewer partitions.
 func (h *Hold) wouldShrink(topic model.Znode) bool {
 	write := h.nextTopicWrite()
 	if write == nil {
@@ -145,14 +153,16 @@ func (h *Hold) allowsUnclean(topicConfig model.Znode) bool {
 	return allowed
 }
 
-// Registered returns the broker epochs in ZooKeeper while brokers have come or gone and the controller has not handled
-// that. Otherwise it returns nil.
+// Registered returns the broker epochs last read from ZooKeeper, keyed by broker ID, while the controller has
+// a broker change left to handle. It returns nil at other times, or if the epochs are unknown.
 func (h *Hold) Registered() map[int32]int64 { return h.pollState.registered }
 
-// Registrations is Registered with the brokers' endpoints. While ZooKeeper does not answer, it returns the last known.
+// Registrations is like Registered, but returns the full registrations, including endpoints. If
+// ZooKeeper isn't responding, it returns the last known ones.
 func (h *Hold) Registrations() []model.Broker { return h.pollState.brokers }
 
-// isRegistered goes by the news if there are any, and otherwise by the controller's memory.
+// isRegistered reports whether broker is registered in ZooKeeper. It uses the polled registrations
+// if available, and the controller's in-memory state otherwise.
 func (h *Hold) isRegistered(broker int32) bool {
 	if h.pollState.registered == nil {
 		return h.engine.View().IsLiveOrShuttingDown(broker)
@@ -161,7 +171,9 @@ func (h *Hold) isRegistered(broker int32) bool {
 	return registered
 }
 
-// Correct gives brokers the state that ZooKeeper shows, in place of the one that the controller remembers.
+// Correct updates the states and epochs in brokers to match the registrations polled from
+// ZooKeeper, which may be newer than the controller's in-memory state. It does nothing if there are
+// no polled registrations.
 func (h *Hold) Correct(brokers []model.BrokerStatus) {
 	if h.pollState.registered == nil {
 		return

@@ -21,7 +21,7 @@ const (
 	reassignmentRequest
 )
 
-// origin is who has made a request.
+// An origin identifies who made a request.
 type origin uint8
 
 const (
@@ -30,7 +30,7 @@ const (
 	fromClient
 )
 
-// request is an election, a deletion or a reassignment.
+// A request is a leader election, topic deletion or partition reassignment for the controller to carry out.
 type request struct {
 	kind     requestKind
 	origin   origin
@@ -45,10 +45,10 @@ type request struct {
 	topics     []string               // of a deletion
 }
 
-// is accepts a nil request.
+// is reports whether r is a non-nil request of the given kind.
 func (r *request) is(kind requestKind) bool { return r != nil && r.kind == kind }
 
-// concerns reports whether a request, which may be nil, is for one of some partitions.
+// concerns reports whether r involves any of the given partitions. r may be nil.
 func (r *request) concerns(partitions []model.TopicPartition) bool {
 	if r == nil {
 		return false
@@ -60,7 +60,8 @@ func (r *request) concerns(partitions []model.TopicPartition) bool {
 	return slices.ContainsFunc(r.partitions, func(tp model.TopicPartition) bool { return listed[tp] })
 }
 
-// requestID returns the ID of the admin request with which an event elects or reassigns, or 0.
+// requestID returns the ID of the admin request behind an election or reassignment event, or 0 if
+// there is none.
 func requestID(event model.Event) uint64 {
 	switch event := event.(type) {
 	case *model.ReplicaLeaderElection:
@@ -71,7 +72,8 @@ func requestID(event model.Event) uint64 {
 	return 0
 }
 
-// requestOf returns what an event asks for, or nil. A cancellation cannot be abandoned, and does not count.
+// requestOf returns the election, deletion or reassignment that q requests, or nil if there is
+// none. Reassignment cancellations are ignored because they can't be abandoned.
 func (h *Hold) requestOf(q model.QueuedEvent) *request {
 	if h.last.is(reassignmentRequest) && h.last.event == q.Seq { // the controller's memory no longer has what it replaces
 		return h.last
@@ -101,7 +103,9 @@ func (h *Hold) requestOf(q model.QueuedEvent) *request {
 	return r
 }
 
-// electionOf returns nil for the event that follows the removal of the znode.
+// electionOf returns the election that event requests, either through an admin request or through
+// the preferred replica election znode. It returns nil if the znode lists no partitions, as in the
+// event triggered by its removal.
 func (h *Hold) electionOf(event *model.ReplicaLeaderElection) *request {
 	r := &request{kind: electionRequest, strategy: model.PreferredStrategy}
 	if event.Request == nil {
@@ -126,7 +130,8 @@ func (h *Hold) electionOf(event *model.ReplicaLeaderElection) *request {
 	return r
 }
 
-// deletionRequestOf returns nil if there are no topics.
+// deletionRequestOf returns a request to delete topics, or nil if topics is empty. The request is
+// attributed to the operator only if the operator created all of its marker znodes.
 func (h *Hold) deletionRequestOf(topics []string) *request {
 	if len(topics) == 0 {
 		return nil
@@ -140,7 +145,8 @@ func (h *Hold) deletionRequestOf(topics []string) *request {
 	return r
 }
 
-// reassignmentIn returns the request in the data of model.ReassignPartitionsPath, or nil.
+// reassignmentIn decodes data, the contents of the model.ReassignPartitionsPath znode, into a
+// request. It returns nil if data reassigns no known partitions.
 func (h *Hold) reassignmentIn(data []byte) *request {
 	listed, _ := model.DecodeReassignPartitions(model.ReassignPartitionsPath, data) // the controller reports an invalid one
 	var targets []model.ReassignmentTarget
@@ -164,7 +170,8 @@ func (h *Hold) originOfZnode(path string) origin {
 	return fromClient
 }
 
-// BeginsRequest reports whether a step begins an election, a deletion or a reassignment that somebody has asked for.
+// BeginsRequest reports whether step starts an event that handles a requested election, deletion or
+// reassignment.
 func (h *Hold) BeginsRequest(step model.Step) bool {
 	begin, ok := step.(*model.Begin)
 	return ok && h.describeEvent(begin.Event) != nil

@@ -12,7 +12,9 @@ import (
 // A deletion is stepped if the operator has requested it during a pause. It stays so until the operator continues at full
 // speed, or a broker is told to delete its logs. Only a key takes it that far, and every drop abandons it.
 
-// OperatorWrites is called before the operator creates znodes. With isPaused, the deletions among them are stepped.
+// OperatorWrites records that the operator is about to create the znodes at paths, and must be
+// called before the write. If isPaused is true, any topic deletions among them become stepped, so
+// they won't erase data without a keypress.
 func (h *Hold) OperatorWrites(paths []string, isPaused bool) {
 	h.revision++
 	h.operatorAsked = true
@@ -29,7 +31,8 @@ func (h *Hold) OperatorWrites(paths []string, isPaused bool) {
 	}
 }
 
-// Disown is called if a znode has been deleted, or was not created after all. One of that path is somebody else's.
+// Disown stops attributing the znode at path to the operator. Call it when the znode has been
+// deleted or was never created, since any later znode at that path belongs to another client.
 func (h *Hold) Disown(path string) {
 	if h.ownZnodes[path] {
 		h.revision++
@@ -38,10 +41,12 @@ func (h *Hold) Disown(path string) {
 	}
 }
 
-// HasStepped reports whether any deletion is stepped.
+// HasStepped reports whether there are any stepped deletions, which are topic deletions that the
+// operator requested during a pause.
 func (h *Hold) HasStepped() bool { return len(h.stepped) > 0 }
 
-// Stepped describes the stepped deletions. It is nil if there are none.
+// Stepped returns a description of the stepped deletions (topic deletions that the operator
+// requested during a pause), or nil if there are none.
 func (h *Hold) Stepped() *model.HeldRequest {
 	if !h.HasStepped() {
 		return nil
@@ -56,8 +61,9 @@ func (h *Hold) describeStepped() *description {
 	return h.describeKept(slices.Sorted(maps.Keys(h.stepped)))
 }
 
-// CarryOutStepped makes the stepped deletions ordinary ones, and returns them. It returns nil if there are none, or if a
-// drop is about to abandon them.
+// CarryOutStepped turns the stepped deletions into ordinary ones, which finish without further
+// keypresses, and returns their description. It returns nil if there are none or a scheduled drop
+// is about to abandon them.
 func (h *Hold) CarryOutStepped() *model.HeldRequest {
 	if h.IsDropDue() {
 		return nil
@@ -68,7 +74,7 @@ func (h *Hold) CarryOutStepped() *model.HeldRequest {
 	return deletions
 }
 
-// erased is what the brokers erase in a phase of a deletion.
+// erased identifies the kind of data that brokers erase in one phase of a topic deletion.
 type erased uint8
 
 const (
@@ -76,20 +82,24 @@ const (
 	replicaLogs
 )
 
-// erasure is such a phase, from its first transition until a broker has been told of each topic.
+// An erasure tracks a phase of topic deletion that erases committed offsets or logs. It lasts from
+// the phase's first state transition until a broker has been notified about each of its topics.
 type erasure struct {
 	of        erased
 	topics    map[string]bool
 	permitted bool // the operator has pressed a key at one of its steps
 }
 
-// trackErasure looks at the step that an event has just proposed.
+// trackErasure adds a topic to the current erasure if next, the step that the engine has just
+// proposed, leads to erasing that topic's offsets or logs.
 func (h *Hold) trackErasure(next model.Step) {
 	if what, topic := erasureOf(next); h.deletions[topic] != nil {
 		h.work.erasure.add(what, topic)
 	}
 }
 
+// erasureOf returns the kind of data that the state transition s erases as part of a topic
+// deletion, along with the topic. It returns zero values for any other step.
 // Kafka: TopicDeletionManager.onTopicDeletion, onPartitionDeletion.
 func erasureOf(s model.Step) (what erased, topic string) {
 	switch s := s.(type) {
@@ -105,7 +115,8 @@ func erasureOf(s model.Step) (what erased, topic string) {
 	return 0, ""
 }
 
-// ErasedTopic returns the topic whose offsets or logs a transition erases if that topic is being deleted, or "".
+// ErasedTopic returns the topic whose committed offsets or logs are erased by the state transition
+// s, or "" for any other step. The caller must check that the topic is actually being deleted.
 func ErasedTopic(s model.Step) string {
 	_, topic := erasureOf(s)
 	return topic
@@ -124,19 +135,22 @@ func (e *erasure) sent(what erased, topic string) {
 	}
 }
 
-// Erases reports whether the next step belongs to a phase that erases offsets or logs on real brokers.
+// Erases reports whether the next step is part of a topic deletion phase that erases committed
+// offsets or logs on real brokers.
 func (h *Hold) Erases() bool {
 	return h.opt.Protects && len(h.work.erasure.topics) > 0 && !h.IsDropping()
 }
 
-// ErasesLogs reports whether that phase deletes the logs.
+// ErasesLogs is like Erases, but reports true only for the phase that deletes the logs.
 func (h *Hold) ErasesLogs() bool { return h.Erases() && h.work.erasure.of == replicaLogs }
 
-// PermitErasure is called for a key that takes the step on the screen. It is good for that step's phase only.
+// PermitErasure records that the operator has confirmed the displayed step with a keypress. The
+// permission covers only the deletion phase to which that step belongs.
 func (h *Hold) PermitErasure() { h.work.erasure.permitted = true }
 
-// NeedsKeypress reports whether the controller must pause before the next step, because that erases something. Unless the
-// operator isStepping, only the stepped deletions count.
+// NeedsKeypress reports whether the controller must pause for confirmation because the next step
+// erases committed offsets or logs. If isStepping is false, only deletions that the operator
+// requested during a pause need confirmation.
 func (h *Hold) NeedsKeypress(isStepping bool) bool {
 	if !h.Erases() || h.work.erasure.permitted {
 		return false

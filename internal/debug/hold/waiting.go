@@ -10,11 +10,12 @@ import (
 
 // This file finds out whom a hold keeps waiting, which decides how long it may last.
 
-// IsForOperator reports whether the operator has made a request during this hold, or one that has led to it.
+// IsForOperator reports whether the operator has made a request that either was sent during the
+// current pause or led to it.
 func (h *Hold) IsForOperator() bool { return h.operatorAsked || h.HasStepped() }
 
-// DelayedRequest says what a client other than the operator waits for, such as "to delete orders". It returns "" if no
-// client waits for the controller.
+// DelayedRequest returns a phrase describing what a client other than the operator is waiting for,
+// such as "to delete orders". It returns "" if no client is waiting for the controller.
 func (h *Hold) DelayedRequest() string { return h.describe().delayed }
 
 func (h *Hold) findDelayedRequest() string {
@@ -70,8 +71,9 @@ func (h *Hold) purposeOf(asked model.Request) string {
 	return "for " + asked.RequestName()
 }
 
-// ChangesLiveISR reports whether an event changes the ISR of a topic that is not being deleted. A deletion itself
-// causes changes: its leaders see their followers stop.
+// ChangesLiveISR reports whether event changes the ISR of a topic that is not being deleted. Topics
+// being deleted are excluded because their leaders shrink the ISRs anyway when the deletion stops
+// their followers.
 func (h *Hold) ChangesLiveISR(event model.Event) bool {
 	memory := h.engine.View()
 	isLive := func(tp model.TopicPartition) bool {

@@ -11,7 +11,7 @@ import (
 // controller's memory does not show that: a decision is on the stack of its event, and a request to a broker is gone
 // once it is sent.
 
-// work is what the controller has done in its current event.
+// work records what the controller has done so far in its current event.
 type work struct {
 	begun    *model.View                                  // the controller's memory when the event began; nil between events
 	read     stateRead                                    // its last read of partitions' states
@@ -30,15 +30,17 @@ type work struct {
 	untilWrite    []string // those of them that its next write settles
 }
 
-// stateRead is a call that has read partitions' states. The controller's memory is no substitute: before inter-broker
-// protocol 2.7, leaders write their ISRs themselves, and the controller learns of that seconds later.
+// A stateRead holds a ZooKeeper read of partition states and its results. The controller's
+// in-memory state can't be used instead, because before inter-broker protocol 2.7 leaders write ISR
+// changes themselves and the controller finds out only seconds later.
 type stateRead struct {
 	ops     []model.Op
 	results []model.OpResult
 	index   map[string]int // by path; nil until it is needed
 }
 
-// replacedBy returns the state that a write replaces if it succeeds, or nil if this read does not have that.
+// replacedBy returns the partition state that write will replace if it succeeds, or nil if r
+// doesn't contain that version of the znode.
 func (r *stateRead) replacedBy(write *model.Op) *model.LeaderAndIsr {
 	if r.index == nil {
 		r.index = make(map[string]int, len(r.results))
@@ -57,12 +59,14 @@ func (r *stateRead) replacedBy(write *model.Op) *model.LeaderAndIsr {
 	return &l.LeaderAndIsr
 }
 
-// isFailingOver reports whether the current event has changed the controller epoch.
+// isFailingOver reports whether a failover is in progress, meaning that the controller epoch has
+// changed during the current event.
 func (h *Hold) isFailingOver() bool {
 	return h.work.begun != nil && h.work.begun.Epoch != h.engine.Epoch()
 }
 
-// trackWork looks at a step of an event that has been performed, before the engine gets its result.
+// trackWork updates h.work for a step that has just been performed. It must be called before the
+// engine receives the step's result.
 func (h *Hold) trackWork(step model.Step, result model.Result) {
 	w := &h.work
 	switch step := step.(type) {
@@ -94,7 +98,8 @@ func (h *Hold) trackWork(step model.Step, result model.Result) {
 	}
 }
 
-// trackNextStep looks at the step that an event has just proposed.
+// trackNextStep updates the current event's erasure phase and preconditions for the step that the
+// engine has just proposed.
 func (h *Hold) trackNextStep() {
 	h.trackErasure(h.engine.At())
 	if write := h.nextTopicWrite(); write != nil {
@@ -102,8 +107,9 @@ func (h *Hold) trackNextStep() {
 	}
 }
 
-// nextTopicWrite returns the next step's operation if it writes a topic's assignment from memory, or nil. Kafka does
-// not check the znode's version, so that would remove any partition that the controller has not heard of yet.
+// nextTopicWrite returns the next step's operation if it writes a topic's assignment from the
+// controller's in-memory state, or nil otherwise. Kafka doesn't check the znode version for this
+// write, so it would remove any partitions that the controller doesn't know about yet.
 func (h *Hold) nextTopicWrite() *model.Op {
 	call, ok := h.engine.At().(*model.Call)
 	if !ok || call.Intent == nil || call.Intent.Is == nil {
@@ -142,7 +148,8 @@ func (h *Hold) trackRead(call *model.Call, result model.Result) {
 	}
 }
 
-// trackRequestZnode takes a reassignment as the controller has read it. Options.Znodes may not have it yet.
+// trackRequestZnode records the reassignment request that the controller has just read from the znode at
+// path. It uses the controller's copy of the data because Options.Znodes may not include it yet.
 func (h *Hold) trackRequestZnode(path string, data []byte) {
 	if path != model.ReassignPartitionsPath {
 		return
@@ -185,7 +192,8 @@ func (h *Hold) trackWrite(call *model.Call, result model.Result) {
 	}
 }
 
-// isRemoved reports whether the result of a fenced delete shows that its znode is gone.
+// isRemoved reports whether r, the result of a delete fenced by the controller epoch, confirms that
+// the znode no longer exists.
 func isRemoved(r *model.OpResult) bool {
 	return r.Check == model.CodeOK && (r.Code == model.CodeOK || r.Code == model.CodeNoNode)
 }
@@ -197,7 +205,7 @@ func (h *Hold) trackRemoval(path string) {
 	}
 }
 
-// trackRequest notes what a request makes a broker stop or delete.
+// trackRequest records the topics and replicas that request tells a broker to forget, stop or delete.
 func (h *Hold) trackRequest(request model.ControlRequest) {
 	switch r := request.(type) {
 	case *model.UpdateMetadataRequest:
@@ -220,7 +228,8 @@ func (w *work) markEmptied(tp model.TopicPartition) {
 	w.emptied[tp] = true
 }
 
-// Replied looks at an answer to a client, which may be a step of an event or of an admin request.
+// Replied records whether reply tells a client that its reassignment or deletion was accepted. The
+// reply may come from an event or from an admin request that runs outside the event queue.
 func (h *Hold) Replied(reply *model.Reply) {
 	h.revision++
 	switch r := reply.Response.(type) {
