@@ -7,15 +7,15 @@ import (
 	"kstate/model"
 )
 
-// answer is what Ask returns.
+// An answer holds the return values of Session.Ask.
 type answer struct {
 	response model.Response
 	err      error
 }
 
-// Ask sends the controller a request, as a client would, and waits for the response. A paused controller
-// responds when it has been stepped that far. An OperatorElects request has no response: Ask returns nil when
-// the election is over. The error is ctx.Err(), or wraps ErrDropped.
+// Ask sends r to the controller as a client would and waits for the response. A paused controller responds
+// only once it has been stepped far enough. An OperatorElects request has no response, so Ask returns nil
+// when the election finishes. A non-nil error is either ctx.Err() or wraps ErrDropped.
 func (s *Session) Ask(ctx context.Context, r model.Request) (model.Response, error) {
 	answered := make(chan answer, 1)
 	s.inLoop(func() {
@@ -35,9 +35,10 @@ func (s *Session) Ask(ctx context.Context, r model.Request) (model.Response, err
 	}
 }
 
-// answerListing answers a client's ListPartitionReassignments during a pause, and reports whether it has. That request
-// is part of kafka-topics --describe, which must neither hang nor shorten the pause. The listener has authorized it.
-// The engine never sees it, so it is in neither the history nor the journal.
+// answerListing responds directly to a client's ListPartitionReassignments request during a pause,
+// and reports whether it did. kafka-topics --describe sends this request and must neither hang nor
+// shorten the pause. The listener has already authorized the request. Because it bypasses the
+// engine, it appears in neither the history nor the journal.
 func (s *Session) answerListing(in model.Input) bool {
 	asked, ok := in.(*model.Asked)
 	if !ok || !s.hasEngine() {
@@ -55,7 +56,8 @@ func (s *Session) answerListing(in model.Input) bool {
 	return true
 }
 
-// failWaiters gives an error to the callers of Ask. The controller's own answers to their requests are not shown.
+// failWaiters makes all pending calls to Ask return err. The controller's own responses to those
+// requests are not shown.
 func (s *Session) failWaiters(err error) {
 	for _, waiter := range s.replyWaiters {
 		waiter <- answer{err: err}
@@ -67,13 +69,14 @@ func (s *Session) failWaiters(err error) {
 	}
 }
 
-// sendRequest gives the controller a request in the operator's name, with the next free ID.
+// sendRequest submits a request to the controller on the operator's behalf, using the next unused request ID.
 func (s *Session) sendRequest(a model.Request) {
 	s.lastRequestID++
 	s.acceptNow(&model.Asked{ID: hold.OperatorRequestBit | s.lastRequestID, From: "operator", Request: a})
 }
 
-// reassign sends the controller the request for a reassignment.
+// reassign sends the controller an AlterPartitionReassignments request that starts or cancels the
+// reassignment in c.
 func (s *Session) reassign(c model.Reassign) {
 	s.sendRequest(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: c.TopicPartition, Target: c.Target, Cancel: c.Cancel}}})
 	if c.Cancel {
@@ -81,15 +84,15 @@ func (s *Session) reassign(c model.Reassign) {
 	}
 }
 
-// replyToOperator returns a step of the controller as a reply, and reports whether it answers a request of
-// the operator.
+// replyToOperator returns step as a *model.Reply, or nil if it isn't one, and reports whether it
+// responds to one of the operator's requests.
 func replyToOperator(step model.Step) (*model.Reply, bool) {
 	r, ok := step.(*model.Reply)
 	return r, ok && r.RequestID&hold.OperatorRequestBit != 0
 }
 
-// handleReply passes a reply to the caller of Ask that waits for it. If nobody waits, the outcome of a
-// reassignment is shown on the screen.
+// handleReply delivers r to the Ask call that is waiting for it. If there is none and r is a
+// reassignment response, the result is shown to the operator instead.
 func (s *Session) handleReply(r *model.Reply) {
 	if waiter, ok := s.replyWaiters[r.RequestID]; ok {
 		delete(s.replyWaiters, r.RequestID)

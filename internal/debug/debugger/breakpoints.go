@@ -20,8 +20,8 @@ import (
 	"kstate/model"
 )
 
-// Breakpoints is the list of breakpoints that a controller and its screen share. The zero value is
-// empty, and any goroutine may use it.
+// Breakpoints is a list of breakpoints shared by a controller and its UI. The zero value is an
+// empty list. It is safe for concurrent use.
 type Breakpoints struct {
 	mu     sync.Mutex
 	list   []breakpoint
@@ -39,7 +39,8 @@ type breakpoint struct {
 
 var engineMethods = sync.OnceValue(engine.Methods)
 
-// Methods returns those at which a breakpoint can stop, see model.Frame.Methods.
+// Methods returns the names of the controller methods on which a breakpoint can be set, or nil
+// after RefuseMethods. See model.Frame.Methods.
 func (t *Breakpoints) Methods() []string {
 	if t.noStacks {
 		return nil
@@ -47,8 +48,9 @@ func (t *Breakpoints) Methods() []string {
 	return engineMethods()
 }
 
-// RefuseMethods is for a recording without call stacks. Call it before the list is shared. The error wraps
-// query.ErrNoStacks, and names a breakpoint on a method that is already on.
+// RefuseMethods disables method breakpoints, for use with a recording that has no call stacks. It
+// must be called before the list is shared. If a method breakpoint is already enabled, it returns
+// an error that names the breakpoint and wraps query.ErrNoStacks.
 func (t *Breakpoints) RefuseMethods() error {
 	t.noStacks = true
 	for _, b := range t.List() {
@@ -59,7 +61,8 @@ func (t *Breakpoints) RefuseMethods() error {
 	return nil
 }
 
-// compile knows the methods and the kinds of findings, unlike the log's filter.
+// compile parses a breakpoint condition into a predicate. Unlike the log filter, it knows the valid
+// method names and finding kinds.
 func (t *Breakpoints) compile(condition string) (func(query.Record) bool, error) {
 	fields := query.RecordsWith(t.Methods())
 	fields.Find("finding").Values = rules.Kinds()
@@ -68,7 +71,8 @@ func (t *Breakpoints) compile(condition string) (func(query.Record) bool, error)
 
 var namesFinding = regexp.MustCompile(`(?i)(^|[\s(!])finding\s*[:=~!]`)
 
-// Keep adds the breakpoints in a file, if it exists, and writes the list there after each Set.
+// Keep loads the breakpoints saved in file, if it exists, and arranges for each later Set to save
+// the list there.
 func (t *Breakpoints) Keep(file string) error {
 	var saved []model.Breakpoint
 	data, err := userfile.ReadFile(file)
@@ -87,8 +91,8 @@ func (t *Breakpoints) Keep(file string) error {
 	return nil
 }
 
-// Set adds, replaces or removes one. A new one replaces one with the same condition. The error says what
-// is wrong with the condition, or that the list could not be saved.
+// Set adds, replaces or removes a breakpoint. A new breakpoint replaces any existing one with the
+// same condition. Set returns an error if the condition is invalid or the list can't be saved.
 func (t *Breakpoints) Set(c model.SetBreakpoint) error {
 	matches, err := t.compile(c.When)
 	isInvalid := err != nil || strings.TrimSpace(c.When) == ""
@@ -132,13 +136,13 @@ func (t *Breakpoints) each(visit func(*breakpoint)) {
 	}
 }
 
-// List is a copy of the list.
+// List returns a copy of the breakpoints.
 func (t *Breakpoints) List() (list []model.Breakpoint) {
 	t.each(func(b *breakpoint) { list = append(list, b.Breakpoint) })
 	return list
 }
 
-// OnFindings tells whether one stops at findings.
+// OnFindings reports whether any enabled breakpoint stops on findings.
 func (t *Breakpoints) OnFindings() (any bool) {
 	t.each(func(b *breakpoint) { any = any || b.onFinding && b.Stops() })
 	return any
@@ -148,8 +152,9 @@ func (b *breakpoint) fits(r query.Record) bool {
 	return !b.Off && b.onFinding == (r.Finding != nil) && b.matches(r)
 }
 
-// Hit counts a record or finding that has just come. stop names the first breakpoint that stops there,
-// and logged has a line for each that only reports.
+// Hit checks a new record or finding against the breakpoints and increments the hit count of each
+// match. stop describes the first breakpoint that stops at r, or is empty if none does. logged
+// contains a message for each log-only breakpoint that fired.
 func (t *Breakpoints) Hit(r query.Record) (stop string, logged []string) {
 	t.each(func(b *breakpoint) {
 		if !b.fits(r) {
@@ -166,7 +171,8 @@ func (t *Breakpoints) Hit(r query.Record) (stop string, logged []string) {
 	return stop, logged
 }
 
-// Match names the first breakpoint that would stop at a record of the past, whatever its count; or is empty.
+// Match returns a description of the first breakpoint that would stop at the past record r, or ""
+// if there is none. Unlike Hit, it neither checks nor updates hit counts.
 func (t *Breakpoints) Match(r query.Record) (stop string) {
 	t.each(func(b *breakpoint) {
 		if stop == "" && b.Stops() && b.fits(r) {
@@ -176,7 +182,7 @@ func (t *Breakpoints) Match(r query.Record) (stop string) {
 	return stop
 }
 
-// disarm switches off all that can stop a run, and tells whether there were any.
+// disarm disables every breakpoint that can stop the controller and reports whether there were any.
 func (t *Breakpoints) disarm() (any bool) {
 	t.each(func(b *breakpoint) {
 		if b.Stops() {

@@ -19,8 +19,7 @@ import (
 // The engine is the controller's state machine, which advances in steps. A lab is a simulated cluster that
 // kstate owns.
 
-// handleCommand writes a command to the journal, the session's log file, and then carries it out or refuses
-// it.
+// handleCommand writes cmd to the journal and then executes or rejects it.
 func (s *Session) handleCommand(ctx context.Context, cmd pendingCommand) {
 	s.dirty = true
 	if s.extendsPause(cmd.command) {
@@ -45,10 +44,11 @@ func (s *Session) handleCommand(ctx context.Context, cmd pendingCommand) {
 	cmd.answer("", s.refusalSince(lastNotice))
 }
 
-// applyCommand carries out a command. It returns true if the work continues in the background, and will
-// answer cmd itself. Otherwise the caller must answer cmd.
+// applyCommand executes cmd. It returns true if the work continues in the background and will send
+// the command's result itself. Otherwise the caller must call cmd.answer.
 //
-// Changes to a real cluster are refused here: they must go through a plan, which the operator reviews first.
+// Commands that would change a real cluster are rejected because they must go through a plan that
+// the operator reviews first.
 func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async bool) {
 	if s.opt.Mode.Plans() && model.IsPlanned(cmd.command) {
 		s.notice(model.Warn, "nothing was done: changing a real cluster requires a plan")
@@ -118,7 +118,9 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async b
 	return false
 }
 
-// continueFrom ends a pause. seen is the frame on the operator's screen, or nil.
+// continueFrom resumes a paused controller. seen is the frame that was on the operator's screen, or
+// nil. The command is rejected if seen shows an outdated view of the topic deletions that the
+// operator is stepping through.
 func (s *Session) continueFrom(seen *model.Frame) {
 	if seen != nil && !s.hasShownStepped(seen) {
 		s.notice(model.Warn, "can't continue: the screen was out of date")
@@ -136,8 +138,8 @@ func (s *Session) continueFrom(seen *model.Frame) {
 	s.autoResumed = resumption{}
 }
 
-// stepBy performs the pending step, and lets the controller run on to the next boundary of the size c.Grain, such as
-// the next event. It refuses if the pending step is no longer the one that the operator saw.
+// stepBy performs the pending step and lets the controller run to the next c.Grain boundary, such as the next
+// event. It rejects the command if the pending step is no longer the one that the operator saw.
 func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
 	step := s.opt.Engine.At()
 	switch {
@@ -157,7 +159,8 @@ func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
 	}
 }
 
-// forceMove queues an illegal state transition, so that the operator can watch the controller refuse it.
+// forceMove queues an illegal state transition so that the operator can watch the controller reject
+// it. It works only in the lab.
 func (s *Session) forceMove(c model.ForceMove) {
 	switch v := s.opt.Engine.View(); {
 	case s.opt.Mode != model.LabMode:
@@ -170,7 +173,7 @@ func (s *Session) forceMove(c model.ForceMove) {
 	}
 }
 
-// runElection queues an election of partition leaders. A large one is split into batches.
+// runElection queues a partition leader election, splitting a large one into batches.
 func (s *Session) runElection(c model.RunElection, scripted bool) {
 	tps := engine.PartitionsIn(s.opt.Engine.View(), c.Scope)
 	if len(tps) == 0 {
@@ -185,8 +188,8 @@ func (s *Session) runElection(c model.RunElection, scripted bool) {
 	s.notice(model.Info, fmt.Sprintf("%s election queued for %s", c.Strategy, model.Plural(len(tps), "partition")))
 }
 
-// changeSetting changes a setting at once, or restarts the controller if Kafka reads the
-// setting only at the start.
+// changeSetting changes a config in the lab. If Kafka reads the config only at startup, it also
+// restarts the controller.
 func (s *Session) changeSetting(ctx context.Context, cmd pendingCommand, c model.ChangeSetting) (async bool) {
 	cfg := s.opt.Engine.Config()
 	atStart, err := config.Change(&cfg, c)
@@ -200,8 +203,8 @@ func (s *Session) changeSetting(ctx context.Context, cmd pendingCommand, c model
 	return s.forwardToLab(ctx, cmd)
 }
 
-// forwardToLab has the lab carry out a command, such as killing a broker, in the background. It refuses the
-// command, and returns false, if the cluster is not a lab.
+// forwardToLab runs a lab command, such as killing a broker, in the background. If the cluster is
+// not a lab, it rejects the command and returns false.
 func (s *Session) forwardToLab(ctx context.Context, cmd pendingCommand) (async bool) {
 	lab := labOf(s.opt.Env)
 	if lab == nil {
@@ -230,8 +233,8 @@ func (s *Session) forwardToLab(ctx context.Context, cmd pendingCommand) (async b
 	return true
 }
 
-// runUntil runs the controller up to the next step whose text contains the pattern. The step at which it is
-// already paused does not count.
+// runUntil runs the controller until it reaches a step whose text contains the pattern c.Step. The
+// step at which it is currently paused is not considered a match.
 func (s *Session) runUntil(c model.RunUntil) {
 	if c.Step == "" {
 		s.notice(model.Warn, "enter the step text to stop at")
@@ -242,7 +245,8 @@ func (s *Session) runUntil(c model.RunUntil) {
 	s.notice(model.Info, "running until a step contains: "+string(c.Step))
 }
 
-// refusalSince returns the first warning or error among the notices after number seq, or nil.
+// refusalSince returns, as an error, the first warning or error notice with a sequence number above
+// seq. It returns nil if there is none.
 func (s *Session) refusalSince(seq uint64) error {
 	for i := range s.notices {
 		if n := &s.notices[i]; n.Seq > seq && n.Level >= model.Warn {

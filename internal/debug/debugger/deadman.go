@@ -12,9 +12,9 @@ import (
 // slow motion does not handle broker failures in time. So it continues by itself after Options.DeadMan
 // without a command, or when a broker that has replicas dies.
 
-// isHeld reports whether the operator keeps the active controller from its next step, by a pause or by slow motion.
-// A controller that waits for the result of its last step is held up by ZooKeeper, not by the pause. A stepped
-// deletion counts even if the controller is idle, because its topic may be out of service.
+// isHeld reports whether a pause or slow motion is keeping the active controller from taking its next step.
+// Waiting for ZooKeeper to complete the previous step doesn't count as being paused. An idle controller does
+// count if a topic deletion is being stepped through, because the topic may be unavailable.
 func (s *Session) isHeld() bool {
 	if !s.hasEngine() || s.onStandby() {
 		return false
@@ -29,7 +29,7 @@ func (s *Session) isHeld() bool {
 	return heldByPause || s.pace > 0
 }
 
-// longestPause is the limit of a pause that keeps only the operator's own request waiting.
+// longestPause returns the time limit for a pause that delays only the operator's own request.
 func (s *Session) longestPause() time.Duration { return max(s.opt.DeadMan, s.opt.ReadingTime) }
 
 func (s *Session) pauseDeadline() int64 {
@@ -40,10 +40,12 @@ func (s *Session) grantsReadingTime() bool {
 	return s.opt.ReadingTime > s.opt.DeadMan && s.hold.IsForOperator()
 }
 
-// delaysClient reports whether a client's request takes the reading time away.
+// delaysClient reports whether a waiting client request is keeping the operator from getting the
+// longer pause limit, Options.ReadingTime.
 func (s *Session) delaysClient() bool { return s.grantsReadingTime() && s.hold.DelayedRequest() != "" }
 
-// whyNeeded returns what waits for the controller, so that only a step extends the pause; or "".
+// whyNeeded returns the reason why the cluster or a client needs the controller now, or "" if there
+// is none. While there is a reason, the operator can extend the pause only by stepping.
 func (s *Session) whyNeeded() string {
 	why := s.urgentReason()
 	if why == "" && s.delaysClient() {
@@ -52,8 +54,8 @@ func (s *Session) whyNeeded() string {
 	return why
 }
 
-// enforcePauseLimit resumes a controller that has been held for too long. It returns the time that remains,
-// or 0 if no limit applies at the moment.
+// enforcePauseLimit resumes the controller if it has been paused or slowed for too long. It returns
+// the time remaining, or 0 if no limit currently applies.
 func (s *Session) enforcePauseLimit() time.Duration {
 	if s.opt.DeadMan <= 0 || !s.isHeld() {
 		s.pauseTimer.stop()
@@ -80,10 +82,10 @@ func (s *Session) enforcePauseLimit() time.Duration {
 	return 0
 }
 
-// resumeIfBrokerDied ends a pause or slow motion if a broker that has died during it has replicas. The partitions that
-// it leads take no writes until the controller acts, and the others could lose records by a second failure.
-// Breakpoints stay on, and one that has stopped the controller keeps it stopped, because they are how an operator asks
-// to see a failover.
+// resumeIfBrokerDied ends a pause or slow motion if a broker with replicas has died in the
+// meantime. The partitions that the broker led can't accept writes until the controller acts, and
+// its other partitions could lose records in a second failure. Breakpoints stay enabled, and a
+// controller stopped at one is not resumed, because operators use breakpoints to watch a failover.
 func (s *Session) resumeIfBrokerDied() {
 	dead := s.hold.DeadBroker()
 	if dead == model.NoBroker || !s.opt.ResumeOnBrokerDeath || s.stepper.atBreakpoint() {
@@ -102,8 +104,8 @@ func (s *Session) resumeIfBrokerDied() {
 	s.autoResume(cause)
 }
 
-// autoResume ends a pause and slow motion without the operator, and tells the screen the cause, which is empty if the
-// time is up.
+// autoResume ends a pause and slow motion without operator input. cause is the reason to show in
+// the UI, or empty if the time limit expired.
 func (s *Session) autoResume(cause string) {
 	s.release(hold.Unattended)
 	s.resume()
@@ -112,8 +114,8 @@ func (s *Session) autoResume(cause string) {
 	s.autoResumed = resumption{at: s.opt.Clock(), cause: cause}
 }
 
-// extendsPause reports whether a command restarts the time limit. While clients wait for the controller (see
-// whyNeeded), only a command that advances the controller does.
+// extendsPause reports whether c resets the pause's time limit. While the controller is needed (see
+// whyNeeded), only commands that advance it do so.
 func (s *Session) extendsPause(c model.Command) bool {
 	switch c.(type) {
 	case model.StepBy, model.RunUntil, model.Continue:
@@ -124,7 +126,8 @@ func (s *Session) extendsPause(c model.Command) bool {
 	return false // other commands can be sent automatically, and do not show that anybody is there
 }
 
-// resumption tells the screen that a pause has ended without the operator. The zero value says that none has.
+// A resumption records when and why a pause ended automatically, for display in the UI. The zero
+// value means that none has.
 type resumption struct {
 	at    int64  // in Unix milliseconds
 	cause string // empty if the time limit was reached

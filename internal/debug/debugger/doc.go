@@ -1,18 +1,19 @@
-// Package debugger runs an engine step by step. Its loop decides when the next step is
-// taken (running, paused, stepping by a grain), keeps the history, sends frames to the
-// screen and carries out the operator's commands.
+// Package debugger runs a controller engine one step at a time. Its main type is Session, whose loop decides
+// when to take the next step (depending on whether the controller is running, paused or being stepped),
+// records the history, publishes frames for the UI and executes the operator's commands.
 //
-// The world around the controller is an Environment. A Lab is one in which the operator can
-// also kill brokers, create topics and so on. What happens there comes in through Input,
-// from any goroutine.
+// An Environment provides the controller's ZooKeeper and brokers. A Lab is an Environment in which
+// the operator can also kill brokers, create topics and so on. Changes in the environment are
+// delivered through Session.Input, which may be called from any goroutine.
 //
-// ForkAt makes a second controller from any record of a history.
+// ForkAt creates a second controller from any record in a history, and Replay runs a journal
+// through a new engine.
 //
-// Not obvious:
-//   - A position counts the steps that were taken, not the inputs. While the controller is
-//     paused, inputs still arrive, and the key that the operator presses is still valid.
-//   - Inputs come before results: the loop gives the engine all inputs that have arrived
-//     before it settles a call. Together with zkwatch, which delivers a watch before any
-//     reply that could show the change, this is the order that ZooKeeper guarantees and
+// Two details are easy to miss:
+//   - A session's position counts steps, not inputs. Inputs keep arriving while the controller is
+//     paused, but they don't invalidate a command that refers to the displayed position.
+//   - Inputs are delivered before results. The loop passes all queued inputs to the engine before
+//     the result of a ZooKeeper call, and zkwatch delivers a watch event before any response that
+//     could reflect the change. Together they preserve the ordering that ZooKeeper guarantees and
 //     Kafka relies on.
 package debugger

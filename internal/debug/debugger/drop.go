@@ -14,12 +14,13 @@ import (
 // ErrDropped is wrapped by the error of Ask if the request has ended with a dropped step.
 var ErrDropped = errors.New("the request was dropped")
 
-// holds reports whether the operator has paused the active controller or slowed it down, whether it has work or not.
+// holds reports whether the operator has paused or slowed the active controller, even if it is idle.
 func (s *Session) holds() bool {
 	return (s.stepper.isManual() || s.pace > 0) && s.hasEngine() && s.opt.Engine.IsActive() && !s.onStandby()
 }
 
-// release ends a hold. The caller then lets the controller run.
+// release notifies s.hold that a pause or slow motion is ending, and drops the pending step if
+// required. The caller must then resume the controller.
 func (s *Session) release(by hold.Exit) {
 	if by != hold.ByKeypress {
 		s.pauseEndedAt = time.Now()
@@ -30,7 +31,8 @@ func (s *Session) release(by hold.Exit) {
 	}
 }
 
-// releaseByKeypress is release for a key that takes the step on the screen.
+// releaseByKeypress is like release, for a keypress that takes the displayed step. If the controller is
+// paused, the keypress also confirms any erasure of offsets or logs in that step's phase.
 func (s *Session) releaseByKeypress() {
 	if s.stepper.is(paused) {
 		s.hold.PermitErasure()
@@ -38,7 +40,8 @@ func (s *Session) releaseByKeypress() {
 	s.release(hold.ByKeypress)
 }
 
-// mayTake reports whether the next step may be taken now. It pauses the controller before one that is outdated.
+// mayTake reports whether the next step may be taken now. If the step is outdated, it pauses the
+// controller or drops the step, as hold.Hold.Judge decides.
 func (s *Session) mayTake() bool {
 	if s.onStandby() || s.resigning {
 		return !s.hold.IsDropDue()
@@ -55,7 +58,8 @@ func (s *Session) mayTake() bool {
 	return false
 }
 
-// lookAround starts the hold's look at ZooKeeper if one is due. It returns when it must be called again, or 0.
+// lookAround starts a background ZooKeeper poll for s.hold if one is due. It returns the time until
+// it should be called again, or 0 if no poll is scheduled.
 func (s *Session) lookAround() time.Duration {
 	if !s.hasEngine() {
 		return 0
@@ -68,8 +72,9 @@ func (s *Session) lookAround() time.Duration {
 	return wait
 }
 
-// serveNewcomers passes on what the last look has shown of the brokers. What is sent to them is no step, so a remark
-// records it.
+// serveNewcomers passes the most recently polled broker registrations to Options.ServeNewcomers,
+// which sends metadata to brokers that started during a pause. Those requests are not controller
+// steps, so they are recorded in the history as notes.
 func (s *Session) serveNewcomers() {
 	if s.opt.ServeNewcomers == nil {
 		return
@@ -80,7 +85,7 @@ func (s *Session) serveNewcomers() {
 	}
 }
 
-// dropStep carries out the operator's command to drop the held step, or to abandon its request.
+// dropStep executes the operator's command to drop the pending step or abandon its request.
 func (s *Session) dropStep(c model.DropStep) {
 	var refusal error
 	switch {
@@ -102,7 +107,8 @@ func (s *Session) dropStep(c model.DropStep) {
 	s.resume()
 }
 
-// dropIfDue ends the term without the held step. If ZooKeeper has yet to answer the last step, that happens afterwards.
+// dropIfDue starts a scheduled drop, which ends the controller epoch without taking the pending
+// step. If the previous step is still waiting for ZooKeeper, the drop is left for a later call.
 func (s *Session) dropIfDue() {
 	if !s.hold.IsDropDue() || s.inFlight.hasEventStep() {
 		return
@@ -118,7 +124,7 @@ func (s *Session) dropIfDue() {
 	s.acceptNow(&d.Input)
 }
 
-// finishDrop reports how the term of a dropped step has ended.
+// finishDrop reports the outcome of a dropped step to the operator and to Options.Dropped.
 func (s *Session) finishDrop(o *hold.Outcome) {
 	if !s.opt.Engine.IsActive() {
 		s.role.cancelPause()
@@ -134,7 +140,9 @@ func (s *Session) finishDrop(o *hold.Outcome) {
 	}
 }
 
-// shownDrop returns the outcome of the last drop, or what is at risk while an abandonment waits for the connection.
+// shownDrop returns the notice to display about the last dropped step, or nil if there is none. If
+// ZooKeeper is disconnected while a request is being abandoned, it returns a warning about what is
+// at risk instead.
 func (s *Session) shownDrop() *model.Notice {
 	if s.opt.Env.Connection().Connected {
 		return s.dropNotice

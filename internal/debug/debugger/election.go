@@ -13,8 +13,9 @@ import (
 // electionsNamed is how many partitions the result of an election names.
 const electionsNamed = 3
 
-// elect queues an election in the lab. A preferred one is an ElectLeaders request, so that it passes through Kafka's
-// methods. A scenario uses kstate's own event, because its steps must stay the same from release to release.
+// elect queues a leader election in the lab. A preferred election is sent as an ElectLeaders
+// request so that it follows Kafka's code path. Scripted elections use kstate's own event instead,
+// because a scenario's steps must stay the same across releases.
 func (s *Session) elect(strategy model.Strategy, tps []model.TopicPartition, scripted bool) {
 	var accepted []model.TopicPartition
 	if strategy == model.PreferredStrategy && !scripted {
@@ -34,8 +35,8 @@ func (s *Session) elect(strategy model.Strategy, tps []model.TopicPartition, scr
 	s.sendRequest(&model.ElectLeaders{Type: model.PreferredElection, Partitions: accepted})
 }
 
-// reportElection looks at the end of an event. If that was a leader election that the operator asked for, it shows
-// which leaders have changed, and wakes the caller of Ask, if any.
+// reportElection shows which leaders changed if end completes an election that the operator
+// requested. It also wakes any Ask call that is waiting for the election.
 func (s *Session) reportElection(end *model.End) {
 	e, _ := end.Event.Event.(*model.OperatorElection)
 	asked, isRequest := end.Event.Event.(*model.ReplicaLeaderElection)
@@ -57,8 +58,9 @@ func (s *Session) reportElection(end *model.End) {
 	}
 }
 
-// failedElections returns the partitions whose election failed in the newest event, which has the given number. It leaves out
-// those without an eligible leader, which the preview has already named.
+// failedElections returns the partitions whose election failed in the most recent event, whose
+// sequence number is event. It omits partitions with no eligible leader because the preview has
+// already listed them.
 func failedElections(h model.HistoryView, event uint64) (failed []model.TopicPartition) {
 	for n := h.End() - 1; n >= h.First; n-- {
 		r := h.Record(n)
@@ -73,8 +75,8 @@ func failedElections(h model.HistoryView, event uint64) (failed []model.TopicPar
 	return failed
 }
 
-// electionResult describes the outcome of an election by comparing the cluster before and after it. Failures come first,
-// because the status row may cut the text.
+// electionResult summarizes an election by comparing the leaders before and after it. Failures are
+// mentioned first because the status line may truncate the text.
 func electionResult(e *model.OperatorElection, failed []model.TopicPartition, before, after *model.View) string {
 	var moved []model.TopicPartition
 	for _, tp := range e.Partitions {

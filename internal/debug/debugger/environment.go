@@ -7,7 +7,7 @@ import (
 	"kstate/model"
 )
 
-// Environment is the world around a controller: ZooKeeper and the brokers.
+// An Environment gives a controller access to ZooKeeper and the brokers.
 type Environment interface {
 	// Perform carries out a step for which something outside is done (see Performed). A Call
 	// may take as long as ZooKeeper needs; all other steps are only queued.
@@ -23,8 +23,8 @@ type Environment interface {
 	Brokers(v *model.View) []model.BrokerStatus
 }
 
-// Lab is an Environment that belongs to kstate: the operator can do to it what happens to
-// real clusters.
+// A Lab is an Environment simulated by kstate, in which the operator can reproduce what happens to
+// real clusters, such as broker failures.
 type Lab interface {
 	Environment
 	// Operate carries out a command on the cluster, such as killing a broker. It may take
@@ -42,7 +42,7 @@ type Lab interface {
 	Scenario(f *model.Frame) *model.Scenario
 }
 
-// labOf is the environment as a lab; nil if it is none.
+// labOf returns e as a Lab, or nil if it isn't one.
 func labOf(e Environment) Lab {
 	l, _ := e.(Lab)
 	return l

@@ -10,36 +10,38 @@ import (
 // This file has methods by which other goroutines use a Session. Each queues its work for the session's loop,
 // the goroutine that owns the controller.
 
-// pendingCommand is a command of the operator that has not been answered yet.
+// A pendingCommand is an operator command that has not completed yet.
 type pendingCommand struct {
 	command  model.Command
 	done     chan<- commandResult // nil if nobody waits
 	scripted bool                 // it is a line of a scenario
 }
 
-// commandResult is what Execute returns.
+// A commandResult holds the return values of Session.Execute.
 type commandResult struct {
 	text string
 	err  error
 }
 
-// answer sends the result to the caller of Execute, if there is one. Call it once.
+// answer sends the command's result to the waiting Execute call, if any. It must be called only once.
 func (cmd pendingCommand) answer(text string, err error) {
 	if cmd.done != nil {
 		cmd.done <- commandResult{text, err}
 	}
 }
 
-// Execute queues a command, and waits until it has been carried out or refused. It does not wait for the
-// controller's reaction. The text says what was done; the error is the refusal, or ctx.Err().
+// Execute queues c and waits until it has been executed or rejected, but not for the controller to
+// react. It returns a description of what was done, which may be empty. A non-nil error is either
+// the reason why c failed or ctx.Err().
 func (s *Session) Execute(ctx context.Context, c model.Command) (string, error) {
 	return s.execute(ctx, pendingCommand{command: c})
 }
 
-// ScenarioStage is a Session as a scenario uses it. Only its elections differ, see Session.elect.
+// A ScenarioStage wraps a Session for use by a scenario. It differs only in how it runs elections
+// (see Session.elect).
 type ScenarioStage struct{ *Session }
 
-// Execute is Session.Execute for a line of a scenario.
+// Execute is like Session.Execute, but marks c as coming from a scenario.
 func (s ScenarioStage) Execute(ctx context.Context, c model.Command) (string, error) {
 	return s.execute(ctx, pendingCommand{command: c, scripted: true})
 }
@@ -56,7 +58,8 @@ func (s *Session) execute(ctx context.Context, cmd pendingCommand) (string, erro
 	}
 }
 
-// executeSequence carries out commands one after the other, until one is refused.
+// executeSequence executes the commands in list in order, stopping at the first error, and then
+// completes cmd.
 func (s *Session) executeSequence(ctx context.Context, cmd pendingCommand, list []model.Command) {
 	var err error
 	for i := 0; err == nil && i < len(list); i++ {
@@ -87,17 +90,17 @@ func (s *Session) Frame(ctx context.Context) (model.Frame, error) {
 	}
 }
 
-// Remark notes in the history what was done to the world around the controller. It may be
-// called from any goroutine and never blocks.
+// Remark adds a note to the history about something that was done to the controller's environment.
+// It may be called from any goroutine and never blocks.
 func (s *Session) Remark(text string) { s.Input(&model.Remarked{Text: text}) }
 
-// Notify tells the operator something, and records that in the journal. Any goroutine may call it.
+// Notify shows the operator a message and records it in the journal. It may be called from any goroutine.
 func (s *Session) Notify(l model.Level, text string) { s.inLoop(func() { s.notice(l, text) }) }
 
-// RecordCommand records in the journal a command that is carried out elsewhere. Any goroutine may call it.
+// RecordCommand journals a command that is executed outside the session. It may be called from any goroutine.
 func (s *Session) RecordCommand(c model.Command) {
 	s.inLoop(func() { s.opt.Journal.Command(s.opt.Clock(), c) })
 }
 
-// Redraw makes the session publish a new frame, as it does after any queued work. Any goroutine may call it.
+// Redraw makes the session publish a new frame. It may be called from any goroutine.
 func (s *Session) Redraw() { s.inLoop(func() {}) }

@@ -7,9 +7,9 @@ import (
 	"kstate/model"
 )
 
-// faultTable holds the faults: failures that the operator has injected. A fault is armed with a condition,
-// strikes when the condition matches for the nth time or every time, and is spent when it cannot strike
-// again. The table also keeps the brokers' answers that faults hold back from the controller.
+// A faultTable holds the faults that the operator has injected. An armed fault fires on the nth
+// match of its condition, or on every match, and is spent once it can't fire again. The table also
+// tracks the broker responses that faults are withholding from the controller.
 //
 // The zero value is an empty table. It is safe for concurrent use.
 type faultTable struct {
@@ -21,20 +21,20 @@ type faultTable struct {
 	lab    Lab                      // the simulated cluster on which faults run commands; nil for a real one
 }
 
-// heldAnswer is a broker's answer that a fault keeps from the controller.
+// A heldAnswer is a broker response that a fault is withholding from the controller.
 type heldAnswer struct {
 	model.HeldAnswer
 	free      chan struct{} // is closed to let the answer through
 	inherited bool          // copied from another session: the answer has yet to arrive in this one
 }
 
-// opHit is a fault that strikes the operation with index op in a ZooKeeper call.
+// An opHit is a fault that has fired on the operation at index op of a ZooKeeper call.
 type opHit struct {
 	op    int
 	fault model.Fault
 }
 
-// recount rebuilds t.points. The caller holds the lock.
+// recount rebuilds t.points. The caller must hold t.mu.
 func (t *faultTable) recount() {
 	t.points = map[model.FaultPoint]int{}
 	for _, a := range t.armed {
@@ -54,7 +54,7 @@ func (t *faultTable) arm(f model.Fault) uint64 {
 	return t.lastID
 }
 
-// inherit adds the faults and held answers of the session from which this one was copied.
+// inherit adds the faults and withheld responses of the session from which this one was forked.
 func (t *faultTable) inherit(armed []model.ArmedFault, held []model.HeldAnswer) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -67,8 +67,8 @@ func (t *faultTable) inherit(armed []model.ArmedFault, held []model.HeldAnswer) 
 	t.recount()
 }
 
-// clear removes a fault, or all faults if id is 0, and returns false for an unknown id. If no fault that
-// holds answers remains, all held answers are released.
+// clear removes the fault with the given ID, or all faults if id is 0. It returns false if the ID
+// is unknown. If no remaining fault withholds responses, all withheld responses are released.
 func (t *faultTable) clear(id uint64) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -82,8 +82,8 @@ func (t *faultTable) clear(id uint64) bool {
 	return id == 0 || len(t.armed) < n
 }
 
-// attach prepares the table for a new controller in the given lab, which may be nil. The faults stay armed,
-// but the answers that were held back from the previous controller are released.
+// attach prepares the table for a new controller in lab, which may be nil. Faults stay armed, but
+// any responses withheld from the previous controller are released.
 func (t *faultTable) attach(lab Lab) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -91,21 +91,22 @@ func (t *faultTable) attach(lab Lab) {
 	t.releaseLocked(model.AnyBroker)
 }
 
-// currentLab returns the lab that was last attached.
+// currentLab returns the lab most recently passed to attach.
 func (t *faultTable) currentLab() Lab {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.lab
 }
 
-// release lets the held answers of a broker, or of model.AnyBroker, through, and returns their number.
+// release lets broker's withheld responses through, or those of all brokers if it is
+// model.AnyBroker, and returns how many there were.
 func (t *faultTable) release(broker int32) int {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.releaseLocked(broker)
 }
 
-// releaseLocked is release for a caller that holds the lock.
+// releaseLocked is like release, but the caller must hold t.mu.
 func (t *faultTable) releaseLocked(broker int32) (n int) {
 	t.held = slices.DeleteFunc(t.held, func(h *heldAnswer) bool {
 		if broker != model.AnyBroker && broker != h.Broker {
@@ -118,8 +119,8 @@ func (t *faultTable) releaseLocked(broker int32) (n int) {
 	return n
 }
 
-// count notes a match of an armed fault, and tells whether the fault strikes now. The
-// caller holds the lock.
+// count records that a's condition has matched and reports whether the fault fires this time. The
+// caller must hold t.mu.
 func (t *faultTable) count(a *model.ArmedFault) bool {
 	a.Seen++
 	hit := a.Fault.Match.Hits(a.Seen)
@@ -133,8 +134,8 @@ func (t *faultTable) count(a *model.ArmedFault) bool {
 	return hit
 }
 
-// onCall returns the faults that strike a ZooKeeper call, in the order of its operations. unsent says that
-// the controller has collected requests to brokers and not sent them yet, which some faults wait for.
+// onCall returns the faults that fire on the ZooKeeper call c, in operation order. unsent indicates that the
+// controller has batched broker requests that it has not sent yet, which is a condition of some faults.
 func (t *faultTable) onCall(c *model.Call, unsent bool) (hits []opHit) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -151,7 +152,7 @@ func (t *faultTable) onCall(c *model.Call, unsent bool) (hits []opHit) {
 	return hits
 }
 
-// onStep returns the faults that strike just before a step of the controller.
+// onStep returns the faults that fire just before the controller takes step s.
 func (t *faultTable) onStep(s model.Step) (hits []model.Fault) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -166,8 +167,8 @@ func (t *faultTable) onStep(s model.Step) (hits []model.Fault) {
 	return hits
 }
 
-// onAnswer returns the faults that strike a broker's answer to r. If hold is not nil, the answer must wait
-// until it is closed.
+// onAnswer returns the faults that fire on broker's response to r. If hold is non-nil, the response
+// must not be delivered until hold is closed.
 func (t *faultTable) onAnswer(broker int32, r model.ControlRequest, now int64) (hits []model.Fault, hold chan struct{}) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -193,7 +194,7 @@ func (t *faultTable) onAnswer(broker int32, r model.ControlRequest, now int64) (
 	return hits, hold
 }
 
-// snapshot returns copies of the faults and the held answers, for the screen.
+// snapshot returns copies of the faults and withheld responses for display.
 func (t *faultTable) snapshot() (armed []model.ArmedFault, held []model.HeldAnswer) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

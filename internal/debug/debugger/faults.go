@@ -11,9 +11,9 @@ import (
 // armed until its condition matches, and then strikes a ZooKeeper operation, a step of the controller or a
 // broker's answer. Some faults need a lab, a simulated cluster that kstate owns.
 
-// Interference is what armed faults do to a broker's answer: wait Millis, then wait for
-// Hold. With Drop the connection is then lost, and the request is sent again. Else Answer,
-// if there is one, replaces the broker's answer.
+// Interference describes how injected faults affect a broker's response. The response is delayed by
+// Millis and then until Hold is closed. If Drop is set, the connection is then lost and the request
+// is resent. Otherwise Answer, if non-nil, replaces the response.
 type Interference struct {
 	Millis int64
 	Hold   <-chan struct{} // nil if it is not held
@@ -21,8 +21,9 @@ type Interference struct {
 	Answer *model.ControlResponse
 }
 
-// Answered tells what faults do to a broker's answer before the controller gets it. It may
-// be called from any goroutine, once for each answer.
+// Answered applies the injected faults to a broker's response and returns how its delivery must be
+// altered. r is the request and a is the response. Call Answered once per response, before the
+// controller receives it. It may be called from any goroutine.
 func (s *Session) Answered(broker int32, r model.ControlRequest, a *model.ControlResponse) Interference {
 	hits, hold := s.faults.onAnswer(broker, r, s.clock())
 	out := Interference{Hold: hold}
@@ -43,8 +44,8 @@ func (s *Session) Answered(broker int32, r model.ControlRequest, a *model.Contro
 	return out
 }
 
-// withError returns an answer to r with the error e for each partition, or for the whole request if it names
-// no partitions.
+// withError returns a response to r that reports error e for every partition, or for the request as
+// a whole if it has no per-partition results.
 func withError(r model.ControlRequest, a *model.ControlResponse, e model.KafkaError) *model.ControlResponse {
 	out := &model.ControlResponse{Error: a.Error}
 	add := func(tp model.TopicPartition) {
@@ -66,7 +67,8 @@ func withError(r model.ControlRequest, a *model.ControlResponse, e model.KafkaEr
 	return out
 }
 
-// runFaultCommand carries out a fault's command and records it. It runs outside the loop.
+// runFaultCommand executes a fault's command in lab and adds the result to the history. It runs
+// outside the session's loop.
 func (s *Session) runFaultCommand(ctx context.Context, lab Lab, c model.Command) {
 	text, err := lab.Operate(ctx, c)
 	if err != nil {
@@ -75,8 +77,8 @@ func (s *Session) runFaultCommand(ctx context.Context, lab Lab, c model.Command)
 	s.Remark("fault: " + model.CommandText(c) + ": " + text)
 }
 
-// injectBeforeStep reports whether faults strike before a step. If so, it runs their commands in the
-// background, and performs the step afterwards.
+// injectBeforeStep reports whether any faults fire before step. If so, it runs their commands in
+// the background and performs the step once they finish.
 func (s *Session) injectBeforeStep(ctx context.Context, step model.Step) bool {
 	hits := s.faults.onStep(step)
 	if len(hits) == 0 {
@@ -98,8 +100,9 @@ func (s *Session) injectBeforeStep(ctx context.Context, step model.Step) bool {
 	return true
 }
 
-// performCall performs a ZooKeeper call, outside the loop, and applies its faults. An operation whose result
-// a fault supplies does not reach ZooKeeper.
+// performCall performs a ZooKeeper call and applies its injected faults. If a fault supplies an
+// operation's result, the operation is not sent to ZooKeeper. performCall runs outside the
+// session's loop.
 func (s *Session) performCall(ctx context.Context, job callJob) model.Result {
 	if len(job.hits) == 0 {
 		return job.env.Perform(job.call)
@@ -142,7 +145,7 @@ func (s *Session) performCall(ctx context.Context, job callJob) model.Result {
 	return out
 }
 
-// performAtomic is performCall for a transaction, in which one failed operation fails them all.
+// performAtomic is like performCall, but for a transaction, where one failed operation fails all the others.
 func (s *Session) performAtomic(ctx context.Context, job callJob) model.Result {
 	for _, h := range job.hits {
 		s.Remark(fmt.Sprintf("fault: %s: %s", &h.fault, &job.call.Ops[h.op]))
@@ -185,7 +188,7 @@ func (s *Session) injectInto(ctx context.Context, job callJob, h opHit) (r model
 	return r, false
 }
 
-// armFault arms a fault, if that is allowed.
+// armFault adds the fault in c to the fault table, or tells the operator why it can't be injected.
 func (s *Session) armFault(c model.InjectFault) {
 	refusal := ""
 	inLab := labOf(s.opt.Env) != nil

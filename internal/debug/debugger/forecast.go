@@ -17,8 +17,9 @@ const (
 	forecastCalls  = 50_000    // the same for calls and requests, which take memory
 )
 
-// Forecast takes the next step of a paused frame on a copy of its controller and of the znodes, which are nil if they
-// are not known. It stops where the session would, but knows nothing of breakpoints and injected faults.
+// Forecast predicts what stepping by grain would do from the paused frame f, by simulating it on
+// copies of the controller and of the znodes in tree. tree is nil if the znodes are unknown. The
+// simulation stops where the session would, except that it ignores breakpoints and injected faults.
 func Forecast(f *model.Frame, grain model.Grain, tree *znodes.Tree) *model.Forecast {
 	out := &model.Forecast{Step: model.StepBy{Grain: grain, Position: f.Position}, Repeats: map[int]int{}}
 	if err := fillForecast(out, f, tree); err != nil {
@@ -86,7 +87,8 @@ func fillForecast(out *model.Forecast, f *model.Frame, tree *znodes.Tree) error 
 	return nil
 }
 
-// beginsErasure reports whether control mode stops before a record at any step size, see hold.Hold.NeedsKeypress.
+// beginsErasure reports whether r starts a deletion phase that erases offsets or logs. Control mode
+// stops before such a record regardless of the step size (see hold.Hold.NeedsKeypress).
 func beginsErasure(e *engine.Engine, r *model.Record) bool {
 	if !r.BeginsPhase {
 		return false

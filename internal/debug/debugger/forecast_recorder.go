@@ -2,7 +2,8 @@ package debugger
 
 import "kstate/model"
 
-// forecastRecorder adds records to a forecast. It counts those that repeat, so that a large step takes little memory.
+// A forecastRecorder adds records to a forecast. To limit memory use in a large forecast, it counts
+// repeated transitions instead of storing each one.
 type forecastRecorder struct {
 	*model.Forecast
 	calls   int                    // and requests
@@ -10,7 +11,8 @@ type forecastRecorder struct {
 	unclean bool                   // the current phase has a record of an unclean decision
 }
 
-// transitionKind is what the transitions have in common that one record stands for.
+// A transitionKind is the key for grouping similar state transitions, so that a single record can
+// represent them all.
 type transitionKind struct {
 	partition [2]model.PartitionState // from and to
 	replica   [2]model.ReplicaState

@@ -15,21 +15,22 @@ import (
 // checkpointRecords is how many records lie between two checkpoints at least.
 const checkpointRecords = 256
 
-// checkpoint is a controller between two events, in a model.Moment.
+// A checkpoint is a copy of a controller taken between two events. It is stored in a model.Moment.
 type checkpoint struct {
 	mu       sync.Mutex // forking changes both
 	engine   *engine.Engine
 	external *ExternalState
 }
 
-// inherited is the checkpoint of a controller that began as a fork: a record in the history of its original. Its
-// ExternalState lacks what the original had set up, so its own forks are good only for a Forecast.
+// inherited is the first checkpoint of a controller that started as a fork. It refers to a record
+// in the original controller's history. The fork's ExternalState is missing whatever the original
+// had set up, so further forks of it are suitable only for a Forecast.
 type inherited struct {
 	history model.HistoryView
 	record  int
 }
 
-// forkOf starts a Fork from the Checkpoint of a moment.
+// forkOf returns a new Fork created from m's checkpoint.
 func forkOf(m *model.Moment) (*Fork, error) {
 	switch c := m.Checkpoint.(type) {
 	case *NoCheckpoint:
@@ -43,7 +44,7 @@ func forkOf(m *model.Moment) (*Fork, error) {
 	return &Fork{Engine: c.engine.Fork(), ExternalState: c.external.fork()}, nil
 }
 
-// Checkpoint gives a moment its checkpoint, if one is due and the engine can be forked.
+// Checkpoint sets m.Checkpoint to a copy of e and t if a checkpoint is due and the engine can be forked.
 func (t *ExternalState) Checkpoint(m *model.Moment, e *engine.Engine) {
 	if t.untilCheckpoint > 0 {
 		return
@@ -58,11 +59,12 @@ func (t *ExternalState) Checkpoint(m *model.Moment, e *engine.Engine) {
 	}
 }
 
-// NoCheckpoint, as the Checkpoint of a moment, says why the controller can't be run again from there.
+// NoCheckpoint is stored in a Moment's Checkpoint field to explain why the controller can't be
+// rerun from that point.
 type NoCheckpoint struct{ Why error }
 
-// Fork is a second controller that is where a recorded one was, even inside an event. Its engine must
-// be closed, or given to a Session.
+// A Fork is a second controller in the state that a recorded one had at some point in its history,
+// possibly in the middle of an event. The caller must close its engine or hand it to a Session.
 type Fork struct {
 	Engine *engine.Engine
 	*ExternalState
@@ -77,8 +79,9 @@ type Fork struct {
 // ErrNoCheckpoint means that a history does not have the controller as it was before a record.
 var ErrNoCheckpoint = errors.New("the history has no earlier state of the controller")
 
-// ForkAt runs a controller again up to before a record of its history, or its End. If it was waiting for
-// ZooKeeper then, the fork is from before that call, since nobody knows whether it had taken effect.
+// ForkAt returns a Fork in the state that the controller had just before record n of h, where n may
+// be h.End(). If the controller was waiting for a ZooKeeper call at that point, the fork stops
+// before the call, because it is unknown whether the call had taken effect.
 func ForkAt(h model.HistoryView, n int) (*Fork, error) {
 	if n < h.End() {
 		if _, first := h.Record(n).Input.(*model.Started); first {
@@ -109,7 +112,8 @@ func ForkAt(h model.HistoryView, n int) (*Fork, error) {
 	return nil, ErrNoCheckpoint
 }
 
-// run gives the engine the recorded inputs and results, in their order.
+// run advances the fork's engine from record f.From to f.Record by replaying the recorded inputs
+// and results in their original order.
 func (f *Fork) run(h model.HistoryView) error {
 	e := f.Engine
 	e.TraceOrigins()
@@ -135,7 +139,8 @@ func (f *Fork) run(h model.HistoryView) error {
 	return nil
 }
 
-// nextStep is that of the event thread, or of an admin request.
+// nextStep returns the pending step of the admin request with ID aside, or of the event thread if
+// aside is 0. It returns nil if there is none.
 func nextStep(e *engine.Engine, aside uint64) model.Step {
 	if aside == 0 {
 		return e.At()
@@ -156,7 +161,8 @@ func settleStep(e *engine.Engine, aside uint64, r model.Result) {
 	}
 }
 
-// hasResult tells that the engine needs more from a step than that it was taken.
+// hasResult reports whether s produces data that the engine needs, such as a ZooKeeper response or
+// random bytes.
 func hasResult(s model.Step) bool {
 	switch s.(type) {
 	case *model.Call, *model.Draw:

@@ -19,8 +19,8 @@ const (
 	framesPerSec = 30
 )
 
-// publishFrame publishes a frame if something has changed, within the limit of framesPerSec, and otherwise
-// once a second. It returns when it should be called again.
+// publishFrame publishes a new frame if anything has changed, at most framesPerSec times per
+// second, and otherwise once per second. It returns the time until it should be called again.
 func (s *Session) publishFrame() time.Duration {
 	const period = time.Second / framesPerSec
 	since := time.Since(s.lastFrame)
@@ -44,8 +44,8 @@ func (s *Session) publishFrame() time.Duration {
 	return time.Second
 }
 
-// Config returns the controller's settings as of the newest frame. Any goroutine may call it. The settings
-// are not part of the frame, because they can hold passwords.
+// Config returns the controller's config as of the latest frame. The config is not included in
+// frames because it may contain passwords. Config may be called from any goroutine.
 func (s *Session) Config() engine.Config {
 	s.configMu.Lock()
 	defer s.configMu.Unlock()
@@ -59,7 +59,8 @@ func (s *Session) shareConfig() {
 	s.config = s.opt.Engine.Config()
 }
 
-// frame builds a frame of the present state. It also reports new problems with the brokers and the output.
+// frame returns a snapshot of the current state for the UI. As a side effect, it notifies the
+// operator of new problems with the brokers, the journal and the state-change log.
 func (s *Session) frame() model.Frame {
 	e := s.opt.Engine
 	v := e.View()
@@ -120,15 +121,15 @@ func (s *Session) frame() model.Frame {
 	return f
 }
 
-// MomentOf returns a moment, a snapshot for the history, with the fields that the engine knows. The caller
-// adds the znodes, the brokers and the connections to them.
+// MomentOf returns a snapshot of e for the history. It fills in only the fields that the engine
+// knows, so the caller must add the znodes, brokers and channels.
 func MomentOf(e *engine.Engine) *model.Moment {
 	m := &model.Moment{View: e.View(), Controller: controllerStatus(e), Event: e.Current(), Open: e.OpenRequests(momentShown), Settings: config.Shown(e.Config())}
 	m.Queue, m.QueueLen = e.Queue(momentShown)
 	return m
 }
 
-// controllerStatus returns who the controller is, as far as the engine knows.
+// controllerStatus returns the identity and status of the active controller, as known to e.
 func controllerStatus(e *engine.Engine) model.ControllerStatus {
 	st := model.ControllerStatus{Status: model.ControllerAbsent, ID: e.ActiveController(), Epoch: -1}
 	if st.ID >= 0 {

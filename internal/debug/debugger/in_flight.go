@@ -2,18 +2,18 @@ package debugger
 
 import "kstate/model"
 
-// inFlightSteps tracks the controller's steps that have been started on another goroutine and have no result
-// yet, so that none is started twice. Most are ZooKeeper calls. The controller handles its events one step at
-// a time, so at most one step of an event is in flight. Admin requests, such as CreateTopics, run beside the
-// events, and each can have a step of its own in flight.
+// inFlightSteps tracks the steps that are running on other goroutines, mostly ZooKeeper calls, so
+// that none is started twice. The controller handles events one step at a time, so at most one
+// event step is in flight. Admin requests such as CreateTopics run concurrently with events, and
+// each can have its own step in flight.
 //
-// The zero value has nothing in flight. Only the session's loop uses it, so it has no lock.
+// The zero value has no steps in flight. It needs no lock because only the session's loop uses it.
 type inFlightSteps struct {
 	event eventWait
 	admin map[uint64]model.Step // by the ID of the admin request
 }
 
-// eventWait says what the current event is waiting for.
+// An eventWait identifies what the current event is waiting for.
 type eventWait uint8
 
 const (
@@ -28,7 +28,8 @@ func (f *inFlightSteps) finishEventStep()              { f.event = notWaiting }
 // hasEventStep reports whether a step of the current event is in flight.
 func (f *inFlightSteps) hasEventStep() bool { return f.event != notWaiting }
 
-// hasOrdinaryCall reports whether the current event waits for ZooKeeper alone, and for no injected fault.
+// hasOrdinaryCall reports whether the current event is waiting for a ZooKeeper call that has no
+// injected faults.
 func (f *inFlightSteps) hasOrdinaryCall() bool { return f.event == waitsForZooKeeper }
 
 func (f *inFlightSteps) startAdminStep(request uint64, step model.Step) {
@@ -40,5 +41,5 @@ func (f *inFlightSteps) startAdminStep(request uint64, step model.Step) {
 
 func (f *inFlightSteps) finishAdminStep(request uint64) { delete(f.admin, request) }
 
-// hasAdminStep reports whether this step of an admin request is in flight.
+// hasAdminStep reports whether step is in flight for the admin request with the given ID.
 func (f *inFlightSteps) hasAdminStep(id uint64, step model.Step) bool { return f.admin[id] == step }

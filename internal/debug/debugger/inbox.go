@@ -7,11 +7,11 @@ import (
 	"kstate/model"
 )
 
-// inbox queues what other goroutines hand to the loop of a Session: inputs for the controller, commands of
-// the operator, and jobs, which are functions that must run on the loop's goroutine. The queues have no
-// limit, so that a sender never blocks. An inbox is safe for concurrent use.
+// An inbox queues the work that other goroutines send to a Session's loop: controller inputs,
+// operator commands and jobs, which are functions that must run on the loop's goroutine. The queues
+// are unbounded, so senders never block. An inbox is safe for concurrent use.
 //
-// The zero value is an empty inbox that wakes nobody.
+// The zero value is an empty inbox with no wake channel.
 type inbox struct {
 	wake chan<- struct{} // is signalled after each addition; needs a buffer of one
 
@@ -25,7 +25,7 @@ func (b *inbox) addInput(in model.TimedInput)  { enqueue(b, &b.inputs, in) }
 func (b *inbox) addJob(job func())             { enqueue(b, &b.jobs, job) }
 func (b *inbox) addCommand(cmd pendingCommand) { enqueue(b, &b.commands, cmd) }
 
-// enqueue appends an item to one of the queues of b, and wakes the loop.
+// enqueue appends item to queue, which must be one of b's queues, and wakes the session's loop.
 func enqueue[T any](b *inbox, queue *[]T, item T) {
 	b.mu.Lock()
 	*queue = append(*queue, item)
@@ -36,9 +36,9 @@ func enqueue[T any](b *inbox, queue *[]T, item T) {
 	}
 }
 
-// take empties the queues and returns their contents. Commands stay queued unless withCommands is set: the loop
-// leaves them there while it replaces the controller. The queues are emptied under one lock, so if a job is returned,
-// so is every input that was added before it.
+// take empties the queues and returns their contents. Commands stay queued if withCommands is
+// false, as it is while the controller is being replaced. The queues are emptied atomically, so a
+// job is never returned ahead of an input that was added before it.
 func (b *inbox) take(withCommands bool) (inputs []model.TimedInput, jobs []func(), commands []pendingCommand) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -57,8 +57,8 @@ func (b *inbox) hasWork(withCommands bool) bool {
 	return len(b.inputs)+len(b.jobs) > 0 || withCommands && len(b.commands) > 0
 }
 
-// requeue puts commands that were taken, but not handled, back at the front of their queue. Only the loop calls
-// it, so there is nobody to wake.
+// requeue puts unhandled commands back at the front of the command queue. It doesn't signal b.wake
+// because only the loop itself calls it.
 func (b *inbox) requeue(commands []pendingCommand) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -2,14 +2,15 @@ package debugger
 
 import "kstate/model"
 
-// isrReport follows an event in which a leader reports its ISRs. The zero value is outside such an event.
+// An isrReport tracks the progress of an event that handles ISR changes reported by a leader. The
+// zero value means that no such event is in progress.
 type isrReport struct {
 	underWay bool
 	told     bool // the brokers have been sent the ISRs
 }
 
-// includes takes the next step, and reports whether that is an effect which only records or announces the ISRs. The
-// same event may go on to complete a reassignment, which is no part of the report.
+// includes advances x by the step in next and reports whether that step merely writes or broadcasts the
+// reported ISRs. The same event may go on to complete a reassignment, and those steps don't count.
 func (x *isrReport) includes(next *model.Record) bool {
 	switch step := next.Step.(type) {
 	case *model.Begin:

@@ -12,14 +12,15 @@ import (
 // This file connects the session to its journal: a file of the controller's settings, inputs and steps, from
 // which a run can be replayed.
 
-// recordedConfig is the stored form of the controller's settings. Mend repeats Config.Fix under its former
-// name, which other programs may read, and which is the only one in journals of the first release.
+// recordedConfig is the form in which the controller's config is stored in a journal. Mend
+// duplicates Config.Fix for compatibility, because journals from the first release contain only
+// that name and other programs may read it.
 type recordedConfig struct {
 	engine.Config
 	Mend *engine.Fixes
 }
 
-// Settings encodes the controller's settings for a journal, without secrets.
+// Settings encodes cfg as JSON for a journal, with secrets masked.
 func Settings(cfg engine.Config) []byte {
 	cfg.BrokerConfig = journal.MaskSettings(cfg.BrokerConfig)
 	text, err := json.Marshal(recordedConfig{cfg, &cfg.Fix})
@@ -29,7 +30,7 @@ func Settings(cfg engine.Config) []byte {
 	return text
 }
 
-// engineOf makes an engine with the settings from a journal.
+// engineOf returns a new engine configured with the settings recorded in a journal.
 func engineOf(settings []byte) (*engine.Engine, error) {
 	var cfg recordedConfig
 	if err := json.Unmarshal(settings, &cfg); err != nil {
@@ -41,8 +42,8 @@ func engineOf(settings []byte) (*engine.Engine, error) {
 	return engine.New(cfg.Config), nil
 }
 
-// journalStatus returns the state of the journal for the screen, or nil if there is no journal. It tells the
-// operator when writes begin to fail, and when they work again.
+// journalStatus returns the journal's status for display, or nil if there is no journal. It also
+// notifies the operator when writes start failing and when they recover.
 func (s *Session) journalStatus() *model.JournalStatus {
 	st, ok := s.opt.Journal.Status()
 	if !ok {

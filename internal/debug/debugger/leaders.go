@@ -17,7 +17,7 @@ import (
 // done by the engine, the controller's state machine; a model.View is a snapshot of what it knows about the
 // cluster.
 
-// leaderMoves is the state of the operator's leader moves, of which one runs at a time.
+// leaderMoves holds the state of the operator's batched leader moves. Only one move runs at a time.
 type leaderMoves struct {
 	run         *leaderRun           // nil if no move is under way
 	progress    *model.BatchProgress // of the current or last move, for the screen
@@ -26,9 +26,9 @@ type leaderMoves struct {
 	request     uint64               // the ID of the last request to reorder replicas
 }
 
-// leaderRun is a leader move that is under way. It gives the engine one reorder or election at a time, and
-// only when the engine is idle. So each is checked against the state to which it will be applied, and a
-// failover never waits behind more than one.
+// A leaderRun is a batched leader move in progress. It submits one replica reorder or election at a
+// time, and only when the engine is idle. That way each is checked against the state it will apply
+// to, and a failover never waits behind more than one of them.
 type leaderRun struct {
 	plan    *model.LeaderPlan
 	rollout *leaders.Rollout
@@ -46,7 +46,8 @@ func (s *Session) moveLeaders(c model.MoveLeaders) {
 	s.startLeaders(leaders.Plan(leaders.OfEngine(s.opt.Engine.View()), c), false) // scenarios have no word for it
 }
 
-// largeElection is the plan for a preferred or an unclean election that needs more than one batch, or else nil.
+// largeElection returns a batched plan for a preferred or unclean election that is too large for
+// one batch. It returns nil for any other election.
 func largeElection(v *model.View, strategy model.Strategy, tps []model.TopicPartition) *model.LeaderPlan {
 	if len(tps) <= leaders.ElectionBatch || !slices.Contains(leaders.Elections, strategy) {
 		return nil
@@ -62,7 +63,7 @@ func largeElection(v *model.View, strategy model.Strategy, tps []model.TopicPart
 	return plan
 }
 
-// startLeaders starts to carry out a plan, or tells the operator why it does not.
+// startLeaders starts executing a leader plan, or tells the operator why it can't.
 func (s *Session) startLeaders(plan *model.LeaderPlan, scripted bool) {
 	m, v := &s.leaders, s.opt.Engine.View()
 	switch {
@@ -88,9 +89,9 @@ func (s *Session) startLeaders(plan *model.LeaderPlan, scripted bool) {
 	s.notice(model.Info, model.Printable(plan.What+": "+plan.Outcome))
 }
 
-// saveOrder remembers the order of the replicas before a move, in memory only. A move that repeats an
-// interrupted one builds on the order saved then. The order from before a drain (a move of all leaders off
-// some brokers) is kept while that drain is in effect.
+// saveOrder saves the replica order before a leader move, in memory only, so that it can be restored. A retry
+// of an interrupted move builds on the order saved by the first attempt. The order from before a drain, which
+// moves all leaders off some brokers, is kept as long as the drain is in effect.
 func (s *Session) saveOrder(run *leaderRun, v *model.View) {
 	m := &s.leaders
 	var interrupted *model.SavedOrder
@@ -104,7 +105,7 @@ func (s *Session) saveOrder(run *leaderRun, v *model.View) {
 	m.saved, m.interrupted = order, true
 }
 
-// stopBatches ends the current move after the batch under way.
+// stopBatches stops the running leader move once its current batch has finished.
 func (s *Session) stopBatches() {
 	if s.leaders.run == nil {
 		s.notice(model.Warn, "no leaders are being moved")
@@ -114,8 +115,8 @@ func (s *Session) stopBatches() {
 	s.notice(model.Info, "stopping after the current batch")
 }
 
-// advanceLeaderMove continues the current move for as long as the engine is idle. It returns the time until
-// the next batch is due, or 0 if it is not waiting for that.
+// advanceLeaderMove advances the current leader move for as long as the engine is idle. It returns
+// the time until the next batch is due, or 0 if it isn't waiting between batches.
 func (s *Session) advanceLeaderMove() time.Duration {
 	for s.leaders.run != nil && s.hasEngine() && !s.inFlight.hasEventStep() && s.opt.Engine.At() == nil {
 		run, v := s.leaders.run, s.opt.Engine.View()
@@ -135,8 +136,8 @@ func (s *Session) advanceLeaderMove() time.Duration {
 	return 0
 }
 
-// reorderBatch begins a batch by reordering its replicas. It stops the move instead if the cluster has become
-// less healthy since the move began.
+// reorderBatch starts a batch by reordering its replicas. It stops the leader move instead if the
+// cluster has become less healthy since the move started or a target broker isn't responding.
 func (s *Session) reorderBatch(run *leaderRun, v *model.View) {
 	if why := cmp.Or(leaders.Worse(run.before, v), s.unreachableTarget(run.rollout.Batch())); why != "" {
 		s.stopLeaders(why)
@@ -149,8 +150,8 @@ func (s *Session) reorderBatch(run *leaderRun, v *model.View) {
 	}
 }
 
-// unreachableTarget returns a message if a broker that is to get leaders in this batch does not answer the
-// controller, and otherwise "".
+// unreachableTarget returns a message if a broker that would gain leaders in batch is not
+// responding to the controller. Otherwise it returns "".
 func (s *Session) unreachableTarget(batch []model.LeaderChange) string {
 	targets := leaders.Targets(batch)
 	for _, c := range s.opt.Env.Channels() {
@@ -161,7 +162,7 @@ func (s *Session) unreachableTarget(batch []model.LeaderChange) string {
 	return ""
 }
 
-// electBatch queues the next election of a batch, or ends the batch after the last one.
+// electBatch queues the current batch's next election, or finishes the batch if none is left.
 func (s *Session) electBatch(run *leaderRun, v *model.View) {
 	if run.step <= len(leaders.Elections) {
 		strategy := leaders.Elections[run.step-1]
@@ -179,7 +180,7 @@ func (s *Session) electBatch(run *leaderRun, v *model.View) {
 	}
 }
 
-// finishLeaders ends a move after its last batch, with a warning if it has missed its goal.
+// finishLeaders ends a leader move after its last batch, warning the operator if it fell short of its goal.
 func (s *Session) finishLeaders(run *leaderRun) {
 	level, text := model.Info, run.rollout.Text()
 	if len(run.rollout.Misses()) > 0 {
@@ -198,7 +199,8 @@ func (s *Session) finishLeaders(run *leaderRun) {
 	s.endLeaders(level, text)
 }
 
-// gainedMeanwhile names a broker that leads more than its drain has planned, as after another broker's death.
+// gainedMeanwhile returns a message if a drained broker leads more partitions than planned, which
+// can happen when another broker dies during the drain. Otherwise it returns "".
 func gainedMeanwhile(plan *model.LeaderPlan, v *model.View) string {
 	for _, b := range plan.Brokers {
 		more := v.Leads(b.Broker) - b.After
@@ -209,12 +211,12 @@ func gainedMeanwhile(plan *model.LeaderPlan, v *model.View) string {
 	return ""
 }
 
-// stopLeaders ends a move early, for the given reason.
+// stopLeaders aborts the current leader move for the given reason.
 func (s *Session) stopLeaders(why string) {
 	s.endLeaders(model.Warn, s.leaders.run.rollout.Stopped(why))
 }
 
-// endLeaders reports the result of the current move, and makes room for the next.
+// endLeaders reports the result of the current leader move and clears it so that another can start.
 func (s *Session) endLeaders(level model.Level, text string) {
 	p := s.leaders.run.rollout.Progress()
 	p.Over, p.Result, p.Level = true, model.Printable(text), level
@@ -223,7 +225,7 @@ func (s *Session) endLeaders(level model.Level, text string) {
 	s.notice(level, model.Printable(p.What)+": "+p.Result)
 }
 
-// markHistory adds a remark to the session's history, where a move begins or ends.
+// markHistory adds a note to the history that marks the start or end of a leader move.
 func (s *Session) markHistory(b model.Bracket, text string) {
 	s.acceptNow(&model.Remarked{Text: model.Printable(text), Leaders: b})
 }

@@ -13,8 +13,8 @@ import (
 // simulated cluster that kstate owns, can replace the engine: a restart keeps the cluster, and a reset builds
 // a new one.
 
-// resetState forgets the history, the injected faults and the operator's run settings, and attaches the
-// engine.
+// resetState clears the history and injected faults, resets the pause and slow motion settings, and
+// attaches the engine.
 func (s *Session) resetState() {
 	s.history, s.recordCount = model.NewHistory(s.opt.HistoryBytes), 0
 	s.lastPartitionMove, s.lastReplicaMove = nil, nil
@@ -28,8 +28,8 @@ func (s *Session) resetState() {
 	s.attachEngine()
 }
 
-// attachEngine prepares the session for a new engine in s.opt.Engine, and starts that engine unless it is
-// already running.
+// attachEngine prepares the session for the new engine in s.opt.Engine and starts the engine unless
+// it is already running.
 func (s *Session) attachEngine() {
 	s.lastOrigin = s.opt.Engine.Origin(0) // a copy can begin in the middle of an event
 	s.lastAdminOrigins = map[uint64]*model.Origin{}
@@ -53,8 +53,8 @@ func (s *Session) attachEngine() {
 	s.acceptNow(&model.Started{Session: s.opt.Env.Connection().Session})
 }
 
-// adoptFork takes over the state of a fork: a copy of another session's controller, made from a point in its
-// history.
+// adoptFork initializes the session from f, a copy of another session's controller at some point in
+// its history.
 func (s *Session) adoptFork(f *Fork) {
 	// The fork's engine was already running and paused. An engine that replaces it later starts as usual.
 	s.opt.Begun = false
@@ -78,8 +78,8 @@ func (s *Session) adoptFork(f *Fork) {
 	s.acceptNow(&model.Remarked{Text: "the copy begins here"}) // a checkpoint needs a record
 }
 
-// resetLab replaces the controller and the cluster with new ones. It reports whether it has begun to, in
-// which case cmd is answered later.
+// resetLab replaces the lab's controller and cluster with new ones. It reports whether the reset
+// has started, in which case cmd will be completed asynchronously.
 func (s *Session) resetLab(ctx context.Context, cmd pendingCommand) (async bool) {
 	lab := labOf(s.opt.Env)
 	if lab == nil {
@@ -98,8 +98,9 @@ func (s *Session) resetLab(ctx context.Context, cmd pendingCommand) (async bool)
 	return true
 }
 
-// restartController replaces the controller and keeps the cluster. The history continues, and a paused
-// controller stays paused. It reports whether the restart has begun, in which case cmd is answered later.
+// restartController replaces the lab's controller but keeps the cluster and the history. A paused
+// controller stays paused. It reports whether the restart has started, in which case cmd will be
+// completed asynchronously.
 func (s *Session) restartController(ctx context.Context, cmd pendingCommand) (async bool) {
 	lab := labOf(s.opt.Env)
 	if lab == nil {
@@ -123,8 +124,8 @@ func (s *Session) restartController(ctx context.Context, cmd pendingCommand) (as
 	return true
 }
 
-// replaceEngine closes the engine and asks the lab for a new one, in the background. When the lab has
-// answered, the loop calls onDone with the lab's error, and answers cmd.
+// replaceEngine closes the engine and requests a new one from lab in the background. When the lab
+// is done, the loop calls onDone with the lab's error and completes cmd.
 func (s *Session) replaceEngine(ctx context.Context, lab Lab, cmd pendingCommand, onDone func(error)) {
 	s.generation++
 	s.replacing = true
@@ -145,8 +146,8 @@ func (s *Session) replaceEngine(ctx context.Context, lab Lab, cmd pendingCommand
 	})
 }
 
-// Resign shuts the controller down, without a step that is held, and waits until it has given up its role. It
-// returns ctx.Err() if ctx ends first.
+// Resign shuts the controller down and waits until it has given up its role. In control mode, a
+// step held by a pause is dropped instead of taken. Resign returns ctx.Err() if ctx is done first.
 func (s *Session) Resign(ctx context.Context) error {
 	s.inLoop(func() {
 		s.release(hold.ByResigning)
@@ -163,7 +164,8 @@ func (s *Session) Resign(ctx context.Context) error {
 	}
 }
 
-// reportUnfinishedDrop gives Options.Dropped what is known of a drop that still waits for ZooKeeper.
+// reportUnfinishedDrop passes a provisional outcome to Options.Dropped if the drop of a step is
+// still waiting for ZooKeeper.
 func (s *Session) reportUnfinishedDrop() {
 	reported := make(chan struct{})
 	s.inLoop(func() {
@@ -178,8 +180,8 @@ func (s *Session) reportUnfinishedDrop() {
 	}
 }
 
-// reportTakeoverFailure tells the operator why kstate could not start after it was elected as the controller.
-// A repeated reason is reported once, because kstate may be elected and fail hundreds of times a second.
+// reportTakeoverFailure notifies the operator if kstate was elected controller but failed to start. A
+// repeated error is reported only once because kstate may be elected and fail hundreds of times per second.
 func (s *Session) reportTakeoverFailure() {
 	err := s.opt.Engine.TakeoverError()
 	isNew := s.reported.updateTakeover(err)

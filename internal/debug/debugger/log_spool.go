@@ -16,7 +16,8 @@ const (
 	logFlushTimeout = 5 * time.Second
 )
 
-// logSpool is an io.Writer that takes one line at a time, and neither waits nor fails.
+// A logSpool is an io.Writer that buffers the state-change log. Each Write must contain one line,
+// and never blocks or fails.
 type logSpool struct{ *spool.Spool }
 
 func newLogSpool(to io.Writer) *logSpool {
@@ -36,7 +37,7 @@ func (l *logSpool) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-// reportLostLines tells the operator when the state-change log first leaves out a line.
+// reportLostLines notifies the operator the first time that the state-change log drops a line.
 func (s *Session) reportLostLines() {
 	if s.logSpool == nil || s.reported.lostLines {
 		return
@@ -47,8 +48,8 @@ func (s *Session) reportLostLines() {
 	}
 }
 
-// FlushLog writes the rest of the state-change log, and gives up if that is blocked. The error counts the lines that
-// are missing. Call it after Run has returned.
+// FlushLog writes the buffered lines of the state-change log, giving up after a timeout if the writer is
+// blocked. The error says how many lines are missing. Call FlushLog after Run has returned.
 func (s *Session) FlushLog() error {
 	if s.logSpool == nil {
 		return nil

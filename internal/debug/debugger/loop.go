@@ -14,7 +14,7 @@ import (
 // stepsAtOnce is how many steps the loop takes before it looks for new inputs and commands.
 const stepsAtOnce = 256
 
-// Run runs the session's loop. When ctx ends, it closes the engine and returns.
+// Run runs the session's loop until ctx is done, and then closes the engine.
 func (s *Session) Run(ctx context.Context) {
 	defer close(s.ended)
 	defer func() { s.opt.Engine.Close() }()
@@ -69,16 +69,16 @@ func (s *Session) Run(ctx context.Context) {
 	}
 }
 
-// beginWork tells the clock of a simulated cluster that the controller is busy. That clock waits for
-// unfinished work, so that a slow machine causes no timeouts. beginWork also ends the previous piece of work:
-// otherwise a controller in an endless loop would stop the clock for good.
+// beginWork tells the lab's clock that the controller is busy. The clock waits for unfinished work
+// so that a slow machine doesn't cause timeouts. beginWork also ends the previous unit of work,
+// since a controller stuck in an endless loop would otherwise stop the clock forever.
 func (s *Session) beginWork() {
 	next := s.opt.LabClock.Work()
 	s.endWork()
 	s.workDone = next
 }
 
-// endWork ends the piece of work that beginWork announced, if there is one.
+// endWork ends the unit of work started by beginWork, if any.
 func (s *Session) endWork() {
 	if s.workDone != nil {
 		s.workDone()
@@ -86,9 +86,9 @@ func (s *Session) endWork() {
 	}
 }
 
-// drainInbox handles what other goroutines have queued. Inputs come before jobs, which carry the results of
-// calls, because ZooKeeper delivers a notification before any reply that shows the change. Commands wait
-// while the engine is being replaced.
+// drainInbox processes the work queued by other goroutines. Inputs are handled before jobs, which
+// carry call results, because ZooKeeper delivers a watch notification before any response that
+// reflects the change. Commands stay queued while the engine is being replaced.
 func (s *Session) drainInbox(ctx context.Context) {
 	inputs, jobs, commands := s.inbox.take(!s.replacing)
 	s.dirty = s.dirty || len(inputs)+len(jobs)+len(commands) > 0
@@ -109,8 +109,8 @@ func (s *Session) drainInbox(ctx context.Context) {
 	}
 }
 
-// accept records an input and gives it to the engine. If there is no engine, the input was meant for the
-// previous one, and is dropped.
+// accept records an input and passes it to the engine. If there is currently no engine, the input
+// was meant for the previous one and is discarded.
 func (s *Session) accept(in model.TimedInput) {
 	if !s.hasEngine() {
 		return
@@ -133,14 +133,15 @@ func (s *Session) accept(in model.TimedInput) {
 	}
 }
 
-// acceptNow is accept for an input that arises in the loop itself, at the current time.
+// acceptNow calls accept with the current time, for inputs that originate in the session's loop.
 func (s *Session) acceptNow(in model.Input) { s.accept(model.TimedInput{At: s.opt.Clock(), Of: in}) }
 
-// inLoop queues f to run on the loop's goroutine. Any goroutine may call it, and it does not wait for f.
+// inLoop queues f to run on the loop's goroutine and returns without waiting. It may be called from
+// any goroutine.
 func (s *Session) inLoop(f func()) { s.inbox.addJob(f) }
 
-// inBackground runs work on a new goroutine, and then done in the loop. done is skipped if the engine has
-// been replaced in the meantime. Only the loop may call it.
+// inBackground runs work on a new goroutine and then calls done on the loop's goroutine, unless the
+// engine has been replaced in the meantime. It must be called from the loop.
 func (s *Session) inBackground(work, done func()) {
 	generation := s.generation
 	go func() {

@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// pauseTimer measures how much longer the controller may stay paused. A paused controller handles no broker
-// failures, so a pause must end by itself if the operator walks away. The timer only does the arithmetic: its
-// caller supplies the time, in Unix milliseconds, and ends the pause.
+// A pauseTimer tracks how much longer the controller may stay paused. A paused controller can't handle broker
+// failures, so the pause must end automatically if the operator walks away. The timer only computes the
+// deadline. The caller supplies the time, in Unix milliseconds, and ends the pause.
 //
 // The zero value is a stopped timer.
 type pauseTimer struct {
@@ -19,13 +19,13 @@ type pauseTimer struct {
 // start starts the timer, unless it is already running.
 func (t *pauseTimer) start(now int64) { t.startedAt = cmp.Or(t.startedAt, now) }
 
-// stop stops the timer. The next pause gets the full time again.
+// stop stops and resets the timer, so that the next pause gets the full time limit.
 func (t *pauseTimer) stop() { *t = pauseTimer{} }
 
-// extend gives the current pause the full time again, counted from now.
+// extend restarts the current pause's time limit from now.
 func (t *pauseTimer) extend(now int64) { t.extendedAt = now }
 
-// setNeeded says whether the cluster needs the controller now.
+// setNeeded records whether the cluster currently needs the controller, which shortens the time limit.
 func (t *pauseTimer) setNeeded(needed bool, now int64) {
 	if needed {
 		t.neededAt = cmp.Or(t.neededAt, now)
@@ -34,8 +34,8 @@ func (t *pauseTimer) setNeeded(needed bool, now int64) {
 	}
 }
 
-// deadline returns when the pause must end, or 0 if the timer is stopped. The pause may last for long, but only for short
-// from when the controller is needed.
+// deadline returns the time at which the pause must end, or 0 if the timer is stopped. The pause is
+// normally limited to long, but once the controller is needed, at most short remains.
 func (t *pauseTimer) deadline(short, long time.Duration) int64 {
 	if t.startedAt == 0 {
 		return 0

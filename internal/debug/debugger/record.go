@@ -6,8 +6,8 @@ import "kstate/model"
 // the engine (the controller's state machine), or a step that the engine took. The journal is a file with the
 // same entries, from which the session can be replayed.
 
-// recordStep records a step that is about to be performed. It also remembers the newest state transition, for
-// stepping, slow motion and the screen.
+// recordStep adds a step that is about to be performed to the history. It also tracks the latest
+// state transition, which stepping, slow motion and the UI depend on.
 func (s *Session) recordStep(step model.Step) {
 	passed := s.next.Passed && !s.next.Stop // a breakpoint may have stopped there
 	r := s.record(model.Record{At: s.opt.Clock(), Step: step, Stop: s.next.Stop, Passed: passed, Origin: s.opt.Engine.Origin(0)})
@@ -24,7 +24,8 @@ func (s *Session) recordStep(step model.Step) {
 	}
 }
 
-// recordResult records the result of a step. journalSeq is the number of the step's entry in the journal.
+// recordResult records a step's result in the journal and history. journalSeq is the sequence
+// number of the step's journal entry.
 func (s *Session) recordResult(journalSeq uint64, step model.Step, r model.Result) {
 	s.opt.Journal.Settled(journalSeq, step, r)
 	if hasResult(step) {
@@ -35,11 +36,11 @@ func (s *Session) recordResult(journalSeq uint64, step model.Step, r model.Resul
 	}
 }
 
-// record numbers a record, appends it to the history, passes it to all listeners, and returns it.
+// record assigns r a position, appends it to the history, passes it to all listeners and returns it.
 //
-// If the history has memory for it, the stored copy gets a digest of the engine's state, and from time to
-// time a moment: a snapshot of the cluster just before the record. Some moments also get a checkpoint, a copy
-// of the engine from which a second controller can be run.
+// If Options.HistoryBytes is positive, the stored copy includes a digest of the engine's state and,
+// periodically, a model.Moment, which is a snapshot of the cluster just before the record. Some moments also
+// include a checkpoint, a copy of the engine from which a second controller can be forked.
 func (s *Session) record(r model.Record) model.Record {
 	s.recordCount++
 	r.Position, r.EventSeq = s.recordCount, s.opt.Engine.EventSeq()

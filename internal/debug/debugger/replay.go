@@ -9,8 +9,7 @@ import (
 	"kstate/model"
 )
 
-// Replay gives a new engine what a journal recorded, and checks that it takes the same
-// steps.
+// A Replay feeds a journal's records to a new engine and verifies that the engine takes the same steps.
 type Replay struct {
 	Engine *engine.Engine // nil until its record has come
 	// Each, if set, gets every step when its record comes, before its result.
@@ -29,7 +28,8 @@ type openStep struct {
 	name  string
 }
 
-// NewReplay refuses a recording without its beginning.
+// NewReplay returns a Replay that reads from in. It returns an error if the journal's beginning is
+// missing or it was recorded while kstate was only observing the controller.
 func NewReplay(in *journal.Reader) (*Replay, error) {
 	if in.Header.Mode.Beside() {
 		return nil, fmt.Errorf("%s was recorded from outside (observe or admin mode), and cannot be replayed", in.Paths()[0])
@@ -40,9 +40,9 @@ func NewReplay(in *journal.Reader) (*Replay, error) {
 	return &Replay{in: in, sends: map[uint64]model.ControlRequest{}, open: map[uint64]openStep{}}, nil
 }
 
-// Next replays one record and returns it. io.EOF and *journal.CorruptError are those of
-// journal.Reader. Any other error says that engine and journal disagree: another version of
-// kstate wrote the journal, or records are missing.
+// Next replays the next record and returns it. It passes on io.EOF and *journal.CorruptError from
+// the journal.Reader. Any other error means that the engine and the journal disagree, either
+// because a different version of kstate wrote the journal or because records are missing.
 func (p *Replay) Next() (*journal.Record, error) {
 	rec, err := p.in.Read()
 	if err != nil {
@@ -51,7 +51,8 @@ func (p *Replay) Next() (*journal.Record, error) {
 	return rec, p.Feed(rec)
 }
 
-// Feed is Next for a caller that reads the records itself. After an error, only an Engine record may follow.
+// Feed is like Next, for callers that read the records themselves. After an error, the next record
+// passed to Feed must be an Engine record.
 func (p *Replay) Feed(rec *journal.Record) error {
 	if err := p.feed(rec); err != nil {
 		return fmt.Errorf("record %d: %w", rec.N, err)
@@ -118,7 +119,7 @@ func (p *Replay) tell(rec *journal.Record, s model.Step) {
 	}
 }
 
-// take takes the i-th step of a record.
+// take replays the ith step in rec, returning an error if the engine proposes a different step.
 func (p *Replay) take(rec *journal.Record, i int) error {
 	at := nextStep(p.Engine, rec.Aside)
 	if err := rec.Matches(at, i); err != nil {
@@ -146,7 +147,7 @@ func (p *Replay) settle(aside uint64, r model.Result) {
 	settleStep(p.Engine, aside, r)
 }
 
-// Close closes the engine. The caller closes the Reader.
+// Close closes the engine. It does not close the journal.Reader.
 func (p *Replay) Close() {
 	if p.Engine != nil {
 		p.Engine.Close()

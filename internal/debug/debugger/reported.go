@@ -1,9 +1,9 @@
 package debugger
 
-// reportedProblems remembers which lasting problems the operator has been told about. The session finds such a
-// problem again at every check, but should mention only its beginning and its end.
+// reportedProblems tracks the ongoing problems that the operator has already been notified of. The
+// session detects such a problem on every check, but should report it only when it starts and ends.
 //
-// The zero value has reported nothing.
+// The zero value is ready to use.
 type reportedProblems struct {
 	journalFailing bool           // the journal file cannot be written
 	lostLines      bool           // the state-change log has left out some
@@ -11,15 +11,15 @@ type reportedProblems struct {
 	silentBrokers  map[int32]bool // the brokers that do not answer the controller's requests
 }
 
-// updateJournal stores whether writes to the journal fail, and reports whether that has changed.
+// updateJournal records whether journal writes are failing and reports whether that has changed.
 func (p *reportedProblems) updateJournal(failing bool) (changed bool) {
 	changed = failing != p.journalFailing
 	p.journalFailing = failing
 	return changed
 }
 
-// updateTakeover stores the outcome of the last attempt to start as the controller, and reports whether it is
-// a failure that differs from the previous outcome.
+// updateTakeover records the result of the latest attempt to start as the controller. It reports
+// whether the attempt failed with an error different from the previous result.
 func (p *reportedProblems) updateTakeover(err error) (newFailure bool) {
 	text := ""
 	if err != nil {
@@ -30,8 +30,8 @@ func (p *reportedProblems) updateTakeover(err error) (newFailure bool) {
 	return newFailure
 }
 
-// wasSilent reports whether the broker is among those last given to updateSilent.
+// wasSilent reports whether broker was unresponsive as of the last call to updateSilent.
 func (p *reportedProblems) wasSilent(broker int32) bool { return p.silentBrokers[broker] }
 
-// updateSilent stores the set of brokers that do not answer.
+// updateSilent records the current set of unresponsive brokers.
 func (p *reportedProblems) updateSilent(brokers map[int32]bool) { p.silentBrokers = brokers }

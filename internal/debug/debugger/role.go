@@ -7,13 +7,13 @@ import (
 	"kstate/model"
 )
 
-// roleTracker follows kstate as it loses and gains the role of Kafka's controller, so that it stays paused only
-// while it has the role.
+// A roleTracker tracks whether kstate holds the controller role, so that the session stays paused
+// only while it does.
 //
-// The engine (the controller's state machine) learns that it has lost the role by handling an event, which it
-// cannot do while paused. It would stay registered, and answer clients from metadata that nobody updates. The
-// tracker sees the loss as soon as ZooKeeper reports it. It also remembers a pause that has been postponed
-// until kstate takes the role over again.
+// The engine learns that it has lost the role by handling an event, which it can't do while paused.
+// It would stay registered and serve clients from stale metadata. The tracker instead notices the
+// loss as soon as ZooKeeper reports it. It also remembers a pause that has been postponed until
+// kstate regains the role.
 //
 // The zero value has seen no loss and has no postponed pause.
 type roleTracker struct {
@@ -22,7 +22,8 @@ type roleTracker struct {
 	activeSince int64        // when the takeover was first seen complete, in Unix milliseconds; 0 before that
 }
 
-// postponement says why a pause waits for a takeover. It is the reason that the screen then shows.
+// A postponement identifies why a pause is postponed until kstate has taken over as controller. Its
+// value is the reason that the UI shows once the pause takes effect.
 type postponement string
 
 const (
@@ -37,7 +38,7 @@ func (r *roleTracker) hasPostponedPause() bool          { return r.postponed != 
 func (r *roleTracker) postponePause(until postponement) { r.postponed = until }
 func (r *roleTracker) cancelPause()                     { r.postponed = notPostponed }
 
-// endsRole reports whether an input says that an active controller has lost its role.
+// endsRole reports whether the input means that an active controller has lost its role.
 func endsRole(in model.Input) bool {
 	switch in := in.(type) {
 	case *model.SessionExpired:
@@ -48,7 +49,8 @@ func endsRole(in model.Input) bool {
 	return false
 }
 
-// eventEnded trusts the engine again after an event in which it has checked its role.
+// eventEnded clears the deposed flag after an event in which the engine has rechecked whether it is
+// the controller.
 func (r *roleTracker) eventEnded(event model.Event) {
 	switch event.(type) {
 	case *model.Reelect, *model.ControllerChange, *model.Expire:
@@ -56,10 +58,11 @@ func (r *roleTracker) eventEnded(event model.Event) {
 	}
 }
 
-// standBy notes that kstate does not have the role, so that the next takeover is timed afresh.
+// standBy records that kstate is not the controller, which resets the timer used by sinceTakeover.
 func (r *roleTracker) standBy() { r.activeSince = 0 }
 
-// sinceTakeover returns how long ago the takeover was completed. The first call after standBy marks that time.
+// sinceTakeover returns the time since kstate finished taking over as controller. The first call
+// after standBy starts the timer.
 func (r *roleTracker) sinceTakeover(now int64) time.Duration {
 	r.activeSince = cmp.Or(r.activeSince, now)
 	return time.Duration(now-r.activeSince) * time.Millisecond

@@ -59,15 +59,16 @@ type Options struct {
 	ServeNewcomers func(registered []model.Broker) []int32
 }
 
-// Session runs a Kafka controller under the control of an operator, who can pause it and step through it.
+// A Session runs a Kafka controller that an operator can pause and step through.
 //
-// The controller is an engine.Engine, a state machine that does no I/O. It accepts inputs, such as a ZooKeeper
-// notification, and offers one step at a time, such as a ZooKeeper call or a state transition. The session
-// decides when to take each step, has an Environment perform it, and gives the result back to the engine. It
-// records inputs and steps in a history, and publishes frames: snapshots of everything that the screen shows.
+// The controller is an engine.Engine, a state machine that does no I/O. It accepts inputs, such as
+// ZooKeeper notifications, and proposes one step at a time, such as a ZooKeeper call or a state
+// transition. The session decides when to take each step, has an Environment perform it and passes
+// the result back to the engine. It records inputs and steps in a history and publishes frames,
+// which are snapshots of everything that the UI shows.
 //
-// All of that happens on the goroutine that calls Run, "the loop". The other exported methods are safe for
-// concurrent use.
+// All of this happens on the goroutine that calls Run, referred to as "the loop". The other
+// exported methods are safe for concurrent use.
 type Session struct {
 	// These fields are shared between goroutines.
 	clock    func() int64     // opt.Clock
@@ -138,7 +139,7 @@ type Session struct {
 	lastFrame     time.Time        // when that frame was published
 }
 
-// NewSession returns a session that does nothing until Run is called.
+// NewSession returns a new Session. Call Run to start it.
 func NewSession(opt Options) *Session {
 	if opt.Clock == nil {
 		opt.Clock = func() int64 { return time.Now().UnixMilli() }
@@ -159,26 +160,27 @@ func NewSession(opt Options) *Session {
 	return s
 }
 
-// Frames returns the channel on which frames are published. A frame that nobody has received is replaced by
-// the next.
+// Frames returns the channel on which frames are published. A frame that has not been received yet
+// is replaced by the next one.
 func (s *Session) Frames() <-chan model.Frame { return s.frames }
 
-// Do queues a command of the operator. Any goroutine may call it, and it never blocks.
+// Do queues an operator command without waiting for its result. It may be called from any goroutine
+// and never blocks.
 func (s *Session) Do(c model.Command) { s.inbox.addCommand(pendingCommand{command: c}) }
 
-// Input queues an input for the engine. Any goroutine may call it, and it never blocks. An input that is
-// queued before a ZooKeeper call returns reaches the engine before the result of that call.
+// Input queues an input for the engine. An input queued before a ZooKeeper call returns reaches the
+// engine before that call's result. Input may be called from any goroutine and never blocks.
 func (s *Session) Input(in model.Input) { s.inbox.addInput(model.TimedInput{At: s.clock(), Of: in}) }
 
-// notice shows the operator a message, and writes it to the journal.
+// notice shows the operator a message and writes it to the journal.
 func (s *Session) notice(l model.Level, text string) {
 	s.opt.Journal.Notice(s.opt.Clock(), l, text)
 	s.notices.Add(s.opt.Clock(), l, text)
 	s.dirty = true
 }
 
-// position returns the number of the engine's next step, counted from 1. Frames show it, and a command
-// quotes it to say which step the operator saw.
+// position returns the 1-based number of the engine's next step. Frames include it so that a
+// command can identify the step that the operator saw.
 func (s *Session) position() uint64 { return s.stepsTaken + 1 }
 
 // hasEngine reports whether there is an engine that can take inputs and steps.

@@ -6,9 +6,9 @@ import (
 	"kstate/model"
 )
 
-// checkChannels returns the controller's connections to the brokers, and an alert about the first broker that
-// does not answer. It tells the operator when a broker falls silent and when it answers again, because the
-// controller itself waits without a word for as long as the broker is registered.
+// checkChannels returns the controller's broker channels and an alert about the first unresponsive
+// broker, if any. It also notifies the operator when a broker stops or resumes responding, because
+// the controller itself waits silently for as long as the broker is registered.
 func (s *Session) checkChannels() (all []model.Channel, alert string) {
 	all = s.opt.Env.Channels()
 	now := s.opt.Clock()
@@ -38,7 +38,8 @@ func (s *Session) checkChannels() (all []model.Channel, alert string) {
 	return all, alert
 }
 
-// describeSilence describes the connection to a broker that does not answer.
+// describeSilence returns details about an unresponsive broker's channel, to be appended to the
+// warning about that broker.
 func describeSilence(c *model.Channel) string {
 	text := ""
 	if !c.Connected {

@@ -14,15 +14,17 @@ import (
 // from learning who the controller is, and a pause during a takeover would leave the cluster without one. So
 // the session postpones such a pause until the takeover is complete.
 
-// onStandby reports whether the session is in control mode, and kstate is not, or no longer, the controller. In any
-// mode, that includes the time from a dropped step to the end of the takeover that follows.
+// onStandby reports whether the session is in control mode and kstate is not currently the
+// controller. In any mode, it is also true from when a step is dropped until the takeover that
+// follows has finished.
 func (s *Session) onStandby() bool {
 	lacksRole := s.role.isDeposed() || !s.opt.Engine.IsActive()
 	return s.hold.IsDropping() || (s.opt.Mode == model.ControlMode && lacksRole)
 }
 
-// loseRole is called as soon as ZooKeeper reports that the active controller has lost its role. In control mode, that
-// ends a pause and slow motion for good: kstate may win the role again when nobody is there.
+// loseRole handles ZooKeeper's notification that the active controller has lost its role. In
+// control mode, it cancels any pause or slow motion instead of postponing it, because kstate may
+// regain the role while the operator is away.
 func (s *Session) loseRole() {
 	if s.opt.Mode == model.ControlMode && !s.onStandby() {
 		s.release(hold.ByLosingRole)
@@ -33,8 +35,9 @@ func (s *Session) loseRole() {
 	s.role.depose()
 }
 
-// deferPause lifts a pause on standby, and restores it once kstate has taken over and the brokers have
-// answered its first requests. The loop calls it on every iteration.
+// deferPause suspends a pause while kstate is on standby, and restores it once kstate has taken
+// over as controller and the brokers have responded to its first requests or timed out. The loop
+// calls it on every iteration.
 func (s *Session) deferPause() {
 	if s.onStandby() {
 		s.role.standBy()
@@ -55,8 +58,9 @@ func (s *Session) deferPause() {
 	}
 }
 
-// pauseBeforeRequest restores a postponed pause early if a step would begin what somebody has asked for. A client whose
-// request has ended with the last term repeats it at once.
+// pauseBeforeRequest restores a postponed pause early if step would start a requested election,
+// deletion or reassignment. This is needed because a client whose request ended with the previous
+// controller epoch retries immediately.
 func (s *Session) pauseBeforeRequest(step model.Step) {
 	if s.role.hasPostponedPause() && !s.onStandby() && s.hold.BeginsRequest(step) {
 		s.pause(string(s.role.postponed))

@@ -11,17 +11,17 @@ import (
 
 const logTimeLayout = "2006-01-02 15:04:05,000"
 
-// StateChangeLog writes the transitions in the format of Kafka's state-change.log, with the
-// fields that people search that log for: the assigned replicas of a new partition, and
-// leader, ISR and epochs of one that comes online or loses a replica. Each line is one
-// call of Write.
+// A StateChangeLog writes state transitions in the format of Kafka's state-change.log. It includes
+// the fields that people search that log for, namely a new partition's assigned replicas and the
+// leader, ISR and epochs of a partition that comes online or loses a replica. Each line is written
+// with a single call to W.Write.
 type StateChangeLog struct {
 	W   io.Writer
 	err error
 }
 
-// Record writes the lines of a transition, and nothing for any other record. After the first
-// error it writes nothing more, see Err.
+// Record writes the log lines for r if it is a state transition, and ignores any other record.
+// After a write error, it writes nothing more (see Err).
 func (l *StateChangeLog) Record(controller, epoch int32, r model.Record) {
 	write := func(level model.Level, format string, args ...any) {
 		text := fmt.Sprintf(format, args...)
@@ -51,12 +51,12 @@ func (l *StateChangeLog) Record(controller, epoch int32, r model.Record) {
 	}
 }
 
-// leaderAndIsr has the fields as Kafka 3.2 to 3.4 name them. Older releases call the last one
-// zkVersion, and newer ones list the ISR with broker epochs.
+// leaderAndIsr formats l with the field names used by Kafka 3.2 to 3.4. Older releases call the
+// last field zkVersion, and newer ones include broker epochs in the ISR.
 func leaderAndIsr(l *model.LeaderAndIsr) string {
 	return fmt.Sprintf("LeaderAndIsr(leader=%d, leaderEpoch=%d, isr=List(%s), leaderRecoveryState=%s, partitionEpoch=%d)",
 		l.Leader, l.LeaderEpoch, strings.ReplaceAll(model.JoinIDs(l.ISR), ",", ", "), l.Recovery, l.PartitionEpoch)
 }
 
-// Err is why the log has stopped; nil if it has not.
+// Err returns the write error that stopped the log, or nil if there has been none.
 func (l *StateChangeLog) Err() error { return l.err }

@@ -16,11 +16,14 @@ var (
 	errTakingOver = errors.New("the controller cannot be paused during a failover")
 )
 
-// AnnounceWrite must be called before the operator writes to ZooKeeper, with the znodes that this creates and the time of
-// its plan. A deletion that is announced during a pause is stepped. An error forbids the write: it is a deletion that was
-// meant for a pause, and would now run at once.
+// AnnounceWrite must be called before the operator writes to ZooKeeper. created lists the znodes
+// that the write will create, and planned is the time at which it was planned. A topic deletion
+// announced during a pause becomes stepped, meaning that it erases nothing without a keypress. If
+// AnnounceWrite returns an error, the caller must not write. In particular, it rejects a deletion
+// that was meant for a pause but would now run immediately.
 //
-// The write must depend on the controller epoch. It then comes either before a drop, which withdraws it, or not at all.
+// The write must be conditional on the controller epoch, so that it either fails or happens before
+// a drop, which then withdraws it.
 func (s *Session) AnnounceWrite(ctx context.Context, created []string, planned time.Time) error {
 	verdict := make(chan error, 1)
 	s.inLoop(func() { verdict <- s.admitWrite(created, planned) })
@@ -46,7 +49,7 @@ func (s *Session) admitWrite(created []string, planned time.Time) error {
 	return nil
 }
 
-// RetractWrite follows AnnounceWrite if it is certain that nothing was written. It never blocks.
+// RetractWrite undoes AnnounceWrite. Call it only if the write definitely did not happen. It never blocks.
 func (s *Session) RetractWrite(created []string) {
 	s.inLoop(func() {
 		for _, path := range created {
@@ -55,7 +58,8 @@ func (s *Session) RetractWrite(created []string) {
 	})
 }
 
-// hasShownStepped reports whether a frame has the deletions that are stepped now and, if there are any, the held step.
+// hasShownStepped reports whether the frame seen shows the current set of stepped deletions and, if
+// there are any, the current pending step.
 func (s *Session) hasShownStepped(seen *model.Frame) bool {
 	stepped := s.hold.Stepped()
 	if stepped == nil {
@@ -64,7 +68,9 @@ func (s *Session) hasShownStepped(seen *model.Frame) bool {
 	return seen.Position == s.position() && slices.Equal(seen.SteppedTopics(), stepped.Withdrawal.Deletions)
 }
 
-// carryOutStepped is called when the operator continues. Slow motion or a breakpoint shows that they still want to watch.
+// carryOutStepped lets the stepped deletions finish without further confirmation when the operator
+// continues. It does nothing if slow motion or a breakpoint is active, since the operator evidently
+// still wants to watch.
 func (s *Session) carryOutStepped() {
 	if s.pace > 0 || slices.ContainsFunc(s.opt.Breakpoints.List(), func(b model.Breakpoint) bool { return b.Stops() }) {
 		return

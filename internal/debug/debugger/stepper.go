@@ -2,7 +2,7 @@ package debugger
 
 import "kstate/model"
 
-// runMode says how far the controller may run.
+// A runMode specifies how far the controller may run.
 type runMode uint8
 
 const (
@@ -12,14 +12,14 @@ const (
 	seeking                 // up to a step whose text matches a pattern
 )
 
-// stepper remembers how far the operator has told the controller to run, and decides where it must stop.
+// A stepper tracks how far the operator has told the controller to run and decides where it must stop.
 //
-// A step is one action of the controller, such as a ZooKeeper call or a state transition, and its position
-// is its number, counted from 1. A grain is the distance that one key press covers, such as a whole event, or
-// a phase: the transitions that take a group of partitions or replicas to the same state. An effect is a
-// step that changes something, unlike a read or a log line.
+// A step is a single controller action, such as a ZooKeeper call or a state transition, and its
+// position is its 1-based number. A grain is the distance covered by one keypress, such as a whole
+// event or a phase (the transitions that take a group of partitions or replicas to the same state).
+// An effect is a step that changes something, unlike a read or a log line.
 //
-// The zero value lets the controller run without a limit.
+// The zero value lets the controller run freely.
 type stepper struct {
 	mode         runMode
 	reason       string // why the controller is paused, for the screen
@@ -45,21 +45,21 @@ func (p *stepper) isManual() bool { return p.mode == paused || p.mode == steppin
 // atBreakpoint reports whether a breakpoint caused the current pause.
 func (p *stepper) atBreakpoint() bool { return p.mode == paused && p.byBreakpoint }
 
-// markBreakpoint notes that a breakpoint caused the current pause.
+// markBreakpoint records that a breakpoint caused the current pause.
 func (p *stepper) markBreakpoint() { p.byBreakpoint = true }
 
-// run lets the controller run without a limit.
+// run lets the controller run freely.
 func (p *stepper) run() { *p = stepper{pausedAt: p.pausedAt} }
 
-// pause stops the controller before the step at a position, which is 0 if no step is waiting.
+// pause stops the controller before the step at position, which is 0 if no step is pending.
 func (p *stepper) pause(reason string, position uint64) {
 	*p = stepper{mode: paused, reason: reason, pausedAt: position}
 }
 
-// startPaused stops a new controller before its first step.
+// startPaused pauses a new controller before its first step.
 func (p *stepper) startPaused() { p.pause("started paused", p.pausedAt) }
 
-// setPauseReason replaces the reason that the screen shows.
+// setPauseReason sets the pause reason shown in the UI and clears the breakpoint flag.
 func (p *stepper) setPauseReason(reason string) { p.reason, p.byBreakpoint = reason, false }
 
 // seek lets the controller run up to the next step whose text matches the pattern.
@@ -67,8 +67,8 @@ func (p *stepper) seek(pattern model.Pattern) {
 	*p = stepper{mode: seeking, pattern: pattern, pausedAt: p.pausedAt}
 }
 
-// stepBy lets the controller run from the step first, at a position, up to the next boundary of the grain. first is nil
-// if the controller is idle.
+// stepBy lets the controller run up to the next grain boundary, starting with the step first at the
+// given position. first is nil if the controller is idle.
 func (p *stepper) stepBy(grain model.Grain, first model.Step, position uint64) {
 	p.mode, p.grain, p.queueEmptied = stepping, grain, false
 	p.from = position
@@ -80,18 +80,22 @@ func (p *stepper) stepBy(grain model.Grain, first model.Step, position uint64) {
 	}
 }
 
-// stepTaken must be called after each step. idle says that the step has ended the last queued event.
+// stepTaken records whether the step just taken left the controller idle by ending the last queued
+// event. It must be called after every step.
 func (p *stepper) stepTaken(idle bool) { p.queueEmptied = idle }
 
-// passes must be called once for each step. It reports whether the step is an effect that gets no stop of its own.
+// passes reports whether stepping should skip over next even though it is an effect. It must be
+// called exactly once per step.
 //
-// Leaders report their ISRs by their own clocks, so stops for those would depend on the operator's pace. A report at
-// which the controller was paused is stepped like any other event.
+// Only ISR changes reported by leaders are skipped. Leaders send them on their own schedule, so
+// stopping for them would make the stops depend on the operator's pace. If the controller was
+// paused inside such an event, it is stepped through like any other.
 func (p *stepper) passes(next *model.Record) bool {
 	return p.mode == stepping && p.grain == model.EffectGrain && p.report.includes(next)
 }
 
-// controllerRestarted turns unfinished stepping into a pause, and forgets where the old controller paused.
+// controllerRestarted updates p after a controller restart. Unfinished stepping becomes a pause,
+// and the old controller's pause position is cleared.
 func (p *stepper) controllerRestarted() {
 	if p.mode == stepping {
 		p.mode = paused
@@ -99,8 +103,9 @@ func (p *stepper) controllerRestarted() {
 	p.pausedAt = 0
 }
 
-// stopsBefore reports whether stepping or seeking ends before the step in next, which has the given position,
-// and with which reason for the screen. lastPhase is the phase of the most recent transition.
+// stopsBefore reports whether stepping or seeking should stop before next, the step at the given
+// position, and returns the reason to show in the UI. lastPhase is the phase of the most recent
+// state transition.
 func (p *stepper) stopsBefore(next *model.Record, position uint64, lastPhase model.Phase) (reason string, stop bool) {
 	switch {
 	case p.mode == stepping && position == p.from: // it has had to wait
@@ -121,7 +126,7 @@ func (p *stepper) stopsBefore(next *model.Record, position uint64, lastPhase mod
 	return "", false
 }
 
-// beginsAnswer tells whether a step begins to handle a broker's answer.
+// beginsAnswer reports whether step starts an event that handles a broker's response.
 func beginsAnswer(step model.Step) bool {
 	begin, ok := step.(*model.Begin)
 	if !ok {

@@ -14,8 +14,8 @@ import (
 // Most steps belong to the event that the controller is handling. Admin requests, such as CreateTopics, have
 // steps of their own, which run beside the events; the engine calls these requests "asides".
 
-// takeStep takes the next step of the current event, if that is allowed now. It reports whether the step is
-// already settled, so that another can follow.
+// takeStep takes the current event's next step if it is allowed to run. It reports whether the step
+// has completed, so that another can follow immediately.
 func (s *Session) takeStep(ctx context.Context) bool {
 	step := s.runnableStep()
 	if step == nil {
@@ -24,8 +24,8 @@ func (s *Session) takeStep(ctx context.Context) bool {
 	return s.perform(ctx, step)
 }
 
-// perform records a step and starts it, even if the controller is paused. It reports whether the step is
-// already settled. If the operator has injected a fault before the step, that runs first.
+// perform records and starts step, even if the controller is paused, and reports whether it has
+// already completed. Any faults injected before the step run first.
 func (s *Session) perform(ctx context.Context, step model.Step) bool {
 	switch step.(type) {
 	case *model.Begin, *model.Call:
@@ -39,8 +39,8 @@ func (s *Session) perform(ctx context.Context, step model.Step) bool {
 	return s.dispatch(step)
 }
 
-// dispatch performs a step that has been recorded, and reports whether it is already settled. A ZooKeeper
-// call is not: it goes to callWorker, so that the loop does not block.
+// dispatch performs a step that has already been recorded and reports whether it has completed. ZooKeeper
+// calls complete later because they are handed to callWorker to keep the loop from blocking.
 func (s *Session) dispatch(step model.Step) bool {
 	if call, ok := step.(*model.Call); ok {
 		seq := s.opt.Journal.Step(s.opt.Clock(), s.opt.Engine.EventSeq(), 0, step)
@@ -60,9 +60,9 @@ func (s *Session) dispatch(step model.Step) bool {
 	return true
 }
 
-// performNow performs a step that does not block, and returns its result. event is the number of the step's
-// event, or aside the ID of its admin request; the other is 0. A step that acts on the outside world is
-// written to the journal before it is performed.
+// performNow performs a non-blocking step and returns its result. Either event is the sequence
+// number of the step's event or aside is the ID of its admin request, and the other is 0. A step
+// with external effects is written to the journal before it is performed.
 func (s *Session) performNow(step model.Step, event, aside uint64) model.Result {
 	j := s.opt.Journal
 	if !Performed(step) {
@@ -92,8 +92,8 @@ func Performed(step model.Step) bool {
 	return step.Grain() == model.IOGrain && !local
 }
 
-// settle gives the engine the result of a step. If the step ends an event, settle also handles what the event
-// may have changed about kstate's role as the controller.
+// settle passes a step's result to the engine. If the step ends an event, settle also handles any
+// resulting change in kstate's controller role.
 func (s *Session) settle(step model.Step, r model.Result) {
 	end, endsEvent := step.(*model.End)
 	if endsEvent {
@@ -117,7 +117,7 @@ func (s *Session) settle(step model.Step, r model.Result) {
 	s.opt.Env.EventEnded(end.Event.Event, s.opt.Engine.View(), s.opt.Engine.IsActive())
 }
 
-// callJob is a ZooKeeper call with all that is needed to perform it outside the loop.
+// A callJob holds a ZooKeeper call and everything needed to perform it outside the session's loop.
 type callJob struct {
 	call       *model.Call
 	env        Environment
@@ -126,7 +126,8 @@ type callJob struct {
 	journalSeq uint64  // the number of the call's entry in the journal
 }
 
-// callWorker performs the ZooKeeper calls of events, one at a time, and has the loop settle each.
+// callWorker performs the ZooKeeper calls made by events, one at a time, and passes each result
+// back to the session's loop.
 func (s *Session) callWorker(ctx context.Context) {
 	for {
 		select {
@@ -145,8 +146,8 @@ func (s *Session) callWorker(ctx context.Context) {
 	}
 }
 
-// takeAdminSteps takes one step of each admin request, even while the controller is paused. It reports
-// whether more steps may be ready.
+// takeAdminSteps advances each admin request by one step, even while the controller is paused. It
+// reports whether more steps may be ready.
 func (s *Session) takeAdminSteps(ctx context.Context) (more bool) {
 	if s.replacing {
 		return false
@@ -175,8 +176,8 @@ func (s *Session) takeAdminSteps(ctx context.Context) (more bool) {
 	return more
 }
 
-// startAdminCall performs a ZooKeeper call of an admin request on a goroutine of its own, and has the loop
-// settle it.
+// startAdminCall performs an admin request's ZooKeeper call on a new goroutine and passes the
+// result back to the session's loop.
 func (s *Session) startAdminCall(ctx context.Context, id uint64, call *model.Call) {
 	hits := s.faults.onCall(call, false) // an admin request has no unsent requests to brokers
 	seq := s.opt.Journal.Step(s.opt.Clock(), 0, id, call)

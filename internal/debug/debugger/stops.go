@@ -10,8 +10,8 @@ import (
 // This file decides whether the engine, the controller's state machine, may take its next step, such as a
 // ZooKeeper call or a state transition. A pause, a breakpoint or slow motion can hold the step back.
 
-// runnableStep returns the step that may be taken now, or nil if there is none. It pauses the controller if
-// the step hits a breakpoint, or is where the operator asked to stop.
+// runnableStep returns the step that may be taken now, or nil if there is none. It pauses the
+// controller if the step hits a breakpoint or is where the operator asked to stop.
 func (s *Session) runnableStep() model.Step {
 	if s.inFlight.hasEventStep() || !s.hasEngine() {
 		return nil
@@ -43,8 +43,9 @@ func (s *Session) runnableStep() model.Step {
 	return step
 }
 
-// checkBreakpoints tests an input or a step against the breakpoints. A match pauses the controller, or, if
-// the breakpoint only logs, adds a remark to the history. For previous, see query.Record.
+// checkBreakpoints tests the input or step in r against the breakpoints. A match pauses the
+// controller, or adds a note to the history if the breakpoint is log-only. previous is the call
+// stack of the preceding step, if any (see query.Record).
 func (s *Session) checkBreakpoints(r *model.Record, previous *model.Origin) {
 	stop, logged := s.opt.Breakpoints.Hit(query.Record{Record: r, Previous: previous})
 	for _, text := range logged {
@@ -57,9 +58,9 @@ func (s *Session) checkBreakpoints(r *model.Record, previous *model.Origin) {
 	}
 }
 
-// paceWait returns how long the next step must wait in slow motion, which allows s.pace state transitions a
-// second. Slow motion does not apply while the operator steps by hand, or while another broker is the
-// controller.
+// paceWait returns how long the next step must wait in slow motion, which allows s.pace state
+// transitions per second. Slow motion doesn't apply while the operator is stepping manually or
+// kstate is on standby.
 func (s *Session) paceWait() time.Duration {
 	if s.pace == 0 || s.stepper.isManual() || !s.next.IsTransition() || s.onStandby() {
 		return 0
@@ -67,13 +68,13 @@ func (s *Session) paceWait() time.Duration {
 	return time.Duration(max(0, s.lastTransitionAt+1000/int64(s.pace)-s.opt.Clock())) * time.Millisecond
 }
 
-// resume ends a pause.
+// resume ends any pause or stepping and lets the controller run.
 func (s *Session) resume() {
 	s.stepper.run()
 	s.dirty = true
 }
 
-// pause stops the controller before its next step, and shows the reason on the screen. It supersedes a pause
+// pause stops the controller before its next step and shows reason in the UI. It replaces any pause
 // that was postponed until kstate becomes the controller.
 func (s *Session) pause(reason string) {
 	s.role.cancelPause()

@@ -6,9 +6,9 @@ import (
 	"kstate/model"
 )
 
-// urgentReason returns why the controller of a real cluster should not stay paused or in slow motion: usually
-// an unhandled event that makes clients wait. It is empty if there is no such reason. The screen shows it,
-// and while there is one, the operator can extend a pause only by stepping.
+// urgentReason returns the reason why a real cluster's controller should not stay paused or in slow motion,
+// or "" if there is none. The reason is usually an unhandled event that is keeping clients waiting. It is
+// shown in the UI, and while it lasts, the operator can extend the pause only by stepping.
 func (s *Session) urgentReason() string {
 	if s.opt.Mode != model.ControlMode || s.stepper.is(running) && s.pace == 0 || !s.opt.Engine.IsActive() {
 		return ""
@@ -34,9 +34,9 @@ func (s *Session) urgentReason() string {
 	return first
 }
 
-// createsTopic reports whether an event is the TopicChange of a new topic, and not the one that follows each
-// deletion. A new topic first shows as a znode that the controller has not read, and later as partitions that
-// wait for a leader.
+// createsTopic reports whether q is the TopicChange event for a new topic, as opposed to the one
+// that follows every deletion. A new topic appears first as a znode that the controller hasn't
+// read, and later as partitions waiting for a leader.
 func (s *Session) createsTopic(q model.QueuedEvent) bool {
 	if _, ok := q.Event.(*model.TopicChange); !ok || s.opt.Znodes == nil {
 		return false
@@ -50,7 +50,7 @@ func (s *Session) createsTopic(q model.QueuedEvent) bool {
 	return s.newTopicEvent == q.Seq
 }
 
-// urgency returns why an event must not wait, or "" if it can.
+// urgency returns the reason why e must be handled promptly, or "" if it can wait.
 func urgency(e model.Event) string {
 	switch e := e.(type) {
 	case *model.ControlledShutdownEvent:
