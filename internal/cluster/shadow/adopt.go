@@ -9,7 +9,8 @@ import (
 	"kstate/model"
 )
 
-// Adopted is an engine that is the controller of a tree, as if it had been for long.
+// Adopted holds the result of Adopt, an engine that behaves as if it had long been the controller
+// of a znode tree.
 type Adopted struct {
 	Engine  *engine.Engine
 	Watches znodes.Watches
@@ -19,12 +20,13 @@ type Adopted struct {
 	Unanswered []model.Send
 }
 
-// Adopt returns an engine that remembers what the controller in the tree must remember, and
-// has changed nothing. The config is that of the controller. The tree must have a controller
-// and its epoch. An error says why no engine can follow it.
+// Adopt returns an engine with the in-memory state that the active controller in t is inferred to
+// have, without modifying any znodes. cfg is that controller's config, and steps, which may be nil,
+// receives progress updates. Adopt returns an error if t has no controller or controller epoch, or
+// if the engine fails to take over.
 //
-// It can't know what the real controller has seen that the tree does not show: failed log
-// directories, brokers that are shutting down, events that wait in its queue. steps may be nil.
+// The engine can't know about state that isn't in ZooKeeper, such as failed log directories,
+// brokers that are shutting down and queued events.
 func Adopt(t znodes.Tree, cfg engine.Config, steps *progress.Task) (*Adopted, error) {
 	tr := newTracker()
 	tr.tree, tr.synced, tr.forSimulation = t, true, true

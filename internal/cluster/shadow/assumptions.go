@@ -7,9 +7,9 @@ import (
 	"kstate/model"
 )
 
-// deletionAssumptions is what the tracker has concluded about the real controller's topic deletions. It is kept apart
-// from the engine (the tracker's copy of the controller), because it must survive the engine's restarts. The zero
-// value assumes that deletion is enabled, and that every deletion takes its usual course.
+// deletionAssumptions holds what the tracker has inferred about the real controller's topic
+// deletions. It is stored outside the engine so that it survives engine restarts. The zero value
+// assumes that deletion is enabled and that every deletion proceeds normally.
 type deletionAssumptions struct {
 	deletionDisabled bool // the controller has delete.topic.enable=false
 	// early has the topics whose deletion began before the engine learned of it. The engine does not know how far
@@ -29,7 +29,7 @@ func (a *deletionAssumptions) markDeletionBeganEarly(topic string) {
 
 func (a *deletionAssumptions) markDoubted(topic string) { a.doubted = withTopic(a.doubted, topic) }
 
-// withTopic adds a topic to a set, which may be nil.
+// withTopic adds topic to set and returns the set, allocating it if it is nil.
 func withTopic(set map[string]bool, topic string) map[string]bool {
 	if set == nil {
 		set = map[string]bool{}
@@ -38,14 +38,15 @@ func withTopic(set map[string]bool, topic string) map[string]bool {
 	return set
 }
 
-// forget drops what was assumed of a topic whose deletion has ended.
+// forget discards the assumptions about a topic whose deletion has ended.
 func (a *deletionAssumptions) forget(topic string) {
 	delete(a.early, topic)
 	delete(a.doubted, topic)
 }
 
-// noteEngineStart works out which deletions are early for a new engine. If it starts together with a new controller,
-// none is, because both begin each deletion anew. If it joins a running controller, all requested ones are.
+// noteEngineStart determines which deletions began before a new engine started. If the engine is
+// joining a running controller, all requested deletions did. If it starts together with a new
+// controller, none did, because both begin every deletion from scratch.
 func (a *deletionAssumptions) noteEngineStart(tree *znodes.Tree, changes *changeQueue, joinsRunning bool) {
 	if !joinsRunning {
 		a.early = nil
@@ -61,9 +62,10 @@ func (a *deletionAssumptions) noteEngineStart(tree *znodes.Tree, changes *change
 	}
 }
 
-// inferDeletionSetting guesses the controller's delete.topic.enable when p is a request to delete a topic, by
-// looking ahead at the queued changes. If the request disappears and the topic is untouched, deletion is probably
-// disabled. If the controller works on the topic, it is enabled, whatever was assumed before.
+// inferDeletionSetting guesses the controller's delete.topic.enable setting by looking ahead in the
+// change queue when p is a topic deletion request. If the request disappears and the topic is
+// untouched, deletion is probably disabled. If the controller modifies the topic, deletion is
+// enabled, regardless of any earlier guess.
 func (tr *tracker) inferDeletionSetting(p *pendingChange) {
 	if p.ref.Kind != model.DeleteTopicZnode || p.Znode.Missing || tr.tree.Find(model.TopicPath(p.ref.Topic)) == nil {
 		return
@@ -80,9 +82,10 @@ func (tr *tracker) inferDeletionSetting(p *pendingChange) {
 	}
 }
 
-// noteDeletionRequestGone handles a request to delete a topic that has disappeared while the topic is still there.
-// If a partition has lost its leader, the deletion has begun, and somebody else has removed the request. Otherwise
-// the controller is taken to have dropped it. v is the engine's view of the cluster.
+// noteDeletionRequestGone handles a deletion request that has disappeared while its topic still
+// exists. If the request had been pending for a while or a partition has lost its leader, another
+// client must have removed it after the deletion began. Otherwise the controller is assumed to have
+// discarded it because deletion is disabled. v is the engine's view of the cluster.
 func (tr *tracker) noteDeletionRequestGone(v *model.View, topic string, seenAt int64) {
 	if !v.IsQueued(topic) || tr.tree.Find(model.TopicPath(topic)) == nil || tr.assumptions.deletionDisabled {
 		return
@@ -103,7 +106,8 @@ func (tr *tracker) noteDeletionRequestGone(v *model.View, topic string, seenAt i
 	tr.assumeDeletionDisabled()
 }
 
-// assumeDeletionDisabled tells the operator, and restarts the engine with delete.topic.enable=false.
+// assumeDeletionDisabled restarts the engine with delete.topic.enable=false and notifies the
+// operator of the assumption.
 func (tr *tracker) assumeDeletionDisabled() {
 	tr.assumptions.deletionDisabled = true
 	tr.loseDeletions(func(string) bool { return true })

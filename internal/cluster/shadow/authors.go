@@ -10,8 +10,8 @@ import (
 
 // ZooKeeper does not record who has changed a znode. The functions of this file tell it from the change itself.
 
-// byController tells whether the controller makes such a change, and not a broker, an
-// admin or a tool. before is the znode as it was.
+// byController reports whether p is the kind of change that the controller makes, as opposed to a broker, an
+// administrator or a tool. before is the znode before the change, or nil if it didn't exist.
 func byController(p *pendingChange, before *znodes.Node) bool {
 	switch p.ref.Kind {
 	case model.PartitionStateZnode, model.TopicPartitionZnode, model.TopicPartitionsZnode:
@@ -30,8 +30,8 @@ func byController(p *pendingChange, before *znodes.Node) bool {
 	return false
 }
 
-// addsPartitions reports whether a change of a topic's znode adds partitions, or cannot be decoded. Tools write
-// such changes; the controller does not.
+// addsPartitions reports whether a change to a topic znode adds partitions or can't be decoded.
+// Such changes come from tools, not from the controller.
 func addsPartitions(path string, before, after []byte) bool {
 	if bytes.Equal(before, after) {
 		return false
@@ -41,8 +41,8 @@ func addsPartitions(path string, before, after []byte) bool {
 	return errOld != nil || errNow != nil || len(now.Partitions) > len(old.Partitions)
 }
 
-// byLeader reports whether a change of a partition's state was made or requested by its leader. Such a change of
-// the ISR keeps the leader and the leader epoch.
+// byLeader reports whether a change to a partition's state was made or requested by its leader. A
+// leader's ISR update leaves the leader and leader epoch unchanged.
 func byLeader(path string, before, after []byte) bool {
 	if !strings.HasSuffix(path, "/state") {
 		return false

@@ -19,12 +19,13 @@ const silentMillis = 60_000
 // maxMissingReported limits how many missing writes of one call are logged. They all have the same cause.
 const maxMissingReported = 20
 
-// awaitedCall is a call of the engine whose writes wait for those of the real controller.
+// An awaitedCall is a ZooKeeper call by the engine that is waiting for the real controller to make
+// the same writes.
 type awaitedCall struct {
 	call         *model.Call
 	results      []model.OpResult
 	left         map[string][]int // indexes of the operations that have no result yet, by path
-	changedPaths []string         // paths that have changed since the last look
+	changedPaths []string         // paths that have changed since the last check
 	since        int64            // when the last result came
 	seen         bool             // the controller made one of the writes
 
@@ -32,8 +33,8 @@ type awaitedCall struct {
 	removesDeadReplicas bool // see the tracker's method of this name
 }
 
-// answerAwaited matches the awaited writes with the changes that have arrived. It ends the call when all are
-// matched or the deadline has passed, and returns false while the call has to wait.
+// answerAwaited matches the engine's pending writes against the queued changes, and completes the call once
+// all have matched or the deadline has passed. It returns false if the call must keep waiting.
 func (tr *tracker) answerAwaited() bool {
 	if tr.changes.failoverIsNext(&tr.tree) { // the real controller was replaced, and none of its writes is left to match
 		tr.stopEngine()
@@ -86,7 +87,8 @@ func (tr *tracker) answerAwaited() bool {
 	return true
 }
 
-// recordOf returns the unreported record of the awaited call, or nil if no screen will show it.
+// recordOf returns the not yet reported record for call c, or nil if there is none or the UI won't
+// display it.
 func (tr *tracker) recordOf(c *model.Call) *model.Record {
 	records := tr.run.event.records
 	if n := len(records); tr.origins && n > 0 && records[n-1].Step == c {
@@ -95,8 +97,8 @@ func (tr *tracker) recordOf(c *model.Call) *model.Record {
 	return nil
 }
 
-// deadline returns when the writes that are still missing are given up. That is soon if they can no longer come,
-// because the controller has been replaced or their topics are being deleted.
+// deadline returns the time at which to give up on w's unmatched writes. The wait is short if the writes can
+// no longer happen because the controller has been replaced or their topics are being deleted.
 func (tr *tracker) deadline(w *awaitedCall) int64 {
 	switch {
 	case tr.changes.failoverChanges > 0: // the old controller's last writes may still be on their way to kstate
@@ -109,8 +111,8 @@ func (tr *tracker) deadline(w *awaitedCall) int64 {
 	return w.since + awaitMillis
 }
 
-// inDeletedTopics reports whether all missing writes are to topics that the real controller is deleting. It makes no
-// other writes to such a topic.
+// inDeletedTopics reports whether all of w's unmatched writes are to topics that the real
+// controller is deleting. The controller makes no unrelated writes to such topics.
 func (tr *tracker) inDeletedTopics(w *awaitedCall) bool {
 	for path := range w.left {
 		topic := model.ParsePath(path).Topic
@@ -124,14 +126,15 @@ func (tr *tracker) inDeletedTopics(w *awaitedCall) bool {
 	return true
 }
 
-// deletionIsUnknownToEngine reports whether the deletion of a topic has been requested, and the engine does not know it yet.
+// deletionIsUnknownToEngine reports whether topic's deletion has been requested but the engine
+// hasn't queued it yet.
 func (tr *tracker) deletionIsUnknownToEngine(topic string) bool {
 	request := model.DeleteTopicPath(topic)
 	return topic != "" && !tr.run.engine.View().IsQueued(topic) && (tr.tree.Find(request) != nil || tr.changes.oldestOf(request) != nil)
 }
 
-// abandon fails the writes that the real controller has not made in time. The engine logs the errors and finishes
-// its event, which is not reported, and is then replaced.
+// abandon fails the writes in w that the real controller did not make in time. The engine will log
+// the errors and finish its event, which is not reported, and will then be replaced.
 func (tr *tracker) abandon(w *awaitedCall) {
 	missing := 0
 	for i := range w.call.Ops {
@@ -157,7 +160,7 @@ func (tr *tracker) abandon(w *awaitedCall) {
 	tr.run.event.abandoned = true
 }
 
-// describeWrite describes a write for the log.
+// describeWrite formats a ZooKeeper write for a log message.
 func describeWrite(op *model.Op) string {
 	if model.ParsePath(op.Path).Kind == model.PartitionStateZnode && op.Data != nil {
 		return describeState(op.Path, op.Data)
@@ -165,7 +168,7 @@ func describeWrite(op *model.Op) string {
 	return op.Kind.String() + " " + op.Path
 }
 
-// describeState describes the data of a partition's state znode for the log.
+// describeState formats the contents of a partition state znode for a log message.
 func describeState(path string, data []byte) string {
 	l, present, err := model.DecodePartitionState(path, data)
 	if err != nil || !present {

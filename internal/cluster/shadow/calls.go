@@ -12,8 +12,8 @@ import (
 // not retry after this error. It is not ZooKeeper's answer, so it must never be shown.
 const codeNotWritten = model.CodeNoAuth
 
-// performCall answers a call of the engine. Reads are answered at once. Writes wait in tr.run.await until the real
-// controller has made them.
+// performCall handles a ZooKeeper call from the engine. Reads are served immediately from the tree.
+// Writes normally wait in tr.run.await until the real controller has made them.
 func (tr *tracker) performCall(c *model.Call) {
 	tr.recordStep(c)
 	results := make([]model.OpResult, len(c.Ops))
@@ -47,8 +47,8 @@ func (tr *tracker) performCall(c *model.Call) {
 	tr.run.await = w
 }
 
-// answerElection lets the engine win the election. It gets the stats of the znodes that the real controller wrote
-// when it won.
+// answerElection makes the engine's controller election transaction succeed. The results carry the
+// stats of the znodes that the real controller wrote when it won.
 func (tr *tracker) answerElection(c *model.Call, results []model.OpResult) []model.OpResult {
 	tr.run.electing = false
 	for i := range c.Ops {
@@ -59,8 +59,9 @@ func (tr *tracker) answerElection(c *model.Call, results []model.OpResult) []mod
 	return results
 }
 
-// read answers one read of the engine, and sets its watch. z is the znode in the tree, or nil. While the engine is
-// being elected, it sees no /controller and the previous epoch, as the real controller did.
+// read returns the result of the engine's read op and sets its watch, if any. z is the znode in the
+// tree, or nil. Until the engine has won its election, it sees no /controller znode and the
+// previous epoch, just as the real controller did.
 func (tr *tracker) read(op *model.Op, z *znodes.Node) model.OpResult {
 	if tr.run.electing && op.Path == model.ControllerPath || tr.run.removed[op.Path] {
 		z = nil
@@ -102,9 +103,10 @@ func (tr *tracker) read(op *model.Op, z *znodes.Node) model.OpResult {
 
 func (tr *tracker) watch(op *model.Op) { tr.run.watches.Add(tr.tree.Gen(), op.Path, op.Kind) }
 
-// answerQuietWrite answers a write of an engine that is catching up with a controller which took over long ago.
-// There is no real write to wait for, so it succeeds without changing the tree. Only a partition state that does
-// not exist, or that names another leader than the real one, is refused.
+// answerQuietWrite returns a result for a write that has no real counterpart to wait for, as when
+// the engine is catching up with a long-running controller. The write succeeds without changing the
+// tree. It fails only if it targets a partition state that is missing or invalid, or elects a
+// leader other than the actual one.
 func (tr *tracker) answerQuietWrite(op *model.Op) model.OpResult {
 	z := tr.tree.Find(op.Path)
 	ref := model.ParsePath(op.Path)
@@ -131,7 +133,7 @@ func (tr *tracker) answerQuietWrite(op *model.Op) model.OpResult {
 	return model.OpResult{Stat: statOf(z)}
 }
 
-// apply changes the shadow's tree and fires the engine's watches.
+// apply applies c to the tracker's znode tree and fires the engine's watches.
 func (tr *tracker) apply(c Update) {
 	path := c.Znode.Path
 	delete(tr.run.removed, path)
@@ -161,12 +163,12 @@ func (tr *tracker) apply(c Update) {
 	tr.fireWatch(model.ParentPath(path), model.NodeChildrenChanged)
 }
 
-// statOf returns the fields of a znode's stat that a controller uses.
+// statOf returns a Stat for z containing only the fields that the controller uses.
 func statOf(z *znodes.Node) model.Stat {
 	return model.Stat{Czxid: z.Czxid, Mzxid: z.Mzxid, Version: z.Version, EphemeralOwner: z.Owner, NumChildren: int32(z.Len())}
 }
 
-// fireWatch notifies the engine of a change, if it watches the path.
+// fireWatch notifies the engine of a change to path if it has a watch there.
 func (tr *tracker) fireWatch(path string, kind model.WatchKind) {
 	if tr.run.engine != nil && tr.run.watches.Fire(tr.tree.Gen(), path, kind) {
 		tr.sendInput(&model.WatchFired{Path: path, Kind: kind})

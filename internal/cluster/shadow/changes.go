@@ -10,8 +10,8 @@ import (
 // The shadow infers the steps of Kafka's controller from the changes of the znodes. Its caller watches ZooKeeper, and
 // passes each change on as an Update. This file queues them, in the order in which they were written.
 
-// Mark is news about the caller's copy of the znodes as a whole. Synced means that it is complete and current. Lost
-// means that changes are being missed, until the next Synced.
+// A Mark signals a change in the state of the caller's whole copy of the znodes. Synced means that
+// the copy is complete and current. Lost means that changes may be missed until the next Synced.
 type Mark uint8
 
 const (
@@ -20,8 +20,8 @@ const (
 	Lost
 )
 
-// Update is one znode as it now is, or a mark. The Zxid of a deletion may be unknown (0 or
-// less).
+// An Update carries either the current state of one znode or a Mark. For a deletion, Zxid is zero
+// or negative if it is unknown.
 type Update struct {
 	Mark  Mark
 	Znode model.Znode
@@ -30,7 +30,7 @@ type Update struct {
 	View  *model.View  // the topics and brokers after this update, which saves decoding the znodes again; may be nil
 }
 
-// pendingChange is an entry of a changeQueue.
+// A pendingChange is an entry in a changeQueue.
 type pendingChange struct {
 	Update
 	ref   model.ZnodeRef
@@ -40,7 +40,7 @@ type pendingChange struct {
 	tried bool  // the tracker has already tried once to make its own controller write the same
 }
 
-// removesPartOf tells whether it deletes the znode of a topic, or one below that.
+// removesPartOf reports whether p deletes topic's znode or one of its descendants.
 func (p *pendingChange) removesPartOf(topic string) bool {
 	switch p.ref.Kind {
 	case model.TopicZnode, model.TopicPartitionsZnode, model.TopicPartitionZnode, model.PartitionStateZnode:
@@ -49,9 +49,10 @@ func (p *pendingChange) removesPartOf(topic string) bool {
 	return false
 }
 
-// changeQueue holds the changes that kstate has seen in ZooKeeper, but that the tracker has not yet applied to its
-// own tree of znodes. It sorts them by zxid, because they arrive out of order: a deletion is known as soon as its
-// watch fires, but any other change only once the znode has been read. The zero value is an empty queue.
+// A changeQueue holds the changes that have been seen in ZooKeeper but not yet applied to the
+// tracker's znode tree. It sorts them by zxid because they arrive out of order. A deletion is known
+// as soon as its watch fires, whereas other changes are known only once the znode has been read.
+// The zero value is an empty queue.
 type changeQueue struct {
 	list   []*pendingChange
 	byPath map[string][]*pendingChange
@@ -61,8 +62,8 @@ type changeQueue struct {
 	failoverAt      int64 // when the last of those was seen
 }
 
-// add queues a change at the place of its zxid. knownCzxid is the zxid that created the znode in the shadow's tree, or
-// 0 if it is not there.
+// add inserts c into the queue in zxid order and returns the new entry. knownCzxid is the znode's
+// creation zxid in the tracker's tree, or 0 if the znode isn't there.
 func (q *changeQueue) add(c Update, knownCzxid, at int64) *pendingChange {
 	p := &pendingChange{Update: c, ref: model.ParsePath(c.Znode.Path), at: at, key: c.Znode.Stat.Mzxid}
 	before := q.byPath[c.Znode.Path]
@@ -91,7 +92,7 @@ func (q *changeQueue) add(c Update, knownCzxid, at int64) *pendingChange {
 	return p
 }
 
-// insert puts a change at index i of the list. It must be the newest change of its path.
+// insert inserts p at index i of the queue. p must be the newest change to its path.
 func (q *changeQueue) insert(i int, p *pendingChange) {
 	if q.byPath == nil {
 		q.byPath = map[string][]*pendingChange{}
@@ -100,7 +101,7 @@ func (q *changeQueue) insert(i int, p *pendingChange) {
 	q.byPath[p.Znode.Path] = append(q.byPath[p.Znode.Path], p)
 }
 
-// head is the oldest pending change; nil if there is none.
+// head returns the oldest pending change, or nil if there is none.
 func (q *changeQueue) head() *pendingChange {
 	for len(q.list) > 0 && q.list[0].taken {
 		q.list = q.list[1:]
@@ -112,7 +113,7 @@ func (q *changeQueue) head() *pendingChange {
 	return q.list[0]
 }
 
-// oldestOf is the oldest pending change of a path; nil if there is none.
+// oldestOf returns the oldest pending change to path, or nil if there is none.
 func (q *changeQueue) oldestOf(path string) *pendingChange {
 	if l := q.byPath[path]; len(l) > 0 {
 		return l[0]
@@ -120,7 +121,7 @@ func (q *changeQueue) oldestOf(path string) *pendingChange {
 	return nil
 }
 
-// take removes a change, which must be the oldest of its path.
+// take removes p from the queue. p must be the oldest change to its path.
 func (q *changeQueue) take(p *pendingChange) {
 	p.taken = true
 	if isControllerZnode(p.ref.Kind) {
@@ -134,12 +135,12 @@ func (q *changeQueue) take(p *pendingChange) {
 	}
 }
 
-// any tells whether a condition holds for a pending change.
+// any reports whether holds returns true for any pending change.
 func (q *changeQueue) any(holds func(*pendingChange) bool) bool {
 	return slices.ContainsFunc(q.list, func(p *pendingChange) bool { return !p.taken && holds(p) })
 }
 
-// deletes tells whether a pending change removes a topic's own znode.
+// deletes reports whether a pending change deletes topic's znode itself, not just a descendant.
 func (q *changeQueue) deletes(topic string) bool {
 	return topic != "" && slices.ContainsFunc(q.byPath[model.TopicPath(topic)], func(p *pendingChange) bool { return p.Znode.Missing })
 }
@@ -157,8 +158,8 @@ func isControllerZnode(k model.ZnodeKind) bool {
 	return k == model.ControllerZnode || k == model.ControllerEpochZnode
 }
 
-// failoverIsNext reports whether the controller resigns or is replaced before it makes another write. tree
-// has the znodes before all pending changes.
+// failoverIsNext reports whether the pending changes show the controller resigning or being
+// replaced before its next write. tree holds the znodes as they were before those changes.
 func (q *changeQueue) failoverIsNext(tree *znodes.Tree) bool {
 	if q.failoverChanges == 0 {
 		return false
@@ -175,7 +176,7 @@ func (q *changeQueue) failoverIsNext(tree *znodes.Tree) bool {
 	return false
 }
 
-// removesPartOf reports whether a pending change deletes the topic's znode, or one below it.
+// removesPartOf reports whether a pending change deletes topic's znode or one of its descendants.
 func (q *changeQueue) removesPartOf(topic string) bool {
 	return q.any(func(p *pendingChange) bool { return p.removesPartOf(topic) })
 }

@@ -20,7 +20,8 @@ var (
 	partitionDeletionPath = []model.PartitionState{model.OfflinePartition, model.NonExistentPartition}
 )
 
-// deletionHasStarted reports whether a replica has reached ReplicaDeletionStarted, or a later state of its deletion.
+// deletionHasStarted reports whether state is ReplicaDeletionStarted or a later state of a
+// successful deletion.
 func deletionHasStarted(state model.ReplicaState) bool {
 	return slices.Index(replicaDeletionPath, state) > 0
 }
@@ -30,7 +31,8 @@ const missedStep = "kstate has seen only a later stage of the deletion"
 // lateRequestMillis is how long a topic that has vanished stays tracked, in case its deletion request is seen late.
 const lateRequestMillis = 300_000
 
-// deletion is what has been reported of a topic that is being deleted, or whose znodes disappear.
+// A deletion records the progress reported so far for a topic that is being deleted or whose znodes
+// are disappearing.
 type deletion struct {
 	czxid      int64          // of the topic's znode
 	assignment []byte         // its last content
@@ -45,14 +47,14 @@ type deletion struct {
 	replicas   map[model.Replica]model.ReplicaState
 }
 
-// deletionLedger remembers which steps of each deletion have been reported, and supplies the missing ones. The zero
-// value tracks no topic.
+// A deletionLedger tracks which steps of each topic deletion have been reported and fills in the
+// missing ones. The zero value is an empty ledger.
 type deletionLedger struct {
 	topics map[string]*deletion
 	due    map[string]bool // topics whose deletion may have finished since the last call of finishDue
 }
 
-// deletionEvidence is what a deletionLedger needs of its tracker.
+// deletionEvidence holds the parts of the tracker's state that a deletionLedger needs.
 type deletionEvidence struct {
 	now     int64          // ms since 1970
 	tree    *znodes.Tree   // the znodes as the engine sees them
@@ -62,7 +64,8 @@ type deletionEvidence struct {
 	reportMissed func([]model.Record)
 }
 
-// resync is called when the tree has been read anew, and anything may have happened in between.
+// resync marks every tracked deletion for rechecking after the tree has been reloaded, since any
+// number of changes may have been missed.
 func (l *deletionLedger) resync(tree *znodes.Tree) {
 	for topic, d := range l.topics {
 		d.noteBrokers(tree)
@@ -70,14 +73,17 @@ func (l *deletionLedger) resync(tree *znodes.Tree) {
 	}
 }
 
-// forgetQueue is called when another controller takes over.
+// forgetQueue marks all tracked topics as no longer queued for deletion, for example because
+// another controller has taken over.
 func (l *deletionLedger) forgetQueue() {
 	for _, d := range l.topics {
 		d.queued = false
 	}
 }
 
-// withQueued adds to the requests in ZooKeeper those that were removed by hand, which a running controller keeps.
+// withQueued returns the sorted union of requests, the topics with a deletion request in ZooKeeper,
+// and the topics known to be queued for deletion. A running controller keeps a topic queued even if
+// its request is removed manually.
 func (l *deletionLedger) withQueued(requests []string) []string {
 	for topic, d := range l.topics {
 		if d.queued {
@@ -88,8 +94,8 @@ func (l *deletionLedger) withQueued(requests []string) []string {
 	return slices.Compact(requests)
 }
 
-// track returns the deletion of a topic, and begins to track it if necessary. It returns nil if the topic neither
-// exists nor is tracked.
+// track returns the ledger entry for topic's deletion, creating it if necessary. It returns nil if
+// the topic neither exists nor is already tracked.
 func (l *deletionLedger) track(e deletionEvidence, topic string) *deletion {
 	z := e.tree.Find(model.TopicPath(topic))
 	d := l.topics[topic]
@@ -117,7 +123,7 @@ func (l *deletionLedger) track(e deletionEvidence, topic string) *deletion {
 	return d
 }
 
-// assigned lists the topic's replicas.
+// assigned returns the replicas in the topic's last known assignment.
 func (d *deletion) assigned(topic string) (replicas []model.Replica) {
 	a, _, _ := model.DecodeTopic(model.TopicPath(topic), d.assignment) // an invalid one has no replicas
 	for _, p := range a.Partitions {
@@ -140,7 +146,8 @@ func (d *deletion) noteBrokers(tree *znodes.Tree) {
 	}
 }
 
-// waitingFor returns the topics whose requested deletion has not yet started on a broker.
+// waitingFor returns the topics whose deletion has been requested but has not yet started for a
+// replica on broker.
 func (l *deletionLedger) waitingFor(broker int32) map[string]bool {
 	topics := map[string]bool{}
 	for topic, d := range l.topics {
@@ -153,7 +160,8 @@ func (l *deletionLedger) waitingFor(broker int32) map[string]bool {
 	return topics
 }
 
-// noteChange must be called with every change before it is applied to the tree.
+// noteChange updates the ledger for p. It must be called for every change, before the change is
+// applied to the tree.
 func (l *deletionLedger) noteChange(e deletionEvidence, p *pendingChange) {
 	topic := p.ref.Topic
 	d := l.topics[topic]
@@ -182,14 +190,15 @@ func (l *deletionLedger) noteChange(e deletionEvidence, p *pendingChange) {
 	}
 }
 
-// isGone reports whether the topic's znode has been deleted. A new topic may have taken its name.
+// isGone reports whether the topic's znode has been deleted, even if a new topic has since been
+// created with the same name.
 func (d *deletion) isGone(tree *znodes.Tree, topic string) bool {
 	z := tree.Find(model.TopicPath(topic))
 	return z == nil || z.Czxid != d.czxid
 }
 
-// finishDue finishes the deletions whose topics are gone. It must not be called while the engine handles an event,
-// whose steps may not have been reported yet.
+// finishDue calls finish for each deletion that may have completed since the last call. It must not be called
+// while the engine is handling an event, because that event's steps may not have been reported yet.
 func (l *deletionLedger) finishDue(e deletionEvidence) {
 	if len(l.due) == 0 {
 		return
@@ -200,8 +209,9 @@ func (l *deletionLedger) finishDue(e deletionEvidence) {
 	clear(l.due)
 }
 
-// finish reports the remaining steps of a deletion if the topic is gone, and the controller can have deleted it. A
-// topic that vanished in another way stays tracked for a while, because its request may still be seen.
+// finish reports the remaining steps of topic's deletion if the topic is gone and the controller
+// could have deleted it. A topic that disappeared without explanation stays tracked for a while in
+// case its deletion request is seen late.
 func (l *deletionLedger) finish(e deletionEvidence, topic string) {
 	d := l.topics[topic]
 	if d == nil || !d.isGone(e.tree, topic) {
@@ -233,8 +243,8 @@ func (l *deletionLedger) finish(e deletionEvidence, topic string) {
 	}
 }
 
-// withMissedSteps returns the engine's records as they are to be reported: after the steps of a deletion that must
-// have come before them, and without steps that were reported already.
+// withMissedSteps prepares the engine's records for reporting. It prepends the deletion steps that
+// must have preceded them and removes any steps that were already reported.
 func (l *deletionLedger) withMissedSteps(records []model.Record, now int64) []model.Record {
 	reached := map[model.Replica]model.ReplicaState{}
 	for _, r := range slices.Backward(records) { // so that the first move of each replica counts
@@ -255,7 +265,9 @@ func (l *deletionLedger) withMissedSteps(records []model.Record, now int64) []mo
 	return all
 }
 
-// noteStep remembers the state into which a step moves a partition or replica of a tracked topic.
+// noteStep records the state to which step moves a tracked topic or one of its partitions or
+// replicas. It reports whether the step repeats the end of a replica's deletion, which has already
+// been reported.
 func (l *deletionLedger) noteStep(step model.Step) (repeated bool) {
 	switch move := step.(type) {
 	case *model.Mark:
@@ -277,7 +289,8 @@ func (l *deletionLedger) noteStep(step model.Step) (repeated bool) {
 	return false
 }
 
-// fillIn returns the steps that take replicas from their last reported states to those that they have reached.
+// fillIn returns the inferred deletion steps that take each replica from its last reported state to
+// its state in reached, along with the matching partition transitions.
 // Kafka: TopicDeletionManager.onTopicDeletion, onPartitionDeletion, completeDeleteTopic.
 func (l *deletionLedger) fillIn(reached map[model.Replica]model.ReplicaState, now int64) (missed []model.Record) {
 	replicas := slices.SortedFunc(maps.Keys(reached), model.Replica.Compare)
@@ -308,7 +321,9 @@ func (l *deletionLedger) fillIn(reached map[model.Replica]model.ReplicaState, no
 	return missed
 }
 
-// loseDeletions reports that the controller has taken steps in these deletions which will never be known.
+// loseDeletions adds a history record saying that kstate has lost track of each queued deletion for
+// which isAffected returns true. It is used when the real controller has taken steps that can't be
+// reconstructed.
 func (tr *tracker) loseDeletions(isAffected func(topic string) bool) {
 	for _, topic := range slices.Sorted(maps.Keys(tr.deletions.topics)) {
 		if tr.deletions.topics[topic].queued && isAffected(topic) && !tr.changes.deletes(topic) { // the end is filled in

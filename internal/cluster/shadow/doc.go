@@ -1,34 +1,40 @@
-// Package shadow infers what a live cluster's controller has in its memory. It runs a
-// second controller, kstate's engine, on what the real one has read. The engine writes
-// nothing: each write that it proposes is answered by what the real controller wrote.
+// Package shadow infers the in-memory state and the steps of a live cluster's controller from the
+// changes in ZooKeeper. It does so by running a second controller, kstate's engine, on the data
+// that the real one has read. The engine never writes. Each write that it proposes is instead
+// matched with a write by the real controller.
 //
-// For that the shadow has a tree of its own, which is a little behind the real one.
-// Changes by others (a broker registers, a topic is to be deleted) enter this tree in
-// order, and the engine learns of them by its watches. A change by the controller (a
-// state znode is written) waits until the engine proposes the same. So the engine decides
-// on the data on which the real controller decided.
+// A Shadow follows a live controller in the background, and a Trail does the same for recorded
+// changes. Adopt returns an engine in the controller's inferred state, for use in simulations.
 //
-//   - The real controller does not write what was proposed within 5 s: the write is
-//     refused, the event is not reported, and the engine starts again from the tree. The
-//     transitions of partitions that the state znodes prove are reported all the same.
-//   - It leaves out a write that its release may not make: the event goes on without it.
-//   - It writes something else: that is accepted. The partition counts as diverged only if
-//     Kafka's controller would never write that; otherwise the engine starts again.
-//   - It writes what nobody proposed: then it got a request or an answer that cannot be seen. The
-//     shadow works out which one, and gives it to the engine.
-//   - It reorders the replicas of a partition: the shadow waits until that is over, and
-//     starts again from the tree.
-//   - It deletes replicas: the shadow assumes that the brokers confirm. If the topic is
-//     still there after 15 s, it takes that back.
-//   - It is further in a deletion than the engine has reported: the steps between are filled in.
+// The shadow keeps a private copy of the znodes that lags slightly behind ZooKeeper. Changes made
+// by other clients, such as a broker registration or a deletion request, are applied to this tree
+// in order, and the engine learns of them through its watches. A change made by the controller,
+// such as a write to a state znode, is held back until the engine proposes the same write. The
+// engine therefore decides on the same data as the real controller did.
 //
-// Records that rest on such an assumption are marked as inferred.
+// The shadow handles the differences between the two as follows:
+//   - If the real controller doesn't make a proposed write within 5 seconds, the write fails, the
+//     event is not reported and the engine restarts from the tree. Partition transitions that are
+//     evident from the state znodes are still reported.
+//   - If it omits a write that its Kafka release might not make, the event continues without that write.
+//   - If it writes something different, its write is accepted. The partition is marked as diverged
+//     only if Kafka's controller could never have made the write. Otherwise the engine restarts.
+//   - If it makes a write that the engine didn't propose, it must have received a request or response that
+//     isn't visible in ZooKeeper. The shadow infers that input and passes it to the engine.
+//   - If it reorders a partition's replicas, the shadow waits for the reordering to finish and
+//     restarts the engine from the tree.
+//   - If it deletes replicas, the shadow assumes that the brokers confirm the deletion. It retracts
+//     the assumption if the topic still exists after 15 seconds.
+//   - If it is further along in a deletion than the engine has reported, the missing steps are
+//     filled in.
 //
-// Its first takeover may wait for other work, but never past a change: see Options.After.
+// Records that depend on such assumptions are marked as inferred. The leaders, ISRs and counts that
+// kstate displays come from the real znodes, not from this package.
 //
-// Leaders, ISRs and counts do not come from here, but from the real tree.
+// The engine's initial load of the cluster can be delayed in favour of other work, but only until
+// the first change arrives (see Options.After).
 //
-// Duties of the caller:
-//   - Feed every change of the mirror, in order, with its marks.
-//   - Call Take when Options.Bell rings.
+// The caller must:
+//   - Pass every znode change to Feed in order, along with the Synced and Lost marks.
+//   - Call Take whenever Options.Bell is called.
 package shadow

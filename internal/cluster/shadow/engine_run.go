@@ -11,9 +11,9 @@ import (
 
 // The tracker infers the steps of a cluster's real controller by running a copy of it, the engine, on the same znodes.
 
-// engineRun is one engine with all that ends when it does. An engine takes over from the tracker's tree of znodes,
-// and runs until the cluster elects another controller or the engine loses track of the real one. The zero value
-// means that no engine runs.
+// An engineRun holds an engine and all the state that is discarded with it. An engine starts from
+// the tracker's znode tree and runs until the cluster elects another controller or the engine loses
+// track of the real one. The zero value means that no engine is running.
 type engineRun struct {
 	engine  *engine.Engine
 	watches znodes.Watches // that the engine has set on the tree
@@ -33,7 +33,8 @@ type engineRun struct {
 	rereader     stateRereader
 }
 
-// startEngine starts an engine with the settings that the real controller probably has. See engineRun for quiet.
+// startEngine starts an engine with the config that the real controller is inferred to have. See
+// engineRun for the meaning of quiet.
 func (tr *tracker) startEngine(quiet bool) {
 	id, epoch, _ := tr.controller()
 	cfg := engine.DefaultConfig(id)
@@ -50,7 +51,7 @@ func (tr *tracker) startEngine(quiet bool) {
 	tr.run.release = inferred.Release()
 }
 
-// startEngineWith starts an engine with the given settings, as the controller of the given epoch.
+// startEngineWith starts an engine with the given config as the controller for the given epoch.
 func (tr *tracker) startEngineWith(cfg engine.Config, epoch int32, quiet bool) {
 	tr.run = engineRun{engine: engine.New(cfg), electing: true, quiet: quiet, removed: map[string]bool{}}
 	if !tr.forSimulation { // only a simulation has brokers that get LeaderAndIsr and UpdateMetadata
@@ -75,9 +76,9 @@ func (tr *tracker) startEngineWith(cfg engine.Config, epoch int32, quiet bool) {
 // those steps take about as much memory as the cluster itself.
 const maxListedReplicas = 750_000
 
-// shortenTakeover saves a new engine work. The engine shares the znodes that are decoded already. If its takeover
-// is not reported in full, it also skips the transitions of replicas that simply stay online, except in topics that
-// have queued changes.
+// shortenTakeover speeds up a new engine's initial failover by letting it reuse already decoded
+// znodes. If the failover won't be reported in full, the engine also skips the transitions of
+// replicas that simply stay online, except in topics with queued changes.
 func (tr *tracker) shortenTakeover(quiet bool) {
 	large := tr.decoded != nil && tr.decoded.ReplicaCounts[model.OnlineReplica] > tr.maxListedReplicas
 	if tr.decoded != nil {
@@ -93,7 +94,7 @@ func (tr *tracker) shortenTakeover(quiet bool) {
 	}
 }
 
-// stopEngine ends the engine, if one runs, and drops all that it was waiting for.
+// stopEngine stops the running engine, if any, discards its pending work and schedules a restart.
 func (tr *tracker) stopEngine() {
 	if tr.run.engine == nil {
 		return
@@ -109,8 +110,9 @@ func (tr *tracker) restartEngine() {
 	tr.startEngine(true)
 }
 
-// stopFailedEngine ends an engine that could not take over or has resigned, and tells the operator. Another engine is tried
-// later.
+// stopFailedEngine stops an engine that has resigned or failed to take over, and schedules another
+// attempt. It notifies the operator unless the failure was caused by a write that the real
+// controller didn't make.
 func (tr *tracker) stopFailedEngine() {
 	if tr.run.event.abandoned { // it has failed on codeNotWritten, and the next engine will not await that write
 		tr.stopEngine()
@@ -129,7 +131,8 @@ func (tr *tracker) stopFailedEngine() {
 	tr.out.notifyCannotFollow(tr.clock.now, tr.obstacle.reason)
 }
 
-// listener returns the name of a listener that most brokers have. The engine needs one, but never connects to it.
+// listener returns the name of the listener that the most brokers have in common. The engine's
+// config requires one, although the engine never connects to it.
 func (tr *tracker) listener() string {
 	var brokers []model.Broker
 	if ids := tr.tree.Find(model.BrokerIDsPath); ids != nil {
@@ -142,9 +145,9 @@ func (tr *tracker) listener() string {
 	return model.CommonListener(brokers)
 }
 
-// forwardConfigChange tells the engine if a changed config znode switches unclean leader election on or off. The
-// real controller hears that from its broker, not through a watch. Its server.properties cannot be seen, and is
-// assumed to leave the setting off.
+// forwardConfigChange notifies the engine if the config change p enables or disables unclean leader
+// election. The real controller learns of this from its broker, not through a watch. That broker's
+// server.properties is unknown and is assumed to leave the setting disabled.
 func (tr *tracker) forwardConfigChange(p *pendingChange) {
 	if p.ref.Kind != model.ConfigEntityZnode {
 		return
@@ -157,7 +160,7 @@ func (tr *tracker) forwardConfigChange(p *pendingChange) {
 	}
 }
 
-// znodeData returns the data of a znode in the tree, or nil if it is not there.
+// znodeData returns the data of the znode at path in the tracker's tree, or nil if it doesn't exist.
 func (tr *tracker) znodeData(path string) []byte {
 	if z := tr.tree.Find(path); z != nil {
 		return z.Data
@@ -165,7 +168,7 @@ func (tr *tracker) znodeData(path string) []byte {
 	return nil
 }
 
-// sendInput tells the engine that something has happened now.
+// sendInput passes an input to the engine, stamped with the tracker's current time.
 func (tr *tracker) sendInput(in model.Input) {
 	tr.run.engine.Accept(model.TimedInput{At: tr.clock.now, Of: in})
 }

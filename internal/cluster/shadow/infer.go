@@ -12,9 +12,10 @@ import (
 // the resulting writes do. This file works back from such a write to its request, and gives that request to the
 // engine (the tracker's copy of the controller), which should then propose the same write.
 
-// explainWrite handles a write of the real controller that the engine has not proposed. At the first call, the
-// engine gets the input that may have caused it. If the write is still unmatched at the second call, it is applied
-// as it is.
+// explainWrite handles a write by the real controller that the engine has not proposed. On the
+// first call for p, it tries to infer the input that caused the write and passes that input to the
+// engine. If no cause is found, or the write is still unmatched on the next call, the write is
+// applied as is.
 func (tr *tracker) explainWrite(p *pendingChange) {
 	z := tr.tree.Find(p.Znode.Path)
 	if z != nil && !p.Znode.Missing && z.Czxid == p.Znode.Stat.Czxid && z.Mzxid >= p.Znode.Stat.Mzxid {
@@ -43,8 +44,9 @@ func (tr *tracker) explainWrite(p *pendingChange) {
 	tr.applyUnexplained(p)
 }
 
-// addQueuedElections extends the request for the election at the head of the queue by the elections of the same type
-// that follow it without a break. One request usually names many partitions, and should be shown as one election.
+// addQueuedElections extends request, which explains the change at the head of the queue, with the
+// consecutive elections of the same type that follow it. A real request usually covers many
+// partitions and should be shown as a single election.
 func (tr *tracker) addQueuedElections(request *model.ElectLeaders) {
 	for _, p := range tr.changes.list[1:] {
 		if p != tr.changes.oldestOf(p.Znode.Path) { // only the next change of a znode can be compared with the tree
@@ -59,7 +61,7 @@ func (tr *tracker) addQueuedElections(request *model.ElectLeaders) {
 	}
 }
 
-// requestBehind returns the request that makes a controller change a znode as p does, or nil if there is none.
+// requestBehind returns a request that would cause the controller to make change p, or nil if there is none.
 func (tr *tracker) requestBehind(p *pendingChange) model.Request {
 	z := tr.tree.Find(p.Znode.Path)
 	if z == nil || p.Znode.Missing {
@@ -76,9 +78,9 @@ func (tr *tracker) requestBehind(p *pendingChange) model.Request {
 	return nil
 }
 
-// requestBehindState returns the request that changes a partition's state from was to now: a leader's
-// AlterPartition, a controlled shutdown, a reassignment to the same replicas, or an election. It returns nil if
-// none does. version is that of the state znode before the change.
+// requestBehindState returns a request that would change tp's state from was to now, or nil if there is none.
+// The candidates are a leader's AlterPartition, a controlled shutdown, a reassignment to the same replicas
+// and an election. version is the state znode's version before the change.
 func (tr *tracker) requestBehindState(tp model.TopicPartition, was, now *model.LeaderIsrAndControllerEpoch, version int32) model.Request {
 	v := tr.run.engine.View()
 	live := func(id int32) *model.Broker {
@@ -116,8 +118,8 @@ func (tr *tracker) requestBehindState(tp model.TopicPartition, was, now *model.L
 	return nil
 }
 
-// electionBehind returns the strategy by which p gives a leader to a partition that the engine has without one, or
-// 0 if p is no such change.
+// electionBehind returns the election strategy that explains p if p assigns a leader to a partition
+// that the engine considers new or offline. Otherwise it returns 0.
 func (tr *tracker) electionBehind(p *pendingChange) model.Strategy {
 	if p.ref.Kind != model.PartitionStateZnode || p.Znode.Missing {
 		return 0
@@ -133,8 +135,8 @@ func (tr *tracker) electionBehind(p *pendingChange) model.Strategy {
 	return 0
 }
 
-// reassignmentBehind returns the request that begins or cancels the reassignments by which p differs from the
-// topic's znode z, or nil if there is none.
+// reassignmentBehind compares the topic znode z with its new contents in p and returns a request that starts
+// or cancels the reassignments that account for the difference. It returns nil if there are none.
 func reassignmentBehind(p *pendingChange, z *znodes.Node) model.Request {
 	was, _, errWas := model.DecodeTopic(p.Znode.Path, z.Data)
 	now, _, errNow := model.DecodeTopic(p.Znode.Path, p.Znode.Data)
@@ -162,7 +164,7 @@ func reassignmentBehind(p *pendingChange, z *znodes.Node) model.Request {
 	return ask
 }
 
-// applyUnexplained applies a write of the real controller for which no cause was found.
+// applyUnexplained applies a write by the real controller for which no cause could be inferred.
 func (tr *tracker) applyUnexplained(p *pendingChange) {
 	v := tr.run.engine.View()
 	switch {

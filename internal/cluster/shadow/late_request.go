@@ -6,9 +6,10 @@ import (
 	"kstate/model"
 )
 
-// enqueueLateDeletionRequest puts the request to delete a topic ahead of its effects. A quick deletion removes the topic
-// before the mirror has read the request, and may remove the request, too: then only that removal is seen.
-// It is false if the change has yet to be queued.
+// enqueueLateDeletionRequest moves a topic deletion request that was seen late ahead of its effects
+// in the queue. A fast deletion can remove the topic before kstate has read the request. It may
+// even remove the request, in which case only that removal is seen. The result is false if the
+// caller must still enqueue c.
 func (tr *tracker) enqueueLateDeletionRequest(c Update) bool {
 	path := c.Znode.Path
 	ref := model.ParsePath(path)
@@ -32,8 +33,9 @@ func (tr *tracker) enqueueLateDeletionRequest(c Update) bool {
 	return !c.Znode.Missing
 }
 
-// enqueueLateBrokerReturn puts a broker's registration ahead of the end of a deletion that waited for it. The topic
-// may be removed before the mirror has read the registration. It is false if the change has yet to be queued.
+// enqueueLateBrokerReturn queues a broker's registration ahead of the end of a topic deletion that
+// was waiting for that broker. This is needed because the topic may be removed before kstate has
+// read the registration. The result is false if the caller must still enqueue c.
 func (tr *tracker) enqueueLateBrokerReturn(c Update) bool {
 	path := c.Znode.Path
 	ref := model.ParsePath(path)

@@ -10,7 +10,8 @@ import (
 // of brokers, settings, and the order of its event queue. So a write that the engine has not proposed usually means
 // only that it has lost track. The write is reported as a divergence only if Kafka would never make it.
 
-// stateChange decodes a state znode before and after a pending change. ok is false for any other change.
+// stateChange decodes a partition's state before and after the pending change p. ok is false unless
+// p updates an existing state znode and both versions are valid.
 func (tr *tracker) stateChange(p *pendingChange) (was, now model.LeaderIsrAndControllerEpoch, ok bool) {
 	z := tr.tree.Find(p.Znode.Path)
 	if z == nil || p.Znode.Missing || p.ref.Kind != model.PartitionStateZnode {
@@ -22,7 +23,8 @@ func (tr *tracker) stateChange(p *pendingChange) (was, now model.LeaderIsrAndCon
 	return was, now, hadState && hasState && errWas == nil && errNow == nil
 }
 
-// kafkaCouldWrite tells whether Kafka could have made a change of a state znode. Kafka: LeaderAndIsr, Election.
+// kafkaCouldWrite reports whether Kafka could have made the change p to a partition state znode.
+// Kafka: LeaderAndIsr, Election.
 func (tr *tracker) kafkaCouldWrite(p *pendingChange) bool {
 	if _, present, err := model.DecodePartitionState(p.Znode.Path, p.Znode.Data); err != nil || !present {
 		return false
@@ -45,8 +47,9 @@ func (tr *tracker) kafkaCouldWrite(p *pendingChange) bool {
 	return now.Leader == was.Leader || now.Leader == model.NoLeader || tr.isFirstChoice(p.ref.TopicPartition(), &now)
 }
 
-// isFirstChoice tells whether a new leader is the first replica that is up and in sync, as in every election
-// but that of a reassignment.
+// isFirstChoice reports whether the new leader is the first live, in-sync replica in tp's
+// assignment, which is the choice of every election except a reassignment's. It also returns true
+// if the engine's assignment may be out of date.
 func (tr *tracker) isFirstChoice(tp model.TopicPartition, now *model.LeaderIsrAndControllerEpoch) bool {
 	path := model.TopicPath(tp.Topic)
 	v := tr.run.engine.View()
@@ -62,8 +65,8 @@ func (tr *tracker) isFirstChoice(tp model.TopicPartition, now *model.LeaderIsrAn
 	return false
 }
 
-// reportUnexpectedState reports a change of a state znode that the engine has not proposed. Call it before the
-// change is applied to the tree.
+// reportUnexpectedState reports a partition state change that the engine did not propose. It must
+// be called before the change is applied to the tree.
 func (tr *tracker) reportUnexpectedState(p *pendingChange, text string) {
 	tp := p.ref.TopicPartition()
 	tr.run.rereader.markStale(tp)
@@ -76,7 +79,8 @@ func (tr *tracker) reportUnexpectedState(p *pendingChange, text string) {
 	}
 }
 
-// loseTrack logs that the engine has guessed wrong, and plans a new engine, which starts from the znodes.
+// loseTrack logs that the engine has mispredicted the real controller and schedules a restart of
+// the engine from the znodes.
 func (tr *tracker) loseTrack(subject, text string) {
 	tr.run.event.assumed = true
 	tr.out.log(tr.clock.now, model.Info, "kstate could not follow the controller, and catches up from the znodes: "+subject+": "+text)

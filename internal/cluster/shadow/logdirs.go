@@ -6,14 +6,14 @@ import (
 	"kstate/model"
 )
 
-// dirEvent is the last notification of a failed log directory.
+// A dirEvent records the most recent notification of a log directory failure.
 type dirEvent struct {
 	at     int64
 	broker int32 // -1 if the controller has deleted it before it was read
 }
 
-// noteDirEvent remembers a change below /log_dir_event_notification, by which a broker reports a failed log
-// directory.
+// noteDirEvent records p if it is a change under /log_dir_event_notification, where brokers report
+// failed log directories.
 func (tr *tracker) noteDirEvent(p *pendingChange) {
 	if p.ref.Kind != model.LogDirEventZnode {
 		return
@@ -25,15 +25,16 @@ func (tr *tracker) noteDirEvent(p *pendingChange) {
 	}
 }
 
-// takesOffline tells whether a change takes a broker's replica offline.
+// takesOffline reports whether the state change p takes broker's replica offline.
 func (tr *tracker) takesOffline(p *pendingChange, broker int32) bool {
 	was, now, ok := tr.stateChange(p)
 	return ok && now.LeaderEpoch > was.LeaderEpoch && slices.Contains(was.ISR, broker) &&
 		(!slices.Contains(now.ISR, broker) || was.Leader == broker && now.Leader == model.NoLeader)
 }
 
-// failedDirectory explains a change of a partition's state by a failed log directory. It returns the LeaderAndIsr
-// response in which the broker would name its offline replicas, or nil if no failed directory explains the change.
+// failedDirectory checks whether a log directory failure explains the partition state change p. If
+// so, it returns the LeaderAndIsr response in which the broker would have listed its offline
+// replicas. Otherwise it returns nil.
 func (tr *tracker) failedDirectory(p *pendingChange) *model.Responded {
 	was, now, ok := tr.stateChange(p)
 	v := tr.run.engine.View()

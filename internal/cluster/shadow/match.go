@@ -13,8 +13,9 @@ import (
 // engine sees them. kstate reads a znode only after its watch has fired, so of several quick writes it may see only
 // the last.
 
-// match returns the result of a proposed write. It returns false if the real controller has not made the write yet.
-// A write that ZooKeeper would refuse gets that error at once.
+// match returns the result of a write proposed by the engine, or false if the real controller has
+// not made the write yet. A write that ZooKeeper would reject fails immediately with the
+// corresponding error.
 func (tr *tracker) match(op *model.Op) (model.OpResult, bool) {
 	if op.Path == phantomPath {
 		tr.run.rereader.deletePhantom()
@@ -44,8 +45,9 @@ func (tr *tracker) match(op *model.Op) (model.OpResult, bool) {
 	return model.OpResult{}, true
 }
 
-// matchCreate is match for the creation of a znode. p is the oldest queued change of its path, or nil. If the znode
-// was changed or deleted before kstate read it, it is assumed to have been created as proposed.
+// matchCreate implements match for creating a znode. p is the oldest queued change to its path, or
+// nil. If the znode was modified or deleted before kstate read it, it is assumed to have been
+// created as proposed.
 func (tr *tracker) matchCreate(op *model.Op, p *pendingChange) (model.OpResult, bool) {
 	if p == nil {
 		return model.OpResult{}, false
@@ -66,7 +68,8 @@ func (tr *tracker) matchCreate(op *model.Op, p *pendingChange) (model.OpResult, 
 	return model.OpResult{Stat: p.Znode.Stat}, true
 }
 
-// matchSet is match for a write to the existing znode z. p is the oldest queued change of its path, or nil.
+// matchSet implements match for updating the existing znode z. p is the oldest queued change to its
+// path, or nil.
 func (tr *tracker) matchSet(op *model.Op, z *znodes.Node, p *pendingChange) (model.OpResult, bool) {
 	if p == nil {
 		return model.OpResult{}, false
@@ -90,7 +93,8 @@ func (tr *tracker) matchSet(op *model.Op, z *znodes.Node, p *pendingChange) (mod
 	return model.OpResult{Stat: st}, true
 }
 
-// matchDelete is match for the deletion of a znode. It also applies the earlier changes of that znode.
+// matchDelete implements match for deleting a znode. It also applies any earlier queued changes to
+// that znode.
 func (tr *tracker) matchDelete(op *model.Op) (model.OpResult, bool) {
 	list := tr.changes.byPath[op.Path]
 	gone := slices.IndexFunc(list, func(p *pendingChange) bool { return p.Znode.Missing })
@@ -103,8 +107,8 @@ func (tr *tracker) matchDelete(op *model.Op) (model.OpResult, bool) {
 	return model.OpResult{}, true
 }
 
-// applyUnreadWrite puts the engine's data into the tree, in place of a real write that was overwritten before
-// kstate read it.
+// applyUnreadWrite applies the engine's proposed data to the tree as a stand-in for a real write
+// that was overwritten before kstate could read it.
 func (tr *tracker) applyUnreadWrite(path string, data []byte, st model.Stat) {
 	z := model.Znode{Path: path, Data: data, Stat: st}
 	tr.noteLeaderChange(&z)
@@ -112,7 +116,8 @@ func (tr *tracker) applyUnreadWrite(path string, data []byte, st model.Stat) {
 	tr.guessed[path] = true
 }
 
-// confirm applies a change that the real controller made just as the engine proposed.
+// confirm applies a change that the real controller made exactly as the engine proposed, and marks
+// the write as confirmed.
 func (tr *tracker) confirm(p *pendingChange) {
 	tr.applyPending(p)
 	tr.run.event.confirmed[p.Znode.Path] = true
@@ -121,7 +126,8 @@ func (tr *tracker) confirm(p *pendingChange) {
 	}
 }
 
-// applyDifferentWrite reports and applies a change that the real controller made in place of the proposed one.
+// applyDifferentWrite reports and applies p, a change that the real controller made instead of the
+// proposed write op.
 func (tr *tracker) applyDifferentWrite(op *model.Op, p *pendingChange) {
 	if p.ref.Kind == model.PartitionStateZnode {
 		tr.reportUnexpectedState(p, "expected "+describeState(op.Path, op.Data)+", but it wrote "+describeState(op.Path, p.Znode.Data))
@@ -131,8 +137,8 @@ func (tr *tracker) applyDifferentWrite(op *model.Op, p *pendingChange) {
 	tr.applyPending(p)
 }
 
-// sameMeaning tells whether two contents of a znode mean the same. The order of an ISR, fields of
-// other releases and random topic ids do not matter.
+// sameMeaning reports whether want and have are equivalent contents for the znode at path. It
+// ignores ISR order, release-specific fields and random topic IDs.
 func sameMeaning(path string, want, have []byte) bool {
 	if bytes.Equal(want, have) {
 		return true

@@ -7,8 +7,8 @@ import (
 	"kstate/model"
 )
 
-// missedMoves has the transitions of partitions that the engine (the tracker's copy of the controller) has not
-// reported. Whatever becomes of the engine's event, a new leader in a state znode proves an election.
+// missedMoves holds the partition transitions that the engine has not reported. A new leader in a
+// state znode is proof of an election, even if the engine's event is later discarded.
 type missedMoves struct {
 	// proven has a partition's last change of leader in the tree, until it is reported.
 	proven map[model.TopicPartition]*model.MovePartition
@@ -17,7 +17,8 @@ type missedMoves struct {
 	dropped map[model.TopicPartition]*model.MovePartition
 }
 
-// noteLeaderChange remembers the transition that a change of a znode proves. Call it before the change is applied.
+// noteLeaderChange records the partition transition implied by z, the new contents of a state
+// znode. It must be called before the change is applied to the tree.
 func (tr *tracker) noteLeaderChange(z *model.Znode) {
 	ref := model.ParsePath(z.Path)
 	if ref.Kind != model.PartitionStateZnode || z.Missing || tr.deleting(ref.Topic) {
@@ -46,7 +47,7 @@ func (tr *tracker) noteLeaderChange(z *model.Znode) {
 	tr.missed.proven[move.TopicPartition] = move
 }
 
-// dropEvent gives up the steps of the current event that are not reported yet.
+// dropEvent discards the current event's unreported steps.
 func (tr *tracker) dropEvent() {
 	touched := map[string]bool{}
 	for _, r := range tr.run.event.records {
@@ -69,7 +70,7 @@ func (tr *tracker) dropEvent() {
 	tr.run.event = currentEvent{}
 }
 
-// reportDroppedBefore reports the dropped transition that has led to a move, if there is one.
+// reportDroppedBefore reports the transition that led up to move, if it was discarded earlier by dropEvent.
 func (tr *tracker) reportDroppedBefore(move *model.MovePartition) {
 	if before := tr.missed.dropped[move.TopicPartition]; before != nil && before.To == move.From {
 		tr.out.addRecords(model.Record{At: tr.clock.now, Step: before, Inferred: true})
@@ -77,7 +78,8 @@ func (tr *tracker) reportDroppedBefore(move *model.MovePartition) {
 	delete(tr.missed.dropped, move.TopicPartition)
 }
 
-// reportMissedMoves reports the proven transitions. It must not be called during an event, which may yet report them.
+// reportMissedMoves reports the partition transitions that are evident from the state znodes but that the
+// engine hasn't reported. It must not be called during an event, which might still report them.
 func (tr *tracker) reportMissedMoves() {
 	for _, tp := range slices.SortedFunc(maps.Keys(tr.missed.proven), model.TopicPartition.Compare) {
 		move := tr.missed.proven[tp]

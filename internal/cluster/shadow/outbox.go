@@ -12,7 +12,8 @@ import (
 // maxDivergences limits how many partitions an outbox remembers as diverged.
 const maxDivergences = 1_000
 
-// Divergence is a write that Kafka's controller would not make, whatever it knows.
+// A Divergence describes a partition state write that Kafka's controller would not have made under
+// any circumstances.
 type Divergence struct {
 	At      int64
 	Topic   string
@@ -20,14 +21,15 @@ type Divergence struct {
 	Text    string // what was expected, and what the controller did
 }
 
-// Notice is a message for the operator.
+// A Notice is a message for the operator.
 type Notice struct {
 	At    int64
 	Level model.Level
 	Text  string
 }
 
-// Updates is what a tracker has found out since its caller last asked. The caller numbers the records.
+// Updates holds the records, notices and divergences produced since the last call to Take. The
+// caller is responsible for numbering the records.
 type Updates struct {
 	Records     []model.Record
 	Notices     []Notice
@@ -35,14 +37,14 @@ type Updates struct {
 	BrokeOff    bool // one of the notices says that the controller cannot be followed
 }
 
-// outbox collects what the tracker has found out until its caller takes it. It also remembers which partitions have
+// An outbox buffers the tracker's output until the caller takes it. It also tracks which partitions have
 // diverged, because their later transitions are less certain. The zero value is empty and ready to use.
 type outbox struct {
 	updates  Updates
 	diverged map[string]Divergence // the latest of each partition, by Divergence.Subject
 }
 
-// take returns the news since the last call.
+// take returns the buffered updates and clears the buffer.
 func (o *outbox) take() Updates {
 	updates := o.updates
 	o.updates = Updates{}
@@ -58,18 +60,19 @@ func (o *outbox) notify(now int64, level model.Level, text string) {
 	o.updates.Notices = append(o.updates.Notices, Notice{At: now, Level: level, Text: text})
 }
 
-// notifyCannotFollow tells the operator why the controller cannot be followed.
+// notifyCannotFollow warns the operator that the shadow can't follow the real controller, giving
+// why as the reason.
 func (o *outbox) notifyCannotFollow(now int64, why string) {
 	o.updates.BrokeOff = true
 	o.notify(now, model.Warn, "kstate shows the znodes, but cannot follow the controller: "+why)
 }
 
-// log adds a line to the history, without drawing the operator's attention to it.
+// log adds a line to the history without notifying the operator.
 func (o *outbox) log(now int64, level model.Level, text string) {
 	o.addRecords(model.Record{At: now, Inferred: true, Step: &model.Log{Logger: "shadow", Level: level, Text: text}})
 }
 
-// addDivergence reports that the controller has written a state for the partition which Kafka would not write.
+// addDivergence reports that the real controller wrote a state for tp that Kafka would not write.
 func (o *outbox) addDivergence(now int64, tp model.TopicPartition, text string) {
 	d := Divergence{At: now, Topic: tp.Topic, Subject: tp.String(), Text: text}
 	if o.diverged == nil {
@@ -87,10 +90,11 @@ func (o *outbox) hasDiverged(tp model.TopicPartition) bool {
 	return found
 }
 
-// clearDivergence is called when the controller again writes the partition's state as expected.
+// clearDivergence marks tp as no longer diverged. It is called once the real controller writes the
+// partition's state as expected again.
 func (o *outbox) clearDivergence(tp model.TopicPartition) { delete(o.diverged, tp.String()) }
 
-// divergences lists the partitions that are diverged now, oldest first.
+// divergences returns the latest divergence of each currently diverged partition, oldest first.
 func (o *outbox) divergences() []Divergence {
 	return slices.SortedFunc(maps.Values(o.diverged), func(a, b Divergence) int {
 		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Subject, b.Subject))

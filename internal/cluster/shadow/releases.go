@@ -13,7 +13,8 @@ import (
 // overtakenMillis is how long an optional write is still awaited after the controller has made later ones.
 const overtakenMillis = 1_000
 
-// isOptional reports whether the cluster's release may not make the writes of a call.
+// isOptional reports whether the real controller might skip the writes in c because it runs an
+// older Kafka release.
 func (tr *tracker) isOptional(c *model.Call) bool {
 	release := tr.run.release
 	switch c.Purpose {
@@ -30,8 +31,8 @@ func (tr *tracker) isOptional(c *model.Call) bool {
 	return tr.removesDeadReplicas(c) && !release.Has(model.IBP_2_3_IV0)
 }
 
-// removesDeadReplicas reports whether a new controller removes a dead broker from ISRs with this call. No other write
-// to a state znode comes before the partitions have their states.
+// removesDeadReplicas reports whether c is a newly elected controller's write to remove a dead broker from
+// ISRs. That is the only state znode write that happens before the partition states are initialized.
 // Kafka: ReplicaStateMachine.startup.
 func (tr *tracker) removesDeadReplicas(c *model.Call) bool {
 	if !tr.run.event.takeover || c.Purpose != "update_state" {
@@ -41,7 +42,8 @@ func (tr *tracker) removesDeadReplicas(c *model.Call) bool {
 	return tr.run.engine.View().PartitionState(tp) == model.NoPartitionState
 }
 
-// electionIsNext reports whether the controller's next write to a state znode has elected another leader.
+// electionIsNext reports whether the next queued change to the state znode at path elects a
+// different leader.
 func (tr *tracker) electionIsNext(path string) bool {
 	p := tr.changes.oldestOf(path)
 	if p == nil {
@@ -51,7 +53,8 @@ func (tr *tracker) electionIsNext(path string) bool {
 	return ok && now.LeaderEpoch == was.LeaderEpoch+1 && now.Leader != was.Leader && now.Leader != model.NoLeader
 }
 
-// laterWrite returns the newest queued change that shows the controller to be past an optional write, or nil.
+// laterWrite returns the newest queued change showing that the real controller has moved past an
+// optional write, or nil if there is none.
 func (tr *tracker) laterWrite() *pendingChange {
 	for _, p := range slices.Backward(tr.changes.list) {
 		path := p.Znode.Path
@@ -65,7 +68,7 @@ func (tr *tracker) laterWrite() *pendingChange {
 	return nil
 }
 
-// maySkip reports whether the missing writes of an optional call have been awaited for long enough.
+// maySkip reports whether the tracker has waited long enough to skip w's unmatched optional writes.
 func (tr *tracker) maySkip(w *awaitedCall) bool {
 	if w.call.Ops[0].Path == model.FeaturePath { // no step depends on it, so it may as well come later
 		return true
@@ -77,7 +80,8 @@ func (tr *tracker) maySkip(w *awaitedCall) bool {
 	return tr.run.event.takeover && tr.clock.reached(tr.deadline(w))
 }
 
-// skip answers the missing writes of an optional call, and keeps the call from being reported.
+// skip supplies results for w's unmatched optional writes and removes the call from the records to
+// be reported.
 func (tr *tracker) skip(w *awaitedCall) {
 	event := &tr.run.event
 	for i := range w.call.Ops {

@@ -6,7 +6,8 @@ import (
 	"kstate/model"
 )
 
-// ReorderLog recognizes a drain, a balance or the like by its writes. Its two remarks make that one event of a log.
+// A ReorderLog detects replica reordering, such as a drain or a leader balance, from its ZooKeeper writes. It
+// produces a start note and an end note so that the log can show the whole operation as one event.
 type ReorderLog struct {
 	last   int64 // when it was last seen to go on; 0 if there is none
 	topics map[string]bool
@@ -16,7 +17,8 @@ type ReorderLog struct {
 // reorderEndMillis outlasts the usual pause between two batches.
 const reorderEndMillis = 3_000
 
-// Note takes a change of a znode. It returns the remark to log before it, or nil.
+// Note records a change to the znode at path. If the change starts a reordering, it returns the
+// note to log before the change. Otherwise it returns nil.
 func (r *ReorderLog) Note(path string, before, after []byte, now int64) (begins *model.Remarked) {
 	switch kind := model.ParsePath(path).Kind; {
 	case kind == model.TopicZnode && reorders(path, before, after):
@@ -38,7 +40,7 @@ func movesLeader(path string, before, after []byte) bool {
 	return hadState && hasState && errWas == nil && errNow == nil && was.Leader != now.Leader && now.Leader != model.NoLeader
 }
 
-// End returns the remark that sums up a reorder that is over by now, or nil.
+// End returns a summary note if a reordering has finished as of now, and nil otherwise.
 func (r *ReorderLog) End(now int64) *model.Remarked {
 	if r.last == 0 || now-r.last <= reorderEndMillis {
 		return nil

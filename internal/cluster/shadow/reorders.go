@@ -13,9 +13,9 @@ const calmMillis = 2_000
 // reordering is why the controller is not followed meanwhile.
 const reordering = "it is reordering replicas"
 
-// stopIfReplicasReordered stops the engine if a change only reorders the replicas of a partition, as a drain does. The
-// real controller finishes each such reassignment at once, in an order of its own, and removes it from the request
-// before kstate can read that. So the engine could only guess.
+// stopIfReplicasReordered stops the engine if c merely reorders a partition's replicas, as a drain does. The
+// engine can't follow such reassignments because the real controller completes each one immediately, in an
+// unpredictable order, and removes it from the request before kstate can read it.
 func (tr *tracker) stopIfReplicasReordered(c *Update) {
 	path := c.Znode.Path
 	if c.Znode.Missing || model.ParsePath(path).Kind != model.TopicZnode {
@@ -34,7 +34,8 @@ func (tr *tracker) stopIfReplicasReordered(c *Update) {
 	}
 }
 
-// reorders tells whether a partition of a topic znode has the same replicas in another order.
+// reorders reports whether a change to a topic znode leaves any partition with the same replicas in
+// a different order.
 func reorders(path string, before, after []byte) bool {
 	was, _, _ := model.DecodeTopic(path, before) // what can't be read has no partitions
 	now, _, _ := model.DecodeTopic(path, after)

@@ -13,21 +13,22 @@ const (
 	phantomPath = model.IsrChangeNotificationPath + "/" + phantomName
 )
 
-// stateRereader makes the engine (the tracker's copy of the controller) read the state znodes of partitions again,
-// after the real controller has written something else than the engine expected. A controller does not watch those
-// znodes, but reads the ones that an ISR change notification lists. So the rereader makes up such a notification,
-// the phantom. The zero value has nothing to reread.
+// A stateRereader makes the engine reread partition state znodes after the real controller has
+// written something unexpected. A controller doesn't watch those znodes, but it does read the ones
+// listed in an ISR change notification, so the rereader creates a fake notification, called the
+// phantom. The zero value has nothing to reread.
 type stateRereader struct {
 	stale    []model.TopicPartition // for the next phantom
 	phantom  []byte                 // the data of the present one; nil once the engine has deleted it
 	toVerify []model.TopicPartition // announced, but not yet checked by findMismatch
 }
 
-// markStale notes that the engine's leader and ISR of a partition may be outdated.
+// markStale records that the engine's leader and ISR for tp may be out of date.
 func (r *stateRereader) markStale(tp model.TopicPartition) { r.stale = append(r.stale, tp) }
 
-// createPhantom lists the stale partitions in a new phantom. It returns false if there are none, or if the engine has
-// not finished with the last phantom. With verify, findMismatch checks them afterwards.
+// createPhantom creates a fake ISR change notification listing the stale partitions. It returns
+// false if there are none or the engine hasn't finished with the previous notification. If verify
+// is true, findMismatch will check the partitions afterwards.
 func (r *stateRereader) createPhantom(verify bool) bool {
 	if len(r.stale) == 0 || r.phantom != nil {
 		return false
@@ -42,7 +43,7 @@ func (r *stateRereader) createPhantom(verify bool) bool {
 
 func (r *stateRereader) hasPhantom() bool { return r.phantom != nil }
 
-// readPhantom answers the engine's read of phantomPath.
+// readPhantom returns the result of the engine's read of phantomPath.
 func (r *stateRereader) readPhantom() model.OpResult {
 	if r.phantom == nil {
 		return model.OpResult{Code: model.CodeNoNode}
@@ -52,8 +53,9 @@ func (r *stateRereader) readPhantom() model.OpResult {
 
 func (r *stateRereader) deletePhantom() { r.phantom = nil }
 
-// findMismatch reports whether rereading was not enough: the engine has a partition online without a live leader, or
-// offline with one. Only a new engine corrects that. Each partition is checked once.
+// findMismatch reports whether any reread partition is still inconsistent in the engine, either
+// online without a live leader or offline with one. Only restarting the engine can fix that. Each
+// partition is checked once.
 func (r *stateRereader) findMismatch(e *engine.Engine) bool {
 	partitions := r.toVerify
 	r.toVerify = nil
@@ -70,7 +72,8 @@ func (r *stateRereader) findMismatch(e *engine.Engine) bool {
 	})
 }
 
-// rereadStates notifies the engine of a new phantom, and reports whether one was needed.
+// rereadStates makes the engine reread any stale partition states by sending it a fake ISR change
+// notification. It reports whether it sent one.
 func (tr *tracker) rereadStates() bool {
 	if !tr.run.watches.Watching(model.IsrChangeNotificationPath, model.OpChildren) {
 		return false

@@ -9,9 +9,9 @@ const (
 	restartDelayMillis = 1_000
 )
 
-// restartSchedule decides when the tracker replaces its engine (its copy of the controller) with a new one, which it
-// does whenever the engine has lost track of the real controller. A new engine reads the whole cluster, so frequent
-// restarts back off exponentially. Times are in ms since 1970. In the zero value, no restart is planned.
+// A restartSchedule decides when the tracker replaces its engine, which it does whenever the engine
+// loses track of the real controller. A new engine reads the whole cluster, so frequent restarts
+// back off exponentially. Times are in Unix milliseconds. The zero value has no restart scheduled.
 type restartSchedule struct {
 	at        int64 // when the next engine may start; 0 if no restart is planned
 	startedAt int64 // when the last engine started
@@ -24,19 +24,19 @@ func (s *restartSchedule) doubleBackoff() { s.backoff = min(2*s.interval(), maxR
 
 func (s *restartSchedule) planned() bool { return s.at != 0 }
 
-// mayStart reports whether nothing delays the next engine any more.
+// mayStart reports whether the next engine may start now. If not, it schedules a wakeup on c.
 func (s *restartSchedule) mayStart(c *clock) bool { return c.reached(s.at) }
 
-// uptime returns how long ago the last engine started.
+// uptime returns the number of milliseconds since the last engine started.
 func (s *restartSchedule) uptime(now int64) int64 { return now - s.startedAt }
 
-// noteStart records that an engine has started, which fulfils the planned restart.
+// noteStart records that an engine has started and clears any scheduled restart.
 func (s *restartSchedule) noteStart(now int64) {
 	s.at = 0
 	s.startedAt = now
 }
 
-// plan schedules a restart as soon as the backoff allows, unless one is planned already.
+// plan schedules a restart for as soon as the backoff allows, unless one is already scheduled.
 func (s *restartSchedule) plan(now int64) {
 	if s.planned() {
 		return
@@ -56,8 +56,8 @@ func (s *restartSchedule) planAfterFailure(now int64) {
 	s.doubleBackoff()
 }
 
-// planAt schedules the next start for a fixed time, whatever the backoff.
+// planAt schedules the next start for the given time, ignoring the backoff.
 func (s *restartSchedule) planAt(at int64) { s.at = at }
 
-// bringForward brings a planned restart forward to the given time.
+// bringForward moves a scheduled restart up to at, unless it is already due earlier.
 func (s *restartSchedule) bringForward(at int64) { s.at = min(s.at, at) }

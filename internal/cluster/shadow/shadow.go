@@ -9,7 +9,7 @@ import (
 	"kstate/model"
 )
 
-// Options of a Shadow.
+// Options configures a Shadow.
 type Options struct {
 	// Bell is called when there is something to take. It must not block.
 	Bell  func()
@@ -21,7 +21,8 @@ type Options struct {
 	Started func()
 }
 
-// Shadow follows a controller beside its caller, who never waits for it.
+// A Shadow follows a live cluster's controller in the background and infers the steps that it
+// takes. Feed and Take never wait for that work.
 type Shadow struct {
 	opt  Options
 	wake chan struct{}
@@ -33,7 +34,7 @@ type Shadow struct {
 	status  Status
 }
 
-// Status tells whether the controller can be followed, and how well.
+// Status describes whether a Shadow is able to follow the controller, and how accurately.
 type Status struct {
 	Following bool   // an engine follows the controller
 	Why       string // why not
@@ -43,7 +44,7 @@ type Status struct {
 	Deleting map[string][8]int
 }
 
-// New makes a shadow; Run starts it.
+// New returns a new Shadow. Call Run to start it.
 func New(opt Options) *Shadow {
 	if opt.Clock == nil {
 		opt.Clock = func() int64 { return time.Now().UnixMilli() }
@@ -57,7 +58,8 @@ func New(opt Options) *Shadow {
 	return &Shadow{opt: opt, wake: make(chan struct{}, 1), status: Status{Why: "the cluster is being read"}}
 }
 
-// Feed adds changes, oldest first. They belong to the shadow afterwards.
+// Feed queues znode changes, oldest first, for the shadow to process. The shadow takes ownership of
+// the updates.
 func (s *Shadow) Feed(list []Update) {
 	if len(list) == 0 {
 		return
@@ -71,8 +73,8 @@ func (s *Shadow) Feed(list []Update) {
 	s.signal()
 }
 
-// Suspect says that the controller does not seem to answer. The shadow then waits longer
-// for its writes.
+// Suspect sets whether the real controller appears to be unresponsive. While it does, the shadow
+// waits longer for its writes.
 func (s *Shadow) Suspect(on bool) {
 	s.mu.Lock()
 	s.suspect = on
@@ -86,7 +88,7 @@ func (s *Shadow) signal() {
 	}
 }
 
-// Take returns what is new since the last call, and the status.
+// Take returns the updates accumulated since the last call, along with the current status.
 func (s *Shadow) Take() (Updates, Status) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -95,7 +97,7 @@ func (s *Shadow) Take() (Updates, Status) {
 	return n, s.status
 }
 
-// Run follows until ctx ends.
+// Run processes the changes passed to Feed until ctx is done.
 func (s *Shadow) Run(ctx context.Context) {
 	tr := newTracker()
 	tr.origins = true
@@ -132,8 +134,9 @@ func (s *Shadow) Run(ctx context.Context) {
 	}
 }
 
-// awaitTurn waits for Options.After, and is false if ctx ends first. A change that comes meanwhile
-// stays in the inbox, so the engine takes over before it, and then follows it like any other.
+// awaitTurn blocks until Options.After is closed or a change arrives. It returns false if ctx is
+// done first. The change stays in the inbox, so the engine starts from the state before it and then
+// handles it normally.
 func (s *Shadow) awaitTurn(ctx context.Context) bool {
 	s.mu.Lock()
 	s.status.Why = catchingUp
@@ -162,7 +165,8 @@ func (s *Shadow) awaitTurn(ctx context.Context) bool {
 
 const catchingUp = "kstate is still catching up"
 
-// publish hands over what the tracker has found out.
+// publish makes the tracker's output and status available to Take, and calls Options.Bell if there
+// is new output or the shadow's ability to follow the controller has changed.
 func (s *Shadow) publish(tr *tracker) {
 	st := tr.status()
 	s.mu.Lock()
@@ -179,7 +183,8 @@ func (s *Shadow) publish(tr *tracker) {
 	}
 }
 
-// status sums up whether the controller is followed, and how far its deletions are.
+// status returns a summary of whether the tracker is following the controller and how far its topic
+// deletions have progressed.
 func (tr *tracker) status() Status {
 	st := Status{Following: tr.run.engine != nil && !tr.run.quiet, Epoch: tr.epoch}
 	_, _, elected := tr.controller()
@@ -209,11 +214,13 @@ func (tr *tracker) status() Status {
 	return st
 }
 
-// Trail follows a controller of the past, on a clock that its caller moves.
+// A Trail infers a controller's steps from recorded znode changes. It is like a Shadow, but runs
+// synchronously on a clock that the caller advances.
 type Trail struct{ tr *tracker }
 
-// NewTrail begins with a tree, which belongs to it afterwards, at a time in ms since 1970. With
-// origins its records have theirs, which doubles the work. Close it.
+// NewTrail returns a Trail that starts from the znodes in t at time at, in Unix milliseconds. It
+// takes ownership of t. If origins is true, records include their call stacks, which doubles the
+// work. The caller must close the Trail.
 func NewTrail(t znodes.Tree, at int64, origins bool) Trail {
 	tr := newTracker()
 	tr.origins = origins
@@ -222,7 +229,8 @@ func NewTrail(t znodes.Tree, at int64, origins bool) Trail {
 	return Trail{tr}
 }
 
-// Advance lets the time pass, then adds changes. It returns what the controller has done before them.
+// Advance moves the clock forward to at and then queues changes. It returns records of what the
+// controller did before those changes.
 func (t Trail) Advance(at int64, changes []Update) []model.Record {
 	for t.tr.clock.wakeAt != 0 && t.tr.clock.wakeAt < at && t.tr.clock.now < at {
 		t.tr.advance(max(t.tr.clock.wakeAt, t.tr.clock.now+1))
@@ -233,5 +241,5 @@ func (t Trail) Advance(at int64, changes []Update) []model.Record {
 	return records
 }
 
-// Close ends its engine.
+// Close stops the Trail's engine.
 func (t Trail) Close() { t.tr.stopEngine() }

@@ -18,8 +18,8 @@ import (
 // controller, which does not show. The tracker assumes it, and its transitions are inferred, except for the
 // partitions whose state the real controller has written exactly as the engine proposed.
 
-// currentEvent is the controller event that the engine is handling. Its steps are held back until a write of the real
-// controller confirms them, or the event ends without being contradicted.
+// currentEvent holds the state of the event that the engine is handling. The event's steps are not reported
+// until a write by the real controller confirms them or the event ends without being contradicted.
 type currentEvent struct {
 	assumed    bool            // its cause was assumed, not seen in ZooKeeper
 	takeover   bool            // the engine becomes the controller in it
@@ -31,7 +31,7 @@ type currentEvent struct {
 	records    []model.Record  // steps that are not reported yet
 }
 
-// perform carries out the step that the engine proposes.
+// perform executes the step that the engine has proposed.
 func (tr *tracker) perform(at model.Step) {
 	switch s := at.(type) {
 	case *model.Begin:
@@ -60,13 +60,14 @@ func (tr *tracker) perform(at model.Step) {
 	}
 }
 
-// settle gives the engine the result of its step, which lets it go on to the next.
+// settle passes the result of the pending step to the engine so that it can continue.
 func (tr *tracker) settle(r model.Result) {
 	r.At = tr.clock.now
 	tr.run.engine.Settle(r)
 }
 
-// hasUnseenInput reports whether an event is caused by a request or an answer, which ZooKeeper does not show.
+// hasUnseenInput reports whether e is triggered by a request or response, neither of which is
+// visible in ZooKeeper.
 func hasUnseenInput(e model.Event) bool {
 	switch e := e.(type) {
 	case *model.AlterPartitionReceived, *model.ControlledShutdownEvent, *model.ApiPartitionReassignment, *model.OperatorElection, *model.OperatorTransition,
@@ -78,7 +79,7 @@ func hasUnseenInput(e model.Event) bool {
 	return false
 }
 
-// recordStep adds a step to the records of the current event, unless it is of no interest, as reads are.
+// recordStep adds a step to the current event's records, skipping uninteresting steps such as reads.
 func (tr *tracker) recordStep(at model.Step) {
 	if tr.run.quiet { // the engine is catching up with what the real controller did long ago
 		return
@@ -126,9 +127,10 @@ func (tr *tracker) recordStep(at model.Step) {
 	}
 }
 
-// withoutOperator returns what may be reported of a step in a stand-in event, or nil. To repeat an election whose
-// cause it has missed, the tracker uses the engine's event for an election by the operator. No operator has asked
-// for it, so the event and its reason must not be shown.
+// withoutOperator returns a version of the step that doesn't mention an operator, or nil if the
+// step should be hidden. To reproduce an election whose cause it missed, the tracker borrows the
+// engine's OperatorElection event. No operator actually requested it, so the event and its reason
+// must not be shown.
 func withoutOperator(at model.Step) model.Step {
 	switch s := at.(type) {
 	case *model.Begin, *model.End:
@@ -144,7 +146,8 @@ func withoutOperator(at model.Step) model.Step {
 	return at
 }
 
-// removesReplica is true for the states in which a log is deleted, also after a reassignment. No znode shows them.
+// removesReplica reports whether s is one of the states that a replica passes through when its log is
+// deleted, whether by a topic deletion or a reassignment. These states are not visible in ZooKeeper.
 func removesReplica(s model.ReplicaState) bool {
 	switch s {
 	case model.ReplicaDeletionStarted, model.ReplicaDeletionSuccessful, model.ReplicaDeletionIneligible, model.NonExistentReplica:
@@ -153,14 +156,15 @@ func removesReplica(s model.ReplicaState) bool {
 	return false
 }
 
-// deleting reports whether the tree has a request to delete the topic, or the controller still remembers one.
+// deleting reports whether topic has a deletion request in the tree or is still queued for deletion
+// in the controller's in-memory state.
 func (tr *tracker) deleting(topic string) bool {
 	d := tr.deletions.topics[topic]
 	return tr.tree.Find(model.DeleteTopicPath(topic)) != nil || (d != nil && d.queued && !d.isGone(&tr.tree, topic))
 }
 
-// isInferred reports whether a transition of the partition rests on an assumption. It never does if the real
-// controller has written the partition's state as the engine proposed.
+// isInferred reports whether a transition of tp in the current event depends on an assumption. It
+// is always false if the real controller wrote the partition's state as the engine proposed.
 func (tr *tracker) isInferred(tp model.TopicPartition) bool {
 	if tr.run.event.confirmed[model.TopicPartitionStatePath(tp)] {
 		return false
@@ -168,7 +172,7 @@ func (tr *tracker) isInferred(tp model.TopicPartition) bool {
 	return tr.run.event.assumed || tr.assumptions.deletionBeganEarly(tp.Topic) || tr.out.hasDiverged(tp)
 }
 
-// reportEventSoFar reports the steps of the current event that were held back.
+// reportEventSoFar reports the current event's buffered steps.
 func (tr *tracker) reportEventSoFar() {
 	for _, r := range tr.deletions.withMissedSteps(tr.run.event.records, tr.clock.now) {
 		if move, ok := r.Step.(*model.MovePartition); ok {
@@ -182,8 +186,8 @@ func (tr *tracker) reportEventSoFar() {
 	tr.run.event.records = nil
 }
 
-// endEvent reports the rest of the current event. If the real controller did something else, the engine no longer
-// matches it: the event is dropped, and a restart of the engine from the znodes is scheduled.
+// endEvent reports the current event's remaining steps. If the real controller failed to make one of the
+// event's writes, it discards the steps instead and schedules a restart of the engine from the znodes.
 func (tr *tracker) endEvent() {
 	if tr.run.event.abandoned {
 		tr.dropEvent()

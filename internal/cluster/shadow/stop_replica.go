@@ -14,7 +14,7 @@ import (
 // trustMillis is how long brokers are assumed to have deleted their replicas although the topic is still there.
 const trustMillis = 15_000
 
-// stopReplicaRequest is a request of the engine that tells a broker to delete replicas.
+// A stopReplicaRequest is a request from the engine that tells a broker to delete replicas.
 type stopReplicaRequest struct {
 	broker  int32
 	request *model.StopReplicaRequest
@@ -22,7 +22,7 @@ type stopReplicaRequest struct {
 	sentAt  int64    // ms since 1970
 }
 
-// success returns the broker's answer if it has deleted all its replicas of one topic.
+// success returns the response that the broker would send after successfully deleting its replicas of topic.
 func (r *stopReplicaRequest) success(topic string) *model.Responded {
 	answer := &model.Responded{Broker: r.broker, Request: r.request}
 	for _, e := range r.request.Entries {
@@ -33,10 +33,11 @@ func (r *stopReplicaRequest) success(topic string) *model.Responded {
 	return answer
 }
 
-// stopReplicaRequests are the requests that the tracker has not answered in full, oldest first.
+// stopReplicaRequests lists the requests to which the tracker has not yet fully responded, oldest first.
 type stopReplicaRequests []stopReplicaRequest
 
-// add keeps a request if it deletes replicas. The engine needs no answer to any other request.
+// add appends the request in s to the list if it deletes replicas. The engine doesn't need a
+// response to any other request.
 func (list *stopReplicaRequests) add(s *model.Send, now int64) {
 	request, ok := s.Request.(*model.StopReplicaRequest)
 	if !ok || !request.Callback {
@@ -53,12 +54,13 @@ func (list *stopReplicaRequests) add(s *model.Send, now int64) {
 	}
 }
 
-// dropBroker forgets the requests to a broker that is gone.
+// dropBroker discards the requests to a broker that has gone down.
 func (list *stopReplicaRequests) dropBroker(id int32) {
 	*list = slices.DeleteFunc(*list, func(r stopReplicaRequest) bool { return r.broker == id })
 }
 
-// takeAnswer returns the answer for the first topic of a request that mayAnswer accepts, or nil if it accepts none.
+// takeAnswer finds the first pending request and topic for which mayAnswer returns true, removes that topic
+// from the request and returns a successful response for it. It returns nil if there is no match.
 func (list *stopReplicaRequests) takeAnswer(mayAnswer func(r *stopReplicaRequest, topic string) bool) *model.Responded {
 	for i := range *list {
 		r := &(*list)[i]
@@ -76,8 +78,9 @@ func (list *stopReplicaRequests) takeAnswer(mayAnswer func(r *stopReplicaRequest
 	return nil
 }
 
-// answerStopReplica gives the engine one assumed answer, and reports whether there was one to give. The last answer
-// for a topic would complete its deletion, so it is withheld until the real controller removes the topic's znodes.
+// answerStopReplica sends the engine one simulated StopReplica response and reports whether it had
+// one to send. A topic's last response would complete its deletion, so it is withheld until the
+// real controller removes the topic's znodes.
 func (tr *tracker) answerStopReplica() bool {
 	if len(tr.run.stopReplicas) == 0 {
 		return false
@@ -103,8 +106,9 @@ func (tr *tracker) answerStopReplica() bool {
 	return answer != nil
 }
 
-// doubtIfOverdue takes back the answers that were assumed for a topic if it is still there after trustMillis. Some
-// broker has not answered, and ZooKeeper does not show which, so a new engine starts that gets none of the answers.
+// doubtIfOverdue retracts the simulated StopReplica responses for topic if it still exists
+// trustMillis after sentAt. Some broker must have failed to respond, but ZooKeeper doesn't show
+// which, so it schedules a new engine that will receive none of the responses.
 func (tr *tracker) doubtIfOverdue(topic string, sentAt int64) {
 	if !tr.clock.reached(sentAt + trustMillis) {
 		return
@@ -117,7 +121,7 @@ func (tr *tracker) doubtIfOverdue(topic string, sentAt int64) {
 	tr.restarts.plan(tr.clock.now)
 }
 
-// completesDeletion reports whether this broker is the last one that has yet to delete its replicas of the topic.
+// completesDeletion reports whether broker is the last one that has yet to delete its replicas of topic.
 func completesDeletion(v *model.View, topic string, broker int32) bool {
 	for n, p := range v.Topic(topic).Partitions() {
 		for _, b := range p.Assignment.Replicas {
@@ -129,9 +133,10 @@ func completesDeletion(v *model.View, topic string, broker int32) bool {
 	return true
 }
 
-// cannotResume reports whether a restarted engine would leave a deletion with wrong replica states. It sends no
-// StopReplica while a broker is down, so it gets no outstanding response. And a replica that is still in sync was never
-// taken offline, whatever the last engine has reported.
+// cannotResume reports whether a restarted engine would end up with the wrong replica states for
+// topic's deletion. This happens if a StopReplica response is outstanding while a broker is down,
+// because the new engine won't resend the request. It also happens if a replica whose deletion was
+// reported as started is still in sync, which shows that it was never taken offline.
 func (tr *tracker) cannotResume(topic string) bool {
 	var awaitsResponse, lacksBroker bool
 	for r, state := range tr.deletions.topics[topic].replicas {
@@ -144,7 +149,9 @@ func (tr *tracker) cannotResume(topic string) bool {
 	return awaitsResponse && lacksBroker
 }
 
-// isInSync does not count the last member of an ISR unless it leads, because Kafka never removes that one.
+// isInSync reports whether replica r is in its partition's ISR, returning false if the state has a
+// queued change. The sole member of an ISR counts only if it is the leader, because Kafka never
+// removes the last member.
 func (tr *tracker) isInSync(r model.Replica) bool {
 	z := tr.tree.Znode(model.TopicPartitionStatePath(r.TopicPartition))
 	state, exists, _ := model.DecodePartitionState(z.Path, z.Data)

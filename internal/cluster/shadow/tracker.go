@@ -14,19 +14,21 @@ const (
 	lateChangeMillis = 400
 )
 
-// tracker infers the steps of a cluster's real controller from the znodes that it changes. It runs a second
-// controller, the engine, on a private copy of the znodes, the tree, which it keeps a little behind ZooKeeper.
+// A tracker infers the steps of a cluster's real controller from the znodes that it changes. It
+// runs a second controller (the engine) on a private copy of the znodes (the tree), which it keeps
+// slightly behind ZooKeeper.
 //
-// Every change of a znode first waits in a queue. A change by a broker or a tool is then applied to the tree, and the
-// engine reacts as the real controller did. A change by the real controller stays in the queue until the engine
-// proposes the same write. That confirms the engine's steps, which are then reported.
+// Every znode change is queued first. A change made by a broker or a tool is then applied to the
+// tree, and the engine reacts as the real controller did. A change made by the real controller
+// stays queued until the engine proposes the same write, which confirms the engine's steps so that
+// they can be reported.
 //
-// An engine is disposable, because a new one can rebuild its state from the tree. It is stopped when the connection is
-// lost, when another broker becomes the controller, and while a tool reorders replicas, which is too fast to follow.
-// It is replaced when it has expected something else than the real controller did. A start reads the whole cluster,
-// so a schedule keeps starts apart.
+// An engine is disposable because a new one can rebuild its state from the tree. It is stopped when
+// the ZooKeeper connection is lost, when another broker becomes the controller, and while a tool is
+// reordering replicas, which happens too fast to follow. It is replaced when it mispredicts the
+// real controller. Starting an engine reads the whole cluster, so restarts are rate-limited.
 //
-// A tracker has no goroutine: it works only within feed and advance.
+// A tracker has no goroutine of its own. All work happens in calls to feed and advance.
 type tracker struct {
 	trackerOptions
 	clock clock
@@ -57,14 +59,15 @@ type tracker struct {
 	out outbox
 }
 
-// trackerOptions are set before a tracker is first used.
+// trackerOptions holds the settings that must be in place before a tracker is first used.
 type trackerOptions struct {
 	forSimulation     bool // the engine will be handed to a caller, whose simulated brokers answer its requests; see Adopt
 	origins           bool // records name the line of the engine's code that made them
 	maxListedReplicas int  // tests lower the constant of this name
 }
 
-// obstacle is why the controller cannot be followed at present. The zero value means that it can.
+// An obstacle is the reason why the tracker currently can't follow the real controller. The zero
+// value means that there is none.
 type obstacle struct {
 	reason string
 	path   string // the znode that the engine could not decode, if that is the reason
@@ -82,7 +85,8 @@ func newTracker() *tracker {
 	}
 }
 
-// feed takes updates from ZooKeeper, oldest first. It only stores them; advance acts on them.
+// feed accepts updates from ZooKeeper, oldest first. It doesn't run the engine, so the caller must
+// follow it with advance.
 func (tr *tracker) feed(list []Update, now int64) {
 	tr.clock.set(now)
 	for i := range list {
@@ -117,7 +121,8 @@ func (tr *tracker) feed(list []Update, now int64) {
 	}
 }
 
-// enqueue adds a change to the queue. If the engine is waiting for writes, the change may be one of them.
+// enqueue adds c to the change queue. If the engine is waiting for writes, it also flags c's path
+// to be checked for a match.
 func (tr *tracker) enqueue(c Update) {
 	known := int64(0)
 	if z := tr.tree.Find(c.Znode.Path); z != nil {
@@ -130,14 +135,14 @@ func (tr *tracker) enqueue(c Update) {
 	tr.noteDirEvent(p)
 }
 
-// applyAllPending empties the queue into the tree. No engine may be running.
+// applyAllPending applies all queued changes to the tree. It must not be called while an engine is running.
 func (tr *tracker) applyAllPending() {
 	for p := tr.changes.head(); p != nil; p = tr.changes.head() {
 		tr.applyPending(p)
 	}
 }
 
-// applyPending moves one change from the queue into the tree.
+// applyPending removes p from the queue and applies it to the tree.
 func (tr *tracker) applyPending(p *pendingChange) {
 	tr.deletions.noteChange(tr.deletionEvidence(), p)
 	tr.noteLeaderChange(&p.Znode)
@@ -149,8 +154,8 @@ func (tr *tracker) applyPending(p *pendingChange) {
 	}
 }
 
-// advance does all the work that is due at the given time. It returns when it must be called again if no update
-// comes before, or 0 if it need not be.
+// advance does all the work that is due at time now. It returns the time at which it must be called
+// again if no update arrives first, or 0 if there is no such deadline.
 func (tr *tracker) advance(now int64) int64 {
 	tr.clock = clock{now: max(tr.clock.now, now)}
 	for tr.step() {
@@ -158,7 +163,8 @@ func (tr *tracker) advance(now int64) int64 {
 	return tr.clock.wakeAt
 }
 
-// step does one piece of work. Like the functions that it calls, it returns false if nothing can be done now.
+// step performs one unit of work. Like the helpers that it calls, it returns false if there is
+// nothing to do right now.
 func (tr *tracker) step() bool {
 	switch {
 	case !tr.synced:
@@ -178,8 +184,8 @@ func (tr *tracker) step() bool {
 	return tr.stepBetweenEvents()
 }
 
-// stepBetweenEvents does the most urgent piece of work while the engine is idle. New changes come last, so that the
-// engine has dealt with all earlier ones.
+// stepBetweenEvents performs the most urgent unit of work while the engine is idle. New changes
+// have the lowest priority, so that the engine finishes handling earlier ones first.
 func (tr *tracker) stepBetweenEvents() bool {
 	tr.reportMissedMoves()
 	tr.deletions.finishDue(tr.deletionEvidence())
@@ -210,7 +216,8 @@ func (tr *tracker) stepBetweenEvents() bool {
 	return tr.applyNextChanges()
 }
 
-// stepWithoutEngine starts an engine if there is a controller to follow, and otherwise applies the next change.
+// stepWithoutEngine starts an engine if one should start now, and otherwise applies the next queued
+// change that is due.
 func (tr *tracker) stepWithoutEngine() bool {
 	tr.reportMissedMoves()
 	tr.deletions.finishDue(tr.deletionEvidence())
@@ -242,16 +249,17 @@ func (tr *tracker) stepWithoutEngine() bool {
 	return true
 }
 
-// mustFollow reports whether a change is worth starting an engine ahead of the schedule. A request to delete a
-// topic is: if the deletion is blocked, it would otherwise show no step until it ends.
+// mustFollow reports whether p justifies starting an engine ahead of schedule. A topic deletion
+// request does, because a blocked deletion would otherwise show no steps until it finished.
 func (tr *tracker) mustFollow(p *pendingChange) bool {
 	_, _, elected := tr.controller()
 	requestsDeletion := p.ref.Kind == model.DeleteTopicZnode && !p.Znode.Missing
 	return requestsDeletion && !p.tried && elected && (tr.obstacle.reason == "" || tr.obstacle.reason == reordering) && !tr.changes.failoverIsNext(&tr.tree)
 }
 
-// canStartEngine reports whether an engine should start now. A newly elected controller is followed at once, so
-// that its takeover is seen. Any other is joined when the queue is empty and the schedule allows it.
+// canStartEngine reports whether an engine should start now. For a newly elected controller, the
+// engine starts immediately so that it can follow the failover. Otherwise it waits until the queue
+// is empty and the restart schedule allows it.
 func (tr *tracker) canStartEngine() bool {
 	_, epoch, ok := tr.controller()
 	switch {
@@ -265,7 +273,8 @@ func (tr *tracker) canStartEngine() bool {
 	return tr.restarts.mayStart(&tr.clock)
 }
 
-// controller returns the controller's broker id and epoch according to the tree. ok is false if there is none.
+// controller returns the controller's broker ID and epoch according to the tree. ok is false if
+// there is no controller.
 func (tr *tracker) controller() (id, epoch int32, ok bool) {
 	c, e := tr.tree.Find(model.ControllerPath), tr.tree.Find(model.ControllerEpochPath)
 	if c == nil || e == nil || c.Owner == 0 { // a /controller that is not ephemeral is a leftover, or KRaft's
@@ -279,9 +288,9 @@ func (tr *tracker) controller() (id, epoch int32, ok bool) {
 	return id, epoch, err == nil
 }
 
-// applyNextChanges handles the head of the queue once it has waited long enough. If that is a write of the real
-// controller, the engine has failed to propose it, so its cause is sought. Changes by others are applied together,
-// up to the controller's next write.
+// applyNextChanges handles the change at the head of the queue once it has waited long enough. If it is a
+// write by the real controller, the engine has failed to propose it, so the tracker tries to infer its cause.
+// Changes made by other clients are applied together, up to the controller's next write.
 func (tr *tracker) applyNextChanges() bool {
 	p := tr.changes.head()
 	if p == nil {
@@ -315,7 +324,8 @@ func (tr *tracker) deletionEvidence() deletionEvidence {
 	return deletionEvidence{now: tr.clock.now, tree: &tr.tree, changes: &tr.changes, engine: tr.run.engine, reportMissed: tr.reportMissedDeletion}
 }
 
-// reportMissedDeletion reports the last steps of a deletion that has finished without the engine.
+// reportMissedDeletion reports the final steps of a topic deletion that finished without the engine
+// taking them.
 func (tr *tracker) reportMissedDeletion(steps []model.Record) {
 	tr.out.addRecords(steps...)
 	if tr.run.engine != nil {
