@@ -59,9 +59,14 @@ func (m *mask) brokerAddress(address string) string {
 }
 
 func (m *mask) symptoms(s state.Symptoms) state.Symptoms {
-	groups := aliases{}
+	groups, clusters := aliases{}, aliases{}
+	maskForeignBroker := func(b *state.ForeignBroker) {
+		b.Address = m.brokerAddress(b.Address)
+		b.ClusterID = clusters.of("cluster", b.ClusterID)
+	}
 	return state.Symptoms{
 		Zombies:          editedCopy(s.Zombies, func(z *state.Zombie) { z.Address, z.Leads = m.brokerAddress(z.Address), byMaskedTopic(m, z.Leads) }),
+		ForeignBrokers:   editedCopy(s.ForeignBrokers, maskForeignBroker),
 		MissingTopics:    editedCopy(s.MissingTopics, func(topic *string) { *topic = m.topic(*topic) }),
 		StalledFollowers: editedCopy(s.StalledFollowers, func(x *state.StalledFollower) { x.Topic = m.topic(x.Topic) }),
 		Divergences:      editedCopy(s.Divergences, func(x *state.Divergence) { x.Topic = m.topic(x.Topic) }),

@@ -2,6 +2,7 @@ package replay
 
 import (
 	"encoding/json"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -21,6 +22,7 @@ func TestAMaskHidesEveryNameInTheBrokersAnswers(t *testing.T) {
 		Zombies: []state.Zombie{{Address: "secret-host:9092", Leads: map[string][]int32{"secret-topic": {0}}}}, MissingTopics: []string{"secret-new"},
 		StalledFollowers: []state.StalledFollower{{Observed: at}}, Divergences: []state.Divergence{{Observed: at}}, EmptyStarts: []state.Observed{at},
 		Overruns: []state.Overrun{{Observed: at, Group: "secret-group"}}, Hanging: []state.Transaction{{Observed: at}},
+		ForeignBrokers: []state.ForeignBroker{{Address: "secret-host:9092", ClusterID: "secret-cluster"}},
 	}
 	before, _ := json.Marshal(answers)
 	masked := newMask([]string{"hosts", "topics"}).answers(answers)
@@ -28,6 +30,11 @@ func TestAMaskHidesEveryNameInTheBrokersAnswers(t *testing.T) {
 	b := masked.Brokers[1]
 	if strings.Contains(string(text), "secret") || b.Logs[masked.Disputes[0].Topic][0].Bytes != 77 || b.Settings["min.insync.replicas"] != "2" {
 		t.Errorf("%s", text)
+	}
+	for field, symptoms := range reflect.ValueOf(masked.Symptoms).Fields() {
+		if symptoms.Len() != 1 {
+			t.Errorf("%s has %d entries after masking, want 1", field.Name, symptoms.Len())
+		}
 	}
 	if after, _ := json.Marshal(answers); string(after) != string(before) {
 		t.Errorf("the original has changed: %s", after)
