@@ -25,8 +25,8 @@ const dialTimeout = 10 * time.Second
 // controller that waits in vain answers only then.
 const answerGrace = 5 * time.Second
 
-// Client sends requests to the controller of one cluster. It finds the controller by
-// itself, also after it has moved.
+// A Client sends requests to a cluster's controller. It finds the controller automatically, even
+// after a failover.
 type Client struct {
 	Via     string        // how it gets there, for the operator
 	Timeout time.Duration // how long the controller may take for a change
@@ -37,14 +37,14 @@ type Client struct {
 	dial      dialFunc
 }
 
-// Refusal is an answer that refuses the whole request.
+// A Refusal is the error returned when the controller rejects a request as a whole.
 type Refusal struct {
 	Request string
 	Code    model.KafkaError
 	Message string
 }
 
-// Unauthorized tells whether the client lacks the permission for the request.
+// Unauthorized reports whether the request was rejected because the client isn't authorized to send it.
 func (e *Refusal) Unauthorized() bool { return e.Code == model.ErrClusterAuthorizationFailed }
 
 func (e *Refusal) Error() string {
@@ -57,13 +57,13 @@ func (e *Refusal) Error() string {
 	return fmt.Sprintf("%s: the controller answers %s: %s", e.Request, e.Code, e.Message)
 }
 
-// New makes a client for the cluster to which these host:port names belong. It
-// connects at the first request.
+// New returns a client for the cluster with the given host:port bootstrap addresses. It doesn't
+// connect until the first request.
 func New(bootstrap []string, how security.Channel) (*Client, error) {
 	return newClient(bootstrap, how, how.Dial)
 }
 
-// NewReadOnly is New for a client whose connections let only reading requests pass.
+// NewReadOnly is like New, but the client's connections block any request that could change the cluster.
 func NewReadOnly(bootstrap []string, how security.Channel) (*Client, error) {
 	return newClient(bootstrap, how, gated(how.Dial, new(atomic.Int64)))
 }
@@ -85,14 +85,15 @@ func newClient(bootstrap []string, how security.Channel, dial dialFunc) (*Client
 	return &Client{Via: via, cl: cl, bootstrap: bootstrap, how: how, dial: dial}, nil
 }
 
-// Close closes the connections.
+// Close closes the client's connections.
 func (c *Client) Close() { c.cl.Close() }
 
 func (c *Client) failed(request string, err error) error {
 	return fmt.Errorf("%s via %v (%s): %w", request, c.bootstrap, c.how.Describe(err), err)
 }
 
-// WantsTLS reports whether a listener with TLS has answered a request in plaintext. franz-go says so only in words.
+// WantsTLS reports whether err shows that a plaintext request reached a TLS listener. It matches
+// the error text because franz-go has no error type for this case.
 func WantsTLS(err error) bool { return strings.Contains(err.Error(), "tls alert record") }
 
 // failedAtFirst is failed for a client's first request, which shows whether its protocol is the listener's.
@@ -115,7 +116,7 @@ func (c *Client) brokers(ctx context.Context) (*kmsg.MetadataResponse, error) {
 	return req.RequestWith(ctx, c.cl)
 }
 
-// ClusterID is the id that the brokers know.
+// ClusterID returns the cluster ID that the brokers report, or "" if they report none.
 func (c *Client) ClusterID(ctx context.Context) (string, error) {
 	resp, err := c.brokers(ctx)
 	if err != nil {
@@ -127,9 +128,9 @@ func (c *Client) ClusterID(ctx context.Context) (string, error) {
 	return *resp.ClusterID, nil
 }
 
-// ElectLeaders requests elections and returns a result for each partition. For partitions
-// whose new leader is not in its metadata within limit, the controller answers
-// REQUEST_TIMED_OUT, elected or not.
+// ElectLeaders requests leader elections and returns a result for each partition. If a partition's
+// new leader doesn't appear in the controller's metadata within limit, its result is
+// REQUEST_TIMED_OUT even if the election succeeded.
 func (c *Client) ElectLeaders(ctx context.Context, kind model.ElectionType, list []model.TopicPartition, limit time.Duration) ([]model.ElectionResult, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit+answerGrace)
 	defer cancel()
@@ -176,15 +177,15 @@ func text(s *string) string {
 	return *s
 }
 
-// ReassignResult is the answer for one partition.
+// A ReassignResult is the controller's response to one partition's reassignment.
 type ReassignResult struct {
 	model.TopicPartition
 	Error   model.KafkaError
 	Message string
 }
 
-// Reassign starts, replaces or cancels reassignments, and returns a result for each
-// partition. No error means that the controller has accepted it, not that it is done.
+// Reassign starts, replaces or cancels reassignments and returns a result for each partition. A successful
+// result means only that the controller accepted the change, which may still be in progress.
 func (c *Client) Reassign(ctx context.Context, list []model.ReassignmentTarget, limit time.Duration) ([]ReassignResult, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit+answerGrace)
 	defer cancel()

@@ -8,8 +8,9 @@ import (
 	"kstate/model"
 )
 
-// DeniesClusterAction tells that the node has shown that this login lacks the permission for a controller's requests.
-// False is no proof of the opposite.
+// DeniesClusterAction reports whether the node is known to deny this user the ClusterAction
+// permission, which a controller's requests require. A false result doesn't prove that the user has
+// the permission.
 func (n *Node) DeniesClusterAction(ctx context.Context) bool {
 	q := kmsg.NewPtrDescribeClusterRequest()
 	q.IncludeClusterAuthorizedOperations = true

@@ -1,6 +1,9 @@
-// Package client sends requests to a cluster's brokers and to its controller, as Kafka's own tools do.
-// A request that changes something is sent at most once. What one broker itself knows is asked through
-// a Node, whose connection lets only reading requests pass (gate.go).
+// Package client sends requests to a Kafka cluster's brokers and controller, as Kafka's
+// command-line tools do.
 //
-// Duties of the caller: close a Client and a Node.
+// A Client finds the controller and sends it admin requests. It retries a request that changes the
+// cluster only if the request certainly wasn't executed. A Node queries a single broker over
+// connections that allow only read-only requests (see gate.go).
+//
+// The caller must close each Client and Node.
 package client

@@ -20,7 +20,7 @@ var readingRequests = []kmsg.Key{kmsg.ApiVersions, kmsg.Metadata, kmsg.DescribeC
 // firstHarmlessMetadata is the first version of Metadata that can name a topic without creating it.
 const firstHarmlessMetadata = 4
 
-// NotReadingError is a request that the gate has stopped.
+// A NotReadingError is returned when a read-only connection blocks a request that could change the cluster.
 type NotReadingError struct{ Request kmsg.Key }
 
 func (e *NotReadingError) Error() string {
@@ -40,13 +40,15 @@ func gated(dial dialFunc, traffic *atomic.Int64) dialFunc {
 	}
 }
 
-// gatedConn lets only reading requests through, also those that franz-go sends by itself.
+// A gatedConn is a connection that allows only read-only requests. The check also covers requests
+// that franz-go sends on its own.
 type gatedConn struct {
 	net.Conn
 	traffic *atomic.Int64
 }
 
-// Write takes one whole request, as franz-go writes them.
+// Write sends frame if it is a read-only request. The frame must be exactly one complete request,
+// which is how franz-go writes them.
 func (c gatedConn) Write(frame []byte) (int, error) {
 	const size, key = 4, 2
 	if len(frame) < size+key || int(binary.BigEndian.Uint32(frame)) != len(frame)-size {

@@ -18,8 +18,9 @@ import (
 // cannot make.
 var ErrTLSOnly = errors.New("this listener uses TLS")
 
-// APIVersionsBeforeLogin asks a node which requests it knows, without logging in: a listener with SASL answers
-// that once on each connection. If the client's TLS fails, it asks in plaintext, which gives nothing away.
+// APIVersionsBeforeLogin queries the API versions of the node at address without authenticating,
+// which a SASL listener allows once per connection. If the query fails over TLS, it is retried in
+// plaintext, since it contains nothing secret.
 // Kafka: SaslServerAuthenticator.handleApiVersionsRequest.
 func (c *Client) APIVersionsBeforeLogin(ctx context.Context, address string) (*kmsg.ApiVersionsResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, nodeTimeout)

@@ -24,19 +24,21 @@ import (
 // nodeTimeout is how long one node may take to answer.
 const nodeTimeout = 5 * time.Second
 
-// Node only reads, from one broker or KRaft controller. It connects at the first request.
+// A Node is a read-only client for a single broker or KRaft controller. It doesn't connect until
+// the first request.
 type Node struct {
 	cl        *kgo.Client
 	traffic   atomic.Int64
 	connected atomic.Bool
 }
 
-// NewNode makes a Node for one host:port. A connection with its handshake may take dialTimeout.
+// NewNode returns a Node for the given host:port address. dialTimeout limits each connection
+// attempt, including the handshake.
 func NewNode(address string, how security.Channel, dialTimeout time.Duration) (*Node, error) {
 	return NewNodeOn(nil, address, how, dialTimeout)
 }
 
-// NewNodeOn is NewNode with the timeouts of its connections on a given clock.
+// NewNodeOn is like NewNode but measures connection timeouts with the given clock.
 func NewNodeOn(own *clock.Clock, address string, how security.Channel, dialTimeout time.Duration) (*Node, error) {
 	n := &Node{}
 	how.OnConnect = func() { n.connected.Store(true) }
@@ -59,7 +61,7 @@ func NewNodeOn(own *clock.Clock, address string, how security.Channel, dialTimeo
 	return n, nil
 }
 
-// Request sends a request to this node, and not to any other. It implements kmsg.Requestor.
+// Request sends q to this node, never routing it to another broker. It implements kmsg.Requestor.
 func (n *Node) Request(ctx context.Context, q kmsg.Request) (kmsg.Response, error) {
 	if m, ok := q.(*kmsg.MetadataRequest); ok && m.AllowAutoTopicCreation {
 		return nil, &NotReadingError{kmsg.Metadata}
@@ -67,16 +69,16 @@ func (n *Node) Request(ctx context.Context, q kmsg.Request) (kmsg.Response, erro
 	return n.cl.SeedBrokers()[0].Request(ctx, q)
 }
 
-// Traffic is how many bytes were sent and received so far.
+// Traffic returns the total number of bytes sent and received so far.
 func (n *Node) Traffic() int64 { return n.traffic.Load() }
 
 // HasConnected reports whether a connection was ever established, even if its handshake then failed.
 func (n *Node) HasConnected() bool { return n.connected.Load() }
 
-// Close closes the connections.
+// Close closes the node's connections.
 func (n *Node) Close() { n.cl.Close() }
 
-// APIVersions asks which requests the node knows. That needs no rights.
+// APIVersions returns the API versions that the node supports. The request needs no permissions.
 func (n *Node) APIVersions(ctx context.Context) (*kmsg.ApiVersionsResponse, error) {
 	q := kmsg.NewPtrApiVersionsRequest()
 	q.ClientSoftwareName, q.ClientSoftwareVersion = "kstate", "1" // Kafka refuses empty ones
@@ -90,7 +92,7 @@ func (n *Node) APIVersions(ctx context.Context) (*kmsg.ApiVersionsResponse, erro
 	return a, nil
 }
 
-// Brokers returns the host:port of each broker that the node lists, by id.
+// Brokers returns the host:port address of each broker in the node's metadata, keyed by broker ID.
 func (n *Node) Brokers(ctx context.Context) (map[int32]string, error) {
 	q := kmsg.NewPtrMetadataRequest()
 	q.Topics = []kmsg.MetadataRequestTopic{} // brokers only
@@ -105,7 +107,7 @@ func (n *Node) Brokers(ctx context.Context) (map[int32]string, error) {
 	return listed, nil
 }
 
-// Settings asks the node, which has this id, for its settings. Secrets are never among them.
+// Settings returns the node's broker configs, omitting sensitive ones. id must be the node's own broker ID.
 func (n *Node) Settings(ctx context.Context, id int32) (map[string]string, error) {
 	q := kmsg.NewPtrDescribeConfigsRequest()
 	which := kmsg.NewDescribeConfigsRequestResource()
@@ -133,7 +135,8 @@ func (n *Node) Settings(ctx context.Context, id int32) (map[string]string, error
 	return settings, nil
 }
 
-// OtherBrokerError says that an address belongs to another broker than the one that was asked for.
+// An OtherBrokerError indicates that an address belongs to a different broker than expected. ID
+// identifies the broker that responded.
 type OtherBrokerError struct{ ID int32 }
 
 func (e *OtherBrokerError) Error() string { return fmt.Sprintf("the address leads to broker %d", e.ID) }
@@ -146,7 +149,7 @@ func expectedID(message string) (id int32, found bool) {
 	return id, err == nil
 }
 
-// NodeError is an error code in a node's answer.
+// A NodeError is an error code that a node returned in response to a request.
 type NodeError struct {
 	Request kmsg.Key
 	Code    model.KafkaError
@@ -154,7 +157,7 @@ type NodeError struct {
 
 func (e *NodeError) Error() string { return fmt.Sprintf("%s: %s", e.Request.Name(), e.Code) }
 
-// At is a Node at another address of the same cluster. The caller closes it.
+// At returns a Node for address that uses the client's security settings. The caller must close it.
 func (c *Client) At(address string) (*Node, error) { return NewNode(address, c.how, dialTimeout) }
 
 // askAt asks one question at an address, on a connection of its own.
@@ -169,13 +172,14 @@ func askAt[T any](ctx context.Context, c *Client, address string, ask func(conte
 	return ask(ctx, n)
 }
 
-// AskAt is Node.Request at an address.
+// AskAt calls Node.Request on a temporary connection to address.
 func (c *Client) AskAt(ctx context.Context, address string, q kmsg.Request) (kmsg.Response, error) {
 	return askAt(ctx, c, address, func(ctx context.Context, n *Node) (kmsg.Response, error) { return n.Request(ctx, q) })
 }
 
-// FindBrokers returns the host:port of every broker that any of the client's addresses knows, by
-// id. Brokers that are down may be missing. The error is only set if none was found.
+// FindBrokers queries every bootstrap address and returns the host:port addresses of all the
+// brokers listed, keyed by ID. Brokers that are down may be missing. It returns an error only if it
+// finds no brokers.
 func (c *Client) FindBrokers(ctx context.Context) (map[int32]string, error) {
 	found := map[int32]string{}
 	var last error
@@ -190,17 +194,18 @@ func (c *Client) FindBrokers(ctx context.Context) (map[int32]string, error) {
 	return found, nil
 }
 
-// APIVersions is Node.APIVersions at an address.
+// APIVersions calls Node.APIVersions on a temporary connection to address.
 func (c *Client) APIVersions(ctx context.Context, address string) (*kmsg.ApiVersionsResponse, error) {
 	return askAt(ctx, c, address, func(ctx context.Context, n *Node) (*kmsg.ApiVersionsResponse, error) { return n.APIVersions(ctx) })
 }
 
-// BrokerSettings is Node.Settings at an address.
+// BrokerSettings calls Node.Settings on a temporary connection to address.
 func (c *Client) BrokerSettings(ctx context.Context, address string, id int32) (map[string]string, error) {
 	return askAt(ctx, c, address, func(ctx context.Context, n *Node) (map[string]string, error) { return n.Settings(ctx, id) })
 }
 
-// TopicIDs asks a broker for all topics and their ids, which are zero before Kafka 2.8.
+// TopicIDs queries the broker at address for all topic IDs, keyed by topic name. The IDs are zero
+// before Kafka 2.8.
 func (c *Client) TopicIDs(ctx context.Context, address string) (map[string]model.Uuid, error) {
 	r, err := c.AskAt(ctx, address, kmsg.NewPtrMetadataRequest()) // all topics
 	if err != nil {

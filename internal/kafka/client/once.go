@@ -18,7 +18,7 @@ const (
 	resendPause  = 250 * time.Millisecond
 )
 
-// unsentError says that a request has not reached the controller.
+// An unsentError wraps an error that occurred before the request was sent to the controller.
 type unsentError struct{ error }
 
 func (e unsentError) Unwrap() error { return e.error }
