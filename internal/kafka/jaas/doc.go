@@ -1,6 +1,6 @@
-// Package jaas reads how Java programs are told to log in: JAAS files, the value of
-// sasl.jaas.config, and the system properties in KAFKA_OPTS.
+// Package jaas parses Java's login configuration: JAAS files (File), the value of sasl.jaas.config
+// (Entry) and the system properties in KAFKA_OPTS (Properties).
 //
-// It doesn't know what a login module's options mean. They are secrets: no error and no String
-// repeats a value.
+// The package doesn't interpret login module options. It treats their values as secrets and never
+// includes them in errors or String results.
 package jaas

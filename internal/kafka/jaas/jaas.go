@@ -7,27 +7,27 @@ import (
 	"strings"
 )
 
-// Entry is one login module with its options.
+// An Entry is a JAAS login module and its options.
 type Entry struct {
 	Module  string // the class, such as org.apache.kafka.common.security.plain.PlainLoginModule
 	Options map[string]string
 	Origin  string // where it is written, for messages
 }
 
-// String is only the class: the options contain passwords.
+// String returns only the module's class name, because the options may contain passwords.
 func (e Entry) String() string { return e.Module }
 
-// GoString is so too, for %#v.
+// GoString returns the same text as String, so that %#v doesn't print passwords.
 func (e Entry) GoString() string { return e.Module }
 
-// Is tells whether the class has this name, in whichever package.
+// Is reports whether the login module has the given class name, regardless of its Java package.
 func (e Entry) Is(class string) bool { return strings.HasSuffix("."+e.Module, "."+class) }
 
-// On tells whether an option is true.
+// On reports whether option is set to "true", ignoring case.
 func (e Entry) On(option string) bool { return strings.EqualFold(e.Options[option], "true") }
 
-// ParseEntry reads the value of sasl.jaas.config: a class, a flag, options as key="value", and a
-// semicolon. Kafka: JaasConfig.
+// ParseEntry parses the value of sasl.jaas.config, which consists of a class name, a control flag,
+// key="value" options and a final semicolon. Kafka: JaasConfig.
 func ParseEntry(text, origin string) (Entry, error) {
 	tokens, _, err := scan(text)
 	if err != nil {
@@ -41,11 +41,11 @@ func ParseEntry(text, origin string) (Entry, error) {
 	return e, err
 }
 
-// File has the login modules of a JAAS file, by section.
+// A File holds a JAAS file's login modules, keyed by section name.
 type File map[string][]Entry
 
-// ParseFile reads a JAAS file, which has this name. In its values, ${NAME} stands for a property.
-// Java: ConfigFile.
+// ParseFile parses the text of a JAAS file, expanding ${NAME} in option values from properties. The
+// file's name is used only for Entry.Origin. Java: ConfigFile.
 func ParseFile(text, name string, properties Properties) (File, error) {
 	tokens, line, err := scan(text)
 	if err != nil {

@@ -7,11 +7,12 @@ import (
 	"strings"
 )
 
-// Properties are Java's system properties.
+// Properties holds Java system properties, keyed by name.
 type Properties map[string]string
 
-// ParseOptions finds the -DNAME=VALUE among the options of a JVM. The last value of a name counts.
-// Kafka's scripts split KAFKA_OPTS at every space, so a value has none.
+// ParseOptions extracts the -DNAME=VALUE properties from a string of JVM options. If a name is
+// repeated, the last value wins. Values can't contain spaces because Kafka's scripts split
+// KAFKA_OPTS at every space.
 func ParseOptions(options string) Properties {
 	p := Properties{}
 	for word := range strings.FieldsSeq(options) {
@@ -23,16 +24,17 @@ func ParseOptions(options string) Properties {
 	return p
 }
 
-// Off tells whether a property that is on by default is false.
+// Off reports whether the named property is explicitly set to "false". It is meant for properties
+// that default to true.
 func (p Properties) Off(name string) bool { return strings.EqualFold(p[name], "false") }
 
-// FileName is the JAAS file that the properties name, or "".
+// FileName returns the JAAS file path set by java.security.auth.login.config, or "" if there is none.
 func (p Properties) FileName() string {
 	name := strings.TrimPrefix(p["java.security.auth.login.config"], "=") // == means "only this file"
 	return Path(p.expand(name))
 }
 
-// Path is the file that a path or a URL with file: names.
+// Path returns the file path for name, which may be a plain path or a file: URL.
 func Path(name string) string {
 	return strings.TrimPrefix(strings.TrimPrefix(name, "file://"), "file:")
 }

@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 )
 
-// token is a word, a quoted text, or one of the signs.
+// A token is a word, a quoted string or a punctuation character in JAAS syntax.
 type token struct {
 	text   string
 	quoted bool
