@@ -11,7 +11,7 @@ import (
 	"unicode/utf8"
 )
 
-// Pattern is a compiled expression. Java: java.util.regex.Pattern.
+// A Pattern is a compiled regular expression. Java: java.util.regex.Pattern.
 type Pattern struct {
 	anywhere *regexp.Regexp
 	whole    *regexp.Regexp
@@ -19,7 +19,8 @@ type Pattern struct {
 	looped   []int          // groups inside a repetition, where Java can keep the text of an abandoned round
 }
 
-// Compile reads an expression in Java's syntax.
+// Compile parses a regular expression in Java's syntax. It returns an error if expr is invalid or
+// might behave differently in Go.
 func Compile(expr string) (*Pattern, error) {
 	if err := checkSyntax(expr); err != nil {
 		return nil, err
@@ -54,10 +55,11 @@ func withoutExpression(err error) error {
 	return err
 }
 
-// Groups is the number of capturing groups.
+// Groups returns the number of capturing groups in the pattern.
 func (p *Pattern) Groups() int { return p.anywhere.NumSubexp() }
 
-// Matches tells whether all of the text matches. Java: Matcher.matches.
+// Matches reports whether the entire text matches the pattern. It returns an error if text contains
+// a character that Go and Java treat differently. Java: Matcher.matches.
 func (p *Pattern) Matches(text string) (bool, error) {
 	if err := checkText(text); err != nil {
 		return false, err

@@ -8,14 +8,15 @@ import (
 	"unicode/utf8"
 )
 
-// Replacer replaces the matches of a pattern.
+// A Replacer replaces a Pattern's matches with a replacement string.
 type Replacer struct {
 	pattern  *Pattern
 	template string // in the syntax of regexp.Expand
 }
 
-// Replacer reads a replacement in Java's syntax: $1 and ${name} are groups, and a backslash quotes a character.
-// Java: Matcher.appendReplacement, which finds the same errors only when it has a match.
+// Replacer returns a Replacer for a replacement string in Java's syntax, where $1 and ${name} refer
+// to groups and a backslash escapes the next character. It rejects an invalid replacement
+// immediately, whereas Java does so only once there is a match. Java: Matcher.appendReplacement.
 func (p *Pattern) Replacer(replacement string) (*Replacer, error) {
 	var template strings.Builder
 	for rest := replacement; rest != ""; {
@@ -65,11 +66,12 @@ func (p *Pattern) cutGroup(text string) (group int, rest string, err error) {
 	return group, text[digits:], nil
 }
 
-// ReplaceFirst replaces the first match. Java: Matcher.replaceFirst.
+// ReplaceFirst returns text with the first match replaced. Java: Matcher.replaceFirst.
 func (r *Replacer) ReplaceFirst(text string) (string, error) { return r.replace(text, false) }
 
-// ReplaceAll replaces every match. Unlike in Go, that includes an empty one right after another: .* matches twice.
-// Java: Matcher.replaceAll.
+// ReplaceAll returns text with every match replaced. Unlike Go's regexp package, it also replaces
+// an empty match that directly follows another match, so .* matches a non-empty text twice. Java:
+// Matcher.replaceAll.
 func (r *Replacer) ReplaceAll(text string) (string, error) { return r.replace(text, true) }
 
 func (r *Replacer) replace(text string, all bool) (string, error) {
