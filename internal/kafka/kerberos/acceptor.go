@@ -19,7 +19,8 @@ import (
 	"github.com/jcmturner/gokrb5/v8/types"
 )
 
-// CanAccept returns an error unless the login has keys with which clients' tickets can be read.
+// CanAccept returns an error unless the login has a readable keytab with its principal's keys,
+// which a server needs to decrypt clients' tickets.
 func (l Login) CanAccept() error {
 	if !l.UseKeytab {
 		return errors.New("a listener needs the keytab of its service: a ticket cache is not enough")
@@ -28,7 +29,7 @@ func (l Login) CanAccept() error {
 	return err
 }
 
-// Acceptor is the server's side of one login.
+// An Acceptor is the server side of a single GSSAPI authentication.
 type Acceptor struct {
 	login   Login
 	client  Principal
@@ -36,17 +37,18 @@ type Acceptor struct {
 	next    func(message []byte) (answer []byte, done bool, err error)
 }
 
-// Accept waits for a client's first message.
+// Accept returns a new Acceptor that is ready for a client's first message.
 func (l Login) Accept() *Acceptor {
 	a := &Acceptor{login: l}
 	a.next = a.verify
 	return a
 }
 
-// Next answers a message of the client. With done, the client is Client.
+// Next processes a client message and returns the response. Once done is true, the client is
+// authenticated and Client returns its principal.
 func (a *Acceptor) Next(message []byte) (answer []byte, done bool, err error) { return a.next(message) }
 
-// Client is who has logged in.
+// Client returns the authenticated client's principal. It is valid only after Next has reported done.
 func (a *Acceptor) Client() Principal { return a.client }
 
 func (a *Acceptor) verify(token []byte) ([]byte, bool, error) {

@@ -26,8 +26,9 @@ const (
 	outagePause = 2 * time.Second
 )
 
-// Client gets tickets for one login, and keeps them while they are valid. It renews a ticket from a
-// cache for as long as the KDC allows, in memory only. It may be used from any goroutine.
+// A Client obtains Kerberos tickets for one Login and reuses them until they expire. It renews a
+// ticket-granting ticket from a ticket cache for as long as the KDC allows, but never writes to the
+// cache. A Client is safe for concurrent use.
 type Client struct {
 	login Login
 
@@ -40,7 +41,8 @@ type Client struct {
 	failures map[question]failure
 }
 
-// question is what the KDC is asked: for a ticket to a service, or to take some keys.
+// A question identifies a KDC request, so that its failure can be cached. It is either a request
+// for a service ticket or a login with a set of keys.
 type question struct {
 	service Service
 	keys    [sha256.Size]byte // their hash
@@ -51,15 +53,15 @@ type failure struct {
 	until time.Time
 }
 
-// NewClient does not log in yet.
+// NewClient returns a Client for login. It doesn't contact the KDC until a ticket is needed.
 func NewClient(login Login) *Client {
 	return &Client{login: login, services: map[Service]*ticket{}, failures: map[question]failure{}}
 }
 
-// String names the identity and its file.
+// String describes the client's principal and its keytab or ticket cache.
 func (c *Client) String() string { return c.login.String() }
 
-// Service is a server to log in to.
+// A Service identifies the Kerberos service that a client authenticates to.
 type Service struct {
 	Name  string // such as kafka
 	Host  string // as it was dialled; "" if Name is all of the principal's name

@@ -20,7 +20,7 @@ import (
 	"kstate/internal/util/userfile"
 )
 
-// Config is what a login needs of krb5.conf.
+// A Config holds the krb5.conf settings that are needed to log in.
 type Config struct {
 	name          string // the files, for messages
 	krb5          *config.Config
@@ -34,8 +34,9 @@ type Config struct {
 // aes are the types of session key that are asked for. gokrb5 can't read GSSAPI's tokens for others.
 var aes = []int32{etypeID.AES256_CTS_HMAC_SHA1_96, etypeID.AES128_CTS_HMAC_SHA1_96, etypeID.AES256_CTS_HMAC_SHA384_192, etypeID.AES128_CTS_HMAC_SHA256_128}
 
-// ReadConfig reads a list of files, as KRB5_CONFIG has it. Without one it reads the system's file,
-// if there is one. gokrb5's own parser ignores includes, and fails on settings that are common.
+// ReadConfig reads the Kerberos configuration from files, a path list in the format of KRB5_CONFIG.
+// If files is empty, it reads the system's default file if that exists. It doesn't use gokrb5's
+// parser, which ignores includes and fails on common settings.
 func ReadConfig(files string) (*Config, error) {
 	c := &Config{name: files, krb5: config.New(), capaths: map[[2]string][]string{}}
 	c.krb5.LibDefaults.DNSLookupKDC, c.krb5.LibDefaults.DefaultTGSEnctypeIDs = true, aes
@@ -61,7 +62,7 @@ func systemConfig() string {
 	return "/etc/krb5.conf"
 }
 
-// SetRealm overrides the default realm and its KDCs.
+// SetRealm overrides the default realm and replaces that realm's list of KDCs.
 func (c *Config) SetRealm(realm string, kdcs []string) {
 	c.krb5.LibDefaults.DefaultRealm = realm
 	c.realm(realm).KDC = nil
@@ -70,7 +71,7 @@ func (c *Config) SetRealm(realm string, kdcs []string) {
 	}
 }
 
-// DefaultRealm is "" if the files name none.
+// DefaultRealm returns the default realm, or "" if none is configured.
 func (c *Config) DefaultRealm() string { return c.krb5.LibDefaults.DefaultRealm }
 
 func (c *Config) realm(name string) *config.Realm {
@@ -91,7 +92,8 @@ func (c *Config) addKDC(realm, address string) {
 	r.KDC = append(r.KDC, address)
 }
 
-// configReader reads the format of MIT Kerberos, in which the first value of a setting counts.
+// A configReader parses krb5.conf files in MIT Kerberos format, where the first value of a repeated
+// setting wins.
 type configReader struct {
 	*Config
 	seen map[string]bool // files and settings

@@ -1,9 +1,11 @@
-// Package kerberos logs in with Kerberos as Java's Krb5LoginModule does, by a keytab or a ticket
-// cache, and accepts such logins: both sides of the SASL mechanism GSSAPI (RFC 4752), without a
-// security layer.
+// Package kerberos implements both sides of the GSSAPI SASL mechanism (RFC 4752), without a
+// security layer. Like Java's Krb5LoginModule, it logs in with a keytab or a ticket cache.
 //
-// gokrb5 encodes, encrypts and talks to the KDC. This package keeps the tickets, because gokrb5 reads
-// a ticket cache only once and does not renew what it finds there.
+// A Login describes the credentials. A Client uses them to obtain tickets and start an Initiator for each
+// connection, and an Acceptor handles the server side. A ShortNamer maps principals to user names.
 //
-// It doesn't know JAAS, Kafka's requests or ZooKeeper's. No error contains a key.
+// The gokrb5 library provides the message encoding and encryption. This package manages the tickets
+// itself, because gokrb5 reads a ticket cache only once and doesn't renew the tickets in it.
+//
+// The package doesn't depend on JAAS or on the Kafka and ZooKeeper protocols. Its errors never contain keys.
 package kerberos

@@ -18,9 +18,9 @@ import (
 	"kstate/model"
 )
 
-// Login says who logs in, and where the proof is. If both a ticket cache and a keytab are to be
-// used, the keytab stands in when the cache has no ticket. The files are read whenever they are
-// needed, so that a new key or a new kinit counts.
+// A Login specifies a Kerberos principal and where to find its credentials. If both UseCache and
+// UseKeytab are set, the keytab is used when the cache has no valid ticket. The files are reread
+// whenever they are needed, so a rotated key or a fresh kinit takes effect without a restart.
 type Login struct {
 	Config    *Config
 	Principal string // "" for that of the ticket cache
@@ -38,7 +38,7 @@ func (l Login) principal() Principal {
 	return p
 }
 
-// String names the identity and its file.
+// String describes the login's principal and its keytab or ticket cache.
 func (l Login) String() string {
 	var files []string
 	if l.UseCache {

@@ -16,7 +16,8 @@ import (
 	"github.com/jcmturner/gokrb5/v8/types"
 )
 
-// Initiator is the client's side of one login: it sends First, then Second of the server's answer.
+// An Initiator is the client side of a single GSSAPI authentication. The caller sends First, passes
+// the server's response to Second and sends the result.
 type Initiator struct {
 	First   []byte
 	Service Principal // for whom the ticket is
@@ -24,8 +25,9 @@ type Initiator struct {
 	context securityContext
 }
 
-// Begin gets a ticket for the service. It doesn't ask for mutual authentication, because the server's
-// answer to First proves that it has the service's key.
+// Begin obtains a ticket for s and returns an Initiator that authenticates with it. It doesn't
+// request mutual authentication, because the server's response to Initiator.First already proves
+// that the server has the service's key.
 func (c *Client) Begin(ctx context.Context, s Service) (*Initiator, error) {
 	t, err := c.ticketFor(ctx, s)
 	if err != nil {
@@ -52,7 +54,8 @@ func initiate(t *ticket) (*Initiator, error) {
 	return &Initiator{first, Principal{t.SName.PrincipalNameString(), t.Realm}, securityContext{t.key, uint64(proof.SeqNumber)}}, err
 }
 
-// Second answers the server's offer of security layers.
+// Second verifies the server's offer of security layers and returns the client's reply, which
+// selects no layer. It returns an error if the server requires one.
 func (i *Initiator) Second(offer []byte) ([]byte, error) {
 	layers, err := i.context.unwrap(offer, acceptor)
 	switch {
@@ -93,13 +96,14 @@ func unframe(id, token []byte) (message []byte, ok bool) {
 	return bytes.CutPrefix(outer.Bytes, slices.Concat(kerberosOID, id))
 }
 
-// securityContext signs the one message that each side sends after the ticket.
+// A securityContext signs and verifies the single message that each side sends after the ticket is accepted.
 type securityContext struct {
 	key      types.EncryptionKey
 	sequence uint64 // both sides begin with the number in the authenticator
 }
 
-// sender is how the wrap tokens of one side are marked and signed.
+// A sender holds the flags and key usage number for the wrap tokens sent by either the initiator or
+// the acceptor.
 type sender struct {
 	flags byte
 	usage uint32

@@ -15,7 +15,7 @@ import (
 	"github.com/jcmturner/gokrb5/v8/types"
 )
 
-// ticket is a ticket with its session key.
+// A ticket is a Kerberos ticket with its client principal, session key and expiry times.
 type ticket struct {
 	messages.Ticket
 	client         Principal

@@ -10,14 +10,15 @@ import (
 	"kstate/internal/kafka/javaregex"
 )
 
-// ShortNamer turns principals into the names of users, by rules as in auth_to_local.
+// A ShortNamer maps Kerberos principals to user names using auth_to_local rules.
 // Kafka: KerberosShortNamer, KerberosRule.
 type ShortNamer struct {
 	defaultRealm string
 	rules        []nameRule
 }
 
-// nameRule is DEFAULT, or RULE:[components:format](match)s/from/to/g/L.
+// A nameRule is a parsed auth_to_local rule, either DEFAULT or
+// RULE:[components:format](match)s/from/to/g/L.
 type nameRule struct {
 	isDefault  bool
 	components int
@@ -33,7 +34,8 @@ var (
 	numbered   = regexp.MustCompile(`\$(\d+)`)
 )
 
-// NewShortNamer reads rules. None means DEFAULT.
+// NewShortNamer parses auth_to_local rules and returns a ShortNamer that applies them. An empty
+// list is equivalent to the single rule DEFAULT.
 func NewShortNamer(defaultRealm string, rules []string) (*ShortNamer, error) {
 	if len(rules) == 0 {
 		rules = []string{"DEFAULT"}
@@ -72,7 +74,7 @@ func parseNameRule(text string) (r nameRule, err error) {
 	return r, err
 }
 
-// ShortName is the result of the first rule that applies.
+// ShortName returns the user name for p according to the first matching rule, or an error if no rule matches.
 func (n *ShortNamer) ShortName(p Principal) (string, error) {
 	components := strings.Split(p.Name, "/")
 	for _, r := range n.rules {

@@ -7,10 +7,10 @@ import (
 	"github.com/jcmturner/gokrb5/v8/types"
 )
 
-// Principal is a user or a service, as in kafka/broker1@EXAMPLE.COM.
+// A Principal is the Kerberos name of a user or service, such as kafka/broker1@EXAMPLE.COM.
 type Principal struct{ Name, Realm string }
 
-// ParsePrincipal leaves the realm empty if the text has none.
+// ParsePrincipal parses a principal of the form name@REALM. If text has no realm, Realm is left empty.
 func ParsePrincipal(text string) Principal {
 	if at := strings.LastIndex(text, "@"); at >= 0 {
 		return Principal{text[:at], text[at+1:]}

@@ -21,7 +21,7 @@ const (
 	maxReply   = 1 << 20
 )
 
-// route is one way to a KDC.
+// A route is a network ("tcp" or "udp") and an address at which to reach a KDC.
 type route struct{ network, address string }
 
 // kdcsOf are in the order of krb5.conf, or else in that of DNS.
