@@ -1,6 +1,8 @@
-// Package keystore reads certificates and keys from the stores that Kafka and ZooKeeper read: JKS,
-// PKCS12 and PEM. The content tells the kind, as Java too reads a store whose type is set wrongly.
+// Package keystore reads certificates and private keys from the store formats that Kafka and
+// ZooKeeper use: JKS, PKCS12 and PEM. Trusted reads a trust store, and Identities reads a key
+// store. The format is detected from the content, since Java also accepts a store whose configured
+// type is wrong.
 //
-// It doesn't know Kafka's settings. An error continues a sentence about the store, says how to get
-// around what is not supported, and never has a key or a password.
+// The package doesn't depend on Kafka's configs. Its errors are worded to follow a phrase that names the
+// store. They suggest a workaround for anything unsupported and never contain a key or password.
 package keystore

@@ -39,7 +39,8 @@ func formatOf(data []byte) format {
 	return pemFormat
 }
 
-// Trusted reads a trust store. As in Java, a JKS store needs no password for that.
+// Trusted parses a trust store and returns its certificates. As in Java, the password may be empty
+// for a JKS store.
 func Trusted(data []byte, password string) (*x509.CertPool, error) {
 	var list []*x509.Certificate
 	var err error
@@ -66,7 +67,8 @@ func Trusted(data []byte, password string) (*x509.CertPool, error) {
 	return pool, nil
 }
 
-// Identities reads the keys of a key store, each with its certificates. There is at least one.
+// Identities parses a key store and returns its private keys, each with its certificate chain. It
+// returns an error if the store has no keys.
 func Identities(data []byte, storePassword, keyPassword string) ([]tls.Certificate, error) {
 	switch formatOf(data) {
 	case jksFormat:

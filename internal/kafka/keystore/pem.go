@@ -59,7 +59,7 @@ func pemCertificates(data []byte) (list []*x509.Certificate, err error) {
 	return list, nil
 }
 
-// PEMIdentities is Identities for certificates and a key that are kept apart.
+// PEMIdentities is like Identities, but takes the certificates and the private key as separate PEM data.
 func PEMIdentities(certificates, key []byte, password string) ([]tls.Certificate, error) {
 	private, err := pemKey(key, password)
 	if err != nil {
