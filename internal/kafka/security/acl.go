@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Operation is what is done to a resource. Kafka: AclOperation.
+// An Operation is an action that an ACL allows or denies on a resource. Kafka: AclOperation.
 type Operation string
 
 const (
@@ -31,7 +31,8 @@ var operations = []Operation{All, Read, Write, Create, Delete, Alter, Describe, 
 var operationCodes = map[Operation]int{Read: 3, Write: 4, Create: 5, Delete: 6, Alter: 7, Describe: 8, ClusterAction: 9, DescribeConfigs: 10, AlterConfigs: 11,
 	IdempotentWrite: 12, CreateTokens: 13, DescribeTokens: 14}
 
-// ResourceType is a kind of resource. Kafka: ResourceType.
+// A ResourceType is a kind of resource that ACLs protect, such as a topic or group.
+// Kafka: ResourceType.
 type ResourceType string
 
 const (
@@ -65,7 +66,7 @@ const (
 	anywhere  = "*" // any host; also any name, with the pattern LITERAL
 )
 
-// Rule is one entry of an access control list. Kafka: AclBinding.
+// A Rule is a single ACL entry. Kafka: AclBinding.
 type Rule struct {
 	Principal string // User:NAME, or User:* for everybody
 	Host      string // an address, or * for all
@@ -76,7 +77,7 @@ type Rule struct {
 	Name      string // kafka-cluster for CLUSTER
 }
 
-// Request is who wants to do what.
+// A Request describes an operation that a principal wants to perform on a resource.
 type Request struct {
 	Principal string // User:NAME
 	Host      string // the client's address, without port
@@ -85,7 +86,8 @@ type Request struct {
 	Name      string
 }
 
-// Rules are access control lists with their settings. They never change.
+// Rules is an immutable set of ACLs, together with the super users and the default for resources
+// that have no ACLs.
 type Rules struct {
 	exact    map[ruleKey][]Rule
 	prefixed map[ResourceType][]Rule
@@ -98,9 +100,9 @@ type ruleKey struct {
 	name     string
 }
 
-// NewRules makes Rules by which superUsers (User:NAME) may do everything. With
-// everyoneIfNone, everybody may use a resource for which there is no rule.
-// Kafka: super.users, allow.everyone.if.no.acl.found.
+// NewRules returns an ACL set made of the given rules. The principals in superUsers, written as
+// User:NAME, are allowed to do anything. If everyoneIfNone is true, a resource with no rules is
+// open to everyone. Kafka: super.users, allow.everyone.if.no.acl.found.
 func NewRules(rules []Rule, superUsers []string, everyoneIfNone bool) *Rules {
 	s := &Rules{exact: map[ruleKey][]Rule{}, prefixed: map[ResourceType][]Rule{}, super: map[string]bool{}, open: everyoneIfNone}
 	for _, r := range rules {
@@ -130,8 +132,8 @@ func (s *Rules) about(resource ResourceType, name string) []Rule {
 	return out
 }
 
-// Allows decides a request: a rule that denies wins over any that allows.
-// Kafka: AclAuthorizer.authorizeAction.
+// Allows reports whether the ACLs permit q. Deny rules take precedence over allow rules, but don't
+// apply to super users. Kafka: AclAuthorizer.authorizeAction.
 func (s *Rules) Allows(q Request) bool {
 	if s.super[q.Principal] {
 		return true
@@ -172,7 +174,7 @@ func implies(given, wanted Operation) bool {
 	return false
 }
 
-// AllowsSome tells whether the operation is allowed on any resource of the type.
+// AllowsSome reports whether principal may perform op on at least one resource of the given type.
 // Kafka: Authorizer.authorizeByResourceType.
 func (s *Rules) AllowsSome(principal, host string, op Operation, resource ResourceType) bool {
 	if s.super[principal] {
@@ -209,8 +211,8 @@ func (s *Rules) AllowsSome(principal, host string, op Operation, resource Resour
 	return s.open && !denied(&Rule{Name: anywhere})
 }
 
-// Operations are the operations that are allowed on a resource, as bits.
-// Kafka: AuthHelper.authorizedOperations.
+// Operations returns a bit mask of the operations that principal may perform on a resource. A nil
+// *Rules allows every operation that the resource supports. Kafka: AuthHelper.authorizedOperations.
 func (s *Rules) Operations(principal, host string, resource ResourceType, name string) int32 {
 	var bits int32
 	for _, op := range supportedOperations[resource] {
@@ -221,10 +223,10 @@ func (s *Rules) Operations(principal, host string, resource ResourceType, name s
 	return bits
 }
 
-// Principal is the name of a user as rules have it.
+// Principal returns the ACL principal for a user name, in the form User:NAME.
 func Principal(user string) string { return "User:" + user }
 
-// String is one rule in words.
+// String returns a human-readable description of the rule.
 func (r Rule) String() string {
 	verb, pattern := "allow", "LITERAL"
 	if r.Deny {

@@ -9,14 +9,14 @@ import (
 	"strings"
 )
 
-// ReadRules reads a file of rules. It is either JSON, an array of objects with
-// principal, host, operation, permission, resourceType, patternType and name, or each line
-// has the flags with which kafka-acls.sh would add rules:
+// ReadRules parses a file of ACLs in either of two formats. The first is a JSON array of objects
+// with the keys principal, host, operation, permission, resourceType, patternType and name. In the
+// second, each line holds the kafka-acls.sh flags that would add the rules:
 //
 //	--allow-principal User:ann --operation Read --operation Write --topic orders
 //	--deny-principal User:bob --deny-host 10.0.0.7 --operation All --topic pay- --resource-pattern-type prefixed
 //
-// # begins a comment. An error names the line or the rule.
+// In that format, # starts a comment. Errors identify the offending line or rule.
 func ReadRules(data []byte) ([]Rule, error) {
 	if text := bytes.TrimSpace(data); len(text) > 0 && text[0] == '[' {
 		return readJSON(text)
@@ -171,8 +171,9 @@ func readFlags(words []string) ([]Rule, error) {
 	return out, nil
 }
 
-// DecodeRules reads the list of one resource from its znode. An unknown word is an error,
-// because the rule may be one that denies. Kafka: AclEntry.fromBytes.
+// DecodeRules parses one resource's ACLs from its znode data. An entry with an unrecognized value
+// causes an error instead of being skipped, because it might be a deny rule.
+// Kafka: AclEntry.fromBytes.
 func DecodeRules(data []byte, resource ResourceType, prefixed bool, name string) ([]Rule, error) {
 	if len(data) == 0 {
 		return nil, nil
@@ -202,7 +203,7 @@ func DecodeRules(data []byte, resource ResourceType, prefixed bool, name string)
 	return out, nil
 }
 
-// ReadSuperUsers reads super.users: User:NAME, separated by semicolons.
+// ReadSuperUsers parses the value of super.users, a semicolon-separated list of principals such as User:NAME.
 func ReadSuperUsers(text string) ([]string, error) {
 	var out []string
 	for part := range strings.SplitSeq(text, ";") {

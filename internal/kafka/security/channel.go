@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Protocol is a security.protocol of Kafka.
+// A Protocol is a value of Kafka's security.protocol config.
 type Protocol string
 
 const (
@@ -17,7 +17,7 @@ const (
 	SASLSSL       Protocol = "SASL_SSL"
 )
 
-// ParseProtocol reads a security.protocol, in capitals or not.
+// ParseProtocol parses a security.protocol value, ignoring case.
 func ParseProtocol(s string) (Protocol, error) {
 	switch p := Protocol(strings.ToUpper(strings.TrimSpace(s))); p {
 	case Plaintext, SSL, SASLPlaintext, SASLSSL:
@@ -26,13 +26,13 @@ func ParseProtocol(s string) (Protocol, error) {
 	return "", fmt.Errorf("%q is not one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL", Excerpt(s))
 }
 
-// TLS tells whether the protocol encrypts.
+// TLS reports whether the protocol uses TLS.
 func (p Protocol) TLS() bool { return p == SSL || p == SASLSSL }
 
-// SASL tells whether the protocol authenticates by SASL.
+// SASL reports whether the protocol uses SASL authentication.
 func (p Protocol) SASL() bool { return p == SASLPlaintext || p == SASLSSL }
 
-// Channel says how to secure a connection to a broker.
+// A Channel holds the TLS and SASL configuration for connecting to a broker.
 type Channel struct {
 	Protocol   Protocol
 	TLS        *tls.Config // nil without TLS; Dial sets the ServerName
@@ -42,7 +42,7 @@ type Channel struct {
 	certificate string // whose it is; "" if there is none
 }
 
-// String is the protocol and the identity, without secrets.
+// String describes the channel's protocol and client identity without revealing secrets.
 func (c Channel) String() string {
 	switch {
 	case c.Credential != nil:
@@ -55,7 +55,8 @@ func (c Channel) String() string {
 	return string(c.Protocol)
 }
 
-// Describe is String for the place beside an error. It doesn't repeat the identity if that names it.
+// Describe returns a description of the channel to show alongside err. It is the same as String,
+// except that it omits the client identity if err is a LoginError, which already includes it.
 func (c Channel) Describe(err error) string {
 	if _, ok := errors.AsType[*LoginError](err); ok {
 		return string(c.Protocol)
@@ -63,8 +64,8 @@ func (c Channel) Describe(err error) string {
 	return c.String()
 }
 
-// ClientChannel reads Kafka's client settings. Without security.protocol the connection is
-// PLAINTEXT. Kafka: CommonClientConfigs, SslConfigs, SaslConfigs.
+// ClientChannel returns the Channel described by Kafka client settings. If security.protocol is
+// unset, it defaults to PLAINTEXT. Kafka: CommonClientConfigs, SslConfigs, SaslConfigs.
 func ClientChannel(s Settings) (c Channel, err error) {
 	const setting = "security.protocol"
 	if err := s.resolved(setting); err != nil {
@@ -82,8 +83,8 @@ func ClientChannel(s Settings) (c Channel, err error) {
 	return c, err
 }
 
-// BrokerChannel reads how a broker with these settings connects to a listener of the other
-// brokers. Kafka: ChannelBuilders.clientChannelBuilder.
+// BrokerChannel returns the Channel that a broker with settings s would use to connect to the named
+// listener on other brokers. Kafka: ChannelBuilders.clientChannelBuilder.
 func BrokerChannel(s Settings, listener string, p Protocol) (Channel, error) {
 	s = s.forListener(listener)
 	c, err := newChannel(s, p)

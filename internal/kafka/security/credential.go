@@ -11,7 +11,7 @@ import (
 	"kstate/internal/kafka/kerberos"
 )
 
-// Mechanism is a sasl.mechanism of Kafka.
+// A Mechanism is a value of Kafka's sasl.mechanism config.
 type Mechanism string
 
 const (
@@ -32,7 +32,7 @@ func parseMechanism(s string) (Mechanism, error) {
 	return "", fmt.Errorf("%q is not supported, only GSSAPI, PLAIN, SCRAM-SHA-256 and SCRAM-SHA-512", Excerpt(s))
 }
 
-// Credential is how a client proves who it is.
+// A Credential holds a client's SASL mechanism and the secrets that it authenticates with.
 type Credential struct {
 	Mechanism Mechanism
 	User      string // not for GSSAPI
@@ -43,7 +43,7 @@ type Credential struct {
 	service string
 }
 
-// String leaves out the password.
+// String describes the mechanism and user, omitting the password.
 func (c Credential) String() string {
 	if c.tickets != nil {
 		return fmt.Sprintf("%s as %s", c.Mechanism, c.tickets)
@@ -51,7 +51,7 @@ func (c Credential) String() string {
 	return fmt.Sprintf("%s as %s", c.Mechanism, c.User)
 }
 
-// GoString does so too, for %#v.
+// GoString returns the same text as String, so that %#v doesn't print the password.
 func (c Credential) GoString() string { return c.String() }
 
 // withOrigin is String for an error, after which the operator has to edit something.

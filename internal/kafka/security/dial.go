@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 )
 
-// login is the client's side of SASL, with its first message.
+// A login holds the client side of a SASL session and the first message to send.
 type login struct {
 	mechanism Mechanism
 	session   sasl.Session
@@ -37,7 +37,8 @@ func (c *Credential) begin(ctx context.Context, host string) (l login, err error
 	return l, err
 }
 
-// LoginError is a login to a broker that has failed. It says who has tried it.
+// A LoginError reports a failure to authenticate with a broker. Its message includes the identity
+// that was used.
 type LoginError struct {
 	who string
 	why error
@@ -47,8 +48,8 @@ func (e *LoginError) Error() string {
 	return fmt.Sprintf("cannot authenticate with %s: %v", e.who, e.why)
 }
 
-// Dial connects to host:port, then encrypts and authenticates as the protocol says. The
-// context limits all of it.
+// Dial connects to the host:port address and performs the TLS and SASL handshakes that the protocol
+// requires. The context covers both the connection attempt and the handshakes.
 func (c *Channel) Dial(ctx context.Context, address string) (net.Conn, error) {
 	host, _, err := net.SplitHostPort(address)
 	if err != nil {

@@ -15,12 +15,12 @@ import (
 	"kstate/zkwatch"
 )
 
-// digestLogin logs in to ZooKeeper with DIGEST-MD5. RFC 2831.
+// A digestLogin authenticates to ZooKeeper with DIGEST-MD5 (RFC 2831).
 type digestLogin struct{ user, password, origin string }
 
 func (d digestLogin) String() string { return fmt.Sprintf("%s with DIGEST-MD5 (%s)", d.user, d.origin) }
 
-// GoString leaves out the password too, for %#v.
+// GoString returns the same text as String, so that %#v doesn't print the password.
 func (d digestLogin) GoString() string { return d.String() }
 
 func (d digestLogin) Begin(context.Context, string) (zkwatch.SASLExchange, error) {

@@ -1,21 +1,21 @@
-// Package security decides who may connect and who may do what, by Kafka's own
-// settings. It has three parts:
+// Package security implements authentication and authorization based on Kafka's security configs.
+// It has three parts:
 //
-//   - Settings (security.protocol, ssl.*, sasl.*, zookeeper.ssl.*) and JAAS files become TLS
-//     configurations and credentials, for brokers and for ZooKeeper.
-//   - TLS and SASL, before the first request: a Channel is how kstate reaches a
-//     listener of a broker, a Listener how it takes connections on one of its own.
-//   - Rules are Kafka's access control lists, from a file or from ZooKeeper, and give
-//     the verdict on a request.
+//   - Settings (security.protocol, ssl.*, sasl.*, zookeeper.ssl.*) and JAAS files are converted to
+//     TLS configurations and credentials for brokers and ZooKeeper.
+//   - A Channel secures kstate's connections to a broker with TLS and SASL before the first
+//     request. A Listener does the same for connections that kstate accepts.
+//   - Rules holds Kafka ACLs, read from a file or from ZooKeeper, and decides whether a request is allowed.
 //
-// GSSAPI, PLAIN, SCRAM-SHA-256 and SCRAM-SHA-512 are supported, and for ZooKeeper GSSAPI and
-// DIGEST-MD5. Others are refused by name when the settings are read, never when a connection
-// fails. Settings that it doesn't know are ignored, as in Kafka.
+// The supported SASL mechanisms are GSSAPI, PLAIN, SCRAM-SHA-256 and SCRAM-SHA-512 for Kafka, and
+// GSSAPI and DIGEST-MD5 for ZooKeeper. Any other mechanism is reported by name when the settings
+// are read, rather than as a connection failure later. As in Kafka, unknown settings are ignored.
 //
-// It doesn't know the controller, and no request but those of SASL. The caller says where SCRAM
-// credentials are kept, and which operation a request needs.
+// The package doesn't depend on the controller and handles only SASL requests. The caller supplies
+// the lookup for SCRAM credentials and determines which operation a request needs.
 //
-// Duties of the caller:
-//   - A ScramLookup is called on connections' goroutines. It may take its time.
-//   - Settings and credentials are secrets. String hides them, ScramCredential.Encode doesn't.
+// Callers should note the following:
+//   - A ScramLookup is called from each connection's goroutine and may block.
+//   - Settings and credentials are secret. Their String methods hide them, but
+//     ScramCredential.Encode doesn't.
 package security

@@ -24,8 +24,9 @@ func (c *Credential) beginGSSAPI(ctx context.Context, host string) (sasl.Session
 
 const ticketTimeout = 10 * time.Second
 
-// FetchTickets gets the Kerberos tickets for some brokers, if the channel needs any, so that a slow KDC does not
-// use up the time of a connection. A failure shows when the broker is dialled.
+// FetchTickets prefetches the Kerberos tickets for the brokers at addresses, so that a slow KDC
+// doesn't count against the dial timeout. It does nothing unless the channel uses GSSAPI. Errors
+// are ignored here and will surface when the broker is dialled.
 func (c Channel) FetchTickets(ctx context.Context, addresses ...string) {
 	if c.Credential == nil || c.Credential.Mechanism != GSSAPI {
 		return
@@ -46,7 +47,7 @@ func (s gssapiSession) Challenge(offer []byte) (done bool, answer []byte, err er
 	return true, answer, err
 }
 
-// gssapiServer accepts Kerberos logins on a listener.
+// A gssapiServer holds the login and name rules that a listener needs to authenticate Kerberos clients.
 type gssapiServer struct {
 	login kerberos.Login
 	names *kerberos.ShortNamer
@@ -82,7 +83,8 @@ func (l *Listener) checkKeytab(host string) error {
 	return fmt.Errorf("brokers and clients will ask for tickets for %s, but kstate has the keys of %s. Use that host in --listener", host, own)
 }
 
-// gssapiExchange is the server's side of one login. Kafka: DefaultKafkaPrincipalBuilder.
+// A gssapiExchange is the server side of a single GSSAPI authentication.
+// Kafka: DefaultKafkaPrincipalBuilder.
 type gssapiExchange struct {
 	acceptor *kerberos.Acceptor
 	names    *kerberos.ShortNamer

@@ -49,14 +49,16 @@ func outOfDate(err x509.CertificateInvalidError, sent []*x509.Certificate) error
 	return fmt.Errorf("%w. That is %s, %s: %s", err, which, cert.Subject, advice)
 }
 
-// ExpectNames makes a client accept a server's certificate only for one of these names, whatever
-// host it has connected to. Set RootCAs first.
+// ExpectNames configures a TLS client to accept a server certificate only if it is valid for one of
+// names, regardless of which host was dialled. The caller must set config.RootCAs first.
 func ExpectNames(config *tls.Config, names []string) {
 	verifyWith(config, func(s tls.ConnectionState) error { return checkNames(s.PeerCertificates[0], names) })
 }
 
-// ExpectOwnName makes a client accept a server's certificate for the host to which it connects, which
-// is one of hosts, unless names are not checked at all. Set RootCAs first.
+// ExpectOwnName configures a TLS client to require a server certificate that is valid for the
+// dialled host, which must be one of hosts. For a connection to an IP address, any IP address in
+// hosts is accepted. It does nothing if config already has a custom check, such as the one that
+// disables host name verification. The caller must set config.RootCAs first.
 func ExpectOwnName(config *tls.Config, hosts ...string) {
 	if config.VerifyConnection != nil {
 		return
@@ -87,7 +89,7 @@ func checkNames(cert *x509.Certificate, names []string) error {
 	return &nameError{x509.HostnameError{Certificate: &named, Host: strings.Join(names, " or ")}}
 }
 
-// nameError has better words than the error of Go's that it is.
+// A nameError wraps an x509.HostnameError to give it a clearer message.
 type nameError struct{ cause x509.HostnameError }
 
 func (e *nameError) Unwrap() error { return e.cause }

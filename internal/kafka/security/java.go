@@ -13,15 +13,16 @@ import (
 	"kstate/internal/util/userfile"
 )
 
-// Java is what Kafka's tools get from their JVM, and not from a properties file: system properties,
-// and a JAAS file. The zero value has neither.
+// Java holds the configuration that Kafka's tools get from the JVM rather than from a properties
+// file: system properties and a JAAS file. The zero value has neither.
 type Java struct {
 	properties jaas.Properties
 	file       string
 	read       func() (jaas.File, error)
 }
 
-// NewJava reads the JAAS file when it is first needed, and only once. file may be "".
+// NewJava returns a Java with the given system properties and JAAS file path, which may be empty.
+// The file is read once, on first use.
 func NewJava(properties jaas.Properties, file string) Java {
 	return Java{properties, file, sync.OnceValues(func() (f jaas.File, err error) {
 		text, err := userfile.ReadFile(file)

@@ -10,10 +10,11 @@ import (
 	"time"
 )
 
-// ScramLookup finds a user's SCRAM credential for a mechanism; false if there is none.
+// A ScramLookup returns a user's SCRAM credential for mechanism m and reports whether one exists.
 type ScramLookup func(user string, m Mechanism) (ScramCredential, bool, error)
 
-// Listener says how to accept connections. The zero value accepts plaintext from everybody.
+// A Listener holds the TLS and SASL configuration for accepting connections. The zero value accepts
+// plaintext connections from anyone.
 type Listener struct {
 	Protocol       Protocol
 	TLS            *tls.Config   // nil without TLS
@@ -28,20 +29,20 @@ type Listener struct {
 	checksNames bool            // the brokers require the certificate to name the listener's host
 }
 
-// Exchange is the server's side of one authentication. Next takes a message of the client
-// and returns the answer; with done, the client is User. A *Refusal tells the client why
-// it is refused. Other errors are not for the client.
+// An Exchange is the server side of a single SASL authentication. Next processes a client message and returns
+// the response. Once done is true, User returns the authenticated user's name. If Next returns a *Refusal,
+// its text is meant for the client. Other errors must not be sent to the client.
 type Exchange interface {
 	Next(message []byte) (answer []byte, done bool, err error)
 	User() string
 }
 
-// Refusal is a failed authentication, with a text for the client.
+// A Refusal is an authentication failure whose Text may be sent to the client.
 type Refusal struct{ Text string }
 
 func (r *Refusal) Error() string { return r.Text }
 
-// NewListener reads a broker's settings for the listener with that name and protocol.
+// NewListener builds a Listener with the given name and protocol from a broker's settings.
 func NewListener(name string, p Protocol, all Settings, credentials ScramLookup) (*Listener, error) {
 	s := all.forListener(name)
 	l := &Listener{Protocol: p, credentials: credentials, checksNames: s.checksNames()}
@@ -118,15 +119,15 @@ func number(s Settings, name string, otherwise, least int) (int, error) {
 	return int(n), nil
 }
 
-// SASL tells whether clients must authenticate.
+// SASL reports whether clients must authenticate with SASL.
 func (l *Listener) SASL() bool { return l != nil && len(l.Mechanisms) > 0 }
 
-// Authenticates tells whether clients must show who they are, with SASL or a certificate.
+// Authenticates reports whether clients must authenticate, either with SASL or with a TLS certificate.
 func (l *Listener) Authenticates() bool {
 	return l.SASL() || l != nil && l.TLS != nil && l.TLS.ClientAuth == tls.RequireAndVerifyClientCert
 }
 
-// UserOf is the user that a client's certificate stands for, on a listener without SASL.
+// UserOf maps a client certificate to a user name on a listener that doesn't use SASL.
 // Kafka: DefaultKafkaPrincipalBuilder.applySslPrincipalMapper.
 func (l *Listener) UserOf(c *x509.Certificate) (string, error) {
 	name := SubjectName(c)
@@ -137,8 +138,8 @@ func (l *Listener) UserOf(c *x509.Certificate) (string, error) {
 	return user, nil
 }
 
-// Begin starts an authentication with a mechanism; false if the listener does not accept
-// it.
+// Begin starts a SASL exchange using mechanism. It returns false if the mechanism isn't enabled on
+// the listener.
 func (l *Listener) Begin(mechanism string) (Exchange, bool) {
 	m := Mechanism(mechanism)
 	switch {

@@ -7,8 +7,8 @@ import (
 	"slices"
 )
 
-// CheckHost fails if brokers and clients that connect to this host would not accept the listener, because its
-// certificate or its Kerberos keys are for another one.
+// CheckHost returns an error if brokers and clients connecting to host would reject the listener
+// because its certificate or Kerberos keys are for a different host.
 func (l *Listener) CheckHost(host string) error {
 	if err := l.checkCertificate(host); err != nil && l.checksNames {
 		return fmt.Errorf("%w, so brokers and clients would refuse kstate. Use a host of the certificate in --listener, "+
@@ -17,8 +17,8 @@ func (l *Listener) CheckHost(host string) error {
 	return l.checkKeytab(host)
 }
 
-// HostWarning is for a certificate that CheckHost lets pass only because the brokers check no host names. It is
-// empty if there is nothing to say.
+// HostWarning returns a warning if the listener's certificate isn't valid for host, or "" otherwise. It
+// covers the mismatch that CheckHost tolerates when the brokers don't verify host names.
 func (l *Listener) HostWarning(host string) string {
 	err := l.checkCertificate(host)
 	if err == nil {

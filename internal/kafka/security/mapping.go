@@ -14,11 +14,12 @@ import (
 
 const mappingRulesSetting = "ssl.principal.mapping.rules"
 
-// principalMapper turns the distinguished name of a client's certificate into the name of a user.
+// A principalMapper maps the distinguished name in a client certificate to a user name.
 // Kafka: SslPrincipalMapper.
 type principalMapper []mappingRule
 
-// mappingRule is DEFAULT, which has no pattern, or RULE:pattern/replacement/ with an optional L or U.
+// A mappingRule is one entry of ssl.principal.mapping.rules. It is either DEFAULT, which has no
+// pattern, or RULE:pattern/replacement/ with an optional L or U suffix.
 type mappingRule struct {
 	pattern    *javaregex.Pattern
 	replacer   *javaregex.Replacer

@@ -19,8 +19,9 @@ var kafkasPrincipalBuilders = []string{"",
 	"org.apache.kafka.common.security.auth.DefaultPrincipalBuilder",
 }
 
-// NamingWarnings say why the listener with this name and protocol may know a client under another name than a broker
-// does. The broker's ACLs would then apply to the wrong users. reported are the broker's settings.
+// NamingWarnings returns a warning for each reason why kstate's listener might assign a client a
+// different principal than a broker would, causing ACLs to apply to the wrong users. It compares
+// kstate's settings (own) with the broker's (reported) for the given listener name and protocol.
 func NamingWarnings(name string, p Protocol, own Settings, reported map[string]string) (warnings []string) {
 	ours, theirs := own.forListener(name), Settings{Values: reported}.forListener(name)
 	add := func(difference, advice string) {
@@ -70,7 +71,9 @@ func mappingRuleTexts(text string) (texts []string) {
 	return texts
 }
 
-// CertificateUser is the user as whom a node with some settings connects to another one's listener. It reads the key store.
+// CertificateUser returns the user name that one node's client certificate maps to on another
+// node's listener. from and to are the two nodes' settings. It reads the connecting node's key
+// store, which must contain exactly one key.
 func CertificateUser(from, to Settings, listener string) (string, error) {
 	certificates, _, err := keyStore(from.forListener(listener))
 	if err != nil {

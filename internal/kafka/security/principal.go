@@ -24,9 +24,9 @@ type (
 	}
 )
 
-// SubjectName is the distinguished name of a certificate's subject as Kafka's mapping
-// rules get it: the most specific part first, as in CN=ann,O=example.
-// Java: X500Principal.getName.
+// SubjectName returns the distinguished name of c's subject in the form that Kafka's mapping rules
+// match against. The most specific attribute comes first, as in CN=ann,O=example. Java:
+// X500Principal.getName.
 func SubjectName(c *x509.Certificate) string {
 	var name nameSequence
 	if rest, err := asn1.Unmarshal(c.RawSubject, &name); err != nil || len(rest) > 0 {
@@ -43,7 +43,8 @@ func SubjectName(c *x509.Certificate) string {
 	return strings.Join(parts, ",")
 }
 
-// String writes attributes as Java does: by name, or by number with the raw value.
+// String formats the attribute as Java does, as NAME=value for known types and otherwise as a
+// numeric OID with a hex-encoded value.
 func (p namePart) String() string {
 	var text string
 	if name := dnNames[p.Type.String()]; name != "" {

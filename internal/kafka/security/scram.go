@@ -17,7 +17,8 @@ import (
 	"strings"
 )
 
-// ScramCredential is what a server keeps of a SCRAM user's password. It is a secret.
+// A ScramCredential holds the salt and derived keys that a server stores in place of a SCRAM user's
+// password. It must be kept secret.
 type ScramCredential struct {
 	Salt, StoredKey, ServerKey []byte
 	Iterations                 int32
@@ -31,8 +32,8 @@ const (
 
 var hashes = map[Mechanism]func() hash.Hash{ScramSHA256: sha256.New, ScramSHA512: sha512.New}
 
-// NewScramCredential makes the credential of a password that was already salted and hashed.
-// RFC 5802 section 3.
+// NewScramCredential derives a credential from a password that is already salted and hashed. See
+// RFC 5802, section 3.
 func NewScramCredential(mechanism Mechanism, salt, saltedPassword []byte, iterations int32) ScramCredential {
 	h := hashes[mechanism]
 	stored := h()
@@ -40,7 +41,7 @@ func NewScramCredential(mechanism Mechanism, salt, saltedPassword []byte, iterat
 	return ScramCredential{Salt: salt, StoredKey: stored.Sum(nil), ServerKey: mac(h, saltedPassword, "Server Key"), Iterations: iterations}
 }
 
-// DeriveScram makes the credential of a password.
+// DeriveScram derives a SCRAM credential from a plaintext password.
 func DeriveScram(mechanism Mechanism, password string, salt []byte, iterations int32) (ScramCredential, error) {
 	h := hashes[mechanism]
 	if h == nil {
@@ -53,15 +54,15 @@ func DeriveScram(mechanism Mechanism, password string, salt []byte, iterations i
 	return NewScramCredential(mechanism, salt, salted, iterations), nil
 }
 
-// Encode writes a credential as in ZooKeeper.
+// Encode returns the credential in the format that Kafka stores in ZooKeeper.
 // Kafka: ScramCredentialUtils.credentialToString.
 func (c ScramCredential) Encode() string {
 	b64 := base64.StdEncoding.EncodeToString
 	return "salt=" + b64(c.Salt) + ",stored_key=" + b64(c.StoredKey) + ",server_key=" + b64(c.ServerKey) + ",iterations=" + strconv.Itoa(int(c.Iterations))
 }
 
-// DecodeScramCredential reads what Encode writes. Kafka:
-// ScramCredentialUtils.credentialFromString.
+// DecodeScramCredential parses the format produced by ScramCredential.Encode.
+// Kafka: ScramCredentialUtils.credentialFromString.
 func DecodeScramCredential(text string) (ScramCredential, error) {
 	bad := errors.New("not a SCRAM credential: want salt=,stored_key=,server_key=,iterations=")
 	fields := map[string]string{}
@@ -91,7 +92,7 @@ func DecodeScramCredential(text string) (ScramCredential, error) {
 	return c, nil
 }
 
-// String hides the credential.
+// String returns a placeholder, so that the credential is never printed.
 func (ScramCredential) String() string { return "[hidden]" }
 
 func mac(h func() hash.Hash, key []byte, text string) []byte {
@@ -100,8 +101,7 @@ func mac(h func() hash.Hash, key []byte, text string) []byte {
 	return m.Sum(nil)
 }
 
-// scramExchange is the server's side of one SCRAM authentication.
-// Kafka: ScramSaslServer.
+// A scramExchange is the server side of a single SCRAM authentication. Kafka: ScramSaslServer.
 type scramExchange struct {
 	mechanism  Mechanism
 	credential func(user string) (ScramCredential, bool, error)
@@ -228,8 +228,9 @@ func unescapeUser(s string) (string, error) {
 	return b.String(), nil
 }
 
-// plainExchange is the server's side of PLAIN: one message with authorization id, name and
-// password, separated by NUL. RFC 4616. Kafka: PlainSaslServer.
+// A plainExchange is the server side of a PLAIN authentication (RFC 4616). The client sends a
+// single message with the authorization ID, user name and password, separated by NUL bytes.
+// Kafka: PlainSaslServer.
 type plainExchange struct {
 	users map[string]string
 	user  string

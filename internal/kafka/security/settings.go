@@ -11,7 +11,7 @@ import (
 	"kstate/model"
 )
 
-// Settings are those of a broker or of a client. They contain secrets.
+// Settings holds a broker's or client's configuration properties, which may contain secrets.
 type Settings struct {
 	Values map[string]string
 	// Unresolved says why a value still has a ${provider:...} in it. That is an error only where the
@@ -23,10 +23,10 @@ type Settings struct {
 	prefix string // what the names in Values lack
 }
 
-// String is only the file.
+// String returns only the name of the settings file, because the values may be secret.
 func (s Settings) String() string { return s.Origin }
 
-// GoString is so too, for %#v.
+// GoString returns the same text as String, so that %#v doesn't print secrets.
 func (s Settings) GoString() string { return s.Origin }
 
 // get leaves out the spaces around a value, as Kafka does even for passwords. Kafka: ConfigDef.parseType.
@@ -101,7 +101,8 @@ func words(text string) []string {
 	return out
 }
 
-// Redacted is the value of a broker's or client's setting without secrets.
+// Redacted returns a broker or client setting's value in a form that is safe to display. It returns
+// "[hidden]" for a secret setting and Excerpt(value) otherwise.
 func Redacted(name, value string) string {
 	if model.IsSecretBrokerSetting(name) {
 		return "[hidden]"
@@ -111,8 +112,9 @@ func Redacted(name, value string) string {
 
 var inQuotes = regexp.MustCompile(`^(".*"|'.*')$`)
 
-// QuotesHint returns a sentence to append to the error about a setting whose value is in quotes. It returns ""
-// for any other value, and for a secret, because the hint would reveal part of it.
+// QuotesHint returns a hint to append to an error about a setting whose value is enclosed in
+// quotes. It returns "" if the value isn't quoted, and also if the setting is secret, because the
+// hint would reveal part of the value.
 func QuotesHint(name, value string) string {
 	if model.IsSecret(name) || !inQuotes.MatchString(strings.TrimSpace(value)) {
 		return ""
@@ -126,9 +128,9 @@ const maxExcerpt = 120
 // firstWord matches what a name, a number or a path consists of.
 var firstWord = regexp.MustCompile(`^[\pL\pN./_-]*`)
 
-// Excerpt is as much of a setting's value as an error may repeat. A value can hold other
-// settings, and so passwords: after a lost line end, or a stray backslash. Such a value is cut
-// after its first word.
+// Excerpt returns the part of a setting's value that is safe to quote in an error. A missing
+// newline or a stray backslash can merge other settings, including passwords, into a value. Values
+// that look merged or are very long are therefore truncated after the first word.
 func Excerpt(value string) string {
 	value = strings.TrimSpace(value)
 	if len(value) <= maxExcerpt && !strings.ContainsFunc(value, mayEndKey) && !model.IsSecret(value) {

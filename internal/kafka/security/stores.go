@@ -13,7 +13,7 @@ import (
 	"kstate/internal/util/userfile"
 )
 
-// store is the content of a store, and where that is from.
+// A store holds the contents of a key store or trust store, and the setting and file that they came from.
 type store struct {
 	data    []byte
 	setting string
@@ -104,7 +104,8 @@ func keyStore(s Settings) (own []tls.Certificate, identity string, err error) {
 	return own, DescribeCertificate(own[0], cmp.Or(from.path, s.where(from.setting))), nil
 }
 
-// DescribeCertificate says whose a certificate is, and where it is from.
+// DescribeCertificate returns a phrase for use in messages that gives the certificate's subject and
+// its origin, such as a file name.
 func DescribeCertificate(own tls.Certificate, origin string) string {
 	return fmt.Sprintf("the certificate %s in %s", SubjectName(own.Leaf), origin)
 }

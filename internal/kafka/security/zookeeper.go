@@ -44,7 +44,8 @@ func (s Settings) forZooKeeper() Settings {
 	return Settings{Values: below(all, prefix), Unresolved: below(s.Unresolved, prefix), Origin: s.Origin, prefix: prefix}
 }
 
-// WantZooKeeperTLS reads ZooKeeperTLSSwitch. given is false if that is not set.
+// WantZooKeeperTLS reports whether zookeeper.ssl.client.enable, or the equivalent system property,
+// enables TLS for ZooKeeper. given is false if neither is set.
 func (s Settings) WantZooKeeperTLS() (on, given bool, err error) {
 	const setting = "ssl.client.enable"
 	s = s.forZooKeeper()
@@ -59,8 +60,10 @@ func (s Settings) WantZooKeeperTLS() (on, given bool, err error) {
 	}
 }
 
-// ZooKeeperTLS reads zookeeper.ssl.*, and says whose the client certificate is. It does not read a store
-// that given has already. The caller says which names to expect.
+// ZooKeeperTLS builds a TLS client configuration from the zookeeper.ssl.* settings. It also returns
+// a description of the client certificate, if it loads one. Root CAs or certificates that are
+// already set in given are used instead of the corresponding store. The caller must specify the
+// expected server names, using ExpectNames or ExpectOwnName.
 func ZooKeeperTLS(s Settings, given *tls.Config) (config *tls.Config, identity string, err error) {
 	s = s.forZooKeeper()
 	for _, setting := range []string{"ssl.crl.enable", "ssl.ocsp.enable"} {
@@ -71,8 +74,9 @@ func ZooKeeperTLS(s Settings, given *tls.Config) (config *tls.Config, identity s
 	return clientTLS(s, given)
 }
 
-// ZooKeeperLogin is the login in the JAAS file, or nil if that has none for ZooKeeper.
-// ZooKeeper: ZooKeeperSaslClient, SecurityUtils.createSaslClient.
+// ZooKeeperLogin returns the ZooKeeper SASL login from the JAAS file. It returns nil if there is no
+// file or the file configures only Kafka logins. ZooKeeper: ZooKeeperSaslClient,
+// SecurityUtils.createSaslClient.
 func (j Java) ZooKeeperLogin() (zkwatch.SASL, error) {
 	named := j.properties["zookeeper.sasl.clientconfig"]
 	section := cmp.Or(named, "Client")
@@ -111,7 +115,7 @@ func (j Java) checkSections(wanted string, required bool) error {
 	return fmt.Errorf("the JAAS file %s has no login module in a section %s, which is for ZooKeeper. It has: %s", j.file, wanted, strings.Join(names, ", "))
 }
 
-// zooKeeperGSSAPI logs in to ZooKeeper with Kerberos.
+// A zooKeeperGSSAPI authenticates to ZooKeeper with Kerberos.
 type zooKeeperGSSAPI struct {
 	tickets *kerberos.Client
 	java    Java
