@@ -36,11 +36,13 @@ const (
 	errUnsupportedEndpointType            model.KafkaError = 115
 )
 
-// api is one kind of request that is served, in the versions min to max. Either local
-// answers it here. Or ask makes it a question for the controller, or refuses it at once,
-// and answer makes a response of the controller's answer; it returns false if that
-// belongs to another question. If local returns nil, the connection is closed without an
-// answer.
+// An api describes how the server handles one Kafka request type, in versions min through max.
+// Unless the request is relayed to a broker, it is handled in one of two ways:
+//
+//   - local builds the response directly. If it returns nil, the connection is closed without a response.
+//   - ask converts the request for the controller, or returns a response that rejects it
+//     immediately. Later, answer converts the controller's reply to a response, returning false if
+//     the reply is for a different kind of request.
 type api struct {
 	key, min, max int16
 	relay         bool // passed on to a broker

@@ -38,8 +38,8 @@ func alterUserScramCredentialsAPI() api {
 // scramMechanisms are the mechanisms by their number in the protocol.
 var scramMechanisms = map[int8]security.Mechanism{1: security.ScramSHA256, 2: security.ScramSHA512}
 
-// scramChange is what a request changes for one user: credentials as in ZooKeeper, "" to
-// delete one; or why nothing is changed.
+// A scramChange holds the SCRAM credential changes requested for one user, or the reason they were
+// rejected. Credentials are encoded as in ZooKeeper, and an empty string deletes one.
 type scramChange struct {
 	credentials map[security.Mechanism]string
 	refused     model.KafkaError

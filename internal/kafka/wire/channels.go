@@ -23,11 +23,11 @@ const (
 	DefaultRetryPause     = 100 * time.Millisecond
 )
 
-// Dialer connects to a broker's endpoint, with TLS and SASL if the endpoint's protocol
-// needs them.
+// A Dialer connects to a broker endpoint, using TLS and SASL if the endpoint's security protocol
+// requires them.
 type Dialer func(context.Context, model.Endpoint) (net.Conn, error)
 
-// DialPlain is the Dialer for PLAINTEXT endpoints; it refuses others.
+// DialPlain is a Dialer for PLAINTEXT endpoints. It returns an error for any other protocol.
 func DialPlain(ctx context.Context, e model.Endpoint) (net.Conn, error) {
 	if e.Protocol != "PLAINTEXT" {
 		return nil, fmt.Errorf("connect to %s: the protocol %s needs settings for TLS or SASL", e, e.Protocol)
@@ -36,7 +36,7 @@ func DialPlain(ctx context.Context, e model.Endpoint) (net.Conn, error) {
 	return d.DialContext(ctx, "tcp", net.JoinHostPort(e.Host, strconv.Itoa(int(e.Port))))
 }
 
-// Options of Channels. OnInput and Listener are required.
+// Options configures Channels. OnInput and Listener are required.
 type Options struct {
 	ControllerID   int32
 	Listener       string                      // the name of the listener for requests to brokers
@@ -50,8 +50,8 @@ type Options struct {
 	Now            func() int64                // ms since 1970; default by Clock
 }
 
-// Interceptor can change what is sent to and received from brokers, for fault injection.
-// It is called on the channel's goroutine, once for each attempt.
+// An Interceptor injects faults into the controller's exchanges with brokers. Its methods are
+// called on the goroutine that sends to the broker, and are called again for every retry.
 type Interceptor interface {
 	// Request is called before a request is sent.
 	Request(broker int32, r model.ControlRequest) Fault
@@ -59,11 +59,12 @@ type Interceptor interface {
 	Response(broker int32, r model.ControlRequest, answer *model.ControlResponse) Fault
 }
 
-// Fault says what to do; the zero value does nothing. First wait for Delay, then until
-// Hold is closed; later requests wait too. With Drop the connection is then lost, before
-// the broker gets the request or after it has answered, so that the request is sent
-// again. Else Answer, if there is one, replaces the broker's answer; if it comes from
-// Request, the broker is not even asked.
+// A Fault is a failure to inject into one request or response. The zero value does nothing.
+//
+// The channel first waits for Delay and then for Hold to be closed, which also blocks later
+// requests. If Drop is set, the connection is then lost and the request is resent. Otherwise a
+// non-nil Answer replaces the broker's response. A Drop or Answer returned by Interceptor.Request
+// takes effect before the broker receives the request.
 type Fault struct {
 	Delay  time.Duration
 	Hold   <-chan struct{}
@@ -77,10 +78,10 @@ var (
 	errDropped   = errors.New("dropped by an injected fault")
 )
 
-// Channels are the controller's connections to the brokers. Each broker has an unbounded
-// queue and one connection, and at most one request in flight. A request is repeated
-// until it is answered or the broker is removed. None is merged, skipped or overtaken.
-// Kafka: ControllerChannelManager, RequestSendThread.
+// Channels manages the controller's connections to the brokers. Each broker has an unbounded queue,
+// one connection and at most one request in flight. A request is retried until the broker responds
+// or is removed. Requests are never merged, skipped or reordered. Kafka: ControllerChannelManager,
+// RequestSendThread.
 type Channels struct {
 	opt Options
 
@@ -94,7 +95,7 @@ type Channels struct {
 	shared   weak.Pointer[sharedTopics] // of the newest UpdateMetadata
 }
 
-// NewChannels begins without brokers.
+// NewChannels returns a Channels with no brokers. Use Link to add them.
 func NewChannels(opt Options) *Channels {
 	if opt.Dialer == nil {
 		opt.Dialer = DialPlain
@@ -111,10 +112,9 @@ func NewChannels(opt Options) *Channels {
 	return &Channels{opt: opt, links: map[int32]*link{}, ahead: map[registration]*link{}}
 }
 
-// Link opens or drops the channel to a broker. It is an error if the broker has no
-// endpoint for the controller's listener. Dropping discards the queue, and waits only for
-// a running OnInput call of this channel. After that, no more answers of the channel
-// come.
+// Link opens the channel to b if up is true and closes it otherwise. Opening fails if b has no endpoint for
+// the controller's listener. Closing discards the queued requests and waits only for the channel's running
+// OnInput call, if any. No further responses from the channel are delivered after that.
 func (c *Channels) Link(b model.Broker, up bool) error {
 	if !up {
 		c.mu.Lock()
@@ -158,7 +158,7 @@ func (c *Channels) open(b model.Broker) (*link, error) {
 	return l, nil
 }
 
-// Send queues a request. It is an error if there is no channel to the broker.
+// Send queues a request for a broker. It returns an error if there is no channel to the broker.
 // Kafka: ControllerChannelManager.sendRequest.
 func (c *Channels) Send(broker int32, r model.ControlRequest) error {
 	c.mu.Lock()
@@ -175,8 +175,9 @@ func (c *Channels) Send(broker int32, r model.ControlRequest) error {
 	return nil
 }
 
-// AfterDelivery calls f once: when the broker has answered the requests that are queued for it now, or else after
-// the limit. It does not wait, and neither may f.
+// AfterDelivery arranges for f to be called once, when the broker has responded to all its
+// currently queued requests or when limit has elapsed, whichever comes first. AfterDelivery doesn't
+// block, and f must not block either.
 func (c *Channels) AfterDelivery(broker int32, limit time.Duration, f func()) {
 	c.mu.Lock()
 	l := c.links[broker]
@@ -205,7 +206,7 @@ func (c *Channels) sharedTopics(r *model.UpdateMetadataRequest) *sharedTopics {
 	return s
 }
 
-// Snapshot is the state of all channels by broker id.
+// Snapshot returns the current state of each channel, sorted by broker ID.
 func (c *Channels) Snapshot() []model.Channel {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -216,7 +217,7 @@ func (c *Channels) Snapshot() []model.Channel {
 	return out
 }
 
-// Close drops all channels and waits until their goroutines have ended.
+// Close closes all channels and waits for their goroutines to exit.
 func (c *Channels) Close() {
 	c.mu.Lock()
 	c.closed = true

@@ -2,9 +2,9 @@ package wire
 
 import "kstate/model"
 
-// SendAhead queues a request for a registration that the controller may not have linked yet. Link takes over that
-// queue, so this request never overtakes a later one of the controller. The answer is discarded, and no fault is
-// injected.
+// SendAhead queues a request for a registered broker, even if the controller hasn't called Link for
+// it yet. Link later takes over the same queue, so the request stays in order with the controller's
+// own requests. The response is discarded, and no faults are injected.
 func (c *Channels) SendAhead(b model.Broker, r model.ControlRequest) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -20,7 +20,7 @@ func (c *Channels) SendAhead(b model.Broker, r model.ControlRequest) error {
 	return nil
 }
 
-// DropAhead drops the channel that SendAhead has opened, unless Link has taken it over.
+// DropAhead closes the channel that SendAhead opened to b, unless Link has since taken it over.
 func (c *Channels) DropAhead(b model.Broker) {
 	c.mu.Lock()
 	l := c.ahead[registrationOf(b)]
@@ -31,7 +31,7 @@ func (c *Channels) DropAhead(b model.Broker) {
 	}
 }
 
-// registration identifies one ZooKeeper session of a broker.
+// A registration identifies one incarnation of a broker by its ID and broker epoch.
 type registration struct {
 	id    int32
 	epoch int64

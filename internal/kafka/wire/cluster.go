@@ -6,7 +6,7 @@ import (
 	"kstate/model"
 )
 
-// Cluster is the data for the answers to Metadata and DescribeCluster.
+// A Cluster holds the data that the server needs to respond to Metadata and DescribeCluster requests.
 type Cluster struct {
 	View         *model.View // frozen; nil unless this process is the controller, and has loaded the cluster
 	ControllerID int32       // -1 if not known
@@ -20,7 +20,7 @@ type Cluster struct {
 // answer, and never finds the cluster again if that has only this process.
 func (c *Cluster) hasBrokers() bool { return c.View != nil && len(c.View.Brokers()) > 0 }
 
-// node is a broker as a client sees it.
+// A node is a broker's ID, address and rack as advertised to clients.
 type node struct {
 	id   int32
 	host string

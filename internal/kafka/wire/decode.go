@@ -10,10 +10,10 @@ import (
 	"kstate/model"
 )
 
-// DecodeResponse reads a broker's answer to a control request, without the length prefix.
-// Partitions come back sorted. From LeaderAndIsr version 5 on the answer has only topic
-// ids; the names come from the request, and unknown ids are skipped. Kafka:
-// LeaderAndIsrResponse.partitionErrors.
+// DecodeResponse decodes a broker's response to the control request r. The frame must not include
+// the length prefix. Partitions in the result are sorted. Since LeaderAndIsr version 5, responses
+// identify topics only by ID, so names are taken from r and unknown IDs are skipped.
+// Kafka: LeaderAndIsrResponse.partitionErrors.
 func DecodeResponse(r model.ControlRequest, correlationID int32, frame []byte) (model.ControlResponse, error) {
 	body, err := responseBody(r, correlationID, frame)
 	if err != nil {

@@ -1,22 +1,22 @@
-// Package wire speaks Kafka's protocol for the controller. It has two halves:
+// Package wire implements the controller's side of the Kafka protocol. It has two halves:
 //
-//   - Channels send the controller's requests (LeaderAndIsr, UpdateMetadata, StopReplica)
-//     to the brokers, in order and without loss. The answers come back as inputs.
-//   - A Server accepts requests from brokers and clients. What is for the controller
-//     becomes an input, and the controller's reply is sent back. What any broker can
-//     answer is answered from a frozen view of the cluster, or passed on to a broker
-//     (Relay). Without a view, such a request closes the connection.
+//   - Channels sends the controller's requests (LeaderAndIsr, UpdateMetadata and StopReplica) to the brokers,
+//     in order and without loss. The responses are delivered to the controller as inputs.
+//   - A Server accepts requests from brokers and clients. It delivers requests for the controller
+//     as inputs and sends back the controller's replies. A request that any broker could handle is
+//     served from a frozen view of the cluster or forwarded to a broker (see Relay). If no view is
+//     available, the server closes the connection instead.
 //
-// It decides nothing. The simulated brokers (internal/lab/broker) don't import it, so
-// that both do not make the same mistakes.
+// The package contains no controller logic. The simulated brokers in internal/lab/broker
+// deliberately don't import it, so that the two sides can't share a protocol bug.
 //
-// Duties of the caller:
-//   - OnInput must return soon. It must not wait for the goroutine that calls
-//     Channels.Link, Channels.Close or Server.Close: these wait for a running OnInput
-//     call.
-//   - Do not change requests, steps and views after they were handed in.
-//   - Pass on each Reply once. A reply is dropped if its client has gone.
+// Callers must follow these rules:
+//   - OnInput must return promptly. It must not wait for a goroutine that calls Channels.Link, Channels.Close
+//     or Server.Close, because those methods wait for a running OnInput call to finish.
+//   - Requests, steps and views must not be modified after they are passed to this package.
+//   - Each model.Reply must be passed to Server.Reply once. It is dropped if the client has
+//     disconnected.
 //
-// Not obvious: kmsg writes two fields in the header of StopReplica version 4 in the wrong
-// order, so this package writes them itself. So does internal/lab/broker, on its own.
+// The kmsg library writes two of the leading fields of StopReplica version 4 in the wrong order, so
+// this package encodes them itself. Package internal/lab/broker has its own workaround.
 package wire

@@ -19,8 +19,8 @@ const (
 	updateMetadataKey int16 = 6
 )
 
-// controlAPI says which versions of a control request exist, and from which on they are
-// flexible.
+// A controlAPI holds a control request's API key, its highest version and the first version that
+// uses flexible encoding.
 type controlAPI struct {
 	key, max, flexible int16
 }
@@ -31,8 +31,8 @@ var controlAPIs = map[model.RequestKind]controlAPI{
 	model.StopReplicaKind:    {key: stopReplicaKey, max: 4, flexible: 2},
 }
 
-// payload is a control request after its header, in parts that are written one after the
-// other. The middle part may be shared with the requests to other brokers.
+// A payload is the encoded body of a control request, split into parts that are written in order.
+// The middle part may be shared with requests to other brokers.
 type payload struct {
 	head, shared, tail []byte
 }
@@ -64,21 +64,22 @@ func headerOf(r model.ControlRequest) (model.RequestHeader, error) {
 	return model.RequestHeader{}, fmt.Errorf("%T is not a control request", r)
 }
 
-// EncodeRequest returns the whole frame of a control request, as Kafka's own controller
-// sends it: the client id is the controller's id, Type is 0 (unknown) and
-// isKRaftController is false. It is an error if the version cannot express the request,
-// for example an endpoint with a listener name of its own in UpdateMetadata before
-// version 3. Kafka: AbstractControllerBrokerRequestBatch.
+// EncodeRequest returns the complete frame for a control request, encoded as Kafka's own controller
+// would send it. The client ID is the controller's ID, Type is 0 (unknown) and isKRaftController is
+// false. It returns an error if the request can't be represented in its version, such as an
+// UpdateMetadata before version 3 that has an endpoint with a custom listener name.
+// Kafka: AbstractControllerBrokerRequestBatch.
 func EncodeRequest(r model.ControlRequest, correlationID int32) ([]byte, error) {
 	parts, err := new(Encoder).Encode(r, correlationID)
 	return slices.Concat(parts...), err
 }
 
-// Encoder encodes requests for many brokers. The zero value is ready.
+// An Encoder encodes control requests for multiple brokers, reusing the data that they have in
+// common. The zero value is ready to use.
 type Encoder struct{ shared map[topicsKey]*sharedTopics }
 
-// Encode is EncodeRequest in parts, which must not be changed: the UpdateMetadata requests of one batch share
-// the largest.
+// Encode is like EncodeRequest but returns the frame as separate buffers. The caller must not modify them,
+// because UpdateMetadata requests from the same batch share the buffer that lists the partitions.
 func (e *Encoder) Encode(r model.ControlRequest, correlationID int32) (net.Buffers, error) {
 	var shared *sharedTopics
 	if um, ok := r.(*model.UpdateMetadataRequest); ok {

@@ -23,8 +23,8 @@ func (w *writer) updateMetadataHead(r *model.UpdateMetadataRequest) {
 	}
 }
 
-// topicsKey identifies the partition entries of an UpdateMetadata by their place in
-// memory: the requests of one batch share them.
+// A topicsKey identifies an UpdateMetadata request's partition entries by their memory address.
+// Requests from the same batch share one slice of entries, so they have the same key.
 type topicsKey struct {
 	first   *model.UpdateMetadataEntry
 	n       int
@@ -35,8 +35,8 @@ func keyOf(r *model.UpdateMetadataRequest) topicsKey {
 	return topicsKey{first: unsafe.SliceData(r.Entries), n: len(r.Entries), version: r.Version}
 }
 
-// sharedTopics is the encoded list of partitions, shared by the UpdateMetadata requests
-// of a batch. The first one that needs it encodes it. It lives as long as one of them.
+// A sharedTopics caches the encoded partition list for all the UpdateMetadata requests in a batch.
+// The list is encoded on first use and kept for as long as any of the requests refers to it.
 type sharedTopics struct {
 	key  topicsKey
 	once sync.Once

@@ -14,7 +14,7 @@ import (
 	"kstate/model"
 )
 
-// queued is a request that waits for its turn.
+// A queued value is a control request waiting in a broker's send queue.
 type queued struct {
 	request model.ControlRequest
 	shared  *sharedTopics
@@ -23,8 +23,8 @@ type queued struct {
 	ahead   bool     // it is not the controller's; see SendAhead
 }
 
-// link is the channel to one broker. Its goroutine is run, and only that uses the
-// connection.
+// A link is the controller's channel to one broker. Only the goroutine that executes its run method
+// uses the connection.
 type link struct {
 	opt         Options
 	broker      int32
@@ -308,8 +308,8 @@ func (l *link) disconnect() {
 	}
 }
 
-// brokerConn is a connection with a goroutine that reads answers, so that its end is
-// noticed at any time.
+// A brokerConn is a broker connection with a dedicated goroutine that reads responses, so that a
+// disconnect is detected even while the connection is idle.
 type brokerConn struct {
 	net.Conn
 	stop    func() bool // ends the closing with the link

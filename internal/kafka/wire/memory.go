@@ -10,11 +10,10 @@ import (
 	"kstate/internal/kafka/security"
 )
 
-// memory is what large requests of all connections may need together, from their receipt
-// to their answer. A request that begins while there is some left is always read to its end,
-// so that one larger than the limit gets through, too. Small requests, up to frameGrowth,
-// never wait.
-// Kafka: SimpleMemoryPool, queued.max.request.bytes.
+// A memory limits the total size of the large requests that have been received on any connection
+// but not yet responded to. A request is admitted and read in full whenever any capacity remains,
+// so even one that exceeds the limit can get through. Small requests, up to frameGrowth bytes,
+// never wait. Kafka: SimpleMemoryPool, queued.max.request.bytes.
 type memory struct {
 	limit int64 // bytes; without a limit 0 or less
 
@@ -24,7 +23,7 @@ type memory struct {
 	freed     chan struct{} // closed when somebody gives back a share
 }
 
-// share is the memory of one large request.
+// A share is the memory reserved for one large request.
 type share struct {
 	of      *memory
 	size    int64

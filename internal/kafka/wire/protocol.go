@@ -14,7 +14,7 @@ import (
 	"kstate/model"
 )
 
-// AskVersions asks a broker which versions of each request it supports, by api key.
+// AskVersions queries a broker for the version range that it supports for each API key.
 func AskVersions(ctx context.Context, dial Dialer, e model.Endpoint) (map[int16]model.VersionRange, error) {
 	c, err := dial(ctx, e)
 	if err != nil {
@@ -54,7 +54,7 @@ func AskVersions(ctx context.Context, dial Dialer, e model.Endpoint) (map[int16]
 	return out, nil
 }
 
-// AskUntilAnswered repeats AskVersions until the broker answers. The error is that of ctx.
+// AskUntilAnswered retries AskVersions until it succeeds. If ctx is done first, it returns ctx.Err().
 func AskUntilAnswered(ctx context.Context, dial Dialer, e model.Endpoint) (map[int16]model.VersionRange, error) {
 	for {
 		one, done := context.WithTimeout(ctx, DefaultRequestTimeout)
@@ -71,7 +71,8 @@ func AskUntilAnswered(ctx context.Context, dial Dialer, e model.Endpoint) (map[i
 	}
 }
 
-// AllTake is what all of these brokers support.
+// AllTake returns the API version ranges that all the given brokers support, omitting APIs for
+// which they have no version in common.
 func AllTake(of []map[int16]model.VersionRange) map[int16]model.VersionRange {
 	out := map[int16]model.VersionRange{}
 	for i, versions := range of {
@@ -114,8 +115,8 @@ var milestones = []struct {
 	{leaderAndIsrKey, 1, model.IBP_1_0_IV0},
 }
 
-// Protocol is the newest inter-broker protocol that brokers with these versions support,
-// as far as a controller needs to know.
+// Protocol infers the newest inter-broker protocol that a broker supports from its API versions.
+// The result is only as precise as the controller needs.
 func Protocol(versions map[int16]model.VersionRange) model.InterBrokerProtocol {
 	for _, m := range milestones {
 		if r, ok := versions[m.key]; ok && r.Max >= m.version {
@@ -132,9 +133,9 @@ const (
 	probeTimeout = 15 * time.Second
 )
 
-// AskProtocol asks brokers for their versions and returns the newest protocol that fits
-// all. After probeTimeout it stops waiting if at least one has answered. The error is
-// that of ctx.
+// AskProtocol queries the brokers at endpoints concurrently and returns the newest inter-broker
+// protocol that they all support. After probeTimeout, it ignores unresponsive brokers, provided
+// that at least one has responded. It returns an error only if ctx is done first.
 func AskProtocol(ctx context.Context, dial Dialer, endpoints []model.Endpoint) (model.InterBrokerProtocol, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -167,7 +168,7 @@ func AskProtocol(ctx context.Context, dial Dialer, endpoints []model.Endpoint) (
 	return lowest, nil
 }
 
-// Missing lists the listener names that brokers have and self does not have, in order.
+// Missing returns the sorted names of the listeners that at least one of the brokers has but self doesn't.
 func Missing(brokers []model.Broker, self model.Broker) []string {
 	var out []string
 	for _, b := range brokers {

@@ -16,8 +16,8 @@ import (
 	"kstate/model"
 )
 
-// Relay passes on to a registered broker what any broker can answer and the controller
-// does not. Its functions are called on connections' goroutines.
+// A Relay configures how a Server forwards requests that the controller doesn't handle to a
+// registered broker. Its functions are called from each connection's goroutines.
 type Relay struct {
 	// Versions are those that every registered broker supports, by api key.
 	Versions func() map[int16]model.VersionRange
@@ -70,7 +70,7 @@ func (s *Server) find(key int16) (api, bool) {
 	return a, ok
 }
 
-// handOn is one request on its way to a broker.
+// A handOn is a client request that is being forwarded to a broker.
 type handOn struct {
 	call  *call
 	frame []byte
@@ -78,11 +78,11 @@ type handOn struct {
 	merge answerEdit // adds what this process has refused; may be nil
 }
 
-// answerEdit changes a broker's answer for the client.
+// An answerEdit modifies a broker's response before it is relayed to the client.
 type answerEdit = func(kmsg.Response)
 
-// upstream is a client connection's own connection to a broker. It uses the client's
-// correlation ids, and answers come in the order of the requests.
+// An upstream is a dedicated broker connection for forwarding one client connection's requests. It
+// reuses the client's correlation IDs, and responses arrive in request order.
 type upstream struct {
 	sc     *serverConn
 	todo   chan handOn // has room for all that may be unanswered

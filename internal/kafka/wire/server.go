@@ -24,7 +24,7 @@ const (
 	closeTimeout         = 5 * time.Second
 )
 
-// ServerOptions of a Server. OnInput and Cluster are required.
+// ServerOptions configures a Server. OnInput and Cluster are required.
 type ServerOptions struct {
 	OnInput  func(model.Input) // gets each *model.Asked, and a *model.ClientLeft if nobody waits for its Reply any more
 	Cluster  func() Cluster    // the newest data; called on connections' goroutines
@@ -57,11 +57,10 @@ type ServerOptions struct {
 	Leave     time.Duration // how long Close waits for answers that are being worked out; default 5 s
 }
 
-// Server accepts the requests of brokers and clients. What is for the controller goes to
-// OnInput with a number, and Reply answers it. The requests of one connection are
-// answered in order. A question is kept as long as its client is connected. If a frame is
-// not of Kafka's protocol, only its own connection is closed. Kafka: SocketServer,
-// KafkaApis.
+// A Server accepts Kafka requests from brokers and clients. It assigns an ID to each request for
+// the controller and passes it to OnInput. The request then stays pending until Reply is called or
+// the client disconnects. Responses on each connection are sent in request order. A malformed frame
+// closes only the connection that sent it. Kafka: SocketServer, KafkaApis.
 type Server struct {
 	opt  ServerOptions
 	apis map[int16]api
@@ -80,14 +79,14 @@ type Server struct {
 	done      sync.WaitGroup
 }
 
-// question is one Asked that has not been replied to.
+// A question is a client request that is waiting for the controller's reply.
 type question struct {
 	call  *call
 	api   api
 	ready chan<- reply
 }
 
-// NewServer makes a server without listeners.
+// NewServer returns a server with no listeners. Use Open to add them.
 func NewServer(opt ServerOptions) *Server {
 	if opt.MaxFrame <= 0 {
 		opt.MaxFrame = MaxFrameSize
@@ -120,9 +119,9 @@ func NewServer(opt ServerOptions) *Server {
 	return s
 }
 
-// Open opens a listener and returns its address; port 0 takes a free one. Clients can
-// connect at once, but are served only after Start. The listener name decides which
-// endpoints of the brokers a client gets. how is nil for plaintext.
+// Open listens on address and returns the actual address, choosing a free port if the port is 0.
+// Clients can connect immediately but aren't served until Start is called. The listener name
+// selects which broker endpoints are advertised to them. If how is nil, connections use plaintext.
 func (s *Server) Open(address, listener string, how *security.Listener) (net.Addr, error) {
 	ln, err := net.Listen("tcp", address)
 	if err != nil {
@@ -139,7 +138,7 @@ func (s *Server) Open(address, listener string, how *security.Listener) (net.Add
 	return ln.Addr(), nil
 }
 
-// Start begins to serve all open listeners, and returns at once.
+// Start begins serving all open listeners in the background.
 func (s *Server) Start() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -242,9 +241,10 @@ func (s *Server) ask(c *call, a api, ask model.Request, ready chan<- reply) {
 	s.opt.OnInput(&model.Asked{ID: id, From: c.from(), Request: ask})
 }
 
-// Reply answers a question, without waiting for the network. It does nothing if the
-// client has gone or the question was already answered. A change of topics is answered
-// when the view shows it.
+// Reply sends the controller's reply to a pending request without blocking on the network. It does
+// nothing if the client has disconnected or the request already has a reply. The response to a
+// topic change is delayed until the cluster view reflects the change, for at most
+// ServerOptions.Timeout.
 func (s *Server) Reply(r *model.Reply) {
 	s.mu.Lock()
 	q := s.pending[r.RequestID]
@@ -264,8 +264,8 @@ func (s *Server) Reply(r *model.Reply) {
 	s.opt.Channels.AfterDelivery(shutdown.BrokerID, stopReplicaTimeout, answer)
 }
 
-// Close stops listening, closes all connections and waits until their goroutines have
-// ended. One that still works out a long answer is left behind after Leave.
+// Close closes all listeners and connections and waits for their goroutines to exit. It stops
+// waiting after ServerOptions.Leave, even if a goroutine is still building a slow response.
 func (s *Server) Close() {
 	s.mu.Lock()
 	if !s.closed {

@@ -24,8 +24,8 @@ import (
 // correlation id.
 const minRequestFrame = 8
 
-// serverConn is one connection of a broker or client. One goroutine reads and handles
-// requests, another writes the answers in the order of the requests.
+// A serverConn is a connection accepted from a broker or client. One goroutine reads and handles
+// requests, and another writes the responses in request order.
 type serverConn struct {
 	server   *Server
 	c        net.Conn
@@ -39,15 +39,15 @@ type serverConn struct {
 	identity identity // only for the reading goroutine
 }
 
-// slot is the place of one request's answer, with the memory that the request needs until
-// then; nil if it is small.
+// A slot reserves a request's place in the order of responses. It also holds the memory reserved
+// for the request, which is nil for a small request.
 type slot struct {
 	reply  chan reply
 	memory *share
 }
 
-// reply is an answer in a slot: a response, an answer of the controller that has to
-// become one, or a broker's answer as it came.
+// A reply is the outcome of a client request. It holds a finished response, a controller reply that
+// still has to be converted to a response, or the raw bytes of a broker's response.
 type reply struct {
 	raw      []byte
 	call     *call
@@ -57,7 +57,7 @@ type reply struct {
 	last     bool // the connection is closed after it
 }
 
-// call is one request with what its handler needs.
+// A call is a client request together with the context that its handler needs.
 type call struct {
 	conn          *serverConn
 	request       kmsg.Request

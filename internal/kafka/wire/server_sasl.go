@@ -27,9 +27,8 @@ const (
 // Anonymous is a client that has not authenticated. Kafka: KafkaPrincipal.ANONYMOUS.
 const Anonymous = "ANONYMOUS"
 
-// identity is the client of a connection, and the state of its authentication. It is only
-// for the reading goroutine.
-// Kafka: SaslServerAuthenticator, DefaultKafkaPrincipalBuilder.
+// An identity holds a connection's user and authentication state. Only the connection's reading
+// goroutine may access it. Kafka: SaslServerAuthenticator, DefaultKafkaPrincipalBuilder.
 type identity struct {
 	how  *security.Listener // nil for a plaintext listener
 	user string

@@ -6,7 +6,8 @@ import (
 	"kstate/model"
 )
 
-// heldReply is a reply that waits for the view to change.
+// A heldReply is a controller reply that is delayed until the cluster view reflects the change that
+// it reports.
 type heldReply struct {
 	question *question
 	answer   model.Response
@@ -88,7 +89,8 @@ func (s *Server) release(id uint64) {
 	}
 }
 
-// Viewed must be called when Cluster has a new view.
+// Viewed sends any delayed replies whose changes are visible in the current cluster view. It must
+// be called whenever ServerOptions.Cluster starts returning a new view.
 func (s *Server) Viewed() {
 	s.mu.Lock()
 	if len(s.held) == 0 {

@@ -8,9 +8,9 @@ import (
 	"kstate/model"
 )
 
-// writer appends Kafka's data types to a buffer. In flexible versions strings and arrays
-// have a varint length of one more than their size, and each structure ends with tagged
-// fields, of which a controller writes none.
+// A writer appends Kafka protocol types to a buffer. In flexible versions, strings and arrays are
+// prefixed with their length plus one as a varint. Each struct then also ends with a list of tagged
+// fields, which is always empty in the controller's requests.
 type writer struct {
 	b        []byte
 	flexible bool
