@@ -9,7 +9,7 @@ import (
 	"kstate/internal/util/userfile"
 )
 
-// AnomalyKind is what is wrong with a part of the data.
+// An AnomalyKind classifies a problem found in a ZooKeeper data directory.
 type AnomalyKind string
 
 const (
@@ -37,7 +37,7 @@ const (
 // LogsApart is what to do if there are no logs.
 const LogsApart = "If the server keeps its logs elsewhere (dataLogDir), name that directory, too"
 
-// Anomaly is a place in the data where something is damaged, missing or uncertain.
+// An Anomaly describes damaged, missing or uncertain data in a ZooKeeper data directory.
 type Anomaly struct {
 	Kind     AnomalyKind
 	File     string // "" if it isn't about one file
@@ -49,8 +49,8 @@ type Anomaly struct {
 	cause error // may be nil
 }
 
-// AboutTree tells whether the tree itself is doubtful. It is not if only a snapshot can't be
-// read, and an older one has led to the same tree.
+// AboutTree reports whether the anomaly casts doubt on the reconstructed tree. A damaged or
+// unreadable snapshot doesn't, because the same tree was rebuilt from older data.
 func (d Anomaly) AboutTree() bool {
 	return d.Kind != Unreadable && (d.Kind != Damaged || d.From != 0)
 }

@@ -11,7 +11,8 @@ import (
 	"kstate/internal/util/limit"
 )
 
-// gapError means that a tree is not known because transactions before it are missing.
+// A gapError indicates that the tree at a zxid can't be reconstructed because earlier transactions
+// are missing.
 type gapError struct {
 	at    int64
 	gap   *Anomaly
@@ -27,9 +28,10 @@ func (e *gapError) Error() string {
 	return text
 }
 
-// AtEnd returns the last tree that is known, and what makes it doubtful. If files are missing or
-// damaged, ZooKeeper itself would know no more. But if one can't be opened, there is an error:
-// an older tree, perhaps an empty one, would be taken for the cluster.
+// AtEnd returns the latest tree that can be reconstructed and any anomalies that affect it. Missing
+// or damaged files aren't errors, since ZooKeeper itself couldn't recover any more. A required file
+// that can't be opened is an error, because an older and possibly empty tree would be mistaken for
+// the cluster's current state.
 func (d *Dir) AtEnd() (*State, []Anomaly, error) {
 	if d.locked != nil {
 		return nil, nil, d.notOpened()
@@ -53,8 +55,8 @@ func (d *Dir) notOpened() error {
 	return fmt.Errorf("%s, so what happened after %s is not known", d.locked, d.Last)
 }
 
-// At returns the tree right after a transaction, and what makes it doubtful. An error means
-// that the data does not have that tree.
+// At returns the tree immediately after transaction zxid and any anomalies that affect it. It
+// returns an error if that tree can't be reconstructed from the files.
 func (d *Dir) At(zxid int64) (*State, []Anomaly, error) {
 	if zxid > d.end {
 		return nil, nil, fmt.Errorf("%s ends at 0x%x", d.path, d.end)
@@ -103,8 +105,9 @@ func (d *Dir) At(zxid int64) (*State, []Anomaly, error) {
 	return nil, nil, fmt.Errorf("%s has no snapshot from before 0x%x", d.path, zxid)
 }
 
-// Complete tells whether the logs begin with the first transaction of all. Before
-// ZooKeeper 3.5.3, there is no snapshot of the empty tree.
+// Complete reports whether the logs start with the ensemble's very first transaction. If so, the
+// tree can be rebuilt without a snapshot, which matters because ZooKeeper didn't snapshot the empty
+// tree before 3.5.3.
 func (d *Dir) Complete() bool {
 	return d.First.Zxid == 1 || d.First.Zxid == 1<<32|1
 }
@@ -200,8 +203,8 @@ func (d *Dir) undecidedAt(zxid int64) *Anomaly {
 	return nil
 }
 
-// Around finds the last transaction that is not later than a time, and the next one. Either
-// is zero if there is none.
+// Around returns the last transaction at or before the given time and the first one after it.
+// Either result is the zero Moment if there is no such transaction.
 func (d *Dir) Around(at time.Time) (before, after Moment, err error) {
 	first := 0
 	for i := len(d.logs) - 1; i > 0 && first == 0; i-- {
@@ -227,8 +230,8 @@ func (d *Dir) Around(at time.Time) (before, after Moment, err error) {
 	return before, after, err
 }
 
-// Find returns the transaction after which the tree was that of a time. An error means that
-// the data does not have that tree.
+// Find returns the transaction that produced the tree as it was at the given time. It returns an
+// error if the files don't cover that time.
 func (d *Dir) Find(at time.Time) (Moment, error) {
 	before, after, err := d.Around(at)
 	switch {
@@ -250,7 +253,7 @@ func (d *Dir) Find(at time.Time) (Moment, error) {
 	return before, nil
 }
 
-// String is the zxid with the local time.
+// String formats the zxid in hexadecimal, followed by the local time if it is known.
 func (m Moment) String() string {
 	if m.Time == 0 {
 		return fmt.Sprintf("0x%x", m.Zxid)

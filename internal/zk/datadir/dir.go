@@ -11,20 +11,20 @@ import (
 	"kstate/internal/util/userfile"
 )
 
-// file is a snapshot or a log.
+// A file is a ZooKeeper snapshot or transaction log.
 type file struct {
 	path   string // for messages
 	zxid   int64  // in its name
 	source userfile.Source
 }
 
-// Moment is a transaction and its time.
+// A Moment is a transaction's zxid and timestamp.
 type Moment struct {
 	Zxid int64
 	Time int64 // ms since 1970; 0 if not known
 }
 
-// Dir is a data directory.
+// A Dir gives access to one ZooKeeper server's snapshots and transaction logs.
 type Dir struct {
 	First, Last Moment // of the transactions in the logs; Last is what ZooKeeper would start with
 	Ends        int64  // time of the last transaction in the logs, in ms since 1970; 0 if there is none
@@ -37,9 +37,10 @@ type Dir struct {
 	locked          *Anomaly // the last log can't be opened; nil if it can
 }
 
-// Open finds the snapshots and logs of one server: in its data directory, in a folder above that, or
-// in an archive. If the server keeps them apart, name both. Old logs are not read yet: ZooKeeper may
-// have kept them for years.
+// Open locates one ZooKeeper server's snapshots and transaction logs. Each source may be a data
+// directory, a directory above it or an archive. If the server stores snapshots and logs
+// separately, pass both locations. Open avoids scanning old logs, since ZooKeeper may have kept
+// years of them.
 func Open(sources ...userfile.Source) (*Dir, error) {
 	d := &Dir{}
 	var names []string

@@ -1,17 +1,17 @@
-// Package datadir reads ZooKeeper's own data directory: its snapshots and transaction logs,
-// as ZooKeeper 3.4 to 3.9 writes them. No server is needed, and no file is changed.
+// Package datadir reads the snapshots and transaction logs in a ZooKeeper data directory, as
+// written by ZooKeeper 3.4 to 3.9. It needs no running server and never modifies the files.
 //
-// A Dir gives every transaction that can be read (Replay) and the tree at any of them (At).
-// What is damaged or missing is a Doubt, and the rest is still read. Three things about the
-// files are surprising:
-//   - A snapshot is written while the tree changes, so it may hold changes that came after
-//     the transaction in its name.
-//   - ZooKeeper takes a log as ended where a record is torn, and then goes on with the next
-//     file. What is behind that place is still there.
-//   - A server writes a transaction before the ensemble has agreed on it. After a change of
-//     leader, its log may hold some that never took effect.
+// Open returns a Dir. Dir.Replay visits every readable transaction, and Dir.At reconstructs the
+// tree as of any one of them. Damaged or missing data is reported as an Anomaly, and the rest is
+// still read. The files have three surprising properties:
+//   - A snapshot is written while the tree is changing, so it may contain changes made after the
+//     zxid in its file name.
+//   - ZooKeeper treats a torn record as the end of a log and continues with the next file, but the
+//     records after the torn one are still on disk.
+//   - A server logs a transaction before the ensemble commits it. After a leader change, its log
+//     may contain transactions that never took effect.
 //
-// Memory is bounded by the size of the tree, not by that of the logs.
+// Memory use depends on the size of the tree rather than the size of the logs.
 //
-// Duties of the caller: show the Doubts, and don't change a State that Replay passes.
+// Callers must show anomalies to the user and must not modify a State passed to them by Replay.
 package datadir

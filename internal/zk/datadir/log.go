@@ -21,8 +21,7 @@ const (
 	windowBack  = 1 << 13 // kept before the offset, because resync looks back a little
 )
 
-// logReader reads the records of one log. It goes on behind damage, where ZooKeeper itself
-// would stop.
+// A logReader reads the records in one transaction log. Unlike ZooKeeper, it continues past damaged records.
 type logReader struct {
 	name  string
 	in    io.ReaderAt

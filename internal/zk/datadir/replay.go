@@ -2,7 +2,7 @@ package datadir
 
 import "math"
 
-// Step is what Replay passes: a transaction, or a doubt.
+// A Step is one item visited by Replay, either a transaction or an anomaly.
 type Step struct {
 	Txn   *Txn
 	Doubt *Anomaly
@@ -13,7 +13,7 @@ type Step struct {
 	Whole  bool
 }
 
-// replay is the state of one Replay.
+// A replay holds the state of a single call to Dir.Replay.
 type replay struct {
 	dir      *Dir
 	from, to int64
@@ -24,9 +24,9 @@ type replay struct {
 	visit    func(Step) error
 }
 
-// Replay calls visit for each transaction from one zxid to another, and for each doubt
-// before the transactions that follow it. Before that, it calls meet for each transaction,
-// so that the caller knows who will appear; meet may be nil.
+// Replay calls visit for each transaction with a zxid in the range [from, to]. It also calls visit
+// for each anomaly, before the transactions that follow it. If meet is non-nil, Replay calls it for
+// the transactions in a preliminary pass, so that the caller can learn which sessions will appear.
 func (d *Dir) Replay(from, to int64, meet func(*Txn), visit func(Step) error) error {
 	r := &replay{dir: d, from: from, to: to, visit: visit, state: newState()}
 	if err := r.look(meet); err != nil {

@@ -16,9 +16,9 @@ import (
 // digestVersion is the only version of ZooKeeper's digest that there has been.
 const digestVersion = 2
 
-// State is the tree right after a transaction. Nodes are as ZooKeeper stores them: Created
-// is the stored cversion, and Owner may also mark a container or a znode with a lifetime;
-// see Session.
+// A State is the znode tree immediately after a transaction. Its nodes keep ZooKeeper's on-disk
+// representation, so Created is the stored cversion and Owner may mark a container or TTL znode
+// instead of a session (see Session).
 type State struct {
 	Tree znodes.Tree
 	Zxid int64
@@ -50,9 +50,8 @@ func emptyState() *State {
 	return s
 }
 
-// Session is the session that owns an ephemeral znode, or 0. ZooKeeper writes other things
-// into the same field: the highest bit alone marks a container, and a highest byte of 0xff
-// a znode with a lifetime.
+// Session returns the ID of the session that owns n, or 0 if n isn't ephemeral. Use it instead of n.Owner,
+// which ZooKeeper also uses to mark containers (only the top bit set) and TTL znodes (top byte 0xff).
 func Session(n *znodes.Node) int64 {
 	if n.Owner == math.MinInt64 || uint64(n.Owner)>>56 == 0xff {
 		return 0
@@ -99,7 +98,7 @@ func (s *State) own(path string, n *znodes.Node) {
 	}
 }
 
-// Owned lists the ephemeral znodes of a session, sorted by path.
+// Owned returns the sorted paths of a session's ephemeral znodes.
 func (s *State) Owned(session int64) []string {
 	return slices.Sorted(maps.Keys(s.owned[session]))
 }

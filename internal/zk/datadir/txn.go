@@ -9,7 +9,7 @@ import (
 	"kstate/model"
 )
 
-// Type is what a transaction or a part of it does.
+// A Type is the ZooKeeper opcode of a transaction or of one operation within it.
 type Type int32
 
 // The types of transactions. ZooKeeper: ZooDefs.OpCode.
@@ -36,7 +36,7 @@ var typeNames = map[Type]string{
 	CreateContainer: "createContainer", DeleteContainer: "deleteContainer", CreateTTL: "createTTL",
 }
 
-// String is ZooKeeper's name of the type.
+// String returns ZooKeeper's name for the type.
 func (t Type) String() string {
 	if name, ok := typeNames[t]; ok {
 		return name
@@ -44,7 +44,7 @@ func (t Type) String() string {
 	return fmt.Sprintf("type %d", int32(t))
 }
 
-// Txn is a transaction in a log.
+// A Txn is a transaction read from a ZooKeeper transaction log.
 type Txn struct {
 	Zxid    int64
 	Session int64
@@ -68,7 +68,7 @@ type Txn struct {
 	hasDigest bool
 }
 
-// Op is a change of one znode, or a condition.
+// An Op is a single operation in a transaction, such as a change to one znode or a version check.
 type Op struct {
 	Type      Type
 	Path      string
