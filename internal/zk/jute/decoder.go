@@ -17,8 +17,8 @@ const MaxLength = 128 << 20
 // ErrLength means that a length is negative or too large, or that a slice ends too early.
 var ErrLength = errors.New("a length in it is wrong")
 
-// Decoder reads values from a slice or from a stream. After its first error,
-// all further values are zero.
+// A Decoder reads Jute-encoded values from a byte slice or a stream. After the first error, every
+// read returns a zero value.
 type Decoder struct {
 	buf []byte
 	pos int // in buf: what is before it is decoded
@@ -31,30 +31,30 @@ type Decoder struct {
 	summed int
 }
 
-// NewDecoder reads from a slice.
+// NewDecoder returns a Decoder that reads from b.
 func NewDecoder(b []byte) *Decoder { return &Decoder{buf: b} }
 
-// NewStreamDecoder reads from a stream.
+// NewStreamDecoder returns a Decoder that reads from src and keeps a running checksum.
 func NewStreamDecoder(src io.Reader) *Decoder { return &Decoder{src: src, sum: adler32.New()} }
 
-// Err is the first error.
+// Err returns the first error that the decoder encountered, or nil.
 func (d *Decoder) Err() error { return d.err }
 
-// Fail stops the decoder because of something that the caller found. It keeps an earlier error,
-// and does nothing if err is nil.
+// Fail stops decoding with an error that the caller detected. It does nothing if err is nil or the
+// decoder has already failed.
 func (d *Decoder) Fail(err error) {
 	if d.err == nil {
 		d.err = err
 	}
 }
 
-// Offset is the offset of the next value.
+// Offset returns the byte offset of the next value in the input.
 func (d *Decoder) Offset() int64 { return d.offset + int64(d.pos) }
 
-// Left is how many bytes of a slice are not decoded yet.
+// Left returns the number of bytes that remain to be decoded from a slice.
 func (d *Decoder) Left() int { return len(d.buf) - d.pos }
 
-// Rest is the part of a slice that is not decoded yet, or nil after an error.
+// Rest returns the undecoded remainder of the input slice, or nil after an error.
 func (d *Decoder) Rest() []byte {
 	if d.err != nil {
 		return nil
@@ -62,7 +62,8 @@ func (d *Decoder) Rest() []byte {
 	return d.buf[d.pos:]
 }
 
-// Available is how many more bytes a stream has, counted up to limit. Reaching its end is no error.
+// Available returns the number of bytes remaining in a stream, reading ahead to count at most
+// limit. Reaching the end of the stream doesn't set an error.
 func (d *Decoder) Available(limit int) int {
 	before := d.err
 	d.fill(limit)
@@ -70,7 +71,7 @@ func (d *Decoder) Available(limit int) int {
 	return min(d.Left(), limit)
 }
 
-// Bytes returns the next n bytes. They are valid until the next call.
+// Bytes reads the next n bytes. The returned slice is valid only until the next call to the decoder.
 func (d *Decoder) Bytes(n int) []byte {
 	if d.err != nil {
 		return nil
@@ -112,14 +113,15 @@ func (d *Decoder) fill(n int) bool {
 	return true
 }
 
-// Checksum is the Adler-32 of everything that is decoded from a stream.
+// Checksum returns the Adler-32 checksum of all the bytes decoded so far. It may be called only on
+// a stream decoder.
 func (d *Decoder) Checksum() uint32 {
 	d.sum.Write(d.buf[d.summed:d.pos])
 	d.summed = d.pos
 	return d.sum.Sum32()
 }
 
-// Int32 reads an int.
+// Int32 reads a 32-bit integer.
 func (d *Decoder) Int32() int32 {
 	if b := d.Bytes(4); b != nil {
 		return int32(binary.BigEndian.Uint32(b))
@@ -127,7 +129,7 @@ func (d *Decoder) Int32() int32 {
 	return 0
 }
 
-// Int64 reads a long.
+// Int64 reads a 64-bit integer.
 func (d *Decoder) Int64() int64 {
 	if b := d.Bytes(8); b != nil {
 		return int64(binary.BigEndian.Uint64(b))
@@ -141,7 +143,8 @@ func (d *Decoder) Bool() bool {
 	return b != nil && b[0] != 0
 }
 
-// Buffer returns a copy of a byte buffer. A null buffer is nil, an empty one is not.
+// Buffer reads a length-prefixed byte buffer and returns a copy. It returns nil for a null buffer
+// and a non-nil slice for an empty one.
 func (d *Decoder) Buffer() []byte {
 	n := d.Int32()
 	if n == -1 {
@@ -163,11 +166,12 @@ func (d *Decoder) Text() string {
 	return string(d.Bytes(int(n)))
 }
 
-// NonNullText reads a string that must not be null.
+// NonNullText is like Text but treats a null string as an error.
 func (d *Decoder) NonNullText() string { return string(d.Bytes(int(d.Int32()))) }
 
-// Count reads the length of a list whose elements have at least minSize bytes each. A null list
-// has length 0. In a stream nothing limits the length, so don't allocate by it.
+// Count reads the length of a list whose elements take at least minSize bytes each. A null list has
+// length 0. When decoding a stream, the length can't be checked against the remaining input, so the
+// caller must not use it to size an allocation.
 func (d *Decoder) Count(minSize int) int {
 	n := d.Int32()
 	if n < -1 || d.src == nil && int(n) > d.Left()/minSize {
@@ -179,7 +183,7 @@ func (d *Decoder) Count(minSize int) int {
 	return max(0, int(n))
 }
 
-// ACL reads an access control list. A null list and an empty one are nil.
+// ACL reads an access control list. It returns nil for a null or empty list.
 func (d *Decoder) ACL() []znodes.Permission {
 	var list []znodes.Permission
 	for range d.Count(12) {

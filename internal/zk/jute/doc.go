@@ -1,5 +1,6 @@
-// Package jute decodes ZooKeeper's binary encoding, which it uses on the wire and in its files.
-// Lengths come from outside, so a Decoder never allocates more than the bytes that it gets can fill.
+// Package jute decodes Jute, the binary encoding that ZooKeeper uses on the wire and in its data
+// files. Because encoded lengths are untrusted, a Decoder allocates memory only in proportion to
+// the input that it has actually received.
 //
-// The caller must check Err before it uses any value.
+// The caller must check Decoder.Err before using any decoded value.
 package jute
