@@ -11,12 +11,12 @@ import (
 	"kstate/internal/zk/znodes"
 )
 
-// identity is one of the identities that a connection has proved, such as a user or an IP
-// address.
+// An identity is an ACL scheme and ID that a connection has authenticated as, such as a user or an
+// IP address.
 type identity struct{ scheme, id string }
 
-// caller is the client whose request is being handled. The process itself is trusted: no
-// ACL applies to it.
+// A caller is the client whose request is being handled. In-process callers are trusted and bypass
+// ACL checks.
 type caller struct {
 	session int64
 	ids     []identity
@@ -176,8 +176,8 @@ func (c *caller) matches(a ACL) bool {
 	return false
 }
 
-// Digest returns the id of a digest identity: user:base64(sha1(user:password)). Without a
-// colon, the whole credential is the user.
+// Digest returns the ID that ZooKeeper's digest scheme uses for a user:password credential, which is
+// user:base64(sha1(user:password)). If credential has no colon, the whole string is the user name.
 func Digest(credential string) string {
 	user, _, _ := strings.Cut(credential, ":")
 	sum := sha1.Sum([]byte(credential))

@@ -6,7 +6,7 @@ import (
 	"kstate/model"
 )
 
-// Code is a result code of ZooKeeper's protocol.
+// A Code is a ZooKeeper result code.
 type Code = model.Code
 
 // The codes that this server sends. ConnectionLoss never goes over a connection: Apply
@@ -33,7 +33,7 @@ const (
 	QuotaExceeded        = model.CodeQuotaExceeded
 )
 
-// OpCode is the operation number of a request.
+// An OpCode identifies the type of a ZooKeeper request.
 type OpCode int32
 
 // The operations of the protocol.
@@ -79,7 +79,7 @@ var opNames = map[OpCode]string{
 	OpAddWatch: "addWatch", OpWhoAmI: "whoAmI", OpCloseSession: "closeSession",
 }
 
-// String is ZooKeeper's name of the operation, or its number.
+// String returns ZooKeeper's name for the operation, or its number if it is unknown.
 func (o OpCode) String() string {
 	if name, ok := opNames[o]; ok {
 		return name

@@ -26,8 +26,8 @@ const (
 // no more requests of this client until it has taken some replies.
 const maxUnanswered = 1000
 
-// conn is one connection. One goroutine reads the requests and carries them out. A second
-// one writes events, and replies that the client is slow to take.
+// A conn is a client connection. One goroutine reads and executes requests. A second one writes
+// watch events and any replies that the client is slow to read.
 type conn struct {
 	server *Server
 	store  *Store
@@ -241,7 +241,7 @@ func (c *conn) sayAndClose(text, word string) string {
 	return "answered " + word
 }
 
-// Notify queues an event for the client. The caller holds the store's lock.
+// Notify queues a watch event for the client. The caller must hold the store's lock.
 func (c *conn) Notify(e Event) {
 	b := putReplyHeader(c.scratch[:0], -1, -1, OK)
 	b = putText(putInt32(putInt32(b, int32(e.Type)), 3), e.Path)

@@ -1,21 +1,19 @@
-// Package server is an embedded ZooKeeper server. It is a single server, not an
-// ensemble. It has two layers.
+// Package server implements an embedded, standalone ZooKeeper server. It has two layers.
 //
-// Store holds the znodes, sessions and watches, behind one lock. It needs no sockets:
-// tests, the simulator and tree files use it directly.
+// A Store holds the znodes, sessions and watches under a single lock. It needs no network, and is
+// used directly by tests, by the simulator and for loading tree files.
 //
-// Server makes a Store available through ZooKeeper's client protocol, on loopback sockets
-// or on in-memory connections (Dial). Kafka brokers, zkCli and any other client can
-// connect. It behaves like a standalone ZooKeeper 3.8.4; where it differs on purpose, a
-// comment says so.
+// A Server exposes a Store through ZooKeeper's client protocol, over loopback sockets or in-memory
+// connections (see Server.Dial). Kafka brokers, zkCli and any other client can connect to it. It
+// behaves like a standalone ZooKeeper 3.8.4, and deliberate differences are noted in comments.
 //
-// It is not a database: the tree lives in memory. Open also writes a log, so that a lab
-// can be stopped and started again.
+// The tree is kept in memory. A store created with Open also writes a transaction log, so that a
+// lab can be stopped and restarted.
 //
-// Duties of the caller:
-//   - Never modify byte slices that you pass in or get back: the tree uses them, too.
-//   - The store calls a Watcher, the OnTxn hook and the Now function while it holds its
-//     lock. They must return at once and must not call the store.
-//   - Many goroutines call the Intercept hook, without the lock.
-//   - Without a Server, no session expires by itself: call ExpireDue.
+// Callers must follow these rules:
+//   - Never modify a byte slice that is passed to or returned by the store, because the tree shares it.
+//   - Watchers, the OnTxn hook and the Now function are called with the store's lock held. They
+//     must return promptly and must not call the store.
+//   - The Intercept hook is called without the lock and must be safe for concurrent use.
+//   - When using a Store without a Server, call ExpireDue, because sessions won't expire on their own.
 package server

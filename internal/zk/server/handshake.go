@@ -7,7 +7,7 @@ import (
 	"kstate/internal/zk/jute"
 )
 
-// connectRequest is the first frame that a client sends.
+// A connectRequest is the first frame that a client sends, asking to create or resume a session.
 type connectRequest struct {
 	lastZxid    int64
 	timeout     time.Duration

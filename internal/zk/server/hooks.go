@@ -2,8 +2,8 @@ package server
 
 import "time"
 
-// Request is what an Intercept hook learns about a request. The hook is called for all
-// requests of clients except pings, and for Apply and Multi.
+// A Request describes a request to the Intercept hook. The hook is called for every valid client
+// request except pings, and for Store.Apply and Store.Multi.
 type Request struct {
 	Session int64
 	Peer    string // the client's address, or the name given to Dial; empty for Apply and Multi
@@ -12,7 +12,8 @@ type Request struct {
 	Ops     []Op     // the write, or those of a multi
 }
 
-// Cut says whether a request breaks its connection, and when.
+// A Cut specifies whether an injected fault closes the connection, and whether it does so before or
+// after the request is executed.
 type Cut uint8
 
 // When the connection breaks.
@@ -22,10 +23,12 @@ const (
 	CutAfter      // after the request is carried out: it has happened, but the client can't know
 )
 
-// Verdict is what an Intercept hook decides about a request. The zero Verdict lets it
-// pass. Delay and Hold come first. They also hold back later requests of the same
-// connection, and the session does not expire meanwhile. Apply and Multi ignore Delay and
-// Hold, and return ConnectionLoss if the reply is cut or dropped.
+// A Verdict is the Intercept hook's decision about a request. The zero Verdict lets the request
+// proceed normally.
+//
+// Delay and Hold are applied first. They also block later requests on the same connection, and the
+// session can't expire during the wait. Store.Apply and Store.Multi ignore Delay and Hold, and
+// return ConnectionLoss if Cut or DropReply is set.
 type Verdict struct {
 	Code      Code            // answer with this code and don't carry out the request
 	At        int             // for a multi: the index of the operation that fails with Code

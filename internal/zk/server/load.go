@@ -10,17 +10,20 @@ import (
 	"kstate/model"
 )
 
-// Load adds znodes with the given versions and owners, in one txn and without events. It
-// is meant for tree files, before any client connects. Missing parents are created with
-// null data. An owner without a session gets one, which ends only by CloseSession or
-// Expire. Later txns get zxids above every given Czxid. A path that is invalid or given
-// twice is an error; the tree is then only partly loaded and must not be used.
+// Load adds znodes with the given versions and owners in a single transaction, without triggering
+// watches. It is meant for loading a tree file before any client connects.
+//
+// Missing parents are created with null data. If an owner has no session, Load creates one that
+// lasts until CloseSession or Expire is called. Later transactions get zxids higher than every
+// given Czxid. An invalid or duplicate path causes an error, after which the store is partly loaded
+// and must not be used.
 func (s *Store) Load(znodes []Znode) error {
 	return s.LoadCounting(znodes, func(int) error { return nil })
 }
 
-// LoadCounting is Load for many znodes. Before each, it tells count how many are done, under the store's
-// lock. An error of count ends it like any other.
+// LoadCounting is like Load but reports progress. Before each znode, it calls count with the number
+// loaded so far, while holding the store's lock. If count returns an error, loading stops and the
+// store must not be used.
 func (s *Store) LoadCounting(znodes []Znode, count func(done int) error) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -105,9 +108,10 @@ func sequenceOf(name string) (int32, bool) {
 	return int32(n), err == nil
 }
 
-// NewStoreOf creates a store with a fork of a tree, which must not change afterwards. It copies only
-// the few znodes that it must adjust, and is for callers in the same process: the znodes keep their
-// access control lists, also those that are not known. All ephemeral znodes belong to owner.
+// NewStoreOf returns a store that holds a fork of t, along with the ID of a new session that owns
+// all its ephemeral znodes. The caller must not modify t afterwards. Only the few znodes that need
+// adjusting are copied. The store is for in-process use only, because the znodes keep their
+// original ACLs, which may be unknown.
 func NewStoreOf(t znodes.Tree, o Options) (s *Store, owner int64) {
 	s = NewStore(o)
 	owner, _ = s.CreateSession(time.Hour)

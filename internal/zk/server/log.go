@@ -37,11 +37,10 @@ type txnLog struct {
 	full   bool // the last write failed, and that was told
 }
 
-// Open creates a store that writes its txns to a log in dir. It first restores what an
-// earlier process has left there: the znodes, and the sessions, whose timeouts start
-// again. New zxids are above those in the log. If the last record is incomplete, it is
-// dropped and Options.Log is told; any other damage is an error. Only one process at a
-// time can open a directory. The caller must Close the store.
+// Open returns a store that persists its transactions to a log in dir. It restores the znodes and
+// sessions from an existing log, restarting the session timeouts and continuing with higher zxids.
+// An incomplete final record is dropped and reported to Options.Log, but any other damage is an
+// error. Only one process can open a directory at a time. The caller must close the store.
 func Open(dir string, o Options) (*Store, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("zkserver: data directory: %w", err)
@@ -72,8 +71,8 @@ func Open(dir string, o Options) (*Store, error) {
 	return s, nil
 }
 
-// Close closes the log. Afterwards the store refuses writes. A store without a log has
-// nothing to close.
+// Close closes the transaction log, after which the store rejects writes. It does nothing if the
+// store has no log.
 func (s *Store) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -9,10 +9,10 @@ import (
 	"time"
 )
 
-// outQueue holds the bytes that a client has not taken yet. Adding bytes never blocks.
-// Usually the goroutine that reads the requests also writes the replies, which saves
-// waking another goroutine for each reply. The connection's writer (run) takes over if
-// the client is slow, or if other goroutines have added events.
+// An outQueue buffers the bytes waiting to be sent to a client. Adding to it never blocks. The
+// goroutine that reads requests usually writes the replies too, to avoid waking another goroutine
+// for each one. The connection's writer goroutine (see run) takes over if the client is slow or if
+// other goroutines have queued watch events.
 type outQueue struct {
 	nc    net.Conn
 	limit int // how many bytes may wait
@@ -29,7 +29,7 @@ type outQueue struct {
 	wake    chan struct{} // wakes the writer
 }
 
-// batch is a number of bytes to write, and how many replies they contain.
+// A batch holds bytes to write to a client and the number of replies that they contain.
 type batch struct {
 	bytes   []byte
 	replies int

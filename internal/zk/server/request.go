@@ -2,7 +2,7 @@ package server
 
 import "kstate/internal/zk/jute"
 
-// request is one decoded request of a client.
+// A request is a decoded client request.
 type request struct {
 	xid    int32
 	op     OpCode

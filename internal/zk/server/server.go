@@ -12,7 +12,7 @@ import (
 	"kstate/internal/util/clock"
 )
 
-// ServerOptions configure a Server. A zero field means the default.
+// ServerOptions configures a Server. Fields left at zero use their defaults.
 type ServerOptions struct {
 	// TickTime is ZooKeeper's tickTime, default 2 s. Session timeouts are at least 2 and
 	// at most 20 ticks. Sessions expire on time, not only at the next tick.
@@ -32,7 +32,7 @@ type ServerOptions struct {
 	Log func(line string)
 }
 
-// Server makes a Store available through ZooKeeper's client protocol.
+// A Server exposes a Store through ZooKeeper's client protocol.
 type Server struct {
 	store *Store
 	opt   ServerOptions
@@ -50,8 +50,8 @@ type Server struct {
 	wg     sync.WaitGroup
 }
 
-// NewServer creates a server that does not listen yet. From now on, the store's sessions
-// expire when their clients are silent. The caller must Close the server.
+// NewServer returns a server for store that isn't listening yet. It immediately starts expiring the
+// store's sessions when they time out. The caller must close the server.
 func NewServer(store *Store, o ServerOptions) *Server {
 	if o.TickTime <= 0 {
 		o.TickTime = 2 * time.Second
@@ -78,7 +78,7 @@ func NewServer(store *Store, o ServerOptions) *Server {
 	return s
 }
 
-// Store is the tree that the server serves.
+// Store returns the server's underlying store.
 func (s *Server) Store() *Store { return s.store }
 
 func (s *Server) logf(format string, args ...any) {
@@ -94,8 +94,8 @@ func (s *Server) clamp(asked time.Duration) time.Duration {
 
 var errClosed = errors.New("zkserver: the server is closed")
 
-// Listen accepts clients on a TCP address such as 127.0.0.1:0 and returns the actual
-// address. Use only loopback addresses: there is no TLS.
+// Listen starts accepting clients on a TCP address, such as 127.0.0.1:0, and returns the actual
+// address. Use only loopback addresses, because the server doesn't support TLS.
 func (s *Server) Listen(addr string) (net.Addr, error) {
 	l, err := net.Listen("tcp", addr)
 	if err != nil {
@@ -107,8 +107,8 @@ func (s *Server) Listen(addr string) (net.Addr, error) {
 	return l.Addr(), nil
 }
 
-// Serve accepts clients from a listener until the server closes. It returns at once. The
-// server closes the listener.
+// Serve starts accepting clients from l in the background and returns immediately. The server takes
+// ownership of l and closes it on shutdown.
 func (s *Server) Serve(l net.Listener) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -140,8 +140,8 @@ func (s *Server) accept(l net.Listener) {
 	}
 }
 
-// Dial opens a connection in memory, for go-zookeeper's WithDialer. The name identifies
-// the client in Request.Peer.
+// Dial opens an in-memory connection to the server, for use with go-zookeeper's WithDialer. The
+// name identifies the client in Request.Peer.
 func (s *Server) Dial(name string) (net.Conn, error) {
 	client, server := net.Pipe()
 	if err := s.serve(server, name); err != nil {
@@ -178,8 +178,8 @@ func (s *Server) serve(nc net.Conn, peer string) error {
 	return nil
 }
 
-// Close closes all connections and waits until all goroutines of the server have ended.
-// The sessions stay in the store.
+// Close closes all listeners and connections and waits for the server's goroutines to exit.
+// Sessions remain in the store.
 func (s *Server) Close() error {
 	s.mu.Lock()
 	if !s.closed {
@@ -197,8 +197,8 @@ func (s *Server) Close() error {
 	return nil
 }
 
-// Cut closes the connection of a session, like a network failure. The session itself
-// stays alive. Cut returns false if the session has no connection.
+// Cut simulates a network failure by closing a session's connection, leaving the session itself
+// alive. It returns false if the session has no connection.
 func (s *Server) Cut(session int64) bool {
 	s.store.mu.Lock()
 	defer s.store.mu.Unlock()
@@ -213,8 +213,8 @@ func (s *Server) Cut(session int64) bool {
 	return true
 }
 
-// PartitionSession closes the connection of a session and refuses new ones until
-// HealSession. If that takes too long, the session expires.
+// PartitionSession simulates a network partition by closing a session's connection and rejecting reconnects
+// until HealSession is called. The session will expire if the partition outlasts its timeout.
 func (s *Server) PartitionSession(session int64) {
 	s.mu.Lock()
 	s.noSession[session] = struct{}{}
@@ -222,7 +222,7 @@ func (s *Server) PartitionSession(session int64) {
 	s.Cut(session)
 }
 
-// HealSession lets the session connect again after PartitionSession.
+// HealSession allows a session to reconnect after PartitionSession.
 func (s *Server) HealSession(session int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

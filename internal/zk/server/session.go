@@ -36,9 +36,9 @@ func (s *Store) firstSession() int64 {
 	return int64(s.clock().Sub(epochStart)/time.Millisecond) << 17 & 0x00ff_ffff_ffff_ffff
 }
 
-// CreateSession starts a session and uses up a zxid. ExpireDue ends the session if it is
-// silent for longer than timeout; Touch counts as a sign of life. If timeout is 0, only
-// CloseSession or Expire end it. The id is 0 if the log could not be written.
+// CreateSession starts a session, consuming a zxid, and returns its ID and password. ExpireDue will
+// end the session once it has been inactive for timeout. If timeout is 0, the session lasts until
+// CloseSession or Expire is called. The ID is 0 if the transaction log couldn't be written.
 func (s *Store) CreateSession(timeout time.Duration) (id int64, passwd []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -65,7 +65,7 @@ func (s *Store) createSession(timeout time.Duration) *session {
 	return own
 }
 
-// Sessions lists the ids of the live sessions in ascending order.
+// Sessions returns the IDs of the live sessions in ascending order.
 func (s *Store) Sessions() []int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -76,24 +76,23 @@ func (s *Store) touch(own *session) {
 	own.deadline = s.sessionTime().Add(own.timeout)
 }
 
-// CloseSession ends a session as if its client had closed it. One txn deletes all its
-// ephemeral znodes. It returns false if there is no such session.
+// CloseSession ends a session as if its client had closed it, deleting all its ephemeral znodes in
+// a single transaction. It returns false if there is no such session.
 func (s *Store) CloseSession(id int64) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.endSession(id, TxnCloseSession)
 }
 
-// Expire ends a session now, as if its client had been silent for too long, and closes
-// its connection. It returns false if there is no such session.
+// Expire ends a session immediately, as if it had timed out, and closes its connection. It returns
+// false if there is no such session.
 func (s *Store) Expire(id int64) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.endSession(id, TxnExpireSession)
 }
 
-// ExpireDue ends the sessions whose deadline has passed, in ascending order of their ids,
-// and returns these ids.
+// ExpireDue ends the sessions that have timed out, in ascending order of ID, and returns their IDs.
 func (s *Store) ExpireDue() []int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -11,15 +11,15 @@ import (
 	"kstate/internal/zk/znodes"
 )
 
-// Limits say how much a Store may hold. A write beyond a limit is refused with
-// QuotaExceeded. A zero field means the default.
+// Limits caps how much a Store may hold. A write that would exceed a limit fails with
+// QuotaExceeded. Fields left at zero use their defaults.
 type Limits struct {
 	Nodes   int   // znodes, default 5,000,000
 	Bytes   int64 // size of paths, data and ACLs together, default 4 GiB
 	Watches int   // paths that one session or Watcher may watch, default 2,000,000
 }
 
-// Options configure a Store. The zero value uses the real clock.
+// Options configures a Store. The zero value uses the real clock.
 type Options struct {
 	// Now is the clock; it determines when sessions expire, ctime and mtime, and where a new
 	// store begins to count. nil means time.Now, and for the sessions ServerOptions.Clock.
@@ -45,8 +45,8 @@ type Options struct {
 	Log func(line string)
 }
 
-// Store holds the znodes, the sessions and the watches. Any goroutine may call its
-// methods, and each call is atomic.
+// A Store holds a ZooKeeper server's znodes, sessions and watches. It is safe for concurrent use,
+// and each method call is atomic.
 type Store struct {
 	mu  sync.Mutex
 	opt Options
@@ -69,7 +69,8 @@ type Store struct {
 	acls map[string]*znodes.ACL
 }
 
-// tx is the current txn. There is only one at a time, so the memory is reused.
+// A tx holds the state of the transaction in progress. Transactions run one at a time, so a store
+// reuses a single tx.
 type tx struct {
 	zxid    int64
 	millis  int64
@@ -77,7 +78,7 @@ type tx struct {
 	before  *content // what to go back to if the txn fails; nil if it can't have changed anything
 }
 
-// NewStore creates a store in memory. It contains the znodes that every ZooKeeper has.
+// NewStore returns an in-memory store that contains only ZooKeeper's built-in znodes.
 func NewStore(o Options) *Store {
 	s := emptyStore(o)
 	first := o.FirstZxid
@@ -111,9 +112,9 @@ func emptyStore(o Options) *Store {
 	return s
 }
 
-// Fork returns an independent store with the same znodes and sessions. It costs next to
-// nothing, however large the tree is. Watchers, connections, hooks and the log stay with the
-// original; both share its clock.
+// Fork returns an independent store with the same znodes, sessions and clock. It is cheap
+// regardless of the tree's size. The new store has none of the original's watchers, connections or
+// hooks, and no transaction log.
 func (s *Store) Fork() *Store {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -129,7 +130,7 @@ func (s *Store) Fork() *Store {
 	return f
 }
 
-// Znodes returns a fork of the tree.
+// Znodes returns a copy-on-write snapshot of the store's tree.
 func (s *Store) Znodes() znodes.Tree {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -173,21 +174,22 @@ func (s *Store) random() io.Reader {
 	return rand.Reader
 }
 
-// Zxid returns the zxid of the last txn.
+// Zxid returns the zxid of the latest transaction.
 func (s *Store) Zxid() int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.zxid
 }
 
-// Len returns the number of znodes, including the root and ZooKeeper's own.
+// Len returns the number of znodes, including the root and ZooKeeper's built-in znodes.
 func (s *Store) Len() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.content.Len()
 }
 
-// Get returns the data and Stat of a znode, or NoNode. Null data is nil.
+// Get returns the data and Stat of the znode at path, or the code NoNode if it doesn't exist. Null
+// data is returned as nil.
 func (s *Store) Get(path string) ([]byte, Stat, Code) { return s.GetW(nil, path) }
 
 // GetW is like Get. If the znode exists, it also sets a one-time data watch for w.
@@ -202,7 +204,7 @@ func (s *Store) GetW(w Watcher, path string) ([]byte, Stat, Code) {
 	return n.Data, statOf(n), code
 }
 
-// Exists returns the Stat of a znode, or NoNode.
+// Exists returns the Stat of the znode at path, or the code NoNode if it doesn't exist.
 func (s *Store) Exists(path string) (Stat, Code) { return s.ExistsW(nil, path) }
 
 // ExistsW is like Exists. It also sets a one-time data watch for w, even if the znode
@@ -226,7 +228,7 @@ func (s *Store) ExistsW(w Watcher, path string) (Stat, Code) {
 	return statOf(n), OK
 }
 
-// Children returns the names of a znode's children in order, and its Stat.
+// Children returns the sorted child names and the Stat of the znode at path.
 func (s *Store) Children(path string) ([]string, Stat, Code) { return s.ChildrenW(nil, path) }
 
 // ChildrenW is like Children. It also sets a one-time child watch for w.
@@ -241,10 +243,9 @@ func (s *Store) ChildrenW(w Watcher, path string) ([]string, Stat, Code) {
 	return n.Names(), statOf(n), code
 }
 
-// Walk calls visit for path and all znodes below it, until visit returns false. Parents
-// come before their children, and children come in order. The tree does not change
-// meanwhile, and visit must not call the store. Walk returns NoNode if path does not
-// exist.
+// Walk calls visit for the znode at path and each of its descendants, stopping if visit returns
+// false. Parents are visited before their children, and siblings in name order. The store is locked
+// during the walk, so visit must not call it. Walk returns NoNode if path doesn't exist.
 func (s *Store) Walk(path string, visit func(path string, data []byte, stat Stat) bool) Code {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -7,19 +7,19 @@ import (
 	"kstate/model"
 )
 
-// Stat is what ZooKeeper reports about a znode apart from its data.
+// A Stat holds a znode's metadata, as reported by ZooKeeper.
 type Stat struct {
 	model.Stat
 	DataLength int32
 }
 
-// ACL is one entry of an access control list.
+// An ACL is one entry in a znode's access control list.
 type ACL = znodes.Permission
 
 // OpenACL allows everybody everything. Kafka uses it by default.
 var OpenACL = []ACL{{Perms: PermAll, Scheme: "world", ID: "anyone"}}
 
-// Op is one write, or one check inside a multi. Its Kind is OpCreate, OpCreate2,
+// An Op is a single write, or a version check within a multi. Its Kind is OpCreate, OpCreate2,
 // OpCreateContainer, OpCreateTTL, OpDelete, OpSetData, OpSetACL or OpCheck.
 type Op struct {
 	Kind      OpCode
@@ -36,22 +36,22 @@ func Create(path string, data []byte, flags int32) Op {
 	return Op{Kind: OpCreate, Path: path, Data: data, Flags: flags}
 }
 
-// Set returns an Op that writes data if the version matches.
+// Set returns an Op that replaces a znode's data if its version matches.
 func Set(path string, data []byte, version int32) Op {
 	return Op{Kind: OpSetData, Path: path, Data: data, Version: version}
 }
 
-// Delete returns an Op that deletes a znode without children if the version matches.
+// Delete returns an Op that deletes a znode if it has no children and its version matches.
 func Delete(path string, version int32) Op {
 	return Op{Kind: OpDelete, Path: path, Version: version}
 }
 
-// Check returns an Op that fails unless the version matches. It changes nothing.
+// Check returns an Op that fails unless the znode's version matches. It changes nothing.
 func Check(path string, version int32) Op {
 	return Op{Kind: OpCheck, Path: path, Version: version}
 }
 
-// OpOf returns the Op for a controller's write.
+// OpOf converts one of the controller's write operations to an Op.
 func OpOf(op *model.Op) Op {
 	switch op.Kind {
 	case model.OpCreate:
@@ -71,25 +71,25 @@ func OpOf(op *model.Op) Op {
 	return Delete(op.Path, op.Version)
 }
 
-// OpResult is the result of one Op. Path is the path of a created znode, including its
-// sequence number. Stat is that of a created or changed znode.
+// An OpResult is the result of one Op. For a create, Path is the new znode's path, including any
+// sequence number. Stat describes the created or modified znode.
 type OpResult struct {
 	Code Code
 	Path string
 	Stat Stat
 }
 
-// Model converts the result of a controller's write.
+// Model converts r to the model.OpResult that the controller expects for a write.
 func (r OpResult) Model() model.OpResult { return model.OpResult{Code: r.Code, Stat: r.Stat.Stat} }
 
-// Event tells a Watcher about one change. Zxid is that of the txn that made it.
+// An Event notifies a Watcher of one change. Zxid identifies the transaction that made the change.
 type Event struct {
 	Type model.WatchKind
 	Path string
 	Zxid int64
 }
 
-// Znode is one of the znodes to Load.
+// A Znode describes a znode to add with Store.Load.
 type Znode struct {
 	Path    string
 	Data    []byte // nil is null data
@@ -99,7 +99,7 @@ type Znode struct {
 	ACL     []ACL // nil: OpenACL
 }
 
-// TxnKind says what caused a txn.
+// A TxnKind identifies what caused a transaction.
 type TxnKind uint8
 
 // The kinds of txn.
@@ -114,7 +114,7 @@ const (
 
 var txnKindNames = [...]string{"", "request", "createSession", "closeSession", "expireSession", "sweep", "load"}
 
-// String returns a short name of the kind.
+// String returns a short name for the kind.
 func (k TxnKind) String() string {
 	if int(k) < len(txnKindNames) {
 		return txnKindNames[k]
@@ -122,7 +122,7 @@ func (k TxnKind) String() string {
 	return "txn"
 }
 
-// Txn is what OnTxn learns about a txn, even a refused one.
+// A Txn describes a transaction, whether successful or rejected, to the OnTxn hook.
 type Txn struct {
 	Zxid    int64
 	At      time.Time
@@ -135,14 +135,14 @@ type Txn struct {
 	Changes []Mutation // what was changed, in order; empty if refused
 }
 
-// Mutation is what a txn did to one znode. Before is nil if the znode was created, After is
-// nil if it was deleted.
+// A Mutation describes a transaction's change to one znode. Before is nil if the znode was created,
+// and After is nil if it was deleted.
 type Mutation struct {
 	Path          string
 	Before, After *Value
 }
 
-// Value is the content of a znode at one moment.
+// A Value is a znode's data and Stat at one point in time.
 type Value struct {
 	Data []byte
 	Stat Stat

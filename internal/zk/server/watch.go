@@ -7,10 +7,10 @@ import (
 	"kstate/model"
 )
 
-// Watcher receives events. The store calls Notify in the order of the changes, and before
-// anybody can read the change. It holds its lock meanwhile, so Notify must return at once
-// (put the event into a queue) and must not call the store. A Watcher must be comparable,
-// for example a pointer.
+// A Watcher receives watch events. The store calls Notify for each change in order, before any
+// reader can see the change. The store's lock is held during the call, so Notify must return
+// promptly (for example, by queuing the event) and must not call the store. A Watcher's type must
+// be comparable, such as a pointer.
 type Watcher interface {
 	Notify(Event)
 }
@@ -30,7 +30,7 @@ const (
 	bitsAll  = bitDataOnce | bitChildOnce | bitDataStay | bitChildStay
 )
 
-// watching lists all paths that one Watcher watches.
+// A watching value holds the watches that one Watcher has set, keyed by path.
 type watching struct {
 	w     Watcher
 	who   *caller
@@ -38,15 +38,15 @@ type watching struct {
 	step  uint64 // the last event that it got, see Store.step
 }
 
-// Watch sets a persistent recursive watch for w: it learns of each znode that is created,
-// changed or deleted, at the path or below it.
+// Watch sets a persistent recursive watch that notifies w whenever a znode at or below path is
+// created, changed or deleted.
 func (s *Store) Watch(w Watcher, path string) Code {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.arm(w, inProcess, path, bitDataStay|bitChildStay|bitRecursive)
 }
 
-// Unwatch removes all watches of w.
+// Unwatch removes all of w's watches.
 func (s *Store) Unwatch(w Watcher) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
