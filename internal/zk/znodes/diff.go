@@ -6,9 +6,9 @@ import (
 	"kstate/model"
 )
 
-// Diff calls changed for each znode that is new, different or gone in now. It skips what the two
-// trees share, so between forks of one tree it looks only at what has changed, and at its siblings.
-// A change of its children alone is no change of a znode.
+// Diff calls changed for each znode below the root that was created, modified or deleted between
+// before and now. A znode doesn't count as modified if only its children changed. Shared subtrees
+// are skipped, so comparing two forks of a tree visits only the changed paths and their siblings.
 func Diff(before, now *Tree, changed func(model.Znode)) { diff("", before.root, now.root, changed) }
 
 func diff(path string, a, b *Node, changed func(model.Znode)) {
@@ -40,7 +40,7 @@ func diff(path string, a, b *Node, changed func(model.Znode)) {
 	}
 }
 
-// Znode describes the node at a path.
+// Znode converts n to a model.Znode with the given path.
 func (n *Node) Znode(path string) model.Znode {
 	z := model.Znode{Path: path, Data: n.Data, Stat: model.Stat{Czxid: n.Czxid, Mzxid: n.Mzxid, Ctime: n.Ctime, Mtime: n.Mtime, Version: n.Version, EphemeralOwner: n.Owner}}
 	if n.Code != model.CodeOK {
@@ -49,7 +49,8 @@ func (n *Node) Znode(path string) model.Znode {
 	return z
 }
 
-// Apply makes the tree show a znode as it was read. Missing parents are added.
+// Apply updates the tree to match z, creating any missing parents. If z.Missing is set, it removes
+// the znode and its descendants.
 func (t *Tree) Apply(z *model.Znode) {
 	if z.Missing {
 		t.Remove(z.Path)
@@ -60,9 +61,10 @@ func (t *Tree) Apply(z *model.Znode) {
 	n.show(z)
 }
 
-// ApplyWatched is Apply for a change that a mirror reports. It also keeps a lower bound for the Pzxid of /brokers/ids,
-// which shows whether the last broker came or went, because a mirror does not read a parent again. inOrder is false
-// while the mirror is catching up, when a deletion may be older than the changes reported before it.
+// ApplyWatched is like Apply, for a change reported by a zkwatch mirror. Because a mirror doesn't
+// reread parent znodes, ApplyWatched also maintains a lower bound on the Pzxid of /brokers/ids,
+// which shows when a broker last joined or left. inOrder must be false while the mirror is catching
+// up, when a deletion may predate changes that were reported earlier.
 func (t *Tree) ApplyWatched(z *model.Znode, inOrder bool) {
 	t.Apply(z)
 	isList := z.Path == model.BrokerIDsPath
@@ -80,7 +82,7 @@ func (t *Tree) ApplyWatched(z *model.Znode, inOrder bool) {
 	}
 }
 
-// NodeOf is the reverse of Node.Znode; nil for a znode that is missing.
+// NodeOf converts z to a Node, or returns nil if z.Missing is set. It is the inverse of Node.Znode.
 func NodeOf(z *model.Znode) *Node {
 	if z.Missing {
 		return nil
@@ -98,7 +100,7 @@ func (n *Node) show(z *model.Znode) {
 	}
 }
 
-// Znode implements model.Znodes.
+// Znode returns the znode at path, with Missing set if it doesn't exist. It implements model.Znodes.
 func (t *Tree) Znode(path string) model.Znode {
 	if n := t.Find(path); n != nil {
 		return n.Znode(path)
@@ -106,7 +108,8 @@ func (t *Tree) Znode(path string) model.Znode {
 	return model.Znode{Path: path, Missing: true}
 }
 
-// Of is a fork of the znodes of a moment; false if it has none. Any goroutine may call it.
+// Of returns a fork of the tree stored in m and reports whether m has one. It is safe to call from
+// any goroutine.
 func Of(m *model.Moment) (Tree, bool) {
 	if t, ok := m.Znodes.(*Tree); ok {
 		return new(*t).Fork(), true

@@ -1,9 +1,9 @@
-// Package znodes has a tree of znodes that is copied on write. A fork costs nothing, and
-// each side then copies only the znodes that it changes, with those above them. The lab's
-// ZooKeeper and the snapshot of a cluster have such trees.
+// Package znodes implements a copy-on-write tree of znodes. Forking a Tree takes constant time, and
+// each fork then copies only the Nodes that it modifies and their ancestors. The lab's ZooKeeper
+// server and cluster snapshots both store their znodes in a Tree.
 //
-// Duties of the caller:
-//   - Change only a node that Edit, Add or Remove has returned, and none after a Fork.
-//   - Never modify the bytes of Data: forks share them.
-//   - Use a tree from one goroutine at a time. Forks are independent of each other.
+// Callers must follow these rules:
+//   - Modify only a node returned by Edit, Make, Add or Remove, and only until the next Fork.
+//   - Never modify the bytes of Node.Data, because forks share them.
+//   - Use each tree from one goroutine at a time. Different forks may be used concurrently.
 package znodes

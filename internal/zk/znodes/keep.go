@@ -1,7 +1,7 @@
 package znodes
 
-// KeepChildren removes the other children of these parents, with everything below them. It does not
-// look below what it removes, so a small part of a large tree is cheap.
+// KeepChildren removes each child of the given parents for which keep returns false, along with its
+// descendants. It doesn't traverse the removed subtrees, so keeping a small part of a large tree is cheap.
 func (t *Tree) KeepChildren(keep func(name string) bool, parents ...string) {
 	for _, path := range parents {
 		parent := t.Edit(path)

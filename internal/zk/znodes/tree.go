@@ -7,8 +7,8 @@ import (
 	"kstate/model"
 )
 
-// Node is one znode. It does not know its name. A tree can have 400,000 nodes, so they are
-// small.
+// A Node is a single znode. It doesn't store its own name, and is kept small because a tree can
+// have 400,000 nodes.
 type Node struct {
 	Data                []byte
 	ACL                 *ACL // nil if it is not known
@@ -23,33 +23,33 @@ type Node struct {
 	gen  uint64 // the generation in which this copy was made
 }
 
-// ACL is an access control list. Znodes with equal lists share one.
+// An ACL is a znode's access control list. Znodes with identical lists share one ACL.
 type ACL struct {
 	Entries []Permission
 	Open    bool // everybody may do everything
 	Bytes   int  // what it adds to the size of each znode; 0 if Open
 }
 
-// Permission is one entry of an access control list.
+// A Permission is one entry in an access control list.
 type Permission struct {
 	Perms  int32
 	Scheme string
 	ID     string
 }
 
-// Len is the number of children.
+// Len returns the number of n's children.
 func (n *Node) Len() int { return n.kids.len() }
 
-// Child returns the child of that name, or nil.
+// Child returns the child with the given name, or nil if there is none.
 func (n *Node) Child(name string) *Node { return n.kids.get(name) }
 
-// Names lists the children in order.
+// Names returns the names of n's children in sorted order.
 func (n *Node) Names() []string { return n.kids.names() }
 
-// Children yields the children in order of their names.
+// Children returns an iterator over n's children, sorted by name.
 func (n *Node) Children() iter.Seq2[string, *Node] { return n.kids.all() }
 
-// Tree is a tree of znodes. Copy it only with Fork.
+// A Tree is a copy-on-write tree of znodes. It must be copied only with Fork.
 type Tree struct {
 	root   *Node
 	gen    uint64
@@ -57,16 +57,16 @@ type Tree struct {
 	copied int64 // see Copied
 }
 
-// New returns a tree that consists of its root.
+// New returns a tree that contains only the root node.
 func New() Tree { return Tree{root: &Node{}, n: 1} }
 
-// Fork returns an independent copy.
+// Fork returns an independent copy of the tree in constant time.
 func (t *Tree) Fork() Tree {
 	t.gen++
 	return *t
 }
 
-// Subtree returns a fork whose root is the node at path. It is empty if there is no such node.
+// Subtree returns a fork of the subtree rooted at path, or an empty tree if path doesn't exist.
 func (t *Tree) Subtree(path string) Tree {
 	n := t.Find(path)
 	if n == nil {
@@ -77,18 +77,19 @@ func (t *Tree) Subtree(path string) Tree {
 	return sub
 }
 
-// Gen is the generation of the tree. Maps of internal/util/cow that are forked together with the
-// tree can be written with it.
+// Gen returns the tree's copy-on-write generation. It can be used to write to a cow.Map that is
+// forked together with the tree.
 func (t *Tree) Gen() uint64 { return t.gen }
 
-// Copied implements model.Znodes.
+// Copied returns roughly how many bytes have been copied or replaced by changes to the tree. It
+// implements model.Znodes.
 func (t *Tree) Copied() int64 { return t.copied }
 
-// Len is the number of znodes, including the root.
+// Len returns the number of znodes in the tree, including the root.
 func (t *Tree) Len() int { return t.n }
 
-// Find returns the node at path, or nil if there is none. It does not clean up paths: it
-// finds nothing at "" or "/a/".
+// Find returns the node at path, or nil if there is none. The path isn't normalized, so "" and
+// "/a/" match nothing.
 func (t *Tree) Find(path string) *Node {
 	if path == "/" {
 		return t.root
@@ -106,7 +107,8 @@ func (t *Tree) Find(path string) *Node {
 	}
 }
 
-// Edit returns the node at path so that it can be changed, or nil if there is none.
+// Edit returns the node at path for modification, copying it first if it is shared with a fork. It
+// returns nil if there is no such node.
 func (t *Tree) Edit(path string) *Node { return t.reach(path, false) }
 
 // reach makes the way to a node the tree's own, and with create adds what is missing.
@@ -152,8 +154,8 @@ func (t *Tree) own(n *Node) *Node {
 	return &c
 }
 
-// Add adds a node without children. It returns its parent so that it can be changed, or nil
-// if there is no parent: then nothing was added.
+// Add inserts n at path as a leaf and returns its parent, which the caller may modify. If the
+// parent doesn't exist, Add adds nothing and returns nil.
 func (t *Tree) Add(path string, n *Node) (parent *Node) {
 	parent = t.Edit(model.ParentPath(path))
 	if parent == nil {
@@ -167,14 +169,13 @@ func (t *Tree) Add(path string, n *Node) (parent *Node) {
 	return parent
 }
 
-// Make returns the node at path so that it can be changed. It adds the node and its parents
-// if they are missing.
+// Make is like Edit but creates the node and any missing ancestors.
 func (t *Tree) Make(path string) *Node {
 	return t.reach(path, true)
 }
 
-// Remove removes a node with everything below it. It returns its parent so that it can be
-// changed, or nil if there was no such node. The root stays.
+// Remove deletes the node at path and its descendants, and returns its parent, which the caller may
+// modify. It does nothing and returns nil if path is the root or doesn't exist.
 func (t *Tree) Remove(path string) (parent *Node) {
 	n := t.Find(path)
 	if n == nil || n == t.root {
@@ -187,7 +188,7 @@ func (t *Tree) Remove(path string) (parent *Node) {
 	return parent
 }
 
-// Below counts all descendants.
+// Below returns the number of n's descendants.
 func (n *Node) Below() int {
 	total := n.Len()
 	for _, child := range n.Children() {
@@ -196,8 +197,8 @@ func (n *Node) Below() int {
 	return total
 }
 
-// Walk visits the node at path and everything below it until visit returns false: parents
-// first, children in order.
+// Walk calls visit for the node at path and each of its descendants, stopping if visit returns
+// false. Parents are visited before their children, and siblings in name order.
 func (t *Tree) Walk(path string, visit func(path string, n *Node) bool) {
 	if n := t.Find(path); n != nil {
 		walk(path, n, visit)
@@ -216,7 +217,7 @@ func walk(path string, n *Node, visit func(path string, n *Node) bool) bool {
 	return true
 }
 
-// HasChildren is false for a znode that does not exist.
+// HasChildren reports whether the znode at path exists and has children.
 func (t *Tree) HasChildren(path string) bool {
 	n := t.Find(path)
 	if n == nil {
