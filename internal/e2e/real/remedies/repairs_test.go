@@ -115,7 +115,7 @@ var settingRepairs = []repair{
 		r.Cluster.Put(model.TopicConfigPath("gone"), `{"version":1,"config":{"retention.ms":"soon"}}`)
 		r.repair("delete /config/topics/gone")
 	}},
-	{name: "throttle", covers: "removeLimits LeftoverThrottle", assignment: [][]int32{{1, 2}}, settings: throttled, run: func(r *repairer) {
+	{name: "throttle", covers: "removeRateLimits LeftoverThrottle", assignment: [][]int32{{1, 2}}, settings: throttled, run: func(r *repairer) {
 		realtest.ProduceMegabytes(r.T, r.Cluster, r.topic, 0, 8)
 		_, err := r.Admin.AlterBrokerConfigs(clitest.Soon(r.T), []kadm.AlterConfig{{Name: "follower.replication.throttled.rate", Value: new("1000")}}, 3)
 		r.must(err)
@@ -306,7 +306,7 @@ var aclRepairs = []repair{
 const brokenState = `{"version":1}`
 
 var stateRepairs = []repair{
-	{name: "edited-state", covers: "writeBelief", run: func(r *repairer) {
+	{name: "edited-state", covers: "writeReported", run: func(r *repairer) {
 		r.overwrite(r.statePath(0), r.state(0, 1))
 		r.repair("write the brokers' view of the leader and ISR")
 	}},
