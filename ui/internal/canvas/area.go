@@ -1,13 +1,13 @@
 package canvas
 
-// Area is a rectangle of a canvas with its own origin. Nothing can be written outside
-// of it.
+// An Area is a rectangular region of a canvas. Drawing methods take coordinates relative to its top
+// left corner and clip their output to its bounds.
 type Area struct {
 	c          *Canvas
 	X, Y, W, H int
 }
 
-// Sub is a rectangle within the area. Parts outside are cut off.
+// Sub returns the w by h rectangle at (x, y) within the area, clipped to the area's bounds.
 func (a Area) Sub(x, y, w, h int) Area {
 	x = clamp(x, a.W)
 	y = clamp(y, a.H)
@@ -19,38 +19,38 @@ func (a Area) Sub(x, y, w, h int) Area {
 // clamp keeps n between 0 and most.
 func clamp(n, most int) int { return min(max(n, 0), most) }
 
-// Has reports whether the area contains a cell of the canvas.
+// Has reports whether the area contains the cell (x, y), given in canvas coordinates.
 func (a Area) Has(x, y int) bool { return x >= a.X && x < a.X+a.W && y >= a.Y && y < a.Y+a.H }
 
-// At returns a cell of the area.
+// At returns the cell at (x, y), relative to the area.
 func (a Area) At(x, y int) Cell { return a.c.cells[(a.Y+y)*a.c.w+a.X+x] }
 
-// Below is the area without its first n rows.
+// Below returns the area without its first n rows.
 func (a Area) Below(n int) Area { return a.Sub(0, n, a.W, a.H-n) }
 
-// Take returns the first n rows, which the area then no longer has.
+// Take removes the first n rows from the area and returns them.
 func (a *Area) Take(n int) Area {
 	first := a.Sub(0, 0, a.W, n)
 	*a = a.Below(first.H)
 	return first
 }
 
-// TakeLast is Take for the last rows.
+// TakeLast removes the last n rows from the area and returns them.
 func (a *Area) TakeLast(n int) Area {
 	last := a.Below(a.H - n)
 	a.H -= last.H
 	return last
 }
 
-// TakeLeft returns the first w columns, which the area then no longer has.
+// TakeLeft removes the first w columns from the area and returns them.
 func (a *Area) TakeLeft(w int) Area {
 	left := a.Sub(0, 0, w, a.H)
 	*a = a.Sub(left.W, 0, a.W, a.H)
 	return left
 }
 
-// Put writes a text and returns the column after it. A text that does not fit ends in
-// an ellipsis.
+// Put draws s at (x, y) and returns the column that follows it. If s doesn't fit, it is truncated
+// with an ellipsis.
 func (a Area) Put(x, y int, st Style, s string) int {
 	if y < 0 || y >= a.H || x < 0 || x >= a.W {
 		return x
@@ -74,19 +74,19 @@ func (a Area) Put(x, y int, st Style, s string) int {
 	return x
 }
 
-// PutIn writes a text into w columns.
+// PutIn draws s at (x, y), truncating it to w columns.
 func (a Area) PutIn(x, y, w int, st Style, s string) {
 	a.Sub(x, y, w, 1).Put(0, 0, st, s)
 }
 
-// PutRight writes a text that ends before column x, and returns where it begins.
+// PutRight draws s right-aligned so that it ends just before column x, and returns its starting column.
 func (a Area) PutRight(x, y int, st Style, s string) int {
 	from := max(0, x-Width(s))
 	a.PutIn(from, y, x-from, st, s)
 	return from
 }
 
-// Fill writes the same character into w columns.
+// Fill repeats the character g across w columns, starting at (x, y).
 func (a Area) Fill(x, y, w int, st Style, g string) {
 	if y < 0 || y >= a.H {
 		return
@@ -103,7 +103,7 @@ func (a Area) Clear() {
 	}
 }
 
-// Select shows a row as selected.
+// Select highlights row y as the selected row.
 func (a Area) Select(y int) {
 	if y < 0 || y >= a.H {
 		return
@@ -113,7 +113,7 @@ func (a Area) Select(y int) {
 	}
 }
 
-// Dim takes the colours out of what lies behind a dialog.
+// Dim replaces every style in the area with Faint. It is used for the content behind a dialog.
 func (a Area) Dim() {
 	for y := range a.H {
 		row := a.c.cells[(a.Y+y)*a.c.w+a.X:][:a.W]
@@ -126,7 +126,7 @@ func (a Area) Dim() {
 	}
 }
 
-// Restyle changes the style of an area, not its text.
+// Restyle sets the style of every cell in the area, leaving the text unchanged.
 func (a Area) Restyle(st Style) {
 	for y := range a.H {
 		for x := range a.W {

@@ -43,7 +43,8 @@ func withASCIIArrows(text string) string { return strings.ReplaceAll(text, " →
 
 var spelledArrows = strings.NewReplacer("↑↓", "up/down", "↑ ↓", "up/down", "↑", "up", "↓", "down", "←", "<-", "→", "->")
 
-// KeyNames spells out the arrow keys if the terminal has only ASCII, where ">" and "v" would name other keys.
+// KeyNames returns keys with any arrow symbols spelled out if the terminal is ASCII-only. The usual
+// substitutes, such as ">" and "v", would be mistaken for other keys.
 func (c *Canvas) KeyNames(keys string) string {
 	if c.ASCII {
 		return spelledArrows.Replace(keys)
@@ -51,7 +52,8 @@ func (c *Canvas) KeyNames(keys string) string {
 	return keys
 }
 
-// ToASCII replaces our symbols in a text whose width does not matter.
+// ToASCII replaces kstate's symbols in text with ASCII equivalents. It spells out arrows, so the
+// result may be wider than text.
 func ToASCII(text string) string {
 	var b strings.Builder
 	for _, r := range spelledArrows.Replace(Clean(text)) {

@@ -1,6 +1,7 @@
 package canvas
 
-// Frame draws a border with a title above and a legend below, and returns the area inside.
+// Frame clears the area, draws a border with title on the top edge and legend on the bottom edge,
+// and returns the interior.
 func (a Area) Frame(title string, legend Line) Area {
 	if a.W < 2 || a.H < 2 {
 		return a.Sub(0, 0, 0, 0)
@@ -25,7 +26,7 @@ func (a Area) outline() {
 	a.Put(a.W-1, a.H-1, Border, "╯")
 }
 
-// Split draws a line behind w columns, and returns both sides.
+// Split draws a vertical line after the first w columns and returns the areas on either side of it.
 func (a Area) Split(w int) (left, right Area) {
 	for y := range a.H {
 		a.Put(w, y, Border, "│")
@@ -33,7 +34,7 @@ func (a Area) Split(w int) (left, right Area) {
 	return a.Sub(0, 0, w, a.H), a.Sub(w+1, 0, a.W-w-1, a.H)
 }
 
-// Title draws the title of a view and returns the area below.
+// Title draws a view's title bar in the first row and returns the area below it.
 func (a Area) Title(name string, focused bool, info string) Area {
 	st := Plain
 	if focused {
@@ -52,10 +53,10 @@ func (a Area) Title(name string, focused bool, info string) Area {
 // Margin is the blank column between a pane's left edge and its text.
 const Margin = 1
 
-// Indented is the area without the Margin.
+// Indented returns the area without its left Margin.
 func (a Area) Indented() Area { return a.Sub(Margin, 0, a.W, a.H) }
 
-// Pane draws a Title, and returns the area below it without the Margin.
+// Pane draws a title bar as Title does and returns the area below it, indented by Margin.
 func (a Area) Pane(name string, focused bool, info string) Area {
 	return a.Title(name, focused, info).Indented()
 }
@@ -68,8 +69,8 @@ func (a Area) join(x int, junction string) {
 	}
 }
 
-// Stack draws one frame for panes that lie above each other, and returns the area that they share. That includes the
-// upper border, because each pane begins with its Title.
+// Stack draws a single border around vertically stacked panes and returns the area that they share.
+// The area includes the top border because each pane starts with its own title bar.
 func (a Area) Stack() Area {
 	a.outline()
 	return a.Sub(1, 0, a.W-2, a.H-1)

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// Cell is one character on the screen. A wide character takes two cells, and the second
-// has an empty text.
+// A Cell is one character position on the screen. A wide character occupies two cells, the second
+// of which has an empty Text.
 type Cell struct {
 	Text  string
 	Style Style
@@ -14,8 +14,8 @@ type Cell struct {
 
 var blank = Cell{Text: " "}
 
-// Canvas is the screen while it is drawn. It is always w by h cells, so that no line
-// can be wider than the terminal.
+// A Canvas is an off-screen buffer of cells. It always has the size passed to Reset, so no line can
+// be wider than the terminal.
 type Canvas struct {
 	w, h  int
 	cells []Cell
@@ -41,7 +41,7 @@ func (c *Canvas) Reset(w, h int) {
 	}
 }
 
-// All is the whole canvas as an area.
+// All returns an Area that covers the whole canvas.
 func (c *Canvas) All() Area { return Area{c: c, W: c.w, H: c.h} }
 
 // set writes one cell. If it covers half of a wide character, the other half becomes
@@ -57,8 +57,7 @@ func (c *Canvas) set(x, y int, k Cell) {
 	c.cells[i] = k
 }
 
-// Encode returns the canvas as text with escape sequences, without blanks at the end of
-// rows.
+// Encode returns the canvas as text with terminal escape sequences, omitting trailing blanks from each row.
 func (c *Canvas) Encode() string {
 	c.out.Reset()
 	c.out.Grow(4 * len(c.cells))
@@ -99,7 +98,7 @@ func (c *Canvas) encodeRow(row []Cell) {
 	}
 }
 
-// Text returns the canvas without styles.
+// Text returns the canvas as plain text, without styles.
 func (c *Canvas) Text() string {
 	var b strings.Builder
 	for y := range c.h {

@@ -1,7 +1,7 @@
-// Package canvas draws styled text into a grid of cells, and encodes that for a terminal. It knows nothing of Kafka or
-// of the dashboard.
+// Package canvas draws styled text into a grid of cells and encodes the grid for a terminal. It is
+// independent of Kafka and the dashboard.
 //
-// All drawing goes through an Area, which clips it, so nothing can tear the screen. Text that does not fit ends in an
-// ellipsis. Characters that would move the cursor, or whose width differs between terminals, are replaced: any text
-// may be drawn as it is.
+// All drawing goes through an Area and is clipped to it, so one pane can't corrupt another. Text that doesn't
+// fit is truncated with an ellipsis. Characters that would move the cursor, or whose width differs between
+// terminals, are replaced, so callers may draw any string without sanitizing it first.
 package canvas

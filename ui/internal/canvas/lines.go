@@ -5,18 +5,19 @@ import (
 	"strings"
 )
 
-// Span is a piece of a line in one style.
+// A Span is a run of text in a single style.
 //
-// It is an alias of an unnamed type, so that go vet accepts the short form Line{{Bad, "text"}} in other packages.
+// It is an alias for an unnamed struct type so that go vet accepts unkeyed literals such as
+// Line{{Bad, "text"}} in other packages.
 type Span = struct {
 	Style Style
 	Text  string
 }
 
-// Line is a row of text in several styles.
+// A Line is a row of text made up of styled spans.
 type Line []Span
 
-// Text is the line without styles.
+// Text returns the line as plain text.
 func (l Line) Text() string {
 	var b strings.Builder
 	for _, s := range l {
@@ -25,7 +26,7 @@ func (l Line) Text() string {
 	return b.String()
 }
 
-// PutLine draws a line.
+// PutLine draws l in row y, truncating it with an ellipsis if it doesn't fit.
 func (a Area) PutLine(y int, l Line) {
 	x := 0
 	for _, s := range l {
@@ -40,7 +41,8 @@ func (a Area) PutLine(y int, l Line) {
 // PutLines draws as many lines as fit.
 func (a Area) PutLines(lines []Line) { drawLines(a, CutLines(lines, a.H), Scroll{}) }
 
-// CutLines keeps the first n lines. If text is left out, they end in an ellipsis.
+// CutLines returns at most the first n lines. If it drops any non-blank line, it appends an
+// ellipsis to the last line returned.
 func CutLines(lines []Line, n int) []Line {
 	if n <= 0 {
 		return nil
@@ -56,7 +58,7 @@ func CutLines(lines []Line, n int) []Line {
 	return kept
 }
 
-// PutText draws a text in as many rows as it needs.
+// PutText draws text wrapped to the area's width, truncating it if the area has too few rows.
 func (a Area) PutText(st Style, text string) { a.PutLines(WrapText(st, text, a.W, 0)) }
 
 // from is the line without its first columns.
@@ -78,7 +80,7 @@ func drawLines(a Area, lines []Line, s Scroll) {
 	}
 }
 
-// Indented returns the lines with a margin.
+// Indented returns a copy of lines with margin prepended to each line.
 func Indented(margin string, lines []Line) []Line {
 	out := make([]Line, len(lines))
 	for i, l := range lines {

@@ -2,7 +2,7 @@ package canvas
 
 import "fmt"
 
-// Movement is a way to move a cursor or to scroll.
+// A Movement is a cursor or scroll motion, such as up one line or down one page.
 type Movement uint8
 
 const (
@@ -16,7 +16,7 @@ const (
 	MoveRight
 )
 
-// Scroll is a window over numbered lines.
+// A Scroll holds the scroll position of a window onto a list of lines.
 type Scroll struct {
 	Y, X int // first line, first column
 	page int // lines of one movement by a page
@@ -27,7 +27,7 @@ const (
 	pastTheEnd = 1 << 30 // a line that the next Draw replaces with the last one
 )
 
-// Move changes the window. Draw brings it back within the lines.
+// Move scrolls the window by m. The position may be out of range until the next Draw clamps it.
 func (s *Scroll) Move(m Movement) {
 	switch m {
 	case MoveUp:
@@ -50,7 +50,8 @@ func (s *Scroll) Move(m Movement) {
 	}
 }
 
-// Draw shows the lines from Y on. If not all fit, the last row counts the missing ones.
+// Draw draws lines at the current scroll position. If more lines remain below the window, the last
+// row shows how many.
 func (s *Scroll) Draw(a Area, lines []Line) {
 	s.fit(len(lines), a.H)
 	if s.X > 0 {

@@ -1,6 +1,7 @@
 package canvas
 
-// Style is the meaning of a cell. A theme says how it looks. No meaning is told by colour alone.
+// A Style is a cell's semantic role, such as a heading or a warning. A Theme determines its
+// appearance. Colour must never be the only way that a meaning is conveyed.
 type Style uint8
 
 const (

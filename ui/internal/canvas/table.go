@@ -1,6 +1,6 @@
 package canvas
 
-// Column is one column of a table.
+// A Column describes the title, width and alignment of one Table column.
 type Column struct {
 	Title string
 	Width int
@@ -8,10 +8,10 @@ type Column struct {
 	Gap   int // cells behind it, besides the usual one
 }
 
-// Table draws rows of text under titles.
+// A Table is a set of fixed-width columns for drawing a header and rows of text.
 type Table []Column
 
-// Place calls put with the place of each column.
+// Place calls put with each column's index, starting position and width.
 func (t Table) Place(put func(i, x, w int)) {
 	x := 0
 	for i, c := range t {
@@ -20,13 +20,13 @@ func (t Table) Place(put func(i, x, w int)) {
 	}
 }
 
-// Header draws the titles and returns the area below.
+// Header draws the column titles in the first row of a and returns the area below them.
 func (t Table) Header(a Area) Area {
 	t.Place(func(i, x, w int) { t.put(a, i, x, 0, w, Faint, t[i].Title) })
 	return a.Below(1)
 }
 
-// Row draws one text in each column.
+// Row draws values in row y of a, one per column.
 func (t Table) Row(a Area, y int, st Style, values ...string) {
 	t.Place(func(i, x, w int) {
 		if i < len(values) {

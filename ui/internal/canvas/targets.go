@@ -5,19 +5,19 @@ import (
 	"slices"
 )
 
-// placedTarget is what the caller wants to find again when the mouse is over an area. Whatever draws something also
-// places its target, so the two always agree.
+// A placedTarget associates a caller's value with an area, for mouse hit testing. The code that
+// draws an element also places its target, so the two always line up.
 type placedTarget struct {
 	area   Area
 	target any
 }
 
-// Place puts a target over the area, above those that are there.
+// Place registers target as a mouse target covering the area, on top of any existing targets.
 func (a Area) Place(target any) {
 	a.c.targets = append(a.c.targets, placedTarget{a, target})
 }
 
-// TargetsAt yields the targets over a cell, the uppermost first.
+// TargetsAt yields the mouse targets that cover the cell (x, y), topmost first.
 func (c *Canvas) TargetsAt(x, y int) iter.Seq[any] {
 	return func(yield func(any) bool) {
 		for _, t := range slices.Backward(c.targets) {
@@ -28,7 +28,7 @@ func (c *Canvas) TargetsAt(x, y int) iter.Seq[any] {
 	}
 }
 
-// ForgetTargets puts all that has been drawn so far out of the mouse's reach.
+// ForgetTargets removes all mouse targets, so that nothing drawn so far responds to the mouse.
 func (c *Canvas) ForgetTargets() {
 	clear(c.targets)
 	c.targets = c.targets[:0]

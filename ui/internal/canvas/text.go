@@ -68,7 +68,8 @@ func joinsNeighbour(cluster string) bool {
 	return front != "a" || whole != cluster
 }
 
-// Clean makes any text safe to print and to cut, see glyph.
+// Clean makes s safe to print and truncate by replacing control characters, invisible characters
+// and characters whose width varies between terminals.
 func Clean(s string) string {
 	for i := range len(s) {
 		if s[i] < ' ' || s[i] >= 0x7f {
@@ -88,7 +89,7 @@ func cleanSlow(s string) string {
 	return b.String()
 }
 
-// Width is the number of cells that a text needs.
+// Width returns the display width of s in cells.
 func Width(s string) int {
 	w := 0
 	for len(s) > 0 {
@@ -99,7 +100,7 @@ func Width(s string) int {
 	return w
 }
 
-// CutRight keeps the first n columns of a text.
+// CutRight returns the longest prefix of s that fits in n columns.
 func CutRight(s string, n int) string {
 	end := 0
 	for end < len(s) {
@@ -113,7 +114,7 @@ func CutRight(s string, n int) string {
 	return s[:end]
 }
 
-// CutLeft drops the first n columns of a text.
+// CutLeft returns s without its first n columns.
 func CutLeft(s string, n int) string {
 	for n > 0 && len(s) > 0 {
 		_, w, size := glyph(s)
@@ -123,7 +124,7 @@ func CutLeft(s string, n int) string {
 	return s
 }
 
-// ShortMiddle fits a text into n columns, with an ellipsis in its middle.
+// ShortMiddle shortens s to n columns, if necessary, by replacing its middle with an ellipsis.
 func ShortMiddle(s string, n int) string {
 	w := Width(s)
 	if w <= n {
@@ -133,7 +134,7 @@ func ShortMiddle(s string, n int) string {
 	return head + Ellipsis + CutLeft(s, w-(n-Width(head)-1))
 }
 
-// Pad fills a text up to w columns. A longer one gets a space.
+// Pad appends spaces to make s w columns wide. If s is already that wide or wider, it appends a single space.
 func Pad(s string, w int) string {
 	if n := Width(s); n < w {
 		return s + strings.Repeat(" ", w-n)

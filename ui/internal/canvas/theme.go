@@ -18,10 +18,11 @@ const (
 	white   lipgloss.ANSIColor = 231
 )
 
-// Theme has the escape sequence that starts each style.
+// A Theme maps each Style to the escape sequence that turns it on.
 type Theme [256]string
 
-// NewTheme takes its colours from a palette of package term, for a dark or a light background.
+// NewTheme returns a theme that uses the named palette from package term. If light is true, the
+// colours suit a light background.
 func NewTheme(palette string, light bool) *Theme {
 	ink := term.InksOf(palette, light)
 	normal := lipgloss.NewStyle()

@@ -5,8 +5,8 @@ import "strings"
 // OwnIndent makes Wrap indent by two more columns than the line itself.
 const OwnIndent = -1
 
-// Wrap breaks a line at spaces into rows of w columns, and indents the rows after the first. Words longer than a row
-// are broken too.
+// Wrap breaks l at spaces into rows of at most w columns, indenting each row after the first by
+// indent. A word that is longer than a row is split.
 func Wrap(l Line, w, indent int) []Line {
 	if indent == OwnIndent {
 		text := l.Text()
@@ -22,12 +22,12 @@ func Wrap(l Line, w, indent int) []Line {
 	return append(out.rows, out.row)
 }
 
-// WrapText breaks a text in one style.
+// WrapText is like Wrap, but for text in a single style.
 func WrapText(st Style, text string, w, indent int) []Line {
 	return Wrap(Line{{st, text}}, w, indent)
 }
 
-// wrapper fills rows with words.
+// A wrapper accumulates words into rows for Wrap.
 type wrapper struct {
 	width, indent int
 
