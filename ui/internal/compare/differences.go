@@ -21,10 +21,12 @@ const (
 // differencesKept is the most of each rank.
 const differencesKept = 1000
 
-// Row is a subject, how it is in the original, and how in the copy.
+// A Row describes one difference. It holds the item's name, its value in the original and its value
+// in the copy.
 type Row [3]string
 
-// Differences are those between the original, which is side 0, and its copy, side 1.
+// Differences holds the result of comparing an original cluster with its simulated copy. In the
+// two-element arrays, index 0 is the original and index 1 is the copy.
 type Differences struct {
 	frames [2]*model.Frame
 	views  [2]*model.View // of the znodes: a controller that is paused or has resigned doesn't know them
@@ -37,7 +39,7 @@ type Differences struct {
 	Caveats []string // what the rows can't say
 }
 
-// Frames compares the newest frames of both.
+// Frames compares the latest frame of the original cluster with the latest frame of its copy.
 func Frames(original, copied *model.Frame) *Differences {
 	x := &Differences{frames: [2]*model.Frame{original, copied}, Known: true, adopted: original.Mode.Beside() || original.OnStandby() && original.Controller.ID >= 0}
 	x.lost[0], x.lost[1] = copied.Losses()

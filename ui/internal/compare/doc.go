@@ -1,3 +1,3 @@
-// Package compare lists how a copy in the lab differs from what has become of its original, the
-// differences that matter most first. It draws nothing.
+// Package compare lists the differences between a simulated copy of a cluster and the current state
+// of its original, most important first. It doesn't draw anything itself.
 package compare
