@@ -1,2 +1,3 @@
-// Package dump lays out a record or a znode's data in full, with syntax colours. It masks the secrets of a znode.
+// Package dump formats history records and znode data in full detail, with syntax highlighting. It
+// masks secrets in znode data.
 package dump

@@ -15,14 +15,15 @@ import (
 // HighlightLimit is the most bytes of a payload that get colours.
 const HighlightLimit = 64 << 10
 
-// Payloads remembers how payloads look, so that it is worked out only once.
+// Payloads formats znode data for display and caches the results. The zero value is ready to use.
 type Payloads struct {
 	known map[string][]line
 }
 
 const payloadsKept = 64
 
-// Lines shows a payload: JSON indented, text as it is, anything else in hexadecimal.
+// Lines formats data for display. JSON is indented, other text is shown as is, and binary data
+// becomes a hex dump.
 func (p *Payloads) Lines(data []byte) []line {
 	if data == nil {
 		return LayOut(nil) // its key would be that of an empty payload
@@ -38,17 +39,18 @@ func (p *Payloads) Lines(data []byte) []line {
 	return out
 }
 
-// OfZnode shows the payload of a znode without its secrets.
+// OfZnode formats the data of the znode at path, with any secrets masked.
 func (p *Payloads) OfZnode(path string, data []byte) []line {
 	return p.Lines(model.MaskedData(KafkaPath(path), data))
 }
 
-// Changed shows a payload with what has changed in it: - for a line that is gone, + for a new one.
+// Changed formats a line diff between a znode's old and new data, marking removed lines with "-"
+// and added lines with "+".
 func (p *Payloads) Changed(path string, old, new []byte) []line {
 	return Diff(p.OfZnode(path, old), p.OfZnode(path, new))
 }
 
-// Diff is Changed for payloads that are laid out already. Either may be nil.
+// Diff is like Payloads.Changed, but takes data that is already formatted. Either argument may be nil.
 func Diff(before, after []line) (out []line) {
 	key := func(l line) string { return strings.TrimSuffix(l.Text(), ",") } // the last field has no comma
 	ahead := map[string]int{}                                               // the lines of after that are still to come
@@ -71,7 +73,7 @@ func Diff(before, after []line) (out []line) {
 	return out
 }
 
-// Signed shows a whole payload as new or as gone.
+// Signed formats a znode's data with sign in front of every line, to show all of it as added or removed.
 func (p *Payloads) Signed(path string, data []byte, sign span) (out []line) {
 	for _, l := range p.OfZnode(path, data) {
 		out = append(out, line{sign, {sign.Style, l.Text()}})
@@ -79,7 +81,7 @@ func (p *Payloads) Signed(path string, data []byte, sign span) (out []line) {
 	return out
 }
 
-// LayOut is Payloads.Lines without a cache.
+// LayOut is like Payloads.Lines, but doesn't cache the result.
 func LayOut(data []byte) []line {
 	switch {
 	case data == nil:
@@ -141,7 +143,8 @@ func indentJSON(data []byte) string {
 	return strings.Join(out, "\n")
 }
 
-// Colour highlights a text.
+// Colour splits text into lines and applies syntax highlighting with lexer. Text longer than
+// HighlightLimit is left plain.
 func Colour(lexer chroma.Lexer, text string) []line {
 	if len(text) > HighlightLimit {
 		return plainLines(text)
@@ -195,7 +198,7 @@ func tokenStyle(t chroma.TokenType) style {
 	return plain
 }
 
-// KafkaPath removes a chroot from a path, as far as it can be recognized.
+// KafkaPath strips a chroot prefix from path, if it can recognize where Kafka's part of the path begins.
 func KafkaPath(path string) string {
 	if model.ParsePath(path).Kind != model.UnknownZnode {
 		return path
@@ -208,7 +211,8 @@ func KafkaPath(path string) string {
 	return path
 }
 
-// Verbatim shows text as it is, and anything else in hexadecimal.
+// Verbatim formats data without indentation or highlighting. Text is shown as is, and binary data
+// in hexadecimal.
 func Verbatim(data []byte) []line {
 	if isText(data) {
 		return plainLines(string(data))
@@ -216,5 +220,6 @@ func Verbatim(data []byte) []line {
 	return plainLines(hex.EncodeToString(data))
 }
 
-// Former goes before the new value of whatever has changed. The arrow keeps its spaces, which ASCII needs for it.
+// Former returns an "old → " span to put in front of a changed value. The arrow must have a space
+// on each side to be rendered properly on ASCII-only terminals.
 func Former(value string) span { return span{faint, value + " → "} }

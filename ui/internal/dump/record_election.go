@@ -34,7 +34,8 @@ func electLines(s *model.Elect) []line {
 	return out
 }
 
-// CandidateLines shows who was considered, in order, and what was in the way.
+// CandidateLines lists an election's candidates in order, with the reason why any of them couldn't
+// be elected.
 func CandidateLines(v *model.Verdict) []line {
 	var out []line
 	for i := range v.Candidates {
@@ -53,7 +54,8 @@ func CandidateLines(v *model.Verdict) []line {
 	return out
 }
 
-// NoUncleanNeeded says so if an election that could be unclean has not looked at the setting.
+// NoUncleanNeeded returns a note that the unclean election config wasn't read, if v is an
+// offline-partition election that found a clean leader. Otherwise it returns "".
 func NoUncleanNeeded(v *model.Verdict) string {
 	if v.Strategy == model.OfflineStrategy && v.New != nil && !v.Unclean {
 		return "its ISR has an online replica, so the unclean election config is not read"

@@ -16,8 +16,7 @@ import (
 // fieldsShown is the most lines of one list. A request may have 100,000 partitions.
 const fieldsShown = 500
 
-// FieldLines shows the fields of a request, an event or a response, and the entries of its
-// lists, a line each.
+// FieldLines formats a request, event or response with one line per field and one line per list entry.
 func FieldLines(v any) []line { return appendFields(nil, reflect.ValueOf(v), "") }
 
 func appendFields(out []line, v reflect.Value, margin string) []line {

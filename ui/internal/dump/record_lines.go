@@ -11,7 +11,7 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// StepLines shows a step in full, and its result.
+// StepLines formats step s in full detail. For a ZooKeeper call, it includes the result r, which may be nil.
 func StepLines(s model.Step, r *model.Result, p *Payloads) []line {
 	out := []line{{{StepStyle(s), s.String()}}, nil}
 	switch s := s.(type) {
@@ -56,7 +56,8 @@ func batchLines(s *model.OpenBatch) (out []line) {
 	return out
 }
 
-// WithOrigin adds to the lines of a step Kafka's function above them, and its callers below.
+// WithOrigin adds the Kafka call stack o to a step's formatted lines. The innermost method goes
+// below the heading, and its callers go at the end.
 func WithOrigin(lines []line, o *model.Origin) []line {
 	if o == nil || len(*o) == 0 {
 		return lines
@@ -92,7 +93,7 @@ func callTitle(s *model.Call) string {
 	return title
 }
 
-// CallLines shows each operation with its data, and below it the result.
+// CallLines formats each operation in a ZooKeeper call with its data, followed by its result if r is not nil.
 func CallLines(s *model.Call, r *model.Result, p *Payloads) []line {
 	var out []line
 	if r != nil && r.Code != model.CodeOK {
@@ -142,7 +143,8 @@ func resultStat(op *model.Op, r *model.OpResult) string {
 	return fmt.Sprintf("  version %d  czxid %d  mzxid %d", r.Stat.Version, r.Stat.Czxid, r.Stat.Mzxid)
 }
 
-// StepStyle makes transitions, errors and reads look different.
+// StepStyle returns the style for displaying s, so that transitions and errors stand out and reads
+// are dimmed.
 func StepStyle(s model.Step) style {
 	switch s := s.(type) {
 	case *model.Begin, *model.End:
