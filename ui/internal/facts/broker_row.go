@@ -39,7 +39,8 @@ func NewBrokerRow(f *model.Frame, b *model.BrokerStatus) *BrokerRow {
 	return row
 }
 
-// DepartureOf is false unless a broker is down, and kstate saw it go.
+// DepartureOf returns the record of a broker going down. seen is false if the broker is up or
+// kstate didn't see it go down.
 func DepartureOf(f *model.Frame, id int32) (gone model.Departure, seen bool) {
 	if f.Attention != nil && f.Cluster().Broker(id) == nil {
 		gone, seen = f.Attention.Departed[id]
@@ -55,7 +56,7 @@ func rackOf(f *model.Frame, id int32) string {
 	return ""
 }
 
-// ReportOf is what a broker has said; zero if it was not asked.
+// ReportOf returns the status that a broker reported when queried, or the zero value if it wasn't queried.
 func ReportOf(f *model.Frame, id int32) model.BrokerReport {
 	if f.Attention == nil {
 		return model.BrokerReport{}
@@ -84,7 +85,7 @@ func Disks(b *BrokerRow) string {
 
 func (b *BrokerRow) Drained() bool { return !b.drain.Since.IsZero() }
 
-// StateText has the time since which it is so, if kstate knows that.
+// StateText describes the broker's state. If kstate saw the broker go down, the text includes the time.
 func (b *BrokerRow) StateText() string {
 	switch text := words.BrokerState(b.BrokerStatus); {
 	case !b.gone.At.IsZero():
@@ -112,7 +113,7 @@ func Endpoints(b *BrokerRow) string {
 	return strings.Join(b.Endpoints, " ")
 }
 
-// WorstBrokers are n of some brokers, those in trouble first.
+// WorstBrokers returns n of the given brokers, with the unhealthy ones first. n must not exceed len(brokers).
 func WorstBrokers(f *model.Frame, brokers []model.BrokerStatus, n int) []model.BrokerStatus {
 	var troubled, others []model.BrokerStatus
 	for i := range brokers {
@@ -125,7 +126,7 @@ func WorstBrokers(f *model.Frame, brokers []model.BrokerStatus, n int) []model.B
 	return append(troubled, others...)[:n]
 }
 
-// BrokerOf finds a broker by its id. It is nil if there is none.
+// BrokerOf returns the status of the broker with the given ID, or nil if f has no such broker.
 func BrokerOf(f *model.Frame, id int32) *model.BrokerStatus {
 	for i := range f.Brokers {
 		if f.Brokers[i].ID == id {
@@ -139,7 +140,7 @@ func (b *BrokerRow) IsBad() bool {
 	return b.State != model.BrokerLive || b.Behavior != "" || b.ReportsTrouble() || b.Drained()
 }
 
-// IsUp tells that the process of a broker runs.
+// IsUp reports whether the broker's process is running.
 func IsUp(b *model.BrokerStatus) bool {
 	return b.State == model.BrokerLive || b.State == model.BrokerShuttingDown || b.State == model.BrokerRunning
 }

@@ -1,4 +1,5 @@
-// Package facts looks up what a frame says about a broker, a topic or a partition, and orders them worst first. The
-// lists and the panes share it, so that they agree. Its only texts are the cells of rows, which filters match: phrases
-// are in words, and colours in panes.
+// Package facts looks up a frame's information about brokers, topics and partitions, and sorts them
+// with the least healthy first. The dashboard's lists and panes share it so that they stay
+// consistent. The only text that it produces is for table cells, which filters match against. Other
+// phrases belong in package words, and colours in package panes.
 package facts

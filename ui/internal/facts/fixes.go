@@ -8,7 +8,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// FixesFor is the worst concern of a subject that has remedies for it, or nil.
+// FixesFor returns the most severe concern about s that has applicable remedies, narrowed as by
+// OwnFixes. It returns nil if there is none.
 func FixesFor(a *model.Attention, s model.Subject) *model.Concern {
 	for c := range a.All {
 		if !IsAbout(c, s) {
@@ -21,8 +22,9 @@ func FixesFor(a *model.Attention, s model.Subject) *model.Concern {
 	return nil
 }
 
-// OwnFixes is a concern with only those remedies that help one subject, or else its cause with those
-// that help that. It is nil if there are none.
+// OwnFixes returns a copy of c with only the remedies that help s. If there are none, it falls back
+// to the concern that caused c, with the remedies that help the cause's own subject. It returns nil
+// if neither has any.
 func OwnFixes(a *model.Attention, c *model.Concern, s model.Subject) *model.Concern {
 	if s.Kind == model.ReplicaSubject {
 		s.Kind, s.Broker = model.PartitionSubject, 0
@@ -55,7 +57,7 @@ func IsAbout(c *model.Concern, s model.Subject) bool {
 	return c.About == s
 }
 
-// BestFix is the first remedy for a topic, or nil.
+// BestFix returns the first remedy for a topic's most severe fixable problem, or nil.
 func BestFix(f *model.Frame, topic string) *model.Fix {
 	if c := FixesFor(f.Attention, words.TopicSubject(topic)); c != nil {
 		return &c.Fix[0]
@@ -63,7 +65,7 @@ func BestFix(f *model.Frame, topic string) *model.Fix {
 	return nil
 }
 
-// CauseOf is the concern that c follows from, or else c itself.
+// CauseOf returns the concern that lists c among its effects, or c itself if there is none.
 func CauseOf(a *model.Attention, c *model.Concern) *model.Concern {
 	for i := range a.Concerns {
 		for j := range a.Concerns[i].Effects {

@@ -6,10 +6,10 @@ import (
 	"kstate/model"
 )
 
-// IsStale tells that the findings may be old, because they come over a connection that is lost.
+// IsStale reports whether f's findings may be out of date because the connection to a real cluster is down.
 func IsStale(f *model.Frame) bool { return f.Mode != model.LabMode && !f.Connection.Connected }
 
-// DeletionOff tells that delete.topic.enable is false: no topic can be deleted.
+// DeletionOff reports whether topic deletion is disabled (delete.topic.enable=false).
 func DeletionOff(f *model.Frame) bool {
 	return slices.ContainsFunc(f.Settings, func(s model.SettingValue) bool { return s.Name == "delete.topic.enable" && s.Value == "false" })
 }
@@ -22,7 +22,8 @@ func SizesOf(f *model.Frame) map[string]model.TopicSize {
 	return f.Attention.Sizes
 }
 
-// OutcomeOf is nil until the operator has agreed to that plan, which may be nil.
+// OutcomeOf returns the progress of plan p. It returns nil if p is nil or the operator hasn't
+// confirmed it yet.
 func OutcomeOf(f *model.Frame, p *model.Plan) *model.PlanProgress {
 	if p == nil || f.Outcome == nil || f.Outcome.Number != p.Number {
 		return nil

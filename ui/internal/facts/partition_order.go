@@ -9,7 +9,8 @@ import (
 	"kstate/model"
 )
 
-// PartitionSource is all partitions, worst first. Those with the same harm are in the order of their topics.
+// A PartitionSource lists all partitions, least healthy first. Partitions with equally severe
+// problems are ordered by topic, as in TopicSource, and then by number.
 type PartitionSource struct {
 	V  *model.View
 	By *PartitionRanking // may be nil, or of an earlier frame
@@ -110,7 +111,8 @@ func (s PartitionSource) nextUnharmedInTopic(k model.TopicPartition, direction i
 	return n, p != nil
 }
 
-// AllPartitions is quicker than walking the PartitionSource. Unlike that, it may run on any goroutine.
+// AllPartitions yields every partition in PartitionSource order. It is faster than stepping through
+// a PartitionSource and, unlike one, is safe to use from any goroutine.
 func AllPartitions(f *model.Frame, by *PartitionRanking) iter.Seq2[model.TopicPartition, query.Partition] {
 	s := PartitionSource{f.Cluster(), by}
 	return func(yield func(model.TopicPartition, query.Partition) bool) {

@@ -14,15 +14,17 @@ const (
 	unharmed
 )
 
-// PartitionRanking orders partitions by one verdict, so that rows stay in place while the cluster changes. It lists the
-// harmed ones only as far as somebody scrolls, and only once. If it is nil, none is harmed.
+// A PartitionRanking orders partitions by severity according to a single health assessment, so that
+// rows stay in place while the cluster changes. It builds its list of unhealthy partitions lazily,
+// as the operator scrolls, and caches it. A nil ranking treats all partitions as healthy.
 type PartitionRanking struct {
 	verdict  *model.Attention
 	harmed   []model.TopicPartition // worst first
 	searched int                    // how many pairs of a harm and a troubled topic are in harmed
 }
 
-// RankPartitions returns nil if no topic is known to be in trouble.
+// RankPartitions returns a ranking based on f's health assessment, or nil if no topic is known to
+// have a problem.
 func RankPartitions(f *model.Frame) *PartitionRanking {
 	if len(WorstFirst(f).Troubled()) == 0 {
 		return nil

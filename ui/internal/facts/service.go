@@ -7,7 +7,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// ServicesOf is the verdict that all panels show; nil until there is one.
+// ServicesOf returns f's assessment of which partitions can serve clients, which all panes share.
+// It returns nil until the first assessment is ready.
 func ServicesOf(f *model.Frame) *model.Services {
 	if f.Attention == nil {
 		return nil

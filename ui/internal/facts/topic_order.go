@@ -8,7 +8,8 @@ import (
 	"kstate/model"
 )
 
-// TopicSource is all topics: those in trouble, worst first, then the others by name, and then Kafka's own.
+// A TopicSource lists all topics in display order. Unhealthy topics come first, most severe at the
+// top, followed by the other topics by name and finally Kafka's internal topics.
 type TopicSource struct {
 	V  *model.View
 	By *model.Services // may be nil, or of an earlier frame
@@ -84,5 +85,5 @@ func (s TopicSource) All(yield func(*model.Topic) bool) {
 	}
 }
 
-// WorstFirst is the present order of a frame's topics.
+// WorstFirst returns f's topics ordered by its current health assessment, least healthy first.
 func WorstFirst(f *model.Frame) TopicSource { return TopicSource{f.Cluster(), ServicesOf(f)} }

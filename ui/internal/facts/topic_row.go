@@ -26,7 +26,7 @@ func TopicRowOf(f *model.Frame, name string) TopicRow {
 	return TopicRow{topic, f.View, f.Attention, ServicesOf(f).Topic(name), SizesOf(f)}
 }
 
-// UnreadableStates counts the partitions whose state znodes cannot be read.
+// UnreadableStates returns the number of the topic's partitions whose state znodes can't be read.
 func (t TopicRow) UnreadableStates() (n int) {
 	if _, anywhere := t.View.UnreadableCounts(); anywhere == 0 {
 		return 0
@@ -41,7 +41,7 @@ func (t TopicRow) UnreadableStates() (n int) {
 
 func (t TopicRow) Deleting() bool { return t.View.IsQueued(t.Name) }
 
-// Blockers is what the deletion of the topic waits for, or nil.
+// Blockers returns whatever is blocking the topic's deletion, or nil.
 func (t TopicRow) Blockers() *model.Blockers { return story.FoundAbout(t.found, t.Name).Waits }
 
 func (t TopicRow) Offline() bool { return t.service.Counts[model.ServiceOffline] > 0 }
@@ -84,7 +84,8 @@ func (t TopicRow) FactorText() string {
 	return words.NumberIf(least > 0, int32(least))
 }
 
-// MinISR is 0 if it is not known. Unless the topic has a value of its own, each leader's applies.
+// MinISR returns the topic's min.insync.replicas, or 0 if it is unknown. Without a topic-level override, each
+// leader's config applies, so MinISR returns the highest value among a sample of partitions.
 func (t TopicRow) MinISR() (n int) {
 	searched := 0
 	for _, p := range t.Partitions() {
@@ -107,7 +108,8 @@ func (t TopicRow) MinISRText() string {
 // Size returns the total size of the topic's replicas, or the zero value if it is unknown.
 func (t TopicRow) Size() model.TopicSize { return t.sizes[t.Name] }
 
-// SizeUnknown says why not even a lower bound is known for the size, or returns "".
+// SizeUnknown returns the reason why nothing is known about the topic's size, or "" if at least a
+// lower bound is known.
 func (t TopicRow) SizeUnknown() string {
 	if _, known := t.sizes[t.Name]; known {
 		return ""
@@ -115,7 +117,8 @@ func (t TopicRow) SizeUnknown() string {
 	return "no broker has reported a size"
 }
 
-// SizeText returns words.NotKnown if no topic has a size, which hides the column.
+// SizeText formats the topic's size for the size column. If no topic's size is known, it returns
+// words.NotKnown, which hides the column.
 func (t TopicRow) SizeText() string {
 	size, known := t.sizes[t.Name]
 	switch {
@@ -129,10 +132,10 @@ func (t TopicRow) SizeText() string {
 	return model.ByteSize(size.Bytes)
 }
 
-// Notes says what happens to a topic, the most urgent first.
+// Notes returns a comma-separated list of the topic's problems and operations in progress, most urgent first.
 func (t TopicRow) Notes() string { return strings.Join(t.notes(), ", ") }
 
-// WorstNote is the first of the Notes, or empty.
+// WorstNote returns the most urgent item in Notes, or "" if there is none.
 func (t TopicRow) WorstNote() string { return cmp.Or(t.notes()...) }
 
 func (t TopicRow) notes() []string {
