@@ -1,3 +1,4 @@
-// Package graph is Kafka's two state machines as the screen shows them: one type for the states and
-// transitions of both, what each means, and where it is in a drawing. It draws nothing.
+// Package graph describes Kafka's partition and replica state machines for display. It provides
+// common types for the states and transitions of both machines, a short explanation of each, and
+// their positions in the diagrams. It doesn't draw anything itself.
 package graph

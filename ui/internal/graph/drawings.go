@@ -73,7 +73,8 @@ var (
 	nothing        = func() *Picture { return &Picture{} }
 )
 
-// Pair is both drawings in one size. That of the replicas is empty if it is left out.
+// A Pair holds the partition and replica diagrams for one layout size. Replicas is an empty Picture
+// if that diagram is omitted.
 type Pair struct {
 	Partitions, Replicas *Picture
 	ReplicasAt           Point
@@ -85,7 +86,7 @@ var (
 	halves = sync.OnceValue(func() *Pair { return &Pair{halfPartitions(), halfReplicas(), Point{X: halfPartitions().W + 4}} })
 )
 
-// Need is the part of the graphs in which something happens.
+// A Need specifies which parts of the state diagrams must be visible to show the current activity.
 type Need uint8
 
 const (
@@ -113,7 +114,7 @@ func pairOf(partitions, replicas func() *Picture) func() *Pair {
 func (p *Pair) Width() int  { return max(p.Partitions.W, p.ReplicasAt.X+p.Replicas.W) }
 func (p *Pair) Height() int { return max(p.Partitions.H, p.ReplicasAt.Y+p.Replicas.H) }
 
-// Fitting are the largest drawings that fit, or nil.
+// Fitting returns the largest pair of diagrams for n that fits in w by h cells, or nil if none fits.
 func (n Need) Fitting(w, h int) *Pair {
 	for _, pair := range pairsByNeed[n] {
 		if p := pair(); w >= p.Width() && h >= p.Height() {
@@ -123,5 +124,5 @@ func (n Need) Fitting(w, h int) *Pair {
 	return nil
 }
 
-// Smallest are the drawings that take the fewest rows.
+// Smallest returns the pair of diagrams for n that takes the fewest rows.
 func (n Need) Smallest() *Pair { return pairsByNeed[n][len(pairsByNeed[n])-1]() }

@@ -7,7 +7,7 @@ import (
 	"kstate/model"
 )
 
-// Point is a column and a row of a picture, from its upper left corner.
+// A Point is a column and row in a Picture, measured from the top left corner.
 type Point struct{ X, Y int }
 
 var (
@@ -19,7 +19,8 @@ var (
 
 func (p Point) plus(d Point) Point { return Point{p.X + d.X, p.Y + d.Y} }
 
-// Node is a box with its border, or a name in brackets.
+// A Node is the position of a state in a Picture. It is drawn either as a box or as a name in
+// brackets, and its bounds include the border.
 type Node struct {
 	State      State
 	X, Y, W, H int
@@ -31,8 +32,8 @@ func (n *Node) contains(p Point) bool {
 	return p.X >= n.X && p.X < n.X+n.W && p.Y >= n.Y && p.Y < n.Y+n.H
 }
 
-// Picture is a drawing of a graph, with its nodes, and for each edge the cells of its
-// stroke in the order of its direction.
+// A Picture is a parsed state machine diagram. It holds the diagram's characters, its nodes and the
+// cells of each edge in order from source to destination.
 type Picture struct {
 	W, H  int
 	Rows  [][]string // one glyph a cell
@@ -149,7 +150,7 @@ func (p *Picture) isHead(at Point) bool {
 	return found
 }
 
-// Node is that of a state, or nil if the state is of the other machine.
+// Node returns the node for state s, or nil if the picture doesn't contain s.
 func (p *Picture) Node(s State) *Node {
 	if i := slices.IndexFunc(p.Nodes, func(n Node) bool { return n.State == s }); i >= 0 {
 		return &p.Nodes[i]
@@ -157,7 +158,9 @@ func (p *Picture) Node(s State) *Node {
 	return nil
 }
 
-// LabelPlace finds room for w columns on an edge, which keeps margin more, or else beside it.
+// LabelPlace returns a position for a label w columns wide on edge e. It centers the label on the
+// edge's horizontal run if that leaves margin columns uncovered, and otherwise places it next to a
+// vertical segment. ok is false if there is no room.
 func (p *Picture) LabelPlace(e Edge, w, margin int) (at Point, ok bool) {
 	path := p.Edges[e]
 	level := slices.DeleteFunc(slices.Clone(path), func(q Point) bool { return p.At(q) != "─" })
@@ -183,8 +186,8 @@ func (p *Picture) isBlank(from Point, w int) bool {
 	return true
 }
 
-// Gap is the columns around a cell of an edge, from one up to before another, in which no node has its name or its
-// members.
+// Gap returns the range of columns [from, to) around the edge cell at that can be drawn over
+// without hiding a node's name or contents.
 func (p *Picture) Gap(at Point) (from, to int) {
 	to = p.W
 	for _, n := range p.Nodes {
@@ -203,8 +206,9 @@ func (p *Picture) Gap(at Point) (from, to int) {
 	return from, to
 }
 
-// Along is the cell at a share of an edge's way, from 0 to 1, with the arrowhead for the direction there. With back, the
-// way begins at the edge's end. ok is false if the picture lacks the edge.
+// Along returns the cell at the fraction share (0 to 1) of the way along edge e, and the arrowhead
+// for the direction of travel there. If back is true, the edge is traversed in reverse. ok is false
+// if the picture doesn't contain e.
 func (p *Picture) Along(e Edge, share float64, back bool) (at Point, head string, ok bool) {
 	path := slices.Clone(p.Edges[e])
 	if len(path) < 2 {

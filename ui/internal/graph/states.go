@@ -6,7 +6,7 @@ import (
 	"kstate/model"
 )
 
-// State is a state of either machine. At most one of its fields is set.
+// A State is either a partition state or a replica state. At most one of its fields is set.
 type State struct {
 	Partition model.PartitionState
 	Replica   model.ReplicaState
@@ -15,13 +15,13 @@ type State struct {
 func OfPartitions(s model.PartitionState) State { return State{Partition: s} }
 func OfReplicas(s model.ReplicaState) State     { return State{Replica: s} }
 
-// String is Kafka's name.
+// String returns Kafka's name for the state.
 func (s State) String() string { return s.Partition.String() + s.Replica.String() }
 
-// Short is the name without "Partition" or "Replica".
+// Short returns the state's name without "Partition" or "Replica".
 func (s State) Short() string { return stateWords.Replace(s.String()) }
 
-// Noun is what can be in the state.
+// Noun returns "replica" for a replica state and "partition" otherwise.
 func (s State) Noun() string {
 	if s.Replica != model.NoReplicaState {
 		return "replica"
@@ -29,15 +29,15 @@ func (s State) Noun() string {
 	return "partition"
 }
 
-// Edge leads from one state to another.
+// An Edge is a transition from one State to another.
 type Edge = model.Edge[State]
 
 var stateWords = strings.NewReplacer("Partition", "", "Replica", "")
 
-// EdgeText is "Online → Offline".
+// EdgeText formats an edge, as in "Online → Offline".
 func EdgeText(e Edge) string { return e.From.Short() + " → " + e.To.Short() }
 
-// Of is the legal graph of a machine, with its states in the order of a life.
+// Of returns machine m's states, in lifecycle order, and its legal transitions.
 func Of(m model.Machine) model.Graph[State] {
 	if m == model.PartitionStateMachine {
 		return converted(model.PartitionGraph, OfPartitions)
@@ -50,7 +50,7 @@ var statesOf = map[model.Machine][]State{
 	model.ReplicaStateMachine:   Of(model.ReplicaStateMachine).States,
 }
 
-// States are those of Of, without the work of making the graph. They must not be changed.
+// States returns Of(m).States without rebuilding the graph. The caller must not modify the result.
 func States(m model.Machine) []State { return statesOf[m] }
 
 func converted[S comparable](g *model.Graph[S], of func(S) State) (out model.Graph[State]) {
@@ -63,7 +63,8 @@ func converted[S comparable](g *model.Graph[S], of func(S) State) (out model.Gra
 	return out
 }
 
-// Transition is a step of either machine. That of a partition has model.NoBroker.
+// A Transition is an attempted state change of one partition or replica. For a partition,
+// Subject.Broker is model.NoBroker.
 type Transition struct {
 	Edge
 	Subject  model.Replica
@@ -72,7 +73,8 @@ type Transition struct {
 	NoLeader string // see model.RefusePartition
 }
 
-// MemberName is that of a replica, or with model.NoBroker of a partition.
+// MemberName returns the name of replica r, or just its partition's name if r.Broker is
+// model.NoBroker.
 func MemberName(r model.Replica) string {
 	if r.Broker == model.NoBroker {
 		return r.TopicPartition.String()
