@@ -21,7 +21,8 @@ func (in *Inspector) isUpdating() bool {
 	return x == nil || (in.frame.Run == model.Paused && x.Record != in.frame.Moment())
 }
 
-// DrawChanges shows a line for each kind of change, and counts the kinds that do not fit. A hint follows that count.
+// DrawChanges draws the pane that summarizes recent changes, with one entry per kind of change. If
+// some don't fit, the title shows how many were omitted, followed by hint.
 func (in *Inspector) DrawChanges(a area, hint string) {
 	lines, omitted := in.tallyLines(a.W-canvas.Margin, a.H-1)
 	info := ""

@@ -8,7 +8,7 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// Select puts the cursor on a row that is visible, or that matches the search.
+// Select moves the cursor to row id, which must be visible in the tree or match the current search.
 func (in *Inspector) Select(id statetree.ID) {
 	if id != in.cursor {
 		in.scroll = canvas.Scroll{}
@@ -21,7 +21,7 @@ func (in *Inspector) Select(id statetree.ID) {
 	}
 }
 
-// Reveal ends a search, opens the rows above a row, and selects it.
+// Reveal clears any search, expands the ancestors of row id and selects it.
 func (in *Inspector) Reveal(id statetree.ID) {
 	const usualHeight = 16 // before the first drawing
 	in.query = ""
@@ -35,18 +35,19 @@ func (in *Inspector) Reveal(id statetree.ID) {
 // HasChanges reports whether any row is marked as changed.
 func (in *Inspector) HasChanges() bool { return in.tree.HasChangesBelow(statetree.Root) }
 
-// NextChange goes to the next such row, and around at the end.
+// NextChange moves the cursor to the next changed row, wrapping around at the end of the tree.
 func (in *Inspector) NextChange() {
 	in.Reveal(cmp.Or(in.tree.ChangeAfter(in.cursor), in.tree.ChangeAfter(statetree.Root), in.cursor))
 }
 
-// IsReading reports whether the details have the keyboard.
+// IsReading reports whether the details pane has keyboard focus.
 func (in *Inspector) IsReading() bool { return in.reading }
 
-// CanOpen reports whether the selected row is closed and has children.
+// CanOpen reports whether the selected row is collapsed and has children.
 func (in *Inspector) CanOpen() bool { return !in.open[in.cursor] && in.row(in.cursor).hasChildren }
 
-// Enter shows a match in the tree, or opens a row. Otherwise it moves the keyboard between the tree and the details.
+// Enter handles the enter key. It reveals the selected search match in the tree or expands a
+// collapsed row. If neither applies, it toggles focus between the tree and the details pane.
 func (in *Inspector) Enter() {
 	if in.query != "" || (in.CanOpen() && !in.reading) {
 		in.moveRight()
@@ -55,7 +56,7 @@ func (in *Inspector) Enter() {
 	}
 }
 
-// Move moves the cursor, or scrolls the details if they have the keyboard.
+// Move moves the cursor, or scrolls the details pane if that has focus.
 func (in *Inspector) Move(m canvas.Movement) {
 	switch {
 	case m == canvas.MoveLeft:

@@ -15,7 +15,8 @@ import (
 // unwrapped is the width of lines that are not for the screen.
 const unwrapped = math.MaxInt32
 
-// sheetKey names lines that follow from the tree alone, and so are made only once for each.
+// A sheetKey identifies a row's cached detail lines at one width. The lines depend only on the
+// tree, so they can be reused until it changes.
 type sheetKey struct {
 	id    statetree.ID
 	width int

@@ -1,3 +1,4 @@
-// Package inspect draws the Inspect tab: the tree of package statetree, and the details of its selected row. It keeps
-// the cursor and the open rows, and knows the cluster only from frames.
+// Package inspect draws the Inspect tab, which shows a tree built by package statetree and the
+// details of the selected row. It tracks the cursor and the expanded rows, and gets all of its
+// cluster data from frames.
 package inspect

@@ -11,7 +11,8 @@ import (
 	"kstate/ui/internal/dump"
 )
 
-// Inspector is the state of the tab. Call SetFrame before any other method but Reveal and SetQuery.
+// An Inspector holds the state of the Inspect tab. SetFrame must be called before any other method
+// except Reveal and SetQuery.
 type Inspector struct {
 	zone *time.Location
 
@@ -32,13 +33,14 @@ type Inspector struct {
 	searching bool   // the cursor goes to the first match when that comes
 }
 
-// New returns an inspector that shows times in a zone.
+// New returns an Inspector that displays times in the given zone.
 func New(zone *time.Location) *Inspector {
 	open := map[statetree.ID]bool{statetree.Controller: true, statetree.ZooKeeper: true}
 	return &Inspector{zone: zone, open: open, cursor: statetree.Controller}
 }
 
-// Request returns the command whose answers the inspector needs in its frames.
+// Request returns the Inspect command that the caller must send so that later frames carry the data
+// the inspector needs.
 func (in *Inspector) Request(stepSize model.Grain) model.Inspect {
 	c := model.Inspect{Tree: true, Grain: stepSize, Find: in.query}
 	s := in.cursor.Subject()
@@ -49,7 +51,8 @@ func (in *Inspector) Request(stepSize model.Grain) model.Inspect {
 	return c
 }
 
-// SetFrame takes the newest frame. If its inspection is not ready, the last one stays, so that nothing flickers.
+// SetFrame updates the inspector with the latest frame. If the frame's inspection isn't ready yet,
+// the previous one stays on screen to avoid flicker.
 func (in *Inspector) SetFrame(f *model.Frame) {
 	isNew := in.inspection == nil && f != in.frame
 	in.frame = f
@@ -68,29 +71,32 @@ func (in *Inspector) SetFrame(f *model.Frame) {
 	}
 }
 
-// Release drops all that belongs to a cluster. The cursor and the open rows stay.
+// Release discards all cluster data but keeps the cursor, the expanded rows and the search text.
 func (in *Inspector) Release() {
 	*in = Inspector{zone: in.zone, open: in.open, cursor: in.cursor, y: in.y, height: in.height, query: in.query}
 }
 
-// Cursor returns the selected row, which may not exist.
+// Cursor returns the ID of the selected row, which may no longer exist.
 func (in *Inspector) Cursor() statetree.ID { return in.cursor }
 
-// IsSelected reports whether the cursor is on the screen. It is not while a search has no matches.
+// IsSelected reports whether a row is selected. It returns false during a search if the cursor
+// isn't on a match.
 func (in *Inspector) IsSelected() bool {
 	return in.query == "" || slices.Contains(in.matches(), string(in.cursor))
 }
 
-// CursorExists is false if the selected row has vanished, either from the tree or from the frame, which may be newer.
+// CursorExists reports whether the selected row still exists, both in the tree and in the latest
+// frame, which may be newer than the tree.
 func (in *Inspector) CursorExists() bool {
 	hasSubject := in.cursor.Subject().Kind != model.NoSubject
 	return in.tree.Has(in.cursor) && (!hasSubject || statetree.New(in.frame, nil).Has(in.cursor.Original()))
 }
 
-// Query returns the text that is searched for.
+// Query returns the current search text.
 func (in *Inspector) Query() string { return in.query }
 
-// SetQuery begins a search. With "", it returns to the tree, at the selected match.
+// SetQuery starts a search for text. An empty text ends the search and reveals the selected match
+// in the tree.
 func (in *Inspector) SetQuery(text string) {
 	in.query = text
 	in.searching = text != ""
@@ -109,10 +115,11 @@ func (in *Inspector) matches() []string {
 	return in.inspection.Found
 }
 
-// Copyable is a text for the clipboard.
+// A Copyable is a named piece of text that can be copied to the clipboard.
 type Copyable struct{ Name, Text string }
 
-// Copyables lists what can be copied of the selected row. No text has a control character but line breaks.
+// Copyables returns the selected row's clipboard choices, such as its path, data and details. The
+// texts contain no control characters other than newlines.
 func (in *Inspector) Copyables() (all []Copyable) {
 	if !in.IsSelected() {
 		return nil

@@ -10,8 +10,9 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// Draw shows the tree, the changes and the details. Where each pane stands depends on the size alone. Where there is no
-// room for frames, the details cover the other panes while they have the keyboard. The zoom is for the changes.
+// Draw draws the tree, changes and details panes, whose positions don't depend on their contents.
+// If framed is false because there is no room for borders, the details pane covers the others while
+// it has focus. If zoomed is true, the changes pane is enlarged.
 func (in *Inspector) Draw(a area, framed, zoomed bool) {
 	const maxChanges = 11
 	changesHeight := min(maxChanges, a.H/3)
@@ -109,7 +110,8 @@ func inferred(f *model.Frame, id statetree.ID) string {
 	return ""
 }
 
-// DrawSubject shows the details of a list's row, as far as the frame has them. They continue in further columns.
+// DrawSubject draws the details pane for s, the selected row of a list, using only the data already
+// in f. Details that don't fit vertically flow into additional columns.
 func DrawSubject(a area, f *model.Frame, s model.Subject) {
 	const leastColumn = 38
 	id := statetree.IDOf(s)

@@ -5,14 +5,16 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// Target is what the inspector places on the canvas for the mouse: a row, or else the details.
+// A Target is a mouse target that the inspector places on the canvas. It identifies a tree row or,
+// if zero, the details pane.
 type Target struct {
 	row     statetree.ID
 	y       int
 	toggles bool // it is the row's arrow
 }
 
-// Click selects a row. On its arrow, or on the selected row, it opens or closes it.
+// Click handles a mouse click on t. Clicking a row selects it, and clicking its arrow or an already
+// selected row expands or collapses it.
 func (in *Inspector) Click(t Target) {
 	if t.row == statetree.Root {
 		in.reading = in.query == ""
@@ -30,7 +32,7 @@ func (in *Inspector) Click(t Target) {
 	}
 }
 
-// Wheel moves the pane under the mouse.
+// Wheel applies the mouse wheel movement m to the pane under the pointer.
 func (in *Inspector) Wheel(t Target, m canvas.Movement) {
 	if t.row == statetree.Root {
 		in.scroll.Move(m)

@@ -11,7 +11,7 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// row is all that the tree shows of a row, open or closed.
+// A row caches the display data for one tree row, whether it is expanded or collapsed.
 type row struct {
 	name            string
 	phrases         []line // of its value, the most telling first

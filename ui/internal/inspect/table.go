@@ -8,7 +8,8 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// table has the columns for what the controller has, and what ZooKeeper has.
+// A table holds the column positions for showing the controller's in-memory values next to those
+// stored in ZooKeeper.
 type table struct {
 	memory int
 	stored int // is the width if there is no such column

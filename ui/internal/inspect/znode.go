@@ -129,7 +129,8 @@ func watchText(path string) string {
 	return strings.Join(texts, " ")
 }
 
-// payloads keeps the lines of the last few znodes from tree to tree, because a large one takes long to lay out.
+// payloads caches the formatted data of the last few znodes across tree rebuilds, because
+// formatting a large znode is slow.
 type payloads struct{ kept []payload }
 
 type payload struct {
