@@ -9,7 +9,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// Consequence says what the next step writes and sends; empty if its sentence says all.
+// Consequence describes what the next step will write to ZooKeeper and send to brokers. It returns
+// "" if there is nothing to add to NextSentence.
 func (n *Narrator) Consequence() string {
 	f := n.Frame
 	if story.MustDrop(f) {
@@ -70,7 +71,8 @@ func (s *ShownStep) writtenText(p *story.Phase) string {
 	return s.offlineWrites
 }
 
-// WriteVerb goes before WriteCount.
+// WriteVerb returns the verb that precedes WriteCount, such as "writes " or "deleted ", with a
+// trailing space.
 func (s *ShownStep) WriteVerb() string {
 	if slices.ContainsFunc(s.Writes, func(w story.Write) bool { return w.Op.Kind != model.OpDelete }) {
 		return s.Source.When.Of("wrote ", "writes ")
@@ -140,7 +142,8 @@ func (s *ShownStep) requestKinds() string {
 	return model.FirstOf(names, len(names), " and ")
 }
 
-// RequestName has the flag that tells the two uses of StopReplica apart.
+// RequestName returns the styled name of a request kind. For StopReplica it includes the delete
+// flag, which distinguishes stopping a replica from deleting it.
 func RequestName(s *story.Sends) span {
 	switch {
 	case s.Deletes:
@@ -166,7 +169,8 @@ func (s *ShownStep) SendsNote(f *model.Frame) string {
 	return ""
 }
 
-// WriteCount counts the znodes, or the writes if there are too many to tell their znodes apart.
+// WriteCount formats the number of znodes that the step writes, such as "3 znodes". If there are
+// too many znodes to track individually, it counts writes instead.
 func (s *ShownStep) WriteCount() string {
 	n := len(s.Writes)
 	noun := "znode"
@@ -189,7 +193,8 @@ func (s *ShownStep) WriteCount() string {
 	return model.Plural(n, noun)
 }
 
-// DeletedZnodes is a sentence, after a space, with the znodes that the step deletes, except those below a topic; or "".
+// DeletedZnodes returns a sentence, with a leading space, that lists the znodes the step deletes,
+// apart from partition znodes. It returns "" if there are none.
 func (s *ShownStep) DeletedZnodes() string {
 	var paths []string
 	for _, w := range s.Writes {

@@ -1,5 +1,6 @@
-// Package narration says in sentences what the controller has done, and what its next step will do.
+// Package narration describes in sentences what the controller has done and what its next step will do.
 //
-// The next step has one source: the frame's forecast, or in the past the history. No sentence applies the engine's
-// rules. Only the warnings of a loss (loss.go) also judge the held step, because a forecast may be late or fail.
+// Descriptions of the next step come from the frame's forecast or, when viewing the past, from the history.
+// They never reimplement the engine's logic. The one exception is the data loss warnings in loss.go, which
+// also examine the pending step directly because the forecast may be late or fail.
 package narration

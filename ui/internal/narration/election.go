@@ -20,8 +20,9 @@ var StrategyWords = [...]string{
 	model.ControlledShutdownStrategy: "controlled shutdown",
 }
 
-// StrategyText is " (strategy: offline)", or empty if that is not known. An election is called unclean by its
-// outcome: the offline strategy can be, and the unclean one need not be.
+// StrategyText returns a suffix such as " (strategy: offline)", or "" if the strategy is unknown.
+// The label "unclean" reflects the outcome, because the offline strategy can elect uncleanly and
+// the unclean strategy can find a clean leader.
 func StrategyText(e *story.Election) string {
 	strategy := e.Strategy
 	switch unclean := e.Tally[model.ChangesUncleanly]; {
@@ -35,7 +36,7 @@ func StrategyText(e *story.Election) string {
 	return " (strategy: " + StrategyWords[strategy] + ")"
 }
 
-// ElectorateText names the partition of an election, or counts them.
+// ElectorateText describes n of e's partitions, by name if n is 1 and otherwise as a count.
 func ElectorateText(e *story.Election, n int) string {
 	switch {
 	case e.Partial:
@@ -158,7 +159,8 @@ func sameElection(a, b *model.Verdict) bool {
 	return a.New != nil && b.New != nil && a.Leader == b.Leader && a.New.LeaderEpoch == b.New.LeaderEpoch
 }
 
-// ChangeText says what an election writes for one partition, or why it writes nothing.
+// ChangeText describes the leader, ISR and leader epoch that an election writes for one partition,
+// or explains why it writes nothing.
 func ChangeText(c story.Choice) string {
 	written := c.Verdict.New
 	if written == nil {
@@ -171,7 +173,7 @@ func ChangeText(c story.Choice) string {
 	return LeaderChange(c) + ", ISR " + isr + ", " + leaderEpochText(written)
 }
 
-// LeaderChange is "leader 3 → 1", or empty if there is no candidate.
+// LeaderChange formats a choice as "leader 3 → 1". It returns "" if no leader was elected.
 func LeaderChange(c story.Choice) string {
 	switch {
 	case c.Verdict.New == nil:

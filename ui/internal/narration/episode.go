@@ -10,7 +10,7 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// EpisodeTitle says what has caused an episode.
+// EpisodeTitle returns an episode's title for the log, which describes its cause.
 func EpisodeTitle(e *model.Episode) string {
 	text := "changes"
 	switch {

@@ -8,8 +8,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// OutcomesOf says what an episode has changed: for partitions, then for topics, then for replicas. How the
-// controller got there is in its records.
+// OutcomesOf summarizes what an episode changed, covering partitions first, then topics, then
+// replicas. It omits the intermediate steps, which are in the episode's records.
 func OutcomesOf(e *model.Episode) []span {
 	if e.Leaders() != 0 { // its remark sums it up
 		return nil
@@ -23,7 +23,7 @@ func OutcomesOf(e *model.Episode) []span {
 	return o.list
 }
 
-// outcomes collects those of an episode.
+// outcomes accumulates the phrases that OutcomesOf returns for one episode.
 type outcomes struct {
 	*model.Episode
 	list []span

@@ -18,14 +18,15 @@ const NoReturn = " NO WAY BACK "
 // TransactionRisk is what a rescue cannot undo once the brokers have forgotten a topic, besides its offsets.
 const TransactionRisk = "Transactions may wrongly commit or abort even if you abandon later."
 
-// RisksTransactions reports whether the next step makes real brokers forget a topic.
+// RisksTransactions reports whether the next step will remove a topic from real brokers' metadata,
+// which can affect transactions (see TransactionRisk).
 func (n *Narrator) RisksTransactions() bool {
 	f := n.Frame
 	return f.Erases && !f.ErasesLogs && !story.MustDrop(f)
 }
 
-// Loss says which records the next step, at the chosen size, gives up; empty if none. Its first clause
-// stands alone.
+// Loss returns a warning about the records that the next step could lose at the current step size,
+// or "" if there are none. The warning's first clause makes sense on its own.
 func (n *Narrator) Loss() string {
 	if story.MustDrop(n.Frame) {
 		return ""

@@ -8,7 +8,7 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// Narrator says what the last step has done, and what the next one will do. It is good for one frame.
+// A Narrator describes what the last step did and what the next one will do. It is valid for a single frame.
 type Narrator struct {
 	Frame      *model.Frame
 	Following  *story.Following
@@ -22,8 +22,8 @@ type Narrator struct {
 
 func told(p *story.Phase, when Tense) span { return span{PhaseStyle(p), phaseSentence(p, when)} }
 
-// LastPhase is what the last step has done in a story, by the size of a step: what the row Last names, and the graphs
-// light.
+// LastPhase returns what the last step did in story s, at the current step size. This is the phase
+// that the Last row describes and the state diagrams highlight.
 func (n *Narrator) LastPhase(s *story.Story) story.Phase {
 	f := n.Frame
 	if n.SumsUp {
@@ -91,7 +91,7 @@ func lastRecord(f *model.Frame) *model.Record {
 	return &model.Record{}
 }
 
-// LastSentence says what the last step has done, or is empty.
+// LastSentence describes what the last step did. It returns an empty span if there is nothing to report.
 func (n *Narrator) LastSentence() span {
 	f := n.Frame
 	switch record := lastRecord(f); {
@@ -158,7 +158,8 @@ func episodeOf(f *model.Frame, ev model.QueuedEvent) *model.Episode {
 	return EpisodeAt(f, f.Moment()-1, ev.Event)
 }
 
-// EpisodeAt is that of the event that has a record, or one without effects.
+// EpisodeAt returns the episode for event ev that contains the given record. If the history has no
+// such episode, it returns one for ev with no effects.
 func EpisodeAt(f *model.Frame, record int, ev model.Event) *model.Episode {
 	all := f.History.Episodes
 	if i := all.Search(record+1) - 1; i >= 0 && all.At(i).Event == ev {
@@ -167,7 +168,8 @@ func EpisodeAt(f *model.Frame, record int, ev model.Event) *model.Episode {
 	return &model.Episode{Event: ev}
 }
 
-// NextRecord is the one that the screen is before. In the present it has only the step, if there is one.
+// NextRecord returns the record that comes next after frame f. If f shows the present, the record
+// contains only the pending step, which may be nil.
 func NextRecord(f *model.Frame) *model.Record {
 	if f.Past != nil {
 		return f.History.Record(f.Past.Record)
@@ -175,7 +177,8 @@ func NextRecord(f *model.Frame) *model.Record {
 	return &model.Record{Step: f.At}
 }
 
-// NextPhase is what → would do, by the size of a step. It does not exist if the next record is in no phase.
+// NextPhase returns the phase that pressing → would execute at the current step size, or the zero
+// Phase if the next record isn't part of a phase.
 func (n *Narrator) NextPhase() story.Phase { return n.NextPhaseOf(n.Following.Story()) }
 
 func (n *Narrator) NextPhaseOf(followed *story.Story) story.Phase {
@@ -198,7 +201,8 @@ func (n *Narrator) NextPhaseOf(followed *story.Story) story.Phase {
 	return p
 }
 
-// NextSentence says what → would do, in w columns if it can. It is empty if there is no next step.
+// NextSentence describes what pressing → would do, omitting optional details to fit w columns where
+// possible. It returns an empty span if there is no next step.
 func (n *Narrator) NextSentence(when Tense, w int) span {
 	if story.MustDrop(n.Frame) {
 		return span{warn, "Drop the outdated step and start a new controller epoch"}
@@ -303,7 +307,8 @@ func (n *Narrator) recordSentence(r *model.Record, when Tense) span {
 	return dump.RecordLine(r)
 }
 
-// AwaitedText says what the request on the screen needs to go on; empty if nothing.
+// AwaitedText describes what the displayed request is waiting for, such as "for the broker to
+// stop". It returns "" if the request isn't waiting.
 func (n *Narrator) AwaitedText() string {
 	r := n.Request
 	if r == nil {

@@ -2,8 +2,8 @@ package narration
 
 import "kstate/model"
 
-// Pace decides whether to show that a step waits for its result. While the controller
-// runs, most steps wait for a moment only, and the screen would flicker.
+// Pace decides whether to show that a step is waiting for its result. While the controller is
+// running, most steps wait only briefly, and showing each of them would make the screen flicker.
 type Pace struct {
 	Held     bool   // paused, or stepping
 	position uint64 // of the waiting step
@@ -23,10 +23,12 @@ func (p *Pace) Note(f *model.Frame) {
 	}
 }
 
-// IsStill tells that the screen shows a moment that does not pass by itself.
+// IsStill reports whether the display is paused, either at the live controller's pending step or at
+// a point in the past.
 func (p *Pace) IsStill(f *model.Frame) bool {
 	return f.Past != nil && f.Run == model.Paused || f.Past == nil && p.Held
 }
 
-// Slow tells that the waiting step is worth showing.
+// Slow reports whether a waiting step should be shown, either because the operator is stepping or
+// because the step has waited at least SlowMillis.
 func (p *Pace) Slow(f *model.Frame) bool { return p.Held || f.Now-p.since >= SlowMillis }

@@ -11,7 +11,7 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// Tense says whether something has happened, or is what the controller does next.
+// A Tense selects between describing a completed step ("Created") and an upcoming one ("Create").
 type Tense uint8
 
 const (
@@ -19,11 +19,11 @@ const (
 	DoIt
 )
 
-// Of chooses the form of a verb.
+// Of returns did if t is DidIt, and do if t is DoIt.
 func (t Tense) Of(did, do string) string { return [...]string{DidIt: did, DoIt: do}[t] }
 
-// phaseWords are the sentences of a phase, by tense. WHO stands for its members, ON for " on" their brokers, and BROKERS
-// for these alone.
+// phaseWords holds a phase's sentence templates, indexed by Tense. WHO is replaced by the affected
+// partitions, replicas or topics, BROKERS by their brokers, and ON by " on " followed by those brokers.
 type phaseWords [2]string
 
 var wordsByState = map[graph.State]phaseWords{
@@ -215,7 +215,8 @@ func callSentence(s *model.Call, verb func(did, do string) string) string {
 	return does + op.Path
 }
 
-// PhaseBrief is a phase in the list of a topic, or of all. It names the brokers if w columns have room for them.
+// PhaseBrief returns a short description of p for the step list of topic, or of the whole cluster
+// if topic is "". It names the brokers involved if they fit in w columns.
 func PhaseBrief(p *story.Phase, when Tense, topic string, w int) string {
 	t := p.Member
 	if !p.Moves() || t.Refused || p.Election != nil {

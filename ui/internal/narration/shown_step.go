@@ -5,8 +5,9 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// ShownStep is the step that the engine's panes describe: all that → will do, or else what the last step has done.
-// It is kept between frames, which then cost nothing that grows with the step.
+// A ShownStep summarizes the step displayed in the engine panes, which is either everything that
+// pressing → will do or what the last step did. It is cached between frames so that drawing a frame
+// takes no longer for a large step.
 type ShownStep struct {
 	story.Effects
 	story.Outlook // only of a step that is yet to be taken
@@ -22,7 +23,7 @@ type ShownStep struct {
 	WriteSize [2]int // for which they were made
 }
 
-// StepSource tells one shownStep from another.
+// A StepSource identifies the step that a ShownStep was built from, and serves as its cache key.
 type StepSource struct {
 	When     Tense
 	forecast *model.Forecast
@@ -31,10 +32,13 @@ type StepSource struct {
 	topic    string     // the followed one, for a step that is yet to be taken
 }
 
-// ShownSteps are the steps before and after the moment on the screen. The zero value has read neither.
+// ShownSteps caches the previous and next steps relative to the displayed frame. The zero value is
+// an empty cache.
 type ShownSteps struct{ last, next ShownStep }
 
-// Step returns the step that the panes describe. It has no records if there is none.
+// Step returns the step to display in the engine panes. This is the next step while kstate's own
+// controller is paused or its history is being stepped through, and otherwise the last step. The
+// result has no records if there is no such step.
 func (n *Narrator) Step() *ShownStep {
 	f := n.Frame
 	if !f.Mode.Beside() && !f.Mode.Replays() && n.looksAhead() {
@@ -66,8 +70,9 @@ func (n *Narrator) looksAhead() bool {
 	return n.Pace.IsStill(n.Frame) && (n.Frame.At != nil || n.Frame.Past != nil)
 }
 
-// NextStep returns all that → will do: from the forecast, or in the past from the history. It is the only source of
-// that. It has no records while the controller runs.
+// NextStep returns everything that pressing → will do, taken from the forecast or, when viewing the
+// past, from the history. All descriptions of the next step's effects should be based on it. The
+// result has no records while the controller is running.
 func (n *Narrator) NextStep() *ShownStep {
 	f := n.Frame
 	s := &n.Shown.next
