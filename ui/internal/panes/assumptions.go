@@ -9,7 +9,9 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// AssumptionLines say, below the health strip, what its counts rest on. While nothing is wrong, Home says that.
+// AssumptionLines returns the lines shown below the health strip that state the assumptions and
+// missing data behind its counts. It returns nil if there are no findings, because Home then shows
+// the assumptions itself.
 func AssumptionLines(f *model.Frame, w int) []line {
 	a, asking := f.Attention, f.Asking
 	if a == nil || a.Unknown != "" || len(a.Concerns) == 0 {
@@ -40,7 +42,9 @@ func AssumptionLines(f *model.Frame, w int) []line {
 	return lines
 }
 
-// NoKafkaLines offer the lab on a server without Kafka. kstate would not have started if another chroot had a cluster.
+// NoKafkaLines returns a notice that suggests starting a lab if the live ZooKeeper server has no
+// brokers or topics, and nil otherwise. It doesn't suggest other chroots because kstate wouldn't
+// have started if one of them held a cluster.
 func NoKafkaLines(f *model.Frame, w int) []line {
 	a := f.Attention
 	isLive := f.Mode != model.LabMode && !f.Mode.Replays()
@@ -53,8 +57,9 @@ func NoKafkaLines(f *model.Frame, w int) []line {
 	return append(lines, canvas.WrapText(heading, " kstate lab --zookeeper "+servers, w, 1)...)
 }
 
-// WithAskKey names the key where a text, which the command line shares, names the flag that asks the brokers.
-// press says how to get to the key. Commands keep their flag.
+// WithAskKey adapts text that is shared with the command line, replacing advice to pass
+// --ask-brokers with the equivalent key. press is the instruction to substitute, such as "press a".
+// Shell commands in text keep the flag.
 func WithAskKey(f *model.Frame, text, press string) string {
 	const flag = "--ask-brokers"
 	if f.Asking == nil || f.Asking.On || !strings.Contains(text, flag) {

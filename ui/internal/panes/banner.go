@@ -10,7 +10,7 @@ import (
 // bannerRows is the most that a goal gets.
 const bannerRows = 2
 
-// DrawBanner takes the first rows of an area for the goal of the scenario, or for what it is doing.
+// DrawBanner draws the scenario's goal or setup status at the top of a and removes those rows from a.
 func DrawBanner(a *area, f *model.Frame) {
 	s := f.Scenario
 	more := line{{keyName, "H"}, {faint, " hints"}}

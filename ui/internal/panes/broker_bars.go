@@ -17,7 +17,7 @@ const LeadersTitle = "Leaders by broker"
 // barColumns is how many brokers have room side by side.
 func barColumns(w int) int { return max(1, w/30) }
 
-// DrawBrokerBars shows how many partitions each broker leads, those in trouble first.
+// DrawBrokerBars draws a bar chart of how many partitions each broker leads, with unhealthy brokers first.
 func DrawBrokerBars(a area, f *model.Frame) {
 	n := min(len(f.Brokers), max(0, a.H-1)*barColumns(a.W))
 	info := ""
@@ -65,7 +65,7 @@ func brokerTrouble(b *facts.BrokerRow) string {
 	return text
 }
 
-// LeadersNow counts the leaders where there is no change to show.
+// LeadersNow returns each broker's current leader count, with no gains or losses.
 func LeadersNow(f *model.Frame) (counts []model.LeaderCount) {
 	for _, b := range f.Brokers {
 		counts = append(counts, model.LeaderCount{Broker: b.ID, Before: b.Leads})
@@ -84,8 +84,9 @@ const (
 	beforeAndNow = "before → now"
 )
 
-// DrawLeaders shows how many partitions each broker leads at two times. If not all fit, it shows those that
-// change most, and sums up the others.
+// DrawLeaders draws each broker's leader count before and after a change. times labels the two
+// counts in the title, as in NowAndAfter. If not all brokers fit, it shows those that change most
+// and summarizes the rest.
 func DrawLeaders(a area, f *model.Frame, times string, all []model.LeaderCount) {
 	title := "Leaders per broker: " + times
 	if canvas.Width(title)+frameWidth > a.W {

@@ -13,7 +13,7 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// ConcernBlock makes the lines of a concern.
+// A ConcernBlock lays out one entry of the "Needs attention" list as lines of text.
 type ConcernBlock struct {
 	*model.Concern
 	Frame       *model.Frame
@@ -68,8 +68,8 @@ func (b *ConcernBlock) Head() []line {
 	return lines
 }
 
-// SelectedLines are the whole text and the fix, with notes as far as the pane has rows for them. The fix is never left
-// out.
+// SelectedLines returns the expanded form of the selected concern, which has its text, its best fix and as
+// many notes as paneHeight allows. The text is truncated if necessary to leave room for the fix.
 func (b *ConcernBlock) SelectedLines(paneHeight int) []line {
 	const maxRows = 4 // unless the pane is tall
 	b.selected = true
@@ -130,7 +130,8 @@ func (b *ConcernBlock) fix() []line {
 	return canvas.Wrap(l, b.W, len(b.indent().Text)+2)
 }
 
-// TopicsTexts keeps each topicsText of one picture, because the lines of a concern are made several times.
+// TopicsTexts caches each concern's topicsText for the duration of one redraw, in which a concern
+// may be laid out several times.
 type TopicsTexts map[*model.Concern]string
 
 func (t TopicsTexts) of(c *model.Concern) string {

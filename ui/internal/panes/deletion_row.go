@@ -24,7 +24,8 @@ var stageWords = [...][2]string{
 	story.StageUnknown:      {"requested", "requested"},
 }
 
-// DeletionColumns are the widths of a row of the queue. Those that are 0 or false don't fit.
+// DeletionColumns holds the column widths for a row of the deletion queue. A column that doesn't
+// fit is zero or false.
 type DeletionColumns struct {
 	topic, bar, count, stage, waits, age, retries int
 	Fix                                           bool
@@ -123,7 +124,8 @@ func (c DeletionColumns) Draw(a area, f *model.Frame, x *story.Deletion, followe
 	}
 }
 
-// DrawNarrowDeletion has the name and the count in one row, and the progress in the next.
+// DrawNarrowDeletion draws a deletion in two rows for a narrow pane, with the topic name and
+// replica count in first and the progress in second.
 func DrawNarrowDeletion(first, second area, f *model.Frame, x *story.Deletion, followed bool) {
 	room := first.W - canvas.Width(" ► ")
 	count := canvas.Width(countText(x))
@@ -165,7 +167,7 @@ func fixLine(f *model.Frame, topic string) line {
 	return line{{faint, "fix: "}, {strong, words.FixTitle(&x.Remedy) + "  "}, cost}
 }
 
-// DeletionLines are the details of a deletion, the most useful first.
+// DeletionLines returns the detail lines for a deletion, most useful first.
 func DeletionLines(f *model.Frame, x *story.Deletion) []line {
 	margin := span{plain, "   "}
 	at := int(x.Stage)
@@ -195,7 +197,8 @@ func DeletionLines(f *model.Frame, x *story.Deletion) []line {
 	return lines
 }
 
-// WithIneligible adds to the count in the queue's title how many of its topics are ineligible.
+// WithIneligible appends the number of topics that are ineligible for deletion, if any, to count,
+// the text in the deletion queue's title.
 func WithIneligible(count string, f *model.Frame, all []story.Deletion) string {
 	ineligible := 0
 	for i := range all {
@@ -215,8 +218,9 @@ func WithIneligible(count string, f *model.Frame, all []story.Deletion) string {
 	return count + ", " + words.Marked(howMany+" ineligible", f.Mode.Beside())
 }
 
-// WithSets replaces the count in the title of a queue with Kafka's sets that have its only topic, within w columns.
-// The last set says most, so the first ones give way.
+// WithSets returns the title text for a queue whose only topic is x, listing the Kafka deletion
+// sets that contain it. To fit w columns it drops the earlier sets, which are less informative. It
+// returns count if x is in no set or none fits.
 func WithSets(count string, x *story.Deletion, w int) string {
 	lead := "in "
 	for i := range x.Sets {
@@ -229,7 +233,8 @@ func WithSets(count string, x *story.Deletion, w int) string {
 	return count
 }
 
-// SetLines name the last of a topic's sets that fit into h narrow rows.
+// SetLines returns one line for each Kafka deletion set that contains x's topic. If there are more
+// than h, it keeps the last ones.
 func SetLines(x *story.Deletion, h int) (lines []line) {
 	omitted := max(0, len(x.Sets)-max(0, h))
 	for i, set := range x.Sets[omitted:] {

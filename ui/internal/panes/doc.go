@@ -1,4 +1,5 @@
-// Package panes draws the panes of Step and Home that have no keys of their own. Each is a function of frames.
+// Package panes draws the panes of the Step and Home tabs that have no key bindings of their own.
+// Their content is derived from frames.
 //
-// A pane places a model.Subject on the cells that a click should open.
+// To make part of a pane clickable, the pane places a model.Subject on those cells as a mouse target.
 package panes

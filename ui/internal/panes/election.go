@@ -16,8 +16,8 @@ import (
 // LeastElection is a title, the choice for a partition, and three replicas.
 const LeastElection = 5
 
-// DrawElection shows why each replica of each partition wins or is passed over. Its title has its stages, unless
-// the request, which may be nil, shows stages.
+// DrawElection draws the election pane, which explains why each replica was elected or skipped. The title
+// shows the election's stages unless the pane for request r already shows stages. r may be nil.
 func DrawElection(a area, f *model.Frame, e *story.Election, r *story.Request) {
 	title := words.Marked("Election for "+narration.ElectorateText(e, e.Count()), e.Inferred)
 	stages := append(electionStages(f, e, "written"), span{plain, " "})
@@ -152,7 +152,8 @@ func outcomeCounts(f *model.Frame, e *story.Election, tally model.ElectionTally)
 	return l
 }
 
-// OutcomeText begins with the count, so that nobody takes that for the id of a broker.
+// OutcomeText describes the outcome for n partitions, such as "3 get a new leader". The count comes
+// first so that it can't be mistaken for a broker ID.
 func OutcomeText(e *story.Election, effect model.ElectionEffect, n int) string {
 	verb := func(one, several string) string {
 		if n == 1 {

@@ -10,7 +10,7 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// standing is why one replica wins an election, or is passed over.
+// A standing explains why one replica won an election or was skipped.
 type standing struct {
 	broker int32
 	wins   bool

@@ -9,7 +9,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// DrawEnsemble lists ZooKeeper's servers at the bottom of an area, and returns the rest. e may be nil.
+// DrawEnsemble draws a table of ZooKeeper servers at the bottom of a and returns the remaining
+// area. If e is nil, it draws nothing.
 func DrawEnsemble(a area, e *model.Ensemble) area {
 	if e == nil {
 		return a

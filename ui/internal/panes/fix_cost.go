@@ -8,7 +8,8 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// FixCost says what a remedy loses, and how far it helps.
+// FixCost returns a short label for fix x that gives its main risk or, if it is harmless, whether
+// it was tested and how much of concern c it resolves.
 func FixCost(x *model.Fix, c *model.Concern) span {
 	switch {
 	case len(x.Loses) > 0:

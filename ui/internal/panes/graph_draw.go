@@ -11,7 +11,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// Scene is what the graphs show: who is in which state, and what has moved or will move.
+// A Scene holds the data for drawing the state diagrams, namely the count in each state and the
+// recent and upcoming transitions.
 type Scene struct {
 	story.Census
 	Of      string // the topic; empty for the whole cluster
@@ -25,14 +26,16 @@ type Scene struct {
 	Progress float64 // from 0 to 1
 }
 
-// Traffic is how many have taken an edge, or are about to; 0 if that is not known.
+// Traffic is the number of partitions or replicas that just took an edge or are about to take it. N
+// is 0 if the number is unknown.
 type Traffic struct {
 	graph.Edge
 	N     int
 	Style style // lastEdge or nextEdge
 }
 
-// PartitionRemark counts the partitions that are in no state.
+// PartitionRemark returns a note such as "2 unreadable" for partitions that appear in no state of
+// the diagram, or "" if there are none.
 func PartitionRemark(v *model.View) string {
 	if _, n := v.UnreadableCounts(); n > 0 {
 		return itoa(n) + " unreadable"
@@ -43,7 +46,7 @@ func PartitionRemark(v *model.View) string {
 	return ""
 }
 
-// Light adds the edges of a phase, unless that is about another topic.
+// Light highlights p's edges in style st, unless p concerns a topic other than the followed one.
 func (s *Scene) Light(p *story.Phase, st style) {
 	if p.Aside {
 		return
@@ -59,7 +62,8 @@ var strokeShapes = map[style]map[string]string{
 	nextEdge: {"─": "═", "│": "║", "╮": "╗", "╯": "╝", "╭": "╔", "╰": "╚", "├": "╞", "┤": "╡", "┬": "╥", "┴": "╨"},
 }
 
-// Draw shows a pair of graphs, or with nil only the counts. offer is told where each state and edge is.
+// Draw draws the diagrams in p, or only the per-state counts if p is nil. It calls offer with the
+// screen areas of each state and edge.
 func (s *Scene) Draw(a area, p *graph.Pair, offer func(GraphItem, []area)) {
 	if p == nil {
 		s.drawCounts(a, model.PartitionStateMachine, offer)

@@ -9,7 +9,7 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// stateLook is how a state is shown.
+// A stateLook holds the style and symbol used to draw the partitions or replicas in a state.
 type stateLook struct {
 	st  style
 	dot string

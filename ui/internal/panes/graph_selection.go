@@ -8,7 +8,8 @@ import (
 	"kstate/ui/internal/graph"
 )
 
-// GraphItem is what can be selected in the graphs: an edge, or with only From a state. Zero is nothing.
+// A GraphItem is a selectable element of the state diagrams. It is an edge or, if only From is set,
+// a state. The zero value means that nothing is selected.
 type GraphItem graph.Edge
 
 func (x GraphItem) IsState() bool { return x.To == graph.State{} }
@@ -29,7 +30,8 @@ var GraphItems = func() []GraphItem {
 	return items
 }()
 
-// Moved is the item that a key selects. The page keys go from state to state.
+// Moved returns the item that is selected after applying movement m to x. The page keys skip edges
+// and move from state to state.
 func (x GraphItem) Moved(m canvas.Movement) GraphItem {
 	n, by := len(GraphItems), 1
 	switch m {
@@ -48,7 +50,7 @@ func (x GraphItem) Moved(m canvas.Movement) GraphItem {
 	}
 }
 
-// Meaning explains an item in a line.
+// Meaning returns a one-line explanation of the state or transition.
 func (x GraphItem) Meaning() line {
 	if x.IsState() {
 		return line{{heading, x.From.String()}, {plain, ": it " + graph.StateMeanings[x.From] + "."}}
@@ -56,7 +58,7 @@ func (x GraphItem) Meaning() line {
 	return line{{heading, graph.EdgeText(graph.Edge(x))}, {plain, ": " + graph.EdgeMeanings[graph.Edge(x)] + "."}}
 }
 
-// Condition is that of a breakpoint on the item.
+// Condition returns a breakpoint condition that matches the state or transition.
 func (x GraphItem) Condition() string {
 	if x.IsState() {
 		return "state=" + x.From.String()

@@ -6,7 +6,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// HealthChart keeps the worst counts of each interval of the last minutes. Its size is fixed.
+// A HealthChart records the peak numbers of offline and under-replicated partitions in each
+// 10-second interval of the last 15 minutes. It uses a fixed amount of memory.
 type HealthChart struct {
 	intervals [ChartIntervals]healthInterval
 	begun     bool // it has seen a partition online
@@ -19,7 +20,7 @@ const (
 	chartBarRows   = 2
 )
 
-// healthInterval is one column of the chart.
+// A healthInterval holds the data for one column of a HealthChart.
 type healthInterval struct {
 	number int64 // counted from 1970; another number means that nothing was seen in this interval
 	worst  [len(chartSeries)]int
@@ -40,7 +41,7 @@ func chartCounts(f *model.Frame) (counts [len(chartSeries)]int, known bool) {
 	return [...]int{a.Offline, a.UnderReplicated}, true
 }
 
-// Note takes a frame of the present.
+// Note adds f's counts to the chart. f must show the present, not a point in the history.
 func (c *HealthChart) Note(f *model.Frame) {
 	counts, known := chartCounts(f)
 	isLost := !f.Connection.Connected && f.Attention != nil
@@ -74,7 +75,7 @@ func (c *HealthChart) open(number int64) *healthInterval {
 	return x
 }
 
-// Draw ends with the time of the frame, on the right. Each series has its own scale.
+// Draw draws the chart with f's time at the right edge. Each series has its own vertical scale.
 func (c *HealthChart) Draw(a area, f *model.Frame) {
 	const perMinute = 60_000 / IntervalMillis
 	columns := min(a.W-2, ChartIntervals)

@@ -15,15 +15,15 @@ var brokerModes = [][2]string{{"zookeeper", "ZooKeeper"}, {"hybrid", "hybrid"}, 
 
 const modeBoxRows = 3
 
-// MigrationPane shows a migration to KRaft. Its zero value has no rows.
+// A MigrationPane shows the progress of a migration to KRaft. The zero value has height 0 and draws nothing.
 type MigrationPane struct {
 	*model.Migration
 	info        string
 	phase, next []line
 }
 
-// NewMigrationPane is for an area of w columns and h rows, which it shares with a view. The phase gets a row only if
-// the screen isTall.
+// NewMigrationPane lays out the migration pane for a w by h area that it shares with a view. The
+// description of the migration phase gets its own row only if isTall is true.
 func NewMigrationPane(f *model.Frame, w, h int, isTall bool) MigrationPane {
 	m := cmp.Or(f.Attention, &model.Attention{}).Migration
 	if m == nil || !m.Exists {

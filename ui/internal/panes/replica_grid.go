@@ -10,7 +10,7 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// ReplicaSign is how a replica is doing, as a symbol and in a word.
+// A ReplicaSign is the styled symbol and label that indicate a replica's status in a grid.
 type ReplicaSign struct {
 	st           style
 	symbol, word string
@@ -35,7 +35,7 @@ var (
 
 var UsualSigns = []ReplicaSign{leaderSign, inSyncSign, outOfSyncSign, downSign, deletingSign, deletedSign}
 
-// SignsLegend explains as many of some symbols as fit into w columns.
+// SignsLegend returns a legend for as many of signs as fit in w columns.
 func SignsLegend(signs []ReplicaSign, w int) (l line) {
 	for _, s := range signs {
 		w -= canvas.Width(" " + s.symbol + " " + s.word + " ")
@@ -46,7 +46,7 @@ func SignsLegend(signs []ReplicaSign, w int) (l line) {
 	return l
 }
 
-// GridRow is a partition in a grid.
+// A GridRow holds the data for one partition's row in a ReplicaGrid.
 type GridRow struct {
 	query.Partition
 	unknown bool                // how far its replicas are deleted: the znodes don't show that
@@ -112,7 +112,7 @@ func (p GridRow) sign(f *model.Frame, id int32) ReplicaSign {
 	return outOfSyncSign
 }
 
-// ReplicaGrid has a row for each partition and a column for each broker.
+// A ReplicaGrid draws replica statuses in a table with a row for each partition and a column for each broker.
 type ReplicaGrid struct {
 	Brokers     []model.BrokerStatus // those that fit
 	Names, Cell int                  // widths
@@ -124,7 +124,9 @@ type ReplicaGrid struct {
 // wordsWidth is that of a cell with a word, if there is room.
 const wordsWidth = len("broker 1001 (down)") + 1
 
-// FitGrid has as many of the brokers as fit beside names of that width, with words if all do.
+// FitGrid lays out a grid w columns wide with as many brokers as fit, where names is the preferred
+// width for partition names. Cells show labels as well as symbols if there is room for them in
+// every broker's column.
 func FitGrid(w, names int, brokers []model.BrokerStatus) ReplicaGrid {
 	g := ReplicaGrid{Cell: 3}
 	for i := range brokers {

@@ -57,7 +57,7 @@ func drawGridPane(a area, f *model.Frame, rows []GridRow, total int, brokers []m
 	a.PutLine(n, rest)
 }
 
-// DrawTopicGrid shows the replicas of a topic, the partitions in trouble first.
+// DrawTopicGrid draws the replica grid for topic t, with unhealthy partitions first.
 func DrawTopicGrid(a area, f *model.Frame, t *model.Topic) {
 	isQueued := f.Cluster().IsQueued(t.Name)
 	row := func(n int32) GridRow {
@@ -95,8 +95,9 @@ func DrawTopicGrid(a area, f *model.Frame, t *model.Topic) {
 	drawGridPane(a, f, rows, t.PartitionCount(), brokers, canvas.Width(t.Name) > words.LeastName)
 }
 
-// DrawWorstPartitions shows those of the worst findings, and then the first ones. In a larger
-// cluster these would say nothing about the rest, so it shows topics.
+// DrawWorstPartitions draws a replica grid that starts with the partitions in the most severe
+// findings. If the cluster has more than MaxDots partitions, it lists unhealthy topics instead,
+// because a few rows wouldn't be representative.
 func DrawWorstPartitions(a area, f *model.Frame) {
 	if f.Cluster().PartitionCount() > MaxDots {
 		drawTroubledTopics(a, f)

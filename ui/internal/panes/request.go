@@ -54,7 +54,7 @@ func joinStages(stages ...line) line {
 	return l
 }
 
-// DrawRequest names a request, which may be nil, and shows how far it is.
+// DrawRequest draws the title and progress of request r. If r is nil, it draws only a generic title.
 func DrawRequest(a area, f *model.Frame, following *story.Following, r *story.Request, clock func(millis int64) string) {
 	e := following.Election(f)
 	if r == nil {
@@ -172,8 +172,8 @@ func reassignmentTitle(r *story.Request) string {
 	return "move " + r.Partitions[0].TopicPartition.String() + " to " + words.BrokersText(r.Partitions[0].Target)
 }
 
-// DrawRequestGrid shows the replicas of the partitions of a request, with their old and next leaders. The partition that
-// its election explains is never left out; e may be nil.
+// DrawRequestGrid draws the replica grid for r's partitions, marking their old and new leaders. It
+// always includes the partition that the election pane explains for e, which may be nil.
 func DrawRequestGrid(a area, f *model.Frame, r *story.Request, e *story.Election) {
 	var rows []GridRow
 	for _, p := range r.Partitions {
@@ -204,7 +204,8 @@ func existingRow(f *model.Frame, tp model.TopicPartition) (GridRow, bool) {
 	return GridRowOf(f, facts.PartitionRowOf(f, tp)), true
 }
 
-// DrawLeaderBars shows what the election on the screen does to the leaders of each broker, or else only how many it has.
+// DrawLeaderBars draws how election e changes each broker's leader count. If e is nil or its effect
+// isn't fully known, it draws only the current counts.
 func DrawLeaderBars(a area, f *model.Frame, e *story.Election) {
 	if e == nil || e.Unwritten > 0 || e.Partial || e.Selected.Was == nil {
 		DrawBrokerBars(a, f)

@@ -13,7 +13,8 @@ import (
 
 // This file has the panes of the requests and of the event queue.
 
-// Receivers lists the brokers, or counts them if they are many.
+// Receivers formats a request's recipients as a suffix such as " to 1,2,3", or as a count if there
+// are more than six.
 func Receivers(ids []int32) string {
 	const named = 6
 	if len(ids) > named {
@@ -22,7 +23,8 @@ func Receivers(ids []int32) string {
 	return " to " + model.JoinIDs(ids)
 }
 
-// DrawSends names each kind of request with its receivers, and shares the other rows out among their contents.
+// DrawSends draws the pane that lists each kind of request in step s with its recipients. Any
+// remaining rows are divided among the requests' contents.
 func DrawSends(a area, f *model.Frame, s *narration.ShownStep) {
 	info := ""
 	if s.Source.When == narration.DoIt && slices.ContainsFunc(s.Sends, func(x story.Sends) bool { return x.Inferred }) {
@@ -48,8 +50,9 @@ func DrawSends(a area, f *model.Frame, s *narration.ShownStep) {
 	a.PutLines(note)
 }
 
-// SenderLines name the method that sends the first requests of a step, unless the call stack has it. The stack shows only
-// where the step begins.
+// SenderLines returns a "sent by" note that names the Kafka method that sends the step's first
+// requests. It returns nil if the call stack pane, which shows only where the step begins, already
+// includes that method.
 func SenderLines(s *narration.ShownStep, w int) []line {
 	if s.Sends == nil || s.Sends[0].Origin == nil {
 		return nil
@@ -124,7 +127,7 @@ func EntryText(r model.ControlRequest, i int) string {
 	return ""
 }
 
-// DrawEventQueue shows the running event and those that wait, by Kafka's names.
+// DrawEventQueue draws the controller's running event and its queued events, using Kafka's event names.
 func DrawEventQueue(a area, f *model.Frame) {
 	const title = "Event queue"
 	if f.Mode.Beside() {
@@ -142,8 +145,8 @@ func DrawEventQueue(a area, f *model.Frame) {
 	a.PutLines(lines)
 }
 
-// EngineLine takes the place of the three panes on a small screen. It leaves out the class, and then the receivers, to fit
-// into w columns.
+// EngineLine returns a one-line summary that replaces the call stack, writes and sends panes on a
+// small screen. To fit w columns, it drops the class name first and then the recipients.
 func EngineLine(f *model.Frame, s *narration.ShownStep, w int) line {
 	if s.Origin == nil || len(*s.Origin) == 0 {
 		return nil

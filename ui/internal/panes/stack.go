@@ -24,7 +24,7 @@ var strategyClasses = map[model.Strategy]string{
 
 const StrategyEnding = "LeaderElectionStrategy"
 
-// StrategyClass returns "" if the strategy is not known.
+// StrategyClass returns the name of Kafka's class for an election strategy, or "" if the strategy is unknown.
 func StrategyClass(s model.Strategy) string {
 	if s == 0 {
 		return ""
@@ -43,7 +43,8 @@ var ElectionMethods = map[model.Strategy]string{
 
 const StackTitle = "Call stack"
 
-// DrawStack shows Kafka's methods, the outermost first, as far as there is room.
+// DrawStack draws the step's Kafka call stack, outermost method first. If it doesn't fit, the least
+// important calls are omitted.
 func DrawStack(a area, s *narration.ShownStep) {
 	if s.Origin == nil {
 		a = a.Title(StackTitle, false, "")
@@ -95,7 +96,7 @@ func leastImportant(methods model.Origin, marked string) int {
 	return outermost
 }
 
-// ShownMethods returns the methods that the pane names if it has room, the outermost first.
+// ShownMethods returns the methods that the call stack pane would list given enough room, outermost first.
 func ShownMethods(s *narration.ShownStep) []string {
 	if s.Origin == nil {
 		return nil
@@ -108,7 +109,7 @@ func ShownMethods(s *narration.ShownStep) []string {
 	return slices.Compact(methods)
 }
 
-// StackLines groups the methods by their classes, and highlights the marked one.
+// StackLines formats methods as a call stack grouped by class, highlighting the step's MarkedMethod.
 func StackLines(methods model.Origin, s *narration.ShownStep, w int) (lines []line) {
 	strategy := s.Strategy
 	marked := MarkedMethod(s)
@@ -154,7 +155,8 @@ func wrapName(prefix, name span, w int) []line {
 	return canvas.Wrap(l, w, indent)
 }
 
-// MarkedMethod returns the method of the breakpoint that was hit, or else the deciding one.
+// MarkedMethod returns the method to highlight in the step's call stack. This is the method named
+// by the breakpoint that was hit, if any, and otherwise the DecidingMethod.
 func MarkedMethod(s *narration.ShownStep) string {
 	if len(*s.Origin) == 0 {
 		return ""
@@ -162,7 +164,8 @@ func MarkedMethod(s *narration.ShownStep) string {
 	return cmp.Or(query.CallNamedIn(s.StopReason, *s.Origin), DecidingMethod(*s.Origin))
 }
 
-// DecidingMethod returns the innermost method that says why a step is taken. Those below it only carry it out.
+// DecidingMethod returns the innermost method that explains why a step is taken, as opposed to the
+// deeper calls that merely carry it out.
 func DecidingMethod(methods model.Origin) string {
 	for _, name := range methods {
 		class, method, _ := strings.Cut(name, ".")

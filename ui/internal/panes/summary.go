@@ -7,13 +7,13 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// ShowsSummary tells whether Home has the conclusion of Kafka's logs. An earlier moment has its own findings and
-// graphs instead, if the logs name any partition.
+// ShowsSummary reports whether Home should show the summary of Kafka's logs. Earlier points in the
+// replay show their own findings and diagrams instead, unless no topics are known there.
 func ShowsSummary(f *model.Frame) bool {
 	return f.Summary != nil && (f.Past == nil || f.Past.Record >= f.History.End()-1 || f.Cluster().TopicCount == 0)
 }
 
-// SummaryLines are the entries, broken at w columns.
+// SummaryLines formats the log summary entries, wrapped to w columns.
 func SummaryLines(entries []model.SummaryEntry, w int) (lines []line) {
 	const margin = "   "
 	for _, e := range entries {

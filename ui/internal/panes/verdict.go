@@ -8,7 +8,8 @@ import (
 	"kstate/ui/internal/facts"
 )
 
-// AllClear says why there are no findings.
+// AllClear returns the message to show when there are no findings, and its style. The message
+// distinguishes a healthy cluster from one that hasn't been fully checked.
 func AllClear(f *model.Frame) (style, string) {
 	switch {
 	case f.Attention == nil:

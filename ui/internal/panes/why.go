@@ -7,7 +7,8 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// Why shows an explanation, in which one remedy after the other can be opened. The zero value is at its top.
+// Why displays a scrollable explanation whose remedies can be expanded individually. The zero value
+// is scrolled to the top.
 type Why struct {
 	scroll   canvas.Scroll
 	opened   []model.RemedyKey
@@ -18,7 +19,8 @@ type Why struct {
 	height int     // how many of its rows were visible
 }
 
-// Draw fills the area below a title. It calls onFold with the row of each visible remedy that can be opened.
+// Draw draws explanation e in a, which should exclude the title. It calls onFold with the first row
+// of each visible remedy that can be expanded or collapsed.
 func (v *Why) Draw(a area, f *model.Frame, e *model.Explanation, onFold func(area, model.RemedyKey)) {
 	text := a.Sub(canvas.Margin, 0, a.W-2*canvas.Margin, a.H)
 	v.page = whyPage{frame: f, explanation: e, width: text.W, opened: v.opened, titles: map[int]string{}}
@@ -67,7 +69,7 @@ func (v *Why) shows(i int) bool {
 	return y >= 0 && y < v.height
 }
 
-// Move selects the remedy above or below if that is on the screen. Otherwise it scrolls.
+// Move selects the previous or next remedy if it is on screen, and otherwise scrolls.
 func (v *Why) Move(m canvas.Movement) {
 	switch at := v.cursor(); {
 	case m == canvas.MoveDown && v.shows(at+1):
@@ -79,16 +81,16 @@ func (v *Why) Move(m canvas.Movement) {
 	}
 }
 
-// HasFolds reports whether there is a remedy to open or close.
+// HasFolds reports whether any remedy can be expanded or collapsed.
 func (v *Why) HasFolds() bool { return len(v.page.folds) > 0 }
 
-// Selected is the remedy at the cursor. It needs HasFolds.
+// Selected returns the key of the selected remedy. It panics unless HasFolds is true.
 func (v *Why) Selected() model.RemedyKey { return v.page.folds[v.cursor()].key }
 
-// IsOpen reports whether the remedy at the cursor shows its steps.
+// IsOpen reports whether the selected remedy is expanded to show its steps.
 func (v *Why) IsOpen() bool { return v.HasFolds() && slices.Contains(v.opened, v.Selected()) }
 
-// Toggle selects a remedy, and opens or closes it.
+// Toggle selects the remedy with the given key and expands or collapses it.
 func (v *Why) Toggle(key model.RemedyKey) {
 	v.selected = key
 	v.reveals = true
@@ -99,5 +101,5 @@ func (v *Why) Toggle(key model.RemedyKey) {
 	}
 }
 
-// Commands are those of the open remedies, each in one piece.
+// Commands returns the shell commands in the expanded remedies, without line wrapping.
 func (v *Why) Commands() []string { return v.page.commands }

@@ -17,7 +17,7 @@ const CausesShown = 200
 // signWidth is the margin in which the answer and the remedies have their signs.
 const signWidth = 2
 
-// whyPage is the text of kstate why in rows, with what matters most at the top.
+// A whyPage lays out the output of "kstate why" as screen rows, with the most important parts at the top.
 type whyPage struct {
 	frame       *model.Frame
 	explanation *model.Explanation
@@ -31,13 +31,13 @@ type whyPage struct {
 	firstFix *model.Remedy
 }
 
-// fold has the rows of a remedy that can be opened.
+// A fold records which rows belong to an expandable remedy.
 type fold struct {
 	key        model.RemedyKey
 	first, end int
 }
 
-// whyLines is the part of an explanation that is not laid out yet.
+// whyLines holds the lines of an explanation that remain to be laid out.
 type whyLines []model.ExplanationLine
 
 // takeWhile removes the first lines that fit, and returns them.

@@ -15,7 +15,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// DrawWrites shows the znodes of a step, with the fields that change. The details (enter) have the whole documents.
+// DrawWrites draws the pane that lists the znodes a step writes and the fields that change. The
+// full data is in the details dialog, which enter opens.
 func DrawWrites(a area, s *narration.ShownStep) {
 	title := s.Source.When.Of("Wrote", "Writes")
 	if s.Writes == nil {
@@ -54,8 +55,8 @@ func fitWrites(x *story.Effects, w, h int) []line {
 	return append(rows, line{{faint, " " + canvas.Ellipsis + " enter shows more"}})
 }
 
-// WriteLines returns the znodes that fit into h rows, and reports whether those are all. With foldTopics, it leaves out the
-// znodes below a deleted topic.
+// WriteLines formats as many of x's writes as fit in h rows and reports whether the list is
+// complete. If foldTopics is true, it omits the znodes under a deleted topic.
 func WriteLines(x *story.Effects, foldTopics bool, w, h int) (rows []line, complete bool) {
 	isTopicDeletion := func(c story.Write) bool {
 		return c.Op.Kind == model.OpDelete && model.ParsePath(c.Op.Path).Kind == model.TopicZnode
