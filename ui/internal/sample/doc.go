@@ -1,4 +1,5 @@
-// Package sample has the small cluster and the frames that tests of the screen start from. Only tests import it.
+// Package sample provides a small cluster and ready-made frames as fixtures for dashboard tests.
+// Only tests import it.
 //
-// Each call makes a new value, which the caller may change.
+// Each call returns a new value, which the caller may modify.
 package sample

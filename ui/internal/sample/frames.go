@@ -9,8 +9,8 @@ import (
 // Now is the clock of all frames: 2026-11-29 18:38:14 UTC.
 const Now = 1_795_977_494_000
 
-// Cluster has brokers 1 to 3, and the topics orders (3 partitions with 3 replicas), clicks
-// (2 with 2) and unclean (1 with 2). All are online.
+// Cluster returns a healthy cluster with brokers 1 to 3 and the topics orders (3 partitions, 3
+// replicas each), clicks (2 partitions, 2 replicas each) and unclean (1 partition, 2 replicas).
 func Cluster() *model.Cluster {
 	c := model.NewCluster()
 	for id := int32(1); id <= 3; id++ {
@@ -36,12 +36,12 @@ func AddTopic(c *model.Cluster, name string, assignment ...[]int32) {
 	}
 }
 
-// Leadership is a partition's state as the first controller writes it.
+// Leadership returns a partition's leader and ISR state with controller epoch 1.
 func Leadership(leader, epoch int32, isr ...int32) *model.LeaderIsrAndControllerEpoch {
 	return &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: leader, LeaderEpoch: epoch, ISR: isr}, ControllerEpoch: 1}
 }
 
-// LabFrame is a lab where nothing happens.
+// LabFrame returns a frame for an idle, healthy lab cluster.
 func LabFrame() *model.Frame {
 	return &model.Frame{
 		Mode: model.LabMode, Source: "127.0.0.1:42811", Now: Now, Run: model.Running,
@@ -54,7 +54,7 @@ func LabFrame() *model.Frame {
 	}
 }
 
-// Brokers says that those of Cluster are all live.
+// Brokers returns a live status for each broker in Cluster.
 func Brokers() []model.BrokerStatus {
 	var out []model.BrokerStatus
 	for id := int32(1); id <= 3; id++ {
@@ -63,7 +63,7 @@ func Brokers() []model.BrokerStatus {
 	return out
 }
 
-// DeletionFrame is paused while orders is being deleted.
+// DeletionFrame returns a frame in which the controller is paused partway through deleting the topic orders.
 func DeletionFrame() *model.Frame {
 	c := Cluster()
 	for _, topic := range []string{"orders", "unclean"} {
@@ -97,7 +97,8 @@ func DeletionFrame() *model.Frame {
 	return f
 }
 
-// History has inputs, steps of several kinds, and a call that failed.
+// History returns a history of n records that cycles through an input and several kinds of steps,
+// including a failed ZooKeeper call.
 func History(n int) *model.History {
 	h := model.NewHistory(1 << 20)
 	for i := range n {
@@ -124,7 +125,7 @@ func History(n int) *model.History {
 	return h
 }
 
-// OfflineFrame has lost broker 2, and two partitions have no leader.
+// OfflineFrame returns a frame in which broker 2 is down and two partitions have no leader.
 func OfflineFrame() *model.Frame {
 	c := Cluster()
 	c.RemoveBroker(2)
