@@ -5,7 +5,7 @@ import (
 	"kstate/ui/internal/graph"
 )
 
-// Census counts the members of each state, in a cluster or in one topic.
+// A Census counts the partitions and replicas in each state, for a whole cluster or a single topic.
 type Census struct {
 	partitions [5]int
 	replicas   [8]int
@@ -14,7 +14,7 @@ type Census struct {
 	doubted    bool // it includes one of View.DoubtedDeletions
 }
 
-// Knows reports whether the count of a state is known.
+// Knows reports whether the count for state s is known.
 func (c *Census) Knows(s graph.State) bool {
 	switch s.Replica {
 	case model.NoReplicaState:
@@ -33,7 +33,8 @@ func (c *Census) counts(s graph.State) ([]int, int) {
 	return c.partitions[:], int(s.Partition)
 }
 
-// Count is how many are in a state, and in all states of its machine.
+// Count returns the number of partitions or replicas in state s, and the total across all states of
+// the same state machine.
 func (c *Census) Count(s graph.State) (n, total int) {
 	counts, i := c.counts(s)
 	for _, n := range counts {
@@ -42,14 +43,14 @@ func (c *Census) Count(s graph.State) (n, total int) {
 	return max(counts[i], 0), total
 }
 
-// Add changes the count of a state. That may fall below zero, because a controller does not count all that is
-// NonExistent.
+// Add adds n to the count for state s. The count may go negative because the controller doesn't
+// track everything that is in a NonExistent state.
 func (c *Census) Add(s graph.State, n int) {
 	counts, i := c.counts(s)
 	counts[i] += n
 }
 
-// Undo takes the members back along some edges.
+// Undo adjusts the counts to reverse the given transitions.
 func (c *Census) Undo(edges ...EdgeCount) {
 	for _, e := range edges {
 		c.Add(e.From, e.N)

@@ -8,7 +8,8 @@ import (
 	"kstate/ui/internal/graph"
 )
 
-// deletionRecords are the records of one topic's deletion that its memory does not show.
+// deletionRecords holds the milestones of one topic's deletion, which appear in the history but not
+// in the controller's in-memory state.
 type deletionRecords struct {
 	first            int    // it has none before
 	requested        int    // the beginning of the event that has the first one
@@ -24,7 +25,7 @@ type deletionRecords struct {
 	inherited        int    // where a new controller first queued it; model.Now if none has
 }
 
-// deletionLog finds them for each topic.
+// A deletionLog scans the history incrementally and maintains the deletionRecords for each topic.
 type deletionLog struct {
 	read   int // how many records
 	first  int // the oldest one that the history had then
@@ -140,7 +141,7 @@ func countBefore(records []int, n int) int {
 	return i
 }
 
-// Stage is how far a deletion is.
+// A Stage indicates how far a topic deletion has progressed.
 type Stage uint8
 
 const (
@@ -155,7 +156,7 @@ const (
 	LeftBehind   // only the request remains, and the controller is not going to remove it
 )
 
-// Deletion is the deletion of one topic at the moment of a frame.
+// A Deletion describes the progress of one topic's deletion as of a frame.
 type Deletion struct {
 	Topic    string
 	Stage    Stage
@@ -169,13 +170,14 @@ type Deletion struct {
 	Sets      []model.DeletionSet
 }
 
-// Progress is how many replicas are deleted, and how many there were.
+// Progress returns the number of replicas deleted so far and the total number of replicas.
 func (x *Deletion) Progress() (deleted, all int) {
 	deleted, all = x.Census.Count(graph.OfReplicas(model.ReplicaDeletionSuccessful))
 	return deleted + x.Census.replicas[model.NonExistentReplica], all
 }
 
-// Deletion describes the deletion of a topic. ok is false if the topic is not being deleted at that moment, nor was.
+// Deletion returns the progress of a topic's deletion as of frame f. ok is false if the topic is
+// neither being deleted nor already deleted at that point.
 func (w *Following) Deletion(f *model.Frame, topic string) (x Deletion, ok bool) {
 	v := f.Cluster()
 	records := w.deletions.topics[topic]
@@ -271,7 +273,7 @@ func (x *Deletion) setStage(f *model.Frame, records *deletionRecords) {
 	x.Uncounted = deleted == 0 && (isInherited || mayHaveResponded || x.Census.doubted)
 }
 
-// FoundAbout is what the findings say about the deletion of a topic; zero if they are not ready.
+// FoundAbout returns the findings about a topic's deletion, or the zero value if a is nil or has none.
 func FoundAbout(a *model.Attention, topic string) model.Deletion {
 	if a == nil {
 		return model.Deletion{}

@@ -1,7 +1,8 @@
-// Package story reads from the history what the Step view and the graphs tell: the phases, how far a
-// request, a deletion or an election is, which topic is followed, and whether the held step may be taken. It has no
-// words and draws nothing.
+// Package story analyzes the controller's history for the Step view and the state diagrams. It
+// groups records into phases, tracks the progress of requests, deletions and elections, chooses the
+// topic to follow, and determines whether the pending step may be taken. It produces no text and
+// draws nothing.
 //
-// Call Following.Update with each frame before asking about that frame. It reads only the records that
-// are new, so a frame costs no more in a large cluster.
+// Call Following.Update with each frame before making any queries about that frame. Update reads
+// only new records, so its cost doesn't grow with the size of the cluster.
 package story

@@ -7,7 +7,8 @@ import (
 	"kstate/model"
 )
 
-// Effects sums up the records of one step of any size. Its size is bounded, whatever that of the step.
+// Effects summarizes the ZooKeeper writes and broker requests in the records of one debugger step.
+// It keeps a bounded amount of detail, however large the step is.
 type Effects struct {
 	Origin   *model.Origin // of its first record; nil if that is not known
 	Inferred bool          // that record is
@@ -24,7 +25,8 @@ type Effects struct {
 	lastReport uint64 // the event of the last one
 }
 
-// Write is a znode before its first write, and the last operation on it.
+// A Write summarizes a step's writes to one znode. It holds the znode as it was before the first
+// write, and the last operation applied to it.
 type Write struct {
 	model.ZnodeChange
 	Times    int
@@ -39,7 +41,7 @@ func isRejection(op model.OpKind, code model.Code) bool {
 	return code != model.CodeOK && (op != model.OpDelete || code != model.CodeNoNode)
 }
 
-// Sends are the requests of one kind.
+// Sends summarizes a step's broker requests of one kind.
 type Sends struct {
 	Kind     model.RequestKind
 	Deletes  bool    // of StopReplica
@@ -57,7 +59,7 @@ const (
 	recordsKept  = 200
 )
 
-// Add takes the next record of the step.
+// Add adds the step's next record to the summary.
 func (x *Effects) Add(r *model.Record) {
 	if r.Passed && r.EventSeq != x.lastReport {
 		x.lastReport = r.EventSeq
@@ -126,7 +128,7 @@ func (x *Effects) hasRoomFor(op *model.Op) bool {
 	return op.Kind == model.OpDelete && len(x.Writes) < 2*writesKept && !IsBelowTopic(op.Path)
 }
 
-// IsBelowTopic reports whether a znode is a descendant of a topic's.
+// IsBelowTopic reports whether path is one of the partition znodes under a topic's znode.
 func IsBelowTopic(path string) bool {
 	switch model.ParsePath(path).Kind {
 	case model.TopicPartitionsZnode, model.TopicPartitionZnode, model.PartitionStateZnode:
@@ -147,7 +149,8 @@ func failureOf(r *model.Result, op int) model.Code {
 	return r.Ops[op].Code
 }
 
-// ChangeOf returns a write of a record with the znode that it replaces. That has an Err if it is not known.
+// ChangeOf pairs op, a write in record r, with the znode's previous contents. If those are unknown,
+// Before.Err is set in the result.
 func ChangeOf(r *model.Record, op model.Op) model.ZnodeChange {
 	if r.Changed != nil {
 		if i := slices.IndexFunc(r.Changed.Changes, func(c model.ZnodeChange) bool { return c.Op.Path == op.Path }); i >= 0 {

@@ -7,8 +7,8 @@ import (
 	"kstate/model"
 )
 
-// Election is one round of an election: its decisions, the write, the transitions and the requests. A retry is
-// another round.
+// An Election is one round of leader election, including the controller's decisions, the ZooKeeper
+// write, the state transitions and the broker requests. A retry is a separate Election.
 type Election struct {
 	Strategy model.Strategy // 0 if the records do not show it
 	Tally    model.ElectionTally
@@ -36,7 +36,7 @@ type Election struct {
 	sent        bool
 }
 
-// Choice is the decision about one partition.
+// A Choice is an election's decision for one partition.
 type Choice struct {
 	*model.Elect
 	Effect model.ElectionEffect
@@ -90,7 +90,7 @@ func (e *Election) add(x *model.Elect) Choice {
 	return c
 }
 
-// IsHarmful reports whether the partition can lose records, or stays offline.
+// IsHarmful reports whether the choice could lose records or leaves the partition offline.
 func (c Choice) IsHarmful() bool {
 	forOffline := c.Verdict.Strategy == model.OfflineStrategy || c.Verdict.Strategy == model.OfflineUncleanStrategy
 	isOffline := forOffline || (c.Was != nil && c.Was.Leader == model.NoLeader)
@@ -107,15 +107,16 @@ func (c Choice) mattersMoreThan(other Choice) bool {
 	return model.IsInternalTopic(other.Topic) && !model.IsInternalTopic(c.Topic)
 }
 
-// Count is how many partitions it is about.
+// Count returns the number of partitions in the election.
 func (e *Election) Count() int {
 	return e.Tally[model.ChangesUncleanly] + e.Tally[model.ChangesLeader] + e.Tally[model.ElectsAgain] + e.Tally[model.CannotChange]
 }
 
-// Elected is how many of them have a candidate.
+// Elected returns the number of partitions for which the election chose a leader.
 func (e *Election) Elected() int { return e.writes }
 
-// Failure is why the leader of a choice was not written; model.CodeOK if it was, or may yet be.
+// Failure returns the ZooKeeper error that prevented c's leader from being written. It returns
+// model.CodeOK if the write succeeded, is still pending or wasn't needed.
 func (e *Election) Failure(c Choice) model.Code {
 	if c.Effect == model.CannotChange {
 		return model.CodeOK
@@ -123,7 +124,7 @@ func (e *Election) Failure(c Choice) model.Code {
 	return e.failure(c.op)
 }
 
-// FirstFailure is the Failure of the first choice that has a leader to write.
+// FirstFailure returns the result of Failure for the first partition that has a leader to write.
 func (e *Election) FirstFailure() model.Code { return e.failure(0) }
 
 func (e *Election) failure(op int) model.Code {
@@ -157,7 +158,7 @@ func (e *Election) takeResult(h model.HistoryView) {
 	}
 }
 
-// ElectionStage is how far an election is.
+// An ElectionStage indicates how far an election has progressed.
 type ElectionStage uint8
 
 const (
@@ -167,7 +168,7 @@ const (
 	Told
 )
 
-// Stage is how far it is at the moment of a frame.
+// Stage returns the election's stage as of frame f.
 func (e *Election) Stage(f *model.Frame) ElectionStage {
 	n := f.Moment()
 	_, deciding := f.At.(*model.Elect)

@@ -6,7 +6,7 @@ import (
 	"kstate/model"
 )
 
-// electionLog finds the elections in the records.
+// An electionLog scans the history incrementally and groups its records into Elections.
 type electionLog struct {
 	read int // how many records
 	all  []*Election

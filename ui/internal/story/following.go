@@ -6,8 +6,8 @@ import (
 	"kstate/model"
 )
 
-// Following is what the graphs, the deletion queue and the steps tell about: the whole cluster, and in
-// the Step view one topic.
+// Following tracks the progress of the whole cluster, and optionally of one followed topic, for the
+// state diagrams, the deletion queue and the Step view.
 type Following struct {
 	Cluster   Story
 	own       Story // of the followed topic; its topic is empty if there is none
@@ -22,7 +22,7 @@ type Following struct {
 
 func (w *Following) Topic() string { return w.own.Topic }
 
-// Story is that of what is followed.
+// Story returns the followed topic's story, or the cluster's if no topic is followed.
 func (w *Following) Story() *Story {
 	if w.Topic() == "" {
 		return &w.Cluster
@@ -30,7 +30,8 @@ func (w *Following) Story() *Story {
 	return &w.own
 }
 
-// Follow turns to a topic, or with "" to the whole cluster.
+// Follow starts following topic, or the whole cluster if topic is "". chosen indicates that the
+// operator selected the topic, so a new deletion won't replace it.
 func (w *Following) Follow(f *model.Frame, topic string, chosen bool) {
 	w.chosen = chosen
 	if topic != w.Topic() {
@@ -45,7 +46,8 @@ func (w *Following) Follow(f *model.Frame, topic string, chosen bool) {
 	w.existed = w.existed || f.Past == nil && f.Cluster().KnowsTopic(topic)
 }
 
-// Requested is the record at which the followed deletion begins; 0 if none is followed.
+// Requested returns the number of the record at which the followed deletion begins, or 0 if no
+// deletion is being followed.
 func (w *Following) Requested() int {
 	if x := w.deletions.topics[w.Topic()]; x != nil && x.first >= w.own.From {
 		return x.requested
@@ -53,12 +55,13 @@ func (w *Following) Requested() int {
 	return w.own.From
 }
 
-// Vanished tells that an observer has seen the followed topic's znode go. The steps of that may never be known.
+// Vanished reports whether kstate, while observing another controller, has seen the followed
+// topic's znode disappear. The steps that removed it may never be known.
 func (w *Following) Vanished(f *model.Frame) bool {
 	return w.existed && f.Mode.Beside() && f.Past == nil && !f.Cluster().KnowsTopic(w.Topic())
 }
 
-// AwaitDeletion follows a topic whose deletion is about to be requested.
+// AwaitDeletion starts following a topic whose deletion is about to be requested.
 func (w *Following) AwaitDeletion(f *model.Frame, topic string) {
 	if !f.Cluster().IsQueued(topic) {
 		w.tell(topic, f.History.End())
@@ -71,7 +74,8 @@ func (w *Following) tell(topic string, from int) {
 	w.own = Story{Topic: topic, From: from}
 }
 
-// Restart forgets what was read, because another history begins. The topic stays if the new cluster has it.
+// Restart discards everything read so far, in preparation for a new history. The followed topic is
+// kept in case the new cluster also has it.
 func (w *Following) Restart() {
 	*w = Following{own: Story{Topic: w.Topic()}, chosen: w.chosen && w.Topic() != ""}
 }
@@ -79,7 +83,8 @@ func (w *Following) Restart() {
 // lingerMillis is for how long a deletion that has ended stays on the screen, if something else happens.
 const lingerMillis = 10_000
 
-// Update reads a new frame. A deletion that begins is followed, unless the operator is busy with something else.
+// Update reads the new records in f. When a deletion starts, Update switches to following its topic
+// unless the operator has chosen another topic or is viewing the past.
 func (w *Following) Update(f *model.Frame) {
 	if f.Past == nil && f.History.End() < w.Cluster.read { // another history
 		w.Restart()
@@ -143,8 +148,9 @@ func (w *Following) givesWay(f *model.Frame, topic string) bool {
 	return x == nil || r.First > max(x.first, x.blocked)
 }
 
-// Election is the last one of the request at the moment of a frame. It is nil if there is none, or a deletion is
-// followed. Where the history shows no requests, it is that of the last or the next phase.
+// Election returns the current request's latest election as of frame f. If the history shows no
+// requests, it returns the election in the previous or next phase instead. It returns nil if there
+// is no election or a deletion is being followed.
 func (w *Following) Election(f *model.Frame) *Election {
 	e := w.elections.at(f.Moment())
 	if e == nil || e.Incidental || w.FollowsDeletion(f) {
@@ -161,12 +167,13 @@ func (w *Following) Election(f *model.Frame) *Election {
 	return nil
 }
 
-// FollowsDeletion tells that the followed topic is being deleted, or was.
+// FollowsDeletion reports whether the followed topic is being deleted or has been deleted.
 func (w *Following) FollowsDeletion(f *model.Frame) bool {
 	return w.Topic() != "" && (w.own.From > 0 || f.Cluster().IsQueued(w.Topic()))
 }
 
-// Unqueued lists the followed deletion if the controller's queue does not have it yet, or no longer has it.
+// Unqueued returns the followed deletion as a one-element slice if it hasn't yet entered the
+// controller's deletion queue or has already left it. Otherwise it returns nil.
 func (w *Following) Unqueued(f *model.Frame) []Deletion {
 	if x, ok := w.Deletion(f, w.Topic()); ok && !f.Cluster().IsQueued(x.Topic) {
 		return []Deletion{x}
@@ -174,7 +181,8 @@ func (w *Following) Unqueued(f *model.Frame) []Deletion {
 	return nil
 }
 
-// Census counts the members of each state, in a topic or with "" in the cluster.
+// Census returns the number of partitions and replicas in each state for topic, or for the whole
+// cluster if topic is "".
 func (w *Following) Census(f *model.Frame, topic string) Census {
 	if a := f.Attention; f.OnStandby() && topic == "" && a != nil && a.View != nil && a.Unknown == "" {
 		// The controller's memory is empty, but the findings come with what the znodes show.

@@ -2,10 +2,11 @@ package story
 
 import "kstate/model"
 
-// MustDrop reports whether the next step cannot be taken. The lab takes an outdated step, as Kafka would.
+// MustDrop reports whether the pending step is outdated and has to be dropped. This applies only in
+// control mode, because the lab executes outdated steps as Kafka would.
 func MustDrop(f *model.Frame) bool { return f.Outdated != nil && f.Mode == model.ControlMode }
 
-// LetsRun reports whether a command lets a paused controller take steps.
+// LetsRun reports whether c resumes or steps a paused controller.
 func LetsRun(c model.Command) bool {
 	switch c.(type) {
 	case model.Continue, model.StepBy, model.RunUntil:
@@ -14,7 +15,7 @@ func LetsRun(c model.Command) bool {
 	return false
 }
 
-// EndsPause reports whether all that a remedy does is to take or drop a held step.
+// EndsPause reports whether a remedy's commands, act, do nothing but take or drop the pending step.
 func EndsPause(act []model.Command) bool {
 	if len(act) != 1 {
 		return false

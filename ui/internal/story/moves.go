@@ -8,8 +8,9 @@ import (
 	"kstate/ui/internal/graph"
 )
 
-// LastMoves returns the last event that has moved a partition or replica, with its edges; nil if there is none. The
-// brokers' answers to a deletion count as a part of the event that has asked them, whatever came in between.
+// LastMoves returns the most recent event that changed a partition's or replica's state, along with
+// its transitions. cause is nil if no recent event did. Broker responses to deletion requests count
+// as part of the event that sent the requests, even if other events came in between.
 func LastMoves(all model.Episodes) (cause *model.Episode, moves Phase) {
 	const searched = 500 // limits the work of a frame
 	for i := all.Len() - 1; i >= max(0, all.Len()-searched); i-- {
@@ -32,8 +33,9 @@ func LastMoves(all model.Episodes) (cause *model.Episode, moves Phase) {
 	return cause, moves
 }
 
-// MainEvent returns the phase of a request's last transition, with the edges of its whole event. That passes over routine
-// work, such as the ISR reports after a broker's return. ok is false if the history has no such transition.
+// MainEvent returns the phase that contains r's last transition, with Edges extended to cover that
+// phase's whole event. This skips later routine work, such as the ISR updates after a broker
+// restarts. ok is false if the transition isn't in the history.
 func (w *Following) MainEvent(f *model.Frame, r *Request) (last Phase, ok bool) {
 	if r == nil || r.lastMove <= f.History.First {
 		return last, false
@@ -61,7 +63,8 @@ func edgesOf(e *model.Episode) (edges []EdgeCount) {
 	return edges
 }
 
-// AllMoves returns the edges of all its phases under the present controller.
+// AllMoves returns a Phase whose Edges total all of the story's transitions in the current
+// controller epoch.
 func (s *Story) AllMoves() (moves Phase) {
 	for i := range s.Phases {
 		if p := &s.Phases[i]; !s.IsOfEarlierTerm(p) {

@@ -7,7 +7,8 @@ import (
 	"kstate/ui/internal/graph"
 )
 
-// Outlook sums up the transitions of a step that is yet to be taken, and what it loses.
+// An Outlook summarizes the transitions that an upcoming step will make and any data loss that it
+// could cause.
 type Outlook struct {
 	Phases          int   // that it begins or goes on with
 	Moves           Phase // has all its edges
@@ -24,7 +25,7 @@ type Outlook struct {
 	choseUnclean bool            // the next write is that of an unclean election
 }
 
-// NewOutlook returns an empty Outlook for the step that follows the moment of a frame.
+// NewOutlook returns an empty Outlook for the next step after frame f.
 func (w *Following) NewOutlook(f *model.Frame) Outlook {
 	o := Outlook{topic: w.Topic(), view: f.Cluster(), queued: map[string]bool{}}
 	if e := w.elections.newest(); e.isNext(f) {
@@ -34,7 +35,8 @@ func (w *Following) NewOutlook(f *model.Frame) Outlook {
 	return o
 }
 
-// Count takes the next record of the step. A transition of a forecast may count several times.
+// Count adds the step's next record to the outlook. A transition is counted the given number of
+// times, because one forecast record may stand for several similar transitions.
 func (o *Outlook) Count(r *model.Record, times int) {
 	if r.Aside != 0 || r.Passed {
 		return

@@ -7,9 +7,9 @@ import (
 	"kstate/ui/internal/graph"
 )
 
-// Phase is what one step of the default size does (model.EffectGrain): transitions to one state with their writes
-// and requests, an election, a run of reorders, or a write or some requests alone. Topics that enter the deletion
-// queue are one, too.
+// A Phase is the work done by one step of the default size (model.EffectGrain). It may be a batch of
+// transitions to one state with their writes and requests, an election, a run of replica reorders, or a
+// standalone write or request batch. Adding topics to the deletion queue also counts as a phase.
 type Phase struct {
 	First, Last int   // its records
 	At          int64 // of the last one, ms since 1970
@@ -37,7 +37,7 @@ type Phase struct {
 	seen int // how many changes of znodes an observer had seen before it
 }
 
-// Requests counts requests to brokers, by their kind.
+// Requests counts broker requests, indexed by model.RequestKind.
 type Requests [model.StopReplicaKind + 1]int
 
 type EdgeCount struct {
@@ -45,7 +45,8 @@ type EdgeCount struct {
 	N int
 }
 
-// phaseKind tells that the members of a phase are topics, which enter or leave the deletion queue.
+// A phaseKind marks a phase in which topics enter or leave the deletion queue. It is zero for all
+// other phases.
 type phaseKind struct{ Queued, Deleted bool }
 
 // memberOf is what a record adds to the members of a phase. ok is false if it adds none.
@@ -65,16 +66,18 @@ func topicMember(topic string) graph.Transition {
 	return graph.Transition{Subject: model.Replica{TopicPartition: model.TP(topic, 0), Broker: model.NoBroker}}
 }
 
-// InPhase tells whether a record is part of a phase.
+// InPhase reports whether r belongs to a phase, meaning that it is an effect, a transition or a
+// change to the deletion queue.
 func InPhase(r *model.Record) bool {
 	_, _, member := memberOf(r)
 	return member || r.IsEffect()
 }
 
-// Exists is false for the zero Phase.
+// Exists reports whether p describes any work. It returns false for the zero Phase.
 func (p *Phase) Exists() bool { return p.Count > 0 || p.Effect != nil }
 
-// Moves tells that its members are partitions or replicas, not topics.
+// Moves reports whether the phase consists of partition or replica transitions, as opposed to
+// deletion queue changes or standalone writes and requests.
 func (p *Phase) Moves() bool { return p.Member.Edge != graph.Edge{} }
 
 // add counts n members that are alike.
@@ -94,7 +97,8 @@ func (p *Phase) add(t graph.Transition, n int) {
 	p.AddEdges([]EdgeCount{{t.Edge, n}}, 1)
 }
 
-// AddEdges adds to the counts of its edges, or with the sign -1 takes from them. An edge that nobody takes is removed.
+// AddEdges adds the given transition counts to p.Edges, or subtracts them if sign is -1. It removes
+// any edge whose count is no longer positive.
 func (p *Phase) AddEdges(edges []EdgeCount, sign int) {
 	for _, e := range edges {
 		i := slices.IndexFunc(p.Edges, func(x EdgeCount) bool { return x.Edge == e.Edge })
@@ -116,7 +120,8 @@ func withBroker(set []int32, id int32) []int32 {
 	return set
 }
 
-// Intent is that of the write with which it begins; zero if there is none.
+// Intent returns the intent of the ZooKeeper write that starts the phase, or the zero value if
+// there is none.
 func (p *Phase) Intent() model.Intent {
 	if call, ok := p.Effect.(*model.Call); ok && call.Intent != nil {
 		return *call.Intent

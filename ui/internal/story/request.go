@@ -6,7 +6,8 @@ import (
 	"kstate/model"
 )
 
-// RequestKind is what somebody wants of the controller, or what it has to cope with.
+// A RequestKind classifies the controller's work by its trigger, such as a reassignment request or
+// a broker failure.
 type RequestKind uint8
 
 const (
@@ -22,7 +23,8 @@ const (
 	Abandons // one of the others
 )
 
-// Request is what the controller works on, over one event or several.
+// A Request is a unit of controller work, such as a drain or a broker failure, that may span
+// several events.
 type Request struct {
 	Kind    RequestKind
 	First   int         // its first record
@@ -48,19 +50,19 @@ type Request struct {
 	reorders  []int     // the records that have reordered a partition
 	rejected  []int     // those of them that ZooKeeper has rejected
 	toReorder int       // how many the batches so far have asked for
-	spare     Partition // takes the news of a partition that is not kept
+	spare     Partition // absorbs updates for a partition that is not kept
 }
 
-// Reordered is how many partitions a change of leaders has reordered at the moment of a frame, and how many it has asked
-// for so far.
+// Reordered returns how many partitions a leadership change has reordered as of frame f, and how
+// many reorders it has requested so far.
 func (r *Request) Reordered(f *model.Frame) (n, of int) {
 	return countBefore(r.reorders, f.Moment()), r.toReorder
 }
 
-// RejectedReorders returns how many of its reorders ZooKeeper has rejected before the moment of a frame.
+// RejectedReorders returns how many of the request's replica reorders ZooKeeper has rejected as of frame f.
 func (r *Request) RejectedReorders(f *model.Frame) int { return countBefore(r.rejected, f.Moment()) }
 
-// Task is a stage of a request.
+// A Task is one stage of a Request.
 type Task uint8
 
 const (
@@ -86,7 +88,8 @@ var tasksByKind = map[RequestKind][]Task{
 	BrokerStarts:    {Announces, StartsReplicas, ElectsLeaders},
 }
 
-// Tasks are its stages in their order. An election has those of an ElectionStage instead, and some kinds have none.
+// Tasks returns the request's stages in order, or nil if its kind has none. A standalone election
+// uses ElectionStage instead.
 func (r *Request) Tasks() []Task { return tasksByKind[r.Kind] }
 
 // taskOf is the stage to which a phase belongs, or noTask if it only goes on with the one before.
@@ -127,8 +130,8 @@ func reassignmentTask(p *Phase) Task {
 	return noTask
 }
 
-// Awaited is the stage in which a request stays while the controller has nothing to do for it, or noTask if it is
-// over.
+// Awaited returns the stage in which the request is waiting while the controller has no work to do
+// for it, or noTask if the request is finished.
 func (r *Request) Awaited(f *model.Frame) Task {
 	v := f.Cluster()
 	moving := func(p *Partition) bool { return v.Assignment(p.TopicPartition).IsBeingReassigned() }
@@ -147,7 +150,8 @@ func (r *Request) Awaited(f *model.Frame) Task {
 // phasesSearched is how far Stage looks back for a phase that shows the stage.
 const phasesSearched = 16
 
-// Stage is the place in r.Tasks of the stage under way at the moment of a frame, or their number if r is over.
+// Stage returns the index in r.Tasks of the stage in progress as of frame f, or len(r.Tasks()) if r
+// is finished.
 func (w *Following) Stage(f *model.Frame, r *Request) int {
 	s, tasks := &w.Cluster, r.Tasks()
 	last, next := s.Around(f)
@@ -175,8 +179,8 @@ func (w *Following) Stage(f *model.Frame, r *Request) int {
 	return max(at, 0)
 }
 
-// Request is the one that the controller works on at the moment of a frame, is about to begin, or has done last. It is
-// nil if the history shows none.
+// Request returns the request that the controller is working on as of frame f, is about to start,
+// or most recently finished. It returns nil if the history shows none.
 func (w *Following) Request(f *model.Frame) *Request {
 	r := w.requests.pending(f)
 	if r == nil {

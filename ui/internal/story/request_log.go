@@ -7,8 +7,8 @@ import (
 	"kstate/model"
 )
 
-// requestLog finds the requests in the records. An event joins one with its first decision or effect, so the many
-// events that change nothing leave the story as it is.
+// A requestLog groups the history's events into Requests. An event is assigned to a request only at
+// its first decision or effect, so the many events that change nothing don't affect the display.
 type requestLog struct {
 	read int // how many records
 	all  []*Request

@@ -7,7 +7,7 @@ import (
 	"kstate/ui/internal/graph"
 )
 
-// Partition is one that a request is about.
+// A Partition tracks one of the partitions affected by a Request.
 type Partition struct {
 	model.TopicPartition
 	Target []int32 // of a reassignment; nil if not known
@@ -21,14 +21,16 @@ type Partition struct {
 	choice   Choice    // of that election
 }
 
-// LeaderChange is the change of a partition's leader, as far as it is known at some moment.
+// A LeaderChange describes a partition's change of leader, as far as it has progressed at one point
+// in the history.
 type LeaderChange struct {
 	From, To int32 // model.NoLeader if there is none, or none is chosen yet
 	Elected  bool
 	Failed   bool // To will not lead: it was not eligible, or ZooKeeper rejected the write
 }
 
-// Leaders is the change at the moment of a frame. The znodes of an observer may be ahead of it.
+// Leaders returns the partition's leader change as of frame f. When kstate is observing another
+// controller, the frame's znodes may be ahead of the result.
 func (p *Partition) Leaders(f *model.Frame) *LeaderChange {
 	c := &LeaderChange{From: p.from, To: p.to, Elected: p.elected < f.Moment()}
 	if !p.knowsFrom && !c.Elected {

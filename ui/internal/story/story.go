@@ -8,8 +8,8 @@ import (
 	"kstate/ui/internal/graph"
 )
 
-// Story is the phases of one topic, or of the whole cluster. It reads each record once, so a frame costs
-// no more than the records that are new in it.
+// A Story is the sequence of phases for one topic or for the whole cluster. It is built
+// incrementally, so each frame costs only as much as its new records.
 type Story struct {
 	Topic   string
 	From    int // it leaves out the records before
@@ -84,7 +84,7 @@ func beginsTerm(r *model.Record) bool {
 	return ok && slices.ContainsFunc(call.Ops, setsEpoch)
 }
 
-// IsOfEarlierTerm reports whether a phase was the work of a controller that has been replaced since.
+// IsOfEarlierTerm reports whether p took place in an earlier controller epoch.
 func (s *Story) IsOfEarlierTerm(p *Phase) bool { return p.Last < s.term }
 
 // noteAbandonment makes one phase of the event that abandons a request, and reports whether a record is a part of that.
@@ -215,7 +215,8 @@ func (s *Story) part(h model.HistoryView, of *Phase, first, last int) Phase {
 	return part.Phases[0]
 }
 
-// Done is how many phases have ended before the moment of a frame. In the present, the last one may go on.
+// Done returns the number of phases that have ended as of frame f. If f shows the present, the last
+// of them may still be extended by later steps.
 func (s *Story) Done(f *model.Frame) int {
 	done := sort.Search(len(s.Phases), func(i int) bool { return s.Phases[i].Last >= f.Moment() })
 	if done > 0 && f.Past == nil && f.At != nil && s.Phases[done-1].Effect == f.At { // ZooKeeper has not answered yet
@@ -224,8 +225,8 @@ func (s *Story) Done(f *model.Frame) int {
 	return done
 }
 
-// Around is what has happened last, and what happens next. Either may not exist. A moment in the middle of a phase
-// divides it.
+// Around returns the phases just before and just after frame f. Either may be the zero Phase. If f
+// falls in the middle of a phase, Around returns the two parts of that phase.
 func (s *Story) Around(f *model.Frame) (last, next Phase) {
 	i, n := s.Done(f), f.Moment()
 	if i > 0 {
@@ -246,11 +247,11 @@ func (s *Story) Around(f *model.Frame) (last, next Phase) {
 	return s.split[0], s.split[1]
 }
 
-// WasPaused reports whether the controller has gone on from a pause at a record, or at a later one.
+// WasPaused reports whether the controller resumed from a pause at record number from or later.
 func (s *Story) WasPaused(from int) bool { return s.stopped > 0 && s.stopped >= from }
 
-// Written tells that the next step of a frame goes on with a phase that has already written to ZooKeeper.
-// Ask the story of the whole cluster.
+// Written reports whether the next step in f continues a phase that has already written to
+// ZooKeeper. Call it on the whole cluster's story.
 func (s *Story) Written(f *model.Frame) bool {
 	next := &model.Record{Step: f.At}
 	if f.Past != nil {
@@ -266,7 +267,8 @@ func (s *Story) Written(f *model.Frame) bool {
 	return sofar.Writes && !t.Refused && sofar.Reorders == 0
 }
 
-// Single is the phase of just one record, if that is a member.
+// Single returns a phase containing only r. It returns the zero Phase unless r is a transition or
+// deletion queue change that belongs to this story.
 func (s *Story) Single(r *model.Record) Phase {
 	t, kind, ok := memberOf(r)
 	if !ok || !s.follows(t.Subject.Topic) {
@@ -277,7 +279,8 @@ func (s *Story) Single(r *model.Record) Phase {
 	return p
 }
 
-// LastMember is the record of the last member of a phase; nil if there is none.
+// LastMember returns the record of the last transition or deletion queue change in p that belongs
+// to this story, or nil if there is none.
 func (s *Story) LastMember(f *model.Frame, p *Phase) *model.Record {
 	for n := p.Last; p.Count > 0 && n >= max(p.First, f.History.First); n-- {
 		if t, _, ok := memberOf(f.History.Record(n)); ok && s.follows(t.Subject.Topic) {
@@ -287,8 +290,9 @@ func (s *Story) LastMember(f *model.Frame, p *Phase) *model.Record {
 	return nil
 }
 
-// Between lists the phases that have moved something between two moments. from and to are what Around has called the
-// last phase at each. Of these two, only the edges that were taken in between are counted.
+// Between returns the phases that made transitions between two points in the history. from and to
+// are the last phases returned by Around at those points. For these two phases, only the
+// transitions inside the interval are counted.
 func (s *Story) Between(from, to *Phase) (list []Phase) {
 	first := sort.Search(len(s.Phases), func(i int) bool { return s.Phases[i].Last >= from.First })
 	for i := first; i < len(s.Phases) && to.Exists() && s.Phases[i].First <= to.First; i++ {

@@ -2,8 +2,8 @@ package story
 
 import "kstate/model"
 
-// Upcoming is the phase that begins or goes on with the next step of the present, as far as the frame's forecast takes
-// it. Without a complete forecast, it has the held step alone.
+// Upcoming returns the phase that the pending step will start or continue, as far as f's forecast
+// predicts it. Without a complete forecast, the phase contains only the pending step.
 func (s *Story) Upcoming(f *model.Frame) Phase {
 	held := model.Record{Step: f.At}
 	var p Phase
