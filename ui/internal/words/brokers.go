@@ -11,7 +11,8 @@ func BrokerState(b *model.BrokerStatus) string {
 	return strings.TrimSuffix(b.State.Text()+", "+b.Behavior, ", ")
 }
 
-// LastSeen says when and where a broker was last registered. It is empty unless kstate saw it go down.
+// LastSeen describes when and at which endpoints a broker was last registered. It returns "" if
+// seen is false, meaning that kstate didn't see the broker go down.
 func LastSeen(gone model.Departure, seen bool) string {
 	if !seen {
 		return ""
@@ -19,7 +20,8 @@ func LastSeen(gone model.Departure, seen bool) string {
 	return "last seen at " + gone.At.Format(time.TimeOnly) + " on " + EndpointText(gone.Broker.Endpoints)
 }
 
-// AskedAgo says how old the brokers' answers are; empty if there are none, or they are fresh.
+// AskedAgo returns a suffix such as " (queried 2m ago)" that gives the age of the brokers' responses. It
+// returns "" if the brokers haven't been queried or the responses are less than 10 seconds old.
 func AskedAgo(f *model.Frame) string {
 	const fresh = 10_000 // ms
 	if f.Asking == nil || f.Asking.At == 0 || f.Now-f.Asking.At < fresh {

@@ -6,11 +6,12 @@ import (
 	"kstate/model"
 )
 
-// ClusterFlags is Options.ClusterFlags.
+// ClusterFlags holds the command-line flags for connecting to the live cluster. See
+// ui.Options.ClusterFlags.
 type ClusterFlags string
 
-// Of names the cluster of a frame to a command. A lab has its own address and no login, also if it is a copy of the
-// live cluster.
+// Of returns the flags, with a leading space, that point a suggested shell command at the cluster shown in f.
+// A lab gets only its own address and no login flags, even if it is a copy of the live cluster.
 func (c ClusterFlags) Of(f *model.Frame) string {
 	switch {
 	case f.Mode.Replays():

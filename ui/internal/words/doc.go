@@ -1,2 +1,3 @@
-// Package words formats single values for the screen: numbers, ages, brokers, commands, and names that must be shortened.
+// Package words formats individual values for display, such as numbers, ages, brokers and
+// command-line flags. It also shortens long topic names to fit the screen.
 package words

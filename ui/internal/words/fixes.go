@@ -7,7 +7,8 @@ import (
 	"kstate/model"
 )
 
-// FixTitle cuts a long remedy after its first step. The dialog has them all.
+// FixTitle returns a remedy's description for use as a title. A long, multi-step description is cut
+// off after its first step, since the fix dialog lists every step.
 func FixTitle(r *model.Remedy) string {
 	const long = 120
 	if len(r.Do) <= long {

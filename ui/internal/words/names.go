@@ -11,8 +11,9 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// ShortName fits the name of a topic into w columns, with one ellipsis. That goes where the rest still tells the
-// topic from similar ones, and otherwise after a third: the end of a name says most about a topic.
+// ShortName shortens a topic name to w columns by replacing part of it with an ellipsis. It places
+// the ellipsis so that the name stays distinct from similar topics in v, preferably a third of the
+// way in, because the end of a name is usually the most informative part.
 func ShortName(v *model.View, name string, w int) string {
 	const leastTail = len(".v1")
 	kept := w - 1
@@ -38,7 +39,7 @@ func ShortName(v *model.View, name string, w int) string {
 	return name[:best] + canvas.Ellipsis + name[len(name)-kept+best:]
 }
 
-// ShortPartition is ShortName with the number of a partition.
+// ShortPartition is like ShortName, but appends the partition number, which counts toward the width w.
 func ShortPartition(v *model.View, tp model.TopicPartition, w int) string {
 	number := "-" + itoa(tp.Partition)
 	return ShortName(v, tp.Topic, max(1, w-len(number))) + number
@@ -110,7 +111,8 @@ func shortList(v *model.View, list string, by int) string {
 	return short
 }
 
-// FitLists shortens the lists of long names in a line, but only as far as it is wider than w.
+// FitLists shortens any lists of long topic or partition names in l, replacing their last entries
+// with "and N more". It drops only as many as are needed to fit l in w columns.
 func FitLists(v *model.View, l canvas.Line, w int) canvas.Line {
 	over := canvas.Width(l.Text()) - w
 	if over <= 0 {
@@ -127,8 +129,9 @@ func FitLists(v *model.View, l canvas.Line, w int) canvas.Line {
 	return l
 }
 
-// FitNames cuts the long names of a line, but only as far as it is wider than w. It shortens lists first, because one whole
-// name and a count say more than several cut names.
+// FitNames abbreviates long topic and partition names in l, but only as much as is needed to fit w
+// columns. It applies FitLists first, because one full name and a count are more informative than
+// several truncated names.
 func FitNames(v *model.View, l canvas.Line, w int) canvas.Line {
 	l = FitLists(v, l, w)
 	over := canvas.Width(l.Text()) - w
@@ -156,7 +159,8 @@ func FitNames(v *model.View, l canvas.Line, w int) canvas.Line {
 // mention is a long name, alone or after its kind, as in SubjectName.
 var mention = regexp.MustCompile("(" + model.TopicSubject.String() + " )?" + longName.String())
 
-// WithoutTopic fits a line into w columns by not repeating the long name that the title has.
+// WithoutTopic replaces mentions of topic in l with "the topic" or "partition N" if the name is
+// long and l is wider than w. Use it where a title already shows the name.
 func WithoutTopic(l canvas.Line, topic string, w int) canvas.Line {
 	if canvas.Width(l.Text()) <= w || canvas.Width(topic) <= LeastName {
 		return l

@@ -12,8 +12,8 @@ import (
 // A plan lists up to maxPlanPartitions changes of leaders one by one, and otherwise up to maxPlanTopics topics.
 const maxPlanPartitions, maxPlanTopics = 10, 1000
 
-// ExpectedByTopic is Plan.Expect with a line for each topic in place of its partitions. It is nil if these are few,
-// or may lose records.
+// ExpectedByTopic returns p.Expect with the per-partition leader changes summarized as one line per topic. It
+// returns nil if there are few enough changes to list individually or if the plan could lose records.
 func ExpectedByTopic(p *model.Plan) []string {
 	if p.Leaders == nil || len(p.Leaders.Changes) <= maxPlanPartitions || p.Risk == model.MayLoseData {
 		return nil

@@ -14,12 +14,12 @@ func BrokerSubject(id int32) model.Subject {
 	return model.Subject{Kind: model.BrokerSubject, Broker: id}
 }
 
-// HasPartition tells that a subject is a partition, or one of its replicas.
+// HasPartition reports whether s is a partition or a replica.
 func HasPartition(s model.Subject) bool {
 	return s.Kind == model.PartitionSubject || s.Kind == model.ReplicaSubject
 }
 
-// BrokerIn is the broker that a subject is, or is on; else model.NoBroker.
+// BrokerIn returns the broker ID of a broker or replica subject, or model.NoBroker for any other kind.
 func BrokerIn(s model.Subject) int32 {
 	if s.Kind == model.BrokerSubject || s.Kind == model.ReplicaSubject {
 		return s.Broker
@@ -27,7 +27,7 @@ func BrokerIn(s model.Subject) int32 {
 	return model.NoBroker
 }
 
-// SubjectName is the name of a subject on the screen.
+// SubjectName returns a subject's display name, such as "topic orders".
 func SubjectName(s model.Subject) string {
 	return strings.TrimSuffix(s.Kind.String()+" "+s.Name(), " ")
 }

@@ -42,7 +42,7 @@ func IDText(id model.Uuid) string {
 	return id.String()
 }
 
-// RecordText is a leadership record in words.
+// RecordText formats a partition's leader, ISR and epochs as a single line.
 func RecordText(l *model.LeaderIsrAndControllerEpoch) string {
 	s := fmt.Sprintf("leader %s, ISR %s, leader epoch %d, partition epoch %d, controller epoch %d",
 		model.LeaderName(l.Leader), model.IDsOrNone(l.ISR), l.LeaderEpoch, l.PartitionEpoch, l.ControllerEpoch)
@@ -52,7 +52,8 @@ func RecordText(l *model.LeaderIsrAndControllerEpoch) string {
 	return s
 }
 
-// Duration is short for narrow columns: 12ms, 3.4s, 5m, 2h.
+// Duration formats a number of milliseconds compactly for narrow columns, such as "12ms", "3.4s",
+// "5m" or "2h".
 func Duration(ms int64) string {
 	switch {
 	case ms < 0:
@@ -67,7 +68,7 @@ func Duration(ms int64) string {
 	return fmt.Sprintf("%dh", ms/3_600_000)
 }
 
-// NumberIf is a number, or a dash if there is none.
+// NumberIf formats n if known is true and returns "-" otherwise.
 func NumberIf[N int32 | int64](known bool, n N) string {
 	if !known {
 		return "-"
@@ -75,7 +76,8 @@ func NumberIf[N int32 | int64](known bool, n N) string {
 	return itoa(n)
 }
 
-// Rounded is a count in at most four characters.
+// Rounded formats a count in at most four characters, rounding large values down to forms such as
+// "12k" or "3M".
 func Rounded(n int) string {
 	switch {
 	case n < 10_000:
@@ -86,12 +88,13 @@ func Rounded(n int) string {
 	return itoa(n/1_000_000) + "M"
 }
 
-// Bar is n of most in up to w cells. Whatever is not nothing has one.
+// Bar returns a bar of repeated cell characters that represents n, scaled so that most fills w
+// cells. It rounds up, so any positive n is visible.
 func Bar(cell string, n, most, w int) string {
 	return strings.Repeat(cell, max(0, (n*w+most-1)/max(most, 1)))
 }
 
-// Marked marks what was inferred.
+// Marked prefixes text with "~ " if inferred is true.
 func Marked(text string, inferred bool) string {
 	if inferred {
 		return "~ " + text
@@ -99,7 +102,8 @@ func Marked(text string, inferred bool) string {
 	return text
 }
 
-// BrokersText is "broker 1" or "brokers 1, 2 and 3". Many are only counted.
+// BrokersText formats broker IDs as "broker 1" or "brokers 1, 2 and 3". For more than six brokers,
+// it gives only the count.
 func BrokersText(ids []int32) string {
 	const named = 6
 	switch last := len(ids) - 1; {
@@ -112,7 +116,8 @@ func BrokersText(ids []int32) string {
 	}
 }
 
-// AgeText is 12s, 2m, 5h03m or 12d. After the first minute, the screen can rest.
+// AgeText formats an age in milliseconds as "12s", "2m", "5h03m" or "12d". It omits seconds after
+// the first minute so that the screen doesn't keep changing.
 func AgeText(ms int64) string {
 	switch s := max(ms, 0) / 1000; {
 	case s < 60:
@@ -126,13 +131,13 @@ func AgeText(ms int64) string {
 	}
 }
 
-// Capitalized begins a phrase of ours with a capital letter.
+// Capitalized returns s with its first letter in upper case.
 func Capitalized(s string) string {
 	_, first := utf8.DecodeRuneInString(s)
 	return strings.ToUpper(s[:first]) + s[first:]
 }
 
-// Sentence makes one of a phrase.
+// Sentence capitalizes phrase and ends it with a period. It returns "" for an empty phrase.
 func Sentence(phrase string) string {
 	if phrase == "" {
 		return ""
@@ -143,7 +148,8 @@ func Sentence(phrase string) string {
 // NotKnown replaces a count before anything was read. Zero would be a guess.
 const NotKnown = "-"
 
-// RefusingText follows the number of the partitions that have a leader and take no writes.
+// RefusingText returns the phrase, such as "reject acks=all", that follows a count of partitions
+// that have a leader but reject writes.
 func RefusingText(c model.ServiceCounts) string {
 	verb := "reject"
 	if c.Refusing() == 1 {
