@@ -7,7 +7,8 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// action is what a key, a click or a menu item does. The functions in this file build the common ones.
+// An action is the handler for a key, click or menu item. The functions in this file build the
+// common actions.
 type action func(*dashboard)
 
 // sends returns an action that sends a command, without asking for confirmation.

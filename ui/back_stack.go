@@ -6,8 +6,7 @@ import (
 	"kstate/model"
 )
 
-// place records what the screen showed when the operator left a view (a page, such as the list of topics), so that
-// esc can restore it.
+// A place records what was on screen when the operator left a view, so that esc can restore it.
 type place struct {
 	view      view
 	zoomed    bool          // the view filled the whole screen
@@ -19,7 +18,8 @@ type place struct {
 
 const maxPlaces = 50
 
-// backStack holds the places that esc returns to, like the history of a browser. The zero value is empty.
+// A backStack holds the places that esc returns to, like a browser's history. The zero value is an
+// empty stack.
 type backStack struct {
 	places []place // oldest first
 }

@@ -10,7 +10,9 @@ const (
 	deliberateGap = 700 * time.Millisecond
 )
 
-// confirmGuard decides whether a key answers a text that the operator has seen. The zero value has not been drawn.
+// A confirmGuard ensures that the operator has seen a prompt before a keypress can confirm it, by
+// ignoring keys that are typed ahead or held down. The zero value represents a prompt that hasn't
+// been drawn yet.
 type confirmGuard struct {
 	since time.Time // when the text was first drawn
 	early time.Time // of the last key that did not count
@@ -31,7 +33,8 @@ func (s *confirmGuard) ignoreHeldKey() { s.early = time.Now().Add(deliberateGap 
 // accepts reports whether a key counts. It does not if it was typed ahead, or repeats a key that was.
 func (s *confirmGuard) accepts() bool { return s.acceptsAfter(0) }
 
-// acceptsAfter is agrees for a text that takes time to read. A key that comes too soon starts that time again.
+// acceptsAfter is like accepts, but requires the prompt to have been on screen for the given
+// reading time. A keypress that comes too early restarts the wait.
 func (s *confirmGuard) acceptsAfter(reading time.Duration) bool {
 	wasRead := !s.since.IsZero() && time.Since(s.since) >= reading
 	isRepeat := time.Since(s.early) < max(reading, keyRepeat)

@@ -14,13 +14,15 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// dashboard is the state of the terminal UI. It draws frames, and turns the operator's keys into commands.
+// A dashboard holds the state of the terminal UI. It draws frames and turns the operator's
+// keypresses into commands.
 //
-// A frame is an immutable snapshot of all that can be shown about a Kafka cluster and its controller. It describes
-// the present, a moment in the recorded past (Frame.Past is set), or a copy: a simulated cluster that was started from
-// the state of the original, to try things on (Frame.Original is set). A view is one page of the screen.
+// A frame is an immutable snapshot of everything that can be shown about a Kafka cluster and its
+// controller. It describes the present, a point in the recorded history (Frame.Past is set), or a
+// simulated copy of a cluster on which changes can be tested safely (Frame.Original is set). A view
+// is one page of the UI.
 //
-// A dashboard is used by one goroutine only. Its handlers for input and commands are in dashboard_*.go.
+// A dashboard is not safe for concurrent use. Its input and command handlers are in dashboard_*.go.
 type dashboard struct {
 	// Set at the start.
 	onCommand  func(model.Command) // receives each command; must not block

@@ -9,7 +9,8 @@ import (
 // This file handles searching in the current view (the page on the screen). A view that is a list implements
 // searchable, and keeps its own filter. The prompt is the text field in the last row where that filter is edited.
 
-// filterable is a view that takes the text of the prompt: a list, or Inspect.
+// A filterable is a view that accepts text from the filter prompt. The list views and the Inspect
+// tab implement it.
 type filterable interface {
 	filter() (text string, invalid error)
 	setFilter(text string)

@@ -43,7 +43,8 @@ func (d *dashboard) isAskingToQuit() bool {
 	return ok
 }
 
-// quitQuestion says what quitting would do now, which can change while it is open.
+// A quitQuestion is the quit confirmation dialog. It describes the consequences of quitting, which
+// can change while the dialog is open.
 type quitQuestion struct {
 	question
 	guard confirmGuard

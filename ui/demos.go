@@ -12,7 +12,8 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// demo is an entry of the lab's first screen. The first three show the uses of kstate, and each leads to the next.
+// A demo identifies an entry in the lab's welcome menu. The first three are guided demos of
+// kstate's main uses, each of which leads to the next.
 type demo int
 
 const (
@@ -25,7 +26,7 @@ const (
 
 func (x demo) title() string { return "Demo " + itoa(int(x)+1) + " of 3: " }
 
-// demoRun is a demo that has been started.
+// A demoRun tracks the progress of a running demo.
 type demoRun struct {
 	demo
 	resets   int    // of the lab before; the demo begins when the next one is ready
@@ -39,7 +40,7 @@ type demoRun struct {
 	over     bool   // its steps have all been taken
 }
 
-// act is a part of the story of electionDemo.
+// An act is one stage of electionDemo.
 type act uint8
 
 const (

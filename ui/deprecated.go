@@ -8,7 +8,7 @@ import (
 // Names that kstate itself no longer uses. They stay because programs were written against them: see
 // docs/compatibility.md.
 
-// KeysMarkdown is docs/keys.md.
+// KeysMarkdown returns the dashboard's key reference in Markdown, as published in docs/keys.md.
 //
 // Deprecated: Read that file.
 func KeysMarkdown() string {

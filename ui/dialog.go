@@ -10,8 +10,8 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// dialog lies over the views and has the keyboard until it is closed. It can open
-// another dialog, which lies over it.
+// A dialog is drawn on top of the views and has keyboard focus until it closes. It can open another
+// dialog on top of itself.
 type dialog interface {
 	title() string
 	// size is the space that it would like to have inside, in cells.
@@ -22,17 +22,18 @@ type dialog interface {
 	keys(d *dashboard) []key.Help
 }
 
-// frameWatcher is a dialog that depends on the frames. It is called after each frame and each key, and may send commands.
+// A frameWatcher is a dialog that reacts to new frames. While it is the top dialog, its follow
+// method is called after each frame and keypress, and may send commands.
 type frameWatcher interface{ follow(d *dashboard) }
 
 // wholeScreen is the size of a dialog that has no border, and leaves nothing of the views.
 const wholeScreen = -1
 
-// pasted is a dialog that takes pasted text.
+// pasted is implemented by dialogs that accept pasted text.
 type pasted interface{ paste(text string) }
 
-// outcome is what a key does in a dialog: it closes some dialogs, gives a command, or
-// opens another dialog.
+// An outcome is the result of a keypress in a dialog. It can close dialogs, send a command or open
+// another dialog.
 type outcome struct {
 	close   int
 	command model.Command

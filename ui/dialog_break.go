@@ -2,7 +2,7 @@ package ui
 
 import "kstate/ui/internal/words"
 
-// breakPage is one page of the menu that breaks and repairs things.
+// A breakPage describes one page of the "Break or repair" menu.
 type breakPage struct {
 	name     string
 	disabled func(*dashboard) string

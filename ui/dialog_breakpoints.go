@@ -18,7 +18,8 @@ import (
 	"kstate/ui/internal/panes"
 )
 
-// breakpoints offers breakpoints on what is selected, and lists those that there are.
+// breakpoints is the dialog that lists the existing breakpoints and suggests new ones for the
+// current selection.
 type breakpoints struct {
 	menu
 	offers  []string

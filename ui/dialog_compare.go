@@ -20,14 +20,16 @@ var compareKey = binding{Binding: bind("compare", "="), does: "compare the copy 
 // comparedPerMilli slows the comparison of a large cluster down: 200,000 partitions once in two seconds.
 const comparedPerMilli = 100
 
-// comparison shows how a copy differs from what has become of its original, and follows both.
+// A comparison is the dialog that shows how a simulated copy differs from its original cluster. It
+// updates as either one changes.
 type comparison struct {
 	pages
 	of  compared // when the lines were made
 	due int64    // the earliest time to make them again
 }
 
-// compared changes whenever a comparison may.
+// compared is the cache key for a comparison dialog. It changes whenever the dialog's contents
+// might need to be recomputed.
 type compared struct {
 	records   [2]int
 	attention [2]*model.Attention

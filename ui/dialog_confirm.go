@@ -52,7 +52,8 @@ func newChangeQuestion(o outcome) *question {
 	return &question{name: "Confirm", yes: "apply", lines: describeChange(o.command), do: o}
 }
 
-// reassignQuestion confirms a reassignment in the lab, and says who will lead afterwards. On a real cluster, the plan does.
+// A reassignQuestion is the dialog that confirms a reassignment in the lab and shows which broker
+// will lead afterwards. On a real cluster, the plan dialog (consent) is used instead.
 type reassignQuestion struct {
 	*question
 	move    model.Reassign

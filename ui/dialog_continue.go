@@ -16,7 +16,8 @@ import (
 // continueKey answers a continueQuestion. It is not printable, so no word typed into the wrong view contains it.
 const continueKey = "ctrl+y"
 
-// continueQuestion comes before whatever continues the controller while a deletion is stepped.
+// A continueQuestion asks for confirmation before any command that resumes the controller while the
+// operator is stepping through a deletion.
 type continueQuestion struct {
 	seen  *model.Frame // the frame that the lines describe
 	lines []line

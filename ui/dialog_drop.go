@@ -11,8 +11,8 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// dropConsent is the confirmation for a model.DropStep. Its plan is a preview: the controller carries out the command
-// itself, at once.
+// A dropConsent is the confirmation dialog for a model.DropStep. The plan that it shows is only a
+// preview, because the controller executes the command directly and immediately.
 type dropConsent struct {
 	*consent
 	prevention bool // the request has one, which tab turns on and off

@@ -12,8 +12,9 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// method is a way to change leaders that the election dialog offers: one of Kafka's strategies, or a goal that is
-// reached by reordering replicas. Its key is its number in methods.
+// A method is one of the election dialog's ways to change leaders. It is either a Kafka election
+// strategy or a goal achieved by reordering replicas. Its position in methods determines the digit
+// key that selects it.
 type method struct {
 	name     string
 	command  string // in the palette
@@ -46,7 +47,7 @@ func (m method) spreads() bool { return m.goal != 0 && m.goal != model.NamedLead
 // undecided is the method until the first preview has shown which one helps.
 const undecided = -1
 
-// election shows what a change of leaders would do, and runs it on y.
+// election is the dialog that previews a leadership change and runs it when the operator presses y.
 type election struct {
 	method  int
 	advises bool // the dialog chooses the method, until the operator presses a key
@@ -73,14 +74,16 @@ type election struct {
 	message  span      // the answer to the last key
 }
 
-// request is what was there before a preview was asked for.
+// A request records the previews and the latest notice that existed when a new preview was
+// requested, so that the response can be told apart from them.
 type request struct {
 	preview *model.ElectionPreview
 	plan    *model.LeaderPlan
 	notice  uint64
 }
 
-// basis is the moment at which a preview was asked for.
+// A basis records the state of the cluster when a preview was requested, to detect when the preview
+// is out of date.
 type basis struct {
 	records   int // the length of the history
 	findings  *model.Attention

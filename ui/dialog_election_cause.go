@@ -5,7 +5,7 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// electionCause says how to cause an election that has no preview.
+// An electionCause tells the operator how to trigger an election that the dialog can't preview.
 type electionCause struct {
 	text   string
 	dialog func(*dashboard) dialog // nil if this mode cannot cause it

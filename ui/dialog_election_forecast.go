@@ -11,7 +11,7 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// forecast is a preview in the words of the election dialog.
+// A forecast is a preview of a leadership change, formatted for the election dialog.
 type forecast struct {
 	of       *model.ElectionPreview // nil if replicas are reordered
 	what     string                 // of such a change
@@ -33,7 +33,7 @@ type forecast struct {
 	better *model.PreviewResult   // the first for which another replica would lose less; may be nil
 }
 
-// forecastGroup are partitions with the same outcome.
+// A forecastGroup is a set of partitions in a forecast that have the same outcome.
 type forecastGroup struct {
 	effect   model.ElectionEffect
 	title    string // if not that of the effect
@@ -48,7 +48,8 @@ type forecastGroup struct {
 
 func (g *forecastGroup) heading() string { return cmp.Or(g.title, effectNames[g.effect]) }
 
-// forecastRow is one partition.
+// A forecastRow describes the predicted leader change for one partition, or for a whole topic if
+// the rows are grouped by topic.
 type forecastRow struct {
 	model.TopicPartition
 	from, to int32

@@ -11,7 +11,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// drainTarget is what the operator has entered in the form, or a remedy has named. The zero value names nothing.
+// A drainTarget identifies the brokers or rack to drain, as entered by the operator or specified by
+// a remedy. The zero value means that no target is set.
 type drainTarget struct {
 	brokers []int32
 	rack    string

@@ -58,7 +58,8 @@ func (e *election) pressInWhatIf(d *dashboard, k tea.KeyPressMsg) (o outcome, ha
 	return outcome{}, true
 }
 
-// stopQuestion confirms a stop in the lab, and keeps its preview up to date meanwhile.
+// A stopQuestion is the dialog that confirms stopping a broker in the lab. It keeps its preview of
+// the effects up to date while it is open.
 type stopQuestion struct {
 	*question
 	preview *election

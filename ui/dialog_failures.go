@@ -9,7 +9,7 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// brokerAction is something that can be done to a broker of the lab.
+// A brokerAction is an operation that the operator can apply to a simulated broker in the lab.
 type brokerAction struct {
 	text    string // %s stands for the broker
 	note    string

@@ -36,7 +36,7 @@ func faultMenu(d *dashboard) *menu {
 	return m
 }
 
-// armer puts faults into a menu.
+// An armer builds the menu items for injecting faults.
 type armer struct {
 	menu     *menu
 	lab      bool

@@ -14,7 +14,7 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// form is a dialog with text fields. They make one command.
+// A form is a dialog that builds a command from the values of its text fields.
 type form struct {
 	name   string
 	about  []string
@@ -31,7 +31,7 @@ type form struct {
 	changes  bool // its command acts on that broker at once
 }
 
-// formField is one line of a form. The hint comes after the field.
+// A formField is one row of a form, consisting of a label, a text input and a trailing hint.
 type formField struct {
 	label, hint string
 	input       input
@@ -197,7 +197,8 @@ func (f *form) needsFirstChoice() bool {
 	return list != nil && list.suggests == "" && f.values()[0] == ""
 }
 
-// missingField is an error of form.build. If the cursor is not yet in that field, it only goes there.
+// A missingField is an error that form.build returns for a required field that is empty. If the
+// cursor is in another field, the form moves it there instead of showing the error.
 type missingField struct {
 	at int
 	error

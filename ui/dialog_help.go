@@ -17,8 +17,8 @@ const (
 	helpColumn = 38 // cells for a key and what it does
 )
 
-// helpGroup are keys under a heading. These are the keys that matter: the palette begins with them, and has
-// all the others, as docs/keys.md has.
+// A helpGroup is a titled group of keys in the help dialog. The groups cover only the most important keys,
+// which the command palette lists first. The palette and docs/keys.md also list all the others.
 type helpGroup struct {
 	name string
 	keys []helpEntry
@@ -74,7 +74,8 @@ func (h helpEntry) lacking(d *dashboard) bool {
 	return slices.ContainsFunc(h.bindings(d), func(b *binding) bool { return b.group != lookGroup && b.why(d) != "" })
 }
 
-// help has a page each for the keys that matter, the filters of the view, and the symbols.
+// help is the help dialog. It has pages for the most important keys, the current view's filters and
+// the symbols.
 type help struct{ tabbed }
 
 func newHelp(d *dashboard) dialog {

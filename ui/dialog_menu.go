@@ -10,7 +10,7 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// menu is a dialog with a list of commands.
+// A menu is a dialog for choosing a command from a list.
 type menu struct {
 	name  string
 	about []line
@@ -24,7 +24,7 @@ type menu struct {
 	shown int // how many items are visible
 }
 
-// menuItem is a command, or a heading.
+// A menuItem is a menu entry, either a command or a heading.
 type menuItem struct {
 	text, note string
 	noteStyle  style  // plain stands for faint

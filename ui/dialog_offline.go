@@ -7,7 +7,7 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// hopeless are the offline partitions that no clean election can give a leader.
+// hopeless describes the offline partitions for which a clean election can't find a leader.
 type hopeless struct {
 	lossy    []model.TopicPartition // a replica is up, but not in sync
 	stranded int                    // no replica is up

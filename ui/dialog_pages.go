@@ -7,7 +7,7 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// pages is a dialog with text to read.
+// pages is a dialog that shows scrollable, read-only text.
 type pages struct {
 	name   string
 	indent int // of the rows after the first of a broken line

@@ -16,7 +16,7 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// palette is a menu of everything, which typing narrows down.
+// palette is the command palette, a menu of all commands that is filtered as the operator types.
 type palette struct {
 	menu
 	typed  input

@@ -13,16 +13,16 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// choice is a value that a field offers.
+// A choice is a suggested value for a form field.
 type choice struct {
 	value string
 	note  span
 }
 
-// offer yields the choices that match what was typed, the most likely first.
+// An offer yields the choices that match the typed text, most likely first.
 type offer func(f *model.Frame, typed string) iter.Seq[choice]
 
-// picker is the list below a field. Typing narrows it down.
+// A picker is the list of suggestions below a form field, filtered as the operator types.
 type picker struct {
 	offer     offer
 	separator string // of a field that is a list, whose last item is picked

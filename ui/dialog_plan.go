@@ -16,10 +16,11 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// consent shows the plan of a change, asks for y or a name, and then shows how the change
-// goes on. It opens before the plan is ready.
+// consent is the dialog that shows the plan for a change, asks the operator to confirm by pressing
+// y or typing a name, and then shows the change's progress. It opens before the plan is ready.
 //
-// If the change can be stepped, it also takes s. Both keys could be letters of a name, so they then follow it.
+// If the change can be stepped through, the dialog also accepts s. Because a name may contain y or
+// s, the operator chooses between them only after typing the name.
 type consent struct {
 	command model.Command
 	before  *model.Plan // the previous plan
@@ -37,7 +38,7 @@ type consent struct {
 	exact            bool // the details are shown
 }
 
-// answer is how the operator wants a change to be carried out.
+// An answer records whether the operator chose to run a change immediately or to step through it.
 type answer uint8
 
 const (

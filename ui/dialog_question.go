@@ -7,7 +7,8 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// question asks before a change, and only y agrees. s agrees too, and steps through the change.
+// A question is a dialog that asks the operator to confirm a change. Only y confirms it, or s to
+// step through the change where that is possible.
 type question struct {
 	name  string
 	lines []string

@@ -10,8 +10,8 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// exercise is the dialog about the scenario: its goal, what is left to do, and on request
-// hints and the solution.
+// exercise is the dialog that shows the current scenario's goal and remaining tasks, and reveals
+// hints and the solution on request.
 type exercise struct {
 	pages
 	hints    int // shown so far

@@ -2,18 +2,18 @@ package ui
 
 import "kstate/model"
 
-// dialogStack holds the open dialogs. The top one gets the keys.
+// A dialogStack holds the open dialogs. The top one receives keypresses.
 //
-// It also remembers the form (a dialog of text fields) that was just submitted. A form closes as soon as it sends
-// its command. If the cluster then refuses the command, the form opens again, so that nothing has to be typed twice.
+// It also remembers the most recently submitted form. A form closes as soon as it sends its command, but
+// reopens if the command is rejected so that the operator doesn't have to retype anything.
 //
-// The zero value has no dialogs.
+// The zero value is an empty stack.
 type dialogStack struct {
 	open      []dialog       // bottom first
 	submitted *submittedForm // nil unless a form is waiting for its reply
 }
 
-// submittedForm is a closed form whose command may still be refused.
+// A submittedForm is a closed form whose command may still be rejected.
 type submittedForm struct {
 	form      *form
 	sentAt    int64  // ms since 1970

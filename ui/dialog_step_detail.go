@@ -14,7 +14,8 @@ import (
 	"kstate/ui/internal/panes"
 )
 
-// stepDetail shows in full what the engine's panes sum up. The keys that step the controller work here too.
+// stepDetail is the dialog that shows a step's call stack, requests and znode writes in full. The
+// stepping keys still work while it is open.
 type stepDetail struct {
 	pages
 	position uint64 // of the frame that is shown

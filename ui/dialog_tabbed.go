@@ -9,7 +9,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 )
 
-// tabbed is a dialog of several others, through which ← and → go.
+// tabbed is a dialog that presents several other dialogs as pages. The ← and → keys switch between them.
 type tabbed struct {
 	name  string
 	names []string

@@ -1,36 +1,64 @@
-// Package ui is the screen: it draws frames and turns keys into commands. It decides
-// nothing about a cluster.
+// Package ui implements the terminal dashboard of kstate, a debugger for Kafka's ZooKeeper-mode controller.
 //
-// The dashboard (dashboard.go) is the only Bubble Tea model. It has six tabs, whose pages are views.
-// Each view has a file of its own (view_*.go) and a place in the table in views.go.
-// Over them lie dialogs (dialog_*.go), whose answer is a command. The footer, the palette and
-// docs/keys.md are made from the table of keys (keys_common.go) and from the keys of each view. Whatever
-// a key, a click or a menu does is an action (action.go).
+// The dashboard shows a cluster's brokers, topics and problems, and lets the user (the operator)
+// pause the controller and step through its work. The package only handles display and input. It
+// never connects to a cluster or changes one itself. Instead, the caller sends it a stream of
+// [model.Frame] values, each an immutable snapshot of everything to be shown, and receives the
+// operator's requests as [model.Command] values.
 //
-// State with rules of its own belongs to a small type, and is used only through that type's methods: dialogStack,
-// backStack, stepQueue, noticeBoard, pauseReminder, motion and terminalControl. To reset one, assign its zero value.
+// # Running the dashboard
 //
-// Each list is a filteredList (filtered_list.go), which filters and sorts it. layout*.go put the views on the
-// screen, and navigate.go moves between them.
+// [Run] displays the dashboard until the operator quits. In this outline, frames is a channel of
+// frames and enqueue passes each command to the goroutine that executes it:
 //
-// What is a function of frames alone is in ui/internal, which knows nothing of the dashboard:
-//   - story reads the history and the forecast, and narration puts their steps into sentences.
-//   - panes draws the panes of Step and Home, and graph has the state machines and their drawings.
-//   - facts looks up brokers, topics and partitions, and words formats single values.
-//   - dump lays out records and znodes in full.
-//   - inspect is the Inspect tab, and the details below a list.
-//   - compare holds a copy against its original.
+//	if code, ended, err := ui.RunInChild(); ended {
+//		if err != nil {
+//			log.Fatal(err)
+//		}
+//		os.Exit(code)
+//	}
+//	err := ui.Run(ctx, ui.Options{Frames: frames, Do: enqueue})
 //
-// Everything is drawn into a canvas of cells (ui/internal/canvas, with short names in drawing.go). That is why only the
-// text fields and key bindings are from Bubbles: the rest of it draws text.
+// Callers must follow these rules:
+//   - Call [RunInChild] first, because only another process can restore the terminal after a crash.
+//   - Don't modify a frame, or anything it points to, after sending it.
+//   - Send at most 30 frames per second. Each frame replaces the previous one, so it is safe to
+//     drop frames. Closing the channel makes Run return.
+//   - Return from Options.Do immediately, because the dashboard is unresponsive until it returns.
+//     Do is called from a single goroutine, in the order of the operator's input.
 //
-// Package ui may import model, internal/query, internal/statetree, internal/util/term and modules for terminals, and
-// never engine or internal/debug/debugger.
+// # Implementation notes
 //
-// The caller of Run must know:
-//   - A frame must not change after it was sent. A newer frame replaces older ones, so
-//     frames may be dropped. Send at most 30 a second. Closing the channel ends Run.
-//   - Options.Do must return at once, because the screen waits for it.
-//   - Call RunInChild first. Only another process can restore the terminal after a crash.
-//   - Commands come in the order of the keys, from one goroutine.
+// The rest of this comment is for people who work on the package.
+//
+// The dashboard type (dashboard.go) holds all UI state and backs the only Bubble Tea model. It has six tabs,
+// each with one or more pages called views. Every view has its own file (view_*.go) and an entry in the table
+// in views.go. The layout*.go files position the views, and navigate.go switches between them. Views that
+// show a list use filteredList (filtered_list.go) for filtering and sorting.
+//
+// Dialogs (dialog_*.go) open on top of the views and typically produce a command. Keypresses,
+// clicks and menu items run actions (action.go). The footer, the command palette and docs/keys.md
+// are generated from the shared key table (keys_common.go) and each view's own bindings.
+//
+// State that has its own invariants lives in a small type and is accessed only through that type's
+// methods. These types are dialogStack, backStack, stepQueue, noticeBoard, pauseReminder, motion
+// and terminalControl. To reset one, assign its zero value.
+//
+// Code that depends only on frames lives in the packages under ui/internal, which don't depend on
+// the dashboard:
+//   - story analyzes the history and the forecast of the next step.
+//   - narration describes the controller's steps in sentences.
+//   - panes draws the panes of the Step and Home tabs.
+//   - graph defines Kafka's state machines and their diagrams.
+//   - facts looks up brokers, topics and partitions.
+//   - words formats individual values.
+//   - dump formats history records and znodes in full detail.
+//   - inspect implements the Inspect tab and the details pane below each list.
+//   - compare lists the differences between a cluster and a simulated copy of it.
+//
+// Everything is drawn into a grid of cells (ui/internal/canvas, with short aliases in drawing.go). The
+// Bubbles library renders to strings instead, so only its text fields and key bindings are used.
+//
+// Package ui may import model, internal/query, internal/statetree, internal/util/term and
+// third-party terminal modules. It must never import engine or internal/debug/debugger.
 package ui

@@ -41,7 +41,8 @@ func (d *dashboard) openStepView() {
 	}
 }
 
-// warnedStop is a pause at a step that erases data or is outdated. Each field changes the warning.
+// A warnedStop identifies a pause at a step that needs a warning because it erases data or is
+// outdated. A change to any field means a different warning.
 type warnedStop struct {
 	position   uint64
 	isOutdated bool
@@ -62,7 +63,8 @@ func (d *dashboard) warnedStop() warnedStop {
 	return warnedStop{}
 }
 
-// drawnStop is the warning that was drawn last. It is zero while the screen shows none.
+// A drawnStop tracks the warning that was last drawn for a warnedStop. It is zero while no warning
+// is on screen.
 type drawnStop struct {
 	stop  warnedStop
 	guard confirmGuard

@@ -14,9 +14,9 @@ import (
 	"kstate/ui/internal/facts"
 )
 
-// rowKind describes the rows of a list. K is the key of a row, which stays the same from frame to
-// frame, and R is what a frame says about it. The functions also run beside the screen, so they may
-// look at nothing but their arguments.
+// A rowKind describes the rows of a list. K is a row's key, which is stable across frames, and R is
+// the row's data in a given frame. The functions are also called from background goroutines, so
+// they must not access anything but their arguments.
 type rowKind[K, R any] struct {
 	noun   string
 	fields query.Fields[R]
@@ -50,7 +50,7 @@ func (k *rowKind[K, R]) each(f *model.Frame) iter.Seq2[K, R] {
 	}
 }
 
-// selection says which rows a list shows, and in which order.
+// A selection determines which rows a list shows and how they are sorted.
 type selection[R any] struct {
 	query    string // a valid one
 	scope    *scope[R]
@@ -58,14 +58,14 @@ type selection[R any] struct {
 	reversed bool
 }
 
-// scope limits a list to the members of something, such as a finding or a state.
+// A scope restricts a list to a named subset of its rows, such as the partitions in a finding or in a state.
 type scope[R any] struct {
 	name string
 	in   func(*model.Frame) func(R) bool
 }
 
-// filteredList is a list that can be filtered and sorted. Frames never change, so it searches them beside
-// the screen, and shows the last result meanwhile.
+// A filteredList is a list that can be filtered and sorted. Because frames are immutable, it can do
+// this work in the background and show the previous result in the meantime.
 type filteredList[K comparable, R any] struct {
 	list[K]
 	selection[R]
@@ -85,7 +85,7 @@ type filteredList[K comparable, R any] struct {
 
 func (l *filteredList[K, R]) init(kind *rowKind[K, R], wake func()) { l.kind, l.wake = kind, wake }
 
-// search is the rows of one frame for one selection.
+// A search computes and holds the filtered, sorted rows for one frame and selection.
 type search[K comparable, R any] struct {
 	selection[R]
 	frame    *model.Frame
@@ -193,7 +193,7 @@ func (l *filteredList[K, R]) finish() {
 	}
 }
 
-// sortable is a row with what it is sorted by.
+// A sortable pairs a row's key with the values that it is sorted by.
 type sortable[K any] struct {
 	unsorted int // 1 or 0
 	key      K
@@ -271,7 +271,7 @@ func (s *search[K, R]) sort(kind *rowKind[K, R]) {
 	}
 }
 
-// searchable is what the keys can do with the finder of any view.
+// searchable is the interface through which key handlers operate on any view's filteredList.
 type searchable interface {
 	filterable
 	await(f *model.Frame)

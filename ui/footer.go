@@ -41,7 +41,7 @@ func (d *dashboard) drawPrompt(a area) {
 	a.Put(x+w+1, 0, hint.Style, hint.Text)
 }
 
-// rank is a binding's group in the footer.
+// A rank determines the group in which a key binding appears in the footer.
 type rank uint8
 
 const (

@@ -9,7 +9,7 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// gridColumn is a column of a list. It is as wide as its texts need.
+// A gridColumn describes one column of a list. The column is sized to fit its contents.
 type gridColumn[R any] struct {
 	title string
 	field string         // that it shows, and is sorted by

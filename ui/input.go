@@ -15,8 +15,8 @@ import (
 // inputLimit is the most characters in a field. A list of brokers may be long.
 const inputLimit = 1000
 
-// input is a text field. Bubbles edits the text, but draws it in a way that does not fit
-// our cells, so draw does that here.
+// An input is a text field. It uses the Bubbles text input for editing but draws itself, because
+// Bubbles' rendering doesn't suit the cell canvas.
 type input struct {
 	field    textinput.Model
 	proposed bool // nobody has changed the text yet: typing replaces all of it

@@ -12,8 +12,8 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// binding is one key. The footer, the palette and docs/keys.md are made from those in keys_common.go
-// and from the keys of each view.
+// A binding associates a key with an action and its help text. The footer, the command palette and
+// docs/keys.md are generated from the bindings in keys_common.go and those of each view.
 type binding struct {
 	key.Binding        // with a word or two for the footer
 	does        string // what it does, for the palette and docs/keys.md
@@ -53,7 +53,7 @@ func bind(name string, keys ...string) key.Binding {
 	return key.NewBinding(key.WithKeys(keys...), key.WithHelp(strings.Join(shown, " "), name))
 }
 
-// scrollLeft and scrollRight are for views with long lines.
+// scrollLeft and scrollRight are the horizontal scrolling keys for views with long lines.
 var (
 	scrollLeft  = binding{Binding: bind("scroll left", "left", "h"), does: "scroll left", run: sideways(canvas.MoveLeft)}
 	scrollRight = binding{Binding: bind("scroll right", "right", "l"), does: "scroll right", footer: viewing, run: sideways(canvas.MoveRight)}

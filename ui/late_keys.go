@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// lateKeys catches the keys that were meant for a dialog or a playback that has ended by itself.
+// lateKeys intercepts keypresses that were meant for a dialog or history playback that has just
+// ended on its own.
 type lateKeys struct {
 	lateUntil time.Time // keys before then were meant for the dialog
 	played    bool      // no key has come since a playback reached the present

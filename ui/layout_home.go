@@ -9,15 +9,15 @@ import (
 	"kstate/ui/internal/panes"
 )
 
-// homeLayout is where the panes of Home are. It follows from the size of the screen alone: what happens in the cluster
-// changes only their contents. A pane that does not fit has no rows.
+// A homeLayout holds the positions of the Home tab's panes. It depends only on the screen size, so
+// panes don't move when the cluster changes. A pane that doesn't fit has zero height.
 type homeLayout struct {
 	findings, graphs, partitions  area
 	chart, leaders, queue, events area
 	drawings                      *graph.Pair // nil if there is room only for the counts
 }
 
-// The heights of panes include their titles.
+// Size limits for the Home tab's panes. The heights include the title row.
 const (
 	leastFindings = 3 // the worst cause and its fix
 	usualFindings = 7

@@ -40,7 +40,7 @@ func (d *dashboard) showsQueue() bool {
 	return (r == nil || r.Kind == story.OtherWork) && d.deletion.count(f) > 0
 }
 
-// The widths of the Step view's columns include their frames.
+// Column widths for the Step view, including borders.
 const (
 	graphsColumn = usualWidth + 2
 	sideColumn   = sideBySide - graphsColumn // the least of the others

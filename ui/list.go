@@ -6,8 +6,8 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// rowSource is the rows of a list, in order. There may be very many, so a list asks only
-// for neighbours, which must be quick to find.
+// A rowSource provides the ordered row keys of a list. There may be a very large number of rows, so
+// the list only asks for neighbouring keys, and these lookups must be fast.
 type rowSource[K any] interface {
 	Compare(a, b K) int
 	Has(k K) bool
@@ -17,7 +17,7 @@ type rowSource[K any] interface {
 	Before(k K) (K, bool)
 }
 
-// few is a source with few rows, sorted by order.
+// few is a rowSource backed by a slice, which must be sorted by the order function.
 type few[K any] struct {
 	rows  []K
 	order func(a, b K) int
@@ -56,8 +56,8 @@ func (s few[K]) Before(k K) (K, bool) {
 	return s.at(i - 1)
 }
 
-// list is a cursor and a window over the rows of a source. Both are rows, not numbers,
-// so that what the operator looks at stays when other rows come and go.
+// A list tracks the cursor and scroll position in a rowSource. Both are stored as row keys instead
+// of indexes, so the view stays in place when other rows are added or removed.
 type list[K any] struct {
 	cursor, top K
 	set         bool // cursor and top are valid
@@ -255,7 +255,7 @@ func (l *list[K]) scrolledBack() string {
 	return ""
 }
 
-// numbers is a source with the numbers from one up to before another.
+// numbers is a rowSource of the integers in the range [from, to).
 type numbers struct{ from, to int }
 
 func (s numbers) Compare(a, b int) int     { return a - b }

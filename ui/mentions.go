@@ -49,7 +49,7 @@ func subjectCut(v *model.View, name string) (only model.Subject) {
 	return only
 }
 
-// mention is a name on the screen.
+// A mention is a place on the screen where a broker, topic, partition or replica is named.
 type mention struct {
 	area
 	subject model.Subject

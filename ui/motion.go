@@ -9,11 +9,12 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// motion shows in the graphs how partitions and replicas have moved since the frames before: one phase after the
-// other, each as marks that travel along its edges.
+// motion animates partition and replica transitions in the state diagrams. It plays the phases
+// since the previous frames one at a time, as markers that travel along the edges.
 //
-// Nothing waits for it, not even the counts in the graphs, so it can never show the cluster as it no longer is. The
-// exception is a single step of the operator, whose members are counted when they arrive.
+// Nothing waits for an animation, not even the counts in the diagrams, so the display never lags
+// behind the cluster. The exception is when the operator takes a single step, in which case the
+// counts change when the markers arrive.
 type motion struct {
 	on  bool
 	now time.Time
@@ -29,14 +30,15 @@ type motion struct {
 	stepped     bool        // it is all that a key has done
 }
 
-// storyID reports whether two frames have the same story on the screen. It is zero if the graphs are not.
+// A storyID identifies the story shown in the state diagrams, so that a change between frames can
+// be detected. It is zero if the diagrams aren't on screen.
 type storyID struct {
 	story *story.Story
 	topic string
 	from  int
 }
 
-// animation is a phase with the edges that have yet to be shown.
+// An animation is a phase whose transitions are being animated or are queued to be.
 type animation struct {
 	story.Phase
 	back     bool

@@ -8,14 +8,14 @@ import (
 	"kstate/ui/internal/inspect"
 )
 
-// spot is what the mouse finds over a cell. Any part may be nil.
+// A spot describes how a screen cell responds to the mouse. Any field may be nil.
 type spot struct {
 	view  view // that has drawn the cell
 	click action
 	wheel func(canvas.Movement) // for a view with several panes
 }
 
-// keyHint is a key whose name is on the screen.
+// A keyHint is a mouse target for a key name shown on screen. Clicking it presses the key.
 type keyHint tea.KeyPressMsg
 
 func onClick(a area, click action) { a.Place(click) }

@@ -6,7 +6,7 @@ import (
 	"kstate/model"
 )
 
-// notice is a one-line message to the operator, shown near the bottom of the screen.
+// A notice is a one-line message to the operator, shown near the bottom of the screen.
 type notice struct {
 	level    model.Level
 	text     string
@@ -29,10 +29,11 @@ const (
 	maxRecentNotices = 200
 )
 
-// noticeBoard holds the one notice that is on the screen, and the recent ones for the Messages dialog.
+// A noticeBoard holds the notice that is currently displayed, and recent notices for the Messages dialog.
 //
-// Notices have two sources. The dashboard posts its own, such as why a key is disabled. Those about the cluster
-// arrive in frames, the snapshots that the dashboard draws. All times come from frames too, not from the wall clock.
+// Notices come from two sources. The dashboard posts its own, for example to explain why a key is
+// disabled, and notices about the cluster arrive in frames. All timestamps also come from frames,
+// not from the wall clock.
 //
 // The zero value is an empty board.
 type noticeBoard struct {

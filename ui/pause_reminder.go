@@ -2,14 +2,14 @@ package ui
 
 import "kstate/model"
 
-// pauseReminder decides how long the screen says that a pause has ended by itself.
+// A pauseReminder decides how long to show the message that a pause has timed out.
 //
-// A paused controller cannot handle broker failures, so on a real cluster it continues by itself if the operator is
-// away. The reminder must still be there when the operator returns. It therefore stays until the next key, and from
-// then on for as long as an error message would.
+// A paused controller can't handle broker failures, so on a real cluster it resumes automatically
+// if the operator is away. The reminder must still be visible when the operator returns. It
+// therefore stays until the next keypress, and after that for as long as an error message would.
 //
-// Both methods take the newest frame (snapshot) of the real cluster, whose ContinuedAt is when the last pause ended
-// by itself, or 0. The zero value is ready to use.
+// Both methods take the real cluster's latest frame, whose ContinuedAt field is the time when the
+// last pause timed out, or 0. The zero value is ready to use.
 type pauseReminder struct {
 	returnedAt int64 // the time of the first key after the pause ended, in ms since 1970
 }

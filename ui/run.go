@@ -18,45 +18,53 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// ErrHangup means that the terminal was closed.
+// ErrHangup is returned by Run if the terminal is closed while the dashboard is running.
 var ErrHangup = errors.New("the terminal hung up")
 
-// Palettes are the values of Options.Palette: the usual one, and those for eyes that confuse these
-// colours.
+// Palettes lists the valid values of Options.Palette. The first is the default, and the others are
+// designed for red-green and blue-yellow colour blindness.
 var Palettes = []string{"normal", "red-green", "blue-yellow"}
 
-// Options are what Run needs. Frames and Do are required, see doc.go.
+// Options configures Run. Frames and Do are required, and the package documentation gives the rules
+// for using them.
 type Options struct {
-	Frames <-chan model.Frame  // immutable snapshots of the cluster; the newest is drawn
-	Do     func(model.Command) // receives the operator's commands; must not block
+	// Frames delivers immutable snapshots of the cluster. The dashboard shows the most recent one,
+	// and Run returns when the channel is closed.
+	Frames <-chan model.Frame
+	// Do is called with each command from the dashboard. It must not block.
+	Do func(model.Command)
 
-	NoColor    bool           // also set by NO_COLOR in the environment
-	Palette    string         // one of Palettes; empty for the first
-	Background string         // dark or light; if empty, the terminal is asked
-	ASCII      bool           // draw with ASCII characters only; if false, the terminal is asked
-	NoMouse    bool           // leave the mouse to the terminal
-	NoMotion   bool           // the graphs show each state at once, without marks that travel
-	Zone       *time.Location // for the times on the screen; nil: local time
+	NoColor    bool           // disable colour, as the NO_COLOR environment variable also does
+	Palette    string         // one of Palettes; empty means the default
+	Background string         // "dark" or "light"; if empty, Run queries the terminal
+	ASCII      bool           // draw only ASCII characters; if false, Run tests the terminal's symbol support
+	NoMouse    bool           // don't capture mouse events
+	NoMotion   bool           // don't animate transitions in the state diagrams
+	Zone       *time.Location // time zone for displayed times; nil means local time
 
-	// ClusterFlags reach the live cluster, and are added to the commands that the dashboard suggests. Each begins
-	// with a space. If empty, a command gets only the frame's address.
+	// ClusterFlags holds the command-line flags for connecting to the live cluster, which the dashboard
+	// appends to the kstate commands that it suggests. Each flag must be preceded by a space. If ClusterFlags
+	// is empty, the commands get only a --zookeeper flag with the frame's address.
 	ClusterFlags string
 
-	// Transcript, if set, replaces the screen: Run plays the three demos, writes them here as text, and returns.
-	// The frames must be those of a lab, which the demos reset.
+	// Transcript, if not nil, makes Run play the three guided demos non-interactively and write
+	// them to Transcript as plain text instead of showing the dashboard. Frames must come from a
+	// lab (kstate's simulated cluster), which the demos reset.
 	Transcript io.Writer
 
-	// In and Out are for tests. Without them kstate uses its own terminal. Width and
-	// Height are the size of Out.
+	// In and Out replace the process's terminal, for use in tests. Width and Height give the size
+	// of Out in cells.
 	In            io.Reader
 	Out           io.Writer
 	Width, Height int
 }
 
-// Run shows the dashboard until the operator quits or Frames is closed (nil), the
-// terminal is closed (ErrHangup), or the context is done (its cause). Meanwhile, whatever
-// else the process writes to its standard output or error appears as a notice, and is
-// written to the standard error at the end.
+// Run displays the dashboard and blocks until it exits. It returns nil if the operator quits or o.Frames is
+// closed, ErrHangup if the terminal is closed, and [context.Cause] of ctx if ctx is done.
+//
+// Unless o.Out is set, Run captures anything else that the process writes to standard output or
+// standard error. It shows this output as notices in the dashboard and writes it to standard error
+// before returning. On non-Unix systems, only the standard logger is captured.
 func Run(ctx context.Context, o Options) (err error) {
 	if o.Transcript != nil {
 		return printDemos(ctx, o)
@@ -109,13 +117,16 @@ func Run(ctx context.Context, o Options) (err error) {
 	return nil
 }
 
-// RunInChild runs this program again, as a child process that may call Run, and returns its
-// exit code. A process that crashes or is killed can't restore the terminal. So the parent
-// does that, before the shell takes the terminal back. The error says how such a child has
-// ended, and which file has the report of the crash.
+// RunInChild re-executes the current program as a child process, which may then call Run, and waits
+// for it to exit. A process that crashes or is killed can't restore the terminal, so the parent
+// does this before the shell resumes.
 //
-// If ended is false, there was no child: this process is one, or none could be started. Then
-// the caller must do the work itself.
+// If ended is true, the child has finished and the caller should exit. If the child exited
+// normally, code is its exit code. Otherwise err describes how it crashed or was killed, and names
+// the crash report file if there is one.
+//
+// If ended is false, the caller must do the work itself, either because this process is already the
+// child or because no child could be started. On non-Unix systems, ended is always false.
 func RunInChild() (code int, ended bool, err error) { return term.RunInChild() }
 
 // redrawsPerSecond is how often Bubble Tea looks for something to draw. It wakes for that also while nothing moves,
@@ -138,7 +149,7 @@ func (o *Options) teaOptions(ctx context.Context, out io.Writer) []tea.ProgramOp
 	return options
 }
 
-// program adapts the dashboard to Bubble Tea, the UI framework: it implements tea.Model.
+// program adapts the dashboard to the Bubble Tea UI framework by implementing tea.Model.
 type program struct {
 	*dashboard
 	done       <-chan struct{} // closed when Run ends
@@ -174,7 +185,7 @@ func newProgram(ctx context.Context, o Options, captured <-chan string) *program
 	return p
 }
 
-// Our own messages to Bubble Tea.
+// The dashboard's own Bubble Tea message types.
 type (
 	frameMsg        model.Frame
 	framesEndMsg    struct{}
@@ -188,7 +199,7 @@ type (
 // thousands of keys at once, for example a pasted text, and Ctrl-C comes behind them.
 const minRedrawInterval = time.Second / redrawsPerSecond
 
-// Init queries the terminal, and waits for the first frame and for other output.
+// Init queries the terminal's capabilities and starts waiting for frames and captured output.
 func (p *program) Init() tea.Cmd {
 	p.querySymbols()
 	if p.options.Background != "" || p.options.NoColor || term.OnlyASCII() { // a vt100 would print the query
@@ -222,7 +233,7 @@ func (p *program) nextCapturedLine() tea.Msg {
 	}
 }
 
-// Update handles a message.
+// Update handles a Bubble Tea message and schedules the next tick of any running animation.
 func (p *program) Update(m tea.Msg) (tea.Model, tea.Cmd) {
 	p.motion.advance(time.Now())
 	cmd := p.handle(m)
@@ -295,7 +306,8 @@ func (p *program) throttleRedraw() {
 	p.terminal.request(tea.Tick(minRedrawInterval, func(time.Time) tea.Msg { return redrawMsg{} }))
 }
 
-// View draws the screen if anything has changed.
+// View returns the screen contents, redrawing them first if they have changed and the redraw isn't
+// being throttled.
 func (p *program) View() tea.View {
 	if p.dirty && !p.redrawScheduled {
 		p.draw()

@@ -8,13 +8,13 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// stepQueue tracks the step keys whose results are not on the screen yet.
+// A stepQueue tracks the step keypresses whose results aren't on screen yet.
 //
-// The operator steps a paused Kafka controller as in a debugger. A step command must name the controller's current
-// position, which the dashboard learns only from the next frame (a snapshot of the controller and its cluster). So a
-// key that is pressed before that frame arrives has to wait here.
+// The operator steps a paused Kafka controller as in a debugger. Each step command must include the
+// controller's current position, which the dashboard learns only from the next frame. A key pressed
+// before that frame arrives therefore has to wait in the queue.
 //
-// The zero value has nothing pending.
+// The zero value is an empty queue.
 type stepQueue struct {
 	inFlight  uint64        // the position named by a step that was sent and has not been seen to finish; 0 if none
 	queued    []model.Grain // the step size of each waiting key, oldest first
@@ -63,7 +63,7 @@ func (q *stepQueue) begin(f *model.Frame, size model.Grain) model.StepBy {
 	return model.StepBy{Grain: size, Position: f.Position}
 }
 
-// stepDecision is what a stepQueue asks its caller to do after a new frame.
+// A stepDecision tells a stepQueue's caller what to do after a new frame arrives.
 type stepDecision int
 
 const (

@@ -12,7 +12,7 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// healthCount is one number of the health strip.
+// A healthCount is one of the counts in the health strip, such as the number of offline partitions.
 type healthCount struct {
 	n           int
 	st          style

@@ -10,7 +10,8 @@ import (
 // syncKey is how a test in a terminal asks whether its earlier keys have been handled; see term.Scripted.
 const syncKey = "f12"
 
-// syncRequests counts the presses of syncKey. The zero value has seen none.
+// syncRequests counts presses of syncKey, which tests use to synchronize with the dashboard. The
+// zero value is ready to use.
 type syncRequests struct {
 	count  int
 	lastAt int64 // ms since 1970

@@ -2,12 +2,13 @@ package ui
 
 import tea "charm.land/bubbletea/v2"
 
-// terminalControl holds what the dashboard wants from the terminal, apart from drawing.
+// terminalControl holds the dashboard's terminal settings and pending terminal requests, apart from drawing.
 //
-// The terminal belongs to Bubble Tea, the UI framework, which accepts requests only as the result of its Update
-// callback. Key handlers leave their requests here, and Update collects them when it returns.
+// The Bubble Tea framework owns the terminal and accepts requests only as the return value of its
+// Update callback. Key handlers therefore queue their requests here, and Update collects them
+// before it returns.
 //
-// The zero value has no requests, leaves the mouse to the terminal, and allows ctrl+z.
+// The zero value has no pending requests, doesn't capture the mouse and allows ctrl+z.
 type terminalControl struct {
 	requests  []tea.Cmd
 	mouse     bool // see capturesMouse

@@ -14,8 +14,8 @@ import (
 	"kstate/ui/internal/facts"
 )
 
-// transcript plays the demos on a dashboard that nobody sees, as an operator would. transcript_text.go prints what
-// that dashboard says.
+// A transcript plays the demos on an off-screen dashboard by simulating the operator's keypresses.
+// The code in transcript_text.go prints the dashboard's output as text.
 type transcript struct {
 	d      *dashboard
 	ctx    context.Context

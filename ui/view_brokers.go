@@ -12,7 +12,7 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// brokerList is the view of brokers.
+// brokerList is the view that lists the brokers.
 type brokerList struct {
 	filteredList[int32, *facts.BrokerRow]
 }

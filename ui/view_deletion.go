@@ -13,7 +13,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// deletionList is the deletion queue, with one row for each topic. The Step view follows the selected one.
+// deletionList is the view of the deletion queue, with one row per topic. The Step view follows the
+// selected topic.
 type deletionList struct {
 	filteredList[string, deletionRow]
 	following *story.Following
@@ -40,7 +41,7 @@ var deletionRows = &rowKind[string, deletionRow]{
 	bad:    deletionRow.stuck,
 }
 
-// queueSource is the topics that are to be deleted.
+// A queueSource is a rowSource of the topics that are queued for deletion.
 type queueSource struct{ topics *model.TopicSet }
 
 func (s queueSource) Compare(a, b string) int        { return strings.Compare(a, b) }

@@ -13,7 +13,7 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// episodeList is the folded log: a line for each cause, with its outcome.
+// episodeList is the collapsed view of the log, with one row for each event or other cause and its outcome.
 type episodeList struct {
 	filteredList[int, episodeRow] // by the first record
 	zone                          *time.Location
@@ -47,7 +47,7 @@ var episodeRows = &rowKind[int, episodeRow]{
 	bad: episodeRow.bad,
 }
 
-// episodeSource has the first record of each episode.
+// An episodeSource is a rowSource of episodes, each keyed by the number of its first record.
 type episodeSource struct{ model.Episodes }
 
 func (s episodeSource) at(i int) (int, bool) {

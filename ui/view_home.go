@@ -12,7 +12,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// home is the view of what needs attention. The cursor stays on the worst until the operator moves it.
+// home is the view that lists the problems that need attention. The cursor tracks the most severe
+// one until the operator moves it.
 type home struct {
 	filteredList[string, *model.Concern]
 	worst   string        // the key of the worst finding so far

@@ -8,8 +8,8 @@ import (
 	"kstate/ui/internal/panes"
 )
 
-// findingsPane fits the findings into a pane. Each has one row, and the selected one also has its fix. If that is too
-// much, causes fold their effects away.
+// A findingsPane lays out the findings to fit a pane. Each finding gets at least one row, and the
+// selected one also shows its fix. If they don't all fit, effects are collapsed under their causes.
 type findingsPane struct {
 	frame    *model.Frame
 	w, h     int

@@ -12,8 +12,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// partitionList is the view of partitions. Left and right also select a replica of the
-// partition.
+// partitionList is the view that lists partitions. The left and right keys select a replica within
+// the current partition.
 type partitionList struct {
 	filteredList[model.TopicPartition, query.Partition]
 	replica *model.Replica // counts only while the cursor is on its partition

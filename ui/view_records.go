@@ -11,8 +11,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// recordList is the view of the event queue and of every record. The cursor follows the
-// newest record until the operator moves it back.
+// recordList is the detailed view of the log, which shows every record and the event queue. The
+// cursor follows the newest record until the operator moves it back.
 type recordList struct {
 	filteredList[int, recordRow]
 	x    int // columns scrolled to the right

@@ -9,7 +9,8 @@ import (
 	"kstate/ui/internal/panes"
 )
 
-// replicaMap is the view with a row for each partition and a column for each broker.
+// replicaMap is the view that shows replicas in a grid, with a row for each partition and a column
+// for each broker.
 type replicaMap struct {
 	filteredList[model.TopicPartition, query.Partition]
 	from  int // the first broker that is shown

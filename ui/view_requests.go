@@ -11,11 +11,11 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// requests is the view of what goes to the brokers: the queue of each, and the request
-// batch that the controller is filling.
+// requests is the view of the controller's outgoing requests. It shows each broker's queue and the
+// batch that the controller is currently building.
 type requests struct{ filteredList[int, requestRow] }
 
-// requestRow is the queue of a broker, an entry of the batch, or else a heading.
+// A requestRow is one row of the requests view. It shows a broker's queue, a batch entry or a heading.
 type requestRow struct {
 	channel *model.Channel
 	entry   *model.BatchEntry

@@ -13,8 +13,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// graphs is the view of both state graphs, which has the keyboard in the Step view. layout_step.go has
-// the panes around it.
+// graphs is the view of the partition and replica state diagrams, which has keyboard focus in the
+// Step tab. The surrounding panes are laid out in layout_step.go.
 type graphs struct {
 	*story.Following
 	selected panes.GraphItem

@@ -8,7 +8,7 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// topicList is the view of topics.
+// topicList is the view that lists the topics.
 type topicList struct {
 	filteredList[string, facts.TopicRow]
 }

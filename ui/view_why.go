@@ -8,7 +8,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// whyView explains what is wrong with a subject. It opens over any tab.
+// whyView is the view that explains what is wrong with a subject, such as a topic or broker. It can
+// be opened from any tab.
 type whyView struct {
 	pane    panes.Why
 	subject model.Subject

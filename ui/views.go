@@ -8,9 +8,9 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// view is something that the screen can show: a list, a picture, a log. To add one, write
-// its type in a file of its own (view_brokers.go is a good example) and add a page to tabTable.
-// Then run go test ./ui -update, which rewrites docs/keys.md and the frames in testdata.
+// A view is one page of the dashboard, such as a list, a diagram or a log. To add one, define its
+// type in its own file (view_brokers.go is a good example) and add a page to tabTable. Then run "go
+// test ./ui -update" to regenerate docs/keys.md and the golden files in testdata.
 type view interface {
 	// draw fills the area. The focused view has the keyboard.
 	draw(a area, f *model.Frame, focused bool)
@@ -22,14 +22,14 @@ type view interface {
 	keys() []binding
 }
 
-// tab is one of the six views. Its key goes from page to page.
+// A tab is one of the dashboard's six top-level sections. Pressing its key again cycles through its pages.
 type tab struct {
 	key, name string
 	does      string // for the help
 	pages     []page
 }
 
-// page is a part of a tab that can have the keyboard.
+// A page is a named view within a tab that can receive keyboard focus.
 type page struct {
 	name string
 	view view

@@ -8,7 +8,7 @@ import (
 	"kstate/ui/internal/panes"
 )
 
-// demoEntry is a row of the menu.
+// A demoEntry is one row of the lab's welcome menu.
 type demoEntry struct{ name, about string }
 
 func demoMenu(f *model.Frame) [demoCount]demoEntry {
