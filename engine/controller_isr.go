@@ -79,7 +79,8 @@ func lastOfEach[T any, K comparable](list []T, key func(*T) K) []T {
 	return out
 }
 
-// proposal is one partition of an AlterPartition request.
+// A proposal holds the leader and ISR that an AlterPartition request proposes for one partition,
+// along with the result.
 type proposal struct {
 	tp     model.TopicPartition
 	record model.LeaderAndIsr

@@ -354,7 +354,7 @@ func (kc *controller) maybeRemoveFromZkReassignment(remove func(model.PartitionR
 	return kc.zk.setOrCreatePartitionReassignment(kept)
 }
 
-// target is a partition and its new assignment.
+// A target pairs a partition with its new replica assignment.
 type target struct {
 	tp model.TopicPartition
 	to model.ReplicaAssignment
@@ -516,7 +516,8 @@ func (kc *controller) processListPartitionReassignments(ev *model.ListPartitionR
 	kc.clients.reply(ev.RequestID, ListReassignments(&kc.ctx.View, ev.Request))
 }
 
-// ListReassignments returns the answer of an active controller that has this memory between two events.
+// ListReassignments returns the response that an active controller would give to request if its
+// in-memory state between events were v.
 func ListReassignments(v *model.View, request *model.ListPartitionReassignments) *model.ListPartitionReassignmentsResponse {
 	answer := &model.ListPartitionReassignmentsResponse{}
 	tps := request.Partitions

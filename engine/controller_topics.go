@@ -6,7 +6,8 @@ import (
 	"kstate/model"
 )
 
-// newTopic is the content of a topic znode whose partitions are to come into memory.
+// A newTopic holds the contents of a topic znode whose partitions are about to be loaded into the
+// controller's in-memory state.
 type newTopic struct {
 	topic string
 	model.TopicAssignment

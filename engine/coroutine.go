@@ -6,10 +6,10 @@ import (
 	"kstate/model"
 )
 
-// unwound is the panic that ends the coroutine of an abandoned event.
+// unwound is the panic value that unwinds the coroutine of an abandoned event.
 type unwound struct{}
 
-// coroutine is a coroutine. It runs one event, or one admin request beside the events.
+// A coroutine runs one event or admin request and is suspended at each step until the result arrives.
 type coroutine struct {
 	event  model.QueuedEvent
 	yield  func(model.Step) bool

@@ -1,58 +1,75 @@
-// Package engine is Kafka's ZooKeeper-mode controller, written as a function: it proposes
-// a step and waits for the result. It has Kafka's event queue, the election and failover of
-// the controller, the state machines for partitions and replicas, the deletion of topics,
-// the election of leaders, reassignments, and the batches of requests to brokers.
+// Package engine implements Kafka's ZooKeeper-mode controller as a deterministic state machine that
+// does no I/O. It covers the event queue, controller election and failover, the partition and
+// replica state machines, topic deletion, leader election, partition reassignment and the batching
+// of requests to brokers.
 //
-// It has no goroutines, channels, clock, random numbers, network or files. It learns
-// everything from inputs and from the results of steps, so the same inputs and results
-// always give the same steps.
+// An [Engine] never acts on its own. It proposes one step at a time, such as a ZooKeeper call, a
+// request to a broker or a state transition, and waits for the caller to perform the step and
+// supply the result. The caller can therefore pause the controller anywhere and run it against a
+// real or simulated cluster. Package kstate/model defines the inputs, steps and results.
 //
-// Between two events an engine is only data, and can be forked: both engines then go on
-// independently, to find out what would happen. A fork takes microseconds (fork.go).
+// The engine uses no concurrency, clock, random numbers, network or files, so the same inputs and
+// results always produce the same steps. Between events its state is plain data, and [Engine.Fork]
+// can copy it in microseconds to simulate what would happen next.
 //
-// It may import kstate/model, kstate/internal/util/cow, kstate/internal/util/permute and the standard library's pure packages.
+// # Running an engine
+//
+// Create an engine by passing a [Config] to [New]. Use [Engine.Accept] to deliver each input, such
+// as a fired watch or a broker's response, starting with [model.Started]. After each input, run the
+// engine until it is idle:
+//
+//	for step := e.At(); step != nil; step = e.At() {
+//		e.Settle(perform(step)) // perform is supplied by the caller
+//	}
+//
+// The package example shows a complete program, and kstate's own loop is in
+// internal/debug/debugger. The caller must follow these rules:
+//   - Use an Engine from one goroutine at a time.
+//   - Call [Engine.Settle] only for the step that [Engine.At] returns. Result.At, the time of the
+//     result, must never decrease.
+//   - Check [Engine.Asides] after each input and step, and pass the result of each listed step to
+//     [Engine.SettleAside]. Requests to create topics, delete topics and add partitions run outside
+//     the event queue, so At never returns their steps.
+//   - Settle a [model.Draw] with a new random UUID in Result.ID. The engine uses it as a topic ID
+//     or to place replicas.
+//   - Settle a [model.Call] with either one result per operation, in order, or an error in
+//     Result.Code and no results. Never return CONNECTIONLOSS. Retry the request instead.
+//   - After delivering [model.SessionExpired], wait for the Expire event to end, as Kafka does in
+//     beforeInitializingSession. Then open a new ZooKeeper session and deliver
+//     [model.SessionRenewed].
+//   - If Config.Registration is set, include the session IDs in Started and SessionRenewed. The
+//     engine needs them to recognize and replace its registration from the previous session.
+//   - Call [Engine.Close] on an engine that is no longer needed, because it may be suspended in the
+//     middle of an event.
+//
+// A step that changes state, such as [model.MoveReplica], is proposed before the change is applied,
+// so a user interface can show the transition that is about to happen.
+//
+// Unlike Kafka's controller, an engine doesn't have to be a broker. If Config.Self is set, it lists
+// itself among the live brokers in UpdateMetadata requests so that the brokers can find it.
 //
 // # Reading the code
 //
-// What mirrors Kafka has Kafka's name, and a comment that says so. Each type begins a file of its name:
-//   - controller handles one event after the other, from the queue of eventManager. inputs.go turns watches and
-//     responses into events, and controller_events.go has the method for each.
-//   - topicDeletionManager leads a deletion from its marker to its end.
-//   - partitionStateMachine and replicaStateMachine make the transitions. election.go has the four elections.
-//   - requestBatch collects the requests to brokers, and channelManager sends them.
-//   - controllerContext is the controller's memory, and zkClient its access to ZooKeeper.
-//   - adminManager creates and deletes topics for clients, beside the events. Their requests wait in clients and
-//     delayedAnswers.
-//   - stepper turns all that these do into steps, and [Engine] hands those to its caller.
+// Types and methods that mirror Kafka's use Kafka's names, and their comments refer to the
+// original. Each main type has a file named after it:
+//   - controller processes the events that eventManager queues, one at a time. inputs.go converts
+//     watch notifications and responses to events, and controller_events.go dispatches them.
+//   - topicDeletionManager drives a topic deletion from the creation of its marker znode to
+//     completion.
+//   - partitionStateMachine and replicaStateMachine perform state transitions. election.go holds
+//     the four leader election algorithms.
+//   - requestBatch collects requests to brokers, and channelManager sends them.
+//   - controllerContext holds the controller's in-memory state, and zkClient accesses ZooKeeper.
+//   - adminManager creates and deletes topics for clients, outside the event queue. clients and
+//     delayedAnswers track the requests that are awaiting a response.
+//   - stepper turns the actions of these types into steps, which [Engine] returns to its caller.
 //
-// A line that calls step can wait there for an hour. So can one that uses ZooKeeper, a batch, a channel or a timer,
-// makes a transition, marks a topic, answers a client or logs, because those are steps. No other line can. Where Kafka
-// throws an exception, there is an error value here. Don't use defer around a step: an abandoned event ends with the
-// private panic of coroutine.go.
+// A call to stepper.step suspends the current event for as long as the caller likes. The same goes
+// for any code that uses ZooKeeper, a batch, a broker channel or a timer, performs a transition,
+// marks a topic, responds to a client or logs, because these are all steps. No other code can be
+// suspended. Don't use defer around a step, because an abandoned event is unwound by a private
+// panic (see coroutine.go). Where Kafka throws an exception, the engine returns an error.
 //
-// # Running it
-//
-// Duties of the caller (package internal/debug/debugger):
-//   - Use an Engine from one goroutine at a time.
-//   - Settle only the step that At returns. The time in the Result must never go back.
-//   - Check [Engine.Asides] after each input and step, and pass the result of each listed step
-//     to [Engine.SettleAside]. Requests to create topics, delete topics and add partitions run
-//     outside the event queue, so At never returns their steps.
-//   - Answer a [model.Draw] with a new random UUID in Result.ID. The engine uses it for a topic
-//     id or to place replicas.
-//   - Give the Result of a Call one result for each op, in order, or none and a Code.
-//     Never give it CONNECTIONLOSS: the environment must repeat the request instead.
-//   - After the input SessionExpired, wait for the end of the Expire event. Then open the
-//     next session and give the input SessionRenewed.
-//   - With Config.Registration, set the session ids in Started and SessionRenewed. The
-//     engine needs them to recognize and replace its registration from the last session.
-//   - Close an engine that you no longer need: it may be in the middle of an event.
-//
-// Not obvious:
-//   - A step that changes a state, such as MoveReplica, comes before the change. That is
-//     why the screen can show a transition that is about to happen.
-//   - The next ZooKeeper session waits for the end of the Expire event, as in Kafka
-//     (beforeInitializingSession).
-//   - With Config.Self, a controller that is not a broker lists itself among the live
-//     brokers in UpdateMetadata. Otherwise brokers could not find it.
+// The package may import only kstate/model, kstate/internal/util/cow, kstate/internal/util/permute
+// and standard library packages that have no side effects.
 package engine

@@ -20,7 +20,7 @@ import (
 // Each has an algorithm that picks the leader, and a leaderFor function that adds the new ISR and the brokers to tell.
 // They are pure functions, because previews use them without an engine. partitionStateMachine writes their verdicts.
 
-// candidacy has all that an election needs to know of its partition.
+// A candidacy holds the partition data that a leader election needs.
 type candidacy struct {
 	tp         model.TopicPartition
 	record     *model.LeaderAndIsr // from the state znode; if it is nil, no replica is in sync, and nobody is elected
@@ -30,7 +30,7 @@ type candidacy struct {
 	recovery   bool   // the brokers can be told that a leader was elected uncleanly (KIP-704)
 }
 
-// electorate has all that an election needs to know of the brokers. *model.View implements it.
+// An electorate provides the broker state that a leader election needs. *model.View implements it.
 type electorate interface {
 	IsReplicaOnline(broker int32, tp model.TopicPartition, includeShuttingDown bool) bool
 	IsLiveOrShuttingDown(broker int32) bool

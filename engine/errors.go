@@ -7,11 +7,12 @@ import (
 	"kstate/model"
 )
 
-// ErrControllerMoved means that this process is not the controller, or no longer.
+// ErrControllerMoved indicates that the engine lost the controller election or is no longer the
+// active controller.
 // Kafka: ControllerMovedException.
 var ErrControllerMoved = errors.New("controller moved to another broker")
 
-// keeperError is a result code of ZooKeeper that was not expected.
+// A keeperError reports an unexpected ZooKeeper result code.
 type keeperError struct {
 	code  model.Code
 	doing string
@@ -29,7 +30,7 @@ func keeperCode(err error) model.Code {
 	return model.CodeOK
 }
 
-// stateChangeFailed means that a transition failed for one partition.
+// A stateChangeFailed error reports that a state transition failed for one partition.
 // Kafka: StateChangeFailedException.
 type stateChangeFailed struct {
 	why      string
@@ -42,8 +43,7 @@ func failedf(format string, args ...any) error {
 	return &stateChangeFailed{why: fmt.Sprintf(format, args...)}
 }
 
-// illegalState means that what the controller remembers contradicts what it is about to
-// do.
+// An illegalState error reports that an operation conflicts with the controller's in-memory state.
 // Kafka: IllegalStateException.
 type illegalState struct{ why string }
 
@@ -53,8 +53,8 @@ func illegalf(format string, args ...any) error {
 	return &illegalState{fmt.Sprintf(format, args...)}
 }
 
-// stateMissing is an illegal state: the leader epoch of a partition must be raised, but
-// its state znode does not exist.
+// A stateMissing error reports that a partition's leader epoch can't be incremented because its
+// state znode does not exist. It wraps an illegalState.
 type stateMissing struct{ tp model.TopicPartition }
 
 func (e *stateMissing) Error() string { return e.Unwrap().Error() }
@@ -63,18 +63,18 @@ func (e *stateMissing) Unwrap() error {
 	return illegalf("cannot update leader epoch for partition %s as leaderAndIsr path is empty", e.tp)
 }
 
-// illegalArgument: code inside the controller passed an impossible argument.
+// An illegalArgument error reports an invalid argument in an internal controller call.
 type illegalArgument struct{ why string }
 
 func (e *illegalArgument) Error() string { return "illegal argument: " + e.why }
 
-// missingValue means that a value is missing which Kafka's code takes for granted. Kafka
-// throws a NoSuchElementException then.
+// A missingValue error reports the absence of a value that Kafka's code assumes is present. It
+// corresponds to a NoSuchElementException.
 type missingValue struct{ what string }
 
 func (e *missingValue) Error() string { return e.what + " is not known" }
 
-// neverLed is a value that is missing because a partition never had a leader.
+// A neverLed error is a missingValue caused by a partition that has never had a leader.
 type neverLed struct {
 	missingValue
 	tp model.TopicPartition
@@ -86,8 +86,8 @@ func neverLedf(tp model.TopicPartition, format string, args ...any) error {
 	return &neverLed{missingValue{fmt.Sprintf(format, args...)}, tp}
 }
 
-// outOfBounds means that the name of a notification is shorter than the prefix that Kafka
-// cuts off. Kafka throws a StringIndexOutOfBoundsException then.
+// An outOfBounds error reports a notification znode whose name is shorter than the prefix that
+// Kafka strips from it. It corresponds to a StringIndexOutOfBoundsException.
 type outOfBounds struct{ path string }
 
 func (e *outOfBounds) Error() string { return e.path + ": the name is too short for a notification" }
@@ -107,7 +107,7 @@ func kafkaErrorOf(err error) model.KafkaError {
 	return model.ErrUnknownServerError
 }
 
-// kafkaFailure is a failure with its own error code for the client.
+// A kafkaFailure is an error that carries the Kafka error code to return to the client.
 type kafkaFailure struct {
 	code model.KafkaError
 	why  string

@@ -13,8 +13,7 @@ import (
 	"kstate/model"
 )
 
-// logSetting tells which values a topic's setting can have. Only the fields that its kind
-// needs are set.
+// A logSetting describes the valid values of a topic config. Only the fields relevant to its kind are set.
 type logSetting struct {
 	kind     settingKind
 	min, max float64  // of numbers
@@ -52,7 +51,7 @@ var throttled = logSetting{kind: listSetting, form: "* or a list of PARTITION:BR
 
 var throttledReplica = regexp.MustCompile(`^([0-9]+:[0-9]+)?$`)
 
-// TopicSettingNames lists the settings of topics, sorted.
+// TopicSettingNames returns the names of all known topic configs in sorted order.
 func TopicSettingNames() []string { return slices.Sorted(maps.Keys(logSettings)) }
 
 // logSettings are the settings of topics. If one of them has an invalid value, the whole
@@ -82,9 +81,8 @@ var logSettings = map[string]logSetting{
 	"local.retention.ms": atLeast(longSetting, -2), "local.retention.bytes": atLeast(longSetting, -2),
 }
 
-// UncleanAllowed tells whether a topic allows unclean elections
-// (unclean.leader.election.enable). The topic's config znode comes first, then the
-// broker's own setting. The default is false.
+// UncleanAllowed reports whether unclean.leader.election.enable is on for a topic. The topic's
+// config znode takes precedence over the broker's config, and the default is false.
 func UncleanAllowed(broker map[string]string, config model.Znode) (bool, error) {
 	var overrides map[string]string
 	var err error
@@ -100,7 +98,8 @@ func UncleanAllowed(broker map[string]string, config model.Znode) (bool, error) 
 	return model.IsOn(value), err
 }
 
-// UncleanOrigin says what UncleanAllowed finds, and where.
+// UncleanOrigin describes the result of [UncleanAllowed] and where the value comes from, as in
+// "unclean.leader.election.enable=true, set for the topic".
 func UncleanOrigin(broker map[string]string, config model.Znode) string {
 	text, _ := uncleanOrigin(broker, config)
 	return text
@@ -123,9 +122,9 @@ func uncleanOrigin(broker map[string]string, config model.Znode) (text string, b
 	return fmt.Sprintf("%s=%t, %s", model.UncleanSetting, on, from), byDefault
 }
 
-// WithDynamicSettings returns a broker's settings with the value of
-// unclean.leader.election.enable that is set in ZooKeeper, for this broker or else for
-// all; see model.FindSetting.
+// WithDynamicSettings returns the broker config with unclean.leader.election.enable overridden by
+// its dynamic value in ZooKeeper, if there is one. A value for broker id takes precedence over the
+// cluster-wide default. See [model.FindSetting].
 // Kafka: DynamicBrokerConfig.initialize.
 func WithDynamicSettings(broker map[string]string, id int32, read func(path string) []byte) map[string]string {
 	value, path := model.FindSetting(model.UncleanSetting, "", id, read)
@@ -135,8 +134,8 @@ func WithDynamicSettings(broker map[string]string, id int32, read func(path stri
 	return WithUnclean(broker, value)
 }
 
-// WithUnclean changes a broker's own value of unclean.leader.election.enable. It makes a new
-// map, because others may still read the old one.
+// WithUnclean returns a copy of the broker config with unclean.leader.election.enable set to value.
+// It leaves the original unchanged because other code may still be reading it.
 func WithUnclean(broker map[string]string, value string) map[string]string {
 	out := map[string]string{}
 	maps.Copy(out, broker)
@@ -159,9 +158,9 @@ func effectiveSetting(key string, broker, overrides map[string]string) (string, 
 	return broker[key], nil
 }
 
-// CheckTopicConfig tells what is wrong with a topic's setting: Kafka 3.9 does not know
-// it, or its value is invalid. It returns nil if the setting is fine by itself; see
-// TopicConfigProblems for all settings of a topic in a certain cluster.
+// CheckTopicConfig validates a single topic config. It returns an error if Kafka 3.9 does not
+// recognize key or if value is invalid. Use [TopicConfigProblems] to check a topic's whole config
+// against a particular cluster.
 // Kafka: LogConfig.validateNames, ConfigDef.parse.
 func CheckTopicConfig(key, value string) error {
 	if _, known := logSettings[key]; !known {

@@ -11,39 +11,40 @@ import (
 	"kstate/model"
 )
 
-// TieredStorageSetting is the setting of brokers without which no topic may use tiered storage.
+// TieredStorageSetting is the broker config that must be enabled before any topic can use tiered storage.
 const TieredStorageSetting = "remote.log.storage.system.enable"
 
-// BrokerTraits is what is known about the brokers that read the settings of a topic.
+// BrokerTraits describes the brokers that a topic's config is checked against.
 type BrokerTraits struct {
 	Release  model.Release
-	Protocol model.InterBrokerProtocol // NoIBP if not known
-	Settings map[string]string         // of their server.properties; one that is missing is not known
+	Protocol model.InterBrokerProtocol // inter-broker protocol version, or NoIBP if unknown
+	Settings map[string]string         // values from server.properties; a missing key means unknown
 }
 
-// Certainty tells whether something holds, as far as the brokers are known.
+// A Certainty expresses how sure a conclusion is, given that information about the brokers may be incomplete.
 type Certainty uint8
 
-// From the weakest to the strongest.
+// Certainty levels, in increasing order of likelihood.
 const (
 	CertainlyNot Certainty = iota
 	Perhaps
 	Certainly
 )
 
-// TopicConfigProblem is something that is wrong with the settings of a topic.
+// A TopicConfigProblem describes a problem with a topic's config.
 type TopicConfigProblem struct {
-	Setting string // without which the problem is gone
+	Setting string // config key whose removal fixes the problem
 	Text    string
-	Invalid Certainty // no new topic may have it
-	// StopsBrokers: while the setting is stored, no broker starts. Each reads the settings of all
-	// topics, also of those of which it has no replica.
+	Invalid Certainty // whether the setting is invalid for a new topic
+	// StopsBrokers indicates whether the setting prevents all brokers from starting while it is
+	// stored in ZooKeeper. A starting broker reads every topic's config, even if it hosts none of
+	// the topic's replicas.
 	// Kafka: LogManager.fetchTopicConfigOverrides, ZkConfigManager.startup.
 	StopsBrokers Certainty
 }
 
-// TopicConfigProblems checks all settings of a topic: each by itself, against the others, and
-// against the brokers.
+// TopicConfigProblems validates a topic's config and returns the problems it finds. It checks each
+// setting on its own, against the other settings and against the brokers' version and config.
 // Kafka: LogConfig.validate.
 func TopicConfigProblems(config map[string]string, brokers BrokerTraits) []TopicConfigProblem {
 	brokers.Release = brokers.Release.Since(brokers.Protocol)
@@ -231,7 +232,7 @@ func (c *configCheck) atMost(key, maxKey string) {
 	}
 }
 
-// brokerDefault is a setting of brokers that counts where a topic has none of its own.
+// A brokerDefault identifies a broker config that supplies the default for a topic config.
 type brokerDefault struct {
 	name   string
 	millis int64 // of its unit, if it is a time in another unit than the topic's setting
@@ -253,8 +254,8 @@ var topicDefaults = map[string]struct {
 	"retention.ms":          {"604800000", []brokerDefault{{name: "log.retention.ms"}, {"log.retention.minutes", 60_000}, {"log.retention.hours", 3_600_000}}},
 }
 
-// IsTopicDefault tells whether TopicConfigProblems takes a broker's setting as the default of a
-// topic's.
+// IsTopicDefault reports whether [TopicConfigProblems] uses the named broker config as the default
+// for a topic config.
 func IsTopicDefault(name string) bool {
 	for _, d := range topicDefaults {
 		if slices.ContainsFunc(d.from, func(b brokerDefault) bool { return b.name == name }) {

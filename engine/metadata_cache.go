@@ -8,14 +8,15 @@ import (
 	"kstate/model"
 )
 
-// metadataCache is what the controller has last told the brokers: the leader of each
-// partition, by topic. Requests for topics look here, and wait for changes here. In
-// Kafka, they use the metadata cache of the broker that is the controller.
+// A metadataCache records the partition leaders that the controller last sent to the brokers. Admin
+// requests use it to look up topics and to wait for their changes to take effect. In Kafka, they
+// use the metadata cache of the controller's own broker.
 // Kafka: ZkMetadataCache.
 type metadataCache struct{ topics cow.Map[*cachedTopic] }
 
-// cachedTopic has the leader of each partition, by number, or noEntry. Numbers from dense
-// on are in sparse. Only a damaged topic znode has them. It is copied if a fork shares it.
+// A cachedTopic maps a topic's partition numbers to their leaders, with noEntry for missing
+// partitions. Numbers outside the range [0, dense), which occur only in a corrupt topic znode, are
+// stored in sparse. A cachedTopic that is shared with a fork is copied before it is modified.
 type cachedTopic struct {
 	gen     uint64
 	leaders []int32

@@ -2,7 +2,8 @@ package engine
 
 import "kstate/model"
 
-// PlaceReplicas is model.Place, with Kafka's errors.
+// PlaceReplicas assigns replicas to brokers like [model.Place], but returns the same errors as
+// Kafka if the arguments are invalid.
 func PlaceReplicas(brokers []model.Broker, n, factor, first, start, shift int) ([][]int32, error) {
 	switch {
 	case n <= 0:

@@ -7,7 +7,8 @@ import (
 	"kstate/model"
 )
 
-// PartitionsOf lists the partitions that an election is for, in order.
+// PartitionsOf returns the partitions that sub refers to, in sorted order. For a broker, these are
+// the partitions with a replica on it. The zero Subject selects all partitions.
 func PartitionsOf(v *model.View, sub model.Subject) []model.TopicPartition {
 	var out []model.TopicPartition
 	switch sub.Kind {
@@ -29,7 +30,7 @@ func PartitionsOf(v *model.View, sub model.Subject) []model.TopicPartition {
 	return out
 }
 
-// PartitionsIn is PartitionsOf for a scope.
+// PartitionsIn is like [PartitionsOf] but takes a scope, which can restrict the result to offline partitions.
 func PartitionsIn(v *model.View, scope model.Scope) []model.TopicPartition {
 	return slices.DeleteFunc(PartitionsOf(v, scope.Subject), func(tp model.TopicPartition) bool {
 		return scope.OnlyOffline && v.PartitionState(tp) != model.OfflinePartition
@@ -39,8 +40,9 @@ func PartitionsIn(v *model.View, scope model.Scope) []model.TopicPartition {
 // comparedUpTo is the most partitions for which a preview also counts what the other strategies would change.
 const comparedUpTo = 20_000
 
-// PreviewScope is Preview for the partitions that somebody has chosen on the screen, summarized. broker
-// are the controller's own settings, and read gets those of a topic.
+// PreviewScope runs [Preview] on the partitions in c.Scope and summarizes the results. If
+// c.Strategy is zero, it picks a useful strategy and may widen the scope to all partitions. The
+// broker map holds the controller's broker config, and read returns a topic's config znode.
 func PreviewScope(v *model.View, ibp model.InterBrokerProtocol, c model.PreviewElection, broker map[string]string, read func(path string) model.Znode) *model.ElectionPreview {
 	tps := PartitionsIn(v, c.Scope)
 	previews, changes := map[model.Strategy]*model.ElectionPreview{}, map[model.Strategy]int{}
@@ -82,9 +84,9 @@ func PreviewScope(v *model.View, ibp model.InterBrokerProtocol, c model.PreviewE
 	return preferred
 }
 
-// Preview tells for each partition what an election by this strategy would result in,
-// according to the controller's memory. It changes nothing. unclean must return the
-// setting unclean.leader.election.enable of a topic.
+// Preview returns the result that a leader election with strategy s would have for each partition
+// in tps, given the controller state v. It has no side effects. The unclean function must return a
+// topic's value of unclean.leader.election.enable.
 func Preview(v *model.View, ibp model.InterBrokerProtocol, s model.Strategy, tps []model.TopicPartition, unclean func(topic string) (bool, error)) []model.PreviewResult {
 	type answer struct {
 		allowed bool

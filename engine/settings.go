@@ -1,14 +1,15 @@
 package engine
 
-// settings are the Config, which changes while the engine runs, and what the caller has switched on.
-// All parts point to the same settings, so that each sees a change at once.
+// settings holds the engine's Config, which can change at run time, and the options that the caller
+// has enabled. All components share one settings value, so they see changes immediately.
 type settings struct {
 	Config
 	omitsStateRequests bool // see OmitStateRequests
 	coalesces          bool // see CoalesceWrites
 }
 
-// OmitStateRequests is for an engine that only follows another controller, and reaches no broker: it
-// proposes no LeaderAndIsr and no UpdateMetadata. They are many of its steps, and much of the memory of a
-// takeover. So it does not fail either if a leader lacks the inter-broker listener.
+// OmitStateRequests stops the engine from proposing LeaderAndIsr and UpdateMetadata requests, which
+// account for many of its steps and much of its memory use during a failover. It is meant for an
+// engine that only tracks another controller and never contacts brokers. As a side effect, the
+// engine no longer fails if a leader has no inter-broker listener.
 func (e *Engine) OmitStateRequests() { e.cfg.omitsStateRequests = true }

@@ -24,7 +24,7 @@ func (sm *partitionStateMachine) firstStates() (texts []string) {
 	return texts
 }
 
-// machineState is a state of either machine.
+// machineState is a type constraint that matches partition states and replica states.
 type machineState interface {
 	model.PartitionState | model.ReplicaState
 	String() string

@@ -6,8 +6,8 @@ import (
 	"kstate/model"
 )
 
-// stepper runs events and admin requests as coroutines that pause before each step; see coroutine.go.
-// The other parts embed it, to take steps and to log.
+// A stepper runs events and admin requests as coroutines that pause before each step (see
+// coroutine.go). The engine's other components embed it to take steps and write log messages.
 type stepper struct {
 	gen            uint64                     // one more with each fork; see package cow
 	now            int64                      // time of the latest input or result
