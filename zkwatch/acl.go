@@ -12,12 +12,12 @@ import (
 	"kstate/model"
 )
 
-// Grant is one entry of an access control list. Perms has some of the letters cdrwa. Of a digest,
-// the id is only the user, because the rest is a hash of the password.
+// A Grant is one entry in a znode's ACL. Perms is a subset of the letters cdrwa. For the digest
+// scheme, ID holds only the user name and omits the password hash.
 type Grant struct{ Scheme, ID, Perms string }
 
-// Grants reads the access control list of a znode. It is empty if the znode doesn't exist, or if
-// its list may not be read.
+// Grants returns the ACL of the znode at path. The result is empty if the znode doesn't exist or
+// the connection isn't authorized to read its ACL.
 func (c *Conn) Grants(ctx context.Context, path string) ([]Grant, error) {
 	list, err := c.readACL(ctx, path)
 	var grants []Grant
@@ -86,8 +86,8 @@ func (c *Conn) tryReadACL(ctx context.Context, path string) ([]zk.ACL, error) {
 	}
 }
 
-// Identities lists the identities that the access control lists of these znodes name, as
-// scheme:id, sorted. Everybody (world:anyone) is not among them.
+// Identities returns the distinct identities in the ACLs of the given znodes, as sorted scheme:id
+// strings. It omits world:anyone.
 func (c *Conn) Identities(ctx context.Context, paths ...string) ([]string, error) {
 	var out []string
 	for _, path := range paths {
@@ -105,8 +105,9 @@ func (c *Conn) Identities(ctx context.Context, paths ...string) ([]string, error
 	return slices.Compact(out), nil
 }
 
-// WhoAmI lists the identities that the server sees in this connection, in the form of Identities. It is
-// nil if the server doesn't say, as before ZooKeeper 3.7.
+// WhoAmI returns the identities that the server associates with the connection, as scheme:id
+// strings. It returns nil if the server doesn't report them, which is always the case before
+// ZooKeeper 3.7.
 func (c *Conn) WhoAmI(ctx context.Context) []string {
 	l := c.session().ready(ctx)
 	if l == nil || !l.multiRead { // an old server would close the connection

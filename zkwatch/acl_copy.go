@@ -11,9 +11,11 @@ import (
 	"kstate/model"
 )
 
-// DoCopyingACLs is Do, but a znode that it creates gets the access control list of another one:
-// like maps the path of the first to that of the second. After an error, nothing was sent; it
-// is a *PathError with NOAUTH if only a part of a list may be read.
+// DoCopyingACLs is like [Conn.Do] but creates znodes with ACLs copied from existing ones. The like
+// map is keyed by each new znode's path and gives the znode to copy from.
+//
+// If DoCopyingACLs returns an error, none of the call's operations were sent. The error is a
+// *PathError with code NOAUTH if an ACL to copy is missing or can't be read in full.
 func (c *Conn) DoCopyingACLs(ctx context.Context, call *model.Call, like map[string]string) (model.Result, error) {
 	acls := map[string][]zk.ACL{}
 	for _, path := range slices.Sorted(maps.Keys(like)) {

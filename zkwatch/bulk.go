@@ -10,7 +10,7 @@ import (
 	"kstate/model"
 )
 
-// readKind is what to read of a znode.
+// A readKind selects which part of a znode to read.
 type readKind uint8
 
 const (
@@ -19,7 +19,7 @@ const (
 	readExists                   // Stat; not possible with multiRead
 )
 
-// read is one read of a bulk.
+// A read is a single znode read within a bulk read.
 type read struct {
 	path  string // with the chroot
 	kind  readKind
@@ -36,7 +36,7 @@ type read struct {
 	index    int
 }
 
-// value is the answer to a read.
+// A value is the result of a single read.
 type value struct {
 	lost       bool
 	code       model.Code
@@ -48,14 +48,14 @@ type value struct {
 	seq        uint64   // number of the frame, to tell which answer or event came first
 }
 
-// batch is a group of reads with their answers.
+// A batch holds a group of reads and their results.
 type batch struct {
 	reads  []read
 	values []value
 }
 
-// bulk reads many znodes: with multiRead if the server has it, otherwise with one request
-// for each. Only one goroutine may use it.
+// bulk reads many znodes, using multiRead if the server supports it and one request per read
+// otherwise. It must be used from a single goroutine.
 type bulk struct {
 	c      *Conn
 	s      *session
@@ -141,8 +141,8 @@ func (b *bulk) pump(l *link) time.Duration {
 	return 0
 }
 
-// pumpWait is pump, but if nothing is in flight, it waits until the rate limit lets it
-// send. That doesn't cost patience.
+// pumpWait is like pump, but if nothing is in flight, it waits until the rate limit allows it to
+// send. The wait is passed to p.pace so that it doesn't count toward the timeout.
 func (b *bulk) pumpWait(l *link, p *watchdog) {
 	for {
 		wait := b.pump(l)

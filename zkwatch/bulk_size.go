@@ -6,8 +6,9 @@ import (
 	"kstate/model"
 )
 
-// The limits of bulk reads. The server has none for the answer to a multiRead: it builds it in one growing
-// array, and may exit if its heap is too small for that (ZooKeeper: ServerCnxn.serializeRecord).
+// Size limits for bulk reads. The server doesn't limit the size of a multiRead response. It builds
+// the response in a single growing array and may exit if it runs out of heap (ZooKeeper:
+// ServerCnxn.serializeRecord).
 const (
 	// batchReads and batchBytes limit one batch: the number of reads, and the size of
 	// the answers, which is estimated from earlier ones.
@@ -25,7 +26,7 @@ const (
 	cautiousFor = time.Minute
 )
 
-// sizeClass is what a path tells about the size of an answer.
+// A sizeClass estimates the size of a read's response from its path and kind.
 type sizeClass uint8
 
 const (

@@ -5,14 +5,15 @@ import (
 	"time"
 )
 
-// The least and the most batches of a bulk read that may be in flight.
+// The minimum and maximum window sizes for a bulk read, in batches.
 const (
 	nearBatches = 4
 	farBatches  = 32
 )
 
-// window is how many batches may be in flight. It grows only while they spend their time on the line, and
-// not in a queue, so a far server is read quickly and a near or busy one is not flooded. TCP Vegas does the same.
+// A window limits the number of batches in flight. Like TCP Vegas, it grows only while response
+// times reflect network latency rather than queueing, so a distant server is read quickly and a
+// nearby or busy one isn't flooded.
 type window struct {
 	mu      sync.Mutex
 	extra   int           // above nearBatches

@@ -9,15 +9,16 @@ import (
 	"kstate/model"
 )
 
-// The limits of FindChroots.
+// Limits on how deep FindChroots searches and how many znodes it lists.
 const (
 	searchDepth = 5
 	searchLists = 5000
 )
 
-// FindChroots searches the whole ensemble for Kafka clusters: znodes that have brokers/ids
-// below them. It goes 5 levels deep and lists the children of at most 5000 znodes. The
-// result is sorted; "/" stands for no chroot.
+// FindChroots searches the whole ZooKeeper tree for Kafka clusters and returns their chroots in
+// sorted order, with "/" for a cluster at the root. A cluster is recognized by its brokers/ids
+// znode. The search goes 5 levels deep, lists the children of at most 5000 znodes and skips the
+// chroots of kstate's labs.
 func (c *Conn) FindChroots(ctx context.Context) ([]string, error) {
 	var found []string
 	lists := 1
@@ -49,14 +50,14 @@ func (c *Conn) FindChroots(ctx context.Context) ([]string, error) {
 	return found, err
 }
 
-// NoKafkaError says that there is no /brokers/ids under the chroot.
+// A NoKafkaError reports that /brokers/ids does not exist under the chroot.
 type NoKafkaError struct {
 	Address    Address
-	Candidates []string // chroots that have one; "/" stands for no chroot
-	Labs       []string // chroots of kstate's own labs, which are no candidates
+	Candidates []string // chroots that contain a Kafka cluster; "/" means no chroot
+	Labs       []string // chroots of kstate's simulated clusters, which Candidates omits
 }
 
-// Error names the missing path, and the chroots to try instead.
+// Error returns a message with the missing path and the chroots to try instead.
 func (e *NoKafkaError) Error() string {
 	where := "without a chroot"
 	if e.Address.Chroot != "" {
@@ -69,9 +70,9 @@ func (e *NoKafkaError) Error() string {
 	return msg + "; there is one under " + strings.Join(e.Candidates, ", ")
 }
 
-// RequireKafka returns nil if there is a Kafka cluster under the chroot, and a
-// *NoKafkaError if there is none. It returns another error if it can't tell, such as a
-// *PathError if it may not read the znode.
+// RequireKafka checks that there is a Kafka cluster under the chroot and returns a *NoKafkaError if
+// there isn't. Any other error means that the check itself failed, such as a *PathError if the
+// connection isn't authorized to read /brokers/ids.
 func (c *Conn) RequireKafka(ctx context.Context) error {
 	var code model.Code
 	path := model.JoinChroot(c.address.Chroot, model.BrokerIDsPath)

@@ -8,14 +8,15 @@ import (
 	"kstate/model"
 )
 
-// WrongClusterError says that a server does not have the cluster in Options.ClusterID.
+// A WrongClusterError reports that the cluster ID stored on a server is missing or doesn't match
+// Options.ClusterID.
 type WrongClusterError struct {
-	Server string // host:port, with the chroot
+	Server string // host:port, followed by the chroot
 	Want   string
-	Found  string // empty if there is no id
+	Found  string // the server's cluster ID, or "" if it has none
 }
 
-// Error names the server and both ids.
+// Error returns a message with the server's address and the expected and actual cluster IDs.
 func (e *WrongClusterError) Error() string {
 	if e.Found == "" {
 		return fmt.Sprintf("ZooKeeper %s does not have cluster %s: it has no %s", e.Server, e.Want, model.ClusterIDPath)

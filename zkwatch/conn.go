@@ -13,13 +13,16 @@ import (
 	"kstate/model"
 )
 
-// Phase is the state of a Conn's session.
+// A Phase is a stage in the life cycle of a Conn's session.
 type Phase uint8
 
-// Connecting: there has been no session yet. Connected: the server answers. Disconnected:
-// the connection is lost, but the session may still be alive. Expired: the session has
-// ended, and there is no new one yet. AuthFailed: the server refused the credentials.
-// Closed: Close was called.
+// The phases of a Conn:
+//   - Connecting: no session has been established yet.
+//   - Connected: the server is responding.
+//   - Disconnected: the connection was lost, but the session may still be alive.
+//   - Expired: the session has ended and has not been replaced yet.
+//   - AuthFailed: the server rejected the credentials.
+//   - Closed: Close has been called.
 const (
 	Connecting Phase = iota
 	Connected
@@ -31,24 +34,24 @@ const (
 
 var phaseNames = [...]string{"connecting", "connected", "disconnected", "expired", "auth failed", "closed"}
 
-// String is the phase in one or two words.
+// String returns the phase's name, such as "connected" or "auth failed".
 func (p Phase) String() string { return phaseNames[p] }
 
-// State is the phase of a Conn, with details for the operator.
+// A State describes a Conn's current phase and connection details, for display to the user.
 type State struct {
 	Phase     Phase
 	Since     time.Time
-	Server    string        // host:port of the server that was tried last
-	SessionID int64         // 0 if there is none
-	Timeout   time.Duration // as granted by the server
-	MultiRead bool          // the server has multiRead and addWatch (ZooKeeper 3.6)
-	Err       error         // why it is not connected, or why it last was not
-	Anonymous error         // why the connection is without the login of Options.SASL
+	Server    string        // host:port of the most recently tried server
+	SessionID int64         // 0 if there is no session
+	Timeout   time.Duration // session timeout granted by the server
+	MultiRead bool          // whether the server supports multiRead and addWatch (ZooKeeper 3.6 or later)
+	Err       error         // most recent connection error, kept after reconnecting
+	Anonymous error         // why the connection is not authenticated with Options.SASL, or nil
 }
 
-// Conn is a connection to a ZooKeeper ensemble. It has one session at a time, and opens a
-// new one when that ends. Its methods may be called from any goroutine, but not from the
-// callbacks in Options.
+// A Conn is a connection to a ZooKeeper ensemble. It has one session at a time and opens a new
+// session when the current one ends. Its methods are safe for concurrent use but must not be called
+// from the callbacks in [Options].
 type Conn struct {
 	opt       Options
 	address   Address
@@ -78,10 +81,12 @@ type Conn struct {
 	done   chan struct{}
 }
 
-// Dial opens a session. It fails if the options are wrong, the server refuses the
-// credentials, or no server answers a request before ctx ends. The error then names the last
-// server that was tried, and its answer. If ctx has no deadline, Dial gives up after the
-// session timeout. It does so sooner if the servers say that they have no quorum.
+// Dial connects to ZooKeeper and opens a session. It fails if the options are invalid, the server
+// rejects the credentials or no server responds to a request before ctx is done. The error then
+// describes the last failed attempt.
+//
+// If ctx has no deadline, Dial gives up after the session timeout. It gives up early if the servers
+// report that they have no quorum.
 func Dial(ctx context.Context, opt Options) (*Conn, error) {
 	address, err := opt.check()
 	if err != nil {
@@ -169,8 +174,8 @@ func (c *Conn) session() *session {
 	return c.sess
 }
 
-// Proceed lets the Conn open a new session after a SessionExpired input. From then on,
-// calls wait for the new session instead of failing. At other times it does nothing.
+// Proceed allows the Conn to open a new session after it has delivered a SessionExpired input. Subsequent
+// calls wait for the new session instead of failing. Proceed does nothing at any other time.
 func (c *Conn) Proceed() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -185,9 +190,9 @@ func (c *Conn) Proceed() {
 	c.held, c.renewed, c.sess = false, true, s
 }
 
-// EndSession closes the session, so that the server deletes its ephemeral znodes. For the
-// caller it looks as if the session had expired: calls in flight fail with SESSIONEXPIRED,
-// and a SessionExpired input follows. It returns an error if there is no connected session.
+// EndSession closes the current session, which makes the server delete its ephemeral znodes. To the
+// caller, this looks like a session expiry: calls in flight fail with SESSIONEXPIRED, and a
+// SessionExpired input follows. EndSession returns an error if the Conn is not connected.
 func (c *Conn) EndSession() error {
 	s := c.session()
 	st := c.State()
@@ -200,34 +205,36 @@ func (c *Conn) EndSession() error {
 	return nil
 }
 
-// State is the current state of the connection.
+// State returns the connection's current state.
 func (c *Conn) State() State {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.state
 }
 
-// GaveUp is why a call has ended the session, because nothing was answered, or nil.
+// GaveUp returns the error recorded when [Conn.Do] last ended a session because ZooKeeper stopped
+// responding, or nil if this has never happened.
 func (c *Conn) GaveUp() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.gaveUp
 }
 
-// Heard is when the last frame came from the server, in ms since 1970, or 0. Because of the
-// pings, this is at most a third of the session timeout ago if the connection works.
+// Heard returns the time at which the last frame arrived from the server, in Unix milliseconds, or
+// 0 if none has. On a healthy connection, pings keep it within a third of the session timeout of
+// the current time.
 func (c *Conn) Heard() int64 { return c.heard.Load() }
 
-// Zxid is the newest transaction that an answer in this session has mentioned.
+// Zxid returns the highest transaction ID seen in a response during the current session.
 func (c *Conn) Zxid() int64 { return c.session().zxid() }
 
-// Address is the parsed address of the ensemble.
+// Address returns the ensemble's parsed address.
 func (c *Conn) Address() Address { return c.address }
 
-// Gate is the gate that decides on the writes of this connection.
+// Gate returns the gate that checks the connection's writes.
 func (c *Conn) Gate() *Gate { return c.opt.Gate }
 
-// Close ends the session, the mirror, and all calls that are waiting.
+// Close closes the session, stops the mirror if there is one and unblocks all pending calls.
 func (c *Conn) Close() {
 	c.mu.Lock()
 	if c.closed {

@@ -7,19 +7,19 @@ import (
 	"kstate/model"
 )
 
-// PathError is a ZooKeeper operation that failed.
+// A PathError records a failed ZooKeeper operation and the path that it failed on.
 type PathError struct {
 	Op   string
-	Path string // with the chroot
+	Path string // includes the chroot
 	Code model.Code
 }
 
-// Error gives the operation, the path and the code.
+// Error returns a message with the operation, path and error code.
 func (e *PathError) Error() string {
 	return "ZooKeeper " + e.Op + " " + e.Path + ": " + e.Code.String()
 }
 
-// crawling says what to read.
+// crawling specifies the initial reads of a crawl and the callbacks that supply further reads.
 type crawling struct {
 	first []read
 	land  func(read, *value) []read // gets each answer, which it must not keep, and returns what else to read

@@ -5,8 +5,8 @@ import (
 	"sync"
 )
 
-// delivery passes changes to a receiver that may be slow. It never blocks the sender: if
-// the receiver is late, it gets only the newest change of each path.
+// A delivery passes changes to a possibly slow receiver without blocking the sender. If the
+// receiver falls behind, it gets only the latest change for each path.
 type delivery struct {
 	out     chan []Change
 	stop    <-chan struct{}

@@ -15,7 +15,8 @@ import (
 // again.
 const maxRequest = 1048575
 
-// unit is what goes into one request: an op, a fenced write, or a transaction.
+// A unit is the part of a call that is sent as one ZooKeeper request. It is a single operation, a
+// fenced write or a transaction.
 type unit struct {
 	lo, hi   int // its ops in the call: lo to hi-1
 	flight   *flight
@@ -23,25 +24,26 @@ type unit struct {
 	failures int // how many answers to this read were failures
 }
 
-// Do carries out a call and waits for all results; see model.Call. The ops are sent in
-// order, and each gets its own result.
+// Do executes the operations of a [model.Call] and waits for them to finish. The operations are
+// sent in order, and each gets its own result.
 //
-// If ZooKeeper answers nothing for the session timeout, the session ends, and GaveUp says why.
-// With OnInput set, Do waits forever, as Kafka's controller does.
+// If ZooKeeper doesn't respond for the length of the session timeout, Do ends the session, and
+// [Conn.GaveUp] returns the reason. If Options.OnInput is set, Do waits indefinitely instead, as
+// Kafka's controller does.
 //
-// If the connection breaks before an answer comes, the request is sent again in the same
-// session, as often as needed. Only an Admin gate's writes are not repeated. If the session
-// ends, the result is SESSIONEXPIRED. If the gate refuses a write, it is not sent, and the
-// result is READONLYMODE. In a call that only reads, a read that fails with another code than
-// NONODE or NOAUTH is repeated a few times before that code is its result.
+// If the connection is lost before a response arrives, the request is resent in the same session as
+// often as necessary, except for writes through an [Admin] gate. If the session ends, the result is
+// SESSIONEXPIRED. A write that the gate rejects is not sent, and its result is READONLYMODE. In a
+// read-only call, a read that fails with a code other than NONODE or NOAUTH is retried several
+// times before the code is returned.
 //
-// For a fenced write, Check is the result of the fence. If the session ended, both Check
-// and Code are SESSIONEXPIRED. After a create, Stat has no times, because ZooKeeper's
-// answer has none.
+// For a write that is fenced by the controller epoch, the result's Check field holds the outcome of
+// the epoch check. If the session ended, both Check and Code are SESSIONEXPIRED. The Stat returned
+// for a create has no timestamps, because ZooKeeper's response doesn't include them.
 func (c *Conn) Do(call *model.Call) model.Result { return c.do(call, nil, nil) }
 
-// DoCounting is Do for a call that reads many znodes. Whenever answers come for gets that follow one another and
-// set no watch, it tells count how many they are.
+// DoCounting is like [Conn.Do] but reports progress for a call that reads many znodes. Consecutive gets that
+// set no watch are read in batches, and count is called with the number of results in each batch.
 func (c *Conn) DoCounting(call *model.Call, count func(n int)) model.Result {
 	return c.do(call, nil, count)
 }
@@ -69,7 +71,7 @@ func (c *Conn) do(call *model.Call, acls map[string][]zk.ACL, count func(int)) m
 	return model.Result{At: time.Now().UnixMilli(), Ops: d.results}
 }
 
-// callState is the state of one Do.
+// A callState holds the state of one call to Do.
 type callState struct {
 	c       *Conn
 	call    *model.Call

@@ -1,23 +1,37 @@
-// Package zkwatch is the connection to ZooKeeper. It keeps a session open, carries out the
-// controller's calls (with many requests in flight, fenced, and repeated as Kafka's client
-// does), and turns watches and session changes into inputs. It can also mirror a cluster's
-// tree, for the modes that only look. Every write must pass its gate.
+// Package zkwatch is a ZooKeeper client for running or observing a Kafka controller. It manages
+// sessions and watches, reads large trees quickly and checks every write against a policy. It
+// contains no controller logic and returns znode data undecoded.
 //
-// The package doesn't know what a controller does, and doesn't decode znodes. It uses
-// go-zookeeper as its client, and puts a wrapper (link) between that and the socket, which
-// sees every frame. The wrapper refuses writes that the gate doesn't allow, checks what the
-// server sends before go-zookeeper decodes it, and re-arms watches first thing after a
-// reconnect. It also adds three operations that go-zookeeper lacks: multiRead, addWatch and SASL.
+// [Dial] returns a [Conn], which keeps a session open and can be used in three ways:
+//   - [Conn.Do] executes a batch of operations (a [model.Call]). Like Kafka's own client, it
+//     pipelines requests, fences writes with the controller epoch and retries after a lost
+//     connection. Watch events and session changes are delivered to Options.OnInput in the form
+//     that package kstate/engine accepts.
+//   - [Conn.Walk] and [Conn.ReadTree] read whole subtrees once.
+//   - [Conn.Mirror] reads subtrees and then streams their changes, for callers that only observe a cluster.
 //
-// It may import model, internal/util/cow, internal/util/oserr, internal/util/progress, go-zookeeper/zk and the standard library.
+// Every write must be allowed by the connection's [Gate]. The default gate is [ReadOnly]. To allow
+// writes, set Options.Gate to [Controller], [Outsider], [Admin] or [Lab].
 //
-// What the caller must do:
-//   - The callbacks OnInput, OnState, OnReadOnly, OnAnonymous, OnResend, OnProgress and Log run on
-//     goroutines of the connection, or on the caller's own. They must return at once, must not call the Conn,
-//     and must not take a lock that is held during a call of the Conn.
-//   - If OnInput is set, call Proceed once the controller has handled the SessionExpired
-//     input. No new session is opened before that.
-//   - Use one Conn for a Mirror and another for a controller's watches: ZooKeeper 3.6 to
-//     3.8 lose a persistent watch if there is a one-shot watch on the same path.
-//   - Use Kafka's paths. This package adds and removes the chroot.
+// # Rules for callers
+//
+//   - The callbacks OnInput, OnState, OnReadOnly, OnAnonymous, OnResend, OnProgress and Log may run
+//     on the connection's goroutines or on the caller's. They must return promptly, must not call
+//     Conn methods and must not acquire a lock that is held while calling a Conn method.
+//   - If OnInput is set, call [Conn.Proceed] after the controller has handled a SessionExpired
+//     input. No new session is opened until then.
+//   - Use separate Conns for a [Mirror] and for a controller's watches. ZooKeeper 3.6 to 3.8 lose a
+//     persistent watch if the same path also has a one-shot watch.
+//   - Pass paths as Kafka sees them, without the chroot. The package adds and strips the chroot itself.
+//
+// # Implementation
+//
+// The package is built on go-zookeeper, with a wrapper (link) between the client and the socket
+// that inspects every frame. The wrapper blocks writes that the gate doesn't allow, validates the
+// server's frames before go-zookeeper decodes them and restores watches immediately after a
+// reconnect. It also adds three operations that go-zookeeper lacks: multiRead, addWatch and SASL
+// authentication.
+//
+// The package may import only model, internal/util/cow, internal/util/oserr,
+// internal/util/progress, go-zookeeper/zk and the standard library.
 package zkwatch

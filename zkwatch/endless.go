@@ -9,15 +9,15 @@ import (
 	"kstate/model"
 )
 
-// The limits of a tree. Kafka's own paths have at most 7 names, and clusters with ZooKeeper
-// have at most some 200,000 partitions, with 2 znodes each.
+// Upper bounds on the size and depth of a plausible znode tree. Kafka's own paths have at most 7
+// elements, and a ZooKeeper-based cluster has at most about 200,000 partitions, with 2 znodes each.
 const (
 	maxZnodes = 5_000_000
 	maxNames  = 64
 )
 
-// ErrEndless says that a server has more znodes than any cluster: it is broken, or invents
-// them.
+// ErrEndless indicates that a server's znode tree is larger or deeper than any real cluster's. The
+// server is either broken or fabricating znodes.
 var ErrEndless = errors.New("the tree has no end; this server is broken or hostile")
 
 // checkEnd returns ErrEndless if the tree is too large to be real. found is how many znodes

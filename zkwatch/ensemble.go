@@ -22,8 +22,8 @@ const (
 	usualElection = time.Second
 )
 
-// AskServers sends srvr, the only four-letter word that ZooKeeper allows by default, to all servers at once.
-// It takes at most a second.
+// AskServers queries all servers concurrently for their status, waiting at most one second. It uses
+// srvr, the only four-letter command that ZooKeeper enables by default.
 func (c *Conn) AskServers(ctx context.Context) *model.Ensemble {
 	return c.withOwnServer(c.askServers(ctx))
 }
@@ -77,7 +77,8 @@ func (c *Conn) isServing(ctx context.Context, name string) bool {
 	return e.Count(model.ServerServing) == len(e.Servers)
 }
 
-// HasOtherServers tells whether the connection string stands for more than one address.
+// HasOtherServers reports whether the connection string refers to more than one server, counting
+// each known address of a host name separately.
 func (c *Conn) HasOtherServers() bool {
 	c.route.mu.Lock()
 	defer c.route.mu.Unlock()
@@ -154,8 +155,9 @@ func parseSrvr(answer string) (s model.EnsembleServer) {
 	return s
 }
 
-// Ensemble is the last result of AskServers, or nil. It never waits: if that is old, it asks again for a
-// later call. That is every 10 s, and more often without a connection.
+// Ensemble returns the cached status of the servers, or nil if none is available yet. It never blocks. If the
+// status is stale, Ensemble refreshes it in the background, using the same query as [Conn.AskServers]. The
+// status is stale after 10 seconds, or sooner if there is no connection or no quorum.
 func (c *Conn) Ensemble() *model.Ensemble { return c.withOwnServer(c.lastAnswers()) }
 
 func (c *Conn) lastAnswers() *model.Ensemble {

@@ -12,7 +12,7 @@ import (
 	"kstate/model"
 )
 
-// flight is one request that go-zookeeper sends for us.
+// A flight tracks a single request that is sent through go-zookeeper.
 type flight struct {
 	op    int32
 	path  string // with the chroot; empty for a multi
@@ -34,7 +34,7 @@ type flight struct {
 	stats      []model.Stat // of a multi: one for each entry
 }
 
-// outcome is what the link read in the answer, before go-zookeeper decoded it.
+// An outcome holds the fields that the link extracts from a response before go-zookeeper decodes it.
 type outcome struct {
 	code    model.Code
 	zxid    int64

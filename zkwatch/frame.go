@@ -8,7 +8,7 @@ import (
 	"kstate/model"
 )
 
-// Operation codes of ZooKeeper's protocol.
+// ZooKeeper protocol opcodes.
 const (
 	opCreate       int32 = 1
 	opDelete       int32 = 2
@@ -37,7 +37,7 @@ const (
 	opError        int32 = -1 // an entry of a multi that failed
 )
 
-// Xids with a special meaning, and the first of the link's own xids.
+// Reserved xids (request IDs). The link numbers its own requests downward from privateXids.
 const (
 	xidEvent    int32 = -1
 	xidPing     int32 = -2
@@ -49,13 +49,13 @@ const recursiveMode int32 = 1
 
 const statSize = 68
 
-// Flags of a create.
+// Flags for a create request.
 const (
 	flagEphemeral  int32 = 1
 	flagSequential int32 = 2
 )
 
-// encoder builds a frame. The first four bytes are for its length.
+// An encoder builds a protocol frame. The first four bytes are reserved for the frame's length.
 type encoder struct{ b []byte }
 
 func newFrame(xid, op int32) *encoder {
@@ -98,8 +98,8 @@ func (e *encoder) frame() []byte {
 	return e.b
 }
 
-// decoder reads fields from a frame's body. After an error, err is set, and all further
-// fields are zero.
+// A decoder reads fields from a frame's body. After the first error, err is set and all further
+// reads return zero values.
 type decoder struct {
 	b   []byte
 	err error
@@ -216,7 +216,7 @@ func (d *decoder) stat() (st model.Stat, dataLength int32) {
 	return st, dataLength
 }
 
-// replyHeader begins every frame of the server except the first.
+// A replyHeader is the header of every server frame except the handshake response.
 type replyHeader struct {
 	xid  int32
 	zxid int64

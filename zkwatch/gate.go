@@ -10,9 +10,9 @@ import (
 	"kstate/model"
 )
 
-// Gate decides which writes may leave this process. Conn.Do asks it first, and the
-// connection asks it again for every frame, so that a bug elsewhere can't write anything
-// that the gate doesn't allow. The zero Gate allows no writes.
+// A Gate decides which writes may be sent to ZooKeeper. [Conn.Do] checks each write against it, and
+// the connection checks every outgoing frame again so that a bug elsewhere can't cause a forbidden
+// write. The zero Gate allows no writes.
 type Gate struct {
 	mode    gateMode
 	own     string // the broker znode that an Outsider may write
@@ -31,34 +31,37 @@ const (
 
 var gateNames = [...]string{"read-only", "controller", "admin", "lab"}
 
-// ReadOnly refuses every write, and every operation that is not known to be a read.
+// ReadOnly returns a gate that rejects all writes and any other operation that is not known to be a read.
 func ReadOnly() *Gate { return &Gate{} }
 
-// Controller allows only what a Kafka controller writes: its own znodes, topics and their
-// configs, the persistent paths, and deleting the requests that it has handled.
+// Controller returns a gate that allows only the writes that a Kafka controller makes. These
+// include writing its own znodes, topics, topic configs and SCRAM credentials, creating Kafka's
+// persistent paths, and deleting the request znodes that it has handled.
 func Controller() *Gate { return &Gate{mode: gateController} }
 
-// Outsider is Controller for a process that is not a broker. It may also register under its
-// id, because brokers look up the controller's address there.
+// Outsider returns a gate for a controller that is not a broker. In addition to the writes that
+// [Controller] allows, it permits registering under /brokers/ids with the given ID, because brokers
+// look up the controller's address there.
 func Outsider(id int32) *Gate { return &Gate{mode: gateController, own: model.BrokerIDPath(id)} }
 
-// Admin allows exactly the writes that were given to Permit, each once.
+// Admin returns a gate that allows only the writes passed to [Gate.Permit], each at most once.
 func Admin() *Gate { return &Gate{mode: gateAdmin} }
 
-// Lab allows any write in the chroot of a lab (model.LabChrootPrefix), and none with another chroot.
+// Lab returns a gate for kstate's simulated clusters. It allows any write if the connection's
+// chroot starts with [model.LabChrootPrefix], and none otherwise.
 func Lab() *Gate { return &Gate{mode: gateLab} }
 
-// String is "read-only", "controller", "admin" or "lab".
+// String returns the gate's mode, which is "read-only", "controller", "admin" or "lab".
 func (g *Gate) String() string { return gateNames[g.mode] }
 
-// GateError is a write that the gate refused.
+// A GateError reports a write that a gate rejected.
 type GateError struct {
 	Gate   string
-	What   string // operation and path
+	What   string // the rejected operation and its path
 	Reason string
 }
 
-// Error gives the gate, the operation, the path and the reason.
+// Error returns a message with the rejected operation, the reason and the gate's mode.
 func (e *GateError) Error() string {
 	return fmt.Sprintf("%s was not sent: %s (write gate: %s)", e.What, e.Reason, e.Gate)
 }
@@ -67,10 +70,12 @@ func (g *Gate) refuse(what, format string, args ...any) error {
 	return &GateError{Gate: g.String(), What: what, Reason: fmt.Sprintf(format, args...)}
 }
 
-// Permit allows the ops once. Several ops must be sent as one transaction. What is sent
-// must be exactly the same: kinds, paths, versions and data. Only an Admin gate accepts
-// permits. A permitted write is sent at most once: if the connection breaks before the
-// answer comes, the result is CONNECTIONLOSS, and the write may have happened.
+// Permit authorizes ops to be sent once through an [Admin] gate. It returns an error for any other
+// gate. Multiple ops must be sent as a single transaction, and their kinds, paths, versions and
+// data must match exactly.
+//
+// A permitted write is never retried. If the connection is lost before the response arrives, the
+// result is CONNECTIONLOSS and the write may or may not have been applied.
 func (g *Gate) Permit(ops ...model.Op) error {
 	if g.mode != gateAdmin {
 		return g.refuse(describe(ops), "writes can be confirmed only in admin mode")
@@ -89,8 +94,8 @@ func (g *Gate) Permit(ops ...model.Op) error {
 	return nil
 }
 
-// Allow reports whether the writes would pass now, as one transaction. The error is a
-// *GateError. It doesn't use up a permit.
+// Allow returns nil if the gate would currently allow ops as a single transaction, or a *GateError
+// otherwise. It doesn't consume a permit.
 func (g *Gate) Allow(ops ...model.Op) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -171,7 +176,7 @@ func describe(ops []model.Op) string {
 	return strings.Join(parts, "; ")
 }
 
-// verbs is a set of kinds of writes.
+// verbs is a bit set of write operations (create, set and delete).
 type verbs uint8
 
 const (

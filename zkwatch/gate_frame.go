@@ -36,8 +36,9 @@ func (g *Gate) admit(op int32, body []byte, chroot string) error {
 	return g.pass(ops)
 }
 
-// Guard puts the gate before the new connection of another ZooKeeper client, which must write whole frames, as
-// go-zookeeper does. A write that is refused, or is outside the chroot, is not sent and closes the connection.
+// Guard wraps another ZooKeeper client's newly opened connection so that the gate checks its
+// writes. The client must pass one whole frame to each Write call, as go-zookeeper does. If a write
+// is rejected or is outside chroot, the wrapper closes the connection instead of sending it.
 func (g *Gate) Guard(conn net.Conn, chroot string) net.Conn {
 	return &guardedConn{Conn: conn, gate: g, chroot: chroot}
 }

@@ -7,28 +7,27 @@ import (
 	"kstate/model"
 )
 
-// ProtocolError is a frame that no healthy server sends. Some of them would make
-// go-zookeeper panic, or use up all memory, so we close the connection and look for a
-// server again.
+// A ProtocolError reports a frame that a healthy server would never send. Some malformed frames would make
+// go-zookeeper panic or run out of memory, so the Conn closes the connection and reconnects.
 type ProtocolError struct {
 	Server string
 	What   string
 }
 
-// Error names the server and says what is wrong with the frame.
+// Error returns a message with the server's address and the defect in the frame.
 func (e *ProtocolError) Error() string {
 	return fmt.Sprintf("ZooKeeper %s sent a broken frame: %s; closed the connection", e.Server, e.What)
 }
 
-// Limits for the server's first frame. The password must be short, because go-zookeeper has
-// only 256 bytes for the frame that contains it when it reconnects.
+// Size limits for the server's handshake response, in bytes. The session password must be short,
+// because go-zookeeper sends it in a 256-byte buffer when it reconnects.
 const (
 	minHandshake = 36
 	maxHandshake = 1024
 	maxPassword  = 200
 )
 
-// handshake is the server's answer to a connect request.
+// A handshake is the server's response to a connect request.
 type handshake struct {
 	timeoutMillis int32
 	session       int64 // 0 if the session that we asked for has expired
@@ -104,7 +103,7 @@ func checkMulti(d *decoder) []model.Code {
 	return codes
 }
 
-// event is a watch event from the server.
+// An event is a watch notification from the server.
 type event struct {
 	kind model.WatchKind // 0 if it doesn't concern us, such as the end of a watch
 	path string          // with the chroot

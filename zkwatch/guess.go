@@ -33,8 +33,9 @@ func guessedStates(path string, stat *model.Stat) []string {
 	return nil
 }
 
-// guess marks the read of a partition that no list has named; 0 for any other read. It is the first zxid after
-// the last change of its parent's children.
+// A guess marks the read of a partition znode whose name was predicted instead of taken from its
+// parent's list of children. Its value is one more than the zxid of the last change to those
+// children, or 0 for any other read.
 type guess int64
 
 func guessBelow(parent *model.Stat) guess { return guess(parent.Pzxid + 1) }

@@ -7,9 +7,9 @@ import (
 	"kstate/model"
 )
 
-// hosts tells go-zookeeper which server to try next. go-zookeeper has its own code for
-// this, but that looks up host names only once, and with a single address it sleeps a
-// second before each reconnect.
+// hosts implements zk.HostProvider, which chooses the next server for go-zookeeper to try. The
+// default provider resolves host names only once and, if there is a single address, sleeps for a
+// second before every reconnect.
 type hosts struct {
 	s       *session
 	servers []string
@@ -20,7 +20,7 @@ type hosts struct {
 	connected time.Time
 }
 
-// How long to wait after all servers have failed.
+// Backoff timing for reconnecting after all servers have failed.
 const (
 	firstPause = 50 * time.Millisecond
 	lastPause  = time.Second
@@ -29,18 +29,18 @@ const (
 	settled = time.Second
 )
 
-// Init gets the servers from go-zookeeper, already shuffled.
+// Init stores the server list, which go-zookeeper has already shuffled.
 func (h *hosts) Init(servers []string) error {
 	h.servers = servers
 	return nil
 }
 
-// Len is the number of servers.
+// Len returns the number of servers.
 func (h *hosts) Len() int { return len(h.servers) }
 
-// Next is the next server to try. It waits if all have failed. The flag makes go-zookeeper
-// sleep. We set it only at the end, because go-zookeeper then also checks whether it was
-// closed.
+// Next returns the next server to try, backing off first if all servers have failed. The boolean
+// result makes go-zookeeper sleep and check whether it has been closed, so it is true only once the
+// session is ending.
 func (h *hosts) Next() (string, bool) {
 	pause, server := h.advance()
 	if pause > 0 {
@@ -66,14 +66,14 @@ func (h *hosts) advance() (time.Duration, string) {
 	return pause, server
 }
 
-// Connected tells that a handshake has succeeded.
+// Connected records the time of a successful handshake.
 func (h *hosts) Connected() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.connected = time.Now()
 }
 
-// abilities remembers which servers have multiRead and addWatch.
+// abilities caches which servers support multiRead and addWatch.
 type abilities struct {
 	mu     sync.Mutex
 	able   map[string]bool

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// inbox is a queue without a limit. Posting to it never blocks; one goroutine reads it.
+// An inbox is an unbounded queue with a single reader. Posting to it never blocks.
 type inbox[T any] struct {
 	mu     sync.Mutex
 	items  []T
@@ -63,7 +63,7 @@ func (b *inbox[T]) wait(ctx context.Context) (items []T, open bool) {
 	}
 }
 
-// pace limits the rate of bulk reads.
+// A pace is a rate limiter for bulk reads.
 type pace struct {
 	perSecond int
 

@@ -14,14 +14,13 @@ import (
 	"kstate/model"
 )
 
-// link is a connection to one server. It sits between go-zookeeper and the socket, and
-// reads both directions frame by frame. Outgoing frames must pass the gate, and incoming
-// ones are checked. The link also sends requests of its own, with xids from -1000 down, and
-// keeps their answers from go-zookeeper.
+// A link is a connection to one server. It sits between go-zookeeper and the socket, checking
+// outgoing frames against the gate and validating incoming ones. It also sends its own requests,
+// with xids counting down from -1000, and hides their responses from go-zookeeper.
 //
-// A link begins with the handshake. Then come the SASL login and the preamble: credentials,
-// watches, and a test for multiRead. They go out before any other request. When they are
-// answered, the link is ready.
+// A new link performs the handshake and the SASL login and then sends a preamble that supplies
+// credentials, restores watches and tests for multiRead support. The link is ready for other
+// requests once the whole preamble has been acknowledged.
 type link struct {
 	net.Conn
 	attempt
@@ -50,8 +49,8 @@ type link struct {
 	multiRead bool // set before the link is ready
 }
 
-// request is a request without an answer yet. done is set if the link sent it, flight if
-// go-zookeeper did. Neither is set for closeSession.
+// A request tracks a sent request that is awaiting its response. The done field is set if the link
+// sent it, and flight is set if go-zookeeper did. Neither is set for closeSession.
 type request struct {
 	op     int32
 	since  time.Time
@@ -59,7 +58,7 @@ type request struct {
 	done   func(answer)
 }
 
-// answer is the answer to one of the link's own requests.
+// An answer is the server's response to a request that the link itself sent.
 type answer struct {
 	lost bool // there is no answer, and there will be none
 	code model.Code
@@ -68,7 +67,7 @@ type answer struct {
 	body []byte // only valid during the callback
 }
 
-// tap is the socket, with a time limit for each read.
+// A tap reads from a link's socket, setting a deadline before each read.
 type tap struct{ l *link }
 
 func (t tap) Read(p []byte) (int, error) {
@@ -89,13 +88,13 @@ func newLink(s *session, conn net.Conn, try attempt) *link {
 	return l
 }
 
-// go-zookeeper's deadlines are ignored. They would be wrong, because the link also sends
-// frames of its own, so it sets its own deadlines.
+// SetDeadline, SetReadDeadline and SetWriteDeadline ignore go-zookeeper's deadlines, which don't
+// account for the link's own frames. The link sets its own deadlines instead.
 func (l *link) SetDeadline(time.Time) error      { return nil }
 func (l *link) SetReadDeadline(time.Time) error  { return nil }
 func (l *link) SetWriteDeadline(time.Time) error { return nil }
 
-// Close closes the connection. Requests without an answer are lost.
+// Close closes the connection. Requests that are still awaiting a response are lost.
 func (l *link) Close() error {
 	l.close(nil)
 	return nil
@@ -135,7 +134,8 @@ func (l *link) broken(err error) error {
 	return err
 }
 
-// Write gets one whole frame from go-zookeeper.
+// Write checks an outgoing frame from go-zookeeper and sends it to the server. p must contain
+// exactly one frame.
 func (l *link) Write(p []byte) (int, error) {
 	if len(p) < 4 || int(binary.BigEndian.Uint32(p)) != len(p)-4 {
 		return 0, fmt.Errorf("ZooKeeper %s: go-zookeeper wrote only part of a frame", l.server)
@@ -276,8 +276,8 @@ func (l *link) sendLocked(op int32, body func(*encoder), done func(answer)) bool
 	return true
 }
 
-// Read gives checked frames to go-zookeeper. It first reads the four bytes of the length,
-// then the rest.
+// Read passes validated frames to go-zookeeper, which reads each frame's four-byte length first and
+// then its body.
 func (l *link) Read(p []byte) (int, error) {
 	if len(l.rest) == 0 {
 		if err := l.next(); err != nil {

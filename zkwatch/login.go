@@ -16,20 +16,22 @@ import (
 	"kstate/model"
 )
 
-// SASL is a login by SASL. A login belongs to the connection, not to the session, so each new
-// connection has its own.
+// SASL is the interface for SASL authentication. ZooKeeper authenticates connections rather than
+// sessions, so every new connection logs in again.
 type SASL interface {
-	// Begin prepares the login to a host. It is called before connecting, so it may ask a KDC.
+	// Begin prepares a login to host. It is called before connecting, so it may contact a KDC.
 	Begin(ctx context.Context, host string) (SASLExchange, error)
-	// String says who logs in, and where that is written, without any secret.
+	// String describes the identity and where it is configured. It must not reveal any secrets.
 	String() string
 }
 
-// SASLExchange is the client's side of one login.
+// A SASLExchange is the client side of a single SASL login.
 type SASLExchange interface {
-	// Next answers the server's last message, which is nil at first. With done, nothing is left to send.
+	// Next returns the response to the server's latest challenge, which is nil on the first call.
+	// If done is true, there is nothing left to send.
 	Next(challenge []byte) (response []byte, done bool, err error)
-	// Refused says what it probably means if the server refuses the last response. ZooKeeper gives no reason.
+	// Refused returns the likely reason for the server rejecting the last response, because
+	// ZooKeeper itself gives none.
 	Refused() string
 }
 
@@ -42,7 +44,7 @@ const (
 	minSilentRefusals = 3
 	// anonymousPeriod is for how long connections leave out an optional login that was refused.
 	anonymousPeriod = time.Minute
-	// loginRetryPause is how often an anonymous connection looks whether its login can begin now.
+	// loginRetryPause is how often an anonymous connection checks whether it can log in.
 	loginRetryPause = 5 * time.Second
 )
 
@@ -53,7 +55,7 @@ var (
 	errInterrupted   = errors.New("the connection broke")
 )
 
-// refusals remembers the logins that have failed since the last one that worked.
+// refusals tracks the login failures since the last successful login.
 type refusals struct {
 	mu    sync.Mutex
 	count int
@@ -92,7 +94,8 @@ func (r *refusals) recent() error {
 	return r.final
 }
 
-// Identity says as whom the connection has logged in. It is empty if it has not.
+// Identity describes the credentials that the connection uses for SASL, digest and TLS client
+// authentication. It returns "" if the connection is unauthenticated.
 func (c *Conn) Identity() string {
 	var all []string
 	if c.opt.SASL != nil && c.State().Anonymous == nil {
@@ -114,18 +117,18 @@ func (o *Options) certificate() string {
 	return cmp.Or(o.TLSIdentity, "a client certificate")
 }
 
-// LoginError is a login by SASL that has failed.
+// A LoginError reports a failed SASL login.
 type LoginError struct {
 	server, who string
 	why         error
 }
 
-// Error says who has tried to log in where.
+// Error returns a message with the server, the identity and the cause of the failure.
 func (e *LoginError) Error() string {
 	return fmt.Sprintf("cannot authenticate to ZooKeeper %s as %s: %v", e.server, e.who, e.why)
 }
 
-// Unwrap is the cause.
+// Unwrap returns the underlying error.
 func (e *LoginError) Unwrap() error { return e.why }
 
 func (c *Conn) loginError(server string, why error) error {
@@ -286,7 +289,8 @@ var loginStep = step{op: opExists, done: func(answer) {}, body: func(e *encoder)
 	e.bool(false)
 }}
 
-// ErrLoginRequired is wrapped by the error of a server that serves no client without a login.
+// ErrLoginRequired is wrapped by the error returned when a server rejects a client for not using
+// SASL authentication.
 var ErrLoginRequired = errors.New("requires SASL authentication")
 
 // loginRequired closes the link to a server that requires authentication.

@@ -12,67 +12,73 @@ import (
 	"kstate/model"
 )
 
-// Mark is a Change that concerns the whole copy and not one znode.
+// A Mark is a status update in a Mirror's change stream. It applies to the whole mirrored tree
+// rather than to one znode.
 type Mark uint8
 
-// Synced: with the changes up to here, the copy is complete, as of Zxid. Lost: the
-// connection is lost or a read keeps failing, and the copy gets old until the next Synced.
-// After ErrEndless there is none.
+// The marks that a [Change] can carry:
+//   - NoMark: the Change describes a single znode.
+//   - Synced: the changes delivered so far form a complete copy as of Change.Zxid.
+//   - Lost: the copy may be stale until the next Synced, for example because the connection was
+//     lost or a read keeps failing. If the cause is [ErrEndless], no Synced will follow.
 const (
 	NoMark Mark = iota
 	Synced
 	Lost
 )
 
-// Change is the new state of one znode, or a Mark.
+// A Change reports either the new state of a znode or a [Mark].
 type Change struct {
 	Mark    Mark
 	Path    string
-	Data    []byte // nil for null data, and if Deleted or Err is set. The receiver may keep it
+	Data    []byte // nil if the data is null or Deleted or Err is set; the receiver may retain it
 	Stat    model.Stat
 	Deleted bool
-	Err     error // a *PathError if the znode exists but may not be read; for Lost, the reason
-	Zxid    int64 // the server's last transaction when it was read
+	Err     error // a *PathError if the znode exists but access is denied; for Lost, the cause
+	Zxid    int64 // the server's latest transaction ID at the time of the read
 }
 
-// Znode converts a Change that is not a Mark.
+// Znode converts c to a model.Znode. c.Mark must be NoMark.
 func (c *Change) Znode() model.Znode {
 	z := (&Znode{Path: c.Path, Data: c.Data, Stat: c.Stat, Err: c.Err}).Model()
 	z.Missing = c.Deleted
 	return z
 }
 
-// MirrorOptions says what to mirror.
+// MirrorOptions configures a [Mirror].
 type MirrorOptions struct {
-	Paths []string // subtrees; nil for DefaultPaths
-	// OnProgress is called while the first copy is read.
+	Paths []string // roots of the subtrees to mirror; nil means DefaultPaths
+	// OnProgress, if set, is called repeatedly during the initial read.
 	OnProgress func(Progress)
-	// Recycle promises that the receiver is done with a slice of changes when it takes the next one.
-	// That spares a large first copy a third of its garbage. Paths and data may still be kept.
+	// Recycle lets the mirror reuse a slice of changes once the receiver has taken the next one.
+	// This reduces the garbage from a large initial read by a third. The receiver may still retain
+	// paths and data.
 	Recycle bool
 
 	retryPeriod time.Duration // in place of retryRefusedPeriod
 }
 
-// DefaultPaths are the subtrees that Kafka's controller watches or reads, the cluster id,
-// and the state of a migration.
+// DefaultPaths returns the subtrees that Kafka's controller watches or reads, plus the znodes for
+// the cluster ID and the KRaft migration state.
 func DefaultPaths() []string {
 	return []string{model.ControllerPath, model.ControllerEpochPath, model.BrokersPath, model.AdminPath, model.ConfigTopicsPath,
 		model.ConfigBrokersPath, model.IsrChangeNotificationPath, model.LogDirEventNotificationPath, model.FeaturePath, model.ClusterPath, model.MigrationPath,
 		model.TopicDeletionFlagPath}
 }
 
-// Mirror follows subtrees of a cluster. First it delivers all znodes, then their changes.
+// A Mirror streams the contents of ZooKeeper subtrees. It delivers every znode once and then
+// delivers changes as they happen.
 //
-// From ZooKeeper 3.6 on, it puts a recursive watch on each subtree, reads everything with
-// multiRead, and then reads what the events name. With older servers, it needs one-shot
-// watches on the data and children of each znode. A new child then doesn't count as a
-// change of its parent, so the parent's Stat may be old.
+// With ZooKeeper 3.6 or later, it sets a recursive watch on each subtree, reads everything with
+// multiRead and then rereads each znode that an event refers to. With older servers, it sets
+// one-shot data and child watches on individual znodes. Adding a child doesn't count as a change to
+// the parent, so the parent's Stat may be stale.
 //
-// ZooKeeper sends no event for a new access control list. So znodes that may not be read are tried again
-// now and then, but one that is closed later keeps its last data.
+// ZooKeeper sends no event when an ACL changes. The Mirror therefore retries unreadable znodes
+// periodically, but it doesn't notice when a readable znode becomes unreadable, so the receiver
+// keeps the old data.
 //
-// It doesn't keep the data of the znodes, only about 60 bytes for each.
+// A Mirror doesn't store znode data and needs only about 60 bytes per znode.
 type Mirror struct {
 	c     *Conn
 	opt   MirrorOptions
@@ -103,7 +109,7 @@ type Mirror struct {
 	denied    denials
 }
 
-// mirrorMessage is a message from the connection: link up, link down, or an event.
+// A mirrorMessage notifies a Mirror of a new link, a lost link or a watch event.
 type mirrorMessage struct {
 	up   *link
 	down error
@@ -113,8 +119,8 @@ type mirrorMessage struct {
 	zxid int64
 }
 
-// Mirror starts to follow subtrees. A Conn can have only one Mirror, and none if it has an
-// OnInput.
+// Mirror starts a [Mirror] of the subtrees in opt.Paths. It returns an error if the Conn already
+// has a Mirror or if Options.OnInput is set.
 func (c *Conn) Mirror(opt MirrorOptions) (*Mirror, error) {
 	if c.opt.OnInput != nil {
 		return nil, errors.New("zkwatch: a connection with OnInput cannot have a mirror, because both would use the same watches")
@@ -151,14 +157,16 @@ func (s *session) currentLink() *link {
 	return s.link
 }
 
-// Changes delivers the changes, oldest first. If the receiver is late, it gets only the
-// newest change of each path. Apply each slice as a whole: then everything that belongs to
-// a Synced is there, too. The channel is closed when the Mirror or its Conn is closed, or if
-// ZooKeeper answers nothing for the session timeout or a read keeps failing before the first
-// copy is complete. Later, the Mirror tries as long as it takes.
+// Changes returns the channel that delivers the changes, oldest first. A receiver that falls behind
+// gets only the latest change for each path. Apply each slice as a whole, so that every change
+// covered by a Synced mark has been applied.
+//
+// The channel is closed when the Mirror or its Conn is closed. During the initial read, it is also
+// closed if a read keeps failing or ZooKeeper doesn't respond for the length of the session
+// timeout. After the initial read, the Mirror retries indefinitely.
 func (m *Mirror) Changes() <-chan []Change { return m.out.out }
 
-// Err is why Changes was closed.
+// Err returns the reason that the Changes channel was closed. Call it only after the channel is closed.
 func (m *Mirror) Err() error {
 	if m.err != nil {
 		return m.err
@@ -166,7 +174,7 @@ func (m *Mirror) Err() error {
 	return errors.New("the connection to ZooKeeper was closed")
 }
 
-// Close stops the mirror. The server keeps its recursive watches until the Conn is closed.
+// Close stops the mirror. Its recursive watches remain on the server until the Conn is closed.
 func (m *Mirror) Close() {
 	m.end(nil)
 	m.wg.Wait()
@@ -224,7 +232,8 @@ func (m *Mirror) run() {
 	}
 }
 
-// The first copy is not read faster than it is taken, or all of it would wait in memory.
+// The initial read pauses while the receiver is behind, because otherwise the whole tree could pile
+// up in memory.
 const (
 	maxWaiting   = 4 * batchReads // changes
 	receiverRest = 10 * time.Millisecond

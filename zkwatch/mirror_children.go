@@ -6,8 +6,8 @@ import (
 	"kstate/model"
 )
 
-// listing has the children of a znode that a mirror has still to visit. A name becomes a read only
-// when its turn comes, because a read with its path is five times as large.
+// A listing holds the children of a znode that a mirror has yet to visit. Names are converted to
+// reads only when needed, because a read with its path takes five times as much memory.
 type listing struct {
 	parent string // with the chroot, and without a slash at its end
 	names  []string

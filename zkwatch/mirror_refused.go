@@ -7,7 +7,7 @@ import (
 	"kstate/model"
 )
 
-// Znodes that may not be read are tried again in turns, so many at a time.
+// A mirror periodically retries the znodes that it isn't authorized to read, a limited number at a time.
 const (
 	retryRefusedPeriod = 10 * time.Second
 	retryRefusedReads  = 100
@@ -15,7 +15,7 @@ const (
 
 var errAllowed = errors.New("it may now read more than before, and reads the cluster again")
 
-// denials is what a mirror remembers of the znodes that it may not read.
+// denials tracks a mirror's retries of the znodes that it isn't authorized to read.
 type denials struct {
 	some   bool // there may be any
 	tried  int  // how many of them have had their turn

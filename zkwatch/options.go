@@ -13,9 +13,9 @@ import (
 	"kstate/model"
 )
 
-// The limits and defaults of this package.
+// Defaults and limits for connections.
 const (
-	// DefaultSessionTimeout is Kafka's zookeeper.session.timeout.ms.
+	// DefaultSessionTimeout is Kafka's default for zookeeper.session.timeout.ms.
 	DefaultSessionTimeout = 18 * time.Second
 	// minSessionTimeout keeps the pings, at a third of it, from coming too often.
 	minSessionTimeout = 100 * time.Millisecond
@@ -28,64 +28,71 @@ const (
 	defaultPort = 2181
 )
 
-// Options says where ZooKeeper is and how to talk to it.
+// Options specifies the ZooKeeper servers to connect to and configures the connection.
 type Options struct {
-	// Servers is host:port[,host:port...][/chroot], as in Kafka's zookeeper.connect.
+	// Servers is the connection string, in the same format as Kafka's zookeeper.connect:
+	// host:port[,host:port...][/chroot].
 	Servers string
-	// SessionTimeout is what we ask for; the server may choose another. 0 means
-	// DefaultSessionTimeout.
+	// SessionTimeout is the session timeout to request. The server may grant a different one. Zero
+	// means DefaultSessionTimeout.
 	SessionTimeout time.Duration
-	// TLS encrypts the connection if set. It may contain a client certificate. If
-	// ServerName is empty, the host name of the server is used.
+	// TLS, if set, enables encryption and may include a client certificate. If its ServerName is
+	// empty, the server's host name is used.
 	TLS *tls.Config
-	// TLSIdentity says whose the client certificate is, and from which file, for messages.
+	// TLSIdentity describes the client certificate's owner and source file. It is used only in messages.
 	TLSIdentity string
-	// SASL, if set, logs each connection in. A server without SASL is used without the login.
+	// SASL, if set, authenticates each connection. If the server doesn't support SASL, the
+	// connection continues without the login.
 	SASL SASL
-	// SASLOptional goes on without the login if it fails, unless the server requires one.
+	// SASLOptional lets the connection continue if the SASL login fails, unless the server requires
+	// authentication.
 	SASLOptional bool
-	// Digest is user:password for ZooKeeper's digest scheme, or empty.
+	// Digest, if set, holds the user:password credentials for ZooKeeper's digest scheme.
 	Digest string
-	// SetACL protects new znodes, like Kafka's zookeeper.set.acl: only the creator may
-	// change them, and everybody may read those that are not sensitive.
+	// SetACL restricts access to new znodes, like Kafka's zookeeper.set.acl. Only their creator may
+	// modify them, but anyone may read the non-sensitive ones.
 	SetACL bool
-	// Gate decides which writes are allowed; nil means ReadOnly.
+	// Gate decides which writes are allowed. If it is nil, all writes are rejected.
 	Gate *Gate
-	// ReadOnly refuses every write, whatever Gate is set to by those who are handed these options.
+	// ReadOnly rejects all writes regardless of Gate, even if code that receives these options
+	// later sets a different gate.
 	ReadOnly bool
-	// ClusterID, if set, is what /cluster/id must say. A server with another cluster is not used:
-	// Dial fails with a *WrongClusterError, and a Conn stays disconnected.
+	// ClusterID, if set, is the ID that /cluster/id must contain. If a server has a different ID,
+	// Dial fails with a *WrongClusterError, and an existing Conn won't reconnect to that server.
 	ClusterID string
-	// Dialer replaces TCP, for example for a server in the same process. TLS also works
-	// with it.
+	// Dialer, if set, opens connections in place of the default TCP dialer, for example to reach an
+	// in-process server. It can be combined with TLS.
 	Dialer func(ctx context.Context, network, address string) (net.Conn, error)
-	// Window is how many requests may be in flight at once; 0 means 64.
+	// Window is the maximum number of requests in flight, not counting multiRead batches, which
+	// have their own limit. Zero means 64.
 	Window int
-	// ReadRate limits bulk reads (ReadTree, Mirror, and the batched reads of calls), in
-	// znodes a second; 0 means no limit.
+	// ReadRate limits bulk reads to this many znodes per second. It applies to Walk, ReadTree,
+	// Mirror and the batched reads in Do. Zero means no limit.
 	ReadRate int
 
-	// OnInput, if set, gets the inputs for a controller: WatchFired, SessionExpired and
-	// SessionRenewed. An event always comes before any result that shows the change. Reads
-	// with Watch then arm one-shot watches. Without OnInput, Watch is ignored, and a new
-	// session is opened as soon as one ends.
+	// OnInput, if set, receives the controller inputs WatchFired, SessionExpired and
+	// SessionRenewed. Reads with Watch set then register one-shot watches, and a watch event is
+	// always delivered before any result that reflects the change. If OnInput is nil, Watch is
+	// ignored and a new session is opened as soon as the old one ends.
 	OnInput func(model.Input)
-	// OnState is called after each change of State.
+	// OnState, if set, is called whenever the connection's State changes.
 	OnState func(State)
-	// OnReadOnly, if set, lets a Conn with a ReadOnly gate accept a read-only session after no
-	// server has granted a normal one. A server without a quorum grants it if it has
-	// readonlymode.enabled and localSessionsEnabled. Its data may be stale, and the Conn does not
-	// look for a better server. OnReadOnly is called before anything is read from such a server.
+	// OnReadOnly, if set, lets a Conn with a ReadOnly gate fall back to a read-only session if no server
+	// grants a normal one. It is called with the server's address before anything is read. A server without a
+	// quorum grants read-only sessions if readonlymode.enabled and localSessionsEnabled are set. Its data may
+	// be stale, and the Conn won't look for a better server.
 	OnReadOnly func(server string)
-	// OnAnonymous is called with the reason before a connection is used without its SASL login.
+	// OnAnonymous, if set, is called with the reason whenever a connection is about to be used
+	// without its SASL login.
 	OnAnonymous func(error)
-	// OnFound is told how many znodes a Walk or a Mirror has found so far, mostly long before they are read.
+	// OnFound, if set, is called with the number of znodes that a Walk or Mirror has discovered so
+	// far. Most znodes are discovered long before they are read.
 	OnFound func(znodes int)
-	// OnResend is called for each request that is sent again because the connection broke
-	// before the answer came.
+	// OnResend, if set, is called for each request that is resent because the connection was lost
+	// before its response arrived.
 	OnResend func(Resend)
-	// Log gets one line for everything that an operator may want to know, also from
-	// go-zookeeper.
+	// Log, if set, receives one-line diagnostic messages for the operator, including
+	// go-zookeeper's.
 	Log func(string)
 
 	znodeLimit    int                                                      // after how many a tree has no end; 0 for maxZnodes
@@ -93,25 +100,26 @@ type Options struct {
 	lookupHost    func(ctx context.Context, host string) ([]string, error) // nil for the system's resolver
 }
 
-// Resend is a request that is sent again.
+// A Resend describes a request that is being retried after a lost connection.
 // Kafka: KafkaZkClient.retryRequestsUntilConnected.
 type Resend struct {
-	Purpose string     // of the call
-	Ops     []model.Op // one, or those of a transaction; of a batched read only the first
-	Attempt int        // 2 for the first repetition
+	Purpose string     // the Purpose of the model.Call being retried
+	Ops     []model.Op // the request's operations; for a batched read, only the first
+	Attempt int        // attempt number, which is 2 for the first retry
 }
 
-// Address is a parsed Options.Servers.
+// An Address is a parsed ZooKeeper connection string.
 type Address struct {
-	Servers []string // host:port
-	Chroot  string   // "" for none, otherwise /a/b
+	Servers []string // each in host:port form
+	Chroot  string   // e.g. "/a/b", or "" if there is no chroot
 }
 
-// String is the address as ParseServers reads it.
+// String returns the address in the format that [ParseServers] accepts.
 func (a Address) String() string { return strings.Join(a.Servers, ",") + a.Chroot }
 
-// ParseServers reads host:port[,host:port...][/chroot]. The default port is 2181. An IPv6
-// address needs brackets. The error says which part is wrong.
+// ParseServers parses a connection string of the form host:port[,host:port...][/chroot]. The port
+// defaults to 2181, and IPv6 addresses must be enclosed in brackets. If s is invalid, the error
+// identifies the offending part.
 func ParseServers(s string) (Address, error) {
 	fail := func(format string, args ...any) (Address, error) {
 		if at := strings.LastIndex(s, "@"); at >= 0 { // what is before it may be a password

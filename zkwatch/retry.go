@@ -8,8 +8,8 @@ import (
 	"kstate/model"
 )
 
-// A read that fails is repeated, with growing pauses. A busy server answers THROTTLEDOP if it
-// has zookeeper.throttled_op_wait_time (ZooKeeper: RequestThrottler).
+// Failed reads are retried with exponential backoff. One cause of failures is THROTTLEDOP, which a
+// busy server returns if zookeeper.throttled_op_wait_time is set (ZooKeeper: RequestThrottler).
 const (
 	maxReadTries    = 10
 	firstRetryPause = 25 * time.Millisecond

@@ -17,7 +17,8 @@ import (
 // minAttemptTimeout keeps a short session timeout with many servers from making every attempt fail.
 const minAttemptTimeout = 200 * time.Millisecond
 
-// route plans the attempts to connect. A name with several addresses counts as that many servers.
+// A route holds the state used to plan connection attempts. Each address that a host name resolves
+// to counts as a separate server.
 type route struct {
 	mu       sync.Mutex
 	names    map[string]*rotation // by host:port; only those that were looked up
@@ -26,10 +27,10 @@ type route struct {
 	closeErr error                // the error of that attempt
 }
 
-// rotation goes through the addresses of one name.
+// A rotation cycles through the addresses that one host name resolves to.
 type rotation struct{ next, count int }
 
-// attempt is one try to get a session from a server.
+// An attempt describes a single attempt to establish a session with a server.
 type attempt struct {
 	server   string
 	deadline time.Time // for the socket, TLS and the handshake together

@@ -16,8 +16,8 @@ import (
 	"kstate/model"
 )
 
-// session is one ZooKeeper session, with a go-zookeeper client of its own. Each new session
-// gets a new client, because an old one would send its waiting requests in the new session.
+// A session is a single ZooKeeper session. Each session has its own go-zookeeper client, because a
+// reused client would send the old session's queued requests in the new one.
 type session struct {
 	c      *Conn
 	client *zk.Conn
@@ -71,7 +71,7 @@ func newSession(c *Conn) (*session, error) {
 	return s, nil
 }
 
-// clientLog passes on go-zookeeper's log lines.
+// clientLog forwards go-zookeeper's log messages to Options.Log.
 type clientLog struct{ c *Conn }
 
 func (l clientLog) Printf(format string, args ...any) {
@@ -307,7 +307,7 @@ func (s *session) linkDown(l *link, useless bool, err error) {
 	}
 }
 
-// step is one request of the preamble.
+// A step is one request in the preamble that is sent on each new link.
 type step struct {
 	op   int32
 	body func(*encoder)

@@ -8,8 +8,9 @@ import (
 	"kstate/model"
 )
 
-// Sync waits until the session's server has caught up with the ensemble's leader. A follower or an observer
-// answers reads from its own copy, which may be seconds old. It gives up after the session timeout.
+// Sync waits until the connected server has caught up with the ensemble's leader, giving up after
+// the session timeout. Followers and observers serve reads from their own copy of the data, which
+// may otherwise be seconds out of date.
 func (c *Conn) Sync(ctx context.Context) error {
 	limited, cancel := context.WithTimeout(ctx, c.opt.SessionTimeout)
 	defer cancel()

@@ -6,9 +6,9 @@ import (
 	"time"
 )
 
-// watchdog ends a call if ZooKeeper answers nothing for the session timeout. Reconnecting is
-// no answer: a server may open sessions and fail at every request. A controller has no such
-// limit, because its calls wait forever, as in Kafka.
+// A watchdog aborts a call if ZooKeeper doesn't respond for the length of the session timeout. Reconnecting
+// doesn't count as a response, because a server may grant sessions yet fail every request. The watchdog is
+// disabled for a controller's connection, whose calls wait indefinitely, as in Kafka.
 type watchdog struct {
 	limit time.Duration
 	until time.Time

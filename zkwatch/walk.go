@@ -10,22 +10,22 @@ import (
 	"kstate/model"
 )
 
-// Progress is how far a bulk read has come.
+// Progress reports the progress of a Walk or of a Mirror's initial read.
 type Progress struct {
-	Found int   // znodes found so far
-	Read  int   // how many of them have been read
-	Bytes int64 // size of their data
+	Found int   // number of znodes discovered so far
+	Read  int   // number of znodes read so far
+	Bytes int64 // total size of the data read so far
 }
 
-// Znode is a znode as Walk has read it.
+// A Znode is a znode read by [Conn.Walk].
 type Znode struct {
 	Path string
-	Data []byte // nil for null data
+	Data []byte // nil if the znode's data is null
 	Stat model.Stat
-	Err  error // a *PathError with NOAUTH if the znode exists but may not be read
+	Err  error // a *PathError with code NOAUTH if the znode exists but access is denied
 }
 
-// Model converts the znode for frames and surveys. Of an error it keeps only the code.
+// Model converts z to a model.Znode. If z.Err is a *PathError, only its code is kept.
 func (z *Znode) Model() model.Znode {
 	out := model.Znode{Path: z.Path, Data: z.Data, Stat: z.Stat}
 	if z.Err != nil {
@@ -37,27 +37,31 @@ func (z *Znode) Model() model.Znode {
 	return out
 }
 
-// Reach says how much to read of a znode.
+// A Reach specifies how much of a znode's subtree [Conn.Walk] reads.
 type Reach uint8
 
 const (
-	ReachSubtree Reach = iota // it, and what is below it
-	ReachZnode                // only it
+	ReachSubtree Reach = iota // read the znode and all its descendants
+	ReachZnode                // read the znode but not its descendants
 	ReachNothing
 )
 
-// WalkOptions say what Walk reads.
+// WalkOptions configures [Conn.Walk].
 type WalkOptions struct {
-	Paths []string // the subtrees; nil for everything below the chroot
-	// Reach, if set, is asked once for each znode that is found in a list of children.
+	Paths []string // roots of the subtrees to read; nil means everything under the chroot
+	// Reach, if set, decides how much of the subtree at path to read. It is called once for each
+	// znode found by listing its parent's children.
 	Reach      func(path string) Reach
-	OnProgress func(Progress) // may be nil
+	OnProgress func(Progress) // optional callback for progress updates
 }
 
-// Walk reads subtrees, and calls visit for each znode, in no order. It keeps nothing. If a path comes again, the
-// later znode counts. Missing znodes are left out. It is not a snapshot: while it reads, the cluster can change.
-// A read that fails with another code than NONODE or NOAUTH is repeated; if it keeps failing, the error wraps a
-// *PathError.
+// Walk reads the subtrees in opt.Paths and calls visit for each znode, in no particular order. It
+// skips missing znodes and doesn't retain the data. If a path is visited more than once, the later
+// visit supersedes the earlier one. The result is not an atomic snapshot, because the tree can
+// change during the walk.
+//
+// A read that fails with a code other than NONODE or NOAUTH is retried. If it keeps failing, Walk
+// returns an error that wraps a *PathError.
 func (c *Conn) Walk(ctx context.Context, opt WalkOptions, visit func(Znode)) error {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
@@ -74,7 +78,8 @@ func (c *Conn) Walk(ctx context.Context, opt WalkOptions, visit func(Znode)) err
 	return err
 }
 
-// ReadTree is Walk with a result that is sorted by path. progress may be nil.
+// ReadTree is like [Conn.Walk] but returns the znodes in a slice, sorted by path. The progress
+// callback may be nil.
 func (c *Conn) ReadTree(ctx context.Context, paths []string, progress func(Progress)) ([]Znode, error) {
 	all := []Znode{}
 	if err := c.Walk(ctx, WalkOptions{Paths: paths, OnProgress: progress}, func(z Znode) { all = append(all, z) }); err != nil {
@@ -104,7 +109,7 @@ func outermost(paths []string) (out []string) {
 	return out
 }
 
-// walk is the state of one Walk.
+// A walk holds the state of one call to Walk.
 type walk struct {
 	c     *Conn
 	opt   WalkOptions
@@ -121,7 +126,7 @@ type walk struct {
 	open     int // reads and lists that can still add to progress.Found
 }
 
-// list has the children of a znode that are still to be read.
+// A list holds the children of a znode that a walk has yet to read.
 type list struct {
 	parent string // with the chroot
 	names  []string

@@ -8,9 +8,9 @@ import (
 	"kstate/model"
 )
 
-// watchTable has the armed watches of a session, in the same groups as ZooKeeper's own
-// clients: data (the znode existed), exist (it didn't), child. The paths have the chroot.
-// Each of these watches fires once; the recursive ones in roots stay.
+// A watchTable records a session's active watches by path, including the chroot. As in ZooKeeper's
+// own clients, one-shot watches are grouped into data watches (on existing znodes), exist watches
+// (on missing znodes) and child watches. The recursive watches in roots are persistent.
 type watchTable struct {
 	data, exist, child map[string]bool
 	roots              []string
@@ -52,7 +52,7 @@ func (t *watchTable) below(path string) bool {
 	return false
 }
 
-// watchSet is the content of one setWatches request.
+// A watchSet holds the paths sent in one setWatches request.
 type watchSet struct{ data, exist, child []string }
 
 // chunks splits the one-shot watches into sets of at most about limit bytes.
