@@ -1,2 +1,3 @@
-// Command kstate is an interactive debugger for Kafka's ZooKeeper controller. Its commands are in internal/cli.
+// Command kstate is an interactive debugger for Kafka's ZooKeeper-mode controller. Its subcommands
+// are implemented in internal/cli.
 package main
