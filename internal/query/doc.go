@@ -1,11 +1,11 @@
-// Package query is the language in which an operator selects rows: in the filters of the screen, and
-// with --where. docs/filters.md describes it.
+// Package query implements the language that selects rows in the dashboard's filters, in
+// breakpoints and in the --where flag. The syntax is described in docs/filters.md.
 //
-// A query is short enough to type, as in `offline broker:3` or `isr<3 topic~^pay`. This package turns
-// each word into an expression of github.com/expr-lang/expr, which combines and runs them. Fields
-// says what a row has; the screen also sorts by them.
+// Queries are short enough to type, such as `offline broker:3` or `isr<3 topic~^pay`. The package translates
+// each term into an expression for github.com/expr-lang/expr, which combines and evaluates them. A [Fields]
+// value lists the fields of one kind of row, which the dashboard also uses for sorting. [Fields.Compile]
+// turns a query into a predicate, which must not be called concurrently.
 //
-// ParseTime reads the times that an operator types, for flags and for the screen.
-//
-// Duties of the caller: use the function that Compile returns from one goroutine at a time.
+// The package also provides [ParseTime], which parses the times that users enter in flags and in
+// the dashboard.
 package query

@@ -10,7 +10,8 @@ import (
 	"kstate/model"
 )
 
-// Field is something that rows of type R have. Exactly one of the functions is set.
+// A Field is a named property of rows of type R that queries can refer to. Exactly one of Text,
+// Texts, Number, Brokers, Flag and Size must be set.
 type Field[R any] struct {
 	Name  string
 	About string // for the help
@@ -33,10 +34,11 @@ type Field[R any] struct {
 	refuse func(value, similar string) error
 }
 
-// Fields are those of one kind of row. The first one is a text, in which plain words are looked for.
+// Fields lists the fields of one kind of row. The first must be a text field, because bare words in
+// a query are matched against it.
 type Fields[R any] []Field[R]
 
-// Find returns the field of that name, or nil.
+// Find returns the field with the given name, ignoring case, or nil if there is none.
 func (fs Fields[R]) Find(name string) *Field[R] {
 	for i := range fs {
 		if strings.EqualFold(fs[i].Name, name) {
@@ -46,7 +48,7 @@ func (fs Fields[R]) Find(name string) *Field[R] {
 	return nil
 }
 
-// Names lists the names.
+// Names returns the names of the fields in order.
 func (fs Fields[R]) Names() []string {
 	names := make([]string, len(fs))
 	for i := range fs {
@@ -55,7 +57,8 @@ func (fs Fields[R]) Names() []string {
 	return names
 }
 
-// Key is what rows are sorted by: a number or a text. A flag has none.
+// Key returns the field's sort key for r, which is either a number or a string. It must not be
+// called on a Flag or Texts field.
 func (f *Field[R]) Key(r R) (int, string) {
 	switch {
 	case f.Number != nil:

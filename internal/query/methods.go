@@ -12,7 +12,8 @@ import (
 // ErrNoStacks refuses a condition on a method where no step has a call stack.
 var ErrNoStacks = errors.New("this recording has no call stacks, so it cannot stop at a method")
 
-// RecordsWith returns a copy of Records that accepts only the given methods, see model.Frame.Methods.
+// RecordsWith returns a copy of [Records] whose method field accepts only the given Kafka methods
+// (see model.Frame.Methods). If methods is nil, conditions on that field fail with [ErrNoStacks].
 func RecordsWith(methods []string) Fields[Record] {
 	fields := slices.Clone(Records)
 	method := fields.Find("method")
@@ -24,7 +25,7 @@ func RecordsWith(methods []string) Fields[Record] {
 	return fields
 }
 
-// RecordAt returns the record number n of a history.
+// RecordAt returns record n of h as a row that queries can match.
 func RecordAt(h *model.HistoryView, n int) Record {
 	r := Record{Record: h.Record(n), Number: n}
 	for i := n - 1; r.Origin != nil && i >= h.First; i-- {
@@ -69,8 +70,9 @@ func spellings(calls []string) (names []string) {
 	return slices.Compact(names)
 }
 
-// MethodNamed returns the method that a text names, also in lower case or with "()"; or "". A method of one word,
-// such as elect, does not count, because that is more likely meant as text.
+// MethodNamed returns the name of the method that text refers to, or "" if there is none. The text
+// may be in lower case or end in "()". Single-word names such as elect don't match, because the
+// user more likely means them as plain text.
 func MethodNamed(text string, methods []string) string {
 	text = strings.TrimSuffix(text, "()")
 	for _, name := range spellings(methods) {
@@ -83,7 +85,8 @@ func MethodNamed(text string, methods []string) string {
 
 var methodTerm = regexp.MustCompile(`(?i)\bmethod[=:]"?[\w.]+`)
 
-// CallNamedIn returns the innermost call of a stack that a condition names as a method, or "".
+// CallNamedIn returns the innermost call in stack that matches a method term in condition, or "" if
+// there is none.
 func CallNamedIn(condition string, stack model.Origin) string {
 	for _, term := range methodTerm.FindAllString(condition, -1) {
 		matches, err := Records.Compile(strings.ReplaceAll(term, `"`, ""))

@@ -35,7 +35,8 @@ const (
 	eligibilityCaller = "TopicDeletionManager.resumeDeletions"
 )
 
-// StopNote says where a breakpoint stops if that is not at each call of the method that it names. Otherwise it returns "".
+// StopNote returns a note for the user if condition names a method whose breakpoint doesn't stop at
+// every call. The note explains where it stops instead. For other conditions, StopNote returns "".
 func StopNote(condition string) string {
 	has := func(word string) bool { return strings.Contains(strings.ToLower(condition), strings.ToLower(word)) }
 	switch {

@@ -6,7 +6,7 @@ import (
 	"kstate/model"
 )
 
-// Partition is an assigned partition as a row.
+// A Partition is the row type for queries on partitions. The partition must have a replica assignment.
 type Partition struct {
 	*model.Partition
 	Name     model.TopicPartition
@@ -34,7 +34,8 @@ func (p Partition) minISRUnknown() string {
 	return "min.insync.replicas is unknown; pass --properties"
 }
 
-// StateName is the state without the word Partition.
+// StateName returns the partition's state without the "Partition" suffix, such as "Online". It
+// returns "unreadable" or "unknown" if the state is unavailable.
 func (p Partition) StateName() string {
 	switch {
 	case p.Unreadable != "":

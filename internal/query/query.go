@@ -15,8 +15,8 @@ import (
 	"kstate/internal/util/limit"
 )
 
-// Compile returns a function that tells whether a row matches a query. An empty query matches every
-// row. The error says what is wrong with the query, for the operator.
+// Compile returns a function that reports whether a row matches query. An empty query matches every
+// row. If the query is invalid, the error is suitable for showing to the user.
 func (fs Fields[R]) Compile(query string) (func(R) bool, error) {
 	q, err := fs.compile(query)
 	if err != nil {
@@ -25,8 +25,8 @@ func (fs Fields[R]) Compile(query string) (func(R) bool, error) {
 	return func(r R) bool { q.load(r); return q.run() }, nil
 }
 
-// Unknown returns a function that says why nobody can tell whether a row matches a valid query. That is
-// empty if the answer does not depend on anything unknown.
+// Unknown returns a function that explains why it can't be determined whether a row matches query,
+// which must be valid. The function returns "" if the result doesn't depend on any unknown value.
 func (fs Fields[R]) Unknown(query string) func(R) string {
 	q, err := fs.compile(query)
 	if err != nil {
@@ -47,7 +47,8 @@ func (fs Fields[R]) Unknown(query string) func(R) string {
 	}
 }
 
-// compiled is a query, with the values of the row that it was last given. It is for one goroutine.
+// compiled holds a compiled query and the field values of the most recently loaded row. It is not
+// safe for concurrent use.
 type compiled[R any] struct {
 	program *vm.Program
 	used    map[string]*Field[R] // by the name of its variable
@@ -107,7 +108,7 @@ func (q *compiled[R]) dependsOn(flags []string, r R) bool {
 	return false
 }
 
-// translation turns a query into an expression.
+// A translation holds the state for translating a query into an expr expression.
 type translation[R any] struct {
 	fields Fields[R]
 	used   map[string]*Field[R] // by the name of its variable

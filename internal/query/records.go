@@ -7,7 +7,8 @@ import (
 	"kstate/model"
 )
 
-// Record is a record of the log as a row. For a breakpoint it may be a finding instead, with an empty record.
+// A Record is the row type for queries on history records. When a breakpoint is checked against a
+// finding, Finding is set and the embedded record is empty.
 type Record struct {
 	*model.Record
 	Number   int // counted from the first one ever
@@ -49,7 +50,7 @@ var stateNames = func() (names []string) {
 	return names
 }()
 
-// Text is the line, with what went wrong in a call.
+// Text returns the record's one-line description, including the failure if its step failed.
 func (r Record) Text() string {
 	switch {
 	case r.Finding != nil:
@@ -62,18 +63,18 @@ func (r Record) Text() string {
 	return r.Step.String()
 }
 
-// Writes tells that it changes znodes.
+// Writes reports whether the record is a ZooKeeper write or an observed znode change.
 func (r Record) Writes() bool {
 	c, ok := r.Step.(*model.Call)
 	return ok && c.Writes() || r.ChangesZnodes()
 }
 
-// Bad tells that something failed or went offline.
+// Bad reports whether the record is a finding or shows something failing or going offline.
 func (r Record) Bad() bool {
 	return r.Finding != nil || model.IsBadStep(r.Step) || r.Result != nil && r.Writes() && r.Result.Failure() != ""
 }
 
-// Paths are the znodes that it reads or writes.
+// Paths returns the paths of the znodes that the record reads or writes.
 func (r Record) Paths() (paths []string) {
 	switch in := r.Input.(type) {
 	case *model.ZnodeSeen:
@@ -89,7 +90,7 @@ func (r Record) Paths() (paths []string) {
 	return paths
 }
 
-// Request is the name of the request that is sent or comes in, or empty.
+// Request returns the name of the Kafka request that the record sends or receives, or "" if there is none.
 func (r Record) Request() string {
 	if s, ok := r.Step.(*model.Send); ok {
 		return s.Request.Kind().String()
@@ -100,7 +101,7 @@ func (r Record) Request() string {
 	return ""
 }
 
-// Event is the name of the event that begins, or empty.
+// Event returns the name of the controller event that the record begins, or "" if it doesn't begin one.
 func (r Record) Event() (name string) {
 	if s, ok := r.Step.(*model.Begin); ok {
 		name, _, _ = strings.Cut(s.Event.Event.String(), "(")
@@ -108,13 +109,14 @@ func (r Record) Event() (name string) {
 	return name
 }
 
-// Parts are what a step is about. Numbers that it lacks are -1.
+// Parts holds the topic, partition, broker and state transition that a step involves. The partition
+// and broker are -1 if they don't apply.
 type Parts struct {
 	model.Replica
 	From, To string
 }
 
-// Parts are those of its step.
+// Parts returns the topic, partition, broker and state transition that the record's step involves.
 func (r Record) Parts() Parts {
 	p := Parts{Replica: model.Replica{TopicPartition: model.TP("", -1), Broker: model.NoBroker}}
 	switch s := r.Step.(type) {

@@ -25,10 +25,12 @@ var (
 	znodeField = regexp.MustCompile(`^[cm]time ?= ?`)
 )
 
-// ParseTime reads a time as people copy it: from a log, from date, zkCli or Kibana, in RFC 3339, or as
-// seconds or milliseconds since 1970. What the text leaves out comes from now: the zone, the last
-// year in which the day has come, or the day itself. In that last case daily is true, and the
-// caller may choose another day.
+// ParseTime parses a time in one of the formats that users commonly paste. It accepts timestamps
+// from logs, date, zkCli and Kibana, RFC 3339, and Unix time in seconds or milliseconds.
+//
+// Missing parts are filled in from now. The zone defaults to now's location, and the year defaults to the
+// latest one in which the date has already occurred. If text has only a time of day, ParseTime uses now's
+// date and returns daily as true so that the caller can choose a different day.
 func ParseTime(text string, now time.Time) (at time.Time, daily bool, err error) {
 	text = znodeField.ReplaceAllString(strings.Join(strings.Fields(strings.Trim(text, "[]\"' \t\n")), " "), "")
 	if m := sinceEpoch.FindStringSubmatch(text); m != nil {
@@ -100,8 +102,9 @@ func parseZone(text string, year int, local *time.Location) (*time.Location, err
 	return nil, fmt.Errorf("it is not clear which zone %s is: write its offset instead, as in +0100", text)
 }
 
-// ZoneOffset is what a name such as CET stands for, if that is clear. The names of the local zone, in
-// winter and in summer, come first.
+// ZoneOffset returns the UTC offset for a time zone abbreviation such as CET. The local zone's
+// standard and daylight saving abbreviations for the given year take precedence. If name is unknown
+// or ambiguous, ok is false.
 func ZoneOffset(name string, year int, local *time.Location) (offset time.Duration, ok bool) {
 	for _, month := range []time.Month{time.January, time.July} {
 		if own, seconds := time.Date(year, month, 1, 0, 0, 0, 0, local).Zone(); own == name {
