@@ -2,7 +2,7 @@ package statetree
 
 import "slices"
 
-// Change is what the last step has done to a row itself.
+// A Change describes how the last step affected a row, ignoring its descendants.
 type Change uint8
 
 const (
@@ -12,7 +12,7 @@ const (
 	Removed
 )
 
-// IsCompared reports whether it is known how a row has changed.
+// IsCompared reports whether the tree has the earlier state that it needs to tell how a row changed.
 func (t *Tree) IsCompared(id ID) bool {
 	if id.IsZnode() {
 		return t.before != nil && t.before.znodes != nil && t.now.znodes != nil
@@ -20,7 +20,8 @@ func (t *Tree) IsCompared(id ID) bool {
 	return t.before != nil
 }
 
-// Change compares a row, without those below it. An alias has the change of its original, and an entry has none.
+// Change returns how the last step changed a row, ignoring its descendants. An alias reports the
+// change of the row that it repeats, and list entries such as queued events are always Unchanged.
 func (t *Tree) Change(id ID) Change {
 	id = id.Original()
 	change, known := t.changes[id]
@@ -67,14 +68,15 @@ func (t *Tree) isEqual(id ID) bool {
 	return slices.Equal(before, now)
 }
 
-// Tallies counts what the last step has changed, the worst first.
+// Tallies returns the last step's changes, counted by kind, with the most severe first.
 func (t *Tree) Tallies() []Tally { return t.index.tallies }
 
 // HasChangesBelow reports whether any descendant of a row has changed.
 func (t *Tree) HasChangesBelow(id ID) bool { return len(t.changed[string(id)]) > 0 }
 
-// ChangeAfter returns the next changed row in the order of the tree, or Root if there is none. An added or removed
-// row stands for all below it, and groups only repeat the changes of other rows.
+// ChangeAfter returns the first changed row after id in tree order, or Root if there is none. It
+// skips the descendants of added and removed rows. It also skips groups, which only repeat the
+// changes of other rows.
 func (t *Tree) ChangeAfter(id ID) (next ID) {
 	if id == Root || t.Change(id) < Added {
 		next = t.changeBelow(id, "")

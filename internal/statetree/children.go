@@ -9,7 +9,7 @@ import (
 	"kstate/model"
 )
 
-// Direction is up or down the screen.
+// A Direction is a direction of movement through the rows on screen, either Up or Down.
 type Direction int
 
 const (
@@ -31,7 +31,8 @@ func towards[T any](list []T, d Direction) iter.Seq[T] {
 	}
 }
 
-// Children are the keys of a row's children, in order. There may be very many, so callers ask only for neighbours.
+// Children provides ordered access to the keys of a row's children. A row can have very many
+// children, so callers step from one key to the next instead of listing them all.
 type Children interface {
 	Len() int
 	Has(key string) bool
@@ -46,7 +47,7 @@ func keysOf(c Children) (keys []string) {
 	return keys
 }
 
-// few are children that are quick to list.
+// few implements Children for a short list of keys.
 type few struct {
 	parent ID
 	keys   []string
@@ -165,7 +166,8 @@ func (c replicas) Next(key string, d Direction) string {
 	return ""
 }
 
-// reassignedPartitions are sorted. The controller keeps no list of them, and they may belong to a deleted topic.
+// reassignedPartitions is a sorted list of the partitions being reassigned, which may include
+// partitions of deleted topics. It is built on demand because the controller keeps no such list.
 type reassignedPartitions []model.TopicPartition
 
 func listReassigned(v *model.View) Children {

@@ -7,14 +7,15 @@ import (
 	"kstate/model"
 )
 
-// Details are all that is known about a row of the memory.
+// Details holds everything known about a row in the controller's in-memory state.
 type Details struct {
 	Notes  []string
 	Values []Value
 	Errors []string // about znodes that cannot be decoded
 }
 
-// Details takes a row of the memory, which need not exist.
+// Details returns the details of a row in the controller's in-memory state, including the
+// corresponding values in ZooKeeper if available. The row need not exist but must not be a znode.
 func (t *Tree) Details(id ID) (d Details) {
 	s := id.Subject()
 	switch id.kind() {

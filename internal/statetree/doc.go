@@ -1,6 +1,8 @@
-// Package statetree presents a controller's memory and the znodes as one tree of rows, and compares two moments of it.
+// Package statetree presents a controller's in-memory state and the znodes as a single tree of rows, and
+// shows how the last step changed them. It supplies the rows for the dashboard's Inspect view.
 //
-// No row is stored: each is read from the frozen moments when somebody asks for it, and only neighbours are ever
-// looked up. So a screen pays for the rows that it shows. Index and Find visit the whole tree, and therefore run
-// in the background.
+// A [Tree] holds snapshots from before and after the step, and an [ID] identifies a row. Rows are
+// not stored. Each is computed from the snapshots on demand, and navigation only looks up
+// neighbouring rows, so drawing a screen costs only as much as its visible rows. [Index] and
+// [Tree.Find] traverse the whole tree and should therefore run in the background.
 package statetree

@@ -7,7 +7,8 @@ import (
 	"kstate/model"
 )
 
-// field is a variable of the controller. Kafka: ControllerContext, KafkaController.
+// A field describes a controller variable that the tree shows, such as liveBrokers.
+// Kafka: ControllerContext, KafkaController.
 type field struct {
 	id     ID
 	about  string

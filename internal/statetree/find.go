@@ -9,9 +9,12 @@ import (
 
 const maxFound = 1000
 
-// Find returns the first rows whose names contain a text, in any case, and counts all of them. Those with exactly
-// that name come first. A text with slashes is a part of a path, and finds the znodes in whose names it ends. A
-// partition is found by the end of its topic's name and its number. Kafka's other variables lead to the nearest row.
+// Find searches for rows whose names contain text, ignoring case. It returns the IDs of up to
+// maxFound rows, with exact matches first, and the total number of matches.
+//
+// If text contains slashes, it is matched against znode paths, and its last element must match the start of
+// the znode's name. Text such as "orders-0" finds that partition in every topic whose name ends in "orders".
+// The name of a Kafka variable that has no row of its own finds the most closely related row.
 func (t *Tree) Find(text string) (rows []string, matches int) {
 	text = strings.TrimRight(unqualified(text), "/")
 	if text == "" {

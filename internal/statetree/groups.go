@@ -10,7 +10,8 @@ import (
 	"kstate/model"
 )
 
-// groupFunc returns the value by which a partition is grouped, or one of its replicas.
+// A groupFunc returns the value that a partition or one of its replicas is grouped by, such as its
+// state or leader.
 type groupFunc func(m *moment, topic string, p *model.Partition, r model.ReplicaStatus) Datum
 
 func byPartitionState(m *moment, topic string, p *model.Partition, _ model.ReplicaStatus) Datum {
@@ -45,13 +46,15 @@ func groupRank(key string) int {
 	return int(number(key))
 }
 
-// group has the partitions or replicas with one value. It keeps only their topics, which takes little memory.
+// A group represents the partitions or replicas that share a value, such as a state or leader. To
+// save memory, it stores only their count and their topics.
 type group struct {
 	count  int
 	topics []*model.Topic // by name
 }
 
-// grouping has the groups of each field that has any, by their keys.
+// A grouping maps each grouped field, such as partitionStates, to its groups, which are keyed by
+// the shared value.
 type grouping map[*field]map[string]*group
 
 // groups visits every partition, unless the inspection has brought the result.
@@ -141,7 +144,8 @@ func replicaCount(t *model.Topic) (all int) {
 	return all
 }
 
-// selection lists the members of a group. Their keys look like orders-0, or orders-0@3 for a replica.
+// A selection implements Children for the members of a group. Keys have the form orders-0 for a
+// partition and orders-0@3 for a replica.
 type selection struct {
 	*group
 	kind     model.SubjectKind

@@ -9,8 +9,9 @@ import (
 	"kstate/model"
 )
 
-// ID is the path of a row, and stays the same from moment to moment. That of a znode is its path without the chroot.
-// The others look like Controller/allTopics/orders/0/3, which is the replica of orders-0 on broker 3.
+// An ID identifies a row by its path and is stable across snapshots. A znode's ID is its path
+// without the chroot. Other IDs start with Controller. For example, Controller/allTopics/orders/0/3
+// is the replica of orders-0 on broker 3.
 type ID string
 
 const (
@@ -19,7 +20,8 @@ const (
 	ZooKeeper  ID = "/"
 )
 
-// IDOf returns the row of a topic, partition, replica or broker, and otherwise that of the controller.
+// IDOf returns the ID of the row for a topic, partition, replica or broker. For any other subject,
+// it returns Controller.
 func IDOf(s model.Subject) ID {
 	topic := allTopics.child(s.Topic)
 	switch s.Kind {
@@ -35,10 +37,10 @@ func IDOf(s model.Subject) ID {
 	return Controller
 }
 
-// IsZnode is false for the rows of the controller's memory.
+// IsZnode reports whether the row is a znode rather than part of the controller's in-memory state.
 func (id ID) IsZnode() bool { return strings.HasPrefix(string(id), "/") }
 
-// Parent returns the row above.
+// Parent returns the ID of the row's parent, or Root for a top-level row.
 func (id ID) Parent() ID {
 	switch i := strings.LastIndexByte(string(id), '/'); {
 	case i < 0 || id == ZooKeeper:
@@ -50,7 +52,7 @@ func (id ID) Parent() ID {
 	}
 }
 
-// Depth is 0 for Controller and ZooKeeper.
+// Depth returns the row's nesting level, which is 0 for the top-level rows Controller and ZooKeeper.
 func (id ID) Depth() int {
 	if id == ZooKeeper {
 		return 0
@@ -89,7 +91,7 @@ func (id ID) split() (f *field, below string) {
 	return fields[fieldIndex(name)], below
 }
 
-// rowKind says what a row stands for.
+// A rowKind classifies a row by what it represents.
 type rowKind uint8
 
 const (
@@ -123,10 +125,12 @@ func (id ID) kind() rowKind {
 	return memberRow
 }
 
-// IsGroup reports whether a row has the partitions or replicas with one value. One that does not exist is empty.
+// IsGroup reports whether the row groups the partitions or replicas that share a value, such as a
+// state. A group that doesn't exist is treated as empty.
 func (id ID) IsGroup() bool { return id.kind() == groupRow }
 
-// IsMember reports whether a row only says that its subject is in a set.
+// IsMember reports whether the row represents membership in a set, such as a topic under
+// topicsToBeDeleted.
 func (id ID) IsMember() bool { return id.kind() == memberRow }
 
 // isGrouped reports whether a row is in a field that only regroups those below allTopics.
@@ -146,7 +150,8 @@ func (id ID) hasOwnChildren() bool {
 	return true
 }
 
-// Original returns the row that an alias repeats, and any other row itself.
+// Original returns the ID of the row that id repeats if id is an alias, such as a partition listed
+// under its state. Otherwise it returns id.
 func (id ID) Original() ID {
 	if id.kind() == aliasRow {
 		return IDOf(id.Subject())
@@ -154,7 +159,8 @@ func (id ID) Original() ID {
 	return id
 }
 
-// Subject returns the topic, partition, replica or broker of a row of the memory. A znode has none.
+// Subject returns the topic, partition, replica or broker that the row describes. It returns the
+// zero Subject for other rows, including znodes.
 func (id ID) Subject() model.Subject {
 	f, rest := id.split()
 	if rest == "" || f.list != nil {
@@ -178,7 +184,8 @@ func (id ID) Subject() model.Subject {
 	return s
 }
 
-// Name is what a row is called below its parent, whose name it does not repeat. For an entry, Tree.Name says more.
+// Name returns the row's label in the tree, which doesn't repeat its parent's name. For list
+// entries such as queued events, [Tree.Name] is more descriptive.
 func (id ID) Name() string {
 	switch s := id.Subject(); {
 	case id == ZooKeeper:
@@ -207,7 +214,7 @@ func leaderName(key string) string {
 	return "leader " + key
 }
 
-// FullName is what a row is called outside the tree.
+// FullName returns a name for the row that makes sense outside the tree, such as "orders-0 on broker 3".
 func (id ID) FullName() string {
 	s := id.Subject()
 	switch kind := id.kind(); {

@@ -7,13 +7,14 @@ import (
 	"kstate/model"
 )
 
-// index has what takes a visit of the whole cluster. It does not change once it is in an inspection.
+// An index caches the results that require traversing the whole cluster. It is immutable once Index
+// has returned.
 type index struct {
 	now, before grouping
 	tallies     []Tally
 }
 
-// Index sets the fields Changed and Index of an inspection that has a moment.
+// Index traverses the whole tree to compute in.Changed and in.Index. in.Now must not be nil.
 func Index(f *model.Frame, in *model.Inspection) {
 	result := &index{}
 	in.Changed = map[string][]string{}
@@ -40,7 +41,7 @@ func (m *moment) allGroups() grouping {
 	return m.grouping
 }
 
-// indexer finds the changes of a whole tree, in its order.
+// An indexer walks the whole tree in order and collects its changes.
 type indexer struct {
 	*Tree
 	counters counters

@@ -7,7 +7,8 @@ import (
 	"kstate/model"
 )
 
-// listing has the entries of a field, as far as a frame carries them. The key of an entry is its position.
+// A listing implements Children for a field that is a list, such as the event queue. It has only
+// the entries included in the frame, keyed by position.
 type listing struct {
 	total   Datum
 	carried int

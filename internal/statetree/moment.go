@@ -2,7 +2,7 @@ package statetree
 
 import "kstate/model"
 
-// Znodes are those of a moment in a model.Inspection. They have no secrets.
+// Znodes is a snapshot of the znode tree in a model.Inspection, with secrets masked.
 type Znodes interface {
 	model.Znodes
 	Children(path string) Children
@@ -12,7 +12,7 @@ type Znodes interface {
 	Touched(before Znodes) []string
 }
 
-// moment is the tree at one time.
+// A moment holds the data behind the tree's rows at one point in time.
 type moment struct {
 	*model.Moment
 	view     *model.View // is never nil
@@ -27,12 +27,13 @@ type moment struct {
 	grouping  grouping
 }
 
-// FollowsZnodes reports whether the view of a frame was made from znodes, and not from a controller's memory or logs.
+// FollowsZnodes reports whether f's view of the cluster was inferred from znodes rather than taken
+// from a controller's in-memory state or from logs.
 func FollowsZnodes(f *model.Frame) bool {
 	return f.Mode.Beside() && (f.Past == nil || !f.Past.NoZnodes)
 }
 
-// MomentOf returns what the tree needs of a frame.
+// MomentOf returns the parts of f that are needed to build a tree.
 func MomentOf(f *model.Frame) *model.Moment {
 	return &model.Moment{View: f.View, Znodes: f.Znodes, Controller: f.Controller,
 		Event: f.Event, Queue: f.Queue, QueueLen: f.QueueLen, Open: f.Open, Channels: f.Channels}

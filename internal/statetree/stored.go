@@ -7,7 +7,8 @@ import (
 	"kstate/model"
 )
 
-// storedValues reads a subject's values from the znodes, as a new controller would.
+// storedValues collects the values that ZooKeeper holds for a subject, reading the znodes as a
+// newly elected controller would.
 type storedValues struct {
 	values
 	znodes Znodes

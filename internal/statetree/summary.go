@@ -7,7 +7,7 @@ import (
 	"kstate/model"
 )
 
-// Severity is how much attention a value deserves.
+// A Severity indicates how much attention a value needs.
 type Severity uint8
 
 const (
@@ -16,7 +16,7 @@ const (
 	Offline           // a partition serves nobody
 )
 
-// Phrase is a value or its change in a few words, such as "leader 1 → 2".
+// A Phrase is a short description of a value or a change, such as "leader 1 → 2".
 type Phrase struct {
 	Label    string // may be empty
 	Former   string // empty unless it is a change
@@ -28,7 +28,7 @@ func phraseOf(severity Severity, text string) []Phrase {
 	return []Phrase{{Text: text, Severity: severity}}
 }
 
-// Phrase has the short names of states, which need no label.
+// Phrase returns a short description of v and its change, if any. States are abbreviated and have no label.
 func (v Value) Phrase() Phrase {
 	if v.IsState() {
 		return Phrase{Former: ShortState(v.Former.text), Text: ShortState(v.Now.text), Severity: stateSeverity(v.Now.text)}
@@ -57,10 +57,12 @@ func groupSeverity(id ID) Severity {
 	return stateSeverity(id.key())
 }
 
-// IsTroubledGroup reports whether a row groups partitions or replicas that are offline.
+// IsTroubledGroup reports whether the row is a group of offline or leaderless partitions, or of
+// replicas that are offline or ineligible for deletion.
 func (id ID) IsTroubledGroup() bool { return id.IsGroup() && groupSeverity(id) != Normal }
 
-// Summary is the value of a row that exists, or what the last step has done to it. The most telling phrase comes first.
+// Summary returns phrases that describe a row's value, or its change if the last step modified it.
+// The most important phrase comes first. The row must exist.
 func (t *Tree) Summary(id ID) (phrases []Phrase) {
 	f := id.field()
 	switch kind := id.kind(); {

@@ -8,7 +8,7 @@ import (
 	"kstate/model"
 )
 
-// Tally is one kind of change, with the number of rows that have it.
+// A Tally describes one kind of change and counts the rows that it affected.
 type Tally struct {
 	Phrase
 	Count   int
@@ -16,7 +16,8 @@ type Tally struct {
 	OfState bool // Former and Text are states
 }
 
-// Rows says what has changed: "3 partitions", or the name of a single row if that is short.
+// Rows describes the affected rows, either as a count such as "3 partitions" or, for a single row
+// with a short name, by that name.
 func (x Tally) Rows() string {
 	const longestName = 16
 	switch s := x.First.Subject(); {
@@ -31,7 +32,7 @@ func (x Tally) Rows() string {
 	}
 }
 
-// changeKind is what the changes of one Tally have in common.
+// A changeKind is the key that decides which changes are counted in the same Tally.
 type changeKind struct {
 	field       *field // nil for the controller and for znodes
 	subject     model.SubjectKind
@@ -42,7 +43,7 @@ type changeKind struct {
 	severity    Severity
 }
 
-// counter collects the changes of one kind.
+// A counter accumulates the changes of one kind, which become a Tally.
 type counter struct {
 	changeKind
 	count          int
@@ -52,7 +53,7 @@ type counter struct {
 	removed, added []string // the brokers, if the values are lists of them
 }
 
-// counters has one for each kind of change.
+// counters holds one counter for each kind of change.
 type counters struct {
 	byKind map[changeKind]*counter
 	all    []*counter // in the order of the tree

@@ -8,7 +8,8 @@ import (
 	"kstate/model"
 )
 
-// Tree has the rows of a moment, and those that the last step has removed. It is for one goroutine.
+// A Tree provides the rows for one point in time, plus any rows that the last step removed. It is
+// not safe for concurrent use.
 type Tree struct {
 	// Pinned is a row that is listed even if it does not exist, so that a cursor can stay on it.
 	Pinned ID
@@ -20,7 +21,8 @@ type Tree struct {
 	index   *index
 }
 
-// New returns the tree of a frame. An inspection adds the znodes and the changes; it must have a moment, or be nil.
+// New returns the tree for frame f. The optional inspection in supplies the znodes and the last
+// step's changes. If in is not nil, in.Now must be set.
 func New(f *model.Frame, in *model.Inspection) *Tree {
 	if in == nil {
 		in = &model.Inspection{Now: MomentOf(f)}
@@ -45,7 +47,8 @@ func New(f *model.Frame, in *model.Inspection) *Tree {
 	return t
 }
 
-// Name is ID.Name, and FullName is ID.FullName. They also know the names of entries.
+// Name and FullName are like [ID.Name] and [ID.FullName], but also return descriptive names for
+// list entries such as queued events.
 func (t *Tree) Name(id ID) string     { return cmp.Or(t.entryName(id), id.Name()) }
 func (t *Tree) FullName(id ID) string { return cmp.Or(t.entryName(id), id.FullName()) }
 
@@ -56,13 +59,14 @@ func (t *Tree) entryName(id ID) (name string) {
 	return name
 }
 
-// Len counts the children that a row has now.
+// Len returns the number of children that a row currently has, not counting removed ones.
 func (t *Tree) Len(id ID) int { return t.now.children(id).Len() }
 
-// Has reports whether a row exists now.
+// Has reports whether a row currently exists.
 func (t *Tree) Has(id ID) bool { return t.now.has(id) }
 
-// IsKnown is false for all rows of the memory, or all znodes, if the moment lacks them.
+// IsKnown reports whether the tree has data for the row. It is false for all znodes if the znodes
+// are unavailable, and for all other rows if the controller's in-memory state is unavailable.
 func (t *Tree) IsKnown(id ID) bool {
 	if id.IsZnode() {
 		return t.now.znodes != nil
@@ -70,13 +74,14 @@ func (t *Tree) IsKnown(id ID) bool {
 	return !t.now.unaware
 }
 
-// First returns the child of a row that one meets first in a direction, or Root if it has none.
+// First returns parent's first child if d is Down or its last child if d is Up. It returns Root if
+// parent has no children.
 func (t *Tree) First(parent ID, d Direction) ID { return t.nextChild(parent, "", d) }
 
-// Sibling returns the next row with the same parent, or Root if there is none.
+// Sibling returns the row's next sibling in direction d, or Root if there is none.
 func (t *Tree) Sibling(id ID, d Direction) ID { return t.nextChild(id.Parent(), id.key(), d) }
 
-// Children yields the children of a row.
+// Children returns an iterator over parent's children, in order.
 func (t *Tree) Children(parent ID) iter.Seq[ID] {
 	return func(yield func(ID) bool) {
 		for id := t.First(parent, Down); id != Root && yield(id); {

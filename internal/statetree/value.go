@@ -7,7 +7,7 @@ import (
 	"kstate/model"
 )
 
-// attribute is the kind of a value.
+// An attribute identifies a kind of value that a row can have, such as its leader or ISR.
 type attribute uint8
 
 const (
@@ -80,13 +80,13 @@ var labels = [...]string{
 	attrLeads:           "leads",
 }
 
-// Key identifies a value of a row, at both moments and in ZooKeeper.
+// A Key identifies one of a row's values so that it can be compared between snapshots and with ZooKeeper.
 type Key struct {
 	attribute attribute
 	of        string // the broker, partition, state or name, if the row has several such values
 }
 
-// Label is what the screen calls the value.
+// Label returns the value's display name.
 func (k Key) Label() string {
 	if k.attribute == attrStateCount {
 		return labels[k.attribute] + ShortState(k.of)
@@ -94,7 +94,8 @@ func (k Key) Label() string {
 	return labels[k.attribute] + k.of
 }
 
-// IsState reports whether the value is a state, or counts states. No znode holds one, so it can only be derived from them.
+// IsState reports whether the value is a partition or replica state or a count of states. ZooKeeper
+// doesn't store states, so they can only be inferred from znodes.
 func (k Key) IsState() bool {
 	return k.attribute == attrState || k.attribute == attrStateCount || k.attribute == attrReplicaOn
 }
@@ -107,7 +108,8 @@ func (k Key) ifMissing() Datum {
 	return absent
 }
 
-// ShortState drops the name of the state machine from that of a state.
+// ShortState removes the word "Partition" or "Replica" from a state's name, so that
+// "OfflineReplica" becomes "Offline".
 func ShortState(name string) string {
 	name = strings.TrimSuffix(name, "Partition")
 	return strings.TrimPrefix(strings.TrimSuffix(name, "Replica"), "Replica")
@@ -122,8 +124,8 @@ const (
 	present
 )
 
-// Datum is what one source says about a value: a text, that there is none, or that it is unknown. The zero Datum is
-// for a source that does not apply.
+// A Datum is a value as reported by one source, such as the controller or ZooKeeper. It is either
+// text, known to be absent or unknown. The zero Datum means that the source doesn't apply.
 type Datum struct {
 	presence presence
 	text     string
@@ -156,13 +158,14 @@ func brokerOrAbsent(id int32) Datum {
 
 func (d Datum) String() string { return d.text }
 
-// Applies is false for the zero Datum.
+// Applies reports whether d's source applies to the value, which is true for every Datum except the zero one.
 func (d Datum) Applies() bool { return d.presence != notApplicable }
 
-// IsKnown is true for a text, and for a value that is known to be absent.
+// IsKnown reports whether d has a value or is known to be absent.
 func (d Datum) IsKnown() bool { return d.presence > notKnown }
 
-// Value is one fact of a row.
+// A Value is one property of a row. It holds the current value along with the previous and
+// ZooKeeper values, where they apply.
 type Value struct {
 	Key
 	Now    Datum
@@ -170,10 +173,11 @@ type Value struct {
 	Stored Datum // applies if a znode should have it
 }
 
-// Named returns a value that is only shown, and never looked up.
+// Named returns a display-only Value with the given label and text.
 func Named(label, text string) Value { return Value{Key: Key{attrNamed, label}, Now: textOf(text)} }
 
-// Differs reports whether memory and ZooKeeper are known to disagree. ZooKeeper stores no states.
+// Differs reports whether the in-memory value is known to differ from the one in ZooKeeper. It is
+// always false for states, which ZooKeeper doesn't store.
 func (v Value) Differs() bool {
 	return !v.IsState() && v.Now.IsKnown() && v.Stored.IsKnown() && v.Now != v.Stored
 }

@@ -11,7 +11,8 @@ import (
 //go:embed variables.txt
 var variablesFile string
 
-// variable is a name of Kafka's that leads to a row of another name, or to a group that may be empty.
+// A variable maps a searchable Kafka name to a row. The row either has a different name or is a
+// group that may be empty.
 type variable struct {
 	name, note string
 	row        ID
@@ -44,7 +45,8 @@ func variablesWith(text string) (found []variable) {
 	return found
 }
 
-// WhyFound says how a row relates to the variable that a search was for. It is empty if the row's own name matches.
+// WhyFound explains why a search for text returned the row id, by relating the row to a Kafka
+// variable that matches. It returns "" if the row's own name matches.
 func WhyFound(id ID, text string) (why string) {
 	text = unqualified(text)
 	if containsFold(id.Name(), text) {

@@ -11,7 +11,7 @@ import (
 	"kstate/model"
 )
 
-// Znode is one with all that is known about it.
+// A Znode holds a znode's contents and describes how the last step changed it.
 type Znode struct {
 	model.Znode
 	Masked bool
@@ -19,7 +19,7 @@ type Znode struct {
 	Former model.Znode // if it is Modified or Removed
 }
 
-// Znode takes a row that IsKnown.
+// Znode returns the znode for row id, which must be a znode row for which [Tree.IsKnown] is true.
 func (t *Tree) Znode(id ID) Znode {
 	path := string(id)
 	z := Znode{Znode: t.now.znodes.Znode(path), Masked: t.now.znodes.IsMasked(path), Change: t.Change(id)}
@@ -29,7 +29,7 @@ func (t *Tree) Znode(id ID) Znode {
 	return z
 }
 
-// IsImplied reports whether a znode was never read, and is known only as the parent of others.
+// IsImplied reports whether z was never read and is known to exist only because it has descendants.
 func IsImplied(z *model.Znode) bool { return z.Data == nil && z.Stat.Czxid == 0 && z.Stat.Ctime == 0 }
 
 // isSameZnode allows for a missing zxid: of a znode that the controller has just created, a mirror learns it later.
