@@ -10,15 +10,17 @@ const (
 	// Allowance is the most time that one piece of work takes, however long the machine needs for it.
 	// It is not 0, so that an endless series of them still runs into a timeout.
 	Allowance = 10 * time.Millisecond
-	// beat is how often a clock looks at the wall while it has work or alarms.
+	// beat is how often a clock checks the wall time while it has work or alarms.
 	beat = 40 * time.Millisecond
-	// longestStep is the most that counts between two looks. For the rest, the process did not run.
+	// longestStep is the most that a clock advances between two checks of the wall time. The
+	// process is assumed to have been suspended for the rest of a longer gap.
 	longestStep = beat * 3 / 2
 	// stuckAfter is after how many beats in a row, with nothing running, work counts as stuck.
 	stuckAfter = 10
 )
 
-// Clock is safe for any goroutine. It needs no closing: without work and alarms it does nothing.
+// A Clock measures time but pauses while declared work is running or the process is suspended. It is safe for
+// concurrent use. It doesn't need to be closed, because it is idle when it has no work or timers.
 type Clock struct {
 	running func() bool // another goroutine runs, or could
 
@@ -42,13 +44,13 @@ type alarm struct {
 	ring func()
 }
 
-// New starts at the time of the wall.
+// New returns a Clock that starts at the current wall time.
 func New() *Clock {
 	now := time.Now()
 	return &Clock{running: othersRun, now: now, looked: now, alarms: map[*alarm]struct{}{}}
 }
 
-// Now never goes back.
+// Now returns the clock's current time, which never decreases.
 func (c *Clock) Now() time.Time {
 	if c == nil {
 		return time.Now()
@@ -59,7 +61,7 @@ func (c *Clock) Now() time.Time {
 	return c.now
 }
 
-// Behind is how much time the clock has not counted so far.
+// Behind returns how far the clock lags behind wall time.
 func (c *Clock) Behind() time.Duration {
 	if c == nil {
 		return 0
@@ -70,8 +72,8 @@ func (c *Clock) Behind() time.Duration {
 	return c.looked.Sub(c.now)
 }
 
-// Work stops the clock after the Allowance, until done is called or the work is stuck. done may be called
-// more than once.
+// Work marks the start of a piece of work. The clock advances by at most [Allowance] until done is
+// called or the work appears to be stuck. It is safe to call done more than once.
 func (c *Clock) Work() (done func()) {
 	if c == nil {
 		return func() {}
@@ -93,7 +95,8 @@ func (c *Clock) Work() (done func()) {
 	}
 }
 
-// AfterFunc is time.AfterFunc on this clock. stop is false if it comes too late.
+// AfterFunc is like [time.AfterFunc] but measures d on c. The stop function returns false if the
+// timer has already fired or been stopped.
 func (c *Clock) AfterFunc(d time.Duration, ring func()) (stop func() bool) {
 	if c == nil {
 		return time.AfterFunc(d, ring).Stop
@@ -113,7 +116,7 @@ func (c *Clock) AfterFunc(d time.Duration, ring func()) (stop func() bool) {
 	}
 }
 
-// advance counts the time since the last look at the wall.
+// advance adds the time that has elapsed since the wall time was last checked.
 func (c *Clock) advance() {
 	wall := time.Now()
 	step := wall.Sub(c.looked)

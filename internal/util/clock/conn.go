@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// Conn returns a connection whose deadlines run on this clock. It is for code that knows only the wall:
-// a deadline counts as the time that is left when it is set.
+// Conn wraps nc so that its deadlines are measured on c. Callers still pass wall-clock deadlines,
+// each of which is interpreted as the time remaining when it is set.
 func (c *Clock) Conn(nc net.Conn) net.Conn {
 	if c == nil {
 		return nc
@@ -43,8 +43,8 @@ func (c *conn) SetReadDeadline(t time.Time) error  { return c.read.set(t) }
 func (c *conn) SetWriteDeadline(t time.Time) error { return c.write.set(t) }
 func (c *conn) SetDeadline(t time.Time) error      { return errors.Join(c.read.set(t), c.write.set(t)) }
 
-// deadline is that of one direction. The clock is never faster than the wall, so the socket's own deadline
-// can only come too early.
+// A deadline tracks a connection's read or write deadline on a Clock. The Clock never runs faster
+// than wall time, so the socket's own deadline may expire early but never late.
 type deadline struct {
 	clock  *Clock
 	onWall func(time.Time) error

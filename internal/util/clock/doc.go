@@ -1,14 +1,15 @@
-// Package clock provides the lab's clock. It follows the wall clock while the lab is waiting, and almost
-// stops while the lab is working or the process is suspended. A large cluster or a busy machine therefore
-// doesn't cause timeouts that would change a run's result. The clock doesn't control goroutine scheduling,
-// so the order of events can still vary between runs.
+// Package clock provides the clock for kstate's simulated cluster, the lab. The clock follows wall
+// time while the lab is waiting and almost stops while the lab is working or the process is
+// suspended. A large cluster or a busy machine therefore doesn't cause timeouts that would change a
+// run's result. The clock doesn't control goroutine scheduling, so the order of events can still
+// vary between runs.
 //
-// Queries to real brokers use a Clock too, so that a stall of this process is not taken for a silent broker.
-// A nil *Clock is the wall clock.
+// Queries to real brokers also use a [Clock], so that a pause in this process isn't mistaken for an
+// unresponsive broker. A nil *Clock uses wall time.
 //
-// Duties of the caller:
-//   - Measure every timeout and delay of a lab with its one Clock.
-//   - Declare as Work whatever takes longer in a larger cluster. End it before waiting for something
-//     that only time brings about.
-//   - Don't show or store its times: they fall behind those of the wall.
+// Callers must follow these rules:
+//   - Measure all of a lab's timeouts and delays with the same Clock.
+//   - Wrap any work that grows with the cluster's size in [Clock.Work]. End the work before waiting
+//     for anything that depends on time passing.
+//   - Don't display or store the clock's times, because they lag behind wall time.
 package clock

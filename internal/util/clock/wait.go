@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Sleep waits that long. It is false if ctx ends first.
+// Sleep waits until d has elapsed on the clock and returns true. It returns false if ctx is done first.
 func (c *Clock) Sleep(ctx context.Context, d time.Duration) bool {
 	over, cancel := c.WithTimeout(ctx, d)
 	defer cancel()
@@ -14,8 +14,9 @@ func (c *Clock) Sleep(ctx context.Context, d time.Duration) bool {
 	return ctx.Err() == nil
 }
 
-// WithTimeout is context.WithTimeout on this clock. The context has no Deadline of its own: nobody knows
-// when that will be on the wall.
+// WithTimeout is like [context.WithTimeout] but measures d on c. Unless c is nil, the returned
+// context doesn't report the timeout in its Deadline method, because the corresponding wall time
+// isn't known in advance.
 func (c *Clock) WithTimeout(parent context.Context, d time.Duration) (context.Context, context.CancelFunc) {
 	if c == nil {
 		return context.WithTimeout(parent, d)
@@ -28,7 +29,8 @@ func (c *Clock) WithTimeout(parent context.Context, d time.Duration) (context.Co
 	}
 }
 
-// timeout is a cancelled context whose error says that time was up.
+// A timeout wraps a cancellable context so that Err returns context.DeadlineExceeded when the
+// clock's timer cancels it.
 type timeout struct {
 	context.Context
 	parent context.Context
@@ -41,5 +43,6 @@ func (t *timeout) Err() error {
 	return t.Context.Err()
 }
 
-// Value hides the inner context, or those made from this one would take their error from there.
+// Value looks up key in the parent context. It bypasses the embedded context, because derived
+// contexts would otherwise take their error from that context instead of from Err.
 func (t *timeout) Value(key any) any { return t.parent.Value(key) }
