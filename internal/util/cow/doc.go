@@ -1,16 +1,17 @@
-// Package cow has a map that is copied on write: a copy costs nothing, and what is written
-// afterwards costs a little. The memory of a controller is made of such maps, so that the
-// screen can look at it at any moment, and so that an engine can be forked.
+// Package cow implements an ordered copy-on-write map. Copying a [Map] is free, and later writes
+// copy only the parts that they change. The controller's in-memory state is built from these maps
+// so that the dashboard can take a snapshot at any time and an engine can be forked cheaply.
 //
-// Map has functions in place of methods, to shorten the build. Go compiles every method of a
-// generic type again in each package that can reach the type, even through an unexported field,
-// and nearly all packages reach model.View. A function is compiled only where it is called.
+// Map operations are functions rather than methods to reduce build time. Go recompiles every method
+// of a generic type in each package that can reach the type, even through an unexported field, and
+// nearly all packages reach model.View. A function is compiled only where it is called.
 //
-// It imports nothing from this module.
+// The package imports nothing else from this module.
 //
-// Duties of the caller:
-//   - Copy a map as a value (b := a), and then write to both only with generations that
-//     neither had before. One counter per owner is enough: increase it at each copy, and
-//     let the copy go on from the same number.
-//   - Change no value that a copy may share. Put a changed one instead.
+// Each write takes a generation number, which determines whether shared data must be copied first.
+// Callers must follow these rules:
+//   - Copy a map by assignment (b := a). Afterwards, write to either map only with generations that
+//     neither has used before. One counter per owner is enough if it is incremented on every copy
+//     and the copy continues from the new number.
+//   - Never modify a value that a copy may share. Put a modified copy of the value instead.
 package cow

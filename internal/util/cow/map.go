@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// Map is a map with string keys in order. Its zero value is empty. Keys are in chunks,
-// which copies share; a chunk is copied at most once for each generation.
+// A Map is a copy-on-write map with sorted string keys. The zero value is an empty map. Entries are stored in
+// chunks that are shared between copies, and each chunk is copied at most once per generation.
 type Map[V any] struct {
 	chunks []*chunk[V]
 	gen    uint64 // generation in which the outer slice was copied
@@ -38,10 +38,10 @@ func find[V any](m *Map[V], key string) (c, i int, ok bool) {
 
 func last(keys []string) string { return keys[len(keys)-1] }
 
-// Len is the number of keys.
+// Len returns the number of entries in m.
 func Len[V any](m *Map[V]) int { return m.n }
 
-// Get returns the value of a key. ok is false if there is none.
+// Get returns the value for key and reports whether the key is present.
 func Get[V any](m *Map[V], key string) (v V, ok bool) {
 	c, i, ok := find(m, key)
 	if !ok {
@@ -50,7 +50,7 @@ func Get[V any](m *Map[V], key string) (v V, ok bool) {
 	return m.chunks[c].vals[i], true
 }
 
-// Has tells whether there is such a key.
+// Has reports whether m contains key.
 func Has[V any](m *Map[V], key string) bool {
 	_, _, ok := find(m, key)
 	return ok
@@ -73,7 +73,8 @@ func ownOuter[V any](m *Map[V], gen uint64) {
 	}
 }
 
-// Put inserts or replaces. It returns the map's own copy of the key, which keeps nothing else in memory.
+// Put sets the value for key. It returns the map's own copy of key, which callers can retain
+// without keeping a larger string in memory.
 func Put[V any](m *Map[V], gen uint64, key string, v V) string {
 	c, i, ok := find(m, key)
 	if ok {
@@ -129,7 +130,7 @@ func firstChunk[V any](gen uint64) []*chunk[V] {
 	return all.outer[:]
 }
 
-// Remove does nothing if there is no such key.
+// Remove deletes key from m. It does nothing if the key is not present.
 func Remove[V any](m *Map[V], gen uint64, key string) {
 	c, i, ok := find(m, key)
 	if !ok {
@@ -143,7 +144,7 @@ func Remove[V any](m *Map[V], gen uint64, key string) {
 	}
 }
 
-// Keys lists the keys in order. The list is not nil.
+// Keys returns the keys in sorted order. The result is never nil.
 func Keys[V any](m *Map[V]) []string {
 	out := make([]string, 0, m.n)
 	for _, ch := range m.chunks {
@@ -152,7 +153,7 @@ func Keys[V any](m *Map[V]) []string {
 	return out
 }
 
-// All walks the entries in key order.
+// All returns an iterator over the entries in key order.
 func All[V any](m *Map[V]) iter.Seq2[string, V] {
 	chunks := m.chunks
 	return func(yield func(string, V) bool) {
@@ -166,7 +167,7 @@ func All[V any](m *Map[V]) iter.Seq2[string, V] {
 	}
 }
 
-// After is the next key after key.
+// After returns the entry with the smallest key greater than key. If there is none, ok is false.
 func After[V any](m *Map[V], key string) (k string, v V, ok bool) {
 	c, i, found := find(m, key)
 	if found {
@@ -181,13 +182,13 @@ func After[V any](m *Map[V], key string) (k string, v V, ok bool) {
 	return m.chunks[c].keys[i], m.chunks[c].vals[i], true
 }
 
-// Before is the last key before key.
+// Before returns the entry with the largest key less than key. If there is none, ok is false.
 func Before[V any](m *Map[V], key string) (k string, v V, ok bool) {
 	c, i, _ := find(m, key)
 	return back(m, c, i)
 }
 
-// Last is the last key.
+// Last returns the entry with the largest key. If m is empty, ok is false.
 func Last[V any](m *Map[V]) (k string, v V, ok bool) { return back(m, len(m.chunks), 0) }
 
 // back is the entry before place i of chunk c.
@@ -202,12 +203,13 @@ func back[V any](m *Map[V], c, i int) (k string, v V, ok bool) {
 	return m.chunks[c].keys[i-1], m.chunks[c].vals[i-1], true
 }
 
-// Shares tells that neither of two copies was changed since one was made from the other.
+// Shares reports whether m and o are both empty or share all their storage, which means that
+// neither has been modified since one was copied from the other.
 func Shares[V any](m, o *Map[V]) bool {
 	return m.n == o.n && (m.n == 0 || &m.chunks[0] == &o.chunks[0])
 }
 
-// Cost is about how many bytes a change of that key would copy, if the values are pointers.
+// Cost estimates how many bytes a write to key would copy, assuming that the values are pointers.
 func Cost[V any](m *Map[V], gen uint64, key string) (bytes int64) {
 	if m.n == 0 {
 		return 0
@@ -222,7 +224,8 @@ func Cost[V any](m *Map[V], gen uint64, key string) (bytes int64) {
 	return bytes
 }
 
-// Changed walks the entries of now that old lacks or has with another value, in key order. It skips shared chunks.
+// Changed returns an iterator over the entries in now that are missing from old or have a different
+// value there, in key order. It skips the chunks that the two maps share.
 func Changed[V comparable](old, now *Map[V]) iter.Seq2[string, V] {
 	return func(yield func(string, V) bool) {
 		for _, ch := range now.chunks {
@@ -244,7 +247,8 @@ func Changed[V comparable](old, now *Map[V]) iter.Seq2[string, V] {
 	}
 }
 
-// Swap replaces the value of a key and returns the old one. It does nothing if there is no such key.
+// Swap replaces the value for key and returns the old value. If the key is not present, it does
+// nothing and ok is false.
 func Swap[V any](m *Map[V], gen uint64, key string, v V) (old V, ok bool) {
 	c, i, ok := find(m, key)
 	if ok {
