@@ -1,4 +1,6 @@
-// Package filelock has advisory locks on files. The system releases them when the process ends, however it ends.
+// Package filelock provides advisory file locks. The operating system releases them when the
+// process exits, even after a crash.
 //
-// Duties of the caller: end a lock with Close of this package, not with the file's own.
+// Callers must release a lock with this package's [Close], [Remove] or [Rename] rather than with
+// the file's own Close method.
 package filelock

@@ -8,8 +8,9 @@ import (
 // ErrLocked says that somebody else has the file.
 var ErrLocked = errors.New("the file is locked")
 
-// Try locks a file without waiting. It also returns ErrLocked if the last holder has removed or renamed the
-// file since it was opened: a lock on that would keep nobody out.
+// Try locks f without blocking and returns [ErrLocked] if the file is already locked. It also
+// returns ErrLocked if the file has been removed or renamed since f was opened, because the lock
+// would then exclude no one.
 func Try(f *os.File) error {
 	if err := lock(f); err != nil {
 		return err
@@ -24,14 +25,15 @@ func Try(f *os.File) error {
 	return nil
 }
 
-// Close unlocks a file and closes it. Closing alone is not enough: a child process that is just being
-// started shares the file, and its lock.
+// Close unlocks and closes f. Closing alone isn't enough, because a child process that is still
+// starting up shares the file descriptor and its lock.
 func Close(f *os.File) error { return errors.Join(unlock(f), f.Close()) }
 
-// Remove deletes a locked file and closes it.
+// Remove deletes the locked file f and closes it.
 func Remove(f *os.File) error { return closeWith(f, os.Remove) }
 
-// Rename moves a locked file and closes it. Sync it first, to learn of any failed write.
+// Rename moves the locked file f to a new path and closes it. Callers should sync f first to detect
+// any write errors.
 func Rename(f *os.File, to string) error {
 	return closeWith(f, func(name string) error { return os.Rename(name, to) })
 }
