@@ -1,3 +1,4 @@
-// Package jsonout sets up the encoder for the JSON that kstate prints. A terminal can show all of it
-// (model.PrintableJSON), and <, > and & stay as they are, so that commands in it can be copied.
+// Package jsonout configures the encoder for kstate's JSON output. The output is safe to display in
+// a terminal (see model.PrintableJSON). By default, <, > and & are not escaped, so shell commands
+// in the output can be copied as they are.
 package jsonout

@@ -7,7 +7,7 @@ import (
 	"kstate/model"
 )
 
-// Style is a set of choices about the look of JSON. None changes its meaning.
+// A Style is a set of JSON formatting flags. They don't affect the encoded values.
 type Style uint8
 
 const (
@@ -16,7 +16,7 @@ const (
 	EscapeHTML Style = 1 << 1 // <, > and & as \u003c and so on
 )
 
-// NewEncoder returns an encoder that writes to w, and ends each value with a newline.
+// NewEncoder returns an encoder that writes to w in the given style, with a newline after each value.
 func NewEncoder(w io.Writer, style Style) *json.Encoder {
 	e := json.NewEncoder(model.JSONWriter(w))
 	e.SetEscapeHTML(style&EscapeHTML != 0)
