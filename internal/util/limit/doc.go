@@ -1,5 +1,6 @@
-// Package limit has the limits of all that a user gives to kstate. Each is well above what clusters
-// have, and low enough for a quick refusal. docs/dev/formats.md states them, and a test compares the two.
+// Package limit defines size limits for all user-supplied input. Each limit is well above what a
+// real cluster needs but low enough that oversized input is rejected quickly. The limits are
+// documented in docs/dev/formats.md, and a test keeps the two in sync.
 //
-// It may import the standard library.
+// The package may import only the standard library.
 package limit

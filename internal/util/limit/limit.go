@@ -6,7 +6,7 @@ import (
 	"strconv"
 )
 
-// Limit is the most of something that kstate takes.
+// A Limit is an upper bound on one kind of input.
 type Limit struct {
 	Of   string // what it applies to
 	Max  int64
@@ -52,7 +52,8 @@ var All = []Limit{SmallFile, Scenario, Plan, Tree, Line, PastedLine, JSONDepth, 
 // ratio is far more than logs shrink when they are packed, and half of what gzip makes of zeros.
 const ratio = 500
 
-// CheckUnpacked is Check for Unpacked.
+// CheckUnpacked guards against decompression bombs. It returns an *Error if the unpacked size
+// exceeds both the [Unpacked] limit and 500 times the packed size.
 func CheckUnpacked(packed, unpacked int64) error {
 	if unpacked/ratio <= packed {
 		return nil
@@ -60,7 +61,7 @@ func CheckUnpacked(packed, unpacked int64) error {
 	return Unpacked.Check(unpacked)
 }
 
-// String is the amount, for example "16 MB" or "100,000 files".
+// String returns the limit with its unit, such as "16 MB" or "100,000 files".
 func (l Limit) String() string {
 	switch {
 	case l.Unit != bytes:
@@ -80,7 +81,7 @@ func grouped(n int64) string {
 	return fmt.Sprintf("%s,%03d", grouped(n/1000), n%1000)
 }
 
-// Check returns an *Error if n is past the limit.
+// Check returns an *Error if n exceeds the limit.
 func (l Limit) Check(n int64) error {
 	if n > l.Max {
 		return &Error{l}
@@ -88,14 +89,15 @@ func (l Limit) Check(n int64) error {
 	return nil
 }
 
-// Error refuses what is past a limit.
+// An Error reports that an input exceeds a limit.
 type Error struct{ Limit Limit }
 
 func (e *Error) Error() string {
 	return fmt.Sprintf("too large: kstate's limit for %s is %s", e.Limit.Of, e.Limit)
 }
 
-// Passed reports whether err is or wraps an *Error. Damage is read around; this ends the reading.
+// Passed reports whether err is or wraps an *Error, meaning that a limit was exceeded. Readers may
+// skip corrupt data but should stop at this error.
 func Passed(err error) bool {
 	_, ok := errors.AsType[*Error](err)
 	return ok
