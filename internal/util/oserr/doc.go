@@ -1,3 +1,3 @@
-// Package oserr recognizes errors of the operating system. On Windows, constants such as syscall.ECONNREFUSED
-// exist, but no call returns them.
+// Package oserr identifies operating system errors portably. It is needed because Windows defines
+// constants such as syscall.ECONNREFUSED but never returns them.
 package oserr

@@ -15,12 +15,13 @@ const (
 	errorPipeNotConnected syscall.Errno = 233
 )
 
-// IsRefused reports whether nothing listens on the port that was dialled.
+// IsRefused reports whether err is a "connection refused" error, meaning that nothing is listening
+// on the port.
 func IsRefused(err error) bool {
 	return errors.Is(err, syscall.ECONNREFUSED) || isOnWindows(err, wsaeConnRefused)
 }
 
-// IsBrokenPipe reports whether a write has failed because the reader of the pipe has exited.
+// IsBrokenPipe reports whether err comes from writing to a pipe whose reader has exited.
 func IsBrokenPipe(err error) bool {
 	return errors.Is(err, syscall.EPIPE) || isOnWindows(err, errorBrokenPipe, errorNoData, errorPipeNotConnected)
 }
