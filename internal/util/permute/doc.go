@@ -1,2 +1,2 @@
-// Package permute reorders a list of large elements without a second list.
+// Package permute reorders a slice in place, which avoids allocating a second slice of large elements.
 package permute

@@ -1,6 +1,7 @@
 package permute
 
-// InPlace moves list[from[i]] to list[i]. from has each place once, and is overwritten.
+// InPlace reorders list so that the element at index from[i] moves to index i. The from slice must
+// contain each index exactly once and is overwritten.
 func InPlace[T any](list []T, from []int32) {
 	for start := range int32(len(list)) {
 		if from[start] == start {
