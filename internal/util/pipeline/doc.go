@@ -1,2 +1,2 @@
-// Package pipeline lets a second processor consume values while the first still produces them.
+// Package pipeline runs a producer and a consumer concurrently so that they can use separate CPUs.
 package pipeline

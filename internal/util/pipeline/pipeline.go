@@ -10,13 +10,16 @@ const (
 	batches    = 4   // that exist at a time
 )
 
-// Put passes a value on. textBytes is the length of the text that it refers to.
+// A Put function sends a value to the consumer. textBytes is the length of the text that the value
+// references, which is used to limit the memory held by queued values.
 type Put[T any] func(value T, textBytes int) error
 
-// Run calls produce, which passes its values to put. Another goroutine calls consume for each of them, in their order.
-// After the first error of consume, the other values are dropped, and put soon returns that error.
+// Run calls produce and passes each value that it puts to consume, in order, on a separate
+// goroutine. If consume returns an error, the remaining values are dropped and a later call to the
+// Put function returns that error.
 //
-// Run returns when consume is no longer called, with the error of consume, or else that of produce.
+// Run returns after the last call to consume has finished. It returns consume's error if there is
+// one, and otherwise produce's.
 func Run[T any](produce func(Put[T]) error, consume func(T) error) error {
 	r := &relay[T]{full: make(chan []T, batches), empty: make(chan []T, batches)}
 	for range batches - 1 {
