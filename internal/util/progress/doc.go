@@ -1,5 +1,6 @@
-// Package progress lets long work say how far it has come, without knowing who looks.
+// Package progress lets long-running work report its progress without knowing how it is displayed.
 //
-// The work calls Begin with its context, counts with Set or Add, and must End the task. Whoever wants to
-// show it puts a Board into the context. Without one, all of this does nothing.
+// The work calls [Begin] with its context, updates the returned [Task] with Set or Add, and must
+// call End when it finishes. To display progress, attach a [Board] to the context using [With]. If
+// the context has no Board, reporting does nothing.
 package progress

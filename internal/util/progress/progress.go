@@ -11,7 +11,7 @@ import (
 	"kstate/model"
 )
 
-// Unit is what a task counts, in the singular.
+// A Unit is the singular name of the items that a task counts.
 type Unit string
 
 const (
@@ -28,7 +28,7 @@ const (
 	Stages       Unit = "stage" // of work whose parts have nothing in common to count
 )
 
-// Status is how far a task has come.
+// A Status is a snapshot of a task's progress.
 type Status struct {
 	What  string // such as "reading the cluster"
 	Unit  Unit
@@ -36,7 +36,7 @@ type Status struct {
 	Total int // 0 if it is not known
 }
 
-// String is such as "reading the cluster: 1,000 of 200,000 znodes".
+// String formats the status for display, as in "reading the cluster: 1,000 of 200,000 znodes".
 func (s Status) String() string {
 	if s.Unit == Nothing {
 		return s.What
@@ -57,7 +57,8 @@ func (s Status) count() string {
 	return fmt.Sprintf("%d of %s", s.Done, model.Plural(s.Total, string(s.Unit)))
 }
 
-// Task is a piece of work under way. Any goroutine may count, as often as it likes. A nil task does nothing.
+// A Task tracks the progress of one piece of work. Its methods are safe for concurrent use and
+// cheap enough to call often. They do nothing on a nil *Task.
 type Task struct {
 	board       *Board
 	what        string // guarded by board.mu
@@ -65,7 +66,8 @@ type Task struct {
 	done, total atomic.Int64
 }
 
-// Begin announces work. Of tasks that run at the same time, the one that began last is shown.
+// Begin starts a task on ctx's Board, or returns nil if ctx has none. If several tasks are running,
+// the most recently started one is shown.
 func Begin(ctx context.Context, what string, unit Unit) *Task {
 	b, _ := ctx.Value(boardKey{}).(*Board)
 	if b == nil {
@@ -76,7 +78,7 @@ func Begin(ctx context.Context, what string, unit Unit) *Task {
 	return t
 }
 
-// Set says how much is done, and of how much; 0 if that is not known.
+// Set sets the number of completed units and the total. A total of 0 means unknown.
 func (t *Task) Set(done, total int) {
 	if t != nil {
 		t.done.Store(int64(done))
@@ -84,14 +86,14 @@ func (t *Task) Set(done, total int) {
 	}
 }
 
-// Add says that n more are done.
+// Add increases the number of completed units by n.
 func (t *Task) Add(n int) {
 	if t != nil {
 		t.done.Add(int64(n))
 	}
 }
 
-// Rename changes what the task is said to be doing.
+// Rename changes the task's description.
 func (t *Task) Rename(what string) {
 	if t != nil {
 		t.board.mu.Lock()
@@ -100,14 +102,14 @@ func (t *Task) Rename(what string) {
 	}
 }
 
-// End may be called more than once.
+// End removes the task from its Board. It is safe to call more than once.
 func (t *Task) End() {
 	if t != nil {
 		t.board.remove(t)
 	}
 }
 
-// Board has the tasks that are under way.
+// A Board tracks running tasks so that their progress can be displayed.
 type Board struct {
 	// Show, if set, is called several times a second while there is a task and a moment longer, and then once
 	// with busy false.
@@ -124,12 +126,13 @@ type Board struct {
 
 type boardKey struct{}
 
-// With returns a context whose tasks go to the board. With nil, nobody sees them.
+// With returns a context whose tasks are reported to b. If b is nil, they are not reported at all.
 func With(ctx context.Context, b *Board) context.Context {
 	return context.WithValue(ctx, boardKey{}, b)
 }
 
-// Current is the task that began last. busy is false if there is none.
+// Current returns the status of the most recently started task that is still running. If there is
+// none, busy is false.
 func (b *Board) Current() (s Status, busy bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -5,7 +5,8 @@ import (
 	"io"
 )
 
-// Writer counts the bytes that go to w. It fails once the context is done.
+// Writer returns a writer that writes to w and adds the number of bytes written to the task's
+// progress. Writes fail once ctx is done.
 func (t *Task) Writer(ctx context.Context, w io.Writer) io.Writer { return writer{ctx, t, w} }
 
 type writer struct {
