@@ -1,3 +1,3 @@
-// Package shell quotes the arguments of the commands that kstate prints, so that users' text stays text when such a
-// command is pasted.
+// Package shell quotes arguments in the commands that kstate prints, so that the shell treats
+// user-supplied text literally when a command is pasted.
 package shell

@@ -7,7 +7,7 @@ import (
 
 const isWindows = runtime.GOOS == "windows"
 
-// Quote puts a word into quotes for the shells of this system.
+// Quote returns word quoted for the current platform's shells.
 func Quote(word string) string {
 	if isWindows {
 		return quoteWindows(word)
@@ -15,7 +15,7 @@ func Quote(word string) string {
 	return quotePOSIX(word)
 }
 
-// Word quotes a word only if it has to.
+// Word is like [Quote] but returns word unchanged if it needs no quoting.
 func Word(word string) string {
 	const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.,:/=@-"
 	isExpanded := strings.HasPrefix(word, "=") || (isWindows && strings.HasPrefix(word, "@")) // by zsh, by PowerShell
@@ -25,7 +25,7 @@ func Word(word string) string {
 	return Quote(word)
 }
 
-// Split undoes Quote for each word of a line.
+// Split splits a command line into words and removes the quoting that [Quote] adds.
 func Split(line string) []string {
 	if isWindows {
 		return splitWindows(line)
