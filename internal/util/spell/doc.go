@@ -1,3 +1,3 @@
-// Package spell finds the names that somebody may have meant: topics, settings, flags. The caller
-// words the suggestion, and never takes it for what was typed.
+// Package spell suggests corrections for misspelled names, such as topics, configs and flags.
+// Callers phrase the suggestion themselves and must never substitute it for the user's input.
 package spell

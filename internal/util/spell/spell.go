@@ -9,8 +9,8 @@ import (
 // shown is how many names Near returns.
 const shown = 5
 
-// Near are a few names that contain the given one, are contained in it, or differ
-// in a few letters, the closest first. Upper and lower case are the same.
+// Near returns up to five entries from names that resemble name, closest first. An entry qualifies
+// if it contains name, is contained in it or differs by a few letters. Case is ignored.
 func Near(name string, names []string) []string {
 	type match struct {
 		name     string
@@ -68,8 +68,9 @@ func distance(a, b string) int {
 	return row[len(b)]
 }
 
-// Meant is the one name of which the given one is a slip of the finger, or "". It is stricter than Near,
-// for where an unknown name may well be right. Upper case, and other signs for dots, are slips too.
+// Meant returns the element of names that name is most likely a typo for, or "" if there is none.
+// It is stricter than [Near] and is intended for cases in which an unknown name may well be valid.
+// Using upper case, or an underscore, hyphen or space instead of a dot, also counts as a typo.
 func Meant(name string, names []string) (meant string) {
 	plain := strings.NewReplacer("_", ".", "-", ".", " ", ".")
 	name = plain.Replace(strings.ToLower(name))
