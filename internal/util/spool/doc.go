@@ -1,3 +1,3 @@
-// Package spool writes lines of output on a goroutine of its own, so that a terminal that is stopped, a full pipe or a
-// hung disk does not hold their author. Lines that do not fit into its memory are left out, and counted.
+// Package spool writes lines of output on a background goroutine so that a paused terminal, a full pipe or a
+// hung disk doesn't block the caller. Lines that don't fit in the buffer are dropped and counted.
 package spool

@@ -20,7 +20,8 @@ type Options struct {
 	Gap      func(lines int) []byte   // returns the line that stands for those that are missing
 }
 
-// Spool is safe for concurrent use. It needs no closing: its goroutine runs only while there are lines.
+// A Spool queues lines and writes them in the background. It is safe for concurrent use. It doesn't
+// need to be closed, because its goroutine runs only while there are lines to write.
 type Spool struct {
 	opt Options
 
@@ -33,7 +34,7 @@ type Spool struct {
 	failure  error // why the newest of them is missing
 }
 
-// Batch is some lines that are written together.
+// A Batch is a group of lines that are written together.
 type Batch struct {
 	spool   *Spool
 	text    []byte
@@ -46,7 +47,8 @@ type Batch struct {
 // New returns an empty Spool.
 func New(opt Options) *Spool { return &Spool{opt: opt} }
 
-// Add queues a line, which must end in a newline, and returns its batch. It never waits. The error is ErrFull.
+// Add queues line, which must end in a newline, and returns the batch that it belongs to. Add never
+// blocks. If the buffer is full, it drops the line and returns [ErrFull].
 func (s *Spool) Add(line []byte) (*Batch, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -112,8 +114,9 @@ func (s *Spool) finish(b *Batch) *Batch {
 	return s.writing
 }
 
-// Wait returns the error of the batch's write. It returns ErrTimeout once the output has taken that long for one write,
-// which may be an earlier one. The batch may still be written afterwards.
+// Wait waits for the batch to be written and returns the write's error. It returns [ErrTimeout] if
+// the write in progress, which may be for an earlier batch, has taken longer than timeout. The
+// batch may still be written later.
 func (b *Batch) Wait(timeout time.Duration) error {
 	for {
 		select {
@@ -138,14 +141,16 @@ func (s *Spool) busyFor() time.Duration {
 	return time.Since(s.busy)
 }
 
-// Lost returns how many lines have been left out, and why the last one was.
+// Lost returns the number of lines that were dropped or failed to be written, and the reason for
+// the most recent loss.
 func (s *Spool) Lost() (lines int, why error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.lost, s.failure
 }
 
-// Flush waits for the lines so far, as Batch.Wait does. Its error counts all that have not been written.
+// Flush waits for all queued lines to be written, applying timeout as [Batch.Wait] does. If any
+// line added to the Spool was lost or is still unwritten, it returns an error with the total count.
 func (s *Spool) Flush(timeout time.Duration) error {
 	s.mu.Lock()
 	batches := []*Batch{s.writing, s.waiting}
