@@ -1,12 +1,14 @@
-// Package term is what the screen and the plain commands need of a terminal.
+// Package term provides terminal support for the dashboard and for commands that print plain output.
 //
-// Printer prints a command's answer: in colour and wrapped on a terminal, and as plain lines
-// anywhere else. It escapes every text, so callers need not. They must Flush it. The colours (Inks)
-// and signs are also those of the screen.
+// A [Printer] writes a command's output, with colour and word wrapping on a terminal and as plain
+// lines elsewhere. It escapes control characters, so callers don't have to, and it must be flushed
+// after use. The dashboard uses the same colours ([Inks]) and symbols.
 //
-// A StatusLine says what a command is doing while it is silent. The caller must Close it.
+// A [StatusLine] shows a command's progress while the command is printing nothing. It must be
+// closed after use.
 //
-// RunInChild leaves a parent process behind that restores the terminal after a crash of the screen,
-// and GuardOutput keeps other output off it. The caller must call RunInChild first, or GuardOutput
-// catches only what is logged. It must Release a Guard, which writes the output that was held back.
+// [RunInChild] reruns the program in a child process so that the parent can restore the terminal if
+// the dashboard crashes. [GuardOutput] keeps stray output from corrupting the dashboard. Call
+// RunInChild first, or GuardOutput will capture only the standard logger's output. Call
+// [Guard.Release] afterwards to print the captured output.
 package term

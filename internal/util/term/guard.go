@@ -16,7 +16,7 @@ const keptOutput = 64 << 10
 // CapturedLines is the most lines of other output that wait to be shown.
 const CapturedLines = 64
 
-// Guard keeps other output off the screen.
+// A Guard captures the process's other output so that it doesn't corrupt the dashboard.
 type Guard struct {
 	terminal *os.File // for the screen
 	stderr   *os.File // where the kept output is written at the end
@@ -28,11 +28,11 @@ type Guard struct {
 	dropped int // lines that did not fit into kept
 }
 
-// Terminal is the file to draw the screen on.
+// Terminal returns the file that the dashboard should draw on.
 func (g *Guard) Terminal() *os.File { return g.terminal }
 
-// Done is closed when no more output can come. Before Release, that means that the parent
-// process is gone.
+// Done returns a channel that is closed when there is no more output to capture. If it is closed
+// before Release is called, the parent process has exited.
 func (g *Guard) Done() <-chan struct{} { return g.done }
 
 // guardLog keeps only what is logged off the screen.
@@ -78,7 +78,7 @@ func (g *Guard) keep(s string) {
 	g.kept.WriteString(s + "\n")
 }
 
-// Release restores the output and writes what was kept.
+// Release stops capturing output and writes the captured lines to standard error.
 func (g *Guard) Release() {
 	if err := g.restore(); err != nil {
 		log.Printf("restore the standard output: %v", err)

@@ -4,18 +4,19 @@ package term
 
 import "os"
 
-// NotifyHangup does nothing, because this system has no such signal.
+// NotifyHangup does nothing, because this platform has no hangup signal.
 func NotifyHangup(chan<- os.Signal) {}
 
-// RunInChild does nothing on this system: the caller must do the work itself.
+// RunInChild does nothing on this platform. It returns ended as false, so the caller continues in
+// the current process.
 func RunInChild() (code int, ended bool, err error) { return 0, false, nil }
 
-// IgnoreBackground does nothing, because this system has no job control.
+// IgnoreBackground does nothing, because this platform has no job control.
 func IgnoreBackground() {}
 
-// Unattended is false, because this system has no job control.
+// Unattended always returns false, because this platform has no job control.
 func Unattended() bool { return false }
 
-// GuardOutput captures only the standard logger, because this system cannot redirect
-// file descriptors.
+// GuardOutput captures the standard logger's output and sends each line to show. Other output isn't
+// captured, because this platform can't redirect file descriptors.
 func GuardOutput(show chan<- string) (*Guard, error) { return guardLog(show), nil }

@@ -11,26 +11,28 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// NotifyHangup tells when the terminal was closed.
+// NotifyHangup relays SIGHUP, which is sent when the terminal closes, to c.
 func NotifyHangup(c chan<- os.Signal) { signal.Notify(c, syscall.SIGHUP) }
 
-// IgnoreBackground allows this process to restore the terminal when the shell has already
-// taken it back.
+// IgnoreBackground ignores SIGTTOU so that the process can restore the terminal even after the
+// shell has taken it back.
 func IgnoreBackground() { signal.Ignore(syscall.SIGTTOU) }
 
-// Unattended tells that no shell would notice if this process stopped. That is so in the
-// process group of a session's leader, as in `ssh -t host kstate`. The system ignores ctrl+z
-// there, and Bubble Tea would wait forever for the shell.
+// Unattended reports whether no shell would notice if the process were suspended. This is the case
+// when it runs in the session leader's process group, as with `ssh -t host kstate`. The system then
+// ignores Ctrl-Z, and Bubble Tea would wait forever to be resumed.
 func Unattended() bool {
 	leader, err := unix.Getsid(0)
 	return err == nil && leader == unix.Getpgrp()
 }
 
-// GuardOutput sends the standard output and error to the parent (see RunInChild), which sends
-// them back. These lines go to show. The screen gets the terminal as a file of its own.
+// GuardOutput captures standard output and standard error and sends each line to show. The
+// dashboard must draw on [Guard.Terminal] instead. Without a parent process from [RunInChild], only
+// the standard logger's output is captured.
 //
-// It must not be a pipe within this process. Go stops all goroutines and then writes the
-// report of a crash. If nobody else read it, this would wait forever.
+// The output is routed through the parent, which echoes it back. An in-process pipe wouldn't work,
+// because Go stops all goroutines before it writes a crash report, so the write would block forever
+// with no reader.
 func GuardOutput(show chan<- string) (*Guard, error) {
 	socket := parent()
 	if socket == nil {

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// NaturalOrder compares names as people do: events-2 comes before events-10.
+// NaturalOrder compares a and b, treating runs of digits as numbers so that events-2 sorts before events-10.
 func NaturalOrder(a, b string) int {
 	for x, y := a, b; x != "" && y != ""; {
 		m, n := digits(x), digits(y)
@@ -28,7 +28,7 @@ func NaturalOrder(a, b string) int {
 	return strings.Compare(a, b)
 }
 
-// TrueLast orders false before true.
+// TrueLast compares two booleans, ordering false before true.
 func TrueLast(a, b bool) int {
 	switch {
 	case a == b:
@@ -39,7 +39,8 @@ func TrueLast(a, b bool) int {
 	return -1
 }
 
-// First is the beginning of a list: at most limit entries, or with 0 all. Printer.More counts the rest.
+// First returns the first limit elements of list, or the whole list if it is shorter or limit is 0.
+// Use [Printer.More] to report how many were omitted.
 func First[T any](list []T, limit int) []T {
 	if limit == 0 {
 		return list
@@ -47,7 +48,8 @@ func First[T any](list []T, limit int) []T {
 	return list[:min(limit, len(list))]
 }
 
-// Least is First of the sorted list, without the cost of sorting the rest. It overwrites the list.
+// Least returns the smallest limit elements of list in sorted order, without sorting the rest. A
+// limit of 0 selects all elements. The contents of list are overwritten.
 func Least[T any](list []T, limit int, order func(a, b T) int) []T {
 	least := First(list, limit)
 	slices.SortFunc(least, order)

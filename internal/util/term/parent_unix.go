@@ -23,8 +23,8 @@ const childEnv = "KSTATE_SCREEN_CHILD"
 // parentFD is the file descriptor at which the child has its socket to the parent.
 const parentFD = 3
 
-// RunInChild runs this program again as a child process, and restores the terminal if that one
-// crashes or is killed. ui.RunInChild describes the results.
+// RunInChild reruns the program as a child process and restores the terminal if the child crashes
+// or is killed. See ui.RunInChild for the meaning of the results.
 func RunInChild() (code int, ended bool, err error) {
 	if os.Getenv(childEnv) != "" {
 		return 0, false, nil

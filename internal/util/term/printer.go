@@ -16,8 +16,8 @@ import (
 	"kstate/model"
 )
 
-// Terminal is an output that a person reads. NewPrinter finds out by itself whether a file is one, so
-// only tests make their own.
+// A Terminal is a writer for a terminal, together with the terminal's capabilities. NewPrinter
+// detects terminals automatically, so only tests need to create one.
 type Terminal struct {
 	io.Writer
 	Width  int // in columns; 0 if it is not known, and then nothing is wrapped
@@ -27,7 +27,7 @@ type Terminal struct {
 
 var onlyASCII = regexp.MustCompile(`^(vt\d+|ansi|dumb)$`)
 
-// OnlyASCII tells whether TERM names a terminal that has no Unicode.
+// OnlyASCII reports whether $TERM names a terminal without Unicode support.
 func OnlyASCII() bool { return onlyASCII.MatchString(os.Getenv("TERM")) }
 
 // hasLegacyCharset reports whether the locale names a character set other than UTF-8, as zh_CN.GBK does. That is
@@ -38,16 +38,16 @@ func hasLegacyCharset() bool {
 	return isNamed && !strings.HasPrefix(charset, "utf")
 }
 
-// descriptor is what a file has.
+// A descriptor is a value with a file descriptor, such as an *os.File.
 type descriptor interface{ Fd() uintptr }
 
-// IsTerminal reports whether w is a terminal, and not a file, a pipe or /dev/null.
+// IsTerminal reports whether w is a terminal rather than a file, a pipe or /dev/null.
 func IsTerminal(w io.Writer) bool {
 	f, ok := w.(descriptor)
 	return ok && term.IsTerminal(f.Fd())
 }
 
-// IsInteractive reports whether w is a terminal that can show a dashboard, and there is a keyboard to read from.
+// IsInteractive reports whether w is a terminal that can show the dashboard and keyboard input is available.
 func IsInteractive(w io.Writer) bool {
 	if !IsTerminal(w) || os.Getenv("TERM") == "dumb" {
 		return false
@@ -79,16 +79,16 @@ func terminalOf(w io.Writer) *Terminal {
 	return t
 }
 
-// Printer prints text for people. On a terminal it has colours and signs, and is wrapped. Anywhere
-// else each call prints plain, whole lines. Control characters are escaped, so that no name or
-// payload can steer the terminal.
+// A Printer writes human-readable output. On a terminal, it uses colours and symbols and wraps long
+// lines. Elsewhere, it writes plain, unwrapped lines. Control characters are escaped so that names
+// and payloads can't inject terminal commands.
 type Printer struct {
 	out      *bufio.Writer // keeps the first error
 	terminal *Terminal     // nil for a file or a pipe
 	openings [styleCount]string
 }
 
-// NewPrinter returns a printer that suits w.
+// NewPrinter returns a Printer that writes to w, detecting whether w is a terminal.
 func NewPrinter(w io.Writer) *Printer {
 	p := &Printer{out: bufio.NewWriterSize(w, 1<<16), terminal: terminalOf(w)}
 	if p.terminal != nil {
@@ -97,20 +97,20 @@ func NewPrinter(w io.Writer) *Printer {
 	return p
 }
 
-// Flush writes what was printed, and returns the first error.
+// Flush writes any buffered output and returns the first write error, if any.
 func (p *Printer) Flush() error { return p.out.Flush() }
 
-// Err is the first error of writing, with which a long output can end early.
+// Err returns the first write error, if any. Callers can check it to stop a long output early.
 func (p *Printer) Err() error {
 	_, err := p.out.Write(nil)
 	return err
 }
 
-// OnTerminal tells whether a person reads the output. Only then may a list be cut short that a
-// script gets whole.
+// OnTerminal reports whether the output is a terminal. Lists that scripts expect in full may be
+// truncated only if it is.
 func (p *Printer) OnTerminal() bool { return p.terminal != nil }
 
-// Sign is the style's symbol and a space. It is empty except on a terminal.
+// Sign returns the symbol for style s followed by a space, or an empty Span if the output is not a terminal.
 func (p *Printer) Sign(s Style) Span {
 	if p.terminal == nil {
 		return Span{}
@@ -118,7 +118,8 @@ func (p *Printer) Sign(s Style) Span {
 	return s.Of(p.symbol(s.sign()) + " ")
 }
 
-// Arrow stands between an old and a new value.
+// Arrow returns the arrow to print between an old and a new value. It is "→" on a Unicode terminal
+// and "->" elsewhere.
 func (p *Printer) Arrow() string { return p.symbol(symbol{"→", "->"}) }
 
 func (p *Printer) symbol(s symbol) string {
@@ -131,8 +132,8 @@ func (p *Printer) symbol(s symbol) string {
 // hang is how much further the rest of a wrapped line is indented.
 const hang = 2
 
-// Line prints a line, or without text an empty one. If it is wrapped, its rest is indented a little
-// more than its beginning.
+// Line prints text on one line, or an empty line if there is no text. If the line wraps, its
+// continuation lines are indented slightly more than the first.
 func (p *Printer) Line(text ...Span) {
 	indent := 0
 	if len(text) > 0 {
@@ -141,35 +142,36 @@ func (p *Printer) Line(text ...Span) {
 	p.wrap(nil, escaped(text), indent+hang)
 }
 
-// Item prints a text behind a label. If it is wrapped, its rest stays to the right of the label.
+// Item prints label followed by text. If the text wraps, its continuation lines are indented past the label.
 func (p *Printer) Item(label Span, text ...Span) {
 	lead := escaped([]Span{label})
 	p.wrap(lead, escaped(text), widthOf(lead))
 }
 
-// Verdict prints an answer behind the sign of its style.
+// Verdict prints a command's conclusion, prefixed on a terminal with the symbol for style s.
 func (p *Printer) Verdict(s Style, text ...Span) { p.Item(p.Sign(s), text...) }
 
-// Section begins a new part with an empty line and its title.
+// Section starts a new section by printing an empty line and a heading.
 func (p *Printer) Section(format string, args ...any) {
 	p.Line()
 	p.Line(Heading.Sprintf(format, args...))
 }
 
-// More ends a list of which n entries were left out. It prints nothing if there are none.
+// More prints a note that n entries were omitted from the preceding list. It prints nothing if n is 0.
 func (p *Printer) More(n int) {
 	if n > 0 {
 		p.Line(Faint.Of("  " + MoreText(n)))
 	}
 }
 
-// MoreText is what More prints.
+// MoreText returns the note that [Printer.More] prints for n omitted entries.
 func MoreText(n int) string { return fmt.Sprintf("... and %d more: %s", n, ShowsAll) }
 
 // ShowsAll tells how to get the whole of a list.
 const ShowsAll = "--limit 0 shows all"
 
-// Fields prints a line with tabs between its fields. It is never wrapped, because its form is promised.
+// Fields prints one line of tab-separated fields. The line is never wrapped, because scripts rely
+// on its format.
 func (p *Printer) Fields(fields ...Span) {
 	for i, f := range fields {
 		if i > 0 {
@@ -180,7 +182,7 @@ func (p *Printer) Fields(fields ...Span) {
 	p.out.WriteByte('\n')
 }
 
-// Prompt prints a question, and leaves the cursor behind it.
+// Prompt prints text without a newline, leaving the cursor in place for the user's reply.
 func (p *Printer) Prompt(text ...Span) { p.write(escaped(text)...) }
 
 // write takes texts that are escaped already.

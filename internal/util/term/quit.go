@@ -8,8 +8,9 @@ import (
 	"github.com/muesli/cancelreader"
 )
 
-// OnQuitKey calls quit when q or Ctrl-C is pressed on a terminal. Until stop is called, the terminal is in raw
-// mode: other keys are dropped, and a line of output needs a carriage return.
+// OnQuitKey calls quit when q or Ctrl-C is pressed on the terminal in. The terminal stays in raw
+// mode until stop is called, so other keypresses are discarded and output lines need an explicit
+// carriage return.
 func OnQuitKey(in *os.File, quit func()) (stop func(), err error) {
 	before, err := term.MakeRaw(in.Fd())
 	if err != nil {

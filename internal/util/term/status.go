@@ -12,8 +12,8 @@ import (
 	"kstate/internal/util/progress"
 )
 
-// StatusLine shows what a command is doing while it prints nothing. It gives way to all other output that
-// goes through Share.
+// A StatusLine shows a command's progress while the command is printing nothing. The line is erased
+// before any output is written through a writer from [StatusLine.Share].
 type StatusLine struct {
 	terminal io.Writer
 
@@ -27,8 +27,9 @@ type StatusLine struct {
 // patience is how long a command may be silent.
 const patience = time.Second
 
-// NewStatusLine returns a line on stderr. It is nil if that is no terminal, or if stdout is a pipe: the program
-// at its end may draw on the terminal too.
+// NewStatusLine returns a StatusLine that draws on stderr. It returns nil if stderr is not a
+// terminal. It also returns nil if stdout is a pipe, because the program reading from the pipe may
+// be drawing on the same terminal.
 func NewStatusLine(stdout, stderr io.Writer) *StatusLine {
 	if terminalOf(stderr) == nil || isPipe(stdout) {
 		return nil
@@ -45,7 +46,8 @@ func isPipe(w io.Writer) bool {
 	return err == nil && info.Mode()&(os.ModeNamedPipe|os.ModeSocket) != 0
 }
 
-// Show is for progress.Board.
+// Show draws s, or erases the line if busy is false or other output was written recently. It is
+// meant to be used as the Show callback of a progress.Board.
 func (l *StatusLine) Show(s progress.Status, busy bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -81,8 +83,8 @@ func (l *StatusLine) erase() {
 	}
 }
 
-// Answered notes that the operator has ended the line of a question. The terminal echoes that by itself, so Share
-// does not see it. l may be nil.
+// Answered records that the user has pressed Enter at a prompt. The terminal echoes the newline
+// itself, so the writers from Share never see it. Answered does nothing if l is nil.
 func (l *StatusLine) Answered() {
 	if l == nil {
 		return
@@ -93,7 +95,7 @@ func (l *StatusLine) Answered() {
 	l.midLine = false
 }
 
-// Close removes the line for good. It may be nil.
+// Close erases the line and stops it from being drawn again. It does nothing if l is nil.
 func (l *StatusLine) Close() {
 	if l == nil {
 		return
@@ -104,7 +106,8 @@ func (l *StatusLine) Close() {
 	l.erase()
 }
 
-// Share returns a writer that removes the line before it writes to w.
+// Share returns a writer that erases the status line before each write to w. If w is not a
+// terminal, it returns w unchanged.
 func (l *StatusLine) Share(w io.Writer) io.Writer {
 	if t, ok := w.(*Terminal); ok {
 		shared := *t

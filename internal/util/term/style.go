@@ -11,7 +11,8 @@ import (
 	"kstate/model"
 )
 
-// Style is what a piece of text means. No meaning is told by colour alone.
+// A Style describes the role of a piece of text, which determines how it is displayed. Colour is
+// never the only way that meaning is conveyed.
 type Style uint8
 
 // The styles.
@@ -36,13 +37,13 @@ type Span struct {
 	Text  string
 }
 
-// Of is a text in this style.
+// Of returns a Span with the given text in style s.
 func (s Style) Of(text string) Span { return Span{s, text} }
 
-// Sprintf is a formatted text in this style.
+// Sprintf formats its arguments like fmt.Sprintf and returns the result as a Span in style s.
 func (s Style) Sprintf(format string, args ...any) Span { return Span{s, fmt.Sprintf(format, args...)} }
 
-// Each is one span for each text.
+// Each returns a Span in style s for each of texts.
 func (s Style) Each(texts ...string) []Span {
 	out := make([]Span, len(texts))
 	for i, text := range texts {
@@ -51,7 +52,7 @@ func (s Style) Each(texts ...string) []Span {
 	return out
 }
 
-// StyleOf is the style of a severity.
+// StyleOf returns the style for messages of severity s.
 func StyleOf(s model.Severity) Style {
 	switch s {
 	case model.SeverityError:
@@ -62,10 +63,10 @@ func StyleOf(s model.Severity) Style {
 	return Faint
 }
 
-// Sign is the symbol that says the same as the style's colour.
+// Sign returns the Unicode symbol that conveys the style's meaning without colour, such as "✓" for Good.
 func (s Style) Sign() string { return s.sign().unicode }
 
-// symbol is a character, and what stands for it on a terminal that has only ASCII.
+// A symbol is a Unicode character with an ASCII fallback.
 type symbol struct{ unicode, ascii string }
 
 func (s Style) sign() symbol {
@@ -80,10 +81,10 @@ func (s Style) sign() symbol {
 	return symbol{"·", "."}
 }
 
-// Inks are the colours of a palette on one background.
+// Inks holds a palette's colours for either a dark or a light background.
 type Inks struct{ Good, Warn, Bad, Accent, Next color.Color }
 
-// ink is one of the 256 colours of a terminal.
+// An ink is a colour in the terminal's 256-colour palette.
 type ink = ansi.IndexedColor
 
 // palettes has the inks for a dark and for a light background. The usual ones for a dark one are basic
@@ -94,7 +95,8 @@ var palettes = map[string][2]Inks{
 	"blue-yellow": {{ink(44), ink(218), ink(203), ink(152), ink(51)}, {ink(23), ink(89), ink(160), ink(238), ink(24)}},
 }
 
-// InksOf returns the colours of a palette. The empty name stands for the usual one.
+// InksOf returns the named palette's colours for a light or dark background. An empty name selects
+// the default palette.
 func InksOf(palette string, light bool) Inks {
 	pair := palettes[cmp.Or(palette, "normal")]
 	if light {

@@ -6,14 +6,14 @@ import (
 	"github.com/charmbracelet/x/ansi"
 )
 
-// Table is rows in columns, below a row of titles. Printer.Table prints it.
+// A Table holds rows of cells to be printed in aligned columns by [Printer.Table].
 type Table struct {
 	rows     [][]Span
 	captions map[int]Span // by the row below
 	widths   []int
 }
 
-// NewTable begins a table. Without titles it has no such row.
+// NewTable returns a table with the given column titles. If there are none, the table has no header row.
 func NewTable(titles ...string) *Table {
 	t := &Table{captions: map[int]Span{}}
 	if len(titles) > 0 {
@@ -22,7 +22,7 @@ func NewTable(titles ...string) *Table {
 	return t
 }
 
-// Row adds a row.
+// Row appends a row with the given cells.
 func (t *Table) Row(cells ...Span) {
 	cells = escaped(cells)
 	for i, c := range cells {
@@ -34,14 +34,14 @@ func (t *Table) Row(cells ...Span) {
 	t.rows = append(t.rows, cells)
 }
 
-// Caption puts a text above the next row, across the columns.
+// Caption adds a line of text above the next row, spanning all columns.
 func (t *Table) Caption(text Span) { t.captions[len(t.rows)] = text }
 
 // gutter stands before each column.
 const gutter = "  "
 
-// Table prints a table, indented. If it is wider than the terminal, the last column is wrapped in its
-// place. If there is no room for that, the columns that don't fit go to a second row.
+// Table prints t with an indent. If the table is wider than the terminal, the last column wraps within its
+// own space. If there isn't enough room for that, the columns that don't fit move to a second line.
 func (p *Printer) Table(t *Table) {
 	for i, row := range t.rows {
 		if caption, ok := t.captions[i]; ok {

@@ -27,7 +27,8 @@ func (p *Printer) wrap(lead, text []Span, indent int) {
 // leastRoom is the fewest columns that a text is wrapped into. With less, the indent gives way.
 const leastRoom = 24
 
-// word is what is not broken if that can be helped, with the spaces before it. Its style may change within.
+// A word is a run of text that wrapping avoids breaking, together with the spaces before it. Its
+// parts may have different styles.
 type word struct {
 	gap   Span
 	parts []Span
@@ -95,7 +96,7 @@ func keepCommands(words []word, room int) (out []word) {
 	return out
 }
 
-// wrapper fills one row after the other.
+// A wrapper lays out words on successive lines of a fixed width.
 type wrapper struct {
 	p             *Printer
 	width, indent int
