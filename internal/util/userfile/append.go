@@ -2,7 +2,8 @@ package userfile
 
 import "os"
 
-// Log is a file to which lines are added, also by several processes. Only one goroutine may use it at a time.
+// A Log is an append-only file of lines that several processes may write to. It is not safe for
+// concurrent use by multiple goroutines.
 type Log struct {
 	file    *os.File
 	regular bool
@@ -10,7 +11,8 @@ type Log struct {
 	midLine bool     // the last write has succeeded, and has not ended its line
 }
 
-// OpenLog opens or creates one. Its errors have the path.
+// OpenLog opens the file at path for appending, creating it if necessary. Unlike most errors in
+// this package, its errors include the path.
 func OpenLog(path string) (*Log, error) {
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
@@ -24,7 +26,8 @@ func OpenLog(path string) (*Log, error) {
 	return l, nil
 }
 
-// Write adds text. If a full disk or a killed process has left half a line, it begins on a new one.
+// Write appends p to the file. If the file ends in a partial line left by a full disk or a killed
+// process, Write starts a new line first.
 func (l *Log) Write(p []byte) (int, error) {
 	if len(p) == 0 {
 		return 0, nil
@@ -52,7 +55,7 @@ func (l *Log) torn() bool {
 	return err == nil && last[0] != '\n'
 }
 
-// Sync puts the lines on the disk, unless they go to a pipe or a device.
+// Sync flushes the file to disk. It does nothing for a pipe or a device.
 func (l *Log) Sync() error {
 	if !l.regular {
 		return nil

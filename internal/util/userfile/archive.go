@@ -56,7 +56,8 @@ func (w *walk) tar(at place, in *bufio.Reader) (more bool, err error) {
 	}
 }
 
-// unendingReader is for tar, which marks its own end. Without the mark, members may be missing.
+// An unendingReader converts io.EOF to io.ErrUnexpectedEOF. A tar archive has its own end marker,
+// so reaching EOF before the marker means that members may be missing.
 type unendingReader struct{ in io.Reader }
 
 func (r *unendingReader) Read(p []byte) (int, error) {

@@ -1,26 +1,26 @@
-// Package userfile is the one way in for every file that a user gives. It goes by content, not by
-// name, and streams, also from a pipe. It undoes
-//   - packing: gzip, bzip2, zstd, snappy-java, zip and tar, also within each other;
-//   - encodings: UTF-8, UTF-16, UTF-32 and ISO 8859-1, with or without a byte order mark;
-//   - line ends of any system, and the colour codes of terminals.
+// Package userfile reads all user-supplied files and safely writes output files. It detects formats
+// by content rather than by file name and streams its input, so it also works with pipes. It
+// transparently handles:
+//   - compression and archives: gzip, bzip2, zstd, snappy-java, zip and tar, which may be nested
+//   - encodings: UTF-8, UTF-16, UTF-32 and ISO 8859-1, with or without a byte order mark
+//   - any platform's line endings, and terminal colour codes
 //
-// A Source is a path or a stream. What to call depends on what the file is:
+// A [Source] is a path or a stream. The function to call depends on the kind of input:
 //
-//	one text (tree, paste, plan, settings)  Parse, or ReadFile for a small one by its path
+//	one text (tree, paste, plan, settings)  Parse, or ReadFile for a small file
 //	one small binary file (a keystore)      ReadBytes
-//	any number of files (logs)              Walk, and File.Lines
-//	read at any place, or more than once    File.Keep, and Source.Unpack
+//	any number of files (logs)              Walk and File.Lines
+//	random or repeated access               File.Keep and Source.Unpack
 //
-// Decode JSON with NewJSONDecoder, which bounds the memory that one value takes. Package limit has
-// all bounds; past one, the error is a *limit.Error.
+// Decode JSON with [NewJSONDecoder], which bounds the memory used by a single value. All limits are
+// defined in package limit, and exceeding one returns a *limit.Error. Use [Source.Counted] to
+// report progress while reading large files.
 //
-// The reading of a large file shows on a progress board, if its Source is Counted.
+// Names inside an archive are never used as file system paths. Data that must be on disk goes into
+// a [TempFile], which is created in a private directory and unlinked once it is open.
 //
-// No name in an archive ever becomes a path. What must be on disk goes into a TempFile, which is in
-// a folder of its own and has no name once it is open.
+// For output, [Replace] writes a whole file atomically, and [OpenLog] opens a file for appending lines.
 //
-// It is also the way out: Replace writes a whole file, and OpenLog adds lines to one.
-//
-// Duties of the caller: put the file's name before an error, and tell the user of each File that is
-// not used. No error repeats the content, which may be a password.
+// Callers must prefix errors with the file's name and tell the user about each [File] that they
+// skip. Errors never quote a file's contents, which may include passwords.
 package userfile

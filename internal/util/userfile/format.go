@@ -16,7 +16,7 @@ import (
 	"kstate/internal/util/limit"
 )
 
-// Format is what a file is, by its first bytes.
+// A Format is a file's type, as detected from its first bytes.
 type Format string
 
 // The formats that are left when a file is unpacked. Others are packings that kstate can't undo.
@@ -119,7 +119,8 @@ var decompressors = map[Format]func(*bufio.Reader) (io.Reader, error){
 	},
 }
 
-// damageError says that a packing can't be undone any further.
+// A damageError reports that compressed or archived data can't be unpacked any further, usually
+// because it is corrupt or truncated.
 type damageError struct {
 	format Format
 	cause  error
@@ -148,7 +149,8 @@ func damaged(format Format, err error) error {
 // largestSnappyBlock is far more than the 32 kB that snappy-java writes.
 const largestSnappyBlock = 16 << 20
 
-// snappyReader reads the blocks of snappy-java: each has its length and then plain Snappy.
+// A snappyReader decompresses a snappy-java stream, in which each block is a length followed by raw
+// Snappy data.
 type snappyReader struct {
 	in     io.Reader
 	packed bytes.Buffer

@@ -48,7 +48,7 @@ func hasShape(data []byte, shape string) bool {
 	return true
 }
 
-// textPart ends where a packing begins.
+// A textPart reads the plain text in a concatenation of files, stopping where compressed data begins.
 type textPart struct {
 	in    *bufio.Reader
 	clear int // so many bytes are known to be text
@@ -75,7 +75,8 @@ func (t *textPart) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// gzipPart reads all members of gzip, and ends before anything else that can be read.
+// A gzipPart decompresses consecutive gzip members, stopping where data in another recognized
+// format begins.
 type gzipPart struct {
 	in     *bufio.Reader
 	member gzip.Reader

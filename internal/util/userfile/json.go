@@ -11,15 +11,17 @@ import (
 	"kstate/internal/util/limit"
 )
 
-// NewJSONDecoder is json.NewDecoder, but refuses a value past limit.Line or limit.JSONDepth. A caller
-// that goes by tokens can read a document of any size.
+// NewJSONDecoder is like [json.NewDecoder] but rejects values that are larger than limit.Line or
+// nested more deeply than limit.JSONDepth. A caller that reads token by token can still process a
+// document of any size.
 func NewJSONDecoder(r io.Reader) *json.Decoder {
 	in := &jsonInput{in: r}
 	in.decoder = json.NewDecoder(in)
 	return in.decoder
 }
 
-// LocateJSONError adds the line and column to a syntax error in text. It returns any other error as it is.
+// LocateJSONError adds the line and column within text to a JSON syntax error. It returns other
+// errors unchanged.
 func LocateJSONError(text []byte, err error) error {
 	syntax, ok := errors.AsType[*json.SyntaxError](err)
 	if !ok {

@@ -7,14 +7,15 @@ import (
 	"kstate/internal/util/progress"
 )
 
-// Counted returns the source so that its reading shows on the progress board of ctx. So does that of
-// the files in it and beside it.
+// Counted returns a copy of s that reports read progress to ctx's progress.Board. This also applies
+// to the files within s and to sources created with [Source.Beside].
 func (s Source) Counted(ctx context.Context) Source {
 	s.board = ctx
 	return s
 }
 
-// counter tells how far a file has been read. It is a task from its first large read until its end.
+// A counter reports how much of a file has been read. It starts a progress task once the offset
+// reaches smallFile and ends the task at the end of the file.
 type counter struct {
 	of   Source
 	size int64 // 0 if it is not known

@@ -16,8 +16,9 @@ import (
 // partialPrefix begins the name of a file that is still being written. Its writer has it locked.
 const partialPrefix = ".kstate-partial-"
 
-// Replace writes a file that only its owner can read. Whenever the process ends, the path has the old content or
-// all of the new. A link stays a link, and a pipe or a device is written into.
+// Replace atomically replaces the file at path with the output of write, making it readable only by its
+// owner. Even if the process is killed, the file has either its old contents or all of the new ones. Symbolic
+// links are followed rather than replaced, and a pipe or device is written to directly.
 func Replace(path string, write func(io.Writer) error) error {
 	if IsSpecial(path) {
 		file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0)
@@ -45,7 +46,7 @@ func Replace(path string, write func(io.Writer) error) error {
 	return SyncDir(filepath.Dir(target))
 }
 
-// WriteFile is Replace for content that is in memory.
+// WriteFile is like [Replace] but takes the new contents as a byte slice.
 func WriteFile(path string, data []byte) error {
 	return Replace(path, func(w io.Writer) error {
 		_, err := w.Write(data)
@@ -53,8 +54,8 @@ func WriteFile(path string, data []byte) error {
 	})
 }
 
-// CheckCreatable tells why no file could be created at a path, before the work for it is done. It leaves
-// nothing behind.
+// CheckCreatable returns an error if [Replace] could not create a file at path, so that callers can
+// fail before doing expensive work. It leaves no file behind.
 func CheckCreatable(path string) error {
 	if IsSpecial(path) { // the reader of a pipe would take a trial for the whole content
 		return nil
@@ -103,7 +104,8 @@ func removeAbandoned(own string) {
 	}
 }
 
-// SyncDir makes new file names survive a power failure, where the system and the permissions allow that.
+// SyncDir flushes a directory to disk so that its new entries survive a power failure. It does
+// nothing if the platform or the permissions don't allow this.
 func SyncDir(dir string) error {
 	if runtime.GOOS == "windows" {
 		return nil

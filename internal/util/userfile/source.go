@@ -16,7 +16,7 @@ import (
 	"kstate/internal/util/limit"
 )
 
-// Source is a file, a directory or a stream.
+// A Source is a file, directory or stream to read from.
 type Source struct {
 	Name string // for messages
 
@@ -28,24 +28,25 @@ type Source struct {
 	ignored []string // see Ignoring
 }
 
-// Path is the file or directory with this name.
+// Path returns a Source for the named file or directory.
 func Path(name string) Source { return Source{Name: name, path: name} }
 
-// Stream is what r has, such as standard input. It can be read once.
+// Stream returns a Source that reads from r, such as standard input. It can be read only once.
 func Stream(name string, r io.Reader) Source { return Source{Name: name, stream: r} }
 
-// Beside is another file on disk. ok is false if this one is not on disk.
+// Beside returns a Source for the file at path that reports progress in the same way as s. If s
+// itself is not a path on disk, ok is false.
 func (s Source) Beside(path string) (other Source, ok bool) {
 	return Path(path).Counted(s.board), s.path != ""
 }
 
-// Ignoring is the same source, in which Parse passes over the files of an archive that have these names.
+// Ignoring returns a copy of s for which [Parse] skips archive members with the given base names.
 func (s Source) Ignoring(names ...string) Source {
 	s.ignored = names
 	return s
 }
 
-// IsDir reports whether it is a directory.
+// IsDir reports whether s is a directory.
 func (s Source) IsDir() bool {
 	info, err := os.Stat(s.path)
 	return err == nil && info.IsDir()
@@ -60,8 +61,9 @@ var (
 	ErrZooKeeperData = errors.New("it is ZooKeeper's own data, which --zookeeper-data reads")
 )
 
-// Parse gives the one text in a source to parse: in UTF-8, with LF at the end of each line. If the
-// file can't be read, that error wins over what parse has made of it.
+// Parse calls parse on the contents of s, which must hold exactly one text file that is within the
+// size limit most. The text is converted to UTF-8 with LF line endings. A read error takes
+// precedence over any error from parse.
 func Parse[T any](s Source, most limit.Limit, parse func(io.Reader) (T, error)) (T, error) {
 	return only(s, func(f *File) (out T, err error) {
 		if err := f.NotText(); err != nil {
@@ -121,7 +123,7 @@ func only[T any](s Source, read func(*File) (T, error)) (out T, err error) {
 	return out, readErr
 }
 
-// Read returns the whole text; see Parse.
+// Read returns the entire text of s, decoded as in [Parse].
 func Read(s Source, most limit.Limit) (string, error) {
 	return Parse(s, most, func(r io.Reader) (string, error) {
 		var text strings.Builder
@@ -130,7 +132,7 @@ func Read(s Source, most limit.Limit) (string, error) {
 	})
 }
 
-// ReadAsSaved returns the text of a small file, and the bytes from which it was decoded.
+// ReadAsSaved returns the text of a small file along with the bytes that it was decoded from.
 func ReadAsSaved(s Source) (text string, saved []byte, err error) {
 	saved, err = only(s, func(f *File) ([]byte, error) {
 		if err := f.NotText(); err != nil {
@@ -144,17 +146,18 @@ func ReadAsSaved(s Source) (text string, saved []byte, err error) {
 	return text, saved, err
 }
 
-// ReadFile returns the text of a small file.
+// ReadFile returns the text of the named file, which must not exceed limit.SmallFile.
 func ReadFile(name string) (string, error) { return Read(Path(name), limit.SmallFile) }
 
-// ReadBytes reads a small file that need not be text.
+// ReadBytes returns the unpacked contents of the named file without decoding them as text. The size
+// must not exceed limit.SmallFile.
 func ReadBytes(name string) ([]byte, error) {
 	return only(Path(name), func(f *File) ([]byte, error) {
 		return io.ReadAll(&bounded{in: f, maxBytes: limit.SmallFile})
 	})
 }
 
-// bounded fails past a limit, and remembers why it has failed.
+// bounded is a reader that fails once a size limit is exceeded. It records the first error other than io.EOF.
 type bounded struct {
 	in       io.Reader
 	maxBytes limit.Limit

@@ -9,7 +9,7 @@ import (
 
 const maxLinks = 255
 
-// Target follows symbolic links to the file that they name, which need not exist.
+// Target resolves the symbolic links in path and returns the path of the final target, which need not exist.
 func Target(path string) (string, error) {
 	// The system refuses some links, such as those of other users in /tmp.
 	if _, err := os.Stat(path); err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -34,7 +34,7 @@ func Target(path string) (string, error) {
 	return "", errors.New("too many levels of symbolic links")
 }
 
-// IsSpecial tells whether a path leads to a pipe, a device or an open descriptor such as /dev/stdout.
+// IsSpecial reports whether path refers to a pipe, a device or an open file descriptor such as /dev/stdout.
 func IsSpecial(path string) bool {
 	info, err := os.Stat(path)
 	if err != nil || info.IsDir() {

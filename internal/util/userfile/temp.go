@@ -12,8 +12,9 @@ import (
 	"sync"
 )
 
-// TempFile is a file that only this process can read. It has no name, so nothing is left after a
-// crash either. Windows keeps the name until Close or RemoveTempFiles.
+// A TempFile is a temporary file that is private to this process. It is unlinked as soon as it is
+// opened, so nothing is left behind even after a crash. On Windows, it remains on disk until Close
+// or [RemoveTempFiles] is called.
 type TempFile struct {
 	file *os.File
 	size int64
@@ -22,7 +23,7 @@ type TempFile struct {
 // named has the folders of the files that could not be removed while they are open.
 var named sync.Map // *TempFile to string
 
-// NewTempFile makes one in $TMPDIR.
+// NewTempFile creates a TempFile in the system's temporary directory ($TMPDIR).
 func NewTempFile() (*TempFile, error) {
 	dir, err := os.MkdirTemp("", "kstate-*")
 	if err != nil {
@@ -47,7 +48,7 @@ func tempError(err error) error {
 	return fmt.Errorf("cannot write a temporary file in %s (%v); set %s to another directory", os.TempDir(), withoutName(err), variable)
 }
 
-// Close gives its space back.
+// Close closes the file and frees its disk space.
 func (t *TempFile) Close() {
 	t.file.Close()
 	if dir, ok := named.LoadAndDelete(t); ok {
@@ -55,14 +56,16 @@ func (t *TempFile) Close() {
 	}
 }
 
-// RemoveTempFiles is for the end of the program.
+// RemoveTempFiles closes and removes any temporary files that couldn't be unlinked while open. Call
+// it before the program exits.
 func RemoveTempFiles() {
 	for t := range named.Range {
 		t.(*TempFile).Close()
 	}
 }
 
-// Write adds to the end. Zeros take no space: a log of ZooKeeper ends with up to 64 MB of them.
+// Write appends p to the file. If p is all zeros, it is stored as a hole to save space, because a
+// ZooKeeper transaction log ends with up to 64 MB of zeros.
 func (t *TempFile) Write(p []byte) (int, error) {
 	skipped := 0
 	if len(p) > 0 && bytes.Count(p, []byte{0}) == len(p) {
@@ -75,10 +78,10 @@ func (t *TempFile) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// Size is how much has been written.
+// Size returns the number of bytes written so far.
 func (t *TempFile) Size() int64 { return t.size }
 
-// Since reads what has been written since the file had that size.
+// Since returns a reader for the data that was written after the file reached the given size.
 func (t *TempFile) Since(size int64) (*io.SectionReader, error) {
 	if err := t.file.Truncate(t.size); err != nil { // it may end with zeros
 		return io.NewSectionReader(t.file, size, 0), tempError(err)
@@ -86,7 +89,8 @@ func (t *TempFile) Since(size int64) (*io.SectionReader, error) {
 	return io.NewSectionReader(t.file, size, t.size-size), nil
 }
 
-// Append adds all that r has, and returns it. After an error, that is what could be read.
+// Append copies r to the end of the file and returns a reader for the appended data. On error, the
+// reader covers the data that was copied before the failure.
 func (t *TempFile) Append(r io.Reader) (*io.SectionReader, error) {
 	from := t.size
 	_, readErr := io.Copy(t, r)
@@ -94,8 +98,9 @@ func (t *TempFile) Append(r io.Reader) (*io.SectionReader, error) {
 	return added, cmp.Or(readErr, err)
 }
 
-// Keep makes a file readable after its visit, any number of times. One from a pipe or an archive is
-// copied to a TempFile. After an error, the source has what could be read.
+// Keep returns a Source from which f can be read any number of times after its visit has ended. A
+// file from a pipe or an archive is copied to a [TempFile]. On error, the Source holds the data
+// that could be read.
 func (f *File) Keep() (Source, error) {
 	if f.origin != nil {
 		return *f.origin, nil
@@ -103,7 +108,8 @@ func (f *File) Keep() (Source, error) {
 	return f.Copy()
 }
 
-// Copy is Keep, but always copies, so that Raw has the unpacked bytes.
+// Copy is like [File.Keep] but always makes a copy, so [Source.Raw] on the result returns the
+// unpacked bytes.
 func (f *File) Copy() (s Source, err error) {
 	s = Source{Name: f.Name, kept: io.NewSectionReader(bytes.NewReader(nil), 0, 0), board: f.walk.board}
 	if f.Err != nil || f.Format == Link {
@@ -118,16 +124,17 @@ func (f *File) Copy() (s Source, err error) {
 	return s, err
 }
 
-// Content is a file that can be read at any place.
+// Content provides random access to a file's data.
 type Content struct {
 	*io.SectionReader
 	close func()
 }
 
-// Close ends the reading.
+// Close releases the resources held by c.
 func (c *Content) Close() { c.close() }
 
-// Raw opens a file on disk, or one that was kept, as it is.
+// Raw opens s for random access without unpacking it. The source must be a regular file or the
+// result of [File.Keep] or [File.Copy].
 func (s Source) Raw() (*Content, error) {
 	if s.kept != nil {
 		return s.counted(s.kept, func() {}), nil
@@ -147,8 +154,8 @@ func (s Source) Raw() (*Content, error) {
 	return s.counted(io.NewSectionReader(f, 0, size), func() { f.Close() }), nil
 }
 
-// Unpack opens the one file in a source. If its packing is damaged, there is both an error and the
-// content before the damage.
+// Unpack opens the single file in s for random access, decompressing or extracting it if necessary. If the
+// compressed data is corrupt, it returns an error along with the content that precedes the damage.
 func (s Source) Unpack() (c *Content, err error) {
 	err = Walk(s, func(f *File) (err error) {
 		switch {

@@ -30,12 +30,13 @@ const (
 	byteOrder = '\ufeff'
 )
 
-// Decode is the text in the content of a file that has been read with ReadBytes.
+// Decode converts data, such as the result of [ReadBytes], to text in the same way as [ReadFile].
 func Decode(data []byte) (string, error) {
 	return Read(Stream("", bytes.NewReader(data)), limit.SmallFile)
 }
 
-// Plain cleans a text that was within another, such as a string of JSON, as a log is cleaned.
+// Plain normalizes line endings and removes terminal escape sequences and NUL bytes, as is done for
+// log files. It is meant for embedded text, such as a log line in a JSON string.
 func Plain(text string) string {
 	if !strings.ContainsAny(text, "\r\x1b\x00") {
 		return text
@@ -44,7 +45,7 @@ func Plain(text string) string {
 	return plain
 }
 
-// Latin1 encodes a text in ISO 8859-1; ok is false if it has other characters.
+// Latin1 encodes text as ISO 8859-1. If text has characters outside that character set, ok is false.
 func Latin1(text string) (data []byte, ok bool) {
 	data, err := charmap.ISO8859_1.NewEncoder().Bytes([]byte(text))
 	return data, err == nil
@@ -67,7 +68,7 @@ func wideEncoding(head []byte) encoding.Encoding {
 	return nil
 }
 
-// zeroRule says what zeros before the end of a text mean.
+// A zeroRule specifies whether NUL bytes before the end of a text are dropped or treated as an error.
 type zeroRule bool
 
 const (
@@ -84,7 +85,8 @@ func newText(in *bufio.Reader, zeros zeroRule) io.Reader {
 	return transform.NewReader(r, &cleaner{rule: zeros, last: '\n'})
 }
 
-// evenReader fails at the end of an odd number of bytes.
+// An evenReader returns an error at EOF if it has read an odd number of bytes, which is invalid for
+// UTF-16 and UTF-32.
 type evenReader struct {
 	in io.Reader
 	n  int
@@ -98,8 +100,8 @@ func (r *evenReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// cleaner makes UTF-8 with LF of a text, and drops what only a terminal or an editor needs. Bytes that
-// are not UTF-8 count as ISO 8859-1.
+// A cleaner is a transformer that converts text to UTF-8 with LF line endings and removes terminal escape
+// sequences and byte order marks. Bytes that aren't valid UTF-8 are interpreted as ISO 8859-1.
 type cleaner struct {
 	transform.NopResetter
 	rule    zeroRule
@@ -226,7 +228,7 @@ func escapeLength(src []byte) (n int, whole bool) {
 	return 1, false
 }
 
-// Lines reads a text line by line.
+// Lines reads a text file line by line.
 type Lines struct {
 	Number  int  // of the last line
 	Unended bool // the file has ended within it
@@ -236,13 +238,13 @@ type Lines struct {
 	long []byte
 }
 
-// Lines reads a log. Of each line it keeps that many bytes.
+// Lines returns a line reader for the log file f. Lines longer than keep bytes are truncated.
 func (f *File) Lines(keep int) *Lines {
 	return &Lines{in: bufio.NewReader(newText(f.in, zerosDropped)), keep: keep}
 }
 
-// Next returns a line without its end, which is valid until the next call. After the last one, the
-// error is io.EOF. A line that damage has cut off is not returned.
+// Next returns the next line without its line ending, or io.EOF after the last line. The slice is
+// valid only until the next call. A partial line that is cut short by a read error is not returned.
 func (l *Lines) Next() ([]byte, error) {
 	line, err := l.in.ReadSlice('\n')
 	if err == bufio.ErrBufferFull {

@@ -15,7 +15,8 @@ import (
 	"kstate/internal/util/limit"
 )
 
-// File is one that Walk has found. It reads as its unpacked bytes, until the visit returns.
+// A File is a file found by [Walk]. Reading it returns the unpacked contents, which are available
+// only until the visit function returns.
 type File struct {
 	Name   string // in an archive: logs.tar.gz/broker-1/server.log
 	Format Format
@@ -29,7 +30,7 @@ type File struct {
 
 func (f *File) Read(p []byte) (int, error) { return f.in.Read(p) }
 
-// Begins reports whether the rest of a file begins with a text.
+// Begins reports whether the unread part of the file starts with text.
 func (f *File) Begins(text string) bool {
 	if f.Err != nil {
 		return false
@@ -38,7 +39,7 @@ func (f *File) Begins(text string) bool {
 	return string(head) == text
 }
 
-// Unreadable says why the content of a file can't be had, or is nil.
+// Unreadable returns an error explaining why the file's contents can't be read, or nil if they can.
 func (f *File) Unreadable() error {
 	switch {
 	case f.Err != nil:
@@ -51,7 +52,7 @@ func (f *File) Unreadable() error {
 	return fmt.Errorf("it is compressed with %s, which kstate does not read: %w", f.Format, ErrUnpackFirst)
 }
 
-// NotText says why a file can't be read as text, or is nil.
+// NotText returns an error explaining why the file can't be read as text, or nil if it can.
 func (f *File) NotText() error {
 	switch f.Format {
 	case Binary:
@@ -62,8 +63,9 @@ func (f *File) NotText() error {
 	return f.Unreadable()
 }
 
-// Walk visits each file in a source, through all directories and packings. It ends with the first
-// error of visit, at a limit, or if the source itself can't be opened. Other trouble is a File with Err.
+// Walk calls visit for each file in s, descending into directories, archives and compressed files.
+// It stops with an error if visit returns one, a limit is exceeded or s itself can't be opened.
+// Other problems are passed to visit as a File with Err set.
 func Walk(s Source, visit func(*File) error) error {
 	w := &walk{visit: visit, seen: map[string]bool{}, board: s.board}
 	switch {
@@ -84,7 +86,7 @@ type walk struct {
 	board            context.Context // see Source.Counted
 }
 
-// place is where a walk is.
+// A place is a walk's current position within nested directories and archives.
 type place struct {
 	name   string
 	depth  int64 // of packings
@@ -217,7 +219,7 @@ func (w *walk) part(at place, in *bufio.Reader, whole *io.SectionReader) (more b
 	return text.ended, err
 }
 
-// packedReader counts the bytes that come from outside.
+// A packedReader counts the bytes read from a source before unpacking.
 type packedReader struct {
 	in   io.Reader
 	walk *walk
@@ -229,7 +231,7 @@ func (r *packedReader) Read(p []byte) (int, error) {
 	return n, withoutName(err)
 }
 
-// unpackedReader counts the bytes that come out of a packing.
+// An unpackedReader counts the bytes produced by unpacking and enforces limit.Unpacked.
 type unpackedReader struct {
 	in     io.Reader
 	format Format
@@ -247,8 +249,8 @@ func (r *unpackedReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// stickyReader repeats its error. A bufio.Reader returns one only once, and a terminal goes on
-// after its end.
+// A stickyReader returns its first error from every later Read. It is needed because a bufio.Reader
+// reports an error only once and a terminal can deliver more input after EOF.
 type stickyReader struct {
 	in  io.Reader
 	err error
