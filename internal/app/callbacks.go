@@ -11,15 +11,16 @@ import (
 	"kstate/zkwatch"
 )
 
-// callbacks passes messages from a controller's connections to its session. The session is
-// created later than the connections; messages that come before that are dropped.
+// callbacks forwards messages from a controller's connections to its debugger session. The
+// connections are opened first, and any message that arrives before the session exists is dropped.
 type callbacks struct {
 	session atomic.Pointer[debugger.Session]
 	// knowsExpiry drops one SessionExpired: a fork has heard that from its original's ZooKeeper.
 	knowsExpiry atomic.Bool
 }
 
-// Session is the controller's session. A restarted controller keeps it.
+// Session returns the controller's debugger session, or nil if it hasn't been created yet. The
+// session stays the same when the controller restarts.
 func (c *callbacks) Session() *debugger.Session { return c.session.Load() }
 
 func (c *callbacks) input(in model.Input) {
@@ -40,7 +41,7 @@ func (c *callbacks) resent(r zkwatch.Resend) {
 	c.input(&model.Remarked{Text: fmt.Sprintf("the connection broke before the answer came; sent again (attempt %d): %s", r.Attempt, text)})
 }
 
-// answerFaults changes the brokers' answers if the operator has injected a fault.
+// answerFaults is a wire.Interceptor that applies the operator's injected faults to broker responses.
 type answerFaults struct{ *callbacks }
 
 // Request implements wire.Interceptor.

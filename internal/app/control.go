@@ -30,7 +30,7 @@ import (
 // noFaults explains why faults can't be injected without AllowFaults.
 const noFaults = "to inject faults into a live cluster, start kstate control with --allow-faults"
 
-// ControlOptions says which cluster kstate controls, and how.
+// ControlOptions specifies the cluster that kstate controls and configures its controller.
 type ControlOptions struct {
 	ZooKeeper      zkwatch.Options // how to connect; Gate is set here
 	Context        string          // see model.Frame
@@ -59,7 +59,7 @@ type ControlOptions struct {
 	MinTimeout time.Duration
 }
 
-// Control runs kstate as the controller of real brokers.
+// A Control runs kstate as the controller of a real Kafka cluster.
 type Control struct {
 	callbacks
 	opt          ControlOptions
@@ -85,8 +85,8 @@ type Control struct {
 	failures map[string]bool // the kinds of failures that were reported
 }
 
-// NewControl checks whether the cluster may have a ZooKeeper controller, chooses an id for
-// it, and creates the recording. Call Run next.
+// NewControl checks that the cluster can use a ZooKeeper-mode controller, chooses a controller ID and creates
+// the journal. It also creates the chroot if it is missing. The caller must call Run next.
 func NewControl(ctx context.Context, opt ControlOptions) (*Control, error) {
 	c := &Control{opt: opt, settings: clusterSettings{given: opt.Settings, listeners: opt.Listeners, ownRules: opt.Rules != nil, wake: make(chan struct{}, 1)}}
 	c.settings.survey.Store(&brokerSurvey{})
@@ -107,9 +107,9 @@ func NewControl(ctx context.Context, opt ControlOptions) (*Control, error) {
 	return c, nil
 }
 
-// Run tries to become the controller, and stays it until ctx ends or show returns. Then it
-// resigns. It returns an error if it can't go on. Without a show, it reports changes with
-// Say.
+// Run competes for the controller role until ctx is done or show returns, and then resigns. It
+// returns an error if the controller can't continue. If show is nil, Run has no dashboard and
+// reports status changes through ControlOptions.Say.
 func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) error) error {
 	defer func() {
 		if err := c.journal.Close(); err != nil {
@@ -237,7 +237,8 @@ func (c *Control) start(self model.Broker) *debugger.Session {
 	return s
 }
 
-// controlEnvironment tells a Control what its controller does, and ends control mode if the controller can't go on.
+// controlEnvironment is the debugger.Environment for control mode. It notifies the Control of the
+// controller's activity and ends control mode if the controller can't continue.
 type controlEnvironment struct {
 	*env.Live
 	control   *Control

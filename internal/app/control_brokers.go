@@ -31,7 +31,8 @@ var (
 	errNoClusterAction = errors.New("kstate's principal lacks the ClusterAction permission on the cluster")
 )
 
-// brokerContact is what came of connecting to a broker as the controller will.
+// A brokerContact is the result of a test connection to one broker, made with the controller's
+// listener and credentials.
 type brokerContact struct {
 	model.Broker
 	refusal     error // why it would not take the controller's requests
@@ -39,7 +40,8 @@ type brokerContact struct {
 	settingsErr error
 }
 
-// brokerSurvey has the registered brokers in the order of brokersToAsk.
+// A brokerSurvey holds the results of contacting every registered broker, in the order returned by
+// brokersToAsk.
 type brokerSurvey struct {
 	contacts []brokerContact
 	at       time.Time

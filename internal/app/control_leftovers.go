@@ -24,7 +24,7 @@ func (c *Control) notifyOfLeftovers() {
 	c.awaitSuccessor()
 	report := c.findLeftovers()
 	holder, _ := (&znodeReader{c.admin.Conn}).holder()
-	if holder == c.id { // its failover may be repairing them, and the end of this term looks again
+	if holder == c.id { // kstate is the controller again and may be repairing them; it will recheck when this term ends
 		return
 	}
 	for _, line := range report {

@@ -14,7 +14,7 @@ import (
 	"kstate/model"
 )
 
-// followPeriod is how often control mode looks at the changes that it has written.
+// followPeriod is how often control mode polls the progress of the changes it has made.
 const followPeriod = 250 * time.Millisecond
 
 // withPlans is the controller's screen. The operator's changes take the same way as in admin mode.
@@ -58,7 +58,7 @@ func (c *Control) withPlans(ctx context.Context, m *mirror) Screen {
 	return Screen{out, do}
 }
 
-// ownEngine implements admin.Engine.
+// ownEngine implements admin.Engine for kstate's own controller.
 type ownEngine struct{ *Control }
 
 func (e ownEngine) ID() int32 { return e.id }
@@ -89,8 +89,8 @@ func (e ownEngine) Urgent(ctx context.Context) (string, error) {
 	return f.Urgent, err
 }
 
-// TakeOver leaves a vacant /controller to the ordinary election, unless --take-over says to replace a broker
-// that wins it.
+// TakeOver makes kstate replace broker from as the controller. If from is engine.NoController and
+// --take-over wasn't passed, it does nothing and lets the normal election decide.
 func (e ownEngine) TakeOver(from int32) {
 	if from != engine.NoController || e.opt.TakeOver {
 		e.input(&model.OperatorTakesOver{From: from})

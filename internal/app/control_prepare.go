@@ -19,7 +19,7 @@ import (
 // the next ones may be taken.
 const firstOwnID = 1000
 
-// TakenError means that a broker already has the id.
+// A TakenError reports that the ID requested for kstate's controller already belongs to a broker.
 type TakenError struct {
 	ID  int32
 	Why string
@@ -121,7 +121,8 @@ func (zr *znodeReader) chooseID(wanted int32, interBrokerListener string) (int32
 	return id, nil
 }
 
-// znodeReader reads the znodes that a controller needs at its start.
+// A znodeReader reads the znodes that control mode needs outside the engine, such as broker
+// registrations and configs.
 type znodeReader struct{ conn *zkwatch.Conn }
 
 // get reads znodes. Missing ones are not in the result.

@@ -13,7 +13,7 @@ import (
 // maxExpected is how many lines of what a takeover changes are printed.
 const maxExpected = 40
 
-// term ends when kstate is no longer the controller.
+// A term is a context that is cancelled when kstate stops being the controller.
 type term struct {
 	context.Context
 	end context.CancelFunc

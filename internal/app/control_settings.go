@@ -23,7 +23,8 @@ const (
 	maxDescribePause = 30 * time.Second
 )
 
-// clusterSettings gives kstate's controller the settings of the cluster's own.
+// clusterSettings queries the brokers for their configs, so that kstate's controller can use the
+// same settings as the cluster's own controller.
 type clusterSettings struct {
 	given     *config.Controller
 	listeners []env.Listener
@@ -34,7 +35,8 @@ type clusterSettings struct {
 	survey    atomic.Pointer[brokerSurvey] // the newest; never nil
 }
 
-// knownSettings are what the last answer has led to.
+// knownSettings holds the controller settings and warnings that resulted from querying the brokers
+// for their configs.
 type knownSettings struct {
 	config.Adopted
 	broker   int32

@@ -8,7 +8,8 @@ import (
 	"kstate/model"
 )
 
-// brokerTraffic is what the brokers' requests and answers have shown of the connections in both directions.
+// brokerTraffic tracks which brokers have sent requests to kstate's controller and which are
+// rejecting its requests as unauthorized.
 type brokerTraffic struct {
 	mu          sync.Mutex
 	callers     []int32             // that have reached a listener; replaced, never changed: frames hold it

@@ -1,9 +1,10 @@
-// Package app wires a mode together: a lab, a scenario, the controller of real brokers, the observation
-// of a live cluster, a replay, and the fork that any of them can go on in. Tests start them in the same
-// way as internal/cli does.
+// Package app starts and connects the components for each of kstate's modes. StartLab and PlayScenario run a
+// simulated cluster, NewControl prepares to control real brokers, Observe and Watch follow a live cluster,
+// and ReplayScreen opens a recording. From any dashboard, the operator can fork the cluster and continue in a
+// simulated copy. Tests use the same entry points as internal/cli.
 //
-// It doesn't know kstate's flags and doesn't draw. The caller gets a Screen, which delivers
+// The package neither parses flags nor draws anything. The caller receives a Screen, which delivers
 // frames and accepts commands.
 //
-// What the caller must do: close what it has started.
+// The caller must close any Lab that it starts. The other modes run until their context is done.
 package app

@@ -14,8 +14,8 @@ import (
 	"kstate/model"
 )
 
-// A forkPoint is the point in the history from which a forked lab starts. See "The history stores
-// past states" in docs/dev/decisions.md.
+// A forkPoint is the moment in a cluster's history from which a simulated copy starts. See "The
+// past is in the history" in docs/dev/decisions.md.
 type forkPoint struct {
 	shown  *model.Frame
 	record int // before which that is

@@ -35,7 +35,7 @@ const labControllerID = 1000
 // labAskPeriod is how often the screen of a lab asks its brokers. They are quicker than real ones.
 const labAskPeriod = time.Second
 
-// LabOptions says what the lab is like.
+// LabOptions configures a lab's cluster and controller.
 type LabOptions struct {
 	Cluster lab.Options
 	// Scenario, if set, brings its own cluster and settings, and sets up a situation.
@@ -55,7 +55,7 @@ type LabOptions struct {
 	onRecord  func(model.Record) // is called on the controller's goroutine, for tests; may be nil
 }
 
-// Lab is a simulated cluster in this process, with kstate as its controller.
+// A Lab is an in-process simulated cluster with kstate as its controller.
 type Lab struct {
 	callbacks
 	opt     LabOptions
@@ -76,14 +76,14 @@ type Lab struct {
 	ended   bool
 }
 
-// plainLab is what a lab is like without a scenario.
+// plainLab holds the cluster options and controller config that a lab uses when no scenario is running.
 type plainLab struct {
 	cluster lab.Options
 	config  engine.Config
 }
 
-// StartLab starts a cluster and its controller. If there is a scenario, its situation is
-// set up in the background.
+// StartLab starts a simulated cluster and its controller. If opt.Scenario is set, the scenario's
+// setup runs in the background.
 func StartLab(ctx context.Context, opt LabOptions) (*Lab, error) {
 	l, err := startLab(ctx, opt, nil)
 	if err == nil && opt.Scenario != nil {
@@ -160,7 +160,8 @@ func (l *Lab) run(ctx context.Context, o *forkPoint, opt debugger.Options) error
 	return nil
 }
 
-// Screen shows the lab until ctx ends. It takes the frames of the Session.
+// Screen returns a Screen that shows the lab until ctx is done. The Screen consumes the frames from
+// the lab's Session.
 func (l *Lab) Screen(ctx context.Context) Screen {
 	return withForks(ctx, l.present(), l.snapshot, l.timeOptions())
 }
@@ -180,13 +181,14 @@ func (l *Lab) awaitBrokersTold(ctx context.Context) {
 	l.awaitRest(ctx, labAskPeriod/20, func(f *model.Frame) bool { return answered(f) == len(f.Channels) })
 }
 
-// AwaitController waits, for a while, until the controller has taken over.
+// AwaitController waits until the lab's controller has taken over. It returns early if the
+// controller is paused, ctx is done or a short timeout expires.
 func (l *Lab) AwaitController(ctx context.Context) {
 	l.awaitRest(ctx, time.Millisecond, func(f *model.Frame) bool { return f.Controller.Self })
 }
 
-// Flush returns a frame that reflects every command given before the call, and every notification of a change that
-// ZooKeeper had made by then. Work that a command has started may still be going on.
+// Flush returns a frame that reflects all earlier commands and the watch notifications for all
+// changes that ZooKeeper had already made. Work started by a command may still be in progress.
 func (l *Lab) Flush(ctx context.Context) (model.Frame, error) {
 	// Commands are handled in order, and this one does nothing in a lab.
 	if _, err := l.Session().Execute(ctx, model.KeepPaused{}); err != nil {
@@ -205,7 +207,8 @@ func (l *Lab) Flush(ctx context.Context) (model.Frame, error) {
 	return l.Session().Frame(ctx)
 }
 
-// awaitRest looks once in a period until the controller is paused, or is between events with done true.
+// awaitRest polls once per period until the controller is paused, or is between events and done
+// returns true. It gives up after labAskPeriod.
 func (l *Lab) awaitRest(ctx context.Context, period time.Duration, done func(*model.Frame) bool) {
 	ctx, cancel := l.clock.WithTimeout(ctx, labAskPeriod)
 	defer cancel()
@@ -277,15 +280,15 @@ func record(opt journal.Options, h journal.Header) (*journal.Writer, error) {
 	return journal.Create(opt)
 }
 
-// Cluster is the current cluster, or nil while the lab restarts.
+// Cluster returns the current simulated cluster, or nil while the lab is restarting.
 func (l *Lab) Cluster() *lab.Lab {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.cluster
 }
 
-// Close stops the controller and the cluster. It returns an error if the recording is
-// incomplete.
+// Close stops the controller and the cluster. It returns an error if the journal or the state
+// change log couldn't be written completely.
 func (l *Lab) Close() error {
 	l.stop()
 	if s := l.scenario.Load(); s != nil {
@@ -322,7 +325,8 @@ func (l *Lab) recorded(r model.Record) {
 	}
 }
 
-// labEnvironment is a lab's cluster and the controller's connections to it.
+// labEnvironment is the debugger.Environment for a lab. It combines the simulated cluster with the
+// controller's connections to it.
 type labEnvironment struct {
 	*env.Live
 	*lab.Lab

@@ -15,7 +15,8 @@ import (
 
 // This file has what differs for a lab on the user's own ZooKeeper.
 
-// HostIn is the lab.Host for a chroot that has been created. Its mirror runs until ctx ends.
+// HostIn returns a lab.Host that uses an existing chroot on an external ZooKeeper. It mirrors the
+// chroot's znodes in the background until ctx is done.
 func HostIn(ctx context.Context, chroot *hosted.Chroot) *lab.Host {
 	m := startMirror(ctx, chroot.Options(), []string{"/"}, nil)
 	return &lab.Host{Chroot: chroot, Mirror: func() (znodes.Tree, error) {
@@ -24,7 +25,8 @@ func HostIn(ctx context.Context, chroot *hosted.Chroot) *lab.Host {
 	}}
 }
 
-// CheckHosted returns why a scenario cannot run on a lab.Host, or nil.
+// CheckHosted returns an error if s can't run on a lab.Host because it has too many brokers or
+// partitions or needs the embedded ZooKeeper.
 func CheckHosted(s *script.Scenario) error {
 	partitions := 0
 	brokers := map[int32]bool{}
@@ -80,7 +82,8 @@ func (l *Lab) refusal(c model.Command) error {
 	return needsEmbedded(c)
 }
 
-// Perform implements debugger.Environment. Clients can have the controller create topics, so its writes count too.
+// Perform implements debugger.Environment. In a hosted lab, the partition limit also applies to the
+// controller's writes, because clients can create topics through the controller.
 func (e *labEnvironment) Perform(s model.Step) model.Result {
 	if call, ok := s.(*model.Call); ok && e.runner.host != nil {
 		return e.runner.host.WithinLimit(call, func() model.Result { return e.Live.Perform(s) })

@@ -9,9 +9,9 @@ import (
 	"kstate/model"
 )
 
-// LabZnodes returns the znodes of a snapshot that a lab can start with. Ephemeral znodes are
-// left out, because their sessions are gone. Only those of the brokers stay: stand-ins take
-// their place.
+// LabZnodes returns the znodes in snap that a lab can start from. It omits unreadable znodes, and
+// ephemeral ones because their sessions are gone. Broker registrations are kept, so that simulated
+// brokers can replace the originals.
 func LabZnodes(snap *state.Snapshot) []server.Znode {
 	znodes, _ := labZnodes(context.Background(), snap)
 	return znodes

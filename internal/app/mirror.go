@@ -14,11 +14,11 @@ import (
 	"kstate/zkwatch"
 )
 
-// snapshot returns a cluster as it is now. It reads nothing from ZooKeeper. With an error, the snapshot
-// is nil or incomplete.
+// A snapshot function returns the cluster's current state without reading from ZooKeeper. If it
+// returns an error, the state is nil or incomplete.
 type snapshot func(context.Context) (*state.Snapshot, error)
 
-// mirror is a copy of the znodes of a cluster that kstate controls.
+// A mirror is a continuously updated in-memory copy of the znodes of a cluster that kstate controls.
 type mirror struct {
 	settings func() *config.Broker
 	last     atomic.Pointer[picture]

@@ -22,7 +22,7 @@ import (
 	"kstate/zkwatch"
 )
 
-// ObserveOptions says which cluster to observe.
+// ObserveOptions configures Observe.
 type ObserveOptions struct {
 	Conn           *zkwatch.Conn
 	Source         string                // the name of the cluster on the screen
@@ -37,8 +37,8 @@ type ObserveOptions struct {
 	Say            func(string)    // gets the messages for an operator who doesn't see the screen
 }
 
-// Observe observes a live cluster until ctx ends or show returns. Without a show, it
-// reports what happens with Say.
+// Observe follows a live cluster until ctx is done or show returns. If show is nil, there is no
+// dashboard and events are reported through opt.Say.
 func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -105,8 +105,8 @@ func observedScreen(ctx context.Context, o *observe.Observer, given *config.Brok
 	return withForks(ctx, Screen{o.Frames(), o.Do}, now, opt)
 }
 
-// Watch passes every event of a live cluster to tell, until ctx ends or tell fails. given and
-// brokers may be nil.
+// Watch calls tell for each event in a live cluster until ctx is done or tell returns an error.
+// Both given and brokers may be nil.
 func Watch(ctx context.Context, conn *zkwatch.Conn, source string, given *config.Broker, brokers *client.Client, tell func(observe.Event) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)

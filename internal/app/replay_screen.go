@@ -11,7 +11,8 @@ import (
 	"kstate/model"
 )
 
-// ReplayScreen reads a past, and shows it until ctx ends.
+// ReplayScreen loads the recorded history that opt specifies and returns a Screen that shows it
+// until ctx is done.
 func ReplayScreen(ctx context.Context, opt replay.PastOptions, t TimeOptions) (Screen, error) {
 	opt.Derive, opt.MaxTransactions = true, int(t.HistoryBytes/replay.TransactionBytes)
 	r, err := replay.OpenRecording(ctx, opt)

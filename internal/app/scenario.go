@@ -16,15 +16,15 @@ import (
 	"kstate/model"
 )
 
-// ScenarioReport follows a scenario. It gets one call at a time.
+// A ScenarioReport is notified of a scenario's progress. Its methods are never called concurrently.
 type ScenarioReport interface {
 	Record(model.Record) // from the controller's history
 	Begin(script.Line)
 	End(script.Outcome)
 }
 
-// PlayScenario runs a lab's scenario and returns how many expectations failed. With
-// solution, it also runs the solution and expects to reach the goal.
+// PlayScenario runs the setup of opt.Scenario in a new lab and returns the number of failed expectations. If
+// solution is true, it also runs the scenario's solution and checks that the goal is reached.
 func PlayScenario(ctx context.Context, opt LabOptions, solution bool, report ScenarioReport) (failed int, err error) {
 	l, err := startLab(ctx, opt, report)
 	if err != nil {
@@ -46,7 +46,8 @@ func PlayScenario(ctx context.Context, opt LabOptions, solution bool, report Sce
 	return failed, nil
 }
 
-// AwaitSetup waits until the situation of the scenario is set up, and returns the first line that has failed.
+// AwaitSetup waits for the scenario's setup to finish. If any line failed, it returns an error that
+// names the first one.
 func (l *Lab) AwaitSetup() (err error) {
 	r := l.scenario.Load()
 	if r == nil {
@@ -75,7 +76,8 @@ func eventually(lines []script.Line) []script.Line {
 	return out
 }
 
-// CheckScenario checks the settings of a scenario.
+// CheckScenario returns an error if the scenario's controller settings or inter-broker protocol
+// version are invalid.
 func CheckScenario(s *script.Scenario) error { return applySettings(s, &engine.Config{}) }
 
 func applySettings(s *script.Scenario, cfg *engine.Config) error {
@@ -139,7 +141,7 @@ func setBroker(s *script.Scenario, id int32, set *broker.Settings) {
 	}
 }
 
-// scenarioRunner runs a scenario in a lab and follows its progress.
+// A scenarioRunner runs a scenario in a lab and tracks its progress.
 type scenarioRunner struct {
 	lab      *Lab
 	scenario *script.Scenario
@@ -267,7 +269,8 @@ func (r *scenarioRunner) Znode(path string) model.Znode {
 	return model.Znode{Path: path, Err: "the lab is not running"}
 }
 
-// frameSurroundings are those for the goals of a frame, which must not wait for ZooKeeper.
+// frameSurroundings is the script.Surroundings used to evaluate a scenario's goals while a frame is
+// being built. It never waits for ZooKeeper.
 type frameSurroundings struct{ *scenarioRunner }
 
 // Znode implements script.Surroundings.

@@ -16,13 +16,14 @@ import (
 	"kstate/model"
 )
 
-// Screen is what a dashboard needs.
+// A Screen connects a dashboard to a running mode. It delivers frames and accepts commands.
 type Screen struct {
 	Frames <-chan model.Frame  // only the newest is kept
 	Do     func(model.Command) // returns at once
 }
 
-// forkSwitch shows a cluster, or on request a lab that is a copy of it. The cluster goes on meanwhile.
+// A forkSwitch switches the dashboard between a cluster and a simulated copy of it. The original
+// cluster keeps running while the copy is shown.
 type forkSwitch struct {
 	live Screen
 	now  snapshot
@@ -38,7 +39,7 @@ type forkSwitch struct {
 	seenLive uint64
 }
 
-// forkInMaking is a copy on its way.
+// forkInMaking tracks a simulated copy that is still being created in the background.
 type forkInMaking struct {
 	cancel   func()
 	status   string
@@ -46,7 +47,7 @@ type forkInMaking struct {
 	done     chan fork
 }
 
-// fork is a running copy, or why there is none.
+// A fork holds a running simulated copy of a cluster, or the error that prevented it from starting.
 type fork struct {
 	Screen
 	stop        func()
@@ -63,7 +64,7 @@ type fork struct {
 
 const commandsWaiting = 1024
 
-// TimeOptions are for looking back and for breakpoints. The zero value keeps no past.
+// TimeOptions configures history browsing and breakpoints. With the zero value, no history is kept.
 type TimeOptions struct {
 	HistoryBytes int64
 	Breakpoints  *debugger.Breakpoints

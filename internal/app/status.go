@@ -10,7 +10,7 @@ import (
 	"kstate/model"
 )
 
-// notices prints each message of a session once.
+// notices prints each of a session's notices once, even though they appear in many frames.
 type notices struct {
 	say  func(string)
 	last uint64
@@ -25,7 +25,7 @@ func (n *notices) see(f *model.Frame) {
 	}
 }
 
-// statusPrinter prints what an operator without a screen must know.
+// A statusPrinter prints changes in the controller's status when control mode runs without a dashboard.
 type statusPrinter struct {
 	notices
 	self    model.Broker
