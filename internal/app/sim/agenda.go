@@ -1,7 +1,7 @@
 package sim
 
-// agenda holds what is going to happen, ordered by virtual time. At the same time, what
-// was added first happens first.
+// An agenda is a queue of scheduled actions, ordered by virtual time. Actions scheduled for the
+// same time run in the order they were added.
 type agenda struct {
 	heap []entry
 	seq  uint64

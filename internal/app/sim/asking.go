@@ -7,7 +7,7 @@ import (
 	"kstate/model"
 )
 
-// asked is a request to a controller that has not been answered yet.
+// asked is a request from a broker or client that is waiting for a controller's response.
 type asked struct {
 	id   uint64
 	to   *controller

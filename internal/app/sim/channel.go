@@ -13,8 +13,9 @@ const (
 	requestTimeout = 30 * second // for an answer
 )
 
-// channel carries requests from a controller to one broker, in order and one at a time.
-// It repeats each request until there is an answer, or until the channel is dropped.
+// A channel sends a controller's requests to one broker, in order and one at a time. It retries
+// each request until the broker responds or the channel is dropped.
+//
 // Kafka: RequestSendThread.
 type channel struct {
 	c           *controller

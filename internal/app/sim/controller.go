@@ -15,8 +15,9 @@ import (
 // listener is the name of the only listener that controllers and brokers have.
 const listener = "PLAINTEXT"
 
-// controller is a controller process: an engine with its ZooKeeper session, channels and
-// alarms. After a crash it starts again, with the next life.
+// A controller is a simulated controller process, consisting of an engine and its ZooKeeper
+// session, broker channels and timers. It can crash and restart, and the life field distinguishes
+// its incarnations.
 type controller struct {
 	s    *Sim
 	id   int32

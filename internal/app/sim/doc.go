@@ -1,28 +1,24 @@
-// Package sim simulates a whole cluster in one goroutine, with virtual time and a random
-// seed. Two or three controllers (engines) compete for the role. There are a ZooKeeper
-// (server.Store, called directly), brokers (broker.Replicas, which get real request
-// frames), a network that delays and loses messages, operators, and many kinds of faults.
-// After a while all faults end. Then the cluster must come to rest, in good order.
+// Package sim runs a deterministic simulation of a whole cluster in one goroutine, using virtual
+// time and a random seed. Two or three engines compete to be the controller. The cluster also has a
+// ZooKeeper (a server.Store, called directly), brokers (broker.Replicas, which receive real request
+// frames), operators and a network that delays and loses messages. Many kinds of faults are
+// injected for a while. Once they stop, the cluster must settle into a healthy state.
 //
-// The same seed always gives exactly the same trace, on any machine and under any load:
-// there is no wall clock and no goroutine, and the order of map iteration never matters.
-// The seed also decides what kind of cluster it is, and which faults can happen. Each
-// seed uses only some of the faults, because a few at a time lead to deeper states than
-// all at once (swarm testing).
+// A seed always produces exactly the same trace, on any machine and under any load, because the simulation
+// doesn't depend on the wall clock, goroutine scheduling or map iteration order. The seed also determines the
+// cluster's shape and which faults can occur. Each seed enables only some of the faults, because a few at a
+// time reach deeper states than all of them together (swarm testing).
 //
-// After each step of a controller, invariants.Checker checks it. After each ZooKeeper
-// transaction and each request to a broker, watch.go checks invariants of the whole
-// cluster. When all faults have ended, liveness.go checks that everything recovers. Kafka
-// itself has some dead ends, from which it does not recover. These are recognized one by
-// one, by name, and counted instead of reported as failures. docs/dev/sim.md lists all of
-// this.
+// An invariants.Checker checks each controller after every step. The code in watch.go checks
+// cluster-wide invariants after every ZooKeeper transaction and broker request, and liveness.go
+// checks that the cluster recovers once the faults have stopped. Kafka itself can't recover from a
+// few known states. Each of these is recognized by name and counted instead of being reported as a
+// failure. See docs/dev/sim.md for the full lists.
 //
-// It is not a lab: it opens no ports, and nobody can connect. It tests the engine, the
-// encoding of requests, and the tree of the embedded ZooKeeper. It does not test sockets,
-// zkwatch, or how zkserver expires sessions: here, the simulation decides when a session
-// ends.
+// Unlike a lab, a simulation opens no ports and accepts no clients. It tests the engine, request
+// encoding and the embedded ZooKeeper's data tree. It doesn't test sockets, zkwatch or the embedded
+// server's session expiry, because the simulation itself decides when a session ends.
 //
-// Duties of the caller:
-//   - Use a Sim from one goroutine at a time, and Close it.
-//   - Sweep runs many seeds in parallel, because they are independent.
+// A Sim is not safe for concurrent use and must be closed. Seeds are independent of each other, so
+// Sweep runs many in parallel.
 package sim

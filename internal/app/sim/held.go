@@ -11,13 +11,12 @@ import (
 	"kstate/model"
 )
 
-// Held is a seed that was played up to a certain step of one controller. From there on, a
-// debugger takes this controller's steps. The rest of the cluster is its environment:
-// other controllers, brokers, operators and faults continue as the seed decides. Virtual
-// time stands still while the controller is held at a step. It passes during calls and
-// while the controller is idle. The held controller no longer crashes or pauses.
+// A Held is a simulation in which a debugger has taken over one controller at a given step. The
+// other controllers, brokers, operators and faults continue as the seed dictates. Virtual time
+// stops while the held controller is paused at a step, and advances during its ZooKeeper calls and
+// while it is idle. Crash and pause faults no longer affect the held controller.
 //
-// Any goroutine may call its methods.
+// A Held is safe for concurrent use.
 type Held struct {
 	mu    sync.Mutex
 	s     *Sim
@@ -30,8 +29,8 @@ type Held struct {
 	over  bool              // Close was called, but the debugger may still be waiting for a call
 }
 
-// Hold plays a seed until the controller with this id has taken the given number of
-// steps. It holds the controller at the next moment when no call is under way.
+// Hold runs a simulation until controller id has taken the given number of steps. It then stops the
+// controller as soon as it has no ZooKeeper call in flight, so that a debugger can take over.
 func Hold(opt Options, id int32, steps int) (*Held, error) {
 	s := New(opt)
 	if s.controller(id) == nil {
@@ -60,8 +59,8 @@ func (s *Sim) hold(c *controller) bool {
 	return true
 }
 
-// Options returns the options for a debugger session on the held controller. Pass the
-// session's Input method to Attach before the session runs.
+// Options returns the options for a debugger session on the held controller. The caller must pass
+// the session's Input method to Attach before running the session.
 func (h *Held) Options() debugger.Options {
 	return debugger.Options{Engine: h.c.eng, Env: h, Begun: true, Paused: true, Mode: model.LabMode, Source: fmt.Sprintf("seed %d", h.s.opt.Seed), Clock: h.clock.Load}
 }
@@ -73,7 +72,7 @@ func (h *Held) Attach(input func(model.Input)) {
 	h.input = input
 }
 
-// Engine returns the engine of the held controller.
+// Engine returns the held controller's engine.
 func (h *Held) Engine() *engine.Engine { return h.c.eng }
 
 // tell passes on an input. The caller holds the lock.
@@ -85,7 +84,8 @@ func (h *Held) tell(in model.Input) {
 	}
 }
 
-// Perform carries out a step. During a call, virtual time passes.
+// Perform executes a step for the held controller. If the step is a ZooKeeper call, virtual time
+// advances until the call completes.
 func (h *Held) Perform(step model.Step) model.Result {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -129,8 +129,8 @@ func (h *Held) once() bool {
 // idleLimit is how much virtual time Pass lets go by at most, in µs.
 const idleLimit = 3600 * second
 
-// Pass lets virtual time go by until there is an input for the idle controller. It
-// returns false if none comes.
+// Pass advances virtual time until the idle controller receives an input. It reports whether one
+// arrived before the time limit.
 func (h *Held) Pass() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -146,7 +146,7 @@ func (h *Held) Pass() bool {
 	return h.came > came
 }
 
-// EventEnded opens the next ZooKeeper session after an Expire event.
+// EventEnded opens a new ZooKeeper session after an Expire event.
 func (h *Held) EventEnded(e model.Event, _ *model.View, _ bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -155,12 +155,12 @@ func (h *Held) EventEnded(e model.Event, _ *model.View, _ bool) {
 	}
 }
 
-// ExpireSession always returns an error: the seed decides which faults happen.
+// ExpireSession always returns an error, because only the seed decides which faults occur.
 func (h *Held) ExpireSession() error {
 	return errors.New("a seed is played as it was drawn: faults are part of it")
 }
 
-// Channels returns nil: the screen does not show the channels of a simulation.
+// Channels returns nil, because the dashboard doesn't show a simulation's broker channels.
 func (h *Held) Channels() []model.Channel { return nil }
 
 // Connection always reports that ZooKeeper is connected.
@@ -168,7 +168,7 @@ func (h *Held) Connection() model.Connection {
 	return model.Connection{Connected: true, Text: "connected", Since: h.clock.Load()}
 }
 
-// Brokers returns the state of each broker as the controller knows it.
+// Brokers returns each broker's status according to the controller's view v.
 func (h *Held) Brokers(v *model.View) []model.BrokerStatus {
 	var out []model.BrokerStatus
 	for id := int32(1); int(id) <= h.s.plan.brokers; id++ {
@@ -177,7 +177,8 @@ func (h *Held) Brokers(v *model.View) []model.BrokerStatus {
 	return out
 }
 
-// Close ends the seed. It leaves the held controller's engine to the debugger's session.
+// Close ends the simulation. It doesn't close the held controller's engine, which belongs to the
+// debugger session.
 func (h *Held) Close() {
 	h.mu.Lock()
 	defer h.mu.Unlock()

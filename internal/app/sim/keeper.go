@@ -5,9 +5,9 @@ import (
 	"kstate/model"
 )
 
-// session is a controller's ZooKeeper session, with its connection. Requests arrive in
-// the order in which they were sent. Answers and watch events also come back in order,
-// and an event always comes before any answer that shows the change.
+// A session simulates a controller's ZooKeeper session and its connection. Requests, responses and
+// watch events are delivered in order, and a watch event always arrives before any response that
+// reflects the change.
 type session struct {
 	s       *Sim
 	owner   *controller
@@ -129,8 +129,9 @@ func (x *session) end(at int64) {
 	x.s.after(at, x.expire)
 }
 
-// flight is a call that has not been answered completely. Its units travel one after the
-// other, and requests of other clients can come between them.
+// A flight is a ZooKeeper call that is still waiting for some of its responses. Each operation is
+// sent as a separate request unless the call is atomic, so other clients' requests can be
+// interleaved with them.
 type flight struct {
 	x       *session
 	call    *model.Call

@@ -120,8 +120,8 @@ func (s *Sim) leaveOut(why string) {
 	s.stats.Excluded[why]++
 }
 
-// problem is something that is wrong although the cluster is at rest. If topic is "", it
-// concerns the whole cluster.
+// A problem is a defect that remains after the cluster has settled. If topic is empty, it applies
+// to the whole cluster.
 type problem struct{ what, topic string }
 
 // check checks whether everything has recovered. Problems that Kafka has as well are only

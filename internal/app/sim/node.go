@@ -25,7 +25,7 @@ const (
 	registerTry = second           // µs between two attempts to register
 )
 
-// node is a broker: its disk, and its process, which can end and start again.
+// A node is a simulated broker. Its process can stop and restart, while its disk persists.
 type node struct {
 	s    *Sim
 	id   int32

@@ -8,8 +8,8 @@ import (
 	"kstate/model"
 )
 
-// operator does what operators, tools and clients do to a cluster. It writes znodes, or
-// it sends requests to the controller.
+// An operator simulates the activity of administrators, tools and clients by writing znodes and
+// sending requests to the controller.
 type operator struct {
 	s       *Sim
 	names   []string

@@ -8,7 +8,7 @@ import (
 	"kstate/model"
 )
 
-// Fault is a kind of fault that a seed can have.
+// A Fault is a kind of failure that the simulation can inject.
 type Fault string
 
 const (
@@ -38,7 +38,8 @@ const (
 var Faults = []Fault{SessionExpiry, MidCallExpiry, ConnectionLost, LostBefore, LostAfter, ControllerPause, ControllerCrash, MidCallCrash, RoleTaken,
 	BrokerCrash, BrokerBounce, BrokerShutdown, LogDirFailure, SilentBroker, SlowBroker, BrokerReset, BrokerZooKeeperCut, BrokerControlCut, OutsideWrite, HalfDeletion}
 
-// plan is what the seed decides before the simulation begins.
+// A plan holds the parameters that are derived from the seed before the simulation starts, such as
+// the cluster's size and the enabled faults.
 type plan struct {
 	controllers, brokers int
 	topics, partitions   int // number of topic names that operators use; most partitions of a new topic
@@ -92,7 +93,7 @@ func draw(r *rand.Rand) plan {
 	return p
 }
 
-// String describes the plan in one line.
+// String returns a one-line description of the plan.
 func (p *plan) String() string {
 	on := func(name string, on bool) string {
 		if on {

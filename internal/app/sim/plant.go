@@ -7,9 +7,8 @@ import (
 	"kstate/model"
 )
 
-// Plant is a bug that is added on purpose, to show that the simulation finds it. The
-// engine itself does not change: the bug is between the engine and its environment, and
-// alters what passes there.
+// A Plant is a deliberate bug, used to prove that the simulation detects it. It leaves the engine
+// unchanged and instead alters the messages between the engine and its environment.
 type Plant string
 
 const (

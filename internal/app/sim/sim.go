@@ -14,7 +14,7 @@ import (
 	"kstate/model"
 )
 
-// Options configure a Sim.
+// Options configures a Sim.
 type Options struct {
 	Seed  uint64
 	Steps int       // the most steps that all controllers may take together; 0: DefaultSteps
@@ -41,7 +41,7 @@ func (o *Options) command() string {
 // DefaultSteps is more than any successful seed needs.
 const DefaultSteps = 400_000
 
-// Failure describes why a seed failed.
+// A Failure describes why a seed's simulation failed.
 type Failure struct {
 	Seed       uint64   `json:"seed"`
 	What       []string `json:"what"`            // what was wrong, in the order in which it was found
@@ -59,7 +59,7 @@ func (f *Failure) String() string {
 		f.Seed, f.Phase, float64(f.Time)/1000, f.Step, f.Own, f.Controller, strings.Join(f.What, "\n  "), f.Plan, f.Again, f.Again)
 }
 
-// Sim is the simulation of one seed.
+// A Sim is the simulation for a single seed.
 type Sim struct {
 	opt   Options
 	plan  plan
@@ -95,7 +95,8 @@ type Sim struct {
 // epoch is the date at which virtual time begins.
 var epoch = time.Date(2024, 10, 25, 0, 0, 0, 0, time.UTC)
 
-// words is the random source for zkserver. The same n always gives the same bytes.
+// words is a deterministic random source for the embedded ZooKeeper. The same n always produces the
+// same bytes.
 type words struct{ n uint64 }
 
 func (w *words) Read(p []byte) (int, error) {
@@ -108,7 +109,7 @@ func (w *words) Read(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// New creates the cluster of a seed. Nothing happens before Run.
+// New creates the simulated cluster for opt.Seed. The simulation doesn't start until Run is called.
 func New(opt Options) *Sim {
 	if opt.Steps <= 0 {
 		opt.Steps = DefaultSteps
@@ -146,7 +147,7 @@ func (s *Sim) begin() {
 	s.after(s.plan.busy, s.heal)
 }
 
-// Close releases the engines.
+// Close closes the controllers' engines.
 func (s *Sim) Close() {
 	for _, c := range s.controllers {
 		if c.eng != nil {
@@ -155,7 +156,7 @@ func (s *Sim) Close() {
 	}
 }
 
-// Run plays the seed to its end. It returns nil if everything was in order.
+// Run runs the simulation to completion. It returns the failure, or nil if all checks passed.
 func (s *Sim) Run() *Failure {
 	for s.step() {
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Stats counts what happened in one seed or in many.
+// Stats holds event counts for one or more seeds.
 type Stats struct {
 	Seeds            int            `json:"seeds"`
 	Steps            int            `json:"steps"`
@@ -30,7 +30,7 @@ type Stats struct {
 	Excluded         map[string]int `json:"excluded"`
 }
 
-// NewStats returns Stats in which everything is 0.
+// NewStats returns an empty Stats with its maps initialized.
 func NewStats() Stats {
 	return Stats{Faults: map[string]int{}, Elections: map[string]int{}, Excluded: map[string]int{}}
 }
@@ -54,7 +54,7 @@ func (s Stats) String() string {
 
 func (s *Stats) fault(f Fault) { s.Faults[string(f)]++ }
 
-// Add adds the numbers of another Stats.
+// Add adds the counts in o to s.
 func (s *Stats) Add(o Stats) {
 	s.Seeds += o.Seeds
 	s.Steps += o.Steps
@@ -78,7 +78,7 @@ func (s *Stats) Add(o Stats) {
 	}
 }
 
-// Stats returns what has happened so far.
+// Stats returns the simulation's statistics so far.
 func (s *Sim) Stats() Stats {
 	out := NewStats()
 	out.Add(s.stats)

@@ -6,14 +6,14 @@ import (
 	"sync/atomic"
 )
 
-// Outcome is the result of one seed.
+// An Outcome is the result of simulating one seed.
 type Outcome struct {
 	Seed    uint64
 	Failure *Failure // nil: everything was in order
 	Stats   Stats
 }
 
-// Play plays one seed to its end.
+// Play runs the simulation for opt.Seed to completion and returns its outcome.
 func Play(opt Options) Outcome {
 	s := New(opt)
 	defer s.Close()
@@ -21,9 +21,9 @@ func Play(opt Options) Outcome {
 	return Outcome{Seed: opt.Seed, Failure: f, Stats: s.Stats()}
 }
 
-// Sweep plays n seeds, starting with opt.Seed, several at the same time. It calls each in
-// the caller's goroutine with the results, in the order of the seeds. It stops when each
-// returns false or when the context ends.
+// Sweep simulates n consecutive seeds, starting with opt.Seed and running up to workers of them in
+// parallel. It passes the outcomes to each in seed order, on the caller's goroutine. It stops early
+// if each returns false or ctx is done.
 func Sweep(ctx context.Context, opt Options, n, workers int, each func(Outcome) bool) {
 	outcomes := make([]chan Outcome, n)
 	for i := range outcomes {

@@ -8,9 +8,8 @@ import (
 	"kstate/model"
 )
 
-// watch checks what must always be true for the whole cluster. (invariants.Checker checks
-// each controller on its own.) These invariants are called SIM1 to SIM9, as in
-// docs/dev/sim.md.
+// A watch checks the cluster-wide invariants, which docs/dev/sim.md lists as SIM1 to SIM9.
+// Individual controllers are checked separately by invariants.Checker.
 type watch struct {
 	s    *Sim
 	by   *controller // the controller whose call ZooKeeper is carrying out
@@ -33,15 +32,14 @@ type watch struct {
 	told    int64           // zxid of the last such deletion that some session was notified of
 }
 
-// staleKey is a topic that a broker's process may never forget, although the topic is
-// deleted.
+// A staleKey identifies a deleted topic that may stay in a broker's metadata until the broker restarts.
 type staleKey struct {
 	broker int32
 	life   int
 	topic  string
 }
 
-// heard is the highest controller epoch that a broker's process has accepted.
+// heard records the highest controller epoch that a broker has accepted since it last started.
 type heard struct {
 	life  int
 	epoch int32
@@ -244,8 +242,8 @@ func (c *controller) noted(op *model.Op, r *model.OpResult) {
 	}
 }
 
-// seen is what ZooKeeper contained when it carried out the operations of a call. The
-// invariants need this, because the answer arrives later.
+// seen records whether a topic's znodes existed when ZooKeeper executed the call that deletes its deletion
+// marker. The invariant checks need this record because they run later, when the response arrives.
 type seen map[string]bool
 
 // look is called before the operations are carried out.
