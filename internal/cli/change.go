@@ -52,7 +52,7 @@ var changeExits = exits{
 	exitUnknown: "--timeout expired, the connection failed, permission was denied, or the outcome is unknown",
 }
 
-// changeReport is the output of such a command with --json.
+// changeReport is the --json output of a command that changes the cluster.
 type changeReport struct {
 	Plan      *planJSON                `json:"plan"`
 	DryRun    bool                     `json:"dry_run"`
@@ -79,7 +79,7 @@ type planJSON struct {
 	Warnings  []string            `json:"warnings"`
 }
 
-// planVerdict is what a script reads before it gives --yes.
+// A planVerdict summarizes a plan in the JSON output, so that a script can decide whether to pass --yes.
 type planVerdict string
 
 const (
@@ -241,7 +241,7 @@ func adminSettings(inv *invocation) (admin.Settings, error) {
 	return admin.Settings{Broker: given, Context: inv.context.name, Identity: inv.has("zookeeper-digest") || inv.has("zookeeper-tls-cert")}, err
 }
 
-// change prints how a change goes.
+// A change prints the progress and outcome of a command that modifies the cluster.
 type change struct {
 	inv    *invocation
 	report changeReport

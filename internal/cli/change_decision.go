@@ -20,8 +20,9 @@ const (
 	lineRows      = 4  // the most that one line gets on a screen that is too full
 )
 
-// decision is a plan for a terminal. It ends with what the operator decides by, which fits on one screen with the
-// question: the change, the cluster, the effect, the verdict and the worst warnings.
+// A decision is a plan laid out for confirmation on a terminal. The essentials come last, so that
+// they fit on one screen with the prompt: the change, the cluster, the effect, the verdict and the
+// most serious warnings.
 type decision struct {
 	plan     *model.Plan
 	head     []model.PlanText

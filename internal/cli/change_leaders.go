@@ -13,7 +13,7 @@ import (
 	"kstate/zkwatch"
 )
 
-// leadersReport is the part of a changeReport for elections and reorders.
+// leadersReport holds the changeReport fields that describe leader elections and replica reordering.
 type leadersReport struct {
 	Partitions map[string]partitionJSON `json:"partitions,omitzero"` // those that change, as they will be
 	Brokers    []model.BrokerLeaders    `json:"leaders,omitempty"`

@@ -43,7 +43,7 @@ func checkCommand() *cobra.Command {
 		jsonToggle())
 }
 
-// checked is the result of a check.
+// checked is the result of kstate check.
 type checked struct {
 	Healthy      bool                   `json:"healthy"`
 	Verdict      string                 `json:"verdict"`

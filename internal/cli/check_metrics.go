@@ -31,7 +31,7 @@ func (c *checked) writeMetrics(out io.Writer, cluster string) error {
 	return err
 }
 
-// addCount leaves out a 0 that may only be due to a lack of facts.
+// addCount adds a sample for n, unless n is 0 and missing facts could be the reason.
 func (m *metrics) addCount(g gauge, n int, missing *state.MissingFacts, values ...string) {
 	if n > 0 || missing == nil {
 		m.add(g, n, values...)

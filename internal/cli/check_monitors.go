@@ -41,7 +41,7 @@ func tellMonitor(out io.Writer, args []string, err error) error {
 	return err
 }
 
-// nagiosState is the result of a Nagios plugin, and also its exit code.
+// A nagiosState is a Nagios plugin status. Its value is also the exit code.
 type nagiosState int
 
 const (
@@ -75,7 +75,8 @@ func (c *checked) nagiosState() nagiosState {
 	return nagiosCritical
 }
 
-// count is a number for a monitor, with the facts that it rests on.
+// A count is a named number reported to a monitoring system. The needs field lists the cluster
+// facts that must be readable for it to be accurate.
 type count struct {
 	name  string
 	n     int

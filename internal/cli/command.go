@@ -145,7 +145,7 @@ func nameOf(c *cobra.Command) string {
 	return strings.TrimPrefix(strings.TrimPrefix(c.CommandPath(), "kstate"), " ")
 }
 
-// invocation is a parsed command line.
+// An invocation holds the parsed command line and other state for one run of a command.
 type invocation struct {
 	ctx     context.Context
 	console console

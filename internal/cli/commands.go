@@ -7,7 +7,7 @@ import (
 // The help lists the commands in the order below, not alphabetically.
 func init() { cobra.EnableCommandSorting = false }
 
-// builder makes a command of the first level. Each is defined in its own file.
+// A builder constructs a top-level command.
 type builder func() *cobra.Command
 
 // sections are those of the help.

@@ -32,7 +32,7 @@ func readContexts() (contexts.File, contexts.Set, error) {
 	return file, all, err
 }
 
-// contextInUse is what a context says besides its flags.
+// contextInUse describes the saved context that a command is using, apart from its flags.
 type contextInUse struct {
 	name      string
 	clusterID string

@@ -69,7 +69,8 @@ func contextName(inv *invocation, optional bool) (string, error) {
 	return inv.args[0], nil
 }
 
-// contextJSON is a context in the output of list and show. Only show has the flags.
+// contextJSON is a context in the JSON output of kstate context list and kstate context show. Only
+// show includes Flags.
 type contextJSON struct {
 	Name      string              `json:"name"`
 	Current   bool                `json:"current"`

@@ -30,7 +30,8 @@ func connectionFlags() flags {
 // namingFlags are the connection flags that say which cluster it is. The others say how to get in.
 var namingFlags = []string{"zookeeper", "bootstrap-server", "properties"}
 
-// layer has values of connection flags, by their names.
+// A layer maps connection flag names to their values from one source, such as the environment or a
+// saved context.
 type layer map[string]contexts.Values
 
 func (l layer) text(flag string) string { return strings.Join(l[flag], ",") }

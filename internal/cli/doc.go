@@ -1,7 +1,7 @@
-// Package cli has the commands of kstate: it reads their flags, and prints their answers.
+// Package cli implements kstate's commands. It parses their flags, runs them and prints the results.
 //
-// Related commands share a file. The parser, the help, shell completion and docs/cli.md all use the same table of
-// commands (commands.go).
+// Related commands share a file. The parser, the help, shell completion and docs/cli.md are all
+// driven by the command table in commands.go.
 //
-// It may import everything. Of the product, only cmd/kstate imports it.
+// The package may import any other. Apart from test code, only cmd/kstate imports it.
 package cli

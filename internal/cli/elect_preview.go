@@ -111,7 +111,7 @@ func electPreview(inv *invocation) error {
 	return err
 }
 
-// previewReport is the output with --json.
+// previewReport is the --json output of kstate elect preview.
 type previewReport struct {
 	Assumed      []string                    `json:"assumed,omitempty"`
 	BrokersAsked bool                        `json:"brokers_asked"`

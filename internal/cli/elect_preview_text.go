@@ -16,7 +16,7 @@ import (
 // terminalLimit is how many entries of a list a terminal gets, where a pipe gets all.
 const terminalLimit = 10
 
-// previewText prints the preview of an election.
+// previewText prints the results of kstate elect preview as text.
 type previewText struct {
 	*term.Printer
 	elections []whatif.Election     // in natural order

@@ -15,7 +15,8 @@ import (
 	"kstate/zkwatch"
 )
 
-// errorCode tells a script why a command has failed. Don't rename one.
+// An errorCode is a machine-readable reason for a command's failure. Scripts depend on the values,
+// so they must not change.
 type errorCode string
 
 // Causes for source.Tag.

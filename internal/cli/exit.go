@@ -32,7 +32,7 @@ var exitMeanings = []struct {
 	{exitUsage, "usage error"},
 }
 
-// exits say what exit codes mean in one command.
+// exits maps a command's exit codes to their descriptions in the help.
 type exits map[int]string
 
 // annotations are for cobra.Command.Annotations, where exitEntries finds them.
@@ -44,7 +44,7 @@ func (e exits) annotations() map[string]string {
 	return byText
 }
 
-// exitCode is an error with an exit code of its own.
+// An exitCode is an error that makes kstate exit with a specific code.
 type exitCode struct {
 	code int
 	err  error // nil to print nothing
@@ -59,8 +59,8 @@ func (e *exitCode) Error() string {
 
 func (e *exitCode) Unwrap() error { return e.err }
 
-// usageError is an invalid command line. Its help is short, because the full help would
-// push the error off the screen.
+// A usageError reports an invalid command line. It carries only a short hint, because the full help
+// would push the error off the screen.
 type usageError struct {
 	text string
 	help string // where to read more, as whole lines
@@ -68,7 +68,7 @@ type usageError struct {
 
 func (e *usageError) Error() string { return e.text }
 
-// notedError is an error with a remark that gets a line of its own.
+// A notedError wraps an error with a note that is printed on a separate line.
 type notedError struct {
 	error
 	note string

@@ -15,11 +15,11 @@ import (
 	"kstate/model"
 )
 
-// flags is a list of flags. The functions below return lists, so that one flag and a group
-// of flags can be used in the same way.
+// flags is a list of command-line flags. Flag constructors return lists, so that single flags and
+// groups of flags can be combined in the same way.
 type flags []*pflag.Flag
 
-// value is the value of a flag. It implements pflag.Value.
+// A value implements pflag.Value. It validates and collects the values passed for one flag.
 type value struct {
 	kind      string // its name in the help, such as N or FILE
 	check     func(string) error
@@ -43,7 +43,8 @@ const unbounded = math.MaxInt32
 func (v *value) Type() string   { return v.kind }
 func (v *value) String() string { return strings.Join(v.given, ",") }
 
-// Set adds a value. Its error continues a sentence that begins with the flag's name.
+// Set validates text and appends it to the flag's values. Any error is worded to follow the flag's
+// name, as in "needs a value".
 func (v *value) Set(text string) error {
 	if v.kind != isSwitch && (text == "" || strings.HasPrefix(text, "--")) {
 		return errors.New("needs a value: " + v.kind)

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// timeUnit is the unit of a duration that is given as a bare number.
+// A timeUnit is the unit that a duration flag assumes for a bare number.
 type timeUnit struct {
 	name, suffix string
 }

@@ -60,7 +60,7 @@ func helpNames(c *cobra.Command, args []string, _ string) (names []string, _ cob
 	return names, cobra.ShellCompDirectiveNoFileComp
 }
 
-// entry is a row of a list in the help.
+// An entry is one row of a two-column list in the help.
 type entry struct{ label, text string }
 
 func flagEntries(list flags) (entries []entry) {
@@ -103,7 +103,8 @@ func splitShared(all, group flags) (own flags, shared []string) {
 	return own, shared
 }
 
-// helpPrinter wraps in a pipe too, which usually leads to a pager.
+// A helpPrinter prints help text. It wraps lines even when writing to a pipe, because the pipe
+// usually leads to a pager.
 type helpPrinter struct{ *term.Printer }
 
 func newHelpPrinter(w io.Writer) helpPrinter {

@@ -12,7 +12,7 @@ import (
 	"kstate/internal/query"
 )
 
-// helpTopic is a page of the help that is not about one command.
+// A helpTopic is a help page on a general subject rather than a single command.
 type helpTopic struct {
 	name, summary, text string
 	flags               flags                                    // explained here; a command's help only names them

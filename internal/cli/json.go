@@ -55,7 +55,7 @@ func writeJSON(w io.Writer, v any) error {
 	return jsonout.NewEncoder(w, jsonout.Indented|jsonout.EscapeHTML).Encode(v)
 }
 
-// failureJSON is an error in the output of --json.
+// failureJSON holds the fields that describe an error in --json output.
 type failureJSON struct {
 	Error string    `json:"error,omitempty"`
 	Code  errorCode `json:"code,omitempty"`
@@ -63,7 +63,8 @@ type failureJSON struct {
 
 func failureOf(err error) failureJSON { return failureJSON{plainly(err), errorCodeOf(err)} }
 
-// failureLine ends a stream. It has the fields that readers expect of every event.
+// failureLine is the error that ends a stream of JSON lines. It includes the fields that consumers
+// expect in every event.
 type failureLine struct {
 	failureJSON
 	Type string `json:"type"`
@@ -71,7 +72,7 @@ type failureLine struct {
 	What string `json:"what"`
 }
 
-// reportedError is in the JSON output already.
+// A reportedError wraps an error that has already been written to the JSON output.
 type reportedError struct{ error }
 
 func (e *reportedError) Unwrap() error { return e.error }
@@ -91,8 +92,9 @@ func writeFailure(w io.Writer, c *cobra.Command, err error) error {
 	return &reportedError{err}
 }
 
-// jsonDocument passes on a JSON object, but holds back its closing brace. So an answer that turns out to be
-// incomplete gets error and code as fields, although it may be too large to buffer.
+// A jsonDocument forwards a JSON object to out but withholds the closing brace. If the result turns
+// out to be incomplete, error and code fields can then be appended without buffering the whole
+// object, which may be very large.
 type jsonDocument struct {
 	mu     sync.Mutex // work that was interrupted may still write
 	out    io.Writer

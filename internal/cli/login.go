@@ -28,7 +28,8 @@ func loginFlags() flags {
 			"file, which is safer because other users can see command lines"))
 }
 
-// loginFiles has what an invocation has read to connect. A file may be a pipe, and so is read once.
+// loginFiles caches the connection settings that an invocation has read from files. Each file is
+// read only once, because it may be a pipe.
 type loginFiles struct {
 	properties map[string][]config.Process // by the name of the file
 	java       *security.Java

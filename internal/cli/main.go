@@ -18,7 +18,8 @@ import (
 	"kstate/ui"
 )
 
-// Main runs this process as kstate, and returns its exit code. builtFrom is a commit, and may be empty.
+// Main runs kstate with the process's arguments and returns the exit code. builtFrom is the commit
+// that the binary was built from, and may be empty.
 func Main(builtFrom string) int {
 	commit = builtFrom
 	abortOnCrash()
@@ -31,7 +32,8 @@ func Main(builtFrom string) int {
 	return command()
 }
 
-// Run runs a command line within this process, and returns its exit code. Unlike Main, it handles no signals.
+// Run runs the command given by args in the current process and returns its exit code. Unlike Main,
+// it doesn't handle signals.
 func Run(ctx context.Context, args []string, in io.Reader, out, errs io.Writer) int {
 	return run(ctx, args, console{in, out, errs})
 }
@@ -53,7 +55,7 @@ func command() int {
 // an eighth of their time.
 var onlyPrint = []string{"version", "help"}
 
-// console has the standard input and output of a command.
+// A console holds a command's standard input, output and error streams.
 type console struct {
 	in       io.Reader
 	out, err io.Writer

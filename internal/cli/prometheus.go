@@ -7,7 +7,7 @@ import (
 	"kstate/model"
 )
 
-// gauge is a metric of kstate check.
+// A gauge identifies one of the Prometheus metrics that kstate check reports.
 type gauge int
 
 const (
@@ -63,7 +63,7 @@ var gauges = [...]struct {
 	gaugeCluster:              {"kstate_cluster_info", []string{"cluster_id"}, "always 1"},
 }
 
-// metrics collects the lines of each gauge, in the text format of Prometheus.
+// metrics collects the samples for each gauge in the Prometheus text format.
 type metrics struct {
 	cluster string // a label of every series, unless it is empty
 	lines   [len(gauges)][]string

@@ -110,7 +110,7 @@ func reassignmentList(inv *invocation) ([]model.PartitionReassignment, error) {
 	return []model.PartitionReassignment{e}, nil
 }
 
-// movesReport is the output of --list and --verify with --json.
+// movesReport is the --json output of kstate reassign with --list or --verify.
 type movesReport struct {
 	Moves          []admin.Move `json:"reassignments"`
 	StillThrottled []string     `json:"still_throttled,omitempty"`

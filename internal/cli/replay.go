@@ -144,7 +144,7 @@ func rangeMisuse(inv *invocation, err error) error {
 	return err
 }
 
-// lister passes the lines of a past, and may return a summary.
+// A lister calls print for each line that it selects from the recording r. It may also return a summary.
 type lister func(r *replay.Recording, print func(*replay.Line) error) ([]model.SummaryEntry, error)
 
 // printLines prints what list finds in a past.
@@ -201,7 +201,7 @@ func listTransactions(inv *invocation, opt replay.PastOptions) error {
 	return nil
 }
 
-// replayPrinter prints a replay.
+// A replayPrinter prints the lines of a recording as text or JSON.
 type replayPrinter struct {
 	out     *bufio.Writer
 	lines   *json.Encoder // to out

@@ -63,7 +63,7 @@ func runScript(inv *invocation) error {
 	return nil
 }
 
-// printer prints a scenario while it runs. It implements app.ScenarioReport.
+// A printer prints a scenario's progress as it runs. It implements app.ScenarioReport.
 type printer struct {
 	out   io.Writer
 	json  bool
@@ -73,7 +73,7 @@ type printer struct {
 	good  int
 }
 
-// printed is a line of the output with --json.
+// printed is one line of the --json output of kstate run.
 type printed struct {
 	Kind  string `json:"kind"` // step, remark, do, expect, say or end
 	Grain string `json:"grain,omitempty"`
@@ -101,7 +101,7 @@ func (p *printer) put(x printed, text string) {
 // indents are the indentations that show the structure of the steps.
 var indents = map[model.Grain]string{model.EventGrain: "  ", model.BatchGrain: "    ", model.TransitionGrain: "      ", model.NoteGrain: "      ", model.IOGrain: "      "}
 
-// Record prints a step of the controller, or a remark.
+// Record prints a controller step or a remark from the history. In quiet mode, steps are only counted.
 func (p *printer) Record(r model.Record) {
 	if s := r.Step; s != nil {
 		p.steps++
@@ -116,7 +116,7 @@ func (p *printer) Record(r model.Record) {
 	}
 }
 
-// Begin prints a line of the scenario before it runs, unless it is an expectation.
+// Begin prints a scenario line before it runs. Expectations are left to End.
 func (p *printer) Begin(l script.Line) {
 	text := l.Do.String()
 	switch x := l.Do.(type) {
@@ -128,7 +128,7 @@ func (p *printer) Begin(l script.Line) {
 	}
 }
 
-// End prints the result of a line.
+// End prints the result of an expectation, or the error for any other line that failed.
 func (p *printer) End(o script.Outcome) {
 	text := o.Line.Do.String()
 	if _, expect := o.Line.Do.(*script.Expect); !expect {

@@ -90,7 +90,7 @@ func runSim(inv *invocation) error {
 	return nil
 }
 
-// simReport is what --json writes.
+// simReport is the --json output of kstate sim.
 type simReport struct {
 	From     uint64        `json:"from"`
 	Plant    sim.Plant     `json:"plant,omitempty"`

@@ -57,7 +57,7 @@ func zookeeperFlags() flags {
 		number("read-rate", "N", 0, unbounded, "read at most N znodes per second, on average (default 0: no limit)"))
 }
 
-// readCluster is a cluster that a command has read.
+// A readCluster holds the cluster state that a command has loaded, along with where it came from.
 type readCluster struct {
 	survey *state.Cluster
 	unread []string // the topics that it lacks

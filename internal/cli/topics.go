@@ -157,7 +157,8 @@ func sayLimitsOfMinISR(inv *invocation, s *state.Cluster, f report.TopicFilter) 
 	}
 }
 
-// filterDoubt collects the partitions of which a filter can't tell whether they match.
+// filterDoubt collects the partitions that may or may not match a --where filter because some facts
+// about them are unknown.
 type filterDoubt struct {
 	partitions map[model.TopicPartition]bool
 	why        string

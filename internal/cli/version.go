@@ -29,7 +29,7 @@ func versionCommand() *cobra.Command {
 	}, jsonFlag())
 }
 
-// buildInfo is the release, the commit, and what it was built with and for.
+// buildInfo identifies a kstate binary by its release, commit, Go version and platform.
 type buildInfo struct {
 	Version  string `json:"version"`
 	Commit   string `json:"commit"`
