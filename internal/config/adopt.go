@@ -32,23 +32,25 @@ var decisive = []struct{ name, assumed string }{
 // tuning are adopted too, but Kafka's defaults for them need no warning.
 var tuning = []string{ImbalancePercentage, ImbalanceInterval, Protocol, "controller.quota.window.num", engine.TieredStorageSetting}
 
-// Reported are the settings that a broker has described. The zero value means that none has.
+// Reported holds the settings that one broker reported about itself. The zero value means that no
+// broker has reported any.
 type Reported struct {
 	Broker int32
 	Values map[string]string
 }
 
-// Authorizer is the class of the broker's authorizer; empty if it has reported none.
+// Authorizer returns the broker's authorizer class name, or "" if it didn't report one.
 func (r Reported) Authorizer() string { return strings.TrimSpace(r.Values[authorizerClass]) }
 
-// Adopted are the settings of a controller of kstate's that stands in for a cluster's own.
+// Adopted holds the settings that kstate's controller uses when it replaces a cluster's own controller.
 type Adopted struct {
 	Engine engine.Config
 	Broker *Broker // the same with their sources, and all others that the operator has given
 }
 
-// Adopt fills in what the operator has not given from a broker's report. It never takes the authorizer: a broker
-// hides super.users, and the ACLs without them would lock the brokers out.
+// Adopt completes the operator's settings with the values that a broker reported in r. It never
+// adopts the authorizer, because brokers don't report super.users and enforcing the ACLs without it
+// would lock the brokers out.
 func (c *Controller) Adopt(r Reported) Adopted {
 	own, all := *c, c.Given.clone()
 	fill := func(name, text, source string) {
@@ -79,8 +81,8 @@ func (c *Controller) Adopt(r Reported) Adopted {
 	return Adopted{own.Engine, all}
 }
 
-// InForce are the settings by which to judge a cluster that this controller runs. Its own decide, whatever the
-// brokers report.
+// InForce returns the settings to use when analyzing a cluster that this controller is running. The
+// controller's own values take precedence over those reported by the brokers.
 func (a Adopted) InForce() *Broker {
 	b := OfEngine(a.Engine).Over(a.Broker)
 	for _, s := range Shown(a.Engine) {
@@ -89,7 +91,8 @@ func (a Adopted) InForce() *Broker {
 	return b
 }
 
-// Origins has a line for each source of the controller's settings, but for those that are assumed.
+// Origins returns one line for each source of the controller's settings, listing the values taken
+// from it. Assumed values are omitted.
 func (a Adopted) Origins() (lines []string) {
 	sources, settings := a.bySource()
 	for _, source := range sources {
@@ -100,7 +103,7 @@ func (a Adopted) Origins() (lines []string) {
 	return lines
 }
 
-// Assumed lists the settings that are unknown, as NAME=VALUE.
+// Assumed returns the unknown settings and the values assumed for them, as NAME=VALUE strings.
 func (a Adopted) Assumed() []string {
 	_, settings := a.bySource()
 	return settings[assumedSource]
@@ -133,8 +136,8 @@ const NoAuthorizer = "kstate was not given its settings and checks no ACLs: ever
 	"topics and SCRAM users. It forwards reads under the brokers' login, but not changes to configs, ACLs or quotas. Pass a broker's " +
 	"server.properties with --properties, or rules with --authorization"
 
-// Unenforced warns of the rules that the cluster's own controller enforces and kstate does not. ownRules tells
-// that the operator has given rules with --authorization.
+// Unenforced returns warnings about the ACLs and policies that the cluster's own controller
+// enforces but kstate won't. ownRules should be true if the operator passed --authorization.
 func (c *Controller) Unenforced(r Reported, ownRules bool) (warnings []string) {
 	_, hasSuperUsers := c.Given.Lookup(superUsers)
 	switch class := r.Authorizer(); {

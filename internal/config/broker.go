@@ -34,14 +34,14 @@ const (
 	TransactionsFactor  = "transaction.state.log.replication.factor"
 )
 
-// Broker has what is known of the brokers' server.properties, which ZooKeeper does not show.
-// Each setting knows its source. A nil *Broker knows nothing. It never changes.
+// A Broker holds the known settings from the brokers' server.properties, which aren't visible in ZooKeeper,
+// along with the source of each. A Broker is immutable. A nil *Broker is valid and has no settings.
 type Broker struct {
 	values map[string]Value
 	file   string // the source that was a whole server.properties; empty if there was none
 }
 
-// Value is the value of a setting, and where it comes from, as in --properties FILE.
+// A Value is a setting's value together with its source, such as "--properties FILE".
 type Value struct {
 	Text, Source string
 	recorded     bool  // see WithRecorded
@@ -51,9 +51,9 @@ type Value struct {
 // signsOfABroker are settings of which every broker's file has one, and no file of a client or of ZooKeeper.
 var signsOfABroker = []string{ZooKeeperConnect, "broker.id", "node.id", "log.dirs", "log.dir"}
 
-// OfFile returns the settings of a file. If that is a broker's server.properties, what it lacks has
-// Kafka's default. Any other file says nothing about what it lacks. References to the file's
-// config.providers are resolved.
+// OfFile returns a Broker for the values read from a file, resolving any references to the file's
+// config.providers. If the file looks like a broker's server.properties, missing settings take
+// Kafka's defaults. Otherwise they remain unknown.
 func OfFile(source string, values map[string]string) *Broker {
 	b := &Broker{values: map[string]Value{}}
 	for name, text := range values {
@@ -67,7 +67,7 @@ func OfFile(source string, values map[string]string) *Broker {
 	return b
 }
 
-// With returns the same settings with one added or replaced.
+// With returns a copy of b in which the named setting has the value text, attributed to source.
 func (b *Broker) With(source, name, text string) *Broker {
 	out := b.clone()
 	out.values[name] = Value{Text: text, Source: source}
@@ -83,8 +83,8 @@ func (b *Broker) clone() *Broker {
 	return out
 }
 
-// Over returns these settings, and those of base about which they say nothing. A whole
-// server.properties replaces all that was given before.
+// Over merges b with base, using base only for settings that are unknown in b. If b is a complete
+// server.properties, only the recorded settings in base are used (see WithRecorded).
 func (b *Broker) Over(base *Broker) *Broker {
 	if b == nil || base == nil {
 		return cmp.Or(b, base)
@@ -102,7 +102,7 @@ func (b *Broker) Over(base *Broker) *Broker {
 	return out
 }
 
-// Equal tells whether both have the same values from the same sources.
+// Equal reports whether b and other have the same values from the same sources.
 func (b *Broker) Equal(other *Broker) bool {
 	if b == nil || other == nil {
 		return b == other
@@ -113,7 +113,8 @@ func (b *Broker) Equal(other *Broker) bool {
 // fileDefaults are the defaults that all releases from 0.11 to 3.9 have in common.
 var fileDefaults = map[string]string{MinISR: "1", AutoCreateTopics: "true", model.UncleanSetting: "false", SetACL: "false", engine.TieredStorageSetting: "false"}
 
-// Lookup finds a setting. known is false if nobody has given it, and its default can't be assumed.
+// Lookup returns the value of the named setting. known is false if the setting wasn't provided and
+// its default can't be assumed.
 func (b *Broker) Lookup(name string) (v Value, known bool) {
 	if b == nil {
 		return Value{}, false
@@ -125,18 +126,19 @@ func (b *Broker) Lookup(name string) (v Value, known bool) {
 	return Value{Text: text, Source: b.file}, known
 }
 
-// Switch is Lookup for a setting that is true or false.
+// Switch is like Lookup for a boolean setting.
 func (b *Broker) Switch(name string) (on, known bool) {
 	v, known := b.Lookup(name)
 	return model.IsOn(v.Text), known
 }
 
-// Says tells whether anything is known by which kstate judges a cluster.
+// Says reports whether b contains a complete server.properties or any of the main settings that
+// kstate's analysis depends on.
 func (b *Broker) Says() bool {
 	return b.Complete() || slices.ContainsFunc(append([]string{MinISR, CreateTopicPolicy}, judged...), func(name string) bool { _, known := b.Lookup(name); return known })
 }
 
-// Complete tells whether a whole server.properties was given.
+// Complete reports whether the settings include a broker's entire server.properties.
 func (b *Broker) Complete() bool { return b != nil && b.file != "" }
 
 // IsKRaft reports whether the settings are those of a KRaft broker or controller.
@@ -145,21 +147,21 @@ func (b *Broker) IsKRaft() bool {
 	return strings.TrimSpace(roles.Text) != ""
 }
 
-// MinISR is min.insync.replicas.
+// MinISR returns the value of min.insync.replicas. known is false if the value is unknown or invalid.
 func (b *Broker) MinISR() (n int, known bool) {
 	v, _ := b.Lookup(MinISR)
 	n, err := strconv.Atoi(strings.TrimSpace(v.Text))
 	return n, err == nil && n >= 1
 }
 
-// Protocol is inter.broker.protocol.version, or NoIBP if that is not known.
+// Protocol returns the value of inter.broker.protocol.version, or model.NoIBP if it is unknown.
 func (b *Broker) Protocol() model.InterBrokerProtocol {
 	v, _ := b.Lookup(Protocol)
 	protocol, _ := model.ParseInterBrokerProtocol(strings.TrimSpace(v.Text))
 	return protocol
 }
 
-// Listener is the listener that brokers use among themselves, or "" if that is not known.
+// Listener returns the name of the inter-broker listener, or "" if it is unknown.
 func (b *Broker) Listener() string {
 	v, named := b.Lookup(ListenerName)
 	if !named {
@@ -171,7 +173,7 @@ func (b *Broker) Listener() string {
 	return strings.ToUpper(strings.TrimSpace(v.Text))
 }
 
-// Traits are what the validity of a topic's settings depends on.
+// Traits returns the broker properties needed to validate a topic config on the given Kafka release.
 func (b *Broker) Traits(release model.Release) engine.BrokerTraits {
 	t := engine.BrokerTraits{Release: release, Protocol: b.Protocol(), Settings: map[string]string{}}
 	for name, text := range b.Texts() {
@@ -185,7 +187,7 @@ func (b *Broker) Traits(release model.Release) engine.BrokerTraits {
 	return t
 }
 
-// Texts are the values that were given, by name.
+// Texts returns the values in b, keyed by setting name. Defaults are not included.
 func (b *Broker) Texts() map[string]string {
 	out := map[string]string{}
 	if b != nil {
@@ -196,7 +198,8 @@ func (b *Broker) Texts() map[string]string {
 	return out
 }
 
-// Resolved is a value without the spaces around it, or "". It fails if a provider has not given a part of it.
+// Resolved returns the named setting's value with surrounding spaces trimmed, or "" if it is unknown. It
+// returns an error if the value contains a config provider reference that couldn't be resolved.
 func (b *Broker) Resolved(name string) (string, error) {
 	v, _ := b.Lookup(name)
 	if v.unresolved != nil {
@@ -205,7 +208,7 @@ func (b *Broker) Resolved(name string) (string, error) {
 	return strings.TrimSpace(v.Text), nil
 }
 
-// Security returns the settings from which TLS and SASL are set up.
+// Security returns the settings in the form needed to configure TLS and SASL.
 func (b *Broker) Security() security.Settings {
 	s := security.Settings{Values: b.Texts(), Unresolved: map[string]error{}}
 	for name := range s.Values {
@@ -217,8 +220,8 @@ func (b *Broker) Security() security.Settings {
 // judged are the settings that a controller has, too, and by which kstate judges a cluster.
 var judged = []string{DeleteTopicEnable, Protocol, SetACL, model.UncleanSetting, engine.TieredStorageSetting}
 
-// Check checks the settings by which kstate judges a cluster. All others may have any value, also
-// those with which kstate could not be the controller.
+// Check validates the main settings that kstate's analysis depends on. Other settings may have any
+// value, even one that would prevent kstate from acting as the controller.
 func (b *Broker) Check() error {
 	for _, name := range append([]string{MinISR}, judged...) {
 		if _, err := b.Resolved(name); err != nil {
@@ -237,8 +240,8 @@ func (b *Broker) Check() error {
 	return err
 }
 
-// Controller returns the settings for a controller of kstate's. It fails on those that kstate
-// can't honour.
+// Controller parses the settings for kstate's own controller. It returns an error if any of them is
+// invalid or unsupported.
 func (b *Broker) Controller() (*Controller, error) {
 	for _, name := range Names() {
 		if _, err := b.Resolved(name); err != nil {

@@ -10,8 +10,7 @@ import (
 	"kstate/model"
 )
 
-// Shown returns the settings that affect the controller and can be changed on the screen,
-// with their values.
+// Shown returns the names and values of the controller settings that can be changed from the dashboard.
 func Shown(c engine.Config) []model.SettingValue {
 	return []model.SettingValue{
 		{Name: model.UncleanSetting, Value: strconv.FormatBool(model.IsOn(c.BrokerConfig[model.UncleanSetting]))},
@@ -22,8 +21,9 @@ func Shown(c engine.Config) []model.SettingValue {
 	}
 }
 
-// Change changes one of these settings. A topic's setting is only checked. atStart tells that
-// Kafka reads the setting only when a controller starts.
+// Change applies c to cfg. The setting must be one of those returned by Shown. If c names a topic,
+// Change only validates the topic config and leaves cfg alone. atStart reports whether Kafka reads
+// the setting only when a controller starts.
 func Change(cfg *engine.Config, c model.ChangeSetting) (atStart bool, err error) {
 	if c.Topic != "" {
 		if c.Unset { // also one that Kafka does not know
@@ -52,14 +52,14 @@ func Change(cfg *engine.Config, c model.ChangeSetting) (atStart bool, err error)
 	return all[i].AtStart, nil
 }
 
-// Restore is the opposite of Shown.
+// Restore applies settings previously returned by Shown to cfg.
 func Restore(cfg *engine.Config, shown []model.SettingValue) {
 	for _, x := range shown {
 		_, _ = Change(cfg, model.ChangeSetting{Name: x.Name, Value: x.Value}) // a controller has had them, so they are valid
 	}
 }
 
-// Configure gives a controller of the lab those of the settings by which it decides differently.
+// Configure copies the known settings that affect a controller's decisions from b to cfg, for use in a lab.
 func (b *Broker) Configure(cfg *engine.Config) {
 	for _, name := range []string{model.UncleanSetting, DeleteTopicEnable, AutoRebalance, ImbalancePercentage, ImbalanceInterval} {
 		if v, known := b.Lookup(name); known {

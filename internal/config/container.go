@@ -20,7 +20,7 @@ const (
 // GiveSettings says how to get a file that kstate understands.
 const GiveSettings = "Give a server.properties, or the output of env in the running container (docker exec NAME env, kubectl exec POD -- env)"
 
-// Process is the settings of one broker or KRaft controller.
+// A Process holds the settings of one broker or KRaft controller.
 type Process struct {
 	Name   string // of its container; may be empty
 	Values map[string]string
@@ -31,7 +31,8 @@ type Process struct {
 	Forgiven []Forgiven
 }
 
-// Form is where settings were taken from.
+// A Form identifies the kind of input that settings were read from, such as a properties file or a
+// container's environment variables.
 type Form int
 
 const (
@@ -41,14 +42,15 @@ const (
 	BrokersLog                 // the list that a broker logs when it starts, with defaults, null and brackets
 )
 
-// IsKafka tells whether the settings are those of a broker or a KRaft controller.
+// IsKafka reports whether the settings belong to a broker or a KRaft controller.
 func (p Process) IsKafka() bool {
 	return p.Values[processRoles] != "" || slices.ContainsFunc(signsOfABroker, func(name string) bool { return p.Values[name] != "" })
 }
 
 const processRoles = "process.roles"
 
-// HasSettings tells whether any name is one of Kafka's. Those without a dot, such as port, are in many other files too.
+// HasSettings reports whether values contains any Kafka setting. It ignores names without a dot,
+// such as port, because they also appear in many other files.
 func HasSettings(values map[string]string) bool {
 	for name := range values {
 		if strings.Contains(name, ".") && (Knows(name) || name == processRoles || slices.Contains(signsOfABroker, name)) {
@@ -63,7 +65,9 @@ var (
 	quotedFile       = regexp.MustCompile(`\.properties"?:\s*".*\\n`)
 )
 
-// Processes are the containers whose variables the file has, or else the one of which it has the properties.
+// Processes returns a Process for each container whose Kafka environment variables are defined in
+// the file, omitting clients if there are any servers. For a file of ordinary properties, it
+// returns a single Process.
 func (p Properties) Processes() ([]Process, error) {
 	plain := []Process{{Values: p.Values, Form: PropertiesFile, Lines: p.Lines, Forgiven: p.Forgiven}}
 	switch {
@@ -94,8 +98,9 @@ func (p Properties) Processes() ([]Process, error) {
 	return found, nil
 }
 
-// OneBroker is the first of some processes that runs in ZooKeeper mode, or else the first. It fails if
-// another choice could change an answer.
+// OneBroker returns the first process in all that runs in ZooKeeper mode, or the first process if
+// none does. It returns an error if the ZooKeeper-mode processes disagree on a setting that could
+// affect kstate's results.
 func OneBroker(all []Process) (Process, error) {
 	brokers := slices.DeleteFunc(slices.Clone(all), func(p Process) bool { return p.Values[processRoles] != "" })
 	if len(brokers) == 0 {

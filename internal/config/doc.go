@@ -1,6 +1,8 @@
-// Package config has the settings of a broker's server.properties: those by which kstate judges a
-// cluster (Broker), what of them a file may hold (Saved), and those of its own controller (Controller).
-// Only the last refuses what kstate could not honour.
+// Package config parses and interprets the settings in a Kafka broker's server.properties.
 //
-// It doesn't know kstate's flags, and doesn't read settings from ZooKeeper.
+// A Broker holds the known settings and their sources, which kstate uses to analyze a cluster.
+// Saved is the subset that may be written to a file. A Controller holds the settings for kstate's
+// own controller, and is the only one of the three that rejects settings that kstate can't support.
+//
+// The package doesn't parse kstate's flags or read settings from ZooKeeper.
 package config

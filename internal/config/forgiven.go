@@ -7,8 +7,8 @@ import (
 	"unicode/utf8"
 )
 
-// Forgiven is a line that kstate reads as it was meant, and Kafka does not. Java takes each byte for a character,
-// and only spaces, tabs and form feeds for white space.
+// A Forgiven describes a line that kstate reads as intended but Kafka would misread. Java treats
+// each byte as a character and accepts only spaces, tabs and form feeds as white space.
 type Forgiven struct {
 	Line int    // 0 for the whole file
 	What string // such as "a byte order mark"

@@ -9,9 +9,10 @@ import (
 	"kstate/internal/kafka/security"
 )
 
-// SecuredListener finds the listener on which a client without settings of its own has to log in as this
-// broker does. That is the wanted one, or else the one between brokers. ok is false if it can do without:
-// the wanted listener is in plaintext, or without a wish, any one.
+// SecuredListener returns the listener on which a client with no settings of its own must connect
+// using this broker's security settings. This is the wanted listener, or the inter-broker listener
+// if wanted is empty. ok is false if that listener is plaintext or unknown, or if wanted is empty
+// and the broker has any plaintext listener.
 func (b *Broker) SecuredListener(wanted string) (name string, p security.Protocol, ok bool) {
 	text := func(setting string) string {
 		value, _ := b.Resolved(setting) // a listener that can't be read is not found

@@ -13,16 +13,18 @@ import (
 	"kstate/internal/util/userfile"
 )
 
-// ReadProperties reads a properties file like Java: KEY=VALUE, KEY:VALUE or KEY VALUE.
-// Comments begin with # or !. A backslash at the end of a line continues it on the next,
-// and \t \n \r \f \uXXXX stand for characters. If a key occurs twice, the last value
-// counts. Unlike Java, it reads the file in any encoding. Java: java.util.Properties.load.
+// ReadProperties parses a Java properties file, whose lines have the form KEY=VALUE, KEY:VALUE or
+// KEY VALUE. Comments begin with # or !. A trailing backslash continues a line, and \t, \n, \r, \f
+// and \uXXXX are escape sequences. If a key is repeated, the last value wins. Unlike Java,
+// ReadProperties detects the file's encoding.
+//
+// Java: java.util.Properties.load.
 func ReadProperties(r io.Reader) (map[string]string, error) {
 	p, err := ParseProperties(userfile.Stream("", r))
 	return p.Values, err
 }
 
-// Properties is a properties file.
+// Properties holds the parsed contents of a properties file.
 type Properties struct {
 	Values    map[string]string
 	Lines     map[string]int // in which each value begins
@@ -32,14 +34,15 @@ type Properties struct {
 	text string
 }
 
-// Swallowed is a line that would set a setting, if the one before it did not end with a backslash, as a
-// path of Windows may.
+// A Swallowed is a line that looks like a setting but was joined to the previous line because that
+// line ends with a backslash, as a Windows path might.
 type Swallowed struct {
 	Line int
 	Name string
 }
 
-// ParseProperties is ReadProperties, and also finds the lines that are swallowed or forgiven.
+// ParseProperties is like ReadProperties but also records line numbers and any lines that are
+// probably mistakes (see Swallowed and Forgiven).
 func ParseProperties(file userfile.Source) (Properties, error) {
 	text, saved, err := userfile.ReadAsSaved(file)
 	if err != nil {

@@ -10,15 +10,15 @@ import (
 // controllerSource is the source of the settings that kstate's own controller has, or had.
 const controllerSource = "kstate's controller"
 
-// WithRecorded is With for a setting that no operator has given: one of a controller of kstate's, or
-// from the config of a tree file.
+// WithRecorded is like With but marks the setting as recorded, meaning that it came from kstate's
+// own controller or a tree file's config rather than from the operator.
 func (b *Broker) WithRecorded(source, name, text string) *Broker {
 	out := b.clone()
 	out.values[name] = Value{Text: text, Source: source, recorded: true}
 	return out
 }
 
-// Recorded returns the settings without those that an operator has given.
+// Recorded returns a copy of b that contains only the settings added by WithRecorded.
 func (b *Broker) Recorded() *Broker {
 	out := b.clone()
 	out.file = ""
@@ -26,7 +26,7 @@ func (b *Broker) Recorded() *Broker {
 	return out
 }
 
-// OfEngine returns the settings of a controller of kstate's.
+// OfEngine returns a Broker with the settings of kstate's own controller, taken from c.
 func OfEngine(c engine.Config) *Broker {
 	b := OfShown(Shown(c)).WithRecorded(controllerSource, ListenerName, c.InterBrokerListener)
 	if c.IBP != model.NoIBP {
@@ -35,7 +35,8 @@ func OfEngine(c engine.Config) *Broker {
 	return b
 }
 
-// OfShown returns the settings that a frame shows of a controller of kstate's; nil if it shows none.
+// OfShown returns a Broker with the controller settings listed in a frame (see Shown), or nil if
+// shown is empty.
 func OfShown(shown []model.SettingValue) (b *Broker) {
 	for _, s := range shown {
 		b = b.WithRecorded(controllerSource, s.Name, s.Value)

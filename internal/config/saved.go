@@ -6,8 +6,8 @@ import (
 	"kstate/engine"
 )
 
-// Saved are given settings as tree files and bundles hold them. They are only those by which kstate
-// judges a cluster, so none is a secret.
+// Saved is the form in which broker settings are stored in tree files and bundles. It includes only
+// the settings that kstate's analysis depends on, so it contains no secrets.
 type Saved struct {
 	Values map[string]string `json:"values"`
 	// Complete tells that they are from a whole server.properties: what they lack has Kafka's default.
@@ -20,7 +20,8 @@ func judgesBy(name string) bool {
 		slices.Contains(judged, name) || engine.IsTopicDefault(name)
 }
 
-// Saved returns what is worth saving of the given settings, or nil if there is nothing.
+// Saved returns the settings to store in a tree file or bundle, or nil if there are none. It omits
+// recorded settings and any that kstate's analysis doesn't use.
 func (b *Broker) Saved() *Saved {
 	if b == nil {
 		return nil
@@ -37,7 +38,8 @@ func (b *Broker) Saved() *Saved {
 	return s
 }
 
-// Broker returns the settings as given by source. It is nil if s is. It fails as Broker.Check does.
+// Broker converts s to a Broker whose settings are attributed to source, and validates it with
+// Broker.Check. It returns nil if s is nil.
 func (s *Saved) Broker(source string) (*Broker, error) {
 	if s == nil {
 		return nil, nil

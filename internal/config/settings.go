@@ -14,7 +14,7 @@ import (
 	"kstate/model"
 )
 
-// Controller has the settings that a controller needs.
+// A Controller holds the parsed settings that kstate needs to act as a cluster's controller.
 type Controller struct {
 	Engine            engine.Config
 	SessionTimeout    time.Duration     // zookeeper.session.timeout.ms; 0 if not set
@@ -31,7 +31,7 @@ type Controller struct {
 	Security          security.Settings // all settings as given, including secrets
 }
 
-// setting parses a value. The error says what the value should be.
+// A setting parses the value of one broker setting into c. Any error describes what a valid value looks like.
 type setting func(c *Controller, value string) error
 
 // known are the settings that matter to a controller. All others are ignored.
@@ -178,7 +178,7 @@ func rolesSetting(_ *Controller, v string) error {
 	return nil
 }
 
-// Error is an invalid value of a setting. Its text never contains a secret.
+// An Error reports an invalid value for a setting. Secrets are redacted from its message.
 type Error struct {
 	Name, Value string
 	Err         error
@@ -190,7 +190,7 @@ func (e *Error) Error() string {
 
 func (e *Error) Unwrap() error { return e.Err }
 
-// Read parses a broker's settings. The error is an *Error.
+// Read parses a broker's settings into a Controller. Any error is of type *Error.
 func Read(values map[string]string) (*Controller, error) {
 	c := &Controller{Engine: engine.DefaultConfig(0), Security: security.Settings{Values: values}}
 	c.Engine.IBP = model.NoIBP
@@ -205,7 +205,7 @@ func Read(values map[string]string) (*Controller, error) {
 	return c, nil
 }
 
-// Set parses one setting. Settings that don't matter to a controller are ignored.
+// Set parses one setting into c. It ignores settings that don't affect a controller.
 func (c *Controller) Set(name, value string) error {
 	if engine.IsTopicDefault(name) {
 		c.setOfBrokers(name, value)
@@ -220,5 +220,5 @@ func (c *Controller) Set(name, value string) error {
 	return nil
 }
 
-// Names lists the settings that matter to a controller.
+// Names returns the sorted names of the settings that affect a controller.
 func Names() []string { return slices.Sorted(maps.Keys(known)) }

@@ -29,14 +29,15 @@ var usedSettings = sync.OnceValue(func() []string {
 	})
 })
 
-// Knows tells whether a name is that of a setting of brokers or clients. What a listener or a provider has
-// of its own may have any name.
+// Knows reports whether name is a known broker or client setting. It accepts any name with the
+// prefix of a per-listener or config provider setting.
 func Knows(name string) bool {
 	_, listed := slices.BinarySearch(knownSettings(), name)
 	return listed || strings.HasPrefix(name, "listener.name.") || strings.HasPrefix(name, "config.providers.")
 }
 
-// Meant is the setting that kstate uses, and of which an unknown name seems to be a misspelling; or "".
+// Meant returns the setting that name appears to be a misspelling of, considering only the settings
+// that kstate uses. It returns "" if name is valid or there is no close match.
 func Meant(name string) string {
 	if Knows(name) {
 		return ""

@@ -8,8 +8,8 @@ import (
 // StateDirHint is for the error of a file that cannot be written to StateDir. Unlike a flag, it helps with all such files.
 const StateDirHint = "set XDG_STATE_HOME to a writable directory"
 
-// StateDir is the directory for kstate's files: $XDG_STATE_HOME/kstate, by default
-// ~/.local/state/kstate.
+// StateDir returns the directory for kstate's state files, which is $XDG_STATE_HOME/kstate or, by
+// default, ~/.local/state/kstate.
 func StateDir() (string, error) {
 	dir := os.Getenv("XDG_STATE_HOME")
 	if !filepath.IsAbs(dir) { // the XDG specification says to ignore relative paths

@@ -9,15 +9,15 @@ const (
 	BrokersSource  = "the brokers"
 )
 
-// Overrides tells whether the operator has given a setting with --override, or kstate has it as the
-// controller of real brokers.
+// Overrides reports whether the named setting takes precedence over values reported by brokers. It
+// does if it was passed with --override or is in effect in kstate's own controller in control mode.
 func (b *Broker) Overrides(name string) bool {
 	v, _ := b.Lookup(name)
 	return v.Source == OverrideSource || v.Source == inForceSource
 }
 
-// WithTold adds settings that the brokers have in force. They win over a file, which may be old or
-// another broker's, but not over --override.
+// WithTold returns b updated with the values that the running brokers reported. These take precedence over a
+// properties file, which may be stale or belong to another broker, but not over --override.
 func (b *Broker) WithTold(values map[string]string) *Broker {
 	if len(values) == 0 {
 		return b
@@ -31,8 +31,8 @@ func (b *Broker) WithTold(values map[string]string) *Broker {
 	return out
 }
 
-// WorthKeeping returns those of a broker's settings by which kstate judges a cluster, and whose values
-// it understands.
+// WorthKeeping filters a broker's reported settings, keeping only the valid ones that kstate uses
+// to analyze a cluster.
 func WorthKeeping(values map[string]string) map[string]string {
 	out := maps.Clone(values)
 	maps.DeleteFunc(out, func(name, text string) bool {
