@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 )
 
-// Context is a cluster that the operator has saved.
+// A Context holds the saved connection settings for one cluster.
 type Context struct {
 	ClusterID string            `json:"cluster_id,omitempty"` // empty until kstate has seen it
 	ReadOnly  bool              `json:"read_only"`
@@ -18,10 +18,11 @@ type Context struct {
 	Connect string `json:"zookeeper_connect,omitempty"`
 }
 
-// Values are those of one flag, as on a command line. A switch has "true" or "false".
+// Values holds one flag's values as they would appear on a command line. A boolean flag has the
+// value "true" or "false".
 type Values []string
 
-// Set is all contexts, by name.
+// A Set maps names to contexts.
 type Set map[string]Context
 
 // None is the name that stands for no context.
@@ -33,7 +34,7 @@ var validName = regexp.MustCompile(`^[\pL\pN][\pL\pN._-]*$`)
 // longestName is not part of the expression, which would then take milliseconds to compile.
 const longestName = 40
 
-// CheckName returns why a context can't have this name, or nil.
+// CheckName returns an error if name is not a valid context name.
 func CheckName(name string) error {
 	switch {
 	case name == None:
@@ -44,10 +45,10 @@ func CheckName(name string) error {
 	return nil
 }
 
-// Names are sorted.
+// Names returns the context names in sorted order.
 func (s Set) Names() []string { return slices.Sorted(maps.Keys(s)) }
 
-// Get returns a context, or an error that names those that there are.
+// Get returns the named context. If it doesn't exist, the error lists the available contexts.
 func (s Set) Get(name string) (Context, error) {
 	c, ok := s[name]
 	switch {

@@ -1,5 +1,7 @@
-// Package contexts reads and writes the file in which the operator keeps clusters under names: how to
-// reach each, its id, and whether it may be changed. docs/contexts.md has the format.
+// Package contexts reads and writes the file of contexts, which are clusters that the operator has
+// saved by name. A Context records how to connect to a cluster, its cluster ID and whether it is
+// read-only. See docs/contexts.md for the file format.
 //
-// It doesn't know kstate's flags. The caller checks their names and values, and keeps passwords out.
+// The package doesn't know which flags kstate has. The caller must validate flag names and values,
+// and must not store passwords.
 package contexts

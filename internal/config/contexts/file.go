@@ -13,10 +13,11 @@ import (
 	"kstate/internal/util/userfile"
 )
 
-// File is the path of a file of contexts.
+// A File is the path of a contexts file.
 type File string
 
-// DefaultFile is kstate/contexts.json in $XDG_CONFIG_HOME, or else in the user's configuration directory.
+// DefaultFile returns the path of kstate/contexts.json under $XDG_CONFIG_HOME or, by default, the
+// user's configuration directory.
 func DefaultFile() (File, error) {
 	dir := os.Getenv("XDG_CONFIG_HOME")
 	if !filepath.IsAbs(dir) { // os.UserConfigDir heeds it only on some systems
@@ -28,7 +29,7 @@ func DefaultFile() (File, error) {
 	return File(filepath.Join(dir, "kstate", "contexts.json")), nil
 }
 
-// Read returns all contexts. A file that is not there has none.
+// Read returns all the contexts in the file, or an empty set if the file doesn't exist.
 func (f File) Read() (Set, error) {
 	text, err := userfile.ReadFile(string(f))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -43,7 +44,8 @@ func (f File) Read() (Set, error) {
 	return s, nil
 }
 
-// Resolve makes a path from the file absolute. It may begin with ~/, or be relative to the file.
+// Resolve resolves a path found in the contexts file. It expands a leading ~/ to the home directory
+// and interprets relative paths relative to the file's directory.
 func (f File) Resolve(path string) string {
 	if rest, ok := strings.CutPrefix(path, "~/"); ok {
 		if home, err := os.UserHomeDir(); err == nil {
@@ -56,8 +58,8 @@ func (f File) Resolve(path string) string {
 	return filepath.Join(filepath.Dir(string(f)), path)
 }
 
-// Update reads the file, lets change edit the contexts, and replaces the file in one step. After any
-// error, the file is as it was. Other updates wait meanwhile.
+// Update reads the contexts, calls change to edit them and atomically replaces the file. It holds a
+// lock throughout, so concurrent updates wait. On error, the file is left unchanged.
 func (f File) Update(change func(Set) error) error {
 	if err := os.MkdirAll(filepath.Dir(string(f)), 0o700); err != nil {
 		return err

@@ -105,7 +105,7 @@ func noKeyTwice(in *json.Decoder, data []byte) error {
 	return err
 }
 
-// MarshalJSON writes a list only if there are several values.
+// MarshalJSON encodes a single value as a string or boolean, and any other number of values as a list.
 func (v Values) MarshalJSON() ([]byte, error) {
 	switch {
 	case len(v) != 1:
@@ -116,7 +116,7 @@ func (v Values) MarshalJSON() ([]byte, error) {
 	return json.Marshal(v[0])
 }
 
-// UnmarshalJSON reads a string, a number, true or false, or a list of these.
+// UnmarshalJSON accepts a string, a number, a boolean or a list of these.
 func (v *Values) UnmarshalJSON(data []byte) error {
 	list := []json.RawMessage{data}
 	if data[0] == '[' {
