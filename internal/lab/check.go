@@ -9,7 +9,8 @@ import (
 	"kstate/model"
 )
 
-// CheckForCopy tells why Start would refuse these options with any Znodes, which may take long to get.
+// CheckForCopy checks that the data directory and port in o can be used for a copy of a cluster. It
+// lets the caller fail early, before the slow work of fetching Znodes for Start.
 func (o Options) CheckForCopy() error {
 	l := &Lab{opt: o}
 	if err := l.openStore(); err != nil {

@@ -1,11 +1,10 @@
-// Package lab is the cluster that kstate brings along: an embedded ZooKeeper, simulated
-// brokers and some topics. Operate changes it as an operator would: it kills a broker,
-// creates a topic, and so on. The controller itself is not part of it. With a Host, it runs in
-// a chroot of another ZooKeeper.
+// Package lab provides kstate's built-in cluster, which consists of an embedded ZooKeeper,
+// simulated brokers and a few topics. It doesn't include a controller. Start creates a Lab, and
+// Lab.Operate carries out operator commands such as killing a broker or creating a topic. If
+// Options.Host is set, the lab runs in a chroot on an external ZooKeeper instead.
 //
-// The lab must not repeat the controller's mistakes, so it imports neither the engine nor
+// So that it can't share the controller's bugs, the lab imports neither the engine nor
 // kstate/internal/kafka/wire.
 //
-// Duties of the caller: Close a Lab. Its brokers and its ZooKeeper listen on loopback
-// ports until then.
+// The caller must close a Lab. Until then, its brokers and ZooKeeper listen on loopback ports.
 package lab

@@ -178,7 +178,7 @@ func (l *Lab) expireSession(id int32) (string, error) {
 	return fmt.Sprintf("session 0x%x of %s has expired", session, who), nil
 }
 
-// Expire ends a ZooKeeper session. It returns an error if the session has already ended.
+// Expire expires a ZooKeeper session. It returns an error if the session has already ended.
 func (l *Lab) Expire(session int64) error {
 	if !l.zk.Expire(session) {
 		return fmt.Errorf("session 0x%x has already ended", session)
@@ -283,8 +283,7 @@ func (l *Lab) changeSetting(c model.ChangeSetting) (string, error) {
 	return model.CommandText(c) + ": written to " + path + " and announced", nil
 }
 
-// Disk lists the log directories of a broker and what they hold. It returns nil if there
-// is no such broker.
+// Disk returns a broker's log directories and their contents, or nil if there is no such broker.
 func (l *Lab) Disk(id int32) []model.LogDir {
 	b := l.brokers.Broker(id)
 	if b == nil {

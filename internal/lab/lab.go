@@ -24,7 +24,7 @@ import (
 	"kstate/model"
 )
 
-// Options configure a Lab. The zero value is a ZooKeeper server without brokers.
+// Options configures a Lab. The zero value starts a ZooKeeper server with no brokers.
 type Options struct {
 	Brokers   int     // ids are 1 to n; 0: only the ZooKeeper server
 	NoTopics  bool    // start without the default topics
@@ -68,7 +68,7 @@ const brokerSession = 2
 // ClusterID is the default of Options.ClusterID.
 const ClusterID = "a3N0YXRlLWxhYi1jbHVzdA"
 
-// Lab is a running ZooKeeper server with brokers.
+// A Lab is a running cluster of simulated brokers and their ZooKeeper.
 type Lab struct {
 	opt     Options
 	zk      ZooKeeper
@@ -89,7 +89,7 @@ type Lab struct {
 	reserved int32 // id of a controller that is not a broker; -1: none
 }
 
-// Start starts the ZooKeeper server, writes the first znodes and starts the brokers.
+// Start starts the ZooKeeper server unless opt.Host is set, writes the initial znodes and starts the brokers.
 func Start(ctx context.Context, opt Options) (*Lab, error) {
 	if opt.TickTime == 0 {
 		opt.TickTime = 2 * time.Second
@@ -126,8 +126,7 @@ func source(seed uint64) *rand.ChaCha8 {
 	return rand.NewChaCha8(key)
 }
 
-// Random is the source of the lab's random numbers. Any goroutine may read from it, and
-// reading never fails.
+// Random returns the lab's source of random bytes. It is safe for concurrent use, and reads never fail.
 func (l *Lab) Random() io.Reader { return &l.random }
 
 type lockedReader struct {
@@ -279,8 +278,8 @@ func (l *Lab) startBrokers(ctx context.Context, ids []int32) error {
 	return l.brokers.Start(ctx, ids...)
 }
 
-// ReserveID returns the lowest free broker id, starting at from, for a controller that is
-// not a broker. The lab gives this id to no broker afterwards.
+// ReserveID reserves an ID for a controller that is not a broker, so that the lab won't assign it
+// to one. It returns the lowest unused broker ID that is at least from.
 func (l *Lab) ReserveID(from int32) int32 {
 	ids := l.brokers.IDs()
 	for slices.Contains(ids, from) {
@@ -361,7 +360,7 @@ func (l *Lab) firstTopics(ids []int32) error {
 	return nil
 }
 
-// SessionTimeout is the ZooKeeper session timeout of the brokers and the controller.
+// SessionTimeout returns the ZooKeeper session timeout for the brokers and the controller.
 func (l *Lab) SessionTimeout() time.Duration {
 	if l.opt.SessionTimeout > 0 {
 		return l.opt.SessionTimeout
@@ -394,17 +393,18 @@ func (l *Lab) defaultTopics(brokers int) error {
 	return nil
 }
 
-// Addr is the address of the ZooKeeper server, as host:port, or that of the host with the lab's chroot.
+// Addr returns the embedded ZooKeeper's address as host:port. For a hosted lab, it returns the
+// external servers' address, including the lab's chroot.
 func (l *Lab) Addr() string { return l.addr }
 
-// Store is the embedded server's tree, for tests and tools. It is nil on a host.
+// Store returns the embedded ZooKeeper's data tree for use by tests and tools, or nil for a hosted lab.
 func (l *Lab) Store() *server.Store { return l.store }
 
-// Cluster is the set of simulated brokers.
+// Cluster returns the lab's simulated brokers.
 func (l *Lab) Cluster() *broker.Cluster { return l.brokers }
 
-// Close stops the brokers and the server. It also ends the brokers' sessions, so that no
-// registrations stay behind in a data directory.
+// Close stops the brokers and the embedded ZooKeeper. It also expires the brokers' sessions, so
+// that their registrations don't remain in the data directory.
 func (l *Lab) Close() error {
 	l.closed.Store(true)
 	var sessions []int64
@@ -423,7 +423,8 @@ func (l *Lab) Close() error {
 	return errors.Join(l.server.Close(), l.store.Close())
 }
 
-// Brokers describes every broker, including those that are down.
+// Brokers returns the status of every broker, including stopped ones, sorted by ID. It combines the
+// controller's view v with the simulated brokers' actual state.
 func (l *Lab) Brokers(v *model.View) []model.BrokerStatus {
 	simulated := l.brokers.Statuses()
 	out := make([]model.BrokerStatus, 0, len(simulated)+1)

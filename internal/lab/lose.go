@@ -9,7 +9,7 @@ import (
 	"kstate/model"
 )
 
-// losses are requests that will lose their connection, each of them once.
+// losses holds the pending connection faults added by Lab.Lose. Each one fires only once.
 type losses struct {
 	armed atomic.Int32 // length of list, so that most requests need no lock
 	mu    sync.Mutex
@@ -44,9 +44,8 @@ func (x *loss) is(r *server.Request) bool {
 	return slices.Contains(codes, r.Op) && slices.Contains(r.Paths, x.op.Path)
 }
 
-// Lose breaks the connection of a session at its next request that contains the
-// operation. With after, the server carries out the request first, but the client still
-// gets no answer.
+// Lose drops the session's ZooKeeper connection at its next request that contains op. If after is
+// true, the server executes the request first, but the client still gets no response.
 func (l *Lab) Lose(session int64, op model.Op, after bool) {
 	l.losses.mu.Lock()
 	defer l.losses.mu.Unlock()

@@ -21,7 +21,7 @@ const startTimeout = 30 * time.Second
 // ask again and then give up while the operator still reads the steps.
 const shutdownTimeout = 10 * time.Minute
 
-// Operate carries out a command and returns a text that says what it did.
+// Operate executes an operator command, such as killing a broker, and returns a description of what it did.
 func (l *Lab) Operate(ctx context.Context, c model.Command) (string, error) {
 	text, err := l.operate(ctx, c)
 	if err != nil && l.opt.Host != nil { // what could not be read would be said not to exist

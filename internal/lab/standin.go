@@ -14,8 +14,8 @@ import (
 
 const defaultListener = "PLAINTEXT"
 
-// standIn is what a simulated broker keeps of the real registration that it replaces. It
-// never keeps an address.
+// A standIn holds the details that a simulated broker inherits from the real broker it replaces. It
+// never includes a network address.
 type standIn struct {
 	rack    string
 	aliases []string // other names for its only listener
@@ -77,11 +77,12 @@ func sharedListener(names map[int32][]string) string {
 	return defaultListener
 }
 
-// Listener is the name of the listener through which the controller and the brokers reach
-// each other. Every broker has one of that name.
+// Listener returns the name of the listener that the controller and the brokers use to communicate.
+// Every broker has a listener with this name.
 func (l *Lab) Listener() string { return l.listener }
 
-// ClusterID is the id in /cluster/id, or the one that the lab's brokers will write there.
+// ClusterID returns the ID stored in /cluster/id or, if there is none yet, the ID that the lab's
+// brokers will write there.
 func (l *Lab) ClusterID() string {
 	if data, _, code := l.zk.Get(model.ClusterIDPath); code == server.OK {
 		if id, err := model.DecodeClusterID(model.ClusterIDPath, data); err == nil {
@@ -91,9 +92,9 @@ func (l *Lab) ClusterID() string {
 	return cmp.Or(l.opt.ClusterID, ClusterID)
 }
 
-// Resume makes the brokers of a copy the same processes as those whose place they take, for a
-// controller that goes on with its memory: they get their epochs, and what they knew. No controller
-// may watch yet. Brokers that register later get an epoch above newest.
+// Resume restores the original brokers' epochs and in-memory state to the simulated brokers of a
+// copied cluster, so that a forked controller doesn't see them as restarted. It must be called
+// before any controller sets watches. Brokers that register later get an epoch greater than newest.
 func (l *Lab) Resume(ctx context.Context, memories map[int32]*broker.Memory, newest int64) error {
 	same := []server.Znode{{Path: model.BrokerIDsPath, Czxid: newest}}
 	for _, z := range l.opt.Znodes {
@@ -121,7 +122,8 @@ func (l *Lab) Resume(ctx context.Context, memories map[int32]*broker.Memory, new
 	})
 }
 
-// RivalSession begins the session of another controller, which RivalLeaves ends.
+// RivalSession opens a ZooKeeper session for a competing controller and returns its ID. The
+// RivalLeaves command ends the session.
 func (l *Lab) RivalSession() int64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -129,7 +131,7 @@ func (l *Lab) RivalSession() int64 {
 	return l.rival
 }
 
-// Like are the options that a copy of the lab keeps: its times, and the settings of its brokers.
+// Like returns the options that a copy of the lab inherits, which are its timing parameters and broker setup.
 func (l *Lab) Like() Options {
 	return Options{TickTime: l.opt.TickTime, SessionTimeout: l.opt.SessionTimeout, BuryAfter: l.opt.BuryAfter, Setup: l.opt.Setup}
 }

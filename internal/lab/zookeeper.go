@@ -13,8 +13,9 @@ import (
 	"kstate/model"
 )
 
-// ZooKeeper takes the lab's own reads and writes. It is the embedded *server.Store, or a *hosted.Chroot, whose methods wait
-// for its server. Session 0 is the lab's own.
+// ZooKeeper is the interface through which the lab itself reads and writes znodes. It is
+// implemented by the embedded *server.Store and by *hosted.Chroot, whose methods block on an
+// external server. Session 0 is the lab's own session.
 type ZooKeeper interface {
 	Get(path string) ([]byte, server.Stat, server.Code)
 	Exists(path string) (server.Stat, server.Code)
@@ -25,7 +26,7 @@ type ZooKeeper interface {
 	Expire(session int64) bool
 }
 
-// Host is a ZooKeeper that takes the place of the embedded one.
+// A Host is an external ZooKeeper that a lab uses instead of the embedded server.
 type Host struct {
 	*hosted.Chroot
 	// Mirror returns a recent copy of the lab's znodes at once, and an error if that is missing changes.
@@ -59,7 +60,7 @@ func (l *Lab) connect() (broker.Config, error) {
 	return cfg, nil
 }
 
-// Read returns a znode as it is now. On a host, it waits for the server.
+// Read returns the current state of a znode. In a hosted lab, it blocks until the server responds.
 func (l *Lab) Read(path string) model.Znode {
 	data, stat, code := l.zk.Get(path)
 	z := model.Znode{Path: path, Data: data, Stat: stat.Stat, Missing: code == server.NoNode}
@@ -69,7 +70,7 @@ func (l *Lab) Read(path string) model.Znode {
 	return z
 }
 
-// Peek is Read for callers that must not wait. On a host, it may be a moment behind.
+// Peek is like Read but never waits for ZooKeeper. In a hosted lab, the result may be slightly out of date.
 func (l *Lab) Peek(path string) model.Znode {
 	if l.opt.Host == nil {
 		return l.Read(path)
@@ -78,7 +79,8 @@ func (l *Lab) Peek(path string) model.Znode {
 	return tree.Znode(path)
 }
 
-// Znodes is Peek for all of them. The error says that they are not current.
+// Znodes returns all the lab's znodes without waiting for ZooKeeper. An error means that they are
+// out of date.
 func (l *Lab) Znodes() (znodes.Tree, error) {
 	if l.opt.Host != nil {
 		return l.opt.Host.Mirror()
