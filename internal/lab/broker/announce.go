@@ -12,31 +12,35 @@ import (
 	"github.com/go-zookeeper/zk"
 )
 
-// Announcements gathers ISR changes that were written to ZooKeeper until it is
-// time to tell the controller. Kafka: ZkAlterPartitionManager.
+// Announcements batches the ISR changes that a broker has written to ZooKeeper until it is time to
+// notify the controller.
+//
+// Kafka: ZkAlterPartitionManager.
 type Announcements struct {
 	changed    map[model.TopicPartition]bool
 	lastChange time.Time
 	lastSent   time.Time
 }
 
-// NewAnnouncements begins with the process.
+// NewAnnouncements returns an empty batch for a broker that started at now.
 func NewAnnouncements(now time.Time) *Announcements {
 	return &Announcements{changed: map[model.TopicPartition]bool{}, lastSent: now}
 }
 
-// Add remembers a change. The first one of a batch has Due asked after a while.
+// Add records an ISR change for tp. It reports whether this is the first change in the batch, in
+// which case the caller must schedule a call to Due.
 func (a *Announcements) Add(tp model.TopicPartition, now time.Time) (first bool) {
 	first = !a.Waiting()
 	a.changed[tp], a.lastChange = true, now
 	return first
 }
 
-// Waiting tells whether there are changes to announce.
+// Waiting reports whether any ISR changes have yet to be announced.
 func (a *Announcements) Waiting() bool { return len(a.changed) > 0 }
 
-// Due takes out the changes once they have settled for that long, or were held back
-// for maxDelay; nil: ask again later.
+// Due removes and returns the batched partitions once the last change is older than linger or the last
+// announcement is older than maxDelay. Otherwise it returns nil, and the caller should try again later.
+//
 // Kafka: ZkAlterPartitionManager.maybePropagateIsrChanges.
 func (a *Announcements) Due(now time.Time, linger, maxDelay time.Duration) []model.TopicPartition {
 	if now.Sub(a.lastChange) <= linger && now.Sub(a.lastSent) <= maxDelay {
@@ -121,7 +125,8 @@ func (r *run) ownWrite(path string, want model.LeaderIsrAndControllerEpoch) (int
 	return stat.Version, nil
 }
 
-// checkAnnouncement tells the controller of the changes, or looks again later.
+// checkAnnouncement notifies the controller of the batched ISR changes if they are due, or
+// schedules another check.
 func (r *run) checkAnnouncement() {
 	tps := r.isr.Due(r.b.c.clock.Now(), r.b.set.ISRLinger, r.b.set.ISRMaxDelay)
 	if tps == nil {

@@ -2,7 +2,7 @@ package broker
 
 import "kstate/model"
 
-// Behavior is what a broker does wrong. The zero value behaves well.
+// Behavior describes the ways in which a simulated broker misbehaves. The zero value is a healthy broker.
 type Behavior struct {
 	// Mode is one of model.Behaviors. A silent broker carries out the controller's
 	// requests and holds the answers back until it is silent no more. A frozen one
@@ -18,13 +18,13 @@ type Behavior struct {
 	DiskFilled int
 }
 
-// Behavior returns what was last set.
+// Behavior returns the value last passed to SetBehavior.
 func (b *Broker) Behavior() (x Behavior) {
 	b.c.look(func() { x = b.behavior })
 	return x
 }
 
-// SetBehavior replaces the behavior, which survives restarts.
+// SetBehavior replaces the broker's behaviour. The new value persists across restarts.
 func (b *Broker) SetBehavior(x Behavior) {
 	b.c.do(func() {
 		moved := (x.Mode == model.Misadvertised) != (b.behavior.Mode == model.Misadvertised)
@@ -35,7 +35,8 @@ func (b *Broker) SetBehavior(x Behavior) {
 	})
 }
 
-// CutFromLeader keeps the broker from fetching from one other broker, or lets it again. That survives restarts.
+// CutFromLeader stops the broker from fetching from the given leader, or lets it fetch again if cut
+// is false. The setting persists across restarts.
 func (b *Broker) CutFromLeader(leader int32, cut bool) {
 	b.c.do(func() {
 		b.cutFrom[leader] = cut

@@ -13,8 +13,8 @@ import (
 	"kstate/model"
 )
 
-// Broker is one simulated broker: its settings and disk, which stay, and one run
-// of its process, when it is up.
+// A Broker is a simulated Kafka broker. Its settings and disk persist across restarts, while its
+// in-memory state lasts only as long as it is running.
 type Broker struct {
 	c   *Cluster
 	id  int32
@@ -31,8 +31,9 @@ type Broker struct {
 	throttledUntil time.Time // it has used up its replication quota until then
 }
 
-// run is one life of a broker's process. What belongs to it checks alive before
-// it touches anything: a killed process has no say any more.
+// A run holds a broker's state from one start until it stops or is killed. Goroutines and callbacks
+// that belong to a run must call alive before changing anything, so that a killed broker has no
+// further effects.
 type run struct {
 	b         *Broker
 	ctx       context.Context
@@ -60,8 +61,9 @@ func (r *run) alive() bool { return r.b.run == r }
 // works tells whether the broker does anything at all.
 func (b *Broker) works() bool { return b.run != nil && b.run.up && b.behavior.Mode != model.Frozen }
 
-// Start listens, registers in ZooKeeper and serves. It returns when the broker
-// is up; the context bounds the start only.
+// Start opens the broker's listeners, registers it in ZooKeeper and starts serving requests. It
+// returns once the broker is up. ctx applies only to startup.
+//
 // Kafka: KafkaServer.startup.
 func (b *Broker) Start(ctx context.Context) error {
 	r := &run{b: b, isr: NewAnnouncements(b.c.clock.Now()), conns: map[*serverConn]struct{}{}, outgoing: map[net.Conn]struct{}{}, lagCheck: Lags{}}
@@ -151,9 +153,9 @@ func (r *run) bind(name string, port *int32, fixed bool) error {
 	return nil
 }
 
-// Kill ends the process like kill -9: sockets close, the ZooKeeper connection
-// drops and its session goes when ZooKeeper ends it, memory is lost, the disk
-// stays. Nothing happens if the broker is down.
+// Kill stops the broker abruptly, like kill -9. Its sockets close and its in-memory state is lost,
+// but its disk is kept and its ZooKeeper session lasts until the server expires it. Kill does
+// nothing if the broker is already down.
 func (b *Broker) Kill() { b.c.do(func() { b.die(Killed, nil) }) }
 
 // die ends the current run. The lock is held.
@@ -194,7 +196,7 @@ func (r *run) touchAll() {
 	r.b.c.touched = slices.AppendSeq(r.b.c.touched, maps.Keys(r.replicas.parts))
 }
 
-// Address is where the broker listens; false when it is down.
+// Address returns the endpoint that the broker listens on, and whether the broker is up.
 func (b *Broker) Address() (model.Endpoint, bool) {
 	var port int32
 	up := false
@@ -202,7 +204,8 @@ func (b *Broker) Address() (model.Endpoint, bool) {
 	return b.endpoint(port), up
 }
 
-// ClientAddress is where the broker listens for clients, whatever it advertises; false when it is down.
+// ClientAddress returns the endpoint on which the broker listens for clients, and whether the
+// broker is up. The endpoint may differ from the advertised one.
 func (b *Broker) ClientAddress() (model.Endpoint, bool) {
 	e, up := b.Address()
 	if b.set.ClientListener != "" {
@@ -215,7 +218,7 @@ func (b *Broker) endpoint(port int32) model.Endpoint {
 	return model.Endpoint{Listener: b.set.Listener, Protocol: "PLAINTEXT", Host: b.set.Host, Port: port}
 }
 
-// SessionID is that of the broker's ZooKeeper session; 0 when there is none.
+// SessionID returns the broker's ZooKeeper session ID, or 0 if it has no session.
 func (b *Broker) SessionID() int64 { return b.Status().Session }
 
 // later does f after a time, if the process then still lives. The lock is held
@@ -302,9 +305,10 @@ func (r *run) settle() {
 	}
 }
 
-// FailLogDir makes a log directory (a path from Snapshot) fail: its replicas are
-// offline, and the controller is told through ZooKeeper. A broker that loses its
-// last directory dies.
+// FailLogDir simulates the failure of a log directory, given by a path from Snapshot. The
+// directory's replicas go offline and the controller is notified through ZooKeeper. If no working
+// directory remains, the broker dies.
+//
 // Kafka: ReplicaManager.handleLogDirFailure.
 func (b *Broker) FailLogDir(path string) error {
 	var err error
@@ -329,14 +333,15 @@ func (b *Broker) FailLogDir(path string) error {
 	return err
 }
 
-// RepairLogDir makes a failed directory good, from the next start on.
+// RepairLogDir repairs a failed log directory. The repair takes effect the next time the broker starts.
 func (b *Broker) RepairLogDir(path string) error {
 	var err error
 	b.c.do(func() { err = b.disk.Repair(path) })
 	return err
 }
 
-// EraseLogDir loses all logs of a directory. It must have failed, or the broker must be down.
+// EraseLogDir deletes all the logs in a log directory. It returns an error unless the directory has
+// failed or the broker is down.
 func (b *Broker) EraseLogDir(path string) (err error) {
 	b.c.do(func() {
 		switch i := slices.Index(b.disk.paths(), path); {

@@ -8,8 +8,11 @@ import (
 	"kstate/model"
 )
 
-// Write appends n records of that size, as a producer with acks=all that does not wait. If a replica of the ISR
-// does not fetch them, they stay in the log without being acknowledged. Kafka: Partition.appendRecordsToLeader.
+// Write appends n records of size bytes each, like a producer with acks=all that doesn't wait. If
+// an in-sync replica doesn't fetch the records, they stay in the log unacknowledged and Write
+// returns an error.
+//
+// Kafka: Partition.appendRecordsToLeader.
 func (b *Broker) Write(tp model.TopicPartition, n, size int64) (written Range, err error) {
 	b.c.do(func() {
 		var p *partition
@@ -26,7 +29,8 @@ func (b *Broker) Write(tp model.TopicPartition, n, size int64) (written Range, e
 	return written, err
 }
 
-// Read returns what a consumer gets from the broker: the records below the high watermark.
+// Read returns the records that a consumer would get from the broker, which are those below the
+// high watermark. It returns an error if the broker isn't the partition's leader.
 func (b *Broker) Read(tp model.TopicPartition) (read []Range, err error) {
 	b.c.look(func() {
 		var p *partition
@@ -37,7 +41,8 @@ func (b *Broker) Read(tp model.TopicPartition) (read []Range, err error) {
 	return read, err
 }
 
-// Stored returns what the broker's disk has of a partition, also in a failed directory. The broker may be down.
+// Stored returns the records of tp that are on the broker's disk, including any in failed log
+// directories. It works even if the broker is down.
 func (b *Broker) Stored(tp model.TopicPartition) (stored []Range) {
 	b.c.look(func() {
 		for _, dir := range b.disk.dirs {

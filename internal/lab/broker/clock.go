@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// Clock is a clock.Clock, or one that a test moves by hand.
+// A Clock provides the time and timers for a cluster. It is normally a clock.Clock, but tests can
+// substitute one that they advance manually.
 type Clock interface {
 	Now() time.Time
 	// AfterFunc calls ring once, d from now, on any goroutine but never inside
@@ -17,8 +18,8 @@ type Clock interface {
 	Conn(net.Conn) net.Conn
 }
 
-// agenda holds what the brokers of a cluster mean to do later, in the order of
-// time, then of entry. One clock alarm serves it, however long it is.
+// An agenda holds the actions that a cluster's brokers have scheduled, ordered by time and then by
+// insertion. A single timer serves the whole agenda.
 type agenda struct {
 	items []entry
 	seq   uint64

@@ -16,7 +16,7 @@ import (
 	"kstate/model"
 )
 
-// Config of a cluster.
+// Config configures a Cluster.
 type Config struct {
 	ZooKeeper []string // addresses, HOST:PORT
 	Chroot    string   // "" or /path; created if missing
@@ -32,9 +32,8 @@ type Config struct {
 	Znode func(path string) []byte
 }
 
-// Cluster is a set of brokers that replicate to each other. One lock guards the
-// state of all of them, so that what one does is seen by the others at once; it
-// is never held during I/O.
+// A Cluster is a set of simulated brokers that replicate from each other. A single lock guards the state of
+// all the brokers, so each sees the others' changes immediately. The lock is never held during I/O.
 type Cluster struct {
 	cfg   Config
 	clock Clock
@@ -67,7 +66,7 @@ type Cluster struct {
 	recent   recentUpdates // has a lock of its own
 }
 
-// New makes a cluster without brokers.
+// New returns a cluster with no brokers.
 func New(cfg Config) *Cluster {
 	if cfg.Clock == nil {
 		cfg.Clock = clock.New()
@@ -88,7 +87,7 @@ func New(cfg Config) *Cluster {
 	return c
 }
 
-// Add makes a broker, which is down until Start.
+// Add adds a broker to the cluster without starting it.
 func (c *Cluster) Add(id int32, s Settings) (*Broker, error) {
 	s, err := s.withDefaults()
 	if err != nil {
@@ -118,20 +117,20 @@ func (c *Cluster) Add(id int32, s Settings) (*Broker, error) {
 	return b, nil
 }
 
-// Broker finds a broker; nil if there is none with that id.
+// Broker returns the broker with the given ID, or nil if there is none.
 func (c *Cluster) Broker(id int32) (b *Broker) {
 	c.look(func() { b = c.brokers[id] })
 	return b
 }
 
-// IDs lists the brokers, running or not.
+// IDs returns the sorted IDs of all brokers, including stopped ones.
 func (c *Cluster) IDs() (ids []int32) {
 	c.look(func() { ids = slices.Clone(c.order) })
 	return ids
 }
 
-// Start starts brokers side by side, all that are down when none is named, and
-// returns when they are registered and serve.
+// Start starts the given brokers concurrently, or all stopped brokers if ids is empty. It waits
+// until each one is registered and serving requests, or has failed to start.
 func (c *Cluster) Start(ctx context.Context, ids ...int32) error {
 	if len(ids) == 0 {
 		c.look(func() {
@@ -156,7 +155,7 @@ func (c *Cluster) Start(ctx context.Context, ids ...int32) error {
 	return errors.Join(errs...)
 }
 
-// Close kills all brokers and waits until nothing of them is left running.
+// Close kills all the brokers and waits for their goroutines to exit.
 func (c *Cluster) Close() {
 	c.do(func() {
 		c.closed = true

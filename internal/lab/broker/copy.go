@@ -11,8 +11,8 @@ import (
 	"kstate/model"
 )
 
-// Produce appends n records of that size to the log of a partition's leader, as with acks=1. It returns
-// the leader, and where its log ends.
+// Produce appends n records of size bytes each to the partition leader's log, like a producer with
+// acks=1. It returns the leader's ID and its new log end offset.
 func (c *Cluster) Produce(tp model.TopicPartition, n, size int64) (leader int32, end int64, err error) {
 	if n < 1 || size < 1 {
 		return model.NoLeader, 0, fmt.Errorf("cannot write %d records of %d bytes", n, size)
@@ -28,7 +28,8 @@ func (c *Cluster) Produce(tp model.TopicPartition, n, size int64) (leader int32,
 	return leader, end, err
 }
 
-// Writable returns nil if a write with acks=all would be answered now, and otherwise why not.
+// Writable returns nil if an acks=all write to tp would currently succeed, or an error explaining
+// why it wouldn't.
 func (c *Cluster) Writable(tp model.TopicPartition) (err error) {
 	c.look(func() {
 		var b *Broker
@@ -46,8 +47,8 @@ func (c *Cluster) Writable(tp model.TopicPartition) (err error) {
 	return err
 }
 
-// LogEnd is the offset at which the broker's log of a partition ends; false if it has no such log in a
-// good directory. The broker may be down.
+// LogEnd returns the broker's log end offset for tp. found is false if no working log directory
+// contains the log. LogEnd works even if the broker is down.
 func (b *Broker) LogEnd(tp model.TopicPartition) (end int64, found bool) {
 	b.c.look(func() {
 		if l := b.disk.find(tp); l != nil {

@@ -11,8 +11,8 @@ import (
 	"kstate/model"
 )
 
-// Disk is what a broker keeps across restarts: log directories and the logs in
-// them. A log holds no records, only how many there are.
+// A Disk holds a broker's log directories and logs, which persist across restarts. A log stores
+// only record counts, not the records themselves.
 type Disk struct {
 	dirs    []*logDir
 	lost    []model.TopicPartition // in failed directories; replaced, never changed
@@ -34,13 +34,13 @@ type log struct {
 	watermark int64 // the high watermark
 }
 
-// deleting is a log renamed for deletion that still takes space.
+// deleting is a log that has been renamed for deletion but is still on disk.
 type deleting struct {
 	name string // topic-partition.<unique>-delete
 	due  time.Time
 }
 
-// NewDisk has n log directories, all of them good, named dir/0, dir/1, ...
+// NewDisk returns a disk with n healthy log directories, named dir/0, dir/1 and so on.
 func NewDisk(dir string, n int) *Disk {
 	d := &Disk{}
 	for i := range n {
@@ -78,8 +78,8 @@ func (d *Disk) findLost() {
 	}
 }
 
-// Repair makes a failed directory good from the next mount on, with what was in
-// it: a running broker does not look at it again.
+// Repair marks a failed log directory as repaired. The directory and its logs become usable at the
+// next Mount, because a running broker never retries a failed directory.
 func (d *Disk) Repair(path string) error {
 	for _, dir := range d.dirs {
 		if dir.path == path {
@@ -90,8 +90,8 @@ func (d *Disk) Repair(path string) error {
 	return fmt.Errorf("no log directory %s; there are %v", path, d.paths())
 }
 
-// Mount is what a start does: it finds repaired directories good and forgets
-// deleted logs.
+// Mount prepares the disk when a broker starts. It brings repaired directories back online and
+// removes deleted logs whose deletion delay has passed.
 func (d *Disk) Mount(now time.Time) {
 	for _, dir := range d.dirs {
 		if dir.repaired {
@@ -165,7 +165,7 @@ func (d *Disk) purge(now time.Time) {
 	}
 }
 
-// LogDir is what one directory holds.
+// A LogDir describes a log directory and its contents.
 type LogDir struct {
 	Path     string
 	Failed   bool
@@ -173,7 +173,7 @@ type LogDir struct {
 	Deleting []string               // renamed logs that are still there
 }
 
-// Dirs describes the directories in their order.
+// Dirs returns a description of each log directory, in order.
 func (d *Disk) Dirs() []LogDir {
 	var out []LogDir
 	for _, dir := range d.dirs {

@@ -1,28 +1,26 @@
-// Package broker simulates Kafka brokers of the ZooKeeper era, 0.11 to 3.9, as a
-// controller meets them: they register in ZooKeeper, take LeaderAndIsr,
-// StopReplica and UpdateMetadata requests over real sockets, keep per replica
-// what a real broker keeps (leader epochs, topic ids, log directories), let
-// followers catch up after a time of your choice, change the ISR by
-// AlterPartition or by znode, and ask the controller before they stop.
+// Package broker simulates ZooKeeper-mode Kafka brokers, versions 0.11 to 3.9, as seen by a
+// controller. The brokers register in ZooKeeper and handle LeaderAndIsr, StopReplica and
+// UpdateMetadata requests over real sockets. They track the same per-replica state as real brokers
+// (leader epochs, topic IDs and log directories), change ISRs through AlterPartition or ZooKeeper,
+// and request a controlled shutdown before stopping.
 //
-// They answer a client's questions: ApiVersions, Metadata, ListGroups, DescribeLogDirs,
-// ListOffsets and DescribeConfigs. They serve neither Produce nor Fetch: a log is
-// a range of offsets for each leader epoch, which Cluster.Produce and Broker.Write add to.
+// Clients can send ApiVersions, Metadata, ListGroups, DescribeLogDirs, ListOffsets and
+// DescribeConfigs requests, but not Produce or Fetch. A log is just a range of offsets for each
+// leader epoch, which Cluster.Produce and Broker.Write extend.
 //
-// Replication is simulated: the brokers of one Cluster see in each other who
-// follows whom. Followers truncate and copy, within the throttles that ZooKeeper
-// names, and the leader moves its high watermark.
-// A follower that does not fetch is taken out of the ISR even if nobody writes;
-// a real leader keeps it until somebody does.
+// Replication is simulated in memory among the brokers of one Cluster. Followers truncate their
+// logs and catch up after a configurable delay, subject to the throttles set in ZooKeeper, and
+// leaders advance their high watermarks. A follower that stops fetching is removed from the ISR
+// even if the partition is idle, whereas a real leader would keep it until the next write.
 //
-// A broker can misbehave: see Behavior.
+// To make a broker misbehave, see Behavior.
 //
-// It never imports engine or internal/kafka/wire: an opponent must
-// not share the controller's mistakes, so framing and decoding here are its own.
+// So that it can't share the controller's bugs, the package does its own framing and decoding and
+// never imports engine or internal/kafka/wire.
 //
-// Duties of the caller:
-//   - One Cluster per set of brokers that replicate to each other; Close it.
-//   - Settings are fixed once a broker is added; Behavior may change at any time.
-//   - Observe is called with no lock held, one event at a time, in order. It may
-//     call the Cluster, but must not wait for another event.
+// Callers must follow these rules:
+//   - Use one Cluster for each set of brokers that replicate from each other, and close it when done.
+//   - Settings are fixed once a broker is added, but its Behavior may change at any time.
+//   - Config.Observe is called for one event at a time, in order, with no lock held. It may call
+//     the Cluster's methods but must not wait for another event.
 package broker

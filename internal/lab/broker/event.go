@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// Kind says what happened.
+// A Kind identifies the type of an Event.
 type Kind string
 
 const (
@@ -31,8 +31,8 @@ const (
 	DirAnnounced       Kind = "dir-announced"       // the notification of a failed directory was written, or Err
 )
 
-// Event is one thing that happened to a broker. Requests and responses are
-// shared: do not change them.
+// An Event describes something that happened to a broker. Its Request and Response are shared and
+// must not be modified.
 type Event struct {
 	At          time.Time
 	Broker      int32

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// header is what precedes the body of a request.
+// A header is a decoded Kafka request header.
 type header struct {
 	key, version int16
 	correlation  int32

@@ -19,13 +19,14 @@ const (
 	recentFor = time.Second
 )
 
-// incoming is a request that has been read, but not decoded.
+// incoming is a request that has been read from a connection but not yet decoded.
 type incoming struct {
 	frame []byte // of an UpdateMetadata, only up to the broker epoch
 	last  *piece // the end of its rest; nil for other requests
 }
 
-// piece is a part of an UpdateMetadata. Requests that begin alike share those pieces.
+// A piece is a chunk of an encoded UpdateMetadata request. Pieces form a tree in which requests
+// with a common prefix share storage.
 type piece struct {
 	text   string
 	before *piece
@@ -36,9 +37,9 @@ type piece struct {
 	err    error
 }
 
-// recentUpdates keeps one copy of an UpdateMetadata that many brokers read. All of them get the same,
-// but for the header and the broker epoch. Each still reads it from its own connection, and shares only
-// what is equal to the byte.
+// recentUpdates deduplicates the UpdateMetadata requests that a cluster's brokers receive, which
+// usually differ only in the header and broker epoch. Each broker still reads the request from its
+// own connection, and only identical bytes are shared.
 type recentUpdates struct {
 	clock Clock
 

@@ -8,7 +8,7 @@ import (
 	"kstate/model"
 )
 
-// follower is what a leader knows of one of its followers.
+// A follower holds a partition leader's replication state for one of its followers.
 type follower struct {
 	id           int32
 	fetching     bool
@@ -21,7 +21,7 @@ type follower struct {
 	copying      bool          // its next fetch is on the agenda
 }
 
-// followers are those of one partition, in the order of its replicas.
+// followers lists a partition's followers in replica assignment order.
 type followers []*follower
 
 // find is nil for a broker that is none.
@@ -36,9 +36,11 @@ func (all followers) find(id int32) *follower {
 
 const unknownLag time.Duration = -1
 
-// Proposal is a change of an ISR that its leader wants, and that the controller
-// (AlterPartition) or ZooKeeper (older protocols) has to confirm. It is shared: do
-// not change it. Kafka: PendingPartitionChange, AlterPartitionItem.
+// A Proposal is an ISR change requested by a partition's leader. It must be confirmed by the
+// controller through AlterPartition or, with older protocols, by a write to ZooKeeper. Proposals
+// are shared and must not be modified.
+//
+// Kafka: PendingPartitionChange, AlterPartitionItem.
 type Proposal struct {
 	model.TopicPartition
 	TopicID         model.Uuid
@@ -88,7 +90,7 @@ func (r *Replicas) leads(tp model.TopicPartition) *partition {
 	return nil
 }
 
-// Follows tells whether the replica fetches from that leader in that epoch.
+// Follows reports whether the broker is fetching tp from leader in the given leader epoch.
 func (r *Replicas) Follows(tp model.TopicPartition, leader, epoch int32) bool {
 	p := r.parts[tp]
 	return p != nil && p.fetching && p.leader == leader && p.leaderEpoch == epoch
@@ -191,7 +193,7 @@ func (r *Replicas) propose(p *partition, isr []int32) {
 	r.unsent[p.tp] = p.pending
 }
 
-// Proposals lists what is to be confirmed, in order.
+// Proposals returns the queued ISR changes that are awaiting confirmation, sorted by partition.
 func (r *Replicas) Proposals() []*Proposal {
 	var out []*Proposal
 	for _, tp := range slices.SortedFunc(maps.Keys(r.unsent), model.TopicPartition.Compare) {
@@ -200,15 +202,17 @@ func (r *Replicas) Proposals() []*Proposal {
 	return out
 }
 
-// Decision is what the controller answers to one proposal.
+// A Decision is the controller's response to one Proposal.
 type Decision struct {
 	Code  int16
 	State model.LeaderAndIsr // without an error
 }
 
-// Decided applies the controller's answer; proposals that it leaves out stay queued.
-// pause tells to wait before the next request, rolledBack are to be touched at the
-// next fetch. Kafka: DefaultAlterPartitionManager.handleAlterPartitionResponse.
+// Decided applies the controller's decisions in got to the proposals in batch. Proposals with no
+// decision stay queued. pause reports whether the caller should wait before sending the next
+// request, and rolledBack lists the partitions that the caller should Touch at the next fetch.
+//
+// Kafka: DefaultAlterPartitionManager.handleAlterPartitionResponse.
 func (r *Replicas) Decided(batch []*Proposal, got map[model.TopicPartition]Decision) (pause bool, rolledBack []model.TopicPartition) {
 	for _, x := range batch {
 		d, ok := got[x.TopicPartition]
@@ -229,8 +233,8 @@ func (r *Replicas) Decided(batch []*Proposal, got map[model.TopicPartition]Decis
 	return pause, rolledBack
 }
 
-// Written takes the outcome of a leader's own write of its state znode: the new
-// version, or that it failed.
+// Written applies the result of a leader writing proposal x directly to the partition state znode.
+// If ok is true, version is the znode's new version.
 func (r *Replicas) Written(x *Proposal, version int32, ok bool) {
 	if !ok {
 		r.Refused(x, codeInvalidUpdateVersion)
@@ -241,8 +245,9 @@ func (r *Replicas) Written(x *Proposal, version int32, ok bool) {
 	r.Settled(x, state)
 }
 
-// Settled takes the confirmed state. It counts only if the partition still waits
-// for this proposal, and is not older than what it knows.
+// Settled applies the state that was confirmed for proposal x. The state is ignored if the partition is no
+// longer waiting for x, or if it has a different leader epoch or an older partition epoch.
+//
 // Kafka: Partition.handleAlterPartitionUpdate.
 func (r *Replicas) Settled(x *Proposal, state model.LeaderAndIsr) {
 	p := r.decided(x)
@@ -253,7 +258,7 @@ func (r *Replicas) Settled(x *Proposal, state model.LeaderAndIsr) {
 	r.Touch(p.tp)
 }
 
-// Verdict is what a refusal means for the partition.
+// A Verdict describes what happens to a proposed ISR change after it is rejected.
 type Verdict uint8
 
 const (
@@ -263,7 +268,9 @@ const (
 	Again                     // sent again
 )
 
-// Refused takes the error that a proposal met.
+// Refused handles the rejection of proposal x with the given error code and returns what becomes of
+// the proposal.
+//
 // Kafka: Partition.handleAlterPartitionError.
 func (r *Replicas) Refused(x *Proposal, code int16) Verdict {
 	p := r.decided(x)

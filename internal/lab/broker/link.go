@@ -15,7 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// link is a connection to the controller.
+// A link is a broker's connection to the controller.
 type link struct {
 	conn        net.Conn
 	in          *bufio.Reader
@@ -25,7 +25,7 @@ type link struct {
 }
 
 const (
-	controllerPause = 100 * time.Millisecond // between looks at the metadata cache
+	controllerPause = 100 * time.Millisecond // between polls of the metadata cache
 	resendPause     = 50 * time.Millisecond  // after a top-level error
 	connectTimeout  = 10 * time.Second       // socket.connection.setup.timeout.ms
 )

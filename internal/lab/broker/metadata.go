@@ -9,8 +9,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// metadata is a broker's picture of the cluster, as the last UpdateMetadata
-// requests drew it. Kafka: ZkMetadataCache.
+// metadata is a broker's metadata cache, built from the UpdateMetadata requests it has received.
+//
+// Kafka: ZkMetadataCache.
 type metadata struct {
 	controller int32                 // NoLeader: none
 	brokers    map[int32]*liveBroker // shared: it is replaced, never changed
@@ -18,7 +19,7 @@ type metadata struct {
 	pool       metadataPool
 }
 
-// liveBroker is a broker of the last UpdateMetadata.
+// A liveBroker describes a broker listed in the latest UpdateMetadata request.
 type liveBroker struct {
 	endpoints []model.Endpoint
 	rack      *string

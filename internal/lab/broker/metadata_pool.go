@@ -12,10 +12,11 @@ import (
 // The brokers of a cluster are nearly always told the same. So their caches share what is equal, and only
 // the first broker works out what a request changes: neither memory nor time grows with partitions x brokers.
 
-// partitionMetadata is one partition in a cache.
+// partitionMetadata is a partition's entry in a broker's metadata cache.
 type partitionMetadata = kmsg.UpdateMetadataRequestTopicPartition
 
-// topicMetadata is one topic in a cache. Brokers share it, so it never changes. Nil has no partitions.
+// topicMetadata is a topic's entry in a broker's metadata cache. It is immutable because brokers
+// share it. A nil *topicMetadata has no partitions.
 type topicMetadata struct {
 	id         model.Uuid
 	partitions []*partitionMetadata // in order
@@ -48,7 +49,8 @@ func (t *topicMetadata) partition(n int32) *partitionMetadata {
 	return nil
 }
 
-// metadataPool has the topics of which any broker of a cluster has heard.
+// A metadataPool lets a cluster's brokers share identical topic metadata. It has an entry for every
+// topic that any of them has seen.
 type metadataPool map[string]*pooledTopic
 
 type pooledTopic struct {
@@ -72,14 +74,15 @@ func (pooled *pooledTopic) intern(p *partitionMetadata) *partitionMetadata {
 	return new(*p) // p would keep its whole request alive
 }
 
-// metadataUpdate is an UpdateMetadata request for all the brokers of one pool that get it.
+// A metadataUpdate is a decoded UpdateMetadata request, shared by all the brokers in a metadataPool
+// that receive it.
 type metadataUpdate struct {
 	request *kmsg.UpdateMetadataRequest
 	brokers map[int32]*liveBroker
 	topics  []topicUpdate
 }
 
-// topicUpdate is what it says about one topic.
+// A topicUpdate is the part of an UpdateMetadata request that concerns one topic.
 type topicUpdate struct {
 	name       string
 	id         *model.Uuid // nil if the version has no place for it

@@ -14,10 +14,10 @@ import (
 // What an owner of Replicas needs who has no Cluster: a simulation on virtual
 // time brings its own network, clock and ZooKeeper, and the same replicas.
 
-// HandleFrame carries out a controller's request as it comes on the wire, length
-// prefix included, and returns the frame of the answer, length prefix included.
-// A frame that is no LeaderAndIsr, StopReplica or UpdateMetadata of a version
-// that the release takes is an error; a real broker closes the connection then.
+// HandleFrame handles an encoded controller request and returns the encoded response. Both include
+// the length prefix. It returns an error unless frame is a LeaderAndIsr, StopReplica or
+// UpdateMetadata request in a version that release supports. A real broker would close the
+// connection in that case.
 func (r *Replicas) HandleFrame(now time.Time, release model.InterBrokerProtocol, frame []byte) ([]byte, error) {
 	if len(frame) < 4 {
 		return nil, fmt.Errorf("a frame of %d bytes has no length", len(frame))
@@ -52,8 +52,8 @@ func (r *Replicas) carryOut(now time.Time, release model.InterBrokerProtocol, x 
 	return resp, h.correlation, nil
 }
 
-// Touched takes the partitions where replication may have begun or ended since
-// it was last asked, sorted: Replication.Review wants to see them.
+// Touched returns the sorted partitions whose replication may have started or stopped since the
+// previous call. The caller should pass each one to Replication.Review.
 func (r *Replicas) Touched() []model.TopicPartition {
 	tps := r.touched
 	r.touched = nil
@@ -61,7 +61,7 @@ func (r *Replicas) Touched() []model.TopicPartition {
 	return slices.Compact(tps)
 }
 
-// Hosted describes the hosted replicas in order.
+// Hosted returns a description of each replica on the broker, sorted by partition.
 func (r *Replicas) Hosted() []Hosted {
 	var out []Hosted
 	for _, tp := range r.hosted() {
@@ -70,21 +70,21 @@ func (r *Replicas) Hosted() []Hosted {
 	return out
 }
 
-// Epochs are the broker epoch of the registration and the highest controller
-// epoch seen since the start.
+// Epochs returns the epoch of the broker's current registration and the highest controller epoch
+// that it has seen since starting.
 func (r *Replicas) Epochs() (broker int64, controller int32) { return r.brokerEpoch, r.controllerEpoch }
 
-// Controller is who the metadata cache says is the controller; NoLeader: nobody.
+// Controller returns the controller ID in the broker's metadata cache, or model.NoLeader if there is none.
 func (r *Replicas) Controller() int32 { return r.cache.controller }
 
-// Cached is one partition of a broker's metadata cache.
+// Cached describes one partition in a broker's metadata cache.
 type Cached struct {
 	model.TopicPartition
 	Leader, LeaderEpoch, PartitionEpoch int32
 	ISR                                 []int32
 }
 
-// Cached lists the metadata cache in order.
+// Cached returns the partitions in the broker's metadata cache, in sorted order.
 func (r *Replicas) Cached() []Cached {
 	var out []Cached
 	for _, topic := range r.cache.names() {
@@ -95,21 +95,22 @@ func (r *Replicas) Cached() []Cached {
 	return out
 }
 
-// Replication lets the followers of running brokers catch up, and leaders change
-// their ISR. Its functions are called in the caller's goroutine.
+// Replication simulates followers catching up and leaders adjusting their ISRs accordingly. Its
+// callbacks run on the caller's goroutine.
 type Replication struct {
 	Now     func() time.Time
 	Fetches func(id int32, tp model.TopicPartition, leader, epoch int32) bool // does that broker follow?
 	CatchUp func(id int32) time.Duration                                      // how long it takes from nothing
 }
 
-// Lags holds until when a leader means to look at a partition's laggards again.
-// The zero value is ready.
+// Lags records, for each partition, when its leader will next check for lagging followers. It must
+// be initialized before use.
 type Lags map[model.TopicPartition]time.Time
 
-// Review looks at a partition with the eyes of one broker that may lead it:
-// followers that have begun or ended to fetch, and the ISR that follows. later
-// runs something of that broker's after a time, if its process still lives.
+// Review updates the replication state of tp if the broker l is its leader. It records which
+// followers have started or stopped fetching and proposes any resulting ISR change. lag is the
+// broker's replica.lag.time.max.ms. The later function must run its callback after the given delay,
+// unless the broker has stopped by then.
 func (x *Replication) Review(l *Replicas, lags Lags, lag time.Duration, tp model.TopicPartition, later func(time.Duration, func())) {
 	p := l.leads(tp)
 	if p == nil {

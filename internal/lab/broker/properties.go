@@ -24,8 +24,8 @@ var kafkaDefaults = map[string]string{
 	"num.partitions":                          "1",
 }
 
-// SetProperties replaces what all brokers have in their server.properties besides their Settings. They
-// tell it to clients; only min.insync.replicas has an effect here.
+// SetProperties replaces the server.properties entries that all the brokers have in addition to their
+// Settings. The brokers report these to clients, but only min.insync.replicas affects their behaviour.
 func (c *Cluster) SetProperties(values map[string]string) {
 	c.do(func() { c.properties = maps.Clone(values) })
 }
@@ -47,7 +47,7 @@ func (b *Broker) properties() map[string]string {
 	return all
 }
 
-// setting is a value in force, and where it comes from.
+// A setting is a config's effective value and its source.
 type setting struct {
 	value  string
 	source kmsg.ConfigSource

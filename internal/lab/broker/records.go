@@ -2,11 +2,13 @@ package broker
 
 import "slices"
 
-// records is what a log holds: only how much was written in each leader epoch, oldest first. Replicas
-// share such a list, so it is replaced and never changed. Kafka: LeaderEpochFileCache.
+// records represents a log's contents as the amount written in each leader epoch, oldest first.
+// Replicas share these slices, so they must be replaced rather than modified.
+//
+// Kafka: LeaderEpochFileCache.
 type records []epochEnd
 
-// epochEnd is the length of a log at the end of a leader epoch.
+// An epochEnd records a log's offset and size at the end of a leader epoch.
 type epochEnd struct {
 	epoch         int32
 	offset, bytes int64
@@ -77,7 +79,8 @@ func (rs records) common(other records) (offset int64) {
 	return offset
 }
 
-// Range is the records that were written in one leader epoch. End is the offset after the last.
+// A Range identifies the records written in one leader epoch, from offset Start up to but not
+// including End.
 type Range struct {
 	Epoch      int32
 	Start, End int64

@@ -10,10 +10,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// Replicas is the state of one running broker: the replicas that it hosts and
-// its metadata cache. It is plain data and pure code (no clock, socket, session
-// or goroutine), made anew at each start around the Disk that stays.
-// It has one user at a time.
+// Replicas holds a running broker's in-memory state, which consists of its replicas and its metadata cache.
+// It uses no clock, sockets or goroutines of its own. A broker creates a new Replicas on top of its existing
+// Disk each time it starts. Replicas is not safe for concurrent use.
+//
 // Kafka: kafka.server.ReplicaManager, kafka.cluster.Partition.
 type Replicas struct {
 	id              int32
@@ -31,7 +31,10 @@ type Replicas struct {
 	purgeDue []time.Time
 }
 
-// partition is one replica. Its lists of brokers are replaced, never changed. Kafka: HostedPartition, Partition.
+// A partition holds the state of one replica on a broker. Its slices of broker IDs must be replaced
+// rather than modified.
+//
+// Kafka: HostedPartition, Partition.
 type partition struct {
 	tp              model.TopicPartition
 	offline         bool // its directory failed: nothing else counts
@@ -52,17 +55,17 @@ type partition struct {
 	followers followers
 }
 
-// NewReplicas is a broker that has just started.
+// NewReplicas returns the in-memory state of a broker that has just started.
 func NewReplicas(id int32, disk *Disk, fileDeleteDelay time.Duration) *Replicas {
 	return &Replicas{id: id, disk: disk, cache: newMetadata(), parts: map[model.TopicPartition]*partition{},
 		brokerEpoch: unknownBrokerEpoch, unsent: map[model.TopicPartition]*Proposal{}, deleteDelay: fileDeleteDelay}
 }
 
-// Registered sets the broker epoch of the current registration.
+// Registered sets the broker epoch after the broker has registered in ZooKeeper.
 func (r *Replicas) Registered(epoch int64) { r.brokerEpoch = epoch }
 
-// Handle carries out a request of the controller (LeaderAndIsr, StopReplica,
-// UpdateMetadata) and returns the answer; nil for another request.
+// Handle handles a LeaderAndIsr, StopReplica or UpdateMetadata request and returns the response. It
+// returns nil for any other type of request.
 func (r *Replicas) Handle(now time.Time, req kmsg.Request) kmsg.Response {
 	return r.handle(now, req, nil)
 }
@@ -97,7 +100,7 @@ func (r *Replicas) heed(brokerEpoch int64, controllerEpoch int32) int16 {
 	return codeNone
 }
 
-// leadership is one partition of a LeaderAndIsr request.
+// leadership is one partition's entry in a LeaderAndIsr request.
 type leadership struct {
 	tp    model.TopicPartition
 	id    model.Uuid
@@ -294,9 +297,10 @@ func (r *Replicas) goOffline(p *partition) {
 	r.Touch(p.tp)
 }
 
-// FailDir takes a log directory away: its replicas are offline until the next
-// start. It returns false for a directory that was failed before, and fatal when
-// it was the last good one, which a broker does not survive.
+// FailDir marks a log directory as failed and takes its replicas offline. failed is false if the
+// directory doesn't exist or had already failed. fatal is true if no working directory remains, in
+// which case the broker must exit.
+//
 // Kafka: ReplicaManager.handleLogDirFailure, LogManager.handleLogDirFailure.
 func (r *Replicas) FailDir(path string) (failed, fatal bool) {
 	for _, dir := range r.disk.dirs {
@@ -315,7 +319,7 @@ func (r *Replicas) FailDir(path string) (failed, fatal bool) {
 	return false, false
 }
 
-// ShutDown stops fetching for what becomes a follower from now on.
+// ShutDown marks the broker as shutting down. Replicas that become followers afterwards won't fetch.
 func (r *Replicas) ShutDown() { r.shuttingDown = true }
 
 func (r *Replicas) Touch(tp model.TopicPartition) { r.touched = append(r.touched, tp) }

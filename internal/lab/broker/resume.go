@@ -10,7 +10,7 @@ import (
 	"kstate/model"
 )
 
-// Memory is what a broker takes over from the one whose place it takes.
+// A Memory holds the in-memory state that a simulated broker inherits from the broker it replaces.
 type Memory struct {
 	Epoch int64       // of that one's registration
 	Told  net.Buffers // the controller's requests that it has carried out, as they come on the wire; Resume uses them up
@@ -18,9 +18,10 @@ type Memory struct {
 	asked []*Proposal // see Broker.Await
 }
 
-// Resume gives brokers that have just started their memories, all at once, so that none seems to lag.
-// resumed is called after each. state reads a partition's state znode, or returns nil: a leader knows its
-// own changes of the ISR.
+// Resume restores the inherited state in memories to brokers that have just started. It updates
+// them all in one step, so that none appears to lag, and calls resumed after each. The state
+// function returns the contents of a partition's state znode, or nil, and is used to restore the
+// ISR changes that leaders made themselves.
 func (c *Cluster) Resume(memories map[int32]*Memory, resumed func(), state func(model.TopicPartition) *model.LeaderAndIsr) (err error) {
 	c.do(func() {
 		for b := range c.running() {
@@ -61,8 +62,9 @@ func (b *Broker) resume(m *Memory, state func(model.TopicPartition) *model.Leade
 	return nil
 }
 
-// Await adds to the broker's memory that it has sent a request, and returns what takes the response.
-// With nil for that, it asks again. v has the names of the topics.
+// Await records in m that the original broker was waiting for a response to r, and returns a
+// callback that delivers the response. Passing nil to the callback makes the broker retry. v is
+// used to look up topic names by ID.
 func (b *Broker) Await(m *Memory, r *model.AlterPartition, v *model.View) func(model.Response) {
 	names := map[model.Uuid]string{}
 	for t := range v.Topics() {

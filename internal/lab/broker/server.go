@@ -13,8 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// serverConn is an accepted connection. Requests on it are handled one after the
-// other: the next waits until the answer to the one before has gone out.
+// A serverConn is a connection that a broker has accepted. Its requests are handled one at a time,
+// each after the previous response has been sent.
 type serverConn struct {
 	r          *run
 	conn       net.Conn

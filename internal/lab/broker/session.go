@@ -22,8 +22,8 @@ type session struct {
 	expired atomic.Bool   // the server has ended a session since this was last reset
 }
 
-// hosts hands out the servers in turn, without the client's own pause of a
-// second after each round: zkWire pauses.
+// hosts is a zk.HostProvider that cycles through the servers. It skips the client's usual
+// one-second pause after each round, because zkWire does its own backoff.
 type hosts struct {
 	servers []string
 	next    int
@@ -38,7 +38,8 @@ func (h *hosts) Next() (string, bool) {
 	return s, false
 }
 
-// quiet keeps the client's chatter off the terminal; events tell what counts.
+// quiet is a logger that discards the ZooKeeper client's messages. Anything important is reported
+// as an Event instead.
 type quiet struct{}
 
 func (quiet) Printf(string, ...any) {}
@@ -118,7 +119,8 @@ func (s *session) drop() {
 	<-s.ended
 }
 
-// zkWire is how a session reaches ZooKeeper; it can be cut, and it can die.
+// A zkWire manages the network connection for a broker's ZooKeeper session. It can be cut
+// temporarily to simulate a network partition, or permanently to simulate a crash.
 type zkWire struct {
 	open func(network, address string, timeout time.Duration) (net.Conn, error)
 
@@ -206,8 +208,9 @@ func (w *zkWire) dial(network, address string, timeout time.Duration) (net.Conn,
 	}
 }
 
-// farewell is a connection to nobody: it grants any session, then answers the
-// request to close it, and swallows the rest.
+// A farewell is a fake ZooKeeper connection that lets a killed broker's client shut down without
+// closing its real session. It accepts any handshake, acknowledges the request to close the session
+// and ignores everything else.
 type farewell struct {
 	mu      sync.Mutex
 	arrived *sync.Cond
@@ -226,7 +229,8 @@ func newFarewell(w *zkWire) *farewell {
 
 const closeSession = -11
 
-// Write takes one frame, which is how the client writes.
+// Write handles one request. It assumes that p is a complete frame, because the ZooKeeper client
+// writes one frame per call.
 func (f *farewell) Write(p []byte) (int, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

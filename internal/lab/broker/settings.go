@@ -8,8 +8,8 @@ import (
 	"kstate/model"
 )
 
-// Settings of one broker. The zero value of a field means the default named
-// with it, which is Kafka's own unless said otherwise.
+// Settings configures a simulated broker. A zero field takes the default given in its comment,
+// which matches Kafka's unless stated otherwise.
 type Settings struct {
 	// InterBrokerProtocol decides how the broker registers, changes the ISR and
 	// shuts down. Default: model.LatestIBP.

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// Shutdown is how a Stop went.
+// A Shutdown describes the outcome of Broker.Stop.
 type Shutdown struct {
 	Controlled bool                   // the controller agreed
 	Attempts   int                    // requests that were made or could not be made
@@ -18,10 +18,11 @@ type Shutdown struct {
 	Err        error                  // why the last attempt failed
 }
 
-// Stop shuts the broker down in a controlled way: it asks the controller to move
-// its leaderships, a few times, and then stops whatever the answer was, closing
-// its session so that its registration goes at once. The context bounds the
-// asking only.
+// Stop performs a controlled shutdown. It asks the controller to move the broker's leaderships,
+// retrying a few times, and then stops the broker whether or not that succeeded. It closes the
+// ZooKeeper session, so the broker's registration disappears immediately. ctx applies only to the
+// controlled shutdown requests.
+//
 // Kafka: KafkaServer.shutdown, controlledShutdown.
 func (b *Broker) Stop(ctx context.Context) (Shutdown, error) {
 	var out Shutdown

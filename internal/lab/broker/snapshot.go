@@ -7,7 +7,7 @@ import (
 	"kstate/model"
 )
 
-// Snapshot is the state of a broker at one moment, in values of its own.
+// A Snapshot is an independent copy of a broker's state at one moment.
 type Snapshot struct {
 	ID              int32
 	Up              bool
@@ -22,7 +22,7 @@ type Snapshot struct {
 	Dirs            []LogDir
 }
 
-// Hosted is one replica on a broker.
+// Hosted describes one replica on a broker.
 type Hosted struct {
 	model.TopicPartition
 	TopicID         model.Uuid
@@ -41,19 +41,19 @@ type Hosted struct {
 	CaughtUp        []int32 // as the leader: followers that have everything, sorted
 }
 
-// Snapshot of this broker.
+// Snapshot returns a copy of the broker's current state.
 func (b *Broker) Snapshot() (s Snapshot) {
 	b.c.look(func() { s = b.snapshot() })
 	return s
 }
 
-// Dirs are those of a Snapshot, without the cost of the rest.
+// Dirs returns the broker's log directories. It is cheaper than taking a full Snapshot.
 func (b *Broker) Dirs() (dirs []LogDir) {
 	b.c.look(func() { dirs = b.disk.Dirs() })
 	return dirs
 }
 
-// Find finds a replica of the broker; false when it does not host it.
+// Find returns the broker's replica of tp and reports whether it has one.
 func (s Snapshot) Find(tp model.TopicPartition) (Hosted, bool) {
 	i, ok := slices.BinarySearchFunc(s.Hosted, tp, func(h Hosted, tp model.TopicPartition) int { return h.TopicPartition.Compare(tp) })
 	if !ok {

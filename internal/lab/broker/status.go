@@ -6,7 +6,7 @@ import (
 	"kstate/model"
 )
 
-// Status is the little of a broker's state that is quick to get.
+// A Status is a summary of a broker's state that is cheaper to obtain than a Snapshot.
 type Status struct {
 	ID       int32
 	Up       bool
@@ -16,7 +16,7 @@ type Status struct {
 	Repaired bool                   // they will be back after a restart
 }
 
-// Status of this broker.
+// Status returns the broker's current status.
 func (b *Broker) Status() (s Status) {
 	b.c.look(func() { s = b.status() })
 	return s
@@ -30,8 +30,9 @@ func (b *Broker) status() Status {
 	return s
 }
 
-// Statuses are those of all brokers after the last change, in order. It does not wait for a change that is
-// under way, which can take seconds in a large cluster. Do not change the list.
+// Statuses returns the status of every broker as of the last completed change, sorted by ID. It
+// doesn't wait for a change in progress, which can take seconds in a large cluster. The caller must
+// not modify the result.
 func (c *Cluster) Statuses() []Status { return *c.statuses.Load() }
 
 // publishStatuses runs under the lock, after each change.
@@ -51,8 +52,8 @@ func (s Status) same(o Status) bool {
 	return sameLost && s.ID == o.ID && s.Up == o.Up && s.Session == o.Session && s.Behavior == o.Behavior && s.Repaired == o.Repaired
 }
 
-// ChangesISR tells whether the broker, as a leader, is going to change an ISR without anything else happening.
-// A follower that a throttle holds back does not count.
+// ChangesISR reports whether the broker is going to change the ISR of a partition that it leads,
+// even if nothing else happens. It ignores out-of-sync followers that are held back by a throttle.
 func (b *Broker) ChangesISR() (changes bool) {
 	b.c.look(func() {
 		if !b.works() {

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// stop is one partition of a StopReplica request.
+// A stop is one partition's entry in a StopReplica request.
 type stop struct {
 	tp     model.TopicPartition
 	epoch  int32 // NoEpoch below version 3
