@@ -14,7 +14,8 @@ import (
 	"kstate/zkwatch"
 )
 
-// Chroot is the znode of one lab. Any goroutine may call its methods.
+// A Chroot is the znode that contains one lab's data on an external ZooKeeper. It is safe for
+// concurrent use.
 type Chroot struct {
 	address zkwatch.Address
 	timeout time.Duration
@@ -28,8 +29,8 @@ type Chroot struct {
 	partitions map[string]int          // by topic
 }
 
-// Connect chooses a name and connects to the servers, which it gives the timeout to answer. It writes nothing.
-// onState is that of zkwatch.Options.
+// Connect picks a random chroot name and connects to servers, waiting up to timeout. It writes
+// nothing to ZooKeeper. onState is used as zkwatch.Options.OnState.
 func Connect(ctx context.Context, servers []string, timeout time.Duration, onState func(zkwatch.State)) (*Chroot, error) {
 	const suffixLength = 10 // 50 bits
 	name := model.LabChrootPrefix + strings.ToLower(rand.Text()[:suffixLength])
@@ -45,15 +46,16 @@ func Connect(ctx context.Context, servers []string, timeout time.Duration, onSta
 	return c, nil
 }
 
-// Address has the servers and the lab's znode.
+// Address returns the ZooKeeper servers and the lab's chroot path.
 func (c *Chroot) Address() zkwatch.Address { return c.address }
 
-// Options are those for a further client. Its gate is closed unless the caller sets one.
+// Options returns the connection options for an additional client. The client can't write unless
+// the caller sets a Gate.
 func (c *Chroot) Options() zkwatch.Options {
 	return zkwatch.Options{Servers: c.address.String(), SessionTimeout: c.timeout, Dialer: c.clients.dial}
 }
 
-// Create writes the lab's znode.
+// Create creates the chroot znode.
 func (c *Chroot) Create() error {
 	code := c.do(model.Op{Kind: model.OpCreate, Path: "/"}).Code
 	c.mu.Lock()
@@ -68,7 +70,7 @@ func (c *Chroot) Create() error {
 	return fmt.Errorf("cannot create %s: %s", c.address, code)
 }
 
-// Unreachable returns an error while there is no connection.
+// Unreachable returns an error if the connection to ZooKeeper is down.
 func (c *Chroot) Unreachable() error {
 	if !isConnected(c.conn) {
 		return fmt.Errorf("ZooKeeper %s does not answer", strings.Join(c.address.Servers, ","))
@@ -76,7 +78,8 @@ func (c *Chroot) Unreachable() error {
 	return nil
 }
 
-// Wipe removes all that is in the lab's znode, for the next cluster. The last one must have stopped.
+// Wipe deletes everything under the chroot so that a new cluster can use it. The previous cluster
+// must have stopped.
 func (c *Chroot) Wipe(ctx context.Context) error {
 	c.closeExtra()
 	c.mu.Lock()
@@ -130,7 +133,7 @@ func (c *Chroot) removeOnce(ctx context.Context, withRoot bool) (done bool, err 
 	return true, nil
 }
 
-// Close cuts the lab's clients off, ends their sessions, and removes the lab's znode.
+// Close disconnects the lab's clients, ends their sessions and deletes the chroot.
 func (c *Chroot) Close() error {
 	defer c.conn.Close()
 	c.mu.Lock()
@@ -150,12 +153,13 @@ func (c *Chroot) Close() error {
 	return nil
 }
 
-// HowToRemove has the command that removes the znode of a lab.
+// HowToRemove returns instructions for deleting a lab's chroot manually with zkCli.sh.
 func HowToRemove(lab zkwatch.Address) string {
 	return "To remove it (in ZooKeeper 3.4, with rmr for deleteall):\n  zkCli.sh -server " + strings.Join(lab.Servers, ",") + " deleteall " + lab.Chroot
 }
 
-// Abandoned lists the other labs on the servers that have neither a controller nor a broker. It only reads.
+// Abandoned returns the addresses of other labs on the same servers that have no controller and no
+// registered brokers. It doesn't write to ZooKeeper.
 func (c *Chroot) Abandoned(ctx context.Context) (labs []zkwatch.Address, err error) {
 	opt := c.Options()
 	opt.Servers = strings.Join(c.address.Servers, ",")

@@ -24,7 +24,8 @@ const (
 	MaxBrokers = maxClients - 3
 )
 
-// clients are the connections of a lab, and the sessions that were granted on them. The zero value has none.
+// clients tracks a lab's ZooKeeper connections and the sessions established on them. The zero value
+// is ready to use.
 type clients struct {
 	ending sync.Mutex // held while a session is ended
 
@@ -35,7 +36,8 @@ type clients struct {
 	closed    bool
 }
 
-// DialBroker connects a simulated broker, whose client has no gate of its own.
+// DialBroker opens a ZooKeeper connection for a simulated broker. The connection rejects writes
+// outside the chroot, because the broker's ZooKeeper client has no write gate of its own.
 func (c *Chroot) DialBroker(network, address string, timeout time.Duration) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
@@ -95,7 +97,8 @@ func (all *clients) close() []int64 {
 	return slices.Sorted(maps.Keys(all.passwords))
 }
 
-// client is a connection that notes the session which the server grants on it.
+// A client is a ZooKeeper connection that records the session ID and password from the server's
+// handshake, so that the lab can close the session later.
 type client struct {
 	net.Conn
 	all      *clients

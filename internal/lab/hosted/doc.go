@@ -1,7 +1,10 @@
-// Package hosted gives a lab a place on somebody else's ZooKeeper, which may also hold a production cluster. The place
-// is one new znode at the root, with a random name. Every connection has a zkwatch.Gate that refuses writes outside it.
+// Package hosted lets a lab run on an external ZooKeeper, which may also serve a production
+// cluster. The lab is confined to a Chroot, a new top-level znode with a random name. Every
+// connection has a zkwatch.Gate that rejects writes outside the chroot.
 //
-// Duties of the caller:
-//   - Connect every client of the lab with Chroot.Options or Chroot.DialBroker, which count the connections.
-//   - Close the Chroot, and show its error: it has the command that removes what is left.
+// The caller must:
+//   - Connect all the lab's clients through Chroot.Options or Chroot.DialBroker, which enforce the
+//     connection limit.
+//   - Close the Chroot and show any error to the user, because it includes the command that removes
+//     the leftover znodes.
 package hosted

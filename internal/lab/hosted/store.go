@@ -50,19 +50,19 @@ func (c *Chroot) read(kind model.OpKind, path string) model.OpResult {
 	return c.do(model.Op{Kind: kind, Path: path})
 }
 
-// Get reads a znode.
+// Get returns a znode's data and stat.
 func (c *Chroot) Get(path string) ([]byte, server.Stat, server.Code) {
 	r := c.read(model.OpGet, path)
 	return r.Data, server.Stat{Stat: r.Stat}, r.Code
 }
 
-// Exists is Get without the data.
+// Exists is like Get but doesn't return the data.
 func (c *Chroot) Exists(path string) (server.Stat, server.Code) {
 	r := c.read(model.OpExists, path)
 	return server.Stat{Stat: r.Stat}, r.Code
 }
 
-// Children lists the children of a znode.
+// Children returns the names of a znode's children.
 func (c *Chroot) Children(path string) ([]string, server.Stat, server.Code) {
 	r := c.read(model.OpChildren, path)
 	return r.Children, server.Stat{Stat: r.Stat}, r.Code
@@ -70,13 +70,14 @@ func (c *Chroot) Children(path string) ([]string, server.Stat, server.Code) {
 
 var opKinds = map[server.OpCode]model.OpKind{server.OpCreate: model.OpCreate, server.OpSetData: model.OpSet, server.OpDelete: model.OpDelete}
 
-// Apply makes one write. The zxid is always 0.
+// Apply performs a single write. The returned zxid is always 0.
 func (c *Chroot) Apply(session int64, op server.Op) (server.OpResult, int64) {
 	results, zxid := c.Multi(session, []server.Op{op})
 	return results[0], zxid
 }
 
-// Multi makes writes in one transaction, in a session of CreateSession or with 0 in the lab's own.
+// Multi performs ops in a single transaction. session must be an ID returned by CreateSession, or 0
+// for the lab's own session.
 func (c *Chroot) Multi(session int64, ops []server.Op) (results []server.OpResult, zxid int64) {
 	call := &model.Call{Atomic: len(ops) > 1}
 	for _, op := range ops {
@@ -96,7 +97,8 @@ func (c *Chroot) Multi(session int64, ops []server.Op) (results []server.OpResul
 	return results, 0
 }
 
-// WithinLimit performs a call, unless its topics would then have more than MaxPartitions. That is QUOTAEXCEEDED.
+// WithinLimit runs do, which should perform call, and returns its result. If call would take the
+// lab over MaxPartitions partitions, it fails every operation with QUOTAEXCEEDED instead.
 func (c *Chroot) WithinLimit(call *model.Call, do func() model.Result) model.Result {
 	sizes := map[int]int{} // of the topics that it writes, by the index of the operation
 	for i, op := range call.Ops {
@@ -131,7 +133,8 @@ func (c *Chroot) WithinLimit(call *model.Call, do func() model.Result) model.Res
 	return r
 }
 
-// CreateSession opens a session that lasts until Expire. If that fails, it returns one in which all writes fail.
+// CreateSession opens a session that lasts until Expire is called. If it can't connect, it returns
+// a session ID for which all writes fail.
 func (c *Chroot) CreateSession(time.Duration) (id int64, password []byte) {
 	opt := c.Options()
 	opt.Gate = zkwatch.Lab()
@@ -146,7 +149,7 @@ func (c *Chroot) CreateSession(time.Duration) (id int64, password []byte) {
 	return id, nil
 }
 
-// Expire closes a session, if it is one of the lab's. It reports whether that has ended it.
+// Expire closes the session if it belongs to the lab, and reports whether it did so.
 func (c *Chroot) Expire(session int64) bool {
 	c.mu.Lock()
 	conn := c.extra[session]
