@@ -11,14 +11,14 @@ import (
 	"kstate/model"
 )
 
-// Condition is something that a scenario expects. Holds checks it, and also returns what
-// was found, whether the condition holds or not.
+// A Condition is an assertion about the cluster that a scenario can check. Holds evaluates it and,
+// whatever the result, also describes what it actually found.
 type Condition interface {
 	String() string
 	Holds(f *model.Frame, see Surroundings) (holds bool, found string)
 }
 
-// Surroundings gives access to what is not in a frame.
+// Surroundings gives conditions access to lab state that isn't included in a frame.
 type Surroundings interface {
 	// Znode reads a znode directly from ZooKeeper.
 	Znode(path string) model.Znode
@@ -32,8 +32,8 @@ type Surroundings interface {
 	Seen(q Question) bool
 }
 
-// Question asks whether something has happened since the start. Kind is happened, event
-// or log; Pattern is the text to look for.
+// A Question is a Condition that holds once the history contains a record matching Pattern. Kind is
+// "happened", "event" or "log", and selects which records are searched.
 type Question struct {
 	Kind    string
 	Pattern model.Pattern
@@ -242,7 +242,7 @@ func (c controllerIs) String() string { return "controller " + c.who }
 func (c epochIs) String() string      { return fmt.Sprintf("epoch %d", c.epoch) }
 func (c at) String() string           { return "at " + model.QuoteWord(string(c.step)) }
 
-// String returns the condition as it is written in a script.
+// String returns the condition in script syntax.
 func (q Question) String() string { return q.Kind + " " + model.QuoteWord(string(q.Pattern)) }
 func (c znodeIs) String() string {
 	s := "znode " + model.QuoteWord(c.path) + " " + c.how

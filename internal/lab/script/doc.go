@@ -1,14 +1,13 @@
-// Package script is the language of the lab's scenarios. A scenario is a text that
-// describes a cluster, what happens to it, where the controller is paused, which faults
-// are injected, and what is expected. It can be an exercise, a test or a demonstration.
-// docs/scenarios.md describes the language, and a test checks that it leaves nothing out.
+// Package script implements the language for lab scenarios. A scenario is a text file that
+// describes a cluster, what happens to it, where the controller pauses, which faults are injected
+// and what the expected results are. It can serve as an exercise, a test or a demonstration. The
+// language is documented in docs/scenarios.md, which a test checks for completeness.
 //
-// Parse reads a scenario, and Scenario.String writes it. A Runner plays it on a Stage,
-// which is a lab with a controller; the caller provides it. This package also contains
-// the scenarios that come with kstate.
+// Parse reads a scenario, and Scenario.String formats one. A Runner runs a scenario's lines on a
+// Stage, which is a lab and controller supplied by the caller. The package also embeds kstate's
+// built-in scenarios.
 //
-// Duties of the caller:
-//   - Pass every record to the Witness, in order, from the start.
-//   - Stage.Execute must not return before the command has been carried out or has
-//     failed.
+// The caller must:
+//   - Pass every history record to the Witness, in order and from the beginning.
+//   - Ensure that Stage.Execute doesn't return until the command has completed or failed.
 package script

@@ -6,8 +6,8 @@ import (
 	"kstate/model"
 )
 
-// Goals checks the expectations of a goal against one frame. all is true if every one of
-// them holds.
+// Goals evaluates the expectations in lines against frame f. all reports whether lines is non-empty
+// and every expectation holds.
 func Goals(lines []Line, f *model.Frame, see Surroundings) (out []model.GoalCheck, all bool) {
 	all = len(lines) > 0
 	for _, l := range lines {

@@ -119,7 +119,7 @@ func (c at) Holds(f *model.Frame, _ Surroundings) (bool, string) {
 	return c.step.InLine(f.At), f.At.String()
 }
 
-// Holds reports whether the pattern has been seen since the start.
+// Holds reports whether a record matching q has been seen since the scenario started.
 func (q Question) Holds(_ *model.Frame, see Surroundings) (bool, string) {
 	if see.Seen(q) {
 		return true, "it did"
@@ -214,7 +214,7 @@ func (faultsHit) Holds(f *model.Frame, _ Surroundings) (bool, string) {
 	return true, fmt.Sprintf("%d faults", len(f.Faults))
 }
 
-// Check reports whether the expectation holds, and what was found.
+// Check reports whether the expectation holds and describes what it actually found.
 func (e *Expect) Check(f *model.Frame, see Surroundings) (holds bool, found string) {
 	holds, found = e.Condition.Holds(f, see)
 	return holds != e.Not, found

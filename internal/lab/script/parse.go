@@ -17,8 +17,7 @@ import (
 // maxBrokers is the maximum number of simulated brokers in a scenario.
 const maxBrokers = 50
 
-// Parse reads a script. If there is an error, it is a *ParseError about the first line
-// that can't be understood.
+// Parse parses the text of a scenario. Any error is a *ParseError for the first invalid line.
 func Parse(name, text string) (*Scenario, error) {
 	if limit.Scenario.Check(int64(len(text))) != nil {
 		return nil, &ParseError{Name: name, Line: 1, Column: 1, Word: fmt.Sprintf("%d bytes", len(text)), Want: fmt.Sprintf("at most %d", limit.Scenario.Max)}

@@ -11,7 +11,7 @@ import (
 	"kstate/model"
 )
 
-// Stage is where a scenario is played: a lab with its controller.
+// A Stage is the lab and controller on which a scenario runs.
 type Stage interface {
 	// Execute waits until a command has been carried out. The error says why it could not
 	// be.
@@ -20,14 +20,14 @@ type Stage interface {
 	Frame(ctx context.Context) (model.Frame, error)
 }
 
-// Outcome is the result of one line.
+// An Outcome is the result of running one line of a scenario.
 type Outcome struct {
 	Line   Line
 	Text   string // what an action did, or what an expectation found
 	Failed bool   // the expectation does not hold, or the line could not be carried out
 }
 
-// Runner plays lines on a stage.
+// A Runner runs a scenario's lines on a Stage.
 type Runner struct {
 	Stage    Stage
 	See      Surroundings
@@ -43,9 +43,8 @@ const lookPeriod = 10 * time.Millisecond
 // quiet is how long nothing must happen before the lab counts as idle.
 const quiet = 200 * time.Millisecond
 
-// Run plays lines. It counts the expectations that do not hold, and continues after them.
-// It stops with an error if a line can't be carried out, because the next lines rely on
-// it, or if ctx ends.
+// Run runs lines in order and returns the number of failed expectations, which don't stop the run. It stops
+// with an error if ctx is done or a line can't be executed, because later lines depend on earlier ones.
 func (r *Runner) Run(ctx context.Context, lines []Line) (failed int, err error) {
 	task := progress.Begin(ctx, "playing the scenario", "line")
 	defer task.End()
@@ -124,8 +123,8 @@ func (r *Runner) act(ctx context.Context, c model.Command) (string, error) {
 	return "", nil
 }
 
-// await looks at the frame again and again until holds returns true, or until the
-// patience is used up.
+// await polls the current frame until holds returns true. It returns an error if that takes longer
+// than r.Patience.
 func (r *Runner) await(ctx context.Context, holds func(*model.Frame) bool) error {
 	limit := r.Clock.Now().Add(r.Patience)
 	pause := time.NewTimer(0)

@@ -8,7 +8,7 @@ import (
 	"kstate/model"
 )
 
-// Scenario is a parsed script.
+// A Scenario is a parsed scenario script.
 type Scenario struct {
 	Name    string // the file name without number and extension; not part of the text
 	Title   string
@@ -40,7 +40,7 @@ func (s *Scenario) SettingLine(i int) int {
 	return 0
 }
 
-// Special describes how one broker differs from the others.
+// Special holds the settings in which one of a scenario's brokers differs from the others.
 type Special struct {
 	Broker   int32
 	Rack     string // empty: none
@@ -64,7 +64,7 @@ var DefaultTimes = map[string]time.Duration{SessionTime: 20 * time.Second, BuryT
 
 var timeOrder = []string{SessionTime, BuryTime, LagTime, CatchUpTime, FileDeleteTime, PatienceTime}
 
-// Time returns one of the times, or its default if the scenario does not set it.
+// Time returns the named duration from s.Times, or its default if the scenario doesn't set it.
 func (s *Scenario) Time(name string) time.Duration {
 	if d, ok := s.Times[name]; ok {
 		return d
@@ -72,36 +72,35 @@ func (s *Scenario) Time(name string) time.Duration {
 	return DefaultTimes[name]
 }
 
-// Line is one statement with its line number.
+// A Line is a statement together with its line number.
 type Line struct {
 	Number int // in the text, from 1
 	Do     Statement
 }
 
-// Statement is an *Act, *Wait, *Expect or *Say. String returns it as it is written in a
-// script.
+// A Statement is an *Act, *Wait, *Expect or *Say. Its String method returns it in script syntax.
 type Statement interface {
 	String() string
 	statement()
 }
 
-// Act carries out a command.
+// An Act is a statement that executes a command.
 type Act struct{ Command model.Command }
 
-// Wait waits for a fixed time, or until the lab is idle.
+// A Wait is a statement that waits for a fixed time or until the lab is idle.
 type Wait struct {
 	Idle bool
 	For  time.Duration
 }
 
-// Expect says that a condition must hold, now or eventually.
+// An Expect is a statement that asserts a condition or its negation, either immediately or eventually.
 type Expect struct {
 	Eventually bool
 	Not        bool
 	Condition  Condition
 }
 
-// Say tells the reader something.
+// A Say is a statement that shows a message to the user.
 type Say struct{ Text string }
 
 func (*Act) statement()    {}
@@ -131,8 +130,8 @@ func (e *Expect) String() string {
 
 func (s *Say) String() string { return "say " + s.Text }
 
-// String returns the scenario as a script. Parse turns it back into an equal scenario,
-// except for the line numbers.
+// String formats the scenario as a script. Parsing the result yields the same scenario, apart from
+// line numbers.
 func (s *Scenario) String() string {
 	var b strings.Builder
 	put := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
@@ -185,7 +184,7 @@ func (s *Scenario) String() string {
 	return b.String()
 }
 
-// String returns the line for this broker as it is written in a script.
+// String returns the broker's settings as a line of script.
 func (x Special) String() string {
 	s := fmt.Sprintf("broker %d", x.Broker)
 	if x.Rack != "" {

@@ -15,9 +15,8 @@ const Ending = ".kstate"
 //go:embed shipped/*.kstate
 var shipped embed.FS
 
-// Names lists the scenarios that come with kstate, in the order of their files. The
-// digits at the start of a file name only determine the order and are not part of the
-// name.
+// Names returns the names of kstate's built-in scenarios, ordered by file name. A file name's
+// numeric prefix only sets the order and is not part of the scenario's name.
 func Names() []string {
 	var names []string
 	for _, file := range files() {
@@ -43,7 +42,7 @@ func nameOf(file string) string {
 	return name
 }
 
-// Text returns the text of a shipped scenario, and false if there is none with this name.
+// Text returns the source of the named built-in scenario and reports whether it exists.
 func Text(name string) (string, bool) {
 	for _, file := range files() {
 		if nameOf(file) == name {
@@ -54,7 +53,7 @@ func Text(name string) (string, bool) {
 	return "", false
 }
 
-// Shipped returns a shipped scenario, already parsed.
+// Shipped parses and returns the named built-in scenario.
 func Shipped(name string) (*Scenario, error) {
 	text, ok := Text(name)
 	if !ok {

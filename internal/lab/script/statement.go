@@ -140,7 +140,7 @@ var actions = map[string]func(*tokens) model.Command{
 	},
 }
 
-// Actions lists the verbs of the statements that change the cluster, in alphabetical order.
+// Actions returns the verbs of the statements that change the cluster, in alphabetical order.
 func Actions() []string { return slices.Sorted(maps.Keys(actions)) }
 
 func names[S ~string](list []S) []string {

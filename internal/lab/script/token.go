@@ -13,7 +13,7 @@ import (
 	"kstate/model"
 )
 
-// ParseError says which word in a script is wrong, and what is allowed there.
+// A ParseError describes an invalid word in a script and what was expected in its place.
 type ParseError struct {
 	Name         string // of the script; may be empty
 	Line, Column int    // from 1
@@ -21,7 +21,7 @@ type ParseError struct {
 	Want         string
 }
 
-// Error returns NAME:LINE:COLUMN, the wrong word, and what is allowed there.
+// Error returns a message with the position as NAME:LINE:COLUMN, the invalid word and what was expected.
 func (e *ParseError) Error() string {
 	what := "the line ends here"
 	if e.Word != "" {
@@ -34,14 +34,15 @@ func (e *ParseError) Error() string {
 	return at + ": " + what + ": expected " + e.Want
 }
 
-// token is one word of a line.
+// A token is one word in a line of a script.
 type token struct {
 	text   string
 	column int // from 1, in characters
 	quoted bool
 }
 
-// tokens are the words of a line. After the first error, its methods read nothing more.
+// tokens is a cursor over the words in one line of a script. After the first error, its methods
+// consume no more input.
 type tokens struct {
 	line int
 	list []token

@@ -6,15 +6,15 @@ import (
 	"kstate/model"
 )
 
-// Witness remembers which of a scenario's questions have come true. Any goroutine may use
-// it.
+// A Witness follows the history and remembers which of a scenario's Question conditions have been
+// satisfied. It is safe for concurrent use.
 type Witness struct {
 	mu   sync.Mutex
 	seen map[Question]bool
 	open int // how many questions have not come true yet
 }
 
-// NewWitness returns a Witness for all questions in the scenario.
+// NewWitness returns a Witness that tracks every Question in s.
 func NewWitness(s *Scenario) *Witness {
 	w := &Witness{seen: map[Question]bool{}}
 	for _, lines := range [][]Line{s.Start, s.Reached, s.Solution} {
@@ -30,7 +30,7 @@ func NewWitness(s *Scenario) *Witness {
 	return w
 }
 
-// Record must be called with every record of the history.
+// Record marks any questions that match r as seen. It must be called for every record in the history.
 func (w *Witness) Record(r model.Record) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -57,7 +57,7 @@ func (q Question) answeredBy(r *model.Record) bool {
 	return r.Input != nil && q.Pattern.InLine(r.Input) || r.Step != nil && q.Pattern.InLine(r.Step)
 }
 
-// Seen reports whether the answer to a question is yes.
+// Seen reports whether any record so far has matched q.
 func (w *Witness) Seen(q Question) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
