@@ -1,5 +1,5 @@
-// Package clitest runs kstate's commands in tests: in the test's own process, as a child process, or in a
-// tmux terminal. It also has the clusters and files that the tests of several packages use.
+// Package clitest runs kstate commands from tests, either in-process, as a child process or in a tmux
+// terminal. It also provides clusters and files that are shared by the tests of several packages.
 //
-// A package that uses it calls RunTests from its TestMain.
+// A package that uses clitest must call RunTests from its TestMain.
 package clitest

@@ -1,5 +1,6 @@
-// Package compat guards the promise that programs keep working; see docs/compatibility.md. What is
-// promised stands in lists, one fact on each line. Its own test has the list of exported Go names.
+// Package compat checks the compatibility promises in docs/compatibility.md. The promised
+// interfaces are recorded in lists with one item per line. The package's own tests check the list
+// of exported Go names.
 //
-// Only tests use it. It imports only the standard library.
+// It is used only by tests and imports only the standard library.
 package compat

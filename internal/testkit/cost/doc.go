@@ -1,5 +1,5 @@
-// Package cost measures allocations for tests, and memory for benchmarks. Tests hold
-// counts, which are the same on every machine; times are only printed, by benchmarks.
+// Package cost measures allocations in tests and memory use in benchmarks. Tests assert only on counts, which
+// are the same on every machine. Timings are left to benchmarks, which just print them.
 //
-// Only tests use it. It imports only the standard library.
+// It is used only by tests and imports only the standard library.
 package cost

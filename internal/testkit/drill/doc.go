@@ -1,11 +1,12 @@
-// Package drill breaks a cluster at random, follows kstate's advice, and holds kstate against what producers and
-// consumers get. docs/dev/drill.md describes rounds and oracles.
+// Package drill injects random faults into a cluster, follows kstate's advice and checks kstate's
+// claims against what producers and consumers actually experience. See docs/dev/drill.md for a
+// description of rounds and oracles.
 //
-// It knows kstate's commands only as a program does: by command lines, exit codes and JSON. It reads no sentence,
-// and it has types of its own for the JSON, so that a renamed field is noticed. The dashboard has no such
-// interface, so the drill reads its frames.
+// The drill uses kstate's commands as a script would, through command lines, exit codes and JSON,
+// and never parses prose. It declares its own types for the JSON so that it detects renamed fields.
+// The dashboard has no scripting interface, so the drill reads its frames directly.
 //
-// Duties of the caller:
-//   - Give each round a test of its own: its cluster ends with that test.
-//   - A Result says what kstate got wrong. The test itself fails only if the round can't be played.
+// Each round must run in its own test, because the round's cluster is shut down when the test ends.
+// The caller must check the Result, which lists kstate's mistakes. The drill itself fails the test
+// only if it can't run the round.
 package drill

@@ -1,3 +1,3 @@
-// Package drilltest plays rounds of the drill against kstate, in the lab or on real Kafka, and has the
-// flags that choose them. See docs/dev/drill.md.
+// Package drilltest runs rounds of the fault-injection drill against kstate, in the lab or on real
+// Kafka, and defines the test flags that select the rounds. See docs/dev/drill.md.
 package drilltest

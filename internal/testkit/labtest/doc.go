@@ -1,3 +1,3 @@
-// Package labtest runs a lab in tests. It waits for what a test expects, and when a test
-// fails, it logs the end of the history.
+// Package labtest runs a simulated cluster for tests. It provides helpers that wait for expected
+// conditions, and logs the end of the controller's history when a test fails.
 package labtest

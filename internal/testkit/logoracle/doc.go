@@ -1,3 +1,4 @@
-// Package logoracle compares the summary of real brokers' logs with what their cluster had in ZooKeeper at that time.
-// A test on real brokers records such moments, and tests without Java check the recordings again.
+// Package logoracle checks kstate's summary of real broker logs against the cluster's state in
+// ZooKeeper at the same moment. A test on real brokers records these moments, so that other tests
+// can recheck the recordings without Java.
 package logoracle

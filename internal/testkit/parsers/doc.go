@@ -1,3 +1,3 @@
-// Package parsers has the fuzz targets for the files that users give, in one test binary. Those that
-// need more than a package's exported names are beside their parsers.
+// Package parsers collects the fuzz targets for user-supplied files in a single test binary.
+// Targets that need unexported names are in their parser's own package instead.
 package parsers

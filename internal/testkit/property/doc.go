@@ -1,5 +1,5 @@
-// Package property checks properties with random cases that are always the same, so that a failure
-// comes from the last change. -rapid.seed N tries others.
+// Package property runs property-based tests with fixed seeds, so that a new failure points to a
+// code change rather than to chance. Pass -rapid.seed N to try other cases.
 //
-// Only tests use it.
+// It is used only by tests.
 package property

@@ -1,5 +1,6 @@
 //go:build real
 
-// Package realtest has what the tests of kstate on real Kafka share: clients that produce and consume,
-// logins, kstate as the controller, and an operator who follows remedies.
+// Package realtest provides shared helpers for testing kstate on real Kafka. They produce and
+// consume records, set up authentication, run kstate as the controller and apply remedies as an
+// operator would.
 package realtest

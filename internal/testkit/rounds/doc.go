@@ -1,6 +1,6 @@
-// Package rounds decides how often a test repeats something with random data: a few times
-// in `go test`, and many times in `.ci/run full`, which sets KSTATE_SWEEP=1. In between is `.ci/run`, which
-// sets KSTATE_THOROUGH=1: slow tests then take all their fixed cases, and more rounds.
+// Package rounds decides how many iterations a randomized test runs. A plain `go test` runs only a
+// few. `.ci/run` sets KSTATE_THOROUGH=1, which makes slow tests run all their fixed cases and more
+// iterations. `.ci/run full` sets KSTATE_SWEEP=1, which runs the most.
 //
-// Only tests use it. It imports only the standard library.
+// It is used only by tests and imports only the standard library.
 package rounds

@@ -1,3 +1,3 @@
-// Package system has what a test needs to pass on Linux, macOS and Windows alike. A test may skip only for something
-// that the system lacks, and must say what.
+// Package system provides helpers that make tests portable across Linux, macOS and Windows. A test
+// may be skipped only because the operating system lacks a feature, and must say which one.
 package system

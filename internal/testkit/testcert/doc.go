@@ -1,4 +1,4 @@
-// Package testcert creates certificates for tests, and the authority that issues them.
+// Package testcert creates a certificate authority and certificates for tests.
 //
-// It may import the standard library. Only tests import it.
+// It is used only by tests and imports only the standard library.
 package testcert

@@ -1,5 +1,5 @@
-// Package testmain runs the tests of a package that starts many small clusters, so that they wait side by
-// side and spend little time on garbage collection.
+// Package testmain speeds up test packages that start many small clusters. It runs more tests in parallel,
+// because they spend most of their time waiting, and makes garbage collection less frequent.
 //
-// Only tests use it. It imports only the standard library.
+// It is used only by tests and imports only the standard library.
 package testmain

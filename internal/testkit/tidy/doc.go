@@ -1,10 +1,11 @@
-// Package tidy tests the style of the whole tree: which package may import which, what
-// the engine must never use, a doc.go for each package, the length of files and
-// functions, and gofmt.
+// Package tidy enforces the repository's structure and style. Its tests check which packages may
+// import which, that the engine uses nothing forbidden, that each package has a doc.go, that files
+// and functions aren't too long and that the code is formatted with gofmt. Finding bugs is left to
+// vet and staticcheck.
 //
-// It does not look for bugs: vet and staticcheck do that. It contains only tests. They
-// parse the files without building them, so they also check packages that do not compile.
+// The package contains only tests and imports only the standard library. The tests parse source
+// files without building them, so they also work on packages that don't compile.
 //
-// It imports only the standard library. A package outside the groups of internal/ must be
-// listed in packages_test.go, with what it may import.
+// Any package outside the groups under internal/ must be listed in packages_test.go, along with its
+// allowed imports.
 package tidy

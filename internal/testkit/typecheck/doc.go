@@ -1,9 +1,10 @@
 //go:build tools
 
-// Command typecheck checks the types of all packages below the current folder, with their tests, for other systems:
+// Command typecheck type-checks all the packages under the current directory, including their
+// tests, for other operating systems:
 //
 //	go run -tags tools ./internal/testkit/typecheck windows darwin
 //
-// It takes seconds where go vet takes minutes, because it compiles nothing. The build tag keeps
-// go test ./... from downloading and compiling golang.org/x/tools.
+// Because it compiles nothing, it takes seconds where go vet takes minutes. The build tag keeps go
+// test ./... from downloading and compiling golang.org/x/tools.
 package main

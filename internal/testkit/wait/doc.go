@@ -1,4 +1,4 @@
-// Package wait is how a test waits for a condition that nothing signals.
+// Package wait lets a test poll for a condition when there is no event to wait on.
 //
-// Only tests use it. It imports only the standard library.
+// It is used only by tests and imports only the standard library.
 package wait
