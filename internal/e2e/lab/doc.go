@@ -1,2 +1,2 @@
-// Package lab tests the whole program against clusters in the test's own process.
+// Package lab contains end-to-end tests that run kstate against in-process simulated clusters.
 package lab

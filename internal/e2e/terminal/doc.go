@@ -1,2 +1,2 @@
-// Package terminal tests the whole program in a terminal. It needs tmux.
+// Package terminal contains end-to-end tests that run kstate in a terminal. They require tmux.
 package terminal

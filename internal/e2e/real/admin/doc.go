@@ -1,4 +1,5 @@
 //go:build real
 
-// Package admin tests on real Kafka how kstate observes and changes a cluster beside Kafka's own controller.
+// Package admin tests how kstate observes and changes a real Kafka cluster that is running its own
+// controller.
 package admin

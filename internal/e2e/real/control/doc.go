@@ -1,4 +1,4 @@
 //go:build real
 
-// Package control tests kstate as the controller of real brokers.
+// Package control tests kstate as the controller of a real Kafka cluster.
 package control

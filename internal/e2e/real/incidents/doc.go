@@ -1,4 +1,5 @@
 //go:build real
 
-// Package incidents tests what kstate says of incidents on real Kafka, live and from the logs.
+// Package incidents tests kstate's diagnosis of incidents on real Kafka clusters, both live and
+// from their logs.
 package incidents

@@ -1,4 +1,4 @@
 //go:build real
 
-// Package migration tests kstate during real migrations to KRaft.
+// Package migration tests kstate while real Kafka clusters are migrating to KRaft.
 package migration

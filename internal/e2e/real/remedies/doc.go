@@ -1,4 +1,4 @@
 //go:build real
 
-// Package remedies carries out kstate's remedies on real Kafka.
+// Package remedies tests the remedies that kstate suggests by applying them to real Kafka clusters.
 package remedies

@@ -1,4 +1,5 @@
 //go:build real
 
-// Package zookeeper tests kstate on real ZooKeeper servers: their releases, logins, and the hosted lab.
+// Package zookeeper tests kstate against real ZooKeeper servers. It covers different ZooKeeper
+// releases, authentication and running a lab on an external server.
 package zookeeper
