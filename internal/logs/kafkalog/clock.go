@@ -11,12 +11,12 @@ import (
 // zoneStep divides the offset of each zone, and the time of each change of one.
 const zoneStep = 15 * minute
 
-// zone turns what a clock has shown into times.
+// A zone converts wall-clock times in one time zone to absolute times.
 type zone struct {
 	location *time.Location
 	step     int64
 	cached   []int64
-	named    stamp // the last name of a zone, and what it means
+	named    stamp // the most recently resolved zone name and its offset
 }
 
 // offsets are those that the zone may have had, the one of the earlier time first. An hour that comes
@@ -51,11 +51,11 @@ func (z *zone) resolve(t *stamp) {
 	t.offset, t.zoned = z.named.offset, z.named.zoned
 }
 
-// clock follows the times of one origin.
+// A clock holds the time zone state needed to interpret one origin's timestamps.
 type clock struct {
-	shown    stamp // has the offset that the outer times have shown, if they have
-	last     int64 // wall time of the last line in an hour that comes twice
-	repeated bool  // the file has come to the other of the two
+	shown    stamp // the UTC offset inferred from container or collector timestamps, if any
+	last     int64 // wall-clock time of the previous line in an hour repeated when DST ends
+	repeated bool  // the file has reached the other occurrence of the repeated hour
 }
 
 // longestDelay is how long a line may take to get its outer time, for that to show the zone.
@@ -129,7 +129,7 @@ func hourOf(wall int64) string {
 	return time.UnixMilli(wall).UTC().Format("the hour from 15:00 on 2006-01-02")
 }
 
-// span is the wall times of one writer in a file.
+// A span holds the earliest and the most recently read wall-clock times of one writer in a file.
 type span struct{ earliest, last int64 }
 
 // wentBack takes the next time, and reports whether it looks as if the clock was set back, in a zone
@@ -146,11 +146,11 @@ func (s *span) wentBack(wall int64) bool {
 	return back
 }
 
-// zones is what all files have shown of time zones.
+// zones collects evidence about time zones from all the files.
 type zones struct {
-	assumedFor string // a file with times that have no zone
-	stated     bool   // some times have a zone, and it is not the one in use
-	shownBy    string // a file whose outer times show another zone than the one in use
+	assumedFor string // a file whose timestamps have no time zone
+	stated     bool   // some timestamps specify a zone that differs from Options.Zone
+	shownBy    string // a file whose collector timestamps imply a zone other than Options.Zone
 	shown      int64
 }
 

@@ -9,15 +9,15 @@ import (
 // Terminals, pagers and mail cut lines off or wrap them. Half a line would be a false one: "ISR 1,2,3"
 // may have become "ISR 1,2".
 
-// ends is what a file shows of how its lines end.
+// ends tracks how a file's lines end, in order to detect truncated or wrapped lines.
 type ends struct {
-	loggerLast bool // its layout ends with the name of the logger
+	loggerLast bool // the file's layout puts the logger name last
 	cut        tally
-	open       tally // lines that lack the logger, while loggerLast is not known
-	lastOpen   bool  // the last line was one of them, or has its logger elsewhere
+	open       tally // lines without a logger name, read before loggerLast was known
+	lastOpen   bool  // the previous line didn't end with a logger name, so it may be wrapped
 
 	lines, widest, ofWidest int
-	lastWords               map[string]bool // of the widest lines
+	lastWords               map[string]bool // the distinct last words of the widest lines
 }
 
 // isCut takes a line that matters, or may have if it were whole. Warnings and errors may have several lines, and are only quoted.

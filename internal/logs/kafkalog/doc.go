@@ -1,16 +1,16 @@
-// Package kafkalog reads the logs that Kafka's brokers write, and puts their lines in the order of
-// time. What a line means is up to the caller.
+// Package kafkalog parses Kafka broker logs and merges their lines in chronological order. [Read] loads the
+// files into a [Log], and [Log.Play] passes each [Line] to the caller, which interprets it.
 //
-// It takes any pattern of log4j, what containers, syslog and grep put before a line, JSON and CSV.
-// Lines may come in any order and more than once. Memory does not grow with the logs: large ones
-// are sorted on disk.
+// The package accepts any log4j pattern, JSON and CSV, as well as the prefixes that containers,
+// syslog and grep add to a line. Lines may be out of order or duplicated. Memory use doesn't grow
+// with the input, because large logs are sorted on disk.
 //
-// Within a millisecond, a cause in controller.log comes first, then the controller's state changes,
-// and last what brokers have received. That is told from the text, so it does not depend on the
-// layout, or on how the lines are spread over files.
+// Within one millisecond, lines from controller.log come first because they describe causes. They are
+// followed by the controller's state changes and then by the requests that brokers received. Lines are
+// classified by their text, so the order doesn't depend on the layout or on which file a line is in.
 //
-// With Options.About, most lines of other topics are not even parsed; see skim.go.
+// If Options.About is set, most lines about other topics are skipped without being parsed (see skim.go).
 //
-// Duties of the caller: show the doubts and the notes. The space on disk is given back at the end of
-// the program, or by Close.
+// Callers must show the user each [Doubt] and Log.Notes. Temporary disk space is released by
+// [Log.Close] or when the program exits.
 package kafkalog

@@ -9,11 +9,11 @@ import (
 
 // The reason for a warning or an error is mostly in the exception below it.
 
-// thrown is the line of a stack trace that names an exception.
+// thrown describes a stack trace line that names an exception.
 type thrown struct {
-	prefix  string // what a container or a collector has put before it
-	isCause bool   // it begins with "Caused by: "
-	text    string // the class without its package, and the message
+	prefix  string // any prefix added by a container or log collector
+	isCause bool   // the line begins with "Caused by: "
+	text    string // the unqualified class name and the message
 }
 
 const keptOfException = 1000
@@ -57,11 +57,11 @@ func withoutPackage(text string) string {
 	return text[strings.LastIndexAny(name, ".$")+1:]
 }
 
-// exception is the first of a stack trace, and its root cause.
+// An exception summarizes a stack trace by its first exception and its root cause.
 type exception struct {
 	first, root string
-	over        bool // another stack trace has begun
-	short       bool // a collector has dropped its causes
+	over        bool // a second stack trace has started, so further lines are ignored
+	short       bool // a log collector dropped the causes
 }
 
 // add takes a result of matchException.
@@ -157,10 +157,10 @@ func rootCauseOf(cause map[string]any) string {
 	return f.first([]string{"name", "classname", "class", "type", "exception_class"}) + ": " + f.first([]string{"message", "exception_message"})
 }
 
-// traceAbove reads the lines before a message as a stack trace that is written backwards, as by journalctl -r.
+// A traceAbove parses the lines preceding a message as a reversed stack trace, such as journalctl -r prints.
 type traceAbove struct {
-	root  string // the first cause that was read
-	first string // the exception of the last line, if that may begin a trace
+	root  string // the first "Caused by" read, which is the root cause
+	first string // the exception on the previous line, if it could start a trace
 }
 
 // add takes a line that has no level.
@@ -188,7 +188,8 @@ func (t *traceAbove) take() string {
 	return x.String()
 }
 
-// warning is a record that waits for the next line of its origin, because an exception may come first.
+// A warning is a record that is held back until its origin's next message, because a stack trace
+// may follow it.
 type warning struct {
 	record
 	thrown exception

@@ -14,8 +14,8 @@ import (
 	"kstate/model"
 )
 
-// fields are a JSON object or a row of CSV. Their names are in lower case, and those within another
-// object begin with its name and a dot.
+// fields holds the values of a JSON object or CSV row, keyed by lowercase name. Nested objects are
+// flattened with dots, as in "host.name".
 type fields map[string]string
 
 // What log4j's layouts, Docker, journald and the collectors call things. The first that is there counts.
@@ -224,11 +224,11 @@ func (f fields) add(prefix string, object map[string]any) {
 	}
 }
 
-// table is an export in CSV.
+// A table parses the rows of a log that was exported as CSV.
 type table struct {
 	comma   rune
 	columns []string
-	open    string // the first line of a row whose field in quotes goes on
+	open    string // the start of a row whose quoted field continues on the next line
 }
 
 // tableOf is nil unless the line is a header.

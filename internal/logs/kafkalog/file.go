@@ -13,11 +13,11 @@ import (
 	"kstate/model"
 )
 
-// file is what is known of one after it has been read.
+// A file holds the information that is kept about a log file after it has been read.
 type file struct {
 	name   string
 	order  order
-	coarse bool // its times are whole seconds
+	coarse bool // its timestamps have one-second resolution
 }
 
 const (
@@ -26,7 +26,7 @@ const (
 	headerRows = 10       // an export may have a title before its header
 )
 
-// tally counts lines of one kind.
+// A tally counts lines of one kind and records the first one's line number.
 type tally struct{ count, first int }
 
 func (t *tally) add(line int) {

@@ -6,10 +6,11 @@ import (
 	"strings"
 )
 
-// openJSON is a value that takes several lines. Of an indented array, each element is one.
+// An openJSON accumulates a JSON value that spans several lines. Each element of a pretty-printed
+// array is treated as a separate value.
 type openJSON struct {
 	text  strings.Builder
-	depth int // of the brackets that are open; 0 if there is no such value
+	depth int // number of unclosed brackets; 0 if no value is in progress
 }
 
 // add takes a line up to the end of the value, and returns the rest.

@@ -16,26 +16,26 @@ import (
 	"kstate/model"
 )
 
-// Line is a line of a log, without its layout.
+// A Line is a parsed log line, independent of the layout in which it was written.
 type Line struct {
-	At     int64       // ms since 1970
-	Level  model.Level // Trace if the line has none
+	At     int64       // Unix milliseconds
+	Level  model.Level // Trace if the line has no level
 	Text   string      // the first line of the message
-	Author string      // who has written the log: "broker 3", or "a broker"
+	Author string      // the log's writer, e.g. "broker 3", or "a broker" if unknown
 
-	Exception string // of a warning or an error, with its root cause; may be empty
+	Exception string // the exception logged with the message and its root cause, if any
 
 	origin *origin
 }
 
-// Doubt is a reason why the lines may not be the whole truth.
+// A Doubt is a reason why the parsed lines may be incomplete or out of order.
 type Doubt struct {
-	At   int64 // the lines up to then are not in doubt; ms since 1970, or 0
+	At   int64 // lines up to this time are unaffected; Unix milliseconds, or 0
 	Kind DoubtKind
 	Text string
 }
 
-// DoubtKind is the field doubt in the JSON of a replay.
+// A DoubtKind classifies a Doubt. It appears as the "doubt" field in a replay's JSON output.
 type DoubtKind string
 
 // The kinds of doubts.
@@ -46,43 +46,51 @@ const (
 	Ambiguous  DoubtKind = "ambiguous"
 )
 
-// Options say how to read.
+// Options configures Read.
 type Options struct {
-	Zone    *time.Location                            // of times that show none
-	Matters func(level model.Level, text string) bool // of other lines, only a head is kept now and then
-	About   string                                    // if set, lines that lack this text need not be kept
-	Memory  int                                       // bytes of lines, past which they are sorted on disk; 0 for 16 MB
+	// Zone is the time zone for timestamps that don't specify one.
+	Zone *time.Location
+	// Matters selects the lines to keep. Of the other lines, only an occasional bracketed prefix is
+	// kept, to show that the broker was still running.
+	Matters func(level model.Level, text string) bool
+	// About, if set, allows Read to drop lines that don't contain this text.
+	About string
+	// Memory is the number of bytes of lines to buffer before sorting on disk. Zero means 16 MB.
+	Memory int
 
-	// Divert sees each file first, and may take one that is no log. It may be nil.
+	// Divert, if not nil, is called before each file is parsed. It returns true to claim a file
+	// that isn't a log, which Read then skips.
 	Divert func(*userfile.File) (taken bool, err error)
 }
 
-// Log is the lines of all files.
+// A Log holds the merged lines of all the files that were read.
 type Log struct {
-	// Notes say what was skipped or guessed, where that is no reason for doubt.
+	// Notes lists anything that was skipped or guessed but isn't serious enough to be a Doubt.
 	Notes []string
-	// NotGiven are files of a rolled log that lie beside one that was read.
+	// NotGiven lists rotated log files that were found next to an input file but weren't themselves
+	// given as input.
 	NotGiven []string
-	// Untimed are the first messages of logs whose lines have no time, each with its exceptions. They are not played.
+	// Untimed holds the first messages of logs that have no timestamps, each with its exceptions.
+	// Play doesn't deliver them.
 	Untimed []string
-	// UntimedWarning is true if one of those lines has the level of a warning or an error.
+	// UntimedWarning is true if any message in Untimed is a warning or an error.
 	UntimedWarning bool
 
 	opt     Options
 	sorter  sorter
 	lines   int64
-	files   []*file // with lines that matter
+	files   []*file // the files that contain relevant lines
 	origins []*origin
 	zones   zones
 	doubts  []Doubt
 	unread  string
-	skipped map[string][]string // names, by why
-	seen    map[string]bool     // the names of all files
+	skipped map[string][]string // names of skipped files, by reason
+	seen    map[string]bool     // the names of all files encountered
 
 	untimedBytes int
 }
 
-// Read reads all files in the sources.
+// Read parses every file in sources and returns their lines as one Log.
 func Read(ctx context.Context, sources []userfile.Source, opt Options) (*Log, error) {
 	l := &Log{opt: opt, sorter: sorter{memory: cmp.Or(opt.Memory, 16<<20)}, skipped: map[string][]string{}, seen: map[string]bool{}}
 	for _, s := range sources {
@@ -103,7 +111,7 @@ func Read(ctx context.Context, sources []userfile.Source, opt Options) (*Log, er
 	return l, nil
 }
 
-// Close frees the space on disk.
+// Close releases the temporary file used for sorting, if any.
 func (l *Log) Close() {
 	if l.sorter.disk != nil {
 		l.sorter.disk.Close()
@@ -133,7 +141,8 @@ func (l *Log) noteUntimed(e *entry) {
 	}
 }
 
-// Unread says why a file has given no line, if that is more than that it has none of Kafka's; otherwise it is empty.
+// Unread explains why a file yielded no lines, for example because it is empty or unreadable. It
+// returns "" if there is no specific reason, as when a file simply contains no Kafka log lines.
 func (l *Log) Unread() string { return l.unread }
 
 func (l *Log) skip(name, why string) { l.skipped[why] = append(l.skipped[why], name) }
@@ -177,8 +186,9 @@ func (l *Log) reportOrder() {
 	}
 }
 
-// Play passes the lines in the order of time, and each doubt at its place. It ends with the first
-// error of line. copies counts the lines that were left out, because they were there more than once.
+// Play calls line for each log line in chronological order, and calls doubt for each Doubt at the
+// point where it starts to apply. It stops at the first error that line returns. The copies result
+// is the number of duplicate lines that were skipped.
 func (l *Log) Play(ctx context.Context, line func(*Line) error, doubt func(Doubt)) (copies int, err error) {
 	task := progress.Begin(ctx, "analyzing the logs", progress.Lines)
 	defer task.End()

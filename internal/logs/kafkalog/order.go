@@ -12,10 +12,11 @@ import (
 
 // The order of lines within one millisecond, and which of them are there twice.
 
-// writer is who has written a line, as far as its text says. Within a millisecond, lines are sorted by it.
+// A writer identifies the source of a line, as inferred from its text. It is the sort key for lines
+// within the same millisecond.
 type writer struct {
 	rank rank
-	id   int // of the broker, but the epoch for a state change; -1 if the line has none
+	id   int // broker ID, or controller epoch for a state change; -1 if absent
 }
 
 type rank int
@@ -48,7 +49,8 @@ func writerOf(text string) writer {
 	return writer{cause, id}
 }
 
-// transition is a line such as "Changed partition a-0 from NewPartition to OnlinePartition".
+// A transition is a parsed state change, such as "Changed partition a-0 from NewPartition to
+// OnlinePartition".
 type transition struct{ subject, from, to string }
 
 func transitionIn(text string) (t transition, ok bool) {
@@ -63,21 +65,21 @@ func transitionIn(text string) (t transition, ok bool) {
 	return t, ok
 }
 
-// order is what a file shows of the order of its lines.
+// An order collects evidence of whether a file's lines are oldest first, newest first or unsorted.
 type order struct {
-	ascents, descents int  // from one millisecond to the next
-	forward, backward int  // transitions in one millisecond that fit only that way
-	doubled           bool // it repeats a transition that can't have happened twice
+	ascents, descents int  // how often the timestamp rose or fell between lines
+	forward, backward int  // same-millisecond transitions that imply oldest-first or newest-first order
+	doubled           bool // the file repeats a transition that can't have happened twice
 
-	climbs, falls bool // it has a long streak of ascents, or of descents
+	climbs, falls bool // the file has a long streak of rising or falling timestamps
 
 	earliest, latest int64
-	began            int64 // the time of its first line, or of that of the last of the files that it is made of
+	began            int64 // time of the first line; for concatenated files, that of the latest file's first line
 
-	streak int // of ascents; negative for descents
+	streak int // consecutive ascents, or descents if negative
 	at     int64
-	burst  int64                 // counts the runs of lines with the same time
-	last   map[string]transition // in this burst, by subject
+	burst  int64                 // sequence number of the current run of lines with equal timestamps
+	last   map[string]transition // each subject's latest transition in the current burst
 }
 
 // longStreak does not come by chance.
@@ -147,7 +149,7 @@ func (o *order) jumbled() bool {
 	return min(o.ascents, o.descents) > 2 && !mostly(o.ascents, o.descents) && !mostly(o.descents, o.ascents)
 }
 
-// placed is a record with its place in its millisecond.
+// placed combines a record with the information needed to order it within its millisecond.
 type placed struct {
 	record
 	writer

@@ -6,24 +6,24 @@ import (
 	"strings"
 )
 
-// origin is a file, or the lines of one pod or host in it.
+// An origin is a source of log lines: either a whole file or one pod or host within a file.
 type origin struct {
 	file   *file
-	broker string // the id that its lines have named as their own
-	mixed  bool   // they have named several
-	log    string // its name, which the files of a rotated log share
+	broker string // the broker ID under which its lines were logged
+	mixed  bool   // its lines come from several brokers
+	log    string // the log's name, shared by all of its rotated files
 
-	earliest, latest int64 // of all its lines; ms since 1970
-	lastSign         int64 // see keepSignOfLife
-	storesLogs       bool  // see isAboutSegments
-	kafkaLogger      bool  // a line names one of a broker's loggers
-	otherLogger      bool  // a line names another
-	skipped          bool  // see skipOtherPrograms
+	earliest, latest int64 // time range of all its lines, in Unix milliseconds
+	lastSign         int64 // time of the last line kept by keepSignOfLife
+	storesLogs       bool  // some line is about log segments (see isAboutSegments)
+	kafkaLogger      bool  // some line names a broker logger
+	otherLogger      bool  // some line names another program's logger
+	skipped          bool  // ignored because it isn't a broker's log (see skipOtherPrograms)
 
 	clock   clock
 	spans   map[writer]*span
-	scanned map[string]string // heads of lines that name has seen, with the id in each
-	ends    map[string]int64  // the time of the last line that has named each broker
+	scanned map[string]string // cache for the name method, from line prefix to broker ID
+	ends    map[string]int64  // time of each broker's last line, by broker ID
 }
 
 // author is "broker 3", or "a broker" if that is not clear. The lines of ZooKeeper's client don't

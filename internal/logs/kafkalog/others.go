@@ -64,10 +64,10 @@ var deathPhrases = []string{
 // outOfMemory is also printed by itself, if the JVM has no memory left to say more.
 const outOfMemory = "java.lang.OutOfMemoryError"
 
-// death is such a line.
+// A death is a line without a log level that reports the death of a JVM or one of its threads.
 type death struct {
 	prefix, text string
-	below        entry // the next line with a time; zero until that is read
+	below        entry // the next timestamped line; zero until it has been read
 }
 
 // takeDeath makes such a line an error just after the line before it. It reports false for any other line.

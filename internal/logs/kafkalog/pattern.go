@@ -7,19 +7,19 @@ import (
 	"kstate/model"
 )
 
-// entry is what a line says, whatever its layout. Each part may be missing.
+// An entry holds the parts of a parsed log line, regardless of its layout. Any part may be missing.
 type entry struct {
 	time    stamp
-	outer   stamp // when a container or a collector took the line
+	outer   stamp // the timestamp added by a container or log collector
 	level   model.Level
 	leveled bool
-	logged  bool   // the name of the logger has been found
-	logger  string // that name, if it is whole
-	ended   bool   // that was after the message, which is therefore whole
-	bare    bool   // the message had a field of its own, and no layout
-	origin  string // the pod, host or file that the line is from
+	logged  bool   // a logger name was found
+	logger  string // the logger name, unless it was truncated
+	ended   bool   // the logger name followed the message, so the message is complete
+	bare    bool   // the message came from a field of its own, with no log4j layout
+	origin  string // the pod, host or file that the line came from
 	text    string
-	thrown  exception // if it has come in the same record
+	thrown  exception // set if the stack trace was in the same record
 
 	inZooKeeperLayout bool
 }

@@ -9,10 +9,11 @@ import (
 
 // Containers store a long line in pieces, for stdout and stderr apart.
 
-// pieces are those of a line whose end has not come.
+// pieces accumulates the fragments of a long line that a container runtime has split, until the
+// last one arrives.
 type pieces struct {
 	text    strings.Builder
-	records []fields // of Docker
+	records []fields // the fragments' JSON records, for Docker logs
 }
 
 func (r *fileReader) piecesOf(stream string) *pieces {

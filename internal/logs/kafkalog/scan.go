@@ -11,13 +11,14 @@ import (
 	"kstate/internal/util/userfile"
 )
 
-// scanned is a line of a file, with what can be told without the lines before it.
+// scanned holds a line of a file and the results of parsing it on its own, without the context of
+// earlier lines.
 type scanned struct {
 	number  int
 	unended bool
 	raw     string
-	text    string // see plain
-	entry   entry  // what it says, should a PatternLayout have written it
+	text    string // the raw line with its whitespace normalized (see plain)
+	entry   entry  // the line parsed as log4j PatternLayout output
 }
 
 func (s *scanned) parse(raw string) {

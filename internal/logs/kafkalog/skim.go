@@ -19,13 +19,16 @@ func (r *fileReader) narrows() bool {
 	return r.log.opt.About != "" && r.kept >= keptAnyway && !r.order.jumbled()
 }
 
-// lastLine is the beginning and the end of the last line that was parsed.
+// A lastLine holds the prefix and suffix of the most recently parsed line, so that similar lines
+// can be skipped without parsing.
 type lastLine struct {
-	second string // up to the milliseconds; empty if the layout is another
+	second string // the prefix before the milliseconds; empty for unsupported layouts
 	milli  int64
-	logger string // with which it has ended, if it has
+	logger string // the trailing logger name, if any
 
-	about, again needle // Options.About; and second, as where lines were joined
+	// about searches for Options.About. again searches for a second copy of the line's prefix,
+	// which indicates that two lines were joined.
+	about, again needle
 }
 
 const withMillis = "0000-00-00?00:00:00?000"
@@ -64,11 +67,11 @@ func (r *fileReader) skims(line []byte) bool {
 	return true
 }
 
-// needle is a text that is looked for by its rarest byte. bytes.Contains goes by the first, which most lines
-// have many times.
+// A needle is a search string that is located by its rarest byte. This is faster than
+// bytes.Contains, which scans for the first byte, and most lines contain that byte many times.
 type needle struct {
 	text string
-	rare int // the place of that byte
+	rare int // index of the rarest byte in text
 }
 
 // needleFor takes a sample of the lines that will be searched. text is not empty.

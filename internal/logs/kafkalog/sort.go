@@ -12,23 +12,23 @@ import (
 	"kstate/model"
 )
 
-// record is a line that matters.
+// A record is a log line that has been kept for sorting and playback.
 type record struct {
-	at       int64 // ms since 1970
-	number   int64 // among the lines of all files
-	burst    int64 // see order
+	at       int64 // Unix milliseconds
+	number   int64 // sequence number across all files
+	burst    int64 // the value of order.burst when the line was read
 	source   int64 // index in Log.origins
 	level    model.Level
-	opens    bool  // it has the time of order.began
-	wentBack int64 // the wall time, if the clock seems to have been set back before this line
+	opens    bool  // its timestamp equals order.began
+	wentBack int64 // its wall-clock time, if the clock seems to have been set back before it
 	text     string
 
 	exception string
-	apart     bool   // the exception had a line of its own, and may belong to the message below it
-	above     string // the exception, should the file be newest first
+	apart     bool   // the exception was on a separate line and may belong to the next message
+	above     string // the exception to use if the file turns out to be newest first
 }
 
-// position is a record's place in the order of time.
+// A position is the key by which records are sorted chronologically.
 type position struct{ at, number int64 }
 
 func (r *record) position() position { return position{r.at, r.number} }
@@ -82,18 +82,18 @@ func readText(in *bufio.Reader, length int64) (string, error) {
 	return string(text), err
 }
 
-// sorter is an external merge sort. Its records are encoded in memory too, so they keep no line alive, and the
-// garbage collector has nothing to scan.
+// A sorter performs an external merge sort on records. Records are encoded even while in memory, so
+// they don't retain the input lines and the garbage collector has no pointers to scan.
 type sorter struct {
-	memory  int // for records, in bytes
-	count   int // of all records
+	memory  int // memory limit for records, in bytes
+	count   int // total number of records
 	encoded []byte
 	index   []slot
 	disk    *userfile.TempFile
 	runs    []*io.SectionReader
 }
 
-// slot is where a record is in sorter.encoded.
+// A slot locates a record in sorter.encoded.
 type slot struct {
 	position
 	from, to int
@@ -192,7 +192,7 @@ func (s *sorter) each(visit func(*record) error) error {
 	return nil
 }
 
-// cursor is at the next record of a run.
+// A cursor reads one sorted run and holds its next record.
 type cursor struct {
 	record
 	in *bufio.Reader

@@ -7,13 +7,13 @@ import (
 	"time"
 )
 
-// stamp is a time as a log has it.
+// A stamp is a timestamp as it appears in a log, possibly without a time zone.
 type stamp struct {
-	wall   int64  // what the clock showed, in ms since 1970 as if it were UTC; 0 for no time
-	offset int64  // of the zone, in ms
-	name   string // of the zone, such as CET, if it has no offset
+	wall   int64  // wall-clock time in Unix milliseconds, treated as UTC; 0 if absent
+	offset int64  // UTC offset in milliseconds
+	name   string // zone abbreviation such as CET, if no offset was given
 	zoned  bool
-	coarse bool // whole seconds
+	coarse bool // the timestamp has one-second resolution
 }
 
 const (

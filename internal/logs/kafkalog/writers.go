@@ -13,13 +13,14 @@ import (
 
 // Who has written a line, and how far that broker's log goes.
 
-// Writer is a broker whose log was read.
+// A Writer identifies a broker whose log was read.
 type Writer struct {
-	Broker int32  // -1 if no line shows the id
-	Log    string // tells such brokers apart: the file or pod, without the suffix of a rotation; else empty
+	Broker int32  // the broker ID, or -1 if no line shows it
+	Log    string // if Broker is -1, the file or pod name without its rotation suffix
 }
 
-// Writer is who has written the line. In a file with the lines of several brokers, only the line itself can tell.
+// Writer returns the broker that wrote the line. If the file mixes lines from several brokers, the
+// ID is known only if the line itself contains it.
 func (l *Line) Writer() Writer {
 	id := l.origin.broker
 	if l.origin.mixed {
@@ -40,16 +41,18 @@ func (o *origin) writer(id string) Writer {
 	return Writer{Broker: -1, Log: o.log}
 }
 
-// UnnamedWriter is the Writer of those lines in the same log that do not show a broker's id.
+// UnnamedWriter returns the Writer used for lines in the same log as l that can't be attributed to
+// a broker ID.
 func (l *Line) UnnamedWriter() Writer { return l.origin.writer("") }
 
-// LogEnd is where the log of one writer ends.
+// A LogEnd describes where one Writer's log ends.
 type LogEnd struct {
-	At       int64 // the time of its last line, also if that does not matter; ms since 1970
+	At       int64 // time of the last line, relevant or not, in Unix milliseconds
 	OfBroker bool  // some line shows that the writer is a broker
 }
 
-// Ends has every Writer. In a file with the lines of several brokers, only those count that name the same one.
+// Ends returns the end of each Writer's log. In a file that mixes several brokers, a line counts
+// toward a broker only if it contains that broker's ID.
 func (l *Log) Ends() map[Writer]LogEnd {
 	ends := map[Writer]LogEnd{}
 	note := func(w Writer, at int64, ofBroker bool) {
@@ -68,7 +71,8 @@ func (l *Log) Ends() map[Writer]LogEnd {
 	return ends
 }
 
-// Extent is the time of the first and the last line of all logs, in ms since 1970; 0 if no line has a time.
+// Extent returns the times of the earliest and latest lines in all the logs, in Unix milliseconds.
+// Both are 0 if no line has a timestamp.
 func (l *Log) Extent() (from, to int64) {
 	for _, o := range l.origins {
 		if o.earliest != 0 && (from == 0 || o.earliest < from) {
@@ -79,7 +83,7 @@ func (l *Log) Extent() (from, to int64) {
 	return from, to
 }
 
-// OfBroker tells whether some line shows that a broker has written it, and not another program.
+// OfBroker reports whether any line was evidently written by a broker rather than by another program.
 func (l *Log) OfBroker() bool {
 	for _, o := range l.origins {
 		if o.broker != "" || o.storesLogs {
