@@ -5,16 +5,17 @@ import (
 	"strings"
 )
 
-// Pattern returns the beginning of a text that it matches, and then its groups; nil if there is none.
+// A Pattern matches the start of text. It returns the matched text followed by the captured groups,
+// or nil if there is no match.
 type Pattern func(text string) []string
 
-// Expression is the Pattern of a regular expression.
+// Expression compiles a regular expression into a Pattern.
 func Expression(source string) Pattern {
 	return regexp.MustCompile(source).FindStringSubmatch
 }
 
-// Format is the Pattern for lines that come by the million, for which an expression is too slow. %d stands for
-// digits, %w for a word and %p for a PartitionName. Each takes as much as it can, and is a group.
+// Format returns a Pattern for very frequent lines, where a regular expression would be too slow. In source,
+// %d matches digits, %w a word and %p a PartitionName. Each verb is greedy and captures a group.
 func Format(source string) Pattern {
 	parts := strings.Split(source, "%")
 	return func(text string) []string {
@@ -45,7 +46,7 @@ func leadingGroup(verb byte, text string) string {
 	return LeadingPartition(text)
 }
 
-// LeadingPartition is the PartitionName at the beginning of a text, or empty.
+// LeadingPartition returns the PartitionName at the start of text, or "" if there is none.
 func LeadingPartition(text string) string {
 	if inner, ok := strings.CutPrefix(text, "["); ok {
 		topic := Leading(inner, TopicCharacters)

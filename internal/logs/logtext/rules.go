@@ -5,24 +5,26 @@ import (
 	"strings"
 )
 
-// Rule makes a reader of type R take the lines of one kind.
+// A Rule recognizes one kind of log line and passes it to a reader of type R.
 type Rule[R any] struct {
-	Word string  // of at least seven bytes; it saves trying the pattern
-	Rest Pattern // for the text behind the word
+	Word string  // literal text to find before trying Rest; at least seven bytes
+	Rest Pattern // matches the text after Word
 	Read func(reader R, text string, m []string)
 }
 
-// NewRule is for tables of rules.
+// NewRule returns a Rule with the given fields. It is shorthand for use in rule tables.
 func NewRule[R any](word string, rest Pattern, read func(R, string, []string)) Rule[R] {
 	return Rule[R]{word, rest, read}
 }
 
-// Rules are up to 64 rules, which are tried in their order. To search a line for one word after the
-// other would be a third of a replay, so one pass finds the few that it may have: wherever a word stands,
-// one of its first four runs of four bytes begins at a multiple of four.
+// Rules is an indexed list of up to 64 rules, which are tried in order.
+//
+// Searching each line for every rule's Word would take a third of a replay's time, so a single pass
+// over the line's aligned four-byte chunks selects a few candidates. This works because, wherever a
+// word occurs, one of its first four 4-byte substrings starts at a multiple of four.
 type Rules[R any] struct {
 	list  []Rule[R]
-	byRun [1 << runBits]uint64 // by the hash of such a run: a bit for each rule
+	byRun [1 << runBits]uint64 // bit set of candidate rules, indexed by a chunk's hash
 }
 
 const (
@@ -35,7 +37,7 @@ func hashOfRun(s string) uint32 {
 	return (uint32(s[0]) | uint32(s[1])<<8 | uint32(s[2])<<16 | uint32(s[3])<<24) * golden >> (32 - runBits)
 }
 
-// NewRules indexes a list.
+// NewRules builds the index for a list of rules.
 func NewRules[R any](list []Rule[R]) *Rules[R] {
 	r := &Rules[R]{list: list}
 	for i, rule := range list {
@@ -65,12 +67,13 @@ func (r *Rules[R]) first(text string, fits func(rule *Rule[R], rest string) bool
 	return nil
 }
 
-// Mention reports whether a text has the word of a rule.
+// Mention reports whether text contains any rule's Word.
 func (r *Rules[R]) Mention(text string) bool {
 	return r.first(text, func(*Rule[R], string) bool { return true }) != nil
 }
 
-// Match finds the rule for a text, and the matches of its pattern. The rule is nil if there is none.
+// Match returns the first rule that matches text, along with the submatches of its pattern. The
+// rule is nil if none matches.
 func (r *Rules[R]) Match(text string) (rule *Rule[R], m []string) {
 	rule = r.first(text, func(rule *Rule[R], rest string) bool {
 		m = rule.Rest(rest)

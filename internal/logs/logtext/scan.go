@@ -30,7 +30,7 @@ var (
 	TopicCharacters = charactersOf(inWords + ".-")
 )
 
-// Leading returns the longest prefix of a text that has only these characters.
+// Leading returns the longest prefix of text that consists only of characters in set.
 func Leading(text string, set *Characters) string {
 	n := 0
 	for n < len(text) && set[text[n]] {
@@ -39,7 +39,7 @@ func Leading(text string, set *Characters) string {
 	return text[:n]
 }
 
-// Number returns -1 if the text is no number.
+// Number parses text as a decimal int32. It returns -1 if text isn't a valid number.
 func Number(text string) int32 {
 	n, err := strconv.ParseInt(text, 10, 32)
 	if err != nil {
@@ -48,7 +48,7 @@ func Number(text string) int32 {
 	return int32(n)
 }
 
-// Numbers reads a list such as "1, 2".
+// Numbers parses a list of numbers such as "1, 2".
 func Numbers(list string) (ids []int32) {
 	for text := range strings.FieldsFuncSeq(list, func(r rune) bool { return r == ',' || r == ' ' }) {
 		if ids == nil {
@@ -62,7 +62,7 @@ func Numbers(list string) (ids []int32) {
 // PartitionName is the expression for orders-0, or before Kafka 1.0 [orders,0]. It is a group.
 const PartitionName = `(\[[\w.-]+,\d+\]|[\w.-]+-\d+)`
 
-// Partition reads a PartitionName.
+// Partition parses name, which must match PartitionName.
 func Partition(name string) model.TopicPartition {
 	name = strings.TrimSuffix(strings.TrimPrefix(name, "["), "]")
 	i := max(strings.LastIndexByte(name, ','), strings.LastIndexByte(name, '-'))
@@ -77,7 +77,7 @@ var secretWords = []string{"password", "secret", "jaas", "token", "credential"}
 // secretValue is a setting that an exception may quote.
 var secretValue = regexp.MustCompile(`(?i)(` + strings.Join(secretWords, "|") + `)[\w.]*["']? ?[=:].*`)
 
-// Shown shortens a message, and masks the secrets in it.
+// Shown prepares a log message for display by truncating it and masking any secrets.
 func Shown(text string) string {
 	if len(text) > longestText {
 		text = text[:longestText] + " ..."
