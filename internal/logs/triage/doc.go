@@ -1,9 +1,15 @@
-// Package triage says what the warnings and errors in Kafka's logs mean, and which of them still matter.
+// Package triage explains the warnings and errors in Kafka's logs and determines which of them still matter.
 //
-// It works in three steps. A Reader takes the lines in the order of time, and finds their kind in a table (read_*.go,
-// kinds_*.go). It cuts each broker's log into runs, and counts the problems of each (history.go, tally.go), with the
-// lines that end them (ends.go, terms.go). It also keeps the deletions and reassignments without an end (work.go). Only at
-// the end does a judge decide which problems are of the present (judge*.go), and write the summary (summary*.go).
+// Callers pass log lines to a [Reader] in chronological order and then call [Reader.Summary]. The
+// work has three stages:
 //
-// Memory grows with the starts of brokers and the partitions that are named, but not with repeated lines.
+//   - The Reader classifies each line using a table of known problems (read_*.go, kinds_*.go).
+//   - It splits each broker's log into runs, one per process start, and counts the problems in each
+//     run (history.go, tally.go). It also tracks the lines that show a problem has ended (ends.go,
+//     terms.go) and any unfinished deletions and reassignments (work.go).
+//   - After the last line, a judge decides which problems are still current (judge*.go) and writes
+//     the summary (summary*.go).
+//
+// Memory use grows with the number of broker starts and of partitions mentioned, but not with
+// repeated lines.
 package triage

@@ -8,7 +8,8 @@ import (
 
 // The lines that end a problem. A kind without one ends by silence, or with the broker's next start: see judge.hasEnded.
 
-// endLine ends a whole problem. Its text says what the line shows.
+// An endLine is a kind of log line that resolves a whole problem. Its value describes the evidence
+// to the user.
 type endLine string
 
 const (
@@ -41,7 +42,8 @@ func (b *broker) await(t *tally) {
 	t.ended = 0
 }
 
-// partitionEnd ends a problem for one of its partitions. Its text says what the lines show.
+// A partitionEnd is a condition that resolves a problem for a single partition. Its value describes
+// the evidence to the user.
 type partitionEnd string
 
 const (
@@ -52,20 +54,20 @@ const (
 	enoughInSync   partitionEnd = "enough replicas are in sync again"
 )
 
-// mention is what a problem's lines have said of one partition.
+// A mention summarizes the lines in which a problem was logged for one partition.
 type mention struct {
 	lines       int
 	first, last int64
-	line        int                                // the number of the last one
-	known       *model.LeaderIsrAndControllerEpoch // at that line; may be nil
-	needed      int                                // replicas in sync; 0 or less if that is not logged
+	line        int                                // sequence number of the latest line
+	known       *model.LeaderIsrAndControllerEpoch // the partition's state at that line; may be nil
+	needed      int                                // in-sync replicas required; 0 or less if not logged
 }
 
-// role is the newest line with which a broker has begun to lead or to follow a partition.
+// A role records the latest line in which a broker became a partition's leader or follower.
 type role struct {
 	line  int
 	epoch int32
-	isr   []int32 // only newer leaders log it
+	isr   []int32 // logged only by leaders in newer releases
 }
 
 // hasEndedFor reports whether the lines so far show the end of a problem for a partition.

@@ -9,49 +9,55 @@ import (
 	"kstate/model"
 )
 
-// history is what the logs have shown so far. All times in this package are ms since 1970, or 0 if they are not known.
+// A history accumulates everything learned from the lines read so far. All times in this package
+// are Unix milliseconds, or 0 if unknown.
 type history struct {
 	cluster Cluster
-	from    int64 // of earlier lines, only the problems that still need action are reported
-	line    int   // the number of the last one; times are too coarse to order the lines of one request
+	from    int64 // earlier problems are reported only if they still need action
+	line    int   // current line number; timestamps are too coarse to order one request's lines
 	brokers map[kafkalog.Writer]*broker
 
-	tallies  []*tally            // in the order of their first lines
+	tallies  []*tally            // ordered by first line
 	latest   map[tallyKey]*tally // the newest tally of each problem
-	harmless int                 // lines that healthy brokers log too
+	harmless int                 // number of warnings and errors that healthy brokers also log
 
-	memberships  map[int32]*membership           // by broker id
-	firstListing int64                           // of the live brokers, by a controller
-	gone         map[string]int64                // has the topics that problems name, with the last time at which one did not exist
-	roles        map[model.TopicPartition]role   // only of those topics
-	offline      map[model.TopicPartition]*tally // see carryOver
-	term         controllerTerm
+	memberships  map[int32]*membership // by broker ID
+	firstListing int64                 // when a controller first listed the live brokers
+	// gone has a key for each topic named in a problem. The value is the last time the topic was
+	// known not to exist.
+	gone    map[string]int64
+	roles   map[model.TopicPartition]role   // only for the topics in gone
+	offline map[model.TopicPartition]*tally // each offline partition's latest tally (see carryOver)
+	term    controllerTerm
 
 	deletions map[string]*Work
 	moves     map[model.TopicPartition]*Work
 }
 
-// broker is the writer of a log.
+// A broker holds the history of one broker, as recorded in its own log.
 type broker struct {
 	kafkalog.Writer
-	runs []*run // in the order of time
+	runs []*run // in chronological order
 	last *run
 
 	awaiting    map[endLine]map[*tally]bool
-	resets      map[model.TopicPartition]int   // the last line by which the controller has set up or removed the replica
-	truncations map[model.TopicPartition]int64 // the offset, since the controller's last request for the partition
+	resets      map[model.TopicPartition]int   // the last line at which the controller set up or removed each replica
+	truncations map[model.TopicPartition]int64 // truncation offsets since the controller's last request for each partition
 }
 
-// membership is what the logs of other brokers show of one.
+// A membership holds a broker's liveness as recorded in other brokers' logs.
 type membership struct {
-	registered, lost int64 // when the controller last saw it come, and go
+	registered, lost int64 // when the controller last saw the broker join and leave
 	live             bool
-	lostBy           *run  // of the controller that has lost it without a controlled shutdown, while that stays in charge
-	stopping         bool  // it has asked for a controlled shutdown
-	joined           int64 // when it last entered an ISR
+	// lostBy is the run of the controller that lost the broker without a controlled shutdown. It is
+	// cleared when that controller resigns.
+	lostBy   *run
+	stopping bool  // the broker has requested a controlled shutdown
+	joined   int64 // when the broker last joined an ISR
 }
 
-// phase is where a broker is between its start and its exit. Kafka: KafkaServer.startup, KafkaServer.shutdown.
+// A phase is a stage in a broker's life cycle, from startup to exit. Kafka: KafkaServer.startup,
+// KafkaServer.shutdown.
 type phase uint8
 
 const (
@@ -65,38 +71,39 @@ const (
 	failed
 )
 
-// run is a part of a broker's log, from a start to a stop, a failure or the end of the log. The first one is whatever
-// precedes the first start, and may be empty.
+// A run is the part of a broker's log from one start until a shutdown, a failure or the end of the
+// log. A broker's first run covers everything before its first logged start and may be empty.
 type run struct {
 	broker         *broker
 	previous, next *run
 
 	phase          phase
 	since          int64 // when the phase began
-	launched       int64 // when the process began
+	launched       int64 // when the process started
 	started        int64 // when the broker became ready
-	left           int64 // when it began to stop, or failed
+	left           int64 // when the broker began shutting down or failed
 	lastLine       int64
-	resigned       int64 // when it last stopped being the controller
-	halted         bool  // it has failed, and its process has ended at once
-	startIsMissing bool  // see noteAlive
-	forced         bool  // it stops without having handed over all leaders
+	resigned       int64 // when the broker last resigned as controller
+	halted         bool  // the broker failed and its process exited immediately
+	startIsMissing bool  // the logs don't include this run's start (see noteAlive)
+	forced         bool  // the broker shut down without handing off all its leaderships
 
 	recovery    recovery
 	tallies     []*tally
 	unexplained unexplained
 
-	// Of the later runs, see judge.findStarts.
+	// These fields summarize the broker's later runs. They are set by judge.findStarts.
 	nextStart     int64
 	longestUptime time.Duration
 }
 
-// recovery is how far a broker is with loading its logs. Kafka: LogManager.loadLogs, LogLoader.recoverLog.
+// A recovery tracks a starting broker's progress in loading its logs. Kafka: LogManager.loadLogs,
+// LogLoader.recoverLog.
 type recovery struct {
-	needed   bool                    // it has logs to recover
-	unmarked bool                    // it found no mark of a clean shutdown, as is also so at its first start
-	dirs     map[string]loadProgress // by log directory; releases before 2.7 name none, and no total
-	segments string                  // how far the recovery of the last log is; empty if that is not logged
+	needed   bool                    // the broker has logs to recover
+	unmarked bool                    // no clean shutdown marker was found, which is also true on a first start
+	dirs     map[string]loadProgress // by log directory; releases before 2.7 log neither directory nor total
+	segments string                  // segment recovery progress for the latest log; empty if not logged
 }
 
 type loadProgress struct{ done, total int }

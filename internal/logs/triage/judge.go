@@ -8,18 +8,18 @@ import (
 	"kstate/internal/logs/kafkalog"
 )
 
-// judge decides which problems are of the present, once all lines are read.
+// A judge decides which problems are still current after all lines have been read.
 type judge struct {
 	*history
 	extent Extent
 	ends   map[kafkalog.Writer]kafkalog.LogEnd
 
-	effects  map[*tally][]*tally   // by their cause; see findCauses
-	endedBy  map[*run]*problemKind // the cause of a failure or a kill
-	repeated map[*run]bool         // see findStreak
+	effects  map[*tally][]*tally   // the effects of each root cause (see findCauses)
+	endedBy  map[*run]*problemKind // the problem that made each run fail or get killed
+	repeated map[*run]bool         // consecutive runs ended by the same problem (see findStreak)
 }
 
-// status is how a problem stands at the end of the logs, worst first.
+// A status is the state of a problem at the end of the logs. Lower values are more serious.
 type status uint8
 
 const (

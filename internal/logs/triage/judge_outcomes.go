@@ -7,7 +7,8 @@ import (
 	"kstate/model"
 )
 
-// outcome looks for what later lines show of a problem. The text is empty if they show nothing.
+// An outcome reports whether later log lines show that a problem is over. It also returns a
+// description of the evidence, or "" if there is none.
 type outcome func(j *judge, t *tally) (over bool, text string)
 
 // endedByLine is the usual outcome. It does not trust a line after which the problem has gone on many times.

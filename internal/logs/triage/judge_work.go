@@ -7,11 +7,11 @@ import (
 	"kstate/model"
 )
 
-// standing is how one deletion or reassignment stands when the logs end.
+// A standing is the state of one deletion or reassignment at the end of the logs.
 type standing struct {
 	kind    *problemKind
 	status  status
-	brokers []int32 // that it waits for
+	brokers []int32 // the brokers it is waiting for
 }
 
 // unfinishedWork has one problem for all the work that stands the same way. offline is sorted.

@@ -10,45 +10,55 @@ import (
 	"kstate/model"
 )
 
-// problemKind is a row in the table of what the warnings and errors of Kafka 0.11 to 3.9 mean.
+// A problemKind is an entry in the table that explains the warnings and errors of Kafka 0.11 to 3.9.
 //
-// Its texts may have {broker}, who has logged it, and {id}; {peer}, the other end of a connection; {partitions},
-// {topics}, {clients}, and {partition} or {topic} for a command; {dir}; and the named groups of details. One text stands
-// for one broker or partition as well as for several, so it avoids verbs that tell the number.
+// Its texts may contain these placeholders:
+//
+//   - {broker} and {id}, for the broker that logged the problem
+//   - {peer}, for the broker at the other end of a connection
+//   - {partitions}, {topics}, {clients} and {dir}
+//   - {partition} and {topic}, for a single name to use in a command
+//   - any named group in details
+//
+// A placeholder may expand to one name or several, so the texts avoid verbs that differ between
+// singular and plural.
 type problemKind struct {
-	logged  []string       // phrases, of which a message with its exception has one; * stands for any text
-	details *regexp.Regexp // may be nil
-	strict  bool           // the details must match too
+	logged  []string       // phrases to find in a message or its exception; any one suffices, and * is a wildcard
+	details *regexp.Regexp // extracts named values from the message; may be nil
+	strict  bool           // a message must also match details
 
 	title, cause string
-	next         string // for a problem that passes, what to do if it does not
-	recurs       string // if set, it needs action once it has come back for the same partitions; this says so
-	quoted       bool   // Kafka's own words say more than the cause, so they are shown too
-	severity     model.Severity
+	next         string // what to do; for a transient problem, what to do if it persists
+	// recurs, if set, means that the problem needs action when it keeps recurring for the same
+	// partitions. The text explains this to the user.
+	recurs   string
+	quoted   bool // also show Kafka's own message, which has more detail than cause
+	severity model.Severity
 
-	losesRecords bool // no later line undoes it
-	eachStart    bool // while it lasts, it comes again soon after each start
+	losesRecords bool // records were lost, so no later line resolves the problem
+	eachStart    bool // while it lasts, it recurs soon after every broker start
 	course       course
-	every        time.Duration // Kafka logs it again within this time while it lasts; 0 if it logs it once
-	gracePeriod  time.Duration // how long it may take to pass; 0 for defaultGracePeriod
-	until        endLine       // may be empty
-	untilEach    partitionEnd  // may be empty
-	outcome      outcome       // for what these two cannot say; may be nil
+	every        time.Duration // longest interval at which Kafka repeats the message; 0 if logged once
+	gracePeriod  time.Duration // time allowed for the problem to clear; 0 means defaultGracePeriod
+	until        endLine       // the line that resolves the problem; may be empty
+	untilEach    partitionEnd  // what resolves it for each partition; may be empty
+	outcome      outcome       // a custom check where until and untilEach don't suffice; may be nil
 
-	causes   effect // problems that are its effects, if they begin at the same time
+	causes   effect // the groups of problems it can cause, if they start at about the same time
 	effectOf effect
 
-	// reword gives a cause and a next step that fit the lines of one problem better; empty if the usual ones do. It may
-	// be nil.
+	// reword, if not nil, returns a cause and next step tailored to p. An empty result selects the
+	// default text.
 	reword func(p *problem) (cause, next string)
 
-	// explain words the meaning of one line about a partition, where that says more than the title. It may be nil.
+	// explain, if not nil, describes a single line about a partition in more detail than the title does.
 	explain func(tp model.TopicPartition, logged string) string
-	// refusal is set if such a line says that the broker has not taken the role that the controller gave it, and says why.
+	// refusal is set if the message means that a broker rejected the role that the controller
+	// assigned to it. It gives the reason.
 	refusal string
 }
 
-// course is how a problem goes on if nobody acts.
+// A course describes how a problem develops if no one intervenes.
 type course uint8
 
 const (
@@ -57,7 +67,7 @@ const (
 	routine               // it is no problem
 )
 
-// effect is a set of the groups of problems that can follow from another one.
+// An effect is a bit set of problem groups that another problem can cause.
 type effect uint16
 
 const (

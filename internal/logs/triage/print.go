@@ -11,7 +11,7 @@ import (
 // summaryLines is the length of a printed summary, with the empty line before it.
 const summaryLines = 40
 
-// Print prints a summary, in at most 40 lines.
+// Print writes a summary to p, shortening it to fit in 40 lines.
 func Print(p *term.Printer, entries []model.SummaryEntry) {
 	if len(entries) == 0 {
 		return

@@ -8,9 +8,9 @@ import (
 	"kstate/model"
 )
 
-// Cluster is what the lines so far have shown of the partitions.
+// A Cluster provides the partition state that the caller has reconstructed from the lines read so far.
 type Cluster interface {
-	// LoggedLeadership returns nil if no line has given it.
+	// LoggedLeadership returns the partition's last logged leader and ISR, or nil if none was logged.
 	LoggedLeadership(model.TopicPartition) *model.LeaderIsrAndControllerEpoch
 	Assignment(model.TopicPartition) model.ReplicaAssignment
 	Topic(name string) *model.Topic
@@ -19,40 +19,41 @@ type Cluster interface {
 // unknown stands for a broker or an epoch that no line has given.
 const unknown = -1
 
-// Reader takes the lines of brokers in the order of time.
+// A Reader analyzes broker log lines, which it must receive in chronological order.
 type Reader struct {
 	history *history
 
-	line    *kafkalog.Line // that is being read
-	broker  *broker        // who has written it
+	line    *kafkalog.Line // the current line
+	broker  *broker        // the broker that wrote the current line
 	reading Reading
 
 	meanings map[message]*meaning
-	cutOff   map[string]bool // the authors that have lost contact with ZooKeeper
-	lastSaid struct {        // see remarkOnce
+	cutOff   map[string]bool // the log authors that have lost contact with ZooKeeper
+	lastSaid struct {        // the latest remark, for remarkOnce
 		text string
 		at   int64
 	}
 }
 
-// Reading is what a line adds to the list of events.
+// A Reading holds the entries that one log line adds to the event list.
 type Reading struct {
 	Remarks []string
 	Failure *Failure // nil unless the line is a warning or an error
 }
 
-// NewReader returns a reader that leaves out what was over before from, in ms since 1970.
+// NewReader returns a Reader whose summary omits problems that ended before from, given in Unix milliseconds.
 func NewReader(cluster Cluster, from int64) *Reader {
 	return &Reader{history: newHistory(cluster, from), meanings: map[message]*meaning{}, cutOff: map[string]bool{}}
 }
 
-// Matters reports whether Read may do anything with a line.
+// Matters reports whether a line with the given level and text could be relevant to Reader.Read.
 func Matters(level model.Level, text string) bool {
 	return level >= model.Warn || rules.Mention(text) || serverEventIn(text) != ""
 }
 
-// Read takes a line, whose text is given without the controller or broker that it begins with. It reports whether
-// the line is about a broker's start, stop, session or failure.
+// Read analyzes line l. The text argument is its message without the leading controller or broker
+// prefix. The taken result reports whether the line is a warning, an error or another line that
+// triage tracks, such as one about a broker's startup, shutdown or ZooKeeper session.
 func (r *Reader) Read(l *kafkalog.Line, text string) (reading Reading, taken bool) {
 	r.line = l
 	r.history.line++
@@ -100,29 +101,30 @@ func (r *Reader) count(l *kafkalog.Line, kind *problemKind, s subjects) *tally {
 
 func about(tp model.TopicPartition) subjects { return subjects{partitions: []model.TopicPartition{tp}} }
 
-// NoteUncleanElection takes a line with a leader that was not in sync.
+// NoteUncleanElection records that l shows an out-of-sync replica becoming tp's leader.
 func (r *Reader) NoteUncleanElection(l *kafkalog.Line, tp model.TopicPartition) {
 	r.count(l, uncleanElection, about(tp))
 }
 
-// NoteOffline takes a controller's line by which a partition has no leader.
+// NoteOffline records that the controller's line l shows tp without a leader.
 func (r *Reader) NoteOffline(l *kafkalog.Line, tp model.TopicPartition) {
 	r.count(l, offlinePartition, about(tp))
 }
 
-// NoteStaleVersion takes a line of a leader whose write ZooKeeper has refused.
+// NoteStaleVersion records that ZooKeeper rejected a write by tp's leader because of a stale znode version.
 func (r *Reader) NoteStaleVersion(l *kafkalog.Line, tp model.TopicPartition) {
 	r.count(l, staleZnodeVersion, about(tp))
 }
 
-// NoteDeletion takes a line by which a topic is gone.
+// NoteDeletion records that topic no longer exists as of line l.
 func (r *Reader) NoteDeletion(l *kafkalog.Line, topic string) {
 	if r.history.watches(topic) {
 		r.history.gone[topic] = l.At
 	}
 }
 
-// NoteISRChange takes a leader's change. behind has the lag of the followers that it drops, in offsets, if it is logged.
+// NoteISRChange records that tp's leader changed the ISR. The behind map gives each dropped
+// follower's lag in offsets, if it was logged.
 func (r *Reader) NoteISRChange(l *kafkalog.Line, tp model.TopicPartition, from, to []int32, behind map[int32]int64) {
 	r.history.line++
 	for _, id := range model.Without(from, to) {
@@ -136,15 +138,17 @@ func (r *Reader) NoteISRChange(l *kafkalog.Line, tp model.TopicPartition, from, 
 	}
 }
 
-// NoteReached takes a line in which a controller has connected to a broker.
+// NoteReached records that the controller that wrote l has connected to broker.
 func (r *Reader) NoteReached(l *kafkalog.Line, broker int32) {
 	r.history.broker(l.Writer()).noteEnd(peerReached, broker, l.At)
 }
 
-// NoteControlledShutdown takes a line in which a controller begins to move a broker's leaders.
+// NoteControlledShutdown records that the controller has started moving leadership off broker for a
+// controlled shutdown.
 func (r *Reader) NoteControlledShutdown(broker int32) { r.history.membership(broker).stopping = true }
 
-// NoteResignation takes a line after which a controller no longer sees brokers come back.
+// NoteResignation records that the broker that wrote l is no longer the controller, so its log
+// won't show lost brokers returning.
 func (r *Reader) NoteResignation(l *kafkalog.Line) {
 	r.history.broker(l.Writer()).last.resigned = l.At
 	for _, m := range r.history.memberships {
@@ -154,7 +158,7 @@ func (r *Reader) NoteResignation(l *kafkalog.Line) {
 	}
 }
 
-// NoteLiveBrokers takes a line in which a controller lists all brokers that are up.
+// NoteLiveBrokers records the complete list of live brokers, as logged by a controller in l.
 func (r *Reader) NoteLiveBrokers(l *kafkalog.Line, live []int32) {
 	r.history.firstListing = cmp.Or(r.history.firstListing, l.At)
 	for id, m := range r.history.memberships {

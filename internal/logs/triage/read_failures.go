@@ -12,29 +12,30 @@ import (
 	"kstate/model"
 )
 
-// Failure is a warning or an error of Kafka's.
+// A Failure is a warning or error from a Kafka log, with kstate's explanation of it.
 type Failure struct {
 	Level     model.Level
-	Logged    string               // the whole message, with its exception
-	Partition model.TopicPartition // that it is about; zero if it names none as such
-	Meaning   string               // empty if kstate does not know it
-	What      string               // both, as they are shown
-	Offline   bool                 // it shows that the partition is offline; below TRACE, no other line does
+	Logged    string               // the full message, including its exception
+	Partition model.TopicPartition // the affected partition; zero if the message names none
+	Meaning   string               // the explanation; empty if kstate has none
+	What      string               // Meaning and Logged combined for display
+	Offline   bool                 // the partition is offline, which no other line shows unless TRACE is on
 }
 
-// message is a line's text and its exception.
+// A message holds a log line's text and exception. It is the key for cached meanings.
 type message struct{ text, exception string }
 
-// meaning is what a message says, wherever it stands.
+// A meaning is the part of a message's analysis that doesn't depend on its context and can
+// therefore be cached.
 type meaning struct {
-	failure     Failure      // without its level and its meaning
-	essence     string       // see gist
-	kind        *problemKind // nil if it is not known
+	failure     Failure      // with Level and Meaning unset
+	essence     string       // the message shortened by gist, plus its exception
+	kind        *problemKind // nil if the message isn't recognized
 	subjects    subjects
-	explanation string // see problemKind.explain
+	explanation string // the result of problemKind.explain, if any
 	example     quotation
-	exits       bool // the broker exits by it
-	halts       bool // at once
+	exits       bool // the message means that the broker is exiting
+	halts       bool // the exit is immediate
 	connection
 }
 
@@ -206,8 +207,8 @@ func (r *Reader) dropsCommitted(f *Failure) bool {
 	return from > cut && to <= cut
 }
 
-// Explain says what the most telling of some messages means, which were copied without their times. It returns "" if
-// kstate knows none.
+// Explain describes the most significant problem in messages, which are log lines that were pasted
+// without timestamps. It returns "" if it has no explanation for them.
 func Explain(messages []string) string {
 	rank := len(problemKinds)
 	for _, logged := range messages {

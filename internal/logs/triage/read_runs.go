@@ -10,7 +10,7 @@ import (
 
 // How a broker starts and stops, as its server.log tells.
 
-// serverEvent is a line of KafkaServer's own.
+// A serverEvent is a startup or shutdown message logged by KafkaServer.
 type serverEvent string
 
 const (

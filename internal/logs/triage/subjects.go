@@ -10,14 +10,15 @@ import (
 	"kstate/model"
 )
 
-// subjects are what the lines of a problem name. Each list is sorted, and may be empty.
+// subjects holds the brokers, partitions and other names that a problem's log lines mention. Any
+// list may be empty, and the sort method orders them all.
 type subjects struct {
 	brokers, peers []int32
 	partitions     []model.TopicPartition
 	dirs, topics   []string
-	clients        []string          // addresses
-	details        map[string]string // of the first line
-	needed         int               // see mention
+	clients        []string          // client addresses
+	details        map[string]string // named values extracted from the first line
+	needed         int               // in-sync replicas required; 0 or less if not logged
 }
 
 func (kind *problemKind) subjectsIn(logged string) subjects {

@@ -12,10 +12,10 @@ import (
 	"kstate/model"
 )
 
-// Extent is the time that a summary covers, in ms since 1970.
+// An Extent is the time range that a summary covers, in Unix milliseconds.
 type Extent struct{ From, To int64 }
 
-// Clock shows a time, without the day if the extent has only one.
+// Clock formats a timestamp for display, omitting the date if the extent lies within a single day.
 func (e Extent) Clock(at int64) string {
 	day := func(ms int64) string { return time.UnixMilli(ms).Format(time.DateOnly) }
 	if day(e.From) == day(e.To) {
@@ -24,14 +24,14 @@ func (e Extent) Clock(at int64) string {
 	return time.UnixMilli(at).Format(time.DateTime)
 }
 
-// Coverage is what the logs have, and what they lack.
+// Coverage describes the time range, brokers and loggers that the logs cover, and any known gaps.
 type Coverage struct {
 	Extent
 	Ends         map[kafkalog.Writer]kafkalog.LogEnd
-	StateChanges bool     // some line is of state.change.logger
-	Controller   bool     // some line is of controller.log
-	Damaged      bool     // a part could not be read
-	NotGiven     []string // see kafkalog.Log
+	StateChanges bool     // the logs include lines from state.change.logger
+	Controller   bool     // the logs include lines from controller.log
+	Damaged      bool     // part of the logs couldn't be read
+	NotGiven     []string // rotated files that weren't read (see kafkalog.Log.NotGiven)
 }
 
 // The headings of a summary.
@@ -42,7 +42,7 @@ const (
 
 var statusHeadings = [...]string{needsAction: "To act on:", mayPass: "Not known to be over when the log ends:", unfinished: "Unfinished work:"}
 
-// summary is what the judge has found.
+// A summary holds the judge's conclusions before they are formatted.
 type summary struct {
 	Coverage
 	endings  []ending
@@ -52,7 +52,8 @@ type summary struct {
 	harmless                        int
 }
 
-// Summary concludes the lines that were read: first how things are now, and then what was earlier.
+// Summary returns the conclusions drawn from all the lines read. The current state comes first,
+// followed by earlier problems.
 func (r *Reader) Summary(c Coverage) []model.SummaryEntry {
 	j := &judge{history: r.history, extent: c.Extent, ends: c.Ends,
 		effects: map[*tally][]*tally{}, endedBy: map[*run]*problemKind{}, repeated: map[*run]bool{}}

@@ -10,12 +10,12 @@ import (
 	"kstate/model"
 )
 
-// ending says how the last run of a broker ends.
+// An ending describes a broker's state at the end of its log.
 type ending struct {
 	model.SummaryEntry
 	phase phase
-	lost  bool // it just ends, or was not given, and the controller has lost the broker
-	open  bool // the log just ends, so the broker may run or be dead
+	lost  bool // the controller lost the broker, whose log ends abruptly or wasn't given
+	open  bool // no shutdown was logged, so the broker may be running or dead
 }
 
 // endings are those of all brokers, the worst first. Other writers get one only if there is no broker.

@@ -9,19 +9,19 @@ import (
 	"kstate/model"
 )
 
-// problem is an entry of a summary: the tallies of one kind that stand the same way.
+// A problem is one entry in a summary. It combines tallies that have the same kind and status.
 type problem struct {
 	problemKey
 	subjects
 	connection
 	lines       int
 	first, last int64
-	since       string // set for unfinished work, in place of its lines and times
+	since       string // for unfinished work, shown instead of the line count and times
 	example     quotation
-	evidence    string // of the last tally
+	evidence    string // the reason for the latest tally's status
 	effects     []*tally
-	fatal       bool // a broker has exited by it, or by one of its effects
-	current     bool // see isCurrent
+	fatal       bool // the problem or one of its effects made a broker exit
+	current     bool // the problem itself is current, not just its aftermath (see isCurrent)
 }
 
 type problemKey struct {

@@ -9,54 +9,54 @@ import (
 	"kstate/model"
 )
 
-// tallyKey tells apart the problems that can end on their own.
+// A tallyKey distinguishes problems that can be resolved independently of each other.
 type tallyKey struct {
 	kind      *problemKind
 	broker    *broker
-	peer      int32  // or unknown
-	dir       string // may be empty
-	topic     string // only for a problem of a whole topic
-	exception string // its class, where that tells problems of one kind apart
+	peer      int32  // the other broker's ID, or unknown
+	dir       string // the log directory; may be empty
+	topic     string // set only for problems that affect a whole topic
+	exception string // the exception class, if it distinguishes problems of this kind
 }
 
-// tally counts the lines of one problem in one run, until it pauses.
+// A tally counts the log lines for one problem within one run of a broker. A long pause starts a new tally.
 type tally struct {
 	tallyKey
 	run         *run
 	lines       int
 	first, last int64
-	ended       int64 // the first line after the last one that shows its end
+	ended       int64 // when a later line first showed that the problem was resolved
 	burst       burst
-	next        *tally // of the next spell; may be nil
+	next        *tally // the tally for the next burst; may be nil
 
 	partitions map[model.TopicPartition]mention
-	retired    map[model.TopicPartition]mention // see history.retire
+	retired    map[model.TopicPartition]mention // partitions for which the problem is over (see history.retire)
 	clients    []string
 	details    map[string]string
 	example    quotation
-	fatal      bool  // it has ended its run
-	behind     int64 // the largest lag of a follower, in offsets
+	fatal      bool  // the problem ended the run
+	behind     int64 // the largest follower lag, in offsets
 
 	connection
-	endsUnanswered bool // its last line is of a connection that was open
+	endsUnanswered bool // the last line is about a request that got no response on an open connection
 }
 
-// burst is the last series of a tally's lines that has no pause.
+// A burst describes the most recent uninterrupted series of lines in a tally.
 type burst struct {
-	number     int // the first is 0
+	number     int // counts from 0
 	began      int64
-	pause      time.Duration // before it
-	longestGap time.Duration // between two of its lines
-	relapses   int           // how often a line has shown its end, and it has gone on
+	pause      time.Duration // the gap before this burst
+	longestGap time.Duration // the longest gap between its lines
+	relapses   int           // how often the problem continued after appearing resolved
 }
 
-// connection is what the lines of failed connections show of their cause.
+// A connection holds clues to the cause of a connection failure, taken from its log lines.
 type connection struct {
-	unanswered int  // lines of a connection that was open
+	unanswered int  // number of lines in which an open connection gave no response
 	loopback   bool // another broker was dialled at a loopback address
 }
 
-// quotation is the part of a line that says most: its exception, if it has one.
+// A quotation is the most informative part of a log line: its exception if it has one, or else its message.
 type quotation struct {
 	text        string
 	isException bool
@@ -69,7 +69,7 @@ func (q *quotation) offer(other quotation) {
 	}
 }
 
-// unexplained counts the warnings and errors that kstate does not know.
+// unexplained counts the warnings and errors that kstate doesn't recognize.
 type unexplained struct {
 	warnings, errors int
 	example          string // the first error, or else the first warning

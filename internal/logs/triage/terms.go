@@ -5,16 +5,17 @@ import "kstate/internal/logs/kafkalog"
 // Only the controller logs the end of its work and of its problems. That a log lacks an end says nothing once another
 // broker is in charge.
 
-// controllerTerm is the last term of a controller whose own lines were read.
+// A controllerTerm describes the most recent controller term that appears in a controller's own log.
 type controllerTerm struct {
-	run         *run  // nil if no line has shown its beginning
-	epoch       int32 // 0 or less if it is not logged
+	run         *run  // nil if the start of the term wasn't logged
+	epoch       int32 // 0 or less if not logged
 	began       int64
-	lastGap     int64 // when a term began whose predecessor may be missing from the logs
-	newestEpoch int32 // also of controllers that only the brokers' lines show
+	lastGap     int64 // start of the latest term whose predecessor may be missing from the logs
+	newestEpoch int32 // the highest epoch seen, including in other brokers' lines
 }
 
-// NoteElection takes the line with which a term begins. Old releases log no epoch there.
+// NoteElection records that a controller term begins at line l. Old Kafka releases don't log the
+// epoch on that line, in which case epoch is 0 or less.
 func (r *Reader) NoteElection(l *kafkalog.Line, epoch int32) {
 	before := r.history.term
 	t := controllerTerm{run: r.history.broker(l.Writer()).last, epoch: epoch, newestEpoch: epoch, began: l.At, lastGap: l.At}
@@ -25,7 +26,8 @@ func (r *Reader) NoteElection(l *kafkalog.Line, epoch int32) {
 	r.history.noteEndForAll(controllerElected, l.At)
 }
 
-// NoteEpoch takes a controller's line that has its epoch.
+// NoteEpoch records the epoch found in a controller's line. An epoch higher than the known one
+// starts a new term.
 func (r *Reader) NoteEpoch(l *kafkalog.Line, epoch int32) {
 	switch t := &r.history.term; {
 	case t.epoch <= 0:

@@ -8,33 +8,34 @@ import (
 	"kstate/model"
 )
 
-// Work is a deletion or a reassignment that has begun, and not ended. Kafka logs no warning while it stands still.
-// The caller, who reads the controller's lines, sets the exported fields.
+// Work tracks a deletion or reassignment that has started but not finished, because Kafka logs no
+// warning when one stalls. The caller sets the exported fields as it parses the controller's lines.
 type Work struct {
-	Requested bool    // its request is in the logs; otherwise it may be older than its first line
-	Awaited   []int32 // the brokers that a line has named as holding it up
+	Requested bool    // the logs include the request; otherwise the work may predate its first line
+	Awaited   []int32 // the brokers that the logs say it is waiting for
 
-	Target []int32 // of a reassignment
+	Target []int32 // a reassignment's target replicas
 
-	Halted  bool                   // a deletion is marked as ineligible
-	Reason  model.IneligibleReason // for that; empty if it is not logged
-	Resumed int64                  // when the controller last asked the brokers to delete
+	Halted  bool                   // the topic is marked ineligible for deletion
+	Reason  model.IneligibleReason // why it is ineligible; empty if not logged
+	Resumed int64                  // when the controller last asked the brokers to delete the replicas
 
-	run         *run // that has last logged it
+	run         *run // the controller run that last logged this work
 	first, last int64
 }
 
-// PendingDeletion takes a line by which a topic is still to be deleted.
+// PendingDeletion records that topic is still awaiting deletion at line l and returns the
+// deletion's Work.
 func (r *Reader) PendingDeletion(l *kafkalog.Line, topic string) *Work {
 	w := r.confirm(l, r.history.deletions[topic])
 	r.history.deletions[strings.Clone(topic)] = w
 	return w
 }
 
-// IsPendingDeletion reports whether a deletion has neither ended nor been refused.
+// IsPendingDeletion reports whether topic has a deletion that has neither ended nor been rejected.
 func (r *Reader) IsPendingDeletion(topic string) bool { return r.history.deletions[topic] != nil }
 
-// PendingMove takes a line by which a partition is being reassigned.
+// PendingMove records that tp is being reassigned at line l and returns the reassignment's Work.
 func (r *Reader) PendingMove(l *kafkalog.Line, tp model.TopicPartition) *Work {
 	w := r.confirm(l, r.history.moves[tp])
 	r.history.moves[tp] = w
@@ -51,7 +52,8 @@ func (r *Reader) confirm(l *kafkalog.Line, w *Work) *Work {
 	return w
 }
 
-// CompleteDeletion takes the last line of a deletion. If that had to wait, the summary confirms its end.
+// CompleteDeletion records that topic's deletion finished at line l. If the deletion was delayed,
+// the summary will confirm that it completed.
 func (r *Reader) CompleteDeletion(l *kafkalog.Line, topic string) {
 	if w := r.history.deletions[topic]; w != nil && (w.Halted || w.Resumed-w.first > aMoment) {
 		r.count(l, delayedDeletion, subjects{topics: []string{strings.Clone(topic)}}).first = w.first
@@ -67,7 +69,7 @@ func (r *Reader) EndDeletion(topic string) { delete(r.history.deletions, topic) 
 // EndMove forgets a reassignment that was completed or cancelled.
 func (r *Reader) EndMove(tp model.TopicPartition) { delete(r.history.moves, tp) }
 
-// EndMoves forgets the reassignments of some partitions.
+// EndMoves forgets the reassignment of every partition for which isOver returns true.
 func (r *Reader) EndMoves(isOver func(model.TopicPartition) bool) {
 	maps.DeleteFunc(r.history.moves, func(tp model.TopicPartition, _ *Work) bool { return isOver(tp) })
 }
