@@ -75,7 +75,8 @@ func (s *Settings) denial(grants []zkwatch.Grant, verb string) string {
 	return ""
 }
 
-// LacksLogin tells that a connection is known to lack the permission to write a znode.
+// LacksLogin reports whether conn is known to lack permission to write the znode at path. It
+// returns false if the ACL can't be read.
 func LacksLogin(ctx context.Context, conn *zkwatch.Conn, path string) bool {
 	grants, _ := conn.Grants(ctx, path) // then it is not known
 	if !protects(grants) {

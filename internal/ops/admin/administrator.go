@@ -22,34 +22,35 @@ import (
 	"kstate/zkwatch"
 )
 
-// Administrator plans changes of a cluster. It implements observe.Administrator, for the
+// An Administrator plans changes to a cluster. It implements observe.Administrator for the
 // dashboard in admin and control mode.
 type Administrator struct {
 	Ctx      context.Context
-	Conn     *zkwatch.Conn // nil if the Planner reads a saved tree, so that nothing can be written
+	Conn     *zkwatch.Conn // nil if planning from a saved snapshot, in which case nothing can be written
 	Planner  *Planner
-	Audit    *Audit          // Change.Run opens it if it is nil
-	Brokers  *client.Client  // for requests to the controller; may be nil
-	Engine   Engine          // takes them instead in control mode; otherwise nil
-	Probe    *probe.Prober   // nil if the brokers are not asked for a plan
-	ProbeOff func() bool     // tells that the operator has switched that off; may be nil
-	Saved    *state.Snapshot // what the Planner reads if Conn is nil
-	Held     atomic.Bool     // the Engine is paused or slowed down
+	Audit    *Audit          // opened by Operation.Run if nil
+	Brokers  *client.Client  // sends requests to the controller; may be nil
+	Engine   Engine          // replaces Brokers in control mode; otherwise nil
+	Probe    *probe.Prober   // queries the brokers during planning; may be nil
+	ProbeOff func() bool     // reports whether the operator has turned off broker queries; may be nil
+	Saved    *state.Snapshot // the snapshot that Planner reads if Conn is nil
+	Held     atomic.Bool     // the Engine is paused or in slow motion
 
-	stages  *progress.Task                   // see CountStages; may be nil
+	stages  *progress.Task                   // planning progress (see CountStages); may be nil
 	checker leaderChecker                    // replaces Probe during a change; nil except in tests
-	open    sync.Map                         // has each *Operation of the dashboard that was written, and has not ended
-	asked   atomic.Pointer[client.Client]    // see throughAsked; nil until it is needed
-	running atomic.Pointer[background]       // the last batches of the screen
-	saved   atomic.Pointer[model.SavedOrder] // by the last of them that has saved one, or see FollowOrders
+	open    sync.Map                         // set of the dashboard's *Operation values that are written but unfinished
+	asked   atomic.Pointer[client.Client]    // created on demand by throughAsked
+	running atomic.Pointer[background]       // the dashboard's most recent batch run
+	saved   atomic.Pointer[model.SavedOrder] // the latest saved replica order, from a batch run or FollowOrders
 
-	// linkTimeout is how long a write waits for the connection after its response was lost. The dashboard
-	// leaves it 0, for no limit, so that it never keeps showing an outcome as unknown that could be read.
+	// linkTimeout is how long a write whose response was lost waits for a reconnection. The dashboard leaves
+	// it at 0, meaning no limit, so that an outcome doesn't stay unknown once it can be read.
 	linkTimeout time.Duration
-	writing     sync.RWMutex // is read-locked until a write has its outcome in the audit log
+	writing     sync.RWMutex // read-locked by each write until its outcome is in the audit log
 }
 
-// Connect connects to the cluster that is to be changed. With dryRun, it can only be read.
+// Connect connects to the cluster's ZooKeeper and sets a.Conn and a.Planner. If dryRun is set, the
+// connection is read-only.
 func (a *Administrator) Connect(opt zkwatch.Options, s Settings, dryRun bool) (err error) {
 	if opt.SetACL, _ = s.Broker.Switch(config.SetACL); !dryRun {
 		opt.Gate = zkwatch.Admin()
@@ -65,7 +66,7 @@ func (a *Administrator) Connect(opt zkwatch.Options, s Settings, dryRun bool) (e
 	return nil
 }
 
-// Close closes the connections and the audit log, after the batch under way.
+// Close stops any batch run, waits for its current batch, and then closes the connections and the audit log.
 func (a *Administrator) Close() {
 	if a.StopBatches() {
 		<-a.running.Load().over
@@ -92,7 +93,7 @@ func (a *Administrator) Close() {
 	}
 }
 
-// Plan makes a plan for a command of the dashboard, without changing anything yet.
+// Plan prepares an operation for a dashboard command. It doesn't change the cluster.
 func (a *Administrator) Plan(c model.Command) (observe.Operation, error) {
 	ch, err := a.plan(c)
 	if err != nil {

@@ -15,13 +15,13 @@ import (
 	"kstate/model"
 )
 
-// Audit is a file that records what was written to clusters: one JSON object a line,
-// before each write and after it. The line before is on the disk when the write is sent.
+// An Audit is a log file of writes to clusters, with one JSON object per line. Each write is recorded before
+// and after it is sent, and the first record is synced to disk before the write goes out.
 type Audit struct {
 	file  *userfile.Log
 	spool *spool.Spool
 	by    string
-	// failed gets the errors if the methods do not wait; see InBackground.
+	// failed, if set, makes the methods asynchronous and receives their errors (see InBackground).
 	failed func(error)
 }
 
@@ -30,8 +30,8 @@ const (
 	auditSpoolBytes = 16 << 20
 )
 
-// OpenAudit opens the file. If there is none, it creates it and its directory.
-// The default path is a file in config.StateDir.
+// OpenAudit opens the audit log at path, creating the file and its directory if needed. An empty
+// path selects audit.log in config.StateDir.
 func OpenAudit(path string) (*Audit, error) {
 	advice := "choose another file with --audit-log"
 	if path == "" {
@@ -58,15 +58,17 @@ func OpenAudit(path string) (*Audit, error) {
 	return &Audit{file: f, spool: spool.New(spool.Options{Write: write, MaxBytes: auditSpoolBytes}), by: whoami()}, nil
 }
 
-// InBackground returns the same log for a caller that must not wait, such as the controller. Its methods queue their
-// record and return nil. If that is not written, failed is called on another goroutine.
+// InBackground returns a non-blocking view of the same log for callers that must not wait, such as
+// the controller. Its methods queue their record and return nil. If a record can't be written,
+// failed is called on another goroutine.
 func (a *Audit) InBackground(failed func(error)) *Audit {
 	background := *a
 	background.failed = failed
 	return &background
 }
 
-// CheckAudit tells why OpenAudit would refuse a path, as far as that shows without creating anything.
+// CheckAudit returns an error if OpenAudit would fail for path, as far as that can be determined
+// without creating anything.
 func CheckAudit(path string) error {
 	if userfile.IsSpecial(path) { // a trial would end the reader of a pipe
 		return nil
@@ -94,36 +96,36 @@ func whoami() string {
 	return name + "@" + host
 }
 
-// Close writes the records that wait, unless the file is blocked, and closes it.
+// Close flushes any queued records and closes the file. It gives up on the flush if the file stays blocked.
 func (a *Audit) Close() error { return errors.Join(a.spool.Flush(auditTimeout), a.file.Close()) }
 
-// auditRecord is one line of the file.
+// An auditRecord is one line of the audit log.
 type auditRecord struct {
 	At        string        `json:"at"`
-	Stage     string        `json:"stage"` // intent, outcome, end
+	Stage     string        `json:"stage"` // "intent", "outcome" or "end"
 	By        string        `json:"by"`
 	Process   int           `json:"process"`
-	Plan      uint64        `json:"plan"` // the same in intent and outcome of a process
+	Plan      uint64        `json:"plan"` // links the records for one plan within a process
 	What      string        `json:"what"`
 	Source    string        `json:"source"`
 	ClusterID string        `json:"cluster_id"`
-	Session   string        `json:"session,omitempty"` // of ZooKeeper
+	Session   string        `json:"session,omitempty"` // the ZooKeeper session ID
 	Writes    []WriteRecord `json:"writes,omitempty"`
 	Request   []string      `json:"request,omitempty"`
 	Outcome   string        `json:"outcome,omitempty"`
 }
 
-// WriteRecord is a planned write as JSON. Secrets are masked.
+// A WriteRecord is the JSON form of a planned write, with secrets masked.
 type WriteRecord struct {
 	Op      string  `json:"op"`
 	Path    string  `json:"path"`
-	Version *int32  `json:"version"` // the version that the znode must have; null if it must not exist
+	Version *int32  `json:"version"` // the expected znode version; null if the znode must not exist
 	Old     *string `json:"old"`
 	New     *string `json:"new"`
 	ACL     string  `json:"acl,omitempty"`
 }
 
-// RecordOf describes a planned write.
+// RecordOf converts a planned write to a WriteRecord.
 func RecordOf(w *model.PlannedWrite) WriteRecord {
 	r := WriteRecord{Op: w.Op.Kind.String(), Path: w.Op.Path, ACL: w.ACL}
 	if w.Op.Kind != model.OpCreate {
@@ -135,7 +137,7 @@ func RecordOf(w *model.PlannedWrite) WriteRecord {
 	return r
 }
 
-// Intent records what is about to be written.
+// Intent records the writes or request that p is about to send.
 func (a *Audit) Intent(p *model.Plan, session int64) error {
 	r := a.record(p, "intent", session)
 	for i := range p.Writes {
@@ -153,14 +155,14 @@ func (a *Audit) Intent(p *model.Plan, session int64) error {
 	return err
 }
 
-// Outcome records whether it was written.
+// Outcome records whether p was written successfully.
 func (a *Audit) Outcome(p *model.Plan, session int64, text string) error {
 	r := a.record(p, "outcome", session)
 	r.Outcome = text
 	return a.write(r)
 }
 
-// End records how the change ended.
+// End records the final result of the change that p made.
 func (a *Audit) End(p *model.Plan, session int64, text string) error {
 	r := a.record(p, "end", session)
 	r.Outcome = text

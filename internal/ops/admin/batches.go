@@ -11,21 +11,22 @@ import (
 	"kstate/model"
 )
 
-// batches are the elections and reorders of a plan. The plan's Writes or Request only show how it begins: each step
-// is made anew, from the cluster as it is then.
+// batches holds a plan's elections and replica reorders, split into batches. The plan's Writes or
+// Request show only how the change begins, because each step is replanned from the cluster's
+// current state.
 type batches struct {
 	list    [][]model.LeaderChange
-	via     string // the brokers that get the requests; empty if znodes are written
+	via     string // the brokers to send requests to; empty to write znodes instead
 	pause   time.Duration
 	release model.Release
-	tried   []model.LeaderChange // on the copy
+	tried   []model.LeaderChange // the changes that the preflight simulates
 	goal    goal
 }
 
-// goal reads the cluster again after the last batch, and plans what would still have to be done.
+// A goal rereads the cluster after the last batch and returns it with a plan for any remaining work.
 type goal func(*draft) (*model.View, *model.LeaderPlan)
 
-// step is a write or a request, for a copy.
+// A step is a set of writes or a request to apply to a simulated copy of the cluster.
 type step struct {
 	writes []model.Op
 	ask    model.Request

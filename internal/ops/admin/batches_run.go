@@ -23,23 +23,23 @@ const (
 	fullReadShare = 10
 )
 
-// batchRun carries out the batches of a plan.
+// A batchRun executes a plan's batches.
 type batchRun struct {
 	*batches
 	a       *Administrator
-	planner *Planner // of its own, because the screen goes on making plans
+	planner *Planner // a separate Planner, because the dashboard keeps planning concurrently
 	plan    *Plan
 	opt     RunOptions
 	rollout *leaders.Rollout
 
-	stop context.Context // ends when the operator wants no further batch
-	work context.Context // ends when the batch under way is no longer waited for
+	stop context.Context // cancelled when the operator wants no more batches
+	work context.Context // cancelled when kstate stops waiting for the current batch
 
 	wrote        bool
-	results      map[model.TopicPartition]model.ElectionResult // of the batch under way, if the controller was asked
+	results      map[model.TopicPartition]model.ElectionResult // the controller's responses for the current batch, if any
 	end          Progress
 	before       *model.View // the whole cluster before the first batch
-	nextFullRead time.Time   // at the whole cluster
+	nextFullRead time.Time   // when to read the whole cluster again
 }
 
 // errUnfinished is a step that the controller has not finished in time.

@@ -9,15 +9,15 @@ import (
 	"kstate/model"
 )
 
-// background is a run of batches beside the screen.
+// background tracks a batch run that the dashboard started on a separate goroutine.
 type background struct {
 	stop    context.CancelCauseFunc
-	unclean bool // one of its elections is
+	unclean bool // the run includes an unclean election
 	over    chan struct{}
 
 	mu   sync.Mutex
 	last Progress
-	err  error // once it is over
+	err  error // valid once over is closed
 }
 
 // startBatches returns when the first step is written, or has failed.
@@ -100,10 +100,11 @@ func (a *Administrator) StopBatches() bool {
 // SavedOrder implements observe.Administrator.
 func (a *Administrator) SavedOrder() *model.SavedOrder { return a.saved.Load() }
 
-// orderPeriod is how often a dashboard looks for an order that another kstate has saved.
+// orderPeriod is how often the dashboard polls for a replica order saved by another kstate process.
 const orderPeriod = 3 * time.Second
 
-// FollowOrders makes the newest order that any kstate has saved the one that the dashboard restores, until Ctx ends.
+// FollowOrders polls in the background for replica orders saved by any kstate process and makes the
+// newest available for the dashboard to restore. Polling stops when a.Ctx is done.
 func (a *Administrator) FollowOrders() {
 	id := a.Planner.begin("", "").plan.ClusterID
 	seen := order.NewestPath(id)

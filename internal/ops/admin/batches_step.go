@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// pollPeriod is how often kstate looks whether the controller has finished a step.
+	// pollPeriod is how often kstate checks whether the controller has finished a step.
 	pollPeriod = 20 * time.Millisecond
 	// reorderTries is how often a reorder is made anew because one of its topics has just changed.
 	reorderTries = 3
@@ -20,7 +20,7 @@ const (
 	changedSincePlan = "CHANGED_SINCE_PLAN"
 )
 
-// batchState is the batch under way as it is now, with a draft for its next step.
+// A batchState holds the latest state of the current batch's partitions and a draft plan for its next step.
 type batchState struct {
 	*draft
 	leaders.Cluster

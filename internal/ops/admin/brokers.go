@@ -59,14 +59,16 @@ func (a *Administrator) askBrokers() error {
 
 func (a *Administrator) probes() bool { return a.Probe != nil && (a.ProbeOff == nil || !a.ProbeOff()) }
 
-// leaderChecker is the part of a probe.Prober that checks new leaders before and after their election.
+// A leaderChecker verifies new leaders before and after their election. It is the subset of
+// probe.Prober's methods that tests can replace.
 type leaderChecker interface {
 	Lost(context.Context, state.BrokerAnswers, []int32) string
 	NotFetching(context.Context, state.BrokerAnswers, []model.LeaderChange) string
 	NotLeading(context.Context, state.BrokerAnswers, map[model.TopicPartition]int32, time.Duration) map[model.TopicPartition]probe.Doubt
 }
 
-// CheckLeadersWith lets a test give the verdicts that a Prober reaches only after a timeout.
+// CheckLeadersWith replaces the leader checker with c. It lets tests supply results that a real
+// Prober would return only after a timeout.
 func (a *Administrator) CheckLeadersWith(c leaderChecker) { a.checker = c }
 
 func (a *Administrator) leaderChecker() leaderChecker {

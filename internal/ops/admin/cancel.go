@@ -10,12 +10,12 @@ import (
 	"kstate/model"
 )
 
-// CancelDeletion plans to keep topics that are to be deleted. The controller remembers the
-// deletions even if the requests are gone, so another controller has to take over.
+// CancelDeletion plans to cancel the pending deletion of topics. The plan also forces a controller
+// failover, because the controller remembers deletions even after their requests are removed.
 //
-// Once a deletion has begun, the brokers that were up have no records of the topic any more, but
-// still count as in sync. If one of them led, the others would drop their records too. So only
-// the brokers that are down stay in sync: they were never told to delete anything.
+// Once a deletion has started, the brokers that were up have lost the topic's records but are still in the
+// ISR. If one of them became leader, the other replicas would discard their records too. The plan therefore
+// shrinks the ISR to the brokers that are down, which were never told to delete anything.
 func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 	subject := ""
 	if len(topics) == 1 {
@@ -76,7 +76,8 @@ func (d *draft) checkDeleting(topic string, marker model.Znode) bool {
 	return false
 }
 
-// keeping follows the change of the controller, and then checks that the topics have survived the old one.
+// keeping is the Follower for a cancelled deletion. It waits for the controller failover and then
+// checks that the old controller didn't finish deleting the topics.
 type keeping struct {
 	Follower
 	topics []string
@@ -92,7 +93,7 @@ func (f *keeping) Poll(s *state.Cluster, now time.Time) Progress {
 	return Progress{State: "partly", Result: Partly, Text: o.Text + ", but the old controller has finished the deletion of " + strings.Join(gone, ", ")}
 }
 
-// keptPartitions counts what is left when deletions are cancelled.
+// keptPartitions counts partitions by the state they will be in after their deletion is cancelled.
 type keptPartitions struct{ untouched, offline, empty int }
 
 func (k keptPartitions) String() string {

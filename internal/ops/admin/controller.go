@@ -6,8 +6,8 @@ import (
 	"kstate/model"
 )
 
-// MoveController plans that another controller is elected: /controller is deleted
-// at its version, unless somebody has taken over since.
+// MoveController plans a controller election by deleting /controller. The delete is conditional, so
+// it fails if another controller has taken over in the meantime.
 func (p *Planner) MoveController() (*Plan, error) {
 	d := p.start("move the controller", "controller")
 	if z := d.get(model.ControllerPath); z.Missing {

@@ -1,26 +1,28 @@
-// Package admin changes a live cluster as Kafka's own tools do, by writing znodes: it
-// creates, grows and deletes topics, elects preferred leaders, reassigns partitions and
-// moves the controller. Each change begins as a Plan, which is data: the exact write, the
-// versions that it expects, what was checked, and what will happen. Execute writes it in
-// one transaction, and a Follower then watches the tree until the change has finished.
+// Package admin changes a live cluster by writing znodes, as Kafka's own tools do. It creates, expands and
+// deletes topics, elects preferred leaders, reassigns partitions and moves the controller.
 //
-// A write is never sent twice. If its response is lost, Execute reads from the znodes whether it was applied.
+// Each change starts as a [Plan], which describes the exact writes, the expected znode versions,
+// the checks that were made and the predicted outcome. [Execute] writes the plan in one
+// transaction, and a [Follower] then tracks the znodes until the change finishes. A write is never
+// resent. If its response is lost, Execute reads the znodes to find out whether it was applied.
 //
-// An Administrator tries each plan on a copy (the preflight), and makes an Operation of it, which
-// is confirmed, planned again and compared (the recheck), recorded, written and followed.
+// An [Administrator] tests each plan on a simulated copy of the cluster (the preflight) and wraps
+// it in an [Operation]. Once the operator confirms it, the operation is planned again and compared
+// with the original (the recheck). It is then recorded in the audit log, written and followed.
 //
-// A plan whose work was requested earlier and still runs writes nothing, and is only followed; see UnderWay.
+// If the same work was requested earlier and is still running, the plan writes nothing and only
+// follows that work (see [UnderWay]).
 //
-// Elections and reorders go in batches instead. Each step of a batch is a plan of its own, made from
-// the cluster as it is just then, and is recorded and written like any other.
+// Elections and replica reorders run in batches instead. Each step of a batch is a separate plan,
+// built from the cluster's state at that moment, and is recorded and written like any other.
 //
-// Some things cannot be requested by a znode: unclean elections, elections with a result
-// for each partition, and replacing or cancelling a reassignment. For these it sends
-// requests to the cluster's controller.
+// Unclean elections, elections with per-partition results, and replacing or cancelling a
+// reassignment can't be requested through a znode. For these, the package sends requests to the
+// cluster's controller.
 //
-// Duties of the caller:
-//   - Call Execute only for a plan that the operator has seen and confirmed, with a
-//     connection whose gate is zkwatch.Admin.
-//   - Show a Follower the surveys in the order in which they were made.
-//   - Close an Administrator.
+// Callers must:
+//   - call Execute only for a plan that the operator has seen and confirmed, on a connection whose
+//     gate is zkwatch.Admin
+//   - pass cluster states to a Follower in the order in which they were read
+//   - close the Administrator when done
 package admin

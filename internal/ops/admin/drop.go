@@ -15,8 +15,9 @@ import (
 // This file has what plans need to know when kstate's own controller drops a held step. The controller carries that
 // out itself, because the change that it is working on still occupies the way of all others.
 
-// PlanDrop tests the term that follows a dropped step, as any takeover is tested. f is the frame with that step,
-// and snap and whole are its cluster.
+// PlanDrop returns the plan for dropping a pending step. It simulates the controller term that
+// would follow, as for any takeover. Frame f holds the pending step, and snap and whole are the
+// cluster's snapshot and decoded state.
 func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state.Snapshot, whole *state.Cluster) *model.Plan {
 	p := &Plan{effects: newEffects(), takeover: true, failover: true, newTerm: true, withdrawal: f.Request.Withdrawn(c).WithStepped(f.Stepped)}
 	p.withdrawal.Gone = f.Gone
@@ -155,18 +156,19 @@ func describeAbandonment(p *Plan, r *model.HeldRequest, prevent bool) {
 	p.Outcome = strings.Join(strings.Fields(fmt.Sprint(r.Done, " ", r.Returns, " ", repeats, " ", p.Outcome)), " ")
 }
 
-// Abandonment is an attempt to withdraw the requests of some changes. As an error, it is why their batches stop.
+// An Abandonment is an attempt to withdraw the requests behind one or more changes. It is also the
+// error with which their batches are stopped.
 type Abandonment struct {
 	once      sync.Once
 	settled   chan struct{}
-	confirmed bool // is set before settled is closed
+	confirmed bool // set before settled is closed
 }
 
 func (*Abandonment) Error() string {
 	return "stopped, but kstate can't tell whether the request was withdrawn"
 }
 
-// Settle says whether ZooKeeper has confirmed the withdrawal. Only the first call counts.
+// Settle records whether ZooKeeper confirmed the withdrawal. Calls after the first have no effect.
 func (x *Abandonment) Settle(confirmed bool) {
 	x.once.Do(func() {
 		x.confirmed = confirmed
@@ -196,8 +198,9 @@ func (x *Abandonment) progress() *Progress {
 	return &Progress{State: "abandoned", Result: Refused, Text: "the request was withdrawn"}
 }
 
-// Abandon is called before requests are withdrawn. The dashboard's changes that have made them wait for the result,
-// which the caller must settle.
+// Abandon must be called before the requests in w are withdrawn. The dashboard operations that made
+// those requests will wait for the returned Abandonment, which the caller must settle. If
+// stopsBatches is set, any running batches are stopped too.
 func (a *Administrator) Abandon(w model.Withdrawal, stopsBatches bool) *Abandonment {
 	x := &Abandonment{settled: make(chan struct{})}
 	if b := a.running.Load(); b != nil && stopsBatches {
@@ -220,7 +223,7 @@ func (a *Administrator) Abandon(w model.Withdrawal, stopsBatches bool) *Abandonm
 	return x
 }
 
-// ElectsUncleanly reports whether a change of leaders is under way that has an unclean election.
+// ElectsUncleanly reports whether a leader change that includes an unclean election is in progress.
 func (a *Administrator) ElectsUncleanly() bool {
 	b := a.running.Load()
 	return b != nil && b.unclean && !b.isOver()

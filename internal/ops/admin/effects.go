@@ -11,23 +11,23 @@ import (
 	"kstate/model"
 )
 
-// effects are what an operator agrees to, besides the writes and the risk. They leave out what changes on any
-// working cluster, such as offsets, versions and epochs.
+// effects holds the consequences of a plan that the operator agrees to, apart from its writes and risk. It
+// omits values that change constantly on a working cluster, such as offsets, versions and epochs.
 type effects struct {
-	topics     map[string]int64 // the czxid of each, which tells it from a later topic with its name
+	topics     map[string]int64 // each topic's czxid, to distinguish it from a recreated topic
 	partitions map[model.TopicPartition]effect
-	erased     []string               // topics of which brokers delete records
-	gone       []string               // topics whose deletion finishes
-	lost       []model.TopicPartition // lose records by an election
-	atRisk     []model.TopicPartition // do so if an assumption is wrong
+	erased     []string               // topics whose records the brokers will delete
+	gone       []string               // topics whose deletion will complete
+	lost       []model.TopicPartition // partitions that will lose records in an election
+	atRisk     []model.TopicPartition // partitions that will lose records if an assumption is wrong
 }
 
-// effect is what becomes of one partition.
+// An effect describes what a plan will do to one partition.
 type effect struct {
-	from, to []int32 // its replicas
-	leader   *int32  // afterwards; nil if that is not known
-	loses    bool    // records
-	refusing bool    // it begins to refuse acks=all
+	from, to []int32 // the replicas before and after
+	leader   *int32  // the resulting leader; nil if unknown
+	loses    bool    // records will be lost
+	refusing bool    // the partition will start rejecting acks=all writes
 	deleted  bool
 }
 

@@ -10,24 +10,27 @@ import (
 	"kstate/model"
 )
 
-// Engine is kstate's own controller, in control mode. It takes the requests that would otherwise go to a broker.
+// An Engine is kstate's own controller in control mode. It handles the requests that would
+// otherwise be sent to a broker.
 type Engine interface {
-	// ID is its broker id.
+	// ID returns the engine's broker ID.
 	ID() int32
-	// Settings are those in force while it is the controller.
+	// Settings returns the broker config that applies while the engine is the controller.
 	Settings() *config.Broker
-	// Terms say where its settings come from, and warn of where it differs from the cluster's own controller.
-	// With a refusal, it could not do a controller's work.
+	// Terms returns notes on where the engine's settings come from and warnings about how it
+	// differs from the cluster's own controller. A non-nil refusal means that the engine can't act
+	// as the controller.
 	Terms() (notes, warnings []string, refusal error)
-	// Urgent is model.Frame.Urgent.
+	// Urgent describes any urgent work that a pause is holding up (see model.Frame.Urgent).
 	Urgent(context.Context) (string, error)
-	// TakeOver starts to replace a controller.
+	// TakeOver starts taking over from the controller with the given broker ID.
 	TakeOver(from int32)
-	// Ask waits for the answer to a request, however long the controller is paused.
+	// Ask submits a request and waits for the response, however long the controller stays paused.
 	Ask(context.Context, model.Request) (model.Response, error)
-	// AnnounceWrite names the znodes that a plan is about to create, and when that was made. An error forbids the write.
+	// AnnounceWrite notifies the engine of the znodes that a plan is about to create and of when
+	// the plan was made. If it returns an error, the plan must not be written.
 	AnnounceWrite(ctx context.Context, created []string, planned time.Time) error
-	// RetractWrite follows if nothing was written.
+	// RetractWrite undoes AnnounceWrite if nothing was written.
 	RetractWrite(created []string)
 }
 
@@ -70,7 +73,7 @@ func (c *Operation) execute(ctx context.Context) error {
 	return err
 }
 
-// AwaitWrites returns when the writes that have begun are over.
+// AwaitWrites blocks until all writes in progress have finished.
 func (a *Administrator) AwaitWrites() {
 	a.writing.Lock()
 	defer a.writing.Unlock()

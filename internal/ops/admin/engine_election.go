@@ -46,7 +46,8 @@ func (p *Planner) electInEngine(s model.Strategy, scope electionScope) (*Plan, e
 	return d.done()
 }
 
-// heldElection looks at the leaders after the controller has finished an election.
+// A heldElection is a Follower that checks whether an election run by kstate's own controller
+// produced the planned leaders.
 type heldElection struct {
 	changes []model.LeaderChange
 	request

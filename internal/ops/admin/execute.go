@@ -12,11 +12,11 @@ import (
 	"kstate/zkwatch"
 )
 
-// WriteError is a write that failed, or may have failed.
+// A WriteError describes a ZooKeeper write that failed or whose outcome is unknown.
 type WriteError struct {
 	Op      model.Op
 	Code    model.Code
-	Unknown bool // it may have been applied
+	Unknown bool // the write may have been applied
 	Why     string
 }
 
@@ -32,10 +32,12 @@ func mayHaveWritten(err error) bool {
 	return err == nil || errors.Is(err, errUnrecorded) || (hasFailed && failure.Unknown)
 }
 
-// Execute records a plan, then writes it once, in one transaction. If it returns an error,
-// nothing was written, unless mayHaveWritten says otherwise. The Conn's gate
-// is zkwatch.Admin. If the response is lost, it reads what was written; for that it waits until
-// the connection returns, ctx ends, or a timeout other than 0 is over.
+// Execute records p in the audit log and then sends its writes once, as a single transaction. The
+// gate of conn must be zkwatch.Admin. An error means that nothing was written, unless
+// mayHaveWritten reports otherwise.
+//
+// If the response is lost, Execute reads the znodes to determine the outcome. It waits for a
+// reconnection until ctx is done or timeout expires. A zero timeout means no limit.
 func Execute(ctx context.Context, conn *zkwatch.Conn, p *Plan, log *Audit, timeout time.Duration) error {
 	if why := p.Refused(); why != "" || len(p.Writes) == 0 {
 		return fmt.Errorf("%s: there is nothing to write: %s", p.What, why)
@@ -129,7 +131,7 @@ func (p *Plan) whyNot(kind model.OpKind, code model.Code) string {
 	return "check the cluster before you try again"
 }
 
-// Watcher keeps a survey of that part of the tree that a plan changes.
+// A Watcher maintains an up-to-date view of the znodes that a plan changes.
 type Watcher struct {
 	mirror *zkwatch.Mirror
 	survey *state.Cluster
@@ -138,7 +140,7 @@ type Watcher struct {
 // alwaysWatched is what every survey needs: it takes a znode that it never got for one that is missing.
 var alwaysWatched = []string{model.ControllerPath, model.ControllerEpochPath, model.BrokerIDsPath, model.DeleteTopicsPath}
 
-// Watch begins to watch. The Conn must have no other mirror.
+// Watch starts watching the znodes that p affects. No other mirror may be open on conn.
 func Watch(conn *zkwatch.Conn, p *Plan) (*Watcher, error) {
 	m, err := conn.Mirror(zkwatch.MirrorOptions{Paths: slices.Concat(alwaysWatched, p.Watch)})
 	if err != nil {
@@ -150,11 +152,11 @@ func Watch(conn *zkwatch.Conn, p *Plan) (*Watcher, error) {
 // Close stops watching.
 func (w *Watcher) Close() { w.mirror.Close() }
 
-// pollInterval is how often a follower looks if nothing has changed.
+// pollInterval is how often a Follower is polled when no znode has changed.
 const pollInterval = 100 * time.Millisecond
 
-// Follow reports each progress until there is a result or stop is closed. It returns the
-// last one.
+// Follow polls f until the change has a result or stop is closed, calling tell whenever the
+// progress changes. It returns the latest progress.
 func (w *Watcher) Follow(f Follower, stop <-chan struct{}, tell func(Progress)) (Progress, error) {
 	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()

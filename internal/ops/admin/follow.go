@@ -12,7 +12,7 @@ import (
 	"kstate/model"
 )
 
-// Result is how a change has ended.
+// A Result says how a change ended, or that it is still open.
 type Result uint8
 
 const (
@@ -22,32 +22,33 @@ const (
 	Refused               // the controller did not do it, or somebody undid it
 )
 
-// Progress is what the tree shows of a change that was written.
+// Progress describes the state of a change after it was written, as seen in ZooKeeper.
 type Progress struct {
-	State   string // in a word
-	Text    string // a sentence
+	State   string // a one-word summary, e.g. "running"
+	Text    string // a sentence for the operator
 	Result  Result
-	Blocked bool                    // it waits for an operator: a broker is to be started, or the like
-	Leads   []ElectionOutcome       // of an election that is over, by partition
-	Denied  []client.ReassignResult // partitions that the controller refused to move
-	Missed  []leaders.Miss          // partitions of batches that are not as planned
-	Pending []model.TopicPartition  // partitions of batches that had not ended when the run did
-	Batches *model.BatchProgress    // nil unless the change has batches
+	Blocked bool                    // the change is waiting for the operator, e.g. to start a broker
+	Leads   []ElectionOutcome       // per-partition results of a finished election
+	Denied  []client.ReassignResult // partitions whose reassignment the controller rejected
+	Missed  []leaders.Miss          // batched partitions that didn't end up as planned
+	Pending []model.TopicPartition  // batched partitions that were unfinished when the run ended
+	Batches *model.BatchProgress    // nil unless the change runs in batches
 
-	Moved, Moves int // of a running reassignment: the partitions that have finished, and all
+	Moved, Moves int // finished and total partitions of a running reassignment
 }
 
-// ElectionOutcome is one partition of an election. Error is empty if it has the planned leader.
+// An ElectionOutcome is the result of an election for one partition. Error is empty if the
+// partition has the planned leader.
 type ElectionOutcome struct {
 	model.TopicPartition
 	Leader   int32
 	ISR      []int32
 	Error    string
 	Why      string
-	Verified bool // the leader has answered as one
+	Verified bool // the broker has confirmed that it is the leader
 }
 
-// Follower tells how far a change is, from one survey after the other.
+// A Follower reports a change's progress from successive states of the cluster.
 type Follower interface {
 	Poll(s *state.Cluster, now time.Time) Progress
 }
@@ -63,10 +64,10 @@ const (
 	unborn = 20 * time.Second
 )
 
-// request follows a znode that the controller removes when it has finished.
+// A request tracks a request znode, which the controller deletes when it has finished the work.
 type request struct {
 	seen bool
-	gone time.Time // since when it is not there
+	gone time.Time // when the znode was first seen missing
 }
 
 // over tells that the request is gone for good.
@@ -84,11 +85,11 @@ func (r *request) over(there bool, now time.Time) bool {
 	return now.Sub(r.gone) >= unseen
 }
 
-// leaderWait follows new partitions until each has a leader.
+// A leaderWait is a Follower that waits until every new partition has a leader.
 type leaderWait struct {
 	topic    string
-	czxid    int64 // of the topic's znode; 0: it is new, and has not been seen
-	from, to int32 // the new partitions, without to
+	czxid    int64 // the topic znode's czxid; 0 for a new topic that isn't visible yet
+	from, to int32 // the new partitions are in the range [from, to)
 	since    time.Time
 }
 
@@ -123,16 +124,16 @@ func (w *leaderWait) Poll(s *state.Cluster, now time.Time) Progress {
 	return Progress{State: "running", Text: fmt.Sprintf("%d of %s with a leader; the first without one is %s", led, model.Plural(total, "partition"), none)}
 }
 
-// deletion follows the deletion of a topic, by observe.Deletion as soon as the request can
-// be seen.
+// A deletion is the Follower for a topic deletion. It delegates to observe.Deletion once the
+// request is visible.
 type deletion struct {
 	topic string
-	czxid int64 // of the topic's znode
+	czxid int64 // the topic znode's czxid
 	request
 	d *observe.Deletion
 }
 
-// Poll returns the states of observe.DeletionState.
+// Poll implements Follower. The State that it returns is one of the observe.DeletionState values.
 func (f *deletion) Poll(s *state.Cluster, now time.Time) Progress {
 	v := s.View()
 	if f.d == nil {
@@ -165,11 +166,11 @@ func (f *deletion) Poll(s *state.Cluster, now time.Time) Progress {
 	return o
 }
 
-// reassignment follows partitions that are being moved.
+// A reassignment is the Follower for a set of partition reassignments.
 type reassignment struct {
 	list     []model.PartitionReassignment
 	expected map[model.TopicPartition]effect
-	ended    time.Time // when all moves were first seen to be over
+	ended    time.Time // when all the reassignments were first seen to have ended
 	request
 }
 
@@ -254,10 +255,10 @@ func isrText(v *model.View, tp model.TopicPartition) string {
 	return "unknown"
 }
 
-// controllerMove follows a change of the controller.
+// A controllerMove is a Follower that waits for a new controller to be elected.
 type controllerMove struct {
 	from, epoch int32
-	czxid       int64 // of /controller while that broker is the controller
+	czxid       int64 // the czxid of /controller under the old controller
 }
 
 func (f *controllerMove) Poll(s *state.Cluster, _ time.Time) Progress {

@@ -12,9 +12,10 @@ import (
 	"kstate/model"
 )
 
-// Elect plans a preferred or an unclean election: for the given partitions of a topic, for all of them, or,
-// without a topic, for all partitions of the cluster that need it. via names the brokers that get the request;
-// without it, a znode asks for a preferred election. Kafka: PreferredReplicaLeaderElectionCommand,
+// Elect plans a preferred or unclean election for the given partitions of topic. If partitions is
+// empty it covers the whole topic, and if topic is empty it covers every partition that needs an
+// election. The request is sent to the brokers named by via. If via is empty, a znode is written
+// instead, which works only for preferred elections. Kafka: PreferredReplicaLeaderElectionCommand,
 // LeaderElectionCommand.
 func (p *Planner) Elect(s model.Strategy, topic string, partitions []int32, via string) (*Plan, error) {
 	what := "elect preferred leaders for all partitions"
@@ -31,7 +32,7 @@ func (p *Planner) Elect(s model.Strategy, topic string, partitions []int32, via 
 	return p.start(what, topic).elect(s, electionScope{topic: topic, partitions: partitions, broker: model.NoBroker}, via)
 }
 
-// ElectListed is Elect for partitions of any topics. The list is sorted and not empty.
+// ElectListed is like Elect but accepts partitions from any topics. The list must be sorted and non-empty.
 func (p *Planner) ElectListed(s model.Strategy, list []model.TopicPartition, via string) (*Plan, error) {
 	what, topic := fmt.Sprintf("elect %s leaders for %s", s, model.FirstOf(list, listed, ", ")), ""
 	if list[0].Topic == list[len(list)-1].Topic {
@@ -40,21 +41,20 @@ func (p *Planner) ElectListed(s model.Strategy, list []model.TopicPartition, via
 	return p.start(what, topic).elect(s, electionScope{listed: list, broker: model.NoBroker}, via)
 }
 
-// ElectOnBroker plans an election of preferred leaders for all partitions that have a
-// replica on this broker.
+// ElectOnBroker plans a preferred leader election for every partition that has a replica on broker id.
 func (p *Planner) ElectOnBroker(id int32) (*Plan, error) {
 	d := p.start(fmt.Sprintf("elect preferred leaders for all partitions on broker %d", id), "")
 	return d.elect(model.PreferredStrategy, electionScope{broker: id}, "")
 }
 
-// electionScope are the partitions that an election is asked for.
+// An electionScope selects the partitions for an election.
 type electionScope struct {
-	topic      string  // empty: all
-	partitions []int32 // of the topic; none: all
-	broker     int32   // that has a replica, or model.NoBroker
+	topic      string  // empty means all topics
+	partitions []int32 // partitions of topic; empty means all
+	broker     int32   // only partitions with a replica on this broker, unless model.NoBroker
 
-	listed      []model.TopicPartition // sorted; in place of a topic and its partitions
-	onlyOffline bool                   // see model.Scope
+	listed      []model.TopicPartition // a sorted list to use instead of topic and partitions
+	onlyOffline bool                   // see model.Scope.OnlyOffline
 }
 
 // named tells that the operator has named each partition.

@@ -13,8 +13,9 @@ import (
 // changesShown is how many partitions a plan for leaders lists. The counts by broker say more.
 const changesShown = 10
 
-// MoveLeaders plans to balance, drain, restore or name leaders. via names the brokers that get the requests;
-// without it, kstate writes znodes. saveTo is the file for the earlier order; see order.For.
+// MoveLeaders plans to balance, drain, restore or explicitly set partition leaders. Requests are
+// sent to the brokers named by via, or written as znodes if via is empty. A balance or drain saves
+// the previous replica order to the file saveTo (see order.For).
 func (p *Planner) MoveLeaders(command model.MoveLeaders, via, saveTo string) (*Plan, error) {
 	topic := command.Scope.Subject.Topic
 	d := p.start("change leaders", topic)
@@ -57,7 +58,7 @@ func (p *Planner) MoveLeaders(command model.MoveLeaders, via, saveTo string) (*P
 	return d.done()
 }
 
-// Restore plans to put the order of a file back.
+// Restore plans to restore the replica order saved in f.
 func (p *Planner) Restore(f *order.File, via string) (*Plan, error) {
 	d := p.begin("restore the order of the replicas", "")
 	if id := d.plan.ClusterID; id != f.ClusterID {

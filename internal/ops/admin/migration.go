@@ -11,20 +11,20 @@ import (
 	"kstate/zkwatch"
 )
 
-// Migration is what is known of a migration to KRaft that is to be taken back.
+// A Migration holds the facts needed to roll back a migration to KRaft.
 type Migration struct {
-	Highest  int32    // the highest controller epoch that is found anywhere
-	Hidden   string   // a znode that may have a higher one, but permission denied; or empty
-	Lost     []string // topics that have lost their id
-	Against  string   // why it can't be taken back now, or empty
-	Unasked  bool     // kstate knows no address of a KRaft controller
-	Warnings []string // what the operator must make sure of
+	Highest  int32    // the highest controller epoch found anywhere
+	Hidden   string   // a znode that could hold a higher epoch but denies read access, if any
+	Lost     []string // topics that have lost their ID
+	Against  string   // why a rollback isn't possible now; empty if it is
+	Unasked  bool     // no KRaft controller address is known
+	Warnings []string // things the operator must verify
 }
 
-// TakeBack plans the way back from a migration to KRaft: in one transaction, the controller's
-// epoch is raised above all others, and /controller and /migration are deleted, so that a broker
-// becomes the controller. What is in order already is left alone. With clean, it only deletes a
-// /migration that was left behind.
+// TakeBack plans the rollback of a migration to KRaft. In one transaction, it raises the controller
+// epoch above all other epochs and deletes /controller and /migration, so that a broker becomes the
+// controller. Steps that aren't needed are skipped. If clean is set, the plan only deletes a
+// leftover /migration.
 func (p *Planner) TakeBack(m Migration, clean bool) (*Plan, error) {
 	d := p.begin("go back to ZooKeeper mode", "back")
 	if clean {
@@ -154,7 +154,8 @@ func (d *draft) awaitBrokersInCharge() {
 	}
 }
 
-// takenBack follows the way back until the brokers are in charge again.
+// takenBack is the Follower for a migration rollback. It waits until a broker is the controller
+// again and every partition has a leader.
 type takenBack struct{ epoch int32 }
 
 func (f *takenBack) Poll(s *state.Cluster, _ time.Time) Progress {

@@ -9,7 +9,7 @@ import (
 	"kstate/model"
 )
 
-// Move is a partition that is being reassigned, or that should have been.
+// A Move describes a partition whose reassignment is running or was expected.
 type Move struct {
 	Topic               string  `json:"topic"`
 	Partition           int32   `json:"partition"`
@@ -17,8 +17,8 @@ type Move struct {
 	Adding              []int32 `json:"adding"`
 	Removing            []int32 `json:"removing"`
 	Target              []int32 `json:"target,omitempty"`
-	State               string  `json:"state,omitempty"` // of VerifyMoves
-	*model.CopyProgress         // nil unless the brokers were asked
+	State               string  `json:"state,omitempty"` // set by VerifyMoves
+	*model.CopyProgress         // nil unless the brokers were queried
 }
 
 func (m *Move) String() string {
@@ -32,7 +32,7 @@ func (m *Move) String() string {
 	return fmt.Sprintf("%s  %s: replicas %v, wanted %v%s", tp, m.State, m.Replicas, m.Target, progress)
 }
 
-// AddProgress says how far the new replicas of each move are, if the brokers have told that.
+// AddProgress fills in the replication progress of each move's new replicas, if the brokers have reported it.
 func AddProgress(moves []Move, s *state.Cluster) {
 	checker := rules.OfCluster(s)
 	for i := range moves {
@@ -43,7 +43,8 @@ func AddProgress(moves []Move, s *state.Cluster) {
 	}
 }
 
-// StillThrottled lists the topics of these moves that have a throttle, and no running move.
+// StillThrottled returns the topics in moves that still have a replication throttle although no
+// reassignment is running for them.
 func StillThrottled(moves []Move, s *state.Cluster) (topics []string) {
 	checker := rules.OfCluster(s)
 	for i := range moves {
@@ -60,7 +61,7 @@ func moveOf(tp model.TopicPartition, a model.ReplicaAssignment) Move {
 	return Move{Topic: tp.Topic, Partition: tp.Partition, Replicas: list(a.Replicas), Adding: list(a.Adding), Removing: list(a.Removing)}
 }
 
-// Moves lists the partitions that are being reassigned.
+// Moves returns the partitions that are being reassigned.
 func Moves(v *model.View) []Move {
 	moves := []Move{}
 	for t := range v.Topics() {
@@ -73,7 +74,7 @@ func Moves(v *model.View) []Move {
 	return moves
 }
 
-// VerifyMoves tells how far each reassignment in the list is. left is how many are not done.
+// VerifyMoves returns the status of each reassignment in list, and the number that aren't done.
 func VerifyMoves(v *model.View, list []model.PartitionReassignment) (moves []Move, left int) {
 	moves = []Move{}
 	for i := range list {

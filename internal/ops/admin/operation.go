@@ -20,31 +20,31 @@ import (
 	"kstate/zkwatch"
 )
 
-// Operation is a planned change of a cluster. A command carries it out with Run. The screen
-// uses the methods of observe.Operation: Plan, Write once the operator has agreed, and Poll.
+// An Operation is a planned change to a cluster. CLI commands execute it with Run. The dashboard uses the
+// observe.Operation methods instead: Plan, then Write once the operator has confirmed, then Poll.
 type Operation struct {
 	a        *Administrator
 	plan     *Plan
 	planFunc PlanFunc
 	planned  time.Time
-	seed     [32]byte                              // of the plan's random choices, which the recheck repeats
-	ask      func(context.Context) (string, error) // if set, asks the controller over Kafka's protocol instead of writing znodes
-	answer   func() *Progress                      // if set, how the request has failed; nil if it has not
+	seed     [32]byte                              // seeds the plan's random choices, so that the recheck repeats them
+	ask      func(context.Context) (string, error) // if set, sends a request to the controller instead of writing znodes
+	answer   func() *Progress                      // if set, returns the request's failure, or nil if it was accepted
 	follower Follower
-	running  *background // of its batches, after Write
+	running  *background // the batch run started by Write, if any
 
-	abandonment atomic.Pointer[Abandonment] // see Administrator.Abandon
+	abandonment atomic.Pointer[Abandonment] // set by Administrator.Abandon
 }
 
-// RunOptions says how to carry out a change by a command.
+// RunOptions configures Operation.Run.
 type RunOptions struct {
-	Show     func(*model.Plan) error                     // gets the plan before anything else happens
+	Show     func(*model.Plan) error                     // called with the plan before anything else happens
 	DryRun   bool                                        // only show the plan
-	AuditLog string                                      // see OpenAudit
-	Ask      func(word string) (typed string, err error) // asks the operator to type Plan.Asks; nil to write without asking
-	Wrote    func()                                      // is called when the change was written or accepted
-	Timeout  time.Duration                               // how long to follow the outcome, or each step of a batch; 0 for not at all
-	Tell     func(Progress)                              // gets each progress
+	AuditLog string                                      // the path to pass to OpenAudit
+	Ask      func(word string) (typed string, err error) // prompts the operator to type Plan.Asks; nil skips confirmation
+	Wrote    func()                                      // called once the change has been written or accepted
+	Timeout  time.Duration                               // how long to follow the change, or each batch step; 0 means don't follow
+	Tell     func(Progress)                              // called with each progress update
 }
 
 // notFollowed is the last word on a change with a Timeout of 0.
@@ -53,10 +53,11 @@ const notFollowed = "not followed (--timeout 0), so the outcome is unknown"
 // stillFresh is the age up to which a plan that needs no confirmation is as current as a second one would be.
 const stillFresh = 250 * time.Millisecond
 
-// Run carries out a change: it shows the plan, asks for confirmation, checks the plan again, writes it and
-// follows the outcome. end is the last progress, or nil if there is none. The error says why the
-// change was refused, has failed, or has not reached its goal in time. It is an
-// UnknownError if kstate can't tell what will become of the change.
+// Run executes the operation. It shows the plan, asks for confirmation, rechecks the plan, writes
+// it and follows the outcome. It returns the last progress, or nil if there is none.
+//
+// The error explains why the change was rejected, failed or didn't finish in time. It is an
+// UnknownError if kstate can't predict how the change will end.
 func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 	p := c.Plan()
 	if err := opt.Show(p); err != nil {
@@ -179,10 +180,10 @@ var errCutOff = errors.New("the ZooKeeper connection was lost, so the outcome is
 
 func (a *Administrator) isCutOff() bool { return a.Conn.State().Phase != zkwatch.Connected }
 
-// Plan is what the operator has to confirm.
+// Plan returns the plan for the operator to confirm.
 func (c *Operation) Plan() *model.Plan { return &c.plan.Plan }
 
-// StatusCommand is the command line that shows what has become of the change, without the connection flags.
+// StatusCommand returns a command line, without connection flags, that shows the change's current status.
 func (c *Operation) StatusCommand() string {
 	p := c.plan
 	switch {
@@ -196,7 +197,7 @@ func (c *Operation) StatusCommand() string {
 	return "kstate topics describe --topic " + model.QuoteTopic(regexp.QuoteMeta(p.Topics[0]))
 }
 
-// Write checks a confirmed plan again, and then carries it out. It returns a message for the operator.
+// Write rechecks a confirmed plan and then executes it. It returns a message for the operator.
 func (c *Operation) Write() (string, error) {
 	if err := c.recheck(); err != nil {
 		return "", err
@@ -243,7 +244,7 @@ func (c *Operation) send(ctx context.Context) (string, error) {
 	return text, err
 }
 
-// Poll tells how far the change is, as far as the znodes show it.
+// Poll reports the change's progress according to the znodes in s.
 func (c *Operation) Poll(s *state.Cluster, now time.Time) (state string, l model.PlanLine, done bool) {
 	if c.running != nil {
 		return c.running.poll(now)

@@ -33,7 +33,7 @@ func (a *Administrator) requestedOf(brokers *client.Client, plan PlanFunc) (*Ope
 	return ch, nil
 }
 
-// AskReassignment plans an AlterPartitionReassignments request.
+// AskReassignment prepares an operation that sends an AlterPartitionReassignments request.
 func (a *Administrator) AskReassignment(targets []model.ReassignmentTarget) (*Operation, error) {
 	return a.reassigning(func(p *Planner) (*Plan, error) { return p.AskReassignment(targets, a.via()) })
 }
@@ -86,25 +86,26 @@ func (a *Administrator) via() string {
 	return a.Brokers.Via
 }
 
-// Elect plans a preferred or an unclean election; see Planner.Elect. It asks the controller if it has the Brokers.
+// Elect prepares a preferred or unclean election (see Planner.Elect). If a.Brokers or a.Engine is
+// set, the operation sends a request to the controller instead of writing a znode.
 func (a *Administrator) Elect(s model.Strategy, topic string, partitions []int32) (*Operation, error) {
 	a.awaitLastBatch()
 	return a.requested(func(p *Planner) (*Plan, error) { return p.Elect(s, topic, partitions, a.via()) })
 }
 
-// ElectListed is the same for Planner.ElectListed.
+// ElectListed prepares an election for the listed partitions (see Planner.ElectListed).
 func (a *Administrator) ElectListed(s model.Strategy, list []model.TopicPartition) (*Operation, error) {
 	a.awaitLastBatch()
 	return a.requested(func(p *Planner) (*Plan, error) { return p.ElectListed(s, list, a.via()) })
 }
 
-// MoveLeaders is the same for Planner.MoveLeaders.
+// MoveLeaders prepares an operation that changes partition leaders (see Planner.MoveLeaders).
 func (a *Administrator) MoveLeaders(c model.MoveLeaders, saveTo string) (*Operation, error) {
 	a.awaitLastBatch()
 	return a.requested(func(p *Planner) (*Plan, error) { return p.MoveLeaders(c, a.via(), saveTo) })
 }
 
-// Restore is the same for Planner.Restore.
+// Restore prepares an operation that restores the replica order saved in f (see Planner.Restore).
 func (a *Administrator) Restore(f *order.File) (*Operation, error) {
 	a.awaitLastBatch()
 	return a.requested(func(p *Planner) (*Plan, error) { return p.Restore(f, a.via()) })

@@ -12,7 +12,7 @@ import (
 // brokersNamed is how many brokers the Outcome of a plan names.
 const brokersNamed = 8
 
-// replicaTally counts replicas, in all and by broker.
+// A replicaTally counts replicas in total and per broker.
 type replicaTally struct {
 	count   int
 	brokers map[int32]int
@@ -59,7 +59,7 @@ func withReplicas(partitions []model.PartitionAssignment) string {
 	return model.Plural(len(partitions), "partition") + " with " + replicas.text("on")
 }
 
-// moveTally sums up the moves of a plan.
+// A moveTally counts the partitions that a plan reassigns and the replicas that it adds and removes.
 type moveTally struct {
 	partitions      int
 	copied, removed replicaTally

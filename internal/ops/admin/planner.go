@@ -22,73 +22,75 @@ import (
 	"kstate/zkwatch"
 )
 
-// Source answers reads (get, exists, children) and tells who may change a znode. A *zkwatch.Conn is one.
+// A Source serves ZooKeeper reads (get, exists and children) and looks up znode ACLs. *zkwatch.Conn
+// implements it.
 type Source interface {
 	Do(*model.Call) model.Result
 	Grants(ctx context.Context, path string) ([]zkwatch.Grant, error)
 }
 
-// Settings are what ZooKeeper does not show.
+// Settings holds the inputs to planning that can't be read from ZooKeeper.
 type Settings struct {
-	Broker   *config.Broker // as far as the operator has given them
+	Broker   *config.Broker // the broker config, as far as the operator has supplied it
 	Identity bool           // the session has authenticated to ZooKeeper
-	KnownAs  []string       // see zkwatch.Conn.WhoAmI
-	Context  string         // see model.Plan
+	KnownAs  []string       // the session's identities, from zkwatch.Conn.WhoAmI
+	Context  string         // the cluster's saved context name, if any
 }
 
-// Planner makes plans from what a Source answers.
+// A Planner builds plans from the znodes that it reads from a Source.
 type Planner struct {
 	Source   Source
-	Name     string            // of the cluster, as the operator named it
-	Settings Settings          // what is not in the tree
-	Draw     func() model.Uuid // for topic ids, and for the first broker of a placement; nil for random ones
-	Pace     leaders.Pace      // of elections and reorders
+	Name     string            // the cluster's name, as given by the operator
+	Settings Settings          // inputs that ZooKeeper doesn't store
+	Draw     func() model.Uuid // generates topic IDs and picks a placement's first broker; nil means random
+	Pace     leaders.Pace      // pacing for elections and reorders
 
-	canAbandon bool            // kstate is the controller, so the operator can stop a change halfway
-	board      context.Context // on which long reads show their progress; may be nil
+	canAbandon bool            // kstate is the controller, so the operator can stop a change partway
+	board      context.Context // carries the progress display for long reads; may be nil
 	made       atomic.Uint64
-	random     io.Reader                        // for draw; nil for the system's
-	confirmed  *model.LeaderPlan                // during a recheck; see leaders.Cluster
-	asked      *state.Cluster                   // with the brokers' answers; nil if there are none
-	unasked    string                           // why some are missing
-	readers    func(topic string) probe.Readers // asks them; nil if they can't be asked now
+	random     io.Reader                        // randomness for draw; nil means the system's source
+	confirmed  *model.LeaderPlan                // the confirmed plan during a recheck (see leaders.Cluster)
+	asked      *state.Cluster                   // the cluster with broker responses; nil if there are none
+	unasked    string                           // why some broker responses are missing
+	readers    func(topic string) probe.Readers // queries the brokers for a topic's readers; nil if they can't be queried
 }
 
-// Plan is a plan for the operator, with what kstate needs to follow it.
+// A Plan extends the model.Plan shown to the operator with the data that kstate needs to execute
+// and follow it.
 type Plan struct {
 	model.Plan
-	Topics     []string          // which the change concerns; nil: all
-	Ask        model.Request     // of the controller, instead of Writes; nil if there is none
-	Watch      []string          // subtrees that its Follower needs, besides those that are always watched
-	ACLs       map[string]string // for a new znode, the one whose access control list it gets
+	Topics     []string          // the affected topics; nil means all
+	Ask        model.Request     // a request to send to the controller instead of Writes, or nil
+	Watch      []string          // subtrees that the Follower needs in addition to the default ones
+	ACLs       map[string]string // maps each new znode to the znode whose ACL it copies
 	follower   func() Follower
-	recorded   []string // Request with all its partitions, for the audit log
+	recorded   []string // Request with every partition listed, for the audit log
 	effects    effects
-	harms      map[string]harm               // of its Warnings
-	failover   bool                          // all that it does is to replace the controller
-	takeover   bool                          // by kstate's own controller
-	newTerm    bool                          // of a controller that stays, after a dropped step
-	balances   bool                          // the new controller may move leaders soon afterwards
-	controller int32                         // its id
-	withdrawal model.Withdrawal              // what it takes back first, after a dropped step
-	paused     *model.Frame                  // has that step; nil in any other plan
-	moved      []model.TopicPartition        // the partitions that it reassigns
-	copies     []model.PartitionReassignment // the replicas that its moves add
+	harms      map[string]harm               // the rank of each warning
+	failover   bool                          // the plan does nothing but replace the controller
+	takeover   bool                          // kstate's own controller takes over
+	newTerm    bool                          // the same controller starts a new term after a dropped step
+	balances   bool                          // the new controller may rebalance leaders soon afterwards
+	controller int32                         // the broker ID of kstate's own controller
+	withdrawal model.Withdrawal              // the requests to withdraw first when a step is dropped
+	paused     *model.Frame                  // the frame with the step to drop; nil in other plans
+	moved      []model.TopicPartition        // the partitions to reassign
+	copies     []model.PartitionReassignment // the replicas that the reassignments add
 
-	repair *Repair // nil unless kstate has chosen those
+	repair *Repair // nil unless kstate chose the new replicas
 	byTool bool    // Kafka's tool carries out the repair
 
 	electsNobody bool   // every election of the plan is expected to fail
-	shortfall    string // what the plan leaves undone of its goal
+	shortfall    string // describes the part of the goal that the plan won't achieve
 
-	batches *batches          // nil unless it elects or reorders
-	file    *order.File       // nil if no order is saved
-	order   *model.SavedOrder // for the file
+	batches *batches          // nil unless the plan elects leaders or reorders replicas
+	file    *order.File       // where to save the replica order; nil if it isn't saved
+	order   *model.SavedOrder // the order to save in file
 
 	laterStep bool // earlier steps of the same change have been written
 }
 
-// Follower returns a new follower of the change; nil if there is nothing to follow.
+// Follower returns a new Follower for the change, or nil if there is nothing to follow.
 func (p *Plan) Follower() Follower {
 	if p.follower == nil {
 		return nil
@@ -96,7 +98,8 @@ func (p *Plan) Follower() Follower {
 	return p.follower()
 }
 
-// Check adds a condition to a finished plan. If it is not met, the plan is refused.
+// Check adds a precondition to a finished plan, where what names the condition and saw describes
+// the evidence. If ok is false, the plan is rejected.
 func (p *Plan) Check(what string, ok bool, saw string) {
 	p.Checks = append(p.Checks, model.PlanCheck{What: what, OK: ok, Saw: saw})
 	if !ok {
@@ -109,7 +112,7 @@ func (p *Plan) drop() {
 	p.Writes, p.Ask, p.Follow, p.Watch, p.follower, p.batches = nil, nil, "", nil, nil, nil
 }
 
-// ReadError is a znode that could not be read for a plan.
+// A ReadError reports that a znode needed for a plan couldn't be read.
 type ReadError struct {
 	Path string
 	Code model.Code
@@ -119,24 +122,24 @@ func (e *ReadError) Error() string {
 	return fmt.Sprintf("cannot read %s (%s), which is needed to plan the change", e.Path, e.Code)
 }
 
-// draft is an unfinished plan. After a read has failed, it reads nothing more.
+// A draft is a plan under construction. Once a read has failed, it performs no further reads.
 type draft struct {
 	p    *Planner
 	plan *Plan
 	err  error
-	live []model.Broker // see brokers; nil until they have been read
+	live []model.Broker // cached by the brokers method; nil until read
 
-	epoch    *model.Znode           // /controller_epoch, as checkController has read it; or nil
-	known    *model.Release         // see survey; nil until then
-	topics   map[string]model.Znode // as the last survey has read them
-	surveyed *state.Cluster         // by the last survey
+	epoch    *model.Znode           // /controller_epoch as read by checkController, or nil
+	known    *model.Release         // the Kafka release, cached by survey; nil until then
+	topics   map[string]model.Znode // the topic znodes read by the last survey
+	surveyed *state.Cluster         // the result of the last survey
 
-	reading *progress.Task // counts the gets; may be nil
+	reading *progress.Task // progress of the znode reads; may be nil
 
 	shrunk   []shrinking // the partitions that will have fewer replicas
-	replaced []string    // the running reassignments that get another target
+	replaced []string    // running reassignments whose target will change
 	moved    moveTally
-	leftOut  int // partitions that can have no election
+	leftOut  int // number of partitions excluded from the election
 }
 
 // start begins a plan. Every change needs a cluster with a ZooKeeper controller. The operator

@@ -28,7 +28,8 @@ const (
 	planChecked
 )
 
-// CountStages shows how far each plan is from now on, until the task is ended.
+// CountStages starts showing the progress of each plan through its stages. Reporting continues
+// until the caller ends the returned task.
 func (a *Administrator) CountStages() *progress.Task {
 	a.stages = progress.Begin(a.Ctx, "planning and testing on a copy", progress.Stages)
 	a.reached(0)
@@ -37,7 +38,7 @@ func (a *Administrator) CountStages() *progress.Task {
 
 func (a *Administrator) reached(stage int) { a.stages.Set(stage, planChecked) }
 
-// situation is a snapshot, and what follows from it.
+// A situation pairs a snapshot with its decoded cluster state.
 type situation struct {
 	snap    *state.Snapshot
 	cluster *state.Cluster
@@ -95,7 +96,7 @@ func (a *Administrator) try(p *Plan, before situation) error {
 	return nil
 }
 
-// trial is what has happened on a copy.
+// A trial is the result of simulating a plan on a copy of the cluster.
 type trial struct {
 	*whatif.Difference
 	start, end situation
@@ -189,11 +190,11 @@ func carryOutOn(ctx context.Context, c *whatif.Copy, steps []step) (err error) {
 	return nil
 }
 
-// takeoverCheck finds out whether a change keeps other brokers from becoming the controller.
+// A takeoverCheck determines whether a change would prevent other brokers from becoming the controller.
 type takeoverCheck struct {
 	plan    *Plan
 	before  situation
-	blocker string // a znode that did so before the change, and still does
+	blocker string // a znode that prevents a takeover both before and after the change
 }
 
 // try lets a controller take over a tree that the change has led to. It refuses the plan if that

@@ -14,11 +14,12 @@ import (
 	"kstate/zkwatch"
 )
 
-// PlanFunc plans a change. It is called again after the confirmation, so it must read all that the plan rests on.
+// A PlanFunc plans a change. It is called again after confirmation, so each call must read
+// everything that the plan depends on.
 type PlanFunc func(*Planner) (*Plan, error)
 
-// Prepare plans a change on current data, and tests it on a copy. Don't call it while another plan is being
-// made or written.
+// Prepare plans a change from current data and tests it on a simulated copy of the cluster. It must
+// not be called while another plan is being built or written.
 func (a *Administrator) Prepare(plan PlanFunc) (*Operation, error) {
 	c := &Operation{a: a, planFunc: plan}
 	_, _ = rand.Read(c.seed[:]) // never fails

@@ -10,7 +10,7 @@ import (
 	"kstate/model"
 )
 
-// Reassign plans to move partitions to other brokers.
+// Reassign plans the reassignment of partitions to the replicas given in list.
 // Kafka: ReassignPartitionsCommand.executeAssignment.
 func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 	topics := map[string]bool{}
@@ -177,7 +177,7 @@ func (d *draft) expectMove(tp model.TopicPartition, now model.ReplicaAssignment,
 	}
 }
 
-// shrinking is a partition that will have fewer replicas.
+// shrinking describes a partition whose replica count will decrease.
 type shrinking struct {
 	partition     model.TopicPartition
 	before, after int

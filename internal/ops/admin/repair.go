@@ -11,21 +11,23 @@ import (
 	"kstate/model"
 )
 
-// Repair is a reassignment whose brokers kstate has chosen.
+// A Repair is a reassignment whose target brokers were chosen by kstate.
 type Repair struct {
 	placement.Result
-	Cluster *state.Cluster // as it was read for the plan
+	Cluster *state.Cluster // the cluster state that the plan was based on
 }
 
-// Repair plans to replace brokers or to add replicas. It asks the controller if it has the Brokers.
+// Repair prepares a reassignment that replaces brokers or adds replicas. If a.Brokers or a.Engine
+// is set, the operation sends a request to the controller instead of writing a znode.
 func (a *Administrator) Repair(goal placement.Goal) (*Operation, error) {
 	return a.reassigning(func(p *Planner) (*Plan, error) { return p.Repair(goal, a.via()) })
 }
 
-// Repair is nil unless the operation is one, and has something to move.
+// Repair returns the reassignment that kstate chose, or nil if the operation isn't a repair or has
+// nothing to reassign.
 func (c *Operation) Repair() *Repair { return c.plan.repair }
 
-// Repair plans the reassignment that reaches a goal, for the partitions that allow it now.
+// Repair plans a reassignment that achieves goal, skipping any partitions that can't be reassigned right now.
 func (p *Planner) Repair(goal placement.Goal, via string) (*Plan, error) {
 	d := p.start(repairTitle(goal), goal.Topic)
 	if goal.Topic != "" {
@@ -238,8 +240,9 @@ func (r *Repair) explain(obstacle placement.Obstacle, first model.TopicPartition
 	return "too few brokers would remain. Add a broker, or pass --allow-fewer-replicas"
 }
 
-// WithoutDeadBrokers only removes the replicas on brokers that are down from the partitions of the repair. That
-// lowers their replication factor, so it is never advised: only the deprecated FILE.first of --out has it.
+// WithoutDeadBrokers returns reassignments that remove the dead brokers from the repair's
+// partitions without replacing them. This lowers the replication factor, so kstate never recommends
+// it. It is used only for the deprecated FILE.first output of --out.
 func (r *Repair) WithoutDeadBrokers() (moves []model.PartitionReassignment) {
 	v := r.Cluster.View()
 	for _, move := range r.Moves {

@@ -12,7 +12,7 @@ import (
 // viaTool names Kafka's tool in plans.
 const viaTool = "kafka-reassign-partitions.sh"
 
-// RepairByTool is Repair for a plan that Kafka's tool will carry out.
+// RepairByTool is like Repair, but the plan is meant to be executed by kafka-reassign-partitions.
 func (a *Administrator) RepairByTool(goal placement.Goal) (*Operation, error) {
 	return a.requested(func(p *Planner) (*Plan, error) { return p.repairByTool(goal, a.via()) })
 }
@@ -31,15 +31,16 @@ func (p *Planner) repairByTool(goal placement.Goal, via string) (*Plan, error) {
 	return plan, nil
 }
 
-// ToolAsksBrokers tells whether Kafka's tool is to be run with --bootstrap-server. It works without ZooKeeper from
-// Kafka 2.6 on, and only so from 3.0 on.
+// ToolAsksBrokers reports whether kafka-reassign-partitions should be run with --bootstrap-server.
+// The tool can run without ZooKeeper from Kafka 2.6, and must from 3.0.
 func (r *Repair) ToolAsksBrokers() bool {
 	release := r.Cluster.Release()
 	return release.Has(model.IBP_2_6_IV0) || !release.Lacks(model.IBP_3_0_IV0)
 }
 
-// ToolCanThrottle tells whether the tool's --throttle works. Through the brokers, it sets the rate on each broker of
-// the plan and of every running move, and times out at one that is down.
+// ToolCanThrottle reports whether the --throttle flag of kafka-reassign-partitions will work. With
+// --bootstrap-server, the tool sets the rate on every broker involved in the plan or in a running
+// reassignment, and it times out if one of them is down.
 // Kafka: ReassignPartitionsCommand.calculateProposedMoveMap, modifyInterBrokerThrottle.
 func (r *Repair) ToolCanThrottle() bool {
 	v := r.Cluster.View()
@@ -52,20 +53,22 @@ func (r *Repair) ToolCanThrottle() bool {
 	})
 }
 
-// Throttle has the settings with which the tool's --throttle would limit a repair, but for the brokers that are down.
+// A Throttle holds the settings that kafka-reassign-partitions --throttle would apply to a repair,
+// except that Brokers omits any that are down.
 type Throttle struct {
-	Brokers []int32 // need the rates
+	Brokers []int32 // the brokers on which to set the throttle rates
 	Topics  []TopicThrottle
 }
 
-// TopicThrottle has the throttled replicas of a topic, each as PARTITION:BROKER.
+// A TopicThrottle lists a topic's throttled replicas, each in the form PARTITION:BROKER.
 type TopicThrottle struct {
 	Topic              string
 	Leaders, Followers []string
 }
 
-// Throttle covers the topics of the plan, with their running moves: a new list replaces the one that throttles
-// those. It leaves other topics alone, because the tool's --verify would not clear them.
+// Throttle returns the throttle settings for the plan's topics. They include those topics' running
+// reassignments, because a new replica list overwrites the existing one. Other topics are left out
+// because the tool's --verify wouldn't clear their throttles.
 // Kafka: ReassignPartitionsCommand.calculateLeaderThrottles, calculateFollowerThrottles.
 func (r *Repair) Throttle() (throttle Throttle) {
 	v := r.Cluster.View()

@@ -70,7 +70,7 @@ func reassignmentLine(tp model.TopicPartition, from, to []int32) string {
 	return fmt.Sprintf("%s: replicas %s -> %s", tp, model.JoinIDs(from), model.JoinIDs(to))
 }
 
-// Targets are the entries of a request that starts or cancels these moves.
+// Targets converts moves to the entries of a request that starts them or, if cancel is set, cancels them.
 func Targets(moves []model.PartitionReassignment, cancel bool) []model.ReassignmentTarget {
 	targets := make([]model.ReassignmentTarget, len(moves))
 	for i, move := range moves {
@@ -204,7 +204,8 @@ func (d *draft) movesTheOldWay(tp model.TopicPartition, a *model.TopicAssignment
 	return s.View().IsBeingReassigned(tp) && s.Predates24()
 }
 
-// SameCluster adds the check that these brokers belong to the cluster in ZooKeeper.
+// SameCluster adds a check that id, the cluster ID reported by the brokers at via, matches the one
+// in ZooKeeper.
 func (p *Plan) SameCluster(id, via string) {
 	saw := fmt.Sprintf("%s belongs to cluster %s", via, id)
 	if id != p.ClusterID {
@@ -216,8 +217,9 @@ func (p *Plan) SameCluster(id, via string) {
 // NoCancelFromOutside is why a reassignment can't be cancelled by writing znodes.
 const NoCancelFromOutside = "only the controller can cancel a running reassignment; pass --bootstrap-server"
 
-// NoWayFromOutside is why a strategy cannot be requested on a live cluster, and what to do
-// instead; empty if it can.
+// NoWayFromOutside explains why an election with strategy s can't be requested on a live cluster
+// and what to do instead. It returns "" if the election can be requested. The wire argument says
+// whether kstate can send requests to the controller.
 func NoWayFromOutside(s model.Strategy, wire bool) string {
 	switch s {
 	case model.PreferredStrategy:

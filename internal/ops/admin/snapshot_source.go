@@ -10,13 +10,13 @@ import (
 	"kstate/zkwatch"
 )
 
-// SnapshotSource is a Source that answers from a snapshot.
+// A SnapshotSource is a Source that reads from a snapshot.
 type SnapshotSource struct{ snap *state.Snapshot }
 
-// OfSnapshot makes a Source of a snapshot.
+// OfSnapshot returns a Source that reads from snap.
 func OfSnapshot(snap *state.Snapshot) SnapshotSource { return SnapshotSource{snap} }
 
-// Do answers reads, and refuses writes.
+// Do serves reads from the snapshot and rejects writes.
 func (s SnapshotSource) Do(c *model.Call) model.Result {
 	r := model.Result{Ops: make([]model.OpResult, len(c.Ops))}
 	for i := range c.Ops {

@@ -15,7 +15,7 @@ import (
 	"kstate/model"
 )
 
-// TakeOver plans that the Engine becomes the controller.
+// TakeOver prepares an operation that makes a.Engine the cluster's controller.
 func (a *Administrator) TakeOver() (*Operation, error) {
 	holder := engine.NoController
 	op, err := a.Prepare(func(p *Planner) (*Plan, error) {
@@ -175,7 +175,7 @@ func balancerWarning(leaders int) string {
 	return "5 seconds later, the balancer will move up to " + model.Plural(leaders, "leader") + " to the preferred replicas"
 }
 
-// takingOver follows a takeover.
+// takingOver is a Follower that waits for kstate to become the controller.
 type takingOver struct{ from, self int32 }
 
 func (f *takingOver) Poll(s *state.Cluster, _ time.Time) Progress {

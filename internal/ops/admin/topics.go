@@ -10,7 +10,7 @@ import (
 	"kstate/model"
 )
 
-// CreateTopic plans a new topic: its config and its assignment, in one transaction.
+// CreateTopic plans the creation of a topic, writing its config and assignment in one transaction.
 // Kafka: AdminZkClient.createTopicWithAssignment.
 func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 	d := p.start("create topic "+c.Topic, c.Topic)
@@ -262,8 +262,7 @@ var hashedByPartitions = map[string]string{
 	model.TransactionStateTopic: "its transaction state",
 }
 
-// AddPartitions plans more partitions for a topic.
-// Kafka: AdminZkClient.addPartitions.
+// AddPartitions plans to add partitions to a topic. Kafka: AdminZkClient.addPartitions.
 func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 	d := p.start("add partitions to topic "+c.Topic, c.Topic)
 	d.plan.Topics = []string{c.Topic}
@@ -344,8 +343,8 @@ func (d *draft) notReassigned(topic string, a *model.TopicAssignment) bool {
 	return d.check(what, true, "checked %s", model.Plural(len(a.Partitions), "partition"))
 }
 
-// DeleteTopic plans the deletion of a topic. It fails if the topic has changed meanwhile.
-// Kafka: AdminZkClient.deleteTopic.
+// DeleteTopic plans the deletion of a topic. The write will fail if the topic changes after
+// planning. Kafka: AdminZkClient.deleteTopic.
 func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 	d := p.start("delete topic "+topic, topic)
 	d.plan.Topics, d.plan.Risk = []string{topic}, model.MayLoseData

@@ -13,7 +13,7 @@ import (
 // A command that is repeated while its work runs has nothing to write, but has not reached its goal. Its plan says
 // that in Nothing, and keeps its follower.
 
-// UnderWay tells whether a plan only waits for work that was requested earlier.
+// UnderWay reports whether p has nothing to write and only waits for work that was requested earlier.
 func UnderWay(p *model.Plan) bool { return p.Nothing != "" && p.Follow != "" }
 
 // awaitEarlier follows such a plan. Nothing is written, so the audit log gets no record.

@@ -15,7 +15,7 @@ import (
 	"kstate/zkwatch"
 )
 
-// verdict says whether a write was applied.
+// A verdict says whether a write whose response was lost was applied.
 type verdict uint8
 
 const (
@@ -24,13 +24,14 @@ const (
 	notApplied
 )
 
-// sentWrite is a transaction, with what was known just before it was sent.
+// A sentWrite holds a transaction and the state recorded just before it was sent, so that its
+// outcome can be verified if the response is lost.
 type sentWrite struct {
 	conn    *zkwatch.Conn
 	plan    *Plan
 	at      time.Time
 	session zkwatch.State
-	zxid    int64 // the newest transaction
+	zxid    int64 // the latest zxid seen before sending
 }
 
 // verify finds out whether the write was applied, although its response was lost. It returns nil if so, or else e

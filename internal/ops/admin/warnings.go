@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// harm ranks the warnings of a plan. A screen may have room only for the first few.
+// A harm ranks a plan's warnings by severity, because the screen may have room for only the first few.
 type harm int8
 
 // The harms, worst first. A warning without a rank is a hindrance.
