@@ -15,7 +15,7 @@ import (
 	"kstate/model"
 )
 
-// Mode is how far a broker is on its way.
+// A Mode is a broker's stage in the migration from ZooKeeper to KRaft.
 type Mode string
 
 const (
@@ -25,22 +25,22 @@ const (
 	Down          Mode = "down" // it does not answer
 )
 
-// Node is what a broker or a KRaft controller says about itself.
+// A Node holds the information that a broker or KRaft controller reports about itself.
 type Node struct {
 	ID           int32
 	Address      string // host:port
 	Mode         Mode
-	Offset       int64             // up to where it knows the metadata log; -1 if it has none
-	Settings     map[string]string // nil if it does not tell them
-	Problem      string            // why it does not
-	MetadataSync MetadataSync      // asked only once a KRaft controller has taken over
+	Offset       int64             // its position in the metadata log; -1 if it has none
+	Settings     map[string]string // nil if the node didn't return its config
+	Problem      string            // why Settings is nil
+	MetadataSync MetadataSync      // queried only after a KRaft controller has taken over
 }
 
 // describeQuorum is a request that only nodes in KRaft mode know.
 var describeQuorum = kmsg.DescribeQuorum.Int16()
 
-// AskBrokers asks every broker that the client's addresses know. Brokers that are down may be
-// missing. The error is only set if not one address answers.
+// AskBrokers queries every broker that can be discovered from c's bootstrap addresses. Brokers that
+// are down may be missing from the result. It returns an error only if no address responds.
 func AskBrokers(ctx context.Context, c *client.Client) (map[int32]*Node, error) {
 	found, err := c.FindBrokers(ctx)
 	if len(found) == 0 {
@@ -87,8 +87,8 @@ func (n *Node) ask(ctx context.Context, c *client.Client) {
 	}
 }
 
-// AskTopicIDs asks a broker for all topics and their ids, which are zero before Kafka 2.8. It
-// takes the first one that knows any.
+// AskTopicIDs returns every topic's ID according to the first broker in nodes that lists any
+// topics, or nil if none does. The IDs are zero before Kafka 2.8.
 func AskTopicIDs(ctx context.Context, c *client.Client, nodes map[int32]*Node) map[string]model.Uuid {
 	for _, id := range slices.Sorted(maps.Keys(nodes)) {
 		if nodes[id].Mode == Down {

@@ -8,7 +8,7 @@ import (
 	"kstate/model"
 )
 
-// Back says what a plan for the way back needs to know.
+// Back derives from seen the facts that admin.Planner.TakeBack needs to plan a rollback.
 func Back(seen Observation) admin.Migration {
 	j := newJudge(seen)
 	out := admin.Migration{Highest: max(j.st.highest, j.owner.KRaftEpoch), Hidden: j.hidden, Lost: j.lostIDs()}

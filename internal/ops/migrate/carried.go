@@ -9,7 +9,7 @@ import (
 	"kstate/internal/config"
 )
 
-// readers are the KRaft nodes that read a setting from their own file.
+// readers is a bit set of the kinds of KRaft node that read a setting from their own config file.
 type readers int
 
 const (
@@ -18,7 +18,7 @@ const (
 	byBoth = byControllers | byKRaftBrokers
 )
 
-// valueType says which spellings of a value mean the same.
+// A valueType determines which spellings of a setting's value are equivalent.
 type valueType int
 
 const (
@@ -31,16 +31,17 @@ const (
 	secretValue                      // as it is, and never shown
 )
 
-// carried is a setting that the brokers enforce in ZooKeeper mode, and that a KRaft node reads from a file of
-// its own. The migration does not copy it.
+// carried describes a setting that the operator must carry over to KRaft by hand. Brokers enforce
+// it in ZooKeeper mode, but KRaft nodes read it from their own config files and the migration
+// doesn't copy it.
 type carried struct {
 	name    string
 	typ     valueType
 	byKafka string // Kafka's default
 	readers readers
-	effect  string // what it controls, as the object of "It controls"
+	effect  string // completes the sentence "It controls ..."
 
-	needs string // another setting, which must be set or true for this one to matter; or empty
+	needs string // a setting that must be set or true for this one to apply, if any
 }
 
 // The settings that have rules of their own.

@@ -15,56 +15,57 @@ import (
 	"kstate/model"
 )
 
-// Finding is one thing that matters to a migration. The kinds are in docs/migration-findings.md.
+// A Finding is a problem or notable fact that affects a migration. The kinds are listed in
+// docs/migration-findings.md.
 type Finding struct {
 	Kind     string   `json:"kind"`
-	Subject  string   `json:"subject"` // a topic, a partition (orders-0), a broker id, or a path below the chroot
+	Subject  string   `json:"subject"` // a topic, partition (orders-0), broker ID or path below the chroot
 	Severity Severity `json:"severity"`
 	Text     string   `json:"text"`              // what was found
-	Then     string   `json:"then"`              // what happens in the migration
-	First    string   `json:"first,omitempty"`   // what to do before it
-	Setting  string   `json:"setting,omitempty"` // the setting that it is about
-	Lines    []string `json:"lines,omitempty"`   // what a file needs, as name=value
+	Then     string   `json:"then"`              // the effect on the migration
+	First    string   `json:"first,omitempty"`   // what to do before migrating
+	Setting  string   `json:"setting,omitempty"` // the affected setting
+	Lines    []string `json:"lines,omitempty"`   // name=value lines that a config file needs
 
 	stage stage
 	rule  *rule
 }
 
-// Report is what a migration would come to if it were started now with a new KRaft quorum.
+// A Report predicts the result of starting a migration now with a new KRaft quorum.
 type Report struct {
 	Outcome     Outcome   `json:"outcome"`
-	Begun       bool      `json:"begun,omitempty"`      // a KRaft controller has taken over: a migration may be running, or finished
-	DualWrite   bool      `json:"dual_write,omitempty"` // the metadata is copied and kept up to date, so only the settings were checked
-	Finalized   bool      `json:"finalized,omitempty"`  // the KRaft controllers have shown that it is over, so nothing was checked
+	Begun       bool      `json:"begun,omitempty"`      // a KRaft controller has taken over, so a migration is running or finished
+	DualWrite   bool      `json:"dual_write,omitempty"` // the migration is in dual-write mode, so only the settings were checked
+	Finalized   bool      `json:"finalized,omitempty"`  // the KRaft controllers report it finalized, so nothing was checked
 	Findings    []Finding `json:"findings"`             // worst first
-	Controllers []int32   `json:"controller_ids"`       // ids that are free for the KRaft controllers
-	NotChecked  []string  `json:"not_checked"`          // what kstate could not look at, and how it could
+	Controllers []int32   `json:"controller_ids"`       // unused IDs for the KRaft controllers
+	NotChecked  []string  `json:"not_checked"`          // what kstate couldn't check, and how to enable those checks
 
-	untried  string // the one of them that stands beside the verdict; or empty
-	hasFiles bool   // so kafkasOwnCheck is among them
+	untried  string // the NotChecked entry shown next to the verdict, if any
+	hasFiles bool   // config files were given, so NotChecked includes kafkasOwnCheck
 }
 
-// checker collects findings.
+// A checker collects the findings for Check.
 type checker struct {
 	f                 *state.Snapshot
 	s                 *state.Cluster
 	v                 *model.View
-	audit             *rules.Checker // finds what is also wrong without a migration
+	audit             *rules.Checker // finds problems that exist even without a migration
 	list              []Finding
 	deleting          map[string]bool // topics that are marked for deletion
-	orphans           map[string]bool // topics that have only settings
-	brokers           map[int32]bool  // all registrations, readable or not
-	taken             map[int32]bool  // ids that a controller can't have
-	noted             map[string]bool // see once
-	begun             bool            // see Report
-	dualWrite         bool            // see Report
-	logsInToZooKeeper bool            // a controller needs that
-	secured           bool            // the nodes need logins or certificates for each other
+	orphans           map[string]bool // topics for which only a config exists
+	brokers           map[int32]bool  // all registered brokers, including unreadable registrations
+	taken             map[int32]bool  // IDs that a KRaft controller can't use
+	noted             map[string]bool // findings already reported (see the once method)
+	begun             bool            // see Report.Begun
+	dualWrite         bool            // see Report.DualWrite
+	logsInToZooKeeper bool            // the controllers will need a ZooKeeper login
+	secured           bool            // the nodes need logins or certificates to connect to each other
 	unchecked         []string        // settings that could not be compared, and why
 }
 
-// Check predicts a migration from a snapshot, which must have all znodes. What else is known may be
-// empty.
+// Check predicts the outcome of a migration from snapshot f, which must include all znodes. The
+// Inputs supply any additional information and may be empty.
 func Check(f *state.Snapshot, also Inputs) *Report {
 	f = f.With(also.brokerSettings())
 	if f.Config.Settings.Listener() == "" {

@@ -54,7 +54,7 @@ func (c *checker) brokerConfig(name, path string, data []byte, readable bool) {
 	}
 }
 
-// The types of quotas. Kafka: QuotaConfigs.
+// A quotaType is the numeric type of a quota's value. Kafka: QuotaConfigs.
 type quotaType int
 
 const (

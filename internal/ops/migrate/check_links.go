@@ -14,7 +14,8 @@ import (
 	"kstate/model"
 )
 
-// link is a connection that a migration adds: of any node to a controller, or of a controller to a broker in ZooKeeper mode.
+// A link is a connection that a migration introduces, either from any node to a controller or from
+// a controller to a ZooKeeper-mode broker.
 type link struct {
 	from, to *Process
 	listener string

@@ -26,9 +26,9 @@ const (
 	clientAuthSetting          = "ssl.client.auth"
 )
 
-// syntax is the form in which Kafka takes a value.
+// A syntax describes the values that Kafka accepts for a setting.
 type syntax struct {
-	expected string // for people
+	expected string // a description for the user
 	accepts  func(value string) bool
 }
 
@@ -62,12 +62,12 @@ var (
 	endpoints = matching("NAME://HOST:PORT,...", looselySeparated(listenerPattern+`://`+hostPattern+`?:\d+`))
 )
 
-// nodeSetting is a setting without which, or with a wrong value of which, a node does not start.
+// A nodeSetting is a setting that prevents a node from starting if it is invalid, or is required but missing.
 type nodeSetting struct {
 	name string
 	syntax
-	or       string              // another setting that may stand for it; or empty
-	required func(*Process) bool // may be nil
+	or       string              // an alternative setting that can replace it, if any
+	required func(*Process) bool // reports whether a node needs the setting; nil if optional
 }
 
 // nodeSettings follow Kafka 3.9: KafkaConfig.validateValues, QuorumConfig.parseVoterConnections, EndPoint.createEndPoint.

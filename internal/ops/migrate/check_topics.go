@@ -72,7 +72,7 @@ func (c *checker) missingIDs(known map[string]model.Uuid) {
 	}
 }
 
-// sharing are the topics that have one id.
+// sharing holds the topics that share a topic ID, split by whether they are being deleted.
 type sharing struct{ kept, deleted []*model.Topic }
 
 func (s *sharing) add(t *model.Topic, deleting bool) {
@@ -127,8 +127,8 @@ func numbers(t *model.Topic) []int32 {
 	return out
 }
 
-// stateFaults are the partitions in which the rules found what keeps Kafka from reading or making up
-// a state.
+// stateFaults holds the partitions whose state Kafka can't read or can't initialize, as found by
+// the audit rules.
 type stateFaults struct{ unparsable, noReplicas map[string]bool }
 
 // partitions checks the partitions of a topic. used collects the brokers that they are on.

@@ -1,16 +1,18 @@
-// Package migrate is about the migration from ZooKeeper to KRaft. Check says what it would come
-// to, before it is started. StatusOf says how far it is, and Back whether it can be taken back.
+// Package migrate analyzes migrations from ZooKeeper to KRaft. [Check] predicts a migration's
+// outcome before it starts, [StatusOf] reports its progress, and [Back] determines whether it can
+// be rolled back.
 //
-// The rules of Check follow what Kafka 3.9.2 does with each znode: its new controllers wait for the
-// brokers, take over /controller, copy everything, write it all back, and keep both sides up to
-// date while the brokers are restarted. Each fault has a stage, which is where it strikes, so
-// the earliest one decides on the outcome.
+// Check's rules follow how Kafka 3.9.2 handles each znode. The new controllers wait for the
+// brokers, take over /controller, copy all the metadata and write it back. They then keep ZooKeeper
+// and KRaft in sync while the brokers are restarted. Each fault takes effect at one of these
+// stages, and the earliest fault determines the outcome.
 //
-// What is also wrong without a migration is detected by internal/diagnose/rules; Check only adds
-// what it means for one (kinds.go).
+// Problems that would exist even without a migration are detected by internal/diagnose/rules. Check
+// adds only their consequences for a migration (see kinds.go).
 //
-// What the znodes don't show, it asks the brokers themselves, with internal/kafka/client.
+// For information that isn't in ZooKeeper, the package queries the brokers through
+// internal/kafka/client.
 //
-// What the caller must do: give Check a file with all znodes, not only those that a controller
-// reads. Close the Client with which brokers are asked.
+// Callers must give Check a snapshot of all znodes, not just the ones that a controller reads. They
+// must also close any Client that they pass in.
 package migrate

@@ -2,7 +2,7 @@ package migrate
 
 import "strings"
 
-// Severity says how bad a finding is. It belongs to the kind.
+// A Severity says how serious a finding is. It is determined by the finding's kind.
 type Severity string
 
 // The severities, worst first.
@@ -14,7 +14,8 @@ const (
 
 var severities = []Severity{Error, Warning, Note}
 
-// stage is where in a migration a fault strikes. The earliest one decides on the outcome.
+// A stage is the point in a migration at which a fault takes effect. The earliest fault determines
+// the outcome.
 type stage int
 
 const (
@@ -31,7 +32,7 @@ const (
 	afterwards               // all works, but for everybody
 )
 
-// Outcome is what a migration comes to.
+// An Outcome is the predicted result of a migration.
 type Outcome string
 
 const (
@@ -64,16 +65,16 @@ var outcomes = []struct {
 	{Unknown, "It is not known whether the migration goes through: kstate could not see all that it depends on."},
 }
 
-// rule is a kind of finding. In its texts, %s is the subject.
+// A rule defines a kind of finding. In its texts, %s stands for the subject.
 type rule struct {
 	kind     string
 	severity Severity
-	stage    stage  // unless the finding has another
-	subject  string // what the subject is, for the documentation
-	one      string // what was found
-	many     string // the same for several subjects; %s lists them
-	then     string // what happens in the migration
-	first    string // what to do before it
+	stage    stage  // the default; a finding may override it
+	subject  string // describes the subject, for the documentation
+	one      string // describes the finding for one subject
+	many     string // describes the finding for several subjects, which %s lists
+	then     string // the effect on the migration
+	first    string // what to do before migrating
 }
 
 // kinds are all kinds of findings. docs/migration-findings.md has a table that is made from them. Within

@@ -28,7 +28,7 @@ const (
 // logTimeout is how long reading the metadata log may take.
 const logTimeout = 15 * time.Second
 
-// logPosition is an offset in the metadata log, with the epoch of the record before it.
+// A logPosition is an offset in the metadata log together with the epoch of the preceding record.
 type logPosition struct {
 	offset int64
 	epoch  int32

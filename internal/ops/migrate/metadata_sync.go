@@ -16,7 +16,8 @@ import (
 	"kstate/model"
 )
 
-// MetadataSync is what a broker in ZooKeeper mode shows of the KRaft controller that has taken over.
+// A MetadataSync says whether a ZooKeeper-mode broker is receiving metadata from the KRaft
+// controller that has taken over.
 type MetadataSync int
 
 const (
@@ -42,14 +43,15 @@ const (
 	draws = 30
 )
 
-// leaderEpochs are those of some topics, by partition.
+// leaderEpochs holds leader epochs by topic and partition.
 type leaderEpochs map[string]map[int32]int32
 
-// witnesses are the changes that brokers are asked about.
+// witnesses holds the latest topic changes in ZooKeeper, which are compared with a broker's
+// metadata to see whether it is up to date.
 type witnesses struct {
 	recent, settled leaderEpochs
-	created         leaderEpochs          // since the present controller has taken over
-	ids             map[string]model.Uuid // of the created topics
+	created         leaderEpochs          // topics created since the current controller took over
+	ids             map[string]model.Uuid // the IDs of the created topics
 }
 
 func witnessesOf(s *state.Cluster) *witnesses {

@@ -5,13 +5,13 @@ import (
 	"slices"
 )
 
-// Urgent tells whether the danger strikes now, or may at any moment.
+// Urgent reports whether d is causing harm now or could at any moment.
 func (d Danger) Urgent() bool { return d != LeftBehind && d != EpochAbove }
 
-// Lasts tells that waiting does not help against the danger.
+// Lasts reports whether d is a danger that waiting won't resolve.
 func (d Danger) Lasts() bool { return d == CopySkipped || d == Stalled || d == NotHeard }
 
-// Problems are the dangers that the operator has to act on.
+// Problems returns the dangers that the operator must act on.
 func (st *Status) Problems() []Danger { return slices.DeleteFunc(slices.Clone(st.Dangers), st.isNote) }
 
 // isNote tells that a danger is none while the KRaft controllers run: the epoch matters only on the way back.
@@ -19,10 +19,10 @@ func (st *Status) isNote(d Danger) bool {
 	return d == EpochAbove && (st.Is(DualWrite) || st.byKRaft && st.Controllers.has(Controller.runs))
 }
 
-// Known tells whether it is clear how far the migration is, and nothing was left out.
+// Known reports whether the migration's phase is unambiguous and no information is missing.
 func (st *Status) Known() bool { return len(st.phaseTexts()) == 1 && len(st.NotKnown) == 0 }
 
-// Next is what the operator does next, or empty if that is not clear.
+// Next returns the operator's next step, or "" if it is unclear.
 func (st *Status) Next() string {
 	problems := st.Problems()
 	switch {

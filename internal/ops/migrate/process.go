@@ -11,22 +11,23 @@ import (
 	"kstate/model"
 )
 
-// Process is a broker or a KRaft controller with its settings, from itself or from its
-// server.properties.
+// A Process is a broker or KRaft controller and its settings, as reported by the node itself or
+// read from its server.properties.
 type Process struct {
-	Name     string // for people: Broker 3, or the name of the file
+	Name     string // a display name, e.g. "Broker 3" or the file name
 	Settings map[string]string
-	Secrets  bool // Settings is from a file, and has the secrets, too
+	Secrets  bool // Settings came from a file, so it includes secrets
 
-	lines    map[string]int // of the settings; may be nil
+	lines    map[string]int // each setting's line number; may be nil
 	forgiven []config.Forgiven
-	partial  bool // an image or a template may add settings
+	partial  bool // a container image or template may add more settings
 }
 
 // placeholder is what a template, a shell or a container fills in later.
 var placeholder = regexp.MustCompile(`\$[{(A-Z]|\{[{%]|<%`)
 
-// ProcessesOf takes those of a file. It fails unless it understands enough of them for a verdict.
+// ProcessesOf converts the configurations found in a file to Processes. It returns an error if any
+// of them isn't understood well enough to check.
 func ProcessesOf(file string, found []config.Process) (list []Process, err error) {
 	for _, p := range found {
 		name := file

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Contact is what came of asking a KRaft controller.
+// A Contact is the result of trying to query a KRaft controller.
 type Contact string
 
 const (
@@ -19,16 +19,16 @@ const (
 // unknownID is the id of a controller that is known only by its address.
 const unknownID = -1
 
-// Controller is one KRaft controller.
+// A Controller describes one KRaft controller.
 type Controller struct {
 	ID      int32   `json:"id"` // -1 if only its address is known
 	Address string  `json:"address"`
-	Contact Contact `json:"contact"`           // answered, refused (it runs, but not for this login) or no-answer
-	Flag    *bool   `json:"migration_flag"`    // null if that is not known
+	Contact Contact `json:"contact"`           // "answered", "refused" (running, but it rejects the login) or "no-answer"
+	Flag    *bool   `json:"migration_flag"`    // whether its migration flag is set; null if unknown
 	Active  bool    `json:"active"`            // it is known to be the active controller
-	Problem string  `json:"problem,omitempty"` // why it did not tell everything
+	Problem string  `json:"problem,omitempty"` // why some information is missing
 
-	otherID      string // the cluster id with which it was formatted, or hiddenID, if ZooKeeper has another one
+	otherID      string // its cluster ID, or hiddenID, if that differs from ZooKeeper's
 	seesNoLeader bool
 	unready      bool // it has not read the metadata log since it started
 }
@@ -50,7 +50,7 @@ func (c Controller) name() string {
 	return strconv.Itoa(int(c.ID))
 }
 
-// Controllers is a set of KRaft controllers, in the order of their ids.
+// Controllers is a list of KRaft controllers, sorted by ID.
 type Controllers []Controller
 
 func (cs Controllers) where(test func(Controller) bool) Controllers {
@@ -68,7 +68,7 @@ func (cs Controllers) misconfigured() Controllers {
 	return cs.where(func(c Controller) bool { return c.refuses() && !c.Active })
 }
 
-// String is "controller 3000" or "controllers 3000, 3001".
+// String formats the list as, for example, "controller 3000" or "controllers 3000, 3001".
 func (cs Controllers) String() string {
 	var names []string
 	for _, c := range cs {
@@ -106,25 +106,26 @@ func (cs Controllers) inflect(one, several string) string {
 	return several
 }
 
-// Leader is what the active controller says of the quorum.
+// A Leader holds the quorum state reported by the active KRaft controller.
 type Leader struct {
 	ID      int32
 	Epoch   int32
-	Offset  int64   // up to where the metadata log is committed; -1 if it does not know yet
-	Brokers []int32 // those that follow the metadata log
+	Offset  int64   // the metadata log's committed offset; -1 if not known yet
+	Brokers []int32 // the brokers that replicate the metadata log
 
-	// These are from the metadata log, and nil if that could not be read.
+	// These fields come from the metadata log and are nil if it couldn't be read.
 	Copied    *bool // the metadata was copied from ZooKeeper
 	Finalized *bool
 }
 
-// Quorum is all that is known of the KRaft controllers. The zero value says that nobody knows where they are.
+// A Quorum holds everything known about the KRaft controllers. The zero value means that their
+// addresses are unknown.
 type Quorum struct {
 	Controllers Controllers
-	Leader      *Leader // nil if the active controller has not told, neither itself nor through a broker
-	Leaderless  bool    // at two looks, a controller said that there is no leader, and nobody named one
+	Leader      *Leader // nil if the active controller didn't respond, directly or through a broker
+	Leaderless  bool    // two successive checks found that the quorum has no leader
 
-	BrokerProblem string // why the broker that was asked for the leader has not named it; or empty
+	BrokerProblem string // why the queried broker didn't name the leader, if it failed to
 }
 
 // runs tells whether any controller is known to run.

@@ -18,12 +18,12 @@ import (
 	"kstate/model"
 )
 
-// electionTime is the pause between two looks at a quorum without a leader. With Kafka's defaults, an election
-// takes one to two seconds.
+// electionTime is how long to wait before rechecking a quorum that has no leader. With Kafka's
+// defaults, an election takes one to two seconds.
 var electionTime = 3 * time.Second
 
-// AskQuorum finds the KRaft controllers in the brokers' settings, or else in those that are given, and asks them.
-// written is what /migration says, or nil.
+// AskQuorum queries the KRaft controllers. It takes their addresses from the brokers' settings in nodes,
+// falling back to the settings in given. The written argument is the content of /migration, or nil.
 func AskQuorum(ctx context.Context, c *client.Client, nodes map[int32]*Node, given map[string]string, written *model.MigrationState) Quorum {
 	known := controllersOf(nodes)
 	if len(known) == 0 {
@@ -92,7 +92,7 @@ func lookAtQuorum(ctx context.Context, c *client.Client, known Controllers, writ
 	return q
 }
 
-// seesNoLeader tells whether this look has shown that there is no leader.
+// seesNoLeader reports whether this check found that the quorum has no leader.
 func (q *Quorum) seesNoLeader() bool {
 	isReady := func(c Controller) bool { return c.runs() && !c.unready }
 	noneIsReady := q.runs() && !q.Controllers.has(isReady)

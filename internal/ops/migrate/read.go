@@ -18,9 +18,9 @@ import (
 	"kstate/model"
 )
 
-// CheckCluster reads all znodes of a cluster, and predicts what a migration to KRaft comes to.
-// files are the settings of brokers and controllers. brokers may be nil; otherwise they are asked
-// for theirs. For overrides see Inputs.
+// CheckCluster reads all of a cluster's znodes and predicts the outcome of a migration to KRaft.
+// The files argument holds broker and controller settings from config files, and overrides is as
+// described in Inputs. If brokers isn't nil, the brokers are queried for their settings too.
 func CheckCluster(ctx context.Context, from source.Source, files []Process, overrides *config.Broker, brokers *client.Client) (*Report, error) {
 	f, err := from.Snapshot(ctx, source.KafkaZnodes)
 	if err != nil {
@@ -100,8 +100,8 @@ func identities(ctx context.Context, live source.Live) ([]string, error) {
 	return names, nil
 }
 
-// ReadStatus says how far a migration is. brokers may be nil; otherwise they are asked, and
-// with their help the KRaft controllers.
+// ReadStatus reads a cluster and returns the status of its migration. If brokers isn't nil, it also
+// queries the brokers and uses them to find and query the KRaft controllers.
 func ReadStatus(ctx context.Context, from source.Source, brokers *client.Client) (*Status, error) {
 	st, err := readStatus(ctx, from, brokers, nil)
 	if err != nil || len(st.suspected) == 0 {
@@ -148,14 +148,15 @@ func askAll(ctx context.Context, brokers *client.Client, seen *Observation) erro
 	return ask(ctx, brokers, seen, cuesOf(seen.Cluster))
 }
 
-// cues are what the questions depend on. Unlike the cluster, they can be handed to another goroutine.
+// cues holds the facts from ZooKeeper that are needed to query the brokers and controllers. Unlike
+// a state.Cluster, it is safe to pass to another goroutine.
 type cues struct {
 	noTopics  bool
-	written   *model.MigrationState // nil if there is no /migration, or it can't be read
-	given     map[string]string     // the settings of the operator's files
-	clusterID string                // in ZooKeeper; empty if it is not known
+	written   *model.MigrationState // nil if /migration is missing or unreadable
+	given     map[string]string     // the settings from the operator's config files
+	clusterID string                // the cluster ID in ZooKeeper; empty if unknown
 	byKRaft   bool                  // a KRaft controller has taken over
-	witnesses *witnesses            // nil unless a KRaft controller keeps ZooKeeper up to date
+	witnesses *witnesses            // nil unless a KRaft controller is keeping ZooKeeper up to date
 }
 
 func cuesOf(s *state.Cluster) cues {
@@ -220,8 +221,9 @@ func ask(ctx context.Context, brokers *client.Client, seen *Observation, from cu
 	return nil
 }
 
-// AgainstAStop says why brokers may not be stopped in dual-write, or is empty. ZooKeeper does not show whether the
-// others would hear of the new leaders.
+// AgainstAStop returns the reason why the brokers in stopping must not be stopped during
+// dual-write, or "" if there is none. It queries the other brokers because ZooKeeper doesn't show
+// whether they would learn of the new leaders. If that can't be determined, it returns an error.
 func AgainstAStop(ctx context.Context, s *state.Cluster, brokers *client.Client, stopping []int32) (string, error) {
 	nodes, err := askOwnBrokers(ctx, brokers, clusterIDIn(s))
 	if err != nil {
@@ -247,8 +249,8 @@ func AgainstAStop(ctx context.Context, s *state.Cluster, brokers *client.Client,
 	return "", nil
 }
 
-// PlanBack plans the way back from a migration to KRaft, or with clean only the removal of what
-// an earlier one left behind.
+// PlanBack prepares the rollback of a migration to KRaft. If clean is set, it only removes the
+// leftovers of an earlier migration.
 func PlanBack(a *admin.Administrator, clean bool) (*admin.Operation, error) {
 	return a.Prepare(func(*admin.Planner) (*admin.Plan, error) { return planBack(a, clean) })
 }
@@ -270,7 +272,7 @@ func planBack(a *admin.Administrator, clean bool) (*admin.Plan, error) {
 	return a.Planner.TakeBack(Back(seen), clean)
 }
 
-// SummaryByZnodes is the status for the screen, as far as the znodes alone show it.
+// SummaryByZnodes returns the migration status for the dashboard, based only on the znodes.
 func SummaryByZnodes(s *state.Cluster) *model.Migration {
 	return Summary(Observation{Cluster: s}, "only real brokers can say in which mode they run")
 }
@@ -278,8 +280,9 @@ func SummaryByZnodes(s *state.Cluster) *model.Migration {
 // askTimeout is how long the brokers may take for one round of questions.
 const askTimeout = time.Minute
 
-// Follow is observe.Options.Migration. The brokers are asked beside the observer's loop, and only
-// while there is a migration, or the given settings name its controllers; brokers may be nil.
+// Follow returns a function for use as observe.Options.Migration. The function queries the brokers
+// in the background, and only while there is a migration or the supplied settings name KRaft
+// controllers. If brokers is nil, it relies on the znodes alone.
 func Follow(ctx context.Context, brokers *client.Client) func(*state.Cluster) *model.Migration {
 	type answer struct {
 		seen Observation

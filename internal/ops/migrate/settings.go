@@ -12,12 +12,12 @@ import (
 	"kstate/model"
 )
 
-// Inputs is what the znodes don't show.
+// Inputs holds the information for Check that isn't in the znodes.
 type Inputs struct {
 	Processes  []Process
-	Overrides  *config.Broker        // win over the settings of each broker in ZooKeeper mode; may be nil
-	TopicIDs   map[string]model.Uuid // the ids that brokers use; nil if nobody asked
-	Identities []string              // who may change znodes, as scheme:id, if the file does not say so
+	Overrides  *config.Broker        // take precedence over each ZooKeeper-mode broker's settings; may be nil
+	TopicIDs   map[string]model.Uuid // the topic IDs that the brokers use; nil if they weren't queried
+	Identities []string              // who may change znodes, as scheme:id, if the snapshot doesn't say
 }
 
 // overridden are the processes with the overrides.

@@ -20,11 +20,12 @@ const (
 	claimTime = 20 * time.Second
 )
 
-// confirmTime lies between two looks that show the same danger. ZooKeeper is read before the nodes are asked, and
-// does not show when a controller has started or was elected, so one look can't tell a stall from a first step.
+// confirmTime is the minimum interval between two checks that confirm a danger. A single check
+// can't distinguish a stall from a step that has just begun, because ZooKeeper is read before the
+// nodes are queried and doesn't show when a controller started or was elected.
 var confirmTime = 10 * time.Second
 
-// stall is the way in which a migration does not advance.
+// A stall classifies why a migration isn't making progress.
 type stall int
 
 const (
@@ -57,7 +58,7 @@ var (
 	}
 )
 
-// suspect adds a danger if an earlier look has shown it too.
+// suspect records d as suspected, and reports it as a danger if an earlier check found it too.
 func (j *judge) suspect(d Danger) {
 	j.st.suspected = append(j.st.suspected, d)
 	if slices.Contains(j.Suspected, d) {
@@ -65,7 +66,7 @@ func (j *judge) suspect(d Danger) {
 	}
 }
 
-// suspicions has the time since which every look has shown each danger.
+// suspicions maps each suspected danger to the time since which every check has shown it.
 type suspicions map[Danger]time.Time
 
 func (s suspicions) note(suspected []Danger, now time.Time) {

@@ -10,7 +10,7 @@ import (
 	"kstate/model"
 )
 
-// Phase is how far a migration is.
+// A Phase is a stage of a migration's progress.
 type Phase string
 
 const (
@@ -36,7 +36,7 @@ var phaseTexts = map[Phase]string{
 	RolledBack:  "no migration is under way",
 }
 
-// Danger is something that strikes later unless somebody acts.
+// A Danger is a condition that will cause harm unless the operator acts.
 type Danger string
 
 const (
@@ -50,57 +50,57 @@ const (
 	Stalled     = Danger(rules.MigrationStalled)    // the controllers do not do their part
 )
 
-// Observation is what can be seen of a migration from outside.
+// An Observation holds everything that can be seen of a migration from outside the cluster.
 type Observation struct {
 	Cluster *state.Cluster
-	Nodes   map[int32]*Node // what the brokers say; nil if nobody asked them
-	Quorum  Quorum          // what the KRaft controllers say
-	Lost    int             // topics that brokers know although ZooKeeper has none at all
+	Nodes   map[int32]*Node // the brokers' responses; nil if they weren't queried
+	Quorum  Quorum          // the KRaft controllers' responses
+	Lost    int             // number of topics that brokers know of while ZooKeeper has none
 
-	Suspected  []Danger // by a look at least confirmTime ago
-	LacksLogin bool     // kstate could not write the znodes of the way back
+	Suspected  []Danger // dangers already seen by a check at least confirmTime ago
+	LacksLogin bool     // kstate lacks permission to write the znodes for a rollback
 }
 
-// Status is how far a migration is, and what can be done now.
+// A Status describes a migration's progress and the actions that are currently possible.
 type Status struct {
-	Phases      []Phase         `json:"phases"`      // all that fit what was seen
-	Modes       map[string]Mode `json:"modes"`       // by broker id
-	Controllers Controllers     `json:"controllers"` // the KRaft controllers that the brokers know
+	Phases      []Phase         `json:"phases"`      // every phase that is consistent with the observation
+	Modes       map[string]Mode `json:"modes"`       // by broker ID
+	Controllers Controllers     `json:"controllers"` // the known KRaft controllers
 	Finalize    Verdict         `json:"finalize"`
 	Back        Verdict         `json:"back"`
 	Dangers     []Danger        `json:"dangers"`
-	WaitsFor    []string        `json:"waits_for"`            // brokers that are not ready, while the new controllers wait
-	NotTold     []string        `json:"not_told,omitempty"`   // brokers in ZooKeeper mode that do not hear from the KRaft controller, or not yet
-	Unproven    []string        `json:"unproven,omitempty"`   // those of which nothing shows that they hear from the active one
-	Since       int64           `json:"since,omitempty"`      // when the phase began, in ms since 1970; 0 if that is not known
-	Deletes     *int64          `json:"deletes_in,omitempty"` // seconds until topics are deleted, at least, if the copy was skipped
-	NotKnown    []string        `json:"not_known"`            // what could not be found out, and why
+	WaitsFor    []string        `json:"waits_for"`            // the nodes that the new controllers are waiting for, with the reasons
+	NotTold     []string        `json:"not_told,omitempty"`   // ZooKeeper-mode brokers that aren't (yet) getting KRaft's metadata
+	Unproven    []string        `json:"unproven,omitempty"`   // brokers with no evidence of updates from the active controller
+	Since       int64           `json:"since,omitempty"`      // when the phase began, in Unix milliseconds; 0 if unknown
+	Deletes     *int64          `json:"deletes_in,omitempty"` // minimum seconds until topics are deleted, if the copy was skipped
+	NotKnown    []string        `json:"not_known"`            // what couldn't be determined, and why
 
-	highest, epoch int32 // of the controller: the highest one in a partition's state, and the present one
-	byKRaft        bool  // a KRaft controller has /controller
-	leaderless     bool  // see Quorum
-	silent         bool  // a KRaft controller has /controller, and no KRaft node answers
-	asked          bool  // the brokers were asked
+	highest, epoch int32 // highest controller epoch in any partition state, and the current one
+	byKRaft        bool  // a KRaft controller owns /controller
+	leaderless     bool  // see Quorum.Leaderless
+	silent         bool  // a KRaft controller owns /controller, but no KRaft node responds
+	asked          bool  // the brokers were queried
 	stall          stall
-	clusterID      string   // in ZooKeeper; empty if it is not known
-	proofTopic     string   // a name for howToProve
+	clusterID      string   // the cluster ID in ZooKeeper; empty if unknown
+	proofTopic     string   // the topic name that howToProve suggests
 	suspected      []Danger // see Observation.Suspected
 }
 
-// judge has what the verdicts depend on.
+// A judge derives a Status from an Observation and holds the intermediate facts.
 type judge struct {
 	Observation
 	st      *Status
 	owner   model.ControllerRegistration // the KRaft controller in /controller; zero if there is none
-	byKRaft bool                         // there is one
-	writing bool                         // it keeps ZooKeeper up to date
-	written *model.MigrationState        // /migration; nil if there is none, or it can't be read
-	byOther bool                         // /controller belongs to a broker, or to nobody
+	byKRaft bool                         // a KRaft controller owns /controller
+	writing bool                         // the KRaft controller is keeping ZooKeeper up to date
+	written *model.MigrationState        // the content of /migration; nil if missing or unreadable
+	byOther bool                         // /controller is owned by a broker or by no one
 	unclear bool                         // /controller or /migration can't be read, or they contradict each other
-	hidden  string                       // a znode that kstate may not read, but needs for the way back; empty if there is none
+	hidden  string                       // a znode that a rollback needs but that denies read access, if any
 }
 
-// StatusOf says how far the migration is.
+// StatusOf returns the migration status implied by seen.
 func StatusOf(seen Observation) *Status { return newJudge(seen).st }
 
 func newJudge(seen Observation) *judge {
@@ -147,7 +147,7 @@ func (j *judge) settleQuorum() {
 // is tells whether this is the only possible phase.
 func (j *judge) is(p Phase) bool { return j.st.Is(p) }
 
-// Is tells whether this is the only possible phase.
+// Is reports whether p is the only phase that the migration can be in.
 func (st *Status) Is(p Phase) bool { return len(st.Phases) == 1 && st.Phases[0] == p }
 
 func (j *judge) maybe(p Phase) bool { return slices.Contains(j.st.Phases, p) }
@@ -260,7 +260,7 @@ func (j *judge) modes() {
 
 func (j *judge) brokers(modes ...Mode) []string { return j.st.Brokers(modes...) }
 
-// Brokers are the ids of the brokers in one of these modes.
+// Brokers returns the sorted IDs of the brokers that are in any of the given modes.
 func (st *Status) Brokers(modes ...Mode) []string {
 	var out []string
 	for id, m := range st.Modes {
@@ -357,7 +357,7 @@ func (j *judge) waitsFor() {
 	}
 }
 
-// PhaseText says in words what may be going on.
+// PhaseText describes the migration's current phase, or its possible phases, for the user.
 func (st *Status) PhaseText() string {
 	if st.leaderless {
 		return "the KRaft controllers have lost their quorum: none is active"

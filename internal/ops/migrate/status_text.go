@@ -22,12 +22,13 @@ var dangerTexts = map[Danger]string{
 // epochAboveNow is for EpochAbove once a broker is the controller again.
 const epochAboveNow = "The controller can't change some partitions now: they refuse producers with acks=all after the next failure (KAFKA-20488). Run kstate migrate back"
 
-// WriteJSON writes what `kstate migrate status --json` prints.
+// WriteJSON writes the status as JSON, for `kstate migrate status --json`.
 func (st *Status) WriteJSON(w io.Writer) error {
 	return jsonout.NewEncoder(w, jsonout.Indented).Encode(st)
 }
 
-// WriteText writes the status for people. now is for how long it has been so.
+// WriteText writes the status in human-readable form. It uses now to show how long the current
+// phase has lasted.
 func (st *Status) WriteText(w io.Writer, now time.Time) error {
 	p := term.NewPrinter(w)
 	text, style := st.PhaseText(), term.Strong

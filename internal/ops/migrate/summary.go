@@ -10,10 +10,11 @@ import (
 	"kstate/model"
 )
 
-// Traces tells whether the znodes show that there is a migration, or was one. It is quick.
+// Traces reports whether the znodes show signs of a current or past migration. It is cheap to call.
 func Traces(s *state.Cluster) bool { return s.View().KRaft || s.Lookup(model.MigrationPath).Exists }
 
-// Summary is the status for the screen; nil without Traces. unasked says why there are no Nodes.
+// Summary returns the migration status for the dashboard, or nil if Traces finds no sign of a
+// migration. If seen.Nodes is nil, unasked explains why.
 func Summary(seen Observation, unasked string) *model.Migration {
 	if !Traces(seen.Cluster) {
 		return nil

@@ -11,15 +11,15 @@ import (
 	"kstate/model"
 )
 
-// WriteJSON writes what `kstate migrate check --json` prints.
+// WriteJSON writes the report as JSON, for `kstate migrate check --json`.
 func (r *Report) WriteJSON(w io.Writer) error {
 	all := *r
 	all.Findings = append([]Finding{}, r.Findings...) // [], not null
 	return jsonout.NewEncoder(w, jsonout.Indented).Encode(&all)
 }
 
-// WriteText writes the report for people, worst first. names is how many subjects are named on a
-// line (0: all).
+// WriteText writes the report in human-readable form, most serious findings first. The names
+// argument limits how many subjects are listed on a line, and 0 means no limit.
 func (r *Report) WriteText(w io.Writer, names int) error {
 	p := term.NewPrinter(w)
 	style := term.Good

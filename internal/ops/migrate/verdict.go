@@ -5,12 +5,12 @@ import (
 	"slices"
 )
 
-// Verdict says whether a step is safe. Safe is nil if there is nothing to do.
+// A Verdict says whether a migration step is safe. Safe is nil if there is nothing to do.
 type Verdict struct {
 	Safe    *bool  `json:"safe"`
 	Reason  string `json:"reason"`
-	Unknown bool   `json:"unknown,omitempty"` // safe is false because kstate cannot tell
-	Note    string `json:"note,omitempty"`    // what else to know before this step
+	Unknown bool   `json:"unknown,omitempty"` // Safe is false only because kstate can't tell
+	Note    string `json:"note,omitempty"`    // anything else to know before taking the step
 
 	onlyWithKstate bool // Safe is false only because deleting the znodes by hand would do harm
 }
