@@ -1,6 +1,7 @@
-// Package order keeps the earlier order of replicas in files, so that kstate elect restore can put it back.
-// docs/dev/formats.md describes their format.
+// Package order saves the previous order of partition replicas to files for use by kstate elect
+// restore. The format is described in docs/dev/formats.md.
 //
-// The caller must Save a file before its first write to the cluster, and Finish it when all is done. Until
-// then, the next run of the same change adds to that file. A finished one is never written again.
+// Callers get a [File] from [For]. They must call [File.Save] before their first write to the
+// cluster and [File.Finish] once the change is complete. Until a file is finished, rerunning the
+// same change adds to it. A finished file is never written again.
 package order

@@ -18,15 +18,15 @@ const (
 	format = 1
 )
 
-// File is a saved order, and where it belongs.
+// A File holds a saved replica order, along with its path and the cluster that it belongs to.
 type File struct {
 	Path      string
 	ClusterID string
-	SavedAt   string            // for people; nothing depends on it
+	SavedAt   string            // informational only
 	Finished  bool              // the change has reached its goal
-	Order     *model.SavedOrder // nil until it is saved
+	Order     *model.SavedOrder // nil until Save is called or the file is read
 
-	exists bool // on the disk, and it is kstate's to replace
+	exists bool // the file is on disk, and kstate may overwrite it
 }
 
 type headJSON struct {
@@ -66,7 +66,7 @@ func (f *File) encode() ([]byte, error) {
 	return append(out, "\n]}\n"...), nil
 }
 
-// Read reads a file. Its errors name it.
+// Read parses a saved order file. Errors include the file's name.
 func Read(from userfile.Source) (*File, error) {
 	text, err := userfile.Read(from, limit.Plan)
 	if err != nil {
@@ -80,7 +80,7 @@ func Read(from userfile.Source) (*File, error) {
 	return f, nil
 }
 
-// Open is Read for the file at a path.
+// Open reads the saved order file at path.
 func Open(path string) (*File, error) { return Read(userfile.Path(path)) }
 
 // withoutLastComma drops the comma that is left when somebody removes the line of the last partition.

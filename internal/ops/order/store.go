@@ -17,8 +17,9 @@ import (
 	"kstate/model"
 )
 
-// For finds the file for a change, without writing it. Without a path, it is in config.StateDir. If the last run of
-// the same change has not finished, and some of its orders are still in v, it is the file of that run.
+// For returns the file in which to save the replica order for the change named what, without writing it. An
+// empty path selects a file in config.StateDir. If the previous run of the same change didn't finish and some
+// of its reorders are still in effect in v, For returns that run's file.
 func For(path, clusterID, what string, v *model.View) (*File, error) {
 	last := Last(path, clusterID, what)
 	unfinished := last != nil && !last.Finished
@@ -36,7 +37,8 @@ func For(path, clusterID, what string, v *model.View) (*File, error) {
 	return nil, fmt.Errorf("%s exists, and kstate does not overwrite it: give another file to --save", path)
 }
 
-// Last is what the last run of a change has saved at a path or, without one, in config.StateDir; nil if there is none.
+// Last returns the file saved by the previous run of the change named what, or nil if there is
+// none. It checks path, or config.StateDir if path is empty.
 func Last(path, clusterID, what string) *File {
 	if userfile.IsSpecial(path) { // reading a pipe would wait forever
 		return nil
@@ -56,8 +58,8 @@ func Last(path, clusterID, what string) *File {
 // maxLinked is how many orders Newest reads. Each can list most partitions of the cluster.
 const maxLinked = 10
 
-// Newest is the last order that any change has saved in config.StateDir, linked to the ones before it; nil if there
-// is none, or it can't be read.
+// Newest returns the cluster's most recently saved order in config.StateDir, linked to the orders
+// saved before it. It returns nil if there is none or the file can't be read.
 func Newest(clusterID string) (newest *model.SavedOrder) {
 	paths, link := inStateDir(clusterID, ""), &newest
 	for _, path := range paths[:min(len(paths), maxLinked)] {
@@ -71,7 +73,7 @@ func Newest(clusterID string) (newest *model.SavedOrder) {
 	return newest
 }
 
-// NewestPath is the file of Newest; empty if there is none.
+// NewestPath returns the path of the file that Newest reads first, or "" if there is none.
 func NewestPath(clusterID string) string {
 	if paths := inStateDir(clusterID, ""); len(paths) > 0 {
 		return paths[0]
@@ -130,7 +132,7 @@ func fileName(text string) string {
 	return name[:min(len(name), longest)]
 }
 
-// Save puts an order on the disk. It fails if the file has appeared since For.
+// Save writes order to the file. It fails if something else has created the file since the call to For.
 func (f *File) Save(order model.SavedOrder) error {
 	if f.Order == nil {
 		f.SavedAt = time.Now().UTC().Format(time.RFC3339)
@@ -161,7 +163,7 @@ func (f *File) create() error {
 	return nil
 }
 
-// Finish notes that the change has reached its goal.
+// Finish records in the file that the change has completed.
 func (f *File) Finish() error {
 	f.Finished = true
 	if err := f.replace(); err != nil {
