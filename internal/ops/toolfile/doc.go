@@ -1,5 +1,6 @@
-// Package toolfile reads the files of kafka-reassign-partitions and kafka-leader-election.
+// Package toolfile parses the JSON files used by kafka-reassign-partitions and
+// kafka-leader-election.
 //
-// Duties of the caller: bound the size of the text, as package userfile does, and check that the
-// partitions and the brokers exist.
+// Callers must limit the size of the input, as package userfile does, and check that the partitions
+// and brokers exist.
 package toolfile

@@ -20,15 +20,16 @@ const (
 	proposedTitle = "Proposed partition reassignment configuration"
 )
 
-// Reassignments is a file of kafka-reassign-partitions.
+// Reassignments holds the contents of a kafka-reassign-partitions file.
 type Reassignments struct {
 	List []model.PartitionReassignment
-	// Proposed tells that the file is the output of --generate, and List the second plan in it.
+	// Proposed is true if the file is the output of --generate, in which case List is the proposed
+	// plan rather than the current assignment.
 	Proposed bool
 }
 
-// ReadReassignments reads a plan, alone or as --generate prints it.
-// Kafka: ReassignPartitionsCommand.parsePartitionReassignmentData.
+// ReadReassignments parses a reassignment plan, given either as plain JSON or as the full output of
+// --generate. Kafka: ReassignPartitionsCommand.parsePartitionReassignmentData.
 func ReadReassignments(r io.Reader) (out Reassignments, err error) {
 	const example = `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1,2]}]}`
 	text, err := io.ReadAll(r)
@@ -89,8 +90,8 @@ func ReadReassignments(r io.Reader) (out Reassignments, err error) {
 	return out, nil
 }
 
-// ReadElection reads the file of kafka-leader-election --path-to-json-file. The list is sorted, not
-// empty, and has each partition once. Kafka: LeaderElectionCommand.parseReplicaElectionData.
+// ReadElection parses a file for kafka-leader-election --path-to-json-file. The returned list is
+// sorted, non-empty and free of duplicates. Kafka: LeaderElectionCommand.parseReplicaElectionData.
 func ReadElection(r io.Reader) (list []model.TopicPartition, err error) {
 	const example = `{"partitions":[{"topic":"t","partition":0}]}`
 	text, err := io.ReadAll(r)
@@ -115,7 +116,7 @@ func ReadElection(r io.Reader) (list []model.TopicPartition, err error) {
 	return slices.Compact(list), nil
 }
 
-// listedPartition is an entry of either file.
+// A listedPartition identifies a partition in a reassignment or election file.
 type listedPartition struct {
 	Topic     string
 	Partition *int32
