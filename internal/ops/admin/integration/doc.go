@@ -1,2 +1,2 @@
-// Package integration has the tests of package admin that change a running lab.
+// Package integration tests package admin by making changes to a running lab, kstate's simulated cluster.
 package integration
