@@ -164,14 +164,14 @@ func (p *paragraph) choose() (c choice) {
 		if a.Kind == LowerMinISR { // it sorts after the full remedies, but is the only one that helps at once
 			room++
 		}
-		if len(c.alternatives) < room && !includes(&c.needed[0].Remedy, &a.Remedy) && !onlyLooks(&a.Remedy) && !isRetirement(a) {
+		if len(c.alternatives) < room && !includes(&c.needed[0].Remedy, &a.Remedy) && !isReadOnly(&a.Remedy) && !isRetirement(a) {
 			c.alternatives = append(c.alternatives, a)
 		}
 	}
 	return c
 }
 
-func onlyLooks(r *model.Remedy) bool {
+func isReadOnly(r *model.Remedy) bool {
 	return !slices.ContainsFunc(r.Order, func(a model.Action) bool { return a.Kind != model.ActionLook })
 }
 

@@ -83,7 +83,7 @@ func (c *Checker) ExplainWith(s model.Subject, witness *Checker, ofFrame []model
 		o.well = state.No
 	}
 	e.warnOfLastController()
-	e.conclude(o, told, lacks(e.known.Unread(), s, needsOf(s.Kind)))
+	e.conclude(o, told, checkFacts(e.known.Unread(), s, needsOf(s.Kind)))
 	return e.Explanation, nil
 }
 

@@ -59,7 +59,7 @@ func (e *explainer) addFault(t *probeFindings, x model.Cause) {
 // outOfActionCause returns the cause that explains why a registered broker isn't working. It
 // returns false if the broker has no such problem.
 func (e *explainer) outOfActionCause(id int32) (x model.Cause, out bool) {
-	kind := e.outOfAction(id)
+	kind := e.brokerFault(id)
 	if kind == "" {
 		return x, false
 	}
@@ -168,7 +168,7 @@ func (e *explainer) addLeadersOutOfAction(t *probeFindings, topic string) {
 		}
 	}
 	for _, id := range leaders {
-		if x, out := e.outOfActionCause(id); out && e.outOfAction(id) != BrokerMetadataStale {
+		if x, out := e.outOfActionCause(id); out && e.brokerFault(id) != BrokerMetadataStale {
 			e.addFault(t, x)
 		}
 	}
@@ -239,7 +239,7 @@ func (e *explainer) explainDispute(tp model.TopicPartition, _ *model.Partition, 
 	told := e.disputeOf(tp)
 	x.Holds = told.Leader == model.NoLeader
 	x.Evidence = append(x.Evidence, says(e.status().ID, "%s", describeReported(told)))
-	if e.outOfAction(e.status().ID) != "" {
+	if e.brokerFault(e.status().ID) != "" {
 		x.Evidence[len(x.Evidence)-1] = says(e.anyAnswering(), "%s", describeReported(told))
 	}
 }

@@ -36,7 +36,7 @@ func (e *explainer) broker(id int32) opening {
 	}
 	e.State = string(model.BrokerDead)
 	switch {
-	case e.illegible(id):
+	case e.hasUnparsableRegistration(id):
 		e.State = string(model.BrokerUnknown)
 	case b != nil && !e.view.IsLive(id), e.znodes.ShuttingDown(id) == state.Yes:
 		e.State = string(model.BrokerShuttingDown)
@@ -97,7 +97,7 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 		further = advise("to see possible fixes, " + logIn)
 	}
 	switch {
-	case e.illegible(id), b == nil && e.lookup(model.BrokerIDPath(id)).Exists:
+	case e.hasUnparsableRegistration(id), b == nil && e.lookup(model.BrokerIDPath(id)).Exists:
 		e.addCauses(BrokerZnodeUnparsable)
 	case e.isZombie(id):
 		e.addCauses(ZombieBroker)

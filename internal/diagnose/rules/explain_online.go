@@ -45,7 +45,7 @@ func (e *explainer) outageReasons(tp model.TopicPartition, ids []int32) (reasons
 	for _, id := range slices.Sorted(slices.Values(model.Distinct(ids))) {
 		switch outage := e.outage(id, tp); {
 		case outage == "", id < 0:
-		case outage == BrokerNotRegistered && !e.illegible(id):
+		case outage == BrokerNotRegistered && !e.hasUnparsableRegistration(id):
 			absent = append(absent, id)
 		default:
 			reasons = append(reasons, e.offline(outage, id).Subject)
@@ -133,7 +133,7 @@ func (e *explainer) explainNotPreferred(tp model.TopicPartition, p *model.Partit
 	if why := e.notElectable(tp); why != "" {
 		x.Subject += " but cannot be elected: " + why
 		x.Resumes = advise(fmt.Sprintf("run a preferred election once broker %d is in sync", head))
-		if e.outOfAction(head) != "" || e.flapRoot(tp, head) != "" {
+		if e.brokerFault(head) != "" || e.flapRoot(tp, head) != "" {
 			x.Resumes = e.hints(seeBroker(head))
 		}
 	} else {

@@ -151,12 +151,12 @@ func (e *explainer) deletion(name string) opening {
 // judging by the brokers' responses.
 func (e *explainer) slowDeleters(name string) (causes []model.Cause) {
 	for _, id := range e.znodes.DeletionWaitsFor(name) {
-		x, outOfAction := e.outOfActionCause(id)
+		x, brokerFault := e.outOfActionCause(id)
 		switch {
 		case e.answer(id).HasFailedDir():
 			x = model.Cause{What: OfflineLogDir, BlockedBy: []string{logDirRoot(id)}, Evidence: []model.Evidence{e.logDirEvidence(id)},
 				Subject: fmt.Sprintf("a log directory on broker %d has failed, which will block the deletion if it holds a replica", id)}
-		case !outOfAction:
+		case !brokerFault:
 			x = model.Cause{What: WaitsForBroker, Subject: e.mayLead(id).Why, Evidence: []model.Evidence{e.brokerEvidence(id)},
 				Resumes: e.hints(seeBroker(id))}
 		}

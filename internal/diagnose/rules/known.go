@@ -56,7 +56,7 @@ type knownCluster struct {
 	electionSkews      func() bool // a preferred election would make the leaders clearly less even
 	concentratedTopics func() map[string]bool
 	topicsWithoutISRs  func() map[string]bool
-	desertedLeaders    func() map[int32]bool
+	isolatedLeaders    func() map[int32]bool
 	usualReplicas      func() map[string]int
 	stalls             func() replicationStalls
 	rolledBack         func() []state.ReportedPartition
@@ -111,7 +111,7 @@ func (c *knownCluster) prepare() {
 	c.diverged = map[string]bool{}
 	c.backlogs, c.orphanedSettings = sync.OnceValue(c.measureBacklogs), sync.OnceValue(c.findOrphanedSettings)
 	c.topicsWithoutISRs = sync.OnceValue(c.findTopicsWithoutISRs)
-	c.desertedLeaders = sync.OnceValue(c.findIsolatedLeaders)
+	c.isolatedLeaders = sync.OnceValue(c.findIsolatedLeaders)
 	c.usualReplicas = sync.OnceValue(c.countUsualReplicas)
 }
 

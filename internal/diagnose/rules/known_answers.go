@@ -101,7 +101,7 @@ func (c *knownCluster) mayKeepOldLog(tp model.TopicPartition, id int32) bool {
 		return false
 	}
 	leaderless := c.view.PartitionState(tp) == model.OfflinePartition
-	return leaderless || !c.view.IsReplicaOnline(id, tp, false) || c.outOfAction(id) != "" || c.stallOf(tp, id) != nil
+	return leaderless || !c.view.IsReplicaOnline(id, tp, false) || c.brokerFault(id) != "" || c.stallOf(tp, id) != nil
 }
 
 // hasTopicID reports whether the topic has an ID. Without one, a topic ID mismatch can't be the
@@ -318,7 +318,7 @@ func (c *knownCluster) absence(ids ...int32) string {
 	if slices.ContainsFunc(ids, c.runsUnregistered) {
 		return "not registered"
 	}
-	if slices.ContainsFunc(ids, c.illegible) {
+	if slices.ContainsFunc(ids, c.hasUnparsableRegistration) {
 		return "registered in a form that cannot be read"
 	}
 	return "down"

@@ -94,7 +94,7 @@ func (c *knownCluster) datedRegistration(id int32, b *model.Broker, since string
 		}
 	}
 	ev := c.at(model.BrokerIDPath(id), says, fmt.Sprintf("broker %d is not registered", id))
-	if b == nil || c.illegible(id) {
+	if b == nil || c.hasUnparsableRegistration(id) {
 		if t, ok := c.znodes.ZnodeError(model.BrokerIDPath(id)); ok {
 			ev.Says = t.Short()
 		}
@@ -160,7 +160,7 @@ func (c *knownCluster) firstOffline(tp model.TopicPartition, ids []int32) string
 // Unregistered returns the IDs of brokers that have replicas but no znode under /brokers/ids. They
 // aren't necessarily down, because brokers in KRaft mode don't register there.
 func (c *knownCluster) Unregistered() []int32 {
-	return slices.DeleteFunc(slices.Clone(c.view.Assigned()), func(id int32) bool { return c.znodes.IsRegistered(id) || c.illegible(id) })
+	return slices.DeleteFunc(slices.Clone(c.view.Assigned()), func(id int32) bool { return c.znodes.IsRegistered(id) || c.hasUnparsableRegistration(id) })
 }
 
 // downBrokers returns the brokers that have replicas but aren't registered.
@@ -268,9 +268,9 @@ type replicationSeen struct {
 
 func (c *knownCluster) measureReplication() *replicationSeen {
 	seen := &replicationSeen{synced: map[int32]bool{}, behind: map[int32]int{}}
-	outOfAction := map[int32]bool{}
+	brokerFault := map[int32]bool{}
 	for _, id := range c.view.Live() {
-		outOfAction[id] = c.outOfAction(id) != ""
+		brokerFault[id] = c.brokerFault(id) != ""
 	}
 	for tp, p := range neededPartitions(c.view) {
 		if p.Leadership == nil || p.State != model.OnlinePartition {
@@ -282,7 +282,7 @@ func (c *knownCluster) measureReplication() *replicationSeen {
 			}
 		}
 		for _, id := range p.SyncReplicas() {
-			if !slices.Contains(p.Leadership.ISR, id) && !outOfAction[id] && !outOfAction[p.Leader()] && !c.view.OnOfflineDir(id, tp) && !c.hasUnlocatedDirFailure(id) {
+			if !slices.Contains(p.Leadership.ISR, id) && !brokerFault[id] && !brokerFault[p.Leader()] && !c.view.OnOfflineDir(id, tp) && !c.hasUnlocatedDirFailure(id) {
 				seen.behind[id]++
 			}
 		}

@@ -114,9 +114,9 @@ func (c *knownCluster) answer(id int32) *state.BrokerAnswer {
 
 func (c *knownCluster) stopped(id int32) bool { return slices.Contains(c.facts.Stopped, id) }
 
-// outOfAction returns the kind of finding that explains why a registered broker isn't working, or
+// brokerFault returns the kind of finding that explains why a registered broker isn't working, or
 // "" if there is none.
-func (c *knownCluster) outOfAction(id int32) Kind {
+func (c *knownCluster) brokerFault(id int32) Kind {
 	switch c.mayLead(id).Defect {
 	case state.NotAnswering:
 		return BrokerSilent
@@ -160,7 +160,7 @@ func (c *knownCluster) objection(tp model.TopicPartition, id int32) string {
 // but not working, or "" if there is none.
 func (c *knownCluster) firstOutOfAction(ids ...int32) string {
 	for _, id := range ids {
-		switch kind := c.outOfAction(id); kind {
+		switch kind := c.brokerFault(id); kind {
 		case "":
 		case BrokerMetadataStale:
 			return cmp.Or(c.missedReturnRoot(id), rootOf(kind, c.staleRoot(id)))
@@ -248,10 +248,10 @@ func (c *knownCluster) isStarting(id int32) bool {
 		slices.ContainsFunc(c.work(id).lagging, func(tp model.TopicPartition) bool { return c.justStarted(id, tp) })
 }
 
-// outruns reports whether sender uses an inter-broker protocol version that is too new for
+// protocolTooNewFor reports whether sender uses an inter-broker protocol version that is too new for
 // receiver's Kafka release. Brokers derive their request versions from that config instead of
 // negotiating them. Kafka: MetadataVersion.fetchRequestVersion.
-func (c *knownCluster) outruns(sender, receiver int32) bool {
+func (c *knownCluster) protocolTooNewFor(sender, receiver int32) bool {
 	from, to := c.answer(sender), c.answer(receiver)
 	if from == nil || to == nil || to.Newest == model.NoIBP {
 		return false
@@ -263,7 +263,7 @@ func (c *knownCluster) outruns(sender, receiver int32) bool {
 
 func (c *knownCluster) tooNewFor(old int32) (ids []int32) {
 	for _, id := range c.answers().IDs() {
-		if c.outruns(id, old) {
+		if c.protocolTooNewFor(id, old) {
 			ids = append(ids, id)
 		}
 	}
@@ -274,10 +274,10 @@ func (c *knownCluster) tooNewFor(old int32) (ids []int32) {
 // whether there is one. Either the leader can't parse the follower's fetch requests or the follower
 // can't parse the controller's requests.
 func (c *knownCluster) tooOldToCopy(p *model.Partition, follower int32) (old int32, found bool) {
-	if c.outruns(follower, p.Leader()) {
+	if c.protocolTooNewFor(follower, p.Leader()) {
 		return p.Leader(), true
 	}
-	return follower, c.outruns(c.status().ID, follower)
+	return follower, c.protocolTooNewFor(c.status().ID, follower)
 }
 
 func (c *knownCluster) protocolText(old int32) string {

@@ -95,15 +95,15 @@ func (c *knownCluster) brokerEvidence(id int32) model.Evidence {
 
 // down describes why the controller can't reach a broker that isn't live.
 func (c *knownCluster) down(id int32) string {
-	if c.illegible(id) {
+	if c.hasUnparsableRegistration(id) {
 		return fmt.Sprintf("broker %d's registration cannot be read", id)
 	}
 	return fmt.Sprintf("broker %d is %s", id, c.absence(id))
 }
 
-// illegible reports whether a broker is registered but neither kstate nor Kafka's controller can
+// hasUnparsableRegistration reports whether a broker is registered but neither kstate nor Kafka's controller can
 // parse its registration. Older controllers may still be able to parse it.
-func (c *knownCluster) illegible(id int32) bool {
+func (c *knownCluster) hasUnparsableRegistration(id int32) bool {
 	t, ok := c.znodes.ZnodeError(model.BrokerIDPath(id))
 	return ok && !t.Refused
 }

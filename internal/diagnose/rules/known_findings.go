@@ -107,9 +107,9 @@ func (c *knownCluster) ofDoomed(tp model.TopicPartition, p *model.Partition) []m
 // applies reports whether the cluster-wide facts that rule needs are known.
 func (c *knownCluster) applies(rule *Rule) bool { return c.knows(rule.needs()) }
 
-// lacks returns the reason that one of the given facts is unknown for s, or nil if all are known.
+// checkFacts returns the reason that one of the given facts is unknown for s, or nil if all are known.
 // If s has no topic, the facts must be known for every topic.
-func lacks(known state.Coverage, s model.Subject, facts state.Facts) *state.MissingFacts {
+func checkFacts(known state.Coverage, s model.Subject, facts state.Facts) *state.MissingFacts {
 	if s.Topic == "" {
 		return known.CheckFacts(facts)
 	}
@@ -131,7 +131,7 @@ func (c *knownCluster) runClusterRules() []model.Finding {
 	if f := First(r.list, WrongChroot); f != nil {
 		return []model.Finding{*f} // there is nothing else to say
 	}
-	return slices.DeleteFunc(r.list, func(f model.Finding) bool { return lacks(c.known, f.About(), Of(&f).needs()) != nil })
+	return slices.DeleteFunc(r.list, func(f model.Finding) bool { return checkFacts(c.known, f.About(), Of(&f).needs()) != nil })
 }
 
 // topicChecks holds the indexes in the rule table of the rules that check individual topics and partitions.

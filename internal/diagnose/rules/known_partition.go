@@ -168,7 +168,7 @@ func (c *knownCluster) lostISR(isr []int32) string {
 		return fmt.Sprintf("its only in-sync replica, on broker %d, is offline", isr[0])
 	case offline:
 		return fmt.Sprintf("its in-sync replicas, on %s, are all offline", brokers(isr))
-	case slices.ContainsFunc(isr, c.illegible):
+	case slices.ContainsFunc(isr, c.hasUnparsableRegistration):
 		return fmt.Sprintf("its in-sync replicas are on %s, and their registrations cannot be read", brokers(isr))
 	case len(isr) == 1:
 		return fmt.Sprintf("its only in-sync replica is on broker %d, which is %s", isr[0], c.absence(isr[0]))
@@ -179,7 +179,7 @@ func (c *knownCluster) lostISR(isr []int32) string {
 // isrIsOnlyOffline reports whether an unavailable ISR includes a registered broker, so that missing
 // or unparsable registrations don't explain the outage.
 func (c *knownCluster) isrIsOnlyOffline(isr []int32) bool {
-	return slices.ContainsFunc(isr, c.view.IsLiveOrShuttingDown) && !slices.ContainsFunc(isr, c.illegible)
+	return slices.ContainsFunc(isr, c.view.IsLiveOrShuttingDown) && !slices.ContainsFunc(isr, c.hasUnparsableRegistration)
 }
 
 // whyNotCreated describes why a partition has no state znode. The controller normally creates the

@@ -51,7 +51,7 @@ func (c *knownCluster) offline(outage string, id int32) model.Cause {
 		BlockedBy: []string{because(id)}, Evidence: []model.Evidence{c.brokerEvidence(id)}}
 	switch outage {
 	case BrokerNotRegistered:
-		if c.illegible(id) {
+		if c.hasUnparsableRegistration(id) {
 			x.Evidence = []model.Evidence{c.registration(id, nil)}
 		}
 	case OfflineLogDir:

@@ -35,8 +35,8 @@ func (a *action) startsBrokers() bool {
 	return a.startsByHand || slices.Contains([]model.RemedyKind{StartBroker, StartEmptyBroker, RestartBroker, RemoveLogs}, a.kind)
 }
 
-// onlyLooks reports whether the action only inspects the cluster without changing it.
-func (a *action) onlyLooks() bool { return a.verb == model.ActionLook && a.changes == nil }
+// isReadOnly reports whether the action only inspects the cluster without changing it.
+func (a *action) isReadOnly() bool { return a.verb == model.ActionLook && a.changes == nil }
 
 // A Plan is a remedy that hasn't been tested yet. It consists of a sequence of actions and the condition
 // under which they apply. Its methods return modified copies instead of changing the receiver.
@@ -151,7 +151,7 @@ func (p Plan) Triable() bool {
 	triable := false
 	for i := range p.actions {
 		a := &p.actions[i]
-		if a.changes == nil && !a.onlyLooks() {
+		if a.changes == nil && !a.isReadOnly() {
 			return false
 		}
 		triable = triable || a.changes != nil
@@ -201,7 +201,7 @@ func (p Plan) Loses() []model.TopicPartition { return p.loses }
 func (p Plan) Kind() model.RemedyKind {
 	var kinds []model.RemedyKind
 	for i := range p.actions {
-		if a := &p.actions[i]; !a.onlyLooks() {
+		if a := &p.actions[i]; !a.isReadOnly() {
 			kinds = append(kinds, a.kind)
 		}
 	}
@@ -251,7 +251,7 @@ func (p Plan) Remedy(to Target) model.Remedy {
 func (p Plan) screenCommands() (list []model.Command) {
 	for i := range p.actions {
 		a := &p.actions[i]
-		if a.screen == nil && !a.onlyLooks() {
+		if a.screen == nil && !a.isReadOnly() {
 			return nil
 		}
 		list = append(list, a.screen...)

@@ -30,7 +30,7 @@ func (adv *adviser) addressCause(a localAddress) model.Cause {
 func (adv *adviser) updateStale(f *model.Finding) (plans []Plan) {
 	controller, id := adv.status().ID, *f.Broker
 	switch {
-	case adv.outruns(controller, id):
+	case adv.protocolTooNewFor(controller, id):
 		return adv.matchProtocols(id)
 	case adv.missedReturnRoot(id) != "":
 		return []Plan{moveController().withoutTrial()}

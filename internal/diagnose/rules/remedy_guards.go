@@ -55,7 +55,7 @@ func (adv *adviser) CatchUpFirst(p Plan, list []model.TopicPartition) Plan {
 	if up := model.Without(sorted(behind), adv.downOf(sorted(behind))); len(up) > 0 {
 		p = then(awaitSync(AwaitReplica, up...), p)
 	}
-	if down := adv.entangled(sorted(behind)); len(down) > 0 {
+	if down := adv.startGroup(sorted(behind)); len(down) > 0 {
 		p = then(adv.bringBack(down).adding(" and wait until %s in sync", byNumber(down, "it is", "they are")), p)
 	}
 	return p

@@ -23,7 +23,7 @@ func (adv *adviser) cancelHalfDeletions() Plan {
 	}
 	cancel := adv.cancelDeletion(topics...).adding(" to keep what is left")
 	cancel.actions[0].command.args = append(cancel.actions[0].command.args, "--ask-brokers") // it is refused without
-	return then(cancel, adv.startInOrder(adv.entangled(down), adv.leaderlessPartitions()))
+	return then(cancel, adv.startInOrder(adv.startGroup(down), adv.leaderlessPartitions()))
 }
 
 func (adv *adviser) downHosts(topic string) []int32 {

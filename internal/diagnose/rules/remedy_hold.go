@@ -46,7 +46,7 @@ func abandon(request string) Plan {
 // leave that request out. The step must precede p for the simulated result to be valid. The
 // returned plan is empty if the step isn't needed.
 func (adv *adviser) abandonFirst(p Plan) Plan {
-	changes := slices.ContainsFunc(p.actions, func(a action) bool { return !a.onlyLooks() })
+	changes := slices.ContainsFunc(p.actions, func(a action) bool { return !a.isReadOnly() })
 	if adv.facts.Hold.Untried == "" || !changes || p.Has(AbandonRequest, EndPause) {
 		return Plan{}
 	}

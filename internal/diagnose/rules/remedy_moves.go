@@ -53,7 +53,7 @@ func (adv *adviser) letCopy(tp model.TopicPartition, p *model.Partition, lagging
 	switch {
 	case plans != nil:
 		return plans
-	case adv.Progress(tp, lagging) != nil && !adv.comesCloser(tp, lagging...):
+	case adv.Progress(tp, lagging) != nil && !adv.isCatchingUp(tp, lagging...):
 		return []Plan{waiting.withoutTrial()}
 	}
 	return []Plan{waiting}
@@ -162,8 +162,8 @@ func (adv *adviser) unblockDeletion(f *model.Finding) (plans []Plan) {
 	case model.IsInternalTopic(name) || t == nil: // the deletion of Kafka's own is nobody's goal
 		return nil
 	}
-	if down := slices.DeleteFunc(adv.downOf(adv.hosts(name)), adv.illegible); len(down) > 0 {
-		if !slices.ContainsFunc(adv.entangled(down), adv.holdsLastCopy) { // otherwise bringBack has this case
+	if down := slices.DeleteFunc(adv.downOf(adv.hosts(name)), adv.hasUnparsableRegistration); len(down) > 0 {
+		if !slices.ContainsFunc(adv.startGroup(down), adv.holdsLastCopy) { // otherwise bringBack has this case
 			plans = append(plans, ifDisks(adv.replaceDisks(down, down), nil, down))
 		}
 		plans = append(plans, adv.editOut(down, name).when(fmt.Sprintf("if %s %s gone for good", brokers(down), is(len(down)))))

@@ -67,7 +67,7 @@ func (adv *adviser) letElect(tp model.TopicPartition) []Plan {
 	if err == nil {
 		return adv.restartAny("so that the controller elects leaders")
 	}
-	corrected := then(adv.removeInvalidSettings(other.Topic), moveController())
+	corrected := then(adv.correctInvalidSettings(other.Topic), moveController())
 	if adv.mayPredate24() {
 		return []Plan{corrected}
 	}
@@ -157,7 +157,7 @@ func (adv *adviser) letCatchUp(tp model.TopicPartition, p *model.Partition) []Pl
 	var remedies []Plan
 	for _, id := range lagging {
 		why, remedy := adv.lagCause(tp, p, id)
-		if why == nil || (adv.comesCloser(tp, id) && !adv.throttledTooHard(tp, p, id)) {
+		if why == nil || (adv.isCatchingUp(tp, id) && !adv.throttledTooHard(tp, p, id)) {
 			waiting = append(waiting, id)
 		}
 		remedies = append(remedies, remedy...)
@@ -193,7 +193,7 @@ func (adv *adviser) awaitFollowers(tp model.TopicPartition, ids ...int32) Plan {
 // laggards returns the live followers of tp that are staying out of sync for no known reason.
 func (adv *adviser) laggards(tp model.TopicPartition, p *model.Partition) (ids []int32) {
 	for _, id := range model.Without(adv.catchingUp(tp, p), p.Assignment.Adding) {
-		if why, _ := adv.lagCause(tp, p, id); why == nil && !adv.comesCloser(tp, id) && !adv.justStarted(id, tp) {
+		if why, _ := adv.lagCause(tp, p, id); why == nil && !adv.isCatchingUp(tp, id) && !adv.justStarted(id, tp) {
 			ids = append(ids, id)
 		}
 	}
@@ -225,8 +225,8 @@ func (adv *adviser) restartAfterError(id int32) Plan {
 		"follower further behind)").withoutTrial()
 }
 
-// comesCloser reports whether broker responses show that the given followers are catching up on tp.
-func (adv *adviser) comesCloser(tp model.TopicPartition, followers ...int32) bool {
+// isCatchingUp reports whether broker responses show that the given followers are catching up on tp.
+func (adv *adviser) isCatchingUp(tp model.TopicPartition, followers ...int32) bool {
 	progress := adv.measureProgress(tp, followers)
 	return progress != nil && progress.SecondsLeft != nil
 }

@@ -26,7 +26,7 @@ func (adv *adviser) WithPrecautions(p Plan) Plan {
 // stoppedBy returns the running brokers that p stops or restarts.
 func (adv *adviser) stoppedBy(p Plan) (ids []int32) {
 	for _, id := range p.Brokers(model.ActionStop, model.ActionRestart, model.ActionOther) {
-		if adv.view.IsLiveOrShuttingDown(id) || adv.illegible(id) {
+		if adv.view.IsLiveOrShuttingDown(id) || adv.hasUnparsableRegistration(id) {
 			ids = append(ids, id)
 		}
 	}
@@ -146,7 +146,7 @@ func (adv *adviser) exposedByStops(stopped []int32) (exposed []model.TopicPartit
 func (adv *adviser) unlessEmpty(p Plan) Plan {
 	holders := slices.DeleteFunc(adv.downOf(p.Brokers(model.ActionStart, model.ActionOther)), func(id int32) bool {
 		considered := slices.ContainsFunc(p.facts, func(f model.Condition) bool { return f.Broker != nil && *f.Broker == id })
-		return considered || adv.illegible(id) || !adv.holdsLastCopy(id)
+		return considered || adv.hasUnparsableRegistration(id) || !adv.holdsLastCopy(id)
 	})
 	if len(holders) == 0 {
 		return p

@@ -40,7 +40,7 @@ func (adv *adviser) abortTransaction(f *model.Finding) Plan {
 
 func (adv *adviser) endStall(f *model.Finding) []Plan {
 	follower, leader := *f.Broker, adv.view.Partition(partitionOf(f)).Leader()
-	if adv.outOfAction(follower) != "" { // that is the cause, and has its own remedies
+	if adv.brokerFault(follower) != "" { // that is the cause, and has its own remedies
 		return nil
 	}
 	repair := repairFetching(follower, leader)

@@ -59,8 +59,8 @@ func (adv *adviser) removeFatalSettings(f *model.Finding) Plan {
 	return plan
 }
 
-// removeInvalidSettings returns a plan that corrects the topic configs that the controller fails to parse.
-func (adv *adviser) removeInvalidSettings(topic string) Plan {
+// correctInvalidSettings returns a plan that corrects the topic configs that the controller fails to parse.
+func (adv *adviser) correctInvalidSettings(topic string) Plan {
 	path, settings := model.TopicConfigPath(topic), adv.topicSettings(topic)
 	invalid := slices.DeleteFunc(sorted(settings), func(key string) bool {
 		_, err := engine.UncleanAllowed(nil, model.Znode{Data: model.EncodeConfig(map[string]string{key: settings[key]})})

@@ -63,10 +63,10 @@ func overlap(a, b []int32) bool {
 	return slices.ContainsFunc(a, func(id int32) bool { return slices.Contains(b, id) })
 }
 
-// entangled returns the dead brokers in ids, plus any other dead brokers that share an offline
+// startGroup returns the dead brokers in ids, plus any other dead brokers that share an offline
 // partition with them or must start before or after them. They can be started safely only by a
 // single plan that covers them all.
-func (adv *adviser) entangled(ids []int32) []int32 {
+func (adv *adviser) startGroup(ids []int32) []int32 {
 	group := adv.downOf(ids)
 	for size := 0; size < len(group); {
 		size = len(group)
@@ -78,7 +78,7 @@ func (adv *adviser) entangled(ids []int32) []int32 {
 			}
 		}
 	}
-	return slices.DeleteFunc(group, adv.illegible)
+	return slices.DeleteFunc(group, adv.hasUnparsableRegistration)
 }
 
 // startOrder divides ids into stages so that each waiting partition has an in-sync replica up
@@ -273,7 +273,7 @@ func startBrokers(adv *adviser, _ []*model.Finding) []Proposal { return adv.star
 func (adv *adviser) proposeStarts() (out []Proposal) {
 	down := slices.DeleteFunc(adv.downBrokers(), adv.isOwnController)
 	for left := down; len(left) > 0 && len(down) <= FewLines; {
-		group := adv.entangled(left[:1])
+		group := adv.startGroup(left[:1])
 		out = append(out, Proposal{Plan: adv.bringBack(group)})
 		left = model.Without(left, group)
 	}
@@ -293,14 +293,14 @@ func gatherReplicas(adv *adviser, same []*model.Finding) (out []Proposal) {
 		if !x.needsUncleanElection() {
 			continue
 		}
-		absent := slices.DeleteFunc(adv.downOf(x.replicas), adv.illegible)
+		absent := slices.DeleteFunc(adv.downOf(x.replicas), adv.hasUnparsableRegistration)
 		incomplete[x.TopicPartition] = len(absent) > 0
 		down = append(down, model.Without(absent, down)...)
 	}
 	if len(down) == 0 {
 		return nil
 	}
-	plan := then(adv.bringBack(adv.entangled(down)), adv.compareLogs()).withoutTrial()
+	plan := then(adv.bringBack(adv.startGroup(down)), adv.compareLogs()).withoutTrial()
 	for _, f := range same {
 		if incomplete[partitionOf(f)] {
 			out = append(out, Proposal{Plan: plan, For: f})

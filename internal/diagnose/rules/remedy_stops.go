@@ -121,7 +121,7 @@ func (adv *adviser) WithCostOfStops(p Plan) Plan {
 // Facts.ObjectionToStop why that is unsafe. The objection is "" if there is none. Later stops
 // aren't checked, because an earlier change may have removed the objection.
 func (adv *adviser) objectionToStop(p Plan) (id int32, objection string) {
-	first := slices.IndexFunc(p.actions, func(a action) bool { return !a.onlyLooks() })
+	first := slices.IndexFunc(p.actions, func(a action) bool { return !a.isReadOnly() })
 	if first < 0 || adv.facts.ObjectionToStop == nil {
 		return 0, ""
 	}
@@ -144,7 +144,7 @@ func (adv *adviser) afterHarmlessStarts(p Plan) Plan {
 	for _, tp := range now.partitions() {
 		absent = append(absent, model.Without(adv.downOf(adv.view.Assignment(tp).Origin()), absent)...)
 	}
-	group := adv.entangled(slices.DeleteFunc(absent, adv.isOwnController))
+	group := adv.startGroup(slices.DeleteFunc(absent, adv.isOwnController))
 	if len(group) == 0 {
 		return p
 	}

@@ -22,7 +22,7 @@ func (adv *adviser) suspectLeader(tp model.TopicPartition, p *model.Partition) [
 	behind := adv.laggards(tp, p)
 	syncedNowhere := func(id int32) bool { return !adv.replication().synced[id] }
 	allOfPartition := len(behind) > 1 && !slices.ContainsFunc(behind, syncedNowhere)
-	if len(behind) == 0 || !allOfPartition && !adv.desertedLeaders()[p.Leader()] {
+	if len(behind) == 0 || !allOfPartition && !adv.isolatedLeaders()[p.Leader()] {
 		return nil
 	}
 	return []Plan{then(examineLeader(p.Leader()), wait("fix what you find and let its followers catch up"))}

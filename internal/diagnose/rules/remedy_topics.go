@@ -65,7 +65,7 @@ func (adv *adviser) regain(tp model.TopicPartition, p *model.Partition, ids ...i
 // lookAt returns the plans for brokers whose replicas are missing from an ISR. It proposes starting
 // the dead brokers and checking the live ones.
 func (adv *adviser) lookAt(ids []int32) (list []Plan) {
-	if group := adv.entangled(ids); len(group) > 0 {
+	if group := adv.startGroup(ids); len(group) > 0 {
 		plan := adv.startInOrder(group, adv.leaderlessPartitions())
 		if adv.pasteNeedsElection() {
 			plan = then(adv.startInOrder(adv.downBrokers(), adv.leaderlessPartitions()), adv.compareLogs())

@@ -239,7 +239,7 @@ var brokerRules = []Rule{
 			live := r.view.Brokers()
 			racks := slices.ContainsFunc(live, func(b model.Broker) bool { return b.Rack != "" })
 			for _, b := range live {
-				if racks && b.Rack == "" && !r.illegible(b.ID) {
+				if racks && b.Rack == "" && !r.hasUnparsableRegistration(b.ID) {
 					r.add(ofBroker(b.ID), "broker %d has no rack while other brokers do: Kafka won't create topics or partitions "+
 						"unless you assign the replicas yourself", b.ID)
 				}

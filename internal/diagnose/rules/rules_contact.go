@@ -24,7 +24,7 @@ var contactRules = []Rule{
 		Means: "with `--ask-brokers`: a registered broker accepts connections but doesn't respond to client requests. The dashboard " +
 			"also warns when a broker has not responded to kstate's own controller for 10 s",
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
-			if r.outOfAction(id) != BrokerSilent {
+			if r.brokerFault(id) != BrokerSilent {
 				return
 			}
 			f := r.add(ofListener(id, b), "broker %d accepts connections but is not responding", id)
@@ -55,7 +55,7 @@ var contactRules = []Rule{
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
 			role := r.ifController(id, "; it is the controller, so if it has died, no leader or ISR can change until its session expires")
 			switch {
-			case r.outOfAction(id) != ListenerUnreachable:
+			case r.brokerFault(id) != ListenerUnreachable:
 			case r.stopped(id):
 				detailed(r.add(ofListener(id, b), "%s", stoppedText(id)), ": it previously responded at %s%s", b.Address, role)
 			case r.hungOrFirewalled(id):
@@ -120,7 +120,7 @@ func checkStale(r *finder, id int32, _ *state.BrokerAnswer) {
 		signs = append(signs, fmt.Sprintf("it is giving clients stale metadata for %s (%s)", count, model.FirstOf(names, FewLines, ", ")))
 	}
 	detailed(f, ": %s", strings.Join(signs, "; "))
-	if r.outruns(controller, id) {
+	if r.protocolTooNewFor(controller, id) {
 		f.Text += ", because " + r.protocolText(id)
 	} else if r.mayBeBusy(id) {
 		f.Text += "; it is only seconds behind and may just be busy"

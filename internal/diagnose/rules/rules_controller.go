@@ -49,7 +49,7 @@ var controllerRules = []Rule{
 		Cluster: func(r *finder) {
 			switch id := r.status().ID; {
 			case r.controllerTrouble() != ControllerNotRegistered:
-			case r.illegible(id):
+			case r.hasUnparsableRegistration(id):
 				r.add(ofBroker(id), "the controller, broker %d, has a registration that cannot be read", id)
 			default:
 				r.add(ofBroker(id), "the controller, broker %d, is not registered", id)
@@ -59,7 +59,7 @@ var controllerRules = []Rule{
 			x.Holds, x.Evidence = true, append(x.Evidence, e.brokerEvidence(*f.Broker))
 		},
 		Remedies: []Proposer{startBrokers, anotherController, each(func(adv *adviser, f *model.Finding) []Plan {
-			if adv.illegible(*f.Broker) {
+			if adv.hasUnparsableRegistration(*f.Broker) {
 				return []Plan{correctRegistration(*f.Broker)}
 			}
 			if version := adv.lookup(model.ControllerPath).Version; version != nil && *version > 0 { // Kafka never rewrites it

@@ -54,7 +54,7 @@ var lifecycleRules = []Rule{
 }
 
 func checkShutdown(r *finder, id int32, b *state.BrokerAnswer) {
-	if r.outOfAction(id) != BrokerStopping {
+	if r.brokerFault(id) != BrokerStopping {
 		return
 	}
 	f := r.add(ofBroker(id), "%s", r.mayLead(id).Why)

@@ -241,7 +241,7 @@ func sinceAssigned(_ *knownCluster, f *model.Finding) []string {
 func (r *finder) copiesFreely(tp model.TopicPartition, p *model.Partition, m move) bool {
 	return m.stage == copying && !r.isStarved(tp, p, m.lagging) && !slices.ContainsFunc(m.lagging, func(id int32) bool {
 		_, cut := r.cutOff(p, id)
-		return cut || r.outOfAction(id) != "" || r.stallOf(tp, id) != nil
+		return cut || r.brokerFault(id) != "" || r.stallOf(tp, id) != nil
 	})
 }
 

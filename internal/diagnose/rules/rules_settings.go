@@ -38,7 +38,7 @@ var settingRules = []Rule{
 		},
 		Since: sinceItsZnode,
 		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
-			return adv.removeInvalidSettings(f.Topic)
+			return adv.correctInvalidSettings(f.Topic)
 		}),
 	},
 	{
