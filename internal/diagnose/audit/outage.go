@@ -66,7 +66,7 @@ func (a *Result) judgeOutage(ctx context.Context, brokers []int32, stop func(up 
 		o.Safe, o.Reason = true, "they are already down"
 		return o, nil
 	}
-	if o.Reason = a.nobodyActs(up); o.Reason != "" {
+	if o.Reason = a.failoverObstacle(up); o.Reason != "" {
 		return o, nil
 	}
 	d, err := stop(up)
@@ -375,9 +375,9 @@ func (a *Result) unprovenFailover(brokers []int32) error {
 	return nil
 }
 
-// nobodyActs returns the reason why the cluster wouldn't fail over properly if the given live
+// failoverObstacle returns the reason why the cluster wouldn't fail over properly if the given live
 // brokers stopped, regardless of their partitions. It returns "" if there is none.
-func (a *Result) nobodyActs(brokers []int32) string {
+func (a *Result) failoverObstacle(brokers []int32) string {
 	stops := func(id int32) bool { return slices.Contains(brokers, id) }
 	if f := rules.First(a.Findings, rules.ControllerOutOfAction...); f != nil {
 		why := "no new leaders would be elected, because " + f.Text

@@ -29,7 +29,7 @@ type sandbox struct {
 
 	others     []*sandbox       // see alternatives
 	assumption state.Assumption // that is wrong on one of those
-	last       afterwards
+	last       simulatedState
 }
 
 // An outcome is the result of simulating a plan.
@@ -41,8 +41,8 @@ type outcome struct {
 	dead map[model.TopicPartition]bool
 }
 
-// An afterwards holds the decoded state of the cluster after a simulated plan, and a checker for it.
-type afterwards struct {
+// A simulatedState holds the decoded state of the cluster after a simulated plan, and a checker for it.
+type simulatedState struct {
 	of      *outcome
 	cluster *state.Cluster
 	checker func() *rules.Checker
@@ -106,10 +106,10 @@ func (o *outcome) leavesDead(s model.Subject) bool {
 
 // after returns the decoded cluster for o. It caches only the latest result, which is almost always
 // the one needed next.
-func (b *sandbox) after(o *outcome) *afterwards {
+func (b *sandbox) after(o *outcome) *simulatedState {
 	if b.last.of != o {
 		cluster := state.ClusterOf(o.after)
-		b.last = afterwards{o, cluster, sync.OnceValue(func() *rules.Checker { return b.checkerOf(o.after, cluster) })}
+		b.last = simulatedState{o, cluster, sync.OnceValue(func() *rules.Checker { return b.checkerOf(o.after, cluster) })}
 	}
 	return &b.last
 }

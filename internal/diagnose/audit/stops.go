@@ -19,6 +19,6 @@ func (a *Audit) objectionToStop(facts rules.Facts) func(id int32) string {
 		if a.Cluster.Pasted() || a.Cluster.CheckFacts(state.ZooKeeperMode) != nil {
 			return ""
 		}
-		return judged().nobodyActs([]int32{id})
+		return judged().failoverObstacle([]int32{id})
 	}
 }
