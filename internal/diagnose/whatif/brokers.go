@@ -56,7 +56,7 @@ func (b *brokers) partition(tp model.TopicPartition) partition {
 		p.replicas = slices.Clone(p.replicas)
 		return p
 	}
-	p := pastOf(b.past, tp)
+	p := initialReplicas(b.past, tp)
 	for i := range p.replicas {
 		switch r := &p.replicas[i]; {
 		case b.emptied[r.broker]:

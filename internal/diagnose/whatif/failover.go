@@ -69,7 +69,7 @@ func (c *Copy) prepareAndTakeOver(steps []model.Change, inputs []model.Input) er
 	if !c.engine.IsActive() || c.engine.TakeoverError() != nil {
 		return errors.New("no controller starts")
 	}
-	return c.rest()
+	return c.runUntilIdle()
 }
 
 // NextController returns a new Copy in which another controller has taken over from c's, with the

@@ -202,9 +202,9 @@ func replicas(p *model.Partition) map[string]ReplicaState {
 	return out
 }
 
-// passedOver reports whether path is a controller or broker znode, which should be left out of the
+// isControllerOrBrokerZnode reports whether path is a controller or broker znode, which should be left out of the
 // reported znode changes.
-func passedOver(path string) bool {
+func isControllerOrBrokerZnode(path string) bool {
 	switch path {
 	case model.ControllerPath, model.ControllerEpochPath, model.FeaturePath:
 		return true
@@ -217,7 +217,7 @@ func (c *Copy) differences() Znodes {
 	var z Znodes
 	znodes.Diff(&c.origin.Znodes, new(c.store.Znodes()), func(now model.Znode) {
 		switch was := c.origin.Znodes.Find(now.Path); {
-		case passedOver(now.Path):
+		case isControllerOrBrokerZnode(now.Path):
 		case now.Missing:
 			z.Deleted = append(z.Deleted, now.Path)
 		case was == nil:

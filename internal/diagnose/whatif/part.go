@@ -35,7 +35,7 @@ type Part struct {
 // decoded from snap.
 func PartFor(q Question, snap *state.Snapshot, whole *state.Cluster, maxPartitions int) Part {
 	s := &sample{whole: whole, topics: Requested(whole)}
-	for _, topic := range slices.Concat(q.Required, witnesses(whole, q.Brokers), internalAtRisk(whole)) {
+	for _, topic := range slices.Concat(q.Required, brokerHealthTopics(whole, q.Brokers), internalAtRisk(whole)) {
 		s.topics[topic] = true
 	}
 	s.room = maxPartitions
@@ -141,10 +141,10 @@ func internalAtRisk(s *state.Cluster) (topics []string) {
 	return topics
 }
 
-// witnesses returns the topics that a partial copy needs in order to reflect the brokers' health.
+// brokerHealthTopics returns the topics that a partial copy needs in order to reflect the brokers' health.
 // Without them, the given brokers would appear to be in no ISR, and brokers with stale metadata
 // would appear healthy.
-func witnesses(s *state.Cluster, brokers []int32) (topics []string) {
+func brokerHealthTopics(s *state.Cluster, brokers []int32) (topics []string) {
 	for _, id := range model.Distinct(brokers) {
 		topics = append(topics, inSyncTopic(s, id))
 	}

@@ -92,7 +92,7 @@ func (c *Copy) Change(steps ...model.Change) error {
 		if model.ParsePath(s.Path).Kind == model.ConfigEntityZnode && i < len(steps)-1 {
 			continue // no controller watches it, and there may be a step for each topic
 		}
-		if err := c.rest(); err != nil {
+		if err := c.runUntilIdle(); err != nil {
 			return err
 		}
 	}
@@ -108,7 +108,7 @@ func (c *Copy) Write(ops []model.Op) error {
 			return err
 		}
 	}
-	return c.rest()
+	return c.runUntilIdle()
 }
 
 // Written returns a copy of f with ops applied, before any controller has reacted to them.
@@ -132,13 +132,13 @@ func (c *Copy) Ask(r model.Request) (model.Response, error) {
 	}
 	response, err := c.ask(r)
 	if err == nil {
-		err = c.rest()
+		err = c.runUntilIdle()
 	}
 	return response, err
 }
 
-// rest runs the simulation until the controller is idle and no more replicas can catch up.
-func (c *Copy) rest() error {
+// runUntilIdle runs the simulation until the controller is idle and no more replicas can catch up.
+func (c *Copy) runUntilIdle() error {
 	for tried := map[model.Replica]bool{}; ; {
 		if err := c.run(); err != nil {
 			return err

@@ -105,8 +105,8 @@ func (p *partition) on(broker int32) *replica {
 	return &p.replicas[i]
 }
 
-// pastOf infers the initial state of tp's replicas from the znodes and the brokers' responses.
-func pastOf(s *state.Cluster, tp model.TopicPartition) (out partition) {
+// initialReplicas infers the initial state of tp's replicas from the znodes and the brokers' responses.
+func initialReplicas(s *state.Cluster, tp model.TopicPartition) (out partition) {
 	p, leftover := s.View().Partition(tp), s.Leftover(tp)
 	if p == nil || p.Assignment == nil || p.Leadership == nil && leftover == state.NoLeftover {
 		return out

@@ -53,7 +53,7 @@ func TestWhatTheReplicasHaveAtFirst(t *testing.T) {
 		"the state is lost":    {lostState(), []share{all, all, all}},
 	} {
 		var have []share
-		for _, r := range pastOf(state.ClusterOf(c.snap), onlyPartition).replicas {
+		for _, r := range initialReplicas(state.ClusterOf(c.snap), onlyPartition).replicas {
 			have = append(have, r.has)
 		}
 		if !slices.Equal(have, c.want) {
