@@ -80,7 +80,7 @@ func (r *round) readAgain(s *suspects, read Read) (*state.Cluster, error) {
 		if b.observation.otherController != nil {
 			paths[model.ControllerPath] = true
 		}
-		if tp, found := r.handoverWitness(b); found {
+		if tp, found := r.shutdownIndicator(b); found {
 			addTopic(tp.Topic)
 			paths[model.TopicPartitionStatePath(tp)] = true
 		}
@@ -171,10 +171,10 @@ func (r *round) leftSinceStart(id int32, tp model.TopicPartition) bool {
 	return p.IsOnline() && !slices.Contains(p.ISR(), id) && written > r.byID[id].Epoch
 }
 
-// handoverWitness returns a partition whose ISR would reveal whether the unresponsive broker b has
+// shutdownIndicator returns a partition whose ISR would reveal whether the unresponsive broker b has
 // begun a controlled shutdown since the znodes were read. found is false if b responded or there is
 // no such partition.
-func (r *round) handoverWitness(b *broker) (tp model.TopicPartition, found bool) {
+func (r *round) shutdownIndicator(b *broker) (tp model.TopicPartition, found bool) {
 	if b.Contact == state.Answered {
 		return tp, false
 	}
@@ -189,10 +189,10 @@ func (r *round) handoverWitness(b *broker) (tp model.TopicPartition, found bool)
 }
 
 // hasHandedOver reports whether the controller has removed b from the ISR of the partition chosen
-// by handoverWitness. It requires a higher leader epoch, because the epoch stays the same when a
+// by shutdownIndicator. It requires a higher leader epoch, because the epoch stays the same when a
 // leader drops a follower.
 func (r *round) hasHandedOver(b *broker, now *state.Cluster) bool {
-	tp, found := r.handoverWitness(b)
+	tp, found := r.shutdownIndicator(b)
 	l := now.View().Leadership(tp)
 	return found && l != nil && !slices.Contains(l.ISR, b.id) && l.LeaderEpoch > r.view.Leadership(tp).LeaderEpoch
 }

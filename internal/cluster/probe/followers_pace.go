@@ -11,11 +11,11 @@ import (
 // longPauses is for how many more pauses a follower is watched if one does not show whether it gains on its leaders.
 const longPauses = 3
 
-// A race counts the records that a follower replicated between two observations and those written
+// A replicationProgress counts the records that a follower replicated between two observations and those written
 // to its leaders in the same period.
-type race struct{ copied, written int64 }
+type replicationProgress struct{ copied, written int64 }
 
-func (x *race) add(first, second distance) {
+func (x *replicationProgress) add(first, second distance) {
 	if first.end != state.Unknown && second.end != state.Unknown {
 		x.copied += second.end - first.end
 		x.written += second.leaderEnd - first.leaderEnd
@@ -24,9 +24,9 @@ func (x *race) add(first, second distance) {
 
 // isClose reports whether the follower has so little margin that a single burst of records could
 // change whether it appears to be catching up.
-func (x race) isClose() bool { return x.written > 0 && x.copied < 2*x.written }
+func (x replicationProgress) isClose() bool { return x.written > 0 && x.copied < 2*x.written }
 
-func (x race) isLost() bool { return x.copied > 0 && x.copied < x.written }
+func (x replicationProgress) isLost() bool { return x.copied > 0 && x.copied < x.written }
 
 // trails reports whether follower is still lagging on tp after it should have caught up. Partitions
 // being reassigned are exempt, because they replicate at their own pace.
@@ -60,7 +60,7 @@ func (r *round) watchFollowers(ctx context.Context) {
 		b.observation.midway = b.findOffsets(ctx, questions)
 	})
 	for _, b := range r.brokers {
-		var x race
+		var x replicationProgress
 		for tp, own := range b.observation.midway {
 			first, follows := b.observation.distances[tp]
 			leaders, known := r.byID[r.view.Partition(tp).Leader()].observation.midway[tp]
@@ -77,7 +77,7 @@ func (r *round) watchFollowers(ctx context.Context) {
 
 // isTooSlow reports whether b is replicating the given logs but more slowly than they are growing.
 func (r *round) isTooSlow(b *broker, logs []model.TopicPartition) bool {
-	var x race
+	var x replicationProgress
 	for _, tp := range logs {
 		first, measured := b.first.distances[tp]
 		if measured && r.trails(tp, b, first) {

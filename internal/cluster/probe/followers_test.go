@@ -37,7 +37,7 @@ func TestWhoWinsARace(t *testing.T) {
 		"it clearly gains":     {distance{end: 90, leaderEnd: 130}, false, false},
 		"its end is not known": {distance{end: state.Unknown, leaderEnd: 130}, false, false},
 	} {
-		var x race
+		var x replicationProgress
 		x.add(distance{end: 10, leaderEnd: 100}, test.second)
 		if x.isClose() != test.close || x.isLost() != test.isLost {
 			t.Errorf("%s: %+v", name, x)

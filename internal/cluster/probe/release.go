@@ -6,9 +6,9 @@ import (
 	"kstate/model"
 )
 
-// novelties has, for each release, a version of a request that it was the first to know. 3.6 has none
+// firstAPIVersions has, for each release, a version of a request that it was the first to know. 3.6 has none
 // that a broker in ZooKeeper mode always shows.
-var novelties = []struct {
+var firstAPIVersions = []struct {
 	release model.InterBrokerProtocol
 	request kmsg.Key
 	version int16
@@ -43,12 +43,12 @@ func releaseOf(versions *kmsg.ApiVersionsResponse) model.Release {
 		newest[kmsg.Key(api.ApiKey)] = api.MaxVersion
 	}
 	r := model.Release{}
-	for _, n := range novelties {
+	for _, n := range firstAPIVersions {
 		if newest[n.request] >= n.version {
 			r = r.Since(n.release)
 		}
 	}
-	for _, n := range novelties {
+	for _, n := range firstAPIVersions {
 		if version, listed := newest[n.request]; listed && version < n.version {
 			r = r.Until(n.release - 1)
 		}
