@@ -60,7 +60,7 @@ func (s *Cluster) SetBrokerAnswers(a BrokerAnswers) {
 	before := s.answers
 	s.ticker.changed = true
 	s.stopping = map[int32]Verdict{}
-	s.answers, s.doubts = a, doubtsOf(a)
+	s.answers, s.replicaProblems = a, doubtsOf(a)
 	for id := range before.Brokers {
 		if s.cluster.OnOfflineDirs(id) > 0 {
 			s.cluster.ClearOfflineDirs(id)

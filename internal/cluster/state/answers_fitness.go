@@ -82,7 +82,7 @@ func (s *Cluster) MayLead(id int32) Fitness {
 // ReplicaMayLead is like MayLead but also checks for defects in the broker's replica of tp.
 func (s *Cluster) ReplicaMayLead(tp model.TopicPartition, id int32) Fitness {
 	broker := s.MayLead(id)
-	stall, stalled := s.doubts.stalled[model.Replica{TopicPartition: tp, Broker: id}]
+	stall, stalled := s.replicaProblems.stalled[model.Replica{TopicPartition: tp, Broker: id}]
 	log, _ := s.answers.Log(id, tp)
 	switch p := s.cluster.Partition(tp); {
 	case broker.Verdict == No || s.Answer(id) == nil || p == nil:
@@ -99,7 +99,7 @@ func (s *Cluster) ReplicaMayLead(tp model.TopicPartition, id int32) Fitness {
 // UnfitReplicas returns the replicas that should not lead, each with the reason, or nil if there
 // are none. It omits reasons that apply to a whole broker.
 func (s *Cluster) UnfitReplicas() (objections map[model.Replica]string) {
-	for tp := range s.doubts.partitions {
+	for tp := range s.replicaProblems.partitions {
 		for _, id := range s.cluster.Assignment(tp).Replicas {
 			f := s.ReplicaMayLead(tp, id)
 			if f == s.MayLead(id) {
@@ -119,7 +119,7 @@ const WhyDisputed = "the brokers disagree with the partition's znodes"
 
 // IsDisputed reports whether no broker's metadata for tp agrees with the znodes. See Disputes.
 func (s *Cluster) IsDisputed(tp model.TopicPartition) bool {
-	seen, disputed := s.doubts.disputed[tp]
+	seen, disputed := s.replicaProblems.disputed[tp]
 	return disputed && !s.controllerChanged() && s.Holds(seen)
 }
 
@@ -138,20 +138,20 @@ func (a BrokerAnswers) failedToAsk(b *BrokerAnswer) bool {
 	return true
 }
 
-// doubts is an immutable index of the problems that broker responses reveal about individual
+// replicaProblems is an immutable index of the problems that broker responses reveal about individual
 // partitions and replicas.
-type doubts struct {
+type replicaProblems struct {
 	partitions map[model.TopicPartition]bool
 	stalled    map[model.Replica]Observed
 	disputed   map[model.TopicPartition]Observed
 	diverged   map[model.TopicPartition][]Divergence
 }
 
-func doubtsOf(a BrokerAnswers) doubts {
+func doubtsOf(a BrokerAnswers) replicaProblems {
 	if !a.Asked() {
-		return doubts{}
+		return replicaProblems{}
 	}
-	d := doubts{map[model.TopicPartition]bool{}, map[model.Replica]Observed{}, map[model.TopicPartition]Observed{}, map[model.TopicPartition][]Divergence{}}
+	d := replicaProblems{map[model.TopicPartition]bool{}, map[model.Replica]Observed{}, map[model.TopicPartition]Observed{}, map[model.TopicPartition][]Divergence{}}
 	for _, x := range a.Symptoms.Divergences {
 		d.diverged[x.TopicPartition()] = append(d.diverged[x.TopicPartition()], x)
 	}

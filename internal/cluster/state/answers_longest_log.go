@@ -61,7 +61,7 @@ func (s *Cluster) Divergences(tp model.TopicPartition) Divergences {
 	if s.cluster.PartitionState(tp) == model.OnlinePartition {
 		return nil
 	}
-	return s.doubts.diverged[tp]
+	return s.replicaProblems.diverged[tp]
 }
 
 // Between returns the offset from which the logs on brokers a and b are known to differ.
