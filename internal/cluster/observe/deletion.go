@@ -78,7 +78,7 @@ type Deletion struct {
 	term         int32 // epoch of the present controller
 	enabledEpoch int32 // epoch of the last controller that was seen to delete topics
 	begun        bool  // the controller was seen to work on it
-	stirred      int64 // when anything last changed
+	lastChangeAt int64 // when anything last changed
 	trace        int   // see traces
 }
 
@@ -86,7 +86,7 @@ type Deletion struct {
 // topic's znode, which may already be gone, and is 0 if unknown (see state.Cluster.TopicCzxid). at
 // is the current time in Unix milliseconds.
 func FollowDeletion(topic string, czxid int64, s *state.Cluster, at int64) *Deletion {
-	d := &Deletion{since: at, stirred: at, epochs: map[int32]int32{}, czxid: czxid, existed: czxid != 0}
+	d := &Deletion{since: at, lastChangeAt: at, epochs: map[int32]int32{}, czxid: czxid, existed: czxid != 0}
 	d.status = DeletionStatus{Topic: topic, State: DeletionQueued}
 	if t := s.View().Topic(topic); t != nil && t.Known {
 		for n, p := range t.Partitions() {
@@ -133,19 +133,19 @@ func (d *Deletion) judge(s *state.Cluster, at int64) DeletionStatus {
 	if z, ok := s.Znode(model.DeleteTopicPath(topic)); ok {
 		d.request = z.Stat.Ctime
 	}
-	trace := d.traces(s.View(), t)
+	trace := d.progressFingerprint(s.View(), t)
 	if trace != d.trace {
-		d.trace, d.stirred, d.begun = trace, at, d.begun || trace > 0
+		d.trace, d.lastChangeAt, d.begun = trace, at, d.begun || trace > 0
 	}
 	out := DeletionStatus{Topic: topic, State: DeletionQueued}
 	if reasons := s.IneligibleReasons(topic); len(reasons) > 0 && !d.gone {
-		d.waited, d.stirred = true, at
+		d.waited, d.lastChangeAt = true, at
 		out.State, out.Reasons, out.BlockedBy = DeletionWaiting, reasons, s.BlockedBy(topic)
 		out.Why = inWords(s.Blockers(topic))
 		return out
 	}
 	if d.status.Reasons != nil { // there was no poll while it was waiting
-		d.stirred = at
+		d.lastChangeAt = at
 	}
 	switch {
 	case d.gone && s.IsStranded(topic):
@@ -160,16 +160,16 @@ func (d *Deletion) judge(s *state.Cluster, at int64) DeletionStatus {
 	case d.begun:
 		out.State, out.Why = DeletionRunning, "the replicas are offline; ZooKeeper does not show whether their logs are deleted yet"
 	}
-	if d.existed && !d.gone && d.begun && at-d.stirred >= retryLimit {
+	if d.existed && !d.gone && d.begun && at-d.lastChangeAt >= retryLimit {
 		out.State, out.Inferred = DeletionWaiting, true
 		out.Why = "a broker has not deleted its replica for a long time; it may not be responding"
 	}
 	return out
 }
 
-// traces returns a number that changes whenever the controller takes one of t's partitions offline,
+// progressFingerprint returns a number that changes whenever the controller takes one of t's partitions offline,
 // which is its first step in deleting a topic. It returns 0 if no partition shows signs of this.
-func (d *Deletion) traces(v *model.View, t *model.Topic) int {
+func (d *Deletion) progressFingerprint(v *model.View, t *model.Topic) int {
 	n := 0
 	if t == nil {
 		return n
@@ -188,9 +188,9 @@ func (d *Deletion) traces(v *model.View, t *model.Topic) int {
 	return n
 }
 
-// deletes reports whether the controller can be ruled out as having removed the deletion request,
+// controllerRuledOut reports whether the controller can be ruled out as having removed the deletion request,
 // either because it has deletion enabled or because there is no controller.
-func (d *Deletion) deletes(s *state.Cluster) bool {
+func (d *Deletion) controllerRuledOut(s *state.Cluster) bool {
 	if s.Controller().Status == model.ControllerAbsent || d.enabledEpoch != 0 && d.enabledEpoch == d.term {
 		return true
 	}
@@ -226,7 +226,7 @@ func (d *Deletion) vanished(s *state.Cluster, at int64) DeletionStatus {
 		out.State, out.Why = DeletionRefused, "there is no such topic"
 	case d.status.Reasons != nil && d.status.Reasons[0] == model.DeleteTopicDisabled:
 		out.State, out.Why = DeletionRefused, "the controller's "+name+" is false"
-	case at-d.since < refusalLimit && !d.deletes(s):
+	case at-d.since < refusalLimit && !d.controllerRuledOut(s):
 		out.State, out.Inferred, out.Why = DeletionDropped, true, WhyDropped
 	default:
 		out.State, out.Inferred, out.Why = DeletionWithdrawn, true, "somebody removed the request, and the topic is still there"
