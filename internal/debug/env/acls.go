@@ -37,9 +37,9 @@ func newACLs(how Authorizer, do func(*model.Call) model.Result, fail func(error)
 // run loads the ACLs and then reloads them after each notification until ctx is done. A
 // notification means that a watch fired or that a new session needs its watches set.
 func (a *acls) run(ctx context.Context) {
-	a.look()
+	a.reload()
 	a.ready()
-	a.each(ctx, a.look)
+	a.each(ctx, a.reload)
 }
 
 // watches reports whether path is one of the znodes watched for ACL changes.
@@ -47,9 +47,9 @@ func (a *acls) watches(path string) bool {
 	return path == model.ACLChangesPath || path == model.ExtendedACLChangesPath
 }
 
-// look reloads the ACLs. It sets the watches first so that no change is missed. If reading fails,
+// reload reloads the ACLs. It sets the watches first so that no change is missed. If reading fails,
 // the old ACLs remain in effect.
-func (a *acls) look() {
+func (a *acls) reload() {
 	for _, path := range []string{model.ACLChangesPath, model.ExtendedACLChangesPath} {
 		r := a.do(&model.Call{Purpose: "get_acl_changes", Ops: []model.Op{{Kind: model.OpChildren, Path: path, Watch: true}}})
 		if codeOf(r) == model.CodeNoNode {

@@ -20,7 +20,7 @@ func TestUnreadListsAreNoEmptyLists(t *testing.T) {
 	var failed error
 	a := newACLs(Authorizer{EveryoneIfNone: true}, do, func(err error) { failed = err }, nil)
 	before := a.set.Load()
-	a.look()
+	a.reload()
 	if failed == nil || a.set.Load() != before {
 		t.Errorf("error %v, the lists were replaced: %t", failed, a.set.Load() != before)
 	}

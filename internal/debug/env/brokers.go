@@ -40,8 +40,8 @@ func newBrokers(dial wire.Dialer, listener string) *brokers {
 	return b
 }
 
-// beside runs work in the background. The close method cancels it and waits for it to return.
-func (b *brokers) beside(work func(context.Context)) { b.done.Go(func() { work(b.ctx) }) }
+// inBackground runs work in the background. The close method cancels it and waits for it to return.
+func (b *brokers) inBackground(work func(context.Context)) { b.done.Go(func() { work(b.ctx) }) }
 
 func (b *brokers) close() {
 	b.cancel()

@@ -36,12 +36,12 @@ func newSettings(do func(*model.Call) model.Result, opt *Options) *settings {
 
 // run checks for config changes whenever the watch fires or a new session needs the watch set,
 // until ctx is done.
-func (c *settings) run(ctx context.Context) { c.each(ctx, c.look) }
+func (c *settings) run(ctx context.Context) { c.each(ctx, c.reload) }
 
 func (c *settings) watches(path string) bool { return path == model.ConfigChangesPath }
 
-// look processes any new config change notifications and sets the watch again.
-func (c *settings) look() {
+// reload processes any new config change notifications and sets the watch again.
+func (c *settings) reload() {
 	if was, want := c.static, c.wantStatic.Load(); was != want {
 		c.static = want
 		if !c.reread(model.ParsePath(model.BrokerDefaultConfigPath())) {

@@ -26,7 +26,7 @@ func TestTheControllerLearnsOfItsDefault(t *testing.T) {
 	}
 	var told []model.Input
 	c := newSettings(do, &Options{ControllerID: 7, UncleanStatic: true, Unclean: true, OnInput: func(in model.Input) { told = append(told, in) }})
-	c.look()
+	c.reload()
 	for i, step := range []struct {
 		entity, value string // no value: it is deleted
 		want          model.Input
@@ -46,7 +46,7 @@ func TestTheControllerLearnsOfItsDefault(t *testing.T) {
 		changes = append(changes, "config_change_"+sequence)
 		znodes[model.ConfigChangePath(sequence)] = model.EncodeConfigChange(step.entity)
 		told = nil
-		c.look()
+		c.reload()
 		var want []model.Input
 		if step.want != nil {
 			want = []model.Input{step.want}
@@ -73,11 +73,11 @@ func TestAFailedReadIsNoSetting(t *testing.T) {
 	}
 	var told []model.Input
 	c := newSettings(do, &Options{OnInput: func(in model.Input) { told = append(told, in) }})
-	c.look()
+	c.reload()
 	changes = []string{"config_change_0000000000"}
-	c.look()
+	c.reload()
 	failing = false
-	c.look()
+	c.reload()
 	if want := []model.Input{&model.UncleanEnabled{Topic: "t"}}; !reflect.DeepEqual(told, want) {
 		t.Errorf("told %v, want %v", told, want)
 	}

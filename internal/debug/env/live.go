@@ -138,7 +138,7 @@ func Dial(ctx context.Context, opt Options) (*Live, error) {
 		return nil, err
 	}
 	for _, f := range o.followers {
-		o.brokers.beside(f.run)
+		o.brokers.inBackground(f.run)
 	}
 	if opt.Authorizer == nil { // or else the server starts when it knows who may do what
 		o.Server.Start()
@@ -307,7 +307,7 @@ func (o *Live) linked(s *model.Link) {
 		o.brokers.linked(s)
 	}
 	if s.Up && *o.clusterID.Load() == "" {
-		o.brokers.beside(func(context.Context) {
+		o.brokers.inBackground(func(context.Context) {
 			z, _ := model.ReadZnodes(o.Conn.Do, "get_cluster_id", model.ClusterIDPath)
 			if id, err := model.DecodeClusterID(model.ClusterIDPath, z[0].Data); err == nil {
 				o.clusterID.Store(&id)
