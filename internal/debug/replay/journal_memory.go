@@ -72,14 +72,14 @@ func (m *memory) take(p *Player, e Entry) bool {
 		m.link(x)
 	case *model.Watch:
 		if x.Child && x.Path == model.BrokerIDsPath { // only the controller watches the brokers
-			m.rule(x.On)
+			m.setActive(x.On)
 		}
 	}
 	return true
 }
 
-// rule resets the in-memory state when the controller is elected (on is true) or resigns (on is false).
-func (m *memory) rule(on bool) {
+// setActive resets the in-memory state when the controller is elected (on is true) or resigns (on is false).
+func (m *memory) setActive(on bool) {
 	m.Reset()
 	m.whole, m.starting, m.listed = on, on, true
 	if on {
@@ -175,7 +175,7 @@ func (m *memory) answered(a *model.Responded) {
 // beginning in the same order as their inputs, except that a session expiry clears the queue.
 func (m *memory) begin(e model.Event) {
 	if _, expired := e.(*model.Expire); expired {
-		m.rule(false)
+		m.setActive(false)
 		m.sees(model.NoBroker)
 	}
 	switch e.State() {
@@ -217,7 +217,7 @@ func (m *memory) seesZnode(z *model.ZnodeSeen) {
 		m.DropTopic(topic)
 		for n, p := range old.Topic(topic).Partitions() {
 			tp := model.TP(topic, n)
-			m.meet(tp, p.Assignment.Replicas...)
+			m.ensurePartition(tp, p.Assignment.Replicas...)
 			m.PutLeadership(tp, p.Leadership)
 			if p.Leadership != nil && p.Leader() == model.NoLeader { // Kafka: PartitionStateMachine.initializePartitionState
 				m.PutPartitionState(tp, model.OfflinePartition)

@@ -10,7 +10,7 @@ import (
 
 // settle applies the result of a ZooKeeper call made by the controller's event thread.
 func (m *memory) settle(call *model.Call, r *model.Result) {
-	m.stands(call)
+	m.noteCandidacy(call)
 	if len(r.Ops) != len(call.Ops) || call.Atomic && r.Failure() != "" {
 		return
 	}
@@ -32,9 +32,9 @@ func (m *memory) settle(call *model.Call, r *model.Result) {
 	}
 }
 
-// stands records the ID and epoch that the controller tries to claim in call, because the attempt
+// noteCandidacy records the ID and epoch that the controller tries to claim in call, because the attempt
 // may succeed even if the response is lost.
-func (m *memory) stands(call *model.Call) {
+func (m *memory) noteCandidacy(call *model.Call) {
 	for i := range call.Ops {
 		switch op := &call.Ops[i]; {
 		case op.Path == model.ControllerPath && op.Kind == model.OpCreate:
@@ -52,7 +52,7 @@ func (m *memory) sawWrites(call *model.Call) {
 	for _, op := range call.Ops {
 		if ref := model.ParsePath(op.Path); ref.Kind == model.PartitionStateZnode {
 			if l, present, err := model.DecodePartitionState(op.Path, op.Data); present && err == nil {
-				m.meet(ref.TopicPartition(), l.ISR...)
+				m.ensurePartition(ref.TopicPartition(), l.ISR...)
 				m.PutLeadership(ref.TopicPartition(), &l)
 			}
 		}
@@ -104,7 +104,7 @@ func (m *memory) learn(ref model.ZnodeRef, z *model.Znode, written bool) {
 	case model.PartitionStateZnode:
 		if l, present, err := model.DecodePartitionState(z.Path, z.Data); present && err == nil {
 			if l.PartitionEpoch = z.Stat.Version; !m.whole {
-				m.meet(ref.TopicPartition(), l.ISR...)
+				m.ensurePartition(ref.TopicPartition(), l.ISR...)
 			}
 			m.PutLeadership(ref.TopicPartition(), &l)
 		}

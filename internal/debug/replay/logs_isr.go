@@ -241,7 +241,7 @@ func (k *logCluster) changeISR(c *isrChange) {
 	} else {
 		l.ISR = known.ISR // the same change again, perhaps with its version now
 	}
-	if k.meet(c.tp, l.ISR...); l.Leader == unnamedLeader {
+	if k.ensurePartition(c.tp, l.ISR...); l.Leader == unnamedLeader {
 		k.isrOnly[c.tp] = l
 		return
 	}

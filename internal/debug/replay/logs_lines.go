@@ -140,7 +140,7 @@ func (k *logCluster) list(reading triage.Reading) {
 		return
 	}
 	if f.Offline {
-		k.meet(f.Partition)
+		k.ensurePartition(f.Partition)
 		k.PutPartitionState(f.Partition, model.OfflinePartition)
 	}
 	k.noteUnreached(f.Logged)
@@ -195,14 +195,14 @@ func (k *logCluster) partitionMoved(text string, m []string) {
 		k.PutLeadership(tp, nil)
 		delete(k.isrOnly, tp)
 	case move.Leadership != nil && isNewer(move.Leadership, k.Leadership(tp)):
-		k.meet(tp, move.Leadership.ISR...)
+		k.ensurePartition(tp, move.Leadership.ISR...)
 		k.PutLeadership(tp, move.Leadership)
 	}
 }
 
 func (k *logCluster) assign(tp model.TopicPartition, replicas []int32) {
 	if replicas != nil && !slices.Equal(replicas, k.Assignment(tp).Replicas) {
-		k.meet(tp)
+		k.ensurePartition(tp)
 		k.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: replicas})
 	}
 }
@@ -265,7 +265,7 @@ func (k *logCluster) leadershipNamed(text string, m []string) {
 		}
 		k.step(&model.Log{Logger: "kafka", Level: model.Info, Text: tp.String() + ": " + leadershipChange(known, l)})
 		k.noteUnclean(tp, known, l)
-		k.meet(tp, l.ISR...)
+		k.ensurePartition(tp, l.ISR...)
 		k.PutLeadership(tp, l)
 		switch { // the transition may be in a log that is missing, or not logged at this level
 		case k.IsQueued(tp.Topic):

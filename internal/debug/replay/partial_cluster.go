@@ -32,8 +32,8 @@ func (s *partialCluster) note(r *model.Record, needed bool) {
 	}
 }
 
-// meet adds tp to the cluster if necessary and ensures that its assignment includes the given brokers.
-func (s *partialCluster) meet(tp model.TopicPartition, brokers ...int32) {
+// ensurePartition adds tp to the cluster if necessary and ensures that its assignment includes the given brokers.
+func (s *partialCluster) ensurePartition(tp model.TopicPartition, brokers ...int32) {
 	s.AddTopic(tp.Topic)
 	a := s.Assignment(tp)
 	if p, more := s.Partition(tp), model.Without(brokers, a.Replicas); p == nil || p.Assignment == nil || len(more) > 0 {
@@ -51,11 +51,11 @@ func (s *partialCluster) pass(p *Player, e Entry) bool {
 	}
 	switch m := e.Step.(type) {
 	case *model.MovePartition:
-		if s.meet(m.TopicPartition); s.PartitionState(m.TopicPartition) != m.From {
+		if s.ensurePartition(m.TopicPartition); s.PartitionState(m.TopicPartition) != m.From {
 			s.PutPartitionState(m.TopicPartition, m.From)
 		}
 	case *model.MoveReplica:
-		s.meet(m.TopicPartition, m.Broker)
+		s.ensurePartition(m.TopicPartition, m.Broker)
 		if s.PutReplicaState(m.Replica, m.From); m.To == model.NonExistentReplica {
 			s.Unassign(m.Replica)
 		}

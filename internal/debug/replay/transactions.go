@@ -60,7 +60,7 @@ func (t *transactions) play(dir *datadir.Dir, s source.Span, opens int64, most i
 	}
 	skipped := false
 	err := dir.Replay(s.From, s.To, func(x *datadir.Txn) {
-		if t.meet(x); most > 0 && x.Zxid <= opens && !x.Failed && len(x.Ops) > 0 {
+		if t.noteBrokerSession(x); most > 0 && x.Zxid <= opens && !x.Failed && len(x.Ops) > 0 {
 			wanted = append(wanted[max(0, len(wanted)+1-most):], x.Zxid)
 		}
 	}, func(step datadir.Step) error {

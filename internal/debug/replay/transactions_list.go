@@ -76,7 +76,7 @@ func ListTransactions(dir *datadir.Dir, opt source.ReplayOptions, report func(*R
 		}
 	}
 	r := &replayer{chroot: strings.TrimRight(opt.Chroot, "/"), brokers: map[int64]int32{}}
-	return dir.Replay(span.From, span.To, r.meet, func(s datadir.Step) error {
+	return dir.Replay(span.From, span.To, r.noteBrokerSession, func(s datadir.Step) error {
 		if s.Doubt != nil {
 			return report(nil, doubtOf(s.Doubt))
 		}
@@ -123,9 +123,9 @@ func (r *replayer) inCluster(path string) (string, bool) {
 	return path, false
 }
 
-// meet records t's session if t registers a broker, so that even the session's earlier transactions
+// noteBrokerSession records t's session if t registers a broker, so that even the session's earlier transactions
 // can be attributed to that broker.
-func (r *replayer) meet(t *datadir.Txn) {
+func (r *replayer) noteBrokerSession(t *datadir.Txn) {
 	for i := range t.Ops {
 		if op := &t.Ops[i]; op.Ephemeral && !t.Failed {
 			r.register(t.Session, op.Path)
