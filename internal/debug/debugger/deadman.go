@@ -20,7 +20,7 @@ func (s *Session) isHeld() bool {
 		return false
 	}
 	if s.opt.Engine.At() == nil {
-		return s.holds() && s.hold.HasStepped()
+		return s.isPausedOrSlowed() && s.hold.HasStepped()
 	}
 	if s.stepper.is(stepping) && s.hold.HasStepped() { // an event that is passed without a key must not renew the limit
 		return true

@@ -14,8 +14,8 @@ import (
 // ErrDropped is wrapped by the error of Ask if the request has ended with a dropped step.
 var ErrDropped = errors.New("the request was dropped")
 
-// holds reports whether the operator has paused or slowed the active controller, even if it is idle.
-func (s *Session) holds() bool {
+// isPausedOrSlowed reports whether the operator has paused or slowed the active controller, even if it is idle.
+func (s *Session) isPausedOrSlowed() bool {
 	return (s.stepper.isManual() || s.pace > 0) && s.hasEngine() && s.opt.Engine.IsActive() && !s.onStandby()
 }
 
@@ -58,9 +58,9 @@ func (s *Session) mayTake() bool {
 	return false
 }
 
-// lookAround starts a background ZooKeeper poll for s.hold if one is due. It returns the time until
+// startPoll starts a background ZooKeeper poll for s.hold if one is due. It returns the time until
 // it should be called again, or 0 if no poll is scheduled.
-func (s *Session) lookAround() time.Duration {
+func (s *Session) startPoll() time.Duration {
 	if !s.hasEngine() {
 		return 0
 	}
@@ -89,7 +89,7 @@ func (s *Session) serveNewcomers() {
 func (s *Session) dropStep(c model.DropStep) {
 	var refusal error
 	switch {
-	case !s.holds() || !s.stepper.isManual():
+	case !s.isPausedOrSlowed() || !s.stepper.isManual():
 		refusal = errors.New("the controller is not paused")
 	case s.inFlight.hasEventStep():
 		refusal = errors.New("the last step is still waiting for ZooKeeper")

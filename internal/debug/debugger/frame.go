@@ -91,7 +91,7 @@ func (s *Session) frame() model.Frame {
 	f.Stepped = s.hold.Stepped()
 	f.Erases = s.hold.Erases()
 	f.ErasesLogs = s.hold.ErasesLogs()
-	if f.Run == model.Paused && s.holds() {
+	if f.Run == model.Paused && s.isPausedOrSlowed() {
 		f.Outdated = s.hold.Outdated()
 		f.Request, f.Stepped = s.hold.Requests()
 		f.Gone = s.hold.Gone()

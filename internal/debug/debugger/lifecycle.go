@@ -37,7 +37,7 @@ func (s *Session) attachEngine() {
 	s.hold = hold.New(hold.Options{
 		Engine:          s.opt.Engine,
 		Protects:        s.opt.Mode == model.ControlMode,
-		IsHeld:          s.holds,
+		IsHeld:          s.isPausedOrSlowed,
 		Znodes:          s.opt.Znodes,
 		ElectsUncleanly: s.opt.ElectsUncleanly,
 	})

@@ -46,7 +46,7 @@ func (s *Session) Run(ctx context.Context) {
 		s.deferPause() // on standby, a pause waits until kstate is the controller
 		// Each of these calls does what is due, and returns when it must be called again, or 0.
 		pauseLeft := s.enforcePauseLimit()
-		nextRead := s.lookAround()
+		nextRead := s.startPoll()
 		nextBatch := s.advanceLeaderMove()
 		wait := s.publishFrame()
 		for _, due := range [...]time.Duration{pauseLeft, nextRead, nextBatch, s.paceWait()} {
