@@ -133,7 +133,7 @@ func (h *Hold) describeMoves(asked *request) *description {
 	case r.partitions == nil:
 		return tooLate(asked, "the reassignment of "+nameFew(late, "partition"), whyLate)
 	}
-	wordMoves(r, anyWritten)
+	describeMoves(r, anyWritten)
 	h.offerToForbidUnclean(r, h.offlineAmong(r.Withdrawal.Reassignments))
 	if late != nil {
 		r.Done += fmt.Sprintf(" It is too late for %s: %s.", nameFew(late, "partition"), whyLate)
@@ -156,10 +156,10 @@ func (h *Hold) offlineAmong(moves []model.ReassignmentTarget) (partitions []mode
 	return partitions
 }
 
-// wordMoves fills in r's messages for reassignments that can still be abandoned, describing the
+// describeMoves fills in r's messages for reassignments that can still be abandoned, describing the
 // progress so far and the result of abandoning them. written indicates whether any new assignment
 // is already in ZooKeeper.
-func wordMoves(r *description, written bool) {
+func describeMoves(r *description, written bool) {
 	r.What = "the reassignment of " + nameFew(r.partitions, "partition")
 	if !written {
 		r.Done = nothingDone

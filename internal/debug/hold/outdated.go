@@ -283,7 +283,7 @@ func (h *Hold) outdated(sc scope) *model.Outdated {
 // brokenPreconditions returns the paths of the preconditions that failed in the last poll and that
 // the current event still depends on.
 func (h *Hold) brokenPreconditions() (paths []string) {
-	for _, path := range h.pollState.revoked {
+	for _, path := range h.pollState.broken {
 		if h.work.preconditions[path] {
 			paths = append(paths, path)
 		}

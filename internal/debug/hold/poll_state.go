@@ -21,7 +21,7 @@ type pollState struct {
 	ofBrokers  bool            // from the first change of the brokers during a hold until the controller has handled the last
 	registered map[int32]int64 // broker epochs by id; nil while they are not known. Replaced, never changed
 	brokers    []model.Broker  // their valid registrations; kept if a poll fails
-	revoked    []string        // the paths of the event's preconditions that no longer hold
+	broken     []string        // the paths of the event's preconditions that no longer hold
 
 	wanted   int // counts the requests for a fresh poll
 	have     int // the value of wanted for the last successful poll
@@ -98,12 +98,12 @@ func (h *Hold) FinishPoll(poll *Poll, now time.Time) {
 	if poll.demand != n.wanted {
 		return
 	}
-	revoked := h.findRevoked(poll.znodes)
-	if !maps.Equal(poll.registered, n.registered) || !slices.Equal(revoked, n.revoked) {
+	revoked := h.findBrokenPreconditions(poll.znodes)
+	if !maps.Equal(poll.registered, n.registered) || !slices.Equal(revoked, n.broken) {
 		h.revision++
 	}
 	n.registered = poll.registered
-	n.revoked = revoked
+	n.broken = revoked
 	if poll.registered != nil {
 		n.brokers = poll.brokers
 		h.departures.compare(poll.registered, h.opt.IsHeld())
@@ -116,9 +116,9 @@ func (h *Hold) FinishPoll(poll *Poll, now time.Time) {
 	}
 }
 
-// findRevoked checks the polled precondition znodes and returns the paths of those whose condition
+// findBrokenPreconditions checks the polled precondition znodes and returns the paths of those whose condition
 // no longer holds.
-func (h *Hold) findRevoked(preconditions []model.Znode) (paths []string) {
+func (h *Hold) findBrokenPreconditions(preconditions []model.Znode) (paths []string) {
 	for _, z := range preconditions {
 		var holds bool
 		switch model.ParsePath(z.Path).Kind {

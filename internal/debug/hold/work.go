@@ -123,7 +123,7 @@ func (h *Hold) addPrecondition(path string) {
 		h.work.preconditions = map[string]bool{}
 	}
 	h.work.preconditions[path] = true
-	h.pollState.revoked = slices.DeleteFunc(h.pollState.revoked, func(old string) bool { return old == path })
+	h.pollState.broken = slices.DeleteFunc(h.pollState.broken, func(old string) bool { return old == path })
 	h.pollState.expire()
 }
 
