@@ -11,7 +11,7 @@ import (
 // skipped and the process resigns.
 // Kafka: KafkaController.onControllerFailover.
 func (kc *controller) onControllerFailover() error {
-	defer func() { kc.headStart = headStart{} }() // or it would keep an old cluster in memory
+	defer func() { kc.failoverCache = failoverCache{} }() // or it would keep an old cluster in memory
 	if err := kc.maybeSetupFeatureVersioning(); err != nil {
 		return err
 	}
@@ -50,7 +50,7 @@ func (kc *controller) onControllerFailover() error {
 	if err := kc.sendUpdateMetadataRequest(kc.ctx.LiveOrShuttingDown(), nil); err != nil {
 		return err
 	}
-	if err := kc.replicas.startup(kc.headStart.resumes()); err != nil {
+	if err := kc.replicas.startup(kc.failoverCache.resumes()); err != nil {
 		return err
 	}
 	if err := kc.partitions.startup(); err != nil {
@@ -217,7 +217,7 @@ func (kc *controller) updateLeaderAndIsrCache(tps []model.TopicPartition) error 
 			return err
 		}
 		if present {
-			records[i] = kc.headStart.shared(tp, l)
+			records[i] = kc.failoverCache.shared(tp, l)
 		}
 	}
 	for i, tp := range tps {

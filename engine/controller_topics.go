@@ -35,7 +35,7 @@ func (kc *controller) registerPartitionModificationsHandlers(topics []string) ([
 		out[i].topic = t
 		switch results[i].Code {
 		case model.CodeOK:
-			a, err := kc.headStart.decodeTopic(t, results[i].Data)
+			a, err := kc.failoverCache.decodeTopic(t, results[i].Data)
 			if err != nil {
 				out[i].unread = kc.passOverTopic(err)
 				if out[i].unread {
