@@ -66,10 +66,10 @@ func checkClusterID(a answer, server, want string) error {
 	return nil
 }
 
-// lookForStranger asks a server that turns the session away which cluster it has. One of another ensemble
+// checkForeignCluster asks a server that turns the session away which cluster it has. One of another ensemble
 // does that if its zxids are lower, and answers only in a new session. This one is kept, because the
 // other servers may be the right ones.
-func (s *session) lookForStranger(server string) {
+func (s *session) checkForeignCluster(server string) {
 	ctx, cancel := context.WithTimeout(s.ctx, dialLimit(s.c.opt.SessionTimeout))
 	defer cancel()
 	o := &s.c.opt
@@ -86,7 +86,7 @@ func (s *session) lookForStranger(server string) {
 	}
 }
 
-// strangerAt is what lookForStranger has found at this server, or nil.
+// strangerAt is what checkForeignCluster has found at this server, or nil.
 func (s *session) strangerAt(server string) *WrongClusterError {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -163,7 +163,7 @@ func (c *Conn) answers(ctx context.Context, l *link) bool {
 	if l.multiRead {
 		return true
 	}
-	err := c.crawl(ctx, crawling{first: []read{{path: "/"}}, land: func(read, *value) []read { return nil }})
+	err := c.crawl(ctx, crawlSpec{first: []read{{path: "/"}}, land: func(read, *value) []read { return nil }})
 	_, answered := errors.AsType[*PathError](err)
 	return err == nil || answered
 }

@@ -19,8 +19,8 @@ func (e *PathError) Error() string {
 	return "ZooKeeper " + e.Op + " " + e.Path + ": " + e.Code.String()
 }
 
-// crawling specifies the initial reads of a crawl and the callbacks that supply further reads.
-type crawling struct {
+// crawlSpec specifies the initial reads of a crawl and the callbacks that supply further reads.
+type crawlSpec struct {
 	first []read
 	land  func(read, *value) []read // gets each answer, which it must not keep, and returns what else to read
 	later func() []read             // if set, is asked for more when few reads wait; empty if it has none at the moment
@@ -31,7 +31,7 @@ type crawling struct {
 // ZooKeeper answers nothing for the session timeout, or if the session ends and the Conn
 // doesn't open a new one by itself. It also fails if a read keeps failing, so land sees only
 // OK, NONODE and NOAUTH.
-func (c *Conn) crawl(ctx context.Context, job crawling) error {
+func (c *Conn) crawl(ctx context.Context, job crawlSpec) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	p := c.newWatchdog(cancel)
@@ -61,7 +61,7 @@ func (c *Conn) keepsFailing(err error) error {
 }
 
 // crawlOnce crawls through one link and returns the reads that were lost with it.
-func (c *Conn) crawlOnce(ctx context.Context, p *watchdog, s *session, l *link, todo []read, job crawling) (lost []read, err error) {
+func (c *Conn) crawlOnce(ctx context.Context, p *watchdog, s *session, l *link, todo []read, job crawlSpec) (lost []read, err error) {
 	b := newBulk(c, s)
 	for _, r := range todo {
 		b.add(r)
@@ -103,7 +103,7 @@ func (c *Conn) crawlOnce(ctx context.Context, p *watchdog, s *session, l *link, 
 }
 
 // refill queues as many reads as could be sent at once.
-func (job crawling) refill(b *bulk) {
+func (job crawlSpec) refill(b *bulk) {
 	for job.later != nil && b.hungry() {
 		more := job.later()
 		if len(more) == 0 {

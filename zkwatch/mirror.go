@@ -103,7 +103,7 @@ type Mirror struct {
 	expected  int       // znodes, by the numbers of children that this pass has seen
 	synced    bool
 	first     bool // the first copy is not complete
-	patience  *watchdog
+	watchdog  *watchdog
 	progress  Progress
 	endless   error // ErrEndless: it follows nothing any more
 	denied    denials
@@ -193,8 +193,8 @@ func (m *Mirror) end(err error) {
 func (m *Mirror) run() {
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
-	m.patience = m.c.newWatchdog(func(err error) { m.end(fmt.Errorf("ZooKeeper %s: %w", m.c.address, err)) })
-	defer m.patience.stop()
+	m.watchdog = m.c.newWatchdog(func(err error) { m.end(fmt.Errorf("ZooKeeper %s: %w", m.c.address, err)) })
+	defer m.watchdog.stop()
 	retry := time.NewTicker(cmp.Or(m.opt.retryPeriod, retryRefusedPeriod))
 	defer retry.Stop()
 	for {
@@ -224,7 +224,7 @@ func (m *Mirror) run() {
 		}
 		if m.link != nil {
 			if wait := m.pump(); wait > 0 {
-				m.patience.pace(wait)
+				m.watchdog.pace(wait)
 				timer.Reset(wait)
 			}
 		}
@@ -242,7 +242,7 @@ const (
 // pump is bulk.pump.
 func (m *Mirror) pump() time.Duration {
 	if m.first && m.bulk.queued() > 0 && m.out.waiting() > maxWaiting {
-		m.patience.answered() // it is not ZooKeeper that takes long
+		m.watchdog.answered() // it is not ZooKeeper that takes long
 		return receiverRest
 	}
 	return m.bulk.pump(m.link)
@@ -455,7 +455,7 @@ func (m *Mirror) land() {
 	batches, _ := m.bulk.done.take()
 	for _, b := range batches {
 		if m.first && !b.values[0].lost {
-			m.patience.answered()
+			m.watchdog.answered()
 		}
 		for i, r := range b.reads {
 			v := &b.values[i]
@@ -569,6 +569,6 @@ func (m *Mirror) checkSynced() {
 		}
 	}
 	m.synced, m.first = true, false
-	m.patience.stop()
+	m.watchdog.stop()
 	m.out.post(Change{Mark: Synced, Zxid: zxid})
 }

@@ -90,7 +90,7 @@ func TestOneShotWatchesInAnyOrder(t *testing.T) {
 	for seed := range uint64(rounds.Of(5_000, 100_000)) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		paths := paths[:1+seed/5%5] // with fewer, the root comes and goes more often
-		m := &Mirror{c: &Conn{}, roots: paths[:1], gen: 1, bulk: &bulk{}, link: &link{}, sess: &session{}, patience: &watchdog{}, out: newDelivery(nil)}
+		m := &Mirror{c: &Conn{}, roots: paths[:1], gen: 1, bulk: &bulk{}, link: &link{}, sess: &session{}, watchdog: &watchdog{}, out: newDelivery(nil)}
 		w := &oneShotWorld{m: m, znodes: map[string]model.Stat{model.BrokersPath: {}}, watches: newWatchTable(), strayData: seed%2 == 1}
 		for _, name := range paths[:min(int(seed%5), len(paths))] {
 			w.change(name, true)

@@ -39,7 +39,7 @@ type session struct {
 	upAt      time.Time          // when a link was last ready
 	rejected  int                // handshakes in a row that the server didn't answer
 	unwanted  int                // those of them that count towards giving the session up
-	stranger  *WrongClusterError // see lookForStranger
+	stranger  *WrongClusterError // see checkForeignCluster
 	lastZxid  int64
 	watches   watchTable
 	firstLink bool // a link has been ready before
@@ -166,7 +166,7 @@ func (s *session) turnedAway(server string, err error) {
 	s.mu.Unlock()
 	s.c.noteError(err)
 	if resumes && s.c.opt.ClusterID != "" && bits.OnesCount(uint(n)) == 1 { // ever more rarely
-		go s.lookForStranger(server)
+		go s.checkForeignCluster(server)
 	}
 	counts := s.c.opt.Gate.mode != gateController || overdue && s.c.isServing(s.ctx, server)
 	s.mu.Lock()

@@ -71,7 +71,7 @@ func (c *Conn) Walk(ctx context.Context, opt WalkOptions, visit func(Znode)) err
 	for _, path := range outermost(opt.Paths) {
 		todo = w.ask(todo, model.JoinChroot(c.address.Chroot, path), ReachSubtree)
 	}
-	err := c.crawl(ctx, crawling{first: todo, land: w.land, later: w.expand})
+	err := c.crawl(ctx, crawlSpec{first: todo, land: w.land, later: w.expand})
 	if endless := context.Cause(ctx); errors.Is(endless, ErrEndless) {
 		return endless
 	}
