@@ -11,27 +11,27 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// A dropConsent is the confirmation dialog for a model.DropStep. The plan that it shows is only a
+// A dropDialog is the confirmation dialog for a model.DropStep. The plan that it shows is only a
 // preview, because the controller executes the command directly and immediately.
-type dropConsent struct {
-	*consent
+type dropDialog struct {
+	*planDialog
 	prevention bool // the request has one, which tab turns on and off
 	hasOther   bool // another request is held, which tab abandons beside the stepped deletions
 	previewed  bool // the plan has been asked for
 }
 
 // newDropConsent is about the step on the screen.
-func newDropConsent(d *dashboard, c model.DropStep) *dropConsent {
+func newDropConsent(d *dashboard, c model.DropStep) *dropDialog {
 	r := d.frame.Request
 	prevention := c.Abandon && r != nil && r.Prevention != ""
 	c.Position, c.Prevent = d.frame.Position, c.Prevent && prevention
 	hasOther := !c.Abandon && d.frame.Stepped != nil && holdsAnotherRequest(d.frame)
-	return &dropConsent{consent: newConsent(d, c), prevention: prevention, hasOther: hasOther}
+	return &dropDialog{planDialog: newConsent(d, c), prevention: prevention, hasOther: hasOther}
 }
 
-func (c *dropConsent) drop() model.DropStep { return c.command.(model.DropStep) }
+func (c *dropDialog) drop() model.DropStep { return c.command.(model.DropStep) }
 
-func (c *dropConsent) follow(d *dashboard) {
+func (c *dropDialog) follow(d *dashboard) {
 	f, drop := d.frame, c.drop()
 	isPossible := story.MustDrop(f) || (f.Stepped != nil && f.Run == model.Paused)
 	if drop.Abandon {
@@ -59,9 +59,9 @@ func (d *dashboard) closeOvertaken(closing outcome) {
 	}
 }
 
-func (c *dropConsent) press(d *dashboard, k tea.KeyPressMsg) outcome {
+func (c *dropDialog) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	if k.String() != "tab" {
-		return c.consent.press(d, k)
+		return c.planDialog.press(d, k)
 	}
 	drop := c.drop()
 	switch {
@@ -73,13 +73,13 @@ func (c *dropConsent) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	default:
 		return outcome{}
 	}
-	c.consent = newConsent(d, drop)
+	c.planDialog = newConsent(d, drop)
 	c.previewed = false
 	return outcome{}
 }
 
-func (c *dropConsent) keys(d *dashboard) []key.Help {
-	keys := c.consent.keys(d)
+func (c *dropDialog) keys(d *dashboard) []key.Help {
+	keys := c.planDialog.keys(d)
 	tab := slices.IndexFunc(keys, func(k key.Help) bool { return k.Key == "tab" })
 	switch {
 	case tab < 0:

@@ -60,13 +60,13 @@ type election struct {
 	broker  int32       // the one that the preview is about
 	named   drainTarget // from the form; if set, a drain ignores the cursor
 
-	forecast *forecast // nil until the first answer about this method and scope
-	guard    confirmGuard
-	stale    bool     // the preview has to be asked for
-	asked    *request // nil unless an answer is awaited
-	basis    basis    // of the forecast
-	consent  *consent // has its plan; nil unless it needs one
-	hidden   int      // warnings for which the screen had no room
+	forecast   *forecast // nil until the first answer about this method and scope
+	guard      confirmGuard
+	stale      bool        // the preview has to be asked for
+	asked      *request    // nil unless an answer is awaited
+	basis      basis       // of the forecast
+	planDialog *planDialog // has its plan; nil unless it needs one
+	hidden     int         // warnings for which the screen had no room
 
 	group    int       // the one that is listed
 	rows     list[int] // of that group
@@ -190,7 +190,7 @@ func (e *election) choose(s model.Scope) {
 // forget drops the forecast after the method or the scope has changed.
 func (e *election) forget() {
 	e.forecast, e.stale, e.guard = nil, true, confirmGuard{}
-	e.consent = nil
+	e.planDialog = nil
 	e.list(0)
 }
 
@@ -206,7 +206,7 @@ func (e *election) follow(d *dashboard) {
 	case e.cause(d) != nil:
 		e.forget()
 		return
-	case e.consent != nil: // it stays as it is read, and is checked again after the y
+	case e.planDialog != nil: // it stays as it is read, and is checked again after the y
 		e.followPlan(f)
 		return
 	case e.stale:
@@ -220,7 +220,7 @@ func (e *election) follow(d *dashboard) {
 	if e.advises && e.forecast != nil && e.forecast.better != nil {
 		e.electBetter()
 	}
-	if e.requestPlan(d); e.consent != nil {
+	if e.requestPlan(d); e.planDialog != nil {
 		return
 	}
 	changed := e.asked == nil && f.Past == nil && f.Run != model.Paused && f.History.End() != e.basis.records
@@ -351,7 +351,7 @@ func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 		return outcome{close: 1, then: forkKey.try}
 	case e.forecast == nil:
 	case s == "p" && e.planReady():
-		return outcome{close: 1, open: e.consent}
+		return outcome{close: 1, open: e.planDialog}
 	case s == "p" && e.plansOnRequest(d):
 		return e.run(d, notAnswered)
 	case s == "w":
@@ -373,8 +373,8 @@ func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 }
 
 func (e *election) cancel() outcome {
-	if e.consent != nil {
-		return e.consent.cancel()
+	if e.planDialog != nil {
+		return e.planDialog.cancel()
 	}
 	return outcome{close: 1}
 }
@@ -410,7 +410,7 @@ func (e *election) run(d *dashboard, how answer) outcome {
 		e.message = span{warn, "Nothing was done: the preview wasn't ready. Press the key again."}
 	case cannotWrite(d) != "":
 		e.message = span{warn, "Nothing was done: " + cannotWrite(d) + "."}
-	case e.consent != nil:
+	case e.planDialog != nil:
 		return e.confirm(d, how)
 	case e.plansOnRequest(d):
 		return e.openPlan(d, how)

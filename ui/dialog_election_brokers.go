@@ -24,12 +24,12 @@ func (e *election) isAboutCursor() bool {
 
 // listedBrokers returns the brokers that the tab offers. A broker that is down can be drained, but not stopped, and only
 // a partition's own replicas can lead it.
-func (e *election) listedBrokers(f *model.Frame) few[int32] {
+func (e *election) listedBrokers(f *model.Frame) sliceSource[int32] {
 	var replicas []int32
 	if s := e.scopes[e.rowScope].Subject; e.chosen().goal == model.NamedLeader && s.Kind == model.PartitionSubject {
 		replicas = f.Cluster().Assignment(model.TP(s.Topic, s.Partition)).Replicas
 	}
-	listed := few[int32]{order: cmp.Compare[int32]}
+	listed := sliceSource[int32]{order: cmp.Compare[int32]}
 	for i := range f.Brokers {
 		switch b := &f.Brokers[i]; {
 		case e.whatIf && !facts.IsUp(b):

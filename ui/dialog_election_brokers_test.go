@@ -67,7 +67,7 @@ func TestBrokerListNeedsThePlansOwnConfirmation(t *testing.T) {
 		f.Planned = move
 		s.setFrame(f)
 		holds(t, "the plan", s.text(), "Confirm", "change broker 1")
-		plan := s.dialogs.top().(*consent)
+		plan := s.dialogs.top().(*planDialog)
 		if plan.given || !plan.guard.hasIgnoredKey() {
 			t.Errorf("%v: a held key could confirm the plan", c)
 		}

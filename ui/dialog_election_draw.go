@@ -41,7 +41,7 @@ func (e *election) draw(a area, d *dashboard) {
 		a.Put(0, 1, e.message.Style, e.message.Text)
 		return
 	}
-	if e.consent == nil || e.planReady() {
+	if e.planDialog == nil || e.planReady() {
 		e.guard.markDrawn()
 	} else {
 		e.guard.markChanged()
@@ -70,8 +70,8 @@ func (e *election) head(d *dashboard, w, h int) []line {
 	}
 	if !canStepThrough(d) && e.forecast.run != nil {
 		lines = append(lines, canvas.WrapText(faint, stepElsewhere("L"), w, 0)...)
-	} else if e.planReady() && e.consent.asking() {
-		lines = append(lines, canvas.WrapText(faint, d.stepNote(e.consent.command, e.consent.plan), w, 0)...)
+	} else if e.planReady() && e.planDialog.asking() {
+		lines = append(lines, canvas.WrapText(faint, d.stepNote(e.planDialog.command, e.planDialog.plan), w, 0)...)
 	}
 	room, more := h/2, ""
 	if e.planReady() { // they matter more than the bars

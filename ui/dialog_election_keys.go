@@ -36,7 +36,7 @@ func (e *election) keys(d *dashboard) (keys []key.Help) {
 	if c := e.forecast; c != nil && c.better != nil {
 		keys = append(keys, key.Help{Key: "b", Desc: "best replica"})
 	}
-	if c := e.forecast; c != nil && c.run != nil && cannotWrite(d) == "" && (e.consent == nil || e.consent.asking()) {
+	if c := e.forecast; c != nil && c.run != nil && cannotWrite(d) == "" && (e.planDialog == nil || e.planDialog.asking()) {
 		yes := key.Help{Key: "y", Desc: c.verb}
 		if e.plansOnRequest(d) {
 			yes.Desc = "show the plan"

@@ -23,32 +23,32 @@ func (e *election) plansOnRequest(d *dashboard) bool { return e.isAboutCursor() 
 
 // requestPlan is called with each new forecast.
 func (e *election) requestPlan(d *dashboard) {
-	if e.consent == nil && e.asked == nil && !e.isAboutCursor() && e.canPlan(d) {
-		e.consent = newConsent(d, e.forecast.run)
+	if e.planDialog == nil && e.asked == nil && !e.isAboutCursor() && e.canPlan(d) {
+		e.planDialog = newConsent(d, e.forecast.run)
 		d.sendCommand(e.forecast.run)
 	}
 }
 
 // openPlan replaces the dialog with the plan of the previewed change, which is requested if necessary.
 func (e *election) openPlan(d *dashboard, how answer) outcome {
-	if e.consent == nil {
-		e.consent = newConsent(d, e.forecast.run)
+	if e.planDialog == nil {
+		e.planDialog = newConsent(d, e.forecast.run)
 		d.sendCommand(e.forecast.run)
 	}
-	e.consent.guard.ignoreHeldKey()
-	e.consent.answer = how
-	return outcome{close: 1, open: e.consent}
+	e.planDialog.guard.ignoreHeldKey()
+	e.planDialog.answer = how
+	return outcome{close: 1, open: e.planDialog}
 }
 
 // followPlan shows the plan's own changes if they are not those of the preview: the plan has read the cluster
 // later, and leaves out replicas that must not lead.
 func (e *election) followPlan(f *model.Frame) {
-	if !e.consent.takePlan(f) {
+	if !e.planDialog.takePlan(f) {
 		return
 	}
 	e.guard.markChanged()
-	p := e.consent.plan.Leaders
-	if p == nil || !e.consent.writable() {
+	p := e.planDialog.plan.Leaders
+	if p == nil || !e.planDialog.writable() {
 		return
 	}
 	if after := leadersAfter(f, p); e.forecast.of == nil || !slices.Equal(after, e.forecast.leaders) {
@@ -79,13 +79,13 @@ func leadersAfter(f *model.Frame, p *model.LeaderPlan) []model.LeaderCount {
 // verdict is what the change costs, and what to consider first: by the plan, if it needs one.
 func (e *election) verdict(d *dashboard) (risk line, warnings []string) {
 	c := e.forecast
-	if e.consent == nil {
+	if e.planDialog == nil {
 		return c.risk, c.warnings
 	}
 	if c.harm != "" {
 		risk = slices.Clone(c.risk)
 	}
-	p := e.consent.plan
+	p := e.planDialog.plan
 	switch {
 	case p == nil:
 		if why := e.refusal(d); why != "" {
@@ -124,15 +124,15 @@ func knowsLosses(p *model.LeaderPlan) bool {
 
 // refusal is why the plan that was asked for will not come; empty if it has come, or still may.
 func (e *election) refusal(d *dashboard) string {
-	if e.consent == nil || e.consent.plan != nil {
+	if e.planDialog == nil || e.planDialog.plan != nil {
 		return ""
 	}
-	return d.lastNoticeAfter(e.consent.seen, model.Warn)
+	return d.lastNoticeAfter(e.planDialog.seen, model.Warn)
 }
 
 // confirm agrees to the plan if a key is enough, and all its warnings were on the screen. Otherwise it opens the plan.
 func (e *election) confirm(d *dashboard, how answer) outcome {
-	c := e.consent
+	c := e.planDialog
 	if !c.asking() || c.needsName() || e.hidden > 0 {
 		return e.openPlan(d, how)
 	}
@@ -142,4 +142,4 @@ func (e *election) confirm(d *dashboard, how answer) outcome {
 }
 
 // planReady tells that the plan has come.
-func (e *election) planReady() bool { return e.consent != nil && e.consent.plan != nil }
+func (e *election) planReady() bool { return e.planDialog != nil && e.planDialog.plan != nil }

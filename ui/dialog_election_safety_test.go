@@ -87,7 +87,7 @@ func TestYDoesNotConfirmAReplacedElectionPlan(t *testing.T) {
 // The y that opens a plan with hidden warnings may be held down, and must not confirm that plan as well.
 func TestTheYThatOpensAPlanCountsAsEarly(t *testing.T) {
 	s := plannedElection(func(f *model.Frame) { f.Plan.Warnings = []string{strings.Repeat("long ", 400)} })
-	if s.typed("y").dialogs.top().(*consent).guard.early.IsZero() {
+	if s.typed("y").dialogs.top().(*planDialog).guard.early.IsZero() {
 		t.Error("a repeat of the key would confirm the plan")
 	}
 }

@@ -16,7 +16,7 @@ func faultMenu(d *dashboard) *menu {
 	} else {
 		m.about = []line{{{faint, "A fault applies to the next matching step."}}}
 	}
-	a := armer{menu: m, lab: f.Mode == model.LabMode}
+	a := faultMenuBuilder{menu: m, lab: f.Mode == model.LabMode}
 	if f.Run == model.Paused {
 		a.position = f.Position
 	}
@@ -36,14 +36,14 @@ func faultMenu(d *dashboard) *menu {
 	return m
 }
 
-// An armer builds the menu items for injecting faults.
-type armer struct {
+// A faultMenuBuilder builds the menu items for injecting faults.
+type faultMenuBuilder struct {
 	menu     *menu
 	lab      bool
 	position uint64 // of the step to hit; 0: the next one that fits
 }
 
-func (a *armer) fault(m model.FaultMatch, e model.FaultEffect, text, note string) {
+func (a *faultMenuBuilder) fault(m model.FaultMatch, e model.FaultEffect, text, note string) {
 	if m.Nth == 0 {
 		m.Nth = 1
 	}
@@ -57,7 +57,7 @@ func (a *armer) fault(m model.FaultMatch, e model.FaultEffect, text, note string
 const opsOffered = 8 // of each call
 
 // call offers faults for the operations of a call.
-func (a *armer) call(c *model.Call) {
+func (a *faultMenuBuilder) call(c *model.Call) {
 	for i := range c.Ops {
 		if i == opsOffered {
 			a.menu.head(fmt.Sprintf("%d more operations; use a scenario for them", len(c.Ops)-i))
@@ -94,7 +94,7 @@ func codesOf(k model.OpKind) []model.Code {
 }
 
 // send offers faults for a request and its response.
-func (a *armer) send(s *model.Send) {
+func (a *faultMenuBuilder) send(s *model.Send) {
 	kind := s.Request.Kind()
 	m := model.FaultMatch{At: model.AtAnswer, Broker: s.Broker, Request: kind}
 	a.menu.head(fmt.Sprintf("broker %d's response to %s", s.Broker, kind))
@@ -117,7 +117,7 @@ func (a *armer) send(s *model.Send) {
 }
 
 // next offers faults for the next write and the next response, whatever they are.
-func (a *armer) next() {
+func (a *faultMenuBuilder) next() {
 	a.menu.head("the next write to ZooKeeper")
 	m := model.FaultMatch{At: model.AtOp, Op: model.AnyWrite, Path: "*"}
 	a.fault(m, model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeBadVersion}, "fails with BADVERSION", "the operation is not applied")
@@ -135,7 +135,7 @@ func (a *armer) next() {
 
 // armed lists the responses that are held back, to release them, and the armed faults, to
 // remove them.
-func (a *armer) armed(f *model.Frame) {
+func (a *faultMenuBuilder) armed(f *model.Frame) {
 	if len(f.Held) > 0 {
 		a.menu.head("responses held back")
 	}

@@ -7,15 +7,15 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// hopeless describes the offline partitions for which a clean election can't find a leader.
-type hopeless struct {
+// unelectablePartitions describes the offline partitions for which a clean election can't find a leader.
+type unelectablePartitions struct {
 	lossy    []model.TopicPartition // a replica is up, but not in sync
 	stranded int                    // no replica is up
 	holders  []int32                // the ISRs of those, sorted
 }
 
 // offlineIn looks at the partitions of a topic or a broker, at one partition, or at all.
-func offlineIn(v *model.View, scope model.Subject) (h hopeless) {
+func offlineIn(v *model.View, scope model.Subject) (h unelectablePartitions) {
 	for t := range v.Topics() {
 		if t.PartitionCounts[model.OfflinePartition] == 0 || v.IsQueued(t.Name) || scope.Topic != "" && scope.Topic != t.Name {
 			continue
@@ -39,7 +39,7 @@ func offlineIn(v *model.View, scope model.Subject) (h hopeless) {
 }
 
 // warning says what helps those that have no replica to elect. It is empty if there are none.
-func (h hopeless) warning(v *model.View) string {
+func (h unelectablePartitions) warning(v *model.View) string {
 	cure := "Start " + words.BrokersText(h.holders)
 	if slices.ContainsFunc(h.holders, v.IsLive) {
 		cure = "Bring back the replicas on " + words.BrokersText(h.holders)
@@ -54,7 +54,7 @@ func (h hopeless) warning(v *model.View) string {
 }
 
 // uncleanWarning points to the election that would give the others a leader. It is empty if there are none.
-func (h hopeless) uncleanWarning() string {
+func (h unelectablePartitions) uncleanWarning() string {
 	how := " offline: no in-sync replica is up. Only an unclean election (press " + itoa(methodOf(model.OfflineUncleanStrategy, 0)+1) + ") " +
 		"would help right away, and it would lose records"
 	switch len(h.lossy) {

@@ -16,12 +16,12 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// consent is the dialog that shows the plan for a change, asks the operator to confirm by pressing
+// planDialog is the dialog that shows the plan for a change, asks the operator to confirm by pressing
 // y or typing a name, and then shows the change's progress. It opens before the plan is ready.
 //
 // If the change can be stepped through, the dialog also accepts s. Because a name may contain y or
 // s, the operator chooses between them only after typing the name.
-type consent struct {
+type planDialog struct {
 	command model.Command
 	before  *model.Plan // the previous plan
 	seen    uint64      // the newest notice when the dialog opened
@@ -52,15 +52,15 @@ func needsPlan(d *dashboard, c model.Command) bool {
 	return d.frame.Mode.Plans() && model.IsPlanned(c)
 }
 
-func newConsent(d *dashboard, c model.Command) *consent {
-	return &consent{command: c, before: d.frame.Plan, seen: d.notices.lastSeq(), typed: newInput("")}
+func newConsent(d *dashboard, c model.Command) *planDialog {
+	return &planDialog{command: c, before: d.frame.Plan, seen: d.notices.lastSeq(), typed: newInput("")}
 }
 
 // payloadLimit is the most bytes of a payload on the screen.
 const payloadLimit = 4000
 
 // follow shows a newer frame. Once a deletion is written, the deletion queue shows the rest.
-func (c *consent) follow(d *dashboard) {
+func (c *planDialog) follow(d *dashboard) {
 	c.takePlan(d.frame)
 	o := facts.OutcomeOf(d.frame, c.plan)
 	if o == nil {
@@ -77,7 +77,7 @@ func (c *consent) follow(d *dashboard) {
 }
 
 // takePlan is true if the frame has a new plan for the command. That one has to be seen before it can be confirmed.
-func (c *consent) takePlan(f *model.Frame) bool {
+func (c *planDialog) takePlan(f *model.Frame) bool {
 	p := f.Plan
 	if c.given || p == nil || p == c.before || c.plan != nil && p.Number == c.plan.Number || f.Planned != nil && !reflect.DeepEqual(f.Planned, c.command) {
 		return false
@@ -86,7 +86,7 @@ func (c *consent) takePlan(f *model.Frame) bool {
 	return true
 }
 
-func (c *consent) show(f *model.Frame, p *model.Plan) {
+func (c *planDialog) show(f *model.Frame, p *model.Plan) {
 	c.plan = p
 	c.guard.markChanged()
 	c.typed = newInput("")
@@ -153,7 +153,7 @@ func planPages(lines []model.PlanText) pages {
 }
 
 // body is the part of the plan that is shown.
-func (c *consent) body() *pages {
+func (c *planDialog) body() *pages {
 	if c.exact {
 		return &c.details
 	}
@@ -182,7 +182,7 @@ func planStyle(k model.PlanTextKind) style {
 	return plain
 }
 
-func (c *consent) title() string {
+func (c *planDialog) title() string {
 	switch {
 	case c.plan == nil:
 		return "Planning"
@@ -195,20 +195,20 @@ func (c *consent) title() string {
 }
 
 // writable tells that there is something to agree to.
-func (c *consent) writable() bool {
+func (c *planDialog) writable() bool {
 	return c.plan != nil && c.plan.Refused() == "" && c.plan.Nothing == ""
 }
 
 // asking tells that the operator has yet to agree.
-func (c *consent) asking() bool { return c.writable() && !c.given }
+func (c *planDialog) asking() bool { return c.writable() && !c.given }
 
 // needsName tells that y is not enough.
-func (c *consent) needsName() bool {
+func (c *planDialog) needsName() bool {
 	return c.asking() && c.plan.Risk != model.NoDataLoss && c.plan.DeletedAnyway == nil && !c.named
 }
 
 // name is what the operator is asked to type: the partition if the change is of only one, or else the plan's subject.
-func (c *consent) name() string {
+func (c *planDialog) name() string {
 	var scope model.Scope
 	switch command := c.command.(type) {
 	case model.RunElection:
@@ -223,7 +223,7 @@ func (c *consent) name() string {
 }
 
 // verb is what agreeing does.
-func (c *consent) verb() string {
+func (c *planDialog) verb() string {
 	switch c.command.(type) {
 	case model.DeleteTopic:
 		return "delete"
@@ -240,7 +240,7 @@ func (c *consent) verb() string {
 const consentWidth = 100
 
 // footRows are a rule, and the question or the outcome below it.
-func (c *consent) footRows(d *dashboard, w int) int {
+func (c *planDialog) footRows(d *dashboard, w int) int {
 	switch {
 	case c.given:
 		return 6
@@ -253,7 +253,7 @@ func (c *consent) footRows(d *dashboard, w int) int {
 }
 
 // question has what stepping means, and the whole name to type, however long it is.
-func (c *consent) question(d *dashboard, w int) (lines []line) {
+func (c *planDialog) question(d *dashboard, w int) (lines []line) {
 	if note := d.stepNote(c.command, c.plan); note != "" && c.answer != atOnce {
 		lines = canvas.WrapText(plain, note, w, 0)
 	}
@@ -271,7 +271,7 @@ func (c *consent) question(d *dashboard, w int) (lines []line) {
 	return lines
 }
 
-func (c *consent) size(d *dashboard) (w, h int) {
+func (c *planDialog) size(d *dashboard) (w, h int) {
 	if c.plan == nil {
 		return consentWidth, 6
 	}
@@ -279,7 +279,7 @@ func (c *consent) size(d *dashboard) (w, h int) {
 	return consentWidth, len(c.body().broken(inside)) + c.footRows(d, inside)
 }
 
-func (c *consent) draw(a area, d *dashboard) {
+func (c *planDialog) draw(a area, d *dashboard) {
 	if c.plan == nil {
 		d.drawAwaited(a, "planning …", c.seen)
 		return
@@ -292,7 +292,7 @@ func (c *consent) draw(a area, d *dashboard) {
 }
 
 // drawFoot asks for consent, or shows the outcome.
-func (c *consent) drawFoot(a area, d *dashboard) {
+func (c *planDialog) drawFoot(a area, d *dashboard) {
 	if c.given {
 		a.PutLines(c.outcomeLines(d, a.W, a.H))
 		return
@@ -310,7 +310,7 @@ func (c *consent) drawFoot(a area, d *dashboard) {
 }
 
 // outcomeLines returns the last lines about the change, as many as fit.
-func (c *consent) outcomeLines(d *dashboard, w, h int) []line {
+func (c *planDialog) outcomeLines(d *dashboard, w, h int) []line {
 	p := facts.OutcomeOf(d.frame, c.plan)
 	if p == nil {
 		text := d.lastNoticeAfter(c.seen, model.Warn)
@@ -336,7 +336,7 @@ func (c *consent) outcomeLines(d *dashboard, w, h int) []line {
 	return out[max(0, len(out)-h):]
 }
 
-func (c *consent) press(d *dashboard, k tea.KeyPressMsg) outcome {
+func (c *planDialog) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	c.err = ""
 	switch s := k.String(); {
 	case s == "esc", s == "q" && c.plan != nil && !c.needsName():
@@ -367,16 +367,18 @@ func (c *consent) press(d *dashboard, k tea.KeyPressMsg) outcome {
 }
 
 // offersStep reports whether s is an answer. After y in a preview, it is not asked again.
-func (c *consent) offersStep(d *dashboard) bool { return c.answer != atOnce && d.offersStep(c.command) }
+func (c *planDialog) offersStep(d *dashboard) bool {
+	return c.answer != atOnce && d.offersStep(c.command)
+}
 
 // choiceFollows reports whether s or y must follow the name. That is so in a pause too, or an s that is pressed from
 // habit would take the held step, which may belong to another request.
-func (c *consent) choiceFollows(d *dashboard) bool {
+func (c *planDialog) choiceFollows(d *dashboard) bool {
 	return c.answer == notAnswered && c.offersStep(d)
 }
 
 // answered takes y or s, unless the key was typed ahead.
-func (c *consent) answered(d *dashboard, key string, how answer) outcome {
+func (c *planDialog) answered(d *dashboard, key string, how answer) outcome {
 	if !c.guard.accepts() {
 		c.err = "Nothing was written: " + key + " was pressed before the plan was ready."
 		return outcome{}
@@ -384,7 +386,7 @@ func (c *consent) answered(d *dashboard, key string, how answer) outcome {
 	return c.agree(d, how)
 }
 
-func (c *consent) cancel() outcome {
+func (c *planDialog) cancel() outcome {
 	if _, drops := c.command.(model.DropStep); drops {
 		return outcome{close: 1, command: model.PreviewDrop{}}
 	}
@@ -395,7 +397,7 @@ func (c *consent) cancel() outcome {
 }
 
 // agree confirms the plan. The controller is paused for stepping only now: until then, the operator could cancel.
-func (c *consent) agree(d *dashboard, how answer) outcome {
+func (c *planDialog) agree(d *dashboard, how answer) outcome {
 	if _, drops := c.command.(model.DropStep); drops {
 		return outcome{close: 1, command: c.command, confirmed: true}
 	}
@@ -425,14 +427,14 @@ func (c *consent) agree(d *dashboard, how answer) outcome {
 	return o
 }
 
-func (c *consent) paste(text string) {
+func (c *planDialog) paste(text string) {
 	if c.needsName() {
 		c.err = ""
 		c.typed.insert(text)
 	}
 }
 
-func (c *consent) keys(d *dashboard) []key.Help {
+func (c *planDialog) keys(d *dashboard) []key.Help {
 	other, scrolling := key.Help{Key: "tab", Desc: "show znodes"}, key.Help{Key: "↑ ↓", Desc: "scroll"}
 	switch {
 	case c.exact:

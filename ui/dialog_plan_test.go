@@ -108,7 +108,7 @@ func TestYIsNotTypedAhead(t *testing.T) {
 	f, plan := adminFrame(), samplePlan(2)
 	plan.Risk = model.NoDataLoss
 	s := newScreen(f, 80, 24).typed("M", "y")
-	c := s.dialogs.top().(*consent)
+	c := s.dialogs.top().(*planDialog)
 	c.guard.early = time.Time{}
 	s.setFrame(with(f, plan, nil))
 	s.press(keyPress("y"))

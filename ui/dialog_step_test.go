@@ -93,13 +93,13 @@ func (c *questionCrawler) visit(keys []string) {
 			c.check(then(keys, answers...))
 			c.visit(then(keys, then(answers, "enter")...))
 		}
-	case *consent:
+	case *planDialog:
 		if !g.needsName() {
 			c.check(keys)
 			return
 		}
 		named := then(keys, "'name", "enter")
-		if after := c.play(named); after.dialogs.top() != nil && !after.dialogs.top().(*consent).given {
+		if after := c.play(named); after.dialogs.top() != nil && !after.dialogs.top().(*planDialog).given {
 			holds(c.t, "before the name", s.text(), "s step")
 			c.check(named)
 		} else {

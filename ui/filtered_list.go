@@ -88,14 +88,14 @@ func (l *filteredList[K, R]) init(kind *rowKind[K, R], wake func()) { l.kind, l.
 // A search computes and holds the filtered, sorted rows for one frame and selection.
 type search[K comparable, R any] struct {
 	selection[R]
-	frame    *model.Frame
-	began    time.Time
-	given    atomic.Bool // given up
-	done     chan struct{}
-	few[K]   // when done
-	duration time.Duration
-	unknown  int    // rows of which nobody can tell whether they match
-	why      string // that is so
+	frame          *model.Frame
+	began          time.Time
+	given          atomic.Bool // given up
+	done           chan struct{}
+	sliceSource[K] // when done
+	duration       time.Duration
+	unknown        int    // rows of which nobody can tell whether they match
+	why            string // that is so
 }
 
 const (
@@ -126,9 +126,9 @@ func (l *filteredList[K, R]) shown(f *model.Frame) (rowSource[K], *model.Frame) 
 		}
 	}
 	if l.found == nil {
-		return few[K]{order: l.kind.source(f).Compare}, f
+		return sliceSource[K]{order: l.kind.source(f).Compare}, f
 	}
-	return l.found.few, l.found.frame
+	return l.found.sliceSource, l.found.frame
 }
 
 // isStillSorted reports whether the last search only sorted the rows, and its order holds for f.

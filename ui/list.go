@@ -17,33 +17,33 @@ type rowSource[K any] interface {
 	Before(k K) (K, bool)
 }
 
-// few is a rowSource backed by a slice, which must be sorted by the order function.
-type few[K any] struct {
+// sliceSource is a rowSource backed by a slice, which must be sorted by the order function.
+type sliceSource[K any] struct {
 	rows  []K
 	order func(a, b K) int
 }
 
-func (s few[K]) Compare(a, b K) int { return s.order(a, b) }
+func (s sliceSource[K]) Compare(a, b K) int { return s.order(a, b) }
 
-func (s few[K]) find(k K) (int, bool) { return slices.BinarySearchFunc(s.rows, k, s.order) }
+func (s sliceSource[K]) find(k K) (int, bool) { return slices.BinarySearchFunc(s.rows, k, s.order) }
 
-func (s few[K]) at(i int) (k K, ok bool) {
+func (s sliceSource[K]) at(i int) (k K, ok bool) {
 	if i < 0 || i >= len(s.rows) {
 		return k, false
 	}
 	return s.rows[i], true
 }
 
-func (s few[K]) Has(k K) bool {
+func (s sliceSource[K]) Has(k K) bool {
 	_, ok := s.find(k)
 	return ok
 }
 
-func (s few[K]) First() (K, bool) { return s.at(0) }
+func (s sliceSource[K]) First() (K, bool) { return s.at(0) }
 
-func (s few[K]) Last() (K, bool) { return s.at(len(s.rows) - 1) }
+func (s sliceSource[K]) Last() (K, bool) { return s.at(len(s.rows) - 1) }
 
-func (s few[K]) After(k K) (K, bool) {
+func (s sliceSource[K]) After(k K) (K, bool) {
 	i, ok := s.find(k)
 	if ok {
 		i++
@@ -51,7 +51,7 @@ func (s few[K]) After(k K) (K, bool) {
 	return s.at(i)
 }
 
-func (s few[K]) Before(k K) (K, bool) {
+func (s sliceSource[K]) Before(k K) (K, bool) {
 	i, _ := s.find(k)
 	return s.at(i - 1)
 }

@@ -67,7 +67,7 @@ func brokersAfter(failed map[int32]bool) func(*model.Frame) rowSource[int32] {
 			ids[i] = f.Brokers[i].ID
 		}
 		slices.SortFunc(ids, order)
-		return few[int32]{ids, order}
+		return sliceSource[int32]{ids, order}
 	}
 }
 

@@ -38,7 +38,7 @@ var concernRows = &rowKind[string, *model.Concern]{
 				place[c.Key] = len(keys)
 			}
 		}
-		return few[string]{keys, func(a, b string) int { return place[a] - place[b] }}
+		return sliceSource[string]{keys, func(a, b string) int { return place[a] - place[b] }}
 	},
 	row: func(f *model.Frame, key string) *model.Concern { return f.Attention.Find(key) },
 	bad: func(c *model.Concern) bool { return c.Severity != model.SeverityInfo },
