@@ -16,7 +16,7 @@ func TestAControlledShutdownIsAnsweredAfterItsStopReplica(t *testing.T) {
 	send(t, links, 1, numbered(0))
 	s := NewServer(ServerOptions{Cluster: goldenCluster, Channels: links})
 	ready := make(chan reply, 1)
-	s.pending[1] = &question{call: &call{request: &kmsg.ControlledShutdownRequest{BrokerID: 1}}, ready: ready}
+	s.pending[1] = &pendingRequest{call: &call{request: &kmsg.ControlledShutdownRequest{BrokerID: 1}}, ready: ready}
 	s.Reply(&model.Reply{RequestID: 1, Response: &model.ControlledShutdownResponse{}})
 	if len(ready) > 0 {
 		t.Fatal("the answer has overtaken the request")

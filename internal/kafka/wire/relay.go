@@ -70,8 +70,8 @@ func (s *Server) find(key int16) (api, bool) {
 	return a, ok
 }
 
-// A handOn is a client request that is being forwarded to a broker.
-type handOn struct {
+// A forwardedRequest is a client request that is being forwarded to a broker.
+type forwardedRequest struct {
 	call  *call
 	frame []byte
 	slot  chan<- reply
@@ -85,7 +85,7 @@ type answerEdit = func(kmsg.Response)
 // reuses the client's correlation IDs, and responses arrive in request order.
 type upstream struct {
 	sc     *serverConn
-	todo   chan handOn // has room for all that may be unanswered
+	todo   chan forwardedRequest // has room for all that may be unanswered
 	r      *bufio.Reader
 	broker int32 // at the other end of conn
 
@@ -97,7 +97,7 @@ type upstream struct {
 // relay answers requests that are about this process or not allowed, and passes on the
 // rest.
 func (sc *serverConn) relay(c *call, frame []byte, slot chan<- reply) error {
-	h := handOn{call: c, frame: frame, slot: slot}
+	h := forwardedRequest{call: c, frame: frame, slot: slot}
 	key := kmsg.Key(c.request.Key())
 	switch {
 	case c.rules != nil:
@@ -119,7 +119,7 @@ func (sc *serverConn) relay(c *call, frame []byte, slot chan<- reply) error {
 		return nil
 	}
 	if sc.up == nil {
-		sc.up = &upstream{sc: sc, todo: make(chan handOn, sc.server.opt.MaxUnanswered)}
+		sc.up = &upstream{sc: sc, todo: make(chan forwardedRequest, sc.server.opt.MaxUnanswered)}
 		sc.relaying.Go(sc.up.run)
 	}
 	sc.up.todo <- h
@@ -177,7 +177,7 @@ func (u *upstream) run() {
 }
 
 // forward returns a broker's answer as this process would have given it.
-func (u *upstream) forward(ctx context.Context, h handOn) ([]byte, error) {
+func (u *upstream) forward(ctx context.Context, h forwardedRequest) ([]byte, error) {
 	if err := u.connect(ctx); err != nil {
 		return nil, err
 	}

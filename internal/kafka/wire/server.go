@@ -67,7 +67,7 @@ type Server struct {
 
 	mu        sync.Mutex
 	nextID    uint64
-	pending   map[uint64]*question
+	pending   map[uint64]*pendingRequest
 	held      map[uint64]*heldReply // replies that wait for the view to change
 	listeners map[net.Listener]bool
 	opened    []func() // each serves a listener when Start is called
@@ -79,8 +79,8 @@ type Server struct {
 	done      sync.WaitGroup
 }
 
-// A question is a client request that is waiting for the controller's reply.
-type question struct {
+// A pendingRequest is a client request that is waiting for the controller's reply.
+type pendingRequest struct {
 	call  *call
 	api   api
 	ready chan<- reply
@@ -106,7 +106,7 @@ func NewServer(opt ServerOptions) *Server {
 	if opt.Leave <= 0 {
 		opt.Leave = closeTimeout
 	}
-	s := &Server{opt: opt, apis: map[int16]api{}, pending: map[uint64]*question{}, held: map[uint64]*heldReply{},
+	s := &Server{opt: opt, apis: map[int16]api{}, pending: map[uint64]*pendingRequest{}, held: map[uint64]*heldReply{},
 		listeners: map[net.Listener]bool{}, conns: map[*serverConn]bool{}, stopping: make(chan struct{}),
 		clients: memory{limit: opt.QueuedBytes}, brokers: memory{limit: opt.QueuedBytes}}
 	apis := served()
@@ -233,7 +233,7 @@ func (s *Server) ask(c *call, a api, ask model.Request, ready chan<- reply) {
 		s.nextID++
 		id = s.nextID
 	}
-	s.pending[id] = &question{call: c, api: a, ready: ready}
+	s.pending[id] = &pendingRequest{call: c, api: a, ready: ready}
 	s.mu.Unlock()
 	if m := mutation(ask); m != nil && s.opt.Quota != nil {
 		m.From, m.Rate = s.opt.Quota(c.conn.identity.user, c.clientID)

@@ -52,7 +52,7 @@ type reply struct {
 	raw      []byte
 	call     *call
 	response kmsg.Response
-	question *question
+	question *pendingRequest
 	answer   model.Response
 	last     bool // the connection is closed after it
 }

@@ -9,7 +9,7 @@ import (
 // A heldReply is a controller reply that is delayed until the cluster view reflects the change that
 // it reports.
 type heldReply struct {
-	question *question
+	question *pendingRequest
 	answer   model.Response
 	from     int         // topics before this one were shown already
 	stop     func() bool // its timer
@@ -60,7 +60,7 @@ func shown(q kmsg.Request, a model.Response, v *model.View, from *int) bool {
 }
 
 // answer sends the reply now, or when the view shows the change.
-func (s *Server) answer(id uint64, q *question, a model.Response) {
+func (s *Server) answer(id uint64, q *pendingRequest, a model.Response) {
 	h := &heldReply{question: q, answer: a}
 	if v := s.opt.Cluster().View; v == nil || shown(q.call.request, a, v, &h.from) {
 		q.ready <- reply{question: q, answer: a} // has room for this one
