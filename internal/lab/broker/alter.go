@@ -15,7 +15,7 @@ func (r *run) sendProposals() {
 			return
 		}
 		var epoch int64
-		r.b.c.look(func() { epoch = r.replicas.brokerEpoch })
+		r.b.c.withLock(func() { epoch = r.replicas.brokerEpoch })
 		req, resp, err := r.ask(func(controllerMax int16) kmsg.Request {
 			if req := r.b.alterPartition(batch, epoch, controllerMax); req != nil {
 				return req

@@ -20,7 +20,7 @@ type Behavior struct {
 
 // Behavior returns the value last passed to SetBehavior.
 func (b *Broker) Behavior() (x Behavior) {
-	b.c.look(func() { x = b.behavior })
+	b.c.withLock(func() { x = b.behavior })
 	return x
 }
 

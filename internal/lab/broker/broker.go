@@ -200,7 +200,7 @@ func (r *run) touchAll() {
 func (b *Broker) Address() (model.Endpoint, bool) {
 	var port int32
 	up := false
-	b.c.look(func() { port, up = b.port, b.run != nil && b.run.up })
+	b.c.withLock(func() { port, up = b.port, b.run != nil && b.run.up })
 	return b.endpoint(port), up
 }
 
@@ -209,7 +209,7 @@ func (b *Broker) Address() (model.Endpoint, bool) {
 func (b *Broker) ClientAddress() (model.Endpoint, bool) {
 	e, up := b.Address()
 	if b.set.ClientListener != "" {
-		b.c.look(func() { e.Listener, e.Port = b.set.ClientListener, b.clientPort })
+		b.c.withLock(func() { e.Listener, e.Port = b.set.ClientListener, b.clientPort })
 	}
 	return e, up
 }

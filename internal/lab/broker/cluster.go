@@ -59,9 +59,9 @@ type Cluster struct {
 	written     map[model.TopicPartition]bool // the logs of all others are empty
 	replication Replication
 
-	// turn is held from decoding a controller's request to carrying it out. Otherwise all brokers would queue
+	// decodeMu is held from decoding a controller's request to carrying it out. Otherwise all brokers would queue
 	// for mu with theirs decoded, which is several times as large.
-	turn     sync.Mutex
+	decodeMu sync.Mutex
 	statuses atomic.Pointer[[]Status]
 	recent   recentUpdates // has a lock of its own
 }
@@ -119,13 +119,13 @@ func (c *Cluster) Add(id int32, s Settings) (*Broker, error) {
 
 // Broker returns the broker with the given ID, or nil if there is none.
 func (c *Cluster) Broker(id int32) (b *Broker) {
-	c.look(func() { b = c.brokers[id] })
+	c.withLock(func() { b = c.brokers[id] })
 	return b
 }
 
 // IDs returns the sorted IDs of all brokers, including stopped ones.
 func (c *Cluster) IDs() (ids []int32) {
-	c.look(func() { ids = slices.Clone(c.order) })
+	c.withLock(func() { ids = slices.Clone(c.order) })
 	return ids
 }
 
@@ -133,7 +133,7 @@ func (c *Cluster) IDs() (ids []int32) {
 // until each one is registered and serving requests, or has failed to start.
 func (c *Cluster) Start(ctx context.Context, ids ...int32) error {
 	if len(ids) == 0 {
-		c.look(func() {
+		c.withLock(func() {
 			for _, id := range c.order {
 				if c.brokers[id].run == nil {
 					ids = append(ids, id)
@@ -178,8 +178,8 @@ func (c *Cluster) do(f func()) {
 	c.drain()
 }
 
-// look reads the state under the lock.
-func (c *Cluster) look(f func()) {
+// withLock reads the state under the lock.
+func (c *Cluster) withLock(f func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	f()

@@ -31,7 +31,7 @@ func (c *Cluster) Produce(tp model.TopicPartition, n, size int64) (leader int32,
 // Writable returns nil if an acks=all write to tp would currently succeed, or an error explaining
 // why it wouldn't.
 func (c *Cluster) Writable(tp model.TopicPartition) (err error) {
-	c.look(func() {
+	c.withLock(func() {
 		var b *Broker
 		var p *partition
 		if b, p, err = c.leaderOf(tp); err != nil {
@@ -50,7 +50,7 @@ func (c *Cluster) Writable(tp model.TopicPartition) (err error) {
 // LogEnd returns the broker's log end offset for tp. found is false if no working log directory
 // contains the log. LogEnd works even if the broker is down.
 func (b *Broker) LogEnd(tp model.TopicPartition) (end int64, found bool) {
-	b.c.look(func() {
+	b.c.withLock(func() {
 		if l := b.disk.find(tp); l != nil {
 			end, found = l.records.end().offset, true
 		}

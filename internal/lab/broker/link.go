@@ -34,7 +34,7 @@ const (
 // cut off from the controller.
 func (r *run) connect(to model.Endpoint) (*link, error) {
 	cut := false
-	r.b.c.look(func() { cut = r.b.behavior.ControllerCut })
+	r.b.c.withLock(func() { cut = r.b.behavior.ControllerCut })
 	if cut {
 		return nil, r.cutOff()
 	}
@@ -126,7 +126,7 @@ func (l *link) negotiate() error {
 // controller is the controller's endpoint by the metadata cache.
 // Kafka: MetadataCacheControllerNodeProvider.
 func (r *run) controller() (e model.Endpoint, ok bool) {
-	r.b.c.look(func() {
+	r.b.c.withLock(func() {
 		m := r.replicas.cache
 		e, ok = m.endpoint(m.controller, r.b.set.Listener)
 	})

@@ -137,7 +137,7 @@ func (r *run) path(p string) string { return model.JoinChroot(r.b.c.cfg.Chroot, 
 // Kafka: KafkaZkClient.createTopLevelPaths, createOrGetClusterId.
 func (r *run) prepare() error {
 	known := false
-	r.b.c.look(func() { known = r.b.c.id != "" })
+	r.b.c.withLock(func() { known = r.b.c.id != "" })
 	if known {
 		ok, _, err := r.session.conn.Exists(r.path(model.BrokerIDsPath))
 		if err != nil {

@@ -95,7 +95,7 @@ func (s *serverConn) read(in *bufio.Reader) (incoming, error) {
 // awaitThaw waits while the broker is frozen; false if the connection ends first.
 func (s *serverConn) awaitThaw() bool {
 	var thawed chan struct{}
-	s.r.b.c.look(func() {
+	s.r.b.c.withLock(func() {
 		if s.r.b.behavior.Mode == model.Frozen && s.r.thawed == nil {
 			s.r.thawed = make(chan struct{})
 		}
@@ -167,8 +167,8 @@ func unsupportedApiVersions(limit int16) kmsg.Response {
 // decodeAndCarryOut is carryOut, after it has put the request into e.
 func (s *serverConn) decodeAndCarryOut(e *Event, x incoming, h header, body []byte) (resp kmsg.Response, free chan struct{}) {
 	if fromController(h.key) {
-		s.r.b.c.turn.Lock()
-		defer s.r.b.c.turn.Unlock()
+		s.r.b.c.decodeMu.Lock()
+		defer s.r.b.c.decodeMu.Unlock()
 	}
 	req, shared, err := x.decode(h, body)
 	if err != nil {

@@ -208,10 +208,10 @@ func (w *zkWire) dial(network, address string, timeout time.Duration) (net.Conn,
 	}
 }
 
-// A farewell is a fake ZooKeeper connection that lets a killed broker's client shut down without
+// A fakeZKConn is a fake ZooKeeper connection that lets a killed broker's client shut down without
 // closing its real session. It accepts any handshake, acknowledges the request to close the session
 // and ignores everything else.
-type farewell struct {
+type fakeZKConn struct {
 	mu      sync.Mutex
 	arrived *sync.Cond
 	granted chan struct{}
@@ -221,8 +221,8 @@ type farewell struct {
 	closed  bool
 }
 
-func newFarewell(w *zkWire) *farewell {
-	f := &farewell{granted: w.mute, once: &w.once}
+func newFarewell(w *zkWire) *fakeZKConn {
+	f := &fakeZKConn{granted: w.mute, once: &w.once}
 	f.arrived = sync.NewCond(&f.mu)
 	return f
 }
@@ -231,7 +231,7 @@ const closeSession = -11
 
 // Write handles one request. It assumes that p is a complete frame, because the ZooKeeper client
 // writes one frame per call.
-func (f *farewell) Write(p []byte) (int, error) {
+func (f *fakeZKConn) Write(p []byte) (int, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	switch {
@@ -255,7 +255,7 @@ func (f *farewell) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-func (f *farewell) Read(p []byte) (int, error) {
+func (f *fakeZKConn) Read(p []byte) (int, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for len(f.out) == 0 && !f.closed {
@@ -269,7 +269,7 @@ func (f *farewell) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-func (f *farewell) Close() error {
+func (f *fakeZKConn) Close() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.closed = true
@@ -277,8 +277,8 @@ func (f *farewell) Close() error {
 	return nil
 }
 
-func (f *farewell) LocalAddr() net.Addr              { return &net.TCPAddr{} }
-func (f *farewell) RemoteAddr() net.Addr             { return &net.TCPAddr{} }
-func (f *farewell) SetDeadline(time.Time) error      { return nil }
-func (f *farewell) SetReadDeadline(time.Time) error  { return nil }
-func (f *farewell) SetWriteDeadline(time.Time) error { return nil }
+func (f *fakeZKConn) LocalAddr() net.Addr              { return &net.TCPAddr{} }
+func (f *fakeZKConn) RemoteAddr() net.Addr             { return &net.TCPAddr{} }
+func (f *fakeZKConn) SetDeadline(time.Time) error      { return nil }
+func (f *fakeZKConn) SetReadDeadline(time.Time) error  { return nil }
+func (f *fakeZKConn) SetWriteDeadline(time.Time) error { return nil }

@@ -110,7 +110,7 @@ func (r *run) askToStop(ctx context.Context) ([]model.TopicPartition, error) {
 	req := kmsg.NewPtrControlledShutdownRequest()
 	req.Version = shutdownVersion(r.b.set.InterBrokerProtocol)
 	req.BrokerID = r.b.id
-	r.b.c.look(func() { req.BrokerEpoch = r.replicas.brokerEpoch })
+	r.b.c.withLock(func() { req.BrokerEpoch = r.replicas.brokerEpoch })
 	r.note(Event{Kind: Sent, Request: req})
 	resp, err := l.call(req, r.b.set.ControllerSocketTimeout)
 	r.note(Event{Kind: Returned, Request: req, Response: resp, Err: err})

@@ -18,7 +18,7 @@ type Status struct {
 
 // Status returns the broker's current status.
 func (b *Broker) Status() (s Status) {
-	b.c.look(func() { s = b.status() })
+	b.c.withLock(func() { s = b.status() })
 	return s
 }
 
@@ -55,7 +55,7 @@ func (s Status) same(o Status) bool {
 // ChangesISR reports whether the broker is going to change the ISR of a partition that it leads,
 // even if nothing else happens. It ignores out-of-sync followers that are held back by a throttle.
 func (b *Broker) ChangesISR() (changes bool) {
-	b.c.look(func() {
+	b.c.withLock(func() {
 		if !b.works() {
 			return
 		}
