@@ -271,13 +271,13 @@ func (e *controlEnvironment) EventEnded(ev model.Event, v *model.View, active bo
 	if _, brokers := ev.(*model.BrokerChange); brokers {
 		replace(e.control.settings.wake, struct{}{})
 	}
-	if why := hopeless(e.engine); why != nil {
+	if why := fatalError(e.engine); why != nil {
 		e.control.end(why)
 	}
 }
 
-// hopeless returns why the controller can't go on, or nil.
-func hopeless(e *engine.Engine) error {
+// fatalError returns why the controller can't go on, or nil.
+func fatalError(e *engine.Engine) error {
 	if err := e.Disqualified(); err != nil {
 		return fmt.Errorf("resigned as the controller: %w", err)
 	}

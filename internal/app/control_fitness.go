@@ -65,8 +65,8 @@ func (s *brokerSurvey) unfit() error {
 		s.refusals())
 }
 
-// patience is how long a controller that is unfit keeps the role.
-func (s *brokerSurvey) patience() time.Duration {
+// gracePeriod is how long a controller that is unfit keeps the role.
+func (s *brokerSurvey) gracePeriod() time.Duration {
 	for _, c := range s.contacts {
 		_, login := errors.AsType[*security.LoginError](c.refusal)
 		if login || c.refusal == errNoClusterAction {
@@ -156,7 +156,7 @@ func (c *Control) watchFitness(term context.Context, channels func() []model.Cha
 				survey.contacts[i].refusal = errNoClusterAction
 			}
 		}
-		if why := survey.unfit(); why != nil && failing >= survey.patience() && term.Err() == nil {
+		if why := survey.unfit(); why != nil && failing >= survey.gracePeriod() && term.Err() == nil {
 			return why
 		}
 	}

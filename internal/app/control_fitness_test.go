@@ -78,7 +78,7 @@ func TestARejectionEndsATermSoonerThanSilence(t *testing.T) {
 		new(security.LoginError): rejectedLimit,
 	} {
 		s := &brokerSurvey{contacts: []brokerContact{{refusal: refusal}}}
-		if got := s.patience(); got != want {
+		if got := s.gracePeriod(); got != want {
 			t.Errorf("%#v: %v, want %v", refusal, got, want)
 		}
 	}

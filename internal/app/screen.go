@@ -30,17 +30,17 @@ type forkSwitch struct {
 	time TimeOptions
 	out  chan model.Frame
 
-	last   model.Frame   // of the cluster
-	fork   fork          // zero if the cluster is shown
-	resets int           // how often a copy was made again
-	making *forkInMaking // nil unless a copy is being made
+	last   model.Frame  // of the cluster
+	fork   fork         // zero if the cluster is shown
+	resets int          // how often a copy was made again
+	making *pendingFork // nil unless a copy is being made
 
 	notices  model.Notices // of both, numbered anew
 	seenLive uint64
 }
 
-// forkInMaking tracks a simulated copy that is still being created in the background.
-type forkInMaking struct {
+// pendingFork tracks a simulated copy that is still being created in the background.
+type pendingFork struct {
 	cancel   func()
 	status   string
 	progress chan progress.Status // only the newest is kept
@@ -148,7 +148,7 @@ func withForks(ctx context.Context, s Screen, now snapshot, opt TimeOptions) Scr
 func (r *forkSwitch) run(ctx context.Context, commands <-chan model.Command) {
 	defer close(r.out)
 	for {
-		making := cmp.Or(r.making, &forkInMaking{})
+		making := cmp.Or(r.making, &pendingFork{})
 		select {
 		case <-ctx.Done():
 			return
@@ -224,7 +224,7 @@ func (r *forkSwitch) command(ctx context.Context, c model.Command) {
 
 // switchTo makes a copy in the background. The copy ends with the context that copier gets.
 func (r *forkSwitch) switchTo(ctx context.Context, copier func(context.Context) fork) {
-	m := &forkInMaking{status: "preparing", progress: make(chan progress.Status, 1), done: make(chan fork, 1)}
+	m := &pendingFork{status: "preparing", progress: make(chan progress.Status, 1), done: make(chan fork, 1)}
 	ctx, m.cancel = context.WithCancel(progress.With(ctx, &progress.Board{Show: func(s progress.Status, busy bool) {
 		if busy {
 			replace(m.progress, s)
