@@ -46,16 +46,16 @@ const (
 // leaderEpochs holds leader epochs by topic and partition.
 type leaderEpochs map[string]map[int32]int32
 
-// witnesses holds the latest topic changes in ZooKeeper, which are compared with a broker's
+// recentChanges holds the latest topic changes in ZooKeeper, which are compared with a broker's
 // metadata to see whether it is up to date.
-type witnesses struct {
+type recentChanges struct {
 	recent, settled leaderEpochs
 	created         leaderEpochs          // topics created since the current controller took over
 	ids             map[string]model.Uuid // the IDs of the created topics
 }
 
-func witnessesOf(s *state.Cluster) *witnesses {
-	w := &witnesses{recent: lastChanged(s, usualDelay), settled: lastChanged(s, metadataSyncTime), created: createdInThisEpoch(s), ids: map[string]model.Uuid{}}
+func recentChangesOf(s *state.Cluster) *recentChanges {
+	w := &recentChanges{recent: lastChanged(s, usualDelay), settled: lastChanged(s, metadataSyncTime), created: createdInThisEpoch(s), ids: map[string]model.Uuid{}}
 	for name := range w.created {
 		w.ids[name] = s.View().Topic(name).ID
 	}
@@ -63,7 +63,7 @@ func witnessesOf(s *state.Cluster) *witnesses {
 }
 
 // markNamesakes marks a created topic as unknown to a broker that lists an earlier topic of the same name.
-func (w *witnesses) markNamesakes(told *kmsg.MetadataResponse) {
+func (w *recentChanges) markNamesakes(told *kmsg.MetadataResponse) {
 	for i, t := range told.Topics {
 		if w.listsCreated(t) && t.TopicID != w.ids[*t.Topic] {
 			told.Topics[i].ErrorCode = int16(model.ErrUnknownTopicOrPartition)
@@ -72,7 +72,7 @@ func (w *witnesses) markNamesakes(told *kmsg.MetadataResponse) {
 }
 
 // listsCreated reports whether a broker lists one of the created topics. An error, such as a denial, is no proof.
-func (w *witnesses) listsCreated(t kmsg.MetadataResponseTopic) bool {
+func (w *recentChanges) listsCreated(t kmsg.MetadataResponseTopic) bool {
 	return t.Topic != nil && w.created[*t.Topic] != nil && t.ErrorCode == 0
 }
 
@@ -117,7 +117,7 @@ func lastChanged(s *state.Cluster, quiet time.Duration) leaderEpochs {
 }
 
 // queryMetadataSync asks all brokers in ZooKeeper mode at once.
-func queryMetadataSync(ctx context.Context, c *client.Client, nodes map[int32]*Node, w *witnesses) {
+func queryMetadataSync(ctx context.Context, c *client.Client, nodes map[int32]*Node, w *recentChanges) {
 	var all sync.WaitGroup
 	for _, n := range nodes {
 		if n.Mode == ZooKeeperMode || n.Mode == HybridMode {
@@ -129,7 +129,7 @@ func queryMetadataSync(ctx context.Context, c *client.Client, nodes map[int32]*N
 
 // metadataSyncAt goes by the controller that a broker names to clients. Once it has heard from a KRaft controller, that is
 // any live broker, drawn anew for each request. Kafka: KafkaApis.handleTopicMetadataRequest.
-func metadataSyncAt(ctx context.Context, c *client.Client, address string, w *witnesses) MetadataSync {
+func metadataSyncAt(ctx context.Context, c *client.Client, address string, w *recentChanges) MetadataSync {
 	ctx, cancel := context.WithTimeout(ctx, logTimeout)
 	defer cancel()
 	node, err := c.At(address)
@@ -163,7 +163,7 @@ func metadataSyncAt(ctx context.Context, c *client.Client, address string, w *wi
 }
 
 // metadataSyncOf judges a broker that has heard from some KRaft controller.
-func (w *witnesses) metadataSyncOf(told *kmsg.MetadataResponse) MetadataSync {
+func (w *recentChanges) metadataSyncOf(told *kmsg.MetadataResponse) MetadataSync {
 	switch {
 	case w.recent.areAheadOf(told):
 		return Behind

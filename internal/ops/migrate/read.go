@@ -148,21 +148,21 @@ func askAll(ctx context.Context, brokers *client.Client, seen *Observation) erro
 	return ask(ctx, brokers, seen, cuesOf(seen.Cluster))
 }
 
-// cues holds the facts from ZooKeeper that are needed to query the brokers and controllers. Unlike
+// queryInputs holds the facts from ZooKeeper that are needed to query the brokers and controllers. Unlike
 // a state.Cluster, it is safe to pass to another goroutine.
-type cues struct {
-	noTopics  bool
-	written   *model.MigrationState // nil if /migration is missing or unreadable
-	given     map[string]string     // the settings from the operator's config files
-	clusterID string                // the cluster ID in ZooKeeper; empty if unknown
-	byKRaft   bool                  // a KRaft controller has taken over
-	witnesses *witnesses            // nil unless a KRaft controller is keeping ZooKeeper up to date
+type queryInputs struct {
+	noTopics      bool
+	written       *model.MigrationState // nil if /migration is missing or unreadable
+	given         map[string]string     // the settings from the operator's config files
+	clusterID     string                // the cluster ID in ZooKeeper; empty if unknown
+	byKRaft       bool                  // a KRaft controller has taken over
+	recentChanges *recentChanges        // nil unless a KRaft controller is keeping ZooKeeper up to date
 }
 
-func cuesOf(s *state.Cluster) cues {
-	c := cues{noTopics: s.View().TopicCount == 0, byKRaft: s.View().KRaft, given: s.Config().Settings.Texts()}
+func cuesOf(s *state.Cluster) queryInputs {
+	c := queryInputs{noTopics: s.View().TopicCount == 0, byKRaft: s.View().KRaft, given: s.Config().Settings.Texts()}
 	if s.View().KRaft && s.Config().DualWrite {
-		c.witnesses = witnessesOf(s)
+		c.recentChanges = recentChangesOf(s)
 	}
 	c.clusterID = clusterIDIn(s)
 	if z, ok := s.Znode(model.MigrationPath); ok {
@@ -195,7 +195,7 @@ func askOwnBrokers(ctx context.Context, brokers *client.Client, clusterID string
 	return nodes, nil
 }
 
-func ask(ctx context.Context, brokers *client.Client, seen *Observation, from cues) (err error) {
+func ask(ctx context.Context, brokers *client.Client, seen *Observation, from queryInputs) (err error) {
 	if brokers == nil {
 		return nil
 	}
@@ -212,8 +212,8 @@ func ask(ctx context.Context, brokers *client.Client, seen *Observation, from cu
 	if all := seen.Quorum.Controllers; from.byKRaft && all.has(Controller.foreign) && !all.has(isOurs) {
 		return source.Unknown(fmt.Errorf("%s: check %s in --properties and on the brokers", all.mismatch(from.clusterID), votersSetting))
 	}
-	if from.witnesses != nil {
-		queryMetadataSync(ctx, brokers, seen.Nodes, from.witnesses)
+	if from.recentChanges != nil {
+		queryMetadataSync(ctx, brokers, seen.Nodes, from.recentChanges)
 	}
 	if from.noTopics {
 		seen.Lost = len(AskTopicIDs(ctx, brokers, seen.Nodes))
@@ -232,7 +232,7 @@ func AgainstAStop(ctx context.Context, s *state.Cluster, brokers *client.Client,
 	for _, id := range stopping {
 		delete(nodes, id)
 	}
-	queryMetadataSync(ctx, brokers, nodes, witnessesOf(s))
+	queryMetadataSync(ctx, brokers, nodes, recentChangesOf(s))
 	st := StatusOf(Observation{Cluster: s, Nodes: nodes})
 	if len(st.NotTold) > 0 {
 		return st.notTold() + ", so no new leader would take over. See: kstate migrate status", nil
@@ -305,7 +305,7 @@ func Follow(ctx context.Context, brokers *client.Client) func(*state.Cluster) *m
 			last, asking = none, nil
 		} else if asking == nil && brokers != nil {
 			asking = make(chan answer, 1)
-			go func(done chan<- answer, from cues) {
+			go func(done chan<- answer, from queryInputs) {
 				ctx, cancel := context.WithTimeout(ctx, askTimeout)
 				defer cancel()
 				var a answer

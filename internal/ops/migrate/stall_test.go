@@ -195,7 +195,7 @@ func TestWhatABrokerShowsOfItsController(t *testing.T) {
 		{listeningBroker(t, 3, -1), NeverHeard},
 		{listeningBroker(t, 2, 1, 2), Outdated},
 	} {
-		if got := metadataSyncAt(t.Context(), plainClient(t, c.broker.address), c.broker.address, &witnesses{settled: leaderEpochs{"t": {0: 3}}, recent: leaderEpochs{"u": {0: 4}}, created: leaderEpochs{"u": {}}}); got != c.want {
+		if got := metadataSyncAt(t.Context(), plainClient(t, c.broker.address), c.broker.address, &recentChanges{settled: leaderEpochs{"t": {0: 3}}, recent: leaderEpochs{"u": {0: 4}}, created: leaderEpochs{"u": {}}}); got != c.want {
 			t.Errorf("%d: %d, want %d", i, got, c.want)
 		}
 	}
@@ -220,7 +220,7 @@ func TestWhatAnEarlierControllerHasSentAllowsNoStop(t *testing.T) {
 
 func TestADeniedTopicIsNoProof(t *testing.T) {
 	told := &kmsg.MetadataResponse{Topics: []kmsg.MetadataResponseTopic{{Topic: new("t"), ErrorCode: kerr.TopicAuthorizationFailed.Code}}}
-	if got := witnessesOf(inDualWrite(claimZxid + 1)).metadataSyncOf(told); got != Unproven {
+	if got := recentChangesOf(inDualWrite(claimZxid + 1)).metadataSyncOf(told); got != Unproven {
 		t.Errorf("hearing %d", got)
 	}
 }
@@ -256,7 +256,7 @@ func TestControllersOfAnotherCluster(t *testing.T) {
 				t.Errorf("the way back in cluster %s: %s", id, against)
 			}
 		}
-		takenOver := cues{clusterID: "ours", byKRaft: true, given: map[string]string{votersSetting: "3001@" + controller.address}}
+		takenOver := queryInputs{clusterID: "ours", byKRaft: true, given: map[string]string{votersSetting: "3001@" + controller.address}}
 		err := ask(t.Context(), plainClient(t, listeningBroker(t, 0, 1).address), &Observation{}, takenOver)
 		inOrder(t, fmt.Sprint(err), controller.address+" has another cluster id")
 	}
@@ -270,7 +270,7 @@ func TestBrokersAreAskedAboutChangesThatHaveHadTime(t *testing.T) {
 		s.Apply(model.Znode{Path: "/brokers/topics/t/partitions/0/state", Stat: model.Stat{Mtime: written},
 			Data: []byte(`{"controller_epoch":7,"leader":1,"version":1,"leader_epoch":3,"isr":[1]}`)})
 		s.Tick(written+age.Milliseconds(), state.DefaultTimeouts, false)
-		if w := witnessesOf(s); len(w.recent) != want[0] || len(w.settled) != want[1] {
+		if w := recentChangesOf(s); len(w.recent) != want[0] || len(w.settled) != want[1] {
 			t.Errorf("after %v: %+v", age, w)
 		}
 	}
@@ -315,7 +315,7 @@ func TestNoBrokerMayStopWhileAnotherDoesNotAnswer(t *testing.T) {
 
 func TestBrokersOfAnotherClusterAreRefused(t *testing.T) {
 	address := listeningBroker(t, 0, 1).address
-	err := ask(t.Context(), plainClient(t, address), &Observation{}, cues{clusterID: "staging"})
+	err := ask(t.Context(), plainClient(t, address), &Observation{}, queryInputs{clusterID: "staging"})
 	inOrder(t, fmt.Sprint(err), address+"|another cluster id (ours) than ZooKeeper (staging)")
 }
 
