@@ -52,7 +52,9 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 		for _, topic := range topics {
 			p.Watch = append(p.Watch, model.TopicPath(topic))
 		}
-		p.follower = func() Follower { return &keeping{Follower: move(), topics: topics, czxids: p.effects.topics} }
+		p.follower = func() Follower {
+			return &cancelDeletionFollower{Follower: move(), topics: topics, czxids: p.effects.topics}
+		}
 	}
 	return d.done()
 }
@@ -76,15 +78,15 @@ func (d *draft) checkDeleting(topic string, marker model.Znode) bool {
 	return false
 }
 
-// keeping is the Follower for a cancelled deletion. It waits for the controller failover and then
+// cancelDeletionFollower is the Follower for a cancelled deletion. It waits for the controller failover and then
 // checks that the old controller didn't finish deleting the topics.
-type keeping struct {
+type cancelDeletionFollower struct {
 	Follower
 	topics []string
 	czxids map[string]int64
 }
 
-func (f *keeping) Poll(s *state.Cluster, now time.Time) Progress {
+func (f *cancelDeletionFollower) Poll(s *state.Cluster, now time.Time) Progress {
 	o := f.Follower.Poll(s, now)
 	gone := slices.DeleteFunc(slices.Clone(f.topics), func(topic string) bool { return s.TopicCzxid(topic) == f.czxids[topic] })
 	if o.Result != Done || len(gone) == 0 {

@@ -137,7 +137,7 @@ func (d *draft) raiseEpoch(controller, epoch model.Znode, to int32) {
 func (d *draft) followWayBack(epoch int32) {
 	d.plan.Follow = "the cluster until a broker is the controller and every partition has a leader"
 	d.plan.Watch = []string{model.TopicsPath}
-	d.plan.follower = func() Follower { return &takenBack{epoch: epoch} }
+	d.plan.follower = func() Follower { return &rollbackFollower{epoch: epoch} }
 }
 
 // awaitBrokersInCharge is for a way back that may have been written earlier, and has not had its effect yet. Once a
@@ -145,7 +145,7 @@ func (d *draft) followWayBack(epoch int32) {
 func (d *draft) awaitBrokersInCharge() {
 	const anyEpoch = -1
 	d.survey(nil, nil)
-	switch now := (&takenBack{epoch: anyEpoch}).Poll(d.surveyed, time.Time{}); {
+	switch now := (&rollbackFollower{epoch: anyEpoch}).Poll(d.surveyed, time.Time{}); {
 	case now.Blocked:
 		d.warn("%s. See: kstate audit", now.Text)
 	case now.Result != Done:
@@ -154,11 +154,11 @@ func (d *draft) awaitBrokersInCharge() {
 	}
 }
 
-// takenBack is the Follower for a migration rollback. It waits until a broker is the controller
+// rollbackFollower is the Follower for a migration rollback. It waits until a broker is the controller
 // again and every partition has a leader.
-type takenBack struct{ epoch int32 }
+type rollbackFollower struct{ epoch int32 }
 
-func (f *takenBack) Poll(s *state.Cluster, _ time.Time) Progress {
+func (f *rollbackFollower) Poll(s *state.Cluster, _ time.Time) Progress {
 	c, v := s.Controller(), s.View()
 	if c.Status != model.ControllerActive || c.Epoch <= f.epoch {
 		return Progress{State: "running", Text: "no broker is the controller yet"}

@@ -72,7 +72,7 @@ func TestNoWayBackWithHiddenEpochs(t *testing.T) {
 }
 
 func TestFollowingTheWayBack(t *testing.T) {
-	f := &takenBack{epoch: 42}
+	f := &rollbackFollower{epoch: 42}
 	s := state.ClusterOf(world("/controller", kraftOwner, "/brokers/ids/3", absent).Snapshot())
 	for _, c := range []struct{ path, data, want string }{
 		{"/controller", absent, "running: no broker is the controller yet"},
