@@ -21,7 +21,7 @@ type Put[T any] func(value T, textBytes int) error
 // Run returns after the last call to consume has finished. It returns consume's error if there is
 // one, and otherwise produce's.
 func Run[T any](produce func(Put[T]) error, consume func(T) error) error {
-	r := &relay[T]{full: make(chan []T, batches), empty: make(chan []T, batches)}
+	r := &pipe[T]{full: make(chan []T, batches), empty: make(chan []T, batches)}
 	for range batches - 1 {
 		r.empty <- nil
 	}
@@ -34,7 +34,7 @@ func Run[T any](produce func(Put[T]) error, consume func(T) error) error {
 	return cmp.Or(r.err, err)
 }
 
-type relay[T any] struct {
+type pipe[T any] struct {
 	full  chan []T
 	empty chan []T // closed when the consumer has ended
 	err   error    // of the consumer; may be read once it has ended
@@ -43,7 +43,7 @@ type relay[T any] struct {
 	bytes int // of that batch
 }
 
-func (r *relay[T]) put(value T, textBytes int) error {
+func (r *pipe[T]) put(value T, textBytes int) error {
 	r.batch = append(r.batch, value)
 	r.bytes += valueBytes + textBytes
 	if r.bytes < batchBytes {
@@ -59,7 +59,7 @@ func (r *relay[T]) put(value T, textBytes int) error {
 	return nil
 }
 
-func (r *relay[T]) drain(consume func(T) error) {
+func (r *pipe[T]) drain(consume func(T) error) {
 	defer close(r.empty)
 	for batch := range r.full {
 		for _, value := range batch {
