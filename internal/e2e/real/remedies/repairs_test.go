@@ -104,7 +104,7 @@ var settingRepairs = []repair{
 		r.overwriteConfig(`"retention.ms":"-1","segment.ms":"1d","min.insync.replicas":"all","delete.retention.ms":"1y","min.compaction.lag.ms":"1y"`)
 		r.repair("segment.ms", "31536000000", "31536000000", "2", "86400000")
 	}},
-	{name: "broken-config", covers: "ConfigUnparsable removeInvalidSettings", run: func(r *repairer) {
+	{name: "broken-config", covers: "ConfigUnparsable correctInvalidSettings", run: func(r *repairer) {
 		r.repair("write the configuration", r.overwrite(model.TopicConfigPath(r.topic), `{"version":1,"config":{"retention.ms":-1}}`))
 	}},
 	{name: "orphan-config", covers: "OrphanTopicConfig", run: func(r *repairer) {
