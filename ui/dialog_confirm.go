@@ -53,7 +53,7 @@ func newChangeQuestion(o outcome) *question {
 }
 
 // A reassignQuestion is the dialog that confirms a reassignment in the lab and shows which broker
-// will lead afterwards. On a real cluster, the plan dialog (consent) is used instead.
+// will lead afterwards. On a real cluster, a planDialog is used instead.
 type reassignQuestion struct {
 	*question
 	move    model.Reassign

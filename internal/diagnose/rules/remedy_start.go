@@ -136,7 +136,7 @@ func (adv *adviser) startInOrder(ids []int32, waiting []leaderless) Plan {
 	return plan
 }
 
-// bringBack returns a plan that starts a group of dead brokers, as returned by entangled. If some
+// bringBack returns a plan that starts a group of dead brokers, as returned by startGroup. If some
 // of them are last in-sync replicas, the plan has alternatives for the cases in which they have
 // lost their disks.
 func (adv *adviser) bringBack(group []int32) Plan {

@@ -108,7 +108,7 @@ func (s *session) close() {
 // until its timeout. It returns when the client's goroutines have ended.
 //
 // The client knows only the polite way, so its connection is cut and it is given
-// a mute server (farewell) to close its session at.
+// a mute server (fakeZKConn) to close its session at.
 func (s *session) drop() {
 	s.wire.die()
 	select {
@@ -129,7 +129,7 @@ type zkWire struct {
 	cut    bool
 	change chan struct{} // closed when cut or dead changes
 	dead   bool
-	mute   chan struct{} // closed when the client talks to a farewell
+	mute   chan struct{} // closed when the client talks to a fakeZKConn
 	once   sync.Once
 }
 
@@ -215,7 +215,7 @@ type fakeZKConn struct {
 	mu      sync.Mutex
 	arrived *sync.Cond
 	granted chan struct{}
-	once    *sync.Once // of the wire: granted closes with the first farewell
+	once    *sync.Once // of the wire: granted closes with the first fakeZKConn
 	greeted bool
 	out     []byte
 	closed  bool
