@@ -54,24 +54,43 @@ type QueuedEvent struct {
 
 // The controller's events. Where present, RequestID identifies the client or broker request to respond to.
 type (
-	Startup                            struct{}
-	ControllerChange                   struct{}
-	Reelect                            struct{}
-	RegisterBrokerAndReelect           struct{}
-	Expire                             struct{}
-	ShutdownEventThread                struct{}
-	BrokerChange                       struct{}
-	BrokerModifications                struct{ Broker int32 }
-	TopicChange                        struct{}
-	PartitionModifications             struct{ Topic string }
-	TopicDeletion                      struct{}
-	ZkPartitionReassignment            struct{}
-	PartitionReassignmentIsrChange     struct{ TopicPartition }
+	// Startup runs when the process starts, and tries to become the controller.
+	Startup struct{}
+	// ControllerChange is queued when /controller is created or modified.
+	ControllerChange struct{}
+	// Reelect is queued when /controller is deleted.
+	Reelect struct{}
+	// RegisterBrokerAndReelect is queued when a new ZooKeeper session begins.
+	RegisterBrokerAndReelect struct{}
+	// Expire is queued when the ZooKeeper session expires. The controller resigns.
+	Expire struct{}
+	// ShutdownEventThread is queued when the process stops. The controller resigns.
+	ShutdownEventThread struct{}
+	// BrokerChange is queued when a broker registers or its registration disappears.
+	BrokerChange struct{}
+	// BrokerModifications is queued when a broker updates its registration.
+	BrokerModifications struct{ Broker int32 }
+	// TopicChange is queued when a topic's znode is created or deleted.
+	TopicChange struct{}
+	// PartitionModifications is queued when a topic's znode changes, as when partitions are added.
+	PartitionModifications struct{ Topic string }
+	// TopicDeletion is queued when the requests in /admin/delete_topics change.
+	TopicDeletion struct{}
+	// ZkPartitionReassignment is queued when /admin/reassign_partitions is created.
+	ZkPartitionReassignment struct{}
+	// PartitionReassignmentIsrChange is queued when the state znode of a partition changes during
+	// a reassignment.
+	PartitionReassignmentIsrChange struct{ TopicPartition }
+	// AutoPreferredReplicaLeaderElection is queued periodically by the automatic leader balancer.
 	AutoPreferredReplicaLeaderElection struct{}
-	UncleanLeaderElectionEnable        struct{}
-	TopicUncleanLeaderElectionEnable   struct{ Topic string }
-	LogDirEventNotification            struct{}
-	IsrChangeNotification              struct{}
+	// UncleanLeaderElectionEnable is queued when unclean elections are enabled by default.
+	UncleanLeaderElectionEnable struct{}
+	// TopicUncleanLeaderElectionEnable is queued when unclean elections are enabled for a topic.
+	TopicUncleanLeaderElectionEnable struct{ Topic string }
+	// LogDirEventNotification is queued when a broker reports a failed log directory.
+	LogDirEventNotification struct{}
+	// IsrChangeNotification is queued when a leader reports an ISR change through ZooKeeper.
+	IsrChangeNotification struct{}
 
 	// TopicDeletionStopReplicaResponseReceived is queued when a broker responds to a request to
 	// delete replicas.
@@ -80,18 +99,22 @@ type (
 		Error      KafkaError
 		Partitions []PartitionError
 	}
+	// LeaderAndIsrResponseReceived is queued when a broker responds to a LeaderAndIsr request.
 	LeaderAndIsrResponseReceived struct {
 		Broker   int32
 		Response ControlResponse
 	}
+	// UpdateMetadataResponseReceived is queued when a broker responds to an UpdateMetadata request.
 	UpdateMetadataResponseReceived struct {
 		Broker   int32
 		Response ControlResponse
 	}
+	// ApiPartitionReassignment handles a request to start or cancel reassignments.
 	ApiPartitionReassignment struct {
 		RequestID uint64
 		Request   *AlterPartitionReassignments
 	}
+	// ListPartitionReassignmentsEvent handles a request to list the running reassignments.
 	ListPartitionReassignmentsEvent struct {
 		RequestID uint64
 		Request   *ListPartitionReassignments
@@ -103,18 +126,22 @@ type (
 		Request   *ElectLeaders
 		Trigger   ElectionTrigger
 	}
+	// ControlledShutdownEvent handles a broker's request to shut down cleanly.
 	ControlledShutdownEvent struct {
 		RequestID uint64
 		Request   *ControlledShutdown
 	}
+	// AlterPartitionReceived handles a leader's request to change an ISR.
 	AlterPartitionReceived struct {
 		RequestID uint64
 		Request   *AlterPartition
 	}
+	// UpdateFeaturesEvent handles a request to change the finalized feature versions.
 	UpdateFeaturesEvent struct {
 		RequestID uint64
 		Request   *UpdateFeatures
 	}
+	// AllocateProducerIDsEvent handles a broker's request for a block of producer IDs.
 	AllocateProducerIDsEvent struct {
 		RequestID uint64
 		Request   *AllocateProducerIDs
@@ -133,7 +160,7 @@ type (
 	// NewTerm starts a new controller epoch after a StepDropped input. Kafka has no such event.
 	NewTerm struct {
 		Withdraw Withdrawal
-		Abandons string `json:",omitempty"` // see StepDropped
+		Abandons string `json:",omitempty"` // see StepDropped.Abandons
 		// Pauses is set if the operator will continue stepping. A preferred election that is pending in
 		// ZooKeeper is then queued as a separate event instead of running as part of the failover.
 		Pauses bool `json:",omitempty"`

@@ -9,12 +9,12 @@ import (
 type Mode string
 
 const (
-	LabMode     Mode = "lab"
-	ObserveMode Mode = "observe"
-	AdminMode   Mode = "admin"
-	ControlMode Mode = "control"
-	ReplayMode  Mode = "replay" // replay of a journal recorded by kstate's own controller
-	TraceMode   Mode = "trace"  // replay reconstructed from another controller's logs or other traces
+	LabMode     Mode = "lab"     // kstate is the controller of a simulated cluster
+	ObserveMode Mode = "observe" // kstate watches a live cluster without changing it
+	AdminMode   Mode = "admin"   // like ObserveMode, but the operator can request changes
+	ControlMode Mode = "control" // kstate takes over as the controller of a live cluster
+	ReplayMode  Mode = "replay"  // replay of a journal recorded by kstate's own controller
+	TraceMode   Mode = "trace"   // replay reconstructed from another controller's logs or other traces
 )
 
 // Beside reports whether kstate only observes the cluster's controller in mode m, instead of

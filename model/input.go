@@ -2,7 +2,9 @@ package model
 
 import "fmt"
 
-// An Input is something that happened outside the controller, such as a watch firing or a broker responding.
+// An Input is something that happened outside the controller, such as a watch firing or a
+// broker responding. Inputs are passed as pointers. The main ones are [Started], [Stopping],
+// [WatchFired], [Responded], [AlarmRang], [Asked], [SessionExpired] and [SessionRenewed].
 type Input interface{ String() string }
 
 // A TimedInput is an Input with the time at which it happened, in Unix milliseconds.
@@ -52,7 +54,7 @@ type (
 		Version int32
 		Gone    bool
 		Zxid    int64
-		Missed  bool `json:",omitempty"` // it happened at an unknown time, while the connection was lost
+		Missed  bool `json:",omitempty"` // the change happened at an unknown time while kstate was disconnected
 	}
 	// UncleanEnabled signals that unclean leader election was enabled for Topic or, if Topic is
 	// empty, by default.
@@ -85,13 +87,14 @@ type (
 	StepDropped struct {
 		Why      string
 		Withdraw Withdrawal `json:",omitzero"`
-		Abandons string     `json:",omitempty"` // the request that the operator abandons, as in HeldRequest.What
-		// Refuse has the partitions for which waiting clients get POLICY_VIOLATION. They would retry NOT_CONTROLLER.
+		Abandons string     `json:",omitempty"` // the request being abandoned, as in HeldRequest.What
+		// Refuse lists the partitions for which waiting clients get POLICY_VIOLATION instead of
+		// NOT_CONTROLLER, which they would retry.
 		Refuse []TopicPartition `json:",omitempty"`
-		// Spare has the IDs of waiting elections and reassignments that the drop is not about. They are not refused,
-		// and the new term handles them.
+		// Spare lists the IDs of waiting election and reassignment requests that are unrelated to
+		// the drop. They aren't rejected, and are handled in the next controller epoch.
 		Spare  []uint64 `json:",omitempty"`
-		Pauses bool     `json:",omitempty"` // see NewTerm
+		Pauses bool     `json:",omitempty"` // see NewTerm.Pauses
 	}
 	// OperatorElects signals that the operator has requested a leader election for Partitions.
 	OperatorElects struct {

@@ -214,7 +214,8 @@ func (c *Call) Writes() bool {
 	return false
 }
 
-// Send is the step that queues a request for a broker.
+// Send is the step that queues a request for a broker. When the broker responds, the caller must
+// deliver a [Responded] input with the same Request.
 type Send struct {
 	Broker  int32
 	Request ControlRequest

@@ -107,6 +107,10 @@ type Op struct {
 
 // An OpResult is the result of one Op. For a fenced write, Check is the result of the
 // /controller_epoch version check. Otherwise it is CodeOK.
+//
+// A get returns Data and Stat, an exists or set returns Stat, and a children operation returns
+// Children. A missing znode is reported as CodeNoNode, even for exists. The engine needs
+// Stat.Version for its conditional writes.
 type OpResult struct {
 	Code     Code
 	Check    Code
