@@ -18,12 +18,17 @@
 // as a fired watch or a broker's response, starting with [model.Started]. After each input, run the
 // engine until it is idle:
 //
+//	e.Accept(model.TimedInput{At: now, Of: &model.Started{}})
 //	for step := e.At(); step != nil; step = e.At() {
 //		e.Settle(perform(step)) // perform is supplied by the caller
 //	}
 //
-// The package example shows a complete program, and kstate's own loop is in
-// internal/debug/debugger. The caller must follow these rules:
+// Only [model.Call] and [model.Draw] return data. Settle any other step with a result that has only
+// its time set. Five of those steps also require action from the caller: [model.Send],
+// [model.Link], [model.Alarm], [model.Probe] and [model.Reply].
+//
+// See example_test.go for a complete program, and internal/debug/debugger for kstate's own loop.
+// The caller must follow these rules:
 //   - Use an Engine from one goroutine at a time.
 //   - Call [Engine.Settle] only for the step that [Engine.At] returns. Result.At, the time of the
 //     result, must never decrease.
@@ -33,7 +38,8 @@
 //   - Settle a [model.Draw] with a new random UUID in Result.ID. The engine uses it as a topic ID
 //     or to place replicas.
 //   - Settle a [model.Call] with either one result per operation, in order, or an error in
-//     Result.Code and no results. Never return CONNECTIONLOSS. Retry the request instead.
+//     Result.Code and no results. Never return CONNECTIONLOSS. Retry the request instead. If a read
+//     sets a watch, deliver [model.WatchFired] when it fires.
 //   - After delivering [model.SessionExpired], wait for the Expire event to end, as Kafka does in
 //     beforeInitializingSession. Then open a new ZooKeeper session and deliver
 //     [model.SessionRenewed].
