@@ -12,7 +12,7 @@ import (
 //
 // There are three kinds of confirmation:
 //   - On a real cluster, the command for a change only asks for a plan, which says what would be written. The planDialog
-//     dialog shows that plan, and sends a second command if the operator agrees.
+//     shows that plan, and sends a second command if the operator agrees.
 //   - In the lab, kstate's simulated cluster, a command acts at once. If it can destroy data, a warning comes first.
 //   - Any other change gets a short question if it was submitted with enter, because only y confirms a change.
 

@@ -43,7 +43,7 @@ type Reach uint8
 const (
 	ReachSubtree Reach = iota // read the znode and all its descendants
 	ReachZnode                // read the znode but not its descendants
-	ReachNothing
+	ReachNothing              // skip the znode and its descendants
 )
 
 // WalkOptions configures [Conn.Walk].
