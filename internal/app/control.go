@@ -85,8 +85,9 @@ type Control struct {
 	failures map[string]bool // the kinds of failures that were reported
 }
 
-// NewControl checks that the cluster can use a ZooKeeper-mode controller, chooses a controller ID and creates
-// the journal. It also creates the chroot if it is missing. The caller must call Run next.
+// NewControl prepares kstate to control a real cluster. It checks that the cluster can use a
+// ZooKeeper-mode controller, chooses a controller ID, and creates the journal and, if necessary,
+// the chroot. The caller must call Run next.
 func NewControl(ctx context.Context, opt ControlOptions) (*Control, error) {
 	c := &Control{opt: opt, settings: clusterSettings{given: opt.Settings, listeners: opt.Listeners, ownRules: opt.Rules != nil, wake: make(chan struct{}, 1)}}
 	c.settings.survey.Store(&brokerSurvey{})

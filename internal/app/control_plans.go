@@ -89,8 +89,8 @@ func (e ownEngine) Urgent(ctx context.Context) (string, error) {
 	return f.Urgent, err
 }
 
-// TakeOver makes kstate replace broker from as the controller. If from is engine.NoController and
-// --take-over wasn't passed, it does nothing and lets the normal election decide.
+// TakeOver makes kstate take over from the current controller, whose broker ID is from. If from is
+// engine.NoController, it leaves the choice to the normal election unless --take-over was passed.
 func (e ownEngine) TakeOver(from int32) {
 	if from != engine.NoController || e.opt.TakeOver {
 		e.input(&model.OperatorTakesOver{From: from})

@@ -35,8 +35,8 @@ type clusterSettings struct {
 	survey    atomic.Pointer[brokerSurvey] // the newest; never nil
 }
 
-// knownSettings holds the controller settings and warnings that resulted from querying the brokers
-// for their configs.
+// knownSettings holds the result of querying the brokers' configs: the settings for kstate's
+// controller and any warnings.
 type knownSettings struct {
 	config.Adopted
 	broker   int32

@@ -25,8 +25,9 @@ func HostIn(ctx context.Context, chroot *hosted.Chroot) *lab.Host {
 	}}
 }
 
-// CheckHosted returns an error if s can't run on a lab.Host because it has too many brokers or
-// partitions or needs the embedded ZooKeeper.
+// CheckHosted returns an error if scenario s can't run on an external ZooKeeper (see lab.Host). A
+// scenario is rejected if it has too many brokers or partitions, or if one of its commands needs
+// the embedded ZooKeeper.
 func CheckHosted(s *script.Scenario) error {
 	partitions := 0
 	brokers := map[int32]bool{}
@@ -82,8 +83,9 @@ func (l *Lab) refusal(c model.Command) error {
 	return needsEmbedded(c)
 }
 
-// Perform implements debugger.Environment. In a hosted lab, the partition limit also applies to the
-// controller's writes, because clients can create topics through the controller.
+// Perform implements debugger.Environment. If the lab uses an external ZooKeeper, Perform rejects
+// controller writes that would exceed hosted.MaxPartitions. The check is needed because clients can
+// create topics through the controller.
 func (e *labEnvironment) Perform(s model.Step) model.Result {
 	if call, ok := s.(*model.Call); ok && e.runner.host != nil {
 		return e.runner.host.WithinLimit(call, func() model.Result { return e.Live.Perform(s) })

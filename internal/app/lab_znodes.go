@@ -9,9 +9,9 @@ import (
 	"kstate/model"
 )
 
-// LabZnodes returns the znodes in snap that a lab can start from. It omits unreadable znodes, and
-// ephemeral ones because their sessions are gone. Broker registrations are kept, so that simulated
-// brokers can replace the originals.
+// LabZnodes converts snap to a lab's initial znodes, omitting any that are unreadable. It also
+// omits ephemeral znodes, whose sessions don't exist in the lab. Broker registrations are the
+// exception, because simulated brokers take them over.
 func LabZnodes(snap *state.Snapshot) []server.Znode {
 	znodes, _ := labZnodes(context.Background(), snap)
 	return znodes

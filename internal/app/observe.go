@@ -105,8 +105,9 @@ func observedScreen(ctx context.Context, o *observe.Observer, given *config.Brok
 	return withForks(ctx, Screen{o.Frames(), o.Do}, now, opt)
 }
 
-// Watch calls tell for each event in a live cluster until ctx is done or tell returns an error.
-// Both given and brokers may be nil.
+// Watch follows a live cluster and passes each event to the tell callback. It runs until ctx is
+// done or the callback returns an error. The broker settings (given) and the client (brokers) are
+// optional and may be nil.
 func Watch(ctx context.Context, conn *zkwatch.Conn, source string, given *config.Broker, brokers *client.Client, tell func(observe.Event) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
