@@ -11,10 +11,10 @@ import (
 	"kstate/model"
 )
 
-// A Held is a simulation in which a debugger has taken over one controller at a given step. The
-// other controllers, brokers, operators and faults continue as the seed dictates. Virtual time
-// stops while the held controller is paused at a step, and advances during its ZooKeeper calls and
-// while it is idle. Crash and pause faults no longer affect the held controller.
+// A Held is a simulation in which one controller is driven by the debugger, starting at a given
+// step. Everything else continues as the seed dictates, except that crash and pause faults no
+// longer affect that controller. Virtual time stops while the controller is paused at a step. It
+// advances while the controller is idle or making a ZooKeeper call.
 //
 // A Held is safe for concurrent use.
 type Held struct {
@@ -29,8 +29,8 @@ type Held struct {
 	over  bool              // Close was called, but the debugger may still be waiting for a call
 }
 
-// Hold runs a simulation until controller id has taken the given number of steps. It then stops the
-// controller as soon as it has no ZooKeeper call in flight, so that a debugger can take over.
+// Hold runs a simulation up to the point where a debugger can take over controller id. The
+// controller stops once it has taken the given number of steps and has no ZooKeeper call in flight.
 func Hold(opt Options, id int32, steps int) (*Held, error) {
 	s := New(opt)
 	if s.controller(id) == nil {

@@ -129,9 +129,8 @@ func (x *session) end(at int64) {
 	x.s.after(at, x.expire)
 }
 
-// A flight is a ZooKeeper call that is still waiting for some of its responses. Each operation is
-// sent as a separate request unless the call is atomic, so other clients' requests can be
-// interleaved with them.
+// A flight is a ZooKeeper call that is still waiting for some of its responses. Unless the call is atomic,
+// its operations are sent as separate requests, which may interleave with other clients' requests.
 type flight struct {
 	x       *session
 	call    *model.Call

@@ -21,9 +21,9 @@ func Play(opt Options) Outcome {
 	return Outcome{Seed: opt.Seed, Failure: f, Stats: s.Stats()}
 }
 
-// Sweep simulates n consecutive seeds, starting with opt.Seed and running up to workers of them in
-// parallel. It passes the outcomes to each in seed order, on the caller's goroutine. It stops early
-// if each returns false or ctx is done.
+// Sweep simulates n consecutive seeds starting at opt.Seed, using the given number of workers. It
+// calls the each callback with every outcome, in seed order and on the caller's goroutine. It stops
+// early if the callback returns false or ctx is done.
 func Sweep(ctx context.Context, opt Options, n, workers int, each func(Outcome) bool) {
 	outcomes := make([]chan Outcome, n)
 	for i := range outcomes {

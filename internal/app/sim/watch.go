@@ -242,8 +242,9 @@ func (c *controller) noted(op *model.Op, r *model.OpResult) {
 	}
 }
 
-// seen records whether a topic's znodes existed when ZooKeeper executed the call that deletes its deletion
-// marker. The invariant checks need this record because they run later, when the response arrives.
+// seen records, by path, whether a topic's znodes still existed when its /admin/delete_topics znode
+// was deleted. The invariant checks can't read this from ZooKeeper because they run later, when the
+// response arrives.
 type seen map[string]bool
 
 // look is called before the operations are carried out.
