@@ -20,9 +20,9 @@ const (
 	lineRows      = 4  // the most that one line gets on a screen that is too full
 )
 
-// A decision is a plan laid out for confirmation on a terminal. The essentials come last, so that
-// they fit on one screen with the prompt: the change, the cluster, the effect, the verdict and the
-// most serious warnings.
+// A decision holds a plan formatted for the terminal's confirmation prompt. The essentials are
+// printed last so that they appear on the same screen as the prompt. They are the change, the
+// cluster, the effect, the verdict and the most serious warnings.
 type decision struct {
 	plan     *model.Plan
 	head     []model.PlanText

@@ -75,8 +75,8 @@ func (c *checked) nagiosState() nagiosState {
 	return nagiosCritical
 }
 
-// A count is a named number reported to a monitoring system. The needs field lists the cluster
-// facts that must be readable for it to be accurate.
+// A count is a named number reported to a monitoring system. It is accurate only if all the cluster
+// facts in needs could be read.
 type count struct {
 	name  string
 	n     int

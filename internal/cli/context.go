@@ -32,7 +32,8 @@ func readContexts() (contexts.File, contexts.Set, error) {
 	return file, all, err
 }
 
-// contextInUse describes the saved context that a command is using, apart from its flags.
+// contextInUse describes the saved context (a named cluster) that a command is using. It doesn't
+// include the context's connection flags.
 type contextInUse struct {
 	name      string
 	clusterID string

@@ -43,8 +43,8 @@ const unbounded = math.MaxInt32
 func (v *value) Type() string   { return v.kind }
 func (v *value) String() string { return strings.Join(v.given, ",") }
 
-// Set validates text and appends it to the flag's values. Any error is worded to follow the flag's
-// name, as in "needs a value".
+// Set validates text and appends it to the flag's values. Its error messages, such as "needs a
+// value", are meant to be printed after the flag's name.
 func (v *value) Set(text string) error {
 	if v.kind != isSwitch && (text == "" || strings.HasPrefix(text, "--")) {
 		return errors.New("needs a value: " + v.kind)

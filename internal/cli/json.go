@@ -63,8 +63,8 @@ type failureJSON struct {
 
 func failureOf(err error) failureJSON { return failureJSON{plainly(err), errorCodeOf(err)} }
 
-// failureLine is the error that ends a stream of JSON lines. It includes the fields that consumers
-// expect in every event.
+// failureLine is the last line of a JSON event stream that ends in an error. Besides the error, it
+// has the fields that consumers expect in every event.
 type failureLine struct {
 	failureJSON
 	Type string `json:"type"`
@@ -92,9 +92,9 @@ func writeFailure(w io.Writer, c *cobra.Command, err error) error {
 	return &reportedError{err}
 }
 
-// A jsonDocument forwards a JSON object to out but withholds the closing brace. If the result turns
-// out to be incomplete, error and code fields can then be appended without buffering the whole
-// object, which may be very large.
+// A jsonDocument streams a JSON object to out but holds back the closing brace. This lets kstate
+// append error and code fields if the result turns out to be incomplete. The object itself may be
+// too large to buffer.
 type jsonDocument struct {
 	mu     sync.Mutex // work that was interrupted may still write
 	out    io.Writer

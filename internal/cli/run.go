@@ -101,7 +101,8 @@ func (p *printer) put(x printed, text string) {
 // indents are the indentations that show the structure of the steps.
 var indents = map[model.Grain]string{model.EventGrain: "  ", model.BatchGrain: "    ", model.TransitionGrain: "      ", model.NoteGrain: "      ", model.IOGrain: "      "}
 
-// Record prints a controller step or a remark from the history. In quiet mode, steps are only counted.
+// Record prints r if it is a controller step or a model.Remarked note. In quiet mode, steps are
+// counted but not printed.
 func (p *printer) Record(r model.Record) {
 	if s := r.Step; s != nil {
 		p.steps++
@@ -116,7 +117,8 @@ func (p *printer) Record(r model.Record) {
 	}
 }
 
-// Begin prints a scenario line before it runs. Expectations are left to End.
+// Begin prints a scenario line before it runs. It skips expectations, which End prints once the
+// result is known.
 func (p *printer) Begin(l script.Line) {
 	text := l.Do.String()
 	switch x := l.Do.(type) {

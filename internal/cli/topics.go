@@ -157,8 +157,8 @@ func sayLimitsOfMinISR(inv *invocation, s *state.Cluster, f report.TopicFilter) 
 	}
 }
 
-// filterDoubt collects the partitions that may or may not match a --where filter because some facts
-// about them are unknown.
+// filterDoubt collects the partitions for which a --where filter can't be evaluated because some of
+// their state is unknown.
 type filterDoubt struct {
 	partitions map[model.TopicPartition]bool
 	why        string
