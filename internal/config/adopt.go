@@ -48,9 +48,9 @@ type Adopted struct {
 	Broker *Broker // the same with their sources, and all others that the operator has given
 }
 
-// Adopt completes the operator's settings with the values that a broker reported in r. It never
-// adopts the authorizer, because brokers don't report super.users and enforcing the ACLs without it
-// would lock the brokers out.
+// Adopt returns c's settings, using the values that a broker reported in r for any that the
+// operator didn't set. It never adopts the authorizer. Brokers don't report super.users, so
+// enforcing the ACLs would lock the brokers out.
 func (c *Controller) Adopt(r Reported) Adopted {
 	own, all := *c, c.Given.clone()
 	fill := func(name, text, source string) {
@@ -136,8 +136,8 @@ const NoAuthorizer = "kstate was not given its settings and checks no ACLs: ever
 	"topics and SCRAM users. It forwards reads under the brokers' login, but not changes to configs, ACLs or quotas. Pass a broker's " +
 	"server.properties with --properties, or rules with --authorization"
 
-// Unenforced returns warnings about the ACLs and policies that the cluster's own controller
-// enforces but kstate won't. ownRules should be true if the operator passed --authorization.
+// Unenforced returns warnings about any ACLs and policies that kstate won't enforce, although the
+// cluster's own controller does. Set ownRules if the operator passed --authorization.
 func (c *Controller) Unenforced(r Reported, ownRules bool) (warnings []string) {
 	_, hasSuperUsers := c.Given.Lookup(superUsers)
 	switch class := r.Authorizer(); {

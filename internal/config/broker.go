@@ -34,8 +34,9 @@ const (
 	TransactionsFactor  = "transaction.state.log.replication.factor"
 )
 
-// A Broker holds the known settings from the brokers' server.properties, which aren't visible in ZooKeeper,
-// along with the source of each. A Broker is immutable. A nil *Broker is valid and has no settings.
+// A Broker holds the known server.properties settings of a cluster's brokers and records where each
+// value came from. These settings aren't visible in ZooKeeper. A Broker is immutable. A nil *Broker
+// is valid and has no settings.
 type Broker struct {
 	values map[string]Value
 	file   string // the source that was a whole server.properties; empty if there was none
@@ -83,8 +84,8 @@ func (b *Broker) clone() *Broker {
 	return out
 }
 
-// Over merges b with base, using base only for settings that are unknown in b. If b is a complete
-// server.properties, only the recorded settings in base are used (see WithRecorded).
+// Over returns the settings in b, with any unknown ones filled in from base. If b is a complete
+// server.properties, Over takes from base only the settings that were added by WithRecorded.
 func (b *Broker) Over(base *Broker) *Broker {
 	if b == nil || base == nil {
 		return cmp.Or(b, base)
@@ -132,8 +133,8 @@ func (b *Broker) Switch(name string) (on, known bool) {
 	return model.IsOn(v.Text), known
 }
 
-// Says reports whether b contains a complete server.properties or any of the main settings that
-// kstate's analysis depends on.
+// Says reports whether b has any information that is useful for analyzing a cluster. That means either a
+// complete server.properties or at least one of the main settings that the analysis depends on.
 func (b *Broker) Says() bool {
 	return b.Complete() || slices.ContainsFunc(append([]string{MinISR, CreateTopicPolicy}, judged...), func(name string) bool { _, known := b.Lookup(name); return known })
 }
@@ -220,8 +221,8 @@ func (b *Broker) Security() security.Settings {
 // judged are the settings that a controller has, too, and by which kstate judges a cluster.
 var judged = []string{DeleteTopicEnable, Protocol, SetACL, model.UncleanSetting, engine.TieredStorageSetting}
 
-// Check validates the main settings that kstate's analysis depends on. Other settings may have any
-// value, even one that would prevent kstate from acting as the controller.
+// Check validates the main settings that kstate's analysis depends on. It ignores all others, so it
+// doesn't guarantee that kstate can act as the controller with these settings.
 func (b *Broker) Check() error {
 	for _, name := range append([]string{MinISR}, judged...) {
 		if _, err := b.Resolved(name); err != nil {

@@ -21,9 +21,10 @@ func Shown(c engine.Config) []model.SettingValue {
 	}
 }
 
-// Change applies c to cfg. The setting must be one of those returned by Shown. If c names a topic,
-// Change only validates the topic config and leaves cfg alone. atStart reports whether Kafka reads
-// the setting only when a controller starts.
+// Change applies the setting change c to cfg. The setting must be one of those returned by Shown.
+// The atStart result reports whether Kafka reads the setting only at controller startup.
+//
+// If c names a topic, Change validates the topic config and leaves cfg unchanged.
 func Change(cfg *engine.Config, c model.ChangeSetting) (atStart bool, err error) {
 	if c.Topic != "" {
 		if c.Unset { // also one that Kafka does not know

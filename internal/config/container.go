@@ -65,9 +65,9 @@ var (
 	quotedFile       = regexp.MustCompile(`\.properties"?:\s*".*\\n`)
 )
 
-// Processes returns a Process for each container whose Kafka environment variables are defined in
-// the file, omitting clients if there are any servers. For a file of ordinary properties, it
-// returns a single Process.
+// Processes returns the settings of each Kafka process that the file describes. An ordinary properties file
+// yields a single Process. A file that defines containers yields one for each container with Kafka
+// environment variables. Client containers are omitted if the file has any servers.
 func (p Properties) Processes() ([]Process, error) {
 	plain := []Process{{Values: p.Values, Form: PropertiesFile, Lines: p.Lines, Forgiven: p.Forgiven}}
 	switch {
@@ -98,9 +98,9 @@ func (p Properties) Processes() ([]Process, error) {
 	return found, nil
 }
 
-// OneBroker returns the first process in all that runs in ZooKeeper mode, or the first process if
-// none does. It returns an error if the ZooKeeper-mode processes disagree on a setting that could
-// affect kstate's results.
+// OneBroker picks the process whose settings will represent the cluster. It returns the first one
+// that runs in ZooKeeper mode, or all[0] if none does. It returns an error if the ZooKeeper-mode
+// processes disagree on a setting that could affect kstate's results.
 func OneBroker(all []Process) (Process, error) {
 	brokers := slices.DeleteFunc(slices.Clone(all), func(p Process) bool { return p.Values[processRoles] != "" })
 	if len(brokers) == 0 {

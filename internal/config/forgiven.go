@@ -7,8 +7,9 @@ import (
 	"unicode/utf8"
 )
 
-// A Forgiven describes a line that kstate reads as intended but Kafka would misread. Java treats
-// each byte as a character and accepts only spaces, tabs and form feeds as white space.
+// A Forgiven describes an encoding problem in a properties file, such as a byte order mark or a
+// no-break space. kstate tolerates these, but Kafka would misread the line. Java treats each byte
+// as a character and accepts only spaces, tabs and form feeds as white space.
 type Forgiven struct {
 	Line int    // 0 for the whole file
 	What string // such as "a byte order mark"

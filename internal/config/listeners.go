@@ -9,10 +9,12 @@ import (
 	"kstate/internal/kafka/security"
 )
 
-// SecuredListener returns the listener on which a client with no settings of its own must connect
-// using this broker's security settings. This is the wanted listener, or the inter-broker listener
-// if wanted is empty. ok is false if that listener is plaintext or unknown, or if wanted is empty
-// and the broker has any plaintext listener.
+// SecuredListener returns the name and protocol of a listener that requires TLS or SASL. It is used
+// when a client has no security settings and must borrow the broker's. It looks up the listener
+// named wanted, and sets ok to false if that listener is plaintext or unknown.
+//
+// If wanted is empty, it looks up the inter-broker listener instead. In that case, ok is also false
+// if the broker has any plaintext listener.
 func (b *Broker) SecuredListener(wanted string) (name string, p security.Protocol, ok bool) {
 	text := func(setting string) string {
 		value, _ := b.Resolved(setting) // a listener that can't be read is not found

@@ -34,8 +34,8 @@ type Properties struct {
 	text string
 }
 
-// A Swallowed is a line that looks like a setting but was joined to the previous line because that
-// line ends with a backslash, as a Windows path might.
+// A Swallowed is a line that looks like a setting but was parsed as a continuation of the previous
+// line. This happens when the previous line ends with a backslash, as a Windows path might.
 type Swallowed struct {
 	Line int
 	Name string

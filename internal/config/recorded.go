@@ -10,8 +10,8 @@ import (
 // controllerSource is the source of the settings that kstate's own controller has, or had.
 const controllerSource = "kstate's controller"
 
-// WithRecorded is like With but marks the setting as recorded, meaning that it came from kstate's
-// own controller or a tree file's config rather than from the operator.
+// WithRecorded is like With but marks the setting as one that the operator didn't supply. Such
+// settings come from kstate's own controller or from the config stored in a tree file.
 func (b *Broker) WithRecorded(source, name, text string) *Broker {
 	out := b.clone()
 	out.values[name] = Value{Text: text, Source: source, recorded: true}

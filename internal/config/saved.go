@@ -20,8 +20,8 @@ func judgesBy(name string) bool {
 		slices.Contains(judged, name) || engine.IsTopicDefault(name)
 }
 
-// Saved returns the settings to store in a tree file or bundle, or nil if there are none. It omits
-// recorded settings and any that kstate's analysis doesn't use.
+// Saved returns the settings to store in a tree file or bundle, or nil if there are none. It
+// includes only settings that kstate's analysis uses, and omits those added by WithRecorded.
 func (b *Broker) Saved() *Saved {
 	if b == nil {
 		return nil

@@ -29,15 +29,15 @@ var usedSettings = sync.OnceValue(func() []string {
 	})
 })
 
-// Knows reports whether name is a known broker or client setting. It accepts any name with the
-// prefix of a per-listener or config provider setting.
+// Knows reports whether name is a known broker or client setting. Any name that starts with
+// "listener.name." or "config.providers." counts as known.
 func Knows(name string) bool {
 	_, listed := slices.BinarySearch(knownSettings(), name)
 	return listed || strings.HasPrefix(name, "listener.name.") || strings.HasPrefix(name, "config.providers.")
 }
 
-// Meant returns the setting that name appears to be a misspelling of, considering only the settings
-// that kstate uses. It returns "" if name is valid or there is no close match.
+// Meant suggests a correction for a misspelled setting name, choosing among the settings that
+// kstate uses. It returns "" if name is valid or there is no close match.
 func Meant(name string) string {
 	if Knows(name) {
 		return ""

@@ -9,15 +9,16 @@ const (
 	BrokersSource  = "the brokers"
 )
 
-// Overrides reports whether the named setting takes precedence over values reported by brokers. It
-// does if it was passed with --override or is in effect in kstate's own controller in control mode.
+// Overrides reports whether the named setting comes from --override or from kstate's own running
+// controller. Such settings take precedence over values reported by brokers.
 func (b *Broker) Overrides(name string) bool {
 	v, _ := b.Lookup(name)
 	return v.Source == OverrideSource || v.Source == inForceSource
 }
 
-// WithTold returns b updated with the values that the running brokers reported. These take precedence over a
-// properties file, which may be stale or belong to another broker, but not over --override.
+// WithTold returns b updated with the values that the running brokers reported. Reported values
+// replace those from a properties file, because the file may be stale or belong to another broker.
+// They don't replace settings for which Overrides returns true.
 func (b *Broker) WithTold(values map[string]string) *Broker {
 	if len(values) == 0 {
 		return b
