@@ -9,8 +9,8 @@ import (
 	"kstate/model"
 )
 
-// CheckForCopy checks that the data directory and port in o can be used for a copy of a cluster. It
-// lets the caller fail early, before the slow work of fetching Znodes for Start.
+// CheckForCopy checks that o's data directory and port are usable for a simulated copy of a
+// cluster. Call it before fetching the cluster's znodes, which is slow, in order to fail early.
 func (o Options) CheckForCopy() error {
 	l := &Lab{opt: o}
 	if err := l.openStore(); err != nil {

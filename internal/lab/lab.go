@@ -278,8 +278,8 @@ func (l *Lab) startBrokers(ctx context.Context, ids []int32) error {
 	return l.brokers.Start(ctx, ids...)
 }
 
-// ReserveID reserves an ID for a controller that is not a broker, so that the lab won't assign it
-// to one. It returns the lowest unused broker ID that is at least from.
+// ReserveID reserves and returns an ID for a standalone controller, so that the lab won't assign
+// the same ID to a broker. It picks the first unused broker ID, starting at from.
 func (l *Lab) ReserveID(from int32) int32 {
 	ids := l.brokers.IDs()
 	for slices.Contains(ids, from) {

@@ -44,8 +44,9 @@ func (x *loss) is(r *server.Request) bool {
 	return slices.Contains(codes, r.Op) && slices.Contains(r.Paths, x.op.Path)
 }
 
-// Lose drops the session's ZooKeeper connection at its next request that contains op. If after is
-// true, the server executes the request first, but the client still gets no response.
+// Lose arranges for the session's ZooKeeper connection to drop the next time it sends a request
+// that contains op. If after is true, the server executes the request first, but the client still
+// gets no response.
 func (l *Lab) Lose(session int64, op model.Op, after bool) {
 	l.losses.mu.Lock()
 	defer l.losses.mu.Unlock()

@@ -92,9 +92,9 @@ func (l *Lab) ClusterID() string {
 	return cmp.Or(l.opt.ClusterID, ClusterID)
 }
 
-// Resume restores the original brokers' epochs and in-memory state to the simulated brokers of a
-// copied cluster, so that a forked controller doesn't see them as restarted. It must be called
-// before any controller sets watches. Brokers that register later get an epoch greater than newest.
+// Resume gives the simulated brokers in a copied cluster the epochs and in-memory state of the original
+// brokers. Otherwise the copied controller would conclude that they had restarted. Brokers that register
+// later get an epoch greater than newest. Resume must be called before any controller sets watches.
 func (l *Lab) Resume(ctx context.Context, memories map[int32]*broker.Memory, newest int64) error {
 	same := []server.Znode{{Path: model.BrokerIDsPath, Czxid: newest}}
 	for _, z := range l.opt.Znodes {
