@@ -38,8 +38,9 @@ func (a *Announcements) Add(tp model.TopicPartition, now time.Time) (first bool)
 // Waiting reports whether any ISR changes have yet to be announced.
 func (a *Announcements) Waiting() bool { return len(a.changed) > 0 }
 
-// Due removes and returns the batched partitions once the last change is older than linger or the last
-// announcement is older than maxDelay. Otherwise it returns nil, and the caller should try again later.
+// Due returns the batched partitions and clears the batch if it is time to notify the controller.
+// That is the case once the last change is older than linger or the last notification is older than
+// maxDelay. Until then, Due returns nil and the caller should try again later.
 //
 // Kafka: ZkAlterPartitionManager.maybePropagateIsrChanges.
 func (a *Announcements) Due(now time.Time, linger, maxDelay time.Duration) []model.TopicPartition {

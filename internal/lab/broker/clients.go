@@ -8,9 +8,9 @@ import (
 	"kstate/model"
 )
 
-// Write appends n records of size bytes each, like a producer with acks=all that doesn't wait. If
-// an in-sync replica doesn't fetch the records, they stay in the log unacknowledged and Write
-// returns an error.
+// Write simulates an acks=all produce request that appends n records of size bytes each. It doesn't
+// wait for slow replicas. If an in-sync replica doesn't fetch the records immediately, Write
+// returns an error and the records stay in the log unacknowledged.
 //
 // Kafka: Partition.appendRecordsToLeader.
 func (b *Broker) Write(tp model.TopicPartition, n, size int64) (written Range, err error) {

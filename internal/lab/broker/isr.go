@@ -208,9 +208,9 @@ type Decision struct {
 	State model.LeaderAndIsr // without an error
 }
 
-// Decided applies the controller's decisions in got to the proposals in batch. Proposals with no
-// decision stay queued. pause reports whether the caller should wait before sending the next
-// request, and rolledBack lists the partitions that the caller should Touch at the next fetch.
+// Decided applies the controller's decisions (got) to a batch of proposed ISR changes. Proposals
+// with no decision stay queued. If pause is true, the caller should wait before sending the next
+// request. The caller should also call Touch for each partition in rolledBack at the next fetch.
 //
 // Kafka: DefaultAlterPartitionManager.handleAlterPartitionResponse.
 func (r *Replicas) Decided(batch []*Proposal, got map[model.TopicPartition]Decision) (pause bool, rolledBack []model.TopicPartition) {
@@ -233,8 +233,8 @@ func (r *Replicas) Decided(batch []*Proposal, got map[model.TopicPartition]Decis
 	return pause, rolledBack
 }
 
-// Written applies the result of a leader writing proposal x directly to the partition state znode.
-// If ok is true, version is the znode's new version.
+// Written handles the result of an ISR change x that the leader wrote directly to ZooKeeper. The ok argument
+// says whether the write succeeded. If it did, version is the new version of the partition state znode.
 func (r *Replicas) Written(x *Proposal, version int32, ok bool) {
 	if !ok {
 		r.Refused(x, codeInvalidUpdateVersion)
@@ -245,8 +245,9 @@ func (r *Replicas) Written(x *Proposal, version int32, ok bool) {
 	r.Settled(x, state)
 }
 
-// Settled applies the state that was confirmed for proposal x. The state is ignored if the partition is no
-// longer waiting for x, or if it has a different leader epoch or an older partition epoch.
+// Settled updates a partition with the confirmed state of its proposed ISR change x. It ignores a
+// state with a different leader epoch or an older partition epoch. It also ignores the state if the
+// partition is no longer waiting for x.
 //
 // Kafka: Partition.handleAlterPartitionUpdate.
 func (r *Replicas) Settled(x *Proposal, state model.LeaderAndIsr) {

@@ -15,9 +15,9 @@ import (
 // time brings its own network, clock and ZooKeeper, and the same replicas.
 
 // HandleFrame handles an encoded controller request and returns the encoded response. Both include
-// the length prefix. It returns an error unless frame is a LeaderAndIsr, StopReplica or
-// UpdateMetadata request in a version that release supports. A real broker would close the
-// connection in that case.
+// the length prefix. The request must be LeaderAndIsr, StopReplica or UpdateMetadata, in a version
+// that the given release supports. Otherwise HandleFrame returns an error, where a real broker
+// would close the connection.
 func (r *Replicas) HandleFrame(now time.Time, release model.InterBrokerProtocol, frame []byte) ([]byte, error) {
 	if len(frame) < 4 {
 		return nil, fmt.Errorf("a frame of %d bytes has no length", len(frame))
@@ -107,10 +107,10 @@ type Replication struct {
 // be initialized before use.
 type Lags map[model.TopicPartition]time.Time
 
-// Review updates the replication state of tp if the broker l is its leader. It records which
-// followers have started or stopped fetching and proposes any resulting ISR change. lag is the
-// broker's replica.lag.time.max.ms. The later function must run its callback after the given delay,
-// unless the broker has stopped by then.
+// Review records which followers of tp have started or stopped fetching and proposes any resulting
+// ISR change. It does nothing unless broker l leads tp. The lag argument is the broker's
+// replica.lag.time.max.ms. Review schedules work by calling later, which must run the callback
+// after the given delay unless the broker has stopped.
 func (x *Replication) Review(l *Replicas, lags Lags, lag time.Duration, tp model.TopicPartition, later func(time.Duration, func())) {
 	p := l.leads(tp)
 	if p == nil {

@@ -24,8 +24,9 @@ var kafkaDefaults = map[string]string{
 	"num.partitions":                          "1",
 }
 
-// SetProperties replaces the server.properties entries that all the brokers have in addition to their
-// Settings. The brokers report these to clients, but only min.insync.replicas affects their behaviour.
+// SetProperties sets extra server.properties entries for all brokers, replacing any set earlier.
+// The entries supplement each broker's Settings. The brokers report them to clients, but only
+// min.insync.replicas affects their behaviour.
 func (c *Cluster) SetProperties(values map[string]string) {
 	c.do(func() { c.properties = maps.Clone(values) })
 }

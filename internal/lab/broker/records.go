@@ -2,8 +2,8 @@ package broker
 
 import "slices"
 
-// records represents a log's contents as the amount written in each leader epoch, oldest first.
-// Replicas share these slices, so they must be replaced rather than modified.
+// records summarizes a log's contents with one entry per leader epoch, oldest first. Replicas share
+// these slices, so a slice must be replaced rather than modified.
 //
 // Kafka: LeaderEpochFileCache.
 type records []epochEnd

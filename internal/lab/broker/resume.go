@@ -18,10 +18,11 @@ type Memory struct {
 	asked []*Proposal // see Broker.Await
 }
 
-// Resume restores the inherited state in memories to brokers that have just started. It updates
-// them all in one step, so that none appears to lag, and calls resumed after each. The state
-// function returns the contents of a partition's state znode, or nil, and is used to restore the
-// ISR changes that leaders made themselves.
+// Resume loads the original brokers' in-memory state into simulated brokers that have just started. It
+// updates all the brokers atomically so that none appears to lag, and calls resumed once per broker.
+//
+// The state callback must return the contents of a partition's state znode, or nil. Resume uses it
+// to restore the ISR changes that leaders made themselves.
 func (c *Cluster) Resume(memories map[int32]*Memory, resumed func(), state func(model.TopicPartition) *model.LeaderAndIsr) (err error) {
 	c.do(func() {
 		for b := range c.running() {
@@ -62,9 +63,9 @@ func (b *Broker) resume(m *Memory, state func(model.TopicPartition) *model.Leade
 	return nil
 }
 
-// Await records in m that the original broker was waiting for a response to r, and returns a
-// callback that delivers the response. Passing nil to the callback makes the broker retry. v is
-// used to look up topic names by ID.
+// Await records in m that the original broker had the AlterPartition request r in flight when the
+// cluster was copied. It returns a callback that delivers the response to b. Passing nil to the
+// callback makes b retry the request. The view v is used to map topic IDs to names.
 func (b *Broker) Await(m *Memory, r *model.AlterPartition, v *model.View) func(model.Response) {
 	names := map[model.Uuid]string{}
 	for t := range v.Topics() {

@@ -52,8 +52,8 @@ func (s Status) same(o Status) bool {
 	return sameLost && s.ID == o.ID && s.Up == o.Up && s.Session == o.Session && s.Behavior == o.Behavior && s.Repaired == o.Repaired
 }
 
-// ChangesISR reports whether the broker is going to change the ISR of a partition that it leads,
-// even if nothing else happens. It ignores out-of-sync followers that are held back by a throttle.
+// ChangesISR reports whether an ISR change is expected for any partition that the broker leads,
+// assuming that nothing else happens. It ignores out-of-sync followers that are throttled.
 func (b *Broker) ChangesISR() (changes bool) {
 	b.c.withLock(func() {
 		if !b.works() {
