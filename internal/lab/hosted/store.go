@@ -97,8 +97,9 @@ func (c *Chroot) Multi(session int64, ops []server.Op) (results []server.OpResul
 	return results, 0
 }
 
-// WithinLimit runs do, which should perform call, and returns its result. If call would take the
-// lab over MaxPartitions partitions, it fails every operation with QUOTAEXCEEDED instead.
+// WithinLimit enforces the lab's limit of MaxPartitions partitions on a ZooKeeper call. If the call
+// is within the limit, WithinLimit runs do to perform it and returns the result. Otherwise it fails
+// every operation with QUOTAEXCEEDED.
 func (c *Chroot) WithinLimit(call *model.Call, do func() model.Result) model.Result {
 	sizes := map[int]int{} // of the topics that it writes, by the index of the operation
 	for i, op := range call.Ops {
