@@ -11,8 +11,8 @@ import (
 	"kstate/model"
 )
 
-// A Condition is an assertion about the cluster that a scenario can check. Holds evaluates it and,
-// whatever the result, also describes what it actually found.
+// A Condition is an assertion about the cluster that a scenario can check. Its Holds method reports
+// whether the assertion is true and always describes the actual state.
 type Condition interface {
 	String() string
 	Holds(f *model.Frame, see Surroundings) (holds bool, found string)

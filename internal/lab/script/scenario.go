@@ -40,7 +40,7 @@ func (s *Scenario) SettingLine(i int) int {
 	return 0
 }
 
-// Special holds the settings in which one of a scenario's brokers differs from the others.
+// Special holds a scenario's per-broker overrides, such as the rack or the number of log directories.
 type Special struct {
 	Broker   int32
 	Rack     string // empty: none
