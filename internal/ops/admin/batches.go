@@ -11,9 +11,8 @@ import (
 	"kstate/model"
 )
 
-// batches holds a plan's elections and replica reorders, split into batches. The plan's Writes or
-// Request show only how the change begins, because each step is replanned from the cluster's
-// current state.
+// batches holds a plan's elections and replica reorders, split into batches. Each step is replanned from the
+// cluster's current state, so the plan's Writes and Request fields show only the start of the change.
 type batches struct {
 	list    [][]model.LeaderChange
 	via     string // the brokers to send requests to; empty to write znodes instead
@@ -23,7 +22,8 @@ type batches struct {
 	goal    goal
 }
 
-// A goal rereads the cluster after the last batch and returns it with a plan for any remaining work.
+// A goal is a function that checks for remaining work after the last batch. It rereads the cluster
+// and returns the new view and a plan for any leader changes that are still needed.
 type goal func(*draft) (*model.View, *model.LeaderPlan)
 
 // A step is a set of writes or a request to apply to a simulated copy of the cluster.

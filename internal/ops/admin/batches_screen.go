@@ -103,8 +103,8 @@ func (a *Administrator) SavedOrder() *model.SavedOrder { return a.saved.Load() }
 // orderPeriod is how often the dashboard polls for a replica order saved by another kstate process.
 const orderPeriod = 3 * time.Second
 
-// FollowOrders polls in the background for replica orders saved by any kstate process and makes the
-// newest available for the dashboard to restore. Polling stops when a.Ctx is done.
+// FollowOrders keeps SavedOrder up to date, so that the dashboard can offer to restore the newest saved
+// replica order. It polls in the background for files saved by any kstate process until a.Ctx is done.
 func (a *Administrator) FollowOrders() {
 	id := a.Planner.begin("", "").plan.ClusterID
 	seen := order.NewestPath(id)

@@ -10,12 +10,13 @@ import (
 	"kstate/model"
 )
 
-// CancelDeletion plans to cancel the pending deletion of topics. The plan also forces a controller
-// failover, because the controller remembers deletions even after their requests are removed.
+// CancelDeletion returns a plan to cancel the pending deletion of topics. The plan also forces a controller
+// failover, because the controller remembers a deletion even after its request znode is removed.
 //
-// Once a deletion has started, the brokers that were up have lost the topic's records but are still in the
-// ISR. If one of them became leader, the other replicas would discard their records too. The plan therefore
-// shrinks the ISR to the brokers that are down, which were never told to delete anything.
+// If a deletion has already started, the brokers that were up have lost the topic's records but may
+// still be in the ISR. If one of them became leader, the other replicas would discard their records
+// too. The plan therefore limits the ISR to brokers that are down, because they never received the
+// request to delete.
 func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 	subject := ""
 	if len(topics) == 1 {

@@ -15,9 +15,10 @@ import (
 // This file has what plans need to know when kstate's own controller drops a held step. The controller carries that
 // out itself, because the change that it is working on still occupies the way of all others.
 
-// PlanDrop returns the plan for dropping a pending step. It simulates the controller term that
-// would follow, as for any takeover. Frame f holds the pending step, and snap and whole are the
-// cluster's snapshot and decoded state.
+// PlanDrop returns a plan for discarding the step at which the controller is paused (see
+// model.DropStep). Discarding a step starts a new controller epoch, so PlanDrop simulates the
+// resulting failover. Frame f holds the pending step. The snap argument is the cluster's snapshot,
+// and whole is its decoded state.
 func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state.Snapshot, whole *state.Cluster) *model.Plan {
 	p := &Plan{effects: newEffects(), takeover: true, failover: true, newTerm: true, withdrawal: f.Request.Withdrawn(c).WithStepped(f.Stepped)}
 	p.withdrawal.Gone = f.Gone
@@ -156,8 +157,8 @@ func describeAbandonment(p *Plan, r *model.HeldRequest, prevent bool) {
 	p.Outcome = strings.Join(strings.Fields(fmt.Sprint(r.Done, " ", r.Returns, " ", repeats, " ", p.Outcome)), " ")
 }
 
-// An Abandonment is an attempt to withdraw the requests behind one or more changes. It is also the
-// error with which their batches are stopped.
+// An Abandonment tracks an attempt to cancel one or more changes by withdrawing their requests from
+// ZooKeeper. It also implements error, so that it can be given as the reason for stopping a batch run.
 type Abandonment struct {
 	once      sync.Once
 	settled   chan struct{}
@@ -198,9 +199,9 @@ func (x *Abandonment) progress() *Progress {
 	return &Progress{State: "abandoned", Result: Refused, Text: "the request was withdrawn"}
 }
 
-// Abandon must be called before the requests in w are withdrawn. The dashboard operations that made
-// those requests will wait for the returned Abandonment, which the caller must settle. If
-// stopsBatches is set, any running batches are stopped too.
+// Abandon notifies the dashboard's operations that the requests in w are about to be withdrawn. It
+// must be called before the withdrawal. The caller must then call Settle on the result, because the
+// affected operations wait for it. If stopsBatches is set, Abandon also stops any running batches.
 func (a *Administrator) Abandon(w model.Withdrawal, stopsBatches bool) *Abandonment {
 	x := &Abandonment{settled: make(chan struct{})}
 	if b := a.running.Load(); b != nil && stopsBatches {
@@ -223,7 +224,7 @@ func (a *Administrator) Abandon(w model.Withdrawal, stopsBatches bool) *Abandonm
 	return x
 }
 
-// ElectsUncleanly reports whether a leader change that includes an unclean election is in progress.
+// ElectsUncleanly reports whether a batch run is in progress and includes an unclean election.
 func (a *Administrator) ElectsUncleanly() bool {
 	b := a.running.Load()
 	return b != nil && b.unclean && !b.isOver()

@@ -11,8 +11,9 @@ import (
 	"kstate/model"
 )
 
-// effects holds the consequences of a plan that the operator agrees to, apart from its writes and risk. It
-// omits values that change constantly on a working cluster, such as offsets, versions and epochs.
+// effects holds the predicted consequences that the operator accepts by confirming a plan. The
+// plan's writes and risk are stored separately. It omits values that change constantly on a working
+// cluster, such as offsets, versions and epochs.
 type effects struct {
 	topics     map[string]int64 // each topic's czxid, to distinguish it from a recreated topic
 	partitions map[model.TopicPartition]effect

@@ -10,8 +10,8 @@ import (
 	"kstate/model"
 )
 
-// An Engine is kstate's own controller in control mode. It handles the requests that would
-// otherwise be sent to a broker.
+// An Engine is the interface to kstate's own controller in control mode. Admin requests go directly
+// to it instead of being sent to a broker.
 type Engine interface {
 	// ID returns the engine's broker ID.
 	ID() int32

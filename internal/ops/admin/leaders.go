@@ -12,11 +12,13 @@ import (
 	"kstate/model"
 )
 
-// Elect plans a preferred or unclean election for the given partitions of topic. If partitions is
-// empty it covers the whole topic, and if topic is empty it covers every partition that needs an
-// election. The request is sent to the brokers named by via. If via is empty, a znode is written
-// instead, which works only for preferred elections. Kafka: PreferredReplicaLeaderElectionCommand,
-// LeaderElectionCommand.
+// Elect plans a preferred or unclean election for the given partitions of topic. If partitions is empty, it
+// covers the whole topic. If topic is empty, it covers every partition that needs an election.
+//
+// The via argument names the brokers that will receive the request. If it is empty, the plan writes
+// a znode instead, which works only for preferred elections.
+//
+// Kafka: PreferredReplicaLeaderElectionCommand, LeaderElectionCommand.
 func (p *Planner) Elect(s model.Strategy, topic string, partitions []int32, via string) (*Plan, error) {
 	what := "elect preferred leaders for all partitions"
 	switch {

@@ -13,9 +13,10 @@ import (
 // changesShown is how many partitions a plan for leaders lists. The counts by broker say more.
 const changesShown = 10
 
-// MoveLeaders plans to balance, drain, restore or explicitly set partition leaders. Requests are
-// sent to the brokers named by via, or written as znodes if via is empty. A balance or drain saves
-// the previous replica order to the file saveTo (see order.For).
+// MoveLeaders plans a change of partition leaders. Depending on command, it balances leaders,
+// drains them from brokers, restores them or sets them explicitly. The plan sends requests to the
+// brokers named by via, or writes znodes if via is empty. When balancing or draining, it saves the
+// previous replica order to the file saveTo (see order.For).
 func (p *Planner) MoveLeaders(command model.MoveLeaders, via, saveTo string) (*Plan, error) {
 	topic := command.Scope.Subject.Topic
 	d := p.start("change leaders", topic)

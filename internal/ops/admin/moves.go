@@ -9,7 +9,8 @@ import (
 	"kstate/model"
 )
 
-// A Move describes a partition whose reassignment is running or was expected.
+// A Move describes the reassignment of one partition. The reassignment is either in progress or one
+// that VerifyMoves was asked to check.
 type Move struct {
 	Topic               string  `json:"topic"`
 	Partition           int32   `json:"partition"`
@@ -43,8 +44,8 @@ func AddProgress(moves []Move, s *state.Cluster) {
 	}
 }
 
-// StillThrottled returns the topics in moves that still have a replication throttle although no
-// reassignment is running for them.
+// StillThrottled returns the topics in moves that have a leftover replication throttle. A throttle
+// is left over if the topic has no reassignment in progress.
 func StillThrottled(moves []Move, s *state.Cluster) (topics []string) {
 	checker := rules.OfCluster(s)
 	for i := range moves {

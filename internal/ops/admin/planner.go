@@ -98,8 +98,8 @@ func (p *Plan) Follower() Follower {
 	return p.follower()
 }
 
-// Check adds a precondition to a finished plan, where what names the condition and saw describes
-// the evidence. If ok is false, the plan is rejected.
+// Check adds the result of a precondition check to a plan that has already been built. The what argument
+// names the condition, and saw describes the evidence. If ok is false, the plan is rejected.
 func (p *Plan) Check(what string, ok bool, saw string) {
 	p.Checks = append(p.Checks, model.PlanCheck{What: what, OK: ok, Saw: saw})
 	if !ok {

@@ -28,8 +28,8 @@ const (
 	planChecked
 )
 
-// CountStages starts showing the progress of each plan through its stages. Reporting continues
-// until the caller ends the returned task.
+// CountStages starts a progress indicator that shows which stage of planning is running. The caller
+// must end the returned task to stop it.
 func (a *Administrator) CountStages() *progress.Task {
 	a.stages = progress.Begin(a.Ctx, "planning and testing on a copy", progress.Stages)
 	a.reached(0)

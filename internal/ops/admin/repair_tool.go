@@ -32,7 +32,7 @@ func (p *Planner) repairByTool(goal placement.Goal, via string) (*Plan, error) {
 }
 
 // ToolAsksBrokers reports whether kafka-reassign-partitions should be run with --bootstrap-server.
-// The tool can run without ZooKeeper from Kafka 2.6, and must from 3.0.
+// The tool can work without ZooKeeper as of Kafka 2.6, and requires --bootstrap-server as of 3.0.
 func (r *Repair) ToolAsksBrokers() bool {
 	release := r.Cluster.Release()
 	return release.Has(model.IBP_2_6_IV0) || !release.Lacks(model.IBP_3_0_IV0)
@@ -53,8 +53,8 @@ func (r *Repair) ToolCanThrottle() bool {
 	})
 }
 
-// A Throttle holds the settings that kafka-reassign-partitions --throttle would apply to a repair,
-// except that Brokers omits any that are down.
+// A Throttle holds the replication throttle settings for a repair. They match what
+// kafka-reassign-partitions --throttle would apply, except that brokers that are down are omitted.
 type Throttle struct {
 	Brokers []int32 // the brokers on which to set the throttle rates
 	Topics  []TopicThrottle
@@ -66,9 +66,11 @@ type TopicThrottle struct {
 	Leaders, Followers []string
 }
 
-// Throttle returns the throttle settings for the plan's topics. They include those topics' running
-// reassignments, because a new replica list overwrites the existing one. Other topics are left out
-// because the tool's --verify wouldn't clear their throttles.
+// Throttle returns the throttle settings for the topics in the repair. The settings also cover
+// reassignments already running in those topics, because setting a throttled replica list
+// overwrites the old one. Other topics are left out because kafka-reassign-partitions --verify
+// wouldn't clear their throttles.
+//
 // Kafka: ReassignPartitionsCommand.calculateLeaderThrottles, calculateFollowerThrottles.
 func (r *Repair) Throttle() (throttle Throttle) {
 	v := r.Cluster.View()

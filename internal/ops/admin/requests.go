@@ -204,8 +204,8 @@ func (d *draft) movesTheOldWay(tp model.TopicPartition, a *model.TopicAssignment
 	return s.View().IsBeingReassigned(tp) && s.Predates24()
 }
 
-// SameCluster adds a check that id, the cluster ID reported by the brokers at via, matches the one
-// in ZooKeeper.
+// SameCluster adds a check to p that the brokers and ZooKeeper belong to the same cluster. The id
+// argument is the cluster ID reported by the brokers at address via.
 func (p *Plan) SameCluster(id, via string) {
 	saw := fmt.Sprintf("%s belongs to cluster %s", via, id)
 	if id != p.ClusterID {

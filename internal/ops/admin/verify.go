@@ -15,7 +15,7 @@ import (
 	"kstate/zkwatch"
 )
 
-// A verdict says whether a write whose response was lost was applied.
+// A verdict says whether ZooKeeper applied a write. It is needed when the write's response was lost.
 type verdict uint8
 
 const (
