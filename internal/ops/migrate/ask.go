@@ -87,8 +87,8 @@ func (n *Node) ask(ctx context.Context, c *client.Client) {
 	}
 }
 
-// AskTopicIDs returns every topic's ID according to the first broker in nodes that lists any
-// topics, or nil if none does. The IDs are zero before Kafka 2.8.
+// AskTopicIDs queries the brokers in nodes for the ID of every topic. It returns the first
+// non-empty response, or nil if there is none. The IDs are zero before Kafka 2.8.
 func AskTopicIDs(ctx context.Context, c *client.Client, nodes map[int32]*Node) map[string]model.Uuid {
 	for _, id := range slices.Sorted(maps.Keys(nodes)) {
 		if nodes[id].Mode == Down {

@@ -8,7 +8,8 @@ import (
 	"kstate/model"
 )
 
-// Back derives from seen the facts that admin.Planner.TakeBack needs to plan a rollback.
+// Back determines whether the observed migration can be rolled back. It returns the facts that
+// admin.Planner.TakeBack needs to plan the rollback.
 func Back(seen Observation) admin.Migration {
 	j := newJudge(seen)
 	out := admin.Migration{Highest: max(j.st.highest, j.owner.KRaftEpoch), Hidden: j.hidden, Lost: j.lostIDs()}

@@ -9,7 +9,8 @@ import (
 	"kstate/internal/config"
 )
 
-// readers is a bit set of the kinds of KRaft node that read a setting from their own config file.
+// readers is a bit set that says which KRaft nodes (controllers, brokers or both) read a setting
+// from their own config file.
 type readers int
 
 const (

@@ -14,8 +14,8 @@ import (
 	"kstate/model"
 )
 
-// A link is a connection that a migration introduces, either from any node to a controller or from
-// a controller to a ZooKeeper-mode broker.
+// A link is a new network connection that a migration requires. It leads either from any node to a
+// KRaft controller, or from a KRaft controller to a ZooKeeper-mode broker.
 type link struct {
 	from, to *Process
 	listener string

@@ -62,7 +62,8 @@ var (
 	endpoints = matching("NAME://HOST:PORT,...", looselySeparated(listenerPattern+`://`+hostPattern+`?:\d+`))
 )
 
-// A nodeSetting is a setting that prevents a node from starting if it is invalid, or is required but missing.
+// A nodeSetting describes a setting that a node validates at startup. The node won't start if the
+// value is invalid or if a required value is missing.
 type nodeSetting struct {
 	name string
 	syntax

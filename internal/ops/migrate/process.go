@@ -26,8 +26,8 @@ type Process struct {
 // placeholder is what a template, a shell or a container fills in later.
 var placeholder = regexp.MustCompile(`\$[{(A-Z]|\{[{%]|<%`)
 
-// ProcessesOf converts the configurations found in a file to Processes. It returns an error if any
-// of them isn't understood well enough to check.
+// ProcessesOf returns a Process for each configuration found in the named file. It returns an error
+// if a configuration can't be checked reliably, for example because it contains placeholders.
 func ProcessesOf(file string, found []config.Process) (list []Process, err error) {
 	for _, p := range found {
 		name := file

@@ -22,8 +22,9 @@ import (
 // defaults, an election takes one to two seconds.
 var electionTime = 3 * time.Second
 
-// AskQuorum queries the KRaft controllers. It takes their addresses from the brokers' settings in nodes,
-// falling back to the settings in given. The written argument is the content of /migration, or nil.
+// AskQuorum queries the KRaft controllers. It finds their addresses in the settings of the brokers
+// in nodes. If those name no controllers, it uses the given settings instead. The written argument
+// is the content of the /migration znode, or nil.
 func AskQuorum(ctx context.Context, c *client.Client, nodes map[int32]*Node, given map[string]string, written *model.MigrationState) Quorum {
 	known := controllersOf(nodes)
 	if len(known) == 0 {

@@ -19,8 +19,9 @@ import (
 )
 
 // CheckCluster reads all of a cluster's znodes and predicts the outcome of a migration to KRaft.
-// The files argument holds broker and controller settings from config files, and overrides is as
-// described in Inputs. If brokers isn't nil, the brokers are queried for their settings too.
+// The files argument holds broker and controller settings from config files. Settings in overrides
+// take precedence over those of each ZooKeeper-mode broker. If brokers isn't nil, CheckCluster also
+// queries the brokers for their settings.
 func CheckCluster(ctx context.Context, from source.Source, files []Process, overrides *config.Broker, brokers *client.Client) (*Report, error) {
 	f, err := from.Snapshot(ctx, source.KafkaZnodes)
 	if err != nil {
@@ -221,9 +222,10 @@ func ask(ctx context.Context, brokers *client.Client, seen *Observation, from qu
 	return nil
 }
 
-// AgainstAStop returns the reason why the brokers in stopping must not be stopped during
-// dual-write, or "" if there is none. It queries the other brokers because ZooKeeper doesn't show
-// whether they would learn of the new leaders. If that can't be determined, it returns an error.
+// AgainstAStop checks whether the given brokers can safely be stopped during a migration's
+// dual-write phase. It returns "" if they can, the reason if they can't, or an error if it can't
+// tell. It queries the remaining brokers, because ZooKeeper doesn't show whether they would learn
+// of the new leaders.
 func AgainstAStop(ctx context.Context, s *state.Cluster, brokers *client.Client, stopping []int32) (string, error) {
 	nodes, err := askOwnBrokers(ctx, brokers, clusterIDIn(s))
 	if err != nil {
@@ -280,9 +282,10 @@ func SummaryByZnodes(s *state.Cluster) *model.Migration {
 // askTimeout is how long the brokers may take for one round of questions.
 const askTimeout = time.Minute
 
-// Follow returns a function for use as observe.Options.Migration. The function queries the brokers
-// in the background, and only while there is a migration or the supplied settings name KRaft
-// controllers. If brokers is nil, it relies on the znodes alone.
+// Follow returns a function that reports the current migration status, for use as
+// observe.Options.Migration. The function queries the brokers in the background, but only if the
+// znodes show a migration or the cluster's settings name KRaft controllers. If brokers is nil, it
+// relies on the znodes alone.
 func Follow(ctx context.Context, brokers *client.Client) func(*state.Cluster) *model.Migration {
 	type answer struct {
 		seen Observation

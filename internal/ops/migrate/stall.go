@@ -66,7 +66,8 @@ func (j *judge) suspect(d Danger) {
 	}
 }
 
-// suspicions maps each suspected danger to the time since which every check has shown it.
+// suspicions records when each suspected danger was first detected. An entry is removed as soon as
+// a check no longer detects the danger.
 type suspicions map[Danger]time.Time
 
 func (s suspicions) note(suspected []Danger, now time.Time) {

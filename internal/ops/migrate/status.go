@@ -147,7 +147,8 @@ func (j *judge) settleQuorum() {
 // is tells whether this is the only possible phase.
 func (j *judge) is(p Phase) bool { return j.st.Is(p) }
 
-// Is reports whether p is the only phase that the migration can be in.
+// Is reports whether the migration is known to be in phase p. It returns false if more than one
+// phase is possible.
 func (st *Status) Is(p Phase) bool { return len(st.Phases) == 1 && st.Phases[0] == p }
 
 func (j *judge) maybe(p Phase) bool { return slices.Contains(j.st.Phases, p) }

@@ -18,8 +18,8 @@ func (r *Report) WriteJSON(w io.Writer) error {
 	return jsonout.NewEncoder(w, jsonout.Indented).Encode(&all)
 }
 
-// WriteText writes the report in human-readable form, most serious findings first. The names
-// argument limits how many subjects are listed on a line, and 0 means no limit.
+// WriteText writes the report in human-readable form, most serious findings first. The names argument limits
+// how many topics, brokers or other affected items are listed on a line. Zero means no limit.
 func (r *Report) WriteText(w io.Writer, names int) error {
 	p := term.NewPrinter(w)
 	style := term.Good
