@@ -17,9 +17,11 @@ import (
 	"kstate/model"
 )
 
-// For returns the file in which to save the replica order for the change named what, without writing it. An
-// empty path selects a file in config.StateDir. If the previous run of the same change didn't finish and some
-// of its reorders are still in effect in v, For returns that run's file.
+// For returns the File in which to save the replica order before a change, but doesn't write it.
+// The what argument names the change. If path is empty, For picks a file in config.StateDir.
+//
+// If the previous run of the same change didn't finish and is still partly in effect in v, For
+// reuses that run's file.
 func For(path, clusterID, what string, v *model.View) (*File, error) {
 	last := Last(path, clusterID, what)
 	unfinished := last != nil && !last.Finished
@@ -37,8 +39,8 @@ func For(path, clusterID, what string, v *model.View) (*File, error) {
 	return nil, fmt.Errorf("%s exists, and kstate does not overwrite it: give another file to --save", path)
 }
 
-// Last returns the file saved by the previous run of the change named what, or nil if there is
-// none. It checks path, or config.StateDir if path is empty.
+// Last returns the file saved by the previous run of a change, or nil if there is none. The what argument
+// names the change. Last reads the file at path, or searches config.StateDir if path is empty.
 func Last(path, clusterID, what string) *File {
 	if userfile.IsSpecial(path) { // reading a pipe would wait forever
 		return nil
@@ -58,8 +60,8 @@ func Last(path, clusterID, what string) *File {
 // maxLinked is how many orders Newest reads. Each can list most partitions of the cluster.
 const maxLinked = 10
 
-// Newest returns the cluster's most recently saved order in config.StateDir, linked to the orders
-// saved before it. It returns nil if there is none or the file can't be read.
+// Newest returns the cluster's most recently saved replica order in config.StateDir, or nil if
+// there is none or it can't be read. The result's Earlier field links to older orders.
 func Newest(clusterID string) (newest *model.SavedOrder) {
 	paths, link := inStateDir(clusterID, ""), &newest
 	for _, path := range paths[:min(len(paths), maxLinked)] {
