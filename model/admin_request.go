@@ -139,9 +139,9 @@ type AllocateProducerIDsResponse struct {
 }
 
 // Mutation holds the fields shared by CreateTopics, DeleteTopics and CreatePartitions. From
-// identifies the client whose quota is charged, and Rate is that client's controller_mutation_rate
-// in partitions per second, or 0 for no limit. Strict is set for request versions that are
-// rejected, not just throttled, when the quota is exceeded.
+// identifies the client whose quota is charged. Rate is that client's controller_mutation_rate in
+// partitions per second, or 0 for no limit. If Strict is set, a request that exceeds the quota is
+// rejected instead of throttled. Strict depends on the request version.
 type Mutation struct {
 	From          string
 	Rate          float64
@@ -157,8 +157,9 @@ type CreateTopics struct {
 	Topics       []NewTopic
 }
 
-// A NewTopic describes one topic in a CreateTopics request. It specifies either Partitions and
-// ReplicationFactor, where -1 selects the broker's default, or an Assignment keyed by partition number.
+// A NewTopic describes one topic in a CreateTopics request. It sets either Partitions and
+// ReplicationFactor or an explicit Assignment, keyed by partition number. A Partitions or
+// ReplicationFactor of -1 selects the broker's default.
 type NewTopic struct {
 	Topic             string
 	Partitions        int32

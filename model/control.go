@@ -3,8 +3,8 @@ package model
 // This file has the events and commands that exist only while kstate is the controller of real brokers.
 // Kafka has none of them.
 
-// ControllerSettings holds the broker configs that affect the controller. Because kstate's
-// controller doesn't run inside a broker, it copies them from one.
+// ControllerSettings holds the broker configs that affect the controller. kstate's controller runs
+// outside any broker, so it copies these configs from a broker in the cluster.
 type ControllerSettings struct {
 	DeleteTopicEnable      bool
 	AutoRebalance          bool
@@ -13,8 +13,9 @@ type ControllerSettings struct {
 	NumPartitions          int32
 	ReplicationFactor      int16
 	QuotaWindows           int
-	// TopicDefaults holds the default configs that a new topic's configs are validated against. It omits
-	// UncleanSetting, which is changed by the UncleanEnabled and UncleanDisabled inputs instead.
+	// TopicDefaults holds the default topic configs, which are used to validate a new topic's
+	// configs. It omits UncleanSetting, because the UncleanEnabled and UncleanDisabled inputs
+	// control that default.
 	TopicDefaults map[string]string
 }
 
@@ -31,14 +32,15 @@ func (*OperatorTakeover) State() ControllerState { return StateControllerChange 
 type (
 	// TakeOver is the command that makes kstate the controller in place of a broker.
 	TakeOver struct{}
-	// KeepPaused is the command that signals that the operator is still present. It extends the
-	// time limit of a pause, unless Frame.Urgent or Frame.ClientWaits is set.
+	// KeepPaused is a command that extends the time limit of a pause by signalling that the
+	// operator is still present. It doesn't extend the limit while Frame.Urgent or
+	// Frame.ClientWaits is set.
 	KeepPaused struct{}
 )
 
 func (TakeOver) command()   {}
 func (KeepPaused) command() {}
 
-// RequestName implements Request, so that a plan can treat the election like a Kafka request. There
-// is no matching Response.
+// RequestName implements Request, so that a Plan can treat an operator's election like a Kafka
+// request. OperatorElects has no matching Response.
 func (*OperatorElects) RequestName() string { return "OperatorElects" }

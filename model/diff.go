@@ -9,22 +9,23 @@ type ViewDiff struct {
 	Partitions []PartitionDiff // sorted; limited to partitions that exist in both views
 }
 
-// A TopicDiff describes a topic that exists in only one of two views, or whose partition count or deletion
-// status differs between them. Before or After is nil if the topic is missing from that view.
+// A TopicDiff describes a topic that differs between two views. The topic was added or removed, or
+// its partition count or deletion status changed. Before or After is nil if the topic is missing
+// from that view.
 type TopicDiff struct {
 	Name          string
 	Before, After *Topic
 }
 
-// A PartitionDiff describes a partition whose state, leader, ISR or replicas differ between two
-// views, or whose leader or ISR includes a broker that is registered in only one of them.
+// A PartitionDiff describes a partition whose state, leader, ISR or replicas differ between two views. A
+// partition also counts as different if its leader or an ISR member is registered in only one view.
 type PartitionDiff struct {
 	TopicPartition
 	Before, After *Partition
 }
 
-// DiffViews returns the differences between two views. Unless the registered brokers differ, it
-// skips the partitions of topics whose data is shared by both views.
+// DiffViews returns the differences between two views. If both have the same registered brokers, it
+// saves time by skipping topics whose data the views share.
 func DiffViews(before, after *View) *ViewDiff {
 	d := &ViewDiff{}
 	for _, id := range union(before.LiveOrShuttingDown(), after.LiveOrShuttingDown()) {

@@ -7,9 +7,9 @@ import "slices"
 // without it.
 
 type (
-	// DropStep is the command that discards the pending step by ending the current controller epoch
-	// and starting a new one, after which the controller pauses again. It always cancels the
-	// deletions in Frame.Stepped.
+	// DropStep is a command that discards the pending step instead of executing it. The controller
+	// ends its current epoch, starts a new one and pauses again. Any topic deletions in
+	// Frame.Stepped are always cancelled too.
 	DropStep struct {
 		Position uint64 // position of the step that the operator saw; 0 for whichever step is pending
 		Abandon  bool   // also cancel Frame.Request
@@ -29,16 +29,17 @@ type DropPlan struct {
 	Plan    *Plan
 }
 
-// A Withdrawal lists the changes that the controller undoes after dropping a step. They are undone
-// before the controller reloads the cluster's state, so that it doesn't complete an abandoned
-// request in its new epoch.
+// A Withdrawal lists the changes to undo when the operator discards a pending step (see DropStep).
+// The controller undoes them before it reloads the cluster's state. Otherwise it would complete the
+// cancelled request in its new epoch.
 type Withdrawal struct {
 	Deletions []string `json:",omitempty"`
-	// Leaders holds the leaders and ISRs to restore because a topic deletion overwrote them in ZooKeeper.
+	// Leaders holds the leaders and ISRs that a topic deletion overwrote in ZooKeeper and that must
+	// be restored.
 	Leaders []FormerLeader `json:",omitempty"`
-	// Gone lists the brokers whose failure the controller hasn't finished handling, even if they
-	// have since returned. They are removed from the ISRs in this order, because they may have lost
-	// the end of their logs.
+	// Gone lists the brokers to remove from the ISRs, in order. These brokers failed, and the
+	// controller hasn't finished handling their failure. They are removed even if they have since
+	// returned, because they may have lost the end of their logs.
 	Gone []int32 `json:",omitempty"`
 	// Reassignments lists the reassignments to undo, each with the replicas to restore.
 	Reassignments     []ReassignmentTarget `json:",omitempty"`
@@ -75,25 +76,26 @@ func (l LeaderAndIsr) WithoutBrokers(gone []int32) LeaderAndIsr {
 type HeldRequest struct {
 	What string // e.g. "the unclean election of ledger-0"
 	Own  bool   // the operator made the request
-	// TooLate explains why the request can no longer be abandoned. If it is set, the fields below are not.
+	// TooLate explains why it is too late to cancel the request. If it is set, all the following
+	// fields are empty.
 	TooLate string
 
 	Done    string // sentences describing what has happened so far
-	Lost    string // what abandoning the request can't restore; empty if nothing is lost
-	Returns string // describes the state that abandoning the request restores
+	Lost    string // what stays lost even if the request is cancelled; may be empty
+	Returns string // describes the state after the request is cancelled
 	Repeats string // why the controller would repeat the work in its next epoch; empty if it wouldn't
-	// Prevention describes how DropStep.Prevent keeps the controller from repeating the work. It is
-	// empty if there is no way to do so.
+	// Prevention describes how DropStep.Prevent would stop the controller from redoing the
+	// cancelled request. It is empty if that can't be prevented.
 	Prevention string
 
-	Withdrawal   Withdrawal // the changes that abandon the request, including the Prevention
+	Withdrawal   Withdrawal // the changes that cancel the request, including those for Prevention
 	InMemory     bool       // the request isn't stored in ZooKeeper, so it ends with the controller epoch
 	LosesRecords bool       // the request is an election that can lose records
 }
 
-// Withdrawn returns the changes that c undoes for request r, which may be nil. Even if c doesn't
-// abandon the request, it restores any ISRs that a deletion has shrunk, because the controller
-// couldn't recover them in a later epoch.
+// Withdrawn returns the changes to undo when c discards a step of request r, which may be nil. They
+// always include any ISRs that a topic deletion has shrunk, even if c.Abandon is false. The
+// controller couldn't recover those ISRs in a later epoch.
 func (r *HeldRequest) Withdrawn(c DropStep) Withdrawal {
 	if r == nil {
 		return Withdrawal{}
@@ -109,8 +111,8 @@ func (r *HeldRequest) Withdrawn(c DropStep) Withdrawal {
 	return w
 }
 
-// WithStepped returns w extended to cancel the deletions in stepped, which may be nil. See
-// Frame.Stepped.
+// WithStepped returns a copy of w that also cancels the topic deletions in stepped, which may be
+// nil. See Frame.Stepped.
 func (w Withdrawal) WithStepped(stepped *HeldRequest) Withdrawal {
 	if stepped == nil {
 		return w
@@ -131,7 +133,8 @@ type Outdated struct {
 	Cost   string // the harm that the step would do, e.g. "lose records of ledger-0"
 }
 
-// SteppedTopics returns the sorted names of the topics being deleted in f.Stepped, or nil if there are none.
+// SteppedTopics returns the sorted names of the topics whose deletion the operator is stepping
+// through (see Frame.Stepped), or nil if there are none.
 func (f *Frame) SteppedTopics() []string {
 	if f.Stepped == nil {
 		return nil
@@ -139,9 +142,9 @@ func (f *Frame) SteppedTopics() []string {
 	return f.Stepped.Withdrawal.Deletions
 }
 
-// StopsToErase reports whether the controller, once resumed, will pause again before each
-// destructive phase of a deletion in f.Stepped. This is the case in slow motion and while any
-// breakpoint can stop the controller.
+// StopsToErase reports whether a resumed controller will pause again before it erases data. This
+// applies to each destructive phase of the topic deletions in f.Stepped. It is true if f.Pace
+// limits the controller's speed or if any breakpoint can pause it.
 func (f *Frame) StopsToErase() bool {
 	return f.Pace > 0 || slices.ContainsFunc(f.Breakpoints, Breakpoint.Stops)
 }

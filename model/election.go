@@ -91,7 +91,7 @@ type Verdict struct {
 	Unclean    bool
 	Candidates []Candidate // the replicas, in the order in which they were considered
 	// New is the leader and ISR to write to ZooKeeper, or nil if no leader was elected. Its
-	// partition epoch is still the one that was read.
+	// PartitionEpoch is unchanged from before the election.
 	New        *LeaderAndIsr
 	Recipients []int32 // brokers that are sent LeaderAndIsr once New is written; unused if New is nil
 	Why        string  // why no leader was elected

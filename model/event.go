@@ -146,8 +146,9 @@ type (
 		RequestID uint64
 		Request   *AllocateProducerIDs
 	}
-	// ProtocolSettled is queued when the first brokers have reported the inter-broker protocol
-	// versions they support. It occurs only if no version is configured. Kafka has no such event.
+	// ProtocolSettled is queued when the controller learns which inter-broker protocol the brokers
+	// support (see ProtocolLearned). This happens only if no protocol version is configured. Kafka
+	// has no such event.
 	ProtocolSettled struct{ IBP InterBrokerProtocol }
 	// OperatorTransition attempts an illegal state transition so that the operator can watch the
 	// state machine reject it. Kafka has no such event.

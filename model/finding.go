@@ -55,7 +55,8 @@ type Finding struct {
 	// InProgress reports whether the finding is about ongoing work that will finish on its own.
 	// Text output combines all such findings into one note.
 	InProgress bool `json:"in_progress,omitempty"`
-	// Since is the latest time at which the problem can have started, in Unix milliseconds, or 0 if unknown.
+	// Since is when the problem started, in Unix milliseconds, or 0 if unknown. It is an upper
+	// bound, so the problem may be older.
 	Since int64    `json:"since,omitempty"`
 	Try   []Remedy `json:"-"` // untested remedies for a problem that isn't visible in the znodes
 	// LeftOut reports whether the finding's remedies went untested because the simulation covered
@@ -65,11 +66,13 @@ type Finding struct {
 	// pending deletion.
 	Waits *Blockers `json:"-"`
 
-	Partition  string   `json:"partition,omitempty"` // e.g. "orders-0"
-	Topic      string   `json:"topic,omitempty"`
-	Topics     []string `json:"topics,omitempty"`
-	Broker     *int32   `json:"broker,omitempty"`
-	Brokers    []int32  `json:"brokers,omitempty"` // if Broker is also set, the two ends of a broken network link
+	Partition string   `json:"partition,omitempty"` // e.g. "orders-0"
+	Topic     string   `json:"topic,omitempty"`
+	Topics    []string `json:"topics,omitempty"`
+	Broker    *int32   `json:"broker,omitempty"`
+	// Brokers lists the brokers involved. If Broker is also set, they are the two ends of a broken
+	// network link.
+	Brokers    []int32  `json:"brokers,omitempty"`
 	Path       string   `json:"path,omitempty"`
 	Endpoint   string   `json:"endpoint,omitempty"`
 	Count      int      `json:"count,omitempty"`

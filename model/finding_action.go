@@ -10,7 +10,7 @@ type Action struct {
 	Do        string     `json:"do"`
 	Kind      ActionKind `json:"action,omitempty"`
 	Command   string     `json:"command,omitempty"` // shell command; kstate commands omit the cluster's address
-	Abandons  bool       `json:"-"`                 // the action abandons a request pending in kstate's own controller
+	Abandons  bool       `json:"-"`                 // the action cancels a request that kstate's own controller is working on
 	*Operands            // nil if Kind needs no operands
 }
 
@@ -18,8 +18,8 @@ type Action struct {
 type Operands struct {
 	Brokers []int32  `json:"brokers,omitempty"`
 	Argv    []string `json:"argv,omitempty"` // command to run as is, without a shell
-	// Series holds the individual actions that this action summarizes when they are too many or too
-	// long to display.
+	// Series holds the individual actions when this action is only a summary. It is used when they
+	// are too numerous or too long to display.
 	Series []Action `json:"-"`
 }
 
@@ -72,10 +72,10 @@ const (
 
 var bootstrapFlag = regexp.MustCompile(` --bootstrap-server \S+`)
 
-// CommandLine returns the action's complete shell command. For a kstate command it appends flags,
-// which identify the cluster. A --bootstrap-server in flags replaces the command's own, because it
-// may be more reachable than the brokers' registered addresses. No flags are added to kstate
-// replay, which only reads files.
+// CommandLine returns the action's complete shell command. The flags identify the cluster and are
+// appended to any kstate command except "kstate replay", which only reads files. If flags includes
+// --bootstrap-server, it replaces the one in the command, because the brokers' registered addresses
+// may be unreachable.
 func (a Action) CommandLine(flags string) string {
 	const askFlag = " --ask-brokers"
 	if strings.Contains(flags+" ", askFlag+" ") {

@@ -24,17 +24,18 @@ type Attention struct {
 	// Brokers holds what each broker has reported since it last started. It is nil if the brokers
 	// weren't queried.
 	Brokers map[int32]BrokerReport
-	// Flapping is the set of replicas that keep dropping out of the ISR or whose brokers keep re-registering.
-	// It omits replicas of offline partitions, for which any leader is better than none.
+	// Flapping is the set of replicas that keep dropping out of the ISR or whose brokers keep
+	// re-registering. It omits replicas of offline partitions, because even a flapping leader is
+	// better than none.
 	Flapping map[Replica]bool `json:"-"`
-	// Sizes holds the size of each topic for which it is at least partly known. It is empty unless
-	// the brokers were queried.
+	// Sizes maps topic names to sizes, which may be lower bounds. It omits topics of unknown size
+	// and is empty unless the brokers were queried.
 	Sizes map[string]TopicSize `json:"-"`
 	// Deletions holds the status of each topic that is marked for deletion.
 	Deletions map[string]Deletion
 	// Gaps describes the information that couldn't be obtained from the brokers, with the reasons.
 	Gaps []string
-	// Assumed states the assumption under which kstate considers ServiceAssumed partitions
+	// Assumed describes what kstate assumed in order to count the ServiceAssumed partitions as
 	// writable. It is empty if there are no such partitions.
 	Assumed string
 
@@ -52,8 +53,10 @@ type Departure struct {
 // A Drain describes a drained broker, one that kstate has moved leadership away from.
 type Drain struct {
 	Since time.Time
-	Sole  int    // number of partitions whose only in-sync replica is on this broker
-	Later string // describes a later change that must be undone first; empty if there is none
+	Sole  int // number of partitions whose only in-sync replica is on this broker
+	// Later describes a more recent replica reorder that must be undone before this drain can be.
+	// It is empty if there is none.
+	Later string
 }
 
 // A Deletion summarizes the findings about a topic's pending deletion.
@@ -61,7 +64,9 @@ type Deletion struct {
 	Since int64     // time of the request in Unix milliseconds; 0 if unknown
 	Waits *Blockers // nil if nothing is known to be blocking the deletion
 
-	LeftBehind bool // the topic's znodes are gone, but the controller won't remove the deletion marker
+	// LeftBehind reports whether the topic's znodes are gone but its entry in /admin/delete_topics
+	// remains, and the controller won't remove it.
+	LeftBehind bool
 }
 
 // Blockers describes what a topic deletion is waiting for.

@@ -17,8 +17,8 @@ type Explanation struct {
 	Kind    string  `json:"kind"`  // topic, partition, replica, broker, leadership or controller
 	Name    string  `json:"name"`  // e.g. "orders-0@3"; see Subject.Name
 	Found   bool    `json:"found"` // a problem was found
-	// Undecided reports whether no problem was found but the evidence needed to rule one out
-	// couldn't be read.
+	// Undecided reports whether the result is inconclusive. No problem was found, but some evidence
+	// needed to rule one out couldn't be read.
 	Undecided bool   `json:"undecided"`
 	Answer    string `json:"answer"` // one-sentence conclusion, typically ending with the first cause
 	State     string `json:"state"`  // keyword for the state of the partition, replica, deletion, broker or controller
@@ -29,7 +29,9 @@ type Explanation struct {
 
 	Why               []string           `json:"why"`                // keywords for why a partition isn't online
 	IneligibleReasons []IneligibleReason `json:"ineligible_reasons"` // why a topic's deletion is stuck
-	BlockedBy         []string           `json:"blocked_by"`         // each is broker:N, reassignment:T-P, log-dir:N or config:delete.topic.enable
+	// BlockedBy lists the blockers. Each has the form "broker:N", "reassignment:T-P", "log-dir:N"
+	// or "config:delete.topic.enable".
+	BlockedBy []string `json:"blocked_by"`
 
 	Problems []Finding        `json:"problems"` // findings about the subject, as reported by kstate audit
 	Causes   []Cause          `json:"causes"`   // causes with Holds set come first
@@ -38,10 +40,11 @@ type Explanation struct {
 	Balance  []BrokerBalance  `json:"balance"`  // per-broker leader balance, if the subject is leadership
 	NotKnown []string         `json:"not_known"`
 
-	Memory bool `json:"memory"` // based on a controller's in-memory state as well as the znodes
+	Memory bool `json:"memory"` // the explanation uses a controller's in-memory state as well as the znodes
 	// Flags holds the flags that identify the cluster in suggested commands. It is empty if they are unknown.
 	Flags string `json:"-"`
-	// WhyFlags, if set, replaces Flags in kstate why commands, which can also read a saved cluster.
+	// WhyFlags, if set, replaces Flags in suggested "kstate why" commands. They may need different
+	// flags because they can also read a saved cluster.
 	WhyFlags     string `json:"-"`
 	BalancingOff bool   `json:"-"` // automatic leader balancing is known to be disabled
 }
@@ -58,8 +61,8 @@ type Cause struct {
 	Fix       []Remedy   `json:"fix"`     // the remedies that worked in a simulation
 	// Implied reports whether the explanation's Answer already covers this cause, so text output omits it.
 	Implied bool `json:"-"`
-	// Underlying reports whether this cause is the reason for the problem in the explanation's
-	// Answer, as opposed to an additional problem.
+	// Underlying reports whether this cause explains the problem stated in Explanation.Answer. If
+	// false, it is an additional problem.
 	Underlying bool `json:"-"`
 	// Partitions lists the numbers of the topic's affected partitions in ascending order. It is nil
 	// if the cause isn't about specific partitions.
@@ -77,9 +80,9 @@ type Advice struct {
 // MarshalJSON implements json.Marshaler.
 func (a Advice) MarshalJSON() ([]byte, error) { return json.Marshal(a.Do) }
 
-// Evidence is a fact that supports an explanation. It comes from the znode at Path, a broker's
-// response or pasted input, or otherwise from a controller's in-memory state. Version is nil if the
-// znode is missing or wasn't read.
+// Evidence is a fact that supports an explanation. Its source is the znode at Path, a broker's
+// response, pasted tool output or a controller's in-memory state. Version is nil if the znode is
+// missing or wasn't read.
 type Evidence struct {
 	Path    string `json:"path"`
 	Version *int32 `json:"version"`
@@ -114,7 +117,7 @@ type ReplicaVerdict struct {
 type BrokerBalance struct {
 	Broker     int32          `json:"broker"`
 	Live       bool           `json:"live"`
-	Unknown    bool           `json:"unknown,omitempty"` // whether the broker is live is unknown
+	Unknown    bool           `json:"unknown,omitempty"` // the broker's liveness is unknown
 	Leads      int            `json:"leads"`             // number of partitions that the broker leads, preferred or not
 	Preferring int            `json:"preferring"`        // number of partitions whose preferred replica is on the broker
 	Elsewhere  int            `json:"elsewhere"`         // how many of the Preferring partitions the broker doesn't lead
@@ -156,11 +159,15 @@ type ExplanationLine struct {
 
 // LineParts holds the components of an ExplanationLine, for callers that do their own layout.
 type LineParts struct {
-	Remedy []RemedyPart // the content of a ResumesLine after its label, which is Indent bytes long
-	Case   *Remedy      // the remedy case that a ResumesLine belongs to; nil if the line only refers to a remedy
-	Cells  []string     // the cells of a table row or header
-	Down   bool         // the row describes a broker that is down
-	More   int          // number of list entries omitted
+	// Remedy is the text of a ResumesLine without its label. The label takes up the first
+	// ExplanationLine.Indent bytes.
+	Remedy []RemedyPart
+	// Case is the remedy, or the Else alternative, that a ResumesLine describes. It is nil if the
+	// line only refers to a remedy shown elsewhere.
+	Case  *Remedy
+	Cells []string // the cells of a table row or header
+	Down  bool     // the row describes a broker that is down
+	More  int      // number of list entries omitted
 }
 
 // UnknownCell is the text of a table cell whose value is unknown.

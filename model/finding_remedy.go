@@ -11,14 +11,14 @@ import (
 type Remedy struct {
 	Key  RemedyKey  `json:"-"` // empty for a text-only remedy; use ID to compare remedies
 	Kind RemedyKind `json:"kind,omitempty"`
-	// Tested reports whether the remedy worked in a simulation and remedies of its kind have also
-	// worked on real brokers.
+	// Tested reports whether the remedy has been verified. This means that it worked in a
+	// simulation and that remedies of the same kind have worked on real brokers.
 	Tested bool        `json:"tested"`
 	Do     string      `json:"do"`             // the whole remedy as an imperative sentence
 	If     string      `json:"if,omitempty"`   // the conditional clause at the start of Do, if any
 	When   []Condition `json:"when,omitempty"` // conditions that must all hold for the remedy to apply
-	// Command is the kstate command to run, without the cluster's address. If Order is set, it
-	// comes from the first action, ignoring preparatory steps such as reading a broker's log.
+	// Command is the kstate command to run, without the cluster's address. If Order is set, Command
+	// is taken from its first action that isn't merely preparation, such as reading a broker's log.
 	Command string   `json:"command,omitempty"`
 	Order   []Action `json:"order,omitempty"` // the actions to take, in order; nil if Do and Command are sufficient
 	// Else is the remedy to use instead if the condition in Do doesn't hold.
@@ -27,7 +27,7 @@ type Remedy struct {
 	Price  string   `json:"price,omitempty"` // description of the side effects
 	Harm   Harm     `json:"-"`
 	Loses  []string `json:"loses,omitempty"`      // partitions that will lose records
-	More   int      `json:"loses_more,omitempty"` // number of further such partitions not listed in Loses
+	More   int      `json:"loses_more,omitempty"` // number of additional partitions that will lose records but aren't in Loses
 	Caveat string   `json:"caveat,omitempty"`     // an important limitation that a simulation can't check
 	// AllLosses lists every partition that will lose records, including those that are only counted in More.
 	AllLosses []string `json:"-"`

@@ -12,7 +12,7 @@ import (
 // it has already formatted.
 type RemedyWriter struct {
 	Flags    string // flags that identify the cluster in kstate commands
-	WhyFlags string // if set, replaces Flags in kstate why commands
+	WhyFlags string // if set, replaces Flags in "kstate why" commands
 	Margin   string // prefix for each line
 	Whole    bool   // also list the commands in an action's Series
 
@@ -77,8 +77,8 @@ func (w *RemedyWriter) oneCase(label string, r *Remedy) []ExplanationLine {
 	return lines
 }
 
-// Details returns the lines to show below a title that already contains the remedy's description.
-// It omits the remedy's Else cases.
+// Details formats the side effects, steps and caveats of r, for display below a title that already
+// describes r. It omits the alternatives in r.Else.
 func (w *RemedyWriter) Details(r *Remedy) []ExplanationLine { return w.body(r, len(r.Actions()) == 1) }
 
 // body has the price, the steps and the caveats. worded tells that the words of the only step have been given.

@@ -11,7 +11,7 @@ type Service uint8
 // The service levels, from best to worst.
 const (
 	ServiceOK      Service = iota
-	ServiceAssumed         // accepts writes, unless the unknown min.insync.replicas exceeds the ISR size
+	ServiceAssumed         // presumed to accept writes, but min.insync.replicas is unknown
 	ServiceUnknown
 	ServiceNoAcksAll // acks=all writes are rejected or time out
 	ServiceRefused   // the leader rejects all clients

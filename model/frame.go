@@ -60,9 +60,9 @@ type ControllerStatus struct {
 	Self   bool  // kstate's own engine is the active controller
 }
 
-// A Connection describes the ZooKeeper connection. Since is when it entered its current state.
-// Heard is when the server last responded, and so when the data was last known to be current, or 0
-// if not measured. Both are in Unix milliseconds.
+// A Connection describes the ZooKeeper connection. Since is when the connection entered its current
+// state. Heard is when the server last responded, or 0 if that isn't measured. The data was known
+// to be current at that time. Both times are in Unix milliseconds.
 type Connection struct {
 	Session   int64 // session ID
 	Connected bool
@@ -106,7 +106,7 @@ func (e *Edges) Take(r *Record) {
 	e.LastPartition, e.LastReplica = cmp.Or(partitionEdge(r), e.LastPartition), cmp.Or(replicaEdge(r), e.LastReplica)
 }
 
-// Before returns a copy of e whose proposed transition is set from r, the next step.
+// Before returns a copy of e with its proposed transition taken from r, the record of the next step.
 func (e Edges) Before(r *Record) Edges {
 	e.ProposedPartition, e.ProposedReplica = partitionEdge(r), replicaEdge(r)
 	return e
@@ -135,7 +135,7 @@ func replicaEdge(r *Record) *ReplicaEdge {
 // OpenRequests lists the unsent broker requests in the controller's current batch.
 type OpenRequests struct {
 	Machine Machine
-	Entries []BatchEntry // the first entries in sending order; Total counts them all
+	Entries []BatchEntry // the first few entries, in the order they will be sent; Total counts them all
 	Total   int
 }
 
@@ -158,13 +158,14 @@ type Channel struct {
 	Sent      uint64 // number of requests queued since the channel was opened
 }
 
-// SilentAfter is the number of milliseconds without a response after which a broker is considered
-// silent. It is enough for a request covering thousands of partitions, but shorter than Kafka's
+// SilentAfter is how long a broker may take to respond, in milliseconds, before it is considered
+// silent. It allows time for a request with thousands of partitions, but is shorter than Kafka's
 // controller.socket.timeout.ms (30 s).
 const SilentAfter = 10_000
 
-// Silent returns how many milliseconds the first request has been waiting for a response at time
-// now, or 0 if that is less than SilentAfter.
+// Silent returns how long the broker has been unresponsive at time now, in milliseconds. This is
+// the time since the first request reached the front of the queue. It returns 0 if the queue is
+// empty or that time is less than SilentAfter.
 func (c *Channel) Silent(now int64) int64 {
 	if c.Depth == 0 || c.HeadSince <= 0 || now-c.HeadSince < SilentAfter {
 		return 0
@@ -235,8 +236,10 @@ type BrokerStatus struct {
 	// Behavior describes how a lab broker is misbehaving, such as "silent". It is empty for a
 	// healthy broker.
 	Behavior string
-	BrokenBy []Command        // commands that reproduce this broker's failures in another lab
-	Lost     []TopicPartition // a lab broker's replicas in failed log directories, even if the controller is unaware
+	BrokenBy []Command // commands that reproduce this broker's failures in another lab
+	// Lost lists a lab broker's replicas that are in failed log directories, whether or not the
+	// controller knows about the failure.
+	Lost []TopicPartition
 }
 
 // BrokerStatus returns the status of the broker with the given ID. A broker that isn't registered
@@ -304,8 +307,8 @@ type Inspection struct {
 	Record      int    // number of the history record that follows Now
 	Since       int64  // time of Before, in Unix milliseconds
 	NoZnodes    string // why Now has no znodes
-	// Changed maps a row's path to its children that differ, or have descendants that differ,
-	// between Before and Now.
+	// Changed maps the path of a row in the inspector's tree to the row's changed children. A child
+	// counts as changed if it or any descendant differs between Before and Now.
 	Changed map[string][]string
 	Find    string   // the search text from Inspect.Find
 	Found   []string // the first rows that match Find
@@ -447,8 +450,8 @@ type Frame struct {
 	// ContinuesAt is when a paused controller will resume automatically if no command arrives, in
 	// Unix milliseconds, or 0 if it won't.
 	ContinuesAt int64
-	// PauseLimit is how many milliseconds a pause for the operator's own request may last without a
-	// command, or 0 for no limit.
+	// PauseLimit is the maximum idle time, in milliseconds, for a pause during a request that the
+	// operator made. Zero means no limit.
 	PauseLimit int64
 	// ContinuedAt is when the last pause ended automatically, in Unix milliseconds, or 0 if the
 	// operator has paused or resumed since.
@@ -456,29 +459,32 @@ type Frame struct {
 	// ContinuedBecause is why the last pause ended automatically, such as "broker 2 died". It is
 	// empty after a timeout.
 	ContinuedBecause string
-	// Urgent describes any problem affecting clients that the pause leaves unhandled, such as
-	// "broker 2 is down".
+	// Urgent describes a problem that is affecting clients and can't be handled while the
+	// controller is paused, such as "broker 2 is down". It is empty if there is none.
 	Urgent string
-	// ClientWaits reports whether a waiting client has shortened the pause, so that only stepping extends it.
+	// ClientWaits reports whether the pause's time limit has been shortened because a client is
+	// waiting. In that case, only stepping extends the pause.
 	ClientWaits bool
 	// ClientRequest describes what the waiting client wants, such as "to delete orders".
 	ClientRequest string
-	// DropsStep reports whether the pending step will be dropped instead of executed at ContinuesAt.
+	// DropsStep reports whether the controller will discard the pending step, instead of executing
+	// it, when the pause times out at ContinuesAt.
 	DropsStep bool
-	// Stepped describes the topic deletions that the operator is stepping through in control mode,
-	// or is nil. Their logs are deleted only on a keypress, and dropping any step abandons them.
-	// Request is the same pointer unless the controller is paused in another request.
+	// Stepped describes the topic deletions that the operator is stepping through in control mode.
+	// It is nil if there are none. The topics' logs are deleted only when the operator presses a
+	// key, and any DropStep cancels the deletions. Request points to the same value unless the
+	// controller is paused in a different request.
 	Stepped *HeldRequest
 	// Erases reports whether the next step belongs to a phase that deletes offsets or logs on real brokers.
 	Erases     bool
 	ErasesLogs bool // the next step belongs to a phase that deletes logs on real brokers
-	// Registered maps the brokers currently in ZooKeeper to their epochs. It is nil unless brokers
-	// have started or stopped and the paused controller hasn't handled the change yet.
+	// Registered maps the IDs of the brokers currently in ZooKeeper to their epochs. It is set only
+	// while a paused controller has yet to handle a broker starting or stopping.
 	Registered map[int32]int64
-	Gone       []int32      // brokers that dropping the step would remove from the ISRs; see Withdrawal
+	Gone       []int32      // brokers that a DropStep would remove from the ISRs; see Withdrawal
 	Outdated   *Outdated    // why the pending step has become harmful; nil if it hasn't
 	Request    *HeldRequest // the request that the paused controller is working on, or nil
-	Dropped    *Notice      // notice about the most recently dropped step, or nil
+	Dropped    *Notice      // notice about the last step that was discarded (see DropStep), or nil
 	Position   uint64       // position of the next step, which a StepBy command must match
 	Connection Connection
 	Controller ControllerStatus
@@ -491,10 +497,12 @@ type Frame struct {
 	Migration *Migration     // the observed KRaft migration, used to build Attention; nil if there is none
 	Journal   *JournalStatus // nil if no journal is being recorded
 
-	View    *View // the controller's in-memory state; in observe mode, the znodes' state plus inferred deletions
+	// View is the controller's in-memory state. In observe mode, it is built from the znodes and
+	// includes the inferred state of topic deletions.
+	View    *View
 	Brokers []BrokerStatus
-	// Attention is computed in the background and may lag slightly behind the frame. It is nil
-	// until first ready.
+	// Attention summarizes the cluster's problems. It is computed in the background, so it may lag
+	// slightly behind the frame and is nil at first.
 	Attention *Attention
 	Asking    *Asking // status of broker polling; nil if brokers can't be queried, as in a replay or a past frame
 
@@ -519,28 +527,32 @@ type Frame struct {
 	StepZnodes  *StepZnodes  // unused; see Forecast for the next step's writes
 	Forecast    *Forecast    // predicted effects of the pending step; nil until ready
 	Preview     *ElectionPreview
-	Drop        *DropPlan     // result of PreviewDrop, or else the plan for an outdated step in control mode; nil until ready
-	Plan        *Plan         // the most recent plan, or nil
-	Planned     Command       // the command that Plan was made for; may be nil
-	Outcome     *PlanProgress // progress of Plan; nil until the operator confirms it
-	Notices     Notices
+	// Drop is the result of a PreviewDrop command, or nil until that is ready. In control mode, it
+	// is also computed automatically for an Outdated step.
+	Drop    *DropPlan
+	Plan    *Plan         // the most recent plan, or nil
+	Planned Command       // the command that Plan was made for; may be nil
+	Outcome *PlanProgress // progress of Plan; nil until the operator confirms it
+	Notices Notices
 
 	LeaderPreview *LeaderPlan    // result of the PreviewLeaders command; nil until ready
 	Batches       *BatchProgress // progress of the most recent leadership change, or nil
 	SavedOrder    *SavedOrder    // replica order saved by the last balance or drain in this dashboard, or nil
 
-	Settings   []SettingValue // controller configs that the operator can change
-	Faults     []ArmedFault   // injected faults, oldest first
-	NoFaults   string         // why fault injection is unavailable; empty if it is available
-	Held       []HeldAnswer   // responses withheld by faults, sorted by broker
-	Scenario   *Scenario      // the lab's current scenario, or nil
-	Scenarios  []Scenario     // scenarios that ResetLab can start, with only Name and Title set
-	Original   *Frame         // latest frame of the original cluster, if this lab is a copy made by Rehearse
-	Copying    string         // progress text while Rehearse is making a copy; Rehearse without On cancels it
-	ForkedAt   int            // number of the record in Original before which the copy was made
-	ForkedView *View          // Original's View when the copy was made
-	Znodes     Znodes         // the znodes as of View; nil in a past frame or if unknown
-	// Term holds further state of kstate's own controller. It is nil for any other controller.
+	Settings  []SettingValue // controller configs that the operator can change
+	Faults    []ArmedFault   // injected faults, oldest first
+	NoFaults  string         // why fault injection is unavailable; empty if it is available
+	Held      []HeldAnswer   // responses withheld by faults, sorted by broker
+	Scenario  *Scenario      // the lab's current scenario, or nil
+	Scenarios []Scenario     // scenarios that ResetLab can start, with only Name and Title set
+	Original  *Frame         // latest frame of the original cluster, if this lab is a copy made by Rehearse
+	// Copying describes the progress of a Rehearse command that is still copying the cluster. Send
+	// Rehearse with On false to cancel the copy.
+	Copying    string
+	ForkedAt   int    // the copy was made just before this record in Original's history
+	ForkedView *View  // Original's View when the copy was made
+	Znodes     Znodes // the znodes that correspond to View; nil in a past frame or if unknown
+	// Term holds the controller state that isn't in View. It is nil unless the controller is kstate's own.
 	Term *Term
 }
 

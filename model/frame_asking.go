@@ -3,7 +3,7 @@ package model
 // Asking is the status of broker polling, which the dashboard uses to learn facts that aren't in ZooKeeper.
 type Asking struct {
 	On      bool
-	At      int64  // when the current responses were requested, in Unix milliseconds; 0 if there are none
+	At      int64  // when the brokers were queried for the current results, in Unix milliseconds; 0 if there are none
 	Problem string // why some or all brokers couldn't be queried; empty if there was no problem
 }
 

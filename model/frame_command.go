@@ -40,8 +40,8 @@ type (
 		// deletion. Records are numbered from the first one ever added.
 		Earliest int
 	}
-	// LookAt shows the state just before the given history record, numbered from the first record
-	// ever added. A Record of Now returns to the present.
+	// LookAt shows the state just before the given history record. Records are numbered as in
+	// HistoryView.Record. Set Record to Now to return to the present.
 	LookAt struct {
 		Record int
 		Time   int64 // optional time between Record and the previous record, in Unix milliseconds
@@ -95,8 +95,8 @@ type (
 		Scope    Scope
 	}
 	// PreviewElection computes the result of an election without running it. If Strategy is zero,
-	// it picks a strategy that would change some leaders. If only partitions outside Scope need an
-	// election, it also widens the scope to all partitions.
+	// kstate picks a strategy that would change some leaders. In that case, it also widens the
+	// scope to all partitions if only partitions outside Scope need an election.
 	PreviewElection struct {
 		Strategy Strategy
 		Scope    Scope
@@ -140,8 +140,8 @@ type (
 	}
 	// ClearFault removes the fault with the given ID, or all faults if ID is 0.
 	ClearFault struct{ ID uint64 }
-	// ReleaseAnswers delivers the responses from Broker that faults are withholding. AnyBroker
-	// releases the responses of all brokers.
+	// ReleaseAnswers delivers the responses from Broker that injected faults are withholding. If
+	// Broker is AnyBroker, it releases the responses from all brokers.
 	ReleaseAnswers struct{ Broker int32 }
 )
 

@@ -83,7 +83,7 @@ const (
 	DropAnswer                           // AtAnswer: the connection breaks before the response arrives, and the request is retried
 	DelayAnswer                          // AtAnswer: the response and the requests behind it are delayed by Millis
 	HoldAnswer                           // AtAnswer: the response and the requests behind it wait for ReleaseAnswers
-	ErrorAnswer                          // AtAnswer: the response carries Error, for each partition if it has any
+	ErrorAnswer                          // AtAnswer: the response reports Error, once per partition if it lists partitions
 	DoFirst                              // any point: the command in Do runs first
 )
 
@@ -147,9 +147,9 @@ func (m *FaultMatch) Hits(n int) bool { return m.Nth == EveryTime || m.Nth == n 
 // Spent reports whether the fault can no longer be triggered after n matches.
 func (m *FaultMatch) Spent(n int) bool { return m.Nth != EveryTime && n >= m.Nth }
 
-// OpIs reports whether op, an operation in c, matches the fault. FenceFails and LeavesDirty match
-// only fenced writes. LeavesDirty also requires unsent, which says that the current batch has
-// unsent requests.
+// OpIs reports whether op, an operation in c, matches the fault. The unsent argument says whether
+// the controller's current batch has unsent requests. FenceFails and LeavesDirty faults match only
+// fenced writes, and LeavesDirty also requires unsent to be true.
 func (f *Fault) OpIs(c *Call, op *Op, unsent bool) bool {
 	if f.Match.At != AtOp || !f.Match.Op.Has(op.Kind) || !f.Match.Path.Is(op.Path) {
 		return false

@@ -14,14 +14,15 @@ const (
 	// PhaseGrain steps over a run of consecutive transitions to the same state within one event. No
 	// Step has this grain.
 	PhaseGrain
-	// StopGrain is used with Travel to move between the points where the controller paused or a
-	// breakpoint matches.
+	// StopGrain makes Travel move to the next or previous record at which the controller paused or
+	// a breakpoint matches.
 	StopGrain
 	// EffectGrain steps over a phase together with its writes and requests. It stops after the
-	// phase's reads and decisions but before its first effect (see Record.IsEffect), whereas
-	// PhaseGrain stops at the first transition, by which time ZooKeeper may already have been
-	// written. Consecutive replica reorders within one event count as one phase. A StepBy with this
-	// grain doesn't stop for ISR changes reported by leaders (see Record.Passed).
+	// phase's reads and decisions, just before its first effect (see Record.IsEffect). PhaseGrain,
+	// in contrast, stops at the first transition, when ZooKeeper may already have been written.
+	//
+	// Consecutive replica reorders within one event count as one phase. A StepBy with this grain
+	// doesn't stop for ISR changes reported by leaders (see Record.Passed).
 	EffectGrain
 )
 
@@ -47,8 +48,8 @@ func (g Grain) StopsAt(r *Record, before Phase) bool {
 }
 
 // A Phase identifies a group of transitions that move partitions or replicas to the same state in
-// one event. It ignores the states they come from, because a batch is processed in name order and
-// would otherwise split into many small phases.
+// one event. Their previous states are ignored. A batch is processed in name order, so grouping by
+// previous state would split it into many small phases.
 type Phase struct {
 	event uint64
 	kind  effectKind

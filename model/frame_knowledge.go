@@ -28,8 +28,8 @@ func (f *Frame) Moment() int {
 	return f.History.End()
 }
 
-// OnStandby reports whether kstate is in control mode but isn't the active controller. It then has
-// no cluster state, so an empty list must not be presented as an empty cluster.
+// OnStandby reports whether kstate is in control mode but isn't the active controller. A standby
+// has no cluster state, so callers must not present its empty view as an empty cluster.
 func (f *Frame) OnStandby() bool { return f.Mode == ControlMode && !f.Controller.Self }
 
 // Unaware reports whether the frame's controller has no in-memory state to show because it is on

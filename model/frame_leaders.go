@@ -158,9 +158,9 @@ type SavedPartition struct {
 	TopicPartition
 	TopicID  Uuid // zero before Kafka 2.8
 	Replicas []int32
-	// Reordered lists the replica orders that kstate has planned since saving Replicas. There can
-	// be several if a change was interrupted. Any other order means that something else has changed
-	// the partition.
+	// Reordered lists the replica orders that kstate has planned since it saved Replicas. There can
+	// be several if a change was interrupted. If the partition's current order is in neither field,
+	// something other than kstate has changed it.
 	Reordered [][]int32
 }
 

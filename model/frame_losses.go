@@ -1,7 +1,8 @@
 package model
 
-// Losses records the data that a cluster or its lab copy has lost since the copy was made. The final state
-// doesn't reveal these losses, because a partition that has lost records is online like any other.
+// Losses records the data that a cluster, or its copy in the lab, has lost since the copy was made.
+// Losses must be tracked separately because a partition that has lost records still looks like any
+// other online partition.
 type Losses struct {
 	Records  map[TopicPartition]bool // partitions that elected an out-of-sync leader
 	Replicas map[Replica]bool        // replicas that were deleted
@@ -11,8 +12,8 @@ type Losses struct {
 	elected map[TopicPartition]int32 // uncleanly; that loses nothing until it is written
 }
 
-// Losses returns the data lost in f.Original and in f, its lab copy, between the time of the copy
-// and the time that each frame shows.
+// Losses returns the data lost in the original cluster (f.Original) and in its lab copy (f). Each
+// result covers the period from when the copy was made to the time shown in that frame.
 func (f *Frame) Losses() (original, copied *Losses) {
 	was := f.Original.History
 	begin := min(f.ForkedAt, was.End()) // of the event that each has finished in its own way

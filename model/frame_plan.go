@@ -28,14 +28,15 @@ type Plan struct {
 	Leaders   *LeaderPlan
 	OrderFile string // file that stores the previous replica order; empty if none is saved
 
-	// UnknownSettings maps each warning that only reports an unknown config to the name of that config.
+	// UnknownSettings identifies the warnings that merely say that a config's value is unknown. It
+	// maps each such warning to the config's name.
 	UnknownSettings map[string]string `json:"-"`
 	Erases          bool              `json:"-"` // deleting data is the purpose of the change
-	Rescues         bool              `json:"-"` // the change saves records but can't restore everything
+	Rescues         bool              `json:"-"` // the plan cancels a request that has already caused some irreversible loss
 	Instead         string            `json:"-"` // a sentence suggesting an alternative without data loss; empty if none is known
 
-	// DeletedAnyway is set when the only data that a DropStep plan loses is these topics, which
-	// resuming the controller would delete too.
+	// DeletedAnyway lists the topics that will be deleted whether the operator confirms this
+	// DropStep plan or resumes the controller. It is set only if the plan loses no other data.
 	DeletedAnyway []string `json:"-"`
 }
 

@@ -10,12 +10,14 @@ import (
 // An ElectionPreview is the result of a PreviewElection command. Each result is a newly allocated
 // value, so the dashboard can detect a new one by comparing pointers.
 type ElectionPreview struct {
-	Strategy  Strategy
-	Scope     Scope
-	Results   []PreviewResult   // the first results of each group
-	Total     int               // number of partitions in the scope; Results may hold fewer
-	Settings  map[string]string // unclean election config by topic, as in Elect.Setting; only where it mattered
-	ByDefault map[string]bool   // topics in Settings for which neither the topic nor the broker sets a value
+	Strategy Strategy
+	Scope    Scope
+	Results  []PreviewResult // the first few results from each of Groups
+	Total    int             // number of partitions in the scope; Results may hold fewer
+	// Settings maps topics to a description of their unclean election config, as in Elect.Setting.
+	// It includes only topics for which that config affected the election.
+	Settings  map[string]string
+	ByDefault map[string]bool // topics in Settings for which neither the topic nor the broker sets a value
 	// Logs holds the log end offsets of the partitions whose election is unclean, if the brokers
 	// were queried.
 	Logs map[TopicPartition]LogEnds
@@ -26,25 +28,25 @@ type ElectionPreview struct {
 	Groups  []PreviewGroup   // sorted by harm, then by effect, then largest first
 	Leaders []LeaderCount    // sorted by broker ID
 	Changes map[Strategy]int // number of leaders that each strategy would change; may omit strategies in a large scope
-	// Uneven reports whether reordering replicas would work better than an election. This is the
-	// case if no strategy was requested and none helps, or if this preferred election would make
-	// leadership clearly less balanced.
+	// Uneven reports whether reordering replicas would balance the leaders better than an election.
+	// It can be set in two cases: no strategy was requested and none helps, or this preferred
+	// election would make the balance clearly worse.
 	Uneven bool
-	// Drained lists the brokers that appear to have been drained of leaders, which reordering
-	// replicas would undo. It is set only if Uneven is true and no leader changes.
+	// Drained lists the brokers that appear to have been drained of leaders. Reordering replicas would give
+	// them leaders again. It is set only if Uneven is true and the election changes no leaders.
 	Drained []int32
-	// Stop is the verdict requested by PreviewElection.Stops, or nil for other previews. If it is
-	// set and there are no results to count, Leaders is nil.
+	// Stop says whether the broker is safe to stop. It is nil unless PreviewElection.Stops was set.
+	// Such a preview leaves Leaders nil if it has no election results.
 	Stop *StopVerdict
-	// MoveOutcome is the result requested by PreviewElection.Move. It says whether the leader will
-	// change and to which broker.
+	// MoveOutcome describes whether the reassignment in PreviewElection.Move will change the
+	// leader, and to which broker.
 	MoveOutcome string
 }
 
 // A StopVerdict says whether a broker is safe to stop.
 type StopVerdict struct {
 	Safe      string   // why stopping is safe; empty unless it is known to be
-	Objection string   // why stopping is unsafe, unless the results' Harm values already show it
+	Objection string   // why stopping is unsafe; may be empty if the results' Harm values already explain it
 	Unknown   []string // unknown factors that could make the outcome worse
 	Stall     string   // describes how long a crash blocks writes before elections begin; empty for a controlled shutdown
 }
@@ -123,8 +125,8 @@ func (t ElectionTally) String() string {
 	return strings.Join(parts, " ")
 }
 
-// LossText returns the sentence about data loss for an election in which n partitions lose records.
-// If n is positive, lossy must contain at least the first of those partitions.
+// LossText returns a sentence saying that n partitions will lose records in an election, or "No
+// data loss." if n is 0. The sentence names lossy[0], so lossy must not be empty if n is positive.
 func LossText(lossy []TopicPartition, n int) string {
 	switch n {
 	case 0:
@@ -135,7 +137,7 @@ func LossText(lossy []TopicPartition, n int) string {
 	return fmt.Sprintf("%s and %d more will lose records.", lossy[0], n-1)
 }
 
-// A PreviewGroup is a set of partitions on which an election has the same effect for the same reason.
+// A PreviewGroup is a set of partitions that an election affects in the same way and for the same reason.
 type PreviewGroup struct {
 	Effect ElectionEffect
 	Harm   StopHarm // if nonzero, the partitions share this harm but their effects may differ

@@ -17,8 +17,8 @@ type Record struct {
 	Result   *Result
 	Inferred bool // deduced by observing another controller, and therefore uncertain
 	Stop     bool // the controller was paused before this record
-	// Passed is set if the record is an effect of a leader's ISR update and the debugger, while
-	// stepping by EffectGrain, ran it without pausing.
+	// Passed reports whether the debugger skipped a pause at this record because it results from a
+	// leader's ISR update. This happens only when stepping by EffectGrain.
 	Passed bool
 	// BeginsPhase reports whether the record is the first effect of a phase (see EffectGrain).
 	// History.Append sets it.
@@ -28,17 +28,18 @@ type Record struct {
 	Before      *Moment // the preceding state; nil if HistoryView.Moment must rebuild it
 	Aside       uint64  // ID of the admin request that the step belongs to, or 0
 	Overtaken   int     // number of records appended while the step waited for its Result
-	// Changed holds the old and new contents of the znodes in a change observed in ZooKeeper. It is
-	// limited to the first 40 znodes, and is nil if no contents were kept.
+	// Changed holds the old and new contents of the changed znodes, if the record is a change observed in
+	// ZooKeeper. It is limited to the first 40 znodes, and is nil if no contents were kept.
 	Changed *StepZnodes
-	// Untraced names a topic whose deletion an observer has lost track of. Journals do not store this field.
+	// Untraced, if set, names a topic whose deletion kstate can no longer follow in an observed
+	// controller. Journals do not store this field.
 	Untraced string
 }
 
 // changesKept is how many znodes of one record are kept with their content.
 const changesKept = 40
 
-// Keep adds a znode's old and new contents to r.Changed. It does nothing if after could not be read
+// Keep adds a znode's old and new contents to r.Changed. The znode is skipped if after.Err is set
 // or r.Changed is full.
 func (r *Record) Keep(before, after Znode) {
 	if r.Changed == nil {
@@ -88,9 +89,9 @@ type History struct {
 	run             int                  // how many records in a row are like the newest
 }
 
-// NewHistory returns an empty History that uses roughly the given number of bytes for records and
-// moments, but always keeps at least the newest 256 records. If bytes is 0, the limit is 16 MiB,
-// which is meant for a log without moments.
+// NewHistory returns an empty History with an approximate memory limit of bytes. The limit covers
+// both records and their Moment snapshots, but the newest 256 records are always kept. If bytes is
+// 0, the limit is 16 MiB, which suits a history without snapshots.
 func NewHistory(bytes int64) *History { return &History{maxBytes: cmp.Or(bytes, 16<<20)} }
 
 // Append adds r to the history and drops the oldest records if the memory limit is exceeded.

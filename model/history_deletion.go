@@ -15,8 +15,8 @@ import (
 // those of any cluster that its topics are added to.
 const deletionStatesGeneration = 1 << 62
 
-// deletionStates tracks the topic deletions of an observed controller as of one record. It derives
-// their partition and replica states from the inferred steps.
+// deletionStates tracks the progress of an observed controller's topic deletions, up to a given
+// history record. It derives the partition and replica states from the controller's inferred steps.
 type deletionStates struct {
 	*Cluster       // holds only the topics whose deletion is tracked
 	znodes   *View // from which their leaders and assignments were last copied
@@ -63,10 +63,10 @@ func (h *History) foldDeletions(r *Record) int64 {
 	return copied
 }
 
-// WithDeletions returns a copy of znodes, the current view of an observed cluster, extended with
-// the deletion details that ZooKeeper doesn't show. These are the partition states, replica states
-// and deletion sets of each deletion whose steps are known. View.InferredDeletions lists the
-// affected topics. If there are none, znodes itself is returned.
+// WithDeletions returns a copy of znodes, the current view of an observed cluster, with inferred topic
+// deletion state added. ZooKeeper doesn't show this state, which consists of partition states, replica states
+// and membership in each DeletionSet. View.InferredDeletions lists the topics whose deletion kstate could
+// follow. If there are none, WithDeletions returns znodes itself.
 func (h *History) WithDeletions(znodes *View) *View {
 	if h.deletions == nil {
 		return znodes

@@ -6,22 +6,22 @@ import (
 	"sort"
 )
 
-// An Episode summarizes one cause and its effects. The cause is either an event in which the
-// controller changed something or an outside occurrence, such as a znode change. Episodes are built
-// as records arrive, so they remain complete after the history drops some of their records.
+// An Episode summarizes one cause and its effects in a History. The cause is either a controller
+// event that changed something or an external occurrence, such as a znode change. Episodes are
+// built as records arrive, so they remain complete even after the history discards those records.
 type Episode struct {
 	First, Last int   // numbers of its first and last records; see HistoryView.Record
 	At          int64 // Unix time in milliseconds
 	Event       Event // nil if the episode is not a controller event
-	// Input is the note (a Remarked) or the first znode change that started the episode, if any. If
-	// Event is also set, kstate inferred the event from the znode changes.
+	// Input is the Remarked note or first znode change that started the episode, if any. If Event
+	// is also set, kstate inferred the event from the znode changes.
 	Input    Input
 	Seen     int  // number of records that are observed znode changes
 	Folded   int  // number of later routine events of the same kind merged into this one
 	Inferred bool // part of the episode was inferred and is uncertain
 	Assumed  bool // the cause itself was inferred and is uncertain
 	Resigned bool // the controller resigned
-	Dropped  bool // the event was cut short because a pending step was dropped
+	Dropped  bool // the event was cut short because its pending step was discarded
 	Trouble  bool // something failed or went offline unintentionally
 	Effects  []Effect
 
@@ -33,8 +33,8 @@ type Episode struct {
 	ISRChanges []ISRChange
 	// Relocated lists the brokers that came back with none of their previous endpoints.
 	Relocated []Broker
-	// Gone lists the brokers whose registration znodes were seen to disappear. It can include the
-	// controller's own broker, whose loss no event reports.
+	// Gone lists the brokers whose registration znodes disappeared during the episode. It can
+	// include the controller's own broker, even though no controller event reports that failure.
 	Gone []int32
 
 	otherZnodes   bool  // more than the states of partitions was seen to change
@@ -412,9 +412,9 @@ func (v Episodes) Search(record int) int {
 	return sort.Search(v.Len(), func(i int) bool { return v.At(i).First >= record })
 }
 
-// Done returns the number of the first record at which all of the episode's effects have happened.
-// For an event, this is its last record rather than the following one, which may come much later
-// and belong to the next cause.
+// Done returns the number of the record to show in order to see all of the episode's effects. For a
+// controller event, this is e.Last, because the next record may come much later and belong to
+// another cause. For other episodes, it is e.Last+1.
 func (e *Episode) Done() int {
 	if e.Event != nil {
 		return e.Last

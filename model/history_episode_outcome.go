@@ -2,7 +2,7 @@ package model
 
 import "slices"
 
-// An ISRChange counts the ISRs that a broker has joined, or the ISRs that it has left if Left is true.
+// An ISRChange counts the partitions whose ISR a broker has joined or, if Left is true, has left.
 type ISRChange struct {
 	Broker int32
 	Left   bool
@@ -125,8 +125,8 @@ func (c ISRChange) addTo(list []ISRChange) []ISRChange {
 	return append(list, c)
 }
 
-// AddISRChange updates x.ISRs with the brokers that join or leave when one partition's ISR changes
-// from was to is. The adding list holds the replicas that a reassignment is adding.
+// AddISRChange adds one partition's ISR change to x.ISRs. The was and is arguments are the old and
+// new ISR, and adding lists the replicas that a reassignment is adding.
 func (x *Intent) AddISRChange(was, is, adding []int32) {
 	for _, id := range Without(is, was) {
 		x.ISRs = ISRChange{Broker: id, Adding: slices.Contains(adding, id), Count: 1}.addTo(x.ISRs)

@@ -23,8 +23,8 @@ type Moment struct {
 // Znodes is an immutable tree of znodes.
 type Znodes interface {
 	Znode(path string) Znode
-	// Copied returns the approximate number of bytes that modifications have copied or replaced
-	// since the tree was created.
+	// Copied returns the approximate total number of bytes copied or replaced by all the updates
+	// that produced this tree.
 	Copied() int64
 }
 
@@ -37,9 +37,9 @@ type Past struct {
 	NoZnodes bool   // the znodes at that moment are unknown
 }
 
-// These limits control how often moments are stored in a long run of similar records. The first
-// records each get one, and later records get one only at intervals. Most of a large cluster's
-// records are in such runs.
+// These limits control how often a Moment is stored during a long run of similar records. Each
+// record at the start of a run gets a Moment, but later records get one only at intervals. Most of
+// a large cluster's records are in such runs.
 const (
 	denseSteps  = 32
 	denseZnodes = 256
@@ -77,9 +77,9 @@ func (h *History) continues(r *Record) bool {
 	return r.IsTransition() && last.IsTransition() && r.Phase() == last.Phase()
 }
 
-// Moment returns the state just before record n, which must still be retained. It returns nil if
-// the history stores no moments. If the moment had to be reconstructed and doesn't match the actual
-// state at the time, differs is a message saying so.
+// Moment returns the state just before record n, which must still be in the history. It returns nil
+// if the history stores no state snapshots. A state that wasn't stored is reconstructed from an
+// earlier one. If the result is inexact, differs is a message saying so.
 func (v HistoryView) Moment(n int) (m *Moment, differs string) {
 	from := n
 	for v.Record(from).Before == nil {
@@ -160,8 +160,8 @@ func (c *Cluster) Unassign(r Replica) {
 	c.UpdateAssignment(r.TopicPartition, a.RemoveReplica(r.Broker))
 }
 
-// Digest returns a nonzero checksum of the view's partition, replica, topic and broker counts and
-// of the number of partition updates so far.
+// Digest returns a nonzero checksum of v. It covers only the partition, replica, topic and broker
+// counts and the number of partition updates so far.
 func (v *View) Digest() uint32 {
 	sum := v.edits
 	for _, counts := range [][]int{v.PartitionCounts[:], v.ReplicaCounts[:], {v.TopicCount, v.OfflinePartitionCount, v.PreferredReplicaImbalanceCount,

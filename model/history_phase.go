@@ -2,9 +2,9 @@ package model
 
 import "slices"
 
-// IsEffect reports whether r is a step of the event thread that changes a znode, a broker, or the
-// state of a partition or replica. Rejected transitions also count as effects. Reads, decisions and
-// log lines do not.
+// IsEffect reports whether r is a step that changes a znode, a broker, or a partition or replica
+// state. Only steps on the controller's event thread count. Rejected transitions are effects too,
+// but reads, decisions and log lines are not.
 func (r *Record) IsEffect() bool {
 	if r.Aside != 0 {
 		return false
@@ -54,11 +54,12 @@ const (
 	otherWork                      // any other write, or requests alone
 )
 
-// A phaseTracker divides a history's effects into phases. A phase contains only work that can be announced
-// before its first effect, so a new decision, a retry or an unexpected rejection starts a new phase.
+// A phaseTracker divides a history's effects (see Record.IsEffect) into phases. The debugger must
+// be able to describe a whole phase before it starts. A new decision, a retry or an unexpected
+// rejection therefore begins a new phase.
 //
-// The tracker relies on the effects themselves where possible, because the history of an observed
-// controller has no batch steps.
+// Where possible, the tracker finds the boundaries from the effects alone, because an observed
+// controller's history has no OpenBatch or CloseBatch steps.
 type phaseTracker struct {
 	event     uint64
 	at        int64 // of the last effect, ms since 1970

@@ -64,7 +64,7 @@ type (
 	// ProtocolLearned signals that all the brokers in a Probe have responded. IBP is the newest
 	// inter-broker protocol that they all support.
 	ProtocolLearned struct{ IBP InterBrokerProtocol }
-	// Remarked is a note in the history about something that happened around the controller, such as an
+	// Remarked is a note in the history about something external to the controller, such as an
 	// injected fault, an operator action or a retried request. It is never passed to an engine.
 	Remarked struct {
 		Text    string

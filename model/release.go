@@ -1,12 +1,12 @@
 package model
 
 // A Release is the range of Kafka releases that a cluster's brokers may be running, based on the
-// available evidence. Each bound is the last protocol version of a release, or NoIBP if unknown.
-// The zero value means any release from 0.11 to 3.9.
+// available evidence. Oldest and Newest each identify a release by its last protocol version, or
+// are NoIBP if unknown. The zero value means any release from 0.11 to 3.9.
 type Release struct{ Oldest, Newest InterBrokerProtocol }
 
-// Since returns r narrowed to the releases that support version v. If this contradicts the upper bound, that
-// bound is cleared, because signs of an older release may be left over from before an upgrade.
+// Since returns r narrowed to the releases that support version v. If r.Newest is too old to
+// support v, Since clears it, because the evidence for an older release may predate an upgrade.
 func (r Release) Since(v InterBrokerProtocol) Release {
 	r.Oldest = max(r.Oldest, v.lastOfRelease())
 	if r.Newest < r.Oldest {
@@ -15,7 +15,7 @@ func (r Release) Since(v InterBrokerProtocol) Release {
 	return r
 }
 
-// Until returns r narrowed to the release that introduced version v and older ones. It returns r
+// Until returns r without the releases newer than the one that introduced version v. It returns r
 // unchanged if the brokers are already known to be newer.
 func (r Release) Until(v InterBrokerProtocol) Release {
 	if v = v.lastOfRelease(); v >= r.Oldest && (r.Newest == NoIBP || v < r.Newest) {

@@ -74,12 +74,12 @@ func mentionsSecret(text string) bool {
 	return hasWord || keyInName.MatchString(text) || loginInURL.MatchString(text)
 }
 
-// SecretSettings decodes a config znode and returns its configs, along with the sorted names of
-// those whose values may be secrets. If data can't be decoded and may contain a secret, readable is
-// false. Kafka's znodes outside /config are treated as having no secrets.
+// SecretSettings decodes a config znode and returns its configs, along with the sorted names of those that
+// may hold secrets. The readable result is false if data may contain a secret but can't be decoded.
 //
-// An unrecognized znode under /config is treated as a broker config. For any other unrecognized
-// znode, readable is false if its path or data suggests a secret.
+// Kafka's own znodes outside /config are assumed to have no secrets. An unrecognized znode under
+// /config is treated as a broker config. For any other unrecognized znode, readable is false if the
+// path or data suggests a secret.
 func SecretSettings(path string, data []byte) (config map[string]string, secret []string, readable bool) {
 	ref := ParsePath(path)
 	switch {

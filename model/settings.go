@@ -30,11 +30,12 @@ func FindSetting(key, topic string, broker int32, read func(path string) []byte)
 	return "", ""
 }
 
-// UncleanChange returns the input to deliver to a controller after a config znode has changed, or
-// nil if the change doesn't affect it. The result is UncleanEnabled if a topic's config enables
-// unclean election, and UncleanEnabled or UncleanDisabled if the controller's default has changed.
-// The before argument is the controller's previous default, and static is the value in its
-// server.properties.
+// UncleanChange returns the input that notifies a controller of a change to the unclean election
+// config, or nil if none is needed. Call it after a config znode changes. The before argument is
+// the controller's previous default, and static is the value in its server.properties.
+//
+// The result is UncleanEnabled if the znode is a topic config that enables unclean election. If the
+// controller's default has changed, the result is UncleanEnabled or UncleanDisabled.
 // Kafka: TopicConfigHandler.processConfigChanges, DynamicLogConfig.reconfigure.
 func UncleanChange(changed ZnodeRef, controller int32, before, static bool, read func(path string) []byte) Input {
 	switch {

@@ -80,8 +80,8 @@ type CloseBatch struct {
 type Elect struct {
 	TopicPartition
 	Verdict Verdict
-	// Setting describes whether unclean election is allowed and which config decides this. It is
-	// empty if the setting is irrelevant to the election.
+	// Setting describes whether unclean election is allowed and which config determines that. It is
+	// empty if the config had no bearing on the election.
 	Setting string
 	// Was holds the leader and ISR that the election started from. It is nil if the step comes from
 	// a recording that omits them.
@@ -401,9 +401,9 @@ func (s *Probe) String() string {
 	return "ask brokers [" + JoinIDs(BrokerIDs(s.Brokers)) + "] what they speak"
 }
 
-// A Result is the outcome of a step, as reported by the environment. At is the Unix time in
-// milliseconds. For a Call, Ops holds one result per operation, or Code explains why there are
-// none. For a Draw, ID holds the random bytes.
+// A Result is the outcome of a step, reported by the code that executed it. At is the Unix time in
+// milliseconds. For a Call, Ops holds one result per operation. If the call produced no results,
+// Code says why. For a Draw, ID holds the random bytes.
 type Result struct {
 	At   int64
 	Ops  []OpResult

@@ -30,7 +30,7 @@ func EncodeController(version, broker int32, timestampMs int64, kraftEpoch int32
 }
 
 // EncodeOutsider is like EncodeController, but for a controller that is not a broker. It adds the
-// field "by":"kstate", without which the controller would look like a broker that is down. Kafka
+// field "by":"kstate" so that the controller isn't mistaken for a broker that is down. Kafka
 // ignores the field.
 func EncodeOutsider(id int32, timestampMs int64) []byte {
 	var w jsonWriter

@@ -40,9 +40,9 @@ func readLenientJSON(path string, data []byte) (n jsonNode, ok bool, err *Decode
 	return n, false, nil
 }
 
-// WhyNotJSON returns an error explaining why Kafka can't parse data as JSON, or nil if it can. Use
-// it to report invalid JSON that a decoder silently treats as no content. Null data yields an error
-// in the NullPayload category.
+// WhyNotJSON returns an error explaining why Kafka can't parse data as JSON, or nil if it can. Many
+// decoders silently treat invalid JSON as empty, so use WhyNotJSON to detect it. Null data yields
+// an error in the NullPayload category.
 func WhyNotJSON(path string, data []byte) error {
 	if scanConfig(data, nil) { // a cluster has thousands
 		return nil

@@ -16,8 +16,8 @@ type PartitionAssignment struct {
 // A TopicAssignment holds the contents of a topic znode.
 // Kafka: TopicZNode.TopicIdReplicaAssignment.
 type TopicAssignment struct {
-	// Version is the format version, or 0 if it is missing. Kafka writes 1 up to release 2.3, 2 up
-	// to 2.7 and 3 after that, but never reads it.
+	// Version is the format version, or 0 if it is missing. Kafka writes version 1 through release
+	// 2.3, version 2 through release 2.7, and version 3 after that. It never reads this field.
 	Version    int32
 	ID         Uuid                  // zero if the topic has no ID
 	Partitions []PartitionAssignment // sorted by partition number, without duplicates
