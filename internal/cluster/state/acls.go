@@ -97,9 +97,9 @@ type ACLs struct {
 	ids  []ACL // who the controller is; only Scheme and ID are set
 }
 
-// ACLs returns the controller's permissions. It infers the controller's identity from who may write
-// /controller or, failing that, the broker registrations. It returns nil if ZooKeeper restricts
-// nothing or the identity can't be determined.
+// ACLs returns the controller's permissions, or nil if ZooKeeper restricts nothing or the
+// controller's identity can't be determined. The identity is inferred from the ACL of /controller,
+// with the broker registrations as a fallback.
 func (s *Snapshot) ACLs() *ACLs {
 	r := &ACLs{tree: s.Znodes}
 	at := []string{model.ControllerPath}
@@ -149,8 +149,8 @@ func (r *ACLs) May(op *model.Op) bool {
 	})
 }
 
-// Writers returns the IDs that may write the znode at path if the controller is locked out of it.
-// It returns nil if the controller may write the znode.
+// Writers returns nil if the controller may write the znode at path. Otherwise it returns the ACL
+// IDs that do have write permission.
 func (s *Cluster) Writers(path string) []string {
 	if s.acls.May(&model.Op{Kind: model.OpSet, Path: path}) {
 		return nil

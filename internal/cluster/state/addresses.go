@@ -26,9 +26,8 @@ func IsLocalHost(host string) bool {
 		slices.Contains([]string{"localhost", "localhost4", "localhost6", "ip6-localhost", "ip6-loopback"}, first) && (domain == "" || strings.HasPrefix(domain, "localdomain"))
 }
 
-// LocalAddresses finds the brokers that advertise a local-only endpoint and returns one such
-// endpoint for each. A listener that is local on all brokers is assumed to be intentional, because
-// the brokers may share a machine or use port forwarding.
+// LocalAddresses returns one local-only endpoint for each broker that advertises any. It ignores a listener
+// that is local on every broker, because the brokers may share a machine or use port forwarding.
 func LocalAddresses(v *model.View, interBrokerListener string) map[int32]LocalAddress {
 	routable := map[string]bool{} // by listener
 	for _, b := range v.Brokers() {

@@ -31,12 +31,14 @@ type Alternative struct {
 	Cluster    *Cluster
 }
 
-// Alternatives returns a variant of the cluster for each unknown setting whose other value could make a
-// change lose records. Callers should simulate the change on every variant. If it is harmful on one, it is
-// safe only under that variant's Assumption. snap may contain some or all of the topics in s.
+// Alternatives returns variants of the cluster in which kstate's guess for an unknown setting is
+// wrong. It covers only settings that could make a change lose records. Callers should simulate the
+// change on every variant. If the change does harm on a variant, it is safe only as long as that
+// variant's Assumption is correct. snap may contain some or all of the topics in s.
 //
-// Two settings need no variant. The guess for delete.topic.enable is already the harmful value, and
-// min.insync.replicas doesn't affect the controller, so MinISR.TakesWrites covers all its values at once.
+// Two settings need no variant. For delete.topic.enable, kstate already guesses the more dangerous
+// value. min.insync.replicas doesn't affect the controller, so MinISR.TakesWrites can cover all its
+// values at once.
 func Alternatives(snap *Snapshot, s *Cluster) []Alternative {
 	var missing *MissingFacts
 	var unread []string
@@ -81,9 +83,9 @@ func Alternatives(snap *Snapshot, s *Cluster) []Alternative {
 	return []Alternative{{Assumption{model.UncleanSetting, assumed, missing}, other, cluster}}
 }
 
-// brokerWithUnclean finds a live broker that allows unclean elections by default. In the real
-// cluster that broker could become the controller, whereas a simulation keeps the current
-// controller's settings after a failover.
+// brokerWithUnclean finds a live broker that allows unclean elections by default. That broker could
+// become the next controller. A simulated failover wouldn't reveal this risk, because it keeps the
+// current controller's settings.
 func (s *Cluster) brokerWithUnclean() (id int32, found bool) {
 	for _, id := range s.View().Live() {
 		if model.IsOn(s.Setting(model.UncleanSetting, "", id).Value) {

@@ -29,8 +29,8 @@ type BrokerAnswers struct {
 	Symptoms Symptoms `json:"symptoms,omitzero"`
 }
 
-// A BrokerAnswer holds one broker's responses. Data covered by Gaps is unknown, so an empty field
-// does not always mean that there was nothing to report.
+// A BrokerAnswer holds one broker's responses. An empty field may mean that the data is unknown, in
+// which case Gaps lists the unanswered question.
 type BrokerAnswer struct {
 	Epoch    int64   `json:"broker_epoch"` // of its registration
 	Listener string  `json:"listener,omitempty"`
@@ -196,16 +196,16 @@ func (b *BrokerAnswer) HasFailedDir() bool {
 	return slices.ContainsFunc(b.Dirs, func(d LogDir) bool { return d.Failed })
 }
 
-// A LogStart identifies a log's first record. It remains unambiguous even if the topic is deleted
-// or the log is truncated.
+// A LogStart is a key that identifies a log's first record. It includes the topic's creation zxid
+// and the leader epoch, so it stays unambiguous if the topic is recreated or the log is truncated.
 type LogStart struct {
 	model.TopicPartition
 	TopicCzxid  int64
 	LeaderEpoch int32
 }
 
-// ConnectTimedOut reports whether kstate's attempt to connect to the broker timed out. The cause
-// may be a firewall in front of a healthy broker or a hung broker's full listen backlog.
+// ConnectTimedOut reports whether kstate's attempt to connect to the broker timed out. Either a
+// firewall is blocking a healthy broker, or the broker is hung and its listen backlog is full.
 func (b *BrokerAnswer) ConnectTimedOut() bool { return b.Contact == Unreachable && b.Err == TimedOut }
 
 // FindLog returns the log that the broker reported for tp, if any.

@@ -23,8 +23,8 @@ func (s *Snapshot) WithAnswers(a BrokerAnswers) *Snapshot {
 }
 
 // settings merges the settings that the brokers reported. The controller's values take precedence,
-// because most of these settings are read by the controller. For min.insync.replicas the highest
-// value is used, since it stands in for brokers that did not respond.
+// because it is the controller that reads most of them. The exception is min.insync.replicas, for
+// which the highest value wins because the result also applies to brokers that did not respond.
 func (a BrokerAnswers) settings(controller int32) map[string]string {
 	out, minISR := map[string]string{}, 0
 	for _, id := range append(a.IDs(), controller) {
@@ -108,8 +108,9 @@ func (s *Cluster) Holds(o Observed) bool {
 	return l != nil && l.PartitionEpoch == o.Version && !s.cluster.IsQueued(o.Topic)
 }
 
-// Disputes returns the brokers' metadata for the partitions on which no broker agrees with the
-// znodes. It omits metadata that predates a controller election or a change to the partition.
+// Disputes returns the brokers' metadata for each partition on which every broker disagrees with
+// ZooKeeper. It omits metadata that was fetched before the latest controller election or the latest
+// change to the partition.
 func (s *Cluster) Disputes() []ReportedPartition {
 	if s.controllerChanged() {
 		return nil

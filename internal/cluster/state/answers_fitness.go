@@ -8,8 +8,8 @@ import (
 )
 
 // Fitness describes whether a broker or replica is healthy enough to lead, based on the brokers'
-// responses. Whether Kafka could elect it at all, which requires it to be live and in the ISR, is
-// decided by the engine. See model.Candidate.
+// responses. It doesn't cover Kafka's own requirement that a leader be live and in the ISR, which
+// the engine checks. See model.Candidate.
 type Fitness struct {
 	Verdict Verdict
 	// Defect is what was seen to fail. Such a broker or replica gets no leader, even if the Verdict is Undecided.
@@ -117,7 +117,7 @@ func (s *Cluster) UnfitReplicas() (objections map[model.Replica]string) {
 // WhyDisputed is what speaks against changing a partition for which IsDisputed is true.
 const WhyDisputed = "the brokers disagree with the partition's znodes"
 
-// IsDisputed reports whether no broker's metadata for tp agrees with the znodes. See Disputes.
+// IsDisputed reports whether every broker's metadata for tp disagrees with ZooKeeper. See Disputes.
 func (s *Cluster) IsDisputed(tp model.TopicPartition) bool {
 	seen, disputed := s.replicaProblems.disputed[tp]
 	return disputed && !s.controllerChanged() && s.Holds(seen)

@@ -6,8 +6,8 @@ import (
 	"kstate/model"
 )
 
-// A LongestLog identifies the live replica with a partition's longest log and describes how far a
-// proposed leader is behind.
+// A LongestLog identifies the live replica that has the longest log for a partition. It also
+// records how far a proposed leader lags behind that replica.
 type LongestLog struct {
 	Broker int32
 	End    int64
@@ -74,8 +74,9 @@ func (list Divergences) Between(a, b int32) (offset int64, diverged bool) {
 	return 0, false
 }
 
-// newestAgainst finds the best log that has newer records than the log on the broker older, preferring the
-// most recent and then the longest. It returns the divergence between the two logs, or nil.
+// newestAgainst looks for a replica of tp whose log has diverged from broker older's and has newer
+// records. It returns the divergence between the two logs, or nil if there is no such replica.
+// Among several candidates, it prefers the newest log and then the longest.
 func (s *Cluster) newestAgainst(tp model.TopicPartition, older int32) (best *Divergence) {
 	outdated := map[int32]bool{}
 	for _, d := range s.Divergences(tp) {

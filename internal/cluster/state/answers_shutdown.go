@@ -7,9 +7,10 @@ import (
 )
 
 // ShuttingDown reports whether a registered broker has requested a controlled shutdown. The
-// controller lists such a broker's replicas as offline, just as it does for a failed log directory.
-// The result is Undecided if the two cases can't be distinguished, and No if there is no sign of
-// either. Kafka: ControllerContext.isReplicaOnline.
+// evidence is that the controller lists the broker's replicas as offline, but a failed log
+// directory has the same effect. The result is Undecided if the two causes can't be distinguished,
+// and No if there is no sign of either.
+// Kafka: ControllerContext.isReplicaOnline.
 func (s *Cluster) ShuttingDown(id int32) Verdict {
 	if verdict, found := s.stopping[id]; found && s.Answer(id) != nil {
 		return verdict
@@ -43,8 +44,8 @@ func (s *Cluster) inSyncWithOthers(id int32) bool {
 	return false
 }
 
-// showShutdown reports whether the responses show a controlled shutdown, which readers of older
-// tree file formats would mistake for a failed disk.
+// showShutdown reports whether the responses show a broker in controlled shutdown. Code that reads
+// an older version of the tree file format would mistake this for a failed disk.
 func (a BrokerAnswers) showShutdown() bool {
 	for _, b := range a.Brokers {
 		if len(b.Offline) > 0 && b.Dirs != nil && !b.HasFailedDir() {

@@ -28,8 +28,8 @@ type Zombie struct {
 	Leads   map[string][]int32 `json:"leads,omitempty"` // as it tells its clients, by topic
 }
 
-// A ForeignBroker is a broker that has the ID of one of this cluster's missing brokers but reports
-// that it belongs to another cluster.
+// A ForeignBroker is a broker that reports another cluster's ID but uses the broker ID of one of
+// this cluster's missing brokers.
 type ForeignBroker struct {
 	Broker    int32  `json:"broker"`
 	Address   string `json:"address"`

@@ -10,8 +10,9 @@ import (
 // NotAsked is what a verdict says, once, if it rests on ZooKeeper alone.
 const NotAsked = "brokers were not queried (--ask-brokers)"
 
-// WhyNotAsked explains why the brokers were not queried. It returns NotAsked, which suggests a
-// flag, unless KRaft is the controller and the flag would not help.
+// WhyNotAsked returns a message explaining why the brokers were not queried. This is normally
+// NotAsked, which suggests a command-line flag. Under a KRaft controller the flag wouldn't help, so
+// the message is different.
 func WhyNotAsked(v *model.View) string {
 	if v.KRaft {
 		return "brokers are not queried while KRaft is the controller (see kstate migrate status)"
@@ -19,8 +20,8 @@ func WhyNotAsked(v *model.View) string {
 	return NotAsked
 }
 
-// Unasked returns a message naming the brokers that could not be queried for a reason that may be
-// on kstate's side, or "" if there are none.
+// Unasked returns a message naming the brokers that kstate failed to query, or "" if there are
+// none. It includes only failures that may be on kstate's side.
 func (a BrokerAnswers) Unasked() string {
 	ids := slices.DeleteFunc(a.IDs(), func(id int32) bool {
 		return !a.failedToAsk(a.Brokers[id]) && !a.Brokers[id].ConnectTimedOut()

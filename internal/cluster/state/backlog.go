@@ -117,8 +117,7 @@ type Task struct {
 	mayBeRecreated bool // the controller may ignore it for good, as a topic that it still remembers
 }
 
-// A Backlog lists the controller's pending tasks and is the only place where their status is
-// decided. It is immutable.
+// A Backlog is an immutable list of the controller's pending tasks. It alone decides each task's status.
 type Backlog struct {
 	tasks []Task
 	index map[TaskID]int
@@ -163,8 +162,9 @@ func (b *Backlog) Tasks(status ...TaskStatus) (list []Task) {
 	return list
 }
 
-// ControllerStopped reports whether the controller has stopped working. This is the case if a task is Stuck,
-// or if a source without timestamps shows more pending work than a working controller would leave.
+// ControllerStopped reports whether the controller has stopped working, which is the case if any
+// task is Stuck. If the source has no timestamps, it reports whether more work has piled up than a
+// working controller would allow.
 func (b *Backlog) ControllerStopped() bool { return b.stopped }
 
 // ControllerEdited reports whether /controller was written by someone other than the controller.
@@ -179,8 +179,8 @@ func (b *Backlog) BrokerJustFailed() bool { return b.justFailed }
 // found is false if the controller has shown signs of working or the source has no timestamps.
 func (b *Backlog) ControllerInDoubt() (id TaskID, found bool) { return b.doubt, b.doubt.Kind != 0 }
 
-// Idle returns the longest time that the controller has made no progress while a task was waiting
-// only for it.
+// Idle returns how long the controller has gone without making progress while it had work to do.
+// Tasks that are waiting for brokers don't count.
 func (b *Backlog) Idle() (idle time.Duration) {
 	for i := range b.tasks {
 		if task := &b.tasks[i]; !task.AwaitsBrokers && !task.obsolete {
@@ -212,8 +212,8 @@ func (b *Backlog) NeedsRecheck() bool {
 	})
 }
 
-// HasNewSuspicion reports whether a broker restart or an edit of /controller is too recent for
-// kstate to tell whether it is a problem.
+// HasNewSuspicion reports whether there has been a suspicious broker restart or edit of /controller
+// that is still too recent to judge.
 func (b *Backlog) HasNewSuspicion() bool {
 	isYoungReturn := func(t Task) bool { return t.Kind == HandleReturn && t.Status == InProgress }
 	return b.foreign != b.edited || slices.ContainsFunc(b.tasks, isYoungReturn)

@@ -9,9 +9,10 @@ import (
 
 // This file finds two failures of the controller that leave no request waiting in ZooKeeper.
 
-// addMissedReturns adds a HandleReturn task for each broker that is still a leader although the
-// controller must have seen it reregister. A working controller would first have moved leadership
-// off the broker. Kafka: KafkaController.processBrokerChange.
+// addMissedReturns adds a HandleReturn task for each broker restart that the controller appears to
+// have missed. The sign is that the broker has reregistered but is still a leader, whereas a
+// working controller would have moved its leadership away.
+// Kafka: KafkaController.processBrokerChange.
 func (l *taskLister) addMissedReturns() {
 	handlesBounces := l.Release().Has(model.IBP_2_2_IV0) || l.outsider() >= 0
 	if !handlesBounces || l.Coverage().CheckFacts(States) != nil {
@@ -27,8 +28,9 @@ func (l *taskLister) addMissedReturns() {
 	}
 }
 
-// ReturnedLeaders returns the brokers that lead partitions although they registered after both the
-// controller's election and the last write to any partition state. It returns nil if the source has no zxids.
+// ReturnedLeaders returns the brokers that have reregistered but still lead partitions. A broker
+// qualifies if its registration is newer than the controller's election and every partition state.
+// The result is nil if the source has no zxids.
 func (s *Cluster) ReturnedLeaders() (ids []int32) {
 	lastState := s.lastStateZxid()
 	if lastState == 0 {
@@ -93,9 +95,10 @@ const (
 	RoleEdited
 )
 
-// foreignWrite uses the stat of /controller to detect an outside edit, since Kafka only ever
-// creates and deletes that znode. If the ID in it is changed, the controller resigns, and no broker
-// takes over while the znode exists. Kafka: KafkaController.maybeResign, elect.
+// foreignWrite examines the stat of /controller to detect a manual edit. Kafka only creates and
+// deletes that znode and never updates it. If someone changes the ID in it, the controller resigns,
+// and no broker takes over while the znode exists.
+// Kafka: KafkaController.maybeResign, elect.
 func (s *Cluster) foreignWrite() RoleEdit {
 	registration, found := s.Znode(model.BrokerIDPath(s.holder.Broker))
 	if s.holder.Outsider || !found || registration.Err != "" {

@@ -32,8 +32,8 @@ func (l *taskLister) addDeletion(te *topic, t *model.Topic) {
 	l.add(task)
 }
 
-// noteLogs records in task which brokers still have logs of a topic whose deletion has begun. The
-// task is marked as awaiting brokers unless all hosts are known to have deleted their logs.
+// noteLogs records in task which of the hosts still have logs for the topic being deleted. It sets
+// task.AwaitsBrokers unless every host is known to have deleted its logs.
 func (l *taskLister) noteLogs(task *Task, hosts []int32, requested int64) {
 	outdated := l.answers.At != 0 && l.answers.At < l.timing.local(requested) // the dashboard keeps answers for a while
 	for _, id := range hosts {
@@ -81,9 +81,9 @@ func hostsOf(t *model.Topic) (ids []int32) {
 // Kafka: TopicDeletionManager.onPartitionDeletion.
 func hasBegunDeletion(t *model.Topic) bool { return t.PartitionCounts[model.OnlinePartition] == 0 }
 
-// DeletionWaitsFor returns the live brokers whose responses show that they are delaying a topic's
-// deletion. If the deletion is Blocked, these are the brokers that still have logs. Otherwise they
-// are the brokers that may be unable to delete their replicas.
+// DeletionWaitsFor returns the live brokers that are delaying a topic's deletion, according to
+// their responses. If the deletion is Blocked, it returns the brokers that still have logs.
+// Otherwise it returns those that may be unable to delete their replicas.
 func (s *Cluster) DeletionWaitsFor(topic string) []int32 {
 	if task := s.backlog.Task(TaskID{Kind: DeleteTopic, Topic: topic}); task.Status == Blocked {
 		return task.Undeleted
@@ -91,9 +91,9 @@ func (s *Cluster) DeletionWaitsFor(topic string) []int32 {
 	return s.unfitDeleters(s.cluster.Topic(topic))
 }
 
-// unfitDeleters returns the brokers that host t and have a defect that may delay its deletion. A
-// failed log directory may or may not affect t, because brokers stop reporting offline replicas
-// once a topic is being deleted.
+// unfitDeleters returns the brokers that host t and have a defect that may delay its deletion. Any
+// failed log directory counts, even though it may not hold t. kstate can't tell, because brokers
+// stop reporting a topic's offline replicas once it is being deleted.
 func (s *Cluster) unfitDeleters(t *model.Topic) []int32 {
 	if !s.answers.Asked() {
 		return nil

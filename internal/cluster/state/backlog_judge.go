@@ -113,8 +113,8 @@ func judgeDelayedTask(task *Task, t *Timing, queueAdvances bool) TaskStatus {
 // failoverTime is how long a working controller may take to begin replacing a dead leader.
 const failoverTime = 10 * time.Second
 
-// isNeglected reports whether the controller should have reacted to a broker's failure or return by
-// now. These tasks have shorter deadlines because clients can't wait until they are Stuck.
+// isNeglected reports whether task is a broker failure or restart that the controller should have
+// handled by now. These tasks affect clients, so they are flagged before they would count as Stuck.
 func (b *Backlog) isNeglected(task *Task, t *Timing) bool {
 	switch task.Kind {
 	case ReplaceBroker:
@@ -140,9 +140,9 @@ func castsDoubt(task *Task, t *Timing) bool {
 	return false
 }
 
-// queueFront estimates the controller's position in its queue. Among the tasks that made progress
-// within the last StuckAfter, it returns the earliest time at which one became ready, by kstate's
-// clock. It returns math.MaxInt64 if none made progress.
+// queueFront estimates how far the controller has advanced through its queue. It considers the
+// tasks that made progress within the last StuckAfter and returns the time at which the oldest one
+// became ready, by kstate's clock. It returns math.MaxInt64 if there are none.
 func (b *Backlog) queueFront(t *Timing) int64 {
 	front := int64(math.MaxInt64)
 	recent := func(at int64) bool {
@@ -179,8 +179,8 @@ func (b *Backlog) servedSince(earlier *Backlog) (ready int64, served bool) {
 	return ready, served
 }
 
-// noteServed records progress on a task that became ready at the given time. It drops entries that
-// can no longer be at the front of the controller's queue.
+// noteServed records that the controller has just made progress on a task. ready is the time at which that
+// task became ready. It also discards the entries in t.Served that can no longer affect queueFront.
 func (t *Timing) noteServed(ready int64) {
 	if ready == 0 {
 		return

@@ -39,7 +39,7 @@ func hasChild(n *znodes.Node, child, grandchild string) bool {
 	return c != nil && c.Child(grandchild) != nil
 }
 
-// OtherChroots returns the sorted chroots of any other clusters in the part of the source that was
+// OtherChroots returns the sorted chroots of any other Kafka clusters among the znodes that were
 // read. A cluster without a chroot is listed as "/".
 func (s *Snapshot) OtherChroots() []string {
 	var found []string
@@ -57,8 +57,8 @@ func (s *Snapshot) OtherChroots() []string {
 	return found
 }
 
-// Ignored returns the number of znodes in the source that are unrelated to the cluster, meaning
-// that they are neither within its chroot nor ancestors of it.
+// Ignored returns the number of znodes in the source that lie outside the cluster's chroot, not
+// counting the chroot's ancestors.
 func (s *Snapshot) Ignored() int {
 	if s.Outside == nil {
 		return 0

@@ -31,9 +31,10 @@ func (m members) hosts(id int32) bool { return slices.Contains(m.replicas, id) }
 
 func (m members) concern(id int32) bool { return m.leads(id) || m.hosts(id) }
 
-// applyBroker applies a change to a broker's registration. If the znode can't be decoded, the broker counts
-// as live only while it leads or is in sync for some partition, which shows that the controller accepted it.
-// If the znode can't be read, the broker counts as live with unknown endpoints.
+// applyBroker applies a change to a broker's registration. If the znode can't be read, the broker
+// counts as live with unknown endpoints. If it can be read but not decoded, the broker counts as
+// live only while it is a leader or in-sync follower. That role shows that the controller accepted
+// the registration.
 func (s *Cluster) applyBroker(id int32, z *model.Znode) {
 	broker := model.Broker{ID: id, Epoch: z.Stat.Czxid}
 	present := !z.Missing
@@ -103,8 +104,9 @@ func (s *Cluster) updateBroker(id int32) bool {
 	return was != up
 }
 
-// resettle updates the partitions of a broker that has come up or gone down. It scans all partitions, which
-// costs less than the updates themselves and much less than maintaining an index by broker.
+// resettle updates the partitions of a broker that has come up or gone down. It finds them by
+// scanning all partitions. The scan is cheaper than the updates themselves, and much cheaper than
+// maintaining an index by broker.
 func (s *Cluster) resettle(id int32) {
 	if s.cluster.Hosts(id) == 0 && s.cluster.Leads(id) == 0 {
 		return
@@ -178,9 +180,9 @@ func (s *Cluster) applyController(z *model.Znode) {
 	}
 }
 
-// outsider returns the ID of kstate's own controller if it is the active controller, or -1
-// otherwise. That controller registers as a broker so that brokers older than Kafka 3.0 can find
-// it, but it can't host replicas.
+// outsider returns the active controller's ID if kstate itself is the controller, and -1 otherwise.
+// In that role kstate registers as a broker so that brokers older than Kafka 3.0 can find it, but
+// it can't host replicas.
 func (s *Cluster) outsider() int32 {
 	if s.holder != nil && s.holder.Outsider {
 		return s.holder.Broker

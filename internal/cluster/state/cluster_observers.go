@@ -79,9 +79,9 @@ func (s *Cluster) markObservers(te *topic) {
 	}
 }
 
-// observersAmong infers which replicas are observers. It picks the last replicas in the observers'
-// racks, because Confluent lists observers last. A broker that is down has no known rack, so it is
-// classified by its position alone.
+// observersAmong infers which replicas are Confluent observers. Confluent lists observers last, so
+// it works backward through replicas and picks those whose rack matches an observer constraint. A
+// broker that is down has no known rack and is classified by its position alone.
 func (p *placement) observersAmong(replicas []int32, brokers map[int32]model.Broker) (observers []int32) {
 	inSync := 0
 	for _, c := range p.Replicas {

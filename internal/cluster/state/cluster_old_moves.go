@@ -35,9 +35,9 @@ func (s *Cluster) applyMoveRequest(z *model.Znode) {
 	}
 }
 
-// markOldMove infers the adding and removing replicas of an assigned partition during a pre-2.4
-// reassignment. The original assignment is not recorded, so target replicas that are in sync are
-// treated as original ones.
+// markOldMove infers which of tp's replicas are being added and removed by a pre-2.4 reassignment.
+// Those releases don't record the original assignment, so a target replica counts as being added
+// only while it is out of sync.
 func (s *Cluster) markOldMove(tp model.TopicPartition) {
 	if !s.entry(tp.Topic).oldFormat {
 		return

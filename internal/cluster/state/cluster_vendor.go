@@ -24,9 +24,10 @@ func VendorProtocol(b *model.Broker) string {
 	return ""
 }
 
-// RunsVendorRelease reports whether the controller uses a VendorProtocol or, if no controller is
-// registered, whether every broker does. In such a cluster it doesn't matter that Apache Kafka
-// can't parse the registrations.
+// RunsVendorRelease reports whether the cluster runs a vendor's distribution of Kafka, as shown by
+// a VendorProtocol in the controller's registration. If no controller is registered, every broker
+// must have one. In such a cluster it doesn't matter that Apache Kafka can't parse the
+// registrations.
 func (s *Cluster) RunsVendorRelease() bool {
 	if b, known := s.registered[s.Controller().ID]; known {
 		return VendorProtocol(&b) != ""

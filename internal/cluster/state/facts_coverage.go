@@ -15,8 +15,8 @@ type Coverage struct {
 	byTopic map[string][]*MissingFacts // under "", those that concern every topic
 }
 
-// Coverage returns a record of the cluster's unknown facts, for making many checks in a row. For a
-// single check, use CheckFacts or CheckTopicFacts.
+// Coverage computes which facts about the cluster are unknown. Use it when making many checks in a
+// row. For a single check, use CheckFacts or CheckTopicFacts.
 func (s *Cluster) Coverage() Coverage {
 	c := Coverage{byTopic: map[string][]*MissingFacts{}}
 	add := func(topic string, l *MissingFacts) {
@@ -99,8 +99,8 @@ func (c Coverage) Paths(facts Facts) (paths []string) {
 	return paths
 }
 
-// NotRead formats the result of Paths as a single line for a report's list of unknowns. It returns
-// nil if there are no such paths.
+// NotRead returns a line for a report that names the unreadable znodes holding any of the given
+// facts. It returns nil if there are none.
 func (c Coverage) NotRead(facts Facts) []string {
 	const named = 5
 	if paths := c.Paths(facts); paths != nil {

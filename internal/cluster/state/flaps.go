@@ -81,8 +81,9 @@ func (t *FlapTracker) NoteZnode(s *Cluster, z *model.Znode, now int64) {
 	}
 }
 
-// noteISR returns the followers that the leader removed from the ISR in the new state z. It excludes removals
-// by the controller for a shutdown, reassignment or deletion, which raise the leader epoch.
+// noteISR returns the followers that tp's leader has removed from the ISR in the new state z. It
+// ignores removals that raise the leader epoch, because the controller makes those for a shutdown,
+// reassignment or deletion.
 func (t *FlapTracker) noteISR(s *Cluster, tp model.TopicPartition, z *model.Znode) (dropouts []int32) {
 	was := s.cluster.Leadership(tp)
 	now, _ := decodeState(z)
@@ -107,7 +108,7 @@ func (t *FlapTracker) noteISR(s *Cluster, tp model.TopicPartition, z *model.Znod
 	return nil
 }
 
-// Update recomputes the Flaps of s, if they are due, and reports whether they changed.
+// Update recomputes s.Flaps at most once every 10 seconds and reports whether the result changed.
 func (t *FlapTracker) Update(s *Cluster, now int64) (changed bool) {
 	const period = 10_000 // ms
 	if t.exits == nil {

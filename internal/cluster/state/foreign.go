@@ -9,8 +9,8 @@ import (
 	"kstate/model"
 )
 
-// IsForeign reports whether any data in the znode at path must belong to an application other than
-// Kafka. path must be a result of PathInCluster.
+// IsForeign reports whether Kafka stores no data at path, so that any data there belongs to another
+// application. path must be a result of PathInCluster.
 func IsForeign(path string) bool {
 	kind := model.ParsePath(path).Kind
 	return (kind == model.UnknownZnode || kind == model.RootZnode) && path != model.TopicDeletionFlagPath
@@ -28,9 +28,9 @@ func (s *Snapshot) ForeignPaths() []string {
 	return paths
 }
 
-// foreignBelow returns the topmost znodes at or below n that belong to other applications, and
-// reports whether n leads to a Kafka cluster. whole is n's full path, and root is the chroot of the
-// nearest enclosing cluster.
+// foreignBelow returns the topmost znodes at or below n that belong to other applications. It also
+// reports whether n's subtree contains a Kafka cluster. whole is n's full path, and root is the
+// chroot of the nearest enclosing cluster.
 func (s *Snapshot) foreignBelow(root, whole string, n *znodes.Node) (paths []string, leadsToCluster bool) {
 	if whole == "/zookeeper" { // the server's own
 		return nil, false

@@ -35,8 +35,8 @@ func (s *Cluster) isHalfDeleted(t *model.Topic) Verdict {
 	return verdict
 }
 
-// IsEmptied reports whether tp's logs were removed from the live brokers by a deletion whose marker
-// no longer exists.
+// IsEmptied reports whether an interrupted topic deletion has removed tp's logs from the live
+// brokers. It returns No while the topic is still marked for deletion.
 func (s *Cluster) IsEmptied(tp model.TopicPartition) Verdict {
 	v := s.View()
 	p := v.Partition(tp)
@@ -86,10 +86,10 @@ func (s *Cluster) isMidFailover(p *model.Partition) bool {
 	return s.backlog.failingOver && p.Leadership.ControllerEpoch == s.cluster.Epoch
 }
 
-// showsKeptLog reports whether broker id has a log for tp that no deletion has touched. An empty
-// log alone is not proof, because after a failover during a deletion, the broker recreates the log
-// even though its metadata still lacks the partition. Kafka: ReplicaStateMachine.startup,
-// ReplicaManager.makeFollowers.
+// showsKeptLog reports whether broker id's responses show that its log for tp was never deleted. An empty log
+// counts only if the broker's metadata also includes the partition. This is because a controller failover
+// during a deletion makes the broker recreate the log but doesn't restore the metadata.
+// Kafka: ReplicaStateMachine.startup, ReplicaManager.makeFollowers.
 func (s *Cluster) showsKeptLog(id int32, tp model.TopicPartition) bool {
 	log, found := s.answers.Log(id, tp)
 	if !found || s.Answer(id) == nil {

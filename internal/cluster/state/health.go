@@ -39,8 +39,8 @@ func (s *Cluster) addHealth(h *model.Health, t *model.Topic, least *MinISR) {
 	}
 }
 
-// Assumed returns the assumption about min.insync.replicas that kstate must make to consider the
-// partitions writable, or "" if none is needed.
+// Assumed describes what kstate assumes about min.insync.replicas when it counts partitions as
+// writable. It returns "" if no assumption is needed.
 func (s *Cluster) Assumed() string {
 	var missing *MissingFacts
 	minISR, fewest := s.MinISR(), math.MaxInt

@@ -51,8 +51,8 @@ func (s *Cluster) incarnation(te *topic) Incarnation {
 type RecreatedTopic struct{ Old, New Incarnation }
 
 // RecreatedTopic reports whether an existing topic replaced an earlier one with the same name, and
-// returns both. A single snapshot of the znodes can't reveal this. The topics are ordered by zxid
-// alone, because a Cluster can also be moved back in time.
+// returns both. A single snapshot of the znodes can't reveal this. Which topic is earlier is
+// decided by creation zxid rather than by the order of updates, because a Cluster can be rewound.
 func (s *Cluster) RecreatedTopic(name string) (c RecreatedTopic, found bool) {
 	for _, was := range s.ended[name] {
 		if was.Czxid < s.TopicCzxid(name) && was.Czxid > c.Old.Czxid {

@@ -21,8 +21,9 @@ func Infer(znodes iter.Seq2[string, []byte]) Config {
 	return c
 }
 
-// InferTree is like Infer but reads an in-memory tree. Because it is called every second, it
-// decodes only the first topic and those that may reveal a topic ID or the Kafka 2.4 format.
+// InferTree is like Infer but reads an in-memory tree. It is called every second, so it decodes as
+// few topics as possible. After the first topic, it decodes only those that appear to have a topic
+// ID or use the Kafka 2.4 format.
 func InferTree(t *znodes.Tree) Config {
 	return Infer(func(yield func(string, []byte) bool) {
 		visit := func(path string, n *znodes.Node) bool { return yield(path, n.Data) }
@@ -99,7 +100,7 @@ func (f *formats) protocol() model.InterBrokerProtocol {
 	return model.LatestIBP
 }
 
-// needs raises the oldest possible release to v if seen is true.
+// needs records that the cluster runs at least release v. It does nothing if seen is false.
 func (f *formats) needs(seen bool, v model.InterBrokerProtocol) {
 	if seen {
 		f.since = max(f.since, v)

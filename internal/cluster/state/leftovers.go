@@ -20,9 +20,9 @@ const (
 	EarlierTopic
 )
 
-// Leftover classifies the data that brokers still hold for a partition that has no usable state
-// znode. If the brokers were not queried, it relies on the fact that a working controller creates a
-// new partition's state immediately unless it remembers the partition as online.
+// Leftover classifies the data that brokers still hold for a partition that has no usable state znode. If the
+// brokers were not queried, it infers the result from the missing znode. A working controller would have
+// created that znode immediately unless it remembered the partition as online.
 // Kafka: ZkPartitionStateMachine.doHandleStateChanges.
 func (s *Cluster) Leftover(tp model.TopicPartition) Leftover {
 	v := s.View()
@@ -53,8 +53,8 @@ func (s *Cluster) IsNew(tp model.TopicPartition) bool {
 	return s.backlog.Status(TaskID{Kind: CreateTopic, Topic: tp.Topic}) == InProgress && s.IsBeingCreated(tp)
 }
 
-// IsAdded reports whether tp has no state znode and was added to an existing topic at some point,
-// with no sign that it ever had a state.
+// IsAdded reports whether tp was added to an existing topic and has never had a state znode, as far
+// as kstate can tell.
 func (s *Cluster) IsAdded(tp model.TopicPartition) bool {
 	te := s.entry(tp.Topic)
 	p := s.cluster.Partition(tp)
@@ -65,8 +65,8 @@ func (s *Cluster) IsAdded(tp model.TopicPartition) bool {
 	return !passedOver && !s.pruned[tp.Topic] && s.brokersHaveLogs(tp, p) != Yes
 }
 
-// MayHaveLostState reports whether tp looks like an added partition but could also be one of the
-// topic's last partitions with its znodes removed by hand.
+// MayHaveLostState reports whether tp looks newly added but could instead have had its znodes
+// removed by hand. The two cases look the same for a topic's highest-numbered partitions.
 func (s *Cluster) MayHaveLostState(tp model.TopicPartition) bool {
 	return s.IsAdded(tp) && s.pruned == nil && s.brokersHaveLogs(tp, s.cluster.Partition(tp)) != No
 }
@@ -79,7 +79,7 @@ func (te *topic) looksAdded(n int32) bool {
 }
 
 // hasLogs reports whether a live broker has a log for tp, which has no state znode. If the brokers'
-// responses don't settle this, it assumes so when nothing else explains the missing state.
+// responses are inconclusive, it returns true unless a known problem explains the missing znode.
 func (s *Cluster) hasLogs(tp model.TopicPartition, p *model.Partition) bool {
 	told := s.brokersHaveLogs(tp, p)
 	return told == Yes || told == Undecided && s.createsStates(tp.Topic)
@@ -123,9 +123,9 @@ func (s *Cluster) createsStates(topic string) bool {
 	return true
 }
 
-// KeptISR returns the replicas that can still be considered in sync if a partition's deletion is
-// cancelled, and reports whether the deletion has begun. Once it has, the live brokers may have
-// deleted their records, so isr is empty if all replicas are live.
+// KeptISR returns the ISR that a partition should have if its topic's deletion is cancelled, and
+// reports whether the deletion has begun. After it begins, the live brokers may have deleted their
+// records, so they are left out. The resulting isr may be empty.
 func KeptISR(l *model.LeaderAndIsr, replicas, live []int32) (isr []int32, begun bool) {
 	const bare = 1 // the controller takes all others out of the ISR
 	if l.Leader != model.NoLeader || len(l.ISR) > bare {

@@ -10,8 +10,8 @@ import (
 // pathShown is how much of a path an error repeats.
 const pathShown = 300
 
-// CheckLimits returns an error if a znode's path is so deep or its replica list so long that
-// processing the cluster would take too long.
+// CheckLimits returns an error if a znode's path is too deep or its replica list is too long.
+// Either would make processing the cluster too slow.
 func CheckLimits(path string, data []byte) error {
 	err := limit.PathDepth.Check(int64(strings.Count(path, "/")))
 	if err == nil && int64(len(data)) > limit.Replicas.Max && hasReplicas(path) {

@@ -86,7 +86,8 @@ func (t *LossTracker) note(loss Loss) {
 	t.losses[loss.TopicPartition] = loss
 }
 
-// Losses returns the losses detected so far, by partition. Call it after each change to s.
+// Losses returns the most recent loss of each existing partition, in partition order, followed by
+// the losses suspected from unfinished deletions. Call it after each change to s.
 func (t *LossTracker) Losses(s *Cluster, now int64) (list []Loss) {
 	if s.answers.At > t.answersAt {
 		t.answersAt = s.answers.At

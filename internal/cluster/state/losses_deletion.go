@@ -26,8 +26,8 @@ type begunDeletion struct {
 	isrChanges      int32 // see isrChangesOf
 }
 
-// isrChangesOf returns the number of writes to a partition's state that were not made by a
-// controller. It relies on controller writes also raising the leader epoch.
+// isrChangesOf returns the number of writes to a partition's state that did not come from a controller. Every
+// write raises the partition epoch, but only a controller's write raises the leader epoch.
 func isrChangesOf(l *model.LeaderIsrAndControllerEpoch) int32 {
 	return l.PartitionEpoch - l.LeaderEpoch
 }
@@ -54,8 +54,8 @@ func hasDeletedLogs(t *model.Topic) bool {
 	return t != nil && t.ReplicaCounts[model.ReplicaDeletionSuccessful] > 0
 }
 
-// noteDeletion records which replicas may hold the last copy of tp. It keeps the first set that it
-// sees, because a replica that goes down later has already been told to delete its log.
+// noteDeletion records which replicas may hold the last copy of tp. Later calls don't change that
+// set, because a replica that goes down afterwards has already been told to delete its log.
 func (t *LossTracker) noteDeletion(risks ElectionRisks, tp model.TopicPartition, now int64) {
 	s := risks.cluster
 	isQueued := s.cluster.IsQueued(tp.Topic)
@@ -79,8 +79,9 @@ func (t *LossTracker) noteDeletion(risks ElectionRisks, tp model.TopicPartition,
 	}
 }
 
-// explainsMissingLeader reports whether a controller failover, a broker restart or a failed log
-// directory explains why tp's live in-sync replica is not its leader.
+// explainsMissingLeader reports whether tp has a reason other than deletion for being leaderless
+// despite a live in-sync replica. The possible reasons are a controller failover, a broker restart
+// and a failed log directory.
 func (s *Cluster) explainsMissingLeader(tp model.TopicPartition) bool {
 	p := s.cluster.Partition(tp)
 	last := p.ISR()[0]
@@ -88,8 +89,8 @@ func (s *Cluster) explainsMissingLeader(tp model.TopicPartition) bool {
 	return s.isMidFailover(p) || hasFailedDir || s.RegisteredAt(last) >= s.StateWrittenAt(tp.Topic)
 }
 
-// update removes the holders that have caught up with a leader and reports whether any records are
-// still at risk.
+// update removes from d.Holders the replicas that are in sync with a leader again. It reports
+// whether any records are still at risk.
 func (d *begunDeletion) update(s *Cluster) (atRisk bool) {
 	l := s.cluster.Leadership(d.TopicPartition)
 	if l == nil || d.topicCzxid != s.TopicCzxid(d.Topic) {

@@ -59,8 +59,8 @@ func (w *ChangeRecorder) noteTopicRemoved(s *Cluster, topic string) {
 	}
 }
 
-// NoteDeletion records whether a topic's deletion request has just been dropped. Call it whenever
-// the deletion's status changes.
+// NoteDeletion records whether a topic's deletion request was dropped, meaning that it disappeared
+// right after it was created. Call it whenever the deletion's status changes.
 func (w *ChangeRecorder) NoteDeletion(s *Cluster, topic string, dropped bool) {
 	czxid := s.TopicCzxid(topic)
 	if dropped {
@@ -82,8 +82,9 @@ func appendRecent(list []int64, zxid int64) []int64 {
 	return list[max(0, len(list)-maxEnded):]
 }
 
-// takenOffline returns the replicas that the controller took offline by writing the new state z. It ignores
-// deletions, reassignments and ISR shrinks by the leader, which don't raise the leader epoch.
+// takenOffline returns the replicas that the controller took offline by writing the new state z. It
+// returns nil during a deletion or reassignment. It also returns nil if the leader epoch didn't
+// rise, since that indicates an ISR change by the leader.
 func (s *Cluster) takenOffline(tp model.TopicPartition, z *model.Znode) []int32 {
 	was := s.cluster.Leadership(tp)
 	now, present, err := model.DecodePartitionState(z.Path, z.Data)
@@ -130,8 +131,9 @@ func (s *Cluster) DeletionWasDropped(topic string) bool {
 	return len(dropped) > 0 && !s.cluster.IsQueued(topic) && slices.Contains(dropped, s.TopicCzxid(topic))
 }
 
-// IsStranded reports whether the topic's deletion marker was left behind because kstate saw the
-// topic removed while its deletion was blocked.
+// IsStranded reports whether the topic's deletion marker has outlived the topic. It returns true
+// only if kstate saw the topic disappear while its deletion was blocked, which means that the
+// controller didn't remove it.
 func (s *Cluster) IsStranded(topic string) bool {
 	marker, found := s.Znode(model.DeleteTopicPath(topic))
 	return found && slices.Contains(s.observed.StrandedDeletions, marker.Stat.Czxid)

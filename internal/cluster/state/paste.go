@@ -6,10 +6,10 @@ import (
 	"kstate/model"
 )
 
-// A Paste describes how much is known about a cluster that was read from the pasted output of a
-// tool such as kafka-topics.sh --describe. Its snapshot has znodes only for the data in the text,
-// so a missing znode means nothing, and epochs, versions and timestamps are unknown. All other
-// sources use the zero value.
+// A Paste describes the pasted tool output that a cluster was read from, such as that of
+// kafka-topics.sh --describe. The resulting snapshot has znodes only for the data in the text, so a
+// missing znode proves nothing. Epochs, versions and timestamps are unknown. The zero value means
+// that the source was not pasted text.
 type Paste struct {
 	Tool       string `json:"tool"`                 // whose output it is
 	Brokers    bool   `json:"brokers,omitempty"`    // it lists the brokers that are up

@@ -7,9 +7,8 @@ import (
 	"kstate/model"
 )
 
-// A LossCondition is a circumstance in which a leader that the znodes show as eligible would be
-// missing records. Only the current controller's in-memory state and the brokers' disks can show
-// whether it holds.
+// A LossCondition is a condition under which an election would lose records even though it looks clean in
+// ZooKeeper. Whether it holds depends on the controller's in-memory state and the brokers' disks.
 type LossCondition uint8
 
 // The conditions.
@@ -78,9 +77,9 @@ func (r ElectionRisks) LossIfElected(tp model.TopicPartition, leader int32) Loss
 	return IfLogDeleted
 }
 
-// mayHaveLastCopy returns the replicas of tp that may have escaped a deletion, or nil if there is
-// no sign that one has begun. The ISR is no guide during a deletion, because its last member has
-// usually been told to delete its log even if it is down now.
+// mayHaveLastCopy returns the replicas of tp whose logs may have survived a topic deletion. It
+// returns nil if there is no sign that a deletion has begun. Being in the ISR doesn't imply having
+// the data, because the last member has usually been told to delete its log.
 func (r ElectionRisks) mayHaveLastCopy(tp model.TopicPartition) []int32 {
 	v := r.cluster.View()
 	verdict, isListed := r.halfDeleted[tp.Topic]

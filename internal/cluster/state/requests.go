@@ -6,10 +6,10 @@ import (
 )
 
 // ToElect returns the partitions in tps that need a preferred or unclean election, each with its
-// predicted result. Partitions without a usable state znode are returned in stateless and must be
-// left out of the request. Otherwise the controller will elect no leaders, and no other controller
-// can start while the request is in /admin. Kafka: KafkaController.processReplicaLeaderElection,
-// fetchPendingPreferredReplicaElections.
+// predicted result. Partitions without a usable state znode are returned in stateless, and the
+// caller must leave them out of the request. If the request included one, the controller would
+// elect no leaders, and no other controller could start while the request was in /admin.
+// Kafka: KafkaController.processReplicaLeaderElection, fetchPendingPreferredReplicaElections.
 func ToElect(v *model.View, s model.Strategy, tps []model.TopicPartition) (needed []model.PreviewResult, stateless []model.TopicPartition) {
 	var usable []model.TopicPartition
 	for _, tp := range tps {

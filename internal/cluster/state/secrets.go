@@ -9,10 +9,11 @@ import (
 )
 
 // WithoutSecrets returns a copy of the snapshot with secrets removed, and the number of znodes that
-// it removed or changed. It drops delegation tokens and their notifications. Under /config it drops
-// every setting that may be secret, namely SCRAM credentials, passwords, keys and broker settings
-// unknown to Kafka. It sets the data to null if such a config can't be decoded or another
-// application's znode looks like a secret.
+// it removed or changed. It removes:
+//   - delegation tokens and their notifications
+//   - SCRAM credentials, passwords, keys and unrecognized broker settings under /config
+//   - the data of any config that may hold secrets but can't be decoded
+//   - the data of any other application's znode that looks like a secret
 func (s *Snapshot) WithoutSecrets() (clean *Snapshot, dropped int) {
 	clean = s.Fork()
 	dropped = dropSecrets(&clean.Znodes)

@@ -104,9 +104,9 @@ func (s *Snapshot) Apply(z model.Znode) {
 	s.readErrors[model.JoinChroot(s.Chroot, z.Path)] = z.Err
 }
 
-// WithCodes returns a copy of s that reports read errors as ZooKeeper codes (NOAUTH) rather than in
-// a tree file's spelling (NoAuth). Scripts may search for those codes when they run kstate state on
-// a live cluster.
+// WithCodes returns a copy of s that reports read errors as ZooKeeper codes, such as NOAUTH,
+// instead of the tree file spelling NoAuth. It is used for live clusters, because scripts may
+// search the output of kstate state for those codes.
 func (s *Snapshot) WithCodes() *Snapshot {
 	f := s.Fork()
 	f.readErrors = nil

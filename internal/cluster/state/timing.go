@@ -106,8 +106,8 @@ func (s *Cluster) NewlyRegistered() []int32 {
 // Timing returns the cluster's Timing as of the snapshot or the last Tick.
 func (s *Cluster) Timing() Timing { return s.timing }
 
-// CompareWith updates the task statuses of s, which was read as a recheck, based on the progress
-// made since the first read's backlog.
+// CompareWith updates the task statuses of s based on the controller's progress between two reads
+// of the cluster. s is the second read, and first is the backlog from the first.
 func (s *Cluster) CompareWith(first *Backlog) {
 	t := &s.timing
 	t.Watched = true
@@ -173,8 +173,8 @@ func (s *Cluster) Tick(now int64, p Timeouts, supervised bool) {
 	s.backlog = s.backlog.judged(t)
 }
 
-// Interrupt marks a gap in observation, so that the next Tick won't treat the changes applied
-// before it as having just happened.
+// Interrupt records that kstate has stopped seeing changes for a while. The next Tick then won't
+// assume that the changes applied in the meantime have just happened.
 func (s *Cluster) Interrupt() { s.ticker.since = 0 }
 
 func (s *Cluster) noteDepartures() {

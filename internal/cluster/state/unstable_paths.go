@@ -6,9 +6,9 @@ import (
 	"kstate/model"
 )
 
-// UnstablePaths is a sorted list of the subtrees that changed on every read and so may be
-// inconsistent with the rest of a snapshot. Each entry is a topic, a partition or /brokers/ids,
-// which stands for both the brokers and the controller.
+// UnstablePaths is a sorted list of the subtrees that changed every time kstate read them, and so
+// may be inconsistent with the rest of a snapshot. Each entry is the path of a topic, a partition
+// or /brokers/ids. The last covers the controller as well as the brokers.
 type UnstablePaths []string
 
 func (c UnstablePaths) has(path string) bool {
