@@ -48,9 +48,9 @@ type AdminHost struct {
 	Changed func()                // a new frame is due
 }
 
-// An Administration manages the changes requested from the dashboard in admin and control mode,
-// from planning to completion. It holds the current plan and the written changes that are still in
-// progress. It must be used only from its host's goroutine.
+// An Administration plans, writes and tracks the cluster changes that the operator requests from
+// the dashboard. It is used in both admin and control mode. It holds the current plan and any
+// written changes that are still in progress. It must be used only from its host's goroutine.
 type Administration struct {
 	host     AdminHost
 	by       Administrator // nil in observe mode
@@ -152,7 +152,8 @@ func (a *Administration) startPlan(c model.Command) {
 	}()
 }
 
-// consent starts writing the current plan, provided that c confirms that exact plan.
+// consent handles the operator's confirmation c. If c matches the current plan, it starts writing
+// the plan in the background.
 func (a *Administration) consent(c model.Consent) {
 	switch {
 	case a.busy != "":
@@ -244,7 +245,7 @@ func (a *Administration) noteDeletions(p *model.Plan) {
 	}
 }
 
-// show requests a new frame, which will show f's progress if f belongs to the current plan.
+// show requests a new dashboard frame. If f belongs to the current plan, the frame will include f's progress.
 func (a *Administration) show(f *followed) {
 	if p := a.plan; p != nil && p.Number == f.progress.Number {
 		a.outcome = f.progress
@@ -294,8 +295,8 @@ func (a *Administration) followChange(f *followed, now time.Time) (over bool) {
 	return done
 }
 
-// forgetDeletions forgets the topics whose deletion has ended, so that a later deletion by another
-// client will be reported.
+// forgetDeletions removes the finished deletions from a.deleting. If another client later deletes a
+// topic with the same name, that deletion will then be reported as usual.
 func (a *Administration) forgetDeletions(isRunning func(topic string) bool) {
 	if a.busy == "" && len(a.followed) == 0 {
 		maps.DeleteFunc(a.deleting, func(topic string, _ bool) bool { return !isRunning(topic) })

@@ -64,9 +64,8 @@ func (w *connectionWatch) noteSynced(out *reporter, now int64) {
 	out.emit(Event{Type: ConnectionEvent, At: now, What: "synced"})
 }
 
-// checkLogin notifies the operator when the connection falls back to being unauthenticated and when
-// it is authenticated again. It also reports a login failure that prevents reconnecting, because
-// waiting won't fix that.
+// checkLogin notifies the operator when the ZooKeeper connection loses or regains its authentication. It also
+// reports a login failure that prevents reconnecting, because waiting won't fix it.
 func (w *connectionWatch) checkLogin(out *reporter, conn *zkwatch.Conn) {
 	state := conn.State()
 	if w.outage != nil && !w.outage.loginFailed && state.Phase == zkwatch.AuthFailed {
@@ -83,9 +82,8 @@ func (w *connectionWatch) checkLogin(out *reporter, conn *zkwatch.Conn) {
 	w.anonymous = why != nil
 }
 
-// status returns the connection status for the dashboard. The connection is shown as lost until the
-// missed changes have been read, even if ZooKeeper is responding again, because the display is
-// stale until then.
+// status returns the connection status for the dashboard. After a reconnect, it still shows the connection as
+// lost until the missed changes have been read, because the display is stale until then.
 func (w *connectionWatch) status(conn *zkwatch.Conn) model.Connection {
 	state := conn.State()
 	connected := state.Phase == zkwatch.Connected

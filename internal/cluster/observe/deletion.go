@@ -79,7 +79,7 @@ type Deletion struct {
 	enabledEpoch int32 // epoch of the last controller that was seen to delete topics
 	begun        bool  // the controller was seen to work on it
 	lastChangeAt int64 // when anything last changed
-	trace        int   // see traces
+	trace        int   // see progressFingerprint
 }
 
 // FollowDeletion starts tracking a topic whose deletion has been requested. czxid identifies the
@@ -188,8 +188,9 @@ func (d *Deletion) progressFingerprint(v *model.View, t *model.Topic) int {
 	return n
 }
 
-// controllerRuledOut reports whether the controller can be ruled out as having removed the deletion request,
-// either because it has deletion enabled or because there is no controller.
+// controllerRuledOut reports whether someone other than the controller must have removed the
+// deletion request. This is the case if there is no controller or if the controller is known to
+// have deletion enabled.
 func (d *Deletion) controllerRuledOut(s *state.Cluster) bool {
 	if s.Controller().Status == model.ControllerAbsent || d.enabledEpoch != 0 && d.enabledEpoch == d.term {
 		return true
@@ -204,8 +205,8 @@ func (d *Deletion) controllerRuledOut(s *state.Cluster) bool {
 	return false
 }
 
-// WhyDone returns the explanation for a completed deletion. It mentions if a client has already
-// recreated the topic.
+// WhyDone returns the message for a completed deletion. If a client has already recreated the
+// topic, the message says so.
 func WhyDone(s *state.Cluster, topic string) string {
 	if c, found := s.RecreatedTopic(topic); found {
 		return c.String()

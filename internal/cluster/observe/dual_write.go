@@ -13,9 +13,9 @@ import (
 const dualWriteTimeout = 2 * time.Second
 
 // A migrationWatch tracks a migration to KRaft. Once a KRaft controller owns the cluster, the
-// znodes are accurate only while it copies its changes to ZooKeeper, which Kafka calls dual-write.
-// The watch detects this from the metadata offset in /migration, which then rises twice a second.
-// The zero value is ready to use.
+// znodes are accurate only during dual-write, when it copies its changes to ZooKeeper. The watch
+// detects dual-write from the metadata offset in /migration, which rises twice a second in that
+// phase. The zero value is ready to use.
 type migrationWatch struct {
 	znode    *model.MigrationState // the content of /migration; nil if it is missing or invalid
 	lastRise time.Time             // when the offset last rose, or when timing began; zero without a KRaft controller
@@ -42,9 +42,9 @@ func (w *migrationWatch) tick(now time.Time, kraft, connectionLost bool) {
 	}
 }
 
-// noteZnode records new content of /migration. rose reports whether the offset has just increased,
-// and heartbeat whether this is merely a routine write by the same controller. Both are false for a
-// change that was missed while disconnected.
+// noteZnode records the new content of /migration. rose reports whether the metadata offset has
+// increased. heartbeat reports whether the change is just a routine write by the same controller.
+// Both are false for a change that happened while kstate was disconnected.
 func (w *migrationWatch) noteZnode(z *model.Znode, now time.Time, connectionLost bool) (rose, heartbeat bool) {
 	was := w.znode
 	m, err := model.DecodeMigration(z.Path, z.Data)
@@ -78,9 +78,9 @@ func (w *migrationWatch) reportChange(out *reporter, m *model.Migration, now int
 	out.emit(Event{Type: MigrationEvent, At: now, What: text, Migration: m})
 }
 
-// holdsBack reports whether applying c must be deferred. A new KRaft controller replaces
-// /controller in one transaction, but the deletion is reported first, and applying it alone would
-// make all KRaft-mode brokers appear dead.
+// holdsBack reports whether c is a deletion of /controller that must not be applied yet. A new
+// KRaft controller replaces that znode in one transaction, but kstate sees the deletion first.
+// Applying the deletion alone would make all KRaft-mode brokers appear dead.
 // Kafka: KafkaZkClient.tryRegisterKRaftControllerAsActiveController.
 func (w *migrationWatch) holdsBack(c *zkwatch.Change, kraft bool) bool {
 	if c.Path != model.ControllerPath {

@@ -107,8 +107,8 @@ func (o *Observer) takeShadowUpdates() {
 	o.following.reportNotices(&o.out, &news)
 }
 
-// reportDivergences reports writes that Kafka's controller was not expected to make. It emits an
-// event for each one and shows a notice for the last.
+// reportDivergences reports unexpected writes by the real controller. It emits an event for each
+// write but shows a notice only for the last.
 func (o *Observer) reportDivergences(list []shadow.Divergence) {
 	for _, d := range list {
 		o.out.emit(Event{Type: DivergedEvent, At: d.At, What: d.Text, Topic: d.Topic, Subject: d.Subject, Evidence: "diverged"})

@@ -67,9 +67,8 @@ func (o *Observer) frame() model.Frame {
 	return f
 }
 
-// view returns the topics and brokers for a frame. The view is empty until all znodes have been
-// read, because a partial cluster would be misleading and taking copy-on-write snapshots would slow
-// down the read.
+// view returns the topics and brokers for a frame. It returns an empty view until all znodes have been read.
+// A partial cluster would be misleading, and freezing it for every frame would slow down the read.
 func (o *Observer) view() *model.View {
 	if !o.conn.isLoaded() {
 		return &model.View{}
