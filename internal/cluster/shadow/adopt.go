@@ -9,8 +9,8 @@ import (
 	"kstate/model"
 )
 
-// Adopted holds the result of Adopt, an engine that behaves as if it had long been the controller
-// of a znode tree.
+// Adopted is the result of Adopt. Its engine behaves as if it had been the cluster's controller for
+// a long time.
 type Adopted struct {
 	Engine  *engine.Engine
 	Watches znodes.Watches
@@ -20,13 +20,13 @@ type Adopted struct {
 	Unanswered []model.Send
 }
 
-// Adopt returns an engine with the in-memory state that the active controller in t is inferred to
-// have, without modifying any znodes. cfg is that controller's config, and steps, which may be nil,
-// receives progress updates. Adopt returns an error if t has no controller or controller epoch, or
-// if the engine fails to take over.
+// Adopt returns an engine whose in-memory state mirrors that of the active controller, as inferred
+// from the znodes in t. It doesn't modify any znodes. cfg is the controller's config. steps
+// receives progress updates and may be nil. Adopt returns an error if t has no controller or
+// controller epoch, or if the engine fails to take over.
 //
-// The engine can't know about state that isn't in ZooKeeper, such as failed log directories,
-// brokers that are shutting down and queued events.
+// The engine can't know about state that isn't in ZooKeeper, such as queued events, failed log
+// directories and controlled shutdowns.
 func Adopt(t znodes.Tree, cfg engine.Config, steps *progress.Task) (*Adopted, error) {
 	tr := newTracker()
 	tr.tree, tr.synced, tr.forSimulation = t, true, true

@@ -44,9 +44,9 @@ func (a *deletionAssumptions) forget(topic string) {
 	delete(a.doubted, topic)
 }
 
-// noteEngineStart determines which deletions began before a new engine started. If the engine is
-// joining a running controller, all requested deletions did. If it starts together with a new
-// controller, none did, because both begin every deletion from scratch.
+// noteEngineStart records which topic deletions were already under way when a new engine started.
+// If the engine is joining a running controller, every requested deletion counts as under way.
+// Otherwise none does, because a new controller starts each deletion from scratch.
 func (a *deletionAssumptions) noteEngineStart(tree *znodes.Tree, changes *changeQueue, joinsRunning bool) {
 	if !joinsRunning {
 		a.early = nil
@@ -62,10 +62,10 @@ func (a *deletionAssumptions) noteEngineStart(tree *znodes.Tree, changes *change
 	}
 }
 
-// inferDeletionSetting guesses the controller's delete.topic.enable setting by looking ahead in the
-// change queue when p is a topic deletion request. If the request disappears and the topic is
-// untouched, deletion is probably disabled. If the controller modifies the topic, deletion is
-// enabled, regardless of any earlier guess.
+// inferDeletionSetting guesses the controller's delete.topic.enable setting if p is a topic
+// deletion request. It looks ahead in the change queue to see what happened next. If the request
+// disappears and the topic is untouched, deletion is probably disabled. If the controller modifies
+// the topic, deletion is enabled, regardless of any earlier guess.
 func (tr *tracker) inferDeletionSetting(p *pendingChange) {
 	if p.ref.Kind != model.DeleteTopicZnode || p.Znode.Missing || tr.tree.Find(model.TopicPath(p.ref.Topic)) == nil {
 		return
@@ -83,9 +83,10 @@ func (tr *tracker) inferDeletionSetting(p *pendingChange) {
 }
 
 // noteDeletionRequestGone handles a deletion request that has disappeared while its topic still
-// exists. If the request had been pending for a while or a partition has lost its leader, another
-// client must have removed it after the deletion began. Otherwise the controller is assumed to have
-// discarded it because deletion is disabled. v is the engine's view of the cluster.
+// exists. It normally assumes that the controller discarded the request because deletion is
+// disabled. If the request had been pending for a while or a partition has lost its leader, it does
+// nothing. In that case the deletion had begun, so another client must have removed the request. v
+// is the engine's view of the cluster.
 func (tr *tracker) noteDeletionRequestGone(v *model.View, topic string, seenAt int64) {
 	if !v.IsQueued(topic) || tr.tree.Find(model.TopicPath(topic)) == nil || tr.assumptions.deletionDisabled {
 		return

@@ -87,8 +87,7 @@ func (tr *tracker) answerAwaited() bool {
 	return true
 }
 
-// recordOf returns the not yet reported record for call c, or nil if there is none or the UI won't
-// display it.
+// recordOf returns the buffered record for call c, or nil if there is none or the UI won't display it.
 func (tr *tracker) recordOf(c *model.Call) *model.Record {
 	records := tr.run.event.records
 	if n := len(records); tr.origins && n > 0 && records[n-1].Step == c {
@@ -97,8 +96,9 @@ func (tr *tracker) recordOf(c *model.Call) *model.Record {
 	return nil
 }
 
-// deadline returns the time at which to give up on w's unmatched writes. The wait is short if the writes can
-// no longer happen because the controller has been replaced or their topics are being deleted.
+// deadline returns the time at which to stop waiting for w's unmatched writes. It is earlier if the
+// controller has been replaced or the topics are being deleted, because the writes can then no
+// longer happen.
 func (tr *tracker) deadline(w *awaitedCall) int64 {
 	switch {
 	case tr.changes.failoverChanges > 0: // the old controller's last writes may still be on their way to kstate
@@ -134,7 +134,8 @@ func (tr *tracker) deletionIsUnknownToEngine(topic string) bool {
 }
 
 // abandon fails the writes in w that the real controller did not make in time. The engine will log
-// the errors and finish its event, which is not reported, and will then be replaced.
+// the errors and finish its current event. The tracker will then discard that event's steps and
+// replace the engine.
 func (tr *tracker) abandon(w *awaitedCall) {
 	missing := 0
 	for i := range w.call.Ops {

@@ -59,9 +59,9 @@ func (tr *tracker) answerElection(c *model.Call, results []model.OpResult) []mod
 	return results
 }
 
-// read returns the result of the engine's read op and sets its watch, if any. z is the znode in the
-// tree, or nil. Until the engine has won its election, it sees no /controller znode and the
-// previous epoch, just as the real controller did.
+// read returns the result of a read by the engine and sets the requested watch, if any. z is the
+// znode in the tree, or nil. Until the engine wins its election, read hides /controller and returns
+// the previous controller epoch, which is what the real controller saw.
 func (tr *tracker) read(op *model.Op, z *znodes.Node) model.OpResult {
 	if tr.run.electing && op.Path == model.ControllerPath || tr.run.removed[op.Path] {
 		z = nil
@@ -103,10 +103,10 @@ func (tr *tracker) read(op *model.Op, z *znodes.Node) model.OpResult {
 
 func (tr *tracker) watch(op *model.Op) { tr.run.watches.Add(tr.tree.Gen(), op.Path, op.Kind) }
 
-// answerQuietWrite returns a result for a write that has no real counterpart to wait for, as when
-// the engine is catching up with a long-running controller. The write succeeds without changing the
-// tree. It fails only if it targets a partition state that is missing or invalid, or elects a
-// leader other than the actual one.
+// answerQuietWrite returns a result for one of the engine's writes without waiting for the real
+// controller, for example while the engine is catching up. The write normally succeeds but doesn't
+// change the tree. A write to a partition state fails if the znode is missing or invalid, or if the
+// write elects a different leader.
 func (tr *tracker) answerQuietWrite(op *model.Op) model.OpResult {
 	z := tr.tree.Find(op.Path)
 	ref := model.ParsePath(op.Path)

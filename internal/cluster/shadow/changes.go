@@ -158,8 +158,8 @@ func isControllerZnode(k model.ZnodeKind) bool {
 	return k == model.ControllerZnode || k == model.ControllerEpochZnode
 }
 
-// failoverIsNext reports whether the pending changes show the controller resigning or being
-// replaced before its next write. tree holds the znodes as they were before those changes.
+// failoverIsNext reports whether the controller resigns or is replaced before it makes another
+// write, according to the pending changes. tree holds the znodes as they were before those changes.
 func (q *changeQueue) failoverIsNext(tree *znodes.Tree) bool {
 	if q.failoverChanges == 0 {
 		return false

@@ -81,9 +81,9 @@ func (l *deletionLedger) forgetQueue() {
 	}
 }
 
-// withQueued returns the sorted union of requests, the topics with a deletion request in ZooKeeper,
-// and the topics known to be queued for deletion. A running controller keeps a topic queued even if
-// its request is removed manually.
+// withQueued adds the topics that are known to be queued for deletion to requests and returns the sorted
+// result. requests lists the topics that have a deletion request in ZooKeeper. The two sets can differ
+// because a running controller keeps a topic queued even if its request is removed manually.
 func (l *deletionLedger) withQueued(requests []string) []string {
 	for topic, d := range l.topics {
 		if d.queued {
@@ -146,8 +146,8 @@ func (d *deletion) noteBrokers(tree *znodes.Tree) {
 	}
 }
 
-// waitingFor returns the topics whose deletion has been requested but has not yet started for a
-// replica on broker.
+// waitingFor returns the topics whose deletion is waiting for broker, because the deletion of a
+// replica there has not started yet.
 func (l *deletionLedger) waitingFor(broker int32) map[string]bool {
 	topics := map[string]bool{}
 	for topic, d := range l.topics {
@@ -209,9 +209,9 @@ func (l *deletionLedger) finishDue(e deletionEvidence) {
 	clear(l.due)
 }
 
-// finish reports the remaining steps of topic's deletion if the topic is gone and the controller
-// could have deleted it. A topic that disappeared without explanation stays tracked for a while in
-// case its deletion request is seen late.
+// finish reports the remaining steps of topic's deletion, provided that the topic is gone and the
+// controller could have deleted it. If the topic disappeared without explanation, the ledger keeps
+// it for a while in case its deletion request arrives late.
 func (l *deletionLedger) finish(e deletionEvidence, topic string) {
 	d := l.topics[topic]
 	if d == nil || !d.isGone(e.tree, topic) {
@@ -265,9 +265,8 @@ func (l *deletionLedger) withMissedSteps(records []model.Record, now int64) []mo
 	return all
 }
 
-// noteStep records the state to which step moves a tracked topic or one of its partitions or
-// replicas. It reports whether the step repeats the end of a replica's deletion, which has already
-// been reported.
+// noteStep updates the ledger with the state transition in step, if it concerns a tracked topic. It returns
+// true if step is a duplicate, because that replica's deletion has already been reported as complete.
 func (l *deletionLedger) noteStep(step model.Step) (repeated bool) {
 	switch move := step.(type) {
 	case *model.Mark:
@@ -289,8 +288,8 @@ func (l *deletionLedger) noteStep(step model.Step) (repeated bool) {
 	return false
 }
 
-// fillIn returns the inferred deletion steps that take each replica from its last reported state to
-// its state in reached, along with the matching partition transitions.
+// fillIn returns inferred records for the deletion steps that were missed. The steps take each replica from
+// its last reported state to its state in reached, and include the matching partition transitions.
 // Kafka: TopicDeletionManager.onTopicDeletion, onPartitionDeletion, completeDeleteTopic.
 func (l *deletionLedger) fillIn(reached map[model.Replica]model.ReplicaState, now int64) (missed []model.Record) {
 	replicas := slices.SortedFunc(maps.Keys(reached), model.Replica.Compare)
@@ -321,9 +320,9 @@ func (l *deletionLedger) fillIn(reached map[model.Replica]model.ReplicaState, no
 	return missed
 }
 
-// loseDeletions adds a history record saying that kstate has lost track of each queued deletion for
-// which isAffected returns true. It is used when the real controller has taken steps that can't be
-// reconstructed.
+// loseDeletions notes in the history that kstate has lost track of some topic deletions. It adds a
+// record for each queued topic for which isAffected returns true. It is called when the real
+// controller has taken steps that can't be reconstructed.
 func (tr *tracker) loseDeletions(isAffected func(topic string) bool) {
 	for _, topic := range slices.Sorted(maps.Keys(tr.deletions.topics)) {
 		if tr.deletions.topics[topic].queued && isAffected(topic) && !tr.changes.deletes(topic) { // the end is filled in

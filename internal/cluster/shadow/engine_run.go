@@ -33,8 +33,8 @@ type engineRun struct {
 	rereader     stateRereader
 }
 
-// startEngine starts an engine with the config that the real controller is inferred to have. See
-// engineRun for the meaning of quiet.
+// startEngine starts an engine with the real controller's inferred config. If quiet is true, the
+// engine is catching up with a long-running controller, so its failover steps are not reported.
 func (tr *tracker) startEngine(quiet bool) {
 	id, epoch, _ := tr.controller()
 	cfg := engine.DefaultConfig(id)
@@ -76,9 +76,10 @@ func (tr *tracker) startEngineWith(cfg engine.Config, epoch int32, quiet bool) {
 // those steps take about as much memory as the cluster itself.
 const maxListedReplicas = 750_000
 
-// shortenTakeover speeds up a new engine's initial failover by letting it reuse already decoded
-// znodes. If the failover won't be reported in full, the engine also skips the transitions of
-// replicas that simply stay online, except in topics with queued changes.
+// shortenTakeover speeds up a new engine's initial failover by letting it reuse znodes that are
+// already decoded. If quiet is true or the cluster is large, the engine also skips the transitions
+// of replicas that simply stay online. It never skips them in a simulation or for a topic with
+// queued changes.
 func (tr *tracker) shortenTakeover(quiet bool) {
 	large := tr.decoded != nil && tr.decoded.ReplicaCounts[model.OnlineReplica] > tr.maxListedReplicas
 	if tr.decoded != nil {
@@ -146,8 +147,9 @@ func (tr *tracker) listener() string {
 }
 
 // forwardConfigChange notifies the engine if the config change p enables or disables unclean leader
-// election. The real controller learns of this from its broker, not through a watch. That broker's
-// server.properties is unknown and is assumed to leave the setting disabled.
+// election. This is necessary because the real controller learns of the change from its broker, not
+// through a watch. The broker's server.properties is unknown, so the setting is assumed to be
+// disabled there.
 func (tr *tracker) forwardConfigChange(p *pendingChange) {
 	if p.ref.Kind != model.ConfigEntityZnode {
 		return

@@ -44,9 +44,9 @@ func (tr *tracker) explainWrite(p *pendingChange) {
 	tr.applyUnexplained(p)
 }
 
-// addQueuedElections extends request, which explains the change at the head of the queue, with the
-// consecutive elections of the same type that follow it. A real request usually covers many
-// partitions and should be shown as a single election.
+// addQueuedElections merges into request the elections of the same type that directly follow it in
+// the change queue. request must correspond to the change at the head of the queue. A real request
+// usually covers many partitions and should be shown as a single election.
 func (tr *tracker) addQueuedElections(request *model.ElectLeaders) {
 	for _, p := range tr.changes.list[1:] {
 		if p != tr.changes.oldestOf(p.Znode.Path) { // only the next change of a znode can be compared with the tree
@@ -118,8 +118,8 @@ func (tr *tracker) requestBehindState(tp model.TopicPartition, was, now *model.L
 	return nil
 }
 
-// electionBehind returns the election strategy that explains p if p assigns a leader to a partition
-// that the engine considers new or offline. Otherwise it returns 0.
+// electionBehind returns the election strategy that explains the change p, or 0 if there is none. It
+// recognizes only a change that gives a leader to a partition that the engine considers new or offline.
 func (tr *tracker) electionBehind(p *pendingChange) model.Strategy {
 	if p.ref.Kind != model.PartitionStateZnode || p.Znode.Missing {
 		return 0
@@ -135,8 +135,8 @@ func (tr *tracker) electionBehind(p *pendingChange) model.Strategy {
 	return 0
 }
 
-// reassignmentBehind compares the topic znode z with its new contents in p and returns a request that starts
-// or cancels the reassignments that account for the difference. It returns nil if there are none.
+// reassignmentBehind returns a reassignment request that would explain the change p to the topic
+// znode z, or nil if there is none. The request may start or cancel reassignments.
 func reassignmentBehind(p *pendingChange, z *znodes.Node) model.Request {
 	was, _, errWas := model.DecodeTopic(p.Znode.Path, z.Data)
 	now, _, errNow := model.DecodeTopic(p.Znode.Path, p.Znode.Data)

@@ -6,10 +6,10 @@ import (
 	"kstate/model"
 )
 
-// enqueueLateDeletionRequest moves a topic deletion request that was seen late ahead of its effects
-// in the queue. A fast deletion can remove the topic before kstate has read the request. It may
-// even remove the request, in which case only that removal is seen. The result is false if the
-// caller must still enqueue c.
+// enqueueLateDeletionRequest handles a topic deletion request that kstate sees only after its
+// effects, by queuing it ahead of them. This happens when a fast deletion removes the topic before
+// kstate has read the request. If the request is gone too, c is its removal and the request is
+// reconstructed. The result is false if the caller must still enqueue c.
 func (tr *tracker) enqueueLateDeletionRequest(c Update) bool {
 	path := c.Znode.Path
 	ref := model.ParsePath(path)
@@ -33,9 +33,10 @@ func (tr *tracker) enqueueLateDeletionRequest(c Update) bool {
 	return !c.Znode.Missing
 }
 
-// enqueueLateBrokerReturn queues a broker's registration ahead of the end of a topic deletion that
-// was waiting for that broker. This is needed because the topic may be removed before kstate has
-// read the registration. The result is false if the caller must still enqueue c.
+// enqueueLateBrokerReturn handles a broker registration that kstate sees only after its effects. A
+// returning broker can unblock a topic deletion, which may finish before kstate has read the
+// registration. In that case c is queued ahead of the topic's removal. The result is false if the
+// caller must still enqueue c.
 func (tr *tracker) enqueueLateBrokerReturn(c Update) bool {
 	path := c.Znode.Path
 	ref := model.ParsePath(path)

@@ -48,7 +48,7 @@ func (tr *tracker) kafkaCouldWrite(p *pendingChange) bool {
 }
 
 // isFirstChoice reports whether the new leader is the first live, in-sync replica in tp's
-// assignment, which is the choice of every election except a reassignment's. It also returns true
+// assignment. Kafka always picks that replica, except during a reassignment. It also returns true
 // if the engine's assignment may be out of date.
 func (tr *tracker) isFirstChoice(tp model.TopicPartition, now *model.LeaderIsrAndControllerEpoch) bool {
 	path := model.TopicPath(tp.Topic)

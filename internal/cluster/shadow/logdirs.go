@@ -33,8 +33,8 @@ func (tr *tracker) takesOffline(p *pendingChange, broker int32) bool {
 }
 
 // failedDirectory checks whether a log directory failure explains the partition state change p. If
-// so, it returns the LeaderAndIsr response in which the broker would have listed its offline
-// replicas. Otherwise it returns nil.
+// so, it returns a simulated LeaderAndIsr response that lists the broker's offline replicas.
+// Otherwise it returns nil.
 func (tr *tracker) failedDirectory(p *pendingChange) *model.Responded {
 	was, now, ok := tr.stateChange(p)
 	v := tr.run.engine.View()

@@ -107,8 +107,8 @@ func (tr *tracker) matchDelete(op *model.Op) (model.OpResult, bool) {
 	return model.OpResult{}, true
 }
 
-// applyUnreadWrite applies the engine's proposed data to the tree as a stand-in for a real write
-// that was overwritten before kstate could read it.
+// applyUnreadWrite applies the engine's proposed data to the tree. It is used when the real
+// controller's write was overwritten before kstate could read it.
 func (tr *tracker) applyUnreadWrite(path string, data []byte, st model.Stat) {
 	z := model.Znode{Path: path, Data: data, Stat: st}
 	tr.noteLeaderChange(&z)

@@ -7,8 +7,9 @@ import (
 	"kstate/model"
 )
 
-// missedMoves holds the partition transitions that the engine has not reported. A new leader in a
-// state znode is proof of an election, even if the engine's event is later discarded.
+// missedMoves holds the partition transitions that the engine has not reported. They can be
+// reported even if the engine's event is discarded, because a new leader in a state znode proves
+// that an election took place.
 type missedMoves struct {
 	// proven has a partition's last change of leader in the tree, until it is reported.
 	proven map[model.TopicPartition]*model.MovePartition
@@ -70,7 +71,7 @@ func (tr *tracker) dropEvent() {
 	tr.run.event = currentEvent{}
 }
 
-// reportDroppedBefore reports the transition that led up to move, if it was discarded earlier by dropEvent.
+// reportDroppedBefore reports the partition transition that preceded move, if dropEvent had discarded it.
 func (tr *tracker) reportDroppedBefore(move *model.MovePartition) {
 	if before := tr.missed.dropped[move.TopicPartition]; before != nil && before.To == move.From {
 		tr.out.addRecords(model.Record{At: tr.clock.now, Step: before, Inferred: true})

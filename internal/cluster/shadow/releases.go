@@ -31,8 +31,9 @@ func (tr *tracker) isOptional(c *model.Call) bool {
 	return tr.removesDeadReplicas(c) && !release.Has(model.IBP_2_3_IV0)
 }
 
-// removesDeadReplicas reports whether c is a newly elected controller's write to remove a dead broker from
-// ISRs. That is the only state znode write that happens before the partition states are initialized.
+// removesDeadReplicas reports whether c is the write in which a new controller removes dead brokers
+// from ISRs. It can be recognized because no other write to a state znode precedes the
+// initialization of the partition states.
 // Kafka: ReplicaStateMachine.startup.
 func (tr *tracker) removesDeadReplicas(c *model.Call) bool {
 	if !tr.run.event.takeover || c.Purpose != "update_state" {
@@ -53,8 +54,9 @@ func (tr *tracker) electionIsNext(path string) bool {
 	return ok && now.LeaderEpoch == was.LeaderEpoch+1 && now.Leader != was.Leader && now.Leader != model.NoLeader
 }
 
-// laterWrite returns the newest queued change showing that the real controller has moved past an
-// optional write, or nil if there is none.
+// laterWrite returns the real controller's newest queued write to a partition state or the
+// reassignment request, or nil if there is none. Such a write shows that the controller has moved
+// past any optional write that the engine is waiting for.
 func (tr *tracker) laterWrite() *pendingChange {
 	for _, p := range slices.Backward(tr.changes.list) {
 		path := p.Znode.Path

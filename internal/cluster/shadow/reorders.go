@@ -13,9 +13,10 @@ const calmMillis = 2_000
 // reordering is why the controller is not followed meanwhile.
 const reordering = "it is reordering replicas"
 
-// stopIfReplicasReordered stops the engine if c merely reorders a partition's replicas, as a drain does. The
-// engine can't follow such reassignments because the real controller completes each one immediately, in an
-// unpredictable order, and removes it from the request before kstate can read it.
+// stopIfReplicasReordered stops the engine if c merely reorders a partition's replicas, as happens
+// when a broker is drained. The engine can't follow these reassignments. The real controller
+// completes them immediately, in an unpredictable order, and removes them from the request before
+// kstate can read it.
 func (tr *tracker) stopIfReplicasReordered(c *Update) {
 	path := c.Znode.Path
 	if c.Znode.Missing || model.ParsePath(path).Kind != model.TopicZnode {

@@ -15,8 +15,8 @@ const (
 
 // A stateRereader makes the engine reread partition state znodes after the real controller has
 // written something unexpected. A controller doesn't watch those znodes, but it does read the ones
-// listed in an ISR change notification, so the rereader creates a fake notification, called the
-// phantom. The zero value has nothing to reread.
+// listed in an ISR change notification. The rereader therefore creates a fake notification, called
+// the phantom. The zero value has nothing to reread.
 type stateRereader struct {
 	stale    []model.TopicPartition // for the next phantom
 	phantom  []byte                 // the data of the present one; nil once the engine has deleted it
@@ -43,7 +43,7 @@ func (r *stateRereader) createPhantom(verify bool) bool {
 
 func (r *stateRereader) hasPhantom() bool { return r.phantom != nil }
 
-// readPhantom returns the result of the engine's read of phantomPath.
+// readPhantom serves the engine's read of the fake ISR change notification at phantomPath.
 func (r *stateRereader) readPhantom() model.OpResult {
 	if r.phantom == nil {
 		return model.OpResult{Code: model.CodeNoNode}

@@ -134,9 +134,9 @@ func (s *Shadow) Run(ctx context.Context) {
 	}
 }
 
-// awaitTurn blocks until Options.After is closed or a change arrives. It returns false if ctx is
-// done first. The change stays in the inbox, so the engine starts from the state before it and then
-// handles it normally.
+// awaitTurn delays the engine's start until Options.After is closed or a change arrives. It returns
+// false if ctx is done first. It leaves the change in the inbox, so the engine will start from the
+// earlier state and handle the change normally.
 func (s *Shadow) awaitTurn(ctx context.Context) bool {
 	s.mu.Lock()
 	s.status.Why = catchingUp
@@ -165,8 +165,8 @@ func (s *Shadow) awaitTurn(ctx context.Context) bool {
 
 const catchingUp = "kstate is still catching up"
 
-// publish makes the tracker's output and status available to Take, and calls Options.Bell if there
-// is new output or the shadow's ability to follow the controller has changed.
+// publish makes the tracker's output and status available to Take. It calls Options.Bell if there
+// is new output or if Status.Following or Status.Why has changed.
 func (s *Shadow) publish(tr *tracker) {
 	st := tr.status()
 	s.mu.Lock()

@@ -18,8 +18,8 @@ import (
 // controller, which does not show. The tracker assumes it, and its transitions are inferred, except for the
 // partitions whose state the real controller has written exactly as the engine proposed.
 
-// currentEvent holds the state of the event that the engine is handling. The event's steps are not reported
-// until a write by the real controller confirms them or the event ends without being contradicted.
+// currentEvent holds the state of the event that the engine is handling. The event's steps are buffered until
+// a write by the real controller confirms them, or until the event ends without a mismatch.
 type currentEvent struct {
 	assumed    bool            // its cause was assumed, not seen in ZooKeeper
 	takeover   bool            // the engine becomes the controller in it
@@ -127,10 +127,9 @@ func (tr *tracker) recordStep(at model.Step) {
 	}
 }
 
-// withoutOperator returns a version of the step that doesn't mention an operator, or nil if the
-// step should be hidden. To reproduce an election whose cause it missed, the tracker borrows the
-// engine's OperatorElection event. No operator actually requested it, so the event and its reason
-// must not be shown.
+// withoutOperator removes any mention of an operator from a step. It returns nil if the step should
+// be hidden entirely. The tracker uses the engine's OperatorElection event to reproduce an election
+// whose cause it missed. No operator was involved, so the event and its reason must not be shown.
 func withoutOperator(at model.Step) model.Step {
 	switch s := at.(type) {
 	case *model.Begin, *model.End:

@@ -59,8 +59,9 @@ func (list *stopReplicaRequests) dropBroker(id int32) {
 	*list = slices.DeleteFunc(*list, func(r stopReplicaRequest) bool { return r.broker == id })
 }
 
-// takeAnswer finds the first pending request and topic for which mayAnswer returns true, removes that topic
-// from the request and returns a successful response for it. It returns nil if there is no match.
+// takeAnswer returns a successful StopReplica response for one topic and removes that topic from
+// its pending request. It picks the first request and topic for which mayAnswer returns true. It
+// returns nil if there is no match.
 func (list *stopReplicaRequests) takeAnswer(mayAnswer func(r *stopReplicaRequest, topic string) bool) *model.Responded {
 	for i := range *list {
 		r := &(*list)[i]
@@ -106,9 +107,10 @@ func (tr *tracker) answerStopReplica() bool {
 	return answer != nil
 }
 
-// doubtIfOverdue retracts the simulated StopReplica responses for topic if it still exists
-// trustMillis after sentAt. Some broker must have failed to respond, but ZooKeeper doesn't show
-// which, so it schedules a new engine that will receive none of the responses.
+// doubtIfOverdue retracts the simulated StopReplica responses for topic if its deletion is overdue,
+// meaning that trustMillis have passed since sentAt. Some broker must have failed to respond, but
+// ZooKeeper doesn't show which. The tracker therefore schedules a new engine, which will receive
+// none of the responses.
 func (tr *tracker) doubtIfOverdue(topic string, sentAt int64) {
 	if !tr.clock.reached(sentAt + trustMillis) {
 		return
@@ -134,9 +136,10 @@ func completesDeletion(v *model.View, topic string, broker int32) bool {
 }
 
 // cannotResume reports whether a restarted engine would end up with the wrong replica states for
-// topic's deletion. This happens if a StopReplica response is outstanding while a broker is down,
-// because the new engine won't resend the request. It also happens if a replica whose deletion was
-// reported as started is still in sync, which shows that it was never taken offline.
+// topic's deletion. This happens in two cases:
+//   - A StopReplica response is outstanding while a broker is down. The new engine won't resend the request.
+//   - A replica is still in sync although its deletion was reported as started. It was therefore
+//     never taken offline.
 func (tr *tracker) cannotResume(topic string) bool {
 	var awaitsResponse, lacksBroker bool
 	for r, state := range tr.deletions.topics[topic].replicas {
@@ -149,9 +152,9 @@ func (tr *tracker) cannotResume(topic string) bool {
 	return awaitsResponse && lacksBroker
 }
 
-// isInSync reports whether replica r is in its partition's ISR, returning false if the state has a
-// queued change. The sole member of an ISR counts only if it is the leader, because Kafka never
-// removes the last member.
+// isInSync reports whether replica r is in its partition's ISR. Kafka never removes an ISR's last
+// member, so that member counts only if it is the leader. The result is false if a change to the
+// state znode is queued.
 func (tr *tracker) isInSync(r model.Replica) bool {
 	z := tr.tree.Znode(model.TopicPartitionStatePath(r.TopicPartition))
 	state, exists, _ := model.DecodePartitionState(z.Path, z.Data)

@@ -288,9 +288,9 @@ func (tr *tracker) controller() (id, epoch int32, ok bool) {
 	return id, epoch, err == nil
 }
 
-// applyNextChanges handles the change at the head of the queue once it has waited long enough. If it is a
-// write by the real controller, the engine has failed to propose it, so the tracker tries to infer its cause.
-// Changes made by other clients are applied together, up to the controller's next write.
+// applyNextChanges handles the change at the head of the queue once it has waited long enough. If
+// the real controller made the change, the tracker tries to infer its cause, since the engine
+// didn't propose it. Otherwise it applies all the changes up to the controller's next write.
 func (tr *tracker) applyNextChanges() bool {
 	p := tr.changes.head()
 	if p == nil {
