@@ -128,9 +128,9 @@ func (c *Client) ClusterID(ctx context.Context) (string, error) {
 	return *resp.ClusterID, nil
 }
 
-// ElectLeaders requests leader elections and returns a result for each partition. If a partition's
-// new leader doesn't appear in the controller's metadata within limit, its result is
-// REQUEST_TIMED_OUT even if the election succeeded.
+// ElectLeaders requests leader elections and returns a result for each partition. The controller
+// waits up to limit for the new leaders to appear in its metadata. A partition that takes longer is
+// reported as REQUEST_TIMED_OUT, even if its election succeeded.
 func (c *Client) ElectLeaders(ctx context.Context, kind model.ElectionType, list []model.TopicPartition, limit time.Duration) ([]model.ElectionResult, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit+answerGrace)
 	defer cancel()

@@ -8,9 +8,9 @@ import (
 	"kstate/model"
 )
 
-// DeniesClusterAction reports whether the node is known to deny this user the ClusterAction
-// permission, which a controller's requests require. A false result doesn't prove that the user has
-// the permission.
+// DeniesClusterAction reports whether the client's user is known to lack the ClusterAction
+// permission on this node. A controller needs that permission to send its requests. A false result
+// doesn't prove that the user has it.
 func (n *Node) DeniesClusterAction(ctx context.Context) bool {
 	q := kmsg.NewPtrDescribeClusterRequest()
 	q.IncludeClusterAuthorizedOperations = true

@@ -18,9 +18,9 @@ import (
 // cannot make.
 var ErrTLSOnly = errors.New("this listener uses TLS")
 
-// APIVersionsBeforeLogin queries the API versions of the node at address without authenticating,
-// which a SASL listener allows once per connection. If the query fails over TLS, it is retried in
-// plaintext, since it contains nothing secret.
+// APIVersionsBeforeLogin queries the API versions of the node at address without authenticating.
+// SASL listeners allow one such request per connection. If the query fails over TLS, it is retried
+// in plaintext, which is safe because it contains no secrets.
 // Kafka: SaslServerAuthenticator.handleApiVersionsRequest.
 func (c *Client) APIVersionsBeforeLogin(ctx context.Context, address string) (*kmsg.ApiVersionsResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, nodeTimeout)
