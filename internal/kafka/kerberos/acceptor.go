@@ -19,8 +19,8 @@ import (
 	"github.com/jcmturner/gokrb5/v8/types"
 )
 
-// CanAccept returns an error unless the login has a readable keytab with its principal's keys,
-// which a server needs to decrypt clients' tickets.
+// CanAccept checks that l can be used by a server, which must decrypt clients' tickets. This
+// requires a readable keytab that contains the principal's keys.
 func (l Login) CanAccept() error {
 	if !l.UseKeytab {
 		return errors.New("a listener needs the keytab of its service: a ticket cache is not enough")

@@ -26,9 +26,9 @@ const (
 	outagePause = 2 * time.Second
 )
 
-// A Client obtains Kerberos tickets for one Login and reuses them until they expire. It renews a
-// ticket-granting ticket from a ticket cache for as long as the KDC allows, but never writes to the
-// cache. A Client is safe for concurrent use.
+// A Client obtains Kerberos tickets for one Login and reuses them until they expire. If its
+// ticket-granting ticket came from a ticket cache, it renews that ticket for as long as the KDC
+// allows. It never writes to the cache. A Client is safe for concurrent use.
 type Client struct {
 	login Login
 
@@ -41,8 +41,8 @@ type Client struct {
 	failures map[question]failure
 }
 
-// A question identifies a KDC request, so that its failure can be cached. It is either a request
-// for a service ticket or a login with a set of keys.
+// A question is the key under which a failed KDC request is cached. A service ticket request is
+// identified by its service, and a login by a hash of its keys.
 type question struct {
 	service Service
 	keys    [sha256.Size]byte // their hash

@@ -16,8 +16,8 @@ import (
 	"github.com/jcmturner/gokrb5/v8/types"
 )
 
-// An Initiator is the client side of a single GSSAPI authentication. The caller sends First, passes
-// the server's response to Second and sends the result.
+// An Initiator is the client side of a single GSSAPI authentication. The caller sends the message
+// in First to the server. It then passes the server's response to Second and sends back the result.
 type Initiator struct {
 	First   []byte
 	Service Principal // for whom the ticket is
@@ -102,8 +102,7 @@ type securityContext struct {
 	sequence uint64 // both sides begin with the number in the authenticator
 }
 
-// A sender holds the flags and key usage number for the wrap tokens sent by either the initiator or
-// the acceptor.
+// A sender holds the wrap token flags and key usage number for one side of a GSSAPI exchange.
 type sender struct {
 	flags byte
 	usage uint32
