@@ -3,6 +3,6 @@
 // store. The format is detected from the content, since Java also accepts a store whose configured
 // type is wrong.
 //
-// The package doesn't depend on Kafka's configs. Its errors are worded to follow a phrase that names the
-// store. They suggest a workaround for anything unsupported and never contain a key or password.
+// The package doesn't depend on Kafka's configs, so callers should prefix its errors with the store's name.
+// Errors never contain a key or password, and they suggest a workaround for anything unsupported.
 package keystore
