@@ -55,8 +55,8 @@ func (c Channel) String() string {
 	return string(c.Protocol)
 }
 
-// Describe returns a description of the channel to show alongside err. It is the same as String,
-// except that it omits the client identity if err is a LoginError, which already includes it.
+// Describe is like String, but for a description that will be shown next to err. If err is a
+// LoginError, Describe omits the client identity because the error already includes it.
 func (c Channel) Describe(err error) string {
 	if _, ok := errors.AsType[*LoginError](err); ok {
 		return string(c.Protocol)

@@ -55,10 +55,12 @@ func ExpectNames(config *tls.Config, names []string) {
 	verifyWith(config, func(s tls.ConnectionState) error { return checkNames(s.PeerCertificates[0], names) })
 }
 
-// ExpectOwnName configures a TLS client to require a server certificate that is valid for the
-// dialled host, which must be one of hosts. For a connection to an IP address, any IP address in
-// hosts is accepted. It does nothing if config already has a custom check, such as the one that
-// disables host name verification. The caller must set config.RootCAs first.
+// ExpectOwnName configures a TLS client to verify the server's certificate against the dialled
+// host, which must be one of hosts. If an IP address was dialled, the certificate may match any IP
+// address in hosts. The caller must set config.RootCAs first.
+//
+// ExpectOwnName does nothing if config.VerifyConnection is already set, as it is when host name
+// verification is disabled.
 func ExpectOwnName(config *tls.Config, hosts ...string) {
 	if config.VerifyConnection != nil {
 		return

@@ -7,8 +7,9 @@ import (
 	"slices"
 )
 
-// CheckHost returns an error if brokers and clients connecting to host would reject the listener
-// because its certificate or Kerberos keys are for a different host.
+// CheckHost checks that the listener's certificate and Kerberos keys are valid for host, so that
+// brokers and clients will accept them. It ignores a certificate mismatch if the brokers don't
+// verify host names (see HostWarning).
 func (l *Listener) CheckHost(host string) error {
 	if err := l.checkCertificate(host); err != nil && l.checksNames {
 		return fmt.Errorf("%w, so brokers and clients would refuse kstate. Use a host of the certificate in --listener, "+
@@ -17,8 +18,8 @@ func (l *Listener) CheckHost(host string) error {
 	return l.checkKeytab(host)
 }
 
-// HostWarning returns a warning if the listener's certificate isn't valid for host, or "" otherwise. It
-// covers the mismatch that CheckHost tolerates when the brokers don't verify host names.
+// HostWarning returns a warning if the listener's certificate isn't valid for host, or ""
+// otherwise. Unlike CheckHost, it reports the mismatch even if the brokers don't verify host names.
 func (l *Listener) HostWarning(host string) string {
 	err := l.checkCertificate(host)
 	if err == nil {

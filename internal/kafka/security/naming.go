@@ -19,9 +19,9 @@ var kafkasPrincipalBuilders = []string{"",
 	"org.apache.kafka.common.security.auth.DefaultPrincipalBuilder",
 }
 
-// NamingWarnings returns a warning for each reason why kstate's listener might assign a client a
-// different principal than a broker would, causing ACLs to apply to the wrong users. It compares
-// kstate's settings (own) with the broker's (reported) for the given listener name and protocol.
+// NamingWarnings checks that kstate and a broker derive client principals in the same way on the
+// named listener. It compares kstate's settings (own) with the broker's (reported) and returns a
+// warning for each difference. Such differences can make ACLs apply to the wrong users.
 func NamingWarnings(name string, p Protocol, own Settings, reported map[string]string) (warnings []string) {
 	ours, theirs := own.forListener(name), Settings{Values: reported}.forListener(name)
 	add := func(difference, advice string) {
@@ -71,9 +71,9 @@ func mappingRuleTexts(text string) (texts []string) {
 	return texts
 }
 
-// CertificateUser returns the user name that one node's client certificate maps to on another
-// node's listener. from and to are the two nodes' settings. It reads the connecting node's key
-// store, which must contain exactly one key.
+// CertificateUser returns the user name that a client gets when it presents its TLS certificate to
+// a server's listener. The client's settings are in from, and the server's are in to. The client's
+// key store must contain exactly one key.
 func CertificateUser(from, to Settings, listener string) (string, error) {
 	certificates, _, err := keyStore(from.forListener(listener))
 	if err != nil {

@@ -112,9 +112,9 @@ func Redacted(name, value string) string {
 
 var inQuotes = regexp.MustCompile(`^(".*"|'.*')$`)
 
-// QuotesHint returns a hint to append to an error about a setting whose value is enclosed in
-// quotes. It returns "" if the value isn't quoted, and also if the setting is secret, because the
-// hint would reveal part of the value.
+// QuotesHint returns advice to remove the quotes around a setting's value, for appending to an
+// error message. It returns "" if the value isn't quoted. It also returns "" for a secret setting,
+// because the hint would reveal part of the value.
 func QuotesHint(name, value string) string {
 	if model.IsSecret(name) || !inQuotes.MatchString(strings.TrimSpace(value)) {
 		return ""

@@ -104,8 +104,8 @@ func keyStore(s Settings) (own []tls.Certificate, identity string, err error) {
 	return own, DescribeCertificate(own[0], cmp.Or(from.path, s.where(from.setting))), nil
 }
 
-// DescribeCertificate returns a phrase for use in messages that gives the certificate's subject and
-// its origin, such as a file name.
+// DescribeCertificate returns a phrase such as "the certificate CN=ann in client.jks" for use in
+// messages. The origin argument says where the certificate came from.
 func DescribeCertificate(own tls.Certificate, origin string) string {
 	return fmt.Sprintf("the certificate %s in %s", SubjectName(own.Leaf), origin)
 }

@@ -60,10 +60,10 @@ func (s Settings) WantZooKeeperTLS() (on, given bool, err error) {
 	}
 }
 
-// ZooKeeperTLS builds a TLS client configuration from the zookeeper.ssl.* settings. It also returns
-// a description of the client certificate, if it loads one. Root CAs or certificates that are
-// already set in given are used instead of the corresponding store. The caller must specify the
-// expected server names, using ExpectNames or ExpectOwnName.
+// ZooKeeperTLS builds a TLS client configuration from the zookeeper.ssl.* settings. If
+// given.RootCAs or given.Certificates is set, it is used instead of the trust store or key store.
+// If a client certificate is loaded from the key store, identity describes it. The caller must
+// specify the expected server names with ExpectNames or ExpectOwnName.
 func ZooKeeperTLS(s Settings, given *tls.Config) (config *tls.Config, identity string, err error) {
 	s = s.forZooKeeper()
 	for _, setting := range []string{"ssl.crl.enable", "ssl.ocsp.enable"} {
