@@ -61,10 +61,10 @@ type Interceptor interface {
 
 // A Fault is a failure to inject into one request or response. The zero value does nothing.
 //
-// The channel first waits for Delay and then for Hold to be closed, which also blocks later
-// requests. If Drop is set, the connection is then lost and the request is resent. Otherwise a
-// non-nil Answer replaces the broker's response. A Drop or Answer returned by Interceptor.Request
-// takes effect before the broker receives the request.
+// The broker's sender first sleeps for Delay and then waits until Hold is closed. Later requests
+// are blocked in the meantime. Next, if Drop is set, the connection is dropped and the request is
+// resent. Otherwise, a non-nil Answer replaces the broker's response. If the Fault came from
+// Interceptor.Request, Drop and Answer take effect before the broker receives the request.
 type Fault struct {
 	Delay  time.Duration
 	Hold   <-chan struct{}
@@ -112,9 +112,11 @@ func NewChannels(opt Options) *Channels {
 	return &Channels{opt: opt, links: map[int32]*link{}, ahead: map[registration]*link{}}
 }
 
-// Link opens the channel to b if up is true and closes it otherwise. Opening fails if b has no endpoint for
-// the controller's listener. Closing discards the queued requests and waits only for the channel's running
-// OnInput call, if any. No further responses from the channel are delivered after that.
+// Link opens the channel to broker b if up is true and closes it otherwise. Opening fails if b has
+// no endpoint for the controller's listener.
+//
+// Closing discards the queued requests. It blocks only if the channel is in the middle of an
+// OnInput call. Once Link returns, the closed channel delivers no more responses.
 func (c *Channels) Link(b model.Broker, up bool) error {
 	if !up {
 		c.mu.Lock()
@@ -175,9 +177,9 @@ func (c *Channels) Send(broker int32, r model.ControlRequest) error {
 	return nil
 }
 
-// AfterDelivery arranges for f to be called once, when the broker has responded to all its
-// currently queued requests or when limit has elapsed, whichever comes first. AfterDelivery doesn't
-// block, and f must not block either.
+// AfterDelivery arranges for f to be called once the broker has responded to all the requests that
+// are queued for it now. If that takes longer than limit, f is called at the limit instead.
+// AfterDelivery doesn't block, and f must not block either.
 func (c *Channels) AfterDelivery(broker int32, limit time.Duration, f func()) {
 	c.mu.Lock()
 	l := c.links[broker]

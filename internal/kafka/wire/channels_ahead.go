@@ -31,7 +31,7 @@ func (c *Channels) DropAhead(b model.Broker) {
 	}
 }
 
-// A registration identifies one incarnation of a broker by its ID and broker epoch.
+// A registration identifies one ZooKeeper session of a broker by its broker ID and broker epoch.
 type registration struct {
 	id    int32
 	epoch int64

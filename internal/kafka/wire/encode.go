@@ -64,10 +64,11 @@ func headerOf(r model.ControlRequest) (model.RequestHeader, error) {
 	return model.RequestHeader{}, fmt.Errorf("%T is not a control request", r)
 }
 
-// EncodeRequest returns the complete frame for a control request, encoded as Kafka's own controller
-// would send it. The client ID is the controller's ID, Type is 0 (unknown) and isKRaftController is
-// false. It returns an error if the request can't be represented in its version, such as an
-// UpdateMetadata before version 3 that has an endpoint with a custom listener name.
+// EncodeRequest returns the complete frame for a control request, encoded as Kafka's own controller would
+// send it. The client ID is the controller's ID, Type is 0 (unknown) and isKRaftController is false.
+//
+// It returns an error if the request's version can't represent its contents. For example,
+// UpdateMetadata doesn't support custom listener names before version 3.
 // Kafka: AbstractControllerBrokerRequestBatch.
 func EncodeRequest(r model.ControlRequest, correlationID int32) ([]byte, error) {
 	parts, err := new(Encoder).Encode(r, correlationID)

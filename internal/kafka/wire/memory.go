@@ -10,10 +10,10 @@ import (
 	"kstate/internal/kafka/security"
 )
 
-// A memory limits the total size of the large requests that have been received on any connection
-// but not yet responded to. A request is admitted and read in full whenever any capacity remains,
-// so even one that exceeds the limit can get through. Small requests, up to frameGrowth bytes,
-// never wait. Kafka: SimpleMemoryPool, queued.max.request.bytes.
+// A memory limits the total size of the large requests in progress across all connections. A
+// request counts toward the limit until its response is sent. As long as any capacity remains, the
+// next request is admitted in full, even if it exceeds the limit. Small requests, up to frameGrowth
+// bytes, never wait. Kafka: SimpleMemoryPool, queued.max.request.bytes.
 type memory struct {
 	limit int64 // bytes; without a limit 0 or less
 

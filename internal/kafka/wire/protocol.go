@@ -115,8 +115,8 @@ var milestones = []struct {
 	{leaderAndIsrKey, 1, model.IBP_1_0_IV0},
 }
 
-// Protocol infers the newest inter-broker protocol that a broker supports from its API versions.
-// The result is only as precise as the controller needs.
+// Protocol infers from a broker's API versions the newest inter-broker protocol that the broker
+// supports. It distinguishes only the protocol versions that matter to the controller.
 func Protocol(versions map[int16]model.VersionRange) model.InterBrokerProtocol {
 	for _, m := range milestones {
 		if r, ok := versions[m.key]; ok && r.Max >= m.version {
@@ -168,7 +168,7 @@ func AskProtocol(ctx context.Context, dial Dialer, endpoints []model.Endpoint) (
 	return lowest, nil
 }
 
-// Missing returns the sorted names of the listeners that at least one of the brokers has but self doesn't.
+// Missing returns the sorted names of the listeners that exist on at least one of brokers but not on self.
 func Missing(brokers []model.Broker, self model.Broker) []string {
 	var out []string
 	for _, b := range brokers {

@@ -16,8 +16,8 @@ import (
 	"kstate/model"
 )
 
-// A Relay configures how a Server forwards requests that the controller doesn't handle to a
-// registered broker. Its functions are called from each connection's goroutines.
+// A Relay configures request forwarding. A Server uses it to pass requests to a registered broker when the
+// controller doesn't handle them. Its functions are called from each connection's goroutines.
 type Relay struct {
 	// Versions are those that every registered broker supports, by api key.
 	Versions func() map[int16]model.VersionRange
@@ -81,8 +81,8 @@ type forwardedRequest struct {
 // An answerEdit modifies a broker's response before it is relayed to the client.
 type answerEdit = func(kmsg.Response)
 
-// An upstream is a dedicated broker connection for forwarding one client connection's requests. It
-// reuses the client's correlation IDs, and responses arrive in request order.
+// An upstream is a connection to a broker that carries the forwarded requests of a single client
+// connection. It reuses the client's correlation IDs, and responses arrive in request order.
 type upstream struct {
 	sc     *serverConn
 	todo   chan forwardedRequest // has room for all that may be unanswered

@@ -120,8 +120,8 @@ func NewServer(opt ServerOptions) *Server {
 }
 
 // Open listens on address and returns the actual address, choosing a free port if the port is 0.
-// Clients can connect immediately but aren't served until Start is called. The listener name
-// selects which broker endpoints are advertised to them. If how is nil, connections use plaintext.
+// Clients can connect immediately but aren't served until Start is called. They are given the
+// brokers' endpoints for the named listener. If how is nil, connections use plaintext.
 func (s *Server) Open(address, listener string, how *security.Listener) (net.Addr, error) {
 	ln, err := net.Listen("tcp", address)
 	if err != nil {
@@ -241,10 +241,9 @@ func (s *Server) ask(c *call, a api, ask model.Request, ready chan<- reply) {
 	s.opt.OnInput(&model.Asked{ID: id, From: c.from(), Request: ask})
 }
 
-// Reply sends the controller's reply to a pending request without blocking on the network. It does
-// nothing if the client has disconnected or the request already has a reply. The response to a
-// topic change is delayed until the cluster view reflects the change, for at most
-// ServerOptions.Timeout.
+// Reply sends the controller's reply to a pending request without blocking on the network. It does nothing if
+// the client has disconnected or the request already has a reply. If the request changed topics, the response
+// is delayed until the cluster view shows the change or ServerOptions.Timeout elapses.
 func (s *Server) Reply(r *model.Reply) {
 	s.mu.Lock()
 	q := s.pending[r.RequestID]

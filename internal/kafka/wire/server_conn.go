@@ -39,8 +39,8 @@ type serverConn struct {
 	identity identity // only for the reading goroutine
 }
 
-// A slot reserves a request's place in the order of responses. It also holds the memory reserved
-// for the request, which is nil for a small request.
+// A slot is a placeholder for one request's response, so that responses are sent in request order.
+// For a large request, it also holds the request's memory reservation.
 type slot struct {
 	reply  chan reply
 	memory *share

@@ -6,8 +6,8 @@ import (
 	"kstate/model"
 )
 
-// A heldReply is a controller reply that is delayed until the cluster view reflects the change that
-// it reports.
+// A heldReply is a controller reply to a topic change. It is held back until the change is visible
+// in the cluster view.
 type heldReply struct {
 	question *pendingRequest
 	answer   model.Response
