@@ -51,7 +51,7 @@ func (z *zone) resolve(t *stamp) {
 	t.offset, t.zoned = z.named.offset, z.named.zoned
 }
 
-// A clock holds the time zone state needed to interpret one origin's timestamps.
+// A clock holds the time zone state needed to interpret the timestamps from one file, pod or host.
 type clock struct {
 	shown    stamp // the UTC offset inferred from container or collector timestamps, if any
 	last     int64 // wall-clock time of the previous line in an hour repeated when DST ends
@@ -129,7 +129,8 @@ func hourOf(wall int64) string {
 	return time.UnixMilli(wall).UTC().Format("the hour from 15:00 on 2006-01-02")
 }
 
-// A span holds the earliest and the most recently read wall-clock times of one writer in a file.
+// A span holds the earliest and the most recently read timestamp from one source of log lines. It
+// is used to detect that the clock was set back.
 type span struct{ earliest, last int64 }
 
 // wentBack takes the next time, and reports whether it looks as if the clock was set back, in a zone

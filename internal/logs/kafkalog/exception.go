@@ -157,7 +157,8 @@ func rootCauseOf(cause map[string]any) string {
 	return f.first([]string{"name", "classname", "class", "type", "exception_class"}) + ": " + f.first([]string{"message", "exception_message"})
 }
 
-// A traceAbove parses the lines preceding a message as a reversed stack trace, such as journalctl -r prints.
+// A traceAbove parses a stack trace that appears upside down, above its log message, as in the
+// output of journalctl -r.
 type traceAbove struct {
 	root  string // the first "Caused by" read, which is the root cause
 	first string // the exception on the previous line, if it could start a trace
@@ -188,8 +189,8 @@ func (t *traceAbove) take() string {
 	return x.String()
 }
 
-// A warning is a record that is held back until its origin's next message, because a stack trace
-// may follow it.
+// A warning is a log record that may be followed by a stack trace. It is buffered until the next
+// message from the same file, pod or host.
 type warning struct {
 	record
 	thrown exception

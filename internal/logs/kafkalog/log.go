@@ -28,7 +28,7 @@ type Line struct {
 	origin *origin
 }
 
-// A Doubt is a reason why the parsed lines may be incomplete or out of order.
+// A Doubt is a warning that the parsed lines may be incomplete or out of order.
 type Doubt struct {
 	At   int64 // lines up to this time are unaffected; Unix milliseconds, or 0
 	Kind DoubtKind
@@ -186,9 +186,9 @@ func (l *Log) reportOrder() {
 	}
 }
 
-// Play calls line for each log line in chronological order, and calls doubt for each Doubt at the
-// point where it starts to apply. It stops at the first error that line returns. The copies result
-// is the number of duplicate lines that were skipped.
+// Play calls line for each log line in chronological order, stopping at the first error. It calls
+// doubt for each Doubt when playback reaches the time that the Doubt affects. It returns the number
+// of duplicate lines that it skipped.
 func (l *Log) Play(ctx context.Context, line func(*Line) error, doubt func(Doubt)) (copies int, err error) {
 	task := progress.Begin(ctx, "analyzing the logs", progress.Lines)
 	defer task.End()

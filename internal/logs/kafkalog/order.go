@@ -149,7 +149,8 @@ func (o *order) jumbled() bool {
 	return min(o.ascents, o.descents) > 2 && !mostly(o.ascents, o.descents) && !mostly(o.descents, o.ascents)
 }
 
-// placed combines a record with the information needed to order it within its millisecond.
+// A placed is a log record together with the information needed to sort it among records from the
+// same millisecond.
 type placed struct {
 	record
 	writer

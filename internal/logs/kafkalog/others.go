@@ -64,7 +64,7 @@ var deathPhrases = []string{
 // outOfMemory is also printed by itself, if the JVM has no memory left to say more.
 const outOfMemory = "java.lang.OutOfMemoryError"
 
-// A death is a line without a log level that reports the death of a JVM or one of its threads.
+// A death is a message saying that a JVM or one of its threads has died. Such messages have no log level.
 type death struct {
 	prefix, text string
 	below        entry // the next timestamped line; zero until it has been read

@@ -9,8 +9,7 @@ import (
 
 // Containers store a long line in pieces, for stdout and stderr apart.
 
-// pieces accumulates the fragments of a long line that a container runtime has split, until the
-// last one arrives.
+// pieces reassembles a long log line that a container runtime has split into fragments.
 type pieces struct {
 	text    strings.Builder
 	records []fields // the fragments' JSON records, for Docker logs

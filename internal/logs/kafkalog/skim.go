@@ -67,8 +67,8 @@ func (r *fileReader) skims(line []byte) bool {
 	return true
 }
 
-// A needle is a search string that is located by its rarest byte. This is faster than
-// bytes.Contains, which scans for the first byte, and most lines contain that byte many times.
+// A needle is a search string that is located by scanning for its rarest byte. bytes.Contains is
+// slower because it scans for the first byte, which usually occurs many times in a log line.
 type needle struct {
 	text string
 	rare int // index of the rarest byte in text

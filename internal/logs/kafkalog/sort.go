@@ -82,8 +82,8 @@ func readText(in *bufio.Reader, length int64) (string, error) {
 	return string(text), err
 }
 
-// A sorter performs an external merge sort on records. Records are encoded even while in memory, so
-// they don't retain the input lines and the garbage collector has no pointers to scan.
+// A sorter performs an external merge sort on log records. It keeps them encoded even in memory, so
+// that the input lines can be freed and the garbage collector has no pointers to scan.
 type sorter struct {
 	memory  int // memory limit for records, in bytes
 	count   int // total number of records
@@ -192,13 +192,13 @@ func (s *sorter) each(visit func(*record) error) error {
 	return nil
 }
 
-// A cursor reads one sorted run and holds its next record.
+// A cursor iterates over one sorted run of records during the merge.
 type cursor struct {
 	record
 	in *bufio.Reader
 }
 
-// cursors implements heap.Interface.
+// cursors is a heap of the cursors being merged. It implements heap.Interface.
 type cursors []*cursor
 
 func (h cursors) Len() int           { return len(h) }

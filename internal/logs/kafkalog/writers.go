@@ -41,8 +41,7 @@ func (o *origin) writer(id string) Writer {
 	return Writer{Broker: -1, Log: o.log}
 }
 
-// UnnamedWriter returns the Writer used for lines in the same log as l that can't be attributed to
-// a broker ID.
+// UnnamedWriter returns the Writer that represents l's file or pod when the broker ID is unknown.
 func (l *Line) UnnamedWriter() Writer { return l.origin.writer("") }
 
 // A LogEnd describes where one Writer's log ends.
@@ -51,8 +50,8 @@ type LogEnd struct {
 	OfBroker bool  // some line shows that the writer is a broker
 }
 
-// Ends returns the end of each Writer's log. In a file that mixes several brokers, a line counts
-// toward a broker only if it contains that broker's ID.
+// Ends reports where each broker's log ends. If a file mixes lines from several brokers, only the
+// lines that contain a broker's ID count as part of its log.
 func (l *Log) Ends() map[Writer]LogEnd {
 	ends := map[Writer]LogEnd{}
 	note := func(w Writer, at int64, ofBroker bool) {
@@ -83,7 +82,8 @@ func (l *Log) Extent() (from, to int64) {
 	return from, to
 }
 
-// OfBroker reports whether any line was evidently written by a broker rather than by another program.
+// OfBroker reports whether the logs contain any line that clearly came from a Kafka broker rather
+// than from another program.
 func (l *Log) OfBroker() bool {
 	for _, o := range l.origins {
 		if o.broker != "" || o.storesLogs {
