@@ -14,8 +14,9 @@ func Expression(source string) Pattern {
 	return regexp.MustCompile(source).FindStringSubmatch
 }
 
-// Format returns a Pattern for very frequent lines, where a regular expression would be too slow. In source,
-// %d matches digits, %w a word and %p a PartitionName. Each verb is greedy and captures a group.
+// Format compiles a scanf-like format into a Pattern. It is meant for very frequent lines, where a
+// regular expression would be too slow. The verb %d matches digits, %w matches a word and %p
+// matches a PartitionName. Each verb is greedy and captures a group.
 func Format(source string) Pattern {
 	parts := strings.Split(source, "%")
 	return func(text string) []string {

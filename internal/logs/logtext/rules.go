@@ -19,9 +19,10 @@ func NewRule[R any](word string, rest Pattern, read func(R, string, []string)) R
 
 // Rules is an indexed list of up to 64 rules, which are tried in order.
 //
-// Searching each line for every rule's Word would take a third of a replay's time, so a single pass
-// over the line's aligned four-byte chunks selects a few candidates. This works because, wherever a
-// word occurs, one of its first four 4-byte substrings starts at a multiple of four.
+// Searching every line for every rule's Word would take a third of the time spent replaying logs.
+// Instead, the line is split into four-byte chunks, and each chunk is looked up in an index of
+// candidate rules. The index holds the first four 4-byte substrings of each Word. Wherever a Word
+// occurs, one of those substrings lines up with a chunk.
 type Rules[R any] struct {
 	list  []Rule[R]
 	byRun [1 << runBits]uint64 // bit set of candidate rules, indexed by a chunk's hash
