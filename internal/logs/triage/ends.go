@@ -8,8 +8,8 @@ import (
 
 // The lines that end a problem. A kind without one ends by silence, or with the broker's next start: see judge.hasEnded.
 
-// An endLine is a kind of log line that resolves a whole problem. Its value describes the evidence
-// to the user.
+// An endLine is a kind of log line that shows that a problem is over, such as a ZooKeeper
+// reconnect. Its value is the explanation shown to the user.
 type endLine string
 
 const (
@@ -42,8 +42,8 @@ func (b *broker) await(t *tally) {
 	t.ended = 0
 }
 
-// A partitionEnd is a condition that resolves a problem for a single partition. Its value describes
-// the evidence to the user.
+// A partitionEnd is a condition under which a problem is over for a single partition. Its value is
+// the explanation shown to the user.
 type partitionEnd string
 
 const (
@@ -54,7 +54,7 @@ const (
 	enoughInSync   partitionEnd = "enough replicas are in sync again"
 )
 
-// A mention summarizes the lines in which a problem was logged for one partition.
+// A mention summarizes the log lines that report one problem for one partition.
 type mention struct {
 	lines       int
 	first, last int64
@@ -63,7 +63,8 @@ type mention struct {
 	needed      int                                // in-sync replicas required; 0 or less if not logged
 }
 
-// A role records the latest line in which a broker became a partition's leader or follower.
+// A role describes the latest log line in which a broker became a partition's leader or follower.
+// Lines that repeat the recorded epoch without an ISR are ignored.
 type role struct {
 	line  int
 	epoch int32

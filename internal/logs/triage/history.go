@@ -45,7 +45,7 @@ type broker struct {
 	truncations map[model.TopicPartition]int64 // truncation offsets since the controller's last request for each partition
 }
 
-// A membership holds a broker's liveness as recorded in other brokers' logs.
+// A membership records when a broker joined and left the cluster, according to other brokers' logs.
 type membership struct {
 	registered, lost int64 // when the controller last saw the broker join and leave
 	live             bool
@@ -71,8 +71,9 @@ const (
 	failed
 )
 
-// A run is the part of a broker's log from one start until a shutdown, a failure or the end of the
-// log. A broker's first run covers everything before its first logged start and may be empty.
+// A run is the part of a broker's log that covers one process lifetime. It lasts from startup until
+// a shutdown, a failure or the end of the log. Lines before the first logged startup belong to an
+// initial run, which may be empty.
 type run struct {
 	broker         *broker
 	previous, next *run

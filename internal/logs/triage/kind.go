@@ -58,7 +58,7 @@ type problemKind struct {
 	refusal string
 }
 
-// A course describes how a problem develops if no one intervenes.
+// A course says whether a problem persists, goes away by itself or is harmless.
 type course uint8
 
 const (
@@ -67,7 +67,8 @@ const (
 	routine               // it is no problem
 )
 
-// An effect is a bit set of problem groups that another problem can cause.
+// An effect is a bit set of symptoms, such as failed connections or a full disk, that may be caused
+// by another problem.
 type effect uint16
 
 const (

@@ -51,9 +51,9 @@ func Matters(level model.Level, text string) bool {
 	return level >= model.Warn || rules.Mention(text) || serverEventIn(text) != ""
 }
 
-// Read analyzes line l. The text argument is its message without the leading controller or broker
-// prefix. The taken result reports whether the line is a warning, an error or another line that
-// triage tracks, such as one about a broker's startup, shutdown or ZooKeeper session.
+// Read analyzes log line l, whose message is passed in text without its controller or broker
+// prefix. The taken result reports whether the line was relevant. Relevant lines include warnings,
+// errors and messages about a broker's startup, shutdown or ZooKeeper session.
 func (r *Reader) Read(l *kafkalog.Line, text string) (reading Reading, taken bool) {
 	r.line = l
 	r.history.line++
@@ -101,12 +101,12 @@ func (r *Reader) count(l *kafkalog.Line, kind *problemKind, s subjects) *tally {
 
 func about(tp model.TopicPartition) subjects { return subjects{partitions: []model.TopicPartition{tp}} }
 
-// NoteUncleanElection records that l shows an out-of-sync replica becoming tp's leader.
+// NoteUncleanElection records that an out-of-sync replica became tp's leader, as logged in l.
 func (r *Reader) NoteUncleanElection(l *kafkalog.Line, tp model.TopicPartition) {
 	r.count(l, uncleanElection, about(tp))
 }
 
-// NoteOffline records that the controller's line l shows tp without a leader.
+// NoteOffline records that tp has no leader, as logged by the controller in l.
 func (r *Reader) NoteOffline(l *kafkalog.Line, tp model.TopicPartition) {
 	r.count(l, offlinePartition, about(tp))
 }
@@ -147,8 +147,8 @@ func (r *Reader) NoteReached(l *kafkalog.Line, broker int32) {
 // controlled shutdown.
 func (r *Reader) NoteControlledShutdown(broker int32) { r.history.membership(broker).stopping = true }
 
-// NoteResignation records that the broker that wrote l is no longer the controller, so its log
-// won't show lost brokers returning.
+// NoteResignation records that a controller resigned, as logged in l. After that, its log can't
+// show whether the brokers that it saw fail have come back.
 func (r *Reader) NoteResignation(l *kafkalog.Line) {
 	r.history.broker(l.Writer()).last.resigned = l.At
 	for _, m := range r.history.memberships {

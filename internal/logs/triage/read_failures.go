@@ -22,11 +22,11 @@ type Failure struct {
 	Offline   bool                 // the partition is offline, which no other line shows unless TRACE is on
 }
 
-// A message holds a log line's text and exception. It is the key for cached meanings.
+// A message holds a log line's text and exception. It is the key under which the line's analysis is cached.
 type message struct{ text, exception string }
 
-// A meaning is the part of a message's analysis that doesn't depend on its context and can
-// therefore be cached.
+// A meaning is the cached analysis of a log message. It holds only the results that don't depend on
+// other lines.
 type meaning struct {
 	failure     Failure      // with Level and Meaning unset
 	essence     string       // the message shortened by gist, plus its exception

@@ -10,8 +10,8 @@ import (
 	"kstate/model"
 )
 
-// subjects holds the brokers, partitions and other names that a problem's log lines mention. Any
-// list may be empty, and the sort method orders them all.
+// subjects holds the brokers, partitions and other names mentioned in a problem's log lines. Any of
+// the lists may be empty. Call sort to put them in order.
 type subjects struct {
 	brokers, peers []int32
 	partitions     []model.TopicPartition

@@ -42,7 +42,7 @@ const (
 
 var statusHeadings = [...]string{needsAction: "To act on:", mayPass: "Not known to be over when the log ends:", unfinished: "Unfinished work:"}
 
-// A summary holds the judge's conclusions before they are formatted.
+// A summary holds the conclusions drawn from the logs, before they are formatted for display.
 type summary struct {
 	Coverage
 	endings  []ending

@@ -9,7 +9,8 @@ import (
 	"kstate/model"
 )
 
-// A problem is one entry in a summary. It combines tallies that have the same kind and status.
+// A problem is one entry in a log summary. It merges similar occurrences (see tally), which are
+// grouped by problemKey.
 type problem struct {
 	problemKey
 	subjects

@@ -9,7 +9,8 @@ import (
 	"kstate/model"
 )
 
-// A tallyKey distinguishes problems that can be resolved independently of each other.
+// A tallyKey identifies a problem for counting. Problems that can be resolved independently have
+// different keys.
 type tallyKey struct {
 	kind      *problemKind
 	broker    *broker
@@ -19,7 +20,8 @@ type tallyKey struct {
 	exception string // the exception class, if it distinguishes problems of this kind
 }
 
-// A tally counts the log lines for one problem within one run of a broker. A long pause starts a new tally.
+// A tally counts the log lines that report one problem during one lifetime of a broker process. If
+// the problem recurs after a long pause, it gets a new tally.
 type tally struct {
 	tallyKey
 	run         *run
@@ -41,7 +43,7 @@ type tally struct {
 	endsUnanswered bool // the last line is about a request that got no response on an open connection
 }
 
-// A burst describes the most recent uninterrupted series of lines in a tally.
+// A burst describes the most recent uninterrupted series of log lines about a problem.
 type burst struct {
 	number     int // counts from 0
 	began      int64

@@ -5,7 +5,7 @@ import "kstate/internal/logs/kafkalog"
 // Only the controller logs the end of its work and of its problems. That a log lacks an end says nothing once another
 // broker is in charge.
 
-// A controllerTerm describes the most recent controller term that appears in a controller's own log.
+// A controllerTerm describes the most recently elected controller, as seen in that controller's own log.
 type controllerTerm struct {
 	run         *run  // nil if the start of the term wasn't logged
 	epoch       int32 // 0 or less if not logged
@@ -14,8 +14,8 @@ type controllerTerm struct {
 	newestEpoch int32 // the highest epoch seen, including in other brokers' lines
 }
 
-// NoteElection records that a controller term begins at line l. Old Kafka releases don't log the
-// epoch on that line, in which case epoch is 0 or less.
+// NoteElection records that a controller was elected with the given epoch, as logged in l. Pass 0
+// or less if the line has no epoch, as in old Kafka releases.
 func (r *Reader) NoteElection(l *kafkalog.Line, epoch int32) {
 	before := r.history.term
 	t := controllerTerm{run: r.history.broker(l.Writer()).last, epoch: epoch, newestEpoch: epoch, began: l.At, lastGap: l.At}
@@ -26,8 +26,8 @@ func (r *Reader) NoteElection(l *kafkalog.Line, epoch int32) {
 	r.history.noteEndForAll(controllerElected, l.At)
 }
 
-// NoteEpoch records the epoch found in a controller's line. An epoch higher than the known one
-// starts a new term.
+// NoteEpoch records the controller epoch found in the controller's log line l. An epoch higher than
+// the known one is treated as a new election.
 func (r *Reader) NoteEpoch(l *kafkalog.Line, epoch int32) {
 	switch t := &r.history.term; {
 	case t.epoch <= 0:

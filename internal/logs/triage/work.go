@@ -8,8 +8,9 @@ import (
 	"kstate/model"
 )
 
-// Work tracks a deletion or reassignment that has started but not finished, because Kafka logs no
-// warning when one stalls. The caller sets the exported fields as it parses the controller's lines.
+// Work tracks an unfinished topic deletion or reassignment. Kafka logs no warning when one of these
+// stalls, so they have to be tracked separately. The caller sets the exported fields as it parses
+// the controller's lines.
 type Work struct {
 	Requested bool    // the logs include the request; otherwise the work may predate its first line
 	Awaited   []int32 // the brokers that the logs say it is waiting for
