@@ -93,8 +93,8 @@ func Run(ctx context.Context, from source.Source) (*Result, error) {
 	return RunWith(ctx, from, rules.ByReplica)
 }
 
-// RunWith is like Run, but detail selects whether a dead broker is reported once or also for each
-// of its replicas.
+// RunWith is like Run but lets the caller choose the level of detail. A dead broker can be reported
+// just once, or with an additional finding for each of its replicas.
 func RunWith(ctx context.Context, from source.Source, detail rules.Detail) (*Result, error) {
 	snap, err := from.Snapshot(ctx, source.ControllerZnodes)
 	if err != nil {

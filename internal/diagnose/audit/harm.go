@@ -60,15 +60,16 @@ func (h *harm) possibleLosses() []whatif.Loss {
 	return keep(h.losses, func(l whatif.Loss) bool { return !l.IsCertain() })
 }
 
-// addPerhaps records the additional losses from a simulation in which assumption was false.
+// addPerhaps records losses that will occur only if assumption is wrong. It skips partitions that
+// already have a loss in h.
 func (h *harm) addPerhaps(losses []whatif.Loss, assumption state.Assumption) {
 	if more := lossesWithout(losses, partitionsOf(h.losses)); more != nil {
 		h.perhaps, h.assumption = append(h.perhaps, more...), assumption
 	}
 }
 
-// needless returns an error if p causes avoidable data loss by starting an empty broker that
-// becomes a leader, which makes the other replicas delete their records.
+// needless returns an error if p causes avoidable data loss. This happens when p starts a broker with an
+// empty disk and that broker becomes a leader, so that the other replicas delete their records.
 func (h *harm) needless(p rules.Plan) error {
 	empty, intended := p.Brokers(model.ActionStartEmpty), setOf(p.Loses())
 	for _, loss := range h.losses {
@@ -79,8 +80,8 @@ func (h *harm) needless(p rules.Plan) error {
 	return nil
 }
 
-// price describes h in r's Price, Harm and loss fields, worst harm first. The intended partitions
-// are those in which the plan loses records on purpose.
+// price fills in r's Price, Harm and loss fields with a description of h, worst harm first.
+// intended lists the partitions in which the plan deliberately gives up records.
 func (h *harm) price(r *model.Remedy, intended []model.TopicPartition) {
 	var words []string
 	own, ownHarm := r.Price, r.Harm

@@ -74,8 +74,8 @@ func (a *Result) Counted() []model.Finding {
 	return slices.DeleteFunc(slices.Clone(a.Findings), func(f model.Finding) bool { return a.Ignore.covers(&f) })
 }
 
-// ignores reports whether the operator accepts findings of the given kind for tp. If so, it adds tp
-// to o.Ignored.
+// ignores reports whether the operator has chosen to ignore findings of the given kind for tp. If
+// so, it adds tp to o.Ignored.
 func (a *Result) ignores(o *Outage, kind rules.Kind, tp model.TopicPartition) bool {
 	if !a.Ignore.has(kind, tp.Topic) {
 		return false
@@ -84,8 +84,8 @@ func (a *Result) ignores(o *Outage, kind rules.Kind, tp model.TopicPartition) bo
 	return true
 }
 
-// dropIgnored removes the effects that the operator accepts from d and records their partitions in
-// o.Ignored. Data loss can't be ignored.
+// dropIgnored removes from d any problems that the operator has chosen to ignore, and lists their
+// partitions in o.Ignored. Data loss can't be ignored.
 func (a *Result) dropIgnored(o *Outage, d *whatif.Difference) {
 	d.Offline = slices.DeleteFunc(d.Offline, func(tp model.TopicPartition) bool { return a.ignores(o, rules.OfflinePartition, tp) })
 	d.Refusing = slices.DeleteFunc(d.Refusing, func(tp model.TopicPartition) bool { return a.ignores(o, rules.UnderMinISR, tp) })

@@ -41,9 +41,9 @@ func (j *judge) close() {
 	}
 }
 
-// sandboxFor returns the sandbox in which to simulate p, creating it if necessary. A running
-// controller is unaffected by znodes that would block the next one's startup, but it can be copied
-// only without them. Plans that rely on it therefore get a sandbox that omits those znodes.
+// sandboxFor returns the sandbox in which to simulate p, creating it if necessary. If p relies on
+// the running controller, the sandbox omits any znodes that would block a controller's startup. The
+// real controller is past that point, but a simulated one couldn't start with them.
 func (j *judge) sandboxFor(p rules.Plan) *sandbox {
 	repairs := p.Has(rules.EditZnode) && !p.StartsBrokers()
 	repaired := len(j.blockers) > 0 && j.Cluster.Controller().Status == model.ControllerActive && !repairs && !j.checker.EndsController(p)
@@ -145,8 +145,9 @@ func (j *judge) word(p rules.Plan, h *harm) model.Advice {
 	return a
 }
 
-// otherCase returns the advice for p, the alternative to follow when another plan's condition doesn't hold.
-// If p fails in simulation, the advice is to postpone it, so that every case is covered.
+// otherCase returns the advice for the fallback plan p, which applies when the main plan's
+// condition doesn't hold. If p fails in simulation, the advice is to postpone it, so that the
+// operator still has guidance for that case.
 func (j *judge) otherCase(p rules.Plan) model.Advice {
 	if !p.Triable() {
 		return j.untried(p)

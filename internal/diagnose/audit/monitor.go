@@ -52,9 +52,9 @@ type Monitor struct {
 	now       int64            // time of the last Check
 }
 
-// Check updates the findings from snap and f, a frame from about the same time. It returns nil if
-// nothing has changed. Otherwise the result still carries the previous remedies, and the caller
-// must call Try to get new ones.
+// Check updates the findings from snap and f, which should be from about the same time. It returns
+// the new result, or nil if nothing has changed. A new result still carries the previous remedies,
+// so the caller must call Try to refresh them.
 func (m *Monitor) Check(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	if f.Resets != m.resets { // this is another cluster, with the same names
 		*m = Monitor{Migration: m.Migration, Decode: m.Decode, Timeouts: m.Timeouts, resets: f.Resets}
@@ -122,10 +122,9 @@ func ownMemory(f *model.Frame) *model.View {
 	return f.View
 }
 
-// demoteKRaftController lowers the KRaftController finding from an error to a warning if the
-// migration's phase is known or the migration has an error of its own. A KRaft controller is
-// expected during a migration, and an error such as a lost quorum must be listed first. The
-// migration may be nil.
+// demoteKRaftController lowers the KRaftController finding from an error to a warning during a migration,
+// when a KRaft controller is expected. It does so if the migration's phase is known, or if the migration has
+// an error that must be listed first, such as a lost quorum. migration may be nil.
 func demoteKRaftController(list []model.Finding, migration *model.Migration) {
 	isError := func(f model.Finding) bool { return f.Severity == model.SeverityError }
 	if migration == nil || len(migration.Phases) != 1 && !slices.ContainsFunc(migration.Dangers, isError) {
@@ -158,8 +157,8 @@ func (m *Monitor) Explain(subject model.Subject, try bool) (*model.Explanation, 
 	return m.ExplainBy(m.audit.checker, subject, try)
 }
 
-// ExplainBy is like Explain but takes the subject's state from c, which may be based on a
-// controller's in-memory state, for example.
+// ExplainBy is like Explain but takes the subject's state from c. For example, c may reflect a
+// controller's in-memory state instead of the znodes.
 func (m *Monitor) ExplainBy(c *rules.Checker, subject model.Subject, try bool) (*model.Explanation, error) {
 	e, err := c.WithBlockers(m.blockers).ExplainWith(subject, m.audit.checker, m.ofFrame, m.audit.Target)
 	if err == nil && try {
@@ -193,9 +192,9 @@ func (m *Monitor) tick(f *model.Frame) (changed bool) {
 	return flapped || !m.cluster.Backlog().Agrees(was) || !slices.Equal(started, m.cluster.NewlyRegistered())
 }
 
-// isSupervised returns the value of state.Timing.Supervised for f, which is true if kstate's own
-// controller is paused, slowed down or idle. Being idle doesn't count in control mode, where the
-// znodes that kstate has read may lag behind the controller.
+// isSupervised reports whether f shows kstate's own controller as paused, slowed down or idle (see
+// state.Timing.Supervised). An idle controller doesn't count in control mode, because kstate's copy
+// of the znodes may lag behind the controller there.
 func isSupervised(f *model.Frame) bool {
 	held := f.Past != nil || f.Run == model.Paused || f.Pace > 0
 	idle := f.At == nil && f.QueueLen == 0
@@ -322,8 +321,8 @@ func offlineDeleting(v *model.View) (n int) {
 }
 
 // alignAges adjusts start times so that cause is at least as old as its effects. A broker's death
-// leaves no timestamp in ZooKeeper, so it is backdated from the partitions that went offline with
-// it. Other effects can't be used for this, because they may have had a different cause earlier.
+// leaves no timestamp in ZooKeeper, so its time is inferred from the partitions that went offline
+// with it. Other effects are no guide, because they may have begun earlier for a different reason.
 func alignAges(cause *model.Concern) {
 	if rules.Kind(cause.Kind) == rules.ControllerPaused { // it only holds up what is there
 		return
@@ -340,8 +339,8 @@ func alignAges(cause *model.Concern) {
 	}
 }
 
-// before returns the concern from the previous Check that matches c, or nil. It may have had a
-// different cause then.
+// before returns the entry in the previous Check's result that corresponds to c, or nil if there is
+// none. That entry may have been listed under a different cause.
 func (m *Monitor) before(c *model.Concern) *model.Concern {
 	for was := range m.last.All {
 		if was.Text == c.Text {

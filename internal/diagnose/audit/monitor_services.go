@@ -62,8 +62,9 @@ func services(c *state.Cluster, findings []model.Finding) *model.Services {
 	return all
 }
 
-// ofOwnController returns the status of partitions for which kstate's own controller knows more than the
-// znodes show. It has either missed their first leader or is paused before their first election.
+// ofOwnController returns partition statuses that are known to kstate's own controller but not
+// visible in the znodes. It covers uninitialized partitions, for which the controller has either
+// missed the first leader or is paused before the first election.
 func ofOwnController(findings []model.Finding) map[model.TopicPartition]model.Service {
 	own := map[model.TopicPartition]model.Service{}
 	for i := range findings {

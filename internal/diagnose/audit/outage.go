@@ -45,8 +45,8 @@ func (a *Result) IfDown(ctx context.Context, brokers ...int32) (*Outage, error) 
 	return a.judgeOutage(ctx, brokers, func(up []int32) (*whatif.Difference, error) { return stopOnCopy(ctx, a.Snapshot, a.Cluster, up) })
 }
 
-// judgeOutage decides whether it is safe to stop brokers. If that takes a simulation, it calls stop
-// with the brokers that are still up.
+// judgeOutage decides whether it is safe to stop the given brokers. If a simulation is needed, it
+// runs one by calling stop with those of the brokers that are still up.
 func (a *Result) judgeOutage(ctx context.Context, brokers []int32, stop func(up []int32) (*whatif.Difference, error)) (*Outage, error) {
 	o := &Outage{Broker: brokers[0], Brokers: brokers, Offline: []string{}, Refusing: []string{}, Lost: []string{}}
 	if a.Cluster.Pasted() {
@@ -102,8 +102,8 @@ func (a *Result) judgeOutage(ctx context.Context, brokers []int32, stop func(up 
 	return o, nil
 }
 
-// noteExceptions adds to o.Reason the partitions that a safe verdict doesn't cover, because they
-// are ignored or already below min.insync.replicas.
+// noteExceptions qualifies a safe verdict by adding its exceptions to o.Reason. These are the
+// partitions that are ignored or already below min.insync.replicas.
 func (a *Result) noteExceptions(o *Outage) {
 	if len(o.Ignored) > 0 {
 		o.Reason = "apart from " + model.FirstOf(o.Ignored, outageNames, ", ") + ", " + o.Reason
@@ -113,9 +113,9 @@ func (a *Result) noteExceptions(o *Outage) {
 	}
 }
 
-// dropUnstable removes from d the offline and write-rejecting partitions whose znodes changed on
-// every read, because those results are unreliable. It returns the unstable paths that could affect
-// whether brokers can safely stop.
+// dropUnstable removes unreliable results from d.Offline and d.Refusing. A partition's result is
+// unreliable if its znodes changed on every read. It returns the paths of any such znodes that
+// could affect whether the brokers can safely stop.
 func (a *Result) dropUnstable(d *whatif.Difference, brokers []int32) state.UnstablePaths {
 	unstable := a.Cluster.UnstablePaths().Only(func(ref model.ZnodeRef) bool {
 		p := a.Cluster.View().Partition(ref.TopicPartition())
@@ -167,9 +167,9 @@ func stopSteps(whole *state.Cluster, brokers []int32) (steps []model.Change) {
 	return steps
 }
 
-// lossIfAssumedWrong returns an error if stopping brokers would lose records under a different
-// value of an unknown setting. It is called only when every online partition keeps a leader, so
-// only partitions that are already offline are at risk.
+// lossIfAssumedWrong returns an error if stopping the brokers could lose records, depending on a
+// setting whose value is unknown. It checks only clusters with offline partitions, because the
+// caller has already established that every online partition keeps a leader.
 func (a *Result) lossIfAssumedWrong(ctx context.Context, brokers []int32) error {
 	if a.Cluster.Health().Offline == 0 {
 		return nil
@@ -246,8 +246,8 @@ func (a *Result) upOf(brokers []int32) (up []int32, err error) {
 	return up, nil
 }
 
-// noteHopeless records in o the partitions that would make the stop unsafe even with all their
-// replicas in sync. Without this warning, a script waiting for a safe verdict would wait forever.
+// noteHopeless records in o the partitions for which stopping the brokers will never be safe, even
+// with all replicas in sync. Without this warning, a script might wait forever for a safe verdict.
 func (a *Result) noteHopeless(o *Outage, d *whatif.Difference) {
 	v, minISR := a.Cluster.View(), a.Cluster.MinISR()
 	var alone, few []string
@@ -269,10 +269,10 @@ func (a *Result) noteHopeless(o *Outage, d *whatif.Difference) {
 	}
 }
 
-// assume adds to o.Reason the number of in-sync replicas assumed to be enough for partitions whose
-// min.insync.replicas is unknown. It returns an error if that number would be one, because most
-// clusters require two. The error suggests ask, the flag for querying the brokers, which is "" if
-// querying wouldn't help.
+// assume handles partitions whose min.insync.replicas is unknown. If each would keep at least two
+// in-sync replicas, it assumes that this is enough and says so in o.Reason. Otherwise it returns an
+// error, because most clusters require two. ask is the flag to suggest for querying the brokers, or
+// "" if querying wouldn't help.
 func (o *Outage) assume(unsure []whatif.Shrunk, ask string) error {
 	if len(unsure) == 0 {
 		return nil
@@ -323,7 +323,8 @@ func (a *Result) onlyCandidate(o *Outage) {
 	}
 }
 
-// unseen returns an error if something that kstate can't verify could make it unsafe to stop brokers.
+// unseen returns an error if kstate lacks the information to confirm that stopping the brokers is
+// safe, such as whether the remaining brokers can take over.
 func (a *Result) unseen(brokers []int32) error {
 	for _, id := range model.Without(a.Cluster.View().Live(), brokers) {
 		if why := a.Cluster.MayLead(id).Objection(); why != "" {
@@ -417,9 +418,9 @@ func (a *Result) failoverObstacle(brokers []int32) string {
 	return ""
 }
 
-// connectionRemains reports whether a connection between the brokers in ends would survive stopping
-// the brokers in stopped. The first broker must keep running, and so must at least one of the
-// others, if there are any.
+// connectionRemains reports whether the brokers in ends would still have a connection after those
+// in stopped shut down. This requires ends[0] to keep running. If ends lists other brokers, at
+// least one of them must keep running too.
 func connectionRemains(ends, stopped []int32) bool {
 	left := model.Without(ends, stopped)
 	return slices.Contains(left, ends[0]) && len(left) >= min(len(ends), 2)

@@ -10,9 +10,9 @@ import (
 	"kstate/model"
 )
 
-// ifDownInDualWrite implements IfDown for a KRaft migration in dual-write mode, when the ISRs in
-// ZooKeeper are still accurate. A KRaft controller can't be simulated, but the ISRs are enough,
-// because it elects any other in-sync replica and doesn't stop with a broker.
+// ifDownInDualWrite implements IfDown for a KRaft migration in dual-write mode. A KRaft controller can't be
+// simulated, so the prediction uses only the ISRs, which ZooKeeper still has up to date. That is enough,
+// because the controller outlives the brokers and elects any remaining in-sync replica.
 // Kafka: PartitionChangeBuilder.electAnyLeader.
 func (a *Result) ifDownInDualWrite(o *Outage) (*Outage, error) {
 	v := a.Cluster.View()

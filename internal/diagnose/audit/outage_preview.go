@@ -126,8 +126,9 @@ func (a *Result) previewOnCopy(ctx context.Context, p *model.ElectionPreview, br
 	return d, nil
 }
 
-// unknownHarm describes how unknown settings or unreadable topics could make an unsafe stop even
-// worse. IfDown doesn't need this, because it only has to show that the stop is unsafe.
+// unknownHarm describes additional harm that stopping the brokers might cause, depending on unknown
+// settings or unreadable topics. Only previews need this, because IfDown is done once it has shown
+// that stopping them is unsafe.
 func (a *Result) unknownHarm(ctx context.Context, brokers []int32, d *whatif.Difference) (texts []string) {
 	if len(d.Offline)+a.Cluster.Health().Offline > 0 {
 		for _, alt := range state.Alternatives(a.Snapshot, a.Cluster) {

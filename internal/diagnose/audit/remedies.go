@@ -9,9 +9,9 @@ import (
 	"kstate/model"
 )
 
-// AddRemedies finds remedies for the findings in list and stores them in each finding, least
-// harmful first. It simulates them on a copy of part of the cluster, so findings about partitions
-// outside that part get only remedies that need no simulation.
+// AddRemedies stores remedies in each finding in list, least harmful first. The remedies are
+// simulated on a partial copy of the cluster. If a finding's partition isn't in that copy, the
+// finding gets only remedies that need no simulation.
 func (a *Audit) AddRemedies(list []model.Finding) {
 	open := make([]*model.Finding, 0, len(list))
 	for i := range list {
@@ -38,7 +38,7 @@ func (a *Audit) AddRemedies(list []model.Finding) {
 	}
 }
 
-// offer adds p as advice to each of its findings that it helps with, simulating it first if possible.
+// offer adds p as advice to each finding that it would help resolve. It simulates p first if possible.
 func (j *judge) offer(p *rules.Proposal, findings []*model.Finding) {
 	if p.For != nil {
 		findings = []*model.Finding{p.For}
@@ -75,8 +75,8 @@ func hasFullRemedy(f *model.Finding) bool {
 	return slices.ContainsFunc(f.Advice, func(a model.Advice) bool { return a.Tried && a.Worst() == model.Harmless })
 }
 
-// give adds a to f's advice, unless f already has it or f is only an info and a would do
-// disproportionate harm.
+// give adds a to f's advice if it isn't already there. If f is merely informational, advice that
+// would do disproportionate harm is left out.
 func give(f *model.Finding, a model.Advice) {
 	known := slices.ContainsFunc(f.Advice, func(other model.Advice) bool { return other.ID() == a.ID() })
 	onlyWarns := !a.Tried && a.Worst() == model.HarmsWrites // as of every restart beside a topic with one replica

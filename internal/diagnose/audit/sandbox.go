@@ -90,8 +90,8 @@ func (b *sandbox) helps(r *ruling, f *model.Finding) bool {
 	return r.err == nil && b.after(r.outcome).checker().Reached(f) && (f.Is(rules.ControllerCannotStart) || !r.leavesDead(f.About()))
 }
 
-// leavesDead reports whether the topic or partition s only looks healthy after the plan, because
-// one of its brokers would reject the controller's requests.
+// leavesDead reports whether, after the plan, a broker would reject the controller's requests for
+// the topic or partition s. In that case s may look healthy but isn't.
 func (o *outcome) leavesDead(s model.Subject) bool {
 	if s.Kind == model.PartitionSubject {
 		return o.dead[model.TP(s.Topic, s.Partition)]
@@ -114,9 +114,9 @@ func (b *sandbox) after(o *outcome) *simulatedState {
 	return &b.last
 }
 
-// checkerOf returns a checker for the cluster that resulted from a plan. It searches for znodes
-// that block controller startup only if there were some before, because a plan that introduces one
-// has already failed.
+// checkerOf returns a checker for the cluster that resulted from a plan. It skips the search for
+// znodes that block controller startup if the original cluster had none. A plan that introduced one
+// would already have failed.
 func (b *sandbox) checkerOf(snap *state.Snapshot, cluster *state.Cluster) *rules.Checker {
 	if len(b.blockers) > 0 {
 		if a, err := ofCluster(context.Background(), snap, cluster); err == nil {
@@ -157,9 +157,9 @@ func (b *sandbox) try(p rules.Plan) (*outcome, error) {
 	return o, nil
 }
 
-// follow applies p to a copy of the cluster, keeping the current controller if it can be copied. If
-// p replaces a controller that has left work undone, the simulation starts with the next controller
-// instead, because a copy of the current one would already have done that work.
+// follow applies p to a copy of the cluster, under the current controller if that can be copied.
+// The exception is a plan that replaces a controller with unfinished work. That simulation starts
+// with the next controller, because a copy of the current one would already have finished the work.
 func (b *sandbox) follow(p rules.Plan) (*whatif.Copy, error) {
 	switch {
 	case p.Has(rules.MoveController) && !p.Has(rules.StartBroker) && b.whole.Controller().ID < 0:
@@ -173,9 +173,10 @@ func (b *sandbox) follow(p rules.Plan) (*whatif.Copy, error) {
 	return whatif.Unattended(b.part.Snapshot, b.whole, p.Changes())
 }
 
-// onceUnblocked handles steps that repair one of several topics that block controller startup. It
-// returns what the next controller would do if the other topics were repaired too, because only
-// then does the harm of the steps show. It returns nil for any other steps.
+// onceUnblocked reveals the harm of a partial repair. If several topics block controller startup
+// and steps repair only some, the harm stays hidden until a controller can start. It therefore
+// returns what the next controller would do without the remaining topics. It returns nil if steps
+// are not a partial repair.
 func (b *sandbox) onceUnblocked(c *whatif.Copy, o *outcome, steps []model.Change) *whatif.Difference {
 	others := map[string]bool{}
 	for _, blocker := range b.blockers {
@@ -203,9 +204,9 @@ func (b *sandbox) difference(c *whatif.Copy, err error) *whatif.Difference {
 	return c.Since(b.before)
 }
 
-// weigh records a plan's harm in o, given its effects now and later, after a controller failover.
-// It leaves out later harm that a failover would cause even without the plan. It returns an error
-// if the plan takes a partition offline or prevents a failover.
+// weigh records a plan's harm in o. now holds the plan's immediate effects, and later holds its
+// effects after a controller failover. Harm that a failover would cause anyway isn't counted. It
+// returns an error if the plan takes a partition offline or prevents a failover.
 func (b *sandbox) weigh(o *outcome, now, later *whatif.Difference) error {
 	if later == nil && b.anyway() != nil {
 		return errors.New("no other controller could take over afterwards")

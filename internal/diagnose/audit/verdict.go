@@ -50,8 +50,8 @@ func (a *Result) Verdict(least model.Severity, doubts []string) Verdict {
 // the cluster works.
 const healthNeeds = state.AllFacts &^ (state.ZooKeeperMode | state.LiveBrokers)
 
-// hasProblem reports whether any finding is an error or has severity least. It ignores znodes that
-// kstate couldn't read, because they aren't a fault of the cluster.
+// hasProblem reports whether any finding is an error or has the severity given by least. It ignores
+// findings about znodes that kstate couldn't read, because they aren't a fault of the cluster.
 func hasProblem(findings []model.Finding, least model.Severity) bool {
 	return slices.ContainsFunc(findings, func(f model.Finding) bool {
 		return (f.Severity == model.SeverityError || f.Severity == least) && !f.Is(rules.NoPermission, rules.ReadFailed)
