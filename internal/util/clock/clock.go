@@ -19,8 +19,9 @@ const (
 	stuckAfter = 10
 )
 
-// A Clock measures time but pauses while declared work is running or the process is suspended. It is safe for
-// concurrent use. It doesn't need to be closed, because it is idle when it has no work or timers.
+// A Clock measures time but pauses while the process is suspended or busy with work marked by
+// [Clock.Work]. It is safe for concurrent use. It doesn't need to be closed, because it is idle
+// when it has no work or timers.
 type Clock struct {
 	running func() bool // another goroutine runs, or could
 
@@ -72,8 +73,9 @@ func (c *Clock) Behind() time.Duration {
 	return c.looked.Sub(c.now)
 }
 
-// Work marks the start of a piece of work. The clock advances by at most [Allowance] until done is
-// called or the work appears to be stuck. It is safe to call done more than once.
+// Work pauses the clock for a piece of work and returns a function to call when the work is
+// finished. The clock advances by at most [Allowance] during the work, but resumes if the work
+// appears to be stuck. It is safe to call done more than once.
 func (c *Clock) Work() (done func()) {
 	if c == nil {
 		return func() {}

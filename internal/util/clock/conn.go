@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// Conn wraps nc so that its deadlines are measured on c. Callers still pass wall-clock deadlines,
-// each of which is interpreted as the time remaining when it is set.
+// Conn wraps nc so that its deadlines are measured on c. Callers still pass wall-clock times. A
+// deadline that is five seconds away, for example, expires after five seconds have elapsed on c.
 func (c *Clock) Conn(nc net.Conn) net.Conn {
 	if c == nil {
 		return nc

@@ -14,9 +14,9 @@ func (c *Clock) Sleep(ctx context.Context, d time.Duration) bool {
 	return ctx.Err() == nil
 }
 
-// WithTimeout is like [context.WithTimeout] but measures d on c. Unless c is nil, the returned
-// context doesn't report the timeout in its Deadline method, because the corresponding wall time
-// isn't known in advance.
+// WithTimeout is like [context.WithTimeout] but measures d on c. The returned context's Deadline
+// method doesn't reflect d, because the wall time at which d will expire isn't known in advance. If
+// c is nil, WithTimeout simply calls context.WithTimeout.
 func (c *Clock) WithTimeout(parent context.Context, d time.Duration) (context.Context, context.CancelFunc) {
 	if c == nil {
 		return context.WithTimeout(parent, d)
@@ -43,6 +43,6 @@ func (t *timeout) Err() error {
 	return t.Context.Err()
 }
 
-// Value looks up key in the parent context. It bypasses the embedded context, because derived
-// contexts would otherwise take their error from that context instead of from Err.
+// Value looks up key in the parent context, skipping the embedded one. Otherwise, derived contexts
+// would find the embedded context and report its error, context.Canceled, instead of a timeout.
 func (t *timeout) Value(key any) any { return t.parent.Value(key) }
