@@ -142,8 +142,8 @@ func (b *brokers) respond(broker int32, request model.ControlRequest) (out model
 	return out, true
 }
 
-// noteLeaders records the possible data loss for each partition that request makes broker the
-// leader of, whether or not the broker accepts the request.
+// noteLeaders records possible data loss for each partition in which request names broker as the
+// leader. It doesn't matter whether the broker accepts the request.
 func (b *brokers) noteLeaders(broker int32, request model.ControlRequest) {
 	r, ok := request.(*model.LeaderAndIsrRequest)
 	if !ok {
@@ -156,8 +156,8 @@ func (b *brokers) noteLeaders(broker int32, request model.ControlRequest) {
 	}
 }
 
-// notePossibleLoss records a conditional Loss if data loss from electing leader can't be ruled out.
-// It goes in the same list as definite losses so that callers can't overlook it.
+// notePossibleLoss records a conditional Loss if electing leader might lose records in tp.
+// Conditional and definite losses share one list so that callers can't overlook either kind.
 func (b *brokers) notePossibleLoss(tp model.TopicPartition, leader, controllerEpoch int32) {
 	if !b.isRequested && controllerEpoch <= b.past.View().Epoch {
 		return
@@ -173,8 +173,8 @@ func (b *brokers) notePossibleLoss(tp model.TopicPartition, leader, controllerEp
 	}
 }
 
-// noteQueuedDeletions records the topics whose logs an unresponsive broker will delete once request reaches
-// it. The controller retries the request indefinitely, so the records already count as erased.
+// noteQueuedDeletions records the topic deletions in a request to an unresponsive broker. Their records
+// already count as erased, because the controller will retry until the broker receives the request.
 func (b *brokers) noteQueuedDeletions(broker int32, request model.ControlRequest) {
 	stop, ok := request.(*model.StopReplicaRequest)
 	if !ok {

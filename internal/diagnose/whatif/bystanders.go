@@ -50,8 +50,8 @@ func (b *brokers) touched(now *model.View) PartitionFilter {
 	}
 }
 
-// AdoptFor is like Adopt but omits partitions that don't match filter and that the controller has
-// no reason to change. whole must be the cluster decoded from f.
+// AdoptFor is like Adopt but omits irrelevant partitions. It keeps those that match filter and
+// those that the controller might change. whole must be the cluster decoded from f.
 func AdoptFor(ctx context.Context, filter PartitionFilter, f *state.Snapshot, whole *state.Cluster) (*Copy, error) {
 	steps := progress.Begin(ctx, "copying the controller", progress.Steps)
 	defer steps.End()
@@ -61,8 +61,8 @@ func AdoptFor(ctx context.Context, filter PartitionFilter, f *state.Snapshot, wh
 // TakingOver is for CountSteps.
 const TakingOver = "simulating a controller takeover"
 
-// StartFor is like NewFailover followed by Start, but omits partitions that don't match filter and
-// that the controller has no reason to change. whole must be the cluster decoded from f.
+// StartFor is like NewFailover followed by Start, but omits irrelevant partitions. It keeps those that match
+// filter and those that the controller might change. whole must be the cluster decoded from f.
 func StartFor(ctx context.Context, filter PartitionFilter, f *state.Snapshot, whole *state.Cluster) (c *Copy, t *Takeover, err error) {
 	c, err = copyFor(filter, f, whole, func(part *state.Snapshot) (*Copy, error) {
 		c, err := NewFailover(part)
@@ -88,9 +88,9 @@ func copyFor(filter PartitionFilter, f *state.Snapshot, whole *state.Cluster, st
 	return start(f)
 }
 
-// withoutBystanders returns f without the partitions that don't match filter and that the
-// controller has no reason to change. This can leave gaps in a topic's partition numbers, which the
-// controller tolerates.
+// withoutBystanders returns f without its irrelevant partitions. It keeps those that match filter
+// and those that the controller might change. This can leave gaps in a topic's partition numbers,
+// which the controller tolerates.
 func withoutBystanders(filter PartitionFilter, f *state.Snapshot, whole *state.Cluster) *state.Snapshot {
 	v, indivisible := whole.View(), indivisibleTopics(whole)
 	left := map[string][]model.PartitionAssignment{} // of the topics that have bystanders

@@ -110,9 +110,9 @@ func (c *Copy) Close() {
 	}
 }
 
-// config returns the engine config for the simulated controller. Its broker ID comes from the
-// snapshot's config if set, then from controller (the ID in /controller), and otherwise from the
-// lowest registered broker.
+// config returns the engine config for the simulated controller. The broker ID is taken from the
+// snapshot's config if it is set there. Otherwise it is controller (the ID in /controller) or,
+// failing that, the lowest registered broker ID.
 func (c *Copy) config(controller int32) (engine.Config, error) {
 	f := c.origin.Config
 	id := f.ControllerID
@@ -149,8 +149,8 @@ const stepLimit = 1_000_000_000
 
 var errRestless = errors.New("the controller never becomes idle on this cluster")
 
-// run steps the controller until it is idle. It also stops if the controller resigns after a failed
-// takeover, because each following broker would fail the same way in an endless loop.
+// run steps the controller until it is idle or resigns after a failed takeover. Continuing after
+// such a failure would loop forever, because every broker would fail in the same way.
 func (c *Copy) run() error {
 	for range stepLimit {
 		s, r := c.world.TakeStep(c.engine)

@@ -48,9 +48,9 @@ type PendingElection struct {
 	Prospect
 }
 
-// NotePending sets Pending in each election whose partition is currently offline but will get a
-// leader without any request. The results don't otherwise show this, because the simulated takeover
-// has already elected those leaders. now is the real cluster's current state.
+// NotePending sets Pending for each offline partition that the controller will give a leader
+// without being asked. The results wouldn't otherwise show this, because the simulated takeover has
+// already elected those leaders. now is the real cluster's current state.
 func NotePending(elections []Election, now *state.Cluster) {
 	var offline []model.TopicPartition
 	var of []*Election
@@ -76,9 +76,10 @@ type RiskyAssumption struct {
 	Lost       []model.TopicPartition
 }
 
-// RiskyAssumptions returns the assumptions about unknown configs that hide an unclean election if
-// they are wrong. It repeats NotePending's check with the other possible values of those configs,
-// skipping online partitions because no config affects their elections. Call NotePending first.
+// RiskyAssumptions returns the assumptions about unknown configs that could be hiding an unclean
+// election. It finds them by repeating NotePending's check with each config's other possible
+// values. Online partitions are skipped, because no config affects their elections. Call
+// NotePending first.
 func RiskyAssumptions(elections []Election, snap *state.Snapshot, now *state.Cluster) (list []RiskyAssumption) {
 	var offline []model.TopicPartition
 	for i := range elections {

@@ -104,9 +104,9 @@ func noteCandidates(list []Candidate, now *state.Cluster, tp model.TopicPartitio
 	}
 }
 
-// PossibleLoss returns a function that explains why a seemingly clean election may lose records, or
-// returns "" if there is no such risk. It is meant for previews, which don't simulate brokers, and
-// is consistent with Difference.Losses and Difference.Guessed.
+// PossibleLoss returns a function that checks whether a seemingly clean election may lose records.
+// The function returns the reason, or "" if there is no risk. It lets previews, which don't
+// simulate brokers, report the same risks as Difference.Losses and Difference.Guessed.
 func PossibleLoss(now *state.Cluster) func(tp model.TopicPartition, leader int32) string {
 	risks := now.ElectionRisks()
 	return func(tp model.TopicPartition, leader int32) string {

@@ -16,8 +16,9 @@ func Successor(f *state.Snapshot, whole *state.Cluster, steps []model.Change) (*
 	return succeed(f, brokersOf(f, whole), steps)
 }
 
-// NewTerm simulates the takeover that kstate's own controller performs after dropping a pending
-// step, including the withdrawal w. f holds some or all of the topics in whole.
+// NewTerm returns a Copy of f in which kstate's own controller has taken over again, as it does
+// after the operator discards a pending step. w lists the changes that the controller undoes first.
+// f holds some or all of the topics in whole.
 func NewTerm(f *state.Snapshot, whole *state.Cluster, w model.Withdrawal) (*Copy, error) {
 	return succeed(f, brokersOf(f, whole), nil, &model.StepDropped{Withdraw: w})
 }
@@ -41,9 +42,9 @@ func succeed(f *state.Snapshot, b *brokers, steps []model.Change, inputs ...mode
 	return c, nil
 }
 
-// beforeTakeover returns the number of steps to apply before a new controller takes over. The count
-// runs through the first step that changes /controller or, failing that, the first that starts a
-// broker. If there is neither, it covers all steps.
+// beforeTakeover returns the number of steps to apply before a new controller takes over. The
+// takeover follows the first step that changes /controller. Failing that, it follows the first step
+// that starts a broker, or else the last step.
 func beforeTakeover(steps []model.Change) int {
 	frees := slices.IndexFunc(steps, func(s model.Change) bool { return s.Path == model.ControllerPath })
 	starts := slices.IndexFunc(steps, func(s model.Change) bool { return s.Do == "broker_up" })
@@ -72,10 +73,9 @@ func (c *Copy) prepareAndTakeOver(steps []model.Change, inputs []model.Input) er
 	return c.runUntilIdle()
 }
 
-// NextController returns a new Copy in which another controller has taken over from c's, with the
-// brokers in the same state as in c. now must be the cluster decoded from c.Snapshot(). The result
-// contains only topics that a new controller would act on or might fail on, and omits their
-// unaffected partitions.
+// NextController simulates a controller failover in c and returns the result as a new Copy. The brokers keep
+// their state. The Copy holds only the topics that a new controller would act on or might fail on, without
+// their unaffected partitions. now must be the cluster decoded from c.Snapshot().
 func (c *Copy) NextController(now *state.Cluster) (*Copy, error) {
 	return c.nextController(c.brokers.touched(now.View()), now)
 }

@@ -7,10 +7,10 @@ import (
 	"kstate/model"
 )
 
-// An omittedPartition is a partition that was left out of a Copy even though its next election
-// could lose records. The outcome depends only on its replicas, ISR and config and on which brokers
-// are up, so it can be computed without a controller. This lets a Copy of a few topics predict the
-// data loss that a given broker start order would cause in a cluster of any size.
+// An omittedPartition is a partition that was left out of a Copy but could lose records in its next
+// election. That election is computed without a controller, from the replicas, ISR, config and live
+// brokers. A Copy of a few topics can thus predict, for a cluster of any size, the data lost by
+// starting brokers in a given order.
 type omittedPartition struct {
 	model.TopicPartition
 	was *model.Partition

@@ -28,11 +28,12 @@ type Part struct {
 	Missing *state.MissingFacts
 }
 
-// PartFor selects the topics to copy in order to simulate q. It samples two groups, the topics that
-// q is about and the topics that a change could harm as a side effect. Each group stops growing
-// once it reaches maxPartitions. Partitions that could lose records in an election need not be
-// included, because a Copy tracks them separately (see omittedPartition). whole must be the cluster
-// decoded from snap.
+// PartFor selects the topics to copy in order to simulate q. It samples both the topics that q is
+// about and those that a change could harm as a side effect. Each of the two samples stops growing
+// once it reaches maxPartitions. whole must be the cluster decoded from snap.
+//
+// The selection needn't include every partition that could lose records in an election, because a
+// Copy tracks those separately (see omittedPartition).
 func PartFor(q Question, snap *state.Snapshot, whole *state.Cluster, maxPartitions int) Part {
 	s := &sample{whole: whole, topics: Requested(whole)}
 	for _, topic := range slices.Concat(q.Required, brokerHealthTopics(whole, q.Brokers), internalAtRisk(whole)) {
@@ -101,8 +102,9 @@ func (s *sample) add(topic string) bool {
 	return s.topics[topic]
 }
 
-// addEachClass adds topics until every partition that matches wanted is either in the sample or represented
-// by an equivalent one (see classOf). It returns the number of partitions that didn't fit.
+// addEachClass adds topics until the sample represents every partition that matches wanted. One
+// partition can stand for all equivalent ones (see classOf). It returns the number of partitions
+// that didn't fit.
 func (s *sample) addEachClass(wanted PartitionFilter) (left int) {
 	v, seen := s.whole.View(), map[string]bool{}
 	for _, sampled := range []bool{true, false} { // what the sample has already may stand for the others

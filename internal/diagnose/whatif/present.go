@@ -58,9 +58,10 @@ func adopt(f *state.Snapshot, whole *state.Cluster, steps *progress.Task) (*Copy
 	return c, nil
 }
 
-// endsMove reports whether request is the StopReplica request that completes a reassignment. A new
-// controller sends it immediately, but the current one can't have sent it while ZooKeeper still
-// shows the reassignment, so the replicas still have their records.
+// endsMove reports whether request is a StopReplica request that completes a reassignment rather
+// than a topic deletion. The simulated controller sends it on startup, but the real one can't have
+// sent it yet because ZooKeeper still shows the reassignment. The simulated brokers must therefore
+// not execute it.
 func endsMove(request model.ControlRequest, v *model.View) bool {
 	stop, ok := request.(*model.StopReplicaRequest)
 	return ok && !slices.ContainsFunc(stop.Entries, func(e model.StopReplicaEntry) bool { return v.IsQueued(e.Topic) })

@@ -16,9 +16,9 @@ import (
 const maxStops = 10
 
 // StartupBlockers returns the znodes that would prevent any broker from becoming the controller,
-// each with its error. It simulates a takeover without the healthy topics, which never cause a
-// failure, and removes one offending znode at a time until a controller starts. An entry's Path is
-// empty if no single znode is to blame.
+// each with its error. It finds them by simulating a takeover and removing one offending znode at a
+// time until a controller starts. Healthy topics are left out, because they never cause a failure.
+// An entry's Path is empty if no single znode is to blame.
 //
 // It returns nil if there are no brokers, if znodes that a controller needs are unreadable, if the
 // controller is a KRaft controller, or if the cluster was parsed from kafka-topics.sh output.

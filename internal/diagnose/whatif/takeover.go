@@ -66,9 +66,9 @@ func takeOverAndDo(ctx context.Context, f *state.Snapshot, steps []model.Change)
 	return t, nil
 }
 
-// undecidedTopics returns f restricted to the topics with a partition that stayed offline in t,
-// because a different config could change their outcome. It returns all of f if any topic config
-// was unreadable.
+// undecidedTopics returns f restricted to the topics whose outcome could change under a different
+// config. These are the topics with a partition that stayed offline in t. It returns all of f if
+// any topic config was unreadable.
 func (t *Takeover) undecidedTopics(f *state.Snapshot) *state.Snapshot {
 	topics := map[string]bool{}
 	for _, path := range refusedBelow(f.Znodes.Find("/")) {
