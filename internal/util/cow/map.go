@@ -203,8 +203,8 @@ func back[V any](m *Map[V], c, i int) (k string, v V, ok bool) {
 	return m.chunks[c].keys[i-1], m.chunks[c].vals[i-1], true
 }
 
-// Shares reports whether m and o are both empty or share all their storage, which means that
-// neither has been modified since one was copied from the other.
+// Shares reports whether m and o share all their storage or are both empty. Two maps share their
+// storage if one is a copy of the other and neither has been modified since.
 func Shares[V any](m, o *Map[V]) bool {
 	return m.n == o.n && (m.n == 0 || &m.chunks[0] == &o.chunks[0])
 }
@@ -224,8 +224,8 @@ func Cost[V any](m *Map[V], gen uint64, key string) (bytes int64) {
 	return bytes
 }
 
-// Changed returns an iterator over the entries in now that are missing from old or have a different
-// value there, in key order. It skips the chunks that the two maps share.
+// Changed returns an iterator over the entries that were added or modified between old and now, in
+// key order. It skips the chunks that the two maps share.
 func Changed[V comparable](old, now *Map[V]) iter.Seq2[string, V] {
 	return func(yield func(string, V) bool) {
 		for _, ch := range now.chunks {
