@@ -39,8 +39,8 @@ type Result struct {
 const vacant int32 = -1
 
 // Plan returns the reassignments that achieve goal. It places new replicas on live brokers for
-// which unfit returns false. Each replica goes to a rack that holds the fewest of its partition's
-// replicas, and within that constraint to the brokers with the fewest replicas overall.
+// which unfit returns false. It first spreads each partition's replicas across racks, and then
+// prefers the brokers with the fewest replicas overall.
 func Plan(v *model.View, goal Goal, unfit func(id int32) bool) Result {
 	usable := goal.usable(v, unfit)
 	result := Result{LeftOut: map[Obstacle][]model.TopicPartition{}}
@@ -98,9 +98,9 @@ func (g Goal) slots(replicas []int32) []int32 {
 	return slots
 }
 
-// awaitsMove reports whether a partition whose target replicas meet g must still wait for its
-// reassignment to finish. Replicas that are being added don't count yet, and replicas that are
-// being removed still do.
+// awaitsMove reports whether a partition will meet g only once its ongoing reassignment finishes.
+// The target replicas in a must already meet g. Until the reassignment finishes, replicas being
+// removed still count and replicas being added don't.
 func (g Goal) awaitsMove(a model.ReplicaAssignment) bool {
 	return len(a.Origin()) < g.Factor || slices.ContainsFunc(a.Removing, func(id int32) bool { return slices.Contains(g.Replace, id) })
 }
@@ -148,8 +148,8 @@ func fill(v *model.View, moves []model.PartitionReassignment, usable []int32) {
 }
 
 // fillable returns the replica lists in moves that have a vacant slot and a usable broker to fill
-// it. Adjacent lists get different brokers, so it groups the lists by vacant position, which
-// spreads out the new preferred leaders.
+// it. The lists are sorted by the position of that slot. Because adjacent lists get different
+// brokers, this order spreads out the new preferred leaders.
 func fillable(moves []model.PartitionReassignment, usable []int32) (open [][]int32) {
 	for _, move := range moves {
 		if slices.Contains(move.Replicas, vacant) && len(model.Without(usable, move.Replicas)) > 0 {
