@@ -9,8 +9,8 @@ import (
 var ErrLocked = errors.New("the file is locked")
 
 // Try locks f without blocking and returns [ErrLocked] if the file is already locked. It also
-// returns ErrLocked if the file has been removed or renamed since f was opened, because the lock
-// would then exclude no one.
+// returns ErrLocked if the file has been removed or renamed since f was opened. Locking such a file
+// wouldn't stop another process from locking the same path.
 func Try(f *os.File) error {
 	if err := lock(f); err != nil {
 		return err
