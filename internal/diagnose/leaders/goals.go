@@ -11,8 +11,8 @@ import (
 	"kstate/model"
 )
 
-// A spreading collects the partitions whose leaders will be chosen together, along with each
-// broker's count of leaders that won't change.
+// A spreading collects the partitions whose leaders will be chosen together. It also counts how
+// many other partitions each broker will continue to lead.
 type spreading struct {
 	fixed      map[int32]int
 	partitions []model.TopicPartition
@@ -141,8 +141,9 @@ func Drained(v *model.View, c model.MoveLeaders) []int32 {
 	return p.drained()
 }
 
-// preferConfirmed narrows candidates to the leader in the plan that the operator confirmed, if that
-// broker is still a candidate.
+// preferConfirmed keeps the choice of leader consistent with the plan that the operator confirmed.
+// If that plan's leader for tp is still a candidate, it returns only that broker. Otherwise it
+// returns all the candidates.
 func (p *planner) preferConfirmed(tp model.TopicPartition, candidates []int32) []int32 {
 	if p.Confirmed == nil {
 		return candidates
@@ -307,7 +308,7 @@ func SameReplicas(a, b []int32) bool {
 }
 
 // named builds a plan that makes the requested broker the leader of the partitions in scope. It rejects the
-// plan if the broker hosts none of them, or if some need a change and none can be changed.
+// plan if the broker hosts none of the partitions, or if every necessary change is impossible.
 func (p *planner) named() {
 	id := p.plan.Command.Leader
 	p.plan.What = fmt.Sprintf("make broker %d the leader of %s", id, p.useScope())

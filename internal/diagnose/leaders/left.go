@@ -7,8 +7,8 @@ import (
 	"kstate/model"
 )
 
-// Review rechecks every batch and records a miss for each partition that is no longer as planned.
-// Call it after the last batch, because another client may have undone an earlier one.
+// Review rechecks every batch and records a Miss for each partition that is no longer as planned.
+// Call it after the last batch, because another client may have undone earlier changes.
 func (r *Rollout) Review(v *model.View) {
 	missed := r.missedSet()
 	for _, change := range slices.Concat(r.batches...) {
@@ -21,8 +21,8 @@ func (r *Rollout) Review(v *model.View) {
 	}
 }
 
-// AddLeft records as misses the partitions that still need work according to a fresh plan (now) for
-// the same goal. It skips those that the confirmed plan already showed to be unachievable.
+// AddLeft records a Miss for each partition that still needs work. now is a fresh plan for the same goal as
+// the confirmed one. Partitions that the confirmed plan already listed as unachievable are skipped.
 func (r *Rollout) AddLeft(confirmed, now *model.LeaderPlan) {
 	known := r.missedSet()
 	for _, m := range unmet(confirmed) {

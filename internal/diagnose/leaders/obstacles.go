@@ -12,8 +12,8 @@ import (
 // BeingMoved is why such partitions are left out.
 const BeingMoved = "being reassigned to other brokers"
 
-// untouchable returns the reason that tp must not be included in any election or reorder request,
-// or "" if it may be.
+// untouchable returns the reason that tp must be left out of all election and reorder requests, or
+// "" if there is none.
 func untouchable(v *model.View, tp model.TopicPartition) string {
 	switch part := v.Partition(tp); {
 	case part == nil || part.Assignment == nil || !v.KnowsTopic(tp.Topic):
@@ -35,8 +35,8 @@ func IsMoving(part *model.Partition) bool {
 	return part.Reassigning || part.Assignment.IsBeingReassigned()
 }
 
-// Unorderable returns the reason that tp's replicas can't be reordered now, or "" if they can. One reason is
-// a reassignment in progress, which a reorder would replace because it is itself a reassignment.
+// Unorderable returns the reason that tp's replicas can't be reordered now, or "" if they can. For
+// example, a reorder is itself a reassignment, so it would replace one that is in progress.
 func (c Cluster) Unorderable(tp model.TopicPartition) string {
 	if why := untouchable(c.View, tp); why != "" {
 		return why
@@ -60,9 +60,9 @@ func (c Cluster) Unorderable(tp model.TopicPartition) string {
 	return ""
 }
 
-// Edited describes the evidence that the controller's in-memory replica list for tp differs from
-// the topic znode, or returns "" if there is none. The controller compares a reorder with its
-// in-memory list, so a mismatch would make the reorder move data.
+// Edited looks for evidence that the controller's in-memory replica list for tp differs from the
+// topic znode. It returns a description, or "" if it finds none. Such a mismatch would make a
+// reorder move data, because the controller compares the new order with its in-memory list.
 // Kafka: KafkaController.maybeBuildReassignment.
 func (c Cluster) Edited(tp model.TopicPartition) string {
 	if c.Asked != nil && c.Asked.IsDisputed(tp) {
@@ -102,8 +102,9 @@ func (p *planner) obstacle(tp model.TopicPartition, part *model.Partition, id in
 	return p.objection(tp, id)
 }
 
-// objection returns the reason that state.Cluster.ReplicaMayLead gave for not electing a replica, or "". The
-// reasons are stored in the command so that the lab executes the same plan that was previewed.
+// objection returns the reason that broker id is unfit to lead tp, or "" if there is none. The
+// reasons come from state.Cluster.ReplicaMayLead. They are stored in the command so that the lab
+// executes the same plan that was previewed.
 func (p *planner) objection(tp model.TopicPartition, id int32) string {
 	c := &p.plan.Command
 	return cmp.Or(c.UnfitReplicas[model.Replica{TopicPartition: tp, Broker: id}], c.Unfit[id])

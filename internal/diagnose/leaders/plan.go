@@ -129,7 +129,8 @@ func (p *planner) partitions() iter.Seq2[model.TopicPartition, *model.Partition]
 	}
 }
 
-// skip records why tp is left out of the plan. unmet sets model.LeaderSkip.Unmet.
+// skip records why tp is left out of the plan. unmet is true if leaving it out keeps the plan from
+// reaching its goal.
 func (p *planner) skip(tp model.TopicPartition, why string, unmet bool) {
 	key := fmt.Sprint(unmet, why)
 	i, known := p.skips[key]

@@ -14,8 +14,8 @@ func Saves(c model.MoveLeaders) bool {
 }
 
 // Remember returns the current replica order of the partitions that plan will reorder, so that it
-// can be restored later. interrupted is the order saved by an earlier run of the same command, or
-// nil. Its partitions keep their order from before that run.
+// can be restored later. If an earlier run of the same command was interrupted, pass its saved
+// order as interrupted to preserve the original order of its partitions. Otherwise pass nil.
 func Remember(v *model.View, plan *model.LeaderPlan, interrupted *model.SavedOrder) *model.SavedOrder {
 	all := map[model.TopicPartition]model.SavedPartition{}
 	if interrupted != nil {
@@ -112,9 +112,9 @@ func Drains(v *model.View, order *model.SavedOrder) (drains []Drain) {
 	return drains
 }
 
-// ToRestore returns the saved order that a restore should apply, which is normally the newest one. If that
-// has already been restored and brokers are still drained, it returns the most recent order still in effect.
-// Changes are undone in reverse because they may have reordered the same partitions.
+// ToRestore returns the saved order to restore next, which is normally newest. If newest has
+// already been restored but brokers are still drained, it returns the most recent order still in
+// effect. Orders are restored from newest to oldest because they may cover the same partitions.
 func ToRestore(v *model.View, newest *model.SavedOrder) *model.SavedOrder {
 	if newest == nil || newest.Earlier == nil || Drains(v, newest) == nil {
 		return newest

@@ -128,9 +128,10 @@ func mostEvenOrder(v *model.View) map[int32]int {
 	return counts
 }
 
-// LookDrained returns the live brokers that are the preferred replica for almost none of their replicated
-// partitions. This suggests a drain, although ZooKeeper keeps no record of one. It returns nil if most
-// brokers match, because the real problem is then that the others are preferred too often.
+// LookDrained returns the live brokers that appear to have been drained, because they are the
+// preferred replica for almost none of their replicated partitions. ZooKeeper keeps no record of an
+// actual drain. It returns nil if most brokers qualify, which instead means that the rest are
+// preferred too often.
 func LookDrained(v *model.View) (ids []int32) {
 	const minShare, hardlyAny = 2, 0.1
 	first, share := map[int32]float64{}, map[int32]float64{}
