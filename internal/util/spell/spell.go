@@ -68,9 +68,9 @@ func distance(a, b string) int {
 	return row[len(b)]
 }
 
-// Meant returns the element of names that name is most likely a typo for, or "" if there is none.
-// It is stricter than [Near] and is intended for cases in which an unknown name may well be valid.
-// Using upper case, or an underscore, hyphen or space instead of a dot, also counts as a typo.
+// Meant returns the most likely correction for name from names, or "" if none is close enough. It
+// is stricter than [Near], for use where an unknown name may well be valid. It ignores the case of
+// name and treats dots, underscores, hyphens and spaces as equivalent.
 func Meant(name string, names []string) (meant string) {
 	plain := strings.NewReplacer("_", ".", "-", ".", " ", ".")
 	name = plain.Replace(strings.ToLower(name))
