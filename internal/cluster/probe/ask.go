@@ -70,8 +70,8 @@ func (p *Prober) Ask(ctx context.Context, snap *state.Snapshot, cluster *state.C
 }
 
 // hasLostTheLink reports whether kstate's own network connection seems to have failed during the
-// round. That is the case if a broker failed to respond and brokers that responded earlier no
-// longer do. The first broker to fail is then not to blame.
+// round. After a broker fails to respond, it retries brokers that responded earlier. If they are
+// now silent too, the fault probably isn't that broker's.
 func (r *round) hasLostTheLink(ctx context.Context) bool {
 	const witnesses = 2
 	answered := slices.DeleteFunc(slices.Clone(r.brokers), func(b *broker) bool { return b.Contact != state.Answered })

@@ -42,8 +42,9 @@ func (r *round) coordinators(topic string) (ids []int32, complete bool) {
 	return model.Distinct(ids), complete
 }
 
-// askCommits records each partition's highest committed offset. It must run before the leaders are
-// queried, so that their logs should extend at least to those offsets.
+// askCommits records the highest offset that b's consumer groups have committed for each partition.
+// It must run before the leaders are queried, so that a healthy log never appears to end before a
+// committed offset.
 func (r *round) askCommits(ctx context.Context, b *broker) {
 	ids, _ := r.coordinators(model.GroupMetadataTopic)
 	if !slices.Contains(ids, b.id) || !b.supports(kmsg.ListGroups, 0) {
@@ -62,8 +63,8 @@ func (r *round) askCommits(ctx context.Context, b *broker) {
 }
 
 // fetchCommits fetches the committed offsets of groups from b and records the highest for each
-// partition. It stops at b's share of the group and offset limits, which are split evenly among the
-// given number of coordinators.
+// partition. The limits on groups and offsets are split evenly among the coordinators, and it stops
+// once b has used its share.
 func (r *round) fetchCommits(ctx context.Context, b *broker, node kmsg.Requestor, groups []string, coordinators int) error {
 	size := 1
 	if b.supports(kmsg.OffsetFetch, firstWithGroups) {
@@ -102,8 +103,8 @@ func (r *round) keepOverruns(b *broker) {
 	}
 }
 
-// askCommitsAgain refetches the suspicious committed offsets during the recheck, because a deleted
-// topic's offsets are removed shortly after the topic itself.
+// askCommitsAgain refetches the suspicious committed offsets during the recheck. They may be gone
+// by then, because Kafka removes a deleted topic's offsets shortly after the topic itself.
 func (r *round) askCommitsAgain(ctx context.Context, b *broker) {
 	var groups []string
 	for _, c := range b.first.commits {

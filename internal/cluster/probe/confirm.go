@@ -162,18 +162,18 @@ func (r *round) confirmOffline(tp model.TopicPartition) {
 	}
 }
 
-// leftSinceStart reports whether broker id is missing from tp's ISR in a partition state written
-// after the broker registered. If the state is older, other brokers may list the replica as offline
-// only because they have had no update since the broker was down.
+// leftSinceStart reports whether broker id is missing from tp's ISR and the partition state was
+// written after the broker registered. With an older state, other brokers may still list the
+// replica as offline merely because their metadata predates the broker's restart.
 func (r *round) leftSinceStart(id int32, tp model.TopicPartition) bool {
 	written := r.snap.Znodes.Znode(model.TopicPartitionStatePath(tp)).Stat.Mzxid
 	p := r.view.Partition(tp)
 	return p.IsOnline() && !slices.Contains(p.ISR(), id) && written > r.byID[id].Epoch
 }
 
-// shutdownIndicator returns a partition whose ISR would reveal whether the unresponsive broker b has
-// begun a controlled shutdown since the znodes were read. found is false if b responded or there is
-// no such partition.
+// shutdownIndicator picks a partition to reread in order to tell whether the unresponsive broker b
+// has begun a controlled shutdown. A shutdown would remove b from that partition's ISR. found is
+// false if b responded or no partition is suitable.
 func (r *round) shutdownIndicator(b *broker) (tp model.TopicPartition, found bool) {
 	if b.Contact == state.Answered {
 		return tp, false

@@ -14,8 +14,8 @@ const (
 )
 
 // noteController records the controller ID from a broker's metadata if it differs from the one in
-// ZooKeeper. A broker that names no controller is ignored, because it has either just started or is
-// missing all partitions as well.
+// ZooKeeper. Metadata that names no controller is ignored. Such a broker has either just started or
+// is also missing all its partition metadata.
 func (r *round) noteController(l *observation, named int32) {
 	if elected := r.cluster.Controller(); elected.Status == model.ControllerActive && named >= 0 && named != elected.ID {
 		l.otherController = &named

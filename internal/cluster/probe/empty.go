@@ -13,8 +13,8 @@ import (
 const sameEvent = 1000
 
 // findEmptyStarts returns the partitions whose leader may have restarted without its data. It
-// considers only partitions with an out-of-sync replica that may still have the data, or with a
-// committed offset beyond the end of the log.
+// checks a partition only if an out-of-sync replica may still have the data or a committed offset
+// lies beyond the end of the log.
 func (r *round) findEmptyStarts(ctx context.Context, s *suspects, read Read) []state.Observed {
 	if r.StandIns {
 		return nil
@@ -66,9 +66,9 @@ func (r *round) stateStat(tp model.TopicPartition) model.Stat {
 	return r.snap.Znodes.Znode(model.TopicPartitionStatePath(tp)).Stat
 }
 
-// forEarlierEvent reports whether partition state a was written for an earlier controller event
-// than b. That is the case if a is much older, or if the last change to the broker list, at zxid
-// brokersChanged, falls between them.
+// forEarlierEvent reports whether the controller wrote partition state a while handling an earlier
+// event than the one for b. That is the case if a is much older, or if the broker list changed
+// between the two writes. brokersChanged is the zxid of that list's last change.
 func forEarlierEvent(a, b model.Stat, brokersChanged int64) bool {
 	return a.Mtime+sameEvent < b.Mtime || a.Mzxid < brokersChanged && brokersChanged < b.Mzxid
 }
@@ -83,10 +83,11 @@ func readBrokerList(read Read) model.Stat {
 	return list[0].Stat
 }
 
-// followedSinceRestart reports whether tp's ISR is explained by a rolling restart, in which the
-// only out-of-sync replica left the ISR after all the others had restarted. That replica followed
-// them in the meantime, so it has no records that they are missing. After data loss, the last ISR
-// change would instead be a member's return. leftLast returns the result of oneBrokerLeftLast.
+// followedSinceRestart reports whether a rolling restart explains tp's shrunken ISR. That is the
+// case if the only out-of-sync replica left the ISR after all the others had restarted. It was
+// replicating from them until then, so it has no records that they lack. After data loss, the last
+// ISR change would instead be a replica rejoining. leftLast returns the result of
+// oneBrokerLeftLast.
 func (r *round) followedSinceRestart(tp model.TopicPartition, leftLast func() bool) bool {
 	p := r.view.Partition(tp)
 	out := model.Without(p.Assignment.Origin(), p.ISR())

@@ -10,9 +10,9 @@ import (
 )
 
 // NotFetching checks that the brokers about to become leaders in clean elections are still fetching
-// from the current leaders. It returns a message about the first one that is behind and makes no
-// progress within the request timeout, or "" if there is none. changes must be sorted, and earlier
-// supplies the brokers' addresses.
+// from the current leaders. A broker fails the check if it is behind and makes no progress within
+// the request timeout. The result describes the first failure, or is "" if there is none. changes
+// must be sorted, and earlier supplies the brokers' addresses.
 func (p *Prober) NotFetching(ctx context.Context, earlier state.BrokerAnswers, changes []model.LeaderChange) string {
 	open := slices.DeleteFunc(slices.Clone(changes), func(c model.LeaderChange) bool {
 		return c.Unclean || c.Leader == c.OldLeader || !earlier.HasAnswered(c.OldLeader) || !earlier.HasAnswered(c.Leader)

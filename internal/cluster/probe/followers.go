@@ -25,9 +25,10 @@ func (d distance) reaches() bool {
 	return d.end >= d.leaderEnd || d.watermark != state.Unknown && d.end >= d.watermark
 }
 
-// keepsUp reports whether a follower kept up with its leader across two observations. The high
-// watermark can stall while the leader is alone in the ISR, so a follower that stays at the high
-// watermark while later records exist is not fetching. Kafka: Partition.maybeIncrementLeaderHW.
+// keepsUp reports whether a follower kept up with its leader across two observations. Being at the
+// high watermark isn't enough, because the watermark can stall while the leader is alone in the
+// ISR. A follower that doesn't advance while the leader has more records is not fetching.
+// Kafka: Partition.maybeIncrementLeaderHW.
 func keepsUp(first, second distance) bool {
 	if first.end == second.end && second.end < first.leaderEnd {
 		return false
@@ -86,7 +87,9 @@ func (r *round) findStalledFollowers(ctx context.Context, unchanged map[model.To
 	})
 }
 
-// stalledFollowers returns the stalls among the given partitions, on which b is lagging behind leader.
+// stalledFollowers returns the partitions in behind on which follower b is stalled instead of
+// rejoining the ISR, each with the kind of stall. tooSlow is true if b is replicating more slowly
+// than the logs are growing.
 func (r *round) stalledFollowers(ctx context.Context, b, leader *broker, behind []model.TopicPartition, tooSlow bool) (list []state.StalledFollower) {
 	var lagging, caughtUp []model.TopicPartition
 	var busy, fetches bool
@@ -127,9 +130,9 @@ func (r *round) stalledFollowers(ctx context.Context, b, leader *broker, behind 
 	return list
 }
 
-// hasFetchedSince reports whether b has a record newer than since in one of the largest logs for
-// which it is in sync with leader. Being in the ISR isn't proof of fetching, because a follower
-// stays there as long as nothing is written.
+// hasFetchedSince reports whether b has replicated a record from leader after the time since. It
+// samples the largest logs for which b is in the ISR. ISR membership alone doesn't prove that b is
+// fetching, because a follower stays in the ISR as long as nothing is written.
 func (r *round) hasFetchedSince(ctx context.Context, b *broker, leader int32, since int64) bool {
 	sizes := map[model.TopicPartition]int64{}
 	for topic, logs := range b.Logs {

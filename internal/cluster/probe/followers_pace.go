@@ -22,8 +22,8 @@ func (x *replicationProgress) add(first, second distance) {
 	}
 }
 
-// isClose reports whether the follower has so little margin that a single burst of records could
-// change whether it appears to be catching up.
+// isClose reports whether it is too close to call whether the follower is catching up. In that case
+// a single burst of records could change the result.
 func (x replicationProgress) isClose() bool { return x.written > 0 && x.copied < 2*x.written }
 
 func (x replicationProgress) isLost() bool { return x.copied > 0 && x.copied < x.written }
@@ -37,8 +37,8 @@ func (r *round) trails(tp model.TopicPartition, follower *broker, d distance) bo
 }
 
 // watchFollowers extends the pause before the recheck if it is unclear whether a lagging follower
-// is catching up. A slow follower receives records in bursts that are seconds apart, so with a
-// short pause it would appear stalled in one run and catching up in the next.
+// is catching up. A slow follower receives records in bursts that are seconds apart, so a short
+// pause would give inconsistent results.
 func (r *round) watchFollowers(ctx context.Context) {
 	wanted := map[int32]map[model.TopicPartition]bool{}
 	for _, b := range r.brokers {

@@ -21,7 +21,7 @@ import (
 var ErrNoBootstrap = errors.New("no bootstrap server answers")
 
 // chooseListener returns the name of the listener on which to query the brokers. bootstrapped is
-// true if it had to query a bootstrap server to find out, and that succeeded.
+// true if the name was found by querying a bootstrap server.
 func (r *round) chooseListener(ctx context.Context) (name string, bootstrapped bool, err error) {
 	switch {
 	case r.Listener != "":

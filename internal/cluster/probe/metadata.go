@@ -112,9 +112,9 @@ func (r *round) compareTopic(b *broker, t *model.Topic, told []kmsg.MetadataResp
 	}
 }
 
-// hidesLeader reports whether m may be missing its leader only because the leader doesn't have the
-// given listener. It checks the leader's registration instead of the error code, which doesn't
-// exist before Kafka 2.0 and is returned for every leaderless partition until 2.6.
+// hidesLeader reports whether m may show no leader merely because the leader lacks the given
+// listener. It checks the leader's registration because the error code is unreliable. Kafka has no
+// code for this before 2.0, and until 2.6 returns it for every leaderless partition.
 // Kafka: MetadataCache.getPartitionMetadata.
 func hidesLeader(m *kmsg.MetadataResponseTopicPartition, leader *model.Broker, listener string) bool {
 	isAsked := func(e model.Endpoint) bool { return e.Listener == listener }
@@ -159,9 +159,9 @@ func (r *round) findDisputes() {
 	}
 }
 
-// findLeadersBehind records the partitions whose leader doesn't know the leader epoch in ZooKeeper.
-// This confirms a lower epoch in an old broker's metadata, which is otherwise unreliable. It
-// queries the leaders again because the first observation may have raced with a change.
+// findLeadersBehind records the partitions whose leader hasn't learned the leader epoch that is in
+// ZooKeeper. It is needed for older Kafka releases, whose metadata doesn't report epochs reliably.
+// It queries the leaders again because the first observation may have raced with a change.
 func (r *round) findLeadersBehind(ctx context.Context) {
 	behind := inParallel(r.brokers, func(b *broker) (list []model.TopicPartition) {
 		var leads []lead

@@ -128,9 +128,9 @@ func addKeys[V any](set map[model.TopicPartition]bool, from map[model.TopicParti
 	}
 }
 
-// pause returns how long to wait before the recheck. The wait is shorter if a broker timed out,
-// because that broker isn't queried again and the others have already had time to catch up with
-// ZooKeeper. The remaining wait serves only to see whether high watermarks advance.
+// pause returns how long to wait before the recheck. If a broker timed out, the wait is shorter,
+// because the others have had time to catch up and that broker isn't queried again. A short wait is
+// still needed to see whether high watermarks advance.
 func (r *round) pause(s *suspects) time.Duration {
 	pause := cmp.Or(r.Pause, defaultPause)
 	switch {

@@ -243,9 +243,9 @@ func (b *broker) withoutAbsentLogs(ctx context.Context, queries []offsetQuery) [
 }
 
 // withoutUnknownPartitions is the fallback for withoutAbsentLogs on Kafka 0.11, which can't list
-// its logs. It queries as a consumer, because the broker then distinguishes a missing partition
-// from one that it doesn't lead without logging an error. Kafka 0.11:
-// ReplicaManager.getLeaderReplicaIfLocal.
+// its logs. It sends ListOffsets as a consumer would. The response then distinguishes a missing
+// partition from one that the broker doesn't lead, and the broker logs no error.
+// Kafka 0.11: ReplicaManager.getLeaderReplicaIfLocal.
 func (b *broker) withoutUnknownPartitions(ctx context.Context, queries []offsetQuery) []offsetQuery {
 	q := newOffsetsRequest(asConsumer)
 	for _, query := range queries {

@@ -17,9 +17,9 @@ const (
 	recentPartitions = 1_000
 )
 
-// sample chooses the topics for each broker's first Metadata request. On a large cluster, each
-// topic is assigned to a single broker, except that the most recently changed topics go to all of
-// them. A broker that has lost contact with the controller will be wrong about those first.
+// sample chooses the topics for each broker's first Metadata request. On a large cluster, most topics are
+// requested from only one broker. The most recently changed topics are requested from all, because they are
+// the first to go stale on a broker that has lost contact with the controller.
 func (r *round) sample(snap *state.Snapshot) (byBroker map[int32][]string, sampled bool) {
 	var topics []string
 	for t := range r.view.Topics() {

@@ -111,8 +111,8 @@ type coordinated struct {
 	filtered   bool                             // it leaves out those whose transactional ids kstate may not describe
 }
 
-// keepHanging keeps only those of b's overdue transactions that no coordinator is tracking, and
-// drops any for which that is uncertain. complete is true if every coordinator responded.
+// keepHanging narrows b's overdue transactions to those that are definitely hanging, meaning that
+// no coordinator is tracking them. complete is true if every coordinator responded.
 func (b *broker) keepHanging(answers []coordinated, complete bool) {
 	for _, tp := range sorted(b.first.overdue) {
 		var running, listed, filtered bool

@@ -13,10 +13,10 @@ import (
 
 // This file finds the brokers and the topics that work, although ZooKeeper does not have them.
 
-// findZombies looks for brokers that are assigned replicas and are still running, but aren't
-// registered in ZooKeeper. Their addresses vanished with their registrations, so it tries addresses
-// from the previous round and those that any broker or bootstrap server still advertises. It also
-// returns any such brokers that have joined another cluster.
+// findZombies returns the brokers that are still running and have assigned replicas but aren't
+// registered in ZooKeeper. Brokers that have joined another cluster are returned separately.
+// ZooKeeper no longer has their addresses, so it tries those from the previous round and any that
+// other brokers or bootstrap servers still advertise.
 func (r *round) findZombies(ctx context.Context) ([]state.Zombie, []state.ForeignBroker) {
 	if !slices.ContainsFunc(r.view.Assigned(), r.isMissing) {
 		return nil, nil
@@ -52,9 +52,9 @@ func (r *round) findZombies(ctx context.Context) ([]state.Zombie, []state.Foreig
 	return r.askZombies(ctx, candidates), foreignBrokers
 }
 
-// foreignBrokersIn returns this cluster's missing brokers that appear in another cluster's metadata
-// response. It returns nil if the response also lists an ID that is live here, because the other
-// cluster then has its own brokers and matching IDs are a coincidence.
+// foreignBrokersIn returns the brokers that are missing from this cluster but appear in a, another
+// cluster's metadata. It returns nil if a also lists an ID that is live here. That shows that the
+// two clusters merely use the same broker IDs.
 func (r *round) foreignBrokersIn(a *kmsg.MetadataResponse) (list []state.ForeignBroker) {
 	for _, b := range a.Brokers {
 		if r.view.IsLive(b.NodeID) {
@@ -115,9 +115,9 @@ func (r *round) askZombies(ctx context.Context, candidates []state.Zombie) []sta
 	})
 }
 
-// findMissingTopics returns the topics that brokers are still serving even though they don't exist
-// in ZooKeeper. Call it after rereading the znodes, because brokers forget a deleted topic before
-// its znode is removed.
+// findMissingTopics returns the topics that brokers are still serving but that don't exist in
+// ZooKeeper. Call it after rereading the znodes. Brokers forget a deleted topic before its znode is
+// removed, so this order avoids reporting a normal deletion.
 func (r *round) findMissingTopics(ctx context.Context, now *state.Cluster) []string {
 	missing := inParallel(r.brokers, func(b *broker) (served []string) {
 		var topics []string
