@@ -114,9 +114,9 @@ func (s *Spool) finish(b *Batch) *Batch {
 	return s.writing
 }
 
-// Wait waits for the batch to be written and returns the write's error. It returns [ErrTimeout] if
-// the write in progress, which may be for an earlier batch, has taken longer than timeout. The
-// batch may still be written later.
+// Wait waits for the batch to be written and returns the write's error. It gives up with
+// [ErrTimeout] once the current write has been running for longer than timeout, even if that write
+// is for an earlier batch. The batch may still be written later.
 func (b *Batch) Wait(timeout time.Duration) error {
 	for {
 		select {
@@ -150,7 +150,7 @@ func (s *Spool) Lost() (lines int, why error) {
 }
 
 // Flush waits for all queued lines to be written, applying timeout as [Batch.Wait] does. If any
-// line added to the Spool was lost or is still unwritten, it returns an error with the total count.
+// lines were ever lost or are still unwritten, it returns an error that says how many.
 func (s *Spool) Flush(timeout time.Duration) error {
 	s.mu.Lock()
 	batches := []*Batch{s.writing, s.waiting}
