@@ -6,8 +6,8 @@ import (
 	"kstate/model"
 )
 
-// EndedTopics returns the earlier topics with the given name whose deletion appears in the
-// transaction logs. It scans all the logs up to p.Moment.
+// EndedTopics returns the deleted topics that once had the given name. It finds them by scanning
+// all the transaction logs up to p.Moment.
 func (p *DataDir) EndedTopics(name string) (ended []state.Incarnation, err error) {
 	path := model.JoinChroot(p.Chroot, model.TopicPath(name))
 	err = p.Dir.Replay(p.Dir.First.Zxid, p.Moment.Zxid, nil, func(s datadir.Step) error {

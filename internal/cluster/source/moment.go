@@ -85,10 +85,9 @@ func (m *Moment) after(start time.Time) {
 	}
 }
 
-// Latest returns the latest instant that a bare time of day can refer to, for logs that stop at
-// end. If end is within the last day it returns now, because a quiet cluster's logs don't grow.
-// Otherwise it returns an hour after end, because older data is probably a copy made soon after its
-// last transaction.
+// Latest returns the upper bound for resolving a time of day that has no date. end is the time of the last
+// logged transaction. If end is within the last day, the bound is now, because the cluster may just be quiet.
+// Otherwise it is an hour after end, because the logs are probably a copy made around then.
 func Latest(end, now time.Time) time.Time {
 	if now.After(end) && now.Before(end.AddDate(0, 0, 1)) {
 		return now

@@ -96,7 +96,7 @@ func (e Extent) reach(snap *state.Snapshot, path string) zkwatch.Reach {
 	return zkwatch.ReachSubtree
 }
 
-// leaveOut removes from snap a topic whose partition states were not read, so that they don't
+// leaveOut removes a topic from snap because its partition states were not read and would otherwise
 // appear to be missing. If e.Outlines is set, it keeps the topic and removes only its partitions.
 func (e Extent) leaveOut(snap *state.Snapshot, topic string) {
 	path := model.TopicPath(topic)

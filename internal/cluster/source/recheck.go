@@ -7,10 +7,10 @@ import (
 	"kstate/internal/util/progress"
 )
 
-// Decode decodes snap, which must have been read from the given source with the ControllerZnodes
-// extent. If the controller of a live cluster might be stuck, Decode rereads the cluster a few
-// seconds later and returns the newer state. Timestamps alone aren't enough, because ZooKeeper's
-// clock may differ from kstate's and a deleted znode leaves no timestamp.
+// Decode decodes snap, which must have been read from the given source with the ControllerZnodes extent. If
+// the controller of a live cluster might be stuck, Decode rereads the cluster a few seconds later and returns
+// the newer state. A single read can't prove that the controller is stuck, because ZooKeeper's clock may
+// differ from kstate's and a deleted znode leaves no timestamp.
 func Decode(ctx context.Context, from Source, snap *state.Snapshot) (*state.Snapshot, *state.Cluster, error) {
 	first := state.Decode(ctx, snap)
 	if _, live := from.(Live); !live || !first.Backlog().NeedsRecheck() {

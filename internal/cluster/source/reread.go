@@ -237,9 +237,9 @@ func (r *reader) readStates(ctx context.Context, todo *dirtySet) error {
 	return err
 }
 
-// addDependents adds to todo everything that depends on a znode that differs between before and the
-// current snapshot. Created and deleted znodes are also marked for the next pass, because the child
-// lists that show them were not read atomically.
+// addDependents finds the znodes that have changed since before and adds everything that depends on
+// them to todo. Created and deleted znodes are also marked for the next pass, because their
+// parents' child lists were not read atomically.
 func (r *reader) addDependents(todo *dirtySet, before *znodes.Tree) {
 	var brokers []int32
 	znodes.Diff(before, &r.snap.Znodes, func(now model.Znode) {

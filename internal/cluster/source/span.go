@@ -80,9 +80,9 @@ func ParseRange(latest time.Time, first, last string) (from, to *Moment, err err
 	return from, to, nil
 }
 
-// SpanOf returns the range of transactions between the moments first and last. An end given as a
-// time extends up to the nearest known transaction outside the range, so that missing transactions
-// at the edges are detected.
+// SpanOf returns the range of transactions between first and last, each a zxid or a time. A bound
+// given as a time is widened to just short of the nearest known transaction outside the range. This
+// makes it possible to detect missing transactions at the edges.
 func SpanOf(dir *datadir.Dir, first, last string) (s Span, err error) {
 	s = Span{From: 1, To: math.MaxInt64}
 	from, to, err := ParseRange(LatestIn(dir), first, last)
