@@ -16,7 +16,7 @@ const keptOutput = 64 << 10
 // CapturedLines is the most lines of other output that wait to be shown.
 const CapturedLines = 64
 
-// A Guard captures the process's other output so that it doesn't corrupt the dashboard.
+// A Guard captures stray output, such as log messages, so that it doesn't corrupt the dashboard.
 type Guard struct {
 	terminal *os.File // for the screen
 	stderr   *os.File // where the kept output is written at the end

@@ -18,9 +18,9 @@ func NotifyHangup(c chan<- os.Signal) { signal.Notify(c, syscall.SIGHUP) }
 // shell has taken it back.
 func IgnoreBackground() { signal.Ignore(syscall.SIGTTOU) }
 
-// Unattended reports whether no shell would notice if the process were suspended. This is the case
-// when it runs in the session leader's process group, as with `ssh -t host kstate`. The system then
-// ignores Ctrl-Z, and Bubble Tea would wait forever to be resumed.
+// Unattended reports whether the process runs without a shell that could resume it after Ctrl-Z, as
+// with `ssh -t host kstate`. It checks whether the process is in the session leader's process
+// group. The system ignores Ctrl-Z in that case, so Bubble Tea would wait forever to be resumed.
 func Unattended() bool {
 	leader, err := unix.Getsid(0)
 	return err == nil && leader == unix.Getpgrp()
@@ -30,9 +30,9 @@ func Unattended() bool {
 // dashboard must draw on [Guard.Terminal] instead. Without a parent process from [RunInChild], only
 // the standard logger's output is captured.
 //
-// The output is routed through the parent, which echoes it back. An in-process pipe wouldn't work,
-// because Go stops all goroutines before it writes a crash report, so the write would block forever
-// with no reader.
+// The output is routed through the parent, which echoes it back. An in-process pipe wouldn't work
+// because Go stops all goroutines before it writes a crash report. Nothing would be left to read
+// the pipe, so the write would block forever.
 func GuardOutput(show chan<- string) (*Guard, error) {
 	socket := parent()
 	if socket == nil {

@@ -106,8 +106,8 @@ func (p *Printer) Err() error {
 	return err
 }
 
-// OnTerminal reports whether the output is a terminal. Lists that scripts expect in full may be
-// truncated only if it is.
+// OnTerminal reports whether the output is a terminal. If it isn't, callers must not truncate lists
+// that scripts expect in full.
 func (p *Printer) OnTerminal() bool { return p.terminal != nil }
 
 // Sign returns the symbol for style s followed by a space, or an empty Span if the output is not a terminal.

@@ -8,9 +8,9 @@ import (
 	"github.com/muesli/cancelreader"
 )
 
-// OnQuitKey calls quit when q or Ctrl-C is pressed on the terminal in. The terminal stays in raw
-// mode until stop is called, so other keypresses are discarded and output lines need an explicit
-// carriage return.
+// OnQuitKey reads keypresses from in, which must be a terminal, and calls quit on q or Ctrl-C.
+// Other keys are discarded. The terminal is in raw mode until stop is called, so output lines need
+// an explicit carriage return.
 func OnQuitKey(in *os.File, quit func()) (stop func(), err error) {
 	before, err := term.MakeRaw(in.Fd())
 	if err != nil {

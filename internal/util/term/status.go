@@ -83,8 +83,9 @@ func (l *StatusLine) erase() {
 	}
 }
 
-// Answered records that the user has pressed Enter at a prompt. The terminal echoes the newline
-// itself, so the writers from Share never see it. Answered does nothing if l is nil.
+// Answered tells the status line that the user has pressed Enter at a prompt, which moves the
+// cursor to a new line. The status line can't detect this itself, because the terminal echoes the
+// newline directly. Answered does nothing if l is nil.
 func (l *StatusLine) Answered() {
 	if l == nil {
 		return
