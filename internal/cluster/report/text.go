@@ -13,9 +13,11 @@ import (
 )
 
 // WriteText writes the state in human-readable form. It prints a summary, any problems, the
-// brokers, the counts and the remaining partitions, in that order. limit caps the number of
-// partitions and queued topics shown, as well as brokers on a terminal, and 0 means no limit.
-// Unreadable znodes are only counted, because the caller prints them to standard error.
+// brokers, the counts and the remaining partitions, in that order. Unreadable znodes are only
+// counted, because the caller prints them to standard error.
+//
+// limit caps the number of partitions and queued topics shown. If w is a terminal, it also caps the
+// number of brokers. Zero means no limit.
 func (st *State) WriteText(w io.Writer, limit int) error {
 	p := term.NewPrinter(w)
 	st.summary(p)
@@ -45,8 +47,9 @@ func (st *State) WriteText(w io.Writer, limit int) error {
 	return p.Flush()
 }
 
-// summary prints one line that counts the cluster's problems, worst first, or its live brokers and
-// online partitions if there are none. It is not a full diagnosis, since kstate audit checks more.
+// summary prints a one-line count of the cluster's problems, worst first. If there are none, it
+// counts the live brokers and online partitions instead. It is not a full diagnosis, since kstate
+// audit checks more.
 func (st *State) summary(p *term.Printer) {
 	var line []term.Span
 	add := func(n int, style term.Style, text string) {

@@ -33,8 +33,9 @@ type listedPartition struct {
 	why string
 }
 
-// list prints the partitions for which choose returns true. It prints nothing if there are none or
-// an earlier list was truncated, in which case they appear only in the counts.
+// list prints the partitions for which choose returns true, under the given title. It prints
+// nothing if none match. It also prints nothing once an earlier list has been truncated, so those
+// partitions appear only in the counts.
 func (l *partitionLists) list(title string, style term.Style, choose func(*model.Partition) bool) {
 	if l.cut {
 		return
@@ -87,8 +88,8 @@ func (l *partitionLists) count(choose func(*model.Partition) bool) (topics []*mo
 	return topics, total, deleting
 }
 
-// table formats rows as a table with a column for the reason why each partition is not online. A
-// terminal is too narrow for that column, so there the rows are grouped by reason instead.
+// table formats rows as a table, with a column that says why each partition is not online. On a
+// terminal, where that column wouldn't fit, the rows are grouped by reason instead.
 func (l *partitionLists) table(rows []listedPartition, style term.Style) *term.Table {
 	titles := []string{"partition", "state", "leader", "isr", "replicas"}
 	if l.OnTerminal() {

@@ -38,8 +38,8 @@ func (f TopicFilter) byHealth() bool {
 	return f.Unavailable || f.UnderReplicated || f.UnderMinISR || f.AtMinISR
 }
 
-// partition reports whether p passes the filter. It must satisfy Where but, as in kafka-topics.sh,
-// only needs to match one of the health conditions.
+// partition reports whether p passes the filter. p must satisfy f.Where. If f has several health
+// conditions, matching any one of them is enough, as in kafka-topics.sh.
 func (f TopicFilter) partition(topic state.TopicStatus, n int32, p *model.Partition) bool {
 	if f.Where != nil && !f.Where(query.Partition{Partition: p, Name: model.TP(topic.Name, n), Deleting: topic.Deleting, MinISR: f.MinISR}) {
 		return false
