@@ -48,7 +48,8 @@ func hasShape(data []byte, shape string) bool {
 	return true
 }
 
-// A textPart reads the plain text in a concatenation of files, stopping where compressed data begins.
+// A textPart reads a plain-text section of a stream made of concatenated files. It stops where
+// compressed data begins.
 type textPart struct {
 	in    *bufio.Reader
 	clear int // so many bytes are known to be text

@@ -14,8 +14,8 @@ func (s Source) Counted(ctx context.Context) Source {
 	return s
 }
 
-// A counter reports how much of a file has been read. It starts a progress task once the offset
-// reaches smallFile and ends the task at the end of the file.
+// A counter reports progress while a file is being read. The progress task starts only after
+// smallFile bytes have been read, and it ends at EOF.
 type counter struct {
 	of   Source
 	size int64 // 0 if it is not known

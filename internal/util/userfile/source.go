@@ -34,8 +34,8 @@ func Path(name string) Source { return Source{Name: name, path: name} }
 // Stream returns a Source that reads from r, such as standard input. It can be read only once.
 func Stream(name string, r io.Reader) Source { return Source{Name: name, stream: r} }
 
-// Beside returns a Source for the file at path that reports progress in the same way as s. If s
-// itself is not a path on disk, ok is false.
+// Beside returns a Source for another file on disk, given by path. The new Source reports its
+// progress in the same way as s. If s itself is not on disk, ok is false.
 func (s Source) Beside(path string) (other Source, ok bool) {
 	return Path(path).Counted(s.board), s.path != ""
 }
@@ -61,9 +61,9 @@ var (
 	ErrZooKeeperData = errors.New("it is ZooKeeper's own data, which --zookeeper-data reads")
 )
 
-// Parse calls parse on the contents of s, which must hold exactly one text file that is within the
-// size limit most. The text is converted to UTF-8 with LF line endings. A read error takes
-// precedence over any error from parse.
+// Parse calls parse on the contents of s, converted to UTF-8 with LF line endings. The source must
+// hold exactly one text file, and most limits its size. A read error takes precedence over any
+// error from parse.
 func Parse[T any](s Source, most limit.Limit, parse func(io.Reader) (T, error)) (T, error) {
 	return only(s, func(f *File) (out T, err error) {
 		if err := f.NotText(); err != nil {

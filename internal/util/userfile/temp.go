@@ -81,7 +81,8 @@ func (t *TempFile) Write(p []byte) (int, error) {
 // Size returns the number of bytes written so far.
 func (t *TempFile) Size() int64 { return t.size }
 
-// Since returns a reader for the data that was written after the file reached the given size.
+// Since returns a reader for the file's contents from offset size to the current end. Typically,
+// size is an earlier result of Size.
 func (t *TempFile) Since(size int64) (*io.SectionReader, error) {
 	if err := t.file.Truncate(t.size); err != nil { // it may end with zeros
 		return io.NewSectionReader(t.file, size, 0), tempError(err)
@@ -98,9 +99,9 @@ func (t *TempFile) Append(r io.Reader) (*io.SectionReader, error) {
 	return added, cmp.Or(readErr, err)
 }
 
-// Keep returns a Source from which f can be read any number of times after its visit has ended. A
-// file from a pipe or an archive is copied to a [TempFile]. On error, the Source holds the data
-// that could be read.
+// Keep returns a Source for rereading f any number of times, even after the [Walk] callback has
+// returned. A file from a pipe or an archive is copied to a [TempFile]. On error, the Source holds
+// the data that could be read.
 func (f *File) Keep() (Source, error) {
 	if f.origin != nil {
 		return *f.origin, nil

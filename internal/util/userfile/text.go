@@ -68,7 +68,8 @@ func wideEncoding(head []byte) encoding.Encoding {
 	return nil
 }
 
-// A zeroRule specifies whether NUL bytes before the end of a text are dropped or treated as an error.
+// A zeroRule specifies whether NUL bytes in a text are dropped or cause an error. It doesn't apply
+// to trailing NUL bytes.
 type zeroRule bool
 
 const (
