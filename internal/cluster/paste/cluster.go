@@ -76,8 +76,8 @@ func (c *cluster) topicNamed(name string) *topic {
 // longestName is that of a directory; Kafka allows a little less.
 const longestName = 255
 
-// noteState applies the partition state shown by kstate topics describe, which is "" for other
-// tools. It returns false if the state says that the leader and ISR were unknown.
+// noteState updates p from word, the partition state that kstate topics describe prints. word is ""
+// for other tools. It returns false if the state means that the leader and ISR are unknown.
 func (p *partition) noteState(word string) bool {
 	if word == model.OfflinePartition.String() { // the state znode may name one that is down
 		p.leader = model.NoLeader

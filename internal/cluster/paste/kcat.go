@@ -23,8 +23,8 @@ var (
 )
 
 // A listing collects the partition lines that follow a topic header in kcat -L output. These lines
-// don't name their topic, so if a header is missing, only the partition numbers can reveal that
-// they belong to a different one.
+// don't name their topic. If the next header is missing, only the partition numbers can reveal
+// where the next topic begins.
 type listing struct {
 	topic      string // "" if the line is lost
 	count      int    // of its partitions
@@ -138,9 +138,9 @@ func (l *listing) add(p partition, line int) {
 	l.strayTo = line
 }
 
-// trusted reports whether the partitions collected before any strays really belong to l's topic. A
-// complete list may be in any order, as old kcat releases print it. An incomplete list must be
-// sorted, because it could otherwise have been picked from several topics.
+// trusted reports whether l.partitions really belong to l's topic. A complete list may be in any
+// order, because old kcat releases don't sort it. An incomplete list must be sorted, or else it
+// could be a mix of lines from several topics.
 func (l *listing) trusted() bool {
 	if len(l.partitions) == l.count {
 		return !l.beyond

@@ -71,8 +71,9 @@ func otherLine(line string) *otherOutput {
 	return nil
 }
 
-// looksForOther reports whether t should keep scanning for unsupported tool output. A reassignment or
-// election plan doesn't end the scan, because unlike the other kinds of output it can't show a fault.
+// looksForOther reports whether t should keep scanning for unsupported tool output. The scan ends
+// at the first match, unless that is a reassignment or election plan. A plan can't show a fault, so
+// any other kind of output takes precedence.
 func (t *text) looksForOther() bool { return t.other == nil || t.other == planOutput }
 
 func (t *text) noteOther(o *otherOutput) {

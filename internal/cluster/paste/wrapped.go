@@ -43,8 +43,8 @@ func parseIDs(text string) (ids []int32, ok bool) {
 }
 
 // continuesList reports whether rest is a wrapped continuation of the broker list at the end of
-// text. Any line could begin with a number, so unless the break is at a comma, the rejoined ID must
-// be one of the partition's replicas.
+// text. If the break isn't at a comma, the rejoined ID must be one of the partition's replicas.
+// This guards against an unrelated line that happens to begin with a number.
 func continuesList(text, rest string) bool {
 	m := restOfList.FindStringSubmatch(rest)
 	if m == nil || rest[0] == ',' || strings.HasSuffix(strings.TrimSpace(text), ",") {
