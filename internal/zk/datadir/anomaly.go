@@ -49,8 +49,8 @@ type Anomaly struct {
 	cause error // may be nil
 }
 
-// AboutTree reports whether the anomaly casts doubt on the reconstructed tree. A damaged or
-// unreadable snapshot doesn't, because the same tree was rebuilt from older data.
+// AboutTree reports whether the anomaly could make the reconstructed tree inaccurate. It returns
+// false for a damaged or unreadable snapshot, because the tree is then rebuilt from older data.
 func (d Anomaly) AboutTree() bool {
 	return d.Kind != Unreadable && (d.Kind != Damaged || d.From != 0)
 }

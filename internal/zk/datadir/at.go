@@ -29,9 +29,9 @@ func (e *gapError) Error() string {
 }
 
 // AtEnd returns the latest tree that can be reconstructed and any anomalies that affect it. Missing
-// or damaged files aren't errors, since ZooKeeper itself couldn't recover any more. A required file
-// that can't be opened is an error, because an older and possibly empty tree would be mistaken for
-// the cluster's current state.
+// or damaged files aren't errors, since ZooKeeper itself couldn't recover their data either.
+// However, AtEnd fails if a required file exists but can't be opened. Skipping that file would
+// produce an older, possibly empty tree that could be mistaken for the current state.
 func (d *Dir) AtEnd() (*State, []Anomaly, error) {
 	if d.locked != nil {
 		return nil, nil, d.notOpened()
@@ -105,9 +105,9 @@ func (d *Dir) At(zxid int64) (*State, []Anomaly, error) {
 	return nil, nil, fmt.Errorf("%s has no snapshot from before 0x%x", d.path, zxid)
 }
 
-// Complete reports whether the logs start with the ensemble's very first transaction. If so, the
-// tree can be rebuilt without a snapshot, which matters because ZooKeeper didn't snapshot the empty
-// tree before 3.5.3.
+// Complete reports whether the logs start with the ensemble's very first transaction, in which case
+// the tree can be rebuilt without a snapshot. This matters before ZooKeeper 3.5.3, which doesn't
+// write an initial snapshot of the empty tree.
 func (d *Dir) Complete() bool {
 	return d.First.Zxid == 1 || d.First.Zxid == 1<<32|1
 }
@@ -230,8 +230,8 @@ func (d *Dir) Around(at time.Time) (before, after Moment, err error) {
 	return before, after, err
 }
 
-// Find returns the transaction that produced the tree as it was at the given time. It returns an
-// error if the files don't cover that time.
+// Find returns the last transaction at or before the given time. It returns an error if the files
+// don't cover that time.
 func (d *Dir) Find(at time.Time) (Moment, error) {
 	before, after, err := d.Around(at)
 	switch {

@@ -25,8 +25,9 @@ type replay struct {
 }
 
 // Replay calls visit for each transaction with a zxid in the range [from, to]. It also calls visit
-// for each anomaly, before the transactions that follow it. If meet is non-nil, Replay calls it for
-// the transactions in a preliminary pass, so that the caller can learn which sessions will appear.
+// for each anomaly, at the point where it occurs among the transactions. If meet is non-nil, Replay
+// first makes an extra pass and calls meet for each transaction. This lets the caller learn in
+// advance which sessions will appear.
 func (d *Dir) Replay(from, to int64, meet func(*Txn), visit func(Step) error) error {
 	r := &replay{dir: d, from: from, to: to, visit: visit, state: newState()}
 	if err := r.look(meet); err != nil {

@@ -16,9 +16,9 @@ import (
 // digestVersion is the only version of ZooKeeper's digest that there has been.
 const digestVersion = 2
 
-// A State is the znode tree immediately after a transaction. Its nodes keep ZooKeeper's on-disk
-// representation, so Created is the stored cversion and Owner may mark a container or TTL znode
-// instead of a session (see Session).
+// A State is the znode tree immediately after a transaction. Its nodes use ZooKeeper's on-disk
+// representation. In particular, Node.Created is the stored cversion, and Node.Owner isn't always a
+// session ID because it also marks container and TTL znodes (see Session).
 type State struct {
 	Tree znodes.Tree
 	Zxid int64
