@@ -62,8 +62,8 @@ func (d *Decoder) Rest() []byte {
 	return d.buf[d.pos:]
 }
 
-// Available returns the number of bytes remaining in a stream, reading ahead to count at most
-// limit. Reaching the end of the stream doesn't set an error.
+// Available returns the number of bytes remaining in a stream, up to limit. It reads ahead to count
+// them, but reaching the end of the stream doesn't set an error.
 func (d *Decoder) Available(limit int) int {
 	before := d.err
 	d.fill(limit)
