@@ -2,8 +2,8 @@ package server
 
 import "time"
 
-// A Request describes a request to the Intercept hook. The hook is called for every valid client
-// request except pings, and for Store.Apply and Store.Multi.
+// A Request describes a ZooKeeper request and is passed to the Intercept hook. The hook is called
+// for every valid client request except pings, and for Store.Apply and Store.Multi.
 type Request struct {
 	Session int64
 	Peer    string // the client's address, or the name given to Dial; empty for Apply and Multi

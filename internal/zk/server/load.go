@@ -13,10 +13,10 @@ import (
 // Load adds znodes with the given versions and owners in a single transaction, without triggering
 // watches. It is meant for loading a tree file before any client connects.
 //
-// Missing parents are created with null data. If an owner has no session, Load creates one that
-// lasts until CloseSession or Expire is called. Later transactions get zxids higher than every
-// given Czxid. An invalid or duplicate path causes an error, after which the store is partly loaded
-// and must not be used.
+// Missing parents are created with null data. If an ephemeral znode's session doesn't exist, Load
+// creates it, and it lasts until CloseSession or Expire is called. Later transactions get zxids
+// higher than every given Czxid. An invalid or duplicate path causes an error, after which the
+// store is partly loaded and must not be used.
 func (s *Store) Load(znodes []Znode) error {
 	return s.LoadCounting(znodes, func(int) error { return nil })
 }
@@ -108,10 +108,11 @@ func sequenceOf(name string) (int32, bool) {
 	return int32(n), err == nil
 }
 
-// NewStoreOf returns a store that holds a fork of t, along with the ID of a new session that owns
-// all its ephemeral znodes. The caller must not modify t afterwards. Only the few znodes that need
-// adjusting are copied. The store is for in-process use only, because the znodes keep their
-// original ACLs, which may be unknown.
+// NewStoreOf returns a store that holds a fork of t. It assigns all ephemeral znodes to a new
+// session and returns that session's ID. Only the few znodes that need adjusting are copied, and
+// the caller must not modify t afterwards.
+//
+// The store is for in-process use only, because the znodes keep their original ACLs, which may be unknown.
 func NewStoreOf(t znodes.Tree, o Options) (s *Store, owner int64) {
 	s = NewStore(o)
 	owner, _ = s.CreateSession(time.Hour)

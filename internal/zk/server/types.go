@@ -122,7 +122,7 @@ func (k TxnKind) String() string {
 	return "txn"
 }
 
-// A Txn describes a transaction, whether successful or rejected, to the OnTxn hook.
+// A Txn describes a successful or rejected transaction. It is passed to the OnTxn hook.
 type Txn struct {
 	Zxid    int64
 	At      time.Time
