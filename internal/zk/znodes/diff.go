@@ -61,10 +61,12 @@ func (t *Tree) Apply(z *model.Znode) {
 	n.show(z)
 }
 
-// ApplyWatched is like Apply, for a change reported by a zkwatch mirror. Because a mirror doesn't
-// reread parent znodes, ApplyWatched also maintains a lower bound on the Pzxid of /brokers/ids,
-// which shows when a broker last joined or left. inOrder must be false while the mirror is catching
-// up, when a deletion may predate changes that were reported earlier.
+// ApplyWatched is like Apply, for a change reported by a zkwatch.Mirror. It also updates the Pzxid
+// of /brokers/ids, which shows when a broker last joined or left. The value is only a lower bound,
+// because a mirror doesn't reread parent znodes.
+//
+// Pass false for inOrder while the mirror is catching up, because deletions may then be reported
+// out of order.
 func (t *Tree) ApplyWatched(z *model.Znode, inOrder bool) {
 	t.Apply(z)
 	isList := z.Path == model.BrokerIDsPath
@@ -108,8 +110,8 @@ func (t *Tree) Znode(path string) model.Znode {
 	return model.Znode{Path: path, Missing: true}
 }
 
-// Of returns a fork of the tree stored in m and reports whether m has one. It is safe to call from
-// any goroutine.
+// Of returns a fork of the Tree in m.Znodes. It returns false if m doesn't hold a Tree. It is safe
+// to call from any goroutine.
 func Of(m *model.Moment) (Tree, bool) {
 	if t, ok := m.Znodes.(*Tree); ok {
 		return new(*t).Fork(), true

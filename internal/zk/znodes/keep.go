@@ -1,7 +1,8 @@
 package znodes
 
-// KeepChildren removes each child of the given parents for which keep returns false, along with its
-// descendants. It doesn't traverse the removed subtrees, so keeping a small part of a large tree is cheap.
+// KeepChildren filters the children of each path in parents. If keep returns false for a child's
+// name, the child and its descendants are removed. The removed subtrees aren't traversed, so
+// keeping a small part of a large tree is cheap.
 func (t *Tree) KeepChildren(keep func(name string) bool, parents ...string) {
 	for _, path := range parents {
 		parent := t.Edit(path)

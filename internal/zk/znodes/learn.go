@@ -7,9 +7,9 @@ import (
 	"kstate/model"
 )
 
-// Learn updates the tree with the znodes that a ZooKeeper call read or wrote, according to its
-// result r, and returns the changes. It doesn't overwrite a znode's data with an older version.
-// Ephemeral znodes created by the call are owned by session.
+// Learn updates the tree from a completed ZooKeeper call and its result r, and returns the znodes
+// that changed. It applies both reads and writes, but never replaces a znode's data with an older
+// version. Ephemeral znodes created by the call are owned by session.
 func (t *Tree) Learn(call *model.Call, r *model.Result, session int64) (changes []model.Znode) {
 	failed := func(x model.OpResult) bool { return x.Code != model.CodeOK }
 	if r == nil || len(r.Ops) != len(call.Ops) || call.Atomic && slices.ContainsFunc(r.Ops, failed) {
