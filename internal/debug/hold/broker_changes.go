@@ -48,8 +48,8 @@ func (h *Hold) brokerChanges() brokerChanges {
 	return changes
 }
 
-// find returns a message such as "broker 4 is down" for the first of brokers whose change is listed
-// in ways, or "" if there is none.
+// find searches brokers for the first one that has changed in any of the given ways. It returns a
+// message such as "broker 4 is down", or "" if none has.
 func (c brokerChanges) find(brokers []int32, ways ...brokerChange) string {
 	for _, id := range brokers {
 		if slices.Contains(ways, c[id]) {

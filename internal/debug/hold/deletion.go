@@ -59,9 +59,9 @@ func mayHaveBegun(t *model.Topic) bool {
 	return false
 }
 
-// trackReplacedStates saves each partition's leader and ISR from before a topic deletion first
-// overwrote them. The saved ISR remains valid because the leader is never notified of the smaller
-// ISR and can no longer write one itself.
+// trackReplacedStates saves the leader and ISR that each partition had before a topic deletion
+// overwrote them. The saved ISR stays valid because the leader is never notified of the smaller ISR
+// and can no longer update the ISR itself.
 func (h *Hold) trackReplacedStates(call *model.Call, result model.Result) {
 	w := &h.work
 	for i := range result.Ops {
@@ -112,8 +112,9 @@ func (h *Hold) unfinished(topics []string) []string {
 	return slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return h.deletions[topic] == nil })
 }
 
-// describeDeletions describes the deletion of the given topics, skipping unknown topics and stepped
-// deletions (see describeStepped). It returns nil if no topics remain.
+// describeDeletions describes the deletion of the given topics. It skips unknown topics, and leaves
+// deletions that the operator requested during a pause to describeStepped. It returns nil if it
+// skips every topic.
 func (h *Hold) describeDeletions(topics []string) *description {
 	memory := h.engine.View()
 	var kept, erased []string
@@ -139,7 +140,8 @@ func (h *Hold) describeDeletions(topics []string) *description {
 	return h.describeKept(kept)
 }
 
-// describeKept describes the deletion of topics whose logs are still intact, including how to abandon it.
+// describeKept describes the deletion of topics whose logs are still intact, including how the
+// operator can withdraw it.
 func (h *Hold) describeKept(kept []string) *description {
 	memory := h.engine.View()
 	r := newDescription(h.deletionRequestOf(kept))
@@ -170,8 +172,8 @@ func (h *Hold) describeKept(kept []string) *description {
 // tracked. It never returns nil.
 func (h *Hold) deletionOf(topic string) *deletion { return cmp.Or(h.deletions[topic], &deletion{}) }
 
-// describeRescue adds warnings to r about the effects of a topic deletion that can't be undone once
-// the brokers have been notified, such as the loss of committed offsets.
+// describeRescue adds warnings to r about what withdrawing a topic deletion won't restore. For
+// example, committed offsets are lost as soon as the brokers are notified of the deletion.
 // Kafka: GroupCoordinator.onPartitionsDeleted,
 // TransactionMarkerChannelManager.addTxnMarkersToBrokerQueue, RemoteLogManager.stopPartitions.
 func (h *Hold) describeRescue(r *description) {

@@ -7,9 +7,9 @@ import (
 	"kstate/model"
 )
 
-// departures tracks the brokers that have gone down since the controller last completed a
-// BrokerChange event or a failover, including any that have come back. It preserves the order in
-// which they went down, which neither a BrokerChange event nor a new controller can determine.
+// departures tracks the brokers that have gone down since the controller last completed a BrokerChange event
+// or a failover, even if they have since come back. It keeps them in the order in which they went down,
+// because neither a BrokerChange event nor a new controller can determine that order.
 type departures struct {
 	linked map[int32]int64 // the epochs of the brokers to which the controller has a channel, unless they have gone
 	gone   []departure
@@ -34,9 +34,9 @@ func (d *departures) add(broker int32, duringHold bool) {
 	}
 }
 
-// compare records a departure for each connected broker whose epoch no longer matches registered.
-// Watches can miss these departures because setting a new broker's watch is the last thing the
-// controller does.
+// compare records a departure for each connected broker that is missing from registered or has a
+// different epoch there. Watches alone could miss these departures, because the controller watches
+// a new broker only after it has finished handling the broker's startup.
 func (d *departures) compare(registered map[int32]int64, duringHold bool) {
 	for _, broker := range slices.Sorted(maps.Keys(d.linked)) {
 		if registered[broker] != d.linked[broker] {
@@ -45,8 +45,9 @@ func (d *departures) compare(registered map[int32]int64, duringHold bool) {
 	}
 }
 
-// forgetHandled removes the departures that the controller has handled, keeping those whose broker
-// epoch is still in its in-memory state. It is called after each completed event.
+// forgetHandled removes the departures that the controller has handled. A departure counts as
+// handled once memory no longer has that broker with the same epoch. forgetHandled is called after
+// each completed event.
 func (d *departures) forgetHandled(memory *model.View) {
 	d.gone = slices.DeleteFunc(d.gone, func(x departure) bool {
 		known := memory.Broker(x.broker)
@@ -54,8 +55,8 @@ func (d *departures) forgetHandled(memory *model.View) {
 	})
 }
 
-// Gone returns the brokers that would be removed from the ISRs if the pending step were dropped, in
-// the order in which they first went down.
+// Gone returns the brokers that have gone down but that the controller hasn't handled yet, in the
+// order in which they first went down. Dropping the pending step would remove them from the ISRs.
 func (h *Hold) Gone() (brokers []int32) {
 	for _, x := range h.departures.gone {
 		if !slices.Contains(brokers, x.broker) {
@@ -65,8 +66,8 @@ func (h *Hold) Gone() (brokers []int32) {
 	return brokers
 }
 
-// DeadBroker returns a broker that died during the current pause or slow motion and hosts replicas, or
-// model.NoBroker if there is none. A replica counts even if it was assigned after the broker died.
+// DeadBroker returns a broker that hosts replicas and has died during the current pause or slow motion. It
+// returns model.NoBroker if there is none. Replicas assigned to the broker after it died also count.
 func (h *Hold) DeadBroker() int32 {
 	for i := range h.departures.gone {
 		x := &h.departures.gone[i]
@@ -84,9 +85,10 @@ func (h *Hold) DeadBroker() int32 {
 	return model.NoBroker
 }
 
-// MustNotHold reports whether the controller must not pause because it is failing over on a real
-// cluster and has not yet connected to the brokers. A broker restart during such a pause would go
-// unnoticed, so the broker would stay in the ISRs even if it had lost the end of its log.
+// MustNotHold reports whether it is unsafe to pause the controller now. This is the case during a
+// failover on a real cluster, until the controller has connected to the brokers. If a broker
+// restarted during such a pause, the controller wouldn't notice and would keep it in the ISRs, even
+// if it had lost the end of its log.
 func (h *Hold) MustNotHold() bool {
 	_, links := h.engine.At().(*model.Link)
 	return h.opt.Protects && h.isFailingOver() && (links || !h.work.linked)

@@ -13,8 +13,8 @@ const nothingDone = "Nothing has been written or sent yet."
 
 const toldYes = "A client has already been told that its request succeeded."
 
-// A description records how far a request has progressed and how to abandon it. It extends
-// model.HeldRequest with fields that the UI doesn't need.
+// A description records how far an election, deletion or reassignment has progressed and how the
+// operator can withdraw it. It extends model.HeldRequest with fields that the UI doesn't need.
 type description struct {
 	model.HeldRequest
 	of         *request
@@ -69,8 +69,8 @@ type descriptionBasis struct {
 // to start, or nil if there is none.
 func (h *Hold) Request() *model.HeldRequest { return h.describe().held.shown() }
 
-// Requests returns the results of Request and Stepped from a single snapshot, so that the caller
-// can compare them.
+// Requests returns the results of both Request and Stepped. They come from the same snapshot, so
+// the caller can compare them.
 func (h *Hold) Requests() (held, stepped *model.HeldRequest) {
 	found := h.describe()
 	return found.held.shown(), found.stepped.shown()
@@ -91,8 +91,9 @@ func (h *Hold) describe() *described {
 	return &h.described
 }
 
-// describeHeld describes the request that the controller is working on or about to start. It
-// returns nil if there is none, or if the operator's stepped deletions are next in the queue.
+// describeHeld describes the request that the controller is working on or about to start, or
+// returns nil if there is none. It also returns nil if the next request is a deletion that the
+// operator requested during a pause (see describeStepped).
 func (h *Hold) describeHeld() *description {
 	w := &h.work
 	if w.deleting != nil && w.choices == nil { // an event resumes deletions after its elections
@@ -115,8 +116,8 @@ func (h *Hold) describeHeld() *description {
 	return nil
 }
 
-// describeEvent describes the request behind q, an event that has not started deleting any topics.
-// It returns nil if q has no request to describe.
+// describeEvent describes the request that event q handles, or returns nil if there is none. The
+// event must not have started deleting any topics.
 func (h *Hold) describeEvent(q model.QueuedEvent) *description {
 	r := h.requestOf(q)
 	isCurrent := q.Seq == h.engine.EventSeq()

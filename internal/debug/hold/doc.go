@@ -1,11 +1,11 @@
-// Package hold decides whether the controller's pending step is taken or dropped after the operator
-// has held it back with a pause or slow motion.
+// Package hold decides what happens to the controller's pending step when the operator ends a pause
+// or slow motion, either of which is called a hold. The step is either taken or dropped.
 //
-// A held step is based on what the controller knew when it stopped, so it can become outdated.
-// Because Kafka's controller may crash before any step, it is always legal to drop the step, which
-// means ending the controller epoch without it and starting a new one. A Hold tracks the request
-// that the controller is working on, the changes in the cluster since it stopped, and the work that
-// the new epoch must undo. In control mode, the result depends on how the hold ends:
+// A pending step is based on what the controller knew when it stopped, so it can become outdated.
+// Dropping the step means ending the controller epoch without taking it and starting a new epoch.
+// This is always legal, because Kafka's controller may crash before any step. A Hold tracks the
+// request that the controller is working on, the changes in the cluster since it stopped, and the
+// work that the new epoch must undo. In control mode, the result depends on how the hold ends:
 //
 //	the hold ends by              a current step                    an outdated step
 //	a keypress                    is taken                          is shown; model.DropStep then drops it
@@ -14,9 +14,9 @@
 //	                              lose records
 //	quitting, losing the role     is dropped                        is dropped
 //
-// A topic deletion that the operator requests during a pause is called stepped (see stepped.go).
-// While there is one, ending the hold by anything but a keypress drops the step, and every drop
-// abandons the deletion.
+// A topic deletion that the operator requests during a pause is called a stepped deletion (see
+// stepped.go). While one is in progress, the step is dropped unless a keypress ends the hold. Any
+// drop also abandons the deletion, meaning that its request is withdrawn.
 //
 // In the lab, every step is taken, as it would be in Kafka, unless the operator drops it.
 //

@@ -40,8 +40,8 @@ type Drop struct {
 // IsAbandonment reports whether the drop also withdraws a request, such as a topic deletion.
 func (d *Drop) IsAbandonment() bool { return d.abandoned != nil }
 
-// AbandonsOnlyDeletions reports whether the drop abandons nothing other than topic deletions. It is
-// also true if the drop abandons nothing at all.
+// AbandonsOnlyDeletions reports whether every request that d withdraws is a topic deletion. It also
+// returns true if d withdraws no requests.
 func (d *Drop) AbandonsOnlyDeletions() bool {
 	return !d.command.Abandon || d.request.of.is(deletionRequest)
 }
@@ -49,9 +49,9 @@ func (d *Drop) AbandonsOnlyDeletions() bool {
 // IsByKeypress reports whether the operator requested the drop and is therefore present to see its outcome.
 func (d *Drop) IsByKeypress() bool { return d.exit == ByKeypress }
 
-// Release ends a pause or slow motion and decides, based on how it ended, whether the pending step
-// must be dropped. The caller should then let the controller run. Steps that are not dropped here
-// must still be checked with Judge.
+// Release ends a pause or slow motion. Depending on by, it may schedule the pending step to be
+// dropped instead of taken. The caller should then let the controller run, but must still check
+// each step with Judge.
 func (h *Hold) Release(by Exit) {
 	isBehind := h.opt.IsHeld() || h.isWatching()
 	h.revision++ // a topic's setting changes without an input
@@ -75,8 +75,8 @@ func (h *Hold) Release(by Exit) {
 	}
 }
 
-// awaitsLossyElection reports whether an election that can lose records has been requested, or is
-// about to be, and has not yet been written to ZooKeeper.
+// awaitsLossyElection reports whether an election that can lose records is pending. An election is
+// pending if it has been or is about to be requested, and its result is not yet in ZooKeeper.
 func (h *Hold) awaitsLossyElection() bool {
 	if h.opt.ElectsUncleanly != nil && h.opt.ElectsUncleanly() {
 		return true
@@ -100,8 +100,8 @@ const (
 )
 
 // Judge decides whether the next step may be taken now. If the cluster may have changed during a
-// pause, steps must wait for a fresh ZooKeeper poll and are not taken if they are outdated. This
-// lasts until the controller has caught up with the change.
+// pause, the step must first wait for a fresh ZooKeeper poll, and is not taken if the poll shows it
+// to be outdated. These checks continue until the controller has caught up with the change.
 func (h *Hold) Judge() Verdict {
 	switch {
 	case h.due != nil:
@@ -126,8 +126,9 @@ func (h *Hold) Judge() Verdict {
 	return Stop
 }
 
-// Ask schedules the drop that the operator requested with c. It returns an error if there is no
-// reason to drop the step or no request that can still be abandoned.
+// Ask handles the operator's command to drop the pending step, scheduling the drop for BeginDrop.
+// It returns an error if there is no reason to drop the step. If c.Abandon is set, it instead
+// returns an error if there is no request or it is too late to withdraw it.
 func (h *Hold) Ask(c model.DropStep) error {
 	r := h.Request()
 	switch {
@@ -204,8 +205,9 @@ func (h *Hold) prepare(d Drop) *Drop {
 	return &d
 }
 
-// findSpared returns the IDs of the pending client elections and reassignments that a drop should not reject.
-// A request is spared unless it repeats an abandoned request or involves a partition in lossy.
+// findSpared returns the IDs of the clients' pending election and reassignment requests that should
+// survive when a step is dropped. It excludes any request that repeats one in abandoned or involves
+// a partition in lossy.
 func (h *Hold) findSpared(abandoned []*description, lossy []model.TopicPartition) (ids []uint64) {
 	waiting := h.engine.Unanswered()
 	for _, q := range h.Events() {
@@ -222,8 +224,9 @@ func (h *Hold) findSpared(abandoned []*description, lossy []model.TopicPartition
 	return ids
 }
 
-// withdrawTakenBack extends the drop's input to withdraw the deletions whose marker znodes were
-// removed externally, so that their clients are rejected instead of left waiting.
+// withdrawTakenBack adds to in the topic deletions whose /admin/delete_topics znodes were removed
+// by another process. As a result, the clients that requested those deletions get an error instead
+// of being left waiting.
 func (h *Hold) withdrawTakenBack(in *model.StepDropped) {
 	revoked := h.brokenPreconditions()
 	for _, topic := range h.work.deleting {

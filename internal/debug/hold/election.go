@@ -23,9 +23,9 @@ func electionFor(asked *request) *request {
 	return &request{kind: electionRequest}
 }
 
-// findLossyElections returns the partitions that could lose records through a requested election,
-// or through an election that a requested reassignment would trigger. It covers only requests that
-// have not yet been written to ZooKeeper.
+// findLossyElections returns the partitions that could lose records in a requested election. This
+// includes elections that a requested reassignment would trigger. It ignores requests that have
+// already been written to ZooKeeper.
 func (h *Hold) findLossyElections() (partitions []model.TopicPartition) {
 	for _, q := range h.Events() {
 		r := h.requestOf(q)
@@ -57,9 +57,9 @@ func (h *Hold) uncleanChoices() (partitions []model.TopicPartition) {
 	return partitions
 }
 
-// invitesUncleanElection reports whether a reassignment could get an empty replica elected as
-// leader. This happens if it adds a replica to a partition that has no live in-sync replica and
-// whose topic allows unclean elections.
+// invitesUncleanElection reports whether a reassignment could cause an empty replica to be elected
+// leader. This can happen if it adds a replica to a partition with no live in-sync replica, and the
+// topic allows unclean elections.
 func (h *Hold) invitesUncleanElection(to model.ReassignmentTarget) bool {
 	p := h.engine.View().Partition(to.TopicPartition)
 	if p == nil || p.Assignment == nil { // a client can ask for any partition
@@ -119,9 +119,9 @@ func (h *Hold) describeElection(e *request, unclean []model.TopicPartition) *des
 	return r
 }
 
-// offerToForbidUnclean adds to r the option of disabling unclean elections for the given
-// partitions' topics. It skips topics that already disallow them, since the next controller epoch
-// would not elect uncleanly there.
+// offerToForbidUnclean adds an option to r that lets the operator disable unclean elections for the
+// given partitions' topics. Otherwise an unclean election would run as soon as the next controller
+// epoch starts. It skips topics that already have them disabled.
 func (h *Hold) offerToForbidUnclean(r *description, partitions []model.TopicPartition) {
 	for _, topic := range topicsOf(partitions) {
 		if h.allowsUnclean(h.znode(model.TopicConfigPath(topic))) {

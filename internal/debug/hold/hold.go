@@ -73,9 +73,9 @@ func New(opt Options) *Hold {
 	}
 }
 
-// Adopt initializes h for a controller that was forked from a running one. begun is the
-// controller's in-memory state at the start of its current event, and linked lists the brokers to
-// which it has a channel.
+// Adopt initializes h for a controller that is a copy of a running one and may be in the middle of
+// an event. begun is the controller's in-memory state as of the start of that event. linked lists
+// the brokers that the controller is connected to.
 func (h *Hold) Adopt(begun *model.View, linked []model.Broker) {
 	h.revision++
 	if current := h.engine.Current(); current != nil {
@@ -142,9 +142,8 @@ func (h *Hold) Take(step model.Step, result model.Result) *Outcome {
 	return h.finishDrop(end, wasActive)
 }
 
-// trackBrokers tracks the steps in which the controller reads the broker list or opens or closes a
-// broker channel. These steps invalidate any poll in progress, which may have seen older data than
-// the controller.
+// trackBrokers updates h if step reads the broker list or opens or closes a broker channel. Such a step
+// invalidates any ZooKeeper poll in progress, because the poll's data may be older than the controller's.
 func (h *Hold) trackBrokers(step model.Step) {
 	switch step := step.(type) {
 	case *model.Call:
@@ -179,10 +178,10 @@ func (h *Hold) eventEnded(event model.Event) {
 	}
 }
 
-// forgetLostTerm discards the tracked deletions and operator requests once kstate is no longer the
-// controller, since another controller may continue them. It runs after every step because a single
-// event can both resign and win the next election. Nothing is discarded during a drop, which passes
-// the role directly to kstate's next epoch.
+// forgetLostTerm discards the tracked deletions and operator requests if kstate is no longer the
+// controller, since another controller may continue them. It must run after every step, because
+// kstate can resign and be reelected within one event. It does nothing while a step is being
+// dropped, because kstate then stays controller in the next epoch.
 func (h *Hold) forgetLostTerm() {
 	if !h.engine.IsActive() && !h.IsDropping() {
 		clear(h.deletions)

@@ -47,8 +47,9 @@ func (h *Hold) withMoves(r request, targets []model.ReassignmentTarget) *request
 	return &r
 }
 
-// addMove adds m to r unless its partition is unknown. If m repeats the previous request's target, as a
-// client's retry does, it is treated as a continuation of that request and keeps the original assignment.
+// addMove adds the reassignment m to r, unless its partition is unknown. If m has the same target
+// as the previous request, as when a client retries, addMove treats it as a continuation. m then
+// inherits that request's record of the original assignment.
 func (h *Hold) addMove(r *request, m move) {
 	if len(m.replaces.Origin()) == 0 {
 		return
@@ -87,8 +88,8 @@ func (h *Hold) completedMoves() *request {
 	return r
 }
 
-// describeMoves describes the progress of a reassignment request and how to abandon it. It returns
-// nil if none of the request's partitions is being reassigned or waiting to be.
+// describeMoves describes the progress of a reassignment request and how the operator can withdraw
+// it. It returns nil if none of the request's reassignments is pending or in progress.
 func (h *Hold) describeMoves(asked *request) *description {
 	memory := h.engine.View()
 	begun := cmp.Or(h.work.begun, memory)
@@ -156,9 +157,9 @@ func (h *Hold) offlineAmong(moves []model.ReassignmentTarget) (partitions []mode
 	return partitions
 }
 
-// describeMoves fills in r's messages for reassignments that can still be abandoned, describing the
-// progress so far and the result of abandoning them. written indicates whether any new assignment
-// is already in ZooKeeper.
+// describeMoves fills in r's messages for reassignments that the operator can still withdraw. The
+// messages say what has been done so far and what withdrawing would do. written indicates whether
+// any new assignment is already in ZooKeeper.
 func describeMoves(r *description, written bool) {
 	r.What = "the reassignment of " + nameFew(r.partitions, "partition")
 	if !written {

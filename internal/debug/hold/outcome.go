@@ -32,8 +32,8 @@ func (d *Drop) String() string {
 	return sentences("the step was dropped: "+d.Input.Why, d.describeLostRequest())
 }
 
-// describeLostRequest returns a message if the drop discards a request that existed only in memory
-// and that the operator did not abandon. Otherwise it returns "".
+// describeLostRequest returns a message if dropping the step will lose a request that exists only in the
+// controller's memory. It returns "" if no request is lost or the operator chose to withdraw it.
 func (d *Drop) describeLostRequest() string {
 	r := d.request
 	if r == nil || !r.InMemory || d.command.Abandon {
@@ -46,8 +46,8 @@ func (d *Drop) describeLostRequest() string {
 	return "The request for " + r.What + " was discarded"
 }
 
-// Unfinished returns a provisional outcome, with why as its error, for a drop that is scheduled or
-// still waiting for ZooKeeper. It returns nil if there is no such drop.
+// Unfinished returns a provisional outcome for a Drop that is still scheduled or waiting for
+// ZooKeeper, or nil if there is none. The outcome's error is set to why.
 func (h *Hold) Unfinished(why error) *Outcome {
 	switch {
 	case h.dropped != nil:
@@ -58,8 +58,9 @@ func (h *Hold) Unfinished(why error) *Outcome {
 	return nil
 }
 
-// finishDrop returns the outcome of the drop in progress if the event that just ended has completed it, and
-// nil otherwise. wasActive indicates whether kstate was the controller when the event started.
+// finishDrop checks whether the event that just ended has completed the Drop in progress. If so, it
+// returns the outcome. Otherwise it returns nil. wasActive indicates whether kstate was the
+// controller when the event started.
 func (h *Hold) finishDrop(end *model.End, wasActive bool) *Outcome {
 	d := h.dropped
 	if d == nil {
@@ -131,8 +132,8 @@ func (d *Drop) describeAbandonment() (model.Level, string) {
 	return level, sentences(parts...)
 }
 
-// describeFailure returns the message for an error while abandoning a request. It lists the topics
-// that may still be deleted and those whose ISRs may have been left shrunken by the deletion.
+// describeFailure returns the message to show when an error occurs while withdrawing a request. The message
+// lists the topics that may still get deleted and the topics whose ISRs may be missing replicas.
 func (d *Drop) describeFailure(o *Outcome) string {
 	parts := []string{fmt.Sprintf("ZooKeeper has not confirmed the withdrawal of %s: %v", d.Input.Abandons, o.Err)}
 	if o.Abandoned {
@@ -175,8 +176,9 @@ func (r *description) describeLeftovers() string {
 	return sentences(parts...)
 }
 
-// describePrevention returns a clause about the config change that w makes to keep an abandoned
-// election from recurring, or "" if it makes none.
+// describePrevention returns a clause such as ", and kstate's balancer is off". The clause
+// describes the config change in w that keeps a withdrawn election from running again. It is empty
+// if w has no such change.
 func describePrevention(w model.Withdrawal) string {
 	switch {
 	case w.ForbidUnclean != nil:

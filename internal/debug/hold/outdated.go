@@ -61,8 +61,9 @@ type review struct {
 	affected [len(costWords)][]string // partitions or topics
 }
 
-// flag records that the decision about subject, such as a partition or topic, would now incur cost
-// c because of cause. It does nothing if cause is empty, and reports whether it recorded anything.
+// flag records that a pending decision has become harmful. subject names the affected partition or
+// topic, c is the kind of harm, and cause describes what changed. flag does nothing if cause is
+// empty, and reports whether it recorded anything.
 func (r *review) flag(c cost, subject, cause string) bool {
 	if cause == "" {
 		return false
@@ -82,8 +83,8 @@ func (r *review) concerns(tp model.TopicPartition) bool {
 	return p != nil && slices.ContainsFunc(p.Replicas, changed) && !r.view.IsQueued(tp.Topic)
 }
 
-// checkState flags tp if recent broker changes make it harmful to replace the leader and ISR in was
-// with those in next.
+// checkState checks a pending change of tp's leader and ISR from was to next. It flags tp if
+// brokers have since stopped or started in a way that makes the change harmful.
 func (r *review) checkState(tp model.TopicPartition, was, next *model.LeaderAndIsr) {
 	c := r.changes
 	name := tp.String()
@@ -108,9 +109,9 @@ func (r *review) checkState(tp model.TopicPartition, was, next *model.LeaderAndI
 	}
 }
 
-// findEarlyDeparture returns a message if the new ISR keeps a broker that went down early while
-// dropping all those that stayed up longer. Otherwise it returns "". This can happen because a
-// BrokerChange event does not handle brokers in the order in which they went down.
+// findEarlyDeparture returns a message if the ISR in next omits the brokers that stayed up longest
+// and keeps one that went down earlier. Otherwise it returns "". This can happen because a
+// BrokerChange event ignores the order in which brokers went down.
 func (r *review) findEarlyDeparture(was, next *model.LeaderAndIsr) string {
 	survivors := was.WithoutBrokers(r.gone).ISR
 	isKept := func(id int32) bool { return slices.Contains(next.ISR, id) }
@@ -185,8 +186,8 @@ func (r *review) checkMove(to model.ReassignmentTarget, invitesUnclean bool) {
 	r.flag(addsDeadReplica, name, r.changes.find(model.Without(to.Target, replicas), wentDown))
 }
 
-// checkDeletion flags t's deletion if a broker with one of its replicas has gone down, which would
-// stall the deletion partway. It applies only while none of the logs has been deleted.
+// checkDeletion flags the deletion of t if a broker that hosts one of its replicas has gone down,
+// because the deletion would stall partway. Call it only if none of t's logs has been deleted yet.
 func (r *review) checkDeletion(t *model.Topic) {
 	for _, p := range t.Partitions() {
 		if r.flag(deletesInPart, t.Name, r.changes.find(p.Assignment.Replicas, wentDown)) {
@@ -195,8 +196,9 @@ func (r *review) checkDeletion(t *model.Topic) {
 	}
 }
 
-// checkPrecondition flags the harm of continuing the current event now that its precondition on the
-// znode at path no longer holds. choices lists the event's election decisions, if any.
+// checkPrecondition flags the harm that continuing the current event would do. It is called when
+// the znode at path has changed since the event relied on it. choices lists the event's election
+// decisions, if any.
 func (r *review) checkPrecondition(path string, choices []*model.Elect) {
 	switch model.ParsePath(path).Kind {
 	case model.ConfigEntityZnode:
@@ -280,8 +282,8 @@ func (h *Hold) outdated(sc scope) *model.Outdated {
 	return h.reviewed.outdated
 }
 
-// brokenPreconditions returns the paths of the preconditions that failed in the last poll and that
-// the current event still depends on.
+// brokenPreconditions returns the paths of the znodes that the current event relies on but that,
+// according to the last ZooKeeper poll, no longer meet its preconditions.
 func (h *Hold) brokenPreconditions() (paths []string) {
 	for _, path := range h.pollState.broken {
 		if h.work.preconditions[path] {
@@ -291,8 +293,8 @@ func (h *Hold) brokenPreconditions() (paths []string) {
 	return paths
 }
 
-// lookAhead checks the work that the controller will do before it handles the next BrokerChange
-// event, as far as that work can be predicted. Anything else is checked just before it is written.
+// lookAhead checks whether the controller's upcoming work is outdated, looking as far ahead as the next
+// BrokerChange event. Work that can't be predicted is checked later, just before it is written to ZooKeeper.
 func (h *Hold) lookAhead(r *review, atWrite bool) {
 	for _, choice := range h.work.choices {
 		if !atWrite && choice.Verdict.New != nil && r.concerns(choice.TopicPartition) {

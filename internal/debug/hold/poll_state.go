@@ -56,8 +56,9 @@ func (h *Hold) stopWatchingBrokers() {
 
 func (h *Hold) awaitsBrokerChange() bool { return slices.ContainsFunc(h.Events(), isBrokerChange) }
 
-// watchesPreconditions reports whether the current event has preconditions that need polling,
-// because the controller is held or the event was delayed by an earlier pause.
+// watchesPreconditions reports whether the znodes that the current event relies on must be polled
+// for changes. Polling is needed while the controller is paused or slowed, and for events that an
+// earlier pause delayed.
 func (h *Hold) watchesPreconditions() bool {
 	return len(h.work.preconditions) > 0 && (h.opt.IsHeld() || h.engine.EventSeq() <= h.lastHeld)
 }
@@ -66,8 +67,8 @@ func (h *Hold) watchesPreconditions() bool {
 // preconditions may have changed without the controller noticing.
 func (h *Hold) isWatching() bool { return h.pollState.ofBrokers || h.watchesPreconditions() }
 
-// NextPoll returns a Poll for the caller to run if one is due. Otherwise it returns nil and the
-// time until the next poll, or 0 if none is scheduled.
+// NextPoll returns a Poll if one is due. The caller must run it and pass it to FinishPoll, even if it fails.
+// If none is due, NextPoll returns nil and the time until the next poll, or 0 if none is scheduled.
 func (h *Hold) NextPoll(now time.Time) (*Poll, time.Duration) {
 	n := &h.pollState
 	held := h.opt.IsHeld()
@@ -153,8 +154,9 @@ func (h *Hold) allowsUnclean(topicConfig model.Znode) bool {
 	return allowed
 }
 
-// Registered returns the broker epochs last read from ZooKeeper, keyed by broker ID, while the controller has
-// a broker change left to handle. It returns nil at other times, or if the epochs are unknown.
+// Registered returns the broker epochs last read from ZooKeeper, keyed by broker ID. They are
+// available only while the controller has an unhandled broker change. It returns nil at other
+// times, or if the epochs are unknown.
 func (h *Hold) Registered() map[int32]int64 { return h.pollState.registered }
 
 // Registrations is like Registered, but returns the full registrations, including endpoints. If

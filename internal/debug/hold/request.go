@@ -73,7 +73,7 @@ func requestID(event model.Event) uint64 {
 }
 
 // requestOf returns the election, deletion or reassignment that q requests, or nil if there is
-// none. Reassignment cancellations are ignored because they can't be abandoned.
+// none. It ignores requests to cancel a reassignment, because the operator can't withdraw those.
 func (h *Hold) requestOf(q model.QueuedEvent) *request {
 	if h.last.is(reassignmentRequest) && h.last.event == q.Seq { // the controller's memory no longer has what it replaces
 		return h.last
@@ -103,9 +103,9 @@ func (h *Hold) requestOf(q model.QueuedEvent) *request {
 	return r
 }
 
-// electionOf returns the election that event requests, either through an admin request or through
-// the preferred replica election znode. It returns nil if the znode lists no partitions, as in the
-// event triggered by its removal.
+// electionOf returns the election requested by event, which comes from either an admin request or
+// the preferred replica election znode. It returns nil if the znode lists no partitions, for
+// example because it has just been deleted.
 func (h *Hold) electionOf(event *model.ReplicaLeaderElection) *request {
 	r := &request{kind: electionRequest, strategy: model.PreferredStrategy}
 	if event.Request == nil {
@@ -131,7 +131,8 @@ func (h *Hold) electionOf(event *model.ReplicaLeaderElection) *request {
 }
 
 // deletionRequestOf returns a request to delete topics, or nil if topics is empty. The request is
-// attributed to the operator only if the operator created all of its marker znodes.
+// attributed to the operator only if the operator created every topic's znode under
+// /admin/delete_topics.
 func (h *Hold) deletionRequestOf(topics []string) *request {
 	if len(topics) == 0 {
 		return nil

@@ -12,9 +12,9 @@ import (
 // A deletion is stepped if the operator has requested it during a pause. It stays so until the operator continues at full
 // speed, or a broker is told to delete its logs. Only a key takes it that far, and every drop abandons it.
 
-// OperatorWrites records that the operator is about to create the znodes at paths, and must be
-// called before the write. If isPaused is true, any topic deletions among them become stepped, so
-// they won't erase data without a keypress.
+// OperatorWrites records that the operator is about to create the znodes at paths. It must be
+// called before the write. If isPaused is true, any topic deletions that these znodes request will
+// wait for a keypress before erasing data (see HasStepped).
 func (h *Hold) OperatorWrites(paths []string, isPaused bool) {
 	h.revision++
 	h.operatorAsked = true
@@ -31,8 +31,9 @@ func (h *Hold) OperatorWrites(paths []string, isPaused bool) {
 	}
 }
 
-// Disown stops attributing the znode at path to the operator. Call it when the znode has been
-// deleted or was never created, since any later znode at that path belongs to another client.
+// Disown stops attributing the znode at path to the operator. If the znode requested a topic
+// deletion, HasStepped no longer counts that deletion. Call Disown when the znode has been deleted
+// or was never created, since any later znode at that path belongs to another client.
 func (h *Hold) Disown(path string) {
 	if h.ownZnodes[path] {
 		h.revision++
@@ -61,9 +62,9 @@ func (h *Hold) describeStepped() *description {
 	return h.describeKept(slices.Sorted(maps.Keys(h.stepped)))
 }
 
-// CarryOutStepped turns the stepped deletions into ordinary ones, which finish without further
-// keypresses, and returns their description. It returns nil if there are none or a scheduled drop
-// is about to abandon them.
+// CarryOutStepped lets the topic deletions that the operator requested during a pause finish
+// without further keypresses, and returns their description. It returns nil if there are none or a
+// scheduled Drop is about to withdraw them.
 func (h *Hold) CarryOutStepped() *model.HeldRequest {
 	if h.IsDropDue() {
 		return nil
@@ -82,16 +83,17 @@ const (
 	replicaLogs
 )
 
-// An erasure tracks a phase of topic deletion that erases committed offsets or logs. It lasts from
-// the phase's first state transition until a broker has been notified about each of its topics.
+// An erasure tracks a phase of topic deletion that erases committed offsets or logs. It begins with
+// the phase's first state transition and ends once every topic in the phase has been included in a
+// request to a broker.
 type erasure struct {
 	of        erased
 	topics    map[string]bool
 	permitted bool // the operator has pressed a key at one of its steps
 }
 
-// trackErasure adds a topic to the current erasure if next, the step that the engine has just
-// proposed, leads to erasing that topic's offsets or logs.
+// trackErasure checks whether next, the step that the engine has just proposed, will lead to a
+// topic's offsets or logs being erased. If so, it adds the topic to the current erasure.
 func (h *Hold) trackErasure(next model.Step) {
 	if what, topic := erasureOf(next); h.deletions[topic] != nil {
 		h.work.erasure.add(what, topic)

@@ -10,8 +10,8 @@ import (
 
 // This file finds out whom a hold keeps waiting, which decides how long it may last.
 
-// IsForOperator reports whether the operator has made a request that either was sent during the
-// current pause or led to it.
+// IsForOperator reports whether the current pause involves one of the operator's own requests. The
+// request may have been sent during the pause or may have led to it.
 func (h *Hold) IsForOperator() bool { return h.operatorAsked || h.HasStepped() }
 
 // DelayedRequest returns a phrase describing what a client other than the operator is waiting for,

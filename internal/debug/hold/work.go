@@ -30,9 +30,9 @@ type work struct {
 	untilWrite    []string // those of them that its next write settles
 }
 
-// A stateRead holds a ZooKeeper read of partition states and its results. The controller's
-// in-memory state can't be used instead, because before inter-broker protocol 2.7 leaders write ISR
-// changes themselves and the controller finds out only seconds later.
+// A stateRead holds the operations and results of a ZooKeeper call that read partition states.
+// These states may be newer than the controller's in-memory ones. Before inter-broker protocol 2.7,
+// leaders write ISR changes themselves, and it takes seconds for the controller to find out.
 type stateRead struct {
 	ops     []model.Op
 	results []model.OpResult
@@ -107,9 +107,10 @@ func (h *Hold) trackNextStep() {
 	}
 }
 
-// nextTopicWrite returns the next step's operation if it writes a topic's assignment from the
-// controller's in-memory state, or nil otherwise. Kafka doesn't check the znode version for this
-// write, so it would remove any partitions that the controller doesn't know about yet.
+// nextTopicWrite returns the next step's ZooKeeper operation if that step overwrites a topic's
+// assignment with the controller's in-memory copy. Otherwise it returns nil. Kafka doesn't check
+// the znode version for this write, so it would remove any partitions that the controller doesn't
+// know about yet.
 func (h *Hold) nextTopicWrite() *model.Op {
 	call, ok := h.engine.At().(*model.Call)
 	if !ok || call.Intent == nil || call.Intent.Is == nil {
@@ -192,8 +193,8 @@ func (h *Hold) trackWrite(call *model.Call, result model.Result) {
 	}
 }
 
-// isRemoved reports whether r, the result of a delete fenced by the controller epoch, confirms that
-// the znode no longer exists.
+// isRemoved reports whether r, the result of a ZooKeeper delete, confirms that the znode no longer
+// exists. The delete's controller epoch check must also have passed.
 func isRemoved(r *model.OpResult) bool {
 	return r.Check == model.CodeOK && (r.Code == model.CodeOK || r.Code == model.CodeNoNode)
 }
@@ -228,7 +229,7 @@ func (w *work) markEmptied(tp model.TopicPartition) {
 	w.emptied[tp] = true
 }
 
-// Replied records whether reply tells a client that its reassignment or deletion was accepted. The
+// Replied takes note if reply tells a client that its reassignment or deletion was accepted. The
 // reply may come from an event or from an admin request that runs outside the event queue.
 func (h *Hold) Replied(reply *model.Reply) {
 	h.revision++
