@@ -56,8 +56,8 @@ func (s *Session) answerListing(in model.Input) bool {
 	return true
 }
 
-// failWaiters makes all pending calls to Ask return err. The controller's own responses to those
-// requests are not shown.
+// failWaiters makes all pending calls to Ask return err. Those callers won't see any response that
+// the controller sends later.
 func (s *Session) failWaiters(err error) {
 	for _, waiter := range s.replyWaiters {
 		waiter <- answer{err: err}
@@ -84,8 +84,8 @@ func (s *Session) reassign(c model.Reassign) {
 	}
 }
 
-// replyToOperator returns step as a *model.Reply, or nil if it isn't one, and reports whether it
-// responds to one of the operator's requests.
+// replyToOperator returns step as a *model.Reply, or nil if it is another kind of step. The boolean
+// reports whether the reply is to one of the operator's requests.
 func replyToOperator(step model.Step) (*model.Reply, bool) {
 	r, ok := step.(*model.Reply)
 	return r, ok && r.RequestID&hold.OperatorRequestBit != 0

@@ -119,8 +119,8 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async b
 }
 
 // continueFrom resumes a paused controller. seen is the frame that was on the operator's screen, or
-// nil. The command is rejected if seen shows an outdated view of the topic deletions that the
-// operator is stepping through.
+// nil. If seen doesn't show the current state of the topic deletions requested during the pause,
+// continueFrom warns the operator instead of resuming.
 func (s *Session) continueFrom(seen *model.Frame) {
 	if seen != nil && !s.hasShownStepped(seen) {
 		s.notice(model.Warn, "can't continue: the screen was out of date")
@@ -138,8 +138,8 @@ func (s *Session) continueFrom(seen *model.Frame) {
 	s.autoResumed = resumption{}
 }
 
-// stepBy performs the pending step and lets the controller run to the next c.Grain boundary, such as the next
-// event. It rejects the command if the pending step is no longer the one that the operator saw.
+// stepBy performs the pending step and lets the controller run on for one unit of c.Grain, such as
+// one event. It rejects the command if the pending step is no longer the one that the operator saw.
 func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
 	step := s.opt.Engine.At()
 	switch {

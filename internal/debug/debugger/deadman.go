@@ -12,9 +12,10 @@ import (
 // slow motion does not handle broker failures in time. So it continues by itself after Options.DeadMan
 // without a command, or when a broker that has replicas dies.
 
-// isHeld reports whether a pause or slow motion is keeping the active controller from taking its next step.
-// Waiting for ZooKeeper to complete the previous step doesn't count as being paused. An idle controller does
-// count if a topic deletion is being stepped through, because the topic may be unavailable.
+// isHeld reports whether a pause or slow motion is delaying the active controller's next step. Time
+// spent waiting for ZooKeeper doesn't count as a pause. An idle controller normally isn't
+// considered delayed. The exception is while the operator is stepping through a topic deletion,
+// because the topic may be unavailable.
 func (s *Session) isHeld() bool {
 	if !s.hasEngine() || s.onStandby() {
 		return false
@@ -40,12 +41,12 @@ func (s *Session) grantsReadingTime() bool {
 	return s.opt.ReadingTime > s.opt.DeadMan && s.hold.IsForOperator()
 }
 
-// delaysClient reports whether a waiting client request is keeping the operator from getting the
-// longer pause limit, Options.ReadingTime.
+// delaysClient reports whether a client's request is waiting during a pause that would otherwise be
+// allowed to last for Options.ReadingTime. A waiting client shortens the limit to Options.DeadMan.
 func (s *Session) delaysClient() bool { return s.grantsReadingTime() && s.hold.DelayedRequest() != "" }
 
 // whyNeeded returns the reason why the cluster or a client needs the controller now, or "" if there
-// is none. While there is a reason, the operator can extend the pause only by stepping.
+// is none. As long as the controller is needed, the operator can extend a pause only by stepping.
 func (s *Session) whyNeeded() string {
 	why := s.urgentReason()
 	if why == "" && s.delaysClient() {
@@ -82,10 +83,10 @@ func (s *Session) enforcePauseLimit() time.Duration {
 	return 0
 }
 
-// resumeIfBrokerDied ends a pause or slow motion if a broker with replicas has died in the
-// meantime. The partitions that the broker led can't accept writes until the controller acts, and
-// its other partitions could lose records in a second failure. Breakpoints stay enabled, and a
-// controller stopped at one is not resumed, because operators use breakpoints to watch a failover.
+// resumeIfBrokerDied ends a pause or slow motion if a broker that hosts replicas has died. Until
+// the controller reacts, the partitions that the broker led can't accept writes, and a second
+// failure could lose records in its other partitions. Because operators use breakpoints to watch a
+// failover, it leaves them enabled and doesn't resume a controller that is stopped at one.
 func (s *Session) resumeIfBrokerDied() {
 	dead := s.hold.DeadBroker()
 	if dead == model.NoBroker || !s.opt.ResumeOnBrokerDeath || s.stepper.atBreakpoint() {
@@ -114,8 +115,9 @@ func (s *Session) autoResume(cause string) {
 	s.autoResumed = resumption{at: s.opt.Clock(), cause: cause}
 }
 
-// extendsPause reports whether c resets the pause's time limit. While the controller is needed (see
-// whyNeeded), only commands that advance it do so.
+// extendsPause reports whether c resets the pause's time limit. Commands that advance the
+// controller always do. KeepPaused does so only if nothing is urgently waiting for the controller
+// (see whyNeeded).
 func (s *Session) extendsPause(c model.Command) bool {
 	switch c.(type) {
 	case model.StepBy, model.RunUntil, model.Continue:

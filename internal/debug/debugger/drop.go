@@ -31,8 +31,9 @@ func (s *Session) release(by hold.Exit) {
 	}
 }
 
-// releaseByKeypress is like release, for a keypress that takes the displayed step. If the controller is
-// paused, the keypress also confirms any erasure of offsets or logs in that step's phase.
+// releaseByKeypress is like release, but is called when the operator presses a key to take the
+// displayed step. If the controller is paused in a deletion phase that erases offsets or logs, the
+// keypress also confirms that phase.
 func (s *Session) releaseByKeypress() {
 	if s.stepper.is(paused) {
 		s.hold.PermitErasure()
@@ -85,7 +86,8 @@ func (s *Session) serveNewcomers() {
 	}
 }
 
-// dropStep executes the operator's command to drop the pending step or abandon its request.
+// dropStep handles the operator's command to discard the pending step by starting a new controller
+// epoch. If c.Abandon is set, the request that the controller is working on is also withdrawn.
 func (s *Session) dropStep(c model.DropStep) {
 	var refusal error
 	switch {
@@ -107,8 +109,8 @@ func (s *Session) dropStep(c model.DropStep) {
 	s.resume()
 }
 
-// dropIfDue starts a scheduled drop, which ends the controller epoch without taking the pending
-// step. If the previous step is still waiting for ZooKeeper, the drop is left for a later call.
+// dropIfDue discards the pending step by ending the controller epoch, if s.hold has scheduled that.
+// If the previous step is still waiting for ZooKeeper, it leaves the work to a later call.
 func (s *Session) dropIfDue() {
 	if !s.hold.IsDropDue() || s.inFlight.hasEventStep() {
 		return
@@ -141,8 +143,8 @@ func (s *Session) finishDrop(o *hold.Outcome) {
 }
 
 // shownDrop returns the notice to display about the last dropped step, or nil if there is none. If
-// ZooKeeper is disconnected while a request is being abandoned, it returns a warning about what is
-// at risk instead.
+// the ZooKeeper connection is lost while a request is being withdrawn, it instead returns a warning
+// that the withdrawal is unconfirmed.
 func (s *Session) shownDrop() *model.Notice {
 	if s.opt.Env.Connection().Connected {
 		return s.dropNotice

@@ -58,9 +58,9 @@ func (s *Session) reportElection(end *model.End) {
 	}
 }
 
-// failedElections returns the partitions whose election failed in the most recent event, whose
-// sequence number is event. It omits partitions with no eligible leader because the preview has
-// already listed them.
+// failedElections returns the partitions whose election failed during the most recent event in h.
+// event must be that event's sequence number. Partitions with no eligible leader are omitted
+// because the election preview has already listed them.
 func failedElections(h model.HistoryView, event uint64) (failed []model.TopicPartition) {
 	for n := h.End() - 1; n >= h.First; n-- {
 		r := h.Record(n)

@@ -7,9 +7,9 @@ import (
 	"kstate/model"
 )
 
-// A faultTable holds the faults that the operator has injected. An armed fault fires on the nth
-// match of its condition, or on every match, and is spent once it can't fire again. The table also
-// tracks the broker responses that faults are withholding from the controller.
+// A faultTable holds the faults that the operator has injected. Each fault has a condition and
+// fires either on the nth match or on every match. The table also tracks the broker responses that
+// faults are withholding from the controller.
 //
 // The zero value is an empty table. It is safe for concurrent use.
 type faultTable struct {

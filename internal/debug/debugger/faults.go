@@ -11,9 +11,9 @@ import (
 // armed until its condition matches, and then strikes a ZooKeeper operation, a step of the controller or a
 // broker's answer. Some faults need a lab, a simulated cluster that kstate owns.
 
-// Interference describes how injected faults affect a broker's response. The response is delayed by
-// Millis and then until Hold is closed. If Drop is set, the connection is then lost and the request
-// is resent. Otherwise Answer, if non-nil, replaces the response.
+// Interference describes how injected faults affect a broker's response. The response is first delayed by
+// Millis milliseconds, and then waits until Hold is closed. After that, if Drop is set, the connection is
+// lost and the request is resent. Otherwise a non-nil Answer replaces the response.
 type Interference struct {
 	Millis int64
 	Hold   <-chan struct{} // nil if it is not held

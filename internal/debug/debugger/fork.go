@@ -22,9 +22,10 @@ type checkpoint struct {
 	external *ExternalState
 }
 
-// inherited is the first checkpoint of a controller that started as a fork. It refers to a record
-// in the original controller's history. The fork's ExternalState is missing whatever the original
-// had set up, so further forks of it are suitable only for a Forecast.
+// inherited stands in for the first checkpoint of a controller that was forked from another one.
+// Instead of holding a copy of the engine, it refers to a record in the original controller's
+// history. Forks made later are suitable only for a Forecast, because their ExternalState lacks the
+// watches and other state that the original had set up.
 type inherited struct {
 	history model.HistoryView
 	record  int
@@ -63,8 +64,8 @@ func (t *ExternalState) Checkpoint(m *model.Moment, e *engine.Engine) {
 // rerun from that point.
 type NoCheckpoint struct{ Why error }
 
-// A Fork is a second controller in the state that a recorded one had at some point in its history,
-// possibly in the middle of an event. The caller must close its engine or hand it to a Session.
+// A Fork is a copy of a controller as it was at some point in its history, possibly in the middle
+// of an event. The caller must either close its engine or pass the Fork to a Session.
 type Fork struct {
 	Engine *engine.Engine
 	*ExternalState
@@ -139,8 +140,8 @@ func (f *Fork) run(h model.HistoryView) error {
 	return nil
 }
 
-// nextStep returns the pending step of the admin request with ID aside, or of the event thread if
-// aside is 0. It returns nil if there is none.
+// nextStep returns e's pending step, or nil if there is none. If aside is 0, the step belongs to
+// the current event. Otherwise aside is the ID of the admin request whose step to return.
 func nextStep(e *engine.Engine, aside uint64) model.Step {
 	if aside == 0 {
 		return e.At()

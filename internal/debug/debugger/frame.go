@@ -19,8 +19,9 @@ const (
 	framesPerSec = 30
 )
 
-// publishFrame publishes a new frame if anything has changed, at most framesPerSec times per
-// second, and otherwise once per second. It returns the time until it should be called again.
+// publishFrame publishes a new frame if one is due and returns the time until it should be called
+// again. Frames are published up to framesPerSec times per second while the state is changing, and
+// once per second otherwise.
 func (s *Session) publishFrame() time.Duration {
 	const period = time.Second / framesPerSec
 	since := time.Since(s.lastFrame)

@@ -9,8 +9,9 @@ type isrReport struct {
 	told     bool // the brokers have been sent the ISRs
 }
 
-// includes advances x by the step in next and reports whether that step merely writes or broadcasts the
-// reported ISRs. The same event may go on to complete a reassignment, and those steps don't count.
+// includes updates x for the step in next and reports whether that step only writes or broadcasts
+// the ISRs that a leader reported. It returns false for the steps that complete a reassignment,
+// even if they are part of the same event.
 func (x *isrReport) includes(next *model.Record) bool {
 	switch step := next.Step.(type) {
 	case *model.Begin:

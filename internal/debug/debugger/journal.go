@@ -12,9 +12,9 @@ import (
 // This file connects the session to its journal: a file of the controller's settings, inputs and steps, from
 // which a run can be replayed.
 
-// recordedConfig is the form in which the controller's config is stored in a journal. Mend
-// duplicates Config.Fix for compatibility, because journals from the first release contain only
-// that name and other programs may read it.
+// recordedConfig is the form in which the controller's config is stored in a journal. Mend is a
+// duplicate of Config.Fix, kept for compatibility. The first release's journals have only Mend, and
+// other programs may read it.
 type recordedConfig struct {
 	engine.Config
 	Mend *engine.Fixes

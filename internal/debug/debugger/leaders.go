@@ -26,9 +26,9 @@ type leaderMoves struct {
 	request     uint64               // the ID of the last request to reorder replicas
 }
 
-// A leaderRun is a batched leader move in progress. It submits one replica reorder or election at a
-// time, and only when the engine is idle. That way each is checked against the state it will apply
-// to, and a failover never waits behind more than one of them.
+// A leaderRun tracks an operation that moves partition leaders in batches. It submits one replica
+// reorder or election at a time, and only when the engine is idle. This ensures that each is
+// validated against up-to-date state and that a failover waits for at most one.
 type leaderRun struct {
 	plan    *model.LeaderPlan
 	rollout *leaders.Rollout
@@ -89,9 +89,10 @@ func (s *Session) startLeaders(plan *model.LeaderPlan, scripted bool) {
 	s.notice(model.Info, model.Printable(plan.What+": "+plan.Outcome))
 }
 
-// saveOrder saves the replica order before a leader move, in memory only, so that it can be restored. A retry
-// of an interrupted move builds on the order saved by the first attempt. The order from before a drain, which
-// moves all leaders off some brokers, is kept as long as the drain is in effect.
+// saveOrder saves the partitions' replica order before a leader move so that the operator can
+// restore it. The order is kept only in memory. When an interrupted move is retried, saveOrder
+// builds on the order saved by the first attempt. If an earlier move drained some brokers of their
+// leaders, its saved order is also kept while they stay drained.
 func (s *Session) saveOrder(run *leaderRun, v *model.View) {
 	m := &s.leaders
 	var interrupted *model.SavedOrder

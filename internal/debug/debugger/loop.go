@@ -70,8 +70,8 @@ func (s *Session) Run(ctx context.Context) {
 }
 
 // beginWork tells the lab's clock that the controller is busy. The clock waits for unfinished work
-// so that a slow machine doesn't cause timeouts. beginWork also ends the previous unit of work,
-// since a controller stuck in an endless loop would otherwise stop the clock forever.
+// so that a slow machine doesn't cause timeouts. Each call also ends the previous unit of work, so
+// that a controller stuck in an endless loop can't stop the clock forever.
 func (s *Session) beginWork() {
 	next := s.opt.LabClock.Work()
 	s.endWork()

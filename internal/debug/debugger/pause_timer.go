@@ -34,8 +34,9 @@ func (t *pauseTimer) setNeeded(needed bool, now int64) {
 	}
 }
 
-// deadline returns the time at which the pause must end, or 0 if the timer is stopped. The pause is
-// normally limited to long, but once the controller is needed, at most short remains.
+// deadline returns the time at which the pause must end, or 0 if the timer is stopped. The long
+// parameter is the normal time limit. The short parameter caps the time remaining once the cluster
+// needs the controller (see setNeeded).
 func (t *pauseTimer) deadline(short, long time.Duration) int64 {
 	if t.startedAt == 0 {
 		return 0

@@ -7,13 +7,12 @@ import (
 	"kstate/model"
 )
 
-// A roleTracker tracks whether kstate holds the controller role, so that the session stays paused
-// only while it does.
+// A roleTracker tracks whether kstate is the active controller, so that a pause can end when it no longer is.
 //
 // The engine learns that it has lost the role by handling an event, which it can't do while paused.
-// It would stay registered and serve clients from stale metadata. The tracker instead notices the
-// loss as soon as ZooKeeper reports it. It also remembers a pause that has been postponed until
-// kstate regains the role.
+// Without the tracker, kstate would stay registered and serve stale metadata to clients. The
+// tracker notices the loss as soon as ZooKeeper reports it. It also remembers a pause that has been
+// postponed until kstate regains the role.
 //
 // The zero value has seen no loss and has no postponed pause.
 type roleTracker struct {

@@ -14,17 +14,17 @@ import (
 // from learning who the controller is, and a pause during a takeover would leave the cluster without one. So
 // the session postpones such a pause until the takeover is complete.
 
-// onStandby reports whether the session is in control mode and kstate is not currently the
-// controller. In any mode, it is also true from when a step is dropped until the takeover that
-// follows has finished.
+// onStandby reports whether kstate is waiting to become the controller. In control mode, this is
+// true whenever it isn't the controller. In every mode, it is also true while kstate is starting a
+// new controller epoch in order to discard a step.
 func (s *Session) onStandby() bool {
 	lacksRole := s.role.isDeposed() || !s.opt.Engine.IsActive()
 	return s.hold.IsDropping() || (s.opt.Mode == model.ControlMode && lacksRole)
 }
 
-// loseRole handles ZooKeeper's notification that the active controller has lost its role. In
-// control mode, it cancels any pause or slow motion instead of postponing it, because kstate may
-// regain the role while the operator is away.
+// loseRole handles ZooKeeper's notification that kstate is no longer the controller. In control
+// mode, it cancels any pause or slow motion. They are not restored later, because the operator may
+// be away by the time kstate regains the role.
 func (s *Session) loseRole() {
 	if s.opt.Mode == model.ControlMode && !s.onStandby() {
 		s.release(hold.ByLosingRole)
@@ -35,9 +35,9 @@ func (s *Session) loseRole() {
 	s.role.depose()
 }
 
-// deferPause suspends a pause while kstate is on standby, and restores it once kstate has taken
-// over as controller and the brokers have responded to its first requests or timed out. The loop
-// calls it on every iteration.
+// deferPause postpones a pause while kstate is on standby. It restores the pause once kstate has
+// become the controller and its first requests to the brokers have completed or timed out. The
+// session's loop calls it on every iteration.
 func (s *Session) deferPause() {
 	if s.onStandby() {
 		s.role.standBy()
@@ -58,9 +58,9 @@ func (s *Session) deferPause() {
 	}
 }
 
-// pauseBeforeRequest restores a postponed pause early if step would start a requested election,
-// deletion or reassignment. This is needed because a client whose request ended with the previous
-// controller epoch retries immediately.
+// pauseBeforeRequest restores a postponed pause ahead of time if step would start a requested
+// election, deletion or reassignment. Without it, the request could run before the pause returns,
+// because clients retry immediately after the controller epoch changes.
 func (s *Session) pauseBeforeRequest(step model.Step) {
 	if s.role.hasPostponedPause() && !s.onStandby() && s.hold.BeginsRequest(step) {
 		s.pause(string(s.role.postponed))

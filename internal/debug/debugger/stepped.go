@@ -16,14 +16,15 @@ var (
 	errTakingOver = errors.New("the controller cannot be paused during a failover")
 )
 
-// AnnounceWrite must be called before the operator writes to ZooKeeper. created lists the znodes
-// that the write will create, and planned is the time at which it was planned. A topic deletion
-// announced during a pause becomes stepped, meaning that it erases nothing without a keypress. If
-// AnnounceWrite returns an error, the caller must not write. In particular, it rejects a deletion
-// that was meant for a pause but would now run immediately.
+// AnnounceWrite notifies s that the operator is about to write to ZooKeeper, and must be called before the
+// write. created lists the znodes that the write will create, and planned is the time at which it was
+// planned. A topic deletion announced during a pause will erase nothing without a keypress.
 //
-// The write must be conditional on the controller epoch, so that it either fails or happens before
-// a drop, which then withdraws it.
+// If AnnounceWrite returns an error, the caller must not write. In particular, it rejects a
+// deletion that was planned during a pause that has since ended.
+//
+// The write must be conditional on the controller epoch. Then, if a step is dropped and a new epoch
+// starts, the write will either fail or have happened in time to be withdrawn.
 func (s *Session) AnnounceWrite(ctx context.Context, created []string, planned time.Time) error {
 	verdict := make(chan error, 1)
 	s.inLoop(func() { verdict <- s.admitWrite(created, planned) })
@@ -58,8 +59,8 @@ func (s *Session) RetractWrite(created []string) {
 	})
 }
 
-// hasShownStepped reports whether the frame seen shows the current set of stepped deletions and, if
-// there are any, the current pending step.
+// hasShownStepped reports whether the frame seen is up to date on the topic deletions that the operator
+// requested during a pause. If there are any, seen must also show the current pending step.
 func (s *Session) hasShownStepped(seen *model.Frame) bool {
 	stepped := s.hold.Stepped()
 	if stepped == nil {
@@ -68,9 +69,9 @@ func (s *Session) hasShownStepped(seen *model.Frame) bool {
 	return seen.Position == s.position() && slices.Equal(seen.SteppedTopics(), stepped.Withdrawal.Deletions)
 }
 
-// carryOutStepped lets the stepped deletions finish without further confirmation when the operator
-// continues. It does nothing if slow motion or a breakpoint is active, since the operator evidently
-// still wants to watch.
+// carryOutStepped lets the topic deletions requested during a pause finish without further confirmation. It
+// is called when the operator resumes the controller. It does nothing if slow motion is on or any breakpoint
+// can pause the controller, since the operator evidently still wants to watch.
 func (s *Session) carryOutStepped() {
 	if s.pace > 0 || slices.ContainsFunc(s.opt.Breakpoints.List(), func(b model.Breakpoint) bool { return b.Stops() }) {
 		return

@@ -84,12 +84,12 @@ func (p *stepper) stepBy(grain model.Grain, first model.Step, position uint64) {
 // event. It must be called after every step.
 func (p *stepper) stepTaken(idle bool) { p.queueEmptied = idle }
 
-// passes reports whether stepping should skip over next even though it is an effect. It must be
-// called exactly once per step.
+// passes reports whether stepping should continue past next, even though it would normally stop at
+// a step that changes something. It must be called exactly once per step.
 //
-// Only ISR changes reported by leaders are skipped. Leaders send them on their own schedule, so
-// stopping for them would make the stops depend on the operator's pace. If the controller was
-// paused inside such an event, it is stepped through like any other.
+// This applies only to ISR changes reported by leaders. Leaders send them on their own schedule, so
+// the places where stepping stops would otherwise depend on the operator's pace. If the controller
+// was paused in the middle of an ISR change event, that event is stepped through as usual.
 func (p *stepper) passes(next *model.Record) bool {
 	return p.mode == stepping && p.grain == model.EffectGrain && p.report.includes(next)
 }

@@ -34,9 +34,9 @@ func (s *Session) urgentReason() string {
 	return first
 }
 
-// createsTopic reports whether q is the TopicChange event for a new topic, as opposed to the one
-// that follows every deletion. A new topic appears first as a znode that the controller hasn't
-// read, and later as partitions waiting for a leader.
+// createsTopic reports whether q is the TopicChange event for a new topic, rather than the one that
+// follows every topic deletion. It recognizes a new topic either by a znode that the controller
+// hasn't read yet or, later in the event, by partitions waiting for a leader.
 func (s *Session) createsTopic(q model.QueuedEvent) bool {
 	if _, ok := q.Event.(*model.TopicChange); !ok || s.opt.Znodes == nil {
 		return false
