@@ -126,8 +126,8 @@ func (r *Reader) take(x *rawLine) (*Record, error) {
 	return rec, nil
 }
 
-// goOn adds continuation line x to the current record and returns the record once it is complete.
-// It ignores x if the record began in a file that no longer exists.
+// goOn adds continuation line x to the current record. It returns the record if it is now complete,
+// and nil otherwise. It ignores x if the record began in a file that no longer exists.
 func (r *Reader) goOn(x *rawLine) (*Record, error) {
 	rec := r.open
 	if rec == nil && r.next == 0 {

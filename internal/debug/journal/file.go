@@ -59,9 +59,9 @@ func unwritable(path string, err error) error {
 	return fmt.Errorf("the journal %s cannot be written: %w", path, err)
 }
 
-// ifReplaceable opens and locks the existing recording at path, if any, and passes it to replace,
-// which must close it. It returns an error if another process is writing to the file or if the file
-// is neither empty nor a journal.
+// ifReplaceable opens and locks the recording at path, if there is one, and passes the file to
+// replace. replace must close the file. ifReplaceable returns an error if another process is
+// writing to the file or if it contains something other than a journal.
 func ifReplaceable(path string, replace func(*os.File) error) error {
 	st, err := os.Stat(path)
 	switch {

@@ -56,8 +56,9 @@ func maskJSON(data []byte) ([]byte, bool) {
 	return out, err == nil
 }
 
-// maskValue masks secrets in the decoded JSON value v in place and reports whether it found any. It
-// recognizes both fields with secret names and name/value pairs with secret names.
+// maskValue masks the secrets in v, a decoded JSON value, and reports whether it found any. It
+// modifies v in place. A secret is recognized by its name, which may be an object key or the name
+// in a name/value pair.
 func maskValue(v any) bool {
 	found := false
 	switch v := v.(type) {

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// An output is an item queued for the disk. It is either a compressed block or a marker for a
-// record boundary at which the file may be rotated.
+// An output is an item waiting to be written to disk. It holds either a compressed block or a
+// marker. A marker indicates a boundary between records, where it is safe to rotate the file.
 type output struct {
 	block      []byte
 	nextRecord uint64 // the number of the record after that place
