@@ -101,8 +101,8 @@ func Run(ctx context.Context, opt Options) {
 
 func (t *timeline) say(l model.Level, text string) { t.notices.Add(time.Now().UnixMilli(), l, text) }
 
-// explainInitialBreakpoints shows hints about the breakpoints set by flags and files. For example,
-// it warns that a bare method name in them is matched as text.
+// explainInitialBreakpoints shows hints about the breakpoints that were loaded from flags and files. For
+// example, it warns if a breakpoint is a bare method name, which is matched as plain text.
 func (t *timeline) explainInitialBreakpoints() {
 	for _, b := range t.Breakpoints.List() {
 		if method := query.MethodNamed(b.When, t.Breakpoints.Methods()); method != "" && !b.Off {
@@ -169,8 +169,8 @@ func (t *timeline) askBrokers(on bool) {
 	t.Brokers.Switch(on)
 }
 
-// submitPresent submits the latest live frame to its worker. While the dashboard shows the past,
-// the frame is submitted without subjects because only its findings are needed.
+// submitPresent submits the latest live frame for analysis. While the dashboard shows the past, it
+// requests only findings, not inspections or explanations.
 func (t *timeline) submitPresent() {
 	if t.present.Mode.Replays() {
 		return
@@ -183,7 +183,8 @@ func (t *timeline) submitPresent() {
 	t.attachAnswers()
 }
 
-// submit notifies the workers that the dashboard has switched to a different moment or subject.
+// submit notifies the analysis workers that the dashboard is showing a different point in time or
+// that the operator has selected something else.
 func (t *timeline) submit() {
 	if t.past != nil {
 		t.pastWorker.Submit(t.past, t.subjects)
@@ -301,8 +302,8 @@ func (t *timeline) commandInPast(c model.Command) {
 	}
 }
 
-// at returns the current position in the history, as the number of the record that follows the
-// moment being shown.
+// at returns the dashboard's position in the history as a record number. The dashboard shows the
+// state just before that record.
 func (t *timeline) at() int {
 	if t.past == nil {
 		return t.history.End()
@@ -329,8 +330,8 @@ func (t *timeline) lookAt(c model.LookAt) {
 	}
 }
 
-// goTo shows the moment before record n, with why as the stop reason. If n is at or past the end of
-// a live history, it returns to the present.
+// goTo makes the dashboard show the state just before record n, with why as the stop reason. If the
+// history is live and n is at or past its end, the dashboard returns to the present.
 func (t *timeline) goTo(n int, why string) {
 	h := t.history
 	if n = min(max(n, h.First), t.end(h)); n == h.End() {
@@ -347,8 +348,8 @@ func (t *timeline) goTo(n int, why string) {
 	t.submit()
 }
 
-// FrameAt returns a frame, without findings, for the moment before record n of h. It returns nil if
-// h stores no moments.
+// FrameAt returns a frame that shows the state just before record n of h. The frame has no
+// findings. FrameAt returns nil if h stores no snapshots (see model.Moment).
 func FrameAt(present *model.Frame, h model.HistoryView, n int) *model.Frame {
 	m, differs := h.Moment(n)
 	if m == nil {

@@ -17,9 +17,9 @@ const searchTimeout = 2 * time.Second
 // stepped is the reason of a stop that needs no words: the operator has just pressed the key.
 const stepped = "stepped"
 
-// seek moves to the nearest record for which stops returns a reason and reports whether it moved.
-// If back is set, it searches backwards, but no further than record earliest. After searchTimeout,
-// it stops at whichever record it has reached.
+// seek moves through the history to the nearest record for which stops returns a non-empty reason.
+// It reports whether it moved. If back is set, it searches backwards, but no further than record
+// earliest. After searchTimeout, it stops at whichever record it has reached.
 func (t *timeline) seek(back bool, earliest int, stops func(n int) string) bool {
 	by, first, began := 1, t.history.First, time.Now()
 	if back {
@@ -104,8 +104,8 @@ func (t *timeline) play() {
 	}
 }
 
-// stopsAt reports whether stepping through the history as c specifies should stop at record n. It
-// extends Grain.StopsAt so that, for an observed controller, observed changes also count as steps.
+// stopsAt reports whether the command c, which steps through the history, should stop at record n. It is like
+// Grain.StopsAt, but also stops at observed changes if kstate is only observing the controller.
 func (t *timeline) stopsAt(c model.Travel, n int) bool {
 	h, g := t.history, c.Grain
 	r := h.Record(n)
@@ -156,7 +156,8 @@ func beginsPhaseOf(h model.HistoryView, n int, topic string) bool {
 	return false
 }
 
-// causeEndsAt returns the index of the episode that is complete at record n, or -1 if there is none.
+// causeEndsAt returns the index of the model.Episode whose effects are complete at record n, or -1
+// if there is none.
 func (t *timeline) causeEndsAt(n int) int {
 	all := t.history.Episodes
 	i := all.Search(n) - 1
@@ -168,8 +169,8 @@ func (t *timeline) causeEndsAt(n int) int {
 	return -1
 }
 
-// breakpointAt returns a description of a breakpoint that matches either record n or a finding
-// introduced by the episode that ends there. It returns "" if none matches.
+// breakpointAt returns a description of a breakpoint that matches record n, or "" if none does. If a
+// model.Episode ends at n, the findings that it introduced are also checked against the breakpoints.
 func (t *timeline) breakpointAt(n int) string {
 	h := t.history
 	stop := t.Breakpoints.Match(query.RecordAt(&h, n))
