@@ -48,7 +48,8 @@ func (b *brokers) close() {
 	b.done.Wait()
 }
 
-// linked starts querying a newly linked broker for its API versions, or forgets a broker that has gone away.
+// linked handles the controller connecting to or disconnecting from a broker. It starts querying a
+// new broker for its API versions, and forgets a broker that has gone away.
 func (b *brokers) linked(s *model.Link) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -112,8 +113,8 @@ func (b *brokers) dialAny(ctx context.Context) (net.Conn, int32, error) {
 	return conn, chosen.ID, err
 }
 
-// ask determines in the background the newest inter-broker protocol that the brokers at endpoints
-// all support, and passes it to tell. It cancels any previous query that is still running.
+// ask queries the brokers at endpoints in the background and calls tell with the newest
+// inter-broker protocol that they all support. It cancels any previous query that is still running.
 func (b *brokers) ask(endpoints []model.Endpoint, tell func(model.InterBrokerProtocol)) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

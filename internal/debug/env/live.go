@@ -251,10 +251,10 @@ func (o *Live) EventEnded(e model.Event, v *model.View, active bool) {
 	o.Server.Viewed()
 }
 
-// hideDeletedTopics removes topics from the metadata that kstate serves as soon as request tells
-// the brokers to forget them. It can't wait for the end of the event, which a pause may delay,
-// because kafka-topics --describe fails if one broker lists a topic that another doesn't know.
-// Kafka: ZkMetadataCache.updateMetadata.
+// hideDeletedTopics removes topics from the metadata that kstate serves if request tells the
+// brokers that those topics are being deleted. This can't wait until the end of the event, which a
+// pause may delay. In the meantime, kafka-topics --describe would fail because kstate would list a
+// topic that the brokers don't know. Kafka: ZkMetadataCache.updateMetadata.
 func (o *Live) hideDeletedTopics(request model.ControlRequest) {
 	update, ok := request.(*model.UpdateMetadataRequest)
 	view := o.view.Load()
@@ -300,8 +300,9 @@ func (o *Live) Perform(s model.Step) model.Result {
 	return r
 }
 
-// linked handles the addition or removal of a broker. It updates the set of brokers that requests are relayed
-// to and, for a new broker, reads the cluster ID in the background if it is still unknown.
+// linked handles the addition or removal of a broker by updating the set of brokers that requests
+// are relayed to. When a broker is added, it also reads the cluster ID in the background if the ID
+// is still unknown.
 func (o *Live) linked(s *model.Link) {
 	if o.opt.Relay {
 		o.brokers.linked(s)

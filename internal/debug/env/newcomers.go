@@ -65,8 +65,9 @@ func (n *Newcomers) Serve(registered []model.Broker) (begun []int32) {
 	return begun
 }
 
-// isNew reports whether the controller has yet to send b an UpdateMetadata request in b's current epoch. It
-// returns false for kstate itself, which registers as a broker for compatibility with old brokers.
+// isNew reports whether b has received no UpdateMetadata request from the controller since it
+// registered. It returns false for kstate itself, which registers as a broker for compatibility
+// with old brokers.
 func (n *Newcomers) isNew(b model.Broker) bool {
 	return b.ID != n.last.ControllerID && b.Epoch > n.addressed[b.ID]
 }
@@ -107,8 +108,8 @@ func (n *Newcomers) EventEnded(v *model.View, active bool) {
 }
 
 // send queues an UpdateMetadata request with the given entries for b and reports whether it
-// succeeded. It fails if b lacks the controller's listener, an error that the controller will
-// report itself once it reaches b.
+// succeeded. It fails if b doesn't have the listener that the controller uses. The controller will
+// report that error itself when it handles b's registration.
 func (n *Newcomers) send(b model.Broker, entries []model.UpdateMetadataEntry) (queued bool) {
 	r := n.last
 	r.BrokerEpoch = b.Epoch
