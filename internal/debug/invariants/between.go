@@ -44,7 +44,7 @@ func (i *Checker) between(v *model.View) {
 }
 
 // balanced reports whether p is led by its preferred (first) replica. If a reassignment is still
-// adding that replica, p instead counts as balanced until the replica joins the ISR.
+// adding that replica, p counts as balanced as long as the replica is not in the ISR.
 func balanced(p *model.Partition) bool {
 	head := p.Assignment.Replicas[0]
 	if slices.Contains(p.Assignment.Adding, head) {

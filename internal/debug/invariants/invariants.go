@@ -61,9 +61,9 @@ func (i *Checker) Fault(what string) {
 	}
 }
 
-// Forgotten records that the controller has resigned and cleared its state, including the effects
-// of earlier faults. Without Fixes.ClearBatches, stale requests can remain in its batches, so the
-// faults still count.
+// Forgotten records that the controller has resigned and cleared its state, so that earlier faults
+// no longer disable any checks. It has no effect unless Fixes.ClearBatches is set, because stale
+// requests can otherwise remain in the controller's batches.
 func (i *Checker) Forgotten() {
 	if i.e.Config().Fix.ClearBatches {
 		i.fault = ""
@@ -280,8 +280,8 @@ func (i *Checker) called(c *model.Call, r model.Result) {
 	}
 }
 
-// doomed checks that the controller was allowed to attempt op if it deletes a topic's znodes or
-// deletion marker. The check applies even if the deletion failed.
+// doomed checks that op isn't premature if it deletes a topic's znodes or the topic's entry in
+// /admin/delete_topics. The check applies even if op failed.
 func (i *Checker) doomed(c *model.Call, op *model.Op) {
 	if op.Kind != model.OpDelete {
 		return
