@@ -10,17 +10,18 @@ import (
 	"kstate/model"
 )
 
-// A dropBasis holds the inputs to the simulation of dropping a step. The simulation is as slow as
-// that of a takeover, so it is repeated only when these inputs change.
+// A dropBasis holds the inputs used to simulate discarding the pending step and starting a new
+// controller epoch. This is as slow as simulating a takeover, so it is repeated only when the
+// inputs change.
 type dropBasis struct {
 	command model.DropStep
 	request *model.HeldRequest
 	znodes  *znodes.Node // the root, which any change replaces
 }
 
-// wantedDrop returns the drop to preview, if any. It prefers the drop that the operator asked
-// about. Otherwise, if the pending step is outdated in control mode, it returns the drop that the
-// next keypress would perform.
+// wantedDrop returns the DropStep command whose effects should be previewed, if any. It prefers the
+// one that the operator asked to preview. Otherwise, if the pending step is outdated in control
+// mode, it returns the command that the next keypress would send.
 func (j *job) wantedDrop() (c model.DropStep, ok bool) {
 	f := j.frame
 	asked := model.DropStep(j.drop)
@@ -34,9 +35,9 @@ func (j *job) wantedDrop() (c model.DropStep, ok bool) {
 	return model.DropStep{Position: f.Position}, f.Outdated != nil && f.Mode == model.ControlMode
 }
 
-// updateDrop simulates the controller epoch that would follow the drop c and publishes the
-// resulting plan. It keeps the previous plan if the new one is equal, because the operator may be
-// about to confirm it.
+// updateDrop simulates the new controller epoch that command c would start and publishes the
+// resulting plan. If the plan hasn't changed, it keeps the previous one, because the operator may
+// be about to confirm it.
 func (w *Worker) updateDrop(j *job, s *Snapshot, c model.DropStep) {
 	basis := dropBasis{c, j.frame.Request, s.Znodes.Find("/")}
 	if j.answers.Drop != nil && basis == j.dropBasis {

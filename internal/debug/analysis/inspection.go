@@ -115,8 +115,8 @@ func addMoments(in *model.Inspection, f *model.Frame, s *Snapshot, g model.Grain
 	}
 }
 
-// masked returns a copy of m that is safe to display because the secrets in its znodes are hidden.
-// m is the moment before record n, and at is that record's timestamp.
+// masked returns a copy of m with the secrets in its znodes hidden, so that it is safe to display.
+// m must be the state just before record n, and at is that record's timestamp.
 func masked(f *model.Frame, m *model.Moment, n int, at int64) *model.Moment {
 	shown := new(*m)
 	shown.Znodes = nil
@@ -130,9 +130,9 @@ func masked(f *model.Frame, m *model.Moment, n int, at int64) *model.Moment {
 	return shown
 }
 
-// lastStepStart returns the number of the record at which the most recent step began, or -1 if
-// there is none. It picks the later of where the controller last paused and where stepping back
-// would land. If the controller isn't being stepped, a whole event counts as one step.
+// lastStepStart returns the number of the record at which the most recent step began, or -1 if there is none.
+// That record is where the controller last paused or where stepping back by g would land, whichever is later.
+// If the controller isn't being stepped, a whole event counts as one step.
 func lastStepStart(f *model.Frame, g model.Grain) int {
 	stepsDeletion := f.Past != nil && f.Cluster().InferredDeletions.Len() > 0
 	if statetree.FollowsZnodes(f) && !stepsDeletion { // other inferred steps change nothing there

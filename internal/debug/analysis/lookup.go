@@ -101,8 +101,8 @@ func moveOutcome(s *Snapshot, move model.Reassign) string {
 	return text
 }
 
-// possibleLosses explains, for each leaderless partition in results, why electing its new leader
-// may lose records even if the election looks clean. Partitions with no known risk are omitted. See
+// possibleLosses returns the reasons why the elections in results may lose records, even if they
+// look clean. It considers only leaderless partitions and omits those with no known risk. See
 // model.ElectionPreview.PossibleLosses.
 func possibleLosses(f *model.Frame, s *Snapshot, results []model.PreviewResult) map[model.TopicPartition]string {
 	leaderless := slices.DeleteFunc(slices.Clone(results), func(r model.PreviewResult) bool {

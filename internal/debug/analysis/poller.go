@@ -96,9 +96,9 @@ func (p *Poller) See(f *model.Frame) {
 	p.reached = reached
 }
 
-// isUnsettled reports whether the brokers and the znodes may disagree for a long time even though
-// nothing is wrong. This happens when kstate's own controller is paused or slowed between a write
-// and the resulting requests, or when ZooKeeper is disconnected.
+// isUnsettled reports whether the brokers may disagree with the znodes for a long time even though nothing is
+// wrong. This can happen while ZooKeeper is disconnected. It can also happen while kstate's own controller is
+// paused or slowed after writing to ZooKeeper but before notifying the brokers.
 func isUnsettled(f *model.Frame) bool {
 	return !f.Connection.Connected || !f.Mode.Beside() && f.Event != nil && (f.Run == model.Paused || f.Pace != 0)
 }
@@ -137,8 +137,8 @@ func (p *Poller) Run(ctx context.Context, now func() (*state.Snapshot, error)) {
 // errKRaft is why a round has no answers during a migration: the brokers' registrations are incomplete.
 var errKRaft = errors.New("a KRaft controller is in charge")
 
-// round queries the brokers once. It returns two delays before the next round: owed enforces the
-// traffic limit and is mandatory, while rest is the normal interval and may be cut short.
+// round queries the brokers once and returns two delays to apply before the next round. owed is mandatory
+// because it enforces the traffic limit. rest is the normal interval and may be cut short.
 func (p *Poller) round(ctx context.Context, now func() (*state.Snapshot, error)) (owed, rest time.Duration) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -199,9 +199,9 @@ func (p *Poller) take(round context.Context, a state.BrokerAnswers, err error) {
 	p.changed.raise()
 }
 
-// keepComparisons discards the results in a that come from comparing the brokers with the znodes,
-// and substitutes those of the previous round, before. The older results apply only as long as
-// their znodes are unchanged.
+// keepComparisons copies the results of comparing the brokers with the znodes from before, the
+// previous round, into a. They replace a's own comparison results, and apply only as long as their
+// znodes are unchanged.
 func keepComparisons(a *state.BrokerAnswers, before state.BrokerAnswers) {
 	a.Disputes, a.Symptoms = before.Disputes, before.Symptoms
 	for id, b := range a.Brokers {

@@ -7,11 +7,11 @@ import (
 )
 
 // previewsStop reports whether j requests a preview of stopping a broker. That preview needs the
-// diagnostic rules and a simulation, so it runs on the diagnosis lane.
+// diagnostic rules and a simulation, so it runs on the Worker's diagnosis goroutine.
 func (j *job) previewsStop() bool { return j.election != nil && j.election.Stops }
 
-// updateStopPreview starts the broker stop preview that j requests. Only one runs at a time, so no
-// work is wasted on brokers that the cursor passes over in the meantime.
+// updateStopPreview starts computing the preview of stopping a broker, if j requests one. It runs only one
+// preview at a time, to avoid computing one for every broker that the operator scrolls past.
 func (d *diagnosis) updateStopPreview(j *job, s *Snapshot) {
 	d.ofStop.collect()
 	if !j.previewsStop() || j.answers.Preview != nil || d.ofStop.running() || errors.Is(s.Err, ErrLoading) {

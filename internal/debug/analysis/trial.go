@@ -10,8 +10,8 @@ import (
 // appear together, and the dashboard does not flicker.
 const tryTimeout = 200 * time.Millisecond
 
-// A trial runs one simulation at a time in the background on behalf of the diagnosis lane. Only
-// that lane's goroutine may call its methods.
+// A trial runs simulations in the background, one at a time, for a Worker's diagnosis goroutine.
+// Only that goroutine may call its methods.
 type trial struct {
 	worker *Worker
 	ended  chan struct{} // nil if there is no trial to collect
@@ -20,9 +20,9 @@ type trial struct {
 
 func (t *trial) running() bool { return t.ended != nil }
 
-// start runs try on a new goroutine and reports whether it finished within tryTimeout. For a frame
-// from the history, start returns false without waiting. Once try has finished, use is called on
-// the lane's goroutine, either by start or by collect after the lane has been woken.
+// start runs try on a new goroutine and reports whether it finished within tryTimeout. If f is a
+// frame from the history, start returns false without waiting. Once try has finished, use runs on
+// the caller's goroutine, either within start or in a later call to collect.
 func (t *trial) start(f *model.Frame, try, use func()) (inTime bool) {
 	ended := make(chan struct{})
 	t.ended, t.use = ended, use

@@ -277,8 +277,8 @@ func (w *Worker) finish(l *lane) {
 	}
 }
 
-// publish calls set to update the current job's results, unless the Worker has moved on from j to a
-// different moment.
+// publish calls set to store results in the Worker's current job. It does nothing if j has been
+// superseded by a job for a different point in the history.
 func (w *Worker) publish(j *job, set func(newest *job)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -288,7 +288,7 @@ func (w *Worker) publish(j *job, set func(newest *job)) {
 	}
 }
 
-// abandoned reports whether the Worker has moved on from j to a different moment.
+// abandoned reports whether j has been superseded by a job for a different point in the history.
 func (w *Worker) abandoned(j *job) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
