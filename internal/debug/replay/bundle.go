@@ -31,8 +31,8 @@ const (
 	pastFile     = "past.jsonl"
 )
 
-// TreeOf returns a source that reads only the tree file if s is a bundle. Other kinds of source are
-// unaffected.
+// TreeOf wraps s so that, if s is a bundle, only its znode tree file is read. It has no effect on
+// other kinds of source.
 func TreeOf(s userfile.Source) userfile.Source {
 	return s.Ignoring(versionsFile, findingsFile, pastFile)
 }

@@ -14,8 +14,9 @@ import (
 	"kstate/model"
 )
 
-// A mask filters the contents of a bundle and replaces host and topic names with aliases. Rather
-// than search text for names, it keeps only the data that it can decode and re-encodes it.
+// A mask filters the contents of a bundle and replaces host and topic names with aliases. It
+// doesn't search text for names. Instead, it decodes and re-encodes the data, and discards anything
+// that it can't decode.
 type mask struct {
 	hosts, listeners, topics aliases // nil if they are not masked
 }
@@ -106,8 +107,8 @@ var (
 	numeric     = regexp.MustCompile(`^(?:null|true|false|[-\d\s",:{}\[\]])*$`)
 )
 
-// data returns a znode's data as it appears in a bundle. Malformed data stays malformed, even if it
-// is replaced with a placeholder.
+// data returns a znode's data as it should appear in a bundle. If malformed data has to be masked,
+// it is replaced with a placeholder that is also malformed.
 func (m *mask) data(path string, data []byte) []byte {
 	kind := model.ParsePath(path).Kind
 	if len(data) == 0 || !m.on() && kind != model.ConfigEntityZnode {

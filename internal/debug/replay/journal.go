@@ -16,9 +16,9 @@ import (
 	"kstate/model"
 )
 
-// Journal opens the kstate journal at path. Playback shows every record in the journal. As long as
-// the current engine takes the same steps as the recorded one, it also fills in details that
-// weren't recorded and can be forked to continue from that point.
+// Journal opens the kstate journal at path. Playback shows every record in the journal and also
+// reruns it on this release's engine. As long as the engine takes the recorded steps, playback
+// includes details that weren't recorded, and the controller can be forked at any point.
 func Journal(path string) (*Source, error) {
 	return journalOf(path, func() (*journal.Reader, error) { return journal.Open(path, false) })
 }
@@ -134,7 +134,7 @@ func (c *controller) play(rec *journal.Record) {
 	}
 }
 
-// feed replays rec on the engine, which calls take for each step that matches the recording.
+// feed replays rec on the engine. For each step that matches the recording, c.take is called.
 func (c *controller) feed(rec *journal.Record) {
 	err := c.replay.Feed(rec)
 	c.agrees, c.lost = err == nil, nil

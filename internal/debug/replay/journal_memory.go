@@ -171,8 +171,9 @@ func (m *memory) answered(a *model.Responded) {
 	}
 }
 
-// begin applies the state changes that event e makes without recording a step. It relies on events
-// beginning in the same order as their inputs, except that a session expiry clears the queue.
+// begin applies the state changes that the controller makes during event e but doesn't record as
+// steps. It assumes that events begin in the order in which their inputs arrived, except that a
+// session expiry clears the queue.
 func (m *memory) begin(e model.Event) {
 	if _, expired := e.(*model.Expire); expired {
 		m.setActive(false)
@@ -202,8 +203,9 @@ func (m *memory) begin(e model.Event) {
 	}
 }
 
-// seesZnode clears topic deletion state when z shows that the controller has changed or a topic is gone. An
-// observer's journal needs this because it lacks the steps in which a controller clears that state.
+// seesZnode clears the topic deletion state if z shows that the controller has changed or a topic
+// is gone. This is needed for journals recorded in observe mode, which lack the steps in which the
+// controller clears that state.
 func (m *memory) seesZnode(z *model.ZnodeSeen) {
 	ref := model.ParsePath(z.Path)
 	if ref.Kind == model.TopicZnode && z.Gone && z.Missed {
@@ -264,8 +266,8 @@ func (m *memory) complete(step model.Step) {
 	}
 }
 
-// whyIneligible infers the kind of reason for which s marks a topic ineligible for deletion,
-// because journals store the reason only as text.
+// whyIneligible returns the reason why s marks a topic as ineligible for deletion. It has to infer
+// the value because journals store the reason only as text.
 func (m *memory) whyIneligible(s *model.Mark) model.IneligibleReason {
 	switch {
 	case strings.Contains(s.Reason, "reassignment"):

@@ -111,8 +111,9 @@ func (m *memory) learn(ref model.ZnodeRef, z *model.Znode, written bool) {
 	}
 }
 
-// assign records a topic's replica assignment. Unless the controller wrote the assignment itself,
-// it can only add partitions and is ignored for a topic that is being deleted.
+// assign records a topic's replica assignment. written indicates that the controller wrote the
+// assignment rather than read it. An assignment that was only read can add partitions but can't
+// change existing ones, and is ignored if the topic is being deleted.
 // Kafka: KafkaController.processPartitionModifications.
 func (m *memory) assign(topic string, t *model.TopicAssignment, written bool) {
 	if !written && m.IsQueued(topic) {

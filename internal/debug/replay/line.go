@@ -184,8 +184,8 @@ func leadershipChange(was, is *model.LeaderIsrAndControllerEpoch) string {
 }
 
 // isUnclean reports whether a partition's new leader was absent from its previous ISR. It returns
-// false if either state is nil, or if the partition epochs aren't consecutive and an ISR change may
-// therefore have been missed.
+// false if either state is nil. It also returns false if the partition epochs aren't consecutive,
+// because an ISR change may have been missed.
 func isUnclean(was, is *model.LeaderIsrAndControllerEpoch) bool {
 	return was != nil && is != nil && is.Leader >= 0 && !slices.Contains(was.ISR, is.Leader) && is.PartitionEpoch == was.PartitionEpoch+1
 }

@@ -16,8 +16,8 @@ import (
 )
 
 // Logs reads the given broker logs and returns a Source that merges them by time. zone applies to timestamps
-// that have no time zone. say receives notes about input that was skipped or guessed at but doesn't make the
-// replay unreliable. If topic is not empty, lines about other topics may be omitted.
+// that have no time zone. If topic is not empty, lines about other topics may be omitted. Logs calls say with
+// notes about minor problems, such as input that it skipped or had to guess at.
 func Logs(ctx context.Context, logs []userfile.Source, topic string, zone *time.Location, say func(string)) (*Source, error) {
 	r, err := readLogs(ctx, logs, kafkalog.Options{Zone: zone, About: topic})
 	if err != nil {

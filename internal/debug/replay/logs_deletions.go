@@ -121,8 +121,9 @@ func (k *logCluster) replicasNotDeleted(text string, _ []string) {
 
 var offlineReplica = regexp.MustCompile(namedReplica.String() + ` -> (?:OfflineReplica|ReplicaDeletionIneligible)`)
 
-// replicaStatesListed handles a new controller's list of initial replica states, the only log line
-// that shows which replicas are blocking an inherited deletion. Kafka: ReplicaStateMachine.startup.
+// replicaStatesListed handles the log line in which a new controller lists the initial replica
+// states. No other line shows which replicas are blocking a deletion that an earlier controller
+// started. Kafka: ReplicaStateMachine.startup.
 func (k *logCluster) replicaStatesListed(text string, _ []string) {
 	for _, m := range offlineReplica.FindAllStringSubmatch(text, -1) {
 		if k.triage.IsPendingDeletion(m[1]) {

@@ -37,10 +37,10 @@ func isRefusal(text string) bool {
 		strings.HasPrefix(text, "Failed to enqueue")
 }
 
-// noteConfirming adds a leader to confirming if text shows that it logs the outcome of its ISR
-// changes. It is called for each line before playback begins. A change that one of these leaders
-// announces counts only once it is confirmed. Kafka 2.2 and older log no confirmation, and a
-// filtered log may lack it too.
+// noteConfirming adds a broker to confirming if text shows that the broker logs the outcome of its
+// ISR changes. It is called for each line before playback begins. For these brokers, a proposed ISR
+// change is applied only once the log confirms it. Other brokers may run Kafka 2.2 or older, which
+// logs no confirmation, or their logs may have been filtered.
 func noteConfirming(confirming map[int32]bool, text string) {
 	if !strings.HasPrefix(text, "[Partition ") {
 		return
@@ -88,8 +88,8 @@ func announcementIn(from []int32, rest string) *announcement {
 	return s
 }
 
-// text describes the change like leadershipChange, adding the lag of each dropped follower if it
-// was logged. If was is nil, the previous ISR is taken from the announcement.
+// text describes an ISR change as leadershipChange does, but adds the lag of each removed follower
+// if the leader logged it. If was is nil, the previous ISR is taken from s.
 func (s *announcement) text(was, is *model.LeaderIsrAndControllerEpoch) string {
 	if was == nil {
 		before := *is
@@ -105,8 +105,8 @@ func (s *announcement) text(was, is *model.LeaderIsrAndControllerEpoch) string {
 	return text
 }
 
-// leadership returns tp's logged leader and ISR. Unlike Leadership, it also covers partitions whose
-// leader was never logged, which the cluster view can't represent.
+// leadership returns tp's leader and ISR as found in the logs. Unlike Leadership, it also works if
+// the logs show the ISR but not the leader, a state that model.View can't represent.
 func (k *logCluster) leadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
 	return cmp.Or(k.Leadership(tp), k.isrOnly[tp])
 }
@@ -120,10 +120,11 @@ func (k *logCluster) isrUpdated(_ string, m []string) {
 }
 
 // readLeaderLine handles a leader's log line about an ISR change and reports whether it consumed
-// the line. A leader announces a change before trying to write it, and older releases log nothing
-// more unless the write fails, so their changes are held until the next relevant line. For a
-// rejection logged at WARN or above, it returns false so that the line is also handled as an
-// ordinary failure.
+// the line. It doesn't consume a rejection logged at WARN or above, so that the caller also handles
+// it as an ordinary failure.
+//
+// A leader logs a change before trying to write it, and older releases log nothing more unless the
+// write fails. Their changes therefore stay pending until the next relevant line.
 func (k *logCluster) readLeaderLine(text string) bool {
 	if !strings.HasPrefix(strings.TrimPrefix(text, "["), "Partition ") {
 		return false

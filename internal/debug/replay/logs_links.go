@@ -29,8 +29,8 @@ func linkIn(text string) (l link, ok bool) {
 	return link{logtext.Number(m[1]), logtext.Number(m[2])}, true
 }
 
-// noteUnreached records when a controller first failed to reach a broker, if text is a warning
-// about that. It ignores other warnings.
+// noteUnreached handles a controller's warning that it can't reach a broker by recording the time
+// of the first such failure. It does nothing if text is any other warning.
 func (k *logCluster) noteUnreached(text string) {
 	if l, ok := linkIn(text); ok && k.unreached[l] == 0 {
 		k.unreached[l] = k.entry.At

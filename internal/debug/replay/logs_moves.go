@@ -43,9 +43,9 @@ func (k *logCluster) reassigned(text string, m []string) {
 	}
 }
 
-// moveAnnounced handles the only log line about a reassignment that a new controller has inherited.
-// The line is in state-change.log, which may not show the reassignment ending, so the reassignment
-// is tracked only if controller.log is also available.
+// moveAnnounced handles a state-change.log line that shows a reassignment in progress. This is the
+// only line logged for a reassignment that a new controller has inherited. Because state-change.log
+// may not show when the reassignment ends, it is tracked only if controller.log is also available.
 func (k *logCluster) moveAnnounced(text string, m []string) {
 	k.leadershipNamed(text, m)
 	if strings.Contains(text, " to leader -1 ") { // if a new request removes the last in-sync replica, no election is tried
@@ -72,9 +72,9 @@ func (k *logCluster) oldMoveLags(_ string, m []string) {
 
 var namedPartition = regexp.MustCompile(logtext.PartitionName)
 
-// oldMovesEnded handles the log line that marks reassignments as finished before Kafka 2.4. It
-// ignores the newer form of the line, which contains a map, because newer releases also log it when
-// they reject or replace a request while a reassignment continues.
+// oldMovesEnded handles the log line with which releases before Kafka 2.4 mark reassignments as finished. It
+// ignores the newer form of the line, which contains a map. Newer releases also log that form when they
+// reject or replace a request, so it doesn't mean that the reassignment has ended.
 func (k *logCluster) oldMovesEnded(text string, _ []string) {
 	if strings.Contains(text, " -> ") {
 		return

@@ -75,8 +75,8 @@ func openAny(ctx context.Context, files []userfile.Source, opt kafkalog.Options,
 }
 
 // whyNoLines returns an error explaining why logs has no replayable lines, or nil if there is no
-// specific reason. If the file holds a Kafka error that was copied without its timestamp, the
-// returned error explains it where possible.
+// specific reason. If the file contains a known Kafka error message without a timestamp, the result
+// also explains that message.
 func whyNoLines(logs *logsRead) error {
 	switch explanation := triage.Explain(logs.Untimed); {
 	case logs.Unread() != "":

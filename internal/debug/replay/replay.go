@@ -172,9 +172,9 @@ func (l *Loaded) Snapshot(f *model.Frame, t *znodes.Tree, given *config.Broker) 
 // last moment of its history.
 func (l *Loaded) Answers() state.BrokerAnswers { return l.answers }
 
-// Load reads the records in span into memory, with bytes as the approximate limit. If they don't
-// all fit, it keeps those around the first entry for which opens returns true, or the latest ones
-// if there is no such entry.
+// Load reads the records in span into memory, using roughly bytes of memory at most. If they don't
+// all fit, it keeps the records around the first entry for which opens returns true. If there is no
+// such entry, it keeps the latest records.
 func (s *Source) Load(span Span, bytes int64, opens func(*Entry) bool) (*Loaded, error) {
 	h, l := model.NewHistory(bytes), &Loaded{Frame: model.Frame{Mode: s.Mode, ReadOnly: true, Source: s.Name}, Start: -1, Last: -1, doubts: map[string]string{}}
 	p := &Player{from: span.From, to: span.To, origins: true}

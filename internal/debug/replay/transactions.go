@@ -51,8 +51,9 @@ type transactions struct {
 	zxid    int64
 }
 
-// play replays the transactions in span s. opens is the zxid that the dashboard shows first. If
-// most is positive, play skips early transactions so that no more than that many lead up to opens.
+// play replays the transactions in span s. The opens parameter is the zxid that the dashboard will
+// show first. A positive value for most limits how many transactions are played up to that zxid,
+// and earlier ones are skipped.
 func (t *transactions) play(dir *datadir.Dir, s source.Span, opens int64, most int) error {
 	var wanted []int64
 	if s.Late {

@@ -26,8 +26,8 @@ type Replayed struct {
 	Doubt   string       `json:"doubt,omitempty"` // undecided or lost
 }
 
-// Who names the transaction's author, which is a broker if one is known to own the session, and
-// otherwise the session or ZooKeeper itself.
+// Who returns the transaction's author for display. This is the broker that owns the session, if
+// known. Otherwise it is the session ID, or "ZooKeeper" if there is no session.
 func (x *Replayed) Who() string {
 	switch {
 	case x.Broker != nil:
@@ -123,8 +123,8 @@ func (r *replayer) inCluster(path string) (string, bool) {
 	return path, false
 }
 
-// noteBrokerSession records t's session if t registers a broker, so that even the session's earlier transactions
-// can be attributed to that broker.
+// noteBrokerSession records which broker owns t's session if t is a broker registration. This
+// allows all of the session's transactions, even earlier ones, to be attributed to that broker.
 func (r *replayer) noteBrokerSession(t *datadir.Txn) {
 	for i := range t.Ops {
 		if op := &t.Ops[i]; op.Ephemeral && !t.Failed {

@@ -72,8 +72,8 @@ func (z *Znodes) Write(r model.Record, zxid int64, changes []model.Znode) {
 	z.apply(changes)
 }
 
-// remark emits r unless it is nil. The remark doesn't advance the position counter, so other
-// records have the same positions as in Lines.
+// remark emits r unless it is nil. It doesn't advance the position counter, so that the other
+// records get the same positions as they do in Source.Lines.
 func (z *Znodes) remark(r *model.Remarked, at int64) {
 	if p := z.p; r != nil && p.err == nil && (p.to == 0 || at <= p.to) {
 		p.err = p.visit(&Entry{Record: model.Record{Position: p.count, At: at, Input: r}})
@@ -99,9 +99,9 @@ func (z *Znodes) derive(until int64, next []shadow.Update) {
 	}
 }
 
-// Close emits the controller steps that can be inferred from the last changes. It advances the
-// clock by only one second, so that the shadow controller won't report a write as missing just
-// because the data ends before it.
+// Close emits the controller steps that can be inferred from the last znode changes. It advances
+// the clock by only one second. Advancing further could cause an expected write to be reported as
+// missing merely because the recording ended first.
 func (z *Znodes) Close() {
 	if z != nil && z.trail != nil {
 		z.derive(z.p.at+1000, nil)
