@@ -516,8 +516,9 @@ func (kc *controller) processListPartitionReassignments(ev *model.ListPartitionR
 	kc.clients.reply(ev.RequestID, ListReassignments(&kc.ctx.View, ev.Request))
 }
 
-// ListReassignments returns the response that an active controller would give to request if its
-// in-memory state between events were v.
+// ListReassignments returns an active controller's response to a ListPartitionReassignments
+// request. It computes the response from v, a snapshot of the controller's in-memory state taken
+// between events.
 func ListReassignments(v *model.View, request *model.ListPartitionReassignments) *model.ListPartitionReassignmentsResponse {
 	answer := &model.ListPartitionReassignmentsResponse{}
 	tps := request.Partitions

@@ -98,8 +98,9 @@ func UncleanAllowed(broker map[string]string, config model.Znode) (bool, error) 
 	return model.IsOn(value), err
 }
 
-// UncleanOrigin describes the result of [UncleanAllowed] and where the value comes from, as in
-// "unclean.leader.election.enable=true, set for the topic".
+// UncleanOrigin describes a topic's unclean leader election setting and where it is configured, as
+// in "unclean.leader.election.enable=true, set for the topic". The value is determined as in
+// [UncleanAllowed].
 func UncleanOrigin(broker map[string]string, config model.Znode) string {
 	text, _ := uncleanOrigin(broker, config)
 	return text

@@ -36,9 +36,9 @@ type TopicConfigProblem struct {
 	Setting string // config key whose removal fixes the problem
 	Text    string
 	Invalid Certainty // whether the setting is invalid for a new topic
-	// StopsBrokers indicates whether the setting prevents all brokers from starting while it is
-	// stored in ZooKeeper. A starting broker reads every topic's config, even if it hosts none of
-	// the topic's replicas.
+	// StopsBrokers indicates whether storing the setting in ZooKeeper would prevent brokers from
+	// starting. All brokers are affected, because each one reads every topic's config at startup,
+	// even if it hosts none of the topic's replicas.
 	// Kafka: LogManager.fetchTopicConfigOverrides, ZkConfigManager.startup.
 	StopsBrokers Certainty
 }

@@ -41,8 +41,9 @@ func PartitionsIn(v *model.View, scope model.Scope) []model.TopicPartition {
 const comparedUpTo = 20_000
 
 // PreviewScope runs [Preview] on the partitions in c.Scope and summarizes the results. If
-// c.Strategy is zero, it picks a useful strategy and may widen the scope to all partitions. The
-// broker map holds the controller's broker config, and read returns a topic's config znode.
+// c.Strategy is zero, it looks for a strategy that would change a leader, and may widen the scope
+// to all partitions. The broker argument is the controller's broker-level config, and read must
+// return the topic config znode at the given path.
 func PreviewScope(v *model.View, ibp model.InterBrokerProtocol, c model.PreviewElection, broker map[string]string, read func(path string) model.Znode) *model.ElectionPreview {
 	tps := PartitionsIn(v, c.Scope)
 	previews, changes := map[model.Strategy]*model.ElectionPreview{}, map[model.Strategy]int{}
