@@ -11,11 +11,11 @@ import (
 	"kstate/model"
 )
 
-// DoCopyingACLs is like [Conn.Do] but creates znodes with ACLs copied from existing ones. The like
-// map is keyed by each new znode's path and gives the znode to copy from.
+// DoCopyingACLs is like [Conn.Do] but gives each new znode the ACL of an existing one. For a new
+// znode at path p, like[p] is the path of the znode whose ACL is copied.
 //
-// If DoCopyingACLs returns an error, none of the call's operations were sent. The error is a
-// *PathError with code NOAUTH if an ACL to copy is missing or can't be read in full.
+// If DoCopyingACLs returns an error, none of the call's operations were sent. If an ACL is missing
+// or can't be read in full, the error is a *PathError with code NOAUTH.
 func (c *Conn) DoCopyingACLs(ctx context.Context, call *model.Call, like map[string]string) (model.Result, error) {
 	acls := map[string][]zk.ACL{}
 	for _, path := range slices.Sorted(maps.Keys(like)) {

@@ -26,7 +26,8 @@ const (
 	cautiousFor = time.Minute
 )
 
-// A sizeClass estimates the size of a read's response from its path and kind.
+// A sizeClass is a rough estimate of how large the response to a read will be. It is based on the
+// read's path and kind.
 type sizeClass uint8
 
 const (

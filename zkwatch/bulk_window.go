@@ -11,9 +11,9 @@ const (
 	farBatches  = 32
 )
 
-// A window limits the number of batches in flight. Like TCP Vegas, it grows only while response
-// times reflect network latency rather than queueing, so a distant server is read quickly and a
-// nearby or busy one isn't flooded.
+// A window limits the number of batches in flight. As in TCP Vegas, it grows only while response
+// times show no sign of queueing. A distant server is therefore read quickly, but a nearby or busy
+// one isn't flooded.
 type window struct {
 	mu      sync.Mutex
 	extra   int           // above nearBatches

@@ -212,8 +212,8 @@ func (c *Conn) State() State {
 	return c.state
 }
 
-// GaveUp returns the error recorded when [Conn.Do] last ended a session because ZooKeeper stopped
-// responding, or nil if this has never happened.
+// GaveUp returns the reason that [Conn.Do] last gave up on a session, or nil if it never has. Do
+// gives up when ZooKeeper stops responding.
 func (c *Conn) GaveUp() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -221,8 +221,8 @@ func (c *Conn) GaveUp() error {
 }
 
 // Heard returns the time at which the last frame arrived from the server, in Unix milliseconds, or
-// 0 if none has. On a healthy connection, pings keep it within a third of the session timeout of
-// the current time.
+// 0 if none has. Because of pings, a healthy connection receives a frame at least once every third
+// of the session timeout.
 func (c *Conn) Heard() int64 { return c.heard.Load() }
 
 // Zxid returns the highest transaction ID seen in a response during the current session.

@@ -15,9 +15,9 @@
 //
 // # Rules for callers
 //
-//   - The callbacks OnInput, OnState, OnReadOnly, OnAnonymous, OnResend, OnProgress and Log may run
-//     on the connection's goroutines or on the caller's. They must return promptly, must not call
-//     Conn methods and must not acquire a lock that is held while calling a Conn method.
+//   - The callbacks OnInput, OnState, OnReadOnly, OnAnonymous, OnFound, OnResend, OnProgress and Log may run
+//     on the connection's goroutines or on the caller's. They must return promptly, must not call Conn
+//     methods and must not acquire a lock that is held while calling a Conn method.
 //   - If OnInput is set, call [Conn.Proceed] after the controller has handled a SessionExpired
 //     input. No new session is opened until then.
 //   - Use separate Conns for a [Mirror] and for a controller's watches. ZooKeeper 3.6 to 3.8 lose a

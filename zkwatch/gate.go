@@ -34,9 +34,9 @@ var gateNames = [...]string{"read-only", "controller", "admin", "lab"}
 // ReadOnly returns a gate that rejects all writes and any other operation that is not known to be a read.
 func ReadOnly() *Gate { return &Gate{} }
 
-// Controller returns a gate that allows only the writes that a Kafka controller makes. These
-// include writing its own znodes, topics, topic configs and SCRAM credentials, creating Kafka's
-// persistent paths, and deleting the request znodes that it has handled.
+// Controller returns a gate that allows only the writes that a Kafka controller makes. A controller
+// writes its own znodes, topics, topic configs and SCRAM credentials. It also creates Kafka's
+// persistent paths and deletes the request znodes that it has handled.
 func Controller() *Gate { return &Gate{mode: gateController} }
 
 // Outsider returns a gate for a controller that is not a broker. In addition to the writes that

@@ -33,9 +33,9 @@ func guessedStates(path string, stat *model.Stat) []string {
 	return nil
 }
 
-// A guess marks the read of a partition znode whose name was predicted instead of taken from its
-// parent's list of children. Its value is one more than the zxid of the last change to those
-// children, or 0 for any other read.
+// A guess marks a read whose path was predicted from Kafka's partition numbering, without listing
+// the parent's children. Its value is the parent's Pzxid plus one, which is used to detect a wrong
+// prediction. Zero means that the path wasn't predicted.
 type guess int64
 
 func guessBelow(parent *model.Stat) guess { return guess(parent.Pzxid + 1) }

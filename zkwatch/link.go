@@ -49,8 +49,8 @@ type link struct {
 	multiRead bool // set before the link is ready
 }
 
-// A request tracks a sent request that is awaiting its response. The done field is set if the link
-// sent it, and flight is set if go-zookeeper did. Neither is set for closeSession.
+// A request represents a sent request that is awaiting its response. The link's own requests have
+// done set, and go-zookeeper's have flight set. A closeSession request has neither.
 type request struct {
 	op     int32
 	since  time.Time

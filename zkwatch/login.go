@@ -27,11 +27,11 @@ type SASL interface {
 
 // A SASLExchange is the client side of a single SASL login.
 type SASLExchange interface {
-	// Next returns the response to the server's latest challenge, which is nil on the first call.
-	// If done is true, there is nothing left to send.
+	// Next returns the response to the server's latest challenge. On the first call, challenge is
+	// nil. If done is true, there is nothing left to send.
 	Next(challenge []byte) (response []byte, done bool, err error)
-	// Refused returns the likely reason for the server rejecting the last response, because
-	// ZooKeeper itself gives none.
+	// Refused returns the most likely reason why the server rejected the last response. ZooKeeper
+	// itself gives no reason.
 	Refused() string
 }
 

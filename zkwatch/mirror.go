@@ -29,13 +29,16 @@ const (
 
 // A Change reports either the new state of a znode or a [Mark].
 type Change struct {
-	Mark    Mark
-	Path    string
-	Data    []byte // nil if the data is null or Deleted or Err is set; the receiver may retain it
+	Mark Mark
+	Path string
+	// Data is the znode's data, which the receiver may retain. It is nil if the data is null,
+	// Deleted is true or Err is set.
+	Data    []byte
 	Stat    model.Stat
 	Deleted bool
-	Err     error // a *PathError if the znode exists but access is denied; for Lost, the cause
-	Zxid    int64 // the server's latest transaction ID at the time of the read
+	// Err is a *PathError if the znode exists but access is denied. For a Lost mark, it holds the cause.
+	Err  error
+	Zxid int64 // the server's latest transaction ID at the time of the read
 }
 
 // Znode converts c to a model.Znode. c.Mark must be NoMark.
@@ -158,8 +161,10 @@ func (s *session) currentLink() *link {
 }
 
 // Changes returns the channel that delivers the changes, oldest first. A receiver that falls behind
-// gets only the latest change for each path. Apply each slice as a whole, so that every change
-// covered by a Synced mark has been applied.
+// gets only the latest change for each path.
+//
+// Apply the whole slice before acting on a Synced mark in it. A change that preceded the mark may
+// have been replaced by a newer one later in the slice.
 //
 // The channel is closed when the Mirror or its Conn is closed. During the initial read, it is also
 // closed if a read keeps failing or ZooKeeper doesn't respond for the length of the session

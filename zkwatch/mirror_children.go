@@ -6,8 +6,8 @@ import (
 	"kstate/model"
 )
 
-// A listing holds the children of a znode that a mirror has yet to visit. Names are converted to
-// reads only when needed, because a read with its path takes five times as much memory.
+// A listing holds the names of a znode's children that the mirror hasn't read yet. The read for each child is
+// built only when it is needed, because it takes five times as much memory as the name.
 type listing struct {
 	parent string // with the chroot, and without a slash at its end
 	names  []string

@@ -13,7 +13,6 @@ import (
 	"kstate/model"
 )
 
-// Defaults and limits for connections.
 const (
 	// DefaultSessionTimeout is Kafka's default for zookeeper.session.timeout.ms.
 	DefaultSessionTimeout = 18 * time.Second
@@ -54,8 +53,8 @@ type Options struct {
 	SetACL bool
 	// Gate decides which writes are allowed. If it is nil, all writes are rejected.
 	Gate *Gate
-	// ReadOnly rejects all writes regardless of Gate, even if code that receives these options
-	// later sets a different gate.
+	// ReadOnly rejects all writes, regardless of Gate. It keeps the connection read-only even if
+	// other code later replaces Gate.
 	ReadOnly bool
 	// ClusterID, if set, is the ID that /cluster/id must contain. If a server has a different ID,
 	// Dial fails with a *WrongClusterError, and an existing Conn won't reconnect to that server.

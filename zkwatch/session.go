@@ -307,7 +307,7 @@ func (s *session) linkDown(l *link, useless bool, err error) {
 	}
 }
 
-// A step is one request in the preamble that is sent on each new link.
+// A step is one of the setup requests (the preamble) that are sent on each new connection to a server.
 type step struct {
 	op   int32
 	body func(*encoder)
