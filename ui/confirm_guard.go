@@ -10,9 +10,8 @@ const (
 	deliberateGap = 700 * time.Millisecond
 )
 
-// A confirmGuard ensures that the operator has seen a prompt before a keypress can confirm it, by
-// ignoring keys that are typed ahead or held down. The zero value represents a prompt that hasn't
-// been drawn yet.
+// A confirmGuard prevents the operator from confirming a prompt without having seen it. It ignores keys that
+// are typed ahead or held down. The zero value represents a prompt that hasn't been drawn yet.
 type confirmGuard struct {
 	since time.Time // when the text was first drawn
 	early time.Time // of the last key that did not count

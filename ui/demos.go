@@ -12,8 +12,8 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// A demo identifies an entry in the lab's welcome menu. The first three are guided demos of
-// kstate's main uses, each of which leads to the next.
+// A demo identifies an entry in the welcome menu of the lab, kstate's simulated cluster. The first
+// three entries form a sequence of guided demos of kstate's main uses.
 type demo int
 
 const (

@@ -16,8 +16,8 @@ import (
 // continueKey answers a continueQuestion. It is not printable, so no word typed into the wrong view contains it.
 const continueKey = "ctrl+y"
 
-// A continueQuestion asks for confirmation before any command that resumes the controller while the
-// operator is stepping through a deletion.
+// A continueQuestion is the dialog that asks for confirmation before letting the controller run
+// freely. It appears only while the operator is stepping through a topic deletion.
 type continueQuestion struct {
 	seen  *model.Frame // the frame that the lines describe
 	lines []line

@@ -11,8 +11,9 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// A dropDialog is the confirmation dialog for a model.DropStep. The plan that it shows is only a
-// preview, because the controller executes the command directly and immediately.
+// A dropDialog asks the operator to confirm discarding the controller's pending step
+// (model.DropStep). The plan that it shows is only a preview. On confirmation, the controller
+// executes the command itself immediately.
 type dropDialog struct {
 	*planDialog
 	prevention bool // the request has one, which tab turns on and off

@@ -12,9 +12,9 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// A method is one of the election dialog's ways to change leaders. It is either a Kafka election
-// strategy or a goal achieved by reordering replicas. Its position in methods determines the digit
-// key that selects it.
+// A method is a way to change partition leaders that the election dialog offers. It either runs one
+// of Kafka's election strategies or reorders replicas to reach a goal, such as draining a broker.
+// Its position in methods determines the digit key that selects it.
 type method struct {
 	name     string
 	command  string // in the palette
@@ -74,8 +74,8 @@ type election struct {
 	message  span      // the answer to the last key
 }
 
-// A request records the previews and the latest notice that existed when a new preview was
-// requested, so that the response can be told apart from them.
+// A request records which previews and notice were current when the election dialog asked for a new
+// preview. The dialog compares later frames with it to recognize the response.
 type request struct {
 	preview *model.ElectionPreview
 	plan    *model.LeaderPlan

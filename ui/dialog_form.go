@@ -197,8 +197,8 @@ func (f *form) needsFirstChoice() bool {
 	return list != nil && list.suggests == "" && f.values()[0] == ""
 }
 
-// A missingField is an error that form.build returns for a required field that is empty. If the
-// cursor is in another field, the form moves it there instead of showing the error.
+// A missingField is the error that form.build returns if a required field is empty. The form responds by
+// moving the cursor to that field, and shows the error only if the cursor is already there.
 type missingField struct {
 	at int
 	error

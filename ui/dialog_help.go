@@ -17,8 +17,9 @@ const (
 	helpColumn = 38 // cells for a key and what it does
 )
 
-// A helpGroup is a titled group of keys in the help dialog. The groups cover only the most important keys,
-// which the command palette lists first. The palette and docs/keys.md also list all the others.
+// A helpGroup is a titled group of keys in the help dialog. The groups contain only the most
+// important keys. The command palette lists these first, and both the palette and docs/keys.md
+// include every key.
 type helpGroup struct {
 	name string
 	keys []helpEntry

@@ -16,11 +16,12 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// planDialog is the dialog that shows the plan for a change, asks the operator to confirm by pressing
-// y or typing a name, and then shows the change's progress. It opens before the plan is ready.
+// planDialog is the dialog that shows the plan for a change and, once it is confirmed, the change's
+// progress. It opens before the plan is ready.
 //
-// If the change can be stepped through, the dialog also accepts s. Because a name may contain y or
-// s, the operator chooses between them only after typing the name.
+// The operator confirms by pressing y or typing a name. If the change can be stepped through, s
+// does that instead. Because a name may contain those letters, the choice between y and s comes
+// after the name is typed.
 type planDialog struct {
 	command model.Command
 	before  *model.Plan // the previous plan

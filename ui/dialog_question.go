@@ -7,8 +7,8 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// A question is a dialog that asks the operator to confirm a change. Only y confirms it, or s to
-// step through the change where that is possible.
+// A question is a dialog that asks the operator to confirm a change by pressing y. If the change
+// can be stepped through, it also accepts s. No other key confirms it.
 type question struct {
 	name  string
 	lines []string

@@ -41,8 +41,8 @@ func (d *dashboard) openStepView() {
 	}
 }
 
-// A warnedStop identifies a pause at a step that needs a warning because it erases data or is
-// outdated. A change to any field means a different warning.
+// A warnedStop identifies a pause that the operator must be warned about, because the pending step
+// erases data or is outdated. If any field changes, the warning counts as a new one.
 type warnedStop struct {
 	position   uint64
 	isOutdated bool
@@ -63,8 +63,7 @@ func (d *dashboard) warnedStop() warnedStop {
 	return warnedStop{}
 }
 
-// A drawnStop tracks the warning that was last drawn for a warnedStop. It is zero while no warning
-// is on screen.
+// A drawnStop records which pause warning is currently on screen. It is zero if there is none.
 type drawnStop struct {
 	stop  warnedStop
 	guard confirmGuard

@@ -58,7 +58,8 @@ type selection[R any] struct {
 	reversed bool
 }
 
-// A scope restricts a list to a named subset of its rows, such as the partitions in a finding or in a state.
+// A scope restricts a list to a named subset of its rows, such as the partitions that are affected
+// by a problem or are in a given state.
 type scope[R any] struct {
 	name string
 	in   func(*model.Frame) func(R) bool

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// lateKeys intercepts keypresses that were meant for a dialog or history playback that has just
-// ended on its own.
+// lateKeys intercepts keypresses that arrive too late for their intended target. This happens when
+// a dialog closes by itself or a history playback ends just before the operator presses a key.
 type lateKeys struct {
 	lateUntil time.Time // keys before then were meant for the dialog
 	played    bool      // no key has come since a playback reached the present

@@ -9,12 +9,11 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// motion animates partition and replica transitions in the state diagrams. It plays the phases
-// since the previous frames one at a time, as markers that travel along the edges.
+// motion animates partition and replica transitions as markers that travel along the edges of the
+// state diagrams. It plays new batches of transitions (story.Phase) one at a time.
 //
-// Nothing waits for an animation, not even the counts in the diagrams, so the display never lags
-// behind the cluster. The exception is when the operator takes a single step, in which case the
-// counts change when the markers arrive.
+// Normally the counts in the diagrams update immediately, so the display never lags behind the
+// cluster. When the operator takes a single step, however, they change when the markers arrive.
 type motion struct {
 	on  bool
 	now time.Time
@@ -30,15 +29,15 @@ type motion struct {
 	stepped     bool        // it is all that a key has done
 }
 
-// A storyID identifies the story shown in the state diagrams, so that a change between frames can
-// be detected. It is zero if the diagrams aren't on screen.
+// A storyID identifies the story.Story that the state diagrams show. It is used to detect when they
+// switch to a different one, and is zero if the diagrams aren't on screen.
 type storyID struct {
 	story *story.Story
 	topic string
 	from  int
 }
 
-// An animation is a phase whose transitions are being animated or are queued to be.
+// An animation is a batch of transitions (a story.Phase) that is being animated or waiting its turn.
 type animation struct {
 	story.Phase
 	back     bool

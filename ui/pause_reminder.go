@@ -5,8 +5,8 @@ import "kstate/model"
 // A pauseReminder decides how long to show the message that a pause has timed out.
 //
 // A paused controller can't handle broker failures, so on a real cluster it resumes automatically
-// if the operator is away. The reminder must still be visible when the operator returns. It
-// therefore stays until the next keypress, and after that for as long as an error message would.
+// if the operator is away. The message must still be visible when the operator returns. It
+// therefore stays until the next keypress and then expires like an error message.
 //
 // Both methods take the real cluster's latest frame, whose ContinuedAt field is the time when the
 // last pause timed out, or 0. The zero value is ready to use.

@@ -2,7 +2,8 @@ package ui
 
 import tea "charm.land/bubbletea/v2"
 
-// terminalControl holds the dashboard's terminal settings and pending terminal requests, apart from drawing.
+// terminalControl holds the dashboard's terminal settings and its pending requests to the terminal.
+// It plays no part in drawing.
 //
 // The Bubble Tea framework owns the terminal and accepts requests only as the return value of its
 // Update callback. Key handlers therefore queue their requests here, and Update collects them

@@ -13,7 +13,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// episodeList is the collapsed view of the log, with one row for each event or other cause and its outcome.
+// episodeList is the collapsed view of the log. Each row summarizes one model.Episode, such as a
+// controller event and its outcome.
 type episodeList struct {
 	filteredList[int, episodeRow] // by the first record
 	zone                          *time.Location

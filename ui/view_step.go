@@ -13,8 +13,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// graphs is the view of the partition and replica state diagrams, which has keyboard focus in the
-// Step tab. The surrounding panes are laid out in layout_step.go.
+// graphs is the view that shows the partition and replica state diagrams. It is the part of the
+// Step tab that has keyboard focus. The surrounding panes are laid out in layout_step.go.
 type graphs struct {
 	*story.Following
 	selected panes.GraphItem
