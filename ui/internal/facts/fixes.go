@@ -8,8 +8,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// FixesFor returns the most severe concern about s that has applicable remedies, narrowed as by
-// OwnFixes. It returns nil if there is none.
+// FixesFor returns the most severe problem that affects s and has a remedy, or nil if there is
+// none. Its remedies are filtered by OwnFixes.
 func FixesFor(a *model.Attention, s model.Subject) *model.Concern {
 	for c := range a.All {
 		if !IsAbout(c, s) {
@@ -22,9 +22,8 @@ func FixesFor(a *model.Attention, s model.Subject) *model.Concern {
 	return nil
 }
 
-// OwnFixes returns a copy of c with only the remedies that help s. If there are none, it falls back
-// to the concern that caused c, with the remedies that help the cause's own subject. It returns nil
-// if neither has any.
+// OwnFixes returns a copy of c that keeps only the remedies that help s. If none do, it applies the same
+// filter to c's cause, using the cause's own subject. It returns nil if that also leaves no remedies.
 func OwnFixes(a *model.Attention, c *model.Concern, s model.Subject) *model.Concern {
 	if s.Kind == model.ReplicaSubject {
 		s.Kind, s.Broker = model.PartitionSubject, 0
@@ -65,7 +64,7 @@ func BestFix(f *model.Frame, topic string) *model.Fix {
 	return nil
 }
 
-// CauseOf returns the concern that lists c among its effects, or c itself if there is none.
+// CauseOf returns the problem in a that caused c, or c itself if it has no known cause.
 func CauseOf(a *model.Attention, c *model.Concern) *model.Concern {
 	for i := range a.Concerns {
 		for j := range a.Concerns[i].Effects {

@@ -14,9 +14,10 @@ const (
 	unharmed
 )
 
-// A PartitionRanking orders partitions by severity according to a single health assessment, so that
-// rows stay in place while the cluster changes. It builds its list of unhealthy partitions lazily,
-// as the operator scrolls, and caches it. A nil ranking treats all partitions as healthy.
+// A PartitionRanking orders partitions by the severity of their problems. It uses a fixed health
+// assessment, so that rows stay in place while the cluster changes. The list of unhealthy
+// partitions is built lazily as the operator scrolls, and is cached. A nil ranking treats all
+// partitions as healthy.
 type PartitionRanking struct {
 	verdict  *model.Attention
 	harmed   []model.TopicPartition // worst first

@@ -7,8 +7,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// ServicesOf returns f's assessment of which partitions can serve clients, which all panes share.
-// It returns nil until the first assessment is ready.
+// ServicesOf returns f's assessment of which partitions can serve clients, or nil until the first
+// one is ready. All panes use this same assessment.
 func ServicesOf(f *model.Frame) *model.Services {
 	if f.Attention == nil {
 		return nil

@@ -108,8 +108,8 @@ func (t TopicRow) MinISRText() string {
 // Size returns the total size of the topic's replicas, or the zero value if it is unknown.
 func (t TopicRow) Size() model.TopicSize { return t.sizes[t.Name] }
 
-// SizeUnknown returns the reason why nothing is known about the topic's size, or "" if at least a
-// lower bound is known.
+// SizeUnknown explains why the topic's size is unknown. It returns "" if the size, or at least a
+// lower bound, is known.
 func (t TopicRow) SizeUnknown() string {
 	if _, known := t.sizes[t.Name]; known {
 		return ""
