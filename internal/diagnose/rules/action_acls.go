@@ -11,9 +11,9 @@ func showACL(words, path string) Plan {
 	return planOf(action{verb: model.ActionLook, words: words, preparatory: true, command: command{zookeeperShell, []string{"getAcl", path}}})
 }
 
-// setACL returns a plan to set the ACL on path. The operator must fill in the new ACL, because
-// kstate keeps no password hashes and doesn't decide who may write. The locked argument names the
-// znode whose ACL is denying access. ZooKeeper: PrepRequestProcessor.pRequest2Txn.
+// setACL returns a plan that sets the ACL on path to regain access to the znode named by locked.
+// The operator must fill in the new ACL, because kstate keeps no password hashes and doesn't decide
+// who may write. ZooKeeper: PrepRequestProcessor.pRequest2Txn.
 func (pl *planner) setACL(words, path, locked string, options ...string) Plan {
 	who := "ZooKeeper's super user"
 	if admins := pl.facts.Snapshot.Granted(locked, "a"); admins != nil {
@@ -28,9 +28,9 @@ func (pl *planner) setACL(words, path, locked string, options ...string) Plan {
 		noting("replace " + blankACL + " with an ACL such as sasl:kafka:cdrwa,world:anyone:r")
 }
 
-// openToBrokers returns a plan that gives the brokers write access to every znode of the topic that
-// the locked znode belongs to. If the brokers may predate Kafka 2.4, the plan covers only the
-// locked znode, because the older zookeeper-shell.sh can't set ACLs recursively.
+// openToBrokers returns a plan that gives the brokers write access to the znode named by locked and
+// to the rest of its topic's znodes. If the brokers may predate Kafka 2.4, the plan covers only
+// locked, because the older zookeeper-shell.sh can't set ACLs recursively.
 func (pl *planner) openToBrokers(locked string) Plan {
 	path := model.TopicPath(model.ParsePath(locked).Topic)
 	if pl.mayPredate24() {

@@ -75,8 +75,8 @@ func (pl *planner) requestUnclean(list []model.TopicPartition, scope []string) P
 }
 
 // electUnclean returns a plan that runs unclean elections for the offline partitions in list, which
-// must be sorted. Set last if no other partitions will be offline by then, so that the command can
-// select a whole topic or the whole cluster instead of naming many partitions.
+// must be sorted. Set last if these will be the only offline partitions when the plan runs. The
+// command can then select a whole topic or the whole cluster instead of naming many partitions.
 func (pl *planner) electUnclean(list []model.TopicPartition, last bool) Plan {
 	const widens = "the election will also cover partitions that go offline before you run it, so check its plan"
 	groups := groupByTopic(list)
@@ -111,9 +111,9 @@ func (pl *planner) compareLogs(list []model.TopicPartition) Plan {
 		words: "if you can, rerun with --ask-brokers and follow the steps shown to elect the replica with the longest log"})
 }
 
-// givingUp returns a plan with no actions that records which of the given partitions may lose
-// records in an unclean election. A partition loses nothing if an in-sync replica is online or it
-// has only one replica.
+// givingUp returns a plan that has no actions and only lists the given partitions as at risk of
+// data loss from an unclean election. It leaves out partitions that have an online in-sync replica
+// or only one replica.
 func (pl *planner) givingUp(list []model.TopicPartition) (plan Plan) {
 	for _, tp := range list {
 		p := pl.view.Partition(tp)
@@ -179,11 +179,13 @@ func (pl *planner) bestOrder(tp model.TopicPartition) (order []int32, merit stri
 	return append([]int32{best}, model.Without(pl.view.Assignment(tp).Replicas, []int32{best})...), merit
 }
 
-// putBestFirst returns a plan that moves each offline partition's best replica to the front, in
-// preparation for allowUncleanOnce, which elects leaders for all of a topic's offline partitions.
-// It edits the topic znodes because a reassignment can't reorder offline partitions before Kafka
-// 2.4. It then moves the controller, which must read the new order before the config change
-// triggers an immediate election on Kafka 2.1 and later.
+// putBestFirst returns a plan that moves each offline partition's best replica to the front of its
+// assignment, in preparation for allowUncleanOnce. The plan edits the topic znodes directly,
+// because a reassignment can't reorder offline partitions before Kafka 2.4.
+//
+// It then moves the controller so that the new order takes effect. This must happen first, because
+// on Kafka 2.1 and later, enabling unclean election immediately elects leaders for all of a topic's
+// offline partitions.
 func (pl *planner) putBestFirst(topics []string) Plan {
 	var edits []Plan
 	for _, topic := range topics {
@@ -213,8 +215,9 @@ func (pl *planner) putBestFirst(topics []string) Plan {
 		"or Kafka will elect shorter logs", len(edits)), moveController().adding(" so that it reads the new order"))
 }
 
-// passedOverInMove returns a caveat naming the partitions whose best replica can't be put first
-// because a reassignment controls the replica order. It returns "" if there are none.
+// passedOverInMove returns a caveat naming the partitions for which an unclean election won't
+// choose the best replica. Their replicas can't be reordered because they are being reassigned. It
+// returns "" if there are no such partitions.
 func (pl *planner) passedOverInMove(list []model.TopicPartition) string {
 	list = slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool {
 		if !pl.isMoving(tp) {
@@ -232,7 +235,7 @@ func (pl *planner) passedOverInMove(list []model.TopicPartition) string {
 }
 
 // electLongestLog returns a plan that reorders tp's replicas according to bestOrder and then
-// requests an unclean election, along with the new order. The order is nil if reordering is
+// requests an unclean election. It also returns the new order, which is nil if reordering is
 // unnecessary or impossible.
 func (pl *planner) electLongestLog(tp model.TopicPartition) (plan Plan, order []int32) {
 	order, merit := pl.bestOrder(tp)

@@ -85,7 +85,7 @@ func (pl *planner) configureAll(kind model.RemedyKind, topics []string, key, val
 
 // disableUnclean returns a plan that stops the controller from electing out-of-sync replicas for
 // the given topics. If there are only a few topics and a broker is up, the plan sets the config
-// even where unclean election isn't known to be enabled.
+// regardless of its current value. Otherwise it uses ruleOutUnclean.
 func (pl *planner) disableUnclean(topics []string) Plan {
 	topics = slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { // correctSettings does it for these
 		return pl.fatalSettings(topic).certainty == engine.Certainly && pl.view.Topic(topic).PartitionCounts[model.OfflinePartition] > 0

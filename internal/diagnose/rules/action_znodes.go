@@ -35,9 +35,9 @@ func (pl *planner) written(path string, data []byte) model.Change {
 
 // versioned returns a zookeeper-shell.sh command that fails if the znode has changed since kstate read it.
 //
-// The shell takes the version as its last argument before Kafka 2.4 and with -v in later releases.
-// The old form is also used when the release is unknown, because newer shells still run it, though
-// without checking the version, whereas the old shell rejects the new form and exits with status 0.
+// Before Kafka 2.4, the shell takes the version as its last argument. Later releases take it with
+// -v. If the release is unknown, versioned uses the old form, which newer shells still run but
+// without checking the version. An old shell would reject the new form and yet exit with status 0.
 func (pl *planner) versioned(verb, path string, data ...string) command {
 	args := append([]string{verb, path}, data...)
 	switch version := pl.lookup(path).Version; {

@@ -16,8 +16,8 @@ type hintKey struct {
 	to   Target
 }
 
-// hints converts plans into advice for a cause, adding any precautions they need. It drops a plan
-// to move the controller if the controller is merely paused.
+// hints converts plans into advice for a cause, adding any precautions they need. If the controller
+// is merely paused, it skips plans that only move the controller.
 func (adv *adviser) hints(plans ...Plan) (list []model.Advice) {
 	for _, p := range plans {
 		if p.Kind() == MoveController && adv.guard.facts.Hold.Paused { // it is not stuck
@@ -74,8 +74,8 @@ func seeTopic(name string) []model.Advice {
 
 func seeBroker(id int32) Plan { return seeWhy(model.Subject{Kind: model.BrokerSubject, Broker: id}) }
 
-// Related returns the findings that aren't about e's subject but underlie one of its causes. Examples are a
-// broker that is down, a controller problem, or a partition on which the subject is lagging.
+// Related returns the findings about other subjects that contribute to one of e's causes. Examples
+// are a broker that is down, a controller problem, or a partition on which e's subject is lagging.
 func (c *Checker) Related(e *model.Explanation, ofFrame []model.Finding) (list []model.Finding) {
 	for _, f := range Join(c.clusterFindings(), ofFrame) {
 		behind := func(x model.Cause) bool {
@@ -93,8 +93,9 @@ func (c *Checker) Related(e *model.Explanation, ofFrame []model.Finding) (list [
 	return list
 }
 
-// behindState returns the findings that underlie x, a cause that summarizes several partitions. It
-// considers only the first partition in x's evidence and omits findings about subject itself.
+// behindState returns the partition findings that support x, if x is a cause that summarizes
+// several partitions. It checks only the first partition in x's evidence and omits findings about
+// subject itself.
 func (c *Checker) behindState(x *model.Cause, subject model.Subject) []model.Finding {
 	i := slices.IndexFunc(x.Evidence, func(e model.Evidence) bool { return model.ParsePath(e.Path).Kind == model.PartitionStateZnode })
 	if i < 0 || summedUp[x.What] == nil {
@@ -157,8 +158,8 @@ func findingsBehind(x *model.Cause, findings []*model.Finding, subject model.Sub
 	})
 }
 
-// isOfOtherPartition reports whether x covers specific partitions of a topic and f is about a
-// partition that isn't one of them.
+// isOfOtherPartition reports whether f is about a partition outside x.Partitions. It returns false
+// if x.Partitions is nil.
 func isOfOtherPartition(f *model.Finding, x *model.Cause) bool {
 	if x.Partitions == nil || f.Partition == "" {
 		return false
@@ -167,8 +168,8 @@ func isOfOtherPartition(f *model.Finding, x *model.Cause) bool {
 	return !among
 }
 
-// showRemedies adds the remedies of the findings in behind to x. Because a subject can have many
-// partitions, findings about its individual partitions contribute only their best remedies.
+// showRemedies adds the remedies for the given findings to x. If subject has findings about individual
+// partitions, it adds only the best few remedies for those, because there can be many partitions.
 func showRemedies(x *model.Cause, behind []*model.Finding, subject model.Subject) {
 	var own []model.Advice
 	var ofPartitions []*model.Finding

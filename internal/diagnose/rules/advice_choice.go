@@ -62,8 +62,8 @@ func awaited(r *model.Remedy) []int32 {
 	return r.Order[0].Brokers
 }
 
-// waitForAll takes a remedy that waits for brokers to catch up and returns a copy that also covers
-// the brokers that the other findings wait for in the same way.
+// waitForAll merges remedies that wait for brokers to catch up. It returns a copy of one that also
+// waits for the brokers named in each finding's first remedy, if that remedy is of the same kind.
 func waitForAll(one *model.Advice, findings []*model.Finding) *model.Advice {
 	ids := slices.Clone(awaited(&one.Remedy))
 	for _, f := range findings {
@@ -132,8 +132,8 @@ type choice struct {
 	justAbove    bool          // no other remedy is between the two
 }
 
-// worthFixing returns the paragraph's findings whose remedies are worth showing. An informational finding is
-// included only if the paragraph has nothing more severe and the remedy is useful and harmless.
+// worthFixing returns the findings in p whose remedies are worth showing. It includes an
+// informational finding only if its remedy is useful and harmless and p has no warnings or errors.
 func (p *paragraph) worthFixing() []*model.Finding {
 	return slices.DeleteFunc(slices.Concat(p.effects, []*model.Finding{p.cause}), func(f *model.Finding) bool {
 		if f == nil || f.Advice == nil {
@@ -145,8 +145,8 @@ func (p *paragraph) worthFixing() []*model.Finding {
 	})
 }
 
-// choose selects the remedies to show for the paragraph. It offers alternatives only if there is a
-// single main remedy that is either untested or has to replicate data before it helps.
+// choose selects the remedies to show for the paragraph. If one remedy is enough but is untested or
+// must first replicate data, choose also offers alternatives.
 func (p *paragraph) choose() (c choice) {
 	findings := p.worthFixing()
 	curable := findings

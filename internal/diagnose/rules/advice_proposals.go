@@ -82,9 +82,9 @@ func each(plans func(adv *adviser, f *model.Finding) []Plan) Proposer {
 	}
 }
 
-// eachTopicAndBroker is like each, for plans that cover all of a topic's replicas on one broker. It
-// handles one finding per topic and broker first, so that a single large topic can't use up the
-// maxOneByOne limit.
+// eachTopicAndBroker is like each, but is for plans that cover all of a topic's replicas on one
+// broker. It starts with one finding from each pair of topic and broker, so that a single large
+// topic can't use up the maxOneByOne limit.
 func eachTopicAndBroker(plans func(adv *adviser, f *model.Finding) []Plan) Proposer {
 	return func(adv *adviser, same []*model.Finding) []Proposal {
 		var first, rest []*model.Finding
@@ -157,8 +157,8 @@ func anotherController(adv *adviser, same []*model.Finding) []Proposal {
 	return []Proposal{{Plan: plan}}
 }
 
-// restartAny returns a plan to restart the first live broker other than the controller, for cases
-// where restarting any broker will do. It returns nil if there is no such broker or the controller
+// restartAny returns a plan that restarts the first live broker other than the controller. Use it
+// when restarting any broker will do. It returns nil if there is no such broker or the controller
 // wouldn't react to the restart.
 func (adv *adviser) restartAny(effect string) []Plan {
 	if !adv.noticesRestarts() || adv.facts.Hold.Paused {

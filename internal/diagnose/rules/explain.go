@@ -43,9 +43,10 @@ func (c *Checker) Explain(s model.Subject) (*model.Explanation, error) {
 	return c.ExplainWith(s, c, nil, Target{})
 }
 
-// ExplainWith is like Explain, but takes only the subject's state from c. The findings, broker
-// responses and precautions come from witness, because a controller's in-memory state can't supply
-// them. The ofFrame argument holds additional findings from OfFrame.
+// ExplainWith is like Explain but combines two Checkers. It takes the subject's state from c and
+// takes the findings, broker responses and precautions from witness. This is needed when c checks a
+// controller's in-memory state, which can't supply those. The ofFrame argument holds additional
+// findings from OfFrame.
 func (c *Checker) ExplainWith(s model.Subject, witness *Checker, ofFrame []model.Finding, to Target) (*model.Explanation, error) {
 	if s.Kind == model.NoSubject {
 		return nil, errors.New("no subject to explain")
@@ -100,8 +101,8 @@ func needsOf(kind model.SubjectKind) state.Facts {
 	return state.AllFacts &^ (state.OtherZnodes | state.TopicSettings)
 }
 
-// fromState collects the facts and causes that the cluster view shows for the subject and returns
-// the opening of the answer.
+// fromState adds the facts and causes that follow from the subject's current state to the
+// explanation. It returns the opening statement of the answer.
 func (e *explainer) fromState() opening {
 	s := e.Subject
 	tp := model.TP(s.Topic, s.Partition)
@@ -136,8 +137,9 @@ func (e *explainer) fromState() opening {
 	return e.leadership()
 }
 
-// unread returns the opening for a subject whose state is unknown because required data couldn't be
-// read. The view would be misleading in that case, showing brokers as down or partitions as absent.
+// unread returns an opening statement that says the subject's state is unknown because required
+// data couldn't be read. Relying on the incomplete data would make brokers appear down or
+// partitions appear absent.
 func (e *explainer) unread(missing *state.MissingFacts) opening {
 	e.State = notKnown
 	if e.Subject.Kind == model.PartitionSubject {

@@ -75,9 +75,10 @@ func (e *explainer) addLogFacts(tp model.TopicPartition, ids ...int32) {
 	}
 }
 
-// unserved returns a replacement opening if the brokers contradict ZooKeeper about tp's
-// availability. Either the leader rejects requests or doesn't respond, or the brokers are serving a
-// partition whose znode is out of date. Otherwise it returns the zero opening.
+// unserved checks whether the brokers contradict ZooKeeper about tp's availability. For example,
+// the leader may reject requests or not respond, or the brokers may be serving a partition whose
+// znode is out of date. If so, unserved returns a new opening statement for the explanation.
+// Otherwise it returns the zero value.
 func (e *explainer) unserved(tp model.TopicPartition) (o opening) {
 	if e.servedAnyway(tp) {
 		e.Availability = available
@@ -190,8 +191,8 @@ func (e *explainer) addBrokerFacts(id int32) {
 	}
 }
 
-// ofItsAnswer adapts a function that needs the response from the finding's broker for use as a
-// Rule.Explain. The function isn't called if there is no response.
+// ofItsAnswer converts explain into a Rule.Explain function that passes it the response from the
+// finding's broker. If there is no response, explain isn't called.
 func ofItsAnswer(explain func(e *explainer, id int32, b *state.BrokerAnswer, x *model.Cause)) func(*explainer, *model.Finding, *model.Cause) {
 	return func(e *explainer, f *model.Finding, x *model.Cause) {
 		if b := e.answer(*f.Broker); b != nil {

@@ -164,8 +164,9 @@ func checkStart(id int32) Plan {
 	return plan.when(fmt.Sprintf("if broker %d has been started", id))
 }
 
-// addStartCheck adds the checkStart advice to the first cause that is blocked by a broker that is
-// down. It does nothing if the subject is a broker, since brokerCauses handles that case.
+// addStartCheck adds advice to check whether a broker that seems down is still starting. It
+// attaches the advice to the first cause that such a broker is blocking. It does nothing if the
+// subject is a broker, since brokerCauses handles that case.
 func (e *explainer) addStartCheck() {
 	if e.Subject.Kind == model.BrokerSubject || !e.knows(state.Znodes|state.LiveBrokers) {
 		return
@@ -181,8 +182,8 @@ func (e *explainer) addStartCheck() {
 	}
 }
 
-// addNewIDs adds a cause for each broker without replicas that may be a dead broker restarted under
-// a new ID, provided that the subject depends on the dead broker.
+// addNewIDs checks whether a dead broker that the subject depends on may have restarted under a new ID. The
+// candidates are registered brokers that have no replicas, and it adds a cause for each likely one.
 func (e *explainer) addNewIDs() {
 	awaited := func(id int32) bool {
 		if e.Subject.Kind == model.TopicSubject && hasReplicaOn(e.view.Topic(e.Subject.Topic), id) {

@@ -10,8 +10,8 @@ import (
 	"kstate/model"
 )
 
-// An opening is the first part of an explanation's answer. It holds a provisional verdict on the
-// subject and the text that describes its state.
+// An opening is the first statement in an explanation's answer. It holds a description of the
+// subject's state and a provisional verdict on whether the subject is healthy.
 type opening struct {
 	well  state.Verdict
 	words string
@@ -107,8 +107,8 @@ func (e *explainer) conclude(o opening, told probeFindings, missing *state.Missi
 	complete(e.Explanation)
 }
 
-// shortened replaces a leading "the controller" in cause with "it" when the controller is the
-// subject and has therefore already been named.
+// shortened replaces a leading "the controller" in cause with "it" if the explanation is about the
+// controller, to avoid repeating the name.
 func (e *explainer) shortened(cause string) string {
 	if rest, ok := strings.CutPrefix(cause, "the controller "); ok && e.Subject.Kind == model.ControllerSubject {
 		return "it " + rest

@@ -149,8 +149,8 @@ func (e *explainer) stuckEvidence() (list []model.Evidence) {
 	return list
 }
 
-// untimedWork returns a cause for kstate why controller if there is pending work of unknown age,
-// which means that the controller may be stuck.
+// untimedWork returns a cause if the controller has pending work of unknown age and so may be
+// stuck. The cause appears in the output of "kstate why controller".
 func (e *explainer) untimedWork() []model.Cause {
 	tasks := e.tasks(state.AgeUnknown)
 	if len(tasks) == 0 || e.controllerTrouble() != "" {
@@ -172,9 +172,9 @@ func (e *explainer) untimedWork() []model.Cause {
 // workPending is the word for that cause.
 const workPending = "work-pending"
 
-// inFlux returns the opening for a topic or partition that is still being created or that kept
-// changing while it was read. It returns noSuchSubject for any other subject, or if the subject has
-// a finding with error severity.
+// inFlux explains a topic or partition that is still being created or that kept changing while
+// kstate read it. It returns noSuchSubject if neither is the case or if the subject has an
+// error-level finding.
 func (e *explainer) inFlux() opening {
 	s := e.Subject
 	if s.Topic == "" || len(e.Problems) > 0 && e.Problems[0].Severity == model.SeverityError {
@@ -212,8 +212,8 @@ func (e *explainer) addStuckController() {
 	}
 }
 
-// delayCauses returns the causes that kstate why controller shows for the first overdue task and
-// the first leftover request.
+// delayCauses returns causes for the controller's first overdue task and for the first request that
+// it has left behind in ZooKeeper. They appear in the output of "kstate why controller".
 func (e *explainer) delayCauses() (causes []model.Cause) {
 	if overdue := e.tasks(state.Overdue); len(overdue) > 0 {
 		task := overdue[0]

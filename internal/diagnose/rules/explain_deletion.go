@@ -70,8 +70,8 @@ func (e *explainer) deletionCause(name string, b blocker) model.Cause {
 
 func findUndeleted(topic string) Plan { return look("check which broker still has logs for %s", topic) }
 
-// rememberedTopic returns the topic state that the deletion's blockers were computed from, falling
-// back to the current view.
+// rememberedTopic returns the named topic as it was when kstate computed what is blocking its
+// deletion. If that state wasn't saved, it returns the topic's current state.
 func (e *explainer) rememberedTopic(name string) *model.Topic {
 	return cmp.Or(e.facts.Blockers[name].topic, e.view.Topic(name))
 }
@@ -210,9 +210,9 @@ func (e *explainer) memoryFacts(name string) {
 	e.startFacts(name)
 }
 
-// droppedRequests returns a cause stating that the controller discards deletion requests because
-// delete.topic.enable is false, which explains a request that has vanished. It returns nil if that
-// isn't the case. Kafka: KafkaController.processTopicDeletion.
+// droppedRequests returns a cause if the controller discards deletion requests because
+// delete.topic.enable is false. This explains why a request has vanished. It returns nil otherwise.
+// Kafka: KafkaController.processTopicDeletion.
 func (e *explainer) droppedRequests(topic string) []model.Cause {
 	controller := e.status().ID
 	if e.deleteEnabled() || e.flaggedOff() || controller < 0 {

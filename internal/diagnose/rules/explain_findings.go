@@ -86,8 +86,8 @@ func Explains(x *model.Cause, f *model.Finding) bool {
 	return Of(f).standsFor(x)
 }
 
-// anyHolding is a Rule.Behind that accepts any blocking cause. It is for findings that the
-// subject's whole explanation is about.
+// anyHolding is a Rule.Behind function that accepts any cause that blocks the subject. It suits
+// general findings, such as a blocked deletion, that any such cause explains in more detail.
 func anyHolding(x *model.Cause) bool { return x.Holds }
 
 // causeWords returns a Rule.Behind that accepts causes whose What field is one of words. It is for

@@ -55,8 +55,8 @@ func (e *explainer) partition(tp model.TopicPartition) opening {
 	return well("%s is online, led by broker %d", tp, p.Leader())
 }
 
-// withOutages appends the reasons that tp's replicas are offline to cause if the text doesn't
-// already give them.
+// withOutages returns cause followed by the reasons why tp's replicas are offline. It returns cause
+// unchanged if word, the keyword for that cause, is already specific enough.
 func (e *explainer) withOutages(word, cause string, tp model.TopicPartition, p *model.Partition) string {
 	vague := word == state.NoLiveReplica || word == state.LeaderNotLive || word == state.NoLiveIsrMember && e.isrIsOnlyOffline(p.ISR())
 	if !vague {
@@ -182,8 +182,8 @@ func (e *explainer) loss(tp model.TopicPartition, p *model.Partition) string {
 	return fmt.Sprintf(": broker %d would become the leader, and records that exist only on %s would be lost", v.Leader, brokers(p.Leadership.ISR))
 }
 
-// implied reports whether the keyword word adds nothing to the more fundamental keywords in why,
-// which explain why p is offline. See rootFirst for their order.
+// implied reports whether word is redundant among the keywords in why, which explain why p is offline. A
+// keyword is redundant if it follows from a more fundamental one. See rootFirst for their order.
 func implied(word string, p *model.Partition, why []string) bool {
 	isrDown := slices.Contains(why, state.NoLiveIsrMember)
 	switch word {

@@ -270,8 +270,8 @@ func (e *explainer) moveCause(tp model.TopicPartition) model.Cause {
 		Evidence:  []model.Evidence{e.atTopic(tp.Topic, fmt.Sprintf("partition %d: adding %s, removing %s", tp.Partition, model.IDsOrNone(a.Adding), model.IDsOrNone(a.Removing)), "")}}
 }
 
-// ignoredMoves returns a non-blocking cause for each of the topic's reassignments, provided that
-// the current controller isn't delaying the deletion for any of them.
+// ignoredMoves returns a non-blocking cause for each of the topic's reassignments, noting that the
+// topic's deletion isn't waiting for it. It returns nil if blockers includes any reassignment.
 func (e *explainer) ignoredMoves(name string, blockers []blocker) (out []model.Cause) {
 	if slices.ContainsFunc(blockers, func(b blocker) bool { return b.kind == movingPartition }) {
 		return nil
@@ -306,8 +306,8 @@ func (e *explainer) halfDeleted(name string) []model.Cause {
 		Evidence: []model.Evidence{e.stateEvidence(model.TP(name, gone[0]))}}}
 }
 
-// dirNotices returns a cause for each log directory failure that was reported by one of the topic's
-// brokers and hasn't yet been read by the controller.
+// dirNotices returns a cause for each log directory failure notification that the controller hasn't
+// read yet. It considers only brokers that host the named topic.
 func (e *explainer) dirNotices(name string) []model.Cause {
 	hosts := map[int32]bool{}
 	for _, p := range e.view.Topic(name).Partitions() {

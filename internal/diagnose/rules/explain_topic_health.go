@@ -120,7 +120,8 @@ func (e *explainer) replicationTrouble() trouble {
 }
 
 // isOutageOfTopic reports whether x says that some of a topic's partitions are rejecting writes or
-// are under-replicated. These causes name the topic themselves, so they need no introduction.
+// are under-replicated. The text of such a cause includes the topic's name, so it can stand alone
+// as the answer.
 func isOutageOfTopic(x *model.Cause) bool {
 	return x.Partitions != nil && slices.Contains([]Kind{UnderMinISR, UnderReplicated}, Kind(x.What))
 }
@@ -243,9 +244,9 @@ func someOf(t *model.Topic, numbers []int32) string {
 // youngTopic is the age up to which a topic's creation may be news to whoever asks about it.
 const youngTopic = 10 * time.Minute
 
-// noteCreation adds the topic's creation time to the explanation. For a user who deleted the topic
-// and finds that it still exists, this is the only clue that a single snapshot can offer. It
-// returns text to append to the answer if the topic is recent, and "" otherwise.
+// noteCreation adds the topic's creation time to the explanation. This helps a user who deleted the topic and
+// finds that it still exists, because a single snapshot has no other sign that it was recreated. If the topic
+// is recent, noteCreation returns text to append to the answer, and otherwise "".
 func (e *explainer) noteCreation(name string) (afterword string) {
 	if e.facts.Created == nil || First(e.Problems, TopicRecreated) != nil || e.znodes.DeletionWasDropped(name) {
 		return ""

@@ -37,9 +37,9 @@ func (r *finder) judgeWork(f *model.Finding) {
 	}
 }
 
-// requestBehind returns the path of the request znode for an in-progress election or deletion
-// finding, or nil for other findings. The work can't be older than its request, even if the znodes
-// it affects are.
+// requestBehind returns the path of the znode that requested the election or deletion that f
+// reports as in progress. It returns nil for other findings. The request's timestamp limits how old
+// the work can be, even if the affected znodes are older.
 func (r *finder) requestBehind(f *model.Finding) (paths []string) {
 	if !f.InProgress {
 		return nil

@@ -11,8 +11,8 @@ import (
 
 const namesInConcern = 3
 
-// Concerns groups findings for the dashboard in the same way as WriteFindings, with the most severe
-// first and effects nested under their causes. Each concern takes its Since time from its findings.
+// Concerns groups findings into the entries that the dashboard shows. Like WriteFindings, it puts the most
+// severe first and nests effects under their causes. Each entry takes its Since time from its findings.
 func Concerns(list []model.Finding) []model.Concern {
 	var out []model.Concern
 	for _, p := range asOneOutage(paragraphs(list)) {
@@ -46,9 +46,10 @@ func Concerns(list []model.Finding) []model.Concern {
 var urgent = append([]Kind{ControllerCannotStart, ControllerRival, ControllerReplaced, ControllerPaused, KRaftController, ControllerNotReacting,
 	StateFromNewerEpoch, StateEpochAbove, LabFailure}, ControllerOutOfAction...)
 
-// harm returns a score for ordering concerns of equal severity, highest first. Apart from the time-critical
-// CopySkipped, injected lab failures and controller problems rank highest, since nothing recovers without a
-// controller. Other concerns rank by their number of findings at that severity.
+// harm returns a score for sorting dashboard entries of equal severity, highest first. CopySkipped
+// ranks highest because it is time-critical. Next come faults injected in the lab and controller
+// problems, since nothing recovers without a controller. Any other entry scores the number of its
+// findings at that severity.
 func harm(c *model.Concern) int {
 	if Kind(c.Kind) == CopySkipped { // there are only seconds
 		return math.MaxInt32

@@ -11,7 +11,7 @@ import (
 // This file keeps the text of a large outage short.
 
 // asOneOutage merges the paragraphs about dead brokers into one if there are more than FewLines of
-// them. They all share a single remedy, which startBrokers proposes.
+// them. They can be merged because startBrokers proposes the same remedy for all of them.
 func asOneOutage(all []*paragraph) []*paragraph {
 	isDown := func(p *paragraph) bool { return p.cause != nil && p.cause.Is(BrokerDown) }
 	var ids []int32
@@ -37,8 +37,8 @@ func asOneOutage(all []*paragraph) []*paragraph {
 // maxStages is how many lines a text has for the order in which to start brokers.
 const maxStages = 30
 
-// withStagesJoined returns a copy of r in which a very long sequence of broker starts is condensed
-// to several stages per line.
+// withStagesJoined returns a copy of r that takes fewer lines to print. If r starts brokers in very
+// many stages, the copy lists several stages per line.
 func withStagesJoined(r model.Remedy) *model.Remedy {
 	isStart := func(a model.Action) bool { return a.Kind == model.ActionStart }
 	first := max(slices.IndexFunc(r.Order, isStart), 0)
@@ -64,8 +64,9 @@ func withStagesJoined(r model.Remedy) *model.Remedy {
 // maxRemedyLines leaves room for the findings, so that the text of an outage fits on one page.
 const maxRemedyLines = 42
 
-// withCasesFolded shortens an outage remedy that exceeds maxRemedyLines by replacing its lost-disk
-// alternatives with a pointer to the full output. Shorter remedies are returned unchanged.
+// withCasesFolded shortens r, a remedy that starts dead brokers, if it is longer than
+// maxRemedyLines. It replaces the alternative steps for brokers that have lost their disks with a
+// command that prints those steps in full.
 func withCasesFolded(r *model.Remedy) *model.Remedy {
 	lines := new(model.RemedyWriter).Lines(r.Label(), r)
 	if r.Else == nil || len(lines) <= maxRemedyLines {

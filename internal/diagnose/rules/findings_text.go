@@ -270,9 +270,9 @@ type bundle struct {
 	rule *Rule
 }
 
-// bundles splits the paragraph's effects into lines. Findings of one kind share a line if their
-// number exceeds the few argument and their rule allows it. Replicas on a dead broker are omitted
-// under that broker's finding, which already counts them.
+// bundles groups the paragraph's effects into output lines. Findings of one kind share a line if their count
+// exceeds few and their rule allows it. If the paragraph is about a dead broker, bundles omits the findings
+// for its individual replicas, because the broker's finding already counts them.
 func (p *paragraph) bundles(few int) []bundle {
 	if p.cause == nil && p.effects[0].InProgress {
 		return []bundle{{p.effects, workInProgress}}

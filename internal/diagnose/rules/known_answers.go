@@ -9,9 +9,9 @@ import (
 	"kstate/model"
 )
 
-// ignoredByAll returns the brokers that responded if all of them disagree with ZooKeeper about who
-// the controller is. It returns nil if any broker agrees, or if the only evidence is a single
-// broker other than the controller.
+// ignoredByAll returns the responding brokers if they all disagree with ZooKeeper about which
+// broker is the controller, and nil otherwise. A single broker isn't enough evidence unless it is
+// the controller itself.
 func (c *knownCluster) ignoredByAll() (ids []int32) {
 	for _, id := range c.answers().IDs() {
 		if _, other := c.znodes.OtherController(id); other {
@@ -26,8 +26,9 @@ func (c *knownCluster) ignoredByAll() (ids []int32) {
 	return ids
 }
 
-// staleRoot returns the broker under which the stale metadata of broker id is reported. This is normally id
-// itself, but if all brokers disagree with ZooKeeper about the controller, they share one finding.
+// staleRoot returns the broker whose finding reports that broker id has stale metadata. This is
+// normally id itself. However, if all brokers disagree with ZooKeeper about the controller, one
+// broker's finding covers them all.
 func (c *knownCluster) staleRoot(id int32) int32 {
 	all := slices.DeleteFunc(c.ignoredByAll(), func(id int32) bool { return !c.isStale(id) })
 	switch {
@@ -108,8 +109,8 @@ func (c *knownCluster) mayKeepOldLog(tp model.TopicPartition, id int32) bool {
 // reason that a broker rejects its partitions.
 func (c *knownCluster) hasTopicID(topic string) bool { return c.view.Topic(topic).ID != model.Uuid{} }
 
-// oldLogCause returns the cause for a broker that has a log for one of its assigned partitions but
-// isn't serving it.
+// oldLogCause returns a cause that suggests why broker id isn't serving tp even though it is an
+// assigned replica and has a log.
 func (c *knownCluster) oldLogCause(id int32, tp model.TopicPartition, log state.Log) model.Cause {
 	x := model.Cause{What: string(StrayReplica), Subject: "its log may belong to an earlier topic with this name",
 		Evidence: []model.Evidence{says(id, "it is not serving its log: %s", c.describeLog(id, log))}}
@@ -266,10 +267,10 @@ func (c *knownCluster) anyAnswering() int32 {
 	return ids[max(0, slices.IndexFunc(ids, func(id int32) bool { return c.answers().Brokers[id].Contact == state.Answered }))]
 }
 
-// findRolledBack returns the partitions whose state znodes appear to have been restored from a backup, in
-// sorted order. The usual sign is that the brokers report a higher leader epoch than ZooKeeper. That sign
-// disappears once the controller updates the restored state, but the rollback can still be detected if the
-// ISR contains a replica that a reassignment has deleted since the backup.
+// findRolledBack returns the partitions whose state znodes appear to have been restored from a
+// backup, in sorted order. The usual sign is that the brokers report a higher leader epoch than
+// ZooKeeper, but this lasts only until the controller updates the znode. After that, the remaining
+// sign is an ISR member that a reassignment has deleted since the backup.
 func (c *knownCluster) findRolledBack() []state.ReportedPartition {
 	list := c.znodes.AheadOfZnodes()
 	for _, told := range c.znodes.Disputes() {
@@ -282,15 +283,15 @@ func (c *knownCluster) findRolledBack() []state.ReportedPartition {
 	return list
 }
 
-// isCredible reports whether the leader and ISR that the brokers report can be trusted. They can't
-// if the ISR contains a deleted replica, which means that the controller derived them from a
-// restored znode.
+// isCredible reports whether the leader and ISR reported by the brokers can be trusted. It returns
+// false if the ISR contains a deleted replica, which shows that the controller derived the state
+// from a restored backup.
 func (c *knownCluster) isCredible(told *state.ReportedPartition) bool {
 	return !c.hasDeletedReplica(told, told.ISR)
 }
 
-// hasDeletedReplica reports whether any broker in ids is missing from the reported replica list and
-// isn't known to have a log for the partition.
+// hasDeletedReplica reports whether any broker in ids appears to have had its replica of the partition
+// deleted. Such a broker is absent from told.Replicas and has no known log for the partition.
 func (c *knownCluster) hasDeletedReplica(told *state.ReportedPartition, ids []int32) bool {
 	return slices.ContainsFunc(model.Without(ids, told.Replicas), func(id int32) bool {
 		_, found := c.answers().Log(id, told.TopicPartition())

@@ -95,8 +95,8 @@ func (c *knownCluster) blockersInZnodes(topic string) (list []blocker) {
 	return list
 }
 
-// Blockers maps topic names to the blockers of their deletion. It covers only the deletions for
-// which a frame has more information than the znodes.
+// Blockers maps each topic name to the obstacles that are delaying the topic's deletion. It
+// includes only deletions about which a model.Frame shows more than the znodes do.
 type Blockers map[string]topicBlockers
 
 type topicBlockers struct {
@@ -159,8 +159,9 @@ func BlockersOf(s *state.Cluster, f *model.Frame, last Blockers) Blockers {
 	return all
 }
 
-// quietTime returns the number of milliseconds since the last history record before f. It returns 0
-// if f shows a past moment at which a broker response arrived.
+// quietTime returns how long the controller had been inactive as of frame f, in milliseconds since
+// the previous history record. It returns 0 if f shows a point in the past at which a broker's
+// response was just arriving.
 func quietTime(f *model.Frame) int64 {
 	h := f.History
 	n := f.Moment()

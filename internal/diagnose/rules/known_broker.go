@@ -173,12 +173,12 @@ func (c *knownCluster) downBrokers() []int32 {
 const noticeDelay = 30_000
 
 // downBefore returns the dead brokers that may already have been down when newcomer registered.
-// Only these can have come back under newcomer's ID.
+// Only these brokers can have restarted with newcomer's ID.
 //
 // The controller rewrites a broker's partition states when the broker dies, so the oldest of those
-// writes gives the earliest possible time of death. A state whose entire ISR was down during a
-// controller failover is no evidence, because every new controller rewrites it or, before Kafka
-// 2.3, none does.
+// writes is the earliest possible time of death. A partition is ignored if its entire ISR was down
+// during a controller failover. In that case the timestamp proves nothing, because every new
+// controller rewrites the state or, before Kafka 2.3, none does.
 func (c *knownCluster) downBefore(newcomer int32) []int32 {
 	down := slices.DeleteFunc(c.downBrokers(), c.isZombie)
 	if len(down) == 0 || c.facts.Created == nil {
@@ -211,9 +211,9 @@ func (c *knownCluster) downBefore(newcomer int32) []int32 {
 	return slices.DeleteFunc(down, func(id int32) bool { return later[id] && !earlier[id] })
 }
 
-// formerIDs returns the IDs that newcomer, a broker without replicas, may have had before it was
-// restarted. The hasLogs result reports whether it has logs for existing partitions. If so, ids
-// includes only the dead brokers whose replicas match those logs exactly.
+// formerIDs returns the IDs that newcomer may have had before it restarted. The newcomer must be a
+// broker with no assigned replicas. The hasLogs result reports whether it has logs for existing
+// partitions. If so, ids includes only the dead brokers whose replicas match those logs exactly.
 func (c *knownCluster) formerIDs(newcomer int32) (ids []int32, hasLogs bool) {
 	ids = c.downBefore(newcomer)
 	b := c.answer(newcomer)
@@ -292,8 +292,8 @@ func (c *knownCluster) measureReplication() *replicationSeen {
 	return seen
 }
 
-// root returns the Finding.Because value for a lagging replica if all brokers are out of sync, and
-// "" otherwise.
+// root returns the Finding.Because value that blames a replica's lag on a cluster-wide replication
+// failure. It returns "" unless all brokers are out of sync.
 func (s *replicationSeen) root() string {
 	if s.nobodyInSync {
 		return replicationRoot

@@ -65,8 +65,9 @@ func (c *knownCluster) unreachableHosts(topic string) (out []localAddress) {
 	return out
 }
 
-// isStale reports whether a broker has stale metadata. Naming the wrong controller doesn't count on
-// its own if the real controller is known to be broken, or is kstate's own and is idle or paused.
+// isStale reports whether a broker has stale metadata. If the broker's only error is to name the
+// wrong controller, it is excused when the real controller is known to be broken. It is also
+// excused when kstate itself is the controller and is idle or paused.
 func (c *knownCluster) isStale(id int32) bool {
 	if _, other := c.znodes.OtherController(id); other && c.znodes.StaleOn(id) == nil {
 		return c.controllerTrouble() == "" && !c.znodes.Timing().Supervised
@@ -199,9 +200,9 @@ func (c *knownCluster) flappingReplicas() map[int32][]model.TopicPartition {
 	return partitions
 }
 
-// droppedBy returns the broker that leads all the partitions on which follower is flapping, along
-// with the other brokers that flap only under that leader. It returns model.NoLeader if there is no
-// common leader.
+// droppedBy returns the leader whose ISRs follower keeps dropping out of, or model.NoLeader if
+// there is no single such leader. The others result lists the other followers that have this
+// problem with only that leader.
 func (c *knownCluster) droppedBy(follower int32, flapping map[int32][]model.TopicPartition) (leader int32, others []int32) {
 	leader = c.sharedLeader(flapping[follower])
 	if leader == model.NoLeader || leader == follower { // it has been elected since
@@ -224,8 +225,8 @@ func (c *knownCluster) flapRoot(tp model.TopicPartition, id int32) string {
 	return ""
 }
 
-// justStarted reports whether a broker registered recently and tp's state hasn't changed since,
-// which means that the broker hasn't dropped out of the ISR since it started.
+// justStarted reports whether a broker registered recently and tp's state hasn't changed since
+// then. If so, the broker can't have dropped out of tp's ISR after it started.
 func (c *knownCluster) justStarted(id int32, tp model.TopicPartition) bool {
 	return c.facts.Written != nil && c.facts.Written(model.TopicPartitionStatePath(tp)) < c.znodes.RegisteredAt(id) &&
 		c.znodes.IsNewlyRegistered(id)

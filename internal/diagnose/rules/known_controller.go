@@ -56,8 +56,8 @@ func (c *knownCluster) idleControllerRoot() string {
 	return ""
 }
 
-// missedReturnRoot returns the result of idleControllerRoot if the controller hasn't yet handled
-// the broker's restart, and "" otherwise.
+// missedReturnRoot returns the Finding.Because value that blames the controller for not handling a
+// broker's restart. It returns "" if the restart isn't pending or no finding blames the controller.
 func (c *knownCluster) missedReturnRoot(id int32) string {
 	if c.statusOf(state.TaskID{Kind: state.HandleReturn, Broker: id}) == state.NotPending {
 		return ""

@@ -30,9 +30,9 @@ func confirmedInQueue(f *model.Frame) map[model.Replica]bool {
 	return confirmed
 }
 
-// findHalfDeleted returns the topics that are, or may be, partly deleted. It refines
-// state.Cluster.HalfDeleted by dropping suspected topics whose missing leaders have another known
-// cause, and by adding fully offline topics that the controller still has queued for deletion.
+// findHalfDeleted returns the topics that are, or may be, partly deleted. It starts from
+// state.Cluster.HalfDeleted and removes suspected topics that are leaderless for another known
+// reason. It then adds any fully offline topics that the controller still has queued for deletion.
 func (c *knownCluster) findHalfDeleted() map[string]state.Verdict {
 	if c.pasted() || c.view.OfflinePartitionCount == 0 {
 		return nil
@@ -85,10 +85,11 @@ func (c *knownCluster) blameHalfDeletion(x *model.Cause, tp model.TopicPartition
 	}
 }
 
-// awaitsOnlyFinishedHosts reports whether the deletion in f is waiting only for dead brokers that
-// had already deleted their replicas. It is called on a simulated cluster in which the brokers
-// blocking the deletion have been started. The simulated controller is new, so unlike the real one,
-// it also waits for brokers that responded before they died.
+// awaitsOnlyFinishedHosts reports whether the deletion described by f is waiting only for dead
+// brokers that had already deleted their replicas. Call it on a simulated cluster after starting
+// the brokers that blocked the deletion. The real controller wouldn't wait for the remaining
+// brokers, because they responded before they died. The simulated controller does wait, because it
+// never saw those responses.
 func (c *knownCluster) awaitsOnlyFinishedHosts(f *model.Finding) bool {
 	isCause := func(id int32) bool { return f.Because == because(id) }
 	if f.Waits == nil || f.Waits.Other != "" || !slices.ContainsFunc(f.Waits.Brokers, isCause) || model.IsInternalTopic(f.Topic) {

@@ -11,9 +11,9 @@ import (
 // Findings returns the cluster's problems and informational findings, most severe first.
 func (c *knownCluster) Findings() []model.Finding { return c.FindingsExcept(nil, ByReplica, nil) }
 
-// FindingsExcept is like Findings but skips the topics marked true in sound, and marks each topic
-// in which it finds nothing. It reports progress to task as a count of partitions. Both sound and
-// task may be nil.
+// FindingsExcept is like Findings but skips topics that are known to have no findings. The sound
+// map identifies those topics, and FindingsExcept updates it for each topic that it checks. It
+// reports progress to task as a count of partitions. Both sound and task may be nil.
 func (c *knownCluster) FindingsExcept(sound map[string]bool, detail Detail, task *progress.Task) []model.Finding {
 	task.Set(0, c.view.PartitionCount())
 	r := c.checkCluster()

@@ -58,8 +58,8 @@ func (c *knownCluster) throttle(tp model.TopicPartition, p *model.Partition) []m
 	return c.rateLimitEvidence(tp, limits)
 }
 
-// mayEndThrottled reports whether a throttled reassignment can be expected to finish without
-// lifting the throttle. That is the case if replication is making progress or, on a live cluster,
+// mayEndThrottled reports whether a throttled reassignment is likely to finish with the throttle in
+// place. It returns true if replication is making progress. On a live cluster, it also returns true
 // if the reassignment is recent or its progress is unknown.
 func (c *knownCluster) mayEndThrottled(tp model.TopicPartition, lagging []int32) bool {
 	progress := c.Progress(tp, lagging)
@@ -73,9 +73,9 @@ func (c *knownCluster) mayEndThrottled(tp model.TopicPartition, lagging []int32)
 	return known && (age < c.znodes.Timing().StuckAfter || progress == nil)
 }
 
-// throttledTooHard reports whether the followers will catch up under their throttle, but too slowly
-// to recommend waiting. A large reassignment may be meant to take hours, so this requires an
-// estimate of over a day, or of over an hour at a rate too low to strain any network or disk.
+// throttledTooHard reports whether a throttle is slowing the followers so much that waiting for them is poor
+// advice. It returns true if catching up will take over a day, or over an hour with a throttle below 1 MB/s.
+// The limits are generous because a large reassignment may be meant to take hours.
 func (c *knownCluster) throttledTooHard(tp model.TopicPartition, p *model.Partition, followers ...int32) bool {
 	const hour, lowRate = 3600, 1_000_000 // seconds; bytes a second
 	progress := c.Progress(tp, followers)
@@ -85,8 +85,8 @@ func (c *knownCluster) throttledTooHard(tp model.TopicPartition, p *model.Partit
 	return slices.ContainsFunc(c.rateLimits(tp, p.Leader(), followers...), func(l rateLimit) bool { return l.rate < lowRate || *progress.SecondsLeft > 24*hour })
 }
 
-// onlyTargetOf returns the partitions being reassigned to a dead broker if they are its only
-// replicas, which suggests that the broker may never have run. Otherwise it returns nil.
+// onlyTargetOf returns the partitions that are being reassigned to the dead broker id. It returns nil if the
+// broker has any other replicas. A non-nil result suggests that the broker may never have run.
 func (c *knownCluster) onlyTargetOf(id int32) (moves []model.TopicPartition) {
 	if c.view.Hosts(id) > c.view.ReassigningCount() {
 		return nil

@@ -176,8 +176,8 @@ func (c *knownCluster) lostISR(isr []int32) string {
 	return fmt.Sprintf("its in-sync replicas are on %s, which are all %s", brokers(isr), c.absence(isr...))
 }
 
-// isrIsOnlyOffline reports whether an unavailable ISR includes a registered broker, so that missing
-// or unparsable registrations don't explain the outage.
+// isrIsOnlyOffline reports whether isr includes a registered broker and no broker with an unparsable
+// registration. If such an ISR is unavailable, the brokers' registrations alone don't explain why.
 func (c *knownCluster) isrIsOnlyOffline(isr []int32) bool {
 	return slices.ContainsFunc(isr, c.view.IsLiveOrShuttingDown) && !slices.ContainsFunc(isr, c.hasUnparsableRegistration)
 }
@@ -281,8 +281,9 @@ func (c *knownCluster) uncleanOff(x *model.Cause, tp model.TopicPartition) {
 	x.Evidence = append(x.Evidence, from)
 }
 
-// doubtfulWriters returns the identities that may write an offline partition's state znode if its ACL is
-// restricted and kstate can't tell whether the brokers are among them. Otherwise it returns nil.
+// doubtfulWriters returns the identities that have write access to tp's state znode, if kstate
+// can't tell whether the brokers are among them. It returns nil if the partition isn't offline or
+// anyone may write the znode.
 func (c *knownCluster) doubtfulWriters(tp model.TopicPartition) []string {
 	if c.view.PartitionState(tp) != model.OfflinePartition {
 		return nil

@@ -104,8 +104,8 @@ type throttledSide struct {
 }
 
 // shareOfThrottle returns the average fraction of throttle l that a replica will get while it
-// replicates its missing bytes. Replicas that share a throttle progress at the same rate, so in
-// that time each of them transfers the same number of bytes or finishes early.
+// fetches its missing bytes. It assumes that all replicas that share the throttle progress at the
+// same rate until they finish.
 func (c *knownCluster) shareOfThrottle(l rateLimit, missing int64) float64 {
 	var all int64
 	for _, other := range c.backlogs()[throttledSide{l.side, l.broker}] {
@@ -137,7 +137,7 @@ func (c *knownCluster) catchingUp(tp model.TopicPartition, p *model.Partition) [
 	if !p.IsOnline() {
 		return nil
 	}
-	outOfSync := slices.Clone(model.Without(p.Assignment.Replicas, p.ISR())) // Without may return the assignment itself
+	outOfSync := slices.Clone(model.Without(p.Assignment.Replicas, p.ISR()))
 	return slices.DeleteFunc(outOfSync, func(id int32) bool { return p.IsObserver(id) || !c.view.IsReplicaOnline(id, tp, false) })
 }
 

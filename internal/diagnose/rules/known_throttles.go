@@ -27,8 +27,8 @@ func (c *knownCluster) HasThrottle(topic string) bool {
 }
 
 // rateLimitsInSync returns the throttles that can slow down a follower even while it is in the ISR.
-// A follower throttles itself until it observes that it has no lag, and it forgets this at every
-// new leader epoch, such as at the end of a reassignment.
+// These are the follower's own throttles, which it applies until it sees that it has no lag. It
+// applies them again at every new leader epoch, such as at the end of a reassignment.
 // Kafka: ReplicaFetcherThread.shouldFollowerThrottle.
 func (c *knownCluster) rateLimitsInSync(tp model.TopicPartition, follower int32) (own []rateLimit) {
 	for _, l := range c.rateLimits(tp, c.view.Partition(tp).Leader(), follower) {

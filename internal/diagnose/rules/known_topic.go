@@ -23,9 +23,9 @@ func (c *knownCluster) hosts(name string) []int32 {
 
 func (c *knownCluster) pasted() bool { return c.znodes.Pasted() }
 
-// findTopicsWithoutISRs returns the topics in pasted tool output for which no partition has a
-// leader or an ISR. It omits topics that dead brokers could explain, because older Kafka releases
-// leave dead brokers out of the ISRs they report.
+// findTopicsWithoutISRs returns the topics whose partitions all have no leader and an empty ISR in
+// pasted tool output. It omits a topic if dead brokers could explain this, because older Kafka
+// releases leave dead brokers out of the ISRs they report.
 func (c *knownCluster) findTopicsWithoutISRs() map[string]bool {
 	if !c.pasted() {
 		return nil
@@ -46,9 +46,10 @@ func (c *knownCluster) findTopicsWithoutISRs() map[string]bool {
 	return topics
 }
 
-// mayBeMoving reports whether an under-replicated partition in pasted tool output may really be
-// undergoing a reassignment, because it has the usual number of in-sync replicas plus extra ones.
-// Only tool versions that print topic IDs are certain to show reassignments explicitly.
+// mayBeMoving reports whether a partition that looks under-replicated in pasted tool output may
+// really be undergoing a reassignment. It returns true if the ISR is at least as large as the
+// topic's usual replication factor. It returns false if the output has topic IDs, because those
+// tool versions show reassignments explicitly.
 func (c *knownCluster) mayBeMoving(tp model.TopicPartition, p *model.Partition) bool {
 	t := c.view.Topic(tp.Topic)
 	if !c.pasted() || !p.IsUnderReplicated() || p.Reassigning || !t.ID.IsZero() {

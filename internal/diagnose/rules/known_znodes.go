@@ -165,9 +165,9 @@ func (c *knownCluster) findOrphanedSettings() (topics []string) {
 	return topics
 }
 
-// fatalSettings holds the invalid configs of a topic that are the most likely to prevent brokers
-// from starting, and how certain that is. Running brokers keep going, so the problem goes unnoticed
-// until the next restart.
+// fatalSettings describes the invalid topic configs that may prevent brokers from starting. It
+// holds only the configs that are most certain to do so, along with that certainty. Running brokers
+// keep going, so the problem goes unnoticed until the next restart.
 type fatalSettings struct {
 	problems  []engine.TopicConfigProblem
 	certainty engine.Certainty

@@ -34,9 +34,9 @@ func (p Plan) Key() model.RemedyKey {
 	return model.RemedyKey(key.String())
 }
 
-// key returns the action's part of a plan's key. It uses the action's description only if neither
-// the command nor the brokers identify the action, as with steps that the operator must perform,
-// judge or complete manually.
+// key returns a string that identifies the action within a plan's key. It uses the action's command
+// or brokers if possible. Otherwise it falls back to the description, as for steps that the
+// operator must perform or complete manually.
 func (a *action) key() string {
 	switch {
 	case a.verb == model.ActionRun && a.command.program != noProgram && !a.command.hasBlank():

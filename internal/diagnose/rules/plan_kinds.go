@@ -64,9 +64,9 @@ var TestedKinds = []model.RemedyKind{
 	InOrder(RemoveLogs, MoveController),
 }
 
-// IsTested reports whether remedies of the given kind have been verified on real brokers. In
-// addition to TestedKinds, it accepts variants that first abandon a paused request or disable
-// unclean election, and variants that elect the longest log for several partitions.
+// IsTested reports whether remedies of the given kind have been verified on real brokers. It
+// accepts TestedKinds and some variants of them. A variant may first discard a paused controller's
+// pending request, first disable unclean election, or elect the longest log for several partitions.
 func IsTested(kind model.RemedyKind) bool {
 	rest := strings.TrimPrefix(string(kind), string(AbandonRequest)+"+")
 	parts := strings.Split(strings.TrimPrefix(rest, string(DisableUnclean)+"+"), "+")

@@ -34,9 +34,9 @@ func (p Plan) hasSeries() bool {
 	return slices.ContainsFunc(p.actions, func(a action) bool { return a.series != nil })
 }
 
-// triedAtOnce replaces the simulated changes of a collapsed series of per-partition requests with
-// equivalent batched changes. This is faster because the simulation scans every partition after
-// each change. Other plans are returned unchanged.
+// triedAtOnce returns a copy of p that is simulated with the given batched changes instead of one
+// change per partition. This is faster because the simulation scans every partition after each
+// change. It returns p unchanged unless p is a single step collapsed by asOneStep.
 func (p Plan) triedAtOnce(changes ...model.Change) Plan {
 	if len(p.actions) == 1 && p.hasSeries() {
 		a := p.actions[0]

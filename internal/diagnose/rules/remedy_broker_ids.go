@@ -27,8 +27,9 @@ func (adv *adviser) takeOverID(newcomer, old int32) Plan {
 	return plan.when(fmt.Sprintf("if broker %d replaces broker %d, whose data is gone", newcomer, old))
 }
 
-// restoreID returns plans that give newcomer its former ID back, or the ID of the broker it replaces. The
-// newcomer is a broker without replicas that registered while other brokers were down.
+// restoreID returns plans that change newcomer's ID to that of a dead broker. The newcomer is a
+// broker that has no replicas and registered while other brokers were down. It may be one of those
+// brokers under a new ID, or a replacement for one.
 func (adv *adviser) restoreID(newcomer int32) []Plan {
 	ids, hasLogs := adv.formerIDs(newcomer)
 	switch {

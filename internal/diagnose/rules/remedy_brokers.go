@@ -9,8 +9,8 @@ import (
 	"kstate/model"
 )
 
-// reclaimForeignBrokers returns the steps that must precede p if p starts brokers that have joined
-// another cluster. The steps stop those brokers and correct their zookeeper.connect.
+// reclaimForeignBrokers returns steps to run before p if any broker that p starts has joined
+// another cluster. The steps stop each such broker and correct its zookeeper.connect.
 func (adv *adviser) reclaimForeignBrokers(p Plan) (first Plan) {
 	for _, id := range p.Brokers(model.ActionStart, model.ActionStartEmpty) {
 		if adv.runsElsewhere(id) != "" {
@@ -154,8 +154,9 @@ func (adv *adviser) matchProtocols(old int32) []Plan {
 	}
 }
 
-// stopZombies returns the steps that must precede p if p starts brokers that are unregistered but still
-// running. A simulation would miss these steps because it treats unregistered brokers as down.
+// stopZombies returns steps to run before p if any broker that p starts is unregistered but still
+// running. The steps stop each such broker and restore its access to ZooKeeper. A simulation
+// wouldn't show the need for them, because it treats unregistered brokers as down.
 func (adv *adviser) stopZombies(p Plan) (first Plan) {
 	for _, id := range p.Brokers(model.ActionStart, model.ActionStartEmpty) {
 		if adv.isZombie(id) {

@@ -27,10 +27,10 @@ func (adv *adviser) unblock(f *model.Finding) (plans []Plan) {
 	return append(plans, adv.writeStateBack(tp), adv.thenReread(adv.removeState(tp)))
 }
 
-// withdrawRequest returns a plan that deletes the election or reassignment request at f.Path. An
-// active controller must then be moved, or it will miss all later requests, because it renews its
-// watch only when it deletes the znode itself. Kafka: PreferredReplicaElectionHandler,
-// PartitionReassignmentHandler.
+// withdrawRequest returns a plan that deletes the election or reassignment request at f.Path. If a
+// controller is active, it must be moved afterwards or it will miss all later requests. This is
+// because it renews its watch only when it deletes the znode itself.
+// Kafka: PreferredReplicaElectionHandler, PartitionReassignmentHandler.
 func (adv *adviser) withdrawRequest(f *model.Finding) []Plan {
 	plan := adv.remove(f.Path)
 	if adv.status().Status != model.ControllerActive {
@@ -93,9 +93,9 @@ func (adv *adviser) startController([]*model.Finding) []Proposal {
 	return out
 }
 
-// startFirstBroker returns a plan that starts any broker. If ZooKeeper is empty, the plan also
-// covers the case that it has lost its data or is the wrong ensemble. A broker with data would then
-// create a new cluster ID, find that it differs from its own and exit before any election.
+// startFirstBroker returns a plan that starts any broker. If ZooKeeper is empty, the plan adds an
+// alternative in case ZooKeeper has lost its data or is the wrong ensemble. In that case, a broker
+// that has data would exit with a cluster ID mismatch before it could become the controller.
 // Kafka: KafkaServer.startup.
 func (adv *adviser) startFirstBroker() Plan {
 	plan := startByHand(nil, "start a broker")

@@ -64,9 +64,9 @@ func (adv *adviser) giveUpLogDir(id int32, last []model.TopicPartition) Plan {
 		noting(fmt.Sprintf("follow this order: if broker %d is restarted first, it will lead with an empty log and ALL records will be lost", id))
 }
 
-// hiddenLogDir returns a caveat for an offline partition that has a live broker in its ISR. If the controller
-// has left the partition without a leader anyway, the usual reason is a failed log directory. The result is
-// "" if the partition isn't in that state or the brokers have been queried.
+// hiddenLogDir returns a caveat that p may be offline because of a failed log directory. That is
+// the usual reason why a partition has no leader even though a broker in its ISR is live. It
+// returns "" if p isn't in that state or the brokers have already been queried.
 func (adv *adviser) hiddenLogDir(p *model.Partition) string {
 	if adv.answers().Asked() || p.Leadership == nil || p.Leader() != model.NoLeader || !slices.ContainsFunc(p.ISR(), adv.view.IsLive) {
 		return ""

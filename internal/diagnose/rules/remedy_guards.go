@@ -12,8 +12,8 @@ import (
 // This file has what must be done before or after a plan, so that it does less harm. The judge asks for a guard when it
 // has seen the harm on a copy, and keeps it if that is less then. Each returns the plan unchanged if it can't help.
 
-// CancelFirst prefixes p with cancelling the deletion of topics, which p would otherwise resume. It
-// returns p unchanged if topics is empty or no other controller could start.
+// CancelFirst prepends steps that cancel the deletion of the given topics, so that p doesn't resume
+// it. It returns p unchanged if topics is empty or a new controller would fail to start.
 func (adv *adviser) CancelFirst(p Plan, topics []string) Plan {
 	if len(topics) == 0 || !adv.hasSuccessor() {
 		return p
@@ -21,14 +21,15 @@ func (adv *adviser) CancelFirst(p Plan, topics []string) Plan {
 	return then(adv.cancelDeletion(topics...), p)
 }
 
-// DisableUncleanFirst prefixes p with disabling unclean election for the topics of the exposed
-// partitions, except where p intends to lose records.
+// DisableUncleanFirst prepends steps that disable unclean election for the topics of the partitions
+// in exposed. It ignores partitions for which p deliberately accepts data loss.
 func (adv *adviser) DisableUncleanFirst(p Plan, exposed []model.TopicPartition) Plan {
 	return then(adv.disableUnclean(adv.toProtect(p, exposed)), p)
 }
 
-// toProtect returns the topics of the exposed partitions in which an unclean election may happen.
-// It skips partitions in which p loses records on purpose.
+// toProtect returns the topics for which unclean election should be disabled before p runs. It
+// takes them from the partitions in exposed, ignoring any partition for which p deliberately
+// accepts data loss. It omits topics that are known to have unclean election disabled already.
 func (adv *adviser) toProtect(p Plan, exposed []model.TopicPartition) []string {
 	intended := map[model.TopicPartition]bool{}
 	for _, tp := range p.loses {
@@ -82,9 +83,9 @@ func QueryFirst(p Plan) Plan {
 	return then(askBrokers("query the brokers to see which logs they have, and follow the advice that you get then"), p)
 }
 
-// WithPrerequisites prefixes a plan that starts brokers with steps that fix any topic configs that
-// prevent brokers from starting. A simulation wouldn't reveal the need for these steps, because
-// only real brokers fail on those configs.
+// WithPrerequisites prepends steps to fix any topic configs that would prevent a broker from
+// starting. It returns p unchanged if p starts no brokers. A simulation wouldn't show the need for
+// these steps, because only real brokers fail on those configs.
 func (adv *adviser) WithPrerequisites(p Plan) Plan {
 	if !p.StartsBrokers() {
 		return p
@@ -100,17 +101,18 @@ func (adv *adviser) WithPrerequisites(p Plan) Plan {
 	return then(first, p)
 }
 
-// WithFirstAid prefixes p with steps that a simulation can't show to be necessary, because they
-// follow from broker responses or a paused controller's pending step. If p begins by reading logs,
-// that step stays first, because it changes nothing and identifies the cause.
+// WithFirstAid prepends preparatory steps to p, such as backing up logs or stopping a broker that
+// is running but unregistered. A simulation wouldn't show the need for them, because they depend on
+// broker responses or a paused controller's pending step. If p begins by reading log files, that
+// step stays first, because it changes nothing and identifies the cause.
 func (adv *adviser) WithFirstAid(p Plan) Plan {
 	diagnosis, remedy := adv.withCostOfQueuedDeletions(p).splitAfterLogs()
 	return then(diagnosis, adv.abandonFirst(p), adv.saveLastCopies(p), adv.stopZombies(p), adv.reclaimForeignBrokers(p), remedy)
 }
 
-// Postponed returns a replacement for one case of a conditional plan after that case, p, has failed
-// in simulation. The replacement tells the operator to fix the other findings first. It keeps p's
-// condition so that every case is still covered.
+// Postponed returns a plan that tells the operator to fix the other findings first. Use it to
+// replace p, one branch of a conditional plan, when p has failed in simulation. The result keeps
+// p's condition so that every case is still covered.
 func Postponed(p Plan) Plan {
 	other := look("fix the other findings first, then run kstate audit again")
 	if empty := p.Brokers(model.ActionStartEmpty); empty != nil {

@@ -44,9 +44,10 @@ func (adv *adviser) lookForLogs(same []*model.Finding) []Proposal {
 	return append([]Proposal{{Plan: first}}, anotherController(adv, same)...)
 }
 
-// withCostOfQueuedDeletions adds a data loss warning to p if starting its brokers would let the
-// current controller finish deletions whose requests were removed. A simulation can't show this,
-// because the deletions are queued only in the real controller's memory.
+// withCostOfQueuedDeletions adds a data loss warning to p if the brokers that p starts would
+// unblock a topic deletion whose request znode was removed. The current controller still has such a
+// deletion queued in memory and would finish it. A simulation can't show this, because it lacks
+// that in-memory state.
 func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
 	queued := adv.queuedWithoutRequest()
 	topics := slices.Concat(sorted(adv.halfDeleted()), queued)

@@ -42,9 +42,10 @@ func abandon(request string) Plan {
 		screen: []model.Command{model.DropStep{Abandon: true, Prevent: true}}})
 }
 
-// abandonFirst returns a step that abandons the paused controller's pending request if simulations
-// leave that request out. The step must precede p for the simulated result to be valid. The
-// returned plan is empty if the step isn't needed.
+// abandonFirst returns a step to run before p that discards the paused controller's pending
+// request. Simulations leave some pending requests out (see Hold.Untried), so p's simulated result
+// holds only if the real controller discards the request too. The returned plan is empty if the
+// step isn't needed.
 func (adv *adviser) abandonFirst(p Plan) Plan {
 	changes := slices.ContainsFunc(p.actions, func(a action) bool { return !a.isReadOnly() })
 	if adv.facts.Hold.Untried == "" || !changes || p.Has(AbandonRequest, EndPause) {
@@ -112,9 +113,9 @@ func onlyMovesController(r model.Remedy) bool {
 	return r.Kind == MoveController || r.Kind == InOrder(AbandonRequest, MoveController)
 }
 
-// BlamePause applies BehindPause to the findings that explanation e is based on and returns the
-// result. The findings must already have their remedies. If any of them is waiting for the paused
-// controller, the pause becomes e's first cause.
+// BlamePause makes the controller's pause the first cause in e if any of e's underlying findings is
+// waiting for the paused controller. The behind argument holds those findings, which must already
+// have their remedies. BlamePause returns them as regrouped by BehindPause.
 func BlamePause(e *model.Explanation, behind, ofFrame []model.Finding) []model.Finding {
 	pause := First(ofFrame, ControllerPaused)
 	if pause == nil || pause.Try == nil {

@@ -45,8 +45,9 @@ func (adv *adviser) saveLogs(ids []int32) Plan {
 	return planOf(save).noting("as soon as a replica follows a leader, it deletes any records that the leader doesn't have")
 }
 
-// saveLastCopies returns the backup step that must precede p if p lets a replica fetch again while
-// it may hold the last copy of lost records.
+// saveLastCopies returns a backup step to run before p if any replica's log may hold the last copy
+// of lost records. It covers the replicas that p might allow to fetch again, because they would
+// then truncate those records.
 func (adv *adviser) saveLastCopies(p Plan) Plan {
 	ids := p.Brokers(model.ActionStart, model.ActionRestart, model.ActionRepairNetwork, model.ActionOther)
 	// The fix for a live follower may be on another broker.

@@ -44,9 +44,9 @@ func (adv *adviser) repairLeftover(tp model.TopicPartition) []Plan {
 	return append([]Plan{check}, plans...)
 }
 
-// repairByCause returns plans for both reasons why tp may have no state znode: the znode was lost,
-// or the topic was recreated. The more likely reason comes first, and is the only one that
-// simulated brokers reproduce.
+// repairByCause returns plans for a partition that has no state znode. Either the znode was lost or
+// the topic was recreated, and the plans cover both cases. The more likely case comes first and is
+// the only one that the simulated brokers reproduce.
 func (adv *adviser) repairByCause(tp model.TopicPartition) []Plan {
 	own := adv.statelessOf(tp.Topic)
 	if !slices.Contains(own, tp) {
@@ -81,9 +81,9 @@ func (adv *adviser) restoreStates() Plan {
 	return then(moveController(), adv.clearEpochs(sorted(live)))
 }
 
-// withUnknownISR adds a data loss warning to p, which elects leaders for the listed partitions
-// although their ISRs were lost with their state znodes. Partitions with a single replica are
-// exempt, because that replica has all the records.
+// withUnknownISR adds a warning to p that electing leaders for the listed partitions may lose
+// records. Their state znodes are gone, so it is unknown which replicas were in sync. The warning
+// omits partitions with a single replica, because that replica has all the records.
 func (adv *adviser) withUnknownISR(p Plan, list ...model.TopicPartition) Plan {
 	list = slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool { return len(adv.view.Assignment(tp).Replicas) < 2 })
 	if len(list) == 0 {
@@ -94,9 +94,9 @@ func (adv *adviser) withUnknownISR(p Plan, list ...model.TopicPartition) Plan {
 			"(ZooKeeper no longer shows whether it was)")
 }
 
-// ifStatesWereLost makes p conditional on the missing state znodes having been lost, as opposed to
-// their topics having been recreated. This is needed because p restarts brokers, and any broker
-// that is still serving an earlier topic would stop serving it.
+// ifStatesWereLost adds a condition to p, a plan that restores missing state znodes. The operator must
+// confirm that the znodes were lost and that the topics weren't recreated. This matters because p restarts
+// brokers, and any broker that is still serving the earlier topic would stop serving it.
 func (adv *adviser) ifStatesWereLost(p Plan) Plan {
 	topics := slices.DeleteFunc(topicsOf(adv.stateless()), func(topic string) bool { return adv.view.Topic(topic).ID.IsZero() })
 	if len(topics) == 0 {
@@ -119,8 +119,9 @@ func (adv *adviser) ifSameID(p Plan, tp model.TopicPartition) Plan {
 	return p.when(fmt.Sprintf("if %s has topic id %s (only the state was lost)", adv.idFile(tp), id))
 }
 
-// ifItHasLogs makes p conditional on the brokers having logs for the listed partitions, which have
-// no state znode. It returns p unchanged if any of them is known not to be new.
+// ifItHasLogs adds a condition to p that the brokers have logs for the listed partitions. These
+// partitions have no state znode and may simply be new. If any of them is known to have existed
+// before, it returns p unchanged.
 func (adv *adviser) ifItHasLogs(p Plan, list ...model.TopicPartition) Plan {
 	if len(list) == 0 || slices.ContainsFunc(list, func(tp model.TopicPartition) bool { return !adv.mayBeNew(tp) }) {
 		return p

@@ -59,10 +59,10 @@ func (adv *adviser) letCopy(tp model.TopicPartition, p *model.Partition, lagging
 	return []Plan{waiting}
 }
 
-// replaceMove returns a plan that retargets a reassignment whose target replicas are offline. It
-// replaces them with the partition's current replicas, in-sync ones first, and adds other brokers
-// only as needed for min.insync.replicas. It returns nil before Kafka 2.4, if the topic is being
-// deleted, or if the plan would amount to cancelling the reassignment.
+// replaceMove returns a plan that changes the target of a reassignment whose target replicas are
+// offline. It substitutes the partition's current replicas, in-sync ones first, and adds other
+// brokers only as needed for min.insync.replicas. It returns nil if the cluster predates Kafka 2.4,
+// the topic is being deleted, or the change would amount to cancelling the reassignment.
 func (adv *adviser) replaceMove(tp model.TopicPartition, p *model.Partition) []Plan {
 	target := adv.usableTarget(tp, p)
 	if adv.predates24() || adv.view.IsQueued(tp.Topic) || len(model.Without(target, p.Assignment.Origin())) == 0 {
@@ -121,8 +121,9 @@ func (adv *adviser) withoutMoves(topic, which string, chosen func(partition int3
 	})
 }
 
-// ifNeverRan returns a conditional plan that corrects reassignments that may target some of the
-// given brokers by mistake. It returns nil if all the brokers are known to have run before.
+// ifNeverRan returns an alternative plan in case some of the given brokers don't exist and were
+// named in reassignments by mistake. The plan reassigns the affected partitions to brokers that do
+// exist. It returns nil if all the brokers are known to have run before.
 func (adv *adviser) ifNeverRan(ids []int32) *Plan {
 	var doubtful []int32
 	var moves []model.TopicPartition
@@ -214,7 +215,7 @@ func (adv *adviser) enableDeletion(*model.Finding) Plan {
 const maxMoveTrials = 500
 
 // finishMoves is the Proposer for running reassignments. If there are too many to simulate, it
-// leaves the plans for those that are making progress untested.
+// skips the simulation for reassignments that are making progress.
 func finishMoves(adv *adviser, same []*model.Finding) []Proposal {
 	partitions := 0
 	for t := range adv.view.Topics() {

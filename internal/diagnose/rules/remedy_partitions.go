@@ -149,8 +149,9 @@ func raiseToHighestEpoch(adv *adviser, _ []*model.Finding) []Proposal {
 	return []Proposal{{Plan: adv.raiseEpoch(), Proven: true}}
 }
 
-// letCatchUp returns the plans for tp's live, out-of-sync replicas. If they are catching up or the
-// cause of their lag is unknown, it proposes waiting before the remedies for any known causes.
+// letCatchUp returns the plans for tp's live, out-of-sync replicas. It first proposes waiting for
+// the replicas that are catching up or are lagging for an unknown reason. The remedies for any
+// known causes of lag follow.
 func (adv *adviser) letCatchUp(tp model.TopicPartition, p *model.Partition) []Plan {
 	lagging := adv.catchingUp(tp, p)
 	var waiting []int32
@@ -169,9 +170,9 @@ func (adv *adviser) letCatchUp(tp model.TopicPartition, p *model.Partition) []Pl
 	return slices.Concat(adv.suspectLeader(tp, p), []Plan{adv.awaitFollowers(tp, waiting...)}, remedies)
 }
 
-// awaitFollowers returns a plan that waits for the given followers to catch up. If the brokers
-// report lag that no restart, reassignment or throttle explains, the plan starts by measuring the
-// lag again, because one measurement can't show whether it is shrinking.
+// awaitFollowers returns a plan that waits for the given followers to catch up. If they are lagging
+// and no restart, reassignment or throttle explains it, the plan first has the operator measure the
+// lag again. A single measurement can't show whether the lag is shrinking.
 func (adv *adviser) awaitFollowers(tp model.TopicPartition, ids ...int32) Plan {
 	_, isRecreated := adv.znodes.RecreatedTopic(tp.Topic)
 	if isRecreated && !adv.answers().Asked() {
@@ -285,9 +286,10 @@ func (adv *adviser) filledUp(replicas []int32, n int) []int32 {
 	return all[:min(n, len(all))]
 }
 
-// electAllPreferred is a Proposer of a cluster-wide preferred election. If the election would skew
-// leadership, it proposes rebalancing instead, which also leaves every partition with its preferred
-// leader. Topics that would end up led by a single broker are reordered first.
+// electAllPreferred is a Proposer that suggests a cluster-wide preferred leader election. If that
+// would leave leadership unbalanced, it suggests rebalancing instead, which also gives every
+// partition its preferred leader. If a single broker would end up leading all of a topic's
+// partitions, the plan reorders that topic's replicas first.
 func electAllPreferred(adv *adviser, same []*model.Finding) []Proposal {
 	if adv.anyFlaps() {
 		return nil

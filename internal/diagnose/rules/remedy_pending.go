@@ -37,9 +37,9 @@ func delayOfTask(task state.Task) delayKind {
 	return passedOver
 }
 
-// delayOf returns the kind of delay behind f, or noDelay if f's own remedies apply. They apply to
-// infos, and also to problems that are already affecting clients unless a deletion or a failed log
-// directory caused them.
+// delayOf classifies the stalled work that underlies f. It returns noDelay if f should get its
+// rule's usual remedies. That is the case for informational findings and for errors, except for
+// partitions that are offline because of a partial deletion or a failed log directory.
 func (adv *adviser) delayOf(f *model.Finding) delayKind {
 	if f.Is(OfflinePartition) {
 		switch verdict, listed := adv.halfDeleted()[partitionOf(f).Topic]; {
@@ -126,8 +126,8 @@ func (adv *adviser) findDeleter() []Plan {
 }
 
 // moveUnlessBehind returns a plan that moves the controller unless it is just working through a
-// long event queue. The condition isn't machine-readable, because a new controller would get that
-// work done too.
+// long event queue. The condition is given only as text, with no model.Condition, because a new
+// controller would complete the queued work anyway.
 func (adv *adviser) moveUnlessBehind() Plan {
 	return then(Plan{condition: "if the controller is not just behind (its EventQueueSize metric is near 0)"}, moveController())
 }
@@ -155,9 +155,10 @@ func (adv *adviser) StuckSample() []string {
 // unknown. The condition isn't machine-readable, because p is harmless even if the work is recent.
 func ifItLasts(p Plan) Plan { return then(Plan{condition: "if this has lasted for two minutes"}, p) }
 
-// movingForWork adapts p, a plan that moves the controller, to the status of the pending work
-// behind the findings in same. The result ok is false if the controller shouldn't be moved, usually
-// because it is already doing that work.
+// movingForWork decides whether moving the controller would help with the given findings, based on
+// the status of the controller's pending work. It returns p, the plan for the move, with any extra
+// condition or caveat. The ok result is false if the controller shouldn't be moved, usually because
+// it is already doing the work.
 func (adv *adviser) movingForWork(p Plan, same []*model.Finding) (_ Plan, ok bool) {
 	every := func(status state.TaskStatus) bool {
 		return !slices.ContainsFunc(same, func(f *model.Finding) bool { return adv.workStatus(f) != status })

@@ -7,10 +7,9 @@ import (
 	"kstate/model"
 )
 
-// WithPrecautions adds precautions and warnings to a plan that hasn't been simulated, covering the
-// harm that can be predicted from the cluster's state. All unsimulated advice goes through it,
-// whether it is for a finding or a cause and whether it is based on znodes, pasted output or a
-// controller's in-memory state.
+// WithPrecautions adds precautions and warnings to a plan that hasn't been simulated. They cover
+// the harm that can be predicted from the cluster's state. All unsimulated advice goes through this
+// method, whether it is based on znodes, pasted output or a controller's in-memory state.
 func (adv *adviser) WithPrecautions(p Plan) Plan {
 	if !p.StartsBrokers() && adv.stoppedBy(p) == nil && !adv.replacesController(p) {
 		return p
@@ -39,8 +38,8 @@ func (adv *adviser) replacesController(p Plan) bool {
 	return !adv.view.KRaft && (adv.EndsController(p) || slices.Contains(adv.stoppedBy(p), adv.status().ID))
 }
 
-// keepingInternalTopics prefixes p with cancelling any pending deletion of Kafka's internal topics,
-// because starting a broker or moving the controller would resume it.
+// keepingInternalTopics prepends steps to p that cancel any pending deletion of Kafka's internal
+// topics. Otherwise, starting a broker or moving the controller would resume the deletion.
 func (adv *adviser) keepingInternalTopics(p Plan) Plan {
 	doomed := slices.DeleteFunc(sorted(internalTopics), func(topic string) bool {
 		return !adv.view.IsQueued(topic) || !adv.view.KnowsTopic(topic)
@@ -77,8 +76,8 @@ func (adv *adviser) beforeNextController(p Plan) Plan {
 	}
 }
 
-// withoutUncleanElections prefixes p with steps that prevent any unclean elections that p would
-// cause unintentionally.
+// withoutUncleanElections prepends steps to p that disable unclean election for topics in which p
+// could trigger one by accident.
 func (adv *adviser) withoutUncleanElections(p Plan) Plan {
 	exposed := adv.exposedByStarts(p)
 	stopped := adv.stoppedBy(p)
@@ -125,8 +124,8 @@ func uncleanDisabledBy(p Plan) map[string]bool {
 }
 
 // exposedByStops returns the partitions that risk an unclean election when the given brokers are
-// stopped one at a time. They have a live out-of-sync replica, and their only live in-sync replica
-// is on one of those brokers or they already have none.
+// stopped one at a time. A partition is at risk if it would be left with a live out-of-sync replica
+// but no live in-sync one. This includes partitions that are already in that state.
 func (adv *adviser) exposedByStops(stopped []int32) (exposed []model.TopicPartition) {
 	for tp, p := range neededPartitions(adv.view) {
 		online := func(id int32) bool { return adv.view.IsReplicaOnline(id, tp, false) }
@@ -141,8 +140,9 @@ func (adv *adviser) exposedByStops(stopped []int32) (exposed []model.TopicPartit
 	return exposed
 }
 
-// unlessEmpty makes p conditional on the brokers it starts still having their data, if they are the
-// last in-sync replica of some partition. It skips brokers that p's conditions already cover.
+// unlessEmpty guards p against starting a partition's last in-sync replica with an empty disk. For
+// each such broker that p starts, it adds the condition that the broker still has its data. It
+// skips brokers that p's conditions already cover.
 func (adv *adviser) unlessEmpty(p Plan) Plan {
 	holders := slices.DeleteFunc(adv.downOf(p.Brokers(model.ActionStart, model.ActionOther)), func(id int32) bool {
 		considered := slices.ContainsFunc(p.facts, func(f model.Condition) bool { return f.Broker != nil && *f.Broker == id })

@@ -37,9 +37,10 @@ func (adv *adviser) evenReplicaCounts(f *model.Finding) []Plan {
 	return []Plan{drop, add}
 }
 
-// withSurplusOn returns the listed partitions that have their usual number of in-sync replicas even
-// without the gone brokers. Before Kafka 2.4, an abandoned reassignment leaves such extra replicas
-// behind, and replacing them would replicate data needlessly.
+// withSurplusOn returns the partitions in list that don't need replacements for their replicas on
+// the brokers in gone. These partitions have their usual number of in-sync replicas even without
+// those brokers. Before Kafka 2.4, an abandoned reassignment leaves such extra replicas behind, and
+// replacing them would replicate data needlessly.
 func (adv *adviser) withSurplusOn(gone []int32, list []model.TopicPartition) (surplus []model.TopicPartition) {
 	if !adv.mayPredate24() {
 		return nil
@@ -62,8 +63,8 @@ func (adv *adviser) withSurplusOn(gone []int32, list []model.TopicPartition) (su
 }
 
 // mayRememberMove reports whether the current controller may have started a reassignment of tp. If
-// so, it would ignore a new one even after the first request was deleted. Kafka 2.3:
-// KafkaController.processPartitionReassignment.
+// so, it would ignore a new reassignment of tp even if the original request has been deleted. Kafka
+// 2.3: KafkaController.processPartitionReassignment.
 func (adv *adviser) mayRememberMove(tp model.TopicPartition) bool {
 	return adv.view.Leadership(tp).ControllerEpoch == adv.view.Epoch
 }

@@ -17,8 +17,8 @@ import (
 // controller takes this one if it is free.
 const lastStaticID = 1000
 
-// retirable returns the dead brokers, or nil if kstate can't plan their retirement. They must all
-// be retired in one plan, because a reassignment waits for every replica that it keeps.
+// retirable returns the dead brokers, or nil if kstate can't plan their permanent removal. One plan must
+// remove them all, because a reassignment can't finish while any of its target replicas is down.
 func (adv *adviser) retirable() []int32 {
 	down := adv.downBrokers()
 	runs := func(id int32) bool { return adv.runsUnregistered(id) || id == adv.status().ID }
@@ -134,9 +134,9 @@ func ruleOutStart(gone []int32) Plan {
 	return planOf(action{verb: model.ActionLook, words: words, preparatory: true})
 }
 
-// priceOfEmptied returns a plan without actions that warns about the partitions that will lose all
-// their records, if there are any. It also describes the retirement's other losses, because a
-// plan's own warning replaces the generated ones.
+// priceOfEmptied returns a plan that has no actions and only warns about partitions that would lose
+// all their records. The plan is empty if there are none. The warning also covers partitions that
+// would lose only their newest records, because it replaces the automatically generated warnings.
 func (r *retirement) priceOfEmptied() Plan {
 	if r.emptied == nil {
 		return Plan{}

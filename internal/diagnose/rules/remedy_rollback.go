@@ -75,9 +75,10 @@ func (adv *adviser) rollForward(*model.Finding) Plan {
 			"kstate why partition")
 }
 
-// toRollForward returns the brokers' view of the partitions whose znodes must be updated after a
-// restore. Besides the rolled-back partitions, it includes those in which only the ISR has changed
-// since the backup, which doesn't raise the leader epoch.
+// toRollForward returns the broker-reported state of each partition whose znode must be updated
+// after ZooKeeper was restored from a backup. It includes the partitions that findRolledBack
+// detects. It also includes those whose only change since the backup is to the ISR, since that
+// doesn't raise the leader epoch.
 func (adv *adviser) toRollForward() []state.ReportedPartition {
 	list := slices.Clone(adv.rolledBack())
 	for _, told := range adv.znodes.Disputes() {
@@ -88,9 +89,9 @@ func (adv *adviser) toRollForward() []state.ReportedPartition {
 	return list
 }
 
-// rolledForward returns the partitions whose state znodes were repaired after a restore but have a
-// lower version than the brokers remember. Brokers don't report that version, but it is at least
-// their leader epoch, minus any amount that a remedy added.
+// rolledForward returns the partitions whose state znodes were repaired after a restore but still
+// have a lower znode version than the brokers last saw. Brokers don't report that version, so their
+// leader epoch serves as a lower bound, after subtracting any amount that a remedy added to it.
 func (adv *adviser) rolledForward() (list []model.TopicPartition) {
 	for _, told := range adv.znodes.Disputes() {
 		l := adv.view.Leadership(told.TopicPartition())

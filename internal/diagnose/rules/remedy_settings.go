@@ -14,9 +14,9 @@ import (
 // running broker keeps the last valid value, takes its default at the next start, and may then delete or refuse
 // records long after the repair. Kafka: LogManager.fetchTopicConfigOverrides.
 
-// correctSettings returns a plan that corrects a topic's broken configs. It edits the znode
-// directly, because a broker would fail on the broken values. If the topic has offline partitions,
-// the plan may also disable unclean election, which the broken configs may have been preventing.
+// correctSettings returns a plan that corrects a topic's invalid configs. It edits the znode directly,
+// because a broker would fail on the invalid values. Those values may also be all that prevents an unclean
+// election, so the plan may disable unclean election if the topic has offline partitions.
 func (adv *adviser) correctSettings(topic string, broken []string) Plan {
 	path, words, fixed := model.TopicConfigPath(topic), adv.correctionOf(topic, broken), map[string]string{}
 	if t := adv.view.Topic(topic); t != nil && t.PartitionCounts[model.OfflinePartition] > 0 && (adv.mayBeUnclean(topic) || slices.Contains(broken, model.UncleanSetting)) {

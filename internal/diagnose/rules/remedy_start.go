@@ -63,9 +63,9 @@ func overlap(a, b []int32) bool {
 	return slices.ContainsFunc(a, func(id int32) bool { return slices.Contains(b, id) })
 }
 
-// startGroup returns the dead brokers in ids, plus any other dead brokers that share an offline
-// partition with them or must start before or after them. They can be started safely only by a
-// single plan that covers them all.
+// startGroup returns the dead brokers in ids, plus any other dead brokers that must be started in
+// the same plan for it to be safe. Two brokers belong together if they share an offline partition
+// or if one must start before the other.
 func (adv *adviser) startGroup(ids []int32) []int32 {
 	group := adv.downOf(ids)
 	for size := 0; size < len(group); {
@@ -81,10 +81,11 @@ func (adv *adviser) startGroup(ids []int32) []int32 {
 	return slices.DeleteFunc(group, adv.hasUnparsableRegistration)
 }
 
-// startOrder divides ids into stages so that each waiting partition has an in-sync replica up
-// before any broker starts that could trigger an unclean election. Starting a broker never blocks
-// another, so a safe order is found whenever one exists. Otherwise exposed lists the partitions for
-// which unclean election must be disabled.
+// startOrder divides the brokers in ids into stages that can be started without causing an unclean
+// election. For each partition in waiting, an in-sync replica starts before any broker that could
+// trigger such an election. It always finds a safe order if one exists, because starting one broker
+// never makes another unsafe. If none exists, exposed lists the partitions for which unclean
+// election must be disabled.
 func startOrder(ids []int32, waiting []leaderless) (stages [][]int32, exposed []model.TopicPartition) {
 	var guarded []*leaderless
 	for i := range waiting {
@@ -136,9 +137,9 @@ func (adv *adviser) startInOrder(ids []int32, waiting []leaderless) Plan {
 	return plan
 }
 
-// bringBack returns a plan that starts a group of dead brokers, as returned by startGroup. If some
-// of them are last in-sync replicas, the plan has alternatives for the cases in which they have
-// lost their disks.
+// bringBack returns a plan that starts a group of dead brokers, as returned by startGroup. If any
+// of them is a partition's last in-sync replica, the plan includes alternatives in case that broker
+// has lost its disk.
 func (adv *adviser) bringBack(group []int32) Plan {
 	plan := adv.startInOrder(group, adv.leaderlessPartitions())
 	holders := slices.DeleteFunc(slices.Clone(group), func(id int32) bool { return !adv.holdsLastCopy(id) })
@@ -191,10 +192,10 @@ func ifDisks(p Plan, kept, lost []int32) Plan {
 	return p.when("if "+strings.Join(words, " and "), append(factsAbout(model.FactDiskLost, lost...), factsAbout(model.FactDiskKept, kept...)...)...)
 }
 
-// startSurvivors returns the plans for when only some of many brokers have lost their disks.
-// Instead of listing every combination, it starts the brokers that have their data and leaves the
-// rest to the next audit. The first plan says this in one sentence for people, and the others spell
-// it out for programs.
+// startSurvivors returns plans for the case in which some, but not all, of the given brokers have
+// lost their disks. There are too many combinations to list, so the plans start the brokers that
+// still have their data and leave the rest to the next audit. The first plan is for human readers,
+// and the others are its machine-readable equivalent.
 func (adv *adviser) startSurvivors(holders []int32) []Plan {
 	var exposed []model.TopicPartition
 	for _, x := range adv.leaderlessPartitions() {
@@ -217,8 +218,8 @@ func (adv *adviser) startSurvivors(holders []int32) []Plan {
 
 func auditAgain() Plan { return look("run kstate audit again with --ask-brokers") }
 
-// replaceDisks returns a plan that starts the brokers in group when those in lost have lost their
-// disks. The empty brokers start last, after other replicas have become leaders.
+// replaceDisks returns a plan that starts the brokers in group, assuming that the ones listed in
+// lost now have empty disks. Those brokers start last, after other replicas have become leaders.
 func (adv *adviser) replaceDisks(group, lost []int32) Plan {
 	kept := model.Without(group, lost)
 	var waiting []leaderless

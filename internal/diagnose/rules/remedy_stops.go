@@ -44,8 +44,9 @@ func (d *downtime) costs() (list []string) {
 	return list
 }
 
-// doubts describes the effects of the downtime that are harmful only for some values of an unknown
-// min.insync.replicas.
+// doubts returns a warning about partitions that will have only one in-sync replica during the
+// downtime, or nil if there are none. Whether this affects clients depends on min.insync.replicas,
+// which is unknown for these partitions.
 func (d *downtime) doubts() []string {
 	if d.alone == nil {
 		return nil
@@ -117,9 +118,9 @@ func (adv *adviser) WithCostOfStops(p Plan) Plan {
 	return p
 }
 
-// objectionToStop returns a broker that p stops in its first change, and the reason from
-// Facts.ObjectionToStop why that is unsafe. The objection is "" if there is none. Later stops
-// aren't checked, because an earlier change may have removed the objection.
+// objectionToStop checks whether p's first change stops a broker that isn't safe to stop. If so, it
+// returns the broker and the reason given by Facts.ObjectionToStop. Otherwise objection is "". It
+// doesn't check later stops, because an earlier change may have made them safe.
 func (adv *adviser) objectionToStop(p Plan) (id int32, objection string) {
 	first := slices.IndexFunc(p.actions, func(a action) bool { return !a.isReadOnly() })
 	if first < 0 || adv.facts.ObjectionToStop == nil {
@@ -133,8 +134,8 @@ func (adv *adviser) objectionToStop(p Plan) (id int32, objection string) {
 	return 0, ""
 }
 
-// afterHarmlessStarts prefixes p with starting dead brokers and waiting for them to catch up, if
-// that reduces the effect of p's broker stops on clients.
+// afterHarmlessStarts prepends steps to p that start dead brokers and wait for them to catch up. It
+// does so only if clients would then be less affected when p stops other brokers.
 func (adv *adviser) afterHarmlessStarts(p Plan) Plan {
 	if !adv.canWaitForStarts(p) {
 		return p
@@ -164,8 +165,8 @@ func (adv *adviser) afterHarmlessStarts(p Plan) Plan {
 	return guarded
 }
 
-// canWaitForStarts reports whether the broker stops in p can be delayed until dead brokers have
-// started and caught up. They can't if a stop is urgent or if no broker would catch up before it.
+// canWaitForStarts reports whether p can delay stopping brokers until the dead brokers have started and
+// caught up. It returns false if a stop is urgent or if the dead brokers couldn't catch up beforehand.
 func (adv *adviser) canWaitForStarts(p Plan) bool {
 	stopped := adv.stoppedBy(p)
 	if stopped == nil || !adv.view.ShowsWhoIsDown() || p.Has(StartBroker, StartEmptyBroker) || p.Brokers(model.ActionStop) != nil {

@@ -12,9 +12,10 @@ import (
 // leaderFaults are why a leader loses all its followers.
 const leaderFaults = "a damaged log, slow disks, long GC pauses, or a listener that its followers cannot use"
 
-// suspectLeader returns a plan that examines tp's leader if it is alone in the ISR and is the
-// likely cause of unexplained follower lag. The leader is suspected if it has lost several
-// followers of tp that are in sync elsewhere, or all its followers in several partitions.
+// suspectLeader returns a plan to examine tp's leader if the leader is the likely cause of
+// unexplained follower lag. The leader must be alone in the ISR. In addition, either
+// findIsolatedLeaders must report it, or tp must have several lagging followers that are all in
+// sync for some other partition.
 func (adv *adviser) suspectLeader(tp model.TopicPartition, p *model.Partition) []Plan {
 	if len(p.ISR()) > 1 {
 		return nil

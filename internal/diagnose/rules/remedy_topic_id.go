@@ -89,8 +89,9 @@ func (adv *adviser) unservedLogs(id int32, topic string) (list []model.TopicPart
 	return list
 }
 
-// firstRefused returns the first partition of like's topic for which the broker rejects requests, or like if
-// there is none. Using the same partition for the whole topic makes the resulting plans identical.
+// firstRefused returns the first partition in like.Topic for which the broker rejects requests. If
+// there is none, it returns like. Choosing one partition per topic makes the plans for all of the
+// topic's partitions identical.
 func (adv *adviser) firstRefused(id int32, like model.TopicPartition) model.TopicPartition {
 	for _, refusal := range adv.answer(id).Refusals {
 		if refusal.Topic == like.Topic && adv.znodes.Holds(refusal.Observed) {

@@ -36,8 +36,8 @@ var bounceRules = []Rule{
 	},
 }
 
-// ledWithoutLog returns the partitions that the broker should lead but has no log for, and for
-// which an in-sync follower has records.
+// ledWithoutLog returns the partitions that the broker should be leading but has no log for. It
+// includes a partition only if an in-sync follower has records for it.
 func (r *finder) ledWithoutLog(id int32, b *state.BrokerAnswer) (list []model.TopicPartition) {
 	if b.HasFailedDir() || !r.answers().Knows(id, state.AboutLogs) {
 		return nil

@@ -233,8 +233,8 @@ func sinceRequested(_ *knownCluster, f *model.Finding) []string {
 	return []string{model.DeleteTopicPath(f.Topic)}
 }
 
-// checkHeldDeletions reports blocked deletions whose request or cause exists only in the
-// controller's in-memory state.
+// checkHeldDeletions adds findings for blocked deletions that the znodes don't reveal. In these
+// cases, either the request or the obstacle exists only in the controller's in-memory state.
 func checkHeldDeletions(r *finder, _ *model.Frame) {
 	for _, name := range sorted(r.facts.Blockers) {
 		switch blockers := r.deletionBlockers(name); {

@@ -380,9 +380,10 @@ var partitionRules = []Rule{
 	},
 }
 
-// isNeeded reports whether p is in the given state and, unless r.evenIfDoomed is set, its topic isn't being
-// deleted. Between two controller steps, a partition can be online or offline without a leader and ISR in
-// memory. The rules ignore that transient state, so isNeeded returns false for it.
+// isNeeded reports whether p is in the given state and should be checked by the rules. It returns
+// false if the topic is being deleted, unless r.evenIfDoomed is set. It also returns false for an
+// online or offline partition that has no leader and ISR in memory, which can happen briefly
+// between two controller steps.
 func (r *finder) isNeeded(tp model.TopicPartition, p *model.Partition, in model.PartitionState) bool {
 	return p.State == in && (p.Leadership != nil || in == model.NewPartition) && (r.evenIfDoomed || !r.view.IsQueued(tp.Topic))
 }

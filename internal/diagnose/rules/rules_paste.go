@@ -105,10 +105,10 @@ func (r *finder) offlineRoot(tp model.TopicPartition, p *model.Partition) string
 	return r.firstDown(missing(p))
 }
 
-// mayBeAdded reports whether the broker may be the target of reassignments on an old Kafka release,
-// rather than down. In each of its partitions, it must be listed where those releases put a new
-// replica: before an in-sync one, or in an unusually long replica list. Kafka 2.3:
-// KafkaController.onPartitionReassignment.
+// mayBeAdded reports whether a broker that seems down may instead be the target of reassignments on
+// an old Kafka release. It returns true if the broker looks like a newly added replica in all of
+// its partitions. Such a replica is listed before an in-sync replica or in an unusually long
+// replica list. Kafka 2.3: KafkaController.onPartitionReassignment.
 func (r *finder) mayBeAdded(id int32) bool {
 	for tp, p := range neededPartitions(r.view) {
 		replicas := p.Assignment.Replicas

@@ -195,8 +195,9 @@ func checkLeftoverThrottle(r *finder, t *model.Topic) {
 // samePlanWithin bounds the time between the throttles of one plan's topics, which are set in one request.
 const samePlanWithin = 10 * time.Second
 
-// awaitsRestOfPlan reports whether t was throttled at the same time as a topic that is still being
-// reassigned, and has no under-replicated partitions for the throttle to slow down.
+// awaitsRestOfPlan reports whether t's throttle is probably just waiting for other reassignments in
+// the same batch to finish. It returns true if t was throttled at the same time as a topic that is
+// still being reassigned, and t has no under-replicated partitions.
 // Kafka: ReassignPartitionsCommand.verifyAssignment removes throttles only after all reassignments
 // have finished.
 func (r *finder) awaitsRestOfPlan(t *model.Topic) bool {
