@@ -114,7 +114,8 @@ func pairOf(partitions, replicas func() *Picture) func() *Pair {
 func (p *Pair) Width() int  { return max(p.Partitions.W, p.ReplicasAt.X+p.Replicas.W) }
 func (p *Pair) Height() int { return max(p.Partitions.H, p.ReplicasAt.Y+p.Replicas.H) }
 
-// Fitting returns the largest pair of diagrams for n that fits in w by h cells, or nil if none fits.
+// Fitting returns the largest pair of diagrams that satisfies n and fits in w by h cells, or nil if
+// none fits.
 func (n Need) Fitting(w, h int) *Pair {
 	for _, pair := range pairsByNeed[n] {
 		if p := pair(); w >= p.Width() && h >= p.Height() {
@@ -124,5 +125,5 @@ func (n Need) Fitting(w, h int) *Pair {
 	return nil
 }
 
-// Smallest returns the pair of diagrams for n that takes the fewest rows.
+// Smallest returns the pair of diagrams that satisfies n in the fewest rows.
 func (n Need) Smallest() *Pair { return pairsByNeed[n][len(pairsByNeed[n])-1]() }
