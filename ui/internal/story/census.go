@@ -43,8 +43,8 @@ func (c *Census) Count(s graph.State) (n, total int) {
 	return max(counts[i], 0), total
 }
 
-// Add adds n to the count for state s. The count may go negative because the controller doesn't
-// track everything that is in a NonExistent state.
+// Add adds n to the count for state s. The count for a NonExistent state may go negative, because
+// the controller doesn't track all the partitions and replicas in that state.
 func (c *Census) Add(s graph.State, n int) {
 	counts, i := c.counts(s)
 	counts[i] += n

@@ -124,7 +124,8 @@ func (e *Election) Failure(c Choice) model.Code {
 	return e.failure(c.op)
 }
 
-// FirstFailure returns the result of Failure for the first partition that has a leader to write.
+// FirstFailure returns the ZooKeeper error for the first leader that the election writes, or
+// model.CodeOK if there is no error. See Failure.
 func (e *Election) FirstFailure() model.Code { return e.failure(0) }
 
 func (e *Election) failure(op int) model.Code {

@@ -6,8 +6,8 @@ import (
 	"kstate/model"
 )
 
-// Following tracks the progress of the whole cluster, and optionally of one followed topic, for the
-// state diagrams, the deletion queue and the Step view.
+// Following tracks the controller's progress across the whole cluster and, optionally, for one followed
+// topic. It supplies the data for the state diagrams, the deletion queue and the Step view.
 type Following struct {
 	Cluster   Story
 	own       Story // of the followed topic; its topic is empty if there is none
@@ -30,8 +30,8 @@ func (w *Following) Story() *Story {
 	return &w.own
 }
 
-// Follow starts following topic, or the whole cluster if topic is "". chosen indicates that the
-// operator selected the topic, so a new deletion won't replace it.
+// Follow starts following topic, or the whole cluster if topic is "". Set chosen if the operator
+// selected the topic. Update then won't switch to another topic when a deletion starts.
 func (w *Following) Follow(f *model.Frame, topic string, chosen bool) {
 	w.chosen = chosen
 	if topic != w.Topic() {
@@ -46,8 +46,8 @@ func (w *Following) Follow(f *model.Frame, topic string, chosen bool) {
 	w.existed = w.existed || f.Past == nil && f.Cluster().KnowsTopic(topic)
 }
 
-// Requested returns the number of the record at which the followed deletion begins, or 0 if no
-// deletion is being followed.
+// Requested returns the history record number at which the followed topic's deletion begins, or 0
+// if no deletion is being followed.
 func (w *Following) Requested() int {
 	if x := w.deletions.topics[w.Topic()]; x != nil && x.first >= w.own.From {
 		return x.requested
@@ -55,8 +55,8 @@ func (w *Following) Requested() int {
 	return w.own.From
 }
 
-// Vanished reports whether kstate, while observing another controller, has seen the followed
-// topic's znode disappear. The steps that removed it may never be known.
+// Vanished reports whether the followed topic has disappeared from ZooKeeper. It applies only while
+// kstate is observing another controller, whose deletion steps may never be known.
 func (w *Following) Vanished(f *model.Frame) bool {
 	return w.existed && f.Mode.Beside() && f.Past == nil && !f.Cluster().KnowsTopic(w.Topic())
 }
@@ -148,9 +148,9 @@ func (w *Following) givesWay(f *model.Frame, topic string) bool {
 	return x == nil || r.First > max(x.first, x.blocked)
 }
 
-// Election returns the current request's latest election as of frame f. If the history shows no
-// requests, it returns the election in the previous or next phase instead. It returns nil if there
-// is no election or a deletion is being followed.
+// Election returns the election to display for frame f, which is the latest one in the current
+// Request. If there is no Request, it looks in the phases just before and after f. It returns nil
+// if it finds no election or if a deletion is being followed.
 func (w *Following) Election(f *model.Frame) *Election {
 	e := w.elections.at(f.Moment())
 	if e == nil || e.Incidental || w.FollowsDeletion(f) {
@@ -172,8 +172,9 @@ func (w *Following) FollowsDeletion(f *model.Frame) bool {
 	return w.Topic() != "" && (w.own.From > 0 || f.Cluster().IsQueued(w.Topic()))
 }
 
-// Unqueued returns the followed deletion as a one-element slice if it hasn't yet entered the
-// controller's deletion queue or has already left it. Otherwise it returns nil.
+// Unqueued returns the followed topic's deletion, as a one-element slice, if it is missing from the
+// controller's deletion queue. This is the case before it is queued and after it leaves the queue.
+// Otherwise Unqueued returns nil.
 func (w *Following) Unqueued(f *model.Frame) []Deletion {
 	if x, ok := w.Deletion(f, w.Topic()); ok && !f.Cluster().IsQueued(x.Topic) {
 		return []Deletion{x}

@@ -2,8 +2,8 @@ package story
 
 import "kstate/model"
 
-// MustDrop reports whether the pending step is outdated and has to be dropped. This applies only in
-// control mode, because the lab executes outdated steps as Kafka would.
+// MustDrop reports whether the pending step must be discarded because it is outdated. This applies only when
+// kstate controls a real cluster. A simulated cluster executes outdated steps, as Kafka would.
 func MustDrop(f *model.Frame) bool { return f.Outdated != nil && f.Mode == model.ControlMode }
 
 // LetsRun reports whether c resumes or steps a paused controller.
@@ -15,7 +15,8 @@ func LetsRun(c model.Command) bool {
 	return false
 }
 
-// EndsPause reports whether a remedy's commands, act, do nothing but take or drop the pending step.
+// EndsPause reports whether act consists of a single command that either executes or discards the
+// pending step.
 func EndsPause(act []model.Command) bool {
 	if len(act) != 1 {
 		return false

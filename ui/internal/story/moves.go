@@ -9,8 +9,10 @@ import (
 )
 
 // LastMoves returns the most recent event that changed a partition's or replica's state, along with
-// its transitions. cause is nil if no recent event did. Broker responses to deletion requests count
-// as part of the event that sent the requests, even if other events came in between.
+// its transitions. cause is nil if no recent event did.
+//
+// A broker's response to a replica deletion request is attributed to the event that sent the
+// request, even if other events came in between.
 func LastMoves(all model.Episodes) (cause *model.Episode, moves Phase) {
 	const searched = 500 // limits the work of a frame
 	for i := all.Len() - 1; i >= max(0, all.Len()-searched); i-- {
@@ -33,9 +35,9 @@ func LastMoves(all model.Episodes) (cause *model.Episode, moves Phase) {
 	return cause, moves
 }
 
-// MainEvent returns the phase that contains r's last transition, with Edges extended to cover that
-// phase's whole event. This skips later routine work, such as the ISR updates after a broker
-// restarts. ok is false if the transition isn't in the history.
+// MainEvent summarizes the event in which r made its last state transition. It returns the phase that
+// contains the transition, with Edges covering the whole event. Later routine work, such as the ISR updates
+// after a broker restarts, is ignored. ok is false if the transition isn't in the history.
 func (w *Following) MainEvent(f *model.Frame, r *Request) (last Phase, ok bool) {
 	if r == nil || r.lastMove <= f.History.First {
 		return last, false
@@ -63,8 +65,8 @@ func edgesOf(e *model.Episode) (edges []EdgeCount) {
 	return edges
 }
 
-// AllMoves returns a Phase whose Edges total all of the story's transitions in the current
-// controller epoch.
+// AllMoves adds up all of the story's transitions in the current controller epoch. It returns the
+// totals in the Edges field of a Phase.
 func (s *Story) AllMoves() (moves Phase) {
 	for i := range s.Phases {
 		if p := &s.Phases[i]; !s.IsOfEarlierTerm(p) {

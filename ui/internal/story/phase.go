@@ -7,9 +7,13 @@ import (
 	"kstate/ui/internal/graph"
 )
 
-// A Phase is the work done by one step of the default size (model.EffectGrain). It may be a batch of
-// transitions to one state with their writes and requests, an election, a run of replica reorders, or a
-// standalone write or request batch. Adding topics to the deletion queue also counts as a phase.
+// A Phase is the work that the controller does in one debugger step of the default size
+// (model.EffectGrain). It is one of the following:
+//   - a batch of transitions to the same state, with their writes and requests
+//   - a leader election
+//   - a series of changes to the order of replicas
+//   - a standalone write or batch of requests
+//   - the addition of topics to the deletion queue
 type Phase struct {
 	First, Last int   // its records
 	At          int64 // of the last one, ms since 1970
@@ -66,8 +70,8 @@ func topicMember(topic string) graph.Transition {
 	return graph.Transition{Subject: model.Replica{TopicPartition: model.TP(topic, 0), Broker: model.NoBroker}}
 }
 
-// InPhase reports whether r belongs to a phase, meaning that it is an effect, a transition or a
-// change to the deletion queue.
+// InPhase reports whether record r is part of a phase. This is true of state transitions, changes
+// to the deletion queue and records for which IsEffect is true.
 func InPhase(r *model.Record) bool {
 	_, _, member := memberOf(r)
 	return member || r.IsEffect()

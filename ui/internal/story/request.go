@@ -23,8 +23,8 @@ const (
 	Abandons // one of the others
 )
 
-// A Request is a unit of controller work, such as a drain or a broker failure, that may span
-// several events.
+// A Request is a unit of controller work, such as draining a broker or handling its failure. It may
+// span several controller events.
 type Request struct {
 	Kind    RequestKind
 	First   int         // its first record
@@ -53,8 +53,9 @@ type Request struct {
 	spare     Partition // absorbs updates for a partition that is not kept
 }
 
-// Reordered returns how many partitions a leadership change has reordered as of frame f, and how
-// many reorders it has requested so far.
+// Reordered returns the progress of a leadership change that works by reordering replicas. The
+// first result is the number of partitions reordered as of frame f, and the second is the number
+// requested so far.
 func (r *Request) Reordered(f *model.Frame) (n, of int) {
 	return countBefore(r.reorders, f.Moment()), r.toReorder
 }
@@ -130,8 +131,8 @@ func reassignmentTask(p *Phase) Task {
 	return noTask
 }
 
-// Awaited returns the stage in which the request is waiting while the controller has no work to do
-// for it, or noTask if the request is finished.
+// Awaited returns the stage at which r is waiting, such as for new replicas to catch up. It assumes
+// that the controller has no work to do for r. It returns noTask if r is finished.
 func (r *Request) Awaited(f *model.Frame) Task {
 	v := f.Cluster()
 	moving := func(p *Partition) bool { return v.Assignment(p.TopicPartition).IsBeingReassigned() }
@@ -179,8 +180,8 @@ func (w *Following) Stage(f *model.Frame, r *Request) int {
 	return max(at, 0)
 }
 
-// Request returns the request that the controller is working on as of frame f, is about to start,
-// or most recently finished. It returns nil if the history shows none.
+// Request returns the request to display for frame f, or nil if the history has none. This is the
+// request that the controller is working on, is about to start or has most recently finished.
 func (w *Following) Request(f *model.Frame) *Request {
 	r := w.requests.pending(f)
 	if r == nil {

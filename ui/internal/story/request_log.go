@@ -7,8 +7,8 @@ import (
 	"kstate/model"
 )
 
-// A requestLog groups the history's events into Requests. An event is assigned to a request only at
-// its first decision or effect, so the many events that change nothing don't affect the display.
+// A requestLog groups the history's events into Requests. An event joins a request only once it makes a
+// decision or has an effect. This keeps the many events that change nothing from affecting the display.
 type requestLog struct {
 	read int // how many records
 	all  []*Request

@@ -21,16 +21,15 @@ type Partition struct {
 	choice   Choice    // of that election
 }
 
-// A LeaderChange describes a partition's change of leader, as far as it has progressed at one point
-// in the history.
+// A LeaderChange describes the progress of a partition's leader change at one point in the history.
 type LeaderChange struct {
 	From, To int32 // model.NoLeader if there is none, or none is chosen yet
 	Elected  bool
 	Failed   bool // To will not lead: it was not eligible, or ZooKeeper rejected the write
 }
 
-// Leaders returns the partition's leader change as of frame f. When kstate is observing another
-// controller, the frame's znodes may be ahead of the result.
+// Leaders returns the partition's leader change as of frame f. If kstate is observing another
+// controller, the result may lag behind the znodes in f.
 func (p *Partition) Leaders(f *model.Frame) *LeaderChange {
 	c := &LeaderChange{From: p.from, To: p.to, Elected: p.elected < f.Moment()}
 	if !p.knowsFrom && !c.Elected {

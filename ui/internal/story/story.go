@@ -9,7 +9,7 @@ import (
 )
 
 // A Story is the sequence of phases for one topic or for the whole cluster. It is built
-// incrementally, so each frame costs only as much as its new records.
+// incrementally, so only new records are processed for each frame.
 type Story struct {
 	Topic   string
 	From    int // it leaves out the records before
@@ -247,7 +247,7 @@ func (s *Story) Around(f *model.Frame) (last, next Phase) {
 	return s.split[0], s.split[1]
 }
 
-// WasPaused reports whether the controller resumed from a pause at record number from or later.
+// WasPaused reports whether the controller has resumed from a pause at or after the given record number.
 func (s *Story) WasPaused(from int) bool { return s.stopped > 0 && s.stopped >= from }
 
 // Written reports whether the next step in f continues a phase that has already written to
@@ -267,8 +267,8 @@ func (s *Story) Written(f *model.Frame) bool {
 	return sofar.Writes && !t.Refused && sofar.Reorders == 0
 }
 
-// Single returns a phase containing only r. It returns the zero Phase unless r is a transition or
-// deletion queue change that belongs to this story.
+// Single returns a phase that consists of record r alone. If r is not one of this story's
+// transitions or deletion queue changes, Single returns the zero Phase.
 func (s *Story) Single(r *model.Record) Phase {
 	t, kind, ok := memberOf(r)
 	if !ok || !s.follows(t.Subject.Topic) {
@@ -279,8 +279,8 @@ func (s *Story) Single(r *model.Record) Phase {
 	return p
 }
 
-// LastMember returns the record of the last transition or deletion queue change in p that belongs
-// to this story, or nil if there is none.
+// LastMember returns the record of p's last transition or deletion queue change, or nil if there is
+// none. It ignores records that don't belong to this story.
 func (s *Story) LastMember(f *model.Frame, p *Phase) *model.Record {
 	for n := p.Last; p.Count > 0 && n >= max(p.First, f.History.First); n-- {
 		if t, _, ok := memberOf(f.History.Record(n)); ok && s.follows(t.Subject.Topic) {
@@ -290,9 +290,9 @@ func (s *Story) LastMember(f *model.Frame, p *Phase) *model.Record {
 	return nil
 }
 
-// Between returns the phases that made transitions between two points in the history. from and to
-// are the last phases returned by Around at those points. For these two phases, only the
-// transitions inside the interval are counted.
+// Between returns the phases that made transitions between two points in the history. Each point is
+// identified by the first result of Around at that point. If a phase is only partly inside the
+// interval, its other transitions are left out.
 func (s *Story) Between(from, to *Phase) (list []Phase) {
 	first := sort.Search(len(s.Phases), func(i int) bool { return s.Phases[i].Last >= from.First })
 	for i := first; i < len(s.Phases) && to.Exists() && s.Phases[i].First <= to.First; i++ {
