@@ -71,8 +71,8 @@ func (s *ShownStep) writtenText(p *story.Phase) string {
 	return s.offlineWrites
 }
 
-// WriteVerb returns the verb that precedes WriteCount, such as "writes " or "deleted ", with a
-// trailing space.
+// WriteVerb returns a verb for the step's ZooKeeper writes, such as "writes " or "deleted ". It
+// ends in a space so that the result of WriteCount can be appended.
 func (s *ShownStep) WriteVerb() string {
 	if slices.ContainsFunc(s.Writes, func(w story.Write) bool { return w.Op.Kind != model.OpDelete }) {
 		return s.Source.When.Of("wrote ", "writes ")
@@ -193,8 +193,8 @@ func (s *ShownStep) WriteCount() string {
 	return model.Plural(n, noun)
 }
 
-// DeletedZnodes returns a sentence, with a leading space, that lists the znodes the step deletes,
-// apart from partition znodes. It returns "" if there are none.
+// DeletedZnodes returns a sentence that lists the znodes that the step deletes, or "" if there are
+// none. It omits partition znodes. The sentence begins with a space.
 func (s *ShownStep) DeletedZnodes() string {
 	var paths []string
 	for _, w := range s.Writes {

@@ -20,9 +20,11 @@ var StrategyWords = [...]string{
 	model.ControlledShutdownStrategy: "controlled shutdown",
 }
 
-// StrategyText returns a suffix such as " (strategy: offline)", or "" if the strategy is unknown.
-// The label "unclean" reflects the outcome, because the offline strategy can elect uncleanly and
-// the unclean strategy can find a clean leader.
+// StrategyText names e's election strategy in a suffix such as " (strategy: offline)". It returns
+// "" if the strategy is unknown.
+//
+// The choice between "offline" and "unclean" depends on the outcome. The offline strategy can elect
+// an unclean leader, and the unclean strategy can find a clean one.
 func StrategyText(e *story.Election) string {
 	strategy := e.Strategy
 	switch unclean := e.Tally[model.ChangesUncleanly]; {
@@ -36,7 +38,9 @@ func StrategyText(e *story.Election) string {
 	return " (strategy: " + StrategyWords[strategy] + ")"
 }
 
-// ElectorateText describes n of e's partitions, by name if n is 1 and otherwise as a count.
+// ElectorateText describes n of the partitions in election e, as in "3 partitions". If n is 1, it
+// gives the partition's name instead. If e is known only in part, it always gives a count, prefixed
+// with "at least".
 func ElectorateText(e *story.Election, n int) string {
 	switch {
 	case e.Partial:

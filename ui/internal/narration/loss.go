@@ -18,15 +18,16 @@ const NoReturn = " NO WAY BACK "
 // TransactionRisk is what a rescue cannot undo once the brokers have forgotten a topic, besides its offsets.
 const TransactionRisk = "Transactions may wrongly commit or abort even if you abandon later."
 
-// RisksTransactions reports whether the next step will remove a topic from real brokers' metadata,
-// which can affect transactions (see TransactionRisk).
+// RisksTransactions reports whether the next step could cause transactions to commit or abort
+// incorrectly. This is the case if it removes a topic from the metadata of real brokers. See
+// TransactionRisk.
 func (n *Narrator) RisksTransactions() bool {
 	f := n.Frame
 	return f.Erases && !f.ErasesLogs && !story.MustDrop(f)
 }
 
-// Loss returns a warning about the records that the next step could lose at the current step size,
-// or "" if there are none. The warning's first clause makes sense on its own.
+// Loss returns a warning if the next step, at the current step size, could lose Kafka records.
+// Otherwise it returns "". The warning's first clause makes sense on its own.
 func (n *Narrator) Loss() string {
 	if story.MustDrop(n.Frame) {
 		return ""

@@ -22,8 +22,8 @@ type Narrator struct {
 
 func told(p *story.Phase, when Tense) span { return span{PhaseStyle(p), phaseSentence(p, when)} }
 
-// LastPhase returns what the last step did in story s, at the current step size. This is the phase
-// that the Last row describes and the state diagrams highlight.
+// LastPhase returns the part of story s that the last step executed, given the current step size.
+// The dashboard describes this phase in its "Last" row and highlights it in the state diagrams.
 func (n *Narrator) LastPhase(s *story.Story) story.Phase {
 	f := n.Frame
 	if n.SumsUp {
@@ -158,8 +158,8 @@ func episodeOf(f *model.Frame, ev model.QueuedEvent) *model.Episode {
 	return EpisodeAt(f, f.Moment()-1, ev.Event)
 }
 
-// EpisodeAt returns the episode for event ev that contains the given record. If the history has no
-// such episode, it returns one for ev with no effects.
+// EpisodeAt returns the episode that contains the given record and was caused by ev. If the history
+// has no such episode, it returns an empty one for ev.
 func EpisodeAt(f *model.Frame, record int, ev model.Event) *model.Episode {
 	all := f.History.Episodes
 	if i := all.Search(record+1) - 1; i >= 0 && all.At(i).Event == ev {

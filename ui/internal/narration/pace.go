@@ -2,8 +2,9 @@ package narration
 
 import "kstate/model"
 
-// Pace decides whether to show that a step is waiting for its result. While the controller is
-// running, most steps wait only briefly, and showing each of them would make the screen flicker.
+// Pace decides whether the dashboard should display a step that is waiting for its result. While
+// the controller is running, most steps wait only briefly, and displaying them all would make the
+// screen flicker.
 type Pace struct {
 	Held     bool   // paused, or stepping
 	position uint64 // of the waiting step

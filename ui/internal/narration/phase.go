@@ -22,8 +22,11 @@ const (
 // Of returns did if t is DidIt, and do if t is DoIt.
 func (t Tense) Of(did, do string) string { return [...]string{DidIt: did, DoIt: do}[t] }
 
-// phaseWords holds a phase's sentence templates, indexed by Tense. WHO is replaced by the affected
-// partitions, replicas or topics, BROKERS by their brokers, and ON by " on " followed by those brokers.
+// phaseWords holds the sentence templates for a phase, indexed by Tense. A template may contain
+// these placeholders:
+//   - WHO: the affected partitions, replicas or topics
+//   - BROKERS: their brokers
+//   - ON: " on " followed by their brokers
 type phaseWords [2]string
 
 var wordsByState = map[graph.State]phaseWords{
@@ -215,8 +218,8 @@ func callSentence(s *model.Call, verb func(did, do string) string) string {
 	return does + op.Path
 }
 
-// PhaseBrief returns a short description of p for the step list of topic, or of the whole cluster
-// if topic is "". It names the brokers involved if they fit in w columns.
+// PhaseBrief returns a short description of p for use in a list of steps. It names the brokers involved if
+// they fit in w columns. topic is the topic that the list is about, or "" for the whole cluster.
 func PhaseBrief(p *story.Phase, when Tense, topic string, w int) string {
 	t := p.Member
 	if !p.Moves() || t.Refused || p.Election != nil {

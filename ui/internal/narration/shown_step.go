@@ -5,9 +5,9 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// A ShownStep summarizes the step displayed in the engine panes, which is either everything that
-// pressing → will do or what the last step did. It is cached between frames so that drawing a frame
-// takes no longer for a large step.
+// A ShownStep summarizes the step that the call stack, writes and sends panes display. This is
+// either the next step, which → executes, or the last one. It is cached between frames so that
+// large steps don't slow down drawing.
 type ShownStep struct {
 	story.Effects
 	story.Outlook // only of a step that is yet to be taken
@@ -36,9 +36,9 @@ type StepSource struct {
 // an empty cache.
 type ShownSteps struct{ last, next ShownStep }
 
-// Step returns the step to display in the engine panes. This is the next step while kstate's own
-// controller is paused or its history is being stepped through, and otherwise the last step. The
-// result has no records if there is no such step.
+// Step returns the step to display in the call stack, writes and sends panes. Normally this is the
+// last step. It is the next step if kstate's own controller is paused or the operator is stepping
+// through its history. The result has no records if there is no such step.
 func (n *Narrator) Step() *ShownStep {
 	f := n.Frame
 	if !f.Mode.Beside() && !f.Mode.Replays() && n.looksAhead() {
@@ -70,9 +70,9 @@ func (n *Narrator) looksAhead() bool {
 	return n.Pace.IsStill(n.Frame) && (n.Frame.At != nil || n.Frame.Past != nil)
 }
 
-// NextStep returns everything that pressing → will do, taken from the forecast or, when viewing the
-// past, from the history. All descriptions of the next step's effects should be based on it. The
-// result has no records while the controller is running.
+// NextStep returns a summary of everything that pressing → will do. The summary comes from the
+// forecast, or from the history if the frame shows the past. It has no records while the controller
+// is running. Base all descriptions of the next step's effects on it.
 func (n *Narrator) NextStep() *ShownStep {
 	f := n.Frame
 	s := &n.Shown.next
