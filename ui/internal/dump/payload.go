@@ -73,7 +73,8 @@ func Diff(before, after []line) (out []line) {
 	return out
 }
 
-// Signed formats a znode's data with sign in front of every line, to show all of it as added or removed.
+// Signed formats a znode's data as a diff in which every line is added or every line is removed. It
+// puts sign in front of each line.
 func (p *Payloads) Signed(path string, data []byte, sign span) (out []line) {
 	for _, l := range p.OfZnode(path, data) {
 		out = append(out, line{sign, {sign.Style, l.Text()}})

@@ -54,8 +54,9 @@ func CandidateLines(v *model.Verdict) []line {
 	return out
 }
 
-// NoUncleanNeeded returns a note that the unclean election config wasn't read, if v is an
-// offline-partition election that found a clean leader. Otherwise it returns "".
+// NoUncleanNeeded returns a note that explains why the controller didn't read the unclean election
+// config. The note applies if v elected a clean leader for an offline partition. For any other
+// verdict, the result is "".
 func NoUncleanNeeded(v *model.Verdict) string {
 	if v.Strategy == model.OfflineStrategy && v.New != nil && !v.Unclean {
 		return "its ISR has an online replica, so the unclean election config is not read"
