@@ -9,9 +9,9 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// AssumptionLines returns the lines shown below the health strip that state the assumptions and
-// missing data behind its counts. It returns nil if there are no findings, because Home then shows
-// the assumptions itself.
+// AssumptionLines returns a note on the assumptions and missing data that affect the health counts.
+// The note appears below the health strip. If there are no findings, AssumptionLines returns nil
+// because the Home tab shows the assumptions instead.
 func AssumptionLines(f *model.Frame, w int) []line {
 	a, asking := f.Attention, f.Asking
 	if a == nil || a.Unknown != "" || len(a.Concerns) == 0 {
@@ -42,9 +42,9 @@ func AssumptionLines(f *model.Frame, w int) []line {
 	return lines
 }
 
-// NoKafkaLines returns a notice that suggests starting a lab if the live ZooKeeper server has no
-// brokers or topics, and nil otherwise. It doesn't suggest other chroots because kstate wouldn't
-// have started if one of them held a cluster.
+// NoKafkaLines returns a notice for a live ZooKeeper server that has no brokers or topics, and nil
+// in any other case. The notice suggests starting a simulated cluster. It doesn't suggest other
+// chroots, because kstate wouldn't have started if one of them held a cluster.
 func NoKafkaLines(f *model.Frame, w int) []line {
 	a := f.Attention
 	isLive := f.Mode != model.LabMode && !f.Mode.Replays()
@@ -57,9 +57,9 @@ func NoKafkaLines(f *model.Frame, w int) []line {
 	return append(lines, canvas.WrapText(heading, " kstate lab --zookeeper "+servers, w, 1)...)
 }
 
-// WithAskKey adapts text that is shared with the command line, replacing advice to pass
-// --ask-brokers with the equivalent key. press is the instruction to substitute, such as "press a".
-// Shell commands in text keep the flag.
+// WithAskKey adapts a command-line message for the dashboard. It replaces advice to pass
+// --ask-brokers with the instruction in press, such as "press a". Shell commands within the message
+// keep the flag.
 func WithAskKey(f *model.Frame, text, press string) string {
 	const flag = "--ask-brokers"
 	if f.Asking == nil || f.Asking.On || !strings.Contains(text, flag) {

@@ -84,9 +84,9 @@ const (
 	beforeAndNow = "before → now"
 )
 
-// DrawLeaders draws each broker's leader count before and after a change. times labels the two
-// counts in the title, as in NowAndAfter. If not all brokers fit, it shows those that change most
-// and summarizes the rest.
+// DrawLeaders draws each broker's leader count before and after a change. The times argument labels
+// the two counts in the title, as in "now → after". If the brokers don't all fit, it shows those
+// that change most and summarizes the rest.
 func DrawLeaders(a area, f *model.Frame, times string, all []model.LeaderCount) {
 	title := "Leaders per broker: " + times
 	if canvas.Width(title)+frameWidth > a.W {

@@ -68,8 +68,9 @@ func (b *ConcernBlock) Head() []line {
 	return lines
 }
 
-// SelectedLines returns the expanded form of the selected concern, which has its text, its best fix and as
-// many notes as paneHeight allows. The text is truncated if necessary to leave room for the fix.
+// SelectedLines returns the expanded form of the selected entry. It shows the problem, its best fix
+// and as many notes as paneHeight allows. The problem's text is truncated if necessary to leave
+// room for the fix.
 func (b *ConcernBlock) SelectedLines(paneHeight int) []line {
 	const maxRows = 4 // unless the pane is tall
 	b.selected = true
@@ -130,8 +131,8 @@ func (b *ConcernBlock) fix() []line {
 	return canvas.Wrap(l, b.W, len(b.indent().Text)+2)
 }
 
-// TopicsTexts caches each concern's topicsText for the duration of one redraw, in which a concern
-// may be laid out several times.
+// TopicsTexts caches the result of topicsText for each entry in the "Needs attention" list. It
+// lasts for one redraw, during which an entry may be laid out several times.
 type TopicsTexts map[*model.Concern]string
 
 func (t TopicsTexts) of(c *model.Concern) string {

@@ -124,8 +124,8 @@ func (c DeletionColumns) Draw(a area, f *model.Frame, x *story.Deletion, followe
 	}
 }
 
-// DrawNarrowDeletion draws a deletion in two rows for a narrow pane, with the topic name and
-// replica count in first and the progress in second.
+// DrawNarrowDeletion draws a deletion in two rows, for a pane that is too narrow for one. The first
+// row has the topic name and replica count, and the second has the progress.
 func DrawNarrowDeletion(first, second area, f *model.Frame, x *story.Deletion, followed bool) {
 	room := first.W - canvas.Width(" ► ")
 	count := canvas.Width(countText(x))
@@ -197,8 +197,8 @@ func DeletionLines(f *model.Frame, x *story.Deletion) []line {
 	return lines
 }
 
-// WithIneligible appends the number of topics that are ineligible for deletion, if any, to count,
-// the text in the deletion queue's title.
+// WithIneligible extends count, the text in the deletion queue's title, with the number of topics
+// that are ineligible for deletion. If there are none, it returns count unchanged.
 func WithIneligible(count string, f *model.Frame, all []story.Deletion) string {
 	ineligible := 0
 	for i := range all {
@@ -218,9 +218,10 @@ func WithIneligible(count string, f *model.Frame, all []story.Deletion) string {
 	return count + ", " + words.Marked(howMany+" ineligible", f.Mode.Beside())
 }
 
-// WithSets returns the title text for a queue whose only topic is x, listing the Kafka deletion
-// sets that contain it. To fit w columns it drops the earlier sets, which are less informative. It
-// returns count if x is in no set or none fits.
+// WithSets returns the title text for a deletion queue that holds only x. The text lists the
+// controller's deletion sets, such as topicsToBeDeleted, that contain x's topic. If it is wider
+// than w, the earlier, less informative sets are omitted. If there are no sets or none fits,
+// WithSets returns count.
 func WithSets(count string, x *story.Deletion, w int) string {
 	lead := "in "
 	for i := range x.Sets {
@@ -233,8 +234,8 @@ func WithSets(count string, x *story.Deletion, w int) string {
 	return count
 }
 
-// SetLines returns one line for each Kafka deletion set that contains x's topic. If there are more
-// than h, it keeps the last ones.
+// SetLines lists the controller's deletion sets, such as topicsToBeDeleted, that contain x's topic.
+// It returns one line per set, keeping only the last h.
 func SetLines(x *story.Deletion, h int) (lines []line) {
 	omitted := max(0, len(x.Sets)-max(0, h))
 	for i, set := range x.Sets[omitted:] {

@@ -8,8 +8,8 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// FixCost returns a short label for fix x that gives its main risk or, if it is harmless, whether
-// it was tested and how much of concern c it resolves.
+// FixCost returns a short label that gives the main risk of fix x. For a harmless fix, the label
+// says instead whether the fix was tested and how much of problem c it resolves.
 func FixCost(x *model.Fix, c *model.Concern) span {
 	switch {
 	case len(x.Loses) > 0:

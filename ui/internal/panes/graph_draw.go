@@ -26,8 +26,8 @@ type Scene struct {
 	Progress float64 // from 0 to 1
 }
 
-// Traffic is the number of partitions or replicas that just took an edge or are about to take it. N
-// is 0 if the number is unknown.
+// Traffic counts the partitions or replicas that have just made a given transition or are about to
+// make it. N is 0 if the number is unknown.
 type Traffic struct {
 	graph.Edge
 	N     int
@@ -46,7 +46,8 @@ func PartitionRemark(v *model.View) string {
 	return ""
 }
 
-// Light highlights p's edges in style st, unless p concerns a topic other than the followed one.
+// Light highlights the edges for p's transitions in style st. It does nothing if p is about a topic
+// that isn't being followed.
 func (s *Scene) Light(p *story.Phase, st style) {
 	if p.Aside {
 		return

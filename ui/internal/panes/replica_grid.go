@@ -124,9 +124,9 @@ type ReplicaGrid struct {
 // wordsWidth is that of a cell with a word, if there is room.
 const wordsWidth = len("broker 1001 (down)") + 1
 
-// FitGrid lays out a grid w columns wide with as many brokers as fit, where names is the preferred
-// width for partition names. Cells show labels as well as symbols if there is room for them in
-// every broker's column.
+// FitGrid lays out a grid that is w columns wide and has as many brokers as fit. The names argument
+// is the preferred width for partition names. Cells show a label next to the symbol only if every
+// broker's column has room for one.
 func FitGrid(w, names int, brokers []model.BrokerStatus) ReplicaGrid {
 	g := ReplicaGrid{Cell: 3}
 	for i := range brokers {

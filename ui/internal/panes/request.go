@@ -172,8 +172,8 @@ func reassignmentTitle(r *story.Request) string {
 	return "move " + r.Partitions[0].TopicPartition.String() + " to " + words.BrokersText(r.Partitions[0].Target)
 }
 
-// DrawRequestGrid draws the replica grid for r's partitions, marking their old and new leaders. It
-// always includes the partition that the election pane explains for e, which may be nil.
+// DrawRequestGrid draws the replica grid for r's partitions, marking their old and new leaders. If
+// e is not nil, the grid always includes e.Selected, the partition shown in the election pane.
 func DrawRequestGrid(a area, f *model.Frame, r *story.Request, e *story.Election) {
 	var rows []GridRow
 	for _, p := range r.Partitions {

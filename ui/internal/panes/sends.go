@@ -50,9 +50,9 @@ func DrawSends(a area, f *model.Frame, s *narration.ShownStep) {
 	a.PutLines(note)
 }
 
-// SenderLines returns a "sent by" note that names the Kafka method that sends the step's first
-// requests. It returns nil if the call stack pane, which shows only where the step begins, already
-// includes that method.
+// SenderLines returns a "sent by" note naming the Kafka method that sends the step's first
+// requests. The call stack pane may not include that method, because it shows only where the step
+// begins. If the pane does include it, SenderLines returns nil.
 func SenderLines(s *narration.ShownStep, w int) []line {
 	if s.Sends == nil || s.Sends[0].Origin == nil {
 		return nil

@@ -7,8 +7,9 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// ShowsSummary reports whether Home should show the summary of Kafka's logs. Earlier points in the
-// replay show their own findings and diagrams instead, unless no topics are known there.
+// ShowsSummary reports whether the Home tab should show the summary of Kafka's logs. The summary
+// appears at the end of a log replay, and at earlier points where no topics are known. Elsewhere,
+// Home shows the findings and diagrams for that point.
 func ShowsSummary(f *model.Frame) bool {
 	return f.Summary != nil && (f.Past == nil || f.Past.Record >= f.History.End()-1 || f.Cluster().TopicCount == 0)
 }
