@@ -43,7 +43,7 @@ func withASCIIArrows(text string) string { return strings.ReplaceAll(text, " →
 
 var spelledArrows = strings.NewReplacer("↑↓", "up/down", "↑ ↓", "up/down", "↑", "up", "↓", "down", "←", "<-", "→", "->")
 
-// KeyNames returns keys with any arrow symbols spelled out if the terminal is ASCII-only. The usual
+// KeyNames spells out any arrow symbols in keys if the terminal is ASCII-only. The usual ASCII
 // substitutes, such as ">" and "v", would be mistaken for other keys.
 func (c *Canvas) KeyNames(keys string) string {
 	if c.ASCII {
