@@ -10,8 +10,9 @@ import (
 // ui.Options.ClusterFlags.
 type ClusterFlags string
 
-// Of returns the flags, with a leading space, that point a suggested shell command at the cluster shown in f.
-// A lab gets only its own address and no login flags, even if it is a copy of the live cluster.
+// Of returns the flags that make a suggested shell command connect to the cluster shown in f. The
+// result begins with a space. For a simulated cluster, it has only the address and no login flags,
+// even if the cluster is a copy of the live one.
 func (c ClusterFlags) Of(f *model.Frame) string {
 	switch {
 	case f.Mode.Replays():

@@ -11,9 +11,9 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// ShortName shortens a topic name to w columns by replacing part of it with an ellipsis. It places
-// the ellipsis so that the name stays distinct from similar topics in v, preferably a third of the
-// way in, because the end of a name is usually the most informative part.
+// ShortName shortens a topic name to w columns by replacing part of it with an ellipsis. It tries
+// to keep the name distinct from similar topics in v. Where possible, the ellipsis goes a third of
+// the way in, because the end of a name is usually the most informative part.
 func ShortName(v *model.View, name string, w int) string {
 	const leastTail = len(".v1")
 	kept := w - 1
@@ -159,8 +159,9 @@ func FitNames(v *model.View, l canvas.Line, w int) canvas.Line {
 // mention is a long name, alone or after its kind, as in SubjectName.
 var mention = regexp.MustCompile("(" + model.TopicSubject.String() + " )?" + longName.String())
 
-// WithoutTopic replaces mentions of topic in l with "the topic" or "partition N" if the name is
-// long and l is wider than w. Use it where a title already shows the name.
+// WithoutTopic shortens l by replacing the topic's name with "the topic" and its partitions' names
+// with "partition N". It does so only if the name is long and l is wider than w. Use it where a
+// title already shows the name.
 func WithoutTopic(l canvas.Line, topic string, w int) canvas.Line {
 	if canvas.Width(l.Text()) <= w || canvas.Width(topic) <= LeastName {
 		return l

@@ -88,8 +88,8 @@ func Rounded(n int) string {
 	return itoa(n/1_000_000) + "M"
 }
 
-// Bar returns a bar of repeated cell characters that represents n, scaled so that most fills w
-// cells. It rounds up, so any positive n is visible.
+// Bar returns a horizontal bar for the value n, made by repeating cell. The bar is w cells long
+// when n equals most. Its length is rounded up, so any positive n is visible.
 func Bar(cell string, n, most, w int) string {
 	return strings.Repeat(cell, max(0, (n*w+most-1)/max(most, 1)))
 }
@@ -148,8 +148,8 @@ func Sentence(phrase string) string {
 // NotKnown replaces a count before anything was read. Zero would be a guess.
 const NotKnown = "-"
 
-// RefusingText returns the phrase, such as "reject acks=all", that follows a count of partitions
-// that have a leader but reject writes.
+// RefusingText returns a phrase such as "reject acks=all" or "reject all writes". It is meant to
+// follow the number of partitions that have a leader but reject writes.
 func RefusingText(c model.ServiceCounts) string {
 	verb := "reject"
 	if c.Refusing() == 1 {
