@@ -15,8 +15,8 @@ import (
 // unwrapped is the width of lines that are not for the screen.
 const unwrapped = math.MaxInt32
 
-// A sheetKey identifies a row's cached detail lines at one width. The lines depend only on the
-// tree, so they can be reused until it changes.
+// A sheetKey is the cache key for a row's detail lines at a given width. The lines depend only on
+// the tree, so they stay valid until the tree changes.
 type sheetKey struct {
 	id    statetree.ID
 	width int

@@ -39,8 +39,8 @@ func New(zone *time.Location) *Inspector {
 	return &Inspector{zone: zone, open: open, cursor: statetree.Controller}
 }
 
-// Request returns the Inspect command that the caller must send so that later frames carry the data
-// the inspector needs.
+// Request returns a command that asks for the data that the inspector needs. The caller must send
+// it so that later frames include the data.
 func (in *Inspector) Request(stepSize model.Grain) model.Inspect {
 	c := model.Inspect{Tree: true, Grain: stepSize, Find: in.query}
 	s := in.cursor.Subject()

@@ -10,9 +10,11 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// Draw draws the tree, changes and details panes, whose positions don't depend on their contents.
-// If framed is false because there is no room for borders, the details pane covers the others while
-// it has focus. If zoomed is true, the changes pane is enlarged.
+// Draw draws the tree, changes and details panes. Their positions don't depend on their contents.
+// If zoomed is true, the changes pane is enlarged.
+//
+// Pass false for framed if there is no room for borders. The details pane then covers the other
+// panes while it has focus.
 func (in *Inspector) Draw(a area, framed, zoomed bool) {
 	const maxChanges = 11
 	changesHeight := min(maxChanges, a.H/3)

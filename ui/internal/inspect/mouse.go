@@ -13,8 +13,8 @@ type Target struct {
 	toggles bool // it is the row's arrow
 }
 
-// Click handles a mouse click on t. Clicking a row selects it, and clicking its arrow or an already
-// selected row expands or collapses it.
+// Click handles a mouse click on t. Clicking a row selects it. Clicking the row again, or clicking
+// its arrow, expands or collapses it.
 func (in *Inspector) Click(t Target) {
 	if t.row == statetree.Root {
 		in.reading = in.query == ""

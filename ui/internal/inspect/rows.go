@@ -11,7 +11,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// A row caches the display data for one tree row, whether it is expanded or collapsed.
+// A row caches the display data for one tree row. The data is the same whether the row is expanded
+// or collapsed.
 type row struct {
 	name            string
 	phrases         []line // of its value, the most telling first
