@@ -12,7 +12,8 @@ const (
 	Removed
 )
 
-// IsCompared reports whether the tree has the earlier state that it needs to tell how a row changed.
+// IsCompared reports whether changes to the row can be detected, which requires a snapshot from
+// before the last step.
 func (t *Tree) IsCompared(id ID) bool {
 	if id.IsZnode() {
 		return t.before != nil && t.before.znodes != nil && t.now.znodes != nil
@@ -20,8 +21,9 @@ func (t *Tree) IsCompared(id ID) bool {
 	return t.before != nil
 }
 
-// Change returns how the last step changed a row, ignoring its descendants. An alias reports the
-// change of the row that it repeats, and list entries such as queued events are always Unchanged.
+// Change returns how the last step changed a row, ignoring its descendants. For a row that repeats
+// another (see [ID.Original]), it returns the original row's change. List entries such as queued
+// events are always Unchanged.
 func (t *Tree) Change(id ID) Change {
 	id = id.Original()
 	change, known := t.changes[id]

@@ -14,8 +14,9 @@ type Details struct {
 	Errors []string // about znodes that cannot be decoded
 }
 
-// Details returns the details of a row in the controller's in-memory state, including the
-// corresponding values in ZooKeeper if available. The row need not exist but must not be a znode.
+// Details returns the controller's in-memory values for a row, along with the corresponding values
+// in ZooKeeper if they are available. id must not identify a znode row, but it may identify a row
+// that doesn't exist.
 func (t *Tree) Details(id ID) (d Details) {
 	s := id.Subject()
 	switch id.kind() {

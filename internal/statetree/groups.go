@@ -53,8 +53,8 @@ type group struct {
 	topics []*model.Topic // by name
 }
 
-// A grouping maps each grouped field, such as partitionStates, to its groups, which are keyed by
-// the shared value.
+// A grouping holds the groups for each field whose members are grouped by value, such as
+// partitionStates. It is keyed by field and then by value.
 type grouping map[*field]map[string]*group
 
 // groups visits every partition, unless the inspection has brought the result.

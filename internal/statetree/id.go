@@ -125,8 +125,8 @@ func (id ID) kind() rowKind {
 	return memberRow
 }
 
-// IsGroup reports whether the row groups the partitions or replicas that share a value, such as a
-// state. A group that doesn't exist is treated as empty.
+// IsGroup reports whether the row is a group of partitions or replicas that share a value, such as
+// a state. A group that doesn't exist is treated as empty.
 func (id ID) IsGroup() bool { return id.kind() == groupRow }
 
 // IsMember reports whether the row represents membership in a set, such as a topic under
@@ -150,8 +150,8 @@ func (id ID) hasOwnChildren() bool {
 	return true
 }
 
-// Original returns the ID of the row that id repeats if id is an alias, such as a partition listed
-// under its state. Otherwise it returns id.
+// Original resolves an alias, which is a row that repeats another, such as a partition listed under
+// its state. It returns the ID of the repeated row, or id itself if id is not an alias.
 func (id ID) Original() ID {
 	if id.kind() == aliasRow {
 		return IDOf(id.Subject())

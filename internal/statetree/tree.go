@@ -21,8 +21,8 @@ type Tree struct {
 	index   *index
 }
 
-// New returns the tree for frame f. The optional inspection in supplies the znodes and the last
-// step's changes. If in is not nil, in.Now must be set.
+// New returns the tree for frame f. The inspection supplies the znodes and the last step's changes.
+// It may be nil, but otherwise in.Now must be set.
 func New(f *model.Frame, in *model.Inspection) *Tree {
 	if in == nil {
 		in = &model.Inspection{Now: MomentOf(f)}
@@ -65,8 +65,8 @@ func (t *Tree) Len(id ID) int { return t.now.children(id).Len() }
 // Has reports whether a row currently exists.
 func (t *Tree) Has(id ID) bool { return t.now.has(id) }
 
-// IsKnown reports whether the tree has data for the row. It is false for all znodes if the znodes
-// are unavailable, and for all other rows if the controller's in-memory state is unavailable.
+// IsKnown reports whether the row's data source is available. The source is the znode snapshot for
+// a znode row, and the controller's in-memory state for any other row.
 func (t *Tree) IsKnown(id ID) bool {
 	if id.IsZnode() {
 		return t.now.znodes != nil

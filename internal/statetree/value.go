@@ -124,8 +124,8 @@ const (
 	present
 )
 
-// A Datum is a value as reported by one source, such as the controller or ZooKeeper. It is either
-// text, known to be absent or unknown. The zero Datum means that the source doesn't apply.
+// A Datum is a value as reported by one source, such as the controller or ZooKeeper. The value may
+// be present as text, absent or unknown. The zero Datum means that the source doesn't apply.
 type Datum struct {
 	presence presence
 	text     string
@@ -158,14 +158,14 @@ func brokerOrAbsent(id int32) Datum {
 
 func (d Datum) String() string { return d.text }
 
-// Applies reports whether d's source applies to the value, which is true for every Datum except the zero one.
+// Applies reports whether d's source is relevant to the value. It is false only for the zero Datum.
 func (d Datum) Applies() bool { return d.presence != notApplicable }
 
 // IsKnown reports whether d has a value or is known to be absent.
 func (d Datum) IsKnown() bool { return d.presence > notKnown }
 
-// A Value is one property of a row. It holds the current value along with the previous and
-// ZooKeeper values, where they apply.
+// A Value is one property of a row, such as a partition's leader. It holds the current value and,
+// where applicable, the previous value and the value stored in ZooKeeper.
 type Value struct {
 	Key
 	Now    Datum

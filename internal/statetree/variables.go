@@ -11,8 +11,8 @@ import (
 //go:embed variables.txt
 var variablesFile string
 
-// A variable maps a searchable Kafka name to a row. The row either has a different name or is a
-// group that may be empty.
+// A variable maps a name from Kafka's source code to the row that a search for the name should
+// find. It is needed if the row has a different name or is a group that may be empty.
 type variable struct {
 	name, note string
 	row        ID
@@ -45,8 +45,9 @@ func variablesWith(text string) (found []variable) {
 	return found
 }
 
-// WhyFound explains why a search for text returned the row id, by relating the row to a Kafka
-// variable that matches. It returns "" if the row's own name matches.
+// WhyFound explains why a search for text found row id even though the row's name doesn't match.
+// The explanation names the matching Kafka variable and says how it relates to the row. If the
+// row's own name matches, WhyFound returns "".
 func WhyFound(id ID, text string) (why string) {
 	text = unqualified(text)
 	if containsFold(id.Name(), text) {
