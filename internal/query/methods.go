@@ -85,8 +85,8 @@ func MethodNamed(text string, methods []string) string {
 
 var methodTerm = regexp.MustCompile(`(?i)\bmethod[=:]"?[\w.]+`)
 
-// CallNamedIn returns the innermost call in stack that matches a method term in condition, or "" if
-// there is none.
+// CallNamedIn returns the call in stack that is named by a method term in condition, or "" if there
+// is none. If the term matches several calls, it returns the innermost one.
 func CallNamedIn(condition string, stack model.Origin) string {
 	for _, term := range methodTerm.FindAllString(condition, -1) {
 		matches, err := Records.Compile(strings.ReplaceAll(term, `"`, ""))

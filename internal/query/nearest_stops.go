@@ -35,8 +35,8 @@ const (
 	eligibilityCaller = "TopicDeletionManager.resumeDeletions"
 )
 
-// StopNote returns a note for the user if condition names a method whose breakpoint doesn't stop at
-// every call. The note explains where it stops instead. For other conditions, StopNote returns "".
+// StopNote returns a note for the user if a breakpoint condition names a method that kstate can't always stop
+// in. The note says where the breakpoint stops instead. For other conditions, StopNote returns "".
 func StopNote(condition string) string {
 	has := func(word string) bool { return strings.Contains(strings.ToLower(condition), strings.ToLower(word)) }
 	switch {

@@ -25,8 +25,9 @@ func (fs Fields[R]) Compile(query string) (func(R) bool, error) {
 	return func(r R) bool { q.load(r); return q.run() }, nil
 }
 
-// Unknown returns a function that explains why it can't be determined whether a row matches query,
-// which must be valid. The function returns "" if the result doesn't depend on any unknown value.
+// Unknown returns a function that checks whether matching a row against query depends on an unknown
+// value. If so, the function returns the reason why the value is unknown. Otherwise it returns "".
+// The query must be valid.
 func (fs Fields[R]) Unknown(query string) func(R) string {
 	q, err := fs.compile(query)
 	if err != nil {
