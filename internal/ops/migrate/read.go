@@ -146,7 +146,7 @@ func readStatus(ctx context.Context, from source.Source, brokers *client.Client,
 
 // askAll adds what the brokers and the KRaft controllers say. brokers may be nil.
 func askAll(ctx context.Context, brokers *client.Client, seen *Observation) error {
-	return ask(ctx, brokers, seen, cuesOf(seen.Cluster))
+	return ask(ctx, brokers, seen, queryInputsOf(seen.Cluster))
 }
 
 // queryInputs holds the facts from ZooKeeper that are needed to query the brokers and controllers. Unlike
@@ -160,7 +160,7 @@ type queryInputs struct {
 	recentChanges *recentChanges        // nil unless a KRaft controller is keeping ZooKeeper up to date
 }
 
-func cuesOf(s *state.Cluster) queryInputs {
+func queryInputsOf(s *state.Cluster) queryInputs {
 	c := queryInputs{noTopics: s.View().TopicCount == 0, byKRaft: s.View().KRaft, given: s.Config().Settings.Texts()}
 	if s.View().KRaft && s.Config().DualWrite {
 		c.recentChanges = recentChangesOf(s)
@@ -316,7 +316,7 @@ func Follow(ctx context.Context, brokers *client.Client) func(*state.Cluster) *m
 					a = answer{why: err.Error()}
 				}
 				done <- a
-			}(asking, cuesOf(s))
+			}(asking, queryInputsOf(s))
 		}
 		last.seen.Cluster = s
 		if !Traces(s) && !last.seen.Quorum.runs() {
