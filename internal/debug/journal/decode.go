@@ -189,8 +189,8 @@ func (rec *Record) fill(x *rawLine) error {
 	return nil
 }
 
-// fillMoves decodes a run of transitions from x, expanding its compact subject list into one name
-// per transition.
+// fillMoves decodes a sequence of state transitions from x. It expands x's compact list of
+// partitions or replicas into one name per transition.
 func (rec *Record) fillMoves(x *rawLine) error {
 	if x.Subjects == nil {
 		return nil

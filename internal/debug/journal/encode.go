@@ -136,8 +136,8 @@ func (e *encoder) inputLine(x *entry) {
 	e.end()
 }
 
-// responded encodes a broker's response. It refers to the Send step by number instead of repeating
-// the request, and groups adjacent partitions that have the same topic and error.
+// responded encodes a broker's response. Instead of repeating the request, it refers to the Send
+// step by number. Adjacent partitions with the same topic and error are grouped together.
 func (e *encoder) responded(s *model.Responded) {
 	e.num("broker", int64(s.Broker))
 	if n := e.sent[s.Request]; n > 0 {
@@ -240,7 +240,8 @@ func (e *encoder) resultLine(x *entry) {
 	e.end()
 }
 
-// more begins a continuation line for a list in record n that is too long for one line.
+// more begins a continuation line for record n. Continuation lines are used when one of a record's
+// lists is too long for a single line.
 func (e *encoder) more(n uint64, list string, from int) {
 	e.open()
 	e.count("n", n)
@@ -290,7 +291,8 @@ func (e *encoder) ops(ops []model.Op) {
 	e.b = append(e.b, ']')
 }
 
-// result encodes a step's result, using continuation lines if it has more than chunk operations.
+// result encodes a step's result. If the result has too many operations for one line, it uses
+// continuation lines.
 func (e *encoder) result(x *entry) {
 	r := x.result
 	if r == nil {
@@ -328,8 +330,8 @@ func codeText(c model.Code) string {
 	return strconv.Itoa(int(c))
 }
 
-// results encodes one line's worth of list, starting at index from. Znode data is masked unless its
-// path is known to hold no secrets.
+// results encodes as many operation results as fit on one line, starting with list[from]. Znode
+// data is masked unless its path is known to hold no secrets.
 func (e *encoder) results(ops []model.Op, list []model.OpResult, from int) {
 	e.key("results")
 	e.b = append(e.b, '[')

@@ -6,8 +6,8 @@ import (
 	"kstate/model"
 )
 
-// ParseEvent returns the event whose String method returns text. If text isn't enough to
-// reconstruct the event, it returns a placeholder that has only the text and a controller state.
+// ParseEvent reconstructs an event from the output of its String method. If the text doesn't have enough
+// information, ParseEvent returns a placeholder that holds only the text and a controller state.
 func ParseEvent(text string) model.Event {
 	name, subject, _ := strings.Cut(strings.TrimSuffix(text, ")"), "(")
 	tp, _ := model.ParseTopicPartition(subject)

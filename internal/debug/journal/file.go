@@ -59,9 +59,9 @@ func unwritable(path string, err error) error {
 	return fmt.Errorf("the journal %s cannot be written: %w", path, err)
 }
 
-// ifReplaceable opens and locks the recording at path, if there is one, and passes the file to
-// replace. replace must close the file. ifReplaceable returns an error if another process is
-// writing to the file or if it contains something other than a journal.
+// ifReplaceable opens and locks the recording at path, if there is one, and passes the file to the
+// callback. The callback must close the file. ifReplaceable returns an error if another process is
+// writing to the file or if the file contains something other than a journal.
 func ifReplaceable(path string, replace func(*os.File) error) error {
 	st, err := os.Stat(path)
 	switch {
@@ -112,9 +112,9 @@ func (s *file) shift(current *os.File) error {
 
 func (s *file) older(number int) string { return fmt.Sprintf("%s.%d", s.path, number) }
 
-// vacate frees the name FILE.number by renaming older files or deleting the oldest. It touches only
-// files that are in the way, so retrying a failed rotation deletes nothing more. On Windows, it
-// fails as long as any program has one of those files open.
+// vacate makes the name FILE.number available. It renames older files to make room and deletes the
+// oldest if necessary. It touches only files that are in the way, so retrying a failed rotation
+// deletes nothing more. On Windows, it fails as long as any program has one of those files open.
 func (s *file) vacate(number int) error {
 	if _, err := os.Lstat(s.older(number)); errors.Is(err, os.ErrNotExist) {
 		return nil

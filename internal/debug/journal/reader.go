@@ -79,8 +79,8 @@ func (t *CorruptError) Error() string {
 
 func (t *CorruptError) Unwrap() error { return t.Err }
 
-// Open opens the recording whose newest file is path. Unless only is set, the Reader also includes
-// the recording's older, rotated files.
+// Open opens the recording whose newest file is at path. The Reader also reads the recording's
+// older, rotated files, unless the second argument is true.
 func Open(path string, only bool) (*Reader, error) {
 	return OpenFiles(path, func(name string) (userfile.Source, bool) { return userfile.Path(name), name == path || !only })
 }
@@ -88,8 +88,8 @@ func Open(path string, only bool) (*Reader, error) {
 // Files is a function that looks up one of a recording's files by name.
 type Files func(name string) (s userfile.Source, ok bool)
 
-// OpenFiles is like Open but looks up the recording's files through files, so that they can come
-// from an archive.
+// OpenFiles is like Open, but uses the given function to look up the recording's files. This allows
+// them to come from an archive.
 func OpenFiles(path string, files Files) (*Reader, error) {
 	f, h, err := openWhole(path, files)
 	if err != nil {
@@ -245,8 +245,8 @@ func (r *Reader) block() error {
 	return nil
 }
 
-// unpack reads the next block into out. If the journal file has already been decompressed, each
-// line counts as a block.
+// unpack decompresses the next block into the given buffer. If the journal file has already been
+// decompressed, each line counts as a block.
 func (r *Reader) unpack(out *bytes.Buffer) error {
 	if r.plain {
 		for {

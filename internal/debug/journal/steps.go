@@ -61,8 +61,9 @@ func (r *Request) Size() int { return r.Partitions }
 // String implements model.ControlRequest.
 func (r *Request) String() string { return r.Text }
 
-// Transition returns the state transition step for subject, which names a partition such as orders-0 or a
-// replica such as orders-0@3. It returns nil if the subject or either state name is invalid.
+// Transition returns a step that moves a partition or replica from one state to another. The
+// subject is a partition name such as orders-0 or a replica name such as orders-0@3. Transition
+// returns nil if the subject or either state name is invalid.
 func Transition(subject, from, to, reason string) model.Step {
 	if s, err := model.ParseSubject(model.ReplicaSubject, subject); err == nil {
 		a, okA := model.ReplicaGraph.Parse(from)
@@ -163,7 +164,8 @@ func requestKind(name string) model.RequestKind {
 	return named(name, model.LeaderAndIsrKind, model.UpdateMetadataKind, model.StopReplicaKind)
 }
 
-// named returns the element of values whose String method returns name, or the zero value if there is none.
+// named returns the first of the values whose String method returns the given name. It returns the
+// zero value if none does.
 func named[T fmt.Stringer](name string, values ...T) (found T) {
 	if i := slices.IndexFunc(values, func(v T) bool { return v.String() == name }); i >= 0 {
 		return values[i]

@@ -7,8 +7,8 @@ import (
 	"github.com/klauspost/compress/gzip"
 )
 
-// run encodes queued entries as lines and compresses them into blocks for store to write to disk.
-// It runs on the Writer's first goroutine.
+// run encodes queued entries as lines and compresses the lines into blocks. It runs on the Writer's
+// first goroutine and leaves the disk writes to Writer.store.
 func (w *Writer) run() {
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
@@ -74,8 +74,8 @@ func (w *Writer) settle(timer *time.Timer) {
 	}
 }
 
-// untilDue returns the duration until the earliest non-zero time in times, clamped to between a
-// millisecond and an hour.
+// untilDue returns how long to wait for the earliest of the given times, ignoring zero times. The
+// result is at least a millisecond and at most an hour.
 func (w *Writer) untilDue(times ...time.Time) time.Duration {
 	due := time.Hour
 	now := w.opt.Clock()

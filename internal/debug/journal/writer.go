@@ -144,8 +144,9 @@ func (w *Writer) Input(in model.TimedInput) {
 	}
 }
 
-// Step records step s before it is executed and returns a record number to pass to Settled. event is the
-// number of the current event. aside is the number of the client request that s belongs to, or 0.
+// Step records step s before it is executed and returns a record number to pass to Settled. The
+// event parameter is the current event's number. If s belongs to a client request, the aside
+// parameter is that request's number. Otherwise it is 0.
 func (w *Writer) Step(at int64, event, aside uint64, s model.Step) uint64 {
 	if w == nil {
 		return 0
@@ -153,7 +154,8 @@ func (w *Writer) Step(at int64, event, aside uint64, s model.Step) uint64 {
 	return w.put(entry{kind: Taken, at: at, event: event, aside: aside, step: s})
 }
 
-// Settled records the result r of step s. of is the record number that Step returned.
+// Settled records the result r of step s. The first argument is the record number that Step
+// returned for s.
 func (w *Writer) Settled(of uint64, s model.Step, r model.Result) {
 	if w == nil {
 		return
@@ -165,8 +167,8 @@ func (w *Writer) Settled(of uint64, s model.Step, r model.Result) {
 	w.put(x)
 }
 
-// Taken records a step that the engine completes internally, such as a state transition. at is the
-// time of its result.
+// Taken records a step that the engine completes internally, such as a state transition. The first
+// argument is the time of the step's result.
 func (w *Writer) Taken(at int64, event, aside uint64, s model.Step) {
 	if w != nil {
 		w.put(entry{kind: Taken, local: true, at: at, event: event, aside: aside, step: s})
@@ -202,8 +204,8 @@ func (w *Writer) Notice(at int64, level model.Level, text string) {
 	}
 }
 
-// Engine records the start of a new engine, which replaces any previous one. settings is the
-// engine's config as JSON and must not contain secrets.
+// Engine records the start of a new engine, which replaces any previous one. The settings are the
+// engine's config, encoded as JSON. They must not contain secrets.
 func (w *Writer) Engine(at int64, settings []byte) {
 	if w != nil {
 		w.put(entry{kind: Engine, at: at, text: string(settings)})
