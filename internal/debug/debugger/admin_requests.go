@@ -36,9 +36,9 @@ func (s *Session) Ask(ctx context.Context, r model.Request) (model.Response, err
 }
 
 // answerListing responds directly to a client's ListPartitionReassignments request during a pause,
-// and reports whether it did. kafka-topics --describe sends this request and must neither hang nor
-// shorten the pause. The listener has already authorized the request. Because it bypasses the
-// engine, it appears in neither the history nor the journal.
+// and reports whether it did. This keeps kafka-topics --describe, which sends the request, from
+// hanging or shortening the pause. The listener has already authorized the request. Because the
+// request bypasses the engine, it appears in neither the history nor the journal.
 func (s *Session) answerListing(in model.Input) bool {
 	asked, ok := in.(*model.Asked)
 	if !ok || !s.hasEngine() {

@@ -153,8 +153,8 @@ func (b *breakpoint) fits(r query.Record) bool {
 }
 
 // Hit checks a new record or finding against the breakpoints and increments the hit count of each
-// match. stop describes the first breakpoint that stops at r, or is empty if none does. logged
-// contains a message for each log-only breakpoint that fired.
+// match. It returns a description of the first breakpoint that stops at r, or "" if none does. It
+// also returns a message for each log-only breakpoint that fired.
 func (t *Breakpoints) Hit(r query.Record) (stop string, logged []string) {
 	t.each(func(b *breakpoint) {
 		if !b.fits(r) {

@@ -118,9 +118,9 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async b
 	return false
 }
 
-// continueFrom resumes a paused controller. seen is the frame that was on the operator's screen, or
-// nil. If seen doesn't show the current state of the topic deletions requested during the pause,
-// continueFrom warns the operator instead of resuming.
+// continueFrom resumes a paused controller. Its argument is the frame that was on the operator's
+// screen, or nil. If that frame has outdated information about topic deletions requested during the
+// pause, continueFrom warns the operator instead of resuming.
 func (s *Session) continueFrom(seen *model.Frame) {
 	if seen != nil && !s.hasShownStepped(seen) {
 		s.notice(model.Warn, "can't continue: the screen was out of date")
@@ -138,8 +138,8 @@ func (s *Session) continueFrom(seen *model.Frame) {
 	s.autoResumed = resumption{}
 }
 
-// stepBy performs the pending step and lets the controller run on for one unit of c.Grain, such as
-// one event. It rejects the command if the pending step is no longer the one that the operator saw.
+// stepBy performs the pending step and then advances the controller by the step size in c.Grain, such as one
+// event. It rejects the command if the pending step is no longer the one that the operator saw.
 func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
 	step := s.opt.Engine.At()
 	switch {

@@ -12,10 +12,9 @@ import (
 // slow motion does not handle broker failures in time. So it continues by itself after Options.DeadMan
 // without a command, or when a broker that has replicas dies.
 
-// isHeld reports whether a pause or slow motion is delaying the active controller's next step. Time
-// spent waiting for ZooKeeper doesn't count as a pause. An idle controller normally isn't
-// considered delayed. The exception is while the operator is stepping through a topic deletion,
-// because the topic may be unavailable.
+// isHeld reports whether a pause or slow motion is delaying the active controller's next step. Time spent
+// waiting for ZooKeeper doesn't count as a pause. An idle controller counts as delayed only while the
+// operator is stepping through a topic deletion, because the topic may then be unavailable.
 func (s *Session) isHeld() bool {
 	if !s.hasEngine() || s.onStandby() {
 		return false
@@ -41,8 +40,8 @@ func (s *Session) grantsReadingTime() bool {
 	return s.opt.ReadingTime > s.opt.DeadMan && s.hold.IsForOperator()
 }
 
-// delaysClient reports whether a client's request is waiting during a pause that would otherwise be
-// allowed to last for Options.ReadingTime. A waiting client shortens the limit to Options.DeadMan.
+// delaysClient reports whether a waiting client request shortens the current pause's time limit
+// from Options.ReadingTime to Options.DeadMan.
 func (s *Session) delaysClient() bool { return s.grantsReadingTime() && s.hold.DelayedRequest() != "" }
 
 // whyNeeded returns the reason why the cluster or a client needs the controller now, or "" if there
@@ -84,9 +83,11 @@ func (s *Session) enforcePauseLimit() time.Duration {
 }
 
 // resumeIfBrokerDied ends a pause or slow motion if a broker that hosts replicas has died. Until
-// the controller reacts, the partitions that the broker led can't accept writes, and a second
-// failure could lose records in its other partitions. Because operators use breakpoints to watch a
-// failover, it leaves them enabled and doesn't resume a controller that is stopped at one.
+// the controller reacts, the partitions that the broker led can't accept writes. A second failure
+// could also lose records in the broker's other partitions.
+//
+// Breakpoints stay enabled, because operators use them to watch a failover. For the same reason, a
+// controller that is stopped at a breakpoint isn't resumed.
 func (s *Session) resumeIfBrokerDied() {
 	dead := s.hold.DeadBroker()
 	if dead == model.NoBroker || !s.opt.ResumeOnBrokerDeath || s.stepper.atBreakpoint() {
@@ -105,8 +106,8 @@ func (s *Session) resumeIfBrokerDied() {
 	s.autoResume(cause)
 }
 
-// autoResume ends a pause and slow motion without operator input. cause is the reason to show in
-// the UI, or empty if the time limit expired.
+// autoResume ends a pause and slow motion without operator input. The given cause is shown in the
+// UI. An empty cause means that the time limit expired.
 func (s *Session) autoResume(cause string) {
 	s.release(hold.Unattended)
 	s.resume()

@@ -19,8 +19,8 @@ func (s *Session) isPausedOrSlowed() bool {
 	return (s.stepper.isManual() || s.pace > 0) && s.hasEngine() && s.opt.Engine.IsActive() && !s.onStandby()
 }
 
-// release notifies s.hold that a pause or slow motion is ending, and drops the pending step if
-// required. The caller must then resume the controller.
+// release notifies s.hold that a pause or slow motion is ending, and discards the pending step if
+// s.hold requires it. The caller must then resume the controller.
 func (s *Session) release(by hold.Exit) {
 	if by != hold.ByKeypress {
 		s.pauseEndedAt = time.Now()
@@ -32,8 +32,8 @@ func (s *Session) release(by hold.Exit) {
 }
 
 // releaseByKeypress is like release, but is called when the operator presses a key to take the
-// displayed step. If the controller is paused in a deletion phase that erases offsets or logs, the
-// keypress also confirms that phase.
+// displayed step. If the controller is paused in a phase of topic deletion that erases offsets or
+// logs, the keypress also permits the erasure.
 func (s *Session) releaseByKeypress() {
 	if s.stepper.is(paused) {
 		s.hold.PermitErasure()
@@ -41,8 +41,8 @@ func (s *Session) releaseByKeypress() {
 	s.release(hold.ByKeypress)
 }
 
-// mayTake reports whether the next step may be taken now. If the step is outdated, it pauses the
-// controller or drops the step, as hold.Hold.Judge decides.
+// mayTake reports whether the next step may be taken now. If changes in the cluster have made the
+// step outdated, mayTake either pauses the controller or discards the step (see hold.Hold.Judge).
 func (s *Session) mayTake() bool {
 	if s.onStandby() || s.resigning {
 		return !s.hold.IsDropDue()
@@ -109,8 +109,9 @@ func (s *Session) dropStep(c model.DropStep) {
 	s.resume()
 }
 
-// dropIfDue discards the pending step by ending the controller epoch, if s.hold has scheduled that.
-// If the previous step is still waiting for ZooKeeper, it leaves the work to a later call.
+// dropIfDue discards the pending step if s.hold has scheduled a drop. It does so by ending the
+// controller epoch. If the previous step is still waiting for ZooKeeper, dropIfDue does nothing and
+// must be called again later.
 func (s *Session) dropIfDue() {
 	if !s.hold.IsDropDue() || s.inFlight.hasEventStep() {
 		return
@@ -142,9 +143,9 @@ func (s *Session) finishDrop(o *hold.Outcome) {
 	}
 }
 
-// shownDrop returns the notice to display about the last dropped step, or nil if there is none. If
-// the ZooKeeper connection is lost while a request is being withdrawn, it instead returns a warning
-// that the withdrawal is unconfirmed.
+// shownDrop returns the notice to display about the most recently discarded step, or nil if there
+// is none. If the ZooKeeper connection is lost while a request is being withdrawn, it instead
+// returns a warning that the withdrawal is unconfirmed.
 func (s *Session) shownDrop() *model.Notice {
 	if s.opt.Env.Connection().Connected {
 		return s.dropNotice

@@ -35,8 +35,8 @@ func (s *Session) elect(strategy model.Strategy, tps []model.TopicPartition, scr
 	s.sendRequest(&model.ElectLeaders{Type: model.PreferredElection, Partitions: accepted})
 }
 
-// reportElection shows which leaders changed if end completes an election that the operator
-// requested. It also wakes any Ask call that is waiting for the election.
+// reportElection shows which leaders changed if the event that just ended was an election requested
+// by the operator. It also wakes any Ask call that is waiting for the election.
 func (s *Session) reportElection(end *model.End) {
 	e, _ := end.Event.Event.(*model.OperatorElection)
 	asked, isRequest := end.Event.Event.(*model.ReplicaLeaderElection)
@@ -59,7 +59,7 @@ func (s *Session) reportElection(end *model.End) {
 }
 
 // failedElections returns the partitions whose election failed during the most recent event in h.
-// event must be that event's sequence number. Partitions with no eligible leader are omitted
+// The caller must pass that event's sequence number. Partitions with no eligible leader are omitted
 // because the election preview has already listed them.
 func failedElections(h model.HistoryView, event uint64) (failed []model.TopicPartition) {
 	for n := h.End() - 1; n >= h.First; n-- {

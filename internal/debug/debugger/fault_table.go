@@ -98,8 +98,8 @@ func (t *faultTable) currentLab() Lab {
 	return t.lab
 }
 
-// release lets broker's withheld responses through, or those of all brokers if it is
-// model.AnyBroker, and returns how many there were.
+// release lets the given broker's withheld responses through and returns how many there were. Pass
+// model.AnyBroker to release the responses of all brokers.
 func (t *faultTable) release(broker int32) int {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -134,8 +134,8 @@ func (t *faultTable) count(a *model.ArmedFault) bool {
 	return hit
 }
 
-// onCall returns the faults that fire on the ZooKeeper call c, in operation order. unsent indicates that the
-// controller has batched broker requests that it has not sent yet, which is a condition of some faults.
+// onCall returns the faults that fire on the ZooKeeper call c, in operation order. The boolean indicates
+// whether the controller has a batch of unsent broker requests. Some faults fire only in that case.
 func (t *faultTable) onCall(c *model.Call, unsent bool) (hits []opHit) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -167,8 +167,8 @@ func (t *faultTable) onStep(s model.Step) (hits []model.Fault) {
 	return hits
 }
 
-// onAnswer returns the faults that fire on broker's response to r. If hold is non-nil, the response
-// must not be delivered until hold is closed.
+// onAnswer returns the faults that fire on the given broker's response to r. If it also returns a
+// non-nil channel, the response must not be delivered until the channel is closed.
 func (t *faultTable) onAnswer(broker int32, r model.ControlRequest, now int64) (hits []model.Fault, hold chan struct{}) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

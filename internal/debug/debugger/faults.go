@@ -44,8 +44,8 @@ func (s *Session) Answered(broker int32, r model.ControlRequest, a *model.Contro
 	return out
 }
 
-// withError returns a response to r that reports error e for every partition, or for the request as
-// a whole if it has no per-partition results.
+// withError returns a response to r that reports error e for every partition. If the response has
+// no per-partition results, e is reported as its top-level error.
 func withError(r model.ControlRequest, a *model.ControlResponse, e model.KafkaError) *model.ControlResponse {
 	out := &model.ControlResponse{Error: a.Error}
 	add := func(tp model.TopicPartition) {
@@ -165,8 +165,8 @@ func (s *Session) performAtomic(ctx context.Context, job callJob) model.Result {
 	return job.env.Perform(job.call)
 }
 
-// injectInto applies a fault to one operation. If answered is true, r replaces ZooKeeper's result. Otherwise
-// the caller must still perform the operation.
+// injectInto applies a fault to one ZooKeeper operation. If it returns true, r replaces ZooKeeper's
+// result. Otherwise the caller must still perform the operation.
 func (s *Session) injectInto(ctx context.Context, job callJob, h opHit) (r model.OpResult, answered bool) {
 	op := job.call.Ops[h.op]
 	var err error

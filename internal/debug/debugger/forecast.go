@@ -17,10 +17,10 @@ const (
 	forecastCalls  = 50_000    // the same for calls and requests, which take memory
 )
 
-// Forecast predicts what the controller paused in frame f would do if the operator stepped it by
-// grain. It simulates this on copies of the controller and of the znodes in tree, which is nil if
-// they are unknown. The simulation stops where the session would, except that it ignores
-// breakpoints and injected faults.
+// Forecast predicts what the paused controller in frame f would do if the operator stepped once
+// with the given step size. It runs a simulation on copies of the controller and the znode tree.
+// The tree may be nil if the znodes are unknown. The simulation stops where the session would,
+// except that it ignores breakpoints and injected faults.
 func Forecast(f *model.Frame, grain model.Grain, tree *znodes.Tree) *model.Forecast {
 	out := &model.Forecast{Step: model.StepBy{Grain: grain, Position: f.Position}, Repeats: map[int]int{}}
 	if err := fillForecast(out, f, tree); err != nil {

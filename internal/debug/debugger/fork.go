@@ -22,10 +22,10 @@ type checkpoint struct {
 	external *ExternalState
 }
 
-// inherited stands in for the first checkpoint of a controller that was forked from another one.
-// Instead of holding a copy of the engine, it refers to a record in the original controller's
-// history. Forks made later are suitable only for a Forecast, because their ExternalState lacks the
-// watches and other state that the original had set up.
+// An inherited value takes the place of a forked controller's first checkpoint. Instead of holding
+// a copy of the engine, it refers to a record in the original controller's history. Later forks of
+// the forked controller are suitable only for a Forecast. Their ExternalState lacks the watches and
+// other state that the original had set up.
 type inherited struct {
 	history model.HistoryView
 	record  int
@@ -80,9 +80,9 @@ type Fork struct {
 // ErrNoCheckpoint means that a history does not have the controller as it was before a record.
 var ErrNoCheckpoint = errors.New("the history has no earlier state of the controller")
 
-// ForkAt returns a Fork in the state that the controller had just before record n of h, where n may
-// be h.End(). If the controller was waiting for a ZooKeeper call at that point, the fork stops
-// before the call, because it is unknown whether the call had taken effect.
+// ForkAt returns a copy of the controller as it was just before record n of h, where n may be
+// h.End(). If the controller was waiting for a ZooKeeper call at that point, it is unknown whether
+// the call had taken effect. In that case, the fork stops before the call.
 func ForkAt(h model.HistoryView, n int) (*Fork, error) {
 	if n < h.End() {
 		if _, first := h.Record(n).Input.(*model.Started); first {
@@ -140,8 +140,8 @@ func (f *Fork) run(h model.HistoryView) error {
 	return nil
 }
 
-// nextStep returns e's pending step, or nil if there is none. If aside is 0, the step belongs to
-// the current event. Otherwise aside is the ID of the admin request whose step to return.
+// nextStep returns e's pending step for the admin request with the given ID, or for the current
+// event if the ID is 0. It returns nil if there is no such step.
 func nextStep(e *engine.Engine, aside uint64) model.Step {
 	if aside == 0 {
 		return e.At()

@@ -36,9 +36,9 @@ func enqueue[T any](b *inbox, queue *[]T, item T) {
 	}
 }
 
-// take empties the queues and returns their contents. Commands stay queued if withCommands is
-// false, as it is while the controller is being replaced. The queues are emptied atomically, so a
-// job is never returned ahead of an input that was added before it.
+// take empties the queues and returns their contents. If withCommands is false, commands stay
+// queued. This is used while the controller is being replaced. The queues are emptied atomically,
+// so a job is never returned ahead of an input that was added before it.
 func (b *inbox) take(withCommands bool) (inputs []model.TimedInput, jobs []func(), commands []pendingCommand) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -9,9 +9,9 @@ type isrReport struct {
 	told     bool // the brokers have been sent the ISRs
 }
 
-// includes updates x for the step in next and reports whether that step only writes or broadcasts
-// the ISRs that a leader reported. It returns false for the steps that complete a reassignment,
-// even if they are part of the same event.
+// includes updates x for the given record's step. It reports whether that step only writes or
+// broadcasts ISR changes received from a leader. It returns false for steps that complete a
+// reassignment, even if they are part of the same event.
 func (x *isrReport) includes(next *model.Record) bool {
 	switch step := next.Step.(type) {
 	case *model.Begin:

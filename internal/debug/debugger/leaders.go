@@ -26,9 +26,9 @@ type leaderMoves struct {
 	request     uint64               // the ID of the last request to reorder replicas
 }
 
-// A leaderRun tracks an operation that moves partition leaders in batches. It submits one replica
-// reorder or election at a time, and only when the engine is idle. This ensures that each is
-// validated against up-to-date state and that a failover waits for at most one.
+// A leaderRun tracks an operation that moves partition leaders in batches. It submits one request at a time,
+// either to reorder replicas or to elect leaders, and only when the engine is idle. As a result, each request
+// is validated against up-to-date state, and a failover waits for at most one request.
 type leaderRun struct {
 	plan    *model.LeaderPlan
 	rollout *leaders.Rollout
@@ -91,8 +91,8 @@ func (s *Session) startLeaders(plan *model.LeaderPlan, scripted bool) {
 
 // saveOrder saves the partitions' replica order before a leader move so that the operator can
 // restore it. The order is kept only in memory. When an interrupted move is retried, saveOrder
-// builds on the order saved by the first attempt. If an earlier move drained some brokers of their
-// leaders, its saved order is also kept while they stay drained.
+// builds on the order saved by the first attempt. If an earlier move drained some brokers and they
+// are still drained, the order saved for that move is kept too.
 func (s *Session) saveOrder(run *leaderRun, v *model.View) {
 	m := &s.leaders
 	var interrupted *model.SavedOrder
@@ -151,7 +151,7 @@ func (s *Session) reorderBatch(run *leaderRun, v *model.View) {
 	}
 }
 
-// unreachableTarget returns a message if a broker that would gain leaders in batch is not
+// unreachableTarget returns a message if the batch would move leaders to a broker that is not
 // responding to the controller. Otherwise it returns "".
 func (s *Session) unreachableTarget(batch []model.LeaderChange) string {
 	targets := leaders.Targets(batch)

@@ -147,7 +147,8 @@ func (s *Session) replaceEngine(ctx context.Context, lab Lab, cmd pendingCommand
 }
 
 // Resign shuts the controller down and waits until it has given up its role. In control mode, a
-// step held by a pause is dropped instead of taken. Resign returns ctx.Err() if ctx is done first.
+// paused controller's pending step is discarded instead of taken. Resign returns ctx.Err() if ctx
+// is done first.
 func (s *Session) Resign(ctx context.Context) error {
 	s.inLoop(func() {
 		s.release(hold.ByResigning)
@@ -164,8 +165,8 @@ func (s *Session) Resign(ctx context.Context) error {
 	}
 }
 
-// reportUnfinishedDrop passes a provisional outcome to Options.Dropped if the drop of a step is
-// still waiting for ZooKeeper.
+// reportUnfinishedDrop passes a provisional outcome to Options.Dropped if an attempt to discard the
+// pending step is still waiting for ZooKeeper.
 func (s *Session) reportUnfinishedDrop() {
 	reported := make(chan struct{})
 	s.inLoop(func() {

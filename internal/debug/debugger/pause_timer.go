@@ -22,7 +22,7 @@ func (t *pauseTimer) start(now int64) { t.startedAt = cmp.Or(t.startedAt, now) }
 // stop stops and resets the timer, so that the next pause gets the full time limit.
 func (t *pauseTimer) stop() { *t = pauseTimer{} }
 
-// extend restarts the current pause's time limit from now.
+// extend restarts the current pause's countdown at the given time.
 func (t *pauseTimer) extend(now int64) { t.extendedAt = now }
 
 // setNeeded records whether the cluster currently needs the controller, which shortens the time limit.
@@ -34,9 +34,9 @@ func (t *pauseTimer) setNeeded(needed bool, now int64) {
 	}
 }
 
-// deadline returns the time at which the pause must end, or 0 if the timer is stopped. The long
-// parameter is the normal time limit. The short parameter caps the time remaining once the cluster
-// needs the controller (see setNeeded).
+// deadline returns the time at which the pause must end, or 0 if the timer is stopped. The longer
+// duration is the normal time limit. Once the cluster needs the controller, the time remaining is
+// capped at the shorter duration (see setNeeded).
 func (t *pauseTimer) deadline(short, long time.Duration) int64 {
 	if t.startedAt == 0 {
 		return 0

@@ -35,9 +35,9 @@ func (s *Session) loseRole() {
 	s.role.depose()
 }
 
-// deferPause postpones a pause while kstate is on standby. It restores the pause once kstate has
-// become the controller and its first requests to the brokers have completed or timed out. The
-// session's loop calls it on every iteration.
+// deferPause postpones a pause while kstate is on standby. Once kstate has become the controller,
+// deferPause waits for the first broker requests to complete or time out, and then restores the
+// pause. The session's loop calls it on every iteration.
 func (s *Session) deferPause() {
 	if s.onStandby() {
 		s.role.standBy()
@@ -58,9 +58,9 @@ func (s *Session) deferPause() {
 	}
 }
 
-// pauseBeforeRequest restores a postponed pause ahead of time if step would start a requested
-// election, deletion or reassignment. Without it, the request could run before the pause returns,
-// because clients retry immediately after the controller epoch changes.
+// pauseBeforeRequest restores a postponed pause early if the given step would start a requested
+// election, deletion or reassignment. Clients retry their requests immediately after the controller
+// epoch changes, so a request could otherwise run before the pause takes effect.
 func (s *Session) pauseBeforeRequest(step model.Step) {
 	if s.role.hasPostponedPause() && !s.onStandby() && s.hold.BeginsRequest(step) {
 		s.pause(string(s.role.postponed))

@@ -16,15 +16,15 @@ var (
 	errTakingOver = errors.New("the controller cannot be paused during a failover")
 )
 
-// AnnounceWrite notifies s that the operator is about to write to ZooKeeper, and must be called before the
-// write. created lists the znodes that the write will create, and planned is the time at which it was
-// planned. A topic deletion announced during a pause will erase nothing without a keypress.
+// AnnounceWrite notifies s that the operator is about to write to ZooKeeper. It must be called
+// before the write, with the paths of the znodes to be created and the time at which the write was
+// planned. A topic deletion announced during a pause will erase data only after a keypress.
 //
-// If AnnounceWrite returns an error, the caller must not write. In particular, it rejects a
-// deletion that was planned during a pause that has since ended.
+// If AnnounceWrite returns an error, the caller must not write. For example, it returns an error if
+// a deletion was planned during a pause and that pause has since ended.
 //
-// The write must be conditional on the controller epoch. Then, if a step is dropped and a new epoch
-// starts, the write will either fail or have happened in time to be withdrawn.
+// The write must be conditional on the controller epoch, because kstate may start a new epoch in order to
+// discard a step. The write will then either fail or have happened in time to be withdrawn.
 func (s *Session) AnnounceWrite(ctx context.Context, created []string, planned time.Time) error {
 	verdict := make(chan error, 1)
 	s.inLoop(func() { verdict <- s.admitWrite(created, planned) })
@@ -59,8 +59,9 @@ func (s *Session) RetractWrite(created []string) {
 	})
 }
 
-// hasShownStepped reports whether the frame seen is up to date on the topic deletions that the operator
-// requested during a pause. If there are any, seen must also show the current pending step.
+// hasShownStepped reports whether the given frame correctly shows which topic deletions the
+// operator requested during a pause. If there are any such deletions, the frame must also show the
+// current pending step.
 func (s *Session) hasShownStepped(seen *model.Frame) bool {
 	stepped := s.hold.Stepped()
 	if stepped == nil {

@@ -51,7 +51,8 @@ func (p *stepper) markBreakpoint() { p.byBreakpoint = true }
 // run lets the controller run freely.
 func (p *stepper) run() { *p = stepper{pausedAt: p.pausedAt} }
 
-// pause stops the controller before the step at position, which is 0 if no step is pending.
+// pause stops the controller before the step at the given position. A position of 0 means that no
+// step is pending.
 func (p *stepper) pause(reason string, position uint64) {
 	*p = stepper{mode: paused, reason: reason, pausedAt: position}
 }
@@ -67,8 +68,8 @@ func (p *stepper) seek(pattern model.Pattern) {
 	*p = stepper{mode: seeking, pattern: pattern, pausedAt: p.pausedAt}
 }
 
-// stepBy lets the controller run up to the next grain boundary, starting with the step first at the
-// given position. first is nil if the controller is idle.
+// stepBy lets the controller advance by the given step size (grain). The caller passes the pending
+// step and its position, or a nil step if the controller is idle.
 func (p *stepper) stepBy(grain model.Grain, first model.Step, position uint64) {
 	p.mode, p.grain, p.queueEmptied = stepping, grain, false
 	p.from = position
@@ -80,15 +81,15 @@ func (p *stepper) stepBy(grain model.Grain, first model.Step, position uint64) {
 	}
 }
 
-// stepTaken records whether the step just taken left the controller idle by ending the last queued
-// event. It must be called after every step.
+// stepTaken records whether the latest step ended the last queued event, leaving the controller
+// idle. It must be called after every step.
 func (p *stepper) stepTaken(idle bool) { p.queueEmptied = idle }
 
-// passes reports whether stepping should continue past next, even though it would normally stop at
-// a step that changes something. It must be called exactly once per step.
+// passes reports whether stepping should continue past the given step, even though the step changes
+// something. It must be called exactly once per step.
 //
 // This applies only to ISR changes reported by leaders. Leaders send them on their own schedule, so
-// the places where stepping stops would otherwise depend on the operator's pace. If the controller
+// stopping at them would make the stopping points depend on the operator's pace. If the controller
 // was paused in the middle of an ISR change event, that event is stepped through as usual.
 func (p *stepper) passes(next *model.Record) bool {
 	return p.mode == stepping && p.grain == model.EffectGrain && p.report.includes(next)
@@ -103,9 +104,8 @@ func (p *stepper) controllerRestarted() {
 	p.pausedAt = 0
 }
 
-// stopsBefore reports whether stepping or seeking should stop before next, the step at the given
-// position, and returns the reason to show in the UI. lastPhase is the phase of the most recent
-// state transition.
+// stopsBefore reports whether stepping or seeking should stop before the given step. It also
+// returns the reason to show in the UI. lastPhase is the phase of the most recent state transition.
 func (p *stepper) stopsBefore(next *model.Record, position uint64, lastPhase model.Phase) (reason string, stop bool) {
 	switch {
 	case p.mode == stepping && position == p.from: // it has had to wait

@@ -60,9 +60,11 @@ func (s *Session) dispatch(step model.Step) bool {
 	return true
 }
 
-// performNow performs a non-blocking step and returns its result. If the step belongs to an event, event is
-// its sequence number. If it belongs to an admin request, aside is the request's ID. The unused parameter is
-// 0. A step with external effects is written to the journal before it is performed.
+// performNow performs a non-blocking step and returns its result. A step with external effects is
+// written to the journal before it is performed.
+//
+// The step belongs to either an event or an admin request. Pass the event's sequence number (event)
+// or the request's ID (aside), and 0 for the other.
 func (s *Session) performNow(step model.Step, event, aside uint64) model.Result {
 	j := s.opt.Journal
 	if !Performed(step) {

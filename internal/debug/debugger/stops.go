@@ -44,8 +44,8 @@ func (s *Session) runnableStep() model.Step {
 }
 
 // checkBreakpoints tests the input or step in r against the breakpoints. A match pauses the
-// controller, or adds a note to the history if the breakpoint is log-only. previous is the call
-// stack of the preceding step, if any (see query.Record).
+// controller, or adds a note to the history if the breakpoint is log-only. The second argument is
+// the call stack of the preceding step, if any (see query.Record).
 func (s *Session) checkBreakpoints(r *model.Record, previous *model.Origin) {
 	stop, logged := s.opt.Breakpoints.Hit(query.Record{Record: r, Previous: previous})
 	for _, text := range logged {

@@ -6,9 +6,10 @@ import (
 	"kstate/model"
 )
 
-// urgentReason returns the reason why a real cluster's controller should not stay paused or in slow motion,
-// or "" if there is none. The reason is usually an unhandled event that is keeping clients waiting. It is
-// shown in the UI, and while it lasts, the operator can extend the pause only by stepping.
+// urgentReason returns the reason why a real cluster's controller should not stay paused or in slow
+// motion, or "" if there is none. The reason is shown in the UI, and is usually an unhandled event
+// that is keeping clients waiting. As long as there is a reason, the operator can extend the pause
+// only by stepping.
 func (s *Session) urgentReason() string {
 	if s.opt.Mode != model.ControlMode || s.stepper.is(running) && s.pace == 0 || !s.opt.Engine.IsActive() {
 		return ""
@@ -34,9 +35,9 @@ func (s *Session) urgentReason() string {
 	return first
 }
 
-// createsTopic reports whether q is the TopicChange event for a new topic, rather than the one that
-// follows every topic deletion. It recognizes a new topic either by a znode that the controller
-// hasn't read yet or, later in the event, by partitions waiting for a leader.
+// createsTopic reports whether q is the TopicChange event for a new topic. (A TopicChange event
+// also follows every topic deletion.) At first, a new topic shows up as a znode that the controller
+// hasn't read yet. Later in the event, it shows up as partitions that are waiting for a leader.
 func (s *Session) createsTopic(q model.QueuedEvent) bool {
 	if _, ok := q.Event.(*model.TopicChange); !ok || s.opt.Znodes == nil {
 		return false
