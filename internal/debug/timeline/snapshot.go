@@ -52,8 +52,8 @@ func (o *Options) snapshot(f *model.Frame) analysis.Snapshot {
 	return s
 }
 
-// controllerAt returns the controller's config as it was at frame f, by reverting the settings in
-// present that have changed since.
+// controllerAt returns the controller's config as it was at frame f. It starts from a copy of the
+// present config and reverts the settings that have changed since f.
 func controllerAt(f *model.Frame, present engine.Config) engine.Config {
 	now := config.Shown(present)
 	changed := slices.DeleteFunc(slices.Clone(f.Settings), func(v model.SettingValue) bool { return slices.Contains(now, v) })

@@ -101,8 +101,9 @@ func Run(ctx context.Context, opt Options) {
 
 func (t *timeline) say(l model.Level, text string) { t.notices.Add(time.Now().UnixMilli(), l, text) }
 
-// explainInitialBreakpoints shows hints about the breakpoints that were loaded from flags and files. For
-// example, it warns if a breakpoint is a bare method name, which is matched as plain text.
+// explainInitialBreakpoints shows hints about the breakpoints that were loaded from flags and
+// files. For example, it warns if a breakpoint consists of just a method name, because that name
+// will be matched as plain text.
 func (t *timeline) explainInitialBreakpoints() {
 	for _, b := range t.Breakpoints.List() {
 		if method := query.MethodNamed(b.When, t.Breakpoints.Methods()); method != "" && !b.Off {
@@ -183,8 +184,8 @@ func (t *timeline) submitPresent() {
 	t.attachAnswers()
 }
 
-// submit notifies the analysis workers that the dashboard is showing a different point in time or
-// that the operator has selected something else.
+// submit requests a new analysis from the workers. It is called when the dashboard moves to a
+// different point in time or the operator's selection changes.
 func (t *timeline) submit() {
 	if t.past != nil {
 		t.pastWorker.Submit(t.past, t.subjects)
@@ -209,8 +210,8 @@ func (t *timeline) attachAnswers() {
 	}
 }
 
-// preview calls ask with the worker for the moment being shown. If that moment has no recorded
-// znodes, it shows a warning instead.
+// preview passes the analysis worker for the displayed point in time to the callback. If no znodes
+// were recorded for that time, it shows a warning instead.
 func (t *timeline) preview(ask func(*analysis.Worker)) {
 	switch {
 	case t.past == nil:
@@ -223,8 +224,8 @@ func (t *timeline) preview(ask func(*analysis.Worker)) {
 	}
 }
 
-// hit checks r against the breakpoints and pauses the controller if one triggers. An observed
-// controller can't be paused, so in that case the dashboard stops at r instead.
+// hit checks r against the breakpoints and pauses the controller if one triggers. If kstate is only
+// observing the controller and so can't pause it, the dashboard stops at r instead.
 func (t *timeline) hit(r query.Record) {
 	stop, logged := t.Breakpoints.Hit(r)
 	for _, text := range logged {
@@ -330,8 +331,8 @@ func (t *timeline) lookAt(c model.LookAt) {
 	}
 }
 
-// goTo makes the dashboard show the state just before record n, with why as the stop reason. If the
-// history is live and n is at or past its end, the dashboard returns to the present.
+// goTo makes the dashboard show the state just before record n, along with the given reason for stopping
+// there. If the history is live and n is at or past its end, the dashboard returns to the present.
 func (t *timeline) goTo(n int, why string) {
 	h := t.history
 	if n = min(max(n, h.First), t.end(h)); n == h.End() {

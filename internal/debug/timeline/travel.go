@@ -17,9 +17,10 @@ const searchTimeout = 2 * time.Second
 // stepped is the reason of a stop that needs no words: the operator has just pressed the key.
 const stepped = "stepped"
 
-// seek moves through the history to the nearest record for which stops returns a non-empty reason.
-// It reports whether it moved. If back is set, it searches backwards, but no further than record
-// earliest. After searchTimeout, it stops at whichever record it has reached.
+// seek moves through the history to the nearest record for which the callback returns a reason to
+// stop. It reports whether it moved. A backward search goes no further than the record number given
+// as the second argument. If the search takes longer than searchTimeout, seek stops at whichever
+// record it has reached.
 func (t *timeline) seek(back bool, earliest int, stops func(n int) string) bool {
 	by, first, began := 1, t.history.First, time.Now()
 	if back {
@@ -132,8 +133,8 @@ func (t *timeline) stopsAt(c model.Travel, n int) bool {
 	return g.StopsAt(r, model.Phase{})
 }
 
-// beginsPhaseOf reports whether record n begins a phase that involves topic. If topic is empty, any
-// phase qualifies.
+// beginsPhaseOf reports whether record n begins a phase that involves the given topic. If the topic
+// is empty, any phase qualifies.
 func beginsPhaseOf(h model.HistoryView, n int, topic string) bool {
 	first := h.Record(n)
 	if topic == "" {
@@ -156,8 +157,8 @@ func beginsPhaseOf(h model.HistoryView, n int, topic string) bool {
 	return false
 }
 
-// causeEndsAt returns the index of the model.Episode whose effects are complete at record n, or -1
-// if there is none.
+// causeEndsAt returns the index of the model.Episode that completes at record n (see Episode.Done),
+// or -1 if there is none.
 func (t *timeline) causeEndsAt(n int) int {
 	all := t.history.Episodes
 	i := all.Search(n) - 1
@@ -196,8 +197,8 @@ func (t *timeline) breakpointAt(n int) string {
 	return stop
 }
 
-// appeared yields the findings that are in after but not in before, wrapped as records so that
-// breakpoints can match them.
+// appeared yields the findings that are in the second set but not in the first. Each is wrapped in
+// a record so that breakpoints can match it.
 func appeared(before, after *model.Attention) iter.Seq[query.Record] {
 	return func(yield func(query.Record) bool) {
 		for c := range rules.NewConcerns(before, after) {
