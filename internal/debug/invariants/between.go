@@ -151,8 +151,8 @@ func (i *Checker) deletion(v *model.View) {
 	}
 }
 
-// failed checks that replicas whose broker or log directory failed during this event are in the
-// OfflineReplica state.
+// failed checks that a replica is in the OfflineReplica state if its broker or log directory failed
+// during this event.
 func (i *Checker) failed(v *model.View) {
 	if v.Epoch != i.before.Epoch {
 		return

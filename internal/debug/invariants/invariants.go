@@ -61,18 +61,18 @@ func (i *Checker) Fault(what string) {
 	}
 }
 
-// Forgotten records that the controller has resigned and cleared its state, so that earlier faults
-// no longer disable any checks. It has no effect unless Fixes.ClearBatches is set, because stale
-// requests can otherwise remain in the controller's batches.
+// Forgotten records that the controller has resigned and cleared its state. This reenables the
+// checks that earlier faults turned off. Forgotten has an effect only if Fixes.ClearBatches is set,
+// because stale requests can otherwise remain in the controller's batches.
 func (i *Checker) Forgotten() {
 	if i.e.Config().Fix.ClearBatches {
 		i.fault = ""
 	}
 }
 
-// Overwritten records that another process, such as the leader of an earlier topic with the same
-// name, has overwritten tp's state znode by mistake. The znode will no longer be compared with its
-// earlier contents (INV5).
+// Overwritten records that another process has overwritten tp's state znode by mistake. For
+// example, the leader of an earlier topic with the same name may do this. The znode will no longer
+// be compared with its earlier contents (INV5).
 func (i *Checker) Overwritten(tp model.TopicPartition) { delete(i.floors, tp) }
 
 // Broken returns the violations found so far.
@@ -280,8 +280,8 @@ func (i *Checker) called(c *model.Call, r model.Result) {
 	}
 }
 
-// doomed checks that op isn't premature if it deletes a topic's znodes or the topic's entry in
-// /admin/delete_topics. The check applies even if op failed.
+// doomed checks that op doesn't delete a topic's znodes or its entry in /admin/delete_topics too
+// early. The check applies even if op failed.
 func (i *Checker) doomed(c *model.Call, op *model.Op) {
 	if op.Kind != model.OpDelete {
 		return
