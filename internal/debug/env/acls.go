@@ -34,8 +34,8 @@ func newACLs(how Authorizer, do func(*model.Call) model.Result, fail func(error)
 	return a
 }
 
-// run loads the ACLs and then reloads them after each notification until ctx is done. A
-// notification means that a watch fired or that a new session needs its watches set.
+// run loads the ACLs and keeps them up to date until ctx is done. It reloads them whenever a watch
+// fires or a new ZooKeeper session starts.
 func (a *acls) run(ctx context.Context) {
 	a.reload()
 	a.ready()

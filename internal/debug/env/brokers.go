@@ -113,8 +113,9 @@ func (b *brokers) dialAny(ctx context.Context) (net.Conn, int32, error) {
 	return conn, chosen.ID, err
 }
 
-// ask queries the brokers at endpoints in the background and calls tell with the newest
-// inter-broker protocol that they all support. It cancels any previous query that is still running.
+// ask queries the brokers at the given endpoints in the background. It passes the newest
+// inter-broker protocol that they all support to the callback. Any previous query that is still
+// running is cancelled.
 func (b *brokers) ask(endpoints []model.Endpoint, tell func(model.InterBrokerProtocol)) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

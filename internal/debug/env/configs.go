@@ -34,8 +34,8 @@ func newSettings(do func(*model.Call) model.Result, opt *Options) *settings {
 	return c
 }
 
-// run checks for config changes whenever the watch fires or a new session needs the watch set,
-// until ctx is done.
+// run checks for config changes until ctx is done. It checks whenever the watch fires or a new
+// ZooKeeper session starts.
 func (c *settings) run(ctx context.Context) { c.each(ctx, c.reload) }
 
 func (c *settings) watches(path string) bool { return path == model.ConfigChangesPath }
@@ -102,8 +102,8 @@ func (c *settings) get(path string) (data []byte, read bool) {
 	return r.Ops[0].Data, true
 }
 
-// reread reads the topic or broker config identified by of, and notifies the controller of any relevant
-// change to unclean leader election. It returns false if a read failed and should be retried.
+// reread reads the given topic or broker config and notifies the controller of any relevant change
+// to unclean leader election. It returns false if a read failed and should be retried.
 func (c *settings) reread(of model.ZnodeRef) (read bool) {
 	read = true
 	get := func(path string) []byte {

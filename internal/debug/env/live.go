@@ -146,7 +146,7 @@ func Dial(ctx context.Context, opt Options) (*Live, error) {
 	return o, nil
 }
 
-// dialZooKeeper connects to ZooKeeper. If own is not nil, timeouts are measured by that lab clock
+// dialZooKeeper connects to ZooKeeper. If a lab clock is given, timeouts are measured by that clock
 // instead of the wall clock.
 func dialZooKeeper(ctx context.Context, opt zkwatch.Options, own *clock.Clock) (*zkwatch.Conn, error) {
 	if own == nil {
@@ -187,8 +187,8 @@ func (o *Live) onZooKeeperInput(s model.Input) {
 	o.opt.OnInput(s)
 }
 
-// listen opens l, which won't be served until ZooKeeper is connected. The host name is advertised
-// to brokers and clients exactly as given.
+// listen opens the listener l. Connections aren't served until kstate has connected to ZooKeeper.
+// The listener's host name is advertised to brokers and clients exactly as given.
 func (o *Live) listen(l Listener) error {
 	if l.Protocol == "" {
 		l.Protocol = security.Plaintext
@@ -251,10 +251,10 @@ func (o *Live) EventEnded(e model.Event, v *model.View, active bool) {
 	o.Server.Viewed()
 }
 
-// hideDeletedTopics removes topics from the metadata that kstate serves if request tells the
-// brokers that those topics are being deleted. This can't wait until the end of the event, which a
-// pause may delay. In the meantime, kafka-topics --describe would fail because kstate would list a
-// topic that the brokers don't know. Kafka: ZkMetadataCache.updateMetadata.
+// hideDeletedTopics removes topics from the metadata that kstate serves if the given request
+// announces their deletion to the brokers. This can't wait until the end of the event, because a
+// pause may delay that. In the meantime, kstate would list a topic that the brokers don't know, and
+// kafka-topics --describe would fail. Kafka: ZkMetadataCache.updateMetadata.
 func (o *Live) hideDeletedTopics(request model.ControlRequest) {
 	update, ok := request.(*model.UpdateMetadataRequest)
 	view := o.view.Load()

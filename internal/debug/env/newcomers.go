@@ -39,9 +39,9 @@ func newNewcomers(channels aheadChannels) *Newcomers {
 	return &Newcomers{channels: channels, addressed: map[int32]int64{}, served: map[int32]model.Broker{}}
 }
 
-// Serve queues the current metadata for each new broker in registered and returns the IDs of the
-// brokers it has just started serving. It stops serving brokers that are no longer listed. Pass nil
-// if the controller already knows all registered brokers.
+// Serve queues the current metadata for each new broker in the given list of registered brokers. It
+// returns the IDs of the brokers that it has just started serving, and stops serving those that are
+// no longer listed. Pass nil if the controller already knows all registered brokers.
 func (n *Newcomers) Serve(registered []model.Broker) (begun []int32) {
 	if n.view == nil || len(n.view.Brokers()) == 0 || len(n.addressed) == 0 { // no broker has metadata to copy
 		registered = nil
@@ -65,9 +65,9 @@ func (n *Newcomers) Serve(registered []model.Broker) (begun []int32) {
 	return begun
 }
 
-// isNew reports whether b has received no UpdateMetadata request from the controller since it
-// registered. It returns false for kstate itself, which registers as a broker for compatibility
-// with old brokers.
+// isNew reports whether b is still waiting for its first UpdateMetadata request from the controller
+// since it registered. It returns false for kstate itself, which registers as a broker for
+// compatibility with old brokers.
 func (n *Newcomers) isNew(b model.Broker) bool {
 	return b.ID != n.last.ControllerID && b.Epoch > n.addressed[b.ID]
 }

@@ -16,7 +16,7 @@ func (b notifier) notify() {
 	}
 }
 
-// each calls look after every notification until ctx is done.
+// each runs the callback after every notification until ctx is done.
 func (b notifier) each(ctx context.Context, look func()) {
 	for {
 		select {

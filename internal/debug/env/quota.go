@@ -8,8 +8,8 @@ import (
 
 const mutationRateKey = "controller_mutation_rate"
 
-// A quotaLevel is one of the levels at which a client quota can be set. path is the znode that may
-// define the quota, and from is the name under which requests are counted.
+// A quotaLevel is one of the levels at which a client quota can be set. It holds the path of the
+// znode that may define the quota, and the name under which requests are counted.
 type quotaLevel struct{ path, from string }
 
 // quotaLevels returns the levels at which a quota can be set for the given user and client ID,
