@@ -48,8 +48,8 @@ func (h *Hold) brokerChanges() brokerChanges {
 	return changes
 }
 
-// find searches brokers for the first one that has changed in any of the given ways. It returns a
-// message such as "broker 4 is down", or "" if none has.
+// find looks for the first of the given brokers that has changed in any of the given ways. It
+// returns a message such as "broker 4 is down", or "" if there is no such broker.
 func (c brokerChanges) find(brokers []int32, ways ...brokerChange) string {
 	for _, id := range brokers {
 		if slices.Contains(ways, c[id]) {

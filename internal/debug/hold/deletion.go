@@ -60,8 +60,8 @@ func mayHaveBegun(t *model.Topic) bool {
 }
 
 // trackReplacedStates saves the leader and ISR that each partition had before a topic deletion
-// overwrote them. The saved ISR stays valid because the leader is never notified of the smaller ISR
-// and can no longer update the ISR itself.
+// overwrote them. The saved ISR stays valid for two reasons. The leader is never notified of the
+// smaller ISR, and it can no longer update the ISR itself.
 func (h *Hold) trackReplacedStates(call *model.Call, result model.Result) {
 	w := &h.work
 	for i := range result.Ops {
@@ -112,9 +112,9 @@ func (h *Hold) unfinished(topics []string) []string {
 	return slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return h.deletions[topic] == nil })
 }
 
-// describeDeletions describes the deletion of the given topics. It skips unknown topics, and leaves
-// deletions that the operator requested during a pause to describeStepped. It returns nil if it
-// skips every topic.
+// describeDeletions describes the deletion of the given topics. It skips unknown topics. It also
+// skips deletions that the operator requested during a pause, because describeStepped covers those.
+// It returns nil if it skips every topic.
 func (h *Hold) describeDeletions(topics []string) *description {
 	memory := h.engine.View()
 	var kept, erased []string
@@ -172,9 +172,9 @@ func (h *Hold) describeKept(kept []string) *description {
 // tracked. It never returns nil.
 func (h *Hold) deletionOf(topic string) *deletion { return cmp.Or(h.deletions[topic], &deletion{}) }
 
-// describeRescue adds warnings to r about what withdrawing a topic deletion won't restore. For
-// example, committed offsets are lost as soon as the brokers are notified of the deletion.
-// Kafka: GroupCoordinator.onPartitionsDeleted,
+// describeRescue adds warnings to r about the losses that will remain even if a topic deletion is
+// withdrawn. For example, committed offsets are lost as soon as the brokers are notified of the
+// deletion. Kafka: GroupCoordinator.onPartitionsDeleted,
 // TransactionMarkerChannelManager.addTxnMarkersToBrokerQueue, RemoteLogManager.stopPartitions.
 func (h *Hold) describeRescue(r *description) {
 	isInherited := func(topic string) bool { return h.deletionOf(topic).inherited }

@@ -34,9 +34,9 @@ func (d *departures) add(broker int32, duringHold bool) {
 	}
 }
 
-// compare records a departure for each connected broker that is missing from registered or has a
-// different epoch there. Watches alone could miss these departures, because the controller watches
-// a new broker only after it has finished handling the broker's startup.
+// compare checks the connected brokers against the given registrations and records a departure for each
+// broker that is missing or has a different epoch. Watches alone could miss these departures, because the
+// controller watches a new broker only after it has finished handling the broker's startup.
 func (d *departures) compare(registered map[int32]int64, duringHold bool) {
 	for _, broker := range slices.Sorted(maps.Keys(d.linked)) {
 		if registered[broker] != d.linked[broker] {
@@ -46,8 +46,8 @@ func (d *departures) compare(registered map[int32]int64, duringHold bool) {
 }
 
 // forgetHandled removes the departures that the controller has handled. A departure counts as
-// handled once memory no longer has that broker with the same epoch. forgetHandled is called after
-// each completed event.
+// handled once the controller's in-memory state no longer has that broker with the same epoch.
+// forgetHandled is called after each completed event.
 func (d *departures) forgetHandled(memory *model.View) {
 	d.gone = slices.DeleteFunc(d.gone, func(x departure) bool {
 		known := memory.Broker(x.broker)
@@ -55,8 +55,9 @@ func (d *departures) forgetHandled(memory *model.View) {
 	})
 }
 
-// Gone returns the brokers that have gone down but that the controller hasn't handled yet, in the
-// order in which they first went down. Dropping the pending step would remove them from the ISRs.
+// Gone returns the brokers that have gone down and whose departure the controller hasn't handled
+// yet. They are listed in the order in which they first went down. Discarding the pending step
+// would remove them from the ISRs.
 func (h *Hold) Gone() (brokers []int32) {
 	for _, x := range h.departures.gone {
 		if !slices.Contains(brokers, x.broker) {
@@ -85,10 +86,10 @@ func (h *Hold) DeadBroker() int32 {
 	return model.NoBroker
 }
 
-// MustNotHold reports whether it is unsafe to pause the controller now. This is the case during a
-// failover on a real cluster, until the controller has connected to the brokers. If a broker
-// restarted during such a pause, the controller wouldn't notice and would keep it in the ISRs, even
-// if it had lost the end of its log.
+// MustNotHold reports whether it is unsafe to pause the controller now. On a real cluster, pausing
+// is unsafe during a failover until the controller has connected to the brokers. The controller
+// wouldn't notice a broker restarting during such a pause. It would keep the broker in the ISRs
+// even if the broker had lost the end of its log.
 func (h *Hold) MustNotHold() bool {
 	_, links := h.engine.At().(*model.Link)
 	return h.opt.Protects && h.isFailingOver() && (links || !h.work.linked)

@@ -49,9 +49,9 @@ func (d *Drop) AbandonsOnlyDeletions() bool {
 // IsByKeypress reports whether the operator requested the drop and is therefore present to see its outcome.
 func (d *Drop) IsByKeypress() bool { return d.exit == ByKeypress }
 
-// Release ends a pause or slow motion. Depending on by, it may schedule the pending step to be
-// dropped instead of taken. The caller should then let the controller run, but must still check
-// each step with Judge.
+// Release ends a pause or slow motion. Depending on the given Exit, it may arrange for the pending
+// step to be discarded instead of taken. The caller should then let the controller run, but must
+// still check each step with Judge.
 func (h *Hold) Release(by Exit) {
 	isBehind := h.opt.IsHeld() || h.isWatching()
 	h.revision++ // a topic's setting changes without an input
@@ -75,8 +75,8 @@ func (h *Hold) Release(by Exit) {
 	}
 }
 
-// awaitsLossyElection reports whether an election that can lose records is pending. An election is
-// pending if it has been or is about to be requested, and its result is not yet in ZooKeeper.
+// awaitsLossyElection reports whether an election that can lose records has been requested or is
+// about to be. An election no longer counts once its result is in ZooKeeper.
 func (h *Hold) awaitsLossyElection() bool {
 	if h.opt.ElectsUncleanly != nil && h.opt.ElectsUncleanly() {
 		return true
@@ -99,9 +99,9 @@ const (
 	Stop                   // it is outdated, and the operator is there to see that
 )
 
-// Judge decides whether the next step may be taken now. If the cluster may have changed during a
-// pause, the step must first wait for a fresh ZooKeeper poll, and is not taken if the poll shows it
-// to be outdated. These checks continue until the controller has caught up with the change.
+// Judge decides whether the next step may be taken now. If the cluster may have changed during a pause, the
+// step must first wait for a fresh ZooKeeper poll. The step is not taken if the poll shows it to be outdated.
+// These checks continue until the controller has caught up with the change.
 func (h *Hold) Judge() Verdict {
 	switch {
 	case h.due != nil:
@@ -126,9 +126,10 @@ func (h *Hold) Judge() Verdict {
 	return Stop
 }
 
-// Ask handles the operator's command to drop the pending step, scheduling the drop for BeginDrop.
-// It returns an error if there is no reason to drop the step. If c.Abandon is set, it instead
-// returns an error if there is no request or it is too late to withdraw it.
+// Ask handles the operator's command to discard the pending step. It only schedules the drop, which
+// BeginDrop carries out. If c.Abandon is set, Ask returns an error if there is no request to
+// withdraw or it is too late to withdraw it. Otherwise it returns an error if there is no reason to
+// discard the step.
 func (h *Hold) Ask(c model.DropStep) error {
 	r := h.Request()
 	switch {
@@ -205,9 +206,10 @@ func (h *Hold) prepare(d Drop) *Drop {
 	return &d
 }
 
-// findSpared returns the IDs of the clients' pending election and reassignment requests that should
-// survive when a step is dropped. It excludes any request that repeats one in abandoned or involves
-// a partition in lossy.
+// findSpared returns the IDs of the pending client requests for elections and reassignments that
+// should survive when a step is discarded. It excludes requests that repeat one of the withdrawn
+// requests. It also excludes those that involve any of the given partitions, where an election
+// could lose records.
 func (h *Hold) findSpared(abandoned []*description, lossy []model.TopicPartition) (ids []uint64) {
 	waiting := h.engine.Unanswered()
 	for _, q := range h.Events() {
@@ -224,9 +226,9 @@ func (h *Hold) findSpared(abandoned []*description, lossy []model.TopicPartition
 	return ids
 }
 
-// withdrawTakenBack adds to in the topic deletions whose /admin/delete_topics znodes were removed
-// by another process. As a result, the clients that requested those deletions get an error instead
-// of being left waiting.
+// withdrawTakenBack finds the topic deletions whose /admin/delete_topics znodes were removed by
+// another process, and marks them for withdrawal in the given input. The clients that requested
+// those deletions will then get an error instead of being left waiting.
 func (h *Hold) withdrawTakenBack(in *model.StepDropped) {
 	revoked := h.brokenPreconditions()
 	for _, topic := range h.work.deleting {

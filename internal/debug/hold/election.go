@@ -14,8 +14,8 @@ func (h *Hold) isUndecidedElection(r *request) bool {
 	return r.is(electionRequest) && (r.event != h.engine.EventSeq() || !isDecided)
 }
 
-// electionFor returns a copy of asked if it is an election request. Otherwise it returns a new
-// request that stands for an election started by the controller itself.
+// electionFor returns a copy of the given request if it is an election request. Otherwise it
+// returns a new request that represents an election started by the controller itself.
 func electionFor(asked *request) *request {
 	if asked.is(electionRequest) {
 		return new(*asked)
@@ -70,8 +70,8 @@ func (h *Hold) invitesUncleanElection(to model.ReassignmentTarget) bool {
 	return adds && !hasReplicaInSync && h.allowsUnclean(h.znode(model.TopicConfigPath(to.Topic)))
 }
 
-// describeChoices describes an election whose leaders have been chosen but not yet written. asked
-// is the current event's request, which may be nil or something other than an election.
+// describeChoices describes an election whose leaders have been chosen but not yet written. Its
+// argument is the current event's request, which may be nil or something other than an election.
 func (h *Hold) describeChoices(asked *request) *description {
 	e := electionFor(asked)
 	requested := e.origin != fromController
@@ -93,8 +93,8 @@ func (h *Hold) describeChoices(asked *request) *description {
 	return r
 }
 
-// describeElection describes an election that has not yet been written to ZooKeeper. unclean lists
-// the partitions that could lose records.
+// describeElection describes an election that has not yet been written to ZooKeeper. The second
+// argument lists the partitions that could lose records.
 func (h *Hold) describeElection(e *request, unclean []model.TopicPartition) *description {
 	r := newDescription(e)
 	r.partitions = e.partitions
@@ -120,8 +120,8 @@ func (h *Hold) describeElection(e *request, unclean []model.TopicPartition) *des
 }
 
 // offerToForbidUnclean adds an option to r that lets the operator disable unclean elections for the
-// given partitions' topics. Otherwise an unclean election would run as soon as the next controller
-// epoch starts. It skips topics that already have them disabled.
+// given partitions' topics. If they stay enabled, an unclean election will run as soon as the next
+// controller epoch starts. Topics that already disallow unclean elections are skipped.
 func (h *Hold) offerToForbidUnclean(r *description, partitions []model.TopicPartition) {
 	for _, topic := range topicsOf(partitions) {
 		if h.allowsUnclean(h.znode(model.TopicConfigPath(topic))) {

@@ -73,9 +73,9 @@ func New(opt Options) *Hold {
 	}
 }
 
-// Adopt initializes h for a controller that is a copy of a running one and may be in the middle of
-// an event. begun is the controller's in-memory state as of the start of that event. linked lists
-// the brokers that the controller is connected to.
+// Adopt initializes h for a copy of a running controller, which may be in the middle of an event.
+// The arguments are the controller's in-memory state at the start of that event and the brokers
+// that the controller is connected to.
 func (h *Hold) Adopt(begun *model.View, linked []model.Broker) {
 	h.revision++
 	if current := h.engine.Current(); current != nil {
@@ -180,8 +180,8 @@ func (h *Hold) eventEnded(event model.Event) {
 
 // forgetLostTerm discards the tracked deletions and operator requests if kstate is no longer the
 // controller, since another controller may continue them. It must run after every step, because
-// kstate can resign and be reelected within one event. It does nothing while a step is being
-// dropped, because kstate then stays controller in the next epoch.
+// kstate can resign and be reelected within one event. It does nothing while kstate is starting a
+// new epoch to discard a step, because kstate remains the controller in that case.
 func (h *Hold) forgetLostTerm() {
 	if !h.engine.IsActive() && !h.IsDropping() {
 		clear(h.deletions)
@@ -226,8 +226,8 @@ func (h *Hold) Children(path string) *znodes.Node {
 // namesShown is how many partitions or topics a message names.
 const namesShown = 2
 
-// nameFew formats list for a message. It spells out up to two items, and otherwise returns a count
-// with thing as the noun, such as "5 topics".
+// nameFew formats a list for use in a message. It spells out up to two items. For a longer list, it
+// returns a count followed by the given noun, such as "5 topics".
 func nameFew[T any](list []T, thing string) string {
 	if len(list) > namesShown {
 		return model.Plural(len(list), thing)

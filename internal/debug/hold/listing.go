@@ -5,11 +5,10 @@ import (
 	"kstate/model"
 )
 
-// ListReassignments responds to request on behalf of a paused or slowed controller. It returns nil
-// if the request must go to the controller instead, in particular when the response might omit a
-// reassignment. An incomplete response would make kafka-reassign-partitions --verify remove that
-// reassignment's throttles.
-// Kafka: KafkaController.processListPartitionReassignments.
+// ListReassignments responds to the given request on behalf of a paused or slowed controller. It
+// returns nil if the request must go to the controller instead, in particular when the response
+// might omit a reassignment. Such an omission would make kafka-reassign-partitions --verify remove
+// the reassignment's throttles. Kafka: KafkaController.processListPartitionReassignments.
 func (h *Hold) ListReassignments(request *model.ListPartitionReassignments) *model.ListPartitionReassignmentsResponse {
 	memory := h.engine.View()
 	if h.engine.Current() != nil { // an event forgets a reassignment before it has finished it

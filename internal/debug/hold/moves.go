@@ -47,9 +47,9 @@ func (h *Hold) withMoves(r request, targets []model.ReassignmentTarget) *request
 	return &r
 }
 
-// addMove adds the reassignment m to r, unless its partition is unknown. If m has the same target
-// as the previous request, as when a client retries, addMove treats it as a continuation. m then
-// inherits that request's record of the original assignment.
+// addMove adds the reassignment m to r, unless its partition is unknown. If the previous request
+// had the same target, as when a client retries, m is treated as a continuation of that request. In
+// that case, m takes the partition's original assignment from the previous request.
 func (h *Hold) addMove(r *request, m move) {
 	if len(m.replaces.Origin()) == 0 {
 		return
@@ -145,8 +145,9 @@ func (h *Hold) describeMoves(asked *request) *description {
 	return r
 }
 
-// offlineAmong returns the partitions in moves that are gaining replicas but have no live in-sync replica. A
-// new controller epoch could elect one of the added replicas, which are empty, before it removes them.
+// offlineAmong returns the partitions in the given reassignments that are gaining replicas but have
+// no live in-sync replica. The added replicas are empty, and the controller could elect one of them
+// in a new epoch before it removes them.
 func (h *Hold) offlineAmong(moves []model.ReassignmentTarget) (partitions []model.TopicPartition) {
 	for _, move := range moves {
 		p := h.engine.View().Partition(move.TopicPartition)
@@ -158,8 +159,8 @@ func (h *Hold) offlineAmong(moves []model.ReassignmentTarget) (partitions []mode
 }
 
 // describeMoves fills in r's messages for reassignments that the operator can still withdraw. The
-// messages say what has been done so far and what withdrawing would do. written indicates whether
-// any new assignment is already in ZooKeeper.
+// messages say what has been done so far and what withdrawing would do. The boolean indicates
+// whether any new assignment is already in ZooKeeper.
 func describeMoves(r *description, written bool) {
 	r.What = "the reassignment of " + nameFew(r.partitions, "partition")
 	if !written {

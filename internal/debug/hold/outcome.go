@@ -47,7 +47,7 @@ func (d *Drop) describeLostRequest() string {
 }
 
 // Unfinished returns a provisional outcome for a Drop that is still scheduled or waiting for
-// ZooKeeper, or nil if there is none. The outcome's error is set to why.
+// ZooKeeper, or nil if there is none. The given error becomes the outcome's Err.
 func (h *Hold) Unfinished(why error) *Outcome {
 	switch {
 	case h.dropped != nil:
@@ -88,8 +88,8 @@ func (h *Hold) finishDrop(end *model.End, wasActive bool) *Outcome {
 	return d.outcome(end.Err)
 }
 
-// outcome builds the Outcome for d. failure is the reason why the drop's ZooKeeper writes may not
-// have been applied, or nil if they succeeded.
+// outcome builds the Outcome for d. Its argument is nil if d's ZooKeeper writes succeeded.
+// Otherwise it is the reason why they may not have been applied.
 func (d *Drop) outcome(failure error) *Outcome {
 	o := &Outcome{Drop: d, Err: failure, Level: model.Warn}
 	onlyRestorationFailed := d.AbandonsOnlyDeletions() && len(d.marked) == 0
@@ -189,8 +189,8 @@ func describePrevention(w model.Withdrawal) string {
 	return ""
 }
 
-// describeRemoval returns a message saying that the brokers in gone were removed from the ISRs, or
-// "" if gone is nil.
+// describeRemoval returns a message saying that the given brokers were removed from the ISRs, or ""
+// if the list is nil.
 func describeRemoval(gone []int32) string {
 	if gone == nil {
 		return ""
@@ -201,9 +201,9 @@ func describeRemoval(gone []int32) string {
 // partitionsListed is how many partitions the warning about brokers that have gone names.
 const partitionsListed = 8
 
-// describeUnprotected returns a warning about brokers that went down but are still in ISRs, listing
-// the partitions that could lose records if those brokers' logs were truncated. It returns "" if no
-// partition is at risk.
+// describeUnprotected returns a warning about brokers that went down but are still in ISRs. The
+// warning lists the partitions that could lose records if those brokers' logs were truncated. If no
+// partition is at risk, describeUnprotected returns "".
 func (h *Hold) describeUnprotected() string {
 	gone := h.Gone()
 	if gone == nil {

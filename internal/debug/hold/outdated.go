@@ -61,9 +61,9 @@ type review struct {
 	affected [len(costWords)][]string // partitions or topics
 }
 
-// flag records that a pending decision has become harmful. subject names the affected partition or
-// topic, c is the kind of harm, and cause describes what changed. flag does nothing if cause is
-// empty, and reports whether it recorded anything.
+// flag records that a pending decision would do harm of kind c. The subject is the affected
+// partition or topic, and the cause describes what changed. If the cause is empty, flag does
+// nothing. It reports whether it recorded anything.
 func (r *review) flag(c cost, subject, cause string) bool {
 	if cause == "" {
 		return false
@@ -83,8 +83,8 @@ func (r *review) concerns(tp model.TopicPartition) bool {
 	return p != nil && slices.ContainsFunc(p.Replicas, changed) && !r.view.IsQueued(tp.Topic)
 }
 
-// checkState checks a pending change of tp's leader and ISR from was to next. It flags tp if
-// brokers have since stopped or started in a way that makes the change harmful.
+// checkState checks a pending change to tp's leader and ISR, given the old and new states. It flags
+// tp if brokers have since stopped or started in a way that makes the change harmful.
 func (r *review) checkState(tp model.TopicPartition, was, next *model.LeaderAndIsr) {
 	c := r.changes
 	name := tp.String()
@@ -109,8 +109,8 @@ func (r *review) checkState(tp model.TopicPartition, was, next *model.LeaderAndI
 	}
 }
 
-// findEarlyDeparture returns a message if the ISR in next omits the brokers that stayed up longest
-// and keeps one that went down earlier. Otherwise it returns "". This can happen because a
+// findEarlyDeparture returns a message if the new ISR keeps a broker that went down early and omits
+// the brokers that stayed up longest. Otherwise it returns "". Such an ISR is possible because a
 // BrokerChange event ignores the order in which brokers went down.
 func (r *review) findEarlyDeparture(was, next *model.LeaderAndIsr) string {
 	survivors := was.WithoutBrokers(r.gone).ISR
@@ -131,8 +131,9 @@ func isCompletingMove(p *model.Partition) bool {
 	return slices.ContainsFunc(p.Replicas, isUnassigned)
 }
 
-// checkWrite runs checkState on each affected partition state that call writes. It takes the
-// previous state from read if possible, and otherwise from the controller's in-memory state.
+// checkWrite runs checkState on each partition state that the given call writes, skipping
+// partitions that no broker change affects. The previous state comes from the given stateRead if
+// possible, and otherwise from the controller's in-memory state.
 func (r *review) checkWrite(call *model.Call, read *stateRead) {
 	for i := range call.Ops {
 		op := &call.Ops[i]
@@ -174,8 +175,9 @@ func (r *review) checkElection(e *request, ibp model.InterBrokerProtocol) {
 	}
 }
 
-// checkMove flags an unwritten reassignment if broker changes mean that it would lose records or
-// add a replica on a dead broker. Kafka rejects reassignments that add a dead broker.
+// checkMove checks a reassignment that has not been written to ZooKeeper yet. It flags the
+// reassignment if broker changes would cause it to lose records or add a replica on a dead broker.
+// Kafka rejects reassignments that add a dead broker.
 func (r *review) checkMove(to model.ReassignmentTarget, invitesUnclean bool) {
 	name := to.TopicPartition.String()
 	replicas := r.view.Assignment(to.TopicPartition).Replicas
@@ -196,9 +198,9 @@ func (r *review) checkDeletion(t *model.Topic) {
 	}
 }
 
-// checkPrecondition flags the harm that continuing the current event would do. It is called when
-// the znode at path has changed since the event relied on it. choices lists the event's election
-// decisions, if any.
+// checkPrecondition records the harm that would result from continuing the current event. It is
+// called when the event relies on the znode at path and that znode has changed. The second argument
+// lists the event's election decisions, if any.
 func (r *review) checkPrecondition(path string, choices []*model.Elect) {
 	switch model.ParsePath(path).Kind {
 	case model.ConfigEntityZnode:
@@ -220,8 +222,8 @@ func (r *review) checkPrecondition(path string, choices []*model.Elect) {
 
 const takenBack = "the request was withdrawn"
 
-// verdict summarizes the review as the changes that were found and the worst harm that would
-// result. It returns nil if nothing was flagged.
+// verdict summarizes the review, or returns nil if nothing was flagged. The summary lists the
+// changes that were found and names the worst harm that would result.
 func (r *review) verdict() *model.Outdated {
 	worst := slices.IndexFunc(r.affected[:], func(subjects []string) bool { return subjects != nil })
 	if worst < 0 {
@@ -282,8 +284,8 @@ func (h *Hold) outdated(sc scope) *model.Outdated {
 	return h.reviewed.outdated
 }
 
-// brokenPreconditions returns the paths of the znodes that the current event relies on but that,
-// according to the last ZooKeeper poll, no longer meet its preconditions.
+// brokenPreconditions returns the paths of the znodes that no longer meet the current event's
+// preconditions, according to the last ZooKeeper poll.
 func (h *Hold) brokenPreconditions() (paths []string) {
 	for _, path := range h.pollState.broken {
 		if h.work.preconditions[path] {

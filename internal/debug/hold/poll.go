@@ -14,7 +14,8 @@ type Poll struct {
 	znodes     []model.Znode   // in the order of paths
 }
 
-// Read runs the poll, using perform to make the ZooKeeper calls. It may be called from any goroutine.
+// Read runs the poll, using the given function to make the ZooKeeper calls. It may be called from
+// any goroutine.
 func (l *Poll) Read(perform func(model.Step) model.Result) {
 	if l.ofBrokers {
 		l.registered, l.brokers = registrations(perform)

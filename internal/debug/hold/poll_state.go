@@ -173,9 +173,9 @@ func (h *Hold) isRegistered(broker int32) bool {
 	return registered
 }
 
-// Correct updates the states and epochs in brokers to match the registrations polled from
-// ZooKeeper, which may be newer than the controller's in-memory state. It does nothing if there are
-// no polled registrations.
+// Correct updates the given brokers' states and epochs to match the registrations polled from
+// ZooKeeper. These may be newer than the controller's in-memory state. Correct does nothing if
+// there are no polled registrations.
 func (h *Hold) Correct(brokers []model.BrokerStatus) {
 	if h.pollState.registered == nil {
 		return

@@ -130,8 +130,8 @@ func (h *Hold) electionOf(event *model.ReplicaLeaderElection) *request {
 	return r
 }
 
-// deletionRequestOf returns a request to delete topics, or nil if topics is empty. The request is
-// attributed to the operator only if the operator created every topic's znode under
+// deletionRequestOf returns a request to delete the given topics, or nil if there are none. The
+// request is attributed to the operator only if the operator created every topic's znode under
 // /admin/delete_topics.
 func (h *Hold) deletionRequestOf(topics []string) *request {
 	if len(topics) == 0 {

@@ -62,9 +62,9 @@ func (h *Hold) describeStepped() *description {
 	return h.describeKept(slices.Sorted(maps.Keys(h.stepped)))
 }
 
-// CarryOutStepped lets the topic deletions that the operator requested during a pause finish
-// without further keypresses, and returns their description. It returns nil if there are none or a
-// scheduled Drop is about to withdraw them.
+// CarryOutStepped stops requiring keypresses for the topic deletions that the operator requested
+// during a pause, so that they can finish. It returns a description of those deletions. It returns
+// nil if there are none or if a scheduled Drop is about to withdraw them.
 func (h *Hold) CarryOutStepped() *model.HeldRequest {
 	if h.IsDropDue() {
 		return nil
@@ -92,8 +92,8 @@ type erasure struct {
 	permitted bool // the operator has pressed a key at one of its steps
 }
 
-// trackErasure checks whether next, the step that the engine has just proposed, will lead to a
-// topic's offsets or logs being erased. If so, it adds the topic to the current erasure.
+// trackErasure checks whether the step that the engine has just proposed will lead to a topic's
+// offsets or logs being erased. If so, it adds the topic to h.work.erasure.
 func (h *Hold) trackErasure(next model.Step) {
 	if what, topic := erasureOf(next); h.deletions[topic] != nil {
 		h.work.erasure.add(what, topic)

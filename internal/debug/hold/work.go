@@ -39,8 +39,8 @@ type stateRead struct {
 	index   map[string]int // by path; nil until it is needed
 }
 
-// replacedBy returns the partition state that write will replace if it succeeds, or nil if r
-// doesn't contain that version of the znode.
+// replacedBy returns the partition state that the given write will replace if it succeeds. It
+// returns nil if r doesn't contain that version of the znode.
 func (r *stateRead) replacedBy(write *model.Op) *model.LeaderAndIsr {
 	if r.index == nil {
 		r.index = make(map[string]int, len(r.results))
@@ -206,7 +206,8 @@ func (h *Hold) trackRemoval(path string) {
 	}
 }
 
-// trackRequest records the topics and replicas that request tells a broker to forget, stop or delete.
+// trackRequest records which topics and replicas a broker is told to forget, stop or delete in the
+// given request.
 func (h *Hold) trackRequest(request model.ControlRequest) {
 	switch r := request.(type) {
 	case *model.UpdateMetadataRequest:
@@ -229,7 +230,7 @@ func (w *work) markEmptied(tp model.TopicPartition) {
 	w.emptied[tp] = true
 }
 
-// Replied takes note if reply tells a client that its reassignment or deletion was accepted. The
+// Replied updates h if the given reply tells a client that its reassignment or deletion was accepted. The
 // reply may come from an event or from an admin request that runs outside the event queue.
 func (h *Hold) Replied(reply *model.Reply) {
 	h.revision++
