@@ -10,9 +10,9 @@ import (
 	"kstate/model"
 )
 
-// A dropBasis holds the inputs used to simulate discarding the pending step and starting a new
-// controller epoch. This is as slow as simulating a takeover, so it is repeated only when the
-// inputs change.
+// A dropBasis holds the inputs to the simulation that previews a DropStep command, which discards
+// the pending step and starts a new controller epoch. The simulation is as slow as that of a
+// takeover, so it is repeated only when the inputs change.
 type dropBasis struct {
 	command model.DropStep
 	request *model.HeldRequest

@@ -67,9 +67,9 @@ func (d *diagnosis) updateExplanation(j *job, s *Snapshot) {
 	}
 }
 
-// tryExplanation computes the explanation that j requests, including a simulation of the suggested
-// remedies, and passes it to publish. The work runs in the background. tryExplanation waits briefly
-// for it and reports whether it finished in time (see trial.start).
+// tryExplanation computes the explanation that j requests and passes it to the callback. The work
+// includes simulating the suggested remedies and runs in the background. tryExplanation waits
+// briefly for it and reports whether it finished in time (see trial.start).
 func (d *diagnosis) tryExplanation(j *job, s *Snapshot, publish func(*model.Explanation)) (inTime bool) {
 	f, began := j.frame, time.Now()
 	d.explained = explained{records: f.History.End(), now: f.Now}
@@ -86,9 +86,9 @@ func (d *diagnosis) tryExplanation(j *job, s *Snapshot, publish func(*model.Expl
 	})
 }
 
-// explain returns the explanation of subject. It uses the in-memory state of kstate's own
-// controller if possible, and the znodes otherwise. If try is set, it also simulates the suggested
-// remedies. Unless s.Err is set, a.monitor must already have checked f and s.
+// explain returns an explanation of the given subject. It uses the in-memory state of kstate's own
+// controller if possible, and the znodes otherwise. If the last argument is true, it also simulates
+// the suggested remedies. Unless s.Err is set, a.monitor must already have checked f and s.
 func (a *Auditor) explain(f *model.Frame, s *Snapshot, subject model.Subject, try bool) *model.Explanation {
 	var e *model.Explanation
 	var err error

@@ -17,8 +17,8 @@ type Auditor struct {
 	monitor audit.Monitor
 }
 
-// At returns the findings for frame f and snapshot s, which need not follow those of the previous
-// call in time. It doesn't simulate remedies.
+// At returns the findings for frame f and snapshot s. Successive calls need not be in chronological
+// order. At doesn't simulate remedies.
 func (a *Auditor) At(f *model.Frame, s Snapshot) *model.Attention {
 	a.monitor.Jump()
 	return a.next(f, &s)
@@ -85,8 +85,8 @@ func (d *diagnosis) update(j *job) {
 	}
 }
 
-// publishFindings publishes the findings in found and arranges for their remedies to be simulated.
-// found is nil if the findings haven't changed but their remedies have yet to be simulated.
+// publishFindings publishes the given findings and arranges for their remedies to be simulated.
+// Pass nil if the findings haven't changed but their remedies have yet to be simulated.
 func (d *diagnosis) publishFindings(j *job, s *Snapshot, found *model.Attention) {
 	publish := func(a *model.Attention) {
 		if a != nil {

@@ -33,8 +33,8 @@ func (w *Worker) updateInspection(j *job) {
 	})
 }
 
-// Inspect returns the inspection that c requests. last is the previous result for the same command,
-// or nil. If last is still up to date, Inspect returns it unchanged.
+// Inspect returns the inspection that c requests. The final argument is the previous result for the
+// same command, or nil. If that result is still up to date, Inspect returns it unchanged.
 func Inspect(f *model.Frame, s *Snapshot, c model.Inspect, last *model.Inspection) *model.Inspection {
 	in := &model.Inspection{Subject: c.Subject, At: f.Now}
 	read := s.reader(f)
@@ -116,7 +116,7 @@ func addMoments(in *model.Inspection, f *model.Frame, s *Snapshot, g model.Grain
 }
 
 // masked returns a copy of m with the secrets in its znodes hidden, so that it is safe to display.
-// m must be the state just before record n, and at is that record's timestamp.
+// m must be the state just before record n, and the last argument must be that record's timestamp.
 func masked(f *model.Frame, m *model.Moment, n int, at int64) *model.Moment {
 	shown := new(*m)
 	shown.Znodes = nil
@@ -130,9 +130,10 @@ func masked(f *model.Frame, m *model.Moment, n int, at int64) *model.Moment {
 	return shown
 }
 
-// lastStepStart returns the number of the record at which the most recent step began, or -1 if there is none.
-// That record is where the controller last paused or where stepping back by g would land, whichever is later.
-// If the controller isn't being stepped, a whole event counts as one step.
+// lastStepStart returns the number of the record at which the most recent step began, or -1 if
+// there is none. This is the later of two records: the one where the controller last paused, and
+// the one reached by stepping back by g. If the controller isn't being stepped, a whole event
+// counts as one step.
 func lastStepStart(f *model.Frame, g model.Grain) int {
 	stepsDeletion := f.Past != nil && f.Cluster().InferredDeletions.Len() > 0
 	if statetree.FollowsZnodes(f) && !stepsDeletion { // other inferred steps change nothing there

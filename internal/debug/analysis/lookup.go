@@ -87,7 +87,7 @@ func (w *Worker) updatePreview(j *job, s *Snapshot) {
 	})
 }
 
-// moveOutcome describes how the reassignment move would affect the partition's leader, for
+// moveOutcome describes how the given reassignment would affect the partition's leader. See
 // model.ElectionPreview.MoveOutcome.
 func moveOutcome(s *Snapshot, move model.Reassign) string {
 	const unknown = "The next leader is unknown: "
@@ -101,8 +101,8 @@ func moveOutcome(s *Snapshot, move model.Reassign) string {
 	return text
 }
 
-// possibleLosses returns the reasons why the elections in results may lose records, even if they
-// look clean. It considers only leaderless partitions and omits those with no known risk. See
+// possibleLosses returns the reasons why the given elections may lose records, even if they look
+// clean. It considers only leaderless partitions and omits those with no known risk. See
 // model.ElectionPreview.PossibleLosses.
 func possibleLosses(f *model.Frame, s *Snapshot, results []model.PreviewResult) map[model.TopicPartition]string {
 	leaderless := slices.DeleteFunc(slices.Clone(results), func(r model.PreviewResult) bool {
@@ -121,8 +121,8 @@ func possibleLosses(f *model.Frame, s *Snapshot, results []model.PreviewResult) 
 	return all
 }
 
-// logEnds returns the candidates' log end offsets for each unclean election in results, or nil if
-// the brokers haven't been queried. See model.ElectionPreview.Logs.
+// logEnds returns the candidates' log end offsets for each unclean election among the given
+// results. It returns nil if the brokers haven't been queried. See model.ElectionPreview.Logs.
 func logEnds(s *Snapshot, results []model.PreviewResult) map[model.TopicPartition]model.LogEnds {
 	unclean := slices.DeleteFunc(slices.Clone(results), func(r model.PreviewResult) bool { return !r.Verdict.Unclean })
 	if !s.Brokers.Asked() || s.Err != nil || len(unclean) == 0 {

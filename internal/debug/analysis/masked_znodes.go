@@ -11,10 +11,10 @@ import (
 	"kstate/model"
 )
 
-// maskedZnodes wraps a znode tree and hides its secrets. The inspector has no other access to
-// znodes, so it can't show, compare, search or copy a secret. Masking happens when a znode is read,
-// and covers both the data that state.Snapshot.WithoutSecrets removes and all data that belongs to
-// other applications.
+// maskedZnodes wraps a znode tree and hides its secrets as each znode is read. It hides the data
+// that state.Snapshot.WithoutSecrets removes, as well as all data that belongs to other
+// applications. The inspector has no other access to znodes, so it can't show, compare, search or
+// copy a secret.
 type maskedZnodes struct{ tree znodes.Tree }
 
 var _ statetree.Znodes = (*maskedZnodes)(nil)

@@ -48,8 +48,8 @@ type Poller struct {
 	disturbed bool               // a frame of the present round was unsettled
 }
 
-// NewPoller returns a Poller that waits at least period between rounds of queries. It sends no
-// queries until Run is called.
+// NewPoller returns a Poller that waits for at least the given period between rounds of queries. It
+// sends no queries until Run is called.
 func NewPoller(asker Asker, period time.Duration, on bool) *Poller {
 	return &Poller{asker: asker, period: period, restart: newSignal(), changed: newSignal(), status: model.Asking{On: on}, cancel: func() {}}
 }
@@ -96,14 +96,15 @@ func (p *Poller) See(f *model.Frame) {
 	p.reached = reached
 }
 
-// isUnsettled reports whether the brokers may disagree with the znodes for a long time even though nothing is
-// wrong. This can happen while ZooKeeper is disconnected. It can also happen while kstate's own controller is
-// paused or slowed after writing to ZooKeeper but before notifying the brokers.
+// isUnsettled reports whether the brokers may disagree with the znodes for a long time even though
+// nothing is wrong. This can happen while ZooKeeper is disconnected. It can also happen while
+// kstate's own controller is paused or slowed, because it may have written to ZooKeeper without
+// notifying the brokers yet.
 func isUnsettled(f *model.Frame) bool {
 	return !f.Connection.Connected || !f.Mode.Beside() && f.Event != nil && (f.Run == model.Paused || f.Pace != 0)
 }
 
-// begin cancels the current round, discards the responses, and restarts polling if on is set. The
+// begin cancels the current round, discards the responses and switches polling on or off. The
 // caller must hold p.mu.
 func (p *Poller) begin(on bool) {
 	p.cancel()
@@ -112,8 +113,8 @@ func (p *Poller) begin(on bool) {
 	p.changed.raise()
 }
 
-// Run polls the brokers until ctx is done. now must return a snapshot of the current cluster
-// without broker responses.
+// Run polls the brokers until ctx is done. The given function must return a snapshot of the current
+// cluster without broker responses.
 func (p *Poller) Run(ctx context.Context, now func() (*state.Snapshot, error)) {
 	for ctx.Err() == nil {
 		p.restart.clear()
@@ -137,8 +138,9 @@ func (p *Poller) Run(ctx context.Context, now func() (*state.Snapshot, error)) {
 // errKRaft is why a round has no answers during a migration: the brokers' registrations are incomplete.
 var errKRaft = errors.New("a KRaft controller is in charge")
 
-// round queries the brokers once and returns two delays to apply before the next round. owed is mandatory
-// because it enforces the traffic limit. rest is the normal interval and may be cut short.
+// round queries the brokers once and returns two delays to apply before the next round. The first
+// delay enforces the traffic limit and is mandatory. The second is the normal polling interval and
+// may be cut short.
 func (p *Poller) round(ctx context.Context, now func() (*state.Snapshot, error)) (owed, rest time.Duration) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -199,9 +201,8 @@ func (p *Poller) take(round context.Context, a state.BrokerAnswers, err error) {
 	p.changed.raise()
 }
 
-// keepComparisons copies the results of comparing the brokers with the znodes from before, the
-// previous round, into a. They replace a's own comparison results, and apply only as long as their
-// znodes are unchanged.
+// keepComparisons replaces the results in a that come from comparing the brokers with the znodes. It uses the
+// previous round's results instead. Those apply only as long as the znodes involved are unchanged.
 func keepComparisons(a *state.BrokerAnswers, before state.BrokerAnswers) {
 	a.Disputes, a.Symptoms = before.Disputes, before.Symptoms
 	for id, b := range a.Brokers {

@@ -64,9 +64,10 @@ func IsMirrored(f *model.Frame) bool {
 	return f.Mode == model.ControlMode || (f.Mode == model.LabMode && strings.Contains(f.Address, model.LabChrootPrefix))
 }
 
-// CatchUp applies the controller's recent ZooKeeper calls to t, a local copy of the znodes that may lag
-// behind. It applies the writes made shortly before record n, as well as the current event's reads. now is
-// the timestamp of record n, and session is the ID of the controller's ZooKeeper session.
+// CatchUp applies the controller's recent ZooKeeper calls to t, a local copy of the znodes that may
+// lag behind. It applies the writes made shortly before record n, as well as the current event's
+// reads. The last two arguments are the timestamp of record n and the ID of the controller's
+// ZooKeeper session.
 func CatchUp(t *znodes.Tree, h model.HistoryView, n int, now, session int64) {
 	for i := h.After(now - MirrorLag); i < n; i++ {
 		if call, ok := h.Record(i).Step.(*model.Call); ok && (call.Writes() || h.Record(i).EventSeq == h.Record(n-1).EventSeq) {

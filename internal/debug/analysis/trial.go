@@ -20,9 +20,10 @@ type trial struct {
 
 func (t *trial) running() bool { return t.ended != nil }
 
-// start runs try on a new goroutine and reports whether it finished within tryTimeout. If f is a
-// frame from the history, start returns false without waiting. Once try has finished, use runs on
-// the caller's goroutine, either within start or in a later call to collect.
+// start runs the first function on a new goroutine and reports whether it finished within
+// tryTimeout. If f is a frame from the history, start returns false without waiting. Once the first
+// function has finished, the second runs on the caller's goroutine, either within start or in a
+// later call to collect.
 func (t *trial) start(f *model.Frame, try, use func()) (inTime bool) {
 	ended := make(chan struct{})
 	t.ended, t.use = ended, use

@@ -23,8 +23,9 @@ type Subjects struct {
 	Explain model.Subject
 }
 
-// Answers holds a Worker's results for the most recently submitted moment and subjects. Each field
-// is nil until its result is ready.
+// Answers holds a Worker's results for the most recently submitted point in time and Subjects. Each
+// field is nil until its result is ready. Successive live frames count as the same point in time,
+// so a result may come from an earlier frame (see Attach).
 type Answers struct {
 	Attention   *model.Attention
 	Explanation *model.Explanation
@@ -111,8 +112,8 @@ func (s signal) clear() {
 	}
 }
 
-// Start returns a new Worker that runs until ctx is done. snapshot must return the cluster state
-// for a frame and must be safe for concurrent use.
+// Start returns a new Worker that runs until ctx is done. The given function must return the
+// cluster state for a frame and must be safe for concurrent use.
 func Start(ctx context.Context, snapshot func(*model.Frame) Snapshot) *Worker {
 	return start(ctx, snapshot, func(trial func()) { go trial() })
 }
@@ -161,7 +162,7 @@ func (w *Worker) Submit(f *model.Frame, s Subjects) {
 	w.wake(urgent)
 }
 
-// Preview requests a one-time preview of an election at the most recently submitted moment.
+// Preview requests a one-time preview of an election, based on the most recently submitted frame.
 func (w *Worker) Preview(c model.PreviewElection) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -169,7 +170,8 @@ func (w *Worker) Preview(c model.PreviewElection) {
 	w.wake(true)
 }
 
-// PreviewLeaders requests a one-time preview of a leadership change at the most recently submitted moment.
+// PreviewLeaders requests a one-time preview of a leadership change, based on the most recently
+// submitted frame.
 func (w *Worker) PreviewLeaders(c model.PreviewLeaders) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -207,8 +209,9 @@ func sameMoment(a, b *model.Frame) bool {
 	return a.Past.Record == b.Past.Record && a.Now == b.Now
 }
 
-// hasReconnected reports whether an observing kstate reconnected to ZooKeeper between frames before and f. It
-// compares connection times because the frames from the outage itself may have been dropped.
+// hasReconnected reports whether kstate reconnected to ZooKeeper between the two frames while it
+// was observing a cluster. It compares connection times because the frames from the outage itself
+// may have been dropped.
 func hasReconnected(before, f *model.Frame) bool {
 	return f.Mode.Beside() && f.Past == nil && f.Connection.Connected && f.Connection.Since != before.Connection.Since
 }
@@ -224,8 +227,8 @@ func (w *Worker) wake(urgent bool) {
 	}
 }
 
-// resumeAfter arranges to wake the lanes once ended is closed. Until then, Answers reports the
-// results as incomplete.
+// resumeAfter arranges to wake the Worker's goroutines once the given channel is closed. Until
+// then, Answers reports the results as incomplete.
 func (w *Worker) resumeAfter(ended <-chan struct{}, urgent bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -277,8 +280,8 @@ func (w *Worker) finish(l *lane) {
 	}
 }
 
-// publish calls set to store results in the Worker's current job. It does nothing if j has been
-// superseded by a job for a different point in the history.
+// publish runs the callback to store results in the Worker's current job. It does nothing if j has
+// been superseded by a job for a different point in the history.
 func (w *Worker) publish(j *job, set func(newest *job)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
