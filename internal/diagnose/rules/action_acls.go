@@ -11,9 +11,10 @@ func showACL(words, path string) Plan {
 	return planOf(action{verb: model.ActionLook, words: words, preparatory: true, command: command{zookeeperShell, []string{"getAcl", path}}})
 }
 
-// setACL returns a plan that sets the ACL on path to regain access to the znode named by locked.
-// The operator must fill in the new ACL, because kstate keeps no password hashes and doesn't decide
-// who may write. ZooKeeper: PrepRequestProcessor.pRequest2Txn.
+// setACL returns a plan that restores access to an inaccessible znode (locked). The plan sets the
+// ACL on path, which is that znode or an ancestor. The operator must supply the new ACL, because
+// kstate doesn't store password hashes or decide who should have write access. See
+// PrepRequestProcessor.pRequest2Txn in ZooKeeper.
 func (pl *planner) setACL(words, path, locked string, options ...string) Plan {
 	who := "ZooKeeper's super user"
 	if admins := pl.facts.Snapshot.Granted(locked, "a"); admins != nil {
@@ -28,9 +29,9 @@ func (pl *planner) setACL(words, path, locked string, options ...string) Plan {
 		noting("replace " + blankACL + " with an ACL such as sasl:kafka:cdrwa,world:anyone:r")
 }
 
-// openToBrokers returns a plan that gives the brokers write access to the znode named by locked and
-// to the rest of its topic's znodes. If the brokers may predate Kafka 2.4, the plan covers only
-// locked, because the older zookeeper-shell.sh can't set ACLs recursively.
+// openToBrokers returns a plan that gives the brokers write access to the given znode and all other
+// znodes of the same topic. If the brokers may predate Kafka 2.4, the plan covers only the given
+// znode, because the older zookeeper-shell.sh can't set ACLs recursively.
 func (pl *planner) openToBrokers(locked string) Plan {
 	path := model.TopicPath(model.ParsePath(locked).Topic)
 	if pl.mayPredate24() {

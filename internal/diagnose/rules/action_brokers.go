@@ -16,8 +16,8 @@ const (
 	replicasCatchUp = "catch_up"
 )
 
-// onEach returns the changes that apply steps to each of the given brokers, finishing one broker
-// before moving to the next.
+// onEach returns simulated changes that perform the given steps on each broker in ids. All the
+// steps for one broker come before those for the next.
 func onEach(ids []int32, steps ...string) (list []model.Change) {
 	for _, id := range ids {
 		for _, step := range steps {
@@ -27,8 +27,8 @@ func onEach(ids []int32, steps ...string) (list []model.Change) {
 	return list
 }
 
-// start returns a plan that starts the given brokers without any precautions. Use adviser.bringBack
-// to get a safe order and conditions.
+// start returns a plan that starts the given brokers without any precautions. To start them safely,
+// use adviser.bringBack, which chooses the order and adds preconditions.
 func start(ids ...int32) Plan {
 	a := action{kind: StartBroker, verb: model.ActionStart, words: "start " + brokers(ids), brokers: ids, changes: onEach(ids, brokerUp)}
 	for _, id := range ids {
@@ -37,9 +37,9 @@ func start(ids ...int32) Plan {
 	return planOf(a)
 }
 
-// startEmpty returns a plan that starts the given brokers with empty disks. The controller can't
-// tell this from a normal start, so a broker that was a partition's last in-sync replica will
-// become its leader with an empty log.
+// startEmpty returns a plan that starts the given brokers with empty disks. To the controller, this
+// looks like a normal start. If one of the brokers was a partition's last in-sync replica, it will
+// therefore become the leader with an empty log.
 func startEmpty(ids ...int32) Plan {
 	words := byNumber(ids, fmt.Sprintf("start an empty broker with id %d", ids[0]), "start "+brokers(ids)+" with empty disks")
 	plan := planOf(action{kind: StartEmptyBroker, verb: model.ActionStartEmpty, words: words, brokers: ids,
@@ -62,8 +62,8 @@ func (pl *planner) restart(ids ...int32) Plan {
 	return planOf(a)
 }
 
-// startByHand returns a plan that starts the given brokers after a manual change, or restarts them
-// if they are running. A nil ids means that the operator chooses the brokers.
+// startByHand returns a plan for a manual step that starts or restarts the given brokers. The
+// format string and args describe the step. If ids is nil, the operator chooses the brokers.
 func startByHand(ids []int32, format string, args ...any) Plan {
 	return planOf(action{verb: model.ActionOther, words: fmt.Sprintf(format, args...), brokers: ids, startsByHand: true})
 }
@@ -92,8 +92,8 @@ func repairNetwork(words string, ids ...int32) Plan {
 	return planOf(action{verb: model.ActionRepairNetwork, words: words, brokers: ids})
 }
 
-// repairDir returns a plan to fix a broker's failed log directory. Neither this plan nor dropDir's
-// can be simulated, because a simulated broker can't lose a single directory.
+// repairDir returns a plan to fix a broker's failed log directory. The plan can't be simulated,
+// because a simulated broker can't lose just one directory. The same limit applies to dropDir.
 func repairDir(id int32, how string) Plan {
 	repair := action{verb: model.ActionRepairDir, words: fmt.Sprintf("%s broker %d's failed log directory", how, id), brokers: []int32{id},
 		screen: []model.Command{model.RepairLogDirs{Broker: id}}}

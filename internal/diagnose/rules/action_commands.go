@@ -59,8 +59,8 @@ type command struct {
 	args    []string
 }
 
-// kstate returns a command that runs kstate. It splits words at spaces and appends args unchanged,
-// so args may contain any text.
+// kstate returns a command that runs kstate with the given arguments. The first parameter is split
+// at spaces. The elements of args are appended unchanged, so they may contain any text.
 func kstate(words string, args ...[]string) command {
 	return command{kstateProgram, append(strings.Fields(words), slices.Concat(args...)...)}
 }
@@ -118,15 +118,15 @@ func (c command) line(to Target) string {
 	return strings.Join(words, " ")
 }
 
-// argv returns the arguments that a shell would parse from the printed command. The complete result
-// is false if the operator still has to fill in a value.
+// argv returns the arguments that a shell would parse from the printed command. It also reports
+// whether the command is ready to run, with no values left for the operator to fill in.
 func (c command) argv(to Target) (argv []string, complete bool) {
 	argv = shell.Split(model.Action{Command: c.line(to)}.CommandLine(cmp.Or(to.Flags, " --zookeeper "+placeholder)))
 	return argv, !c.hasBlank() && !slices.Contains(argv, placeholder) && !slices.ContainsFunc(argv, isBlank)
 }
 
-// hasBlank reports whether the command contains a value that the operator must fill in regardless
-// of the Target.
+// hasBlank reports whether the command's own arguments contain a placeholder for the operator to
+// fill in. It ignores the connection options, which come from a Target.
 func (c command) hasBlank() bool {
 	return slices.ContainsFunc(c.args, func(arg string) bool { return isBlank(arg) || strings.Contains(arg, gap) })
 }
@@ -165,7 +165,7 @@ func (pl *planner) findBootstrap() string {
 // unfit reports whether there is a known reason not to make the broker a leader.
 func (pl *planner) unfit(id int32) bool { return pl.mayLead(id).Objection() != "" }
 
-// seeWhy returns a plan that refers the operator to kstate why for the subject s.
+// seeWhy returns a plan that tells the operator to run "kstate why" on the subject s.
 func seeWhy(s model.Subject) Plan {
 	words := strings.TrimSpace(fmt.Sprintf("look at %s %s", s.Kind, s.Name()))
 	if s.Name() == "" {

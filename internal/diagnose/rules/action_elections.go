@@ -42,8 +42,9 @@ func (pl *planner) balanceLeaders() Plan {
 		changes: []model.Change{{Do: "balance"}}}).noting(pl.unaskedLeaders())
 }
 
-// unaskedLeaders returns the caveat for an election that replaces working leaders when the brokers
-// haven't been queried. It returns "" if they have.
+// unaskedLeaders returns a caveat for an election that replaces working leaders. The caveat warns
+// that the new leaders are only assumed to be reachable. If the brokers have been queried,
+// unaskedLeaders returns "".
 func (pl *planner) unaskedLeaders() string {
 	if pl.answers().Asked() {
 		return ""
@@ -56,8 +57,8 @@ func uncleanRequest(list ...model.TopicPartition) model.Change {
 	return model.Change{Do: "elect", Strategy: model.OfflineUncleanStrategy.String(), Partitions: names}
 }
 
-// requestUnclean returns a plan that requests an unclean election for the partitions in list. The
-// scope argument holds the command-line flags that select them.
+// requestUnclean returns a plan that requests an unclean election for the given partitions. The
+// scope argument holds the command-line flags that select those partitions.
 func (pl *planner) requestUnclean(list []model.TopicPartition, scope []string) Plan {
 	a := action{kind: ElectUnclean, verb: model.ActionRun, words: "run an unclean election for " + NamePartitions(list),
 		command: kstate("elect run --strategy unclean", scope, pl.bootstrapOption()), changes: []model.Change{uncleanRequest(list...)}}
@@ -74,9 +75,10 @@ func (pl *planner) requestUnclean(list []model.TopicPartition, scope []string) P
 	return planOf(a)
 }
 
-// electUnclean returns a plan that runs unclean elections for the offline partitions in list, which
-// must be sorted. Set last if these will be the only offline partitions when the plan runs. The
-// command can then select a whole topic or the whole cluster instead of naming many partitions.
+// electUnclean returns a plan that runs unclean elections for the given offline partitions, which
+// must be sorted. The boolean argument should be true if no other partitions will be offline when
+// the plan runs. The command can then select a whole topic or the whole cluster instead of naming
+// many partitions.
 func (pl *planner) electUnclean(list []model.TopicPartition, last bool) Plan {
 	const widens = "the election will also cover partitions that go offline before you run it, so check its plan"
 	groups := groupByTopic(list)
@@ -101,8 +103,8 @@ func (pl *planner) electUnclean(list []model.TopicPartition, last bool) Plan {
 }
 
 // compareLogs returns a step that suggests querying the brokers to find the longest log before an
-// unclean election. It returns an empty plan if they have already been queried or their responses
-// couldn't improve the choice.
+// unclean election. It returns an empty plan if the brokers have already been queried, or if
+// querying them wouldn't help to choose a leader.
 func (pl *planner) compareLogs(list []model.TopicPartition) Plan {
 	if pl.answers().Asked() || !slices.ContainsFunc(list, func(tp model.TopicPartition) bool { return pl.unaskedLogs(tp) != "" }) {
 		return Plan{}
@@ -111,9 +113,9 @@ func (pl *planner) compareLogs(list []model.TopicPartition) Plan {
 		words: "if you can, rerun with --ask-brokers and follow the steps shown to elect the replica with the longest log"})
 }
 
-// givingUp returns a plan that has no actions and only lists the given partitions as at risk of
-// data loss from an unclean election. It leaves out partitions that have an online in-sync replica
-// or only one replica.
+// givingUp returns a plan with no actions that marks the given partitions as at risk of data loss
+// from an unclean election. It skips any partition that has only one replica or has an in-sync
+// replica online.
 func (pl *planner) givingUp(list []model.TopicPartition) (plan Plan) {
 	for _, tp := range list {
 		p := pl.view.Partition(tp)
@@ -140,8 +142,8 @@ func (pl *planner) allowUncleanOnce(topics []string) Plan {
 	return then(pl.configureAll(AllowUnclean, topics, model.UncleanSetting, "true"), moveController().adding(" and wait until it has elected leaders"), undo)
 }
 
-// unaskedLogs returns the caveat for an unclean election in which tp has several online replicas
-// and kstate can't tell which has the most records. Otherwise it returns "".
+// unaskedLogs returns a caveat for an unclean election of tp if several replicas are online and
+// kstate can't tell which has the most records. Otherwise it returns "".
 func (pl *planner) unaskedLogs(tp model.TopicPartition) string {
 	live := pl.onlineReplicas(tp)
 	unknown := func(id int32) bool {
@@ -154,10 +156,12 @@ func (pl *planner) unaskedLogs(tp model.TopicPartition) string {
 	return "kstate can't tell which of " + brokers(live) + " has the most records"
 }
 
-// bestOrder returns a replica order that makes an unclean election choose the longest log, or the
-// newest log if the replicas have diverged. The order matters because Kafka elects the first live
-// replica regardless of its contents. The merit result describes that replica's advantage, such as
-// "the most records". The order is nil if no improvement is known.
+// bestOrder returns a replica order that makes an unclean election choose tp's best replica. The
+// best replica has the longest log, or the newest log if the replicas have diverged. The order
+// matters because Kafka elects the first live replica regardless of its contents.
+//
+// The second result describes the best replica's advantage, such as "the most records". The order
+// is nil if no improvement is known.
 // Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
 func (pl *planner) bestOrder(tp model.TopicPartition) (order []int32, merit string) {
 	if !pl.answers().Asked() || pl.view.PartitionState(tp) != model.OfflinePartition {
@@ -180,12 +184,11 @@ func (pl *planner) bestOrder(tp model.TopicPartition) (order []int32, merit stri
 }
 
 // putBestFirst returns a plan that moves each offline partition's best replica to the front of its
-// assignment, in preparation for allowUncleanOnce. The plan edits the topic znodes directly,
-// because a reassignment can't reorder offline partitions before Kafka 2.4.
+// assignment. The plan edits the topic znodes directly, because a reassignment can't reorder offline
+// partitions before Kafka 2.4. It then moves the controller so that the new order takes effect.
 //
-// It then moves the controller so that the new order takes effect. This must happen first, because
-// on Kafka 2.1 and later, enabling unclean election immediately elects leaders for all of a topic's
-// offline partitions.
+// The plan must run before the one from allowUncleanOnce. On Kafka 2.1 and later, enabling unclean
+// election immediately elects leaders for all of a topic's offline partitions.
 func (pl *planner) putBestFirst(topics []string) Plan {
 	var edits []Plan
 	for _, topic := range topics {
@@ -215,9 +218,9 @@ func (pl *planner) putBestFirst(topics []string) Plan {
 		"or Kafka will elect shorter logs", len(edits)), moveController().adding(" so that it reads the new order"))
 }
 
-// passedOverInMove returns a caveat naming the partitions for which an unclean election won't
-// choose the best replica. Their replicas can't be reordered because they are being reassigned. It
-// returns "" if there are no such partitions.
+// passedOverInMove returns a caveat that an unclean election won't choose the best replica for some
+// of the given partitions. This happens when a partition is being reassigned, which prevents
+// reordering its replicas. The result is "" if no partition is affected.
 func (pl *planner) passedOverInMove(list []model.TopicPartition) string {
 	list = slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool {
 		if !pl.isMoving(tp) {

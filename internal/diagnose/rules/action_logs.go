@@ -49,9 +49,10 @@ func findCause(id int32, causes string, files ...logFile) Plan {
 	return readLogs(fmt.Sprintf("find the cause in broker %d's %s (%s)", id, where, causes), files...)
 }
 
-// findCauseAtController is like findCause for problems with the controller's requests to receiver.
-// It points to the controller's log files, or to the receiver's if the controller isn't a live
-// broker. In particular, kstate's own controller writes no log files.
+// findCauseAtController is like findCause, but is for problems with the controller's requests to a
+// broker (receiver). The plan normally refers to the controller's log files. It refers to the
+// receiving broker's files instead if the controller isn't a live broker. The same applies if
+// kstate itself is the controller, since it writes no log files.
 func (pl *planner) findCauseAtController(receiver int32, causes string) Plan {
 	controller := pl.status().ID
 	if !pl.view.IsLive(controller) || pl.isOwnController(controller) {

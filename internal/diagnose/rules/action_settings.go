@@ -38,8 +38,8 @@ func (pl *planner) alterConfig(a action, path string, change ...string) Plan {
 	return planOf(a)
 }
 
-// changedSettings returns the data that the topic's config znode would hold after deleting the keys
-// in removed and applying the values in set.
+// changedSettings returns the new contents of a topic's config znode after removing the given keys
+// and setting the given values.
 func (pl *planner) changedSettings(topic string, removed []string, set map[string]string) []byte {
 	settings := map[string]string{}
 	maps.Copy(settings, pl.topicSettings(topic))
@@ -84,8 +84,9 @@ func (pl *planner) configureAll(kind model.RemedyKind, topics []string, key, val
 }
 
 // disableUnclean returns a plan that stops the controller from electing out-of-sync replicas for
-// the given topics. If there are only a few topics and a broker is up, the plan sets the config
-// regardless of its current value. Otherwise it uses ruleOutUnclean.
+// the given topics. If there are only a few topics and a broker is up, the plan disables unclean
+// election without checking the current setting. Otherwise disableUnclean delegates to
+// ruleOutUnclean.
 func (pl *planner) disableUnclean(topics []string) Plan {
 	topics = slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { // correctSettings does it for these
 		return pl.fatalSettings(topic).certainty == engine.Certainly && pl.view.Topic(topic).PartitionCounts[model.OfflinePartition] > 0
@@ -106,8 +107,8 @@ func (pl *planner) switchUncleanOff(topics []string) Plan {
 	return plan.noting("unclean election will stay off. If you need it, re-enable it once all replicas are in sync")
 }
 
-// ruleOutUnclean returns a plan that disables unclean election for the topics known to have it
-// enabled and asks the operator to check the others.
+// ruleOutUnclean returns a plan that disables unclean election on those topics where it is known to
+// be enabled. The plan asks the operator to check the remaining topics.
 func (pl *planner) ruleOutUnclean(topics []string) Plan {
 	on := slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return !pl.unclean(topic) })
 	plan := pl.switchUncleanOff(on)

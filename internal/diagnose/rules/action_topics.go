@@ -24,8 +24,8 @@ func (pl *planner) reassign(kind model.RemedyKind, words string, tp model.TopicP
 	return planOf(a)
 }
 
-// mayPredate24 reports whether the brokers are known to be older than Kafka 3.0 and may lack the
-// requests and tools added in 2.4.
+// mayPredate24 reports whether the brokers may lack the requests and tools added in Kafka 2.4. It
+// returns true only if they are known to be older than 3.0.
 func (pl *planner) mayPredate24() bool {
 	return pl.predates24() || !pl.release().Has(model.IBP_2_4_IV0) && pl.release().Lacks(model.IBP_3_0_IV0)
 }

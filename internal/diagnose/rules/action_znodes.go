@@ -35,9 +35,10 @@ func (pl *planner) written(path string, data []byte) model.Change {
 
 // versioned returns a zookeeper-shell.sh command that fails if the znode has changed since kstate read it.
 //
-// Before Kafka 2.4, the shell takes the version as its last argument. Later releases take it with
-// -v. If the release is unknown, versioned uses the old form, which newer shells still run but
-// without checking the version. An old shell would reject the new form and yet exit with status 0.
+// Before Kafka 2.4, the shell takes the znode version as its last argument. Later releases take it
+// with -v. If the release is unknown, the command uses the old syntax, which newer shells accept
+// without checking the version. The new syntax would be riskier, because an old shell rejects it
+// but still exits with status 0.
 func (pl *planner) versioned(verb, path string, data ...string) command {
 	args := append([]string{verb, path}, data...)
 	switch version := pl.lookup(path).Version; {
@@ -85,8 +86,9 @@ func (pl *planner) write(words, path string, data []byte) Plan {
 	return plan
 }
 
-// writeWithGaps is like write for a value that the operator has to complete. The shown argument is the value
-// to print, with its missing parts marked, and standIn is the data to use in a simulation.
+// writeWithGaps is like planner.write, but the operator must fill in parts of the value. It takes
+// two forms of the value: one to display, with the missing parts marked (shown), and one to use in
+// simulations (standIn).
 func (pl *planner) writeWithGaps(words, path, shown string, standIn []byte) Plan {
 	a := action{kind: EditZnode, verb: model.ActionRun, words: words, path: path, changes: []model.Change{pl.written(path, standIn)}}
 	if len(shown) > maxArgument {
@@ -173,9 +175,9 @@ func (pl *planner) subtree(path string) (paths []string) {
 	return paths
 }
 
-// rewrite returns a plan that edits a topic's znode, applying change to each partition's assignment
-// and appending the added partitions. It preserves the znode's format version and any fields added
-// by other Kafka distributions.
+// rewrite returns a plan that edits a topic's znode. It calls the callback to modify each existing
+// partition's assignment, then appends any new partitions. It preserves the znode's format version
+// and any fields added by other Kafka distributions.
 func (pl *planner) rewrite(words, topic string, change func(n int32, a *model.ReplicaAssignment), added ...model.PartitionAssignment) Plan {
 	path := model.TopicPath(topic)
 	var fields, changed map[string]json.RawMessage

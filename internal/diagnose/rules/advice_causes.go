@@ -16,8 +16,8 @@ type hintKey struct {
 	to   Target
 }
 
-// hints converts plans into advice for a cause, adding any precautions they need. If the controller
-// is merely paused, it skips plans that only move the controller.
+// hints converts plans into advice, adding any necessary precautions. If the controller is paused,
+// hints omits plans that only move it to another broker, since a paused controller isn't stuck.
 func (adv *adviser) hints(plans ...Plan) (list []model.Advice) {
 	for _, p := range plans {
 		if p.Kind() == MoveController && adv.guard.facts.Hold.Paused { // it is not stuck
@@ -74,8 +74,9 @@ func seeTopic(name string) []model.Advice {
 
 func seeBroker(id int32) Plan { return seeWhy(model.Subject{Kind: model.BrokerSubject, Broker: id}) }
 
-// Related returns the findings about other subjects that contribute to one of e's causes. Examples
-// are a broker that is down, a controller problem, or a partition on which e's subject is lagging.
+// Related returns findings that help explain e but concern a different subject. For example, if e
+// explains a partition, the result may include a dead broker or a controller problem. If e explains
+// a broker, it may include a partition on which the broker is lagging.
 func (c *Checker) Related(e *model.Explanation, ofFrame []model.Finding) (list []model.Finding) {
 	for _, f := range Join(c.clusterFindings(), ofFrame) {
 		behind := func(x model.Cause) bool {
@@ -93,9 +94,9 @@ func (c *Checker) Related(e *model.Explanation, ofFrame []model.Finding) (list [
 	return list
 }
 
-// behindState returns the partition findings that support x, if x is a cause that summarizes
-// several partitions. It checks only the first partition in x's evidence and omits findings about
-// subject itself.
+// behindState returns the partition findings that underlie x, a cause that summarizes several
+// partitions. It checks only the first partition in x's evidence and omits findings about the given
+// subject. It returns nil for other kinds of causes.
 func (c *Checker) behindState(x *model.Cause, subject model.Subject) []model.Finding {
 	i := slices.IndexFunc(x.Evidence, func(e model.Evidence) bool { return model.ParsePath(e.Path).Kind == model.PartitionStateZnode })
 	if i < 0 || summedUp[x.What] == nil {
@@ -120,8 +121,8 @@ func blocks(f *model.Finding, x *model.Cause) bool {
 // isCause reports whether x directly represents the finding f, rather than being a more specific cause of it.
 func isCause(f *model.Finding, x *model.Cause) bool { return x.What == f.Kind && Explains(x, f) }
 
-// ShowRemedies attaches to each of e's causes the remedies for its underlying findings, which it
-// takes from e.Problems and related.
+// ShowRemedies adds remedies to each cause in e. It takes them from the findings that underlie the
+// cause, searching both e.Problems and the given findings.
 func ShowRemedies(e *model.Explanation, related []model.Finding) {
 	var findings []*model.Finding
 	for _, list := range [][]model.Finding{e.Problems, related} {
@@ -168,8 +169,8 @@ func isOfOtherPartition(f *model.Finding, x *model.Cause) bool {
 	return !among
 }
 
-// showRemedies adds the remedies for the given findings to x. If subject has findings about individual
-// partitions, it adds only the best few remedies for those, because there can be many partitions.
+// showRemedies adds the remedies for the given findings to x. A subject such as a topic can have
+// findings for many partitions, so only the best few remedies for those findings are added.
 func showRemedies(x *model.Cause, behind []*model.Finding, subject model.Subject) {
 	var own []model.Advice
 	var ofPartitions []*model.Finding

@@ -30,8 +30,8 @@ func SortAdvice(list []model.Advice) (tried []model.Remedy) {
 	return tried
 }
 
-// includes reports whether remedy r makes other redundant. For example, r may be identical to
-// other, begin with the same actions, or start or wait for all of the same brokers.
+// includes reports whether the first remedy makes the second redundant. For example, the first may
+// be identical to the second, begin with all of its actions, or start all of the same brokers.
 func includes(r, other *model.Remedy) bool {
 	if r.ID() == other.ID() || isFullRemedy(r) && continues(r, other) {
 		return true
@@ -53,8 +53,8 @@ func onlyStarts(r *model.Remedy) bool {
 	return r.Kind == StartBroker || len(r.Order) == 2 && r.Order[0].Kind == model.ActionSaveLogs && r.Order[1].Kind == model.ActionStart
 }
 
-// awaited returns the brokers that r waits for, or nil if r is not a remedy that simply waits for
-// replicas to catch up.
+// awaited returns the brokers that r waits for, if r simply waits for replicas to catch up.
+// Otherwise it returns nil.
 func awaited(r *model.Remedy) []int32 {
 	if r.Kind != AwaitReplica && r.Kind != AwaitMove || r.Order[0].Kind != model.ActionWait {
 		return nil
@@ -62,8 +62,9 @@ func awaited(r *model.Remedy) []int32 {
 	return r.Order[0].Brokers
 }
 
-// waitForAll merges remedies that wait for brokers to catch up. It returns a copy of one that also
-// waits for the brokers named in each finding's first remedy, if that remedy is of the same kind.
+// waitForAll merges several remedies that wait for brokers to catch up. It returns a copy of the
+// given advice, extended to wait for more brokers. The extra brokers come from each finding's first
+// remedy, if that remedy is of the same kind as the advice.
 func waitForAll(one *model.Advice, findings []*model.Finding) *model.Advice {
 	ids := slices.Clone(awaited(&one.Remedy))
 	for _, f := range findings {
@@ -99,9 +100,9 @@ func fewestRemedies(findings []*model.Finding) (out []model.Advice, more int) {
 	return out, len(left)
 }
 
-// mostHelpful returns the remedy that helps with the most findings, favouring tested commands that
-// fix errors immediately. It considers each finding's first remedy and any tested alternatives that
-// are no more harmful.
+// mostHelpful returns the remedy that helps with the most findings. It favours tested commands that
+// fix an error immediately. The candidates are each finding's first remedy and any tested
+// alternatives that do no more harm than the first.
 func mostHelpful(findings []*model.Finding) (best *model.Advice) {
 	helps := map[model.RemedyKey]int{}
 	for _, f := range findings {
@@ -132,8 +133,9 @@ type choice struct {
 	justAbove    bool          // no other remedy is between the two
 }
 
-// worthFixing returns the findings in p whose remedies are worth showing. It includes an
-// informational finding only if its remedy is useful and harmless and p has no warnings or errors.
+// worthFixing returns the findings in p whose remedies are worth showing. Informational findings
+// are omitted if p has any warnings or errors. Otherwise they are included only if their remedy is
+// both useful and harmless.
 func (p *paragraph) worthFixing() []*model.Finding {
 	return slices.DeleteFunc(slices.Concat(p.effects, []*model.Finding{p.cause}), func(f *model.Finding) bool {
 		if f == nil || f.Advice == nil {
@@ -145,8 +147,8 @@ func (p *paragraph) worthFixing() []*model.Finding {
 	})
 }
 
-// choose selects the remedies to show for the paragraph. If one remedy is enough but is untested or
-// must first replicate data, choose also offers alternatives.
+// choose selects the remedies to show for the paragraph. If it selects just one, and that remedy is
+// untested or has to wait for replication, it also offers alternatives.
 func (p *paragraph) choose() (c choice) {
 	findings := p.worthFixing()
 	curable := findings
@@ -222,9 +224,9 @@ func chooseAll(all []*paragraph) []choice {
 	return choices
 }
 
-// Advice returns the remedies for all errors and warnings in list, without duplicates and with
-// their steps and losses listed in full. The remedies that WriteFindings prints come first, in the
-// same order, followed by the rest from least to most harmful.
+// Advice returns the distinct remedies for all errors and warnings among the given findings. Each
+// remedy lists its steps and any data loss in full. The remedies that WriteFindings prints come
+// first, in the same order. The rest follow from least to most harmful.
 func Advice(list []model.Finding) []model.Remedy {
 	all := slices.DeleteFunc(asOneOutage(paragraphs(list)), func(p *paragraph) bool { return p.severity == model.SeverityInfo })
 	var printed []model.Advice

@@ -63,8 +63,8 @@ func (adv *adviser) Proposals(same []*model.Finding) (out []Proposal) {
 	return out
 }
 
-// each returns a Proposer that calls plans for each finding in turn. It stops once maxOneByOne
-// findings have received plans.
+// each returns a Proposer that calls the given function on each finding in turn. The Proposer stops
+// once it has plans for maxOneByOne findings.
 func each(plans func(adv *adviser, f *model.Finding) []Plan) Proposer {
 	return func(adv *adviser, same []*model.Finding) (out []Proposal) {
 		served := 0
@@ -82,9 +82,9 @@ func each(plans func(adv *adviser, f *model.Finding) []Plan) Proposer {
 	}
 }
 
-// eachTopicAndBroker is like each, but is for plans that cover all of a topic's replicas on one
-// broker. It starts with one finding from each pair of topic and broker, so that a single large
-// topic can't use up the maxOneByOne limit.
+// eachTopicAndBroker is like the function each, but is for plans that cover all of a topic's
+// replicas on one broker. It first handles one finding per (topic, broker) pair, so that a single
+// large topic can't exhaust the maxOneByOne limit.
 func eachTopicAndBroker(plans func(adv *adviser, f *model.Finding) []Plan) Proposer {
 	return func(adv *adviser, same []*model.Finding) []Proposal {
 		var first, rest []*model.Finding
@@ -102,8 +102,8 @@ func eachTopicAndBroker(plans func(adv *adviser, f *model.Finding) []Plan) Propo
 	}
 }
 
-// eachPartition is like each, but passes the finding's partition to plans. It skips partitions that
-// have no assignment.
+// eachPartition returns a Proposer that calls the given function on each finding's partition,
+// skipping partitions that have no assignment. It stops once it has plans for maxOneByOne findings.
 func eachPartition(plans func(*adviser, model.TopicPartition, *model.Partition) []Plan) Proposer {
 	return each(func(adv *adviser, f *model.Finding) []Plan {
 		tp := partitionOf(f)
@@ -114,12 +114,13 @@ func eachPartition(plans func(*adviser, model.TopicPartition, *model.Partition) 
 	})
 }
 
-// only builds the Rule.Remedies value for a rule that has exactly one plan per finding.
+// only returns a Rule.Remedies value that proposes a single plan for each finding, built by the
+// given function.
 func only(plan func(adv *adviser, f *model.Finding) Plan) []Proposer {
 	return []Proposer{each(func(adv *adviser, f *model.Finding) []Plan { return []Plan{plan(adv, f)} })}
 }
 
-// fixed returns a Proposer that always proposes plan, regardless of the cluster and the findings.
+// fixed returns a Proposer that always proposes the given plan, regardless of the cluster and the findings.
 func fixed(plan Plan) Proposer {
 	return func(*adviser, []*model.Finding) []Proposal { return []Proposal{{Plan: plan}} }
 }
@@ -177,8 +178,8 @@ func (adv *adviser) restartAny(effect string) []Plan {
 // Kafka: KafkaController.processBrokerChange.
 func (adv *adviser) noticesRestarts() bool { return len(adv.undecodable(model.BrokerZnode)) == 0 }
 
-// whenOnline returns a Rule.Goal that requires the finding's partition to be online. The optional
-// also callback adds a further condition.
+// whenOnline returns a Rule.Goal that requires the finding's partition to be online. If the
+// callback is non-nil, it must return true as well.
 func whenOnline(also func(after *knownCluster, tp model.TopicPartition, p *model.Partition) bool) func(*knownCluster, *model.Finding) bool {
 	return func(after *knownCluster, f *model.Finding) bool {
 		tp := partitionOf(f)

@@ -61,8 +61,9 @@ func (c *Checker) WithBlockers(b Blockers) *Checker {
 	return c
 }
 
-// GuardedBy makes c consult guard when it adds precautions to its advice. Both Checkers must
-// describe the same cluster. GuardedBy also sets the Target for suggested commands and returns c.
+// GuardedBy makes c use another Checker (guard) to decide which precautions its advice needs. Both
+// Checkers must describe the same cluster. GuardedBy also sets the Target for suggested commands
+// and returns c.
 func (c *Checker) GuardedBy(guard *Checker, to Target) *Checker {
 	c.guard, c.to = guard.adviser, to
 	return c

@@ -43,10 +43,10 @@ func (c *Checker) Explain(s model.Subject) (*model.Explanation, error) {
 	return c.ExplainWith(s, c, nil, Target{})
 }
 
-// ExplainWith is like Explain but combines two Checkers. It takes the subject's state from c and
-// takes the findings, broker responses and precautions from witness. This is needed when c checks a
-// controller's in-memory state, which can't supply those. The ofFrame argument holds additional
-// findings from OfFrame.
+// ExplainWith is like Explain but combines two Checkers. The subject's state comes from c. The
+// findings, broker responses and precautions come from the second Checker (witness), because c
+// can't supply them if it is checking a controller's in-memory state. The ofFrame argument holds
+// additional findings from OfFrame.
 func (c *Checker) ExplainWith(s model.Subject, witness *Checker, ofFrame []model.Finding, to Target) (*model.Explanation, error) {
 	if s.Kind == model.NoSubject {
 		return nil, errors.New("no subject to explain")
@@ -101,8 +101,8 @@ func needsOf(kind model.SubjectKind) state.Facts {
 	return state.AllFacts &^ (state.OtherZnodes | state.TopicSettings)
 }
 
-// fromState adds the facts and causes that follow from the subject's current state to the
-// explanation. It returns the opening statement of the answer.
+// fromState examines the subject's current state and adds the resulting facts and causes to the
+// explanation. It returns the explanation's opening statement.
 func (e *explainer) fromState() opening {
 	s := e.Subject
 	tp := model.TP(s.Topic, s.Partition)

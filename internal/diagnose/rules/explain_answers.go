@@ -10,14 +10,14 @@ import (
 	"kstate/model"
 )
 
-// unlessAsked lists the given item as unknown in the explanation if the brokers weren't queried.
+// unlessAsked adds an item to the explanation's list of unknowns, unless the brokers have been queried.
 func (e *explainer) unlessAsked(what string) {
 	if !e.answers().Asked() {
 		e.NotKnown = append(e.NotKnown, what+": "+state.WhyNotAsked(e.view))
 	}
 }
 
-// probeFindings holds the information that broker responses add to an explanation's conclusion.
+// probeFindings records how the brokers' responses affect an explanation's conclusion.
 type probeFindings struct {
 	instead opening  // replaces that of the state, if they contradict it
 	remark  string   // follows the opening
@@ -50,7 +50,8 @@ func (e *explainer) fromBrokers() (t probeFindings) {
 	return t
 }
 
-// addFault adds a cause that only the brokers' responses reveal, and records it in t for the conclusion.
+// addFault adds a problem found in the brokers' responses to the explanation's causes. It also
+// records the problem in t so that the conclusion will mention it.
 func (e *explainer) addFault(t *probeFindings, x model.Cause) {
 	e.Causes = append(e.Causes, x)
 	t.faults = append(t.faults, x.Subject)
@@ -76,9 +77,9 @@ func (e *explainer) addLogFacts(tp model.TopicPartition, ids ...int32) {
 }
 
 // unserved checks whether the brokers contradict ZooKeeper about tp's availability. For example,
-// the leader may reject requests or not respond, or the brokers may be serving a partition whose
-// znode is out of date. If so, unserved returns a new opening statement for the explanation.
-// Otherwise it returns the zero value.
+// the leader may be unresponsive or rejecting requests, or the brokers may be serving a partition
+// whose znode is out of date. If there is a contradiction, unserved returns a new opening statement
+// for the explanation. Otherwise it returns the zero value.
 func (e *explainer) unserved(tp model.TopicPartition) (o opening) {
 	if e.servedAnyway(tp) {
 		e.Availability = available
@@ -191,8 +192,8 @@ func (e *explainer) addBrokerFacts(id int32) {
 	}
 }
 
-// ofItsAnswer converts explain into a Rule.Explain function that passes it the response from the
-// finding's broker. If there is no response, explain isn't called.
+// ofItsAnswer adapts a callback that needs a broker's response for use as a Rule.Explain. The
+// callback receives the response from the finding's broker and isn't called if there is none.
 func ofItsAnswer(explain func(e *explainer, id int32, b *state.BrokerAnswer, x *model.Cause)) func(*explainer, *model.Finding, *model.Cause) {
 	return func(e *explainer, f *model.Finding, x *model.Cause) {
 		if b := e.answer(*f.Broker); b != nil {

@@ -38,8 +38,8 @@ func (e *explainer) balancer() balancer {
 	return b
 }
 
-// givenNumber stores the value of an integer broker config in *into and reports whether the value
-// is known. If it isn't, *into is left unchanged.
+// givenNumber looks up an integer broker config and reports whether its value is known. If so, it
+// stores the value through the given pointer. Otherwise it leaves the destination unchanged.
 func (e *explainer) givenNumber(name string, into *int) (known bool) {
 	v, _ := e.given().Lookup(name)
 	n, err := strconv.Atoi(strings.TrimSpace(v.Text))

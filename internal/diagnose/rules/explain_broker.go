@@ -164,9 +164,9 @@ func checkStart(id int32) Plan {
 	return plan.when(fmt.Sprintf("if broker %d has been started", id))
 }
 
-// addStartCheck adds advice to check whether a broker that seems down is still starting. It
-// attaches the advice to the first cause that such a broker is blocking. It does nothing if the
-// subject is a broker, since brokerCauses handles that case.
+// addStartCheck advises the operator to check whether an apparently dead broker is just slow to
+// start. It attaches the advice to the first cause that involves such a broker. It does nothing
+// when explaining a broker, since brokerCauses handles that case.
 func (e *explainer) addStartCheck() {
 	if e.Subject.Kind == model.BrokerSubject || !e.knows(state.Znodes|state.LiveBrokers) {
 		return
@@ -182,8 +182,8 @@ func (e *explainer) addStartCheck() {
 	}
 }
 
-// addNewIDs checks whether a dead broker that the subject depends on may have restarted under a new ID. The
-// candidates are registered brokers that have no replicas, and it adds a cause for each likely one.
+// addNewIDs checks whether the subject depends on a dead broker that may have restarted under a new
+// ID. Any registered broker with no replicas is a candidate. It adds a cause for each likely match.
 func (e *explainer) addNewIDs() {
 	awaited := func(id int32) bool {
 		if e.Subject.Kind == model.TopicSubject && hasReplicaOn(e.view.Topic(e.Subject.Topic), id) {
@@ -209,8 +209,8 @@ func (e *explainer) withTooFewInSync(list []model.TopicPartition) []model.TopicP
 	return slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool { return e.obstacle(tp, e.view.Partition(tp)) != state.TooFewInSync })
 }
 
-// brokerSilent calls say with a cause if the broker isn't responding to the controller. The cause
-// also names any topic deletions that are waiting for the broker.
+// brokerSilent passes a cause to the callback if the broker isn't responding to the controller. The
+// cause also names any topic deletions that are waiting for the broker.
 func (e *explainer) brokerSilent(id int32, say func(model.Cause)) {
 	for i := range e.channels {
 		if ch := &e.channels[i]; ch.Broker == id && ch.Silent(e.now) > 0 {

@@ -10,8 +10,8 @@ import (
 	"kstate/model"
 )
 
-// An opening is the first statement in an explanation's answer. It holds a description of the
-// subject's state and a provisional verdict on whether the subject is healthy.
+// An opening is the first statement of an explanation. It describes the subject's state and gives a
+// provisional verdict on whether the subject is healthy.
 type opening struct {
 	well  state.Verdict
 	words string
@@ -22,7 +22,7 @@ type opening struct {
 	afterword string
 }
 
-// A link is the conjunction that joins an opening to a cause.
+// A link is the text that joins an explanation's opening statement to its first cause, such as ", but ".
 type link string
 
 const (
@@ -51,8 +51,8 @@ func (o opening) then(l link) opening {
 	return o
 }
 
-// byCauses returns an opening with the given text. Its verdict is unhealthy if any cause found so
-// far blocks the subject, and healthy otherwise.
+// byCauses returns an opening statement with the given text. The statement marks the subject as
+// unhealthy if any blocking cause has been found so far, and as healthy otherwise.
 func (e *explainer) byCauses(words string) opening {
 	if e.held() {
 		return opening{well: state.No, words: words}
@@ -65,8 +65,8 @@ func (e *explainer) held() bool {
 }
 
 // conclude sets the explanation's verdict and answer text. It must be called after all causes have
-// been added. A definite problem takes precedence over missing information. The missing argument is
-// nil if everything needed to judge the subject could be read.
+// been added. The last argument describes any required data that couldn't be read, and is nil if
+// there is none. A definite problem is reported even if some data is missing.
 func (e *explainer) conclude(o opening, told probeFindings, missing *state.MissingFacts) {
 	o = cmp.Or(told.instead, o)
 	hasError := len(e.Problems) > 0 && e.Problems[0].Severity == model.SeverityError
@@ -107,8 +107,8 @@ func (e *explainer) conclude(o opening, told probeFindings, missing *state.Missi
 	complete(e.Explanation)
 }
 
-// shortened replaces a leading "the controller" in cause with "it" if the explanation is about the
-// controller, to avoid repeating the name.
+// shortened replaces "the controller" with "it" at the start of the given text, to avoid
+// repetition. It does so only if the explanation is about the controller.
 func (e *explainer) shortened(cause string) string {
 	if rest, ok := strings.CutPrefix(cause, "the controller "); ok && e.Subject.Kind == model.ControllerSubject {
 		return "it " + rest

@@ -173,8 +173,8 @@ func (e *explainer) untimedWork() []model.Cause {
 const workPending = "work-pending"
 
 // inFlux explains a topic or partition that is still being created or that kept changing while
-// kstate read it. It returns noSuchSubject if neither is the case or if the subject has an
-// error-level finding.
+// kstate read it. It returns noSuchSubject if neither applies. It also returns noSuchSubject if the
+// subject has an error-level finding.
 func (e *explainer) inFlux() opening {
 	s := e.Subject
 	if s.Topic == "" || len(e.Problems) > 0 && e.Problems[0].Severity == model.SeverityError {
@@ -204,7 +204,8 @@ func (e *explainer) waitsForStuckController() bool {
 	return root != "" && slices.ContainsFunc(e.Problems, func(f model.Finding) bool { return f.Because == root })
 }
 
-// addStuckController makes the controller the first cause if it is stuck and the subject is waiting for it.
+// addStuckController lists the stuck controller as the explanation's first cause, if the subject is
+// waiting for it.
 func (e *explainer) addStuckController() {
 	named := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return Kind(x.What) == e.controllerTrouble() })
 	if e.waitsForStuckController() && !named {
@@ -212,8 +213,8 @@ func (e *explainer) addStuckController() {
 	}
 }
 
-// delayCauses returns causes for the controller's first overdue task and for the first request that
-// it has left behind in ZooKeeper. They appear in the output of "kstate why controller".
+// delayCauses returns up to two causes for the output of "kstate why controller". One describes the
+// controller's first overdue task, and the other describes the first leftover request in ZooKeeper.
 func (e *explainer) delayCauses() (causes []model.Cause) {
 	if overdue := e.tasks(state.Overdue); len(overdue) > 0 {
 		task := overdue[0]

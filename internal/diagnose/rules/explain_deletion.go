@@ -34,7 +34,7 @@ func (e *explainer) failedReplica(tp model.TopicPartition, r model.ReplicaStatus
 	return x
 }
 
-// deletionCause returns the cause, with evidence, for a blocker of the named topic's deletion.
+// deletionCause converts b, which is blocking the named topic's deletion, into a cause with evidence.
 func (e *explainer) deletionCause(name string, b blocker) model.Cause {
 	id := b.broker
 	switch b.kind {
@@ -70,8 +70,8 @@ func (e *explainer) deletionCause(name string, b blocker) model.Cause {
 
 func findUndeleted(topic string) Plan { return look("check which broker still has logs for %s", topic) }
 
-// rememberedTopic returns the named topic as it was when kstate computed what is blocking its
-// deletion. If that state wasn't saved, it returns the topic's current state.
+// rememberedTopic returns the snapshot of the named topic that was saved with its deletion
+// blockers. If there is no snapshot, it returns the topic's current state.
 func (e *explainer) rememberedTopic(name string) *model.Topic {
 	return cmp.Or(e.facts.Blockers[name].topic, e.view.Topic(name))
 }
@@ -146,8 +146,8 @@ func replicaStatesText(p *model.Partition) string {
 	return text
 }
 
-// startFacts adds facts showing which of the three conditions for starting a topic's deletion are
-// met and which replicas the controller will retry.
+// startFacts adds facts about whether the controller can start deleting a topic. They show which of
+// the three preconditions are met and how many replica deletions will be retried.
 // Kafka: TopicDeletionManager.isTopicEligibleForDeletion, resumeDeletions.
 func (e *explainer) startFacts(name string) {
 	v := e.view

@@ -7,8 +7,9 @@ import (
 	"kstate/model"
 )
 
-// About returns the findings in list that concern the subject s. A topic's findings include those of its
-// partitions, and the controller's include those that affect the whole cluster or several brokers.
+// About returns the findings that concern the subject s. For a topic, these include findings about
+// its partitions. For the controller, they include findings that affect several brokers or the
+// whole cluster.
 func About(list []model.Finding, s model.Subject) []model.Finding {
 	out := []model.Finding{}
 	for i := range list {
@@ -37,8 +38,8 @@ func isAbout(f *model.Finding, s model.Subject) bool {
 	return about.Kind == model.ControllerSubject || f.Broker == nil && len(f.Brokers) > 0 || f.Is(ControllerCannotStart, VendorRegistration)
 }
 
-// addCauses adds a cause for each of the subject's findings that an existing cause doesn't already
-// cover. If kinds are given, it considers only findings of those kinds.
+// addCauses adds a cause for each finding about the subject, skipping findings that are already
+// covered by an existing cause. If any kinds are given, it considers only findings of those kinds.
 func (e *explainer) addCauses(kinds ...Kind) {
 	e.addCausesOf(e.Problems, kinds...)
 }
@@ -86,12 +87,12 @@ func Explains(x *model.Cause, f *model.Finding) bool {
 	return Of(f).standsFor(x)
 }
 
-// anyHolding is a Rule.Behind function that accepts any cause that blocks the subject. It suits
-// general findings, such as a blocked deletion, that any such cause explains in more detail.
+// anyHolding reports whether x blocks the subject. It serves as the Rule.Behind function for general
+// findings, such as a blocked deletion, where any blocking cause counts as a more detailed explanation.
 func anyHolding(x *model.Cause) bool { return x.Holds }
 
-// causeWords returns a Rule.Behind that accepts causes whose What field is one of words. It is for
-// causes that are named differently from the finding's kind.
+// causeWords returns a Rule.Behind function that accepts a cause if its What field matches one of
+// the given keywords. Use it when the cause's keyword differs from the finding's kind.
 func causeWords(words ...string) func(*model.Cause) bool {
 	return func(x *model.Cause) bool { return slices.Contains(words, x.What) }
 }
@@ -115,8 +116,8 @@ func GroupByKind(list []*model.Finding) (out [][]*model.Finding) {
 	return out
 }
 
-// withPronoun replaces the subject's name at the start of text with "it", since the answer has
-// already named the subject.
+// withPronoun replaces the subject's name with "it" at the start of the given text, since the
+// explanation has already named the subject.
 func withPronoun(text string, e *model.Explanation) string {
 	name := e.Name
 	if e.Subject.Kind == model.BrokerSubject {

@@ -40,8 +40,8 @@ func (e *explainer) underKRaft() opening {
 	return noSuchSubject
 }
 
-// outdated returns an undecided opening for a question that can't be answered because the znodes
-// may be out of date.
+// outdated returns an opening statement saying that kstate can't answer the given question because
+// the znodes may be out of date.
 func (e *explainer) outdated(what string) opening {
 	return undecided("Cannot tell %s: %s", what, e.znodes.Outdated())
 }

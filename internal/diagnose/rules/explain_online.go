@@ -62,7 +62,7 @@ func (e *explainer) outageReasons(tp model.TopicPartition, ids []int32) (reasons
 }
 
 // reasonsBehind describes why a partition's replicas are out of sync. Replicas that lag for no
-// known reason are named together in the last entry. The explained result reports whether at least
+// known reason are named together in the last entry. The boolean result reports whether at least
 // one specific reason was found.
 func (e *explainer) reasonsBehind(tp model.TopicPartition, p *model.Partition) (reasons []string, explained bool) {
 	reasons = e.outageReasons(tp, outOfSync(p))
@@ -148,16 +148,16 @@ func (e *explainer) explainNotPreferred(tp model.TopicPartition, p *model.Partit
 	}
 }
 
-// addLagCause adds evidence to x for the first known reason that the broker is lagging on the given
-// partitions.
+// addLagCause adds evidence to x showing why the broker is lagging. It examines only the first few
+// of the given partitions and uses the first reason it finds.
 func (e *explainer) addLagCause(x *model.Cause, id int32, lagging []model.TopicPartition) {
 	if first, _, _ := e.firstLagCause(id, lagging); first != nil {
 		x.Evidence = append(x.Evidence, first.Evidence...)
 	}
 }
 
-// explainMove fills in the cause for a finding about a reassignment. Every such finding about a
-// partition yields the same cause, which depends only on the reassignment's stage.
+// explainMove fills in x with a description of tp's reassignment. The description depends only on
+// the reassignment's stage, so all findings about that reassignment share the same cause.
 func (e *explainer) explainMove(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
 	x.What, x.Subject = string(ReassignmentInProgress), "its reassignment to "+brokers(p.Assignment.Target())
 	x.Evidence = []model.Evidence{e.assignmentEvidence(tp, p), e.stateEvidence(tp)}

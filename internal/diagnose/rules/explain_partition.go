@@ -55,8 +55,8 @@ func (e *explainer) partition(tp model.TopicPartition) opening {
 	return well("%s is online, led by broker %d", tp, p.Leader())
 }
 
-// withOutages returns cause followed by the reasons why tp's replicas are offline. It returns cause
-// unchanged if word, the keyword for that cause, is already specific enough.
+// withOutages appends the reasons why tp's replicas are offline to the description of a cause. It
+// returns the description unchanged if the cause's keyword (word) is already specific enough.
 func (e *explainer) withOutages(word, cause string, tp model.TopicPartition, p *model.Partition) string {
 	vague := word == state.NoLiveReplica || word == state.LeaderNotLive || word == state.NoLiveIsrMember && e.isrIsOnlyOffline(p.ISR())
 	if !vague {
@@ -151,7 +151,7 @@ func (e *explainer) candidates(tp model.TopicPartition, p *model.Partition) []mo
 	return out
 }
 
-// explainNotOnline is like notOnline but adds advice to the cause.
+// explainNotOnline is like notOnline but also adds advice if the partition's topic is being deleted.
 func (e *explainer) explainNotOnline(tp model.TopicPartition, p *model.Partition, word string) model.Cause {
 	x := e.notOnline(tp, p, word)
 	if word == state.TopicDeleting {
@@ -182,8 +182,8 @@ func (e *explainer) loss(tp model.TopicPartition, p *model.Partition) string {
 	return fmt.Sprintf(": broker %d would become the leader, and records that exist only on %s would be lost", v.Leader, brokers(p.Leadership.ISR))
 }
 
-// implied reports whether word is redundant among the keywords in why, which explain why p is offline. A
-// keyword is redundant if it follows from a more fundamental one. See rootFirst for their order.
+// implied reports whether the given keyword is redundant in a list of keywords that explain why p is offline.
+// A keyword is redundant if it follows from a more fundamental one. See rootFirst for their order.
 func implied(word string, p *model.Partition, why []string) bool {
 	isrDown := slices.Contains(why, state.NoLiveIsrMember)
 	switch word {

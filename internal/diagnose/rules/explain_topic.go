@@ -247,8 +247,9 @@ func (e *explainer) absentReplicas(name, outage string, id int32) model.Cause {
 	return x
 }
 
-// replicaStates returns the controller's in-memory states for the broker's replicas of the first
-// few partitions in list, as evidence. It returns nil if that state isn't available.
+// replicaStates returns evidence of the states that the controller has in memory for a broker's
+// replicas. It covers only the first few of the given partitions and returns nil if the in-memory
+// state isn't available.
 func (e *explainer) replicaStates(name string, id int32, list []int32) []model.Evidence {
 	if !e.knows(state.ControllerMemory) {
 		return nil
@@ -271,7 +272,8 @@ func (e *explainer) moveCause(tp model.TopicPartition) model.Cause {
 }
 
 // ignoredMoves returns a non-blocking cause for each of the topic's reassignments, noting that the
-// topic's deletion isn't waiting for it. It returns nil if blockers includes any reassignment.
+// reassignment isn't delaying the topic's deletion. It returns nil if any of the given blockers is
+// a reassignment.
 func (e *explainer) ignoredMoves(name string, blockers []blocker) (out []model.Cause) {
 	if slices.ContainsFunc(blockers, func(b blocker) bool { return b.kind == movingPartition }) {
 		return nil

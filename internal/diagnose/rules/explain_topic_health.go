@@ -39,8 +39,8 @@ func (e *explainer) notDeleting(name string) opening {
 	return o
 }
 
-// leadersOf returns an opening that says whether all of a topic's partitions have leaders. It adds
-// causes for the partitions that don't.
+// leadersOf returns an opening statement that says whether all of a topic's partitions have
+// leaders. It adds causes for the partitions that don't.
 func (e *explainer) leadersOf(name string) opening {
 	var offline, unseen []int32
 	t := e.view.Topic(name)
@@ -119,15 +119,14 @@ func (e *explainer) replicationTrouble() trouble {
 	}
 }
 
-// isOutageOfTopic reports whether x says that some of a topic's partitions are rejecting writes or
-// are under-replicated. The text of such a cause includes the topic's name, so it can stand alone
-// as the answer.
+// isOutageOfTopic reports whether x says that some of a topic's partitions are under-replicated or rejecting
+// writes. Such a cause names the topic, so its text can replace the explanation's opening statement.
 func isOutageOfTopic(x *model.Cause) bool {
 	return x.Partitions != nil && slices.Contains([]Kind{UnderMinISR, UnderReplicated}, Kind(x.What))
 }
 
-// partitionCauses returns causes that summarize findings of one kind about the partitions of the
-// topic being explained.
+// partitionCauses summarizes partition findings as one or more causes. The findings must all be of
+// the same kind and belong to the topic being explained.
 func (e *explainer) partitionCauses(same []*model.Finding) []model.Cause {
 	var numbers []int32
 	for _, f := range same {
@@ -173,7 +172,7 @@ type sharedReason struct {
 }
 
 // causesByReason groups the given partitions by the reason for their problem. It returns one cause
-// for each of the most common reasons and one more for any remaining partitions.
+// for each of the largest groups. Any remaining partitions share a final cause.
 func (e *explainer) causesByReason(t *model.Topic, numbers []int32, what trouble) (causes []model.Cause) {
 	groups := groupByReason(t, numbers, what)
 	shown := len(groups)
@@ -244,9 +243,10 @@ func someOf(t *model.Topic, numbers []int32) string {
 // youngTopic is the age up to which a topic's creation may be news to whoever asks about it.
 const youngTopic = 10 * time.Minute
 
-// noteCreation adds the topic's creation time to the explanation. This helps a user who deleted the topic and
-// finds that it still exists, because a single snapshot has no other sign that it was recreated. If the topic
-// is recent, noteCreation returns text to append to the answer, and otherwise "".
+// noteCreation adds the topic's creation time to the explanation. This helps a user who deleted the
+// topic but finds that it still exists. In a single snapshot, the creation time is the only sign
+// that the topic was recreated. If the topic is recent, noteCreation returns text to append to the
+// answer. Otherwise it returns "".
 func (e *explainer) noteCreation(name string) (afterword string) {
 	if e.facts.Created == nil || First(e.Problems, TopicRecreated) != nil || e.znodes.DeletionWasDropped(name) {
 		return ""

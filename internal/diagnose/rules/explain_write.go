@@ -9,8 +9,8 @@ import (
 	"kstate/model"
 )
 
-// WriteText writes e to w as text, showing at most limit causes and limit rows per table. A limit
-// of 0 shows everything.
+// WriteText writes e to w as text. The limit argument caps the number of causes and the number of
+// rows in each table. A limit of 0 shows everything.
 func WriteText(w io.Writer, e *model.Explanation, limit int) error {
 	p := term.NewPrinter(w)
 	for lines := e.Lines(limit); len(lines) > 0; {
@@ -98,8 +98,8 @@ func printLine(p *term.Printer, l *model.ExplanationLine, e *model.Explanation) 
 	}
 }
 
-// printCause prints a cause, prefixed with the symbol for style. An effect is instead indented
-// below its cause without a symbol.
+// printCause prints a line that describes a cause, prefixed with the given style's symbol. If the
+// line describes an effect, it is indented and has no symbol.
 func printCause(p *term.Printer, l *model.ExplanationLine, style term.Style) {
 	if strings.HasPrefix(l.Text, " ") {
 		p.Item(style.Of(l.Text[:l.Indent]), term.Plain.Of(l.Text[l.Indent:]))
@@ -108,8 +108,8 @@ func printCause(p *term.Printer, l *model.ExplanationLine, style term.Style) {
 	}
 }
 
-// labelStyle returns the style for a remedy's label, which is term.Good if r is nil or a full
-// remedy and term.Warn otherwise.
+// labelStyle returns the style for a remedy's label. The style is term.Good if r is nil or
+// satisfies isFullRemedy, and term.Warn otherwise.
 func labelStyle(r *model.Remedy) term.Style {
 	if r != nil && !isFullRemedy(r) {
 		return term.Warn

@@ -16,9 +16,9 @@ func topicTask(kind state.TaskKind, f *model.Finding) state.TaskID {
 	return state.TaskID{Kind: kind, Topic: f.About().Topic}
 }
 
-// judgeWork adjusts f according to the status of the controller task that would resolve it. Work in
-// progress becomes informational, overdue work becomes at least a warning, and stuck work is
-// attributed to the controller.
+// judgeWork adjusts f according to the status of the controller task that would resolve it. If the
+// task is in progress, f becomes informational. If the task is overdue, f becomes at least a
+// warning. If it is stuck, the controller is recorded as f's cause.
 func (r *finder) judgeWork(f *model.Finding) {
 	id, words := r.taskOf(f)
 	switch status := r.statusOf(id); {
@@ -37,9 +37,9 @@ func (r *finder) judgeWork(f *model.Finding) {
 	}
 }
 
-// requestBehind returns the path of the znode that requested the election or deletion that f
-// reports as in progress. It returns nil for other findings. The request's timestamp limits how old
-// the work can be, even if the affected znodes are older.
+// requestBehind returns the path of the request znode if f reports an election or deletion in
+// progress. It returns nil for other findings. The znode helps to date the finding, because the
+// work can't have begun before it was requested.
 func (r *finder) requestBehind(f *model.Finding) (paths []string) {
 	if !f.InProgress {
 		return nil

@@ -11,7 +11,7 @@ import (
 // FewLines is how many findings of a kind get a line each. More of them share one.
 const FewLines = 3
 
-// NameSubjects returns a comma-separated list of subjects in natural sort order. The names argument
+// NameSubjects returns a comma-separated list of subjects in natural sort order. The last argument
 // limits how many are listed, with 0 meaning no limit.
 func NameSubjects(subjects []string, names int) string {
 	if !slices.IsSortedFunc(subjects, term.NaturalOrder) {

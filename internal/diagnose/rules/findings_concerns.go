@@ -47,9 +47,9 @@ var urgent = append([]Kind{ControllerCannotStart, ControllerRival, ControllerRep
 	StateFromNewerEpoch, StateEpochAbove, LabFailure}, ControllerOutOfAction...)
 
 // harm returns a score for sorting dashboard entries of equal severity, highest first. CopySkipped
-// ranks highest because it is time-critical. Next come faults injected in the lab and controller
-// problems, since nothing recovers without a controller. Any other entry scores the number of its
-// findings at that severity.
+// ranks highest because it is time-critical. Next come controller problems, since nothing recovers
+// without a controller, along with faults injected in the lab. For any other entry, the score is
+// the number of findings that have the entry's severity.
 func harm(c *model.Concern) int {
 	if Kind(c.Kind) == CopySkipped { // there are only seconds
 		return math.MaxInt32

@@ -27,7 +27,8 @@ func (r *finder) addBlockedDeletion(name string, blockers []blocker) *model.Find
 	return r.add(f, "the deletion of %s is waiting for %s", name, r.blockersText(blockers))
 }
 
-// root returns the Finding.Because value for the finding that causes b, or "" if there is none.
+// root returns the Finding.Because value that identifies b's underlying problem, such as a dead
+// broker. It returns "" if there is none.
 func (b blocker) root() string {
 	switch b.kind {
 	case downHost:
@@ -63,8 +64,8 @@ func (c *knownCluster) blockersText(blockers []blocker) string {
 	return model.FirstOf(words, numbersShown, ", ")
 }
 
-// splitBlockers returns the IDs of the brokers that are blocking a deletion because they are
-// unavailable or slow, along with descriptions of the other blockers.
+// splitBlockers divides a deletion's blockers into two groups. It returns the IDs of the
+// unavailable or slow brokers, and descriptions of all other blockers.
 func (c *knownCluster) splitBlockers(blockers []blocker) (ids []int32, others []string) {
 	named := map[int32]bool{}
 	for _, b := range blockers {

@@ -7,8 +7,8 @@ import (
 	"kstate/model"
 )
 
-// seen is a set of earlier findings, used to detect new ones. Findings are matched by kind and
-// subject, so a change in text or cause doesn't make a finding new.
+// seen is a set of previously reported findings, used to detect new ones. Findings are matched by
+// kind and subject, so a change in text or cause doesn't make a finding new.
 type seen map[findingID]bool
 
 type findingID struct {
@@ -16,9 +16,9 @@ type findingID struct {
 	subject string // see subjectOf
 }
 
-// DescribeNewFindings returns a few lines describing the errors, warnings and unfinished
-// reassignments that appear in after but not in before. The names argument limits the number of
-// subjects listed per line.
+// DescribeNewFindings compares two lists of findings and returns a few lines describing those that
+// appear only in the second. It covers errors, warnings and unfinished reassignments. The last
+// argument limits the number of subjects listed per line.
 func DescribeNewFindings(before, after []model.Finding, names int) []string {
 	had := make(seen, len(before))
 	for i := range before {
@@ -42,8 +42,8 @@ func DescribeNewFindings(before, after []model.Finding, names int) []string {
 	return out
 }
 
-// NewConcerns returns an iterator over the concerns in after that have findings not present in
-// before. Each concern lists only its new subjects.
+// NewConcerns compares two sets of dashboard entries and returns an iterator over the entries in
+// the second set that have new findings. Each entry lists only its new subjects.
 func NewConcerns(before, after *model.Attention) iter.Seq[*model.Concern] {
 	return func(yield func(*model.Concern) bool) {
 		had := seen{}

@@ -10,8 +10,8 @@ import (
 
 // This file keeps the text of a large outage short.
 
-// asOneOutage merges the paragraphs about dead brokers into one if there are more than FewLines of
-// them. They can be merged because startBrokers proposes the same remedy for all of them.
+// asOneOutage merges the paragraphs about dead brokers into a single paragraph if their number exceeds
+// FewLines. Merging is possible because startBrokers proposes the same remedy for every dead broker.
 func asOneOutage(all []*paragraph) []*paragraph {
 	isDown := func(p *paragraph) bool { return p.cause != nil && p.cause.Is(BrokerDown) }
 	var ids []int32
@@ -64,9 +64,8 @@ func withStagesJoined(r model.Remedy) *model.Remedy {
 // maxRemedyLines leaves room for the findings, so that the text of an outage fits on one page.
 const maxRemedyLines = 42
 
-// withCasesFolded shortens r, a remedy that starts dead brokers, if it is longer than
-// maxRemedyLines. It replaces the alternative steps for brokers that have lost their disks with a
-// command that prints those steps in full.
+// withCasesFolded shortens a remedy for starting dead brokers if it is longer than maxRemedyLines.
+// It removes the steps for recovering from lost disks and substitutes a command that prints them.
 func withCasesFolded(r *model.Remedy) *model.Remedy {
 	lines := new(model.RemedyWriter).Lines(r.Label(), r)
 	if r.Else == nil || len(lines) <= maxRemedyLines {

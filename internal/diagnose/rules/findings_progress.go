@@ -9,7 +9,7 @@ import (
 )
 
 // progressNote returns a one-line summary of findings about work in progress. It groups them by
-// type of work and calls word to format each group.
+// type of work and formats each group with the given function.
 func progressNote(list []*model.Finding, word func(bundle) string) string {
 	var sorts []bundle
 	moving := slices.ContainsFunc(list, func(f *model.Finding) bool { return f.Is(ReassignmentInProgress, ReassignmentCompleteInISR) })

@@ -15,9 +15,9 @@ const (
 	brokersInSummary = 8
 )
 
-// Summary returns a one-line summary that names the brokers that are down and counts the most
-// severe kinds of findings. Apart from dead brokers, it ignores findings below the minimum severity
-// least. The more result is the number of qualifying findings that didn't fit.
+// Summary returns a one-line summary that names the dead brokers and counts the most severe kinds
+// of findings. It ignores findings below the given severity, except those about dead brokers. The
+// second result is the number of findings left out for lack of space.
 func Summary(list []model.Finding, least model.Severity) (text string, more int) {
 	var down []int32
 	var kinds []bundle // worst first, as the list is

@@ -14,8 +14,8 @@ import (
 	"kstate/model"
 )
 
-// rootName returns the Finding.Because value by which other findings refer to f as their cause, or
-// "" if f can't be a cause.
+// rootName returns the string that other findings store in Finding.Because to identify f as their
+// cause. It returns "" if f can't be a cause.
 func rootName(f *model.Finding) string {
 	if root := Of(f).Root; root != nil {
 		return root(f)
@@ -23,8 +23,8 @@ func rootName(f *model.Finding) string {
 	return ""
 }
 
-// A paragraph is a group of findings that are reported together. It holds either a root cause and
-// its effects, or findings of one kind and severity that have no root cause.
+// A paragraph is a group of findings that are reported together. It holds a root cause and its
+// effects. If there is no root cause, it holds findings of the same kind and severity.
 type paragraph struct {
 	severity model.Severity // the worst of all
 	cause    *model.Finding
@@ -39,8 +39,8 @@ func (p *paragraph) add(f *model.Finding) {
 	}
 }
 
-// paragraphs groups findings under their root causes, and the remaining findings by kind and
-// severity. The most severe paragraphs come first.
+// paragraphs groups findings by root cause. Findings with no root cause are grouped by kind and
+// severity. The most severe groups come first.
 func paragraphs(list []model.Finding) []*paragraph {
 	var out []*paragraph
 	at := map[string]*paragraph{} // by subject of the cause, or by kind and severity
@@ -76,8 +76,8 @@ func paragraphs(list []model.Finding) []*paragraph {
 	return out
 }
 
-// emptyAndOffline returns the set of partitions reported as offline, for which an ISREmpty finding
-// would be redundant. It returns nil if list has no ISREmpty finding.
+// emptyAndOffline returns the set of partitions reported as offline, so that redundant ISREmpty
+// findings for them can be skipped. It returns nil if there are no ISREmpty findings.
 func emptyAndOffline(list []model.Finding) map[string]bool {
 	if First(list, ISREmpty) == nil {
 		return nil
@@ -130,8 +130,9 @@ func Size(s *state.Cluster) string {
 	return text
 }
 
-// WriteFindings writes the findings to w as text, most severe first, with effects listed under their causes.
-// The names argument limits the number of subjects listed per line, with 0 meaning no limit.
+// WriteFindings writes the findings to w as text, most severe first, with effects listed under
+// their causes. The integer argument (names) limits the number of subjects listed per line, with 0
+// meaning no limit.
 func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, names int, to Target) error {
 	out := term.NewPrinter(w)
 	all := asOneOutage(paragraphs(list))
@@ -202,7 +203,7 @@ func startsBroker(a model.Advice) bool {
 }
 
 // notes formats the remedies chosen for the paragraph. If an error or warning has no remedy, the
-// notes refer the operator to kstate why instead.
+// notes suggest running "kstate why" instead.
 func (p *paragraph) notes(c *choice, w *model.RemedyWriter) (notes []BlockNote) {
 	write := func(label string, r *model.Remedy) {
 		r = withStagesJoined(*r)
@@ -270,9 +271,10 @@ type bundle struct {
 	rule *Rule
 }
 
-// bundles groups the paragraph's effects into output lines. Findings of one kind share a line if their count
-// exceeds few and their rule allows it. If the paragraph is about a dead broker, bundles omits the findings
-// for its individual replicas, because the broker's finding already counts them.
+// bundles groups the paragraph's effects into output lines. Findings of one kind share a line if
+// their number exceeds the given threshold and their rule allows it. If the paragraph is about a
+// dead broker, the findings for its individual replicas are omitted, because the broker's finding
+// already counts them.
 func (p *paragraph) bundles(few int) []bundle {
 	if p.cause == nil && p.effects[0].InProgress {
 		return []bundle{{p.effects, workInProgress}}
@@ -298,8 +300,8 @@ func (p *paragraph) bundles(few int) []bundle {
 	return out
 }
 
-// text returns the bundle's line of text. The names argument limits the number of subjects listed,
-// with 0 meaning no limit.
+// text returns the bundle's line of text. The argument limits the number of subjects listed, with 0
+// meaning no limit.
 func (b bundle) text(names int) string {
 	if b.rule == workInProgress {
 		return b.rule.Label + ": " + progressNote(b.same, func(sort bundle) string { return sort.text(names) + copiedInAll(sort.same) })
@@ -321,8 +323,8 @@ func (b bundle) text(names int) string {
 	return b.headline() + ": " + NameSubjects(subjects, names)
 }
 
-// spans returns the bundle's line as styled spans, with the headline in the given style and the
-// start time, if known, at the end.
+// spans returns the bundle's line as styled spans, using the given style for the headline. If it is
+// known when the problem began, the line ends with that time.
 func (b bundle) spans(style term.Style, names int) []term.Span {
 	text, headline := b.text(names), b.headline()
 	if b.rule == workInProgress {

@@ -140,8 +140,8 @@ func is(n int) string {
 	return "are"
 }
 
-// sentence capitalizes the first letter of text. The text must begin with an ordinary word rather
-// than a name, whose case has to be preserved.
+// sentence capitalizes the first letter of the given text. The text must not begin with a
+// case-sensitive name.
 func sentence(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
 
 func brokers(list []int32) string { return state.NameBrokers(list) }

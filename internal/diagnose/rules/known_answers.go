@@ -9,9 +9,9 @@ import (
 	"kstate/model"
 )
 
-// ignoredByAll returns the responding brokers if they all disagree with ZooKeeper about which
-// broker is the controller, and nil otherwise. A single broker isn't enough evidence unless it is
-// the controller itself.
+// ignoredByAll returns the IDs of the responding brokers if they all disagree with ZooKeeper about
+// which broker is the controller. Otherwise it returns nil. At least two brokers must disagree,
+// unless the controller itself does.
 func (c *knownCluster) ignoredByAll() (ids []int32) {
 	for _, id := range c.answers().IDs() {
 		if _, other := c.znodes.OtherController(id); other {
@@ -26,9 +26,9 @@ func (c *knownCluster) ignoredByAll() (ids []int32) {
 	return ids
 }
 
-// staleRoot returns the broker whose finding reports that broker id has stale metadata. This is
-// normally id itself. However, if all brokers disagree with ZooKeeper about the controller, one
-// broker's finding covers them all.
+// staleRoot returns the ID of the broker under which the given broker's stale metadata is reported.
+// This is normally the same broker. However, if all brokers disagree with ZooKeeper about the
+// controller, a single broker's finding covers them all.
 func (c *knownCluster) staleRoot(id int32) int32 {
 	all := slices.DeleteFunc(c.ignoredByAll(), func(id int32) bool { return !c.isStale(id) })
 	switch {
@@ -83,8 +83,8 @@ func (c *knownCluster) findLastCopies() map[model.TopicPartition][]int32 {
 	return holders
 }
 
-// withLongerLog returns the replicas of tp that are known to have a longer log than leader, a
-// broker that has been elected but isn't serving yet.
+// withLongerLog returns the replicas of tp whose logs are known to be longer than the given
+// leader's. It is used for a leader that has been elected but isn't serving yet.
 func (c *knownCluster) withLongerLog(tp model.TopicPartition, leader int32) (ids []int32) {
 	own, known := c.znodes.LogEnd(leader, tp)
 	for _, id := range c.view.Assignment(tp).Replicas {
@@ -128,7 +128,7 @@ func (c *knownCluster) hasUnlocatedDirFailure(id int32) bool {
 }
 
 // mayBeOnFailedDir reports whether the broker's replica of tp may be in a failed log directory
-// whose contents are unknown. That is suspected only if the replica is out of sync or the partition
+// whose contents are unknown. It returns true only if the replica is out of sync or the partition
 // has no leader.
 func (c *knownCluster) mayBeOnFailedDir(id int32, tp model.TopicPartition) bool {
 	if !c.hasUnlocatedDirFailure(id) {
@@ -198,7 +198,7 @@ func (c *knownCluster) logsOnDisk(topic string) (list []model.LogOnDisk) {
 }
 
 // askedBeforeDeletion reports whether the brokers were queried before the topic's deletion was
-// requested, so that their responses can't show which logs remain. This can happen because the
+// requested. If so, their responses can't show which logs remain. This can happen because the
 // dashboard reuses responses for a while.
 func (c *knownCluster) askedBeforeDeletion(topic string) bool {
 	if c.facts.Snapshot == nil || c.answers().At == 0 {
@@ -267,10 +267,10 @@ func (c *knownCluster) anyAnswering() int32 {
 	return ids[max(0, slices.IndexFunc(ids, func(id int32) bool { return c.answers().Brokers[id].Contact == state.Answered }))]
 }
 
-// findRolledBack returns the partitions whose state znodes appear to have been restored from a
-// backup, in sorted order. The usual sign is that the brokers report a higher leader epoch than
-// ZooKeeper, but this lasts only until the controller updates the znode. After that, the remaining
-// sign is an ISR member that a reassignment has deleted since the backup.
+// findRolledBack returns a sorted list of the partitions whose state znodes appear to have been
+// restored from a backup. The usual sign is that the brokers report a higher leader epoch than
+// ZooKeeper. That sign disappears once the controller updates the znode, so findRolledBack also
+// looks for ISR members that were removed by a reassignment after the backup.
 func (c *knownCluster) findRolledBack() []state.ReportedPartition {
 	list := c.znodes.AheadOfZnodes()
 	for _, told := range c.znodes.Disputes() {
@@ -290,8 +290,9 @@ func (c *knownCluster) isCredible(told *state.ReportedPartition) bool {
 	return !c.hasDeletedReplica(told, told.ISR)
 }
 
-// hasDeletedReplica reports whether any broker in ids appears to have had its replica of the partition
-// deleted. Such a broker is absent from told.Replicas and has no known log for the partition.
+// hasDeletedReplica reports whether the partition's replica appears to have been deleted from any
+// broker in ids. A replica counts as deleted if its broker isn't in told.Replicas and has no known
+// log for the partition.
 func (c *knownCluster) hasDeletedReplica(told *state.ReportedPartition, ids []int32) bool {
 	return slices.ContainsFunc(model.Without(ids, told.Replicas), func(id int32) bool {
 		_, found := c.answers().Log(id, told.TopicPartition())
@@ -299,8 +300,9 @@ func (c *knownCluster) hasDeletedReplica(told *state.ReportedPartition, ids []in
 	})
 }
 
-// servedAnyway reports whether tp's znode has been rolled back but the brokers still report a
-// credible leader from a later epoch.
+// servedAnyway reports whether the brokers still appear to be serving tp even though its state
+// znode has been rolled back. They must report a leader from a later epoch, and the report must
+// pass isCredible.
 func (c *knownCluster) servedAnyway(tp model.TopicPartition) bool {
 	ahead := c.rolledBack()
 	i, found := slices.BinarySearchFunc(ahead, tp, func(b state.ReportedPartition, tp model.TopicPartition) int { return b.TopicPartition().Compare(tp) })

@@ -95,8 +95,8 @@ func (c *knownCluster) blockersInZnodes(topic string) (list []blocker) {
 	return list
 }
 
-// Blockers maps each topic name to the obstacles that are delaying the topic's deletion. It
-// includes only deletions about which a model.Frame shows more than the znodes do.
+// Blockers maps each topic name to the obstacles that are delaying the topic's deletion. It includes a topic
+// only if a model.Frame provides information about the deletion that isn't in the znodes.
 type Blockers map[string]topicBlockers
 
 type topicBlockers struct {
@@ -106,7 +106,7 @@ type topicBlockers struct {
 	begunIn  int32        // the epoch of the controller that was seen to begin the deletion, or 0
 }
 
-// Equal reports whether all and other would produce the same findings.
+// Equal reports whether the two sets of blockers would produce the same findings.
 func (all Blockers) Equal(other Blockers) bool {
 	return maps.EqualFunc(all, other, func(a, b topicBlockers) bool { return a.isQueued == b.isQueued && slices.Equal(a.list, b.list) })
 }
@@ -114,8 +114,8 @@ func (all Blockers) Equal(other Blockers) bool {
 // responseMillis is how long a response may be on its way from a broker's channel to the event queue.
 const responseMillis = 1000
 
-// BlockersOf computes the deletion blockers for the frame f, whose znodes are in s. The last
-// argument is the result for the previous frame, or nil.
+// BlockersOf computes the deletion blockers for the frame f, whose znodes are in s. The caller
+// passes in the previous frame's result, or nil if there is none.
 func BlockersOf(s *state.Cluster, f *model.Frame, last Blockers) Blockers {
 	v := f.Cluster()
 	quietFor := quietTime(f)
@@ -159,9 +159,9 @@ func BlockersOf(s *state.Cluster, f *model.Frame, last Blockers) Blockers {
 	return all
 }
 
-// quietTime returns how long the controller had been inactive as of frame f, in milliseconds since
-// the previous history record. It returns 0 if f shows a point in the past at which a broker's
-// response was just arriving.
+// quietTime returns the number of milliseconds for which the controller had been inactive as of
+// frame f, measured from the previous history record. It returns 0 if f is a past frame in which a
+// broker's response is just arriving.
 func quietTime(f *model.Frame) int64 {
 	h := f.History
 	n := f.Moment()
@@ -176,8 +176,8 @@ func quietTime(f *model.Frame) int64 {
 	return f.Now - h.Record(n-1).At
 }
 
-// blockersOnceBegun returns the blockers that the znodes show for a deletion that has already
-// begun. It omits reassignments, because the controller evidently didn't wait for them.
+// blockersOnceBegun returns the blockers of a deletion that has already begun, based on the znodes.
+// It omits reassignments, because the controller began the deletion without waiting for them.
 func (c *knownCluster) blockersOnceBegun(topic string, now int64) []blocker {
 	all := c.blockersInZnodes(topic)
 	list := slices.DeleteFunc(all, func(b blocker) bool { return b.kind == movingPartition })

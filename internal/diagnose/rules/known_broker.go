@@ -79,7 +79,7 @@ func (c *knownCluster) registration(id int32, b *model.Broker) model.Evidence {
 	return c.datedRegistration(id, b, "")
 }
 
-// datedRegistration returns evidence for a broker's registration. The since argument is a phrase
+// datedRegistration returns evidence for a broker's registration. The last argument is a phrase
 // from registeredSince, or "" to omit the registration time.
 func (c *knownCluster) datedRegistration(id int32, b *model.Broker, since string) model.Evidence {
 	says := "registered"
@@ -172,13 +172,13 @@ func (c *knownCluster) downBrokers() []int32 {
 // expire, or a new controller to start.
 const noticeDelay = 30_000
 
-// downBefore returns the dead brokers that may already have been down when newcomer registered.
-// Only these brokers can have restarted with newcomer's ID.
+// downBefore returns the dead brokers that may already have been down when the given broker
+// registered. These are the only brokers that could have restarted under its ID.
 //
-// The controller rewrites a broker's partition states when the broker dies, so the oldest of those
-// writes is the earliest possible time of death. A partition is ignored if its entire ISR was down
-// during a controller failover. In that case the timestamp proves nothing, because every new
-// controller rewrites the state or, before Kafka 2.3, none does.
+// When a broker dies, the controller rewrites the states of its partitions. The oldest of those
+// writes is therefore the earliest time at which the broker could have died. A partition is ignored
+// if its entire ISR was down during a controller failover. Its timestamp then proves nothing,
+// because every new controller rewrites such a state (or, before Kafka 2.3, none does).
 func (c *knownCluster) downBefore(newcomer int32) []int32 {
 	down := slices.DeleteFunc(c.downBrokers(), c.isZombie)
 	if len(down) == 0 || c.facts.Created == nil {
@@ -211,8 +211,8 @@ func (c *knownCluster) downBefore(newcomer int32) []int32 {
 	return slices.DeleteFunc(down, func(id int32) bool { return later[id] && !earlier[id] })
 }
 
-// formerIDs returns the IDs that newcomer may have had before it restarted. The newcomer must be a
-// broker with no assigned replicas. The hasLogs result reports whether it has logs for existing
+// formerIDs returns the IDs that the given broker may have had before it restarted. The broker must
+// have no assigned replicas. The hasLogs result reports whether it has logs for existing
 // partitions. If so, ids includes only the dead brokers whose replicas match those logs exactly.
 func (c *knownCluster) formerIDs(newcomer int32) (ids []int32, hasLogs bool) {
 	ids = c.downBefore(newcomer)
@@ -233,7 +233,8 @@ func (c *knownCluster) formerIDs(newcomer int32) (ids []int32, hasLogs bool) {
 	return slices.DeleteFunc(ids, func(id int32) bool { return c.view.Hosts(id) != logs }), true
 }
 
-// newIDs maps each dead broker to the brokers that have no replicas assigned but hold exactly its logs.
+// newIDs maps each dead broker to the IDs under which it may have restarted. A broker is a
+// candidate if it has no assigned replicas and its logs exactly match the dead broker's replicas.
 func (c *knownCluster) newIDs() map[int32][]int32 {
 	found := map[int32][]int32{}
 	for _, id := range c.idleBrokers() {
@@ -312,9 +313,9 @@ func (c *knownCluster) countRacks() int {
 	return len(racks)
 }
 
-// crowdedRack returns the rack that will hold the most replicas of p once any reassignment
-// finishes, and the number of replicas in it. The count is 0 if no two replicas share a rack, any
-// replica's rack is unknown, or the cluster has only one rack.
+// crowdedRack returns the rack that holds the most replicas of p, and how many it holds. If p is
+// being reassigned, it considers the target replicas. The count is 0 if no two replicas share a
+// rack, any replica's rack is unknown, or the cluster has only one rack.
 func (c *knownCluster) crowdedRack(p *model.Partition) (rack string, crowd int) {
 	if c.rackCount() < 2 {
 		return "", 0

@@ -51,8 +51,9 @@ func (c *knownCluster) outOfReach(id int32) (localAddress, bool) {
 	return a, a.interBroker
 }
 
-// unreachableHosts returns the local-only addresses that keep the controller from telling brokers to delete
-// their replicas of topic. It excludes the controller's own broker, which is always reachable.
+// unreachableHosts returns the local-only addresses advertised by brokers that host the topic. The
+// controller can't reach these brokers to delete their replicas. The result excludes the
+// controller's own broker, which is always reachable.
 func (c *knownCluster) unreachableHosts(topic string) (out []localAddress) {
 	if len(c.localAddresses()) == 0 {
 		return nil
@@ -65,9 +66,9 @@ func (c *knownCluster) unreachableHosts(topic string) (out []localAddress) {
 	return out
 }
 
-// isStale reports whether a broker has stale metadata. If the broker's only error is to name the
-// wrong controller, it is excused when the real controller is known to be broken. It is also
-// excused when kstate itself is the controller and is idle or paused.
+// isStale reports whether a broker has stale metadata. Naming the wrong controller normally counts
+// as stale, with two exceptions. It doesn't count if the real controller is known to be broken, or
+// if kstate itself is the controller and is idle or paused.
 func (c *knownCluster) isStale(id int32) bool {
 	if _, other := c.znodes.OtherController(id); other && c.znodes.StaleOn(id) == nil {
 		return c.controllerTrouble() == "" && !c.znodes.Timing().Supervised
@@ -78,8 +79,8 @@ func (c *knownCluster) isStale(id int32) bool {
 // BusyFor is how long a healthy broker may take to work through the controller's requests.
 const BusyFor = 30 * time.Second
 
-// mayBeBusy reports whether a broker has stale metadata but has missed only changes made within the
-// last BusyFor, so it may simply be catching up.
+// mayBeBusy reports whether a broker with stale metadata may simply be catching up. It returns true
+// only if all the changes that the broker has missed are more recent than BusyFor.
 func (c *knownCluster) mayBeBusy(id int32) bool {
 	if c.facts.Written == nil || !c.isStale(id) || slices.Contains(c.facts.LongStale, id) || c.missedReturnRoot(id) != "" {
 		return false
@@ -200,9 +201,9 @@ func (c *knownCluster) flappingReplicas() map[int32][]model.TopicPartition {
 	return partitions
 }
 
-// droppedBy returns the leader whose ISRs follower keeps dropping out of, or model.NoLeader if
-// there is no single such leader. The others result lists the other followers that have this
-// problem with only that leader.
+// droppedBy checks whether the follower keeps dropping out of the ISRs of just one leader. It
+// returns that leader, or model.NoLeader if there is none. It also returns any other followers that
+// have the same problem with that leader alone.
 func (c *knownCluster) droppedBy(follower int32, flapping map[int32][]model.TopicPartition) (leader int32, others []int32) {
 	leader = c.sharedLeader(flapping[follower])
 	if leader == model.NoLeader || leader == follower { // it has been elected since
@@ -213,8 +214,8 @@ func (c *knownCluster) droppedBy(follower int32, flapping map[int32][]model.Topi
 	})
 }
 
-// flapRoot returns the Finding.Because value for a broker that keeps re-registering or a replica
-// that keeps leaving tp's ISR. It returns "" if neither is happening.
+// flapRoot returns the Finding.Because value to use if the broker keeps re-registering or keeps
+// leaving tp's ISR. It returns "" if neither is happening.
 func (c *knownCluster) flapRoot(tp model.TopicPartition, id int32) string {
 	switch flaps := c.znodes.Flaps(); {
 	case flaps.Registrations[id] > 0:
@@ -232,9 +233,9 @@ func (c *knownCluster) justStarted(id int32, tp model.TopicPartition) bool {
 		c.znodes.IsNewlyRegistered(id)
 }
 
-// awaitsRole reports whether a broker may not be serving its log for tp merely because it has just
-// started. A broker loads its logs before it registers but serves them only after handling the
-// controller's first LeaderAndIsr request.
+// awaitsRole reports whether a newly started broker may still be waiting for the controller before
+// it serves tp. A broker loads its logs before it registers, but serves them only after handling
+// its first LeaderAndIsr request.
 func (c *knownCluster) awaitsRole(id int32, tp model.TopicPartition) bool {
 	log, _ := c.answers().Log(id, tp)
 	if !log.Unserved || c.facts.Created == nil || !c.znodes.IsNewlyRegistered(id) {
@@ -249,9 +250,9 @@ func (c *knownCluster) isStarting(id int32) bool {
 		slices.ContainsFunc(c.work(id).lagging, func(tp model.TopicPartition) bool { return c.justStarted(id, tp) })
 }
 
-// protocolTooNewFor reports whether sender uses an inter-broker protocol version that is too new for
-// receiver's Kafka release. Brokers derive their request versions from that config instead of
-// negotiating them. Kafka: MetadataVersion.fetchRequestVersion.
+// protocolTooNewFor reports whether the sending broker's inter-broker protocol version is too new
+// for the receiving broker's Kafka release. Brokers derive their request versions from the
+// configured protocol instead of negotiating them. Kafka: MetadataVersion.fetchRequestVersion.
 func (c *knownCluster) protocolTooNewFor(sender, receiver int32) bool {
 	from, to := c.answer(sender), c.answer(receiver)
 	if from == nil || to == nil || to.Newest == model.NoIBP {
@@ -271,9 +272,9 @@ func (c *knownCluster) tooNewFor(old int32) (ids []int32) {
 	return ids
 }
 
-// tooOldToCopy returns the broker whose old Kafka release keeps follower out of sync, and reports
-// whether there is one. Either the leader can't parse the follower's fetch requests or the follower
-// can't parse the controller's requests.
+// tooOldToCopy checks whether the follower is out of sync because some broker runs too old a Kafka
+// release. If so, it returns that broker and true. Either the leader can't parse the follower's
+// fetch requests, or the follower can't parse the controller's requests.
 func (c *knownCluster) tooOldToCopy(p *model.Partition, follower int32) (old int32, found bool) {
 	if c.protocolTooNewFor(follower, p.Leader()) {
 		return p.Leader(), true

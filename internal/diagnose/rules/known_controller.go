@@ -57,7 +57,8 @@ func (c *knownCluster) idleControllerRoot() string {
 }
 
 // missedReturnRoot returns the Finding.Because value that blames the controller for not handling a
-// broker's restart. It returns "" if the restart isn't pending or no finding blames the controller.
+// broker's restart. It returns "" unless the restart is still unhandled and there is a finding that
+// blames the controller.
 func (c *knownCluster) missedReturnRoot(id int32) string {
 	if c.statusOf(state.TaskID{Kind: state.HandleReturn, Broker: id}) == state.NotPending {
 		return ""
@@ -101,8 +102,8 @@ func (c *knownCluster) down(id int32) string {
 	return fmt.Sprintf("broker %d is %s", id, c.absence(id))
 }
 
-// hasUnparsableRegistration reports whether a broker is registered but neither kstate nor Kafka's controller can
-// parse its registration. Older controllers may still be able to parse it.
+// hasUnparsableRegistration reports whether a broker's registration znode exists but can't be
+// parsed by kstate or a current Kafka controller. Older controllers may still be able to parse it.
 func (c *knownCluster) hasUnparsableRegistration(id int32) bool {
 	t, ok := c.znodes.ZnodeError(model.BrokerIDPath(id))
 	return ok && !t.Refused
@@ -177,8 +178,8 @@ func (c *knownCluster) EpochMissing() bool {
 	return !see.Exists && see.Err == ""
 }
 
-// leftBehind reports whether /migration records that the metadata was copied to KRaft even though
-// no KRaft controller owns the cluster.
+// leftBehind reports whether /migration is left over from an earlier migration. This is the case if
+// the znode says that the metadata was copied to KRaft, but no KRaft controller owns the cluster.
 func (c *knownCluster) leftBehind() bool {
 	z, ok := c.data(model.MigrationPath)
 	m, err := model.DecodeMigration(z.Path, z.Data)

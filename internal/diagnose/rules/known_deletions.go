@@ -8,8 +8,8 @@ import (
 	"kstate/model"
 )
 
-// confirmedInQueue returns the set of replicas whose deletion is confirmed by responses still in
-// the controller's event queue.
+// confirmedInQueue returns the set of replicas that brokers have confirmed deleting, in responses
+// that the controller hasn't processed yet.
 func confirmedInQueue(f *model.Frame) map[model.Replica]bool {
 	events := f.Queue
 	if f.Event != nil {
@@ -30,9 +30,9 @@ func confirmedInQueue(f *model.Frame) map[model.Replica]bool {
 	return confirmed
 }
 
-// findHalfDeleted returns the topics that are, or may be, partly deleted. It starts from
-// state.Cluster.HalfDeleted and removes suspected topics that are leaderless for another known
-// reason. It then adds any fully offline topics that the controller still has queued for deletion.
+// findHalfDeleted returns the topics that are, or may be, partly deleted. It refines the result of
+// state.Cluster.HalfDeleted in two ways. It removes uncertain cases if something else explains why the topic
+// has no leaders. It also adds fully offline topics that the controller still has queued for deletion.
 func (c *knownCluster) findHalfDeleted() map[string]state.Verdict {
 	if c.pasted() || c.view.OfflinePartitionCount == 0 {
 		return nil
@@ -86,10 +86,11 @@ func (c *knownCluster) blameHalfDeletion(x *model.Cause, tp model.TopicPartition
 }
 
 // awaitsOnlyFinishedHosts reports whether the deletion described by f is waiting only for dead
-// brokers that had already deleted their replicas. Call it on a simulated cluster after starting
-// the brokers that blocked the deletion. The real controller wouldn't wait for the remaining
-// brokers, because they responded before they died. The simulated controller does wait, because it
-// never saw those responses.
+// brokers that had already deleted their replicas. It is meant for a simulated cluster in which the
+// original blocking brokers have been restarted.
+//
+// A real controller wouldn't wait for the remaining dead brokers, because they responded before
+// they died. The simulated controller does wait, because it never saw those responses.
 func (c *knownCluster) awaitsOnlyFinishedHosts(f *model.Finding) bool {
 	isCause := func(id int32) bool { return f.Because == because(id) }
 	if f.Waits == nil || f.Waits.Other != "" || !slices.ContainsFunc(f.Waits.Brokers, isCause) || model.IsInternalTopic(f.Topic) {

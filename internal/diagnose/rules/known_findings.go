@@ -11,9 +11,9 @@ import (
 // Findings returns the cluster's problems and informational findings, most severe first.
 func (c *knownCluster) Findings() []model.Finding { return c.FindingsExcept(nil, ByReplica, nil) }
 
-// FindingsExcept is like Findings but skips topics that are known to have no findings. The sound
-// map identifies those topics, and FindingsExcept updates it for each topic that it checks. It
-// reports progress to task as a count of partitions. Both sound and task may be nil.
+// FindingsExcept is like Findings but skips topics that are known to have no findings. The map
+// argument identifies those topics and is updated for each topic that is checked. Progress is
+// reported to the task as a count of partitions. Both the map and the task may be nil.
 func (c *knownCluster) FindingsExcept(sound map[string]bool, detail Detail, task *progress.Task) []model.Finding {
 	task.Set(0, c.view.PartitionCount())
 	r := c.checkCluster()
@@ -55,8 +55,8 @@ func (c *knownCluster) expectedFindings(detail Detail) int {
 	return n + n/32 // for rarer kinds
 }
 
-// FindingsAbout returns the findings about s. It checks only the subject's own topic, unless the
-// subject is cluster-wide leadership.
+// FindingsAbout returns the findings about s. It runs the per-topic checks only on s's topic, if
+// any. The exception is the leadership subject, for which it checks every topic.
 func (c *knownCluster) FindingsAbout(s model.Subject) []model.Finding {
 	if s.Kind == model.LeadershipSubject {
 		return About(c.Findings(), s)
@@ -104,7 +104,7 @@ func (c *knownCluster) ofDoomed(tp model.TopicPartition, p *model.Partition) []m
 	return r.result()
 }
 
-// applies reports whether the cluster-wide facts that rule needs are known.
+// applies reports whether all the cluster-wide facts required by the rule are known.
 func (c *knownCluster) applies(rule *Rule) bool { return c.knows(rule.needs()) }
 
 // checkFacts returns the reason that one of the given facts is unknown for s, or nil if all are known.

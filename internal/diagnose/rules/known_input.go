@@ -20,7 +20,7 @@ type Memory struct {
 }
 
 // input holds the data that a Checker reads. OfCluster and OfMemory fill in the same fields, and
-// the known field records which facts each source is missing.
+// input.known records which facts are missing.
 type input struct {
 	view     *model.View
 	role     model.ControllerStatus

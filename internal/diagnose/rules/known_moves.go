@@ -85,8 +85,9 @@ func (c *knownCluster) throttledTooHard(tp model.TopicPartition, p *model.Partit
 	return slices.ContainsFunc(c.rateLimits(tp, p.Leader(), followers...), func(l rateLimit) bool { return l.rate < lowRate || *progress.SecondsLeft > 24*hour })
 }
 
-// onlyTargetOf returns the partitions that are being reassigned to the dead broker id. It returns nil if the
-// broker has any other replicas. A non-nil result suggests that the broker may never have run.
+// onlyTargetOf returns the partitions that are being reassigned to a dead broker, provided that the
+// broker has no other replicas. Otherwise it returns nil. A non-nil result suggests that the broker
+// may never have been started.
 func (c *knownCluster) onlyTargetOf(id int32) (moves []model.TopicPartition) {
 	if c.view.Hosts(id) > c.view.ReassigningCount() {
 		return nil

@@ -29,7 +29,8 @@ func (c *knownCluster) near(s model.Subject) []string {
 	return nil
 }
 
-// partitionsOf describes a topic's range of partitions in a single element, such as "orders-0 to orders-5".
+// partitionsOf returns a one-element slice that describes a topic's range of partitions, such as
+// "orders-0 to orders-5".
 func partitionsOf(t *model.Topic) []string {
 	var first, last int32
 	n := 0

@@ -14,8 +14,8 @@ import (
 var rootFirst = []string{state.TopicDeleting, state.StateZnodeUnparsable, state.AssignmentEmpty, state.NewerControllerEpoch, state.ElectableNow, state.NoLiveIsrMember,
 	state.IsrEmpty, state.LiveIsrNotAssigned, state.NoLiveReplica, state.NoStateZnode, state.UncleanElectionDisabled, state.LeaderNone, state.LeaderNotLive}
 
-// why returns the keywords from state.Why that explain why tp isn't online. It omits any that may
-// apply only because a znode couldn't be read.
+// why returns keywords that explain why tp isn't online, as computed by state.Why. It omits any
+// keyword that may just be the result of an unreadable znode.
 func (c *knownCluster) why(tp model.TopicPartition) []string {
 	return slices.DeleteFunc(state.Why(c.view, tp, c.unclean), func(word string) bool {
 		return word == state.NewerControllerEpoch && c.noEpoch() || c.znodes.CannotTell(word, tp.Topic)
@@ -32,8 +32,8 @@ func (c *knownCluster) rootWord(tp model.TopicPartition) string {
 	return ""
 }
 
-// whyNotOnline briefly describes the root cause of a partition not being online. The word argument
-// is the result of rootWord for the partition.
+// whyNotOnline briefly describes the main reason that a partition isn't online. The last argument
+// is the keyword that rootWord returned for the partition.
 func (c *knownCluster) whyNotOnline(tp model.TopicPartition, p *model.Partition, word string) string {
 	switch word { // these can hit all partitions at once, and their evidence is dear
 	case "":
@@ -114,8 +114,8 @@ func (c *knownCluster) elected(tp model.TopicPartition, s model.Strategy) *model
 	return nil
 }
 
-// notOnline returns the cause, with evidence, for one of the keywords that state.Why gives for a
-// partition that isn't online.
+// notOnline returns a cause, with evidence, that explains why a partition isn't online. The last
+// argument selects the reason and is one of the keywords from state.Why.
 func (c *knownCluster) notOnline(tp model.TopicPartition, p *model.Partition, word string) model.Cause {
 	x := model.Cause{What: word, Holds: true, Evidence: []model.Evidence{c.stateEvidence(tp)}}
 	switch word {
@@ -176,8 +176,8 @@ func (c *knownCluster) lostISR(isr []int32) string {
 	return fmt.Sprintf("its in-sync replicas are on %s, which are all %s", brokers(isr), c.absence(isr...))
 }
 
-// isrIsOnlyOffline reports whether isr includes a registered broker and no broker with an unparsable
-// registration. If such an ISR is unavailable, the brokers' registrations alone don't explain why.
+// isrIsOnlyOffline reports whether at least one broker in isr is registered and none has an unparsable
+// registration. In that case, dead brokers can't be the only reason that the ISR is unavailable.
 func (c *knownCluster) isrIsOnlyOffline(isr []int32) bool {
 	return slices.ContainsFunc(isr, c.view.IsLiveOrShuttingDown) && !slices.ContainsFunc(isr, c.hasUnparsableRegistration)
 }
@@ -281,9 +281,9 @@ func (c *knownCluster) uncleanOff(x *model.Cause, tp model.TopicPartition) {
 	x.Evidence = append(x.Evidence, from)
 }
 
-// doubtfulWriters returns the identities that have write access to tp's state znode, if kstate
-// can't tell whether the brokers are among them. It returns nil if the partition isn't offline or
-// anyone may write the znode.
+// doubtfulWriters returns the identities that may write tp's state znode. It returns them only if
+// the partition is offline and kstate can't tell whether the brokers have write access. Otherwise
+// it returns nil.
 func (c *knownCluster) doubtfulWriters(tp model.TopicPartition) []string {
 	if c.view.PartitionState(tp) != model.OfflinePartition {
 		return nil
@@ -299,7 +299,7 @@ func (c *knownCluster) leftover(tp model.TopicPartition) state.Leftover {
 	return c.znodes.Leftover(tp)
 }
 
-// mayBeNew reports whether tp may never have been initialized, meaning that its topic has no
+// mayBeNew reports whether tp may never have been initialized. It returns true if the topic has no
 // partition znodes and no live replica is known to have a log.
 func (c *knownCluster) mayBeNew(tp model.TopicPartition) bool {
 	hasLog := func(id int32) bool {

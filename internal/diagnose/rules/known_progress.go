@@ -9,12 +9,12 @@ import (
 	"kstate/model"
 )
 
-// Progress returns how much of tp the given followers have replicated, or nil unless the leader and
-// every follower have reported their log sizes.
+// Progress returns how much of tp the given followers have replicated. It returns nil unless the
+// leader and every follower have reported their log sizes.
 //
 // It estimates the time remaining only for a reassignment or throttled replication. In other cases,
-// two samples taken moments apart can't show whether a follower is gaining, because slow followers
-// receive records in bursts and retention shrinks the leader's log.
+// two closely spaced samples can't show whether a follower is catching up. Slow followers receive
+// records in bursts, and retention shrinks the leader's log.
 func (c *knownCluster) Progress(tp model.TopicPartition, followers []int32) *model.CopyProgress {
 	progress := c.measureProgress(tp, followers)
 	if progress == nil {
@@ -53,9 +53,9 @@ func (c *knownCluster) measureProgress(tp model.TopicPartition, followers []int3
 	return out
 }
 
-// copiedBytes returns how many bytes of the leader's log the follower has replicated. A less
-// compacted follower can be larger than the leader and still be behind, in which case the result is
-// estimated from the end offsets.
+// copiedBytes returns how many bytes of the leader's log the follower has replicated. If the
+// follower's log is less compacted, it can be larger than the leader's and still be behind. In that
+// case the result is estimated from the end offsets.
 func copiedBytes(leader, follower state.Log) int64 {
 	if follower.Bytes >= leader.Bytes && follower.End != state.Unknown && follower.End < leader.End {
 		return int64(float64(leader.Bytes) * float64(follower.End) / float64(leader.End))
@@ -103,9 +103,9 @@ type throttledSide struct {
 	broker int32
 }
 
-// shareOfThrottle returns the average fraction of throttle l that a replica will get while it
-// fetches its missing bytes. It assumes that all replicas that share the throttle progress at the
-// same rate until they finish.
+// shareOfThrottle returns the average fraction of a throttle's bandwidth that a replica will get
+// while fetching the given number of bytes. It assumes that the bandwidth is divided equally among
+// the replicas that are still catching up.
 func (c *knownCluster) shareOfThrottle(l rateLimit, missing int64) float64 {
 	var all int64
 	for _, other := range c.backlogs()[throttledSide{l.side, l.broker}] {

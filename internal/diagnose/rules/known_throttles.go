@@ -27,8 +27,8 @@ func (c *knownCluster) HasThrottle(topic string) bool {
 }
 
 // rateLimitsInSync returns the throttles that can slow down a follower even while it is in the ISR.
-// These are the follower's own throttles, which it applies until it sees that it has no lag. It
-// applies them again at every new leader epoch, such as at the end of a reassignment.
+// Only follower-side throttles can do so. A follower throttles itself until it sees that it has no
+// lag, and starts again at every new leader epoch, such as when a reassignment ends.
 // Kafka: ReplicaFetcherThread.shouldFollowerThrottle.
 func (c *knownCluster) rateLimitsInSync(tp model.TopicPartition, follower int32) (own []rateLimit) {
 	for _, l := range c.rateLimits(tp, c.view.Partition(tp).Leader(), follower) {
@@ -39,8 +39,8 @@ func (c *knownCluster) rateLimitsInSync(tp model.TopicPartition, follower int32)
 	return own
 }
 
-// findRunningThrottles returns the config modification times of the throttled topics that are being
-// reassigned, in ascending order.
+// findRunningThrottles finds the topics that are both throttled and being reassigned. It returns
+// the times at which their configs were last modified, in ascending order.
 func (c *knownCluster) findRunningThrottles() (times []int64) {
 	for t := range c.view.Topics() {
 		if t.Reassigning > 0 && c.HasThrottle(t.Name) {

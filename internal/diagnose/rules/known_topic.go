@@ -23,9 +23,9 @@ func (c *knownCluster) hosts(name string) []int32 {
 
 func (c *knownCluster) pasted() bool { return c.znodes.Pasted() }
 
-// findTopicsWithoutISRs returns the topics whose partitions all have no leader and an empty ISR in
-// pasted tool output. It omits a topic if dead brokers could explain this, because older Kafka
-// releases leave dead brokers out of the ISRs they report.
+// findTopicsWithoutISRs returns the topics for which pasted tool output shows no leader and an
+// empty ISR on every partition. It omits a topic if dead brokers could be the reason, because older
+// Kafka releases leave dead brokers out of the ISRs they report.
 func (c *knownCluster) findTopicsWithoutISRs() map[string]bool {
 	if !c.pasted() {
 		return nil
@@ -71,7 +71,8 @@ func (c *knownCluster) countUsualReplicas() map[string]int {
 	return usual
 }
 
-// nearInPaste is like near, but its broker suggestions also include brokers that aren't known to be up.
+// nearInPaste returns existing names to suggest when s isn't found in pasted tool output. Unlike
+// knownCluster.near, it suggests brokers even if they aren't known to be up.
 func (c *knownCluster) nearInPaste(s model.Subject) (names []string) {
 	if s.Kind != model.BrokerSubject {
 		return c.near(s)
@@ -93,8 +94,8 @@ func (c *knownCluster) MarkerHasChildren(topic string) bool {
 }
 
 // markerAccess describes the operations that the ACL on /admin/delete_topics denies to the brokers,
-// or returns "" if it denies none. The sure result is false if the outcome depends on the brokers'
-// identity, which is unknown.
+// or returns "" if it denies none. The boolean result reports whether the denial is certain. It is
+// false if access depends on the brokers' identity, which is unknown.
 func (c *knownCluster) markerAccess() (text string, sure bool) {
 	m := c.znodes.MarkerAccess()
 	switch {
@@ -176,9 +177,10 @@ func (c *knownCluster) internalFactor(topic string) (n int, known bool) {
 	return n, err == nil
 }
 
-// skewExtremes returns the brokers that would lose and gain the most preferred leaderships if the
-// replicas were reordered. If reordering wouldn't help, it returns the brokers that currently have
-// the most and the fewest.
+// skewExtremes returns the two brokers most affected by uneven preferred leadership. The first
+// would lose the most preferred leaderships if the replicas were reordered, and the second would
+// gain the most. If reordering wouldn't help, it returns the brokers that currently have the most
+// and the fewest.
 func (c *knownCluster) skewExtremes() (most, fewest model.BrokerLeaders) {
 	byExcess := func(a, b model.BrokerLeaders) int {
 		if c.skew().Reordering {
@@ -195,8 +197,8 @@ func (c *knownCluster) skewText() string {
 		"and broker %d for %d", most.Broker, model.Plural(most.Before, "partition"), fewest.Broker, fewest.Before)
 }
 
-// TopicsWithoutID returns the sorted names of the readable topics that have no topic ID. The others
-// result reports whether any topic does have one.
+// TopicsWithoutID returns the sorted names of the readable topics that have no topic ID. It also
+// reports whether any topic does have one.
 func (c *knownCluster) TopicsWithoutID() (names []string, others bool) {
 	for t := range c.view.Topics() {
 		switch {
@@ -221,8 +223,8 @@ func (c *knownCluster) markerEvidence(name string) model.Evidence {
 	return c.at(model.DeleteTopicPath(name), "the deletion request", missing)
 }
 
-// unreadable describes what is wrong with the znode at path. It prefers the short decoding error,
-// which omits the path, and falls back to why, the reason recorded in the view.
+// unreadable describes what is wrong with the znode at path. It returns the decoding error, without the path,
+// if there is one. Otherwise it returns the given reason, which callers take from the model.View.
 func (c *knownCluster) unreadable(path, why string) string {
 	if bad, ok := c.znodes.ZnodeError(path); ok && !bad.Refused {
 		return bad.Short()

@@ -13,8 +13,8 @@ import (
 // lookup reports whether the znode at path exists and, if so, its version.
 func (c *knownCluster) lookup(path string) state.ZnodeInfo { return c.reader.Lookup(path) }
 
-// at returns evidence that cites the znode at path. The says argument is the text to show if the
-// znode exists, and missing is the text to show if it doesn't.
+// at returns evidence that cites the znode at path. The evidence shows the first message (says) if
+// the znode exists, and the second (missing) if it doesn't.
 func (c *knownCluster) at(path, says, missing string) model.Evidence {
 	if c.pasted() {
 		return inPaste("%s", says)
@@ -30,9 +30,9 @@ func (c *knownCluster) at(path, says, missing string) model.Evidence {
 	return e
 }
 
-// atTopic is like at for a statement about a topic's assignment. It notes when the controller's
-// in-memory assignment differs from the znode, which can happen after a manual edit or at the end
-// of a deletion.
+// atTopic is like knownCluster.at, but cites a topic's assignment. The evidence notes if the
+// controller's in-memory assignment differs from the znode, which can happen after a manual edit or
+// at the end of a deletion.
 func (c *knownCluster) atTopic(topic, says, missing string) model.Evidence {
 	diverged, compared := c.diverged[topic]
 	if !compared {
@@ -165,9 +165,9 @@ func (c *knownCluster) findOrphanedSettings() (topics []string) {
 	return topics
 }
 
-// fatalSettings describes the invalid topic configs that may prevent brokers from starting. It
-// holds only the configs that are most certain to do so, along with that certainty. Running brokers
-// keep going, so the problem goes unnoticed until the next restart.
+// fatalSettings describes a topic's invalid configs that may prevent brokers from starting. It
+// holds only the configs most likely to do so, and how certain that outcome is. Running brokers are
+// unaffected, so the problem goes unnoticed until the next restart.
 type fatalSettings struct {
 	problems  []engine.TopicConfigProblem
 	certainty engine.Certainty

@@ -9,9 +9,9 @@ import (
 	"kstate/model"
 )
 
-// An action is a single operator step, represented as text, as a command line, as dashboard
-// commands and as simulated changes. The constructors in action_*.go derive all of these from the
-// same arguments, so that the simulation tests exactly what is printed.
+// An action is a single step for the operator to take. It has four representations: a description,
+// a command line, dashboard commands and simulated changes. The constructors in action_*.go derive
+// all four from the same arguments, so that the simulation tests exactly what is printed.
 type action struct {
 	kind  model.RemedyKind // empty if there are only words
 	verb  model.ActionKind
@@ -178,7 +178,7 @@ func (p Plan) edits(path string) bool {
 	})
 }
 
-// Brokers returns the brokers affected by the plan's actions that have one of the given verbs.
+// Brokers returns the brokers affected by the plan, considering only actions of the given kinds.
 func (p Plan) Brokers(verbs ...model.ActionKind) (ids []int32) {
 	for i := range p.actions {
 		if slices.Contains(verbs, p.actions[i].verb) {

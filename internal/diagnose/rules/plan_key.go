@@ -50,12 +50,14 @@ func (a *action) key() string {
 // plainVerbs say all about an action, together with its brokers.
 var plainVerbs = []model.ActionKind{model.ActionStart, model.ActionStartEmpty, model.ActionStop, model.ActionRestart, model.ActionWait}
 
-// continues reports whether r has the same condition as other and begins with all of other's actions.
+// continues reports whether the first remedy extends the second. Both must have the same condition,
+// and the first must begin with all of the second's actions.
 func continues(r, other *model.Remedy) bool {
 	return r.Key != "" && other.Key != "" && strings.HasPrefix(string(r.Key), string(other.Key))
 }
 
-// hasActionsOf reports whether r contains other's entire sequence of actions, regardless of their conditions.
+// hasActionsOf reports whether the first remedy contains the second's entire sequence of actions.
+// It ignores their conditions.
 func hasActionsOf(r, other *model.Remedy) bool {
 	_, actions, _ := strings.Cut(string(other.Key), keySeparator)
 	return strings.Contains(string(r.Key), keySeparator+actions)

@@ -38,7 +38,7 @@ const (
 	EndPause       model.RemedyKind = "end-pause"
 )
 
-// InOrder returns the kind of a remedy that combines the given kinds in order, joined by "+". It
+// InOrder returns the kind of a multi-step remedy, formed by joining the given kinds with "+". It
 // returns "" if any of them is empty.
 func InOrder(kinds ...model.RemedyKind) model.RemedyKind {
 	if slices.Contains(kinds, "") {
@@ -65,8 +65,10 @@ var TestedKinds = []model.RemedyKind{
 }
 
 // IsTested reports whether remedies of the given kind have been verified on real brokers. It
-// accepts TestedKinds and some variants of them. A variant may first discard a paused controller's
-// pending request, first disable unclean election, or elect the longest log for several partitions.
+// accepts the kinds in TestedKinds, as well as variants that:
+//   - first discard a paused controller's pending request
+//   - first disable unclean election
+//   - elect the longest log for several partitions
 func IsTested(kind model.RemedyKind) bool {
 	rest := strings.TrimPrefix(string(kind), string(AbandonRequest)+"+")
 	parts := strings.Split(strings.TrimPrefix(rest, string(DisableUnclean)+"+"), "+")

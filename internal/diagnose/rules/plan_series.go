@@ -34,9 +34,9 @@ func (p Plan) hasSeries() bool {
 	return slices.ContainsFunc(p.actions, func(a action) bool { return a.series != nil })
 }
 
-// triedAtOnce returns a copy of p that is simulated with the given batched changes instead of one
-// change per partition. This is faster because the simulation scans every partition after each
-// change. It returns p unchanged unless p is a single step collapsed by asOneStep.
+// triedAtOnce returns a copy of p whose simulation applies the given batched changes instead of one
+// change per partition. Batching is faster because the simulation scans every partition after each
+// change. If p wasn't collapsed into a single step by asOneStep, triedAtOnce returns it unchanged.
 func (p Plan) triedAtOnce(changes ...model.Change) Plan {
 	if len(p.actions) == 1 && p.hasSeries() {
 		a := p.actions[0]
