@@ -21,15 +21,15 @@ func setBrokerID(id int32) Plan {
 	return byHand("set broker.id=%d in %s", id, files)
 }
 
-// takeOverID returns a plan that gives the new, empty broker newcomer the ID of the dead broker old.
+// takeOverID returns a plan that gives a dead broker's ID to a new broker with an empty disk.
 func (adv *adviser) takeOverID(newcomer, old int32) Plan {
 	plan := then(stop(newcomer), setBrokerID(old), adv.replaceDisks([]int32{old}, []int32{old}))
 	return plan.when(fmt.Sprintf("if broker %d replaces broker %d, whose data is gone", newcomer, old))
 }
 
-// restoreID returns plans that change newcomer's ID to that of a dead broker. The newcomer is a
-// broker that has no replicas and registered while other brokers were down. It may be one of those
-// brokers under a new ID, or a replacement for one.
+// restoreID returns plans that give a newly registered broker the ID of a dead one. The new broker
+// has no replicas and registered while other brokers were down. It may be one of those brokers
+// under a new ID, or a replacement for one.
 func (adv *adviser) restoreID(newcomer int32) []Plan {
 	ids, hasLogs := adv.formerIDs(newcomer)
 	switch {

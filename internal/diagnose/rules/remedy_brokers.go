@@ -9,8 +9,8 @@ import (
 	"kstate/model"
 )
 
-// reclaimForeignBrokers returns steps to run before p if any broker that p starts has joined
-// another cluster. The steps stop each such broker and correct its zookeeper.connect.
+// reclaimForeignBrokers returns steps that stop brokers that have joined another cluster and correct their
+// zookeeper.connect. The steps cover only the brokers that p starts, and must run before p.
 func (adv *adviser) reclaimForeignBrokers(p Plan) (first Plan) {
 	for _, id := range p.Brokers(model.ActionStart, model.ActionStartEmpty) {
 		if adv.runsElsewhere(id) != "" {
@@ -154,9 +154,9 @@ func (adv *adviser) matchProtocols(old int32) []Plan {
 	}
 }
 
-// stopZombies returns steps to run before p if any broker that p starts is unregistered but still
-// running. The steps stop each such broker and restore its access to ZooKeeper. A simulation
-// wouldn't show the need for them, because it treats unregistered brokers as down.
+// stopZombies returns steps that stop brokers that are running but unregistered, and restore their
+// access to ZooKeeper. The steps cover only the brokers that p starts, and must run before p. A
+// simulation wouldn't show the need for them, because it treats unregistered brokers as down.
 func (adv *adviser) stopZombies(p Plan) (first Plan) {
 	for _, id := range p.Brokers(model.ActionStart, model.ActionStartEmpty) {
 		if adv.isZombie(id) {

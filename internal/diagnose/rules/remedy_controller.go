@@ -27,9 +27,9 @@ func (adv *adviser) unblock(f *model.Finding) (plans []Plan) {
 	return append(plans, adv.writeStateBack(tp), adv.thenReread(adv.removeState(tp)))
 }
 
-// withdrawRequest returns a plan that deletes the election or reassignment request at f.Path. If a
-// controller is active, it must be moved afterwards or it will miss all later requests. This is
-// because it renews its watch only when it deletes the znode itself.
+// withdrawRequest returns a plan that deletes the election or reassignment request at f.Path. An
+// active controller must be moved afterwards, or it will miss all later requests. A controller
+// renews its watch on a deleted request znode only if it performed the deletion.
 // Kafka: PreferredReplicaElectionHandler, PartitionReassignmentHandler.
 func (adv *adviser) withdrawRequest(f *model.Finding) []Plan {
 	plan := adv.remove(f.Path)
@@ -43,8 +43,9 @@ func (adv *adviser) withdrawRequest(f *model.Finding) []Plan {
 	return []Plan{whole}
 }
 
-// correctBlockers is a Proposer for znodes that prevent a controller from starting. As a last resort, it
-// proposes correcting the znode by hand, unless unblock already has a manual plan for it.
+// correctBlockers is a Proposer for znodes that prevent a controller from starting. As a last
+// resort, it proposes correcting each znode by hand. It skips znodes for which adviser.unblock
+// already returns a manual plan.
 func correctBlockers(adv *adviser, same []*model.Finding) (out []Proposal) {
 	for _, f := range same {
 		byHand := slices.ContainsFunc(adv.unblock(f), func(p Plan) bool { return !p.Triable() })
@@ -93,9 +94,9 @@ func (adv *adviser) startController([]*model.Finding) []Proposal {
 	return out
 }
 
-// startFirstBroker returns a plan that starts any broker. If ZooKeeper is empty, the plan adds an
-// alternative in case ZooKeeper has lost its data or is the wrong ensemble. In that case, a broker
-// that has data would exit with a cluster ID mismatch before it could become the controller.
+// startFirstBroker returns a plan that starts any broker. If ZooKeeper is empty, it may have lost
+// its data or be the wrong ensemble, so the plan also covers those cases. A broker with existing
+// data would then exit with a cluster ID mismatch before it could become the controller.
 // Kafka: KafkaServer.startup.
 func (adv *adviser) startFirstBroker() Plan {
 	plan := startByHand(nil, "start a broker")

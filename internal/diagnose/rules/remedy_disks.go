@@ -10,8 +10,8 @@ import (
 )
 
 // repairLogDir returns the plan for a broker with a failed log directory. Restarting without the
-// directory's data is dangerous wherever the broker was the last in-sync replica. It would lead
-// with an empty log, and the other replicas would truncate all their records.
+// directory's data is dangerous if the broker is a partition's last in-sync replica. The broker
+// would lead with an empty log, and the other replicas would truncate all their records.
 func (adv *adviser) repairLogDir(id int32) Plan {
 	find := findCause(id, "a failed or full disk, its permissions, or too many open files", serverLog)
 	if adv.hasUnlocatedDirFailure(id) && !adv.answers().Asked() {
@@ -48,8 +48,8 @@ func (adv *adviser) lastInSyncOnFailedDir(id int32) (list []model.TopicPartition
 	return list
 }
 
-// giveUpLogDir returns a plan that restarts the broker without its failed log directory. The plan first
-// elects other leaders for the partitions in last, for which the broker is the last in-sync replica.
+// giveUpLogDir returns a plan that restarts the broker without its failed log directory. The broker is the
+// last in-sync replica of the given partitions, so the plan elects other leaders for them first.
 func (adv *adviser) giveUpLogDir(id int32, last []model.TopicPartition) Plan {
 	names := NamePartitions(last)
 	first := byHand("bring up other replicas of %s, and run an unclean election for any partition with no leader", names)

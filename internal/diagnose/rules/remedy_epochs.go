@@ -17,8 +17,9 @@ const safeLeaderEpoch = 1_000_000
 // stateFollowsWithin is how long a controller may take to give a new partition its state.
 const stateFollowsWithin = 10 * time.Second
 
-// mayHaveLowEpoch reports whether tp's state znode was created long after its assignment, which
-// suggests that it was recreated with leader epoch 0. This can't be detected in a tree file.
+// mayHaveLowEpoch reports whether tp's state znode appears to have been recreated with leader epoch
+// 0. The evidence is that the znode was created long after the topic's assignment was written. It
+// returns false if the snapshot has no znode timestamps.
 func (adv *adviser) mayHaveLowEpoch(tp model.TopicPartition) bool {
 	l := adv.view.Leadership(tp)
 	if l == nil || l.LeaderEpoch >= safeLeaderEpoch || adv.facts.Snapshot == nil || adv.znodes.IsDisputed(tp) {
@@ -29,9 +30,9 @@ func (adv *adviser) mayHaveLowEpoch(tp model.TopicPartition) bool {
 	return assigned > 0 && created-assigned > stateFollowsWithin.Milliseconds()
 }
 
-// raiseLeaderEpochs returns a plan that raises the leader epoch of the listed partitions whose
-// epoch may be too low, or nil if there are none. Leaders and ISRs don't change. The plan isn't
-// simulated, because simulated followers have no logs with a higher epoch.
+// raiseLeaderEpochs returns a plan that raises any leader epochs that may be too low among the
+// listed partitions. It returns nil if there are none. Leaders and ISRs don't change. The plan
+// isn't simulated, because simulated followers have no logs with a higher epoch.
 func (adv *adviser) raiseLeaderEpochs(list []model.TopicPartition) []Plan {
 	list = slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool { return !adv.mayHaveLowEpoch(tp) })
 	if len(list) == 0 {

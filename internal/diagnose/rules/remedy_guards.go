@@ -21,15 +21,15 @@ func (adv *adviser) CancelFirst(p Plan, topics []string) Plan {
 	return then(adv.cancelDeletion(topics...), p)
 }
 
-// DisableUncleanFirst prepends steps that disable unclean election for the topics of the partitions
-// in exposed. It ignores partitions for which p deliberately accepts data loss.
+// DisableUncleanFirst prepends steps to p that disable unclean election for the given partitions'
+// topics. It ignores partitions for which p deliberately accepts data loss.
 func (adv *adviser) DisableUncleanFirst(p Plan, exposed []model.TopicPartition) Plan {
 	return then(adv.disableUnclean(adv.toProtect(p, exposed)), p)
 }
 
-// toProtect returns the topics for which unclean election should be disabled before p runs. It
-// takes them from the partitions in exposed, ignoring any partition for which p deliberately
-// accepts data loss. It omits topics that are known to have unclean election disabled already.
+// toProtect returns the topics for which unclean election should be disabled before p runs. These
+// are the topics of the given partitions, unless unclean election is known to be disabled already.
+// It ignores partitions for which p deliberately accepts data loss.
 func (adv *adviser) toProtect(p Plan, exposed []model.TopicPartition) []string {
 	intended := map[model.TopicPartition]bool{}
 	for _, tp := range p.loses {
@@ -103,16 +103,16 @@ func (adv *adviser) WithPrerequisites(p Plan) Plan {
 
 // WithFirstAid prepends preparatory steps to p, such as backing up logs or stopping a broker that
 // is running but unregistered. A simulation wouldn't show the need for them, because they depend on
-// broker responses or a paused controller's pending step. If p begins by reading log files, that
-// step stays first, because it changes nothing and identifies the cause.
+// broker responses or a paused controller's pending step. If p begins by reading log files, it
+// still does that first, since reading changes nothing and identifies the cause.
 func (adv *adviser) WithFirstAid(p Plan) Plan {
 	diagnosis, remedy := adv.withCostOfQueuedDeletions(p).splitAfterLogs()
 	return then(diagnosis, adv.abandonFirst(p), adv.saveLastCopies(p), adv.stopZombies(p), adv.reclaimForeignBrokers(p), remedy)
 }
 
 // Postponed returns a plan that tells the operator to fix the other findings first. Use it to
-// replace p, one branch of a conditional plan, when p has failed in simulation. The result keeps
-// p's condition so that every case is still covered.
+// replace a branch of a conditional plan that has failed in simulation. The result keeps the
+// condition of that branch (p), so that every case is still covered.
 func Postponed(p Plan) Plan {
 	other := look("fix the other findings first, then run kstate audit again")
 	if empty := p.Brokers(model.ActionStartEmpty); empty != nil {
@@ -139,8 +139,8 @@ func (adv *adviser) EndsController(p Plan) bool {
 	return slices.ContainsFunc(p.Changes(), func(s model.Change) bool { return s.EndsController(adv.status().ID) })
 }
 
-// Forbids returns an error if p must not be recommended for this cluster even though it might
-// succeed when simulated on a few topics.
+// Forbids returns an error if p must not be recommended for this cluster. It catches problems that
+// a simulation of a few topics might miss.
 func (adv *adviser) Forbids(p Plan) error {
 	ends := adv.EndsController(p)
 	answer := adv.answer(adv.status().ID)

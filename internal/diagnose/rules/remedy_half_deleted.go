@@ -44,10 +44,10 @@ func (adv *adviser) lookForLogs(same []*model.Finding) []Proposal {
 	return append([]Proposal{{Plan: first}}, anotherController(adv, same)...)
 }
 
-// withCostOfQueuedDeletions adds a data loss warning to p if the brokers that p starts would
-// unblock a topic deletion whose request znode was removed. The current controller still has such a
-// deletion queued in memory and would finish it. A simulation can't show this, because it lacks
-// that in-memory state.
+// withCostOfQueuedDeletions adds a data loss warning to p if it starts brokers that a topic
+// deletion is waiting for. It considers only deletions whose request znode was removed. The current
+// controller still has these queued in memory and would finish them. A simulation can't show this,
+// because it lacks that in-memory state.
 func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
 	queued := adv.queuedWithoutRequest()
 	topics := slices.Concat(sorted(adv.halfDeleted()), queued)
@@ -70,9 +70,9 @@ func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
 	return p.costing(model.LosesRecords, price)
 }
 
-// withCostOfFailover adds a data loss warning to an unsimulated plan that replaces the controller.
-// The warning names the offline partitions that may lose records when the new controller elects
-// leaders, as a simulation would have done.
+// withCostOfFailover adds a data loss warning to p if p replaces the controller. The warning names
+// the offline partitions that may lose records when the new controller elects leaders. Only
+// unsimulated plans need this, because a simulation would reveal the loss.
 func (adv *adviser) withCostOfFailover(p Plan) Plan {
 	if !adv.replacesController(p) || p.Has(CancelDeletion) || p.harm >= model.LosesRecords {
 		return p

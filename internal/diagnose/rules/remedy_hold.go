@@ -11,8 +11,8 @@ import (
 // This file has what advice must know while the operator holds kstate's own controller. Such a controller is not
 // stuck, and it has a step in hand that no copy of the znodes knows of.
 
-// A Hold describes a pause of kstate's own controller, as far as it affects remedies. The zero
-// value means that the controller isn't paused.
+// A Hold describes whether kstate's own controller is paused, with the details needed to plan
+// remedies. The zero value means that the controller isn't paused.
 type Hold struct {
 	Paused bool
 	// Untried is the held request if a trial leaves it out: only the controller's memory has it, or it can lose
@@ -43,9 +43,9 @@ func abandon(request string) Plan {
 }
 
 // abandonFirst returns a step to run before p that discards the paused controller's pending
-// request. Simulations leave some pending requests out (see Hold.Untried), so p's simulated result
-// holds only if the real controller discards the request too. The returned plan is empty if the
-// step isn't needed.
+// request. The returned plan is empty if the step isn't needed. Simulations omit some pending
+// requests (see Hold.Untried), so the real controller must discard them too for p to have the
+// predicted result.
 func (adv *adviser) abandonFirst(p Plan) Plan {
 	changes := slices.ContainsFunc(p.actions, func(a action) bool { return !a.isReadOnly() })
 	if adv.facts.Hold.Untried == "" || !changes || p.Has(AbandonRequest, EndPause) {
@@ -79,8 +79,8 @@ func waysOutOfPause(_ *adviser, f *model.Frame, _ *model.Finding) (plans []Plan)
 	return []Plan{proceed}
 }
 
-// BehindPause groups the findings that are only waiting for a paused controller under the
-// ControllerPaused finding and removes their remedies. If nothing is waiting, it drops the
+// BehindPause marks findings that are waiting for a paused controller as effects of the
+// ControllerPaused finding, and removes their remedies. If no findings are waiting, it drops the
 // ControllerPaused finding instead.
 func BehindPause(list []model.Finding) []model.Finding {
 	if First(list, ControllerPaused) == nil {
@@ -113,9 +113,9 @@ func onlyMovesController(r model.Remedy) bool {
 	return r.Kind == MoveController || r.Kind == InOrder(AbandonRequest, MoveController)
 }
 
-// BlamePause makes the controller's pause the first cause in e if any of e's underlying findings is
-// waiting for the paused controller. The behind argument holds those findings, which must already
-// have their remedies. BlamePause returns them as regrouped by BehindPause.
+// BlamePause adds the controller's pause to e as its first cause, if any finding that e is based on
+// is waiting for the paused controller. The second argument lists those findings, which must
+// already have their remedies. BlamePause returns that list after applying BehindPause to it.
 func BlamePause(e *model.Explanation, behind, ofFrame []model.Finding) []model.Finding {
 	pause := First(ofFrame, ControllerPaused)
 	if pause == nil || pause.Try == nil {

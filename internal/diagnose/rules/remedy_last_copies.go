@@ -45,9 +45,9 @@ func (adv *adviser) saveLogs(ids []int32) Plan {
 	return planOf(save).noting("as soon as a replica follows a leader, it deletes any records that the leader doesn't have")
 }
 
-// saveLastCopies returns a backup step to run before p if any replica's log may hold the last copy
-// of lost records. It covers the replicas that p might allow to fetch again, because they would
-// then truncate those records.
+// saveLastCopies returns a step to run before p that backs up any logs that may hold the last copy
+// of lost records. It covers each replica that might resume fetching as a result of p, because the
+// replica would then truncate those records.
 func (adv *adviser) saveLastCopies(p Plan) Plan {
 	ids := p.Brokers(model.ActionStart, model.ActionRestart, model.ActionRepairNetwork, model.ActionOther)
 	// The fix for a live follower may be on another broker.

@@ -57,9 +57,9 @@ func restoreOrder(drained []int32) Plan {
 	return byHand("restore the saved order when you are done (kstate elect restore FILE)").when("if you have drained " + brokers(drained))
 }
 
-// SkewSample returns a few topics that a simulation needs to reproduce an uneven spread of
-// preferred replicas, or nil if the spread is even. It skips large topics, because a simulated
-// reorder takes as long as a real one.
+// SkewSample returns a few topics to include in a simulation so that it reproduces the uneven
+// distribution of preferred replicas. It returns nil if the distribution is even. It skips large
+// topics, because a simulated reorder takes as long as a real one.
 func (adv *adviser) SkewSample() (topics []string) {
 	const enough, tooLarge = 200, 1000 // partitions
 	if !adv.skew().Reordering {
@@ -97,8 +97,8 @@ func (adv *adviser) firstIn(t *model.Topic, broker int32) (n int) {
 	return n
 }
 
-// keepUncleanOff returns a plan that disables unclean election for topic before the next broker or
-// controller change triggers one.
+// keepUncleanOff returns a plan that disables unclean election for topic. The plan must run before
+// a broker starts or stops or the controller changes, since any of these could trigger an election.
 func (adv *adviser) keepUncleanOff(topic string) Plan {
 	return adv.disableUnclean([]string{topic}).adding(" before any other broker starts or stops, and before the controller changes")
 }

@@ -45,8 +45,8 @@ func (adv *adviser) repairLeftover(tp model.TopicPartition) []Plan {
 }
 
 // repairByCause returns plans for a partition that has no state znode. Either the znode was lost or
-// the topic was recreated, and the plans cover both cases. The more likely case comes first and is
-// the only one that the simulated brokers reproduce.
+// the topic was recreated, and the plans cover both cases. The more likely case comes first. Only
+// that case can be reproduced in a simulation.
 func (adv *adviser) repairByCause(tp model.TopicPartition) []Plan {
 	own := adv.statelessOf(tp.Topic)
 	if !slices.Contains(own, tp) {
@@ -81,9 +81,9 @@ func (adv *adviser) restoreStates() Plan {
 	return then(moveController(), adv.clearEpochs(sorted(live)))
 }
 
-// withUnknownISR adds a warning to p that electing leaders for the listed partitions may lose
-// records. Their state znodes are gone, so it is unknown which replicas were in sync. The warning
-// omits partitions with a single replica, because that replica has all the records.
+// withUnknownISR marks p as losing records in the listed partitions and adds a warning to it. Their
+// state znodes are gone, so a new leader may not have been in sync. It skips partitions with a
+// single replica, because that replica has all the records.
 func (adv *adviser) withUnknownISR(p Plan, list ...model.TopicPartition) Plan {
 	list = slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool { return len(adv.view.Assignment(tp).Replicas) < 2 })
 	if len(list) == 0 {
@@ -119,7 +119,7 @@ func (adv *adviser) ifSameID(p Plan, tp model.TopicPartition) Plan {
 	return p.when(fmt.Sprintf("if %s has topic id %s (only the state was lost)", adv.idFile(tp), id))
 }
 
-// ifItHasLogs adds a condition to p that the brokers have logs for the listed partitions. These
+// ifItHasLogs makes p apply only if the brokers have logs for the listed partitions. These
 // partitions have no state znode and may simply be new. If any of them is known to have existed
 // before, it returns p unchanged.
 func (adv *adviser) ifItHasLogs(p Plan, list ...model.TopicPartition) Plan {

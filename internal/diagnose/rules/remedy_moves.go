@@ -29,8 +29,8 @@ func (adv *adviser) finishMove(tp model.TopicPartition, p *model.Partition) (pla
 	return append(plans, adv.cancelMove(tp))
 }
 
-// letCopy returns the plans for a reassignment that is still replicating to the lagging brokers. It
-// proposes waiting, along with remedies for any throttle or other known cause of the lag.
+// letCopy returns the plans for a reassignment that is still replicating to the given brokers. It
+// proposes waiting, along with remedies for any throttle or other known cause of their lag.
 func (adv *adviser) letCopy(tp model.TopicPartition, p *model.Partition, lagging []int32) (plans []Plan) {
 	waiting := awaitSync(AwaitMove, slices.Sorted(slices.Values(lagging))...)
 	if adv.view.IsQueued(tp.Topic) { // no replica of such a topic catches up on a copy
@@ -59,10 +59,10 @@ func (adv *adviser) letCopy(tp model.TopicPartition, p *model.Partition, lagging
 	return []Plan{waiting}
 }
 
-// replaceMove returns a plan that changes the target of a reassignment whose target replicas are
-// offline. It substitutes the partition's current replicas, in-sync ones first, and adds other
-// brokers only as needed for min.insync.replicas. It returns nil if the cluster predates Kafka 2.4,
-// the topic is being deleted, or the change would amount to cancelling the reassignment.
+// replaceMove returns a plan that gives a reassignment a new target because its target replicas are
+// offline. The new target uses the partition's current replicas, in-sync ones first. Other brokers
+// are added only as needed for min.insync.replicas. It returns nil if the cluster predates Kafka
+// 2.4, the topic is being deleted, or the change would amount to cancelling the reassignment.
 func (adv *adviser) replaceMove(tp model.TopicPartition, p *model.Partition) []Plan {
 	target := adv.usableTarget(tp, p)
 	if adv.predates24() || adv.view.IsQueued(tp.Topic) || len(model.Without(target, p.Assignment.Origin())) == 0 {
@@ -243,9 +243,9 @@ func finishMoves(adv *adviser, same []*model.Finding) []Proposal {
 	return out
 }
 
-// dropStaleEntries is a Proposer for reassignment request entries that have no effect. It normally
-// proposes moving the controller, because a new controller rereads the request and removes the
-// entries it rejects.
+// dropStaleEntries is a Proposer for ineffective entries in the reassignment request znode. It
+// normally proposes moving the controller, because a new controller rereads the request and removes
+// the entries it rejects.
 func dropStaleEntries(adv *adviser, same []*model.Finding) []Proposal {
 	list, _, _ := adv.requestedMoves()
 	switch {

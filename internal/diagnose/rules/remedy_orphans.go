@@ -51,9 +51,9 @@ func (adv *adviser) orphanReplicas(tp model.TopicPartition) []int32 {
 	return model.Distinct(slices.Concat(l.ISR, adv.withLogOf(tp)))
 }
 
-// addOrphansBack returns a plan that adds orphan back to its topic's assignment, together with the
-// topic's other orphaned partitions, in a single write. The plan isn't simulated, because simulated
-// brokers have no logs for these partitions.
+// addOrphansBack returns a plan that adds an orphaned partition back to its topic's assignment. The
+// same write also restores the topic's other orphaned partitions. The plan isn't simulated, because
+// simulated brokers have no logs for these partitions.
 func (adv *adviser) addOrphansBack(orphan model.TopicPartition) Plan {
 	path := model.TopicPath(orphan.Topic)
 	if len(adv.orphanReplicas(orphan)) == 0 {

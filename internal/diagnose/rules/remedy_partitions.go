@@ -126,9 +126,9 @@ func (adv *adviser) assignReplicas(tp model.TopicPartition) Plan {
 const unseenElections = electionsSinceBackup / 2
 
 // raiseEpoch returns a plan that raises /controller_epoch so that the next controller can update
-// partition states written in a later epoch. It adds a wide margin, because brokers ignore any
-// controller below the highest epoch they have seen, and that epoch may not appear in any znode.
-// Kafka: ReplicaManager.becomeLeaderOrFollower.
+// partition states written in a later epoch. It adds a wide margin, because brokers may remember a
+// higher epoch than any znode shows. A broker ignores any controller whose epoch is below the
+// highest it has seen. Kafka: ReplicaManager.becomeLeaderOrFollower.
 func (adv *adviser) raiseEpoch() Plan {
 	epoch := max(HighestEpoch(adv.view), adv.view.Epoch, 0)
 	epoch += min(unseenElections, (math.MaxInt32-epoch)/2)
@@ -136,8 +136,9 @@ func (adv *adviser) raiseEpoch() Plan {
 	return adv.thenReread(plan)
 }
 
-// thenReread appends a controller move to edit, which changes a znode that the controller reads
-// only at startup. It returns edit unchanged if there is no controller.
+// thenReread appends a step that moves the controller to the given plan. Use it when the plan
+// changes a znode that the controller reads only at startup. It returns the plan unchanged if there
+// is no controller.
 func (adv *adviser) thenReread(edit Plan) Plan {
 	if adv.status().ID < 0 {
 		return edit
@@ -250,8 +251,9 @@ func (adv *adviser) meetMinISR(tp model.TopicPartition, p *model.Partition) (pla
 	return append(plans, adv.lowerMinISR(tp.Topic, max(have, 1)))
 }
 
-// addReplicas returns a plan that raises topic's replication factor to wanted. If some partitions
-// can't be reassigned until something else is repaired, the plan is manual and can't be simulated.
+// addReplicas returns a plan that raises topic's replication factor to at least the given number.
+// If some partitions can't be reassigned until something else is repaired, the plan is manual and
+// can't be simulated.
 func (adv *adviser) addReplicas(topic string, wanted int) Plan {
 	a := action{kind: AddReplicas, verb: model.ActionOther,
 		words:   fmt.Sprintf("raise the replication factor of %s to at least %d", topic, wanted),
@@ -287,9 +289,9 @@ func (adv *adviser) filledUp(replicas []int32, n int) []int32 {
 }
 
 // electAllPreferred is a Proposer that suggests a cluster-wide preferred leader election. If that
-// would leave leadership unbalanced, it suggests rebalancing instead, which also gives every
-// partition its preferred leader. If a single broker would end up leading all of a topic's
-// partitions, the plan reorders that topic's replicas first.
+// would leave leadership unbalanced, it suggests rebalancing instead, after which every leader is
+// also the preferred replica. If a single broker would end up leading all of a topic's partitions,
+// the plan reorders that topic's replicas first.
 func electAllPreferred(adv *adviser, same []*model.Finding) []Proposal {
 	if adv.anyFlaps() {
 		return nil

@@ -38,8 +38,8 @@ func delayOfTask(task state.Task) delayKind {
 }
 
 // delayOf classifies the stalled work that underlies f. It returns noDelay if f should get its
-// rule's usual remedies. That is the case for informational findings and for errors, except for
-// partitions that are offline because of a partial deletion or a failed log directory.
+// rule's usual remedies. In general, only warnings are classified. The exception is a partition
+// that is offline because of a partial deletion or a failed log directory.
 func (adv *adviser) delayOf(f *model.Finding) delayKind {
 	if f.Is(OfflinePartition) {
 		switch verdict, listed := adv.halfDeleted()[partitionOf(f).Topic]; {
@@ -125,9 +125,9 @@ func (adv *adviser) findDeleter() []Plan {
 	return []Plan{first, move}
 }
 
-// moveUnlessBehind returns a plan that moves the controller unless it is just working through a
-// long event queue. The condition is given only as text, with no model.Condition, because a new
-// controller would complete the queued work anyway.
+// moveUnlessBehind returns a plan that moves the controller, provided that it isn't just working through a
+// long event queue. This condition appears only in the plan's text and has no model.Condition. Ignoring it is
+// harmless, because a new controller would complete the queued work anyway.
 func (adv *adviser) moveUnlessBehind() Plan {
 	return then(Plan{condition: "if the controller is not just behind (its EventQueueSize metric is near 0)"}, moveController())
 }
@@ -151,14 +151,15 @@ func (adv *adviser) StuckSample() []string {
 	return nil
 }
 
-// ifItLasts makes p conditional on the problem having lasted two minutes, for pending work whose age is
-// unknown. The condition isn't machine-readable, because p is harmless even if the work is recent.
+// ifItLasts makes p apply only if the problem has lasted two minutes. Use it when it is unknown how
+// long the controller's work has been pending. The condition isn't machine-readable, because p is
+// harmless even if the work is recent.
 func ifItLasts(p Plan) Plan { return then(Plan{condition: "if this has lasted for two minutes"}, p) }
 
 // movingForWork decides whether moving the controller would help with the given findings, based on
-// the status of the controller's pending work. It returns p, the plan for the move, with any extra
-// condition or caveat. The ok result is false if the controller shouldn't be moved, usually because
-// it is already doing the work.
+// the status of the controller's pending work. It returns p, the plan for the move, with any
+// necessary condition or caveat added. It also reports whether to move the controller, which is
+// usually unnecessary if the work is in progress.
 func (adv *adviser) movingForWork(p Plan, same []*model.Finding) (_ Plan, ok bool) {
 	every := func(status state.TaskStatus) bool {
 		return !slices.ContainsFunc(same, func(f *model.Finding) bool { return adv.workStatus(f) != status })
@@ -193,7 +194,7 @@ func (adv *adviser) isAboutToElect() bool {
 const mayBePaused = "the controller is kstate; if it is only paused, let it continue instead"
 
 // awaitController is the Proposer for findings that the controller is about to resolve. It proposes
-// waiting and, for a running deletion, cancelling it.
+// waiting. For a topic deletion in progress, it also proposes cancelling the deletion.
 func awaitController(adv *adviser, same []*model.Finding) []Proposal {
 	out := []Proposal{{Plan: wait("wait for the controller to finish")}}
 	for _, f := range same[:min(len(same), maxOneByOne)] {

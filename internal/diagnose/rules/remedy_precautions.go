@@ -111,7 +111,7 @@ func (adv *adviser) exposedByStarts(p Plan) (exposed []model.TopicPartition) {
 	return exposed
 }
 
-// uncleanDisabledBy reports which topics p already disables unclean election for.
+// uncleanDisabledBy returns the set of topics for which p already disables unclean election.
 func uncleanDisabledBy(p Plan) map[string]bool {
 	topics := map[string]bool{}
 	for _, change := range p.Changes() {
@@ -140,9 +140,9 @@ func (adv *adviser) exposedByStops(stopped []int32) (exposed []model.TopicPartit
 	return exposed
 }
 
-// unlessEmpty guards p against starting a partition's last in-sync replica with an empty disk. For
-// each such broker that p starts, it adds the condition that the broker still has its data. It
-// skips brokers that p's conditions already cover.
+// unlessEmpty keeps p from starting a partition's last in-sync replica with an empty disk. If p
+// starts such a replica's broker, unlessEmpty adds the condition that the broker still has its
+// data. It skips brokers that p's conditions already cover.
 func (adv *adviser) unlessEmpty(p Plan) Plan {
 	holders := slices.DeleteFunc(adv.downOf(p.Brokers(model.ActionStart, model.ActionOther)), func(id int32) bool {
 		considered := slices.ContainsFunc(p.facts, func(f model.Condition) bool { return f.Broker != nil && *f.Broker == id })

@@ -9,7 +9,7 @@ import (
 
 // evenReplicaCounts returns the plans for a topic whose partitions have different numbers of
 // replicas. The intended number is unknown, so one plan adds replicas and another drops them. The
-// plan that changes only the minority comes first.
+// first plan is the one that favours the most common number.
 func (adv *adviser) evenReplicaCounts(f *model.Finding) []Plan {
 	counts := replicaCountsOf(adv.view.Topic(f.Topic))
 	numbers := sorted(counts)
@@ -37,10 +37,10 @@ func (adv *adviser) evenReplicaCounts(f *model.Finding) []Plan {
 	return []Plan{drop, add}
 }
 
-// withSurplusOn returns the partitions in list that don't need replacements for their replicas on
-// the brokers in gone. These partitions have their usual number of in-sync replicas even without
-// those brokers. Before Kafka 2.4, an abandoned reassignment leaves such extra replicas behind, and
-// replacing them would replicate data needlessly.
+// withSurplusOn returns the listed partitions that can lose their replicas on the given brokers
+// without needing replacements. These partitions have their usual number of in-sync replicas even
+// without those brokers. Before Kafka 2.4, an abandoned reassignment leaves such extra replicas
+// behind, and replacing them would replicate data needlessly.
 func (adv *adviser) withSurplusOn(gone []int32, list []model.TopicPartition) (surplus []model.TopicPartition) {
 	if !adv.mayPredate24() {
 		return nil

@@ -104,8 +104,8 @@ func isOnlyOn(p *model.Partition, ids []int32) bool {
 }
 
 // retireBrokers is a Proposer that moves all replicas off dead brokers that won't come back. Its
-// plan isn't simulated, because a simulation covers only some topics and kstate reassign tests the
-// reassignments itself.
+// plan isn't simulated, because a simulation covers only some topics. The "kstate reassign" command
+// runs its own test of the reassignments.
 func retireBrokers(adv *adviser, _ []*model.Finding) []Proposal {
 	gone := adv.retirable()
 	if gone == nil {
@@ -134,9 +134,10 @@ func ruleOutStart(gone []int32) Plan {
 	return planOf(action{verb: model.ActionLook, words: words, preparatory: true})
 }
 
-// priceOfEmptied returns a plan that has no actions and only warns about partitions that would lose
-// all their records. The plan is empty if there are none. The warning also covers partitions that
-// would lose only their newest records, because it replaces the automatically generated warnings.
+// priceOfEmptied returns a plan with no actions, only a warning about partitions that would lose
+// all their records. The plan is empty if there are no such partitions. Because this warning
+// replaces the automatically generated ones, it also covers partitions that would lose only their
+// newest records.
 func (r *retirement) priceOfEmptied() Plan {
 	if r.emptied == nil {
 		return Plan{}
@@ -168,7 +169,7 @@ func (adv *adviser) priceOfShort(short []model.TopicPartition) Plan {
 	return plan
 }
 
-// editOut returns a plan that removes the gone brokers from the topics' assignment znodes. In a
+// editOut returns a plan that removes the given brokers from the topics' assignment znodes. In a
 // topic that is being deleted, it removes them from every partition. In other topics, it changes
 // only the partitions that have no other replica.
 func (adv *adviser) editOut(gone []int32, topics ...string) Plan {
@@ -232,7 +233,8 @@ func (adv *adviser) replaceBrokers(r *retirement) (plan Plan) {
 
 func isRetirement(a model.Advice) bool { return a.Kind == RetireBroker }
 
-// briefRetirement returns a one-line summary of the broker retirement r, including its worst data loss.
+// briefRetirement returns a one-line summary of r, a remedy that permanently removes dead brokers.
+// The summary includes the worst data loss that r would cause.
 func briefRetirement(r *model.Remedy, broker int32) string {
 	loss := ""
 	if r.Worst() >= model.LosesRecords {
@@ -246,8 +248,8 @@ func briefRetirement(r *model.Remedy, broker int32) string {
 	return fmt.Sprintf("%s, %s%s (see kstate why broker %d)", r.If, how, loss, broker)
 }
 
-// MentionRetirement shortens the advice in e to retire dead brokers to at most one line, placed
-// after the other advice. Explanations about a broker keep the full plan.
+// MentionRetirement shortens e's advice about permanently removing dead brokers. It leaves at most
+// a one-line summary, placed after the other advice. If e is about a broker, the full plan is kept.
 func (adv *adviser) MentionRetirement(e *model.Explanation) {
 	if e.Subject.Kind == model.BrokerSubject {
 		return

@@ -75,10 +75,10 @@ func (adv *adviser) rollForward(*model.Finding) Plan {
 			"kstate why partition")
 }
 
-// toRollForward returns the broker-reported state of each partition whose znode must be updated
-// after ZooKeeper was restored from a backup. It includes the partitions that findRolledBack
-// detects. It also includes those whose only change since the backup is to the ISR, since that
-// doesn't raise the leader epoch.
+// toRollForward returns the partitions whose znodes must be updated after ZooKeeper was restored
+// from a backup, as the brokers reported them. It includes the partitions that findRolledBack
+// detects. It also includes those in which only the ISR has changed since the backup, since an ISR
+// change doesn't raise the leader epoch.
 func (adv *adviser) toRollForward() []state.ReportedPartition {
 	list := slices.Clone(adv.rolledBack())
 	for _, told := range adv.znodes.Disputes() {
@@ -89,9 +89,13 @@ func (adv *adviser) toRollForward() []state.ReportedPartition {
 	return list
 }
 
-// rolledForward returns the partitions whose state znodes were repaired after a restore but still
-// have a lower znode version than the brokers last saw. Brokers don't report that version, so their
-// leader epoch serves as a lower bound, after subtracting any amount that a remedy added to it.
+// rolledForward returns the partitions whose state znodes were repaired after a restore, but whose
+// znode versions may be lower than the brokers expect. Brokers don't report the version they
+// expect, so it uses their leader epoch as a lower bound, minus any amount that a remedy added.
+//
+// It also recognizes a repair by the raised controller epoch (see fenceController), whatever the
+// znode version. In that case, the current epoch must exceed the one in the state znode by at least
+// electionsSinceBackup.
 func (adv *adviser) rolledForward() (list []model.TopicPartition) {
 	for _, told := range adv.znodes.Disputes() {
 		l := adv.view.Leadership(told.TopicPartition())
@@ -103,10 +107,10 @@ func (adv *adviser) rolledForward() (list []model.TopicPartition) {
 	return list
 }
 
-// finishRollForward returns a plan that makes the brokers accept repaired znodes. It restarts the
-// brokers, because they ignore a state with a lower znode version and no command can set the
-// version. Old brokers compare only the leader epoch and usually need no restart.
-// Kafka: Partition.makeLeader.
+// finishRollForward returns a plan that makes the brokers accept repaired znodes. Brokers ignore a
+// state whose znode version is lower than their own, and no command can set the version, so the
+// plan restarts them. Brokers before version 2.4 compare only the leader epoch and usually need no
+// restart. Kafka: Partition.makeLeader.
 func (adv *adviser) finishRollForward() Plan {
 	if adv.predates24() && len(adv.missingTopics()) == 0 {
 		return then(moveController(), auditAgain()).withoutTrial()
@@ -126,8 +130,8 @@ func (adv *adviser) finishRollForward() Plan {
 // electionsSinceBackup is more than any cluster has had. Only the brokers' logs show the real number.
 const electionsSinceBackup = 100_000
 
-// writeLargestLog returns a plan that makes the replica with the largest log the leader and only
-// ISR member, for a partition whose real ISR is no longer known.
+// writeLargestLog returns a plan for a partition whose real ISR is no longer known. The plan makes
+// the replica with the largest log the leader and the only ISR member.
 func (adv *adviser) writeLargestLog(told *state.ReportedPartition) Plan {
 	tp := told.TopicPartition()
 	path := model.TopicPartitionStatePath(tp)

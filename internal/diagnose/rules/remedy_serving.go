@@ -85,8 +85,8 @@ func (adv *adviser) endRefusal(f *model.Finding) []Plan {
 	return []Plan{adv.applyRequest(id, tp)}
 }
 
-// hostsOfFenced returns the live brokers that host a partition of topic whose leader has a higher
-// leader epoch than the state znode.
+// hostsOfFenced returns the live brokers that host a fenced partition of topic. A partition is
+// fenced if its leader has a higher leader epoch than its state znode.
 func (adv *adviser) hostsOfFenced(topic string) []int32 {
 	hosts := map[int32]bool{}
 	for _, b := range adv.answers().Brokers {

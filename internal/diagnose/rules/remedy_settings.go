@@ -15,8 +15,8 @@ import (
 // records long after the repair. Kafka: LogManager.fetchTopicConfigOverrides.
 
 // correctSettings returns a plan that corrects a topic's invalid configs. It edits the znode directly,
-// because a broker would fail on the invalid values. Those values may also be all that prevents an unclean
-// election, so the plan may disable unclean election if the topic has offline partitions.
+// because a broker would fail on the invalid values. If the topic has offline partitions, the plan may also
+// disable unclean election, because correcting the values could otherwise trigger one.
 func (adv *adviser) correctSettings(topic string, broken []string) Plan {
 	path, words, fixed := model.TopicConfigPath(topic), adv.correctionOf(topic, broken), map[string]string{}
 	if t := adv.view.Topic(topic); t != nil && t.PartitionCounts[model.OfflinePartition] > 0 && (adv.mayBeUnclean(topic) || slices.Contains(broken, model.UncleanSetting)) {
@@ -33,8 +33,8 @@ func (adv *adviser) correctSettings(topic string, broken []string) Plan {
 		noting("do not remove a setting, or brokers will use their default on the next start and may delete or reject records")
 }
 
-// settingsWithGaps is like changedSettings but uses a placeholder as the value of each key in keys,
-// for the operator to fill in.
+// settingsWithGaps is like changedSettings but sets each of the given keys to a placeholder for the
+// operator to fill in.
 func (adv *adviser) settingsWithGaps(topic string, keys []string, set map[string]string) string {
 	set = maps.Clone(set)
 	for _, key := range keys {

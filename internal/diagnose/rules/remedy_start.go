@@ -81,11 +81,11 @@ func (adv *adviser) startGroup(ids []int32) []int32 {
 	return slices.DeleteFunc(group, adv.hasUnparsableRegistration)
 }
 
-// startOrder divides the brokers in ids into stages that can be started without causing an unclean
-// election. For each partition in waiting, an in-sync replica starts before any broker that could
-// trigger such an election. It always finds a safe order if one exists, because starting one broker
-// never makes another unsafe. If none exists, exposed lists the partitions for which unclean
-// election must be disabled.
+// startOrder divides the given brokers into stages that can be started without causing an unclean
+// election. For each of the given partitions, an in-sync replica starts before any broker that
+// could trigger such an election. It always finds a safe order if one exists, because starting one
+// broker never makes another unsafe. If none exists, the second result lists the partitions for
+// which unclean election must be disabled.
 func startOrder(ids []int32, waiting []leaderless) (stages [][]int32, exposed []model.TopicPartition) {
 	var guarded []*leaderless
 	for i := range waiting {
@@ -116,7 +116,7 @@ func startOrder(ids []int32, waiting []leaderless) (stages [][]int32, exposed []
 }
 
 // startInOrder returns a plan that starts the given brokers in an order that avoids unclean
-// elections in the waiting partitions. It assumes that the brokers still have their data.
+// elections in the given offline partitions. It assumes that the brokers still have their data.
 func (adv *adviser) startInOrder(ids []int32, waiting []leaderless) Plan {
 	stages, exposed := startOrder(ids, waiting)
 	plan := adv.disableUnclean(topicsOf(exposed))
@@ -167,8 +167,8 @@ func (adv *adviser) bringBack(group []int32) Plan {
 	return firstCase(append(cases, ifDisks(adv.replaceDisks(group, holders), nil, holders))...)
 }
 
-// canStayDown reports whether a recovery can go ahead without the broker, because it may never have
-// run and no offline partition needs it.
+// canStayDown reports whether a recovery can go ahead without the broker. That is the case if the
+// broker may never have run and hosts no offline partition.
 func (adv *adviser) canStayDown(id int32) bool {
 	needs := func(x leaderless) bool { return slices.Contains(x.replicas, id) }
 	return adv.onlyTargetOf(id) != nil && !slices.ContainsFunc(adv.leaderlessPartitions(), needs)
@@ -192,10 +192,10 @@ func ifDisks(p Plan, kept, lost []int32) Plan {
 	return p.when("if "+strings.Join(words, " and "), append(factsAbout(model.FactDiskLost, lost...), factsAbout(model.FactDiskKept, kept...)...)...)
 }
 
-// startSurvivors returns plans for the case in which some, but not all, of the given brokers have
-// lost their disks. There are too many combinations to list, so the plans start the brokers that
-// still have their data and leave the rest to the next audit. The first plan is for human readers,
-// and the others are its machine-readable equivalent.
+// startSurvivors returns plans to use if some, but not all, of the given brokers have lost their
+// disks. There are too many combinations to list, so the plans start only the brokers that still
+// have their data. The next audit will cover the rest. The first plan is for human readers, and the
+// others are its machine-readable equivalent.
 func (adv *adviser) startSurvivors(holders []int32) []Plan {
 	var exposed []model.TopicPartition
 	for _, x := range adv.leaderlessPartitions() {
@@ -218,8 +218,8 @@ func (adv *adviser) startSurvivors(holders []int32) []Plan {
 
 func auditAgain() Plan { return look("run kstate audit again with --ask-brokers") }
 
-// replaceDisks returns a plan that starts the brokers in group, assuming that the ones listed in
-// lost now have empty disks. Those brokers start last, after other replicas have become leaders.
+// replaceDisks returns a plan that starts a group of brokers, some of which (lost) have empty
+// disks. The brokers with empty disks start last, after other replicas have become leaders.
 func (adv *adviser) replaceDisks(group, lost []int32) Plan {
 	kept := model.Without(group, lost)
 	var waiting []leaderless
@@ -285,8 +285,8 @@ func (adv *adviser) proposeStarts() (out []Proposal) {
 }
 
 // gatherReplicas is a Proposer for partitions with no in-sync replica. It proposes starting all
-// their replicas before electing one, because any of them may have the most records. That alone
-// doesn't produce a leader, so a simulation can't confirm the plan.
+// their replicas before electing one, because any of them may have the most records. The plan isn't
+// simulated, because starting the replicas doesn't by itself produce a leader.
 func gatherReplicas(adv *adviser, same []*model.Finding) (out []Proposal) {
 	var down []int32
 	incomplete := map[model.TopicPartition]bool{}

@@ -24,8 +24,8 @@ func (d *downtime) partitions() []model.TopicPartition {
 	return slices.Concat(d.offline, d.refusing, d.alone)
 }
 
-// period returns a phrase such as "while broker 3 is stopped". It names the broker if there is only
-// one, because the plan may also start a different broker that is currently down.
+// period returns a phrase that describes the downtime, such as "while broker 3 is stopped". If only one
+// broker is stopped, the phrase names it to avoid confusion with any dead broker that the plan starts.
 func (d *downtime) period() string {
 	if len(d.stopped) == 1 {
 		return "while " + brokers(d.stopped) + " is stopped"
@@ -57,8 +57,8 @@ func (d *downtime) doubts() []string {
 
 func (d *downtime) clauses() []string { return append(d.costs(), d.doubts()...) }
 
-// downtimeOf returns the effect on clients of the broker stops in p. It treats brokers that p waits
-// for as in sync.
+// downtimeOf returns how clients would be affected when p stops brokers. If p waits for a broker to
+// catch up, that broker counts as in sync.
 func (adv *adviser) downtimeOf(p Plan) (d downtime) {
 	stopped, awaited := adv.stoppedBy(p), p.Brokers(model.ActionWait)
 	d.stopped = stopped
@@ -119,8 +119,8 @@ func (adv *adviser) WithCostOfStops(p Plan) Plan {
 }
 
 // objectionToStop checks whether p's first change stops a broker that isn't safe to stop. If so, it
-// returns the broker and the reason given by Facts.ObjectionToStop. Otherwise objection is "". It
-// doesn't check later stops, because an earlier change may have made them safe.
+// returns the broker and the reason given by Facts.ObjectionToStop. Otherwise the reason is "". It
+// doesn't check later steps, because an earlier change may have made them safe.
 func (adv *adviser) objectionToStop(p Plan) (id int32, objection string) {
 	first := slices.IndexFunc(p.actions, func(a action) bool { return !a.isReadOnly() })
 	if first < 0 || adv.facts.ObjectionToStop == nil {

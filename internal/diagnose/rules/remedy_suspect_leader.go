@@ -12,10 +12,10 @@ import (
 // leaderFaults are why a leader loses all its followers.
 const leaderFaults = "a damaged log, slow disks, long GC pauses, or a listener that its followers cannot use"
 
-// suspectLeader returns a plan to examine tp's leader if the leader is the likely cause of
-// unexplained follower lag. The leader must be alone in the ISR. In addition, either
-// findIsolatedLeaders must report it, or tp must have several lagging followers that are all in
-// sync for some other partition.
+// suspectLeader returns a plan to examine tp's leader if it is the likely cause of unexplained follower lag.
+// A leader is suspected only if it is alone in the ISR and one of the following is true:
+//   - findIsolatedLeaders reports it.
+//   - tp has several lagging followers, each of which is in sync for some other partition.
 func (adv *adviser) suspectLeader(tp model.TopicPartition, p *model.Partition) []Plan {
 	if len(p.ISR()) > 1 {
 		return nil
@@ -29,7 +29,7 @@ func (adv *adviser) suspectLeader(tp model.TopicPartition, p *model.Partition) [
 	return []Plan{then(examineLeader(p.Leader()), wait("fix what you find and let its followers catch up"))}
 }
 
-// suspectLeaderOf calls suspectLeader for the first partition on which follower is lagging.
+// suspectLeaderOf calls suspectLeader for the first partition on which the given follower is lagging.
 func (adv *adviser) suspectLeaderOf(follower int32) []Plan {
 	if lagging := adv.work(follower).lagging; len(lagging) > 0 {
 		return adv.suspectLeader(lagging[0], adv.view.Partition(lagging[0]))

@@ -77,8 +77,8 @@ func forgetEarlierTopic() Plan {
 		noting("if a topic was removed by hand, its brokers may ignore the new controller and reject writes until they restart, so run kstate audit --ask-brokers afterwards")
 }
 
-// unservedLogs returns the partitions of topic that are assigned to the broker and whose logs it
-// has but isn't serving.
+// unservedLogs returns the partitions of topic for which the broker has a log that it isn't
+// serving. It includes only partitions that are assigned to the broker.
 func (adv *adviser) unservedLogs(id int32, topic string) (list []model.TopicPartition) {
 	for n, p := range adv.view.Topic(topic).Partitions() {
 		tp := model.TP(topic, n)
@@ -89,9 +89,9 @@ func (adv *adviser) unservedLogs(id int32, topic string) (list []model.TopicPart
 	return list
 }
 
-// firstRefused returns the first partition in like.Topic for which the broker rejects requests. If
-// there is none, it returns like. Choosing one partition per topic makes the plans for all of the
-// topic's partitions identical.
+// firstRefused returns the first partition in the given partition's topic for which the broker
+// rejects requests. If there is none, it returns the given partition. Choosing one partition per
+// topic makes the plans for all of the topic's partitions identical.
 func (adv *adviser) firstRefused(id int32, like model.TopicPartition) model.TopicPartition {
 	for _, refusal := range adv.answer(id).Refusals {
 		if refusal.Topic == like.Topic && adv.znodes.Holds(refusal.Observed) {

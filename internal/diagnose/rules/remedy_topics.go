@@ -46,8 +46,9 @@ func (adv *adviser) adviseByState(f *model.Finding) []Plan {
 	return adv.regain(tp, p, missing(p)...)
 }
 
-// regain returns plans that bring back tp's missing replicas, which are on the brokers in ids. It extends
-// lookAt with advice specific to the partition, such as waiting for live followers to catch up.
+// regain returns plans that bring back tp's missing replicas on the given brokers. In addition to
+// the plans from adviser.lookAt, it gives advice specific to the partition, such as waiting for
+// live followers to catch up.
 func (adv *adviser) regain(tp model.TopicPartition, p *model.Partition, ids ...int32) []Plan {
 	if !p.IsOnline() && len(p.ISR()) == 0 && len(adv.downOf(ids)) == 0 && adv.pasteNeedsElection() {
 		return []Plan{adv.compareLogs()}

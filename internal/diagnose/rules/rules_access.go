@@ -71,8 +71,8 @@ var accessRules = []Rule{
 	},
 }
 
-// uncounted tallies the topics and partitions that a cluster-wide count leaves out because their
-// znodes can't be read.
+// An uncounted records how many topics and partitions were left out of a cluster-wide total because
+// their znodes can't be read.
 type uncounted struct {
 	topics  int  // whose own znodes cannot be read
 	states  int  // that ZooKeeper has not shown

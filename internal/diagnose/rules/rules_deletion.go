@@ -165,7 +165,8 @@ var deletionRules = []Rule{
 	},
 }
 
-// addRunningDeletion adds and returns the finding for a topic deletion that nothing in ZooKeeper is blocking.
+// addRunningDeletion adds a finding for a topic deletion that isn't blocked by anything in
+// ZooKeeper. It returns the new finding.
 func (r *finder) addRunningDeletion(name string) *model.Finding {
 	f := model.Finding{Topic: name}
 	if ids := r.znodes.DeletionWaitsFor(name); len(ids) > 0 {

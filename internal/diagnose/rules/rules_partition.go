@@ -396,8 +396,8 @@ func (r *finder) lastLeaderOffline(tp model.TopicPartition, p *model.Partition) 
 	return r.firstOffline(tp, append([]int32{p.Leader()}, p.ISR()...))
 }
 
-// checkUntoldLeaders reports partitions that have a leader in ZooKeeper but that kstate's own
-// controller still considers new. No broker has been notified of these leaders.
+// checkUntoldLeaders adds a finding for each partition that has a leader in ZooKeeper even though
+// kstate's own controller still considers it new. No broker has been notified of these leaders.
 func checkUntoldLeaders(r *finder, f *model.Frame) {
 	if !f.Controller.Self || f.At != nil || f.QueueLen > 0 || f.View.PartitionCounts[model.NewPartition] == 0 {
 		return

@@ -77,8 +77,8 @@ func waitsIfDown(ids []int32) string {
 	return "is waiting for " + byNumber(ids, brokers(ids)+" if that broker is down", "any of "+brokers(ids)+" that is down")
 }
 
-// suspects returns the brokers that may be down according to pasted output. They aren't known to be
-// live, and some partition is missing their replica.
+// suspects returns the brokers that may be down according to pasted output. A broker qualifies if
+// it isn't known to be live and some partition is waiting for its replica.
 func (r *finder) suspects() []int32 {
 	if !r.view.Unlisted || !r.pasted() {
 		return nil
@@ -105,10 +105,10 @@ func (r *finder) offlineRoot(tp model.TopicPartition, p *model.Partition) string
 	return r.firstDown(missing(p))
 }
 
-// mayBeAdded reports whether a broker that seems down may instead be the target of reassignments on
-// an old Kafka release. It returns true if the broker looks like a newly added replica in all of
-// its partitions. Such a replica is listed before an in-sync replica or in an unusually long
-// replica list. Kafka 2.3: KafkaController.onPartitionReassignment.
+// mayBeAdded reports whether a broker that seems to be down might just be receiving reassigned
+// replicas on an old Kafka release. It returns true if all of the broker's replicas look newly
+// added. A replica looks that way if it is listed before an in-sync replica, or if the replica list
+// is unusually long. Kafka 2.3: KafkaController.onPartitionReassignment.
 func (r *finder) mayBeAdded(id int32) bool {
 	for tp, p := range neededPartitions(r.view) {
 		replicas := p.Assignment.Replicas

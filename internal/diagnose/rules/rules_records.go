@@ -131,7 +131,7 @@ func (r *finder) whoMayHave(tp model.TopicPartition) string {
 }
 
 // addEmptyStart adds a finding that tp was empty when its leader restarted. The text doesn't claim
-// that records were lost, because a partition that was never written to looks the same.
+// that records were lost, because the partition may never have had any.
 func (r *finder) addEmptyStart(tp model.TopicPartition, holders []int32) {
 	leader := r.view.Partition(tp).Leader()
 	seen := "%s was empty when its leader, broker %d, restarted"

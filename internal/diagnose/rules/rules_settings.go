@@ -173,7 +173,8 @@ func (r *finder) fatalLeftovers(topic string) fatalSettings {
 	return fatal
 }
 
-// warnIfABrokerIsDown raises f to a warning if any broker with replicas is down, because f may be the reason.
+// warnIfABrokerIsDown raises f's severity to a warning if any broker with replicas is down, because
+// the problem in f may be why it is down.
 func (r *finder) warnIfABrokerIsDown(f *model.Finding) {
 	if r.firstDown(r.view.Assigned()) != "" {
 		f.Severity = model.SeverityWarning

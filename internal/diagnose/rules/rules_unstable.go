@@ -27,13 +27,14 @@ func (r *finder) mayBeTorn(f *model.Finding) bool {
 	return torn != nil && torn(r.knownCluster, f)
 }
 
-// tornWithItsTopic is a Rule.MayBeTorn function that reports whether f has no known cause and its
-// topic changed on every read.
+// tornWithItsTopic is a Rule.MayBeTorn function. It reports whether f has no known cause and is
+// about a topic whose znodes kept changing while they were read.
 func tornWithItsTopic(c *knownCluster, f *model.Finding) bool {
 	return f.Because == "" && c.znodes.UnstablePaths().Topic(f.About().Topic)
 }
 
-// tornWithItsPartition is a Rule.MayBeTorn function that reports whether f's partition changed on every read.
+// tornWithItsPartition is a Rule.MayBeTorn function. It reports whether f is about a partition
+// whose znodes kept changing while they were read.
 func tornWithItsPartition(c *knownCluster, f *model.Finding) bool {
 	return c.znodes.UnstablePaths().Partition(partitionOf(f))
 }
