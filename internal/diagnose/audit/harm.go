@@ -37,7 +37,7 @@ func harmOf(d *whatif.Difference, before *model.View) harm {
 	return h
 }
 
-// keep returns a new slice of the items in list for which wanted returns true.
+// keep returns a new slice of the items in list that satisfy the given predicate.
 func keep[T any](list []T, wanted func(T) bool) (out []T) {
 	for _, x := range list {
 		if wanted(x) {
@@ -60,8 +60,8 @@ func (h *harm) possibleLosses() []whatif.Loss {
 	return keep(h.losses, func(l whatif.Loss) bool { return !l.IsCertain() })
 }
 
-// addPerhaps records losses that will occur only if assumption is wrong. It skips partitions that
-// already have a loss in h.
+// addPerhaps records losses that will occur only if the given assumption is wrong. It skips
+// partitions that already have a loss in h.
 func (h *harm) addPerhaps(losses []whatif.Loss, assumption state.Assumption) {
 	if more := lossesWithout(losses, partitionsOf(h.losses)); more != nil {
 		h.perhaps, h.assumption = append(h.perhaps, more...), assumption
@@ -80,8 +80,8 @@ func (h *harm) needless(p rules.Plan) error {
 	return nil
 }
 
-// price fills in r's Price, Harm and loss fields with a description of h, worst harm first.
-// intended lists the partitions in which the plan deliberately gives up records.
+// price fills in r's Price, Harm and loss fields with a description of h, worst harm first. The
+// given partitions are those in which the plan deliberately accepts data loss.
 func (h *harm) price(r *model.Remedy, intended []model.TopicPartition) {
 	var words []string
 	own, ownHarm := r.Price, r.Harm
@@ -174,7 +174,7 @@ func setOf[T comparable](list []T) map[T]bool {
 	return set
 }
 
-// without returns the distinct elements of names that aren't in others.
+// without returns the distinct elements of the first slice that aren't in the second.
 func without[T comparable](names, others []T) []T {
 	seen := setOf(others)
 	return keep(names, func(name T) bool {

@@ -43,7 +43,8 @@ func (j *judge) close() {
 
 // sandboxFor returns the sandbox in which to simulate p, creating it if necessary. If p relies on
 // the running controller, the sandbox omits any znodes that would block a controller's startup. The
-// real controller is past that point, but a simulated one couldn't start with them.
+// real controller has already started, but a simulated one couldn't start with them. The znodes are
+// kept if p edits a znode and starts no broker, since p may be repairing them.
 func (j *judge) sandboxFor(p rules.Plan) *sandbox {
 	repairs := p.Has(rules.EditZnode) && !p.StartsBrokers()
 	repaired := len(j.blockers) > 0 && j.Cluster.Controller().Status == model.ControllerActive && !repairs && !j.checker.EndsController(p)
@@ -146,8 +147,8 @@ func (j *judge) word(p rules.Plan, h *harm) model.Advice {
 }
 
 // otherCase returns the advice for the fallback plan p, which applies when the main plan's
-// condition doesn't hold. If p fails in simulation, the advice is to postpone it, so that the
-// operator still has guidance for that case.
+// condition doesn't hold. If p fails in simulation, it advises fixing the other findings first, so
+// that the operator still has guidance for that case.
 func (j *judge) otherCase(p rules.Plan) model.Advice {
 	if !p.Triable() {
 		return j.untried(p)

@@ -54,7 +54,7 @@ type Monitor struct {
 
 // Check updates the findings from snap and f, which should be from about the same time. It returns
 // the new result, or nil if nothing has changed. A new result still carries the previous remedies,
-// so the caller must call Try to refresh them.
+// so the caller must call Monitor.Try to refresh them.
 func (m *Monitor) Check(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	if f.Resets != m.resets { // this is another cluster, with the same names
 		*m = Monitor{Migration: m.Migration, Decode: m.Decode, Timeouts: m.Timeouts, resets: f.Resets}
@@ -122,9 +122,10 @@ func ownMemory(f *model.Frame) *model.View {
 	return f.View
 }
 
-// demoteKRaftController lowers the KRaftController finding from an error to a warning during a migration,
-// when a KRaft controller is expected. It does so if the migration's phase is known, or if the migration has
-// an error that must be listed first, such as a lost quorum. migration may be nil.
+// demoteKRaftController lowers the KRaftController finding from an error to a warning, because a
+// KRaft controller is expected during a migration. It does so only if the migration's phase is
+// known or the migration has an error that must be listed first, such as a lost quorum. It does
+// nothing if migration is nil.
 func demoteKRaftController(list []model.Finding, migration *model.Migration) {
 	isError := func(f model.Finding) bool { return f.Severity == model.SeverityError }
 	if migration == nil || len(migration.Phases) != 1 && !slices.ContainsFunc(migration.Dangers, isError) {
@@ -151,8 +152,8 @@ func (m *Monitor) prepareAudit(f *model.Frame) {
 	}
 }
 
-// Explain explains subject using the znodes from the last Check. If try is true, it also simulates
-// and includes the remedies.
+// Explain returns an explanation of what is wrong with subject, based on the znodes from the last
+// Check. The boolean argument controls whether it also simulates and includes the remedies.
 func (m *Monitor) Explain(subject model.Subject, try bool) (*model.Explanation, error) {
 	return m.ExplainBy(m.audit.checker, subject, try)
 }
@@ -167,8 +168,8 @@ func (m *Monitor) ExplainBy(c *rules.Checker, subject model.Subject, try bool) (
 	return e, err
 }
 
-// Jump notifies m that the next Check will be for an unrelated point in time, so that it doesn't
-// carry over history from the previous one.
+// Jump notifies m that the next Check will be for an unrelated point in time. It discards the
+// history that m would otherwise carry over.
 func (m *Monitor) Jump() {
 	m.last = nil
 	m.blockers = nil
@@ -320,9 +321,10 @@ func offlineDeleting(v *model.View) (n int) {
 	return n
 }
 
-// alignAges adjusts start times so that cause is at least as old as its effects. A broker's death
-// leaves no timestamp in ZooKeeper, so its time is inferred from the partitions that went offline
-// with it. Other effects are no guide, because they may have begun earlier for a different reason.
+// alignAges adjusts the start times of a problem and its effects so that no effect begins before
+// its cause. A broker's death leaves no timestamp in ZooKeeper, so its time is inferred from the
+// partitions that went offline with it. Other effects aren't used for this, because they may have
+// begun earlier for a different reason.
 func alignAges(cause *model.Concern) {
 	if rules.Kind(cause.Kind) == rules.ControllerPaused { // it only holds up what is there
 		return

@@ -21,9 +21,9 @@ func (m *Monitor) Fork() *Monitor {
 	return &f
 }
 
-// Adopt copies the remedies that fork has simulated into m. It returns the updated result, or nil
-// if m has no current result. If a model.Concern has changed since the fork was made, it doesn't
-// receive remedies until the next Try.
+// Adopt copies simulated remedies into m from a Monitor returned by Fork. It returns the updated
+// result, or nil if m has no current result. If a model.Concern has changed since the call to Fork,
+// it doesn't receive remedies until the next call to Monitor.Try.
 func (m *Monitor) Adopt(fork *Monitor) *model.Attention {
 	switch {
 	case m.last == nil, m.hold.Untried != fork.hold.Untried:
@@ -37,8 +37,8 @@ func (m *Monitor) Adopt(fork *Monitor) *model.Attention {
 	return m.last
 }
 
-// withRemedies returns a copy of concerns with remedies filled in from m's last result. An entry
-// receives them only if that result has an identical entry.
+// withRemedies returns a copy of the given list with remedies filled in from m's last result. An
+// entry receives them only if that result has an entry with the same text.
 func (m *Monitor) withRemedies(concerns []model.Concern) []model.Concern {
 	concerns = slices.Clone(concerns)
 	for i := range concerns {

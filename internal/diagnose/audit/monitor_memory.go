@@ -82,7 +82,7 @@ func (m *brokerMemory) stopped(c *state.Cluster, f *model.Frame) (ids []int32) {
 }
 
 // drains returns the brokers that kstate has drained and not yet restored, for
-// model.Attention.Drained. The order may be nil.
+// model.Attention.Drained. The saved replica order may be nil.
 func drains(snap *state.Snapshot, v *model.View, order *model.SavedOrder) map[int32]model.Drain {
 	found := leaders.Drains(v, order)
 	if found == nil {

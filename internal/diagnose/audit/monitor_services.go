@@ -62,9 +62,9 @@ func services(c *state.Cluster, findings []model.Finding) *model.Services {
 	return all
 }
 
-// ofOwnController returns partition statuses that are known to kstate's own controller but not
-// visible in the znodes. It covers uninitialized partitions, for which the controller has either
-// missed the first leader or is paused before the first election.
+// ofOwnController returns partition statuses that are known to kstate's own controller but not visible in the
+// znodes. It covers partitions that the controller hasn't initialized. Either the controller missed that the
+// partition already has a leader, or it is paused before the first election.
 func ofOwnController(findings []model.Finding) map[model.TopicPartition]model.Service {
 	own := map[model.TopicPartition]model.Service{}
 	for i := range findings {
@@ -81,7 +81,7 @@ func ofOwnController(findings []model.Finding) map[model.TopicPartition]model.Se
 	return own
 }
 
-// rank sorts all.Troubled by each topic's worst kind of problem and sets the topics' Rank. It
+// rank sorts the topics in Services.Troubled by their worst kind of problem and sets each topic's Rank. It
 // ignores how many partitions are affected, because that changes constantly during a recovery.
 func rank(all *model.Services) {
 	harms := make(map[string]int, len(all.Troubled))

@@ -45,8 +45,8 @@ func (a *Result) IfDown(ctx context.Context, brokers ...int32) (*Outage, error) 
 	return a.judgeOutage(ctx, brokers, func(up []int32) (*whatif.Difference, error) { return stopOnCopy(ctx, a.Snapshot, a.Cluster, up) })
 }
 
-// judgeOutage decides whether it is safe to stop the given brokers. If a simulation is needed, it
-// runs one by calling stop with those of the brokers that are still up.
+// judgeOutage decides whether it is safe to stop the given brokers. If it needs a simulation, it
+// calls the given function with the brokers that are still up.
 func (a *Result) judgeOutage(ctx context.Context, brokers []int32, stop func(up []int32) (*whatif.Difference, error)) (*Outage, error) {
 	o := &Outage{Broker: brokers[0], Brokers: brokers, Offline: []string{}, Refusing: []string{}, Lost: []string{}}
 	if a.Cluster.Pasted() {
@@ -102,8 +102,8 @@ func (a *Result) judgeOutage(ctx context.Context, brokers []int32, stop func(up 
 	return o, nil
 }
 
-// noteExceptions qualifies a safe verdict by adding its exceptions to o.Reason. These are the
-// partitions that are ignored or already below min.insync.replicas.
+// noteExceptions extends o.Reason to mention the partitions that a verdict of "safe" doesn't cover.
+// These are the partitions that are ignored or already below min.insync.replicas.
 func (a *Result) noteExceptions(o *Outage) {
 	if len(o.Ignored) > 0 {
 		o.Reason = "apart from " + model.FirstOf(o.Ignored, outageNames, ", ") + ", " + o.Reason
@@ -113,8 +113,8 @@ func (a *Result) noteExceptions(o *Outage) {
 	}
 }
 
-// dropUnstable removes unreliable results from d.Offline and d.Refusing. A partition's result is
-// unreliable if its znodes changed on every read. It returns the paths of any such znodes that
+// dropUnstable removes partitions from d.Offline and d.Refusing if their znodes changed on every
+// read, which makes their results unreliable. It returns the paths of the changing znodes that
 // could affect whether the brokers can safely stop.
 func (a *Result) dropUnstable(d *whatif.Difference, brokers []int32) state.UnstablePaths {
 	unstable := a.Cluster.UnstablePaths().Only(func(ref model.ZnodeRef) bool {
@@ -204,8 +204,8 @@ func (a *Result) noteClients(o *Outage, d *whatif.Difference) {
 	}
 }
 
-// ifDownInPaste implements IfDown for pasted output, using only the ISRs. A paste can prove that
-// stopping brokers is unsafe, but never that it is safe.
+// ifDownInPaste implements IfDown for pasted output, using only the ISRs. Pasted output can prove
+// that stopping brokers is unsafe, but never that it is safe.
 func (a *Result) ifDownInPaste(o *Outage) (*Outage, error) {
 	d := a.stopByISR(o.Brokers)
 	a.dropIgnored(o, d)
@@ -271,8 +271,8 @@ func (a *Result) noteHopeless(o *Outage, d *whatif.Difference) {
 
 // assume handles partitions whose min.insync.replicas is unknown. If each would keep at least two
 // in-sync replicas, it assumes that this is enough and says so in o.Reason. Otherwise it returns an
-// error, because most clusters require two. ask is the flag to suggest for querying the brokers, or
-// "" if querying wouldn't help.
+// error, because most clusters require two. The string argument is the flag that the error suggests
+// for querying the brokers, or "" if querying wouldn't help.
 func (o *Outage) assume(unsure []whatif.Shrunk, ask string) error {
 	if len(unsure) == 0 {
 		return nil
@@ -342,8 +342,8 @@ func (a *Result) unseen(brokers []int32) error {
 	return a.unread(brokers, state.AllFacts)
 }
 
-// unread returns an error if any of the facts in needs couldn't be read, or if unreadable broker
-// configs leave min.insync.replicas unknown.
+// unread returns an error if any of the required facts couldn't be read. It also returns one if
+// min.insync.replicas is unknown because the broker configs are unreadable.
 func (a *Result) unread(brokers []int32, needs state.Facts) error {
 	// Every secured cluster hides all of /config/brokers. There, a value that was given is worth an assumption.
 	_, given := a.Cluster.Config().Settings.MinISR()
@@ -418,9 +418,9 @@ func (a *Result) failoverObstacle(brokers []int32) string {
 	return ""
 }
 
-// connectionRemains reports whether the brokers in ends would still have a connection after those
-// in stopped shut down. This requires ends[0] to keep running. If ends lists other brokers, at
-// least one of them must keep running too.
+// connectionRemains reports whether a connection between brokers would remain after the stopped
+// brokers shut down. The first slice lists the connection's endpoints. The first endpoint must keep
+// running, and so must at least one of the others, if there are any.
 func connectionRemains(ends, stopped []int32) bool {
 	left := model.Without(ends, stopped)
 	return slices.Contains(left, ends[0]) && len(left) >= min(len(ends), 2)

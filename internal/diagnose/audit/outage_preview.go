@@ -16,7 +16,8 @@ import (
 	"kstate/model"
 )
 
-// PreviewStop is like Result.PreviewStop but uses the cluster from the last Check, whose frame was f.
+// PreviewStop is like Result.PreviewStop but uses the cluster from the last Check. f is the frame
+// for that Check.
 func (m *Monitor) PreviewStop(c model.PreviewElection, f *model.Frame) *model.ElectionPreview {
 	result := &Result{m.audit, m.audit.checker.FindingsExcept(nil, rules.ByBroker, nil)}
 	p := result.PreviewStop(context.Background(), c)
@@ -127,8 +128,8 @@ func (a *Result) previewOnCopy(ctx context.Context, p *model.ElectionPreview, br
 }
 
 // unknownHarm describes additional harm that stopping the brokers might cause, depending on unknown
-// settings or unreadable topics. Only previews need this, because IfDown is done once it has shown
-// that stopping them is unsafe.
+// settings or unreadable topics. Only previews need this, because IfDown returns as soon as it
+// finds that stopping the brokers is unsafe.
 func (a *Result) unknownHarm(ctx context.Context, brokers []int32, d *whatif.Difference) (texts []string) {
 	if len(d.Offline)+a.Cluster.Health().Offline > 0 {
 		for _, alt := range state.Alternatives(a.Snapshot, a.Cluster) {

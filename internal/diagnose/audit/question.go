@@ -7,9 +7,9 @@ import (
 	"kstate/model"
 )
 
-// questionOf describes the part of the cluster needed to simulate remedies for the findings in
-// list, which must be sorted most severe first. If repaired is true, the part omits the znodes that
-// prevent a controller from starting.
+// questionOf describes the part of the cluster needed to simulate remedies for the given findings,
+// which must be sorted most severe first. The boolean argument says whether to omit the znodes that
+// prevent a controller from starting, as if they had been repaired.
 func (a *Audit) questionOf(list []model.Finding, repaired bool) whatif.Question {
 	q := whatif.Question{Required: slices.Concat(a.checker.PrerequisiteTopics(), a.checker.SkewSample(), a.checker.StuckSample())}
 	for i := range list {

@@ -75,8 +75,8 @@ func hasFullRemedy(f *model.Finding) bool {
 	return slices.ContainsFunc(f.Advice, func(a model.Advice) bool { return a.Tried && a.Worst() == model.Harmless })
 }
 
-// give adds a to f's advice if it isn't already there. If f is merely informational, advice that
-// would do disproportionate harm is left out.
+// give appends the given advice to f unless f already has it. If f's severity is SeverityInfo, it
+// skips advice that would do disproportionate harm.
 func give(f *model.Finding, a model.Advice) {
 	known := slices.ContainsFunc(f.Advice, func(other model.Advice) bool { return other.ID() == a.ID() })
 	onlyWarns := !a.Tried && a.Worst() == model.HarmsWrites // as of every restart beside a topic with one replica

@@ -85,13 +85,13 @@ func (b *sandbox) alternatives() []*sandbox {
 	return b.others
 }
 
-// helps reports whether the plan judged in r resolves f.
+// helps reports whether r's plan resolved f when it was simulated.
 func (b *sandbox) helps(r *ruling, f *model.Finding) bool {
 	return r.err == nil && b.after(r.outcome).checker().Reached(f) && (f.Is(rules.ControllerCannotStart) || !r.leavesDead(f.About()))
 }
 
-// leavesDead reports whether, after the plan, a broker would reject the controller's requests for
-// the topic or partition s. In that case s may look healthy but isn't.
+// leavesDead reports whether the plan leaves a broker rejecting the controller's requests for s,
+// which is a topic or partition. If so, s may look healthy even though it isn't.
 func (o *outcome) leavesDead(s model.Subject) bool {
 	if s.Kind == model.PartitionSubject {
 		return o.dead[model.TP(s.Topic, s.Partition)]
@@ -173,10 +173,10 @@ func (b *sandbox) follow(p rules.Plan) (*whatif.Copy, error) {
 	return whatif.Unattended(b.part.Snapshot, b.whole, p.Changes())
 }
 
-// onceUnblocked reveals the harm of a partial repair. If several topics block controller startup
-// and steps repair only some, the harm stays hidden until a controller can start. It therefore
-// returns what the next controller would do without the remaining topics. It returns nil if steps
-// are not a partial repair.
+// onceUnblocked predicts the harm of a partial repair. If several topics block controller startup
+// and the given steps repair only some, any harm stays hidden until a controller can start. To
+// reveal it, onceUnblocked simulates the next controller without the unrepaired topics and returns
+// the result. It returns nil if the steps aren't a partial repair.
 func (b *sandbox) onceUnblocked(c *whatif.Copy, o *outcome, steps []model.Change) *whatif.Difference {
 	others := map[string]bool{}
 	for _, blocker := range b.blockers {
@@ -204,9 +204,9 @@ func (b *sandbox) difference(c *whatif.Copy, err error) *whatif.Difference {
 	return c.Since(b.before)
 }
 
-// weigh records a plan's harm in o. now holds the plan's immediate effects, and later holds its
-// effects after a controller failover. Harm that a failover would cause anyway isn't counted. It
-// returns an error if the plan takes a partition offline or prevents a failover.
+// weigh records a plan's harm in o. It takes the plan's immediate effects, followed by its effects
+// after a controller failover. Harm that a failover would cause anyway isn't counted. It returns an
+// error if the plan takes a partition offline or prevents a failover.
 func (b *sandbox) weigh(o *outcome, now, later *whatif.Difference) error {
 	if later == nil && b.anyway() != nil {
 		return errors.New("no other controller could take over afterwards")

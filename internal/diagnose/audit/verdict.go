@@ -20,8 +20,9 @@ type Verdict struct {
 	NotKnown []string // what was not looked at, whether that leaves a doubt or not
 }
 
-// Verdict decides whether the cluster is healthy, counting only findings of severity least or worse. The
-// doubts are reasons to distrust the data source, such as a ZooKeeper ensemble without a quorum.
+// Verdict decides whether the cluster is healthy, counting only findings of the given severity or
+// worse. The second argument lists reasons to distrust the data source, such as a ZooKeeper
+// ensemble without a quorum.
 func (a *Result) Verdict(least model.Severity, doubts []string) Verdict {
 	known := a.Cluster.Coverage()
 	v := Verdict{NotKnown: append(a.Cluster.NotKnown(), known.NotRead(state.AllFacts|state.BrokerSettings)...)}
@@ -50,8 +51,8 @@ func (a *Result) Verdict(least model.Severity, doubts []string) Verdict {
 // the cluster works.
 const healthNeeds = state.AllFacts &^ (state.ZooKeeperMode | state.LiveBrokers)
 
-// hasProblem reports whether any finding is an error or has the severity given by least. It ignores
-// findings about znodes that kstate couldn't read, because they aren't a fault of the cluster.
+// hasProblem reports whether any finding is an error or has the given severity. It ignores findings
+// about znodes that kstate couldn't read, because they aren't a fault of the cluster.
 func hasProblem(findings []model.Finding, least model.Severity) bool {
 	return slices.ContainsFunc(findings, func(f model.Finding) bool {
 		return (f.Severity == model.SeverityError || f.Severity == least) && !f.Is(rules.NoPermission, rules.ReadFailed)
