@@ -15,7 +15,7 @@ type choice struct {
 }
 
 // Spread picks one broker from each list of candidates so that the resulting loads are as even as
-// possible. loads holds each broker's existing load. No list may be empty.
+// possible. The map holds each broker's existing load. No list may be empty.
 func Spread(candidates [][]int32, loads map[int32]int) []int32 {
 	choices := make([]choice, len(candidates))
 	for i, ids := range candidates {
@@ -25,7 +25,7 @@ func Spread(candidates [][]int32, loads map[int32]int) []int32 {
 }
 
 // choose picks a leader for each choice so that leaders are spread as evenly as possible. It breaks
-// ties by the fewest leader changes and then by the fewest reorders. fixed holds the number of
+// ties by the fewest leader changes and then by the fewest reorders. The map holds the number of
 // other partitions that each broker leads.
 func choose(choices []choice, fixed map[int32]int) []int32 {
 	var ids []int32

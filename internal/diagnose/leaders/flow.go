@@ -7,8 +7,8 @@ import (
 	"slices"
 )
 
-// A group is a set of partitions with the same candidates and costs. They are interchangeable, so
-// only their number on each broker is tracked.
+// A group is a set of partitions with the same leader candidates and costs. The partitions are
+// interchangeable, so the group tracks only how many are assigned to each broker.
 type group struct {
 	brokers []int // the candidates, as indexes
 	costs   []int // of one partition on each
@@ -47,13 +47,14 @@ type network struct {
 	arcs  map[[3]int]*arc
 }
 
-// spread adjusts the groups' counts to minimize the sum of the squared loads and, among equally
-// even solutions, the total cost. loads must count all partitions, and each partition must start on
-// its cheapest candidate.
+// spread balances leadership across brokers by adjusting each group's counts. It minimizes the sum
+// of the squared loads, breaking ties by total cost. On entry, the loads must include every
+// partition, and each partition must be assigned to its cheapest candidate.
 //
 // Partitions move only along cheapest paths, so the graph never has a negative cycle. The flow is
-// therefore optimal once no path leads to a broker whose load is lower by two or more, or lower by
-// one at negative cost.
+// therefore optimal once two conditions hold:
+//   - No path ends at a broker with at least two fewer partitions than the broker it starts from.
+//   - No negative-cost path ends at a broker with one fewer.
 func spread(loads []int, groups []*group) {
 	n := &network{loads: loads, out: make([][]*arc, len(loads)), arcs: map[[3]int]*arc{}}
 	// In the order of their names, the last topics would be moved entirely and the first ones not at all.
@@ -77,7 +78,8 @@ func spread(loads []int, groups []*group) {
 	}
 }
 
-// offer adds moves to the network from g's candidate at index from to each of its other candidates.
+// offer adds moves to the network that lead from one of g's candidates, identified by its index, to
+// each of the others.
 func (n *network) offer(g *group, from int) {
 	for to := range g.brokers {
 		if to == from {
@@ -93,8 +95,8 @@ func (n *network) offer(g *group, from int) {
 	}
 }
 
-// relieve shifts load from source to less loaded brokers and reports whether it moved any. One path
-// search is enough, because each path remains the cheapest until it is exhausted.
+// relieve shifts load from the source broker to less loaded brokers and reports whether it moved
+// any. One path search is enough, because each path remains the cheapest until it is exhausted.
 func (n *network) relieve(source int) (moved bool) {
 	if n.loads[source] == slices.Min(n.loads) {
 		return false
@@ -121,8 +123,8 @@ func (n *network) relieve(source int) (moved bool) {
 	}
 }
 
-// cheapestPaths finds the cheapest path from source to each broker using the Bellman-Ford
-// algorithm. via holds the last arc of each path, or nil if there is no path.
+// cheapestPaths finds the cheapest path from the source broker to each other broker using the Bellman-Ford
+// algorithm. It returns each path's cost and last arc. The arc is nil if there is no path.
 func (n *network) cheapestPaths(source int) (cost []int, via []*arc) {
 	cost, via = slices.Repeat([]int{math.MaxInt}, len(n.loads)), make([]*arc, len(n.loads))
 	cost[source] = 0

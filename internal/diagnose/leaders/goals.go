@@ -68,8 +68,8 @@ func (p *planner) balance() {
 }
 
 // drain builds a plan that moves leadership off the requested brokers. It also reorders partitions
-// where a drained broker is the first replica but not the leader, because automatic leader
-// rebalancing would otherwise elect it.
+// that list a drained broker first but have another leader. Otherwise, automatic leader rebalancing
+// would elect the drained broker.
 func (p *planner) drain() {
 	drained := p.drained()
 	if scope := p.useScope(); p.plan.Command.Scope.Subject.Kind != model.NoSubject {
@@ -135,7 +135,8 @@ func (p *planner) drainedTargets() []int32 {
 	return slices.DeleteFunc(LookDrained(p.View), func(id int32) bool { return !slices.Contains(targets, id) })
 }
 
-// Drained returns the IDs of the brokers that c drains, including those in its rack if it names one.
+// Drained returns the IDs of the brokers that the command drains. If the command names a rack, the
+// result includes the brokers in that rack.
 func Drained(v *model.View, c model.MoveLeaders) []int32 {
 	p := &planner{Cluster: Cluster{View: v}, plan: &model.LeaderPlan{Command: c}}
 	return p.drained()
@@ -207,8 +208,9 @@ func InRack(v *model.View, rack string) (ids []int32, err error) {
 	return nil, fmt.Errorf("no live broker is in rack %s; the racks are %s", rack, strings.Join(slices.Sorted(maps.Keys(racks)), ", "))
 }
 
-// RackUnknown returns a warning about brokers that InRack can't find because they are down, or ""
-// if there are none. Brokers in named are excluded from the warning.
+// RackUnknown returns a warning about brokers whose rack is unknown because they are down, so that
+// InRack can't find them. The given brokers are left out of the warning. It returns "" if there are
+// no brokers to warn about.
 func RackUnknown(v *model.View, named []int32) string {
 	down := model.Without(v.Assigned(), slices.Concat(v.LiveOrShuttingDown(), named))
 	if len(down) == 0 {
@@ -217,7 +219,7 @@ func RackUnknown(v *model.View, named []int32) string {
 	return "ZooKeeper does not show the rack of a broker that is down, so this skips " + state.NameBrokers(down)
 }
 
-// whyNoOther explains why no broker outside drained can lead the partition.
+// whyNoOther explains why no broker other than the drained ones can lead the partition.
 func (p *planner) whyNoOther(tp model.TopicPartition, part *model.Partition, drained []int32) string {
 	var reasons []string
 	for _, id := range slices.Sorted(slices.Values(model.Without(part.Assignment.Replicas, drained))) {

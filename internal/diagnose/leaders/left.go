@@ -21,8 +21,9 @@ func (r *Rollout) Review(v *model.View) {
 	}
 }
 
-// AddLeft records a Miss for each partition that still needs work. now is a fresh plan for the same goal as
-// the confirmed one. Partitions that the confirmed plan already listed as unachievable are skipped.
+// AddLeft records a Miss for each partition that still needs work. It compares the plan that the
+// operator approved with a fresh plan for the same goal. It skips partitions already recorded as
+// missed and those that the approved plan listed as unachievable.
 func (r *Rollout) AddLeft(confirmed, now *model.LeaderPlan) {
 	known := r.missedSet()
 	for _, m := range unmet(confirmed) {

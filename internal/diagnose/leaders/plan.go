@@ -129,8 +129,8 @@ func (p *planner) partitions() iter.Seq2[model.TopicPartition, *model.Partition]
 	}
 }
 
-// skip records why tp is left out of the plan. unmet is true if leaving it out keeps the plan from
-// reaching its goal.
+// skip records why tp is left out of the plan. The boolean argument says whether this keeps the
+// plan from reaching its goal.
 func (p *planner) skip(tp model.TopicPartition, why string, unmet bool) {
 	key := fmt.Sprint(unmet, why)
 	i, known := p.skips[key]
@@ -141,8 +141,8 @@ func (p *planner) skip(tp model.TopicPartition, why string, unmet bool) {
 	p.plan.Skips[i].Partitions = append(p.plan.Skips[i].Partitions, tp)
 }
 
-// change adds a change to the plan that gives tp the specified replica order and leader, unless it
-// already has both. A new leader must be first in order.
+// change extends the plan to give tp the specified replica order and leader, unless tp already has
+// both. A new leader must be the first replica in the new order.
 func (p *planner) change(tp model.TopicPartition, part *model.Partition, order []int32, leader int32) {
 	c := model.LeaderChange{TopicPartition: tp, From: part.Assignment.Replicas, To: order, OldLeader: part.Leader(), Leader: leader}
 	if c.Leader != c.OldLeader {

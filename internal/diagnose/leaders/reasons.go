@@ -24,8 +24,8 @@ func Shortfall(p *model.LeaderPlan) string {
 	return text
 }
 
-// missesText formats misses grouped by reason. format takes two arguments, a group's partition
-// names and its reason.
+// missesText describes the given misses, grouped by reason. The format string receives two
+// arguments for each group: its partition names and its reason.
 func missesText(format string, misses []Miss) string {
 	var groups []model.LeaderSkip
 	index := map[string]int{}

@@ -28,8 +28,8 @@ const (
 // maxBatchBytes keeps each transaction well below ZooKeeper's limit of 1 MB (jute.maxbuffer).
 const maxBatchBytes = 800_000
 
-// Batches splits changes into batches of at most size changes, or of a default size if size is 0.
-// It makes batches smaller where needed to fit ZooKeeper's request size limit.
+// Batches splits changes into batches no larger than the given size. A size of 0 selects the
+// default. It makes batches smaller where needed to fit ZooKeeper's request size limit.
 func Batches(changes []model.LeaderChange, size int) (batches [][]model.LeaderChange) {
 	if size == 0 {
 		if size = ElectionBatch; Reorders(changes) {
@@ -112,8 +112,8 @@ type Miss struct {
 	Why string
 }
 
-// NewRollout returns a Rollout positioned at the first batch. The what argument names the operation
-// in progress reports.
+// NewRollout returns a Rollout positioned at the first batch. The string argument names the
+// operation and appears in progress reports.
 func NewRollout(what string, batches [][]model.LeaderChange) *Rollout {
 	r := &Rollout{what: what, batches: batches, dropped: map[model.TopicPartition]string{}}
 	for _, batch := range batches {
@@ -308,9 +308,10 @@ func (r *Rollout) ended(why, advice string) string {
 	return fmt.Sprintf("%s; after %d of %d batches, %s. %s", why, r.next, len(r.batches), r.Text(), advice)
 }
 
-// Worse describes the first sign that the cluster's health has degraded between before and now, or
-// returns "" if there is none. It compares only partitions that exist in both. It ignores drained
-// brokers falling out of sync, because that is often why they are being drained.
+// Worse compares an earlier view of the cluster with the current one and describes the first sign
+// that its health has degraded. It returns "" if there is none. It compares only partitions that
+// exist in both views. It ignores drained brokers that fall out of sync, because that is often why
+// they are being drained.
 func Worse(before, now *model.View, drained ...int32) string {
 	for _, b := range before.Brokers() {
 		switch is := now.Broker(b.ID); {

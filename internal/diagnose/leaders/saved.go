@@ -13,9 +13,9 @@ func Saves(c model.MoveLeaders) bool {
 	return c.Goal == model.BalanceLeaders || c.Goal == model.DrainLeaders
 }
 
-// Remember returns the current replica order of the partitions that plan will reorder, so that it
-// can be restored later. If an earlier run of the same command was interrupted, pass its saved
-// order as interrupted to preserve the original order of its partitions. Otherwise pass nil.
+// Remember returns the current replica order of each partition that the plan will reorder, so that
+// it can be restored later. If an earlier run of the same command was interrupted, pass that run's
+// SavedOrder as the last argument to preserve the original orders. Otherwise pass nil.
 func Remember(v *model.View, plan *model.LeaderPlan, interrupted *model.SavedOrder) *model.SavedOrder {
 	all := map[model.TopicPartition]model.SavedPartition{}
 	if interrupted != nil {
@@ -41,8 +41,8 @@ func Remember(v *model.View, plan *model.LeaderPlan, interrupted *model.SavedOrd
 	return &model.SavedOrder{What: plan.What, Partitions: list}
 }
 
-// InEffect reports whether any partition in order still has the replica order that kstate gave it
-// rather than its original one.
+// InEffect reports whether any partition in the SavedOrder is still as kstate reordered it, rather
+// than back in its original order.
 func InEffect(v *model.View, order *model.SavedOrder) bool {
 	return slices.ContainsFunc(order.Partitions, func(saved model.SavedPartition) bool {
 		return changedSince(v, &saved) == "" && !slices.Equal(v.Assignment(saved.TopicPartition).Replicas, saved.Replicas)
@@ -71,8 +71,8 @@ type Drain struct {
 	Topics  []string // that it has reordered
 }
 
-// Drains returns the drains that are still in effect among order and its predecessors, newest
-// first. order may be nil.
+// Drains returns the drains that are still in effect, newest first. It searches the given
+// SavedOrder, which may be nil, and all earlier ones.
 func Drains(v *model.View, order *model.SavedOrder) (drains []Drain) {
 	undone := map[model.TopicPartition][]int32{} // the replicas without the later changes
 	first := map[int32]bool{}                    // a later change may have given a drained broker leaders again
@@ -112,7 +112,7 @@ func Drains(v *model.View, order *model.SavedOrder) (drains []Drain) {
 	return drains
 }
 
-// ToRestore returns the saved order to restore next, which is normally newest. If newest has
+// ToRestore returns the saved order to restore next, which is normally the newest one. If that has
 // already been restored but brokers are still drained, it returns the most recent order still in
 // effect. Orders are restored from newest to oldest because they may cover the same partitions.
 func ToRestore(v *model.View, newest *model.SavedOrder) *model.SavedOrder {

@@ -28,7 +28,7 @@ func uneven(has, share int) bool {
 }
 
 // SkewOf measures the distribution of preferred replicas using only replica order, ignoring the
-// current ISRs. Partitions that prefer a broker that is down are left out, because the broker is
+// current ISRs. It leaves out partitions whose preferred replica is down, because that broker is
 // expected to return.
 func SkewOf(v *model.View) (s Skew) {
 	preferred, total := map[int32]int{}, 0
@@ -54,9 +54,9 @@ func SkewOf(v *model.View) (s Skew) {
 	return s
 }
 
-// LessEven returns a warning if the election described by counts would leave leadership clearly
-// less balanced. It returns "" otherwise, and also if the election brings partitions online, which
-// matters more than balance.
+// LessEven returns a warning if an election with the given per-broker counts would leave leadership
+// clearly less balanced, and "" otherwise. It never warns about an election that brings partitions
+// online, because that matters more than balance.
 func LessEven(v *model.View, counts []model.LeaderCount) string {
 	var before, after []int
 	var broughtOnline, addedSquares int // a balance minimizes the sum of the squares
@@ -128,10 +128,10 @@ func mostEvenOrder(v *model.View) map[int32]int {
 	return counts
 }
 
-// LookDrained returns the live brokers that appear to have been drained, because they are the
-// preferred replica for almost none of their replicated partitions. ZooKeeper keeps no record of an
-// actual drain. It returns nil if most brokers qualify, which instead means that the rest are
-// preferred too often.
+// LookDrained returns the live brokers that appear to have been drained. ZooKeeper keeps no record
+// of a drain, so it looks for brokers that are the preferred replica for almost none of their
+// replicated partitions. If most brokers qualify, it returns nil, because the real problem is then
+// that the others are preferred too often.
 func LookDrained(v *model.View) (ids []int32) {
 	const minShare, hardlyAny = 2, 0.1
 	first, share := map[int32]float64{}, map[int32]float64{}
@@ -159,7 +159,7 @@ func LookDrained(v *model.View) (ids []int32) {
 }
 
 // FirstInEveryList returns the broker that is the preferred replica for every partition of topic.
-// found is false if there is no such broker, the topic has too few partitions to matter, or
+// It returns false if there is no such broker, the topic has too few partitions to matter, or
 // reordering wouldn't help.
 func FirstInEveryList(v *model.View, topic string) (id int32, found bool) {
 	const minPartitions = 3 // fewer share a broker by chance
