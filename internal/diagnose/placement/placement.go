@@ -38,9 +38,9 @@ type Result struct {
 // vacant stands for a replica that has no broker yet.
 const vacant int32 = -1
 
-// Plan returns the reassignments that achieve goal. It places new replicas on live brokers for
-// which unfit returns false. It first spreads each partition's replicas across racks, and then
-// prefers the brokers with the fewest replicas overall.
+// Plan returns the reassignments that achieve the goal. It places new replicas on live brokers,
+// skipping any that the callback reports as unfit. It first spreads each partition's replicas
+// across racks, and then prefers the brokers with the fewest replicas overall.
 func Plan(v *model.View, goal Goal, unfit func(id int32) bool) Result {
 	usable := goal.usable(v, unfit)
 	result := Result{LeftOut: map[Obstacle][]model.TopicPartition{}}
@@ -86,8 +86,9 @@ func (g Goal) usable(v *model.View, unfit func(id int32) bool) []int32 {
 	return slices.DeleteFunc(model.Without(v.Live(), g.Replace), unfit)
 }
 
-// slots returns replicas with a vacant slot for each replica that g replaces or adds. The remaining
-// replicas keep their positions, so that their brokers keep their share of preferred leaders.
+// slots returns a copy of the replica list with a vacant slot for each replica that g replaces or
+// adds. The remaining replicas keep their positions, so that their brokers keep their share of
+// preferred leaders.
 func (g Goal) slots(replicas []int32) []int32 {
 	slots := slices.Repeat([]int32{vacant}, max(len(replicas), g.Factor))
 	for i, id := range replicas {
@@ -98,9 +99,9 @@ func (g Goal) slots(replicas []int32) []int32 {
 	return slots
 }
 
-// awaitsMove reports whether a partition will meet g only once its ongoing reassignment finishes.
-// The target replicas in a must already meet g. Until the reassignment finishes, replicas being
-// removed still count and replicas being added don't.
+// awaitsMove reports whether a partition's ongoing reassignment must finish before the partition
+// meets g. The assignment's target replicas must already meet g. Until the reassignment finishes,
+// the replicas being removed count as present, and those being added don't.
 func (g Goal) awaitsMove(a model.ReplicaAssignment) bool {
 	return len(a.Origin()) < g.Factor || slices.ContainsFunc(a.Removing, func(id int32) bool { return slices.Contains(g.Replace, id) })
 }
@@ -123,8 +124,9 @@ func (g Goal) obstacle(v *model.View, tp model.TopicPartition, slots, usable []i
 	return none
 }
 
-// fill assigns usable brokers to the vacant slots in moves and drops any slots that it can't fill. It fills
-// one slot per partition in each round, because each choice constrains that partition's next one.
+// fill assigns usable brokers to the vacant slots in the given reassignments and drops any slots
+// that it can't fill. It fills one slot per partition in each round, because each choice limits the
+// options for that partition's next slot.
 func fill(v *model.View, moves []model.PartitionReassignment, usable []int32) {
 	loads := map[int32]int{}
 	racks := map[int32]string{}
@@ -147,8 +149,8 @@ func fill(v *model.View, moves []model.PartitionReassignment, usable []int32) {
 	}
 }
 
-// fillable returns the replica lists in moves that have a vacant slot and a usable broker to fill
-// it. The lists are sorted by the position of that slot. Because adjacent lists get different
+// fillable returns the reassignments' replica lists that have a vacant slot and a usable broker to
+// fill it. The lists are sorted by the position of that slot. Because adjacent lists get different
 // brokers, this order spreads out the new preferred leaders.
 func fillable(moves []model.PartitionReassignment, usable []int32) (open [][]int32) {
 	for _, move := range moves {
