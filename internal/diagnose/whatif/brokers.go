@@ -142,8 +142,8 @@ func (b *brokers) respond(broker int32, request model.ControlRequest) (out model
 	return out, true
 }
 
-// noteLeaders records possible data loss for each partition in which request names broker as the
-// leader. It doesn't matter whether the broker accepts the request.
+// noteLeaders records possible data loss for each partition that the request tells the broker to
+// lead. It does so whether or not the broker accepts the request.
 func (b *brokers) noteLeaders(broker int32, request model.ControlRequest) {
 	r, ok := request.(*model.LeaderAndIsrRequest)
 	if !ok {
@@ -156,8 +156,8 @@ func (b *brokers) noteLeaders(broker int32, request model.ControlRequest) {
 	}
 }
 
-// notePossibleLoss records a conditional Loss if electing leader might lose records in tp.
-// Conditional and definite losses share one list so that callers can't overlook either kind.
+// notePossibleLoss records a conditional Loss if electing the given leader might lose records in
+// tp. Conditional and definite losses share one list so that callers can't overlook either kind.
 func (b *brokers) notePossibleLoss(tp model.TopicPartition, leader, controllerEpoch int32) {
 	if !b.isRequested && controllerEpoch <= b.past.View().Epoch {
 		return
@@ -173,8 +173,9 @@ func (b *brokers) notePossibleLoss(tp model.TopicPartition, leader, controllerEp
 	}
 }
 
-// noteQueuedDeletions records the topic deletions in a request to an unresponsive broker. Their records
-// already count as erased, because the controller will retry until the broker receives the request.
+// noteQueuedDeletions records any topic deletions in a request that was sent to an unresponsive
+// broker. The topics' data already counts as erased, because the controller will retry until the
+// broker receives the request.
 func (b *brokers) noteQueuedDeletions(broker int32, request model.ControlRequest) {
 	stop, ok := request.(*model.StopReplicaRequest)
 	if !ok {
@@ -186,7 +187,8 @@ func (b *brokers) noteQueuedDeletions(broker int32, request model.ControlRequest
 	}
 }
 
-// noteErased adds e's topic to b.erased if e is part of a topic deletion and r holds records.
+// noteErased records in b.erased that a topic deletion has destroyed data. It does nothing if
+// replica r is empty or entry e isn't part of a topic deletion.
 func (b *brokers) noteErased(r *replica, e model.StopReplicaEntry) {
 	if e.Delete && e.LeaderEpoch == model.EpochDuringDelete && r.has != nothing && !slices.Contains(b.erased, e.Topic) {
 		b.erased = append(b.erased, e.Topic)
@@ -239,7 +241,7 @@ func (b *brokers) leads(tp model.TopicPartition, broker int32) bool {
 	return p.on(broker).leader == broker
 }
 
-// fetch simulates follower catching up with leader and reports whether it succeeded.
+// fetch simulates a follower catching up with its leader and reports whether it succeeded.
 func (b *brokers) fetch(follower model.Replica, leader int32) bool {
 	p := b.partition(follower.TopicPartition)
 	led := p.on(leader).leader == leader

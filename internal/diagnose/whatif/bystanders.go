@@ -32,9 +32,8 @@ func InTopics(topics map[string]bool) PartitionFilter {
 // Everything is a PartitionFilter that matches all partitions.
 func Everything(model.TopicPartition, *model.Partition) bool { return true }
 
-// touched returns a filter for the partitions that matter when comparing a Copy with its original
-// cluster. It matches partitions that have changed during the simulation or may still change, for
-// example because a replica has yet to catch up.
+// touched returns a filter that matches the partitions that have changed during the simulation. It
+// also matches those that may still change, for example because a replica has yet to catch up.
 func (b *brokers) touched(now *model.View) PartitionFilter {
 	return func(tp model.TopicPartition, p *model.Partition) bool {
 		was := b.past.View().Partition(tp)
@@ -50,8 +49,8 @@ func (b *brokers) touched(now *model.View) PartitionFilter {
 	}
 }
 
-// AdoptFor is like Adopt but omits irrelevant partitions. It keeps those that match filter and
-// those that the controller might change. whole must be the cluster decoded from f.
+// AdoptFor is like Adopt but omits irrelevant partitions. It keeps those that match the filter and
+// those that the controller might change. The cluster must have been decoded from f.
 func AdoptFor(ctx context.Context, filter PartitionFilter, f *state.Snapshot, whole *state.Cluster) (*Copy, error) {
 	steps := progress.Begin(ctx, "copying the controller", progress.Steps)
 	defer steps.End()
@@ -61,8 +60,9 @@ func AdoptFor(ctx context.Context, filter PartitionFilter, f *state.Snapshot, wh
 // TakingOver is for CountSteps.
 const TakingOver = "simulating a controller takeover"
 
-// StartFor is like NewFailover followed by Start, but omits irrelevant partitions. It keeps those that match
-// filter and those that the controller might change. whole must be the cluster decoded from f.
+// StartFor is like NewFailover followed by Start, but omits irrelevant partitions. It keeps those
+// that match the filter and those that the controller might change. The cluster must have been
+// decoded from f.
 func StartFor(ctx context.Context, filter PartitionFilter, f *state.Snapshot, whole *state.Cluster) (c *Copy, t *Takeover, err error) {
 	c, err = copyFor(filter, f, whole, func(part *state.Snapshot) (*Copy, error) {
 		c, err := NewFailover(part)

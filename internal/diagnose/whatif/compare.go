@@ -39,13 +39,13 @@ type Shrunk struct {
 	Missing *state.MissingFacts // why min.insync.replicas is not known
 }
 
-// Compare returns the changes from before to after, which must be a fork of before.
+// Compare returns the differences between two Copies. The second must be a fork of the first.
 func Compare(before, after *Copy) *Difference {
 	return compare(before.engine.View(), before.brokers, after)
 }
 
-// Since returns the changes to c since it was created. part is the cluster that c was copied from,
-// and c must have a controller.
+// Since returns the changes made to c since it was copied from the given cluster. It requires c to
+// have a controller.
 func (c *Copy) Since(part *state.Cluster) *Difference {
 	return compare(part.View(), newBrokers(c.brokers.past), c)
 }

@@ -110,9 +110,9 @@ func (c *Copy) Close() {
 	}
 }
 
-// config returns the engine config for the simulated controller. The broker ID is taken from the
-// snapshot's config if it is set there. Otherwise it is controller (the ID in /controller) or,
-// failing that, the lowest registered broker ID.
+// config returns the engine config for the simulated controller. It takes the broker ID from the
+// snapshot's config, if set. Otherwise it uses the given ID, which comes from /controller. If that
+// is -1, it uses the lowest registered broker ID.
 func (c *Copy) config(controller int32) (engine.Config, error) {
 	f := c.origin.Config
 	id := f.ControllerID

@@ -2,8 +2,8 @@
 // in-memory simulation of a cluster that starts from a snapshot. The main entry points are:
 //
 //   - NewFailover and TakeOver simulate a new controller taking over. Brokers respond only when a
-//     step tells them to. The commands kstate failover and kstate elect preview print the results
-//     in the notation that tree files use for expectations.
+//     step tells them to. The commands "kstate failover" and "kstate elect preview" print the
+//     results in the same notation as the expected results in a tree file (a saved cluster).
 //   - Adopt, Fork, Change and Compare simulate a change under the current controller. Brokers
 //     respond and replicas catch up.
 //   - PartFor selects the topics to copy from a large cluster.
@@ -12,14 +12,16 @@
 //   - NextController shows whether an outcome survives a controller failover.
 //   - StartupBlockers finds the znodes that would prevent any broker from becoming the controller.
 //
-// Simulated brokers track a topic ID, a leader epoch and a log for each replica, so they reject
-// requests, ignore them and truncate logs as real brokers do. Log lengths are real if the cluster's
-// brokers were queried. Otherwise the ISR determines whether a log is assumed to hold all, some or
-// none of the records.
+// Simulated brokers track a topic ID, a leader epoch and a log for each replica. They can therefore
+// reject or ignore requests and truncate logs as real brokers do. Log lengths are real if the
+// cluster's brokers were queried. Otherwise the ISR determines whether a log is assumed to hold
+// all, some or none of the records.
 //
-// In addition to the steps of tree files, a Copy supports lose_disk, which erases all of a broker's
-// logs, remove_logs, which erases a broker's logs for the topic at a given path, and balance, which
-// simulates kstate elect balance.
+// A Copy supports the same steps as tree files, plus three more:
+//
+//   - lose_disk erases all of a broker's logs.
+//   - remove_logs erases a broker's logs for the topic at a given path.
+//   - balance simulates "kstate elect balance".
 //
 // The package writes nothing outside the Copy. Unlike in the lab, no time passes and nothing
 // happens unless the caller triggers it.

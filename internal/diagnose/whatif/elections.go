@@ -12,8 +12,9 @@ import (
 	"kstate/model"
 )
 
-// An Election is the result of a leader election for one partition, either a leader and ISR or an
-// error. Candidates lists the replicas in the order that the strategy considered them.
+// An Election is the result of a leader election for one partition. It holds either the new leader
+// and ISR or an error. Candidates lists the replicas in the order in which the election strategy
+// considered them.
 type Election struct {
 	Partition model.TopicPartition `json:"-"`
 
@@ -39,8 +40,8 @@ func ByName(elections []Election) map[string]*Election {
 	return out
 }
 
-// A PendingElection describes the leader that the controller will elect on its own the next time it
-// holds an election for a leaderless partition.
+// A PendingElection predicts which leader the controller will choose for a leaderless partition in
+// its next automatic election.
 type PendingElection struct {
 	Leader       int32       `json:"leader"`
 	LosesRecords bool        `json:"loses_records"`
@@ -48,9 +49,9 @@ type PendingElection struct {
 	Prospect
 }
 
-// NotePending sets Pending for each offline partition that the controller will give a leader
-// without being asked. The results wouldn't otherwise show this, because the simulated takeover has
-// already elected those leaders. now is the real cluster's current state.
+// NotePending sets Election.Pending for each offline partition that will get a leader
+// automatically. The results wouldn't otherwise show this, because the simulated takeover has
+// already elected those leaders. The caller must pass the real cluster's current state.
 func NotePending(elections []Election, now *state.Cluster) {
 	var offline []model.TopicPartition
 	var of []*Election
@@ -69,16 +70,16 @@ func NotePending(elections []Election, now *state.Cluster) {
 	}
 }
 
-// A RiskyAssumption is an assumption made by an election preview, together with the partitions that
-// will lose records if it is wrong.
+// A RiskyAssumption holds an assumption made by an election preview and the partitions that will
+// lose records if the assumption is wrong.
 type RiskyAssumption struct {
 	Assumption state.Assumption
 	Lost       []model.TopicPartition
 }
 
-// RiskyAssumptions returns the assumptions about unknown configs that could be hiding an unclean
-// election. It finds them by repeating NotePending's check with each config's other possible
-// values. Online partitions are skipped, because no config affects their elections. Call
+// RiskyAssumptions returns the assumptions about unknown configs that, if wrong, would allow an
+// unclean election. It finds them by repeating NotePending's check with each config's other
+// possible values. It skips online partitions, because no config affects their elections. Call
 // NotePending first.
 func RiskyAssumptions(elections []Election, snap *state.Snapshot, now *state.Cluster) (list []RiskyAssumption) {
 	var offline []model.TopicPartition
@@ -195,9 +196,9 @@ func (e *Election) fail(code, why string) {
 	e.Leader, e.ISR, e.Why, e.Unclean = nil, nil, why, false
 }
 
-// answer sends the elections to the controller and replaces the computed results with its response.
-// A single partition can fail the whole request before any leader is elected, in which case answer
-// retries each partition separately.
+// answer asks the controller to hold the given elections and overwrites their predicted results
+// with its response. A single partition can make the whole request fail before any leader is
+// elected. In that case, each partition is retried separately.
 func (c *Copy) answer(elections []Election, kind model.ElectionType) error {
 	request, at := &model.ElectLeaders{Type: kind}, make(map[model.TopicPartition]*Election, len(elections))
 	for i := range elections {
@@ -227,8 +228,8 @@ func (c *Copy) answer(elections []Election, kind model.ElectionType) error {
 	return err
 }
 
-// settle updates e with the controller's result r. after is the controller's in-memory state
-// following the election.
+// settle updates e with the controller's result r. It takes the new ISR from the given view, which
+// is the controller's in-memory state after the election.
 func (e *Election) settle(r *model.ElectionResult, after *model.View) error {
 	if r.Error != model.ErrNone {
 		e.fail(r.Error.String(), r.Why)

@@ -9,22 +9,22 @@ import (
 	"kstate/model"
 )
 
-// Successor returns a Copy of f on which steps have been applied and a new controller has taken
-// over. The takeover happens as soon as a step makes it possible, or else after the last step. f
-// holds some or all of the topics in whole.
+// Successor simulates the given steps and a controller failover on a Copy of f, which it returns.
+// The new controller takes over as soon as a step makes that possible, or else after the last step.
+// The snapshot f may hold just some of the cluster's topics.
 func Successor(f *state.Snapshot, whole *state.Cluster, steps []model.Change) (*Copy, error) {
 	return succeed(f, brokersOf(f, whole), steps)
 }
 
 // NewTerm returns a Copy of f in which kstate's own controller has taken over again, as it does
-// after the operator discards a pending step. w lists the changes that the controller undoes first.
-// f holds some or all of the topics in whole.
+// after the operator discards a pending step. The controller first undoes the changes listed in w.
+// The snapshot f may hold just some of the cluster's topics.
 func NewTerm(f *state.Snapshot, whole *state.Cluster, w model.Withdrawal) (*Copy, error) {
 	return succeed(f, brokersOf(f, whole), nil, &model.StepDropped{Withdraw: w})
 }
 
-// succeed implements Successor and NewTerm. It queues inputs for the new controller before the
-// controller's first step.
+// succeed implements Successor and NewTerm. It queues the given inputs before the new controller
+// takes its first step.
 func succeed(f *state.Snapshot, b *brokers, steps []model.Change, inputs ...model.Input) (*Copy, error) {
 	c, err := NewFailover(f)
 	if err != nil {
@@ -73,9 +73,10 @@ func (c *Copy) prepareAndTakeOver(steps []model.Change, inputs []model.Input) er
 	return c.runUntilIdle()
 }
 
-// NextController simulates a controller failover in c and returns the result as a new Copy. The brokers keep
-// their state. The Copy holds only the topics that a new controller would act on or might fail on, without
-// their unaffected partitions. now must be the cluster decoded from c.Snapshot().
+// NextController simulates a controller failover in c and returns the result as a new Copy. The
+// brokers keep their state. The new Copy holds only the topics that a new controller would act on
+// or might fail on, and it omits their unaffected partitions. The given cluster must have been
+// decoded from c.Snapshot().
 func (c *Copy) NextController(now *state.Cluster) (*Copy, error) {
 	return c.nextController(c.brokers.touched(now.View()), now)
 }
@@ -89,8 +90,8 @@ func (c *Copy) nextController(filter PartitionFilter, now *state.Cluster) (*Copy
 	return copyFor(filter, unsettled, now, func(part *state.Snapshot) (*Copy, error) { return succeed(part, c.brokers.fork(), nil) })
 }
 
-// Unattended returns a Copy of f that has no controller, with steps applied. Each step must be a
-// znode change.
+// Unattended applies the given steps to a Copy of f that has no controller, and returns the Copy.
+// Each step must be a znode change.
 func Unattended(f *state.Snapshot, whole *state.Cluster, steps []model.Change) (*Copy, error) {
 	c, _, err := load(f, true)
 	if err != nil {

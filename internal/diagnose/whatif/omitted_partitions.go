@@ -9,8 +9,8 @@ import (
 
 // An omittedPartition is a partition that was left out of a Copy but could lose records in its next
 // election. That election is computed without a controller, from the replicas, ISR, config and live
-// brokers. A Copy of a few topics can thus predict, for a cluster of any size, the data lost by
-// starting brokers in a given order.
+// brokers. A small Copy can thus predict the data loss in a cluster of any size when brokers start
+// in a given order.
 type omittedPartition struct {
 	model.TopicPartition
 	was *model.Partition
@@ -37,7 +37,8 @@ func onlyLaggardsFollow(v *model.View, p *model.Partition) bool {
 	return !slices.ContainsFunc(p.ISR(), follows) && slices.ContainsFunc(p.Assignment.Replicas, follows)
 }
 
-// brokersOf returns the simulated brokers for a Copy of part, which holds some or all of the topics in whole.
+// brokersOf returns the simulated brokers for a Copy of the given snapshot. The snapshot may hold
+// just some of the cluster's topics.
 func brokersOf(part *state.Snapshot, whole *state.Cluster) *brokers {
 	b := newBrokers(whole)
 	b.omitted = omittedPartitions(whole, func(topic string) bool { return part.Znodes.Find(model.TopicPath(topic)) != nil })

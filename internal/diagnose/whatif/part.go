@@ -28,9 +28,9 @@ type Part struct {
 	Missing *state.MissingFacts
 }
 
-// PartFor selects the topics to copy in order to simulate q. It samples both the topics that q is
-// about and those that a change could harm as a side effect. Each of the two samples stops growing
-// once it reaches maxPartitions. whole must be the cluster decoded from snap.
+// PartFor selects the topics to copy in order to simulate q. It takes one sample of the topics that
+// q is about, and another of the topics that a change could harm as a side effect. Each sample
+// stops growing once it reaches maxPartitions. The cluster must have been decoded from snap.
 //
 // The selection needn't include every partition that could lose records in an election, because a
 // Copy tracks those separately (see omittedPartition).
@@ -70,8 +70,8 @@ func PartFor(q Question, snap *state.Snapshot, whole *state.Cluster, maxPartitio
 	return Part{Snapshot: part, Unchecked: unchecked, Missing: known.CheckFacts(state.States)}
 }
 
-// onlyTopics returns snap restricted to topics. It also keeps the topic configs of the omitted
-// partitions, because a remedy may change whether they allow unclean elections.
+// onlyTopics returns a copy of snap that holds only the given topics. It also keeps the topic configs of the
+// omitted partitions, because a remedy may enable or disable unclean elections for them.
 func onlyTopics(snap *state.Snapshot, topics map[string]bool, omitted []omittedPartition) *state.Snapshot {
 	configured := map[string]bool{}
 	for _, o := range omitted {
@@ -102,9 +102,9 @@ func (s *sample) add(topic string) bool {
 	return s.topics[topic]
 }
 
-// addEachClass adds topics until the sample represents every partition that matches wanted. One
-// partition can stand for all equivalent ones (see classOf). It returns the number of partitions
-// that didn't fit.
+// addEachClass adds topics to the sample until it represents every partition that matches the
+// filter. One partition can stand for all equivalent ones (see classOf). It returns the number of
+// partitions that didn't fit.
 func (s *sample) addEachClass(wanted PartitionFilter) (left int) {
 	v, seen := s.whole.View(), map[string]bool{}
 	for _, sampled := range []bool{true, false} { // what the sample has already may stand for the others
@@ -158,8 +158,8 @@ func brokerHealthTopics(s *state.Cluster, brokers []int32) (topics []string) {
 	return topics
 }
 
-// inSyncTopic returns a topic in which broker shares an ISR with another broker. Failing that, it
-// returns any topic with a replica on broker, or "".
+// inSyncTopic returns a topic in which the given broker shares an ISR with another broker. Failing
+// that, it returns any topic that has a replica on the broker, or "" if there is none.
 func inSyncTopic(s *state.Cluster, broker int32) (hosted string) {
 	for t := range s.View().Topics() {
 		for _, p := range t.Partitions() {

@@ -17,7 +17,8 @@ import (
 // and a broker's replicas catch up when it starts. Adopt returns an error if the current controller can't be
 // reconstructed, in which case a new one may still be able to take over.
 //
-// f holds some or all of the topics in whole, which must not change while the Copy is in use.
+// The snapshot f may hold just some of the cluster's topics. The cluster must not change while the
+// Copy is in use.
 func Adopt(f *state.Snapshot, whole *state.Cluster) (*Copy, error) { return adopt(f, whole, nil) }
 
 func adopt(f *state.Snapshot, whole *state.Cluster, steps *progress.Task) (*Copy, error) {
@@ -174,8 +175,9 @@ func (c *Copy) outOfSync() func(yield func(model.Replica, *model.Partition) bool
 	}
 }
 
-// catchUp simulates lagging replicas catching up, and queues their leaders' requests to add them to the ISR.
-// It reports whether it queued any. Replicas are recorded in tried so that each is added only once.
+// catchUp simulates lagging replicas catching up, and queues an AlterPartition request from each
+// leader to add them to the ISR. It reports whether it queued any requests. It records each replica
+// in the given map so that none is added twice.
 func (c *Copy) catchUp(tried map[model.Replica]bool) bool {
 	if !c.engine.IsActive() {
 		return false

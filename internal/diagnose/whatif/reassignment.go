@@ -8,8 +8,9 @@ import (
 	"kstate/model"
 )
 
-// PreviewReassignment simulates a reassignment on a Copy of its topic. It returns a message saying
-// how the leader will change (see DescribeLeaders) or that the controller will reject the request.
+// PreviewReassignment simulates a reassignment on a Copy of its topic and returns a message
+// describing the outcome. The message either explains how the leader will change (see
+// DescribeLeaders) or says that the controller will reject the request.
 func PreviewReassignment(snap *state.Snapshot, move model.Reassign) (string, error) {
 	snap = snap.OnlyTopics(func(topic string) bool { return topic == move.Topic })
 	before := state.ClusterOf(snap)
@@ -35,8 +36,8 @@ func PreviewReassignment(snap *state.Snapshot, move model.Reassign) (string, err
 	return DescribeLeaders(before.View(), c.engine.View(), []model.TopicPartition{move.TopicPartition}), nil
 }
 
-// DescribeLeaders returns a message saying which leaders will change when the partitions in moved are
-// reassigned. before and after are the controller's state before and after simulating the reassignment.
+// DescribeLeaders returns a message saying which leaders will change when the given partitions are
+// reassigned. The two views hold the controller's state before and after the simulated reassignment.
 func DescribeLeaders(before, after *model.View, moved []model.TopicPartition) string {
 	const named = 3
 	var changes []string

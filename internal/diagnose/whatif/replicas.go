@@ -72,7 +72,8 @@ func (r *replica) check(topicID model.Uuid, epoch int32) model.KafkaError {
 // the current leader epoch. Kafka: Partition.readRecords.
 func (r *replica) stranded() bool { return r.leader != model.NoLeader && r.logEpoch > r.epoch }
 
-// ahead returns how far r's log end offset is ahead of other's, or 0 if either is unknown.
+// ahead returns how far r's log end offset is ahead of the other replica's. It returns 0 if either
+// offset is unknown.
 func (r *replica) ahead(other *replica) int64 {
 	if r.end == state.Unknown || other.end == state.Unknown {
 		return 0
@@ -80,7 +81,7 @@ func (r *replica) ahead(other *replica) int64 {
 	return r.end - other.end
 }
 
-// longer reports whether r's log is known to contain records that other's doesn't.
+// longer reports whether r's log is known to contain records that the other replica lacks.
 func (r *replica) longer(other *replica) bool {
 	if r.end == state.Unknown || other.end == state.Unknown {
 		return r.has > other.has
@@ -153,8 +154,7 @@ func initialReplicas(s *state.Cluster, tp model.TopicPartition) (out partition) 
 	return out
 }
 
-// A Loss describes records that a partition loses because a replica that doesn't have them becomes
-// the leader.
+// A Loss describes the records that a partition loses when its new leader doesn't have them.
 type Loss struct {
 	model.TopicPartition
 	All bool    // the leader had none
@@ -180,15 +180,15 @@ func Condition(losses []Loss) string {
 	return " " + possible.Text()
 }
 
-// QuerySettles reports whether querying the brokers could confirm or rule out one of the
-// conditional losses. It returns false if they have already been queried.
+// QuerySettles reports whether querying the brokers could confirm or rule out any of the
+// conditional losses. It returns false if the brokers have already been queried.
 func QuerySettles(losses []Loss, s *state.Cluster) bool {
 	dependsOnLiveBrokers := func(l Loss) bool { return l.If == state.IfRequestRemoved || l.If == state.IfRecreated }
 	return !s.BrokerAnswers().Asked() && slices.ContainsFunc(losses, dependsOnLiveBrokers)
 }
 
-// lossBy returns the records that are lost if leader is elected and the other replicas truncate
-// their logs to match it. Kafka: AbstractFetcherThread.truncateToEpochEndOffsets.
+// lossBy returns the data loss that would occur if the given replica became the leader and the
+// others truncated their logs to match. Kafka: AbstractFetcherThread.truncateToEpochEndOffsets.
 func (p *partition) lossBy(leader *replica) (loss Loss, lost bool) {
 	if !p.written || leader.has == all && !leader.stalled {
 		return loss, false

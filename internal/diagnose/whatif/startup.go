@@ -69,8 +69,8 @@ type bisector struct {
 	steps  *progress.Task
 }
 
-// try simulates a takeover with only the first n topics and returns the reason that it fails. why
-// is nil if the controller starts or the reason is unknown.
+// try simulates a takeover with only the first n topics and returns the reason for its failure. The
+// reason (why) is nil if the takeover succeeds or fails for an unknown reason.
 func (l *bisector) try(n int) (why, err error) {
 	snap := l.snap.OnlyTopics(func(topic string) bool { return l.at[topic] < n })
 	for path := range l.out {
@@ -89,8 +89,8 @@ func (l *bisector) try(n int) (why, err error) {
 	return cmp.Or(c.engine.TakeoverError(), c.failed), nil
 }
 
-// blame returns the path of the znode that makes the takeover fail with the error why, or "" if no
-// single znode is responsible.
+// blame returns the path of the znode that makes the takeover fail with the given error. It returns
+// "" if no single znode is responsible.
 func (l *bisector) blame(why error) (string, error) {
 	if bad, ok := errors.AsType[*model.DecodeError](why); ok {
 		return bad.Path, nil

@@ -21,7 +21,7 @@ func (t *stopTrace) note(e *model.Elect) {
 	}
 }
 
-// TraceStop starts recording elections for StopResults.
+// TraceStop starts recording the controller's elections so that StopResults can report them.
 func (c *Copy) TraceStop() {
 	c.trace = &stopTrace{verdicts: map[model.TopicPartition]*model.Verdict{}}
 }
@@ -39,7 +39,7 @@ func (c *Copy) ShutDown(broker int32) error {
 }
 
 // StopResults returns the partitions that have changed leader or been harmed since TraceStop was
-// called, with Kafka's internal topics last. d must be the Difference between before and c.
+// called. Kafka's internal topics come last. d must be the result of Compare(before, c).
 func (c *Copy) StopResults(before *Copy, d *Difference) (results []model.PreviewResult) {
 	harms := map[model.TopicPartition]model.StopHarm{}
 	note := func(harm model.StopHarm, list []model.TopicPartition) {

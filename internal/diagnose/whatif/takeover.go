@@ -13,9 +13,9 @@ import (
 // maxNamed is how many partitions an assumption names.
 const maxNamed = 12
 
-// Failover simulates a new controller taking over f and then applies steps. It repeats the
-// simulation with the other possible values of any unknown configs. Assumptions that affect which
-// leaders are elected are listed in the result's Assumed field.
+// Failover simulates a new controller taking over the cluster in f and then applies the given
+// steps. If any configs are unknown, it repeats the simulation with their other possible values.
+// The result's Assumed field lists the assumptions that affect which leaders are elected.
 func Failover(ctx context.Context, f *state.Snapshot, steps []model.Change) (*Takeover, error) {
 	t, err := takeOverAndDo(ctx, f, steps)
 	if err != nil || !t.Starts {
