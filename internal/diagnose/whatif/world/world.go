@@ -70,15 +70,15 @@ func New(o Options) *World {
 	return w
 }
 
-// connect opens a ZooKeeper session. It subscribes w to all changes in the store, and Notify
-// forwards those that the controller is watching.
+// connect opens a ZooKeeper session and subscribes w to all changes in the store. Notify then
+// forwards only the changes that the controller is watching.
 func (w *World) connect() {
 	w.Session, _ = w.Store.CreateSession(time.Hour)
 	w.Store.Watch(w, "/")
 }
 
 // Adopt prepares w for a controller that is already running and has set the given watches. gen is
-// their copy-on-write generation (see znodes.Watches).
+// the watches' copy-on-write generation (see znodes.Watches).
 func (w *World) Adopt(watches znodes.Watches, gen uint64) {
 	w.gen = max(w.gen, gen) + 1
 	w.watches = watches
@@ -231,7 +231,8 @@ func (w *World) call(c *model.Call) []model.OpResult {
 
 func (w *World) may(op *model.Op) bool { return w.May == nil || w.May(op) }
 
-// multi executes check and op as one transaction, so that op takes effect only if check succeeds.
+// multi executes a check operation and op in one transaction, so that op takes effect only if the
+// check succeeds.
 func (w *World) multi(check server.Op, op *model.Op) []server.OpResult {
 	if w.may(op) {
 		rs, _ := w.Store.Multi(w.Session, []server.Op{check, server.OpOf(op)})
