@@ -13,13 +13,13 @@ import (
 // Read is a function that performs ZooKeeper reads, such as zkwatch.Conn.Do.
 type Read func(*model.Call) model.Result
 
-// Ask queries all registered brokers concurrently. cluster must be decoded from snap. Any earlier
-// responses in snap are used to locate brokers that have lost their registration and to avoid
-// repeating log searches.
+// Ask queries all registered brokers concurrently. The cluster must have been decoded from snap. If
+// snap holds earlier responses, Ask uses them to locate brokers that have lost their registration
+// and to avoid repeating log searches.
 //
-// An unresponsive broker is not an error. Ask fails if there is no usable listener, if the
-// bootstrap servers are needed but don't respond or belong to another cluster, if ZooKeeper can't
-// be reread, or if ctx is cancelled.
+// An unresponsive broker is not an error. Ask fails if there is no usable listener, ZooKeeper can't
+// be reread or ctx is cancelled. It also fails if it needs the bootstrap servers and they don't
+// respond or belong to another cluster.
 func (p *Prober) Ask(ctx context.Context, snap *state.Snapshot, cluster *state.Cluster, read Read) (state.BrokerAnswers, error) {
 	answers := state.BrokerAnswers{At: time.Now().UnixMilli(), ControllerEpoch: cluster.View().Epoch, Brokers: map[int32]*state.BrokerAnswer{}}
 	r := &round{Prober: p, snap: snap, cluster: cluster, view: cluster.View(), byID: map[int32]*broker{}}
@@ -69,9 +69,9 @@ func (p *Prober) Ask(ctx context.Context, snap *state.Snapshot, cluster *state.C
 	return answers, nil
 }
 
-// hasLostTheLink reports whether kstate's own network connection seems to have failed during the
-// round. After a broker fails to respond, it retries brokers that responded earlier. If they are
-// now silent too, the fault probably isn't that broker's.
+// hasLostTheLink reports whether kstate's own network connection seems to have failed while it was
+// querying the brokers. If any broker failed to respond, it retries some that responded earlier. If
+// those are now silent too, the network is probably at fault.
 func (r *round) hasLostTheLink(ctx context.Context) bool {
 	const witnesses = 2
 	answered := slices.DeleteFunc(slices.Clone(r.brokers), func(b *broker) bool { return b.Contact != state.Answered })

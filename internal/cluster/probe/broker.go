@@ -45,7 +45,7 @@ type broker struct {
 	first, observation *observation // first is set when the recheck begins; observation is the current one
 }
 
-// newBroker returns a broker for the registered endpoint of listener. It does not connect.
+// newBroker returns a broker that uses the registered endpoint for the given listener. It does not connect.
 func (p *Prober) newBroker(registered *model.Broker, listener string) *broker {
 	b := &broker{id: registered.ID, observation: newObservation()}
 	b.Contact, b.Err = state.NoListener, "its registration shows no listener "+listener
@@ -158,12 +158,11 @@ func describe(err error) string {
 	return err.Error()
 }
 
-// ask calls send with a timeout and reports whether it succeeded. If the request fails, ask records
-// a gap for the given question.
+// ask runs the given request function with a timeout and reports whether it succeeded. If the
+// request fails, ask records the reason in a state.Gap.
 //
-// Once a request has gone unanswered, only the queries that clients depend on (leaders and offsets)
-// are still sent, on a new connection. If one of those also goes unanswered, the broker is no
-// longer considered responsive.
+// After one request goes unanswered, ask sends only the queries that clients depend on (leaders and offsets),
+// using a new connection. If one of those also goes unanswered, the broker is considered unresponsive.
 func (b *broker) ask(ctx context.Context, about state.Question, send func(context.Context) error) (ok bool) {
 	vital := about == state.AboutLeaders || about == state.AboutOffsets
 	if b.Contact != state.Answered {
@@ -271,8 +270,8 @@ func millisOr(text string, otherwise time.Duration) time.Duration {
 	return d
 }
 
-// An observation holds one broker's responses from a single pass of queries, mainly those that
-// differ from what was expected.
+// An observation holds one broker's responses from a single pass of queries. It mainly keeps the
+// unexpected responses.
 type observation struct {
 	topics      map[string]bool                                  // about which it has sent metadata
 	reported    map[model.TopicPartition]state.ReportedPartition // that differ from the znodes

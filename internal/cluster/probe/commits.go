@@ -62,9 +62,9 @@ func (r *round) askCommits(ctx context.Context, b *broker) {
 	}
 }
 
-// fetchCommits fetches the committed offsets of groups from b and records the highest for each
-// partition. The limits on groups and offsets are split evenly among the coordinators, and it stops
-// once b has used its share.
+// fetchCommits fetches the given groups' committed offsets from b and records the highest offset
+// for each partition. The limits on groups and offsets are split evenly among the coordinators.
+// Fetching stops once b has used its share.
 func (r *round) fetchCommits(ctx context.Context, b *broker, node kmsg.Requestor, groups []string, coordinators int) error {
 	size := 1
 	if b.supports(kmsg.OffsetFetch, firstWithGroups) {
@@ -93,8 +93,8 @@ func (r *round) fetchCommits(ctx context.Context, b *broker, node kmsg.Requestor
 	return nil
 }
 
-// keepOverruns keeps only those of b's committed offsets that are known to be beyond the end of
-// their partition's log.
+// keepOverruns discards the committed offsets reported by b, except those known to be beyond the
+// end of their partition's log.
 func (r *round) keepOverruns(b *broker) {
 	for tp, c := range b.observation.commits {
 		if position, known := r.position(tp); !known || c.offset <= position.End {

@@ -15,8 +15,8 @@ import (
 // ErrNoSecondRead is wrapped by the error that ZooKeeper has failed meanwhile.
 var ErrNoSecondRead = errors.New("ZooKeeper can't be read again, to compare it with the brokers")
 
-// confirm rereads the relevant znodes and adds the results of the recheck to answers, skipping any
-// whose znodes have changed in the meantime.
+// confirm rereads the relevant znodes and records the problems that were still present when the
+// brokers were rechecked. It skips any problem whose znodes have changed in the meantime.
 func (r *round) confirm(ctx context.Context, s *suspects, read Read, answers *state.BrokerAnswers) error {
 	now, err := r.readAgain(s, read)
 	if err != nil {
@@ -162,18 +162,18 @@ func (r *round) confirmOffline(tp model.TopicPartition) {
 	}
 }
 
-// leftSinceStart reports whether broker id is missing from tp's ISR and the partition state was
-// written after the broker registered. With an older state, other brokers may still list the
-// replica as offline merely because their metadata predates the broker's restart.
+// leftSinceStart reports whether broker id is missing from tp's ISR according to a partition state
+// written after the broker registered. An older state is inconclusive. Other brokers may then list
+// the replica as offline just because their metadata predates the broker's restart.
 func (r *round) leftSinceStart(id int32, tp model.TopicPartition) bool {
 	written := r.snap.Znodes.Znode(model.TopicPartitionStatePath(tp)).Stat.Mzxid
 	p := r.view.Partition(tp)
 	return p.IsOnline() && !slices.Contains(p.ISR(), id) && written > r.byID[id].Epoch
 }
 
-// shutdownIndicator picks a partition to reread in order to tell whether the unresponsive broker b
-// has begun a controlled shutdown. A shutdown would remove b from that partition's ISR. found is
-// false if b responded or no partition is suitable.
+// shutdownIndicator picks a partition that can reveal whether the unresponsive broker b has begun a
+// controlled shutdown. A shutdown would remove b from that partition's ISR. It returns false if b
+// responded or no partition is suitable.
 func (r *round) shutdownIndicator(b *broker) (tp model.TopicPartition, found bool) {
 	if b.Contact == state.Answered {
 		return tp, false
@@ -223,7 +223,7 @@ func (r *round) confirmLeader(leader *broker, tp model.TopicPartition, decided *
 	}
 }
 
-// endsBefore reports whether the follower b could be holding tp's high watermark below offset.
+// endsBefore reports whether follower b may be keeping tp's high watermark from reaching the given offset.
 func (b *broker) endsBefore(tp model.TopicPartition, offset int64) bool {
 	log, found := b.FindLog(tp)
 	switch {

@@ -14,16 +14,17 @@ const (
 )
 
 // noteController records the controller ID from a broker's metadata if it differs from the one in
-// ZooKeeper. Metadata that names no controller is ignored. Such a broker has either just started or
-// is also missing all its partition metadata.
+// ZooKeeper. It ignores metadata that has no controller ID. A broker that sends such metadata
+// either has just started or lacks all partition metadata as well.
 func (r *round) noteController(l *observation, named int32) {
 	if elected := r.cluster.Controller(); elected.Status == model.ControllerActive && named >= 0 && named != elected.ID {
 		l.otherController = &named
 	}
 }
 
-// confirmController flags the brokers that named the wrong controller in both observations. It does
-// nothing if the controller has changed or was elected too recently to have notified them.
+// confirmController flags the brokers that reported the wrong controller both initially and when
+// rechecked. It does nothing if the controller has changed or was elected too recently to have
+// notified them.
 func (r *round) confirmController(now *state.Cluster) {
 	before, _ := r.cluster.Znode(model.ControllerPath)
 	after, exists := now.Znode(model.ControllerPath)

@@ -13,9 +13,10 @@ import (
 // firstWithMaxTimestamp is the first version of ListOffsets that finds the newest record.
 const firstWithMaxTimestamp = 7
 
-// findDivergences finds replicas of offline partitions whose logs have diverged. It looks for a record in log
-// A that is newer than everything in log B. If B has a record at the same offset, the two must differ.
-// OffsetForLeaderEpoch would give an exact result, but only leaders serve that request.
+// findDivergences finds replicas of offline partitions whose logs have diverged. It looks for a
+// record in one log that is newer than everything in another log. If the second log has a record at
+// the same offset, the two records must differ. OffsetForLeaderEpoch would give an exact result,
+// but only leaders serve that request.
 func (r *round) findDivergences(ctx context.Context, s *suspects) []state.Divergence {
 	rivals := map[int32][]model.TopicPartition{}
 	for _, tp := range s.offline {

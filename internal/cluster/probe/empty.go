@@ -66,9 +66,10 @@ func (r *round) stateStat(tp model.TopicPartition) model.Stat {
 	return r.snap.Znodes.Znode(model.TopicPartitionStatePath(tp)).Stat
 }
 
-// forEarlierEvent reports whether the controller wrote partition state a while handling an earlier
-// event than the one for b. That is the case if a is much older, or if the broker list changed
-// between the two writes. brokersChanged is the zxid of that list's last change.
+// forEarlierEvent reports whether two partition states were written for different controller
+// events, with the first state's event coming earlier. That is the case if the first state is much
+// older, or if the broker list changed between the two writes. brokersChanged is the zxid of the
+// broker list's last change.
 func forEarlierEvent(a, b model.Stat, brokersChanged int64) bool {
 	return a.Mtime+sameEvent < b.Mtime || a.Mzxid < brokersChanged && brokersChanged < b.Mzxid
 }
@@ -84,10 +85,10 @@ func readBrokerList(read Read) model.Stat {
 }
 
 // followedSinceRestart reports whether a rolling restart explains tp's shrunken ISR. That is the
-// case if the only out-of-sync replica left the ISR after all the others had restarted. It was
-// replicating from them until then, so it has no records that they lack. After data loss, the last
-// ISR change would instead be a replica rejoining. leftLast returns the result of
-// oneBrokerLeftLast.
+// case if only one replica is out of sync and it left the ISR after all the others had restarted.
+// The replica was fetching from the others until then, so it has no records that they lack. After
+// data loss, the last ISR change would instead be a replica rejoining. The leftLast callback must
+// return the result of oneBrokerLeftLast.
 func (r *round) followedSinceRestart(tp model.TopicPartition, leftLast func() bool) bool {
 	p := r.view.Partition(tp)
 	out := model.Without(p.Assignment.Origin(), p.ISR())

@@ -11,8 +11,8 @@ import (
 
 // NotFetching checks that the brokers about to become leaders in clean elections are still fetching
 // from the current leaders. A broker fails the check if it is behind and makes no progress within
-// the request timeout. The result describes the first failure, or is "" if there is none. changes
-// must be sorted, and earlier supplies the brokers' addresses.
+// the request timeout. NotFetching returns a description of the first failure, or "" if there is
+// none. The changes must be sorted. The brokers' addresses come from their earlier responses.
 func (p *Prober) NotFetching(ctx context.Context, earlier state.BrokerAnswers, changes []model.LeaderChange) string {
 	open := slices.DeleteFunc(slices.Clone(changes), func(c model.LeaderChange) bool {
 		return c.Unclean || c.Leader == c.OldLeader || !earlier.HasAnswered(c.OldLeader) || !earlier.HasAnswered(c.Leader)
@@ -41,8 +41,8 @@ func (p *Prober) NotFetching(ctx context.Context, earlier state.BrokerAnswers, c
 	}
 }
 
-// logEnds returns the log end offset of each change's partition. The who function selects which
-// broker to query for each change.
+// logEnds returns the log end offset of each partition whose leader is changing. The callback
+// selects the broker to query for each change.
 func (r *round) logEnds(ctx context.Context, changes []model.LeaderChange, who func(model.LeaderChange) int32) map[model.TopicPartition]int64 {
 	questions := map[int32][]lead{}
 	for _, c := range changes {

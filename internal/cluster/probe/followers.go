@@ -16,8 +16,8 @@ const (
 	maxLinkSamples = 20
 )
 
-// A distance holds an out-of-sync follower's log end offset, along with its leader's log end offset
-// and high watermark, from one observation.
+// A distance records how far an out-of-sync follower is behind its leader at one point in time. It
+// holds both log end offsets and the leader's high watermark.
 type distance struct{ end, leaderEnd, watermark int64 }
 
 // reaches reports whether the follower has every record that the leader has committed.
@@ -59,13 +59,13 @@ func (r *round) measureFollowers(ctx context.Context, s *suspects) {
 	})
 }
 
-// lastChange returns the time, in Unix milliseconds, of the last change that would have made
-// follower restart fetching tp from leader.
+// lastChange returns the time, in Unix milliseconds, of the last znode change that would have made
+// the follower restart fetching tp from the leader.
 func (r *round) lastChange(tp model.TopicPartition, follower, leader *broker) int64 {
 	return r.lastWritten(model.TopicPartitionStatePath(tp), model.BrokerIDPath(follower.id), model.BrokerIDPath(leader.id), model.ControllerPath)
 }
 
-// hasHadTime reports whether enough time has passed since tp's last change for follower to be in sync.
+// hasHadTime reports whether the follower has had enough time to catch up since tp's last change.
 func (r *round) hasHadTime(tp model.TopicPartition, follower, leader *broker) bool {
 	return time.Since(time.UnixMilli(r.lastChange(tp, follower, leader))) >= min(leader.lagTime, maxGrace)
 }
@@ -87,9 +87,9 @@ func (r *round) findStalledFollowers(ctx context.Context, unchanged map[model.To
 	})
 }
 
-// stalledFollowers returns the partitions in behind on which follower b is stalled instead of
-// rejoining the ISR, each with the kind of stall. tooSlow is true if b is replicating more slowly
-// than the logs are growing.
+// stalledFollowers returns the partitions on which follower b has stalled instead of rejoining the
+// ISR, each with the kind of stall. It checks only the given partitions. tooSlow indicates that b
+// is replicating more slowly than the logs are growing.
 func (r *round) stalledFollowers(ctx context.Context, b, leader *broker, behind []model.TopicPartition, tooSlow bool) (list []state.StalledFollower) {
 	var lagging, caughtUp []model.TopicPartition
 	var busy, fetches bool
@@ -130,9 +130,9 @@ func (r *round) stalledFollowers(ctx context.Context, b, leader *broker, behind 
 	return list
 }
 
-// hasFetchedSince reports whether b has replicated a record from leader after the time since. It
-// samples the largest logs for which b is in the ISR. ISR membership alone doesn't prove that b is
-// fetching, because a follower stays in the ISR as long as nothing is written.
+// hasFetchedSince reports whether b has replicated a record from the given leader since the given
+// time. It samples the largest logs for which b is in the ISR. ISR membership alone doesn't prove
+// that b is fetching, because a follower stays in the ISR as long as nothing is written.
 func (r *round) hasFetchedSince(ctx context.Context, b *broker, leader int32, since int64) bool {
 	sizes := map[model.TopicPartition]int64{}
 	for topic, logs := range b.Logs {

@@ -11,8 +11,8 @@ import (
 // longPauses is for how many more pauses a follower is watched if one does not show whether it gains on its leaders.
 const longPauses = 3
 
-// A replicationProgress counts the records that a follower replicated between two observations and those written
-// to its leaders in the same period.
+// A replicationProgress holds two record counts for the same interval: how many records a follower
+// copied, and how many were written to its leaders.
 type replicationProgress struct{ copied, written int64 }
 
 func (x *replicationProgress) add(first, second distance) {
@@ -22,14 +22,14 @@ func (x *replicationProgress) add(first, second distance) {
 	}
 }
 
-// isClose reports whether it is too close to call whether the follower is catching up. In that case
-// a single burst of records could change the result.
+// isClose reports whether the counts are too close to tell if the follower is catching up. In that
+// case a single burst of records could change the result.
 func (x replicationProgress) isClose() bool { return x.written > 0 && x.copied < 2*x.written }
 
 func (x replicationProgress) isLost() bool { return x.copied > 0 && x.copied < x.written }
 
-// trails reports whether follower is still lagging on tp after it should have caught up. Partitions
-// being reassigned are exempt, because they replicate at their own pace.
+// trails reports whether the follower is still lagging on tp even though it has had time to catch
+// up. Partitions being reassigned are exempt, because they replicate at their own pace.
 func (r *round) trails(tp model.TopicPartition, follower *broker, d distance) bool {
 	p := r.view.Partition(tp)
 	leader := r.byID[p.Leader()]

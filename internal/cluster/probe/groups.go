@@ -85,7 +85,8 @@ func (r *Readers) gap(why string) {
 	}
 }
 
-// ask adds to r the groups that read topic and are coordinated by node.
+// ask queries one broker for the consumer groups that it coordinates, and adds those that read the
+// topic to r.
 func (r *Readers) ask(ctx context.Context, node kmsg.Requestor, topic string, partitions []int32) error {
 	groups, err := listConsumerGroups(ctx, node)
 	if err != nil || groups == nil {
@@ -161,9 +162,9 @@ func listConsumerGroups(ctx context.Context, node kmsg.Requestor) (groups []stri
 	return groups, nil
 }
 
-// fetchOffsets fetches the offsets that groups have committed for topics (all topics if nil) and passes each
-// one to the callback. It fills in both forms of the OffsetFetch request, because versions before
-// firstWithGroups accept only one group. refusal is the first error code in the response.
+// fetchOffsets fetches the given groups' committed offsets and passes each one to the callback. A nil topic
+// list means all topics. It fills in both forms of the OffsetFetch request, because versions before
+// firstWithGroups accept only one group. It returns the first error code in the response.
 func fetchOffsets(ctx context.Context, node kmsg.Requestor, groups []string, topics []kmsg.OffsetFetchRequestTopic, each func(model.TopicPartition, commit)) (refusal model.KafkaError, err error) {
 	q := kmsg.NewPtrOffsetFetchRequest()
 	q.Group, q.Topics = groups[0], topics

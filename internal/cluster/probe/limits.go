@@ -12,8 +12,9 @@ import (
 // maxInspected is for how many partitions a broker is asked what makes it read its disk, or list producers.
 const maxInspected = 500
 
-// allowance caps the number of items to query b about and returns the capped count. If that leaves
-// any out, it records a gap. The things argument names the items in the gap's message.
+// allowance returns how many items to query b about, given the total number of items. If the limit
+// excludes any, it records a state.Gap. The last argument is a plural noun, such as "partitions",
+// for the gap's message.
 func (r *round) allowance(b *broker, about state.Question, all int, things string) int {
 	if r.Everything || all <= maxInspected {
 		return all

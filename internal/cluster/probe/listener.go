@@ -89,8 +89,8 @@ func (r *round) namedListener() (string, error) {
 	return "", fmt.Errorf("the brokers have no listener %s; %s", r.Listener, r.describeListeners())
 }
 
-// listenerOfProtocol returns a listener that uses the channel's security protocol, skipping the one
-// named by except. It prefers a client listener to the inter-broker listener.
+// listenerOfProtocol returns a listener that uses the same security protocol as r.Channel. It prefers a
+// client listener to the inter-broker listener and never returns the listener named in its argument.
 func (r *round) listenerOfProtocol(except string) (name string, err error) {
 	internal := r.cluster.Config().Settings.Listener()
 	for _, e := range r.listeners() {

@@ -112,10 +112,10 @@ func (r *round) compareTopic(b *broker, t *model.Topic, told []kmsg.MetadataResp
 	}
 }
 
-// hidesLeader reports whether m may show no leader merely because the leader lacks the given
-// listener. It checks the leader's registration because the error code is unreliable. Kafka has no
-// code for this before 2.0, and until 2.6 returns it for every leaderless partition.
-// Kafka: MetadataCache.getPartitionMetadata.
+// hidesLeader reports whether the leader may be absent from metadata m only because that broker
+// doesn't have the given listener. It checks the leader's registration because the error code is
+// unreliable. Before 2.0, Kafka has no error code for a missing listener. Until 2.6, it returns
+// that code for every leaderless partition. Kafka: MetadataCache.getPartitionMetadata.
 func hidesLeader(m *kmsg.MetadataResponseTopicPartition, leader *model.Broker, listener string) bool {
 	isAsked := func(e model.Endpoint) bool { return e.Listener == listener }
 	return m.Leader == model.NoLeader && leader != nil && listener != "" && !slices.ContainsFunc(leader.Endpoints, isAsked)

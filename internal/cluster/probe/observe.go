@@ -11,8 +11,8 @@ import (
 	"kstate/model"
 )
 
-// suspects holds the partitions and brokers that looked wrong in the first observation and may need
-// a recheck.
+// suspects holds the partitions and brokers that looked wrong in the first pass of queries and may
+// need to be rechecked.
 type suspects struct {
 	partitions     map[model.TopicPartition]bool // that have a state
 	catchingUp     map[model.TopicPartition]bool // those of them whose logs are measured again
@@ -23,12 +23,13 @@ type suspects struct {
 	offline, underReplicated []model.TopicPartition // these need no recheck
 }
 
-// offsetQuestions lists the partitions for which to request one broker's log end offsets (ends) and
-// high watermarks (leads).
+// offsetQuestions lists the offsets to request from one broker. The ends field lists partitions
+// whose log end offset is needed, and the leads field lists those whose high watermark is needed.
 type offsetQuestions struct{ ends, leads []lead }
 
-// addQuestions adds queries for whether tp's leader is leading and where its log ends. If followers
-// is true, it also adds log end queries for the other replicas.
+// addQuestions adds the offset queries for tp to the given map, which is keyed by broker ID. The
+// queries check that the leader is actually leading and find its log end offset. If followers is
+// true, the other replicas are also queried for their log end offsets.
 func (r *round) addQuestions(to map[int32]*offsetQuestions, tp model.TopicPartition, p *model.Partition, followers bool) {
 	decided := r.decided(tp, p)
 	if q := to[decided.Leader]; q != nil {
@@ -60,8 +61,8 @@ func (r *round) askOffsets(ctx context.Context, questions map[int32]*offsetQuest
 	})
 }
 
-// observe runs the first pass of queries and returns the discrepancies found. It queries each
-// broker about its own state, the topics listed for it in topics and the partitions that it leads.
+// observe runs the first pass of queries and returns the discrepancies that it finds. It queries each broker
+// about its own state, the partitions that it leads and the topics listed for it in the given map.
 func (r *round) observe(ctx context.Context, topics map[int32][]string) *suspects {
 	r.each(func(b *broker) {
 		r.contact(ctx, b)
@@ -128,9 +129,9 @@ func addKeys[V any](set map[model.TopicPartition]bool, from map[model.TopicParti
 	}
 }
 
-// pause returns how long to wait before the recheck. If a broker timed out, the wait is shorter,
-// because the others have had time to catch up and that broker isn't queried again. A short wait is
-// still needed to see whether high watermarks advance.
+// pause returns how long to wait before rechecking the brokers. The wait is shorter if a broker
+// timed out, because that broker isn't queried again and the others have already had time to catch
+// up. A short wait is still needed to see whether high watermarks advance.
 func (r *round) pause(s *suspects) time.Duration {
 	pause := cmp.Or(r.Pause, defaultPause)
 	switch {
@@ -205,8 +206,8 @@ func (r *round) topicsToAskAgain() map[int32][]string {
 	return byBroker
 }
 
-// logsToMeasure returns the logs on b whose size should be measured again, namely its strays and
-// the partitions with a replica that is catching up.
+// logsToMeasure returns the logs on b whose size should be measured again. These are its stray
+// (unassigned) logs and the logs of partitions in which a replica is catching up.
 func (r *round) logsToMeasure(b *broker, s *suspects) []model.TopicPartition {
 	list := slices.Clone(b.first.strays)
 	for tp := range s.catchingUp {

@@ -178,8 +178,8 @@ func (r *round) notePositions(b *broker, leads []lead) {
 	}
 }
 
-// An offsetQuery requests the offset of a partition's first record at or after timestamp, which may
-// also be a special value such as latestOffset.
+// An offsetQuery requests the offset of a partition's first record at or after a timestamp. The
+// timestamp may also be a special value such as latestOffset.
 type offsetQuery struct {
 	model.TopicPartition
 	timestamp int64
@@ -215,8 +215,8 @@ func (b *broker) searchLogs(ctx context.Context, about state.Question, queries [
 	return found
 }
 
-// withoutAbsentLogs returns the queries for logs that b is currently serving. Before Kafka 2.6, a
-// broker logs an error for any other partition queried with the debugging replica ID, with or
+// withoutAbsentLogs filters out queries for logs that b isn't currently serving. Before Kafka 2.6,
+// such a query makes the broker log an error when sent with the debugging replica ID, with or
 // without a leader epoch. If b's logs can't be listed, all queries are kept.
 // Kafka: ReplicaManager.getPartitionOrError, Partition.getLocalLog.
 func (b *broker) withoutAbsentLogs(ctx context.Context, queries []offsetQuery) []offsetQuery {

@@ -58,7 +58,7 @@ type round struct {
 	leaderIsBehind map[model.TopicPartition]bool
 }
 
-// each calls do for every broker concurrently and waits for all the calls to return.
+// each calls the given function for every broker concurrently and waits for all the calls to return.
 func (r *round) each(do func(*broker)) {
 	var wg sync.WaitGroup
 	r.task.Set(0, len(r.brokers))
@@ -71,8 +71,8 @@ func (r *round) each(do func(*broker)) {
 	wg.Wait()
 }
 
-// inParallel calls do for every item concurrently and concatenates the results in the order of
-// items. It returns nil if there are no results.
+// inParallel calls the given function for every item concurrently and concatenates the results in
+// the items' order. It returns nil if there are no results.
 func inParallel[I, R any](items []I, do func(I) []R) []R {
 	var wg sync.WaitGroup
 	results := make([][]R, len(items))

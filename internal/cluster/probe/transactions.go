@@ -111,8 +111,8 @@ type coordinated struct {
 	filtered   bool                             // it leaves out those whose transactional ids kstate may not describe
 }
 
-// keepHanging narrows b's overdue transactions to those that are definitely hanging, meaning that
-// no coordinator is tracking them. complete is true if every coordinator responded.
+// keepHanging discards b's overdue transactions unless they are definitely hanging, meaning that no
+// coordinator is tracking them. The boolean argument indicates whether every coordinator responded.
 func (b *broker) keepHanging(answers []coordinated, complete bool) {
 	for _, tp := range sorted(b.first.overdue) {
 		var running, listed, filtered bool

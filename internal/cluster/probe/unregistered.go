@@ -13,10 +13,10 @@ import (
 
 // This file finds the brokers and the topics that work, although ZooKeeper does not have them.
 
-// findZombies returns the brokers that are still running and have assigned replicas but aren't
-// registered in ZooKeeper. Brokers that have joined another cluster are returned separately.
-// ZooKeeper no longer has their addresses, so it tries those from the previous round and any that
-// other brokers or bootstrap servers still advertise.
+// findZombies returns the brokers that aren't registered in ZooKeeper but are still running and
+// have assigned replicas. Brokers that have joined another cluster are returned separately.
+// ZooKeeper no longer has these brokers' addresses, so findZombies tries those from the previous
+// round of queries. It also tries any that other brokers or bootstrap servers still advertise.
 func (r *round) findZombies(ctx context.Context) ([]state.Zombie, []state.ForeignBroker) {
 	if !slices.ContainsFunc(r.view.Assigned(), r.isMissing) {
 		return nil, nil
@@ -52,9 +52,9 @@ func (r *round) findZombies(ctx context.Context) ([]state.Zombie, []state.Foreig
 	return r.askZombies(ctx, candidates), foreignBrokers
 }
 
-// foreignBrokersIn returns the brokers that are missing from this cluster but appear in a, another
-// cluster's metadata. It returns nil if a also lists an ID that is live here. That shows that the
-// two clusters merely use the same broker IDs.
+// foreignBrokersIn returns the brokers that are missing from this cluster but appear in the given
+// metadata from another cluster. It returns nil if the metadata also lists a broker ID that is live
+// here. In that case the two clusters just happen to use the same IDs.
 func (r *round) foreignBrokersIn(a *kmsg.MetadataResponse) (list []state.ForeignBroker) {
 	for _, b := range a.Brokers {
 		if r.view.IsLive(b.NodeID) {

@@ -36,8 +36,8 @@ func (r *round) close() {
 	}
 }
 
-// Lost checks whether the brokers in ids are still responding, skipping those that didn't respond
-// earlier. It returns a message about the first one that has stopped, or "" if none has.
+// Lost checks whether the given brokers are still responding, skipping any that didn't respond earlier. It
+// returns a message about the first broker that has stopped responding, or "" if there is none.
 func (p *Prober) Lost(ctx context.Context, earlier state.BrokerAnswers, ids []int32) string {
 	r := p.roundAgain(earlier, ids)
 	defer r.close()
@@ -64,8 +64,8 @@ func (b *broker) describeNoConnection() string {
 }
 
 // NotLeading polls newly elected leaders until all of them confirm that they are leading or the
-// timeout expires. It returns a Doubt for each partition whose leader has not confirmed. earlier
-// supplies the brokers' addresses.
+// timeout expires. It returns a Doubt for each partition whose leader has not confirmed. The
+// brokers' addresses come from their earlier responses.
 func (p *Prober) NotLeading(ctx context.Context, earlier state.BrokerAnswers, leaders map[model.TopicPartition]int32, timeout time.Duration) map[model.TopicPartition]Doubt {
 	open := map[int32][]lead{}
 	doubts := map[model.TopicPartition]Doubt{}
