@@ -21,9 +21,9 @@ type Adopted struct {
 }
 
 // Adopt returns an engine whose in-memory state mirrors that of the active controller, as inferred
-// from the znodes in t. It doesn't modify any znodes. cfg is the controller's config. steps
-// receives progress updates and may be nil. Adopt returns an error if t has no controller or
-// controller epoch, or if the engine fails to take over.
+// from the znodes in t. It doesn't modify any znodes. cfg is the controller's config. The progress
+// task may be nil. Adopt returns an error if t has no controller or controller epoch, or if the
+// engine fails to take over.
 //
 // The engine can't know about state that isn't in ZooKeeper, such as queued events, failed log
 // directories and controlled shutdowns.

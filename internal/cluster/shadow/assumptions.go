@@ -44,9 +44,9 @@ func (a *deletionAssumptions) forget(topic string) {
 	delete(a.doubted, topic)
 }
 
-// noteEngineStart records which topic deletions were already under way when a new engine started.
-// If the engine is joining a running controller, every requested deletion counts as under way.
-// Otherwise none does, because a new controller starts each deletion from scratch.
+// noteEngineStart records which topic deletions were already under way when a new engine started. If the real
+// controller was already running (joinsRunning), every requested deletion counts as under way. If it has just
+// been elected, none does, because a new controller starts each deletion from scratch.
 func (a *deletionAssumptions) noteEngineStart(tree *znodes.Tree, changes *changeQueue, joinsRunning bool) {
 	if !joinsRunning {
 		a.early = nil
@@ -84,9 +84,9 @@ func (tr *tracker) inferDeletionSetting(p *pendingChange) {
 
 // noteDeletionRequestGone handles a deletion request that has disappeared while its topic still
 // exists. It normally assumes that the controller discarded the request because deletion is
-// disabled. If the request had been pending for a while or a partition has lost its leader, it does
-// nothing. In that case the deletion had begun, so another client must have removed the request. v
-// is the engine's view of the cluster.
+// disabled. However, it does nothing if the request had been pending for a while or a partition has
+// lost its leader. Either sign means that the deletion had begun, so another client must have
+// removed the request. v is the engine's view of the cluster.
 func (tr *tracker) noteDeletionRequestGone(v *model.View, topic string, seenAt int64) {
 	if !v.IsQueued(topic) || tr.tree.Find(model.TopicPath(topic)) == nil || tr.assumptions.deletionDisabled {
 		return

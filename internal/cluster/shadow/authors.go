@@ -10,8 +10,9 @@ import (
 
 // ZooKeeper does not record who has changed a znode. The functions of this file tell it from the change itself.
 
-// byController reports whether p is the kind of change that the controller makes, as opposed to a broker, an
-// administrator or a tool. before is the znode before the change, or nil if it didn't exist.
+// byController reports whether p is the kind of change that the controller makes, as opposed to a
+// broker, an administrator or a tool. The second argument is the znode before the change, or nil if
+// it didn't exist.
 func byController(p *pendingChange, before *znodes.Node) bool {
 	switch p.ref.Kind {
 	case model.PartitionStateZnode, model.TopicPartitionZnode, model.TopicPartitionsZnode:

@@ -19,8 +19,8 @@ const silentMillis = 60_000
 // maxMissingReported limits how many missing writes of one call are logged. They all have the same cause.
 const maxMissingReported = 20
 
-// An awaitedCall is a ZooKeeper call by the engine that is waiting for the real controller to make
-// the same writes.
+// An awaitedCall is a ZooKeeper call that the engine has proposed. The call stays pending until the
+// real controller makes the same writes.
 type awaitedCall struct {
 	call         *model.Call
 	results      []model.OpResult

@@ -59,9 +59,9 @@ func (tr *tracker) answerElection(c *model.Call, results []model.OpResult) []mod
 	return results
 }
 
-// read returns the result of a read by the engine and sets the requested watch, if any. z is the
-// znode in the tree, or nil. Until the engine wins its election, read hides /controller and returns
-// the previous controller epoch, which is what the real controller saw.
+// read serves a ZooKeeper read for the engine and sets the requested watch, if any. z is the znode
+// being read, or nil if it doesn't exist. Until the engine wins its election, /controller is hidden
+// and the previous controller epoch is returned. This matches what the real controller saw.
 func (tr *tracker) read(op *model.Op, z *znodes.Node) model.OpResult {
 	if tr.run.electing && op.Path == model.ControllerPath || tr.run.removed[op.Path] {
 		z = nil
@@ -105,8 +105,8 @@ func (tr *tracker) watch(op *model.Op) { tr.run.watches.Add(tr.tree.Gen(), op.Pa
 
 // answerQuietWrite returns a result for one of the engine's writes without waiting for the real
 // controller, for example while the engine is catching up. The write normally succeeds but doesn't
-// change the tree. A write to a partition state fails if the znode is missing or invalid, or if the
-// write elects a different leader.
+// change the tracker's znodes. A write to a partition state fails if the znode is missing or
+// invalid, or if the write elects a different leader.
 func (tr *tracker) answerQuietWrite(op *model.Op) model.OpResult {
 	z := tr.tree.Find(op.Path)
 	ref := model.ParsePath(op.Path)

@@ -10,8 +10,8 @@ import (
 // The shadow infers the steps of Kafka's controller from the changes of the znodes. Its caller watches ZooKeeper, and
 // passes each change on as an Update. This file queues them, in the order in which they were written.
 
-// A Mark signals a change in the state of the caller's whole copy of the znodes. Synced means that
-// the copy is complete and current. Lost means that changes may be missed until the next Synced.
+// A Mark signals whether the caller's copy of the znodes is in sync with ZooKeeper. Synced means that the
+// copy is complete and current. Lost means that changes may be missed until the next Synced.
 type Mark uint8
 
 const (
@@ -20,8 +20,8 @@ const (
 	Lost
 )
 
-// An Update carries either the current state of one znode or a Mark. For a deletion, Zxid is zero
-// or negative if it is unknown.
+// An Update carries either the current state of one znode or a Mark. If the znode was deleted and
+// the deletion's zxid is unknown, Zxid is zero or negative.
 type Update struct {
 	Mark  Mark
 	Znode model.Znode
@@ -135,7 +135,7 @@ func (q *changeQueue) take(p *pendingChange) {
 	}
 }
 
-// any reports whether holds returns true for any pending change.
+// any reports whether any pending change satisfies the given predicate.
 func (q *changeQueue) any(holds func(*pendingChange) bool) bool {
 	return slices.ContainsFunc(q.list, func(p *pendingChange) bool { return !p.taken && holds(p) })
 }
@@ -158,8 +158,9 @@ func isControllerZnode(k model.ZnodeKind) bool {
 	return k == model.ControllerZnode || k == model.ControllerEpochZnode
 }
 
-// failoverIsNext reports whether the controller resigns or is replaced before it makes another
-// write, according to the pending changes. tree holds the znodes as they were before those changes.
+// failoverIsNext reports whether the pending changes show the controller resigning or being
+// replaced before it makes another write. The given tree must hold the znodes as they were before
+// those changes.
 func (q *changeQueue) failoverIsNext(tree *znodes.Tree) bool {
 	if q.failoverChanges == 0 {
 		return false

@@ -8,10 +8,10 @@ type clock struct {
 	wakeAt int64 // the earliest time that the tracker waits for; 0 if it waits for none
 }
 
-// set advances the clock to now. It never moves the clock backward.
+// set advances the clock to the given time. It never moves the clock backward.
 func (c *clock) set(now int64) { c.now = max(c.now, now) }
 
-// wakeBy requests that the tracker be run again no later than at.
+// wakeBy requests that the tracker be run again no later than the given time.
 func (c *clock) wakeBy(at int64) {
 	if c.wakeAt == 0 || at < c.wakeAt {
 		c.wakeAt = at

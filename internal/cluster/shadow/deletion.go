@@ -31,8 +31,8 @@ const missedStep = "kstate has seen only a later stage of the deletion"
 // lateRequestMillis is how long a topic that has vanished stays tracked, in case its deletion request is seen late.
 const lateRequestMillis = 300_000
 
-// A deletion records the progress reported so far for a topic that is being deleted or whose znodes
-// are disappearing.
+// A deletion records the progress that has been reported for one topic deletion. It is also used
+// for a topic whose znodes are disappearing without a deletion request.
 type deletion struct {
 	czxid      int64          // of the topic's znode
 	assignment []byte         // its last content
@@ -81,9 +81,9 @@ func (l *deletionLedger) forgetQueue() {
 	}
 }
 
-// withQueued adds the topics that are known to be queued for deletion to requests and returns the sorted
-// result. requests lists the topics that have a deletion request in ZooKeeper. The two sets can differ
-// because a running controller keeps a topic queued even if its request is removed manually.
+// withQueued returns the sorted union of the given topics and those known to be queued for deletion. The
+// caller passes the topics that have a deletion request in ZooKeeper. The two sets can differ because a
+// running controller keeps a topic queued even if its request is removed manually.
 func (l *deletionLedger) withQueued(requests []string) []string {
 	for topic, d := range l.topics {
 		if d.queued {
@@ -146,8 +146,7 @@ func (d *deletion) noteBrokers(tree *znodes.Tree) {
 	}
 }
 
-// waitingFor returns the topics whose deletion is waiting for broker, because the deletion of a
-// replica there has not started yet.
+// waitingFor returns the topics whose deletion is waiting for the given broker to start deleting a replica.
 func (l *deletionLedger) waitingFor(broker int32) map[string]bool {
 	topics := map[string]bool{}
 	for topic, d := range l.topics {
@@ -243,8 +242,8 @@ func (l *deletionLedger) finish(e deletionEvidence, topic string) {
 	}
 }
 
-// withMissedSteps prepares the engine's records for reporting. It prepends the deletion steps that
-// must have preceded them and removes any steps that were already reported.
+// withMissedSteps returns the engine's records, adjusted for reporting. It prepends any unreported
+// deletion steps that must have come first, and removes steps that were already reported.
 func (l *deletionLedger) withMissedSteps(records []model.Record, now int64) []model.Record {
 	reached := map[model.Replica]model.ReplicaState{}
 	for _, r := range slices.Backward(records) { // so that the first move of each replica counts
@@ -265,8 +264,9 @@ func (l *deletionLedger) withMissedSteps(records []model.Record, now int64) []mo
 	return all
 }
 
-// noteStep updates the ledger with the state transition in step, if it concerns a tracked topic. It returns
-// true if step is a duplicate, because that replica's deletion has already been reported as complete.
+// noteStep records the given step's state transition in the ledger if the topic is being tracked.
+// It reports whether the step is a duplicate, meaning that the replica's deletion has already been
+// reported as complete.
 func (l *deletionLedger) noteStep(step model.Step) (repeated bool) {
 	switch move := step.(type) {
 	case *model.Mark:
@@ -288,9 +288,10 @@ func (l *deletionLedger) noteStep(step model.Step) (repeated bool) {
 	return false
 }
 
-// fillIn returns inferred records for the deletion steps that were missed. The steps take each replica from
-// its last reported state to its state in reached, and include the matching partition transitions.
-// Kafka: TopicDeletionManager.onTopicDeletion, onPartitionDeletion, completeDeleteTopic.
+// fillIn returns inferred records for the deletion steps that were missed. The steps take each
+// replica from its last reported state to the state given in the map. They include the matching
+// partition transitions. Kafka: TopicDeletionManager.onTopicDeletion, onPartitionDeletion,
+// completeDeleteTopic.
 func (l *deletionLedger) fillIn(reached map[model.Replica]model.ReplicaState, now int64) (missed []model.Record) {
 	replicas := slices.SortedFunc(maps.Keys(reached), model.Replica.Compare)
 	infer := func(s model.Step) {

@@ -6,27 +6,29 @@
 // A Shadow follows a live controller in the background, and a Trail does the same for recorded
 // changes. Adopt returns an engine in the controller's inferred state, for use in simulations.
 //
-// The shadow keeps a private copy of the znodes that lags slightly behind ZooKeeper. Changes made
-// by other clients, such as a broker registration or a deletion request, are applied to this tree
-// in order, and the engine learns of them through its watches. A change made by the controller,
-// such as a write to a state znode, is held back until the engine proposes the same write. The
-// engine therefore decides on the same data as the real controller did.
+// The shadow keeps a private copy of the znodes (the tree) that lags slightly behind ZooKeeper.
+// Changes made by other clients, such as a broker registration or a deletion request, are applied
+// to the tree in order. The engine learns of them through its watches. A change made by the
+// controller, such as a write to a state znode, is held back until the engine proposes the same
+// write. The engine therefore bases its decisions on the same data as the real controller did.
 //
-// The shadow handles the differences between the two as follows:
-//   - If the real controller doesn't make a proposed write within 5 seconds, the write fails, the
-//     event is not reported and the engine restarts from the tree. Partition transitions that are
-//     evident from the state znodes are still reported.
-//   - If it omits a write that its Kafka release might not make, the event continues without that write.
-//   - If it writes something different, its write is accepted. The partition is marked as diverged
-//     only if Kafka's controller could never have made the write. Otherwise the engine restarts.
-//   - If it makes a write that the engine didn't propose, it must have received a request or response that
-//     isn't visible in ZooKeeper. The shadow infers that input and passes it to the engine.
-//   - If it reorders a partition's replicas, the shadow waits for the reordering to finish and
-//     restarts the engine from the tree.
-//   - If it deletes replicas, the shadow assumes that the brokers confirm the deletion. It retracts
-//     the assumption if the topic still exists after 15 seconds.
-//   - If it is further along in a deletion than the engine has reported, the missing steps are
-//     filled in.
+// The shadow handles differences between the real controller and the engine as follows:
+//   - If the controller doesn't make a proposed write within 5 seconds, the write fails and the
+//     engine restarts from the tree. The event is not reported, except for partition transitions
+//     that are evident from the state znodes.
+//   - If the controller omits a write that some Kafka releases don't make, the event continues
+//     without that write.
+//   - If the controller writes something different, its write is accepted. The partition is marked
+//     as diverged only if Kafka could never have made the write. Otherwise the engine restarts.
+//   - If the controller makes a write that the engine didn't propose, it must have received a
+//     request or response that isn't visible in ZooKeeper. The shadow infers that input and passes
+//     it to the engine.
+//   - If the controller reorders a partition's replicas, the shadow waits for the reordering to
+//     finish and restarts the engine from the tree.
+//   - If the controller deletes replicas, the shadow assumes that the brokers confirm the deletion.
+//     It retracts the assumption if the topic still exists after 15 seconds.
+//   - If the controller is further along in a deletion than the engine has reported, the missing
+//     steps are filled in.
 //
 // Records that depend on such assumptions are marked as inferred. The leaders, ISRs and counts that
 // kstate displays come from the real znodes, not from this package.

@@ -77,9 +77,9 @@ func (tr *tracker) startEngineWith(cfg engine.Config, epoch int32, quiet bool) {
 const maxListedReplicas = 750_000
 
 // shortenTakeover speeds up a new engine's initial failover by letting it reuse znodes that are
-// already decoded. If quiet is true or the cluster is large, the engine also skips the transitions
-// of replicas that simply stay online. It never skips them in a simulation or for a topic with
-// queued changes.
+// already decoded. If the failover won't be reported (quiet) or the cluster is large, the engine
+// also skips the transitions of replicas that stay online. It never skips them in a simulation or
+// for a topic with queued changes.
 func (tr *tracker) shortenTakeover(quiet bool) {
 	large := tr.decoded != nil && tr.decoded.ReplicaCounts[model.OnlineReplica] > tr.maxListedReplicas
 	if tr.decoded != nil {
@@ -112,8 +112,8 @@ func (tr *tracker) restartEngine() {
 }
 
 // stopFailedEngine stops an engine that has resigned or failed to take over, and schedules another
-// attempt. It notifies the operator unless the failure was caused by a write that the real
-// controller didn't make.
+// attempt. It normally notifies the operator. It stays silent if the engine failed only because the
+// real controller didn't make a proposed write.
 func (tr *tracker) stopFailedEngine() {
 	if tr.run.event.abandoned { // it has failed on codeNotWritten, and the next engine will not await that write
 		tr.stopEngine()

@@ -44,9 +44,9 @@ func (tr *tracker) explainWrite(p *pendingChange) {
 	tr.applyUnexplained(p)
 }
 
-// addQueuedElections merges into request the elections of the same type that directly follow it in
-// the change queue. request must correspond to the change at the head of the queue. A real request
-// usually covers many partitions and should be shown as a single election.
+// addQueuedElections extends an inferred election request with the elections of the same type that
+// come next in the change queue. The request must correspond to the change at the head of the
+// queue. A real request usually covers many partitions and should be shown as a single election.
 func (tr *tracker) addQueuedElections(request *model.ElectLeaders) {
 	for _, p := range tr.changes.list[1:] {
 		if p != tr.changes.oldestOf(p.Znode.Path) { // only the next change of a znode can be compared with the tree
@@ -78,9 +78,10 @@ func (tr *tracker) requestBehind(p *pendingChange) model.Request {
 	return nil
 }
 
-// requestBehindState returns a request that would change tp's state from was to now, or nil if there is none.
-// The candidates are a leader's AlterPartition, a controlled shutdown, a reassignment to the same replicas
-// and an election. version is the state znode's version before the change.
+// requestBehindState returns a request that would explain the change between tp's old and new
+// states, or nil if there is none. It considers a leader's AlterPartition, a controlled shutdown, a
+// reassignment to the same replicas and an election. The given version is that of the state znode
+// before the change.
 func (tr *tracker) requestBehindState(tp model.TopicPartition, was, now *model.LeaderIsrAndControllerEpoch, version int32) model.Request {
 	v := tr.run.engine.View()
 	live := func(id int32) *model.Broker {
@@ -118,8 +119,8 @@ func (tr *tracker) requestBehindState(tp model.TopicPartition, was, now *model.L
 	return nil
 }
 
-// electionBehind returns the election strategy that explains the change p, or 0 if there is none. It
-// recognizes only a change that gives a leader to a partition that the engine considers new or offline.
+// electionBehind returns the election strategy that explains the change p, or 0 if there is none.
+// It recognizes elections only for partitions that the engine considers new or offline.
 func (tr *tracker) electionBehind(p *pendingChange) model.Strategy {
 	if p.ref.Kind != model.PartitionStateZnode || p.Znode.Missing {
 		return 0

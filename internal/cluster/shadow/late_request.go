@@ -7,9 +7,9 @@ import (
 )
 
 // enqueueLateDeletionRequest handles a topic deletion request that kstate sees only after its
-// effects, by queuing it ahead of them. This happens when a fast deletion removes the topic before
-// kstate has read the request. If the request is gone too, c is its removal and the request is
-// reconstructed. The result is false if the caller must still enqueue c.
+// effects. This happens when a fast deletion removes the topic before kstate has read the request.
+// The request is queued ahead of the topic's removal. If c shows that the request has itself been
+// deleted, the request is reconstructed. The result is false if the caller must still enqueue c.
 func (tr *tracker) enqueueLateDeletionRequest(c Update) bool {
 	path := c.Znode.Path
 	ref := model.ParsePath(path)

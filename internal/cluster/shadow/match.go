@@ -137,7 +137,7 @@ func (tr *tracker) applyDifferentWrite(op *model.Op, p *pendingChange) {
 	tr.applyPending(p)
 }
 
-// sameMeaning reports whether want and have are equivalent contents for the znode at path. It
+// sameMeaning reports whether two values are equivalent as contents of the znode at path. It
 // ignores ISR order, release-specific fields and random topic IDs.
 func sameMeaning(path string, want, have []byte) bool {
 	if bytes.Equal(want, have) {

@@ -71,7 +71,8 @@ func (tr *tracker) dropEvent() {
 	tr.run.event = currentEvent{}
 }
 
-// reportDroppedBefore reports the partition transition that preceded move, if dropEvent had discarded it.
+// reportDroppedBefore reports the partition transition that preceded the given one, if that earlier
+// transition was discarded by dropEvent.
 func (tr *tracker) reportDroppedBefore(move *model.MovePartition) {
 	if before := tr.missed.dropped[move.TopicPartition]; before != nil && before.To == move.From {
 		tr.out.addRecords(model.Record{At: tr.clock.now, Step: before, Inferred: true})

@@ -60,8 +60,8 @@ func (o *outbox) notify(now int64, level model.Level, text string) {
 	o.updates.Notices = append(o.updates.Notices, Notice{At: now, Level: level, Text: text})
 }
 
-// notifyCannotFollow warns the operator that the shadow can't follow the real controller, giving
-// why as the reason.
+// notifyCannotFollow warns the operator that the shadow can't follow the real controller, for the
+// given reason.
 func (o *outbox) notifyCannotFollow(now int64, why string) {
 	o.updates.BrokeOff = true
 	o.notify(now, model.Warn, "kstate shows the znodes, but cannot follow the controller: "+why)

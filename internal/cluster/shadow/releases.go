@@ -32,9 +32,8 @@ func (tr *tracker) isOptional(c *model.Call) bool {
 }
 
 // removesDeadReplicas reports whether c is the write in which a new controller removes dead brokers
-// from ISRs. It can be recognized because no other write to a state znode precedes the
-// initialization of the partition states.
-// Kafka: ReplicaStateMachine.startup.
+// from ISRs. This is the only write to a state znode that happens before the partition states are
+// initialized. Kafka: ReplicaStateMachine.startup.
 func (tr *tracker) removesDeadReplicas(c *model.Call) bool {
 	if !tr.run.event.takeover || c.Purpose != "update_state" {
 		return false

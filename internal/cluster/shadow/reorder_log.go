@@ -6,8 +6,9 @@ import (
 	"kstate/model"
 )
 
-// A ReorderLog detects replica reordering, such as a drain or a leader balance, from its ZooKeeper writes. It
-// produces a start note and an end note so that the log can show the whole operation as one event.
+// A ReorderLog watches ZooKeeper writes for operations that reorder replicas, such as draining a
+// broker or balancing leaders. It produces a start note and an end note so that the log can show
+// the whole operation as one event.
 type ReorderLog struct {
 	last   int64 // when it was last seen to go on; 0 if there is none
 	topics map[string]bool
@@ -40,7 +41,7 @@ func movesLeader(path string, before, after []byte) bool {
 	return hadState && hasState && errWas == nil && errNow == nil && was.Leader != now.Leader && now.Leader != model.NoLeader
 }
 
-// End returns a summary note if a reordering has finished as of now, and nil otherwise.
+// End returns a summary note if a reordering has finished by the given time, and nil otherwise.
 func (r *ReorderLog) End(now int64) *model.Remarked {
 	if r.last == 0 || now-r.last <= reorderEndMillis {
 		return nil

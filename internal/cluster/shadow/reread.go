@@ -53,9 +53,9 @@ func (r *stateRereader) readPhantom() model.OpResult {
 
 func (r *stateRereader) deletePhantom() { r.phantom = nil }
 
-// findMismatch reports whether any reread partition is still inconsistent in the engine, either
-// online without a live leader or offline with one. Only restarting the engine can fix that. Each
-// partition is checked once.
+// findMismatch reports whether the engine still has an inconsistent state for any partition that it
+// has reread. A partition is inconsistent if it is online without a live leader, or offline with
+// one. Only restarting the engine can fix that. Each partition is checked once.
 func (r *stateRereader) findMismatch(e *engine.Engine) bool {
 	partitions := r.toVerify
 	r.toVerify = nil

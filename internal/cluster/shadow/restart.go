@@ -59,5 +59,5 @@ func (s *restartSchedule) planAfterFailure(now int64) {
 // planAt schedules the next start for the given time, ignoring the backoff.
 func (s *restartSchedule) planAt(at int64) { s.at = at }
 
-// bringForward moves a scheduled restart up to at, unless it is already due earlier.
+// bringForward moves a scheduled restart to the given time, unless it is already due earlier.
 func (s *restartSchedule) bringForward(at int64) { s.at = min(s.at, at) }

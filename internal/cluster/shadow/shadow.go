@@ -73,8 +73,8 @@ func (s *Shadow) Feed(list []Update) {
 	s.signal()
 }
 
-// Suspect sets whether the real controller appears to be unresponsive. While it does, the shadow
-// waits longer for its writes.
+// Suspect tells the shadow whether the real controller appears to be unresponsive. The shadow waits
+// longer for an unresponsive controller's writes.
 func (s *Shadow) Suspect(on bool) {
 	s.mu.Lock()
 	s.suspect = on
@@ -134,9 +134,9 @@ func (s *Shadow) Run(ctx context.Context) {
 	}
 }
 
-// awaitTurn delays the engine's start until Options.After is closed or a change arrives. It returns
-// false if ctx is done first. It leaves the change in the inbox, so the engine will start from the
-// earlier state and handle the change normally.
+// awaitTurn delays the engine's start until the Options.After channel is closed or a change
+// arrives. It returns false if ctx is done first. The change stays queued, so the engine will start
+// from the earlier state and handle the change normally.
 func (s *Shadow) awaitTurn(ctx context.Context) bool {
 	s.mu.Lock()
 	s.status.Why = catchingUp
@@ -218,9 +218,9 @@ func (tr *tracker) status() Status {
 // synchronously on a clock that the caller advances.
 type Trail struct{ tr *tracker }
 
-// NewTrail returns a Trail that starts from the znodes in t at time at, in Unix milliseconds. It
-// takes ownership of t. If origins is true, records include their call stacks, which doubles the
-// work. The caller must close the Trail.
+// NewTrail returns a Trail that starts from the znodes in t at the given time, in Unix
+// milliseconds. It takes ownership of t. If origins is true, records include their call stacks,
+// which doubles the work. The caller must close the Trail.
 func NewTrail(t znodes.Tree, at int64, origins bool) Trail {
 	tr := newTracker()
 	tr.origins = origins
@@ -229,8 +229,8 @@ func NewTrail(t znodes.Tree, at int64, origins bool) Trail {
 	return Trail{tr}
 }
 
-// Advance moves the clock forward to at and then queues changes. It returns records of what the
-// controller did before those changes.
+// Advance moves the clock forward to the given time and then queues the changes. It returns records
+// of what the controller did before those changes.
 func (t Trail) Advance(at int64, changes []Update) []model.Record {
 	for t.tr.clock.wakeAt != 0 && t.tr.clock.wakeAt < at && t.tr.clock.now < at {
 		t.tr.advance(max(t.tr.clock.wakeAt, t.tr.clock.now+1))

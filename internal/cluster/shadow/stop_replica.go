@@ -107,10 +107,10 @@ func (tr *tracker) answerStopReplica() bool {
 	return answer != nil
 }
 
-// doubtIfOverdue retracts the simulated StopReplica responses for topic if its deletion is overdue,
-// meaning that trustMillis have passed since sentAt. Some broker must have failed to respond, but
-// ZooKeeper doesn't show which. The tracker therefore schedules a new engine, which will receive
-// none of the responses.
+// doubtIfOverdue retracts the simulated StopReplica responses for a topic if its deletion is
+// overdue. A deletion is overdue trustMillis after the request was sent. By then some broker must
+// have failed to respond, but ZooKeeper doesn't show which. The tracker therefore schedules a new
+// engine, which will receive none of the responses.
 func (tr *tracker) doubtIfOverdue(topic string, sentAt int64) {
 	if !tr.clock.reached(sentAt + trustMillis) {
 		return

@@ -154,8 +154,8 @@ func (tr *tracker) applyPending(p *pendingChange) {
 	}
 }
 
-// advance does all the work that is due at time now. It returns the time at which it must be called
-// again if no update arrives first, or 0 if there is no such deadline.
+// advance does all the work that is due at the given time. It returns the time at which it must be
+// called again if no update arrives first, or 0 if there is no such deadline.
 func (tr *tracker) advance(now int64) int64 {
 	tr.clock = clock{now: max(tr.clock.now, now)}
 	for tr.step() {
@@ -249,8 +249,8 @@ func (tr *tracker) stepWithoutEngine() bool {
 	return true
 }
 
-// mustFollow reports whether p justifies starting an engine ahead of schedule. A topic deletion
-// request does, because a blocked deletion would otherwise show no steps until it finished.
+// mustFollow reports whether the change p justifies starting an engine ahead of schedule. Only a topic
+// deletion request qualifies, because a blocked deletion would otherwise show no steps until it finished.
 func (tr *tracker) mustFollow(p *pendingChange) bool {
 	_, _, elected := tr.controller()
 	requestsDeletion := p.ref.Kind == model.DeleteTopicZnode && !p.Znode.Missing
@@ -324,8 +324,8 @@ func (tr *tracker) deletionEvidence() deletionEvidence {
 	return deletionEvidence{now: tr.clock.now, tree: &tr.tree, changes: &tr.changes, engine: tr.run.engine, reportMissed: tr.reportMissedDeletion}
 }
 
-// reportMissedDeletion reports the final steps of a topic deletion that finished without the engine
-// taking them.
+// reportMissedDeletion reports the final steps of a topic deletion that the real controller
+// completed but the engine did not.
 func (tr *tracker) reportMissedDeletion(steps []model.Record) {
 	tr.out.addRecords(steps...)
 	if tr.run.engine != nil {
