@@ -76,8 +76,8 @@ func (c *cluster) topicNamed(name string) *topic {
 // longestName is that of a directory; Kafka allows a little less.
 const longestName = 255
 
-// noteState updates p from word, the partition state that kstate topics describe prints. word is ""
-// for other tools. It returns false if the state means that the leader and ISR are unknown.
+// noteState updates p from the partition state shown by "kstate topics describe". The state is "" in the
+// output of other tools. It returns false if the state means that the leader and ISR are unknown.
 func (p *partition) noteState(word string) bool {
 	if word == model.OfflinePartition.String() { // the state znode may name one that is down
 		p.leader = model.NoLeader

@@ -53,7 +53,7 @@ func (e *entry) add(part string) {
 	}
 }
 
-// continues reports whether rest is a wrapped continuation of e, and appends it if so.
+// continues reports whether the given line is a wrapped continuation of e. If so, it appends the line to e.
 func (e *entry) continues(rest string) bool {
 	if e.line == 0 || rest == "" || e.text.Len() > int(limit.PastedLine.Max) || !e.complete && e.lines > maxLines {
 		return false

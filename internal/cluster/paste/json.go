@@ -28,8 +28,8 @@ type metadataJSON struct {
 	}
 }
 
-// understood reports whether m appears to come from a supported tool, rather than from another one
-// whose JSON also has "brokers" or "topics" fields.
+// understood reports whether m appears to come from a supported tool. Other tools also print JSON
+// with "brokers" or "topics" fields.
 func (m *metadataJSON) understood() bool {
 	if m.Brokers != nil {
 		for _, b := range *m.Brokers {
@@ -77,8 +77,8 @@ func (l *idsJSON) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-// readJSON parses one JSON document from in. Trailing text is assumed to be a shell prompt and
-// ignored, but is reported as skipped if it looks like more tool output.
+// readJSON reads and parses one JSON document. It ignores any trailing text, which is usually a
+// shell prompt. If that text looks like more tool output, it is reported as skipped.
 func (t *text) readJSON(in io.Reader) error {
 	var m metadataJSON
 	decoder := userfile.NewJSONDecoder(in)

@@ -84,7 +84,7 @@ func (t *text) addKcat(line string) bool {
 	return true
 }
 
-// continues reports whether rest is a wrapped continuation of w, and appends it if so.
+// continues reports whether the given text is a wrapped continuation of w. If so, it appends the text to w.
 func (w *wrappedLine) continues(rest string) bool {
 	if w.line == 0 || w.lines > maxLines || rest == "" {
 		return false
@@ -169,7 +169,7 @@ func (t *text) endListing() {
 }
 
 // putKcatTopic adds a topic with the given partition count and returns it. It skips the topic and
-// returns nil if the broker returned only an error for it or the name is invalid.
+// returns nil if the name is invalid or the broker returned an error instead of partitions.
 func (c *cluster) putKcatTopic(name string, partitions int, failure string) *topic {
 	c.tool = kcatTool
 	if partitions == 0 && failure != "" {

@@ -71,9 +71,9 @@ func otherLine(line string) *otherOutput {
 	return nil
 }
 
-// looksForOther reports whether t should keep scanning for unsupported tool output. The scan ends
-// at the first match, unless that is a reassignment or election plan. A plan can't show a fault, so
-// any other kind of output takes precedence.
+// looksForOther reports whether t should keep scanning for unsupported tool output. The scan
+// normally ends at the first match, but continues after a reassignment or election plan. A plan
+// says nothing about the cluster's health, so any other kind of output takes precedence.
 func (t *text) looksForOther() bool { return t.other == nil || t.other == planOutput }
 
 func (t *text) noteOther(o *otherOutput) {

@@ -18,8 +18,8 @@ var (
 	topicSettings  = sync.OnceValue(engine.TopicSettingNames)
 )
 
-// parseSettings parses a config list such as "a=1,b=2,3", in which Kafka doesn't escape commas
-// inside values. last is the name of the final config.
+// parseSettings parses a config list such as "a=1,b=2,3". Values may contain commas, which Kafka
+// doesn't escape. It also returns the name of the last config in the list.
 func parseSettings(text string) (settings map[string]string, last string) {
 	parts := map[string][]string{}
 	for part := range strings.SplitSeq(text, ",") {
@@ -50,8 +50,8 @@ func valid(name, value string) bool {
 // lookBack is how much of a list of settings is searched for the last of them, so that a long one costs no more.
 const lookBack = 200
 
-// continuesSettings reports whether rest is a wrapped continuation of the config list at the end of
-// text. It returns false if appending rest would make a valid value invalid.
+// continuesSettings reports whether text ends in a config list that wraps onto the next line
+// (rest). It returns false if joining the lines would make a valid value invalid.
 func continuesSettings(text, rest string) bool {
 	word, after, _ := strings.Cut(strings.ReplaceAll(rest, "\t", " "), " ")
 	if after = strings.TrimSpace(after); !restOfFields.MatchString(after) && !strings.HasPrefix("MarkedForDeletion", after) { // that field, wrapped again, or nothing
@@ -69,8 +69,8 @@ func continuesSettings(text, rest string) bool {
 	return strings.HasSuffix(text, ",") || !valid(last, settings[last]) || valid(last, settings[last]+more)
 }
 
-// putSettings sets t's configs, dropping any values that a broker would reject. The where argument
-// identifies the location in the paste for messages.
+// putSettings sets t's configs, dropping any values that a broker would reject. The last argument
+// describes the location in the pasted text, for use in messages.
 func (c *cluster) putSettings(t *topic, settings map[string]string, where string) {
 	t.settings, t.lacksSetting = settings, false
 	for _, name := range slices.Sorted(maps.Keys(settings)) {

@@ -5,10 +5,10 @@ import (
 	"kstate/model"
 )
 
-// Staged returns a copy of pasted from which a lab (a simulated cluster) can start. It makes up the
-// missing details by registering the brokers that appear to be up and resetting all epochs. stopped
-// lists the brokers whose state is unknown. The result must never be diagnosed or saved as if it
-// were the real cluster.
+// Staged returns a copy of a pasted snapshot that is complete enough to start a lab (a simulated
+// cluster). It invents the missing details by registering the brokers that appear to be up and
+// resetting all epochs. It also returns the brokers whose state is unknown, which it leaves
+// stopped. The copy must never be diagnosed or saved as if it were the real cluster.
 func Staged(pasted *state.Snapshot) (staged *state.Snapshot, stopped []int32) {
 	staged = pasted.Fork()
 	staged.Config.Paste = state.Paste{}

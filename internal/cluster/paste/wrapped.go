@@ -42,9 +42,9 @@ func parseIDs(text string) (ids []int32, ok bool) {
 	return nil, true
 }
 
-// continuesList reports whether rest is a wrapped continuation of the broker list at the end of
-// text. If the break isn't at a comma, the rejoined ID must be one of the partition's replicas.
-// This guards against an unrelated line that happens to begin with a number.
+// continuesList reports whether text ends in a broker list that wraps onto the next line (rest). If
+// the line break isn't at a comma, the rejoined ID must be one of the partition's replicas. This
+// guards against an unrelated line that happens to begin with a number.
 func continuesList(text, rest string) bool {
 	m := restOfList.FindStringSubmatch(rest)
 	if m == nil || rest[0] == ',' || strings.HasSuffix(strings.TrimSpace(text), ",") {
@@ -56,8 +56,8 @@ func continuesList(text, rest string) bool {
 	return replicas != nil && slices.Contains(strings.Split(strings.ReplaceAll(replicas[1], " ", ""), ","), id)
 }
 
-// brokenPhrase reports whether one of the phrases is split across the end of text and the start of
-// rest. gap is " " if the line break replaced a space, and "" otherwise.
+// brokenPhrase reports whether one of the phrases is split between the end of one line (text) and the start
+// of the next (rest). The returned gap is " " if the line break replaced a space, and "" otherwise.
 func brokenPhrase(text, rest string, phrases ...string) (gap string, broken bool) {
 	for _, phrase := range phrases {
 		for i := 1; i < len(phrase); i++ {
