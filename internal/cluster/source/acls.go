@@ -17,9 +17,9 @@ const maxGuarded = 100
 // guardedParents are the znodes below which changes create others, with the same list.
 var guardedParents = []string{model.AdminPath, model.DeleteTopicsPath, model.TopicsPath, model.ConfigTopicsPath}
 
-// ReadACLs adds to snap the ACLs that could block writes to the cluster. It reads those of
-// /controller, the guardedParents and the state znodes of leaderless partitions. ACLs that allow
-// everything are omitted.
+// ReadACLs adds to snap the ACLs that could block writes to the cluster. It reads the ACLs of
+// /controller, the paths in guardedParents and the state znodes of leaderless partitions. ACLs that
+// allow everything are omitted.
 func ReadACLs(ctx context.Context, conn *zkwatch.Conn, snap *state.Snapshot) error {
 	paths := slices.Concat(guardedParents, []string{model.ControllerPath}, leaderless(snap))
 	paths = slices.DeleteFunc(paths, func(path string) bool { return snap.Znodes.Find(path) == nil })

@@ -36,9 +36,9 @@ func (l Live) askBrokers(ctx context.Context, conn *zkwatch.Conn, snap *state.Sn
 	return snap.WithAnswers(answers), nil
 }
 
-// dropNewerLogs removes from answers the logs of partitions that were initialized while the brokers
-// were being queried. The snapshot predates their state znodes, so keeping the logs would wrongly
-// suggest that those znodes had been lost.
+// dropNewerLogs removes logs from the brokers' responses if their partitions were initialized while
+// the brokers were being queried. The snapshot predates those partitions' state znodes, so keeping
+// the logs would wrongly suggest that the znodes had been lost.
 func dropNewerLogs(answers state.BrokerAnswers, cluster *state.Cluster, read probe.Read) {
 	states, _ := model.ReadZnodes(read, "look again", pendingStatePaths(cluster)...) // each has its own error
 	for _, z := range states {

@@ -36,8 +36,8 @@ type DataDir struct {
 }
 
 // OpenDataDir reads ZooKeeper's data directory (see datadir.Open) and reconstructs the tree as of
-// the given moment (see CheckMoment). If at is "", it uses the latest tree. If chroot is empty and
-// the tree contains exactly one Kafka cluster, that cluster is used.
+// the given zxid or time (see CheckMoment). An empty string selects the latest tree. If chroot is
+// empty and the tree contains exactly one Kafka cluster, that cluster is used.
 func OpenDataDir(dirs []userfile.Source, chroot, at string) (*DataDir, error) {
 	dir, err := OpenData(dirs)
 	if err != nil {
@@ -114,8 +114,8 @@ func (p *DataDir) Elsewhere() string {
 	return "; there are Kafka trees under " + strings.Join(names, ", ")
 }
 
-// Snapshot implements Source. Unless the operator specified a chroot, AllZnodes also includes other
-// applications' znodes. ZooKeeper's own znodes are always omitted.
+// Snapshot implements Source. If the extent is AllZnodes and the operator didn't specify a chroot,
+// the snapshot includes other applications' znodes. ZooKeeper's own znodes are always omitted.
 func (p *DataDir) Snapshot(_ context.Context, extent Extent) (*state.Snapshot, error) {
 	if extent.Scope == ScopeController && !slices.Contains(p.Roots, p.Chroot) && len(p.Roots) > 0 {
 		return nil, fmt.Errorf("%s has no cluster under %s%s: pass --chroot", p, max(p.Chroot, "/"), p.Elsewhere())

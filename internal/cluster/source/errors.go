@@ -34,7 +34,7 @@ var (
 	ErrNotFound     = errors.New("no such topic, partition, broker or rack")
 )
 
-// Tag wraps err so that errors.Is matches it against cause. The message is unchanged.
+// Tag wraps err so that errors.Is also matches the given cause. The error message is unchanged.
 func Tag(cause, err error) error { return &taggedError{err, cause} }
 
 type taggedError struct {

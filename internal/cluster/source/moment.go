@@ -59,8 +59,8 @@ func (m Moment) String() string {
 	return m.Time.In(time.Local).Format("2006-01-02 15:04:05")
 }
 
-// before resolves a bare time of day to its latest occurrence at or before limit. It leaves other
-// moments unchanged.
+// before gives m a date if it is only a time of day. It picks the latest occurrence of that time at
+// or before the given limit.
 func (m *Moment) before(limit time.Time) {
 	if !m.Daily {
 		return
@@ -74,8 +74,8 @@ func (m *Moment) before(limit time.Time) {
 	}
 }
 
-// after resolves a bare time of day to its earliest occurrence at or after start. It leaves other
-// moments unchanged.
+// after gives m a date if it is only a time of day. It picks the earliest occurrence of that time
+// at or after the given start.
 func (m *Moment) after(start time.Time) {
 	if !m.Daily {
 		return
@@ -85,9 +85,10 @@ func (m *Moment) after(start time.Time) {
 	}
 }
 
-// Latest returns the upper bound for resolving a time of day that has no date. end is the time of the last
-// logged transaction. If end is within the last day, the bound is now, because the cluster may just be quiet.
-// Otherwise it is an hour after end, because the logs are probably a copy made around then.
+// Latest returns the latest time that a time of day without a date can refer to. Its arguments are
+// the time of the last logged transaction and the current time. If the transaction is less than a
+// day old, Latest returns the current time, because the cluster may just be quiet. Otherwise it
+// returns an hour after the transaction, because the logs were probably copied around then.
 func Latest(end, now time.Time) time.Time {
 	if now.After(end) && now.Before(end.AddDate(0, 0, 1)) {
 		return now
@@ -98,8 +99,9 @@ func Latest(end, now time.Time) time.Time {
 // LatestIn is like Latest for the transaction logs in dir.
 func LatestIn(dir *datadir.Dir) time.Time { return Latest(time.UnixMilli(dir.Ends), time.Now()) }
 
-// findMoment returns the last transaction at or before the moment that text specifies. If text is a
-// bare time of day, asked is the full time that it resolved to. Otherwise asked is zero.
+// findMoment returns the last transaction at or before the zxid or time in text. If text is a time
+// of day without a date, findMoment also returns the full time that it resolved to. Otherwise the
+// returned time is zero.
 func findMoment(dir *datadir.Dir, text string) (found datadir.Moment, asked time.Time, err error) {
 	m, err := ParseMoment(text)
 	if err != nil || m.IsZxid {

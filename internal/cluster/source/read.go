@@ -96,8 +96,9 @@ func (e Extent) reach(snap *state.Snapshot, path string) zkwatch.Reach {
 	return zkwatch.ReachSubtree
 }
 
-// leaveOut removes a topic from snap because its partition states were not read and would otherwise
-// appear to be missing. If e.Outlines is set, it keeps the topic and removes only its partitions.
+// leaveOut removes a topic from snap. It is used when the topic's partition states were not read
+// and would otherwise appear to be missing. If e.Outlines is set, it keeps the topic and removes
+// only its partitions.
 func (e Extent) leaveOut(snap *state.Snapshot, topic string) {
 	path := model.TopicPath(topic)
 	if !e.Outlines {
@@ -109,8 +110,8 @@ func (e Extent) leaveOut(snap *state.Snapshot, topic string) {
 	}
 }
 
-// ReadCluster reads the znodes that a controller needs and decodes them into a state.Cluster. given
-// is the broker config that the operator supplied, or nil.
+// ReadCluster reads the znodes that a controller needs and decodes them into a state.Cluster. The
+// last argument is the broker config that the operator supplied, or nil.
 func ReadCluster(ctx context.Context, conn *zkwatch.Conn, given *config.Broker) (*state.Cluster, error) {
 	snap, err := ReadSnapshot(ctx, conn, ControllerZnodes)
 	if err != nil {

@@ -138,8 +138,8 @@ func (r *reader) visit(read zkwatch.Znode) {
 	}
 }
 
-// readAgain performs one pass, rereading the shared znodes, then the dirty topics and then their
-// partition states.
+// readAgain makes one more pass over the znodes that may have changed. It rereads sharedPaths
+// first, then the dirty topics and finally their partition states.
 func (r *reader) readAgain(ctx context.Context) error {
 	if err := r.conn.Sync(ctx); err != nil { // which also tells the newest zxid
 		return err
@@ -237,9 +237,9 @@ func (r *reader) readStates(ctx context.Context, todo *dirtySet) error {
 	return err
 }
 
-// addDependents finds the znodes that have changed since before and adds everything that depends on
-// them to todo. Created and deleted znodes are also marked for the next pass, because their
-// parents' child lists were not read atomically.
+// addDependents finds the znodes that differ from the given earlier tree and adds everything that
+// depends on them to the todo set. Created and deleted znodes are also marked for the next pass,
+// because their parents' child lists were not read atomically.
 func (r *reader) addDependents(todo *dirtySet, before *znodes.Tree) {
 	var brokers []int32
 	znodes.Diff(before, &r.snap.Znodes, func(now model.Znode) {

@@ -46,8 +46,8 @@ type Live struct {
 	conn *zkwatch.Conn // for all reads; may be nil
 }
 
-// InOneSession returns a Source whose reads share one ZooKeeper connection until end is called.
-// Sources that need no connection are returned unchanged.
+// InOneSession returns a Source whose reads share one ZooKeeper connection, along with a function
+// that closes the connection. Sources that need no connection are returned unchanged.
 func InOneSession(ctx context.Context, from Source) (_ Source, end func(), err error) {
 	l, live := from.(Live)
 	if !live {
@@ -181,9 +181,9 @@ func Dial(ctx context.Context, opt zkwatch.Options) (*zkwatch.Conn, error) {
 	return conn, nil
 }
 
-// Connect is like Dial but also returns an error if the cluster has no brokers or topics while
-// Kafka clusters exist under other chroots. A wrong chroot would otherwise look like a healthy,
-// empty cluster.
+// Connect is like Dial but also checks for a wrong chroot, which would otherwise look like a
+// healthy, empty cluster. It returns an error if the chroot has no brokers or topics and there is a
+// Kafka cluster under another chroot.
 func Connect(ctx context.Context, opt zkwatch.Options) (*zkwatch.Conn, error) {
 	conn, err := Dial(ctx, opt)
 	if err != nil {
@@ -196,8 +196,8 @@ func Connect(ctx context.Context, opt zkwatch.Options) (*zkwatch.Conn, error) {
 	return conn, nil
 }
 
-// NotElsewhere returns an error matching ErrWrongChroot if conn's chroot has no brokers or topics
-// while Kafka clusters exist under other chroots.
+// NotElsewhere checks that conn is using the right chroot. It returns an error matching ErrWrongChroot if the
+// chroot has no brokers or topics and there is a Kafka cluster under another chroot.
 func NotElsewhere(ctx context.Context, conn *zkwatch.Conn) error {
 	parents, err := stats(conn, "look for a cluster", model.BrokerIDsPath, model.TopicsPath)
 	if err != nil {
@@ -221,8 +221,8 @@ func NotElsewhere(ctx context.Context, conn *zkwatch.Conn) error {
 		conn.Address(), strings.Join(others, ", ")))
 }
 
-// Unreadable returns an UnknownError if kstate isn't allowed to read the znodes that every result depends on,
-// or if any read failed for another reason. source names the cluster in the error message.
+// Unreadable returns an UnknownError if kstate lacks permission to read essential znodes, or if any
+// read failed for another reason. The source argument identifies the cluster in the error message.
 func Unreadable(source string, s *state.Cluster) error {
 	for _, t := range s.ZnodeErrors() {
 		if t.Failed {

@@ -42,8 +42,9 @@ func ReplayRange(dir *datadir.Dir, opt ReplayOptions) (text string) {
 	return text
 }
 
-// ParseRange parses the two ends of a range and returns nil for an end that is empty. A bare time
-// of day takes its date from the other end if possible, and otherwise from latest.
+// ParseRange parses the start and end of a range, returning nil for either one that is empty. A
+// time of day without a date takes its date from the other bound if possible. Otherwise it is
+// resolved relative to the given time (see Latest).
 func ParseRange(latest time.Time, first, last string) (from, to *Moment, err error) {
 	for _, end := range []struct {
 		text string
@@ -80,9 +81,9 @@ func ParseRange(latest time.Time, first, last string) (from, to *Moment, err err
 	return from, to, nil
 }
 
-// SpanOf returns the range of transactions between first and last, each a zxid or a time. A bound
-// given as a time is widened to just short of the nearest known transaction outside the range. This
-// makes it possible to detect missing transactions at the edges.
+// SpanOf returns the range of transactions between two bounds, each a zxid or a time. If a bound is
+// a time, the range extends up to, but excludes, the nearest known transaction beyond that time.
+// This makes it possible to detect missing transactions at the edges.
 func SpanOf(dir *datadir.Dir, first, last string) (s Span, err error) {
 	s = Span{From: 1, To: math.MaxInt64}
 	from, to, err := ParseRange(LatestIn(dir), first, last)
