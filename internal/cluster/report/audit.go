@@ -63,9 +63,9 @@ func WriteAudit(w io.Writer, s *state.Cluster, findings []model.Finding, advice 
 	return o.flush()
 }
 
-// briefFinding returns a copy of f without the implied fallback remedies, which repeat for each
-// broker in an outage. The report's advice section already lists them once. Repeating them for
-// every partition would make up 90% of the output.
+// briefFinding returns a copy of f without the fallback remedies that are marked as Implied. During
+// an outage there is one for each broker, and repeating them for every partition would make up 90%
+// of the output. The report's advice section already lists them once.
 func briefFinding(f model.Finding) *model.Finding {
 	f.Fix = slices.Clone(f.Fix)
 	for i := range f.Fix {

@@ -33,7 +33,7 @@ type Controller struct {
 	Epoch  *int32          `json:"epoch"`
 }
 
-// A Broker describes a live broker or a dead one that still has partitions.
+// A Broker describes a broker. Dead brokers are included if they still have partitions.
 type Broker struct {
 	ID        int32             `json:"id"`
 	Epoch     *int64            `json:"epoch"`
@@ -233,9 +233,9 @@ func (st *State) partitions(o *jsonStream, next func()) {
 	}
 }
 
-// partition writes one element of the partitions array. topic must already be JSON-encoded. Fields
-// from the state znode are null if it is missing or invalid, and the epochs and version are null if
-// pasted is true.
+// partition writes one element of the "partitions" array. The topic name must already be
+// JSON-encoded. Fields that come from the state znode are null if that znode is missing or invalid.
+// The epochs and version are also null if the cluster was parsed from pasted output.
 func (o *jsonStream) partition(topic []byte, n int32, p *model.Partition, why []string, pasted bool) {
 	o.head(topic, n)
 	o.text(", ")

@@ -33,9 +33,9 @@ type listedPartition struct {
 	why string
 }
 
-// list prints the partitions for which choose returns true, under the given title. It prints
-// nothing if none match. It also prints nothing once an earlier list has been truncated, so those
-// partitions appear only in the counts.
+// list prints the partitions that match the predicate under the given title, or nothing if none
+// match. Once one list has been truncated, later calls print nothing, so their partitions appear
+// only in the counts.
 func (l *partitionLists) list(title string, style term.Style, choose func(*model.Partition) bool) {
 	if l.cut {
 		return
@@ -66,8 +66,8 @@ func (l *partitionLists) list(title string, style term.Style, choose func(*model
 	l.cut = len(rows) < total
 }
 
-// count returns the topics that have partitions matching choose, the total number of those
-// partitions and how many of them are in topics queued for deletion.
+// count counts the partitions that match the predicate. It returns their topics, their total number
+// and how many of them belong to topics queued for deletion.
 func (l *partitionLists) count(choose func(*model.Partition) bool) (topics []*model.Topic, total, deleting int) {
 	v := l.cluster.View()
 	for topic := range v.Topics() {
