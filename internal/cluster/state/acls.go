@@ -97,9 +97,9 @@ type ACLs struct {
 	ids  []ACL // who the controller is; only Scheme and ID are set
 }
 
-// ACLs returns the controller's permissions, or nil if ZooKeeper restricts nothing or the
-// controller's identity can't be determined. The identity is inferred from the ACL of /controller,
-// with the broker registrations as a fallback.
+// ACLs returns the controller's ZooKeeper permissions. It infers the controller's identity from the
+// ACL of /controller or, failing that, from a broker registration. It returns nil if ZooKeeper
+// restricts nothing or the identity can't be determined.
 func (s *Snapshot) ACLs() *ACLs {
 	r := &ACLs{tree: s.Znodes}
 	at := []string{model.ControllerPath}

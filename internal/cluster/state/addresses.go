@@ -26,8 +26,9 @@ func IsLocalHost(host string) bool {
 		slices.Contains([]string{"localhost", "localhost4", "localhost6", "ip6-localhost", "ip6-loopback"}, first) && (domain == "" || strings.HasPrefix(domain, "localdomain"))
 }
 
-// LocalAddresses returns one local-only endpoint for each broker that advertises any. It ignores a listener
-// that is local on every broker, because the brokers may share a machine or use port forwarding.
+// LocalAddresses finds the brokers that advertise an address that other machines can't reach, such
+// as localhost. It returns one such endpoint per broker. It ignores a listener that is local on
+// every broker, because the brokers may share a machine or use port forwarding.
 func LocalAddresses(v *model.View, interBrokerListener string) map[int32]LocalAddress {
 	routable := map[string]bool{} // by listener
 	for _, b := range v.Brokers() {

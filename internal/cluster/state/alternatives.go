@@ -31,14 +31,14 @@ type Alternative struct {
 	Cluster    *Cluster
 }
 
-// Alternatives returns variants of the cluster in which kstate's guess for an unknown setting is
-// wrong. It covers only settings that could make a change lose records. Callers should simulate the
-// change on every variant. If the change does harm on a variant, it is safe only as long as that
-// variant's Assumption is correct. snap may contain some or all of the topics in s.
+// Alternatives returns variants of the cluster that show what would happen if kstate had guessed an
+// unknown setting wrong. It covers only settings that can lead to data loss. Callers should
+// simulate each planned change on every variant. A change that harms a variant is safe only if the
+// variant's Assumption is correct. The snapshot may contain some or all of the topics in s.
 //
 // Two settings need no variant. For delete.topic.enable, kstate already guesses the more dangerous
-// value. min.insync.replicas doesn't affect the controller, so MinISR.TakesWrites can cover all its
-// values at once.
+// value. The controller doesn't use min.insync.replicas, so MinISR.TakesWrites can cover all of
+// that setting's values at once.
 func Alternatives(snap *Snapshot, s *Cluster) []Alternative {
 	var missing *MissingFacts
 	var unread []string
@@ -83,9 +83,9 @@ func Alternatives(snap *Snapshot, s *Cluster) []Alternative {
 	return []Alternative{{Assumption{model.UncleanSetting, assumed, missing}, other, cluster}}
 }
 
-// brokerWithUnclean finds a live broker that allows unclean elections by default. That broker could
-// become the next controller. A simulated failover wouldn't reveal this risk, because it keeps the
-// current controller's settings.
+// brokerWithUnclean finds a live broker that allows unclean elections by default. Such a broker is
+// a risk because it could become the next controller. Simulating a failover wouldn't reveal the
+// risk, because the simulation keeps the current controller's settings.
 func (s *Cluster) brokerWithUnclean() (id int32, found bool) {
 	for _, id := range s.View().Live() {
 		if model.IsOn(s.Setting(model.UncleanSetting, "", id).Value) {

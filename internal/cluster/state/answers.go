@@ -9,8 +9,8 @@ import (
 	"kstate/model"
 )
 
-// BrokerAnswers holds the results of querying the brokers. The zero value means that they were not
-// queried. It must not be modified once it is shared.
+// BrokerAnswers holds the results of querying the brokers. It must not be modified once it is
+// shared. The zero value means that the brokers were not queried.
 type BrokerAnswers struct {
 	At int64 `json:"at"` // when they were asked, in ms since 1970
 	// Brokers has an entry for each broker that was registered then.
@@ -29,8 +29,8 @@ type BrokerAnswers struct {
 	Symptoms Symptoms `json:"symptoms,omitzero"`
 }
 
-// A BrokerAnswer holds one broker's responses. An empty field may mean that the data is unknown, in
-// which case Gaps lists the unanswered question.
+// A BrokerAnswer holds one broker's responses. A field may be empty because the broker didn't
+// supply the data. The Gaps field lists those cases.
 type BrokerAnswer struct {
 	Epoch    int64   `json:"broker_epoch"` // of its registration
 	Listener string  `json:"listener,omitempty"`
@@ -130,8 +130,8 @@ type Log struct {
 	Unserved bool `json:"unserved,omitempty"`
 }
 
-// Observed identifies the partition that an observation is about. The observation is valid only
-// while the partition's state znode is still at Version.
+// Observed identifies a partition and the version of its state znode at the time that a broker
+// reported on it. The report is valid only until that znode changes.
 type Observed struct {
 	Topic     string `json:"topic"`
 	Partition int32  `json:"partition"`
@@ -163,8 +163,8 @@ type Refusal struct {
 	Code model.KafkaError `json:"code"`
 }
 
-// A Stall describes a lagging high watermark. Records that were uncommitted when the leader was
-// first queried were still uncommitted at the recheck.
+// A Stall describes a partition whose high watermark is lagging. kstate queried the leader twice,
+// and some records were uncommitted both times.
 type Stall struct {
 	Observed
 	HighWatermark int64 `json:"high_watermark"`
@@ -181,8 +181,8 @@ func (a BrokerAnswers) Asked() bool { return a.Brokers != nil }
 // IDs returns the sorted IDs of the brokers that were queried.
 func (a BrokerAnswers) IDs() []int32 { return slices.Sorted(maps.Keys(a.Brokers)) }
 
-// Log returns the log that a broker reported for tp. If none is found, use Knows to check whether
-// the broker listed all its logs.
+// Log returns the log that a broker reported for tp, if any. A missing log may just mean that the
+// broker's response was incomplete, which Knows can check.
 func (a BrokerAnswers) Log(broker int32, tp model.TopicPartition) (log Log, found bool) {
 	b := a.Brokers[broker]
 	if b == nil {

@@ -9,7 +9,7 @@ import (
 	"kstate/model"
 )
 
-// WithAnswers returns a copy of the snapshot that includes the broker responses in a. The copy's
+// WithAnswers returns a copy of the snapshot that includes the given broker responses. The copy's
 // Config reflects the settings and Kafka release that the brokers reported.
 func (s *Snapshot) WithAnswers(a BrokerAnswers) *Snapshot {
 	f := s.Fork()
@@ -23,8 +23,8 @@ func (s *Snapshot) WithAnswers(a BrokerAnswers) *Snapshot {
 }
 
 // settings merges the settings that the brokers reported. The controller's values take precedence,
-// because it is the controller that reads most of them. The exception is min.insync.replicas, for
-// which the highest value wins because the result also applies to brokers that did not respond.
+// because most of these settings are used by the controller. For min.insync.replicas, the highest
+// value wins instead, because the result also applies to brokers that did not respond.
 func (a BrokerAnswers) settings(controller int32) map[string]string {
 	out, minISR := map[string]string{}, 0
 	for _, id := range append(a.IDs(), controller) {
@@ -87,8 +87,8 @@ func (s *Cluster) SetBrokerAnswers(a BrokerAnswers) {
 	}
 }
 
-// BrokerAnswers returns all the broker responses. They may be older than the znodes, so use Answer
-// and Holds to check that they still apply.
+// BrokerAnswers returns all the broker responses. They may be older than the znodes, so use
+// Cluster.Answer and Cluster.Holds to check that they still apply.
 func (s *Cluster) BrokerAnswers() BrokerAnswers { return s.answers }
 
 // Answer returns the responses from broker id. It returns nil if the broker was not queried or has
@@ -108,9 +108,9 @@ func (s *Cluster) Holds(o Observed) bool {
 	return l != nil && l.PartitionEpoch == o.Version && !s.cluster.IsQueued(o.Topic)
 }
 
-// Disputes returns the brokers' metadata for each partition on which every broker disagrees with
-// ZooKeeper. It omits metadata that was fetched before the latest controller election or the latest
-// change to the partition.
+// Disputes lists the partitions for which every broker's metadata disagrees with ZooKeeper. Each
+// entry holds the brokers' version. It omits an entry if the controller or the partition has
+// changed since the brokers were queried.
 func (s *Cluster) Disputes() []ReportedPartition {
 	if s.controllerChanged() {
 		return nil
@@ -136,8 +136,8 @@ func (s *Cluster) StaleOn(id int32) (list []ReportedPartition) {
 	return list
 }
 
-// OtherController returns the controller ID that broker id gives its clients, if it differs from
-// the current controller's.
+// OtherController reports whether broker id is telling its clients the wrong controller ID. If so,
+// it also returns that ID.
 func (s *Cluster) OtherController(id int32) (named int32, other bool) {
 	b := s.Answer(id)
 	if b == nil || b.OtherController == nil || s.controllerChanged() {
@@ -146,7 +146,8 @@ func (s *Cluster) OtherController(id int32) (named int32, other bool) {
 	return *b.OtherController, true
 }
 
-// nameOtherController reports whether any broker named a different controller than ZooKeeper does.
+// nameOtherController reports whether any broker disagrees with ZooKeeper about which broker is the
+// controller.
 func (a BrokerAnswers) nameOtherController() bool {
 	return slices.ContainsFunc(a.IDs(), func(id int32) bool { return a.Brokers[id].OtherController != nil })
 }
@@ -158,8 +159,8 @@ func (s *Cluster) IsStale(id int32) bool {
 	return other || b != nil && slices.ContainsFunc(b.Stale, func(x ReportedPartition) bool { return s.Holds(x.Observed) })
 }
 
-// IsStray reports whether a log for tp on the given broker would be a stray, because the partition
-// is not assigned to that broker. It returns false if the topic's znode can't be read.
+// IsStray reports whether tp is not assigned to the given broker, so that any log the broker has
+// for tp is a stray. It returns false if the topic's znode can't be read.
 func (s *Cluster) IsStray(broker int32, tp model.TopicPartition) bool {
 	if t := s.cluster.Topic(tp.Topic); t != nil && t.Unreadable != "" || s.CheckZnode(model.TopicsPath) != nil {
 		return false

@@ -7,9 +7,9 @@ import (
 	"kstate/model"
 )
 
-// Fitness describes whether a broker or replica is healthy enough to lead, based on the brokers'
-// responses. It doesn't cover Kafka's own requirement that a leader be live and in the ISR, which
-// the engine checks. See model.Candidate.
+// Fitness describes whether a broker or replica is healthy enough to be a leader, based on the
+// brokers' responses. Kafka also requires a leader to be live and in the ISR, but the controller
+// engine checks that separately. See model.Candidate.
 type Fitness struct {
 	Verdict Verdict
 	// Defect is what was seen to fail. Such a broker or replica gets no leader, even if the Verdict is Undecided.
@@ -96,8 +96,8 @@ func (s *Cluster) ReplicaMayLead(tp model.TopicPartition, id int32) Fitness {
 	return broker
 }
 
-// UnfitReplicas returns the replicas that should not lead, each with the reason, or nil if there
-// are none. It omits reasons that apply to a whole broker.
+// UnfitReplicas maps each replica that should not be a leader to the reason. It omits reasons that
+// apply to a whole broker. It returns nil if there are no such replicas.
 func (s *Cluster) UnfitReplicas() (objections map[model.Replica]string) {
 	for tp := range s.replicaProblems.partitions {
 		for _, id := range s.cluster.Assignment(tp).Replicas {
@@ -123,7 +123,8 @@ func (s *Cluster) IsDisputed(tp model.TopicPartition) bool {
 	return disputed && !s.controllerChanged() && s.Holds(seen)
 }
 
-// failedToAsk reports whether b failed to respond for a reason that may be on kstate's side.
+// failedToAsk reports whether the query to b failed in a way that may be kstate's problem rather
+// than the broker's.
 func (a BrokerAnswers) failedToAsk(b *BrokerAnswer) bool {
 	switch b.Contact {
 	case Answered:

@@ -27,8 +27,8 @@ func (f LongestLog) Best() int32 {
 	return f.Broker
 }
 
-// LongestLog compares the live replicas' logs for tp with the log of the proposed leader. known is
-// false if that broker's log end offset is unknown.
+// LongestLog compares the proposed leader's log for tp with the logs of the other live replicas. It
+// returns false if the proposed leader's log end offset is unknown.
 func (s *Cluster) LongestLog(tp model.TopicPartition, leader int32) (f LongestLog, known bool) {
 	own, known := s.LogEnd(leader, tp)
 	if !known {
@@ -64,7 +64,8 @@ func (s *Cluster) Divergences(tp model.TopicPartition) Divergences {
 	return s.replicaProblems.diverged[tp]
 }
 
-// Between returns the offset from which the logs on brokers a and b are known to differ.
+// Between reports whether the logs on brokers a and b are known to have diverged. If so, it also
+// returns the offset from which they differ.
 func (list Divergences) Between(a, b int32) (offset int64, diverged bool) {
 	for _, d := range list {
 		if d.Newer == a && d.Older == b || d.Newer == b && d.Older == a {
@@ -74,8 +75,8 @@ func (list Divergences) Between(a, b int32) (offset int64, diverged bool) {
 	return 0, false
 }
 
-// newestAgainst looks for a replica of tp whose log has diverged from broker older's and has newer
-// records. It returns the divergence between the two logs, or nil if there is no such replica.
+// newestAgainst compares the given broker's log for tp with the other replicas' logs. If one of
+// them has diverged and has newer records, it returns that divergence. Otherwise it returns nil.
 // Among several candidates, it prefers the newest log and then the longest.
 func (s *Cluster) newestAgainst(tp model.TopicPartition, older int32) (best *Divergence) {
 	outdated := map[int32]bool{}
@@ -94,7 +95,8 @@ func (s *Cluster) newestAgainst(tp model.TopicPartition, older int32) (best *Div
 // NoLongerLog is all that the brokers add about an unclean election that loses nothing they know of.
 const NoLongerLog = "no live broker has a longer log"
 
-// String describes the data loss, in words that complete a sentence about an unclean election.
+// String describes the data that an unclean election would lose. The text is meant to end a
+// sentence about that election.
 func (f LongestLog) String() string {
 	lost := "at least " + model.Plural(int(f.Lost), "offset") + " lost"
 	switch {

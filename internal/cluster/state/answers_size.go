@@ -2,9 +2,9 @@ package state
 
 import "kstate/model"
 
-// TopicSize returns the total size of the logs of a topic's assigned replicas. Leftover logs on
-// other brokers don't count, because deleting the topic wouldn't remove them. known is false if no
-// replica's size is known.
+// TopicSize returns the total size of a topic's logs across its assigned replicas. Leftover logs on
+// other brokers don't count, because deleting the topic wouldn't remove them. It returns false if
+// no replica's size is known.
 func (s *Cluster) TopicSize(name string) (size model.TopicSize, known bool) {
 	topic := s.View().Topic(name)
 	isNewerThanAnswers := s.answers.NewestTopic != 0 && s.TopicCzxid(name) > s.answers.NewestTopic

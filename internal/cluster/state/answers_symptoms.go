@@ -28,8 +28,8 @@ type Zombie struct {
 	Leads   map[string][]int32 `json:"leads,omitempty"` // as it tells its clients, by topic
 }
 
-// A ForeignBroker is a broker that reports another cluster's ID but uses the broker ID of one of
-// this cluster's missing brokers.
+// A ForeignBroker is a broker from another cluster, according to the cluster ID that it reports. It
+// has the same broker ID as a broker that is missing from this cluster.
 type ForeignBroker struct {
 	Broker    int32  `json:"broker"`
 	Address   string `json:"address"`
@@ -91,9 +91,9 @@ func (s *Cluster) Zombie(id int32) *Zombie {
 	return &list[i]
 }
 
-// AheadOfZnodes returns the Disputes in which the brokers have a higher leader epoch than
-// ZooKeeper, sorted by partition. A controller writes each epoch to ZooKeeper before notifying
-// brokers, so these znodes must have been rolled back.
+// AheadOfZnodes returns the partitions whose leader epoch is higher on the brokers than in
+// ZooKeeper. Their znodes must have been rolled back, because a controller writes each epoch to
+// ZooKeeper before notifying the brokers. The result is a sorted subset of Disputes.
 func (s *Cluster) AheadOfZnodes() []ReportedPartition {
 	list := slices.DeleteFunc(s.Disputes(), func(told ReportedPartition) bool {
 		return told.Epoch <= s.cluster.Leadership(told.TopicPartition()).LeaderEpoch

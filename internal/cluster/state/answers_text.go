@@ -10,9 +10,9 @@ import (
 // NotAsked is what a verdict says, once, if it rests on ZooKeeper alone.
 const NotAsked = "brokers were not queried (--ask-brokers)"
 
-// WhyNotAsked returns a message explaining why the brokers were not queried. This is normally
-// NotAsked, which suggests a command-line flag. Under a KRaft controller the flag wouldn't help, so
-// the message is different.
+// WhyNotAsked returns a message explaining why the brokers were not queried. The usual message is
+// the constant NotAsked, which suggests a command-line flag. A cluster with a KRaft controller gets
+// a different message, because the flag wouldn't help.
 func WhyNotAsked(v *model.View) string {
 	if v.KRaft {
 		return "brokers are not queried while KRaft is the controller (see kstate migrate status)"
@@ -21,7 +21,7 @@ func WhyNotAsked(v *model.View) string {
 }
 
 // Unasked returns a message naming the brokers that kstate failed to query, or "" if there are
-// none. It includes only failures that may be on kstate's side.
+// none. It includes only failures that may be kstate's problem rather than the broker's.
 func (a BrokerAnswers) Unasked() string {
 	ids := slices.DeleteFunc(a.IDs(), func(id int32) bool {
 		return !a.failedToAsk(a.Brokers[id]) && !a.Brokers[id].ConnectTimedOut()
@@ -92,8 +92,8 @@ func (b *BrokerAnswer) ReleaseText() string {
 	return model.Release{Oldest: b.Oldest, Newest: b.Newest}.String()
 }
 
-// LogEnd returns the log end offset that a broker reported for tp. known is false if it reported
-// none or has since stopped or restarted.
+// LogEnd returns the log end offset that a broker reported for tp. It returns false if the broker
+// reported no offset or has since stopped or restarted.
 func (s *Cluster) LogEnd(broker int32, tp model.TopicPartition) (end int64, known bool) {
 	if s.Answer(broker) == nil {
 		return 0, false

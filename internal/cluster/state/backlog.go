@@ -94,7 +94,8 @@ const (
 	Stuck      // its next step is certainly the controller's, which has stopped
 )
 
-// A Task is a piece of work that is waiting for the controller or for brokers to respond to the controller.
+// A Task is a piece of the controller's pending work. Either the controller has yet to do it, or
+// the controller is waiting for brokers to respond.
 type Task struct {
 	TaskID
 	Status TaskStatus
@@ -117,7 +118,8 @@ type Task struct {
 	mayBeRecreated bool // the controller may ignore it for good, as a topic that it still remembers
 }
 
-// A Backlog is an immutable list of the controller's pending tasks. It alone decides each task's status.
+// A Backlog is an immutable list of the controller's pending tasks. All decisions about a task's
+// status are made by this type.
 type Backlog struct {
 	tasks []Task
 	index map[TaskID]int
@@ -163,24 +165,25 @@ func (b *Backlog) Tasks(status ...TaskStatus) (list []Task) {
 }
 
 // ControllerStopped reports whether the controller has stopped working, which is the case if any
-// task is Stuck. If the source has no timestamps, it reports whether more work has piled up than a
-// working controller would allow.
+// task is Stuck. Without timestamps, a task's age is unknown. The controller then counts as stopped
+// if an abnormal amount of work has piled up.
 func (b *Backlog) ControllerStopped() bool { return b.stopped }
 
-// ControllerEdited reports whether /controller was written by someone other than the controller.
-// Writes within the last RecheckAfter are ignored.
+// ControllerEdited returns a verdict on whether someone other than the controller wrote
+// /controller. It ignores a write that is less than Timeouts.RecheckAfter old.
 func (b *Backlog) ControllerEdited() RoleEdit { return b.edited }
 
 // BrokerJustFailed reports whether a broker was seen to go down so recently that the controller may
 // not have reacted yet.
 func (b *Backlog) BrokerJustFailed() bool { return b.justFailed }
 
-// ControllerInDoubt returns a task that suggests, but doesn't prove, that the controller has stopped working.
-// found is false if the controller has shown signs of working or the source has no timestamps.
+// ControllerInDoubt returns a task that suggests, but doesn't prove, that the controller has
+// stopped working. It returns false if the controller has shown signs of working or no timestamps
+// are available.
 func (b *Backlog) ControllerInDoubt() (id TaskID, found bool) { return b.doubt, b.doubt.Kind != 0 }
 
-// Idle returns how long the controller has gone without making progress while it had work to do.
-// Tasks that are waiting for brokers don't count.
+// Idle returns how long the controller has had pending work without making any progress. Tasks that
+// are waiting for brokers don't count.
 func (b *Backlog) Idle() (idle time.Duration) {
 	for i := range b.tasks {
 		if task := &b.tasks[i]; !task.AwaitsBrokers && !task.obsolete {
@@ -212,8 +215,8 @@ func (b *Backlog) NeedsRecheck() bool {
 	})
 }
 
-// HasNewSuspicion reports whether there has been a suspicious broker restart or edit of /controller
-// that is still too recent to judge.
+// HasNewSuspicion reports whether a suspicious event is still too recent to judge. The event is either a
+// broker restart that the controller may have missed or a possible manual edit of /controller.
 func (b *Backlog) HasNewSuspicion() bool {
 	isYoungReturn := func(t Task) bool { return t.Kind == HandleReturn && t.Status == InProgress }
 	return b.foreign != b.edited || slices.ContainsFunc(b.tasks, isYoungReturn)

@@ -28,9 +28,9 @@ func (l *taskLister) addMissedReturns() {
 	}
 }
 
-// ReturnedLeaders returns the brokers that have reregistered but still lead partitions. A broker
-// qualifies if its registration is newer than the controller's election and every partition state.
-// The result is nil if the source has no zxids.
+// ReturnedLeaders returns the brokers that have reregistered but are still partition leaders. A
+// broker qualifies if it registered after both the controller's election and the last write to any
+// partition state. The result is nil if zxids are unavailable.
 func (s *Cluster) ReturnedLeaders() (ids []int32) {
 	lastState := s.lastStateZxid()
 	if lastState == 0 {
@@ -63,8 +63,8 @@ func (s *Cluster) hasWrittenAState() bool {
 	return false
 }
 
-// LedBy returns the partitions that broker id leads and for which the controller would elect a new
-// leader if the broker failed.
+// LedBy returns the partitions that broker id leads. It includes only those that would get a new
+// leader from the controller if the broker failed.
 func (s *Cluster) LedBy(id int32) (list []model.TopicPartition) {
 	if s.cluster.Leads(id) == 0 {
 		return nil
@@ -85,7 +85,7 @@ func (s *Cluster) LedBy(id int32) (list []model.TopicPartition) {
 	return list
 }
 
-// A RoleEdit indicates whether /controller was written by someone other than the broker that it names.
+// A RoleEdit is a verdict (no, maybe or yes) on whether someone other than the controller wrote /controller.
 type RoleEdit uint8
 
 // The answers.

@@ -6,8 +6,8 @@ import (
 	"kstate/model"
 )
 
-// addDeletion adds a task for a topic's deletion, unless the deletion has a known blocker that
-// waiting won't clear. t is nil if the topic no longer exists.
+// addDeletion adds a task for a topic's deletion. It adds nothing if the deletion is blocked by a
+// known problem that won't resolve itself. t is nil if the topic no longer exists.
 func (l *taskLister) addDeletion(te *topic, t *model.Topic) {
 	if !te.exists {
 		t = nil
@@ -32,8 +32,8 @@ func (l *taskLister) addDeletion(te *topic, t *model.Topic) {
 	l.add(task)
 }
 
-// noteLogs records in task which of the hosts still have logs for the topic being deleted. It sets
-// task.AwaitsBrokers unless every host is known to have deleted its logs.
+// noteLogs updates a deletion task with the brokers that still have the topic's logs. It sets
+// task.AwaitsBrokers unless all the given brokers are known to have deleted their logs.
 func (l *taskLister) noteLogs(task *Task, hosts []int32, requested int64) {
 	outdated := l.answers.At != 0 && l.answers.At < l.timing.local(requested) // the dashboard keeps answers for a while
 	for _, id := range hosts {
@@ -49,8 +49,8 @@ func (l *taskLister) noteLogs(task *Task, hosts []int32, requested int64) {
 	}
 }
 
-// isUnroutable reports whether the controller can't reach broker id because it advertises a
-// local-only address. The controller can always reach its own broker.
+// isUnroutable reports whether broker id is out of the controller's reach because the broker
+// advertises a local-only address. The controller can always reach its own broker.
 func (l *taskLister) isUnroutable(id int32) bool {
 	return l.localAddresses()[id].InterBroker && id != l.Controller().ID
 }
@@ -82,8 +82,8 @@ func hostsOf(t *model.Topic) (ids []int32) {
 func hasBegunDeletion(t *model.Topic) bool { return t.PartitionCounts[model.OnlinePartition] == 0 }
 
 // DeletionWaitsFor returns the live brokers that are delaying a topic's deletion, according to
-// their responses. If the deletion is Blocked, it returns the brokers that still have logs.
-// Otherwise it returns those that may be unable to delete their replicas.
+// their responses. If the deletion's task has the status Blocked, these are the brokers that still
+// have logs. Otherwise they are the brokers that may be unable to delete their replicas.
 func (s *Cluster) DeletionWaitsFor(topic string) []int32 {
 	if task := s.backlog.Task(TaskID{Kind: DeleteTopic, Topic: topic}); task.Status == Blocked {
 		return task.Undeleted
@@ -91,9 +91,9 @@ func (s *Cluster) DeletionWaitsFor(topic string) []int32 {
 	return s.unfitDeleters(s.cluster.Topic(topic))
 }
 
-// unfitDeleters returns the brokers that host t and have a defect that may delay its deletion. Any
-// failed log directory counts, even though it may not hold t. kstate can't tell, because brokers
-// stop reporting a topic's offline replicas once it is being deleted.
+// unfitDeleters returns the brokers that host t and have a defect that may delay the topic's
+// deletion. Any failed log directory counts, because kstate can't tell whether the directory holds
+// t. Brokers stop reporting a topic's offline replicas once the topic is being deleted.
 func (s *Cluster) unfitDeleters(t *model.Topic) []int32 {
 	if !s.answers.Asked() {
 		return nil

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// judged returns a copy of the backlog in which each task has a status and the conclusions about
-// the controller's health are filled in.
+// judged returns a copy of the backlog with every task's status filled in. The copy also holds the
+// conclusions about the controller's health.
 func (b Backlog) judged(t *Timing) Backlog {
 	b.tasks = slices.Clone(b.tasks)
 	b.stopped = b.piledUp && t.Now == 0
@@ -45,7 +45,8 @@ func (b Backlog) judged(t *Timing) Backlog {
 	return b
 }
 
-// judge returns a task's status and sets its Waited and Idle fields. front is the result of queueFront.
+// judge returns a task's status and sets its Waited and Idle fields. The last argument must be the
+// result of queueFront.
 func (b *Backlog) judge(task *Task, t *Timing, front int64) TaskStatus {
 	task.Waited = 0
 	task.Idle = 0
@@ -140,9 +141,9 @@ func castsDoubt(task *Task, t *Timing) bool {
 	return false
 }
 
-// queueFront estimates how far the controller has advanced through its queue. It considers the
-// tasks that made progress within the last StuckAfter and returns the time at which the oldest one
-// became ready, by kstate's clock. It returns math.MaxInt64 if there are none.
+// queueFront estimates how far the controller has advanced through its queue. It finds the oldest
+// task that made progress within the last StuckAfter. The result is the time at which that task
+// became ready, by kstate's clock, or math.MaxInt64 if no task qualifies.
 func (b *Backlog) queueFront(t *Timing) int64 {
 	front := int64(math.MaxInt64)
 	recent := func(at int64) bool {
@@ -162,8 +163,8 @@ func (b *Backlog) queueFront(t *Timing) int64 {
 	return front
 }
 
-// servedSince reports whether any task in the earlier backlog has since finished or made progress. ready is
-// the time at which the oldest such task became ready, or 0 if that is unknown for all of them.
+// servedSince reports whether any task in the earlier backlog has since finished or made progress. It also
+// returns the time at which the oldest such task became ready, or 0 if no such time is known.
 func (b *Backlog) servedSince(earlier *Backlog) (ready int64, served bool) {
 	for i := range earlier.tasks {
 		was := &earlier.tasks[i]
@@ -179,8 +180,8 @@ func (b *Backlog) servedSince(earlier *Backlog) (ready int64, served bool) {
 	return ready, served
 }
 
-// noteServed records that the controller has just made progress on a task. ready is the time at which that
-// task became ready. It also discards the entries in t.Served that can no longer affect queueFront.
+// noteServed records that the controller has just made progress on a task that became ready at the
+// given time. It also discards the entries in t.Served that can no longer affect queueFront.
 func (t *Timing) noteServed(ready int64) {
 	if ready == 0 {
 		return

@@ -50,8 +50,8 @@ func (b Blocker) Code() string {
 	return "config:" + config.DeleteTopicEnable
 }
 
-// Blockers returns the conditions that are blocking the deletion of a topic marked for deletion.
-// Brokers come first, sorted by ID.
+// Blockers returns the conditions that are blocking a topic's pending deletion. Brokers that are
+// down come first, sorted by ID.
 func (s *Cluster) Blockers(topic string) []Blocker {
 	te := s.entry(topic)
 	if te == nil || len(s.ineligible(te)) == 0 {

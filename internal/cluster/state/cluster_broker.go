@@ -31,10 +31,9 @@ func (m members) hosts(id int32) bool { return slices.Contains(m.replicas, id) }
 
 func (m members) concern(id int32) bool { return m.leads(id) || m.hosts(id) }
 
-// applyBroker applies a change to a broker's registration. If the znode can't be read, the broker
-// counts as live with unknown endpoints. If it can be read but not decoded, the broker counts as
-// live only while it is a leader or in-sync follower. That role shows that the controller accepted
-// the registration.
+// applyBroker applies a change to a broker's registration. If the znode is unreadable, the broker counts as
+// live with unknown endpoints. If the znode is malformed, the broker counts as live only while it is a leader
+// or an in-sync follower. Being either shows that the controller accepted the registration.
 func (s *Cluster) applyBroker(id int32, z *model.Znode) {
 	broker := model.Broker{ID: id, Epoch: z.Stat.Czxid}
 	present := !z.Missing
@@ -79,8 +78,8 @@ func (s *Cluster) noteUnparsable(id int32, unparsable bool) {
 	s.settleAll()
 }
 
-// applyBrokerList applies a change to /brokers/ids or one of its ancestors. While any of them is
-// unreadable, no broker is known to be down.
+// applyBrokerList applies a change to /brokers/ids or one of its ancestors. While one of these
+// znodes is unreadable, kstate can't tell which brokers are down.
 func (s *Cluster) applyBrokerList() {
 	if unlisted := s.CheckZnode(model.BrokerIDsPath) != nil; unlisted != s.cluster.Unlisted && !s.Pasted() {
 		s.cluster.Unlisted = unlisted
@@ -181,8 +180,8 @@ func (s *Cluster) applyController(z *model.Znode) {
 }
 
 // outsider returns the active controller's ID if kstate itself is the controller, and -1 otherwise.
-// In that role kstate registers as a broker so that brokers older than Kafka 3.0 can find it, but
-// it can't host replicas.
+// As the controller, kstate registers as a broker so that brokers older than Kafka 3.0 can find it.
+// Unlike a real broker, it can't host replicas.
 func (s *Cluster) outsider() int32 {
 	if s.holder != nil && s.holder.Outsider {
 		return s.holder.Broker
@@ -251,8 +250,8 @@ func (s *Cluster) Role() model.ControllerStatus {
 	return st
 }
 
-// decodeController decodes /controller the way a broker does during a controller election. If only
-// the KRaft epoch is invalid, it still returns the ID.
+// decodeController decodes /controller the way a broker does during a controller election. An
+// invalid KRaft epoch doesn't prevent it from returning the controller's ID.
 func decodeController(z *model.Znode) (reg model.ControllerRegistration, ok bool) {
 	if z.Err != "" {
 		return reg, false

@@ -62,8 +62,8 @@ func (s *Cluster) applyPlacement(name string, z *model.Znode) {
 }
 
 // markObservers determines which of a topic's replicas are Confluent observers. It uses the list in
-// the topic's znode if there is one, and otherwise infers them from the placement constraints and
-// the brokers' racks.
+// the topic's znode if there is one. Otherwise it infers the observers from the placement
+// constraints and the brokers' racks.
 func (s *Cluster) markObservers(te *topic) {
 	wanted := s.placements[te.name]
 	if wanted == nil && len(te.observers) == 0 && !te.hasObservers {
@@ -79,9 +79,9 @@ func (s *Cluster) markObservers(te *topic) {
 	}
 }
 
-// observersAmong infers which replicas are Confluent observers. Confluent lists observers last, so
-// it works backward through replicas and picks those whose rack matches an observer constraint. A
-// broker that is down has no known rack and is classified by its position alone.
+// observersAmong infers which replicas are Confluent observers by matching their racks against the
+// observer constraints. It starts from the end of the list, because Confluent puts observers last.
+// A broker that is down has no known rack, so only its position in the list is used.
 func (p *placement) observersAmong(replicas []int32, brokers map[int32]model.Broker) (observers []int32) {
 	inSync := 0
 	for _, c := range p.Replicas {

@@ -35,9 +35,9 @@ func (s *Cluster) applyMoveRequest(z *model.Znode) {
 	}
 }
 
-// markOldMove infers which of tp's replicas are being added and removed by a pre-2.4 reassignment.
-// Those releases don't record the original assignment, so a target replica counts as being added
-// only while it is out of sync.
+// markOldMove infers which of tp's replicas are being added and removed by a reassignment on a
+// release before Kafka 2.4. Those releases don't record the original assignment. A target replica
+// is therefore treated as newly added only while it is out of sync.
 func (s *Cluster) markOldMove(tp model.TopicPartition) {
 	if !s.entry(tp.Topic).oldFormat {
 		return
@@ -66,9 +66,9 @@ func isOldFormat(t *model.TopicAssignment) bool {
 	return t.Version <= 1
 }
 
-// Predates24 reports whether the controller is known to be older than Kafka 2.4, based on its
-// release or on an old-style reassignment in progress. Such a controller doesn't support cancelling
-// reassignments or requesting unclean elections.
+// Predates24 reports whether the controller is known to be older than Kafka 2.4. The evidence is
+// either its release or an old-style reassignment in progress. Such a controller doesn't accept
+// requests to cancel a reassignment or to run an unclean election.
 func (s *Cluster) Predates24() bool {
 	for tp := range s.moveTargets {
 		if s.cluster.IsBeingReassigned(tp) && s.entry(tp.Topic).oldFormat {

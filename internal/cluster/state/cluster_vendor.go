@@ -24,10 +24,10 @@ func VendorProtocol(b *model.Broker) string {
 	return ""
 }
 
-// RunsVendorRelease reports whether the cluster runs a vendor's distribution of Kafka, as shown by
-// a VendorProtocol in the controller's registration. If no controller is registered, every broker
-// must have one. In such a cluster it doesn't matter that Apache Kafka can't parse the
-// registrations.
+// RunsVendorRelease reports whether the cluster runs a vendor's distribution of Kafka. The evidence
+// is a vendor-specific security protocol in the controller's broker registration (see
+// VendorProtocol). If no controller is registered, every broker must use such a protocol. In a
+// vendor's cluster, it doesn't matter that Apache Kafka can't parse the registrations.
 func (s *Cluster) RunsVendorRelease() bool {
 	if b, known := s.registered[s.Controller().ID]; known {
 		return VendorProtocol(&b) != ""

@@ -34,7 +34,7 @@ func DefaultConfig() Config {
 	return Config{ControllerID: -1, Inferred: Inferred{Protocol: "3.9", Listener: "PLAINTEXT"}}
 }
 
-// With returns a copy of c in which settings override the existing ones. settings may be nil.
+// With returns a copy of c in which the given settings override the existing ones. The argument may be nil.
 func (c Config) With(settings *config.Broker) Config {
 	c.Settings = settings.Over(c.Settings)
 	return c

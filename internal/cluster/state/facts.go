@@ -54,8 +54,8 @@ const (
 	NotGiven // by the operator
 )
 
-// MissingFacts describes which facts are unknown and why. As an error, it means that a question
-// can't be answered without them.
+// MissingFacts describes which facts about a cluster are unknown and why. It also serves as the
+// error returned when a question can't be answered without those facts.
 type MissingFacts struct {
 	Facts  Facts
 	Reason Reason

@@ -42,8 +42,8 @@ func (s *Cluster) Coverage() Coverage {
 	return c
 }
 
-// CheckFacts returns the reason why one of the given facts is unknown for the cluster or any of its
-// topics. It returns nil if all of them are known.
+// CheckFacts returns nil if the given facts are known for the cluster and all its topics. Otherwise
+// it returns the reason why one of them is unknown.
 func (s *Cluster) CheckFacts(facts Facts) *MissingFacts {
 	missing := s.Coverage().CheckFacts(facts)
 	if missing != nil && s.answers.Asked() {
@@ -53,7 +53,7 @@ func (s *Cluster) CheckFacts(facts Facts) *MissingFacts {
 	return missing
 }
 
-// CheckTopicFacts is like CheckFacts but ignores facts that are unknown only for other topics.
+// CheckTopicFacts is like CheckFacts but considers only cluster-wide facts and those of the given topic.
 func (s *Cluster) CheckTopicFacts(topic string, facts Facts) *MissingFacts {
 	return s.Coverage().CheckTopicFacts(topic, facts)
 }
@@ -61,7 +61,7 @@ func (s *Cluster) CheckTopicFacts(topic string, facts Facts) *MissingFacts {
 // CheckFacts returns the reason why one of the given facts is unknown, or nil if all of them are known.
 func (c Coverage) CheckFacts(facts Facts) *MissingFacts { return firstMissing(c.all, facts) }
 
-// CheckTopicFacts is like CheckFacts but ignores facts that are unknown only for other topics.
+// CheckTopicFacts is like CheckFacts but considers only cluster-wide facts and those of the given topic.
 func (c Coverage) CheckTopicFacts(topic string, facts Facts) *MissingFacts {
 	return cmp.Or(firstMissing(c.byTopic[""], facts), firstMissing(c.byTopic[topic], facts))
 }
@@ -99,8 +99,8 @@ func (c Coverage) Paths(facts Facts) (paths []string) {
 	return paths
 }
 
-// NotRead returns a line for a report that names the unreadable znodes holding any of the given
-// facts. It returns nil if there are none.
+// NotRead returns a one-line message naming the unreadable znodes that hold any of the given facts.
+// It returns nil if there are no such znodes.
 func (c Coverage) NotRead(facts Facts) []string {
 	const named = 5
 	if paths := c.Paths(facts); paths != nil {

@@ -86,11 +86,16 @@ func (j *znodeJSON) znode() (Znode, error) {
 	return z, nil
 }
 
-// ReadSnapshot reads a tree file from r. Its errors name the offending znode and field.
+// ReadSnapshot reads a tree file from r. It ignores unknown fields, accepts znodes in any order and
+// adds missing parents with null data.
 //
-// It ignores unknown fields, accepts znodes in any order and adds missing parents with null data.
-// It rejects an incomplete file, trailing text, an unknown format version, a duplicate or invalid
-// path, a znode with both data and data_b64, an invalid setting and a field of the wrong type.
+// Its errors name the offending znode and field. It rejects:
+//   - an incomplete file or trailing text
+//   - an unknown format version
+//   - a duplicate or invalid path
+//   - a znode with both data and data_b64
+//   - an invalid setting
+//   - a field of the wrong type
 func ReadSnapshot(r io.Reader) (*Snapshot, error) {
 	l := loader{dec: userfile.NewJSONDecoder(r), file: &File{Config: DefaultConfig()}, tree: newTreeBuilder()}
 	if err := l.root(); err != nil {

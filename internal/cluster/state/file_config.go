@@ -41,9 +41,9 @@ func (j configJSON) config() Config {
 	return c
 }
 
-// isGuess reports whether protocol is one of the names that Infer uses for a guessed protocol. A
-// tree file with such a name says nothing about the Kafka release. A protocol that is known for
-// certain is stored under its short name instead, such as 3.9.
+// isGuess reports whether the given protocol name is one that Infer uses for a guess. In a tree
+// file, such a name says nothing about the Kafka release. To avoid confusion, a known protocol is
+// stored under its short name, such as 3.9.
 func isGuess(protocol string) bool {
 	return protocol == model.LatestIBP.String() || protocol == model.IBP_2_7_IV2.String() || protocol == model.IBP_2_6_IV0.String()
 }

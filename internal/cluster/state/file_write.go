@@ -12,8 +12,8 @@ import (
 	"kstate/internal/util/jsonout"
 )
 
-// Write writes f to w as a tree file, with one znode per line in the order of f.Znodes. Of the
-// settings that the operator supplied, it writes only those that kstate uses to analyze a cluster.
+// Write writes f to w as a tree file, with one znode per line in the order of f.Znodes. It omits
+// any operator-supplied settings that kstate doesn't use to analyze a cluster.
 func Write(w io.Writer, f *File) error {
 	out := &fileWriter{w: bufio.NewWriterSize(w, 1<<16)}
 	out.json = jsonout.NewEncoder(&out.buf, jsonout.Compact)

@@ -36,8 +36,8 @@ type FlapTracker struct {
 // occurrences maps each broker or replica to the times of its events, in Unix milliseconds.
 type occurrences[K comparable] map[K][]int64
 
-// frequent discards events older than FlapWindow and returns the event counts of the keys that have
-// reached flapLimit.
+// frequent returns the event count of each key that has at least flapLimit events. It first
+// discards events older than FlapWindow.
 func (o occurrences[K]) frequent(now int64) map[K]int {
 	counts := map[K]int{}
 	for subject, times := range o {
@@ -81,9 +81,9 @@ func (t *FlapTracker) NoteZnode(s *Cluster, z *model.Znode, now int64) {
 	}
 }
 
-// noteISR returns the followers that tp's leader has removed from the ISR in the new state z. It
-// ignores removals that raise the leader epoch, because the controller makes those for a shutdown,
-// reassignment or deletion.
+// noteISR returns the followers that tp's leader removed from the ISR when it wrote the new state
+// z. It returns nil if the leader epoch changed. Such a write comes from the controller, which
+// removes replicas for a shutdown, reassignment or deletion.
 func (t *FlapTracker) noteISR(s *Cluster, tp model.TopicPartition, z *model.Znode) (dropouts []int32) {
 	was := s.cluster.Leadership(tp)
 	now, _ := decodeState(z)

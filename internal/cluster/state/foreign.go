@@ -9,8 +9,8 @@ import (
 	"kstate/model"
 )
 
-// IsForeign reports whether Kafka stores no data at path, so that any data there belongs to another
-// application. path must be a result of PathInCluster.
+// IsForeign reports whether any data at path must belong to another application, because Kafka
+// stores nothing there. The path must be relative to the cluster, as returned by PathInCluster.
 func IsForeign(path string) bool {
 	kind := model.ParsePath(path).Kind
 	return (kind == model.UnknownZnode || kind == model.RootZnode) && path != model.TopicDeletionFlagPath
@@ -29,8 +29,8 @@ func (s *Snapshot) ForeignPaths() []string {
 }
 
 // foreignBelow returns the topmost znodes at or below n that belong to other applications. It also
-// reports whether n's subtree contains a Kafka cluster. whole is n's full path, and root is the
-// chroot of the nearest enclosing cluster.
+// reports whether n's subtree contains a Kafka cluster. The string arguments are the chroot of the
+// nearest enclosing cluster and n's full path.
 func (s *Snapshot) foreignBelow(root, whole string, n *znodes.Node) (paths []string, leadsToCluster bool) {
 	if whole == "/zookeeper" { // the server's own
 		return nil, false

@@ -10,8 +10,9 @@ import (
 // controller keeps it queued, and finishes the deletion when the last broker responds. A new controller knows nothing
 // of that. It elects an emptied replica, and the remaining copies are truncated to match.
 
-// HalfDeleted returns the topics whose deletion marker was removed after the brokers were told to delete
-// their logs. A topic maps to Yes if this is certain and to Undecided if its znodes only suggest it.
+// HalfDeleted returns the topics whose deletion was interrupted. Their deletion markers were
+// removed after the brokers had been told to delete the logs. Each topic's verdict is Yes if this
+// is certain, or Undecided if the znodes only suggest it.
 func (s *Cluster) HalfDeleted() map[string]Verdict {
 	found := map[string]Verdict{}
 	for t := range s.View().Topics() {
@@ -86,10 +87,10 @@ func (s *Cluster) isMidFailover(p *model.Partition) bool {
 	return s.backlog.failingOver && p.Leadership.ControllerEpoch == s.cluster.Epoch
 }
 
-// showsKeptLog reports whether broker id's responses show that its log for tp was never deleted. An empty log
-// counts only if the broker's metadata also includes the partition. This is because a controller failover
-// during a deletion makes the broker recreate the log but doesn't restore the metadata.
-// Kafka: ReplicaStateMachine.startup, ReplicaManager.makeFollowers.
+// showsKeptLog reports whether the responses from broker id show that it never deleted its log for
+// tp. An empty log may have been recreated, so it counts only if the broker's metadata also
+// includes the partition. A controller failover during a deletion recreates the log but doesn't
+// restore the metadata. Kafka: ReplicaStateMachine.startup, ReplicaManager.makeFollowers.
 func (s *Cluster) showsKeptLog(id int32, tp model.TopicPartition) bool {
 	log, found := s.answers.Log(id, tp)
 	if !found || s.Answer(id) == nil {

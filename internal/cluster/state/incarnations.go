@@ -7,7 +7,8 @@ import (
 	"kstate/model"
 )
 
-// An Incarnation identifies one of the successive topics that have had the same name.
+// An Incarnation identifies one instance of a topic. Deleting a topic and recreating it under the
+// same name starts a new incarnation.
 type Incarnation struct {
 	Topic string
 	ID    model.Uuid // zero if it has none, or if that is not known
@@ -17,8 +18,8 @@ type Incarnation struct {
 // maxEnded is how many deleted topics a Cluster remembers.
 const maxEnded = 1000
 
-// NoteEnded records that a topic was deleted or replaced. Apply calls it automatically, and a
-// source with a history can use it to add earlier deletions.
+// NoteEnded records that a topic was deleted or replaced. Apply calls it automatically. A caller
+// that has the cluster's history can also use it to add earlier deletions.
 func (s *Cluster) NoteEnded(was Incarnation) {
 	if was.Czxid == 0 || slices.ContainsFunc(s.ended[was.Topic], func(i Incarnation) bool { return i.Czxid == was.Czxid }) {
 		return
@@ -51,8 +52,8 @@ func (s *Cluster) incarnation(te *topic) Incarnation {
 type RecreatedTopic struct{ Old, New Incarnation }
 
 // RecreatedTopic reports whether an existing topic replaced an earlier one with the same name, and
-// returns both. A single snapshot of the znodes can't reveal this. Which topic is earlier is
-// decided by creation zxid rather than by the order of updates, because a Cluster can be rewound.
+// returns both. A single snapshot of the znodes can't reveal this. It orders the topics by creation
+// zxid rather than by when they were seen, because a Cluster can be rewound.
 func (s *Cluster) RecreatedTopic(name string) (c RecreatedTopic, found bool) {
 	for _, was := range s.ended[name] {
 		if was.Czxid < s.TopicCzxid(name) && was.Czxid > c.Old.Czxid {

@@ -8,8 +8,8 @@ import (
 	"kstate/model"
 )
 
-// Infer returns a Config based only on the formats of the given znodes. They should include /controller,
-// /feature, the broker registrations and some topics, and their paths must not include the chroot.
+// Infer guesses a cluster's Config from the data formats of its znodes. The input should include /controller,
+// /feature, the broker registrations and some topics. Paths must not include the chroot.
 func Infer(znodes iter.Seq2[string, []byte]) Config {
 	var seen formats
 	for path, data := range znodes {
@@ -85,8 +85,9 @@ func (f *formats) add(path string, data []byte) {
 }
 
 // protocol returns the newest inter-broker protocol that is consistent with the znode formats. It
-// trusts /feature over the topics, because each new controller updates /feature to match its own
-// protocol while topics keep their old format. Kafka: KafkaController.maybeSetupFeatureVersioning.
+// trusts /feature more than the topic znodes. Each new controller updates /feature to match its own
+// protocol, whereas topic znodes keep their old format.
+// Kafka: KafkaController.maybeSetupFeatureVersioning.
 func (f *formats) protocol() model.InterBrokerProtocol {
 	guess := model.GuessProtocol(f.topics, f.topicID, f.features)
 	switch {
@@ -100,16 +101,16 @@ func (f *formats) protocol() model.InterBrokerProtocol {
 	return model.LatestIBP
 }
 
-// needs records that the cluster runs at least release v. It does nothing if seen is false.
+// needs records that the cluster runs at least release v, provided that the first argument is true.
 func (f *formats) needs(seen bool, v model.InterBrokerProtocol) {
 	if seen {
 		f.since = max(f.since, v)
 	}
 }
 
-// release returns the range of Kafka releases that is consistent with the znode formats. Only the
-// current controller's writes give an upper bound. Regardless of protocol, controllers since 2.7
-// create /feature, and those since 3.4 write version 2 of /controller.
+// release returns the range of Kafka releases that is consistent with the znode formats. Only znodes written
+// by the current controller can set an upper bound. Controllers create /feature from Kafka 2.7 on and write
+// version 2 of /controller from 3.4 on, whatever their inter-broker protocol.
 func (f *formats) release() model.Release {
 	r := model.Release{}.Since(f.since)
 	if f.controller == 1 {

@@ -20,9 +20,9 @@ const (
 	EarlierTopic
 )
 
-// Leftover classifies the data that brokers still hold for a partition that has no usable state znode. If the
-// brokers were not queried, it infers the result from the missing znode. A working controller would have
-// created that znode immediately unless it remembered the partition as online.
+// Leftover classifies the data that brokers still hold for a partition that has no usable state
+// znode. If the brokers were not queried, the missing znode itself serves as evidence. A working
+// controller creates that znode immediately unless it remembers the partition as online.
 // Kafka: ZkPartitionStateMachine.doHandleStateChanges.
 func (s *Cluster) Leftover(tp model.TopicPartition) Leftover {
 	v := s.View()
@@ -65,21 +65,22 @@ func (s *Cluster) IsAdded(tp model.TopicPartition) bool {
 	return !passedOver && !s.pruned[tp.Topic] && s.brokersHaveLogs(tp, p) != Yes
 }
 
-// MayHaveLostState reports whether tp looks newly added but could instead have had its znodes
-// removed by hand. The two cases look the same for a topic's highest-numbered partitions.
+// MayHaveLostState reports whether tp looks newly added but might be an old partition whose znodes
+// were removed by hand. The two cases look the same for a topic's highest-numbered partitions.
 func (s *Cluster) MayHaveLostState(tp model.TopicPartition) bool {
 	return s.IsAdded(tp) && s.pruned == nil && s.brokersHaveLogs(tp, s.cluster.Partition(tp)) != No
 }
 
-// looksAdded reports whether partition n appears to have been added later, because the topic's
-// znode was rewritten and only lower-numbered partitions have znodes.
+// looksAdded reports whether partition n appears to have been added after the topic was created. The signs
+// are that the topic's znode was rewritten and that only lower-numbered partitions have znodes.
 func (te *topic) looksAdded(n int32) bool {
 	rewritten := te.version > 0 || te.czxid == 0 // a source without transaction ids may lack versions too
 	return rewritten && len(te.znodes) > 0 && te.znodes[len(te.znodes)-1] < n
 }
 
-// hasLogs reports whether a live broker has a log for tp, which has no state znode. If the brokers'
-// responses are inconclusive, it returns true unless a known problem explains the missing znode.
+// hasLogs reports whether a live broker has a log for tp, a partition with no state znode. If the
+// brokers' responses are inconclusive, it assumes that a log exists unless a known problem explains
+// the missing znode.
 func (s *Cluster) hasLogs(tp model.TopicPartition, p *model.Partition) bool {
 	told := s.brokersHaveLogs(tp, p)
 	return told == Yes || told == Undecided && s.createsStates(tp.Topic)
@@ -102,8 +103,8 @@ func (s *Cluster) brokersHaveLogs(tp model.TopicPartition, p *model.Partition) V
 	return told
 }
 
-// createsStates reports whether the controller should be able to create the topic's partition
-// states, meaning that no known problem explains their absence.
+// createsStates reports whether the controller should be able to create the topic's partition state
+// znodes. It returns false if a known problem would prevent that.
 func (s *Cluster) createsStates(topic string) bool {
 	if s.Role().Status != model.ControllerActive || s.Writers(model.TopicPath(topic)) != nil {
 		return false
@@ -123,9 +124,9 @@ func (s *Cluster) createsStates(topic string) bool {
 	return true
 }
 
-// KeptISR returns the ISR that a partition should have if its topic's deletion is cancelled, and
-// reports whether the deletion has begun. After it begins, the live brokers may have deleted their
-// records, so they are left out. The resulting isr may be empty.
+// KeptISR returns the ISR that a partition should have if its topic's deletion is cancelled. It
+// also reports whether the deletion has begun. If so, the ISR excludes the live brokers, which may
+// already have deleted their records. The ISR may be empty.
 func KeptISR(l *model.LeaderAndIsr, replicas, live []int32) (isr []int32, begun bool) {
 	const bare = 1 // the controller takes all others out of the ISR
 	if l.Leader != model.NoLeader || len(l.ISR) > bare {

@@ -23,8 +23,8 @@ func CheckLimits(path string, data []byte) error {
 	return nil
 }
 
-// hasReplicas reports whether path, under any chroot, may be a znode that lists replicas, such as a
-// topic, partition state or reassignment request.
+// hasReplicas reports whether the znode at path may contain a replica list. Topics, partition
+// states and the reassignment request all do. The path may include any chroot.
 func hasReplicas(path string) bool {
 	return strings.Contains(path, "/brokers/topics/") || strings.HasSuffix(path, "/admin/reassign_partitions")
 }

@@ -31,9 +31,9 @@ type Loss struct {
 	leaderEpoch int32
 }
 
-// UncleanElection reports whether z, which must not have been applied yet, proves that an unclean
-// election took place. A new leader from outside the old ISR is not proof in itself, because it may
-// have joined the ISR in an update that kstate missed.
+// UncleanElection reports whether the znode change z proves that an unclean election took place. It
+// must be called before z is applied. A new leader from outside the old ISR is not enough, because
+// kstate may have missed the update that added it to the ISR.
 func (s *Cluster) UncleanElection(z *model.Znode) (loss Loss, proven bool) {
 	ref := model.ParsePath(z.Path)
 	if ref.Kind != model.PartitionStateZnode {
@@ -86,8 +86,8 @@ func (t *LossTracker) note(loss Loss) {
 	t.losses[loss.TopicPartition] = loss
 }
 
-// Losses returns the most recent loss of each existing partition, in partition order, followed by
-// the losses suspected from unfinished deletions. Call it after each change to s.
+// Losses returns the most recent data loss of each existing partition, in partition order. It then
+// appends any suspected losses from unfinished topic deletions. Call it after each change to s.
 func (t *LossTracker) Losses(s *Cluster, now int64) (list []Loss) {
 	if s.answers.At > t.answersAt {
 		t.answersAt = s.answers.At

@@ -32,8 +32,8 @@ func isrChangesOf(l *model.LeaderIsrAndControllerEpoch) int32 {
 	return l.PartitionEpoch - l.LeaderEpoch
 }
 
-// NoteDeletions records which replicas may hold the last copies of topics that are being deleted.
-// own is the controller's in-memory state if kstate is the controller, and nil otherwise.
+// NoteDeletions records which replicas may hold the last copies of topics that are being deleted. If kstate
+// is the controller, pass the controller's in-memory state as the view. Otherwise pass nil.
 func (t *LossTracker) NoteDeletions(s *Cluster, own *model.View, now int64) {
 	if t.deletions == nil {
 		t.deletions = map[model.TopicPartition]*begunDeletion{}
@@ -54,8 +54,8 @@ func hasDeletedLogs(t *model.Topic) bool {
 	return t != nil && t.ReplicaCounts[model.ReplicaDeletionSuccessful] > 0
 }
 
-// noteDeletion records which replicas may hold the last copy of tp. Later calls don't change that
-// set, because a replica that goes down afterwards has already been told to delete its log.
+// noteDeletion records which replicas may hold the last copy of tp. Only the first result is kept,
+// because any replica that goes down later has already been told to delete its log.
 func (t *LossTracker) noteDeletion(risks ElectionRisks, tp model.TopicPartition, now int64) {
 	s := risks.cluster
 	isQueued := s.cluster.IsQueued(tp.Topic)
@@ -79,9 +79,9 @@ func (t *LossTracker) noteDeletion(risks ElectionRisks, tp model.TopicPartition,
 	}
 }
 
-// explainsMissingLeader reports whether tp has a reason other than deletion for being leaderless
-// despite a live in-sync replica. The possible reasons are a controller failover, a broker restart
-// and a failed log directory.
+// explainsMissingLeader reports whether something other than a deletion could explain why tp has a
+// live in-sync replica but no leader. It checks for a controller failover, a broker restart and a
+// failed log directory.
 func (s *Cluster) explainsMissingLeader(tp model.TopicPartition) bool {
 	p := s.cluster.Partition(tp)
 	last := p.ISR()[0]
@@ -89,8 +89,8 @@ func (s *Cluster) explainsMissingLeader(tp model.TopicPartition) bool {
 	return s.isMidFailover(p) || hasFailedDir || s.RegisteredAt(last) >= s.StateWrittenAt(tp.Topic)
 }
 
-// update removes from d.Holders the replicas that are in sync with a leader again. It reports
-// whether any records are still at risk.
+// update removes any replica from d.Holders that has rejoined a leader's ISR. It reports whether
+// any records are still at risk.
 func (d *begunDeletion) update(s *Cluster) (atRisk bool) {
 	l := s.cluster.Leadership(d.TopicPartition)
 	if l == nil || d.topicCzxid != s.TopicCzxid(d.Topic) {

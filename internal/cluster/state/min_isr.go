@@ -43,7 +43,8 @@ func (s Settings) MinISR() *MinISR {
 // MinISR is shorthand for s.Settings().MinISR().
 func (s *Cluster) MinISR() *MinISR { return s.Settings().MinISR() }
 
-// Setting returns min.insync.replicas for a topic on the given leader. If known is false, n is a best guess.
+// Setting returns min.insync.replicas for a topic on the given leader. If the boolean is false, the
+// value is only a best guess.
 func (m *MinISR) Setting(topic string, leader int32) (n int, known bool) {
 	v := m.find(topic, leader)
 	return max(v.n, 1), v.missing == nil
@@ -94,9 +95,9 @@ func (s *Cluster) MinISRs() *model.MinISR {
 	return out
 }
 
-// Effective returns the number of in-sync replicas that p needs for acks=all writes. As in Kafka
-// 3.7 and later, the result is capped at the number of replicas, unless the brokers are known to be
-// older. Kafka: Partition.effectiveMinIsr.
+// Effective returns the number of in-sync replicas that p needs for acks=all writes. Kafka 3.7 and
+// later cap this number at the replica count. Effective does the same unless the brokers are known
+// to be older. Kafka: Partition.effectiveMinIsr.
 func (m *MinISR) Effective(topic string, p *model.Partition) int {
 	n, _ := m.Setting(topic, p.Leader())
 	if m.capped {

@@ -28,7 +28,7 @@ type ChangeRecorder struct {
 const dirFailureHandling = 5 * time.Second
 
 // NoteZnode records a znode change that is about to be applied to s. It must be called for every
-// change, in order. now is in Unix milliseconds.
+// change, in order. The time is in Unix milliseconds.
 func (w *ChangeRecorder) NoteZnode(s *Cluster, z *model.Znode, now int64) {
 	switch ref := model.ParsePath(z.Path); {
 	case ref.Kind == model.TopicZnode && z.Missing:
@@ -59,8 +59,8 @@ func (w *ChangeRecorder) noteTopicRemoved(s *Cluster, topic string) {
 	}
 }
 
-// NoteDeletion records whether a topic's deletion request was dropped, meaning that it disappeared
-// right after it was created. Call it whenever the deletion's status changes.
+// NoteDeletion records whether a topic's deletion request disappeared right after it was created.
+// Call it whenever the deletion's status changes.
 func (w *ChangeRecorder) NoteDeletion(s *Cluster, topic string, dropped bool) {
 	czxid := s.TopicCzxid(topic)
 	if dropped {
@@ -131,9 +131,9 @@ func (s *Cluster) DeletionWasDropped(topic string) bool {
 	return len(dropped) > 0 && !s.cluster.IsQueued(topic) && slices.Contains(dropped, s.TopicCzxid(topic))
 }
 
-// IsStranded reports whether the topic's deletion marker has outlived the topic. It returns true
-// only if kstate saw the topic disappear while its deletion was blocked, which means that the
-// controller didn't remove it.
+// IsStranded reports whether the topic was removed by someone other than the controller, leaving
+// its deletion marker behind. It returns true only if kstate saw the topic disappear while the
+// deletion was blocked.
 func (s *Cluster) IsStranded(topic string) bool {
 	marker, found := s.Znode(model.DeleteTopicPath(topic))
 	return found && slices.Contains(s.observed.StrandedDeletions, marker.Stat.Czxid)

@@ -41,10 +41,10 @@ func (s *Cluster) readableZnode(path string) (model.Znode, bool) {
 	return z, true
 }
 
-// FailingElection returns an offline partition whose election would throw an exception because its
-// topic's config is invalid, along with the error. That exception also fails the elections of all
-// other partitions. read is used to look up config znodes.
-// Kafka: ZkPartitionStateMachine.collectUncleanLeaderElectionState.
+// FailingElection finds an offline partition whose election would throw an exception because its
+// topic's config is invalid. It returns the partition and the config error. In Kafka, that
+// exception also fails the elections of all other partitions. The callback is used to look up
+// config znodes. Kafka: ZkPartitionStateMachine.collectUncleanLeaderElectionState.
 func FailingElection(v *model.View, read func(path string) (model.Znode, bool)) (model.TopicPartition, error) {
 	for t := range v.Topics() {
 		if t.PartitionCounts[model.OfflinePartition] == 0 || v.IsQueued(t.Name) {

@@ -6,10 +6,10 @@ import (
 	"kstate/model"
 )
 
-// A Paste describes the pasted tool output that a cluster was read from, such as that of
-// kafka-topics.sh --describe. The resulting snapshot has znodes only for the data in the text, so a
-// missing znode proves nothing. Epochs, versions and timestamps are unknown. The zero value means
-// that the source was not pasted text.
+// A Paste describes tool output that a user supplied in place of a live cluster, such as the output
+// of kafka-topics.sh --describe. The resulting snapshot has znodes only for the data in the text,
+// so a missing znode proves nothing. Epochs, versions and timestamps are unknown. The zero value
+// means that the source was not pasted text.
 type Paste struct {
 	Tool       string `json:"tool"`                 // whose output it is
 	Brokers    bool   `json:"brokers,omitempty"`    // it lists the brokers that are up
@@ -41,8 +41,9 @@ func (c Config) Pasted() bool { return c.Paste != Paste{} }
 // Pasted reports whether the cluster was read from a tool's pasted output.
 func (s *Cluster) Pasted() bool { return s.config.Pasted() }
 
-// NotKnown describes the information that was unavailable for a diagnosis, one item per line. It covers
-// anything that pasted output omits or that the queried brokers and ZooKeeper servers failed to report.
+// NotKnown lists the information that was unavailable for a diagnosis, one item per line. For
+// pasted tool output, it lists what the text omits. Otherwise it lists what the brokers and
+// ZooKeeper servers failed to report.
 func (s *Cluster) NotKnown() (list []string) {
 	if !s.Pasted() {
 		return append(s.answers.NotKnown(), s.silentServers()...)

@@ -62,8 +62,8 @@ type ElectionRisks struct {
 // the result, which is valid until the cluster changes.
 func (s *Cluster) ElectionRisks() ElectionRisks { return ElectionRisks{s, s.HalfDeleted()} }
 
-// LossIfElected returns the condition under which the leaderless partition tp would lose records if
-// leader were elected.
+// LossIfElected returns the condition under which electing the given broker would lose records in
+// the leaderless partition tp. It returns NoLossCondition if there is no known risk.
 func (r ElectionRisks) LossIfElected(tp model.TopicPartition, leader int32) LossCondition {
 	holders := r.mayHaveLastCopy(tp)
 	switch {
@@ -78,8 +78,8 @@ func (r ElectionRisks) LossIfElected(tp model.TopicPartition, leader int32) Loss
 }
 
 // mayHaveLastCopy returns the replicas of tp whose logs may have survived a topic deletion. It
-// returns nil if there is no sign that a deletion has begun. Being in the ISR doesn't imply having
-// the data, because the last member has usually been told to delete its log.
+// returns nil if there is no sign that a deletion has begun. The ISR is no guide to who has the
+// data, because its last member has usually been told to delete its log.
 func (r ElectionRisks) mayHaveLastCopy(tp model.TopicPartition) []int32 {
 	v := r.cluster.View()
 	verdict, isListed := r.halfDeleted[tp.Topic]

@@ -6,10 +6,11 @@ import (
 )
 
 // ToElect returns the partitions in tps that need a preferred or unclean election, each with its
-// predicted result. Partitions without a usable state znode are returned in stateless, and the
-// caller must leave them out of the request. If the request included one, the controller would
-// elect no leaders, and no other controller could start while the request was in /admin.
-// Kafka: KafkaController.processReplicaLeaderElection, fetchPendingPreferredReplicaElections.
+// predicted result. The second result lists the partitions without a usable state znode, which the
+// caller must leave out of the election request. A single such partition would keep the controller
+// from electing any leaders. It would also keep other controllers from starting while the request
+// remained in /admin. Kafka: KafkaController.processReplicaLeaderElection,
+// fetchPendingPreferredReplicaElections.
 func ToElect(v *model.View, s model.Strategy, tps []model.TopicPartition) (needed []model.PreviewResult, stateless []model.TopicPartition) {
 	var usable []model.TopicPartition
 	for _, tp := range tps {

@@ -50,8 +50,8 @@ func dropSecrets(t *znodes.Tree) (dropped int) {
 	return dropped
 }
 
-// PathInCluster converts the full path whole to a path relative to the nearest enclosing Kafka
-// cluster. The relative path determines which parts of a znode are secret.
+// PathInCluster converts a znode's full path to a path relative to the nearest enclosing Kafka
+// cluster. The relative path determines which parts of the znode are secret.
 func PathInCluster(t *znodes.Tree, whole string) string {
 	root := 0 // the length of that cluster's chroot
 	end := 0
@@ -69,8 +69,8 @@ func PathInCluster(t *znodes.Tree, whole string) string {
 	return whole[root:]
 }
 
-// beginsCluster reports whether n is the root of a Kafka cluster. path is relative to the enclosing
-// cluster. Znodes under /config never qualify, because users choose their names.
+// beginsCluster reports whether n is the root of a Kafka cluster. The path must be relative to the
+// enclosing cluster. Znodes under /config never qualify, because users can give them any name.
 func beginsCluster(path string, n *znodes.Node) bool {
 	return mayHaveSecrets(n) && !below(model.ConfigPath, path)
 }

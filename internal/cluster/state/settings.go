@@ -30,8 +30,8 @@ type Settings struct {
 // Settings returns a Settings that reads the cluster's current znodes.
 func (s *Cluster) Settings() Settings { return Settings{s, s.data, s.SettingsData} }
 
-// ReadWith returns a copy of s that calls read to get the content of config znodes. read must
-// return nil for a missing znode.
+// ReadWith returns a copy of s that uses the given function to read config znodes. The function
+// must return nil for a missing znode.
 func (s Settings) ReadWith(read func(path string) []byte) Settings {
 	return Settings{s.cluster, read, func(topic string) []byte { return read(model.TopicConfigPath(topic)) }}
 }
@@ -43,7 +43,7 @@ func (s *Cluster) Setting(name, topic string, broker int32) Setting {
 
 // Find returns the effective value of the named setting. It checks the topic's config,
 // /config/brokers, the value that the broker reported and server.properties, in that order. An
-// --override flag takes precedence over the last two. topic may be empty.
+// --override flag takes precedence over the last two sources. The topic name may be empty.
 // Kafka: LogConfig.fromProps, DynamicBrokerConfig.updateCurrentConfig.
 func (s Settings) Find(name, topic string, broker int32) Setting {
 	out := Setting{Name: name, Value: kafkaDefaults[name], Missing: s.checkOwn(topic)}

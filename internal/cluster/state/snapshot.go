@@ -51,8 +51,8 @@ func NewSnapshot(chroot string) *Snapshot {
 	return &Snapshot{Chroot: chroot, Znodes: znodes.New(), Config: DefaultConfig()}
 }
 
-// SnapshotOf returns a snapshot of the in-memory tree t, omitting ZooKeeper's own znodes. t must
-// not be modified afterwards. settings may be nil.
+// SnapshotOf returns a snapshot of the in-memory tree t, omitting ZooKeeper's own znodes. The tree
+// must not be modified afterwards. The settings may be nil.
 func SnapshotOf(t znodes.Tree, settings *config.Broker) *Snapshot {
 	s := &Snapshot{Znodes: t.Fork(), Config: InferTree(&t).With(settings)}
 	s.Znodes.Remove(zooKeeperPath)
@@ -85,7 +85,7 @@ func (s *Snapshot) Fork() *Snapshot {
 	return &f
 }
 
-// With returns a copy of s in which settings override the existing ones. settings may be nil.
+// With returns a copy of s in which the given settings override the existing ones. The argument may be nil.
 func (s *Snapshot) With(settings *config.Broker) *Snapshot {
 	f := s.Fork()
 	f.Config = f.Config.With(settings)
@@ -104,9 +104,9 @@ func (s *Snapshot) Apply(z model.Znode) {
 	s.readErrors[model.JoinChroot(s.Chroot, z.Path)] = z.Err
 }
 
-// WithCodes returns a copy of s that reports read errors as ZooKeeper codes, such as NOAUTH,
-// instead of the tree file spelling NoAuth. It is used for live clusters, because scripts may
-// search the output of kstate state for those codes.
+// WithCodes returns a copy of s that spells read errors as ZooKeeper codes (NOAUTH) rather than as
+// tree files do (NoAuth). It is used for live clusters, because scripts may search the output of
+// "kstate state" for those codes.
 func (s *Snapshot) WithCodes() *Snapshot {
 	f := s.Fork()
 	f.readErrors = nil

@@ -27,7 +27,8 @@ var DefaultTimeouts = Timeouts{StuckAfter: 90 * time.Second, RecheckAfter: 3 * t
 
 type timeoutsKey struct{}
 
-// WithTimeouts returns a copy of ctx that applies p to any cluster read or watched with that context.
+// WithTimeouts returns a copy of ctx that carries the given timeouts. They apply to any cluster
+// that is read or watched with that context.
 func WithTimeouts(ctx context.Context, p Timeouts) context.Context {
 	return context.WithValue(ctx, timeoutsKey{}, p)
 }
@@ -61,8 +62,8 @@ type Served struct {
 	Ready int64 // since when that work could be done, by ZooKeeper's clock
 }
 
-// local converts a znode timestamp to kstate's clock. It returns 0 if either at or the current time
-// is unknown.
+// local converts a znode timestamp to kstate's clock. It returns 0 if the timestamp or the current
+// time is unknown.
 func (t *Timing) local(at int64) int64 {
 	if at <= 0 || t.Now == 0 {
 		return 0
@@ -70,15 +71,16 @@ func (t *Timing) local(at int64) int64 {
 	return at - t.Skew
 }
 
-// since returns the time elapsed since at. known is false if either time is unknown or at is
-// further in the future than ordinary clock skew can explain.
+// since returns the time elapsed since the given timestamp. It returns false if the timestamp or
+// the current time is unknown. It also returns false if the timestamp is too far in the future to
+// be explained by clock skew.
 func (t *Timing) since(at int64) (age time.Duration, known bool) {
 	const tolerance = 2 * time.Second
 	age = time.Duration(t.Now-at) * time.Millisecond
 	return max(age, 0), at > 0 && t.Now > 0 && age > -tolerance
 }
 
-// Age returns the time elapsed since the znode timestamp at.
+// Age returns the time elapsed since the given znode timestamp, and whether that age is known.
 func (s *Cluster) Age(at int64) (age time.Duration, known bool) {
 	return s.timing.since(s.timing.local(at))
 }
@@ -106,8 +108,8 @@ func (s *Cluster) NewlyRegistered() []int32 {
 // Timing returns the cluster's Timing as of the snapshot or the last Tick.
 func (s *Cluster) Timing() Timing { return s.timing }
 
-// CompareWith updates the task statuses of s based on the controller's progress between two reads
-// of the cluster. s is the second read, and first is the backlog from the first.
+// CompareWith updates the task statuses in s based on the controller's progress since an earlier
+// read of the cluster. The argument is the backlog from that earlier read.
 func (s *Cluster) CompareWith(first *Backlog) {
 	t := &s.timing
 	t.Watched = true
@@ -146,7 +148,7 @@ func (t *ticker) note(kind model.ZnodeKind, z *model.Znode) {
 }
 
 // Tick sets the current time of a continuously updated cluster and reevaluates its Backlog. Call it
-// after each batch of changes and about once a second. See Timing for the meaning of supervised.
+// after each batch of changes and about once a second. The last argument sets Timing.Supervised.
 func (s *Cluster) Tick(now int64, p Timeouts, supervised bool) {
 	t := &s.timing
 	seen := s.ticker

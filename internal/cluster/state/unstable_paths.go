@@ -6,9 +6,9 @@ import (
 	"kstate/model"
 )
 
-// UnstablePaths is a sorted list of the subtrees that changed every time kstate read them, and so
-// may be inconsistent with the rest of a snapshot. Each entry is the path of a topic, a partition
-// or /brokers/ids. The last covers the controller as well as the brokers.
+// UnstablePaths is a sorted list of the subtrees that changed every time kstate read them. These
+// may be inconsistent with the rest of a snapshot. Each entry is a topic's path, a partition's path
+// or /brokers/ids. The entry /brokers/ids stands for the controller as well as the brokers.
 type UnstablePaths []string
 
 func (c UnstablePaths) has(path string) bool {
@@ -27,7 +27,7 @@ func (c UnstablePaths) Partition(tp model.TopicPartition) bool {
 	return c != nil && (c.Topic(tp.Topic) || c.has(model.TopicPartitionPath(tp)))
 }
 
-// Only returns the topic and partition paths for which matters returns true. It always keeps /brokers/ids.
+// Only returns the topic and partition paths that satisfy the given predicate. It always keeps /brokers/ids.
 func (c UnstablePaths) Only(matters func(model.ZnodeRef) bool) (out UnstablePaths) {
 	for _, path := range c {
 		if path == model.BrokerIDsPath || matters(model.ParsePath(path)) {

@@ -35,8 +35,8 @@ func (s *Cluster) Why(tp model.TopicPartition) []string {
 	return slices.DeleteFunc(Why(s.View(), tp, s.UncleanElectionEnabled), func(word string) bool { return s.CannotTell(word, tp.Topic) })
 }
 
-// CannotTell reports whether word, one of the reasons returned by Why, depends on information that
-// kstate could not read.
+// CannotTell reports whether a reason returned by Cluster.Why is uncertain because it depends on
+// information that kstate could not read.
 func (s *Cluster) CannotTell(word, topic string) bool {
 	switch word {
 	case UncleanElectionDisabled:
@@ -50,9 +50,9 @@ func (s *Cluster) CannotTell(word, topic string) bool {
 	return false
 }
 
-// Why is like Cluster.Why but accepts any view, including a controller's in-memory state. In such a
-// view, a replica is not live if its broker is shutting down or its log directory has failed.
-// unclean reports whether unclean.leader.election.enable is set for a topic.
+// Why is like Cluster.Why but accepts any view, including a controller's in-memory state. In the
+// controller's state, a replica is not live if its broker is shutting down or its log directory has
+// failed. The callback reports whether unclean.leader.election.enable is set for a topic.
 func Why(v *model.View, tp model.TopicPartition, unclean func(topic string) bool) []string {
 	p := v.Partition(tp)
 	if p == nil || p.Assignment == nil || p.State == model.OnlinePartition || p.IsUnknown() || p.IsUnseen() {
