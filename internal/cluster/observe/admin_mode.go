@@ -40,7 +40,7 @@ const (
 	followTimeout = time.Hour
 )
 
-// AdminHost holds the callbacks into the event loop that runs an Administration.
+// AdminHost holds the callbacks that an Administration uses to communicate with the event loop that runs it.
 type AdminHost struct {
 	Survey  func() *state.Cluster // nil while the cluster is being read, or the connection is lost
 	Notice  func(model.Level, string)
@@ -48,9 +48,9 @@ type AdminHost struct {
 	Changed func()                // a new frame is due
 }
 
-// An Administration plans, writes and tracks the cluster changes that the operator requests from
-// the dashboard. It is used in both admin and control mode. It holds the current plan and any
-// written changes that are still in progress. It must be used only from its host's goroutine.
+// An Administration plans, writes and tracks the cluster changes that the operator requests from the
+// dashboard. It is used in both admin and control mode. It holds the current plan and any changes that are
+// still taking effect. Only the goroutine that runs the host's event loop may use it.
 type Administration struct {
 	host     AdminHost
 	by       Administrator // nil in observe mode
@@ -67,7 +67,7 @@ type Administration struct {
 	deleting map[string]bool // topics that are deleted from here: only the change reports on them
 }
 
-// followed tracks a change that has been written but has not finished yet.
+// A followed value tracks a cluster change that has been written but is still taking effect.
 type followed struct {
 	change   Operation
 	progress *model.PlanProgress // replaced, never changed: frames hold it
@@ -83,8 +83,8 @@ type AdminResult struct {
 	err     error
 }
 
-// NewAdministration returns an Administration that plans changes with by. If by is nil, it accepts
-// no commands.
+// NewAdministration returns an Administration that uses the given Administrator to plan changes. If
+// the Administrator is nil, the result accepts no commands.
 func NewAdministration(by Administrator, host AdminHost) *Administration {
 	return &Administration{host: host, by: by, results: make(chan AdminResult, 4), deleting: map[string]bool{}}
 }
@@ -152,8 +152,8 @@ func (a *Administration) startPlan(c model.Command) {
 	}()
 }
 
-// consent handles the operator's confirmation c. If c matches the current plan, it starts writing
-// the plan in the background.
+// consent handles the operator's confirmation of a plan. If the confirmation matches the current
+// plan, consent starts writing the change in the background.
 func (a *Administration) consent(c model.Consent) {
 	switch {
 	case a.busy != "":
@@ -184,7 +184,7 @@ func (a *Administration) consent(c model.Consent) {
 	}
 }
 
-// progress returns a new PlanProgress consisting of the lines in before followed by l. before may be nil.
+// progress returns a new PlanProgress with the line l appended to the earlier progress, which may be nil.
 func (a *Administration) progress(number uint64, before *model.PlanProgress, state string, l model.PlanLine, done bool) *model.PlanProgress {
 	if l.At == 0 {
 		l.At = time.Now().UnixMilli()
@@ -229,7 +229,7 @@ func (a *Administration) Done(n AdminResult) {
 	}
 }
 
-// endMoving marks the end of a leadership change and logs text as its summary.
+// endMoving marks the end of a leadership change and logs the given summary.
 func (a *Administration) endMoving(text string) {
 	a.moving = nil
 	a.host.Remark(&model.Remarked{Text: model.Printable(text), Leaders: model.Ends})
@@ -253,8 +253,8 @@ func (a *Administration) show(f *followed) {
 	a.host.Changed()
 }
 
-// Follow polls the progress of the written changes. It also starts any plan that was waiting for
-// the cluster to be read.
+// Follow polls the progress of the changes that have been written. It also starts planning any
+// command that had to wait for the cluster to be read.
 func (a *Administration) Follow() {
 	if a.wanted != nil && a.busy == "" && a.host.Survey() != nil {
 		a.startPlan(a.wanted)
@@ -273,7 +273,7 @@ func (a *Administration) Follow() {
 	a.followed = slices.DeleteFunc(a.followed, func(f *followed) bool { return a.followChange(f, now) })
 }
 
-// followChange polls f, publishes any new progress and reports whether there is no need to poll it again.
+// followChange polls f and publishes any new progress. It returns true once f no longer needs polling.
 func (a *Administration) followChange(f *followed, now time.Time) (over bool) {
 	state, l, done := f.change.Poll(a.host.Survey(), now)
 	last := f.progress.Lines[len(f.progress.Lines)-1]
@@ -295,8 +295,8 @@ func (a *Administration) followChange(f *followed, now time.Time) (over bool) {
 	return done
 }
 
-// forgetDeletions removes the finished deletions from a.deleting. If another client later deletes a
-// topic with the same name, that deletion will then be reported as usual.
+// forgetDeletions removes the finished deletions from a.deleting. Otherwise kstate would show no
+// notice if another client later deleted a topic with the same name.
 func (a *Administration) forgetDeletions(isRunning func(topic string) bool) {
 	if a.busy == "" && len(a.followed) == 0 {
 		maps.DeleteFunc(a.deleting, func(topic string, _ bool) bool { return !isRunning(topic) })

@@ -14,14 +14,16 @@ import (
 // for half a minute, or until a key is pressed.
 const alarmPeriod = 20 * time.Second
 
-// An alarm is a recurring warning that the dashboard doesn't reflect the cluster. It is raised when
-// the znodes are missing, unreadable or stale, or when a different cluster is at the same address.
+// An alarm is a recurring warning that the dashboard isn't showing the cluster's real state. It is
+// raised when the znodes are missing, unreadable or stale. It is also raised when a different
+// cluster appears at the same address.
 type alarm struct {
 	text string
 	at   time.Time
 }
 
-// update shows text as an error if it is new or due to be repeated. An empty text clears the alarm.
+// update shows the given message as an error if the message is new or due to be repeated. An empty
+// message clears the alarm.
 func (a *alarm) update(out *reporter, text string) {
 	if text == "" {
 		*a = alarm{}

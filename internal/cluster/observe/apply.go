@@ -14,8 +14,9 @@ import (
 // This file takes the changes of znodes that ZooKeeper reports. Each goes into the raw tree (o.tree) and the
 // decoded cluster (o.cluster), and on to the shadow, which infers the controller's steps from it.
 
-// apply processes a batch of znode changes, oldest first. The batch may include a Lost mark if the
-// connection broke and a Synced mark once all znodes have been read.
+// apply processes a batch of znode changes, oldest first. The batch may also contain markers. A
+// zkwatch.Lost marker means that the connection broke, and zkwatch.Synced means that all znodes
+// have been read.
 func (o *Observer) apply(changes []zkwatch.Change) {
 	var updates []shadow.Update
 	now := time.Now().UnixMilli()
@@ -144,8 +145,8 @@ func (o *Observer) recordChange(c *zkwatch.Change, now int64) {
 	o.record(r)
 }
 
-// reportReadability notifies the operator when a changed znode is unreadable or an invalid one has
-// been repaired.
+// reportReadability notifies the operator if a changed znode is unreadable. It also notifies the
+// operator if a previously invalid znode has been repaired.
 func (o *Observer) reportReadability(z *model.Znode, wasInvalid bool, now int64) {
 	problem, unreadable := o.cluster.ZnodeError(z.Path)
 	switch {

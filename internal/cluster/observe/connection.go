@@ -33,7 +33,7 @@ func (w *connectionWatch) isLost() bool { return w.outage != nil }
 
 func (w *connectionWatch) isCurrent() bool { return w.loaded && w.outage == nil }
 
-// noteLost starts an outage and reports it. why may be nil.
+// noteLost records and reports the start of an outage. The error gives the cause and may be nil.
 func (w *connectionWatch) noteLost(out *reporter, now int64, why error) {
 	w.outage = &outage{since: cmp.Or(w.heard, now)}
 	w.outage.report(out, now, why)
@@ -64,8 +64,9 @@ func (w *connectionWatch) noteSynced(out *reporter, now int64) {
 	out.emit(Event{Type: ConnectionEvent, At: now, What: "synced"})
 }
 
-// checkLogin notifies the operator when the ZooKeeper connection loses or regains its authentication. It also
-// reports a login failure that prevents reconnecting, because waiting won't fix it.
+// checkLogin notifies the operator when the ZooKeeper connection loses or regains its
+// authentication. It also reports any login failure that prevents reconnecting, because such an
+// outage won't end by itself.
 func (w *connectionWatch) checkLogin(out *reporter, conn *zkwatch.Conn) {
 	state := conn.State()
 	if w.outage != nil && !w.outage.loginFailed && state.Phase == zkwatch.AuthFailed {

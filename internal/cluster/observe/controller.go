@@ -8,9 +8,10 @@ import (
 	"kstate/model"
 )
 
-// A controllerWatch reports controller changes and two failures that /controller alone doesn't
-// reveal. In a crash loop, each new controller resigns immediately. In a stall, the controller
-// keeps its role but does no work. The zero value is ready to use. Times are in Unix milliseconds.
+// A controllerWatch reports changes of controller. It also detects crash loops and stalls, which
+// /controller alone doesn't reveal. In a crash loop, each new controller resigns immediately. In a
+// stall, the controller keeps its role but does no work. The zero value is ready to use. Times are
+// in Unix milliseconds.
 type controllerWatch struct {
 	reported  model.ControllerStatus // as of the last call of reportChange
 	crashLoop crashLoopDetector
@@ -75,8 +76,9 @@ func (w *controllerWatch) checkCrashLoop(out *reporter, cluster *state.Cluster, 
 	w.reportChange(out, cluster, now)
 }
 
-// checkStall notifies the operator when a controller stall begins or ends. The controller is stalled if any
-// task in backlog is Stuck, meaning that only the controller can be responsible for the delay.
+// checkStall notifies the operator when a controller stall begins or ends. The controller is
+// stalled if any of its tasks has the status Stuck. That status means that nothing but the
+// controller can explain the delay.
 func (w *controllerWatch) checkStall(out *reporter, backlog *state.Backlog, now int64) {
 	stuck := backlog.Tasks(state.Stuck)
 	if len(stuck) == 0 {

@@ -63,9 +63,9 @@ func (s DeletionStatus) equal(o DeletionStatus) bool {
 	return s.State == o.State && s.Why == o.Why && slices.Equal(s.BlockedBy, o.BlockedBy) && slices.Equal(s.Reasons, o.Reasons)
 }
 
-// A Deletion tracks the progress of one topic's deletion. Call Poll after each znode change and
-// about once a second, because some states depend on elapsed time. Poll doesn't examine other
-// topics' partitions.
+// A Deletion tracks the progress of one topic's deletion. Call Poll after each znode change. Also
+// call it about once a second, because some states depend on elapsed time. Poll doesn't examine
+// other topics' partitions.
 type Deletion struct {
 	status       DeletionStatus
 	since        int64 // since when the request and the present controller are there, as far as it was seen
@@ -82,9 +82,9 @@ type Deletion struct {
 	trace        int   // see progressFingerprint
 }
 
-// FollowDeletion starts tracking a topic whose deletion has been requested. czxid identifies the
-// topic's znode, which may already be gone, and is 0 if unknown (see state.Cluster.TopicCzxid). at
-// is the current time in Unix milliseconds.
+// FollowDeletion starts tracking a topic whose deletion has been requested. The czxid identifies
+// the topic's znode, which may already be gone. Pass 0 if the czxid is unknown (see
+// state.Cluster.TopicCzxid). The last argument is the current time in Unix milliseconds.
 func FollowDeletion(topic string, czxid int64, s *state.Cluster, at int64) *Deletion {
 	d := &Deletion{since: at, lastChangeAt: at, epochs: map[int32]int32{}, czxid: czxid, existed: czxid != 0}
 	d.status = DeletionStatus{Topic: topic, State: DeletionQueued}
@@ -102,8 +102,8 @@ func FollowDeletion(topic string, czxid int64, s *state.Cluster, at int64) *Dele
 // Status returns the deletion's status as of the last Poll.
 func (d *Deletion) Status() DeletionStatus { return d.status }
 
-// Poll updates the deletion's status from s and reports whether it changed. at is the current time
-// in Unix milliseconds. Once the deletion is over, its status no longer changes.
+// Poll updates the deletion's status from s, given the current time in Unix milliseconds. It returns the
+// status and whether it changed. Once the deletion is over, the status no longer changes.
 func (d *Deletion) Poll(s *state.Cluster, at int64) (DeletionStatus, bool) {
 	if d.status.State.Over() {
 		return d.status, false
@@ -167,8 +167,9 @@ func (d *Deletion) judge(s *state.Cluster, at int64) DeletionStatus {
 	return out
 }
 
-// progressFingerprint returns a number that changes whenever the controller takes one of t's partitions offline,
-// which is its first step in deleting a topic. It returns 0 if no partition shows signs of this.
+// progressFingerprint returns a number that changes whenever the controller takes one of t's
+// partitions offline. That is the controller's first step in deleting a topic. The result is 0 if
+// no partition appears to have been taken offline.
 func (d *Deletion) progressFingerprint(v *model.View, t *model.Topic) int {
 	n := 0
 	if t == nil {

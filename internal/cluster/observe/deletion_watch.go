@@ -8,8 +8,8 @@ import (
 	"kstate/model"
 )
 
-// A deletionWatch tracks every topic deletion in progress with a Deletion and reports each change
-// of status. Times are in Unix milliseconds.
+// A deletionWatch tracks all topic deletions in progress and reports each change in their status.
+// It keeps one Deletion per topic. Times are in Unix milliseconds.
 type deletionWatch struct {
 	cluster *state.Cluster
 	report  func(status DeletionStatus, now int64)
@@ -66,9 +66,9 @@ func (d *deletionWatch) noteTopicRemoved(topic string, now int64) {
 	}
 }
 
-// noteChange updates the tracked deletions after a znode change. The start and end of a deletion
-// are reported immediately. Other changes can arrive by the thousand, so they only mark the topic
-// for the next checkAll.
+// noteChange updates the tracked deletions after a znode change. It reports the start and end of a
+// deletion immediately. For other changes, which can arrive by the thousand, it only flags the
+// topic so that the next checkAll polls it.
 func (d *deletionWatch) noteChange(ref model.ZnodeRef, missing bool, now int64) {
 	switch ref.Kind {
 	case model.DeleteTopicZnode:

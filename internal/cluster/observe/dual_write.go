@@ -13,9 +13,9 @@ import (
 const dualWriteTimeout = 2 * time.Second
 
 // A migrationWatch tracks a migration to KRaft. Once a KRaft controller owns the cluster, the
-// znodes are accurate only during dual-write, when it copies its changes to ZooKeeper. The watch
-// detects dual-write from the metadata offset in /migration, which rises twice a second in that
-// phase. The zero value is ready to use.
+// znodes are accurate only during dual-write, when that controller copies its changes to ZooKeeper.
+// Dual-write is detected from the metadata offset in /migration, which increases twice a second in
+// that phase. The zero value is ready to use.
 type migrationWatch struct {
 	znode    *model.MigrationState // the content of /migration; nil if it is missing or invalid
 	lastRise time.Time             // when the offset last rose, or when timing began; zero without a KRaft controller
@@ -42,9 +42,9 @@ func (w *migrationWatch) tick(now time.Time, kraft, connectionLost bool) {
 	}
 }
 
-// noteZnode records the new content of /migration. rose reports whether the metadata offset has
-// increased. heartbeat reports whether the change is just a routine write by the same controller.
-// Both are false for a change that happened while kstate was disconnected.
+// noteZnode records the new content of /migration. It reports whether the metadata offset has
+// increased, and whether the change is just a routine write by the same controller. Both results
+// are false for a change that happened while kstate was disconnected.
 func (w *migrationWatch) noteZnode(z *model.Znode, now time.Time, connectionLost bool) (rose, heartbeat bool) {
 	was := w.znode
 	m, err := model.DecodeMigration(z.Path, z.Data)
@@ -118,8 +118,8 @@ func (o *Observer) applyMigrationZnode(z *model.Znode, now time.Time) bool {
 	return heartbeat && o.cluster.View().KRaft
 }
 
-// checkMigration reports any change in the migration's state, but waits until it is clear whether
-// dual-write is active.
+// checkMigration reports any change in the KRaft migration's state. It does nothing until it is
+// clear whether dual-write is active.
 func (o *Observer) checkMigration(now int64) {
 	undecided := o.cluster.View().KRaft && !o.cluster.Config().DualWrite && !o.migration.offsetIsStill(time.Now())
 	if o.opt.Migration != nil && !undecided {

@@ -23,9 +23,10 @@ const (
 	NoticeEvent       = "notice"           // any other message for the operator
 )
 
-// An Event is one item in the output of kstate watch. At is its time in Unix milliseconds. If it happened
-// while the connection was lost, Since is also set and the actual time lies between Since and At. Zxid is the
-// latest transaction seen so far. Fields that don't apply to the event's Type are omitted.
+// An Event is one item in the output of "kstate watch". The At field is its time in Unix
+// milliseconds. If the event happened while kstate was disconnected, the Since field is also set,
+// and the actual time lies between the two. Zxid is the latest transaction seen so far. Fields that
+// don't apply to the event's Type are omitted.
 type Event struct {
 	Type       string   `json:"type"`
 	At         int64    `json:"at"`

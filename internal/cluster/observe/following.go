@@ -48,8 +48,8 @@ func (l *shadowLink) start(ctx context.Context) (stop func()) {
 	return func() { cancel(); <-ended }
 }
 
-// takeUpdates returns the shadow's pending updates. It emits an event if the shadow has started or
-// stopped following the controller.
+// takeUpdates returns the pending updates from the shadow controller. It emits an event if the
+// shadow has started or stopped following the real controller.
 func (l *shadowLink) takeUpdates(out *reporter) shadow.Updates {
 	news, status := l.shadow.Take()
 	if status.Following != l.status.Following {
@@ -68,8 +68,9 @@ func (l *shadowLink) takeUpdates(out *reporter) shadow.Updates {
 	return news
 }
 
-// reportNotices forwards the shadow's notices to the operator. The notice that kstate is following
-// the controller comes last, so that it supersedes any earlier failure notice.
+// reportNotices forwards notices from the shadow controller to the operator. If the shadow has
+// started following the real controller, that is announced last, so that it supersedes any earlier
+// failure notice.
 func (l *shadowLink) reportNotices(out *reporter, news *shadow.Updates) {
 	if news.BrokeOff {
 		l.announcedEpoch = 0
@@ -84,8 +85,9 @@ func (l *shadowLink) reportNotices(out *reporter, news *shadow.Updates) {
 	}
 }
 
-// evidenceOf returns the Event.Evidence value for a transition of tp. An inferred transition is
-// marked "diverged" if the controller has previously done something unexpected with the partition.
+// evidenceOf returns the Event.Evidence value for a state transition of tp. An inferred transition
+// is marked "diverged" if the real controller has previously changed the partition in a way that
+// kstate didn't predict.
 func (l *shadowLink) evidenceOf(r *model.Record, tp model.TopicPartition) string {
 	if r.Inferred && len(l.status.Diverged) > 0 {
 		subject := tp.String()
@@ -96,7 +98,7 @@ func (l *shadowLink) evidenceOf(r *model.Record, tp model.TopicPartition) string
 	return evidence(r.Inferred)
 }
 
-// takeShadowUpdates records and reports the shadow's pending updates.
+// takeShadowUpdates records and reports the pending updates from the shadow controller.
 func (o *Observer) takeShadowUpdates() {
 	news := o.following.takeUpdates(&o.out)
 	for i := range news.Records {
@@ -126,8 +128,8 @@ func (o *Observer) reportDivergences(list []shadow.Divergence) {
 	}
 }
 
-// mayPredate24 reports whether the cluster could be running a release older than Kafka 2.4. Older
-// controllers use different steps than the shadow for reassignments and deletions.
+// mayPredate24 reports whether the cluster could be running a release older than Kafka 2.4. Those
+// releases handle reassignments and deletions differently from kstate's shadow controller.
 func (o *Observer) mayPredate24() bool {
 	return !state.InferTree(&o.tree).Release().Has(model.IBP_2_4_IV0)
 }
@@ -135,7 +137,8 @@ func (o *Observer) mayPredate24() bool {
 // divergenceShown is for how long the screen counts a divergence. The log keeps it.
 const divergenceShown = 30 * time.Second
 
-// summary returns the shadow's status and the progress of the given deletions, for use in a frame.
+// summary returns the shadow controller's status and the progress of the given deletions, for
+// display on the dashboard.
 func (l *shadowLink) summary(deletions map[string]*Deletion) *model.Following {
 	st := &l.status
 	f := &model.Following{On: st.Following, Why: st.Why, Deletions: map[string]model.DeletionProgress{}}

@@ -13,7 +13,8 @@ import (
 // This file handles the gap that a lost connection leaves. What ZooKeeper reports after a reconnect is held back until
 // all has been read again, because half of it would show a cluster that never was.
 
-// beginGap reports that the ZooKeeper connection was lost and records this in the history. why may be nil.
+// beginGap reports that the ZooKeeper connection was lost and records this in the history. The
+// error gives the cause and may be nil.
 func (o *Observer) beginGap(now int64, why error) {
 	o.conn.noteLost(&o.out, now, why)
 	at := max(o.conn.outage.since, o.recorder.lastAt) // the history is in the order of time

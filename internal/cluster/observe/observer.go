@@ -55,9 +55,9 @@ type Options struct {
 	Settled func()
 }
 
-// An Observer watches one live cluster through ZooKeeper. It sends the dashboard frames, each
-// containing everything needed to draw one screen, and handles the dashboard's commands. Its state
-// is owned by the goroutine that calls Run.
+// An Observer watches one live cluster through ZooKeeper. It sends frames to the dashboard and
+// handles the dashboard's commands. Each frame contains everything needed to draw one screen. The
+// Observer's state is owned by the goroutine that calls Run.
 type Observer struct {
 	opt Options
 
@@ -146,9 +146,9 @@ type clusterCopy struct {
 	tree    znodes.Tree
 }
 
-// Decode returns the decoded cluster for a snapshot whose znodes came from Tree. To save time and
-// memory, it starts from the Observer's own cluster and decodes only the znodes that differ. It
-// must not be called from Run's goroutine.
+// Decode returns the decoded cluster for a snapshot whose znodes came from Observer.Tree. To save
+// time and memory, it starts from the Observer's own cluster and decodes only the znodes that
+// differ. It must not be called from Run's goroutine.
 func (o *Observer) Decode(snap *state.Snapshot) *state.Cluster {
 	answer := make(chan clusterCopy, 1)
 	select {

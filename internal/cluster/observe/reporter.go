@@ -42,7 +42,7 @@ func (r *reporter) notify(level model.Level, text string) {
 func (r *reporter) markDirty() { r.dirty = true }
 
 // frameIsDue reports whether it is time to send a frame, either because something has changed or
-// because the last frame is too old. loading indicates that the znodes are still being read.
+// because the last frame is too old. Pass true while the znodes are still being read.
 func (r *reporter) frameIsDue(loading bool) bool {
 	switch {
 	case loading:
