@@ -31,8 +31,8 @@ const (
 	pastFile     = "past.jsonl"
 )
 
-// TreeOf wraps s so that, if s is a bundle, only its znode tree file is read. It has no effect on
-// other kinds of source.
+// TreeOf returns a source that reads only the znode tree file from the bundle s. If s is not a
+// bundle, the result behaves like s.
 func TreeOf(s userfile.Source) userfile.Source {
 	return s.Ignoring(versionsFile, findingsFile, pastFile)
 }
@@ -177,8 +177,8 @@ func (z *bundleZnode) znode() model.Znode {
 // bundleFiles holds a bundle's files, keyed by their names within the bundle.
 type bundleFiles map[string]keptFile
 
-// read calls parse with the contents of the named file. If the file was damaged in its archive,
-// read returns that error in preference to the one from parse.
+// read calls the given parser on the contents of the named file. If the file was damaged in its
+// archive, read returns an error about the damage instead of the parser's error.
 func (b bundleFiles) read(name string, parse func(io.Reader) error) error {
 	f, ok := b[name]
 	if !ok {

@@ -13,8 +13,8 @@ import (
 // maskedText replaces free text, which may have any name in it.
 const maskedText = "masked"
 
-// answers returns the broker responses a as they should appear in a bundle, with names masked if
-// masking is on.
+// answers returns the given broker responses as they should appear in a bundle. If masking is on,
+// it replaces names with aliases.
 func (m *mask) answers(a state.BrokerAnswers) state.BrokerAnswers {
 	if !m.on() || !a.Asked() {
 		return a

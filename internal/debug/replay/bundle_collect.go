@@ -65,8 +65,8 @@ func CollectBundle(ctx context.Context, opt BundleOptions) (*Bundle, error) {
 	return b, nil
 }
 
-// lastOf loads the end of a recording. last is the duration to cover, and bytes is the approximate
-// memory limit.
+// lastOf loads the final part of a recording, covering the given duration. The last argument is the
+// approximate memory limit in bytes.
 func lastOf(ctx context.Context, opt PastOptions, last time.Duration, bytes int64) (*Loaded, error) {
 	opt.Derive, opt.MaxTransactions = true, int(bytes/TransactionBytes)
 	r, err := OpenRecording(ctx, opt)

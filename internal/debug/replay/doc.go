@@ -1,13 +1,15 @@
-// Package replay reconstructs a cluster's history from recorded data, as records and moments for
-// the dashboard and the command line to show. OpenRecording opens a Source, which can be a kstate
-// journal, Kafka's own logs, a bundle or ZooKeeper's transaction logs. Source.Lines lists its
-// records and Source.Load loads them for browsing. The package also writes bundles (see
+// Package replay reconstructs a cluster's history from recorded data. It produces records and
+// snapshots of past state for the dashboard and the command line to show. OpenRecording opens a
+// Source, which can be a kstate journal, Kafka's own logs, a bundle or ZooKeeper's transaction
+// logs. Source.Lines lists the records, and Source.Load loads them for browsing. The package also
+// writes bundles, which are zip files for sharing a cluster's state and history (see
 // CollectBundle).
 //
-// The sources differ in what they reveal. A journal has every step and the znodes that the
-// controller read, which is enough to rebuild its in-memory state. ZooKeeper's files have all the
-// znodes, and state transitions are inferred from them as in observe mode. Kafka's logs have the
-// transitions but no znodes, and cover only the partitions that they mention.
+// The sources differ in what they reveal. A journal has every step that the controller took and
+// every znode that it read, which is enough to rebuild its in-memory state. ZooKeeper's files have
+// all the znodes, and state transitions are inferred from them as in observe mode. Kafka's logs
+// have the transitions but no znodes, and cover only the partitions that they mention.
 //
-// Damaged or missing data is reported in records called doubts, which callers must show to the user.
+// Damaged or missing data is reported in warning records (see Player.Doubt), which callers must
+// show to the user.
 package replay

@@ -17,8 +17,9 @@ import (
 )
 
 // Journal opens the kstate journal at path. Playback shows every record in the journal and also
-// reruns it on this release's engine. As long as the engine takes the recorded steps, playback
-// includes details that weren't recorded, and the controller can be forked at any point.
+// reruns the recording on this release's controller engine. While the engine's steps match the
+// recorded ones, playback can add details that weren't recorded. The controller can also be forked
+// at any of those steps.
 func Journal(path string) (*Source, error) {
 	return journalOf(path, func() (*journal.Reader, error) { return journal.Open(path, false) })
 }
@@ -73,7 +74,8 @@ func playJournal(p *Player, open journalOpener) error {
 	return nil
 }
 
-// A controller reconstructs the controller recorded in a journal, along with its knowledge of the cluster.
+// A controller reconstructs the state of the Kafka controller that a journal recorded, including
+// its knowledge of the cluster.
 type controller struct {
 	states
 	p      *Player
@@ -134,7 +136,7 @@ func (c *controller) play(rec *journal.Record) {
 	}
 }
 
-// feed replays rec on the engine. For each step that matches the recording, c.take is called.
+// feed replays rec on the controller engine. Each step that matches the recording is passed to c.take.
 func (c *controller) feed(rec *journal.Record) {
 	err := c.replay.Feed(rec)
 	c.agrees, c.lost = err == nil, nil
@@ -201,7 +203,7 @@ func (c *controller) take(r model.Record) {
 	}
 }
 
-// followSettings updates c.settings if in changes the running controller's config.
+// followSettings updates c.settings if the given input changes the running controller's config.
 func (c *controller) followSettings(in model.Input) {
 	if learned, ok := in.(*model.SettingsLearned); ok {
 		var cfg engine.Config
@@ -219,7 +221,7 @@ func (c *controller) followSettings(in model.Input) {
 	}
 }
 
-// settle applies the result r of the step with record number n.
+// settle applies the result r of a pending step, which is identified by its record number n.
 func (c *controller) settle(n uint64, r model.Result) {
 	s, aside := c.open[n].Step, c.open[n].Aside
 	if delete(c.open, n); s == nil || c.p.err != nil {

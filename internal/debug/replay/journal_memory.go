@@ -9,8 +9,8 @@ import (
 	"kstate/model"
 )
 
-// memory reconstructs a recorded controller's in-memory state from its steps and their results. It
-// makes no decisions of its own, so it works with journals from any kstate release.
+// A memory reconstructs a recorded controller's in-memory state from the controller's steps and their
+// results. It makes no decisions of its own, so it works with journals from any kstate release.
 type memory struct {
 	*partialCluster
 	event       *model.QueuedEvent // nil between events
@@ -78,7 +78,7 @@ func (m *memory) take(p *Player, e Entry) bool {
 	return true
 }
 
-// setActive resets the in-memory state when the controller is elected (on is true) or resigns (on is false).
+// setActive resets the in-memory state when the controller is elected (true) or resigns (false).
 func (m *memory) setActive(on bool) {
 	m.Reset()
 	m.whole, m.starting, m.listed = on, on, true
@@ -105,8 +105,9 @@ func (m *memory) sees(id int32) {
 	}
 }
 
-// giveFirstStates sets the initial partition and replica states, which a new controller does
-// without recording a step. Kafka: PartitionStateMachine.initializePartitionState,
+// giveFirstStates sets the initial partition and replica states. It is needed because a new
+// controller sets them without recording a step.
+// Kafka: PartitionStateMachine.initializePartitionState,
 // ReplicaStateMachine.initializeReplicaState.
 func (m *memory) giveFirstStates() {
 	if !m.starting {
@@ -171,9 +172,9 @@ func (m *memory) answered(a *model.Responded) {
 	}
 }
 
-// begin applies the state changes that the controller makes during event e but doesn't record as
-// steps. It assumes that events begin in the order in which their inputs arrived, except that a
-// session expiry clears the queue.
+// begin applies the state changes that the controller makes for event e without recording a step.
+// It assumes that events are processed in the order in which their inputs arrived. The exception is
+// a session expiry, which clears the queue.
 func (m *memory) begin(e model.Event) {
 	if _, expired := e.(*model.Expire); expired {
 		m.setActive(false)
@@ -204,8 +205,8 @@ func (m *memory) begin(e model.Event) {
 }
 
 // seesZnode clears the topic deletion state if z shows that the controller has changed or a topic
-// is gone. This is needed for journals recorded in observe mode, which lack the steps in which the
-// controller clears that state.
+// is gone. A real controller clears that state itself, but journals recorded in observe mode don't
+// include those steps.
 func (m *memory) seesZnode(z *model.ZnodeSeen) {
 	ref := model.ParsePath(z.Path)
 	if ref.Kind == model.TopicZnode && z.Gone && z.Missed {
@@ -228,8 +229,8 @@ func (m *memory) seesZnode(z *model.ZnodeSeen) {
 	}
 }
 
-// next removes and returns the first element of queue that satisfies fits, discarding all earlier
-// elements. If there is no match, it returns nil and leaves queue unchanged.
+// next removes and returns the first element in the queue that satisfies the predicate, discarding
+// all earlier elements. If there is no match, it returns nil and leaves the queue unchanged.
 func next[T any](queue *[]*T, fits func(*T) bool) *T {
 	i := slices.IndexFunc(*queue, fits)
 	if i < 0 {
@@ -240,7 +241,7 @@ func next[T any](queue *[]*T, fits func(*T) bool) *T {
 	return found
 }
 
-// complete uses the in-memory state to fill in the fields of step that journals don't store.
+// complete fills in the step's fields that journals don't store, using the in-memory state.
 func (m *memory) complete(step model.Step) {
 	switch s := step.(type) {
 	case *model.Begin: // a journal has the number only with the next step

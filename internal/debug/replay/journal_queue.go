@@ -21,9 +21,9 @@ type queue struct {
 	events []model.QueuedEvent
 }
 
-// before returns the first few events that were queued just before the given record, and the total
-// queue length. Events enqueued in the same millisecond as now are excluded because they may have
-// arrived later.
+// before returns the state of the event queue just before the given record, as its first few events
+// and its total length. It excludes events enqueued in the current millisecond, because they may
+// have arrived after the record.
 func (q *queue) before(record uint64, now int64) ([]model.QueuedEvent, int) {
 	for len(q.begins) > 0 && q.begins[0] < record {
 		q.begins, q.events = q.begins[1:], q.events[1:]
@@ -38,8 +38,8 @@ func (q *queue) before(record uint64, now int64) ([]model.QueuedEvent, int) {
 	return slices.Clone(q.events[:min(n, queueShown)]), n
 }
 
-// read reads ahead by one record. It doesn't report errors, because the main journal reader will
-// run into them too.
+// read reads ahead by one record. It ignores errors, because the main journal reader will report
+// the same ones.
 func (q *queue) read(from uint64) {
 	var err error
 	if q.in == nil {

@@ -32,8 +32,8 @@ func (m *memory) settle(call *model.Call, r *model.Result) {
 	}
 }
 
-// noteCandidacy records the ID and epoch that the controller tries to claim in call, because the attempt
-// may succeed even if the response is lost.
+// noteCandidacy records the controller ID and epoch that the given ZooKeeper call tries to claim.
+// They are needed because the call may succeed even if its response is lost.
 func (m *memory) noteCandidacy(call *model.Call) {
 	for i := range call.Ops {
 		switch op := &call.Ops[i]; {
@@ -59,7 +59,7 @@ func (m *memory) sawWrites(call *model.Call) {
 	}
 }
 
-// listTopics updates the set of known topics to match names, which must be sorted.
+// listTopics replaces the set of known topics with the given names, which must be sorted.
 func (m *memory) listTopics(names []string) {
 	var gone []string
 	for t := range m.Entries() {
@@ -111,9 +111,9 @@ func (m *memory) learn(ref model.ZnodeRef, z *model.Znode, written bool) {
 	}
 }
 
-// assign records a topic's replica assignment. written indicates that the controller wrote the
-// assignment rather than read it. An assignment that was only read can add partitions but can't
-// change existing ones, and is ignored if the topic is being deleted.
+// assign records a topic's replica assignment. The boolean is true if the controller wrote the
+// assignment and false if it read it. A read can add partitions but can't change existing ones.
+// Reads are ignored while the topic is being deleted.
 // Kafka: KafkaController.processPartitionModifications.
 func (m *memory) assign(topic string, t *model.TopicAssignment, written bool) {
 	if !written && m.IsQueued(topic) {

@@ -103,9 +103,10 @@ func (l *Line) Spans() []term.Span {
 	return out
 }
 
-// Leadership calls print with the leadership history of tp during span. The history consists of the initial
-// leader and ISR, each change to them, the logged failures that involve tp, and all warnings about damaged or
-// missing data. found is false if the source has no information about tp in that span.
+// Leadership passes each line of tp's leadership history during the span to the callback. The
+// history starts with the initial leader and ISR and lists each change to them. It also includes
+// logged failures that involve tp and all warnings about damaged or missing data. Leadership
+// returns false if the source has no information about tp in that span.
 func (s *Source) Leadership(tp model.TopicPartition, span Span, print func(*Line) error) (found bool, err error) {
 	var was *model.LeaderIsrAndControllerEpoch
 	var cause *Entry // the one before; nil at the beginning

@@ -33,8 +33,8 @@ func newFailureList(tp model.TopicPartition, print func(*Line) error) *failureLi
 	return &failureList{tp: tp, name: regexp.MustCompile(name), print: print}
 }
 
-// concerns reports whether e is a failure that involves l's partition. Warnings that merely list
-// the partition among others don't count.
+// concerns reports whether e is a failure that involves l's partition. An error counts if it mentions the
+// partition anywhere. A warning counts only if it is specifically about that partition.
 func (l *failureList) concerns(e *Entry) bool {
 	f := e.failure
 	switch {

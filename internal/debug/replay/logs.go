@@ -15,9 +15,10 @@ import (
 	"kstate/model"
 )
 
-// Logs reads the given broker logs and returns a Source that merges them by time. zone applies to timestamps
-// that have no time zone. If topic is not empty, lines about other topics may be omitted. Logs calls say with
-// notes about minor problems, such as input that it skipped or had to guess at.
+// Logs reads the given broker logs and returns a Source that merges them by time. Timestamps
+// without a time zone are interpreted in the given zone. If a topic is given, lines about other
+// topics may be omitted. The callback receives notes about minor problems, such as input that Logs
+// skipped or had to guess at.
 func Logs(ctx context.Context, logs []userfile.Source, topic string, zone *time.Location, say func(string)) (*Source, error) {
 	r, err := readLogs(ctx, logs, kafkalog.Options{Zone: zone, About: topic})
 	if err != nil {

@@ -37,8 +37,8 @@ func topicSet(list string) map[string]bool {
 	return set
 }
 
-// deletionsRequested handles the "Starting topic deletion" log line, which lists already queued
-// topics as well as new ones.
+// deletionsRequested handles the "Starting topic deletion" log line. The line lists both newly
+// requested deletions and those that were already queued.
 func (k *logCluster) deletionsRequested(text string, m []string) {
 	k.remark(text, nil)
 	added := slices.DeleteFunc(topicsIn(m[1]), k.IsQueued)

@@ -37,10 +37,10 @@ func isRefusal(text string) bool {
 		strings.HasPrefix(text, "Failed to enqueue")
 }
 
-// noteConfirming adds a broker to confirming if text shows that the broker logs the outcome of its
-// ISR changes. It is called for each line before playback begins. For these brokers, a proposed ISR
-// change is applied only once the log confirms it. Other brokers may run Kafka 2.2 or older, which
-// logs no confirmation, or their logs may have been filtered.
+// noteConfirming adds a broker to the given set if the log line shows that the broker logs the
+// outcome of its ISR changes. It is called for each line before playback begins. For brokers in the
+// set, playback applies a proposed ISR change only once the log confirms it. Other brokers may run
+// Kafka 2.2 or older, which logs no confirmation, or their logs may have been filtered.
 func noteConfirming(confirming map[int32]bool, text string) {
 	if !strings.HasPrefix(text, "[Partition ") {
 		return
@@ -88,8 +88,8 @@ func announcementIn(from []int32, rest string) *announcement {
 	return s
 }
 
-// text describes an ISR change as leadershipChange does, but adds the lag of each removed follower
-// if the leader logged it. If was is nil, the previous ISR is taken from s.
+// text describes an ISR change in the same way as leadershipChange. It adds the lag of each removed
+// follower if the leader logged it. If the old state is nil, the previous ISR is taken from s.
 func (s *announcement) text(was, is *model.LeaderIsrAndControllerEpoch) string {
 	if was == nil {
 		before := *is
@@ -105,8 +105,8 @@ func (s *announcement) text(was, is *model.LeaderIsrAndControllerEpoch) string {
 	return text
 }
 
-// leadership returns tp's leader and ISR as found in the logs. Unlike Leadership, it also works if
-// the logs show the ISR but not the leader, a state that model.View can't represent.
+// leadership returns tp's leader and ISR as found in the logs. Unlike the exported Leadership method, it also
+// works if the logs show an ISR but no leader. A model.View can't represent that case.
 func (k *logCluster) leadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
 	return cmp.Or(k.Leadership(tp), k.isrOnly[tp])
 }
@@ -120,11 +120,11 @@ func (k *logCluster) isrUpdated(_ string, m []string) {
 }
 
 // readLeaderLine handles a leader's log line about an ISR change and reports whether it consumed
-// the line. It doesn't consume a rejection logged at WARN or above, so that the caller also handles
-// it as an ordinary failure.
+// the line. For a rejection logged at WARN or above, it returns false so that the caller also
+// treats the line as an ordinary failure.
 //
-// A leader logs a change before trying to write it, and older releases log nothing more unless the
-// write fails. Their changes therefore stay pending until the next relevant line.
+// A leader logs a change before trying to write it, and older releases log nothing more unless the write
+// fails. A change logged by such a release therefore stays pending until the next relevant line.
 func (k *logCluster) readLeaderLine(text string) bool {
 	if !strings.HasPrefix(strings.TrimPrefix(text, "["), "Partition ") {
 		return false
@@ -189,7 +189,7 @@ func (k *logCluster) propose(c *isrChange) {
 }
 
 // takeProposal removes and returns the pending ISR change that has the same partition and leader as
-// answer, or nil if there is none.
+// the given response. It returns nil if there is none.
 func (k *logCluster) takeProposal(answer *isrChange) (c *isrChange) {
 	if p := k.proposed; p != nil && p.tp == answer.tp && p.leader == answer.leader {
 		c, k.proposed = p, nil
@@ -251,7 +251,7 @@ func (k *logCluster) changeISR(c *isrChange) {
 	}
 }
 
-// after returns the partition state that results from applying c to known, or nil if c is outdated.
+// after returns the result of applying c to the last known partition state. It returns nil if c is outdated.
 func (c *isrChange) after(known *model.LeaderIsrAndControllerEpoch) *model.LeaderIsrAndControllerEpoch {
 	l := &model.LeaderIsrAndControllerEpoch{ControllerEpoch: unknown,
 		LeaderAndIsr: model.LeaderAndIsr{Leader: c.leader, LeaderEpoch: unknown, ISR: c.to, PartitionEpoch: c.version}}

@@ -130,7 +130,8 @@ func (k *logCluster) read(l *kafkalog.Line) {
 	}
 }
 
-// list emits records for the remarks and the failure, if any, that triage found in the current line.
+// list emits a record for each remark that the triage package produced for the current log line. If
+// the line reports a failure, list emits a record for that too.
 func (k *logCluster) list(reading triage.Reading) {
 	for _, text := range reading.Remarks {
 		k.remark(text, nil)
@@ -228,8 +229,8 @@ func (k *logCluster) noteUnclean(tp model.TopicPartition, was, is *model.LeaderI
 	}
 }
 
-// isNewer reports whether l is a later partition state than known, which may be nil. The check is
-// needed because each state is logged many times, and some brokers log it late.
+// isNewer reports whether l is more recent than the last known partition state, which may be nil.
+// The check is needed because each state is logged many times, and some brokers log it late.
 func isNewer(l, known *model.LeaderIsrAndControllerEpoch) bool {
 	switch {
 	case known == nil || l.LeaderEpoch != known.LeaderEpoch:

@@ -29,8 +29,8 @@ func linkIn(text string) (l link, ok bool) {
 	return link{logtext.Number(m[1]), logtext.Number(m[2])}, true
 }
 
-// noteUnreached handles a controller's warning that it can't reach a broker by recording the time
-// of the first such failure. It does nothing if text is any other warning.
+// noteUnreached records when a controller first warned that it couldn't reach a broker. It ignores
+// any other warning.
 func (k *logCluster) noteUnreached(text string) {
 	if l, ok := linkIn(text); ok && k.unreached[l] == 0 {
 		k.unreached[l] = k.entry.At
@@ -46,7 +46,7 @@ func (k *logCluster) reached(text string, _ []string) {
 	}
 }
 
-// stopTrying stops tracking the failed controller-to-broker connections for which gone returns true.
+// stopTrying stops tracking the failed controller-to-broker connections that satisfy the given predicate.
 func (k *logCluster) stopTrying(gone func(link) bool) {
 	maps.DeleteFunc(k.unreached, func(l link, _ int64) bool { return gone(l) })
 }

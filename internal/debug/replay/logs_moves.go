@@ -13,8 +13,8 @@ import (
 
 var loggedAssignment = regexp.MustCompile(`Assignment\(replicas[=:]([\d, ]*), addingReplicas[=:]([\d, ]*), removingReplicas[=:]([\d, ]*)`)
 
-// pendingMove records and returns the reassignment of tp that text shows to be in progress. It
-// returns nil if text shows none.
+// pendingMove checks whether a log line shows a reassignment of tp in progress. If so, it records
+// and returns the reassignment. Otherwise it returns nil.
 func (k *logCluster) pendingMove(tp model.TopicPartition, text string) *triage.Work {
 	m := loggedAssignment.FindStringSubmatch(text)
 	if m == nil {
@@ -44,8 +44,8 @@ func (k *logCluster) reassigned(text string, m []string) {
 }
 
 // moveAnnounced handles a state-change.log line that shows a reassignment in progress. This is the
-// only line logged for a reassignment that a new controller has inherited. Because state-change.log
-// may not show when the reassignment ends, it is tracked only if controller.log is also available.
+// only line logged for a reassignment that a new controller has inherited. The reassignment is
+// tracked only if controller.log is also available, because state-change.log may not show its end.
 func (k *logCluster) moveAnnounced(text string, m []string) {
 	k.leadershipNamed(text, m)
 	if strings.Contains(text, " to leader -1 ") { // if a new request removes the last in-sync replica, no election is tried
@@ -72,9 +72,9 @@ func (k *logCluster) oldMoveLags(_ string, m []string) {
 
 var namedPartition = regexp.MustCompile(logtext.PartitionName)
 
-// oldMovesEnded handles the log line with which releases before Kafka 2.4 mark reassignments as finished. It
-// ignores the newer form of the line, which contains a map. Newer releases also log that form when they
-// reject or replace a request, so it doesn't mean that the reassignment has ended.
+// oldMovesEnded handles the log line that marks reassignments as finished in releases before Kafka
+// 2.4. It ignores the newer form of the line, which contains a map. That form doesn't prove that a
+// reassignment has ended, because it is also logged when a request is rejected or replaced.
 func (k *logCluster) oldMovesEnded(text string, _ []string) {
 	if strings.Contains(text, " -> ") {
 		return

@@ -45,8 +45,8 @@ func plainJournal(from userfile.Source) (*Source, error) {
 	return journalOf(from.Name, func() (*journal.Reader, error) { return journal.OpenFiles(behindLink(from.Name), from.Beside) })
 }
 
-// openAny opens files as a journal, a bundle or a set of Kafka logs, depending on their contents.
-// It reads each file only once, because a pipe can't be reread.
+// openAny opens the given files as a journal, a bundle or a set of Kafka logs, depending on their
+// contents. It reads each file only once, because a pipe can't be reread.
 func openAny(ctx context.Context, files []userfile.Source, opt kafkalog.Options, say func(string)) (*Source, error) {
 	if s, err := plainJournal(files[0]); err == nil && len(files) == 1 {
 		return s, nil
@@ -74,9 +74,9 @@ func openAny(ctx context.Context, files []userfile.Source, opt kafkalog.Options,
 	return c.source(files[0])
 }
 
-// whyNoLines returns an error explaining why logs has no replayable lines, or nil if there is no
-// specific reason. If the file contains a known Kafka error message without a timestamp, the result
-// also explains that message.
+// whyNoLines returns an error explaining why the logs contain no replayable lines, or nil if there
+// is no specific reason. If they contain a known Kafka error message without a timestamp, the
+// result also explains that message.
 func whyNoLines(logs *logsRead) error {
 	switch explanation := triage.Explain(logs.Untimed); {
 	case logs.Unread() != "":
@@ -158,8 +158,8 @@ func (c *contents) take(f *userfile.File) (err error) {
 	return nil
 }
 
-// pasts returns a sorted list of the recordings found, naming each bundle by its directory and each
-// journal by its newest file.
+// pasts returns the sorted names of the recordings in c. A bundle is named after its directory, and
+// a journal after its newest file.
 func (c *contents) pasts() (names []string) {
 	for dir, files := range c.bundles {
 		if _, ok := files[versionsFile]; ok {

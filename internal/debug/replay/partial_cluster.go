@@ -41,8 +41,8 @@ func (s *partialCluster) ensurePartition(tp model.TopicPartition, brokers ...int
 	}
 }
 
-// pass forwards e to p and applies e's state transition, if any. Beforehand, it sets the partition
-// or replica to the state that the transition starts from. It returns false if e is past the end of
+// pass forwards e to p and applies e's state transition, if any. Before forwarding, it puts the
+// partition or replica in the transition's starting state. It returns false if e is past the end of
 // the requested time range.
 func (s *partialCluster) pass(p *Player, e Entry) bool {
 	if p.to != 0 && e.At > p.to {

@@ -80,8 +80,8 @@ func OpenRecording(ctx context.Context, opt PastOptions) (r *Recording, err erro
 	return r, err
 }
 
-// Opens reports whether e comes after r.At, the moment that the dashboard shows first. It returns
-// false if r.At is nil.
+// Opens reports whether e comes after r.At, the point in the recording where the dashboard opens.
+// It returns false if r.At is nil.
 func (r *Recording) Opens(e *Entry) bool {
 	if r.At == nil || !r.At.IsZxid {
 		return r.At != nil && e.At > r.At.Time.UnixMilli()

@@ -114,16 +114,16 @@ func (s *Source) Ends() (int64, error) {
 	return p.at, err
 }
 
-// Lines calls print for each record in span. It also includes warnings about damaged or missing
-// data that precede the span.
+// Lines passes each record in the span to the callback. Warnings about damaged or missing data are
+// included even if they precede the span.
 func (s *Source) Lines(span Span, print func(*Line) error) error {
 	_, err := s.LinesAndSummary(span, print)
 	return err
 }
 
-// LinesAndSummary is like Lines but also returns a summary of the span, which is available only for
-// Kafka's logs. It calls print on a separate goroutine, because printing the log of an outage takes
-// nearly as long as analysing it.
+// LinesAndSummary is like Lines but also returns a summary of the span. Only Kafka's logs provide a
+// summary. The callback runs on a separate goroutine, because printing the log of an outage takes
+// nearly as long as analyzing it.
 func (s *Source) LinesAndSummary(span Span, print func(*Line) error) ([]model.SummaryEntry, error) {
 	p := &Player{from: span.From, to: span.To}
 	p.settled = func(step model.Step, r model.Result) {
@@ -158,8 +158,8 @@ type Loaded struct {
 }
 
 // Snapshot returns the cluster snapshot for frame f of this history, using t as its znodes. The
-// settings in given, which may be nil, override those stored in a bundle but not those of a
-// recorded controller.
+// given settings, which may be nil, override those stored in a bundle. They don't override a
+// recorded controller's own settings.
 func (l *Loaded) Snapshot(f *model.Frame, t *znodes.Tree, given *config.Broker) *state.Snapshot {
 	snap := state.SnapshotOf(*t, config.OfShown(f.Settings)).With(l.given).With(given)
 	if !f.Mode.Beside() {
@@ -172,9 +172,9 @@ func (l *Loaded) Snapshot(f *model.Frame, t *znodes.Tree, given *config.Broker) 
 // last moment of its history.
 func (l *Loaded) Answers() state.BrokerAnswers { return l.answers }
 
-// Load reads the records in span into memory, using roughly bytes of memory at most. If they don't
-// all fit, it keeps the records around the first entry for which opens returns true. If there is no
-// such entry, it keeps the latest records.
+// Load reads the records in the span into memory, using at most about the given number of bytes. If
+// the records don't all fit, it keeps those around the first entry that satisfies the predicate. If
+// there is no such entry, it keeps the latest records.
 func (s *Source) Load(span Span, bytes int64, opens func(*Entry) bool) (*Loaded, error) {
 	h, l := model.NewHistory(bytes), &Loaded{Frame: model.Frame{Mode: s.Mode, ReadOnly: true, Source: s.Name}, Start: -1, Last: -1, doubts: map[string]string{}}
 	p := &Player{from: span.From, to: span.To, origins: true}

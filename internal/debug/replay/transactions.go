@@ -51,9 +51,9 @@ type transactions struct {
 	zxid    int64
 }
 
-// play replays the transactions in span s. The opens parameter is the zxid that the dashboard will
-// show first. A positive value for most limits how many transactions are played up to that zxid,
-// and earlier ones are skipped.
+// play replays the transactions in span s. The int64 argument is the zxid at which the dashboard
+// will open. The last argument, if positive, limits the number of successful writes played up to
+// that zxid, and play skips the oldest. Transactions after that zxid are always played.
 func (t *transactions) play(dir *datadir.Dir, s source.Span, opens int64, most int) error {
 	var wanted []int64
 	if s.Late {
@@ -117,8 +117,9 @@ func (t *transactions) take(s *datadir.Step) {
 	}
 }
 
-// own strips the chroot from path and reports whether it is a Kafka znode that should be replayed. The znodes
-// of old ZooKeeper-based consumers are excluded because their writes would drown out the rest.
+// own strips the chroot from path and reports whether the path names a Kafka znode that should be
+// replayed. It excludes the znodes of old ZooKeeper-based consumers, which are written so often
+// that they would obscure everything else.
 func (t *transactions) own(path string) (string, bool) {
 	path, ok := model.StripChroot(t.chroot, path)
 	if t.only != "" {

@@ -101,8 +101,8 @@ type replayer struct {
 	brokers map[int64]int32 // by session
 }
 
-// inCluster strips the chroot from path and reports whether path belongs to the Kafka cluster. If
-// no chroot was given, it returns the longest suffix of path that looks like a Kafka znode.
+// inCluster strips the chroot from path and reports whether the znode belongs to the Kafka cluster.
+// If no chroot was given, it returns the longest suffix that looks like a Kafka znode's path.
 func (r *replayer) inCluster(path string) (string, bool) {
 	if r.chroot != "" {
 		return model.StripChroot(r.chroot, path)

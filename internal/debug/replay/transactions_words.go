@@ -162,7 +162,8 @@ func (c *change) either(created, gone, set string) string {
 	return set
 }
 
-// arrow formats a change of value as "old -> now". It returns just now if old is empty or the same.
+// arrow formats a change of value as "old -> now". If the old value is empty or unchanged, it
+// returns only the new value.
 func arrow(old, now string) string {
 	if old == "" || old == now {
 		return now

@@ -41,8 +41,9 @@ func (s *states) leadership(tp model.TopicPartition) *model.LeaderIsrAndControll
 	return s.last
 }
 
-// Begin starts playback from the znode tree t at time at, in Unix milliseconds. If derive is set,
-// the controller's steps are inferred from its writes. The caller must close the returned Znodes.
+// Begin starts playback from the znode tree t at the given time, in Unix milliseconds. If the
+// boolean is true, playback also infers the controller's steps from its writes. The caller must
+// close the returned Znodes.
 func (p *Player) Begin(t znodes.Tree, at int64, derive bool) *Znodes {
 	z := &Znodes{states: states{tree: t}, p: p}
 	if derive {
@@ -52,8 +53,8 @@ func (p *Player) Begin(t znodes.Tree, at int64, derive bool) *Znodes {
 	return z
 }
 
-// Write plays the transaction with the given zxid and emits r as its record. changes holds the
-// affected znodes as they are after the transaction.
+// Write plays the transaction with the given zxid and emits r as its record. The slice holds the
+// new state of each znode that the transaction changed.
 func (z *Znodes) Write(r model.Record, zxid int64, changes []model.Znode) {
 	var fed []shadow.Update
 	for i := 0; i < len(changes) && z.trail != nil; i++ {
@@ -99,9 +100,9 @@ func (z *Znodes) derive(until int64, next []shadow.Update) {
 	}
 }
 
-// Close emits the controller steps that can be inferred from the last znode changes. It advances
-// the clock by only one second. Advancing further could cause an expected write to be reported as
-// missing merely because the recording ended first.
+// Close emits the controller steps that can be inferred from the last znode changes. To do so, it
+// advances the clock by one second. With a longer delay, kstate might report an expected write as
+// missing when the recording had simply ended.
 func (z *Znodes) Close() {
 	if z != nil && z.trail != nil {
 		z.derive(z.p.at+1000, nil)
