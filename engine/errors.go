@@ -74,7 +74,7 @@ type missingValue struct{ what string }
 
 func (e *missingValue) Error() string { return e.what + " is not known" }
 
-// A neverLed error is a missingValue caused by a partition that has never had a leader.
+// A neverLed error reports that a partition has never had a leader. It is a special case of missingValue.
 type neverLed struct {
 	missingValue
 	tp model.TopicPartition
@@ -86,8 +86,8 @@ func neverLedf(tp model.TopicPartition, format string, args ...any) error {
 	return &neverLed{missingValue{fmt.Sprintf(format, args...)}, tp}
 }
 
-// An outOfBounds error reports a notification znode whose name is shorter than the prefix that
-// Kafka strips from it. It corresponds to a StringIndexOutOfBoundsException.
+// An outOfBounds error reports that a notification znode's name is too short to contain the prefix
+// that Kafka expects. It corresponds to a StringIndexOutOfBoundsException.
 type outOfBounds struct{ path string }
 
 func (e *outOfBounds) Error() string { return e.path + ": the name is too short for a notification" }

@@ -123,9 +123,9 @@ func uncleanOrigin(broker map[string]string, config model.Znode) (text string, b
 	return fmt.Sprintf("%s=%t, %s", model.UncleanSetting, on, from), byDefault
 }
 
-// WithDynamicSettings returns the broker config with unclean.leader.election.enable overridden by
-// its dynamic value in ZooKeeper, if there is one. A value for broker id takes precedence over the
-// cluster-wide default. See [model.FindSetting].
+// WithDynamicSettings returns the broker config with any dynamic value of
+// unclean.leader.election.enable from ZooKeeper applied. A value set for the given broker ID takes
+// precedence over the cluster-wide default. See [model.FindSetting].
 // Kafka: DynamicBrokerConfig.initialize.
 func WithDynamicSettings(broker map[string]string, id int32, read func(path string) []byte) map[string]string {
 	value, path := model.FindSetting(model.UncleanSetting, "", id, read)
@@ -135,8 +135,8 @@ func WithDynamicSettings(broker map[string]string, id int32, read func(path stri
 	return WithUnclean(broker, value)
 }
 
-// WithUnclean returns a copy of the broker config with unclean.leader.election.enable set to value.
-// It leaves the original unchanged because other code may still be reading it.
+// WithUnclean returns a copy of the broker config in which unclean.leader.election.enable has the
+// given value. It leaves the original unchanged because other code may still be reading it.
 func WithUnclean(broker map[string]string, value string) map[string]string {
 	out := map[string]string{}
 	maps.Copy(out, broker)

@@ -14,7 +14,7 @@ import (
 // TieredStorageSetting is the broker config that must be enabled before any topic can use tiered storage.
 const TieredStorageSetting = "remote.log.storage.system.enable"
 
-// BrokerTraits describes the brokers that a topic's config is checked against.
+// BrokerTraits describes a cluster's brokers for the purpose of validating topic configs.
 type BrokerTraits struct {
 	Release  model.Release
 	Protocol model.InterBrokerProtocol // inter-broker protocol version, or NoIBP if unknown
@@ -33,7 +33,7 @@ const (
 
 // A TopicConfigProblem describes a problem with a topic's config.
 type TopicConfigProblem struct {
-	Setting string // config key whose removal fixes the problem
+	Setting string // the config key to remove in order to fix the problem
 	Text    string
 	Invalid Certainty // whether the setting is invalid for a new topic
 	// StopsBrokers indicates whether storing the setting in ZooKeeper would prevent brokers from
@@ -43,9 +43,9 @@ type TopicConfigProblem struct {
 	StopsBrokers Certainty
 }
 
-// TopicConfigProblems validates a topic's config and returns the problems it finds. It checks each
-// setting on its own, against the other settings and against the brokers' version and config.
-// Kafka: LogConfig.validate.
+// TopicConfigProblems validates a topic's config and returns the problems it finds. It checks that
+// each setting is valid by itself and consistent with the other settings. It also checks that the
+// brokers' version and config allow the setting. Kafka: LogConfig.validate.
 func TopicConfigProblems(config map[string]string, brokers BrokerTraits) []TopicConfigProblem {
 	brokers.Release = brokers.Release.Since(brokers.Protocol)
 	c := &configCheck{BrokerTraits: brokers, valid: map[string]string{}}

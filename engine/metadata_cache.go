@@ -14,9 +14,11 @@ import (
 // Kafka: ZkMetadataCache.
 type metadataCache struct{ topics cow.Map[*cachedTopic] }
 
-// A cachedTopic maps a topic's partition numbers to their leaders, with noEntry for missing
-// partitions. Numbers outside the range [0, dense), which occur only in a corrupt topic znode, are
-// stored in sparse. A cachedTopic that is shared with a fork is copied before it is modified.
+// A cachedTopic maps a topic's partition numbers to their leaders. A missing partition maps to
+// noEntry. Negative and very large partition numbers, which occur only in a corrupt topic znode,
+// are stored in the sparse field.
+//
+// A cachedTopic that is shared with a forked engine is copied before it is modified.
 type cachedTopic struct {
 	gen     uint64
 	leaders []int32

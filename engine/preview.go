@@ -7,8 +7,8 @@ import (
 	"kstate/model"
 )
 
-// PartitionsOf returns the partitions that sub refers to, in sorted order. For a broker, these are
-// the partitions with a replica on it. The zero Subject selects all partitions.
+// PartitionsOf returns the partitions that belong to the given subject, in sorted order. A broker's
+// partitions are those that have a replica on that broker. The zero Subject selects all partitions.
 func PartitionsOf(v *model.View, sub model.Subject) []model.TopicPartition {
 	var out []model.TopicPartition
 	switch sub.Kind {
@@ -41,9 +41,11 @@ func PartitionsIn(v *model.View, scope model.Scope) []model.TopicPartition {
 const comparedUpTo = 20_000
 
 // PreviewScope runs [Preview] on the partitions in c.Scope and summarizes the results. If
-// c.Strategy is zero, it looks for a strategy that would change a leader, and may widen the scope
-// to all partitions. The broker argument is the controller's broker-level config, and read must
-// return the topic config znode at the given path.
+// c.Strategy is zero, PreviewScope looks for a strategy that would change a leader, and may widen
+// the scope to all partitions.
+//
+// The broker argument is the controller's broker-level config. The read callback must return the
+// topic config znode at the given path.
 func PreviewScope(v *model.View, ibp model.InterBrokerProtocol, c model.PreviewElection, broker map[string]string, read func(path string) model.Znode) *model.ElectionPreview {
 	tps := PartitionsIn(v, c.Scope)
 	previews, changes := map[model.Strategy]*model.ElectionPreview{}, map[model.Strategy]int{}
@@ -85,9 +87,9 @@ func PreviewScope(v *model.View, ibp model.InterBrokerProtocol, c model.PreviewE
 	return preferred
 }
 
-// Preview returns the result that a leader election with strategy s would have for each partition
-// in tps, given the controller state v. It has no side effects. The unclean function must return a
-// topic's value of unclean.leader.election.enable.
+// Preview predicts the result of a leader election with strategy s for each partition in tps, given
+// the controller state v. It has no side effects. The callback must report whether
+// unclean.leader.election.enable is on for a topic.
 func Preview(v *model.View, ibp model.InterBrokerProtocol, s model.Strategy, tps []model.TopicPartition, unclean func(topic string) (bool, error)) []model.PreviewResult {
 	type answer struct {
 		allowed bool
