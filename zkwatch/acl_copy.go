@@ -11,8 +11,8 @@ import (
 	"kstate/model"
 )
 
-// DoCopyingACLs is like [Conn.Do] but gives each new znode the ACL of an existing one. For a new
-// znode at path p, like[p] is the path of the znode whose ACL is copied.
+// DoCopyingACLs is like [Conn.Do] but gives each new znode the ACL of an existing one. The map's
+// keys are the paths of the new znodes, and its values are the paths to copy the ACLs from.
 //
 // If DoCopyingACLs returns an error, none of the call's operations were sent. If an ACL is missing
 // or can't be read in full, the error is a *PathError with code NOAUTH.

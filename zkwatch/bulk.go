@@ -54,8 +54,8 @@ type batch struct {
 	values []value
 }
 
-// bulk reads many znodes, using multiRead if the server supports it and one request per read
-// otherwise. It must be used from a single goroutine.
+// A bulk reads many znodes at once. It uses multiRead if the server supports it, and otherwise
+// sends one request per read. It must be used from a single goroutine.
 type bulk struct {
 	c      *Conn
 	s      *session

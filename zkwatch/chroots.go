@@ -71,8 +71,8 @@ func (e *NoKafkaError) Error() string {
 }
 
 // RequireKafka checks that there is a Kafka cluster under the chroot and returns a *NoKafkaError if
-// there isn't. Any other error means that the check itself failed, such as a *PathError if the
-// connection isn't authorized to read /brokers/ids.
+// there isn't. Any other error means that the check itself failed. For example, the error is a
+// *PathError if the connection isn't authorized to read /brokers/ids.
 func (c *Conn) RequireKafka(ctx context.Context) error {
 	var code model.Code
 	path := model.JoinChroot(c.address.Chroot, model.BrokerIDsPath)

@@ -81,9 +81,9 @@ type Conn struct {
 	done   chan struct{}
 }
 
-// Dial connects to ZooKeeper and opens a session. It fails if the options are invalid, the server
-// rejects the credentials or no server responds to a request before ctx is done. The error then
-// describes the last failed attempt.
+// Dial connects to ZooKeeper and opens a session. It fails if the options are invalid or the server
+// rejects the credentials. It also fails if no server has responded to a request by the time ctx is
+// done, in which case the error describes the last failed attempt.
 //
 // If ctx has no deadline, Dial gives up after the session timeout. It gives up early if the servers
 // report that they have no quorum.
@@ -212,8 +212,8 @@ func (c *Conn) State() State {
 	return c.state
 }
 
-// GaveUp returns the reason that [Conn.Do] last gave up on a session, or nil if it never has. Do
-// gives up when ZooKeeper stops responding.
+// GaveUp returns an error that explains why [Conn.Do] most recently ended a session because
+// ZooKeeper had stopped responding. It returns nil if that has never happened.
 func (c *Conn) GaveUp() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()

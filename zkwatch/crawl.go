@@ -19,7 +19,8 @@ func (e *PathError) Error() string {
 	return "ZooKeeper " + e.Op + " " + e.Path + ": " + e.Code.String()
 }
 
-// crawlSpec specifies the initial reads of a crawl and the callbacks that supply further reads.
+// A crawlSpec configures a crawl, which is a bulk read whose results can trigger further reads. It
+// holds the initial reads and the callbacks that supply the rest.
 type crawlSpec struct {
 	first []read
 	land  func(read, *value) []read // gets each answer, which it must not keep, and returns what else to read

@@ -42,8 +42,9 @@ type unit struct {
 // for a create has no timestamps, because ZooKeeper's response doesn't include them.
 func (c *Conn) Do(call *model.Call) model.Result { return c.do(call, nil, nil) }
 
-// DoCounting is like [Conn.Do] but reports progress for a call that reads many znodes. Consecutive gets that
-// set no watch are read in batches, and count is called with the number of results in each batch.
+// DoCounting is like [Conn.Do] but reports progress for a call that reads many znodes. Consecutive
+// get operations are batched unless they set a watch. For each batch, DoCounting passes the number
+// of results to the callback.
 func (c *Conn) DoCounting(call *model.Call, count func(n int)) model.Result {
 	return c.do(call, nil, count)
 }

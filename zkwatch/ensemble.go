@@ -77,8 +77,8 @@ func (c *Conn) isServing(ctx context.Context, name string) bool {
 	return e.Count(model.ServerServing) == len(e.Servers)
 }
 
-// HasOtherServers reports whether the connection string refers to more than one server, counting
-// each known address of a host name separately.
+// HasOtherServers reports whether the connection string refers to more than one server. If a host
+// name is known to resolve to several addresses, each address counts as a server.
 func (c *Conn) HasOtherServers() bool {
 	c.route.mu.Lock()
 	defer c.route.mu.Unlock()

@@ -71,8 +71,8 @@ func (g *Gate) refuse(what, format string, args ...any) error {
 }
 
 // Permit authorizes ops to be sent once through an [Admin] gate. It returns an error for any other
-// gate. Multiple ops must be sent as a single transaction, and their kinds, paths, versions and
-// data must match exactly.
+// gate. The operations that are later sent must match ops exactly in kind, path, version and data.
+// If there are several, they must be sent as a single transaction.
 //
 // A permitted write is never retried. If the connection is lost before the response arrives, the
 // result is CONNECTIONLOSS and the write may or may not have been applied.

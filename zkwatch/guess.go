@@ -33,9 +33,11 @@ func guessedStates(path string, stat *model.Stat) []string {
 	return nil
 }
 
-// A guess marks a read whose path was predicted from Kafka's partition numbering, without listing
-// the parent's children. Its value is the parent's Pzxid plus one, which is used to detect a wrong
-// prediction. Zero means that the path wasn't predicted.
+// A guess marks a read whose path was predicted instead of being found by listing the parent's
+// children. This is possible because Kafka numbers partitions from 0.
+//
+// The value is the parent's Pzxid plus one, and is used to detect a wrong prediction. Zero means
+// that the path wasn't predicted.
 type guess int64
 
 func guessBelow(parent *model.Stat) guess { return guess(parent.Pzxid + 1) }

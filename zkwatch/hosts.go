@@ -39,8 +39,8 @@ func (h *hosts) Init(servers []string) error {
 func (h *hosts) Len() int { return len(h.servers) }
 
 // Next returns the next server to try, backing off first if all servers have failed. The boolean
-// result is true only if the session is ending. It makes go-zookeeper sleep and then check whether
-// the client has been closed.
+// result is true only if the session is ending. A true result makes go-zookeeper sleep and then
+// check whether the client has been closed.
 func (h *hosts) Next() (string, bool) {
 	pause, server := h.advance()
 	if pause > 0 {

@@ -49,8 +49,9 @@ type link struct {
 	multiRead bool // set before the link is ready
 }
 
-// A request represents a sent request that is awaiting its response. The link's own requests have
-// done set, and go-zookeeper's have flight set. A closeSession request has neither.
+// A request represents a request that has been sent and is awaiting its response. The done field is
+// set if the link itself sent the request, and the flight field is set if go-zookeeper did. For a
+// closeSession request, both are nil.
 type request struct {
 	op     int32
 	since  time.Time

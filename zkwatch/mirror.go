@@ -237,8 +237,8 @@ func (m *Mirror) run() {
 	}
 }
 
-// The initial read pauses while the receiver is behind, because otherwise the whole tree could pile
-// up in memory.
+// These constants make a mirror's initial read pause while too many changes are waiting for the
+// receiver. Otherwise the whole tree could pile up in memory.
 const (
 	maxWaiting   = 4 * batchReads // changes
 	receiverRest = 10 * time.Millisecond

@@ -126,7 +126,7 @@ type walk struct {
 	open     int // reads and lists that can still add to progress.Found
 }
 
-// A list holds the children of a znode that a walk has yet to read.
+// A list holds the names of a znode's children that a walk hasn't read yet.
 type list struct {
 	parent string // with the chroot
 	names  []string

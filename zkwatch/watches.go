@@ -8,9 +8,11 @@ import (
 	"kstate/model"
 )
 
-// A watchTable records a session's active watches by path, including the chroot. As in ZooKeeper's
-// own clients, one-shot watches are grouped into data watches (on existing znodes), exist watches
-// (on missing znodes) and child watches. The recursive watches in roots are persistent.
+// A watchTable records a session's active watches by path. The paths include the chroot.
+//
+// As in ZooKeeper's own clients, one-shot watches are grouped into data watches (on existing
+// znodes), exist watches (on missing znodes) and child watches. The roots field lists the paths
+// that have a persistent recursive watch.
 type watchTable struct {
 	data, exist, child map[string]bool
 	roots              []string
