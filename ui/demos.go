@@ -12,8 +12,8 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// A demo identifies an entry in the welcome menu of the lab, kstate's simulated cluster. The first
-// three entries form a sequence of guided demos of kstate's main uses.
+// A demo identifies an entry in the welcome menu of the lab, which is kstate's simulated cluster.
+// The first three entries are guided demos that show kstate's main uses, one after another.
 type demo int
 
 const (
@@ -40,7 +40,7 @@ type demoRun struct {
 	over     bool   // its steps have all been taken
 }
 
-// An act is one stage of electionDemo.
+// An act is one stage of the leader election demo (electionDemo).
 type act uint8
 
 const (

@@ -28,7 +28,7 @@ type comparison struct {
 	due int64    // the earliest time to make them again
 }
 
-// compared is the cache key for a comparison dialog. It changes whenever the dialog's contents
+// A compared is the cache key for the comparison dialog. It changes whenever the dialog's contents
 // might need to be recomputed.
 type compared struct {
 	records   [2]int

@@ -11,9 +11,9 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// A dropDialog asks the operator to confirm discarding the controller's pending step
-// (model.DropStep). The plan that it shows is only a preview. On confirmation, the controller
-// executes the command itself immediately.
+// A dropDialog asks the operator to confirm that the controller should discard its pending step
+// (model.DropStep). Unlike in a planDialog, the plan shown is only a preview. Once the operator
+// confirms, the controller executes the command immediately.
 type dropDialog struct {
 	*planDialog
 	prevention bool // the request has one, which tab turns on and off

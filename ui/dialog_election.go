@@ -12,9 +12,9 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// A method is a way to change partition leaders that the election dialog offers. It either runs one
-// of Kafka's election strategies or reorders replicas to reach a goal, such as draining a broker.
-// Its position in methods determines the digit key that selects it.
+// A method is one of the election dialog's options for changing partition leaders. It either runs
+// one of Kafka's election strategies or reorders replicas to reach a goal, such as draining a
+// broker. Its position in the methods table determines which digit key selects it.
 type method struct {
 	name     string
 	command  string // in the palette
@@ -74,16 +74,17 @@ type election struct {
 	message  span      // the answer to the last key
 }
 
-// A request records which previews and notice were current when the election dialog asked for a new
-// preview. The dialog compares later frames with it to recognize the response.
+// A request represents the election dialog's pending request for a preview. It records the previews
+// and the latest notice that existed when the request was sent, so that the dialog doesn't mistake
+// them for the response.
 type request struct {
 	preview *model.ElectionPreview
 	plan    *model.LeaderPlan
 	notice  uint64
 }
 
-// A basis records the state of the cluster when a preview was requested, to detect when the preview
-// is out of date.
+// A basis records the cluster's state at the time a preview was requested. It is used to detect
+// that the preview has become out of date.
 type basis struct {
 	records   int // the length of the history
 	findings  *model.Attention

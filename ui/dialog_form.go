@@ -197,8 +197,9 @@ func (f *form) needsFirstChoice() bool {
 	return list != nil && list.suggests == "" && f.values()[0] == ""
 }
 
-// A missingField is the error that form.build returns if a required field is empty. The form responds by
-// moving the cursor to that field, and shows the error only if the cursor is already there.
+// A missingField is the error that form.build returns if a required field is empty. The form
+// responds by moving the cursor to that field. If the cursor is already there, the form shows the
+// error instead.
 type missingField struct {
 	at int
 	error

@@ -18,8 +18,8 @@ const (
 )
 
 // A helpGroup is a titled group of keys in the help dialog. The groups contain only the most
-// important keys. The command palette lists these first, and both the palette and docs/keys.md
-// include every key.
+// important keys, which also come first in the command palette. For a complete list of keys, see
+// the palette or docs/keys.md.
 type helpGroup struct {
 	name string
 	keys []helpEntry

@@ -16,12 +16,12 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// planDialog is the dialog that shows the plan for a change and, once it is confirmed, the change's
-// progress. It opens before the plan is ready.
+// planDialog is the dialog that shows the plan for a change. After the operator confirms the
+// change, the dialog shows its progress. The dialog opens before the plan is ready.
 //
-// The operator confirms by pressing y or typing a name. If the change can be stepped through, s
-// does that instead. Because a name may contain those letters, the choice between y and s comes
-// after the name is typed.
+// The operator confirms by pressing y or, for some changes, by typing a name. If the change supports
+// stepping, the operator can press s instead of y to step through it. When a name is required, the choice
+// between y and s comes afterwards, because the name may contain those letters.
 type planDialog struct {
 	command model.Command
 	before  *model.Plan // the previous plan

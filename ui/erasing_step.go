@@ -41,8 +41,8 @@ func (d *dashboard) openStepView() {
 	}
 }
 
-// A warnedStop identifies a pause that the operator must be warned about, because the pending step
-// erases data or is outdated. If any field changes, the warning counts as a new one.
+// A warnedStop identifies a controller pause that requires a warning, because the pending step
+// erases data or is outdated. If any field changes, the dashboard treats the warning as new.
 type warnedStop struct {
 	position   uint64
 	isOutdated bool
@@ -63,7 +63,8 @@ func (d *dashboard) warnedStop() warnedStop {
 	return warnedStop{}
 }
 
-// A drawnStop records which pause warning is currently on screen. It is zero if there is none.
+// A drawnStop records which warning about the paused controller is currently on screen. It is the
+// zero value if no warning is shown.
 type drawnStop struct {
 	stop  warnedStop
 	guard confirmGuard

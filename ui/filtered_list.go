@@ -58,8 +58,8 @@ type selection[R any] struct {
 	reversed bool
 }
 
-// A scope restricts a list to a named subset of its rows, such as the partitions that are affected
-// by a problem or are in a given state.
+// A scope restricts a list to a named subset of its rows. Examples are the partitions affected by a
+// problem and the partitions in a given state.
 type scope[R any] struct {
 	name string
 	in   func(*model.Frame) func(R) bool

@@ -17,7 +17,8 @@ type rowSource[K any] interface {
 	Before(k K) (K, bool)
 }
 
-// sliceSource is a rowSource backed by a slice, which must be sorted by the order function.
+// sliceSource is a rowSource backed by a slice. The slice must already be sorted according to the
+// comparison function in the order field.
 type sliceSource[K any] struct {
 	rows  []K
 	order func(a, b K) int

@@ -13,7 +13,8 @@ import (
 // state diagrams. It plays new batches of transitions (story.Phase) one at a time.
 //
 // Normally the counts in the diagrams update immediately, so the display never lags behind the
-// cluster. When the operator takes a single step, however, they change when the markers arrive.
+// cluster. When the operator takes a single step, however, the counts don't change until the
+// markers reach their destination.
 type motion struct {
 	on  bool
 	now time.Time
@@ -29,8 +30,8 @@ type motion struct {
 	stepped     bool        // it is all that a key has done
 }
 
-// A storyID identifies the story.Story that the state diagrams show. It is used to detect when they
-// switch to a different one, and is zero if the diagrams aren't on screen.
+// A storyID identifies the story.Story that the state diagrams are showing, so that a switch to
+// another story can be detected. It is the zero value if the diagrams aren't on screen.
 type storyID struct {
 	story *story.Story
 	topic string

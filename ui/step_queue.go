@@ -8,11 +8,11 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// A stepQueue tracks the step keypresses whose results aren't on screen yet.
+// A stepQueue tracks presses of the stepping keys until their results appear on screen.
 //
-// The operator steps a paused Kafka controller as in a debugger. Each step command must include the
-// controller's current position, which the dashboard learns only from the next frame. A key pressed
-// before that frame arrives therefore has to wait in the queue.
+// The operator uses these keys to step through a paused Kafka controller, as in a debugger. Each
+// step command must include the controller's current position, which the dashboard learns only from
+// the next frame. A key pressed before that frame arrives therefore has to wait in the queue.
 //
 // The zero value is an empty queue.
 type stepQueue struct {

@@ -13,8 +13,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// deletionList is the view of the deletion queue, with one row per topic. The Step view follows the
-// selected topic.
+// deletionList is the view that lists the topics queued for deletion. Selecting a topic makes the
+// Step view track that topic.
 type deletionList struct {
 	filteredList[string, deletionRow]
 	following *story.Following

@@ -8,8 +8,9 @@ import (
 	"kstate/ui/internal/panes"
 )
 
-// A findingsPane lays out the findings to fit a pane. Each finding gets at least one row, and the
-// selected one also shows its fix. If they don't all fit, effects are collapsed under their causes.
+// A findingsPane lays out the cluster's problems (findings) to fit a pane. Each finding gets at
+// least one row, and the selected one also shows its fix. If space is short, findings that result
+// from another finding are collapsed under it.
 type findingsPane struct {
 	frame    *model.Frame
 	w, h     int

@@ -11,8 +11,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// requests is the view of the controller's outgoing requests. It shows each broker's queue and the
-// batch that the controller is currently building.
+// requests is the view that shows the controller's outgoing requests. It lists each broker's queue,
+// as well as the batch that the controller is currently building.
 type requests struct{ filteredList[int, requestRow] }
 
 // A requestRow is one row of the requests view. It shows a broker's queue, a batch entry or a heading.

@@ -29,7 +29,7 @@ type tab struct {
 	pages     []page
 }
 
-// A page is a named view within a tab that can receive keyboard focus.
+// A page is one of a tab's named views. Each page can receive keyboard focus.
 type page struct {
 	name string
 	view view
