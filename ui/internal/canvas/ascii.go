@@ -43,8 +43,8 @@ func withASCIIArrows(text string) string { return strings.ReplaceAll(text, " →
 
 var spelledArrows = strings.NewReplacer("↑↓", "up/down", "↑ ↓", "up/down", "↑", "up", "↓", "down", "←", "<-", "→", "->")
 
-// KeyNames spells out any arrow symbols in keys if the terminal is ASCII-only. The usual ASCII
-// substitutes, such as ">" and "v", would be mistaken for other keys.
+// KeyNames formats key names for display. On an ASCII-only terminal, it replaces arrow symbols with
+// words. The usual ASCII substitutes, such as ">" and "v", would be mistaken for other keys.
 func (c *Canvas) KeyNames(keys string) string {
 	if c.ASCII {
 		return spelledArrows.Replace(keys)
@@ -52,8 +52,8 @@ func (c *Canvas) KeyNames(keys string) string {
 	return keys
 }
 
-// ToASCII replaces kstate's symbols in text with ASCII equivalents. It spells out arrows, so the
-// result may be wider than text.
+// ToASCII replaces the symbols that kstate uses with ASCII equivalents. It spells out arrows, so
+// the result may be wider than the input.
 func ToASCII(text string) string {
 	var b strings.Builder
 	for _, r := range spelledArrows.Replace(Clean(text)) {

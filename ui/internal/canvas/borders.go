@@ -1,7 +1,7 @@
 package canvas
 
-// Frame clears the area, draws a border with title on the top edge and legend on the bottom edge,
-// and returns the interior.
+// Frame clears the area, draws a border around it and returns the interior. The title goes on the
+// top edge and the legend on the bottom edge.
 func (a Area) Frame(title string, legend Line) Area {
 	if a.W < 2 || a.H < 2 {
 		return a.Sub(0, 0, 0, 0)

@@ -80,7 +80,7 @@ func drawLines(a Area, lines []Line, s Scroll) {
 	}
 }
 
-// Indented returns a copy of lines with margin prepended to each line.
+// Indented returns a copy of the given lines, each prefixed with the margin string.
 func Indented(margin string, lines []Line) []Line {
 	out := make([]Line, len(lines))
 	for i, l := range lines {

@@ -11,7 +11,7 @@ type Column struct {
 // A Table is a set of fixed-width columns for drawing a header and rows of text.
 type Table []Column
 
-// Place calls put with each column's index, starting position and width.
+// Place calls the given function for each column, passing the column's index, starting position and width.
 func (t Table) Place(put func(i, x, w int)) {
 	x := 0
 	for i, c := range t {
@@ -20,13 +20,13 @@ func (t Table) Place(put func(i, x, w int)) {
 	}
 }
 
-// Header draws the column titles in the first row of a and returns the area below them.
+// Header draws the column titles in the area's first row and returns the rest of the area.
 func (t Table) Header(a Area) Area {
 	t.Place(func(i, x, w int) { t.put(a, i, x, 0, w, Faint, t[i].Title) })
 	return a.Below(1)
 }
 
-// Row draws values in row y of a, one per column.
+// Row draws the given values in row y of the area, one per column.
 func (t Table) Row(a Area, y int, st Style, values ...string) {
 	t.Place(func(i, x, w int) {
 		if i < len(values) {

@@ -12,7 +12,7 @@ type placedTarget struct {
 	target any
 }
 
-// Place registers target as a mouse target covering the area, on top of any existing targets.
+// Place registers a mouse target that covers the area. The new target lies on top of any existing ones.
 func (a Area) Place(target any) {
 	a.c.targets = append(a.c.targets, placedTarget{a, target})
 }

@@ -5,8 +5,8 @@ import "strings"
 // OwnIndent makes Wrap indent by two more columns than the line itself.
 const OwnIndent = -1
 
-// Wrap breaks l at spaces into rows of at most w columns, indenting each row after the first by
-// indent. A word that is longer than a row is split.
+// Wrap breaks l at spaces into rows of at most w columns. Every row but the first is indented by
+// the given number of columns. A word that is longer than a row is split.
 func Wrap(l Line, w, indent int) []Line {
 	if indent == OwnIndent {
 		text := l.Text()
