@@ -73,8 +73,8 @@ func Diff(before, after []line) (out []line) {
 	return out
 }
 
-// Signed formats a znode's data as a diff in which every line is added or every line is removed. It
-// puts sign in front of each line.
+// Signed formats a znode's data as a diff that consists entirely of additions or entirely of
+// removals. Each line starts with the given sign, such as "+".
 func (p *Payloads) Signed(path string, data []byte, sign span) (out []line) {
 	for _, l := range p.OfZnode(path, data) {
 		out = append(out, line{sign, {sign.Style, l.Text()}})
@@ -144,7 +144,7 @@ func indentJSON(data []byte) string {
 	return strings.Join(out, "\n")
 }
 
-// Colour splits text into lines and applies syntax highlighting with lexer. Text longer than
+// Colour splits text into lines and highlights its syntax using the given lexer. Text longer than
 // HighlightLimit is left plain.
 func Colour(lexer chroma.Lexer, text string) []line {
 	if len(text) > HighlightLimit {
@@ -199,7 +199,8 @@ func tokenStyle(t chroma.TokenType) style {
 	return plain
 }
 
-// KafkaPath strips a chroot prefix from path, if it can recognize where Kafka's part of the path begins.
+// KafkaPath returns a znode path without its chroot prefix. If it can't tell where the chroot ends,
+// it returns the path unchanged.
 func KafkaPath(path string) string {
 	if model.ParsePath(path).Kind != model.UnknownZnode {
 		return path

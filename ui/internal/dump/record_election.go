@@ -34,8 +34,8 @@ func electLines(s *model.Elect) []line {
 	return out
 }
 
-// CandidateLines lists an election's candidates in order, with the reason why any of them couldn't
-// be elected.
+// CandidateLines lists an election's candidates in order. For each candidate that couldn't be
+// elected, it gives the reason.
 func CandidateLines(v *model.Verdict) []line {
 	var out []line
 	for i := range v.Candidates {
@@ -54,9 +54,9 @@ func CandidateLines(v *model.Verdict) []line {
 	return out
 }
 
-// NoUncleanNeeded returns a note that explains why the controller didn't read the unclean election
-// config. The note applies if v elected a clean leader for an offline partition. For any other
-// verdict, the result is "".
+// NoUncleanNeeded returns a note explaining that the controller didn't need to read the unclean
+// election config. The note applies only if v chose an in-sync leader for an offline partition.
+// Otherwise the result is "".
 func NoUncleanNeeded(v *model.Verdict) string {
 	if v.Strategy == model.OfflineStrategy && v.New != nil && !v.Unclean {
 		return "its ISR has an online replica, so the unclean election config is not read"
