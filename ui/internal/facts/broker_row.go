@@ -39,8 +39,8 @@ func NewBrokerRow(f *model.Frame, b *model.BrokerStatus) *BrokerRow {
 	return row
 }
 
-// DepartureOf returns what kstate recorded when the broker went down. seen is false if the broker
-// is up or kstate didn't see it go down.
+// DepartureOf returns what kstate recorded when the broker went down. The boolean result is false
+// if the broker is up or kstate didn't see it go down.
 func DepartureOf(f *model.Frame, id int32) (gone model.Departure, seen bool) {
 	if f.Attention != nil && f.Cluster().Broker(id) == nil {
 		gone, seen = f.Attention.Departed[id]

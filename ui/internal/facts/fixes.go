@@ -8,8 +8,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// FixesFor returns the most severe problem that affects s and has a remedy, or nil if there is
-// none. Its remedies are filtered by OwnFixes.
+// FixesFor returns the most severe fixable problem that affects subject s, or nil if there is none.
+// The result lists only the remedies that OwnFixes selects.
 func FixesFor(a *model.Attention, s model.Subject) *model.Concern {
 	for c := range a.All {
 		if !IsAbout(c, s) {
@@ -22,8 +22,9 @@ func FixesFor(a *model.Attention, s model.Subject) *model.Concern {
 	return nil
 }
 
-// OwnFixes returns a copy of c that keeps only the remedies that help s. If none do, it applies the same
-// filter to c's cause, using the cause's own subject. It returns nil if that also leaves no remedies.
+// OwnFixes returns a copy of problem c with only the remedies that help subject s. If there are
+// none, it tries the problem that caused c, looking for remedies that help that problem's own
+// subject. It returns nil if it still finds none.
 func OwnFixes(a *model.Attention, c *model.Concern, s model.Subject) *model.Concern {
 	if s.Kind == model.ReplicaSubject {
 		s.Kind, s.Broker = model.PartitionSubject, 0
@@ -64,7 +65,7 @@ func BestFix(f *model.Frame, topic string) *model.Fix {
 	return nil
 }
 
-// CauseOf returns the problem in a that caused c, or c itself if it has no known cause.
+// CauseOf returns the problem that caused problem c, or c itself if no cause is known.
 func CauseOf(a *model.Attention, c *model.Concern) *model.Concern {
 	for i := range a.Concerns {
 		for j := range a.Concerns[i].Effects {

@@ -111,8 +111,8 @@ func (s PartitionSource) nextUnharmedInTopic(k model.TopicPartition, direction i
 	return n, p != nil
 }
 
-// AllPartitions yields every partition in PartitionSource order. It is faster than stepping through
-// a PartitionSource and, unlike one, is safe to use from any goroutine.
+// AllPartitions yields every partition in the same order as a PartitionSource, but faster. Unlike a
+// PartitionSource, it is safe to use from any goroutine.
 func AllPartitions(f *model.Frame, by *PartitionRanking) iter.Seq2[model.TopicPartition, query.Partition] {
 	s := PartitionSource{f.Cluster(), by}
 	return func(yield func(model.TopicPartition, query.Partition) bool) {

@@ -84,8 +84,9 @@ func (t TopicRow) FactorText() string {
 	return words.NumberIf(least > 0, int32(least))
 }
 
-// MinISR returns the topic's min.insync.replicas, or 0 if it is unknown. Without a topic-level override, each
-// leader's config applies, so MinISR returns the highest value among a sample of partitions.
+// MinISR returns the topic's min.insync.replicas, or 0 if it is unknown. Unless the topic overrides
+// the setting, its value comes from each partition's leader and can vary between partitions. MinISR
+// therefore samples the partitions and returns the highest value.
 func (t TopicRow) MinISR() (n int) {
 	searched := 0
 	for _, p := range t.Partitions() {
