@@ -158,9 +158,9 @@ func (p *Picture) Node(s State) *Node {
 	return nil
 }
 
-// LabelPlace returns the position on edge e for a label that is w columns wide. The label is
-// centered on the edge's horizontal part if that has margin columns to spare. Otherwise it goes
-// next to a vertical part. ok is false if there is no room.
+// LabelPlace returns the position on edge e for a label that is w columns wide. It centers the label on the
+// edge's horizontal part if there is room for both the label and the given margin. Otherwise it puts the
+// label next to a vertical part. ok is false if the label fits in neither place.
 func (p *Picture) LabelPlace(e Edge, w, margin int) (at Point, ok bool) {
 	path := p.Edges[e]
 	level := slices.DeleteFunc(slices.Clone(path), func(q Point) bool { return p.At(q) != "─" })
@@ -186,8 +186,8 @@ func (p *Picture) isBlank(from Point, w int) bool {
 	return true
 }
 
-// Gap returns the free columns [from, to) around the given point on an edge. Drawing in these
-// columns won't hide any node's name or contents.
+// Gap returns the half-open range of free columns around the given point on an edge. Drawing in
+// these columns won't hide any node's name or contents.
 func (p *Picture) Gap(at Point) (from, to int) {
 	to = p.W
 	for _, n := range p.Nodes {
@@ -206,9 +206,9 @@ func (p *Picture) Gap(at Point) (from, to int) {
 	return from, to
 }
 
-// Along returns a cell partway along edge e, and the arrowhead for the direction of travel there.
-// share gives the position, from 0 at the start to 1 at the end. If back is true, the edge is
-// traversed in reverse. ok is false if the picture doesn't contain e.
+// Along returns a cell partway along edge e, and an arrowhead that points in the direction of travel at that
+// cell. The position (share) is a fraction from 0 at the start to 1 at the end. If the back flag is set, the
+// edge is traversed in reverse. ok is false if the picture doesn't contain e.
 func (p *Picture) Along(e Edge, share float64, back bool) (at Point, head string, ok bool) {
 	path := slices.Clone(p.Edges[e])
 	if len(path) < 2 {
