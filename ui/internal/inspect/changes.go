@@ -22,7 +22,7 @@ func (in *Inspector) isUpdating() bool {
 }
 
 // DrawChanges draws the pane that summarizes recent changes, with one entry per kind of change. If
-// some don't fit, the title shows how many were omitted, followed by hint.
+// some entries don't fit, the title shows how many were omitted and ends with the given hint.
 func (in *Inspector) DrawChanges(a area, hint string) {
 	lines, omitted := in.tallyLines(a.W-canvas.Margin, a.H-1)
 	info := ""

@@ -39,8 +39,8 @@ func New(zone *time.Location) *Inspector {
 	return &Inspector{zone: zone, open: open, cursor: statetree.Controller}
 }
 
-// Request returns a command that asks for the data that the inspector needs. The caller must send
-// it so that later frames include the data.
+// Request returns a command that requests the inspector's data. The caller must send the command so
+// that later frames include the data.
 func (in *Inspector) Request(stepSize model.Grain) model.Inspect {
 	c := model.Inspect{Tree: true, Grain: stepSize, Find: in.query}
 	s := in.cursor.Subject()
@@ -85,8 +85,8 @@ func (in *Inspector) IsSelected() bool {
 	return in.query == "" || slices.Contains(in.matches(), string(in.cursor))
 }
 
-// CursorExists reports whether the selected row still exists, both in the tree and in the latest
-// frame, which may be newer than the tree.
+// CursorExists reports whether the selected row still exists. It checks the latest frame as well as
+// the tree, because the frame may be newer.
 func (in *Inspector) CursorExists() bool {
 	hasSubject := in.cursor.Subject().Kind != model.NoSubject
 	return in.tree.Has(in.cursor) && (!hasSubject || statetree.New(in.frame, nil).Has(in.cursor.Original()))
@@ -95,8 +95,8 @@ func (in *Inspector) CursorExists() bool {
 // Query returns the current search text.
 func (in *Inspector) Query() string { return in.query }
 
-// SetQuery starts a search for text. An empty text ends the search and reveals the selected match
-// in the tree.
+// SetQuery starts a search for the given text. An empty string ends the search and reveals the
+// selected match in the tree.
 func (in *Inspector) SetQuery(text string) {
 	in.query = text
 	in.searching = text != ""

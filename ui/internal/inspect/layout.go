@@ -10,11 +10,11 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// Draw draws the tree, changes and details panes. Their positions don't depend on their contents.
-// If zoomed is true, the changes pane is enlarged.
+// Draw draws three panes: the tree, the summary of changes and the selected row's details. Their
+// positions don't depend on their contents. Zooming enlarges the summary of changes.
 //
-// Pass false for framed if there is no room for borders. The details pane then covers the other
-// panes while it has focus.
+// If there is no room for borders, set the framed argument to false. In that layout, the details
+// pane covers the others while it has focus.
 func (in *Inspector) Draw(a area, framed, zoomed bool) {
 	const maxChanges = 11
 	changesHeight := min(maxChanges, a.H/3)
