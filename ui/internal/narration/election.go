@@ -20,11 +20,11 @@ var StrategyWords = [...]string{
 	model.ControlledShutdownStrategy: "controlled shutdown",
 }
 
-// StrategyText names e's election strategy in a suffix such as " (strategy: offline)". It returns
-// "" if the strategy is unknown.
+// StrategyText returns a suffix that names e's election strategy, such as " (strategy: offline)".
+// It returns "" if the strategy is unknown.
 //
-// The choice between "offline" and "unclean" depends on the outcome. The offline strategy can elect
-// an unclean leader, and the unclean strategy can find a clean one.
+// For offline partitions, the name ("offline" or "unclean") reflects the outcome rather than the requested
+// strategy. This is because either strategy can end up electing a clean or an unclean leader.
 func StrategyText(e *story.Election) string {
 	strategy := e.Strategy
 	switch unclean := e.Tally[model.ChangesUncleanly]; {
@@ -38,9 +38,9 @@ func StrategyText(e *story.Election) string {
 	return " (strategy: " + StrategyWords[strategy] + ")"
 }
 
-// ElectorateText describes n of the partitions in election e, as in "3 partitions". If n is 1, it
-// gives the partition's name instead. If e is known only in part, it always gives a count, prefixed
-// with "at least".
+// ElectorateText describes n partitions from election e, as in "3 partitions". If n is 1, it
+// returns the partition's name instead. If only part of the election is known, it always returns a
+// count, as in "at least 1 partition".
 func ElectorateText(e *story.Election, n int) string {
 	switch {
 	case e.Partial:

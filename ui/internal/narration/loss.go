@@ -26,8 +26,8 @@ func (n *Narrator) RisksTransactions() bool {
 	return f.Erases && !f.ErasesLogs && !story.MustDrop(f)
 }
 
-// Loss returns a warning if the next step, at the current step size, could lose Kafka records.
-// Otherwise it returns "". The warning's first clause makes sense on its own.
+// Loss returns a warning if Kafka records could be lost by taking one more step of the current
+// size. Otherwise it returns "". The warning's first clause can be shown on its own.
 func (n *Narrator) Loss() string {
 	if story.MustDrop(n.Frame) {
 		return ""

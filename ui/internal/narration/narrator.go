@@ -22,8 +22,9 @@ type Narrator struct {
 
 func told(p *story.Phase, when Tense) span { return span{PhaseStyle(p), phaseSentence(p, when)} }
 
-// LastPhase returns the part of story s that the last step executed, given the current step size.
-// The dashboard describes this phase in its "Last" row and highlights it in the state diagrams.
+// LastPhase returns the part of story s that the most recent step executed. The result depends on
+// the current step size. The dashboard describes this phase in its "Last" row and highlights it in
+// the state diagrams.
 func (n *Narrator) LastPhase(s *story.Story) story.Phase {
 	f := n.Frame
 	if n.SumsUp {
@@ -158,8 +159,8 @@ func episodeOf(f *model.Frame, ev model.QueuedEvent) *model.Episode {
 	return EpisodeAt(f, f.Moment()-1, ev.Event)
 }
 
-// EpisodeAt returns the episode that contains the given record and was caused by ev. If the history
-// has no such episode, it returns an empty one for ev.
+// EpisodeAt returns the episode for event ev that contains the given record number. If the history
+// has no such episode, EpisodeAt returns one with only its Event field set.
 func EpisodeAt(f *model.Frame, record int, ev model.Event) *model.Episode {
 	all := f.History.Episodes
 	if i := all.Search(record+1) - 1; i >= 0 && all.At(i).Event == ev {
@@ -177,8 +178,8 @@ func NextRecord(f *model.Frame) *model.Record {
 	return &model.Record{Step: f.At}
 }
 
-// NextPhase returns the phase that pressing → would execute at the current step size, or the zero
-// Phase if the next record isn't part of a phase.
+// NextPhase returns the phase that the step key (→) would execute at the current step size. It
+// returns the zero Phase if the next record isn't part of a phase.
 func (n *Narrator) NextPhase() story.Phase { return n.NextPhaseOf(n.Following.Story()) }
 
 func (n *Narrator) NextPhaseOf(followed *story.Story) story.Phase {
@@ -201,8 +202,8 @@ func (n *Narrator) NextPhaseOf(followed *story.Story) story.Phase {
 	return p
 }
 
-// NextSentence describes what pressing → would do, omitting optional details to fit w columns where
-// possible. It returns an empty span if there is no next step.
+// NextSentence describes what the step key (→) would do. It omits optional details if that helps
+// the text fit in w columns. It returns an empty span if there is no next step.
 func (n *Narrator) NextSentence(when Tense, w int) span {
 	if story.MustDrop(n.Frame) {
 		return span{warn, "Drop the outdated step and start a new controller epoch"}

@@ -19,7 +19,7 @@ const (
 	DoIt
 )
 
-// Of returns did if t is DidIt, and do if t is DoIt.
+// Of returns the wording for tense t. This is the first argument for DidIt and the second for DoIt.
 func (t Tense) Of(did, do string) string { return [...]string{DidIt: did, DoIt: do}[t] }
 
 // phaseWords holds the sentence templates for a phase, indexed by Tense. A template may contain
@@ -218,8 +218,9 @@ func callSentence(s *model.Call, verb func(did, do string) string) string {
 	return does + op.Path
 }
 
-// PhaseBrief returns a short description of p for use in a list of steps. It names the brokers involved if
-// they fit in w columns. topic is the topic that the list is about, or "" for the whole cluster.
+// PhaseBrief returns a short description of p for use in a list of steps. It names the brokers
+// involved if they fit in w columns. Pass the topic that the list is about, or "" if the list
+// covers the whole cluster.
 func PhaseBrief(p *story.Phase, when Tense, topic string, w int) string {
 	t := p.Member
 	if !p.Moves() || t.Refused || p.Election != nil {

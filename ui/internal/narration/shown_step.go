@@ -5,9 +5,9 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// A ShownStep summarizes the step that the call stack, writes and sends panes display. This is
-// either the next step, which → executes, or the last one. It is cached between frames so that
-// large steps don't slow down drawing.
+// A ShownStep summarizes one step for the three panes that show its call stack, ZooKeeper writes
+// and broker requests. It describes either the next step or the previous one. It is cached between
+// frames so that large steps don't slow down drawing.
 type ShownStep struct {
 	story.Effects
 	story.Outlook // only of a step that is yet to be taken
@@ -36,9 +36,10 @@ type StepSource struct {
 // an empty cache.
 type ShownSteps struct{ last, next ShownStep }
 
-// Step returns the step to display in the call stack, writes and sends panes. Normally this is the
-// last step. It is the next step if kstate's own controller is paused or the operator is stepping
-// through its history. The result has no records if there is no such step.
+// Step returns the step whose call stack, ZooKeeper writes and broker requests should be displayed.
+// Normally this is the previous step. It is the next step if kstate's own controller is paused or
+// the operator is stepping through that controller's history. If there is no such step, the result
+// has no records.
 func (n *Narrator) Step() *ShownStep {
 	f := n.Frame
 	if !f.Mode.Beside() && !f.Mode.Replays() && n.looksAhead() {
@@ -70,9 +71,9 @@ func (n *Narrator) looksAhead() bool {
 	return n.Pace.IsStill(n.Frame) && (n.Frame.At != nil || n.Frame.Past != nil)
 }
 
-// NextStep returns a summary of everything that pressing → will do. The summary comes from the
-// forecast, or from the history if the frame shows the past. It has no records while the controller
-// is running. Base all descriptions of the next step's effects on it.
+// NextStep returns a summary of everything that the step key (→) will do. The summary comes from the
+// forecast, or from the history if the frame shows the past. It has no records while the controller is
+// running. Any text that describes the next step's effects should be based on this summary.
 func (n *Narrator) NextStep() *ShownStep {
 	f := n.Frame
 	s := &n.Shown.next
