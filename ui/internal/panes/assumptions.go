@@ -42,9 +42,9 @@ func AssumptionLines(f *model.Frame, w int) []line {
 	return lines
 }
 
-// NoKafkaLines returns a notice for a live ZooKeeper server that has no brokers or topics, and nil
-// in any other case. The notice suggests starting a simulated cluster. It doesn't suggest other
-// chroots, because kstate wouldn't have started if one of them held a cluster.
+// NoKafkaLines returns a notice if the live ZooKeeper server has no brokers or topics, and nil
+// otherwise. The notice suggests starting a simulated cluster. It doesn't suggest trying another
+// chroot, because kstate would have exited at startup if it had found a cluster there.
 func NoKafkaLines(f *model.Frame, w int) []line {
 	a := f.Attention
 	isLive := f.Mode != model.LabMode && !f.Mode.Replays()
@@ -57,9 +57,9 @@ func NoKafkaLines(f *model.Frame, w int) []line {
 	return append(lines, canvas.WrapText(heading, " kstate lab --zookeeper "+servers, w, 1)...)
 }
 
-// WithAskKey adapts a command-line message for the dashboard. It replaces advice to pass
-// --ask-brokers with the instruction in press, such as "press a". Shell commands within the message
-// keep the flag.
+// WithAskKey adapts a command-line message for the dashboard. Where the message advises passing
+// --ask-brokers, WithAskKey substitutes the given key instruction, such as "press a". Shell
+// commands within the message keep the flag.
 func WithAskKey(f *model.Frame, text, press string) string {
 	const flag = "--ask-brokers"
 	if f.Asking == nil || f.Asking.On || !strings.Contains(text, flag) {

@@ -10,7 +10,8 @@ import (
 // bannerRows is the most that a goal gets.
 const bannerRows = 2
 
-// DrawBanner draws the scenario's goal or setup status at the top of a and removes those rows from a.
+// DrawBanner draws the scenario's goal or setup status at the top of the area. It then shrinks the
+// area to exclude the rows that it used.
 func DrawBanner(a *area, f *model.Frame) {
 	s := f.Scenario
 	more := line{{keyName, "H"}, {faint, " hints"}}

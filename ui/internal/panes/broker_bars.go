@@ -65,7 +65,8 @@ func brokerTrouble(b *facts.BrokerRow) string {
 	return text
 }
 
-// LeadersNow returns each broker's current leader count, with no gains or losses.
+// LeadersNow returns the number of partitions that each broker currently leads. The fields that
+// describe a change are left at zero.
 func LeadersNow(f *model.Frame) (counts []model.LeaderCount) {
 	for _, b := range f.Brokers {
 		counts = append(counts, model.LeaderCount{Broker: b.ID, Before: b.Leads})
@@ -84,9 +85,9 @@ const (
 	beforeAndNow = "before → now"
 )
 
-// DrawLeaders draws each broker's leader count before and after a change. The times argument labels
-// the two counts in the title, as in "now → after". If the brokers don't all fit, it shows those
-// that change most and summarizes the rest.
+// DrawLeaders draws each broker's leader count before and after a change. The string argument
+// appears in the title to label the two counts, as in "now → after". If there isn't room for every
+// broker, DrawLeaders shows those with the largest changes and summarizes the rest.
 func DrawLeaders(a area, f *model.Frame, times string, all []model.LeaderCount) {
 	title := "Leaders per broker: " + times
 	if canvas.Width(title)+frameWidth > a.W {

@@ -24,8 +24,8 @@ var stageWords = [...][2]string{
 	story.StageUnknown:      {"requested", "requested"},
 }
 
-// DeletionColumns holds the column widths for a row of the deletion queue. A column that doesn't
-// fit is zero or false.
+// DeletionColumns holds the column widths for a row of the deletion queue. If a column doesn't fit,
+// its field has the zero value.
 type DeletionColumns struct {
 	topic, bar, count, stage, waits, age, retries int
 	Fix                                           bool
@@ -124,8 +124,8 @@ func (c DeletionColumns) Draw(a area, f *model.Frame, x *story.Deletion, followe
 	}
 }
 
-// DrawNarrowDeletion draws a deletion in two rows, for a pane that is too narrow for one. The first
-// row has the topic name and replica count, and the second has the progress.
+// DrawNarrowDeletion draws a topic deletion on two rows, for use when the pane is too narrow to fit it on a
+// single row. The first row has the topic name and replica count, and the second has the progress.
 func DrawNarrowDeletion(first, second area, f *model.Frame, x *story.Deletion, followed bool) {
 	room := first.W - canvas.Width(" ► ")
 	count := canvas.Width(countText(x))
@@ -197,8 +197,8 @@ func DeletionLines(f *model.Frame, x *story.Deletion) []line {
 	return lines
 }
 
-// WithIneligible extends count, the text in the deletion queue's title, with the number of topics
-// that are ineligible for deletion. If there are none, it returns count unchanged.
+// WithIneligible appends the number of topics that are ineligible for deletion to the deletion
+// queue's title text (count). If no topics are ineligible, it returns the text unchanged.
 func WithIneligible(count string, f *model.Frame, all []story.Deletion) string {
 	ineligible := 0
 	for i := range all {
@@ -218,10 +218,10 @@ func WithIneligible(count string, f *model.Frame, all []story.Deletion) string {
 	return count + ", " + words.Marked(howMany+" ineligible", f.Mode.Beside())
 }
 
-// WithSets returns the title text for a deletion queue that holds only x. The text lists the
-// controller's deletion sets, such as topicsToBeDeleted, that contain x's topic. If it is wider
-// than w, the earlier, less informative sets are omitted. If there are no sets or none fits,
-// WithSets returns count.
+// WithSets returns the title text for a deletion queue whose only entry is x. The text names each
+// of the controller's deletion sets that contains x's topic, such as topicsToBeDeleted. To fit w
+// columns, WithSets omits sets from the front, since those are the least informative. If there are
+// no sets or none fits, it returns the default text (count).
 func WithSets(count string, x *story.Deletion, w int) string {
 	lead := "in "
 	for i := range x.Sets {
@@ -234,8 +234,8 @@ func WithSets(count string, x *story.Deletion, w int) string {
 	return count
 }
 
-// SetLines lists the controller's deletion sets, such as topicsToBeDeleted, that contain x's topic.
-// It returns one line per set, keeping only the last h.
+// SetLines returns one line for each of the controller's deletion sets that contains x's topic,
+// such as topicsToBeDeleted. If there are more than h sets, it lists only the last h.
 func SetLines(x *story.Deletion, h int) (lines []line) {
 	omitted := max(0, len(x.Sets)-max(0, h))
 	for i, set := range x.Sets[omitted:] {

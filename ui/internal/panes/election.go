@@ -17,8 +17,8 @@ import (
 const LeastElection = 5
 
 // DrawElection draws the election pane, which explains why each replica was elected or skipped. The
-// title shows the election's stages, unless the request pane is already showing the stages of r.
-// The request r may be nil.
+// title shows the election's stages, unless another pane is already showing the stages of request
+// r. The request may be nil.
 func DrawElection(a area, f *model.Frame, e *story.Election, r *story.Request) {
 	title := words.Marked("Election for "+narration.ElectorateText(e, e.Count()), e.Inferred)
 	stages := append(electionStages(f, e, "written"), span{plain, " "})

@@ -9,8 +9,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// DrawEnsemble draws a table of ZooKeeper servers at the bottom of a and returns the remaining
-// area. If e is nil, it draws nothing.
+// DrawEnsemble draws a table of ZooKeeper servers at the bottom of the area and returns the space
+// that remains. If e is nil, it draws nothing.
 func DrawEnsemble(a area, e *model.Ensemble) area {
 	if e == nil {
 		return a

@@ -34,8 +34,8 @@ type Traffic struct {
 	Style style // lastEdge or nextEdge
 }
 
-// PartitionRemark returns a note such as "2 unreadable" for partitions that appear in no state of
-// the diagram, or "" if there are none.
+// PartitionRemark returns a note about the partitions that the state diagram can't assign to any
+// state, such as "2 unreadable". It returns "" if there are none.
 func PartitionRemark(v *model.View) string {
 	if _, n := v.UnreadableCounts(); n > 0 {
 		return itoa(n) + " unreadable"
@@ -46,8 +46,8 @@ func PartitionRemark(v *model.View) string {
 	return ""
 }
 
-// Light highlights the edges for p's transitions in style st. It does nothing if p is about a topic
-// that isn't being followed.
+// Light highlights the diagram edges for the transitions in phase p, using style st. It does
+// nothing if the diagrams are showing one topic and p concerns another.
 func (s *Scene) Light(p *story.Phase, st style) {
 	if p.Aside {
 		return
@@ -63,8 +63,8 @@ var strokeShapes = map[style]map[string]string{
 	nextEdge: {"─": "═", "│": "║", "╮": "╗", "╯": "╝", "╭": "╔", "╰": "╚", "├": "╞", "┤": "╡", "┬": "╥", "┴": "╨"},
 }
 
-// Draw draws the diagrams in p, or only the per-state counts if p is nil. It calls offer with the
-// screen areas of each state and edge.
+// Draw draws the diagrams in p. If p is nil, it draws only the count for each state. It passes each
+// state and edge to the callback, along with the screen areas that the item occupies.
 func (s *Scene) Draw(a area, p *graph.Pair, offer func(GraphItem, []area)) {
 	if p == nil {
 		s.drawCounts(a, model.PartitionStateMachine, offer)

@@ -22,8 +22,8 @@ type MigrationPane struct {
 	phase, next []line
 }
 
-// NewMigrationPane lays out the migration pane for a w by h area that it shares with a view. The
-// description of the migration phase gets its own row only if isTall is true.
+// NewMigrationPane lays out the migration pane within an area of w by h cells, which the pane shares with a
+// view. The description of the migration phase gets its own row only on a tall screen (isTall).
 func NewMigrationPane(f *model.Frame, w, h int, isTall bool) MigrationPane {
 	m := cmp.Or(f.Attention, &model.Attention{}).Migration
 	if m == nil || !m.Exists {

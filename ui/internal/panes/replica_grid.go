@@ -35,7 +35,7 @@ var (
 
 var UsualSigns = []ReplicaSign{leaderSign, inSyncSign, outOfSyncSign, downSign, deletingSign, deletedSign}
 
-// SignsLegend returns a legend for as many of signs as fit in w columns.
+// SignsLegend returns a legend for the given signs, omitting any that don't fit in w columns.
 func SignsLegend(signs []ReplicaSign, w int) (l line) {
 	for _, s := range signs {
 		w -= canvas.Width(" " + s.symbol + " " + s.word + " ")
@@ -124,9 +124,9 @@ type ReplicaGrid struct {
 // wordsWidth is that of a cell with a word, if there is room.
 const wordsWidth = len("broker 1001 (down)") + 1
 
-// FitGrid lays out a grid that is w columns wide and has as many brokers as fit. The names argument
-// is the preferred width for partition names. Cells show a label next to the symbol only if every
-// broker's column has room for one.
+// FitGrid lays out a grid that is w columns wide and has as many brokers as fit. The second
+// argument is the preferred width for partition names. Each cell shows a symbol, and also a label
+// if there is room for one in every broker's column.
 func FitGrid(w, names int, brokers []model.BrokerStatus) ReplicaGrid {
 	g := ReplicaGrid{Cell: 3}
 	for i := range brokers {

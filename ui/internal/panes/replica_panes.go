@@ -95,8 +95,8 @@ func DrawTopicGrid(a area, f *model.Frame, t *model.Topic) {
 	drawGridPane(a, f, rows, t.PartitionCount(), brokers, canvas.Width(t.Name) > words.LeastName)
 }
 
-// DrawWorstPartitions draws a replica grid that starts with the partitions in the most severe
-// findings. If the cluster has more than MaxDots partitions, it lists unhealthy topics instead,
+// DrawWorstPartitions draws a replica grid that lists the partitions with the most severe problems
+// first. If the cluster has more than MaxDots partitions, it lists unhealthy topics instead,
 // because a few rows wouldn't be representative.
 func DrawWorstPartitions(a area, f *model.Frame) {
 	if f.Cluster().PartitionCount() > MaxDots {

@@ -50,9 +50,9 @@ func DrawSends(a area, f *model.Frame, s *narration.ShownStep) {
 	a.PutLines(note)
 }
 
-// SenderLines returns a "sent by" note naming the Kafka method that sends the step's first
-// requests. The call stack pane may not include that method, because it shows only where the step
-// begins. If the pane does include it, SenderLines returns nil.
+// SenderLines returns a "sent by" note that names the Kafka method responsible for the step's first
+// broker requests. The note supplements the call stack pane, which shows only where the step
+// begins. If that pane already includes the method, SenderLines returns nil.
 func SenderLines(s *narration.ShownStep, w int) []line {
 	if s.Sends == nil || s.Sends[0].Origin == nil {
 		return nil
@@ -145,8 +145,9 @@ func DrawEventQueue(a area, f *model.Frame) {
 	a.PutLines(lines)
 }
 
-// EngineLine returns a one-line summary that replaces the call stack, writes and sends panes on a
-// small screen. To fit w columns, it drops the class name first and then the recipients.
+// EngineLine returns a one-line summary of a step's Kafka method, ZooKeeper writes and broker
+// requests. On a small screen, it replaces the three panes that normally show them. If the line is
+// wider than w columns, EngineLine omits the class name and then, if necessary, the recipients.
 func EngineLine(f *model.Frame, s *narration.ShownStep, w int) line {
 	if s.Origin == nil || len(*s.Origin) == 0 {
 		return nil

@@ -109,7 +109,8 @@ func ShownMethods(s *narration.ShownStep) []string {
 	return slices.Compact(methods)
 }
 
-// StackLines formats methods as a call stack grouped by class, highlighting the step's MarkedMethod.
+// StackLines formats the given methods as a call stack, grouped by class. It highlights the method
+// that MarkedMethod returns for s.
 func StackLines(methods model.Origin, s *narration.ShownStep, w int) (lines []line) {
 	strategy := s.Strategy
 	marked := MarkedMethod(s)

@@ -8,8 +8,8 @@ import (
 )
 
 // ShowsSummary reports whether the Home tab should show the summary of Kafka's logs. The summary
-// appears at the end of a log replay, and at earlier points where no topics are known. Elsewhere,
-// Home shows the findings and diagrams for that point.
+// appears at the end of a log replay. It also appears earlier in the replay if no topics are known
+// at that point. Otherwise the tab shows its usual findings and diagrams.
 func ShowsSummary(f *model.Frame) bool {
 	return f.Summary != nil && (f.Past == nil || f.Past.Record >= f.History.End()-1 || f.Cluster().TopicCount == 0)
 }

@@ -7,8 +7,8 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// Why displays a scrollable explanation whose remedies can be expanded individually. The zero value
-// is scrolled to the top.
+// A Why is a scrollable pane that shows an explanation of a problem. Each of the explanation's
+// remedies can be expanded separately. The zero value is scrolled to the top.
 type Why struct {
 	scroll   canvas.Scroll
 	opened   []model.RemedyKey
@@ -19,8 +19,8 @@ type Why struct {
 	height int     // how many of its rows were visible
 }
 
-// Draw draws explanation e in a, which should exclude the title. It calls onFold with the first row
-// of each visible remedy that can be expanded or collapsed.
+// Draw draws explanation e in the given area, which should not include the title. For each visible
+// remedy that can be expanded or collapsed, it calls onFold with the remedy's first row.
 func (v *Why) Draw(a area, f *model.Frame, e *model.Explanation, onFold func(area, model.RemedyKey)) {
 	text := a.Sub(canvas.Margin, 0, a.W-2*canvas.Margin, a.H)
 	v.page = whyPage{frame: f, explanation: e, width: text.W, opened: v.opened, titles: map[int]string{}}

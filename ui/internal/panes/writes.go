@@ -15,8 +15,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// DrawWrites draws the pane that lists the znodes a step writes and the fields that change. The
-// full data is in the details dialog, which enter opens.
+// DrawWrites draws the pane that lists a step's znode writes, showing which fields change. The
+// operator can press enter to see the full data in the details dialog.
 func DrawWrites(a area, s *narration.ShownStep) {
 	title := s.Source.When.Of("Wrote", "Writes")
 	if s.Writes == nil {
