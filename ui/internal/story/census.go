@@ -33,8 +33,8 @@ func (c *Census) counts(s graph.State) ([]int, int) {
 	return c.partitions[:], int(s.Partition)
 }
 
-// Count returns the number of partitions or replicas in state s, and the total across all states of
-// the same state machine.
+// Count returns the number of partitions or replicas in state s. It also returns the total number
+// of partitions or replicas in any state.
 func (c *Census) Count(s graph.State) (n, total int) {
 	counts, i := c.counts(s)
 	for _, n := range counts {
@@ -44,7 +44,7 @@ func (c *Census) Count(s graph.State) (n, total int) {
 }
 
 // Add adds n to the count for state s. The count for a NonExistent state may go negative, because
-// the controller doesn't track all the partitions and replicas in that state.
+// the controller tracks only some of the partitions and replicas in that state.
 func (c *Census) Add(s graph.State, n int) {
 	counts, i := c.counts(s)
 	counts[i] += n

@@ -149,8 +149,8 @@ func failureOf(r *model.Result, op int) model.Code {
 	return r.Ops[op].Code
 }
 
-// ChangeOf returns the znode change made by op, which is one of r's writes. The result includes the
-// znode's previous contents, or has Before.Err set if they are unknown.
+// ChangeOf returns the znode change made by op, which is one of the writes in record r. The result's Before
+// field holds the znode's previous contents. If those are unknown, Before.Err is set.
 func ChangeOf(r *model.Record, op model.Op) model.ZnodeChange {
 	if r.Changed != nil {
 		if i := slices.IndexFunc(r.Changed.Changes, func(c model.ZnodeChange) bool { return c.Op.Path == op.Path }); i >= 0 {

@@ -124,8 +124,8 @@ func (e *Election) Failure(c Choice) model.Code {
 	return e.failure(c.op)
 }
 
-// FirstFailure returns the ZooKeeper error for the first leader that the election writes, or
-// model.CodeOK if there is no error. See Failure.
+// FirstFailure returns the ZooKeeper error code from writing the election's first new leader. It
+// returns model.CodeOK if that write hasn't failed. See Failure.
 func (e *Election) FirstFailure() model.Code { return e.failure(0) }
 
 func (e *Election) failure(op int) model.Code {

@@ -6,8 +6,9 @@ import (
 	"kstate/model"
 )
 
-// Following tracks the controller's progress across the whole cluster and, optionally, for one followed
-// topic. It supplies the data for the state diagrams, the deletion queue and the Step view.
+// A Following tracks the controller's progress across the whole cluster. It can also track one
+// topic in particular, called the followed topic. It supplies the data for the state diagrams, the
+// deletion queue and the Step view.
 type Following struct {
 	Cluster   Story
 	own       Story // of the followed topic; its topic is empty if there is none
@@ -30,8 +31,9 @@ func (w *Following) Story() *Story {
 	return &w.own
 }
 
-// Follow starts following topic, or the whole cluster if topic is "". Set chosen if the operator
-// selected the topic. Update then won't switch to another topic when a deletion starts.
+// Follow starts following the given topic, or the whole cluster if the name is "". Pass true as the
+// last argument if the operator selected the topic. This stops Update from switching to another
+// topic when a deletion starts.
 func (w *Following) Follow(f *model.Frame, topic string, chosen bool) {
 	w.chosen = chosen
 	if topic != w.Topic() {
@@ -55,8 +57,9 @@ func (w *Following) Requested() int {
 	return w.own.From
 }
 
-// Vanished reports whether the followed topic has disappeared from ZooKeeper. It applies only while
-// kstate is observing another controller, whose deletion steps may never be known.
+// Vanished reports whether the followed topic has disappeared from ZooKeeper. It can be true only
+// while kstate is observing another controller, because kstate may never learn the steps of that
+// controller's deletions.
 func (w *Following) Vanished(f *model.Frame) bool {
 	return w.existed && f.Mode.Beside() && f.Past == nil && !f.Cluster().KnowsTopic(w.Topic())
 }
@@ -83,8 +86,8 @@ func (w *Following) Restart() {
 // lingerMillis is for how long a deletion that has ended stays on the screen, if something else happens.
 const lingerMillis = 10_000
 
-// Update reads the new records in f. When a deletion starts, Update switches to following its topic
-// unless the operator has chosen another topic or is viewing the past.
+// Update reads the new records in f. When a topic deletion starts, Update begins following that
+// topic. It doesn't switch if the operator has chosen another topic or is viewing the past.
 func (w *Following) Update(f *model.Frame) {
 	if f.Past == nil && f.History.End() < w.Cluster.read { // another history
 		w.Restart()
@@ -148,9 +151,9 @@ func (w *Following) givesWay(f *model.Frame, topic string) bool {
 	return x == nil || r.First > max(x.first, x.blocked)
 }
 
-// Election returns the election to display for frame f, which is the latest one in the current
-// Request. If there is no Request, it looks in the phases just before and after f. It returns nil
-// if it finds no election or if a deletion is being followed.
+// Election returns the election to display for frame f, or nil if there is none. This is the latest
+// election in the current Request. If there is no Request, Election looks in the phases just before
+// and after f. It always returns nil while the followed topic is being deleted or has been deleted.
 func (w *Following) Election(f *model.Frame) *Election {
 	e := w.elections.at(f.Moment())
 	if e == nil || e.Incidental || w.FollowsDeletion(f) {
@@ -172,9 +175,9 @@ func (w *Following) FollowsDeletion(f *model.Frame) bool {
 	return w.Topic() != "" && (w.own.From > 0 || f.Cluster().IsQueued(w.Topic()))
 }
 
-// Unqueued returns the followed topic's deletion, as a one-element slice, if it is missing from the
-// controller's deletion queue. This is the case before it is queued and after it leaves the queue.
-// Otherwise Unqueued returns nil.
+// Unqueued returns the followed topic's deletion if the topic is not in the controller's deletion
+// queue. This is the case before the topic is queued and after it leaves the queue. The result is a
+// one-element slice in that case, and nil otherwise.
 func (w *Following) Unqueued(f *model.Frame) []Deletion {
 	if x, ok := w.Deletion(f, w.Topic()); ok && !f.Cluster().IsQueued(x.Topic) {
 		return []Deletion{x}

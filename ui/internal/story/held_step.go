@@ -15,8 +15,8 @@ func LetsRun(c model.Command) bool {
 	return false
 }
 
-// EndsPause reports whether act consists of a single command that either executes or discards the
-// pending step.
+// EndsPause reports whether the slice holds exactly one command, and that command either executes
+// or discards the pending step.
 func EndsPause(act []model.Command) bool {
 	if len(act) != 1 {
 		return false

@@ -8,8 +8,8 @@ import (
 	"kstate/ui/internal/graph"
 )
 
-// LastMoves returns the most recent event that changed a partition's or replica's state, along with
-// its transitions. cause is nil if no recent event did.
+// LastMoves returns the most recent event that changed the state of a partition or replica, along with the
+// event's transitions. The first result is nil if there is no such event in the recent history.
 //
 // A broker's response to a replica deletion request is attributed to the event that sent the
 // request, even if other events came in between.
@@ -35,9 +35,10 @@ func LastMoves(all model.Episodes) (cause *model.Episode, moves Phase) {
 	return cause, moves
 }
 
-// MainEvent summarizes the event in which r made its last state transition. It returns the phase that
-// contains the transition, with Edges covering the whole event. Later routine work, such as the ISR updates
-// after a broker restarts, is ignored. ok is false if the transition isn't in the history.
+// MainEvent summarizes the controller event in which request r made its last state transition. It
+// returns the phase that contains that transition, but the phase's Edges field covers the whole
+// event. Routine work that follows, such as the ISR updates after a broker restarts, is ignored. ok
+// is false if the transition isn't in the history.
 func (w *Following) MainEvent(f *model.Frame, r *Request) (last Phase, ok bool) {
 	if r == nil || r.lastMove <= f.History.First {
 		return last, false

@@ -35,8 +35,8 @@ func (w *Following) NewOutlook(f *model.Frame) Outlook {
 	return o
 }
 
-// Count adds the step's next record to the outlook. A transition is counted the given number of
-// times, because one forecast record may stand for several similar transitions.
+// Count adds the step's next record to the outlook. If the record is a transition, it is counted the given
+// number of times, because one record in a forecast may stand for several similar transitions.
 func (o *Outlook) Count(r *model.Record, times int) {
 	if r.Aside != 0 || r.Passed {
 		return

@@ -53,9 +53,9 @@ type Request struct {
 	spare     Partition // absorbs updates for a partition that is not kept
 }
 
-// Reordered returns the progress of a leadership change that works by reordering replicas. The
-// first result is the number of partitions reordered as of frame f, and the second is the number
-// requested so far.
+// Reordered returns the progress of a request that changes leaders by reordering replicas. The
+// first result is the number of partitions reordered as of frame f. The second is the number of
+// partitions for which a reordering has been requested so far.
 func (r *Request) Reordered(f *model.Frame) (n, of int) {
 	return countBefore(r.reorders, f.Moment()), r.toReorder
 }
@@ -131,8 +131,9 @@ func reassignmentTask(p *Phase) Task {
 	return noTask
 }
 
-// Awaited returns the stage at which r is waiting, such as for new replicas to catch up. It assumes
-// that the controller has no work to do for r. It returns noTask if r is finished.
+// Awaited returns the stage in which r is waiting for something outside the controller, for example
+// for new replicas to catch up. It returns noTask if r is finished. Call it only when the
+// controller has no work to do for r.
 func (r *Request) Awaited(f *model.Frame) Task {
 	v := f.Cluster()
 	moving := func(p *Partition) bool { return v.Assignment(p.TopicPartition).IsBeingReassigned() }

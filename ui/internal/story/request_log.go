@@ -7,8 +7,9 @@ import (
 	"kstate/model"
 )
 
-// A requestLog groups the history's events into Requests. An event joins a request only once it makes a
-// decision or has an effect. This keeps the many events that change nothing from affecting the display.
+// A requestLog groups the history's events into Requests. An event is added to a request only after
+// the event has made a decision or had an effect. Many events change nothing, and this rule keeps
+// them out of the display.
 type requestLog struct {
 	read int // how many records
 	all  []*Request

@@ -247,11 +247,11 @@ func (s *Story) Around(f *model.Frame) (last, next Phase) {
 	return s.split[0], s.split[1]
 }
 
-// WasPaused reports whether the controller has resumed from a pause at or after the given record number.
+// WasPaused reports whether the controller was paused just before the given record or any later one.
 func (s *Story) WasPaused(from int) bool { return s.stopped > 0 && s.stopped >= from }
 
 // Written reports whether the next step in f continues a phase that has already written to
-// ZooKeeper. Call it on the whole cluster's story.
+// ZooKeeper. The receiver must be the story of the whole cluster, not of one topic.
 func (s *Story) Written(f *model.Frame) bool {
 	next := &model.Record{Step: f.At}
 	if f.Past != nil {
@@ -267,8 +267,8 @@ func (s *Story) Written(f *model.Frame) bool {
 	return sofar.Writes && !t.Refused && sofar.Reorders == 0
 }
 
-// Single returns a phase that consists of record r alone. If r is not one of this story's
-// transitions or deletion queue changes, Single returns the zero Phase.
+// Single returns a phase that consists of record r alone. The record must belong to this story and
+// be a transition or a change to the deletion queue. Otherwise Single returns the zero Phase.
 func (s *Story) Single(r *model.Record) Phase {
 	t, kind, ok := memberOf(r)
 	if !ok || !s.follows(t.Subject.Topic) {
@@ -279,8 +279,8 @@ func (s *Story) Single(r *model.Record) Phase {
 	return p
 }
 
-// LastMember returns the record of p's last transition or deletion queue change, or nil if there is
-// none. It ignores records that don't belong to this story.
+// LastMember returns the last record in p that is a transition or a change to the deletion queue,
+// or nil if there is none. It ignores records that don't belong to this story.
 func (s *Story) LastMember(f *model.Frame, p *Phase) *model.Record {
 	for n := p.Last; p.Count > 0 && n >= max(p.First, f.History.First); n-- {
 		if t, _, ok := memberOf(f.History.Record(n)); ok && s.follows(t.Subject.Topic) {
@@ -290,9 +290,9 @@ func (s *Story) LastMember(f *model.Frame, p *Phase) *model.Record {
 	return nil
 }
 
-// Between returns the phases that made transitions between two points in the history. Each point is
-// identified by the first result of Around at that point. If a phase is only partly inside the
-// interval, its other transitions are left out.
+// Between returns the phases that made transitions between two points in the history. To specify a
+// point, pass the phase that precedes it, which is the first result of Around. If a phase is only
+// partly inside the interval, the transitions outside the interval are left out.
 func (s *Story) Between(from, to *Phase) (list []Phase) {
 	first := sort.Search(len(s.Phases), func(i int) bool { return s.Phases[i].Last >= from.First })
 	for i := first; i < len(s.Phases) && to.Exists() && s.Phases[i].First <= to.First; i++ {

@@ -2,8 +2,8 @@ package story
 
 import "kstate/model"
 
-// Upcoming returns the phase that the pending step will start or continue, as far as f's forecast
-// predicts it. Without a complete forecast, the phase contains only the pending step.
+// Upcoming returns the phase that the pending step will start or continue, as predicted by f's
+// forecast. If the forecast is missing or incomplete, the phase contains only the pending step.
 func (s *Story) Upcoming(f *model.Frame) Phase {
 	held := model.Record{Step: f.At}
 	var p Phase
