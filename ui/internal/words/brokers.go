@@ -11,8 +11,8 @@ func BrokerState(b *model.BrokerStatus) string {
 	return strings.TrimSuffix(b.State.Text()+", "+b.Behavior, ", ")
 }
 
-// LastSeen describes when and at which endpoints a broker was last registered. It returns "" if
-// seen is false, meaning that kstate didn't see the broker go down.
+// LastSeen describes when a broker was last registered and what its endpoints were. The boolean
+// argument says whether kstate saw the broker go down. If it is false, LastSeen returns "".
 func LastSeen(gone model.Departure, seen bool) string {
 	if !seen {
 		return ""

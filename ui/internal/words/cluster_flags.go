@@ -10,9 +10,9 @@ import (
 // ui.Options.ClusterFlags.
 type ClusterFlags string
 
-// Of returns the flags that make a suggested shell command connect to the cluster shown in f. The
-// result begins with a space. For a simulated cluster, it has only the address and no login flags,
-// even if the cluster is a copy of the live one.
+// Of returns the flags that a suggested shell command needs in order to connect to the cluster
+// shown in f. The result begins with a space. For a simulated cluster, the result has only the
+// address and no login flags, even if the cluster is a copy of the live one.
 func (c ClusterFlags) Of(f *model.Frame) string {
 	switch {
 	case f.Mode.Replays():

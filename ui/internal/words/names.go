@@ -111,8 +111,8 @@ func shortList(v *model.View, list string, by int) string {
 	return short
 }
 
-// FitLists shortens any lists of long topic or partition names in l, replacing their last entries
-// with "and N more". It drops only as many as are needed to fit l in w columns.
+// FitLists tries to fit l in w columns by shortening its lists of long topic or partition names. It
+// replaces the end of a list with "and N more", removing no more names than necessary.
 func FitLists(v *model.View, l canvas.Line, w int) canvas.Line {
 	over := canvas.Width(l.Text()) - w
 	if over <= 0 {

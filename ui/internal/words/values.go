@@ -68,7 +68,7 @@ func Duration(ms int64) string {
 	return fmt.Sprintf("%dh", ms/3_600_000)
 }
 
-// NumberIf formats n if known is true and returns "-" otherwise.
+// NumberIf formats n if its value is known, and returns "-" otherwise.
 func NumberIf[N int32 | int64](known bool, n N) string {
 	if !known {
 		return "-"
@@ -88,13 +88,13 @@ func Rounded(n int) string {
 	return itoa(n/1_000_000) + "M"
 }
 
-// Bar returns a horizontal bar for the value n, made by repeating cell. The bar is w cells long
-// when n equals most. Its length is rounded up, so any positive n is visible.
+// Bar returns a horizontal bar for the value n, made by repeating the given cell. The maximum value
+// (most) produces a bar of w cells. The length is rounded up, so any positive n is visible.
 func Bar(cell string, n, most, w int) string {
 	return strings.Repeat(cell, max(0, (n*w+most-1)/max(most, 1)))
 }
 
-// Marked prefixes text with "~ " if inferred is true.
+// Marked returns the text, prefixed with "~ " if it describes something that kstate has only inferred.
 func Marked(text string, inferred bool) string {
 	if inferred {
 		return "~ " + text
@@ -148,8 +148,8 @@ func Sentence(phrase string) string {
 // NotKnown replaces a count before anything was read. Zero would be a guess.
 const NotKnown = "-"
 
-// RefusingText returns a phrase such as "reject acks=all" or "reject all writes". It is meant to
-// follow the number of partitions that have a leader but reject writes.
+// RefusingText returns a phrase such as "reject acks=all" or "reject all writes". The phrase describes
+// partitions that reject writes despite having a leader, and is meant to follow their count.
 func RefusingText(c model.ServiceCounts) string {
 	verb := "reject"
 	if c.Refusing() == 1 {
