@@ -77,8 +77,8 @@ func (t *Tree) Tallies() []Tally { return t.index.tallies }
 func (t *Tree) HasChangesBelow(id ID) bool { return len(t.changed[string(id)]) > 0 }
 
 // ChangeAfter returns the first changed row after id in tree order, or Root if there is none. It
-// skips the descendants of added and removed rows. It also skips groups, which only repeat the
-// changes of other rows.
+// skips the descendants of added and removed rows. It also skips group rows (see [ID.IsGroup]),
+// which only repeat the changes of other rows.
 func (t *Tree) ChangeAfter(id ID) (next ID) {
 	if id == Root || t.Change(id) < Added {
 		next = t.changeBelow(id, "")

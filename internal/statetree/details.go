@@ -14,9 +14,8 @@ type Details struct {
 	Errors []string // about znodes that cannot be decoded
 }
 
-// Details returns the controller's in-memory values for a row, along with the corresponding values
-// in ZooKeeper if they are available. id must not identify a znode row, but it may identify a row
-// that doesn't exist.
+// Details returns the controller's in-memory values for a row, along with the corresponding values in
+// ZooKeeper if they are available. It must not be called for a znode row. The row doesn't have to exist.
 func (t *Tree) Details(id ID) (d Details) {
 	s := id.Subject()
 	switch id.kind() {

@@ -9,14 +9,14 @@ import (
 
 const maxFound = 1000
 
-// Find searches for rows whose names contain text, ignoring case. It returns the IDs of up to
-// maxFound rows, with exact matches first, and the total number of matches.
+// Find searches for rows whose names contain the given text, ignoring case. It returns the IDs of
+// up to maxFound rows, with exact matches first. It also returns the total number of matches.
 //
 // Some kinds of text are handled specially:
 //   - Text with slashes is matched against znode paths. Its last element must match the start of
 //     the znode's name.
 //   - A partition name such as "orders-0" matches partition 0 of every topic whose name ends in "orders".
-//   - If text names a Kafka variable that has no row, it matches the most closely related row.
+//   - The name of a Kafka variable that has no row of its own matches the most closely related row.
 func (t *Tree) Find(text string) (rows []string, matches int) {
 	text = strings.TrimRight(unqualified(text), "/")
 	if text == "" {

@@ -53,8 +53,8 @@ type group struct {
 	topics []*model.Topic // by name
 }
 
-// A grouping holds the groups for each field whose members are grouped by value, such as
-// partitionStates. It is keyed by field and then by value.
+// A grouping maps a controller field and a value to the group of partitions or replicas that have
+// that value. It covers only the fields that are displayed in groups, such as partitionStates.
 type grouping map[*field]map[string]*group
 
 // groups visits every partition, unless the inspection has brought the result.

@@ -150,8 +150,8 @@ func (id ID) hasOwnChildren() bool {
 	return true
 }
 
-// Original resolves an alias, which is a row that repeats another, such as a partition listed under
-// its state. It returns the ID of the repeated row, or id itself if id is not an alias.
+// Original returns the ID of the row that id is an alias for, or id itself if it is not an alias. An alias is
+// a row that repeats another row. For example, a partition is listed again under its state.
 func (id ID) Original() ID {
 	if id.kind() == aliasRow {
 		return IDOf(id.Subject())

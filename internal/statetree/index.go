@@ -14,7 +14,8 @@ type index struct {
 	tallies     []Tally
 }
 
-// Index traverses the whole tree to compute in.Changed and in.Index. in.Now must not be nil.
+// Index traverses the whole tree to fill in the inspection's Changed and Index fields. The
+// inspection's Now field must not be nil.
 func Index(f *model.Frame, in *model.Inspection) {
 	result := &index{}
 	in.Changed = map[string][]string{}

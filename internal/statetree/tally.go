@@ -16,8 +16,8 @@ type Tally struct {
 	OfState bool // Former and Text are states
 }
 
-// Rows describes the affected rows, either as a count such as "3 partitions" or, for a single row
-// with a short name, by that name.
+// Rows describes the affected rows with a count, such as "3 partitions". If there is only one row
+// and its name is short, Rows returns the name instead.
 func (x Tally) Rows() string {
 	const longestName = 16
 	switch s := x.First.Subject(); {

@@ -21,8 +21,8 @@ type Tree struct {
 	index   *index
 }
 
-// New returns the tree for frame f. The inspection supplies the znodes and the last step's changes.
-// It may be nil, but otherwise in.Now must be set.
+// New returns the tree for frame f. The optional inspection supplies the znodes and the last step's
+// changes. If it is not nil, its Now field must be set.
 func New(f *model.Frame, in *model.Inspection) *Tree {
 	if in == nil {
 		in = &model.Inspection{Now: MomentOf(f)}

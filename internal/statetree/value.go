@@ -94,8 +94,8 @@ func (k Key) Label() string {
 	return labels[k.attribute] + k.of
 }
 
-// IsState reports whether the value is a partition or replica state or a count of states. ZooKeeper
-// doesn't store states, so they can only be inferred from znodes.
+// IsState reports whether k identifies a partition state, a replica state or a count of states.
+// ZooKeeper doesn't store these states, so an observer can only infer them from the znodes.
 func (k Key) IsState() bool {
 	return k.attribute == attrState || k.attribute == attrStateCount || k.attribute == attrReplicaOn
 }
@@ -124,8 +124,9 @@ const (
 	present
 )
 
-// A Datum is a value as reported by one source, such as the controller or ZooKeeper. The value may
-// be present as text, absent or unknown. The zero Datum means that the source doesn't apply.
+// A Datum is a value as reported by one source, such as the controller or ZooKeeper. It either
+// holds the value as text or records that the value is absent or unknown. The zero Datum means that
+// the source isn't relevant to the value.
 type Datum struct {
 	presence presence
 	text     string

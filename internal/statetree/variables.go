@@ -11,8 +11,8 @@ import (
 //go:embed variables.txt
 var variablesFile string
 
-// A variable maps a name from Kafka's source code to the row that a search for the name should
-// find. It is needed if the row has a different name or is a group that may be empty.
+// A variable lets a search for a name from Kafka's source code find the corresponding row. It is
+// needed if the row has a different name, or if the row is a group that may be empty.
 type variable struct {
 	name, note string
 	row        ID
@@ -45,9 +45,9 @@ func variablesWith(text string) (found []variable) {
 	return found
 }
 
-// WhyFound explains why a search for text found row id even though the row's name doesn't match.
-// The explanation names the matching Kafka variable and says how it relates to the row. If the
-// row's own name matches, WhyFound returns "".
+// WhyFound explains why a search for the given text found a row whose name doesn't contain that
+// text. The explanation names the matching Kafka variable and says how it relates to the row. If
+// the row's own name matches, WhyFound returns "".
 func WhyFound(id ID, text string) (why string) {
 	text = unqualified(text)
 	if containsFold(id.Name(), text) {
