@@ -86,8 +86,8 @@ type Control struct {
 }
 
 // NewControl prepares kstate to control a real cluster. It checks that the cluster can use a
-// ZooKeeper-mode controller, chooses a controller ID, and creates the journal and, if necessary,
-// the chroot. The caller must call Run next.
+// ZooKeeper-mode controller and chooses a controller ID. It also creates the journal, and creates
+// the chroot if necessary. The caller must call Run next.
 func NewControl(ctx context.Context, opt ControlOptions) (*Control, error) {
 	c := &Control{opt: opt, settings: clusterSettings{given: opt.Settings, listeners: opt.Listeners, ownRules: opt.Rules != nil, wake: make(chan struct{}, 1)}}
 	c.settings.survey.Store(&brokerSurvey{})
@@ -108,9 +108,12 @@ func NewControl(ctx context.Context, opt ControlOptions) (*Control, error) {
 	return c, nil
 }
 
-// Run competes for the controller role until ctx is done or show returns, and then resigns. It
-// returns an error if the controller can't continue. If show is nil, Run has no dashboard and
-// reports status changes through ControlOptions.Say.
+// Run takes part in the controller election and acts as the controller whenever it wins. It resigns
+// and returns when ctx is done or the dashboard callback (show) returns. It returns an error if the
+// controller can't continue.
+//
+// If the callback is nil, there is no dashboard, and Run reports status changes through
+// ControlOptions.Say.
 func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) error) error {
 	defer func() {
 		if err := c.journal.Close(); err != nil {

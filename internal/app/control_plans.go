@@ -89,8 +89,9 @@ func (e ownEngine) Urgent(ctx context.Context) (string, error) {
 	return f.Urgent, err
 }
 
-// TakeOver makes kstate take over from the current controller, whose broker ID is from. If from is
-// engine.NoController, it leaves the choice to the normal election unless --take-over was passed.
+// TakeOver makes kstate replace the current controller, which has the given broker ID. If the ID is
+// engine.NoController, the normal election decides who becomes the controller. With --take-over,
+// kstate also replaces a broker that wins that election.
 func (e ownEngine) TakeOver(from int32) {
 	if from != engine.NoController || e.opt.TakeOver {
 		e.input(&model.OperatorTakesOver{From: from})

@@ -8,8 +8,8 @@ import (
 	"kstate/model"
 )
 
-// brokerTraffic tracks which brokers have sent requests to kstate's controller and which are
-// rejecting its requests as unauthorized.
+// brokerTraffic tracks which brokers have sent requests to kstate's controller. It also tracks
+// which brokers are rejecting the controller's requests as unauthorized.
 type brokerTraffic struct {
 	mu          sync.Mutex
 	callers     []int32             // that have reached a listener; replaced, never changed: frames hold it

@@ -187,8 +187,9 @@ func (l *Lab) AwaitController(ctx context.Context) {
 	l.awaitRest(ctx, time.Millisecond, func(f *model.Frame) bool { return f.Controller.Self })
 }
 
-// Flush returns an up-to-date frame. It first waits for all earlier commands to be handled and for
-// ZooKeeper's pending watch notifications to arrive. Work started by a command may still be in progress.
+// Flush returns an up-to-date frame. It first waits until all earlier commands have been handled
+// and any pending ZooKeeper watch notifications have arrived. Work started by a command may still
+// be in progress.
 func (l *Lab) Flush(ctx context.Context) (model.Frame, error) {
 	// Commands are handled in order, and this one does nothing in a lab.
 	if _, err := l.Session().Execute(ctx, model.KeepPaused{}); err != nil {

@@ -9,9 +9,9 @@ import (
 	"kstate/model"
 )
 
-// LabZnodes converts snap to a lab's initial znodes, omitting any that are unreadable. It also
-// omits ephemeral znodes, whose sessions don't exist in the lab. Broker registrations are the
-// exception, because simulated brokers take them over.
+// LabZnodes returns the initial znodes for a lab that simulates the cluster in the given snapshot.
+// It omits unreadable znodes. It also omits ephemeral znodes, because their sessions don't exist in
+// the lab. Broker registrations are kept, however, because the simulated brokers take them over.
 func LabZnodes(snap *state.Snapshot) []server.Znode {
 	znodes, _ := labZnodes(context.Background(), snap)
 	return znodes

@@ -37,8 +37,8 @@ type ObserveOptions struct {
 	Say            func(string)    // gets the messages for an operator who doesn't see the screen
 }
 
-// Observe follows a live cluster until ctx is done or show returns. If show is nil, there is no
-// dashboard and events are reported through opt.Say.
+// Observe monitors a live cluster until ctx is done or the dashboard callback (show) returns. If
+// the callback is nil, there is no dashboard and events are reported through opt.Say.
 func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -105,9 +105,8 @@ func observedScreen(ctx context.Context, o *observe.Observer, given *config.Brok
 	return withForks(ctx, Screen{o.Frames(), o.Do}, now, opt)
 }
 
-// Watch follows a live cluster and passes each event to the tell callback. It runs until ctx is
-// done or the callback returns an error. The broker settings (given) and the client (brokers) are
-// optional and may be nil.
+// Watch monitors a live cluster and passes each event to the callback. It runs until ctx is done or the
+// callback returns an error. The broker config and the broker client are optional and may be nil.
 func Watch(ctx context.Context, conn *zkwatch.Conn, source string, given *config.Broker, brokers *client.Client, tell func(observe.Event) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)

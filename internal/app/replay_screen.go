@@ -11,8 +11,8 @@ import (
 	"kstate/model"
 )
 
-// ReplayScreen loads the recorded history that opt specifies and returns a Screen that shows it
-// until ctx is done.
+// ReplayScreen loads the recording specified by opt and returns a Screen for browsing it. The
+// Screen runs until ctx is done.
 func ReplayScreen(ctx context.Context, opt replay.PastOptions, t TimeOptions) (Screen, error) {
 	opt.Derive, opt.MaxTransactions = true, int(t.HistoryBytes/replay.TransactionBytes)
 	r, err := replay.OpenRecording(ctx, opt)

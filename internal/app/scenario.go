@@ -23,8 +23,9 @@ type ScenarioReport interface {
 	End(script.Outcome)
 }
 
-// PlayScenario runs the setup of opt.Scenario in a new lab and returns the number of failed expectations. If
-// solution is true, it also runs the scenario's solution and checks that the goal is reached.
+// PlayScenario runs the setup of opt.Scenario in a new lab and returns the number of failed
+// expectations. If the solution flag is set, it also runs the scenario's solution and checks that
+// the goal is reached.
 func PlayScenario(ctx context.Context, opt LabOptions, solution bool, report ScenarioReport) (failed int, err error) {
 	l, err := startLab(ctx, opt, report)
 	if err != nil {
@@ -46,8 +47,8 @@ func PlayScenario(ctx context.Context, opt LabOptions, solution bool, report Sce
 	return failed, nil
 }
 
-// AwaitSetup waits for the scenario's setup to finish. If any line failed, it returns an error that
-// names the first one.
+// AwaitSetup waits for the scenario's setup script to finish. If any line of the script failed, it
+// returns an error that identifies the first such line.
 func (l *Lab) AwaitSetup() (err error) {
 	r := l.scenario.Load()
 	if r == nil {

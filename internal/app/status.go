@@ -10,7 +10,8 @@ import (
 	"kstate/model"
 )
 
-// notices prints each of a session's notices once, even though they appear in many frames.
+// A notices value prints a session's notices. It prints each one only once, even though a notice
+// appears in many frames.
 type notices struct {
 	say  func(string)
 	last uint64
