@@ -103,7 +103,7 @@ type ReassignmentTarget struct {
 type AlterPartitionReassignmentsResponse struct {
 	Error      KafkaError
 	Partitions []PartitionError
-	Message    string `json:",omitempty"` // message for the partitions' errors; empty to use Kafka's default
+	Message    string `json:",omitempty"` // error message shared by the failed partitions; empty to use Kafka's default
 }
 
 // ListPartitionReassignments requests the ongoing reassignments of the given partitions, or of all
@@ -138,10 +138,12 @@ type AllocateProducerIDsResponse struct {
 	Len   int32
 }
 
-// Mutation holds the fields shared by CreateTopics, DeleteTopics and CreatePartitions. From
-// identifies the client whose quota is charged. Rate is that client's controller_mutation_rate in
-// partitions per second, or 0 for no limit. If Strict is set, a request that exceeds the quota is
-// rejected instead of throttled. Strict depends on the request version.
+// Mutation holds the fields shared by CreateTopics, DeleteTopics and CreatePartitions.
+//
+// The From field identifies the client whose quota is charged. Rate is that client's
+// controller_mutation_rate in partitions per second, or 0 for no limit. If Strict is set, a request
+// that exceeds the quota is rejected instead of throttled. The request's version determines whether
+// Strict is set.
 type Mutation struct {
 	From          string
 	Rate          float64
@@ -157,9 +159,9 @@ type CreateTopics struct {
 	Topics       []NewTopic
 }
 
-// A NewTopic describes one topic in a CreateTopics request. It sets either Partitions and
-// ReplicationFactor or an explicit Assignment, keyed by partition number. A Partitions or
-// ReplicationFactor of -1 selects the broker's default.
+// A NewTopic describes one topic in a CreateTopics request. The replicas are specified in one of
+// two ways: by Partitions and ReplicationFactor, or by an explicit Assignment keyed by partition
+// number. A value of -1 for Partitions or ReplicationFactor selects the broker's default.
 type NewTopic struct {
 	Topic             string
 	Partitions        int32
@@ -194,8 +196,8 @@ type DeleteTopics struct {
 	Access  []TopicAccess // permissions for each element of Topics; nil allows everything
 }
 
-// TopicAccess holds a client's permissions on a topic. Topic is the name that the permissions were
-// checked against, and is empty if the request gave an unknown topic ID.
+// TopicAccess holds a client's permissions on a topic. The Topic field is the name that was used to
+// check them. It is empty if the request gave an unknown topic ID.
 type TopicAccess struct {
 	Topic            string
 	Describe, Delete bool

@@ -2,9 +2,9 @@ package model
 
 import "encoding/json"
 
-// A Change is one step in a what-if simulation, such as a broker failure or a znode write. Do names
-// the action and determines which other fields apply. Changes can also be listed under "steps" in a
-// tree file (a JSON snapshot of a cluster).
+// A Change is one step in a what-if simulation, such as a broker failure or a znode write. The Do
+// field names the action and determines which other fields apply. A JSON snapshot of a cluster (a
+// tree file) can also list changes under its "steps" key.
 type Change struct {
 	Do             string          `json:"do"`
 	Broker         int32           `json:"broker"`

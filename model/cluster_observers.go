@@ -5,8 +5,9 @@ import "slices"
 // Confluent Server has observers: replicas that copy their partition, and stay out of the ISR on
 // purpose. Only a view of a tree has them.
 
-// An observerSet is a bitmask of the positions in a partition's replica list that hold observers.
-// It fits into the padding of a Partition, but can't mark replicas beyond the 32nd.
+// An observerSet is a bitmask that marks which of a partition's replicas are observers (see
+// Partition.IsObserver). Bit i stands for position i in the replica list. The mask has only 32 bits
+// so that it fits into the padding of a Partition, and later replicas can't be marked.
 type observerSet uint32
 
 // IsObserver reports whether the partition's replica on broker is an observer, a Confluent Server
@@ -28,8 +29,8 @@ func (p *Partition) SyncReplicas() []int32 {
 	return slices.DeleteFunc(slices.Clone(p.Assignment.Origin()), p.IsObserver)
 }
 
-// SetObservers marks the replicas of tp on the given brokers as observers. The partition must be
-// assigned, and the marks last until its assignment is updated.
+// SetObservers records which brokers hold observer replicas of tp. The partition must already be
+// assigned. Updating its assignment clears the observers.
 func (c *Cluster) SetObservers(tp TopicPartition, brokers []int32) {
 	var set observerSet
 	for i, id := range c.Assignment(tp).Replicas {

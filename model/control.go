@@ -14,8 +14,8 @@ type ControllerSettings struct {
 	ReplicationFactor      int16
 	QuotaWindows           int
 	// TopicDefaults holds the default topic configs, which are used to validate a new topic's
-	// configs. It omits UncleanSetting, because the UncleanEnabled and UncleanDisabled inputs
-	// control that default.
+	// configs. It omits the default for unclean election, which is set by the UncleanEnabled and
+	// UncleanDisabled inputs instead.
 	TopicDefaults map[string]string
 }
 
@@ -32,9 +32,8 @@ func (*OperatorTakeover) State() ControllerState { return StateControllerChange 
 type (
 	// TakeOver is the command that makes kstate the controller in place of a broker.
 	TakeOver struct{}
-	// KeepPaused is a command that extends the time limit of a pause by signalling that the
-	// operator is still present. It doesn't extend the limit while Frame.Urgent or
-	// Frame.ClientWaits is set.
+	// KeepPaused is a command that signals that the operator is still present, which postpones the timeout of
+	// a pause. It doesn't postpone the timeout while Frame.Urgent or Frame.ClientWaits is set.
 	KeepPaused struct{}
 )
 

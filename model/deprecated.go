@@ -135,7 +135,7 @@ func (r *ListPartitionReassignments) AskName() string { return r.RequestName() }
 // Deprecated: Use RequestName.
 func (r *UpdateFeatures) AskName() string { return r.RequestName() }
 
-// QueueSize returns the number of requests waiting behind the first one.
+// QueueSize returns the number of requests waiting behind the head of the queue.
 // Kafka: ControllerChannelManager, gauge QueueSize.
 //
 // Deprecated: Use Depth, which counts the first one too.
@@ -189,7 +189,8 @@ func InterBrokerProtocols() []InterBrokerProtocol {
 var DecodeCategories = []DecodeCategory{MissingField, UnknownField, WrongType, NotObject, NotJSON, UnsupportedVersion,
 	InvalidValue, NotANumber, OutOfRange, NullPayload}
 
-// PeekedZnode converts r, the result of a call that read only path, to a Znode.
+// PeekedZnode converts r to a Znode. The result r must come from a call whose only operation was to
+// read the given path.
 //
 // Deprecated: kstate does not use it.
 func PeekedZnode(path string, r Result) Znode {
@@ -212,8 +213,8 @@ func PeekedZnode(path string, r Result) Znode {
 // Deprecated: kstate does not use it.
 func ConfigTypePath(entityType string) string { return ConfigPath + "/" + entityType }
 
-// DelegationTokenChangePath returns the path of a delegation token change notification. See
-// IsrChangePath for the meaning of sequence.
+// DelegationTokenChangePath returns the path of a delegation token change notification. The
+// sequence argument works as in IsrChangePath.
 //
 // Deprecated: kstate does not use it.
 func DelegationTokenChangePath(sequence string) string {
@@ -240,8 +241,8 @@ func ACLResourcePath(pattern, resourceType, name string) string {
 	return ACLTypePath(pattern, resourceType) + "/" + name
 }
 
-// ACLChangePath returns the path of an ACL change notification. See IsrChangePath for the meaning
-// of sequence.
+// ACLChangePath returns the path of an ACL change notification. The sequence argument works as in
+// IsrChangePath.
 //
 // Deprecated: kstate does not use it.
 func ACLChangePath(pattern, sequence string) string {

@@ -24,8 +24,8 @@ type PartitionDiff struct {
 	Before, After *Partition
 }
 
-// DiffViews returns the differences between two views. If both have the same registered brokers, it
-// saves time by skipping topics whose data the views share.
+// DiffViews returns the differences between two views. As an optimization, it skips the partitions of any
+// topic that the views share in memory, provided that the same brokers are registered in both.
 func DiffViews(before, after *View) *ViewDiff {
 	d := &ViewDiff{}
 	for _, id := range union(before.LiveOrShuttingDown(), after.LiveOrShuttingDown()) {

@@ -8,8 +8,8 @@ import "slices"
 
 type (
 	// DropStep is a command that discards the pending step instead of executing it. The controller
-	// ends its current epoch, starts a new one and pauses again. Any topic deletions in
-	// Frame.Stepped are always cancelled too.
+	// ends its current epoch, starts a new one and pauses again. The command also cancels any topic
+	// deletions that the operator is stepping through (see Frame.Stepped).
 	DropStep struct {
 		Position uint64 // position of the step that the operator saw; 0 for whichever step is pending
 		Abandon  bool   // also cancel Frame.Request
@@ -30,16 +30,15 @@ type DropPlan struct {
 }
 
 // A Withdrawal lists the changes to undo when the operator discards a pending step (see DropStep).
-// The controller undoes them before it reloads the cluster's state. Otherwise it would complete the
-// cancelled request in its new epoch.
+// The controller undoes them before it reloads the cluster's state, so that it won't resume a
+// cancelled request in its next epoch.
 type Withdrawal struct {
 	Deletions []string `json:",omitempty"`
-	// Leaders holds the leaders and ISRs that a topic deletion overwrote in ZooKeeper and that must
-	// be restored.
+	// Leaders holds the leaders and ISRs to restore in ZooKeeper because a topic deletion overwrote them.
 	Leaders []FormerLeader `json:",omitempty"`
 	// Gone lists the brokers to remove from the ISRs, in order. These brokers failed, and the
-	// controller hasn't finished handling their failure. They are removed even if they have since
-	// returned, because they may have lost the end of their logs.
+	// controller hasn't finished handling the failures. They are removed even if they have since
+	// restarted, because their logs may be missing the latest records.
 	Gone []int32 `json:",omitempty"`
 	// Reassignments lists the reassignments to undo, each with the replicas to restore.
 	Reassignments     []ReassignmentTarget `json:",omitempty"`
@@ -56,8 +55,9 @@ type FormerLeader struct {
 	ISR    []int32
 }
 
-// WithoutBrokers returns l with the brokers in gone removed from the ISR, in order. It never removes the last
-// ISR member. If it removes the leader, Leader becomes NoLeader. The epochs are unchanged.
+// WithoutBrokers returns a copy of l with the given brokers removed from the ISR one by one. It
+// never removes the last ISR member. If it removes the leader, the Leader field becomes NoLeader.
+// The epochs are unchanged.
 func (l LeaderAndIsr) WithoutBrokers(gone []int32) LeaderAndIsr {
 	for _, id := range gone {
 		if len(l.ISR) < 2 || !slices.Contains(l.ISR, id) {
@@ -81,21 +81,21 @@ type HeldRequest struct {
 	TooLate string
 
 	Done    string // sentences describing what has happened so far
-	Lost    string // what stays lost even if the request is cancelled; may be empty
+	Lost    string // describes any loss that cancelling the request can't undo; may be empty
 	Returns string // describes the state after the request is cancelled
 	Repeats string // why the controller would repeat the work in its next epoch; empty if it wouldn't
-	// Prevention describes how DropStep.Prevent would stop the controller from redoing the
-	// cancelled request. It is empty if that can't be prevented.
+	// Prevention describes how kstate can stop the controller from redoing the cancelled request
+	// (see DropStep.Prevent). It is empty if kstate has no way to do so.
 	Prevention string
 
-	Withdrawal   Withdrawal // the changes that cancel the request, including those for Prevention
+	Withdrawal   Withdrawal // the changes needed to cancel the request and to apply Prevention
 	InMemory     bool       // the request isn't stored in ZooKeeper, so it ends with the controller epoch
 	LosesRecords bool       // the request is an election that can lose records
 }
 
-// Withdrawn returns the changes to undo when c discards a step of request r, which may be nil. They
-// always include any ISRs that a topic deletion has shrunk, even if c.Abandon is false. The
-// controller couldn't recover those ISRs in a later epoch.
+// Withdrawn returns the changes to undo when command c discards one of r's steps. If a topic deletion has
+// shrunk any ISRs, the result restores them even if c doesn't cancel the request. The controller would be
+// unable to recover those ISRs in a later epoch. If r is nil, the result is empty.
 func (r *HeldRequest) Withdrawn(c DropStep) Withdrawal {
 	if r == nil {
 		return Withdrawal{}
@@ -111,8 +111,8 @@ func (r *HeldRequest) Withdrawn(c DropStep) Withdrawal {
 	return w
 }
 
-// WithStepped returns a copy of w that also cancels the topic deletions in stepped, which may be
-// nil. See Frame.Stepped.
+// WithStepped returns a copy of w that also cancels the topic deletions that the operator is
+// stepping through (see Frame.Stepped). If the argument is nil, it returns w unchanged.
 func (w Withdrawal) WithStepped(stepped *HeldRequest) Withdrawal {
 	if stepped == nil {
 		return w
@@ -126,8 +126,9 @@ func (w Withdrawal) WithStepped(stepped *HeldRequest) Withdrawal {
 	return w
 }
 
-// Outdated explains why a pending step has become harmful during a pause. This happens when a
-// broker starts or stops, a config change forbids the step, or the step's request is cancelled.
+// Outdated explains why a pending step has become harmful during a pause. For example, a broker may
+// have started or stopped. A config change may also have forbidden the step, or the request behind
+// it may have been cancelled.
 type Outdated struct {
 	Change string // what changed, e.g. "broker 4 is back"
 	Cost   string // the harm that the step would do, e.g. "lose records of ledger-0"
@@ -142,9 +143,9 @@ func (f *Frame) SteppedTopics() []string {
 	return f.Stepped.Withdrawal.Deletions
 }
 
-// StopsToErase reports whether a resumed controller will pause again before it erases data. This
-// applies to each destructive phase of the topic deletions in f.Stepped. It is true if f.Pace
-// limits the controller's speed or if any breakpoint can pause it.
+// StopsToErase reports whether the controller, once resumed, will pause before each destructive
+// phase of the topic deletions in f.Stepped. It will if it has a speed limit (f.Pace) or if any
+// breakpoint can pause it.
 func (f *Frame) StopsToErase() bool {
 	return f.Pace > 0 || slices.ContainsFunc(f.Breakpoints, Breakpoint.Stops)
 }

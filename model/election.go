@@ -60,7 +60,8 @@ type Candidate struct {
 // Electable reports whether the candidate can become the leader without losing records.
 func (c *Candidate) Electable() bool { return c.Online && c.InISR && !c.ShuttingDown }
 
-// String returns a sentence saying that the candidate is up and in sync, or why it can't be elected.
+// String returns a sentence that explains why the candidate can't be elected cleanly. If it can be,
+// the sentence says that it is up and in sync.
 func (c *Candidate) String() string {
 	return cmp.Or(c.Obstacle(), fmt.Sprintf("broker %d is up and in sync", c.Broker))
 }
@@ -92,13 +93,15 @@ type Verdict struct {
 	Candidates []Candidate // the replicas, in the order in which they were considered
 	// New is the leader and ISR to write to ZooKeeper, or nil if no leader was elected. Its
 	// PartitionEpoch is unchanged from before the election.
-	New        *LeaderAndIsr
-	Recipients []int32 // brokers that are sent LeaderAndIsr once New is written; unused if New is nil
-	Why        string  // why no leader was elected
+	New *LeaderAndIsr
+	// Recipients lists the brokers that get a LeaderAndIsr request once the new leader has been
+	// written to ZooKeeper. It is unused if New is nil.
+	Recipients []int32
+	Why        string // why no leader was elected
 }
 
-// String returns the strategy followed by the new leader, ISR and leader epoch, or by the reason
-// why the election failed.
+// String returns the election's strategy and outcome. The outcome is either the new leader, ISR and
+// leader epoch, or the reason why the election failed.
 func (v *Verdict) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s: ", v.Strategy)

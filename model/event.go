@@ -43,8 +43,8 @@ type Event interface {
 	State() ControllerState
 }
 
-// A QueuedEvent is an Event that has been added to the controller's queue. Seq numbers an engine's
-// events starting at 1, and Cause describes the input that triggered the event.
+// A QueuedEvent is an Event that has been added to the controller's queue. Seq is the event's sequence
+// number, starting at 1 in each engine. Cause describes the input that triggered the event.
 type QueuedEvent struct {
 	Seq        uint64
 	Event      Event
@@ -52,7 +52,8 @@ type QueuedEvent struct {
 	Cause      string
 }
 
-// The controller's events. Where present, RequestID identifies the client or broker request to respond to.
+// The controller's events. If an event has a RequestID field, it identifies the request that the
+// controller must respond to.
 type (
 	// Startup runs when the process starts, and tries to become the controller.
 	Startup struct{}
@@ -83,7 +84,7 @@ type (
 	PartitionReassignmentIsrChange struct{ TopicPartition }
 	// AutoPreferredReplicaLeaderElection is queued periodically by the automatic leader balancer.
 	AutoPreferredReplicaLeaderElection struct{}
-	// UncleanLeaderElectionEnable is queued when unclean elections are enabled by default.
+	// UncleanLeaderElectionEnable is queued when the default config changes to allow unclean elections.
 	UncleanLeaderElectionEnable struct{}
 	// TopicUncleanLeaderElectionEnable is queued when unclean elections are enabled for a topic.
 	TopicUncleanLeaderElectionEnable struct{ Topic string }
@@ -147,7 +148,7 @@ type (
 		Request   *AllocateProducerIDs
 	}
 	// ProtocolSettled is queued when the controller learns which inter-broker protocol the brokers
-	// support (see ProtocolLearned). This happens only if no protocol version is configured. Kafka
+	// support (see ProtocolLearned). It is queued only if no protocol version is configured. Kafka
 	// has no such event.
 	ProtocolSettled struct{ IBP InterBrokerProtocol }
 	// OperatorTransition attempts an illegal state transition so that the operator can watch the
@@ -158,7 +159,8 @@ type (
 		Strategy   Strategy
 		Partitions []TopicPartition
 	}
-	// NewTerm starts a new controller epoch after a StepDropped input. Kafka has no such event.
+	// NewTerm starts a new controller epoch after the pending step has been discarded (see
+	// StepDropped). Kafka has no such event.
 	NewTerm struct {
 		Withdraw Withdrawal
 		Abandons string `json:",omitempty"` // see StepDropped.Abandons

@@ -21,8 +21,8 @@ func PartitionFlags(tp TopicPartition) string {
 	return fmt.Sprintf(" --topic %s --partition %d", QuoteTopic(tp.Topic), tp.Partition)
 }
 
-// QuoteTopic returns topic, quoted for this platform's shells if it isn't a valid topic name. An
-// empty name is returned unchanged.
+// QuoteTopic returns a topic name in a form that is safe to use in this platform's shells. It
+// quotes invalid names, and returns valid or empty names unchanged.
 func QuoteTopic(topic string) string {
 	if topic == "" || ValidateTopicName(topic) == nil {
 		return topic
@@ -30,8 +30,8 @@ func QuoteTopic(topic string) string {
 	return shell.Quote(topic)
 }
 
-// A Finding describes a problem or noteworthy condition in a cluster. Fields such as Partition,
-// Topic and Broker identify its subject. Only the ones that apply to its Kind are set.
+// A Finding describes a problem or noteworthy condition in a cluster. Fields such as Partition, Topic and
+// Broker identify its subject. Which of these fields are set depends on the finding's Kind.
 type Finding struct {
 	Kind     string   `json:"kind"`
 	Severity Severity `json:"severity"`
@@ -44,19 +44,19 @@ type Finding struct {
 	// Fix lists the remedies that worked in a simulation, least harmful first. If the problem can't
 	// be simulated, it lists untested remedies.
 	Fix []Remedy `json:"fix,omitempty"`
-	// Advice lists everything that may help, best first. It includes the remedies in Fix and those
-	// that can't be simulated.
+	// Advice lists every remedy that may help, best first. It includes those in the Fix field as
+	// well as those that can't be simulated.
 	Advice []Advice `json:"-"`
-	// OfFrame reports whether the finding comes from a Frame instead of the znodes, in which case
-	// its remedies can't be simulated.
+	// OfFrame reports whether the finding was derived from a dashboard Frame instead of from the
+	// znodes. The remedies for such a finding can't be simulated.
 	OfFrame bool `json:"-"`
 	// Past reports whether the damage is already done and no remedy can undo it.
 	Past bool `json:"past,omitempty"`
 	// InProgress reports whether the finding is about ongoing work that will finish on its own.
 	// Text output combines all such findings into one note.
 	InProgress bool `json:"in_progress,omitempty"`
-	// Since is when the problem started, in Unix milliseconds, or 0 if unknown. It is an upper
-	// bound, so the problem may be older.
+	// Since is the time by which the problem had started, in Unix milliseconds, or 0 if unknown.
+	// The problem may have started earlier.
 	Since int64    `json:"since,omitempty"`
 	Try   []Remedy `json:"-"` // untested remedies for a problem that isn't visible in the znodes
 	// LeftOut reports whether the finding's remedies went untested because the simulation covered
@@ -70,8 +70,8 @@ type Finding struct {
 	Topic     string   `json:"topic,omitempty"`
 	Topics    []string `json:"topics,omitempty"`
 	Broker    *int32   `json:"broker,omitempty"`
-	// Brokers lists the brokers involved. If Broker is also set, they are the two ends of a broken
-	// network link.
+	// Brokers lists the brokers involved. If the Broker field is also set, this list holds the two
+	// ends of a broken network link.
 	Brokers    []int32  `json:"brokers,omitempty"`
 	Path       string   `json:"path,omitempty"`
 	Endpoint   string   `json:"endpoint,omitempty"`
@@ -80,7 +80,7 @@ type Finding struct {
 	*Reported           // nil unless the brokers were queried or the finding covers several partitions
 }
 
-// About returns the subject whose Explanation covers the finding.
+// About returns the Subject that the finding is about. The Explanation for that subject covers the finding.
 func (x *Finding) About() Subject {
 	tp, err := ParseTopicPartition(x.Partition)
 	ref := ParsePath(x.Path)

@@ -18,8 +18,8 @@ type Action struct {
 type Operands struct {
 	Brokers []int32  `json:"brokers,omitempty"`
 	Argv    []string `json:"argv,omitempty"` // command to run as is, without a shell
-	// Series holds the individual actions when this action is only a summary. It is used when they
-	// are too numerous or too long to display.
+	// Series holds the individual actions that this action summarizes. It is set only if they are
+	// too numerous or too long to display.
 	Series []Action `json:"-"`
 }
 
@@ -72,10 +72,11 @@ const (
 
 var bootstrapFlag = regexp.MustCompile(` --bootstrap-server \S+`)
 
-// CommandLine returns the action's complete shell command. The flags identify the cluster and are
-// appended to any kstate command except "kstate replay", which only reads files. If flags includes
-// --bootstrap-server, it replaces the one in the command, because the brokers' registered addresses
-// may be unreachable.
+// CommandLine returns the action's complete shell command. If it is a kstate command, CommandLine appends the
+// given flags, which identify the cluster. The exception is "kstate replay", which only reads files.
+//
+// A --bootstrap-server option in the flags replaces the command's own, because the brokers'
+// registered addresses may be unreachable.
 func (a Action) CommandLine(flags string) string {
 	const askFlag = " --ask-brokers"
 	if strings.Contains(flags+" ", askFlag+" ") {

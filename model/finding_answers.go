@@ -3,7 +3,7 @@ package model
 import "fmt"
 
 // Reported holds the fields of a Finding that come from querying the brokers. Each kind of finding
-// sets only some of them, and a nil number means unknown.
+// sets only some of them. A numeric field is nil if its value is unknown.
 type Reported struct {
 	Partitions []string `json:"partitions,omitempty"`
 	Listener   string   `json:"listener,omitempty"`
@@ -23,7 +23,7 @@ type CopyProgress struct {
 	BytesTotal    int64  `json:"bytes_total"` // the leader's log size times the number of followers
 	BytesCopied   int64  `json:"bytes_copied"`
 	RecordsBehind *int64 `json:"records_behind,omitempty"` // the largest lag among the followers, in records
-	SecondsLeft   *int64 `json:"seconds_left,omitempty"`   // nil if the followers weren't seen to be catching up
+	SecondsLeft   *int64 `json:"seconds_left,omitempty"`   // nil unless the followers were seen catching up
 	Untimed       bool   `json:"-"`                        // no estimate was made, so the replication rate is unknown
 }
 

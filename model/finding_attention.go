@@ -5,14 +5,14 @@ import (
 	"time"
 )
 
-// Attention summarizes a cluster's problems for the dashboard, with counts, findings grouped by
-// cause, and remedies. It is immutable, so each update produces a new Attention.
+// Attention summarizes a cluster's problems for the dashboard. It holds problem counts, the findings grouped
+// by cause, and their remedies. It is immutable, so each update produces a new Attention.
 type Attention struct {
 	Health
 	BrokersDown      int
 	DeletionsWaiting int
-	// OfflineDeleting is the number of offline partitions in topics that are being deleted. Health
-	// doesn't count them.
+	// OfflineDeleting is the number of offline partitions in topics that are being deleted. These
+	// partitions are excluded from the counts in Health.
 	OfflineDeleting int
 	MinISR          *MinISR // nil if no znodes are available
 	// Unknown explains why the counts are unreliable. It is empty if they can be trusted.
@@ -24,9 +24,9 @@ type Attention struct {
 	// Brokers holds what each broker has reported since it last started. It is nil if the brokers
 	// weren't queried.
 	Brokers map[int32]BrokerReport
-	// Flapping is the set of replicas that keep dropping out of the ISR or whose brokers keep
-	// re-registering. It omits replicas of offline partitions, because even a flapping leader is
-	// better than none.
+	// Flapping is the set of unstable replicas. A replica is unstable if it keeps dropping out of
+	// the ISR or if its broker keeps re-registering. The set omits replicas of offline partitions,
+	// because even an unstable leader is better than none.
 	Flapping map[Replica]bool `json:"-"`
 	// Sizes maps topic names to sizes, which may be lower bounds. It omits topics of unknown size
 	// and is empty unless the brokers were queried.
@@ -35,13 +35,13 @@ type Attention struct {
 	Deletions map[string]Deletion
 	// Gaps describes the information that couldn't be obtained from the brokers, with the reasons.
 	Gaps []string
-	// Assumed describes what kstate assumed in order to count the ServiceAssumed partitions as
-	// writable. It is empty if there are no such partitions.
+	// Assumed describes the assumption under which some partitions are counted as writable (see
+	// ServiceAssumed). It is empty if no partitions depend on it.
 	Assumed string
 
 	Services *Services           // nil if no znodes are available
 	Departed map[int32]Departure // brokers that kstate has seen go down
-	Drained  map[int32]Drain     // brokers that kstate has drained of leaders and not yet restored
+	Drained  map[int32]Drain     // brokers whose leaderships kstate has moved away and not yet restored
 }
 
 // A Departure records a stopped broker's last registration and the time when kstate saw it disappear.
@@ -54,8 +54,8 @@ type Departure struct {
 type Drain struct {
 	Since time.Time
 	Sole  int // number of partitions whose only in-sync replica is on this broker
-	// Later describes a more recent replica reorder that must be undone before this drain can be.
-	// It is empty if there is none.
+	// Later describes a more recent change to the replica order, if there is one. That change must
+	// be undone before this drain can be undone.
 	Later string
 }
 
@@ -64,8 +64,8 @@ type Deletion struct {
 	Since int64     // time of the request in Unix milliseconds; 0 if unknown
 	Waits *Blockers // nil if nothing is known to be blocking the deletion
 
-	// LeftBehind reports whether the topic's znodes are gone but its entry in /admin/delete_topics
-	// remains, and the controller won't remove it.
+	// LeftBehind reports whether the topic has been deleted but still has an entry in
+	// /admin/delete_topics that the controller won't remove.
 	LeftBehind bool
 }
 
@@ -83,14 +83,14 @@ type Concern struct {
 	Kind     string // the Kind of its findings
 	Severity Severity
 	Text     string
-	Headline string // Text without its details, e.g. "5 partitions are offline"
+	Headline string // the Text field without its details, e.g. "5 partitions are offline"
 	Label    string // title for the list of affected partitions or topics, without a count, e.g. "offline"
 	Count    int    // number of findings
 	LeftOut  int    // number of findings for which no remedy was simulated; see Finding.LeftOut
 	First    string // text of the first finding, if there are several
 	About    Subject
-	// Since is when the problem began, in Unix milliseconds. If Earlier is set, the problem already
-	// existed by then and its actual start is unknown.
+	// Since is the time when the problem began, in Unix milliseconds. If the Earlier field is set,
+	// the problem already existed at that time and its actual start is unknown.
 	Since   int64
 	Earlier bool
 
@@ -114,7 +114,8 @@ func (c *Concern) Has(tp TopicPartition) bool {
 	return ok
 }
 
-// All yields each concern followed by its effects. It yields nothing if a is nil.
+// All yields each concern, followed by the concerns that it caused. It yields nothing if the
+// receiver is nil.
 func (a *Attention) All(yield func(*Concern) bool) {
 	if a == nil {
 		return

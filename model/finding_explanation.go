@@ -9,9 +9,9 @@ import (
 	"unicode/utf8"
 )
 
-// An Explanation describes what is wrong with one subject, the evidence for it, and how to fix it.
-// Its lists are non-nil so that JSON shows [] instead of null, except in the placeholder that
-// NoExplanation returns.
+// An Explanation describes what is wrong with one subject, such as a partition, along with the
+// evidence and the remedies. Its lists are non-nil so that JSON shows [] instead of null. Only the
+// placeholder returned by NoExplanation has nil lists.
 type Explanation struct {
 	Subject Subject `json:"-"`
 	Kind    string  `json:"kind"`  // topic, partition, replica, broker, leadership or controller
@@ -22,8 +22,8 @@ type Explanation struct {
 	Undecided bool   `json:"undecided"`
 	Answer    string `json:"answer"` // one-sentence conclusion, typically ending with the first cause
 	State     string `json:"state"`  // keyword for the state of the partition, replica, deletion, broker or controller
-	// Availability and Leadership are set only for partitions. Availability is available,
-	// unavailable or unknown. Leadership is preferred, not-preferred, none or unknown.
+	// Availability and Leadership are set only for partitions. Availability is "available",
+	// "unavailable" or "unknown". Leadership is "preferred", "not-preferred", "none" or "unknown".
 	Availability string `json:"availability,omitempty"`
 	Leadership   string `json:"leadership,omitempty"`
 
@@ -34,23 +34,24 @@ type Explanation struct {
 	BlockedBy []string `json:"blocked_by"`
 
 	Problems []Finding        `json:"problems"` // findings about the subject, as reported by kstate audit
-	Causes   []Cause          `json:"causes"`   // causes with Holds set come first
+	Causes   []Cause          `json:"causes"`   // blocking causes (see Cause.Holds) come first
 	Facts    []Evidence       `json:"facts"`    // other known facts about the subject
 	Replicas []ReplicaVerdict `json:"replicas"` // a partition's replicas, in assignment order
 	Balance  []BrokerBalance  `json:"balance"`  // per-broker leader balance, if the subject is leadership
 	NotKnown []string         `json:"not_known"`
 
 	Memory bool `json:"memory"` // the explanation uses a controller's in-memory state as well as the znodes
-	// Flags holds the flags that identify the cluster in suggested commands. It is empty if they are unknown.
+	// Flags holds the command-line flags that identify the cluster in suggested commands. It is
+	// empty if the flags are unknown.
 	Flags string `json:"-"`
-	// WhyFlags, if set, replaces Flags in suggested "kstate why" commands. They may need different
-	// flags because they can also read a saved cluster.
+	// WhyFlags, if set, replaces Flags in suggested "kstate why" commands. Those commands can also
+	// read a saved cluster, so they may need different flags.
 	WhyFlags     string `json:"-"`
 	BalancingOff bool   `json:"-"` // automatic leader balancing is known to be disabled
 }
 
-// A Cause is one problem in an Explanation. If Holds is set, the problem alone is enough to make
-// the subject unavailable or stuck. Otherwise it is only informational.
+// A Cause is one problem in an Explanation. If its Holds field is set, this problem is enough by
+// itself to make the subject unavailable or stuck. Otherwise the cause is only informational.
 type Cause struct {
 	What      string     `json:"what"`    // machine-readable keyword from a fixed list
 	Subject   string     `json:"subject"` // human-readable sentence
@@ -59,18 +60,19 @@ type Cause struct {
 	Evidence  []Evidence `json:"evidence"`
 	Resumes   []Advice   `json:"resumes"` // alternative remedies, any one of which is enough
 	Fix       []Remedy   `json:"fix"`     // the remedies that worked in a simulation
-	// Implied reports whether the explanation's Answer already covers this cause, so text output omits it.
+	// Implied reports whether Explanation.Answer already covers this cause. Text output omits
+	// implied causes.
 	Implied bool `json:"-"`
 	// Underlying reports whether this cause explains the problem stated in Explanation.Answer. If
-	// false, it is an additional problem.
+	// it doesn't, the cause is a separate problem.
 	Underlying bool `json:"-"`
 	// Partitions lists the numbers of the topic's affected partitions in ascending order. It is nil
 	// if the cause isn't about specific partitions.
 	Partitions []int32 `json:"-"`
 }
 
-// Advice is a remedy that may help, whether or not it has been simulated. It is encoded in JSON as
-// just its Do text.
+// Advice is a remedy that may help, whether or not it has been simulated. Its JSON encoding is just
+// the text in its Do field.
 type Advice struct {
 	Remedy
 	Steps []Change // the changes that simulate the remedy; nil if it can't be simulated
@@ -120,8 +122,8 @@ type BrokerBalance struct {
 	Unknown    bool           `json:"unknown,omitempty"` // the broker's liveness is unknown
 	Leads      int            `json:"leads"`             // number of partitions that the broker leads, preferred or not
 	Preferring int            `json:"preferring"`        // number of partitions whose preferred replica is on the broker
-	Elsewhere  int            `json:"elsewhere"`         // how many of the Preferring partitions the broker doesn't lead
-	Percent    float64        `json:"percent"`           // Elsewhere as a percentage of Preferring
+	Elsewhere  int            `json:"elsewhere"`         // number of partitions that prefer this broker but aren't led by it
+	Percent    float64        `json:"percent"`           // percentage of the partitions preferring this broker that it doesn't lead
 	Acts       bool           `json:"acts"`              // Percent exceeds the threshold that triggers automatic balancing
 	Elects     []string       `json:"elects"`            // partitions that automatic balancing can move back to the broker, e.g. "orders-0"
 	CannotBe   []NotElectable `json:"cannot_be"`         // partitions whose leadership can't be moved back to the broker
@@ -138,8 +140,8 @@ type LineKind uint8
 
 const (
 	AnswerLine LineKind = iota
-	HoldsLine           // a cause with Holds set
-	RemarkLine          // a cause without Holds set
+	HoldsLine           // a cause that makes the subject unavailable or stuck; see Cause.Holds
+	RemarkLine          // a cause that is only informational
 	EvidenceLine
 	ResumesLine
 	TableLine
@@ -159,11 +161,11 @@ type ExplanationLine struct {
 
 // LineParts holds the components of an ExplanationLine, for callers that do their own layout.
 type LineParts struct {
-	// Remedy is the text of a ResumesLine without its label. The label takes up the first
-	// ExplanationLine.Indent bytes.
+	// Remedy is the text of a line that describes a remedy (a ResumesLine), without the leading
+	// label. ExplanationLine.Indent is the label's length in bytes.
 	Remedy []RemedyPart
-	// Case is the remedy, or the Else alternative, that a ResumesLine describes. It is nil if the
-	// line only refers to a remedy shown elsewhere.
+	// Case is the remedy that the line describes, which may be an alternative from Remedy.Else. It
+	// is nil if the line only refers to a remedy shown elsewhere.
 	Case  *Remedy
 	Cells []string // the cells of a table row or header
 	Down  bool     // the row describes a broker that is down
@@ -174,8 +176,10 @@ type LineParts struct {
 const UnknownCell = "unknown"
 
 // Lines formats the explanation as unwrapped lines of text. The answer comes first, then each cause
-// with its effects and remedies, and finally the tables and evidence. At most max causes, facts and
-// rows per table are shown, followed by a count of the rest. A max of 0 shows everything.
+// with its effects and remedies, and finally the tables and evidence.
+//
+// The argument limits the number of causes, the number of facts and the number of rows in each
+// table. A truncated list ends with a count of the omitted entries. A limit of 0 shows everything.
 func (e *Explanation) Lines(max int) []ExplanationLine {
 	l := &explanationLines{max: max, remedies: RemedyWriter{Flags: cmp.Or(e.Flags, " --zookeeper ..."), WhyFlags: e.WhyFlags, Margin: "  ", Whole: max == 0}}
 	l.add(AnswerLine, 2, e.Answer)
@@ -348,7 +352,7 @@ func (l *explanationLines) advice(list []Advice) {
 	}
 }
 
-// String returns the source of the evidence, such as a znode path and version, followed by e.Says.
+// String returns the source of the evidence, such as a znode path and version, followed by the fact itself.
 func (e *Evidence) String() string {
 	switch {
 	case e.Broker != nil:
@@ -458,8 +462,8 @@ func (l *explanationLines) table(rows []LineParts) {
 	}
 }
 
-// NoExplanation returns a placeholder Explanation for a subject that can't be explained, with why
-// as its Answer.
+// NoExplanation returns a placeholder Explanation for a subject that can't be explained. The given
+// reason becomes its Answer field.
 func NoExplanation(s Subject, why string) *Explanation {
 	return &Explanation{Subject: s, Kind: s.Kind.String(), Name: s.Name(), Answer: why}
 }

@@ -9,33 +9,34 @@ import (
 
 // A Remedy describes a way to fix or mitigate the problem in a Finding.
 type Remedy struct {
-	Key  RemedyKey  `json:"-"` // empty for a text-only remedy; use ID to compare remedies
+	Key  RemedyKey  `json:"-"` // empty for a text-only remedy; use the ID method to compare remedies
 	Kind RemedyKind `json:"kind,omitempty"`
 	// Tested reports whether the remedy has been verified. This means that it worked in a
 	// simulation and that remedies of the same kind have worked on real brokers.
 	Tested bool        `json:"tested"`
 	Do     string      `json:"do"`             // the whole remedy as an imperative sentence
-	If     string      `json:"if,omitempty"`   // the conditional clause at the start of Do, if any
+	If     string      `json:"if,omitempty"`   // the conditional clause that begins the Do field, if any
 	When   []Condition `json:"when,omitempty"` // conditions that must all hold for the remedy to apply
-	// Command is the kstate command to run, without the cluster's address. If Order is set, Command
-	// is taken from its first action that isn't merely preparation, such as reading a broker's log.
+	// Command is the kstate command to run, without the cluster's address. If the remedy lists its
+	// actions in the Order field, the command comes from the first main action. Preparatory
+	// actions, such as reading a broker's log, are skipped.
 	Command string   `json:"command,omitempty"`
-	Order   []Action `json:"order,omitempty"` // the actions to take, in order; nil if Do and Command are sufficient
-	// Else is the remedy to use instead if the condition in Do doesn't hold.
+	Order   []Action `json:"order,omitempty"` // the actions to take, in order; nil if the Do and Command fields suffice
+	// Else is the remedy to use instead if this remedy's condition doesn't hold.
 	Else *Remedy `json:"else,omitempty"`
 
 	Price  string   `json:"price,omitempty"` // description of the side effects
 	Harm   Harm     `json:"-"`
 	Loses  []string `json:"loses,omitempty"`      // partitions that will lose records
-	More   int      `json:"loses_more,omitempty"` // number of additional partitions that will lose records but aren't in Loses
+	More   int      `json:"loses_more,omitempty"` // number of further partitions that will lose records, beyond those listed
 	Caveat string   `json:"caveat,omitempty"`     // an important limitation that a simulation can't check
-	// AllLosses lists every partition that will lose records, including those that are only counted in More.
+	// AllLosses lists every partition that will lose records, including those omitted from the Loses field.
 	AllLosses []string `json:"-"`
 	// Retreat reports whether the remedy undoes the operator's work or reduces durability. Such
 	// remedies are ranked after those that fix the problem outright.
 	Retreat bool `json:"-"`
-	// Implied reports whether the previous case in the Else chain already covers this one, so text
-	// output omits it.
+	// Implied reports whether this remedy is an alternative (see Else) that the preceding remedy
+	// already covers. Text output omits implied remedies.
 	Implied bool `json:"-"`
 	// Act lists the commands that apply the remedy from the dashboard, in order. It is empty if the
 	// dashboard can't apply it.
@@ -45,7 +46,8 @@ type Remedy struct {
 // A RemedyKey identifies a remedy by its actions and conditions, regardless of how they are worded.
 type RemedyKey string
 
-// ID returns r.Key, or the text in r.Do if the remedy wasn't built from actions and so has no key.
+// ID returns a key that identifies the remedy, normally r.Key. A remedy that wasn't built from
+// actions has no Key, so ID returns its text (r.Do) instead.
 func (r *Remedy) ID() RemedyKey { return cmp.Or(r.Key, RemedyKey(r.Do)) }
 
 // A RemedyKind names what a remedy does, such as "start-broker". For a remedy with several actions,
@@ -64,7 +66,8 @@ const (
 	LosesOffsets      // one of Kafka's internal topics loses records
 )
 
-// Worst returns the most severe harm that the remedy causes, taking r.Loses into account.
+// Worst returns the most severe harm that the remedy causes. If r.Loses lists any partitions, the
+// result is at least LosesRecords.
 func (r *Remedy) Worst() Harm {
 	if len(r.Loses) > 0 {
 		return max(r.Harm, LosesRecords)
@@ -72,8 +75,9 @@ func (r *Remedy) Worst() Harm {
 	return r.Harm
 }
 
-// LeastHarmFirst is a comparison function for sorting remedies. Remedies that fix the problem
-// outright come first, then those marked Retreat, and finally those that lose records.
+// LeastHarmFirst is a comparison function for sorting remedies. Those that fix the problem outright
+// come first. Next are those that undo the operator's work or reduce durability (see
+// Remedy.Retreat). Those that lose records come last.
 func LeastHarmFirst(a, b Remedy) int { return a.rank() - b.rank() }
 
 func (r *Remedy) rank() int {
@@ -93,7 +97,7 @@ func (r *Remedy) Label() string {
 }
 
 // Actions returns the remedy's steps without its condition. If r.Order is nil, it returns a single
-// action built from Do and Command.
+// action built from r.Do and r.Command.
 func (r *Remedy) Actions() []Action {
 	if r.Order != nil {
 		return r.Order
@@ -101,8 +105,8 @@ func (r *Remedy) Actions() []Action {
 	return []Action{{Do: strings.TrimPrefix(r.Do, r.If+", "), Command: r.Command}}
 }
 
-// Text returns the remedy's steps and side effects on one line. The flags identify the cluster in
-// any kstate commands. For a more readable multi-line layout, use RemedyWriter.
+// Text returns the remedy's steps and side effects on one line. It appends the given flags, which identify
+// the cluster, to any kstate commands. For a more readable multi-line layout, use RemedyWriter.
 func (r *Remedy) Text(flags string) string {
 	var text strings.Builder
 	for _, part := range r.Parts(flags) {

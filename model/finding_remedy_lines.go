@@ -14,7 +14,7 @@ type RemedyWriter struct {
 	Flags    string // flags that identify the cluster in kstate commands
 	WhyFlags string // if set, replaces Flags in "kstate why" commands
 	Margin   string // prefix for each line
-	Whole    bool   // also list the commands in an action's Series
+	Whole    bool   // also list the individual commands of a summary action; see Operands.Series
 
 	said    map[RemedyKey]bool
 	printed map[string]bool // the commands of remedies with one step
@@ -28,8 +28,8 @@ const SeeAbove = "(see the remedy above)"
 
 const remedyIndent = "     " // as wide as a label
 
-// Lines formats r and its Else cases under the given label. Each line is a ResumesLine. It returns
-// nil if w has already formatted r.
+// Lines formats r and its alternatives (see Remedy.Else) under the given label. Every line has kind
+// ResumesLine. It returns nil if w has already formatted r.
 func (w *RemedyWriter) Lines(label string, r *Remedy) (lines []ExplanationLine) {
 	if w.said == nil {
 		w.said, w.printed = map[RemedyKey]bool{}, map[string]bool{}

@@ -57,8 +57,8 @@ func (s *Services) Topic(name string) TopicService {
 	return s.Topics[name]
 }
 
-// Service returns the service level of tp. It returns ServiceUnknown if a is nil or the partition
-// is unknown or being deleted.
+// Service returns the service level of tp. It returns ServiceUnknown if the partition is unknown or
+// being deleted, or if the receiver is nil.
 func (a *Attention) Service(tp TopicPartition) Service {
 	if a == nil || a.Services == nil || a.View.Partition(tp) == nil || a.View.IsQueued(tp.Topic) {
 		return ServiceUnknown

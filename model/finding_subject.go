@@ -108,9 +108,9 @@ func parseBroker(text string) (int32, error) {
 	return int32(n), nil
 }
 
-// ReadZnodes reads the znodes at paths in a single Call, which it executes by calling do. A znode
-// that doesn't exist has Missing set, and one that can't be read has Err set. The first read error
-// is also returned.
+// ReadZnodes reads the znodes at the given paths. It builds a single Call and executes it with the
+// given function. In the result, the Missing field marks znodes that don't exist, and Err is set
+// for those that can't be read. ReadZnodes also returns the first read error.
 func ReadZnodes(do func(*Call) Result, purpose string, paths ...string) ([]Znode, error) {
 	out := make([]Znode, len(paths))
 	call := &Call{Purpose: purpose, Ops: make([]Op, len(paths))}

@@ -45,10 +45,10 @@ const (
 	ControllerActive        RoleState = "active"         // the znode is ephemeral and names a registered broker or kstate
 	ControllerAbsent        RoleState = "absent"         // the znode doesn't exist
 	ControllerNotRegistered RoleState = "not-registered" // the znode is ephemeral but names an unregistered broker
-	ControllerPersistent    RoleState = "persistent"     // the znode is neither ephemeral nor KRaft's, so there is no controller
+	ControllerPersistent    RoleState = "persistent"     // the znode is persistent but not KRaft's, so there is no controller
 	ControllerKRaft         RoleState = "kraft"          // a KRaft controller owns the cluster
 	ControllerUnparsable    RoleState = "unparsable"     // the znode isn't a JSON object with a brokerid field
-	ControllerUnstable      RoleState = "unstable"       // controllers are elected many times a second because none can start
+	ControllerUnstable      RoleState = "unstable"       // every elected controller fails to start, causing many elections per second
 	ControllerUnknown       RoleState = "unknown"        // the data source doesn't show the controller's status
 )
 
@@ -60,9 +60,9 @@ type ControllerStatus struct {
 	Self   bool  // kstate's own engine is the active controller
 }
 
-// A Connection describes the ZooKeeper connection. Since is when the connection entered its current
-// state. Heard is when the server last responded, or 0 if that isn't measured. The data was known
-// to be current at that time. Both times are in Unix milliseconds.
+// A Connection describes the ZooKeeper connection. The Since field is the time when it entered its
+// current state. Heard is the last time that the server responded, confirming that the data was
+// current, or 0 if that isn't measured. Both times are in Unix milliseconds.
 type Connection struct {
 	Session   int64 // session ID
 	Connected bool
@@ -72,7 +72,7 @@ type Connection struct {
 	Ensemble  *Ensemble // nil if the servers weren't queried
 }
 
-// Progress describes how far loading the znodes has got. Total is 0 if unknown.
+// Progress describes the progress of loading the znodes. Total is 0 if unknown.
 type Progress struct {
 	Done, Total int
 	What        string
@@ -101,12 +101,12 @@ type Edges struct {
 	LastReplica, ProposedReplica     *ReplicaEdge
 }
 
-// Take records r as the last partition or replica transition. It ignores records of any other kind.
+// Take stores r as the most recent partition or replica transition. It does nothing if r isn't a transition.
 func (e *Edges) Take(r *Record) {
 	e.LastPartition, e.LastReplica = cmp.Or(partitionEdge(r), e.LastPartition), cmp.Or(replicaEdge(r), e.LastReplica)
 }
 
-// Before returns a copy of e with its proposed transition taken from r, the record of the next step.
+// Before returns a copy of e that shows r as the proposed transition. r is the record of the next step.
 func (e Edges) Before(r *Record) Edges {
 	e.ProposedPartition, e.ProposedReplica = partitionEdge(r), replicaEdge(r)
 	return e
@@ -139,8 +139,8 @@ type OpenRequests struct {
 	Total   int
 }
 
-// A BatchEntry is one partition of one request in the controller's current batch. Broker is -1 for
-// UpdateMetadata, because every recipient gets the same request.
+// A BatchEntry describes one partition in an unsent request from the controller to a broker. Broker
+// is -1 for UpdateMetadata, because every recipient gets the same request.
 type BatchEntry struct {
 	Broker int32
 	Kind   RequestKind
@@ -158,14 +158,14 @@ type Channel struct {
 	Sent      uint64 // number of requests queued since the channel was opened
 }
 
-// SilentAfter is how long a broker may take to respond, in milliseconds, before it is considered
-// silent. It allows time for a request with thousands of partitions, but is shorter than Kafka's
-// controller.socket.timeout.ms (30 s).
+// SilentAfter is the time in milliseconds after which a broker that hasn't responded is considered
+// unresponsive. It is long enough for a request with thousands of partitions, but shorter than
+// Kafka's controller.socket.timeout.ms (30 s).
 const SilentAfter = 10_000
 
-// Silent returns how long the broker has been unresponsive at time now, in milliseconds. This is
-// the time since the first request reached the front of the queue. It returns 0 if the queue is
-// empty or that time is less than SilentAfter.
+// Silent returns how long the broker has been unresponsive as of the given time, in milliseconds.
+// It measures from when the oldest request reached the front of the queue. It returns 0 if the
+// queue is empty or the wait is shorter than SilentAfter.
 func (c *Channel) Silent(now int64) int64 {
 	if c.Depth == 0 || c.HeadSince <= 0 || now-c.HeadSince < SilentAfter {
 		return 0
@@ -173,8 +173,8 @@ func (c *Channel) Silent(now int64) int64 {
 	return now - c.HeadSince
 }
 
-// SilentDeleter returns the channel to a broker that should be deleting a replica of topic but
-// isn't responding, or nil. The controller waits for such a broker as long as it is up.
+// SilentDeleter returns the channel to an unresponsive broker that should be deleting one of the topic's
+// replicas, or nil if there is none. The controller waits for that broker as long as it is up.
 //
 // Deprecated: Attention.Deletions has all that blocks a deletion.
 func (f *Frame) SilentDeleter(topic string) *Channel {
@@ -242,8 +242,8 @@ type BrokerStatus struct {
 	Lost []TopicPartition
 }
 
-// BrokerStatus returns the status of the broker with the given ID. A broker that isn't registered
-// is BrokerDead, or BrokerUnknown if v doesn't show which brokers are down.
+// BrokerStatus returns the status of the broker with the given ID. An unregistered broker has state
+// BrokerDead, or BrokerUnknown if it may still be up (see ShowsWhoIsDown).
 func (v *View) BrokerStatus(id int32) BrokerStatus {
 	s := BrokerStatus{ID: id, State: BrokerDead, Leads: v.Leads(id), Replicas: v.Hosts(id)}
 	if !v.ShowsWhoIsDown() {
@@ -261,8 +261,8 @@ func (v *View) BrokerStatus(id int32) BrokerStatus {
 	return s
 }
 
-// ShowsWhoIsDown reports whether a broker that isn't registered in v is known to be down. If not,
-// its state is unknown.
+// ShowsWhoIsDown reports whether the brokers missing from v can be assumed to be down. If they
+// can't, their state is unknown.
 func (v *View) ShowsWhoIsDown() bool { return !v.KRaft && !v.Unlisted }
 
 // BrokerStatuses returns the status of each broker that is registered or has replicas assigned, sorted by ID.
@@ -301,20 +301,20 @@ type Inspection struct {
 
 	// The other fields are set only for Inspect.Tree. They name a row of the inspector's tree by its path.
 
-	// Now is the inspected state, which may be slightly older than the frame. Before is the state
-	// before the last step, or nil if unknown. Secrets are masked in the znodes of both.
+	// The Now field is the inspected state, which may be slightly older than the frame. The Before
+	// field is the state before the last step, or nil if unknown. Both have their secrets masked.
 	Now, Before *Moment
-	Record      int    // number of the history record that follows Now
-	Since       int64  // time of Before, in Unix milliseconds
-	NoZnodes    string // why Now has no znodes
-	// Changed maps the path of a row in the inspector's tree to the row's changed children. A child
-	// counts as changed if it or any descendant differs between Before and Now.
+	Record      int    // number of the first history record after the inspected state
+	Since       int64  // time of the state in the Before field, in Unix milliseconds
+	NoZnodes    string // why the inspected state has no znodes
+	// Changed maps the path of each row in the inspector's tree to the children that the last step
+	// changed. A child also counts as changed if any of its descendants changed.
 	Changed map[string][]string
 	Find    string   // the search text from Inspect.Find
-	Found   []string // the first rows that match Find
+	Found   []string // the first rows that match the search text
 	Matches int      // total number of matching rows
-	// Index groups the rows by state and counts the changes. Like Moment.Checkpoint, it is opaque
-	// outside kstate.
+	// Index holds the inspector's rows grouped by state, along with change counts. Like
+	// Moment.Checkpoint, it is opaque outside kstate.
 	Index any
 }
 
@@ -327,8 +327,8 @@ type Term struct {
 	UncleanElections int
 }
 
-// A WatchGroup summarizes the controller's ZooKeeper watches on one path or path pattern. Events
-// names the events that these watches can trigger.
+// A WatchGroup summarizes the controller's ZooKeeper watches on one path or path pattern. Its
+// Events field names the events that these watches can trigger.
 type WatchGroup struct {
 	Path   string // a path, or a pattern such as /brokers/topics/<topic>
 	Child  bool   // the watches are on the znode's children, not on the znode itself
@@ -392,12 +392,14 @@ func (l Notices) Seq() uint64 {
 	return l[len(l)-1].Seq
 }
 
-// Add appends a notice with time at, in Unix milliseconds. If the list is full, it drops the oldest notice.
+// Add appends a notice with the given time in Unix milliseconds. If the list is full, it drops the
+// oldest notice.
 func (l *Notices) Add(at int64, level Level, text string) {
 	*l = append(slices.Clip((*l)[max(0, len(*l)+1-noticesKept):]), Notice{l.Seq() + 1, at, level, text})
 }
 
-// Take appends the notices in other whose Seq is greater than *seen, and advances *seen to the last of them.
+// Take appends any new notices from another list. A notice is new if its Seq is greater than *seen.
+// Take then sets *seen to the Seq of the last notice appended.
 func (l *Notices) Take(other []Notice, seen *uint64) {
 	for _, n := range other {
 		if n.Seq > *seen {
@@ -417,9 +419,10 @@ type JournalStatus struct {
 // state it has to infer.
 type Following struct {
 	On       bool
-	Why      string // why On is false
+	Why      string // why kstate isn't tracking the controller, if the On field is false
 	Diverged int    // number of partitions and znodes that the controller recently changed in unexpected ways
-	// Deletions holds the progress of each topic deletion. Replica states are included only if On is set.
+	// Deletions holds the progress of each topic deletion. It includes replica states only while
+	// kstate is tracking the controller (the On field is true).
 	Deletions map[string]DeletionProgress
 }
 
@@ -442,44 +445,44 @@ type Frame struct {
 	Now         int64       // the time that the frame shows, in Unix milliseconds
 	Run         RunState
 	StopReason  string  // why the controller is paused
-	Origin      *Origin // Kafka's call stack for the step in At; nil if unknown
+	Origin      *Origin // Kafka's call stack for the next step; nil if unknown
 	Pace        Pace
 	Breakpoints []Breakpoint
 	Methods     []string // the methods that can appear in an Origin; nil if the source has no call stacks
 	Past        *Past    // the point in history being shown; nil for the present
-	// ContinuesAt is when a paused controller will resume automatically if no command arrives, in
-	// Unix milliseconds, or 0 if it won't.
+	// ContinuesAt is the time, in Unix milliseconds, when the paused controller will resume
+	// automatically unless a command arrives. It is 0 if the pause won't time out.
 	ContinuesAt int64
-	// PauseLimit is the maximum idle time, in milliseconds, for a pause during a request that the
-	// operator made. Zero means no limit.
+	// PauseLimit is how long the controller may stay paused and idle while handling one of the
+	// operator's own requests. It is in milliseconds, and 0 means no limit.
 	PauseLimit int64
-	// ContinuedAt is when the last pause ended automatically, in Unix milliseconds, or 0 if the
-	// operator has paused or resumed since.
+	// ContinuedAt is the time, in Unix milliseconds, when the controller last resumed
+	// automatically. It is 0 if the operator has since paused or resumed the controller.
 	ContinuedAt int64
-	// ContinuedBecause is why the last pause ended automatically, such as "broker 2 died". It is
-	// empty after a timeout.
+	// ContinuedBecause is the reason why the controller last resumed automatically, such as "broker
+	// 2 died". It is empty if the pause simply timed out.
 	ContinuedBecause string
 	// Urgent describes a problem that is affecting clients and can't be handled while the
 	// controller is paused, such as "broker 2 is down". It is empty if there is none.
 	Urgent string
-	// ClientWaits reports whether the pause's time limit has been shortened because a client is
-	// waiting. In that case, only stepping extends the pause.
+	// ClientWaits reports whether the pause will time out early because a client is waiting. In
+	// that case, the operator can postpone the timeout only by stepping.
 	ClientWaits bool
 	// ClientRequest describes what the waiting client wants, such as "to delete orders".
 	ClientRequest string
-	// DropsStep reports whether the controller will discard the pending step, instead of executing
-	// it, when the pause times out at ContinuesAt.
+	// DropsStep reports whether the controller will discard the pending step if the pause times out
+	// (see ContinuesAt). Otherwise it will execute the step.
 	DropsStep bool
-	// Stepped describes the topic deletions that the operator is stepping through in control mode.
-	// It is nil if there are none. The topics' logs are deleted only when the operator presses a
-	// key, and any DropStep cancels the deletions. Request points to the same value unless the
-	// controller is paused in a different request.
+	// Stepped describes the topic deletions that the operator is stepping through in control mode,
+	// or is nil if there are none. The topics' logs are deleted only when the operator presses a
+	// key. Any DropStep command cancels these deletions. The Request field points to the same
+	// value, unless the controller is paused while handling a different request.
 	Stepped *HeldRequest
 	// Erases reports whether the next step belongs to a phase that deletes offsets or logs on real brokers.
 	Erases     bool
 	ErasesLogs bool // the next step belongs to a phase that deletes logs on real brokers
-	// Registered maps the IDs of the brokers currently in ZooKeeper to their epochs. It is set only
-	// while a paused controller has yet to handle a broker starting or stopping.
+	// Registered maps the ID of each broker now registered in ZooKeeper to its broker epoch. It is
+	// set only if a broker has started or stopped and the paused controller has yet to handle that.
 	Registered map[int32]int64
 	Gone       []int32      // brokers that a DropStep would remove from the ISRs; see Withdrawal
 	Outdated   *Outdated    // why the pending step has become harmful; nil if it hasn't
@@ -531,8 +534,8 @@ type Frame struct {
 	// is also computed automatically for an Outdated step.
 	Drop    *DropPlan
 	Plan    *Plan         // the most recent plan, or nil
-	Planned Command       // the command that Plan was made for; may be nil
-	Outcome *PlanProgress // progress of Plan; nil until the operator confirms it
+	Planned Command       // the command that produced the most recent plan; may be nil
+	Outcome *PlanProgress // progress of the most recent plan; nil until the operator confirms it
 	Notices Notices
 
 	LeaderPreview *LeaderPlan    // result of the PreviewLeaders command; nil until ready
@@ -546,18 +549,18 @@ type Frame struct {
 	Scenario  *Scenario      // the lab's current scenario, or nil
 	Scenarios []Scenario     // scenarios that ResetLab can start, with only Name and Title set
 	Original  *Frame         // latest frame of the original cluster, if this lab is a copy made by Rehearse
-	// Copying describes the progress of a Rehearse command that is still copying the cluster. Send
-	// Rehearse with On false to cancel the copy.
+	// Copying describes the progress of copying the cluster into the lab, while a Rehearse command
+	// is running. To cancel the copy, send Rehearse{On: false}.
 	Copying    string
-	ForkedAt   int    // the copy was made just before this record in Original's history
-	ForkedView *View  // Original's View when the copy was made
+	ForkedAt   int    // number of the first record in the original cluster's history after the copy was made
+	ForkedView *View  // the original cluster's View at the time of the copy
 	Znodes     Znodes // the znodes that correspond to View; nil in a past frame or if unknown
 	// Term holds the controller state that isn't in View. It is nil unless the controller is kstate's own.
 	Term *Term
 }
 
-// A SettingValue is a config of the controller and its brokers. AtStart is set if brokers read it
-// only at startup.
+// A SettingValue holds the name and value of a config that applies to the controller and its
+// brokers. AtStart is set if brokers read the config only at startup.
 type SettingValue struct {
 	Name, Value string
 	AtStart     bool
@@ -572,7 +575,7 @@ type Scenario struct {
 	Solution    []string // the lines of the scenario's solution
 	Goals       []GoalCheck
 	Ready       bool   // setup has finished, so the goal can count as reached
-	Reached     bool   // all Goals have held at the same time
+	Reached     bool   // every condition in Goals has been met at the same time
 	Failed      string // the setup line that failed, if any
 	Doing       string // the scenario line being executed; empty while waiting for the operator
 }

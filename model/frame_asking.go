@@ -3,7 +3,7 @@ package model
 // Asking is the status of broker polling, which the dashboard uses to learn facts that aren't in ZooKeeper.
 type Asking struct {
 	On      bool
-	At      int64  // when the brokers were queried for the current results, in Unix milliseconds; 0 if there are none
+	At      int64  // time of the latest results from the brokers, in Unix milliseconds; 0 if there are none
 	Problem string // why some or all brokers couldn't be queried; empty if there was no problem
 }
 
@@ -20,7 +20,7 @@ type BrokerReport struct {
 // A Disk describes the disk that holds one of a broker's log directories.
 type Disk struct {
 	Failed        bool
-	Total, Usable int64 // in bytes; Total is zero or negative if they are unknown
+	Total, Usable int64 // in bytes; Total is zero or negative if the sizes are unknown
 }
 
 // TopicSize is the total size of a topic's replicas when the brokers were queried.
@@ -41,5 +41,5 @@ func (s TopicSize) String() string {
 type LogEnds struct {
 	ByBroker map[int32]int64
 	Loss     string // describes what an unclean election would lose; empty if unknown
-	Best     int32  // the replica whose election would lose the least; valid only if Loss is set
+	Best     int32  // the replica to elect for the smallest data loss; valid only if the Loss field is set
 }

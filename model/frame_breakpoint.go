@@ -2,11 +2,12 @@ package model
 
 import "fmt"
 
-// A Breakpoint pauses execution before a matching history record or after a matching finding appears.
+// A Breakpoint pauses execution when its condition matches a history record or a finding. It pauses
+// just before the record, or just after the finding appears.
 type Breakpoint struct {
 	ID      int    `json:"-"`                  // starts at 1
 	When    string `json:"when"`               // the condition, a filter expression over record fields
-	Count   int    `json:"count,omitempty"`    // the breakpoint takes effect from this hit onward
+	Count   int    `json:"count,omitempty"`    // number of the first hit on which the breakpoint takes effect
 	LogOnly bool   `json:"log_only,omitempty"` // report hits without pausing
 	Off     bool   `json:"off,omitempty"`
 	Hits    int    `json:"-"`

@@ -30,8 +30,8 @@ type (
 	ChangePace struct{ Slower bool }
 	// SetPace sets the controller's Pace.
 	SetPace struct{ Pace Pace }
-	// Travel moves the dashboard backward or forward through the history by one Grain. It doesn't
-	// pause the controller.
+	// Travel moves the dashboard backward or forward through the history. The Grain field sets the
+	// step size. Travel doesn't pause the controller.
 	Travel struct {
 		Grain Grain
 		Back  bool
@@ -41,7 +41,7 @@ type (
 		Earliest int
 	}
 	// LookAt shows the state just before the given history record. Records are numbered as in
-	// HistoryView.Record. Set Record to Now to return to the present.
+	// HistoryView.Record. To return to the present, set the Record field to the constant Now.
 	LookAt struct {
 		Record int
 		Time   int64 // optional time between Record and the previous record, in Unix milliseconds
@@ -95,13 +95,14 @@ type (
 		Scope    Scope
 	}
 	// PreviewElection computes the result of an election without running it. If Strategy is zero,
-	// kstate picks a strategy that would change some leaders. In that case, it also widens the
-	// scope to all partitions if only partitions outside Scope need an election.
+	// kstate picks a strategy that would change some leaders. It may then also widen the scope to
+	// all partitions, if the only ones that need an election are outside Scope.
 	PreviewElection struct {
 		Strategy Strategy
 		Scope    Scope
-		// Stops previews all the elections that would follow if the broker in Scope failed or, with
-		// ControlledShutdownStrategy, shut down.
+		// Stops requests a preview of all the elections that would follow if the broker in Scope
+		// stopped. The broker shuts down cleanly if Strategy is ControlledShutdownStrategy, and
+		// crashes otherwise.
 		Stops bool
 		// Move previews the election that would complete this reassignment. The caller must not
 		// modify it afterwards. Only MoveOutcome is set in the result.
@@ -123,8 +124,8 @@ type (
 		Scenario string
 		Plain    bool `json:",omitempty"` // leave the current scenario and start a lab without one
 	}
-	// Rehearse copies the displayed cluster state into a lab and switches the dashboard to it. If
-	// On is false, it discards the copy and switches back to the original.
+	// Rehearse copies the displayed cluster state into a lab (a simulated cluster) and switches the dashboard
+	// to the copy. If the On field is false, it discards the copy and switches back to the original.
 	Rehearse struct{ On bool }
 	// Sequence runs commands in the lab one after another, stopping at the first one that is rejected.
 	Sequence struct{ Commands []Command }
@@ -140,8 +141,8 @@ type (
 	}
 	// ClearFault removes the fault with the given ID, or all faults if ID is 0.
 	ClearFault struct{ ID uint64 }
-	// ReleaseAnswers delivers the responses from Broker that injected faults are withholding. If
-	// Broker is AnyBroker, it releases the responses from all brokers.
+	// ReleaseAnswers delivers a broker's responses that an injected fault has been withholding. If
+	// Broker is AnyBroker, it delivers the withheld responses from all brokers.
 	ReleaseAnswers struct{ Broker int32 }
 )
 
@@ -150,9 +151,9 @@ const Now = math.MaxInt
 
 // Commands that simulate failures and client activity. Most of them work only in the lab.
 type (
-	// WriteZnode writes a znode as any ZooKeeper client could. It creates the znode and its parents
-	// if necessary, or else overwrites it regardless of version. If Delete is set, it deletes the
-	// znode instead, provided that it has no children.
+	// WriteZnode writes a znode as any ZooKeeper client could. If the znode exists, it is overwritten
+	// regardless of its version. Otherwise it is created, along with any missing parents. If the Delete field
+	// is set, the znode is deleted instead, provided that it has no children.
 	WriteZnode struct {
 		Path   string
 		Data   []byte
@@ -195,13 +196,13 @@ type (
 	MoveController struct{}
 	// RestartController stops the controller abruptly and starts it again.
 	RestartController struct{}
-	// RivalTakesOver makes another process the controller without kstate's controller noticing. The
-	// rival does no work.
+	// RivalTakesOver simulates another process taking over as controller. kstate's controller
+	// doesn't notice the takeover, and the rival does no work.
 	RivalTakesOver struct{}
 	// RivalLeaves stops the rival controller started by RivalTakesOver.
 	RivalLeaves struct{}
-	// ChangeSetting changes a topic's config or, if Topic is empty, a config of all brokers and the
-	// controller. Unset restores the default value.
+	// ChangeSetting changes a topic's config. If Topic is empty, it changes the config on all brokers and the
+	// controller instead. If the Unset field is true, it restores the default value.
 	ChangeSetting struct {
 		Topic, Name, Value string
 		Unset              bool
@@ -241,7 +242,7 @@ var Behaviors = []Behavior{Well, Silent, Refusing, Lagging, Frozen, Misadvertise
 // A Scope selects the partitions for an election: a single partition, a topic's partitions, the
 // partitions with a replica on a given broker, or all partitions.
 type Scope struct {
-	Subject Subject // kind NoSubject selects all partitions
+	Subject Subject // a Subject of kind NoSubject selects all partitions
 	// OnlyOffline restricts the scope to offline partitions, the ones for which Kafka would use
 	// OfflineStrategy.
 	OnlyOffline bool `json:"-"`

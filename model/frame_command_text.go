@@ -153,8 +153,9 @@ var symptoms = map[Behavior]string{
 	Denying:       "denies all clients access",
 }
 
-// Symptom returns a phrase that describes c's effect on a lab broker and can follow the broker's name, such
-// as "refuses connections". It returns "" for commands other than SetBehavior, CutBroker and FillDisk.
+// Symptom returns a phrase that describes c's effect on a lab broker, such as "refuses
+// connections". The phrase is meant to follow the broker's name. Symptom returns "" for commands
+// other than SetBehavior, CutBroker and FillDisk.
 func Symptom(c Command) string {
 	switch c := c.(type) {
 	case SetBehavior:

@@ -6,8 +6,9 @@ import (
 	"strings"
 )
 
-// A Fault is a failure to inject. Its Effect is triggered on the Nth occurrence of whatever Match describes.
-// Faults are plain data so that scenarios, the dashboard and the random simulation can share them.
+// A Fault describes a failure to be injected. Its Match field says when the fault is triggered, and
+// its Effect field says what happens then. Faults are plain data so that scenarios, the dashboard
+// and the random simulation can share them.
 type Fault struct {
 	Match  FaultMatch
 	Effect FaultEffect
@@ -81,10 +82,10 @@ const (
 	LostAfter                            // AtOp: the connection breaks after ZooKeeper performs the operation, which is retried
 	ExpiresSession                       // AtOp: the session expires just before the operation
 	DropAnswer                           // AtAnswer: the connection breaks before the response arrives, and the request is retried
-	DelayAnswer                          // AtAnswer: the response and the requests behind it are delayed by Millis
-	HoldAnswer                           // AtAnswer: the response and the requests behind it wait for ReleaseAnswers
-	ErrorAnswer                          // AtAnswer: the response reports Error, once per partition if it lists partitions
-	DoFirst                              // any point: the command in Do runs first
+	DelayAnswer                          // AtAnswer: the response is delayed by Millis, which also delays later requests
+	HoldAnswer                           // AtAnswer: the response is withheld until ReleaseAnswers, which also blocks later requests
+	ErrorAnswer                          // AtAnswer: the response reports FaultEffect.Error, for each partition if it lists any
+	DoFirst                              // any FaultPoint: the command in FaultEffect.Do runs first
 )
 
 // A FaultEffect specifies what happens when a fault is triggered.
@@ -100,8 +101,8 @@ type FaultEffect struct {
 // which affects more than a single operation. Use ExpiresSession for that.
 var FaultCodes = []Code{CodeNoNode, CodeNodeExists, CodeBadVersion, CodeNotEmpty, CodeNoAuth}
 
-// CanBeFault reports whether a fault can run c. The command must complete immediately and without
-// the controller's help, because the controller is blocked while it runs.
+// CanBeFault reports whether command c can be used as a fault's effect. The controller is blocked while the
+// command runs, so the command must complete immediately and without the controller's help.
 func CanBeFault(c Command) bool {
 	switch c.(type) {
 	case KillBroker, FailLogDir, CutBroker, HealBroker, SetBehavior, ExpireSession, WriteZnode, RivalTakesOver, RivalLeaves, MoveController, DeleteTopic:
@@ -147,9 +148,9 @@ func (m *FaultMatch) Hits(n int) bool { return m.Nth == EveryTime || m.Nth == n 
 // Spent reports whether the fault can no longer be triggered after n matches.
 func (m *FaultMatch) Spent(n int) bool { return m.Nth != EveryTime && n >= m.Nth }
 
-// OpIs reports whether op, an operation in c, matches the fault. The unsent argument says whether
-// the controller's current batch has unsent requests. FenceFails and LeavesDirty faults match only
-// fenced writes, and LeavesDirty also requires unsent to be true.
+// OpIs reports whether op, an operation in c, matches the fault. FenceFails and LeavesDirty faults
+// match only fenced writes. LeavesDirty also requires the controller's current batch to have unsent
+// requests, which the last argument indicates.
 func (f *Fault) OpIs(c *Call, op *Op, unsent bool) bool {
 	if f.Match.At != AtOp || !f.Match.Op.Has(op.Kind) || !f.Match.Path.Is(op.Path) {
 		return false
@@ -164,7 +165,7 @@ func (f *Fault) OpIs(c *Call, op *Op, unsent bool) bool {
 	return unsent && c.Fenced && !c.Atomic && op.Kind.Writes()
 }
 
-// AnswerIs reports whether m matches broker's response to a request of kind k.
+// AnswerIs reports whether m matches the given broker's response to a request of kind k.
 func (m *FaultMatch) AnswerIs(broker int32, k RequestKind) bool {
 	return m.At == AtAnswer && (m.Broker == AnyBroker || m.Broker == broker) && (m.Request == 0 || m.Request == k)
 }
@@ -267,8 +268,8 @@ func QuoteWord(s string) string {
 	return s
 }
 
-// An ArmedFault is an injected fault and its statistics. Seen counts its matches, and Hit counts
-// how often it was triggered. It remains listed until it is cleared.
+// An ArmedFault holds an injected fault and its statistics. The Seen field counts the matches, and Hit counts
+// the times that the fault was triggered. A fault stays in Frame.Faults until it is cleared.
 type ArmedFault struct {
 	ID    uint64
 	Fault Fault

@@ -10,11 +10,12 @@ func (PreviewStep) command() {}
 type Forecast struct {
 	Step StepBy
 	// Records holds the predicted steps, starting with the pending one. A record is marked Inferred
-	// if it follows a ZooKeeper read that hasn't happened yet. A long forecast keeps all writes and
-	// requests, but omits repeated transitions and most decisions from its later part.
+	// if it follows a ZooKeeper read that hasn't happened yet. In a long forecast, the later part
+	// omits repeated transitions and most decisions. Writes and requests are never omitted.
 	Records []Record
-	// Repeats counts the transitions omitted from Records as repeats. Each key is the index of a record, and
-	// its value is the number of omitted transitions with the same phase, edge, topic and broker.
+	// Repeats counts the repeated transitions that were omitted from Records. Each key is an index
+	// into Records. Its value is the number of omitted transitions that share that record's phase,
+	// edge, topic and broker.
 	Repeats map[int]int
 	Unknown string // why the forecast ends early; empty if it is complete
 }

@@ -2,9 +2,9 @@ package model
 
 import "time"
 
-// A ForkOrigin identifies the cluster that a lab was copied from and the time of the copy.
+// A ForkOrigin records which cluster a lab was copied from, and when.
 type ForkOrigin struct {
-	Source string // the cluster's name; for a copy of a copy, that of the first original
+	Source string // the original cluster's name, even for a copy of a copy
 	At     int64  // in Unix milliseconds
 }
 

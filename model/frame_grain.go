@@ -11,18 +11,19 @@ const (
 	TransitionGrain
 	NoteGrain // log lines, topic deletion marks and election results
 	IOGrain
-	// PhaseGrain steps over a run of consecutive transitions to the same state within one event. No
-	// Step has this grain.
+	// PhaseGrain steps over a run of consecutive transitions to the same state within one event.
+	// Step.Grain never returns this value.
 	PhaseGrain
-	// StopGrain makes Travel move to the next or previous record at which the controller paused or
-	// a breakpoint matches.
+	// StopGrain makes the Travel command jump between stopping points. These are the records at
+	// which the controller paused or a breakpoint matches.
 	StopGrain
-	// EffectGrain steps over a phase together with its writes and requests. It stops after the
-	// phase's reads and decisions, just before its first effect (see Record.IsEffect). PhaseGrain,
-	// in contrast, stops at the first transition, when ZooKeeper may already have been written.
+	// EffectGrain steps over a whole phase (see Phase), including its writes and requests. It
+	// pauses just before a phase first changes anything (see Record.IsEffect), once the reads and
+	// decisions are done. PhaseGrain pauses at the first transition instead, by which time the
+	// controller may already have written to ZooKeeper.
 	//
-	// Consecutive replica reorders within one event count as one phase. A StepBy with this grain
-	// doesn't stop for ISR changes reported by leaders (see Record.Passed).
+	// Consecutive changes to the replica order within one event count as one phase. A StepBy with
+	// this grain doesn't pause for ISR changes reported by leaders (see Record.Passed).
 	EffectGrain
 )
 
@@ -31,8 +32,8 @@ var grainNames = [...]string{"", "event", "batch", "transition", "note", "I/O", 
 // String returns the grain's name as shown on the dashboard.
 func (g Grain) String() string { return grainNames[g] }
 
-// StopsAt reports whether stepping by g pauses before r. The before argument is the phase of the
-// preceding transition.
+// StopsAt reports whether the debugger pauses before r when its step size is g. The second argument
+// is the phase of the preceding transition.
 func (g Grain) StopsAt(r *Record, before Phase) bool {
 	switch {
 	case r.Step == nil || g == StopGrain:
@@ -48,8 +49,8 @@ func (g Grain) StopsAt(r *Record, before Phase) bool {
 }
 
 // A Phase identifies a group of transitions that move partitions or replicas to the same state in
-// one event. Their previous states are ignored. A batch is processed in name order, so grouping by
-// previous state would split it into many small phases.
+// one event. The states that they move from don't matter. The controller processes a batch in name
+// order, so grouping by those states would split the batch into many small phases.
 type Phase struct {
 	event uint64
 	kind  effectKind
@@ -70,7 +71,8 @@ type Pace int
 
 var paces = []Pace{1, 2, 5, 20, 0}
 
-// Changed returns the next slower or faster pace as requested by c, or p if there is none.
+// Changed returns the next slower or faster pace, as requested by c. It returns p if p is already
+// the slowest or fastest.
 func (p Pace) Changed(c ChangePace) Pace {
 	if c.Slower {
 		return paces[max(slices.Index(paces, p)-1, 0)]

@@ -51,12 +51,12 @@ func (p *Partition) ISR() []int32 {
 // MinISR holds the known min.insync.replicas values of a cluster.
 type MinISR struct {
 	Topics  map[string]int // per-topic overrides; 0 if the topic's config couldn't be read
-	Brokers map[int32]int  // each broker's default, used for the partitions it leads that have no override
+	Brokers map[int32]int  // each broker's default, which applies to the partitions it leads unless overridden
 	Capped  bool           // the value is capped at the partition's replica count, as in Kafka 3.7 and later
 }
 
-// Of returns the number of in-sync replicas that partition p of topic needs to accept acks=all
-// writes. It returns 0 if the number is unknown or m is nil.
+// Of returns the minimum ISR size at which partition p of the given topic accepts acks=all writes.
+// It returns 0 if the minimum is unknown or m is nil.
 func (m *MinISR) Of(topic string, p *Partition) int {
 	if m == nil {
 		return 0

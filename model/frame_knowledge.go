@@ -10,8 +10,8 @@ func (f *Frame) Cluster() *View {
 	return f.View
 }
 
-// IsRegistered reports whether broker is registered in ZooKeeper, even if a paused controller
-// hasn't noticed the change yet.
+// IsRegistered reports whether the given broker is currently registered in ZooKeeper. The result
+// includes any changes that a paused controller has yet to notice.
 func (f *Frame) IsRegistered(broker int32) bool {
 	if f.Registered == nil {
 		return f.Cluster().IsLiveOrShuttingDown(broker)
@@ -20,7 +20,7 @@ func (f *Frame) IsRegistered(broker int32) bool {
 	return registered
 }
 
-// Moment returns the number of the history record that follows the state shown in f.
+// Moment returns the number of the first history record after the state shown in f.
 func (f *Frame) Moment() int {
 	if f.Past != nil {
 		return f.Past.Record
@@ -32,8 +32,8 @@ func (f *Frame) Moment() int {
 // has no cluster state, so callers must not present its empty view as an empty cluster.
 func (f *Frame) OnStandby() bool { return f.Mode == ControlMode && !f.Controller.Self }
 
-// Unaware reports whether the frame's controller has no in-memory state to show because it is on
-// standby, has resigned or hasn't started yet.
+// Unaware reports whether the frame's controller has no in-memory state to show. This is the case
+// if it is on standby, has resigned or hasn't started yet.
 func (f *Frame) Unaware() bool {
 	return f.OnStandby() || !f.Mode.Beside() && !f.Controller.Self && f.Cluster().TopicCount == 0
 }

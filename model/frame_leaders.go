@@ -22,9 +22,9 @@ type (
 	// elections in batches. It moves no data.
 	//
 	// Send PreviewLeaders first, show Frame.LeaderPreview to the operator, and then send the
-	// preview's Command. Admin mode responds with a Plan that requires a Consent, while the lab and
-	// control mode start immediately. In all three modes, Frame.Batches shows the progress and
-	// StopBatches stops the change.
+	// preview's Command. In admin mode, kstate responds with a Plan that the operator must confirm
+	// (see Consent). In the lab and in control mode, the change starts immediately. In all three
+	// modes, Frame.Batches shows the progress and StopBatches stops the change.
 	MoveLeaders struct {
 		Goal       LeaderGoal
 		Scope      Scope   // ignored by RestoreLeaders
@@ -73,8 +73,8 @@ func (p *LeaderPlan) LosesRecords() bool {
 	return slices.ContainsFunc(p.Changes, func(c LeaderChange) bool { return c.Unclean })
 }
 
-// Unmet returns the first LeaderSkip that keeps the plan from fully reaching its goal. It returns
-// nil if there is none or p is nil.
+// Unmet returns the first group of skipped partitions that keeps the plan from fully reaching its
+// goal. It returns nil if there is none or p is nil.
 func (p *LeaderPlan) Unmet() *LeaderSkip {
 	for i := 0; p != nil && i < len(p.Skips); i++ {
 		if p.Skips[i].Unmet {
@@ -91,7 +91,7 @@ type LeaderChange struct {
 	From, To          []int32 // the replica order before and after; both contain the same replicas
 	OldLeader, Leader int32
 	Election          Strategy // the preferred or unclean strategy; 0 if no election is needed
-	Unclean           bool     // Leader is not in the ISR
+	Unclean           bool     // the new leader is not in the ISR
 	Loss              string   // what an unclean election would lose; empty if the brokers weren't queried
 }
 
@@ -125,7 +125,7 @@ type BrokerLeaders struct {
 	After  int   `json:"after"`
 }
 
-// A LeaderSkip groups the partitions whose leaders a plan leaves unchanged for the same reason.
+// A LeaderSkip is a group of partitions that a plan skips for the same reason. Their leaders stay unchanged.
 type LeaderSkip struct {
 	Why        string // e.g. "broker 1 is down"
 	Partitions []TopicPartition
@@ -144,8 +144,8 @@ func (s *LeaderSkip) String() string {
 	return fmt.Sprintf("%s %s (%s): %s", Plural(len(s.Partitions), "partition"), verb, s.Why, FirstOf(s.Partitions, named, ", "))
 }
 
-// A SavedOrder records the order of partitions' replicas before kstate changed it, so that it can
-// be restored.
+// A SavedOrder records each partition's replica order from before kstate changed it, so that the
+// order can be restored.
 type SavedOrder struct {
 	What       string           // describes the change, e.g. "drain broker 1"
 	File       string           // the file it is saved in; empty if kept only in memory, as in the lab
@@ -158,21 +158,21 @@ type SavedPartition struct {
 	TopicPartition
 	TopicID  Uuid // zero before Kafka 2.8
 	Replicas []int32
-	// Reordered lists the replica orders that kstate has planned since it saved Replicas. There can
-	// be several if a change was interrupted. If the partition's current order is in neither field,
-	// something other than kstate has changed it.
+	// Reordered lists the replica orders that kstate has planned since it saved the original order.
+	// There can be several if a change was interrupted. If the partition's current order is neither
+	// the original nor one of these, something other than kstate has changed it.
 	Reordered [][]int32
 }
 
 // BatchProgress describes the progress of a leadership change that runs in batches.
 type BatchProgress struct {
 	What        string
-	Done, Total int  // number of partitions in the finished batches and in all batches
-	Batch, Of   int  // number of finished batches and of all batches
+	Done, Total int  // number of partitions processed so far, and in total
+	Batch, Of   int  // number of batches finished so far, and in total
 	Moved       int  `json:"-"` // number of leaders that have changed as planned
 	OnlyElects  bool `json:"-"` // the change is a plain election, not a balance, drain or other reordering
 	Over        bool
-	Result      string // describes the outcome once Over is set
+	Result      string // describes the outcome, once the change has ended
 	Level       Level  // severity of Result
 }
 
@@ -186,8 +186,8 @@ func (p *LeaderPlan) Moves() (n int) {
 	return n
 }
 
-// Result returns a one-line summary of the plan's outcome given its final progress, such as "broker
-// 1 drained: 54 leaders moved".
+// Result returns a one-line summary of the plan's outcome, such as "broker 1 drained: 54 leaders
+// moved". The argument is the plan's final progress report.
 func (p *LeaderPlan) Result(end *BatchProgress) string {
 	if end.Done < end.Total || end.Moved < p.Moves() {
 		return end.What + ": " + end.Result

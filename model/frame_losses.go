@@ -1,8 +1,8 @@
 package model
 
-// Losses records the data that a cluster, or its copy in the lab, has lost since the copy was made.
-// Losses must be tracked separately because a partition that has lost records still looks like any
-// other online partition.
+// Losses records the data lost since a cluster was copied into the lab. It describes either the
+// original cluster or the copy. Losses must be tracked explicitly, because a partition that has
+// lost records looks like any other online partition.
 type Losses struct {
 	Records  map[TopicPartition]bool // partitions that elected an out-of-sync leader
 	Replicas map[Replica]bool        // replicas that were deleted
@@ -13,7 +13,7 @@ type Losses struct {
 }
 
 // Losses returns the data lost in the original cluster (f.Original) and in its lab copy (f). Each
-// result covers the period from when the copy was made to the time shown in that frame.
+// result starts at the time of the copy and ends at the time shown in the corresponding frame.
 func (f *Frame) Losses() (original, copied *Losses) {
 	was := f.Original.History
 	begin := min(f.ForkedAt, was.End()) // of the event that each has finished in its own way

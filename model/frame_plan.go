@@ -2,16 +2,16 @@ package model
 
 import "strings"
 
-// A Plan describes a proposed change to a cluster, including the exact writes or request, the
-// checks that were made and the risks. It is immutable.
+// A Plan describes a proposed change to a cluster. It includes the exact ZooKeeper writes or
+// controller request, the results of the precondition checks, and the risks. It is immutable.
 type Plan struct {
-	Number    uint64 // sequence number within this run of kstate; a Consent refers to it
+	Number    uint64 // sequence number within this run of kstate; used by the Consent command
 	What      string // short description, e.g. "create topic orders"
 	Source    string // the cluster, as the operator specified it
 	Context   string // the name under which the operator saved the cluster, if any
 	ClusterID string // from /cluster/id; empty if it can't be read
 	Confirm   string // the text that the operator types to confirm; see Accepts
-	Outcome   string // one sentence on what will happen; empty if What is sufficient
+	Outcome   string // one sentence on what will happen; empty if the What field is sufficient
 	Risk      Risk
 	Assumed   []string       // unverified assumptions behind Risk, each worded to follow "assuming that"
 	Writes    []PlannedWrite // applied in one transaction, with version checks
@@ -23,20 +23,21 @@ type Plan struct {
 	Warnings  []string       // consequences and unknowns to consider
 	Follow    string         // what kstate will monitor afterwards; empty if nothing
 
-	// Leaders lists all the changes made by an election or replica reorder. If it is set, Writes or
-	// Request covers only the first step.
+	// Leaders lists all the changes that an election or a replica reordering will make. If it is
+	// set, the Writes and Request fields cover only the first step.
 	Leaders   *LeaderPlan
 	OrderFile string // file that stores the previous replica order; empty if none is saved
 
-	// UnknownSettings identifies the warnings that merely say that a config's value is unknown. It
-	// maps each such warning to the config's name.
+	// UnknownSettings identifies the warnings that are only about an unknown config value. It maps
+	// the text of each such warning to the config's name.
 	UnknownSettings map[string]string `json:"-"`
 	Erases          bool              `json:"-"` // deleting data is the purpose of the change
-	Rescues         bool              `json:"-"` // the plan cancels a request that has already caused some irreversible loss
+	Rescues         bool              `json:"-"` // the plan cancels a request partway through, but can't restore what is already lost
 	Instead         string            `json:"-"` // a sentence suggesting an alternative without data loss; empty if none is known
 
-	// DeletedAnyway lists the topics that will be deleted whether the operator confirms this
-	// DropStep plan or resumes the controller. It is set only if the plan loses no other data.
+	// DeletedAnyway lists the topics that will be deleted even if the operator confirms this plan
+	// to discard a step (see DropStep). Resuming the controller would delete them too. The field is
+	// set only if the plan loses no other data.
 	DeletedAnyway []string `json:"-"`
 }
 
@@ -84,8 +85,8 @@ func (p *Plan) Asks() string {
 	return p.Confirm
 }
 
-// Accepts reports whether typed confirms the plan. The text in p.Confirm is always accepted, and so
-// is "y" or "yes" if confirming causes no data loss.
+// Accepts reports whether the text that the operator typed confirms the plan. It always accepts
+// p.Confirm. If confirming causes no data loss, it also accepts "y" and "yes".
 func (p *Plan) Accepts(typed string) bool {
 	isYes := strings.EqualFold(typed, "y") || strings.EqualFold(typed, "yes")
 	return typed == p.Confirm || (p.takesYes() && isYes)
@@ -104,7 +105,7 @@ type PlannedWrite struct {
 type PlanCheck struct {
 	What string // the precondition, worded as if it were met, e.g. "topic orders exists"
 	OK   bool
-	Saw  string // what the check found; if OK is false, a sentence that makes sense without What
+	Saw  string // what the check found; for a failed check, a sentence that makes sense on its own
 }
 
 // Refused returns the message of the first failed check, which says why the change can't be made
@@ -168,8 +169,8 @@ func IsPlanned(c Command) bool {
 	return false
 }
 
-// WarnBetterReplica is the prefix of the warning that electing another replica would lose fewer
-// records. Plans and election previews both use it.
+// WarnBetterReplica is the prefix of a warning used in plans and election previews. The warning
+// says that electing another replica would lose fewer records.
 const WarnBetterReplica = "another replica would lose less of "
 
 // Prefixes of the summary lines in Plan.Expect. The dashboard omits these lines when it shows its

@@ -97,8 +97,8 @@ func (p *Plan) riskKind() PlanTextKind {
 }
 
 // Details returns the lines that list the plan's checks and its exact writes or request, with
-// secrets masked. If limit is positive, payloads are truncated to limit bytes and long lists of
-// version checks are shortened, with a count of what was omitted.
+// secrets masked. A positive limit truncates each payload to that many bytes and also shortens long
+// lists of version checks. The output says how much was omitted.
 func (p *Plan) Details(limit int) []PlanText {
 	var out planLines
 	out.add(PlanHeading, "checked:")
@@ -189,9 +189,9 @@ func MaskedPayload(path string, data []byte) *string {
 	return &text
 }
 
-// MaskedData returns the data of the znode at path with the values of potentially secret configs
-// replaced by ***. If the data may contain a secret but can't be parsed as configs, all of it is
-// replaced by a placeholder.
+// MaskedData returns a znode's data with any secrets hidden. It replaces the value of each
+// potentially secret config with ***. If the data may contain a secret but can't be parsed as
+// configs, MaskedData returns a placeholder instead.
 func MaskedData(path string, data []byte) []byte {
 	config, secret, readable := SecretSettings(path, data)
 	switch {

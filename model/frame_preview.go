@@ -12,14 +12,14 @@ import (
 type ElectionPreview struct {
 	Strategy Strategy
 	Scope    Scope
-	Results  []PreviewResult // the first few results from each of Groups
+	Results  []PreviewResult // the first few results from each group in Groups
 	Total    int             // number of partitions in the scope; Results may hold fewer
-	// Settings maps topics to a description of their unclean election config, as in Elect.Setting.
-	// It includes only topics for which that config affected the election.
+	// Settings describes each topic's unclean election config, in the same form as Elect.Setting.
+	// It includes a topic only if that config affected the election.
 	Settings  map[string]string
-	ByDefault map[string]bool // topics in Settings for which neither the topic nor the broker sets a value
-	// Logs holds the log end offsets of the partitions whose election is unclean, if the brokers
-	// were queried.
+	ByDefault map[string]bool // the topics in Settings that have no explicit value on the topic or the broker
+	// Logs holds the log end offsets of each partition that would have an unclean election. It is
+	// set only if the brokers were queried.
 	Logs map[TopicPartition]LogEnds
 	// PossibleLosses explains, by partition, why an election that looks clean may still lose records.
 	PossibleLosses map[TopicPartition]string
@@ -29,14 +29,15 @@ type ElectionPreview struct {
 	Leaders []LeaderCount    // sorted by broker ID
 	Changes map[Strategy]int // number of leaders that each strategy would change; may omit strategies in a large scope
 	// Uneven reports whether reordering replicas would balance the leaders better than an election.
-	// It can be set in two cases: no strategy was requested and none helps, or this preferred
-	// election would make the balance clearly worse.
+	// It can be set if no strategy was requested and no election would help. It is also set if this
+	// is a preferred election that would clearly worsen the balance.
 	Uneven bool
-	// Drained lists the brokers that appear to have been drained of leaders. Reordering replicas would give
-	// them leaders again. It is set only if Uneven is true and the election changes no leaders.
+	// Drained lists the brokers whose leaderships appear to have been moved to other brokers.
+	// Reordering replicas would make them leaders again. The list is set only if Uneven is true and
+	// the election changes no leaders.
 	Drained []int32
 	// Stop says whether the broker is safe to stop. It is nil unless PreviewElection.Stops was set.
-	// Such a preview leaves Leaders nil if it has no election results.
+	// If stopping the broker would cause no elections, the Leaders field is nil.
 	Stop *StopVerdict
 	// MoveOutcome describes whether the reassignment in PreviewElection.Move will change the
 	// leader, and to which broker.
@@ -45,8 +46,8 @@ type ElectionPreview struct {
 
 // A StopVerdict says whether a broker is safe to stop.
 type StopVerdict struct {
-	Safe      string   // why stopping is safe; empty unless it is known to be
-	Objection string   // why stopping is unsafe; may be empty if the results' Harm values already explain it
+	Safe      string   // why stopping is safe; empty if it is unsafe or its safety is unknown
+	Objection string   // why stopping is unsafe; may be empty if PreviewResult.Harm already shows why
 	Unknown   []string // unknown factors that could make the outcome worse
 	Stall     string   // describes how long a crash blocks writes before elections begin; empty for a controlled shutdown
 }
@@ -126,7 +127,8 @@ func (t ElectionTally) String() string {
 }
 
 // LossText returns a sentence saying that n partitions will lose records in an election, or "No
-// data loss." if n is 0. The sentence names lossy[0], so lossy must not be empty if n is positive.
+// data loss." if n is 0. The sentence names the first partition in the list, so the list must not
+// be empty if n is positive.
 func LossText(lossy []TopicPartition, n int) string {
 	switch n {
 	case 0:
@@ -140,7 +142,7 @@ func LossText(lossy []TopicPartition, n int) string {
 // A PreviewGroup is a set of partitions that an election affects in the same way and for the same reason.
 type PreviewGroup struct {
 	Effect ElectionEffect
-	Harm   StopHarm // if nonzero, the partitions share this harm but their effects may differ
+	Harm   StopHarm // if nonzero, the harm that all these partitions suffer, even if their effects differ
 	Why    string   // why the leader can't change; set only for CannotChange
 	Count  int
 	Shown  []int // indexes into ElectionPreview.Results; may be fewer than Count

@@ -1,7 +1,7 @@
 package model
 
-// A SummaryEntry is one item in the analysis of Kafka's logs. It describes a problem, how a log
-// ends, or the logs as a whole.
+// A SummaryEntry is one item in the analysis of Kafka's logs. It describes a problem, explains how
+// a log ends, or gives an overview of all the logs.
 type SummaryEntry struct {
 	Severity Severity // empty for the overall verdict, a heading or a count
 	Text     string

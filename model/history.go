@@ -17,30 +17,30 @@ type Record struct {
 	Result   *Result
 	Inferred bool // deduced by observing another controller, and therefore uncertain
 	Stop     bool // the controller was paused before this record
-	// Passed reports whether the debugger skipped a pause at this record because it results from a
-	// leader's ISR update. This happens only when stepping by EffectGrain.
+	// Passed reports whether the debugger skipped a pause at this record because the record results
+	// from a leader's ISR update. The debugger does this only when its step size is EffectGrain.
 	Passed bool
-	// BeginsPhase reports whether the record is the first effect of a phase (see EffectGrain).
-	// History.Append sets it.
+	// BeginsPhase reports whether the record is the first step in its phase that changes anything
+	// (see EffectGrain and IsEffect). History.Append sets it.
 	BeginsPhase bool
 	Digest      uint32  // View.Digest of the controller's state before the record; 0 if unknown
 	Origin      *Origin // the step's call stack; nil if unknown
-	Before      *Moment // the preceding state; nil if HistoryView.Moment must rebuild it
+	Before      *Moment // the state before this record; if nil, HistoryView.Moment reconstructs it
 	Aside       uint64  // ID of the admin request that the step belongs to, or 0
 	Overtaken   int     // number of records appended while the step waited for its Result
-	// Changed holds the old and new contents of the changed znodes, if the record is a change observed in
-	// ZooKeeper. It is limited to the first 40 znodes, and is nil if no contents were kept.
+	// Changed holds the old and new contents of each znode, if the record describes a change observed in
+	// ZooKeeper. It is limited to the first 40 znodes. It is nil if no contents were kept.
 	Changed *StepZnodes
-	// Untraced, if set, names a topic whose deletion kstate can no longer follow in an observed
-	// controller. Journals do not store this field.
+	// Untraced names a topic whose deletion kstate can no longer track in the controller that it is
+	// observing. It is empty if there is none. Journals do not store this field.
 	Untraced string
 }
 
 // changesKept is how many znodes of one record are kept with their content.
 const changesKept = 40
 
-// Keep adds a znode's old and new contents to r.Changed. The znode is skipped if after.Err is set
-// or r.Changed is full.
+// Keep adds a znode's old and new contents to r.Changed. It skips the znode if the new contents
+// couldn't be read or if r.Changed is full.
 func (r *Record) Keep(before, after Znode) {
 	if r.Changed == nil {
 		r.Changed = &StepZnodes{}
@@ -89,9 +89,9 @@ type History struct {
 	run             int                  // how many records in a row are like the newest
 }
 
-// NewHistory returns an empty History with an approximate memory limit of bytes. The limit covers
-// both records and their Moment snapshots, but the newest 256 records are always kept. If bytes is
-// 0, the limit is 16 MiB, which suits a history without snapshots.
+// NewHistory returns an empty History with the given approximate memory limit in bytes. The limit
+// covers both records and their Moment snapshots, but the newest 256 records are always kept. A
+// limit of 0 selects 16 MiB, which suits a history without snapshots.
 func NewHistory(bytes int64) *History { return &History{maxBytes: cmp.Or(bytes, 16<<20)} }
 
 // Append adds r to the history and drops the oldest records if the memory limit is exceeded.
@@ -129,8 +129,8 @@ func (h *History) charge(chunk int, bytes int64) {
 	}
 }
 
-// SetResult stores res in the record for call, which need not be the newest record. It copies the
-// affected chunk of records, so existing snapshots don't change.
+// SetResult stores res in the record for the given step, which need not be the newest record. It
+// copies the affected chunk of records, so existing snapshots don't change.
 func (h *History) SetResult(call Step, res Result) {
 	for k := len(h.chunks) - 1; k >= 0; k-- {
 		for i := len(h.chunks[k]) - 1; i >= 0; i-- {
@@ -154,8 +154,8 @@ func (h *History) Snapshot() HistoryView {
 }
 
 // A HistoryView is an immutable snapshot of a History. Records are numbered from 0, including those
-// that have been dropped. First is the number of the oldest retained record, and N is the count of
-// retained records.
+// that have been dropped. The First field is the number of the oldest retained record, and N is the
+// count of retained records.
 type HistoryView struct {
 	chunks    [][]Record
 	deletions []frozenDeletionStates // for each chunk
@@ -174,8 +174,8 @@ func (v HistoryView) End() int { return v.First + v.N }
 // Record returns record number n, which must be in the range [v.First, v.End()).
 func (v HistoryView) Record(n int) *Record { return v.At(n - v.First) }
 
-// After returns the number of the first retained record later than at, a Unix time in milliseconds.
-// It returns v.End() if there is none.
+// After returns the number of the first retained record that is later than the given Unix time in
+// milliseconds. It returns v.End() if there is none.
 func (v HistoryView) After(at int64) int {
 	return v.First + sort.Search(v.N, func(i int) bool { return v.At(i).At > at })
 }

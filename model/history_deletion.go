@@ -63,10 +63,12 @@ func (h *History) foldDeletions(r *Record) int64 {
 	return copied
 }
 
-// WithDeletions returns a copy of znodes, the current view of an observed cluster, with inferred topic
-// deletion state added. ZooKeeper doesn't show this state, which consists of partition states, replica states
-// and membership in each DeletionSet. View.InferredDeletions lists the topics whose deletion kstate could
-// follow. If there are none, WithDeletions returns znodes itself.
+// WithDeletions returns a copy of an observed cluster's current view, adding the inferred state of
+// its topic deletions. This state isn't stored in ZooKeeper. It consists of partition states,
+// replica states and the topics in each DeletionSet.
+//
+// The result's InferredDeletions field lists the topics whose deletion kstate could track. If there
+// are none, WithDeletions returns the original view.
 func (h *History) WithDeletions(znodes *View) *View {
 	if h.deletions == nil {
 		return znodes
@@ -74,8 +76,8 @@ func (h *History) WithDeletions(znodes *View) *View {
 	return h.deletions.addTo(znodes, atPresent)
 }
 
-// WithDeletions is like History.WithDeletions, but for the view just before record n, which must
-// still be retained.
+// WithDeletions is like History.WithDeletions, but adds the deletion state from just before record
+// n. That record must still be in the history.
 func (v HistoryView) WithDeletions(znodes *View, n int) *View {
 	a := v.deletions[(n-v.First)/historyChunk].thaw()
 	for i := n - n%historyChunk; i < n; i++ {

@@ -13,11 +13,11 @@ type Episode struct {
 	First, Last int   // numbers of its first and last records; see HistoryView.Record
 	At          int64 // Unix time in milliseconds
 	Event       Event // nil if the episode is not a controller event
-	// Input is the Remarked note or first znode change that started the episode, if any. If Event
-	// is also set, kstate inferred the event from the znode changes.
+	// Input is the note (see Remarked) or znode change that started the episode, if any. If Event
+	// is also set, kstate inferred the event from the episode's znode changes.
 	Input    Input
-	Seen     int  // number of records that are observed znode changes
-	Folded   int  // number of later routine events of the same kind merged into this one
+	Seen     int  // number of records that describe observed znode changes
+	Folded   int  // number of similar routine events that were later merged into this episode
 	Inferred bool // part of the episode was inferred and is uncertain
 	Assumed  bool // the cause itself was inferred and is uncertain
 	Resigned bool // the controller resigned
@@ -31,7 +31,7 @@ type Episode struct {
 	// ISRChanges lists the ISR changes in order of first occurrence. For kstate's own controller,
 	// it includes only changes that leaders requested.
 	ISRChanges []ISRChange
-	// Relocated lists the brokers that came back with none of their previous endpoints.
+	// Relocated lists the brokers that re-registered with entirely different endpoints.
 	Relocated []Broker
 	// Gone lists the brokers whose registration znodes disappeared during the episode. It can
 	// include the controller's own broker, even though no controller event reports that failure.
@@ -412,9 +412,9 @@ func (v Episodes) Search(record int) int {
 	return sort.Search(v.Len(), func(i int) bool { return v.At(i).First >= record })
 }
 
-// Done returns the number of the record to show in order to see all of the episode's effects. For a
-// controller event, this is e.Last, because the next record may come much later and belong to
-// another cause. For other episodes, it is e.Last+1.
+// Done returns the number of the record at which the dashboard shows all of the episode's effects.
+// This is normally e.Last+1. For a controller event it is e.Last, because the next record may come
+// much later and have a different cause.
 func (e *Episode) Done() int {
 	if e.Event != nil {
 		return e.Last

@@ -2,8 +2,8 @@ package model
 
 import "slices"
 
-// A Bracket marks a Remarked input as the start or end of a leader change. The replica reorders and
-// elections between the two remarks are merged into one Episode.
+// A Bracket marks a note in the history (see Remarked) as the start or end of a leader change. The
+// replica reorderings and elections between the two notes are merged into one Episode.
 type Bracket uint8
 
 // Values for Remarked.Leaders.
@@ -12,7 +12,9 @@ const (
 	Ends
 )
 
-// Leaders returns Begins if e is a leader change in progress, Ends if it is a finished one, and 0 otherwise.
+// Leaders returns the status of the leader change that e describes. The result is the constant
+// Begins while the change is in progress, and Ends once it has finished. It is 0 if e isn't a
+// leader change.
 func (e *Episode) Leaders() Bracket {
 	if r, ok := e.Input.(*Remarked); ok {
 		return r.Leaders

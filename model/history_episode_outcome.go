@@ -2,7 +2,8 @@ package model
 
 import "slices"
 
-// An ISRChange counts the partitions whose ISR a broker has joined or, if Left is true, has left.
+// An ISRChange counts the partitions in which a broker has joined the ISR. If the Left field is
+// true, it instead counts those in which the broker has left the ISR.
 type ISRChange struct {
 	Broker int32
 	Left   bool
@@ -125,8 +126,8 @@ func (c ISRChange) addTo(list []ISRChange) []ISRChange {
 	return append(list, c)
 }
 
-// AddISRChange adds one partition's ISR change to x.ISRs. The was and is arguments are the old and
-// new ISR, and adding lists the replicas that a reassignment is adding.
+// AddISRChange adds one partition's ISR change to x.ISRs. The arguments are the old ISR, the new
+// ISR and the replicas that a reassignment is adding.
 func (x *Intent) AddISRChange(was, is, adding []int32) {
 	for _, id := range Without(is, was) {
 		x.ISRs = ISRChange{Broker: id, Adding: slices.Contains(adding, id), Count: 1}.addTo(x.ISRs)

@@ -2,8 +2,8 @@ package model
 
 import "slices"
 
-// A Moment is the state of a cluster and its controller just before a record. Its fields correspond
-// to those of Frame. Consecutive moments share any data that has not changed.
+// A Moment holds the state of a cluster and its controller just before a history record. Its fields
+// correspond to those of Frame. Consecutive moments share any data that has not changed.
 type Moment struct {
 	View       *View
 	Znodes     Znodes // nil if the znodes are unknown
@@ -37,9 +37,9 @@ type Past struct {
 	NoZnodes bool   // the znodes at that moment are unknown
 }
 
-// These limits control how often a Moment is stored during a long run of similar records. Each
-// record at the start of a run gets a Moment, but later records get one only at intervals. Most of
-// a large cluster's records are in such runs.
+// These limits control how often a state snapshot (a Moment) is stored during a long run of similar
+// records. The first records in a run each get a snapshot, but later ones get one only at
+// intervals. Most of a large cluster's records are in such runs.
 const (
 	denseSteps  = 32
 	denseZnodes = 256
@@ -77,9 +77,9 @@ func (h *History) continues(r *Record) bool {
 	return r.IsTransition() && last.IsTransition() && r.Phase() == last.Phase()
 }
 
-// Moment returns the state just before record n, which must still be in the history. It returns nil
-// if the history stores no state snapshots. A state that wasn't stored is reconstructed from an
-// earlier one. If the result is inexact, differs is a message saying so.
+// Moment returns the state just before record n, which must still be in the history. If that state
+// wasn't stored, Moment reconstructs it from an earlier one. The second result is a warning if the
+// state is inexact, and empty otherwise. The state is nil if the history stores no snapshots.
 func (v HistoryView) Moment(n int) (m *Moment, differs string) {
 	from := n
 	for v.Record(from).Before == nil {
@@ -116,8 +116,8 @@ func (v HistoryView) Moment(n int) (m *Moment, differs string) {
 	return m, differs
 }
 
-// NotKept is the value of OpenRequests.Total in a reconstructed Moment, for which the open requests
-// are unknown.
+// NotKept is the value of OpenRequests.Total when the unsent requests are unknown because the
+// Moment was reconstructed.
 const NotKept = -1
 
 // Edges returns the last partition and replica transitions before record n, along with the
@@ -160,8 +160,8 @@ func (c *Cluster) Unassign(r Replica) {
 	c.UpdateAssignment(r.TopicPartition, a.RemoveReplica(r.Broker))
 }
 
-// Digest returns a nonzero checksum of v. It covers only the partition, replica, topic and broker
-// counts and the number of partition updates so far.
+// Digest returns a nonzero checksum of v. The checksum covers only counts, namely the numbers of
+// partitions, replicas, topics, brokers and partition updates.
 func (v *View) Digest() uint32 {
 	sum := v.edits
 	for _, counts := range [][]int{v.PartitionCounts[:], v.ReplicaCounts[:], {v.TopicCount, v.OfflinePartitionCount, v.PreferredReplicaImbalanceCount,

@@ -2,9 +2,9 @@ package model
 
 import "slices"
 
-// IsEffect reports whether r is a step that changes a znode, a broker, or a partition or replica
-// state. Only steps on the controller's event thread count. Rejected transitions are effects too,
-// but reads, decisions and log lines are not.
+// IsEffect reports whether r is a step that changes something: a znode, a broker, or the state of a
+// partition or replica. Only steps that run on the controller's event thread qualify. Rejected
+// transitions count as effects, but reads, decisions and log lines don't.
 func (r *Record) IsEffect() bool {
 	if r.Aside != 0 {
 		return false
@@ -21,14 +21,15 @@ func (r *Record) IsEffect() bool {
 	return r.IsTransition()
 }
 
-// BeginsPhase reports whether next, the running event's next step, would be the first effect of a new phase.
+// BeginsPhase reports whether the given step would begin a new phase if the running event took it
+// next. A phase begins with its first effect (see Record.IsEffect).
 func (h *History) BeginsPhase(next Step) bool { return h.phase.begins(&Record{Step: next}) }
 
 // BeginsPhase is like History.BeginsPhase, for a step that follows the last record in v.
 func (v HistoryView) BeginsPhase(next Step) bool { return v.phase.begins(&Record{Step: next}) }
 
-// PhaseTracker returns a function that reports whether a record begins a phase. Call the function
-// in order on each record that follows the end of v.
+// PhaseTracker returns a function that reports whether a record begins a phase. The caller must
+// pass it each record that comes after v's last one, in order.
 func (v HistoryView) PhaseTracker() func(*Record) bool { return v.phase.note }
 
 // DeletedTopic returns the topic whose znodes c deletes, or "" if c does something else.
@@ -39,7 +40,8 @@ func (c *Call) DeletedTopic() string {
 	return ParsePath(c.Ops[0].Path).Topic
 }
 
-// A phaseWork is the kind of work that a phase does, judged by its first effect.
+// A phaseWork is the kind of work that a phase does. The phase's first effect (see Record.IsEffect)
+// determines the kind.
 type phaseWork uint8
 
 const (

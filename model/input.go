@@ -56,8 +56,8 @@ type (
 		Zxid    int64
 		Missed  bool `json:",omitempty"` // the change happened at an unknown time while kstate was disconnected
 	}
-	// UncleanEnabled signals that unclean leader election was enabled for Topic or, if Topic is
-	// empty, by default.
+	// UncleanEnabled signals that unclean leader election was enabled for a topic. If Topic is
+	// empty, the default was changed to enable it.
 	UncleanEnabled struct{ Topic string }
 	// UncleanDisabled signals that unclean leader election is no longer enabled by default.
 	UncleanDisabled struct{}
@@ -79,20 +79,20 @@ type (
 		Broker   int32
 		Settings ControllerSettings
 	}
-	// OperatorTakesOver signals that the operator wants kstate to take over from the controller
-	// whose ID is From.
+	// OperatorTakesOver signals that the operator wants kstate to replace the current controller.
+	// The From field is that controller's ID.
 	OperatorTakesOver struct{ From int32 }
 	// StepDropped tells the controller to discard its pending step, abort the current event and end
-	// its term (the current controller epoch).
+	// its current controller epoch.
 	StepDropped struct {
 		Why      string
 		Withdraw Withdrawal `json:",omitzero"`
-		Abandons string     `json:",omitempty"` // the request being abandoned, as in HeldRequest.What
+		Abandons string     `json:",omitempty"` // the request being cancelled, as in HeldRequest.What
 		// Refuse lists the partitions for which waiting clients get POLICY_VIOLATION instead of
 		// NOT_CONTROLLER, which they would retry.
 		Refuse []TopicPartition `json:",omitempty"`
 		// Spare lists the IDs of waiting election and reassignment requests that are unrelated to
-		// the drop. They aren't rejected, and are handled in the next controller epoch.
+		// the discarded step. They aren't rejected, and are handled in the next controller epoch.
 		Spare  []uint64 `json:",omitempty"`
 		Pauses bool     `json:",omitempty"` // see NewTerm.Pauses
 	}

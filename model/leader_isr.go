@@ -120,8 +120,8 @@ func (a ReplicaAssignment) Origin() []int32 { return Diff(a.Replicas, a.Adding) 
 // Target returns the replicas that will remain after the reassignment, that is, Replicas minus Removing.
 func (a ReplicaAssignment) Target() []int32 { return Diff(a.Replicas, a.Removing) }
 
-// ReassignTo returns the assignment that starts a reassignment to target. It lists the target
-// replicas first, followed by the remaining original replicas.
+// ReassignTo returns the assignment that starts a reassignment to the given replicas. It lists the
+// target replicas first, followed by the remaining original replicas.
 // Kafka: ReplicaAssignment.reassignTo.
 func (a ReplicaAssignment) ReassignTo(target []int32) ReplicaAssignment {
 	origin := a.Origin()
@@ -141,15 +141,16 @@ func (a ReplicaAssignment) Equal(o ReplicaAssignment) bool {
 	return slices.Equal(a.Replicas, o.Replicas) && slices.Equal(a.Adding, o.Adding) && slices.Equal(a.Removing, o.Removing)
 }
 
-// Without returns the IDs in list that are not in gone, preserving their order. The result is always a copy,
-// because partitions share their replica lists and modifying one would affect them all.
+// Without returns the first list with every occurrence of the IDs in the second list removed. It
+// preserves the order. The result is always a copy, because partitions share their replica lists
+// and modifying one would affect them all.
 func Without(list, gone []int32) []int32 {
 	return slices.DeleteFunc(slices.Clone(list), func(id int32) bool { return slices.Contains(gone, id) })
 }
 
-// Diff returns a copy of list with one occurrence removed for each ID in gone. An ID that appears
-// twice in list and once in gone therefore remains once. This matches Scala's Seq.diff, which Kafka
-// uses on replica lists.
+// Diff returns a copy of the first list, removing one occurrence of an ID for each time it appears
+// in the second list. For example, the Diff of [1 2 1] and [1] is [2 1]. This matches Scala's
+// Seq.diff, which Kafka uses on replica lists.
 func Diff(list, gone []int32) []int32 {
 	if len(gone) == 0 {
 		return slices.Clone(list)

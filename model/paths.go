@@ -137,8 +137,8 @@ func BrokerConfigPath(broker int32) string { return ConfigBrokersPath + "/" + it
 // all brokers.
 func BrokerDefaultConfigPath() string { return ConfigBrokersPath + "/" + DefaultEntity }
 
-// IsrChangePath returns the path of an ISR change notification. The sequence is the part of the
-// name after "isr_change_". Pass "" to get the path for creating a new sequential znode.
+// IsrChangePath returns the path of an ISR change notification. The sequence argument is the part of the
+// znode's name after "isr_change_". Pass "" to get the path for creating a new sequential znode.
 func IsrChangePath(sequence string) string {
 	return IsrChangeNotificationPath + "/" + isrChangePrefix + sequence
 }

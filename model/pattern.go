@@ -28,8 +28,8 @@ func (p Pattern) In(text string) bool {
 	return ok
 }
 
-// InLine reports whether p matches any substring of the log line for x, a step or an input. It also
-// tries the wording that an earlier kstate release used for x.
+// InLine reports whether p matches any substring of x's log line, where x is a step or an input. If
+// an earlier kstate release worded the line differently, InLine tries that wording too.
 func (p Pattern) InLine(x fmt.Stringer) bool {
 	former := formerLine(x)
 	return p.In(x.String()) || former != "" && p.In(former)

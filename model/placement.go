@@ -8,13 +8,14 @@ import (
 	"strings"
 )
 
-// Place returns replica lists for n partitions, numbered from first, with the given replication
-// factor. Leaders are assigned round-robin, offset by start. Followers are offset from their leader
-// by shift, which grows by one after each pass over the brokers. If the brokers have racks, no rack
-// gets a second replica of a partition while another rack has none.
+// Place returns replica lists for n consecutive partitions, with the given replication factor and
+// first partition number. It assigns leaders round-robin, and the start argument sets their offset
+// in the broker list. The shift argument sets the followers' offset from their leader, which grows
+// by one after each pass over the brokers. If the brokers have racks, every rack gets one replica
+// of a partition before any rack gets a second.
 //
-// Place returns nil if factor is less than 1, if there are too few brokers, or if only some of them
-// have a rack.
+// Place returns nil if the replication factor is less than 1 or exceeds the number of brokers. It
+// also returns nil if only some of the brokers have a rack.
 // Kafka: AdminUtils.assignReplicasToBrokers.
 func Place(brokers []Broker, n, factor, first, start, shift int) [][]int32 {
 	if factor < 1 || factor > len(brokers) {

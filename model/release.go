@@ -1,12 +1,12 @@
 package model
 
-// A Release is the range of Kafka releases that a cluster's brokers may be running, based on the
-// available evidence. Oldest and Newest each identify a release by its last protocol version, or
-// are NoIBP if unknown. The zero value means any release from 0.11 to 3.9.
+// A Release is the range of Kafka releases that a cluster's brokers may be running, based on the available
+// evidence. The Oldest and Newest fields are the bounds. Each holds the last protocol version of its release,
+// or NoIBP if that bound is unknown. The zero value means any release from 0.11 to 3.9.
 type Release struct{ Oldest, Newest InterBrokerProtocol }
 
-// Since returns r narrowed to the releases that support version v. If r.Newest is too old to
-// support v, Since clears it, because the evidence for an older release may predate an upgrade.
+// Since returns r narrowed to the releases that support version v. If even r.Newest is too old to support v,
+// the result has no upper bound. The brokers may have been upgraded since that bound was determined.
 func (r Release) Since(v InterBrokerProtocol) Release {
 	r.Oldest = max(r.Oldest, v.lastOfRelease())
 	if r.Newest < r.Oldest {
@@ -15,8 +15,8 @@ func (r Release) Since(v InterBrokerProtocol) Release {
 	return r
 }
 
-// Until returns r without the releases newer than the one that introduced version v. It returns r
-// unchanged if the brokers are already known to be newer.
+// Until returns r narrowed so that it ends at the release that introduced version v. It returns r
+// unchanged if the brokers are already known to run a newer release.
 func (r Release) Until(v InterBrokerProtocol) Release {
 	if v = v.lastOfRelease(); v >= r.Oldest && (r.Newest == NoIBP || v < r.Newest) {
 		r.Newest = v

@@ -12,9 +12,9 @@ import (
 var secretWords = []string{"password", "secret", "jaas", "scram", "hmac", "salt", "storedkey", "stored_key", "serverkey", "server_key",
 	"credential", "token", "keystore.key", "keystore.certificate", "truststore.certificates", "private"}
 
-// IsSecret reports whether a config or field with the given name may hold a secret, erring on the
-// side of true. The dashboard, journals, exports and logs share this rule. For broker configs, see
-// IsSecretBrokerSetting.
+// IsSecret reports whether a config or field with the given name may hold a secret. When in doubt,
+// it returns true. The dashboard, journals, exports and logs all use this rule. For broker configs,
+// see IsSecretBrokerSetting.
 func IsSecret(name string) bool {
 	name = strings.ToLower(name)
 	return slices.ContainsFunc(secretWords, func(w string) bool { return strings.Contains(name, w) })
@@ -74,12 +74,13 @@ func mentionsSecret(text string) bool {
 	return hasWord || keyInName.MatchString(text) || loginInURL.MatchString(text)
 }
 
-// SecretSettings decodes a config znode and returns its configs, along with the sorted names of those that
-// may hold secrets. The readable result is false if data may contain a secret but can't be decoded.
+// SecretSettings decodes a config znode and returns its configs, along with the sorted names of
+// those that may hold secrets. The last result (readable) is false if the data may contain a secret
+// but can't be decoded.
 //
 // Kafka's own znodes outside /config are assumed to have no secrets. An unrecognized znode under
-// /config is treated as a broker config. For any other unrecognized znode, readable is false if the
-// path or data suggests a secret.
+// /config is treated as a broker config. Any other unrecognized znode is reported as unreadable if
+// its path or data suggests a secret.
 func SecretSettings(path string, data []byte) (config map[string]string, secret []string, readable bool) {
 	ref := ParsePath(path)
 	switch {

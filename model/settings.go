@@ -9,11 +9,12 @@ const UncleanSetting = "unclean.leader.election.enable"
 // other value counts as false.
 func IsOn(value string) bool { return strings.EqualFold(strings.TrimSpace(value), "true") }
 
-// FindSetting returns the effective dynamic value of the config key for a topic on a broker, and the path of
-// the znode that sets it. It checks the topic's config, then the broker's, then the default for all brokers,
-// skipping any that can't be decoded. If topic is empty, it checks only the last two. An empty path means
-// that no znode sets the key, so the broker's server.properties applies.
+// FindSetting looks up the dynamic config value that applies to a topic on a broker. It returns the
+// value and the path of the znode that sets it. An empty path means that no znode sets the key, so
+// the broker's server.properties applies.
 //
+// FindSetting checks the topic's config, then the broker's, then the default for all brokers. It
+// skips any config that can't be decoded. If the topic name is empty, it checks only the last two.
 // The read function must return a znode's data, or nil if there is none.
 // Kafka: LogConfig.fromProps, DynamicBrokerConfig.updateCurrentConfig.
 func FindSetting(key, topic string, broker int32, read func(path string) []byte) (value, path string) {
@@ -30,9 +31,9 @@ func FindSetting(key, topic string, broker int32, read func(path string) []byte)
 	return "", ""
 }
 
-// UncleanChange returns the input that notifies a controller of a change to the unclean election
-// config, or nil if none is needed. Call it after a config znode changes. The before argument is
-// the controller's previous default, and static is the value in its server.properties.
+// UncleanChange returns the Input that notifies a controller of a change to the unclean election
+// config, or nil if no notification is needed. Call it after a config znode changes. The two
+// boolean arguments are the controller's previous default and the value in its server.properties.
 //
 // The result is UncleanEnabled if the znode is a topic config that enables unclean election. If the
 // controller's default has changed, the result is UncleanEnabled or UncleanDisabled.

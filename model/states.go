@@ -62,7 +62,7 @@ type Graph[S comparable] struct {
 	Edges  []Edge[S]
 }
 
-// Allows reports whether the transition from -> to is legal.
+// Allows reports whether the transition from the first state to the second is legal.
 func (g *Graph[S]) Allows(from, to S) bool {
 	return slices.Contains(g.Edges, Edge[S]{from, to})
 }

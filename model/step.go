@@ -50,10 +50,11 @@ type OpenBatch struct {
 type Group struct {
 	Name  string
 	Total int
-	First []Replica // the first MembersKept members; Broker is NoBroker for a partition
+	First []Replica // up to MembersKept members; for a partition, Broker is NoBroker
 }
 
-// MembersKept is the maximum number of members that a Group lists. The batch's later steps name every member.
+// MembersKept is the maximum number of members that a Group lists. Any others still appear in the
+// batch's later steps.
 const MembersKept = 200
 
 // Add counts r as a member of g and appends it to g.First if there is room.
@@ -75,16 +76,16 @@ type CloseBatch struct {
 	Partitions                                int // number of partitions in the UpdateMetadata request
 }
 
-// Elect is the step that announces the outcome of a partition's leader election, which may have
-// found no leader. Nothing has been written to ZooKeeper yet.
+// Elect is the step that announces the outcome of a partition's leader election. The election may
+// have failed to find a leader. Nothing has been written to ZooKeeper yet.
 type Elect struct {
 	TopicPartition
 	Verdict Verdict
 	// Setting describes whether unclean election is allowed and which config determines that. It is
 	// empty if the config had no bearing on the election.
 	Setting string
-	// Was holds the leader and ISR that the election started from. It is nil if the step comes from
-	// a recording that omits them.
+	// Was holds the leader and ISR before the election. It is nil if the step comes from a
+	// recording that omits them.
 	Was *LeaderAndIsr
 }
 
@@ -93,8 +94,8 @@ type MovePartition struct {
 	TopicPartition
 	From, To   PartitionState
 	Reason     string
-	Leadership *LeaderIsrAndControllerEpoch // set if To is OnlinePartition
-	Assignment *ReplicaAssignment           // set if To is NewPartition
+	Leadership *LeaderIsrAndControllerEpoch // set if the new state is OnlinePartition
+	Assignment *ReplicaAssignment           // set if the new state is NewPartition
 }
 
 // MoveReplica is the step in which a replica changes state.
@@ -103,7 +104,7 @@ type MoveReplica struct {
 	From, To ReplicaState
 	Reason   string
 	// Leadership holds the partition's leader and ISR after the replica was removed from the ISR.
-	// It applies only if To is OfflineReplica.
+	// It applies only if the new state is OfflineReplica.
 	Leadership *LeaderIsrAndControllerEpoch
 }
 
@@ -113,8 +114,8 @@ type RefusePartition struct {
 	From, To PartitionState
 	Invalid  bool // true if the transition is illegal, false if it was attempted and failed
 	Reason   string
-	// NoLeader explains why an election found no leader, if that caused the failure. Reason ends
-	// with the same text.
+	// NoLeader explains why an election found no leader, if that caused the failure. The Reason
+	// field ends with the same text.
 	NoLeader string `json:"-"`
 }
 
@@ -182,10 +183,11 @@ type Watch struct {
 	On    bool
 }
 
-// Call is the step that sends a batch of operations to ZooKeeper, each of which gets its own
-// result. If Fenced is set, each write runs in a transaction that first checks that
-// /controller_epoch still has data version Epoch. If Atomic is set, all the operations run as one
-// transaction, without that check.
+// Call is the step that sends a batch of operations to ZooKeeper. Each operation gets its own result.
+//
+// If Fenced is set, each write runs in its own transaction, which first checks the data version of
+// /controller_epoch against the Epoch field. If Atomic is set, all the operations run in one
+// transaction without that check.
 type Call struct {
 	Purpose string // e.g. "get_state", "update_state", "create_state" or "get_config"
 	Ops     []Op
@@ -195,11 +197,11 @@ type Call struct {
 	Intent  *Intent // nil for most calls and for calls read from a recording
 }
 
-// An Intent describes what a ZooKeeper write changes. The operations alone don't show this unless
-// they are compared with the old data.
+// An Intent describes what a ZooKeeper write changes. Without it, a reader would have to compare
+// the write's operations with the old data.
 type Intent struct {
 	First       TopicPartition     // the first partition that the call writes
-	Was, Is     *ReplicaAssignment // old and new assignment of First, if the call writes it
+	Was, Is     *ReplicaAssignment // the first partition's old and new assignment, if the call writes one
 	ISRs        []ISRChange        // set if the call writes ISR changes that a leader requested
 	RaisesEpoch bool               // the call only increments the leader epoch
 }
@@ -244,8 +246,8 @@ type Alarm struct {
 }
 
 // Probe is the step that queries brokers for the protocol versions they support. A ProtocolLearned
-// input follows once all of them have responded. Each Probe replaces the previous one, and a Probe
-// with no brokers only cancels it.
+// input follows once all of them have responded. Each Probe replaces the previous one, so a Probe
+// with no brokers simply cancels the query.
 type Probe struct{ Brokers []Broker }
 
 // Draw is the step that requests 16 random bytes, for use as a topic ID or for placing replicas.
@@ -401,9 +403,9 @@ func (s *Probe) String() string {
 	return "ask brokers [" + JoinIDs(BrokerIDs(s.Brokers)) + "] what they speak"
 }
 
-// A Result is the outcome of a step, reported by the code that executed it. At is the Unix time in
-// milliseconds. For a Call, Ops holds one result per operation. If the call produced no results,
-// Code says why. For a Draw, ID holds the random bytes.
+// A Result is the outcome of a step, reported by the code that executed it. The At field is the
+// Unix time in milliseconds. For a Call step, Ops holds one result per operation. If the call
+// produced no results, Code says why. For a Draw step, ID holds the random bytes.
 type Result struct {
 	At   int64
 	Ops  []OpResult

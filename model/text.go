@@ -69,8 +69,8 @@ func ParseIDs(text, separator string) ([]int32, error) {
 	return ids, nil
 }
 
-// ParseAssignment parses one list of broker IDs per partition. The partitions argument is the
-// separator between lists, and replicas is the separator between IDs.
+// ParseAssignment parses a replica assignment, which has one list of broker IDs per partition. The
+// last two arguments are the separators to expect between partitions and between the IDs in a list.
 func ParseAssignment(text, partitions, replicas string) ([][]int32, error) {
 	var lists [][]int32
 	for part := range strings.SplitSeq(text, partitions) {
@@ -109,7 +109,8 @@ func YesNo(b bool) string {
 	return "no"
 }
 
-// Plural returns n followed by thing, adding an "s" unless n is 1, as in "1 partition" and "2 partitions".
+// Plural returns n followed by the given noun, adding an "s" unless n is 1, as in "1 partition" and
+// "2 partitions".
 func Plural(n int, thing string) string {
 	if n == 1 {
 		return "1 " + thing

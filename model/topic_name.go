@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// MostPartitions is the maximum number of partitions that the controller will assign to brokers in
-// one request. This is more than fit in a topic znode under ZooKeeper's default size limit.
+// MostPartitions is the maximum number of partitions that the controller will assign to brokers in one
+// request. A topic znode with this many partitions would already exceed ZooKeeper's default size limit.
 const MostPartitions = 100_000
 
 // MaxTopicNameLength is the maximum length that Kafka allows for a topic name.

@@ -1,7 +1,8 @@
 package model
 
-// A Transition is a state change requested by the operator. If Broker is NoBroker, it moves the
-// partition to ToPartition. Otherwise it moves the replica on that broker to ToReplica.
+// A Transition is a state change that the operator has requested for a partition or a replica. If
+// Broker is NoBroker, it applies to the partition, and ToPartition is the target state. Otherwise
+// it applies to that broker's replica, and ToReplica is the target state.
 type Transition struct {
 	TopicPartition
 	Broker      int32

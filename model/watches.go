@@ -14,6 +14,6 @@ var watchGroups = map[ZnodeKind]WatchGroup{
 	PartitionStateZnode:           {Path: TopicPartitionsPath("<topic>") + "/<n>/state", Events: "PartitionReassignmentIsrChange"},
 }
 
-// Watch returns a description of the watch that a controller sets on znodes of kind k, with Count
-// left at 0. It returns the zero WatchGroup if the controller doesn't watch them.
+// Watch describes the watch that a controller sets on znodes of kind k. The result's Count field is
+// 0. It returns the zero WatchGroup if the controller doesn't watch such znodes.
 func (k ZnodeKind) Watch() WatchGroup { return watchGroups[k] }

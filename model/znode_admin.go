@@ -10,8 +10,8 @@ import (
 type PartitionReassignment struct {
 	TopicPartition         // Topic is "" if the field is missing or null
 	Replicas       []int32 // the target replicas, in order
-	// Unusable is set if the replica list contains a value that is not a broker ID. Kafka's controller fails
-	// on such an entry only if the partition exists and its topic is not being deleted.
+	// Unusable is set if the replica list contains a value that is not a broker ID. Such an entry causes an
+	// error in Kafka's controller only if the partition exists and its topic is not being deleted.
 	Unusable *DecodeError
 }
 

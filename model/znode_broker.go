@@ -12,7 +12,7 @@ import (
 // znode's czxid, so it is not part of the data.
 type BrokerRegistration struct {
 	Broker
-	Version   int32  // format version, 1 to 5; later versions are read for their known fields
+	Version   int32  // format version, 1 to 5; in later versions, only the known fields are decoded
 	JMXPort   int32  // -1 if JMX is disabled
 	Timestamp string // Unix time in milliseconds, or ""; ignored by Kafka
 }
@@ -22,8 +22,8 @@ type BrokerRegistration struct {
 var securityProtocols = []string{"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}
 
 // EncodeBroker returns the data for b's registration znode in the given format version (see
-// BrokerZnodeVersion). For old clients, the top-level host and port are those of the first
-// PLAINTEXT endpoint, or null and -1 if there is none.
+// BrokerZnodeVersion). The top-level host and port, which old clients use, come from the first
+// PLAINTEXT endpoint. If there is no such endpoint, they are null and -1.
 // Kafka: BrokerIdZNode.encode.
 func EncodeBroker(b *Broker, version, jmxPort int32, timestampMs int64) []byte {
 	var w jsonWriter

@@ -85,8 +85,8 @@ func EncodeConfigChange(entityPath string) []byte {
 	return w.open('{').int("version", 2).str("entity_path", entityPath).close('}').b
 }
 
-// DecodeConfigChange decodes a version 1 or 2 config change notification. Invalid JSON is treated
-// as no notification, so present is false and err is nil.
+// DecodeConfigChange decodes a version 1 or 2 config change notification and reports whether one is
+// present. Invalid JSON counts as no notification and is not an error.
 // Kafka: ZkConfigManager.ConfigChangedNotificationHandler.
 func DecodeConfigChange(path string, data []byte) (c ConfigChange, present bool, err error) {
 	root, ok, bad := readLenientJSON(path, data)

@@ -4,7 +4,7 @@ import "strconv"
 
 // A ControllerRegistration holds the contents of /controller.
 type ControllerRegistration struct {
-	Version       int32  // 1, or 2 since Kafka 3.4; 0 if missing; ignored by Kafka
+	Version       int32  // format version: 2 since Kafka 3.4, 1 before that, or 0 if missing; ignored by Kafka
 	Broker        int32  // ID of the active controller
 	Timestamp     string // Unix time in milliseconds, or ""; ignored by Kafka
 	KRaftEpoch    int32  // the KRaft controller's epoch during a migration; otherwise -1
@@ -38,8 +38,8 @@ func EncodeOutsider(id int32, timestampMs int64) []byte {
 		int("kraftControllerEpoch", -1).str("by", "kstate").close('}').b
 }
 
-// DecodeController returns the ID of the active controller from the data in /controller. Invalid
-// JSON is treated as no controller, so present is false and err is nil.
+// DecodeController returns the active controller's ID from the data in /controller and reports
+// whether there is a controller. Invalid JSON counts as no controller and is not an error.
 // Kafka: ControllerZNode.decode.
 func DecodeController(path string, data []byte) (broker int32, present bool, err error) {
 	return decodeBrokerID(path, data, "brokerid")

@@ -33,8 +33,8 @@ type DecodeError struct {
 	Endpoint EndpointError
 }
 
-// An EndpointError says how a broker endpoint is malformed. These cases are distinguished because
-// Kafka throws a different exception for them than for other errors in the same DecodeCategory.
+// An EndpointError says how a broker endpoint is malformed. These errors have their own type
+// because Kafka throws a different exception for them than for the rest of their DecodeCategory.
 type EndpointError uint8
 
 const (

@@ -11,16 +11,17 @@ func DecodeIsrChange(path string, data []byte) ([]TopicPartition, error) {
 	return decodePartitionList(path, data)
 }
 
-// EncodeLogDirEvent returns the data for a notification that one of broker's log directories has
-// failed. The event type is always 1, the only one that Kafka defines.
+// EncodeLogDirEvent returns the data for a notification that a log directory has failed on the
+// given broker. The event type is always 1, the only one that Kafka defines.
 // Kafka: LogDirEventNotificationSequenceZNode.encode.
 func EncodeLogDirEvent(broker int32) []byte {
 	var w jsonWriter
 	return w.open('{').int("version", 1).int("broker", int64(broker)).int("event", 1).close('}').b
 }
 
-// DecodeLogDirEvent returns the ID of the broker named in a log directory failure notification, ignoring the
-// event type. Invalid JSON is treated as no notification, so present is false and err is nil.
+// DecodeLogDirEvent returns the broker ID in a log directory failure notification and reports
+// whether a notification is present. It ignores the event type. Invalid JSON counts as no
+// notification and is not an error.
 // Kafka: LogDirEventNotificationSequenceZNode.decode.
 func DecodeLogDirEvent(path string, data []byte) (broker int32, present bool, err error) {
 	return decodeBrokerID(path, data, "broker")

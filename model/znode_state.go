@@ -14,8 +14,9 @@ func EncodePartitionState(l LeaderIsrAndControllerEpoch) []byte {
 	return w.int("leader_epoch", int64(l.LeaderEpoch)).ints("isr", l.ISR).close('}').b
 }
 
-// DecodePartitionState decodes a partition's state znode. Invalid JSON is treated as no leader and ISR, so
-// present is false and err is nil. The caller must set PartitionEpoch from the znode's data version.
+// DecodePartitionState decodes a partition's state znode and reports whether it holds a leader and
+// ISR. Invalid JSON counts as holding neither and is not an error. The caller must set
+// PartitionEpoch from the znode's data version.
 // Kafka: TopicPartitionStateZNode.decode.
 func DecodePartitionState(path string, data []byte) (l LeaderIsrAndControllerEpoch, present bool, err error) {
 	if scanPartitionState(data, &l) {
@@ -98,8 +99,8 @@ func scanPartitionState(data []byte, l *LeaderIsrAndControllerEpoch) bool {
 	return false
 }
 
-// A byteScanner scans simple, compact JSON. Any other input sets bad, after which the results are
-// meaningless.
+// A byteScanner scans simple, compact JSON. On any other input, it sets its bad field, and its
+// results are meaningless from then on.
 type byteScanner struct {
 	data []byte
 	i    int

@@ -32,9 +32,9 @@ func (t *TopicAssignment) Assignment(partition int32) (ReplicaAssignment, bool) 
 	return t.Partitions[i].ReplicaAssignment, true
 }
 
-// EncodeTopic returns the data for a version 3 topic znode, which controllers write since Kafka 2.8
-// regardless of the inter-broker protocol. A zero topic ID is omitted. Partitions appear in the
-// same hash map order as in Kafka.
+// EncodeTopic returns the data for a version 3 topic znode. Controllers have written this version
+// since Kafka 2.8, regardless of the inter-broker protocol. A zero topic ID is omitted. Partitions
+// appear in the same hash map order as in Kafka.
 // Kafka: TopicZNode.encode.
 func EncodeTopic(t TopicAssignment) []byte {
 	w := topicWriter(t)
@@ -139,9 +139,9 @@ func numberHash(n int32) uint32 {
 	return h ^ h>>16
 }
 
-// DecodeTopic decodes a topic znode of any version. Invalid JSON is treated as a topic with no ID
-// and no partitions, so present is false and err is nil. Entries in adding_replicas and
-// removing_replicas are ignored for partitions that don't exist.
+// DecodeTopic decodes a topic znode of any version. For invalid JSON, it returns a topic with no ID
+// or partitions, along with false and a nil error. It ignores any entries in adding_replicas and
+// removing_replicas for partitions that don't exist.
 // Kafka: TopicZNode.decode.
 func DecodeTopic(path string, data []byte) (t TopicAssignment, present bool, err error) {
 	if scanTopic(data, &t) {
@@ -213,8 +213,8 @@ func (r *fieldReader) partitions(adding, removing *fieldReader) []PartitionAssig
 	return lastOfEach(out)
 }
 
-// A partitionIndex looks up a partition's current, adding and removing replicas in a topic znode.
-// Keys are compared as text, so "07" does not match "7".
+// A partitionIndex looks up a partition's replica lists in a topic znode: the current replicas,
+// those being added and those being removed. Keys are compared as text, so "07" does not match "7".
 type partitionIndex struct {
 	in, adding, removing *fieldReader
 }

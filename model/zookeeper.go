@@ -27,8 +27,8 @@ const (
 	CodeReconfigDisabled        Code = -123
 	CodeQuotaExceeded           Code = -125
 	CodeThrottledOp             Code = -127
-	// CodeReadOnlyMode means that kstate's write gate blocked the operation. It is not one of
-	// ZooKeeper's codes.
+	// CodeReadOnlyMode means that kstate itself blocked the operation because it wasn't permitted
+	// to make that write. It is not one of ZooKeeper's codes.
 	CodeReadOnlyMode Code = -1001
 )
 
@@ -93,8 +93,9 @@ func (k OpKind) String() string { return opNames[k] }
 // Writes reports whether k is OpCreate, OpSet or OpDelete.
 func (k OpKind) Writes() bool { return k >= OpCreate && k <= OpDelete }
 
-// An Op is a ZooKeeper operation on one znode. A nil Data stands for null data. Version is the data
-// version that a set, delete or check expects. If Watch is set, a read also sets a one-shot watch.
+// An Op is a ZooKeeper operation on one znode. A nil Data field stands for null data. For a set,
+// delete or check operation, Version is the expected data version. If Watch is true, a read
+// operation also sets a one-shot watch.
 type Op struct {
 	Kind       OpKind
 	Ephemeral  bool
@@ -105,12 +106,12 @@ type Op struct {
 	Data       []byte
 }
 
-// An OpResult is the result of one Op. For a fenced write, Check is the result of the
-// /controller_epoch version check. Otherwise it is CodeOK.
+// An OpResult is the result of one Op. For a fenced write, the Check field is the result of the
+// /controller_epoch version check. For any other operation, it is CodeOK.
 //
-// A get returns Data and Stat, an exists or set returns Stat, and a children operation returns
-// Children. A missing znode is reported as CodeNoNode, even for exists. The engine needs
-// Stat.Version for its conditional writes.
+// The operation determines which other fields are filled in. OpGet fills in Data and Stat, OpExists
+// and OpSet fill in Stat, and OpChildren fills in Children. A missing znode is reported as
+// CodeNoNode, even for OpExists. The engine needs Stat.Version for its conditional writes.
 type OpResult struct {
 	Code     Code
 	Check    Code
