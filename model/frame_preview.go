@@ -37,7 +37,7 @@ type ElectionPreview struct {
 	// the election changes no leaders.
 	Drained []int32
 	// Stop says whether the broker is safe to stop. It is nil unless PreviewElection.Stops was set.
-	// If stopping the broker would cause no elections, the Leaders field is nil.
+	// If the resulting elections can't be simulated, the Leaders field is nil.
 	Stop *StopVerdict
 	// MoveOutcome describes whether the reassignment in PreviewElection.Move will change the
 	// leader, and to which broker.
