@@ -77,7 +77,8 @@ type (
 	PartitionModifications struct{ Topic string }
 	// TopicDeletion is queued when the requests in /admin/delete_topics change.
 	TopicDeletion struct{}
-	// ZkPartitionReassignment is queued when /admin/reassign_partitions is created.
+	// ZkPartitionReassignment is queued when /admin/reassign_partitions is created, and again after
+	// the controller deletes it.
 	ZkPartitionReassignment struct{}
 	// PartitionReassignmentIsrChange is queued when the state znode of a partition changes during
 	// a reassignment.

@@ -164,8 +164,9 @@ type LineParts struct {
 	// Remedy is the text of a line that describes a remedy (a ResumesLine), without the leading
 	// label. ExplanationLine.Indent is the label's length in bytes.
 	Remedy []RemedyPart
-	// Case is the remedy that the line describes, which may be an alternative from Remedy.Else. It
-	// is nil if the line only refers to a remedy shown elsewhere.
+	// Case is the remedy that a ResumesLine describes, which may be an alternative from
+	// Remedy.Else. It is nil for other kinds of line, for a line that only refers to a remedy shown
+	// elsewhere, and for lines from RemedyWriter.Details.
 	Case  *Remedy
 	Cells []string // the cells of a table row or header
 	Down  bool     // the row describes a broker that is down

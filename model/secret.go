@@ -74,13 +74,12 @@ func mentionsSecret(text string) bool {
 	return hasWord || keyInName.MatchString(text) || loginInURL.MatchString(text)
 }
 
-// SecretSettings decodes a config znode and returns its configs, along with the sorted names of
-// those that may hold secrets. The last result (readable) is false if the data may contain a secret
-// but can't be decoded.
+// SecretSettings decodes a config znode and returns its settings and the sorted names of those that
+// may hold secrets. If data can't be decoded but may contain a secret, readable is false.
 //
-// Kafka's own znodes outside /config are assumed to have no secrets. An unrecognized znode under
-// /config is treated as a broker config. Any other unrecognized znode is reported as unreadable if
-// its path or data suggests a secret.
+// Kafka's own znodes outside /config are assumed to hold no secrets. An unrecognized znode under
+// /config is treated as a broker's config znode. For any other unrecognized znode, readable is
+// false if the path or data looks like it contains a secret.
 func SecretSettings(path string, data []byte) (config map[string]string, secret []string, readable bool) {
 	ref := ParsePath(path)
 	switch {

@@ -9,8 +9,9 @@ import (
 	"kstate/model"
 )
 
-// CheckForCopy checks that o's data directory and port are usable for a simulated copy of a
-// cluster. Call it before fetching the cluster's znodes, which is slow, in order to fail early.
+// CheckForCopy returns an error if Start would reject o's data directory or port for a copy of a
+// cluster. Call it before fetching the znodes, which is slow. Like Start, it creates the directory
+// if needed, expires an earlier lab's sessions and wipes the data if o.Wipe is set.
 func (o Options) CheckForCopy() error {
 	l := &Lab{opt: o}
 	if err := l.openStore(); err != nil {

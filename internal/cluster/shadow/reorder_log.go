@@ -18,8 +18,8 @@ type ReorderLog struct {
 // reorderEndMillis outlasts the usual pause between two batches.
 const reorderEndMillis = 3_000
 
-// Note records a change to the znode at path. If the change starts a reordering, it returns the
-// note to log before the change. Otherwise it returns nil.
+// Note records a change to the znode at path. If the change begins a replica reordering, Note
+// returns a message that the caller should log before logging the change. Otherwise it returns nil.
 func (r *ReorderLog) Note(path string, before, after []byte, now int64) (begins *model.Remarked) {
 	switch kind := model.ParsePath(path).Kind; {
 	case kind == model.TopicZnode && reorders(path, before, after):

@@ -75,7 +75,8 @@ func ReadSnapshot(ctx context.Context, conn *zkwatch.Conn, extent Extent) (*stat
 
 func (e Extent) needs(topic string) bool { return e.Topics == nil || e.Topics(topic) }
 
-// reach returns how much of the subtree at path to read, and adds any topics that it skips to snap.Unread.
+// reach decides how much to read of the subtree rooted at path. If path is a topic that e doesn't
+// need, reach adds the topic to snap.Unread.
 func (e Extent) reach(snap *state.Snapshot, path string) zkwatch.Reach {
 	ref := model.ParsePath(path)
 	switch {

@@ -181,8 +181,8 @@ func (a BrokerAnswers) Asked() bool { return a.Brokers != nil }
 // IDs returns the sorted IDs of the brokers that were queried.
 func (a BrokerAnswers) IDs() []int32 { return slices.Sorted(maps.Keys(a.Brokers)) }
 
-// Log returns the log that a broker reported for tp, if any. A missing log may just mean that the
-// broker's response was incomplete, which Knows can check.
+// Log returns the log that a broker reported for tp, if any. If none is found, the broker's
+// response may have been incomplete. Use [BrokerAnswers.Knows] to check.
 func (a BrokerAnswers) Log(broker int32, tp model.TopicPartition) (log Log, found bool) {
 	b := a.Brokers[broker]
 	if b == nil {

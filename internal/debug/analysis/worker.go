@@ -280,8 +280,8 @@ func (w *Worker) finish(l *lane) {
 	}
 }
 
-// publish runs the callback to store results in the Worker's current job. It does nothing if j has
-// been superseded by a job for a different point in the history.
+// publish calls set, with w.mu held, to store the results of j in the current job. It does nothing
+// if the Worker has since moved to a different point in the history.
 func (w *Worker) publish(j *job, set func(newest *job)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -52,7 +52,7 @@ func (a *Result) Verdict(least model.Severity, doubts []string) Verdict {
 const healthNeeds = state.AllFacts &^ (state.ZooKeeperMode | state.LiveBrokers)
 
 // hasProblem reports whether any finding is an error or has the given severity. It ignores findings
-// about znodes that kstate couldn't read, because they aren't a fault of the cluster.
+// about unreadable znodes, since a failed read doesn't imply a problem with the cluster.
 func hasProblem(findings []model.Finding, least model.Severity) bool {
 	return slices.ContainsFunc(findings, func(f model.Finding) bool {
 		return (f.Severity == model.SeverityError || f.Severity == least) && !f.Is(rules.NoPermission, rules.ReadFailed)

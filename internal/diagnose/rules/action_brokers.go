@@ -85,8 +85,8 @@ func awaitSync(kind model.RemedyKind, ids ...int32) Plan {
 
 func waitFor(ids ...int32) Plan { return awaitSync(AwaitReplica, ids...).withoutTrial() }
 
-// repairNetwork returns a plan to repair the connection between two brokers, or all connections of
-// a single broker.
+// repairNetwork returns a plan to repair the connections between the given brokers, or all of a
+// broker's connections if only one is given.
 func repairNetwork(words string, ids ...int32) Plan {
 	ids = slices.DeleteFunc(model.Distinct(ids), func(id int32) bool { return id < 0 })
 	return planOf(action{verb: model.ActionRepairNetwork, words: words, brokers: ids})

@@ -14,7 +14,8 @@ import (
 func (c *knownCluster) lookup(path string) state.ZnodeInfo { return c.reader.Lookup(path) }
 
 // at returns evidence that cites the znode at path. The evidence shows the first message (says) if
-// the znode exists, and the second (missing) if it doesn't.
+// the znode exists, the second (missing) if it doesn't, and the error if the lookup fails. For
+// pasted input, it cites the paste and always shows the first message.
 func (c *knownCluster) at(path, says, missing string) model.Evidence {
 	if c.pasted() {
 		return inPaste("%s", says)

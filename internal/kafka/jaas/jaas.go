@@ -44,8 +44,9 @@ func ParseEntry(text, origin string) (Entry, error) {
 // A File holds a JAAS file's login modules, keyed by section name.
 type File map[string][]Entry
 
-// ParseFile parses the text of a JAAS file, expanding ${NAME} in option values from properties. The
-// file's name is used only for Entry.Origin. Java: ConfigFile.
+// ParseFile parses the text of a JAAS file, using properties to expand ${NAME} references in option
+// values. The name argument is used only for Entry.Origin. ParseFile corresponds to Java's
+// ConfigFile class.
 func ParseFile(text, name string, properties Properties) (File, error) {
 	tokens, line, err := scan(text)
 	if err != nil {

@@ -53,8 +53,9 @@ func (r *Repair) ToolCanThrottle() bool {
 	})
 }
 
-// A Throttle holds the replication throttle settings for a repair. They match what
-// kafka-reassign-partitions --throttle would apply, except that brokers that are down are omitted.
+// A Throttle holds the replication throttle settings that kafka-reassign-partitions --throttle
+// would apply to a repair's topics. The Brokers field omits brokers that are down, but the replica
+// lists in Topics still include them.
 type Throttle struct {
 	Brokers []int32 // the brokers on which to set the throttle rates
 	Topics  []TopicThrottle

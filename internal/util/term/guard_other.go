@@ -17,6 +17,7 @@ func IgnoreBackground() {}
 // Unattended always returns false, because this platform has no job control.
 func Unattended() bool { return false }
 
-// GuardOutput captures the standard logger's output and sends each line to show. Other output isn't
-// captured, because this platform can't redirect file descriptors.
+// GuardOutput captures the standard logger's output until Release. It sends each non-empty line to
+// the channel, unless the send would block. Other output isn't captured, because this platform
+// can't redirect file descriptors.
 func GuardOutput(show chan<- string) (*Guard, error) { return guardLog(show), nil }
