@@ -194,7 +194,7 @@ type Call struct {
 	Fenced  bool
 	Epoch   int32
 	Atomic  bool
-	Intent  *Intent // nil for most calls and for calls read from a recording
+	Intent  *Intent // set only for some state and assignment writes; not stored in recordings
 }
 
 // An Intent describes what a ZooKeeper write changes. Without it, a reader would have to compare

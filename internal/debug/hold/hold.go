@@ -179,9 +179,10 @@ func (h *Hold) eventEnded(event model.Event) {
 }
 
 // forgetLostTerm discards the tracked deletions and operator requests if kstate is no longer the
-// controller, since another controller may continue them. It must run after every step, because
-// kstate can resign and be reelected within one event. It does nothing while kstate is starting a
-// new epoch to discard a step, because kstate remains the controller in that case.
+// controller, since another controller may continue them. A drop (see IsDropping) doesn't count,
+// because kstate remains the controller throughout.
+//
+// It must run after every step, because kstate can resign and be reelected within one event.
 func (h *Hold) forgetLostTerm() {
 	if !h.engine.IsActive() && !h.IsDropping() {
 		clear(h.deletions)

@@ -63,8 +63,8 @@ func (h *Hold) watchesPreconditions() bool {
 	return len(h.work.preconditions) > 0 && (h.opt.IsHeld() || h.engine.EventSeq() <= h.lastHeld)
 }
 
-// isWatching reports whether ZooKeeper needs polling because the brokers or the current event's
-// preconditions may have changed without the controller noticing.
+// isWatching reports whether ZooKeeper needs polling. Polls detect changes that the controller may
+// not have noticed, either to broker registrations or to the current event's preconditions.
 func (h *Hold) isWatching() bool { return h.pollState.ofBrokers || h.watchesPreconditions() }
 
 // NextPoll returns a Poll if one is due. The caller must run it and pass it to FinishPoll, even if it fails.

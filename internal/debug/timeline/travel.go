@@ -78,7 +78,8 @@ func (t *timeline) travel(c model.Travel) {
 	}
 }
 
-// arrive moves to the present, or to the end of a replay, after a forward search has found nowhere to stop.
+// arrive handles a forward search that found no match. It moves the timeline to the present, or to
+// the end of a replay.
 func (t *timeline) arrive() {
 	if t.goTo(model.Now, ""); t.past == nil {
 		t.say(model.Info, "already at the present")

@@ -211,9 +211,10 @@ func (c *knownCluster) downBefore(newcomer int32) []int32 {
 	return slices.DeleteFunc(down, func(id int32) bool { return later[id] && !earlier[id] })
 }
 
-// formerIDs returns the IDs that the given broker may have had before it restarted. The broker must
-// have no assigned replicas. The hasLogs result reports whether it has logs for existing
-// partitions. If so, ids includes only the dead brokers whose replicas match those logs exactly.
+// formerIDs returns the IDs of the dead brokers that may have restarted as newcomer, which must have
+// no assigned replicas. A broker that restarts under a new ID may still have its old logs. The
+// hasLogs result reports whether newcomer has logs for existing partitions. If so, a dead broker
+// qualifies only if its replicas match those logs exactly.
 func (c *knownCluster) formerIDs(newcomer int32) (ids []int32, hasLogs bool) {
 	ids = c.downBefore(newcomer)
 	b := c.answer(newcomer)
