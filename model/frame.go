@@ -584,5 +584,5 @@ type Scenario struct {
 type GoalCheck struct {
 	Text  string
 	Holds bool
-	Found string // what the check actually found
+	Found string // what the check actually found; empty for a yes-or-no condition
 }

@@ -80,7 +80,7 @@ type (
 		Settings ControllerSettings
 	}
 	// OperatorTakesOver signals that the operator wants kstate to replace the current controller.
-	// The From field is that controller's ID.
+	// The From field is that controller's ID, or -1 if there is none.
 	OperatorTakesOver struct{ From int32 }
 	// StepDropped tells the controller to discard its pending step, abort the current event and end
 	// its current controller epoch.

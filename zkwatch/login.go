@@ -20,6 +20,7 @@ import (
 // sessions, so every new connection logs in again.
 type SASL interface {
 	// Begin prepares a login to host. It is called before connecting, so it may contact a KDC.
+	// If it fails and Options.SASLOptional is set, it is retried in the background.
 	Begin(ctx context.Context, host string) (SASLExchange, error)
 	// String describes the identity and where it is configured. It must not reveal any secrets.
 	String() string

@@ -22,7 +22,8 @@ type Config struct {
 	Paste Paste
 }
 
-// Inferred holds the values inferred from the znodes' formats. Known settings take precedence over them.
+// Inferred holds estimates, most of which come from the znodes' formats. Known settings override
+// Protocol and Listener. Settings and the brokers' responses can also narrow down Release.
 type Inferred struct {
 	Release  model.Release
 	Protocol string // a guess, which is good enough for the controller on a copy
