@@ -159,7 +159,7 @@ func (b *brokers) noteLeaders(broker int32, request model.ControlRequest) {
 // notePossibleLoss records a conditional Loss if electing the given leader might lose records in
 // tp. Conditional and definite losses share one list so that callers can't overlook either kind.
 func (b *brokers) notePossibleLoss(tp model.TopicPartition, leader, controllerEpoch int32) {
-	if !b.isRequested && controllerEpoch <= b.past.View().Epoch {
+	if b.mayBePassedOver(controllerEpoch) {
 		return
 	}
 	condition := b.risks().LossIfElected(tp, leader)
@@ -171,6 +171,12 @@ func (b *brokers) notePossibleLoss(tp model.TopicPartition, leader, controllerEp
 	if _, isCertain := p.lossBy(p.on(leader)); !isCertain {
 		b.losses = append(b.losses, Loss{TopicPartition: tp, If: condition})
 	}
+}
+
+// mayBePassedOver reports whether the real controller might skip an election that its copy performs
+// in the given controller epoch. See brokers.isRequested.
+func (b *brokers) mayBePassedOver(controllerEpoch int32) bool {
+	return !b.isRequested && controllerEpoch <= b.past.View().Epoch
 }
 
 // noteQueuedDeletions records any topic deletions in a request that was sent to an unresponsive

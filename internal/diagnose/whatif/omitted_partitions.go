@@ -99,23 +99,27 @@ func (c *Copy) allowsUnclean(topic string) bool {
 
 // electOmitted simulates elections for the omitted partitions that match the filter and records any data
 // loss. A partition that gets a leader is no longer tracked, because its other replicas will catch up.
+// The exception is a risky election that the present controller may skip, because the next controller won't.
 func (c *Copy) electOmitted(which PartitionFilter, unclean func(topic string) bool) {
 	b := c.brokers
 	if b == nil || !c.Active() {
 		return
 	}
+	epoch := c.engine.View().Epoch
 	b.omitted = slices.DeleteFunc(slices.Clone(b.omitted), func(o omittedPartition) bool {
 		leader, elected := c.nextLeader(o, unclean)
 		if !elected || !which(o.TopicPartition, o.was) {
 			return false
 		}
-		b.notePossibleLoss(o.TopicPartition, leader, c.engine.View().Epoch)
+		b.notePossibleLoss(o.TopicPartition, leader, epoch)
 		p := b.partition(o.TopicPartition)
 		if loss, lost := p.lossBy(p.on(leader)); lost {
 			loss.TopicPartition = o.TopicPartition
 			b.losses = append(b.losses, loss)
+			return true
 		}
-		return true
+		isStillAtRisk := b.mayBePassedOver(epoch) && b.risks().LossIfElected(o.TopicPartition, leader) != state.NoLossCondition
+		return !isStillAtRisk
 	})
 }
 

@@ -61,3 +61,27 @@ func TestAPartLosesWhatTheWholeClusterLoses(t *testing.T) {
 		t.Errorf("%d clusters lose records, and the part overstates the loss of %d", losing, overstated)
 	}
 }
+
+// The topic looks half deleted, so the present controller may pass it over when broker 3 starts. The next one won't.
+func TestAnOmittedPartitionStaysAtRiskUntilTheControllerMoves(t *testing.T) {
+	snap := ledBy(model.NoLeader, "2")
+	c, err := Adopt(onlyTopics(snap, nil, nil), state.ClusterOf(snap))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+
+	if err := c.Change(model.Change{Do: "broker_up", Broker: 3}); err != nil {
+		t.Fatal(err)
+	}
+	if lost := c.Lost(); len(lost) > 0 {
+		t.Errorf("starting the broker loses %v", lost)
+	}
+
+	if err := c.Change(model.Change{Do: "delete", Path: model.ControllerPath}); err != nil {
+		t.Fatal(err)
+	}
+	if losses := c.brokers.losses; len(losses) != 1 || losses[0].If != state.IfRequestRemoved {
+		t.Errorf("after the failover, the losses are %+v", losses)
+	}
+}
