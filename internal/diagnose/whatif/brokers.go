@@ -24,10 +24,8 @@ type brokers struct {
 
 	omitted []omittedPartition // that are still at risk; forks share the list
 
-	// isRequested is set once an operator's request causes the elections. Until then, the present controller may be
-	// passing over a partition for a reason that only it remembers, although its copy elects a leader.
-	isRequested bool
-	doubted     map[model.TopicPartition]bool // have had a leader that may be empty
+	isRequested bool                          // an operator has written to ZooKeeper or requested an election
+	doubted     map[model.TopicPartition]bool // already checked for a conditional loss, so that it is recorded only once
 
 	losses []Loss
 	erased []string // topics
@@ -158,8 +156,9 @@ func (b *brokers) noteLeaders(broker int32, request model.ControlRequest) {
 
 // notePossibleLoss records a conditional Loss if electing the given leader might lose records in
 // tp. Conditional and definite losses share one list so that callers can't overlook either kind.
+// It records nothing if the loss is definite or the real controller may skip the election.
 func (b *brokers) notePossibleLoss(tp model.TopicPartition, leader, controllerEpoch int32) {
-	if b.mayBePassedOver(controllerEpoch) {
+	if b.maySkipElections(controllerEpoch) {
 		return
 	}
 	condition := b.risks().LossIfElected(tp, leader)
@@ -173,9 +172,10 @@ func (b *brokers) notePossibleLoss(tp model.TopicPartition, leader, controllerEp
 	}
 }
 
-// mayBePassedOver reports whether the real controller might skip an election that its copy performs
-// in the given controller epoch. See brokers.isRequested.
-func (b *brokers) mayBePassedOver(controllerEpoch int32) bool {
+// maySkipElections reports whether the real controller might skip elections that the simulated one
+// performs in the given epoch. It may still remember a topic deletion whose request was removed.
+// That doubt ends with a failover or an operator's request.
+func (b *brokers) maySkipElections(controllerEpoch int32) bool {
 	return !b.isRequested && controllerEpoch <= b.past.View().Epoch
 }
 

@@ -99,7 +99,8 @@ func (c *Copy) allowsUnclean(topic string) bool {
 
 // electOmitted simulates elections for the omitted partitions that match the filter and records any data
 // loss. A partition that gets a leader is no longer tracked, because its other replicas will catch up.
-// The exception is a risky election that the present controller may skip, because the next controller won't.
+// It does stay tracked if its loss is conditional and the current controller may skip the election,
+// so that a later failover records the loss.
 func (c *Copy) electOmitted(which PartitionFilter, unclean func(topic string) bool) {
 	b := c.brokers
 	if b == nil || !c.Active() {
@@ -118,13 +119,13 @@ func (c *Copy) electOmitted(which PartitionFilter, unclean func(topic string) bo
 			b.losses = append(b.losses, loss)
 			return true
 		}
-		isStillAtRisk := b.mayBePassedOver(epoch) && b.risks().LossIfElected(o.TopicPartition, leader) != state.NoLossCondition
+		isStillAtRisk := b.maySkipElections(epoch) && b.risks().LossIfElected(o.TopicPartition, leader) != state.NoLossCondition
 		return !isStillAtRisk
 	})
 }
 
-// nextLeader returns the leader that the controller would elect for o, or false if it would elect
-// none. Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
+// nextLeader returns the broker that would start leading o, or false if none would. That may be the
+// previous leader, if it has come back. Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
 func (c *Copy) nextLeader(o omittedPartition, unclean func(topic string) bool) (leader int32, elected bool) {
 	online := func(id int32) bool {
 		return c.engine.View().IsLive(id) && (c.brokers.restarted[id] || !c.brokers.past.View().OnOfflineDir(id, o.TopicPartition))
