@@ -82,6 +82,7 @@ func writeTakeover(w io.Writer, t *whatif.Takeover, limit int) error {
 	for _, assumed := range t.Assumed {
 		p.Line(term.Warn.Of("assuming " + assumed))
 	}
+	printPossibleLosses(p, t.PossibleLosses, limit)
 	printMemory(p, t.Memory, limit)
 	p.Line(term.Strong.Of("requests to brokers: "), term.Plain.Sprintf("%d", len(t.Requests)))
 	for i, s := range t.Steps {
@@ -92,6 +93,14 @@ func writeTakeover(w io.Writer, t *whatif.Takeover, limit int) error {
 		}
 	}
 	return p.Flush()
+}
+
+func printPossibleLosses(p *term.Printer, reasons map[string]string, limit int) {
+	shown := term.First(slices.SortedFunc(maps.Keys(reasons), term.NaturalOrder), limit)
+	for _, name := range shown {
+		p.Line(term.Warn.Sprintf("WARNING: %s would get a leader, but %s", name, reasons[name]))
+	}
+	p.More(len(reasons) - len(shown))
 }
 
 func printMemory(p *term.Printer, m *whatif.Memory, limit int) {

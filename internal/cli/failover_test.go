@@ -46,6 +46,20 @@ func TestFailoverInWords(t *testing.T) {
 	clitest.Kstate(t, "failover", "--tree", clitest.Reports+"41-controller-znode-persistent.json").Check(t, exitFound, "no controller can start on this tree\n", "")
 }
 
+func TestFailoverWarnsOfPossibleLosses(t *testing.T) {
+	const reason = "ZooKeeper no longer shows which replicas were in sync"
+	tree := clitest.Reports + "62-state-znode-unparsable.json"
+	clitest.Kstate(t, "failover", "--tree", tree).Check(t, exitOK, "WARNING: stuck-1 would get a leader, but "+reason+"\n", "")
+
+	var got struct {
+		PossibleLosses map[string]string `json:"possible_losses"`
+	}
+	o := clitest.Kstate(t, "failover", "--tree", tree, "--json")
+	if err := json.Unmarshal([]byte(o.Out), &got); err != nil || got.PossibleLosses["stuck-1"] != reason {
+		t.Errorf("%q, %v", got.PossibleLosses, err)
+	}
+}
+
 // Without a limit, a large cluster would fill one line with megabytes.
 func TestFailoverListsAreBounded(t *testing.T) {
 	var tree strings.Builder

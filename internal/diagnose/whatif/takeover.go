@@ -21,11 +21,14 @@ func Failover(ctx context.Context, f *state.Snapshot, steps []model.Change) (*Ta
 	if err != nil || !t.Starts {
 		return t, err
 	}
+	now := state.Decode(ctx, f)
+	t.notePossibleLosses(now)
+
 	filter := PartitionFilter(Everything)
 	if len(steps) == 0 {
 		f, filter = t.undecidedTopics(f), InTopics(nil)
+		now = state.Decode(ctx, f)
 	}
-	now := state.Decode(ctx, f)
 	if now.Health().Offline == 0 && len(steps) == 0 {
 		return t, nil // there is no election
 	}
@@ -64,6 +67,34 @@ func takeOverAndDo(ctx context.Context, f *state.Snapshot, steps []model.Change)
 		t.Steps = append(t.Steps, after)
 	}
 	return t, nil
+}
+
+// notePossibleLosses fills t.PossibleLosses. It checks each partition that had no leader before the
+// takeover and gets one, either then or in a later step.
+func (t *Takeover) notePossibleLosses(before *state.Cluster) {
+	memories := []*Memory{t.Memory}
+	for _, after := range t.Steps {
+		if after.Memory != nil {
+			memories = append(memories, after.Memory)
+		}
+	}
+
+	possibleLoss := PossibleLoss(before)
+	t.PossibleLosses = map[string]string{}
+	for _, memory := range memories {
+		for name, p := range memory.Partitions {
+			if p.Leader == nil || *p.Leader == model.NoLeader || t.PossibleLosses[name] != "" {
+				continue
+			}
+			tp, _ := model.ParseTopicPartition(name)
+			if was := before.View().Partition(tp); was == nil || was.IsOnline() {
+				continue
+			}
+			if reason := possibleLoss(tp, *p.Leader); reason != "" {
+				t.PossibleLosses[name] = reason
+			}
+		}
+	}
 }
 
 // undecidedTopics returns f restricted to the topics whose outcome could change under a different
