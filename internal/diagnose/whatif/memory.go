@@ -23,7 +23,7 @@ type Takeover struct {
 	Error      string `json:"error,omitempty"`
 	// Assumed is what the outcome rests on, and kstate was not told.
 	Assumed []string `json:"assumed,omitempty"`
-	// PossibleLosses says, by partition, why a leader that looks safe to elect may lack records.
+	// PossibleLosses maps each partition that may lose records in a seemingly clean election to the reason.
 	PossibleLosses map[string]string `json:"possible_losses,omitempty"`
 	*Memory
 	Requests []Request `json:"requests,omitempty"` // sent to the brokers, in order

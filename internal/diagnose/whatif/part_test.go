@@ -62,7 +62,8 @@ func TestAPartLosesWhatTheWholeClusterLoses(t *testing.T) {
 	}
 }
 
-// The topic looks half deleted, so the present controller may pass it over when broker 3 starts. The next one won't.
+// The topic looks half deleted, so the current controller may skip its election when broker 3 starts.
+// A new controller would not.
 func TestAnOmittedPartitionStaysAtRiskUntilTheControllerMoves(t *testing.T) {
 	snap := ledBy(model.NoLeader, "2")
 	c, err := Adopt(onlyTopics(snap, nil, nil), state.ClusterOf(snap))

@@ -69,8 +69,8 @@ func takeOverAndDo(ctx context.Context, f *state.Snapshot, steps []model.Change)
 	return t, nil
 }
 
-// notePossibleLosses fills t.PossibleLosses. It checks each partition that had no leader before the
-// takeover and gets one, either then or in a later step.
+// notePossibleLosses fills t.PossibleLosses. It checks each partition that was not online before the
+// takeover and gets a leader, either then or in a later step.
 func (t *Takeover) notePossibleLosses(before *state.Cluster) {
 	memories := []*Memory{t.Memory}
 	for _, after := range t.Steps {
