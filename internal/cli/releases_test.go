@@ -58,7 +58,7 @@ func hasAll(got, want map[string]any) bool {
 }
 
 func TestStoredTreeFiles(t *testing.T) {
-	eachStored(t, "tree.json", 12, func(t *testing.T, path string) {
+	eachStored(t, "tree.json", 13, func(t *testing.T, path string) {
 		want, got := readStoredTree(t, string(clitest.Contents(t, path))), readStoredTree(t, clitest.Kstate(t, "export", "--tree", path, "--out", "-").Out)
 		if !slices.EqualFunc(got.Znodes, want.Znodes, hasAll) || !hasAll(got.Config, want.Config) {
 			t.Errorf("got %v\nwant %v", got, want)
@@ -105,7 +105,7 @@ func recordedSteps(t *testing.T, path string) (texts []string) {
 }
 
 func TestStoredJournals(t *testing.T) {
-	eachStored(t, "*.journal", 36, func(t *testing.T, path string) {
+	eachStored(t, "*.journal", 39, func(t *testing.T, path string) {
 		clitest.Kstate(t, "replay", path).Check(t, exitOK, "move replica", "")
 		l := clitest.LoadPast(t, path)
 		h, want := l.Frame.History, recordedSteps(t, path)
@@ -121,7 +121,7 @@ func TestStoredJournals(t *testing.T) {
 			}
 		}
 	})
-	eachStored(t, "lab.journal", 12, func(t *testing.T, path string) {
+	eachStored(t, "lab.journal", 13, func(t *testing.T, path string) {
 		l := clitest.LoadPast(t, path)
 		m, _ := l.Frame.History.Moment(l.Last)
 		checkPartitionZnodes(t, m.Znodes, filepath.Dir(path))
@@ -130,7 +130,7 @@ func TestStoredJournals(t *testing.T) {
 		}
 		clitest.Kstate(t, "history", "partition", "kept-0", path).Check(t, exitOK, "leader 1 -> 3", "")
 	})
-	eachStored(t, "scenario.journal", 12, func(t *testing.T, path string) {
+	eachStored(t, "scenario.journal", 13, func(t *testing.T, path string) {
 		l := clitest.LoadPast(t, path)
 		if m, _ := l.Frame.History.Moment(l.Last); m.View.IneligibleReason("orders") != model.OfflineReplicas || m.View.IsLive(3) {
 			t.Error("the end does not show the deletion that waits for broker 3")
@@ -182,7 +182,7 @@ func checkPartitionZnodes(t *testing.T, got model.Znodes, release string) {
 }
 
 func TestStoredLabDataAndAuditLogs(t *testing.T) {
-	eachStored(t, "lab-data", 12, func(t *testing.T, path string) {
+	eachStored(t, "lab-data", 13, func(t *testing.T, path string) {
 		dir := t.TempDir()
 		if err := os.CopyFS(dir, os.DirFS(filepath.Dir(path))); err != nil {
 			t.Fatal(err)
@@ -212,11 +212,11 @@ func TestStoredLabDataAndAuditLogs(t *testing.T) {
 
 func TestStoredScenarios(t *testing.T) {
 	t.Parallel()
-	eachStored(t, "*.kstate", 12, func(t *testing.T, path string) { clitest.Kstate(t, "run", "--quiet", path).Check(t, exitOK, "", "") })
+	eachStored(t, "*.kstate", 13, func(t *testing.T, path string) { clitest.Kstate(t, "run", "--quiet", path).Check(t, exitOK, "", "") })
 }
 
 func TestStoredBundles(t *testing.T) {
-	eachStored(t, "bundle.zip", 11, func(t *testing.T, path string) {
+	eachStored(t, "bundle.zip", 12, func(t *testing.T, path string) {
 		z, err := zip.OpenReader(path)
 		if err != nil {
 			t.Fatal(err)
@@ -249,7 +249,7 @@ func TestStoredBundles(t *testing.T) {
 }
 
 func TestStoredBreakpoints(t *testing.T) {
-	eachStored(t, "breakpoints.json", 11, func(t *testing.T, path string) {
+	eachStored(t, "breakpoints.json", 12, func(t *testing.T, path string) {
 		saved, copied := clitest.Contents(t, path), filepath.Join(t.TempDir(), "breakpoints.json")
 		if err := os.WriteFile(copied, saved, 0o600); err != nil {
 			t.Fatal(err)

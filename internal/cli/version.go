@@ -9,7 +9,7 @@ import (
 )
 
 // release is the release that this source is, or leads to. packaging/dist.sh reads this line.
-const release = "0.14.0"
+const release = "0.15.0"
 
 // commit is given to Main in the builds of packaging/dist.sh. Other builds have what the go command has recorded.
 var commit string
