@@ -16,7 +16,7 @@ const (
 	DeleteTopic    TaskKind = iota + 1
 	CreateTopic             // give the new partitions of a topic their states
 	FinishMove              // of a topic's partitions whose new replicas are in sync
-	ElectLeader             // of a topic's partitions whose in-sync replica has come back
+	ElectLeader             // of a topic's partitions that have no leader, but a live in-sync replica
 	ReplaceBroker           // that is down, as a leader
 	HandleReturn            // of a broker that has registered again, and still leads
 	HandleMoves             // the request in /admin
@@ -115,6 +115,7 @@ type Task struct {
 	obsolete       bool // what it asks for is gone
 	stranded       bool // see Cluster.IsStranded
 	momentary      bool // the same znodes are damage, and not the controller's fault, if they last
+	inherited      bool // its partitions are older than the controller's term
 	mayBeRecreated bool // the controller may ignore it for good, as a topic that it still remembers
 }
 
@@ -124,20 +125,20 @@ type Backlog struct {
 	tasks []Task
 	index map[TaskID]int
 
-	wrote       int64         // the controller's last write, by ZooKeeper's clock
-	elected     int64         // the same for its election
-	takeover    time.Duration // that a new controller gets in addition
-	leaderless  bool          // brokers are up, and none is the controller
-	piledUp     bool          // more waits than a working controller is ever caught with
-	unelected   bool          // the controller has taken a leader away, and not elected a live replica of the ISR
-	foreign     RoleEdit      // see Cluster.foreignWrite
-	roleWritten int64         // the last write to /controller, by ZooKeeper's clock
+	wrote        int64         // the controller's last write, by ZooKeeper's clock
+	elected      int64         // the same for its election
+	takeover     time.Duration // that a new controller gets in addition
+	leaderless   bool          // brokers are up, and none is the controller
+	piledUp      bool          // more waits than a working controller is ever caught with
+	deadFollower bool          // a dead broker is still in the ISR of a partition that has a leader
+	live         []int32       // the registered brokers
+	foreign      RoleEdit      // see Cluster.foreignWrite
+	roleWritten  int64         // the last write to /controller, by ZooKeeper's clock
 
-	edited      RoleEdit // see ControllerEdited
-	failingOver bool     // the controller is so new that it may still be taking over
-	justFailed  bool     // see BrokerJustFailed
-	stopped     bool     // see ControllerStopped
-	doubt       TaskID   // see ControllerInDoubt
+	edited   RoleEdit // see ControllerEdited
+	patience Patience // see Patience
+	stopped  bool     // see ControllerStopped
+	doubt    TaskID   // see ControllerInDoubt
 }
 
 // Backlog returns the controller's pending work as of the snapshot or the last Tick.
@@ -173,10 +174,6 @@ func (b *Backlog) ControllerStopped() bool { return b.stopped }
 // /controller. It ignores a write that is less than Timeouts.RecheckAfter old.
 func (b *Backlog) ControllerEdited() RoleEdit { return b.edited }
 
-// BrokerJustFailed reports whether a broker was seen to go down so recently that the controller may
-// not have reacted yet.
-func (b *Backlog) BrokerJustFailed() bool { return b.justFailed }
-
 // ControllerInDoubt returns a task that suggests, but doesn't prove, that the controller has
 // stopped working. It returns false if the controller has shown signs of working or no timestamps
 // are available.
@@ -195,10 +192,7 @@ func (b *Backlog) Idle() (idle time.Duration) {
 
 // Agrees reports whether b and other have the same tasks and statuses and reach the same conclusions.
 func (b *Backlog) Agrees(other *Backlog) bool {
-	if b.edited != other.edited || b.justFailed != other.justFailed {
-		return false
-	}
-	if b.unelected && b.failingOver != other.failingOver {
+	if b.edited != other.edited || b.patience != other.patience {
 		return false
 	}
 	return slices.EqualFunc(b.tasks, other.tasks, func(x, y Task) bool { return x.TaskID == y.TaskID && x.Status == y.Status })
@@ -207,7 +201,7 @@ func (b *Backlog) Agrees(other *Backlog) bool {
 // NeedsRecheck reports whether rereading the znodes after a few seconds would help to distinguish
 // work in progress from a real problem.
 func (b *Backlog) NeedsRecheck() bool {
-	if b.leaderless || b.foreign != RoleUnedited || b.HasNewSuspicion() || (b.failingOver && b.unelected) {
+	if b.leaderless || b.foreign != RoleUnedited || b.HasNewSuspicion() {
 		return true
 	}
 	return slices.ContainsFunc(b.tasks, func(t Task) bool {

@@ -12,17 +12,9 @@ func (b Backlog) judged(t *Timing) Backlog {
 	b.tasks = slices.Clone(b.tasks)
 	b.stopped = b.piledUp && t.Now == 0
 	b.doubt = TaskID{}
-	term, isDated := t.since(t.local(b.elected))
-	b.failingOver = isDated && term < t.RecheckAfter+b.takeover
 	b.edited = b.foreign
 	if age, known := t.since(t.local(b.roleWritten)); known && age < t.RecheckAfter { // the registration may be from before
 		b.edited = RoleUnedited
-	}
-	b.justFailed = false
-	for _, departed := range t.Departed {
-		if age, known := t.since(departed); known && t.Watched && age < t.RecheckAfter {
-			b.justFailed = true
-		}
 	}
 	front := b.queueFront(t)
 	for i := range b.tasks {
@@ -42,6 +34,7 @@ func (b Backlog) judged(t *Timing) Backlog {
 			b.doubt = task.TaskID
 		}
 	}
+	b.patience = b.judgePatience(t)
 	return b
 }
 
@@ -59,7 +52,11 @@ func (b *Backlog) judge(task *Task, t *Timing, front int64) TaskStatus {
 	waited, _ := t.since(stoodSince)
 	idle, idleKnown := t.since(max(stoodSince, t.local(b.wrote), t.Advanced))
 	switch {
-	case t.Supervised, task.momentary && (!ageKnown || age >= t.RecheckAfter):
+	case t.Supervised:
+		return NotPending
+	case task.Kind == ElectLeader:
+		return b.judgeElection(task, t)
+	case task.momentary && (!ageKnown || age >= t.RecheckAfter):
 		return NotPending
 	case task.momentary:
 		return InProgress
@@ -119,7 +116,7 @@ const failoverTime = 10 * time.Second
 func (b *Backlog) isNeglected(task *Task, t *Timing) bool {
 	switch task.Kind {
 	case ReplaceBroker:
-		return t.Watched && task.Idle >= failoverTime+b.takeover
+		return t.Watched && task.Idle >= failoverTime+b.takeover && !b.isTakingOver(t)
 	case HandleReturn:
 		return t.Watched && task.Idle >= t.RecheckAfter
 	}

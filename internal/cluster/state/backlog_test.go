@@ -306,7 +306,10 @@ func TestListBacklog(t *testing.T) {
 		"a replica in sync has come back": {func(b *backlogTree) {
 			b.lead("t", model.NoLeader, "3")
 			b.register(3, "a")
-		}, task(ElectLeader, "t", momentary)},
+		}, task(ElectLeader, "t", func(task *Task) {
+			task.momentary = true
+			task.inherited = true
+		})},
 
 		"election":            {func(b *backlogTree) { b.requestElection("t") }, task(HandleElection, "", nil)},
 		"unparsable election": {func(b *backlogTree) { b.put(model.PreferredReplicaElectionPath, "{") }, nil},

@@ -63,8 +63,6 @@ func (s *Cluster) IsEmptied(tp model.TopicPartition) Verdict {
 		return Yes
 	case len(replicas) == 1: // there is no other copy that an election could truncate
 		return No
-	case s.timing.Watched && s.isMidFailover(p): // a command on a live cluster has rechecked by then
-		return No
 	}
 	return Undecided
 }
@@ -78,13 +76,6 @@ func (s *Cluster) looksDeleted(tp model.TopicPartition) bool {
 		return false
 	}
 	return p.Leader() == model.NoLeader && len(p.ISR()) == 1
-}
-
-// isMidFailover reports whether a new controller has just written p's state and may be about to
-// elect a leader. A new controller removes dead leaders before it elects new ones.
-// Kafka: KafkaController.onControllerFailover.
-func (s *Cluster) isMidFailover(p *model.Partition) bool {
-	return s.backlog.failingOver && p.Leadership.ControllerEpoch == s.cluster.Epoch
 }
 
 // showsKeptLog reports whether the responses from broker id show that it never deleted its log for

@@ -43,6 +43,9 @@ func (t *LossTracker) NoteDeletions(s *Cluster, own *model.View, now int64) {
 		if !hasBegunDeletion(topic) || (own != nil && !hasDeletedLogs(own.Topic(topic.Name))) {
 			continue
 		}
+		if !s.cluster.IsQueued(topic.Name) && s.explainsMissingLeaders(topic) {
+			continue
+		}
 		for n := range topic.Partitions() {
 			t.noteDeletion(risks, model.TP(topic.Name, n), now)
 		}
@@ -63,7 +66,7 @@ func (t *LossTracker) noteDeletion(risks ElectionRisks, tp model.TopicPartition,
 	if isQueued && len(holders) == 0 && s.looksDeleted(tp) { // any of them may be slow to obey
 		holders = s.cluster.Assignment(tp).Replicas
 	}
-	if len(holders) == 0 || (!isQueued && s.explainsMissingLeader(tp)) {
+	if len(holders) == 0 {
 		return
 	}
 	l := s.cluster.Leadership(tp)
@@ -79,14 +82,29 @@ func (t *LossTracker) noteDeletion(risks ElectionRisks, tp model.TopicPartition,
 	}
 }
 
-// explainsMissingLeader reports whether something other than a deletion could explain why tp has a
-// live in-sync replica but no leader. It checks for a controller failover, a broker restart and a
-// failed log directory.
-func (s *Cluster) explainsMissingLeader(tp model.TopicPartition) bool {
-	p := s.cluster.Partition(tp)
-	last := p.ISR()[0]
-	hasFailedDir := s.ReportedFailedDir(last) || (s.Answer(last) != nil && s.Answer(last).HasFailedDir())
-	return s.isMidFailover(p) || hasFailedDir || s.RegisteredAt(last) >= s.StateWrittenAt(tp.Topic)
+// explainsMissingLeaders reports whether something other than a deletion explains each of a topic's partitions that
+// has a live in-sync replica but no leader. It checks for a controller at work, a broker restart and a failed log
+// directory. It returns false if there is no such partition, because the suspicion then rests on other evidence.
+func (s *Cluster) explainsMissingLeaders(t *model.Topic) bool {
+	if s.backlog.AwaitsElection(t.Name) {
+		return true
+	}
+
+	found := false
+	for n, p := range t.Partitions() {
+		if !s.looksDeleted(model.TP(t.Name, n)) || !s.cluster.IsLive(p.ISR()[0]) {
+			continue
+		}
+		found = true
+
+		last := p.ISR()[0]
+		hasFailedDir := s.ReportedFailedDir(last) || (s.Answer(last) != nil && s.Answer(last).HasFailedDir())
+		hasRestarted := s.RegisteredAt(last) >= s.StateWrittenAt(t.Name)
+		if !hasFailedDir && !hasRestarted {
+			return false
+		}
+	}
+	return found
 }
 
 // update removes any replica from d.Holders that has rejoined a leader's ISR. It reports whether

@@ -78,25 +78,18 @@ func TestLossIfElected(t *testing.T) {
 	}
 }
 
-func TestHalfDeletedIsNotSuspectedDuringAFailover(t *testing.T) {
-	for name, c := range map[string]struct {
-		writer              int32 // the controller epoch in the state
-		term                time.Duration
-		watched             bool
-		suspected, rechecks bool
-	}{
-		"in the middle of a failover":   {2, time.Second, true, false, true},
-		"the first look at it":          {2, time.Second, false, true, true},
-		"the failover is over":          {2, 3 * time.Second, true, true, false},
-		"an earlier controller's state": {1, time.Second, true, true, false},
-	} {
-		const elected = 1_000_000
-		s := changed(halfDeleted(), notQueried, electedAt(elected, 2), stateOfT0(c.writer, 1, 1, model.NoLeader, 2))
-		s.Timing = Timing{Timeouts: DefaultTimeouts, Now: elected + c.term.Milliseconds(), Watched: c.watched}
-		cluster := ClusterOf(s)
-		if suspected := len(cluster.HalfDeleted()) > 0; suspected != c.suspected || cluster.Backlog().NeedsRecheck() != c.rechecks {
-			t.Errorf("%s: suspected: %t, looks again: %t", name, suspected, cluster.Backlog().NeedsRecheck())
-		}
+// An interrupted deletion looks like a takeover that has yet to elect leaders, so only the advice may wait.
+func TestHalfDeletedIsSuspectedEvenDuringATakeover(t *testing.T) {
+	const elected = 1_000_000
+	s := changed(halfDeleted(), notQueried, electedAt(elected, 2), stateOfT0(2, 1, 1, model.NoLeader, 2))
+	s.Timing = Timing{Timeouts: DefaultTimeouts, Now: elected + time.Second.Milliseconds(), Watched: true}
+
+	cluster := ClusterOf(s)
+	if !cluster.Backlog().AwaitsElection("t") {
+		t.Error("the controller gets no time to elect a leader")
+	}
+	if got := cluster.ElectionRisks().LossIfElected(model.TP("t", 0), 2); got != IfRequestRemoved {
+		t.Errorf("the condition of a loss is %q, want %q", got.Text("t"), IfRequestRemoved.Text("t"))
 	}
 }
 

@@ -16,6 +16,10 @@ type Timeouts struct {
 	RecheckAfter time.Duration // for which kstate itself must have seen that
 	// OverdueAfter is for how long work may wait its turn while the controller does other work; 0 is the default.
 	OverdueAfter time.Duration
+
+	// These are the times that Backlog.Patience allows, besides the takeover allowance. With 0, it allows none.
+	TakeoverTime time.Duration // for a new controller to take over
+	ReturnTime   time.Duration // for the controller to elect a broker that has returned
 }
 
 func (p Timeouts) overdueAfter() time.Duration {
@@ -23,7 +27,13 @@ func (p Timeouts) overdueAfter() time.Duration {
 }
 
 // DefaultTimeouts applies unless a test shortens it.
-var DefaultTimeouts = Timeouts{StuckAfter: 90 * time.Second, RecheckAfter: 3 * time.Second, OverdueAfter: 10 * time.Minute}
+var DefaultTimeouts = Timeouts{
+	StuckAfter:   90 * time.Second,
+	RecheckAfter: 3 * time.Second,
+	OverdueAfter: 10 * time.Minute,
+	TakeoverTime: 30 * time.Second,
+	ReturnTime:   10 * time.Second,
+}
 
 type timeoutsKey struct{}
 
@@ -50,6 +60,7 @@ type Timing struct {
 	Watched  bool
 	Advanced int64           // when kstate last saw the controller finish something; 0 if never
 	Departed map[int32]int64 // since when it has seen these brokers down; replaced, never changed
+	Vacated  int64           // when Tick last saw the live brokers left without a controller; 0 if never
 	Served   []Served        // within StuckAfter; replaced, never changed
 	// Supervised tells that the controller is kstate's own, and is idle or held by the operator. Nothing is in
 	// progress then, however young it is.
@@ -78,6 +89,12 @@ func (t *Timing) since(at int64) (age time.Duration, known bool) {
 	const tolerance = 2 * time.Second
 	age = time.Duration(t.Now-at) * time.Millisecond
 	return max(age, 0), at > 0 && t.Now > 0 && age > -tolerance
+}
+
+// isYoungerThan reports whether the given timestamp is known to be less than limit ago.
+func (t *Timing) isYoungerThan(at int64, limit time.Duration) bool {
+	age, known := t.since(at)
+	return known && age < limit
 }
 
 // Age returns the time elapsed since the given znode timestamp, and whether that age is known.
@@ -122,6 +139,12 @@ func (s *Cluster) CompareWith(first *Backlog) {
 		t.Advanced = t.Now
 	}
 	t.noteServed(ready)
+
+	t.Departed = map[int32]int64{}
+	for _, id := range model.Without(first.live, s.cluster.Live()) {
+		t.Departed[id] = t.Now
+	}
+
 	s.backlog = s.backlog.judged(t)
 }
 
@@ -170,6 +193,9 @@ func (s *Cluster) Tick(now int64, p Timeouts, supervised bool) {
 		if seen.since != 0 {
 			ready, _ := s.backlog.servedSince(&earlier)
 			t.noteServed(ready)
+			if s.backlog.leaderless && !earlier.leaderless {
+				t.Vacated = now
+			}
 		}
 	}
 	s.backlog = s.backlog.judged(t)

@@ -18,10 +18,14 @@ type hintKey struct {
 
 // hints converts plans into advice, adding any necessary precautions. If the controller is paused,
 // hints omits plans that only move it to another broker, since a paused controller isn't stuck.
+// While the controller is at work, it replaces premature plans with the advice to wait.
 func (adv *adviser) hints(plans ...Plan) (list []model.Advice) {
 	for _, p := range plans {
 		if p.Kind() == MoveController && adv.guard.facts.Hold.Paused { // it is not stuck
 			continue
+		}
+		if adv.guard.isPremature(p) {
+			p = adv.guard.awaitWork()
 		}
 		list = append(list, model.Advice{Remedy: adv.guarded(p)})
 	}

@@ -30,7 +30,11 @@ var usualRemedies = []Proposer{startBrokers, anotherController}
 
 // Proposals returns the candidate remedies for a group of findings, which must be one of the groups
 // returned by GroupForRemedies.
-func (adv *adviser) Proposals(same []*model.Finding) (out []Proposal) {
+func (adv *adviser) Proposals(same []*model.Finding) []Proposal {
+	return adv.patiently(adv.propose(same))
+}
+
+func (adv *adviser) propose(same []*model.Finding) (out []Proposal) {
 	rule := Of(same[0])
 	proposers := rule.Remedies
 	switch {
@@ -136,9 +140,6 @@ func anotherController(adv *adviser, same []*model.Finding) []Proposal {
 	}
 	if same[0].Is(ReassignmentTargetMissing) && adv.predates24() { // unlike its copy, such a controller takes up the move again
 		return nil
-	}
-	if same[0].Is(OfflinePartition) && adv.isAboutToElect() {
-		return []Proposal{{Plan: wait("wait a few seconds for the controller to elect the broker that has just returned")}}
 	}
 	plan, ok := adv.movingForWork(moveController(), same)
 	if !ok {

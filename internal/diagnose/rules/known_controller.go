@@ -21,6 +21,9 @@ func (c *knownCluster) classifyController() Kind {
 	case model.ControllerUnstable:
 		return ControllerNotAnswering
 	case model.ControllerAbsent:
+		if c.Patience() == state.ForVacancy {
+			return ""
+		}
 		return NoController
 	case model.ControllerNotRegistered:
 		return ControllerNotRegistered
@@ -44,6 +47,15 @@ func (c *knownCluster) classifyController() Kind {
 		return ControllerZnodeEdited
 	}
 	return ""
+}
+
+// Patience returns the work that the controller is being given time to finish. It gets none if no broker can
+// complete a takeover, because each new controller would then get the time anew.
+func (c *knownCluster) Patience() state.Patience {
+	if len(c.facts.StartupBlockers) > 0 {
+		return state.NoPatience
+	}
+	return c.znodes.Backlog().Patience()
 }
 
 // idleControllerRoot returns the Finding.Because value for work that the controller has left

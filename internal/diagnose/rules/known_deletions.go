@@ -49,6 +49,16 @@ func (c *knownCluster) findHalfDeleted() map[string]state.Verdict {
 	return found
 }
 
+// suspectsDeletion returns the topic's entry in halfDeleted, for use in findings. It withholds the entry while the
+// controller may still elect the topic's leaders, unless kstate has seen the deletion. Warnings on plans don't wait.
+func (c *knownCluster) suspectsDeletion(topic string) (verdict state.Verdict, listed bool) {
+	verdict, listed = c.halfDeleted()[topic]
+	if listed && c.znodes.Backlog().AwaitsElection(topic) && !slices.Contains(c.queuedWithoutRequest(), topic) {
+		return state.No, false
+	}
+	return verdict, listed
+}
+
 // queuedWithoutRequest returns the topics that the controller will delete even though their
 // deletion requests have been removed.
 func (c *knownCluster) queuedWithoutRequest() (topics []string) {
@@ -77,7 +87,7 @@ func (c *knownCluster) cannotElect(tp model.TopicPartition) bool {
 // blameHalfDeletion updates x, the cause for the offline partition tp, if the topic is or may be
 // partly deleted.
 func (c *knownCluster) blameHalfDeletion(x *model.Cause, tp model.TopicPartition) {
-	switch verdict, listed := c.halfDeleted()[tp.Topic]; {
+	switch verdict, listed := c.suspectsDeletion(tp.Topic); {
 	case verdict == state.Yes:
 		x.Subject = "the live brokers no longer have its records, probably because the topic was being deleted and the request was removed by hand"
 	case listed:

@@ -42,7 +42,7 @@ func delayOfTask(task state.Task) delayKind {
 // that is offline because of a partial deletion or a failed log directory.
 func (adv *adviser) delayOf(f *model.Finding) delayKind {
 	if f.Is(OfflinePartition) {
-		switch verdict, listed := adv.halfDeleted()[partitionOf(f).Topic]; {
+		switch verdict, listed := adv.suspectsDeletion(partitionOf(f).Topic); {
 		case verdict == state.Yes:
 			return markerRemoved
 		case adv.inSyncWithDirFailure(partitionOf(f)) != nil:
@@ -176,19 +176,10 @@ func (adv *adviser) movingForWork(p Plan, same []*model.Finding) (_ Plan, ok boo
 		return p, true
 	case same[0].Is(ControllerNotDraining): // the source has no times
 		return ifItLasts(p), true
-	case same[0].Is(ISRMemberDown) && adv.znodes.Backlog().BrokerJustFailed():
-		return p, false
 	case every(state.AgeUnknown) && !same[0].Is(OfflinePartition):
 		return ifItLasts(p), true
 	}
 	return p, !every(state.InProgress)
-}
-
-// isAboutToElect reports whether a healthy controller is about to elect a leader for an offline
-// partition whose in-sync replica has just come back.
-func (adv *adviser) isAboutToElect() bool {
-	isElection := func(task state.Task) bool { return task.Kind == state.ElectLeader }
-	return adv.controllerTrouble() == "" && slices.ContainsFunc(adv.tasks(state.InProgress), isElection)
 }
 
 const mayBePaused = "the controller is kstate; if it is only paused, let it continue instead"

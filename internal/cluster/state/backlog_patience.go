@@ -1,0 +1,101 @@
+package state
+
+import "slices"
+
+// A controller needs time to elect leaders, and meanwhile the znodes look like those of a stuck controller or of an
+// interrupted deletion. This file alone decides how much time it gets.
+
+// Patience names the work that a controller is being given time to finish.
+type Patience uint8
+
+// The kinds of work.
+const (
+	NoPatience  Patience = iota
+	ForFailure           // a broker has just gone down
+	ForReturn            // partitions are waiting for a broker that has just returned to be elected
+	ForTakeover          // a new controller has yet to replace dead brokers or elect leaders
+	ForVacancy           // the controller has just gone, and the brokers are electing the next one
+)
+
+// SuspendsJudgement reports whether kstate should advise waiting, and call no change safe or harmful. A broker's
+// failure doesn't qualify, because the znodes already show what the controller will make of it.
+func (p Patience) SuspendsJudgement() bool { return p > ForFailure }
+
+// String describes the work as a clause, or returns "" for NoPatience.
+func (p Patience) String() string {
+	switch p {
+	case ForFailure:
+		return "the controller has only just seen a broker go down"
+	case ForReturn:
+		return "the controller has yet to elect a broker that has just returned"
+	case ForTakeover:
+		return "the controller was only just elected and has not finished taking over"
+	case ForVacancy:
+		return "the controller has only just gone and the next one has yet to be elected"
+	}
+	return ""
+}
+
+// Patience returns the work that the controller is being given time to finish. It returns NoPatience if that work is
+// done, its time is up, or the backlog shows that the controller is in trouble.
+func (b *Backlog) Patience() Patience { return b.patience }
+
+// AwaitsElection reports whether a topic has leaderless partitions that the controller is still being given time to
+// elect a leader for.
+func (b *Backlog) AwaitsElection(topic string) bool {
+	return b.patience.SuspendsJudgement() && b.Status(TaskID{Kind: ElectLeader, Topic: topic}) == InProgress
+}
+
+// judgePatience returns the value for Backlog.Patience. The tasks must already have their statuses.
+func (b *Backlog) judgePatience(t *Timing) Patience {
+	isInTrouble := b.stopped || b.edited != RoleUnedited || b.Tasks(Neglected) != nil
+	if isInTrouble || t.Supervised {
+		return NoPatience
+	}
+
+	hasLeaderless := b.hasTask(ElectLeader, InProgress)
+	hasDeadLeader := b.hasTask(ReplaceBroker, InProgress, AgeUnknown)
+	switch {
+	case b.leaderless && t.isYoungerThan(t.Vacated, t.RecheckAfter):
+		return ForVacancy
+	case b.index == nil: // no controller is at work; see listBacklog
+		return NoPatience
+	case b.isTakingOver(t) && (hasLeaderless || hasDeadLeader || b.deadFollower):
+		return ForTakeover
+	case hasLeaderless:
+		return ForReturn
+	case b.hasTask(ReplaceBroker, InProgress), t.sawBrokerJustGo():
+		return ForFailure
+	}
+	return NoPatience
+}
+
+func (b *Backlog) hasTask(kind TaskKind, status ...TaskStatus) bool {
+	return slices.ContainsFunc(b.tasks, func(t Task) bool { return t.Kind == kind && slices.Contains(status, t.Status) })
+}
+
+// isTakingOver reports whether the controller is so new that it may not have finished its failover.
+// Kafka: KafkaController.onControllerFailover.
+func (b *Backlog) isTakingOver(t *Timing) bool {
+	return t.TakeoverTime > 0 && t.isYoungerThan(t.local(b.elected), t.TakeoverTime+b.takeover)
+}
+
+// judgeElection returns the status of an ElectLeader task. Once its time is up, the task no longer counts as the
+// controller's work, because a failed log directory or an interrupted deletion leaves the same znodes.
+func (b *Backlog) judgeElection(task *Task, t *Timing) TaskStatus {
+	hasJustReturned := t.ReturnTime > 0 && t.isYoungerThan(t.local(task.ready), t.ReturnTime+b.takeover)
+	if hasJustReturned || (task.inherited && b.isTakingOver(t)) {
+		return InProgress
+	}
+	return NotPending
+}
+
+// sawBrokerJustGo reports whether a broker went down too recently for a recheck to have confirmed anything.
+func (t *Timing) sawBrokerJustGo() bool {
+	for _, departed := range t.Departed {
+		if t.Watched && t.isYoungerThan(departed, t.RecheckAfter) {
+			return true
+		}
+	}
+	return false
+}
