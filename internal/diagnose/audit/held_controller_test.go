@@ -1,9 +1,7 @@
 package audit
 
 import (
-	"encoding/json"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -11,214 +9,25 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
-	"kstate/internal/diagnose/whatif"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
 )
 
-// watchedCluster is a copy with a real engine as its controller, a clock, and a dashboard that sees all of it.
-// Broker 1 is the controller, and never fails.
-type watchedCluster struct {
-	t      *testing.T
-	random *rand.Rand
-	copy   *whatif.Copy
-	seen   *state.Snapshot
-	now    int64
-	diary  []string
-
-	monitor Monitor
-	home    *model.Attention
-}
-
-func newWatchedCluster(t *testing.T, seed int) *watchedCluster {
-	w := &watchedCluster{t: t, random: rand.New(rand.NewPCG(uint64(seed), 126)), seen: state.NewSnapshot(""), now: written}
-	w.diary = []string{fmt.Sprint("seed ", seed)}
-	c := healthy()
-	c.Config.Inferred.Release = model.Release{}.Since(model.IBP_2_8_IV0)
-	c.putEphemeral(model.BrokerIDPath(4), registration(4))
-	for i := range 4 {
-		partitions := fmt.Sprintf(`"0":[%s],"1":[%s]`, w.someReplicas(), w.someReplicas())
-		c.assign(fmt.Sprint("topic", i), byte(10+i), partitions)
-	}
-	w.failOver(c.Snapshot)
-	return w
-}
-
-func (w *watchedCluster) someReplicas() string {
-	var ids []string
-	for _, n := range w.random.Perm(4)[:1+w.random.IntN(3)] {
-		ids = append(ids, fmt.Sprint(n+1))
-	}
-	return strings.Join(ids, ",")
-}
-
-func (w *watchedCluster) check(err error) {
-	w.t.Helper()
-	if err != nil {
-		w.t.Fatalf("%v: %v", w.diary, err)
-	}
-}
-
-func (w *watchedCluster) failOver(snap *state.Snapshot) {
-	var err error
-	w.copy, err = whatif.Successor(snap, state.ClusterOf(snap), nil)
-	w.check(err)
-	w.see(w.copy.Snapshot())
-}
-
-// see dates the znodes that have changed, since a copy has no clock.
-func (w *watchedCluster) see(snap *state.Snapshot) {
-	dated := snap.Fork()
-	for z := range snap.All {
-		was := w.seen.Znodes.Znode(z.Path).Stat
-		z.Stat.Ctime, z.Stat.Mtime = w.now, w.now
-		if was.Czxid == z.Stat.Czxid && was.Ctime != 0 {
-			z.Stat.Ctime = was.Ctime
-		}
-		if was.Mzxid == z.Stat.Mzxid && was.Mtime != 0 {
-			z.Stat.Mtime = was.Mtime
-		}
-		dated.Apply(z)
-	}
-	w.seen = dated
-	w.wait(0)
-}
-
-func (w *watchedCluster) wait(d time.Duration) {
-	w.now += d.Milliseconds()
-	frame := &model.Frame{Now: w.now, Mode: model.ObserveMode, Connection: model.Connection{Connected: true}}
-	if w.monitor.Check(w.seen, frame) != nil {
-		w.home = w.monitor.Try()
-	}
-}
-
-// blamesController reports whether Home has a finding about the controller, or begins with its move.
-func (w *watchedCluster) blamesController() bool {
-	kinds := append([]rules.Kind{rules.ControllerNotReacting, rules.BrokerReturnMissed}, rules.ControllerOutOfAction...)
-	for c := range w.home.All {
-		if slices.Contains(kinds, rules.Kind(c.Kind)) {
-			return true
-		}
-	}
-	return w.movesFirst()
-}
-
-func (w *watchedCluster) movesFirst() bool {
-	for c := range w.home.All {
-		if len(c.Fix) > 0 {
-			return slices.Contains([]model.RemedyKind{rules.MoveController, rules.DisableUnclean + "+" + rules.MoveController}, c.Fix[0].Kind)
-		}
-	}
-	return false
-}
-
-func (w *watchedCluster) expectNoBlame(after ...time.Duration) {
-	w.t.Helper()
-	for _, d := range after {
-		if w.wait(d); w.blamesController() {
-			w.t.Fatalf("%v: the controller is blamed after %v more: %q", w.diary, d, w.headlines())
-		}
-	}
-}
-
-func (w *watchedCluster) view() *model.View { return state.ClusterOf(w.seen).View() }
-
-func unregister(id int32) model.Op {
-	return model.Op{Kind: model.OpDelete, Path: model.BrokerIDPath(id), Version: -1}
-}
-
-func reregister(id int32) model.Op {
-	return model.Op{Kind: model.OpCreate, Path: model.BrokerIDPath(id), Data: []byte(registration(id)), Ephemeral: true}
-}
-
-// unnoticed shows what has happened before the controller reacts.
-func (w *watchedCluster) unnoticed(ops ...model.Op) {
-	snap, err := whatif.Written(w.seen, ops)
-	w.check(err)
-	w.see(snap)
-}
-
-// write lets the controller take two seconds to react.
-func (w *watchedCluster) write(ops ...model.Op) {
-	w.unnoticed(ops...)
-	w.expectNoBlame(0, 2*time.Second)
-	w.check(w.copy.Write(ops))
-	w.see(w.copy.Snapshot())
-}
-
-func (w *watchedCluster) change(step model.Change) {
-	w.check(w.copy.Change(step))
-	w.see(w.copy.Snapshot())
-}
-
-// act does one thing to a cluster whose controller works.
-func (w *watchedCluster) act() {
-	id := 2 + w.random.Int32N(3)
-	topic := fmt.Sprint("topic", w.random.IntN(4))
-	v := w.view()
-	isThere := v.KnowsTopic(topic) && !v.IsQueued(topic)
-	action := []string{"kill", "stop", "expire", "pause", "delete", "reassign", "fail over"}[w.random.IntN(7)]
-	w.diary = append(w.diary, fmt.Sprint(action, " ", id, " ", topic))
-	switch {
-	case action == "fail over":
-		w.failOver(w.seen)
-	case action == "delete" && isThere:
-		w.write(model.Op{Kind: model.OpCreate, Path: model.DeleteTopicPath(topic)})
-	case action == "reassign" && isThere:
-		w.change(model.Change{Do: "reassign", Partitions: json.RawMessage(fmt.Sprintf(`{"%s-0":[%s]}`, topic, w.someReplicas()))})
-	case !v.IsLive(id):
-		w.write(reregister(id))
-	case action == "kill":
-		w.write(unregister(id))
-	case action == "stop":
-		w.change(model.Change{Do: "controlled_shutdown", Broker: id})
-		w.write(unregister(id))
-	case action == "expire":
-		w.write(unregister(id), reregister(id))
-	case action == "pause":
-		w.write(unregister(id))
-		w.rejoinUnregistered(id)
-		w.write(reregister(id))
-	}
-}
-
-// rejoinUnregistered lets a follower that has resumed return to an ISR before it has registered again.
-func (w *watchedCluster) rejoinUnregistered(id int32) {
-	tp := model.TP("t", 0)
-	if p := w.view().Partition(tp); p.IsOnline() && slices.Contains(p.Assignment.Replicas, id) && !slices.Contains(p.ISR(), id) {
-		w.change(model.Change{Do: "alter_partition", Broker: p.Leader(), Partition: tp.String(), ISR: append(slices.Clone(p.ISR()), id)})
-	}
-}
-
-func (w *watchedCluster) actSeveralTimes(n int) {
-	for range n {
-		w.act()
-		w.expectNoBlame(0, 5*time.Second, 10*time.Second)
-		if w.random.IntN(2) == 0 {
-			w.expectNoBlame(2 * time.Minute)
-		}
-	}
-}
-
 func TestAWorkingControllerIsNeverBlamed(t *testing.T) {
 	t.Parallel()
-	for seed := range rounds.Tiered(10, 40, 300) {
-		newWatchedCluster(t, seed).actSeveralTimes(12)
-	}
-}
-
-// leadership reports whether a broker leads a partition that is not being deleted, and whether a replica could take over.
-func (w *watchedCluster) leadership(id int32) (leads, replaceable bool) {
-	v := w.view()
-	for topic := range v.Topics() {
-		for _, p := range topic.Partitions() {
-			if p.Leader() == id && !v.IsQueued(topic.Name) {
-				leads = true
-				replaceable = replaceable || slices.ContainsFunc(model.Without(p.ISR(), []int32{id}), v.IsLive)
+	for seed := range rounds.Tiered(4, 20, 300) {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			t.Parallel()
+			w := newWatchedCluster(t, seed)
+			commands := &oneOffCommands{w: w}
+			w.onLook = func() {
+				w.expectSoundAdvice("Home", w.home.Concerns)
+				commands.advance()
 			}
-		}
+
+			w.actSeveralTimes(8)
+		})
 	}
-	return leads, replaceable
 }
 
 func TestAHeldControllerIsFoundAndItsMoveEndsThat(t *testing.T) {
@@ -229,39 +38,214 @@ func TestAHeldControllerIsFoundAndItsMoveEndsThat(t *testing.T) {
 		w := newWatchedCluster(t, seed)
 		w.actSeveralTimes(w.random.IntN(5))
 		w.wait(2 * time.Minute)
-		id := 2 + w.random.Int32N(3)
-		if !w.view().IsLive(id) {
+		id, ok := w.anyBrokerButTheController()
+		if !ok {
 			continue
 		}
 		leads, replaceable := w.leadership(id)
 
-		w.unnoticed(unregister(id))
-		w.expectNoBlame(9 * time.Second)
-		if w.wait(2 * time.Second); w.blamesController() != replaceable {
-			t.Fatalf("%v: while broker %d is down, blame is not %t: %q", w.diary, id, replaceable, w.headlines())
-		}
-		w.unnoticed(reregister(id))
-		if w.wait(5 * time.Second); w.blamesController() != leads {
-			t.Fatalf("%v: after the return of broker %d, blame is not %t: %q", w.diary, id, leads, w.headlines())
-		}
+		// From here on, the controller takes no step.
+		w.unregister(id)
+		w.expectBlameAfter(9*time.Second, false)
+		w.expectBlameAfter(2*time.Second, replaceable)
+
+		w.register(id)
+		w.expectBlameAfter(5*time.Second, leads)
 		if !leads {
 			continue
 		}
 		found++
-		if w.wait(90 * time.Second); w.home.Concerns[0].Kind != string(rules.ControllerNotDraining) || !w.movesFirst() {
-			t.Fatalf("%v: 95 s after the return of broker %d: %q", w.diary, id, w.headlines())
+
+		w.wait(90 * time.Second)
+		if home := w.home.Concerns; home[0].Kind != string(rules.ControllerNotDraining) || !movesFirst(home) {
+			t.Fatalf("%v: 95 s after the return of broker %d, Home has\n%s", w.diary, id, concernsText(home))
 		}
-		w.failOver(w.seen)
-		w.expectNoBlame(0, 5*time.Second, 2*time.Minute)
+
+		w.moveController()
+		w.expectBlameAfter(0, false)
+		w.expectBlameAfter(5*time.Second, false)
+		w.expectBlameAfter(2*time.Minute, false)
 	}
 	if found < seeds/2 {
 		t.Errorf("only %d of %d rounds had a controller to find", found, seeds)
 	}
 }
 
-func (w *watchedCluster) headlines() (list []string) {
-	for c := range w.home.All {
-		list = append(list, c.Text)
+func TestANewControllerThatDoesNothingIsFound(t *testing.T) {
+	t.Parallel()
+	seeds := rounds.Tiered(10, 40, 300)
+	found := 0
+	for seed := range seeds {
+		w := newWatchedCluster(t, seed)
+		w.actSeveralTimes(w.random.IntN(3))
+		if w.controller == nil {
+			continue
+		}
+		old := w.controllerID()
+		if _, replaceable := w.leadership(old); !replaceable {
+			continue
+		}
+		found++
+
+		w.unregister(old)
+		w.endTerm()
+		w.electIdleController()
+		w.expectBlameAfter(29*time.Second, false)
+		w.expectBlameAfter(2*time.Second, true)
+		if !movesFirst(w.home.Concerns) {
+			t.Errorf("%v: the first fix does not move the controller:\n%s", w.diary, concernsText(w.home.Concerns))
+		}
 	}
-	return list
+	if found < seeds/3 {
+		t.Errorf("only %d of %d rounds had a controller to find", found, seeds)
+	}
+}
+
+func (w *watchedCluster) anyBrokerButTheController() (id int32, found bool) {
+	if w.controller == nil {
+		return 0, false
+	}
+	others := model.Without(w.view().Live(), []int32{w.controllerID()})
+	if len(others) == 0 {
+		return 0, false
+	}
+	return others[w.random.IntN(len(others))], true
+}
+
+func (w *watchedCluster) expectBlameAfter(d time.Duration, want bool) {
+	w.t.Helper()
+	w.wait(d)
+	if got := blamesController(w.home.Concerns); got != want {
+		w.t.Fatalf("%v: after %v more, blame is %t, want %t:\n%s", w.diary, d, got, want, concernsText(w.home.Concerns))
+	}
+}
+
+// blamesController reports whether there is a finding about the controller, or a problem whose first fix moves it.
+func blamesController(concerns []model.Concern) bool {
+	kinds := append([]rules.Kind{rules.ControllerNotReacting, rules.BrokerReturnMissed}, rules.ControllerOutOfAction...)
+	for c := range (&model.Attention{Concerns: concerns}).All {
+		if slices.Contains(kinds, rules.Kind(c.Kind)) {
+			return true
+		}
+	}
+	return movesFirst(concerns)
+}
+
+func movesFirst(concerns []model.Concern) bool {
+	return slices.ContainsFunc(concerns, func(c model.Concern) bool { return len(c.Fix) > 0 && isControllerMove(&c.Fix[0].Remedy) })
+}
+
+func isControllerMove(r *model.Remedy) bool {
+	return r.Kind == rules.MoveController || r.Kind == rules.InOrder(rules.DisableUnclean, rules.MoveController)
+}
+
+// falseLoss returns a warning of lost records, or "" if there is none. In a watchedCluster, nobody removes a request
+// by hand, and no disk is lost.
+func falseLoss(concerns []model.Concern) string {
+	for c := range (&model.Attention{Concerns: concerns}).All {
+		if c.Kind == string(rules.UnfinishedDeletion) || strings.Contains(c.Text, "by hand") {
+			return c.Text
+		}
+		for i, fix := range c.Fix {
+			// A later fix may be an unclean election, which does lose records.
+			if (i == 0 && fix.Worst() >= model.LosesRecords) || strings.Contains(fix.Price, "by hand") {
+				return fix.Text("")
+			}
+		}
+	}
+	return ""
+}
+
+func (w *watchedCluster) expectSoundAdvice(who string, concerns []model.Concern) {
+	if blamesController(concerns) && len(w.view().Live()) > 0 {
+		w.t.Fatalf("%v: %s blames the controller:\n%s", w.diary, who, concernsText(concerns))
+	}
+	if warning := falseLoss(concerns); warning != "" {
+		w.t.Fatalf("%v: %s warns of lost records: %s\n%s", w.diary, who, warning, concernsText(concerns))
+	}
+}
+
+// oneOffCommands runs audit and check --if-down again and again. Like source.Decode, each run may read the cluster up
+// to three times, but it waits on the simulated clock.
+type oneOffCommands struct {
+	w       *watchedCluster
+	waiting []waitingCommand
+}
+
+type waitingCommand struct {
+	reads   int
+	backlog *state.Backlog // of its last read
+	until   int64
+}
+
+// advance starts a new run, and continues the runs that have waited long enough.
+func (c *oneOffCommands) advance() {
+	runs := append(c.waiting, waitingCommand{})
+	c.waiting = nil
+	for _, run := range runs {
+		if run.until > c.w.now {
+			c.waiting = append(c.waiting, run)
+		} else {
+			c.read(run)
+		}
+	}
+}
+
+func (c *oneOffCommands) read(run waitingCommand) {
+	snap := c.w.snapshot()
+	cluster := state.ClusterOf(snap)
+	run.reads++
+	if run.backlog != nil {
+		cluster.CompareWith(run.backlog)
+		snap.Timing = cluster.Timing()
+	}
+
+	run.backlog = cluster.Backlog()
+	if (run.reads == 1 && run.backlog.NeedsRecheck()) || (run.reads == 2 && run.backlog.HasNewSuspicion()) {
+		run.until = c.w.now + snap.Timing.RecheckAfter.Milliseconds()
+		c.waiting = append(c.waiting, run)
+		return
+	}
+
+	result := judged(c.w.t, snap)
+	c.expectSoundAudit(result)
+	for _, id := range cluster.View().Live() {
+		c.expectSoundCheck(result, id)
+	}
+}
+
+func (c *oneOffCommands) expectSoundAudit(result *Result) {
+	w := c.w
+
+	// A command reports a missing controller even if only its last read happened to fall between two terms.
+	if w.controller == nil && result.Snapshot.Timing.Watched {
+		return
+	}
+	w.expectSoundAdvice("audit", rules.Concerns(result.Findings))
+
+	// The text orders its remedies differently from Home.
+	if advice := rules.Advice(result.Findings); len(advice) > 0 && isControllerMove(&advice[0]) {
+		w.t.Fatalf("%v: audit first moves the controller:\n%s", w.diary, auditText(w.t, result.Snapshot))
+	}
+}
+
+func (c *oneOffCommands) expectSoundCheck(result *Result, id int32) {
+	w := c.w
+	outage, err := result.IfDown(w.t.Context(), id)
+	if err != nil {
+		return
+	}
+
+	command := fmt.Sprint("check --if-down ", id)
+	if len(outage.Lost) > 0 {
+		w.t.Fatalf("%v: %s warns of lost records: %s", w.diary, command, outage.Reason)
+	}
+	if !outage.Safe {
+		return
+	}
+	for _, dead := range model.Without(watchedBrokers, result.Cluster.View().Live()) {
+		if _, replaceable := w.leadership(dead); replaceable {
+			w.t.Fatalf("%v: %s approves, although dead broker %d is still a leader", w.diary, command, dead)
+		}
+	}
 }

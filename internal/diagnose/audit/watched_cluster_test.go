@@ -1,0 +1,398 @@
+package audit
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"kstate/engine"
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// This file simulates a cluster whose controller always works, but takes its time. A test changes the cluster, and
+// the controller then spreads its writes at random over the time that it is allowed:
+//
+//	w := newWatchedCluster(t, seed)
+//	w.onLook = checkSomething // called after every write, and every few seconds between the writes
+//	w.kill(2)
+//	w.wait(time.Minute)
+
+// The longest times that the simulated controller takes.
+const (
+	longestVacancy  = time.Second      // until a broker creates /controller
+	longestTakeover = 25 * time.Second // from then on
+	longestElection = 5 * time.Second  // of a broker that returns after its failure was handled
+	longestReaction = 2 * time.Second  // to anything else
+)
+
+var watchedBrokers = []int32{1, 2, 3, 4}
+
+// A watchedCluster has a real engine as its controller, a clock, and a dashboard that sees every write.
+type watchedCluster struct {
+	t      *testing.T
+	random *rand.Rand
+	diary  []string
+	now    int64
+
+	origin  *state.Snapshot // supplies the config
+	store   *server.Store
+	session int64 // shared by all brokers
+
+	controller *engine.Engine // nil while no broker is up
+	world      *world.World
+	deadline   int64   // for the controller's present work
+	starting   []int32 // brokers that may register in the middle of that work
+
+	monitor Monitor
+	home    *model.Attention
+	onLook  func()
+}
+
+func newWatchedCluster(t *testing.T, seed int) *watchedCluster {
+	w := &watchedCluster{t: t, random: rand.New(rand.NewPCG(uint64(seed), 126)), now: written, onLook: func() {}}
+	w.note("seed %d", seed)
+
+	c := healthy()
+	c.Config.Inferred.Release = model.Release{}.Since(model.IBP_2_8_IV0)
+	c.Znodes.Remove(model.ControllerPath)
+	c.Znodes.Remove(model.TopicPartitionsPath("t")) // the first controller writes all states
+	c.Znodes.Remove(model.TopicPartitionsPath("u"))
+	c.putEphemeral(model.BrokerIDPath(4), registration(4))
+	c.set("brokers/<default>", "min.insync.replicas", "1")
+	for i := range 4 {
+		partitions := fmt.Sprintf(`"0":[%s],"1":[%s]`, model.JoinIDs(w.someReplicas()), model.JoinIDs(w.someReplicas()))
+		c.assign(fmt.Sprint("topic", i), byte(10+i), partitions)
+	}
+
+	w.origin = c.aged(0)
+	clock := func() time.Time { return time.UnixMilli(w.now) }
+	w.store, w.session = server.NewStoreOf(w.origin.Znodes, server.Options{FirstZxid: 1, Now: clock})
+	t.Cleanup(w.endTerm)
+
+	w.electIdleController()
+	w.work(0)
+	w.wait(time.Minute)
+	return w
+}
+
+func (w *watchedCluster) note(format string, args ...any) {
+	w.diary = append(w.diary, fmt.Sprintf(format, args...))
+}
+
+func (w *watchedCluster) someReplicas() (ids []int32) {
+	for _, i := range w.random.Perm(len(watchedBrokers))[:1+w.random.IntN(3)] {
+		ids = append(ids, watchedBrokers[i])
+	}
+	return ids
+}
+
+// upTo returns a random duration. Half of its results are one of the two extremes.
+func (w *watchedCluster) upTo(longest time.Duration) time.Duration {
+	switch w.random.IntN(4) {
+	case 0:
+		return 0
+	case 1:
+		return longest
+	}
+	return time.Duration(w.random.Int64N(int64(longest) + 1))
+}
+
+// snapshot returns the znodes as a command would read them now.
+func (w *watchedCluster) snapshot() *state.Snapshot {
+	snap := w.origin.Fork()
+	snap.Znodes = w.store.Znodes()
+	snap.Timing = state.Timing{Timeouts: state.DefaultTimeouts, Now: w.now}
+
+	// A real controller uses its broker's session.
+	if snap.Znodes.Find(model.ControllerPath) != nil {
+		snap.Znodes.Edit(model.ControllerPath).Owner = w.session
+	}
+	return snap
+}
+
+func (w *watchedCluster) view() *model.View { return state.ClusterOf(w.snapshot()).View() }
+
+func (w *watchedCluster) controllerID() int32 { return w.controller.Config().ID }
+
+// wait lets time pass without a step of the controller. It looks at the start, at the end and in between.
+func (w *watchedCluster) wait(d time.Duration) {
+	const interval = 3 * time.Second
+
+	start := w.now
+	end := start + d.Milliseconds()
+	for w.look(); w.now < end; w.look() {
+		// Long waits would be slow at that interval, and little changes in their later parts.
+		step := max(interval.Milliseconds(), (w.now-start)/2)
+		w.now = min(w.now+step, end)
+	}
+}
+
+func (w *watchedCluster) look() {
+	frame := &model.Frame{Now: w.now, Mode: model.ObserveMode, Connection: model.Connection{Connected: true}}
+	if w.monitor.Check(w.snapshot(), frame) != nil {
+		w.home = w.monitor.Try()
+	}
+	w.onLook()
+}
+
+// write changes a znode, without giving the controller a chance to react.
+func (w *watchedCluster) write(op server.Op) {
+	w.t.Helper()
+	if result, _ := w.store.Apply(w.session, op); result.Code != server.OK {
+		w.t.Fatalf("%v: writing %s gave %v", w.diary, op.Path, result.Code)
+	}
+}
+
+func (w *watchedCluster) unregister(id int32) {
+	w.write(server.Delete(model.BrokerIDPath(id), server.AnyVersion))
+}
+
+func (w *watchedCluster) register(id int32) {
+	w.write(server.Create(model.BrokerIDPath(id), []byte(registration(id)), server.Ephemeral))
+}
+
+// work runs the controller until it is idle, which takes at most the given time. The live replicas then catch up.
+func (w *watchedCluster) work(longest time.Duration) {
+	w.deadline = w.now + longest.Milliseconds()
+	w.runController()
+	w.look()
+
+	w.deadline = w.now
+	for w.expandAnISR() {
+		w.runController()
+	}
+	w.look()
+}
+
+func (w *watchedCluster) runController() {
+	for {
+		if step, _ := w.world.TakeStep(w.controller); step == nil {
+			return
+		}
+	}
+}
+
+// delayWrite uses up some of the controller's time before each write. It never makes a call fail.
+func (w *watchedCluster) delayWrite(call *model.Call) *model.Result {
+	writes := slices.ContainsFunc(call.Ops, func(op model.Op) bool { return op.Kind.Writes() })
+	if !writes || w.now >= w.deadline {
+		return nil
+	}
+
+	if len(w.starting) > 0 && w.random.IntN(2) == 0 {
+		id := w.starting[0]
+		w.starting = w.starting[1:]
+		w.deadline = min(w.deadline, w.now+w.timeToHandleReturn(id, longestTakeover).Milliseconds())
+		w.note("%d registers meanwhile", id)
+		w.register(id)
+	}
+
+	w.wait(w.upTo(time.Duration(w.deadline-w.now) * time.Millisecond))
+	return nil
+}
+
+// timeToHandleReturn returns the usual time, unless the broker is still listed as a leader.
+func (w *watchedCluster) timeToHandleReturn(id int32, usual time.Duration) time.Duration {
+	if leads, _ := w.leadership(id); leads {
+		return longestReaction
+	}
+	return usual
+}
+
+// leadership reports whether a broker leads a partition that is not being deleted, and whether a replica could take over.
+func (w *watchedCluster) leadership(id int32) (leads, replaceable bool) {
+	v := w.view()
+	for topic := range v.Topics() {
+		for _, p := range topic.Partitions() {
+			if p.Leader() == id && !v.IsQueued(topic.Name) {
+				leads = true
+				replaceable = replaceable || slices.ContainsFunc(model.Without(p.ISR(), []int32{id}), v.IsLive)
+			}
+		}
+	}
+	return leads, replaceable
+}
+
+func (w *watchedCluster) ask(request model.Request) {
+	w.world.Push(&model.Asked{From: "test", Request: request})
+}
+
+// expandAnISR asks for the live replicas of one partition to join its ISR. It returns false if all of them are in sync.
+func (w *watchedCluster) expandAnISR() bool {
+	v := w.controller.View()
+	for topic := range v.Topics() {
+		for n, p := range topic.Partitions() {
+			behind := model.Without(p.Assignment.Replicas, p.ISR())
+			behind = slices.DeleteFunc(behind, func(id int32) bool { return !v.IsLive(id) })
+			if len(behind) > 0 && p.IsOnline() && v.IsLive(p.Leader()) && !v.IsQueued(topic.Name) {
+				w.askToJoin(model.TP(topic.Name, n), behind...)
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func (w *watchedCluster) askToJoin(tp model.TopicPartition, ids ...int32) {
+	v := w.controller.View()
+	l := v.Leadership(tp)
+	entry := model.AlterPartitionEntry{TopicPartition: tp, ISR: slices.Concat(l.ISR, ids), LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch}
+	w.ask(&model.AlterPartition{Version: 1, BrokerID: l.Leader, BrokerEpoch: v.Broker(l.Leader).Epoch, Partitions: []model.AlterPartitionEntry{entry}})
+}
+
+// endTerm stops the controller and removes /controller.
+func (w *watchedCluster) endTerm() {
+	if w.controller != nil {
+		w.world.Expire()
+		w.controller.Close()
+		w.controller = nil
+	}
+}
+
+// electIdleController makes one of the live brokers the controller, and stops it before its takeover.
+func (w *watchedCluster) electIdleController() {
+	live := w.view().Live()
+	config := engine.DefaultConfig(live[w.random.IntN(len(live))])
+	config.AutoRebalance = false
+	w.note("%d is elected", config.ID)
+
+	w.controller = engine.New(config)
+	w.world = world.New(world.Options{Store: w.store, Respond: world.Obey, Fault: w.delayWrite})
+	w.world.Push(&model.Started{Session: w.world.Session})
+	w.deadline = w.now
+	for w.snapshot().Znodes.Find(model.ControllerPath) == nil {
+		w.world.TakeStep(w.controller)
+	}
+}
+
+// electController lets one of the live brokers take over, if there is any.
+func (w *watchedCluster) electController() {
+	if len(w.view().Live()) > 0 {
+		w.wait(w.upTo(longestVacancy))
+		w.electIdleController()
+		w.work(longestTakeover)
+	}
+}
+
+func (w *watchedCluster) moveController() {
+	w.endTerm()
+	w.electController()
+}
+
+func (w *watchedCluster) kill(id int32) {
+	w.unregister(id)
+	if id == w.controllerID() {
+		w.moveController()
+		return
+	}
+	w.work(longestReaction)
+}
+
+// stop shuts a broker down cleanly.
+func (w *watchedCluster) stop(id int32) {
+	w.ask(&model.ControlledShutdown{BrokerID: id, BrokerEpoch: w.view().Broker(id).Epoch})
+	w.work(longestReaction)
+	w.kill(id)
+}
+
+func (w *watchedCluster) start(id int32) {
+	longest := w.timeToHandleReturn(id, longestElection)
+	w.register(id)
+	if w.controller == nil {
+		w.electController()
+		return
+	}
+	w.work(longest)
+}
+
+// startCold stops or kills all brokers, and starts them again in a random order.
+func (w *watchedCluster) startCold(isClean bool) {
+	if !isClean {
+		w.endTerm()
+	}
+	for _, id := range w.view().Live() {
+		if isClean {
+			w.stop(id)
+		} else {
+			w.unregister(id)
+		}
+	}
+	w.wait(time.Minute)
+
+	for _, i := range w.random.Perm(len(watchedBrokers)) {
+		w.starting = append(w.starting, watchedBrokers[i])
+	}
+	for len(w.starting) > 0 {
+		id := w.starting[0]
+		w.starting = w.starting[1:]
+		w.note("%d registers", id)
+		w.start(id)
+		w.wait(w.upTo(15 * time.Second))
+	}
+}
+
+// pause lets a broker's session expire. When it resumes, it rejoins an ISR before it has registered again.
+func (w *watchedCluster) pause(id int32) {
+	w.kill(id)
+
+	tp := model.TP("t", 0)
+	p := w.view().Partition(tp)
+	if w.controller != nil && p.IsOnline() && slices.Contains(p.Assignment.Replicas, id) && !slices.Contains(p.ISR(), id) {
+		w.askToJoin(tp, id)
+		w.work(0)
+	}
+	w.start(id)
+}
+
+// act does one random thing to the cluster, and lets the controller handle it.
+func (w *watchedCluster) act() {
+	id := watchedBrokers[w.random.IntN(len(watchedBrokers))]
+	topic := fmt.Sprint("topic", w.random.IntN(4))
+	actions := []string{"kill", "stop", "expire", "pause", "delete", "reassign", "move the controller", "kill the controller", "start cold"}
+	action := actions[w.random.IntN(len(actions))]
+	w.note("%s %d %s", action, id, topic)
+
+	v := w.view()
+	topicExists := v.KnowsTopic(topic) && !v.IsQueued(topic)
+	switch {
+	case w.controller == nil:
+		w.start(id)
+	case action == "start cold":
+		w.startCold(w.random.IntN(2) == 0)
+	case action == "move the controller":
+		w.moveController()
+	case action == "kill the controller":
+		w.kill(w.controllerID())
+	case action == "delete" && topicExists:
+		w.write(server.Create(model.DeleteTopicPath(topic), nil, server.Persistent))
+		w.work(longestReaction)
+	case action == "reassign" && topicExists:
+		target := model.ReassignmentTarget{TopicPartition: model.TP(topic, 0), Target: w.someReplicas()}
+		w.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{target}})
+		w.work(longestReaction)
+	case !v.IsLive(id):
+		w.start(id)
+	case action == "kill":
+		w.kill(id)
+	case action == "stop":
+		w.stop(id)
+	case action == "expire" && id != w.controllerID():
+		w.unregister(id)
+		w.register(id)
+		w.work(longestReaction)
+	case action == "pause":
+		w.pause(id)
+	}
+}
+
+func (w *watchedCluster) actSeveralTimes(n int) {
+	for range n {
+		w.act()
+		w.wait([]time.Duration{time.Second, 15 * time.Second, 2 * time.Minute}[w.random.IntN(3)])
+	}
+}
