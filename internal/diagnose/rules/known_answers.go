@@ -75,12 +75,20 @@ func (c *knownCluster) findLastCopies() map[model.TopicPartition][]int32 {
 	for _, leader := range c.answers().IDs() {
 		for _, refusal := range c.answers().Brokers[leader].Refusals {
 			tp := refusal.TopicPartition()
-			if ahead := c.withLongerLog(tp, leader); ahead != nil && c.znodes.Holds(refusal.Observed) {
+			if ahead := c.withLongerLog(tp, leader); ahead != nil && c.znodes.Holds(refusal.Observed) && !c.isTakingLead(tp, leader) {
 				holders[tp] = model.Distinct(append(holders[tp], ahead...))
 			}
 		}
 	}
 	return holders
+}
+
+// isTakingLead reports whether a leader that isn't serving yet has only just won a clean election. It then has all
+// acknowledged records, and a longer log differs only by records that no producer was promised.
+func (c *knownCluster) isTakingLead(tp model.TopicPartition, leader int32) bool {
+	end, _ := c.znodes.LogEnd(leader, tp)
+	mayBeUnclean := len(c.view.Partition(tp).ISR()) == 1 && c.mayBeUnclean(tp.Topic)
+	return end > 0 && !mayBeUnclean && c.mayBeInTransit(tp)
 }
 
 // withLongerLog returns the replicas of tp whose logs are known to be longer than the given
@@ -221,6 +229,7 @@ const (
 	electionNotHeard
 	outdatedISR
 	stillStarting
+	onlyBusy
 	oldLog
 	failedLogDir
 	higherLeaderEpoch
@@ -250,6 +259,9 @@ func (c *knownCluster) whyRefused(id int32, refusal *state.Refusal) (reason refu
 		reason = higherLeaderEpoch
 		x.Subject = "the broker is ignoring the controller because it remembers a higher leader epoch than the state znode, which was " +
 			"recreated or restored from a backup"
+	case c.mayBeInTransit(tp):
+		reason = onlyBusy
+		x.Subject = "it was elected only seconds ago and may just be busy"
 	default:
 		reason, x.Subject = requestNotApplied, "it has not applied the controller's request"
 	}

@@ -97,6 +97,28 @@ func (c *knownCluster) mayBeBusy(id int32) bool {
 	})
 }
 
+// mayBeInTransit reports whether the controller wrote tp's state less than BusyFor ago, so that healthy brokers may
+// not have applied it yet.
+func (c *knownCluster) mayBeInTransit(tp model.TopicPartition) bool {
+	l := c.view.Leadership(tp)
+	if c.facts.Written == nil || l == nil || l.ControllerEpoch != c.view.Epoch || c.controllerTrouble() != "" {
+		return false
+	}
+	age, known := c.znodes.Age(c.facts.Written(model.TopicPartitionStatePath(tp)))
+	return known && age < BusyFor
+}
+
+// mayAwaitState reports whether the brokers may disagree with a state znode only because they have yet to apply it.
+func (c *knownCluster) mayAwaitState(told *state.ReportedPartition) bool {
+	tp := told.TopicPartition()
+	written := c.view.Leadership(tp)
+
+	// Only a change of the ISR keeps the leader epoch.
+	isBehind := told.Missing || told.Epoch < written.LeaderEpoch
+	hasOlderISR := told.Epoch == written.LeaderEpoch && told.Leader == written.Leader
+	return (isBehind || hasOlderISR) && c.mayBeInTransit(tp)
+}
+
 // BusyBrokers returns the brokers whose metadata may be stale only because they are busy. The
 // result can change over time even if the cluster doesn't.
 func (c *knownCluster) BusyBrokers() []int32 {

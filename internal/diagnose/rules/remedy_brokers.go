@@ -34,7 +34,7 @@ func (adv *adviser) updateStale(f *model.Finding) (plans []Plan) {
 		return adv.matchProtocols(id)
 	case adv.missedReturnRoot(id) != "":
 		return []Plan{moveController().withoutTrial()}
-	case adv.ignoredByAll() != nil:
+	case adv.ignoredByAll() != nil && !adv.mayBeBusy(id):
 		for _, p := range adv.makeControllerHeard() {
 			plans = append(plans, p.withoutTrial()) // a copy's brokers remember no epoch
 		}

@@ -74,6 +74,8 @@ func (adv *adviser) endRefusal(f *model.Finding) []Plan {
 		return []Plan{moveController().withoutTrial()}
 	case stillStarting:
 		return []Plan{waitForStart(id)}
+	case onlyBusy:
+		return []Plan{waitForBusyBrokers()}
 	case oldLog:
 		log, _ := adv.answers().Log(id, tp)
 		return adv.removeOldLog(id, tp, log)
@@ -102,12 +104,19 @@ func (adv *adviser) hostsOfFenced(topic string) []int32 {
 	return sorted(hosts)
 }
 
+func waitForBusyBrokers() Plan {
+	return wait("wait 30 seconds and check again, because the brokers may only be busy")
+}
+
 // settleDispute returns the plans for a partition on which ZooKeeper and the brokers disagree. A
 // new controller can resend ZooKeeper's state, but that is safe only if the brokers will accept it
 // and its leader has all the records. Otherwise the brokers' view is written to ZooKeeper first,
 // where possible.
 func (adv *adviser) settleDispute(tp model.TopicPartition, p *model.Partition) []Plan {
 	told, l := adv.disputeOf(tp), *p.Leadership
+	if adv.mayAwaitState(told) {
+		return []Plan{waitForBusyBrokers()}
+	}
 	if told.Missing {
 		return append(adv.forgetEarlierDeletion(tp.Topic), adv.makeControllerHeard()...)
 	}

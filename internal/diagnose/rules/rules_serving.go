@@ -39,7 +39,7 @@ var servingRules = []Rule{
 	{
 		Kind: StateDiffers, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
 		Means: "with `--ask-brokers`: a partition's znodes disagree with every broker, including the controller. This usually means that " +
-			"someone edited them",
+			"someone edited them. For 30 seconds after the controller's write, the brokers may only be busy",
 		Many: "partitions differ between ZooKeeper and the brokers",
 		Cluster: func(r *finder) {
 			for _, told := range r.znodes.Disputes() {
@@ -50,7 +50,10 @@ var servingRules = []Rule{
 				f := ofPartition(tp)
 				f.Reported = &model.Reported{ZooKeeperLeader: new(r.view.Partition(tp).Leader()), BrokersLeader: &told.Leader}
 				x := detailed(r.add(f, "the brokers disagree with the znodes for %s", tp), ": %s", difference(r.view.Partition(tp), &told))
-				if x.Because = cmp.Or(r.ifRolledBack(), r.firstOutOfAction(r.status().ID)); told.Leader == model.NoLeader {
+				x.Because = cmp.Or(r.ifRolledBack(), r.firstOutOfAction(r.status().ID))
+				if r.mayAwaitState(&told) {
+					x.Text += "; they are only seconds behind and may just be busy"
+				} else if told.Leader == model.NoLeader {
 					x.Severity = model.SeverityError
 				}
 			}
