@@ -90,7 +90,8 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 	say := func(x model.Cause) { e.Causes = append(e.Causes, x) }
 	var fix, catchUp []model.Advice // a broker that is down, or has a failed directory, has a finding with remedies
 	if b != nil && e.view.OnOfflineDirs(id) == 0 {
-		fix, catchUp = e.hints(e.restart(id)), e.hints(waitFor(id))
+		fix = e.hints(e.restart(id).adding(" if it is hung or failed to delete the logs"))
+		catchUp = e.hints(waitFor(id))
 	}
 	further := e.hints(checkStart(id).noting("that log will also reveal a wrong chroot or cluster id, or a duplicate broker id"))
 	if w.uncounted.refused { // some may be offline

@@ -9,21 +9,56 @@ import (
 	"kstate/model"
 )
 
-// ignoredByAll returns the IDs of the responding brokers if they all disagree with ZooKeeper about
-// which broker is the controller. Otherwise it returns nil. At least two brokers must disagree,
-// unless the controller itself does.
+// ignoredByAll returns the IDs of the responding brokers if none of them has heard from the controller. Otherwise it
+// returns nil. At least two must name another controller, unless the controller itself does. A broker that has heard
+// nothing since it started names no controller, so it is included but not counted.
 func (c *knownCluster) ignoredByAll() (ids []int32) {
+	var namingAnother []int32
 	for _, id := range c.answers().IDs() {
-		if _, other := c.znodes.OtherController(id); other {
+		_, namesAnother := c.znodes.OtherController(id)
+		switch {
+		case namesAnother:
+			namingAnother = append(namingAnother, id)
 			ids = append(ids, id)
-		} else if c.answer(id) != nil && c.answers().HasAnswered(id) {
+		case c.knowsNoPartition(id):
+			ids = append(ids, id)
+		case c.answer(id) != nil && c.answers().HasAnswered(id):
 			return nil
 		}
 	}
-	if !slices.Contains(ids, c.status().ID) && len(ids) < 2 { // one broker alone may be cut off
+
+	if !slices.Contains(namingAnother, c.status().ID) && len(namingAnother) < 2 { // one broker alone may be cut off
 		return nil
 	}
 	return ids
+}
+
+// knowsNoPartition reports whether the broker's metadata is missing its partitions, which suggests
+// that it has heard nothing from the controller since it started.
+func (c *knownCluster) knowsNoPartition(id int32) bool {
+	stale := c.znodes.StaleOn(id)
+	isAll := len(stale) >= c.view.Hosts(id) || c.answers().Sampled
+	return len(stale) > 0 && isAll && !slices.ContainsFunc(stale, func(b state.ReportedPartition) bool { return !b.Missing })
+}
+
+// othersCanTakeOver reports whether stopping a broker would hand its work to replicas that hear from the controller.
+// It returns false if the broker shares no ISR, because nothing would be handed over. It also returns false for the
+// controller, whose successor would need new connections to all brokers.
+func (c *knownCluster) othersCanTakeOver(id int32) bool {
+	if id == c.status().ID {
+		return false
+	}
+
+	successors := map[int32]bool{}
+	for _, p := range neededPartitions(c.view) {
+		if p.IsOnline() && slices.Contains(p.ISR(), id) {
+			for _, member := range p.ISR() {
+				successors[member] = true
+			}
+		}
+	}
+	delete(successors, id)
+	return len(successors) > 0 && !slices.ContainsFunc(sorted(successors), c.znodes.IsStale)
 }
 
 // staleRoot returns the ID of the broker under which the given broker's stale metadata is reported.

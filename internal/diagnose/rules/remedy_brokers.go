@@ -2,7 +2,6 @@ package rules
 
 import (
 	"fmt"
-	"slices"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
@@ -50,23 +49,20 @@ func (adv *adviser) updateStale(f *model.Finding) (plans []Plan) {
 		return append(plans, then(pause, find, repair).noting("until then, don't elect it as a leader"))
 	}
 	plans = append(plans, then(adv.findCauseAtController(id, connectionFaults), repair).noting("until then, don't elect it as a leader"))
+
+	// Open connections outlive an expired certificate or a revoked login. A new controller needs new ones, so a move
+	// can cut off the brokers that still hear this one.
 	if adv.knowsNoPartition(id) {
-		move := moveController().adding(", in case it has stopped working and missed broker %d's restart", id).withoutTrial()
-		if adv.view.Leads(id) > 0 { // a working controller would have elected other leaders
-			return append([]Plan{move}, plans...)
-		}
-		plans = append(plans, move)
+		missedRestart := fmt.Sprintf("if the controller's log shows no attempt to reach broker %d since its restart", id)
+		return append(plans, moveController().when(missedRestart).noting(needsNewConnections).withoutTrial())
 	}
-	return append(plans, stop(id).adding(" if that will take a while, so that other replicas can take over").asRetreat())
+	if adv.othersCanTakeOver(id) {
+		plans = append(plans, stop(id).adding(" if that will take a while, so that other replicas can take over").asRetreat())
+	}
+	return plans
 }
 
-// knowsNoPartition reports whether the broker's metadata is missing its partitions, which suggests
-// that it has heard nothing from the controller since it started.
-func (adv *adviser) knowsNoPartition(id int32) bool {
-	stale := adv.znodes.StaleOn(id)
-	isAll := len(stale) >= adv.view.Hosts(id) || adv.answers().Sampled
-	return len(stale) > 0 && isAll && !slices.ContainsFunc(stale, func(b state.ReportedPartition) bool { return !b.Missing })
-}
+const needsNewConnections = "if it shows failed connections, don't move the controller: a new one may reach no broker at all"
 
 // reachListener returns plans for a registered broker whose listener is unreachable. They usually
 // start by checking the process, because a crashed broker stays registered until its ZooKeeper

@@ -62,6 +62,7 @@ func raiseLowEpochs(adv *adviser, same []*model.Finding) (out []Proposal) {
 		}
 	}
 	for _, plan := range adv.raiseLeaderEpochs(list) {
+		plan = then(Plan{condition: "if the followers are not catching up"}, plan)
 		for _, f := range stuck {
 			out = append(out, Proposal{Plan: plan, For: f})
 		}

@@ -1,6 +1,10 @@
 package rules
 
-import "kstate/model"
+import (
+	"fmt"
+
+	"kstate/model"
+)
 
 // Brokers ignore a controller whose epoch is below the highest that they have heard. No znode need show that epoch,
 // and no request tells it. Kafka: ReplicaManager.maybeUpdateMetadataCache.
@@ -33,12 +37,17 @@ func (adv *adviser) makeControllerHeard() []Plan {
 	if adv.epochIsTooLow() {
 		return []Plan{adv.raiseEpoch()}
 	}
-	const causes = "it has not sent its requests, the brokers remember a higher controller epoch, or they are rejecting its login or permissions"
-	move := then(adv.findCauseAtController(adv.anyAnswering(), causes), moveController())
+	const causes = "it has not sent its requests, the brokers remember a higher controller epoch, or else " + connectionFaults
+	find := adv.findCauseAtController(adv.anyAnswering(), causes)
+	words := fmt.Sprintf("if its requests fail, fix the cause so that the controller (broker %d) can reach the brokers", adv.status().ID)
+	repair := then(find, repairNetwork(words, adv.view.Live()...))
+	move := moveController().when("if the controller's log shows no attempt to send its requests").noting(needsNewConnections).withoutTrial()
+
 	if adv.epochWasReset() {
-		return []Plan{adv.raiseEpoch().noting(model.ControllerEpochPath + " was deleted and recreated, so the brokers may remember a higher epoch"), move}
+		raise := adv.raiseEpoch().noting(model.ControllerEpochPath + " was deleted and recreated, so the brokers may remember a higher epoch")
+		return []Plan{raise, repair, move}
 	}
-	return []Plan{move, adv.raiseEpoch().when("if the brokers return STALE_CONTROLLER_EPOCH, or moving the controller doesn't help")}
+	return []Plan{repair, move, adv.raiseEpoch().when("if the brokers return STALE_CONTROLLER_EPOCH, or moving the controller doesn't help")}
 }
 
 // forgetEarlierDeletion proposes moving the controller when no broker knows about a topic. Before

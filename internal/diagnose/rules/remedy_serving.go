@@ -54,10 +54,12 @@ func (adv *adviser) endStall(f *model.Finding) []Plan {
 			repair.when("if that does not help"),
 		}
 	}
-	return []Plan{
-		repair.noting("if this lasts longer than replica.lag.time.max.ms, the leader is failing to take it out of the ISR"),
-		stop(follower).asRetreat(),
+
+	plans := []Plan{repair.noting("if this lasts longer than replica.lag.time.max.ms, the leader is failing to take it out of the ISR")}
+	if adv.othersCanTakeOver(follower) {
+		plans = append(plans, stop(follower).adding(" if that will take a while, so that it leaves the ISR").asRetreat())
 	}
+	return plans
 }
 
 func (adv *adviser) refusalOf(f *model.Finding) *state.Refusal {

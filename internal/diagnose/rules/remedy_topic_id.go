@@ -31,7 +31,8 @@ func (adv *adviser) orRestoreTopicID(p Plan, topic string) Plan {
 // didn't act on it.
 func (adv *adviser) applyRequest(id int32, tp model.TopicPartition) Plan {
 	if !adv.hasTopicID(tp.Topic) {
-		return then(findCause(id, "an outdated epoch or a log error", stateChangeLog), adv.restart(id)).withoutTrial()
+		restart := adv.restart(id).adding(" if it has logged either of those")
+		return then(findCause(id, "an outdated epoch or a log error", stateChangeLog), restart).withoutTrial()
 	}
 	plan := then(findCause(id, "a changed topic id, an outdated epoch or a log error", stateChangeLog),
 		adv.compareTopicIDs(adv.firstRefused(id, tp)), adv.restart(id).adding(" if the ids are the same"))

@@ -45,7 +45,9 @@ var contactRules = []Rule{
 			return []Plan{then(findCause(*f.Broker, "a long GC pause, a stalled disk, or running out of heap or file descriptors", serverLog),
 				adv.restart(*f.Broker).adding(" if it stays unresponsive, forcibly if necessary")).withoutTrial()}
 		})},
-		FrameRemedies: func(adv *adviser, _ *model.Frame, f *model.Finding) []Plan { return []Plan{adv.restart(*f.Broker)} },
+		FrameRemedies: func(adv *adviser, _ *model.Frame, f *model.Finding) []Plan {
+			return []Plan{adv.restart(*f.Broker).adding(" if it is hung")}
+		},
 	},
 	{
 		Kind: ListenerUnreachable, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
