@@ -57,8 +57,6 @@ func (s *Cluster) IsEmptied(tp model.TopicPartition) Verdict {
 		return No
 	case !isLastUp && !(logsAreGone && s.IsDisputed(tp)): // the znodes are those of an ordinary outage
 		return No
-	case !isLastUp && len(model.Without(replicas, v.Live())) > 1: // it may have deleted its log before it went down
-		return Undecided
 	case logsAreGone:
 		return Yes
 	case len(replicas) == 1: // there is no other copy that an election could truncate

@@ -58,7 +58,7 @@ func TestHalfDeleted(t *testing.T) {
 		"the ISR has gone down since": {func(s *Snapshot) {
 			s.Znodes.Remove(model.BrokerIDPath(2))
 			withEmptyLogs(s)
-		}, Undecided},
+		}, Yes},
 		"the ISR has not shrunk":      {func(s *Snapshot) { putStateOfT(s, 0, model.NoLeader, 1, 2) }, No},
 		"a partition kept its leader": {func(s *Snapshot) { putStateOfT(s, 1, 3, 3) }, No},
 		"the marker exists":           {func(s *Snapshot) { s.Apply(model.Znode{Path: model.DeleteTopicPath("t")}) }, No},

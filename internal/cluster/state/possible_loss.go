@@ -62,6 +62,9 @@ type ElectionRisks struct {
 // the result, which is valid until the cluster changes.
 func (s *Cluster) ElectionRisks() ElectionRisks { return ElectionRisks{s, s.HalfDeleted()} }
 
+// HalfDeleted returns the result of Cluster.HalfDeleted, which the caller must not modify.
+func (r ElectionRisks) HalfDeleted() map[string]Verdict { return r.halfDeleted }
+
 // LossIfElected returns the condition under which electing the given broker would lose records in
 // the leaderless partition tp. It returns NoLossCondition if there is no known risk.
 func (r ElectionRisks) LossIfElected(tp model.TopicPartition, leader int32) LossCondition {

@@ -130,7 +130,7 @@ func (b *brokers) respond(broker int32, request model.ControlRequest) (out model
 	case *model.LeaderAndIsrRequest:
 		for i := range request.Entries {
 			e := &request.Entries[i]
-			answer(e.TopicPartition, func() model.KafkaError { return b.leadOrFollow(broker, e) })
+			answer(e.TopicPartition, func() model.KafkaError { return b.leadOrFollow(broker, e, request.ControllerEpoch) })
 		}
 	case *model.StopReplicaRequest:
 		for _, e := range request.Entries {
@@ -158,7 +158,7 @@ func (b *brokers) noteLeaders(broker int32, request model.ControlRequest) {
 // tp. Conditional and definite losses share one list so that callers can't overlook either kind.
 // It records nothing if the loss is definite or the real controller may skip the election.
 func (b *brokers) notePossibleLoss(tp model.TopicPartition, leader, controllerEpoch int32) {
-	if b.maySkipElections(controllerEpoch) {
+	if b.maySkipElection(tp, leader, controllerEpoch) {
 		return
 	}
 	condition := b.risks().LossIfElected(tp, leader)
@@ -172,11 +172,14 @@ func (b *brokers) notePossibleLoss(tp model.TopicPartition, leader, controllerEp
 	}
 }
 
-// maySkipElections reports whether the real controller might skip elections that the simulated one
-// performs in the given epoch. It may still remember a topic deletion whose request was removed.
-// That doubt ends with a failover or an operator's request.
-func (b *brokers) maySkipElections(controllerEpoch int32) bool {
-	return !b.isRequested && controllerEpoch <= b.past.View().Epoch
+// maySkipElection reports whether the real controller might skip an election that the simulated one
+// performs in the given epoch. It may still remember a deletion of tp's topic whose request was
+// removed. That doubt ends with a failover or an operator's request.
+func (b *brokers) maySkipElection(tp model.TopicPartition, leader, controllerEpoch int32) bool {
+	if b.isRequested || controllerEpoch > b.past.View().Epoch {
+		return false
+	}
+	return b.risks().LossIfElected(tp, leader) != state.NoLossCondition
 }
 
 // noteQueuedDeletions records any topic deletions in a request that was sent to an unresponsive
@@ -201,7 +204,7 @@ func (b *brokers) noteErased(r *replica, e model.StopReplicaEntry) {
 	}
 }
 
-func (b *brokers) leadOrFollow(broker int32, e *model.LeaderAndIsrEntry) model.KafkaError {
+func (b *brokers) leadOrFollow(broker int32, e *model.LeaderAndIsrEntry, controllerEpoch int32) model.KafkaError {
 	p, l := b.partition(e.TopicPartition), e.Leadership
 	r := p.on(broker)
 	if code := r.check(e.TopicID, l.LeaderEpoch); code != model.ErrNone || r.epoch == l.LeaderEpoch && r.leader == l.Leader {
@@ -210,7 +213,7 @@ func (b *brokers) leadOrFollow(broker int32, e *model.LeaderAndIsrEntry) model.K
 	r.topicID, r.epoch, r.leader = e.TopicID, l.LeaderEpoch, l.Leader
 	switch {
 	case l.Leader == broker:
-		if loss, lost := p.lossBy(r); lost {
+		if loss, lost := p.lossBy(r); lost && !b.maySkipElection(e.TopicPartition, broker, controllerEpoch) {
 			loss.TopicPartition = e.TopicPartition
 			b.losses = append(b.losses, loss)
 		}

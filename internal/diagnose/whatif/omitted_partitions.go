@@ -1,6 +1,8 @@
 package whatif
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 
 	"kstate/internal/cluster/state"
@@ -62,7 +64,11 @@ func (c *Copy) updateOmitted() {
 	if now.controllerEpoch == c.membership.controllerEpoch && slices.Equal(now.live, c.membership.live) {
 		return
 	}
+	if now.controllerEpoch > c.membership.controllerEpoch {
+		c.noteForgottenDeletions(now.controllerEpoch)
+	}
 	c.membership = now
+
 	allowed := map[string]bool{}
 	c.electOmitted(Everything, func(topic string) bool {
 		if _, known := allowed[topic]; !known {
@@ -70,6 +76,25 @@ func (c *Copy) updateOmitted() {
 		}
 		return allowed[topic]
 	})
+}
+
+// noteForgottenDeletions records a possible loss for each half-deleted partition that a new controller leaves
+// offline. That controller will elect the last ISR member as soon as it returns, even if its log is gone, and
+// the brokers will no longer show that there was a deletion.
+func (c *Copy) noteForgottenDeletions(controllerEpoch int32) {
+	b := c.brokers
+	if b == nil {
+		return
+	}
+
+	for _, name := range slices.Sorted(maps.Keys(b.risks().HalfDeleted())) {
+		topic := cmp.Or(c.engine.View().Topic(name), b.past.View().Topic(name)) // the copy may omit it
+		for n, p := range topic.Partitions() {
+			if !p.IsOnline() && len(p.ISR()) == 1 {
+				b.notePossibleLoss(model.TP(name, n), p.ISR()[0], controllerEpoch)
+			}
+		}
+	}
 }
 
 // requestOmittedElection applies an unclean election request to the omitted partitions that it
@@ -99,8 +124,8 @@ func (c *Copy) allowsUnclean(topic string) bool {
 
 // electOmitted simulates elections for the omitted partitions that match the filter and records any data
 // loss. A partition that gets a leader is no longer tracked, because its other replicas will catch up.
-// It does stay tracked if its loss is conditional and the current controller may skip the election,
-// so that a later failover records the loss.
+// It does stay tracked if the current controller may skip the election, so that a later failover
+// records the loss.
 func (c *Copy) electOmitted(which PartitionFilter, unclean func(topic string) bool) {
 	b := c.brokers
 	if b == nil || !c.Active() {
@@ -109,7 +134,7 @@ func (c *Copy) electOmitted(which PartitionFilter, unclean func(topic string) bo
 	epoch := c.engine.View().Epoch
 	b.omitted = slices.DeleteFunc(slices.Clone(b.omitted), func(o omittedPartition) bool {
 		leader, elected := c.nextLeader(o, unclean)
-		if !elected || !which(o.TopicPartition, o.was) {
+		if !elected || !which(o.TopicPartition, o.was) || b.maySkipElection(o.TopicPartition, leader, epoch) {
 			return false
 		}
 		b.notePossibleLoss(o.TopicPartition, leader, epoch)
@@ -117,10 +142,8 @@ func (c *Copy) electOmitted(which PartitionFilter, unclean func(topic string) bo
 		if loss, lost := p.lossBy(p.on(leader)); lost {
 			loss.TopicPartition = o.TopicPartition
 			b.losses = append(b.losses, loss)
-			return true
 		}
-		isStillAtRisk := b.maySkipElections(epoch) && b.risks().LossIfElected(o.TopicPartition, leader) != state.NoLossCondition
-		return !isStillAtRisk
+		return true
 	})
 }
 
