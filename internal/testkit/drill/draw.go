@@ -86,6 +86,9 @@ func (d *dice) blockDeletion() {
 		add(action{verb: verbNamed("kill"), brokers: anyReplica()})
 	}
 	add(action{verb: verbNamed(pick(d.Rand, "unmark", "unmark", "cancel")), topic: topic})
+	if d.IntN(3) == 0 { // it has probably deleted its log
+		add(action{verb: verbNamed("stopisr"), topic: topic})
+	}
 	if d.IntN(3) == 0 {
 		add(action{verb: verbNamed("killctl")})
 	}

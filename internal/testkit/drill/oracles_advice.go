@@ -47,10 +47,14 @@ type ledger struct {
 	stranded  set[record] // were missing by then on a replica of the ISR that had come back empty
 	saved     set[record] // by the operator
 	announced set[string] // the partitions that some remedy has said it loses
+
+	// wasForgottenOnAdvice has the topics whose unfinished deletion the brokers showed, until a failover that kstate
+	// had called safe erased the evidence.
+	wasForgottenOnAdvice set[string]
 }
 
 func newLedger() ledger {
-	return ledger{set[record]{}, set[record]{}, set[record]{}, set[string]{}}
+	return ledger{set[record]{}, set[record]{}, set[record]{}, set[string]{}, set[string]{}}
 }
 
 // openLedger takes stock before any advice. Records are at risk if some disk has them, but the leader does not; or
@@ -66,7 +70,8 @@ func (r *round) openLedger(l *look) (atRisk bool) {
 				atRisk = true
 			}
 			cameBackEmpty := r.emptied[id] && !r.diskless[id]
-			isHidden := r.hasForgottenDeletion(tp.Topic) || (cameBackEmpty && !slices.Contains(l.tree.live, id))
+			hasHiddenDeletion := r.hasForgottenDeletion(tp.Topic) && !r.wasForgottenOnAdvice[tp.Topic]
+			isHidden := hasHiddenDeletion || (cameBackEmpty && !slices.Contains(l.tree.live, id))
 			for x := range existing {
 				switch {
 				case own[x] || !slices.Contains(p.isr, id):

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"kstate/model"
 )
@@ -15,7 +16,8 @@ import (
 type claimant uint8
 
 const (
-	oneOffCommand claimant = iota
+	oneOffCommand   claimant = iota
+	queryingCommand          // a one-off command with --ask-brokers
 	watchingDashboard
 )
 
@@ -49,8 +51,12 @@ func (r *round) relyOn(by claimant, claim string, do func()) {
 	t := r.settle()
 	partitions := inOrder(t.partitions)
 	before := r.takeStock(partitions, t)
+	shown := r.deletionsShownTo(by)
 	do()
 	after := r.takeStock(partitions, r.settle())
+	for _, topic := range shown {
+		r.wasForgottenOnAdvice[topic] = r.hasForgottenDeletion(topic)
+	}
 
 	lost := map[model.TopicPartition]int{}
 	for x := range before.onDisks {
@@ -66,10 +72,33 @@ func (r *round) relyOn(by claimant, claim string, do func()) {
 	r.expect(ClaimHolds, len(lost) == 0, "acknowledged records are lost (%v) after %s", lost, claim)
 }
 
-// askBothWays returns the answers to a command line without and with --ask-brokers.
-func (r *round) askBothWays(args ...string) []answer {
+// deletionsShownTo returns the half-deleted topics that the brokers' responses have revealed to a claimant.
+func (r *round) deletionsShownTo(by claimant) (topics []string) {
+	if by != queryingCommand {
+		return nil
+	}
+	for _, topic := range slices.Sorted(maps.Keys(r.interrupted)) {
+		if r.hasForgottenDeletion(topic) {
+			continue
+		}
+		why := r.ask([]string{"why", "topic", topic, "--ask-brokers", "--zookeeper", r.zooKeeper})
+		if strings.Contains(why.out, "the request was removed by hand") {
+			topics = append(topics, topic)
+		}
+	}
+	return topics
+}
+
+// A claim is an answer, and who gave it.
+type claim struct {
+	answer
+	by claimant
+}
+
+// askBothWays returns the answers to a command line with and without --ask-brokers. The first has fewer excuses.
+func (r *round) askBothWays(args ...string) []claim {
 	args = append(args, "--zookeeper", r.zooKeeper)
-	return []answer{r.ask(args), r.ask(append(args, "--ask-brokers"))}
+	return []claim{{r.ask(append(slices.Clip(args), "--ask-brokers")), queryingCommand}, {r.ask(args), oneOffCommand}}
 }
 
 // stopIfAllowed stops the first of these brokers that check --if-down lets go, with or without querying the brokers.
@@ -84,7 +113,7 @@ func (r *round) stopIfAllowed(ids []int32) {
 		stop := func() { r.stop(id) }
 		if a := before.said[questions[i]]; a.code == exitOK {
 			unknowable := r.endsOfHiddenCuts(before.tree)
-			r.relyOn(oneOffCommand, a.String(), stop)
+			r.relyOn(queryingCommand, a.String(), stop)
 			r.checkWritesGoOn(before, unknowable, a)
 			return
 		}
@@ -123,7 +152,7 @@ func (r *round) stopControllerIfAllowed(standIns []int32) {
 			}
 			file := r.withController(export.out, id)
 			if a := r.ask([]string{"check", "--if-down", fmt.Sprint(id), "--tree", file}); a.code == exitOK {
-				r.relyOn(oneOffCommand, "stopping the controller: "+a.String(), func() {
+				r.relyOn(export.by, "stopping the controller: "+a.String(), func() {
 					r.stop(id)
 					r.killController()
 				})
@@ -137,7 +166,7 @@ func (r *round) moveControllerIfLossless() {
 	for _, a := range r.askBothWays("controller", "move", "--dry-run", "--json") {
 		var said struct{ Plan struct{ Verdict string } }
 		if json.Unmarshal([]byte(a.out), &said) == nil && a.code == exitOK && said.Plan.Verdict == "no-data-loss" {
-			r.relyOn(oneOffCommand, "a lossless controller move", r.moveController)
+			r.relyOn(a.by, "a lossless controller move", r.moveController)
 			return
 		}
 	}
@@ -148,7 +177,7 @@ func (r *round) electIfLossless() {
 	for _, a := range r.askBothWays("elect", "preview", "--json") {
 		var said preview
 		if json.Unmarshal([]byte(a.out), &said) == nil && said.isLossless() {
-			r.relyOn(oneOffCommand, "a lossless preview: "+a.String(), func() {
+			r.relyOn(a.by, "a lossless preview: "+a.String(), func() {
 				r.moveController()
 				r.settle()
 				r.electPreferred()

@@ -10,13 +10,14 @@ import (
 type verb struct {
 	name   string
 	takes  operands
-	weight int // how often it is drawn
+	weight int // how often it is drawn; with 0, only as part of a longer story
 	do     func(*round, action)
 }
 
 var faults = []*verb{
 	{"kill", oneBroker, 4, func(r *round, a action) { r.kill(a.broker()) }},
 	{"stop", oneBroker, 3, func(r *round, a action) { r.stop(a.broker()) }},
+	{"stopisr", oneTopic, 0, func(r *round, a action) { r.stopLastInSync(topicName(a.topic)) }},
 	{"killctl", nothing, 2, func(r *round, _ action) { r.killController() }},
 	{"blackout", someBrokers, 3, func(r *round, a action) { r.blackout(a.brokers.ids()) }},
 	{"hang", oneBroker, 2, func(r *round, a action) { r.hang(a.broker()) }},

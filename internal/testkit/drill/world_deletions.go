@@ -20,6 +20,13 @@ func (w *world) unmark(topic string) {
 	}
 }
 
+// stopLastInSync stops the only member of the ISR of a topic's first partition, if there is only one.
+func (w *world) stopLastInSync(topic string) {
+	if isr := w.tree().partitions[model.TP(topic, 0)].isr; len(isr) == 1 {
+		w.stop(isr[0])
+	}
+}
+
 // cancel runs kstate's own command. Its plan always warns of data loss.
 func (r *round) cancel(topic string) {
 	if !slices.Contains(r.tree().deleting, topic) {
