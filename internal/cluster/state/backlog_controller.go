@@ -20,7 +20,7 @@ func (l *taskLister) addMissedReturns() {
 	}
 	for _, id := range l.ReturnedLeaders() {
 		// A broker that registers while a new controller lists the brokers keeps its partitions.
-		wroteBefore := l.lastStateZxid() > l.controllerCzxid() && l.hasWrittenAState()
+		wroteBefore := l.hasStateWrittenBetween(l.controllerCzxid(), l.registered[id].Epoch) && l.hasWrittenAState()
 		cameMuchLater := l.elected > 0 && l.RegisteredAt(id) > l.elected+(DefaultTimeouts.StuckAfter+l.takeover).Milliseconds()
 		if wroteBefore || cameMuchLater {
 			l.add(Task{TaskID: TaskID{Kind: HandleReturn, Broker: id}, ready: l.RegisteredAt(id)})
@@ -28,20 +28,44 @@ func (l *taskLister) addMissedReturns() {
 	}
 }
 
-// ReturnedLeaders returns the brokers that have reregistered but are still partition leaders. A
-// broker qualifies if it registered after both the controller's election and the last write to any
-// partition state. The result is nil if zxids are unavailable.
+// ReturnedLeaders returns the brokers that have reregistered but are still partition leaders. A broker qualifies
+// if it registered after the controller's election, and no state written since shows that the controller has
+// noticed. The result is nil if zxids are unavailable.
 func (s *Cluster) ReturnedLeaders() (ids []int32) {
 	lastState := s.lastStateZxid()
 	if lastState == 0 {
 		return nil
 	}
+
+	leadersWrite := s.leadersWriteISRs()
 	for _, id := range s.cluster.Live() {
-		if s.registered[id].Epoch > max(lastState, s.controllerCzxid()) && len(s.LedBy(id)) > 0 {
+		lastSign := lastState
+		if leadersWrite { // a write of another leader says nothing about the controller
+			lastSign = s.ledZxids[id]
+		}
+		if s.registered[id].Epoch > max(lastSign, s.controllerCzxid()) && len(s.LedBy(id)) > 0 {
 			ids = append(ids, id)
 		}
 	}
 	return ids
+}
+
+// leadersWriteISRs reports whether partition leaders write state znodes themselves, as they do before protocol 2.7.
+// Their notifications alone wouldn't show that in time, because they follow a write by several seconds.
+// Kafka: ZkIsrManager.
+func (s *Cluster) leadersWriteISRs() bool {
+	protocol, _ := s.config.Protocol()
+	return !protocol.AlterPartition() || len(s.Children(model.IsrChangeNotificationPath)) > 0
+}
+
+// hasStateWrittenBetween reports whether a state is known to have been written between two transactions.
+func (s *Cluster) hasStateWrittenBetween(from, to int64) bool {
+	for _, zxid := range s.ledZxids {
+		if from < zxid && zxid < to {
+			return true
+		}
+	}
+	return false
 }
 
 func (s *Cluster) lastStateZxid() (last int64) {
