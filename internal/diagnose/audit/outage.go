@@ -99,7 +99,10 @@ func (a *Result) judgeOutage(ctx context.Context, brokers []int32, stop func(up 
 	if a.Cluster.BrokerAnswers().Asked() {
 		ask = ""
 	}
-	if err := cmp.Or(a.unseen(brokers), a.lossIfAssumedWrong(ctx, up), o.assume(d.Unsure, ask)); err != nil {
+	stopOn := func(alt state.Alternative) (*whatif.Difference, error) {
+		return stopOnCopy(ctx, alt.Snapshot, alt.Cluster, up)
+	}
+	if err := cmp.Or(a.unseen(brokers), a.lossIfAssumedWrong(o, stopOn), o.assume(d.Unsure, ask)); err != nil {
 		return nil, source.Unknown(err)
 	}
 	return o, nil
@@ -171,20 +174,20 @@ func stopSteps(whole *state.Cluster, brokers []int32) (steps []model.Change) {
 }
 
 // lossIfAssumedWrong returns an error if stopping the brokers could lose records, depending on a
-// setting whose value is unknown. It checks only clusters with offline partitions, because the
-// caller has already established that every online partition keeps a leader.
-func (a *Result) lossIfAssumedWrong(ctx context.Context, brokers []int32) error {
-	if a.Cluster.Health().Offline == 0 {
+// setting whose value is unknown. The caller has established that every online partition keeps a
+// leader unless it is ignored, so only an offline or ignored partition can have an unclean election.
+func (a *Result) lossIfAssumedWrong(o *Outage, stopOn func(state.Alternative) (*whatif.Difference, error)) error {
+	if a.Cluster.Health().Offline == 0 && len(o.Ignored) == 0 {
 		return nil
 	}
 	for _, alt := range state.Alternatives(a.Snapshot, a.Cluster) {
-		d, err := stopOnCopy(ctx, alt.Snapshot, alt.Cluster, brokers)
+		d, err := stopOn(alt)
 		if err != nil {
 			return err
 		}
 		if len(d.Lost) > 0 {
 			return fmt.Errorf("cannot tell whether it is safe to stop %s: %s would lose records unless %s",
-				state.NameBrokers(brokers), model.FirstOf(d.Lost, outageNames, ", "), alt.Assumption)
+				state.NameBrokers(o.Brokers), model.FirstOf(d.Lost, outageNames, ", "), alt.Assumption)
 		}
 	}
 	return nil
@@ -210,7 +213,7 @@ func (a *Result) noteClients(o *Outage, d *whatif.Difference) {
 // ifDownInPaste implements IfDown for pasted output, using only the ISRs. Pasted output can prove
 // that stopping brokers is unsafe, but never that it is safe.
 func (a *Result) ifDownInPaste(o *Outage) (*Outage, error) {
-	d := a.stopByISR(o.Brokers)
+	d := stopByISR(a.Cluster, o.Brokers)
 	a.dropIgnored(o, d)
 	if o.judge(d); o.Safe {
 		return nil, source.Unknown(fmt.Errorf("cannot tell whether it is safe to stop %s: the paste shows no obstacle, but it omits the controller and any other topics. Pass --zookeeper", state.NameBrokers(o.Brokers)))

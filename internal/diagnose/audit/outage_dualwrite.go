@@ -3,6 +3,7 @@ package audit
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
@@ -21,7 +22,7 @@ func (a *Result) ifDownInDualWrite(o *Outage) (*Outage, error) {
 			return nil, source.Unknown(fmt.Errorf("cannot tell whether there is a broker %d: it has no replica in ZooKeeper, and brokers in KRaft mode are not registered there", id))
 		}
 	}
-	d := a.stopByISR(o.Brokers)
+	d := stopByISR(a.Cluster, o.Brokers)
 	a.dropIgnored(o, d)
 	unstable := a.dropUnstable(d, o.Brokers)
 	if o.judge(d); !o.Safe {
@@ -33,21 +34,27 @@ func (a *Result) ifDownInDualWrite(o *Outage) (*Outage, error) {
 		return nil, source.Unknown(fmt.Errorf("cannot tell whether it is safe to stop %s: %s; try again", state.NameBrokers(o.Brokers), unstable))
 	}
 	a.noteExceptions(o)
-	if err := cmp.Or(a.unread(o.Brokers, healthNeeds), o.assume(d.Unsure, "")); err != nil {
+	stopOn := func(alt state.Alternative) (*whatif.Difference, error) { return stopByISR(alt.Cluster, o.Brokers), nil }
+	if err := cmp.Or(a.unread(o.Brokers, healthNeeds), a.lossIfAssumedWrong(o, stopOn), o.assume(d.Unsure, "")); err != nil {
 		return nil, source.Unknown(err)
 	}
 	return o, nil
 }
 
 // stopByISR predicts the effect of stopping brokers without a simulation. It assumes that they
-// leave every ISR and that a remaining in-sync replica takes over.
-func (a *Result) stopByISR(brokers []int32) *whatif.Difference {
-	v, minISR := a.Cluster.View(), a.Cluster.MinISR()
+// leave every ISR and that a remaining in-sync replica takes over. If none remains, the partition
+// goes offline, unless its topic allows an unclean election.
+func stopByISR(s *state.Cluster, brokers []int32) *whatif.Difference {
+	v, minISR := s.View(), s.MinISR()
 	d := &whatif.Difference{}
 	for t := range v.Topics() {
 		for n, p := range t.Partitions() {
 			tp, left := model.TP(t.Name, n), model.Without(p.ISR(), brokers)
 			if !p.IsOnline() || len(left) == len(p.ISR()) || v.IsQueued(t.Name) {
+				continue
+			}
+			if len(left) == 0 && mayElectUncleanly(s, tp, brokers) {
+				d.Lost = append(d.Lost, tp)
 				continue
 			}
 			if len(left) == 0 {
@@ -63,4 +70,13 @@ func (a *Result) stopByISR(brokers []int32) *whatif.Difference {
 		}
 	}
 	return d
+}
+
+// mayElectUncleanly reports whether tp allows an unclean election, and has a replica that may be up once the given
+// brokers have stopped.
+func mayElectUncleanly(s *state.Cluster, tp model.TopicPartition, stopped []int32) bool {
+	v := s.View()
+	mayBeUp := func(id int32) bool { return v.IsLive(id) || !v.ShowsWhoIsDown() }
+	hasCandidate := slices.ContainsFunc(model.Without(v.Assignment(tp).Replicas, stopped), mayBeUp)
+	return hasCandidate && model.IsOn(s.Setting(model.UncleanSetting, tp.Topic, s.Controller().ID).Value)
 }
