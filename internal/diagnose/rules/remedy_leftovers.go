@@ -90,8 +90,8 @@ func (adv *adviser) withUnknownISR(p Plan, list ...model.TopicPartition) Plan {
 		return p
 	}
 	return then(p, Plan{loses: list}).
-		costing(model.LosesRecords, "records from "+NamePartitions(list)+" will be lost if the new leader was not in sync "+
-			"(ZooKeeper no longer shows whether it was)")
+		costing(model.LosesRecords, "records from "+NamePartitions(list)+" will be lost if any of its replicas was not in sync "+
+			"(ZooKeeper no longer shows which were)")
 }
 
 // ifStatesWereLost adds a condition to p, a plan that restores missing state znodes. The operator must

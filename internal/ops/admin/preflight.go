@@ -263,8 +263,8 @@ func refuseHarm(p *Plan, d *whatif.Difference) {
 func describe(p *Plan, d *whatif.Difference, before, after situation) {
 	describeLosses(p, d)
 	if len(d.Guessed) > 0 {
-		p.warnOf(lossOfRecords, "records will be LOST if the new leader was not in sync "+
-			"(ZooKeeper no longer shows whether it was): %s", model.FirstOf(d.Guessed, namesShown, ", "))
+		p.warnOf(lossOfRecords, "records will be LOST if any of a partition's replicas was not in sync "+
+			"(ZooKeeper no longer shows which were): %s", model.FirstOf(d.Guessed, namesShown, ", "))
 	}
 	for _, topic := range d.Erased {
 		if !slices.Contains(d.Gone, topic) {

@@ -110,7 +110,7 @@ func TestEveryLossOfATrialIsRatedAndNamed(t *testing.T) {
 		warning string
 	}{
 		{whatif.Difference{Lost: []model.TopicPartition{t0}}, model.MayLoseData, "records will be LOST: t-0"},
-		{whatif.Difference{Guessed: []model.TopicPartition{t0}}, model.MayLoseData, "LOST if the new leader was not in sync"},
+		{whatif.Difference{Guessed: []model.TopicPartition{t0}}, model.MayLoseData, "LOST if any of a partition's replicas was not in sync"},
 		{whatif.Difference{Erased: []string{model.GroupMetadataTopic}}, model.MayLoseData, "the deletion of __consumer_offsets will continue"},
 		{whatif.Difference{Gone: []string{"t"}}, model.MayLoseData, "a blocked deletion will resume"},
 		{whatif.Difference{Gone: []string{"u"}}, model.MayLoseData, "it may finish before you cancel it"},
