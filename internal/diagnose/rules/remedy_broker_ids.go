@@ -14,11 +14,11 @@ import (
 // at startup if server.properties and meta.properties disagree.
 // Kafka: KafkaServer.getOrGenerateBrokerId.
 func setBrokerID(id int32) Plan {
-	files := "server.properties, and in meta.properties in each of its log.dirs"
-	if id > lastStaticID {
-		files = "meta.properties in each of its log.dirs, and leave broker.id unset in server.properties"
+	plan := byHand("set broker.id=%d in server.properties, and in meta.properties in each of its log.dirs", id)
+	if id > lastStaticID { // Kafka rejects such an id while it generates them, and a missing one while it doesn't
+		return plan.adding(", and set broker.id.generation.enable=false in server.properties")
 	}
-	return byHand("set broker.id=%d in %s", id, files)
+	return plan
 }
 
 // takeOverID returns a plan that gives a dead broker's ID to a new broker with an empty disk.
@@ -42,7 +42,8 @@ func (adv *adviser) restoreID(newcomer int32) []Plan {
 		return nil
 	}
 	find := look("find each new broker's old id in its older server.log files")
-	restore := startByHand(adv.downBefore(newcomer), "stop each one, put its old id into server.properties (unless Kafka generated it) and every meta.properties, and start it again")
+	restore := startByHand(adv.downBefore(newcomer), "stop each one, put its old id into server.properties and every meta.properties, and start it again").
+		noting("if Kafka generated that id, also set broker.id.generation.enable=false")
 	return []Plan{then(find, restore).when("if the brokers came back with new ids")}
 }
 
