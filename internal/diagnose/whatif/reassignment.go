@@ -3,6 +3,7 @@ package whatif
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -41,11 +42,16 @@ func PreviewReassignment(snap *state.Snapshot, move model.Reassign) (string, err
 func DescribeLeaders(before, after *model.View, moved []model.TopicPartition) string {
 	const named = 3
 	var changes []string
-	var undecided []model.TopicPartition
+	var undecided, notPreferred []model.TopicPartition
 	for _, tp := range moved {
 		from := before.Partition(tp).Leader()
 		to := after.Partition(tp).Leader()
-		switch assignment := after.Assignment(tp); {
+		assignment := after.Assignment(tp)
+		if slices.Index(assignment.Target(), to) > 0 {
+			notPreferred = append(notPreferred, tp)
+		}
+
+		switch {
 		case assignment.IsBeingReassigned() && !slices.Contains(assignment.Target(), to):
 			undecided = append(undecided, tp) // Kafka elects its leader only when the reassignment finishes
 		case len(moved) == 1:
@@ -54,18 +60,25 @@ func DescribeLeaders(before, after *model.View, moved []model.TopicPartition) st
 			changes = append(changes, fmt.Sprintf("%s (%s -> %s)", tp, model.LeaderName(from), model.LeaderName(to)))
 		}
 	}
-	changed := model.Plural(len(changes), "leader") + " will change: " + model.FirstOf(changes, named, ", ") + "."
-	unknown := "The next leader of " + model.FirstOf(undecided, named, ", ") + " is unknown. " +
-		"A reassignment can't finish while its partition is offline, or a target replica is down or lagging."
+
+	var sentences []string
 	switch {
-	case changes == nil && undecided == nil:
-		return "No leaders will change."
-	case changes == nil:
-		return unknown
+	case changes != nil:
+		sentences = append(sentences, model.Plural(len(changes), "leader")+" will change: "+model.FirstOf(changes, named, ", ")+".")
+	case undecided == nil && notPreferred != nil:
+		sentences = append(sentences, "No leaders will change yet.")
 	case undecided == nil:
-		return changed
+		sentences = append(sentences, "No leaders will change.")
 	}
-	return changed + " " + unknown
+	if notPreferred != nil {
+		sentences = append(sentences, "The next preferred election, which Kafka's balancer may run, will pick another leader for "+
+			model.FirstOf(notPreferred, named, ", ")+".")
+	}
+	if undecided != nil {
+		sentences = append(sentences, "The next leader of "+model.FirstOf(undecided, named, ", ")+" is unknown. "+
+			"A reassignment can't finish while its partition is offline, or a target replica is down or lagging.")
+	}
+	return strings.Join(sentences, " ")
 }
 
 func describeLeader(from, to int32, replicas []int32) string {

@@ -68,3 +68,26 @@ func TestPreviewReassignmentWarnsOfCancellingAwayTheLeader(t *testing.T) {
 		t.Errorf("%q, %v", got, err)
 	}
 }
+
+func TestDescribeLeadersMentionsTheNextPreferredElection(t *testing.T) {
+	t0, t1 := model.TP("t", 0), model.TP("t", 1)
+	ledByBroker1 := func(replicasOfT1 ...int32) *model.View {
+		c := model.NewCluster()
+		c.AddTopic("t")
+		for tp, replicas := range map[model.TopicPartition][]int32{t0: {1, 2}, t1: replicasOfT1} {
+			c.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: replicas})
+			c.PutLeadership(tp, &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: 1, ISR: replicas}})
+		}
+		return c.Freeze()
+	}
+	before := ledByBroker1(1, 2)
+
+	for want, after := range map[string]*model.View{
+		"No leaders will change.": ledByBroker1(1, 3),
+		"No leaders will change yet. The next preferred election, which Kafka's balancer may run, will pick another leader for t-1.": ledByBroker1(2, 1),
+	} {
+		if got := DescribeLeaders(before, after, []model.TopicPartition{t0, t1}); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
