@@ -136,6 +136,24 @@ func TestObserverNeverBlamesAMoveThatTheControllerIgnored(t *testing.T) {
 	})
 }
 
+// The controller doesn't watch the replica lists, so it keeps waiting, and without any error.
+func TestObserverKeepsADeletionBlockedAfterItsDeadBrokerIsEditedOut(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newDeletionPlay(t, 0)
+		editOutBroker3 := func(p *deletionPlay) {
+			lists := `{"version":1,"partitions":{"0":[1,2],"1":[2,1]}}`
+			p.cluster.write(server.Set(model.TopicPath("orders"), []byte(lists), server.AnyVersion))
+		}
+
+		p.do(killing(3), deleteOrders, editOutBroker3)
+
+		x, _ := p.observer.following.Deletion(p.observer.frame, "orders")
+		if x.Waits == nil || x.Waits.Other != "a new controller" {
+			t.Errorf("the deletion waits for %+v, want a new controller:\n%s", x.Waits, p.observer.text())
+		}
+	})
+}
+
 // The removal of a state znode just before the request looks like the end of a quick deletion.
 func TestObserverCountsTheReplicasThatANewControllerDeletesAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

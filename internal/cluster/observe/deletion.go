@@ -74,12 +74,13 @@ type Deletion struct {
 	existed      bool  // the topic and the request were there together
 	gone         bool  // the topic has gone since
 	waited       bool
-	request      int64 // when the request was created, by ZooKeeper's clock; 0 if it was never seen
-	term         int32 // epoch of the present controller
-	enabledEpoch int32 // epoch of the last controller that was seen to delete topics
-	begun        bool  // the controller was seen to work on it
-	lastChangeAt int64 // when anything last changed
-	trace        int   // see progressFingerprint
+	awaited      []int32 // the dead brokers that the present controller was last seen to wait for
+	request      int64   // when the request was created, by ZooKeeper's clock; 0 if it was never seen
+	term         int32   // epoch of the present controller
+	enabledEpoch int32   // epoch of the last controller that was seen to delete topics
+	begun        bool    // the controller was seen to work on it
+	lastChangeAt int64   // when anything last changed
+	trace        int     // see progressFingerprint
 }
 
 // FollowDeletion starts tracking a topic whose deletion has been requested. The czxid identifies
@@ -126,6 +127,7 @@ func (d *Deletion) judge(s *state.Cluster, at int64) DeletionStatus {
 	}
 	if term := s.Controller().Epoch; term != d.term {
 		d.term, d.since = term, at
+		d.awaited = nil
 	}
 	if !s.View().IsQueued(topic) {
 		return d.vanished(s, at)
@@ -141,7 +143,21 @@ func (d *Deletion) judge(s *state.Cluster, at int64) DeletionStatus {
 	if reasons := s.IneligibleReasons(topic); len(reasons) > 0 && !d.gone {
 		d.waited, d.lastChangeAt = true, at
 		out.State, out.Reasons, out.BlockedBy = DeletionWaiting, reasons, s.BlockedBy(topic)
-		out.Why = inWords(s.Blockers(topic))
+		blockers := s.Blockers(topic)
+		d.awaited = model.Distinct(slices.Concat(d.stillAwaited(s), downBrokersOf(blockers)))
+		if t != nil && t.Reassigning > 0 { // the controller itself may take those brokers out of the lists
+			d.awaited = nil
+		}
+		out.Why = inWords(blockers)
+		return out
+	}
+
+	// The controller doesn't watch the replica lists, so taking a dead broker out of them unblocks nothing.
+	d.awaited = d.stillAwaited(s)
+	if len(d.awaited) > 0 && !d.gone {
+		out = d.status
+		out.Inferred = true
+		out.Why = "the replica lists no longer have " + state.NameBrokers(d.awaited) + ", but only a new controller will read that edit"
 		return out
 	}
 	if d.status.Reasons != nil { // there was no poll while it was waiting
@@ -165,6 +181,20 @@ func (d *Deletion) judge(s *state.Cluster, at int64) DeletionStatus {
 		out.Why = "a broker has not deleted its replica for a long time; it may not be responding"
 	}
 	return out
+}
+
+// stillAwaited returns the brokers in d.awaited that have not come back.
+func (d *Deletion) stillAwaited(s *state.Cluster) []int32 {
+	return model.Without(d.awaited, s.View().Live())
+}
+
+func downBrokersOf(blockers []state.Blocker) (ids []int32) {
+	for _, b := range blockers {
+		if b.Kind == state.DownBroker {
+			ids = append(ids, b.Broker)
+		}
+	}
+	return ids
 }
 
 // progressFingerprint returns a number that changes whenever the controller takes one of t's
@@ -242,12 +272,10 @@ func (d *Deletion) vanished(s *state.Cluster, at int64) DeletionStatus {
 
 // inWords describes blockers for the operator, as in "broker 2 is down".
 func inWords(blockers []state.Blocker) string {
-	var down []int32
+	down := downBrokersOf(blockers)
 	var words []string
 	for _, b := range blockers {
 		switch b.Kind {
-		case state.DownBroker:
-			down = append(down, b.Broker)
 		case state.MovingPartition:
 			words = append(words, b.Partition.String()+" is being reassigned")
 		case state.DisabledDeletion:

@@ -107,6 +107,23 @@ func TestADeletionThatWaitedLongIsTriedAgain(t *testing.T) {
 	}
 }
 
+func TestEditedReplicaListsUnblockADeletionOnlyAfterAFailover(t *testing.T) {
+	s := deletionTree(t)
+	put(s, marker, "")
+	drop(s, broker2)
+	d := FollowDeletion("t", 0, s, 0)
+
+	put(s, "/brokers/topics/t", `{"version":1,"partitions":{"0":[1],"1":[1]}}`)
+	if st, _ := d.Poll(s, 60_000); st.State != DeletionWaiting || !strings.Contains(st.Why, "only a new controller") {
+		t.Errorf("after the edit: got %q, want it to wait for a new controller", st.Text())
+	}
+
+	put(s, "/controller_epoch", "4")
+	if st, _ := d.Poll(s, 61_000); st.State != DeletionRetrying {
+		t.Errorf("after the failover: got %q, want a retry", st.Text())
+	}
+}
+
 func TestAWaitingDeletionNamesWhatBlocksIt(t *testing.T) {
 	s := deletionTree(t)
 	put(s, marker, "")

@@ -104,6 +104,7 @@ type topicBlockers struct {
 	isQueued bool         // in the controller's memory, with or without a request in ZooKeeper
 	topic    *model.Topic // that the list was made from
 	begunIn  int32        // the epoch of the controller that was seen to begin the deletion, or 0
+	awaited  []int32      // the dead brokers for which that controller was seen to wait
 }
 
 // Equal reports whether the two sets of blockers would produce the same findings.
@@ -136,7 +137,15 @@ func BlockersOf(s *state.Cluster, f *model.Frame, last Blockers) Blockers {
 		if v.DoubtedDeletions.Has(name) {
 			x.list = inDoubt(x.list)
 		}
+		if v.TopicsWithDeletionStarted.Has(name) {
+			x.begunIn = f.Controller.Epoch
+		}
+
 		was := last[name]
+		if !f.Controller.Self {
+			c.keepAwaitedBrokers(&x, was)
+		}
+
 		isUntouched := was.topic == x.topic && slices.ContainsFunc(was.list, blocker.isStall)
 		switch {
 		case len(x.list) > 0:
@@ -144,9 +153,6 @@ func BlockersOf(s *state.Cluster, f *model.Frame, last Blockers) Blockers {
 			x.list = slices.DeleteFunc(slices.Clone(was.list), func(b blocker) bool { return !b.isStall() })
 		case !f.Controller.Self: // a dead broker's response was only assumed, which is too little for an all-clear
 			x.list = c.blockersOnceBegun(name, f.Now)
-		}
-		if v.TopicsWithDeletionStarted.Has(name) {
-			x.begunIn = f.Controller.Epoch
 		}
 		all[name] = x
 	}
@@ -157,6 +163,29 @@ func BlockersOf(s *state.Cluster, f *model.Frame, last Blockers) Blockers {
 		}
 	}
 	return all
+}
+
+// keepAwaitedBrokers remembers in x for which dead brokers another controller is waiting. An observer follows the
+// replica lists in ZooKeeper, but that controller doesn't watch them. If somebody takes the brokers out of the lists,
+// the deletion therefore stays blocked. Kafka retries only after a broker's return, a reassignment or a failover.
+func (c *knownCluster) keepAwaitedBrokers(x *topicBlockers, was topicBlockers) {
+	if x.begunIn == 0 || x.topic == nil || x.topic.Reassigning > 0 {
+		return
+	}
+
+	if was.begunIn == x.begunIn {
+		x.awaited = c.downOf(was.awaited)
+	}
+	for _, b := range x.list {
+		if b.kind == downHost && !b.doubted && !slices.Contains(x.awaited, b.broker) {
+			x.awaited = append(x.awaited, b.broker)
+		}
+	}
+
+	hasOtherCause := slices.ContainsFunc(x.list, func(b blocker) bool { return b.kind != failedEvent })
+	if len(x.awaited) > 0 && !hasOtherCause {
+		x.list = []blocker{{kind: leftoverMark, reason: model.OfflineReplicas, remembered: true}}
+	}
 }
 
 // quietTime returns the number of milliseconds for which the controller had been inactive as of
