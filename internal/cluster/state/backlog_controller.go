@@ -14,8 +14,10 @@ import (
 // working controller would have moved its leadership away.
 // Kafka: KafkaController.processBrokerChange.
 func (l *taskLister) addMissedReturns() {
-	handlesBounces := l.Release().Has(model.IBP_2_2_IV0) || l.outsider() >= 0
-	if !handlesBounces || l.Coverage().CheckFacts(States) != nil {
+	// The znodes of Kafka 2.2 and 2.3 look like those of older releases, whose controller can overlook a quick restart.
+	// The broker then serves nothing either, so an unknown release is no reason to keep quiet.
+	overlooksBounces := l.Release().Lacks(model.IBP_2_2_IV0) && l.outsider() < 0
+	if overlooksBounces || l.Coverage().CheckFacts(States) != nil {
 		return
 	}
 	for _, id := range l.ReturnedLeaders() {

@@ -183,6 +183,7 @@ func TestListBacklog(t *testing.T) {
 		}, nil},
 		"deletion, the controller has a local address": {func(b *backlogTree) {
 			b.register(1, "localhost")
+			b.lead("t", 1, "1,2,3")
 			b.mark("t")
 		}, task(DeleteTopic, "t", nil)},
 		"deletion, the controller may not remove the request": {func(b *backlogTree) {

@@ -42,6 +42,7 @@ func writingController(owner int64, version int32) func(*cluster) {
 
 func TestAMissedReturnNeedsEveryCondition(t *testing.T) {
 	stateOf := func(topic string) string { return model.TopicPartitionStatePath(model.TP(topic, 0)) }
+	before22 := model.Release{}.Until(model.IBP_2_1_IV2)
 	for name, x := range map[string]struct {
 		change func(*cluster)
 		found  bool
@@ -50,7 +51,8 @@ func TestAMissedReturnNeedsEveryCondition(t *testing.T) {
 		"another state was written since": {func(c *cluster) { c.Znodes.Edit(stateOf("t")).Mzxid = 21 }, false},
 		"the controller is newer":         {func(c *cluster) { c.Znodes.Edit(model.ControllerPath).Czxid = 21 }, false},
 		"it registered during a failover": {func(c *cluster) { c.Znodes.Edit(model.ControllerPath).Czxid = 15 }, false},
-		"the release may be too old":      {func(c *cluster) { c.Config.Inferred.Release = model.Release{} }, false},
+		"the release is unknown":          {func(c *cluster) { c.Config.Inferred.Release = model.Release{} }, true},
+		"the release is too old":          {func(c *cluster) { c.Config.Inferred.Release = before22 }, false},
 		"the topic is being deleted":      {func(c *cluster) { c.put(model.DeleteTopicPath("u"), "") }, false},
 		"the leader is not assigned":      {func(c *cluster) { c.assign("u", 2, `"0":[3,1]`) }, false},
 		"a newer controller wrote it":     {func(c *cluster) { c.lead("u", 2, 5, "2,3,1") }, false},
