@@ -62,6 +62,24 @@ func TestHalfDeletedTopicGetsAdviceThatKeepsTheLastCopy(t *testing.T) {
 	}
 }
 
+func TestHalfDeletedTopicWithTwoBrokersDownIsSavedBeforeEitherStarts(t *testing.T) {
+	c := halfDeleted()
+	c.withoutLogsOfT()
+	c.Apply(model.Znode{Path: model.BrokerIDPath(2), Missing: true})
+	c.lead("u", 1, 1, "1")
+	c.Brokers.Disputes = []state.ReportedPartition{{Observed: observedT0, Missing: true}}
+
+	a := auditOf(t, c.Snapshot)
+	findings := a.Check()
+	a.AddRemedies(findings)
+
+	first := rules.Advice(findings)[0].Text("")
+	says(t, first, "--cancel --topic t --ask-brokers", "save a copy of the logs of t on brokers 2 and 3", "start broker")
+	if strings.Count(first, "--cancel") != 1 {
+		t.Errorf("the deletion is cancelled more than once: %s", first)
+	}
+}
+
 func TestIfDownDoubtsTheFailoverBesideAHalfDeletedTopic(t *testing.T) {
 	const controller = 1
 	for name, test := range map[string]struct {

@@ -21,9 +21,23 @@ func (adv *adviser) cancelHalfDeletions() Plan {
 			down = append(down, adv.downHosts(topic)...)
 		}
 	}
-	cancel := adv.cancelDeletion(topics...).adding(" to keep what is left")
-	cancel.actions[0].command.args = append(cancel.actions[0].command.args, "--ask-brokers") // it is refused without
-	return then(cancel, adv.startInOrder(adv.startGroup(down), adv.leaderlessPartitions()))
+	return then(adv.keepWhatIsLeft(topics), adv.startInOrder(adv.startGroup(down), adv.leaderlessPartitions()))
+}
+
+// keepWhatIsLeft returns the steps that must precede the start of any broker that hosts the given half-deleted topics.
+func (adv *adviser) keepWhatIsLeft(topics []string) Plan {
+	plan := adv.cancelDeletion(topics...).adding(" to keep what is left")
+	plan.actions[0].command.args = append(plan.actions[0].command.args, "--ask-brokers") // it is refused without
+
+	// The cancellation's failover erases the signs of the deletion, so later advice can't repeat this.
+	for _, topic := range topics {
+		if down := adv.downHosts(topic); len(down) > 1 {
+			slices.Sort(down)
+			plan = then(plan, byHand("save a copy of the logs of %s on %s (if one of them has deleted its logs and then leads, "+
+				"the others delete their records too)", topic, state.NameBrokers(down)))
+		}
+	}
+	return plan
 }
 
 func (adv *adviser) downHosts(topic string) []int32 {
@@ -66,6 +80,14 @@ func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
 	}
 	if !slices.ContainsFunc(topics, isCertain) {
 		price = "if a deletion request was removed by hand, " + price
+	}
+
+	// Elsewhere, the finding about the topic has these steps. With a second broker down, that broker gets the blame.
+	hasOwnFinding := func(topic string) bool {
+		return adv.halfDeleted()[topic] != state.Yes || len(adv.downHosts(topic)) == 1
+	}
+	if unnamed := slices.DeleteFunc(topics, hasOwnFinding); len(unnamed) > 0 {
+		p = then(adv.keepWhatIsLeft(unnamed), p)
 	}
 	return p.costing(model.LosesRecords, price)
 }

@@ -128,10 +128,12 @@ func (d *draft) keep(topic string, a *model.TopicAssignment, kept *keptPartition
 			lost = append(lost, tp)
 			d.hold(z)
 		default:
+			outlook := "which may still have its records; the others may have been told to delete them"
 			if ids := model.Without(a.Partitions[i].Replicas, live); len(ids) > 1 {
 				doubtful = append(doubtful, model.Without(ids, doubtful)...)
+				outlook = "which may have deleted its records; save the logs of " + state.NameBrokers(ids) + " first"
 			}
-			d.expect("%s: offline until you start broker %s, which may still have its records; the others may have been told to delete them", tp, model.JoinIDs(isr))
+			d.expect("%s: offline until you start broker %s, %s", tp, model.JoinIDs(isr), outlook)
 			if slices.Equal(l.ISR, isr) {
 				d.hold(z)
 				continue
