@@ -94,13 +94,13 @@ func TestBrokersThatIgnoreTheController(t *testing.T) {
 	const raise = "to /controller_epoch"
 	checkSpoken(t, []spokenCase{
 		{name: "all of them", change: all, never: []string{"Fix:", "can reach broker", "remedy above"},
-			says: []string{"broker 1 is not hearing from the controller: it thinks broker 3 is the controller, but ZooKeeper says broker 1", "or moving the controller doesn't help", raise}},
+			says: []string{"broker 1 is not hearing from the controller: it thinks broker 3 is the controller, but ZooKeeper says broker 1", "connects to them and a move didn't help", raise}},
 		{name: "why controller", change: all, why: "controller", says: []string{"it thinks broker 3 is the controller"}},
 		{name: "why broker", change: all, why: "broker 2", says: []string{"it thinks broker 3 is the controller"}},
 		{name: "one of them", change: namingController(2), says: []string{"can reach broker 2"}, never: []string{raise}},
 		{name: "a new controller since", change: func(c *cluster) { all(c); c.put(model.ControllerEpochPath, "2") }, never: []string{"is not hearing"}},
 		{name: "a controller that is known to fail", change: func(c *cluster) { all(c); damage[rules.ControllerWatchLost](c) }, never: []string{"is not hearing"}},
-		{name: "a partition that none knows", change: lackingPartition, says: []string{"or moving the controller doesn't help", raise}, never: []string{"Fix:"}},
+		{name: "a partition that none knows", change: lackingPartition, says: []string{"connects to them and a move didn't help", raise}, never: []string{"Fix:"}},
 	})
 	laterState := func(c *cluster) { c.lead("u", 2, 2, "2,3,1") }
 	recreated := func(c *cluster) {

@@ -43,17 +43,18 @@ func (adv *adviser) updateStale(f *model.Finding) (plans []Plan) {
 	}
 	repair := repairNetwork(fmt.Sprintf("fix the cause so that the controller (broker %d) can reach broker %d, which will then catch up "+
 		"on its own", controller, id), controller, id)
+	noElection := fmt.Sprintf("until then, don't elect broker %d as a leader", id)
 	if adv.mayBeBusy(id) {
 		pause := wait(fmt.Sprintf("wait 30 seconds, because broker %d may only be busy", id))
 		find := adv.findCauseAtController(id, connectionFaults).adding(" if it is still behind")
-		return append(plans, then(pause, find, repair).noting("until then, don't elect it as a leader"))
+		return append(plans, then(pause, find, repair).noting(noElection))
 	}
-	plans = append(plans, then(adv.findCauseAtController(id, connectionFaults), repair).noting("until then, don't elect it as a leader"))
+	plans = append(plans, then(adv.findCauseAtController(id, connectionFaults), repair).noting(noElection))
 
 	// Open connections outlive an expired certificate or a revoked login. A new controller needs new ones, so a move
 	// can cut off the brokers that still hear this one.
 	if adv.knowsNoPartition(id) {
-		missedRestart := fmt.Sprintf("if the controller's log shows no attempt to reach broker %d since its restart", id)
+		missedRestart := fmt.Sprintf("if the controller's log shows no attempt to reach broker %d since that broker last started", id)
 		return append(plans, moveController().when(missedRestart).noting(needsNewConnections).withoutTrial())
 	}
 	if adv.othersCanTakeOver(id) {

@@ -37,7 +37,7 @@ func (adv *adviser) makeControllerHeard() []Plan {
 	if adv.epochIsTooLow() {
 		return []Plan{adv.raiseEpoch()}
 	}
-	const causes = "it has not sent its requests, the brokers remember a higher controller epoch, or else " + connectionFaults
+	const causes = "unsent requests, brokers that remember a higher controller epoch, or else " + connectionFaults
 	find := adv.findCauseAtController(adv.anyAnswering(), causes)
 	words := fmt.Sprintf("if its requests fail, fix the cause so that the controller (broker %d) can reach the brokers", adv.status().ID)
 	repair := then(find, repairNetwork(words, adv.view.Live()...))
@@ -47,7 +47,9 @@ func (adv *adviser) makeControllerHeard() []Plan {
 		raise := adv.raiseEpoch().noting(model.ControllerEpochPath + " was deleted and recreated, so the brokers may remember a higher epoch")
 		return []Plan{raise, repair, move}
 	}
-	return []Plan{repair, move, adv.raiseEpoch().when("if the brokers return STALE_CONTROLLER_EPOCH, or moving the controller doesn't help")}
+
+	const ignored = "if the brokers return STALE_CONTROLLER_EPOCH, or the controller connects to them and a move didn't help"
+	return []Plan{repair, move, adv.raiseEpoch().when(ignored)}
 }
 
 // forgetEarlierDeletion proposes moving the controller when no broker knows about a topic. Before
