@@ -265,7 +265,9 @@ func topic(t *tokens) model.CreateTopic {
 		})
 		c.Partitions, c.ReplicationFactor = shape[0], shape[1]
 	}
-	for t.take("config") {
+
+	// The word "config" must precede the first setting, and is optional before the others.
+	for t.take("config") || (c.Config != nil && t.atSetting()) {
 		kv := read(t, "a setting like key=value", func(s string) ([2]string, error) {
 			k, v, ok := strings.Cut(s, "=")
 			if !ok || k == "" {

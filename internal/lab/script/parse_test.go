@@ -26,6 +26,26 @@ func TestTheExamplesOfWords(t *testing.T) {
 	}
 }
 
+func TestConfigTakesSeveralSettings(t *testing.T) {
+	for _, statement := range []string{"topic a 1x1 ", "topic a assignment 1,2 ", "start:\ncreate topic a 1x1 "} {
+		want, err := Parse("", statement+"config a=1 config b=2 config c=3")
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		for _, settings := range []string{"config a=1 b=2 c=3", `config a=1 "b=2" config c=3`} {
+			got, err := Parse("", statement+settings)
+			if err != nil || !got.Equal(want) {
+				t.Errorf("%q: got %v, %v; want %v", statement+settings, got, err, want)
+			}
+		}
+
+		if _, err := Parse("", statement+"a=1"); err == nil {
+			t.Errorf("%q: got no error for a setting without the word config", statement)
+		}
+	}
+}
+
 func TestShippedScenariosAreWellFormed(t *testing.T) {
 	for _, name := range Names() {
 		s, err := Shipped(name)

@@ -113,6 +113,11 @@ func (t *tokens) peek() string {
 	return ""
 }
 
+// atSetting reports whether the next word looks like key=value. The word may be in quotes.
+func (t *tokens) atSetting() bool {
+	return t.err == nil && t.at < len(t.list) && strings.Contains(t.list[t.at].text, "=")
+}
+
 // take takes the next word if it is the given one.
 func (t *tokens) take(word string) bool {
 	if t.peek() != word {
