@@ -125,6 +125,9 @@ func ParseServers(s string) (Address, error) {
 			return Address{}, fmt.Errorf("ZooKeeper address \"...%s\": the part before the @ is not a host name. Write HOST:PORT[,HOST:PORT...][/CHROOT], and give credentials with --jaas or --zookeeper-digest", model.Printable(s[at:]))
 		}
 		if before, _, found := strings.Cut(s, "="); found { // zookeeper.connect may have swallowed the next setting
+			if isConnectSetting(before) {
+				return Address{}, fmt.Errorf("ZooKeeper address %q: leave out %q. Write HOST:PORT[,HOST:PORT...][/CHROOT]", before+"=...", before+"=")
+			}
 			return Address{}, fmt.Errorf("ZooKeeper address %q is not valid. Write HOST:PORT[,HOST:PORT...][/CHROOT]", before+"=...")
 		}
 		return Address{}, fmt.Errorf("ZooKeeper address %q: %s. Write HOST:PORT[,HOST:PORT...][/CHROOT]", s, fmt.Sprintf(format, args...))
@@ -160,6 +163,14 @@ func ParseServers(s string) (Address, error) {
 	return a, nil
 }
 
+// isConnectSetting reports whether name is zookeeper.connect, or a variable that sets it, such as
+// KAFKA_ZOOKEEPER_CONNECT.
+func isConnectSetting(name string) bool {
+	name = strings.ToLower(strings.TrimSpace(name))
+	name = strings.ReplaceAll(name, "_", ".")
+	return strings.HasSuffix(name, "zookeeper.connect")
+}
+
 func parseServer(s string) (string, error) {
 	if s == "" {
 		return "", errors.New("there is a comma without a server")
@@ -180,7 +191,7 @@ func parseServer(s string) (string, error) {
 	if host == "" {
 		return "", fmt.Errorf("server %q has no host", s)
 	}
-	if strings.ContainsAny(host, " \t@?#\"'") {
+	if strings.ContainsAny(host, " \t@?#=\"'") {
 		return "", fmt.Errorf("server %q: %q is not a host name", s, host)
 	}
 	if n, err := strconv.Atoi(port); err != nil || n < 1 || n > 65535 {

@@ -37,6 +37,20 @@ func TestParseServers(t *testing.T) {
 	}
 }
 
+func TestParseServersRejectsTheNameOfTheSetting(t *testing.T) {
+	for in, want := range map[string]string{
+		"zookeeper.connect=zk1:2181":           `leave out "zookeeper.connect="`,
+		"zookeeper.connect=zk1,zk2:2181/kafka": `leave out "zookeeper.connect="`,
+		"zookeeper.connect = zk1:2181":         `leave out "zookeeper.connect ="`,
+		"KAFKA_ZOOKEEPER_CONNECT=zk1:2181":     `leave out "KAFKA_ZOOKEEPER_CONNECT="`,
+		"servers=zk1:2181":                     `"servers=..." is not valid`,
+	} {
+		if _, err := ParseServers(in); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: got %v, want an error with %s", in, err, want)
+		}
+	}
+}
+
 // Whoever writes a password into the address must not find it in logs.
 func TestErrorsDoNotRepeatALogin(t *testing.T) {
 	for _, in := range []string{"ann:hunter2@zk1:2181", "zk://ann:hunter2@zk1", "ann:hun,hunter2@zk1:2181/kafka", "ann:hun/hunter2@zk1", "zk0:2181,ann:hunter2@zk1:2181"} {

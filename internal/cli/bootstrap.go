@@ -38,7 +38,8 @@ func bootstrapServers(inv *invocation) ([]string, error) {
 	for s := range strings.SplitSeq(inv.text("bootstrap-server"), ",") {
 		address := listenerName.ReplaceAllString(strings.TrimSpace(s), "")
 		host, port, err := splitPort(address)
-		if err != nil || host == "" || port < 1 || port > 65535 {
+		isSetting := strings.Contains(host, "=") // such as bootstrap.servers=k1:9092
+		if err != nil || host == "" || isSetting || port < 1 || port > 65535 {
 			return nil, inv.misuse("--bootstrap-server %s: must be HOST:PORT[,...]", s)
 		}
 		servers = append(servers, address)

@@ -118,3 +118,8 @@ func TestTheNameInZooKeepersCertificate(t *testing.T) {
 		}
 	}
 }
+
+func TestAddressWithTheNameOfItsSettingIsAUsageError(t *testing.T) {
+	clitest.Kstate(t, "audit", "--zookeeper", "zookeeper.connect=127.0.0.1:1").Check(t, exitUsage, "", `leave out "zookeeper.connect="`)
+	clitest.Kstate(t, "audit", "--zookeeper", "127.0.0.1:1", "--bootstrap-server", "bootstrap.servers=127.0.0.1:1").Check(t, exitUsage, "", "must be HOST:PORT")
+}
