@@ -38,6 +38,10 @@ func plainly(err error) string {
 
 var quotedSign = regexp.MustCompile(`'(\\.[0-9a-f]*|.)'`)
 
+// nonASCIISign matches the first byte of a multi-byte character, which encoding/json quotes as if
+// it were a letter of its own.
+var nonASCIISign = regexp.MustCompile(`^'[^[:ascii:]]'$`)
+
 // closesTooEarly matches the errors that encoding/json has for a trailing comma.
 var closesTooEarly = regexp.MustCompile(`']' looking for beginning of value|'}' looking for beginning of object key`)
 
@@ -63,6 +67,9 @@ func inOurWords(err error) (words string, ok bool) {
 		sign := quotedSign.FindString(e.Error())
 		if closesTooEarly.MatchString(e.Error()) {
 			return "JSON cannot have " + sign + " there (look for a trailing comma before it)", true
+		}
+		if nonASCIISign.MatchString(sign) {
+			return `JSON cannot have a non-ASCII character there (look for a typographic quotation mark, and write " instead)`, true
 		}
 		if sign != "" {
 			return "JSON cannot have " + sign + " there", true

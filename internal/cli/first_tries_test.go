@@ -82,3 +82,23 @@ func TestQuotesAroundZooKeeperConnectAreBlamed(t *testing.T) {
 		clitest.KstateWith(t, "zookeeper.connect="+address, "state", "--properties", "-").Check(t, exitUsage, "", "Remove the quotes")
 	}
 }
+
+func TestTypographicQuotesInJSONAreNamed(t *testing.T) {
+	const named = `column 2: there is a typographic quotation mark (“): write " instead`
+	tree := threeTopics(t)
+
+	for _, c := range []struct{ args, in, want string }{
+		{"reassign --execute --dry-run --reassignment-json-file -", `{“partitions”:[]}`, named},
+		{"reassign --execute --dry-run --reassignment-json-file -", "{\u00a0}", `JSON cannot have '\u00a0' there`},
+		{"elect run --dry-run --path-to-json-file -", `{“partitions”:[]}`, named},
+		{"elect restore --dry-run -", `{“kind”:“x”}`, named},
+		{"failover --steps -", `{“steps”:[]}`, named},
+	} {
+		o := clitest.KstateWith(t, c.in, append(strings.Fields(c.args), "--tree", tree)...)
+		if !strings.Contains(o.Err, c.want) {
+			t.Errorf("%s: got %q, want %q", c.args, o.Err, c.want)
+		}
+	}
+
+	clitest.KstateWith(t, `{“format”:1}`, "state", "--tree", "-").Check(t, exitError, "", "typographic quotation mark")
+}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"unicode"
 	"unicode/utf8"
 
 	"kstate/internal/util/limit"
@@ -21,7 +22,7 @@ func NewJSONDecoder(r io.Reader) *json.Decoder {
 }
 
 // LocateJSONError adds the line and column within text to a JSON syntax error. It returns other
-// errors unchanged.
+// errors unchanged. If the offending character is not ASCII, the result names it and doesn't wrap err.
 func LocateJSONError(text []byte, err error) error {
 	syntax, ok := errors.AsType[*json.SyntaxError](err)
 	if !ok {
@@ -30,7 +31,22 @@ func LocateJSONError(text []byte, err error) error {
 	before := text[:max(0, min(int(syntax.Offset), len(text))-1)] // Offset includes the offending byte
 	line := 1 + bytes.Count(before, []byte("\n"))
 	column := 1 + utf8.RuneCount(before[bytes.LastIndexByte(before, '\n')+1:])
+
+	// The decoder reports only the first byte of a character, which reads as an unrelated letter.
+	if char, size := utf8.DecodeRune(text[len(before):]); size > 1 {
+		err = misplacedCharacter(char)
+	}
+
 	return fmt.Errorf("line %d is not valid JSON at column %d: %w", line, column, err)
+}
+
+// misplacedCharacter returns the error for a non-ASCII character outside a JSON string. Such
+// characters usually come with a paste from a web page or a chat.
+func misplacedCharacter(char rune) error {
+	if unicode.Is(unicode.Quotation_Mark, char) {
+		return fmt.Errorf(`there is a typographic quotation mark (%c): write " instead`, char)
+	}
+	return fmt.Errorf("JSON cannot have %q there", char)
 }
 
 type jsonInput struct {
