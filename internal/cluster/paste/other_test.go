@@ -39,3 +39,30 @@ func TestATreeFileWithTextAroundIt(t *testing.T) {
 		}
 	}
 }
+
+func TestJiraFencesAreSkipped(t *testing.T) {
+	const (
+		tree     = `{"format": 1, "znodes": [{"path": "/a", "data": "\"{code}\\"}]}`
+		kcatJSON = `{"brokers":[{"id":1,"name":"k1:9092"}],"topics":[{"topic":"a","partitions":[{"partition":0,"leader":1,"replicas":[{"id":1}],"isrs":[{"id":1}]}]}]}`
+	)
+
+	for _, fence := range []struct{ before, after string }{
+		{"{code}\n", "\n{code}\n"},
+		{"{noformat}\n", "\n{noformat}\nThanks"},
+		{"{code:json|title=prod}\n", "\n{code}"},
+		{"{noformat}", "{noformat}"},
+		{"Here it is:\n{code:java}", "{code}\n"},
+	} {
+		for _, output := range []string{described, listed, kcatJSON} {
+			text := fence.before + strings.TrimSpace(output) + fence.after
+			if got, want := exported(t, text), exported(t, output); got != want {
+				t.Errorf("%q: got %s, want %s", text, got, want)
+			}
+		}
+
+		text := fence.before + tree + fence.after
+		if got, want := string(read(t, text).Snapshot.Znodes.Znode("/a").Data), `"{code}\`; got != want {
+			t.Errorf("%q: got the data %s, want %s", text, got, want)
+		}
+	}
+}

@@ -47,7 +47,9 @@ func Read(r io.Reader) (*Result, error) {
 	if blank && err == io.EOF {
 		return nil, errEmpty
 	}
-	if blank || jsonStart.Match(head) && !metadataStart.Match(head) && otherJSON(head) == nil {
+
+	isJSON := jsonStart.Match(head) && !jiraFence.Match(head)
+	if blank || (isJSON && !metadataStart.Match(head) && otherJSON(head) == nil) {
 		snap, err := state.ReadSnapshot(in)
 		return &Result{Snapshot: snap}, err
 	}
@@ -89,6 +91,7 @@ func (t *text) read(in *bufio.Reader) (err error) {
 	encoded := bytes.Contains(head, []byte("=")) && quotedPrintable.Match(head)
 	for {
 		t.line++
+		skipJiraFence(in)
 		if head, _ := in.Peek(headSize); opensObject(head) {
 			switch other := otherJSON(head); {
 			case other != nil:

@@ -1,6 +1,7 @@
 package paste
 
 import (
+	"bufio"
 	"io"
 	"regexp"
 	"slices"
@@ -108,24 +109,57 @@ func (m margin) cut(line string) string {
 // the previous line.
 func (m margin) rest(line string) string { return strings.TrimLeft(m.cut(line), quoting) }
 
-// fenced is an io.Reader that stops at the closing fence of a Markdown code block. This is safe for
-// JSON, in which no line begins with a backtick or tilde.
+// jiraFence matches a mark that opens or closes a block in Jira, such as {noformat} or {code:json}.
+var jiraFence = regexp.MustCompile(`^\s*\{(?:code|noformat)(?::[^{}\n]*)?\}`)
+
+// skipJiraFence discards a Jira fence at the start of in. Unlike a Markdown fence, it can share its
+// line with the pasted text.
+func skipJiraFence(in *bufio.Reader) {
+	head, _ := in.Peek(headSize)
+	if opensObject(head) {
+		in.Discard(len(jiraFence.Find(head))) // It can't fail, because these bytes are buffered.
+	}
+}
+
+// fenced is an io.Reader for JSON that stops at the closing fence of a Markdown or Jira code block.
+// Valid JSON can contain such a fence only in a string.
 type fenced struct {
-	in             io.Reader
-	inLine, closed bool
+	in       *bufio.Reader
+	inString bool
+	escaped  bool // the previous byte was a backslash that begins an escape sequence
 }
 
 func (f *fenced) Read(p []byte) (int, error) {
-	if f.closed {
-		return 0, io.EOF
-	}
-	n, err := f.in.Read(p)
-	for i, b := range p[:n] {
-		if !f.inLine && (b == '`' || b == '~') {
-			f.closed = true
-			return i, io.EOF
+	for n := range p {
+		if !f.inString && f.atFence() {
+			return n, io.EOF
 		}
-		f.inLine = b != '\n' && (f.inLine || b != ' ')
+
+		b, err := f.in.ReadByte()
+		if err != nil {
+			return n, err
+		}
+		p[n] = b
+
+		switch {
+		case f.escaped:
+			f.escaped = false
+		case b == '"':
+			f.inString = !f.inString
+		case f.inString:
+			f.escaped = b == '\\'
+		}
 	}
-	return n, err
+	return len(p), nil
+}
+
+// atFence reports whether the unread input begins with a closing fence.
+func (f *fenced) atFence() bool {
+	head, _ := f.in.Peek(len("{noformat}"))
+	if len(head) == 0 {
+		return false
+	}
+
+	isMarkdown := head[0] == '`' || head[0] == '~'
+	return isMarkdown || (head[0] == '{' && jiraFence.Match(head))
 }
