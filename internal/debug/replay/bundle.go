@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -31,9 +32,13 @@ const (
 	pastFile     = "past.jsonl"
 )
 
-// TreeOf returns a source that reads only the znode tree file from the bundle s. If s is not a
-// bundle, the result behaves like s.
+// TreeOf returns a source that reads only the znode tree file from the bundle s, which may have
+// been extracted into a directory. If s is not a bundle, the result behaves like s.
 func TreeOf(s userfile.Source) userfile.Source {
+	if s.IsDir() && isRegularFile(filepath.Join(s.Name, versionsFile)) {
+		tree, _ := s.Beside(filepath.Join(s.Name, treeFile)) // A directory is always on disk.
+		return tree
+	}
 	return s.Ignoring(versionsFile, findingsFile, pastFile)
 }
 

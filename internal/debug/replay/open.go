@@ -11,10 +11,12 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/cluster/paste"
 	"kstate/internal/debug/journal"
 	"kstate/internal/logs/kafkalog"
 	"kstate/internal/logs/triage"
 	"kstate/internal/util/limit"
+	"kstate/internal/util/shell"
 	"kstate/internal/util/userfile"
 	"kstate/model"
 )
@@ -98,6 +100,9 @@ func (c *contents) source(from userfile.Source) (*Source, error) {
 		return nil, fmt.Errorf("%s has several journals or bundles, such as %s and %s: give one of them", from.Name, pasts[0], pasts[1])
 	case len(pasts) == 0 && c.unread != nil:
 		return nil, c.unread
+	case len(pasts) == 0 && HoldsTree(from.Name):
+		return nil, fmt.Errorf("%s shows a cluster at one moment and has no history. To examine that cluster, run:\n  kstate audit --tree %s",
+			from.Name, shell.Word(from.Name))
 	case len(pasts) == 0:
 		return nil, fmt.Errorf("%s is not a kstate journal or bundle, or its beginning is lost; nor has it a line of Kafka's logs, with "+
 			"a time and a level. For ZooKeeper's files pass --zookeeper-data", from.Name)
@@ -106,6 +111,23 @@ func (c *contents) source(from userfile.Source) (*Source, error) {
 	default:
 		return c.journal(pasts[0])
 	}
+}
+
+// HoldsTree reports whether path looks like input for --tree: a tree file, a bundle or pasted tool
+// output. It doesn't open a pipe, because that could block.
+func HoldsTree(path string) bool {
+	from := userfile.Path(path)
+	if !isRegularFile(path) && !from.IsDir() {
+		return false
+	}
+
+	recognized, err := userfile.Parse(TreeOf(from), limit.Tree, paste.Recognizes)
+	return err == nil && recognized
+}
+
+func isRegularFile(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode().IsRegular()
 }
 
 // behindLink returns the target of path if it is a symbolic link, and path itself otherwise. A
