@@ -48,7 +48,7 @@ func running(run func(*invocation) error) func(*cobra.Command, []string) error {
 	return func(c *cobra.Command, args []string) error {
 		inv := invocationOf(c, args)
 		if err := inv.check(); err != nil {
-			return err
+			return inv.withSourceHint(err)
 		}
 		inv.resolveFormat()
 		if ended, err := runInChild(inv); ended {
@@ -73,7 +73,7 @@ func (inv *invocation) execute(run func(*invocation) error) error {
 	if err := doUntilInterrupted(inv, inv.addDefaults); err != nil { // it reads files, which may be pipes
 		return err
 	}
-	err := inv.withOrigins(run(inv))
+	err := inv.withOrigins(inv.withSourceHint(run(inv)))
 	if err == nil && len(inv.unsure) > 0 {
 		return &exitCode{code: exitUnknown}
 	}
@@ -103,8 +103,12 @@ func noCommand(group *cobra.Command, args []string) error {
 		text += "; did you mean " + strings.Join(like, " or ") + "?"
 	} else if meant := meantByVerb(group, args); meant != "" {
 		text += "; did you mean " + meant + "?"
+	} else if meant := meantByStrategy(group, args[0]); meant != "" {
+		text += "; did you mean " + meant + "?"
+	} else if flag := sourceFlagFor(args[0]); flag != "" && !group.HasParent() {
+		text += "; did you mean " + auditWith(flag, args[0]) + "?"
 	} else if group.Name() == "why" {
-		text += "; did you mean kstate why topic " + args[0] + "?"
+		text += "; did you mean kstate why " + subjectKindOf(args[0]).String() + " " + args[0] + "?"
 	} else if subcommands := group.Commands(); len(subcommands) == 1 {
 		text += "; did you mean " + subcommands[0].CommandPath() + " " + args[0] + "?"
 	}
@@ -195,6 +199,9 @@ func (inv *invocation) check() error {
 	case !strings.Contains(c.Use, " ") && len(inv.args) > 0 && inv.has("override"): // it may be part of a password
 		return inv.misuse("%s takes no arguments. Write --override KEY=VALUE, in quotes if it has spaces", nameOf(c))
 	case !strings.Contains(c.Use, " ") && len(inv.args) > 0:
+		if meant := meantByStrategy(c, inv.args[0]); meant != "" {
+			return inv.misuse("%s takes no arguments; did you mean %s?", nameOf(c), meant)
+		}
 		return inv.misuse("%s takes no arguments, but got %q", nameOf(c), inv.args[0])
 	case c.ValidArgs != nil:
 		for _, arg := range inv.args {

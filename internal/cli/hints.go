@@ -1,0 +1,165 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"kstate/internal/debug/replay"
+	"kstate/internal/util/shell"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// This file works out what a misplaced word on the command line was meant to be. The results only
+// appear in error messages: kstate doesn't act on a guess.
+
+// withSourceHint adds the corrected command line to err if an argument looks like a cluster's
+// address or file, and no flag names a cluster. Otherwise it returns err unchanged.
+func (inv *invocation) withSourceHint(err error) error {
+	if err == nil || isVerdict(err) {
+		return err
+	}
+
+	hint := inv.sourceHint()
+	if hint == "" {
+		return err
+	}
+
+	// A usage error is printed from its own text, so a wrapper's text would not appear.
+	if usage, ok := errors.AsType[*usageError](err); ok {
+		usage.text += hint
+		return err
+	}
+	return fmt.Errorf("%w%s", err, hint)
+}
+
+// sourceHint returns the lines that withSourceHint adds, or "".
+func (inv *invocation) sourceHint() string {
+	readsCluster := inv.command.Flags().Lookup("zookeeper") != nil
+	namesCluster := slices.ContainsFunc([]string{"zookeeper", "tree", "zookeeper-data", "fork", "context"}, inv.typed)
+
+	// An argument after --override may be a part of a password, which must not be printed.
+	if !readsCluster || namesCluster || inv.has("override") {
+		return ""
+	}
+
+	for i, arg := range inv.args {
+		flag := sourceFlagFor(arg)
+		if flag != "" && !inv.typed(flag) {
+			return "\nDid you mean this?\n  " + inv.commandWithFlag(i, flag)
+		}
+	}
+	return ""
+}
+
+// commandWithFlag returns the command line in which argument i has become the value of a source
+// flag. If the command can't read a cluster with that flag, it returns a command line for audit.
+func (inv *invocation) commandWithFlag(i int, flag string) string {
+	value := inv.args[i]
+	canRead := inv.command.Flags().Lookup(flag) != nil
+
+	// The lab writes to its --zookeeper and --zookeeper-data, and reads a live cluster with --fork.
+	if nameOf(inv.command) == "lab" {
+		canRead = flag == "zookeeper" || flag == "tree"
+		if flag == "zookeeper" {
+			flag = "fork"
+		}
+	}
+	if !canRead {
+		return auditWith(flag, value)
+	}
+
+	words := []string{inv.command.CommandPath()}
+	if takesNames := strings.Contains(inv.command.Use, " "); takesNames {
+		for _, name := range slices.Concat(inv.args[:i], inv.args[i+1:]) {
+			words = append(words, shell.Word(name))
+		}
+	}
+	words = append(words, "--"+flag, shell.Word(value))
+
+	// The other flags are not repeated, because their values may be secret.
+	if inv.command.Flags().NFlag() > 0 {
+		words = append(words, "...")
+	}
+	return strings.Join(words, " ")
+}
+
+func auditWith(flag, value string) string {
+	return "kstate audit --" + flag + " " + shell.Word(value)
+}
+
+// sourceFlagFor returns the name of the flag that would read a cluster from arg, or "". It checks a
+// file's contents, so that a reassignment plan is not mistaken for a tree file.
+func sourceFlagFor(arg string) string {
+	_, err := os.Stat(arg)
+	exists := err == nil
+
+	switch {
+	case !exists && looksLikeAddress(arg):
+		return "zookeeper"
+	case !exists:
+		return ""
+	case strings.HasSuffix(arg, ".properties"):
+		return "properties"
+	case replay.HoldsTree(arg):
+		return "tree"
+	case looksLikeDataDir(arg):
+		return "zookeeper-data"
+	}
+	return ""
+}
+
+// looksLikeAddress reports whether arg is a ZooKeeper address with a port. Without a port, almost
+// any word would be a valid address.
+func looksLikeAddress(arg string) bool {
+	_, err := zkwatch.ParseServers(trimServerComma(arg))
+	return err == nil && strings.Contains(arg, ":")
+}
+
+// looksLikeDataDir reports whether path is ZooKeeper's version-2 directory, or is at most two
+// levels above it.
+func looksLikeDataDir(path string) bool {
+	const name = "version-2"
+
+	children, _ := filepath.Glob(filepath.Join(path, name)) // A malformed pattern matches nothing.
+	grandchildren, _ := filepath.Glob(filepath.Join(path, "*", name))
+	return filepath.Base(path) == name || len(children) > 0 || len(grandchildren) > 0
+}
+
+// subjectKindOf returns the kind of subject that name looks like, such as a partition for orders-0.
+func subjectKindOf(name string) model.SubjectKind {
+	for _, kind := range []model.SubjectKind{model.ReplicaSubject, model.PartitionSubject, model.BrokerSubject} {
+		if _, err := model.ParseSubject(kind, name); err == nil {
+			return kind
+		}
+	}
+	return model.TopicSubject
+}
+
+// meantByStrategy returns the command lines for a strategy that was typed as a subcommand of elect
+// or as its argument, or "".
+func meantByStrategy(c *cobra.Command, word string) string {
+	group, _, _ := strings.Cut(nameOf(c), " ")
+	strategy, err := model.ParseStrategy(strings.ToLower(word))
+	if group != "elect" || err != nil {
+		return ""
+	}
+
+	flag := " --strategy " + strategy.String()
+	if c.Flags().Lookup("strategy") != nil {
+		return c.CommandPath() + flag
+	}
+
+	// Only the controller itself can start the other kinds of election.
+	preview := "kstate elect preview" + flag
+	if strategy != model.PreferredStrategy && strategy != model.OfflineUncleanStrategy {
+		return preview
+	}
+	return "kstate elect run" + flag + ", or " + preview
+}
