@@ -15,21 +15,21 @@ import (
 func outputReference(t *testing.T) string {
 	var b strings.Builder
 	b.WriteString("# JSON, metrics and exit codes\n\n" + generated +
-		"\nThese names are [stable](compatibility.md). A release may add fields and codes, so accept those that you do not know.\n\n## Exit codes\n")
+		"\nThese names are [stable](compatibility.md). A release may add fields and codes, so scripts should tolerate unknown ones.\n\n## Exit codes\n")
 	writeTable(&b, "code | general meaning", exitEntries(commands()))
 	writeTable(&b, "command | exit codes", exitsByCommand())
-	b.WriteString("\n## Error codes\n\nWith `--json`, a failure has the fields `error` (the message) and `code`, beside any partial answer. " +
-		"`watch`, `replay`, `history` and `run` print JSON lines, and end with one such line, whose `type` is `error`. " +
-		"Finding a problem is not a failure, and neither are a failed expectation in `run` or a line with `doubt`.\n")
+	b.WriteString("\n## Error codes\n\nWith `--json`, a failed command prints the fields `error` (the message) and `code` along with any partial result. " +
+		"`watch`, `replay`, `history` and `run` print JSON lines, and report a failure in a final line whose `type` is `error`. " +
+		"Finding a problem does not count as a failure. Neither does a failed expectation in `run` or a line with a `doubt` field.\n")
 	writeTable(&b, "code | meaning", errorEntries())
-	b.WriteString("\n## Metrics\n\n`kstate check --format prometheus` prints these gauges. A count that cannot be determined is left out, not reported as 0. " +
+	b.WriteString("\n## Metrics\n\n`kstate check --format prometheus` prints these gauges. A count that cannot be determined is omitted rather than reported as 0. " +
 		"A failed check prints only `kstate_up 0`, and 0 for `kstate_healthy` or `kstate_may_stop_broker`.\n")
 	var metrics []entry
 	for _, g := range gauges {
 		metrics = append(metrics, entry{strings.TrimSuffix(g.name+"{"+strings.Join(g.labels, ",")+"}", "{}"), g.help})
 	}
 	writeTable(&b, "metric | meaning", metrics)
-	b.WriteString("\n## JSON fields\n\nA field that does not apply may be missing or null. `[]` stands for each element of an array, and `NAME` for a key that is data, such as `orders-0`.\n")
+	b.WriteString("\n## JSON fields\n\nA field that does not apply may be missing or null. `[]` stands for each element of an array, and `NAME` for a variable key, such as `orders-0`.\n")
 	writeFields(t, &b)
 	return b.String()
 }
