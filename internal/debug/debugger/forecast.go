@@ -2,6 +2,7 @@ package debugger
 
 import (
 	"errors"
+	"slices"
 
 	"kstate/engine"
 	"kstate/internal/debug/hold"
@@ -55,6 +56,9 @@ func fillForecast(out *model.Forecast, f *model.Frame, tree *znodes.Tree) error 
 	outside := world.New(world.Options{Store: store})
 	outside.Session = session
 	outside.Now = f.Now
+	if hasLostSession(f) {
+		outside.Fault = rejectAsExpired
+	}
 	e.UseSession(session)
 
 	var stops stepper
@@ -86,6 +90,23 @@ func fillForecast(out *model.Forecast, f *model.Frame, tree *znodes.Tree) error 
 		e.Settle(result)
 	}
 	return nil
+}
+
+// hasLostSession reports whether the controller's session has expired during the running event. The controller
+// notices that only afterwards, and until then ZooKeeper rejects all of its calls.
+func hasLostSession(f *model.Frame) bool {
+	return slices.ContainsFunc(f.Queue, func(queued model.QueuedEvent) bool {
+		_, expires := queued.Event.(*model.Expire)
+		return expires
+	})
+}
+
+func rejectAsExpired(call *model.Call) *model.Result {
+	failure := model.OpResult{Code: model.CodeSessionExpired}
+	if call.Fenced {
+		failure.Check = model.CodeSessionExpired
+	}
+	return &model.Result{Ops: slices.Repeat([]model.OpResult{failure}, len(call.Ops))}
 }
 
 // beginsErasure reports whether r starts a deletion phase that erases offsets or logs. Control mode
