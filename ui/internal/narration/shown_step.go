@@ -47,6 +47,12 @@ func (n *Narrator) Step() *ShownStep {
 		next.StopReason = f.StopReason
 		return next.withStrategyOf(n.NextPhase().Election)
 	}
+	return n.lastStep()
+}
+
+// lastStep returns a summary of the previous step.
+func (n *Narrator) lastStep() *ShownStep {
+	f := n.Frame
 	phase := n.LastPhase(n.Following.Story())
 	first, end := n.lastRecords(&phase)
 	last := &n.Shown.last

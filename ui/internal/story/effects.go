@@ -32,6 +32,7 @@ type Write struct {
 	Times    int
 	Inferred bool
 	Failure  model.Code
+	Fenced   bool // the failure is that of the check of the controller's epoch
 }
 
 func (w Write) IsRejected() bool { return isRejection(w.Op.Kind, w.Failure) }
@@ -117,6 +118,7 @@ func (x *Effects) addWrites(r *model.Record, call *model.Call) {
 		w.Times++
 		w.Inferred = w.Inferred || r.Inferred
 		w.Failure = failureOf(r.Result, i)
+		w.Fenced = r.Result != nil && i < len(r.Result.Ops) && r.Result.Ops[i].Check == model.CodeBadVersion
 	}
 }
 
