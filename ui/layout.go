@@ -120,6 +120,7 @@ func (d *dashboard) drawBody(a area) {
 	}
 	switch {
 	case d.view == &d.why:
+		d.describeStep()
 		d.drawView(a.Stack(), d.view)
 	case d.zoomed && d.view == &d.graphs:
 		d.drawZoomedGraphs(a)

@@ -1,9 +1,12 @@
 package ui
 
 import (
+	"slices"
+
 	"kstate/internal/statetree"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/narration"
 	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
 )
@@ -14,7 +17,13 @@ type whyView struct {
 	pane    panes.Why
 	subject model.Subject
 	flags   *words.ClusterFlags
+
+	step      []narration.Paragraph // explains the displayed step; see describeStep
+	ownsPause bool                  // the controller is paused at that step, which is about the subject
 }
+
+// pauseCause is the Cause.What of a paused controller.
+const pauseCause = "controller-paused"
 
 func (v *whyView) keys() []binding {
 	return []binding{
@@ -43,7 +52,7 @@ func (v *whyView) draw(a area, f *model.Frame, focused bool) {
 		a.Put(canvas.Margin, 0, faint, "looking for the cause …")
 		return
 	}
-	v.pane.Draw(a, f, v.withFlags(e, f), func(row area, remedy model.RemedyKey) {
+	v.pane.Draw(a, f, v.step, v.withFlags(e, f), func(row area, remedy model.RemedyKey) {
 		onClick(row, func(*dashboard) { v.pane.Toggle(remedy) })
 	})
 }
@@ -53,7 +62,33 @@ func (v *whyView) explanation(f *model.Frame) *model.Explanation {
 	if f.Explanation == nil || f.Explanation.Subject != v.subject {
 		return nil
 	}
-	return f.Explanation
+	if !v.ownsPause {
+		return f.Explanation
+	}
+
+	// The operator has paused in order to look at this subject, so the pause is no news to them.
+	e := *f.Explanation
+	isPause := func(c model.Cause) bool { return c.What == pauseCause }
+	e.Causes = slices.DeleteFunc(slices.Clone(e.Causes), isPause)
+	return &e
+}
+
+// describeStep updates the explanation of the displayed step. There is one only if Why was opened from a view that
+// shows steps, and while those don't rush by.
+func (d *dashboard) describeStep() {
+	f := d.frame
+	from := d.backStack.lastViewExcept(&d.why)
+	isFromSteps := from == &d.graphs || from == &d.deletion || from == &d.inspector
+	d.why.step = nil
+	d.why.ownsPause = false
+	if !isFromSteps || !(d.pace.IsStill(f) || f.Mode.Beside() || f.Mode.Replays()) {
+		return
+	}
+
+	n := d.narrator()
+	n.ShowsSteps = true
+	d.why.step = n.Why()
+	d.why.ownsPause = !n.NextPhase().Aside
 }
 
 func nothingFolds(d *dashboard) string {

@@ -95,6 +95,8 @@ func membersText(p *story.Phase) string {
 		return model.Plural(p.Count, "topic")
 	case p.Count == 1 && t.Subject.Broker == model.NoBroker:
 		return t.Subject.TopicPartition.String()
+	case p.Count == 1 && t.Refused: // the short name leaves room for the error
+		return t.Subject.String()
 	case p.Count == 1:
 		return "replica " + t.Subject.TopicPartition.String()
 	case p.Aside && p.Topic != "":

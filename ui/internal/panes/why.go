@@ -5,6 +5,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/narration"
 )
 
 // A Why is a scrollable pane that shows an explanation of a problem. Each of the explanation's
@@ -19,11 +20,12 @@ type Why struct {
 	height int     // how many of its rows were visible
 }
 
-// Draw draws explanation e in the given area, which should not include the title. For each visible
-// remedy that can be expanded or collapsed, it calls onFold with the remedy's first row.
-func (v *Why) Draw(a area, f *model.Frame, e *model.Explanation, onFold func(area, model.RemedyKey)) {
+// Draw draws the paragraphs about a step, if there are any, and then explanation e. The area should not include the
+// title. For each visible remedy that can be expanded or collapsed, Draw calls onFold with the remedy's first row.
+func (v *Why) Draw(a area, f *model.Frame, step []narration.Paragraph, e *model.Explanation, onFold func(area, model.RemedyKey)) {
 	text := a.Sub(canvas.Margin, 0, a.W-2*canvas.Margin, a.H)
 	v.page = whyPage{frame: f, explanation: e, width: text.W, opened: v.opened, titles: map[int]string{}}
+	v.page.addStep(step)
 	v.page.layOut(a.H)
 	if v.reveals && v.HasFolds() && v.Selected() == v.selected {
 		x := v.page.folds[v.cursor()]

@@ -8,6 +8,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
+	"kstate/ui/internal/narration"
 	"kstate/ui/internal/words"
 )
 
@@ -56,6 +57,24 @@ func isRemedy(l model.ExplanationLine) bool { return l.Kind == model.ResumesLine
 func isBlank(l model.ExplanationLine) bool { return l.Kind == model.BlankLine }
 
 func isTitle(l model.ExplanationLine) bool { return l.Kind == model.HeadingLine && l.Parts == nil }
+
+// addStep lays out the paragraphs about a step, and a title that separates them from the explanation.
+func (p *whyPage) addStep(step []narration.Paragraph) {
+	if len(step) == 0 {
+		return
+	}
+
+	for _, paragraph := range step {
+		p.wrap(line{paragraph.Heading}, signWidth)
+		for _, text := range paragraph.Texts {
+			p.wrap(line{{plain, "  " + text}}, signWidth)
+		}
+		p.rows = append(p.rows, nil)
+	}
+
+	p.titles[len(p.rows)] = words.Capitalized(words.SubjectName(p.explanation.Subject))
+	p.rows = append(p.rows, nil)
+}
 
 // layOut moves the evidence up behind the first fix. Lists that are long for a pane of h rows go on further down.
 func (p *whyPage) layOut(h int) {

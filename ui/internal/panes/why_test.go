@@ -31,7 +31,7 @@ func stuckWith(remedies ...model.Remedy) *model.Explanation {
 func drawnWhy(v *Why, e *model.Explanation, w, h int) string {
 	var c canvas.Canvas
 	c.Reset(w, h)
-	v.Draw(c.All(), &model.Frame{}, e, func(area, model.RemedyKey) {})
+	v.Draw(c.All(), &model.Frame{}, nil, e, func(area, model.RemedyKey) {})
 	return strings.Join(strings.Fields(strings.ReplaceAll(c.Text(), "─", "")), " ")
 }
 
