@@ -1,8 +1,10 @@
 package ui
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -13,11 +15,12 @@ import (
 
 // This file is the part of TestAStepDoesOnlyWhatWasAnnounced that rejects writes, and reads the grid and the status row.
 
-// reject now and then makes ZooKeeper reject a state znode that an election is about to write, and returns its path.
+// reject now and then makes ZooKeeper reject a state znode that the next step is about to write, and returns its path.
 func (s *randomStepper) reject() (path string) {
 	call, ok := s.frame.At.(*model.Call)
-	elects := ok && call.Purpose == "update_state" && s.narrator().NextPhase().Election != nil
-	if !elects || !(s.rejectsAll || (s.onStep == nil && s.random.IntN(3) == 0)) {
+	next := s.narrator().NextPhase()
+	moves := ok && call.Purpose == "update_state" && (next.Election != nil || next.Moves())
+	if !moves || !(s.rejectsAll || (s.onStep == nil && s.random.IntN(3) == 0)) {
 		return ""
 	}
 	path = pick(s.random, call.Ops).Path
@@ -27,6 +30,29 @@ func (s *randomStepper) reject() (path string) {
 	}})
 	return path
 }
+
+var reportedFailures = regexp.MustCompile(`Last ━  Could not move (?:(\d+) \w+|\S+-\d\S*) to `)
+
+// checkFailures requires the graphs to show as many failed transitions as the Last row reports.
+func (s *randomStepper) checkFailures(pictures []picture) {
+	for _, p := range pictures {
+		m := reportedFailures.FindStringSubmatch(p.text)
+		if m == nil {
+			continue
+		}
+
+		onGraph := 0
+		for _, label := range failureLabels.FindAllStringSubmatch(p.text, -1) {
+			n, _ := strconv.Atoi(label[1])
+			onGraph += n
+		}
+		if itoa(onGraph) != cmp.Or(m[1], "1") {
+			s.faultf("the graph shows %d failed transitions:\n%s", onGraph, p.text)
+		}
+	}
+}
+
+var failureLabels = regexp.MustCompile(`✗(\d+)`)
 
 // shownElections is what the screen says about leaders after a step.
 type shownElections struct {
@@ -118,6 +144,29 @@ func TestRejectedWriteOfADeletionShowsItsCause(t *testing.T) {
 	o.play("idle|2|D|s|~Next ═  Take orders-0 offline|right|right|~Next ═  Take 2 replicas")
 	o.play("F|~fails with NOAUTH|down|down|y|~faults: 1|right|~Next ═  Fail to move .*: ZooKeeper answered NOAUTH\\.")
 	o.play("right|~Last ━  Could not move .*: ZooKeeper answered NOAUTH\\.")
+}
+
+func TestFailedTransitionsAreMarkedOnTheGraphAndInTheGrid(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "rejected", "brokers 3\ntopic orders assignment 1,2,3;2,3,1\nstart:\n wait idle\n")
+	o.resize(120, 36)
+	o.play("idle|2|D|s|~Next ═  Take 2 partitions offline|right|right|~Next ═  Take 6 replicas")
+
+	// An expired session fails the whole batch, whereas a rejected write would fail only the replicas of one broker.
+	o.play("Z|right|~expire the controller's session|y|~events queued|~expired|right")
+	o.play("~Next ═  Fail to move 6 replicas to Offline|~✗6|~orders-0 +! failed +! failed +! failed")
+	o.play("right|~Last ━  Could not move 6 replicas to Offline|~✗6|~orders-1 +! failed +! failed +! failed")
+
+	s := &randomStepper{operator: o}
+	pictures := s.pictures()
+	s.checkFailures(pictures)
+
+	found := ""
+	s.onFault = func(text string) { found = text }
+	pictures[0].text = strings.Replace(pictures[0].text, "✗6", "✗3", 1)
+	if s.checkFailures(pictures); found == "" {
+		t.Error("the oracle has missed a wrong count")
+	}
 }
 
 func TestRejectedReorderIsNotCalledDone(t *testing.T) {

@@ -30,7 +30,8 @@ start:
 // what the rows Next and Effect have said, and exactly what the panes Writes and Sends have listed. It takes the edges that
 // were lit as the next, which are then lit as the last, and panes and boxes keep their places. Other operations are
 // stepped with a random size for each key. Each step is also shown without its forecast. Some writes conflict or are
-// rejected, and the grid and the status row must then claim no leader that ZooKeeper lacks.
+// rejected, and the grid and the status row must then claim no leader that ZooKeeper lacks. Transitions that
+// fail must appear on the graphs.
 func TestAStepDoesOnlyWhatWasAnnounced(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(rounds.Tiered(2, 8, 100)) {
@@ -218,6 +219,7 @@ func (s *randomStepper) checkStep(x takenStep) {
 	if !x.raced {
 		s.checkPanes(x.panes, &x.stepEffects)
 	}
+	s.checkFailures(x.picturesAfter)
 	s.checkEdges(x.pictures, x.picturesAfter, x.from, x.topic, x.raced)
 }
 

@@ -240,12 +240,13 @@ func (d *dashboard) drawStepGrid(a area) {
 	r := d.request()
 	topic := d.following.Topic()
 	t := f.Cluster().Topic(topic)
+	failed := d.narrator().FailedReplicas()
 	switch {
 	case a.H < listChrome:
 	case f.Unaware():
 		a.Title(panes.GridTitle, false, "unknown")
 	case f.Cluster().KnowsTopic(topic) && facts.ReplicaCount(t) > 0:
-		panes.DrawTopicGrid(a, f, t)
+		panes.DrawTopicGrid(a, f, t, failed...)
 	case topic != "":
 		a = a.Title(panes.GridTitle, false, "")
 		text := "The topic has no replicas."
@@ -254,9 +255,9 @@ func (d *dashboard) drawStepGrid(a area) {
 		}
 		a.PutLines(canvas.CutLines(panes.NoteLines(text, a.W), a.H))
 	case r != nil && len(r.Partitions) > 0:
-		panes.DrawRequestGrid(a, f, r, d.election())
+		panes.DrawRequestGrid(a, f, r, d.election(), failed...)
 	default:
-		panes.DrawWorstPartitions(a, f)
+		panes.DrawWorstPartitions(a, f, failed...)
 	}
 }
 

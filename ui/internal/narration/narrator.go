@@ -57,6 +57,16 @@ func (n *Narrator) LastPhase(s *story.Story) story.Phase {
 	return last
 }
 
+// FailedReplicas returns the replicas whose transition has failed in the last step. Kafka records such a failure only
+// after the write that caused it, so if the last step was that write, they come from the next one.
+func (n *Narrator) FailedReplicas() []model.Replica {
+	last := n.LastPhase(n.Following.Story())
+	if last.Count == 0 && last.Failure != model.CodeOK {
+		return n.NextStep().Moves.Refused
+	}
+	return last.Refused
+}
+
 // hasOnlyRead reports whether the last key has begun an event after a phase, and stopped before its first effect.
 func (n *Narrator) hasOnlyRead(last *story.Phase) bool {
 	f := n.Frame
@@ -76,7 +86,7 @@ func (n *Narrator) lastEventPhase(s *story.Story, last story.Phase) (all story.P
 	event, _ := lastEvent(n.Frame)
 	for _, p := range s.Between(&story.Phase{First: episodeOf(n.Frame, event).First}, &last) {
 		if p.First >= h.First && h.Record(p.First).EventSeq == event.Seq {
-			all.AddEdges(p.Edges, 1)
+			all.Include(&p)
 		}
 	}
 	return all

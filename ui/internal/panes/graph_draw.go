@@ -18,6 +18,7 @@ type Scene struct {
 	Of      string // the topic; empty for the whole cluster
 	Remark  string // about the partitions
 	Traffic []Traffic
+	Failed  []Traffic // the transitions that have just failed or are about to
 	View    *model.View
 
 	// The members that are on their way, see motion.
@@ -55,6 +56,20 @@ func (s *Scene) Light(p *story.Phase, st style) {
 	for _, t := range p.Edges {
 		s.Traffic = append(s.Traffic, Traffic{t.Edge, t.N, st})
 	}
+
+	for _, t := range p.Refusals {
+		if s.failedOn(t.Edge) == 0 { // the last step's count takes precedence
+			s.Failed = append(s.Failed, Traffic{t.Edge, t.N, st})
+		}
+	}
+}
+
+// failedOn returns the number of failed transitions along an edge.
+func (s *Scene) failedOn(e graph.Edge) int {
+	if i := slices.IndexFunc(s.Failed, func(t Traffic) bool { return t.Edge == e }); i >= 0 {
+		return s.Failed[i].N
+	}
+	return 0
 }
 
 // Lit strokes have other shapes, so that they stand out without colour.
@@ -102,17 +117,23 @@ func (s *Scene) drawPicture(a area, p *graph.Picture, m model.Machine, offer fun
 	for i := range p.Nodes {
 		s.drawNode(a, &p.Nodes[i], widest)
 	}
+	for _, t := range s.Failed {
+		lightEdge(a, p, t, bad)
+	}
 	for _, t := range s.Traffic {
-		lightEdge(a, p, t)
+		lightEdge(a, p, t, t.Style)
 	}
 	for i, t := range s.Traffic { // an edge has the number of its mark, or else of the stroke that lies on top
 		marked := slices.ContainsFunc(s.Marks, func(x story.EdgeCount) bool { return x.Edge == t.Edge }) && p.Edges[t.Edge] != nil
-		if t.N > 0 && !marked && !slices.ContainsFunc(s.Traffic[i+1:], func(x Traffic) bool { return x.Edge == t.Edge }) {
+		if t.N > 0 && !marked && s.failedOn(t.Edge) == 0 && !slices.ContainsFunc(s.Traffic[i+1:], func(x Traffic) bool { return x.Edge == t.Edge }) {
 			labelEdge(a, p, t)
 		}
 	}
 	for _, x := range s.Marks {
 		s.drawMark(a, p, x)
+	}
+	for _, t := range s.Failed {
+		labelFailure(a, p, m, t)
 	}
 	offerItems(a, p, offer)
 }
@@ -170,10 +191,11 @@ func (s *Scene) drawNode(a area, n *graph.Node, widest int) {
 	place.Put(0, 0, members.Style, members.Text)
 }
 
-func lightEdge(a area, p *graph.Picture, t Traffic) {
+// lightEdge draws an edge in the shape that t.Style stands for, and in the given colour.
+func lightEdge(a area, p *graph.Picture, t Traffic, colour style) {
 	for _, at := range p.Edges[t.Edge] {
 		g := p.At(at)
-		a.Put(at.X, at.Y, t.Style, cmp.Or(strokeShapes[t.Style][g], g))
+		a.Put(at.X, at.Y, colour, cmp.Or(strokeShapes[t.Style][g], g))
 	}
 }
 
@@ -190,6 +212,25 @@ func labelEdge(a area, p *graph.Picture, t Traffic) {
 		a.Put(n.X+1, n.Y+n.H-1, t.Style, number+" again")
 	}
 }
+
+// labelFailure writes the number of failed transitions on their edge. If there is no room, or the transition is illegal
+// and has no edge, the number goes into the border of the box that they have not left, or else over the title.
+func labelFailure(a area, p *graph.Picture, m model.Machine, t Traffic) {
+	if !slices.Contains(graph.States(m), t.To) {
+		return
+	}
+
+	text := failureLabel(t.N)
+	if at, ok := p.LabelPlace(t.Edge, canvas.Width(text), 0); ok {
+		a.Put(at.X, at.Y, bad, text)
+	} else if n := p.Node(t.From); n != nil && n.H > 1 {
+		a.Put(n.X+1, n.Y+n.H-1, bad, text)
+	} else {
+		a.Put(0, 0, bad, text+" ")
+	}
+}
+
+func failureLabel(n int) string { return "✗" + words.Rounded(n) }
 
 func offerItems(a area, p *graph.Picture, offer func(GraphItem, []area)) {
 	for _, n := range p.Nodes {
@@ -230,6 +271,11 @@ func (s *Scene) drawCounts(a area, m model.Machine, offer func(GraphItem, []area
 			end := a.Put(x, 0, lookOf(&s.Census, state).st, count+" "+state.Short())
 			offer(GraphItem{From: state}, []area{a.Sub(x, 0, end-x, 1)})
 			x = end + keyGap
+		}
+	}
+	for _, t := range s.Failed {
+		if slices.Contains(graph.States(m), t.To) {
+			x = a.Put(x, 0, bad, failureLabel(t.N)+" → "+t.To.Short()) + keyGap
 		}
 	}
 	a.Put(x, 0, warn, remark)

@@ -26,6 +26,7 @@ var (
 	unknownSign   = ReplicaSign{faint, "?", "unknown"}
 	absentSign    = ReplicaSign{faint, "·", "no replica"}
 
+	failedSign     = ReplicaSign{bad, "!", "failed"}
 	nextLeaderSign = ReplicaSign{nextEdge, "►", "next leader"}
 	notElectedSign = ReplicaSign{bad, "!", "not elected"}
 	newLeaderSign  = ReplicaSign{good, "●", "new leader"}
@@ -51,6 +52,7 @@ type GridRow struct {
 	query.Partition
 	unknown bool                // how far its replicas are deleted: the znodes don't show that
 	change  *story.LeaderChange // that a request makes; may be nil
+	failed  []model.Replica     // of any partition, whose transition has failed in the last step
 }
 
 func GridRowOf(f *model.Frame, p query.Partition) GridRow {
@@ -70,6 +72,8 @@ func (p GridRow) sign(f *model.Frame, id int32) ReplicaSign {
 	}
 	down := r.OfflineDir || !f.IsRegistered(id) && !f.Cluster().KRaft
 	switch {
+	case slices.Contains(p.failed, model.Replica{TopicPartition: p.Name, Broker: id}):
+		return failedSign
 	case r.State == model.ReplicaDeletionSuccessful || r.State == model.NonExistentReplica && p.Deleting:
 		return deletedSign
 	case !slices.Contains(p.Assignment.Replicas, id) && r.State != model.NoReplicaState && r.State != model.NonExistentReplica && p.Reassigning:

@@ -57,11 +57,14 @@ func drawGridPane(a area, f *model.Frame, rows []GridRow, total int, brokers []m
 	a.PutLine(n, rest)
 }
 
-// DrawTopicGrid draws the replica grid for topic t, with unhealthy partitions first.
-func DrawTopicGrid(a area, f *model.Frame, t *model.Topic) {
+// DrawTopicGrid draws the replica grid for topic t, with unhealthy partitions first. It marks the replicas whose
+// transition has failed.
+func DrawTopicGrid(a area, f *model.Frame, t *model.Topic, failed ...model.Replica) {
 	isQueued := f.Cluster().IsQueued(t.Name)
 	row := func(n int32) GridRow {
-		return GridRowOf(f, facts.PartitionRow(f, model.TP(t.Name, n), t.Partition(n), isQueued))
+		r := GridRowOf(f, facts.PartitionRow(f, model.TP(t.Name, n), t.Partition(n), isQueued))
+		r.failed = failed
+		return r
 	}
 	var blocked, others []model.TopicPartition
 	hosts, searched := map[int32]bool{}, 0
@@ -98,7 +101,7 @@ func DrawTopicGrid(a area, f *model.Frame, t *model.Topic) {
 // DrawWorstPartitions draws a replica grid that lists the partitions with the most severe problems
 // first. If the cluster has more than MaxDots partitions, it lists unhealthy topics instead,
 // because a few rows wouldn't be representative.
-func DrawWorstPartitions(a area, f *model.Frame) {
+func DrawWorstPartitions(a area, f *model.Frame, failed ...model.Replica) {
 	if f.Cluster().PartitionCount() > MaxDots {
 		drawTroubledTopics(a, f)
 		return
@@ -111,7 +114,9 @@ func DrawWorstPartitions(a area, f *model.Frame) {
 	var rows []GridRow
 	for _, tp := range firstDistinct(a.H, troubled(f.Attention, "", a.H), first) {
 		if all.Has(tp) {
-			rows = append(rows, GridRowOf(f, facts.PartitionRowOf(f, tp)))
+			row := GridRowOf(f, facts.PartitionRowOf(f, tp))
+			row.failed = failed
+			rows = append(rows, row)
 		}
 	}
 	drawGridPane(a, f, rows, all.V.PartitionCount(), f.Brokers, false)

@@ -174,11 +174,12 @@ func reassignmentTitle(r *story.Request) string {
 
 // DrawRequestGrid draws the replica grid for r's partitions, marking their old and new leaders. If
 // e is not nil, the grid always includes e.Selected, the partition shown in the election pane.
-func DrawRequestGrid(a area, f *model.Frame, r *story.Request, e *story.Election) {
+func DrawRequestGrid(a area, f *model.Frame, r *story.Request, e *story.Election, failed ...model.Replica) {
 	var rows []GridRow
 	for _, p := range r.Partitions {
 		if row, ok := existingRow(f, p.TopicPartition); ok && len(rows) < a.H {
 			row.change = p.Leaders(f)
+			row.failed = failed
 			rows = append(rows, row)
 		}
 	}

@@ -44,7 +44,12 @@ func (o *Outlook) Count(r *model.Record, times int) {
 	if r.BeginsPhase || (o.Phases == 0 && r.IsEffect()) {
 		o.Phases++
 	}
-	if t, moves := graph.TransitionOf(r.Step); moves && !t.Refused {
+	if t, moves := graph.TransitionOf(r.Step); moves && t.Refused {
+		o.Moves.addRefusal(t, times)
+		if t.Subject.Topic == o.topic {
+			o.TopicMoves.addRefusal(t, times)
+		}
+	} else if moves {
 		o.Moves.add(t, times)
 		if t.Subject.Topic == o.topic {
 			o.TopicMoves.add(t, times)

@@ -30,6 +30,9 @@ type Phase struct {
 	Brokers []int32     // of replicas, sorted; nil if not known
 	Topic   string      // empty if there are several
 
+	Refusals []EdgeCount     // the transitions that have failed
+	Refused  []model.Replica // the first of their members
+
 	Effect   model.Step // the write, request or answer that it begins with; nil if it begins with a member
 	Writes   bool       // it writes to ZooKeeper
 	Failure  model.Code // of its last write
@@ -95,25 +98,49 @@ func (p *Phase) add(t graph.Transition, n int) {
 	if t.Subject.Broker != model.NoBroker {
 		p.Brokers = withBroker(p.Brokers, t.Subject.Broker)
 	}
-	if t.Refused || t.Edge == (graph.Edge{}) {
-		return
+	if t.Refused {
+		p.addRefusal(t, n)
+	} else if t.Edge != (graph.Edge{}) {
+		p.AddEdges([]EdgeCount{{t.Edge, n}}, 1)
 	}
-	p.AddEdges([]EdgeCount{{t.Edge, n}}, 1)
+}
+
+// refusedKept is more replicas than a grid shows.
+const refusedKept = 1000
+
+// addRefusal counts n failed transitions that are alike.
+func (p *Phase) addRefusal(t graph.Transition, n int) {
+	p.Refusals = withEdges(p.Refusals, []EdgeCount{{t.Edge, n}}, 1)
+	if len(p.Refused) < refusedKept {
+		p.Refused = append(p.Refused, t.Subject)
+	}
+}
+
+// Include adds the transitions of another phase to p, both those that were made and those that failed.
+func (p *Phase) Include(other *Phase) {
+	p.AddEdges(other.Edges, 1)
+	p.Refusals = withEdges(p.Refusals, other.Refusals, 1)
+	p.Refused = append(p.Refused, other.Refused...)
 }
 
 // AddEdges adds the given transition counts to p.Edges, or subtracts them if sign is -1. It removes
 // any edge whose count is no longer positive.
-func (p *Phase) AddEdges(edges []EdgeCount, sign int) {
-	for _, e := range edges {
-		i := slices.IndexFunc(p.Edges, func(x EdgeCount) bool { return x.Edge == e.Edge })
+func (p *Phase) AddEdges(edges []EdgeCount, sign int) { p.Edges = withEdges(p.Edges, edges, sign) }
+
+func withEdges(counts, more []EdgeCount, sign int) []EdgeCount {
+	for _, e := range more {
+		i := slices.IndexFunc(counts, func(x EdgeCount) bool { return x.Edge == e.Edge })
 		if i < 0 {
-			i, p.Edges = len(p.Edges), append(p.Edges, EdgeCount{Edge: e.Edge})
+			i = len(counts)
+			counts = append(counts, EdgeCount{Edge: e.Edge})
 		}
-		p.Edges[i].N += sign * e.N
-		if p.Edges[i].N <= 0 {
-			p.Edges = slices.Delete(p.Edges, i, i+1)
+
+		counts[i].N += sign * e.N
+		if counts[i].N <= 0 {
+			counts = slices.Delete(counts, i, i+1)
 		}
 	}
+	return counts
 }
 
 // withBroker adds a broker to a sorted set.
