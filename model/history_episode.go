@@ -78,6 +78,10 @@ func effectOf(s Step) (k effectKind, broker int32) {
 		return effectKind{'r', uint8(s.From), uint8(s.To)}, s.Broker
 	case *RefusePartition:
 		k = effectKind{'P', uint8(s.From), uint8(s.To)}
+		if s.NoLeader != "" {
+			// An Effect keeps only its first step, so a rejected write must not share one with a failed election.
+			k.step = 'N'
+		}
 	case *RefuseReplica:
 		return effectKind{'R', uint8(s.From), uint8(s.To)}, s.Broker
 	case *Elect:

@@ -37,7 +37,7 @@ func TestLiveDeletionIsOneRowOfTheLog(t *testing.T) {
 	s.kill(3).run(nil)
 	text := newScreen(s.deleteTopic("clicks").run(nil), 160, 50).typed("5").text()
 	holds(t, "the log", text,
-		"deletion of orders requested: orders gone, 9 replicas deleted",
+		"deletion of orders requested: topic gone, 9 replicas deleted",
 		"deletion of clicks requested: blocked, 2 replicas deleted")
 	if strings.Contains(text, "broker 1 deleted") {
 		t.Errorf("an answer has its own row:\n%s", text)

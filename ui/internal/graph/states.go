@@ -69,6 +69,7 @@ type Transition struct {
 	Edge
 	Subject  model.Replica
 	Refused  bool
+	Illegal  bool // it was refused because the state machine has no such edge
 	Reason   string
 	NoLeader string // see model.RefusePartition
 }
@@ -86,15 +87,20 @@ func TransitionOf(s model.Step) (t Transition, ok bool) {
 	whole := func(tp model.TopicPartition) model.Replica {
 		return model.Replica{TopicPartition: tp, Broker: model.NoBroker}
 	}
+
 	switch s := s.(type) {
 	case *model.MovePartition:
-		return Transition{Edge{From: OfPartitions(s.From), To: OfPartitions(s.To)}, whole(s.TopicPartition), false, s.Reason, ""}, true
+		edge := Edge{From: OfPartitions(s.From), To: OfPartitions(s.To)}
+		return Transition{Edge: edge, Subject: whole(s.TopicPartition), Reason: s.Reason}, true
 	case *model.RefusePartition:
-		return Transition{Edge{From: OfPartitions(s.From), To: OfPartitions(s.To)}, whole(s.TopicPartition), true, s.Reason, s.NoLeader}, true
+		edge := Edge{From: OfPartitions(s.From), To: OfPartitions(s.To)}
+		return Transition{Edge: edge, Subject: whole(s.TopicPartition), Refused: true, Illegal: s.Invalid, Reason: s.Reason, NoLeader: s.NoLeader}, true
 	case *model.MoveReplica:
-		return Transition{Edge{From: OfReplicas(s.From), To: OfReplicas(s.To)}, s.Replica, false, s.Reason, ""}, true
+		edge := Edge{From: OfReplicas(s.From), To: OfReplicas(s.To)}
+		return Transition{Edge: edge, Subject: s.Replica, Reason: s.Reason}, true
 	case *model.RefuseReplica:
-		return Transition{Edge{From: OfReplicas(s.From), To: OfReplicas(s.To)}, s.Replica, true, s.Reason, ""}, true
+		edge := Edge{From: OfReplicas(s.From), To: OfReplicas(s.To)}
+		return Transition{Edge: edge, Subject: s.Replica, Refused: true, Illegal: s.Invalid, Reason: s.Reason}, true
 	}
 	return t, false
 }

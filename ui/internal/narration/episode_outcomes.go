@@ -128,6 +128,8 @@ func (o *outcomes) addTopics() {
 		}
 		isInTitle := queued.Count == 1 && x.Count == 1 && first.Topic == mark.Topic && isRequest
 		switch blocks := mark.Set == model.IneligibleForDeletion && mark.On; {
+		case mark.Set == model.ToBeDeleted && !mark.On && isInTitle:
+			o.add(x, plain, "topic gone")
 		case mark.Set == model.ToBeDeleted && !mark.On:
 			o.add(x, plain, who+" gone")
 		case blocks && isInTitle:
@@ -142,7 +144,7 @@ func (o *outcomes) addTopics() {
 func (o *outcomes) addFailures() {
 	for _, x := range o.Effects {
 		if t, _ := graph.TransitionOf(x.Step); t.Refused && t.NoLeader == "" {
-			o.add(x, warn, model.Plural(x.Count, t.To.Noun())+" can't transition "+graph.EdgeText(t.Edge))
+			o.add(x, warn, refusalText(t, x.Count))
 		}
 		switch s, logged := x.Step.(*model.Log); {
 		case logged && x.Count > 1:
@@ -151,6 +153,24 @@ func (o *outcomes) addFailures() {
 			o.add(x, warn, s.Level.String()+" "+s.Text)
 		}
 	}
+}
+
+// refusalText describes n refused transitions, of which t is the first. Kafka refuses an illegal transition without
+// trying it. A legal one has failed for some other reason, such as a rejected write, which the text names.
+func refusalText(t graph.Transition, n int) string {
+	members := model.Plural(n, t.To.Noun())
+	if t.Illegal {
+		return members + " can't transition " + graph.EdgeText(t.Edge)
+	}
+
+	text := "could not move " + members + " to " + t.To.Short()
+	if t.From == t.To && t.To.Partition == model.OnlinePartition {
+		text = model.Plural(n, "election") + " failed"
+	}
+	if t.Reason == "" {
+		return text
+	}
+	return text + " (" + rootCause(t.Reason) + ")"
 }
 
 func (o *outcomes) addReplicas() {

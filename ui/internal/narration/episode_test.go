@@ -107,3 +107,29 @@ func TestEpisodeTitleSaysWhatIsUnusual(t *testing.T) {
 		expect(t, EpisodeTitle(e), want)
 	}
 }
+
+func TestOutcomesOfRefusedTransitions(t *testing.T) {
+	const rejection = "set /brokers/topics/clicks/partitions/0/state: ZooKeeper answered NOAUTH"
+	online := model.OnlinePartition
+	rejected := &model.RefusePartition{TopicPartition: clicks0, From: online, To: online, Reason: rejection}
+	noLeader := &model.RefusePartition{TopicPartition: clicks0, From: online, To: online, Reason: "nobody", NoLeader: "nobody"}
+	illegal := &model.RefusePartition{TopicPartition: clicks0, From: online, To: model.NewPartition, Invalid: true, Reason: "it is online"}
+	replica := &model.RefuseReplica{From: model.OnlineReplica, To: model.OfflineReplica, Reason: rejection}
+
+	for want, taken := range map[string]steps{
+		"2 elections failed (ZooKeeper answered NOAUTH)":                  {rejected, rejected},
+		"1 election failed (ZooKeeper answered NOAUTH)":                   {noLeader, rejected},
+		"1 partition can't transition Online → New":                       {illegal},
+		"could not move 1 replica to Offline (ZooKeeper answered NOAUTH)": {replica},
+	} {
+		expect(t, line(OutcomesOf(episodeWith(&model.BrokerChange{}, taken))).Text(), want)
+	}
+}
+
+func TestOutcomeOfDeletionDoesNotRepeatItsTopic(t *testing.T) {
+	queued := &model.Mark{Topic: "orders", Set: model.ToBeDeleted, On: true}
+	gone := &model.Mark{Topic: "orders", Set: model.ToBeDeleted}
+
+	expect(t, line(OutcomesOf(episodeWith(&model.TopicDeletion{}, steps{queued, gone}))).Text(), "topic gone")
+	expect(t, line(OutcomesOf(episodeWith(&model.BrokerChange{}, steps{gone}))).Text(), "orders gone")
+}
