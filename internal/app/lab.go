@@ -35,6 +35,9 @@ const labControllerID = 1000
 // labAskPeriod is how often the screen of a lab asks its brokers. They are quicker than real ones.
 const labAskPeriod = time.Second
 
+// demoRecords is how many records each partition of a demo's lab starts with, so that sizes mean something.
+const demoRecords = 50_000
+
 // LabOptions configures a lab's cluster and controller.
 type LabOptions struct {
 	Cluster lab.Options
@@ -454,6 +457,7 @@ func (l *Lab) leaveScenario() {
 	port := l.opt.Cluster.Port
 	l.opt.Cluster, l.config = l.plain.cluster, l.plain.config
 	l.opt.Cluster.Port = port
+	l.opt.Cluster.Records = demoRecords
 	l.config.BrokerConfig = maps.Clone(l.config.BrokerConfig)
 	l.config.AutoRebalance = false // it would hold the election that a demo offers
 	l.scenario.Store(nil)

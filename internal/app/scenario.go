@@ -105,6 +105,7 @@ func (l *Lab) prepare(s *script.Scenario, report ScenarioReport) error {
 	}
 	c := &l.opt.Cluster
 	c.Brokers, c.Topics, c.NoTopics = s.Brokers, s.Topics, s.Topics == nil
+	c.Records = int64(s.Records)
 	c.SessionTimeout, c.BuryAfter = s.Time(script.SessionTime), s.Time(script.BuryTime)
 	c.Setup = func(id int32, set *broker.Settings) { setBroker(s, id, set) }
 	l.scenario.Store(newScenarioRunner(l, s, report))

@@ -47,6 +47,8 @@ type Options struct {
 	Log func(string)
 	// Topics are created at the start; nil: the default topics.
 	Topics []model.CreateTopic
+	// Records is how many records each partition of those topics starts with.
+	Records int64
 	// Setup may change the settings of a broker before the broker is created.
 	Setup func(id int32, s *broker.Settings)
 	// SessionTimeout is that of the brokers; 0: two ticks. BuryAfter is how long the
@@ -247,6 +249,7 @@ func (l *Lab) populate(ctx context.Context) error {
 		if err := l.firstTopics(ids); err != nil {
 			return err
 		}
+		l.preloadRecords()
 	}
 	return l.startBrokers(ctx, ids)
 }
@@ -320,18 +323,38 @@ func (l *Lab) add(id int32) error {
 // cannot read.
 func (l *Lab) assigned() []int32 {
 	ids := map[int32]bool{}
-	for _, t := range l.topics() {
-		a, err := l.readTopic(t)
+	l.eachReplica(func(r model.Replica) { ids[r.Broker] = true })
+	return slices.Sorted(maps.Keys(ids))
+}
+
+// preloadRecords gives each assigned replica a log with Options.Records records. The brokers must not run yet.
+func (l *Lab) preloadRecords() {
+	if l.opt.Records == 0 {
+		return
+	}
+
+	l.eachReplica(func(r model.Replica) {
+		if b := l.brokers.Broker(r.Broker); b != nil {
+			b.Preload(r.TopicPartition, l.opt.Records)
+		}
+	})
+}
+
+// eachReplica calls visit for each assigned replica. It skips topic znodes that it cannot read.
+func (l *Lab) eachReplica(visit func(model.Replica)) {
+	for _, topic := range l.topics() {
+		a, err := l.readTopic(topic)
 		if err != nil {
 			continue
 		}
+
 		for i := range a.Partitions {
-			for _, id := range a.Partitions[i].Replicas {
-				ids[id] = true
+			p := &a.Partitions[i]
+			for _, id := range p.Replicas {
+				visit(model.Replica{TopicPartition: model.TP(topic, p.Partition), Broker: id})
 			}
 		}
 	}
-	return slices.Sorted(maps.Keys(ids))
 }
 
 func (l *Lab) settings(id int32) broker.Settings {

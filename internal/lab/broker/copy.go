@@ -28,6 +28,23 @@ func (c *Cluster) Produce(tp model.TopicPartition, n, size int64) (leader int32,
 	return leader, end, err
 }
 
+// Preload creates a log for tp that holds n committed records of the default size, as if they had been produced in
+// the first leader epoch. Call it before the broker first starts, with the same n for each replica of tp.
+func (b *Broker) Preload(tp model.TopicPartition, n int64) {
+	const firstLeaderEpoch = 0
+
+	b.c.withLock(func() {
+		l := b.disk.create(tp, model.Uuid{})
+		if l == nil {
+			return
+		}
+
+		l.records = l.records.with(firstLeaderEpoch, n, model.DefaultRecordSize, time.Now().UnixMilli())
+		l.watermark = n
+		b.c.written[tp] = true
+	})
+}
+
 // Writable returns nil if an acks=all write to tp would currently succeed, or an error explaining
 // why it wouldn't.
 func (c *Cluster) Writable(tp model.TopicPartition) (err error) {

@@ -145,7 +145,7 @@ func (p *parser) prose(t *tokens, word, text string) *ParseError {
 	return t.err
 }
 
-var headWords = append([]string{"title", "goal", "teaches", "hint", "brokers", "broker", "topic", "set", "protocol", "listener"}, append(slices.Clone(timeOrder), "start:", "reached:", "solution:")...)
+var headWords = append([]string{"title", "goal", "teaches", "hint", "brokers", "broker", "topic", "records", "set", "protocol", "listener"}, append(slices.Clone(timeOrder), "start:", "reached:", "solution:")...)
 
 // head reads one line of the head, which describes the cluster.
 func (p *parser) head(t *tokens) {
@@ -167,6 +167,11 @@ func (p *parser) head(t *tokens) {
 		}
 		s.Topics = append(s.Topics, c)
 		p.later = append(p.later, func() *ParseError { return fits(t, c, s.Brokers) })
+	case "records":
+		if s.Records > 0 {
+			t.fail(0, "records once")
+		}
+		s.Records = t.number("how many records", 1, maxRecords)
 	case "set":
 		s.settingLines = append(s.settingLines, t.line)
 		s.Settings = append(s.Settings, model.ChangeSetting{Name: t.text("the name of a setting"), Value: t.text("its value")})

@@ -19,6 +19,7 @@ type Scenario struct {
 	Brokers        int // how many; their ids start at 1
 	Special        []Special
 	Topics         []model.CreateTopic
+	Records        int                   // how many each partition of Topics starts with
 	Settings       []model.ChangeSetting // for the controller and all brokers, from the start
 	Protocol       string                // inter.broker.protocol.version; empty: the newest
 	ClientListener string                // the name of a second listener of all brokers; empty: they have one
@@ -154,6 +155,9 @@ func (s *Scenario) String() string {
 	}
 	if s.ClientListener != "" {
 		put("listener %s", model.QuoteWord(s.ClientListener))
+	}
+	if s.Records > 0 {
+		put("records %d", s.Records)
 	}
 	for _, x := range s.Special {
 		put("%s", x)

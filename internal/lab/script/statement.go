@@ -191,8 +191,10 @@ func fill(t *tokens) model.Command {
 	return c
 }
 
+const maxRecords = 1_000_000_000
+
 func produce(t *tokens) model.Command {
-	c := model.Produce{Records: t.number("how many records", 1, 1_000_000_000), Size: model.DefaultRecordSize}
+	c := model.Produce{Records: t.number("how many records", 1, maxRecords), Size: model.DefaultRecordSize}
 	t.must("to")
 	c.TopicPartition = t.partition()
 	if t.take("size") {
