@@ -132,7 +132,8 @@ func startLab(ctx context.Context, opt LabOptions, report ScenarioReport) (*Lab,
 	}
 	err = l.run(ctx, opt.forkPoint, debugger.Options{Engine: eng, Env: env, Mode: model.LabMode, Source: l.source(), ForkOf: opt.ForkOf, Address: l.cluster.Addr(),
 		Recorded: []func(model.Record){l.recorded}, StateChangeLog: opt.StateChangeLog, Journal: l.journal, Paused: opt.Paused, Scenarios: l.offered(),
-		Breakpoints: l.opt.Time.Breakpoints, HistoryBytes: opt.Time.HistoryBytes, Znodes: l.znodes, LabClock: l.clock, Refuses: l.refusal})
+		Breakpoints: l.opt.Time.Breakpoints, HistoryBytes: opt.Time.HistoryBytes, Znodes: l.znodes, LabClock: l.clock, Refuses: l.refusal,
+		NotesAllCommands: report != nil})
 	if err != nil {
 		return nil, errors.Join(err, l.Close())
 	}

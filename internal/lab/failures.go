@@ -175,7 +175,7 @@ func (l *Lab) expireSession(id int32) (string, error) {
 	if !ended {
 		return "", fmt.Errorf("%s has no session: exists %s: %s", who, path, code)
 	}
-	return fmt.Sprintf("session 0x%x of %s has expired", session, who), nil
+	return who + "'s session expired", nil
 }
 
 // Expire expires a ZooKeeper session. It returns an error if the session has already ended.

@@ -224,13 +224,35 @@ func (s *Session) forwardToLab(ctx context.Context, cmd pendingCommand) (async b
 				s.notice(model.Error, err.Error())
 			case text != "":
 				s.notice(model.Info, text)
-				_, produces := cmd.command.(model.Produce)
-				s.acceptNow(&model.Remarked{Text: text, Routine: produces})
+				if s.opt.NotesAllCommands || !s.eventWillReport(cmd.command) {
+					_, produces := cmd.command.(model.Produce)
+					s.acceptNow(&model.Remarked{Text: text, Routine: produces})
+				}
 			}
 			cmd.answer(text, err)
 		})
 	}()
 	return true
+}
+
+// eventWillReport reports whether the controller event that a lab command causes says the same as the command's own
+// note would. The history then gets no note, so that one action is one entry.
+func (s *Session) eventWillReport(c model.Command) bool {
+	if s.replacing || !s.opt.Engine.IsActive() {
+		return false
+	}
+
+	switch c := c.(type) {
+	case model.CreateTopic, model.AddPartitions:
+		return true
+	case model.DeleteTopic:
+		// If deletion is disabled, the event only removes the marker and does not name the topic.
+		return s.opt.Engine.Config().DeleteTopicEnable
+	case model.ExpireSession:
+		isController := c.Broker < 0
+		return isController
+	}
+	return false
 }
 
 // runUntil runs the controller until it reaches a step whose text contains the pattern c.Step. The

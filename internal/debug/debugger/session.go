@@ -57,6 +57,10 @@ type Options struct {
 	ElectsUncleanly func() bool
 	// ServeNewcomers sends metadata to the brokers that have started during a hold; see env.Newcomers.Serve.
 	ServeNewcomers func(registered []model.Broker) []int32
+
+	// NotesAllCommands adds a note to the history for each lab command, even if a controller event will say the same.
+	// A printed scenario run needs those notes, because it shows no summary of events.
+	NotesAllCommands bool
 }
 
 // A Session runs a Kafka controller that an operator can pause and step through.
