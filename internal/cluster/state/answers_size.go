@@ -4,7 +4,8 @@ import "kstate/model"
 
 // TopicSize returns the total size of a topic's logs across its assigned replicas. Leftover logs on
 // other brokers don't count, because deleting the topic wouldn't remove them. It returns false if
-// no replica's size is known.
+// no replica's size is known, or if some are unknown and the rest are empty: a lower bound of zero
+// says nothing.
 func (s *Cluster) TopicSize(name string) (size model.TopicSize, known bool) {
 	topic := s.View().Topic(name)
 	isNewerThanAnswers := s.answers.NewestTopic != 0 && s.TopicCzxid(name) > s.answers.NewestTopic
@@ -21,6 +22,10 @@ func (s *Cluster) TopicSize(name string) (size model.TopicSize, known bool) {
 				known = true
 			}
 		}
+	}
+
+	if missing && size.Bytes == 0 {
+		return model.TopicSize{}, false
 	}
 	size.Exact = known && !missing
 	return size, known

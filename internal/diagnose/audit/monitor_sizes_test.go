@@ -50,7 +50,11 @@ func TestTopicSizesCountTheAssignedReplicas(t *testing.T) {
 		"other dir failed":  {failDir, "3.0 kB"},
 		"log deleted":       {func(c *cluster) { delete(c.ask(3).Logs, "t") }, "2.0 kB"},
 		"leftover log":      {func(c *cluster) { c.assign("t", 1, `"0":[1,2]`) }, "2.0 kB"},
-		"created later":     {func(c *cluster) { c.Znodes.Edit(model.TopicPath("t")).Czxid++ }, "unknown"},
+		"only empty logs": {func(c *cluster) {
+			c.ask(1).Logs["t"][0].Bytes = 0
+			denyLogs(c, 2, 3)
+		}, "unknown"},
+		"created later": {func(c *cluster) { c.Znodes.Edit(model.TopicPath("t")).Czxid++ }, "unknown"},
 	} {
 		c := measured()
 		test.change(c)

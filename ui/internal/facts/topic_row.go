@@ -115,6 +115,9 @@ func (t TopicRow) SizeUnknown() string {
 	if _, known := t.sizes[t.Name]; known {
 		return ""
 	}
+	if len(t.sizes) > 0 {
+		return "some replicas' sizes are missing"
+	}
 	return "no broker has reported a size"
 }
 
