@@ -133,3 +133,20 @@ func TestDeletionPlansSayHowMuchTheyErase(t *testing.T) {
 		}
 	}
 }
+
+func TestDeletionPlansMentionTieredStorage(t *testing.T) {
+	for config, want := range map[string]bool{
+		`{"version":1,"config":{"remote.storage.enable":"true"}}`:  true,
+		`{"version":1,"config":{"remote.storage.enable":"false"}}`: false,
+		absent: false,
+	} {
+		p, err := prepared(t, world("/config/topics/t", config).Snapshot(), deletes("t"))
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		if got := strings.Contains(p.Outcome, "tiered storage will be erased"); got != want {
+			t.Errorf("with config %s, got %q, want tiered storage mentioned: %t", config, p.Outcome, want)
+		}
+	}
+}

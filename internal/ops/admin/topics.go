@@ -375,10 +375,31 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 	d.warnOfRecreatedTopic(topic)
 	d.plan.Outcome = "This will delete " + withReplicas(a.Partitions) + "."
 	d.describeErasedData(topic, z.Stat.Czxid)
+	d.describeTieredData(topic)
 	d.plan.Follow = "the deletion until the topic is gone or the request is rejected"
 	d.plan.Watch = []string{model.TopicPath(topic), model.ReassignPartitionsPath}
 	d.plan.follower = func() Follower { return &deletion{topic: topic, czxid: z.Stat.Czxid} }
 	return d.done()
+}
+
+// describeTieredData adds that a deletion also erases a topic's remote log segments, which the brokers don't count in
+// its size. An unreadable config must not prevent the deletion, so the read bypasses draft.call.
+// Kafka: RemoteLogManager.stopPartitions.
+func (d *draft) describeTieredData(topic string) {
+	if d.err != nil {
+		return
+	}
+
+	path := model.TopicConfigPath(topic)
+	read := d.do(&model.Call{Purpose: "plan", Ops: []model.Op{{Kind: model.OpGet, Path: path}}})
+	if len(read.Ops) != 1 || read.Ops[0].Code != model.CodeOK {
+		return
+	}
+
+	overrides, _ := model.DecodeConfig(path, read.Ops[0].Data) // the brokers would not follow an invalid one
+	if model.IsOn(overrides["remote.storage.enable"]) {
+		d.plan.Outcome += " Its data in tiered storage will be erased too."
+	}
 }
 
 // checkDeletion looks at delete.topic.enable. Brokers read it only from server.properties,
