@@ -108,11 +108,12 @@ func TestTallies(t *testing.T) {
 			"4 replicas: added to replicaStates",
 			"6 znodes: created /brokers/topics/prod.eu-west-1.orders",
 		}},
-		"queues come last": {func(w *world) {
+		"queues give way to other changes": {func(w *world) {
 			w.frame.QueueLen = 1
 			w.Epoch = 2
 			w.put("/controller_epoch", "2")
-		}, []string{"Controller: epoch 1 → 2", "1 znode: set /controller_epoch", "event queue: 0 → 1"}},
+		}, []string{"Controller: epoch 1 → 2", "1 znode: set /controller_epoch"}},
+		"only a queue": {func(w *world) { w.frame.QueueLen = 1 }, []string{"event queue: 0 → 1"}},
 	} {
 		var got []string
 		for _, x := range newWorld().after(step, c.change).tree().Tallies() {

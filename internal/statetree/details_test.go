@@ -41,7 +41,7 @@ func TestDetailsCompareMemoryAndZooKeeper(t *testing.T) {
 	}{
 		{nil, Controller, "activeControllerId", "1 = 1"},
 		{nil, Controller, "epoch", "1 = 1"},
-		{nil, partition, "state", "OnlinePartition = OnlinePartition"},
+		{nil, partition, "state", "OnlinePartition"},
 		{nil, partition, "reassigning", "no"},
 		{nil, partition, "ineligible", "no"},
 		{nil, partition + "/1", "leads", "yes = yes"},
@@ -63,8 +63,8 @@ func TestDetailsCompareMemoryAndZooKeeper(t *testing.T) {
 		{[]change{otherAssignment}, orders, "partition 0", ""},
 		{[]change{reassigned}, orders, "partition 0", "1,2, adding 2, removing none ≠ 1,2"},
 		{[]change{put("/admin/delete_topics/orders", "")}, orders, "to be deleted", "no ≠ yes"},
-		{[]change{remove("/brokers/ids/1")}, partition, "state", "OnlinePartition = OfflinePartition"},
-		{[]change{remove("/brokers/ids/1")}, partition + "/1", "state", "OnlineReplica = OfflineReplica"},
+		{[]change{remove("/brokers/ids/1")}, partition, "state", "OnlinePartition"},
+		{[]change{remove("/brokers/ids/1")}, partition + "/1", "state", "OnlineReplica"},
 
 		// What is absent differs.
 		{[]change{remove("/controller")}, Controller, "activeControllerId", "1 ≠ none"},

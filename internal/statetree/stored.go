@@ -2,13 +2,12 @@ package statetree
 
 import (
 	"fmt"
-	"slices"
 
 	"kstate/model"
 )
 
 // storedValues collects the values that ZooKeeper holds for a subject, reading the znodes as a
-// newly elected controller would.
+// newly elected controller would. It has no partition or replica states, which ZooKeeper doesn't store.
 type storedValues struct {
 	values
 	znodes Znodes
@@ -114,15 +113,11 @@ func (v *storedValues) addTopic(name string, view *model.View, d *Details) {
 		return
 	}
 	v.values = topicValues(t.ID, len(t.Partitions))
-	hosted := map[int32]int{}
 	replicas := 0
 	differing := 0
 	var assignments values
 	for _, p := range t.Partitions {
-		for _, broker := range p.Replicas {
-			hosted[broker]++
-			replicas++
-		}
+		replicas += len(p.Replicas)
 		remembered := view.Assignment(model.TP(name, p.Partition))
 		if remembered.Equal(p.ReplicaAssignment) {
 			continue
@@ -138,13 +133,6 @@ func (v *storedValues) addTopic(name string, view *model.View, d *Details) {
 		d.Notes = append(d.Notes, fmt.Sprintf("%d assignments differ from ZooKeeper's. The first %d are listed.", differing, maxListed))
 	}
 	v.add(attrReplicas, numberOf(replicas))
-	counts := map[model.ReplicaState]int{}
-	for broker, n := range hosted {
-		counts[v.replicaState(broker)] += n
-	}
-	for _, state := range model.ReplicaStates {
-		v.addCount(state, counts[state])
-	}
 	v.values = append(v.values, assignments...)
 }
 
@@ -171,7 +159,6 @@ func (v *storedValues) addPartition(s model.Subject) {
 	case s.Kind == model.ReplicaSubject:
 		v.values = roleValues(leadership, s.Broker)
 	default:
-		v.addIf(leadership != nil, attrState, textOf(v.partitionState(leadership).String()))
 		v.addLeadership(leadership)
 	}
 	t, known := v.topic(s.Topic)
@@ -180,23 +167,4 @@ func (v *storedValues) addPartition(s model.Subject) {
 	}
 	assignment, _ := t.Assignment(s.Partition)
 	v.addAssignment(&assignment)
-	if s.Kind == model.ReplicaSubject && slices.Contains(assignment.Replicas, s.Broker) {
-		v.add(attrState, textOf(v.replicaState(s.Broker).String()))
-	}
-}
-
-// Kafka: PartitionStateMachine.initializePartitionState.
-func (v *storedValues) partitionState(l *model.LeaderIsrAndControllerEpoch) model.PartitionState {
-	if l != nil && v.exists(model.BrokerIDPath(l.Leader)) {
-		return model.OnlinePartition
-	}
-	return model.OfflinePartition
-}
-
-// Kafka: ReplicaStateMachine.startup.
-func (v *storedValues) replicaState(broker int32) model.ReplicaState {
-	if v.exists(model.BrokerIDPath(broker)) {
-		return model.OnlineReplica
-	}
-	return model.OfflineReplica
 }

@@ -158,8 +158,16 @@ func including(set []string, texts ...string) []string {
 	return set
 }
 
-// tallies returns the worst first, and the queues last.
+// tallies returns the worst first, and lists such as the watches last. The queues grow and shrink at most steps, so
+// they appear only if nothing else has changed.
 func (cs *counters) tallies() (all []Tally) {
+	isQueue := func(c *counter) bool {
+		return c.first == eventQueue || c.first == requestBatch || c.first == requestQueues
+	}
+	if slices.ContainsFunc(cs.all, func(c *counter) bool { return !isQueue(c) }) {
+		cs.all = slices.DeleteFunc(cs.all, isQueue)
+	}
+
 	rank := func(c *counter) int {
 		if c.first.kind() == fieldRow {
 			return 1
@@ -167,6 +175,7 @@ func (cs *counters) tallies() (all []Tally) {
 		return -int(c.severity)
 	}
 	slices.SortStableFunc(cs.all, func(a, b *counter) int { return rank(a) - rank(b) })
+
 	for _, c := range cs.all {
 		all = append(all, Tally{Phrase: c.phrase(), Count: c.count, First: c.first, OfState: c.key.IsState()})
 	}

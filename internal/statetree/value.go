@@ -177,10 +177,9 @@ type Value struct {
 // Named returns a display-only Value with the given label and text.
 func Named(label, text string) Value { return Value{Key: Key{attrNamed, label}, Now: textOf(text)} }
 
-// Differs reports whether the in-memory value is known to differ from the one in ZooKeeper. It is
-// always false for states, which ZooKeeper doesn't store.
+// Differs reports whether the in-memory value is known to differ from the one in ZooKeeper.
 func (v Value) Differs() bool {
-	return !v.IsState() && v.Now.IsKnown() && v.Stored.IsKnown() && v.Now != v.Stored
+	return v.Now.IsKnown() && v.Stored.IsKnown() && v.Now != v.Stored
 }
 
 type values []Value

@@ -112,7 +112,7 @@ func TestDetails(t *testing.T) {
 		{"a broken state", put(statePath, `{"leader":"one"}`), partition, `state: `, `≠`},
 		{"an unreadable state", unreadable, partition, `cannot be read: NOAUTH`, `≠`},
 		{"no state", func(w *world) { w.tree.Remove(statePath) }, partition, `leader +1 +≠ none`, `cannot`},
-		{"a dead broker's replica", func(w *world) { w.tree.Remove("/brokers/ids/1") }, partition + "/1", `OnlineReplica +~Offline`, `leads .*≠`},
+		{"a dead broker's replica", func(w *world) { w.tree.Remove("/brokers/ids/1") }, partition + "/1", `state +OnlineReplica +│`, `leads .*≠`},
 		{"a stat", put("/controller", "{}"), "/controller", `(?s)cZxid = 0x5d .*ctime = Thu Jan 01 00:00:01 UTC 1970.*mZxid = 0x100000002.*ControllerChange`, `mtime|pZxid|cversion`},
 		{"a parent that was not read", put("/config/topics", ""), "/config", `unknown`, `dataVersion|null`},
 		{"an observed deletion", observed, partition, `state +unknown`, `OnlinePartition|≠`},

@@ -84,7 +84,7 @@ func TestFormerValuesStayInTheirColumn(t *testing.T) {
 		column := strings.Index(lines[0].Text(), "ZooKeeper")
 		for _, l := range lines[1:] {
 			stored := canvas.CutLeft(l.Text(), column)
-			if !regexp.MustCompile(`^(|yes|no|1|~Online)$`).MatchString(stored) {
+			if !regexp.MustCompile(`^(|yes|no|1)$`).MatchString(stored) {
 				t.Fatalf("at width %d, the column of ZooKeeper has %q", width, stored)
 			}
 		}

@@ -71,9 +71,6 @@ func (t table) memoryLines(v statetree.Value) []line {
 // withStored puts ZooKeeper's value beside that of the memory, or below it if it differs and does not fit.
 func (t table) withStored(lines []line, v statetree.Value) []line {
 	stored := span{faint, v.Stored.String()}
-	if v.IsState() {
-		stored.Text = "~" + statetree.ShortState(stored.Text)
-	}
 	mark := span{plain, "  "}
 	if v.Differs() {
 		mark = span{warn, "≠ "}
@@ -84,7 +81,7 @@ func (t table) withStored(lines []line, v statetree.Value) []line {
 	case !v.Stored.Applies():
 	case gap >= 0 && t.stored+canvas.Width(stored.Text) <= t.width:
 		lines[0] = append(lines[0], span{plain, blanks(gap)}, mark, stored)
-	case v.Stored == v.Now && v.Now.IsKnown() && !v.IsState():
+	case v.Stored == v.Now && v.Now.IsKnown():
 		if gap := min(t.stored, t.width-1) - canvas.Width(lines[0].Text()); gap > 0 {
 			lines[0] = append(lines[0], span{faint, blanks(gap) + "="})
 		}
