@@ -21,7 +21,7 @@ func TestFindingAndGoingBack(t *testing.T) {
 		{"2|/|'deleting|enter", "clicks", "!orders"},
 		{"3|/|'down|enter", "1 of 3 brokers"},
 		{">Queue|/|'x|enter", "nothing matches x", "!► clicks"},
-		{">Requests|/|'broker:2|enter", " 2 up", "! 1 up"},
+		{">Requests|/|'broker:2|enter", " 2  up", "! 1  up"},
 		{"5|/|'orders-1@3 bad|enter", "broker 3 went down", "!clicks queued"},
 		{"v|/|'topic=audit bad|enter", "audit-0 OnlinePartition -> Offline", "!orders"},
 		{">Map|/|'broker=1|enter", "clicks-0   ✓ deleted          ·                  ✗ waiting", "orders-2   ● leader           ○ in sync          ✗ down", "!audit"},

@@ -94,53 +94,80 @@ func (l *filteredList[K, R]) drawGrid(a area, f *model.Frame, focused bool, name
 	l.drawEmpty(a, "no "+l.kind.noun+"s")
 }
 
-// fit shares w cells among the columns. They only grow, so that they don't jump while the list
-// scrolls. If there is not enough room, the spare ones go, and then the widest give way.
+// The widths to which names and notes are cut before a column is dropped for them.
+const (
+	leastNames = 44
+	leastNotes = 24 // notes begin with the worst
+)
+
+// fit shares w cells among the columns.
 func (l *filteredList[K, R]) fit(rows [][]string, w int) canvas.Table {
+	t := l.measure(rows, w)
+	last := len(t) - 1
+	hasNamesAndNotes := l.kind.short != nil
+
+	// The first spare column repeats what others say, so it goes before any text is cut. The rest go only if cutting
+	// the names and notes would not be enough.
+	for n, field := range l.kind.spare {
+		tolerated := canvas.Margin
+		if n > 0 && hasNamesAndNotes {
+			tolerated += max(0, t[0].Width-leastNames) + max(0, t[last].Width-leastNotes)
+		}
+
+		isSortKey := l.kind.fields.Find(field) == l.by
+		if t.Width()-w > tolerated && !isSortKey {
+			i := slices.IndexFunc(l.kind.columns, func(c gridColumn[R]) bool { return c.field == field })
+			t[i].Width = 0
+		}
+	}
+
+	for hasNamesAndNotes && t.Width() > w && t[last].Width > leastNotes {
+		t[last].Width--
+	}
+	for t.Width() > max(w, 0) {
+		widest := 0
+		for i := range t {
+			if t[i].Width > t[widest].Width {
+				widest = i
+			}
+		}
+		t[widest].Width--
+	}
+
+	if w-t.Width() >= len(t) {
+		for i := range t {
+			t[i].Extra = 1
+		}
+	}
+	return t
+}
+
+// measure returns the columns with the widths that their contents need, up to w each. The widths only grow, so that
+// the columns don't jump while the list scrolls. An optional column without any value is hidden.
+func (l *filteredList[K, R]) measure(rows [][]string, w int) canvas.Table {
 	t := make(canvas.Table, len(l.kind.columns))
 	if l.widths == nil {
 		l.widths = make([]int, len(t))
 	}
-	over := len(t) - 1 - w
+
 	for i, c := range l.kind.columns {
 		field := l.kind.fields.Find(c.field)
-		isNumber := field.Number != nil && c.text == nil // or it runs into the next
-		t[i] = canvas.Column{Title: c.title, Right: isNumber || field.Size != nil}
+		t[i] = canvas.Column{Title: c.title, Right: field.Number != nil || field.Size != nil}
 		if field == l.by {
 			t[i].Title += map[bool]string{false: "↑", true: "↓"}[l.reversed]
 		}
+
 		hasValue := func(row []string) bool { return row[i] != words.NotKnown }
 		if field != l.by && slices.Contains(l.kind.optional, c.field) && !slices.ContainsFunc(rows, hasValue) {
 			l.widths[i] = 0
-			over--
 			continue
 		}
+
 		l.widths[i] = max(l.widths[i], canvas.Width(t[i].Title))
 		for _, row := range rows {
 			l.widths[i] = max(l.widths[i], min(canvas.Width(row[i]), w))
 		}
-		over += l.widths[i]
-	}
-	widths := slices.Clone(l.widths)
-	for _, field := range l.kind.spare {
-		i := slices.IndexFunc(l.kind.columns, func(c gridColumn[R]) bool { return c.field == field })
-		if over > canvas.Margin && widths[i] > 0 && l.kind.fields.Find(field) != l.by { // the margin is not worth a column
-			over -= widths[i] + 1
-			widths[i] = 0
-		}
-	}
-	const leastNotes = 24
-	for last := len(t) - 1; over > 0 && l.kind.short != nil && widths[last] > leastNotes; over-- { // they begin with the worst
-		widths[last]--
-	}
-	for ; over > 0; over-- {
-		widths[slices.Index(widths, slices.Max(widths))]--
-	}
-	for i := range t {
-		t[i].Width, t[i].Gap = widths[i], min(-over/len(t), 2)
-		if widths[i] == 0 {
-			t[i].Gap = -1
-		}
+		t[i].Width = l.widths[i]
 	}
 	return t
 }

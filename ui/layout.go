@@ -21,7 +21,10 @@ const (
 
 	narrowPane = minWidth // below this width, the entries of a pane take several rows
 
-	wideSide = 56 // the least width of a pane beside a list
+	// The pane beside the topics grows from narrowSide to wideSide, once the list has wideList columns.
+	narrowSide = 43
+	wideSide   = 56
+	wideList   = 132
 )
 
 func (d *dashboard) tooSmall() bool { return d.w < minWidth || d.h < minHeight }
@@ -182,7 +185,8 @@ func (d *dashboard) drawTopics(a area) {
 		grid = framed(a)
 		a = grid.Take(n)
 	case a.W >= roomy+wideSide:
-		a, grid = framedColumns(a, a.W-wideSide-1)
+		side := min(max(a.W-wideList, narrowSide), wideSide)
+		a, grid = framedColumns(a, a.W-side-1)
 	default:
 		a = framed(a)
 	}

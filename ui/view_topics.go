@@ -38,7 +38,7 @@ var topicRows = &rowKind[string, facts.TopicRow]{
 			return ids
 		}},
 	},
-	columns: []gridColumn[facts.TopicRow]{{"TOPIC", "topic", nil}, {"PARTITIONS", "partitions", nil}, {"OFFLINE STATE", "leaderless", nil},
+	columns: []gridColumn[facts.TopicRow]{{"TOPIC", "topic", nil}, {"PARTITIONS", "partitions", nil}, {"LEADERLESS", "leaderless", nil},
 		{"RF", "rf", facts.TopicRow.FactorText}, {"MIN ISR", "min-isr", facts.TopicRow.MinISRText},
 		{"SIZE", "size", facts.TopicRow.SizeText}, {"NOTES", "notes", nil}},
 	optional:  []string{"size"},

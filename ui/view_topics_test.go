@@ -4,10 +4,11 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/lab/script"
 	"kstate/model"
 )
 
-// The column OFFLINE STATE does not count such a partition, so its topic would look well.
+// The column LEADERLESS does not count such a partition, so its topic would look well.
 func TestATopicWithAnUnreadStateHasANote(t *testing.T) {
 	c := labCluster()
 	c.SetUnseen(model.TP("orders", 0), "NOAUTH")
@@ -110,4 +111,29 @@ func TestSizeFollowsTheLab(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "sizes", "brokers 3\ntopic orders 1x3\nstart:\n expect eventually writable orders-0\n produce 400 to orders-0\n wait idle\n")
 	o.play(`2|~orders .* 120.0 kB|D|~It will erase 120.0 kB|esc|K|ctrl+u|'3|y|~>=80.0 kB`)
+}
+
+func TestScenarioRecordsAreReplicated(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "records", "brokers 3\ntopic orders assignment 1,2\nrecords 400\nstart:\n wait idle\n")
+
+	o.play(`2|~orders .* 80.0 kB`)
+	if got := o.frame.History.Episodes.Len(); got != 1 {
+		t.Errorf("got %d recent events, want only the controller's election", got)
+	}
+
+	o.sendCommand(model.Reassign{TopicPartition: model.TP("orders", 0), Target: []int32{1, 2, 3}})
+	o.play(`~orders .* 120.0 kB`)
+}
+
+func TestTopicColumnsSurviveLongNames(t *testing.T) {
+	t.Parallel()
+	text, _ := script.Text("production")
+	o, _ := openScenario(t, "production", text)
+
+	for _, w := range []int{120, 160} {
+		o.resize(w, 36)
+		o.turnTo("Topics")
+		o.play(`~PARTITIONS  RF  MIN ISR +SIZE  NOTES.*trace-span.v1 +6   1        1  +>=1.0 GB  1 offline`)
+	}
 }

@@ -3,9 +3,9 @@ package canvas
 // A Column describes the title, width and alignment of one Table column.
 type Column struct {
 	Title string
-	Width int
+	Width int // 0 hides the column
 	Right bool
-	Gap   int // cells behind it, besides the usual one
+	Extra int // cells behind it, in addition to Gap
 }
 
 // A Table is a set of fixed-width columns for drawing a header and rows of text.
@@ -16,8 +16,21 @@ func (t Table) Place(put func(i, x, w int)) {
 	x := 0
 	for i, c := range t {
 		put(i, x, c.Width)
-		x += c.Width + 1 + c.Gap
+		if c.Width > 0 {
+			x += c.Width + Gap + c.Extra
+		}
 	}
+}
+
+// Width returns the number of cells from the start of the first column to the end of the last visible one.
+func (t Table) Width() int {
+	end := 0
+	t.Place(func(_, x, w int) {
+		if w > 0 {
+			end = x + w
+		}
+	})
+	return end
 }
 
 // Header draws the column titles in the area's first row and returns the rest of the area.

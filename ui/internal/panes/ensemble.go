@@ -17,7 +17,7 @@ func DrawEnsemble(a area, e *model.Ensemble) area {
 	}
 	height := min(len(e.Servers)+listChrome, a.H/2)
 	info := fmt.Sprintf("%d of %d known to be serving", e.Count(model.ServerServing), len(e.Servers))
-	t := canvas.Table{{Title: "SERVER", Width: len("SERVER"), Gap: 1}, {Title: "ROLE", Width: 24}, {Title: "LATENCY AVG / MAX", Width: 20}}
+	t := canvas.Table{{Title: "SERVER", Width: len("SERVER")}, {Title: "ROLE", Width: len("does not report its state")}, {Title: "LATENCY AVG / MAX", Width: 20}}
 	for _, s := range e.Servers {
 		t[0].Width = max(t[0].Width, min(len(s.Address), a.W/2))
 	}

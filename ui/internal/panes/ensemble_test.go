@@ -21,8 +21,8 @@ func TestEnsemble(t *testing.T) {
 	checkPicture(t, "three servers", strings.TrimLeft(got, "\n"), `
 (the last row of the rest)
 ─ ZooKeeper ─ 2 of 3 known to be serving ───────────────────
- SERVER    ROLE                     LATENCY AVG / MAX
- zk1:2181  leader                   0.5 / 1000 ms
- zk2:2181  is serving               -
- zk3:2181  is not serving requests  -`)
+ SERVER    ROLE                       LATENCY AVG / MAX
+ zk1:2181  leader                     0.5 / 1000 ms
+ zk2:2181  is serving                 -
+ zk3:2181  is not serving requests    -`)
 }
