@@ -44,6 +44,11 @@ func showNext(by int) action {
 // move returns an action that moves the cursor. In a log, the screen then shows the cluster as it was at that row.
 func move(m canvas.Movement) action {
 	return func(d *dashboard) {
+		if d.view == &d.graphs && !d.zoomed {
+			d.moveInGraphs(m)
+			return
+		}
+
 		d.view.move(d.frame, m)
 		d.lookAtCursor(d.view)
 	}

@@ -337,11 +337,34 @@ func TestRefusedEdgeThatIsNotLegal(t *testing.T) {
 
 // Each state and edge can be selected, and says in one row of 80 columns what it means.
 func TestEveryItemSaysWhatItMeans(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).typed("4")
+	s := newScreen(labFrame(), 80, 24).typed("4", "z")
 	for _, item := range panes.GraphItems[1:] {
 		if s.typed("down"); s.graphs.selected != item || graph.StateMeanings[item.From] == "" || !item.IsState() && graph.EdgeMeanings[graph.Edge(item)] == "" {
 			t.Fatalf("%v is selected, want %v with a meaning", s.graphs.selected, item)
 		}
 		holds(t, "its meaning", s.text(), item.Meaning().Text())
+	}
+}
+
+func TestGraphCursorVisitsOnlyWhatIsInUse(t *testing.T) {
+	t.Parallel()
+	o := plainLab(t)
+	o.play("D|'orders|enter|s|~Next ═ +Take 3|right|~Last ━ +Took 3|right|~Next ═ +Take 9|right|~Last ━ +Took 9")
+
+	var got []string
+	for range 5 {
+		o.typed("down")
+		got = append(got, o.graphs.selected.Condition())
+	}
+
+	want := []string{
+		"from=OnlineReplica state=OfflineReplica",
+		"state=OfflineReplica",
+		"from=OfflineReplica state=ReplicaDeletionStarted",
+		"state=NonExistentPartition",
+		"from=OnlineReplica state=OfflineReplica",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got the stops %q, want %q", got, want)
 	}
 }

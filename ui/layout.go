@@ -166,8 +166,13 @@ func framedColumns(a area, w int) (left, right area) {
 	return left.Stack(), a.Stack()
 }
 
-// drawZoomedGraphs prefers larger graphs to a frame.
+// drawZoomedGraphs prefers larger graphs to a frame. The last row explains the selected state or edge.
 func (d *dashboard) drawZoomedGraphs(a area) {
+	meaning := a.TakeLast(1).Indented()
+	if d.graphs.hasSelection() {
+		meaning.PutLine(0, d.graphs.selected.Meaning())
+	}
+
 	const borders = 2
 	pair := graph.AllStates.Fitting(a.W, a.H)
 	if hasRoomForFrames(a) && pair != nil && pair.Height()+borders <= a.H {

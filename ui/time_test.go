@@ -62,7 +62,7 @@ func TestTheLogMovesTheWholeScreen(t *testing.T) {
 func TestBreakpointsFromWhereOneLooks(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "stops", deadBroker)
-	o.play(`4|down|down|*|~from=NonExistentPartition state=NewPartition|down|enter|~\*1|C|'late|tab|'4|~leaders per broker: 2; replicas: 2.*layout: 0→|enter|y|` + nextIs("PAUSED", "late-0") + "|N|~stopped at breakpoint 1|esc")
+	o.play(`4|z|down|down|z|*|~from=NonExistentPartition state=NewPartition|down|enter|~\*1|C|'late|tab|'4|~leaders per broker: 2; replicas: 2.*layout: 0→|enter|y|` + nextIs("PAUSED", "late-0") + "|N|~stopped at breakpoint 1|esc")
 	o.play(`esc|*|G|~1 on .*1 hit|enter|~1 off|g|e|'finding:deletion-blocked topic=orders|enter|~\*1|space|~RUNNING|D|'orders|enter|y|~PAUSED|N|~stopped at breakpoint 2|esc|*|G|d`)
 	o.until("one breakpoint", func() bool { return len(o.frame.Breakpoints) == 1 })
 }

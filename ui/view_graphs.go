@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/narration"
 	"kstate/ui/internal/panes"
@@ -76,6 +77,16 @@ func (d *dashboard) drawGraphs(a area, pair *graph.Pair) {
 	d.motion.apply(out)
 	d.graphs.scene, d.graphs.pair = out, pair
 	d.drawView(a, &d.graphs)
+}
+
+// moveInGraphs moves the cursor among the states and edges that are in use. Zoomed graphs offer all of them instead.
+func (d *dashboard) moveInGraphs(m canvas.Movement) {
+	// Which edges are lit is decided while drawing, and keys can arrive faster than the screen is drawn.
+	d.render()
+
+	if g := &d.graphs; g.scene != nil {
+		g.selected = g.scene.MovedInUse(g.selected, m, g.pair)
+	}
 }
 
 // drawGraphsPane centres the graphs, below a title if the area has a row for it.
