@@ -174,7 +174,7 @@ func TestACutQueueNamesItsKey(t *testing.T) {
 		c.QueueTopicDeletion(topic)
 	}
 	s := newScreen(frameWith(c), 120, 36)
-	holds(t, "Home", s.text(), "1 more in Queue")
+	holds(t, "Home", s.text(), "1 more; press 4")
 	holds(t, "Step", s.typed("4").text(), "2 of 3 topics; press 4 for all")
 	holds(t, "the queue", s.typed("4").text(), "─ 3 topics")
 }

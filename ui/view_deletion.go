@@ -18,7 +18,7 @@ import (
 type deletionList struct {
 	filteredList[string, deletionRow]
 	following *story.Following
-	detailed  bool // the followed topic's stages matter more than other topics, as in the Step view
+	detailed  bool // in the Step view, the followed topic's stages matter more than other topics, and Kafka's sets are named
 }
 
 type deletionRow struct {
@@ -139,7 +139,7 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 	info := l.titleInfo(f, len(rows), hidden)
 	switch x, ok := l.following.Deletion(now, followed); {
 	case hidden > 0 && !focused && a.W < narrowPane:
-		info = itoa(hidden) + " more in Queue"
+		info = itoa(hidden) + " more; press 4"
 	case hidden > 0 && !focused && l.detailed:
 		info += "; press 4 for all"
 	case hidden > 0 && !focused:
@@ -147,7 +147,7 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 	case a.W < narrowPane, l.query != "", hidden > 0:
 	case len(rows) > 1:
 		info = panes.WithIneligible(info, f, rows)
-	case ok && len(panes.DeletionLines(now, &x)) > details:
+	case ok && l.detailed && len(l.detailLines(now, &x)) > details:
 		info = panes.WithSets(info, &x, a.W-canvas.Width("─ "+title+" ─  ─"))
 	}
 	a = a.Title(title, focused, info)
@@ -167,11 +167,8 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 			l.offer(first, x.Topic, focused && x.Topic == l.cursor)
 		}
 		if x.Topic == followed {
-			lines := panes.DeletionLines(now, x)
+			lines := l.detailLines(now, x)
 			lines = lines[:min(len(lines), details)]
-			if a.W < narrowPane {
-				lines = panes.SetLines(x, a.H-2*len(rows[i+1:]))
-			}
 			a.Take(len(lines)).PutLines(lines)
 		}
 	}
@@ -180,6 +177,15 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 	} else if len(rows)+hidden == 0 && f.View != nil {
 		a.Put(1, 0, faint, emptyQueueText(f))
 	}
+}
+
+// detailLines returns the rows below the followed topic, most useful first.
+func (l *deletionList) detailLines(f *model.Frame, x *story.Deletion) []line {
+	lines := panes.DeletionLines(f, x)
+	if l.detailed && x.Sets != nil {
+		lines = append(lines, panes.SetsLine(x))
+	}
+	return lines
 }
 
 func emptyQueueText(f *model.Frame) string {

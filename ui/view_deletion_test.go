@@ -44,11 +44,13 @@ func TestLiveDeletionIsOneRowOfTheLog(t *testing.T) {
 	}
 }
 
-func TestBlockedDeletionNamesItsSetWithoutAKey(t *testing.T) {
+func TestBlockedDeletionNamesItsSetOnlyInStep(t *testing.T) {
 	f := troubleFrame()
 	for _, size := range [][2]int{{80, 24}, {120, 36}, {200, 50}} {
 		screen := newScreen(f, size[0], size[1])
-		holds(t, "Home", screen.text(), "topicsIneligibleForDeletion")
+		if home := screen.text(); strings.Contains(home, "topicsIneligibleForDeletion") {
+			t.Errorf("Home names one of Kafka's sets:\n%s", home)
+		}
 		holds(t, "Step", screen.typed("4").text(), "topicsIneligibleForDeletion")
 	}
 }
@@ -70,6 +72,6 @@ func TestObserverInfersTheSetsOfABlockedDeletion(t *testing.T) {
 		o.resize(120, 36)
 		o.until("that the controller is followed", func() bool { return o.frame.Following != nil && o.frame.Following.On })
 		live.Session().Do(model.DeleteTopic{Topic: "orders"})
-		o.play("~~ in topicsWithDeletionStarted.*~ in topicsIneligibleForDeletion")
+		o.play("4|~~ .*topicsWithDeletionStarted, topicsIneligibleForDeletion")
 	})
 }

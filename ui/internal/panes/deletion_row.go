@@ -139,7 +139,7 @@ func DrawNarrowDeletion(first, second area, f *model.Frame, x *story.Deletion, f
 
 func retriesText(x *story.Deletion) string {
 	switch x.Retries {
-	case -1:
+	case -1, 0: // unknown, or none
 		return ""
 	case 1:
 		return "1 retry"
@@ -191,10 +191,13 @@ func DeletionLines(f *model.Frame, x *story.Deletion) []line {
 	if fix := fixLine(f, x.Topic); fix != nil && x.Waits != nil {
 		lines = append(lines, append(line{margin}, fix...))
 	}
-	if x.Sets != nil {
-		lines = append(lines, line{margin, {faint, words.Marked("in "+model.FirstOf(x.Sets, len(x.Sets), ", "), x.Inferred)}})
-	}
 	return lines
+}
+
+// SetsLine names the controller's deletion sets that contain x's topic, such as topicsToBeDeleted.
+func SetsLine(x *story.Deletion) line {
+	names := model.FirstOf(x.Sets, len(x.Sets), ", ")
+	return line{{plain, "   "}, {faint, words.Marked("in "+names, x.Inferred)}}
 }
 
 // WithIneligible appends the number of topics that are ineligible for deletion to the deletion
@@ -232,18 +235,4 @@ func WithSets(count string, x *story.Deletion, w int) string {
 		lead = canvas.Ellipsis + ", "
 	}
 	return count
-}
-
-// SetLines returns one line for each of the controller's deletion sets that contains x's topic,
-// such as topicsToBeDeleted. If there are more than h sets, it lists only the last h.
-func SetLines(x *story.Deletion, h int) (lines []line) {
-	omitted := max(0, len(x.Sets)-max(0, h))
-	for i, set := range x.Sets[omitted:] {
-		margin := "   "
-		if i == 0 && omitted > 0 {
-			margin = " " + canvas.Ellipsis + " "
-		}
-		lines = append(lines, line{{faint, margin + words.Marked("in "+set.String(), x.Inferred)}})
-	}
-	return lines
 }

@@ -74,7 +74,7 @@ func TestDeletionSetsGiveWayFromTheFirst(t *testing.T) {
 	} {
 		checkPicture(t, itoa(w)+" columns", WithSets("1 topic", blockedDeletion(), w), want)
 	}
-	checkPicture(t, "one row", pictureOfLines(SetLines(blockedDeletion(), 1)), " … in topicsIneligibleForDeletion")
+	checkPicture(t, "a row of their own", pictureOfLines([]line{SetsLine(blockedDeletion())}), "   in topicsToBeDeleted, topicsIneligibleForDeletion")
 }
 
 func TestQueueTitleCountsIneligibleTopics(t *testing.T) {
