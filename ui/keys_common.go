@@ -100,7 +100,7 @@ func clusterKeys(d *dashboard) []binding {
 		{Binding: bind("reset", "X"), does: "reset the lab to its initial state",
 			disabled: labOnly, run: open(newReset)},
 		{Binding: bind("scenarios", "x"), does: "pick a demo or a scenario", footer: often, near: &d.home, disabled: noScenarios,
-			label: func(*dashboard) string { return "demos" }, idle: func(d *dashboard) bool { return d.frame.Scenario == nil }, run: open(newPicker)},
+			label: func(*dashboard) string { return "demos" }, idle: func(d *dashboard) bool { return welcomes(d.frame) }, run: open(newPicker)},
 		{Binding: bind("scenario", "H"), does: "show the scenario's goal, remaining tasks, hints and solution",
 			disabled: noScenario, run: open(newExercise)},
 		forkKey, compareKey,

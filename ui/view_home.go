@@ -18,7 +18,6 @@ type home struct {
 	filteredList[string, *model.Concern]
 	worst   string        // the key of the worst finding so far
 	demo    demo          // the selected one, while the lab offers them
-	onNotes bool          // the cursor is on the findings below them
 	summary canvas.Scroll // of Kafka's logs
 }
 
@@ -97,12 +96,9 @@ func (h *home) move(f *model.Frame, m canvas.Movement) {
 	switch {
 	case panes.ShowsSummary(f):
 		h.summary.Move(m)
-	case !h.inMenu(f):
-		before := h.concern(f)
+	case !welcomes(f):
 		h.filteredList.move(f, m)
-		h.onNotes = welcomes(f) && (m != canvas.MoveUp || h.concern(f) != before)
 	case m == canvas.MoveDown:
-		h.onNotes = h.demo == moreExercises && hasConcerns(f)
 		h.demo = min(h.demo+1, moreExercises)
 	case m == canvas.MoveUp:
 		h.demo = max(h.demo-1, 0)
@@ -179,12 +175,7 @@ func (h *home) draw(a area, f *model.Frame, focused bool) {
 	switch {
 	case panes.ShowsSummary(f):
 		h.drawSummary(a, f, focused)
-	case !welcomes(f):
-		h.drawFindings(a, f, focused)
-	case hasConcerns(f) && a.H >= welcomeHeight+leastFindings:
-		h.drawWelcome(a.Take(welcomeHeight), f, focused)
-		h.drawFindings(a, f, focused && h.onNotes)
-	case h.inMenu(f):
+	case welcomes(f):
 		h.drawWelcome(a, f, focused)
 	default:
 		h.drawFindings(a, f, focused)

@@ -35,7 +35,7 @@ func TestTheFirstScreenShowsADeletion(t *testing.T) {
 	t.Parallel()
 	o := plainLab(t)
 	o.play("enter|~delete topic orders.*s step  y delete|s|" + strings.Repeat("right|", 9) + `~9 of 9 +deleted.*orders was deleted|~\n RUNNING`)
-	o.play("right|~→: orders was deleted|left|~ PAST |~Next ═  Remove znodes for orders|.|~RUNNING|1|~► Trigger a preferred election")
+	o.play("right|~→: orders was deleted|left|~ PAST |~Next ═  Remove znodes for orders|.|~RUNNING|1|~No problems found.*x demos")
 }
 
 // electionDialog is where the second demo goes without a key.
@@ -74,17 +74,17 @@ func TestTheDemosLeadFromOneToTheNext(t *testing.T) {
 	}
 }
 
-func TestNotesStandBelowTheDemos(t *testing.T) {
+func TestFindingsComeBeforeTheDemos(t *testing.T) {
 	s := newStage()
 	defer s.engine.Close()
 	f := s.start(4).run(nil)
 	f.Scenarios = make([]model.Scenario, 2)
+	f.History = model.HistoryView{} // the lab is otherwise untouched
+
 	screen := newScreen(f, 80, 24)
-	holds(t, "Home", screen.text(), "► Step through a deletion", "↓ 1 note")
-	holds(t, "a larger Home", newScreen(f, 120, 36).text(), "► Step through a deletion", "broker 4 has no replicas")
-	holds(t, "the note", screen.typed("end", "down").text(), "broker 4 has no replicas")
+
+	holds(t, "Home", screen.text(), "Needs attention", "broker 4 has no replicas")
 	holds(t, "its explanation", screen.typed("enter").text(), "Why ─ broker 4")
-	holds(t, "back in the menu", screen.typed("esc", "up").text(), "► 2 scenarios")
 }
 
 // Each step says what it has done and what comes next, with the numbers on the edges, and back again.

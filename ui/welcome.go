@@ -1,8 +1,6 @@
 package ui
 
 import (
-	"slices"
-
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/panes"
@@ -20,21 +18,22 @@ func demoMenu(f *model.Frame) [demoCount]demoEntry {
 	}
 }
 
-// welcomes tells that Home offers the demos. A lab with data of its own, a goal, a problem or a held step has
-// none, because a demo resets the lab.
+// welcomes reports whether Home offers the demos in place of the findings. It does so only in a lab in which nothing
+// has happened yet, and which has no data of its own, goal, finding or held step, because a demo resets the lab.
 func welcomes(f *model.Frame) bool {
-	problem := func(c model.Concern) bool { return c.Severity != model.SeverityInfo }
+	if f.Mode != model.LabMode || f.Scenario != nil || f.Scenarios == nil || f.Past != nil {
+		return false
+	}
+
+	isUntouched := f.History.Episodes.Len() <= 1 // the first episode is the controller's election
 	holdsStep := f.Run == model.Paused && f.At != nil && f.Controller.Self
-	return f.Mode == model.LabMode && !holdsStep && f.Scenario == nil && f.Scenarios != nil && f.Past == nil &&
-		(f.Attention == nil || !slices.ContainsFunc(f.Attention.Concerns, problem) && f.Attention.Unknown == "")
+	hasFindings := hasConcerns(f) || (f.Attention != nil && f.Attention.Unknown != "")
+	return isUntouched && !holdsStep && !hasFindings
 }
 
 func hasConcerns(f *model.Frame) bool { return f.Attention != nil && len(f.Attention.Concerns) > 0 }
 
-// inMenu tells that the cursor is on a demo, and not on the notes below them.
-func (h *home) inMenu(f *model.Frame) bool { return welcomes(f) && !(h.onNotes && hasConcerns(f)) }
-
-func (d *dashboard) welcoming() bool { return d.view == &d.home && d.home.inMenu(d.frame) }
+func (d *dashboard) welcoming() bool { return d.view == &d.home && welcomes(d.frame) }
 
 const (
 	welcomeHeight = 6
@@ -45,10 +44,6 @@ func (h *home) drawWelcome(a area, f *model.Frame, focused bool) {
 	const title = "A simulated cluster: try anything"
 	list := a.Title(title, focused, "")
 	st, verdict := panes.AllClear(f)
-	if hasConcerns(f) {
-		st = faint
-		verdict = "↓ " + model.Plural(len(f.Attention.Concerns), "note")
-	}
 	if len(title)+canvas.Width(verdict)+2*frameWidth <= a.W {
 		a.PutRight(a.W-1, 0, st, " "+verdict+" ")
 	}
@@ -63,11 +58,8 @@ func (h *home) drawWelcome(a area, f *model.Frame, focused bool) {
 		item := list.Take(1)
 		end := item.Put(3, 0, strong, canvas.Pad(x.name, len(all[electionDemo].name)+keyGap))
 		item.Put(end+1, 0, plain, x.about)
-		chosen := demo(i) == h.demo && h.inMenu(f)
-		onRow(item, focused && chosen, func() {
-			h.demo = demo(i)
-			h.onNotes = false
-		})
+		chosen := demo(i) == h.demo
+		onRow(item, focused && chosen, func() { h.demo = demo(i) })
 		if chosen {
 			item.Put(1, 0, strong, "►")
 			item.Sub(0, 0, end, 1).Select(0)
