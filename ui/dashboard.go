@@ -39,7 +39,8 @@ type dashboard struct {
 	shown              narration.ShownSteps // see step
 	chart, chartOfCopy panes.HealthChart
 
-	refusedForecast *model.Forecast // the last one that had the wrong step size
+	refusedForecast      *model.Forecast // the last one that had the wrong step size
+	listenerAwaitedSince int64           // in Unix milliseconds, or 0; see noteListenerWait
 
 	// The views. Each keeps its own cursor, filter and scroll position.
 	home       home
@@ -158,6 +159,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	d.noteHealth(d.frame, f)
 	d.frame, d.dirty = f, true
 	d.pace.Note(f)
+	d.noteListenerWait()
 	d.following.Update(f)
 	d.noteMotion()
 	d.syncInspector()

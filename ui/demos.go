@@ -200,6 +200,10 @@ func (d *dashboard) demoHint() line {
 	if run == nil {
 		return nil
 	}
+	if _, elects := d.dialogs.top().(*election); elects && d.inAct(brokerIsBack) {
+		return nil // the dialog has the instruction
+	}
+
 	title := span{heading, run.title()}
 	press := func(key, does string) line {
 		return line{title, {strong, "press "}, {keyName, d.canvas.KeyNames(key)}, {strong, " " + does}}

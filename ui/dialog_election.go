@@ -299,7 +299,14 @@ func (e *election) show(c *forecast) {
 	if e.forecast == nil && !e.whatIf {
 		e.explains = c.harm != ""
 	}
-	e.asked, e.forecast = nil, c
+
+	// A message about the previous preview, such as "There is nothing to do", must not contradict this one.
+	if e.forecast != nil && (e.forecast.run == nil) != (c.run == nil) {
+		e.message = span{}
+	}
+
+	e.asked = nil
+	e.forecast = c
 }
 
 func (e *election) turn(method int) {

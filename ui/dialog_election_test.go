@@ -237,3 +237,17 @@ func TestTheElectionSaysWhatNoElectionHelps(t *testing.T) {
 		t.Errorf("an unclean one does:\n%s", text)
 	}
 }
+
+func TestElectionForgetsThatThereWasNothingToDo(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "return", "brokers 2\ntopic orders 2x2\nstart:\n wait idle\n kill broker 1\n expect eventually broker 1 down\n wait idle\n")
+	o.play("V|1|~prefers broker 1")
+	o.dialogs.top().(*election).message = span{plain, "There is nothing to do."}
+
+	o.sendCommand(model.StartBroker{Broker: 1})
+	o.play("~1 leader will change")
+
+	if text := o.text(); strings.Contains(text, "nothing to do") {
+		t.Errorf("the old message contradicts the new preview:\n%s", text)
+	}
+}

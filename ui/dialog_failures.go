@@ -91,13 +91,21 @@ func brokerCommands(d *dashboard) *menu {
 
 func controllerFailures(d *dashboard) *menu {
 	m := &menu{yes: "apply"}
-	forced(m, d)
 	m.head("the controller")
 	m.add("expire the controller's session", "loses /controller, then retries", model.ExpireSession{Broker: -1})
 	m.add("move controller", "deletes /controller", model.MoveController{})
 	m.add("restart controller", "clears its memory", model.RestartController{})
 	m.add("let a rival take over", "this controller won't notice", model.RivalTakesOver{})
 	m.add("stop the rival", "ends its session", model.RivalLeaves{})
+
+	// These rows depend on the selection. They come last, so that the same keys always reach the rows above.
+	firstForced := len(m.items) + 1 // after its heading
+	forced(m, d)
+
+	// From a row of a partition or replica, Z opens this page for the sake of those rows.
+	if words.HasPartition(d.row()) && firstForced < len(m.items) {
+		m.at = firstForced
+	}
 	return m
 }
 

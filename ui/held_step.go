@@ -86,8 +86,7 @@ func (d *dashboard) heldStepLines(w int) []line {
 			rows = append(rows, canvas.Wrap(newTermLine(f), w, keyGap)...)
 		}
 	case f.Dropped != nil && f.Dropped != d.seenDrop:
-		st := map[model.Level]style{model.Info: good, model.Warn: warn, model.Error: bad}[f.Dropped.Level]
-		rows = canvas.Wrap(line{{faint, " " + d.clock(f.Dropped.At) + " "}, {st, words.Sentence(f.Dropped.Text)}}, w, keyGap)
+		rows = d.dropLines(w)
 	case d.isPausedAfterRequest():
 		text := " Your request has ended."
 		if f.Outcome.State == "done" {
@@ -99,6 +98,26 @@ func (d *dashboard) heldStepLines(w int) []line {
 		rows = append(rows[:heldStepRows-1], line{{faint, "  " + canvas.Ellipsis + " enlarge the terminal to see the rest"}})
 	}
 	return rows
+}
+
+// dropLines returns the outcome of the last drop, wrapped to w columns.
+func (d *dashboard) dropLines(w int) []line {
+	drop := d.frame.Dropped
+	st := map[model.Level]style{model.Info: good, model.Warn: warn, model.Error: bad}[drop.Level]
+	return canvas.Wrap(line{{faint, " " + d.clock(drop.At) + " "}, {st, words.Sentence(drop.Text)}}, w, keyGap)
+}
+
+// stepShowsNotice reports whether the current notice is the outcome of a drop, and the Step view already shows all of
+// it among the heldStepLines.
+func (d *dashboard) stepShowsNotice() bool {
+	f := d.frame
+	if f.Dropped == nil || f.Dropped == d.seenDrop || f.Dropped.Text != d.notices.current().text {
+		return false
+	}
+
+	showsHeldStepLines := d.showsSteps() && !d.zoomed && f.Progress == nil
+	warningComesFirst := f.Outdated != nil || !f.Connection.Connected
+	return showsHeldStepLines && !warningComesFirst && len(d.dropLines(d.w)) <= heldStepRows
 }
 
 // isPausedAfterRequest reports whether a real cluster's controller is still paused for a request that has ended.

@@ -33,7 +33,7 @@ func (d *dashboard) drawRunStatus(a area) {
 		a.Sub(a.W-w, 0, w, 1).PutLine(0, hint)
 		a.W -= w
 	}
-	told := d.notices.current().text != "" && d.dialogs.len() == 0
+	told := d.notices.current().text != "" && d.dialogs.len() == 0 && !d.stepShowsNotice()
 	if told {
 		d.drawNotice(a.Sub(x, 0, a.W-x, 1))
 		x += canvas.Width(d.notices.current().text) + reasonGap
@@ -177,7 +177,7 @@ func (d *dashboard) drawActivity(a area, x int) int {
 	case f.Past != nil:
 		return a.Put(a.Put(x, 0, faint, "next: "), 0, good, dump.RecordLine(narration.NextRecord(f)).Text)
 	default:
-		idle := idleText(f)
+		idle := d.idleText()
 		if idle.Text == "" && f.Mode.Beside() && (d.showsSteps() || d.view == &d.episodes || d.view == &d.records) {
 			idle = span{faint, "~ = inferred"}
 		}
@@ -186,8 +186,8 @@ func (d *dashboard) drawActivity(a area, x int) int {
 }
 
 // idleText says why there is no next step.
-func idleText(f *model.Frame) span {
-	switch {
+func (d *dashboard) idleText() span {
+	switch f := d.frame; {
 	case f.QueueLen > 0:
 		return span{faint, fmt.Sprintf("between events, %d queued", f.QueueLen)}
 	case f.Run == model.Paused && !f.OnStandby():
@@ -201,18 +201,39 @@ func idleText(f *model.Frame) span {
 	case f.OnStandby():
 		return span{warn, standbyText(f)}
 	case f.Mode == model.ControlMode:
-		return listenerText(f)
+		return d.listenerText()
 	}
 	return span{faint, "idle"}
 }
 
+// listenerPatienceMillis is how long brokers may leave ISRs shrunk without contacting kstate before the screen suspects
+// its listener. After an ordinary restart, a follower must first catch up, and only then does its leader connect.
+const listenerPatienceMillis = 60_000
+
+// noteListenerWait tracks since when kstate has expected a broker to connect to its listener.
+func (d *dashboard) noteListenerWait() {
+	f := liveFrame(d.frame)
+	a := f.Attention
+	isrsShouldExpand := a != nil && a.UnderReplicated > 0 && a.BrokersDown == 0
+
+	switch {
+	case !isrsShouldExpand || !f.Controller.Self:
+		d.listenerAwaitedSince = 0
+	case d.listenerAwaitedSince == 0:
+		d.listenerAwaitedSince = f.Now
+	}
+}
+
 // listenerText says whether brokers have reached kstate. They connect only when they need the controller, as for an
 // ISR change.
-func listenerText(f *model.Frame) span {
-	switch a := f.Attention; {
+func (d *dashboard) listenerText() span {
+	f := d.frame
+	isOverdue := d.listenerAwaitedSince != 0 && f.Now-d.listenerAwaitedSince >= listenerPatienceMillis
+
+	switch {
 	case len(f.ReachedBy) > 0:
 		return span{faint, "idle; kstate's listener was reached by " + model.Plural(len(f.ReachedBy), "broker")}
-	case a != nil && a.UnderReplicated > 0 && a.BrokersDown == 0:
+	case isOverdue:
 		return span{warn, "no broker has reached kstate's listener; quit if ISRs don't expand"}
 	}
 	return span{faint, "idle; no broker has reached kstate's listener yet"}
