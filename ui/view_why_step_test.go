@@ -63,7 +63,7 @@ func TestWhyGivesTheDecisionOfAnElection(t *testing.T) {
 
 	o.play("4|~PAUSED|~Next ═  Handle event|w|~Next: Handle event.*as long as its ephemeral znode exists|esc")
 	o.play("right|~Next ═  Take orders-0 offline|right|~Next ═  Elect broker 2")
-	o.play("w|~Next: Elect broker 2.*The first live replica in the ISR wins.*For orders-0, broker 1 is down; broker 2 is up and in sync")
+	o.play("w|~Next: Elect broker 2.*The first assigned replica that is live and in the ISR wins.*For orders-0, broker 1 is down; broker 2 is up and in sync")
 }
 
 func TestWhyOutsideStepStillBlamesThePause(t *testing.T) {

@@ -41,27 +41,28 @@ func replicasTo(s model.ReplicaState) action { return action{to: graph.OfReplica
 var reasons = map[string]map[action]string{
 	// Deleting a topic.
 	"KafkaController.processTopicDeletion": {
-		queueing: "Elections and reassignments skip a queued topic, so nothing revives it halfway. The queue is only in " +
-			"memory, and the next controller would rebuild it from /admin/delete_topics.",
+		queueing: "A deletion takes several events, and the queue remembers it in between. Elections and new reassignments " +
+			"skip a queued topic.",
 		writing: "A request that can never be carried out is removed: either its topic doesn't exist, or " +
 			"delete.topic.enable is false.",
 	},
 	"TopicDeletionManager.init": {
-		queueing: "The deletion queue died with the last controller, so this one rebuilds it from /admin/delete_topics. Each " +
-			"deletion then starts from the beginning.",
+		queueing: "The deletion queue died with the last controller, so this one rebuilds it from /admin/delete_topics. " +
+			"Each deletion then starts from the beginning.",
 		writing: "With delete.topic.enable=false, a new controller discards the deletion requests that it finds.",
 	},
 	"TopicDeletionManager.onTopicDeletion": {
 		partitionsTo(model.OfflinePartition): "Only an offline partition can be removed, so it passes through this state " +
-			"although its leader is still serving.",
+			"even if its leader is still serving.",
 		partitionsTo(model.NonExistentPartition): "Clients must stop using a topic before its logs go. The brokers are then " +
 			"told that its leader is -2, which makes them drop it from their metadata.",
-		sending: "Every attempt at a deletion announces it again, with -2 as the leader, so that no broker keeps the " +
-			"topic in its metadata.",
+		sending: "Every attempt at a deletion announces it again, with -2 as the leader, so that no broker keeps the topic " +
+			"in its metadata.",
 	},
 	"TopicDeletionManager.onPartitionDeletion": {
-		replicasTo(model.ReplicaDeletionIneligible): "Only a replica's own broker can delete its log, and that broker or its " +
-			"log directory is down. The topic waits with no timeout, so that no stale log is left behind.",
+		replicasTo(model.ReplicaDeletionIneligible): "Only a replica's own broker can delete its log, and that broker is " +
+			"down or stopping, or has lost the log directory. The topic waits with no timeout, so that no stale log is left " +
+			"behind.",
 		replicasTo(model.OfflineReplica): "A replica can be deleted only once it is offline. Its broker stops fetching but " +
 			"keeps the log, and the replica leaves the ISR unless it is the last member.",
 		replicasTo(model.ReplicaDeletionStarted): "The logs are on the brokers' disks, so the controller can only ask. It " +
@@ -72,17 +73,18 @@ var reasons = map[string]map[action]string{
 			"remembered. The broker has only renamed the log's directory, and removes the files later.",
 	},
 	"TopicDeletionManager.failReplicaDeletion": {
-		replicasTo(model.ReplicaDeletionIneligible): "The broker has returned an error or gone down, so the log may still " +
-			"exist. The topic is set aside, rather than retried in a loop.",
+		replicasTo(model.ReplicaDeletionIneligible): "The broker has returned an error, gone down or lost a log directory, " +
+			"so the log may still exist. The topic is set aside, rather than retried in a loop.",
 	},
 	"TopicDeletionManager.retryDeletionForIneligibleReplicas": {
-		replicasTo(model.OfflineReplica): "No answer is outstanding, so this attempt is over. The replicas that it could not " +
-			"delete go back to the state from which the next attempt starts.",
+		replicasTo(model.OfflineReplica): "No answer is outstanding, so this attempt is over. The replicas that it could " +
+			"not delete go back to the state from which the next attempt starts.",
 	},
 	"TopicDeletionManager.completeDeleteTopic": {
 		replicasTo(model.NonExistentReplica): "Every replica has been deleted, so the controller has nothing left to track.",
-		writing:                              whyZnodesGoLast,
-		queueing:                             whyZnodesGoLast,
+		writing: "The znodes outlast the logs, so that another controller can finish an interrupted deletion. The request " +
+			"goes last of all, for the same reason.",
+		queueing: "Nothing of the topic is left in ZooKeeper, so the controller forgets it, and its name can be used again.",
 	},
 
 	// Creating a topic, or adding partitions to one.
@@ -90,8 +92,13 @@ var reasons = map[string]map[action]string{
 		writing: "An id tells a topic apart from an earlier one of the same name. The controller supplies one if the " +
 			"topic's znode has none.",
 	},
+	"KafkaController.processTopicChange": {
+		writing:  whyNotOnKstate,
+		queueing: "Somebody else removed the topic's znode, so the controller forgets the topic and its deletion.",
+	},
 	"KafkaController.processPartitionModifications": {
-		writing: "A topic that is being deleted can't get more partitions, so the controller puts its old assignment back.",
+		writing: "The controller corrects an assignment that it can't accept. A topic that is being deleted can't get more " +
+			"partitions, and kstate itself can't host a replica.",
 	},
 	"KafkaController.onNewPartitionCreation": {
 		partitionsTo(model.NewPartition): "The topic's znode only lists replicas. This state marks a partition that has " +
@@ -108,14 +115,14 @@ var reasons = map[string]map[action]string{
 
 	// A broker or a log directory fails.
 	"KafkaController.onReplicasBecomeOffline": {
-		partitionsTo(model.OfflinePartition): "Their leader has lost its broker or its log directory. The election that " +
-			"follows looks only at partitions that are offline or new.",
+		partitionsTo(model.OfflinePartition): "A partition is offline when it has no leader on a live broker and a working " +
+			"log directory. The election that follows looks only at partitions that are offline or new.",
 		partitionsTo(model.OnlinePartition): "Clients can't use a partition without a leader, so the election comes before " +
 			"any other cleanup. It retries every offline partition, not only those of this failure.",
 		replicasTo(model.OfflineReplica): "A write with acks=all waits for the whole ISR, so a lost replica must leave it. " +
 			"The last member stays, as the one replica that is known to have every committed record.",
-		sending: "No leader was lost, so no election has spread the news. Every broker still needs to know which brokers " +
-			"are up, because clients ask any of them.",
+		sending: "No leader or ISR has changed, so no other request has spread the news. Every broker still needs to know " +
+			"which brokers are up, because clients ask any of them.",
 	},
 	"KafkaController.onBrokerLogDirFailure": {
 		replicasTo(model.OnlineReplica): "The notification names the broker, but not the replicas that it lost. The " +
@@ -142,9 +149,9 @@ var reasons = map[string]map[action]string{
 	"KafkaController.doControlledShutdown": {
 		partitionsTo(model.OnlinePartition): "Leadership moves while the old leader is still running, so clients switch " +
 			"over at once instead of waiting for its ZooKeeper session to end.",
-		sending: "A follower that kept fetching would be put back into the ISR, so it is stopped first.",
-		replicasTo(model.OfflineReplica): "The stopping broker's followers leave the ISR now. Otherwise writes with acks=all " +
-			"would wait for them after it has gone.",
+		sending: "The broker stops fetching first, so that the leaders don't try to put it back into the ISR.",
+		replicasTo(model.OfflineReplica): "The stopping broker leaves the ISRs of the partitions that it follows. Otherwise " +
+			"writes with acks=all would wait for it after it has gone.",
 	},
 	"KafkaController.processControlledShutdown": {
 		replying: "The broker waits for this answer, which lists the partitions that it could not hand over. If there are " +
@@ -153,8 +160,8 @@ var reasons = map[string]map[action]string{
 
 	// Reassigning a partition.
 	"KafkaController.updateCurrentReassignment": {
-		writing: "The plan is stored first, so that another controller could finish it. Old and new replicas stay assigned " +
-			"together until the new ones have caught up.",
+		writing: "The plan is stored first, so that another controller could finish it. If it adds replicas, the old ones " +
+			"stay assigned until the new ones have caught up.",
 	},
 	"KafkaController.updateLeaderEpochAndSendRequest": {
 		writing: whyEpochRises,
@@ -165,39 +172,38 @@ var reasons = map[string]map[action]string{
 			"until it has joined the ISR, however long that takes.",
 		replicasTo(model.OnlineReplica): "Every target replica is in the ISR now, so the old ones can go without losing a " +
 			"record.",
-		writing: "The old replicas are dropped from the znode last, because it is the only place where another controller " +
-			"could find them to delete them.",
+		writing: "Until this write, the znode still lists any old replicas, so a controller that took over midway would " +
+			"still delete them.",
 		sending: "Only the partition's own brokers have been told so far, but clients may ask any broker for its replicas.",
 	},
 	"KafkaController.moveReassignedPartitionLeaderIfRequired": {
-		partitionsTo(model.OnlinePartition): "The leader is down or about to lose its replica, so one of the target replicas " +
-			"must take over first.",
+		partitionsTo(model.OnlinePartition): "The leader is down or about to lose its replica, so one of the target " +
+			"replicas must take over first.",
 	},
 	"KafkaController.stopRemovedReplicasOfReassignedPartition": {
 		replicasTo(model.OfflineReplica): "A replica that is no longer wanted stops fetching and leaves the ISR first, so " +
 			"that writes don't wait for it.",
-		replicasTo(model.ReplicaDeletionStarted): "The remaining replicas have the records, so this broker's copy only " +
-			"takes up space.",
+		replicasTo(model.ReplicaDeletionStarted): "The replica is no longer assigned, so its log only takes up space. A " +
+			"finished reassignment has copied the records first, but a cancelled or replaced one doesn't check that.",
 		replicasTo(model.ReplicaDeletionSuccessful): "Unlike a topic deletion, a reassignment doesn't wait for the broker's " +
 			"answer. A broker that is down therefore keeps a stray log.",
-		replicasTo(model.NonExistentReplica): "The replica is no longer assigned, so the controller has no more use for its state.",
+		replicasTo(model.NonExistentReplica): "The replica is no longer assigned, so the controller has no more use for its " +
+			"state.",
 	},
 	"KafkaController.maybeRemoveFromZkReassignment": {
-		writing: "Tools treat a partition in /admin/reassign_partitions as still moving, and can't submit another plan there " +
-			"until the znode is gone. So finished, replaced and invalid entries are taken out.",
+		writing: "Tools treat a partition in /admin/reassign_partitions as still moving, and can't submit another plan " +
+			"there until the znode is gone. So finished, replaced and invalid entries are taken out.",
 	},
 
 	// Elections on request.
 	"KafkaController.processReplicaLeaderElection": {
-		partitionsTo(model.OnlinePartition): "An election was requested. Kafka never hands leadership back when a broker " +
-			"returns, nor gives up records, unless a request or a setting tells it to.",
+		partitionsTo(model.OnlinePartition): "Somebody asked for this election, through a client or " +
+			"/admin/preferred_replica_election. Kafka offers two kinds: one restores the preferred leader, and the other " +
+			"accepts losing records to get a leader at all.",
 	},
 	"KafkaController.checkAndTriggerAutoLeaderRebalance": {
-		partitionsTo(model.OnlinePartition): "A broker leads too few of the partitions that list it first. The balancer " +
-			"gives them back when that share exceeds leader.imbalance.per.broker.percentage.",
-	},
-	"KafkaController.onReplicaElection": {
-		sending: "Every broker hands out leaders to clients, so all of them must hear of a change.",
+		partitionsTo(model.OnlinePartition): "Too many of the partitions that list a broker first are led by others. The " +
+			"balancer hands them back once their share exceeds leader.imbalance.per.broker.percentage.",
 	},
 	"KafkaController.removePartitionsFromPreferredReplicaElection": {
 		writing: "No further request can be made through this znode while it exists, so it is removed whether or not the " +
@@ -218,14 +224,21 @@ var reasons = map[string]map[action]string{
 
 	// Becoming the controller, and resigning.
 	"KafkaZkClient.registerControllerAndIncrementControllerEpoch": {
-		writing: "Only one broker can create /controller. The epoch rises in the same transaction and guards every later " +
-			"write, which fences a predecessor that is still running.",
+		writing: "Only one broker can create /controller. The epoch rises in the same transaction, so a predecessor that is " +
+			"still running can no longer change leaders or assignments.",
 	},
 	"KafkaController.maybeSetupFeatureVersioning": {
 		writing: "Brokers read the cluster's features from /feature, so each new controller makes it match its own protocol.",
 	},
-	"KafkaController.onControllerFailover": {
+	"KafkaZkClient.registerBroker": {
+		writing: "Brokers find each other through /brokers/ids, and before protocol 3.0 a stopping broker looks up the " +
+			"controller there too. The znode lasts only as long as its session.",
+	},
+	"KafkaZkClient.deleteLogDirEventNotifications": {
 		writing: "A new controller reads every state anew and contacts every broker, which makes older notifications redundant.",
+	},
+	"KafkaController.onControllerFailover": {
+		writing: whyNotOnKstate,
 		sending: "The brokers must know who is up before they are told to follow a leader. The request also shows them the " +
 			"new epoch, after which they reject the old controller.",
 		partitionsTo(model.OnlinePartition): "The last controller left a request for a preferred election unfinished.",
@@ -241,8 +254,8 @@ var reasons = map[string]map[action]string{
 			"the last controller.",
 	},
 	"KafkaController.triggerControllerMove": {
-		writing: "The controller has hit an error after which it can't trust its memory. Giving up the role makes the next " +
-			"controller read everything anew.",
+		writing: "The controller has hit an error that it can't recover from. Giving up the role lets another one start " +
+			"afresh from ZooKeeper.",
 	},
 
 	// Other requests.
@@ -255,27 +268,28 @@ var reasons = map[string]map[action]string{
 }
 
 const (
-	whyZnodesGoLast = "The znodes outlast the logs, so that another controller could have finished the deletion. The request " +
-		"goes last of all, for the same reason."
+	whyNotOnKstate = "A broker has assigned a replica to kstate, which holds no logs. It is replaced or dropped before the " +
+		"partition gets a leader."
 	whyFirstLeader = "A new partition has no records to lose, so its first live replica leads, and all live replicas start " +
 		"out in sync."
-	whyEpochRises = "A broker ignores a LeaderAndIsr request unless its leader epoch is newer, so a change of replicas needs " +
-		"a new epoch even though the leader stays."
+	whyEpochRises = "A broker ignores a partition's new state unless the leader epoch is newer. So the epoch rises whenever " +
+		"the controller announces a reassignment's replicas, even though the leader stays."
 )
 
 // whyRefused is the reason for a step that only records a failed transition.
-const whyRefused = "A transition that fails is logged in state-change.log and leaves the old state in place. Kafka goes on " +
-	"with the rest of the event, and tries again only if a later event calls for it."
+const whyRefused = "A transition that fails is logged in state-change.log and leaves the old state in place. Kafka goes on with the rest of the event, and tries again only if a later event calls for it."
 
 // strategyReasons explains the rule by which each strategy chooses a leader.
 var strategyReasons = map[model.Strategy]string{
-	model.OfflineStrategy: "The first live replica in the ISR wins, because only the ISR is sure to have every committed record.",
+	model.OfflineStrategy: "The first assigned replica that is live and in the ISR wins, because only the ISR is sure to " +
+		"have every committed record.",
 	model.OfflineUncleanStrategy: "If no member of the ISR is live, the first live replica wins. That gives up the records " +
 		"it lacks, to make the partition available.",
 	model.ReassignStrategy: "The first target replica that is live and in the ISR wins.",
-	model.PreferredStrategy: "Only the first assigned replica can win, if it is live and in the ISR. Assignments spread those " +
-		"first places over the brokers, so this evens out the load.",
-	model.ControlledShutdownStrategy: "The first replica in the ISR wins whose broker is up and not shutting down.",
+	model.PreferredStrategy: "Only the first assigned replica can win, if it is live and in the ISR. Assignments spread " +
+		"those first places over the brokers, so this evens out the load.",
+	model.ControlledShutdownStrategy: "The first assigned replica that is in the ISR, and whose broker is up and not " +
+		"shutting down, wins.",
 }
 
 // reasonAt returns the reason for an action, from the innermost call of origin that has one. It returns "" if none has.
@@ -339,11 +353,13 @@ func targetIn(origin *model.Origin) (graph.State, bool) {
 func eventReason(e model.Event) string {
 	switch e.(type) {
 	case *model.TopicDeletion:
-		return "Whoever deletes a topic only creates a znode in /admin/delete_topics. The controller watches that path, and does the rest."
+		return "Whoever deletes a topic only creates a znode in /admin/delete_topics, and the controller does the rest. " +
+			"Removing that znode sets off the watch again."
 	case *model.TopicDeletionStopReplicaResponseReceived:
 		return "The controller never blocks on a broker. An answer comes back as an event, and takes its turn in the one queue."
 	case *model.TopicChange:
-		return "Whoever creates a topic only writes its assignment. The controller watches /brokers/topics to bring it to life."
+		return "The controller watches /brokers/topics, and gives each new topic its leaders. The watch also fires when a " +
+			"topic's znode is removed."
 	case *model.PartitionModifications:
 		return "The controller watches each topic's znode for added partitions. Its own writes set off that watch too."
 	case *model.BrokerChange:
@@ -353,18 +369,24 @@ func eventReason(e model.Event) string {
 		return "A running broker can change its listeners, so the controller watches each registration."
 	case *model.ControlledShutdownEvent:
 		return "A broker that is stopped cleanly first asks the controller to take its partitions off it."
-	case *model.ZkPartitionReassignment, *model.ApiPartitionReassignment:
+	case *model.ZkPartitionReassignment:
+		return "The controller reads /admin/reassign_partitions and starts each move that it lists. It also queues this " +
+			"event after deleting that znode, to watch for the next plan."
+	case *model.ApiPartitionReassignment:
 		return "A request only names the target replicas. The controller checks them, and then moves each partition on its own."
 	case *model.PartitionReassignmentIsrChange:
 		return "A reassignment has no timer. The controller looks at it again whenever the partition's state changes."
 	case *model.ListPartitionReassignmentsEvent:
-		return "Only the event thread may read the controller's memory, so even a question waits in the queue."
+		return "The event thread owns the list of reassignments, so even a question about it waits in the queue."
 	case *model.ReplicaLeaderElection:
-		return "A requested election waits in the same queue as everything else, so it can't race with a broker's failure."
+		return "A requested election waits in the same queue as everything else. The controller also queues this event " +
+			"itself, to watch /admin/preferred_replica_election again."
 	case *model.AutoPreferredReplicaLeaderElection:
-		return "A broker comes back from a restart leading nothing, so a timer checks whether leadership should be handed back."
+		return "A restarted broker doesn't get back the leadership that others took over, so a timer checks whether to hand " +
+			"it back."
 	case *model.UncleanLeaderElectionEnable, *model.TopicUncleanLeaderElectionEnable:
-		return "Unclean election has just been enabled, so partitions that were waiting for an in-sync replica get another election."
+		return "Settings have changed and unclean election is enabled, so partitions that were waiting for an in-sync " +
+			"replica get another election."
 	case *model.LeaderAndIsrResponseReceived:
 		return "A storage error in this answer is how the controller learns that a replica is on a failed log directory."
 	case *model.UpdateMetadataResponseReceived:
@@ -374,20 +396,21 @@ func eventReason(e model.Event) string {
 	case *model.IsrChangeNotification:
 		return "Watching every partition would cost too much, so leaders that write an ISR themselves leave a notification."
 	case *model.AlterPartitionReceived:
-		return "A leader has seen a follower catch up or fall behind, and needs the controller to change the ISR."
+		return "A leader has seen a follower catch up or fall behind, and needs the controller to change the ISR. It also " +
+			"reports this way that it has recovered from an unclean election."
 	case *model.AllocateProducerIDsEvent:
 		return "A broker needs more producer ids, which the controller hands out so that none is used twice."
 	case *model.UpdateFeaturesEvent:
-		return "Only the controller knows which features every live broker supports, so it decides on each change."
+		return "A feature level must suit every live broker, so the controller checks each change against their registrations."
 	case *model.Startup, *model.Reelect, *model.RegisterBrokerAndReelect:
-		return "Every broker tries to become the controller when there is none. The winner has no memory of the last one, and " +
-			"reads everything from ZooKeeper."
+		return "Every broker tries to become the controller when there is none. The winner inherits nothing from its " +
+			"predecessor, and reads everything from ZooKeeper."
 	case *model.ControllerChange:
 		return "Every broker watches /controller. A controller that no longer finds its own id there must resign."
 	case *model.Expire:
 		return "/controller went with the session, and another broker may have taken over, so this controller must resign."
 	case *model.NewTerm:
-		return "Kafka has no way to take a step back, but its controller may die at any step. kstate does the same, and " +
+		return "Kafka's controller can't skip a step, but it may die before any of them. kstate acts as if it had, and " +
 			"starts again from what ZooKeeper holds."
 	case *model.ShutdownEventThread:
 		return "The controller stops between two events, so that none is left half done. kstate first undoes what it " +
@@ -400,7 +423,8 @@ func eventReason(e model.Event) string {
 	case *model.OperatorTakeover:
 		return "You asked kstate to take over. It replaces /controller and raises the epoch, which fences the old controller."
 	case *model.ProtocolSettled, *model.SettingsChange:
-		return "Kafka's controller reads its settings from its own broker. kstate has none, so it learns them from the others."
+		return "Kafka's controller reads its settings from its own broker. kstate isn't a broker, so it learns them from " +
+			"the cluster's brokers."
 	}
 	return ""
 }

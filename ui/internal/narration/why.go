@@ -86,6 +86,8 @@ func hasNoMethod(event model.Event) bool {
 		return true
 	case *model.OperatorElection, *model.OperatorTakeover, *model.NewTerm, *model.ShutdownEventThread:
 		return true
+	case *model.ProtocolSettled, *model.SettingsChange:
+		return true
 	}
 	return false
 }
@@ -192,9 +194,10 @@ func (s *ShownStep) failure() (p Paragraph, failed bool) {
 
 // usualCauses holds what most often makes ZooKeeper answer a write with each error.
 var usualCauses = map[model.Code]string{
-	model.CodeNoAuth:         "The znode's ACL does not let the controller write it.",
-	model.CodeAuthFailed:     "ZooKeeper did not accept the controller's login.",
-	model.CodeBadVersion:     "The znode changed after the controller read it, usually because the partition's leader wrote its ISR.",
+	model.CodeNoAuth:     "The znode's ACL does not let the controller write it.",
+	model.CodeAuthFailed: "ZooKeeper did not accept the controller's login.",
+	model.CodeBadVersion: "The znode changed after the controller read it. Somebody else wrote it, as leaders do before protocol 2.7, " +
+		"or this write was repeated after a lost connection.",
 	model.CodeNoNode:         "The znode or its parent is missing, usually because somebody deleted it by hand.",
 	model.CodeNodeExists:     "The znode was already there. Another broker may have been first, or an earlier attempt left it behind.",
 	model.CodeNotEmpty:       "Somebody created a child below the znode while the controller was deleting it.",
