@@ -132,7 +132,7 @@ func (s *Cluster) CompareWith(first *Backlog) {
 	t.Watched = true
 	wrote := s.backlog.wrote > first.wrote
 	if wrote && first.wrote > 0 { // that write was a moment ago, whatever its time says
-		t.Skew = s.backlog.wrote - t.Now
+		t.Skew = max(s.backlog.wrote, s.lastArrival()) - t.Now
 	}
 	ready, served := s.backlog.servedSince(first)
 	if wrote || served {
@@ -146,6 +146,16 @@ func (s *Cluster) CompareWith(first *Backlog) {
 	}
 
 	s.backlog = s.backlog.judged(t)
+}
+
+// lastArrival returns the time of the latest registration of a broker or a controller. A skew that ignored it could
+// put that time in the future, where its age is unknown.
+func (s *Cluster) lastArrival() int64 {
+	last := s.backlog.elected
+	for _, id := range s.cluster.Live() {
+		last = max(last, s.RegisteredAt(id))
+	}
+	return last
 }
 
 // A ticker accumulates the changes that a Cluster sees between calls to Tick.
