@@ -74,7 +74,7 @@ func TestHalfDeletedTopicWithTwoBrokersDownIsSavedBeforeEitherStarts(t *testing.
 	a.AddRemedies(findings)
 
 	first := rules.Advice(findings)[0].Text("")
-	says(t, first, "--cancel --topic t --ask-brokers", "save a copy of the logs of t on brokers 2 and 3", "start broker")
+	says(t, first, "--cancel --topic t --ask-brokers", "start broker", "save a copy of their logs before you start one")
 	if strings.Count(first, "--cancel") != 1 {
 		t.Errorf("the deletion is cancelled more than once: %s", first)
 	}

@@ -24,19 +24,10 @@ func (adv *adviser) cancelHalfDeletions() Plan {
 	return then(adv.keepWhatIsLeft(topics), adv.startInOrder(adv.startGroup(down), adv.leaderlessPartitions()))
 }
 
-// keepWhatIsLeft returns the steps that must precede the start of any broker that hosts the given half-deleted topics.
+// keepWhatIsLeft returns the step that must precede the start of any broker that hosts the given half-deleted topics.
 func (adv *adviser) keepWhatIsLeft(topics []string) Plan {
 	plan := adv.cancelDeletion(topics...).adding(" to keep what is left")
 	plan.actions[0].command.args = append(plan.actions[0].command.args, "--ask-brokers") // it is refused without
-
-	// The cancellation's failover erases the signs of the deletion, so later advice can't repeat this.
-	for _, topic := range topics {
-		if down := adv.downHosts(topic); len(down) > 1 {
-			slices.Sort(down)
-			plan = then(plan, byHand("save a copy of the logs of %s on %s (if one of them has deleted its logs and then leads, "+
-				"the others delete their records too)", topic, state.NameBrokers(down)))
-		}
-	}
 	return plan
 }
 
