@@ -45,10 +45,7 @@ func (s *Cluster) IsEmptied(tp model.TopicPartition) Verdict {
 		return No
 	}
 	last := p.ISR()[0]
-	mayHaveLog := func(id int32) bool { // of the live brokers
-		listsAllLogs := s.Answer(id) != nil && s.answers.Knows(id, AboutLogs) && !s.Answer(id).HasFailedDir()
-		return v.IsLiveOrShuttingDown(id) && (s.showsKeptLog(id, tp) || !listsAllLogs)
-	}
+	mayHaveLog := func(id int32) bool { return s.mayKeepLog(id, tp) }
 	replicas := p.Assignment.Replicas
 	logsAreGone := slices.ContainsFunc(replicas, v.IsLive) && !slices.ContainsFunc(replicas, mayHaveLog)
 	isLastUp := v.IsReplicaOnline(last, tp, false)
@@ -63,6 +60,12 @@ func (s *Cluster) IsEmptied(tp model.TopicPartition) Verdict {
 		return No
 	}
 	return Undecided
+}
+
+// mayKeepLog reports whether broker id is registered and has not shown that it deleted its log for tp.
+func (s *Cluster) mayKeepLog(id int32, tp model.TopicPartition) bool {
+	listsAllLogs := s.Answer(id) != nil && s.answers.Knows(id, AboutLogs) && !s.Answer(id).HasFailedDir()
+	return s.View().IsLiveOrShuttingDown(id) && (s.showsKeptLog(id, tp) || !listsAllLogs)
 }
 
 // looksDeleted reports whether tp is in the state that a topic deletion leaves behind, with no

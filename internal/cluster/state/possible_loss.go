@@ -94,6 +94,10 @@ func (r ElectionRisks) mayHaveLastCopy(tp model.TopicPartition) []int32 {
 	if len(down) == 0 && isListed && verdict == Undecided { // a broker that hangs can block a deletion too
 		return model.Without(p.Assignment.Replicas, p.ISR())
 	}
+	if verdict == Yes { // the other partitions prove the deletion, although a broker of this one may not have answered
+		hasNoLog := func(id int32) bool { return v.IsLive(id) && !r.cluster.mayKeepLog(id, tp) }
+		return slices.DeleteFunc(slices.Clone(p.Assignment.Replicas), hasNoLog)
+	}
 	return down
 }
 

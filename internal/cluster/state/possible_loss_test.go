@@ -78,6 +78,16 @@ func TestLossIfElected(t *testing.T) {
 	}
 }
 
+func TestSilentBrokerMayHaveTheLastCopyOfAHalfDeletedTopic(t *testing.T) {
+	s := halfDeleted()
+	s.Apply(model.Znode{Path: model.BrokerIDPath(4), Data: s.Znodes.Znode(model.BrokerIDPath(1)).Data})
+	s.Apply(model.Znode{Path: model.TopicPath("t"), Data: []byte(`{"version":1,"partitions":{"0":[1,2,3],"1":[3,4]}}`)})
+
+	if got := ClusterOf(s).ElectionRisks().LossIfElected(model.TP("t", 1), 3); got != IfLogDeleted {
+		t.Errorf("got %q, want %q", got.Text("t"), IfLogDeleted.Text("t"))
+	}
+}
+
 // An interrupted deletion looks like a takeover that has yet to elect leaders, so only the advice may wait.
 func TestHalfDeletedIsSuspectedEvenDuringATakeover(t *testing.T) {
 	const elected = 1_000_000
