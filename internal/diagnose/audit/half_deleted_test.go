@@ -75,6 +75,7 @@ func TestHalfDeletedTopicWithTwoBrokersDownIsSavedBeforeEitherStarts(t *testing.
 
 	first := rules.Advice(findings)[0].Text("")
 	says(t, first, "--cancel --topic t --ask-brokers", "start broker", "save a copy of their logs before you start one")
+	says(t, first, "records from t-0 will be lost if the new leader deleted its logs")
 	if strings.Count(first, "--cancel") != 1 {
 		t.Errorf("the deletion is cancelled more than once: %s", first)
 	}

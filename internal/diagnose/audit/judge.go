@@ -135,11 +135,12 @@ func (j *judge) untried(p rules.Plan) model.Advice {
 }
 
 func (j *judge) word(p rules.Plan, h *harm) model.Advice {
-	a := model.Advice{Remedy: j.checker.WithFirstAid(p).Remedy(j.Target)}
+	aided := j.checker.WithFirstAid(p)
+	a := model.Advice{Remedy: aided.Remedy(j.Target)}
 	if p.Triable() {
 		a.Steps = p.Changes()
 	}
-	h.price(&a.Remedy, p.Loses())
+	h.price(&a.Remedy, aided.Loses())
 	if p.Else != nil {
 		a.Else = new(j.otherCase(*p.Else).Remedy)
 	}

@@ -62,6 +62,15 @@ func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
 	slices.Sort(topics)
 	started := p.Brokers(model.ActionStart, model.ActionStartEmpty)
 	topics = slices.DeleteFunc(slices.Compact(topics), func(topic string) bool { return !overlap(started, adv.downHosts(topic)) })
+
+	// The finding about such a topic has its own steps, but with a second broker down, that broker gets the blame.
+	isSevere := func(topic string) bool { return adv.halfDeleted()[topic] == state.Yes && len(adv.downHosts(topic)) > 1 }
+	severe := slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return !isSevere(topic) })
+	if len(severe) > 0 {
+		p = adv.withCostOfElections(then(adv.keepWhatIsLeft(severe), p))
+	}
+
+	topics = slices.DeleteFunc(topics, isSevere)
 	if len(topics) == 0 {
 		return p
 	}
@@ -71,14 +80,6 @@ func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
 	}
 	if !slices.ContainsFunc(topics, isCertain) {
 		price = "if a deletion request was removed by hand, " + price
-	}
-
-	// Elsewhere, the finding about the topic has these steps. With a second broker down, that broker gets the blame.
-	hasOwnFinding := func(topic string) bool {
-		return adv.halfDeleted()[topic] != state.Yes || len(adv.downHosts(topic)) == 1
-	}
-	if unnamed := slices.DeleteFunc(topics, hasOwnFinding); len(unnamed) > 0 {
-		p = then(adv.keepWhatIsLeft(unnamed), p)
 	}
 	return p.costing(model.LosesRecords, price)
 }
@@ -90,6 +91,12 @@ func (adv *adviser) withCostOfFailover(p Plan) Plan {
 	if !adv.replacesController(p) || p.Has(CancelDeletion) || p.harm >= model.LosesRecords {
 		return p
 	}
+	return adv.withCostOfElections(p)
+}
+
+// withCostOfElections adds a data loss warning to p if electing the last in-sync replicas of the offline partitions may
+// lose records.
+func (adv *adviser) withCostOfElections(p Plan) Plan {
 	risks := adv.znodes.ElectionRisks()
 	var possible state.PossibleLosses
 	var lost []model.TopicPartition
