@@ -125,7 +125,8 @@ func (s *Scene) drawPicture(a area, p *graph.Picture, m model.Machine, offer fun
 	}
 	for i, t := range s.Traffic { // an edge has the number of its mark, or else of the stroke that lies on top
 		marked := slices.ContainsFunc(s.Marks, func(x story.EdgeCount) bool { return x.Edge == t.Edge }) && p.Edges[t.Edge] != nil
-		if t.N > 0 && !marked && s.failedOn(t.Edge) == 0 && !slices.ContainsFunc(s.Traffic[i+1:], func(x Traffic) bool { return x.Edge == t.Edge }) {
+		isOnTop := !slices.ContainsFunc(s.Traffic[i+1:], func(x Traffic) bool { return x.Edge == t.Edge })
+		if t.N > 0 && !marked && isOnTop && s.failedOn(t.Edge) == 0 {
 			labelEdge(a, p, t)
 		}
 	}
@@ -133,7 +134,7 @@ func (s *Scene) drawPicture(a area, p *graph.Picture, m model.Machine, offer fun
 		s.drawMark(a, p, x)
 	}
 	for _, t := range s.Failed {
-		labelFailure(a, p, m, t)
+		s.labelFailure(a, p, m, t)
 	}
 	offerItems(a, p, offer)
 }
@@ -213,14 +214,27 @@ func labelEdge(a area, p *graph.Picture, t Traffic) {
 	}
 }
 
-// labelFailure writes the number of failed transitions on their edge. If there is no room, or the transition is illegal
-// and has no edge, the number goes into the border of the box that they have not left, or else over the title.
-func labelFailure(a area, p *graph.Picture, m model.Machine, t Traffic) {
+// labelFailure writes the number of failed transitions on their edge, after that of the successful ones if both fit. If
+// there is no room, or the transition is illegal and has no edge, the number goes into the border of the box that they
+// have not left, or else over the title.
+func (s *Scene) labelFailure(a area, p *graph.Picture, m model.Machine, t Traffic) {
 	if !slices.Contains(graph.States(m), t.To) {
 		return
 	}
 
 	text := failureLabel(t.N)
+	for _, made := range slices.Backward(s.Traffic) {
+		if made.Edge != t.Edge || made.N == 0 {
+			continue
+		}
+
+		number := words.Rounded(made.N) + " "
+		if at, ok := p.LabelPlace(t.Edge, canvas.Width(number+text), 0); ok {
+			a.Put(a.Put(at.X, at.Y, made.Style, number), at.Y, bad, text)
+			return
+		}
+	}
+
 	if at, ok := p.LabelPlace(t.Edge, canvas.Width(text), 0); ok {
 		a.Put(at.X, at.Y, bad, text)
 	} else if n := p.Node(t.From); n != nil && n.H > 1 {
