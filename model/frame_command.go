@@ -2,6 +2,9 @@ package model
 
 import "math"
 
+// RequestEnded is the Frame.ContinuedBecause of a pause that has ended with the plan that it was for (see Pause.ForPlan).
+const RequestEnded = "your request has ended"
+
 // A Command is an instruction from the operator to kstate. Its result appears in a subsequent
 // Frame, and a rejected command produces a Notice.
 type Command interface{ command() }
@@ -11,6 +14,9 @@ type (
 	Pause struct {
 		Why          string `json:",omitempty"` // the reason for pausing; empty if the operator requested it
 		AtBreakpoint bool   `json:"-"`          // the pause was triggered by a breakpoint on a finding
+		// ForPlan is set if a Consent follows, and the operator pauses only to step through that plan. In control
+		// mode, such a pause ends by itself when the plan has been carried out.
+		ForPlan bool `json:"-"`
 	}
 	// Continue resumes the controller, which runs until it is paused again.
 	Continue struct {

@@ -83,6 +83,7 @@ type Control struct {
 
 	mu       sync.Mutex
 	failures map[string]bool // the kinds of failures that were reported
+	underWay []uint64        // the confirmed plans that have not ended
 }
 
 // NewControl prepares kstate to control a real cluster. It checks that the cluster can use a
@@ -229,6 +230,7 @@ func (c *Control) start(self model.Broker) *debugger.Session {
 	options.ServeNewcomers = newcomers.Serve
 	options.Dropping = c.dropping
 	options.Dropped = c.dropped
+	options.IsUnderWay = c.isUnderWay
 	options.ElectsUncleanly = c.admin.ElectsUncleanly
 	if c.opt.AllowFaults {
 		options.NoFaults = ""

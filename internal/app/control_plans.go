@@ -41,21 +41,42 @@ func (c *Control) withPlans(ctx context.Context, m *mirror) Screen {
 				m.mu.Lock()
 				planned := changes.Command(command)
 				m.mu.Unlock()
-				if planned {
+				c.notePlansUnderWay(changes.UnderWay())
+				if _, confirms := command.(model.Consent); planned && !confirms { // a pause needs to know what it is for
 					session.RecordCommand(command)
 				} else {
 					session.Do(command)
 				}
 			case result := <-changes.Results():
 				changes.Done(result)
+				c.notePlansUnderWay(changes.UnderWay())
 			case <-tick.C:
 				m.mu.Lock()
 				changes.Follow()
 				m.mu.Unlock()
+				c.notePlansUnderWay(changes.UnderWay())
 			}
 		}
 	}()
 	return Screen{out, do}
+}
+
+// notePlansUnderWay makes the numbers of the unfinished plans available to the session, and wakes it if they have changed.
+func (c *Control) notePlansUnderWay(numbers []uint64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	if !slices.Equal(numbers, c.underWay) {
+		c.underWay = numbers
+		c.Session().Redraw()
+	}
+}
+
+func (c *Control) isUnderWay(plan uint64) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	return slices.Contains(c.underWay, plan)
 }
 
 // ownEngine implements admin.Engine for kstate's own controller.

@@ -104,6 +104,18 @@ func (a *Administration) Attach(f *model.Frame) {
 	}
 }
 
+// UnderWay returns the numbers of the confirmed plans that are still being written or taking effect.
+func (a *Administration) UnderWay() []uint64 {
+	var numbers []uint64
+	if a.outcome != nil && a.outcome.State == model.PlanWriting {
+		numbers = append(numbers, a.outcome.Number)
+	}
+	for _, f := range a.followed {
+		numbers = append(numbers, f.progress.Number)
+	}
+	return numbers
+}
+
 // Command handles a command that plans, confirms, cancels or stops a change. It returns false for
 // any other command or if there is no Administrator.
 func (a *Administration) Command(c model.Command) bool {

@@ -62,6 +62,7 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async b
 	}
 	switch c := cmd.command.(type) {
 	case model.Pause:
+		s.notePause(c)
 		if s.stepper.is(seeking) {
 			s.notice(model.Info, "no longer running until a step contains: "+s.stepper.soughtText())
 		}
@@ -74,6 +75,8 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async b
 	case model.Continue:
 		s.continueFrom(c.Seen)
 	case model.KeepPaused:
+	case model.Consent: // the plan has been handed to whoever writes it
+		s.noteConsent(c)
 	case model.ChangePace:
 		s.release(hold.ByKeypress)
 		s.pace = s.pace.Changed(c)
@@ -143,6 +146,8 @@ func (s *Session) continueFrom(seen *model.Frame) {
 func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
 	step := s.opt.Engine.At()
 	switch {
+	case s.isLateStep():
+		s.notice(model.Warn, "can't step: "+model.RequestEnded+", and the controller is running")
 	case s.inFlight.hasEventStep():
 		s.notice(model.Warn, "can't step: the last step is still waiting for ZooKeeper")
 	case step == nil:

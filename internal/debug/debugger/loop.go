@@ -43,6 +43,7 @@ func (s *Session) Run(ctx context.Context) {
 		}
 
 		s.resumeIfBrokerDied()
+		s.resumeIfDone()
 		s.deferPause() // on standby, a pause waits until kstate is the controller
 		// Each of these calls does what is due, and returns when it must be called again, or 0.
 		pauseLeft := s.enforcePauseLimit()

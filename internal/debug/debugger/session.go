@@ -55,6 +55,9 @@ type Options struct {
 	Refuses  func(model.Command) error // why the environment cannot carry out a command, or nil
 	// ElectsUncleanly reports whether a change is under way that will go on to ask for an unclean election.
 	ElectsUncleanly func() bool
+	// IsUnderWay reports whether a confirmed plan is still being written or taking effect. The session must get the
+	// plan's model.Consent only after that has begun, and a call of Redraw when it has ended.
+	IsUnderWay func(plan uint64) bool
 	// ServeNewcomers sends metadata to the brokers that have started during a hold; see env.Newcomers.Serve.
 	ServeNewcomers func(registered []model.Broker) []int32
 
@@ -99,6 +102,7 @@ type Session struct {
 	// When the next step is taken.
 	stepper    stepper       // how far the operator lets the controller run
 	pauseTimer pauseTimer    // how long it may stay paused
+	purpose    pausePurpose  // the requests with which the pause ends
 	role       roleTracker   // whether it has lost the role of controller, and so must not stay paused
 	inFlight   inFlightSteps // the steps whose results it waits for
 	pace       model.Pace    // slow motion, in transitions a second; 0 for full speed

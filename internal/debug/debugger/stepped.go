@@ -74,7 +74,7 @@ func (s *Session) hasShownStepped(seen *model.Frame) bool {
 // is called when the operator resumes the controller. It does nothing if slow motion is on or any breakpoint
 // can pause the controller, since the operator evidently still wants to watch.
 func (s *Session) carryOutStepped() {
-	if s.pace > 0 || slices.ContainsFunc(s.opt.Breakpoints.List(), func(b model.Breakpoint) bool { return b.Stops() }) {
+	if s.stopsAgain() {
 		return
 	}
 	if deletions := s.hold.CarryOutStepped(); deletions != nil {

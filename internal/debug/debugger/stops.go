@@ -71,6 +71,7 @@ func (s *Session) paceWait() time.Duration {
 // resume ends any pause or stepping and lets the controller run.
 func (s *Session) resume() {
 	s.stepper.run()
+	s.purpose = pausePurpose{}
 	s.dirty = true
 }
 
