@@ -155,6 +155,10 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	if wasPlaying && f.Past == nil && f.Mode == model.ControlMode {
 		d.lateKeys.expectLatePause()
 	}
+	if f.ContinuedBecause == model.RequestEnded && f.ContinuedAt != d.frame.Present().ContinuedAt {
+		d.lateKeys.expectLateResume()
+		d.steps.cancelForward()
+	}
 	d.syncLogCursors(f)
 	d.noteHealth(d.frame, f)
 	d.frame, d.dirty = f, true

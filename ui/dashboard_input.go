@@ -29,6 +29,10 @@ func (d *dashboard) press(k tea.KeyPressMsg) {
 		d.notify(model.Warn, "key ignored: playback has ended")
 		return
 	}
+	if d.lateKeys.takeLateResume(k.String(), d.isForwardKey(k)) && d.atFullSpeed() && d.dialogs.len() == 0 && d.prompt == nil {
+		d.notify(model.Warn, "key ignored: "+model.RequestEnded+", and the controller is running")
+		return
+	}
 	d.pauseReminder.keyPressed(liveFrame(d.frame))
 	d.noteDropSeen()
 	switch s := k.String(); {

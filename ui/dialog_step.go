@@ -109,9 +109,9 @@ func (o outcome) stepped() outcome {
 // stepThrough pauses the controller, and sends a command that gives it work. The Step view opens, unless Inspect is
 // open. The controller stops before the first effect of that work: until then, it only reads and decides.
 func (d *dashboard) stepThrough(c model.Command) {
-	d.sendCommand(model.Pause{})
-	d.pausedForStep = true
 	_, consents := c.(model.Consent)
+	d.sendCommand(model.Pause{ForPlan: consents})
+	d.pausedForStep = true
 	isRequest := consents || model.IsPlanned(c)
 	switch topic := d.topicDeletedBy(c); {
 	case topic != "":
@@ -134,7 +134,7 @@ func (d *dashboard) stepThrough(c model.Command) {
 }
 
 // endStepping lets a lab run again before a change that is not to be stepped, if it is paused only because an earlier
-// one was, and has nothing left to do. Otherwise y would seem to do nothing. A real cluster has its timer for that.
+// one was, and has nothing left to do. Otherwise y would seem to do nothing. On a real cluster, the session ends such a pause.
 func (d *dashboard) endStepping(next model.Command) {
 	f := d.frame
 	isOver := d.pausedForStep && f.Mode == model.LabMode && f.Run == model.Paused && f.At == nil

@@ -6,10 +6,11 @@ import (
 )
 
 // lateKeys intercepts keypresses that arrive too late for their intended target. This happens when
-// a dialog closes by itself or a history playback ends just before the operator presses a key.
+// a dialog closes by itself, or a playback or a pause ends, just before the operator presses a key.
 type lateKeys struct {
 	lateUntil time.Time // keys before then were meant for the dialog
 	played    bool      // no key has come since a playback reached the present
+	resumed   bool      // only step keys have come since a pause ended with its request
 }
 
 // lateGap is how long an operator who looks at the keyboard may take for the next letter of an answer.
@@ -26,6 +27,17 @@ func (r *lateKeys) takeLate(key string, now time.Time) bool {
 	if isLate && key != "enter" {
 		r.expectLateKeys(now)
 	}
+	return isLate
+}
+
+// expectLateResume is called when a pause ends with its request. The key that would have resumed the controller now pauses it.
+func (r *lateKeys) expectLateResume() { r.resumed = true }
+
+// takeLateResume takes every key, and reports whether it may have been meant for that pause. A step key may be held
+// down, so any number of those are, whereas space is only once.
+func (r *lateKeys) takeLateResume(key string, isStepKey bool) bool {
+	isLate := r.resumed && (isStepKey || key == "space")
+	r.resumed = r.resumed && isStepKey
 	return isLate
 }
 

@@ -140,7 +140,9 @@ func (d *dashboard) pauseWarnings() (out []span) {
 	}
 	if d.pauseReminder.isDue(f) && d.notices.current().text == "" {
 		text := "the pause timed out at " + d.clock(f.ContinuedAt)
-		if f.ContinuedBecause != "" {
+		if f.ContinuedBecause == model.RequestEnded {
+			text = model.RequestEnded + "; the controller is running"
+		} else if f.ContinuedBecause != "" {
 			text = "the pause ended at " + d.clock(f.ContinuedAt) + ": " + f.ContinuedBecause
 		}
 		out = append(out, span{warn, text + " "})

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	tea "charm.land/bubbletea/v2"
+
 	"kstate/model"
 	"kstate/ui/internal/narration"
 )
@@ -36,6 +38,11 @@ var forwardKeys = []string{"right", "l"}
 
 // debuggerKey does so in the Step view, as in gdb; in a list, it sorts.
 const debuggerKey = "s"
+
+// isForwardKey reports whether k takes the next step in the Step view, and that view is open.
+func (d *dashboard) isForwardKey(k tea.KeyPressMsg) bool {
+	return d.showsSteps() && (slices.Contains(forwardKeys, k.String()) || k.String() == debuggerKey)
+}
 
 // stepKeys returns the bindings of ← and →, for the views that have no other use for these keys. A disabled
 // key is refused with a reason. An idle one works, but is not worth a place in the footer.

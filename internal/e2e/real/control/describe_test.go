@@ -60,9 +60,9 @@ func TestRealControlAnswersDescribeDuringAPause(t *testing.T) {
 			}
 		}
 		x.StepDeliberately()
-		x.Idle("PAUSED")
+		x.Idle()
 	}
-	x.Await(clitest.Timeout, "the end", clitest.Holding("Your request is complete", "to resume the controller"))
+	x.Await(clitest.Timeout, "the end", clitest.Holding(requestEnded, "RUNNING"))
 	describe()
 
 	nameForDeletion(x.Pane, "kept")

@@ -122,8 +122,8 @@ func TestRealControlByItsHelp(t *testing.T) {
 		p.Keys("Right")
 		return strings.Contains(text, "doomed was deleted")
 	})
-	p.Idle("PAUSED")
-	p.Follow([][]string{{"Space", "RUNNING"}, {"V", "orders-0", "no data loss", "y elect"}})
+	p.Idle("RUNNING")
+	p.Follow([][]string{{"V", "orders-0", "no data loss", "y elect"}})
 	if leader := stateInZooKeeper(t, c, skewed).Leader; leader != 1 {
 		t.Errorf("broker %d became the leader unasked", leader)
 	}

@@ -106,9 +106,9 @@ func TestRealControlStepsAtAReadersPace(t *testing.T) {
 			t.Fatalf("after %d keys:\n%s", keys, text)
 		}
 		x.Keys("Right")
-		x.Idle("PAUSED")
+		x.Idle()
 	}
-	x.Await(clitest.Timeout, "the end", clitest.Holding("doomed was deleted", "PAUSED"))
+	x.Await(clitest.Timeout, "the end", clitest.Holding("doomed was deleted", "RUNNING"))
 	if n := logsOnDisk(c, "doomed-0"); n != 0 {
 		t.Errorf("%d logs are left", n)
 	}

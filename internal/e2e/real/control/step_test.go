@@ -43,7 +43,7 @@ func (x *pausing) stepDrain() {
 	}
 	x.Keys("Right")
 	wait.For(x.t, "the new leaders", func() bool { return x.state("orders").Leader != 1 && x.state("payments").Leader != 1 })
-	x.Follow([][]string{{"c", "RUNNING"}})
+	x.holdRightUntil(requestEnded)
 }
 
 // stepDeletion mistypes the name, and loses a broker right before the logs are deleted.
