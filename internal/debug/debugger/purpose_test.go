@@ -32,7 +32,9 @@ func TestPauseEndsWithItsPurpose(t *testing.T) {
 	stepThrough := inOrder(pauseForPlan, confirm(1))
 	stillPaused := want("a pause", paused)
 	resumed := inOrder(wantRunning, want("the cause", func(x *model.Frame) bool { return x.ContinuedBecause == model.RequestEnded }))
-	lateStep := func(r *rig) { command(model.StepBy{Grain: model.EffectGrain, Position: look(r.t, r.front).Position})(r) }
+	lateStep := func(r *rig) {
+		command(model.StepBy{Grain: model.EffectGrain, Position: look(r.t, r.front).Position})(r)
+	}
 	announceDeletion := announce(t0Marker, 0)
 	abandon := command(model.DropStep{Abandon: true})
 	otherDeletion := write(server.Create(t0Marker, nil, 0))
