@@ -38,7 +38,7 @@ func TestKeysMeantForAnEndedPauseStartNoNewOne(t *testing.T) {
 		"space after another key": {[]string{"1", "space"}, true},
 	} {
 		s, sent := resumedAfterRequest()
-		holds(t, name, s.text(), "RUNNING", "your request has ended; the controller is running")
+		holds(t, name, s.text(), "RUNNING", "The controller is running again, because your request has ended")
 
 		s.typed(test.keys...)
 		if pauses := slices.Contains(*sent, model.Command(model.Pause{})); pauses != test.pauses {

@@ -138,11 +138,9 @@ func (d *dashboard) pauseWarnings() (out []span) {
 	} else if f.ClientWaits {
 		out = append(out, span{warn, "client waiting " + canvas.Clean(f.ClientRequest) + " "})
 	}
-	if d.pauseReminder.isDue(f) && d.notices.current().text == "" {
+	if d.pauseReminder.isDue(f) && d.notices.current().text == "" && f.ContinuedBecause != model.RequestEnded { // heldStepLines says that
 		text := "the pause timed out at " + d.clock(f.ContinuedAt)
-		if f.ContinuedBecause == model.RequestEnded {
-			text = model.RequestEnded + "; the controller is running"
-		} else if f.ContinuedBecause != "" {
+		if f.ContinuedBecause != "" {
 			text = "the pause ended at " + d.clock(f.ContinuedAt) + ": " + f.ContinuedBecause
 		}
 		out = append(out, span{warn, text + " "})
