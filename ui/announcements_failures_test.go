@@ -153,7 +153,11 @@ func TestFailedTransitionsAreMarkedOnTheGraphAndInTheGrid(t *testing.T) {
 	o.play("idle|2|D|s|~Next ═  Take 2 partitions offline|right|right|~Next ═  Take 6 replicas")
 
 	// An expired session fails the whole batch, whereas a rejected write would fail only the replicas of one broker.
-	o.play("Z|right|~expire the controller's session|y|~events queued|~expired|right")
+	o.play("Z|right|~expire the controller's session|y|~events queued|~expired|w|~Topic orders")
+	if strings.Contains(o.text(), "Cause: the controller is paused") {
+		t.Errorf("the operator's own pause is called a cause:\n%s", o.text())
+	}
+	o.play("esc|right")
 	o.play("~Next ═  Fail to move 6 replicas to Offline|~✗6|~orders-0 +! failed +! failed +! failed")
 	o.play("right|~Last ━  Could not move 6 replicas to Offline|~✗6|~orders-1 +! failed +! failed +! failed")
 

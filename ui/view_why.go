@@ -88,7 +88,10 @@ func (d *dashboard) describeStep() {
 	n := d.narrator()
 	n.ShowsSteps = true
 	d.why.step = n.Why()
-	d.why.ownsPause = !n.NextPhase().Aside
+
+	// A phase without members, such as a write that is going to fail, counts as aside only because it names no topic.
+	next := n.NextPhase()
+	d.why.ownsPause = !next.Aside || next.Count == 0
 }
 
 func nothingFolds(d *dashboard) string {

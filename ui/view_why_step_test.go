@@ -3,6 +3,8 @@ package ui
 import (
 	"strings"
 	"testing"
+
+	"kstate/model"
 )
 
 const whyStepLab = `brokers 3
@@ -44,6 +46,19 @@ func TestWhyExplainsTheStepThatIsShownInThePast(t *testing.T) {
 
 	o.play("right|right|~Next ═  Take 3 replicas|left|~Next ═  Remove orders-0")
 	o.play("w|~Next: Remove orders-0.*Clients must stop using a topic")
+}
+
+func TestWhyExplainsASingleRequest(t *testing.T) {
+	t.Parallel()
+	o := stepIntoDeletion(t)
+
+	o.play("right|~Next ═  Remove orders-0|u|u")
+	for !strings.Contains(o.text(), "Next ═  Send UpdateMetadata") {
+		position := o.frame.Position
+		o.typed("right")
+		o.until("the next call", func() bool { return o.frame.Position > position && o.frame.Run == model.Paused })
+	}
+	o.play("w|~Next: Send UpdateMetadata.*with -2 as the leader")
 }
 
 func TestWhyBeginsWithTheFailureOfTheLastStep(t *testing.T) {

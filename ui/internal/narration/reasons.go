@@ -197,9 +197,8 @@ var reasons = map[string]map[action]string{
 
 	// Elections on request.
 	"KafkaController.processReplicaLeaderElection": {
-		partitionsTo(model.OnlinePartition): "Somebody asked for this election, through a client or " +
-			"/admin/preferred_replica_election. Kafka offers two kinds: one restores the preferred leader, and the other " +
-			"accepts losing records to get a leader at all.",
+		partitionsTo(model.OnlinePartition): "A client, or whoever created /admin/preferred_replica_election, has asked for " +
+			"this election.",
 	},
 	"KafkaController.checkAndTriggerAutoLeaderRebalance": {
 		partitionsTo(model.OnlinePartition): "Too many of the partitions that list a broker first are led by others. The " +

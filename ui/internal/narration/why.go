@@ -49,12 +49,11 @@ func (n *Narrator) reasonsFor(step *ShownStep, p *story.Phase) []string {
 		return []string{eventReason(&model.NewTerm{})}
 	}
 
-	first := slices.IndexFunc(step.Records, story.InPhase)
-	if first < 0 || !p.Exists() {
+	r := leadingRecord(step, p)
+	if r == nil {
 		return nonEmpty(eventReason(n.eventOf(step)))
 	}
 
-	r := step.Records[first]
 	sentences := []string{reasonFor(r, n.eventOf(step))}
 	if p.Election != nil && !p.Rest {
 		return nonEmpty(append(sentences, electionReasons(p.Election)...)...)
@@ -63,6 +62,20 @@ func (n *Narrator) reasonsFor(step *ShownStep, p *story.Phase) []string {
 		return sentences
 	}
 	return nonEmpty(append(sentences, previousStates(actionOf(r).to))...)
+}
+
+// leadingRecord returns the record that a step's sentence is about, given its first phase. It returns nil if the step
+// only begins an event, reads or takes notes outside the state machines.
+func leadingRecord(step *ShownStep, p *story.Phase) *model.Record {
+	first := slices.IndexFunc(step.Records, story.InPhase)
+	if first == 0 || (first > 0 && p.Exists()) {
+		return step.Records[first]
+	}
+
+	if _, inMachine := targetIn(step.Origin); inMachine {
+		return step.Records[0]
+	}
+	return nil
 }
 
 // reasonFor returns the reason for the step of r, which belongs to the given event. It returns "" if the record
