@@ -88,7 +88,8 @@ func (d *dashboard) heldStepLines(w int) []line {
 	case f.Dropped != nil && f.Dropped != d.seenDrop:
 		rows = d.dropLines(w)
 	case f.ContinuedBecause == model.RequestEnded && d.pauseReminder.isDue(f):
-		rows = canvas.Wrap(line{{strong, " The controller is running again,"}, {plain, " because " + model.RequestEnded + "."}}, w, keyGap)
+		text := line{{strong, " The controller is running again,"}, {plain, " because " + model.RequestEnded + "."}}
+		rows = canvas.Wrap(text, w, keyGap)
 	case d.isPausedAfterRequest():
 		text := " Your request has ended."
 		if f.Outcome.State == "done" {

@@ -138,7 +138,8 @@ func (d *dashboard) pauseWarnings() (out []span) {
 	} else if f.ClientWaits {
 		out = append(out, span{warn, "client waiting " + canvas.Clean(f.ClientRequest) + " "})
 	}
-	if d.pauseReminder.isDue(f) && d.notices.current().text == "" && f.ContinuedBecause != model.RequestEnded { // heldStepLines says that
+	hasOwnRow := f.ContinuedBecause == model.RequestEnded // see heldStepLines
+	if d.pauseReminder.isDue(f) && d.notices.current().text == "" && !hasOwnRow {
 		text := "the pause timed out at " + d.clock(f.ContinuedAt)
 		if f.ContinuedBecause != "" {
 			text = "the pause ended at " + d.clock(f.ContinuedAt) + ": " + f.ContinuedBecause

@@ -52,7 +52,8 @@ func (s *Session) resumeIfDone() {
 
 // stopsAgain reports whether slow motion or a breakpoint is on, which shows that the operator still wants to watch.
 func (s *Session) stopsAgain() bool {
-	return s.pace > 0 || slices.ContainsFunc(s.opt.Breakpoints.List(), func(b model.Breakpoint) bool { return b.Stops() })
+	stops := func(b model.Breakpoint) bool { return b.Stops() }
+	return s.pace > 0 || slices.ContainsFunc(s.opt.Breakpoints.List(), stops)
 }
 
 // isLateStep reports whether a step command was meant for a pause that has ended with its requests. Obeying it would

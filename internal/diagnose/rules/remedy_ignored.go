@@ -41,7 +41,9 @@ func (adv *adviser) makeControllerHeard() []Plan {
 	find := adv.findCauseAtController(adv.anyAnswering(), causes)
 	words := fmt.Sprintf("if its requests fail, fix the cause so that the controller (broker %d) can reach the brokers", adv.status().ID)
 	repair := then(find, repairNetwork(words, adv.view.Live()...))
-	move := moveController().when("if the controller's log shows no attempt to send its requests").noting(needsNewConnections).withoutTrial()
+
+	const unsent = "if the controller's log shows no attempt to send its requests"
+	move := moveController().when(unsent).noting(needsNewConnections).withoutTrial()
 
 	if adv.epochWasReset() {
 		raise := adv.raiseEpoch().noting(model.ControllerEpochPath + " was deleted and recreated, so the brokers may remember a higher epoch")

@@ -276,7 +276,8 @@ const (
 )
 
 // whyRefused is the reason for a step that only records a failed transition.
-const whyRefused = "A transition that fails is logged in state-change.log and leaves the old state in place. Kafka goes on with the rest of the event, and tries again only if a later event calls for it."
+const whyRefused = "A transition that fails is logged in state-change.log and leaves the old state in place. " +
+	"Kafka goes on with the rest of the event, and tries again only if a later event calls for it."
 
 // strategyReasons explains the rule by which each strategy chooses a leader.
 var strategyReasons = map[model.Strategy]string{

@@ -209,12 +209,14 @@ func (s *ShownStep) failure() (p Paragraph, failed bool) {
 var usualCauses = map[model.Code]string{
 	model.CodeNoAuth:     "The znode's ACL does not let the controller write it.",
 	model.CodeAuthFailed: "ZooKeeper did not accept the controller's login.",
-	model.CodeBadVersion: "The znode changed after the controller read it. Somebody else wrote it, as leaders do before protocol 2.7, " +
-		"or this write was repeated after a lost connection.",
-	model.CodeNoNode:         "The znode or its parent is missing, usually because somebody deleted it by hand.",
-	model.CodeNodeExists:     "The znode was already there. Another broker may have been first, or an earlier attempt left it behind.",
-	model.CodeNotEmpty:       "Somebody created a child below the znode while the controller was deleting it.",
-	model.CodeSessionExpired: "ZooKeeper did not hear from the controller for a whole session timeout, as in a long GC pause or a network failure.",
+	model.CodeBadVersion: "The znode changed after the controller read it. Somebody else wrote it, as leaders do " +
+		"before protocol 2.7, or this write was repeated after a lost connection.",
+	model.CodeNoNode: "The znode or its parent is missing, usually because somebody deleted it by hand.",
+	model.CodeNodeExists: "The znode was already there. Another broker may have been first, " +
+		"or an earlier attempt left it behind.",
+	model.CodeNotEmpty: "Somebody created a child below the znode while the controller was deleting it.",
+	model.CodeSessionExpired: "ZooKeeper did not hear from the controller for a whole session timeout, " +
+		"as in a long GC pause or a network failure.",
 	model.CodeConnectionLoss: "The connection broke before the answer came, so the write may or may not have happened.",
 	model.CodeQuotaExceeded:  "The write would exceed a quota that is set on this part of ZooKeeper's tree.",
 	model.CodeThrottledOp:    "The ZooKeeper server is overloaded.",
