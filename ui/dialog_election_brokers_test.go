@@ -75,7 +75,7 @@ func TestBrokerListNeedsThePlansOwnConfirmation(t *testing.T) {
 		if got := s.typed("y").given(); got != model.Command(model.Consent{Number: 1, Typed: "y"}) {
 			t.Errorf("%v: the second key sends a %T:\n%s", c, got, s.text())
 		}
-		if paused := slices.ContainsFunc(s.commands, func(c model.Command) bool { return c == model.Pause{} }); paused != (c.key == "s") {
+		if paused := slices.ContainsFunc(s.commands, func(c model.Command) bool { return c == model.Pause{ForPlan: true} }); paused != (c.key == "s") {
 			t.Errorf("%v: paused: %t", c, paused)
 		}
 	}

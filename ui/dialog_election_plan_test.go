@@ -98,14 +98,14 @@ func TestSConfirmsAndPauses(t *testing.T) {
 	control := func(risk model.Risk) *screen {
 		return plannedElection(func(f *model.Frame) { f.Mode, f.Plan.Risk = model.ControlMode, risk })
 	}
-	if s := control(model.NoDataLoss).typed("s"); !slices.Equal(s.commands[2:], []model.Command{model.Pause{}, model.Consent{Number: 1, Typed: "y"}}) || !s.showsSteps() || s.dialogs.top() != nil {
+	if s := control(model.NoDataLoss).typed("s"); !slices.Equal(s.commands[2:], []model.Command{model.Pause{ForPlan: true}, model.Consent{Number: 1, Typed: "y"}}) || !s.showsSteps() || s.dialogs.top() != nil {
 		t.Errorf("without a loss: %#v\n%s", s.commands, s.text())
 	}
 	s := control(model.MayLoseData).typed("s")
 	if holds(t, "with a loss", s.text(), "To confirm, type all"); len(s.commands) != 2 {
 		t.Errorf("before the name: %#v", s.commands)
 	}
-	if s.typed("'all", "enter"); !slices.Equal(s.commands[2:], []model.Command{model.Pause{}, model.Consent{Number: 1, Typed: "all"}}) || !s.showsSteps() {
+	if s.typed("'all", "enter"); !slices.Equal(s.commands[2:], []model.Command{model.Pause{ForPlan: true}, model.Consent{Number: 1, Typed: "all"}}) || !s.showsSteps() {
 		t.Errorf("after the name: %#v", s.commands)
 	}
 	if s := plannedElection(func(*model.Frame) {}).typed("s"); len(s.commands) != 2 {

@@ -155,7 +155,8 @@ func (c *questionCrawler) check(keys []string) {
 	c.found[fmt.Sprintf("%T", change)] = true
 	stepped := c.play(then(keys, "s"))
 	sent := stepped.commands[len(s.commands):]
-	if len(sent) != 2 || sent[0] != model.Command(model.Pause{}) || !stepped.showsSteps() || stepped.dialogs.len() > 0 {
+	_, confirmsPlan := yes.given().(model.Consent)
+	if len(sent) != 2 || sent[0] != model.Command(model.Pause{ForPlan: confirmsPlan}) || !stepped.showsSteps() || stepped.dialogs.len() > 0 {
 		c.t.Errorf("%v: s gives %#v, and shows\n%s", keys, sent, stepped.text())
 	}
 	if c.frame.Mode == model.ControlMode {
@@ -225,7 +226,7 @@ func TestTheChoiceFollowsTheName(t *testing.T) {
 	if len(s.commands) != 1 {
 		t.Fatalf("before the choice: %#v", s.commands)
 	}
-	want := []model.Command{model.Pause{}, model.Consent{Number: 1, Typed: "orders"}}
+	want := []model.Command{model.Pause{ForPlan: true}, model.Consent{Number: 1, Typed: "orders"}}
 	if got := s.typed("s").commands[1:]; !slices.Equal(got, want) {
 		t.Errorf("s gives %#v", got)
 	}

@@ -141,7 +141,7 @@ func TestTheChoiceFollowsTheNameDuringAPause(t *testing.T) {
 	s := newScreen(f, 80, 24).typed("D", "'orders", "enter")
 	s.setFrame(with(f, samplePlan(1), nil))
 	holds(t, "the plan", s.typed("'orders", "enter").text(), "s step  y delete", "the controller stays paused")
-	want := []model.Command{model.Pause{}, model.Consent{Number: 1, Typed: "orders"}}
+	want := []model.Command{model.Pause{ForPlan: true}, model.Consent{Number: 1, Typed: "orders"}}
 	if got := s.typed("s").commands[1:]; !slices.Equal(got, want) {
 		t.Errorf("s gives %#v", got)
 	}
