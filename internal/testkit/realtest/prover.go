@@ -95,7 +95,7 @@ func (p *Prover) Follow(kind model.RemedyKind, finding rules.Kind, subject strin
 	return r
 }
 
-// FollowAdvice carries out the remedy of kstate audit that begins with these words.
+// FollowAdvice carries out the remedy of kstate audit that begins with these words, after its condition if it has one.
 func (p *Prover) FollowAdvice(words string, flags ...string) {
 	p.T.Helper()
 	audit := slices.Concat([]string{"audit", "--limit", "0", "--zookeeper", p.Cluster.Connect()}, flags)
@@ -105,7 +105,10 @@ func (p *Prover) FollowAdvice(words string, flags ...string) {
 	}
 	printed := clitest.Kstate(p.T, audit...).Out
 	p.T.Log(printed)
-	i := slices.IndexFunc(report.Advice, func(r model.Remedy) bool { return strings.HasPrefix(r.Do, words) })
+	i := slices.IndexFunc(report.Advice, func(r model.Remedy) bool {
+		withoutCondition := strings.TrimPrefix(r.Do, r.If+", ")
+		return strings.HasPrefix(r.Do, words) || strings.HasPrefix(withoutCondition, words)
+	})
 	if i < 0 {
 		p.T.Fatalf("no advice to %s", words)
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -55,6 +56,7 @@ func (x *pausing) stepsOneOfTwoDeletions() {
 
 	nameForDeletion(x.Pane, "second")
 	x.Follow([][]string{{"Enter", "s step  y delete"}, {"s"}})
+	wait.For(x.t, "the second request", func() bool { return x.isMarked("second") })
 	x.Await(clitest.Timeout, "the end of the first deletion", func(string) bool {
 		x.Keys("Right")
 		return !x.isMarked("first")
