@@ -85,6 +85,11 @@ func (d *dashboard) describeStep() {
 		return
 	}
 
+	// The reasons for an outdated step no longer hold, and the pause has remedies that must stay in view.
+	if f.Outdated != nil {
+		return
+	}
+
 	n := d.narrator()
 	n.ShowsSteps = true
 	d.why.step = n.Why()

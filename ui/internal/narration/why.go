@@ -45,10 +45,6 @@ func (n *Narrator) Why() []Paragraph {
 
 // reasonsFor returns the sentences that explain a step, whose first phase is p.
 func (n *Narrator) reasonsFor(step *ShownStep, p *story.Phase) []string {
-	if step.Source.When == DoIt && story.MustDrop(n.Frame) {
-		return []string{eventReason(&model.NewTerm{})}
-	}
-
 	r := leadingRecord(step, p)
 	if r == nil {
 		return nonEmpty(eventReason(n.eventOf(step)))
