@@ -321,6 +321,9 @@ func proveMarkerRemoved(p *realtest.Prover, afterFailover bool) {
 		awaitLogs(2)
 	}
 	p.RemoveTree(model.DeleteTopicPath(w.Topic))
+
+	// The znodes look like those of a takeover that is under way, so a new controller first gets its time.
+	wait.For(p.T, "the end of the takeover", func() bool { return !strings.Contains(p.Why("topic "+w.Topic).Out, "only just elected") })
 	p.Why("topic "+w.Topic).Check(p.T, clitest.ExitFound, "kstate audit --ask-brokers", "")
 	p.Flags = []string{"--ask-brokers"}
 	p.Holds(w, p.Follow(cancelThenStart, rules.OfflinePartition, "topic "+w.Topic))
