@@ -52,7 +52,7 @@ func (x *pausing) stepsOneOfTwoDeletions() {
 	x.Follow([][]string{{"Enter", "s step  y delete"}, {"s", "no client impact yet"}})
 	stepUntilTheDataGoes(x.Pane)
 	x.StepDeliberately()
-	x.holdRightUntil("Remove znodes")
+	x.Await(clitest.Timeout, "the first answer", clitest.Holding("Record that"))
 
 	nameForDeletion(x.Pane, "second")
 	x.Follow([][]string{{"Enter", "s step  y delete"}, {"s"}})
