@@ -29,7 +29,9 @@ func (d *dashboard) press(k tea.KeyPressMsg) {
 		d.notify(model.Warn, "key ignored: playback has ended")
 		return
 	}
-	if d.lateKeys.takeLateResume(k.String(), d.isForwardKey(k)) && d.atFullSpeed() && d.dialogs.len() == 0 && d.prompt == nil {
+	wasMeantForPause := d.lateKeys.takeLateResume(k.String(), d.isForwardKey(k))
+	goesToView := d.dialogs.len() == 0 && d.prompt == nil
+	if wasMeantForPause && goesToView && d.atFullSpeed() {
 		d.notify(model.Warn, "key ignored: "+model.RequestEnded+", and the controller is running")
 		return
 	}

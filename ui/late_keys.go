@@ -30,11 +30,12 @@ func (r *lateKeys) takeLate(key string, now time.Time) bool {
 	return isLate
 }
 
-// expectLateResume is called when a pause ends with its request. The key that would have resumed the controller now pauses it.
+// expectLateResume is called when a pause ends with its request. The key that would have resumed the controller
+// now pauses it.
 func (r *lateKeys) expectLateResume() { r.resumed = true }
 
-// takeLateResume takes every key, and reports whether it may have been meant for that pause. A step key may be held
-// down, so any number of those are, whereas space is only once.
+// takeLateResume takes every key, and reports whether it may have been meant for that pause. Space counts only
+// once. A step key counts any number of times, because it may be held down.
 func (r *lateKeys) takeLateResume(key string, isStepKey bool) bool {
 	isLate := r.resumed && (isStepKey || key == "space")
 	r.resumed = r.resumed && isStepKey

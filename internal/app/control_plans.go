@@ -42,7 +42,10 @@ func (c *Control) withPlans(ctx context.Context, m *mirror) Screen {
 				planned := changes.Command(command)
 				m.mu.Unlock()
 				c.notePlansUnderWay(changes.UnderWay())
-				if _, confirms := command.(model.Consent); planned && !confirms { // a pause needs to know what it is for
+
+				// The session gets each consent too, because a pause ends with the plans that were confirmed during it.
+				_, confirms := command.(model.Consent)
+				if planned && !confirms {
 					session.RecordCommand(command)
 				} else {
 					session.Do(command)
@@ -61,7 +64,8 @@ func (c *Control) withPlans(ctx context.Context, m *mirror) Screen {
 	return Screen{out, do}
 }
 
-// notePlansUnderWay makes the numbers of the unfinished plans available to the session, and wakes it if they have changed.
+// notePlansUnderWay makes the numbers of the unfinished plans available to the session, and wakes it if they
+// have changed.
 func (c *Control) notePlansUnderWay(numbers []uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -71,7 +71,8 @@ func (b *Backlog) judgePatience(t *Timing) Patience {
 }
 
 func (b *Backlog) hasTask(kind TaskKind, status ...TaskStatus) bool {
-	return slices.ContainsFunc(b.tasks, func(t Task) bool { return t.Kind == kind && slices.Contains(status, t.Status) })
+	matches := func(t Task) bool { return t.Kind == kind && slices.Contains(status, t.Status) }
+	return slices.ContainsFunc(b.tasks, matches)
 }
 
 // isTakingOver reports whether the controller is so new that it may not have finished its failover.

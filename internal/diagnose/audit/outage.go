@@ -70,7 +70,8 @@ func (a *Result) judgeOutage(ctx context.Context, brokers []int32, stop func(up 
 		return o, nil
 	}
 	if patience := a.checker.Patience(); patience.SuspendsJudgement() {
-		return nil, source.Unknown(fmt.Errorf("cannot tell whether it is safe to stop %s: %s; try again in a few seconds", state.NameBrokers(brokers), patience))
+		const undecided = "cannot tell whether it is safe to stop %s: %s; try again in a few seconds"
+		return nil, source.Unknown(fmt.Errorf(undecided, state.NameBrokers(brokers), patience))
 	}
 	d, err := stop(up)
 	if err != nil {

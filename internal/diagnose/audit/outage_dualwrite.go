@@ -45,7 +45,8 @@ func (a *Result) ifDownInDualWrite(o *Outage) (*Outage, error) {
 // leave every ISR and that a remaining in-sync replica takes over. If none remains, the partition
 // goes offline, unless its topic allows an unclean election.
 func stopByISR(s *state.Cluster, brokers []int32) *whatif.Difference {
-	v, minISR := s.View(), s.MinISR()
+	v := s.View()
+	minISR := s.MinISR()
 	d := &whatif.Difference{}
 	for t := range v.Topics() {
 		for n, p := range t.Partitions() {

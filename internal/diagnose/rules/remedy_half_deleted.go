@@ -52,7 +52,8 @@ func (adv *adviser) lookForLogs(same []*model.Finding) []Proposal {
 // withCostOfQueuedDeletions adds a data loss warning to p if it starts brokers that a topic
 // deletion is waiting for. It considers only deletions whose request znode was removed. The current
 // controller still has these queued in memory and would finish them. A simulation can't show this,
-// because it lacks that in-memory state.
+// because it lacks that in-memory state. If several of a topic's brokers are down, the deletion is
+// cancelled first instead.
 func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
 	queued := adv.queuedWithoutRequest()
 	topics := slices.Concat(sorted(adv.halfDeleted()), queued)
@@ -64,13 +65,15 @@ func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
 	topics = slices.DeleteFunc(slices.Compact(topics), func(topic string) bool { return !overlap(started, adv.downHosts(topic)) })
 
 	// The finding about such a topic has its own steps, but with a second broker down, that broker gets the blame.
-	isSevere := func(topic string) bool { return adv.halfDeleted()[topic] == state.Yes && len(adv.downHosts(topic)) > 1 }
-	severe := slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return !isSevere(topic) })
-	if len(severe) > 0 {
-		p = adv.withCostOfElections(then(adv.keepWhatIsLeft(severe), p))
+	needsCancelStep := func(topic string) bool {
+		return adv.halfDeleted()[topic] == state.Yes && len(adv.downHosts(topic)) > 1
+	}
+	toCancel := slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return !needsCancelStep(topic) })
+	if len(toCancel) > 0 {
+		p = adv.withCostOfElections(then(adv.keepWhatIsLeft(toCancel), p))
 	}
 
-	topics = slices.DeleteFunc(topics, isSevere)
+	topics = slices.DeleteFunc(topics, needsCancelStep)
 	if len(topics) == 0 {
 		return p
 	}
