@@ -127,6 +127,8 @@ func requestTitle(f *model.Frame, r *story.Request, e *story.Election) string {
 		return electionRequestTitle(r, e)
 	case r.Kind == story.Reassigns:
 		return reassignmentTitle(r)
+	case r.Kind == story.Abandons:
+		return "new controller epoch" // The Last row already says what was abandoned.
 	case r.Brokers == nil:
 	case r.Kind == story.BrokerKilled:
 		return brokers("was killed", "were killed")
