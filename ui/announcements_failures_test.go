@@ -99,11 +99,8 @@ func (s *randomStepper) checkElections(shown shownElections, tree *znodes.Tree) 
 	}
 }
 
-// The random operations seldom reject a part of an election that the operator has asked for.
-func TestRejectedElectionIsReportedEverywhere(t *testing.T) {
-	t.Parallel()
-	wire := &receivedRequests{}
-	o, l := openScenarioIn(t, lab.Options{OnBrokerEvent: wire.note}, "rejected", `brokers 2
+// threeLeadersToRestore is a scenario in which a preferred election moves all leaders of orders back to broker 1.
+const threeLeadersToRestore = `brokers 2
 topic orders assignment 1,2;1,2;1,2
 start:
  wait idle
@@ -112,7 +109,13 @@ start:
  expect eventually isr orders-1 2,1
  expect eventually isr orders-2 2,1
  wait idle
-`)
+`
+
+// The random operations seldom reject a part of an election that the operator has asked for.
+func TestRejectedElectionIsReportedEverywhere(t *testing.T) {
+	t.Parallel()
+	wire := &receivedRequests{}
+	o, l := openScenarioIn(t, lab.Options{OnBrokerEvent: wire.note}, "rejected", threeLeadersToRestore)
 	o.resize(200, 40)
 	o.play("idle|V|1|~3 leaders will change|s|~Next ═  Elect leaders")
 	s := &randomStepper{operator: o, lab: l, random: rand.New(rand.NewPCG(1, 57)), wire: wire, rejectsAll: true}
@@ -179,4 +182,45 @@ func TestRejectedReorderIsNotCalledDone(t *testing.T) {
 	o.resize(120, 36)
 	o.play("idle|V|7|~1 leader will change|s|~Next ═  Put broker 2 first")
 	o.play("F|~fails with NOAUTH|down|down|y|~faults: 1|right|~✗ 1 not reordered.*orders-0 +● leader +! not elected")
+}
+
+func TestRetriedWriteOfADeletionIsMarked(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "conflict", "brokers 2\ntopic orders assignment 1,2;2,1\nstart:\n wait idle\n")
+	o.resize(120, 36)
+	o.play("idle|2|D|s|~Next ═  Take 2 partitions offline|right|right|~Next ═  Take 4 replicas")
+
+	o.play("F|~fails with BADVERSION|y|~faults: 1|right|~Last ━  Tried to write .*: BADVERSION for 1\\.")
+	o.play("~Next ═  Take 4 replicas .*, retrying the write|~✗1|~orders-0 +! failed +▾ online|~orders-1 +▾ online +▾ online")
+
+	o.play("right|~Last ━  Took 4 replicas")
+	if strings.Contains(o.text(), "✗1") {
+		t.Errorf("the mark outlives the successful retry:\n%s", o.text())
+	}
+}
+
+func TestRetriedWriteOfAnElectionIsMarked(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "conflict", threeLeadersToRestore)
+	o.resize(120, 36)
+	o.play("idle|V|1|~3 leaders will change|s|~Next ═  Elect leaders")
+
+	o.play("F|~fails with BADVERSION|y|~faults: 1|right|~Last ━  Elected leaders for 2 partitions; 1 not written: BADVERSION")
+	o.play("~✗1|~orders-0 +! failed +● leader|~orders-1 +● new leader +◇ former leader")
+
+	o.play("right|~Last ━  Elected broker 1 for orders-0 .*on retry|~orders-0 +● new leader")
+}
+
+func TestFailedElectionIsMarkedAtFullSpeed(t *testing.T) {
+	t.Parallel()
+	o, l := openScenario(t, "rejected", threeLeadersToRestore)
+	o.resize(160, 48)
+	o.play("idle")
+	s := &randomStepper{operator: o, lab: l}
+	s.execute(model.InjectFault{Fault: model.Fault{
+		Match:  model.FaultMatch{At: model.AtOp, Op: model.AnyWrite, Path: "/brokers/topics/orders/partitions/0/state", Nth: 1},
+		Effect: model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeNoAuth},
+	}})
+
+	o.play("V|1|~3 leaders will change|y|~2 leaders changed|idle|4|~✗1|1|~✗1")
 }

@@ -66,6 +66,9 @@ func (d *dashboard) drawGraphs(a area, pair *graph.Pair) {
 	case still || d.showsSteps() || f.Past != nil:
 		out.Light(new(d.narrator().LastPhase(s)), lastEdge)
 	}
+	if still || f.Past != nil {
+		out.Light(new(d.narrator().Retries(s.Topic)), lastEdge)
+	}
 	switch {
 	case still && s.Topic == "":
 		out.Light(&d.narrator().NextStep().Moves, nextEdge)

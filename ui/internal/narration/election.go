@@ -72,7 +72,7 @@ func electionSentence(e *story.Election, when Tense) string {
 	default:
 		text = verb + " leaders for " + ElectorateText(e, written)
 	}
-	if e.Tally[model.CannotChange] == 0 { // otherwise 80 columns are too few for both
+	if e.Tally[model.CannotChange] == 0 && written == elected { // otherwise 80 columns are too few for both
 		text += StrategyText(e)
 	}
 	if e.Retry {
@@ -85,7 +85,7 @@ func electionSentence(e *story.Election, when Tense) string {
 		text += "; no eligible leader for " + itoa(n) + " more"
 	}
 	if written < elected {
-		text += "; " + itoa(elected-written) + " not written"
+		text += "; " + itoa(elected-written) + " not written: " + e.FirstFailure().String()
 	}
 	return text
 }

@@ -1,6 +1,8 @@
 package narration
 
 import (
+	"slices"
+
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/dump"
@@ -20,7 +22,13 @@ type Narrator struct {
 	Shown      *ShownSteps    // must be kept from one frame to the next, and reset when stepSize changes
 }
 
-func told(p *story.Phase, when Tense) span { return span{PhaseStyle(p), phaseSentence(p, when)} }
+func told(p *story.Phase, when Tense) span {
+	text := phaseSentence(p, when)
+	if e := p.Election; e != nil && e.Unwritten > 0 && when == DidIt {
+		return span{bad, text}
+	}
+	return span{PhaseStyle(p), text}
+}
 
 // LastPhase returns the part of story s that the most recent step executed. The result depends on
 // the current step size. The dashboard describes this phase in its "Last" row and highlights it in
@@ -57,14 +65,20 @@ func (n *Narrator) LastPhase(s *story.Story) story.Phase {
 	return last
 }
 
-// FailedReplicas returns the replicas whose transition has failed in the last step. Kafka records such a failure only
-// after the write that caused it, so if the last step was that write, they come from the next one.
+// FailedReplicas returns the replicas and partitions whose transition has failed in the last step. Kafka records such
+// a failure only after the write that caused it, so if the last step was that write, they come from the next one.
 func (n *Narrator) FailedReplicas() []model.Replica {
 	last := n.LastPhase(n.Following.Story())
 	if last.Count == 0 && last.Failure != model.CodeOK {
-		return n.NextStep().Moves.Refused
+		return slices.Concat(n.NextStep().Moves.Refused, n.Retries("").Refused)
 	}
 	return last.Refused
+}
+
+// Retries returns the transitions of a topic, or of all topics if it is "", that the controller is about to retry
+// because their write has just failed. They are the refusals of the result.
+func (n *Narrator) Retries(topic string) story.Phase {
+	return n.Following.Cluster.Retries(n.Frame, topic)
 }
 
 // hasOnlyRead reports whether the last key has begun an event after a phase, and stopped before its first effect.
@@ -257,6 +271,8 @@ func (n *Narrator) NextSentence(when Tense, w int) span {
 		ending(" (already written to ZooKeeper)", " (already written)")
 	case p.Election != nil && !p.Rest:
 		ending(electionDetail(p.Election), "")
+	case p.Moves() && n.Retries("").Refusals != nil:
+		ending(", retrying the write", " on retry")
 	case p.Count == 0 && !p.Exists():
 		ending(stateDetail(NextRecord(n.Frame).Step), "")
 	case p.Moves() && !p.Member.Refused && n.Request != nil:

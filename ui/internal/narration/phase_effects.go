@@ -30,7 +30,11 @@ func effectSentence(p *story.Phase, when Tense) string {
 		case deletesNothing(p):
 			return "Finished taking over as the controller"
 		}
-		return "Tried to " + LowerFirst(writeSentence(effect, DoIt)) + ": " + p.Failure.String()
+		text := "Tried to " + LowerFirst(writeSentence(effect, DoIt)) + ": " + p.Failure.String()
+		if n := len(p.Conflicts); n > 0 && n < len(effect.Ops) && p.Failure == model.CodeBadVersion {
+			text += " for " + itoa(n)
+		}
+		return text
 	}
 	return stepSentence(p.Effect, when)
 }

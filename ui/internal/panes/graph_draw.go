@@ -124,9 +124,8 @@ func (s *Scene) drawPicture(a area, p *graph.Picture, m model.Machine, offer fun
 		lightEdge(a, p, t, t.Style)
 	}
 	for i, t := range s.Traffic { // an edge has the number of its mark, or else of the stroke that lies on top
-		marked := slices.ContainsFunc(s.Marks, func(x story.EdgeCount) bool { return x.Edge == t.Edge }) && p.Edges[t.Edge] != nil
 		isOnTop := !slices.ContainsFunc(s.Traffic[i+1:], func(x Traffic) bool { return x.Edge == t.Edge })
-		if t.N > 0 && !marked && isOnTop && s.failedOn(t.Edge) == 0 {
+		if t.N > 0 && !s.hasMark(p, t.Edge) && isOnTop && s.failedOn(t.Edge) == 0 {
 			labelEdge(a, p, t)
 		}
 	}
@@ -134,17 +133,30 @@ func (s *Scene) drawPicture(a area, p *graph.Picture, m model.Machine, offer fun
 		s.drawMark(a, p, x)
 	}
 	for _, t := range s.Failed {
-		s.labelFailure(a, p, m, t)
+		if !s.hasMark(p, t.Edge) {
+			s.labelFailure(a, p, m, t)
+		}
 	}
 	offerItems(a, p, offer)
+}
+
+// hasMark reports whether a mark is moving along an edge of p. A label there would collide with it.
+func (s *Scene) hasMark(p *graph.Picture, e graph.Edge) bool {
+	return p.Edges[e] != nil && slices.ContainsFunc(s.Marks, func(x story.EdgeCount) bool { return x.Edge == e })
+}
+
+// titleCorner returns the part of a that lies to the left of the picture's first row.
+func titleCorner(a area, p *graph.Picture) area {
+	if free := slices.IndexFunc(p.Rows[0], func(g string) bool { return g != " " }); free >= 0 {
+		a.W = free - 1
+	}
+	return a
 }
 
 // drawTitle fills the upper left corner. It counts the members of the states that the picture leaves out.
 func (s *Scene) drawTitle(a area, p *graph.Picture, m model.Machine) {
 	title, remark := s.titleOf(m)
-	if free := slices.IndexFunc(p.Rows[0], func(g string) bool { return g != " " }); free >= 0 {
-		a.W = free - 1
-	}
+	a = titleCorner(a, p)
 	x := a.Put(0, 0, heading, title)
 	switch {
 	case s.Of != "":
@@ -216,7 +228,7 @@ func labelEdge(a area, p *graph.Picture, t Traffic) {
 
 // labelFailure writes the number of failed transitions on their edge, after that of the successful ones if both fit. If
 // there is no room, or the transition is illegal and has no edge, the number goes into the border of the box that they
-// have not left, or else over the title.
+// have not left, or else at the end of the title.
 func (s *Scene) labelFailure(a area, p *graph.Picture, m model.Machine, t Traffic) {
 	if !slices.Contains(graph.States(m), t.To) {
 		return
@@ -240,7 +252,7 @@ func (s *Scene) labelFailure(a area, p *graph.Picture, m model.Machine, t Traffi
 	} else if n := p.Node(t.From); n != nil && n.H > 1 {
 		a.Put(n.X+1, n.Y+n.H-1, bad, text)
 	} else {
-		a.Put(0, 0, bad, text+" ")
+		a.PutRight(titleCorner(a, p).W, 0, bad, " "+text)
 	}
 }
 

@@ -98,6 +98,8 @@ func (p GridRow) sign(f *model.Frame, id int32) ReplicaSign {
 		return ReplicaSign{plain, "▾", "online"}
 	case id == change.To && change.Failed:
 		return notElectedSign
+	case id == change.To && slices.Contains(p.failed, model.Replica{TopicPartition: p.Name, Broker: model.NoBroker}):
+		return failedSign
 	case id == change.To && change.Elected:
 		return newLeaderSign
 	case id == change.To:

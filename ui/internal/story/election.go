@@ -124,9 +124,14 @@ func (e *Election) Failure(c Choice) model.Code {
 	return e.failure(c.op)
 }
 
-// FirstFailure returns the ZooKeeper error code from writing the election's first new leader. It
-// returns model.CodeOK if that write hasn't failed. See Failure.
-func (e *Election) FirstFailure() model.Code { return e.failure(0) }
+// FirstFailure returns the first ZooKeeper error from writing the election's new leaders. It returns
+// model.CodeOK if no write has failed. See Failure.
+func (e *Election) FirstFailure() model.Code {
+	if e.result == nil {
+		return model.CodeOK
+	}
+	return firstFailure(e.result)
+}
 
 func (e *Election) failure(op int) model.Code {
 	switch r := e.result; {

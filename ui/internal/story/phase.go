@@ -33,6 +33,10 @@ type Phase struct {
 	Refusals []EdgeCount     // the transitions that have failed
 	Refused  []model.Replica // the first of their members
 
+	// Conflicts are the partitions whose state znode had changed when the phase last wrote it (BADVERSION). Kafka
+	// records no failed transition for these. It reads the znodes again and retries in the next phase.
+	Conflicts []model.TopicPartition
+
 	Effect   model.Step // the write, request or answer that it begins with; nil if it begins with a member
 	Writes   bool       // it writes to ZooKeeper
 	Failure  model.Code // of its last write

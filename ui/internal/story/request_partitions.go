@@ -41,6 +41,9 @@ func (p *Partition) Leaders(f *model.Frame) *LeaderChange {
 	c.Failed = p.rejected > 0 && p.rejected < f.Moment()
 	if e := p.election; e != nil && !c.Failed && e.Stage(f) >= Written {
 		c.Failed = p.choice.Effect == model.CannotChange || e.Failure(p.choice) != model.CodeOK
+
+		// The transition may still be waiting for the retry of another partition's write.
+		c.Elected = c.Elected || (!c.Failed && e.result != nil)
 	}
 	return c
 }

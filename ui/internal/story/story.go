@@ -183,8 +183,49 @@ func (s *Story) takeResult(h model.HistoryView) {
 func (s *Story) noteResult(write *model.Record) {
 	if write.Result != nil {
 		s.current().Failure = firstFailure(write.Result)
+		s.current().Conflicts = conflictsOf(write)
 		s.awaited = nil
 	}
+}
+
+// conflictsOf returns the partitions whose state znode a write could not set because its version had changed.
+func conflictsOf(write *model.Record) []model.TopicPartition {
+	call, ok := write.Step.(*model.Call)
+	if !ok {
+		return nil
+	}
+
+	var conflicts []model.TopicPartition
+	for i, result := range write.Result.Ops {
+		// If the check of the controller epoch has failed, the controller resigns instead of retrying.
+		if result.Check != model.CodeOK || result.Code != model.CodeBadVersion {
+			continue
+		}
+		if ref := model.ParsePath(call.Ops[i].Path); ref.Kind == model.PartitionStateZnode {
+			conflicts = append(conflicts, ref.TopicPartition())
+		}
+	}
+	return conflicts
+}
+
+// Retries returns the transitions that the step before frame f could not make because of a conflict (see
+// Phase.Conflicts), as the refusals of a Phase. It counts only the given topic, or all topics if that is "". The
+// receiver must be the story of the whole cluster.
+func (s *Story) Retries(f *model.Frame, topic string) (retries Phase) {
+	// A write doesn't say which transition it is for, but the retry that follows it does.
+	last, next := s.Around(f)
+	if last.Conflicts == nil || !next.Writes || !next.Moves() {
+		return retries
+	}
+
+	for _, tp := range last.Conflicts {
+		if topic == "" || tp.Topic == topic {
+			t := next.Member
+			t.Subject.TopicPartition = tp
+			retries.addRefusal(t, 1)
+		}
+	}
+	return retries
 }
 
 // firstFailure returns the code of a call's first operation that has failed, or model.CodeOK.
