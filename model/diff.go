@@ -28,47 +28,74 @@ type PartitionDiff struct {
 // topic that the views share in memory, provided that the same brokers are registered in both.
 func DiffViews(before, after *View) *ViewDiff {
 	d := &ViewDiff{}
-	for _, id := range union(before.LiveOrShuttingDown(), after.LiveOrShuttingDown()) {
+
+	for _, id := range sortedUnion(before.LiveOrShuttingDown(), after.LiveOrShuttingDown()) {
 		if before.IsLiveOrShuttingDown(id) != after.IsLiveOrShuttingDown(id) {
 			d.Brokers = append(d.Brokers, id)
 		}
 	}
-	for _, name := range union(before.knownTopicNames(), after.knownTopicNames()) {
-		was, is := before.knownTopic(name), after.knownTopic(name)
-		if was == nil || is == nil {
-			d.Topics = append(d.Topics, TopicDiff{name, was, is})
+
+	for _, name := range sortedUnion(before.knownTopicNames(), after.knownTopicNames()) {
+		topic := TopicDiff{Name: name, Before: before.knownTopic(name), After: after.knownTopic(name)}
+		if topic.Before == nil || topic.After == nil {
+			d.Topics = append(d.Topics, topic)
 			continue
 		}
-		sameDeletion := before.IsQueued(name) == after.IsQueued(name) &&
-			before.TopicsIneligibleForDeletion.Has(name) == after.TopicsIneligibleForDeletion.Has(name)
-		if !sameDeletion || was.PartitionCount() != is.PartitionCount() {
-			d.Topics = append(d.Topics, TopicDiff{name, was, is})
+
+		resized := topic.Before.PartitionCount() != topic.After.PartitionCount()
+		if resized || !sameDeletionStatus(before, after, name) {
+			d.Topics = append(d.Topics, topic)
 		}
-		if was != is || d.Brokers != nil {
-			d.addPartitions(was, is)
+
+		// Views are copy-on-write, so a topic that both of them point to hasn't been modified.
+		if topic.Before != topic.After || len(d.Brokers) > 0 {
+			d.addPartitions(topic.Before, topic.After)
 		}
 	}
 	return d
 }
 
-func (d *ViewDiff) addPartitions(before, after *Topic) {
-	changed := func(broker int32) bool { return slices.Contains(d.Brokers, broker) }
-	for n, p := range before.Partitions() {
-		q := after.Partition(n)
-		if q == nil || q.Assignment == nil {
+// addPartitions adds the partitions that differ between two versions of a topic to d.Partitions.
+// d.Brokers must already be complete.
+func (d *ViewDiff) addPartitions(oldTopic, newTopic *Topic) {
+	brokerChanged := func(broker int32) bool { return slices.Contains(d.Brokers, broker) }
+
+	for n, before := range oldTopic.Partitions() {
+		after := newTopic.Partition(n)
+		if after == nil || after.Assignment == nil {
 			continue
 		}
-		if !samePartition(p, q) || changed(p.Leader()) || slices.ContainsFunc(p.ISR(), changed) {
-			d.Partitions = append(d.Partitions, PartitionDiff{TP(before.Name, n), p, q})
+
+		differs := !samePartition(before, after) ||
+			brokerChanged(before.Leader()) ||
+			slices.ContainsFunc(before.ISR(), brokerChanged)
+		if differs {
+			tp := TP(oldTopic.Name, n)
+			d.Partitions = append(d.Partitions, PartitionDiff{TopicPartition: tp, Before: before, After: after})
 		}
 	}
 }
 
-func samePartition(p, q *Partition) bool {
-	return p == q || p.State == q.State && p.IsOffline() == q.IsOffline() && p.Leader() == q.Leader() &&
-		slices.Equal(p.ISR(), q.ISR()) && slices.Equal(p.Assignment.Replicas, q.Assignment.Replicas)
+// sameDeletionStatus reports whether two views agree on whether topic is queued for deletion, and on
+// whether it is ineligible for deletion.
+func sameDeletionStatus(a, b *View, topic string) bool {
+	return a.IsQueued(topic) == b.IsQueued(topic) &&
+		a.TopicsIneligibleForDeletion.Has(topic) == b.TopicsIneligibleForDeletion.Has(topic)
 }
 
+// samePartition reports whether two assigned partitions have the same state, leader, ISR and replicas.
+func samePartition(a, b *Partition) bool {
+	if a == b {
+		return true
+	}
+	return a.State == b.State &&
+		a.IsOffline() == b.IsOffline() &&
+		a.Leader() == b.Leader() &&
+		slices.Equal(a.ISR(), b.ISR()) &&
+		slices.Equal(a.Assignment.Replicas, b.Assignment.Replicas)
+}
+
+// knownTopic is like Topic, but also returns nil for a removed topic that has left state behind.
 func (v *View) knownTopic(name string) *Topic {
 	if t := v.Topic(name); t != nil && t.Known {
 		return t
@@ -76,15 +103,16 @@ func (v *View) knownTopic(name string) *Topic {
 	return nil
 }
 
-func (v *View) knownTopicNames() (names []string) {
+func (v *View) knownTopicNames() []string {
+	var names []string
 	for t := range v.Topics() {
 		names = append(names, t.Name)
 	}
 	return names
 }
 
-// union is sorted.
-func union[T int32 | string](a, b []T) []T {
+// sortedUnion returns the values that are in a or b, sorted and without duplicates.
+func sortedUnion[T int32 | string](a, b []T) []T {
 	all := slices.Concat(a, b)
 	slices.Sort(all)
 	return slices.Compact(all)
