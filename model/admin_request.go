@@ -1,5 +1,8 @@
 package model
 
+// This file defines the requests that the controller serves, and their responses. They are
+// modelled on Kafka's protocol messages of the same names.
+
 // A Request is a request from a broker or client to the controller. The controller responds in a
 // Reply step with the matching Response, such as an ElectLeadersResponse for ElectLeaders.
 type Request interface{ RequestName() string }
@@ -11,8 +14,8 @@ type Response interface{ response() }
 type ElectionType uint8
 
 const (
-	PreferredElection ElectionType = iota
-	UncleanElection
+	PreferredElection ElectionType = iota // elect the first assigned replica
+	UncleanElection                       // elect a leader for a partition without one, even from outside the ISR
 )
 
 // String returns "PREFERRED" or "UNCLEAN".
@@ -25,8 +28,8 @@ func (t ElectionType) String() string {
 
 // AlterPartition is the request in which a partition leader proposes a new ISR.
 type AlterPartition struct {
-	Version     int16
-	BrokerID    int32
+	Version     int16 // the request's API version
+	BrokerID    int32 // the leader that sent the request
 	BrokerEpoch int64
 	Partitions  []AlterPartitionEntry
 }
@@ -35,8 +38,9 @@ type AlterPartition struct {
 // topic is identified by TopicID in version 2 and later, and by Topic in earlier versions.
 type AlterPartitionEntry struct {
 	TopicPartition
-	TopicID        Uuid
-	ISR            []int32
+	TopicID Uuid
+
+	ISR            []int32 // the proposed ISR
 	LeaderEpoch    int32
 	PartitionEpoch int32
 	Recovery       RecoveryState
@@ -51,7 +55,8 @@ type AlterPartitionResponse struct {
 // An AlterPartitionResult is the result of an AlterPartition request for one partition.
 type AlterPartitionResult struct {
 	TopicPartition
-	TopicID    Uuid
+	TopicID Uuid
+
 	Error      KafkaError
 	Leadership *LeaderIsrAndControllerEpoch // nil on error
 }
@@ -103,7 +108,10 @@ type ReassignmentTarget struct {
 type AlterPartitionReassignmentsResponse struct {
 	Error      KafkaError
 	Partitions []PartitionError
-	Message    string `json:",omitempty"` // error message shared by the failed partitions; empty to use Kafka's default
+
+	// Message is the error message shared by the failed partitions. If it is empty, Kafka's default
+	// message is used.
+	Message string `json:",omitempty"`
 }
 
 // ListPartitionReassignments requests the ongoing reassignments of the given partitions, or of all
@@ -139,15 +147,15 @@ type AllocateProducerIDsResponse struct {
 }
 
 // Mutation holds the fields shared by CreateTopics, DeleteTopics and CreatePartitions.
-//
-// The From field identifies the client whose quota is charged. Rate is that client's
-// controller_mutation_rate in partitions per second, or 0 for no limit. If Strict is set, a request
-// that exceeds the quota is rejected instead of throttled. The request's version determines whether
-// Strict is set.
+// These requests count against the client's quota for creating and deleting partitions.
 type Mutation struct {
-	From          string
-	Rate          float64
-	Strict        bool
+	From string  // the client whose quota is charged
+	Rate float64 // that client's controller_mutation_rate in partitions per second; 0 for no limit
+
+	// Strict is set if a request that exceeds the quota is rejected instead of throttled. That
+	// depends on the request's version.
+	Strict bool
+
 	TimeoutMillis int32
 }
 
@@ -163,13 +171,16 @@ type CreateTopics struct {
 // two ways: by Partitions and ReplicationFactor, or by an explicit Assignment keyed by partition
 // number. A value of -1 for Partitions or ReplicationFactor selects the broker's default.
 type NewTopic struct {
-	Topic             string
+	Topic string
+
 	Partitions        int32
 	ReplicationFactor int16
 	Assignment        map[int32][]int32
-	Config            map[string]string
-	NullConfig        bool // the request contained a config with a null value
-	Denied            bool // the client is not authorized to create the topic
+
+	Config     map[string]string
+	NullConfig bool // the request contained a config with a null value
+
+	Denied bool // the client is not authorized to create the topic
 }
 
 // A CreateTopicsResponse holds the per-topic results of a CreateTopics request.
@@ -180,10 +191,12 @@ type CreateTopicsResponse struct {
 
 // A CreatedTopic is the result of a CreateTopics request for one topic.
 type CreatedTopic struct {
-	Topic             string
-	ID                Uuid
-	Error             KafkaError
-	Message           string
+	Topic string
+	ID    Uuid
+
+	Error   KafkaError
+	Message string
+
 	Partitions        int32
 	ReplicationFactor int16
 }
@@ -191,7 +204,7 @@ type CreatedTopic struct {
 // DeleteTopics is a request to delete topics, each identified by name or by ID.
 type DeleteTopics struct {
 	Mutation
-	Version int16
+	Version int16 // the request's API version
 	Topics  []TopicOrID
 	Access  []TopicAccess // permissions for each element of Topics; nil allows everything
 }
@@ -233,9 +246,9 @@ type CreatePartitions struct {
 // controller places the new replicas.
 type GrownTopic struct {
 	Topic      string
-	Count      int32
-	Assignment [][]int32
-	Denied     bool // the client is not authorized to alter the topic
+	Count      int32     // the total number of partitions that the topic should have
+	Assignment [][]int32 // the replicas of each new partition
+	Denied     bool      // the client is not authorized to alter the topic
 }
 
 // A CreatePartitionsResponse holds the per-topic results of a CreatePartitions request.
@@ -257,6 +270,7 @@ type UpdateFeatures struct{ Updates []FeatureUpdate }
 // FeatureUpgradeType says whether a FeatureUpdate is an upgrade, a safe downgrade or an unsafe downgrade.
 type FeatureUpgradeType int8
 
+// The upgrade types, numbered as in Kafka's protocol.
 const (
 	UpgradeUnknown  FeatureUpgradeType = 0
 	Upgrade         FeatureUpgradeType = 1
@@ -287,10 +301,25 @@ type FeatureResult struct {
 
 // RequestNames lists the names of all requests that the controller sends or receives.
 var RequestNames = []string{
-	"LeaderAndIsr", "UpdateMetadata", "StopReplica", "AlterPartition", "ControlledShutdown", "ElectLeaders",
-	"AlterPartitionReassignments", "ListPartitionReassignments", "AllocateProducerIds", "UpdateFeatures", "CreateTopics",
-	"DeleteTopics", "CreatePartitions",
+	// Requests that the controller sends to brokers.
+	"LeaderAndIsr",
+	"UpdateMetadata",
+	"StopReplica",
+
+	// Requests that the controller serves.
+	"AlterPartition",
+	"ControlledShutdown",
+	"ElectLeaders",
+	"AlterPartitionReassignments",
+	"ListPartitionReassignments",
+	"AllocateProducerIds",
+	"UpdateFeatures",
+	"CreateTopics",
+	"DeleteTopics",
+	"CreatePartitions",
 }
+
+// These methods implement Request. Each returns Kafka's name for the request.
 
 func (*AlterPartition) RequestName() string              { return "AlterPartition" }
 func (*ControlledShutdown) RequestName() string          { return "ControlledShutdown" }
@@ -302,6 +331,8 @@ func (*UpdateFeatures) RequestName() string              { return "UpdateFeature
 func (*CreateTopics) RequestName() string                { return "CreateTopics" }
 func (*DeleteTopics) RequestName() string                { return "DeleteTopics" }
 func (*CreatePartitions) RequestName() string            { return "CreatePartitions" }
+
+// These marker methods implement Response.
 
 func (*AlterPartitionResponse) response()              {}
 func (*ControlledShutdownResponse) response()          {}

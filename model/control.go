@@ -1,18 +1,22 @@
 package model
 
-// This file has the events and commands that exist only while kstate is the controller of real brokers.
-// Kafka has none of them.
+// This file defines the events and commands that exist only in control mode, in which kstate's own
+// controller runs a cluster of real brokers. Kafka has none of them. An Event is an entry in the
+// controller's queue, and a Command is an action that the operator takes in the dashboard.
 
 // ControllerSettings holds the broker configs that affect the controller. kstate's controller runs
 // outside any broker, so it copies these configs from a broker in the cluster.
 type ControllerSettings struct {
-	DeleteTopicEnable      bool
-	AutoRebalance          bool
-	ImbalancePercentage    int
-	ImbalanceCheckInterval int64 // in milliseconds
-	NumPartitions          int32
-	ReplicationFactor      int16
-	QuotaWindows           int
+	DeleteTopicEnable bool // delete.topic.enable
+
+	AutoRebalance          bool  // auto.leader.rebalance.enable
+	ImbalancePercentage    int   // leader.imbalance.per.broker.percentage
+	ImbalanceCheckInterval int64 // leader.imbalance.check.interval.seconds, converted to milliseconds
+
+	NumPartitions     int32 // num.partitions
+	ReplicationFactor int16 // default.replication.factor
+	QuotaWindows      int   // controller.quota.window.num
+
 	// TopicDefaults holds the default topic configs, which are used to validate a new topic's
 	// configs. It omits the default for unclean election, which is set by the UncleanEnabled and
 	// UncleanDisabled inputs instead.
@@ -20,9 +24,12 @@ type ControllerSettings struct {
 }
 
 type (
-	// SettingsChange is the event queued for a SettingsLearned input.
+	// SettingsChange is the event queued for a SettingsLearned input, which delivers the settings
+	// that a broker reported after the controller had started.
 	SettingsChange SettingsLearned
-	// OperatorTakeover is the event queued for an OperatorTakesOver input.
+
+	// OperatorTakeover is the event queued for an OperatorTakesOver input, which says that the
+	// operator wants kstate to replace the current controller.
 	OperatorTakeover OperatorTakesOver
 )
 
@@ -32,8 +39,10 @@ func (*OperatorTakeover) State() ControllerState { return StateControllerChange 
 type (
 	// TakeOver is the command that makes kstate the controller in place of a broker.
 	TakeOver struct{}
-	// KeepPaused is a command that signals that the operator is still present, which postpones the timeout of
-	// a pause. It doesn't postpone the timeout while Frame.Urgent or Frame.ClientWaits is set.
+
+	// KeepPaused is the command that says that the operator is still present. A paused controller
+	// resumes by itself after a timeout, and this command postpones that. It doesn't postpone the
+	// timeout while Frame.Urgent or Frame.ClientWaits is set.
 	KeepPaused struct{}
 )
 

@@ -2,8 +2,8 @@ package model
 
 import "fmt"
 
-// Names that kstate itself no longer uses. They stay because programs were written against them: see
-// docs/compatibility.md.
+// This file holds the names that kstate itself no longer uses. They remain because other programs
+// were written against them. See docs/compatibility.md.
 
 // Stimulus is the former name of Input.
 //
@@ -176,18 +176,21 @@ func (v InterBrokerProtocol) AllocateProducerIDs() bool { return v.AtLeast(IBP_3
 //
 // Deprecated: kstate does not use it.
 func InterBrokerProtocols() []InterBrokerProtocol {
-	out := make([]InterBrokerProtocol, 0, len(ibpNames)-1)
-	for i := range ibpNames[1:] {
-		out = append(out, InterBrokerProtocol(i+1))
+	// The versions are numbered from 1, because the zero value isn't a version.
+	versions := make([]InterBrokerProtocol, 0, len(ibpNames)-1)
+	for i := 1; i < len(ibpNames); i++ {
+		versions = append(versions, InterBrokerProtocol(i))
 	}
-	return out
+	return versions
 }
 
 // DecodeCategories lists every DecodeCategory.
 //
 // Deprecated: kstate does not use it.
-var DecodeCategories = []DecodeCategory{MissingField, UnknownField, WrongType, NotObject, NotJSON, UnsupportedVersion,
-	InvalidValue, NotANumber, OutOfRange, NullPayload}
+var DecodeCategories = []DecodeCategory{
+	MissingField, UnknownField, WrongType, NotObject, NotJSON,
+	UnsupportedVersion, InvalidValue, NotANumber, OutOfRange, NullPayload,
+}
 
 // PeekedZnode converts r to a Znode. The result r must come from a call whose only operation was to
 // read the given path.
@@ -195,15 +198,20 @@ var DecodeCategories = []DecodeCategory{MissingField, UnknownField, WrongType, N
 // Deprecated: kstate does not use it.
 func PeekedZnode(path string, r Result) Znode {
 	z := Znode{Path: path}
-	switch {
-	case len(r.Ops) == 0:
+	if len(r.Ops) == 0 {
+		// The call failed as a whole.
 		z.Err = fmt.Sprintf("get %s: %s", path, r.Code)
-	case r.Ops[0].Code == CodeOK:
-		z.Data, z.Stat = r.Ops[0].Data, r.Ops[0].Stat
-	case r.Ops[0].Code == CodeNoNode:
+		return z
+	}
+
+	switch read := r.Ops[0]; read.Code {
+	case CodeOK:
+		z.Data = read.Data
+		z.Stat = read.Stat
+	case CodeNoNode:
 		z.Missing = true
 	default:
-		z.Err = fmt.Sprintf("get %s: %s", path, r.Ops[0].Code)
+		z.Err = fmt.Sprintf("get %s: %s", path, read.Code)
 	}
 	return z
 }
@@ -262,8 +270,15 @@ func EncodeACLChange(pattern, resourceType, name string) []byte {
 	if pattern == LiteralPattern {
 		return []byte(resourceType + ":" + name)
 	}
+
 	var w jsonWriter
-	return w.open('{').int("version", 1).str("resourceType", resourceType).str("name", name).str("patternType", pattern).close('}').b
+	w.open('{')
+	w.int("version", 1)
+	w.str("resourceType", resourceType)
+	w.str("name", name)
+	w.str("patternType", pattern)
+	w.close('}')
+	return w.b
 }
 
 // EncodeMigration encodes m as the data of the /migration znode. Kafka: MigrationZNode.encode.
@@ -271,15 +286,20 @@ func EncodeACLChange(pattern, resourceType, name string) []byte {
 // Deprecated: Only a KRaft controller should write that znode.
 func EncodeMigration(m MigrationState) []byte {
 	var w jsonWriter
-	return w.open('{').int("version", 0).int("kraft_metadata_offset", m.KRaftMetadataOffset).
-		int("kraft_controller_id", int64(m.KRaftControllerID)).int("kraft_metadata_epoch", int64(m.KRaftMetadataEpoch)).
-		int("kraft_controller_epoch", int64(m.KRaftControllerEpoch)).close('}').b
+	w.open('{')
+	w.int("version", 0)
+	w.int("kraft_metadata_offset", m.KRaftMetadataOffset)
+	w.int("kraft_controller_id", int64(m.KRaftControllerID))
+	w.int("kraft_metadata_epoch", int64(m.KRaftMetadataEpoch))
+	w.int("kraft_controller_epoch", int64(m.KRaftControllerEpoch))
+	w.close('}')
+	return w.b
 }
 
-// formerLine is the line that the first release had for a step or an input, which scenarios look for. It
-// is empty if that is no other one.
-func formerLine(x fmt.Stringer) string {
-	switch x := x.(type) {
+// formerLine returns the log line that kstate's first release printed for a step or an input, or ""
+// if the wording is still the same. Scenario files may still look for the old wording.
+func formerLine(stepOrInput fmt.Stringer) string {
+	switch x := stepOrInput.(type) {
 	case *AlarmRang:
 		return "alarm " + x.Name
 	case *Alarm:

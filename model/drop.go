@@ -2,9 +2,15 @@ package model
 
 import "slices"
 
-// This file has what it takes to refuse a step at which kstate's own controller is paused. Kafka's controller may die
-// before any step, and its successor reads everything again. So a step can always be dropped, by ending the term
-// without it.
+// The operator can pause kstate's own controller before a step, such as a ZooKeeper write or a
+// request to a broker, and then decide not to run it. This is called dropping the step. It is
+// possible because Kafka's controller may die before any step, and its successor reloads everything
+// from ZooKeeper. To drop a step, kstate does the same: it ends the controller epoch without running
+// the step, and starts a new one.
+//
+// The new epoch would often redo the same work, because the request for it is still in ZooKeeper.
+// So the operator can also abandon the request. A HeldRequest describes that request, and a
+// Withdrawal lists what must be undone before the new epoch begins.
 
 type (
 	// DropStep is a command that discards the pending step instead of executing it. The controller
@@ -15,6 +21,7 @@ type (
 		Abandon  bool   // also cancel Frame.Request
 		Prevent  bool   // with Abandon, also apply the request's Prevention
 	}
+
 	// PreviewDrop is the command that simulates a DropStep on a copy of the cluster. The result
 	// appears in Frame.Drop. The zero value ends the preview.
 	PreviewDrop DropStep
@@ -33,17 +40,24 @@ type DropPlan struct {
 // The controller undoes them before it reloads the cluster's state, so that it won't resume a
 // cancelled request in its next epoch.
 type Withdrawal struct {
-	Deletions []string `json:",omitempty"`
+	Deletions []string `json:",omitempty"` // the topics whose deletion to cancel
+
 	// Leaders holds the leaders and ISRs to restore in ZooKeeper because a topic deletion overwrote them.
 	Leaders []FormerLeader `json:",omitempty"`
+
 	// Gone lists the brokers to remove from the ISRs, in order. These brokers failed, and the
 	// controller hasn't finished handling the failures. They are removed even if they have since
 	// restarted, because their logs may be missing the latest records.
 	Gone []int32 `json:",omitempty"`
-	// Reassignments lists the reassignments to undo, each with the replicas to restore.
-	Reassignments     []ReassignmentTarget `json:",omitempty"`
-	PreferredElection bool                 `json:",omitempty"` // delete the request at PreferredReplicaElectionPath
 
+	// Reassignments lists the reassignments to undo, each with the replicas to restore.
+	Reassignments []ReassignmentTarget `json:",omitempty"`
+
+	// PreferredElection is set to delete the election request at PreferredReplicaElectionPath.
+	PreferredElection bool `json:",omitempty"`
+
+	// These two changes keep the controller from repeating the cancelled work of its own accord.
+	// They are made only if DropStep.Prevent is set.
 	StopBalancer  bool     `json:",omitempty"` // turn off auto.leader.rebalance.enable for this process
 	ForbidUnclean []string `json:",omitempty"` // topics for which to set UncleanSetting to false
 }
@@ -76,14 +90,17 @@ func (l LeaderAndIsr) WithoutBrokers(gone []int32) LeaderAndIsr {
 type HeldRequest struct {
 	What string // e.g. "the unclean election of ledger-0"
 	Own  bool   // the operator made the request
+
 	// TooLate explains why it is too late to cancel the request. If it is set, all the following
 	// fields are empty.
 	TooLate string
 
-	Done    string // sentences describing what has happened so far
-	Lost    string // describes any loss that cancelling the request can't undo; may be empty
-	Returns string // describes the state after the request is cancelled
+	// These sentences tell the operator what cancelling the request would mean.
+	Done    string // what has happened so far
+	Lost    string // any loss that cancelling the request can't undo; may be empty
+	Returns string // the state that the cluster returns to after the request is cancelled
 	Repeats string // why the controller would repeat the work in its next epoch; empty if it wouldn't
+
 	// Prevention describes how kstate can stop the controller from redoing the cancelled request
 	// (see DropStep.Prevent). It is empty if kstate has no way to do so.
 	Prevention string
@@ -93,18 +110,19 @@ type HeldRequest struct {
 	LosesRecords bool       // the request is an election that can lose records
 }
 
-// Withdrawn returns the changes to undo when command c discards one of r's steps. If a topic deletion has
-// shrunk any ISRs, the result restores them even if c doesn't cancel the request. The controller would be
-// unable to recover those ISRs in a later epoch. If r is nil, the result is empty.
-func (r *HeldRequest) Withdrawn(c DropStep) Withdrawal {
+// Withdrawn returns the changes to undo when drop discards one of r's steps. If a topic deletion has
+// shrunk any ISRs, the result restores them even if drop doesn't cancel the request. The controller
+// would be unable to recover those ISRs in a later epoch. If r is nil, the result is empty.
+func (r *HeldRequest) Withdrawn(drop DropStep) Withdrawal {
 	if r == nil {
 		return Withdrawal{}
 	}
-	if !c.Abandon {
+	if !drop.Abandon {
 		return Withdrawal{Leaders: r.Withdrawal.Leaders}
 	}
+
 	w := r.Withdrawal
-	if !c.Prevent {
+	if !drop.Prevent {
 		w.StopBalancer = false
 		w.ForbidUnclean = nil
 	}
@@ -117,12 +135,15 @@ func (w Withdrawal) WithStepped(stepped *HeldRequest) Withdrawal {
 	if stepped == nil {
 		return w
 	}
-	own := stepped.Withdrawal
-	isStepped := func(l FormerLeader) bool { return slices.Contains(own.Deletions, l.Topic) }
-	w.Leaders = append(slices.DeleteFunc(slices.Clone(w.Leaders), isStepped), own.Leaders...)
-	w.Deletions = slices.Concat(w.Deletions, own.Deletions)
-	slices.Sort(w.Deletions)
-	w.Deletions = slices.Compact(w.Deletions)
+	steppedTopics := stepped.Withdrawal.Deletions
+
+	// For the stepped topics, the leaders in stepped replace any that w already has.
+	otherLeaders := slices.DeleteFunc(slices.Clone(w.Leaders), func(l FormerLeader) bool {
+		return slices.Contains(steppedTopics, l.Topic)
+	})
+	w.Leaders = append(otherLeaders, stepped.Withdrawal.Leaders...)
+
+	w.Deletions = sortedUnion(w.Deletions, steppedTopics)
 	return w
 }
 

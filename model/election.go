@@ -1,7 +1,6 @@
 package model
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 )
@@ -14,27 +13,40 @@ const (
 	// OfflineStrategy elects a leader for a partition that has lost its leader.
 	// Kafka: OfflinePartitionLeaderElectionStrategy, with allowUnclean false.
 	OfflineStrategy Strategy = iota + 1
-	// OfflineUncleanStrategy is like OfflineStrategy, but allows an unclean election regardless of the topic's config.
+
+	// OfflineUncleanStrategy is like OfflineStrategy, but allows an unclean election regardless of
+	// the topic's config.
 	// Kafka: OfflinePartitionLeaderElectionStrategy, with allowUnclean true.
 	OfflineUncleanStrategy
+
 	// ReassignStrategy elects one of a reassignment's target replicas.
 	// Kafka: ReassignPartitionLeaderElectionStrategy.
 	ReassignStrategy
+
 	// PreferredStrategy elects the first assigned replica if it is live and in sync.
 	// Kafka: PreferredReplicaPartitionLeaderElectionStrategy.
 	PreferredStrategy
+
 	// ControlledShutdownStrategy moves leadership off brokers that are shutting down.
 	// Kafka: ControlledShutdownPartitionLeaderElectionStrategy.
 	ControlledShutdownStrategy
 )
 
-var strategyNames = [...]string{"", "offline", "unclean", "reassign", "preferred", "controlled-shutdown"}
+var strategyNames = [...]string{
+	OfflineStrategy:            "offline",
+	OfflineUncleanStrategy:     "unclean",
+	ReassignStrategy:           "reassign",
+	PreferredStrategy:          "preferred",
+	ControlledShutdownStrategy: "controlled-shutdown",
+}
 
 // String returns the strategy's command-line name.
 func (s Strategy) String() string { return strategyNames[s] }
 
 // Strategies lists all election strategies.
-var Strategies = []Strategy{OfflineStrategy, OfflineUncleanStrategy, ReassignStrategy, PreferredStrategy, ControlledShutdownStrategy}
+var Strategies = []Strategy{
+	OfflineStrategy, OfflineUncleanStrategy, ReassignStrategy, PreferredStrategy, ControlledShutdownStrategy,
+}
 
 // ParseStrategy returns the strategy with the given command-line name.
 func ParseStrategy(name string) (Strategy, error) {
@@ -48,13 +60,15 @@ func ParseStrategy(name string) (Strategy, error) {
 
 // A Candidate describes a replica's eligibility in a leader election.
 type Candidate struct {
-	Broker       int32 `json:"broker"`
-	Registered   bool  `json:"registered"`        // the broker is registered, though it may be shutting down
-	Unknown      bool  `json:"unknown,omitempty"` // the data source doesn't show whether the broker is up
-	ShuttingDown bool  `json:"shutting_down"`
-	OfflineDir   bool  `json:"offline_dir"`
-	Online       bool  `json:"online"` // the replica counts as online under the election's strategy
-	InISR        bool  `json:"in_isr"`
+	Broker int32 `json:"broker"`
+
+	Registered   bool `json:"registered"`        // the broker is registered, though it may be shutting down
+	Unknown      bool `json:"unknown,omitempty"` // the data source doesn't show whether the broker is up
+	ShuttingDown bool `json:"shutting_down"`
+
+	OfflineDir bool `json:"offline_dir"` // the replica is on a failed log directory
+	Online     bool `json:"online"`      // the replica counts as online under the election's strategy
+	InISR      bool `json:"in_isr"`
 }
 
 // Electable reports whether the candidate can become the leader without losing records.
@@ -63,7 +77,10 @@ func (c *Candidate) Electable() bool { return c.Online && c.InISR && !c.Shutting
 // String returns a sentence that explains why the candidate can't be elected cleanly. If it can be,
 // the sentence says that it is up and in sync.
 func (c *Candidate) String() string {
-	return cmp.Or(c.Obstacle(), fmt.Sprintf("broker %d is up and in sync", c.Broker))
+	if obstacle := c.Obstacle(); obstacle != "" {
+		return obstacle
+	}
+	return fmt.Sprintf("broker %d is up and in sync", c.Broker)
 }
 
 // Obstacle returns the reason why the candidate can't be elected cleanly, or "" if it can.
@@ -85,19 +102,22 @@ func (c *Candidate) Obstacle() string {
 	return ""
 }
 
-// Verdict is the result of an election for one partition.
+// A Verdict is the result of an election for one partition.
 type Verdict struct {
 	Strategy   Strategy
-	Leader     int32 // NoLeader if no replica could be elected
-	Unclean    bool
+	Leader     int32       // NoLeader if no replica could be elected
+	Unclean    bool        // the new leader isn't in the ISR, so records may be lost
 	Candidates []Candidate // the replicas, in the order in which they were considered
+
 	// New is the leader and ISR to write to ZooKeeper, or nil if no leader was elected. Its
 	// PartitionEpoch is unchanged from before the election.
 	New *LeaderAndIsr
+
 	// Recipients lists the brokers that get a LeaderAndIsr request once the new leader has been
 	// written to ZooKeeper. It is unused if New is nil.
 	Recipients []int32
-	Why        string // why no leader was elected
+
+	Why string // why no leader was elected
 }
 
 // String returns the election's strategy and outcome. The outcome is either the new leader, ISR and
@@ -105,6 +125,7 @@ type Verdict struct {
 func (v *Verdict) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s: ", v.Strategy)
+
 	switch {
 	case v.Leader == NoLeader:
 		b.WriteString("no leader")
@@ -113,6 +134,7 @@ func (v *Verdict) String() string {
 	default:
 		fmt.Fprintf(&b, "leader %d", v.Leader)
 	}
+
 	if v.New != nil {
 		fmt.Fprintf(&b, " isr %s epoch %d", JoinIDs(v.New.ISR), v.New.LeaderEpoch)
 	}
