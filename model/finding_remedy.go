@@ -11,33 +11,42 @@ import (
 type Remedy struct {
 	Key  RemedyKey  `json:"-"` // empty for a text-only remedy; use the ID method to compare remedies
 	Kind RemedyKind `json:"kind,omitempty"`
+
 	// Tested reports whether the remedy has been verified. This means that it worked in a
 	// simulation and that remedies of the same kind have worked on real brokers.
-	Tested bool        `json:"tested"`
-	Do     string      `json:"do"`             // the whole remedy as an imperative sentence
-	If     string      `json:"if,omitempty"`   // the conditional clause that begins the Do field, if any
-	When   []Condition `json:"when,omitempty"` // conditions that must all hold for the remedy to apply
+	Tested bool `json:"tested"`
+
+	Do   string      `json:"do"`             // the whole remedy as an imperative sentence
+	If   string      `json:"if,omitempty"`   // the conditional clause that begins the Do field, if any
+	When []Condition `json:"when,omitempty"` // conditions that must all hold for the remedy to apply
+
 	// Command is the kstate command to run, without the cluster's address. If the remedy lists its
 	// actions in the Order field, the command comes from the first main action. Preparatory
 	// actions, such as reading a broker's log, are skipped.
-	Command string   `json:"command,omitempty"`
-	Order   []Action `json:"order,omitempty"` // the actions to take, in order; nil if the Do and Command fields suffice
+	Command string `json:"command,omitempty"`
+	// Order lists the actions to take, in order. It is nil if the Do and Command fields suffice.
+	Order []Action `json:"order,omitempty"`
+
 	// Else is the remedy to use instead if this remedy's condition doesn't hold.
 	Else *Remedy `json:"else,omitempty"`
 
-	Price  string   `json:"price,omitempty"` // description of the side effects
-	Harm   Harm     `json:"-"`
+	Price  string   `json:"price,omitempty"`      // description of the side effects
+	Harm   Harm     `json:"-"`                    // the severity of the side effects; see also Worst
 	Loses  []string `json:"loses,omitempty"`      // partitions that will lose records
-	More   int      `json:"loses_more,omitempty"` // number of further partitions that will lose records, beyond those listed
+	More   int      `json:"loses_more,omitempty"` // number of further partitions that will lose records
 	Caveat string   `json:"caveat,omitempty"`     // an important limitation that a simulation can't check
+
 	// AllLosses lists every partition that will lose records, including those omitted from the Loses field.
 	AllLosses []string `json:"-"`
+
 	// Retreat reports whether the remedy undoes the operator's work or reduces durability. Such
 	// remedies are ranked after those that fix the problem outright.
 	Retreat bool `json:"-"`
+
 	// Implied reports whether this remedy is an alternative (see Else) that the preceding remedy
 	// already covers. Text output omits implied remedies.
 	Implied bool `json:"-"`
+
 	// Act lists the commands that apply the remedy from the dashboard, in order. It is empty if the
 	// dashboard can't apply it.
 	Act []Command `json:"-"`
@@ -80,11 +89,17 @@ func (r *Remedy) Worst() Harm {
 // Remedy.Retreat). Those that lose records come last.
 func LeastHarmFirst(a, b Remedy) int { return a.rank() - b.rank() }
 
+// lastResortRank is the lowest rank of a remedy that is a retreat or loses records. Every other
+// remedy has a lower rank, because its harm is less than LosesRecords.
+const lastResortRank = int(LosesRecords)
+
+// rank returns r's sort key for LeastHarmFirst. Lower is better.
 func (r *Remedy) rank() int {
-	if r.Retreat || r.Worst() >= LosesRecords {
-		return int(LosesRecords + r.Worst())
+	harm := r.Worst()
+	if r.Retreat || harm >= LosesRecords {
+		return lastResortRank + int(harm)
 	}
-	return int(r.Worst())
+	return int(harm)
 }
 
 // Label returns the word that introduces the remedy in text output, which is "Fix" if the remedy is
@@ -102,7 +117,8 @@ func (r *Remedy) Actions() []Action {
 	if r.Order != nil {
 		return r.Order
 	}
-	return []Action{{Do: strings.TrimPrefix(r.Do, r.If+", "), Command: r.Command}}
+	withoutCondition := strings.TrimPrefix(r.Do, r.If+", ")
+	return []Action{{Do: withoutCondition, Command: r.Command}}
 }
 
 // Text returns the remedy's steps and side effects on one line. It appends the given flags, which identify
@@ -126,44 +142,53 @@ type RemedyPartKind uint8
 
 // The kinds of RemedyPart.
 const (
-	RemedyWords   RemedyPartKind = iota
-	RemedyCommand                // a shell command
-	RemedyPrice                  // a description of side effects
+	RemedyWords   RemedyPartKind = iota // ordinary text
+	RemedyCommand                       // a shell command
+	RemedyPrice                         // a description of side effects
 )
 
 // Parts is like Text, but returns the text in segments and doesn't escape unprintable characters.
-func (r *Remedy) Parts(flags string) (out []RemedyPart) {
-	add := func(k RemedyPartKind, text string) { out = append(out, RemedyPart{k, text}) }
+func (r *Remedy) Parts(flags string) []RemedyPart {
+	var parts []RemedyPart
+	add := func(kind RemedyPartKind, text string) { parts = append(parts, RemedyPart{kind, text}) }
+
 	if r.If != "" {
 		add(RemedyWords, r.If+", ")
 	}
-	actions, then := r.Actions(), ", then "
+
+	// If there are commands, a semicolon shows more clearly than a comma where each one ends.
+	actions := r.Actions()
+	separator := ", then "
 	if slices.ContainsFunc(actions, func(a Action) bool { return a.Command != "" }) {
-		then = "; then "
+		separator = "; then "
 	}
-	for i, a := range actions {
+	for i, action := range actions {
 		if i > 0 {
-			add(RemedyWords, then)
+			add(RemedyWords, separator)
 		}
-		if add(RemedyWords, a.Do); a.Command != "" {
+		add(RemedyWords, action.Do)
+		if action.Command != "" {
 			add(RemedyWords, ": ")
-			add(RemedyCommand, a.CommandLine(flags))
+			add(RemedyCommand, action.CommandLine(flags))
 		}
 	}
-	if price := r.priceText(); price != "" {
+
+	if sideEffects := r.sideEffectsText(); sideEffects != "" {
 		add(RemedyWords, "; ")
-		add(RemedyPrice, price)
+		add(RemedyPrice, sideEffects)
 	}
 	if r.Caveat != "" {
 		add(RemedyWords, "; "+r.Caveat)
 	}
-	return out
+	return parts
 }
 
-func (r *Remedy) priceText() string {
+// sideEffectsText returns r.Price. If that is empty, it describes the losses in r.Loses instead, if any.
+func (r *Remedy) sideEffectsText() string {
 	if r.Price != "" || len(r.Loses) == 0 {
 		return r.Price
 	}
+
 	text := "records will be lost from " + strings.Join(r.Loses, ", ")
 	if r.More > 0 {
 		text += fmt.Sprintf(" and %d more", r.More)

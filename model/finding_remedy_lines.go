@@ -10,14 +10,23 @@ import (
 // A RemedyWriter formats remedies as human-readable lines. The condition and any data loss come
 // first, followed by numbered steps with each command on its own line. A writer skips remedies that
 // it has already formatted.
+//
+// For example, a remedy with a condition and one alternative (see Remedy.Else) is laid out like this:
+//
+//	Fix: if broker 2 still has its disk, start broker 2
+//	Otherwise:
+//	     DATA LOSS: records will be lost from orders-0
+//	     1. stop the producers
+//	     2. elect an out-of-sync replica
+//	        kstate elect run ...
 type RemedyWriter struct {
 	Flags    string // flags that identify the cluster in kstate commands
 	WhyFlags string // if set, replaces Flags in "kstate why" commands
 	Margin   string // prefix for each line
 	Whole    bool   // also list the individual commands of a summary action; see Operands.Series
 
-	said    map[RemedyKey]bool
-	printed map[string]bool // the commands of remedies with one step
+	seenRemedies map[RemedyKey]bool // the remedies formatted so far
+	seenCommands map[string]bool    // the commands of those remedies that have a single step
 }
 
 // OrLabel is the label for a remedy that is an alternative to the previous one.
@@ -26,135 +35,190 @@ const OrLabel = "Or"
 // SeeAbove is printed in place of a remedy that has already been shown.
 const SeeAbove = "(see the remedy above)"
 
-const remedyIndent = "     " // as wide as a label
+// remedyIndent starts each line after a remedy's first. It is as wide as the label "Fix: ".
+const remedyIndent = "     "
 
 // Lines formats r and its alternatives (see Remedy.Else) under the given label. Every line has kind
 // ResumesLine. It returns nil if w has already formatted r.
-func (w *RemedyWriter) Lines(label string, r *Remedy) (lines []ExplanationLine) {
-	if w.said == nil {
-		w.said, w.printed = map[RemedyKey]bool{}, map[string]bool{}
+func (w *RemedyWriter) Lines(label string, r *Remedy) []ExplanationLine {
+	if w.seenRemedies == nil {
+		w.seenRemedies = map[RemedyKey]bool{}
+		w.seenCommands = map[string]bool{}
 	}
-	lead := fmt.Sprintf("%-*s", len(remedyIndent), label+":")
-	if len(r.Order) == 1 && r.Else == nil && r.Command != "" && w.printed[r.Command] { // as the case of another remedy
+
+	// A remedy that is just one command adds nothing if that command was shown before, for example
+	// as the alternative of another remedy.
+	isLoneCommand := len(r.Order) == 1 && r.Else == nil && r.Command != ""
+	if isLoneCommand && w.seenCommands[r.Command] {
 		return nil
 	}
-	for ; r != nil && !w.said[r.ID()]; r = r.Else {
-		w.said[r.ID()] = true
-		if len(r.Order) == 1 {
-			w.printed[r.Command] = true
+
+	var lines []ExplanationLine
+	for remedy := r; remedy != nil && !w.seenRemedies[remedy.ID()]; remedy = remedy.Else {
+		w.seenRemedies[remedy.ID()] = true
+		if len(remedy.Order) == 1 {
+			w.seenCommands[remedy.Command] = true
 		}
-		if !r.Implied {
-			lines = append(lines, w.oneCase(lead, r)...)
+
+		switch {
+		case remedy.Implied:
+			// The preceding remedy already covers this alternative.
+		case remedy == r:
+			lines = append(lines, w.labelledLines(label, remedy)...)
+		default:
+			lines = append(lines, w.alternativeLines(remedy)...)
 		}
-		lead = ""
 	}
 	return lines
 }
 
-// oneCase begins with its condition alone if there is no label.
-func (w *RemedyWriter) oneCase(label string, r *Remedy) []ExplanationLine {
-	loses := r.Worst() >= LosesRecords
-	head, worded := "", false
-	switch {
-	case label == "":
-		head = capitalized(cmp.Or(r.If, "otherwise")) + ":"
-	case len(r.Actions()) == 1 && !loses:
-		head, worded = r.Do, true
-	case r.If != "":
-		head = r.If + ":"
-	case loses:
-		head = "if you can accept data loss:"
-	default:
-		head = "follow these steps"
+// labelledLines formats r, without its alternatives, under a label such as "Fix".
+func (w *RemedyWriter) labelledLines(label string, r *Remedy) []ExplanationLine {
+	paddedLabel := fmt.Sprintf("%-*s", len(remedyIndent), label+":")
+	losesRecords := r.Worst() >= LosesRecords
+
+	// A single step can be the heading itself, unless a warning about data loss must precede it.
+	if len(r.Actions()) == 1 && !losesRecords {
+		return w.layOut(r, paddedLabel, r.Do, w.Details(r))
 	}
-	lines := slices.Insert(w.body(r, worded), 0, remedyLine("", RemedyWords, head))
+
+	heading := "follow these steps"
+	switch {
+	case r.If != "":
+		heading = r.If + ":"
+	case losesRecords:
+		heading = "if you can accept data loss:"
+	}
+	return w.layOut(r, paddedLabel, heading, w.bodyLines(r, true))
+}
+
+// alternativeLines formats r as the Else of another remedy. It has no label, and its heading is its
+// condition.
+func (w *RemedyWriter) alternativeLines(r *Remedy) []ExplanationLine {
+	condition := cmp.Or(r.If, "otherwise")
+	heading := strings.ToUpper(condition[:1]) + condition[1:] + ":"
+	return w.layOut(r, "", heading, w.bodyLines(r, true))
+}
+
+// layOut returns a line with the label and heading, followed by the indented body. It adds w.Margin
+// to each line, and marks it as describing r.
+func (w *RemedyWriter) layOut(r *Remedy, label, heading string, body []ExplanationLine) []ExplanationLine {
+	lines := slices.Insert(body, 0, remedyLine("", RemedyWords, heading))
 	for i := range lines {
-		lines[i].Text = w.Margin + label + lines[i].Text
-		lines[i].Indent += len(w.Margin + label)
+		prefix := w.Margin + remedyIndent
+		if i == 0 {
+			prefix = w.Margin + label
+		}
+		lines[i].Text = prefix + lines[i].Text
+		lines[i].Indent += len(prefix)
 		lines[i].Parts.Case = r
-		label = remedyIndent
 	}
 	return lines
 }
 
 // Details formats the side effects, steps and caveats of r, for display below a title that already
 // describes r. It omits the alternatives in r.Else.
-func (w *RemedyWriter) Details(r *Remedy) []ExplanationLine { return w.body(r, len(r.Actions()) == 1) }
+func (w *RemedyWriter) Details(r *Remedy) []ExplanationLine {
+	// If there is only one step, the title has already described it.
+	describeSteps := len(r.Actions()) != 1
+	return w.bodyLines(r, describeSteps)
+}
 
-// body has the price, the steps and the caveats. worded tells that the words of the only step have been given.
-func (w *RemedyWriter) body(r *Remedy, worded bool) (lines []ExplanationLine) {
-	for _, price := range r.priceLines() {
-		lines = append(lines, remedyLine("", RemedyPrice, price))
+// bodyLines formats r's side effects, steps and caveats. If describeSteps is false, it shows only
+// the commands of the steps.
+func (w *RemedyWriter) bodyLines(r *Remedy, describeSteps bool) []ExplanationLine {
+	var lines []ExplanationLine
+	for _, sideEffect := range r.labelledSideEffects() {
+		lines = append(lines, remedyLine("", RemedyPrice, sideEffect))
 	}
-	for i, a := range r.Actions() {
+
+	for i, action := range r.Actions() {
 		number := ""
 		if len(r.Order) > 1 {
 			number = fmt.Sprintf("%d. ", i+1)
 		}
-		if !worded {
-			lines = append(lines, remedyLine(number, RemedyWords, a.Do))
+		if describeSteps {
+			lines = append(lines, remedyLine(number, RemedyWords, action.Do))
 		}
-		lines = append(lines, w.commands(strings.Repeat(" ", len(number)), a)...)
+		indent := strings.Repeat(" ", len(number))
+		lines = append(lines, w.commandLines(indent, action)...)
 	}
-	for _, caveat := range clauses(r.Caveat) {
+
+	for _, caveat := range splitRemedyClauses(r.Caveat) {
 		lines = append(lines, remedyLine("", RemedyWords, "("+caveat+")"))
 	}
 	return lines
 }
 
-// commands has none of a series rather than some, which could be taken for all.
-func (w *RemedyWriter) commands(indent string, a Action) (lines []ExplanationLine) {
-	if a.isSeries() && !w.Whole {
-		return []ExplanationLine{remedyLine(indent, RemedyWords, "(to see the commands, pass --limit 0 to kstate audit or kstate why)")}
+// commandLines returns a line for each of the action's commands.
+func (w *RemedyWriter) commandLines(indent string, action Action) []ExplanationLine {
+	// Show either all commands of a series or none. A partial list could be mistaken for all of them.
+	if action.isSeries() && !w.Whole {
+		const hint = "(to see the commands, pass --limit 0 to kstate audit or kstate why)"
+		return []ExplanationLine{remedyLine(indent, RemedyWords, hint)}
 	}
-	for _, step := range a.Steps() {
+
+	var lines []ExplanationLine
+	for _, step := range action.Steps() {
 		if step.Command != "" {
-			lines = append(lines, remedyLine(indent, RemedyCommand, w.commandLine(step)))
+			lines = append(lines, remedyLine(indent, RemedyCommand, w.commandWithFlags(step)))
 		}
 	}
 	return lines
 }
 
-func remedyLine(lead string, kind RemedyPartKind, text string) ExplanationLine {
-	return ExplanationLine{ResumesLine, lead + Printable(text), len(lead), &LineParts{Remedy: []RemedyPart{{kind, text}}}}
-}
-
-func (w *RemedyWriter) commandLine(a Action) string {
-	if strings.HasPrefix(a.Command, "kstate why ") {
-		return a.CommandLine(cmp.Or(w.WhyFlags, w.Flags))
+// commandWithFlags returns the action's command, completed with the flags that identify the cluster.
+func (w *RemedyWriter) commandWithFlags(action Action) string {
+	if strings.HasPrefix(action.Command, "kstate why ") {
+		return action.CommandLine(cmp.Or(w.WhyFlags, w.Flags))
 	}
-	return a.CommandLine(w.Flags)
+	return action.CommandLine(w.Flags)
 }
 
-// priceLines relies on a price that begins with its worst part.
-func (r *Remedy) priceLines() []string {
-	lines := clauses(r.priceText())
-	for i := range lines {
-		lead := "Side effect: "
-		if r.Worst() >= LosesRecords {
-			lead = "DATA LOSS: "
+// remedyLine returns a line that shows text after prefix. If the line wraps, it continues below the
+// start of the text.
+func remedyLine(prefix string, kind RemedyPartKind, text string) ExplanationLine {
+	return ExplanationLine{
+		Kind:   ResumesLine,
+		Text:   prefix + Printable(text),
+		Indent: len(prefix),
+		Parts:  &LineParts{Remedy: []RemedyPart{{kind, text}}},
+	}
+}
+
+// labelledSideEffects returns a line of text for each of r's side effects. The first line gets the
+// label of the worst harm, so Remedy.Price must list its worst side effect first.
+func (r *Remedy) labelledSideEffects() []string {
+	lines := splitRemedyClauses(r.sideEffectsText())
+	for i, clause := range lines {
+		switch {
+		case i > 0:
+			lines[i] = "and " + clause
+		case r.Worst() >= LosesRecords:
+			lines[i] = "DATA LOSS: " + clause
+		default:
+			lines[i] = "Side effect: " + clause
 		}
-		if i > 0 {
-			lead = "and "
-		}
-		lines[i] = lead + lines[i]
 	}
 	return lines
 }
 
-func clauses(text string) []string {
+// splitRemedyClauses splits a remedy's side effects or caveats at the semicolons that separate them.
+func splitRemedyClauses(text string) []string {
 	if text == "" {
 		return nil
 	}
 	return strings.Split(text, "; ")
 }
 
-func capitalized(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
-
-// labelAfter is the label of a remedy that is an alternative to another, which may be nil. One that is not tested
-// never hides behind a fix.
+// labelAfter returns the label for r in a list of alternative remedies, given the one before it, or
+// nil if r is the first.
 func (r *Remedy) labelAfter(previous *Remedy) string {
-	if previous == nil || previous.Tested && !r.Tested {
+	if previous == nil {
+		return r.Label()
+	}
+	// After a tested remedy, "Or" would make an untested one look tested too.
+	if previous.Tested && !r.Tested {
 		return r.Label()
 	}
 	return OrLabel
