@@ -33,74 +33,100 @@ func QuoteTopic(topic string) string {
 // A Finding describes a problem or noteworthy condition in a cluster. Fields such as Partition, Topic and
 // Broker identify its subject. Which of these fields are set depends on the finding's Kind.
 type Finding struct {
-	Kind     string   `json:"kind"`
+	Kind     string   `json:"kind"` // see FindingKind
 	Severity Severity `json:"severity"`
 	Text     string   `json:"text"` // one sentence, without a final period
+
 	// Headline is the prefix of Text that omits the details. It is empty if Text has no details.
 	Headline string `json:"-"`
+
 	// Because identifies the finding's root cause, such as "broker:3". It is empty if the finding
 	// is itself a root cause.
 	Because string `json:"because,omitempty"`
+
 	// Fix lists the remedies that worked in a simulation, least harmful first. If the problem can't
 	// be simulated, it lists untested remedies.
 	Fix []Remedy `json:"fix,omitempty"`
+
 	// Advice lists every remedy that may help, best first. It includes those in the Fix field as
 	// well as those that can't be simulated.
 	Advice []Advice `json:"-"`
+
 	// OfFrame reports whether the finding was derived from a dashboard Frame instead of from the
 	// znodes. The remedies for such a finding can't be simulated.
 	OfFrame bool `json:"-"`
+
 	// Past reports whether the damage is already done and no remedy can undo it.
 	Past bool `json:"past,omitempty"`
+
 	// InProgress reports whether the finding is about ongoing work that will finish on its own.
 	// Text output combines all such findings into one note.
 	InProgress bool `json:"in_progress,omitempty"`
+
 	// Since is the time by which the problem had started, in Unix milliseconds, or 0 if unknown.
 	// The problem may have started earlier.
-	Since int64    `json:"since,omitempty"`
-	Try   []Remedy `json:"-"` // untested remedies for a problem that isn't visible in the znodes
+	Since int64 `json:"since,omitempty"`
+
+	// Try lists untested remedies for a problem that isn't visible in the znodes.
+	Try []Remedy `json:"-"`
+
 	// LeftOut reports whether the finding's remedies went untested because the simulation covered
 	// only part of a large cluster.
 	LeftOut bool `json:"-"`
+
 	// Waits describes what is blocking the deletion of Topic. It is set only for findings about a
 	// pending deletion.
 	Waits *Blockers `json:"-"`
+
+	// The remaining fields identify the subject and give details, as far as they apply to the Kind.
 
 	Partition string   `json:"partition,omitempty"` // e.g. "orders-0"
 	Topic     string   `json:"topic,omitempty"`
 	Topics    []string `json:"topics,omitempty"`
 	Broker    *int32   `json:"broker,omitempty"`
+
 	// Brokers lists the brokers involved. If the Broker field is also set, this list holds the two
 	// ends of a broken network link.
-	Brokers    []int32  `json:"brokers,omitempty"`
-	Path       string   `json:"path,omitempty"`
+	Brokers []int32 `json:"brokers,omitempty"`
+
+	Path       string   `json:"path,omitempty"` // the path of a znode
 	Endpoint   string   `json:"endpoint,omitempty"`
 	Count      int      `json:"count,omitempty"`
 	Candidates []string `json:"candidates,omitempty"` // other chroots that contain a Kafka cluster
-	*Reported           // nil unless the brokers were queried or the finding covers several partitions
+
+	// Reported is nil unless the brokers were queried or the finding covers several partitions.
+	*Reported
 }
 
 // About returns the Subject that the finding is about. The Explanation for that subject covers the finding.
 func (x *Finding) About() Subject {
-	tp, err := ParseTopicPartition(x.Partition)
-	ref := ParsePath(x.Path)
-	switch {
-	case x.Is(FindingPreferredReplicasUneven):
+	if x.Is(FindingPreferredReplicasUneven) {
 		return Subject{Kind: LeadershipSubject}
-	case x.Partition != "" && err == nil:
-		return Subject{Kind: PartitionSubject, Topic: tp.Topic, Partition: tp.Partition}
+	}
+
+	// Prefer the most specific subject that the finding names.
+	if tp, err := ParseTopicPartition(x.Partition); x.Partition != "" && err == nil {
+		return PartitionAsSubject(tp)
+	}
+	switch {
 	case x.Topic != "":
 		return Subject{Kind: TopicSubject, Topic: x.Topic}
 	case len(x.Topics) > 0:
 		return Subject{Kind: TopicSubject, Topic: x.Topics[0]}
 	case len(x.Brokers) > 0:
 		return Subject{Kind: BrokerSubject, Broker: x.Brokers[0]}
-	case x.Broker != nil && !x.Is(aboutController...):
+	case x.Broker != nil && !x.Is(controllerFindingKinds...):
 		return Subject{Kind: BrokerSubject, Broker: *x.Broker}
-	case ref.Kind == PartitionStateZnode || ref.Kind == TopicPartitionZnode:
-		return Subject{Kind: PartitionSubject, Topic: ref.Topic, Partition: ref.Partition}
-	case ref.Topic != "" && !x.Is(FindingControllerCannotStart):
-		return Subject{Kind: TopicSubject, Topic: ref.Topic}
+	}
+
+	// Otherwise use the partition or topic that the finding's znode belongs to. If a topic's znode
+	// keeps the controller from starting, the subject is still the controller.
+	znode := ParsePath(x.Path)
+	switch {
+	case znode.Kind == PartitionStateZnode || znode.Kind == TopicPartitionZnode:
+		return Subject{Kind: PartitionSubject, Topic: znode.Topic, Partition: znode.Partition}
+	case znode.Topic != "" && !x.Is(FindingControllerCannotStart):
+		return Subject{Kind: TopicSubject, Topic: znode.Topic}
 	}
 	return Subject{Kind: ControllerSubject}
 }

@@ -5,19 +5,23 @@ import (
 	"strings"
 )
 
-// An Action is one step of a Remedy.
+// An Action is one step of a Remedy, which is a way to fix a problem in a cluster.
 type Action struct {
-	Do        string     `json:"do"`
-	Kind      ActionKind `json:"action,omitempty"`
-	Command   string     `json:"command,omitempty"` // shell command; kstate commands omit the cluster's address
-	Abandons  bool       `json:"-"`                 // the action cancels a request that kstate's own controller is working on
-	*Operands            // nil if Kind needs no operands
+	Do      string     `json:"do"` // the instruction for the operator, such as "start broker 2"
+	Kind    ActionKind `json:"action,omitempty"`
+	Command string     `json:"command,omitempty"` // shell command; kstate commands omit the cluster's address
+
+	// Abandons reports whether the action cancels a request that kstate's own controller is working on.
+	Abandons bool `json:"-"`
+
+	*Operands // nil if Kind needs no operands
 }
 
 // Operands holds the arguments that a program needs to perform an Action.
 type Operands struct {
 	Brokers []int32  `json:"brokers,omitempty"`
 	Argv    []string `json:"argv,omitempty"` // command to run as is, without a shell
+
 	// Series holds the individual actions that this action summarizes. It is set only if they are
 	// too numerous or too long to display.
 	Series []Action `json:"-"`
@@ -31,25 +35,30 @@ func (a Action) Steps() []Action {
 	return []Action{a}
 }
 
+// isSeries reports whether a summarizes several actions.
 func (a Action) isSeries() bool { return a.Operands != nil && a.Series != nil }
 
 // An ActionKind is a machine-readable name for what an Action does.
 type ActionKind string
 
-// The kinds of Action. All but the last four apply to the brokers in Operands.Brokers.
+// These kinds of Action apply to the brokers in Operands.Brokers.
 const (
 	ActionStart         ActionKind = "start"       // start the brokers with their existing data
 	ActionStartEmpty    ActionKind = "start-empty" // start the brokers with empty disks
 	ActionStop          ActionKind = "stop"
 	ActionRestart       ActionKind = "restart"    // restart the brokers one at a time
 	ActionRepairDir     ActionKind = "repair-dir" // stop the broker and restore its failed log directory
-	ActionDropDir       ActionKind = "drop-dir"   // stop the broker and give up its failed log directory, losing the data
+	ActionDropDir       ActionKind = "drop-dir"   // stop the broker and give up its failed log directory's data
 	ActionRepairNetwork ActionKind = "repair-network"
-	ActionSaveLogs      ActionKind = "save-logs"
-	ActionRun           ActionKind = "run" // run the command in Argv
-	ActionWait          ActionKind = "wait"
-	ActionLook          ActionKind = "look"  // inspect something without changing it
-	ActionOther         ActionKind = "other" // a manual task
+	ActionSaveLogs      ActionKind = "save-logs" // make a copy of partition logs on the brokers
+)
+
+// These kinds of Action needn't involve any brokers.
+const (
+	ActionRun   ActionKind = "run" // run the command in Argv
+	ActionWait  ActionKind = "wait"
+	ActionLook  ActionKind = "look"  // inspect something without changing it
+	ActionOther ActionKind = "other" // a manual task
 )
 
 // A Condition is a fact that a remedy depends on but kstate can't verify.
@@ -63,13 +72,14 @@ type ConditionFact string
 
 // The facts that a Condition can state.
 const (
-	FactDiskKept ConditionFact = "disk-kept"
-	FactDiskLost ConditionFact = "disk-lost"
-	FactDirKept  ConditionFact = "dir-kept" // the data in the broker's failed log directory can be recovered
-	FactDirLost  ConditionFact = "dir-lost"
-	FactOther    ConditionFact = "other" // a fact that only a person can check; the Condition has no Broker
+	FactDiskKept ConditionFact = "disk-kept" // the broker still has its data
+	FactDiskLost ConditionFact = "disk-lost" // the broker's data is gone
+	FactDirKept  ConditionFact = "dir-kept"  // the data in the broker's failed log directory can be recovered
+	FactDirLost  ConditionFact = "dir-lost"  // the data in that directory can't be recovered
+	FactOther    ConditionFact = "other"     // a fact that only a person can check; the Condition has no Broker
 )
 
+// bootstrapFlag matches the --bootstrap-server option and its value in a command line.
 var bootstrapFlag = regexp.MustCompile(` --bootstrap-server \S+`)
 
 // CommandLine returns the action's complete shell command. If it is a kstate command, CommandLine appends the
@@ -78,15 +88,21 @@ var bootstrapFlag = regexp.MustCompile(` --bootstrap-server \S+`)
 // A --bootstrap-server option in the flags replaces the command's own, because the brokers'
 // registered addresses may be unreachable.
 func (a Action) CommandLine(flags string) string {
+	command := a.Command
+
+	// Don't repeat --ask-brokers if the flags already have it.
 	const askFlag = " --ask-brokers"
 	if strings.Contains(flags+" ", askFlag+" ") {
-		a.Command = strings.TrimSuffix(a.Command, askFlag)
+		command = strings.TrimSuffix(command, askFlag)
 	}
-	switch {
-	case !strings.HasPrefix(a.Command, "kstate "), strings.HasPrefix(a.Command, "kstate replay "):
-		return a.Command
-	case bootstrapFlag.MatchString(flags):
-		return bootstrapFlag.ReplaceAllString(a.Command, "") + flags
+
+	needsCluster := strings.HasPrefix(command, "kstate ") && !strings.HasPrefix(command, "kstate replay ")
+	if !needsCluster {
+		return command
 	}
-	return a.Command + flags
+
+	if bootstrapFlag.MatchString(flags) {
+		command = bootstrapFlag.ReplaceAllString(command, "")
+	}
+	return command + flags
 }

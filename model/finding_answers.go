@@ -6,15 +6,19 @@ import "fmt"
 // sets only some of them. A numeric field is nil if its value is unknown.
 type Reported struct {
 	Partitions []string `json:"partitions,omitempty"`
-	Listener   string   `json:"listener,omitempty"`
-	Address    string   `json:"address,omitempty"` // the advertised host:port
-	Dir        string   `json:"dir,omitempty"`
-	Bytes      *int64   `json:"bytes,omitempty"` // size of a log, or free space on a disk
 
+	Listener string `json:"listener,omitempty"`
+	Address  string `json:"address,omitempty"` // the advertised host:port
+
+	Dir   string `json:"dir,omitempty"`   // a log directory
+	Bytes *int64 `json:"bytes,omitempty"` // size of a log, or free space on a disk
+
+	// ZooKeeperLeader and BrokersLeader give a partition's leader according to each of the two sources.
 	ZooKeeperLeader *int32 `json:"zookeeper_leader,omitempty"`
 	BrokersLeader   *int32 `json:"brokers_leader,omitempty"`
 
-	*CopyProgress
+	*CopyProgress // nil unless the finding reports on replication
+
 	OnDisk []LogOnDisk `json:"on_disk,omitempty"` // remaining logs of a topic that is being deleted
 }
 
@@ -23,11 +27,13 @@ type CopyProgress struct {
 	BytesTotal    int64  `json:"bytes_total"` // the leader's log size times the number of followers
 	BytesCopied   int64  `json:"bytes_copied"`
 	RecordsBehind *int64 `json:"records_behind,omitempty"` // the largest lag among the followers, in records
-	SecondsLeft   *int64 `json:"seconds_left,omitempty"`   // nil unless the followers were seen catching up
-	Untimed       bool   `json:"-"`                        // no estimate was made, so the replication rate is unknown
+
+	SecondsLeft *int64 `json:"seconds_left,omitempty"` // nil unless the followers were seen catching up
+	Untimed     bool   `json:"-"`                      // no estimate was made, so the replication rate is unknown
 }
 
-// String returns a human-readable description of the progress.
+// String returns a human-readable description of the progress, such as "1.5 MB of 6.0 MB copied,
+// about 40 s left".
 func (p *CopyProgress) String() string {
 	text := fmt.Sprintf("%s of %s copied", ByteSize(p.BytesCopied), ByteSize(p.BytesTotal))
 	if p.BytesTotal == 0 {
@@ -36,18 +42,32 @@ func (p *CopyProgress) String() string {
 	if p.RecordsBehind != nil {
 		text += ", " + Plural(int(*p.RecordsBehind), "record") + " behind"
 	}
-	const minute, hour = 60, 3600
+
 	switch {
-	case p.Untimed, p.SecondsLeft == nil && p.BytesCopied >= p.BytesTotal:
+	case p.Untimed:
 		return text
-	case p.SecondsLeft == nil:
+	case p.SecondsLeft != nil:
+		return text + ", about " + formatTimeLeft(*p.SecondsLeft) + " left"
+	case p.BytesCopied < p.BytesTotal:
 		return text + " and not currently catching up"
-	case *p.SecondsLeft < 2*minute:
-		return fmt.Sprintf("%s, about %d s left", text, *p.SecondsLeft)
-	case *p.SecondsLeft < 2*hour:
-		return fmt.Sprintf("%s, about %d min left", text, *p.SecondsLeft/minute)
 	}
-	return fmt.Sprintf("%s, about %d h left", text, *p.SecondsLeft/hour)
+	return text
+}
+
+// formatTimeLeft formats a duration in hours or minutes if it has at least two of them, and
+// otherwise in seconds. It rounds down.
+func formatTimeLeft(seconds int64) string {
+	const (
+		minute = 60
+		hour   = 60 * minute
+	)
+	switch {
+	case seconds < 2*minute:
+		return fmt.Sprintf("%d s", seconds)
+	case seconds < 2*hour:
+		return fmt.Sprintf("%d min", seconds/minute)
+	}
+	return fmt.Sprintf("%d h", seconds/hour)
 }
 
 // A LogOnDisk gives the location and size of a replica's log.
@@ -63,9 +83,16 @@ func ByteSize(n int64) string {
 	if n < 1000 {
 		return fmt.Sprintf("%d B", n)
 	}
-	size, units := float64(n)/1000, "kMGTPE"
-	for ; size >= 999.95; units = units[1:] {
+
+	// From this size up, rounding to one decimal would print "1000.0", so the next unit is used.
+	const roundsTo1000 = 999.95
+	const unitPrefixes = "kMGTPE"
+
+	size := float64(n) / 1000
+	unit := 0
+	for size >= roundsTo1000 {
 		size /= 1000
+		unit++
 	}
-	return fmt.Sprintf("%.1f %cB", size, units[0])
+	return fmt.Sprintf("%.1f %cB", size, unitPrefixes[unit])
 }

@@ -11,35 +11,45 @@ type Attention struct {
 	Health
 	BrokersDown      int
 	DeletionsWaiting int
+
 	// OfflineDeleting is the number of offline partitions in topics that are being deleted. These
 	// partitions are excluded from the counts in Health.
 	OfflineDeleting int
-	MinISR          *MinISR // nil if no znodes are available
+
+	MinISR *MinISR // the known min.insync.replicas values; nil if no znodes are available
+
 	// Unknown explains why the counts are unreliable. It is empty if they can be trusted.
-	Unknown   string
+	Unknown string
+
 	Concerns  []Concern  // most severe first
 	Migration *Migration // nil if there is no KRaft migration
 	View      *View      // the analyzed state, built from the znodes; nil if none are available
 	Trying    bool       // remedies are still being simulated
+
 	// Brokers holds what each broker has reported since it last started. It is nil if the brokers
 	// weren't queried.
 	Brokers map[int32]BrokerReport
+
 	// Flapping is the set of unstable replicas. A replica is unstable if it keeps dropping out of
 	// the ISR or if its broker keeps re-registering. The set omits replicas of offline partitions,
 	// because even an unstable leader is better than none.
 	Flapping map[Replica]bool `json:"-"`
+
 	// Sizes maps topic names to sizes, which may be lower bounds. It omits topics of unknown size
 	// and is empty unless the brokers were queried.
 	Sizes map[string]TopicSize `json:"-"`
+
 	// Deletions holds the status of each topic that is marked for deletion.
 	Deletions map[string]Deletion
+
 	// Gaps describes the information that couldn't be obtained from the brokers, with the reasons.
 	Gaps []string
+
 	// Assumed describes the assumption under which some partitions are counted as writable (see
 	// ServiceAssumed). It is empty if no partitions depend on it.
 	Assumed string
 
-	Services *Services           // nil if no znodes are available
+	Services *Services           // how well each partition serves clients; nil if no znodes are available
 	Departed map[int32]Departure // brokers that kstate has seen go down
 	Drained  map[int32]Drain     // brokers whose leaderships kstate has moved away and not yet restored
 }
@@ -54,6 +64,7 @@ type Departure struct {
 type Drain struct {
 	Since time.Time
 	Sole  int // number of partitions whose only in-sync replica is on this broker
+
 	// Later describes a more recent change to the replica order, if there is one. That change must
 	// be undone before this drain can be undone.
 	Later string
@@ -82,13 +93,16 @@ type Concern struct {
 	Key      string // identifier that is stable for as long as the concern exists
 	Kind     string // the Kind of its findings
 	Severity Severity
-	Text     string
+
+	Text     string // the whole line
 	Headline string // the Text field without its details, e.g. "5 partitions are offline"
 	Label    string // title for the list of affected partitions or topics, without a count, e.g. "offline"
-	Count    int    // number of findings
-	LeftOut  int    // number of findings for which no remedy was simulated; see Finding.LeftOut
-	First    string // text of the first finding, if there are several
-	About    Subject
+
+	Count   int     // number of findings
+	LeftOut int     // number of findings for which no remedy was simulated; see Finding.LeftOut
+	First   string  // text of the first finding, if there are several
+	About   Subject // the subject whose Explanation covers the concern
+
 	// Since is the time when the problem began, in Unix milliseconds. If the Earlier field is set,
 	// the problem already existed at that time and its actual start is unknown.
 	Since   int64
@@ -97,8 +111,9 @@ type Concern struct {
 	Partitions []TopicPartition // sorted; nil if the concern isn't about partitions
 	Topics     []string         // sorted; nil if the concern isn't about topics
 	Others     []string         // names of any subjects other than partitions and topics
-	Fix        []Fix            // least harmful first
-	Effects    []Concern        // concerns caused by this one
+
+	Fix     []Fix     // least harmful first
+	Effects []Concern // concerns caused by this one
 }
 
 // A Fix is a remedy for a Concern.
@@ -120,13 +135,14 @@ func (a *Attention) All(yield func(*Concern) bool) {
 	if a == nil {
 		return
 	}
+
 	for i := range a.Concerns {
-		c := &a.Concerns[i]
-		if !yield(c) {
+		concern := &a.Concerns[i]
+		if !yield(concern) {
 			return
 		}
-		for j := range c.Effects {
-			if !yield(&c.Effects[j]) {
+		for j := range concern.Effects {
+			if !yield(&concern.Effects[j]) {
 				return
 			}
 		}

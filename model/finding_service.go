@@ -10,12 +10,12 @@ type Service uint8
 
 // The service levels, from best to worst.
 const (
-	ServiceOK      Service = iota
-	ServiceAssumed         // presumed to accept writes, but min.insync.replicas is unknown
-	ServiceUnknown
-	ServiceNoAcksAll // acks=all writes are rejected or time out
-	ServiceRefused   // the leader rejects all clients
-	ServiceOffline
+	ServiceOK        Service = iota // the partition serves its clients normally
+	ServiceAssumed                  // presumed to accept writes, but min.insync.replicas is unknown
+	ServiceUnknown                  // kstate can't tell
+	ServiceNoAcksAll                // acks=all writes are rejected or time out
+	ServiceRefused                  // the leader rejects all clients
+	ServiceOffline                  // the partition is offline
 )
 
 // Services holds the service level of every partition in a cluster. It is immutable, and its
@@ -23,11 +23,11 @@ const (
 type Services struct {
 	Topics   map[string]TopicService // by topic name; omits fully healthy topics
 	Troubled []string                // topics that need attention, worst first
-	Counts   ServiceCounts
+	Counts   ServiceCounts           // across all topics
 }
 
-// ServiceCounts holds the number of partitions at each Service level. Partitions with ServiceOK
-// aren't counted.
+// ServiceCounts holds the number of partitions at each level, indexed by Service. Partitions with
+// ServiceOK aren't counted.
 type ServiceCounts [ServiceOffline + 1]int
 
 // Refusing returns the number of partitions that have a leader but don't accept acks=all writes.
@@ -36,11 +36,13 @@ func (c ServiceCounts) Refusing() int { return c[ServiceNoAcksAll] + c[ServiceRe
 // A TopicService summarizes the service levels of a topic's partitions. All counts are zero for a
 // topic that is being deleted.
 type TopicService struct {
-	Rank            int // 1-based position in Services.Troubled; 0 if not listed
-	Counts          ServiceCounts
-	UnderReplicated int
-	FewestInSync    int                // smallest ISR size among the under-replicated partitions
-	Partitions      []PartitionService // sorted; omits partitions with ServiceOK
+	Rank   int // 1-based position in Services.Troubled; 0 if not listed
+	Counts ServiceCounts
+
+	UnderReplicated int // number of under-replicated partitions
+	FewestInSync    int // smallest ISR size among the under-replicated partitions
+
+	Partitions []PartitionService // sorted; omits partitions with ServiceOK
 }
 
 // A PartitionService holds the service level of one partition in a topic.
@@ -60,15 +62,22 @@ func (s *Services) Topic(name string) TopicService {
 // Service returns the service level of tp. It returns ServiceUnknown if the partition is unknown or
 // being deleted, or if the receiver is nil.
 func (a *Attention) Service(tp TopicPartition) Service {
-	if a == nil || a.Services == nil || a.View.Partition(tp) == nil || a.View.IsQueued(tp.Topic) {
+	if a == nil || a.Services == nil {
 		return ServiceUnknown
 	}
-	list := a.Services.Topic(tp.Topic).Partitions
-	i, found := slices.BinarySearchFunc(list, tp.Partition, func(p PartitionService, n int32) int { return cmp.Compare(p.Partition, n) })
+	if a.View.Partition(tp) == nil || a.View.IsQueued(tp.Topic) {
+		return ServiceUnknown
+	}
+
+	// A topic's summary lists only the partitions that aren't OK.
+	degraded := a.Services.Topic(tp.Topic).Partitions
+	i, found := slices.BinarySearchFunc(degraded, tp.Partition, func(p PartitionService, n int32) int {
+		return cmp.Compare(p.Partition, n)
+	})
 	if !found {
 		return ServiceOK
 	}
-	return list[i].Service
+	return degraded[i].Service
 }
 
 // InternalLast compares two topic names so that Kafka's internal topics sort last. It returns 0 if
