@@ -1,10 +1,33 @@
 package model
 
 import (
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
 )
+
+// A SubjectKind is the kind of entity that a Subject refers to.
+type SubjectKind uint8
+
+const (
+	NoSubject SubjectKind = iota
+	TopicSubject
+	PartitionSubject
+	ReplicaSubject
+	BrokerSubject
+	LeadershipSubject // the distribution of leaders across brokers
+	ControllerSubject
+)
+
+// A Subject identifies something that can be inspected or explained: a topic, partition, replica or
+// broker, the controller, or the leader distribution. Kind determines which other fields are set.
+type Subject struct {
+	Kind      SubjectKind
+	Topic     string // for a topic, partition or replica
+	Partition int32  // for a partition or replica
+	Broker    int32  // for a replica or broker
+}
 
 // Paths returns the paths of the znodes that describe the subject.
 func (s Subject) Paths() []string {
@@ -24,7 +47,14 @@ func (s Subject) Paths() []string {
 	return nil
 }
 
-var subjectKindNames = [...]string{"", "topic", "partition", "replica", "broker", "leadership", "controller"}
+var subjectKindNames = [...]string{
+	TopicSubject:      "topic",
+	PartitionSubject:  "partition",
+	ReplicaSubject:    "replica",
+	BrokerSubject:     "broker",
+	LeadershipSubject: "leadership",
+	ControllerSubject: "controller",
+}
 
 // String returns the kind's command-line name, such as "topic".
 func (k SubjectKind) String() string { return subjectKindNames[k] }
@@ -54,87 +84,109 @@ func PartitionAsSubject(tp TopicPartition) Subject {
 // Arguments returns the shell-quoted arguments that select the subject in a "kstate why" command. A
 // topic name that begins with a dash is passed with --topic so that it isn't mistaken for a flag.
 func (s Subject) Arguments() string {
-	switch {
-	case s.Name() == "":
+	name := s.Name()
+	if name == "" {
 		return s.Kind.String()
-	case !strings.HasPrefix(s.Name(), "-"):
-		return s.Kind.String() + " " + QuoteTopic(s.Name())
 	}
-	text := s.Kind.String() + " --topic=" + QuoteTopic(s.Topic)
+	if !strings.HasPrefix(name, "-") {
+		return s.Kind.String() + " " + QuoteTopic(name)
+	}
+
+	// The name looks like a flag, so pass each of its parts as the value of a real one.
+	args := s.Kind.String() + " --topic=" + QuoteTopic(s.Topic)
 	if s.Kind != TopicSubject {
-		text += " --partition " + itoa(s.Partition)
+		args += " --partition " + itoa(s.Partition)
 	}
 	if s.Kind == ReplicaSubject {
-		text += " --broker " + itoa(s.Broker)
+		args += " --broker " + itoa(s.Broker)
 	}
-	return text
+	return args
 }
 
 // ParseSubject parses the name of a subject of the given kind, in the format returned by
 // Subject.Name. The name is ignored for LeadershipSubject and ControllerSubject.
 func ParseSubject(kind SubjectKind, name string) (Subject, error) {
-	s := Subject{Kind: kind}
-	var err error
 	switch kind {
 	case TopicSubject:
-		if s.Topic = name; name == "" {
-			err = fmt.Errorf("a topic needs a name")
+		if name == "" {
+			return Subject{Kind: kind}, errors.New("a topic needs a name")
 		}
+		return Subject{Kind: kind, Topic: name}, nil
 	case PartitionSubject:
-		var tp TopicPartition
-		tp, err = ParseTopicPartition(name)
-		s.Topic, s.Partition = tp.Topic, tp.Partition
+		tp, err := ParseTopicPartition(name)
+		return PartitionAsSubject(tp), err
 	case ReplicaSubject:
-		i := strings.LastIndexByte(name, '@')
-		if i < 0 {
-			return s, fmt.Errorf("%q is not a replica: write it like orders-0@3", name)
-		}
-		if s, err = ParseSubject(PartitionSubject, name[:i]); err != nil {
-			return s, err
-		}
-		s.Kind = ReplicaSubject
-		s.Broker, err = parseBroker(name[i+1:])
+		return parseReplicaSubject(name)
 	case BrokerSubject:
-		s.Broker, err = parseBroker(name)
+		broker, err := parseBroker(name)
+		return Subject{Kind: kind, Broker: broker}, err
 	}
+	return Subject{Kind: kind}, nil
+}
+
+// parseReplicaSubject parses a name such as "orders-0@3", which is a partition followed by a broker ID.
+func parseReplicaSubject(name string) (Subject, error) {
+	separator := strings.LastIndexByte(name, '@')
+	if separator < 0 {
+		return Subject{Kind: ReplicaSubject}, fmt.Errorf("%q is not a replica: write it like orders-0@3", name)
+	}
+
+	s, err := ParseSubject(PartitionSubject, name[:separator])
+	if err != nil {
+		return s, err
+	}
+	s.Kind = ReplicaSubject
+	s.Broker, err = parseBroker(name[separator+1:])
 	return s, err
 }
 
+// parseBroker parses a broker ID, which must not be negative.
 func parseBroker(text string) (int32, error) {
-	n, err := strconv.ParseInt(text, 10, 32)
-	if err != nil || n < 0 {
+	id, err := strconv.ParseInt(text, 10, 32)
+	if err != nil || id < 0 {
 		return 0, fmt.Errorf("%q is not a broker id", text)
 	}
-	return int32(n), nil
+	return int32(id), nil
 }
 
-// ReadZnodes reads the znodes at the given paths. It builds a single Call and executes it with the
-// given function. In the result, the Missing field marks znodes that don't exist, and Err is set
-// for those that can't be read. ReadZnodes also returns the first read error.
-func ReadZnodes(do func(*Call) Result, purpose string, paths ...string) ([]Znode, error) {
-	out := make([]Znode, len(paths))
+// ReadZnodes reads the znodes at the given paths. It builds a single Call and passes it to execute.
+// In the result, the Missing field marks znodes that don't exist, and Err is set for those that
+// can't be read. ReadZnodes also returns the first read error.
+func ReadZnodes(execute func(*Call) Result, purpose string, paths ...string) ([]Znode, error) {
+	znodes := make([]Znode, len(paths))
+	if len(paths) == 0 {
+		return znodes, nil
+	}
+
 	call := &Call{Purpose: purpose, Ops: make([]Op, len(paths))}
 	for i, path := range paths {
-		out[i].Path, call.Ops[i] = path, Op{Kind: OpGet, Path: path}
+		znodes[i].Path = path
+		call.Ops[i] = Op{Kind: OpGet, Path: path}
 	}
-	if len(paths) == 0 {
-		return out, nil
-	}
-	r := do(call)
-	var failed error
-	for i := range out {
-		z, code := &out[i], r.Code
-		if i < len(r.Ops) {
-			z.Data, z.Stat, code = r.Ops[i].Data, r.Ops[i].Stat, r.Ops[i].Code
+	result := execute(call)
+
+	var firstErr error
+	for i := range znodes {
+		z := &znodes[i]
+
+		// If the call failed as a whole, the read has no result of its own and gets the call's code.
+		code := result.Code
+		hasResult := i < len(result.Ops)
+		if hasResult {
+			code = result.Ops[i].Code
+			z.Data = result.Ops[i].Data
+			z.Stat = result.Ops[i].Stat
 		}
 		z.Missing = code == CodeNoNode
-		if i < len(r.Ops) && (code == CodeOK || z.Missing) {
+		if hasResult && (code == CodeOK || z.Missing) {
 			continue
 		}
+
 		err := fmt.Errorf("get %s: ZooKeeper answered %s", z.Path, code)
-		if z.Err = err.Error(); failed == nil {
-			failed = err
+		z.Err = err.Error()
+		if firstErr == nil {
+			firstErr = err
 		}
 	}
-	return out, failed
+	return znodes, firstErr
 }

@@ -1,0 +1,66 @@
+package model
+
+// This file defines the raw data that the dashboard can show: znodes, log directories and the
+// contents of the inspector. The inspector is a view that shows one subject, such as a partition,
+// or a browsable tree of the controller's whole state.
+
+// A LogDir describes the on-disk contents of one of a broker's log directories.
+type LogDir struct {
+	Path     string
+	Failed   bool
+	Logs     []TopicPartition // the partitions stored in the directory, sorted
+	Deleting []string         // logs renamed to topic-partition.<id>-delete but not yet deleted
+}
+
+// A Znode is the result of reading one znode.
+type Znode struct {
+	Path string
+	Data []byte // nil if the znode's data is null
+	Stat Stat
+
+	Missing bool   // the znode doesn't exist
+	Err     string // why the znode couldn't be read
+}
+
+// An Inspection is the result of an Inspect command.
+type Inspection struct {
+	Subject Subject
+	Znodes  []Znode  // the subject's znodes
+	Dirs    []LogDir // log directories, if the subject is a lab broker
+	At      int64    // the time of the inspected frame, in Unix milliseconds
+
+	// The remaining fields are set only if the command has Inspect.Tree set. They identify a row of
+	// the inspector's tree by its path.
+
+	// Now is the inspected state, which may be slightly older than the frame. Before is the state
+	// before the last step, or nil if unknown. Both have their secrets masked.
+	Now, Before *Moment
+
+	Record   int    // number of the first history record after the inspected state
+	Since    int64  // time of the state in the Before field, in Unix milliseconds
+	NoZnodes string // why the inspected state has no znodes
+
+	// Changed maps the path of each row in the inspector's tree to the children that the last step
+	// changed. A child also counts as changed if any of its descendants changed.
+	Changed map[string][]string
+
+	Find    string   // the search text from Inspect.Find
+	Found   []string // the first rows that match the search text
+	Matches int      // total number of matching rows
+
+	// Index holds the inspector's rows grouped by state, along with change counts. Like
+	// Moment.Checkpoint, it is opaque outside kstate.
+	Index any
+}
+
+// StepZnodes lists the znodes that a step changes, with their contents before and after.
+type StepZnodes struct {
+	Position uint64 // identifies the step; see Frame.Position
+	Changes  []ZnodeChange
+}
+
+// A ZnodeChange is one write to a znode, along with the znode's previous contents.
+type ZnodeChange struct {
+	Op     Op
+	Before Znode
+}
