@@ -7,9 +7,12 @@ import (
 	"strings"
 )
 
-// CommandText returns c as a line in the scenario language, or "" if the language has no equivalent.
+// CommandText returns c as a line in the scenario language, such as "kill broker 2". Scenarios are
+// the scripts that set up a situation in the lab, kstate's simulated cluster. The result is "" if
+// the language has no equivalent of c.
 func CommandText(c Command) string {
 	switch c := c.(type) {
+	// Brokers.
 	case KillBroker:
 		return fmt.Sprintf("kill broker %d", c.Broker)
 	case StartBroker:
@@ -21,17 +24,20 @@ func CommandText(c Command) string {
 		return fmt.Sprintf("shut down broker %d", c.Broker)
 	case RestartBroker:
 		return fmt.Sprintf("restart broker %d", c.Broker)
+
+	// Topics and partitions.
 	case CreateTopic:
-		return "create topic " + topicText(c)
+		return createTopicText(c)
 	case AddPartitions:
 		return fmt.Sprintf("grow topic %s to %d", QuoteWord(c.Topic), c.Total)
 	case DeleteTopic:
 		return "delete topic " + QuoteWord(c.Topic)
 	case Reassign:
+		partition := QuoteWord(c.TopicPartition.String())
 		if c.Cancel {
-			return "cancel reassignment of " + QuoteWord(c.TopicPartition.String())
+			return "cancel reassignment of " + partition
 		}
-		return "reassign " + QuoteWord(c.TopicPartition.String()) + " to " + JoinIDs(c.Target)
+		return "reassign " + partition + " to " + JoinIDs(c.Target)
 	case ForceMove:
 		return "force " + c.Transition.String()
 	case RunElection:
@@ -39,6 +45,8 @@ func CommandText(c Command) string {
 			return "elect leaders for the offline partitions of " + scopeText(c.Scope.Subject)
 		}
 		return "elect " + c.Strategy.String() + " " + scopeText(c.Scope.Subject)
+
+	// The debugger.
 	case RunUntil:
 		return "until " + QuoteWord(string(c.Step))
 	case Pause:
@@ -46,7 +54,10 @@ func CommandText(c Command) string {
 	case Continue:
 		return "continue"
 	case StepBy:
-		return "step " + strings.ReplaceAll(strings.ToLower(c.Grain.String()), "/", "")
+		grain := strings.ToLower(c.Grain.String())
+		return "step " + strings.ReplaceAll(grain, "/", "") // scenarios spell "I/O" as "io"
+
+	// Injected faults.
 	case InjectFault:
 		return "fault " + c.Fault.String()
 	case ClearFault:
@@ -60,19 +71,21 @@ func CommandText(c Command) string {
 	return labCommandText(c)
 }
 
+// labCommandText is CommandText for the commands that simulate failures and client activity.
 func labCommandText(c Command) string {
 	switch c := c.(type) {
 	case WriteZnode:
 		if c.Delete {
 			return "delete znode " + QuoteWord(c.Path)
 		}
-		return "write znode " + QuoteWord(c.Path) + " " + QuoteWord(string(MaskedData(c.Path, c.Data)))
+		masked := MaskedData(c.Path, c.Data)
+		return "write znode " + QuoteWord(c.Path) + " " + QuoteWord(string(masked))
 	case FailLogDir:
-		s := fmt.Sprintf("fail log dir of broker %d", c.Broker)
+		text := fmt.Sprintf("fail log dir of broker %d", c.Broker)
 		if c.Dir != "" {
-			s += " " + QuoteWord(c.Dir)
+			text += " " + QuoteWord(c.Dir)
 		}
-		return s
+		return text
 	case RepairLogDirs:
 		return fmt.Sprintf("repair log dirs of broker %d", c.Broker)
 	case CutBroker:
@@ -84,11 +97,11 @@ func labCommandText(c Command) string {
 	case FillDisk:
 		return fmt.Sprintf("fill disk of broker %d to %d%%", c.Broker, c.Percent)
 	case Produce:
-		s := fmt.Sprintf("produce %d to %s", c.Records, QuoteWord(c.TopicPartition.String()))
+		text := fmt.Sprintf("produce %d to %s", c.Records, QuoteWord(c.TopicPartition.String()))
 		if c.Size != DefaultRecordSize {
-			s += fmt.Sprintf(" size %d", c.Size)
+			text += fmt.Sprintf(" size %d", c.Size)
 		}
-		return s
+		return text
 	case ExpireSession:
 		if c.Broker < 0 {
 			return "expire session of controller"
@@ -103,28 +116,32 @@ func labCommandText(c Command) string {
 	case RivalLeaves:
 		return "rival leaves"
 	case ChangeSetting:
-		return settingText(c)
+		return changeSettingText(c)
 	}
 	return ""
 }
 
-func topicText(c CreateTopic) string {
-	s := QuoteWord(c.Topic)
+// createTopicText returns a line such as "create topic orders 6x3" or, if the replicas are given,
+// "create topic orders assignment 1,2;2,3".
+func createTopicText(c CreateTopic) string {
+	text := "create topic " + QuoteWord(c.Topic)
 	if c.Assignment == nil {
-		s += fmt.Sprintf(" %dx%d", c.Partitions, c.ReplicationFactor)
+		text += fmt.Sprintf(" %dx%d", c.Partitions, c.ReplicationFactor)
 	} else {
 		var lists []string
-		for _, l := range c.Assignment {
-			lists = append(lists, JoinIDs(l))
+		for _, replicas := range c.Assignment {
+			lists = append(lists, JoinIDs(replicas))
 		}
-		s += " assignment " + strings.Join(lists, ";")
+		text += " assignment " + strings.Join(lists, ";")
 	}
-	for _, k := range slices.Sorted(maps.Keys(c.Config)) {
-		s += " config " + QuoteWord(k+"="+c.Config[k])
+
+	for _, name := range slices.Sorted(maps.Keys(c.Config)) {
+		text += " config " + QuoteWord(name+"="+c.Config[name])
 	}
-	return s
+	return text
 }
 
+// scopeText returns the scope of an election, such as "all" or "topic orders".
 func scopeText(s Subject) string {
 	if s.Kind == NoSubject {
 		return "all"
@@ -132,18 +149,18 @@ func scopeText(s Subject) string {
 	return s.Kind.String() + " " + QuoteWord(s.Name())
 }
 
-func settingText(c ChangeSetting) string {
-	s := "set " + QuoteWord(c.Name) + " " + QuoteWord(c.Value)
+func changeSettingText(c ChangeSetting) string {
+	text := "set " + QuoteWord(c.Name) + " " + QuoteWord(c.Value)
 	if c.Unset {
-		s = "unset " + QuoteWord(c.Name)
+		text = "unset " + QuoteWord(c.Name)
 	}
 	if c.Topic != "" {
-		s += " of topic " + QuoteWord(c.Topic)
+		text += " of topic " + QuoteWord(c.Topic)
 	}
-	return s
+	return text
 }
 
-var symptoms = map[Behavior]string{
+var behaviorSymptoms = map[Behavior]string{
 	Well:          "works normally",
 	Silent:        "is not responding to the controller",
 	Refusing:      "refuses connections",
@@ -159,7 +176,7 @@ var symptoms = map[Behavior]string{
 func Symptom(c Command) string {
 	switch c := c.(type) {
 	case SetBehavior:
-		return symptoms[c.Behavior]
+		return behaviorSymptoms[c.Behavior]
 	case CutBroker:
 		if c.From == ZooKeeperSide {
 			return "is cut off from ZooKeeper"
