@@ -37,15 +37,18 @@ type (
 		Unclean bool  // allow Leader to be elected even if it is out of sync
 
 		Order *SavedOrder `json:"-"` // the order to restore; nil to use Frame.SavedOrder
+
 		// Unfit maps the brokers that must not be made leaders to the reason. PreviewLeaders fills
 		// it in from the brokers' responses.
 		Unfit map[int32]string `json:",omitempty"`
 		// UnfitReplicas is like Unfit, but for individual replicas on other brokers.
 		UnfitReplicas map[Replica]string `json:"-"`
 	}
+
 	// PreviewLeaders is the command that computes what MoveLeaders would do. The result appears in
 	// Frame.LeaderPreview.
 	PreviewLeaders MoveLeaders
+
 	// StopBatches is the command that stops a leadership change after the current batch.
 	StopBatches struct{}
 )
@@ -59,8 +62,9 @@ type LeaderPlan struct {
 	Command MoveLeaders // the command that executes the plan
 	What    string      // short description, e.g. "drain broker 1"
 	Done    string      `json:"-"` // description once finished, e.g. "broker 1 drained"; may be empty
-	Refused string      // why the change is impossible; if set, the fields below are empty
-	Outcome string      // what will happen or, if Changes is empty, why no change is needed
+
+	Refused string // why the change is impossible; if set, the fields below are empty
+	Outcome string // what will happen or, if Changes is empty, why no change is needed
 
 	Changes  []LeaderChange  // sorted by partition
 	Brokers  []BrokerLeaders // leader counts for the partitions in scope, sorted by broker ID
@@ -76,7 +80,10 @@ func (p *LeaderPlan) LosesRecords() bool {
 // Unmet returns the first group of skipped partitions that keeps the plan from fully reaching its
 // goal. It returns nil if there is none or p is nil.
 func (p *LeaderPlan) Unmet() *LeaderSkip {
-	for i := 0; p != nil && i < len(p.Skips); i++ {
+	if p == nil {
+		return nil
+	}
+	for i := range p.Skips {
 		if p.Skips[i].Unmet {
 			return &p.Skips[i]
 		}
@@ -89,10 +96,11 @@ func (p *LeaderPlan) Unmet() *LeaderSkip {
 type LeaderChange struct {
 	TopicPartition
 	From, To          []int32 // the replica order before and after; both contain the same replicas
-	OldLeader, Leader int32
-	Election          Strategy // the preferred or unclean strategy; 0 if no election is needed
-	Unclean           bool     // the new leader is not in the ISR
-	Loss              string   // what an unclean election would lose; empty if the brokers weren't queried
+	OldLeader, Leader int32   // the leader before and after
+
+	Election Strategy // the preferred or unclean strategy; 0 if no election is needed
+	Unclean  bool     // the new leader is not in the ISR
+	Loss     string   // what an unclean election would lose; empty if the brokers weren't queried
 }
 
 // Reorders reports whether c changes the order of the partition's replicas.
@@ -104,10 +112,10 @@ func (c *LeaderChange) Moves() bool { return c.Leader != c.OldLeader }
 // String formats the change as one line of a plan.
 func (c *LeaderChange) String() string {
 	text := fmt.Sprintf("%s: leader %s", c.TopicPartition, LeaderName(c.OldLeader))
-	if c.Leader == c.OldLeader {
-		text += " stays"
-	} else {
+	if c.Moves() {
 		text += " -> " + LeaderName(c.Leader)
+	} else {
+		text += " stays"
 	}
 	if c.Reorders() {
 		text += fmt.Sprintf(", replicas %s -> %s", JoinIDs(c.From), JoinIDs(c.To))
@@ -129,6 +137,7 @@ type BrokerLeaders struct {
 type LeaderSkip struct {
 	Why        string // e.g. "broker 1 is down"
 	Partitions []TopicPartition
+
 	// Unmet reports whether skipping these partitions keeps the plan from reaching its goal, for
 	// example because a drained broker will still lead them.
 	Unmet bool
@@ -136,12 +145,15 @@ type LeaderSkip struct {
 
 // String returns the number of skipped partitions, the reason and the first few partition names.
 func (s *LeaderSkip) String() string {
-	const named = 10
+	const maxNames = 10
+
 	verb := "skipped"
 	if s.Unmet {
 		verb = "can't get a new leader"
 	}
-	return fmt.Sprintf("%s %s (%s): %s", Plural(len(s.Partitions), "partition"), verb, s.Why, FirstOf(s.Partitions, named, ", "))
+	count := Plural(len(s.Partitions), "partition")
+	names := FirstOf(s.Partitions, maxNames, ", ")
+	return fmt.Sprintf("%s %s (%s): %s", count, verb, s.Why, names)
 }
 
 // A SavedOrder records each partition's replica order from before kstate changed it, so that the
@@ -158,6 +170,7 @@ type SavedPartition struct {
 	TopicPartition
 	TopicID  Uuid // zero before Kafka 2.8
 	Replicas []int32
+
 	// Reordered lists the replica orders that kstate has planned since it saved the original order.
 	// There can be several if a change was interrupted. If the partition's current order is neither
 	// the original nor one of these, something other than kstate has changed it.
@@ -166,18 +179,21 @@ type SavedPartition struct {
 
 // BatchProgress describes the progress of a leadership change that runs in batches.
 type BatchProgress struct {
-	What        string
+	What string // describes the change, e.g. "drain broker 1"
+
 	Done, Total int  // number of partitions processed so far, and in total
 	Batch, Of   int  // number of batches finished so far, and in total
 	Moved       int  `json:"-"` // number of leaders that have changed as planned
 	OnlyElects  bool `json:"-"` // the change is a plain election, not a balance, drain or other reordering
-	Over        bool
-	Result      string // describes the outcome, once the change has ended
-	Level       Level  // severity of Result
+
+	Over   bool   // the change has ended, successfully or not
+	Result string // describes the outcome, once the change has ended
+	Level  Level  // severity of Result
 }
 
 // Moves returns the number of partitions whose leader the plan changes.
-func (p *LeaderPlan) Moves() (n int) {
+func (p *LeaderPlan) Moves() int {
+	n := 0
 	for i := range p.Changes {
 		if p.Changes[i].Moves() {
 			n++
@@ -189,9 +205,11 @@ func (p *LeaderPlan) Moves() (n int) {
 // Result returns a one-line summary of the plan's outcome, such as "broker 1 drained: 54 leaders
 // moved". The argument is the plan's final progress report.
 func (p *LeaderPlan) Result(end *BatchProgress) string {
-	if end.Done < end.Total || end.Moved < p.Moves() {
+	incomplete := end.Done < end.Total || end.Moved < p.Moves()
+	if incomplete {
 		return end.What + ": " + end.Result
 	}
+
 	text := cmp.Or(p.Done, end.What) + ": " + Plural(end.Moved, "leader") + " moved"
 	if end.Level >= Warn {
 		text += "; " + end.Result

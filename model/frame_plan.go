@@ -4,24 +4,35 @@ import "strings"
 
 // A Plan describes a proposed change to a cluster. It includes the exact ZooKeeper writes or
 // controller request, the results of the precondition checks, and the risks. It is immutable.
+//
+// kstate shows a plan to the operator before it changes a real cluster. The operator then sends a
+// Consent command to execute the plan, or a Withdraw command to cancel it.
 type Plan struct {
-	Number    uint64 // sequence number within this run of kstate; used by the Consent command
-	What      string // short description, e.g. "create topic orders"
+	Number uint64 // sequence number within this run of kstate; used by the Consent command
+	What   string // short description, e.g. "create topic orders"
+
+	// The cluster to be changed.
 	Source    string // the cluster, as the operator specified it
 	Context   string // the name under which the operator saved the cluster, if any
 	ClusterID string // from /cluster/id; empty if it can't be read
-	Confirm   string // the text that the operator types to confirm; see Accepts
-	Outcome   string // one sentence on what will happen; empty if the What field is sufficient
-	Risk      Risk
-	Assumed   []string       // unverified assumptions behind Risk, each worded to follow "assuming that"
-	Writes    []PlannedWrite // applied in one transaction, with version checks
-	Request   []string       // lines describing the request to the controller; used instead of Writes
-	Checks    []PlanCheck    // preconditions, in the order in which they were checked
-	Nothing   string         // why there is nothing to do; if set, Writes and Request are empty
-	Expect    []string       // the expected results, by partition
-	Notes     []string       // explanations of the choices that kstate made
-	Warnings  []string       // consequences and unknowns to consider
-	Follow    string         // what kstate will monitor afterwards; empty if nothing
+
+	// What the operator is asked to confirm.
+	Confirm string // the text that the operator types to confirm; see Accepts
+	Outcome string // one sentence on what will happen; empty if the What field is sufficient
+	Risk    Risk
+	Assumed []string // unverified assumptions behind Risk, each worded to follow "assuming that"
+
+	// The change itself.
+	Writes  []PlannedWrite // applied in one transaction, with version checks
+	Request []string       // lines describing the request to the controller; used instead of Writes
+	Checks  []PlanCheck    // preconditions, in the order in which they were checked
+	Nothing string         // why there is nothing to do; if set, Writes and Request are empty
+
+	// Explanations for the operator.
+	Expect   []string // the expected results, by partition
+	Notes    []string // explanations of the choices that kstate made
+	Warnings []string // consequences and unknowns to consider
+	Follow   string   // what kstate will monitor afterwards; empty if nothing
 
 	// Leaders lists all the changes that an election or a replica reordering will make. If it is
 	// set, the Writes and Request fields cover only the first step.
@@ -31,9 +42,14 @@ type Plan struct {
 	// UnknownSettings identifies the warnings that are only about an unknown config value. It maps
 	// the text of each such warning to the config's name.
 	UnknownSettings map[string]string `json:"-"`
-	Erases          bool              `json:"-"` // deleting data is the purpose of the change
-	Rescues         bool              `json:"-"` // the plan cancels a request partway through, but can't restore what is already lost
-	Instead         string            `json:"-"` // a sentence suggesting an alternative without data loss; empty if none is known
+
+	// Erases reports whether deleting data is the purpose of the change.
+	Erases bool `json:"-"`
+	// Rescues reports whether the plan cancels a request partway through, but can't restore what is
+	// already lost.
+	Rescues bool `json:"-"`
+	// Instead is a sentence that suggests an alternative without data loss. It is empty if none is known.
+	Instead string `json:"-"`
 
 	// DeletedAnyway lists the topics that will be deleted even if the operator confirms this plan
 	// to discard a step (see DropStep). Resuming the controller would delete them too. The field is
@@ -52,11 +68,15 @@ const (
 	NoDataLossAssumed             // a simulation showed no data loss, provided that Plan.Assumed is correct
 )
 
-// String returns the sentence that describes r in a plan's text.
-func (r Risk) String() string {
-	return [...]string{"Not tested on a copy.", "Tested on a copy: no data loss.", "This can cause data loss.", "This can cause data loss if " +
-		"an assumption is wrong."}[r]
+var riskSentences = [...]string{
+	Untested:          "Not tested on a copy.",
+	NoDataLoss:        "Tested on a copy: no data loss.",
+	MayLoseData:       "This can cause data loss.",
+	NoDataLossAssumed: "This can cause data loss if an assumption is wrong.",
 }
+
+// String returns the sentence that describes r in a plan's text.
+func (r Risk) String() string { return riskSentences[r] }
 
 // RiskText returns a description of the plan's risk of data loss, including any assumptions in p.Assumed.
 func (p *Plan) RiskText() string {
@@ -65,7 +85,8 @@ func (p *Plan) RiskText() string {
 	case p.Erases:
 		return "This will cause data loss."
 	case p.DeletedAnyway != nil:
-		return "A pending request will delete " + strings.Join(p.DeletedAnyway, ", ") + " whether you " + p.Confirm + " or continue."
+		topics := strings.Join(p.DeletedAnyway, ", ")
+		return "A pending request will delete " + topics + " whether you " + p.Confirm + " or continue."
 	case p.Rescues && p.Risk == NoDataLoss:
 		return "This rescue saves the logs but can't restore everything."
 	case assumed == "":
@@ -79,7 +100,7 @@ func (p *Plan) RiskText() string {
 // Asks returns the shortest text that the operator can type to confirm the plan. This is "y" if
 // confirming causes no data loss, and p.Confirm otherwise.
 func (p *Plan) Asks() string {
-	if p.takesYes() {
+	if p.isSafeToConfirm() {
 		return "y"
 	}
 	return p.Confirm
@@ -89,10 +110,11 @@ func (p *Plan) Asks() string {
 // p.Confirm. If confirming causes no data loss, it also accepts "y" and "yes".
 func (p *Plan) Accepts(typed string) bool {
 	isYes := strings.EqualFold(typed, "y") || strings.EqualFold(typed, "yes")
-	return typed == p.Confirm || (p.takesYes() && isYes)
+	return typed == p.Confirm || (p.isSafeToConfirm() && isYes)
 }
 
-func (p *Plan) takesYes() bool { return p.Risk == NoDataLoss || p.DeletedAnyway != nil }
+// isSafeToConfirm reports whether confirming the plan loses no data that would otherwise survive.
+func (p *Plan) isSafeToConfirm() bool { return p.Risk == NoDataLoss || p.DeletedAnyway != nil }
 
 // A PlannedWrite is one ZooKeeper operation in a plan, along with the znode's contents before the write.
 type PlannedWrite struct {
@@ -111,9 +133,9 @@ type PlanCheck struct {
 // Refused returns the message of the first failed check, which says why the change can't be made
 // and what to do about it. It returns "" if all checks passed.
 func (p *Plan) Refused() string {
-	for i := range p.Checks {
-		if c := &p.Checks[i]; !c.OK {
-			return c.Saw
+	for _, check := range p.Checks {
+		if !check.OK {
+			return check.Saw
 		}
 	}
 	return ""
@@ -121,7 +143,7 @@ func (p *Plan) Refused() string {
 
 // PlanProgress describes what has happened since the operator confirmed a plan.
 type PlanProgress struct {
-	Number uint64
+	Number uint64     // the plan's Number
 	Lines  []PlanLine // oldest first
 	State  string     // one word, e.g. "writing", "queued", "running", "waiting" or "done"
 	Done   bool       // the change has ended, successfully or not
@@ -152,6 +174,7 @@ type (
 		Number uint64
 		Typed  string
 	}
+
 	// Withdraw is the command that cancels the plan with the given Number. It has no effect once
 	// the plan has been confirmed.
 	Withdraw struct{ Number uint64 }
@@ -163,7 +186,8 @@ func (Withdraw) command() {}
 // IsPlanned reports whether c changes the cluster and so requires a Plan in admin and control mode.
 func IsPlanned(c Command) bool {
 	switch c.(type) {
-	case CreateTopic, AddPartitions, DeleteTopic, CancelDeletion, Reassign, RunElection, MoveLeaders, MoveController, TakeOver:
+	case CreateTopic, AddPartitions, DeleteTopic, CancelDeletion, Reassign,
+		RunElection, MoveLeaders, MoveController, TakeOver:
 		return true
 	}
 	return false

@@ -29,10 +29,22 @@ type PlanText struct {
 	Text string
 }
 
+// planLines collects the lines of a plan's text.
 type planLines []PlanText
 
-func (l *planLines) add(k PlanTextKind, format string, args ...any) {
-	*l = append(*l, PlanText{k, fmt.Sprintf(format, args...)})
+func (l *planLines) add(kind PlanTextKind, format string, args ...any) {
+	*l = append(*l, PlanText{Kind: kind, Text: fmt.Sprintf(format, args...)})
+}
+
+// addList adds a heading followed by indented items. It adds nothing if there are no items.
+func (l *planLines) addList(heading string, kind PlanTextKind, items []string) {
+	if len(items) == 0 {
+		return
+	}
+	l.add(PlanHeading, "%s", heading)
+	for _, item := range items {
+		l.add(kind, "  %s", item)
+	}
 }
 
 // Text returns the plan's full text, which is its Summary followed by its Details.
@@ -42,16 +54,20 @@ func (p *Plan) Text(limit int) []PlanText { return append(p.Summary(), p.Details
 func (p *Plan) Summary() []PlanText {
 	var out planLines
 	out.add(PlanTitle, "%s", p.What)
-	if id := cmp.Or(p.ClusterID, "with unknown id"); p.Context != "" {
-		out.add(PlanFact, "on %s: cluster %s at %s", p.Context, id, p.Source)
+
+	clusterID := cmp.Or(p.ClusterID, "with unknown id")
+	if p.Context != "" {
+		out.add(PlanFact, "on %s: cluster %s at %s", p.Context, clusterID, p.Source)
 	} else {
-		out.add(PlanFact, "on cluster %s at %s", id, p.Source)
+		out.add(PlanFact, "on cluster %s at %s", clusterID, p.Source)
 	}
+
+	// Say what will happen, or else why nothing will.
 	switch {
 	case p.Refused() != "":
-		for _, c := range p.Checks {
-			if !c.OK {
-				out.add(PlanFails, "Not possible: %s", c.Saw)
+		for _, check := range p.Checks {
+			if !check.OK {
+				out.add(PlanFails, "Not possible: %s", check.Saw)
 			}
 		}
 	case p.Nothing != "":
@@ -65,30 +81,22 @@ func (p *Plan) Summary() []PlanText {
 			out.add(PlanOutcome, "%s", p.Instead)
 		}
 	}
-	for _, l := range p.Warnings {
-		out.add(PlanWarning, "WARNING: %s", l)
+
+	for _, warning := range p.Warnings {
+		out.add(PlanWarning, "WARNING: %s", warning)
 	}
-	if len(p.Expect) > 0 {
-		out.add(PlanHeading, "expected:")
-	}
-	for _, l := range p.Expect {
-		out.add(PlanFact, "  %s", l)
-	}
-	if len(p.Notes) > 0 {
-		out.add(PlanHeading, "notes:")
-	}
-	for _, l := range p.Notes {
-		out.add(PlanFact, "  %s", l)
-	}
+	out.addList("expected:", PlanFact, p.Expect)
+	out.addList("notes:", PlanFact, p.Notes)
 	return out
 }
 
-// riskKind is PlanSafe only if no warning follows the verdict.
+// riskKind returns the kind of the line that states the plan's risk. That line is coloured as safe
+// only if no warning follows it.
 func (p *Plan) riskKind() PlanTextKind {
 	switch {
 	case p.Risk == MayLoseData:
 		return PlanFails
-	case p.Risk != NoDataLoss, p.Rescues:
+	case p.Risk != NoDataLoss || p.Rescues:
 		return PlanWarning
 	case len(p.Warnings) > 0:
 		return PlanFact
@@ -102,53 +110,69 @@ func (p *Plan) riskKind() PlanTextKind {
 func (p *Plan) Details(limit int) []PlanText {
 	var out planLines
 	out.add(PlanHeading, "checked:")
-	for i := range p.Checks {
-		if c := &p.Checks[i]; c.OK {
-			out.add(PlanHolds, "  ok  %s: %s", c.What, c.Saw)
+	for _, check := range p.Checks {
+		if check.OK {
+			out.add(PlanHolds, "  ok  %s: %s", check.What, check.Saw)
 		} else {
-			out.add(PlanFails, "  NO  %s", c.Saw)
+			out.add(PlanFails, "  NO  %s", check.Saw)
 		}
 	}
+
 	switch {
 	case p.Nothing != "":
+		// The plan has neither a request nor writes.
 	case len(p.Request) > 0:
-		out.add(PlanHeading, "request to the controller:")
-		for _, l := range p.Request {
-			out.add(PlanOp, "  %s", l)
-		}
+		out.addList("request to the controller:", PlanOp, p.Request)
 	case len(p.Writes) == 1:
 		out.add(PlanHeading, "writes:")
 	case len(p.Writes) > 1:
 		out.add(PlanHeading, "writes, in one transaction:")
 	}
-	const checksShown = 3
-	more := 0
-	for i := range p.Writes {
-		w := &p.Writes[i]
-		if w.Op.Kind == OpCheck && limit > 0 && i >= checksShown {
-			if more++; i+1 == len(p.Writes) || p.Writes[i+1].Op.Kind != OpCheck {
-				out.add(PlanOp, "  and the same for %s", Plural(more, "more znode"))
-				more = 0
-			}
-			continue
-		}
-		out.add(PlanOp, "  %s", w.opText())
-		if w.Op.Kind == OpSet || w.Op.Kind == OpDelete {
-			out.add(PlanOld, "    old %s", payloadText(w.Op.Path, w.Before.Data, limit))
-		}
-		if w.Op.Kind == OpSet || w.Op.Kind == OpCreate {
-			out.add(PlanNew, "    new %s", payloadText(w.Op.Path, w.Op.Data, limit))
-		}
-		if w.ACL != "" {
-			out.add(PlanFact, "    acl %s", w.ACL)
-		}
-	}
+	out.addWrites(p.Writes, limit)
+
 	if p.Follow != "" {
 		out.add(PlanFact, "kstate will then monitor %s", p.Follow)
 	}
 	return out
 }
 
+// addWrites adds the lines for a plan's writes. If limit is positive, each run of version checks
+// after the first few operations is collapsed into one line.
+func (l *planLines) addWrites(writes []PlannedWrite, limit int) {
+	const opsAlwaysShown = 3
+
+	omitted := 0
+	for i := range writes {
+		omit := limit > 0 && i >= opsAlwaysShown && writes[i].Op.Kind == OpCheck
+		if !omit {
+			l.addWrite(&writes[i], limit)
+			continue
+		}
+
+		omitted++
+		endsRun := i+1 == len(writes) || writes[i+1].Op.Kind != OpCheck
+		if endsRun {
+			l.add(PlanOp, "  and the same for %s", Plural(omitted, "more znode"))
+			omitted = 0
+		}
+	}
+}
+
+// addWrite adds one operation, followed by the znode's old data, new data and ACL where they apply.
+func (l *planLines) addWrite(w *PlannedWrite, limit int) {
+	l.add(PlanOp, "  %s", w.opText())
+	if w.Op.Kind == OpSet || w.Op.Kind == OpDelete {
+		l.add(PlanOld, "    old %s", payloadText(w.Op.Path, w.Before.Data, limit))
+	}
+	if w.Op.Kind == OpSet || w.Op.Kind == OpCreate {
+		l.add(PlanNew, "    new %s", payloadText(w.Op.Path, w.Op.Data, limit))
+	}
+	if w.ACL != "" {
+		l.add(PlanFact, "    acl %s", w.ACL)
+	}
+}
+
+// opText describes the operation and the condition under which ZooKeeper accepts it.
 func (w *PlannedWrite) opText() string {
 	switch w.Op.Kind {
 	case OpCreate:
@@ -159,21 +183,27 @@ func (w *PlannedWrite) opText() string {
 	return fmt.Sprintf("%s %s, which must have version %d", w.Op.Kind, w.Op.Path, w.Op.Version)
 }
 
+// payloadText returns a znode's data for display, with secrets masked. A positive limit truncates
+// the data to at most that many bytes.
 func payloadText(path string, data []byte, limit int) string {
-	text := MaskedPayload(path, data)
-	switch {
-	case text == nil:
+	masked := MaskedPayload(path, data)
+	if masked == nil {
 		return "null"
-	case *text == "":
-		return "empty"
-	case limit > 0 && len(*text) > limit:
-		end := limit
-		for !utf8.RuneStart((*text)[end]) {
-			end--
-		}
-		return fmt.Sprintf("%s … and %d more bytes", (*text)[:end], len(*text)-end)
 	}
-	return *text
+	text := *masked
+	if text == "" {
+		return "empty"
+	}
+	if limit <= 0 || len(text) <= limit {
+		return text
+	}
+
+	// Don't cut in the middle of a character.
+	end := limit
+	for !utf8.RuneStart(text[end]) {
+		end--
+	}
+	return fmt.Sprintf("%s … and %d more bytes", text[:end], len(text)-end)
 }
 
 // MaskedPayload returns the result of MaskedData as a string for display. Data that isn't valid
@@ -193,14 +223,15 @@ func MaskedPayload(path string, data []byte) *string {
 // potentially secret config with ***. If the data may contain a secret but can't be parsed as
 // configs, MaskedData returns a placeholder instead.
 func MaskedData(path string, data []byte) []byte {
-	config, secret, readable := SecretSettings(path, data)
-	switch {
-	case !readable:
+	config, secretNames, readable := SecretSettings(path, data)
+	if !readable {
 		return fmt.Appendf(nil, "***, %d bytes that cannot be read as settings and may hold a secret", len(data))
-	case secret == nil:
+	}
+	if secretNames == nil {
 		return data
 	}
-	for _, name := range secret {
+
+	for _, name := range secretNames {
 		config[name] = "***"
 	}
 	return EncodeConfig(config)

@@ -12,12 +12,15 @@ import (
 type ElectionPreview struct {
 	Strategy Strategy
 	Scope    Scope
-	Results  []PreviewResult // the first few results from each group in Groups
-	Total    int             // number of partitions in the scope; Results may hold fewer
+
+	Results []PreviewResult // the first few results from each group in Groups
+	Total   int             // number of partitions in the scope; Results may hold fewer
+
 	// Settings describes each topic's unclean election config, in the same form as Elect.Setting.
 	// It includes a topic only if that config affected the election.
 	Settings  map[string]string
 	ByDefault map[string]bool // the topics in Settings that have no explicit value on the topic or the broker
+
 	// Logs holds the log end offsets of each partition that would have an unclean election. It is
 	// set only if the brokers were queried.
 	Logs map[TopicPartition]LogEnds
@@ -25,9 +28,13 @@ type ElectionPreview struct {
 	PossibleLosses map[TopicPartition]string
 
 	Tally   ElectionTally
-	Groups  []PreviewGroup   // sorted by harm, then by effect, then largest first
-	Leaders []LeaderCount    // sorted by broker ID
-	Changes map[Strategy]int // number of leaders that each strategy would change; may omit strategies in a large scope
+	Groups  []PreviewGroup // sorted by harm, then by effect, then largest first
+	Leaders []LeaderCount  // sorted by broker ID
+
+	// Changes holds the number of leaders that each strategy would change. If the scope is large,
+	// some strategies may be missing.
+	Changes map[Strategy]int
+
 	// Uneven reports whether reordering replicas would balance the leaders better than an election.
 	// It can be set if no strategy was requested and no election would help. It is also set if this
 	// is a preferred election that would clearly worsen the balance.
@@ -36,9 +43,11 @@ type ElectionPreview struct {
 	// Reordering replicas would make them leaders again. The list is set only if Uneven is true and
 	// the election changes no leaders.
 	Drained []int32
+
 	// Stop says whether the broker is safe to stop. It is nil unless PreviewElection.Stops was set.
 	// If the resulting elections can't be simulated, the Leaders field is nil.
 	Stop *StopVerdict
+
 	// MoveOutcome describes whether the reassignment in PreviewElection.Move will change the
 	// leader, and to which broker.
 	MoveOutcome string
@@ -49,7 +58,7 @@ type StopVerdict struct {
 	Safe      string   // why stopping is safe; empty if it is unsafe or its safety is unknown
 	Objection string   // why stopping is unsafe; may be empty if PreviewResult.Harm already shows why
 	Unknown   []string // unknown factors that could make the outcome worse
-	Stall     string   // describes how long a crash blocks writes before elections begin; empty for a controlled shutdown
+	Stall     string   // how long a crash blocks writes before elections begin; empty for a controlled shutdown
 }
 
 // A StopHarm is the worst effect that stopping a broker has on a partition. Zero means no harm.
@@ -58,9 +67,13 @@ type StopHarm uint8
 // The values of StopHarm, from least to most severe.
 const (
 	StopRejectsWrites StopHarm = iota + 1 // the partition rejects acks=all writes
-	StopTakesOffline
-	StopIsHeldUp // a controlled shutdown can't move the leader, so the partition goes offline after a delay
-	StopLosesRecords
+	StopTakesOffline                      // the partition goes offline
+
+	// StopIsHeldUp means that a controlled shutdown can't move the leader, so the partition goes
+	// offline after a delay.
+	StopIsHeldUp
+
+	StopLosesRecords // the partition loses records
 )
 
 // A PreviewResult is the predicted election result for one partition. If Error is ErrNone, the
@@ -70,8 +83,8 @@ type PreviewResult struct {
 	OldLeader int32
 	Verdict   Verdict
 	Error     KafkaError
-	Harm      StopHarm
-	Why       string
+	Harm      StopHarm // set only in the preview of a broker's stop
+	Why       string   // explains the result, e.g. why the leader can't change
 }
 
 // An ElectionEffect classifies what an election does to one partition.
@@ -80,10 +93,10 @@ type ElectionEffect uint8
 // The effects of an election, from most to least important to the operator.
 const (
 	ChangesUncleanly ElectionEffect = iota // the new leader is out of sync, so records may be lost
-	ChangesLeader
-	CannotChange
-	ElectsAgain // the leader stays the same but gets a new leader epoch
-	NotNeeded
+	ChangesLeader                          // an in-sync replica becomes the new leader
+	CannotChange                           // the election fails
+	ElectsAgain                            // the leader stays the same but gets a new leader epoch
+	NotNeeded                              // the partition needs no election
 )
 
 // Effect returns the election's effect on the partition.
@@ -109,10 +122,11 @@ func (t ElectionTally) Changes() int { return t[ChangesUncleanly] + t[ChangesLea
 
 // String returns a summary such as "30 leaders will change. 59 blocked, 617 unchanged."
 func (t ElectionTally) String() string {
-	parts := []string{"No leaders would change."}
+	text := "No leaders would change."
 	if n := t.Changes(); n > 0 {
-		parts[0] = Plural(n, "leader") + " will change."
+		text = Plural(n, "leader") + " will change."
 	}
+
 	var others []string
 	if n := t[CannotChange]; n > 0 {
 		others = append(others, fmt.Sprintf("%d blocked", n))
@@ -120,10 +134,10 @@ func (t ElectionTally) String() string {
 	if n := t[ElectsAgain] + t[NotNeeded]; n > 0 {
 		others = append(others, fmt.Sprintf("%d unchanged", n))
 	}
-	if others != nil {
-		parts = append(parts, strings.Join(others, ", ")+".")
+	if len(others) > 0 {
+		text += " " + strings.Join(others, ", ") + "."
 	}
-	return strings.Join(parts, " ")
+	return text
 }
 
 // LossText returns a sentence saying that n partitions will lose records in an election, or "No
@@ -144,8 +158,9 @@ type PreviewGroup struct {
 	Effect ElectionEffect
 	Harm   StopHarm // if nonzero, the harm that all these partitions suffer, even if their effects differ
 	Why    string   // why the leader can't change; set only for CannotChange
-	Count  int
-	Shown  []int // indexes into ElectionPreview.Results; may be fewer than Count
+
+	Count int   // number of partitions in the group
+	Shown []int // indexes into ElectionPreview.Results; may be fewer than Count
 }
 
 // A LeaderCount holds the number of partitions that a broker leads across the whole cluster, and
@@ -159,45 +174,76 @@ type LeaderCount struct {
 // After returns the number of partitions that the broker will lead after the election.
 func (c LeaderCount) After() int { return c.Before + c.Gains - c.Loses }
 
-const previewShown = 2000 // results of each group
+// maxResultsPerGroup is the number of results that an ElectionPreview keeps for each PreviewGroup.
+const maxResultsPerGroup = 2000
 
 // Summarize fills in p's Results, Total, Tally, Groups and Leaders from the results of an election in v.
 func (p *ElectionPreview) Summarize(v *View, results []PreviewResult) {
-	type reason struct {
-		effect ElectionEffect
-		why    string
-		harm   StopHarm
-	}
-	groups := map[reason]int{}
-	gains, loses := map[int32]int{}, map[int32]int{}
+	p.Total = len(results)
+	p.groupResults(results)
+
+	// Tally the effects, and count the leaderships that each broker gains and loses.
+	gains := map[int32]int{}
+	losses := map[int32]int{}
 	for i := range results {
 		r := &results[i]
-		key := reason{effect: r.Effect()}
-		switch key.effect {
-		case CannotChange:
-			key.why = r.Why
-		case ChangesLeader, ChangesUncleanly:
+		effect := r.Effect()
+		p.Tally[effect]++
+		if effect == ChangesLeader || effect == ChangesUncleanly {
 			gains[r.Verdict.Leader]++
-			loses[r.OldLeader]++
+			losses[r.OldLeader]++
 		}
-		p.Tally[key.effect]++
-		if r.Harm != 0 {
-			key = reason{effect: ChangesLeader, harm: r.Harm}
-		}
-		if _, known := groups[key]; !known {
-			groups[key] = len(p.Groups)
+	}
+
+	for _, b := range v.BrokerStatuses() {
+		count := LeaderCount{Broker: b.ID, Before: b.Leads, Gains: gains[b.ID], Loses: losses[b.ID]}
+		p.Leaders = append(p.Leaders, count)
+	}
+}
+
+// groupResults fills in p.Groups, and copies the first results of each group to p.Results.
+func (p *ElectionPreview) groupResults(results []PreviewResult) {
+	indexes := map[previewGroupKey]int{} // into p.Groups
+	for i := range results {
+		key := results[i].groupKey()
+		if _, exists := indexes[key]; !exists {
+			indexes[key] = len(p.Groups)
 			p.Groups = append(p.Groups, PreviewGroup{Effect: key.effect, Harm: key.harm, Why: key.why})
 		}
-		g := &p.Groups[groups[key]]
-		if g.Count++; g.Count <= previewShown {
-			g.Shown, p.Results = append(g.Shown, len(p.Results)), append(p.Results, *r)
+
+		group := &p.Groups[indexes[key]]
+		group.Count++
+		if group.Count <= maxResultsPerGroup {
+			group.Shown = append(group.Shown, len(p.Results))
+			p.Results = append(p.Results, results[i])
 		}
 	}
-	p.Total = len(results)
+
 	slices.SortStableFunc(p.Groups, func(a, b PreviewGroup) int {
-		return cmp.Or(cmp.Compare(b.Harm, a.Harm), cmp.Compare(a.Effect, b.Effect), b.Count-a.Count)
+		return cmp.Or(
+			cmp.Compare(b.Harm, a.Harm),     // worst first
+			cmp.Compare(a.Effect, b.Effect), // most important first
+			cmp.Compare(b.Count, a.Count),   // largest first
+		)
 	})
-	for _, b := range v.BrokerStatuses() {
-		p.Leaders = append(p.Leaders, LeaderCount{Broker: b.ID, Before: b.Leads, Gains: gains[b.ID], Loses: loses[b.ID]})
+}
+
+// A previewGroupKey identifies a PreviewGroup.
+type previewGroupKey struct {
+	effect ElectionEffect
+	harm   StopHarm
+	why    string
+}
+
+func (r *PreviewResult) groupKey() previewGroupKey {
+	// Partitions that suffer the same harm form one group, whatever their effects.
+	if r.Harm != 0 {
+		return previewGroupKey{effect: ChangesLeader, harm: r.Harm}
 	}
+
+	key := previewGroupKey{effect: r.Effect()}
+	if key.effect == CannotChange {
+		key.why = r.Why
+	}
+	return key
 }
