@@ -1,8 +1,11 @@
 package model
 
+// This file holds what the dashboard learns by querying the brokers: whether they respond, how full
+// their disks are and how long their logs are. ZooKeeper shows none of this.
+
 // Asking is the status of broker polling, which the dashboard uses to learn facts that aren't in ZooKeeper.
 type Asking struct {
-	On      bool
+	On      bool   // polling is turned on; see AskBrokers
 	At      int64  // time of the latest results from the brokers, in Unix milliseconds; 0 if there are none
 	Problem string // why some or all brokers couldn't be queried; empty if there was no problem
 }
@@ -13,6 +16,7 @@ type BrokerReport struct {
 	Unfit   string // why the broker must not be made a leader; empty if there is no objection
 	Disks   []Disk // nil if unknown
 	Stopped bool   // the broker used to respond at its address but no longer accepts connections
+
 	// UnfitFor gives the reason why the broker must not lead a particular partition.
 	UnfitFor map[TopicPartition]string `json:"-"`
 }
@@ -39,7 +43,8 @@ func (s TopicSize) String() string {
 
 // LogEnds holds the log end offsets of a partition's replicas at the time the brokers were queried.
 type LogEnds struct {
-	ByBroker map[int32]int64
-	Loss     string // describes what an unclean election would lose; empty if unknown
-	Best     int32  // the replica to elect for the smallest data loss; valid only if the Loss field is set
+	ByBroker map[int32]int64 // log end offset by broker ID
+
+	Loss string // describes what an unclean election would lose; empty if unknown
+	Best int32  // the replica to elect for the smallest data loss; valid only if the Loss field is set
 }

@@ -9,8 +9,8 @@ type Breakpoint struct {
 	When    string `json:"when"`               // the condition, a filter expression over record fields
 	Count   int    `json:"count,omitempty"`    // number of the first hit on which the breakpoint takes effect
 	LogOnly bool   `json:"log_only,omitempty"` // report hits without pausing
-	Off     bool   `json:"off,omitempty"`
-	Hits    int    `json:"-"`
+	Off     bool   `json:"off,omitempty"`      // the breakpoint is disabled
+	Hits    int    `json:"-"`                  // number of times that the condition has matched
 }
 
 // String returns the breakpoint's ID and condition.

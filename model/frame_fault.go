@@ -9,6 +9,12 @@ import (
 // A Fault describes a failure to be injected. Its Match field says when the fault is triggered, and
 // its Effect field says what happens then. Faults are plain data so that scenarios, the dashboard
 // and the random simulation can share them.
+//
+// In a scenario, a fault is written as its match followed by its effect. For example,
+//
+//	2nd write /brokers/topics/* answers BADVERSION
+//
+// makes ZooKeeper reject the controller's second write under /brokers/topics.
 type Fault struct {
 	Match  FaultMatch
 	Effect FaultEffect
@@ -38,8 +44,6 @@ const (
 	DeleteOp OpMatch = "delete"
 )
 
-const everyTime = "every" // in a fault's text
-
 // OpMatches lists every OpMatch value.
 var OpMatches = []OpMatch{AnyWrite, AnyRead, GetOp, ExistsOp, ListOp, CreateOp, SetOp, DeleteOp}
 
@@ -47,7 +51,7 @@ var OpMatches = []OpMatch{AnyWrite, AnyRead, GetOp, ExistsOp, ListOp, CreateOp, 
 func (m OpMatch) Has(k OpKind) bool {
 	switch m {
 	case AnyRead:
-		return k < OpCreate
+		return k == OpGet || k == OpExists || k == OpChildren
 	case AnyWrite:
 		return k.Writes()
 	}
@@ -62,39 +66,51 @@ const AnyBroker int32 = -1
 
 // A FaultMatch specifies when a fault is triggered.
 type FaultMatch struct {
-	At      FaultPoint
+	At FaultPoint
+
+	// At determines which of these fields apply.
 	Op      OpMatch     // for AtOp, the kind of operation
 	Path    Pattern     // for AtOp, the znode path
 	Broker  int32       // for AtSend and AtAnswer, a broker ID or AnyBroker
 	Request RequestKind // for AtSend and AtAnswer, the request kind or 0 for any
 	Text    Pattern     // for AtStep, a pattern to find in the step's text
-	Nth     int         // which match triggers the fault, counting from 1, or EveryTime
+
+	Nth int // which match triggers the fault, counting from 1, or EveryTime
 }
 
 // An EffectKind is the kind of failure that a fault causes.
 type EffectKind uint8
 
 const (
-	AnswerCode     EffectKind = iota + 1 // AtOp: ZooKeeper returns Code without performing the operation
-	FenceFails                           // AtOp: the /controller_epoch check fails, as if another controller had taken over
-	LeavesDirty                          // AtOp: like FenceFails, but leaves unsent requests in the current batch
-	LostBefore                           // AtOp: the connection breaks before ZooKeeper receives the operation, which is retried
-	LostAfter                            // AtOp: the connection breaks after ZooKeeper performs the operation, which is retried
-	ExpiresSession                       // AtOp: the session expires just before the operation
-	DropAnswer                           // AtAnswer: the connection breaks before the response arrives, and the request is retried
-	DelayAnswer                          // AtAnswer: the response is delayed by Millis, which also delays later requests
-	HoldAnswer                           // AtAnswer: the response is withheld until ReleaseAnswers, which also blocks later requests
-	ErrorAnswer                          // AtAnswer: the response reports FaultEffect.Error, for each partition if it lists any
-	DoFirst                              // any FaultPoint: the command in FaultEffect.Do runs first
+	// These effects apply to a ZooKeeper operation (AtOp).
+
+	AnswerCode     EffectKind = iota + 1 // ZooKeeper returns Code without performing the operation
+	FenceFails                           // the /controller_epoch check fails, as if another controller had taken over
+	LeavesDirty                          // like FenceFails, but leaves unsent requests in the current batch
+	LostBefore                           // the connection breaks before ZooKeeper gets the operation, which is retried
+	LostAfter                            // the connection breaks after the operation is performed, and it is retried
+	ExpiresSession                       // the session expires just before the operation
+
+	// These effects apply to a broker's response (AtAnswer).
+
+	DropAnswer  // the connection breaks before the response arrives, and the request is retried
+	DelayAnswer // the response is delayed by Millis, which also delays later requests
+	HoldAnswer  // the response is withheld until ReleaseAnswers, which also blocks later requests
+	ErrorAnswer // the response reports FaultEffect.Error, for each partition if it lists any
+
+	// DoFirst applies at any FaultPoint. The command in FaultEffect.Do runs first.
+	DoFirst
 )
 
 // A FaultEffect specifies what happens when a fault is triggered.
 type FaultEffect struct {
-	Kind   EffectKind
-	Code   Code
-	Error  KafkaError
-	Millis int64
-	Do     Command // the command for DoFirst; must satisfy CanBeFault
+	Kind EffectKind
+
+	// Kind determines which of these fields applies.
+	Code   Code       // for AnswerCode, ZooKeeper's result code
+	Error  KafkaError // for ErrorAnswer, the error in the response
+	Millis int64      // for DelayAnswer, the length of the delay
+	Do     Command    // for DoFirst, the command to run; must satisfy CanBeFault
 }
 
 // FaultCodes lists the ZooKeeper error codes that a fault can return. It omits SESSIONEXPIRED,
@@ -105,7 +121,8 @@ var FaultCodes = []Code{CodeNoNode, CodeNodeExists, CodeBadVersion, CodeNotEmpty
 // command runs, so the command must complete immediately and without the controller's help.
 func CanBeFault(c Command) bool {
 	switch c.(type) {
-	case KillBroker, FailLogDir, CutBroker, HealBroker, SetBehavior, ExpireSession, WriteZnode, RivalTakesOver, RivalLeaves, MoveController, DeleteTopic:
+	case KillBroker, FailLogDir, CutBroker, HealBroker, SetBehavior, ExpireSession,
+		WriteZnode, RivalTakesOver, RivalLeaves, MoveController, DeleteTopic:
 		return true
 	}
 	return false
@@ -113,31 +130,48 @@ func CanBeFault(c Command) bool {
 
 // Check returns an error if the fault is invalid.
 func (f *Fault) Check() error {
-	m, e := &f.Match, &f.Effect
-	if m.Nth == 0 || m.Nth < EveryTime {
-		return fmt.Errorf("matches are counted from 1, not %d", m.Nth)
+	match, effect := &f.Match, &f.Effect
+	if match.Nth == 0 || match.Nth < EveryTime {
+		return fmt.Errorf("matches are counted from 1, not %d", match.Nth)
 	}
-	at := map[EffectKind]FaultPoint{AnswerCode: AtOp, FenceFails: AtOp, LeavesDirty: AtOp, LostBefore: AtOp, LostAfter: AtOp, ExpiresSession: AtOp,
-		DropAnswer: AtAnswer, DelayAnswer: AtAnswer, HoldAnswer: AtAnswer, ErrorAnswer: AtAnswer}
-	switch {
-	case e.Kind == DoFirst && (e.Do == nil || !CanBeFault(e.Do)):
-		return fmt.Errorf("%s cannot be done while the controller waits", CommandText(e.Do))
-	case e.Kind == DoFirst:
+
+	// DoFirst works at any point, but every other effect belongs to a particular one.
+	var point FaultPoint
+	switch effect.Kind {
+	case DoFirst:
+		if effect.Do == nil || !CanBeFault(effect.Do) {
+			return fmt.Errorf("%s cannot be done while the controller waits", CommandText(effect.Do))
+		}
 		return nil
-	case at[e.Kind] == 0:
-		return fmt.Errorf("there is no effect %d", e.Kind)
-	case at[e.Kind] != m.At:
-		return fmt.Errorf("%q is not possible there", e.String())
-	case (e.Kind == FenceFails || e.Kind == LeavesDirty) && (m.Op == AnyRead || m.Op == GetOp || m.Op == ExistsOp || m.Op == ListOp):
-		return fmt.Errorf("only writes are fenced")
-	case e.Kind == DelayAnswer && e.Millis <= 0:
-		return fmt.Errorf("a delay must be more than 0 ms, not %d", e.Millis)
-	case e.Kind == LostBefore || e.Kind == LostAfter:
-		if m.Nth == EveryTime {
+	case AnswerCode, FenceFails, LeavesDirty, LostBefore, LostAfter, ExpiresSession:
+		point = AtOp
+	case DropAnswer, DelayAnswer, HoldAnswer, ErrorAnswer:
+		point = AtAnswer
+	default:
+		return fmt.Errorf("there is no effect %d", effect.Kind)
+	}
+	if match.At != point {
+		return fmt.Errorf("%q is not possible there", effect.String())
+	}
+
+	// Some effects have further restrictions.
+	switch effect.Kind {
+	case FenceFails, LeavesDirty:
+		if match.Op == AnyRead || match.Op == GetOp || match.Op == ExistsOp || match.Op == ListOp {
+			return fmt.Errorf("only writes are fenced")
+		}
+	case DelayAnswer:
+		if effect.Millis <= 0 {
+			return fmt.Errorf("a delay must be more than 0 ms, not %d", effect.Millis)
+		}
+	case LostBefore, LostAfter:
+		if match.Nth == EveryTime {
 			return fmt.Errorf("a request that is lost every time is retried forever; say which time")
 		}
-	case e.Kind == DropAnswer && m.Nth == EveryTime:
-		return fmt.Errorf("a request whose answer is dropped every time is retried forever; say which time")
+	case DropAnswer:
+		if match.Nth == EveryTime {
+			return fmt.Errorf("a request whose answer is dropped every time is retried forever; say which time")
+		}
 	}
 	return nil
 }
@@ -155,19 +189,21 @@ func (f *Fault) OpIs(c *Call, op *Op, unsent bool) bool {
 	if f.Match.At != AtOp || !f.Match.Op.Has(op.Kind) || !f.Match.Path.Is(op.Path) {
 		return false
 	}
-	switch f.Effect.Kind {
-	case FenceFails:
-		unsent = true // it does not matter
-	case LeavesDirty:
-	default:
+
+	if f.Effect.Kind != FenceFails && f.Effect.Kind != LeavesDirty {
 		return true
 	}
-	return unsent && c.Fenced && !c.Atomic && op.Kind.Writes()
+
+	isFencedWrite := c.Fenced && !c.Atomic && op.Kind.Writes()
+	if f.Effect.Kind == LeavesDirty {
+		return isFencedWrite && unsent
+	}
+	return isFencedWrite
 }
 
 // AnswerIs reports whether m matches the given broker's response to a request of kind k.
 func (m *FaultMatch) AnswerIs(broker int32, k RequestKind) bool {
-	return m.At == AtAnswer && (m.Broker == AnyBroker || m.Broker == broker) && (m.Request == 0 || m.Request == k)
+	return m.At == AtAnswer && m.matchesBroker(broker) && (m.Request == 0 || m.Request == k)
 }
 
 // StepIs reports whether m matches step s. Only AtSend and AtStep faults can match a step.
@@ -175,19 +211,20 @@ func (m *FaultMatch) StepIs(s Step) bool {
 	switch m.At {
 	case AtSend:
 		send, ok := s.(*Send)
-		return ok && (m.Broker == AnyBroker || m.Broker == send.Broker) && (m.Request == 0 || m.Request == send.Request.Kind())
+		return ok && m.matchesBroker(send.Broker) && (m.Request == 0 || m.Request == send.Request.Kind())
 	case AtStep:
 		return m.Text.In(s.String())
 	}
 	return false
 }
 
+func (m *FaultMatch) matchesBroker(id int32) bool { return m.Broker == AnyBroker || m.Broker == id }
+
 // String returns the fault in scenario syntax, with the match followed by the effect.
 func (f *Fault) String() string { return f.Match.String() + " " + f.Effect.String() }
 
 // String returns the match in scenario syntax, such as "2nd write /brokers/topics/*".
 func (m *FaultMatch) String() string {
-	what := ""
 	broker := "any broker"
 	if m.Broker != AnyBroker {
 		broker = "broker " + itoa(m.Broker)
@@ -196,6 +233,8 @@ func (m *FaultMatch) String() string {
 	if m.Request != 0 {
 		request = m.Request.String()
 	}
+
+	var what string
 	switch m.At {
 	case AtOp:
 		what = string(m.Op) + " " + QuoteWord(string(m.Path))
@@ -206,11 +245,12 @@ func (m *FaultMatch) String() string {
 	case AtStep:
 		what = "step " + strconv.Quote(string(m.Text))
 	}
+
 	switch m.Nth {
 	case 1:
 		return what
 	case EveryTime:
-		return everyTime + " " + what
+		return "every " + what
 	}
 	return Ordinal(m.Nth) + " " + what
 }
@@ -262,20 +302,23 @@ func Ordinal(n int) string {
 
 // QuoteWord returns s as a single word in the scenario language, quoting it if necessary.
 func QuoteWord(s string) string {
-	if s == "" || strings.ContainsAny(s, " \t\"#\\") || strconv.Quote(s) != `"`+s+`"` {
-		return strconv.Quote(s)
+	quoted := strconv.Quote(s)
+	hasEscapes := quoted != `"`+s+`"`
+	if s == "" || hasEscapes || strings.ContainsAny(s, " \t\"#\\") {
+		return quoted
 	}
 	return s
 }
 
-// An ArmedFault holds an injected fault and its statistics. The Seen field counts the matches, and Hit counts
-// the times that the fault was triggered. A fault stays in Frame.Faults until it is cleared.
+// An ArmedFault holds an injected fault and its statistics. A fault stays in Frame.Faults until it
+// is cleared.
 type ArmedFault struct {
 	ID    uint64
 	Fault Fault
-	Seen  int
-	Hit   int
-	Spent bool
+
+	Seen  int  // number of matches so far
+	Hit   int  // number of times that the fault was triggered
+	Spent bool // the fault can no longer be triggered
 }
 
 // A HeldAnswer describes a broker response that a fault is withholding from the controller.

@@ -10,7 +10,7 @@ type Health struct {
 	NotPreferred    int `json:"leader_not_preferred"` // online partitions not led by their preferred replica
 }
 
-// The following are for assigned partitions.
+// The following methods assume that the partition is assigned, so p.Assignment is not nil.
 
 // IsUnknown reports whether there is no information about the partition's state, as can happen
 // under a KRaft controller.
@@ -29,10 +29,19 @@ func (p *Partition) IsOffline() bool { return !p.IsOnline() && !p.IsUnknown() &&
 // IsUnderReplicated reports whether the partition is online but has replicas missing from its ISR.
 // Observers and replicas that a reassignment is still adding don't count.
 func (p *Partition) IsUnderReplicated() bool {
-	if p.observers != 0 { // one may have been promoted, in place of a replica that is behind
-		return p.IsOnline() && slices.ContainsFunc(p.SyncReplicas(), func(id int32) bool { return !slices.Contains(p.Leadership.ISR, id) })
+	if !p.IsOnline() {
+		return false
 	}
-	return p.IsOnline() && len(p.Leadership.ISR) < len(p.Assignment.Replicas) && len(p.Leadership.ISR) < len(p.Assignment.Origin())
+	isr := p.Leadership.ISR
+
+	// An observer may have been promoted to the ISR in place of a lagging replica, so the size of
+	// the ISR proves nothing.
+	if p.observers != 0 {
+		return slices.ContainsFunc(p.SyncReplicas(), func(id int32) bool { return !slices.Contains(isr, id) })
+	}
+
+	// Origin allocates, so call it only if some assigned replica is out of sync.
+	return len(isr) < len(p.Assignment.Replicas) && len(isr) < len(p.Assignment.Origin())
 }
 
 // IsNotPreferred reports whether the partition is online but not led by its preferred replica.
@@ -61,12 +70,13 @@ func (m *MinISR) Of(topic string, p *Partition) int {
 	if m == nil {
 		return 0
 	}
-	n, own := m.Topics[topic]
-	if !own {
-		n = m.Brokers[p.Leader()]
+
+	minISR, overridden := m.Topics[topic]
+	if !overridden {
+		minISR = m.Brokers[p.Leader()]
 	}
 	if m.Capped {
-		return min(n, len(p.Assignment.Replicas))
+		return min(minISR, len(p.Assignment.Replicas))
 	}
-	return n
+	return minISR
 }

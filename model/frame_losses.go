@@ -1,5 +1,9 @@
 package model
 
+// The operator can copy a cluster into the lab, kstate's simulated cluster, and then compare the
+// copy with the original. This file finds the data that each of the two has lost since then, by
+// scanning their histories for unclean elections and deleted replicas.
+
 // Losses records the data lost since a cluster was copied into the lab. It describes either the
 // original cluster or the copy. Losses must be tracked explicitly, because a partition that has
 // lost records looks like any other online partition.
@@ -8,52 +12,79 @@ type Losses struct {
 	Replicas map[Replica]bool        // replicas that were deleted
 	Partial  bool                    // part of the history was discarded, so there may be more losses
 
-	before  *View                    // the cluster when it was copied
-	elected map[TopicPartition]int32 // uncleanly; that loses nothing until it is written
+	viewAtFork *View // the cluster when it was copied; may be nil
+
+	// pendingLeaders holds the winners of unclean elections that were decided but not yet seen to
+	// take effect. An election loses no records until its result is written.
+	pendingLeaders map[TopicPartition]int32
 }
 
 // Losses returns the data lost in the original cluster (f.Original) and in its lab copy (f). Each
 // result starts at the time of the copy and ends at the time shown in the corresponding frame.
 func (f *Frame) Losses() (original, copied *Losses) {
-	was := f.Original.History
-	begin := min(f.ForkedAt, was.End()) // of the event that each has finished in its own way
-	for begin > was.First && was.Record(begin-1).EventSeq != 0 {
-		begin--
-		if _, ok := was.Record(begin).Step.(*Begin); ok {
+	eventStart := f.forkedEventStart()
+	original = f.lossesIn(f.Original, f.ForkedAt, eventStart)
+	copied = f.lossesIn(f, 0, eventStart)
+	return original, copied
+}
+
+// forkedEventStart returns the number of the record in the original's history that begins the event
+// during which the copy was made. If the last record before the copy belongs to no event, it returns
+// the number of the record after that one.
+func (f *Frame) forkedEventStart() int {
+	history := f.Original.History
+	n := min(f.ForkedAt, history.End())
+	for n > history.First && history.Record(n-1).EventSeq != 0 {
+		n--
+		if _, ok := history.Record(n).Step.(*Begin); ok {
 			break
 		}
 	}
-	since := func(side *Frame, from int) *Losses {
-		l := &Losses{Records: map[TopicPartition]bool{}, Replicas: map[Replica]bool{}, Partial: side.History.First > from,
-			before: f.ForkedView, elected: map[TopicPartition]int32{}}
-		l.follow(was, begin, f.ForkedAt)
-		clear(l.Replicas)
-		if side.Past != nil {
-			l.follow(side.History, from, side.Past.Record)
-		} else {
-			l.follow(side.History, from, side.History.End())
-		}
-		for tp := range l.elected { // a controller may end between the write and the transition
-			if a := side.Attention; a != nil && a.View != nil {
-				l.leads(tp, a.View.Leadership(tp))
-			}
-		}
-		return l
-	}
-	return since(f.Original, f.ForkedAt), since(f, 0)
+	return n
 }
 
-// follow takes the records from one up to before another, as far as they are kept.
-func (l *Losses) follow(h HistoryView, from, to int) {
+// lossesIn returns the losses of one side, which is either f or f.Original. firstAfterFork is the
+// number of that side's first record after the copy was made. eventStart is the result of
+// forkedEventStart.
+func (f *Frame) lossesIn(side *Frame, firstAfterFork, eventStart int) *Losses {
+	l := &Losses{
+		Records:        map[TopicPartition]bool{},
+		Replicas:       map[Replica]bool{},
+		Partial:        side.History.First > firstAfterFork,
+		viewAtFork:     f.ForkedView,
+		pendingLeaders: map[TopicPartition]int32{},
+	}
+
+	// The copy may have been made in the middle of an event, which each side then finishes in its
+	// own way. Include the elections that the event had already decided, but not the replicas that
+	// it had already deleted.
+	l.scan(f.Original.History, eventStart, f.ForkedAt)
+	clear(l.Replicas)
+
+	l.scan(side.History, firstAfterFork, side.Moment())
+
+	// A controller may stop after it writes an election's result, but before the partition's
+	// transition. In that case only the current leader shows that the election took effect.
+	if attention := side.Attention; attention != nil && attention.View != nil {
+		for tp := range l.pendingLeaders {
+			l.resolveElection(tp, attention.View.Leadership(tp))
+		}
+	}
+	return l
+}
+
+// scan adds the losses shown by the records in the range [from, to). It skips any records that the
+// history no longer has.
+func (l *Losses) scan(h HistoryView, from, to int) {
 	for n := max(from, h.First); n < min(to, h.End()); n++ {
 		switch s := h.Record(n).Step.(type) {
 		case *Elect:
-			if s.Verdict.Unclean && !l.inherits(s) {
-				l.elected[s.TopicPartition] = s.Verdict.Leader
+			if s.Verdict.Unclean && !l.writtenBeforeFork(s) {
+				l.pendingLeaders[s.TopicPartition] = s.Verdict.Leader
 			}
 		case *MovePartition:
 			if s.To == OnlinePartition {
-				l.leads(s.TopicPartition, s.Leadership)
+				l.resolveElection(s.TopicPartition, s.Leadership)
 			}
 		case *MoveReplica:
 			if s.To == ReplicaDeletionSuccessful {
@@ -63,20 +94,23 @@ func (l *Losses) follow(h HistoryView, from, to int) {
 	}
 }
 
-// inherits tells that an election was written before the copy was made. The steps of an observed
-// controller come after their writes.
-func (l *Losses) inherits(s *Elect) bool {
-	if l.before == nil || s.Verdict.New == nil {
+// writtenBeforeFork reports whether the election's result was already in the cluster when it was
+// copied. The step itself can come later, because kstate infers an observed controller's steps from
+// their writes.
+func (l *Losses) writtenBeforeFork(s *Elect) bool {
+	if l.viewAtFork == nil || s.Verdict.New == nil {
 		return false
 	}
-	had := l.before.Leadership(s.TopicPartition)
-	return had != nil && had.Leader == s.Verdict.Leader && had.LeaderEpoch == s.Verdict.New.LeaderEpoch
+	atFork := l.viewAtFork.Leadership(s.TopicPartition)
+	return atFork != nil && atFork.Leader == s.Verdict.Leader && atFork.LeaderEpoch == s.Verdict.New.LeaderEpoch
 }
 
-// leads settles the unclean election of a partition, if there is one, by who has become its leader.
-func (l *Losses) leads(tp TopicPartition, now *LeaderIsrAndControllerEpoch) {
-	if leader, ok := l.elected[tp]; ok && now != nil && now.Leader == leader {
+// resolveElection ends tp's pending unclean election, if there is one. The partition has lost
+// records if the election's winner is the current leader.
+func (l *Losses) resolveElection(tp TopicPartition, current *LeaderIsrAndControllerEpoch) {
+	winner, pending := l.pendingLeaders[tp]
+	if pending && current != nil && current.Leader == winner {
 		l.Records[tp] = true
 	}
-	delete(l.elected, tp)
+	delete(l.pendingLeaders, tp)
 }

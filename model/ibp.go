@@ -75,21 +75,30 @@ const (
 // LatestIBP is the default protocol version in Kafka 3.9, the last release with a ZooKeeper-mode controller.
 const LatestIBP = IBP_3_9_IV0
 
-var ibpNames = [...]string{"unset",
-	"0.8.0", "0.8.1", "0.8.2", "0.9.0", "0.10.0-IV0", "0.10.0-IV1", "0.10.1-IV0", "0.10.1-IV1", "0.10.1-IV2", "0.10.2-IV0",
-	"0.11.0-IV0", "0.11.0-IV1", "0.11.0-IV2", "1.0-IV0", "1.1-IV0", "2.0-IV0", "2.0-IV1", "2.1-IV0", "2.1-IV1", "2.1-IV2",
-	"2.2-IV0", "2.2-IV1", "2.3-IV0", "2.3-IV1", "2.4-IV0", "2.4-IV1", "2.5-IV0", "2.6-IV0", "2.7-IV0", "2.7-IV1", "2.7-IV2",
-	"2.8-IV0", "2.8-IV1", "3.0-IV0", "3.0-IV1", "3.1-IV0", "3.2-IV0", "3.3-IV0", "3.3-IV1", "3.3-IV2", "3.3-IV3", "3.4-IV0",
-	"3.5-IV0", "3.5-IV1", "3.5-IV2", "3.6-IV0", "3.6-IV1", "3.6-IV2", "3.7-IV0", "3.7-IV1", "3.7-IV2", "3.7-IV3", "3.7-IV4",
-	"3.8-IV0", "3.9-IV0", "4.0-IV0"}
+// ibpNames holds the name of each version, in the same order as the constants.
+var ibpNames = [...]string{
+	"unset",
+	"0.8.0", "0.8.1", "0.8.2",
+	"0.9.0",
+	"0.10.0-IV0", "0.10.0-IV1", "0.10.1-IV0", "0.10.1-IV1", "0.10.1-IV2", "0.10.2-IV0",
+	"0.11.0-IV0", "0.11.0-IV1", "0.11.0-IV2",
+	"1.0-IV0", "1.1-IV0",
+	"2.0-IV0", "2.0-IV1", "2.1-IV0", "2.1-IV1", "2.1-IV2", "2.2-IV0", "2.2-IV1", "2.3-IV0", "2.3-IV1",
+	"2.4-IV0", "2.4-IV1", "2.5-IV0", "2.6-IV0", "2.7-IV0", "2.7-IV1", "2.7-IV2", "2.8-IV0", "2.8-IV1",
+	"3.0-IV0", "3.0-IV1", "3.1-IV0", "3.2-IV0", "3.3-IV0", "3.3-IV1", "3.3-IV2", "3.3-IV3",
+	"3.4-IV0", "3.5-IV0", "3.5-IV1", "3.5-IV2", "3.6-IV0", "3.6-IV1", "3.6-IV2",
+	"3.7-IV0", "3.7-IV1", "3.7-IV2", "3.7-IV3", "3.7-IV4", "3.8-IV0", "3.9-IV0",
+	"4.0-IV0",
+}
 
-// ibpByName has full names and release names. A release name means its last version.
+// ibpByName maps full names, such as "2.8-IV0", and release names, such as "2.8", to versions. A
+// release name stands for the release's last internal version.
 var ibpByName = func() map[string]InterBrokerProtocol {
 	m := make(map[string]InterBrokerProtocol, 2*len(ibpNames))
 	for i, name := range ibpNames[1:] {
 		v := InterBrokerProtocol(i + 1)
 		m[name] = v
-		m[v.Release()] = v
+		m[v.Release()] = v // a later version of the same release overwrites this
 	}
 	return m
 }()
@@ -113,22 +122,25 @@ func (v InterBrokerProtocol) Release() string {
 // ignored, so "3.9.1" means 3.9-IV0 and "0.10.2.1" means 0.10.2-IV0.
 // Kafka: MetadataVersion.fromVersionString.
 func ParseInterBrokerProtocol(s string) (InterBrokerProtocol, error) {
-	parts := 2
+	// A release is named by two components, such as "3.9", or before Kafka 1.0 by three.
+	significant := 2
 	if strings.HasPrefix(s, "0.") {
-		parts = 3
+		significant = 3
 	}
-	segments := strings.Split(s, ".")
-	for len(segments) > 0 && segments[len(segments)-1] == "" { // Java's split drops empty parts at the end
-		segments = segments[:len(segments)-1]
+
+	// Drop empty components at the end, as Java's String.split does.
+	components := strings.Split(strings.TrimRight(s, "."), ".")
+	name := s
+	if len(components) > significant {
+		name = strings.Join(components[:significant], ".")
 	}
-	key := s
-	if len(segments) > parts {
-		key = strings.Join(segments[:parts], ".")
+
+	v, ok := ibpByName[name]
+	if !ok {
+		known := strings.Join(ibpNames[1:], ", ")
+		return NoIBP, fmt.Errorf("inter-broker protocol version %q is unknown; use one of %s", shorten(s), known)
 	}
-	if v, ok := ibpByName[key]; ok {
-		return v, nil
-	}
-	return NoIBP, fmt.Errorf("inter-broker protocol version %q is unknown; use one of %s", shorten(s), strings.Join(ibpNames[1:], ", "))
+	return v, nil
 }
 
 // AtLeast reports whether v is the same as or newer than o.
@@ -251,8 +263,8 @@ func (v *InterBrokerProtocol) UnmarshalText(text []byte) error {
 		*v = NoIBP
 		return nil
 	}
-	p, err := ParseInterBrokerProtocol(string(text))
-	*v = p
+	parsed, err := ParseInterBrokerProtocol(string(text))
+	*v = parsed
 	return err
 }
 
@@ -261,7 +273,11 @@ func (v *InterBrokerProtocol) UnmarshalText(text []byte) error {
 // whether the /feature znode exists.
 func GuessProtocol(topics, withID, features bool) InterBrokerProtocol {
 	switch {
-	case withID || !topics && features:
+	case withID:
+		// Topic IDs exist since 2.8, so this could be any version from then on.
+		return LatestIBP
+	case features && !topics:
+		// /feature exists since 2.7, and there is no topic whose missing ID would rule out 2.8.
 		return LatestIBP
 	case features:
 		return IBP_2_7_IV2

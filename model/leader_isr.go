@@ -52,7 +52,8 @@ func (l LeaderAndIsr) NewLeader(leader int32) LeaderAndIsr {
 // NewLeaderAndIsr returns a copy of l with the given leader and ISR and the next leader epoch.
 // Kafka: LeaderAndIsr.newLeaderAndIsr.
 func (l LeaderAndIsr) NewLeaderAndIsr(leader int32, isr []int32) LeaderAndIsr {
-	l.Leader, l.ISR = leader, isr
+	l.Leader = leader
+	l.ISR = isr
 	l.LeaderEpoch++
 	return l
 }
@@ -84,8 +85,11 @@ func DuringDelete(isr []int32) LeaderAndIsr {
 
 // Equal reports whether l and o have equal fields, including the order of the ISR.
 func (l LeaderAndIsr) Equal(o LeaderAndIsr) bool {
-	return l.Leader == o.Leader && l.LeaderEpoch == o.LeaderEpoch && l.Recovery == o.Recovery &&
-		l.PartitionEpoch == o.PartitionEpoch && slices.Equal(l.ISR, o.ISR)
+	return l.Leader == o.Leader &&
+		l.LeaderEpoch == o.LeaderEpoch &&
+		l.Recovery == o.Recovery &&
+		l.PartitionEpoch == o.PartitionEpoch &&
+		slices.Equal(l.ISR, o.ISR)
 }
 
 // LeaderIsrAndControllerEpoch is a LeaderAndIsr together with the epoch of the controller that last
@@ -132,13 +136,19 @@ func (a ReplicaAssignment) ReassignTo(target []int32) ReplicaAssignment {
 // RemoveReplica returns a copy of a with broker removed from all three lists.
 // Kafka: ReplicaAssignment.removeReplica.
 func (a ReplicaAssignment) RemoveReplica(broker int32) ReplicaAssignment {
-	gone := []int32{broker}
-	return ReplicaAssignment{Replicas: Without(a.Replicas, gone), Adding: Without(a.Adding, gone), Removing: Without(a.Removing, gone)}
+	removed := []int32{broker}
+	return ReplicaAssignment{
+		Replicas: Without(a.Replicas, removed),
+		Adding:   Without(a.Adding, removed),
+		Removing: Without(a.Removing, removed),
+	}
 }
 
 // Equal reports whether a and o have the same three lists, each in the same order.
 func (a ReplicaAssignment) Equal(o ReplicaAssignment) bool {
-	return slices.Equal(a.Replicas, o.Replicas) && slices.Equal(a.Adding, o.Adding) && slices.Equal(a.Removing, o.Removing)
+	return slices.Equal(a.Replicas, o.Replicas) &&
+		slices.Equal(a.Adding, o.Adding) &&
+		slices.Equal(a.Removing, o.Removing)
 }
 
 // Without returns the first list with every occurrence of the IDs in the second list removed. It
@@ -155,11 +165,12 @@ func Diff(list, gone []int32) []int32 {
 	if len(gone) == 0 {
 		return slices.Clone(list)
 	}
-	left := slices.Clone(gone)
+
+	unmatched := slices.Clone(gone)
 	out := make([]int32, 0, len(list))
 	for _, id := range list {
-		if i := slices.Index(left, id); i >= 0 {
-			left = slices.Delete(left, i, i+1)
+		if i := slices.Index(unmatched, id); i >= 0 {
+			unmatched = slices.Delete(unmatched, i, i+1)
 		} else {
 			out = append(out, id)
 		}
@@ -180,10 +191,12 @@ func Distinct(list []int32) []int32 {
 
 // Repeats reports whether list contains any ID more than once.
 func Repeats(list []int32) bool {
-	const few = 16 // for so many, comparing all pairs is cheaper than a copy
-	if len(list) > few {
+	// For a short list, comparing all pairs is cheaper than making a copy.
+	const shortList = 16
+	if len(list) > shortList {
 		return len(Distinct(list)) != len(list)
 	}
+
 	for i, id := range list {
 		if slices.Contains(list[:i], id) {
 			return true
@@ -203,7 +216,7 @@ type Endpoint struct {
 // String returns the endpoint as LISTENER://host:port, the form used in broker znodes.
 func (e Endpoint) String() string {
 	host := e.Host
-	if strings.Contains(host, ":") {
+	if strings.Contains(host, ":") { // an IPv6 address
 		host = "[" + host + "]"
 	}
 	return fmt.Sprintf("%s://%s:%d", e.Listener, host, e.Port)
@@ -225,7 +238,8 @@ type Broker struct {
 // CommonListener returns the listener name shared by the most brokers, as a guess at the
 // inter-broker listener. It returns "PLAINTEXT" if the brokers have no endpoints.
 func CommonListener(brokers []Broker) string {
-	best, count := "PLAINTEXT", map[string]int{}
+	best := "PLAINTEXT"
+	count := map[string]int{}
 	for i := range brokers {
 		for _, e := range brokers[i].Endpoints {
 			count[e.Listener]++
