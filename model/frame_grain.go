@@ -3,20 +3,26 @@ package model
 import "slices"
 
 // A Grain is a step size for the debugger.
+//
+// Each of the controller's steps has one of the first five grains (see Step.Grain), which are
+// ordered from coarse to fine. The other three group or select steps in other ways.
 type Grain uint8
 
 const (
-	EventGrain Grain = iota + 1
-	BatchGrain
-	TransitionGrain
-	NoteGrain // log lines, topic deletion marks and election results
-	IOGrain
+	EventGrain      Grain = iota + 1 // the beginning and end of a controller event
+	BatchGrain                       // the opening and closing of a batch of requests to brokers
+	TransitionGrain                  // partition and replica state transitions
+	NoteGrain                        // log lines, topic deletion marks and election results
+	IOGrain                          // ZooKeeper calls, requests to brokers, timers and other I/O
+
 	// PhaseGrain steps over a run of consecutive transitions to the same state within one event.
 	// Step.Grain never returns this value.
 	PhaseGrain
+
 	// StopGrain makes the Travel command jump between stopping points. These are the records at
 	// which the controller paused or a breakpoint matches.
 	StopGrain
+
 	// EffectGrain steps over a whole phase (see Phase), including its writes and requests. It
 	// pauses just before a phase first changes anything (see Record.IsEffect), once the reads and
 	// decisions are done. PhaseGrain pauses at the first transition instead, by which time the
@@ -27,7 +33,16 @@ const (
 	EffectGrain
 )
 
-var grainNames = [...]string{"", "event", "batch", "transition", "note", "I/O", "phase", "stop", "phase"}
+var grainNames = [...]string{
+	EventGrain:      "event",
+	BatchGrain:      "batch",
+	TransitionGrain: "transition",
+	NoteGrain:       "note",
+	IOGrain:         "I/O",
+	PhaseGrain:      "phase",
+	StopGrain:       "stop",
+	EffectGrain:     "phase",
+}
 
 // String returns the grain's name as shown on the dashboard.
 func (g Grain) String() string { return grainNames[g] }
@@ -35,25 +50,31 @@ func (g Grain) String() string { return grainNames[g] }
 // StopsAt reports whether the debugger pauses before r when its step size is g. The second argument
 // is the phase of the preceding transition.
 func (g Grain) StopsAt(r *Record, before Phase) bool {
-	switch {
-	case r.Step == nil || g == StopGrain:
+	if r.Step == nil {
 		return false
-	case g == EffectGrain:
-		return r.BeginsPhase
-	case g == PhaseGrain:
-		return r.IsTransition() && r.Phase() != before
-	case g == TransitionGrain || g == NoteGrain:
-		return r.Step.Grain() == g
 	}
-	return r.Step.Grain() <= g
+
+	switch g {
+	case StopGrain:
+		return false // this grain applies only to the Travel command
+	case EffectGrain:
+		return r.BeginsPhase
+	case PhaseGrain:
+		return r.IsTransition() && r.Phase() != before
+	case TransitionGrain, NoteGrain:
+		return r.Step.Grain() == g
+	default:
+		// The remaining grains also stop at every coarser step.
+		return r.Step.Grain() <= g
+	}
 }
 
 // A Phase identifies a group of transitions that move partitions or replicas to the same state in
 // one event. The states that they move from don't matter. The controller processes a batch in name
 // order, so grouping by those states would split the batch into many small phases.
 type Phase struct {
-	event uint64
-	kind  effectKind
+	eventSeq   uint64
+	transition effectKind // without the old state
 }
 
 // IsTransition reports whether r is a partition or replica state transition, including a rejected one.
@@ -61,23 +82,25 @@ func (r *Record) IsTransition() bool { return r.Step != nil && r.Step.Grain() ==
 
 // Phase returns the phase of r, which should be a transition.
 func (r *Record) Phase() Phase {
-	k, _ := effectOf(r.Step)
-	k.from = 0
-	return Phase{r.EventSeq, k}
+	transition, _ := effectOf(r.Step)
+	transition.from = 0
+	return Phase{eventSeq: r.EventSeq, transition: transition}
 }
 
 // A Pace is the controller's speed limit in transitions per second. Zero means full speed.
 type Pace int
 
+// paces lists the paces that the operator can choose, from slowest to fastest.
 var paces = []Pace{1, 2, 5, 20, 0}
 
 // Changed returns the next slower or faster pace, as requested by c. It returns p if p is already
 // the slowest or fastest.
 func (p Pace) Changed(c ChangePace) Pace {
+	i := slices.Index(paces, p)
 	if c.Slower {
-		return paces[max(slices.Index(paces, p)-1, 0)]
+		return paces[max(i-1, 0)]
 	}
-	return paces[min(slices.Index(paces, p)+1, len(paces)-1)]
+	return paces[min(i+1, len(paces)-1)]
 }
 
 // String returns a description such as "5 transitions per second" or "full speed".

@@ -1,11 +1,12 @@
 package model
 
-var noView = &View{}
+// emptyView stands in for a missing View. It is shared and must not be modified.
+var emptyView = &View{}
 
 // Cluster returns f.View, or an empty View if f.View is nil.
 func (f *Frame) Cluster() *View {
 	if f.View == nil {
-		return noView
+		return emptyView
 	}
 	return f.View
 }
@@ -13,6 +14,7 @@ func (f *Frame) Cluster() *View {
 // IsRegistered reports whether the given broker is currently registered in ZooKeeper. The result
 // includes any changes that a paused controller has yet to notice.
 func (f *Frame) IsRegistered(broker int32) bool {
+	// f.Registered is set only if ZooKeeper's list of brokers is newer than the controller's.
 	if f.Registered == nil {
 		return f.Cluster().IsLiveOrShuttingDown(broker)
 	}
@@ -35,7 +37,11 @@ func (f *Frame) OnStandby() bool { return f.Mode == ControlMode && !f.Controller
 // Unaware reports whether the frame's controller has no in-memory state to show. This is the case
 // if it is on standby, has resigned or hasn't started yet.
 func (f *Frame) Unaware() bool {
-	return f.OnStandby() || !f.Mode.Beside() && !f.Controller.Self && f.Cluster().TopicCount == 0
+	if f.OnStandby() {
+		return true
+	}
+	showsOwnController := !f.Mode.Beside()
+	return showsOwnController && !f.Controller.Self && f.Cluster().TopicCount == 0
 }
 
 // Plans reports whether changes in mode m affect a real cluster and so require a Plan and the

@@ -6,61 +6,84 @@ import (
 	"kstate/internal/util/cow"
 )
 
-// ZooKeeper shows neither the partition and replica states of a deletion nor two of the three
-// deletion sets. For a controller that kstate only observes, the history tracks each deletion by
-// applying the inferred steps. It stores states rather than steps, so the data does not grow with
-// retries and outlives the records it was derived from.
+// When kstate only observes a controller, it builds its View from the znodes. But ZooKeeper shows
+// neither the partition and replica states of a topic deletion nor two of the three sets in which
+// the controller tracks deletions (see DeletionSet).
+//
+// kstate does infer the controller's steps, so the history applies those steps to a small Cluster
+// that holds only the topics being deleted. WithDeletions then lays these topics over the View from
+// the znodes. The history stores states rather than steps, so the data does not grow with retries
+// and outlives the records it was derived from.
+//
+// To show the past, the history freezes the tracked state at the start of each chunk of records,
+// and applies the chunk's records again from there.
 
-// deletionStatesGeneration keeps the copy-on-write generations of deletionStates distinct from
+// deletionTrackerGeneration keeps the copy-on-write generations of a deletionTracker distinct from
 // those of any cluster that its topics are added to.
-const deletionStatesGeneration = 1 << 62
+const deletionTrackerGeneration = 1 << 62
 
-// deletionStates tracks the progress of an observed controller's topic deletions, up to a given
-// history record. It derives the partition and replica states from the controller's inferred steps.
-type deletionStates struct {
-	*Cluster       // holds only the topics whose deletion is tracked
-	znodes   *View // from which their leaders and assignments were last copied
-	opening  bool  // the running event has started tracking a deletion
-	joining  bool  // that deletion had begun earlier
+// A deletionTracker tracks the progress of an observed controller's topic deletions, up to a given
+// history record.
+type deletionTracker struct {
+	*Cluster // holds only the tracked topics, all of which are queued for deletion
+
+	znodes  *View         // the view from which their leaders and assignments were last copied
+	started trackingStart // whether tracking of a topic started during the running event
 }
 
-func newDeletionStates() *deletionStates {
-	return &deletionStates{Cluster: &Cluster{gen: deletionStatesGeneration}, znodes: noView}
+// A trackingStart says how the tracker last started to track a topic during the running event. It
+// is reset when an event begins or ends.
+type trackingStart uint8
+
+const (
+	noTrackingStarted trackingStart = iota
+	trackedFromStart                // the controller queued the topic for deletion
+	trackedFromResume               // the controller resumed a deletion whose earlier steps are unknown
+)
+
+func newDeletionTracker() *deletionTracker {
+	return &deletionTracker{Cluster: &Cluster{gen: deletionTrackerGeneration}, znodes: emptyView}
 }
 
-// frozenDeletionStates is an immutable copy of deletionStates, taken before the first record of a
-// chunk. The zero value tracks no deletions.
-type frozenDeletionStates struct {
-	view, znodes     *View
-	opening, joining bool
+// frozenDeletions is an immutable copy of a deletionTracker. The zero value tracks no deletions.
+type frozenDeletions struct {
+	tracked *View
+	znodes  *View
+	started trackingStart
 }
 
-func (a *deletionStates) freeze() frozenDeletionStates {
-	if a == nil || a.TopicsToBeDeleted.Len()+a.TopicsIneligibleForDeletion.Len() == 0 {
-		return frozenDeletionStates{}
+// freeze returns an immutable copy of d, which may be nil.
+func (d *deletionTracker) freeze() frozenDeletions {
+	if d == nil || d.TopicsToBeDeleted.Len()+d.TopicsIneligibleForDeletion.Len() == 0 {
+		return frozenDeletions{}
 	}
-	return frozenDeletionStates{a.Freeze(), a.znodes, a.opening, a.joining}
+	return frozenDeletions{tracked: d.Freeze(), znodes: d.znodes, started: d.started}
 }
 
-func (f frozenDeletionStates) thaw() *deletionStates {
-	if f.view == nil {
-		return newDeletionStates()
+// thaw returns a new tracker that continues from f.
+func (f frozenDeletions) thaw() *deletionTracker {
+	if f.tracked == nil {
+		return newDeletionTracker()
 	}
-	return &deletionStates{f.view.Thaw(), f.znodes, f.opening, f.joining}
+	return &deletionTracker{Cluster: f.tracked.Thaw(), znodes: f.znodes, started: f.started}
 }
 
-// foldDeletions applies r to the tracked deletions and returns the approximate number of bytes this added.
-func (h *History) foldDeletions(r *Record) int64 {
-	if h.deletions == nil && (r.ChangesZnodes() || r.Inferred) { // kstate's own controller has neither
-		h.deletions = newDeletionStates()
-	}
+// trackDeletions applies r to the tracked deletions and returns the approximate number of bytes
+// that this added.
+func (h *History) trackDeletions(r *Record) int64 {
 	if h.deletions == nil {
-		return 0
+		// The history of kstate's own controller has neither kind of record, and needs no tracker.
+		isObserved := r.ChangesZnodes() || r.Inferred
+		if !isObserved {
+			return 0
+		}
+		h.deletions = newDeletionTracker()
 	}
-	h.deletions.note(r)
-	copied := h.deletions.copied
+
+	h.deletions.apply(r)
+	bytes := h.deletions.copied
 	h.deletions.copied = 0
-	return copied
+	return bytes
 }
 
 // WithDeletions returns a copy of an observed cluster's current view, adding the inferred state of
@@ -73,38 +96,46 @@ func (h *History) WithDeletions(znodes *View) *View {
 	if h.deletions == nil {
 		return znodes
 	}
-	return h.deletions.addTo(znodes, atPresent)
+	h.deletions.syncWith(znodes)
+	return h.deletions.overlay(znodes, omitFinishedDeletions)
 }
 
 // WithDeletions is like History.WithDeletions, but adds the deletion state from just before record
 // n. That record must still be in the history.
 func (v HistoryView) WithDeletions(znodes *View, n int) *View {
-	a := v.deletions[(n-v.First)/historyChunk].thaw()
-	for i := n - n%historyChunk; i < n; i++ {
-		a.note(v.Record(i))
+	d := v.chunkDeletions[(n-v.First)/recordsPerChunk].thaw()
+	chunkStart := n - n%recordsPerChunk
+	for i := chunkStart; i < n; i++ {
+		d.apply(v.Record(i))
 	}
-	if mark, ok := v.Record(n).Step.(*Mark); ok && mark.Set == ToBeDeleted && mark.On {
-		a.note(v.Record(n))
+
+	// If record n queues a topic, track that topic already so that its initial states are shown.
+	if mark, ok := v.Record(n).Step.(*Mark); ok && mark.queuesTopic() {
+		d.apply(v.Record(n))
 	}
-	if a.opening {
-		a.undoRestOfEvent(v, n)
+	if d.started != noTrackingStarted {
+		d.undoRestOfEvent(v, n)
 	}
-	return a.addTo(znodes, inThePast)
+
+	d.syncWith(znodes)
+	return d.overlay(znodes, keepFinishedDeletions)
 }
 
-// undoRestOfEvent corrects the initial states of newly tracked deletions. Those states come from
-// znodes that already reflect the event's writes or no longer contain the topic.
-func (a *deletionStates) undoRestOfEvent(v HistoryView, n int) {
+// undoRestOfEvent reverts the transitions from record n to the end of the running event. This
+// corrects the initial states of newly tracked deletions. Those states come from znodes that already
+// reflect the event's writes or no longer contain the topic.
+func (d *deletionTracker) undoRestOfEvent(v HistoryView, n int) {
 	end := n
 	for end < v.End() && !isEventBoundary(v.Record(end).Step) {
 		end++
 	}
+
 	for i := end - 1; i >= n; i-- {
 		switch s := v.Record(i).Step.(type) {
 		case *MovePartition:
-			a.movePartition(s.TopicPartition, s.From)
+			d.movePartition(s.TopicPartition, s.From)
 		case *MoveReplica:
-			a.moveReplica(s.Replica, s.From)
+			d.moveReplica(s.Replica, s.From)
 		}
 	}
 }
@@ -117,208 +148,275 @@ func isEventBoundary(s Step) bool {
 	return false
 }
 
-func (a *deletionStates) note(r *Record) {
+// apply updates the tracked deletions with the next record.
+func (d *deletionTracker) apply(r *Record) {
 	if r.Untraced != "" {
-		a.close(r.Untraced)
+		d.stopTracking(r.Untraced)
 	}
 	if isEventBoundary(r.Step) {
-		a.opening = false
+		d.started = noTrackingStarted
 	}
+
 	switch s := r.Step.(type) {
 	case nil:
-		a.noteZnodes(r)
+		d.applyInput(r)
 	case *Begin:
-		if s.Event.Event.State() == StateControllerChange { // the last steps of a term can follow the next election
-			a.Reset()
+		// A change of /controller_epoch has already reset the tracker, but the old controller's last
+		// steps can be recorded after that change.
+		if s.Event.Event.State() == StateControllerChange {
+			d.Reset()
 		}
 	case *Mark:
-		a.mark(s, r.Before)
+		d.applyMark(s, r.Before)
 	case *MovePartition:
-		a.movePartition(s.TopicPartition, s.To)
+		d.movePartition(s.TopicPartition, s.To)
 	case *MoveReplica:
-		a.moveReplica(s.Replica, s.To)
+		d.moveReplica(s.Replica, s.To)
 	case *RefuseReplica:
-		if a.opening { // the znodes do not show every first state, such as NewReplica
-			a.moveReplica(s.Replica, s.From)
+		// A rejection reveals an initial state that the znodes may not show, such as NewReplica.
+		if d.started != noTrackingStarted {
+			d.moveReplica(s.Replica, s.From)
 		}
 	}
 }
 
-// noteZnodes stops tracking the deletions that a znode change makes obsolete. Removing a deletion
-// request is not such a change, because the controller keeps the topic queued.
-func (a *deletionStates) noteZnodes(r *Record) {
-	changed := func(path string, created bool) {
-		switch ref := ParsePath(path); {
-		case ref.Kind == ControllerEpochZnode:
-			a.Reset()
-		case ref.Kind == TopicZnode && created:
-			a.close(ref.Topic)
+// applyInput applies the znode changes in r, if it has any.
+func (d *deletionTracker) applyInput(r *Record) {
+	if seen, ok := r.Input.(*ZnodeSeen); ok {
+		if seen.Missed {
+			// kstate was disconnected, so it has missed the controller's steps too.
+			d.Reset()
+			return
 		}
+		created := !seen.Gone && seen.Version == 0
+		d.applyZnodeChange(seen.Path, created)
+		return
 	}
-	switch seen, ok := r.Input.(*ZnodeSeen); {
-	case ok && seen.Missed: // so were the controller's steps
-		a.Reset()
-	case ok:
-		changed(seen.Path, !seen.Gone && seen.Version == 0)
-	case r.Changed != nil:
-		for _, c := range r.Changed.Changes {
-			changed(c.Op.Path, c.Op.Kind == OpCreate)
+
+	if r.Changed != nil {
+		for _, change := range r.Changed.Changes {
+			d.applyZnodeChange(change.Op.Path, change.Op.Kind == OpCreate)
 		}
 	}
 }
 
-func (a *deletionStates) mark(s *Mark, before *Moment) {
-	isQueued := s.Set == ToBeDeleted && s.On
-	isResumed := s.Set == IneligibleForDeletion && !s.On // that takes every replica through its states again
-	if isQueued || (isResumed && !a.IsQueued(s.Topic)) {
-		a.open(s.Topic, before)
-		a.joining = !isQueued
-	}
+// applyZnodeChange stops tracking the deletions that a znode change makes obsolete. Removing a
+// deletion request is not such a change, because the controller keeps the topic queued.
+func (d *deletionTracker) applyZnodeChange(path string, created bool) {
+	ref := ParsePath(path)
 	switch {
-	case isQueued, !a.IsQueued(s.Topic):
-	case s.Set == ToBeDeleted:
-		a.close(s.Topic)
-	case s.Set == DeletionStarted:
-		a.start(s.Topic)
-	case s.On:
-		a.MarkIneligible(s.Topic, s.Why)
-		if a.opening && a.joining { // a broker that is still down may have responded earlier
-			a.doubt(s.Topic)
-		}
-	default:
-		a.ClearIneligible(s.Topic)
+	case ref.Kind == ControllerEpochZnode:
+		d.Reset()
+	case ref.Kind == TopicZnode && created:
+		d.stopTracking(ref.Topic)
 	}
 }
 
-// open starts tracking a topic's deletion, taking the initial states from the znodes. before may be nil.
-func (a *deletionStates) open(topic string, before *Moment) {
-	znodes := a.znodes
+// queuesTopic reports whether s queues a topic for deletion.
+func (s *Mark) queuesTopic() bool { return s.Set == ToBeDeleted && s.On }
+
+// applyMark applies a step that adds a topic to one of the controller's deletion sets or removes it
+// from one. before is the state before the step, and may be nil.
+func (d *deletionTracker) applyMark(s *Mark, before *Moment) {
+	if s.queuesTopic() {
+		d.startTracking(s.Topic, before)
+		d.started = trackedFromStart
+		return
+	}
+
+	// Tracking can also start when a deletion is resumed, because the controller then takes every
+	// replica through its states again.
+	if !d.IsQueued(s.Topic) {
+		resumes := s.Set == IneligibleForDeletion && !s.On
+		if !resumes {
+			return
+		}
+		d.startTracking(s.Topic, before)
+		d.started = trackedFromResume
+	}
+
+	switch {
+	case s.Set == ToBeDeleted: // the topic leaves the queue
+		d.stopTracking(s.Topic)
+	case s.Set == DeletionStarted:
+		d.markStarted(s.Topic)
+	case s.On: // the topic becomes ineligible
+		d.MarkIneligible(s.Topic, s.Why)
+		if d.started == trackedFromResume {
+			// A broker that is still down may have responded before tracking started.
+			d.markDoubted(s.Topic)
+		}
+	default: // the topic becomes eligible again
+		d.ClearIneligible(s.Topic)
+	}
+}
+
+// startTracking starts tracking a topic's deletion. It takes the initial states from before or, if
+// that is nil, from the last known znodes.
+func (d *deletionTracker) startTracking(topic string, before *Moment) {
+	znodes := d.znodes
 	if before != nil {
 		znodes = before.View
 	}
-	a.close(topic)
-	a.AddTopic(topic)
-	a.QueueTopicDeletion(topic)
-	a.opening = true
-	if t := znodes.Topic(topic); t != nil {
-		a.PutTopicID(topic, t.ID)
+
+	d.stopTracking(topic) // discard any earlier deletion of the same topic
+	d.AddTopic(topic)
+	d.QueueTopicDeletion(topic)
+
+	t := znodes.Topic(topic)
+	if t == nil {
+		return
 	}
-	for n, p := range znodes.Topic(topic).Partitions() {
+	d.PutTopicID(topic, t.ID)
+	for n, p := range t.Partitions() {
 		tp := TP(topic, n)
-		a.copyPartition(tp, p)
-		a.PutPartitionState(tp, p.State)
+		d.copyPartition(tp, p)
+		d.PutPartitionState(tp, p.State)
 		for _, r := range p.Replicas {
-			a.PutReplicaState(Replica{tp, r.Broker}, r.State)
+			d.PutReplicaState(Replica{tp, r.Broker}, r.State)
 		}
 	}
 }
 
-// start also takes back the responses that were assumed so far: an observer repeats this mark when it doubts them.
-func (a *deletionStates) start(topic string) {
-	if a.TopicsWithDeletionStarted.Has(topic) {
-		a.doubt(topic)
+// stopTracking forgets a topic. Like Kafka, it leaves the topic in topicsIneligibleForDeletion.
+func (d *deletionTracker) stopTracking(topic string) {
+	cow.Remove(&d.TopicsToBeDeleted.s, d.gen, topic)
+	cow.Remove(&d.TopicsWithDeletionStarted.s, d.gen, topic)
+	cow.Remove(&d.DoubtedDeletions.s, d.gen, topic)
+	cow.Remove(&d.topics, d.gen, topic)
+	d.last = nil // the Cluster may have cached the topic
+}
+
+// markStarted records that the controller has started to delete a topic.
+//
+// ZooKeeper doesn't show the brokers' responses, so kstate assumes that they arrive. If the deletion
+// then takes too long, kstate repeats the DeletionStarted step to retract the assumed responses.
+func (d *deletionTracker) markStarted(topic string) {
+	if d.TopicsWithDeletionStarted.Has(topic) {
+		d.markDoubted(topic)
 	}
-	a.BeginTopicDeletion(topic)
-	for n, p := range a.Topic(topic).Partitions() {
+	d.BeginTopicDeletion(topic)
+
+	for n, p := range d.Topic(topic).Partitions() {
 		for _, r := range p.Replicas {
 			if r.State == ReplicaDeletionSuccessful {
-				a.PutReplicaState(Replica{TP(topic, n), r.Broker}, ReplicaDeletionStarted)
+				d.PutReplicaState(Replica{TP(topic, n), r.Broker}, ReplicaDeletionStarted)
 			}
 		}
 	}
 }
 
-func (a *deletionStates) doubt(topic string) {
-	cow.Put(&a.DoubtedDeletions.s, a.gen, topic, struct{}{})
+// markDoubted records that kstate can't tell which brokers have deleted their replicas of a topic.
+func (d *deletionTracker) markDoubted(topic string) {
+	cow.Put(&d.DoubtedDeletions.s, d.gen, topic, struct{}{})
 }
 
-// close leaves the topic in topicsIneligibleForDeletion, as Kafka does.
-func (a *deletionStates) close(topic string) {
-	cow.Remove(&a.TopicsToBeDeleted.s, a.gen, topic)
-	cow.Remove(&a.TopicsWithDeletionStarted.s, a.gen, topic)
-	cow.Remove(&a.DoubtedDeletions.s, a.gen, topic)
-	cow.Remove(&a.topics, a.gen, topic)
-	a.last = nil
-}
-
-func (a *deletionStates) movePartition(tp TopicPartition, to PartitionState) {
-	if !a.IsQueued(tp.Topic) {
+// movePartition sets a partition's state if its topic is tracked.
+func (d *deletionTracker) movePartition(tp TopicPartition, to PartitionState) {
+	if !d.IsQueued(tp.Topic) {
 		return
 	}
-	if a.Partition(tp) == nil { // a quick deletion removes the znodes before its steps are known
-		a.UpdateAssignment(tp, ReplicaAssignment{})
+
+	// A quick deletion removes the znodes before its steps are known, so the partition may be missing.
+	if d.Partition(tp) == nil {
+		d.UpdateAssignment(tp, ReplicaAssignment{})
 	}
-	a.PutPartitionState(tp, to)
+	d.PutPartitionState(tp, to)
 }
 
-func (a *deletionStates) moveReplica(r Replica, to ReplicaState) {
-	if !a.IsQueued(r.Topic) {
+// moveReplica sets a replica's state if its topic is tracked.
+func (d *deletionTracker) moveReplica(r Replica, to ReplicaState) {
+	if !d.IsQueued(r.Topic) {
 		return
 	}
 	if to == NonExistentReplica {
-		a.RemoveReplicaState(r)
+		d.RemoveReplicaState(r)
 		return
 	}
-	assignment := a.Assignment(r.TopicPartition)
-	if a.ReplicaState(r) == NoReplicaState && !slices.Contains(assignment.Replicas, r.Broker) {
+
+	// The replica may be missing for the same reason as in movePartition.
+	assignment := d.Assignment(r.TopicPartition)
+	if d.ReplicaState(r) == NoReplicaState && !slices.Contains(assignment.Replicas, r.Broker) {
 		assignment.Replicas = append(slices.Clip(assignment.Replicas), r.Broker)
-		a.UpdateAssignment(r.TopicPartition, assignment)
+		d.UpdateAssignment(r.TopicPartition, assignment)
 	}
-	a.PutReplicaState(r, to)
+	d.PutReplicaState(r, to)
 }
 
-// copyPartition copies everything but the states.
-func (a *deletionStates) copyPartition(tp TopicPartition, from *Partition) {
-	a.UpdateAssignment(tp, *from.Assignment)
-	a.SetReassigning(tp, from.Reassigning)
-	_, p := a.edit(tp)
+// copyPartition copies what the znodes say about a partition, except for its partition and replica states.
+func (d *deletionTracker) copyPartition(tp TopicPartition, from *Partition) {
+	d.UpdateAssignment(tp, *from.Assignment)
+	d.SetReassigning(tp, from.Reassigning)
+
+	_, p := d.edit(tp)
 	p.Leadership = from.Leadership
 	p.Unreadable = from.Unreadable
 	p.unseen = from.unseen
 	p.observers = from.observers
 }
 
-// catchUp copies the partitions of a topic whose znodes have changed. Views share the pages that have not.
-func (a *deletionStates) catchUp(old, now *Topic) {
-	a.PutTopicID(now.Name, now.ID)
-	for i, pg := range now.pages {
+// syncWith updates the leaders and assignments of the tracked topics from another view of the znodes.
+func (d *deletionTracker) syncWith(znodes *View) {
+	if d.TopicsToBeDeleted.Len() > 0 {
+		for name, topic := range cow.Changed(&d.znodes.topics, &znodes.topics) {
+			if topic.Known && d.IsQueued(name) {
+				d.syncTopic(d.znodes.Topic(name), topic)
+			}
+		}
+	}
+	d.znodes = znodes
+}
+
+// syncTopic copies the tracked partitions that differ between two versions of a topic. old may be nil.
+func (d *deletionTracker) syncTopic(old, current *Topic) {
+	d.PutTopicID(current.Name, current.ID)
+
+	for i, pg := range current.pages {
+		// A topic stores its partitions in copy-on-write pages, so a shared page has no changes.
 		if old != nil && i < len(old.pages) && old.pages[i] == pg {
 			continue
 		}
+
 		for slot, p := range pg.slots {
-			tp := TP(now.Name, pg.key*pageSize+int32(slot))
-			if p != nil && p.Assignment != nil && p != old.Partition(tp.Partition) && a.Partition(tp) != nil {
-				a.copyPartition(tp, p)
+			if p == nil || p.Assignment == nil {
+				continue
+			}
+			tp := TP(current.Name, pg.key*pageSize+int32(slot))
+			if p != old.Partition(tp.Partition) && d.Partition(tp) != nil {
+				d.copyPartition(tp, p)
 			}
 		}
 	}
 }
 
+// A finishedDeletionPolicy tells overlay what to do with a tracked topic whose znodes and deletion
+// request are both gone. The znodes show the end of a deletion before the inferred steps do.
+type finishedDeletionPolicy uint8
+
 const (
-	atPresent = true
-	inThePast = false
+	omitFinishedDeletions finishedDeletionPolicy = iota // for the present, which should be up to date
+	keepFinishedDeletions                               // for the past, which follows the steps
 )
 
-// addTo returns a copy of znodes in which the tracked topics replace those read from ZooKeeper.
-func (a *deletionStates) addTo(znodes *View, isPresent bool) *View {
-	defer func() { a.znodes = znodes }()
-	if a.TopicsToBeDeleted.Len() == 0 {
+// overlay returns a copy of znodes in which the tracked topics replace those read from ZooKeeper.
+// If no topics are tracked, it returns znodes itself.
+func (d *deletionTracker) overlay(znodes *View, policy finishedDeletionPolicy) *View {
+	if d.TopicsToBeDeleted.Len() == 0 {
 		return znodes
 	}
-	for name, stored := range cow.Changed(&a.znodes.topics, &znodes.topics) {
-		if stored.Known && a.IsQueued(name) {
-			a.catchUp(a.znodes.Topic(name), stored)
-		}
-	}
-	deletions := a.Freeze()
+	tracked := d.Freeze()
+
 	c := znodes.Thaw()
-	c.InferredDeletions = deletions.TopicsToBeDeleted
-	c.TopicsWithDeletionStarted = deletions.TopicsWithDeletionStarted
-	c.DoubtedDeletions = deletions.DoubtedDeletions
-	isOver := map[string]bool{} // the znodes are the first to show that
-	for name := range cow.Changed(&znodes.TopicsToBeDeleted.s, &deletions.TopicsToBeDeleted.s) {
-		if isPresent && !znodes.KnowsTopic(name) {
-			isOver[name] = true
+	c.InferredDeletions = tracked.TopicsToBeDeleted
+	c.TopicsWithDeletionStarted = tracked.TopicsWithDeletionStarted
+	c.DoubtedDeletions = tracked.DoubtedDeletions
+
+	// A tracked topic that has no deletion request in ZooKeeper is either finished or still queued
+	// in the controller's memory.
+	omitted := map[string]bool{}
+	for name := range cow.Changed(&znodes.TopicsToBeDeleted.s, &tracked.TopicsToBeDeleted.s) {
+		if policy == omitFinishedDeletions && !znodes.KnowsTopic(name) {
+			omitted[name] = true
 			cow.Remove(&c.InferredDeletions.s, c.gen, name)
 			cow.Remove(&c.TopicsWithDeletionStarted.s, c.gen, name)
 			cow.Remove(&c.DoubtedDeletions.s, c.gen, name)
@@ -326,21 +424,24 @@ func (a *deletionStates) addTo(znodes *View, isPresent bool) *View {
 			c.QueueTopicDeletion(name)
 		}
 	}
-	for t := range deletions.Topics() {
-		if !isOver[t.Name] {
+
+	for t := range tracked.Topics() {
+		if !omitted[t.Name] {
 			c.replaceTopic(t)
 		}
 	}
-	c.copyIneligible(znodes, deletions)
+	c.copyIneligible(znodes, tracked)
 	return c.Freeze()
 }
 
+// replaceTopic stores t in c, in place of any topic with the same name, and updates c's counts.
 func (c *Cluster) replaceTopic(t *Topic) {
-	old, ok := cow.Swap(&c.topics, c.gen, t.Name, t)
-	if !ok {
+	old, existed := cow.Swap(&c.topics, c.gen, t.Name, t)
+	if !existed {
 		cow.Put(&c.topics, c.gen, t.Name, t)
 	}
-	if ok && old.Known {
+
+	if existed && old.Known {
 		c.addCounts(old, -1)
 	} else {
 		c.TopicCount++
@@ -350,13 +451,13 @@ func (c *Cluster) replaceTopic(t *Topic) {
 
 // copyIneligible updates which topics are ineligible for deletion, preferring the tracked state
 // wherever the znodes disagree with it.
-func (c *Cluster) copyIneligible(znodes, deletions *View) {
-	for name := range cow.Changed(&deletions.ineligibleReasons, &znodes.ineligibleReasons) {
+func (c *Cluster) copyIneligible(znodes, tracked *View) {
+	for name := range cow.Changed(&tracked.ineligibleReasons, &znodes.ineligibleReasons) {
 		if c.InferredDeletions.Has(name) {
 			c.ClearIneligible(name)
 		}
 	}
-	for name, why := range cow.Changed(&znodes.ineligibleReasons, &deletions.ineligibleReasons) {
+	for name, why := range cow.Changed(&znodes.ineligibleReasons, &tracked.ineligibleReasons) {
 		if c.InferredDeletions.Has(name) {
 			c.MarkIneligible(name, why)
 		}

@@ -2,19 +2,32 @@ package model
 
 import "slices"
 
+// The dashboard's log shows one entry for each Episode. To keep the log short, this file merges an
+// episode into the one before it if the two tell the same story:
+//
+//   - kstate saw some znodes change, and then inferred the controller event that changed them.
+//   - The same routine event, such as an ISR change, happened again. This is called folding.
+//   - The controller asked brokers to delete replicas, and one of them confirmed that it has.
+//   - Both are parts of one leader change. See joinLeaderChange.
+
 const (
-	// episodesJoined is how far back an event can reach: to the changes that showed it, and then to the
-	// routine event before them.
-	episodesJoined = 2
-	// inferredMillis is how long after a burst of changes began an event may be inferred from it.
-	inferredMillis = 2 * burstMillis
-	// routineMillis is the longest time that routine events share one episode.
+	// maxJoinDepth is the number of episodes that a merge can reach back. An event can join the
+	// znode changes that it was inferred from, and the result can join the routine event before them.
+	maxJoinDepth = 2
+
+	// inferenceMillis is how long after the start of a burst of znode changes an event can still be
+	// attributed to that burst.
+	inferenceMillis = 2 * burstMillis
+
+	// routineMillis is the longest time for which routine events share one episode.
 	routineMillis = 60_000
 )
 
-// see counts a change of znodes.
-func (e *Episode) see(r *Record) {
+// addZnodeChange counts a record that describes observed znode changes, and remembers which kinds
+// of znode have changed.
+func (e *Episode) addZnodeChange(r *Record) {
 	e.Seen++
+
 	var paths []string
 	switch in := r.Input.(type) {
 	case *ZnodeSeen:
@@ -22,121 +35,194 @@ func (e *Episode) see(r *Record) {
 	case *Written:
 		paths = in.Paths
 	}
-	e.beyondLeaders = e.beyondLeaders || slices.ContainsFunc(paths, beyondLeaders)
-	e.otherZnodes = e.otherZnodes || slices.ContainsFunc(paths, func(path string) bool {
-		kind := ParsePath(path).Kind
-		return kind != PartitionStateZnode && kind != IsrChangeZnode
-	})
+
+	for _, path := range paths {
+		e.sawNonStateZnode = e.sawNonStateZnode || !isStateZnode(path)
+		e.sawNonLeaderZnode = e.sawNonLeaderZnode || !isLeaderChangeZnode(path)
+	}
 }
 
-// joinLast makes the last episode a part of the one before, as long as both have the same cause.
+// isStateZnode reports whether path is a partition's state znode or an ISR change notification.
+func isStateZnode(path string) bool {
+	kind := ParsePath(path).Kind
+	return kind == PartitionStateZnode || kind == IsrChangeZnode
+}
+
+// joinLast merges the last episode in list into the one before it, repeatedly and for as long as
+// that is possible. It returns the shortened list.
 func joinLast(list []Episode) []Episode {
-	for n := len(list); n > 1 && list[n-2].join(&list[n-1]); n-- {
-		list = list[:n-1]
+	for len(list) > 1 {
+		last := len(list) - 1
+		if !list[last-1].join(&list[last]) {
+			break
+		}
+		list = list[:last]
 	}
 	return list
 }
 
-// join takes in the next episode: an event that was inferred from these changes of znodes, one more routine
-// event, or a broker's answer to its deletion. It is false if next is none of these.
+// join merges the next episode into e if the two belong together, and reports whether it did.
 func (e *Episode) join(next *Episode) bool {
-	if e.joinLeaders(next) {
+	if e.joinLeaderChange(next) {
 		return true
 	}
-	trouble := next.Trouble
-	switch after := next.At - e.At; {
-	case e.Leaders() != 0:
-		return false
-	case e.Event == nil && e.Seen > 0 && next.Event != nil && next.Seen == 0 && after <= inferredMillis:
-		e.Event, e.Assumed = next.Event, next.Assumed
-	case e.routine() != notRoutine && e.routine() == next.routine() && after <= next.foldMillis():
+	if e.Leaders() != 0 {
+		return false // nothing else may join a leader change
+	}
+
+	switch {
+	case e.isEvidenceFor(next):
+		e.Event = next.Event
+		e.Assumed = next.Assumed
+		e.Trouble = next.Trouble
+	case e.isRepeatedBy(next):
 		e.Folded += next.Folded + 1
-	case e.isAnsweredBy(next) && after <= routineMillis:
-		trouble = trouble || e.Trouble
+	case e.isDeletionConfirmedBy(next):
+		e.Trouble = e.Trouble || next.Trouble
 	default:
 		return false
 	}
-	e.Last, e.Seen = next.Last, e.Seen+next.Seen
+
+	e.mergeContents(next)
+	return true
+}
+
+// mergeContents adds the next episode's records, counts and effects to e.
+func (e *Episode) mergeContents(next *Episode) {
+	e.Last = next.Last
 	if e.Input == nil {
 		e.Input = next.Input
 	}
 	e.Inferred = e.Inferred || next.Inferred
 	e.Resigned = next.Resigned
-	e.Trouble = trouble
-	e.Relocated = slices.Concat(e.Relocated, next.Relocated)
-	e.Gone = slices.Concat(e.Gone, next.Gone)
+
+	e.Seen += next.Seen
 	e.Failovers += next.Failovers
 	e.Offline += next.Offline
+
+	e.Relocated = slices.Concat(e.Relocated, next.Relocated)
+	e.Gone = slices.Concat(e.Gone, next.Gone)
 	for _, change := range next.ISRChanges {
 		e.addISRChange(change)
 	}
-	e.addEffects(next.Effects)
-	return true
+	e.mergeEffects(next.Effects)
 }
 
-func (e *Episode) addEffects(effects []Effect) {
-	e.Effects = slices.Clone(e.Effects) // a snapshot may have them
-	for _, more := range effects {
-		x := e.effect(more.Step, more.kind)
-		x.Count += more.Count
-		x.Inferred = x.Inferred || more.Inferred
-		x.addTopics(more.topics)
-		if m, ok := more.Step.(*MovePartition); ok {
-			x.SeveralTopics = x.SeveralTopics || more.SeveralTopics || m.Topic != x.Step.(*MovePartition).Topic
-		}
-		for _, id := range more.Brokers {
-			x.addBroker(id)
-		}
+func (e *Episode) mergeEffects(effects []Effect) {
+	e.Effects = slices.Clone(e.Effects) // a snapshot may share the old slice
+	for i := range effects {
+		other := &effects[i]
+		e.ensureEffect(other.kind, other.Step).merge(other)
 	}
 }
 
-// foldMillis returns how much older an episode may be that this routine one is folded into. It then has that episode's
-// time, and the time of an ISR shrink is how an operator finds its cause.
-func (e *Episode) foldMillis() int64 {
-	shrinks := slices.ContainsFunc(e.ISRChanges, func(c ISRChange) bool { return c.Left })
-	if shrinks && e.routine() == isrChange {
-		return burstMillis
-	}
-	return routineMillis
+// isEvidenceFor reports whether e is a burst of znode changes, and next is the event that kstate
+// inferred from them.
+func (e *Episode) isEvidenceFor(next *Episode) bool {
+	onlyZnodeChanges := e.Event == nil && e.Seen > 0
+	nextIsBareEvent := next.Event != nil && next.Seen == 0
+	return onlyZnodeChanges && nextIsBareEvent && next.At-e.At <= inferenceMillis
 }
 
-// isAnsweredBy reports whether a broker confirms in next that it has deleted replicas, as this episode has asked. A
-// failure keeps its own episode.
-func (e *Episode) isAnsweredBy(next *Episode) bool {
-	answer, ok := next.Event.(*TopicDeletionStopReplicaResponseReceived)
-	if !ok || answer.Error != ErrNone || len(answer.Partitions) == 0 || e.Resigned {
+// isRepeatedBy reports whether e and next are routine episodes of the same kind, and close enough
+// in time to be folded.
+func (e *Episode) isRepeatedBy(next *Episode) bool {
+	kind := e.routineKind()
+	if kind == notRoutine || kind != next.routineKind() {
 		return false
 	}
-	var asked map[string]bool
-	for _, x := range e.Effects {
-		if move, ok := x.Step.(*MoveReplica); ok && move.To == ReplicaDeletionStarted {
-			asked = x.topics
+
+	// A folded episode shows only the time of its first event. An ISR shrink must keep roughly its
+	// own time, because that is how an operator finds its cause.
+	elapsedMillis := next.At - e.At
+	shrinksISR := slices.ContainsFunc(next.ISRChanges, func(c ISRChange) bool { return c.Left })
+	if kind == routineISRChange && shrinksISR {
+		return elapsedMillis <= burstMillis
+	}
+	return elapsedMillis <= routineMillis
+}
+
+// isDeletionConfirmedBy reports whether next is a broker's timely confirmation that it has deleted
+// replicas, as requested in e. A response with an error doesn't count, so it keeps its own episode.
+func (e *Episode) isDeletionConfirmedBy(next *Episode) bool {
+	if e.Resigned || next.At-e.At > routineMillis {
+		return false
+	}
+	response, ok := next.Event.(*TopicDeletionStopReplicaResponseReceived)
+	if !ok || response.Error != ErrNone || len(response.Partitions) == 0 {
+		return false
+	}
+
+	var requestedTopics map[string]bool
+	for _, effect := range e.Effects {
+		if move, ok := effect.Step.(*MoveReplica); ok && move.To == ReplicaDeletionStarted {
+			requestedTopics = effect.topicNames
 		}
 	}
-	for _, p := range answer.Partitions {
-		if p.Error != ErrNone || !asked[p.Topic] {
+
+	for _, p := range response.Partitions {
+		if p.Error != ErrNone || !requestedTopics[p.Topic] {
 			return false
 		}
 	}
 	return true
 }
 
-// A routineKind classifies routine episodes. Consecutive episodes of the same kind can be merged into one.
+// A routineKind classifies routine episodes. Consecutive episodes of the same kind can be folded into one.
 type routineKind uint8
 
 const (
-	notRoutine routineKind = iota
-	isrChange
-	routineRemark
-	endOfMove        // an ISR change with which a reassignment ends
-	inferredElection // from outside, one election looks like one for each partition
-	inferredMove     // and so does one request for reassignments
-	inferredRemoval  // the same if it only removes replicas, as a cancellation does
+	notRoutine             routineKind = iota
+	routineISRChange                   // an ISR change and nothing else
+	routineNote                        // a note with Remarked.Routine set
+	routineReassignmentEnd             // an ISR change that completes a reassignment
+
+	// To an observer, one request for many partitions looks like a separate request for each.
+
+	inferredElection     // a requested election
+	inferredReassignment // a requested reassignment
+	inferredRemoval      // a requested reassignment that only removes replicas, as a cancellation does
 )
 
-// controllerState returns what kind of work the episode's event is, or StateIdle if it has none that can be folded.
-// Episodes are folded by this state and not by the event's type, because a journal keeps only the name of an event
-// that carries a request, and its replay must be folded like the live log.
+// routineKind returns the kind of routine episode that e is, or notRoutine.
+func (e *Episode) routineKind() routineKind {
+	if e.Trouble {
+		return notRoutine
+	}
+	if note, ok := e.Input.(*Remarked); ok && note.Routine {
+		return routineNote
+	}
+
+	state := e.controllerState()
+	_, requestedByZnode := e.Event.(*ZkPartitionReassignment)
+	isInferredRequest := e.Inferred && state == StateAlterPartitionReassignment && !requestedByZnode
+
+	// A change to an unrelated znode must not disappear among routine events. The exception is a
+	// reassignment that adds or removes replicas, because its throttles may change at the same time.
+	switch {
+	case isInferredRequest && e.movesReplicasTo(NewReplica):
+		return inferredReassignment
+	case isInferredRequest && e.movesReplicasTo(ReplicaDeletionStarted):
+		return inferredRemoval
+	case e.sawNonLeaderZnode:
+		return notRoutine
+	case isInferredRequest:
+		return inferredReassignment
+	case state == StateIsrChange && !e.hasOnlyEffects(writeEffect, sendEffect):
+		return routineReassignmentEnd
+	case state == StateIsrChange && !e.sawNonStateZnode:
+		return routineISRChange
+	case state == StateManualLeaderBalance && e.Inferred && !e.sawNonStateZnode:
+		return inferredElection
+	}
+	return notRoutine
+}
+
+// controllerState returns the kind of work that the episode's event does. It returns StateIdle if
+// there is no event, or if the event must not be folded.
+//
+// Episodes are folded by this state instead of by the event's type. A journal stores only the name
+// of an event that carries a request, and its replay must be folded in the same way as the live log.
 func (e *Episode) controllerState() ControllerState {
 	switch e.Event.(type) {
 	case nil, *OperatorTransition, *PartitionReassignmentIsrChange:
@@ -145,40 +231,7 @@ func (e *Episode) controllerState() ControllerState {
 	return e.Event.State()
 }
 
-func (e *Episode) routine() routineKind {
-	_, byZnode := e.Event.(*ZkPartitionReassignment)
-	requested := e.controllerState() == StateAlterPartitionReassignment && !byZnode
-	remark, _ := e.Input.(*Remarked)
-	switch {
-	case e.Trouble:
-		return notRoutine
-	case remark != nil && remark.Routine:
-		return routineRemark
-	case requested && e.Inferred && e.movesReplicasTo(NewReplica): // throttles may change at the same time
-		return inferredMove
-	case requested && e.Inferred && e.movesReplicasTo(ReplicaDeletionStarted):
-		return inferredRemoval
-	case e.beyondLeaders:
-		return notRoutine
-	case requested && e.Inferred:
-		return inferredMove
-	}
-	switch e.controllerState() {
-	case StateIsrChange:
-		if slices.ContainsFunc(e.Effects, func(x Effect) bool { return x.kind.step != 'w' && x.kind.step != 's' }) {
-			return endOfMove
-		}
-		if !e.otherZnodes {
-			return isrChange
-		}
-	case StateManualLeaderBalance:
-		if e.Inferred && !e.otherZnodes {
-			return inferredElection
-		}
-	}
-	return notRoutine
-}
-
+// movesReplicasTo reports whether any replica enters the given state during the episode.
 func (e *Episode) movesReplicasTo(state ReplicaState) bool {
 	return slices.ContainsFunc(e.Effects, func(x Effect) bool {
 		move, ok := x.Step.(*MoveReplica)

@@ -2,6 +2,11 @@ package model
 
 import "slices"
 
+// A leader change, such as draining a broker, reorders the replicas of many partitions and runs many
+// elections. The dashboard's log should show all of this as one entry, that is, one Episode. So
+// kstate adds a note to the history when a leader change begins and another when it ends, and this
+// file merges the episodes between them.
+
 // A Bracket marks a note in the history (see Remarked) as the start or end of a leader change. The
 // replica reorderings and elections between the two notes are merged into one Episode.
 type Bracket uint8
@@ -16,38 +21,52 @@ const (
 // Begins while the change is in progress, and Ends once it has finished. It is 0 if e isn't a
 // leader change.
 func (e *Episode) Leaders() Bracket {
-	if r, ok := e.Input.(*Remarked); ok {
-		return r.Leaders
+	if note, ok := e.Input.(*Remarked); ok {
+		return note.Leaders
 	}
 	return 0
 }
 
-// joinLeaders is join for the parts of a change of leaders. Its last remark sums up their effects.
-func (e *Episode) joinLeaders(next *Episode) bool {
+// joinLeaderChange merges the next episode into e if both are parts of one leader change, and
+// reports whether it did. The merged episode keeps the latest note, which sums up the change.
+func (e *Episode) joinLeaderChange(next *Episode) bool {
 	switch {
 	case e.Leaders() == Begins && next.Leaders() == Ends:
-		e.Input, e.ended = next.Input, next.At
-	case next.Leaders() == Begins && e.Event == nil && e.movesLeaders() && next.At-e.At <= burstMillis: // its request
 		e.Input = next.Input
-	case e.Leaders() == Begins && next.movesLeaders():
-	case e.Leaders() == Ends && next.movesLeaders() && next.At-e.ended <= burstMillis: // an observer is a little behind
+		e.leaderChangeEndedAt = next.At
+
+	case next.Leaders() == Begins && e.Event == nil && e.onlyMovesLeaders() && next.At-e.At <= burstMillis:
+		// The znode changes just before the first note were the request for the leader change.
+		e.Input = next.Input
+
+	case e.Leaders() == Begins && next.onlyMovesLeaders():
+		// The leader change is in progress, and next is part of its work.
+
+	case e.Leaders() == Ends && next.onlyMovesLeaders() && next.At-e.leaderChangeEndedAt <= burstMillis:
+		// When kstate only observes the controller, it may see the last of the work after the final note.
+
 	default:
 		return false
 	}
+
 	e.Last = max(e.Last, next.Last)
 	e.Seen += next.Seen
-	e.addEffects(next.Effects)
+	e.mergeEffects(next.Effects)
 	return true
 }
 
-// movesLeaders tells that an episode has nothing but what reorders and clean elections cause.
-func (e *Episode) movesLeaders() bool {
-	if e.Trouble || e.Resigned || e.beyondLeaders || slices.ContainsFunc(e.Effects, Effect.changesData) {
+// onlyMovesLeaders reports whether everything in e could result from reordering replicas and
+// running clean elections.
+func (e *Episode) onlyMovesLeaders() bool {
+	if e.Trouble || e.Resigned || e.sawNonLeaderZnode || slices.ContainsFunc(e.Effects, Effect.affectsData) {
 		return false
 	}
+
+	// Without an event, e qualifies if it is a burst of znode changes that isn't part of a leader change yet.
 	if e.Event == nil {
 		return e.Seen > 0 && e.Leaders() == 0
 	}
+
 	switch e.controllerState() {
 	case StateAlterPartitionReassignment, StateManualLeaderBalance, StateIsrChange:
 		return true
@@ -55,8 +74,8 @@ func (e *Episode) movesLeaders() bool {
 	return false
 }
 
-// changesData tells that replicas come or go, or lose records.
-func (x Effect) changesData() bool {
+// affectsData reports whether x adds or removes replicas, takes them offline or makes them lose records.
+func (x Effect) affectsData() bool {
 	switch s := x.Step.(type) {
 	case *MoveReplica:
 		return s.To != OnlineReplica
@@ -66,11 +85,11 @@ func (x Effect) changesData() bool {
 	return false
 }
 
-// beyondLeaders tells that no change of leaders writes the znode.
-func beyondLeaders(path string) bool {
+// isLeaderChangeZnode reports whether a leader change may write the znode at path.
+func isLeaderChangeZnode(path string) bool {
 	switch ParsePath(path).Kind {
 	case TopicZnode, PartitionStateZnode, IsrChangeZnode:
-		return false
+		return true
 	}
-	return path != ReassignPartitionsPath && path != PreferredReplicaElectionPath
+	return path == ReassignPartitionsPath || path == PreferredReplicaElectionPath
 }

@@ -11,41 +11,54 @@ type ISRChange struct {
 	Count  int
 }
 
-// An outcomeTracker computes the current episode's net effect on leaders and ISRs, which no single
-// step shows.
+// An outcomeTracker computes the net effect that an Episode has on leaders and ISRs, which no single
+// step shows. For example, a partition that goes offline and comes back online within one event
+// counts as a failover, not as offline.
+//
+// There are two ways to find ISR changes. For kstate's own controller, the tracker compares the
+// in-memory state before and after the event. For a controller that kstate only observes, it
+// compares the old and new contents of the state znodes.
 type outcomeTracker struct {
-	before  *View                   // the last one outside of an event; nil in a history without moments
-	offline map[TopicPartition]bool // that have lost their leader in the episode
-	reread  []TopicPartition        // whose state the controller has read, because their ISR has changed
+	// viewBefore is the last view from outside any event. It is nil if the history stores no Moments.
+	viewBefore *View
+
+	offline map[TopicPartition]bool // partitions that lost their leader in the episode and have no new one
+	reread  []TopicPartition        // partitions whose state znode the controller read for an ISR change
 }
 
-func (t *outcomeTracker) note(e *Episode, r *Record) {
+// add updates the outcome of episode e with its next record.
+func (t *outcomeTracker) add(e *Episode, r *Record) {
 	switch s := r.Step.(type) {
-	case nil:
+	case nil: // r is an input
 		if _, dropped := r.Input.(*StepDropped); dropped && e.Event != nil {
 			e.Dropped = true
 		}
 		if r.Changed != nil && e.Event == nil {
-			t.compareZnodes(e, r.Changed.Changes)
+			t.addZnodeChanges(e, r.Changed.Changes)
 		}
+
 	case *MovePartition:
-		t.noteMove(e, s)
+		t.addTransition(e, s)
+
 	case *Call:
 		switch e.Event.(type) {
 		case *AlterPartitionReceived, *IsrChangeNotification:
-			t.noteReads(s)
+			t.addStateReads(s)
 		}
+
 	case *End:
-		if t.before != nil && r.Before != nil && r.Before.View != nil {
+		if t.viewBefore != nil && r.Before != nil && r.Before.View != nil {
 			t.compareViews(e, r.Before.View)
 		}
 	}
 }
 
-func (t *outcomeTracker) noteMove(e *Episode, s *MovePartition) {
-	_, deletion := e.Event.(*TopicDeletion)
+// addTransition updates e.Failovers and e.Offline with a partition's transition.
+func (t *outcomeTracker) addTransition(e *Episode, s *MovePartition) {
+	_, isDeletion := e.Event.(*TopicDeletion)
 	switch {
-	case deletion || s.From == s.To:
+	case isDeletion || s.From == s.To:
+		// A deletion takes partitions offline on purpose, and staying in a state loses no leader.
 	case s.To == OfflinePartition:
 		if t.offline == nil {
 			t.offline = map[TopicPartition]bool{}
@@ -60,79 +73,104 @@ func (t *outcomeTracker) noteMove(e *Episode, s *MovePartition) {
 	e.Offline = len(t.offline)
 }
 
-func (t *outcomeTracker) noteReads(c *Call) {
+// addStateReads remembers the partitions whose state znodes c reads.
+func (t *outcomeTracker) addStateReads(c *Call) {
 	for i := range c.Ops {
-		if ref := ParsePath(c.Ops[i].Path); ref.Kind == PartitionStateZnode && c.Ops[i].Kind == OpGet {
+		op := &c.Ops[i]
+		if ref := ParsePath(op.Path); ref.Kind == PartitionStateZnode && op.Kind == OpGet {
 			t.reread = append(t.reread, ref.TopicPartition())
 		}
 	}
 }
 
-// compareViews finds the ISR changes of kstate's own controller. An inferred event changes no view.
-func (t *outcomeTracker) compareViews(e *Episode, after *View) {
+// compareViews adds the ISR changes of kstate's own controller to e, given the view at the end of
+// the event. It finds none for an observed controller, whose inferred events don't change the view.
+func (t *outcomeTracker) compareViews(e *Episode, viewAfter *View) {
 	slices.SortFunc(t.reread, TopicPartition.Compare)
 	for _, tp := range slices.Compact(t.reread) {
-		if was, is := t.before.Leadership(tp), after.Leadership(tp); was != nil && is != nil {
-			t.compareISRs(e, tp, was.ISR, is.ISR)
+		before := t.viewBefore.Leadership(tp)
+		after := viewAfter.Leadership(tp)
+		if before != nil && after != nil {
+			t.compareISRs(e, tp, before.ISR, after.ISR)
 		}
 	}
 }
 
-// compareZnodes finds the ISR changes and the ends of registrations that were seen from outside.
-func (t *outcomeTracker) compareZnodes(e *Episode, changes []ZnodeChange) {
+// addZnodeChanges adds the lost broker registrations and the ISR changes in observed znodes to e.
+func (t *outcomeTracker) addZnodeChanges(e *Episode, changes []ZnodeChange) {
 	for i := range changes {
-		c := &changes[i]
-		ref := ParsePath(c.Op.Path)
-		if id, ok := ParseID(ChildName(c.Op.Path)); ok && c.Op.Kind == OpDelete && c.Op.Path == BrokerIDPath(id) {
-			e.Gone = Distinct(append(slices.Clip(e.Gone), id)) // a snapshot may have the old list
-		}
-		if ref.Kind != PartitionStateZnode || c.Op.Kind != OpSet {
-			continue
-		}
-		was, present, err := DecodePartitionState(c.Op.Path, c.Before.Data)
-		if !present || err != nil {
-			continue
-		}
-		if is, present, err := DecodePartitionState(c.Op.Path, c.Op.Data); present && err == nil {
-			t.compareISRs(e, ref.TopicPartition(), was.ISR, is.ISR)
+		change := &changes[i]
+		path := change.Op.Path
+
+		switch change.Op.Kind {
+		case OpDelete:
+			if id, ok := ParseID(ChildName(path)); ok && path == BrokerIDPath(id) {
+				e.Gone = Distinct(append(slices.Clip(e.Gone), id)) // a snapshot may share the old slice
+			}
+		case OpSet:
+			if ref := ParsePath(path); ref.Kind == PartitionStateZnode {
+				t.compareStateZnodes(e, ref.TopicPartition(), change)
+			}
 		}
 	}
 }
 
-func (t *outcomeTracker) compareISRs(e *Episode, tp TopicPartition, was, is []int32) {
+// compareStateZnodes adds the ISR change in a write to tp's state znode to e. It does nothing if
+// either the old or the new data can't be decoded.
+func (t *outcomeTracker) compareStateZnodes(e *Episode, tp TopicPartition, change *ZnodeChange) {
+	before, present, err := DecodePartitionState(change.Op.Path, change.Before.Data)
+	if !present || err != nil {
+		return
+	}
+	after, present, err := DecodePartitionState(change.Op.Path, change.Op.Data)
+	if !present || err != nil {
+		return
+	}
+	t.compareISRs(e, tp, before.ISR, after.ISR)
+}
+
+// compareISRs adds the differences between tp's old and new ISR to e.
+func (t *outcomeTracker) compareISRs(e *Episode, tp TopicPartition, oldISR, newISR []int32) {
 	var adding []int32
-	if t.before != nil {
-		adding = t.before.Assignment(tp).Adding
+	if t.viewBefore != nil {
+		adding = t.viewBefore.Assignment(tp).Adding
 	}
-	var seen Intent
-	seen.AddISRChange(was, is, adding)
-	for _, c := range seen.ISRs {
-		e.addISRChange(c)
+	for _, change := range mergeISRDiff(nil, oldISR, newISR, adding) {
+		e.addISRChange(change)
 	}
 }
 
-func (e *Episode) addISRChange(c ISRChange) {
-	e.ISRChanges = c.addTo(slices.Clone(e.ISRChanges)) // a snapshot may have them
-}
-
-// addTo adds c to the change of the same kind in a list, or else to its end.
-func (c ISRChange) addTo(list []ISRChange) []ISRChange {
-	for i := range list {
-		if x := &list[i]; x.Broker == c.Broker && x.Left == c.Left && x.Adding == c.Adding {
-			x.Count += c.Count
-			return list
-		}
-	}
-	return append(list, c)
+func (e *Episode) addISRChange(change ISRChange) {
+	e.ISRChanges = mergeISRChange(slices.Clone(e.ISRChanges), change) // a snapshot may share the old slice
 }
 
 // AddISRChange adds one partition's ISR change to x.ISRs. The arguments are the old ISR, the new
 // ISR and the replicas that a reassignment is adding.
 func (x *Intent) AddISRChange(was, is, adding []int32) {
-	for _, id := range Without(is, was) {
-		x.ISRs = ISRChange{Broker: id, Adding: slices.Contains(adding, id), Count: 1}.addTo(x.ISRs)
+	x.ISRs = mergeISRDiff(x.ISRs, was, is, adding)
+}
+
+// mergeISRDiff merges a change into list for each broker that joined or left one partition's ISR,
+// and returns the updated list. adding holds the replicas that a reassignment is adding.
+func mergeISRDiff(list []ISRChange, oldISR, newISR, adding []int32) []ISRChange {
+	for _, id := range Without(newISR, oldISR) {
+		list = mergeISRChange(list, ISRChange{Broker: id, Adding: slices.Contains(adding, id), Count: 1})
 	}
-	for _, id := range Without(was, is) {
-		x.ISRs = ISRChange{Broker: id, Left: true, Count: 1}.addTo(x.ISRs)
+	for _, id := range Without(oldISR, newISR) {
+		list = mergeISRChange(list, ISRChange{Broker: id, Left: true, Count: 1})
 	}
+	return list
+}
+
+// mergeISRChange adds change's count to the matching entry in list, or appends change if there is
+// none. It returns the updated list.
+func mergeISRChange(list []ISRChange, change ISRChange) []ISRChange {
+	for i := range list {
+		entry := &list[i]
+		if entry.Broker == change.Broker && entry.Left == change.Left && entry.Adding == change.Adding {
+			entry.Count += change.Count
+			return list
+		}
+	}
+	return append(list, change)
 }

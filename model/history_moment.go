@@ -5,16 +5,23 @@ import "slices"
 // A Moment holds the state of a cluster and its controller just before a history record. Its fields
 // correspond to those of Frame. Consecutive moments share any data that has not changed.
 type Moment struct {
+	// The cluster.
 	View       *View
 	Znodes     Znodes // nil if the znodes are unknown
 	Controller ControllerStatus
 	Brokers    []BrokerStatus
-	Event      *QueuedEvent
-	Queue      []QueuedEvent
-	QueueLen   int
-	Open       *OpenRequests
-	Channels   []Channel
-	Settings   []SettingValue // nil unless the controller is kstate's own
+
+	// The controller's event queue.
+	Event    *QueuedEvent  // the event being processed
+	Queue    []QueuedEvent // the first few queued events
+	QueueLen int           // the number of queued events
+
+	// The controller's requests to brokers.
+	Open     *OpenRequests // the unsent requests in the current batch
+	Channels []Channel     // the request queue for each broker
+
+	Settings []SettingValue // nil unless the controller is kstate's own
+
 	// Checkpoint is opaque state from which package debugger can rerun the controller. It is nil
 	// for most moments.
 	Checkpoint any
@@ -23,6 +30,7 @@ type Moment struct {
 // Znodes is an immutable tree of znodes.
 type Znodes interface {
 	Znode(path string) Znode
+
 	// Copied returns the approximate total number of bytes copied or replaced by all the updates
 	// that produced this tree.
 	Copied() int64
@@ -30,47 +38,58 @@ type Znodes interface {
 
 // Past describes which earlier moment in the history a Frame shows.
 type Past struct {
-	Record   int    // the frame shows the moment just before this record; see HistoryView.Record
-	Behind   int    // number of records between that moment and the present
-	Present  *Frame // the frame for the present
+	Record  int    // the frame shows the moment just before this record; see HistoryView.Record
+	Behind  int    // number of records between that moment and the present
+	Present *Frame // the frame for the present
+
 	Differs  string // how the frame differs from the actual state at the time; empty if it is exact
 	NoZnodes bool   // the znodes at that moment are unknown
 }
 
-// These limits control how often a state snapshot (a Moment) is stored during a long run of similar
-// records. The first records in a run each get a snapshot, but later ones get one only at
-// intervals. Most of a large cluster's records are in such runs.
+// Most of a large cluster's records come in long runs of similar records, such as one transition
+// for each partition. To save memory, only the first records in a run each get a Moment. Later ones
+// get one only at intervals, and HistoryView.Moment fills the gaps from the nearest earlier Moment.
 const (
-	denseSteps  = 32
-	denseZnodes = 256
-	znodeStride = 32
+	runStepsWithMoment   = 32  // in a run of steps, about this many get a Moment
+	runChangesWithMoment = 256 // in a run of observed znode changes, about this many get a Moment
+	znodeMomentInterval  = 32  // after those, one znode change in this many gets a Moment
+
+	// znodeRunGapMillis is the gap between two znode changes that ends a run.
+	znodeRunGapMillis = burstMillis / 10
 )
 
 // NeedsMoment reports whether the caller must set r.Before before appending r to the history.
 func (h *History) NeedsMoment(r *Record) bool {
-	switch {
-	case h.n%historyChunk == 0 || !h.continues(r): // older chunks may be dropped
+	// A chunk can't rely on a Moment in an older chunk, which may be dropped.
+	startsChunk := h.retained%recordsPerChunk == 0
+	if startsChunk || !h.continuesRun(r) {
 		return true
-	case r.ChangesZnodes():
-		return h.run < denseZnodes || h.n%znodeStride == 0
 	}
-	return h.run < denseSteps
+
+	if r.ChangesZnodes() {
+		return h.runLength < runChangesWithMoment || h.retained%znodeMomentInterval == 0
+	}
+	return h.runLength < runStepsWithMoment
 }
 
-// continues tells that a record is like the newest one, and nothing else can have happened between them.
-func (h *History) continues(r *Record) bool {
-	if h.n == 0 {
+// continuesRun reports whether r is similar to the newest record, and nothing else can have
+// happened between the two.
+func (h *History) continuesRun(r *Record) bool {
+	if h.retained == 0 {
 		return false
 	}
-	last := HistoryView{chunks: h.chunks}.At(h.n - 1)
+	last := HistoryView{chunks: h.chunks}.At(h.retained - 1)
+
 	switch s := r.Step.(type) {
-	case nil:
-		return r.ChangesZnodes() && last.ChangesZnodes() && r.At-last.At < burstMillis/10
+	case nil: // r is an input
+		return r.ChangesZnodes() && last.ChangesZnodes() && r.At-last.At < znodeRunGapMillis
 	case *Elect:
-		_, same := last.Step.(*Elect)
-		return same
-	case *MoveReplica: // the replicas of each broker are prepared together
-		if m, ok := last.Step.(*MoveReplica); !ok || m.Broker != s.Broker {
+		_, afterElection := last.Step.(*Elect)
+		return afterElection
+	case *MoveReplica:
+		// The controller prepares each broker's replicas together, so a run covers only one broker.
+		previous, ok := last.Step.(*MoveReplica)
+		if !ok || previous.Broker != s.Broker {
 			return false
 		}
 	}
@@ -81,39 +100,59 @@ func (h *History) continues(r *Record) bool {
 // wasn't stored, Moment reconstructs it from an earlier one. The second result is a warning if the
 // state is inexact, and empty otherwise. The state is nil if the history stores no snapshots.
 func (v HistoryView) Moment(n int) (m *Moment, differs string) {
+	// Find the nearest stored Moment in n's chunk.
 	from := n
 	for v.Record(from).Before == nil {
-		if from%historyChunk == 0 {
+		if from%recordsPerChunk == 0 {
 			return nil, ""
 		}
 		from--
 	}
-	m, r := v.Record(from).Before, v.Record(n)
+	stored := v.Record(from).Before
+
+	r := v.Record(n)
 	switch {
 	case from == n:
-		return m, ""
+		return stored, ""
 	case r.ChangesZnodes():
-		return m, "this view is missing the last " + Plural(n-from, "change")
-	case r.Digest == 0: // the steps of another controller, which do not change the znodes' view
-		return m, ""
+		return stored, "this view is missing the last " + Plural(n-from, "change")
+	case r.Digest == 0:
+		// The steps are those of an observed controller. They don't change its View, which is built
+		// from the znodes.
+		return stored, ""
 	}
+
+	m = v.rebuildMoment(from, n)
+	if m.View.Digest() != r.Digest {
+		return m, "this view was rebuilt and differs from the controller's actual state"
+	}
+	return m, ""
+}
+
+// rebuildMoment returns the state just before record n. It starts from the Moment stored in the
+// earlier record from, and applies the transitions between the two.
+func (v HistoryView) rebuildMoment(from, n int) *Moment {
+	m := *v.Record(from).Before
+
 	c := m.View.Thaw()
 	for i := from; i < n; i++ {
 		c.Apply(v.Record(i).Step)
-		if s, ok := v.Record(i + 1).Step.(*MoveReplica); ok && s.To == NonExistentReplica { // it leaves the assignment first
-			c.Unassign(s.Replica)
+
+		// The controller removes a replica from the assignment just before the replica's last transition.
+		if next, ok := v.Record(i + 1).Step.(*MoveReplica); ok && next.To == NonExistentReplica {
+			c.Unassign(next.Replica)
 		}
 	}
-	m = new(*m)
-	m.View, m.Brokers, m.Open = c.Freeze(), slices.Clone(m.Brokers), &OpenRequests{Total: NotKept}
+
+	m.View = c.Freeze()
+	m.Open = &OpenRequests{Total: NotKept}
+	m.Brokers = slices.Clone(m.Brokers)
 	for i := range m.Brokers {
 		b := &m.Brokers[i]
-		b.Leads, b.Replicas = c.Leads(b.ID), c.Hosts(b.ID)
+		b.Leads = c.Leads(b.ID)
+		b.Replicas = c.Hosts(b.ID)
 	}
-	if c.Digest() != r.Digest {
-		differs = "this view was rebuilt and differs from the controller's actual state"
-	}
-	return m, differs
+	return &m
 }
 
 // NotKept is the value of OpenRequests.Total when the unsent requests are unknown because the
@@ -122,7 +161,8 @@ const NotKept = -1
 
 // Edges returns the last partition and replica transitions before record n, along with the
 // transition that record n proposes, if any. n may be v.End().
-func (v HistoryView) Edges(n int) (e Edges) {
+func (v HistoryView) Edges(n int) Edges {
+	var e Edges
 	for i := n - 1; i >= v.First && (e.LastPartition == nil || e.LastReplica == nil); i-- {
 		if e.LastPartition == nil {
 			e.LastPartition = partitionEdge(v.Record(i))
@@ -131,6 +171,7 @@ func (v HistoryView) Edges(n int) (e Edges) {
 			e.LastReplica = replicaEdge(v.Record(i))
 		}
 	}
+
 	if n == v.End() {
 		return e
 	}
@@ -148,7 +189,8 @@ func (c *Cluster) Apply(s Step) {
 	case *MovePartition:
 		c.PutPartitionState(s.TopicPartition, s.To)
 	case *MoveReplica:
-		if c.PutReplicaState(s.Replica, s.To); s.To == NonExistentReplica {
+		c.PutReplicaState(s.Replica, s.To)
+		if s.To == NonExistentReplica {
 			c.RemoveReplicaState(s.Replica)
 		}
 	}
@@ -163,11 +205,23 @@ func (c *Cluster) Unassign(r Replica) {
 // Digest returns a nonzero checksum of v. The checksum covers only counts, namely the numbers of
 // partitions, replicas, topics, brokers and partition updates.
 func (v *View) Digest() uint32 {
+	const fnvPrime = 16777619
+
+	totals := []int{
+		v.TopicCount,
+		v.OfflinePartitionCount,
+		v.PreferredReplicaImbalanceCount,
+		len(v.brokers),
+		len(v.shuttingDown),
+		v.TopicsToBeDeleted.Len(),
+		v.TopicsWithDeletionStarted.Len(),
+		v.TopicsIneligibleForDeletion.Len(),
+	}
+
 	sum := v.edits
-	for _, counts := range [][]int{v.PartitionCounts[:], v.ReplicaCounts[:], {v.TopicCount, v.OfflinePartitionCount, v.PreferredReplicaImbalanceCount,
-		len(v.brokers), len(v.shuttingDown), v.TopicsToBeDeleted.Len(), v.TopicsWithDeletionStarted.Len(), v.TopicsIneligibleForDeletion.Len()}} {
+	for _, counts := range [][]int{v.PartitionCounts[:], v.ReplicaCounts[:], totals} {
 		for _, n := range counts {
-			sum = sum*16777619 + uint32(n)
+			sum = sum*fnvPrime + uint32(n)
 		}
 	}
 	return max(sum, 1)
