@@ -34,18 +34,22 @@ func (tp TopicPartition) Compare(o TopicPartition) int {
 // ParseTopicPartition parses a partition name such as "orders-0" or "orders:0". The topic may
 // contain dashes, because the number is taken from after the last separator.
 func ParseTopicPartition(s string) (TopicPartition, error) {
-	i := strings.LastIndexAny(s, "-:")
-	if strings.HasSuffix(s[:max(i, 0)], ":") { // the dash is a minus
-		i--
+	separator := strings.LastIndexAny(s, "-:")
+	// In "orders:-1", the colon is the separator and the dash is a minus sign.
+	if separator > 0 && s[separator-1] == ':' {
+		separator--
 	}
-	if i <= 0 {
+	if separator <= 0 {
 		return TopicPartition{}, fmt.Errorf("%q is not a partition: write it like orders-0", s)
 	}
-	n, err := strconv.ParseInt(s[i+1:], 10, 32)
-	if err != nil || n < 0 || strings.HasPrefix(s[i+1:], "+") {
-		return TopicPartition{}, fmt.Errorf("%q is not a partition: %q is not a number", s, s[i+1:])
+
+	topic := s[:separator]
+	number := s[separator+1:]
+	partition, err := strconv.ParseInt(number, 10, 32)
+	if err != nil || partition < 0 || strings.HasPrefix(number, "+") {
+		return TopicPartition{}, fmt.Errorf("%q is not a partition: %q is not a number", s, number)
 	}
-	return TP(s[:i], int32(n)), nil
+	return TP(topic, int32(partition)), nil
 }
 
 // A Replica identifies a partition's replica on one broker.

@@ -9,40 +9,51 @@ import (
 // Paths of a Kafka cluster's znodes, relative to its chroot.
 // Kafka: kafka.zk.ZkData (one object per znode).
 const (
-	ControllerPath               = "/controller"
-	ControllerEpochPath          = "/controller_epoch"
-	BrokersPath                  = "/brokers"
-	BrokerIDsPath                = "/brokers/ids"
-	BrokerSequenceIDPath         = "/brokers/seqid"
-	TopicsPath                   = "/brokers/topics"
+	// The controller.
+	ControllerPath      = "/controller"
+	ControllerEpochPath = "/controller_epoch"
+
+	// Brokers and topics.
+	BrokersPath          = "/brokers"
+	BrokerIDsPath        = "/brokers/ids"
+	BrokerSequenceIDPath = "/brokers/seqid"
+	TopicsPath           = "/brokers/topics"
+
+	// Requests and notifications for the controller.
 	AdminPath                    = "/admin"
 	DeleteTopicsPath             = "/admin/delete_topics"
 	ReassignPartitionsPath       = "/admin/reassign_partitions"
 	PreferredReplicaElectionPath = "/admin/preferred_replica_election"
 	IsrChangeNotificationPath    = "/isr_change_notification"
 	LogDirEventNotificationPath  = "/log_dir_event_notification"
-	ConfigPath                   = "/config"
-	ConfigTopicsPath             = "/config/topics"
-	ConfigClientsPath            = "/config/clients"
-	ConfigUsersPath              = "/config/users"
-	ConfigBrokersPath            = "/config/brokers"
-	ConfigIPsPath                = "/config/ips"
-	ConfigChangesPath            = "/config/changes"
-	ClusterPath                  = "/cluster"
-	ClusterIDPath                = "/cluster/id"
-	FeaturePath                  = "/feature"
-	ProducerIDBlockPath          = "/latest_producer_id_block"
-	MigrationPath                = "/migration"
-	TopicDeletionFlagPath        = "/topic_deletion_flag" // only in LinkedIn's fork of Kafka
-	ConsumersPath                = "/consumers"
-	DelegationTokenPath          = "/delegation_token"
-	DelegationTokensPath         = "/delegation_token/tokens"
-	DelegationTokenChangesPath   = "/delegation_token/token_changes"
-	ACLPath                      = "/kafka-acl"
-	ACLChangesPath               = "/kafka-acl-changes"
-	ExtendedACLPath              = "/kafka-acl-extended"
-	PrefixedACLPath              = "/kafka-acl-extended/prefixed"
-	ExtendedACLChangesPath       = "/kafka-acl-extended-changes"
+
+	// Dynamic configs.
+	ConfigPath        = "/config"
+	ConfigTopicsPath  = "/config/topics"
+	ConfigClientsPath = "/config/clients"
+	ConfigUsersPath   = "/config/users"
+	ConfigBrokersPath = "/config/brokers"
+	ConfigIPsPath     = "/config/ips"
+	ConfigChangesPath = "/config/changes"
+
+	// Other cluster-wide state.
+	ClusterPath           = "/cluster"
+	ClusterIDPath         = "/cluster/id"
+	FeaturePath           = "/feature"
+	ProducerIDBlockPath   = "/latest_producer_id_block"
+	MigrationPath         = "/migration"
+	TopicDeletionFlagPath = "/topic_deletion_flag" // only in LinkedIn's fork of Kafka
+	ConsumersPath         = "/consumers"
+
+	// Delegation tokens and ACLs.
+	DelegationTokenPath        = "/delegation_token"
+	DelegationTokensPath       = "/delegation_token/tokens"
+	DelegationTokenChangesPath = "/delegation_token/token_changes"
+	ACLPath                    = "/kafka-acl"
+	ACLChangesPath             = "/kafka-acl-changes"
+	ExtendedACLPath            = "/kafka-acl-extended"
+	PrefixedACLPath            = "/kafka-acl-extended/prefixed"
+	ExtendedACLChangesPath     = "/kafka-acl-extended-changes"
 )
 
 // Name prefixes of sequential znodes. ZooKeeper appends a ten-digit sequence number.
@@ -71,18 +82,47 @@ const (
 // creation order.
 // Kafka: ZkData.PersistentZkPaths.
 func PersistentPaths() []string {
-	return []string{ConsumersPath, BrokerIDsPath, TopicsPath, ConfigChangesPath, DeleteTopicsPath, BrokerSequenceIDPath,
-		IsrChangeNotificationPath, ProducerIDBlockPath, LogDirEventNotificationPath,
-		ConfigTopicsPath, ConfigClientsPath, ConfigUsersPath, ConfigBrokersPath, ConfigIPsPath}
+	return []string{
+		ConsumersPath,
+		BrokerIDsPath,
+		TopicsPath,
+		ConfigChangesPath,
+		DeleteTopicsPath,
+		BrokerSequenceIDPath,
+		IsrChangeNotificationPath,
+		ProducerIDBlockPath,
+		LogDirEventNotificationPath,
+		ConfigTopicsPath,
+		ConfigClientsPath,
+		ConfigUsersPath,
+		ConfigBrokersPath,
+		ConfigIPsPath,
+	}
 }
 
 // SecureRootPaths returns the roots of the subtrees that get restrictive ACLs when
 // zookeeper.set.acl is enabled.
 // Kafka: ZkData.SecureRootPaths.
 func SecureRootPaths() []string {
-	return []string{AdminPath, BrokersPath, ClusterPath, ConfigPath, ControllerPath, ControllerEpochPath,
-		IsrChangeNotificationPath, ProducerIDBlockPath, LogDirEventNotificationPath, DelegationTokenPath,
-		ExtendedACLPath, MigrationPath, FeaturePath, ACLPath, ACLChangesPath, PrefixedACLPath, ExtendedACLChangesPath}
+	return []string{
+		AdminPath,
+		BrokersPath,
+		ClusterPath,
+		ConfigPath,
+		ControllerPath,
+		ControllerEpochPath,
+		IsrChangeNotificationPath,
+		ProducerIDBlockPath,
+		LogDirEventNotificationPath,
+		DelegationTokenPath,
+		ExtendedACLPath,
+		MigrationPath,
+		FeaturePath,
+		ACLPath,
+		ACLChangesPath,
+		PrefixedACLPath,
+		ExtendedACLChangesPath,
+	}
 }
 
 // SensitiveRootPaths returns the roots of the subtrees that are not world-readable when
@@ -159,14 +199,14 @@ func itoa(n int32) string { return strconv.FormatInt(int64(n), 10) }
 
 // ParentPath returns the path of a znode's parent, or "" if path is "/" or contains no slash.
 func ParentPath(path string) string {
-	i := strings.LastIndexByte(path, '/')
+	lastSlash := strings.LastIndexByte(path, '/')
 	switch {
-	case i < 0 || path == "/":
+	case lastSlash < 0 || path == "/":
 		return ""
-	case i == 0:
+	case lastSlash == 0:
 		return "/"
 	}
-	return path[:i]
+	return path[:lastSlash]
 }
 
 // ChildPath returns the path of the named child of parent.
@@ -201,16 +241,14 @@ func JoinChroot(chroot, path string) string {
 // chroot itself becomes "/". It is the inverse of JoinChroot.
 func StripChroot(chroot, path string) (string, bool) {
 	chroot = strings.TrimRight(chroot, "/")
-	rest, ok := strings.CutPrefix(path, chroot)
+	rest, hasPrefix := strings.CutPrefix(path, chroot)
 	switch {
-	case !ok:
+	case !hasPrefix || path == "":
 		return "", false
 	case rest == "":
-		if path == "" {
-			return "", false
-		}
 		return "/", true
 	case rest[0] != '/':
+		// The prefix ends in the middle of a name: /kafka2 is not inside /kafka.
 		return "", false
 	}
 	return rest, true

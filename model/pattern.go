@@ -10,39 +10,49 @@ type Pattern string
 
 // Is reports whether p matches all of text.
 func (p Pattern) Is(text string) bool {
-	parts := strings.Split(string(p), "*")
-	if len(parts) == 1 {
+	literals := strings.Split(string(p), "*")
+	if len(literals) == 1 {
 		return string(p) == text
 	}
-	first, last := parts[0], parts[len(parts)-1]
-	if !strings.HasPrefix(text, first) || len(text) < len(first)+len(last) || !strings.HasSuffix(text, last) {
+
+	// The first and last literals are anchored to the ends of text, and must not overlap.
+	prefix := literals[0]
+	suffix := literals[len(literals)-1]
+	rest, ok := strings.CutPrefix(text, prefix)
+	if !ok {
 		return false
 	}
-	_, ok := inOrder(text[len(first):len(text)-len(last)], parts[1:len(parts)-1])
-	return ok
+	middle, ok := strings.CutSuffix(rest, suffix)
+	if !ok {
+		return false
+	}
+
+	return containsInOrder(middle, literals[1:len(literals)-1])
 }
 
 // In reports whether p matches any substring of text.
 func (p Pattern) In(text string) bool {
-	_, ok := inOrder(text, strings.Split(string(p), "*"))
-	return ok
+	return containsInOrder(text, strings.Split(string(p), "*"))
 }
 
 // InLine reports whether p matches any substring of x's log line, where x is a step or an input. If
 // an earlier kstate release worded the line differently, InLine tries that wording too.
 func (p Pattern) InLine(x fmt.Stringer) bool {
+	if p.In(x.String()) {
+		return true
+	}
 	former := formerLine(x)
-	return p.In(x.String()) || former != "" && p.In(former)
+	return former != "" && p.In(former)
 }
 
-// inOrder finds the parts one after the other, and returns the rest of the text.
-func inOrder(text string, parts []string) (string, bool) {
-	for _, part := range parts {
-		i := strings.Index(text, part)
-		if i < 0 {
-			return "", false
+// containsInOrder reports whether text contains all of the literals, in order and without overlap.
+func containsInOrder(text string, literals []string) bool {
+	for _, literal := range literals {
+		_, after, found := strings.Cut(text, literal)
+		if !found {
+			return false
 		}
-		text = text[i+len(part):]
+		text = after
 	}
-	return text, true
+	return true
 }

@@ -5,141 +5,189 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"strings"
 )
 
-// Place returns replica lists for n consecutive partitions, with the given replication factor and
-// first partition number. It assigns leaders round-robin, and the start argument sets their offset
-// in the broker list. The shift argument sets the followers' offset from their leader, which grows
-// by one after each pass over the brokers. If the brokers have racks, every rack gets one replica
-// of a partition before any rack gets a second.
+// Place returns replica lists for count consecutive partitions, numbered from firstPartition. It
+// assigns leaders round-robin, and startIndex sets their offset in the broker list. The shift
+// argument sets the followers' offset from their leader, which grows by one after each pass over
+// the brokers. If the brokers have racks, every rack gets one replica of a partition before any
+// rack gets a second.
+//
+// For example, with brokers 1, 2 and 3, a replication factor of 2 and no offsets, partitions 0 to 5
+// get [1 2], [2 3], [3 1], [1 3], [2 1] and [3 2].
 //
 // Place returns nil if the replication factor is less than 1 or exceeds the number of brokers. It
 // also returns nil if only some of the brokers have a rack.
 // Kafka: AdminUtils.assignReplicasToBrokers.
-func Place(brokers []Broker, n, factor, first, start, shift int) [][]int32 {
-	if factor < 1 || factor > len(brokers) {
+func Place(brokers []Broker, count, replicationFactor, firstPartition, startIndex, shift int) [][]int32 {
+	if replicationFactor < 1 || replicationFactor > len(brokers) {
 		return nil
 	}
-	racks := map[int32]string{}
-	withRack := 0
+
+	brokersWithRack := 0
 	for _, b := range brokers {
-		racks[b.ID] = b.Rack
 		if b.Rack != "" {
-			withRack++
+			brokersWithRack++
 		}
 	}
-	switch withRack {
+
+	switch brokersWithRack {
 	case 0:
-		return placePlain(BrokerIDs(brokers), n, factor, first, start, shift)
+		return placeRackUnaware(brokers, count, replicationFactor, firstPartition, startIndex, shift)
 	case len(brokers):
-		return placeByRack(alternate(brokers), racks, n, factor, first, start, shift)
+		return placeRackAware(brokers, count, replicationFactor, firstPartition, startIndex, shift)
 	}
 	return nil
 }
 
-func placePlain(ids []int32, n, factor, first, start, shift int) [][]int32 {
-	var out [][]int32
-	for p := first; p < first+n; p++ {
-		if p > 0 && p%len(ids) == 0 {
+// placeRackUnaware implements Place for brokers without racks.
+func placeRackUnaware(brokers []Broker, count, replicationFactor, firstPartition, startIndex, shift int) [][]int32 {
+	ids := BrokerIDs(brokers)
+
+	var assignment [][]int32
+	for partition := firstPartition; partition < firstPartition+count; partition++ {
+		if partition > 0 && partition%len(ids) == 0 {
 			shift++
 		}
-		leader := (p + start) % len(ids)
-		replicas := []int32{ids[leader]}
-		for j := range factor - 1 {
-			replicas = append(replicas, ids[follower(leader, shift, j, len(ids))])
+
+		leaderIndex := (partition + startIndex) % len(ids)
+		replicas := []int32{ids[leaderIndex]}
+		for n := range replicationFactor - 1 {
+			replicas = append(replicas, ids[followerIndex(leaderIndex, shift, n, len(ids))])
 		}
-		out = append(out, replicas)
+		assignment = append(assignment, replicas)
 	}
-	return out
+	return assignment
 }
 
-// follower is the index of the broker that gets the j-th follower.
+// followerIndex returns the position in the broker list of a partition's nth follower, counting
+// from 0. As n grows, the result cycles through every position except the leader's.
 // Kafka: AdminUtils.replicaIndex.
-func follower(leader, shift, j, brokers int) int {
-	return (leader + 1 + (shift+j)%(brokers-1)) % brokers
+func followerIndex(leaderIndex, shift, n, brokerCount int) int {
+	distance := 1 + (shift+n)%(brokerCount-1)
+	return (leaderIndex + distance) % brokerCount
 }
 
-// alternate sorts brokers so that neighbours are on different racks.
+// rackAlternatedIDs returns the brokers' IDs, taking one from each rack in turn. For example, racks
+// a={1,2,3} and b={4,5} give 1, 4, 2, 5, 3.
 // Kafka: AdminUtils.getRackAlternatedBrokerList.
-func alternate(brokers []Broker) []int32 {
-	byRack := map[string][]int32{}
+func rackAlternatedIDs(brokers []Broker) []int32 {
+	idsByRack := map[string][]int32{}
 	for _, b := range brokers {
-		byRack[b.Rack] = append(byRack[b.Rack], b.ID)
+		idsByRack[b.Rack] = append(idsByRack[b.Rack], b.ID)
 	}
-	racks := slices.Sorted(maps.Keys(byRack))
-	for _, r := range racks {
-		slices.Sort(byRack[r])
+	racks := slices.Sorted(maps.Keys(idsByRack))
+	for _, rack := range racks {
+		slices.Sort(idsByRack[rack])
 	}
-	var out []int32
-	for i := 0; len(out) < len(brokers); i++ {
-		r := racks[i%len(racks)]
-		if left := byRack[r]; len(left) > 0 {
-			out, byRack[r] = append(out, left[0]), left[1:]
+
+	var ids []int32
+	for round := 0; len(ids) < len(brokers); round++ {
+		for _, rack := range racks {
+			if round < len(idsByRack[rack]) {
+				ids = append(ids, idsByRack[rack][round])
+			}
 		}
 	}
-	return out
+	return ids
 }
 
-func placeByRack(ids []int32, racks map[int32]string, n, factor, first, start, shift int) [][]int32 {
-	rackCount := len(inverse(racks))
-	var out [][]int32
-	for p := first; p < first+n; p++ {
-		if p > 0 && p%len(ids) == 0 {
+// placeRackAware implements Place for brokers that all have a rack.
+func placeRackAware(brokers []Broker, count, replicationFactor, firstPartition, startIndex, shift int) [][]int32 {
+	ids := rackAlternatedIDs(brokers)
+	rackOf := racksByBrokerID(brokers)
+	rackCount := countDistinctRacks(rackOf)
+
+	var assignment [][]int32
+	for partition := firstPartition; partition < firstPartition+count; partition++ {
+		if partition > 0 && partition%len(ids) == 0 {
 			shift++
 		}
-		leader := (p + start) % len(ids)
-		replicas := []int32{ids[leader]}
-		usedRacks := map[string]bool{racks[ids[leader]]: true}
-		for k := 0; len(replicas) < factor; k++ {
-			b := ids[follower(leader, shift*rackCount, k, len(ids))]
-			if usedRacks[racks[b]] && len(usedRacks) < rackCount || slices.Contains(replicas, b) {
+
+		leaderIndex := (partition + startIndex) % len(ids)
+		leader := ids[leaderIndex]
+		replicas := []int32{leader}
+		usedRacks := map[string]bool{rackOf[leader]: true}
+
+		for n := 0; len(replicas) < replicationFactor; n++ {
+			candidate := ids[followerIndex(leaderIndex, shift*rackCount, n, len(ids))]
+			repeatsRackTooSoon := usedRacks[rackOf[candidate]] && len(usedRacks) < rackCount
+			if repeatsRackTooSoon || slices.Contains(replicas, candidate) {
 				continue
 			}
-			replicas = append(replicas, b)
-			usedRacks[racks[b]] = true
+			replicas = append(replicas, candidate)
+			usedRacks[rackOf[candidate]] = true
 		}
-		out = append(out, replicas)
+		assignment = append(assignment, replicas)
 	}
-	return out
+	return assignment
 }
 
-func inverse(racks map[int32]string) map[string]bool {
-	out := map[string]bool{}
-	for _, r := range racks {
-		out[r] = true
+func racksByBrokerID(brokers []Broker) map[int32]string {
+	rackOf := map[int32]string{}
+	for _, b := range brokers {
+		rackOf[b.ID] = b.Rack
 	}
-	return out
+	return rackOf
+}
+
+func countDistinctRacks(rackOf map[int32]string) int {
+	racks := map[string]bool{}
+	for _, rack := range rackOf {
+		racks[rack] = true
+	}
+	return len(racks)
 }
 
 // Balance returns lines of text that describe how evenly the given replica lists are spread. The
 // first line gives the number of leaders and replicas per broker. If there are several racks, a
 // second line gives the number of racks per partition.
 func Balance(lists [][]int32, brokers []Broker) []string {
-	leads, hosts, racks := map[int32]int{}, map[int32]int{}, map[int32]string{}
+	// Start every broker at zero, so that one without replicas shows up in the minimum.
+	leadersPerBroker := map[int32]int{}
+	replicasPerBroker := map[int32]int{}
 	for _, b := range brokers {
-		leads[b.ID], hosts[b.ID], racks[b.ID] = 0, 0, b.Rack
+		leadersPerBroker[b.ID] = 0
+		replicasPerBroker[b.ID] = 0
 	}
-	spread := map[int32]int{}
-	for i, replicas := range lists {
-		own := map[string]bool{}
-		for k, id := range replicas {
-			leads[id] += 1 - min(k, 1)
-			hosts[id]++
-			own[racks[id]] = true
+
+	rackOf := racksByBrokerID(brokers)
+	racksPerPartition := map[int32]int{}
+	for partition, replicas := range lists {
+		racks := map[string]bool{}
+		for i, id := range replicas {
+			if i == 0 {
+				leadersPerBroker[id]++
+			} else if _, counted := leadersPerBroker[id]; !counted {
+				leadersPerBroker[id] = 0 // a follower that is missing from brokers
+			}
+			replicasPerBroker[id]++
+			racks[rackOf[id]] = true
 		}
-		spread[int32(i)] = len(own)
+		racksPerPartition[int32(partition)] = len(racks)
 	}
-	between := func(counts map[int32]int) string {
-		sorted := slices.Sorted(maps.Values(counts))
-		if len(sorted) == 0 {
-			return "0"
-		}
-		return strings.Join(slices.Compact([]string{strconv.Itoa(sorted[0]), strconv.Itoa(sorted[len(sorted)-1])}), " to ")
+
+	lines := []string{
+		"leaders per broker: " + formatMinToMax(leadersPerBroker) + "; replicas: " + formatMinToMax(replicasPerBroker),
 	}
-	out := []string{"leaders per broker: " + between(leads) + "; replicas: " + between(hosts)}
-	if n := len(inverse(racks)); n > 1 {
-		out = append(out, fmt.Sprintf("racks per partition: %s of %d", between(spread), n))
+	if rackCount := countDistinctRacks(rackOf); rackCount > 1 {
+		lines = append(lines, fmt.Sprintf("racks per partition: %s of %d", formatMinToMax(racksPerPartition), rackCount))
 	}
-	return out
+	return lines
+}
+
+// formatMinToMax returns the range of the counts, such as "2 to 4", or just "3" if they are all
+// equal. It returns "0" if there are none.
+func formatMinToMax(counts map[int32]int) string {
+	if len(counts) == 0 {
+		return "0"
+	}
+
+	sorted := slices.Sorted(maps.Values(counts))
+	lowest := sorted[0]
+	highest := sorted[len(sorted)-1]
+	if lowest == highest {
+		return strconv.Itoa(lowest)
+	}
+	return fmt.Sprintf("%d to %d", lowest, highest)
 }

@@ -8,32 +8,39 @@ import (
 	"unicode/utf8"
 )
 
-// How names, numbers and lists are written for people, and read from them.
+// This file formats names, numbers and lists for the operator, and parses the ones that the
+// operator types.
 
 // Printable returns s with unprintable characters, including newlines, escaped so that a terminal
 // can display it safely. Use it for names and znode data, which may contain any bytes.
 func Printable(s string) string {
-	strange := func(r rune) bool { return r == utf8.RuneError || !strconv.IsPrint(r) }
-	ascii := 0 // nearly all is, and every line of output comes through here
-	for ascii < len(s) && s[ascii] >= ' ' && s[ascii] <= '~' {
-		ascii++
+	// Every line of output passes through here, and nearly all of it is printable ASCII, so skip
+	// over that without decoding runes.
+	asciiLen := 0
+	for asciiLen < len(s) && s[asciiLen] >= ' ' && s[asciiLen] <= '~' {
+		asciiLen++
 	}
-	if strings.IndexFunc(s[ascii:], strange) < 0 {
+	if !strings.ContainsFunc(s[asciiLen:], isUnprintableRune) {
 		return s
 	}
+
 	var b strings.Builder
 	for len(s) > 0 {
-		r, n := utf8.DecodeRuneInString(s)
-		text := s[:n]
-		if strange(r) {
-			quoted := strconv.Quote(text)
-			text = quoted[1 : len(quoted)-1]
+		r, size := utf8.DecodeRuneInString(s)
+		char := s[:size]
+		if isUnprintableRune(r) {
+			// Use Go's escape sequence, without the surrounding quotes.
+			quoted := strconv.Quote(char)
+			char = quoted[1 : len(quoted)-1]
 		}
-		b.WriteString(text)
-		s = s[n:]
+		b.WriteString(char)
+		s = s[size:]
 	}
 	return b.String()
 }
+
+// isUnprintableRune reports whether r is unprintable or stands for invalid UTF-8.
+func isUnprintableRune(r rune) bool { return r == utf8.RuneError || !strconv.IsPrint(r) }
 
 // JoinIDs returns ids as a comma-separated list, such as "1,2,3".
 func JoinIDs(ids []int32) string {
@@ -55,9 +62,11 @@ func IDsOrNone(ids []int32) string {
 // ParseIDs parses a list of broker IDs delimited by separator. The list may be enclosed in
 // brackets, as in JSON.
 func ParseIDs(text, separator string) ([]int32, error) {
-	if text = strings.TrimSpace(text); strings.HasPrefix(text, "[") && strings.HasSuffix(text, "]") {
+	text = strings.TrimSpace(text)
+	if strings.HasPrefix(text, "[") && strings.HasSuffix(text, "]") {
 		text = text[1 : len(text)-1]
 	}
+
 	var ids []int32
 	for part := range strings.SplitSeq(text, separator) {
 		id, err := parseBroker(strings.TrimSpace(part))
@@ -69,12 +78,12 @@ func ParseIDs(text, separator string) ([]int32, error) {
 	return ids, nil
 }
 
-// ParseAssignment parses a replica assignment, which has one list of broker IDs per partition. The
-// last two arguments are the separators to expect between partitions and between the IDs in a list.
-func ParseAssignment(text, partitions, replicas string) ([][]int32, error) {
+// ParseAssignment parses a replica assignment, which has one list of broker IDs per partition. For
+// example, "1:2,2:3" has two partitions if partitionSeparator is "," and replicaSeparator is ":".
+func ParseAssignment(text, partitionSeparator, replicaSeparator string) ([][]int32, error) {
 	var lists [][]int32
-	for part := range strings.SplitSeq(text, partitions) {
-		ids, err := ParseIDs(part, replicas)
+	for part := range strings.SplitSeq(text, partitionSeparator) {
+		ids, err := ParseIDs(part, replicaSeparator)
 		if err != nil {
 			return nil, err
 		}
@@ -86,7 +95,8 @@ func ParseAssignment(text, partitions, replicas string) ([][]int32, error) {
 // ParseSetting parses text of the form key=value, trimming spaces around the key and the value.
 func ParseSetting(text string) (key, value string, err error) {
 	key, value, ok := strings.Cut(text, "=")
-	key, value = strings.TrimSpace(key), strings.TrimSpace(value)
+	key = strings.TrimSpace(key)
+	value = strings.TrimSpace(value)
 	if !ok || key == "" {
 		return "", "", fmt.Errorf("%q is not key=value", strings.TrimSpace(text))
 	}
@@ -111,11 +121,11 @@ func YesNo(b bool) string {
 
 // Plural returns n followed by the given noun, adding an "s" unless n is 1, as in "1 partition" and
 // "2 partitions".
-func Plural(n int, thing string) string {
+func Plural(n int, noun string) string {
 	if n == 1 {
-		return "1 " + thing
+		return "1 " + noun
 	}
-	return fmt.Sprintf("%d %ss", n, thing)
+	return fmt.Sprintf("%d %ss", n, noun)
 }
 
 // FirstOf joins the first n elements of list with separator and appends a count of any others, as
@@ -128,8 +138,9 @@ func FirstOf[T any](list []T, n int, separator string) string {
 		}
 		fmt.Fprint(&b, x)
 	}
-	if left := len(list) - n; left > 0 {
-		fmt.Fprintf(&b, " and %d more", left)
+
+	if omitted := len(list) - n; omitted > 0 {
+		fmt.Fprintf(&b, " and %d more", omitted)
 	}
 	return b.String()
 }
@@ -145,6 +156,7 @@ func CheckPath(path string) error {
 	case path[len(path)-1] == '/':
 		return errors.New("it ends in a slash")
 	}
+
 	for name := range strings.SplitSeq(path[1:], "/") {
 		switch name {
 		case "":
@@ -153,10 +165,19 @@ func CheckPath(path string) error {
 			return fmt.Errorf("it has the name %q", name)
 		}
 		for _, r := range name {
-			if r < ' ' || r >= 0x7f && r <= 0x9f || r >= 0xd800 && r <= 0xf8ff || r >= 0xfff0 {
+			if isIllegalInZnodeName(r) {
 				return fmt.Errorf("it has the character %U", r)
 			}
 		}
 	}
 	return nil
+}
+
+// isIllegalInZnodeName reports whether ZooKeeper rejects a path that contains r.
+func isIllegalInZnodeName(r rune) bool {
+	isControl := r < ' ' || (r >= 0x7f && r <= 0x9f)
+	isSurrogateOrPrivateUse := r >= 0xd800 && r <= 0xf8ff
+	// Java stores a character above U+FFFF as two surrogates, so those are illegal too.
+	isSpecialOrSupplementary := r >= 0xfff0
+	return isControl || isSurrogateOrPrivateUse || isSpecialOrSupplementary
 }

@@ -34,18 +34,23 @@ func ValidateTopicName(topic string) error {
 	case topic == "." || topic == "..":
 		return fmt.Errorf("topic name cannot be %q", topic)
 	case len(topic) > MaxTopicNameLength:
-		return fmt.Errorf("topic name %q has %d characters; at most %d are allowed", shorten(topic), len(topic), MaxTopicNameLength)
+		return fmt.Errorf("topic name %q has %d characters; at most %d are allowed",
+			shorten(topic), len(topic), MaxTopicNameLength)
 	}
+
 	for _, r := range topic {
-		if !legalTopicRune(r) {
-			return fmt.Errorf("topic name %q has the character %q; only ASCII letters, digits, '.', '_' and '-' are allowed", shorten(topic), r)
+		if !isLegalInTopicName(r) {
+			return fmt.Errorf("topic name %q has the character %q; only ASCII letters, digits, '.', '_' and '-' are allowed",
+				shorten(topic), r)
 		}
 	}
 	return nil
 }
 
-func legalTopicRune(r rune) bool {
-	return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '.' || r == '_' || r == '-'
+func isLegalInTopicName(r rune) bool {
+	isLetter := (r >= 'a' && r <= 'z') || (r >= 'A' && r <= 'Z')
+	isDigit := r >= '0' && r <= '9'
+	return isLetter || isDigit || r == '.' || r == '_' || r == '-'
 }
 
 // TopicNamesCollide reports whether a and b are equal when '.' and '_' are treated as the same character. The

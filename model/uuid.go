@@ -4,6 +4,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"strconv"
+	"strings"
 )
 
 // A Uuid is a topic ID. The zero value means that the topic has no ID. The text form is 22
@@ -21,48 +22,62 @@ func (u Uuid) IsZero() bool { return u == Uuid{} }
 // IDs whose text form starts with a dash, which command-line tools would mistake for an option.
 // Kafka: Uuid.randomUuid.
 func (u Uuid) Reserved() bool {
-	return u.IsZero() || u == Uuid{15: 1} || u[0]>>2 == 62
+	const base64Dash = 62 // the 6-bit value that URL-safe base64 writes as '-'
+
+	isOne := u == Uuid{15: 1}
+	startsWithDash := u[0]>>2 == base64Dash
+	return u.IsZero() || isOne || startsWithDash
 }
 
-// uuidEncodings are the two forms that Java accepts: with and without padding. Surplus
-// bits of the last character are ignored.
-var uuidEncodings = [2]*base64.Encoding{base64.RawURLEncoding, base64.URLEncoding}
+// Limits on the input of ParseUuid.
+const (
+	maxUuidTextLength   = 24 // 22 characters and 2 of padding
+	maxUuidDecodedBytes = 18 // what 24 characters without padding decode to
+)
 
 // ParseUuid parses the base64 form of a Uuid, with or without padding. Like Kafka's
 // Uuid.fromString, it fails if s is longer than 24 characters, is not URL-safe base64, or doesn't
 // decode to 16 bytes.
 func ParseUuid(s string) (Uuid, error) {
-	if len(s) > 24 {
-		return Uuid{}, notAUuid(shorten(s), "longer than the 24 characters of a base64 UUID")
+	if len(s) > maxUuidTextLength {
+		return Uuid{}, invalidUuidError(shorten(s), "longer than the 24 characters of a base64 UUID")
 	}
-	padding := 0
-	if n := len(s); n > 0 && s[n-1] == '=' {
-		padding = 1
-	}
-	var buf [18]byte
-	n, err := decodeUuidText(buf[:], s, padding)
+
+	var buf [maxUuidDecodedBytes]byte
+	n, err := decodeUuidText(buf[:], s)
 	if err != nil {
-		return Uuid{}, notAUuid(s, "not base64 of the URL alphabet")
+		return Uuid{}, invalidUuidError(s, "not base64 of the URL alphabet")
 	}
 	if n != len(Uuid{}) {
-		return Uuid{}, notAUuid(s, fmt.Sprintf("it has %d bytes, not 16", n))
+		return Uuid{}, invalidUuidError(s, fmt.Sprintf("it has %d bytes, not 16", n))
 	}
-	return Uuid(buf[:16]), nil
+	return Uuid(buf[:n]), nil
 }
 
-// notAUuid does not keep s, so that the text of a valid id needs no allocation.
-func notAUuid(s, why string) error {
-	return fmt.Errorf("%s is not a topic id: %s", strconv.Quote(s), why)
+// invalidUuidError returns the error for text that is not a Uuid. It calls strconv.Quote instead of
+// using %q so that s doesn't escape to the heap, which would cost an allocation for valid IDs too.
+func invalidUuidError(s, reason string) error {
+	return fmt.Errorf("%s is not a topic id: %s", strconv.Quote(s), reason)
 }
 
-func decodeUuidText(dst []byte, s string, padding int) (int, error) {
-	for i := range len(s) { // encoding/base64 ignores line ends, Java does not
+// decodeUuidText decodes s into dst and returns the number of bytes written. Like Java's URL-safe
+// base64 decoder, it treats padding as optional and ignores surplus bits in the last character.
+func decodeUuidText(dst []byte, s string) (int, error) {
+	// encoding/base64 skips line breaks, but Java rejects them.
+	for i := range len(s) {
 		if s[i] == '\n' || s[i] == '\r' {
 			return 0, base64.CorruptInputError(i)
 		}
 	}
-	var src [24]byte
-	return uuidEncodings[padding].Decode(dst, src[:copy(src[:], s)])
+
+	encoding := base64.RawURLEncoding
+	if strings.HasSuffix(s, "=") {
+		encoding = base64.URLEncoding
+	}
+
+	var src [maxUuidTextLength]byte
+	n := copy(src[:], s)
+	return encoding.Decode(dst, src[:n])
 }
 
 // MarshalText implements encoding.TextMarshaler. The encoding is the same as that returned by String.
@@ -70,7 +85,7 @@ func (u Uuid) MarshalText() ([]byte, error) { return []byte(u.String()), nil }
 
 // UnmarshalText implements encoding.TextUnmarshaler. It accepts the same forms as ParseUuid.
 func (u *Uuid) UnmarshalText(text []byte) error {
-	v, err := ParseUuid(string(text))
-	*u = v
+	parsed, err := ParseUuid(string(text))
+	*u = parsed
 	return err
 }
