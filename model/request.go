@@ -47,37 +47,59 @@ const (
 )
 
 var kafkaErrorNames = map[KafkaError]string{
-	ErrUnknownServerError: "UNKNOWN_SERVER_ERROR", ErrNone: "NONE", ErrUnknownTopicOrPartition: "UNKNOWN_TOPIC_OR_PARTITION",
-	ErrNotLeaderOrFollower: "NOT_LEADER_OR_FOLLOWER", ErrRequestTimedOut: "REQUEST_TIMED_OUT", ErrBrokerNotAvailable: "BROKER_NOT_AVAILABLE",
-	ErrStaleControllerEpoch: "STALE_CONTROLLER_EPOCH", ErrInvalidTopicException: "INVALID_TOPIC_EXCEPTION",
-	ErrTopicAuthorizationFailed: "TOPIC_AUTHORIZATION_FAILED", ErrClusterAuthorizationFailed: "CLUSTER_AUTHORIZATION_FAILED",
-	ErrUnsupportedVersion: "UNSUPPORTED_VERSION", ErrTopicAlreadyExists: "TOPIC_ALREADY_EXISTS", ErrInvalidPartitions: "INVALID_PARTITIONS",
-	ErrInvalidReplicationFactor: "INVALID_REPLICATION_FACTOR", ErrInvalidReplicaAssignment: "INVALID_REPLICA_ASSIGNMENT",
-	ErrInvalidConfig: "INVALID_CONFIG", ErrNotController: "NOT_CONTROLLER", ErrInvalidRequest: "INVALID_REQUEST",
-	ErrPolicyViolation: "POLICY_VIOLATION", ErrOperationNotAttempted: "OPERATION_NOT_ATTEMPTED", ErrKafkaStorageError: "KAFKA_STORAGE_ERROR",
-	ErrReassignmentInProgress: "REASSIGNMENT_IN_PROGRESS", ErrTopicDeletionDisabled: "TOPIC_DELETION_DISABLED",
-	ErrFencedLeaderEpoch: "FENCED_LEADER_EPOCH", ErrUnknownLeaderEpoch: "UNKNOWN_LEADER_EPOCH", ErrStaleBrokerEpoch: "STALE_BROKER_EPOCH",
-	ErrPreferredLeaderNotAvailable: "PREFERRED_LEADER_NOT_AVAILABLE", ErrEligibleLeadersNotAvailable: "ELIGIBLE_LEADERS_NOT_AVAILABLE",
-	ErrElectionNotNeeded: "ELECTION_NOT_NEEDED", ErrNoReassignmentInProgress: "NO_REASSIGNMENT_IN_PROGRESS",
-	ErrThrottlingQuotaExceeded: "THROTTLING_QUOTA_EXCEEDED", ErrInvalidUpdateVersion: "INVALID_UPDATE_VERSION",
-	ErrFeatureUpdateFailed: "FEATURE_UPDATE_FAILED", ErrUnknownTopicID: "UNKNOWN_TOPIC_ID", ErrBrokerIDNotRegistered: "BROKER_ID_NOT_REGISTERED",
-	ErrInconsistentTopicID: "INCONSISTENT_TOPIC_ID", ErrInconsistentClusterID: "INCONSISTENT_CLUSTER_ID",
-	ErrIneligibleReplica: "INELIGIBLE_REPLICA",
+	ErrUnknownServerError:          "UNKNOWN_SERVER_ERROR",
+	ErrNone:                        "NONE",
+	ErrUnknownTopicOrPartition:     "UNKNOWN_TOPIC_OR_PARTITION",
+	ErrNotLeaderOrFollower:         "NOT_LEADER_OR_FOLLOWER",
+	ErrRequestTimedOut:             "REQUEST_TIMED_OUT",
+	ErrBrokerNotAvailable:          "BROKER_NOT_AVAILABLE",
+	ErrStaleControllerEpoch:        "STALE_CONTROLLER_EPOCH",
+	ErrInvalidTopicException:       "INVALID_TOPIC_EXCEPTION",
+	ErrTopicAuthorizationFailed:    "TOPIC_AUTHORIZATION_FAILED",
+	ErrClusterAuthorizationFailed:  "CLUSTER_AUTHORIZATION_FAILED",
+	ErrUnsupportedVersion:          "UNSUPPORTED_VERSION",
+	ErrTopicAlreadyExists:          "TOPIC_ALREADY_EXISTS",
+	ErrInvalidPartitions:           "INVALID_PARTITIONS",
+	ErrInvalidReplicationFactor:    "INVALID_REPLICATION_FACTOR",
+	ErrInvalidReplicaAssignment:    "INVALID_REPLICA_ASSIGNMENT",
+	ErrInvalidConfig:               "INVALID_CONFIG",
+	ErrNotController:               "NOT_CONTROLLER",
+	ErrInvalidRequest:              "INVALID_REQUEST",
+	ErrPolicyViolation:             "POLICY_VIOLATION",
+	ErrOperationNotAttempted:       "OPERATION_NOT_ATTEMPTED",
+	ErrKafkaStorageError:           "KAFKA_STORAGE_ERROR",
+	ErrReassignmentInProgress:      "REASSIGNMENT_IN_PROGRESS",
+	ErrTopicDeletionDisabled:       "TOPIC_DELETION_DISABLED",
+	ErrFencedLeaderEpoch:           "FENCED_LEADER_EPOCH",
+	ErrUnknownLeaderEpoch:          "UNKNOWN_LEADER_EPOCH",
+	ErrStaleBrokerEpoch:            "STALE_BROKER_EPOCH",
+	ErrPreferredLeaderNotAvailable: "PREFERRED_LEADER_NOT_AVAILABLE",
+	ErrEligibleLeadersNotAvailable: "ELIGIBLE_LEADERS_NOT_AVAILABLE",
+	ErrElectionNotNeeded:           "ELECTION_NOT_NEEDED",
+	ErrNoReassignmentInProgress:    "NO_REASSIGNMENT_IN_PROGRESS",
+	ErrThrottlingQuotaExceeded:     "THROTTLING_QUOTA_EXCEEDED",
+	ErrInvalidUpdateVersion:        "INVALID_UPDATE_VERSION",
+	ErrFeatureUpdateFailed:         "FEATURE_UPDATE_FAILED",
+	ErrUnknownTopicID:              "UNKNOWN_TOPIC_ID",
+	ErrBrokerIDNotRegistered:       "BROKER_ID_NOT_REGISTERED",
+	ErrInconsistentTopicID:         "INCONSISTENT_TOPIC_ID",
+	ErrInconsistentClusterID:       "INCONSISTENT_CLUSTER_ID",
+	ErrIneligibleReplica:           "INELIGIBLE_REPLICA",
 }
 
 // String returns Kafka's name for the error code, such as "NOT_CONTROLLER".
 func (e KafkaError) String() string {
-	if n, ok := kafkaErrorNames[e]; ok {
-		return n
+	if name, ok := kafkaErrorNames[e]; ok {
+		return name
 	}
 	return fmt.Sprintf("ERROR(%d)", int16(e))
 }
 
 // ParseKafkaError returns the error code with the given name, such as "NOT_CONTROLLER".
 func ParseKafkaError(name string) (KafkaError, error) {
-	for e, n := range kafkaErrorNames {
-		if n == name {
-			return e, nil
+	for code, codeName := range kafkaErrorNames {
+		if codeName == name {
+			return code, nil
 		}
 	}
 	return 0, fmt.Errorf("%q is not an error of Kafka's protocol", name)
@@ -101,10 +123,14 @@ const (
 	StopReplicaKind
 )
 
-var requestNames = [...]string{"", "LeaderAndIsr", "UpdateMetadata", "StopReplica"}
+var requestKindNames = [...]string{
+	LeaderAndIsrKind:   "LeaderAndIsr",
+	UpdateMetadataKind: "UpdateMetadata",
+	StopReplicaKind:    "StopReplica",
+}
 
 // String returns Kafka's name for the request type, such as "LeaderAndIsr".
-func (k RequestKind) String() string { return requestNames[k] }
+func (k RequestKind) String() string { return requestKindNames[k] }
 
 // A RequestHeader holds the fields common to all control requests. BrokerEpoch is the epoch of the
 // receiving broker's registration.
@@ -184,30 +210,23 @@ func (r *LeaderAndIsrRequest) Size() int   { return len(r.Entries) }
 func (r *UpdateMetadataRequest) Size() int { return len(r.Entries) }
 func (r *StopReplicaRequest) Size() int    { return len(r.Entries) }
 
-func (r *LeaderAndIsrRequest) String() string {
-	return requestString(r.Kind(), len(r.Entries), func(i int) string { return r.Entries[i].String() })
-}
+func (r *LeaderAndIsrRequest) String() string   { return formatControlRequest(r.Kind(), r.Entries) }
+func (r *UpdateMetadataRequest) String() string { return formatControlRequest(r.Kind(), r.Entries) }
+func (r *StopReplicaRequest) String() string    { return formatControlRequest(r.Kind(), r.Entries) }
 
 // String returns the partition's name, leader, ISR and leader epoch, followed by "new" if IsNew is set.
 func (e LeaderAndIsrEntry) String() string {
-	s := fmt.Sprintf("%s leader=%d isr=%s epoch=%d", e.TopicPartition, e.Leadership.Leader, JoinIDs(e.Leadership.ISR), e.Leadership.LeaderEpoch)
+	s := fmt.Sprintf("%s leader=%d isr=%s epoch=%d",
+		e.TopicPartition, e.Leadership.Leader, JoinIDs(e.Leadership.ISR), e.Leadership.LeaderEpoch)
 	if e.IsNew {
 		s += " new"
 	}
 	return s
 }
 
-func (r *UpdateMetadataRequest) String() string {
-	return requestString(r.Kind(), len(r.Entries), func(i int) string { return r.Entries[i].String() })
-}
-
 // String returns the partition's name and leader.
 func (e UpdateMetadataEntry) String() string {
 	return fmt.Sprintf("%s leader=%d", e.TopicPartition, e.Leadership.Leader)
-}
-
-func (r *StopReplicaRequest) String() string {
-	return requestString(r.Kind(), len(r.Entries), func(i int) string { return r.Entries[i].String() })
 }
 
 // String returns the partition's name and leader epoch, followed by "delete" if Delete is set.
@@ -219,14 +238,16 @@ func (e StopReplicaEntry) String() string {
 	return s
 }
 
-func requestString(k RequestKind, n int, entry func(int) string) string {
-	switch n {
+// formatControlRequest describes a request by its kind, its first entry and the number of other
+// entries, as in "UpdateMetadata orders-0 leader=1 (+2)".
+func formatControlRequest[Entry fmt.Stringer](kind RequestKind, entries []Entry) string {
+	switch len(entries) {
 	case 0:
-		return k.String() + " (no partitions)"
+		return kind.String() + " (no partitions)"
 	case 1:
-		return k.String() + " " + entry(0)
+		return kind.String() + " " + entries[0].String()
 	}
-	return fmt.Sprintf("%s %s (+%d)", k, entry(0), n-1)
+	return fmt.Sprintf("%s %s (+%d)", kind, entries[0].String(), len(entries)-1)
 }
 
 // A PartitionError is the error code for one partition in a response.

@@ -7,10 +7,14 @@ import (
 	"strings"
 )
 
-// secretWords are parts of the names of secret settings and fields, in lower case.
+// secretWords holds the lowercase substrings that mark the name of a config or field as secret.
 // Kafka: ConfigDef.Type.PASSWORD, ScramCredentialUtils, DelegationTokenManager.
-var secretWords = []string{"password", "secret", "jaas", "scram", "hmac", "salt", "storedkey", "stored_key", "serverkey", "server_key",
-	"credential", "token", "keystore.key", "keystore.certificate", "truststore.certificates", "private"}
+var secretWords = []string{
+	"password", "secret", "jaas",
+	"scram", "hmac", "salt", "storedkey", "stored_key", "serverkey", "server_key",
+	"credential", "token",
+	"keystore.key", "keystore.certificate", "truststore.certificates", "private",
+}
 
 // IsSecret reports whether a config or field with the given name may hold a secret. When in doubt,
 // it returns true. The dashboard, journals, exports and logs all use this rule. For broker configs,
@@ -20,54 +24,72 @@ func IsSecret(name string) bool {
 	return slices.ContainsFunc(secretWords, func(w string) bool { return strings.Contains(name, w) })
 }
 
-// plainBrokerSettings are the settings of brokers that Kafka knows and that are no
-// passwords. They are those of KafkaConfig.configDef in Kafka 3.9.2 whose type is not
-// PASSWORD, the throttles of DynamicConfig.Broker, and the settings of AclAuthorizer.
-var plainBrokerSettings = strings.Fields(plainBrokerText)
+// plainBrokerSettings holds the sorted names of the broker configs that are safe to show in plain
+// text: those in Kafka 3.9.2's KafkaConfig.configDef whose type is not PASSWORD, the throttles in
+// DynamicConfig.Broker, and AclAuthorizer's configs.
+var plainBrokerSettings = strings.Fields(plainBrokerSettingsFile)
 
 //go:embed settings_plain.txt
-var plainBrokerText string // one name a line, sorted
+var plainBrokerSettingsFile string // one name per line, sorted
 
 // PlainBrokerSettings returns the sorted names of the broker configs that Kafka defines, excluding passwords.
 func PlainBrokerSettings() []string { return slices.Clone(plainBrokerSettings) }
 
-// plainQuotas are the settings of users, clients and addresses that are no credentials.
+// quotaSettings lists the configs of users, clients and IP addresses that are safe to show.
 // Kafka: DynamicConfig.
-var plainQuotas = []string{"producer_byte_rate", "consumer_byte_rate", "request_percentage", "controller_mutation_rate", "connection_creation_rate"}
+var quotaSettings = []string{
+	"producer_byte_rate",
+	"consumer_byte_rate",
+	"request_percentage",
+	"controller_mutation_rate",
+	"connection_creation_rate",
+}
 
 // IsSecretBrokerSetting reports whether the named broker config may hold a secret. Like Kafka, it
 // treats every unknown config as secret, because plugins choose their own names for their keys.
 // Kafka: KafkaConfig.maybeSensitive, configType.
 func IsSecretBrokerSetting(name string) bool {
+	// A per-listener override, "listener.name.LISTENER.CONFIG", is as secret as CONFIG itself.
 	if rest, ok := strings.CutPrefix(name, "listener.name."); ok {
 		_, name, _ = strings.Cut(rest, ".")
 	}
-	_, plain := slices.BinarySearch(plainBrokerSettings, name)
-	return !plain
+
+	_, isPlain := slices.BinarySearch(plainBrokerSettings, name)
+	return !isPlain
 }
 
-// isSecretSetting tells the same for a setting in the znode of an entity.
-func isSecretSetting(entity, name, value string) bool {
-	switch entity {
+// isSecretSetting reports whether a config of the given entity type may hold a secret.
+func isSecretSetting(entityType, name, value string) bool {
+	switch entityType {
 	case ConfigTypeTopics:
 		return IsSecret(name) || IsSecret(value)
 	case ConfigTypeBrokers:
 		return IsSecretBrokerSetting(name)
 	}
-	return !slices.Contains(plainQuotas, name)
+
+	// For users, clients and IP addresses, anything but a quota may be a credential.
+	return !slices.Contains(quotaSettings, name)
 }
 
-// foreignSecretWords suggest that another application's znode has a secret. They match too much for Kafka's settings.
-var foreignSecretWords = []string{"pass", "pwd", "secret", "token", "credential", "jaas",
-	"privatekey", "private key", "private_key", "private-key", "private.key"}
+// foreignSecretWords holds the lowercase substrings that suggest a secret in another application's
+// znode. They are too broad to use on Kafka's own configs.
+var foreignSecretWords = []string{
+	"pass", "pwd", "secret", "token", "credential", "jaas",
+	"privatekey", "private key", "private_key", "private-key", "private.key",
+}
 
 var (
-	// keyInName finds api_key, aes-key-value and accessKeyId, but not keyspace or monkey.
+	// keyInName matches "key" or "keys" as a separate word in a name. It matches api_key, apikey,
+	// aes-key-value and accessKeyId, but not keyspace or monkey.
 	keyInName = regexp.MustCompile(`(?i:(^|[^a-z]|api)keys?([^a-z]|$))|Keys?([^a-z]|$)`)
-	// loginInURL allows for the slashes that JSON may escape.
+
+	// loginInURL matches the login in a URL such as mysql://bob:abc@db or ftp://bob@host. The
+	// slashes may be escaped, as JSON allows: ftp:\/\/bob@host.
 	loginInURL = regexp.MustCompile(`:\\?/\\?/[^\s"/@:]*(:[^\s"@]*)?@`)
 )
 
+// mentionsSecret reports whether text, the path or data of another application's znode, looks like
+// it contains a secret.
 func mentionsSecret(text string) bool {
 	lower := strings.ToLower(text)
 	hasWord := slices.ContainsFunc(foreignSecretWords, func(w string) bool { return strings.Contains(lower, w) })
@@ -92,12 +114,17 @@ func SecretSettings(path string, data []byte) (config map[string]string, secret 
 	case ref.Kind != ConfigEntityZnode:
 		return nil, nil, true
 	}
-	root, ok, _ := readLenientJSON(path, data)
-	list := root.get("config")
+
+	// DecodeConfig treats malformed data as an empty config, so check the JSON's shape as well.
+	root, isJSON, _ := readLenientJSON(path, data)
+	configNode := root.get("config")
 	config, err := DecodeConfig(path, data)
-	if err != nil || !ok || list == nil || list.kind != jsonObject {
+	if err != nil || !isJSON || configNode == nil || configNode.kind != jsonObject {
+		// The secrets can't be picked out, so the znode is safe to show only if it belongs to a
+		// topic and contains none of secretWords.
 		return nil, nil, ref.Entity == ConfigTypeTopics && !IsSecret(string(data))
 	}
+
 	for name, value := range config {
 		if isSecretSetting(ref.Entity, name, value) {
 			secret = append(secret, name)
@@ -107,8 +134,9 @@ func SecretSettings(path string, data []byte) (config map[string]string, secret 
 	return config, secret, true
 }
 
-// quotesSecrets tells whether an error about a znode must not quote its data.
-func quotesSecrets(path, field string) bool {
+// mustMaskValue reports whether an error message about the given field of a znode must hide the
+// field's value, because it may be a secret.
+func mustMaskValue(path, field string) bool {
 	ref := ParsePath(path)
 	return ref.Kind == ConfigEntityZnode && (ref.Entity != ConfigTypeTopics || IsSecret(field))
 }

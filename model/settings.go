@@ -22,9 +22,13 @@ func FindSetting(key, topic string, broker int32, read func(path string) []byte)
 	if topic != "" {
 		paths = append([]string{TopicConfigPath(topic)}, paths...)
 	}
+
 	for _, path := range paths {
 		config, err := DecodeConfig(path, read(path))
-		if value, set := config[key]; err == nil && set {
+		if err != nil {
+			continue
+		}
+		if value, ok := config[key]; ok {
 			return value, path
 		}
 	}
@@ -32,28 +36,32 @@ func FindSetting(key, topic string, broker int32, read func(path string) []byte)
 }
 
 // UncleanChange returns the Input that notifies a controller of a change to the unclean election
-// config, or nil if no notification is needed. Call it after a config znode changes. The two
-// boolean arguments are the controller's previous default and the value in its server.properties.
+// config, or nil if no notification is needed. Call it after a config znode changes. The wasOn
+// argument is the controller's previous default, and staticOn is the value in its server.properties.
 //
 // The result is UncleanEnabled if the znode is a topic config that enables unclean election. If the
 // controller's default has changed, the result is UncleanEnabled or UncleanDisabled.
 // Kafka: TopicConfigHandler.processConfigChanges, DynamicLogConfig.reconfigure.
-func UncleanChange(changed ZnodeRef, controller int32, before, static bool, read func(path string) []byte) Input {
-	switch {
-	case changed.Entity == ConfigTypeTopics:
+func UncleanChange(changed ZnodeRef, controller int32, wasOn, staticOn bool, read func(path string) []byte) Input {
+	switch changed.Entity {
+	case ConfigTypeTopics:
 		path := TopicConfigPath(changed.Topic)
-		if config, err := DecodeConfig(path, read(path)); err == nil && IsOn(config[UncleanSetting]) {
+		config, err := DecodeConfig(path, read(path))
+		if err == nil && IsOn(config[UncleanSetting]) {
 			return &UncleanEnabled{Topic: changed.Topic}
 		}
-	case changed.Entity == ConfigTypeBrokers:
-		now := static
+
+	case ConfigTypeBrokers:
+		// A dynamic broker config overrides server.properties.
+		isOn := staticOn
 		if value, path := FindSetting(UncleanSetting, "", controller, read); path != "" {
-			now = IsOn(value)
+			isOn = IsOn(value)
 		}
-		if now && !before {
+
+		if isOn && !wasOn {
 			return &UncleanEnabled{}
 		}
-		if !now && before {
+		if !isOn && wasOn {
 			return &UncleanDisabled{}
 		}
 	}

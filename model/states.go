@@ -21,7 +21,12 @@ const (
 // PartitionStates lists the four partition states in Kafka's numeric order.
 var PartitionStates = []PartitionState{NewPartition, OnlinePartition, OfflinePartition, NonExistentPartition}
 
-var partitionStateNames = [...]string{"", "NewPartition", "OnlinePartition", "OfflinePartition", "NonExistentPartition"}
+var partitionStateNames = [...]string{
+	NewPartition:         "NewPartition",
+	OnlinePartition:      "OnlinePartition",
+	OfflinePartition:     "OfflinePartition",
+	NonExistentPartition: "NonExistentPartition",
+}
 
 // String returns Kafka's name for the state, or "" for NoPartitionState.
 func (s PartitionState) String() string { return partitionStateNames[s] }
@@ -43,11 +48,25 @@ const (
 )
 
 // ReplicaStates lists the seven replica states in Kafka's numeric order.
-var ReplicaStates = []ReplicaState{NewReplica, OnlineReplica, OfflineReplica, ReplicaDeletionStarted,
-	ReplicaDeletionSuccessful, ReplicaDeletionIneligible, NonExistentReplica}
+var ReplicaStates = []ReplicaState{
+	NewReplica,
+	OnlineReplica,
+	OfflineReplica,
+	ReplicaDeletionStarted,
+	ReplicaDeletionSuccessful,
+	ReplicaDeletionIneligible,
+	NonExistentReplica,
+}
 
-var replicaStateNames = [...]string{"", "NewReplica", "OnlineReplica", "OfflineReplica", "ReplicaDeletionStarted",
-	"ReplicaDeletionSuccessful", "ReplicaDeletionIneligible", "NonExistentReplica"}
+var replicaStateNames = [...]string{
+	NewReplica:                "NewReplica",
+	OnlineReplica:             "OnlineReplica",
+	OfflineReplica:            "OfflineReplica",
+	ReplicaDeletionStarted:    "ReplicaDeletionStarted",
+	ReplicaDeletionSuccessful: "ReplicaDeletionSuccessful",
+	ReplicaDeletionIneligible: "ReplicaDeletionIneligible",
+	NonExistentReplica:        "NonExistentReplica",
+}
 
 // String returns Kafka's name for the state, or "" for NoReplicaState.
 func (s ReplicaState) String() string { return replicaStateNames[s] }
@@ -64,19 +83,19 @@ type Graph[S comparable] struct {
 
 // Allows reports whether the transition from the first state to the second is legal.
 func (g *Graph[S]) Allows(from, to S) bool {
-	return slices.Contains(g.Edges, Edge[S]{from, to})
+	return slices.Contains(g.Edges, Edge[S]{From: from, To: to})
 }
 
 // Before returns the states that have a legal transition to the given state, in the order of g.States.
 // Kafka: PartitionState.validPreviousStates, ReplicaState.validPreviousStates.
 func (g *Graph[S]) Before(to S) []S {
-	var out []S
-	for _, s := range g.States {
-		if g.Allows(s, to) {
-			out = append(out, s)
+	var previous []S
+	for _, from := range g.States {
+		if g.Allows(from, to) {
+			previous = append(previous, from)
 		}
 	}
-	return out
+	return previous
 }
 
 // PartitionGraph holds the 8 legal transitions of the partition state machine.
@@ -84,9 +103,16 @@ var PartitionGraph = &Graph[PartitionState]{
 	States: PartitionStates,
 	Edges: []Edge[PartitionState]{
 		{NonExistentPartition, NewPartition},
-		{NewPartition, OnlinePartition}, {NewPartition, OfflinePartition},
-		{OnlinePartition, OnlinePartition}, {OnlinePartition, OfflinePartition},
-		{OfflinePartition, OnlinePartition}, {OfflinePartition, OfflinePartition}, {OfflinePartition, NonExistentPartition},
+
+		{NewPartition, OnlinePartition},
+		{NewPartition, OfflinePartition},
+
+		{OnlinePartition, OnlinePartition},
+		{OnlinePartition, OfflinePartition},
+
+		{OfflinePartition, OnlinePartition},
+		{OfflinePartition, OfflinePartition},
+		{OfflinePartition, NonExistentPartition},
 	},
 }
 
@@ -95,18 +121,30 @@ var ReplicaGraph = &Graph[ReplicaState]{
 	States: ReplicaStates,
 	Edges: []Edge[ReplicaState]{
 		{NonExistentReplica, NewReplica},
-		{NewReplica, OnlineReplica}, {NewReplica, OfflineReplica},
-		{OnlineReplica, OnlineReplica}, {OnlineReplica, OfflineReplica},
-		{OfflineReplica, OnlineReplica}, {OfflineReplica, OfflineReplica},
-		{OfflineReplica, ReplicaDeletionStarted}, {OfflineReplica, ReplicaDeletionIneligible},
-		{ReplicaDeletionStarted, ReplicaDeletionSuccessful}, {ReplicaDeletionStarted, ReplicaDeletionIneligible},
+
+		{NewReplica, OnlineReplica},
+		{NewReplica, OfflineReplica},
+
+		{OnlineReplica, OnlineReplica},
+		{OnlineReplica, OfflineReplica},
+
+		{OfflineReplica, OnlineReplica},
+		{OfflineReplica, OfflineReplica},
+		{OfflineReplica, ReplicaDeletionStarted},
+		{OfflineReplica, ReplicaDeletionIneligible},
+
+		{ReplicaDeletionStarted, ReplicaDeletionSuccessful},
+		{ReplicaDeletionStarted, ReplicaDeletionIneligible},
+
 		{ReplicaDeletionSuccessful, NonExistentReplica},
-		{ReplicaDeletionIneligible, OnlineReplica}, {ReplicaDeletionIneligible, OfflineReplica},
+
+		{ReplicaDeletionIneligible, OnlineReplica},
+		{ReplicaDeletionIneligible, OfflineReplica},
 	},
 }
 
 // Parse returns the state with the given Kafka name, such as "OnlinePartition", and reports whether
-// there is one.
+// there is one. S must implement fmt.Stringer, as PartitionState and ReplicaState do.
 func (g *Graph[S]) Parse(name string) (state S, ok bool) {
 	for _, s := range g.States {
 		if any(s).(fmt.Stringer).String() == name {

@@ -1,13 +1,11 @@
 package model
 
-import (
-	"fmt"
-	"strings"
-)
+import "fmt"
 
 // A Step is an action that the controller is about to take. The environment performs it and returns
 // a Result. Every Step is a pointer to a value that must not be modified.
 type Step interface {
+	// Grain classifies the step, so that the debugger can pause at coarser or finer intervals.
 	Grain() Grain
 	// String returns a one-line description for the log.
 	String() string
@@ -32,7 +30,11 @@ const (
 	ControllerItself
 )
 
-var machineNames = [...]string{"", "PartitionStateMachine", "ReplicaStateMachine", "Controller"}
+var machineNames = [...]string{
+	PartitionStateMachine: "PartitionStateMachine",
+	ReplicaStateMachine:   "ReplicaStateMachine",
+	ControllerItself:      "Controller",
+}
 
 // String returns the name of the corresponding Kafka component, such as "ReplicaStateMachine".
 func (m Machine) String() string { return machineNames[m] }
@@ -41,7 +43,7 @@ func (m Machine) String() string { return machineNames[m] }
 type OpenBatch struct {
 	Machine  Machine
 	Target   string // name of the target state; empty for the controller's own batch
-	Subjects int
+	Subjects int    // number of partitions or replicas in the batch
 	Reason   string
 	Groups   []Group // the partitions or replicas in the batch
 }
@@ -59,7 +61,8 @@ const MembersKept = 200
 
 // Add counts r as a member of g and appends it to g.First if there is room.
 func (g *Group) Add(r Replica) {
-	if g.Total++; len(g.First) < MembersKept {
+	g.Total++
+	if len(g.First) < MembersKept {
 		g.First = append(g.First, r)
 	}
 }
@@ -71,9 +74,12 @@ type Origin []string
 
 // CloseBatch is the step just before a batch's requests are queued for the brokers.
 type CloseBatch struct {
-	Machine                                   Machine
-	LeaderAndIsr, UpdateMetadata, StopReplica int // number of brokers that get each type of request
-	Partitions                                int // number of partitions in the UpdateMetadata request
+	Machine Machine
+
+	// The number of brokers that get each type of request.
+	LeaderAndIsr, UpdateMetadata, StopReplica int
+
+	Partitions int // number of partitions in the UpdateMetadata request
 }
 
 // Elect is the step that announces the outcome of a partition's leader election. The election may
@@ -123,7 +129,7 @@ type RefusePartition struct {
 type RefuseReplica struct {
 	Replica
 	From, To ReplicaState
-	Invalid  bool
+	Invalid  bool // true if the transition is illegal, false if it was attempted and failed
 	Reason   string
 }
 
@@ -136,7 +142,11 @@ const (
 	IneligibleForDeletion
 )
 
-var deletionSetNames = [...]string{"", "topicsToBeDeleted", "topicsWithDeletionStarted", "topicsIneligibleForDeletion"}
+var deletionSetNames = [...]string{
+	ToBeDeleted:           "topicsToBeDeleted",
+	DeletionStarted:       "topicsWithDeletionStarted",
+	IneligibleForDeletion: "topicsIneligibleForDeletion",
+}
 
 // String returns Kafka's name for the set, such as "topicsToBeDeleted".
 func (s DeletionSet) String() string { return deletionSetNames[s] }
@@ -180,7 +190,7 @@ type Log struct {
 type Watch struct {
 	Path  string
 	Child bool // watch the znode's children instead of the znode itself
-	On    bool
+	On    bool // true to start handling changes, false to stop
 }
 
 // Call is the step that sends a batch of operations to ZooKeeper. Each operation gets its own result.
@@ -233,7 +243,7 @@ type Link struct {
 // Reply is the step that sends the response to a Request from a broker or client.
 type Reply struct {
 	RequestID uint64
-	Name      string
+	Name      string // the request's name
 	Response  Response
 }
 
@@ -251,7 +261,9 @@ type Alarm struct {
 type Probe struct{ Brokers []Broker }
 
 // Draw is the step that requests 16 random bytes, for use as a topic ID or for placing replicas.
-type Draw struct{ For string }
+type Draw struct {
+	For string // what the bytes are for, as shown in the log
+}
 
 func (*Begin) Grain() Grain           { return EventGrain }
 func (*End) Grain() Grain             { return EventGrain }
@@ -273,144 +285,16 @@ func (*Alarm) Grain() Grain           { return IOGrain }
 func (*Draw) Grain() Grain            { return IOGrain }
 func (*Probe) Grain() Grain           { return IOGrain }
 
-func (s *Begin) String() string { return "begin " + s.Event.Event.String() }
-
-func (s *End) String() string {
-	if s.Err != nil {
-		return "end " + s.Event.Event.String() + ": " + s.Err.Error()
-	}
-	return "end " + s.Event.Event.String()
-}
-
-func (s *OpenBatch) String() string {
-	if s.Target == "" {
-		return "open batch " + s.Machine.String()
-	}
-	return fmt.Sprintf("open batch %s -> %s (%d)", s.Machine, s.Target, s.Subjects)
-}
-
-func (s *CloseBatch) String() string {
-	return fmt.Sprintf("close batch %s: LeaderAndIsr to %d, UpdateMetadata to %d, StopReplica to %d brokers",
-		s.Machine, s.LeaderAndIsr, s.UpdateMetadata, s.StopReplica)
-}
-
-func (s *Elect) String() string { return fmt.Sprintf("elect %s %s", s.TopicPartition, &s.Verdict) }
-
-func (s *MovePartition) String() string {
-	if s.Assignment != nil {
-		return move("move partition "+s.TopicPartition.String(), s.From, s.To, s.Reason) + " with assigned replicas " + JoinIDs(s.Assignment.Replicas)
-	}
-	return move("move partition "+s.TopicPartition.String(), s.From, s.To, s.Reason)
-}
-
-func (s *MoveReplica) String() string {
-	return move("move replica "+s.Replica.String(), s.From, s.To, s.Reason)
-}
-
-func (s *RefusePartition) String() string {
-	return move(refused(s.Invalid)+" partition "+s.TopicPartition.String(), s.From, s.To, s.Reason)
-}
-
-func (s *RefuseReplica) String() string {
-	return move(refused(s.Invalid)+" replica "+s.Replica.String(), s.From, s.To, s.Reason)
-}
-
-func refused(invalid bool) string {
-	if invalid {
-		return "refuse"
-	}
-	return "fail"
-}
-
-func move(what string, from, to fmt.Stringer, reason string) string {
-	s := what + " " + from.String() + " -> " + to.String()
-	if reason != "" {
-		s += " (" + reason + ")"
-	}
-	return s
-}
-
-func (s *Mark) String() string {
-	sign := "+"
-	if !s.On {
-		sign = "-"
-	}
-	return fmt.Sprintf("mark %s %s%s (%s)", s.Topic, sign, s.Set, s.Reason)
-}
-
-func (s *Log) String() string { return "log " + s.Logger + " " + s.Level.String() + " " + s.Text }
-
-func (s *Watch) String() string {
-	verb, what := "watch", "node"
-	if !s.On {
-		verb = "unwatch"
-	}
-	if s.Child {
-		what = "children"
-	}
-	return fmt.Sprintf("%s %s %s", verb, what, s.Path)
-}
-
-func (s *Call) String() string {
-	var b strings.Builder
-	b.WriteString("call ")
-	for i := range s.Ops {
-		if i == 3 && len(s.Ops) > 4 {
-			fmt.Fprintf(&b, "; ... %d ops", len(s.Ops))
-			break
-		}
-		if i > 0 {
-			b.WriteString("; ")
-		}
-		b.WriteString(s.Ops[i].String())
-	}
-	if s.Atomic {
-		b.WriteString(" (one transaction)")
-	}
-	return b.String()
-}
-
-// String returns the operation's kind and path, followed by the expected version if there is one.
-func (o *Op) String() string {
-	s := o.Kind.String() + " " + o.Path
-	if o.Kind >= OpSet && o.Version != AnyVersion {
-		s += fmt.Sprintf(" v%d", o.Version)
-	}
-	return s
-}
-
-func (s *Send) String() string { return fmt.Sprintf("send to broker %d %s", s.Broker, s.Request) }
-
-func (s *Link) String() string {
-	if s.Up {
-		return fmt.Sprintf("link up broker %d", s.Broker.ID)
-	}
-	return fmt.Sprintf("link down broker %d", s.Broker.ID)
-}
-
-func (s *Reply) String() string { return fmt.Sprintf("reply #%d %s", s.RequestID, s.Name) }
-
-func (s *Alarm) String() string {
-	if s.Cancel {
-		return "cancel timer " + s.Name
-	}
-	return fmt.Sprintf("set timer %s to %d ms", s.Name, s.AfterMillis)
-}
-
-func (s *Draw) String() string { return "draw for " + s.For }
-
-func (s *Probe) String() string {
-	return "ask brokers [" + JoinIDs(BrokerIDs(s.Brokers)) + "] what they speak"
-}
-
-// A Result is the outcome of a step, reported by the code that executed it. The At field is the
-// Unix time in milliseconds. For a Call step, Ops holds one result per operation. If the call
-// produced no results, Code says why. For a Draw step, ID holds the random bytes.
+// A Result is the outcome of a step, reported by the code that executed it.
 type Result struct {
-	At   int64
+	At int64 // Unix time in milliseconds
+
+	// For a Call step, Ops holds one result per operation. If the call produced no results, Code
+	// says why.
 	Ops  []OpResult
 	Code Code
-	ID   Uuid
+
+	ID Uuid // for a Draw step, the random bytes
 }
 
 // An Aside holds the next step of an admin request that runs outside the event queue, such as a
@@ -446,16 +330,16 @@ func (r *Result) Failure() string {
 	if r.Code != CodeOK {
 		return r.Code.String()
 	}
+
 	for i := range r.Ops {
-		o := &r.Ops[i]
-		if o.Check != CodeOK {
-			return "fenced: " + o.Check.String()
-		}
-		if o.Code != CodeOK {
-			if len(r.Ops) == 1 {
-				return o.Code.String()
-			}
-			return fmt.Sprintf("op %d: %s", i+1, o.Code)
+		op := &r.Ops[i]
+		switch {
+		case op.Check != CodeOK:
+			return "fenced: " + op.Check.String()
+		case op.Code != CodeOK && len(r.Ops) == 1:
+			return op.Code.String()
+		case op.Code != CodeOK:
+			return fmt.Sprintf("op %d: %s", i+1, op.Code)
 		}
 	}
 	return ""

@@ -31,8 +31,11 @@ func (t Transition) String() string {
 func (t Transition) Illegal(v *View) bool {
 	if t.Broker == NoBroker {
 		from := v.PartitionState(t.TopicPartition)
-		return from != NoPartitionState && t.ToPartition != NoPartitionState && !PartitionGraph.Allows(from, t.ToPartition)
+		bothKnown := from != NoPartitionState && t.ToPartition != NoPartitionState
+		return bothKnown && !PartitionGraph.Allows(from, t.ToPartition)
 	}
+
 	from := v.ReplicaState(t.Replica())
-	return from != NoReplicaState && t.ToReplica != NoReplicaState && !ReplicaGraph.Allows(from, t.ToReplica)
+	bothKnown := from != NoReplicaState && t.ToReplica != NoReplicaState
+	return bothKnown && !ReplicaGraph.Allows(from, t.ToReplica)
 }

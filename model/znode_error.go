@@ -48,7 +48,7 @@ func (e *DecodeError) Error() string { return "znode " + Printable(e.Path) + ": 
 // Problem returns the error message without the znode's path. It masks values that may be secrets.
 func (e *DecodeError) Problem() string {
 	value := e.Value
-	if quotesSecrets(e.Path, e.Field) {
+	if mustMaskValue(e.Path, e.Field) {
 		value = "***"
 	}
 	var b strings.Builder

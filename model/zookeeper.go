@@ -27,34 +27,50 @@ const (
 	CodeReconfigDisabled        Code = -123
 	CodeQuotaExceeded           Code = -125
 	CodeThrottledOp             Code = -127
+
 	// CodeReadOnlyMode means that kstate itself blocked the operation because it wasn't permitted
 	// to make that write. It is not one of ZooKeeper's codes.
 	CodeReadOnlyMode Code = -1001
 )
 
 var codeNames = map[Code]string{
-	CodeOK: "OK", CodeSystemError: "SYSTEMERROR", CodeRuntimeInconsistency: "RUNTIMEINCONSISTENCY", CodeConnectionLoss: "CONNECTIONLOSS",
-	CodeMarshallingError: "MARSHALLINGERROR", CodeUnimplemented: "UNIMPLEMENTED", CodeBadArguments: "BADARGUMENTS",
-	CodeNoNode: "NONODE", CodeNoAuth: "NOAUTH", CodeBadVersion: "BADVERSION",
-	CodeNoChildrenForEphemerals: "NOCHILDRENFOREPHEMERALS", CodeNodeExists: "NODEEXISTS", CodeNotEmpty: "NOTEMPTY",
-	CodeSessionExpired: "SESSIONEXPIRED", CodeInvalidACL: "INVALIDACL", CodeAuthFailed: "AUTHFAILED",
-	CodeSessionMoved: "SESSIONMOVED", CodeNoWatcher: "NOWATCHER", CodeReconfigDisabled: "RECONFIGDISABLED", CodeQuotaExceeded: "QUOTAEXCEEDED",
-	CodeThrottledOp: "THROTTLEDOP", CodeReadOnlyMode: "READONLYMODE",
+	CodeOK:                      "OK",
+	CodeSystemError:             "SYSTEMERROR",
+	CodeRuntimeInconsistency:    "RUNTIMEINCONSISTENCY",
+	CodeConnectionLoss:          "CONNECTIONLOSS",
+	CodeMarshallingError:        "MARSHALLINGERROR",
+	CodeUnimplemented:           "UNIMPLEMENTED",
+	CodeBadArguments:            "BADARGUMENTS",
+	CodeNoNode:                  "NONODE",
+	CodeNoAuth:                  "NOAUTH",
+	CodeBadVersion:              "BADVERSION",
+	CodeNoChildrenForEphemerals: "NOCHILDRENFOREPHEMERALS",
+	CodeNodeExists:              "NODEEXISTS",
+	CodeNotEmpty:                "NOTEMPTY",
+	CodeSessionExpired:          "SESSIONEXPIRED",
+	CodeInvalidACL:              "INVALIDACL",
+	CodeAuthFailed:              "AUTHFAILED",
+	CodeSessionMoved:            "SESSIONMOVED",
+	CodeNoWatcher:               "NOWATCHER",
+	CodeReconfigDisabled:        "RECONFIGDISABLED",
+	CodeQuotaExceeded:           "QUOTAEXCEEDED",
+	CodeThrottledOp:             "THROTTLEDOP",
+	CodeReadOnlyMode:            "READONLYMODE",
 }
 
 // String returns ZooKeeper's name for the code, such as "NONODE".
 func (c Code) String() string {
-	if n, ok := codeNames[c]; ok {
-		return n
+	if name, ok := codeNames[c]; ok {
+		return name
 	}
 	return fmt.Sprintf("CODE(%d)", int32(c))
 }
 
 // ParseCode returns the result code with the given name, such as "NONODE".
 func ParseCode(name string) (Code, error) {
-	for c, n := range codeNames {
-		if n == name {
-			return c, nil
+	for code, codeName := range codeNames {
+		if codeName == name {
+			return code, nil
 		}
 	}
 	return 0, fmt.Errorf("%q is not a ZooKeeper result code", name)
@@ -62,10 +78,10 @@ func ParseCode(name string) (Code, error) {
 
 // A Stat holds ZooKeeper's metadata for a znode.
 type Stat struct {
-	Czxid, Mzxid, Pzxid         int64
-	Ctime, Mtime                int64 // Unix time in milliseconds
-	Version, CVersion, AVersion int32
-	EphemeralOwner              int64
+	Czxid, Mzxid, Pzxid         int64 // zxids of the creation, the last write and the last child change
+	Ctime, Mtime                int64 // Unix times of the creation and the last write, in milliseconds
+	Version, CVersion, AVersion int32 // versions of the data, the list of children and the ACL
+	EphemeralOwner              int64 // ID of the owning session, or 0 if the znode is persistent
 	NumChildren                 int32
 }
 
@@ -91,7 +107,7 @@ var opNames = [...]string{"get", "exists", "children", "create", "set", "delete"
 func (k OpKind) String() string { return opNames[k] }
 
 // Writes reports whether k is OpCreate, OpSet or OpDelete.
-func (k OpKind) Writes() bool { return k >= OpCreate && k <= OpDelete }
+func (k OpKind) Writes() bool { return k == OpCreate || k == OpSet || k == OpDelete }
 
 // An Op is a ZooKeeper operation on one znode. A nil Data field stands for null data. For a set,
 // delete or check operation, Version is the expected data version. If Watch is true, a read
@@ -130,7 +146,12 @@ const (
 	NodeChildrenChanged
 )
 
-var watchNames = [...]string{"", "NodeCreated", "NodeDeleted", "NodeDataChanged", "NodeChildrenChanged"}
+var watchKindNames = [...]string{
+	NodeCreated:         "NodeCreated",
+	NodeDeleted:         "NodeDeleted",
+	NodeDataChanged:     "NodeDataChanged",
+	NodeChildrenChanged: "NodeChildrenChanged",
+}
 
 // String returns ZooKeeper's name for the event type, such as "NodeCreated".
-func (k WatchKind) String() string { return watchNames[k] }
+func (k WatchKind) String() string { return watchKindNames[k] }
