@@ -1,9 +1,9 @@
 package model
 
 import (
+	"cmp"
 	"math"
 	"strconv"
-	"strings"
 )
 
 // A PartitionReassignment is one entry in /admin/reassign_partitions.
@@ -20,15 +20,21 @@ type PartitionReassignment struct {
 func EncodeReassignPartitions(list []PartitionReassignment) []byte {
 	var w jsonWriter
 	w.open('{').int("version", 1).array("partitions")
-	for _, e := range list {
-		w.sep()
-		w.open('{').str("topic", e.Topic).int("partition", int64(e.Partition)).ints("replicas", e.Replicas).close('}')
+	for _, entry := range list {
+		w.beginItem()
+		w.open('{')
+		w.str("topic", entry.Topic)
+		w.int("partition", int64(entry.Partition))
+		w.ints("replicas", entry.Replicas)
+		w.close('}')
 	}
 	return w.close(']').close('}').b
 }
 
 // DecodeReassignPartitions decodes /admin/reassign_partitions. If a partition has several entries,
-// the last one wins.
+// the last one wins. The data looks like this:
+//
+//	{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[2,3]}]}
 //
 // Kafka parses this znode differently from the others. An unknown field is an error, but types are
 // checked loosely, so numbers may be quoted, fractions are truncated, and a missing or null
@@ -41,171 +47,209 @@ func DecodeReassignPartitions(path string, data []byte) ([]PartitionReassignment
 	if data == nil {
 		return nil, &DecodeError{Path: path, Category: NullPayload}
 	}
-	root, bad := parseFirstJSON(data, true)
-	if bad == nil && root.kind == jsonMissing {
-		bad = &jsonSyntaxError{what: "there is no content"}
+
+	root, syntaxErr := parseJSONWithDuplicateKeys(data)
+	if syntaxErr == nil && root.kind == jsonMissing {
+		syntaxErr = &jsonSyntaxError{reason: "there is no content"}
 	}
-	if bad != nil {
-		e := notJSON(path, data, bad)
-		e.Ignored = !bad.thrown
-		return nil, e
+	if syntaxErr != nil {
+		err := notJSONError(path, data, syntaxErr)
+		err.Ignored = !syntaxErr.isIOError
+		return nil, err
 	}
-	b := binder{fieldReader: newFieldReader(path, &root)}
+
+	b := jacksonBinder{newFieldReader(path, &root)}
 	if b.err != nil {
+		// The root is not an object. That is a binding error, unless the root is null.
 		b.err.Ignored = root.kind != jsonNull
 		return nil, b.err
 	}
-	entries := b.entries()
-	b.adopt(entries.late)
+
+	bound := b.bindReassignments()
 	if b.err != nil {
 		return nil, b.err
 	}
-	return entries.list, nil
+	if bound.nullErr != nil {
+		return nil, bound.nullErr
+	}
+	return bound.entries, nil
 }
 
-// boundReassignments collects the entries decoded from /admin/reassign_partitions. A later entry
-// for the same partition replaces the earlier one in place.
+// A jacksonBinder decodes JSON fields as Jackson's data binding does when Kafka reads
+// /admin/reassign_partitions. If a field is repeated, every occurrence is checked and the last one
+// wins.
+//
+// Kafka notices errors in this znode at three stages, with different effects:
+//
+//  1. Binding fails on an unknown field or a value of the wrong type. The controller ignores the
+//     znode. The binder records these errors in its err field.
+//  2. Reading the bound objects fails on a null or missing list, or a null entry. The controller's
+//     event fails. These errors go in boundReassignments.nullErr.
+//  3. A replica that is not an int fails only when its entry is used. That error goes in
+//     PartitionReassignment.Unusable.
+type jacksonBinder struct{ *fieldReader }
+
+// boundReassignments collects the entries decoded from /admin/reassign_partitions.
 type boundReassignments struct {
-	list []PartitionReassignment
-	at   map[TopicPartition]int
-	late fieldReader // errors that Kafka finds only after the binding
+	entries   []PartitionReassignment
+	positions map[TopicPartition]int // index of each partition in entries
+	nullErr   *DecodeError           // the first error of stage 2
 }
 
-func (x *boundReassignments) add(e PartitionReassignment) {
-	if k, ok := x.at[e.TopicPartition]; ok {
-		x.list[k] = e
+// put appends an entry, or replaces the earlier entry for the same partition in place.
+func (bound *boundReassignments) put(entry PartitionReassignment) {
+	if i, ok := bound.positions[entry.TopicPartition]; ok {
+		bound.entries[i] = entry
 		return
 	}
-	x.at[e.TopicPartition] = len(x.list)
-	x.list = append(x.list, e)
+	bound.positions[entry.TopicPartition] = len(bound.entries)
+	bound.entries = append(bound.entries, entry)
 }
 
-// A binder decodes JSON fields as Jackson's data binding does. If a field is repeated, every
-// occurrence is checked and the last one wins.
-type binder struct{ *fieldReader }
-
-// refuse is an error of the binding, which Kafka's controller ignores.
-func (b binder) refuse(field, value string, category DecodeCategory, reason string) {
-	b.fail(field, value, category, reason).Ignored = true
+// failBinding records an error of stage 1, which Kafka's controller ignores.
+func (b jacksonBinder) failBinding(field string, n *jsonNode, category DecodeCategory, reason string) {
+	err := b.fail(field, n.raw, category, reason)
+	err.Ignored = true
 }
 
-func (b binder) entries() boundReassignments {
-	none := boundReassignments{late: fieldReader{path: b.path}}
-	none.late.fail("partitions", "", MissingField, "")
-	out := none
+// bindReassignments binds the znode's root object.
+func (b jacksonBinder) bindReassignments() boundReassignments {
+	withoutList := boundReassignments{nullErr: b.newError("partitions", "", MissingField, "")}
+
+	bound := withoutList
 	for i, key := range b.obj.keys {
-		switch n := &b.obj.kids[i]; {
-		case key == "version":
-			b.boundInt32(key, n)
-		case key != "partitions":
-			b.refuse(key, n.raw, UnknownField, "known are version and partitions")
-		case n.kind == jsonArray:
-			out = b.entryList(n)
-		case n.kind == jsonNull:
-			out = none
-		default:
-			b.refuse(key, n.raw, WrongType, "it is "+n.kind.String()+", not an array")
-		}
-	}
-	return out
-}
-
-func (b binder) entryList(n *jsonNode) boundReassignments {
-	out := boundReassignments{at: make(map[TopicPartition]int, len(n.kids)), late: fieldReader{path: b.path}}
-	for i := range n.kids {
-		name, kid := "partitions"+index(i), &n.kids[i]
-		switch kid.kind {
-		case jsonObject:
-			in := binder{&fieldReader{path: b.path, prefix: name + ".", obj: kid}}
-			late := fieldReader{path: b.path, prefix: name + "."}
-			out.add(in.entry(&late))
-			b.adopt(*in.fieldReader)
-			out.late.adopt(late)
-		case jsonNull:
-			out.late.fail(name, kid.raw, WrongType, "an entry is null")
-		default:
-			b.refuse(name, kid.raw, WrongType, "it is "+kid.kind.String()+", not an object")
-		}
-	}
-	return out
-}
-
-// entry reads one entry. The types of its replicas matter only when they are used, but
-// that they are missing is always an error.
-func (b binder) entry(late *fieldReader) (e PartitionReassignment) {
-	var replicas *jsonNode
-	for i, key := range b.obj.keys {
-		switch n := &b.obj.kids[i]; key {
-		case "topic":
-			e.Topic = b.boundString(key, n)
-		case "partition":
-			e.Partition = b.boundInt32(key, n)
-		case "replicas":
-			replicas = n
-			if n.kind != jsonArray && n.kind != jsonNull {
-				b.refuse(key, n.raw, WrongType, "it is "+n.kind.String()+", not an array")
+		value := &b.obj.children[i]
+		switch key {
+		case "version":
+			b.bindInt32(key, value) // only the type is checked
+		case "partitions":
+			switch value.kind {
+			case jsonArray:
+				bound = b.bindEntries(value)
+			case jsonNull:
+				bound = withoutList
+			default:
+				b.failBinding(key, value, WrongType, "it is "+value.kind.String()+", not an array")
 			}
 		default:
-			b.refuse(key, n.raw, UnknownField, "known are topic, partition and replicas")
+			b.failBinding(key, value, UnknownField, "known are version and partitions")
+		}
+	}
+	return bound
+}
+
+// bindEntries binds the array in the "partitions" field.
+func (b jacksonBinder) bindEntries(array *jsonNode) boundReassignments {
+	bound := boundReassignments{positions: make(map[TopicPartition]int, len(array.children))}
+	for i := range array.children {
+		element := &array.children[i]
+		name := "partitions" + indexSuffix(i)
+
+		var nullErr *DecodeError
+		switch element.kind {
+		case jsonObject:
+			inner := jacksonBinder{&fieldReader{path: b.path, prefix: name + ".", obj: element}}
+			var entry PartitionReassignment
+			entry, nullErr = inner.bindEntry()
+			bound.put(entry)
+			b.recordError(inner.err)
+		case jsonNull:
+			nullErr = b.newError(name, element.raw, WrongType, "an entry is null")
+		default:
+			b.failBinding(name, element, WrongType, "it is "+element.kind.String()+", not an object")
+		}
+		bound.nullErr = cmp.Or(bound.nullErr, nullErr)
+	}
+	return bound
+}
+
+// bindEntry binds the object for one partition. It sets nullErr if the replicas are missing or null.
+func (b jacksonBinder) bindEntry() (entry PartitionReassignment, nullErr *DecodeError) {
+	var replicas *jsonNode
+	for i, key := range b.obj.keys {
+		value := &b.obj.children[i]
+		switch key {
+		case "topic":
+			entry.Topic = b.bindString(key, value)
+		case "partition":
+			entry.Partition = b.bindInt32(key, value)
+		case "replicas":
+			replicas = value
+			if value.kind != jsonArray && value.kind != jsonNull {
+				b.failBinding(key, value, WrongType, "it is "+value.kind.String()+", not an array")
+			}
+		default:
+			b.failBinding(key, value, UnknownField, "known are topic, partition and replicas")
 		}
 	}
 	if replicas == nil || replicas.kind == jsonNull {
-		late.fail("replicas", "", MissingField, "")
-		return e
+		return entry, b.newError("replicas", "", MissingField, "")
 	}
-	use := fieldReader{path: b.path, prefix: b.prefix}
-	for i := range replicas.kids {
-		kid := &replicas.kids[i]
-		if kid.kind != jsonInt && kid.kind != jsonNull {
-			use.wrongType("replicas"+index(i), kid, "an int")
+
+	// Use a separate reader, because a bad replica affects only this entry (stage 3).
+	replicaReader := fieldReader{path: b.path, prefix: b.prefix}
+	for i := range replicas.children {
+		replica := &replicas.children[i]
+		if replica.kind != jsonInt && replica.kind != jsonNull {
+			replicaReader.wrongType("replicas"+indexSuffix(i), replica, "an int")
 		}
-		e.Replicas = append(e.Replicas, int32(kid.num)) // null is 0
+		entry.Replicas = append(entry.Replicas, int32(replica.num)) // null counts as broker 0
 	}
-	e.Unusable = use.err
-	return e
+	entry.Unusable = replicaReader.err
+	return entry, nil
 }
 
-func (b binder) boundString(field string, n *jsonNode) string {
+// bindString converts n to a string. A number or boolean becomes its text, and null becomes "".
+func (b jacksonBinder) bindString(field string, n *jsonNode) string {
 	switch n.kind {
 	case jsonString:
 		return n.text
-	case jsonArray, jsonObject:
-		b.refuse(field, n.raw, WrongType, "it is "+n.kind.String()+", not a string")
 	case jsonNull:
 		return ""
+	case jsonArray, jsonObject:
+		b.failBinding(field, n, WrongType, "it is "+n.kind.String()+", not a string")
 	}
 	return n.raw
 }
 
-// boundInt32 accepts numbers, whose fractions are cut off, numbers in quotes, and null or
-// an empty string for 0.
-func (b binder) boundInt32(field string, n *jsonNode) int32 {
+// bindInt32 converts n to an int32. It truncates fractions, accepts numbers in quotes, and treats
+// null, "null" and an empty string as 0.
+func (b jacksonBinder) bindInt32(field string, n *jsonNode) int32 {
 	switch n.kind {
 	case jsonInt:
 		return int32(n.num)
+
 	case jsonNull:
 		return 0
+
 	case jsonDouble:
-		if f, err := strconv.ParseFloat(n.raw, 64); err == nil && f > math.MinInt32-1 && f < math.MaxInt32+1 {
-			return int32(f)
+		f, err := strconv.ParseFloat(n.raw, 64)
+		fitsWhenTruncated := f > math.MinInt32-1 && f < math.MaxInt32+1
+		if err != nil || !fitsWhenTruncated {
+			b.failBinding(field, n, OutOfRange, "it does not fit 32 bits")
+			return 0
 		}
-		b.refuse(field, n.raw, OutOfRange, "it does not fit 32 bits")
-	case jsonLong, jsonBig:
-		b.refuse(field, n.raw, OutOfRange, "it does not fit 32 bits")
+		return int32(f)
+
+	case jsonLong, jsonBigInt:
+		b.failBinding(field, n, OutOfRange, "it does not fit 32 bits")
+		return 0
+
 	case jsonString:
-		text := strings.TrimFunc(n.text, func(c rune) bool { return c <= ' ' })
+		text := javaTrim(n.text)
 		if text == "" || text == "null" {
 			return 0
 		}
-		v, bad := parseJavaInt(text, 32)
-		if bad != "" {
-			b.refuse(field, n.raw, bad, "the text is not a number of 32 bits")
+		value, problem := parseJavaInt(text, 32)
+		if problem != "" {
+			b.failBinding(field, n, problem, "the text is not a number of 32 bits")
 		}
-		return int32(v)
+		return int32(value)
+
 	default:
-		b.refuse(field, n.raw, WrongType, "it is "+n.kind.String()+", not a number")
+		b.failBinding(field, n, WrongType, "it is "+n.kind.String()+", not a number")
+		return 0
 	}
-	return 0
 }
 
 // EncodePreferredReplicaElection returns the data for /admin/preferred_replica_election.
@@ -219,44 +263,49 @@ func DecodePreferredReplicaElection(path string, data []byte) ([]TopicPartition,
 	return decodePartitionList(path, data)
 }
 
+// encodePartitionList writes the format shared by preferred replica elections and ISR change
+// notifications: {"version":1,"partitions":[{"topic":"orders","partition":0}]}.
 func encodePartitionList(list []TopicPartition) []byte {
 	var w jsonWriter
 	w.open('{').int("version", 1).array("partitions")
 	for _, tp := range list {
-		w.sep()
+		w.beginItem()
 		w.open('{').str("topic", tp.Topic).int("partition", int64(tp.Partition)).close('}')
 	}
 	return w.close(']').close('}').b
 }
 
+// decodePartitionList reads the format that encodePartitionList writes, and drops duplicates.
 func decodePartitionList(path string, data []byte) ([]TopicPartition, error) {
-	root, ok, bad := readLenientJSON(path, data)
-	if bad != nil {
-		return nil, bad
+	root, isJSON, jsonErr := readLenientJSON(path, data)
+	if jsonErr != nil {
+		return nil, jsonErr
 	}
-	if !ok {
+	if !isJSON {
 		return nil, nil
 	}
+
 	r := newFieldReader(path, &root)
-	n := r.need("partitions")
-	if n == nil {
+	array := r.required("partitions")
+	if array == nil {
 		return nil, r.err
 	}
-	if n.kind != jsonArray {
-		return nil, r.wrongType("partitions", n, "an array")
+	if array.kind != jsonArray {
+		return nil, r.wrongType("partitions", array, "an array")
 	}
-	var out []TopicPartition
-	seen := make(map[TopicPartition]bool, len(n.kids))
-	for i := range n.kids {
-		in := r.within("partitions"+index(i), &n.kids[i])
-		tp := TP(in.str("topic"), in.int32("partition"))
-		if in.err != nil {
-			return nil, in.err
+
+	var partitions []TopicPartition
+	seen := make(map[TopicPartition]bool, len(array.children))
+	for i := range array.children {
+		entry := r.nested("partitions"+indexSuffix(i), &array.children[i])
+		tp := TP(entry.str("topic"), entry.int32("partition"))
+		if entry.err != nil {
+			return nil, entry.err
 		}
 		if !seen[tp] {
 			seen[tp] = true
-			out = append(out, tp)
+			partitions = append(partitions, tp)
 		}
 	}
-	return out, nil
+	return partitions, nil
 }

@@ -17,7 +17,8 @@ type BrokerRegistration struct {
 	Timestamp string // Unix time in milliseconds, or ""; ignored by Kafka
 }
 
-// securityProtocols are the listener names that need no protocol map.
+// securityProtocols lists Kafka's security protocols. In a registration without a protocol map, they
+// are also the only valid listener names.
 // Kafka: SecurityProtocol, SocketServerConfigs.DEFAULT_NAME_TO_SECURITY_PROTO.
 var securityProtocols = []string{"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}
 
@@ -34,199 +35,246 @@ func EncodeBroker(b *Broker, version, jmxPort int32, timestampMs int64) []byte {
 	if version >= 4 {
 		writeProtocolMap(&w, b.Endpoints)
 	}
+
 	w.array("endpoints")
 	for _, e := range b.Endpoints {
-		w.sep()
+		w.beginItem()
 		w.b = appendJSONString(w.b, e.String())
 	}
 	w.close(']')
+
 	if version >= 3 && b.Rack != "" {
 		w.str("rack", b.Rack)
 	}
-	plain := Endpoint{Port: -1}
+	w.int("jmx_port", int64(jmxPort))
+
+	plaintext := Endpoint{Port: -1}
 	if i := slices.IndexFunc(b.Endpoints, func(e Endpoint) bool { return e.Protocol == "PLAINTEXT" }); i >= 0 {
-		plain = b.Endpoints[i]
+		plaintext = b.Endpoints[i]
 	}
-	w.int("jmx_port", int64(jmxPort)).int("port", int64(plain.Port))
-	if plain.Host == "" {
+	w.int("port", int64(plaintext.Port))
+	if plaintext.Host == "" {
 		w.null("host")
 	} else {
-		w.str("host", plain.Host)
+		w.str("host", plaintext.Host)
 	}
-	return w.int("version", int64(version)).str("timestamp", strconv.FormatInt(timestampMs, 10)).close('}').b
+
+	w.int("version", int64(version))
+	w.str("timestamp", strconv.FormatInt(timestampMs, 10))
+	return w.close('}').b
 }
 
 func writeSupportedFeatures(w *jsonWriter, features map[string]VersionRange) {
 	w.object("features")
 	for _, name := range slices.Sorted(maps.Keys(features)) {
-		r := features[name]
-		w.object(name).int("min_version", int64(r.Min)).int("max_version", int64(r.Max)).close('}')
+		versions := features[name]
+		w.object(name)
+		w.int("min_version", int64(versions.Min))
+		w.int("max_version", int64(versions.Max))
+		w.close('}')
 	}
 	w.close('}')
 }
 
-// writeProtocolMap has one entry for each listener name. If a name occurs twice, the last
-// endpoint counts.
+// writeProtocolMap writes each listener's security protocol. If several endpoints have the same
+// listener name, the entry has the position of the first one and the protocol of the last.
 func writeProtocolMap(w *jsonWriter, endpoints []Endpoint) {
 	w.object("listener_security_protocol_map")
 	for i, e := range endpoints {
-		same := func(o Endpoint) bool { return o.Listener == e.Listener }
-		if slices.ContainsFunc(endpoints[:i], same) {
+		if includesListener(endpoints[:i], e.Listener) {
 			continue
 		}
-		for _, o := range endpoints[i:] {
-			if same(o) {
-				e = o
+
+		protocol := e.Protocol
+		for _, later := range endpoints[i+1:] {
+			if later.Listener == e.Listener {
+				protocol = later.Protocol
 			}
 		}
-		w.str(e.Listener, e.Protocol)
+		w.str(e.Listener, protocol)
 	}
 	w.close('}')
+}
+
+func includesListener(endpoints []Endpoint, listener string) bool {
+	return slices.ContainsFunc(endpoints, func(e Endpoint) bool { return e.Listener == listener })
 }
 
 // DecodeBroker decodes a broker registration znode of any version. The broker ID comes from the
 // last element of path, and is -1 if that is not a number.
 // Kafka: BrokerIdZNode.decode.
 func DecodeBroker(path string, data []byte) (BrokerRegistration, error) {
-	root, bad := readJSON(path, data)
-	if bad != nil {
-		return BrokerRegistration{}, bad
+	root, jsonErr := readJSON(path, data)
+	if jsonErr != nil {
+		return BrokerRegistration{}, jsonErr
 	}
+
 	r := newFieldReader(path, &root)
-	reg := BrokerRegistration{Version: r.int32("version"), JMXPort: r.int32("jmx_port")}
-	reg.ID = -1
+	reg := BrokerRegistration{
+		Version:   r.int32("version"),
+		JMXPort:   r.int32("jmx_port"),
+		Timestamp: stringFieldOrEmpty(&root, "timestamp"),
+	}
+	if r.err != nil {
+		return BrokerRegistration{}, r.err
+	}
+
+	reg.ID = NoBroker
 	if id, ok := ParseID(ChildName(path)); ok {
 		reg.ID = id
 	}
+
 	switch {
-	case r.err != nil:
 	case reg.Version < 1:
-		r.fail("version", root.get("version").raw, UnsupportedVersion, "versions begin at 1")
+		r.unsupportedVersion("versions begin at 1")
 	case reg.Version == 1:
-		reg.Endpoints = []Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: r.str("host"), Port: r.int32("port")}}
+		// Version 1 predates listeners, and has only a host and port.
+		reg.Endpoints = []Endpoint{{
+			Listener: "PLAINTEXT",
+			Protocol: "PLAINTEXT",
+			Host:     r.str("host"),
+			Port:     r.int32("port"),
+		}}
 	default:
-		reg.Endpoints = r.endpoints(r.protocols())
+		reg.Endpoints = r.endpoints(r.protocolsByListener())
 	}
-	if n := r.optional("rack"); n != nil {
-		reg.Rack = r.asString("rack", n)
+
+	if rack := r.optional("rack"); rack != nil {
+		reg.Rack = r.asString("rack", rack)
 	}
 	reg.Features = r.supportedFeatures()
 	if r.err != nil {
 		return BrokerRegistration{}, r.err
 	}
-	if n := root.get("timestamp"); n != nil && n.kind == jsonString {
-		reg.Timestamp = n.text
-	}
 	return reg, nil
 }
 
-// protocols reads the map from listener name to security protocol.
-func (r *fieldReader) protocols() map[string]string {
+// protocolsByListener reads the map from listener name to security protocol. If the field is
+// missing, each protocol's name maps to itself.
+func (r *fieldReader) protocolsByListener() map[string]string {
 	const field = "listener_security_protocol_map"
-	out := make(map[string]string, len(securityProtocols))
+	protocols := make(map[string]string, len(securityProtocols))
+
 	n := r.obj.get(field)
 	if n == nil {
-		for _, p := range securityProtocols {
-			out[p] = p
+		for _, protocol := range securityProtocols {
+			protocols[protocol] = protocol
 		}
-		return out
+		return protocols
 	}
-	in := r.within(field, n)
-	for i, listener := range in.obj.keys {
-		name := strings.ToUpper(in.asString(listener, &in.obj.kids[i]))
-		if !slices.Contains(securityProtocols, name) {
-			in.fail(listener, in.obj.kids[i].raw, InvalidValue, "it is none of "+strings.Join(securityProtocols, ", "))
+
+	inner := r.nested(field, n)
+	for i, listener := range inner.obj.keys {
+		value := &inner.obj.children[i]
+		protocol := strings.ToUpper(inner.asString(listener, value))
+		if !slices.Contains(securityProtocols, protocol) {
+			inner.fail(listener, value.raw, InvalidValue, "it is none of "+strings.Join(securityProtocols, ", "))
 		}
-		out[listener] = name
+		protocols[listener] = protocol
 	}
-	if r.err == nil {
-		r.err = in.err
-	}
-	return out
+	r.recordError(inner.err)
+	return protocols
 }
 
-// endpointPattern: listener, host with or without brackets, port.
-var endpointPattern = regexp.MustCompile(`^([^\n\r\x{85}\x{2028}\x{2029}]*)://\[?([0-9a-zA-Z\-%._:]*)\]?:(-?[0-9]+)$`)
+// endpointPattern matches an endpoint such as INTERNAL://kafka-1:9092, SSL://[::1]:9093 or
+// PLAINTEXT://:9092. It captures the listener name, the host without brackets, and the port.
+var endpointPattern = regexp.MustCompile(
+	`^([^\n\r\x{85}\x{2028}\x{2029}]*)` + // listener name: anything but Java's line terminators
+		`://\[?([0-9a-zA-Z\-%._:]*)\]?` + // host
+		`:(-?[0-9]+)$`) // port
 
-const regexpSpace = " \t\n\v\f\r"
+// javaRegexpSpaces holds the characters that \s matches in Java.
+const javaRegexpSpaces = " \t\n\v\f\r"
 
-// endpoints reads the list of endpoints. As in Kafka, one entry may contain several,
-// separated by commas. Addresses may occur twice, but listener names may not.
+// endpoints reads the list of endpoints, given each listener's security protocol. Addresses may be
+// repeated, but listener names may not.
 func (r *fieldReader) endpoints(protocols map[string]string) []Endpoint {
-	n := r.need("endpoints")
-	if n == nil || r.err != nil {
+	array := r.required("endpoints")
+	if r.err != nil {
 		return nil
 	}
-	joined := strings.Join(r.asStrings("endpoints", n), ",")
-	joined = strings.TrimFunc(joined, func(c rune) bool { return c <= ' ' })
-	var out []Endpoint
+
+	// Kafka joins the entries and splits them again, so one entry may hold several endpoints.
+	joined := javaTrim(strings.Join(r.asStrings("endpoints", array), ","))
+
+	var endpoints []Endpoint
 	for text := range strings.SplitSeq(joined, ",") {
-		if text = strings.Trim(text, regexpSpace); text == "" || r.err != nil {
+		text = strings.Trim(text, javaRegexpSpaces)
+		if text == "" {
 			continue
 		}
-		m := endpointPattern.FindStringSubmatch(text)
-		if m == nil {
-			r.fail("endpoints", text, InvalidValue, "it is not of the form LISTENER://host:port").Endpoint = NoEndpoint
-			continue
+
+		e := r.parseEndpoint(text, protocols)
+		if includesListener(endpoints, e.Listener) {
+			r.fail("endpoints", array.raw, InvalidValue, "there is more than one endpoint of listener "+e.Listener)
 		}
-		e := Endpoint{Listener: strings.ToUpper(m[1]), Host: m[2]}
-		port, bad := parseJavaInt(m[3], 32)
-		if bad != "" {
-			r.fail("endpoints", text, bad, "the port is not a number of 32 bits")
+		if r.err != nil {
+			return nil
 		}
-		e.Port = int32(port)
-		if strings.TrimSpace(e.Listener) == "" {
-			r.fail("endpoints", text, InvalidValue, "the listener name is blank").Endpoint = BlankListener
-		}
-		if e.Protocol = protocols[e.Listener]; e.Protocol == "" {
-			r.fail("endpoints", text, InvalidValue, "listener "+e.Listener+" has no security protocol")
-		}
-		if slices.ContainsFunc(out, func(o Endpoint) bool { return o.Listener == e.Listener }) {
-			r.fail("endpoints", n.raw, InvalidValue, "there is more than one endpoint of listener "+e.Listener)
-		}
-		out = append(out, e)
+		endpoints = append(endpoints, e)
 	}
-	return out
+	return endpoints
 }
 
-// supportedFeatures reads the feature ranges. As in Kafka, numbers are cut to 16 bits
-// before they are checked.
+// parseEndpoint parses text of the form LISTENER://host:port, and records any error in r.
+func (r *fieldReader) parseEndpoint(text string, protocols map[string]string) Endpoint {
+	match := endpointPattern.FindStringSubmatch(text)
+	if match == nil {
+		err := r.fail("endpoints", text, InvalidValue, "it is not of the form LISTENER://host:port")
+		err.Endpoint = NoEndpoint
+		return Endpoint{}
+	}
+	listener := strings.ToUpper(match[1])
+	host := match[2]
+
+	port, problem := parseJavaInt(match[3], 32)
+	if problem != "" {
+		r.fail("endpoints", text, problem, "the port is not a number of 32 bits")
+	}
+	if strings.TrimSpace(listener) == "" {
+		err := r.fail("endpoints", text, InvalidValue, "the listener name is blank")
+		err.Endpoint = BlankListener
+	}
+	protocol := protocols[listener]
+	if protocol == "" {
+		r.fail("endpoints", text, InvalidValue, "listener "+listener+" has no security protocol")
+	}
+
+	return Endpoint{Listener: listener, Protocol: protocol, Host: host, Port: int32(port)}
+}
+
+// supportedFeatures reads the range of versions that the broker supports for each feature. It
+// returns nil if there are no features.
 func (r *fieldReader) supportedFeatures() map[string]VersionRange {
 	n := r.optional("features")
 	if n == nil || r.err != nil {
 		return nil
 	}
-	in := r.within("features", n)
-	out := make(map[string]VersionRange, len(in.obj.keys))
-	ranges := make([]*fieldReader, len(in.obj.keys))
-	for i, name := range in.obj.keys {
-		ranges[i] = in.within(name, &in.obj.kids[i])
-		for k, label := range ranges[i].obj.keys {
-			ranges[i].asInt32(label, &ranges[i].obj.kids[k])
-		}
-		r.adopt(*ranges[i])
-	}
-	r.adopt(*in)
-	for i, name := range in.obj.keys {
-		if r.err != nil {
-			break
-		}
-		v := VersionRange{Min: int16(ranges[i].int32("min_version")), Max: int16(ranges[i].int32("max_version"))}
-		if r.adopt(*ranges[i]); r.err == nil && (v.Min < 0 || v.Max < v.Min) {
-			in.fail(name, in.obj.kids[i].raw, InvalidValue, "a range needs 0 <= min_version <= max_version")
-			r.adopt(*in)
-		}
-		out[name] = v
-	}
-	if len(out) == 0 {
+
+	// A wrong type in any feature is reported before a bad range.
+	features := r.nested("features", n)
+	features.checkObjectsOfInts()
+	r.recordError(features.err)
+	if r.err != nil || len(n.keys) == 0 {
 		return nil
 	}
-	return out
-}
 
-// adopt keeps the error of a reader for a part.
-func (r *fieldReader) adopt(part fieldReader) {
-	if r.err == nil {
-		r.err = part.err
+	ranges := make(map[string]VersionRange, len(n.keys))
+	for i, name := range n.keys {
+		feature := features.nested(name, &n.children[i])
+
+		// As in Kafka, the numbers are truncated to 16 bits before they are checked.
+		versions := VersionRange{
+			Min: int16(feature.int32("min_version")),
+			Max: int16(feature.int32("max_version")),
+		}
+		r.recordError(feature.err)
+
+		if versions.Min < 0 || versions.Max < versions.Min {
+			const reason = "a range needs 0 <= min_version <= max_version"
+			r.recordError(features.newError(name, feature.obj.raw, InvalidValue, reason))
+		}
+		ranges[name] = versions
 	}
+	return ranges
 }

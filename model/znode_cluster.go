@@ -17,10 +17,11 @@ func EncodeClusterID(id string) []byte {
 // DecodeClusterID returns the cluster ID stored in /cluster/id.
 // Kafka: ClusterIdZNode.fromJson.
 func DecodeClusterID(path string, data []byte) (string, error) {
-	root, bad := readJSON(path, data)
-	if bad != nil {
-		return "", bad
+	root, jsonErr := readJSON(path, data)
+	if jsonErr != nil {
+		return "", jsonErr
 	}
+
 	r := newFieldReader(path, &root)
 	id := r.str("id")
 	if r.err != nil {
@@ -47,39 +48,49 @@ func (b ProducerIDBlock) Last() int64 { return b.First + int64(b.Size) - 1 }
 // Kafka: ProducerIdBlockZNode.generateProducerIdBlockJson.
 func EncodeProducerIDBlock(b ProducerIDBlock) []byte {
 	var w jsonWriter
-	return w.open('{').int("version", 1).int("broker", int64(b.Broker)).
-		str("block_start", strconv.FormatInt(b.First, 10)).str("block_end", strconv.FormatInt(b.Last(), 10)).close('}').b
+	w.open('{')
+	w.int("version", 1)
+	w.int("broker", int64(b.Broker))
+	w.str("block_start", strconv.FormatInt(b.First, 10))
+	w.str("block_end", strconv.FormatInt(b.Last(), 10))
+	return w.close('}').b
 }
 
 // DecodeProducerIDBlock decodes /latest_producer_id_block. It returns an error for null data,
 // although a controller takes null to mean that no block has been allocated yet.
 // Kafka: ProducerIdBlockZNode.parseProducerIdBlockData.
 func DecodeProducerIDBlock(path string, data []byte) (ProducerIDBlock, error) {
-	root, bad := readJSON(path, data)
-	if bad != nil {
-		return ProducerIDBlock{}, bad
+	root, jsonErr := readJSON(path, data)
+	if jsonErr != nil {
+		return ProducerIDBlock{}, jsonErr
 	}
+
 	r := newFieldReader(path, &root)
-	b := ProducerIDBlock{Broker: r.int32("broker"), First: r.quotedInt64("block_start")}
-	size := r.quotedInt64("block_end") - b.First + 1
-	if r.err == nil && (size < math.MinInt32 || size > math.MaxInt32) {
-		r.fail("block_end", root.get("block_end").raw, OutOfRange, "the size of the block does not fit 32 bits")
-	}
-	b.Size = int32(size)
+	broker := r.int32("broker")
+	first := r.quotedInt64("block_start")
+	last := r.quotedInt64("block_end")
 	if r.err != nil {
 		return ProducerIDBlock{}, r.err
 	}
-	return b, nil
+
+	size := last - first + 1
+	if size < math.MinInt32 || size > math.MaxInt32 {
+		r.fail("block_end", root.get("block_end").raw, OutOfRange, "the size of the block does not fit 32 bits")
+		return ProducerIDBlock{}, r.err
+	}
+	return ProducerIDBlock{Broker: broker, First: first, Size: int32(size)}, nil
 }
 
+// quotedInt64 reads a number that is stored as a string, such as "1000".
 func (r *fieldReader) quotedInt64(field string) int64 {
 	text := r.str(field)
 	if r.err != nil {
 		return 0
 	}
-	n, bad := parseJavaInt(text, 64)
-	if bad != "" {
-		r.fail(field, r.obj.get(field).raw, bad, "the text is not a number of 64 bits")
+
+	n, problem := parseJavaInt(text, 64)
+	if problem != "" {
+		r.fail(field, r.obj.get(field).raw, problem, "the text is not a number of 64 bits")
 	}
 	return n
 }
@@ -105,84 +116,103 @@ type FinalizedFeatures struct {
 // Kafka: FeatureZNode.encode.
 func EncodeFeatures(f FinalizedFeatures) []byte {
 	var w jsonWriter
-	w.open('{').object("features")
+	w.open('{')
+
+	w.object("features")
 	for _, name := range slices.Sorted(maps.Keys(f.Features)) {
 		level := int64(f.Features[name])
-		w.object(name).int("max_version_level", level)
+		w.object(name)
+		w.int("max_version_level", level)
 		if f.Version == 1 {
 			w.int("min_version_level", level)
 		}
 		w.close('}')
 	}
-	return w.close('}').int("version", int64(f.Version)).int("status", int64(f.Status)).close('}').b
+	w.close('}')
+
+	w.int("version", int64(f.Version))
+	w.int("status", int64(f.Status))
+	return w.close('}').b
 }
 
 // DecodeFeatures decodes version 1 or 2 of /feature. On success, the Features map is never nil.
 // Kafka: FeatureZNode.decode.
 func DecodeFeatures(path string, data []byte) (FinalizedFeatures, error) {
-	root, bad := readJSON(path, data)
-	if bad != nil {
-		return FinalizedFeatures{}, bad
+	root, jsonErr := readJSON(path, data)
+	if jsonErr != nil {
+		return FinalizedFeatures{}, jsonErr
 	}
+
 	r := newFieldReader(path, &root)
-	f := FinalizedFeatures{Version: r.int32("version")}
-	if r.err == nil && (f.Version < 1 || f.Version > 2) {
-		r.fail("version", root.get("version").raw, UnsupportedVersion, "versions are 1 and 2")
+	version := r.int32("version")
+	if version < 1 || version > 2 {
+		r.unsupportedVersion("versions are 1 and 2")
 	}
-	if n := r.optional("status"); n == nil {
-		r.fail("status", "", MissingField, "")
-	} else if f.Status = FeatureStatus(r.asInt32("status", n)); r.err == nil && f.Status != FeaturesEnabled && f.Status != FeaturesDisabled {
-		r.fail("status", n.raw, InvalidValue, "it is neither 0 (disabled) nor 1 (enabled)")
-	}
-	f.Features = r.featureLevels(f.Version)
+
+	status := r.featureStatus()
+	levels := r.featureLevels(version)
 	if r.err != nil {
 		return FinalizedFeatures{}, r.err
 	}
-	return f, nil
+	return FinalizedFeatures{Version: version, Status: status, Features: levels}, nil
 }
 
-func (r *fieldReader) featureLevels(version int32) map[string]int16 {
-	n := r.optional("features")
+func (r *fieldReader) featureStatus() FeatureStatus {
+	n := r.requiredNonNull("status")
 	if n == nil {
-		r.fail("features", "", MissingField, "")
+		return FeaturesDisabled
+	}
+
+	status := FeatureStatus(r.asInt32("status", n))
+	if status != FeaturesEnabled && status != FeaturesDisabled {
+		r.fail("status", n.raw, InvalidValue, "it is neither 0 (disabled) nor 1 (enabled)")
+	}
+	return status
+}
+
+// featureLevels reads the finalized level of each feature, given the znode's format version.
+func (r *fieldReader) featureLevels(version int32) map[string]int16 {
+	n := r.requiredNonNull("features")
+	if n == nil {
 		return nil
 	}
-	in := r.within("features", n)
-	levels := make([]*fieldReader, len(in.obj.keys))
-	for i, name := range in.obj.keys { // first check all types, then the values
-		levels[i] = in.within(name, &in.obj.kids[i])
-		for k, label := range levels[i].obj.keys {
-			levels[i].asInt32(label, &levels[i].obj.kids[k])
-		}
-		r.adopt(*levels[i])
+
+	// A wrong type in any feature is reported before a bad level.
+	features := r.nested("features", n)
+	features.checkObjectsOfInts()
+	r.recordError(features.err)
+	if r.err != nil {
+		return nil
 	}
-	r.adopt(*in)
-	out := make(map[string]int16, len(levels))
-	for i, name := range in.obj.keys {
-		if r.err != nil {
-			break
-		}
-		out[name] = levels[i].featureLevel(version)
-		r.adopt(*levels[i])
+
+	levels := make(map[string]int16, len(n.keys))
+	for i, name := range n.keys {
+		feature := features.nested(name, &n.children[i])
+		levels[name] = feature.featureLevel(version)
+		r.recordError(feature.err)
 	}
-	return out
+	return levels
 }
 
-// featureLevel reads the levels of one feature. As in Kafka, the result is cut to 16 bits.
+// featureLevel reads one feature's object and returns its finalized level. As in Kafka, the level is
+// truncated to 16 bits.
 func (r *fieldReader) featureLevel(version int32) int16 {
-	lowest := int32(1)
+	minLevel := int32(1)
 	if version == 1 {
-		lowest = r.int32("min_version_level")
+		minLevel = r.int32("min_version_level")
 	}
-	level := r.int32("max_version_level")
+	maxLevel := r.int32("max_version_level")
+	if r.err != nil {
+		return 0
+	}
+
 	switch {
-	case r.err != nil:
-	case lowest < 1:
-		r.fail("min_version_level", itoa(lowest), InvalidValue, "levels begin at 1")
-	case level < lowest:
-		r.fail("max_version_level", itoa(level), InvalidValue, "it is below "+itoa(lowest))
+	case minLevel < 1:
+		r.fail("min_version_level", itoa(minLevel), InvalidValue, "levels begin at 1")
+	case maxLevel < minLevel:
+		r.fail("max_version_level", itoa(maxLevel), InvalidValue, "it is below "+itoa(minLevel))
 	}
-	return int16(level)
+	return int16(maxLevel)
 }
 
 // MigrationState holds the contents of /migration, which a KRaft controller writes while it is
@@ -198,14 +228,17 @@ type MigrationState struct {
 // DecodeMigration decodes /migration.
 // Kafka: MigrationZNode.decode.
 func DecodeMigration(path string, data []byte) (MigrationState, error) {
-	root, bad := readJSON(path, data)
-	if bad != nil {
-		return MigrationState{}, bad
+	root, jsonErr := readJSON(path, data)
+	if jsonErr != nil {
+		return MigrationState{}, jsonErr
 	}
+
 	r := newFieldReader(path, &root)
-	if v := r.int32("version"); r.err == nil && v != 0 {
-		r.fail("version", root.get("version").raw, UnsupportedVersion, "the only version is 0")
+	version := r.int32("version")
+	if version != 0 {
+		r.unsupportedVersion("the only version is 0")
 	}
+
 	m := MigrationState{
 		KRaftControllerID:    r.int32("kraft_controller_id"),
 		KRaftControllerEpoch: r.int32("kraft_controller_epoch"),

@@ -24,52 +24,66 @@ func EncodeConfig(config map[string]string) []byte {
 // string or the data's text encoding is broken.
 // Kafka: ConfigEntityZNode.decode.
 func DecodeConfig(path string, data []byte) (map[string]string, error) {
-	out := map[string]string{}
-	if data == nil || scanConfig(data, out) {
-		return out, nil
+	config := map[string]string{}
+	if data == nil || scanConfig(data, config) {
+		return config, nil
 	}
 	return decodeConfig(path, data)
 }
 
-// scanConfig reads the text that Kafka itself writes, and is much faster than a full parser. For any other text it
-// returns false, and decodeConfig reads it. settings may be nil.
-func scanConfig(data []byte, settings map[string]string) bool {
+// scanConfig decodes the compact JSON that Kafka itself writes into config, which may be nil if the
+// caller only wants to validate data. It is much faster than the full parser, and expects exactly
+// this layout:
+//
+//	{"version":1,"config":{"cleanup.policy":"compact","retention.ms":"1000"}}
+//
+// For any other data it returns false, and the caller must discard config and use decodeConfig.
+func scanConfig(data []byte, config map[string]string) bool {
 	rest, ok := bytes.CutPrefix(data, []byte(`{"version":1,"config":{`))
 	if !ok {
 		return false
 	}
+
 	s := byteScanner{data: rest}
-	for first := true; !s.bad && !s.lit('}'); first = false {
+	for first := true; !s.failed && !s.accept('}'); first = false {
 		if !first {
-			s.want(',')
+			s.expect(',')
 		}
 		name := s.plainString()
-		s.want(':')
-		if value := s.plainString(); settings != nil {
-			settings[string(name)] = string(value)
+		s.expect(':')
+		value := s.plainString()
+
+		if config != nil {
+			config[string(name)] = string(value)
 		}
 	}
-	return s.lit('}') && !s.bad && s.i == len(rest)
+
+	// The loop consumed the inner object's closing brace. Only the outer one may remain.
+	s.expect('}')
+	return !s.failed && s.pos == len(rest)
 }
 
+// decodeConfig is the slow path of DecodeConfig, which uses the full parser.
 func decodeConfig(path string, data []byte) (map[string]string, error) {
-	out := map[string]string{}
-	root, ok, bad := readLenientJSON(path, data)
-	if bad != nil {
-		return nil, bad
+	root, isJSON, jsonErr := readLenientJSON(path, data)
+	if jsonErr != nil {
+		return nil, jsonErr
 	}
-	n := root.get("config")
-	if !ok || n == nil || n.kind != jsonObject {
-		return out, nil
+
+	config := map[string]string{}
+	object := root.get("config")
+	if !isJSON || object == nil || object.kind != jsonObject {
+		return config, nil
 	}
-	r := fieldReader{path: path, prefix: "config.", obj: n}
-	for i, name := range n.keys {
-		out[name] = r.asString(name, &n.kids[i])
+
+	r := fieldReader{path: path, prefix: "config.", obj: object}
+	for i, name := range object.keys {
+		config[name] = r.asString(name, &object.children[i])
 	}
 	if r.err != nil {
 		return nil, r.err
 	}
-	return out, nil
+	return config, nil
 }
 
 // A ConfigChange holds the contents of a config change notification znode.
@@ -89,32 +103,23 @@ func EncodeConfigChange(entityPath string) []byte {
 // present. Invalid JSON counts as no notification and is not an error.
 // Kafka: ZkConfigManager.ConfigChangedNotificationHandler.
 func DecodeConfigChange(path string, data []byte) (c ConfigChange, present bool, err error) {
-	root, ok, bad := readLenientJSON(path, data)
-	if bad != nil {
-		return c, false, bad
+	root, isJSON, jsonErr := readLenientJSON(path, data)
+	if jsonErr != nil {
+		return ConfigChange{}, false, jsonErr
 	}
-	if !ok {
-		return c, false, nil
+	if !isJSON {
+		return ConfigChange{}, false, nil
 	}
+
 	r := newFieldReader(path, &root)
 	c.Version = r.int32("version")
-	switch {
-	case r.err != nil:
-	case c.Version == 1:
-		entityType := r.givenString("entity_type")
-		if r.err == nil && entityType != ConfigTypeTopics && entityType != ConfigTypeClients {
-			r.fail("entity_type", entityType, InvalidValue, "version 1 knows topics and clients")
-		}
-		c.EntityPath = entityType + "/" + r.givenString("entity_name")
-	case c.Version == 2:
-		c.EntityPath = r.givenString("entity_path")
-		entityType, _, named := strings.Cut(c.EntityPath, "/")
-		types := []string{ConfigTypeTopics, ConfigTypeClients, ConfigTypeUsers, ConfigTypeBrokers, ConfigTypeIPs}
-		if r.err == nil && (!named || !slices.Contains(types, entityType)) {
-			r.fail("entity_path", c.EntityPath, InvalidValue, "it must be type/name with a type of "+strings.Join(types, ", "))
-		}
+	switch c.Version {
+	case 1:
+		c.EntityPath = r.entityPathV1()
+	case 2:
+		c.EntityPath = r.entityPathV2()
 	default:
-		r.fail("version", root.get("version").raw, UnsupportedVersion, "versions are 1 and 2")
+		r.unsupportedVersion("versions are 1 and 2")
 	}
 	if r.err != nil {
 		return ConfigChange{}, false, r.err
@@ -122,12 +127,33 @@ func DecodeConfigChange(path string, data []byte) (c ConfigChange, present bool,
 	return c, true, nil
 }
 
-// givenString is a string that must exist and not be null.
-func (r *fieldReader) givenString(field string) string {
-	n := r.optional(field)
-	if n == nil {
-		r.fail(field, "", MissingField, "")
-		return ""
+// entityPathV1 reads the entity of a version 1 notification, which has separate fields for its type
+// and name.
+func (r *fieldReader) entityPathV1() string {
+	entityType := r.nonNullString("entity_type")
+	if entityType != ConfigTypeTopics && entityType != ConfigTypeClients {
+		r.fail("entity_type", entityType, InvalidValue, "version 1 knows topics and clients")
 	}
-	return r.asString(field, n)
+	return entityType + "/" + r.nonNullString("entity_name")
+}
+
+// entityPathV2 reads the entity of a version 2 notification, which has one field of the form type/name.
+func (r *fieldReader) entityPathV2() string {
+	entityPath := r.nonNullString("entity_path")
+
+	entityType, _, hasName := strings.Cut(entityPath, "/")
+	knownTypes := []string{ConfigTypeTopics, ConfigTypeClients, ConfigTypeUsers, ConfigTypeBrokers, ConfigTypeIPs}
+	if !hasName || !slices.Contains(knownTypes, entityType) {
+		reason := "it must be type/name with a type of " + strings.Join(knownTypes, ", ")
+		r.fail("entity_path", entityPath, InvalidValue, reason)
+	}
+	return entityPath
+}
+
+// nonNullString reads a required string. A JSON null counts as a missing field.
+func (r *fieldReader) nonNullString(field string) string {
+	if n := r.requiredNonNull(field); n != nil {
+		return r.asString(field, n)
+	}
+	return ""
 }

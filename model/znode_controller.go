@@ -12,6 +12,9 @@ type ControllerRegistration struct {
 	Outsider      bool   // the controller is kstate, running without a broker
 }
 
+// noKRaftEpoch is the KRaft epoch that a ZooKeeper-mode controller writes.
+const noKRaftEpoch = -1
+
 // IsKRaft reports whether a KRaft controller has taken over the cluster. ZooKeeper-mode controllers
 // write a KRaft epoch of -1.
 // Kafka: KafkaZkClient.setOrCreateEntityConfigs.
@@ -22,7 +25,10 @@ func (r *ControllerRegistration) IsKRaft() bool { return r.KRaftEpoch > 0 }
 // Kafka: ControllerZNode.encode.
 func EncodeController(version, broker int32, timestampMs int64, kraftEpoch int32) []byte {
 	var w jsonWriter
-	w.open('{').int("version", int64(version)).int("brokerid", int64(broker)).str("timestamp", strconv.FormatInt(timestampMs, 10))
+	w.open('{')
+	w.int("version", int64(version))
+	w.int("brokerid", int64(broker))
+	w.str("timestamp", strconv.FormatInt(timestampMs, 10))
 	if version >= 2 {
 		w.int("kraftControllerEpoch", int64(kraftEpoch))
 	}
@@ -34,26 +40,33 @@ func EncodeController(version, broker int32, timestampMs int64, kraftEpoch int32
 // ignores the field.
 func EncodeOutsider(id int32, timestampMs int64) []byte {
 	var w jsonWriter
-	return w.open('{').int("version", 2).int("brokerid", int64(id)).str("timestamp", strconv.FormatInt(timestampMs, 10)).
-		int("kraftControllerEpoch", -1).str("by", "kstate").close('}').b
+	w.open('{')
+	w.int("version", 2)
+	w.int("brokerid", int64(id))
+	w.str("timestamp", strconv.FormatInt(timestampMs, 10))
+	w.int("kraftControllerEpoch", noKRaftEpoch)
+	w.str("by", "kstate")
+	return w.close('}').b
 }
 
 // DecodeController returns the active controller's ID from the data in /controller and reports
 // whether there is a controller. Invalid JSON counts as no controller and is not an error.
 // Kafka: ControllerZNode.decode.
 func DecodeController(path string, data []byte) (broker int32, present bool, err error) {
-	return decodeBrokerID(path, data, "brokerid")
+	return decodeBrokerIDField(path, data, "brokerid")
 }
 
-// decodeBrokerID reads one field of a znode. Bad JSON means that there is none.
-func decodeBrokerID(path string, data []byte, field string) (broker int32, present bool, err error) {
-	root, ok, bad := readLenientJSON(path, data)
-	if bad != nil {
-		return 0, false, bad
+// decodeBrokerIDField returns the broker ID in the named field of a znode. For invalid JSON, present
+// is false and err is nil.
+func decodeBrokerIDField(path string, data []byte, field string) (broker int32, present bool, err error) {
+	root, isJSON, jsonErr := readLenientJSON(path, data)
+	if jsonErr != nil {
+		return 0, false, jsonErr
 	}
-	if !ok {
+	if !isJSON {
 		return 0, false, nil
 	}
+
 	r := newFieldReader(path, &root)
 	broker = r.int32(field)
 	if r.err != nil {
@@ -66,34 +79,44 @@ func decodeBrokerID(path string, data []byte, field string) (broker int32, prese
 // taking over. Unlike DecodeController, it returns an error for invalid JSON.
 // Kafka: ControllerZNode.decodeController.
 func DecodeControllerRegistration(path string, data []byte) (ControllerRegistration, error) {
-	root, bad := readJSON(path, data)
-	if bad != nil {
-		return ControllerRegistration{}, bad
+	root, jsonErr := readJSON(path, data)
+	if jsonErr != nil {
+		return ControllerRegistration{}, jsonErr
 	}
+
 	r := newFieldReader(path, &root)
-	reg := ControllerRegistration{Broker: r.int32("brokerid"), KRaftEpoch: -1}
-	if n := r.obj.get("kraftControllerEpoch"); n != nil {
-		reg.KRaftEpoch, reg.HasKRaftEpoch = r.asInt32("kraftControllerEpoch", n), true
+	reg := ControllerRegistration{Broker: r.int32("brokerid"), KRaftEpoch: noKRaftEpoch}
+	if epoch := r.obj.get("kraftControllerEpoch"); epoch != nil {
+		reg.KRaftEpoch = r.asInt32("kraftControllerEpoch", epoch)
+		reg.HasKRaftEpoch = true
 	}
 	if r.err != nil {
 		return ControllerRegistration{}, r.err
 	}
-	reg.Version = unreadInt32(&root, "version")
-	if n := root.get("timestamp"); n != nil && n.kind == jsonString {
-		reg.Timestamp = n.text
-	}
-	by := root.get("by")
-	reg.Outsider = by != nil && by.kind == jsonString && by.text == "kstate"
+
+	// Kafka doesn't read the remaining fields, so they can't cause an error.
+	reg.Version = int32FieldOrZero(&root, "version")
+	reg.Timestamp = stringFieldOrEmpty(&root, "timestamp")
+	reg.Outsider = stringFieldOrEmpty(&root, "by") == "kstate"
 	return reg, nil
 }
 
-// unreadInt32 is a field that Kafka writes but does not read. If it is not an int, it is
-// 0, and no error.
-func unreadInt32(obj *jsonNode, field string) int32 {
+// int32FieldOrZero returns the value of a field that Kafka doesn't read, or 0 if the field is
+// missing or not an int.
+func int32FieldOrZero(obj *jsonNode, field string) int32 {
 	if n := obj.get(field); n != nil && n.kind == jsonInt {
 		return int32(n.num)
 	}
 	return 0
+}
+
+// stringFieldOrEmpty returns the value of a field that Kafka doesn't read, or "" if the field is
+// missing or not a string.
+func stringFieldOrEmpty(obj *jsonNode, field string) string {
+	if n := obj.get(field); n != nil && n.kind == jsonString {
+		return n.text
+	}
+	return ""
 }
 
 // EncodeControllerEpoch returns the data for /controller_epoch, which is a plain decimal number.
@@ -106,9 +129,15 @@ func DecodeControllerEpoch(path string, data []byte) (int32, error) {
 	if data == nil {
 		return 0, &DecodeError{Path: path, Category: NullPayload}
 	}
-	n, bad := parseJavaInt(string(data), 32)
-	if bad != "" {
-		return 0, &DecodeError{Path: path, Value: shorten(string(data)), Category: bad, Reason: "the epoch is not a decimal number of 32 bits"}
+
+	epoch, problem := parseJavaInt(string(data), 32)
+	if problem != "" {
+		return 0, &DecodeError{
+			Path:     path,
+			Value:    shorten(string(data)),
+			Category: problem,
+			Reason:   "the epoch is not a decimal number of 32 bits",
+		}
 	}
-	return int32(n), nil
+	return int32(epoch), nil
 }

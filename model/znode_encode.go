@@ -9,40 +9,61 @@ import (
 // A jsonWriter builds compact JSON in the same format as Jackson. Besides quotes and backslashes,
 // it escapes only control characters and characters above U+FFFF, using uppercase hex digits. It
 // does not escape slashes.
+//
+// The writer inserts the commas, and the caller must balance the brackets. Most methods return the
+// writer so that calls can be chained. For example, this writes {"version":1,"isr":[1,2]}:
+//
+//	var w jsonWriter
+//	w.open('{').int("version", 1).ints("isr", []int32{1, 2}).close('}')
 type jsonWriter struct {
-	b     []byte
-	comma bool // the next field or element needs a comma before it
+	b          []byte // the output so far
+	needsComma bool   // the next field or element is not the first in its object or array
 }
 
-func (w *jsonWriter) open(c byte) *jsonWriter {
-	w.b = append(w.b, c)
-	w.comma = false
+// open starts an object or array with the given bracket.
+func (w *jsonWriter) open(bracket byte) *jsonWriter {
+	w.b = append(w.b, bracket)
+	w.needsComma = false
 	return w
 }
 
-func (w *jsonWriter) close(c byte) *jsonWriter {
-	w.b = append(w.b, c)
-	w.comma = true
+// close ends an object or array with the given bracket.
+func (w *jsonWriter) close(bracket byte) *jsonWriter {
+	w.b = append(w.b, bracket)
+	w.needsComma = true
 	return w
 }
 
-func (w *jsonWriter) sep() {
-	if w.comma {
+// beginItem writes the comma, if one is needed, before a field or an array element.
+func (w *jsonWriter) beginItem() {
+	if w.needsComma {
 		w.b = append(w.b, ',')
 	}
-	w.comma = true
+	w.needsComma = true
 }
 
+// key starts a field. The caller must write its value next.
 func (w *jsonWriter) key(name string) *jsonWriter {
-	w.sep()
+	w.beginItem()
 	w.b = appendJSONString(w.b, name)
 	w.b = append(w.b, ':')
 	return w
 }
 
-func (w *jsonWriter) int(name string, n int64) *jsonWriter {
+// numericKey is like key for a name that is a number, such as "7". It avoids allocating a string.
+func (w *jsonWriter) numericKey(number int32) *jsonWriter {
+	w.beginItem()
+	w.b = append(w.b, '"')
+	w.b = strconv.AppendInt(w.b, int64(number), 10)
+	w.b = append(w.b, '"', ':')
+	return w
+}
+
+// The methods int, str, null and ints each write a whole field with a value of that type.
+
+func (w *jsonWriter) int(name string, value int64) *jsonWriter {
 	w.key(name)
-	w.b = strconv.AppendInt(w.b, n, 10)
+	w.b = strconv.AppendInt(w.b, value, 10)
 	return w
 }
 
@@ -58,32 +79,28 @@ func (w *jsonWriter) null(name string) *jsonWriter {
 	return w
 }
 
+func (w *jsonWriter) ints(name string, values []int32) *jsonWriter {
+	return w.key(name).intArray(values)
+}
+
+// object starts a field whose value is an object. The caller must close the object.
 func (w *jsonWriter) object(name string) *jsonWriter { return w.key(name).open('{') }
 
+// array starts a field whose value is an array. The caller must call beginItem before each element,
+// and close the array.
 func (w *jsonWriter) array(name string) *jsonWriter { return w.key(name).open('[') }
 
-func (w *jsonWriter) ints(name string, list []int32) *jsonWriter {
-	return w.key(name).elements(list)
-}
-
-// intsByNumber is ints for a key that is a number. It saves making a string of it.
-func (w *jsonWriter) intsByNumber(number []byte, list []int32) *jsonWriter {
-	w.sep()
-	w.b = append(w.b, '"')
-	w.b = append(w.b, number...)
-	w.b = append(w.b, '"', ':')
-	return w.elements(list)
-}
-
-func (w *jsonWriter) elements(list []int32) *jsonWriter {
+// intArray writes a whole array as the value of the field that was just started.
+func (w *jsonWriter) intArray(values []int32) *jsonWriter {
 	w.open('[')
-	for _, n := range list {
-		w.sep()
-		w.b = strconv.AppendInt(w.b, int64(n), 10)
+	for _, value := range values {
+		w.beginItem()
+		w.b = strconv.AppendInt(w.b, int64(value), 10)
 	}
 	return w.close(']')
 }
 
+// appendJSONString appends s to b, quoted and escaped as described for jsonWriter.
 func appendJSONString(b []byte, s string) []byte {
 	b = append(b, '"')
 	for _, r := range s {
@@ -92,7 +109,8 @@ func appendJSONString(b []byte, s string) []byte {
 			b = append(b, '\\', byte(r))
 		case r > 0xffff:
 			high, low := utf16.EncodeRune(r)
-			b = appendJSONEscape(appendJSONEscape(b, high), low)
+			b = appendUnicodeEscape(b, high)
+			b = appendUnicodeEscape(b, low)
 		case r >= ' ':
 			b = utf8.AppendRune(b, r)
 		case r == '\b':
@@ -106,13 +124,14 @@ func appendJSONString(b []byte, s string) []byte {
 		case r == '\r':
 			b = append(b, `\r`...)
 		default:
-			b = appendJSONEscape(b, r)
+			b = appendUnicodeEscape(b, r)
 		}
 	}
 	return append(b, '"')
 }
 
-func appendJSONEscape(b []byte, u rune) []byte {
+// appendUnicodeEscape appends a UTF-16 code unit as an escape such as \u001B.
+func appendUnicodeEscape(b []byte, unit rune) []byte {
 	const hex = "0123456789ABCDEF"
-	return append(b, '\\', 'u', hex[u>>12&15], hex[u>>8&15], hex[u>>4&15], hex[u&15])
+	return append(b, '\\', 'u', hex[unit>>12&0xf], hex[unit>>8&0xf], hex[unit>>4&0xf], hex[unit&0xf])
 }

@@ -30,7 +30,7 @@ type DecodeError struct {
 	Category DecodeCategory // the kind of error
 	Reason   string         // a human-readable explanation
 	Ignored  bool           // Kafka's controller logs a warning and treats the znode as empty
-	Endpoint EndpointError
+	Endpoint EndpointError  // set only for certain malformed endpoints in a broker's registration
 }
 
 // An EndpointError says how a broker endpoint is malformed. These errors have their own type
@@ -46,31 +46,35 @@ const (
 func (e *DecodeError) Error() string { return "znode " + Printable(e.Path) + ": " + e.Problem() }
 
 // Problem returns the error message without the znode's path. It masks values that may be secrets.
+// For example:
+//
+//	field isr[0] is "1": it is a string, not an int (wrong_type)
 func (e *DecodeError) Problem() string {
 	value := e.Value
 	if mustMaskValue(e.Path, e.Field) {
 		value = "***"
 	}
+
 	var b strings.Builder
 	if e.Field != "" {
 		b.WriteString("field ")
 		b.WriteString(Printable(e.Field))
 		b.WriteByte(' ')
 	}
-	switch e.Category {
-	case MissingField:
+
+	switch {
+	case e.Category == MissingField:
 		b.WriteString("is missing")
-	case NullPayload:
+	case e.Category == NullPayload:
 		b.WriteString("has no data (null)")
+	case e.Field == "":
+		b.WriteString("payload is ")
+		b.WriteString(quotePayload(value))
 	default:
-		if e.Field == "" {
-			b.WriteString("payload is ")
-			b.WriteString(quotePayload(value))
-		} else {
-			b.WriteString("is ")
-			b.WriteString(Printable(value))
-		}
+		b.WriteString("is ")
+		b.WriteString(Printable(value))
 	}
+
 	if e.Reason != "" {
 		b.WriteString(": ")
 		b.WriteString(Printable(e.Reason))
@@ -81,30 +85,34 @@ func (e *DecodeError) Problem() string {
 	return b.String()
 }
 
-// Maximum lengths, in bytes, of the value and the field name in a DecodeError.
+// Maximum lengths of the value and the field name in a DecodeError.
 const (
-	maxShownValue = 80
-	maxShownField = 160
+	maxShownValueBytes = 80
+	maxShownFieldBytes = 160
 )
 
-// shorten cuts a text to maxShownValue bytes.
-func shorten(s string) string { return cutText(s, maxShownValue) }
+// shorten truncates a value for use in an error message.
+func shorten(s string) string { return truncateWithEllipsis(s, maxShownValueBytes) }
 
-// cutText cuts a text to a number of bytes, at a character.
-func cutText(s string, limit int) string {
-	if len(s) <= limit {
+// truncateWithEllipsis returns s if it fits in maxBytes. Otherwise it cuts s at a character boundary
+// and appends an ellipsis, so that the result fits.
+func truncateWithEllipsis(s string, maxBytes int) string {
+	if len(s) <= maxBytes {
 		return s
 	}
-	cut := limit - len("…")
-	for cut > 0 && !utf8.RuneStart(s[cut]) {
-		cut--
+
+	end := maxBytes - len("…")
+	for end > 0 && !utf8.RuneStart(s[end]) {
+		end--
 	}
-	return s[:cut] + "…"
+	return s[:end] + "…"
 }
 
-// quotePayload adds quotes if necessary: payloads may be empty or end in spaces.
+// quotePayload quotes a payload so that the reader can see if it is empty or ends in spaces. A
+// printable payload that starts like a JSON string, object or array is left as it is.
 func quotePayload(s string) string {
-	if s != "" && (s[0] == '"' || s[0] == '{' || s[0] == '[') && Printable(s) == s {
+	looksLikeJSON := s != "" && (s[0] == '"' || s[0] == '{' || s[0] == '[')
+	if looksLikeJSON && Printable(s) == s {
 		return s
 	}
 	return strconv.Quote(s)

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 )
 
 // readJSON parses a znode's data into a tree. Null data and invalid JSON are errors.
@@ -13,40 +14,45 @@ func readJSON(path string, data []byte) (jsonNode, *DecodeError) {
 	if data == nil {
 		return jsonNode{}, &DecodeError{Path: path, Category: NullPayload}
 	}
-	n, bad := parseJSON(data)
-	if bad != nil {
-		return jsonNode{}, notJSON(path, data, bad)
+
+	root, syntaxErr := parseJSON(data)
+	if syntaxErr != nil {
+		return jsonNode{}, notJSONError(path, data, syntaxErr)
 	}
-	return n, nil
+	return root, nil
 }
 
-func notJSON(path string, data []byte, bad *jsonSyntaxError) *DecodeError {
-	return &DecodeError{Path: path, Value: shorten(string(data)), Category: NotJSON, Reason: bad.Error()}
+func notJSONError(path string, data []byte, cause *jsonSyntaxError) *DecodeError {
+	return &DecodeError{Path: path, Value: shorten(string(data)), Category: NotJSON, Reason: cause.Error()}
 }
 
-// readLenientJSON is readJSON for decoders that treat bad JSON as no content; ok is then
-// false.
-func readLenientJSON(path string, data []byte) (n jsonNode, ok bool, err *DecodeError) {
+// readLenientJSON is like readJSON, but for znodes that Kafka treats as empty if they hold invalid
+// JSON. In that case, isJSON is false and err is nil. Null data and a broken text encoding are still
+// errors.
+func readLenientJSON(path string, data []byte) (root jsonNode, isJSON bool, err *DecodeError) {
 	if data == nil {
 		return jsonNode{}, false, &DecodeError{Path: path, Category: NullPayload}
 	}
-	n, bad := parseJSON(data)
+
+	root, syntaxErr := parseJSON(data)
 	switch {
-	case bad == nil:
-		return n, true, nil
-	case bad.thrown:
-		return n, false, notJSON(path, data, bad)
+	case syntaxErr == nil:
+		return root, true, nil
+	case syntaxErr.isIOError:
+		return jsonNode{}, false, notJSONError(path, data, syntaxErr)
 	}
-	return n, false, nil
+	return jsonNode{}, false, nil
 }
 
 // WhyNotJSON returns an error explaining why Kafka can't parse data as JSON, or nil if it can. Many
 // decoders silently treat invalid JSON as empty, so use WhyNotJSON to detect it. Null data yields
 // an error in the NullPayload category.
 func WhyNotJSON(path string, data []byte) error {
-	if scanConfig(data, nil) { // a cluster has thousands
+	// A cluster has thousands of config znodes, so avoid building a tree for those.
+	if scanConfig(data, nil) {
 		return nil
 	}
+
 	if _, err := readJSON(path, data); err != nil {
 		return err
 	}
@@ -54,49 +60,91 @@ func WhyNotJSON(path string, data []byte) error {
 }
 
 // A fieldReader reads typed fields from a JSON object and remembers the first error, so a decoder
-// can read all its fields and check for errors once. Types are checked as strictly as in Kafka's
-// DecodeJson, where an int must have no fraction and fit in 32 bits.
+// can read all its fields and check for errors once:
+//
+//	r := newFieldReader(path, &root)
+//	leader := r.int32("leader")
+//	isr := r.int32s("isr")
+//	if r.err != nil { ... }
+//
+// Methods such as int32 and str look up a required field. Methods such as asInt32 and asString
+// convert a node that the caller already has, and use the field's name only for errors. Types are
+// checked as strictly as in Kafka's DecodeJson, where an int must have no fraction and fit in 32 bits.
 type fieldReader struct {
-	path   string
-	prefix string // of field names, such as "partitions[2]."
+	path   string // the znode's path, for errors
+	prefix string // prepended to field names in errors, such as "partitions[2]."
 	obj    *jsonNode
 	err    *DecodeError
 }
 
-// newFieldReader is for the root of a payload, which must be an object.
+// newFieldReader returns a reader for the root of a payload. If root is not an object, the reader
+// starts with an error and has no fields.
 func newFieldReader(path string, root *jsonNode) *fieldReader {
 	r := &fieldReader{path: path, obj: root}
 	if root.kind != jsonObject {
-		r.err = &DecodeError{Path: path, Value: shorten(root.raw), Category: NotObject, Reason: "the payload is " + root.kind.String() + ", not an object"}
 		r.obj = &jsonNode{}
+		r.err = &DecodeError{
+			Path:     path,
+			Value:    shorten(root.raw),
+			Category: NotObject,
+			Reason:   "the payload is " + root.kind.String() + ", not an object",
+		}
 	}
 	return r
 }
 
-// within is a reader for an object inside this one.
-func (r *fieldReader) within(field string, n *jsonNode) *fieldReader {
-	in := &fieldReader{path: r.path, prefix: r.prefix + field + ".", obj: n}
+// nested returns a reader for n, the value of one of r's fields. If n is not an object, both readers
+// record the error. Any later error stays in the nested reader until it is passed to r.recordError.
+func (r *fieldReader) nested(field string, n *jsonNode) *fieldReader {
+	inner := &fieldReader{path: r.path, prefix: r.prefix + field + ".", obj: n}
 	if n.kind != jsonObject {
-		in.err = r.wrongType(field, n, "an object")
-		in.obj = &jsonNode{}
+		inner.obj = &jsonNode{}
+		inner.err = r.wrongType(field, n, "an object")
 	}
-	return in
+	return inner
 }
 
-func (r *fieldReader) fail(field, value string, category DecodeCategory, reason string) *DecodeError {
-	e := &DecodeError{Path: r.path, Field: cutText(r.prefix+field, maxShownField), Value: shorten(value), Category: category, Reason: reason}
+// recordError stores err, which may be nil, unless r already has an error.
+func (r *fieldReader) recordError(err *DecodeError) {
 	if r.err == nil {
-		r.err = e
+		r.err = err
 	}
-	return e
 }
 
+// newError returns an error about one of r's fields, without recording it.
+func (r *fieldReader) newError(field, value string, category DecodeCategory, reason string) *DecodeError {
+	return &DecodeError{
+		Path:     r.path,
+		Field:    truncateWithEllipsis(r.prefix+field, maxShownFieldBytes),
+		Value:    shorten(value),
+		Category: category,
+		Reason:   reason,
+	}
+}
+
+// fail records an error about a field, unless r already has one. Either way, it returns the new error.
+func (r *fieldReader) fail(field, value string, category DecodeCategory, reason string) *DecodeError {
+	err := r.newError(field, value, category, reason)
+	r.recordError(err)
+	return err
+}
+
+// wrongType fails because n is not of the wanted type, such as "an int".
 func (r *fieldReader) wrongType(field string, n *jsonNode, want string) *DecodeError {
 	return r.fail(field, n.raw, WrongType, "it is "+n.kind.String()+", not "+want)
 }
 
-// need finds a field that must exist.
-func (r *fieldReader) need(field string) *jsonNode {
+// unsupportedVersion fails because of the value of the "version" field, which the caller must have
+// read already. It does nothing if r has an error, since the field may then be missing.
+func (r *fieldReader) unsupportedVersion(reason string) {
+	if r.err == nil {
+		r.fail("version", r.obj.get("version").raw, UnsupportedVersion, reason)
+	}
+}
+
+// required returns a field's value, which may be a JSON null. If the field is missing, it fails and
+// returns nil.
+func (r *fieldReader) required(field string) *jsonNode {
 	n := r.obj.get(field)
 	if n == nil && r.err == nil {
 		r.fail(field, "", MissingField, "")
@@ -104,7 +152,16 @@ func (r *fieldReader) need(field string) *jsonNode {
 	return n
 }
 
-// optional finds a field; nil if it is missing or null.
+// requiredNonNull is like required, but treats a JSON null as a missing field.
+func (r *fieldReader) requiredNonNull(field string) *jsonNode {
+	n := r.optional(field)
+	if n == nil {
+		r.fail(field, "", MissingField, "")
+	}
+	return n
+}
+
+// optional returns a field's value, or nil if the field is missing or null.
 func (r *fieldReader) optional(field string) *jsonNode {
 	n := r.obj.get(field)
 	if n != nil && n.kind == jsonNull {
@@ -114,7 +171,7 @@ func (r *fieldReader) optional(field string) *jsonNode {
 }
 
 func (r *fieldReader) int32(field string) int32 {
-	if n := r.need(field); n != nil {
+	if n := r.required(field); n != nil {
 		return r.asInt32(field, n)
 	}
 	return 0
@@ -128,7 +185,7 @@ func (r *fieldReader) asInt32(field string, n *jsonNode) int32 {
 }
 
 func (r *fieldReader) int64(field string) int64 {
-	n := r.need(field)
+	n := r.required(field)
 	if n == nil {
 		return 0
 	}
@@ -139,7 +196,7 @@ func (r *fieldReader) int64(field string) int64 {
 }
 
 func (r *fieldReader) str(field string) string {
-	if n := r.need(field); n != nil {
+	if n := r.required(field); n != nil {
 		return r.asString(field, n)
 	}
 	return ""
@@ -153,29 +210,32 @@ func (r *fieldReader) asString(field string, n *jsonNode) string {
 }
 
 func (r *fieldReader) int32s(field string) []int32 {
-	if n := r.need(field); n != nil {
+	if n := r.required(field); n != nil {
 		return r.asInt32s(field, n)
 	}
 	return nil
 }
 
+// asInt32s converts an array of ints. It returns nil for an empty array.
 func (r *fieldReader) asInt32s(field string, n *jsonNode) []int32 {
 	if n.kind != jsonArray {
 		r.wrongType(field, n, "an array of ints")
 		return nil
 	}
-	if len(n.kids) == 0 {
+	if len(n.children) == 0 {
 		return nil
 	}
-	out := make([]int32, len(n.kids))
-	for i := range n.kids {
-		if n.kids[i].kind != jsonInt {
-			r.wrongType(field+index(i), &n.kids[i], "an int")
+
+	values := make([]int32, len(n.children))
+	for i := range n.children {
+		element := &n.children[i]
+		if element.kind != jsonInt {
+			r.wrongType(field+indexSuffix(i), element, "an int")
 			return nil
 		}
-		out[i] = int32(n.kids[i].num)
+		values[i] = int32(element.num)
 	}
-	return out
+	return values
 }
 
 func (r *fieldReader) asStrings(field string, n *jsonNode) []string {
@@ -183,27 +243,53 @@ func (r *fieldReader) asStrings(field string, n *jsonNode) []string {
 		r.wrongType(field, n, "an array of strings")
 		return nil
 	}
-	out := make([]string, len(n.kids))
-	for i := range n.kids {
-		out[i] = r.asString(field+index(i), &n.kids[i])
+
+	values := make([]string, len(n.children))
+	for i := range n.children {
+		values[i] = r.asString(field+indexSuffix(i), &n.children[i])
 	}
-	return out
+	return values
 }
 
-func index(i int) string { return "[" + strconv.Itoa(i) + "]" }
+// checkObjectsOfInts fails unless each of r's fields is an object whose values are all ints, as in
+// {"a":{"min":1,"max":2}}.
+func (r *fieldReader) checkObjectsOfInts() {
+	for i, name := range r.obj.keys {
+		object := &r.obj.children[i]
+		if object.kind != jsonObject {
+			r.wrongType(name, object, "an object")
+			return
+		}
 
-// parseJavaInt reads a whole number like Java's Integer.parseInt (bits 32) and
-// Long.parseLong (bits 64): an optional sign, then digits of any script. The category is
-// empty if there is no error.
-func parseJavaInt(s string, bits int) (int64, DecodeCategory) {
-	plain := s
+		for j, key := range object.keys {
+			if value := &object.children[j]; value.kind != jsonInt {
+				r.wrongType(name+"."+key, value, "an int")
+				return
+			}
+		}
+	}
+}
+
+// indexSuffix returns the suffix that names an array element in errors, such as "[2]".
+func indexSuffix(i int) string { return "[" + strconv.Itoa(i) + "]" }
+
+// javaTrim removes leading and trailing spaces and control characters, like Java's String.trim.
+func javaTrim(s string) string {
+	return strings.TrimFunc(s, func(r rune) bool { return r <= ' ' })
+}
+
+// parseJavaInt parses an integer like Java's Integer.parseInt if bits is 32, or like Long.parseLong
+// if it is 64. Java accepts an optional sign followed by digits of any script. The problem result
+// is empty on success, and otherwise OutOfRange or NotANumber.
+func parseJavaInt(s string, bits int) (n int64, problem DecodeCategory) {
 	for i := range len(s) {
-		if s[i] >= 0x80 {
-			plain = asciiDigits(s)
+		if s[i] >= utf8.RuneSelf {
+			s = strings.Map(toASCIIDigit, s)
 			break
 		}
 	}
-	n, err := strconv.ParseInt(plain, 10, bits)
+
+	n, err := strconv.ParseInt(s, 10, bits)
 	switch {
 	case err == nil:
 		return n, ""
@@ -213,25 +299,25 @@ func parseJavaInt(s string, bits int) (int64, DecodeCategory) {
 	return 0, NotANumber
 }
 
-// asciiDigits converts the digits of other scripts. Those over 16 bits stay, because Java
-// reads one char at a time.
-func asciiDigits(s string) string {
-	return strings.Map(func(c rune) rune {
-		if c < 0x80 || c > math.MaxUint16 || !unicode.Is(unicode.Nd, c) {
-			return c
+// toASCIIDigit converts a decimal digit of any script to ASCII, and returns any other rune unchanged.
+// That includes digits above U+FFFF, because Java parses numbers one 16-bit char at a time.
+func toASCIIDigit(r rune) rune {
+	if r < utf8.RuneSelf || r > math.MaxUint16 {
+		return r
+	}
+
+	// Each of Unicode's ranges of decimal digits starts with a zero.
+	for _, digits := range unicode.Nd.R16 {
+		if rune(digits.Lo) <= r && r <= rune(digits.Hi) {
+			return '0' + (r-rune(digits.Lo))%10
 		}
-		for _, block := range unicode.Nd.R16 {
-			if rune(block.Lo) <= c && c <= rune(block.Hi) {
-				return '0' + (c-rune(block.Lo))%10
-			}
-		}
-		return c
-	}, s)
+	}
+	return r
 }
 
 // ParseID parses a znode name as a broker ID or partition number and reports whether it is valid.
 // Like Kafka, it accepts a sign and leading zeros.
 func ParseID(name string) (int32, bool) {
-	n, bad := parseJavaInt(name, 32)
-	return int32(n), bad == ""
+	n, problem := parseJavaInt(name, 32)
+	return int32(n), problem == ""
 }

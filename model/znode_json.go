@@ -9,49 +9,67 @@ import (
 	"unicode/utf8"
 )
 
-// This file reads JSON as Kafka does (Jackson's tree model with default settings). The
-// differences to encoding/json: keys must match exactly; of equal keys the last counts;
-// what follows the first value is ignored; an empty payload is a value of its own
-// (missing); overlong UTF-8 and single surrogates are accepted, other invalid UTF-8 is
-// not; at most 1000 levels are nested.
+// This file parses JSON into a tree as Kafka does, which is with Jackson's default settings. kstate
+// must accept and reject the same znodes as Kafka, so it can't use encoding/json. The differences
+// are:
+//
+//   - Keys must match exactly. If a key is repeated, its last value wins.
+//   - Anything after the first value is ignored.
+//   - An empty payload is not an error. It parses as a node of kind jsonMissing.
+//   - Overlong UTF-8 and unpaired surrogates are accepted, but other invalid UTF-8 is rejected.
+//   - Values can be nested at most 1000 levels deep.
 
+// A jsonKind is the type of a JSON value. As in Jackson, a number's type depends on its size.
 type jsonKind uint8
 
 const (
 	jsonMissing jsonKind = iota // no value at all: an empty payload
 	jsonNull
 	jsonBool
-	jsonInt // fits 32 bits
-	jsonLong
-	jsonBig
-	jsonDouble
+	jsonInt    // an integer that fits in 32 bits
+	jsonLong   // an integer that needs up to 64 bits
+	jsonBigInt // an integer that needs more than 64 bits
+	jsonDouble // a number with a fraction or an exponent
 	jsonString
 	jsonArray
 	jsonObject
 )
 
-var jsonKindNames = [...]string{"nothing", "null", "a boolean", "an int", "a number beyond 32 bits", "a number beyond 64 bits",
-	"a number with fraction or exponent", "a string", "an array", "an object"}
+// jsonKindNames describes the kinds for error messages, as in "it is a string, not an int".
+var jsonKindNames = [...]string{
+	jsonMissing: "nothing",
+	jsonNull:    "null",
+	jsonBool:    "a boolean",
+	jsonInt:     "an int",
+	jsonLong:    "a number beyond 32 bits",
+	jsonBigInt:  "a number beyond 64 bits",
+	jsonDouble:  "a number with fraction or exponent",
+	jsonString:  "a string",
+	jsonArray:   "an array",
+	jsonObject:  "an object",
+}
 
 func (k jsonKind) String() string { return jsonKindNames[k] }
 
-// A jsonNode is a parsed JSON value. Its raw field holds the value's original text.
+// A jsonNode is a parsed JSON value.
 type jsonNode struct {
 	kind jsonKind
-	num  int64      // jsonInt, jsonLong
-	raw  string     // as written
-	text string     // jsonString: without quotes and escapes
-	kids []jsonNode // elements of an array, values of an object
-	keys []string   // of an object, beside kids
+	raw  string // the value's original text
+
+	num  int64  // the value of a jsonInt or jsonLong; 1 or 0 for a jsonBool
+	text string // the value of a jsonString, without quotes and escapes
+
+	children []jsonNode // an array's elements, or an object's values
+	keys     []string   // an object's keys; keys[i] belongs to children[i]
 }
 
 func (n *jsonNode) isNumber() bool { return n.kind >= jsonInt && n.kind <= jsonDouble }
 
-// get finds a field of an object; nil if there is none.
+// get returns the value of an object's field, or nil if there is no such field.
 func (n *jsonNode) get(key string) *jsonNode {
 	for i := range n.keys {
 		if n.keys[i] == key {
-			return &n.kids[i]
+			return &n.children[i]
 		}
 	}
 	return nil
@@ -60,304 +78,380 @@ func (n *jsonNode) get(key string) *jsonNode {
 // A jsonSyntaxError describes why a payload is not valid JSON.
 type jsonSyntaxError struct {
 	offset int
-	what   string
-	thrown bool // for Kafka this is a failed read, not bad JSON: the byte order is unknown
+	reason string
+	// isIOError is set if the payload's text encoding is broken. Jackson reports that as an I/O
+	// error, so Kafka fails even in the places where it tolerates invalid JSON.
+	isIOError bool
 }
 
-func (e *jsonSyntaxError) Error() string { return fmt.Sprintf("byte %d: %s", e.offset, e.what) }
+func (e *jsonSyntaxError) Error() string { return fmt.Sprintf("byte %d: %s", e.offset, e.reason) }
 
 const (
-	maxJSONDepth        = 1000 // StreamReadConstraints.DEFAULT_MAX_DEPTH
-	maxJSONNumberLength = 1000 // StreamReadConstraints.DEFAULT_MAX_NUM_LEN
-	dedupByMapFrom      = 16   // from so many keys on, a map finds equal ones
+	maxJSONDepth        = 1000 // Jackson's StreamReadConstraints.DEFAULT_MAX_DEPTH
+	maxJSONNumberLength = 1000 // Jackson's StreamReadConstraints.DEFAULT_MAX_NUM_LEN
 )
 
-type jsonReader struct {
-	s       string
-	i       int
-	depth   int
-	keepAll bool // keep equal keys
+// A jsonParser is a recursive-descent parser. Each parse method starts at the first byte of its
+// value and, on success, leaves pos just after the value.
+type jsonParser struct {
+	input string
+	pos   int // offset in input of the next byte
+	depth int // number of arrays and objects that enclose pos
+
+	keepDuplicateKeys bool // keep every occurrence of a repeated key, not just the last value
 }
 
-// parseJSON reads the first value of a payload.
-func parseJSON(data []byte) (jsonNode, *jsonSyntaxError) { return parseFirstJSON(data, false) }
+// parseJSON parses the first JSON value in data.
+func parseJSON(data []byte) (jsonNode, *jsonSyntaxError) {
+	var p jsonParser
+	return p.parsePayload(data)
+}
 
-func parseFirstJSON(data []byte, keepAll bool) (jsonNode, *jsonSyntaxError) {
-	text, cut, bad := jsonText(data)
-	if bad != nil {
-		return jsonNode{}, bad
-	}
-	r := jsonReader{s: text, keepAll: keepAll}
-	var n jsonNode
-	err := r.first(&n)
-	if cut && r.i == len(r.s) && (err != nil || n.isNumber() || n.kind == jsonMissing) {
-		err = &jsonSyntaxError{offset: r.i, what: "a character is cut off at the end", thrown: true}
-	}
+// parseJSONWithDuplicateKeys is like parseJSON, but objects keep every occurrence of a repeated key.
+func parseJSONWithDuplicateKeys(data []byte) (jsonNode, *jsonSyntaxError) {
+	p := jsonParser{keepDuplicateKeys: true}
+	return p.parsePayload(data)
+}
+
+// parsePayload converts data to UTF-8 and parses its first value.
+func (p *jsonParser) parsePayload(data []byte) (jsonNode, *jsonSyntaxError) {
+	text, truncated, err := jsonPayloadText(data)
 	if err != nil {
 		return jsonNode{}, err
 	}
-	return n, nil
+	p.input = text
+
+	var root jsonNode
+	err = p.parseRoot(&root)
+
+	// A truncated last character is an error only if the parser would have had to read it: to
+	// continue an unfinished value, to find the end of a number, or to find any value at all.
+	neededMoreInput := p.atEnd() && (err != nil || root.isNumber() || root.kind == jsonMissing)
+	if truncated && neededMoreInput {
+		err = &jsonSyntaxError{offset: p.pos, reason: "a character is cut off at the end", isIOError: true}
+	}
+
+	if err != nil {
+		return jsonNode{}, err
+	}
+	return root, nil
 }
 
-func (r *jsonReader) first(n *jsonNode) *jsonSyntaxError {
-	r.space()
-	if r.i == len(r.s) {
+// parseRoot parses the top-level value into n. If the input is blank, it leaves n unchanged.
+func (p *jsonParser) parseRoot(n *jsonNode) *jsonSyntaxError {
+	p.skipSpace()
+	if p.atEnd() {
 		return nil
 	}
-	if err := r.value(n); err != nil {
+
+	if err := p.parseValue(n); err != nil {
 		return err
 	}
-	if n.isNumber() && r.i < len(r.s) && !strings.Contains(" \t\n\r", r.s[r.i:r.i+1]) {
-		return r.fail("expected white space after the number, found %s", r.here())
+	if n.isNumber() && !p.atEnd() && !isJSONSpace(p.peek()) {
+		return p.errorf("expected white space after the number, found %s", p.describeNext())
 	}
 	return nil
 }
 
-func (r *jsonReader) fail(format string, args ...any) *jsonSyntaxError {
-	return &jsonSyntaxError{offset: r.i, what: fmt.Sprintf(format, args...)}
+// errorf returns a syntax error at the current position.
+func (p *jsonParser) errorf(format string, args ...any) *jsonSyntaxError {
+	return &jsonSyntaxError{offset: p.pos, reason: fmt.Sprintf(format, args...)}
 }
 
-// peek is the next byte, or 0 at the end.
-func (r *jsonReader) peek() byte {
-	if r.i < len(r.s) {
-		return r.s[r.i]
+func (p *jsonParser) atEnd() bool { return p.pos >= len(p.input) }
+
+// peek returns the next byte without consuming it, or 0 at the end of the input.
+func (p *jsonParser) peek() byte {
+	if p.atEnd() {
+		return 0
 	}
-	return 0
+	return p.input[p.pos]
 }
 
-// here names the next character, for messages.
-func (r *jsonReader) here() string {
-	if r.i >= len(r.s) {
+// accept consumes the next byte if it is c, and reports whether it did.
+func (p *jsonParser) accept(c byte) bool {
+	if p.atEnd() || p.input[p.pos] != c {
+		return false
+	}
+	p.pos++
+	return true
+}
+
+// describeNext describes the next character for an error message.
+func (p *jsonParser) describeNext() string {
+	if p.atEnd() {
 		return "the end"
 	}
-	c, size := utf8.DecodeRuneInString(r.s[r.i:])
-	if c == utf8.RuneError && size <= 1 {
-		return fmt.Sprintf("byte 0x%02x", r.s[r.i])
+
+	r, size := utf8.DecodeRuneInString(p.input[p.pos:])
+	if r == utf8.RuneError && size <= 1 {
+		return fmt.Sprintf("byte 0x%02x", p.input[p.pos])
 	}
-	return strconv.QuoteRune(c)
+	return strconv.QuoteRune(r)
 }
 
-func (r *jsonReader) space() {
-	for r.i < len(r.s) {
-		switch r.s[r.i] {
-		case ' ', '\t', '\n', '\r':
-			r.i++
-		default:
-			return
-		}
+func (p *jsonParser) skipSpace() {
+	for isJSONSpace(p.peek()) {
+		p.pos++
 	}
 }
 
-func (r *jsonReader) value(n *jsonNode) *jsonSyntaxError {
-	start := r.i
+func isJSONSpace(c byte) bool { return c == ' ' || c == '\t' || c == '\n' || c == '\r' }
+
+func isASCIIDigit(c byte) bool { return c >= '0' && c <= '9' }
+
+func (p *jsonParser) parseValue(n *jsonNode) *jsonSyntaxError {
+	start := p.pos
+
 	var err *jsonSyntaxError
-	switch c := r.peek(); {
+	switch c := p.peek(); {
 	case c == '{':
-		err = r.object(n)
+		err = p.parseObject(n)
 	case c == '[':
-		err = r.array(n)
+		err = p.parseArray(n)
 	case c == '"':
 		n.kind = jsonString
-		n.text, err = r.str()
-	case c == '-' || c >= '0' && c <= '9':
-		err = r.number(n)
+		n.text, err = p.parseString()
+	case c == '-' || isASCIIDigit(c):
+		err = p.parseNumber(n)
 	case c == 't':
-		n.kind, n.num = jsonBool, 1
-		err = r.literal("true")
+		n.kind = jsonBool
+		n.num = 1
+		err = p.parseKeyword("true")
 	case c == 'f':
 		n.kind = jsonBool
-		err = r.literal("false")
+		err = p.parseKeyword("false")
 	case c == 'n':
 		n.kind = jsonNull
-		err = r.literal("null")
+		err = p.parseKeyword("null")
 	default:
-		err = r.fail("expected a value, found %s", r.here())
+		err = p.errorf("expected a value, found %s", p.describeNext())
 	}
-	n.raw = r.s[start:r.i]
+
+	n.raw = p.input[start:p.pos]
 	return err
 }
 
-func (r *jsonReader) literal(word string) *jsonSyntaxError {
-	if !strings.HasPrefix(r.s[r.i:], word) {
-		return r.fail("expected a value, found %s", r.here())
+// parseKeyword consumes "true", "false" or "null".
+func (p *jsonParser) parseKeyword(keyword string) *jsonSyntaxError {
+	rest, ok := strings.CutPrefix(p.input[p.pos:], keyword)
+	if !ok {
+		return p.errorf("expected a value, found %s", p.describeNext())
 	}
-	after, _ := utf8.DecodeRuneInString(r.s[r.i+len(word):])
-	if after == '_' || after == 0x7f || unicode.IsLetter(after) && after != utf8.RuneError || unicode.IsDigit(after) {
-		return r.fail("expected %s, found a longer word", word)
+
+	// Jackson rejects a keyword that runs on into a longer identifier, such as "nullx". Java counts
+	// the DEL character as part of an identifier.
+	next, _ := utf8.DecodeRuneInString(rest)
+	if unicode.IsLetter(next) || unicode.IsDigit(next) || next == '_' || next == '\x7f' {
+		return p.errorf("expected %s, found a longer word", keyword)
 	}
-	r.i += len(word)
+
+	p.pos += len(keyword)
 	return nil
 }
 
-func (r *jsonReader) number(n *jsonNode) *jsonSyntaxError {
-	start := r.i
-	if r.peek() == '-' {
-		r.i++
+func (p *jsonParser) parseNumber(n *jsonNode) *jsonSyntaxError {
+	start := p.pos
+	p.accept('-')
+
+	startsWithZero := p.peek() == '0'
+	integerDigits := p.skipDigits()
+	if integerDigits == 0 {
+		return p.errorf("expected a digit, found %s", p.describeNext())
 	}
-	first := r.i
-	digits := r.digits()
-	if digits == 0 {
-		return r.fail("expected a digit, found %s", r.here())
+	if startsWithZero && integerDigits > 1 {
+		return p.errorf("a number has leading zeros")
 	}
-	if r.s[first] == '0' && digits > 1 {
-		return r.fail("a number has leading zeros")
+
+	fractionDigits := 0
+	if p.accept('.') {
+		fractionDigits = p.skipDigits()
+		if fractionDigits == 0 {
+			return p.errorf("expected a digit after the point, found %s", p.describeNext())
+		}
 	}
-	n.kind = jsonBig
-	if r.peek() == '.' {
+
+	exponentDigits := 0
+	if p.accept('e') || p.accept('E') {
+		if c := p.peek(); c == '+' || c == '-' {
+			p.pos++
+		}
+		exponentDigits = p.skipDigits()
+		if exponentDigits == 0 {
+			return p.errorf("expected a digit in the exponent, found %s", p.describeNext())
+		}
+	}
+
+	if integerDigits+fractionDigits+exponentDigits > maxJSONNumberLength {
+		return p.errorf("a number has more than %d digits", maxJSONNumberLength)
+	}
+
+	if fractionDigits > 0 || exponentDigits > 0 {
 		n.kind = jsonDouble
-		r.i++
-		fraction := r.digits()
-		if fraction == 0 {
-			return r.fail("expected a digit after the point, found %s", r.here())
-		}
-		digits += fraction
-	}
-	if c := r.peek(); c == 'e' || c == 'E' {
-		n.kind = jsonDouble
-		r.i++
-		if c := r.peek(); c == '+' || c == '-' {
-			r.i++
-		}
-		exponent := r.digits()
-		if exponent == 0 {
-			return r.fail("expected a digit in the exponent, found %s", r.here())
-		}
-		digits += exponent
-	}
-	if digits > maxJSONNumberLength {
-		return r.fail("a number has more than %d digits", maxJSONNumberLength)
-	}
-	if n.kind == jsonBig {
-		if v, err := strconv.ParseInt(r.s[start:r.i], 10, 64); err == nil {
-			n.num, n.kind = v, jsonLong
-			if v >= math.MinInt32 && v <= math.MaxInt32 {
-				n.kind = jsonInt
-			}
-		}
+	} else {
+		n.kind, n.num = classifyJSONInteger(p.input[start:p.pos])
 	}
 	return nil
 }
 
-func (r *jsonReader) digits() int {
-	start := r.i
-	for r.i < len(r.s) && r.s[r.i] >= '0' && r.s[r.i] <= '9' {
-		r.i++
+// classifyJSONInteger returns the smallest kind that holds a well-formed integer, and the integer's
+// value. The value of a jsonBigInt is reported as 0.
+func classifyJSONInteger(text string) (jsonKind, int64) {
+	value, err := strconv.ParseInt(text, 10, 64)
+	switch {
+	case err != nil:
+		return jsonBigInt, 0
+	case value < math.MinInt32 || value > math.MaxInt32:
+		return jsonLong, value
 	}
-	return r.i - start
+	return jsonInt, value
 }
 
-func (r *jsonReader) enter() *jsonSyntaxError {
-	if r.depth++; r.depth > maxJSONDepth {
-		return r.fail("nested deeper than %d", maxJSONDepth)
+// skipDigits consumes a run of digits and returns its length.
+func (p *jsonParser) skipDigits() int {
+	start := p.pos
+	for isASCIIDigit(p.peek()) {
+		p.pos++
 	}
-	r.i++
-	r.space()
+	return p.pos - start
+}
+
+// enterNested consumes the opening bracket of an array or object, and any white space after it.
+func (p *jsonParser) enterNested() *jsonSyntaxError {
+	p.depth++
+	if p.depth > maxJSONDepth {
+		return p.errorf("nested deeper than %d", maxJSONDepth)
+	}
+
+	p.pos++
+	p.skipSpace()
 	return nil
 }
 
-func (r *jsonReader) array(n *jsonNode) *jsonSyntaxError {
+func (p *jsonParser) leaveNested() { p.depth-- }
+
+func (p *jsonParser) parseArray(n *jsonNode) *jsonSyntaxError {
 	n.kind = jsonArray
-	if err := r.enter(); err != nil {
+	if err := p.enterNested(); err != nil {
 		return err
 	}
-	defer func() { r.depth-- }()
-	if r.peek() == ']' {
-		r.i++
+	defer p.leaveNested()
+	if p.accept(']') {
 		return nil
 	}
+
 	for {
-		n.kids = append(n.kids, jsonNode{})
-		if err := r.value(&n.kids[len(n.kids)-1]); err != nil {
+		n.children = append(n.children, jsonNode{})
+		element := &n.children[len(n.children)-1]
+		if err := p.parseValue(element); err != nil {
 			return err
 		}
-		r.space()
-		switch r.peek() {
-		case ',':
-			r.i++
-			r.space()
-		case ']':
-			r.i++
+
+		p.skipSpace()
+		if p.accept(']') {
 			return nil
-		default:
-			return r.fail("expected ',' or ']', found %s", r.here())
 		}
+		if !p.accept(',') {
+			return p.errorf("expected ',' or ']', found %s", p.describeNext())
+		}
+		p.skipSpace()
 	}
 }
 
-func (r *jsonReader) object(n *jsonNode) *jsonSyntaxError {
+func (p *jsonParser) parseObject(n *jsonNode) *jsonSyntaxError {
 	n.kind = jsonObject
-	if err := r.enter(); err != nil {
+	if err := p.enterNested(); err != nil {
 		return err
 	}
-	defer func() { r.depth-- }()
-	if r.peek() == '}' {
-		r.i++
+	defer p.leaveNested()
+	if p.accept('}') {
 		return nil
 	}
-	var seen map[string]int
+
+	builder := jsonObjectBuilder{object: n}
 	for {
-		if r.peek() != '"' {
-			return r.fail("expected a field name, found %s", r.here())
-		}
-		key, err := r.str()
+		key, err := p.parseKey()
 		if err != nil {
 			return err
 		}
-		r.space()
-		if r.peek() != ':' {
-			return r.fail("expected ':', found %s", r.here())
-		}
-		r.i++
-		r.space()
-		var kid jsonNode
-		if err := r.value(&kid); err != nil {
+		var value jsonNode
+		if err := p.parseValue(&value); err != nil {
 			return err
 		}
-		if r.keepAll {
-			n.keys, n.kids = append(n.keys, key), append(n.kids, kid)
+
+		if p.keepDuplicateKeys {
+			builder.add(key, value)
 		} else {
-			n.put(key, kid, &seen)
+			builder.set(key, value)
 		}
-		r.space()
-		switch r.peek() {
-		case ',':
-			r.i++
-			r.space()
-		case '}':
-			r.i++
+
+		p.skipSpace()
+		if p.accept('}') {
 			return nil
-		default:
-			return r.fail("expected ',' or '}', found %s", r.here())
 		}
+		if !p.accept(',') {
+			return p.errorf("expected ',' or '}', found %s", p.describeNext())
+		}
+		p.skipSpace()
 	}
 }
 
-// put adds a field, or replaces the one with that key. seen finds equal keys if there are
-// many.
-func (n *jsonNode) put(key string, kid jsonNode, seen *map[string]int) {
-	at := -1
-	if *seen == nil {
-		for i := range n.keys {
-			if n.keys[i] == key {
-				at = i
-			}
-		}
-		if len(n.keys) == dedupByMapFrom {
-			*seen = make(map[string]int, 4*dedupByMapFrom)
-			for i, k := range n.keys {
-				(*seen)[k] = i
-			}
-		}
-	} else if i, ok := (*seen)[key]; ok {
-		at = i
+// parseKey parses the name of an object's field and consumes everything up to the field's value.
+func (p *jsonParser) parseKey() (string, *jsonSyntaxError) {
+	if p.peek() != '"' {
+		return "", p.errorf("expected a field name, found %s", p.describeNext())
 	}
-	if at >= 0 {
-		n.kids[at] = kid
+	key, err := p.parseString()
+	if err != nil {
+		return "", err
+	}
+
+	p.skipSpace()
+	if !p.accept(':') {
+		return "", p.errorf("expected ':', found %s", p.describeNext())
+	}
+	p.skipSpace()
+	return key, nil
+}
+
+// A jsonObjectBuilder adds fields to an object. It finds repeated keys by linear search in a small
+// object, and with a map in a large one, such as the partitions of a big topic.
+type jsonObjectBuilder struct {
+	object    *jsonNode
+	positions map[string]int // index of each key in object.keys; built when the object becomes large
+}
+
+// largeJSONObjectKeys is the number of keys from which an object counts as large.
+const largeJSONObjectKeys = 16
+
+// add appends a field, even if its key is already present.
+func (b *jsonObjectBuilder) add(key string, value jsonNode) {
+	b.object.keys = append(b.object.keys, key)
+	b.object.children = append(b.object.children, value)
+}
+
+// set appends a field or, if its key is already present, replaces the value in place.
+func (b *jsonObjectBuilder) set(key string, value jsonNode) {
+	if len(b.object.keys) < largeJSONObjectKeys {
+		if existing := b.object.get(key); existing != nil {
+			*existing = value
+			return
+		}
+		b.add(key, value)
 		return
 	}
-	if *seen != nil {
-		(*seen)[key] = len(n.keys)
+
+	if b.positions == nil {
+		b.positions = make(map[string]int, 4*largeJSONObjectKeys)
+		for i, existingKey := range b.object.keys {
+			b.positions[existingKey] = i
+		}
 	}
-	n.keys = append(n.keys, key)
-	n.kids = append(n.kids, kid)
+
+	if i, ok := b.positions[key]; ok {
+		b.object.children[i] = value
+		return
+	}
+	b.positions[key] = len(b.object.keys)
+	b.add(key, value)
 }

@@ -3,220 +3,270 @@ package model
 import (
 	"strings"
 	"unicode"
+	"unicode/utf16"
 	"unicode/utf8"
 )
 
-// The text side of the JSON reader: strings, escapes, encodings.
+// This file holds the parts of the JSON parser that deal with text: strings, escapes and the
+// payload's encoding. They mimic Jackson, Kafka's JSON library, even for malformed input.
 
-// str reads a string whose opening quote is next.
-func (r *jsonReader) str() (string, *jsonSyntaxError) {
-	r.i++
-	for j := r.i; j < len(r.s); j++ {
-		switch c := r.s[j]; {
-		case c == '"':
-			s := r.s[r.i:j]
-			r.i = j + 1
-			return s, nil
-		case c == '\\' || c >= utf8.RuneSelf:
-			return r.escapedStr(j)
-		case c < ' ':
-			r.i = j
-			return "", r.fail("a control character (%s) in a string", r.here())
-		}
+// parseString parses a string, starting at its opening quote, and returns its value.
+func (p *jsonParser) parseString() (string, *jsonSyntaxError) {
+	p.pos++
+	start := p.pos
+
+	// Most strings are plain ASCII without escapes, and can be returned without copying.
+	end := start
+	for end < len(p.input) && isPlainJSONStringByte(p.input[end]) {
+		end++
 	}
-	r.i = len(r.s)
-	return "", r.fail("a string does not end")
+	p.pos = end
+
+	plain := p.input[start:end]
+	if p.accept('"') {
+		return plain, nil
+	}
+	return p.parseRestOfString(plain)
 }
 
-// escapedStr reads the rest of a string, from j on, with its escapes and multi-byte
-// characters.
-func (r *jsonReader) escapedStr(j int) (string, *jsonSyntaxError) {
-	out := utf16Builder{buf: append(make([]byte, 0, 2*(j-r.i)+16), r.s[r.i:j]...)}
-	r.i = j
-	for r.i < len(r.s) {
-		switch c := r.s[r.i]; {
-		case c == '"':
-			r.i++
-			out.flush()
-			return string(out.buf), nil
-		case c == '\\':
-			u, err := r.escape()
-			if err != nil {
-				return "", err
-			}
-			out.unit(u)
-		case c < ' ':
-			return "", r.fail("a control character (%s) in a string", r.here())
-		case c < utf8.RuneSelf:
-			out.unit(rune(c))
-			r.i++
-		default:
-			u, err := r.multiByte()
-			if err != nil {
-				return "", err
-			}
-			out.unit(u)
-		}
-	}
-	return "", r.fail("a string does not end")
+// isPlainJSONStringByte reports whether c is an ASCII character that stands for itself in a string.
+func isPlainJSONStringByte(c byte) bool {
+	return c >= ' ' && c < utf8.RuneSelf && c != '"' && c != '\\'
 }
 
-func (r *jsonReader) escape() (rune, *jsonSyntaxError) {
-	r.i++
-	c := r.peek()
-	const letters, meanings = `"\/bfnrt`, "\"\\/\b\f\n\r\t"
-	if k := strings.IndexByte(letters, c); k >= 0 && r.i < len(r.s) {
-		r.i++
-		return rune(meanings[k]), nil
+// parseRestOfString is the slow path of parseString, which handles escapes, multi-byte characters
+// and errors. It returns the whole string, including the prefix that was already consumed.
+func (p *jsonParser) parseRestOfString(prefix string) (string, *jsonSyntaxError) {
+	buf := make([]byte, 0, 2*len(prefix)+16)
+	out := javaStringBuilder{buf: append(buf, prefix...)}
+
+	for !p.accept('"') {
+		char, err := p.parseStringChar()
+		if err != nil {
+			return "", err
+		}
+		out.write(char)
 	}
-	if c != 'u' {
-		return 0, r.fail("an unknown escape (%s)", r.here())
+
+	out.flush()
+	return string(out.buf), nil
+}
+
+// parseStringChar parses one character or escape in a string. The result may be a UTF-16 surrogate.
+func (p *jsonParser) parseStringChar() (rune, *jsonSyntaxError) {
+	switch c := p.peek(); {
+	case p.atEnd():
+		return 0, p.errorf("a string does not end")
+	case c == '\\':
+		return p.parseEscape()
+	case c < ' ':
+		return 0, p.errorf("a control character (%s) in a string", p.describeNext())
+	case c >= utf8.RuneSelf:
+		return p.parseMultiByteChar()
+	default:
+		p.pos++
+		return rune(c), nil
 	}
-	r.i++
-	u := rune(0)
+}
+
+// parseEscape parses an escape such as \n or \u00e9, starting at its backslash.
+func (p *jsonParser) parseEscape() (rune, *jsonSyntaxError) {
+	// A backslash followed by letters[i] stands for meanings[i].
+	const (
+		letters  = `"\/bfnrt`
+		meanings = "\"\\/\b\f\n\r\t"
+	)
+
+	p.pos++
+	if i := strings.IndexByte(letters, p.peek()); i >= 0 {
+		p.pos++
+		return rune(meanings[i]), nil
+	}
+	if !p.accept('u') {
+		return 0, p.errorf("an unknown escape (%s)", p.describeNext())
+	}
+
+	var codeUnit rune
 	for range 4 {
-		h := unhex(r.peek())
-		if h < 0 {
-			return 0, r.fail("expected a hex digit, found %s", r.here())
+		digit, ok := hexDigitValue(p.peek())
+		if !ok {
+			return 0, p.errorf("expected a hex digit, found %s", p.describeNext())
 		}
-		u = u<<4 | h
-		r.i++
+		codeUnit = codeUnit<<4 | digit
+		p.pos++
 	}
-	return u, nil
+	return codeUnit, nil
 }
 
-func unhex(c byte) rune {
+func hexDigitValue(c byte) (value rune, ok bool) {
 	switch {
 	case c >= '0' && c <= '9':
-		return rune(c - '0')
+		return rune(c - '0'), true
 	case c >= 'a' && c <= 'f':
-		return rune(c-'a') + 10
+		return rune(c-'a') + 10, true
 	case c >= 'A' && c <= 'F':
-		return rune(c-'A') + 10
+		return rune(c-'A') + 10, true
 	}
-	return -1
+	return 0, false
 }
 
-// multiByte reads one character of two to four bytes. As in Jackson, overlong forms and
-// surrogates are accepted.
-func (r *jsonReader) multiByte() (rune, *jsonSyntaxError) {
-	c := r.s[r.i]
-	var u rune
-	var more int
+// parseMultiByteChar parses a UTF-8 sequence of two to four bytes. It can't use package utf8,
+// because Jackson accepts overlong forms and surrogates.
+func (p *jsonParser) parseMultiByteChar() (rune, *jsonSyntaxError) {
+	// The first byte gives the sequence's length and the character's highest bits.
+	first := p.peek()
+	var char rune
+	var size int
 	switch {
-	case c&0xe0 == 0xc0:
-		u, more = rune(c&0x1f), 1
-	case c&0xf0 == 0xe0:
-		u, more = rune(c&0x0f), 2
-	case c&0xf8 == 0xf0:
-		u, more = rune(c&0x07), 3
+	case first&0xe0 == 0xc0: // 110xxxxx
+		char = rune(first & 0x1f)
+		size = 2
+	case first&0xf0 == 0xe0: // 1110xxxx
+		char = rune(first & 0x0f)
+		size = 3
+	case first&0xf8 == 0xf0: // 11110xxx
+		char = rune(first & 0x07)
+		size = 4
 	default:
-		return 0, r.fail("invalid UTF-8 (%s)", r.here())
+		return 0, p.errorf("invalid UTF-8 (%s)", p.describeNext())
 	}
-	for k := 1; k <= more; k++ {
-		if r.i+k >= len(r.s) || r.s[r.i+k]&0xc0 != 0x80 {
-			return 0, r.fail("invalid UTF-8 (byte 0x%02x)", c)
+
+	// Each of the other bytes must have the form 10xxxxxx, and adds six bits.
+	for i := p.pos + 1; i < p.pos+size; i++ {
+		if i >= len(p.input) || p.input[i]&0xc0 != 0x80 {
+			return 0, p.errorf("invalid UTF-8 (byte 0x%02x)", first)
 		}
-		u = u<<6 | rune(r.s[r.i+k]&0x3f)
+		char = char<<6 | rune(p.input[i]&0x3f)
 	}
-	r.i += more + 1
-	return u, nil
+
+	p.pos += size
+	return char, nil
 }
 
-// A utf16Builder converts UTF-16 code units to UTF-8, combining surrogate pairs. An unpaired
-// surrogate becomes a question mark, as it does when Java encodes the string.
-type utf16Builder struct {
-	buf  []byte
-	high rune // a surrogate without its second half yet
+// A javaStringBuilder builds UTF-8 text from characters and UTF-16 surrogates, combining surrogate
+// pairs. An unpaired surrogate becomes a question mark, as it does when Java encodes the string.
+// Call flush before reading buf.
+type javaStringBuilder struct {
+	buf         []byte
+	pendingHigh rune // a high surrogate that is waiting for its low half, or 0
 }
 
-func (b *utf16Builder) unit(u rune) {
-	if b.high != 0 && u >= 0xdc00 && u < 0xe000 {
-		u = (b.high-0xd800)<<10 | (u - 0xdc00) + 0x10000
-		b.high = 0
-	}
-	b.flush()
-	if u >= 0xd800 && u < 0xdc00 {
-		b.high = u
+func isHighSurrogate(r rune) bool { return r >= 0xd800 && r <= 0xdbff }
+func isLowSurrogate(r rune) bool  { return r >= 0xdc00 && r <= 0xdfff }
+
+// write appends a character or one half of a surrogate pair.
+func (b *javaStringBuilder) write(r rune) {
+	if b.pendingHigh != 0 && isLowSurrogate(r) {
+		b.buf = utf8.AppendRune(b.buf, utf16.DecodeRune(b.pendingHigh, r))
+		b.pendingHigh = 0
 		return
 	}
-	b.put(u)
-}
 
-func (b *utf16Builder) flush() {
-	if b.high != 0 {
-		b.put(b.high)
-		b.high = 0
+	b.flush()
+	switch {
+	case isHighSurrogate(r):
+		b.pendingHigh = r
+	case isLowSurrogate(r):
+		b.buf = append(b.buf, '?')
+	default:
+		b.buf = utf8.AppendRune(b.buf, r)
 	}
 }
 
-func (b *utf16Builder) put(u rune) {
-	if u >= 0xd800 && u < 0xe000 {
-		u = '?'
+// flush writes any pending high surrogate as unpaired.
+func (b *javaStringBuilder) flush() {
+	if b.pendingHigh != 0 {
+		b.buf = append(b.buf, '?')
+		b.pendingHigh = 0
 	}
-	b.buf = utf8.AppendRune(b.buf, u)
 }
 
-// jsonText converts the payload to UTF-8. It finds the encoding like Jackson: by the byte
-// order mark, else by the zeros among the first four bytes. An incomplete character at
-// the end is cut off.
-func jsonText(data []byte) (text string, cut bool, bad *jsonSyntaxError) {
-	var head [4]byte
-	copy(head[:], data)
-	if len(data) < 2 || head[0] != 0 && head[1] != 0 && head[0] < 0xef && (len(data) < 4 || head[2] != 0 && head[3] != 0) {
+// A payloadEncoding is a Unicode encoding that Jackson recognizes: UTF-8, UTF-16 or UTF-32.
+type payloadEncoding struct {
+	unitBytes int // size of a code unit: 1, 2 or 4
+	bigEndian bool
+	bomBytes  int // length of the byte order mark that starts the payload, or 0
+}
+
+// jsonPayloadText converts a payload to UTF-8. If a UTF-32 payload ends in the middle of a
+// character, that character is dropped and truncated is true. In UTF-16, it becomes U+FFFD instead.
+func jsonPayloadText(data []byte) (text string, truncated bool, err *jsonSyntaxError) {
+	encoding, ok := detectPayloadEncoding(data)
+	if !ok {
+		return "", false, &jsonSyntaxError{reason: "an encoding of unknown byte order", isIOError: true}
+	}
+
+	data = data[encoding.bomBytes:]
+	if encoding.unitBytes == 1 {
 		return string(data), false, nil
 	}
-	skip, width, big := 0, 1, false
-	if len(data) >= 4 {
-		switch {
-		case head == [4]byte{0, 0, 0xfe, 0xff}:
-			skip, width, big = 4, 4, true
-		case head == [4]byte{0xff, 0xfe, 0, 0}:
-			skip, width = 4, 4
-		case head == [4]byte{0, 0, 0xff, 0xfe}, head == [4]byte{0xfe, 0xff, 0, 0}:
-			return "", false, &jsonSyntaxError{what: "an encoding of unknown byte order", thrown: true}
-		case head[0] == 0xfe && head[1] == 0xff:
-			skip, width, big = 2, 2, true
-		case head[0] == 0xff && head[1] == 0xfe:
-			skip, width = 2, 2
-		case head[0] == 0xef && head[1] == 0xbb && head[2] == 0xbf:
-			skip = 3
-		case head[0] == 0 && head[1] == 0 && head[2] == 0:
-			width, big = 4, true
-		case head[1] == 0 && head[2] == 0 && head[3] == 0:
-			width = 4
-		case head[0] == 0 && head[2] == 0 && head[3] == 0, head[0] == 0 && head[1] == 0 && head[3] == 0:
-			return "", false, &jsonSyntaxError{what: "an encoding of unknown byte order", thrown: true}
-		}
-	}
-	if skip == 0 && width == 1 && (head[0] == 0 || head[1] == 0) {
-		width, big = 2, head[0] == 0
-	}
-	return decodeUnits(data[skip:], width, big)
-}
 
-func decodeUnits(data []byte, width int, big bool) (text string, cut bool, bad *jsonSyntaxError) {
-	if width == 1 {
-		return string(data), false, nil
-	}
-	var out utf16Builder
-	for ; len(data) >= width; data = data[width:] {
-		var u uint32
-		for k := range width {
-			if big {
-				u = u<<8 | uint32(data[k])
-			} else {
-				u |= uint32(data[k]) << (8 * k)
-			}
+	var out javaStringBuilder
+	for len(data) >= encoding.unitBytes {
+		unit := encoding.firstUnit(data)
+		if unit > unicode.MaxRune {
+			return "", false, &jsonSyntaxError{reason: "a character beyond Unicode", isIOError: true}
 		}
-		if u > unicode.MaxRune {
-			return "", false, &jsonSyntaxError{what: "a character beyond Unicode", thrown: true}
-		}
-		out.unit(rune(u))
+		out.write(rune(unit))
+		data = data[encoding.unitBytes:]
 	}
 	out.flush()
-	if len(data) > 0 && width == 2 {
-		out.put(utf8.RuneError)
+
+	endsMidUnit := len(data) > 0
+	if endsMidUnit && encoding.unitBytes == 2 {
+		out.write(utf8.RuneError)
+		return string(out.buf), false, nil
 	}
-	return string(out.buf), len(data) > 0 && width == 4, nil
+	return string(out.buf), endsMidUnit, nil
+}
+
+// detectPayloadEncoding determines a payload's encoding from its first four bytes, as Jackson does.
+// It returns false if they indicate UTF-32 that is neither big-endian nor little-endian.
+func detectPayloadEncoding(data []byte) (encoding payloadEncoding, ok bool) {
+	// A byte order mark decides, if there is one. Otherwise the zero bytes do, because JSON starts
+	// with an ASCII character.
+	if len(data) >= 4 {
+		head := [4]byte(data)
+		switch {
+		case head == [4]byte{0, 0, 0xfe, 0xff}:
+			return payloadEncoding{unitBytes: 4, bigEndian: true, bomBytes: 4}, true
+		case head == [4]byte{0xff, 0xfe, 0, 0}:
+			return payloadEncoding{unitBytes: 4, bomBytes: 4}, true
+		case head == [4]byte{0, 0, 0xff, 0xfe}, head == [4]byte{0xfe, 0xff, 0, 0}:
+			return payloadEncoding{}, false
+		case head[0] == 0xfe && head[1] == 0xff:
+			return payloadEncoding{unitBytes: 2, bigEndian: true, bomBytes: 2}, true
+		case head[0] == 0xff && head[1] == 0xfe:
+			return payloadEncoding{unitBytes: 2, bomBytes: 2}, true
+		case head[0] == 0xef && head[1] == 0xbb && head[2] == 0xbf:
+			return payloadEncoding{unitBytes: 1, bomBytes: 3}, true
+
+		// In UTF-32, three of the first character's bytes are zero.
+		case head == [4]byte{0, 0, 0, head[3]}:
+			return payloadEncoding{unitBytes: 4, bigEndian: true}, true
+		case head == [4]byte{head[0], 0, 0, 0}:
+			return payloadEncoding{unitBytes: 4}, true
+		case head == [4]byte{0, head[1], 0, 0}, head == [4]byte{0, 0, head[2], 0}:
+			return payloadEncoding{}, false
+		}
+	}
+
+	// In UTF-16, one of the first character's bytes is zero.
+	if len(data) >= 2 && (data[0] == 0 || data[1] == 0) {
+		return payloadEncoding{unitBytes: 2, bigEndian: data[0] == 0}, true
+	}
+	return payloadEncoding{unitBytes: 1}, true
+}
+
+// firstUnit returns the code unit at the start of data.
+func (e payloadEncoding) firstUnit(data []byte) uint32 {
+	var unit uint32
+	for i, b := range data[:e.unitBytes] {
+		if e.bigEndian {
+			unit = unit<<8 | uint32(b)
+		} else {
+			unit |= uint32(b) << (8 * i)
+		}
+	}
+	return unit
 }

@@ -15,8 +15,14 @@ func DecodeIsrChange(path string, data []byte) ([]TopicPartition, error) {
 // given broker. The event type is always 1, the only one that Kafka defines.
 // Kafka: LogDirEventNotificationSequenceZNode.encode.
 func EncodeLogDirEvent(broker int32) []byte {
+	const logDirFailureEvent = 1
+
 	var w jsonWriter
-	return w.open('{').int("version", 1).int("broker", int64(broker)).int("event", 1).close('}').b
+	w.open('{')
+	w.int("version", 1)
+	w.int("broker", int64(broker))
+	w.int("event", logDirFailureEvent)
+	return w.close('}').b
 }
 
 // DecodeLogDirEvent returns the broker ID in a log directory failure notification and reports
@@ -24,5 +30,5 @@ func EncodeLogDirEvent(broker int32) []byte {
 // notification and is not an error.
 // Kafka: LogDirEventNotificationSequenceZNode.decode.
 func DecodeLogDirEvent(path string, data []byte) (broker int32, present bool, err error) {
-	return decodeBrokerID(path, data, "broker")
+	return decodeBrokerIDField(path, data, "broker")
 }

@@ -7,15 +7,17 @@ import (
 	"strings"
 )
 
-// This file checks what only a migration to KRaft reads all at once: access control lists,
-// delegation tokens and SCRAM credentials.
+// This file checks whether Kafka can decode ACLs, delegation tokens and SCRAM credentials. That
+// matters for a migration to KRaft, which reads all of them at once.
 
 // IsACLType reports whether name, a child of ACLPath or PrefixedACLPath, is a resource type whose
 // ACLs Kafka reads.
 func IsACLType(name string) bool {
-	if name == "Any" || name == "Unknown" { // nobody should have written them
+	// Kafka reads these two types as well, although nobody should have written ACLs for them.
+	if name == "Any" || name == "Unknown" {
 		return true
 	}
+
 	for _, known := range aclTypeNames {
 		if name == known {
 			return true
@@ -31,50 +33,56 @@ func CheckACL(path string, data []byte) error {
 	if len(data) == 0 {
 		return nil
 	}
-	root, ok, bad := readLenientJSON(path, data)
-	if bad != nil {
-		return bad
+	root, isJSON, jsonErr := readLenientJSON(path, data)
+	if jsonErr != nil {
+		return jsonErr
 	}
-	if !ok {
+	if !isJSON {
 		return nil
 	}
+
 	r := newFieldReader(path, &root)
-	if version := r.int32("version"); r.err == nil && version != 1 {
-		r.fail("version", root.get("version").raw, UnsupportedVersion, "the only version is 1")
+	version := r.int32("version")
+	if version != 1 {
+		r.unsupportedVersion("the only version is 1")
 	}
-	acls := r.need("acls")
+	acls := r.required("acls")
 	if acls != nil && acls.kind != jsonArray {
 		r.wrongType("acls", acls, "an array")
 	}
 	if r.err != nil {
 		return r.err
 	}
-	for i := range acls.kids {
-		if err := checkACLEntry(r.within("acls"+index(i), &acls.kids[i])); err != nil {
-			return err
+
+	for i := range acls.children {
+		entry := r.nested("acls"+indexSuffix(i), &acls.children[i])
+		entry.checkACLEntry()
+		if entry.err != nil {
+			return entry.err
 		}
 	}
 	return nil
 }
 
-func checkACLEntry(r *fieldReader) error {
-	r.principal("principal", r.str("principal"))
+// checkACLEntry records an error in r unless r's object is a valid ACL entry, such as
+// {"principal":"User:bob","permissionType":"Allow","operation":"Read","host":"*"}.
+func (r *fieldReader) checkACLEntry() {
+	r.checkPrincipal("principal", r.str("principal"))
+
 	for _, field := range []string{"permissionType", "operation"} {
-		if word := r.str(field); strings.EqualFold(word, "any") {
-			r.fail(field, word, InvalidValue, "it is only for searching")
+		value := r.str(field)
+		if strings.EqualFold(value, "any") {
+			r.fail(field, value, InvalidValue, "it is only for searching")
 		}
 	}
-	r.str("host")
-	if r.err != nil {
-		return r.err
-	}
-	return nil
+
+	r.str("host") // any string will do
 }
 
-// principal checks the form TYPE:NAME. Both may be empty.
-func (r *fieldReader) principal(field, text string) {
-	if !strings.Contains(text, ":") {
-		r.fail(field, text, InvalidValue, "it is not of the form TYPE:NAME")
+// checkPrincipal records an error in r unless principal has the form TYPE:NAME. Either part may be empty.
+func (r *fieldReader) checkPrincipal(field, principal string) {
+	if !strings.Contains(principal, ":") {
+		r.fail(field, principal, InvalidValue, "it is not of the form TYPE:NAME")
 	}
 }
 
@@ -85,47 +93,57 @@ func CheckDelegationToken(path string, data []byte) error {
 	if len(data) == 0 {
 		return nil
 	}
-	root, ok, bad := readLenientJSON(path, data)
-	if bad != nil {
-		return bad
+	root, isJSON, jsonErr := readLenientJSON(path, data)
+	if jsonErr != nil {
+		return jsonErr
 	}
-	if !ok {
+	if !isJSON {
 		return nil
 	}
+
 	r := newFieldReader(path, &root)
 	version := r.int32("version")
-	if r.err == nil && (version < 1 || version > 3) {
-		r.fail("version", root.get("version").raw, UnsupportedVersion, "versions are 1 to 3")
+	if version < 1 || version > 3 {
+		r.unsupportedVersion("versions are 1 to 3")
 	}
-	r.encodedPrincipal("owner", r.str("owner"))
+
+	r.checkEncodedPrincipal("owner", r.str("owner"))
 	if version == 3 {
-		r.encodedPrincipal("tokenRequester", r.str("tokenRequester"))
+		r.checkEncodedPrincipal("tokenRequester", r.str("tokenRequester"))
 	}
-	if renewers := r.need("renewers"); renewers != nil {
-		for i, text := range r.asStrings("renewers", renewers) {
-			r.encodedPrincipal("renewers"+index(i), text)
+	if renewers := r.required("renewers"); renewers != nil {
+		for i, renewer := range r.asStrings("renewers", renewers) {
+			r.checkEncodedPrincipal("renewers"+indexSuffix(i), renewer)
 		}
 	}
-	for _, field := range []string{"issueTimestamp", "expiryTimestamp", "maxTimestamp"} {
-		r.int64(field)
-	}
+
+	// The remaining fields only have to exist and have the right type.
+	r.int64("issueTimestamp")
+	r.int64("expiryTimestamp")
+	r.int64("maxTimestamp")
 	r.str("tokenId")
+
 	if r.err != nil {
 		return r.err
 	}
 	return nil
 }
 
-func (r *fieldReader) encodedPrincipal(field, text string) {
-	name, err := url.QueryUnescape(text)
+// checkEncodedPrincipal is like checkPrincipal for a percent-encoded principal, such as "User%3Abob".
+func (r *fieldReader) checkEncodedPrincipal(field, encoded string) {
+	principal, err := url.QueryUnescape(encoded)
 	if err != nil {
-		r.fail(field, text, InvalidValue, "it is not percent-encoded")
+		r.fail(field, encoded, InvalidValue, "it is not percent-encoded")
+		return
 	}
-	r.principal(field, name)
+	r.checkPrincipal(field, principal)
 }
 
 // CheckScramCredential returns an error explaining why Kafka can't parse a user's SCRAM credential,
-// or nil if it can. The error never includes the credential.
+// or nil if it can. The error never includes the credential, which must have this form:
+//
+//	salt=BASE64,stored_key=BASE64,server_key=BASE64,iterations=4096
+//
 // Kafka: ScramCredentialUtils.credentialFromString.
 func CheckScramCredential(text string) error {
 	fields := map[string]string{}
@@ -136,12 +154,15 @@ func CheckScramCredential(text string) error {
 		}
 		fields[name] = value
 	}
+
 	for _, name := range []string{"salt", "stored_key", "server_key"} {
 		value, ok := fields[name]
 		if !ok {
 			return errors.New(name + " is missing")
 		}
-		encoding := base64.RawStdEncoding // Java accepts both
+
+		// Java accepts base64 with or without padding.
+		encoding := base64.RawStdEncoding
 		if strings.HasSuffix(value, "=") {
 			encoding = base64.StdEncoding
 		}
@@ -149,7 +170,10 @@ func CheckScramCredential(text string) error {
 			return errors.New(name + " is not base64")
 		}
 	}
-	if _, bad := parseJavaInt(fields["iterations"], 32); bad != "" || len(fields) != 4 {
+
+	const fieldCount = 4 // the three above, and iterations
+	_, problem := parseJavaInt(fields["iterations"], 32)
+	if problem != "" || len(fields) != fieldCount {
 		return errors.New("iterations is not a number, or there are other fields")
 	}
 	return nil
