@@ -167,13 +167,15 @@ func Balance(lists [][]int32, brokers []Broker) []string {
 		racksPerPartition[int32(partition)] = len(racks)
 	}
 
-	lines := []string{
-		"leaders per broker: " + formatMinToMax(leadersPerBroker) + "; replicas: " + formatMinToMax(replicasPerBroker),
+	brokerLine := fmt.Sprintf("leaders per broker: %s; replicas: %s",
+		formatMinToMax(leadersPerBroker), formatMinToMax(replicasPerBroker))
+	rackCount := countDistinctRacks(rackOf)
+	if rackCount <= 1 {
+		return []string{brokerLine}
 	}
-	if rackCount := countDistinctRacks(rackOf); rackCount > 1 {
-		lines = append(lines, fmt.Sprintf("racks per partition: %s of %d", formatMinToMax(racksPerPartition), rackCount))
-	}
-	return lines
+
+	rackLine := fmt.Sprintf("racks per partition: %s of %d", formatMinToMax(racksPerPartition), rackCount)
+	return []string{brokerLine, rackLine}
 }
 
 // formatMinToMax returns the range of the counts, such as "2 to 4", or just "3" if they are all

@@ -103,6 +103,7 @@ func mentionsSecret(text string) bool {
 // /config is treated as a broker's config znode. For any other unrecognized znode, readable is
 // false if the path or data looks like it contains a secret.
 func SecretSettings(path string, data []byte) (config map[string]string, secret []string, readable bool) {
+	// Deal with the znodes that are not an entity's config first.
 	ref := ParsePath(path)
 	switch {
 	case len(data) == 0:

@@ -16,9 +16,12 @@ var watchGroups = map[ZnodeKind]WatchGroup{
 	ReassignPartitionsZnode:       {Path: ReassignPartitionsPath, Events: "ZkPartitionReassignment"},
 
 	// Watches on individual topics, brokers and partitions. Their paths have placeholders.
-	TopicZnode:          {Path: TopicPath("<topic>"), Events: "PartitionModifications"},
-	BrokerZnode:         {Path: BrokerIDsPath + "/<id>", Events: "BrokerModifications"},
-	PartitionStateZnode: {Path: TopicPartitionsPath("<topic>") + "/<n>/state", Events: "PartitionReassignmentIsrChange"},
+	TopicZnode:  {Path: TopicPath("<topic>"), Events: "PartitionModifications"},
+	BrokerZnode: {Path: BrokerIDsPath + "/<id>", Events: "BrokerModifications"},
+	PartitionStateZnode: {
+		Path:   TopicPartitionsPath("<topic>") + "/<n>/state",
+		Events: "PartitionReassignmentIsrChange",
+	},
 }
 
 // Watch describes the watch that a controller sets on znodes of kind k. The result's Count field is

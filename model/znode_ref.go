@@ -1,61 +1,95 @@
 package model
 
-import "strings"
+import (
+	"math"
+	"strings"
+)
 
 // A ZnodeKind identifies a znode's role in Kafka's ZooKeeper layout.
 type ZnodeKind uint8
 
 // Kinds of znodes. UnknownZnode covers every path that Kafka does not use.
 const (
-	UnknownZnode ZnodeKind = iota
-	RootZnode
-	ControllerZnode
-	ControllerEpochZnode
-	BrokersZnode
-	BrokerIDsZnode
-	BrokerZnode
-	BrokerSequenceIDZnode
-	TopicsZnode
-	TopicZnode
-	TopicPartitionsZnode
-	TopicPartitionZnode
-	PartitionStateZnode
-	AdminZnode
-	DeleteTopicsZnode
-	DeleteTopicZnode
-	ReassignPartitionsZnode
-	PreferredReplicaElectionZnode
-	IsrChangesZnode
-	IsrChangeZnode
-	LogDirEventsZnode
-	LogDirEventZnode
-	ConfigZnode
-	ConfigTypeZnode
-	ConfigEntityZnode
-	ConfigChangesZnode
-	ConfigChangeZnode
-	ClusterZnode
-	ClusterIDZnode
-	FeatureZnode
-	ProducerIDBlockZnode
-	MigrationZnode
-	ConsumersZnode
-	DelegationTokenZnode
-	ACLZnode
+	UnknownZnode         ZnodeKind = iota
+	RootZnode                      // /
+	ControllerZnode                // /controller
+	ControllerEpochZnode           // /controller_epoch
+
+	BrokersZnode          // /brokers
+	BrokerIDsZnode        // /brokers/ids
+	BrokerZnode           // /brokers/ids/ID
+	BrokerSequenceIDZnode // /brokers/seqid
+	TopicsZnode           // /brokers/topics
+	TopicZnode            // /brokers/topics/TOPIC
+	TopicPartitionsZnode  // /brokers/topics/TOPIC/partitions
+	TopicPartitionZnode   // /brokers/topics/TOPIC/partitions/N
+	PartitionStateZnode   // /brokers/topics/TOPIC/partitions/N/state
+
+	AdminZnode                    // /admin
+	DeleteTopicsZnode             // /admin/delete_topics
+	DeleteTopicZnode              // /admin/delete_topics/TOPIC
+	ReassignPartitionsZnode       // /admin/reassign_partitions
+	PreferredReplicaElectionZnode // /admin/preferred_replica_election
+
+	IsrChangesZnode   // /isr_change_notification
+	IsrChangeZnode    // /isr_change_notification/isr_change_N
+	LogDirEventsZnode // /log_dir_event_notification
+	LogDirEventZnode  // /log_dir_event_notification/log_dir_event_N
+
+	ConfigZnode        // /config
+	ConfigTypeZnode    // /config/TYPE
+	ConfigEntityZnode  // /config/TYPE/NAME
+	ConfigChangesZnode // /config/changes
+	ConfigChangeZnode  // /config/changes/config_change_N
+
+	ClusterZnode         // /cluster
+	ClusterIDZnode       // /cluster/id
+	FeatureZnode         // /feature
+	ProducerIDBlockZnode // /latest_producer_id_block
+	MigrationZnode       // /migration
+
+	// Each of these kinds covers whole subtrees.
+	ConsumersZnode       // /consumers
+	DelegationTokenZnode // /delegation_token
+	ACLZnode             // /kafka-acl, /kafka-acl-extended and their change notifications
 )
 
 var znodeKindNames = [...]string{
-	UnknownZnode: "unknown", RootZnode: "root", ControllerZnode: "controller", ControllerEpochZnode: "controller epoch",
-	BrokersZnode: "brokers", BrokerIDsZnode: "broker ids", BrokerZnode: "broker", BrokerSequenceIDZnode: "broker sequence id",
-	TopicsZnode: "topics", TopicZnode: "topic", TopicPartitionsZnode: "topic partitions", TopicPartitionZnode: "partition",
-	PartitionStateZnode: "partition state", AdminZnode: "admin", DeleteTopicsZnode: "delete topics", DeleteTopicZnode: "delete topic",
-	ReassignPartitionsZnode: "reassign partitions", PreferredReplicaElectionZnode: "preferred replica election",
-	IsrChangesZnode: "ISR change notifications", IsrChangeZnode: "ISR change notification",
-	LogDirEventsZnode: "log dir event notifications", LogDirEventZnode: "log dir event notification",
-	ConfigZnode: "config", ConfigTypeZnode: "config type", ConfigEntityZnode: "config entity",
-	ConfigChangesZnode: "config changes", ConfigChangeZnode: "config change notification",
-	ClusterZnode: "cluster", ClusterIDZnode: "cluster id", FeatureZnode: "feature", ProducerIDBlockZnode: "producer id block",
-	MigrationZnode: "migration", ConsumersZnode: "consumers", DelegationTokenZnode: "delegation token", ACLZnode: "acl",
+	UnknownZnode:                  "unknown",
+	RootZnode:                     "root",
+	ControllerZnode:               "controller",
+	ControllerEpochZnode:          "controller epoch",
+	BrokersZnode:                  "brokers",
+	BrokerIDsZnode:                "broker ids",
+	BrokerZnode:                   "broker",
+	BrokerSequenceIDZnode:         "broker sequence id",
+	TopicsZnode:                   "topics",
+	TopicZnode:                    "topic",
+	TopicPartitionsZnode:          "topic partitions",
+	TopicPartitionZnode:           "partition",
+	PartitionStateZnode:           "partition state",
+	AdminZnode:                    "admin",
+	DeleteTopicsZnode:             "delete topics",
+	DeleteTopicZnode:              "delete topic",
+	ReassignPartitionsZnode:       "reassign partitions",
+	PreferredReplicaElectionZnode: "preferred replica election",
+	IsrChangesZnode:               "ISR change notifications",
+	IsrChangeZnode:                "ISR change notification",
+	LogDirEventsZnode:             "log dir event notifications",
+	LogDirEventZnode:              "log dir event notification",
+	ConfigZnode:                   "config",
+	ConfigTypeZnode:               "config type",
+	ConfigEntityZnode:             "config entity",
+	ConfigChangesZnode:            "config changes",
+	ConfigChangeZnode:             "config change notification",
+	ClusterZnode:                  "cluster",
+	ClusterIDZnode:                "cluster id",
+	FeatureZnode:                  "feature",
+	ProducerIDBlockZnode:          "producer id block",
+	MigrationZnode:                "migration",
+	ConsumersZnode:                "consumers",
+	DelegationTokenZnode:          "delegation token",
+	ACLZnode:                      "acl",
 }
 
 // String returns a short name for the kind, for use in messages.
@@ -77,7 +111,13 @@ const (
 
 // String returns "persistent", "ephemeral" or "persistent sequential".
 func (m CreateMode) String() string {
-	return [...]string{"persistent", "ephemeral", "persistent sequential"}[min(m, PersistentSequential)]
+	switch m {
+	case Persistent:
+		return "persistent"
+	case Ephemeral:
+		return "ephemeral"
+	}
+	return "persistent sequential"
 }
 
 // Mode returns the mode in which Kafka creates znodes of kind k. Kinds that cover a whole subtree,
@@ -111,182 +151,208 @@ func (r ZnodeRef) TopicPartition() TopicPartition { return TP(r.Topic, r.Partiti
 // ParsePath classifies a znode by its path, which must not include the chroot. A path that Kafka
 // would not write, such as /brokers/ids/07, has kind UnknownZnode. ParsePath does not allocate.
 func ParsePath(path string) ZnodeRef {
-	unknown := ZnodeRef{}
-	if path == "" || path[0] != '/' {
-		return unknown
-	}
 	if path == "/" {
 		return ZnodeRef{Kind: RootZnode}
 	}
-	if path[len(path)-1] == '/' || strings.Contains(path, "//") {
-		return unknown
+	if !strings.HasPrefix(path, "/") || strings.HasSuffix(path, "/") || strings.Contains(path, "//") {
+		return ZnodeRef{Kind: UnknownZnode}
 	}
-	root, rest, below := strings.Cut(path[1:], "/")
-	switch root {
+
+	// Each helper parses the part of the path below its subtree's root. No name in the path is
+	// empty, so an empty subpath means the root itself.
+	name, subpath, _ := strings.Cut(path[1:], "/")
+	switch name {
 	case "brokers":
-		return parseBrokersPath(rest, below)
+		return parseBrokersPath(subpath)
 	case "admin":
-		return parseAdminPath(rest, below)
+		return parseAdminPath(subpath)
 	case "config":
-		return parseConfigPath(rest, below)
+		return parseConfigPath(subpath)
 	case "isr_change_notification":
-		return parseNotificationPath(rest, below, isrChangePrefix, IsrChangesZnode, IsrChangeZnode)
+		return parseNotificationPath(subpath, isrChangePrefix, IsrChangesZnode, IsrChangeZnode)
 	case "log_dir_event_notification":
-		return parseNotificationPath(rest, below, logDirEventPrefix, LogDirEventsZnode, LogDirEventZnode)
+		return parseNotificationPath(subpath, logDirEventPrefix, LogDirEventsZnode, LogDirEventZnode)
 	case "cluster":
-		if rest == "id" {
+		if subpath == "id" {
 			return ZnodeRef{Kind: ClusterIDZnode}
 		}
-		return leafRef(ClusterZnode, below)
+		return parseLeafPath(subpath, ClusterZnode)
 	case "controller":
-		return leafRef(ControllerZnode, below)
+		return parseLeafPath(subpath, ControllerZnode)
 	case "controller_epoch":
-		return leafRef(ControllerEpochZnode, below)
+		return parseLeafPath(subpath, ControllerEpochZnode)
 	case "feature":
-		return leafRef(FeatureZnode, below)
+		return parseLeafPath(subpath, FeatureZnode)
 	case "latest_producer_id_block":
-		return leafRef(ProducerIDBlockZnode, below)
+		return parseLeafPath(subpath, ProducerIDBlockZnode)
 	case "migration":
-		return leafRef(MigrationZnode, below)
+		return parseLeafPath(subpath, MigrationZnode)
 	case "consumers":
-		return ZnodeRef{Kind: ConsumersZnode, Name: rest}
+		return ZnodeRef{Kind: ConsumersZnode, Name: subpath}
 	case "delegation_token":
-		return ZnodeRef{Kind: DelegationTokenZnode, Name: rest}
+		return ZnodeRef{Kind: DelegationTokenZnode, Name: subpath}
 	case "kafka-acl", "kafka-acl-changes", "kafka-acl-extended", "kafka-acl-extended-changes":
 		return ZnodeRef{Kind: ACLZnode, Name: path[1:]}
 	}
-	return unknown
+	return ZnodeRef{Kind: UnknownZnode}
 }
 
-// leafRef is a znode without known children.
-func leafRef(kind ZnodeKind, below bool) ZnodeRef {
-	if below {
-		return ZnodeRef{}
+// parseLeafPath classifies a znode of the given kind, below which any path is unknown.
+func parseLeafPath(subpath string, kind ZnodeKind) ZnodeRef {
+	if subpath != "" {
+		return ZnodeRef{Kind: UnknownZnode}
 	}
 	return ZnodeRef{Kind: kind}
 }
 
-func parseBrokersPath(rest string, below bool) ZnodeRef {
-	if !below {
+// parseBrokersPath classifies /brokers and its descendants.
+func parseBrokersPath(subpath string) ZnodeRef {
+	if subpath == "" {
 		return ZnodeRef{Kind: BrokersZnode}
 	}
-	head, rest, below := strings.Cut(rest, "/")
-	switch head {
+
+	name, rest, _ := strings.Cut(subpath, "/")
+	switch name {
 	case "topics":
-		return parseTopicPath(rest, below)
+		return parseTopicsPath(rest)
 	case "seqid":
-		return leafRef(BrokerSequenceIDZnode, below)
+		return parseLeafPath(rest, BrokerSequenceIDZnode)
 	case "ids":
-		if !below {
+		if rest == "" {
 			return ZnodeRef{Kind: BrokerIDsZnode}
 		}
 		if id, ok := ParseZnodeNumber(rest); ok {
 			return ZnodeRef{Kind: BrokerZnode, Broker: id}
 		}
 	}
-	return ZnodeRef{}
+	return ZnodeRef{Kind: UnknownZnode}
 }
 
-func parseTopicPath(rest string, below bool) ZnodeRef {
-	if !below {
+// parseTopicsPath classifies /brokers/topics and its descendants.
+func parseTopicsPath(subpath string) ZnodeRef {
+	if subpath == "" {
 		return ZnodeRef{Kind: TopicsZnode}
 	}
-	topic, rest, below := strings.Cut(rest, "/")
-	if !below {
+
+	topic, belowTopic, _ := strings.Cut(subpath, "/")
+	switch belowTopic {
+	case "":
 		return ZnodeRef{Kind: TopicZnode, Topic: topic}
-	}
-	if rest == "partitions" {
+	case "partitions":
 		return ZnodeRef{Kind: TopicPartitionsZnode, Topic: topic}
 	}
-	rest, ok := strings.CutPrefix(rest, "partitions/")
+
+	belowPartitions, ok := strings.CutPrefix(belowTopic, "partitions/")
 	if !ok {
-		return ZnodeRef{}
+		return ZnodeRef{Kind: UnknownZnode}
 	}
-	number, rest, below := strings.Cut(rest, "/")
+	number, belowNumber, _ := strings.Cut(belowPartitions, "/")
 	partition, ok := ParseZnodeNumber(number)
-	switch {
-	case !ok:
-		return ZnodeRef{}
-	case !below:
+	if !ok {
+		return ZnodeRef{Kind: UnknownZnode}
+	}
+
+	switch belowNumber {
+	case "":
 		return ZnodeRef{Kind: TopicPartitionZnode, Topic: topic, Partition: partition}
-	case rest == "state":
+	case "state":
 		return ZnodeRef{Kind: PartitionStateZnode, Topic: topic, Partition: partition}
 	}
-	return ZnodeRef{}
+	return ZnodeRef{Kind: UnknownZnode}
 }
 
-func parseAdminPath(rest string, below bool) ZnodeRef {
-	if !below {
+// parseAdminPath classifies /admin and its descendants.
+func parseAdminPath(subpath string) ZnodeRef {
+	if subpath == "" {
 		return ZnodeRef{Kind: AdminZnode}
 	}
-	head, rest, below := strings.Cut(rest, "/")
-	switch head {
+
+	name, rest, _ := strings.Cut(subpath, "/")
+	switch name {
 	case "delete_topics":
-		if !below {
+		if rest == "" {
 			return ZnodeRef{Kind: DeleteTopicsZnode}
 		}
 		if !strings.Contains(rest, "/") {
 			return ZnodeRef{Kind: DeleteTopicZnode, Topic: rest}
 		}
 	case "reassign_partitions":
-		return leafRef(ReassignPartitionsZnode, below)
+		return parseLeafPath(rest, ReassignPartitionsZnode)
 	case "preferred_replica_election":
-		return leafRef(PreferredReplicaElectionZnode, below)
+		return parseLeafPath(rest, PreferredReplicaElectionZnode)
 	}
-	return ZnodeRef{}
+	return ZnodeRef{Kind: UnknownZnode}
 }
 
-func parseConfigPath(rest string, below bool) ZnodeRef {
-	if !below {
+// parseConfigPath classifies /config and its descendants.
+func parseConfigPath(subpath string) ZnodeRef {
+	if subpath == "" {
 		return ZnodeRef{Kind: ConfigZnode}
 	}
-	head, rest, below := strings.Cut(rest, "/")
-	switch head {
+
+	name, rest, _ := strings.Cut(subpath, "/")
+	switch name {
 	case "changes":
-		return parseNotificationPath(rest, below, configChangePrefix, ConfigChangesZnode, ConfigChangeZnode)
+		return parseNotificationPath(rest, configChangePrefix, ConfigChangesZnode, ConfigChangeZnode)
 	case ConfigTypeTopics, ConfigTypeClients, ConfigTypeUsers, ConfigTypeBrokers, ConfigTypeIPs:
-		if !below {
-			return ZnodeRef{Kind: ConfigTypeZnode, Entity: head}
-		}
-		if head != ConfigTypeUsers && strings.Contains(rest, "/") {
-			return ZnodeRef{}
-		}
-		ref := ZnodeRef{Kind: ConfigEntityZnode, Entity: head, Name: rest}
-		if head == ConfigTypeTopics {
-			ref.Topic = rest
-		}
-		return ref
+		return parseConfigTypePath(name, rest)
 	}
-	return ZnodeRef{}
+	return ZnodeRef{Kind: UnknownZnode}
 }
 
-func parseNotificationPath(rest string, below bool, prefix string, parent, child ZnodeKind) ZnodeRef {
-	if !below {
-		return ZnodeRef{Kind: parent}
+// parseConfigTypePath classifies /config/TYPE and its descendants.
+func parseConfigTypePath(entityType, entityName string) ZnodeRef {
+	if entityName == "" {
+		return ZnodeRef{Kind: ConfigTypeZnode, Entity: entityType}
 	}
-	if sequence, ok := strings.CutPrefix(rest, prefix); ok && sequence != "" && !strings.Contains(sequence, "/") {
-		return ZnodeRef{Kind: child, Name: sequence}
+
+	// Only users have nested entities, as in /config/users/USER/clients/CLIENT.
+	if entityType != ConfigTypeUsers && strings.Contains(entityName, "/") {
+		return ZnodeRef{Kind: UnknownZnode}
 	}
-	return ZnodeRef{}
+
+	ref := ZnodeRef{Kind: ConfigEntityZnode, Entity: entityType, Name: entityName}
+	if entityType == ConfigTypeTopics {
+		ref.Topic = entityName
+	}
+	return ref
+}
+
+// parseNotificationPath classifies a znode that holds notifications, and its children. Each child's
+// name consists of namePrefix and a sequence number.
+func parseNotificationPath(subpath, namePrefix string, parentKind, childKind ZnodeKind) ZnodeRef {
+	if subpath == "" {
+		return ZnodeRef{Kind: parentKind}
+	}
+
+	sequence, hasPrefix := strings.CutPrefix(subpath, namePrefix)
+	if !hasPrefix || sequence == "" || strings.Contains(sequence, "/") {
+		return ZnodeRef{Kind: UnknownZnode}
+	}
+	return ZnodeRef{Kind: childKind, Name: sequence}
 }
 
 // ParseZnodeNumber parses a decimal number and reports whether it is in the form that Kafka writes.
 // Unlike ParseID, it rejects a plus sign, leading zeros and "-0".
 func ParseZnodeNumber(s string) (int32, bool) {
-	digits := strings.TrimPrefix(s, "-")
-	if digits == "" || len(digits) > 10 || (digits[0] == '0' && len(s) > 1) {
+	digits, negative := strings.CutPrefix(s, "-")
+	if digits == "" || len(digits) > maxInt32Digits {
 		return 0, false
 	}
-	n := int64(0)
+	if digits[0] == '0' && s != "0" {
+		return 0, false
+	}
+
+	// Package strconv would allocate an error for text that isn't a number.
+	var n int64
 	for i := range len(digits) {
-		c := digits[i] - '0'
-		if c > 9 {
+		if !isASCIIDigit(digits[i]) {
 			return 0, false
 		}
-		n = n*10 + int64(c)
+		n = n*10 + int64(digits[i]-'0')
 	}
-	if len(digits) != len(s) {
+	if negative {
 		n = -n
 	}
-	return int32(n), n == int64(int32(n))
+	return int32(n), n >= math.MinInt32 && n <= math.MaxInt32
 }
