@@ -49,7 +49,7 @@ func (kc *controller) followIsrChanges(names []string) error {
 // completeReassigned completes the reassignments of these partitions, if they are ready
 // for it.
 func (kc *controller) completeReassigned(tps []model.TopicPartition) error {
-	return kc.inOneRun(func() error {
+	return kc.withCoalescedWrites(func() error {
 		for _, tp := range tps {
 			if !kc.ctx.IsBeingReassigned(tp) {
 				continue

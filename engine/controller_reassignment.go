@@ -9,7 +9,19 @@ import (
 	"kstate/model"
 )
 
-// initializePartitionReassignments continues the reassignments that a new controller finds: first
+// This file carries out partition reassignments. The requests that start them are handled in
+// controller_reassignment_requests.go. For example, a partition that moves from brokers [1 2] to
+// brokers [2 3] goes through these assignments:
+//
+//	         Replicas   Adding   Removing
+//	before   [1 2]
+//	during   [2 3 1]    [3]      [1]
+//	after    [2 3]
+//
+// Its "origin" is [1 2] and its "target" is [2 3]. Each assignment is stored in the topic's znode,
+// so a new controller can resume the reassignment. Start reading at onPartitionReassignment.
+
+// initializePartitionReassignments resumes the reassignments that a new controller finds: first
 // those in /admin/reassign_partitions, then all others that are in a topic znode.
 // Kafka: KafkaController.initializePartitionReassignments.
 func (kc *controller) initializePartitionReassignments() error {
@@ -17,76 +29,98 @@ func (kc *controller) initializePartitionReassignments() error {
 	if err != nil {
 		return err
 	}
-	done := setOf(resumed)
-	err = kc.maybeResumeReassignments(func(tp model.TopicPartition, _ model.ReplicaAssignment) bool { return !done[tp] })
-	if missing := new(stateMissing); errors.As(err, &missing) {
-		kc.logf(controllerLogger, model.Warn, "the reassignment of %s in %s cannot be taken up, since %s does not exist: no controller can start, this one and the next ones, until a replica of it starts, or that topic znode is written without adding_replicas and removing_replicas; --fix half-deleted-topics passes over it",
+
+	alreadyResumed := setOf(resumed)
+	err = kc.maybeResumeReassignments(func(tp model.TopicPartition, _ model.ReplicaAssignment) bool {
+		return !alreadyResumed[tp]
+	})
+
+	// A missing state znode makes every failover fail, so tell the operator how to get out of that.
+	if missing, ok := errors.AsType[*stateMissing](err); ok {
+		kc.logf(controllerLogger, model.Warn,
+			"the reassignment of %s in %s cannot be taken up, since %s does not exist: "+
+				"no controller can start, this one and the next ones, until a replica of it starts, "+
+				"or that topic znode is written without adding_replicas and removing_replicas; "+
+				"--fix half-deleted-topics passes over it",
 			missing.tp, model.TopicPath(missing.tp.Topic), model.TopicPartitionStatePath(missing.tp))
 	}
 	return err
 }
 
-// maybeResumeReassignments continues the reassignments in progress for which resume is true.
+// maybeResumeReassignments advances each reassignment in progress for which shouldResume returns true.
 // Kafka: KafkaController.maybeResumeReassignments.
-func (kc *controller) maybeResumeReassignments(resume func(model.TopicPartition, model.ReplicaAssignment) bool) error {
-	return kc.inOneRun(func() error {
-		for _, tp := range reassigning(&kc.ctx.View) {
-			if a := kc.ctx.Assignment(tp); resume(tp, a) {
-				if err := kc.onPartitionReassignment(tp, a); err != nil && !kc.passOver(err) {
-					return err
-				}
+func (kc *controller) maybeResumeReassignments(
+	shouldResume func(model.TopicPartition, model.ReplicaAssignment) bool,
+) error {
+	return kc.withCoalescedWrites(func() error {
+		for _, tp := range partitionsBeingReassigned(&kc.ctx.View) {
+			assignment := kc.ctx.Assignment(tp)
+			if !shouldResume(tp, assignment) {
+				continue
+			}
+			// With Fixes.HalfDeletedTopics, a partition without a state znode doesn't stop the others.
+			err := kc.onPartitionReassignment(tp, assignment)
+			if err != nil && !kc.passOver(err) {
+				return err
 			}
 		}
 		return nil
 	})
 }
 
-// reassigning lists partitionsBeingReassigned, sorted.
-func reassigning(v *model.View) []model.TopicPartition {
-	var out []model.TopicPartition
+// partitionsBeingReassigned returns the partitions with a reassignment in progress, sorted.
+func partitionsBeingReassigned(v *model.View) []model.TopicPartition {
 	if v.ReassigningCount() == 0 {
 		return nil
 	}
+
+	var partitions []model.TopicPartition
 	for t := range v.Entries() {
 		if t.Reassigning == 0 {
 			continue
 		}
 		for n, p := range t.Entries() {
 			if p.Reassigning {
-				out = append(out, model.TP(t.Name, n))
+				partitions = append(partitions, model.TP(t.Name, n))
 			}
 		}
 	}
-	return out
+	return partitions
 }
 
 // onPartitionReassignment starts or advances a reassignment, which has three phases:
 //
 //  1. Record the target. Until the reassignment ends, the partition has both its old and its new replicas.
-//  2. Tell the brokers, so that the new replicas start copying from the leader.
+//  2. Tell the brokers, so that the new replicas start fetching from the leader.
 //  3. Once every target replica is in the ISR, switch to the target and delete the other replicas.
 //
-// It doesn't wait for the copying. The ISR change that completes the target causes another call, which runs phase 3.
+// It doesn't wait for the new replicas to catch up. The ISR change that adds the last of them causes
+// another call, which runs phase 3.
 //
 // Kafka: KafkaController.onPartitionReassignment.
-func (kc *controller) onPartitionReassignment(tp model.TopicPartition, to model.ReplicaAssignment) error {
-	kc.deletion.markTopicIneligibleForDeletion([]string{tp.Topic}, "topic reassignment in progress", model.ReassignmentInProgress)
-	if err := kc.updateCurrentReassignment(tp, to); err != nil {
+func (kc *controller) onPartitionReassignment(tp model.TopicPartition, reassignment model.ReplicaAssignment) error {
+	kc.deletion.markTopicIneligibleForDeletion(
+		[]string{tp.Topic}, "topic reassignment in progress", model.ReassignmentInProgress)
+
+	if err := kc.updateCurrentReassignment(tp, reassignment); err != nil {
 		return err
 	}
-	complete, err := kc.isReassignmentComplete(tp, to)
+
+	complete, err := kc.isReassignmentComplete(tp, reassignment)
 	if err != nil {
 		return err
 	}
 	if complete {
-		return kc.finishReassignment(tp, to)
+		return kc.finishReassignment(tp, reassignment)
 	}
+
 	// Some target replicas are not in sync yet. Announce the assignment and start the new replicas.
-	if err := kc.updateLeaderEpochAndSendRequest(tp, &to); err != nil {
+	if err := kc.updateLeaderEpochAndSendRequest(tp, &reassignment); err != nil {
 		return err
 	}
-	for _, b := range to.Adding {
-		if err := kc.replicas.handleStateChanges([]model.Replica{{TopicPartition: tp, Broker: b}}, model.NewReplica, "added by a reassignment"); err != nil {
+	for _, broker := range reassignment.Adding {
+		added := []model.Replica{{TopicPartition: tp, Broker: broker}}
+		if err := kc.replicas.handleStateChanges(added, model.NewReplica, "added by a reassignment"); err != nil {
 			return err
 		}
 	}
@@ -94,30 +128,35 @@ func (kc *controller) onPartitionReassignment(tp model.TopicPartition, to model.
 }
 
 // finishReassignment switches a partition to its target replicas once they have caught up.
-func (kc *controller) finishReassignment(tp model.TopicPartition, from model.ReplicaAssignment) error {
-	if err := kc.replicas.handleStateChanges(on(tp, from.Adding), model.OnlineReplica, "reassignment: in the ISR"); err != nil {
+func (kc *controller) finishReassignment(tp model.TopicPartition, reassignment model.ReplicaAssignment) error {
+	added := partitionReplicasOn(tp, reassignment.Adding)
+	if err := kc.replicas.handleStateChanges(added, model.OnlineReplica, "reassignment: in the ISR"); err != nil {
 		return err
 	}
-	done := model.ReplicaAssignment{Replicas: from.Target()}
-	kc.held.keep(tp, from)
+
 	// Change only the in-memory assignment for now, so that an election picks one of the target replicas.
-	if err := kc.ctx.updatePartitionFullReplicaAssignment(tp, done); err != nil {
+	final := model.ReplicaAssignment{Replicas: reassignment.Target()}
+	kc.held.pinAssignment(tp, reassignment)
+	if err := kc.ctx.updatePartitionFullReplicaAssignment(tp, final); err != nil {
 		return err
 	}
-	if err := kc.moveReassignedPartitionLeaderIfRequired(tp, &done); err != nil {
+	if err := kc.moveReassignedPartitionLeaderIfRequired(tp, &final); err != nil {
 		return err
 	}
+
 	// Take the removed replicas out of the ISR and tell their brokers to delete them.
-	if err := kc.stopRemovedReplicasOfReassignedPartition(tp, from.Removing); err != nil {
+	if err := kc.stopRemovedReplicasOfReassignedPartition(tp, reassignment.Removing); err != nil {
 		return err
 	}
+
 	// Until this write, the topic znode lists the removed replicas, so a new controller could still delete them.
-	if err := kc.updateReplicaAssignmentForPartition(tp, from, done); err != nil {
+	if err := kc.updateReplicaAssignmentForPartition(tp, reassignment, final); err != nil {
 		return err
 	}
-	if err := kc.removePartitionFromReassigningPartitions(tp, done); err != nil {
+	if err := kc.removePartitionFromReassigningPartitions(tp, final); err != nil {
 		return err
 	}
+
 	// Notify every broker, so that clients see the new replicas and leader.
 	if err := kc.sendUpdateMetadataRequest(kc.ctx.LiveOrShuttingDown(), []model.TopicPartition{tp}); err != nil {
 		return err
@@ -125,32 +164,39 @@ func (kc *controller) finishReassignment(tp model.TopicPartition, from model.Rep
 	return kc.deletion.resumeDeletionForTopics([]string{tp.Topic}, "its reassignment is complete")
 }
 
-func on(tp model.TopicPartition, brokers []int32) []model.Replica {
-	out := make([]model.Replica, len(brokers))
-	for i, b := range brokers {
-		out[i] = model.Replica{TopicPartition: tp, Broker: b}
+// partitionReplicasOn returns the replicas of tp on the given brokers.
+func partitionReplicasOn(tp model.TopicPartition, brokers []int32) []model.Replica {
+	replicas := make([]model.Replica, len(brokers))
+	for i, broker := range brokers {
+		replicas[i] = model.Replica{TopicPartition: tp, Broker: broker}
 	}
-	return out
+	return replicas
 }
 
-// updateCurrentReassignment saves the new target. If there was an earlier target, it
-// stops the replicas that are no longer needed.
+// updateCurrentReassignment stores a reassignment in ZooKeeper and in memory. If it replaces an
+// earlier one, the replicas that only the earlier one needed are deleted.
 // Kafka: KafkaController.updateCurrentReassignment.
-func (kc *controller) updateCurrentReassignment(tp model.TopicPartition, to model.ReplicaAssignment) error {
-	if current := kc.ctx.Assignment(tp); !current.Equal(to) {
-		kc.logf(controllerLogger, model.Info, "updating assignment of partition %s from %s to %s", tp, assignmentText(current), assignmentText(to))
-		if err := kc.updateReplicaAssignmentForPartition(tp, current, to); err != nil {
+func (kc *controller) updateCurrentReassignment(tp model.TopicPartition, reassignment model.ReplicaAssignment) error {
+	current := kc.ctx.Assignment(tp)
+	if !current.Equal(reassignment) {
+		kc.logf(controllerLogger, model.Info, "updating assignment of partition %s from %s to %s",
+			tp, assignmentText(current), assignmentText(reassignment))
+		if err := kc.updateReplicaAssignmentForPartition(tp, current, reassignment); err != nil {
 			return err
 		}
-		if err := kc.ctx.updatePartitionFullReplicaAssignment(tp, to); err != nil {
+		if err := kc.ctx.updatePartitionFullReplicaAssignment(tp, reassignment); err != nil {
 			return err
 		}
-		if unneeded := model.Diff(current.Replicas, to.Replicas); len(unneeded) > 0 {
+
+		if unneeded := model.Diff(current.Replicas, reassignment.Replicas); len(unneeded) > 0 {
 			if err := kc.stopRemovedReplicasOfReassignedPartition(tp, unneeded); err != nil {
 				return err
 			}
 		}
 	}
+
+	// Without AlterPartition, leaders write their ISRs to ZooKeeper themselves. The controller then
+	// watches the state znode to learn when the new replicas have caught up.
 	if !kc.cfg.IBP.AlterPartition() {
 		kc.zk.registerZNodeChangeHandler(model.TopicPartitionStatePath(tp))
 	}
@@ -158,103 +204,128 @@ func (kc *controller) updateCurrentReassignment(tp model.TopicPartition, to mode
 	return nil
 }
 
+// assignmentText formats an assignment for the log.
 func assignmentText(a model.ReplicaAssignment) string {
-	return fmt.Sprintf("[%s] (adding [%s], removing [%s])", model.JoinIDs(a.Replicas), model.JoinIDs(a.Adding), model.JoinIDs(a.Removing))
+	return fmt.Sprintf("[%s] (adding [%s], removing [%s])",
+		model.JoinIDs(a.Replicas), model.JoinIDs(a.Adding), model.JoinIDs(a.Removing))
 }
 
-// updateReplicaAssignmentForPartition changes one partition in the topic znode.
+// updateReplicaAssignmentForPartition changes one partition's assignment in the topic znode. If
+// writes are being coalesced, it may defer the write (see coalesce.go).
 // Kafka: KafkaController.updateReplicaAssignmentForPartition.
-func (kc *controller) updateReplicaAssignmentForPartition(tp model.TopicPartition, was, is model.ReplicaAssignment) error {
-	changed := assignments{tp.Partition: is}
-	if kc.held.holds(model.TopicPath(tp.Topic)) {
+func (kc *controller) updateReplicaAssignmentForPartition(
+	tp model.TopicPartition, before, after model.ReplicaAssignment,
+) error {
+	changed := assignmentsByPartition{tp.Partition: after}
+	if kc.held.canDefer(model.TopicPath(tp.Topic)) {
 		kc.held.topics[tp.Topic] = changed
 		return nil
 	}
-	return kc.writeTopicWith(tp.Topic, changed, &model.Intent{First: tp, Was: &was, Is: &is})
+	return kc.writeTopicAssignment(tp.Topic, changed, &model.Intent{First: tp, Was: &before, Is: &after})
 }
 
-// writeTopicWith takes the other partitions from memory.
-func (kc *controller) writeTopicWith(topic string, changed assignments, intent *model.Intent) error {
-	var ps []model.PartitionAssignment
+// writeTopicAssignment rewrites a topic's znode with the changed assignments and, for all other
+// partitions, the assignments in memory. The intent, which may be nil, describes the write to the operator.
+func (kc *controller) writeTopicAssignment(topic string, changed assignmentsByPartition, intent *model.Intent) error {
+	var partitions []model.PartitionAssignment
 	for _, n := range slices.Sorted(maps.Keys(changed)) {
-		ps = append(ps, model.PartitionAssignment{Partition: n, ReplicaAssignment: changed[n]})
+		partitions = append(partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: changed[n]})
 	}
 	for n, p := range kc.ctx.Topic(topic).Partitions() {
 		if _, isChanged := changed[n]; !isChanged {
-			ps = append(ps, model.PartitionAssignment{Partition: n, ReplicaAssignment: *p.Assignment})
+			partitions = append(partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: *p.Assignment})
 		}
 	}
-	r, err := kc.zk.setTopicAssignmentRaw(topic, ps, intent)
-	switch {
-	case err != nil:
+
+	result, err := kc.zk.setTopicAssignmentRaw(topic, partitions, intent)
+	if err != nil {
 		return err
-	case r.Code == model.CodeOK:
-		kc.held.succeeded(model.TopicPath(topic))
+	}
+	switch result.Code {
+	case model.CodeOK:
+		kc.held.markWritable(model.TopicPath(topic))
 		return nil
-	case r.Code == model.CodeNoNode:
+	case model.CodeNoNode:
 		return illegalf("topic %s doesn't exist", topic)
 	}
-	return &keeperError{r.Code, "set " + model.TopicPath(topic)}
+	return &keeperError{result.Code, "set " + model.TopicPath(topic)}
 }
 
-// isReassignmentComplete tells whether all target replicas are in the ISR of the state
-// znode.
+// isReassignmentComplete reports whether all target replicas are in the ISR, which it reads from
+// ZooKeeper. An assignment that adds and removes nothing is complete without that check.
 // Kafka: KafkaController.isReassignmentComplete.
 func (kc *controller) isReassignmentComplete(tp model.TopicPartition, a model.ReplicaAssignment) (bool, error) {
 	if !a.IsBeingReassigned() {
 		return true, nil
 	}
+
 	states, err := kc.zk.getTopicPartitionStates([]model.TopicPartition{tp})
 	if err != nil {
 		return false, err
 	}
-	l := states[tp]
-	return l != nil && len(model.Without(a.Target(), l.ISR)) == 0, nil
-}
-
-// moveReassignedPartitionLeaderIfRequired makes sure that a target replica is the leader, and that the
-// brokers hear of the new assignment.
-// Kafka: KafkaController.moveReassignedPartitionLeaderIfRequired.
-func (kc *controller) moveReassignedPartitionLeaderIfRequired(tp model.TopicPartition, a *model.ReplicaAssignment) error {
-	l := kc.ctx.Leadership(tp)
-	switch {
-	case l == nil:
-		return neverLedf(tp, "the leadership of %s", tp)
-	case !slices.Contains(a.Replicas, l.Leader), !kc.ctx.IsReplicaOnline(l.Leader, tp, excludeShuttingDown):
-		_, err := kc.partitions.handleStateChanges([]model.TopicPartition{tp}, model.OnlinePartition, model.ReassignStrategy, "reassignment: its leader leaves or is offline")
-		return err
+	state := states[tp]
+	if state == nil {
+		return false, nil
 	}
-	return kc.updateLeaderEpochAndSendRequest(tp, a)
+	outOfSync := model.Without(a.Target(), state.ISR)
+	return len(outOfSync) == 0, nil
 }
 
-// stopRemovedReplicasOfReassignedPartition takes replicas through all states of a deletion, without waiting
-// for the brokers' answers.
+// moveReassignedPartitionLeaderIfRequired elects a new leader unless the current one is online and
+// part of the final assignment. If the leader stays, it sends the final assignment to the brokers.
+// Kafka: KafkaController.moveReassignedPartitionLeaderIfRequired.
+func (kc *controller) moveReassignedPartitionLeaderIfRequired(
+	tp model.TopicPartition, final *model.ReplicaAssignment,
+) error {
+	leadership := kc.ctx.Leadership(tp)
+	if leadership == nil {
+		return neverLedf(tp, "the leadership of %s", tp)
+	}
+
+	leader := leadership.Leader
+	if slices.Contains(final.Replicas, leader) && kc.ctx.IsReplicaOnline(leader, tp, excludeShuttingDown) {
+		return kc.updateLeaderEpochAndSendRequest(tp, final)
+	}
+	_, err := kc.partitions.handleStateChanges([]model.TopicPartition{tp}, model.OnlinePartition,
+		model.ReassignStrategy, "reassignment: its leader leaves or is offline")
+	return err
+}
+
+// stopRemovedReplicasOfReassignedPartition takes the replicas on the given brokers through all states
+// of a deletion, without waiting for the brokers to respond.
 // Kafka: KafkaController.stopRemovedReplicasOfReassignedPartition.
-func (kc *controller) stopRemovedReplicasOfReassignedPartition(tp model.TopicPartition, removed []int32) error {
-	for _, s := range []model.ReplicaState{model.OfflineReplica, model.ReplicaDeletionStarted, model.ReplicaDeletionSuccessful, model.NonExistentReplica} {
-		if err := kc.replicas.handleStateChanges(on(tp, removed), s, "removed by a reassignment"); err != nil {
+func (kc *controller) stopRemovedReplicasOfReassignedPartition(tp model.TopicPartition, brokers []int32) error {
+	deletionStates := []model.ReplicaState{
+		model.OfflineReplica,
+		model.ReplicaDeletionStarted,
+		model.ReplicaDeletionSuccessful,
+		model.NonExistentReplica,
+	}
+	for _, state := range deletionStates {
+		removed := partitionReplicasOn(tp, brokers)
+		if err := kc.replicas.handleStateChanges(removed, state, "removed by a reassignment"); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// updateLeaderEpochAndSendRequest sends an assignment to its brokers, although the leader stays the same.
-// They would ignore that without a new leader epoch, so it raises the epoch first.
+// updateLeaderEpochAndSendRequest sends a new assignment to its brokers while the leader stays the
+// same. They would ignore the request without a new leader epoch, so it increments the epoch first.
 // Kafka: KafkaController.updateLeaderEpochAndSendRequest.
 func (kc *controller) updateLeaderEpochAndSendRequest(tp model.TopicPartition, a *model.ReplicaAssignment) error {
-	l, err := kc.updateLeaderEpoch(tp)
+	leadership, err := kc.updateLeaderEpoch(tp)
 	if err != nil {
 		return err
 	}
 	return kc.withOwnBatch(func() {
-		kc.batch.addLeaderAndIsrRequestForBrokers(a.Origin(), tp, l, a, asExistingReplica)
-		kc.batch.addLeaderAndIsrRequestForBrokers(a.Adding, tp, l, a, asNewReplica)
+		kc.batch.addLeaderAndIsrRequestForBrokers(a.Origin(), tp, leadership, a, asExistingReplica)
+		kc.batch.addLeaderAndIsrRequestForBrokers(a.Adding, tp, leadership, a, asNewReplica)
 	})
 }
 
-// updateLeaderEpoch raises the leader epoch in the state znode. If the znode changes in
-// the meantime, it tries again.
+// updateLeaderEpoch increments the leader epoch in the state znode and in memory, and returns the
+// new state. If the znode changes between the read and the write, it tries again.
 // Kafka: KafkaController.updateLeaderEpoch.
 func (kc *controller) updateLeaderEpoch(tp model.TopicPartition) (*model.LeaderIsrAndControllerEpoch, error) {
 	for {
@@ -262,273 +333,109 @@ func (kc *controller) updateLeaderEpoch(tp model.TopicPartition) (*model.LeaderI
 		if err != nil {
 			return nil, err
 		}
-		l := states[tp]
-		switch {
-		case l == nil:
+		current := states[tp]
+		if current == nil {
 			return nil, &stateMissing{tp}
-		case l.ControllerEpoch > kc.ctx.Epoch:
-			return nil, failedf("leader and isr path written by another controller: the current controller with epoch %d went through a soft failure and another controller was elected with epoch %d", kc.ctx.Epoch, l.ControllerEpoch)
 		}
-		finished, retry, err := kc.zk.updateLeaderAndIsr([]partitionRecord{{tp, l.NewEpoch()}}, &model.Intent{First: tp, RaisesEpoch: true})
+		if current.ControllerEpoch > kc.ctx.Epoch {
+			return nil, failedf("leader and isr path written by another controller: "+
+				"the current controller with epoch %d went through a soft failure "+
+				"and another controller was elected with epoch %d",
+				kc.ctx.Epoch, current.ControllerEpoch)
+		}
+
+		writes := []partitionRecord{{tp: tp, record: current.NewEpoch()}}
+		finished, conflicts, err := kc.zk.updateLeaderAndIsr(writes, &model.Intent{First: tp, RaisesEpoch: true})
 		if err != nil {
 			return nil, err
 		}
-		if len(retry) > 0 {
+		if len(conflicts) > 0 {
 			continue
 		}
-		r := finished[tp]
-		if r.err != nil {
-			return nil, r.err
+		written := finished[tp]
+		if written.err != nil {
+			return nil, written.err
 		}
-		out := &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: r.record, ControllerEpoch: kc.ctx.Epoch}
-		return out, kc.ctx.putPartitionLeadershipInfo(tp, out)
+
+		updated := &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: written.record, ControllerEpoch: kc.ctx.Epoch}
+		return updated, kc.ctx.putPartitionLeadershipInfo(tp, updated)
 	}
 }
 
-// removePartitionFromReassigningPartitions removes a reassignment from memory, and from /admin/reassign_partitions
-// if the target there is the same.
+// removePartitionFromReassigningPartitions forgets a completed reassignment, and removes the
+// request for it from /admin/reassign_partitions.
 // Kafka: KafkaController.removePartitionFromReassigningPartitions.
-func (kc *controller) removePartitionFromReassigningPartitions(tp model.TopicPartition, done model.ReplicaAssignment) error {
+func (kc *controller) removePartitionFromReassigningPartitions(
+	tp model.TopicPartition, final model.ReplicaAssignment,
+) error {
 	if !kc.ctx.IsBeingReassigned(tp) {
 		return illegalf("cannot remove a reassigning partition that is not being reassigned: %s", tp)
 	}
+
 	kc.zk.unregisterZNodeChangeHandler(model.TopicPartitionStatePath(tp))
-	if err := kc.removeRequestFor(tp, done.Replicas); err != nil {
+	if err := kc.removeReassignmentRequest(tp, final.Replicas); err != nil {
 		return err
 	}
 	kc.ctx.SetReassigning(tp, false)
 	return nil
 }
 
-func (kc *controller) removeRequestFor(tp model.TopicPartition, target []int32) error {
-	if kc.held.holds(model.ReassignPartitionsPath) {
-		kc.held.ended[tp] = target
+// removeReassignmentRequest removes tp from /admin/reassign_partitions, provided that its entry there
+// has the given target. If writes are being coalesced, it may defer the removal (see coalesce.go).
+func (kc *controller) removeReassignmentRequest(tp model.TopicPartition, targetReplicas []int32) error {
+	if kc.held.canDefer(model.ReassignPartitionsPath) {
+		kc.held.completed[tp] = targetReplicas
 		return nil
 	}
+
 	err := kc.maybeRemoveFromZkReassignment(func(r model.PartitionReassignment) bool {
-		return r.TopicPartition == tp && slices.Equal(r.Replicas, target)
+		return r.TopicPartition == tp && slices.Equal(r.Replicas, targetReplicas)
 	})
-	if err == nil {
-		kc.held.succeeded(model.ReassignPartitionsPath)
+	if err != nil {
+		return err
 	}
-	return err
+	kc.held.markWritable(model.ReassignPartitionsPath)
+	return nil
 }
 
-// maybeCompleteReassignment completes a reassignment if all target replicas are in the
-// ISR.
+// maybeCompleteReassignment completes a reassignment if all target replicas are in the ISR.
 // Kafka: KafkaController.maybeCompleteReassignment.
 func (kc *controller) maybeCompleteReassignment(tp model.TopicPartition) error {
-	a := kc.ctx.Assignment(tp)
-	complete, err := kc.isReassignmentComplete(tp, a)
+	reassignment := kc.ctx.Assignment(tp)
+	complete, err := kc.isReassignmentComplete(tp, reassignment)
 	if err != nil || !complete {
 		return err
 	}
-	return kc.onPartitionReassignment(tp, a)
+	return kc.onPartitionReassignment(tp, reassignment)
 }
 
-// maybeRemoveFromZkReassignment removes entries from /admin/reassign_partitions. When none is
-// left, it deletes the znode and queues the event that watches for the next one.
+// maybeRemoveFromZkReassignment removes the matching entries from /admin/reassign_partitions. If no
+// entry is left, it deletes the znode.
 // Kafka: KafkaController.maybeRemoveFromZkReassignment.
-func (kc *controller) maybeRemoveFromZkReassignment(remove func(model.PartitionReassignment) bool) error {
-	present, err := kc.zk.pathExists(model.ReassignPartitionsPath)
-	if err != nil || !present {
+func (kc *controller) maybeRemoveFromZkReassignment(shouldRemove func(model.PartitionReassignment) bool) error {
+	exists, err := kc.zk.pathExists(model.ReassignPartitionsPath)
+	if err != nil || !exists {
 		return err
 	}
-	list, err := kc.zk.getPartitionReassignment()
+	entries, err := kc.zk.getPartitionReassignment()
 	if err != nil {
 		return err
 	}
-	var kept []model.PartitionReassignment
-	for _, r := range list {
-		if !remove(r) {
-			kept = append(kept, r)
+
+	var remaining []model.PartitionReassignment
+	for _, entry := range entries {
+		if !shouldRemove(entry) {
+			remaining = append(remaining, entry)
 		}
 	}
-	if len(kept) == 0 {
-		if err := kc.zk.deleteRecursive(model.ReassignPartitionsPath); err != nil {
-			return err
-		}
-		kc.events.put(&model.ZkPartitionReassignment{}, "the controller deleted "+model.ReassignPartitionsPath)
-		return nil
+	if len(remaining) > 0 {
+		return kc.zk.setOrCreatePartitionReassignment(remaining)
 	}
-	return kc.zk.setOrCreatePartitionReassignment(kept)
-}
 
-// A target pairs a partition with its new replica assignment.
-type target struct {
-	tp model.TopicPartition
-	to model.ReplicaAssignment
-}
-
-// maybeBuildReassignment makes the target for a request. The original replicas count, even if
-// another reassignment is in progress. It returns false if there is no reassignment to
-// cancel.
-// Kafka: KafkaController.maybeBuildReassignment.
-func (kc *controller) maybeBuildReassignment(tp model.TopicPartition, replicas []int32, cancel bool) (target, bool) {
-	a := kc.ctx.Assignment(tp)
-	if cancel {
-		if !a.IsBeingReassigned() {
-			return target{}, false
-		}
-		replicas = a.Origin()
+	if err := kc.zk.deleteRecursive(model.ReassignPartitionsPath); err != nil {
+		return err
 	}
-	return target{tp, a.ReassignTo(replicas)}, true
-}
-
-// maybeTriggerPartitionReassignment starts the reassignments. The only possible errors are
-// ErrControllerMoved and that of a held write.
-// Kafka: KafkaController.maybeTriggerPartitionReassignment.
-func (kc *controller) maybeTriggerPartitionReassignment(targets []target) (map[model.TopicPartition]model.KafkaError, error) {
-	out := map[model.TopicPartition]model.KafkaError{}
-	err := kc.inOneRun(func() error { return kc.triggerEach(targets, out) })
-	return out, err
-}
-
-func (kc *controller) triggerEach(targets []target, out map[model.TopicPartition]model.KafkaError) error {
-	for _, t := range targets {
-		switch {
-		case kc.deletion.isTopicQueuedUpForDeletion(t.tp.Topic):
-			kc.logf(controllerLogger, model.Info, "skipping reassignment of %s since the topic is currently being deleted", t.tp)
-			out[t.tp] = model.ErrUnknownTopicOrPartition
-		case len(kc.ctx.Assignment(t.tp).Replicas) == 0:
-			out[t.tp] = model.ErrUnknownTopicOrPartition
-		default:
-			kc.logf(controllerLogger, model.Info, "handling reassignment of partition %s from %s to %s", t.tp, assignmentText(kc.ctx.Assignment(t.tp)), assignmentText(t.to))
-			err := kc.onPartitionReassignment(t.tp, t.to)
-			if isControllerMoved(err) {
-				return err
-			}
-			if err != nil {
-				kc.logf(controllerLogger, model.Error, "error completing reassignment of partition %s: %v", t.tp, err)
-			}
-			out[t.tp] = kafkaErrorOf(err)
-		}
-	}
+	// The deletion uses up the watch. This event sets it again, so that the next request is noticed.
+	kc.events.put(&model.ZkPartitionReassignment{}, "the controller deleted "+model.ReassignPartitionsPath)
 	return nil
-}
-
-// processZkPartitionReassignment starts the reassignments in /admin/reassign_partitions.
-// It returns the partitions for which that succeeded.
-// Kafka: KafkaController.processZkPartitionReassignment.
-func (kc *controller) processZkPartitionReassignment() ([]model.TopicPartition, error) {
-	present, err := kc.zk.pathExists(model.ReassignPartitionsPath)
-	if err != nil || !present {
-		return nil, err
-	}
-	list, err := kc.zk.getPartitionReassignment()
-	if err != nil {
-		return nil, err
-	}
-	slices.SortFunc(list, func(a, b model.PartitionReassignment) int { return a.Compare(b.TopicPartition) })
-	var targets []target
-	for _, r := range list {
-		if r.Unusable != nil && !kc.deletion.isTopicQueuedUpForDeletion(r.Topic) && len(kc.ctx.Assignment(r.TopicPartition).Replicas) > 0 {
-			return nil, r.Unusable
-		}
-		t, _ := kc.maybeBuildReassignment(r.TopicPartition, r.Replicas, false)
-		targets = append(targets, t)
-	}
-	results, err := kc.maybeTriggerPartitionReassignment(targets)
-	if err != nil {
-		return nil, err
-	}
-	var accepted []model.TopicPartition
-	failed := map[model.TopicPartition]bool{}
-	for _, t := range targets {
-		if results[t.tp] == model.ErrNone {
-			accepted = append(accepted, t.tp)
-		} else {
-			failed[t.tp] = true
-			kc.logf(controllerLogger, model.Warn, "failed reassignment of %s through ZooKeeper: %s", t.tp, results[t.tp])
-		}
-	}
-	if len(failed) > 0 {
-		if err := kc.maybeRemoveFromZkReassignment(func(r model.PartitionReassignment) bool { return failed[r.TopicPartition] }); err != nil {
-			return nil, err
-		}
-	}
-	return accepted, nil
-}
-
-// processApiPartitionReassignment. Kafka: KafkaController.processApiPartitionReassignment.
-func (kc *controller) processApiPartitionReassignment(ev *model.ApiPartitionReassignment) error {
-	if !kc.isActive() {
-		kc.clients.reply(ev.RequestID, &model.AlterPartitionReassignmentsResponse{Error: model.ErrNotController})
-		return nil
-	}
-	asked := lastOfEach(ev.Request.Partitions, func(r *model.ReassignmentTarget) model.TopicPartition { return r.TopicPartition })
-	slices.SortFunc(asked, func(a, b model.ReassignmentTarget) int { return a.Compare(b.TopicPartition) })
-	results := map[model.TopicPartition]model.KafkaError{}
-	var targets []target
-	valid := map[model.TopicPartition]bool{}
-	for _, r := range asked {
-		if !r.Cancel && !kc.validateReplicas(r) {
-			results[r.TopicPartition] = model.ErrInvalidReplicaAssignment
-			continue
-		}
-		if t, ok := kc.maybeBuildReassignment(r.TopicPartition, r.Target, r.Cancel); ok {
-			targets = append(targets, t)
-			valid[t.tp] = true
-		} else {
-			results[r.TopicPartition] = model.ErrNoReassignmentInProgress
-		}
-	}
-	err := kc.maybeRemoveFromZkReassignment(func(r model.PartitionReassignment) bool { return valid[r.TopicPartition] })
-	if err != nil {
-		return err
-	}
-	triggered, err := kc.maybeTriggerPartitionReassignment(targets)
-	if err != nil {
-		return err
-	}
-	maps.Copy(results, triggered)
-	answer := &model.AlterPartitionReassignmentsResponse{}
-	for _, r := range asked {
-		answer.Partitions = append(answer.Partitions, model.PartitionError{TopicPartition: r.TopicPartition, Error: results[r.TopicPartition]})
-	}
-	kc.clients.reply(ev.RequestID, answer)
-	return nil
-}
-
-// validateReplicas tells whether the target is allowed: it is not empty, has no duplicates and
-// no negative ids, and all added replicas are on live brokers.
-// Kafka: KafkaController.validateReplicas.
-func (kc *controller) validateReplicas(r model.ReassignmentTarget) bool {
-	sorted := slices.Sorted(slices.Values(r.Target))
-	if len(sorted) == 0 || len(slices.Compact(sorted)) != len(r.Target) || sorted[0] < 0 {
-		return false
-	}
-	for _, b := range kc.ctx.Assignment(r.TopicPartition).ReassignTo(r.Target).Adding {
-		if !kc.ctx.IsLive(b) {
-			return false
-		}
-	}
-	return true
-}
-
-// processListPartitionReassignments. Kafka:
-// KafkaController.processListPartitionReassignments.
-func (kc *controller) processListPartitionReassignments(ev *model.ListPartitionReassignmentsEvent) {
-	if !kc.isActive() {
-		kc.clients.reply(ev.RequestID, &model.ListPartitionReassignmentsResponse{Error: model.ErrNotController})
-		return
-	}
-	kc.clients.reply(ev.RequestID, ListReassignments(&kc.ctx.View, ev.Request))
-}
-
-// ListReassignments returns an active controller's response to a ListPartitionReassignments
-// request. It computes the response from v, a snapshot of the controller's in-memory state taken
-// between events.
-func ListReassignments(v *model.View, request *model.ListPartitionReassignments) *model.ListPartitionReassignmentsResponse {
-	answer := &model.ListPartitionReassignmentsResponse{}
-	tps := request.Partitions
-	if request.All {
-		tps = reassigning(v)
-	}
-	for _, tp := range tps {
-		if a := v.Assignment(tp); a.IsBeingReassigned() {
-			answer.Partitions = append(answer.Partitions, model.Reassignment{TopicPartition: tp, ReplicaAssignment: a})
-		}
-	}
-	return answer
 }
