@@ -9,205 +9,285 @@ import (
 	"kstate/model"
 )
 
-// maybeSetupFeatureVersioning makes /feature match the inter-broker protocol. Kafka waits here
-// until its own cache is up to date, but there is no such cache here.
+// This file maintains two cluster-wide znodes: /feature, which holds the finalized feature levels
+// that every broker must support (KIP-584), and /latest_producer_id_block.
+
+// maybeSetupFeatureVersioning makes /feature match the inter-broker protocol. Kafka then waits until
+// its broker's cache of the znode is up to date, but the engine has no such cache.
 // Kafka: KafkaController.maybeSetupFeatureVersioning.
 func (kc *controller) maybeSetupFeatureVersioning() error {
 	if kc.cfg.IBP == model.NoIBP {
-		return nil // processProtocolSettled does it later
+		return nil // processProtocolSettled calls this again once the protocol is known
 	}
-	want := model.FinalizedFeatures{Version: kc.cfg.IBP.FeatureZnodeVersion(), Status: model.FeaturesDisabled, Features: map[string]int16{}}
-	data, _, present, err := kc.zk.get("get_feature", model.FeaturePath)
+
+	want := model.FinalizedFeatures{
+		Version:  kc.cfg.IBP.FeatureZnodeVersion(),
+		Status:   model.FeaturesDisabled,
+		Features: map[string]int16{},
+	}
+	data, _, exists, err := kc.zk.get("get_feature", model.FeaturePath)
 	if err != nil {
 		return err
 	}
-	enable := kc.cfg.IBP.FeatureVersioning()
-	if enable {
+	if kc.cfg.IBP.FeatureVersioning() {
 		want.Status = model.FeaturesEnabled
 	}
-	op := model.Op{Kind: model.OpCreate, Path: model.FeaturePath}
-	if present {
+
+	write := model.Op{Kind: model.OpCreate, Path: model.FeaturePath}
+	if exists {
 		have, err := model.DecodeFeatures(model.FeaturePath, data)
 		if err != nil {
 			return err
 		}
-		if enable && have.Status == model.FeaturesEnabled {
+
+		// The finalized levels survive only if feature versioning was enabled and stays enabled.
+		if have.Status == model.FeaturesEnabled && want.Status == model.FeaturesEnabled {
 			want.Features = have.Features
 		}
-		if have.Version == want.Version && have.Status == want.Status && maps.Equal(have.Features, want.Features) {
+		upToDate := have.Version == want.Version &&
+			have.Status == want.Status &&
+			maps.Equal(have.Features, want.Features)
+		if upToDate {
 			kc.updateFeaturesOrThrow(want.Features)
 			return nil
 		}
-		op.Kind, op.Version = model.OpSet, model.AnyVersion
+		write = model.Op{Kind: model.OpSet, Path: model.FeaturePath, Version: model.AnyVersion}
 	}
-	op.Data = model.EncodeFeatures(want)
-	if err := kc.zk.writePlain("write_feature", op); err != nil {
+
+	write.Data = model.EncodeFeatures(want)
+	if err := kc.zk.writePlain("write_feature", write); err != nil {
 		return err
 	}
 	kc.updateFeaturesOrThrow(want.Features)
 	return nil
 }
 
-// updateFeaturesOrThrow remembers the finalized features, which every broker must support. If the
-// controller itself does not support all of them, they are ignored, as in Kafka.
+// updateFeaturesOrThrow stores the finalized feature levels in memory. If the controller itself
+// doesn't support them all, it logs a warning and ignores them, as Kafka's controller does.
 // Kafka: ZkMetadataCache.updateFeaturesOrThrow.
 func (kc *controller) updateFeaturesOrThrow(levels map[string]int16) {
-	if name := incompatibleFeatures(kc.cfg.Features, levels); name != "" {
-		kc.logf(controllerLogger, model.Warn, "finalized features are left aside: the controller itself does not support %s at level %d", name, levels[name])
+	if feature := firstIncompatibleFeature(kc.cfg.Features, levels); feature != "" {
+		kc.logf(controllerLogger, model.Warn,
+			"finalized features are left aside: the controller itself does not support %s at level %d",
+			feature, levels[feature])
 		return
 	}
 	kc.finalized = levels
 }
 
-// incompatibleFeatures is the first finalized feature that is not in the supported ranges, or
-// empty.
+// firstIncompatibleFeature returns the first feature, in alphabetical order, whose finalized level is
+// not supported, or "" if there is none.
 // Kafka: BrokerFeatures.incompatibleFeatures.
-func incompatibleFeatures(supported map[string]model.VersionRange, finalized map[string]int16) string {
-	for _, name := range slices.Sorted(maps.Keys(finalized)) {
-		if r, ok := supported[name]; !ok || finalized[name] < r.Min || finalized[name] > r.Max {
-			return name
+func firstIncompatibleFeature(supported map[string]model.VersionRange, finalized map[string]int16) string {
+	for _, feature := range slices.Sorted(maps.Keys(finalized)) {
+		if !supportsFeatureLevel(supported, feature, finalized[feature]) {
+			return feature
 		}
 	}
 	return ""
 }
 
-// processFeatureUpdates writes all valid updates together.
+func supportsFeatureLevel(supported map[string]model.VersionRange, feature string, level int16) bool {
+	versions, ok := supported[feature]
+	return ok && versions.Min <= level && level <= versions.Max
+}
+
+// minFeatureLevel is the lowest level at which a feature can be finalized. A downgrade to a lower
+// level deletes the feature.
+const minFeatureLevel = 1
+
+// processFeatureUpdates handles an UpdateFeatures request. It rejects invalid updates one by one, and
+// writes the valid ones to /feature together.
 // Kafka: KafkaController.processFeatureUpdates.
 func (kc *controller) processFeatureUpdates(ev *model.UpdateFeaturesEvent) error {
 	if !kc.isActive() {
 		kc.clients.reply(ev.RequestID, &model.UpdateFeaturesResponse{Error: model.ErrNotController})
 		return nil
 	}
-	levels := maps.Clone(kc.finalized)
-	if levels == nil {
-		levels = map[string]int16{}
-	}
-	answer := &model.UpdateFeaturesResponse{}
-	valid := map[string]bool{}
-	for _, u := range ev.Request.Updates {
-		r := model.FeatureResult{Feature: u.Feature}
-		if why := kc.validateFeatureUpdate(u); why != "" {
-			r.Error, r.Message = model.ErrInvalidRequest, why
-		} else {
-			valid[u.Feature] = true
-			if u.MaxLevel < 1 {
-				delete(levels, u.Feature)
-			} else {
-				levels[u.Feature] = u.MaxLevel
-			}
+
+	// Apply the valid updates to a copy of the finalized levels.
+	levels := map[string]int16{}
+	maps.Copy(levels, kc.finalized)
+	accepted := map[string]bool{}
+	response := &model.UpdateFeaturesResponse{}
+	for _, update := range ev.Request.Updates {
+		result := model.FeatureResult{Feature: update.Feature}
+		problem := kc.validateFeatureUpdate(update)
+		switch {
+		case problem != "":
+			result.Error = model.ErrInvalidRequest
+			result.Message = problem
+		case update.MaxLevel < minFeatureLevel:
+			accepted[update.Feature] = true
+			delete(levels, update.Feature)
+		default:
+			accepted[update.Feature] = true
+			levels[update.Feature] = update.MaxLevel
 		}
-		answer.Features = append(answer.Features, r)
+		response.Features = append(response.Features, result)
 	}
-	if len(valid) > 0 && !maps.Equal(levels, kc.finalized) {
-		err := kc.zk.writePlain("write_feature", model.Op{Kind: model.OpSet, Path: model.FeaturePath, Version: model.AnyVersion,
-			Data: model.EncodeFeatures(model.FinalizedFeatures{Version: kc.cfg.IBP.FeatureZnodeVersion(), Status: model.FeaturesEnabled, Features: levels})})
-		if err == nil {
-			kc.updateFeaturesOrThrow(levels)
-		} else {
+
+	if !maps.Equal(levels, kc.finalized) {
+		data := model.EncodeFeatures(model.FinalizedFeatures{
+			Version:  kc.cfg.IBP.FeatureZnodeVersion(),
+			Status:   model.FeaturesEnabled,
+			Features: levels,
+		})
+		write := model.Op{Kind: model.OpSet, Path: model.FeaturePath, Version: model.AnyVersion, Data: data}
+		if err := kc.zk.writePlain("write_feature", write); err != nil {
 			kc.logf(controllerLogger, model.Error, "processing of feature updates failed: %v", err)
-			for i := range answer.Features {
-				if valid[answer.Features[i].Feature] {
-					answer.Features[i].Error, answer.Features[i].Message = model.ErrFeatureUpdateFailed, err.Error()
-				}
-			}
+			failAcceptedFeatureUpdates(response, accepted, err)
+		} else {
+			kc.updateFeaturesOrThrow(levels)
 		}
 	}
-	kc.clients.reply(ev.RequestID, answer)
+
+	kc.clients.reply(ev.RequestID, response)
 	return nil
 }
 
-// validateFeatureUpdate says what is wrong with an update; empty if nothing is.
+// failAcceptedFeatureUpdates changes the results of the accepted features to report a failed write.
+func failAcceptedFeatureUpdates(response *model.UpdateFeaturesResponse, accepted map[string]bool, writeErr error) {
+	for i := range response.Features {
+		result := &response.Features[i]
+		if accepted[result.Feature] {
+			result.Error = model.ErrFeatureUpdateFailed
+			result.Message = writeErr.Error()
+		}
+	}
+}
+
+// validateFeatureUpdate returns a message that says what is wrong with an update, or "" if it is valid.
 // Kafka: KafkaController.validateFeatureUpdate.
-func (kc *controller) validateFeatureUpdate(u model.FeatureUpdate) string {
-	old, finalized := kc.finalized[u.Feature]
-	remove := u.MaxLevel < 1 && u.Type != model.Upgrade
-	supported, known := kc.cfg.Features[u.Feature]
-	switch {
-	case u.Feature == "":
+func (kc *controller) validateFeatureUpdate(update model.FeatureUpdate) string {
+	feature := update.Feature
+	if feature == "" {
 		return "feature name can not be empty"
-	case u.Type < model.Upgrade || u.Type > model.UnsafeDowngrade:
+	}
+	if update.Type < model.Upgrade || update.Type > model.UnsafeDowngrade {
 		return "received unknown upgrade type"
-	case remove && !finalized:
-		return fmt.Sprintf("can not delete non-existing finalized feature %s", u.Feature)
-	case remove:
+	}
+
+	newLevel := update.MaxLevel
+	oldLevel, isFinalized := kc.finalized[feature]
+
+	// A deletion needs no support from the controller or the brokers.
+	if newLevel < minFeatureLevel {
+		switch {
+		case update.Type == model.Upgrade:
+			return fmt.Sprintf("can not provide maxVersionLevel %d less than 1 without a downgrade", newLevel)
+		case !isFinalized:
+			return fmt.Sprintf("can not delete non-existing finalized feature %s", feature)
+		}
 		return ""
-	case u.MaxLevel < 1:
-		return fmt.Sprintf("can not provide maxVersionLevel %d less than 1 without a downgrade", u.MaxLevel)
-	case finalized && u.MaxLevel == old:
-		return fmt.Sprintf("can not upgrade or downgrade feature %s to the same level %d", u.Feature, old)
-	case finalized && u.MaxLevel < old && u.Type != model.SafeDowngrade:
-		return fmt.Sprintf("can not downgrade feature %s from %d to %d without a safe downgrade", u.Feature, old, u.MaxLevel)
-	case finalized && u.MaxLevel > old && u.Type != model.Upgrade:
-		return fmt.Sprintf("can not upgrade feature %s from %d to %d as a downgrade", u.Feature, old, u.MaxLevel)
-	case !known:
-		return fmt.Sprintf("could not apply finalized feature update: the controller does not support feature %s", u.Feature)
-	case u.MaxLevel < supported.Min || u.MaxLevel > supported.Max:
-		return fmt.Sprintf("level %d of feature %s is outside the supported range %d to %d", u.MaxLevel, u.Feature, supported.Min, supported.Max)
+	}
+
+	// The type of the update must match the direction in which the level changes.
+	if isFinalized {
+		switch {
+		case newLevel == oldLevel:
+			return fmt.Sprintf("can not upgrade or downgrade feature %s to the same level %d", feature, oldLevel)
+		case newLevel < oldLevel && update.Type != model.SafeDowngrade:
+			return fmt.Sprintf("can not downgrade feature %s from %d to %d without a safe downgrade",
+				feature, oldLevel, newLevel)
+		case newLevel > oldLevel && update.Type != model.Upgrade:
+			return fmt.Sprintf("can not upgrade feature %s from %d to %d as a downgrade", feature, oldLevel, newLevel)
+		}
+	}
+
+	// The controller and every broker must support the new level.
+	supported, ok := kc.cfg.Features[feature]
+	if !ok {
+		return fmt.Sprintf(
+			"could not apply finalized feature update: the controller does not support feature %s", feature)
+	}
+	if newLevel < supported.Min || newLevel > supported.Max {
+		return fmt.Sprintf("level %d of feature %s is outside the supported range %d to %d",
+			newLevel, feature, supported.Min, supported.Max)
 	}
 	for _, b := range kc.ctx.Brokers() {
-		if r, ok := b.Features[u.Feature]; !ok || u.MaxLevel < r.Min || u.MaxLevel > r.Max {
-			return fmt.Sprintf("broker %d does not support level %d of feature %s", b.ID, u.MaxLevel, u.Feature)
+		if !supportsFeatureLevel(b.Features, feature, newLevel) {
+			return fmt.Sprintf("broker %d does not support level %d of feature %s", b.ID, newLevel, feature)
 		}
 	}
 	return ""
 }
 
-// processAllocateProducerIds allocates the next block of producer ids.
-// Kafka: KafkaController.processAllocateProducerIds,
-// ZkProducerIdManager.getNewProducerIdBlock.
+// processAllocateProducerIds grants a broker the next block of producer IDs. Any error goes into the
+// response, so the event itself never fails.
+// Kafka: KafkaController.processAllocateProducerIds, ZkProducerIdManager.getNewProducerIdBlock.
 func (kc *controller) processAllocateProducerIds(ev *model.AllocateProducerIDsEvent) error {
-	refuse := func(code model.KafkaError) error {
+	reject := func(code model.KafkaError) error {
 		kc.clients.reply(ev.RequestID, &model.AllocateProducerIDsResponse{Error: code})
 		return nil
 	}
-	if !kc.isActive() {
-		return refuse(model.ErrNotController)
-	}
-	b := kc.ctx.Broker(ev.Request.BrokerID)
+
+	broker := kc.ctx.Broker(ev.Request.BrokerID)
 	switch {
-	case b == nil:
-		return refuse(model.ErrBrokerIDNotRegistered)
-	case b.Epoch != ev.Request.BrokerEpoch:
-		return refuse(model.ErrStaleBrokerEpoch)
+	case !kc.isActive():
+		return reject(model.ErrNotController)
+	case broker == nil:
+		return reject(model.ErrBrokerIDNotRegistered)
+	case broker.Epoch != ev.Request.BrokerEpoch:
+		return reject(model.ErrStaleBrokerEpoch)
 	}
-	block, err := kc.nextProducerIDBlock(ev.Request.BrokerID)
+
+	block, err := kc.reserveProducerIDBlock(ev.Request.BrokerID)
 	if err != nil {
 		kc.logf(controllerLogger, model.Error, "producer ids for broker %d: %v", ev.Request.BrokerID, err)
-		return refuse(kafkaErrorOf(err))
+		return reject(kafkaErrorOf(err))
 	}
 	kc.clients.reply(ev.RequestID, &model.AllocateProducerIDsResponse{Start: block.First, Len: block.Size})
 	return nil
 }
 
-// nextProducerIDBlock reserves the next block of producer ids. If somebody else is
-// faster, it tries again.
-func (kc *controller) nextProducerIDBlock(broker int32) (model.ProducerIDBlock, error) {
+// reserveProducerIDBlock reserves the block of producer IDs that follows the one in
+// /latest_producer_id_block. If somebody else reserves that block first, it tries again.
+func (kc *controller) reserveProducerIDBlock(broker int32) (model.ProducerIDBlock, error) {
 	for {
-		data, stat, present, err := kc.zk.get("get_producer_id_block", model.ProducerIDBlockPath)
+		data, stat, exists, err := kc.zk.get("get_producer_id_block", model.ProducerIDBlockPath)
 		if err != nil {
 			return model.ProducerIDBlock{}, err
 		}
-		next := model.ProducerIDBlock{Broker: broker, Size: model.ProducerIDBlockSize}
-		if present && data != nil {
-			last, err := model.DecodeProducerIDBlock(model.ProducerIDBlockPath, data)
+
+		// The znode has no data until the first block, which starts at 0, has been reserved.
+		block := model.ProducerIDBlock{Broker: broker, Size: model.ProducerIDBlockSize}
+		if exists && data != nil {
+			block.First, err = firstProducerIDAfter(data)
 			if err != nil {
-				return next, err
+				return model.ProducerIDBlock{}, err
 			}
-			if last.Last() > math.MaxInt64-model.ProducerIDBlockSize {
-				return next, fmt.Errorf("exhausted all producer ids: the last block ends at %d", last.Last())
-			}
-			next.First = last.Last() + 1
 		}
-		r, err := kc.zk.retryRequestsUntilConnected("set_producer_id_block", []model.Op{{Kind: model.OpSet, Path: model.ProducerIDBlockPath, Version: stat.Version, Data: model.EncodeProducerIDBlock(next)}})
+
+		results, err := kc.zk.retryRequestsUntilConnected("set_producer_id_block", []model.Op{{
+			Kind:    model.OpSet,
+			Path:    model.ProducerIDBlockPath,
+			Version: stat.Version,
+			Data:    model.EncodeProducerIDBlock(block),
+		}})
 		if err != nil {
-			return next, err
+			return model.ProducerIDBlock{}, err
 		}
-		switch r[0].Code {
+		switch code := results[0].Code; code {
 		case model.CodeOK:
-			return next, nil
+			return block, nil
 		case model.CodeBadVersion:
+			continue
 		default:
-			return next, &keeperError{r[0].Code, "set " + model.ProducerIDBlockPath}
+			return model.ProducerIDBlock{}, &keeperError{code, "set " + model.ProducerIDBlockPath}
 		}
 	}
+}
+
+// firstProducerIDAfter decodes the data of /latest_producer_id_block and returns the ID that follows
+// that block. It returns an error if there is no room for another block.
+func firstProducerIDAfter(data []byte) (int64, error) {
+	latest, err := model.DecodeProducerIDBlock(model.ProducerIDBlockPath, data)
+	if err != nil {
+		return 0, err
+	}
+	if latest.Last() > math.MaxInt64-model.ProducerIDBlockSize {
+		return 0, fmt.Errorf("exhausted all producer ids: the last block ends at %d", latest.Last())
+	}
+	return latest.Last() + 1, nil
 }

@@ -19,7 +19,7 @@ type target struct {
 
 // reassignmentResults holds an error code for each partition of a request. ErrNone means that the
 // reassignment has started.
-type reassignmentResults map[model.TopicPartition]model.KafkaError
+type reassignmentResults = map[model.TopicPartition]model.KafkaError
 
 // maybeBuildReassignment returns the assignment that moves a partition to the requested replicas or,
 // for a cancellation, back to its original ones. A reassignment in progress is replaced: the new one
@@ -213,9 +213,7 @@ func (kc *controller) processListPartitionReassignments(ev *model.ListPartitionR
 // ListReassignments returns an active controller's response to a ListPartitionReassignments
 // request. It computes the response from v, a snapshot of the controller's in-memory state taken
 // between events.
-func ListReassignments(
-	v *model.View, request *model.ListPartitionReassignments,
-) *model.ListPartitionReassignmentsResponse {
+func ListReassignments(v *model.View, request *model.ListPartitionReassignments) *model.ListPartitionReassignmentsResponse {
 	partitions := request.Partitions
 	if request.All {
 		partitions = partitionsBeingReassigned(v)
