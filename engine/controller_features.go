@@ -63,7 +63,7 @@ func (kc *controller) maybeSetupFeatureVersioning() error {
 }
 
 // updateFeaturesOrThrow stores the finalized feature levels in memory. If the controller itself
-// doesn't support them all, it logs a warning and ignores them, as Kafka's controller does.
+// doesn't support them all, it logs a warning and ignores them, as in Kafka.
 // Kafka: ZkMetadataCache.updateFeaturesOrThrow.
 func (kc *controller) updateFeaturesOrThrow(levels map[string]int16) {
 	if feature := firstIncompatibleFeature(kc.cfg.Features, levels); feature != "" {
