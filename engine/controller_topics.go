@@ -6,246 +6,311 @@ import (
 	"kstate/model"
 )
 
+// This file handles changes under /brokers/topics: topics that appear or disappear, and partitions
+// that are added to a topic.
+
 // A newTopic holds the contents of a topic znode whose partitions are about to be loaded into the
 // controller's in-memory state.
 type newTopic struct {
 	topic string
 	model.TopicAssignment
-	version int32 // data version of the znode
-	unread  bool  // the znode can't be read, so it is not rewritten
+	version int32 // the znode's data version
+	unread  bool  // the znode's data can't be decoded, so the controller must not rewrite it
 }
 
-// registerPartitionModificationsHandlers reads topic znodes and watches them. A missing znode, or one with invalid
-// JSON, counts as a topic without partitions.
+// registerPartitionModificationsHandlers reads the znodes of the named topics and watches them. A
+// missing znode, or one with invalid JSON, counts as a topic without partitions.
 // Kafka: KafkaController.registerPartitionModificationsHandlers,
 // KafkaZkClient.getReplicaAssignmentAndTopicIdForTopics.
-func (kc *controller) registerPartitionModificationsHandlers(topics []string) ([]newTopic, error) {
-	ops := make([]model.Op, len(topics))
-	for i, t := range topics {
-		path := model.TopicPath(t)
+func (kc *controller) registerPartitionModificationsHandlers(names []string) ([]newTopic, error) {
+	reads := make([]model.Op, len(names))
+	for i, name := range names {
+		path := model.TopicPath(name)
 		kc.zk.registerZNodeChangeHandler(path)
-		ops[i] = kc.zk.getOp(path)
+		reads[i] = kc.zk.getOp(path)
 	}
-	results, err := kc.zk.retryRequestsUntilConnected("get_topic", ops)
+	results, err := kc.zk.retryRequestsUntilConnected("get_topic", reads)
 	if err != nil {
 		return nil, err
 	}
-	out := make([]newTopic, len(topics))
-	for i, t := range topics {
-		out[i].topic = t
-		switch results[i].Code {
-		case model.CodeOK:
-			a, err := kc.failoverCache.decodeTopic(t, results[i].Data)
-			if err != nil {
-				out[i].unread = kc.passOverTopic(err)
-				if out[i].unread {
-					continue
-				}
+
+	topics := make([]newTopic, len(names))
+	for i, name := range names {
+		t := &topics[i]
+		t.topic = name
+
+		result := &results[i]
+		if result.Code == model.CodeNoNode {
+			continue
+		}
+		if result.Code != model.CodeOK {
+			return nil, &keeperError{result.Code, "get " + model.TopicPath(name)}
+		}
+
+		assignment, err := kc.failoverCache.decodeTopic(name, result.Data)
+		if err != nil {
+			// With Fixes.HalfDeletedTopics, such a topic also counts as one without partitions.
+			if !kc.passOverTopic(err) {
 				return nil, err
 			}
-			out[i].TopicAssignment, out[i].version = a, results[i].Stat.Version
-		case model.CodeNoNode:
-		default:
-			return nil, &keeperError{results[i].Code, "get " + model.TopicPath(t)}
+			t.unread = true
+			continue
 		}
+		t.TopicAssignment = assignment
+		t.version = result.Stat.Version
 	}
-	return out, kc.leaveOutSelf(out, kc.ctx.Brokers())
+
+	// If this controller is not a broker, move any new replicas that were assigned to it elsewhere.
+	err = kc.leaveOutSelf(topics, kc.ctx.Brokers())
+	return topics, err
 }
 
-// processTopicIds gives an id to each topic that has none, if the inter-broker protocol
-// has topic ids. It writes the znode from what was read before. Only a failed fence is an
-// error; if a write fails for another reason, that is ignored.
+// processTopicIds stores the topics' IDs in memory. If the inter-broker protocol has topic IDs, it
+// first gives one to each topic that has none, and rewrites its znode from the data in topics. A
+// write that fails is ignored, unless it has failed the check of the controller epoch.
 // Kafka: KafkaController.processTopicIds, KafkaZkClient.setTopicIds.
-func (kc *controller) processTopicIds(ts []newTopic) error {
+func (kc *controller) processTopicIds(topics []newTopic) error {
 	if kc.cfg.IBP.TopicIDs() {
-		var ops []model.Op
-		for i := range ts {
-			if !ts[i].ID.IsZero() || ts[i].unread {
+		var writes []model.Op
+		for i := range topics {
+			t := &topics[i]
+			if !t.ID.IsZero() || t.unread {
 				continue
 			}
-			ts[i].ID = kc.step(&model.Draw{For: ts[i].topic}).ID
-			ops = append(ops, model.Op{Kind: model.OpSet, Path: model.TopicPath(ts[i].topic), Version: model.AnyVersion,
-				Data: model.EncodeTopic(model.TopicAssignment{Version: 3, ID: ts[i].ID, Partitions: ts[i].Partitions})})
+			// The engine has no source of randomness, so it asks its caller for the UUID.
+			t.ID = kc.step(&model.Draw{For: t.topic}).ID
+			writes = append(writes, model.Op{
+				Kind:    model.OpSet,
+				Path:    model.TopicPath(t.topic),
+				Version: model.AnyVersion,
+				Data:    encodeTopicZnode(t.ID, t.Partitions),
+			})
 		}
-		if _, err := kc.zk.fenced("set_topic_ids", ops); err != nil {
+		if _, err := kc.zk.fenced("set_topic_ids", writes); err != nil {
 			return err
 		}
 	}
-	for i := range ts {
-		if ts[i].ID.IsZero() {
+
+	for _, t := range topics {
+		if t.ID.IsZero() {
 			continue
 		}
-		if err := kc.ctx.SetTopicID(ts[i].topic, ts[i].ID); err != nil {
+		if err := kc.ctx.SetTopicID(t.topic, t.ID); err != nil {
 			return illegalf("%v", err)
 		}
 	}
 	return nil
 }
 
-// processTopicChange runs when topics were created or deleted. If somebody else has
-// deleted the znode of a topic, the topic is forgotten, but the states of its partitions
-// and replicas stay in memory, as in Kafka.
+// processTopicChange runs when the children of /brokers/topics have changed. It creates the
+// partitions of new topics, and forgets the topics whose znodes somebody else has deleted.
 // Kafka: KafkaController.processTopicChange.
 func (kc *controller) processTopicChange() error {
-	topics, err := kc.zk.getChildren(model.TopicsPath, true)
+	names, err := kc.zk.getChildren(model.TopicsPath, true)
 	if err != nil {
 		return err
 	}
-	var added, gone []string
-	for _, t := range topics {
-		if !kc.ctx.KnowsTopic(t) {
-			added = append(added, t)
-		}
+	added, deleted := kc.ctx.diffTopics(names)
+
+	for _, name := range added {
+		// With Fixes.GhostStates, first discard the remains of an earlier topic with this name.
+		kc.dropGhost(name)
+		kc.ctx.AddTopic(name)
 	}
-	for t := range kc.ctx.Topics() {
-		if _, ok := slices.BinarySearch(topics, t.Name); !ok {
-			gone = append(gone, t.Name)
-		}
-	}
-	for _, t := range added {
-		kc.dropGhost(t)
-		kc.ctx.AddTopic(t)
-	}
-	assignments, err := kc.registerPartitionModificationsHandlers(added)
+	addedTopics, err := kc.registerPartitionModificationsHandlers(added)
 	if err != nil {
 		return err
 	}
-	for _, t := range gone {
-		kc.forgetDeletedOutside(t)
+	for _, name := range deleted {
+		kc.forgetDeletedOutside(name)
 	}
-	if err := kc.processTopicIds(assignments); err != nil {
+	if err := kc.processTopicIds(addedTopics); err != nil {
 		return err
 	}
-	var tps []model.TopicPartition
-	for _, a := range assignments {
-		for _, p := range a.Partitions {
-			tp := model.TP(a.topic, p.Partition)
+
+	var partitions []model.TopicPartition
+	for _, t := range addedTopics {
+		for _, p := range t.Partitions {
+			tp := model.TP(t.topic, p.Partition)
 			if err := kc.ctx.updatePartitionFullReplicaAssignment(tp, p.ReplicaAssignment); err != nil {
 				return err
 			}
-			tps = append(tps, tp)
+			partitions = append(partitions, tp)
 		}
 	}
-	kc.logf(controllerLogger, model.Info, "new topics: %v, deleted topics: %v, new partitions: %d", added, gone, len(tps))
-	return kc.onNewPartitionCreation(tps)
+	kc.logf(controllerLogger, model.Info,
+		"new topics: %v, deleted topics: %v, new partitions: %d", added, deleted, len(partitions))
+	return kc.onNewPartitionCreation(partitions)
 }
 
-// forgetDeletedOutside removes a topic from memory, and logs what stays behind.
+// diffTopics compares the sorted names of the topics in ZooKeeper with the topics in memory.
+func (cc *controllerContext) diffTopics(names []string) (added, deleted []string) {
+	for _, name := range names {
+		if !cc.KnowsTopic(name) {
+			added = append(added, name)
+		}
+	}
+	for t := range cc.Topics() {
+		if _, found := slices.BinarySearch(names, t.Name); !found {
+			deleted = append(deleted, t.Name)
+		}
+	}
+	return added, deleted
+}
+
+// forgetDeletedOutside forgets a topic whose znode was deleted by somebody other than the controller.
+// As in Kafka, the states of its partitions and replicas stay in memory, so it logs a warning.
 func (kc *controller) forgetDeletedOutside(topic string) {
 	if kc.ctx.IsQueued(topic) {
-		kc.step(&model.Mark{Topic: topic, Set: model.ToBeDeleted, Reason: "its znode was deleted from outside"})
+		const reason = "its znode was deleted from outside"
+		kc.step(&model.Mark{Topic: topic, Set: model.ToBeDeleted, On: false, Reason: reason})
 	}
-	if states := livingStates(kc.ctx.Topic(topic)); states > 0 {
-		hence := "if a topic with this name is created again, it has no leader until the controller moves to another broker (--fix ghost-states avoids that)"
+
+	if leftoverStates := livingStates(kc.ctx.Topic(topic)); leftoverStates > 0 {
+		consequence := "if a topic with this name is created again, " +
+			"it has no leader until the controller moves to another broker (--fix ghost-states avoids that)"
 		if kc.cfg.Fix.GhostStates {
-			hence = "they are dropped when a topic of that name is created (--fix ghost-states)"
+			consequence = "they are dropped when a topic of that name is created (--fix ghost-states)"
 		}
-		kc.logf(controllerLogger, model.Warn, "%s was deleted from outside, not by a marker in %s: the states of %d partitions stay in memory: %s", model.TopicPath(topic), model.DeleteTopicsPath, states, hence)
+		kc.logf(controllerLogger, model.Warn,
+			"%s was deleted from outside, not by a marker in %s: the states of %d partitions stay in memory: %s",
+			model.TopicPath(topic), model.DeleteTopicsPath, leftoverStates, consequence)
 	}
 	kc.ctx.RemoveTopic(topic)
 }
 
-// onNewPartitionCreation moves new partitions and their replicas from NonExistent through
-// New to Online.
+// onNewPartitionCreation moves new partitions and their replicas from NonExistent through New to
+// Online. It sorts partitions in place.
 // Kafka: KafkaController.onNewPartitionCreation.
-func (kc *controller) onNewPartitionCreation(tps []model.TopicPartition) error {
-	sortTPs(tps)
-	kc.logf(controllerLogger, model.Info, "new partition creation callback for %d partitions", len(tps))
+func (kc *controller) onNewPartitionCreation(partitions []model.TopicPartition) error {
 	const reason = "new partition"
-	if _, err := kc.partitions.handleStateChanges(tps, model.NewPartition, noElection, reason); err != nil {
+	sortTPs(partitions)
+	kc.logf(controllerLogger, model.Info, "new partition creation callback for %d partitions", len(partitions))
+
+	if _, err := kc.partitions.handleStateChanges(partitions, model.NewPartition, noElection, reason); err != nil {
 		return err
 	}
-	var rs []model.Replica
-	for _, tp := range tps {
-		for _, b := range kc.ctx.Assignment(tp).Replicas {
-			rs = append(rs, model.Replica{TopicPartition: tp, Broker: b})
+
+	var replicas []model.Replica
+	for _, tp := range partitions {
+		for _, broker := range kc.ctx.Assignment(tp).Replicas {
+			replicas = append(replicas, model.Replica{TopicPartition: tp, Broker: broker})
 		}
 	}
-	if err := kc.replicas.handleStateChanges(rs, model.NewReplica, reason); err != nil {
+	if err := kc.replicas.handleStateChanges(replicas, model.NewReplica, reason); err != nil {
 		return err
 	}
-	if _, err := kc.partitions.handleStateChanges(tps, model.OnlinePartition, model.OfflineStrategy, reason); err != nil {
+
+	// This transition chooses each partition's first leader and creates its state znode.
+	_, err := kc.partitions.handleStateChanges(partitions, model.OnlinePartition, model.OfflineStrategy, reason)
+	if err != nil {
 		return err
 	}
-	return kc.replicas.handleStateChanges(rs, model.OnlineReplica, reason)
+	return kc.replicas.handleStateChanges(replicas, model.OnlineReplica, reason)
 }
 
-// processPartitionModifications runs when a topic znode was rewritten. Partitions without
-// an assignment in memory are new. All other changes are ignored.
+// processPartitionModifications runs when a topic's znode has been rewritten. It creates the
+// partitions that have no replicas in memory, and ignores all other changes.
 // Kafka: KafkaController.processPartitionModifications.
 func (kc *controller) processPartitionModifications(topic string) error {
 	path := model.TopicPath(topic)
-	r, err := kc.zk.retryRequestsUntilConnected("get_topic", []model.Op{kc.zk.getOp(path)})
+	results, err := kc.zk.retryRequestsUntilConnected("get_topic", []model.Op{kc.zk.getOp(path)})
 	if err != nil {
 		return err
 	}
-	var a model.TopicAssignment
-	switch r[0].Code {
-	case model.CodeOK:
-		if a, _, err = model.DecodeTopic(path, r[0].Data); err != nil {
-			return err
-		}
-	case model.CodeNoNode:
-	default:
-		return &keeperError{r[0].Code, "get " + path}
+	znode := results[0]
+	assignment, err := decodeTopicReadResult(path, znode)
+	if err != nil {
+		return err
 	}
-	var tps []model.TopicPartition
-	for _, p := range a.Partitions {
-		if tp := model.TP(topic, p.Partition); len(kc.ctx.Assignment(tp).Replicas) == 0 {
-			tps = append(tps, tp)
+
+	var added []model.TopicPartition
+	for _, p := range assignment.Partitions {
+		tp := model.TP(topic, p.Partition)
+		if len(kc.ctx.Assignment(tp).Replicas) == 0 {
+			added = append(added, tp)
 		}
 	}
+
 	if kc.deletion.isTopicQueuedUpForDeletion(topic) {
-		if len(tps) == 0 {
-			kc.logf(controllerLogger, model.Info, "ignoring partition change during topic deletion as no new partitions are added to topic %s", topic)
+		if len(added) == 0 {
+			kc.logf(controllerLogger, model.Info,
+				"ignoring partition change during topic deletion as no new partitions are added to topic %s", topic)
 			return nil
 		}
-		kc.logf(controllerLogger, model.Warn, "skipping adding partitions %v for topic %s since it is currently being deleted", tps, topic)
-		return kc.restorePartitionReplicaAssignment(topic, a)
+		kc.logf(controllerLogger, model.Warn,
+			"skipping adding partitions %v for topic %s since it is currently being deleted", added, topic)
+		return kc.restorePartitionReplicaAssignment(topic, assignment)
 	}
-	if len(tps) == 0 {
+	if len(added) == 0 {
 		return nil
 	}
-	grown := []newTopic{{topic: topic, TopicAssignment: a, version: r[0].Stat.Version}}
-	if err := kc.leaveOutSelf(grown, kc.ctx.Brokers()); err != nil {
+
+	// If this controller is not a broker, move any new replicas that were assigned to it elsewhere.
+	// That can involve rereading the znode, which may have lost partitions in the meantime.
+	adjusted := []newTopic{{topic: topic, TopicAssignment: assignment, version: znode.Stat.Version}}
+	if err := kc.leaveOutSelf(adjusted, kc.ctx.Brokers()); err != nil {
 		return err
 	}
-	a = grown[0].TopicAssignment
-	tps = slices.DeleteFunc(tps, func(tp model.TopicPartition) bool { _, ok := a.Assignment(tp.Partition); return !ok })
-	kc.logf(controllerLogger, model.Info, "new partitions to be added %v", tps)
+	assignment = adjusted[0].TopicAssignment
+	added = slices.DeleteFunc(added, func(tp model.TopicPartition) bool {
+		_, stillAssigned := assignment.Assignment(tp.Partition)
+		return !stillAssigned
+	})
+
+	kc.logf(controllerLogger, model.Info, "new partitions to be added %v", added)
 	kc.dropGhost(topic)
-	for _, tp := range tps {
-		p, _ := a.Assignment(tp.Partition)
-		if err := kc.ctx.updatePartitionFullReplicaAssignment(tp, p); err != nil {
+	for _, tp := range added {
+		replicas, _ := assignment.Assignment(tp.Partition)
+		if err := kc.ctx.updatePartitionFullReplicaAssignment(tp, replicas); err != nil {
 			return err
 		}
 	}
-	return kc.onNewPartitionCreation(tps)
+	return kc.onNewPartitionCreation(added)
 }
 
-// restorePartitionReplicaAssignment undoes an attempt to add partitions to a topic that is being deleted.
-// Only partitions that have a znode stay, with the assignment from memory.
-// Kafka: KafkaController.processPartitionModifications
-// (restorePartitionReplicaAssignment).
-func (kc *controller) restorePartitionReplicaAssignment(topic string, a model.TopicAssignment) error {
+// decodeTopicReadResult decodes the result of reading a topic znode. A missing znode has no partitions.
+func decodeTopicReadResult(path string, result model.OpResult) (model.TopicAssignment, error) {
+	switch result.Code {
+	case model.CodeOK:
+		assignment, _, err := model.DecodeTopic(path, result.Data)
+		return assignment, err
+	case model.CodeNoNode:
+		return model.TopicAssignment{}, nil
+	}
+	return model.TopicAssignment{}, &keeperError{result.Code, "get " + path}
+}
+
+// restorePartitionReplicaAssignment undoes an attempt to add partitions to a topic that is being
+// deleted. It rewrites the topic's znode with only those partitions of modified that have a znode of
+// their own, and gives them their assignments from memory.
+// Kafka: KafkaController.processPartitionModifications (restorePartitionReplicaAssignment).
+func (kc *controller) restorePartitionReplicaAssignment(topic string, modified model.TopicAssignment) error {
 	kc.logf(controllerLogger, model.Info, "restoring the partition replica assignment for topic %s", topic)
-	names, err := kc.zk.getChildren(model.TopicPartitionsPath(topic), false)
+	children, err := kc.zk.getChildren(model.TopicPartitionsPath(topic), false)
 	if err != nil {
 		return err
 	}
-	var ps []model.PartitionAssignment
-	present := setOf(names)
-	for _, p := range a.Partitions {
-		if present[model.ChildName(model.TopicPartitionPath(model.TP(topic, p.Partition)))] {
-			ps = append(ps, model.PartitionAssignment{Partition: p.Partition, ReplicaAssignment: kc.ctx.Assignment(model.TP(topic, p.Partition))})
+	hasZnode := setOf(children)
+
+	var restored []model.PartitionAssignment
+	for _, p := range modified.Partitions {
+		tp := model.TP(topic, p.Partition)
+		znodeName := model.ChildName(model.TopicPartitionPath(tp))
+		if hasZnode[znodeName] {
+			restored = append(restored, model.PartitionAssignment{
+				Partition:         p.Partition,
+				ReplicaAssignment: kc.ctx.Assignment(tp),
+			})
 		}
 	}
-	r, err := kc.zk.setTopicAssignmentRaw(topic, ps, nil)
+
+	result, err := kc.zk.setTopicAssignmentRaw(topic, restored, nil)
 	if err != nil {
 		return err
 	}
-	if r.Code != model.CodeOK {
-		return &keeperError{r.Code, "set " + model.TopicPath(topic)}
+	if result.Code != model.CodeOK {
+		return &keeperError{result.Code, "set " + model.TopicPath(topic)}
 	}
 	return nil
 }
