@@ -11,143 +11,158 @@ import (
 // A metadataCache records the partition leaders that the controller last sent to the brokers. Admin
 // requests use it to look up topics and to wait for their changes to take effect. In Kafka, they
 // use the metadata cache of the controller's own broker.
-// Kafka: ZkMetadataCache.
-type metadataCache struct{ topics cow.Map[*cachedTopic] }
-
-// A cachedTopic maps a topic's partition numbers to their leaders. A missing partition maps to
-// noEntry. Negative and very large partition numbers, which occur only in a corrupt topic znode,
-// are stored in the sparse field.
 //
-// A cachedTopic that is shared with a forked engine is copied before it is modified.
-type cachedTopic struct {
-	gen     uint64
-	leaders []int32
-	sparse  map[int32]int32
-	entries int
+// An engine shares the cache with its forks, copy-on-write. The methods that modify it therefore
+// take gen, the engine's generation number, which changes with each fork. Data from an earlier
+// generation may be shared, and is copied before it is modified. See package cow.
+// Kafka: ZkMetadataCache.
+type metadataCache struct {
+	topics cow.Map[*cachedTopic]
 }
 
-const (
-	noEntry int32 = -3
-	dense         = 1 << 20
-)
+// A cachedTopic maps a topic's partition numbers to their leaders.
+type cachedTopic struct {
+	gen            uint64 // the generation that may modify it in place
+	partitionCount int    // how many partitions are cached
 
-// merge adds the partitions of an UpdateMetadata request. A leader of -2 removes the
-// partition. When the last one is gone, the topic is, too.
-func (m *metadataCache) merge(gen uint64, list []model.UpdateMetadataEntry) {
-	var t *cachedTopic
-	for i := range list {
-		x := &list[i]
-		if i == 0 || list[i-1].Topic != x.Topic {
-			t = nil
+	// leaders is indexed by partition number, with partitionNotCached in the gaps. Negative and very
+	// large partition numbers, which occur only in a corrupt topic znode, are stored in sparse.
+	leaders []int32
+	sparse  map[int32]int32
+}
+
+// partitionNotCached stands in for the leader of a partition that isn't in the cache. It differs
+// from model.NoLeader (-1) and model.LeaderDuringDelete (-2).
+const partitionNotCached int32 = -3
+
+// merge applies the entries of an UpdateMetadata request. An entry whose leader is
+// model.LeaderDuringDelete removes its partition. A topic is removed with its last partition.
+func (m *metadataCache) merge(gen uint64, updates []model.UpdateMetadataEntry) {
+	// A topic's entries are adjacent, so the topic is looked up once and then reused.
+	var topic *cachedTopic
+	for i := range updates {
+		update := &updates[i]
+		if i > 0 && update.Topic != updates[i-1].Topic {
+			topic = nil
 		}
-		removed := x.Leadership.Leader == model.LeaderDuringDelete
-		if removed && !m.has(x.Topic) {
+
+		isDeletion := update.Leadership.Leader == model.LeaderDuringDelete
+		if isDeletion && !m.has(update.Topic) {
 			continue
 		}
-		if t == nil {
-			t = m.own(gen, x.Topic)
+		if topic == nil {
+			topic = m.writableTopic(gen, update.Topic)
 		}
-		switch {
-		case !removed:
-			t.put(x.Partition, x.Leadership.Leader)
-		case t.remove(x.Partition):
-			cow.Remove(&m.topics, gen, x.Topic)
-			t = nil
+		if !isDeletion {
+			topic.put(update.Partition, update.Leadership.Leader)
+			continue
+		}
+
+		topic.remove(update.Partition)
+		if topic.partitionCount == 0 {
+			cow.Remove(&m.topics, gen, update.Topic)
+			topic = nil
 		}
 	}
 }
 
-// forgetDeleted removes the topics that have lost partitions under another controller: they were deleted, and perhaps
-// created again. A broker would have heard of that, but this cache has only its own controller's requests.
-func (m *metadataCache) forgetDeleted(gen uint64, memory *model.View) {
+// forgetDeleted removes the topics that are missing from current or have fewer partitions there.
+// They were deleted under another controller, and perhaps created again. A broker would have heard
+// of that, but this cache sees only the requests of its own controller.
+func (m *metadataCache) forgetDeleted(gen uint64, current *model.View) {
 	for _, name := range cow.Keys(&m.topics) {
-		if !memory.KnowsTopic(name) || memory.Topic(name).PartitionCount() < m.partitions(name) {
+		if !current.KnowsTopic(name) || current.Topic(name).PartitionCount() < m.partitions(name) {
 			cow.Remove(&m.topics, gen, name)
 		}
 	}
 }
 
-// own returns a topic that may be changed. If there is none, it adds one.
-func (m *metadataCache) own(gen uint64, topic string) *cachedTopic {
-	t, ok := cow.Get(&m.topics, topic)
-	if ok && t.gen == gen {
-		return t
+// writableTopic returns the named topic for modification. It first adds the topic if it is missing,
+// or copies it if it may be shared with a fork.
+func (m *metadataCache) writableTopic(gen uint64, name string) *cachedTopic {
+	existing, found := cow.Get(&m.topics, name)
+	if found && existing.gen == gen {
+		return existing
 	}
-	own := &cachedTopic{gen: gen}
-	if ok {
-		own.leaders = slices.Clone(t.leaders)
-		own.sparse = maps.Clone(t.sparse)
-		own.entries = t.entries
+
+	writable := &cachedTopic{gen: gen}
+	if found {
+		writable.partitionCount = existing.partitionCount
+		writable.leaders = slices.Clone(existing.leaders)
+		writable.sparse = maps.Clone(existing.sparse)
 	}
-	cow.Put(&m.topics, gen, topic, own)
-	return own
+	cow.Put(&m.topics, gen, name, writable)
+	return writable
 }
 
+// topic returns the named topic for reading, or nil if it isn't cached.
 func (m *metadataCache) topic(name string) *cachedTopic {
 	t, _ := cow.Get(&m.topics, name)
 	return t
 }
 
-// at points to the leader of a partition. If there is no place for it, grow makes one;
-// without grow the result is nil.
-func (t *cachedTopic) at(partition int32, grow bool) *int32 {
-	if t == nil || (!grow && int(partition) >= len(t.leaders)) {
-		return nil
-	}
-	for len(t.leaders) <= int(partition) {
-		t.leaders = append(t.leaders, noEntry)
-	}
-	return &t.leaders[partition]
-}
-
-func (t *cachedTopic) get(partition int32) int32 {
-	if t != nil && odd(partition) {
-		if leader, ok := t.sparse[partition]; ok {
-			return leader
-		}
-		return noEntry
-	}
-	if p := t.at(partition, false); p != nil {
-		return *p
-	}
-	return noEntry
-}
-
-func (t *cachedTopic) put(partition, leader int32) {
-	if t.get(partition) == noEntry {
-		t.entries++
-	}
-	if !odd(partition) {
-		*t.at(partition, true) = leader
-		return
-	}
-	if t.sparse == nil {
-		t.sparse = map[int32]int32{}
-	}
-	t.sparse[partition] = leader
-}
-
-// remove removes a partition, and tells whether the topic has none left.
-func (t *cachedTopic) remove(partition int32) bool {
-	if t.get(partition) != noEntry {
-		t.put(partition, noEntry)
-		t.entries--
-		delete(t.sparse, partition)
-	}
-	return t.entries == 0
-}
-
 func (m *metadataCache) has(topic string) bool { return cow.Has(&m.topics, topic) }
 
-// partitions is how many of the topic's partitions are known.
+// partitions returns how many of a topic's partitions are cached.
 func (m *metadataCache) partitions(topic string) int {
 	if t := m.topic(topic); t != nil {
-		return t.entries
+		return t.partitionCount
 	}
 	return 0
 }
 
-// led tells whether the partition has a leader.
-func (m *metadataCache) led(topic string, partition int32) bool {
+// hasLeader reports whether a partition is cached and has a leader.
+func (m *metadataCache) hasLeader(topic string, partition int32) bool {
 	return m.topic(topic).get(partition) >= 0
+}
+
+// get returns a partition's leader, or partitionNotCached. The receiver may be nil.
+func (t *cachedTopic) get(partition int32) int32 {
+	if t == nil {
+		return partitionNotCached
+	}
+	if isSparsePartition(partition) {
+		if leader, ok := t.sparse[partition]; ok {
+			return leader
+		}
+		return partitionNotCached
+	}
+	if int(partition) < len(t.leaders) {
+		return t.leaders[partition]
+	}
+	return partitionNotCached
+}
+
+// put sets a partition's leader, adding the partition if necessary.
+func (t *cachedTopic) put(partition, leader int32) {
+	if t.get(partition) == partitionNotCached {
+		t.partitionCount++
+	}
+
+	if isSparsePartition(partition) {
+		if t.sparse == nil {
+			t.sparse = map[int32]int32{}
+		}
+		t.sparse[partition] = leader
+		return
+	}
+
+	for len(t.leaders) <= int(partition) {
+		t.leaders = append(t.leaders, partitionNotCached)
+	}
+	t.leaders[partition] = leader
+}
+
+// remove removes a partition if it is cached.
+func (t *cachedTopic) remove(partition int32) {
+	if t.get(partition) == partitionNotCached {
+		return
+	}
+
+	t.partitionCount--
+	if isSparsePartition(partition) {
+		delete(t.sparse, partition)
+	} else {
+		t.leaders[partition] = partitionNotCached
+	}
 }
