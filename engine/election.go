@@ -6,42 +6,49 @@ import (
 	"kstate/model"
 )
 
-// This file decides the four elections:
+// This file implements the four kinds of leader election:
 //
-//	election             runs when                          elects                             the ISR
-//	offline              a partition has no leader          the first replica in sync          loses its offline members
-//	  if unclean         and its whole ISR is offline       the first online replica           is only the new leader
-//	reassign             a move removes or lacks a leader   the first target replica in sync   stays
-//	preferred            a client or the balancer asks      the first replica, if in sync      stays
-//	controlled shutdown  the leader is about to stop        the first in sync that stays up    loses all that are stopping
+//	election             runs when                          new leader                 new ISR
+//	offline              a partition has no leader          first replica in the ISR   minus the offline replicas
+//	  if unclean         and its whole ISR is offline       first replica              the new leader alone
+//	reassign             a reassignment needs a new leader  first target in the ISR    unchanged
+//	preferred            a client or auto-rebalance asks    first replica, if in ISR   unchanged
+//	controlled shutdown  the leader is about to stop        first in ISR staying up    minus the stopping brokers
 //
-// "First" is by the order of the assignment, never that of the ISR, and only online replicas count.
+// "First" refers to the order of the assignment, not of the ISR. Only online replicas can be elected.
 //
-// Each has an algorithm that picks the leader, and a leaderFor function that adds the new ISR and the brokers to tell.
-// They are pure functions, because previews use them without an engine. partitionStateMachine writes their verdicts.
+// As in Kafka, each kind has two functions. The one named ...PartitionLeaderElection picks the leader. The one named
+// leaderFor... builds a model.Verdict around it, with the new ISR and the brokers to notify. All of them are pure
+// functions, because election previews use them without an engine. partitionStateMachine writes the verdicts to
+// ZooKeeper.
 
 // A candidacy holds the partition data that a leader election needs.
 type candidacy struct {
 	tp         model.TopicPartition
-	record     *model.LeaderAndIsr // from the state znode; if it is nil, no replica is in sync, and nobody is elected
+	record     *model.LeaderAndIsr // from the state znode; if nil, no replica is in sync and none is elected
 	assignment model.ReplicaAssignment
-	unclean    bool   // an unclean election is allowed
-	setting    string // what allows or forbids that, for the screen
-	recovery   bool   // the brokers can be told that a leader was elected uncleanly (KIP-704)
+
+	unclean  bool   // an unclean election is allowed
+	setting  string // why an unclean election is allowed or forbidden, for display
+	recovery bool   // the brokers can be told that a leader was elected uncleanly (KIP-704)
 }
 
-// An electorate provides the broker state that a leader election needs. *model.View implements it.
-type electorate interface {
+// brokerLiveness provides the broker state that a leader election needs. *model.View implements it.
+type brokerLiveness interface {
 	IsReplicaOnline(broker int32, tp model.TopicPartition, includeShuttingDown bool) bool
 	IsLiveOrShuttingDown(broker int32) bool
 	OnOfflineDir(broker int32, tp model.TopicPartition) bool
 	ShuttingDown() []int32
+
+	// ShowsWhoIsDown reports whether an unlisted broker can be assumed to be down. It can be false, for
+	// example, in a preview that is based on pasted kafka-topics.sh output.
 	ShowsWhoIsDown() bool
 }
 
-// elect decides the election of one partition. The verdict has either a new state, or the reason why there is none.
+// elect runs a leader election for one partition. The verdict holds either the new leader and ISR, or the reason why
+// no leader was found.
 // Kafka: kafka.controller.Election.
-func elect(brokers electorate, strategy model.Strategy, c candidacy) model.Verdict {
+func elect(brokers brokerLiveness, strategy model.Strategy, c candidacy) model.Verdict {
 	switch strategy {
 	case model.ReassignStrategy:
 		return leaderForReassign(brokers, c)
@@ -53,15 +60,15 @@ func elect(brokers electorate, strategy model.Strategy, c candidacy) model.Verdi
 	return leaderForOffline(brokers, strategy, c)
 }
 
-// isOfflineElection is true for two strategies. They differ only in who allows an unclean election: the topic's
-// config for OfflineStrategy, and the request itself for OfflineUncleanStrategy.
+// isOfflineElection reports whether strategy is one of the two offline strategies. They differ only in what allows an
+// unclean election: the topic's config for OfflineStrategy, and the request itself for OfflineUncleanStrategy.
 func isOfflineElection(strategy model.Strategy) bool {
 	return strategy == model.OfflineStrategy || strategy == model.OfflineUncleanStrategy
 }
 
 // leaderForOffline replaces a leader that is gone. It is the only election that can lose records.
 // Kafka: Election.leaderForOffline.
-func leaderForOffline(brokers electorate, strategy model.Strategy, c candidacy) model.Verdict {
+func leaderForOffline(brokers brokerLiveness, strategy model.Strategy, c candidacy) model.Verdict {
 	verdict := newVerdict(brokers, strategy, c, c.assignment.Replicas, excludeShuttingDown)
 	onlineReplicas := onlineCandidates(verdict.Candidates)
 	verdict.Recipients = onlineReplicas
@@ -69,16 +76,18 @@ func leaderForOffline(brokers electorate, strategy model.Strategy, c candidacy) 
 		verdict.Why = "the leadership record is not available"
 		return verdict
 	}
+
 	verdict.Leader, verdict.Unclean = offlinePartitionLeaderElection(verdict.Candidates, c.unclean)
-	switch leader := verdict.Leader; {
+	switch {
 	case len(onlineReplicas) == 0:
 		verdict.Why = "no assigned replica is online"
-	case leader == model.NoLeader:
+	case verdict.Leader == model.NoLeader:
 		verdict.Why = "no online replica is in the ISR and unclean election is not allowed"
 	case verdict.Unclean:
-		verdict.New = new(stateAfterUncleanElection(c, leader))
+		verdict.New = new(stateAfterUncleanElection(c, verdict.Leader))
 	default:
-		verdict.New = new(c.record.NewLeaderAndIsr(leader, onlineAmong(brokers, c.tp, c.record.ISR)))
+		isr := onlineAmong(brokers, c.tp, c.record.ISR)
+		verdict.New = new(c.record.NewLeaderAndIsr(verdict.Leader, isr))
 	}
 	return verdict
 }
@@ -87,15 +96,17 @@ func leaderForOffline(brokers electorate, strategy model.Strategy, c candidacy) 
 // election takes the first online one, which may lack acknowledged records.
 // Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
 func offlinePartitionLeaderElection(assigned []model.Candidate, uncleanAllowed bool) (leader int32, unclean bool) {
-	leader = first(assigned, isOnlineAndInSync)
+	leader = firstEligible(assigned, isOnlineAndInSync)
 	if leader != model.NoLeader || !uncleanAllowed {
 		return leader, false
 	}
-	leader = first(assigned, func(c *model.Candidate) bool { return c.Online })
+
+	leader = firstEligible(assigned, func(c *model.Candidate) bool { return c.Online })
 	return leader, leader != model.NoLeader
 }
 
-// stateAfterUncleanElection has only the new leader in its ISR: every other replica must first adopt that log.
+// stateAfterUncleanElection returns a partition state whose ISR contains only the new leader. The other replicas must
+// match the new leader's log before they can rejoin.
 func stateAfterUncleanElection(c candidacy, leader int32) model.LeaderAndIsr {
 	isr := []int32{leader}
 	if c.recovery {
@@ -107,10 +118,11 @@ func stateAfterUncleanElection(c candidacy, leader int32) model.LeaderAndIsr {
 // leaderForReassign hands the leadership to one of the replicas that a reassignment keeps or adds. The others leave the
 // ISR afterwards, when they are stopped.
 // Kafka: Election.leaderForReassign.
-func leaderForReassign(brokers electorate, c candidacy) model.Verdict {
+func leaderForReassign(brokers brokerLiveness, c candidacy) model.Verdict {
 	targetReplicas := c.assignment.Target()
 	verdict := newVerdict(brokers, model.ReassignStrategy, c, targetReplicas, excludeShuttingDown)
 	verdict.Recipients = targetReplicas
+
 	verdict.Leader = reassignPartitionLeaderElection(verdict.Candidates)
 	if verdict.Leader == model.NoLeader {
 		verdict.Why = "no target replica is online and in the ISR"
@@ -123,16 +135,17 @@ func leaderForReassign(brokers electorate, c candidacy) model.Verdict {
 // reassignPartitionLeaderElection returns the first replica of the target assignment that is online and in the ISR.
 // Kafka: PartitionLeaderElectionAlgorithms.reassignPartitionLeaderElection.
 func reassignPartitionLeaderElection(target []model.Candidate) int32 {
-	return first(target, isOnlineAndInSync)
+	return firstEligible(target, isOnlineAndInSync)
 }
 
 // leaderForPreferredReplica hands the leadership back to the first assigned replica, as after that broker's restart.
 // Kafka: Election.leaderForPreferredReplica.
-func leaderForPreferredReplica(brokers electorate, c candidacy) model.Verdict {
+func leaderForPreferredReplica(brokers brokerLiveness, c candidacy) model.Verdict {
 	assigned := c.assignment.Replicas
 	onlyPreferred := assigned[:min(1, len(assigned))]
 	verdict := newVerdict(brokers, model.PreferredStrategy, c, onlyPreferred, excludeShuttingDown)
 	verdict.Recipients = assigned
+
 	verdict.Leader = preferredReplicaPartitionLeaderElection(verdict.Candidates)
 	switch {
 	case len(assigned) == 0:
@@ -157,14 +170,16 @@ func preferredReplicaPartitionLeaderElection(assigned []model.Candidate) int32 {
 // leaderForControlledShutdown replaces a leader before it stops, so that the partition never goes offline. Brokers that
 // are shutting down are among the recipients: the old leader must hear that it no longer leads.
 // Kafka: Election.leaderForControlledShutdown.
-func leaderForControlledShutdown(brokers electorate, c candidacy) model.Verdict {
+func leaderForControlledShutdown(brokers brokerLiveness, c candidacy) model.Verdict {
 	verdict := newVerdict(brokers, model.ControlledShutdownStrategy, c, c.assignment.Replicas, includeShuttingDown)
 	verdict.Recipients = onlineCandidates(verdict.Candidates)
+
 	verdict.Leader = controlledShutdownPartitionLeaderElection(verdict.Candidates)
 	if verdict.Leader == model.NoLeader {
 		verdict.Why = "no registered replica in the ISR stays up"
 		return verdict
 	}
+
 	isr := model.Without(c.record.ISR, brokers.ShuttingDown())
 	verdict.New = new(c.record.NewLeaderAndIsr(verdict.Leader, isr))
 	return verdict
@@ -174,19 +189,21 @@ func leaderForControlledShutdown(brokers electorate, c candidacy) model.Verdict 
 // down. Only in this election does a broker that is shutting down still count as online.
 // Kafka: PartitionLeaderElectionAlgorithms.controlledShutdownPartitionLeaderElection.
 func controlledShutdownPartitionLeaderElection(assigned []model.Candidate) int32 {
-	return first(assigned, func(c *model.Candidate) bool { return isOnlineAndInSync(c) && !c.ShuttingDown })
+	return firstEligible(assigned, func(c *model.Candidate) bool { return isOnlineAndInSync(c) && !c.ShuttingDown })
 }
 
-// newVerdict returns a verdict without a leader. It lists the conditions that each replica meets, both for the
-// algorithm and for the screen, which explains the choice.
-func newVerdict(brokers electorate, strategy model.Strategy, c candidacy, replicas []int32, shuttingDownIsOnline bool) model.Verdict {
+// newVerdict returns a verdict that has no leader yet. Its Candidates describe each of the given replicas. The election
+// algorithm chooses from them, and the dashboard uses them to explain the choice.
+func newVerdict(
+	brokers brokerLiveness, strategy model.Strategy, c candidacy, replicas []int32, shuttingDownIsOnline bool,
+) model.Verdict {
 	candidates := make([]model.Candidate, len(replicas))
 	for i, broker := range replicas {
 		isRegistered := brokers.IsLiveOrShuttingDown(broker)
 		candidates[i] = model.Candidate{
 			Broker:       broker,
 			Registered:   isRegistered,
-			Unknown:      !isRegistered && !brokers.ShowsWhoIsDown(), // in a preview from pasted output
+			Unknown:      !isRegistered && !brokers.ShowsWhoIsDown(),
 			ShuttingDown: slices.Contains(brokers.ShuttingDown(), broker),
 			OfflineDir:   brokers.OnOfflineDir(broker, c.tp),
 			Online:       brokers.IsReplicaOnline(broker, c.tp, shuttingDownIsOnline),
@@ -198,16 +215,17 @@ func newVerdict(brokers electorate, strategy model.Strategy, c candidacy, replic
 
 func isOnlineAndInSync(c *model.Candidate) bool { return c.Online && c.InISR }
 
-// first returns the first broker that qualifies, or model.NoLeader.
-func first(candidates []model.Candidate, qualifies func(*model.Candidate) bool) int32 {
+// firstEligible returns the broker ID of the first eligible candidate, or model.NoLeader if there is none.
+func firstEligible(candidates []model.Candidate, isEligible func(*model.Candidate) bool) int32 {
 	for i := range candidates {
-		if qualifies(&candidates[i]) {
+		if isEligible(&candidates[i]) {
 			return candidates[i].Broker
 		}
 	}
 	return model.NoLeader
 }
 
+// onlineCandidates returns the broker IDs of the candidates that are online.
 func onlineCandidates(candidates []model.Candidate) (online []int32) {
 	for _, candidate := range candidates {
 		if candidate.Online {
@@ -217,21 +235,27 @@ func onlineCandidates(candidates []model.Candidate) (online []int32) {
 	return online
 }
 
-func onlineAmong(brokers electorate, tp model.TopicPartition, replicas []int32) []int32 {
-	return keep(replicas, func(broker int32) bool { return brokers.IsReplicaOnline(broker, tp, excludeShuttingDown) })
+// onlineAmong returns the given replicas of tp that are online and not shutting down.
+func onlineAmong(brokers brokerLiveness, tp model.TopicPartition, replicas []int32) []int32 {
+	return keep(replicas, func(broker int32) bool {
+		return brokers.IsReplicaOnline(broker, tp, excludeShuttingDown)
+	})
 }
 
-func anyOnline(brokers electorate, tp model.TopicPartition, replicas []int32) bool {
-	return slices.ContainsFunc(replicas, func(broker int32) bool { return brokers.IsReplicaOnline(broker, tp, excludeShuttingDown) })
+// anyOnline reports whether any of the given replicas of tp is online and not shutting down.
+func anyOnline(brokers brokerLiveness, tp model.TopicPartition, replicas []int32) bool {
+	return slices.ContainsFunc(replicas, func(broker int32) bool {
+		return brokers.IsReplicaOnline(broker, tp, excludeShuttingDown)
+	})
 }
 
-// keep returns a new list with the entries that meet a condition.
-func keep[T any](list []T, ok func(T) bool) []T {
-	out := make([]T, 0, len(list))
-	for _, x := range list {
-		if ok(x) {
-			out = append(out, x)
+// keep returns a new slice with the elements of list that match.
+func keep[T any](list []T, matches func(T) bool) []T {
+	kept := make([]T, 0, len(list))
+	for _, element := range list {
+		if matches(element) {
+			kept = append(kept, element)
 		}
 	}
-	return out
+	return kept
 }
