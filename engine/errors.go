@@ -7,25 +7,30 @@ import (
 	"kstate/model"
 )
 
+// Where Kafka's controller throws an exception, the engine returns an error. The errors in this
+// file have distinct types so that ExceptionClass can name the corresponding exception.
+
 // ErrControllerMoved indicates that the engine lost the controller election or is no longer the
 // active controller.
 // Kafka: ControllerMovedException.
 var ErrControllerMoved = errors.New("controller moved to another broker")
 
+func isControllerMoved(err error) bool { return errors.Is(err, ErrControllerMoved) }
+
 // A keeperError reports an unexpected ZooKeeper result code.
 type keeperError struct {
 	code  model.Code
-	doing string
+	doing string // the operation that failed, such as "delete /controller"
 }
 
 func (e *keeperError) Error() string {
 	return fmt.Sprintf("%s: ZooKeeper answered %s", e.doing, e.code)
 }
 
-// keeperCode is the ZooKeeper code in err, or CodeOK if there is none.
+// keeperCode returns the ZooKeeper result code in err, or CodeOK if err doesn't wrap a keeperError.
 func keeperCode(err error) model.Code {
-	if k, ok := errors.AsType[*keeperError](err); ok {
-		return k.code
+	if keeperErr, ok := errors.AsType[*keeperError](err); ok {
+		return keeperErr.code
 	}
 	return model.CodeOK
 }
@@ -34,7 +39,7 @@ func keeperCode(err error) model.Code {
 // Kafka: StateChangeFailedException.
 type stateChangeFailed struct {
 	why      string
-	noLeader string // why an election found none, if that is the cause
+	noLeader string // why the election found no leader; empty if the failure has another cause
 }
 
 func (e *stateChangeFailed) Error() string { return e.why }
@@ -50,7 +55,7 @@ type illegalState struct{ why string }
 func (e *illegalState) Error() string { return "illegal state: " + e.why }
 
 func illegalf(format string, args ...any) error {
-	return &illegalState{fmt.Sprintf(format, args...)}
+	return &illegalState{why: fmt.Sprintf(format, args...)}
 }
 
 // A stateMissing error reports that a partition's leader epoch can't be incremented because its
@@ -63,7 +68,8 @@ func (e *stateMissing) Unwrap() error {
 	return illegalf("cannot update leader epoch for partition %s as leaderAndIsr path is empty", e.tp)
 }
 
-// An illegalArgument error reports an invalid argument in an internal controller call.
+// An illegalArgument error reports an invalid argument in an internal controller call. It
+// corresponds to an IllegalArgumentException.
 type illegalArgument struct{ why string }
 
 func (e *illegalArgument) Error() string { return "illegal argument: " + e.why }
@@ -82,8 +88,12 @@ type neverLed struct {
 
 func (e *neverLed) Unwrap() error { return &e.missingValue }
 
+// neverLedf returns a neverLed error for tp. The format and its arguments name the missing value.
 func neverLedf(tp model.TopicPartition, format string, args ...any) error {
-	return &neverLed{missingValue{fmt.Sprintf(format, args...)}, tp}
+	return &neverLed{
+		missingValue: missingValue{what: fmt.Sprintf(format, args...)},
+		tp:           tp,
+	}
 }
 
 // An outOfBounds error reports that a notification znode's name is too short to contain the prefix
@@ -92,17 +102,17 @@ type outOfBounds struct{ path string }
 
 func (e *outOfBounds) Error() string { return e.path + ": the name is too short for a notification" }
 
-// kafkaErrorOf is the error code that a client gets for a failure.
+// kafkaErrorOf returns the error code that a client gets for err.
 // Kafka: ApiError.fromThrowable.
 func kafkaErrorOf(err error) model.KafkaError {
-	var ke *kafkaFailure
-	switch {
-	case err == nil:
+	if err == nil {
 		return model.ErrNone
-	case errors.Is(err, ErrControllerMoved):
+	}
+	if isControllerMoved(err) {
 		return model.ErrStaleControllerEpoch
-	case errors.As(err, &ke):
-		return ke.code
+	}
+	if failure, ok := errors.AsType[*kafkaFailure](err); ok {
+		return failure.code
 	}
 	return model.ErrUnknownServerError
 }
@@ -114,5 +124,3 @@ type kafkaFailure struct {
 }
 
 func (e *kafkaFailure) Error() string { return e.code.String() + ": " + e.why }
-
-func isControllerMoved(err error) bool { return errors.Is(err, ErrControllerMoved) }
