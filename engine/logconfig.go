@@ -13,15 +13,23 @@ import (
 	"kstate/model"
 )
 
+// This file mirrors Kafka's LogConfig, which defines the topic configs and their valid values.
+//
+// The controller needs only one of them, unclean.leader.election.enable. But Kafka parses a topic's
+// config as a whole, so an invalid value for any other key makes that lookup fail as well.
+
 // A logSetting describes the valid values of a topic config. Only the fields relevant to its kind are set.
 type logSetting struct {
 	kind     settingKind
-	min, max float64  // of numbers
-	words    []string // that a text or a list may have; nil: any
-	valid    func(string) bool
-	form     string // what valid accepts, in words
+	min, max float64  // the inclusive range of a number
+	choices  []string // the allowed values of a text, or of a list's elements; nil allows any
+
+	// isValid is an optional extra check. validValues describes what it accepts, for error messages.
+	isValid     func(value string) bool
+	validValues string
 }
 
+// A settingKind is the type of a topic config's value.
 type settingKind byte
 
 const (
@@ -41,59 +49,124 @@ func between(kind settingKind, min, max float64) logSetting {
 	return logSetting{kind: kind, min: min, max: max}
 }
 
-func oneOf(kind settingKind, words ...string) logSetting {
-	return logSetting{kind: kind, words: words}
+func oneOf(kind settingKind, choices ...string) logSetting {
+	return logSetting{kind: kind, choices: choices}
 }
-
-var throttled = logSetting{kind: listSetting, form: "* or a list of PARTITION:BROKER, such as 0:1,1:2", valid: func(v string) bool {
-	return strings.Join(splitList(v), "") == "*" || !slices.ContainsFunc(splitList(v), func(s string) bool { return !throttledReplica.MatchString(s) })
-}}
-
-var throttledReplica = regexp.MustCompile(`^([0-9]+:[0-9]+)?$`)
 
 // TopicSettingNames returns the names of all known topic configs in sorted order.
 func TopicSettingNames() []string { return slices.Sorted(maps.Keys(logSettings)) }
 
-// logSettings are the settings of topics. If one of them has an invalid value, the whole
-// config of the topic can't be read, so all of them matter here.
+// logSettings holds all the topic configs of Kafka 3.9, by name.
 // Kafka: LogConfig (ConfigDef).
 var logSettings = map[string]logSetting{
-	"segment.bytes": atLeast(intSetting, 14), "segment.ms": atLeast(longSetting, 1), "segment.jitter.ms": atLeast(longSetting, 0),
-	"segment.index.bytes": atLeast(intSetting, 4), "flush.messages": atLeast(longSetting, 1), "flush.ms": atLeast(longSetting, 0),
-	"retention.bytes": atLeast(longSetting, math.Inf(-1)), "retention.ms": atLeast(longSetting, -1), "max.message.bytes": atLeast(intSetting, 0),
-	"index.interval.bytes": atLeast(intSetting, 0), "delete.retention.ms": atLeast(longSetting, 0), "min.compaction.lag.ms": atLeast(longSetting, 0),
-	"max.compaction.lag.ms": atLeast(longSetting, 1), "file.delete.delay.ms": atLeast(longSetting, 0),
-	"min.cleanable.dirty.ratio": between(doubleSetting, 0, 1), "cleanup.policy": oneOf(listSetting, "compact", "delete"), model.UncleanSetting: {},
-	"min.insync.replicas": atLeast(intSetting, 1), "compression.type": oneOf(textSetting, "uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"),
-	"compression.gzip.level": {kind: intSetting, min: -1, max: 9, form: "-1, or from 1 to 9", valid: func(v string) bool {
-		n, _ := strconv.Atoi(v)
-		return n != 0
-	}},
-	"compression.lz4.level": between(intSetting, 1, 17), "compression.zstd.level": between(intSetting, -131072, 22), "preallocate": {},
-	"message.format.version": {kind: textSetting, form: "a version of Kafka, such as 2.8", valid: func(v string) bool {
-		_, err := model.ParseInterBrokerProtocol(v)
-		return err == nil
-	}},
-	"message.timestamp.type": oneOf(textSetting, "CreateTime", "LogAppendTime"), "message.timestamp.difference.max.ms": atLeast(longSetting, 0),
-	"message.timestamp.before.max.ms": atLeast(longSetting, 0), "message.timestamp.after.max.ms": atLeast(longSetting, 0),
-	"leader.replication.throttled.replicas": throttled, "follower.replication.throttled.replicas": throttled,
-	"message.downconversion.enable": {}, "remote.storage.enable": {}, "remote.log.copy.disable": {}, "remote.log.delete.on.disable": {},
-	"local.retention.ms": atLeast(longSetting, -2), "local.retention.bytes": atLeast(longSetting, -2),
+	// Segments and flushing.
+	"segment.bytes":        atLeast(intSetting, 14),
+	"segment.ms":           atLeast(longSetting, 1),
+	"segment.jitter.ms":    atLeast(longSetting, 0),
+	"segment.index.bytes":  atLeast(intSetting, 4),
+	"index.interval.bytes": atLeast(intSetting, 0),
+	"preallocate":          {kind: boolSetting},
+	"flush.messages":       atLeast(longSetting, 1),
+	"flush.ms":             atLeast(longSetting, 0),
+
+	// Retention and compaction.
+	"cleanup.policy":            oneOf(listSetting, "compact", "delete"),
+	"retention.bytes":           atLeast(longSetting, math.Inf(-1)),
+	"retention.ms":              atLeast(longSetting, -1),
+	"delete.retention.ms":       atLeast(longSetting, 0),
+	"file.delete.delay.ms":      atLeast(longSetting, 0),
+	"min.compaction.lag.ms":     atLeast(longSetting, 0),
+	"max.compaction.lag.ms":     atLeast(longSetting, 1),
+	"min.cleanable.dirty.ratio": between(doubleSetting, 0, 1),
+
+	// Replication.
+	model.UncleanSetting:                      {kind: boolSetting},
+	"min.insync.replicas":                     atLeast(intSetting, 1),
+	"leader.replication.throttled.replicas":   throttledReplicasSetting,
+	"follower.replication.throttled.replicas": throttledReplicasSetting,
+
+	// Compression.
+	"compression.type":       oneOf(textSetting, "uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"),
+	"compression.gzip.level": gzipLevelSetting,
+	"compression.lz4.level":  between(intSetting, 1, 17),
+	"compression.zstd.level": between(intSetting, -131072, 22),
+
+	// Messages.
+	"max.message.bytes":                   atLeast(intSetting, 0),
+	"message.format.version":              messageFormatSetting,
+	"message.downconversion.enable":       {kind: boolSetting},
+	"message.timestamp.type":              oneOf(textSetting, "CreateTime", "LogAppendTime"),
+	"message.timestamp.difference.max.ms": atLeast(longSetting, 0),
+	"message.timestamp.before.max.ms":     atLeast(longSetting, 0),
+	"message.timestamp.after.max.ms":      atLeast(longSetting, 0),
+
+	// Tiered storage.
+	"remote.storage.enable":        {kind: boolSetting},
+	"remote.log.copy.disable":      {kind: boolSetting},
+	"remote.log.delete.on.disable": {kind: boolSetting},
+	"local.retention.ms":           atLeast(longSetting, -2),
+	"local.retention.bytes":        atLeast(longSetting, -2),
+}
+
+// The topic configs that need an extra check.
+var (
+	gzipLevelSetting = logSetting{
+		kind:        intSetting,
+		min:         -1,
+		max:         9,
+		validValues: "-1, or from 1 to 9",
+		isValid: func(value string) bool {
+			level, _ := strconv.Atoi(value)
+			return level != 0
+		},
+	}
+	messageFormatSetting = logSetting{
+		kind:        textSetting,
+		validValues: "a version of Kafka, such as 2.8",
+		isValid: func(value string) bool {
+			_, err := model.ParseInterBrokerProtocol(value)
+			return err == nil
+		},
+	}
+	throttledReplicasSetting = logSetting{
+		kind:        listSetting,
+		validValues: "* or a list of PARTITION:BROKER, such as 0:1,1:2",
+		isValid:     isThrottledReplicaList,
+	}
+)
+
+// throttledReplicaPattern matches one element of a list of throttled replicas, which may be empty.
+var throttledReplicaPattern = regexp.MustCompile(`^([0-9]+:[0-9]+)?$`)
+
+func isThrottledReplicaList(value string) bool {
+	replicas := splitList(value)
+	if strings.Join(replicas, "") == "*" {
+		return true
+	}
+	for _, replica := range replicas {
+		if !throttledReplicaPattern.MatchString(replica) {
+			return false
+		}
+	}
+	return true
 }
 
 // UncleanAllowed reports whether unclean.leader.election.enable is on for a topic. The topic's
 // config znode takes precedence over the broker's config, and the default is false.
 func UncleanAllowed(broker map[string]string, config model.Znode) (bool, error) {
-	var overrides map[string]string
-	var err error
-	switch {
-	case config.Err != "":
+	if config.Err != "" {
 		return false, errors.New(config.Err)
-	case !config.Missing:
-		if overrides, err = model.DecodeConfig(config.Path, config.Data); err != nil {
+	}
+
+	var overrides map[string]string
+	if !config.Missing {
+		var err error
+		overrides, err = model.DecodeConfig(config.Path, config.Data)
+		if err != nil {
 			return false, err
 		}
 	}
+
 	value, err := effectiveSetting(model.UncleanSetting, broker, overrides)
 	return model.IsOn(value), err
 }
@@ -106,21 +179,25 @@ func UncleanOrigin(broker map[string]string, config model.Znode) string {
 	return text
 }
 
+// uncleanOrigin is like UncleanOrigin, and also reports whether the value is Kafka's default.
 func uncleanOrigin(broker map[string]string, config model.Znode) (text string, byDefault bool) {
-	on, err := UncleanAllowed(broker, config)
-	own, _ := model.DecodeConfig(config.Path, config.Data)
-	var from string
-	switch {
-	case err != nil:
+	allowed, err := UncleanAllowed(broker, config)
+	if err != nil {
 		return model.UncleanSetting + " cannot be read", false
-	case own[model.UncleanSetting] != "":
-		from = "set for the topic"
-	case broker[model.UncleanSetting] != "":
-		from = "set for the controller's broker"
-	default:
-		from, byDefault = "Kafka's default", true
 	}
-	return fmt.Sprintf("%s=%t, %s", model.UncleanSetting, on, from), byDefault
+
+	overrides, _ := model.DecodeConfig(config.Path, config.Data)
+	var source string
+	switch {
+	case overrides[model.UncleanSetting] != "":
+		source = "set for the topic"
+	case broker[model.UncleanSetting] != "":
+		source = "set for the controller's broker"
+	default:
+		source = "Kafka's default"
+		byDefault = true
+	}
+	return fmt.Sprintf("%s=%t, %s", model.UncleanSetting, allowed, source), byDefault
 }
 
 // WithDynamicSettings returns the broker config with any dynamic value of
@@ -138,21 +215,22 @@ func WithDynamicSettings(broker map[string]string, id int32, read func(path stri
 // WithUnclean returns a copy of the broker config in which unclean.leader.election.enable has the
 // given value. It leaves the original unchanged because other code may still be reading it.
 func WithUnclean(broker map[string]string, value string) map[string]string {
-	out := map[string]string{}
-	maps.Copy(out, broker)
-	out[model.UncleanSetting] = value
-	return out
+	updated := map[string]string{}
+	maps.Copy(updated, broker)
+	updated[model.UncleanSetting] = value
+	return updated
 }
 
-// effectiveSetting is the topic's value of a setting, or else the broker's. If any of the
-// topic's settings has an invalid value, there is an error.
+// effectiveSetting returns the topic's override for key, or else the broker's value. It returns an
+// error if any of the topic's overrides is invalid, even one for another key.
 // Kafka: LogConfig.fromProps.
 func effectiveSetting(key string, broker, overrides map[string]string) (string, error) {
-	for _, k := range slices.Sorted(maps.Keys(overrides)) {
-		if err := parseSetting(k, overrides[k]); err != nil {
+	for _, name := range slices.Sorted(maps.Keys(overrides)) {
+		if err := parseSetting(name, overrides[name]); err != nil {
 			return "", err
 		}
 	}
+
 	if value, ok := overrides[key]; ok {
 		return value, nil
 	}
@@ -170,81 +248,122 @@ func CheckTopicConfig(key, value string) error {
 	return parseSetting(key, value)
 }
 
-// parseSetting tells what is wrong with a value. Unknown settings are ignored.
+// parseSetting returns an error if value is invalid for the topic config key. It accepts any value
+// for an unknown key.
 func parseSetting(key, value string) error {
-	s, ok := logSettings[key]
-	if !ok {
+	setting, known := logSettings[key]
+	if !known {
 		return nil
 	}
-	if why := s.refuse(javaTrim(value)); why != "" {
+	if why := setting.whyInvalid(javaTrim(value)); why != "" {
 		return fmt.Errorf("topic config %s has the value %q: %s", key, value, why)
 	}
 	return nil
 }
 
-// refuse tells in words why a value is invalid. It is empty if the value is fine.
-func (s *logSetting) refuse(v string) string {
-	n := s.min
-	var err error
-	switch s.kind {
-	case boolSetting:
-		if !strings.EqualFold(v, "true") && !strings.EqualFold(v, "false") {
-			return "it is not true or false"
-		}
-	case intSetting, longSetting:
-		var i int64
-		i, err = strconv.ParseInt(v, 10, map[settingKind]int{intSetting: 32, longSetting: 64}[s.kind])
-		n = float64(i)
-	case doubleSetting:
-		n, err = parseJavaDouble(v)
+// whyInvalid explains what is wrong with value, or returns "" if it is valid.
+func (s *logSetting) whyInvalid(value string) string {
+	if why := s.whyInvalidForKind(value); why != "" {
+		return why
 	}
-	words := []string{v}
-	if s.kind == listSetting {
-		words = splitList(v)
-	}
-	switch {
-	case err != nil && s.kind == intSetting:
-		return "it must be a whole number up to 2147483647, without a unit"
-	case err != nil && s.kind == longSetting:
-		return "it must be a whole number of 64 bits, without a unit"
-	case err != nil:
-		return "it must be a number, such as 0.5"
-	case n < s.min:
-		return fmt.Sprintf("it is less than %v", s.min)
-	case n > s.max && s.kind != textSetting && s.kind != listSetting:
-		return fmt.Sprintf("it is more than %v", s.max)
-	case s.words != nil && slices.ContainsFunc(words, func(w string) bool { return !slices.Contains(s.words, w) }):
-		return "it must be one of " + strings.Join(s.words, ", ")
-	case s.valid != nil && !s.valid(v):
-		return "it must be " + s.form
+	if s.isValid != nil && !s.isValid(value) {
+		return "it must be " + s.validValues
 	}
 	return ""
 }
 
-// splitList splits a list in a setting as Kafka does. An empty text is an empty list.
-func splitList(v string) []string {
-	v = javaTrim(v)
-	if v == "" {
-		return nil
+// whyInvalidForKind is the part of whyInvalid that checks the value's syntax, range and choices.
+func (s *logSetting) whyInvalidForKind(value string) string {
+	switch s.kind {
+	case boolSetting:
+		if !strings.EqualFold(value, "true") && !strings.EqualFold(value, "false") {
+			return "it is not true or false"
+		}
+
+	case intSetting:
+		n, err := strconv.ParseInt(value, 10, 32)
+		if err != nil {
+			return "it must be a whole number up to 2147483647, without a unit"
+		}
+		return s.whyOutOfRange(float64(n))
+
+	case longSetting:
+		n, err := strconv.ParseInt(value, 10, 64)
+		if err != nil {
+			return "it must be a whole number of 64 bits, without a unit"
+		}
+		return s.whyOutOfRange(float64(n))
+
+	case doubleSetting:
+		n, err := parseJavaDouble(value)
+		if err != nil {
+			return "it must be a number, such as 0.5"
+		}
+		return s.whyOutOfRange(n)
+
+	case textSetting:
+		return s.whyNotAmongChoices(value)
+
+	case listSetting:
+		return s.whyNotAmongChoices(splitList(value)...)
 	}
-	out := strings.Split(v, ",")
-	for i := range out {
-		out[i] = strings.Trim(out[i], " \t\n\v\f\r")
-	}
-	return out
+	return ""
 }
 
-// javaTrim trims as Java does. strings.TrimSpace would also take away a no-break space, which
-// comes with values that are copied from a web page, and on which brokers fail.
-func javaTrim(v string) string { return strings.TrimFunc(v, func(r rune) bool { return r <= ' ' }) }
-
-// parseJavaDouble reads a number as Java does: 0.5d and NaN are numbers, nan and 0_1 are not.
-func parseJavaDouble(v string) (float64, error) {
-	if v != "" && strings.ContainsAny(v[len(v)-1:], "dDfF") {
-		v = v[:len(v)-1]
+func (s *logSetting) whyOutOfRange(n float64) string {
+	switch {
+	case n < s.min:
+		return fmt.Sprintf("it is less than %v", s.min)
+	case n > s.max:
+		return fmt.Sprintf("it is more than %v", s.max)
 	}
-	n, err := strconv.ParseFloat(v, 64)
-	if strings.Contains(v, "_") || math.IsNaN(n) && v != "NaN" {
+	return ""
+}
+
+func (s *logSetting) whyNotAmongChoices(values ...string) string {
+	if s.choices == nil {
+		return ""
+	}
+	for _, value := range values {
+		if !slices.Contains(s.choices, value) {
+			return "it must be one of " + strings.Join(s.choices, ", ")
+		}
+	}
+	return ""
+}
+
+// splitList splits a comma-separated config value as Kafka does. A blank value is an empty list.
+func splitList(value string) []string {
+	value = javaTrim(value)
+	if value == "" {
+		return nil
+	}
+
+	elements := strings.Split(value, ",")
+	for i := range elements {
+		elements[i] = strings.Trim(elements[i], " \t\n\v\f\r")
+	}
+	return elements
+}
+
+// javaTrim trims value like Java's String.trim. strings.TrimSpace would also remove no-break
+// spaces, which come with values that are copied from a web page and make brokers fail.
+func javaTrim(value string) string {
+	return strings.TrimFunc(value, func(r rune) bool { return r <= ' ' })
+}
+
+// parseJavaDouble parses a number like Java's Double.parseDouble. For example, it accepts "0.5d"
+// and "NaN", but not "nan" or "0_1".
+func parseJavaDouble(value string) (float64, error) {
+	hasTypeSuffix := value != "" && strings.ContainsAny(value[len(value)-1:], "dDfF")
+	if hasTypeSuffix {
+		value = value[:len(value)-1]
+	}
+	n, err := strconv.ParseFloat(value, 64)
+
+	// Reject the spellings that only Go accepts.
+	isMisspelledNaN := math.IsNaN(n) && value != "NaN"
+	if isMisspelledNaN || strings.Contains(value, "_") {
 		return 0, strconv.ErrSyntax
 	}
 	return n, err

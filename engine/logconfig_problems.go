@@ -36,6 +36,7 @@ type TopicConfigProblem struct {
 	Setting string // the config key to remove in order to fix the problem
 	Text    string
 	Invalid Certainty // whether the setting is invalid for a new topic
+
 	// StopsBrokers indicates whether storing the setting in ZooKeeper would prevent brokers from
 	// starting. All brokers are affected, because each one reads every topic's config at startup,
 	// even if it hosts none of the topic's replicas.
@@ -47,44 +48,58 @@ type TopicConfigProblem struct {
 // each setting is valid by itself and consistent with the other settings. It also checks that the
 // brokers' version and config allow the setting. Kafka: LogConfig.validate.
 func TopicConfigProblems(config map[string]string, brokers BrokerTraits) []TopicConfigProblem {
+	// The brokers must be at least as new as the protocol that they speak.
 	brokers.Release = brokers.Release.Since(brokers.Protocol)
-	c := &configCheck{BrokerTraits: brokers, valid: map[string]string{}}
+	check := &configCheck{brokers: brokers, valid: map[string]string{}}
+
+	// Check each setting by itself first. The later checks see only the settings that pass.
 	for _, key := range slices.Sorted(maps.Keys(config)) {
-		c.single(key, config[key])
+		check.setting(key, config[key])
 	}
-	c.compression()
-	c.messageFormat()
-	c.throttles()
-	c.tieredStorage()
-	c.atMost("min.compaction.lag.ms", "max.compaction.lag.ms")
-	return c.problems
+
+	check.compression()
+	check.messageFormat()
+	check.throttles()
+	check.tieredStorage()
+	check.atMost("min.compaction.lag.ms", "max.compaction.lag.ms")
+	return check.problems
 }
 
+// A configCheck holds the state of one call to TopicConfigProblems.
 type configCheck struct {
-	BrokerTraits
-	valid    map[string]string // the settings that are fine by themselves, trimmed
+	brokers  BrokerTraits
+	valid    map[string]string // the settings that are valid by themselves, with trimmed values
 	problems []TopicConfigProblem
 }
 
-func (c *configCheck) add(key string, invalid, stops Certainty, format string, args ...any) {
-	c.problems = append(c.problems, TopicConfigProblem{Setting: key, Text: fmt.Sprintf(format, args...), Invalid: invalid, StopsBrokers: stops})
+func (c *configCheck) report(problem TopicConfigProblem) {
+	c.problems = append(c.problems, problem)
 }
 
-// from tells whether the brokers run the release of a protocol version, or a newer one.
-func (c *configCheck) from(v model.InterBrokerProtocol) Certainty {
+// brokersAtLeast returns how certain it is that the brokers run the Kafka release that introduced
+// version, or a newer one. The answer is Perhaps if their release isn't known precisely enough.
+func (c *configCheck) brokersAtLeast(version model.InterBrokerProtocol) Certainty {
 	switch {
-	case c.Release.Has(v):
+	case c.brokers.Release.Has(version):
 		return Certainly
-	case c.Release.Lacks(v):
+	case c.brokers.Release.Lacks(version):
 		return CertainlyNot
 	}
 	return Perhaps
 }
 
-// before is the opposite of from.
-func (c *configCheck) before(v model.InterBrokerProtocol) Certainty { return Certainly - c.from(v) }
+// brokersOlderThan is the negation of brokersAtLeast.
+func (c *configCheck) brokersOlderThan(version model.InterBrokerProtocol) Certainty {
+	switch c.brokersAtLeast(version) {
+	case Certainly:
+		return CertainlyNot
+	case CertainlyNot:
+		return Certainly
+	}
+	return Perhaps
+}
 
-// settingSince has the settings that Kafka 0.11 does not know, with the first release that does.
+// settingSince maps each topic config that is newer than Kafka 0.11 to the release that added it.
 var settingSince = map[string]model.InterBrokerProtocol{
 	"message.downconversion.enable":   model.IBP_2_0_IV0,
 	"max.compaction.lag.ms":           model.IBP_2_3_IV0,
@@ -100,7 +115,8 @@ var settingSince = map[string]model.InterBrokerProtocol{
 	"remote.log.delete.on.disable":    model.IBP_3_9_IV0,
 }
 
-// minimumSince has the numbers of which older releases accept lower values than 3.9.
+// minimumSince maps numeric topic configs to the release that introduced their current minimum.
+// Older releases accept lower values.
 var minimumSince = map[string]model.InterBrokerProtocol{
 	"segment.ms":          model.IBP_2_0_IV0,
 	"retention.ms":        model.IBP_2_2_IV0,
@@ -108,179 +124,281 @@ var minimumSince = map[string]model.InterBrokerProtocol{
 	"segment.index.bytes": model.IBP_3_3_IV0,
 }
 
-// single checks one setting. Brokers ignore a name that they don't know, whatever its value.
-func (c *configCheck) single(key, value string) {
+// setting checks one setting by itself, and adds it to c.valid if it passes. A broker ignores a key
+// that it doesn't know, whatever the value, so such a key doesn't stop it.
+func (c *configCheck) setting(key, value string) {
 	since := settingSince[key]
-	_, known := logSettings[key]
-	switch err := CheckTopicConfig(key, value); {
-	case !known:
-		c.add(key, Certainly, CertainlyNot, "%v", err)
+	_, isKnown := logSettings[key]
+	err := CheckTopicConfig(key, value)
+
+	switch {
+	case !isKnown:
+		c.report(TopicConfigProblem{Setting: key, Text: err.Error(), Invalid: Certainly, StopsBrokers: CertainlyNot})
+
 	case err != nil:
-		if _, err := strconv.ParseInt(javaTrim(value), 10, 64); err == nil {
+		// A well-formed integer is out of range, which older releases may not check.
+		if _, parseErr := strconv.ParseInt(javaTrim(value), 10, 64); parseErr == nil {
 			since = max(since, minimumSince[key])
 		}
-		c.add(key, Certainly, c.from(since), "%v", err)
+		c.report(TopicConfigProblem{
+			Setting:      key,
+			Text:         err.Error(),
+			Invalid:      Certainly,
+			StopsBrokers: c.brokersAtLeast(since),
+		})
+
 	default:
 		c.valid[key] = javaTrim(value)
-		if old := c.before(since); old != CertainlyNot {
-			c.add(key, old, CertainlyNot, "brokers older than Kafka %s do not know %s, and ignore it", since.Release(), key)
+		if tooOld := c.brokersOlderThan(since); tooOld != CertainlyNot {
+			text := fmt.Sprintf("brokers older than Kafka %s do not know %s, and ignore it", since.Release(), key)
+			c.report(TopicConfigProblem{Setting: key, Text: text, Invalid: tooOld, StopsBrokers: CertainlyNot})
 		}
 	}
 }
 
-// compression. Kafka: LogValidator.validateMessagesAndAssignOffsetsCompressed.
+// compression checks that the brokers and their protocol support zstd, if the topic uses it.
+// Kafka: LogValidator.validateMessagesAndAssignOffsetsCompressed.
 func (c *configCheck) compression() {
-	const key, since = "compression.type", model.IBP_2_1_IV0
+	const key = "compression.type"
+	const zstdSince = model.IBP_2_1_IV0
 	if c.valid[key] != "zstd" {
 		return
 	}
-	if c.Protocol != model.NoIBP && c.Protocol < since {
-		c.add(key, Certainly, c.before(since), "%s=zstd needs inter.broker.protocol.version 2.1 or newer, not %s", key, c.Protocol.Release())
-	} else if old := c.before(since); old != CertainlyNot {
-		c.add(key, old, old, "%s=zstd needs Kafka 2.1 or newer", key)
+
+	protocol := c.brokers.Protocol
+	tooOld := c.brokersOlderThan(zstdSince)
+	switch {
+	case protocol != model.NoIBP && protocol < zstdSince:
+		text := fmt.Sprintf("%s=zstd needs inter.broker.protocol.version 2.1 or newer, not %s", key, protocol.Release())
+		c.report(TopicConfigProblem{Setting: key, Text: text, Invalid: Certainly, StopsBrokers: tooOld})
+	case tooOld != CertainlyNot:
+		text := fmt.Sprintf("%s=zstd needs Kafka 2.1 or newer", key)
+		c.report(TopicConfigProblem{Setting: key, Text: text, Invalid: tooOld, StopsBrokers: tooOld})
 	}
 }
 
-// messageFormat: a broker fails on a version that it does not know, and ignores one that is newer
-// than its protocol.
+// messageFormat checks that message.format.version isn't too new for the brokers. A broker fails on
+// a version that it doesn't know, and ignores one that is newer than its inter-broker protocol.
 // Kafka: TopicConfigHandler.excludedConfigs.
 func (c *configCheck) messageFormat() {
 	const key = "message.format.version"
-	format, err := model.ParseInterBrokerProtocol(c.valid[key])
+	value := c.valid[key]
+	format, err := model.ParseInterBrokerProtocol(value)
 	if err != nil {
-		return // it is not set
+		return // the key is not set, or its value has already been reported
 	}
-	format = min(format, model.LatestIBP) // 3.9 knows the name 4.0
-	old := c.before(format)
-	if old != CertainlyNot && c.Protocol != model.NoIBP {
-		c.add(key, Certainly, old, "%s=%s is newer than inter.broker.protocol.version %s", key, c.valid[key], c.Protocol.Release())
-	} else if old != CertainlyNot {
-		c.add(key, old, old, "%s=%s needs Kafka %s or newer", key, c.valid[key], format.Release())
+	format = min(format, model.LatestIBP) // Kafka 3.9 already accepts the name "4.0"
+
+	tooOld := c.brokersOlderThan(format)
+	if tooOld == CertainlyNot {
+		return
+	}
+	if protocol := c.brokers.Protocol; protocol != model.NoIBP {
+		text := fmt.Sprintf("%s=%s is newer than inter.broker.protocol.version %s", key, value, protocol.Release())
+		c.report(TopicConfigProblem{Setting: key, Text: text, Invalid: Certainly, StopsBrokers: tooOld})
+	} else {
+		text := fmt.Sprintf("%s=%s needs Kafka %s or newer", key, value, format.Release())
+		c.report(TopicConfigProblem{Setting: key, Text: text, Invalid: tooOld, StopsBrokers: tooOld})
 	}
 }
 
-// throttles finds lists that pass Kafka's check, but on which a broker fails when it uses them.
+// throttles checks for lists of throttled replicas that pass Kafka's validation, but make a broker
+// fail when it uses them.
 // Kafka: TopicConfigHandler.parseThrottledPartitions.
 func (c *configCheck) throttles() {
 	for _, key := range []string{"follower.replication.throttled.replicas", "leader.replication.throttled.replicas"} {
-		list := strings.TrimRight(c.valid[key], ",")
-		if list == "" || c.valid[key] == "*" {
-			continue
-		}
-		stops := CertainlyNot
-		for replica := range strings.SplitSeq(list, ",") {
-			partition, broker, _ := strings.Cut(replica, ":")
-			if _, err := strconv.ParseInt(broker, 10, 32); err != nil {
-				stops = Certainly
-			} else if _, err := strconv.ParseInt(partition, 10, 32); err != nil {
-				stops = max(stops, Perhaps) // only the broker that it names reads this
-			}
-		}
-		if stops != CertainlyNot {
-			c.add(key, Certainly, stops, "%s must be * or a list such as 0:1,1:2, without spaces or empty entries", key)
+		if stops := throttleStopsBrokers(c.valid[key]); stops != CertainlyNot {
+			text := fmt.Sprintf("%s must be * or a list such as 0:1,1:2, without spaces or empty entries", key)
+			c.report(TopicConfigProblem{Setting: key, Text: text, Invalid: Certainly, StopsBrokers: stops})
 		}
 	}
 }
 
-// tieredStorage. Kafka: LogConfig.validateTopicLogConfigValues, LogManager.updateTopicConfig.
+// throttleStopsBrokers returns how certain it is that a broker fails to parse a list of throttled
+// replicas, whose elements should have the form PARTITION:BROKER.
+func throttleStopsBrokers(value string) Certainty {
+	list := strings.TrimRight(value, ",")
+	if list == "" || value == "*" {
+		return CertainlyNot
+	}
+
+	stops := CertainlyNot
+	for replica := range strings.SplitSeq(list, ",") {
+		// Every broker parses the broker ID, but only the broker with that ID parses the partition.
+		partition, broker, _ := strings.Cut(replica, ":")
+		if _, err := strconv.ParseInt(broker, 10, 32); err != nil {
+			return Certainly
+		}
+		if _, err := strconv.ParseInt(partition, 10, 32); err != nil {
+			stops = Perhaps
+		}
+	}
+	return stops
+}
+
+// tieredStorage checks the settings for tiered storage against each other and against the brokers.
+// Kafka: LogConfig.validateTopicLogConfigValues, LogManager.updateTopicConfig.
 func (c *configCheck) tieredStorage() {
 	for _, key := range []string{"remote.log.copy.disable", "remote.log.delete.on.disable"} {
 		if model.IsOn(c.valid[key]) {
-			c.add(key, Certainly, c.from(settingSince[key]), "%s=true is only for clusters with KRaft", key)
+			c.report(TopicConfigProblem{
+				Setting:      key,
+				Text:         fmt.Sprintf("%s=true is only for clusters with KRaft", key),
+				Invalid:      Certainly,
+				StopsBrokers: c.brokersAtLeast(settingSince[key]),
+			})
 		}
 	}
-	const key, since = "remote.storage.enable", model.IBP_3_6_IV0
+
+	const key = "remote.storage.enable"
 	if !model.IsOn(c.valid[key]) {
 		return
 	}
-	if on, known := c.Settings[TieredStorageSetting]; !known {
-		c.add(key, Certainly, min(Perhaps, c.from(since)), "%s=true needs %s=true on all brokers, and no --properties or --override shows that", key, TieredStorageSetting)
-	} else if !model.IsOn(on) {
-		c.add(key, Certainly, c.from(since), "%s=true needs %s=true, which the brokers do not have", key, TieredStorageSetting)
+
+	// Since Kafka 3.6, such a topic stops any broker on which tiered storage is off.
+	enforced := c.brokersAtLeast(model.IBP_3_6_IV0)
+	brokerValue, isKnown := c.brokers.Settings[TieredStorageSetting]
+	switch {
+	case !isKnown:
+		text := fmt.Sprintf("%s=true needs %s=true on all brokers, and no --properties or --override shows that",
+			key, TieredStorageSetting)
+		c.report(TopicConfigProblem{Setting: key, Text: text, Invalid: Certainly, StopsBrokers: min(Perhaps, enforced)})
+	case !model.IsOn(brokerValue):
+		text := fmt.Sprintf("%s=true needs %s=true, which the brokers do not have", key, TieredStorageSetting)
+		c.report(TopicConfigProblem{Setting: key, Text: text, Invalid: Certainly, StopsBrokers: enforced})
 	}
-	if policy, _ := c.effective("cleanup.policy"); slices.Contains(splitList(policy), "compact") {
-		c.add(key, Certainly, CertainlyNot, "%s=true is not possible with cleanup.policy=%s", key, policy)
+
+	policy, _ := c.effectiveValue("cleanup.policy")
+	if slices.Contains(splitList(policy), "compact") {
+		text := fmt.Sprintf("%s=true is not possible with cleanup.policy=%s", key, policy)
+		c.report(TopicConfigProblem{Setting: key, Text: text, Invalid: Certainly, StopsBrokers: CertainlyNot})
 	}
+
 	c.atMost("local.retention.ms", "retention.ms")
 	c.atMost("local.retention.bytes", "retention.bytes")
 }
 
-// atMost checks that one limit is not above another. For both, -1 is no limit; -2 in the first
-// means the same as the second.
+// sameAsTotalRetention is the value that makes local.retention.ms or local.retention.bytes follow
+// retention.ms or retention.bytes.
+const sameAsTotalRetention = "-2"
+
+// atMost checks that the limit in the setting key doesn't exceed the limit in the setting maxKey.
 // Kafka: LogConfig.validateValues, validateRemoteStorageRetentionTime.
 func (c *configCheck) atMost(key, maxKey string) {
-	limit := func(text string) int64 {
-		n, err := strconv.ParseInt(text, 10, 64)
-		if err != nil || n < 0 {
-			return math.MaxInt64
-		}
-		return n
-	}
-	value, known := c.effective(key)
-	maxValue, maxKnown := c.effective(maxKey)
-	if value == "-2" || limit(value) <= limit(maxValue) {
+	value, valueIsKnown := c.effectiveValue(key)
+	maxValue, maxIsKnown := c.effectiveValue(maxKey)
+	if value == sameAsTotalRetention || parseConfigLimit(value) <= parseConfigLimit(maxValue) {
 		return
 	}
-	blamed := key
-	if _, own := c.valid[key]; !own {
-		blamed = maxKey
+
+	problem := TopicConfigProblem{
+		Setting:      key,
+		Text:         fmt.Sprintf("%s=%s goes beyond %s=%s", key, value, maxKey, maxValue),
+		Invalid:      Certainly,
+		StopsBrokers: CertainlyNot,
 	}
-	if known && maxKnown {
-		c.add(blamed, Certainly, CertainlyNot, "%s=%s goes beyond %s=%s", key, value, maxKey, maxValue)
-	} else {
-		c.add(blamed, Perhaps, CertainlyNot, "%s=%s goes beyond %s=%s, unless the brokers have another default", key, value, maxKey, maxValue)
+	// The problem must name a setting to remove from the topic, not one that is only a default.
+	if _, setForTopic := c.valid[key]; !setForTopic {
+		problem.Setting = maxKey
 	}
+	if !valueIsKnown || !maxIsKnown {
+		problem.Text += ", unless the brokers have another default"
+		problem.Invalid = Perhaps
+	}
+	c.report(problem)
+}
+
+// parseConfigLimit parses a limit on time or size. A negative or malformed value means no limit.
+func parseConfigLimit(value string) int64 {
+	limit, err := strconv.ParseInt(value, 10, 64)
+	if err != nil || limit < 0 {
+		return math.MaxInt64
+	}
+	return limit
+}
+
+// A topicDefault describes where a topic config's value comes from if the topic doesn't set it.
+type topicDefault struct {
+	brokerConfigs []brokerDefault // in order of precedence
+	builtIn       string          // Kafka's default, if the brokers set none of those
 }
 
 // A brokerDefault identifies a broker config that supplies the default for a topic config.
 type brokerDefault struct {
-	name   string
-	millis int64 // of its unit, if it is a time in another unit than the topic's setting
+	name          string
+	millisPerUnit int64 // converts a time in minutes or hours to the topic config's unit; otherwise 0
 }
 
-// topicDefaults has the settings that are checked against each other: Kafka's default, and the
-// brokers' settings that replace it, the strongest first.
+// topicDefaults holds the defaults of the topic configs that are checked against each other.
 // Kafka: KafkaConfig.extractLogConfigMap.
-var topicDefaults = map[string]struct {
-	value string
-	from  []brokerDefault
-}{
-	"cleanup.policy":        {"delete", []brokerDefault{{name: "log.cleanup.policy"}}},
-	"min.compaction.lag.ms": {"0", []brokerDefault{{name: "log.cleaner.min.compaction.lag.ms"}}},
-	"max.compaction.lag.ms": {"9223372036854775807", []brokerDefault{{name: "log.cleaner.max.compaction.lag.ms"}}},
-	"local.retention.ms":    {"-2", []brokerDefault{{name: "log.local.retention.ms"}}},
-	"local.retention.bytes": {"-2", []brokerDefault{{name: "log.local.retention.bytes"}}},
-	"retention.bytes":       {"-1", []brokerDefault{{name: "log.retention.bytes"}}},
-	"retention.ms":          {"604800000", []brokerDefault{{name: "log.retention.ms"}, {"log.retention.minutes", 60_000}, {"log.retention.hours", 3_600_000}}},
+var topicDefaults = map[string]topicDefault{
+	"cleanup.policy": {
+		brokerConfigs: []brokerDefault{{name: "log.cleanup.policy"}},
+		builtIn:       "delete",
+	},
+	"min.compaction.lag.ms": {
+		brokerConfigs: []brokerDefault{{name: "log.cleaner.min.compaction.lag.ms"}},
+		builtIn:       "0",
+	},
+	"max.compaction.lag.ms": {
+		brokerConfigs: []brokerDefault{{name: "log.cleaner.max.compaction.lag.ms"}},
+		builtIn:       "9223372036854775807", // Long.MAX_VALUE
+	},
+	"local.retention.ms": {
+		brokerConfigs: []brokerDefault{{name: "log.local.retention.ms"}},
+		builtIn:       sameAsTotalRetention,
+	},
+	"local.retention.bytes": {
+		brokerConfigs: []brokerDefault{{name: "log.local.retention.bytes"}},
+		builtIn:       sameAsTotalRetention,
+	},
+	"retention.bytes": {
+		brokerConfigs: []brokerDefault{{name: "log.retention.bytes"}},
+		builtIn:       "-1", // no limit
+	},
+	"retention.ms": {
+		brokerConfigs: []brokerDefault{
+			{name: "log.retention.ms"},
+			{name: "log.retention.minutes", millisPerUnit: 60_000},
+			{name: "log.retention.hours", millisPerUnit: 3_600_000},
+		},
+		builtIn: "604800000", // 7 days
+	},
 }
 
 // IsTopicDefault reports whether [TopicConfigProblems] uses the named broker config as the default
 // for a topic config.
 func IsTopicDefault(name string) bool {
-	for _, d := range topicDefaults {
-		if slices.ContainsFunc(d.from, func(b brokerDefault) bool { return b.name == name }) {
+	for _, defaults := range topicDefaults {
+		if slices.ContainsFunc(defaults.brokerConfigs, func(b brokerDefault) bool { return b.name == name }) {
 			return true
 		}
 	}
 	return false
 }
 
-// effective is the topic's value of a setting, or else the brokers'. If neither is known, it is
-// Kafka's default.
-func (c *configCheck) effective(key string) (value string, known bool) {
-	if value, own := c.valid[key]; own {
+// effectiveValue returns the topic's value for key, or else the brokers' default. If neither is
+// known, it returns Kafka's built-in default and false.
+func (c *configCheck) effectiveValue(key string) (value string, isKnown bool) {
+	if value, ok := c.valid[key]; ok {
 		return value, true
 	}
-	for _, d := range topicDefaults[key].from {
-		value, given := c.Settings[d.name]
-		if !given {
-			continue
+
+	defaults := topicDefaults[key]
+	for _, config := range defaults.brokerConfigs {
+		if value, ok := c.brokers.Settings[config.name]; ok {
+			return config.toTopicUnit(javaTrim(value)), true
 		}
-		value = javaTrim(value)
-		if n, err := strconv.ParseInt(value, 10, 32); err == nil && n > 0 && d.millis > 0 {
-			value = strconv.FormatInt(n*d.millis, 10)
-		}
-		return value, true
 	}
-	return topicDefaults[key].value, false
+	return defaults.builtIn, false
+}
+
+// toTopicUnit converts a positive number of minutes or hours to milliseconds. It returns any other
+// value unchanged.
+func (b brokerDefault) toTopicUnit(value string) string {
+	n, err := strconv.ParseInt(value, 10, 32)
+	if err != nil || n <= 0 || b.millisPerUnit == 0 {
+		return value
+	}
+	return strconv.FormatInt(n*b.millisPerUnit, 10)
 }
