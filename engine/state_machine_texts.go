@@ -8,15 +8,19 @@ import (
 	"kstate/model"
 )
 
-// This file has what the two state machines say in the log and on the screen. Nothing here decides a transition. The
-// texts are a part of the steps, which a replay compares, so they must not change.
+// This file builds the log messages, errors and labels of the partition and replica state machines.
+// Nothing here decides a transition. The texts must not change, because they are part of the
+// engine's steps, which a replay compares with the recorded ones.
 
-// firstStates names the first partitions with their states.
-func (sm *partitionStateMachine) firstStates() (texts []string) {
+// describePartitionStates returns a text such as "orders-0: OnlinePartition" for each of the first
+// model.MembersKept partitions. If there are more, a last element says how many.
+func (sm *partitionStateMachine) describePartitionStates() []string {
+	var texts []string
 	for topic := range sm.ctx.Topics() {
 		for number, partition := range topic.Partitions() {
 			if len(texts) == model.MembersKept {
-				return append(texts, fmt.Sprintf("and %d more", sm.ctx.PartitionCount()-len(texts)))
+				omitted := sm.ctx.PartitionCount() - len(texts)
+				return append(texts, fmt.Sprintf("and %d more", omitted))
 			}
 			texts = append(texts, fmt.Sprintf("%s: %s", model.TP(topic.Name, number), partition.State))
 		}
@@ -30,8 +34,9 @@ type machineState interface {
 	String() string
 }
 
-// countsByState lists how many are in each state.
-func countsByState[S machineState](states []S, counts []int) string {
+// describeStateCounts returns a text such as "0 NewPartition, 12 OnlinePartition". The counts are
+// indexed by state.
+func describeStateCounts[S machineState](states []S, counts []int) string {
 	var texts []string
 	for _, state := range states {
 		texts = append(texts, fmt.Sprintf("%d %s", counts[state], state))
@@ -39,8 +44,8 @@ func countsByState[S machineState](states []S, counts []int) string {
 	return strings.Join(texts, ", ")
 }
 
-// mustBeIn is the reason for refusing an illegal transition.
-func mustBeIn[S machineState](validPreviousStates []S) string {
+// invalidTransitionReason explains an illegal transition by listing the states that would allow it.
+func invalidTransitionReason[S machineState](validPreviousStates []S) string {
 	var names []string
 	for _, state := range validPreviousStates {
 		names = append(names, state.String())
@@ -48,14 +53,18 @@ func mustBeIn[S machineState](validPreviousStates []S) string {
 	return "must be in one of the states " + strings.Join(names, ", ")
 }
 
-// groupsOf says how a batch is going to split its partitions. An election reads the ISRs again, so it may find others
-// than those in memory.
-func (sm *partitionStateMachine) groupsOf(partitions []model.TopicPartition, targetState model.PartitionState, strategy model.Strategy) []model.Group {
+// displayGroups sorts the partitions of a batch into groups that will be handled the same way, for
+// display. It is only a prediction from the in-memory state: an election reads the ISRs from
+// ZooKeeper again and may find different ones.
+func (sm *partitionStateMachine) displayGroups(
+	partitions []model.TopicPartition, targetState model.PartitionState, strategy model.Strategy,
+) []model.Group {
+	goesOnline := targetState == model.OnlinePartition
+	mayBeUnclean := goesOnline && isOfflineElection(strategy)
+
 	uninitialized := model.Group{Name: "new, to initialize"}
 	clean := model.Group{Name: "to elect, with an online replica in the ISR"}
 	var rest model.Group
-	goesOnline := targetState == model.OnlinePartition
-	mayBeUnclean := goesOnline && isOfflineElection(strategy)
 	for _, tp := range partitions {
 		member := model.Replica{TopicPartition: tp, Broker: model.NoBroker}
 		partition := sm.ctx.Partition(tp)
@@ -68,6 +77,8 @@ func (sm *partitionStateMachine) groupsOf(partitions []model.TopicPartition, tar
 			rest.Add(member)
 		}
 	}
+
+	// The name of the last group depends on which groups are shown before it.
 	switch {
 	case mayBeUnclean:
 		rest.Name = "to elect, without one: only uncleanly"
@@ -75,19 +86,23 @@ func (sm *partitionStateMachine) groupsOf(partitions []model.TopicPartition, tar
 	case goesOnline:
 		rest.Name = "to elect"
 		return []model.Group{uninitialized, rest}
+	default:
+		rest.Name = "partitions"
+		return []model.Group{rest}
 	}
-	rest.Name = "partitions"
-	return []model.Group{rest}
 }
 
-// groupOfReplicas counts the replicas of a batch, and names the first ones.
-func groupOfReplicas(replicas []model.Replica) model.Group {
-	first := replicas[:min(len(replicas), model.MembersKept)]
-	return model.Group{Name: "replicas", Total: len(replicas), First: slices.Clone(first)}
+// replicaDisplayGroup returns a group that counts the replicas of a batch and lists the first ones.
+func replicaDisplayGroup(replicas []model.Replica) model.Group {
+	listed := replicas[:min(len(replicas), model.MembersKept)]
+	return model.Group{Name: "replicas", Total: len(replicas), First: slices.Clone(listed)}
 }
+
+// The partition state machine reports these errors when it can't bring a partition online.
 
 func errNoLiveReplica(assigned, liveBrokers []int32) error {
-	return failedf("none of the assigned replicas [%s] is among the live brokers [%s]", model.JoinIDs(assigned), model.JoinIDs(liveBrokers))
+	return failedf("none of the assigned replicas [%s] is among the live brokers [%s]",
+		model.JoinIDs(assigned), model.JoinIDs(liveBrokers))
 }
 
 func errStateNotCreated(tp model.TopicPartition, code model.Code) error {
@@ -99,8 +114,10 @@ func errElectionWithoutState(tp model.TopicPartition, state model.PartitionState
 }
 
 func errLeaderOfNewerController(tp model.TopicPartition, controllerID, newerEpoch int32) error {
-	return failedf("aborted leader election for partition %s since the LeaderAndIsr path was already written by another controller: "+
-		"the current controller %d may have gone through a soft failure and another controller was elected with epoch %d", tp, controllerID, newerEpoch)
+	return failedf(
+		"aborted leader election for partition %s since the LeaderAndIsr path was already written by another controller: "+
+			"the current controller %d may have gone through a soft failure and another controller was elected with epoch %d",
+		tp, controllerID, newerEpoch)
 }
 
 func errNobodyElected(tp model.TopicPartition, strategy model.Strategy, why string) error {
@@ -108,16 +125,23 @@ func errNobodyElected(tp model.TopicPartition, strategy model.Strategy, why stri
 	return &stateChangeFailed{why: text, noLeader: why}
 }
 
+// The replica state machine reports these errors when it can't add a replica or take one offline.
+
 func errNewReplicaLeads(replica model.Replica) error {
-	return failedf("replica %d for partition %s cannot be moved to NewReplica state as it is being requested to become leader",
+	return failedf(
+		"replica %d for partition %s cannot be moved to NewReplica state as it is being requested to become leader",
 		replica.Broker, replica.TopicPartition)
 }
 
 func errReplicaWithoutState(broker int32, tp model.TopicPartition) error {
-	return failedf("failed to change state of replica %d for partition %s since the leader and isr path in ZooKeeper is empty", broker, tp)
+	return failedf(
+		"failed to change state of replica %d for partition %s since the leader and isr path in ZooKeeper is empty",
+		broker, tp)
 }
 
 func errIsrOfNewerController(ownEpoch, newerEpoch int32) error {
-	return failedf("leader and isr path written by another controller: this probably means the current controller with epoch %d "+
-		"went through a soft failure and another controller was elected with epoch %d", ownEpoch, newerEpoch)
+	return failedf(
+		"leader and isr path written by another controller: this probably means the current controller with epoch %d "+
+			"went through a soft failure and another controller was elected with epoch %d",
+		ownEpoch, newerEpoch)
 }
