@@ -6,37 +6,49 @@ import (
 	"kstate/model"
 )
 
-// This file describes the unsent requests of a batch, for the log and the screen.
+// This file describes a requestBatch's unsent requests, for the log and the dashboard.
 
-func (b *requestBatch) errLeftOver(kind model.RequestKind, brokers []int32) error {
-	return illegalf("%s: the request batch is not empty while creating a new one: %s changes for brokers %v might be lost (KAFKA-12315)",
+// errUnsentRequests returns the error for starting a new batch while requests from the previous
+// one are still unsent.
+func (b *requestBatch) errUnsentRequests(kind model.RequestKind, brokers []int32) error {
+	return illegalf(
+		"%s: the request batch is not empty while creating a new one: %s changes for brokers %v might be lost (KAFKA-12315)",
 		b.machine, kind, brokers)
 }
 
-// subjects says which brokers the batch has requests for.
+// subjects returns a text that lists the recipients of each kind of request.
 func (b *requestBatch) subjects() string {
 	return fmt.Sprintf("LeaderAndIsr to %v, StopReplica to %v, UpdateMetadata to %v",
 		brokerIDs(b.leaderAndIsr), brokerIDs(b.stopReplica), brokerIDs(b.metadataTo))
 }
 
-// show counts the entries, and lists the first ones in the order in which they will be sent.
+// show counts the batch's entries and lists up to limit of them. The requests appear in the order
+// in which they will be sent.
 func (b *requestBatch) show(limit int) *model.OpenRequests {
-	shown := &model.OpenRequests{Machine: b.machine}
-	add := func(broker int32, kind model.RequestKind, count int, textOf func(i int) string) {
-		shown.Total += count
-		for i := range min(count, limit-len(shown.Entries)) {
-			shown.Entries = append(shown.Entries, model.BatchEntry{Broker: broker, Kind: kind, Text: textOf(i)})
-		}
-	}
+	summary := &model.OpenRequests{Machine: b.machine}
 	for _, broker := range brokerIDs(b.leaderAndIsr) {
-		list := b.leaderAndIsr[broker].list
-		add(broker, model.LeaderAndIsrKind, len(list), func(i int) string { return list[i].String() })
+		addToOpenRequests(summary, limit, broker, model.LeaderAndIsrKind, b.leaderAndIsr[broker].list)
 	}
+
+	// Every recipient gets the same UpdateMetadata request, so it is listed once.
 	const allRecipients = -1
-	add(allRecipients, model.UpdateMetadataKind, len(b.metadata.list), func(i int) string { return b.metadata.list[i].String() })
+	addToOpenRequests(summary, limit, allRecipients, model.UpdateMetadataKind, b.metadata.list)
+
 	for _, broker := range brokerIDs(b.stopReplica) {
-		list := b.stopReplica[broker].list
-		add(broker, model.StopReplicaKind, len(list), func(i int) string { return list[i].String() })
+		addToOpenRequests(summary, limit, broker, model.StopReplicaKind, b.stopReplica[broker].list)
 	}
-	return shown
+	return summary
+}
+
+// addToOpenRequests adds one request's entries to summary. It counts all of them, but lists only as
+// many as fit within limit.
+func addToOpenRequests[E fmt.Stringer](
+	summary *model.OpenRequests, limit int, broker int32, kind model.RequestKind, list []E,
+) {
+	summary.Total += len(list)
+
+	room := limit - len(summary.Entries)
+	for i := range min(len(list), room) {
+		summary.Entries = append(summary.Entries, model.BatchEntry{Broker: broker, Kind: kind, Text: list[i].String()})
+	}
 }
