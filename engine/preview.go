@@ -7,27 +7,33 @@ import (
 	"kstate/model"
 )
 
+// This file predicts leader elections without running them. It applies the controller's election
+// algorithms to a model.View, a frozen copy of the controller's in-memory state.
+
 // PartitionsOf returns the partitions that belong to the given subject, in sorted order. A broker's
 // partitions are those that have a replica on that broker. The zero Subject selects all partitions.
-func PartitionsOf(v *model.View, sub model.Subject) []model.TopicPartition {
-	var out []model.TopicPartition
-	switch sub.Kind {
+func PartitionsOf(v *model.View, subject model.Subject) []model.TopicPartition {
+	var partitions []model.TopicPartition
+	switch subject.Kind {
 	case model.PartitionSubject, model.ReplicaSubject:
-		return []model.TopicPartition{model.TP(sub.Topic, sub.Partition)}
+		partitions = []model.TopicPartition{model.TP(subject.Topic, subject.Partition)}
+
 	case model.TopicSubject:
-		for n := range v.Topic(sub.Topic).Partitions() {
-			out = append(out, model.TP(sub.Topic, n))
+		for number := range v.Topic(subject.Topic).Partitions() {
+			partitions = append(partitions, model.TP(subject.Topic, number))
 		}
-		return out
-	}
-	for t := range v.Topics() {
-		for n, p := range t.Partitions() {
-			if sub.Kind != model.BrokerSubject || slices.Contains(p.Assignment.Replicas, sub.Broker) {
-				out = append(out, model.TP(t.Name, n))
+
+	default:
+		selectsAll := subject.Kind != model.BrokerSubject
+		for topic := range v.Topics() {
+			for number, partition := range topic.Partitions() {
+				if selectsAll || slices.Contains(partition.Assignment.Replicas, subject.Broker) {
+					partitions = append(partitions, model.TP(topic.Name, number))
+				}
 			}
 		}
 	}
-	return out
+	return partitions
 }
 
 // PartitionsIn is like [PartitionsOf] but takes a scope, which can restrict the result to offline partitions.
@@ -37,149 +43,251 @@ func PartitionsIn(v *model.View, scope model.Scope) []model.TopicPartition {
 	})
 }
 
-// comparedUpTo is the most partitions for which a preview also counts what the other strategies would change.
-const comparedUpTo = 20_000
+// maxPartitionsToCompareStrategies is the largest scope for which a preview also counts the leaders
+// that each of the other strategies would change.
+const maxPartitionsToCompareStrategies = 20_000
 
-// PreviewScope runs [Preview] on the partitions in c.Scope and summarizes the results. If
-// c.Strategy is zero, PreviewScope looks for a strategy that would change a leader, and may widen
-// the scope to all partitions.
+// PreviewScope runs [Preview] on the partitions in request.Scope and summarizes the results. If
+// request.Strategy is zero, PreviewScope looks for a strategy that would change a leader, and may
+// widen the scope to all partitions.
 //
-// The broker argument is the controller's broker-level config. The read callback must return the
-// topic config znode at the given path.
-func PreviewScope(v *model.View, ibp model.InterBrokerProtocol, c model.PreviewElection, broker map[string]string, read func(path string) model.Znode) *model.ElectionPreview {
-	tps := PartitionsIn(v, c.Scope)
-	previews, changes := map[model.Strategy]*model.ElectionPreview{}, map[model.Strategy]int{}
-	by := func(s model.Strategy) *model.ElectionPreview {
-		if previews[s] != nil {
-			return previews[s]
-		}
-		p := &model.ElectionPreview{Strategy: s, Scope: c.Scope, Settings: map[string]string{}, ByDefault: map[string]bool{}, Changes: changes}
-		p.Summarize(v, Preview(v, ibp, s, tps, func(topic string) (bool, error) {
-			config := model.Znode{Path: model.TopicConfigPath(topic), Missing: true}
-			if read != nil {
-				config = read(config.Path)
-			}
-			p.Settings[topic], p.ByDefault[topic] = uncleanOrigin(broker, config)
-			return UncleanAllowed(broker, config)
-		}))
-		previews[s], changes[s] = p, p.Tally.Changes()
-		return p
+// brokerConfig is the controller's broker-level config. readConfig must return the topic config
+// znode at the given path. If it is nil, the topics are assumed to have no configs.
+func PreviewScope(
+	v *model.View, ibp model.InterBrokerProtocol, request model.PreviewElection,
+	brokerConfig map[string]string, readConfig func(path string) model.Znode,
+) *model.ElectionPreview {
+	previewer := &scopePreviewer{
+		view:          v,
+		ibp:           ibp,
+		scope:         request.Scope,
+		partitions:    PartitionsIn(v, request.Scope),
+		brokerConfig:  brokerConfig,
+		readConfig:    readConfig,
+		previews:      map[model.Strategy]*model.ElectionPreview{},
+		leaderChanges: map[model.Strategy]int{},
 	}
-	if len(tps) <= comparedUpTo {
-		for _, s := range model.Strategies {
-			by(s)
+
+	// Previewing every strategy completes the Changes field of whichever preview is returned.
+	if len(previewer.partitions) <= maxPartitionsToCompareStrategies {
+		for _, strategy := range model.Strategies {
+			previewer.preview(strategy)
 		}
 	}
-	if c.Strategy != 0 {
-		return by(c.Strategy)
+
+	if request.Strategy != 0 {
+		return previewer.preview(request.Strategy)
 	}
-	// The other three strategies are the controller's own: it runs them by itself when they help.
-	preferred := by(model.PreferredStrategy)
-	switch {
-	case preferred.Tally.Changes() > 0:
-	case v.PartitionCounts[model.OfflinePartition] > 0 && by(model.OfflineUncleanStrategy).Tally.Changes() > 0:
-		return by(model.OfflineUncleanStrategy)
-	case c.Scope != model.Scope{} && preferred.Tally[model.CannotChange] == 0:
-		if all := PreviewScope(v, ibp, model.PreviewElection{Strategy: model.PreferredStrategy}, broker, read); all.Tally.Changes() > 0 {
-			return all
+	return previewer.mostUsefulPreview()
+}
+
+// A scopePreviewer previews elections for one set of partitions, at most once for each strategy.
+type scopePreviewer struct {
+	view         *model.View
+	ibp          model.InterBrokerProtocol
+	scope        model.Scope
+	partitions   []model.TopicPartition // the partitions in scope
+	brokerConfig map[string]string
+	readConfig   func(path string) model.Znode // may be nil
+
+	// The results so far. Every preview's Changes field refers to the same leaderChanges map.
+	previews      map[model.Strategy]*model.ElectionPreview
+	leaderChanges map[model.Strategy]int
+}
+
+// preview returns the summary of an election with the given strategy, computing it on first use.
+func (sp *scopePreviewer) preview(strategy model.Strategy) *model.ElectionPreview {
+	if cached := sp.previews[strategy]; cached != nil {
+		return cached
+	}
+
+	summary := &model.ElectionPreview{
+		Strategy:  strategy,
+		Scope:     sp.scope,
+		Settings:  map[string]string{},
+		ByDefault: map[string]bool{},
+		Changes:   sp.leaderChanges,
+	}
+
+	// Preview asks for a topic's setting only if it affects the election, so the summary lists just
+	// those settings.
+	uncleanAllowed := func(topic string) (bool, error) {
+		config := sp.topicConfigZnode(topic)
+		summary.Settings[topic], summary.ByDefault[topic] = uncleanOrigin(sp.brokerConfig, config)
+		return UncleanAllowed(sp.brokerConfig, config)
+	}
+	summary.Summarize(sp.view, Preview(sp.view, sp.ibp, strategy, sp.partitions, uncleanAllowed))
+
+	sp.previews[strategy] = summary
+	sp.leaderChanges[strategy] = summary.Tally.Changes()
+	return summary
+}
+
+func (sp *scopePreviewer) topicConfigZnode(topic string) model.Znode {
+	path := model.TopicConfigPath(topic)
+	if sp.readConfig == nil {
+		return model.Znode{Path: path, Missing: true}
+	}
+	return sp.readConfig(path)
+}
+
+// mostUsefulPreview looks for an election that would change a leader. If there is none, it returns
+// the preview of a preferred election. It considers only preferred and unclean elections, because
+// the controller runs the other three strategies by itself whenever they help.
+func (sp *scopePreviewer) mostUsefulPreview() *model.ElectionPreview {
+	preferred := sp.preview(model.PreferredStrategy)
+	if preferred.Tally.Changes() > 0 {
+		return preferred
+	}
+
+	if sp.view.PartitionCounts[model.OfflinePartition] > 0 {
+		unclean := sp.preview(model.OfflineUncleanStrategy)
+		if unclean.Tally.Changes() > 0 {
+			return unclean
+		}
+	}
+
+	// If nothing in the scope needs a preferred election, try the whole cluster.
+	isWholeCluster := sp.scope == model.Scope{}
+	if !isWholeCluster && preferred.Tally[model.CannotChange] == 0 {
+		request := model.PreviewElection{Strategy: model.PreferredStrategy}
+		wholeCluster := PreviewScope(sp.view, sp.ibp, request, sp.brokerConfig, sp.readConfig)
+		if wholeCluster.Tally.Changes() > 0 {
+			return wholeCluster
 		}
 	}
 	return preferred
 }
 
-// Preview predicts the result of a leader election with strategy s for each partition in tps, given
-// the controller state v. It has no side effects. The callback must report whether
-// unclean.leader.election.enable is on for a topic.
-func Preview(v *model.View, ibp model.InterBrokerProtocol, s model.Strategy, tps []model.TopicPartition, unclean func(topic string) (bool, error)) []model.PreviewResult {
-	type answer struct {
+// Preview predicts the result of a leader election with the given strategy for each partition,
+// given the controller state v. It has no side effects. uncleanAllowed must report whether
+// unclean.leader.election.enable is on for a topic. It is called at most once for each topic.
+func Preview(
+	v *model.View, ibp model.InterBrokerProtocol, strategy model.Strategy,
+	partitions []model.TopicPartition, uncleanAllowed func(topic string) (bool, error),
+) []model.PreviewResult {
+	uncleanAllowed = memoizeUncleanAllowed(uncleanAllowed)
+
+	results := make([]model.PreviewResult, 0, len(partitions))
+	for _, tp := range partitions {
+		results = append(results, previewPartition(v, ibp, strategy, tp, uncleanAllowed))
+	}
+	return results
+}
+
+// memoizeUncleanAllowed returns a function that calls lookUp once per topic and caches its result.
+func memoizeUncleanAllowed(lookUp func(topic string) (bool, error)) func(topic string) (bool, error) {
+	type result struct {
 		allowed bool
 		err     error
 	}
-	asked := map[string]answer{}
-	once := func(topic string) (bool, error) {
-		a, ok := asked[topic]
+	cache := map[string]result{}
+
+	return func(topic string) (bool, error) {
+		cached, ok := cache[topic]
 		if !ok {
-			a.allowed, a.err = unclean(topic)
-			asked[topic] = a
+			cached.allowed, cached.err = lookUp(topic)
+			cache[topic] = cached
 		}
-		return a.allowed, a.err
+		return cached.allowed, cached.err
 	}
-	out := make([]model.PreviewResult, 0, len(tps))
-	for _, tp := range tps {
-		out = append(out, preview(v, ibp, s, tp, once))
-	}
-	return out
 }
 
-func preview(v *model.View, ibp model.InterBrokerProtocol, s model.Strategy, tp model.TopicPartition, unclean func(string) (bool, error)) model.PreviewResult {
-	r := model.PreviewResult{TopicPartition: tp, OldLeader: model.NoLeader}
-	r.Verdict.Strategy = s
-	r.Verdict.Leader = model.NoLeader
-	refuse := func(e model.KafkaError, why string) model.PreviewResult {
-		r.Error = e
-		r.Why = why
-		return r
+// previewPartition predicts the election for one partition.
+func previewPartition(
+	v *model.View, ibp model.InterBrokerProtocol, strategy model.Strategy,
+	tp model.TopicPartition, uncleanAllowed func(topic string) (bool, error),
+) model.PreviewResult {
+	result := model.PreviewResult{
+		TopicPartition: tp,
+		OldLeader:      model.NoLeader,
+		Verdict:        model.Verdict{Strategy: strategy, Leader: model.NoLeader},
 	}
-	p := v.Partition(tp)
-	if p != nil {
-		r.OldLeader = p.Leader()
+
+	// Collect the input for the election algorithm, as far as the view has it.
+	input := candidacy{tp: tp, recovery: ibp.LeaderRecovery()}
+	partition := v.Partition(tp)
+	if partition != nil {
+		result.OldLeader = partition.Leader()
+		if partition.Assignment != nil {
+			input.assignment = *partition.Assignment
+		}
+		if partition.Leadership != nil {
+			input.record = &partition.Leadership.LeaderAndIsr
+		}
 	}
-	c := candidacy{tp: tp, recovery: ibp.LeaderRecovery()}
-	if p != nil && p.Assignment != nil {
-		c.assignment = *p.Assignment
+
+	if code, why := predictElectionError(v, strategy, tp, partition); code != model.ErrNone {
+		// No election takes place, but the candidates are still worth showing.
+		result.Verdict.Candidates = elect(v, strategy, input).Candidates
+		result.Error = code
+		result.Why = why
+		return result
 	}
-	if p != nil && p.Leadership != nil {
-		c.record = &p.Leadership.LeaderAndIsr
+	if partition.Leadership == nil {
+		return previewFirstLeader(v, result, partition.Assignment.Replicas)
 	}
-	code, why := electable(v, s, tp)
+
+	// If the whole ISR is offline, only an unclean election can find a leader. OfflineUncleanStrategy
+	// allows one by itself, whereas OfflineStrategy follows the topic's config.
+	needsUnclean := isOfflineElection(strategy) && !anyOnline(v, tp, partition.Leadership.ISR)
 	switch {
-	case code != model.ErrNone:
-	case p.Unreadable != "":
-		code = model.ErrUnknownServerError
-		why = "its state znode cannot be read"
-	case c.record != nil && p.Leadership.ControllerEpoch > v.Epoch:
-		code = notElected(s)
-		why = fmt.Sprintf("its state is from controller epoch %d, and a controller of epoch %d may not change it", p.Leadership.ControllerEpoch, v.Epoch)
-	}
-	if code != model.ErrNone {
-		r.Verdict.Candidates = elect(v, s, c).Candidates // only to show them
-		return refuse(code, why)
-	}
-	if c.record == nil {
-		return previewNew(v, r, p.Assignment)
-	}
-	switch s {
-	case model.OfflineUncleanStrategy:
-		c.unclean = !anyOnline(v, tp, c.record.ISR)
-	case model.OfflineStrategy:
-		if !anyOnline(v, tp, c.record.ISR) {
-			allowed, err := unclean(tp.Topic)
-			if err != nil {
-				return refuse(model.ErrUnknownServerError, fmt.Sprintf("the topic's config cannot be read: %v", err))
-			}
-			c.unclean = allowed
+	case needsUnclean && strategy == model.OfflineUncleanStrategy:
+		input.unclean = true
+	case needsUnclean:
+		allowed, err := uncleanAllowed(tp.Topic)
+		if err != nil {
+			result.Error = model.ErrUnknownServerError
+			result.Why = fmt.Sprintf("the topic's config cannot be read: %v", err)
+			return result
 		}
+		input.unclean = allowed
 	}
-	r.Verdict = elect(v, s, c)
-	if r.Verdict.New == nil {
-		r.Error = notElected(s)
-		r.Why = r.Verdict.Why
+
+	result.Verdict = elect(v, strategy, input)
+	if result.Verdict.New == nil {
+		result.Error = notElected(strategy)
+		result.Why = result.Verdict.Why
 	}
-	return r
+	return result
 }
 
-// previewNew is the preview for a partition without a leadership record. It gets its
-// first one from the online replicas.
-func previewNew(v *model.View, r model.PreviewResult, a *model.ReplicaAssignment) model.PreviewResult {
-	online := onlineAmong(v, r.TopicPartition, a.Replicas)
-	r.Verdict = newVerdict(v, r.Verdict.Strategy, candidacy{tp: r.TopicPartition, record: &model.LeaderAndIsr{ISR: online}}, a.Replicas, excludeShuttingDown)
-	if len(online) == 0 {
-		r.Error = model.ErrEligibleLeadersNotAvailable
-		r.Why = "no assigned replica is online"
-		return r
+// predictElectionError returns the error with which the controller would reject an election before
+// it chooses a leader, or ErrNone. partition is v's entry for tp, or nil if it has none.
+func predictElectionError(
+	v *model.View, strategy model.Strategy, tp model.TopicPartition, partition *model.Partition,
+) (code model.KafkaError, why string) {
+	if code, why := electable(v, strategy, tp); code != model.ErrNone {
+		return code, why
 	}
-	r.Verdict.Leader = online[0]
-	r.Verdict.Recipients = online
-	r.Verdict.New = &model.LeaderAndIsr{Leader: online[0], ISR: online}
-	return r
+
+	// electable rejects unknown partitions, so partition is not nil from here on.
+	if partition.Unreadable != "" {
+		return model.ErrUnknownServerError, "its state znode cannot be read"
+	}
+	if partition.Leadership != nil && partition.Leadership.ControllerEpoch > v.Epoch {
+		why := fmt.Sprintf("its state is from controller epoch %d, and a controller of epoch %d may not change it",
+			partition.Leadership.ControllerEpoch, v.Epoch)
+		return notElected(strategy), why
+	}
+	return model.ErrNone, ""
+}
+
+// previewFirstLeader completes result for a new partition, which has no leader and ISR yet. All its
+// online replicas form the ISR, and the first one leads.
+func previewFirstLeader(v *model.View, result model.PreviewResult, replicas []int32) model.PreviewResult {
+	online := onlineAmong(v, result.TopicPartition, replicas)
+	input := candidacy{tp: result.TopicPartition, record: &model.LeaderAndIsr{ISR: online}}
+	result.Verdict = newVerdict(v, result.Verdict.Strategy, input, replicas, excludeShuttingDown)
+
+	if len(online) == 0 {
+		result.Error = model.ErrEligibleLeadersNotAvailable
+		result.Why = "no assigned replica is online"
+		return result
+	}
+
+	result.Verdict.Leader = online[0]
+	result.Verdict.Recipients = online
+	result.Verdict.New = &model.LeaderAndIsr{Leader: online[0], ISR: online}
+	return result
 }

@@ -4,8 +4,9 @@ package engine
 // has enabled. All components share one settings value, so they see changes immediately.
 type settings struct {
 	Config
-	omitsStateRequests bool // see OmitStateRequests
-	coalesces          bool // see CoalesceWrites
+
+	omitsStateRequests bool // don't send LeaderAndIsr or UpdateMetadata; see Engine.OmitStateRequests
+	coalesces          bool // skip intermediate znode writes in reassignments; see Engine.CoalesceWrites
 }
 
 // OmitStateRequests stops the engine from proposing LeaderAndIsr and UpdateMetadata requests, which

@@ -7,28 +7,41 @@ import (
 )
 
 // A stepper runs events and admin requests as coroutines that pause before each step (see
-// coroutine.go). The engine's other components embed it to take steps and write log messages.
+// coroutine.go). A step is a single action, such as a ZooKeeper call, a state transition or a log
+// message, that the engine's caller completes. The engine's other components embed the stepper to
+// take steps and write log messages.
 type stepper struct {
-	gen            uint64                     // one more with each fork; see package cow
-	now            int64                      // time of the latest input or result
-	at             model.Step                 // the next step of the current event
-	eventCoroutine *coroutine                 // the coroutine of the current event
-	running        *coroutine                 // the coroutine that runs now
-	asides         []*aside                   // admin requests in progress
-	origins        map[callSite]*model.Origin // nil unless they are traced
+	// gen is incremented by each Engine.Fork. Copy-on-write data from an earlier generation may be
+	// shared with another engine, so it is copied before it is changed (see package cow).
+	gen uint64
+	// now is the time of the latest input or result, in milliseconds.
+	now int64
+
+	// The event that is being processed. Both fields are nil between events.
+	at             model.Step // the step at which it is paused
+	eventCoroutine *coroutine
+
+	running *coroutine // the coroutine that is executing, or nil while all are paused
+	asides  []*aside   // the admin requests in progress, which run outside the event queue
+
+	// origins caches the Kafka call stack that corresponds to each place where a step is taken. It
+	// is nil unless Engine.TraceOrigins was called.
+	origins map[callSite]*model.Origin
 }
 
+// The names of the loggers that Kafka's controller writes to.
 const (
 	controllerLogger  = "controller"
 	stateChangeLogger = "state.change.logger"
 )
 
+// logf takes a step that logs a message. The last error among args, if any, is attached to the step.
 func (st *stepper) logf(logger string, level model.Level, format string, args ...any) {
-	l := &model.Log{Logger: logger, Level: level, Text: fmt.Sprintf(format, args...)}
+	message := &model.Log{Logger: logger, Level: level, Text: fmt.Sprintf(format, args...)}
 	for _, arg := range args {
 		if err, ok := arg.(error); ok {
-			l.Err = err
+			message.Err = err
 		}
 	}
-	st.step(l)
+	st.step(message)
 }
